@@ -126,10 +126,12 @@ function builtInPath(kind: string, namespace: string | undefined): string | unde
 
 /** The text at a path that `readNode` gets, which may be behind a forwarded port. */
 export async function readNodePath(fetch: Fetch, path: string, signal?: AbortSignal): Promise<string | undefined> {
-  const forwarder = path.includes('#') && (await loadModule(() => import('./pod-port.ts')));
+  const forwarder = path.includes('#') ? await loadModule(() => import('./pod-port.ts')) : undefined;
   const response = await (forwarder ? forwarder.fetchForwarded(fetch, path, signal) : fetch(path, { signal }));
   return response.ok ? response.text() : undefined;
 }
+
+const maxLineLength = 400;
 
 export function createClusterReader({
   fetch,
@@ -165,7 +167,7 @@ export function createClusterReader({
   };
   const texts = new Map<string, Promise<string | undefined>>();
   const readOnce = (path: string, pod: Pod) => {
-    if (!texts.has(path))
+    if (!texts.has(path)) {
       texts.set(
         path,
         readNode(path, pod).catch((error) => {
@@ -173,6 +175,7 @@ export function createClusterReader({
           return undefined;
         }),
       );
+    }
     return texts.get(path);
   };
   const inspect = async <T>(pod: Pod, path: string): Promise<T | undefined> => {
@@ -215,7 +218,7 @@ export function createClusterReader({
       );
       return text
         ?.split('\n')
-        .map((line) => line.trim().slice(0, 400))
+        .map((line) => line.trim().slice(0, maxLineLength))
         .filter(Boolean);
     },
     readProxied: async (path, pod) => readOnce(path, pod),
@@ -254,12 +257,15 @@ export async function find<T extends KubeObject>(
   return (await reader.list<T>(kind, namespace)).find((each) => each.metadata.name === name);
 }
 
+const kustomizeHash = /-[245-9bcdfghkmt]{10}$/;
+
 /** What renamed an object, as a sentence with a leading space; empty if that is not known. */
 function renamedBy({ kind, metadata: { name, annotations } }: KubeObject, wanted: string): string {
   const release = annotations?.['meta.helm.sh/release-name'];
-  if (release && name.startsWith(`${release}-`) && !wanted.startsWith(`${release}-`))
+  if (release && name.startsWith(`${release}-`) && !wanted.startsWith(`${release}-`)) {
     return ` Its chart puts the release's name, ${code(release)}, into that name, so a reference must be built in the same way.`;
-  return /^(?:ConfigMap|Secret)$/.test(kind ?? '') && /-[245-9bcdfghkmt]{10}$/.test(name)
+  }
+  return (kind === 'ConfigMap' || kind === 'Secret') && kustomizeHash.test(name)
     ? ' A Kustomize generator added that suffix. Kustomize updates a reference only in a resource of the same kustomization and namespace, so list the workload in `resources`, set `namespace` in the kustomization, and apply it with -k.'
     : '';
 }
@@ -286,21 +292,23 @@ const confusedKinds = [
 export async function findSimilarName(reader: ClusterReader, key: ObjectKey): Promise<string> {
   const { kind, namespace, name } = key;
   const other = confusedKinds.find((pair) => pair.includes(kind))?.find((each) => each !== kind);
-  const twin =
-    other &&
-    (await reader.list(other)).find(
-      ({ metadata: it }) => it.name === name && (it.namespace ?? namespace) === namespace,
+  let text = '';
+  if (other) {
+    const candidates = await reader.list(other);
+    const hasTwin = candidates.some(
+      ({ metadata }) => metadata.name === name && (metadata.namespace ?? namespace) === namespace,
     );
-  const elsewhere = (await reader.list(kind)).flatMap(
-    ({ metadata }) => (metadata.name === name && metadata.namespace) || [],
-  );
-  return [
-    twin ? ` There is a ${other} of that name, but the reference is to a ${kind}.` : '',
-    elsewhere.length > 0
-      ? ` There is one in ${formatList(elsewhere)}, but this reference cannot cross namespaces.`
-      : '',
-    await didYouMean(reader, key),
-  ].join('');
+    if (hasTwin) text += ` There is a ${other} of that name, but the reference is to a ${kind}.`;
+  }
+
+  const elsewhere: string[] = [];
+  for (const { metadata } of await reader.list(kind)) {
+    if (metadata.name === name && metadata.namespace) elsewhere.push(metadata.namespace);
+  }
+  if (elsewhere.length > 0) {
+    text += ` There is one in ${formatList(elsewhere)}, but this reference cannot cross namespaces.`;
+  }
+  return text + (await didYouMean(reader, key));
 }
 
 /** When an Event was last seen, in cluster ms. */

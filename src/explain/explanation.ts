@@ -110,12 +110,9 @@ export function formatDuration(milliseconds: number): string {
 /** Lists the checks behind "no problem found". */
 export function describeChecks({ checked = [], traffic }: Pick<Explanation, 'checked' | 'traffic'>): string {
   if (checked.length === 0) return '';
-  const seen =
-    traffic === 0
-      ? ' No traffic from pods was seen in the last 10 minutes, so requests may still fail.'
-      : traffic
-        ? ' Traffic was seen in the last 10 minutes.'
-        : '';
+  let seen = '';
+  if (traffic === 0) seen = ' No traffic from pods was seen in the last 10 minutes, so requests may still fail.';
+  else if (traffic) seen = ' Traffic was seen in the last 10 minutes.';
   return `Checked: ${formatList(checked, Infinity)}.${seen}`;
 }
 
@@ -137,7 +134,10 @@ export function closestMatch(
   for (const candidate of candidates) {
     if (sameDigits && digits(candidate) !== digits(word)) continue;
     const distance = editDistance(word.toLowerCase(), candidate.toLowerCase(), { transpositions: true });
-    if (distance < least) [best, least] = [candidate, distance];
+    if (distance < least) {
+      best = candidate;
+      least = distance;
+    }
   }
   return best;
 }

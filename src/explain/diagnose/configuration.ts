@@ -10,7 +10,7 @@ import { restartPods } from './workloads/pod-replacement.ts';
 
 type Kind = 'ConfigMap' | 'Secret';
 /** 'pull': as an imagePullSecret, which is read on every pull. */
-type How = 'env' | 'subPath' | 'files' | 'unmounted' | 'pull';
+export type ConfigurationUse = 'env' | 'subPath' | 'files' | 'unmounted' | 'pull';
 
 /** How a pod's containers read a ConfigMap or Secret; undefined if they do not. */
 export function howRead(
@@ -18,7 +18,7 @@ export function howRead(
   kind: Kind,
   name: string,
   containers = [...spec.containers, ...(spec.initContainers ?? [])],
-): How | undefined {
+): ConfigurationUse | undefined {
   const hasName = (source: { name?: string } | undefined) => source?.name === name;
   const inEnv = containers.some(
     ({ env = [], envFrom = [] }) =>
@@ -39,16 +39,16 @@ export function howRead(
   return volumes.length > 0 ? 'unmounted' : undefined;
 }
 
+const dataField = /"f:(?:data|binaryData|stringData)"/;
+
 /** When a manager of the object's data last wrote to it. */
-export const changedAt = ({ metadata }: KubeObject): number =>
-  Math.max(
-    ...[
-      metadata.creationTimestamp,
-      ...(metadata.managedFields ?? [])
-        .filter(({ fieldsV1 }) => !fieldsV1 || /"f:(?:data|binaryData|stringData)"/.test(JSON.stringify(fieldsV1)))
-        .map(({ time }) => time),
-    ].map((time) => Date.parse(time ?? '') || 0),
+export function changedAt({ metadata }: KubeObject): number {
+  const writes = (metadata.managedFields ?? []).filter(
+    ({ fieldsV1 }) => !fieldsV1 || dataField.test(JSON.stringify(fieldsV1)),
   );
+  const times = [metadata.creationTimestamp, ...writes.map(({ time }) => time)];
+  return Math.max(...times.map((time) => Date.parse(time ?? '') || 0));
+}
 
 const startedAt = ({ status }: Pod): number =>
   Math.min(
@@ -60,28 +60,30 @@ export async function explainConfiguration(reader: ClusterReader, object: KubeOb
   if (held) return held;
   const { name, namespace } = object.metadata;
   const kind = object.kind as Kind;
-  const readers = (await reader.list<Pod>('Pod', namespace)).flatMap((pod) => {
-    const how = howRead(pod, kind, name);
-    return how ? [{ pod, how }] : [];
-  });
+  const pods = await reader.list<Pod>('Pod', namespace);
+  const readers = pods.map((pod) => ({ pod, how: howRead(pod, kind, name) })).filter(({ how }) => how !== undefined);
   if (readers.length === 0) return { state: 'ok', sentence: 'No pod currently uses it.' };
+
   const changed = changedAt(object);
   const old = readers.filter(
-    ({ pod, how }) => /^(env|subPath)$/.test(how) && !pod.metadata.deletionTimestamp && startedAt(pod) < changed,
+    ({ pod, how }) =>
+      (how === 'env' || how === 'subPath') && !pod.metadata.deletionTimestamp && startedAt(pod) < changed,
   );
   const [first] = old;
-  if (!first)
-    return {
-      state: 'ok',
-      sentence: `${pluralize(readers.length, 'pod')} ${readers.length === 1 ? 'reads' : 'read'} it.${readers.some(({ how }) => how === 'files') ? ' A change reaches mounted files within a minute.' : ''}`,
-    };
+  if (!first) {
+    let sentence = `${pluralize(readers.length, 'pod reads', 'pods read')} it.`;
+    if (readers.some(({ how }) => how === 'files')) sentence += ' A change reaches mounted files within a minute.';
+    return { state: 'ok', sentence };
+  }
+
   const once =
     first.how === 'env'
       ? 'Environment variables are read once, when the container starts'
       : 'A file mounted by subPath is never updated';
+  const pronoun = old.length === 1 ? 'it' : 'them';
   return {
     state: 'stuck',
-    sentence: `It was updated ${formatDuration(reader.now - changed)} ago, after ${pluralize(old.length, 'pod')} started, so any changed values have not reached ${old.length === 1 ? 'it' : 'them'}. ${once}.`,
+    sentence: `It was updated ${formatDuration(reader.now - changed)} ago, after ${pluralize(old.length, 'pod')} started, so any changed values have not reached ${pronoun}. ${once}.`,
     fix: await restartPods(
       reader,
       old.map(({ pod }) => pod),

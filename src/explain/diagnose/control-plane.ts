@@ -5,7 +5,7 @@ import { pluralize } from '../../lib/pluralize.ts';
 import type { ClusterReader, Process } from '../cluster-reader.ts';
 import type { Explanation } from '../explanation.ts';
 
-const carryOn = 'Running containers are unaffected.';
+const containersUnaffected = 'Running containers are unaffected.';
 
 /** For an object that waits for a stopped process. `fix` applies unless a static pod runs the process. */
 export async function explainStopped(
@@ -40,12 +40,13 @@ const effectsOfAbsence = {
 export function explainAbsence(processes: readonly Process[]): Explanation | undefined {
   for (const [component, sentence] of Object.entries(effectsOfAbsence)) {
     const all = processes.filter(({ role }) => role === component);
-    if (all.length > 0 && all.every(({ state }) => state === 'absent'))
+    if (all.length > 0 && all.every(({ state }) => state === 'absent')) {
       return {
         state: 'waiting',
         sentence,
         fix: { text: 'Log in, and run `kubeadm init`.', command: 'ssh controlplane' },
       };
+    }
   }
   return undefined;
 }
@@ -54,13 +55,14 @@ export function explainAbsence(processes: readonly Process[]): Explanation | und
 export function etcdVoters(processes: readonly Process[]): Process[] {
   const present = processes.filter(({ role, state }) => role === 'etcd' && state !== 'absent');
   const { voters, unstarted = [] } = present[0]?.membership ?? {};
-  const find = (name: string) => !unstarted.includes(name) && present.find((each) => each.name === name);
-  return voters?.map((name) => find(name) || { name, role: 'etcd', state: 'killed' }) ?? present;
+  if (!voters) return present;
+  const started = present.filter(({ name }) => !unstarted.includes(name));
+  return voters.map((name) => started.find((each) => each.name === name) ?? { name, role: 'etcd', state: 'killed' });
 }
 
 /** The most severe control plane problem, if any. */
 export function explainControlPlane(processes: readonly Process[]): Explanation | undefined {
-  const of = (role: string) => {
+  const availabilityOf = (role: string) => {
     const all =
       role === 'etcd'
         ? etcdVoters(processes)
@@ -73,38 +75,46 @@ export function explainControlPlane(processes: readonly Process[]): Explanation 
     sentence: text,
     fix: { text: `Start ${down[0]?.name}.`, ...(down[0] ? { start: down[0].name } : {}) },
   });
-  const etcd = of('etcd');
-  const majority = Math.floor(etcd.all / 2) + 1;
+  const etcd = availabilityOf('etcd');
+  const quorum = Math.floor(etcd.all / 2) + 1;
   const unstarted = processes.find(({ membership }) => membership)?.membership?.unstarted ?? [];
   const added = etcd.down.find(({ name }) => unstarted.includes(name))?.name;
-  if (added && etcd.all === 2)
+  if (added && etcd.all === 2) {
     return {
       state: 'stuck',
-      sentence: `Quorum is lost: the etcd member ${added} was added as a voter, but has never started. That raised the quorum from 1 to 2, so etcd commits nothing, not even its removal. ${carryOn}`,
+      sentence: `Quorum is lost: the etcd member ${added} was added as a voter, but has never started. That raised the quorum from 1 to 2, so etcd commits nothing, not even its removal. ${containersUnaffected}`,
       fix: {
         text: 'Start the new member. On a control-plane node, you can instead add `--force-new-cluster` to the manifest of the old one, and delete that flag once etcd is back. No data is lost. Next time, add a member with `--learner`.',
         ...(processes.some(({ name }) => name === added) && { start: added }),
       },
     };
-  if (etcd.all > 0 && etcd.left < majority)
+  }
+  if (etcd.all > 0 && etcd.left < quorum) {
     return stuck(
-      `Quorum is lost, with ${etcd.left} of ${pluralize(etcd.all, 'etcd member')} available: writes and linearizable reads fail. ${carryOn}`,
+      `Quorum is lost, with ${etcd.left} of ${pluralize(etcd.all, 'etcd member')} available: writes and linearizable reads fail. ${containersUnaffected}`,
       etcd.down,
     );
-  const servers = of('kube-apiserver');
-  if (servers.all > 0 && servers.left === 0)
+  }
+
+  const servers = availabilityOf('kube-apiserver');
+  if (servers.all > 0 && servers.left === 0) {
     return stuck(
-      `No API server is running: kubectl, controllers and kubelets cannot read or change any object. ${carryOn}`,
+      `No API server is running: kubectl, controllers and kubelets cannot read or change any object. ${containersUnaffected}`,
       servers.down,
     );
-  const managers = of('kube-controller-manager');
-  if (managers.all > 0 && managers.left === 0)
+  }
+
+  const managers = availabilityOf('kube-controller-manager');
+  if (managers.all > 0 && managers.left === 0) {
     return stuck(
-      `No controller manager is running: changes to the desired state are stored, but no controller reconciles them. ${carryOn}`,
+      `No controller manager is running: changes to the desired state are stored, but no controller reconciles them. ${containersUnaffected}`,
       managers.down,
     );
-  const schedulers = of('kube-scheduler');
-  if (schedulers.all > 0 && schedulers.left === 0)
-    return stuck(`No scheduler is running: new pods stay Pending. ${carryOn}`, schedulers.down);
+  }
+
+  const schedulers = availabilityOf('kube-scheduler');
+  if (schedulers.all > 0 && schedulers.left === 0) {
+    return stuck(`No scheduler is running: new pods stay Pending. ${containersUnaffected}`, schedulers.down);
+  }
   return undefined;
 }

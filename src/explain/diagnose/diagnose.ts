@@ -104,8 +104,9 @@ export async function explain(
   let why = own && (await withHookOrder(reader, object, own));
   if (warnings) {
     const subject = await subjectOf(reader, key.kind, object);
-    why = await withEvidence(reader, subject, await withWarnings(reader, subject, why));
-    why &&= await withManager(reader, object, why);
+    why = await withWarnings(reader, subject, why);
+    why = await withEvidence(reader, subject, why);
+    if (why) why = await withManager(reader, object, why);
   }
   if (why && reader.silentNodes?.size) {
     const note = `${formatList([...reader.silentNodes].sort())} did not respond in time, so the checks could not tell whether logs, sockets or connections there show a problem.`;

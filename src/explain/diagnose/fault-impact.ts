@@ -44,52 +44,63 @@ export interface FaultImpact {
 const nodeGrace = 50_000;
 const toleration = 300_000;
 
-export function faultImpact(faulty: FaultyProcess, around: FaultContext): FaultImpact {
-  const outage = around.isControlPlane && controlPlaneOutage(faulty, around);
+export function faultImpact(faulty: FaultyProcess, context: FaultContext): FaultImpact {
+  const outage = context.isControlPlane ? controlPlaneOutage(faulty, context) : undefined;
   if (outage) return { sentence: outage };
-  const mild = mildly(faulty, around);
+  const mild = describeDegradation(faulty, context);
   if (mild) return { sentence: mild };
   if (faulty.how === 'full') {
-    const { sentence, ...rest } = faultImpact({ ...faulty, how: 'off' }, around);
+    const { sentence, ...rest } = faultImpact({ ...faulty, how: 'off' }, context);
     return { ...rest, sentence: `It stopped because a write to its full disk failed. ${sentence}` };
   }
-  if (faulty.role === 'node') return nodeOutlook(faulty, around);
+  if (faulty.role === 'node') return nodeImpact(faulty, context);
+
   const same =
-    faulty.role === 'etcd' ? etcdVoters(around.processes) : around.processes.filter(({ role }) => role === faulty.role);
-  if (faulty.role === 'etcd' && !same.some(({ name }) => name === faulty.name))
+    faulty.role === 'etcd'
+      ? etcdVoters(context.processes)
+      : context.processes.filter(({ role }) => role === faulty.role);
+  if (faulty.role === 'etcd' && !same.some(({ name }) => name === faulty.name)) {
     return { sentence: 'It is not a voter, so the quorum does not depend on it.' };
+  }
+
   const none = explainControlPlane(
     same.map((each) => (each.state === 'running' ? each : { ...each, state: 'killed' })),
   );
-  if (none) return { sentence: hangs(faulty) + none.sentence };
+  if (none) return { sentence: describeHang(faulty) + none.sentence };
   const others = same.filter(({ name, state }) => name !== faulty.name && state === 'running');
-  if (faulty.role === 'etcd') return { sentence: storeSentence(faulty, around, others.length, same.length) };
-  if (faulty.role === 'kube-apiserver')
-    return { sentence: `${hangs(faulty)}Requests go to ${formatList(others.map(({ name }) => name))}.` };
-  const { lease } = around;
+  if (faulty.role === 'etcd') return { sentence: describeEtcdFault(faulty, context, others.length, same.length) };
+  if (faulty.role === 'kube-apiserver') {
+    return { sentence: `${describeHang(faulty)}Requests go to ${formatList(others.map(({ name }) => name))}.` };
+  }
+
+  const { lease } = context;
   const successors = others.map(({ name }) => name).join(' or ');
-  if (lease?.holder === faulty.name)
+  if (lease?.holder === faulty.name) {
     return {
       sentence: `It was the leader. ${successors} is on standby and takes over once the Lease has not been renewed for 15 s.`,
       next: { text: `${successors} takes over`, at: lease.until },
     };
-  return { sentence: `${lease?.holder ?? successors} is the leader${others.length > 1 ? '' : ', with no standby'}.` };
+  }
+  const standby = others.length > 1 ? '' : ', with no standby';
+  return { sentence: `${lease?.holder ?? successors} is the leader${standby}.` };
 }
 
-const hangs = ({ how, role }: FaultyProcess) =>
+const describeHang = ({ how, role }: FaultyProcess) =>
   how === 'frozen' && role === 'kube-apiserver'
     ? 'It accepts requests but does not respond, so its clients hang until it resumes or they time out. '
     : '';
 
-function storeSentence(faulty: FaultyProcess, { storeLeader }: FaultContext, others: number, all: number): string {
-  const majority = Math.floor(all / 2) + 1;
+function describeEtcdFault(faulty: FaultyProcess, { storeLeader }: FaultContext, others: number, all: number): string {
+  const quorum = Math.floor(all / 2) + 1;
+  const be = others === 1 ? 'is' : 'are';
   const spare =
-    others > majority
+    others > quorum
       ? ''
-      : ` ${pluralize(others, 'member')} of ${all} ${others === 1 ? 'is' : 'are'} the minimum for a quorum: if one more fails, writes stop.`;
+      : ` ${pluralize(others, 'member')} of ${all} ${be} the minimum for a quorum: if one more fails, writes stop.`;
   const later = faulty.how === 'off' ? '' : ' When it returns, it catches up with the leader.';
-  if (!storeLeader || storeLeader === faulty.name)
+  if (!storeLeader || storeLeader === faulty.name) {
     return `The other ${others} members elect a leader after the election timeout. Writes wait until then; no acknowledged write is lost.${later}`;
+  }
   return `The leader ${storeLeader} has a quorum, so writes continue.${spare}${later}`;
 }
 
@@ -97,34 +108,41 @@ function storeSentence(faulty: FaultyProcess, { storeLeader }: FaultContext, oth
 function controlPlaneOutage({ how }: FaultyProcess, { processes }: FaultContext): string | undefined {
   const members = etcdVoters(processes);
   if (how === 'full') return 'Its etcd member exits at its next write, and crash-loops until there is space.';
-  if (how === 'cut' && members.length === 1)
+  if (how === 'cut' && members.length === 1) {
     return 'The control plane cannot reach the workers, and marks them NotReady after 50 s. Their containers keep running.';
+  }
   const hasQuorum = members.filter(({ state }) => state === 'running').length > members.length / 2;
   if (hasQuorum || !['off', 'cut', 'frozen'].includes(how)) return undefined;
   return 'The control plane is unavailable, so no pod is scheduled, replaced or evicted. Containers on the workers keep running.';
 }
 
-function nodeOutlook(
+function nodeImpact(
   { how, since }: FaultyProcess,
   { node, pods = 0, now = { date: since } }: FaultContext,
 ): FaultImpact {
   const ready = node?.status?.conditions?.find(({ type }) => type === 'Ready');
   // A Docker Engine keeps its containers running without the kubelet.
   const isDocker = node?.status?.nodeInfo?.containerRuntimeVersion?.startsWith('docker:');
-  const containers = {
+  const effects: Partial<Record<FaultKind, string>> = {
     off: 'Its containers have stopped',
     cut: 'Its containers are running but unreachable',
     frozen: 'Its containers are frozen',
-  }[isDocker ? 'cut' : (how as 'off')];
+  };
+  const containers = effects[isDocker ? 'cut' : how];
   const those = pods === 1 ? 'its pod' : `its ${pods} pods`;
-  if (ready?.status === 'True')
+  if (ready?.status === 'True') {
+    const be = pods === 1 ? 'is' : 'are';
+    const eviction = pods > 0 ? `; ${those} ${be} evicted 5 min later by default` : '';
     return {
-      sentence: `${containers}, and the control plane has not detected it yet. After 50 s without a heartbeat the node is marked NotReady${pods > 0 ? `; ${those} ${pods === 1 ? 'is' : 'are'} evicted 5 min later by default` : ''}.`,
+      sentence: `${containers}, and the control plane has not detected it yet. After 50 s without a heartbeat the node is marked NotReady${eviction}.`,
       next: { text: 'NotReady', at: dateAfter(since, nodeGrace, now) },
     };
+  }
+
   const changed = Date.parse(ready?.lastTransitionTime ?? '');
-  if (pods === 0 || Number.isNaN(changed))
+  if (pods === 0 || Number.isNaN(changed)) {
     return { sentence: `${containers}. The node is NotReady, so new pods are scheduled elsewhere.` };
+  }
   return {
     sentence: `${containers}. By default the cluster evicts ${those} after 5 min, except for DaemonSet pods. ReplicaSets replace theirs; StatefulSets wait for the node.`,
     next: { text: 'pods evicted', at: dateAfter(changed, toleration, now) },
@@ -132,32 +150,37 @@ function nodeOutlook(
 }
 
 /** Describes a fault that the process survives. */
-function mildly(
+function describeDegradation(
   { how, role, name, state }: FaultyProcess,
   { storeLeader, processes }: FaultContext,
 ): string | undefined {
   if (how === 'slow') {
-    if (role !== 'etcd')
+    if (role !== 'etcd') {
       return 'Its requests and responses are delayed. It is still running, so there is no failover unless its heartbeats time out.';
+    }
     const members = etcdVoters(processes);
     const others = members.filter((each) => each.name !== name && each.state === 'running');
-    if (storeLeader !== name && others.length <= members.length / 2)
+    if (storeLeader !== name && others.length <= members.length / 2) {
       return 'The other members have no quorum without it, so writes wait for it.';
+    }
     return storeLeader === name
       ? 'It is the leader, so every write waits for a delayed round trip. It remains the leader while its heartbeats keep arriving.'
       : 'The other members form a quorum without it, so commits do not wait for it.';
   }
-  if (how === 'lossy')
+  if (how === 'lossy') {
     return role === 'etcd'
       ? 'Raft retransmits lost messages, so writes are slower but no acknowledged write is lost. A follower that misses heartbeats for the election timeout starts an election.'
       : 'Some packets to and from its pods are dropped. TCP retransmits them, so connections slow down.';
-  if (how === 'skewed')
+  }
+  if (how === 'skewed') {
     return role === 'kube-controller-manager'
       ? 'While it is the leader, CronJobs run early and its timestamps are in the future. Leader election is unaffected: each process measures the Lease duration on its own clock.'
       : 'Its timestamps are in the future. Leader election and Leases are unaffected: each process measures durations on its own clock.';
-  if (how === 'full' && state === 'running')
+  }
+  if (how === 'full' && state === 'running') {
     return role === 'etcd'
       ? 'It can serve reads, but stops at its next disk write: a Raft member must persist its log and its vote.'
       : 'Its next disk write will fail.';
+  }
   return undefined;
 }

@@ -19,13 +19,15 @@ export async function explainJoinToken(reader: ClusterReader, token: { id: strin
     sentence: `The bootstrap token with the ID ${code(token.id)} ${problem}.`,
     fix,
   });
-  if (!secret)
+  if (!secret) {
     return invalid('does not exist. It is mistyped, or was deleted when it expired, by default after 24 hours');
+  }
   if (expirationOf(secret) <= reader.now) return invalid('has expired');
   for (const usage of ['signing', 'authentication'] as const) {
     const { key } = usableToken(secret, usage, reader.now) ?? {};
-    if (key !== token.key)
+    if (key !== token.key) {
       return invalid(key ? 'has another secret, the part after the dot' : `lacks the usage ${usage}`);
+    }
   }
   const sentence = 'The token is valid. A node can use it once the controller manager has signed cluster-info with it.';
   const stopped = explainControlPlane(reader.processes);

@@ -18,7 +18,7 @@ export interface RouterImpact {
 
 export function routerImpacts({ blockedUdpPorts: ports, mtu }: RouterFaults): RouterImpact[] {
   const impacts: RouterImpact[] = [];
-  if (ports)
+  if (ports) {
     impacts.push({
       field: 'blockedUdpPorts',
       title: `The router blocks UDP ${ports.join(', ')}`,
@@ -26,12 +26,14 @@ export function routerImpacts({ blockedUdpPorts: ports, mtu }: RouterFaults): Ro
         ? 'VXLAN packets are dropped, so pods in different racks cannot reach each other. The nodes still can, and stay Ready.'
         : 'Other traffic between racks is unaffected.',
     });
-  if (mtu)
+  }
+  if (mtu) {
     impacts.push({
       field: 'mtu',
       title: `The router’s MTU is ${mtu}`,
       sentence:
         'It drops larger packets without an ICMP error, so between racks small transfers work and large ones hang.',
     });
+  }
   return impacts;
 }

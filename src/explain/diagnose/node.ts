@@ -31,57 +31,83 @@ export function explainRemoval(node: string, { name, membership }: Process, proc
   return { sentence, fix: { text: 'Run this, and then `kubeadm join --control-plane` on the node.', command } };
 }
 
+/** "2 pods are by default evicted"; undefined if none is. */
+function describeEviction(pods: readonly Pod[]): string | undefined {
+  const evicted = pods.filter((pod) => !staysOnNode(pod)).length;
+  if (evicted === 0) return undefined;
+  const exceptions = evicted < pods.length ? ' (without static and DaemonSet pods)' : '';
+  const be = evicted === 1 ? 'is' : 'are';
+  return `${pluralize(evicted, 'pod')}${exceptions} ${be} by default evicted`;
+}
+
+/** What happens to the pods of an unreachable node, whose default toleration expires in `leftMs`. */
+function describePodOutcome(pods: readonly Pod[], leftMs: number): string {
+  if (pods.length === 0) return 'No pods are on it.';
+  const eviction = describeEviction(pods);
+  if (!eviction) return 'It has only static and DaemonSet pods, which are not evicted.';
+  if (leftMs > 0) return `Its ${eviction} in ${formatDuration(leftMs)}.`;
+  return 'The default toleration of five minutes has expired: pods without a longer one are evicted.';
+}
+
 export async function explainNode(reader: ClusterReader, node: Node): Promise<Explanation> {
   const { metadata, spec, status } = node;
   const allPods = await reader.list<Pod>('Pod');
   const pods = allPods.filter((pod) => pod.spec.nodeName === metadata.name);
-  const evicted = pods.filter((pod) => !staysOnNode(pod)).length;
-  const eviction = `${pluralize(evicted, 'pod')}${evicted < pods.length ? ' (without static and DaemonSet pods)' : ''} ${evicted === 1 ? 'is' : 'are'} by default evicted`;
   const process = reader.processes.find(({ name }) => name === metadata.name);
   const ready = status?.conditions?.find(({ type }) => type === 'Ready');
   const off = process && process.state !== 'running' && process.state !== 'starting';
   const fix = { text: 'Start the node.', start: metadata.name };
   if (ready?.status === 'True' && off) {
     const left = grace - elapsedSince(Date.parse(ready.lastHeartbeatTime ?? ''), reader.instant);
+    const when = left > 0 ? `in about ${formatDuration(left)}` : 'soon';
+    const eviction = describeEviction(pods);
+    const later = eviction ? `, and its ${eviction} five minutes later` : '';
     return {
       state: 'stuck',
-      sentence: `It is down, and the control plane has not detected it yet: it will be marked NotReady ${left > 0 ? `in about ${formatDuration(left)}` : 'soon'}${evicted > 0 ? `, and its ${eviction} five minutes later` : ''}.`,
+      sentence: `It is down, and the control plane has not detected it yet: it will be marked NotReady ${when}${later}.`,
       fix,
     };
   }
   if (ready?.status !== 'True') {
-    if (!ready)
+    if (!ready) {
       return { state: 'waiting', sentence: 'It has registered, but its kubelet has not reported a status yet.' };
+    }
     if (lacksPodNetwork(node)) return explainPodNetwork(reader, node, 'It is NotReady');
-    if (ready.status === 'False')
+    if (ready.status === 'False') {
       return (
         explainMissingCidr(reader, node) ?? {
           state: 'waiting',
           sentence: `Its kubelet reports that the node is not ready: ${ready.message ?? ''}.`,
         }
       );
+    }
     const silent = elapsedSince(Date.parse(ready.lastTransitionTime ?? ''), reader.instant);
-    const left = toleration - silent;
+    const cause = off ? ', because the node is down' : '';
+    const outcome = describePodOutcome(pods, toleration - silent);
     return {
       state: 'stuck',
-      sentence: `Its kubelet has stopped sending heartbeats${off ? ', because the node is down' : ''}. ${pods.length === 0 ? 'No pods are on it.' : evicted === 0 ? 'It has only static and DaemonSet pods, which are not evicted.' : left > 0 ? `Its ${eviction} in ${formatDuration(left)}.` : 'The default toleration of five minutes has expired: pods without a longer one are evicted.'}`,
+      sentence: `Its kubelet has stopped sending heartbeats${cause}. ${outcome}`,
       ...(off ? { fix } : {}),
     };
   }
+
   const short = (status?.conditions ?? [])
     .filter(({ type, status: on }) => pressures[type] && on === 'True')
     .map(({ type }) => pressures[type]!);
-  if (short.length > 0)
+  if (short.length > 0) {
     return {
       state: 'stuck',
       sentence: `It is low on ${formatList(short)}: new pods are scheduled there only if they tolerate its taint, and the kubelet may evict running ones.`,
     };
-  if (spec?.unschedulable)
+  }
+  if (spec?.unschedulable) {
     return {
       state: 'stuck',
       sentence: `It is ready, but cordoned: it keeps its ${pluralize(pods.length, 'pod')} and is unschedulable for new ones.`,
       fix: { text: 'Uncordon the node.', command: `kubectl uncordon ${metadata.name}` },
     };
+  }
+
   const sentence = `It is ready and runs ${pluralize(pods.length, 'pod')}.`;
   return explainKubeletSkew(node, allPods) ?? { state: 'ok', sentence };
 }

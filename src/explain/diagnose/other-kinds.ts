@@ -9,25 +9,24 @@ import { explainDeletion } from './deletion.ts';
 
 /** The fix for the first built-in object that blocks a namespace, among the resources that its condition lists. */
 async function unblock(reader: ClusterReader, namespace: string, remaining = ''): Promise<Fix | undefined> {
-  for (const { kind, plural, group } of resources)
-    if (remaining.includes(` ${plural}.${group} has `))
+  for (const { kind, plural, group } of resources) {
+    if (remaining.includes(` ${plural}.${group} has `)) {
       for (const object of await reader.list(kind, namespace)) {
         const fix = explainDeletion(object)?.fix;
         if (fix) return fix;
       }
+    }
+  }
   return undefined;
 }
 
 export async function explainNamespace(reader: ClusterReader, { metadata, status }: Namespace): Promise<Explanation> {
   if (!metadata.deletionTimestamp) return { state: 'ok', sentence: 'It is Active.' };
-  const left = status?.conditions?.find(
-    ({ type, status: on }) => type === 'NamespaceFinalizersRemaining' && on === 'True',
-  );
-  const content = status?.conditions?.find(
-    ({ type, status: on }) => type === 'NamespaceContentRemaining' && on === 'True',
-  );
-  const failure = status?.conditions?.find(({ type, status: on }) => /Failure$/.test(type) && on === 'True');
-  if (left)
+  const conditions = status?.conditions?.filter((each) => each.status === 'True') ?? [];
+  const left = conditions.find(({ type }) => type === 'NamespaceFinalizersRemaining');
+  const content = conditions.find(({ type }) => type === 'NamespaceContentRemaining');
+  const failure = conditions.find(({ type }) => type.endsWith('Failure'));
+  if (left) {
     return {
       state: 'stuck',
       sentence: `It is Terminating, blocked by objects in it that have finalizers: ${sentence(left.message ?? '')}`,
@@ -36,15 +35,16 @@ export async function explainNamespace(reader: ClusterReader, { metadata, status
       },
       facts: content?.message ? [content.message] : [],
     };
-  if (failure)
+  }
+  if (failure) {
     return {
       state: 'stuck',
       sentence: `It is Terminating, but some of its objects cannot be deleted: ${sentence(failure.message ?? '')}`,
     };
-  return {
-    state: 'waiting',
-    sentence: `It is Terminating: its objects are being deleted first.${content?.message ? ` ${sentence(content.message)}` : ''}`,
-  };
+  }
+
+  const remaining = content?.message ? ` ${sentence(content.message)}` : '';
+  return { state: 'waiting', sentence: `It is Terminating: its objects are being deleted first.${remaining}` };
 }
 
 export function explainVolume(volume: PersistentVolume): Explanation {
@@ -52,9 +52,10 @@ export function explainVolume(volume: PersistentVolume): Explanation {
   if (held) return held;
   const claim = volume.spec?.claimRef;
   const phase = volume.status?.phase;
-  if (phase === 'Bound')
+  if (phase === 'Bound') {
     return { state: 'ok', sentence: `It is bound to the PVC \`${claim?.namespace}/${claim?.name}\`.` };
-  if (phase === 'Released')
+  }
+  if (phase === 'Released') {
     return {
       state: 'stuck',
       sentence: `It is Released: its PVC \`${claim?.name}\` was deleted, and its reclaim policy is ${volume.spec?.persistentVolumeReclaimPolicy}. No other PVC can bind to it while it has a claimRef.`,
@@ -63,8 +64,10 @@ export function explainVolume(volume: PersistentVolume): Explanation {
         command: `kubectl patch pv ${volume.metadata.name} -p '{"spec":{"claimRef":null}}'`,
       },
     };
-  if (phase === 'Failed')
+  }
+  if (phase === 'Failed') {
     return { state: 'stuck', sentence: `It could not be reclaimed: ${sentence(volume.status?.message ?? '')}` };
+  }
   return { state: 'ok', sentence: 'It is Available: no PVC is bound to it.' };
 }
 
@@ -76,9 +79,10 @@ export function explainBudget(budget: PodDisruptionBudget): Explanation {
     expectedPods = 0,
     observedGeneration,
   } = budget.status ?? {};
-  if (observedGeneration === undefined)
+  if (observedGeneration === undefined) {
     return { state: 'waiting', sentence: 'The disruption controller has not computed its status yet.' };
-  if (expectedPods === 0)
+  }
+  if (expectedPods === 0) {
     return {
       state: 'stuck',
       sentence:
@@ -90,14 +94,17 @@ export function explainBudget(budget: PodDisruptionBudget): Explanation {
         command: `kubectl get pods${namespaceFlag(budget.metadata.namespace)} --show-labels`,
       },
     };
-  if (disruptionsAllowed > 0)
+  }
+  if (disruptionsAllowed > 0) {
     return {
       state: 'ok',
       sentence: `${pluralize(disruptionsAllowed, 'pod')} may be evicted now: ${currentHealthy} are healthy, ${desiredHealthy} must be.`,
     };
+  }
+  const be = currentHealthy === 1 ? 'is' : 'are';
   return {
     state: 'stuck',
-    sentence: `No pod may be evicted now, so \`kubectl drain\` waits: ${currentHealthy} of ${pluralize(expectedPods, 'pod')} ${currentHealthy === 1 ? 'is' : 'are'} healthy, and ${desiredHealthy} must stay so.`,
+    sentence: `No pod may be evicted now, so \`kubectl drain\` waits: ${currentHealthy} of ${pluralize(expectedPods, 'pod')} ${be} healthy, and ${desiredHealthy} must stay so.`,
     fix: {
       text:
         currentHealthy < expectedPods

@@ -4,7 +4,16 @@ import type { ClusterRole, PolicyRule, Role, RoleBinding } from '../../api/gener
 import { resources as builtIn } from '../../api/resources.ts';
 import { shellQuote } from '../../lib/shell-quote.ts';
 import { type ClusterReader, find, findSimilarName, type KubeObject } from '../cluster-reader.ts';
-import { code, type Explanation, type Finding, finding, formatList, namespaceFlag, stuckOn } from '../explanation.ts';
+import {
+  code,
+  type Explanation,
+  type Finding,
+  type Fix,
+  finding,
+  formatList,
+  namespaceFlag,
+  stuckOn,
+} from '../explanation.ts';
 
 interface DeniedRequest {
   /** The ServiceAccount's namespace. */
@@ -22,15 +31,16 @@ const describeCommand = ({ kind, metadata: { name, namespace } }: KubeObject) =>
   `kubectl describe ${kind?.toLowerCase()} ${shellQuote(name)}${namespace ? namespaceFlag(namespace) : ''}`;
 
 /** Whether a subject of a binding in the namespace `scope` stands for a user. */
-export const isSubject = (
+export function isSubject(
   { kind, name, namespace }: NonNullable<RoleBinding['subjects']>[number],
   scope: string | undefined,
   user: string,
   groups: readonly string[],
-): boolean =>
-  kind === 'Group'
-    ? groups.includes(name)
-    : user === (kind === 'User' ? name : `system:serviceaccount:${namespace ?? scope}:${name}`);
+): boolean {
+  if (kind === 'Group') return groups.includes(name);
+  if (kind === 'User') return user === name;
+  return user === `system:serviceaccount:${namespace ?? scope}:${name}`;
+}
 
 export const roleKey = ({ metadata, roleRef: { kind, name } }: RoleBinding) => ({
   kind,
@@ -39,72 +49,86 @@ export const roleKey = ({ metadata, roleRef: { kind, name } }: RoleBinding) => (
 });
 const covers = (values: readonly string[] = [], value: string) => values.includes('*') || values.includes(value);
 
+const denialMessage =
+  /User "system:serviceaccount:(?<namespace>[\w.-]+):(?<account>[\w.-]+)" cannot (?<verb>\w+) resource "(?<resource>[\w./-]+)"(?: in API group "(?<group>[\w.-]*)")?(?<where>.*)/;
+const endOfResourceName = /(?=\/|$)/;
+
 /** Parses upstream's RBAC denial message. */
 export async function forbiddenIn(reader: ClusterReader, line: string): Promise<Finding | undefined> {
-  const [, namespace, account = '', verb = '', resource = '', group = '', where = ''] =
-    /User "system:serviceaccount:([\w.-]+):([\w.-]+)" cannot (\w+) resource "([\w./-]+)"(?: in API group "([\w.-]*)")?(.*)/.exec(
-      line.replaceAll('\\"', '"'),
-    ) ?? [];
+  const match = denialMessage.exec(line.replaceAll('\\"', '"'));
+  const { namespace, account = '', verb = '', resource = '', group = '', where = '' } = match?.groups ?? {};
   if (!namespace) return undefined;
   const all = where.includes('cluster scope');
   const target = all ? undefined : (/in the namespace "([\w-]+)"/.exec(where)?.[1] ?? namespace);
   const denied = `Its ServiceAccount \`${account}\` was not allowed to ${verb} ${resource}${all ? ' at the cluster scope' : ''}.`;
-  const miss = await nearMiss(reader, { namespace, account, verb, resource, group, target });
+  const request = { namespace, account, verb, resource, group, target };
+  const miss = await nearMiss(reader, request);
   if (miss) return { ...miss, text: `${denied} ${miss.text}` };
   const text = `${denied} No RoleBinding or ClusterRoleBinding grants it that.`;
+  return { text, fix: await grantAccess(reader, request) };
+}
+
+/** The next step towards allowing a request: bind a role that allows it, or create one first. */
+async function grantAccess(reader: ClusterReader, request: DeniedRequest): Promise<Fix> {
+  const { namespace, account, verb, resource, group, target } = request;
   const roles = await reader.list<ClusterRole>('ClusterRole');
   const allows = ({ apiGroups = [], resources = [], verbs, resourceNames }: PolicyRule) =>
     !resourceNames?.length && apiGroups.includes(group) && resources.includes(resource) && verbs.includes(verb);
-  // one of its own, once it was made
+  // The account's own role exists once the advice below has been followed.
   const base = `${account}-${resource.replace('/', '-')}`;
   const isTaken = roles.some(({ metadata, rules }) => metadata.name === base && !rules?.some(allows));
   const own = isTaken ? `${base}-${verb}` : base;
   const role = ['view', 'edit', own].find((name) =>
     roles.some(({ metadata, rules }) => metadata.name === name && rules?.some(allows)),
   );
-  if (!role)
+  if (!role) {
+    const qualified = group ? resource.replace(endOfResourceName, `.${group}`) : resource;
     return {
-      text,
-      fix: {
-        text: 'Create a role that allows it, then bind it to the ServiceAccount.',
-        command: `kubectl create clusterrole ${own} --verb=${verb} --resource=${resource.replace(/(?=\/|$)/, group && `.${group}`)}`,
-      },
+      text: 'Create a role that allows it, then bind it to the ServiceAccount.',
+      command: `kubectl create clusterrole ${own} --verb=${verb} --resource=${qualified}`,
     };
-  const scope = all ? '' : namespaceFlag(target);
+  }
+
+  const kind = target ? 'rolebinding' : 'clusterrolebinding';
+  const name = role === own ? own : `${account}-${role}`;
+  const scope = target ? namespaceFlag(target) : '';
   return {
-    text,
-    fix: {
-      text: role === own ? 'Give it the role.' : `Give it the role ${role}, or one of your own that allows less.`,
-      command: `kubectl create ${all ? 'clusterrolebinding' : 'rolebinding'} ${role === own ? own : `${account}-${role}`} --clusterrole=${role} --serviceaccount=${namespace}:${account}${scope}`,
-    },
+    text: role === own ? 'Give it the role.' : `Give it the role ${role}, or one of your own that allows less.`,
+    command: `kubectl create ${kind} ${name} --clusterrole=${role} --serviceaccount=${namespace}:${account}${scope}`,
   };
 }
 
-/**
- * How a rule about the requested resource falls short: empty if it allows the request, undefined if it is about
- * something else.
- */
-export function ruleGap(
+/** `gap` says how a rule about the requested resource falls short. A rule about something else has none. */
+export type RuleCheck = { ok: true; gap?: undefined } | { ok: false; gap?: string };
+
+export function checkRule(
   { apiGroups, resources = [], verbs, resourceNames }: PolicyRule,
   { group, resource, verb }: Pick<DeniedRequest, 'group' | 'resource' | 'verb'>,
-): string | undefined {
+): RuleCheck {
+  const fallsShort = (gap: string): RuleCheck => ({ ok: false, gap });
   if (!covers(resources, resource)) {
     const similar = resources.find(
       (each) => resource.startsWith(`${each}/`) || [resource, resource.slice(0, -1)].includes(each.toLowerCase()),
     );
-    return similar && `lists the resource ${code(similar)}, not ${code(resource)}`;
+    if (!similar) return { ok: false };
+    return fallsShort(`lists the resource ${code(similar)}, not ${code(resource)}`);
   }
-  if (!covers(apiGroups, group))
-    return `lists ${resource} under the apiGroups ${JSON.stringify(apiGroups)}, not under "${group}"`;
-  if (!covers(verbs, verb)) return `allows ${formatList(verbs, 8)} on ${resource}, but not ${verb}`;
-  if (!resourceNames?.length) return '';
+  if (!covers(apiGroups, group)) {
+    return fallsShort(`lists ${resource} under the apiGroups ${JSON.stringify(apiGroups)}, not under "${group}"`);
+  }
+  if (!covers(verbs, verb)) return fallsShort(`allows ${formatList(verbs, 8)} on ${resource}, but not ${verb}`);
+  if (!resourceNames?.length) return { ok: true };
   const limited = `is limited to the resourceNames ${formatList(resourceNames.map(code))}`;
-  if (resource.includes('/')) return limited;
-  if (verb === 'create' || verb === 'deletecollection')
-    return `${limited}, which never match ${verb}: that request has no name in its URL, so it needs a rule without resourceNames`;
-  return verb === 'list' || verb === 'watch'
-    ? `${limited}, which match ${verb} only with --field-selector=metadata.name=NAME`
-    : limited;
+  if (resource.includes('/')) return fallsShort(limited);
+  if (verb === 'create' || verb === 'deletecollection') {
+    return fallsShort(
+      `${limited}, which never match ${verb}: that request has no name in its URL, so it needs a rule without resourceNames`,
+    );
+  }
+  if (verb === 'list' || verb === 'watch') {
+    return fallsShort(`${limited}, which match ${verb} only with --field-selector=metadata.name=NAME`);
+  }
+  return fallsShort(limited);
 }
 
 /** A binding that was probably meant to allow the request. */
@@ -112,76 +136,79 @@ async function nearMiss(reader: ClusterReader, request: DeniedRequest): Promise<
   const { namespace, account, target } = request;
   const own: Finding[] = [];
   const others: Finding[] = [];
-  for (const binding of [
+  const bindings = [
     ...(await reader.list<RoleBinding>('RoleBinding')),
     ...(await reader.list<RoleBinding>('ClusterRoleBinding')),
-  ]) {
+  ];
+  for (const binding of bindings) {
     const scope = binding.metadata.namespace;
     const subjects = (binding.subjects ?? []).map((each) => ({ ...each, namespace: each.namespace ?? scope }));
     const local = subjects.filter((each) => each.kind === 'ServiceAccount' && each.namespace === namespace);
     const sameName = subjects.find(({ name }) => name === account);
     if (!sameName && local.length === 0) continue;
     const role = await find<Role>(reader, roleKey(binding));
-    const gaps = (role?.rules ?? []).map((rule) => ruleGap(rule, request));
+    const checks = (role?.rules ?? []).map((rule) => checkRule(rule, request));
+    const isAllowed = checks.some(({ ok }) => ok);
+    const lastGap = checks.findLast(({ gap }) => gap)?.gap;
     const inScope = !scope || scope === target;
     const about = (text: string, advice: string) =>
       finding(`The ${title(binding)} ${text}.`, advice, describeCommand(binding));
+
     if (local.some(({ name }) => name === account)) {
-      if (!role)
-        own.push(
-          about(
-            `refers to the ${binding.roleRef.kind} ${code(binding.roleRef.name)}, which does not exist`,
-            'Create the role, or the binding again with the right roleRef.',
-          ),
-        );
-      else if (gaps.includes('') && inScope)
+      if (!role) {
+        const text = `refers to the ${binding.roleRef.kind} ${code(binding.roleRef.name)}, which does not exist`;
+        own.push(about(text, 'Create the role, or the binding again with the right roleRef.'));
+      } else if (isAllowed && inScope) {
         return { ...about('allows it now', 'Repeat the request.'), resolved: true };
-      else if (gaps.includes(''))
-        own.unshift(
-          about(
-            `applies only inside the namespace ${scope}`,
-            target ? `Bind the role in the namespace ${target}.` : 'Use a ClusterRole and a ClusterRoleBinding.',
-          ),
-        );
-      else if (gaps.some(Boolean))
-        own.push(finding(`The ${title(role)} ${gaps.findLast(Boolean)}.`, 'Correct the rule.', describeCommand(role)));
-    } else if (gaps.includes('') && inScope)
-      others.push(
-        sameName
-          ? about(
-              `grants it to ${sameName.kind === 'ServiceAccount' ? `${code(account)} of the namespace ${sameName.namespace}, not ${namespace}` : `a ${sameName.kind} of that name, not a ServiceAccount`}`,
-              'Correct the subject.',
-            )
-          : about(
-              `grants it to the ServiceAccount ${code(local[0]?.name ?? '')}, which this pod does not use`,
-              'Set serviceAccountName in the pod spec, or correct the subject.',
-            ),
-      );
+      } else if (isAllowed) {
+        const advice = target
+          ? `Bind the role in the namespace ${target}.`
+          : 'Use a ClusterRole and a ClusterRoleBinding.';
+        own.unshift(about(`applies only inside the namespace ${scope}`, advice));
+      } else if (lastGap) {
+        own.push(finding(`The ${title(role)} ${lastGap}.`, 'Correct the rule.', describeCommand(role)));
+      }
+      continue;
+    }
+
+    if (!isAllowed || !inScope) continue;
+    if (sameName) {
+      const grantee =
+        sameName.kind === 'ServiceAccount'
+          ? `${code(account)} of the namespace ${sameName.namespace}, not ${namespace}`
+          : `a ${sameName.kind} of that name, not a ServiceAccount`;
+      others.push(about(`grants it to ${grantee}`, 'Correct the subject.'));
+    } else {
+      const text = `grants it to the ServiceAccount ${code(local[0]?.name ?? '')}, which this pod does not use`;
+      others.push(about(text, 'Set serviceAccountName in the pod spec, or correct the subject.'));
+    }
   }
   return own[0] ?? others[0];
 }
 
 export function explainRole(role: Role): Explanation {
-  for (const { apiGroups = [], resources = [] } of role.rules ?? [])
+  for (const { apiGroups = [], resources = [] } of role.rules ?? []) {
     for (const name of resources.map((each) => each.split('/')[0] ?? '')) {
       const known = builtIn.filter(({ plural, kind }) => [plural, kind.toLowerCase()].includes(name.toLowerCase()));
       const [suggestion] = known;
       // A group with a dot may be an extension's, which can reuse a built-in name.
-      if (
-        !suggestion ||
-        apiGroups.some((group) => group.includes('.') && !builtIn.some((each) => each.group === group))
-      )
-        continue;
+      const hasExtensionGroup = apiGroups.some(
+        (group) => group.includes('.') && !builtIn.some((each) => each.group === group),
+      );
+      if (!suggestion || hasExtensionGroup) continue;
       const warn = (sentence: string): Explanation => ({ state: 'ok', warning: true, sentence });
-      if (!known.some(({ plural, group }) => plural === name && covers(apiGroups, group)))
+      if (!known.some(({ plural, group }) => plural === name && covers(apiGroups, group))) {
         return warn(
           `The rule for ${code(name)} in the apiGroups ${JSON.stringify(apiGroups)} matches no built-in resource: it is ${code(suggestion.plural)} in "${suggestion.group}".`,
         );
-      if (role.metadata.namespace && !suggestion.namespaced && name !== 'namespaces')
+      }
+      if (role.metadata.namespace && !suggestion.namespaced && name !== 'namespaces') {
         return warn(
           `${code(name)} are cluster-scoped, so only a ClusterRole with a ClusterRoleBinding can grant access to them.`,
         );
+      }
     }
+  }
   return { state: 'ok', sentence: 'Its rules apply to the subjects of the bindings that refer to it.' };
 }
 
@@ -189,29 +216,34 @@ export async function explainBinding(reader: ClusterReader, binding: RoleBinding
   const key = roleKey(binding);
   const scope = binding.metadata.namespace;
   const role = await find<Role>(reader, key);
-  if (!role)
+  if (!role) {
+    const similar = await findSimilarName(reader, key);
     return stuckOn(
       finding(
-        `It refers to the ${key.kind} ${code(key.name)}, which does not exist.${await findSimilarName(reader, key)}`,
+        `It refers to the ${key.kind} ${code(key.name)}, which does not exist.${similar}`,
         'Create the role, or the binding again with the right roleRef.',
       ),
     );
+  }
+
   const { subjects = [] } = binding;
   const rules = explainRole(role);
   const warnings = rules.warning ? [rules.sentence] : [];
-  for (const { kind, name, namespace = scope } of subjects)
-    if (kind === 'ServiceAccount' && !(await find(reader, { kind, name, namespace })))
+  for (const { kind, name, namespace = scope } of subjects) {
+    if (kind === 'ServiceAccount' && !(await find(reader, { kind, name, namespace }))) {
       warnings.push(`There is no ServiceAccount ${code(name)} in the namespace ${namespace}.`);
-  const to =
-    formatList(
-      subjects.map(({ kind, name, namespace }) => `the ${kind} ${code(namespace ? `${namespace}/${name}` : name)}`),
-    ) || 'no subject';
+    }
+  }
+
+  const grantees = subjects.map(({ kind, name, namespace }) => {
+    const qualified = namespace ? `${namespace}/${name}` : name;
+    return `the ${kind} ${code(qualified)}`;
+  });
+  const to = formatList(grantees) || 'no subject';
+  const where = scope ? `only inside the namespace ${scope}` : 'cluster-wide';
   return {
     state: 'ok',
     warning: warnings.length > 0,
-    sentence: [
-      `It grants the ${title(role)} to ${to}, ${scope ? `only inside the namespace ${scope}` : 'cluster-wide'}.`,
-      ...warnings,
-    ].join(' '),
+    sentence: [`It grants the ${title(role)} to ${to}, ${where}.`, ...warnings].join(' '),
   };
 }

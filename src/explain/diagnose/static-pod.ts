@@ -12,12 +12,15 @@ type Cause = Pick<Explanation, 'sentence' | 'fix'>;
 const decode = (bytes: Uint8Array) => new TextDecoder().decode(bytes);
 const code = (text: string) => `\`${text.trim().replaceAll('`', "'").slice(0, 300)}\``;
 
+const klogHeader = /^[IWEF]\d{4} .*?\] /;
+const etcdLogEntry = /^\{"level".*,"msg":"(.*)"\}\s*$/;
+const pathInFlag = /=(\/.+)/;
+
 /** Without klog's header or etcd's JSON fields. */
 async function lastLogLine({ runtime }: StaticPodHost, id: string): Promise<string> {
-  for await (const { content } of runtime.logs(id, { tailLines: 1 }))
-    return decode(content)
-      .replace(/^[IWEF]\d{4} .*?\] /, '')
-      .replace(/^\{"level".*,"msg":"(.*)"\}\s*$/, '$1');
+  for await (const { content } of runtime.logs(id, { tailLines: 1 })) {
+    return decode(content).replace(klogHeader, '').replace(etcdLogEntry, '$1');
+  }
   return '';
 }
 
@@ -25,7 +28,7 @@ export async function inspectStaticPod(host: StaticPodHost, component: string): 
   const path = `/etc/kubernetes/manifests/${component}.yaml`;
   const fix = { text: "Read the kubelet's log.", command: `ssh ${host.name} journalctl -u kubelet -n 20` };
   const manifest = await host.files.read(path);
-  if (!manifest)
+  if (!manifest) {
     return {
       sentence: `The static pod manifest ${code(path)} is missing on ${host.name}.`,
       fix: {
@@ -33,6 +36,8 @@ export async function inspectStaticPod(host: StaticPodHost, component: string): 
         command: `ssh ${host.name} ls /etc/kubernetes/manifests`,
       },
     };
+  }
+
   let pod: Partial<Pod> | undefined;
   try {
     pod = parseYaml(decode(manifest))[0]?.value as typeof pod;
@@ -43,17 +48,21 @@ export async function inspectStaticPod(host: StaticPodHost, component: string): 
     .filter(({ labels }) => labels['io.kubernetes.pod.name'] === `${pod?.metadata?.name}-${host.name}`)
     .sort((a, b) => b.createdAt - a.createdAt);
   if (!latest) return { sentence: `The kubelet on ${host.name} has not started a container from ${code(path)}.`, fix };
+
   const { id, state, exitCode, message } = latest;
   const line = (await lastLogLine(host, id)) || message;
   const outcome = state === 'exited' ? `exited with code ${exitCode}` : 'has not finished starting';
-  const sentence = `The ${component} container on ${host.name} ${outcome}.${line && ` Last message: ${code(line)}`}`;
+  let sentence = `The ${component} container on ${host.name} ${outcome}.`;
+  if (line) sentence += ` Last message: ${code(line)}`;
+
   const { command = [], volumeMounts = [] } = pod?.spec?.containers?.[0] ?? {};
-  const file = command.map((flag) => /=(\/.+)/.exec(flag)?.[1]).find((value) => value && line.includes(value));
-  if (file && !volumeMounts.some((it) => file.startsWith(it.mountPath)) && (await host.files.read(file)))
+  const file = command.map((flag) => pathInFlag.exec(flag)?.[1]).find((value) => value && line.includes(value));
+  if (file && !volumeMounts.some((it) => file.startsWith(it.mountPath)) && (await host.files.read(file))) {
     return {
       sentence: `${sentence} The file ${code(file)} exists on the node, but is not mounted in the container.`,
       fix: { text: `Add a hostPath volume and a volumeMount for it to ${code(path)} on ${host.name}.` },
     };
+  }
   return {
     sentence,
     fix: {
@@ -68,9 +77,10 @@ export async function explainStaticPod(
   process: Process,
   processes: readonly Process[],
 ): Promise<Cause> {
-  const [{ name }, { role, state: own }] = [host, process];
+  const { name } = host;
+  const { role } = process;
   const state = processes.find((each) => each.name === name)?.state;
-  if (own === 'absent') {
+  if (process.state === 'absent') {
     const text = 'Log in, and run `kubeadm init`, one of its phases, or `kubeadm join --control-plane`.';
     return { sentence: `kubeadm has not set up ${role} on ${name}.`, fix: { text, command: `ssh ${name}` } };
   }

@@ -13,6 +13,8 @@ import { lacksPodNetwork } from './network/pod-network.ts';
 
 /** How long something may take before it is called stuck, in ms of cluster time. */
 const gracePeriodMs = 8000;
+const maxCandidates = 30;
+const maxCustomCandidates = 15;
 
 export interface Stuck {
   key?: ObjectKey;
@@ -45,11 +47,11 @@ async function candidates(
     elapsedSince(Date.parse(metadata.creationTimestamp ?? ''), reader.instant) > gracePeriodMs;
   const seen = <T extends KubeObject>(objects: readonly T[]) =>
     objects.filter((each) => inView(each.metadata.namespace) && old(each));
-  const nodes = (await reader.list<Node>('Node')).filter(
-    (node) =>
-      node.status?.conditions?.find(({ type }) => type === 'Ready')?.status === 'Unknown' ||
-      ((lacksPodNetwork(node) || (!isReady(node) && !node.spec?.podCIDR)) && old(node)),
-  );
+  const nodes = (await reader.list<Node>('Node')).filter((node) => {
+    const isUnreachable = node.status?.conditions?.find(({ type }) => type === 'Ready')?.status === 'Unknown';
+    const hasNoNetwork = lacksPodNetwork(node) || (!isReady(node) && !node.spec?.podCIDR);
+    return isUnreachable || (hasNoNetwork && old(node));
+  });
   const deployments = seen(await reader.list<Deployment>('Deployment')).filter(
     ({ spec, status }) =>
       (status?.readyReplicas ?? 0) < (spec?.replicas ?? 1) || (status?.updatedReplicas ?? 0) < (spec?.replicas ?? 1),
@@ -64,8 +66,6 @@ async function candidates(
   const ingresses = seen(await reader.list('Ingress'));
   const custom = await Promise.all((await addonDiagnoses(reader)).map((addon) => addon.candidates?.(reader) ?? []));
   // Custom resources come before the Deployments that they own, but must not crowd the others out.
-  return [...nodes, ...seen(custom.flat()).slice(0, 15), ...deployments, ...pods, ...services, ...ingresses].slice(
-    0,
-    30,
-  );
+  const customResources = seen(custom.flat()).slice(0, maxCustomCandidates);
+  return [...nodes, ...customResources, ...deployments, ...pods, ...services, ...ingresses].slice(0, maxCandidates);
 }

@@ -11,6 +11,8 @@ import { changedConfiguration } from './pods/changed-inputs.ts';
 import { outdatedPod } from './workloads/pod-replacement.ts';
 import { workloadsOf } from './workloads/pod-template.ts';
 
+const maxOwners = 4;
+
 async function olderThanInputs(reader: ClusterReader, pod: Pod): Promise<(Finding | string | undefined)[]> {
   const outdated = await outdatedPod(reader, pod);
   if (!outdated) return [await changedImage(reader, pod), await changedConfiguration(reader, pod)];
@@ -28,12 +30,17 @@ export async function unappliedChanges(reader: ClusterReader, all: readonly Pod[
     .sort((a, b) => (a.metadata.creationTimestamp ?? '').localeCompare(b.metadata.creationTimestamp ?? ''));
   // The oldest pod of each owner stands for the others.
   const ownerOf = ({ metadata }: Pod) => metadata.ownerReferences?.[0]?.uid ?? metadata.uid;
-  const oldest = pods.filter((pod, i) => pods.findIndex((each) => ownerOf(each) === ownerOf(pod)) === i).slice(0, 4);
+  const isFirstOfOwner = (pod: Pod, index: number) =>
+    pods.findIndex((each) => ownerOf(each) === ownerOf(pod)) === index;
+  const oldest = pods.filter(isFirstOfOwner).slice(0, maxOwners);
   const found: (Finding | string | undefined)[] = [];
   for (const pod of oldest) found.push(...(await olderThanInputs(reader, pod)));
   if (pods.length === 0) return [];
   for (const addon of await addonDiagnoses(reader)) found.push(...((await addon.unapplied?.(reader, pods)) ?? []));
-  for (const policy of await reader.list<NetworkPolicy>('NetworkPolicy'))
+  for (const policy of await reader.list<NetworkPolicy>('NetworkPolicy')) {
     found.push(await missedByPolicy(reader, policy, policy.spec.podSelector?.matchLabels, oldest));
-  return found.flatMap((each) => (typeof each === 'object' ? { unapplied: true, ...each } : (each ?? [])));
+  }
+  return found
+    .filter((each) => each !== undefined)
+    .map((each) => (typeof each === 'string' ? each : { unapplied: true, ...each }));
 }

@@ -5,6 +5,11 @@ import { quantityMilliValue, tryParseQuantity } from '../../api/quantity.ts';
 import { type Finding, finding } from '../explanation.ts';
 
 const byteFields = /(?:^|\.)(?:memory|storage|ephemeral-storage|sizeLimit)$/;
+const cpuFields = /(?:^|\.)cpu$/;
+const modeFields = /\.(?:defaultMode|mode)$/;
+const octalModes = /^(?:400|440|444|500)$/;
+const milliOrNoSuffix = /[\dm]$/;
+const minPlausibleBytes = 2 ** 16;
 /** Fields whose keys are the user's own, and ratios. */
 const skipped = /^(?:metadata|selector|matchLabels|nodeSelector|volumeAttributes|maxLimitRequestRatio)$/;
 
@@ -14,22 +19,28 @@ export function unitMistake(field: string, value: string | number | undefined): 
   const text = String(value);
   const amount = quantityMilliValue(quantity) / 1000;
   const written = `\`${field}: ${text}\``;
-  if (byteFields.test(field) && amount > 0 && amount < 2 ** 16 && /[\dm]$/.test(text))
+  const number = Number.parseFloat(text);
+  if (byteFields.test(field) && amount > 0 && amount < minPlausibleBytes && milliOrNoSuffix.test(text)) {
+    const reason = text.endsWith('m') ? 'the suffix m is milli, not mega' : 'a number without a suffix counts bytes';
+    const suffix = number < 16 ? 'Gi' : 'Mi';
     return finding(
-      `${written} means ${amount} bytes: ${text.endsWith('m') ? 'the suffix m is milli, not mega' : 'a number without a suffix counts bytes'}.`,
-      `Use the suffix Mi or Gi, as in ${Number.parseFloat(text)}${Number.parseFloat(text) < 16 ? 'Gi' : 'Mi'}.`,
+      `${written} means ${amount} bytes: ${reason}.`,
+      `Use the suffix Mi or Gi, as in ${number}${suffix}.`,
     );
+  }
+
   // A quota may well count hundreds of CPUs.
-  if (/(?:^|\.)cpu$/.test(field) && amount >= (field.startsWith('hard.') ? 1e6 : 100))
-    return finding(
-      `${written} means ${amount} whole CPUs.`,
-      `For millicores use the suffix m, as in ${text.endsWith('k') ? amount : Number.parseFloat(text)}m.`,
-    );
-  if (/\.(?:defaultMode|mode)$/.test(field) && /^(?:400|440|444|500)$/.test(text))
+  const implausibleCpus = field.startsWith('hard.') ? 1e6 : 100;
+  if (cpuFields.test(field) && amount >= implausibleCpus) {
+    const millicores = text.endsWith('k') ? amount : number;
+    return finding(`${written} means ${amount} whole CPUs.`, `For millicores use the suffix m, as in ${millicores}m.`);
+  }
+  if (modeFields.test(field) && octalModes.test(text)) {
     return finding(
       `${written} is decimal, which gives the permissions 0${amount.toString(8)}.`,
       `For octal, write 0${text} in YAML.`,
     );
+  }
   return undefined;
 }
 

@@ -21,7 +21,8 @@ export function explainKubeletSkew({ metadata, status }: Node, pods: readonly Po
     ({ metadata: it }) => it.namespace === 'kube-system' && it.labels?.['component'] === 'kube-apiserver',
   );
   const server = Math.min(...servers.map(({ spec }) => minorOf(spec.containers[0]?.image ?? '')));
-  if (!(minorOf(kubelet) > server)) return undefined;
+  const isNewer = minorOf(kubelet) > server;
+  if (!isNewer) return undefined;
   return {
     state: 'ok',
     warning: true,

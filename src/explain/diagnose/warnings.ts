@@ -42,12 +42,14 @@ async function builtInWarnings(
 }
 
 async function terminatingPod(reader: ClusterReader, { metadata }: KubeObject): Promise<Pod | undefined> {
-  for (const pod of await reader.list<Pod>('Pod', metadata.namespace))
+  for (const pod of await reader.list<Pod>('Pod', metadata.namespace)) {
     if (
       pod.metadata.deletionTimestamp &&
       (await ownersOf(reader, pod)).some((each) => each.metadata.uid === metadata.uid)
-    )
+    ) {
       return pod;
+    }
+  }
   return undefined;
 }
 
@@ -75,8 +77,9 @@ async function portabilityOfUsers(reader: ClusterReader, subject: Subject): Prom
     const pod = (await reader.list<Pod>('Pod', event.metadata.namespace)).find(
       ({ metadata }) => metadata.uid === event.involvedObject.uid && !metadata.deletionTimestamp,
     );
-    if (pod && mentions(subject, pod).some((words) => event.message?.includes(words)))
+    if (pod && mentions(subject, pod).some((words) => event.message?.includes(words))) {
       found.push({ ...portabilityFinding(event), field: `Pod ${pod.metadata.namespace}/${pod.metadata.name}` });
+    }
   }
   return found;
 }
@@ -88,10 +91,46 @@ async function portabilityWarnings(reader: ClusterReader, subject: Subject): Pro
   for (const each of [object, ...pods.slice(0, 1)]) {
     const edits = (each.metadata.managedFields ?? []).filter(({ manager }) => /^(?:kubectl|helm)/.test(manager ?? ''));
     const edited = each.kind === 'Pod' ? 0 : Math.max(0, ...edits.map(({ time = '' }) => Date.parse(time) || 0));
-    for (const event of await eventsAbout(reader, each))
+    for (const event of await eventsAbout(reader, each)) {
       if (event.reason === portabilityReason && timeOfEvent(event) >= edited) found.push(portabilityFinding(event));
+    }
   }
   return [...found, ...(await portabilityOfUsers(reader, subject))];
+}
+
+const replicatedKinds = /^(?:Deployment|\w+Set)$/;
+const programKinds = /^(?:Pod|Deployment|\w+Set|Job)$/;
+/** Every built-in kind but NetworkPolicy, and custom resources that route requests. */
+const kindsWithUnappliedChanges = /^(?!NetworkPolicy)\w+$|^(?:\w+Route|VirtualService)\./;
+
+/** Facts, which are strings, and findings about the subject's pods, their policies and their storage. */
+async function podNotes(reader: ClusterReader, subject: Subject, own: Explanation): Promise<(Finding | string)[]> {
+  const { kind, object } = subject;
+  const policies = kind === 'Service' ? await ingressLimits(reader, object as Service, subject.pods) : undefined;
+  const pod = own.state === 'ok' && kind !== 'Namespace' ? subject.pods[0] : undefined;
+  const terminating = pod && replicatedKinds.test(kind) ? await terminatingPod(reader, object) : undefined;
+  const ignored = terminating && (await ignoredSignal(reader, terminating));
+
+  const notes = [policies];
+  const admitsNoClient = typeof policies === 'object';
+  if (pod && !admitsNoClient) notes.push(await untranslatedPolicyPort(reader, pod));
+  if (pod && kindsWithUnappliedChanges.test(kind)) notes.push(...(await unappliedChanges(reader, subject.pods)));
+  notes.push(...(await dataPlacement(reader, subject)));
+  if (ignored) notes.push(`The pod ${terminating.metadata.name} is terminating. ${ignored.text} ${ignored.fix.text}`);
+  if (pod && programKinds.test(kind)) notes.push(await bufferedOutput(reader, pod));
+  return notes.filter((note) => note !== undefined);
+}
+
+/** Drops the findings that `summary` or an earlier finding includes, and prefixes the others with their field. */
+function distinctFindings(found: readonly Finding[], summary: string): Finding[] {
+  const earlier = [summary];
+  const distinct: Finding[] = [];
+  for (const { field, text, ...rest } of found) {
+    const isRepeated = earlier.some((each) => each.includes(text));
+    if (!isRepeated) distinct.push({ ...rest, text: field ? `${field}: ${text}` : text });
+    earlier.push(text);
+  }
+  return distinct;
 }
 
 /** @param own undefined for a kind without checks */
@@ -103,20 +142,8 @@ export async function withWarnings(
   const { kind, object } = subject;
   const warnings = await portabilityWarnings(reader, subject);
   if (!own) return warnings[0] && { state: 'ok', warning: true, sentence: warnings[0].text, fix: warnings[0].fix };
-  const policies = kind === 'Service' ? await ingressLimits(reader, object as Service, subject.pods) : undefined;
-  const [pod] = own.state === 'ok' && kind !== 'Namespace' ? subject.pods : [];
-  const terminating = pod && /^(?:Deployment|\w+Set)$/.test(kind) && (await terminatingPod(reader, object));
-  const ignored = terminating && (await ignoredSignal(reader, terminating));
-  const notes = [
-    policies,
-    pod && typeof policies !== 'object' && (await untranslatedPolicyPort(reader, pod)),
-    ...(pod && /^(?!NetworkPolicy)\w+$|^(?:\w+Route|VirtualService)\./.test(kind)
-      ? await unappliedChanges(reader, subject.pods)
-      : []),
-    ...(await dataPlacement(reader, subject)),
-    ignored && `The pod ${terminating.metadata.name} is terminating. ${ignored.text} ${ignored.fix.text}`,
-    pod && /^(?:Pod|Deployment|\w+Set|Job)$/.test(kind) && (await bufferedOutput(reader, pod)),
-  ];
+
+  const notes = await podNotes(reader, subject, own);
   const stated = notes.filter((each) => typeof each === 'string');
   const why = stated.length > 0 ? { ...own, facts: [...(own.facts ?? []), ...stated] } : own;
   const found = splitKind(kind).group ? [] : await builtInWarnings(reader, object, why);
@@ -125,20 +152,18 @@ export async function withWarnings(
     ...warnings,
     ...(await chartWarnings(reader, object)),
   );
-  for (const addon of await addonDiagnoses(reader, kind))
+  for (const addon of await addonDiagnoses(reader, kind)) {
     found.push(...((await addon.warnings?.(reader, object, why, kind)) ?? []));
-  const [first, ...rest] = found
-    .filter(
-      ({ text }, i) =>
-        ![why.sentence, ...found.slice(0, i).map((each) => each.text)].some((earlier) => earlier.includes(text)),
-    )
-    .map(({ field, text, ...rest }) => ({ ...rest, text: field ? `${field}: ${text}` : text }));
+  }
+
+  const [first, ...rest] = distinctFindings(found, why.sentence);
   if (!first) return why;
   const facts = (findings: Finding[]) => [
     ...findings.map(({ text, fix }) => `${text} ${fix.text}`),
     ...(why.facts ?? []),
   ];
   if (why.state !== 'ok') return { ...why, facts: facts([first, ...rest]) };
+
   const { text, fix, inTls, unapplied } = first;
   return { ...why, warning: true, sentence: `${why.sentence} ${text}`, fix, inTls, unapplied, facts: facts(rest) };
 }

@@ -4,7 +4,7 @@ import type { Container, ContainerStatus, Pod } from '../../api/generated/types.
 import { elapsedSince } from '../../lib/async/date-steps.ts';
 import { pluralize } from '../../lib/pluralize.ts';
 import { argsOf, type ClusterReader } from '../cluster-reader.ts';
-import { followError } from '../diagnose/pods/environment.ts';
+import { followError } from '../diagnose/pods/error-origin.ts';
 import { errorInLog, isCheckable, recentTimeoutMs } from '../diagnose/pods/log-errors.ts';
 import { type Line, readLog } from '../diagnose/pods/log-lines.ts';
 import { containersOf } from '../diagnose/pods/pod.ts';
@@ -154,7 +154,7 @@ export const logEvidence: EvidenceSource = async (reader, subject) => {
   const read = new Set<string>();
   const failures = await Promise.all(
     podSample(subject).flatMap((pod) =>
-      containersOf(pod).map(async ([spec, status]) => {
+      containersOf(pod).map(async ({ spec, status }) => {
         const isRunningOrSucceeded = status.state?.running || status.state?.terminated?.exitCode === 0;
         if (!isRunningOrSucceeded) return [];
         const lines = await readLog(reader, pod, spec.name);

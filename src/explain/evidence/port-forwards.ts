@@ -17,7 +17,7 @@ async function failedForward(reader: ClusterReader, pod: Pod): Promise<Evidence[
   if (!last?.failed) return [];
   const { port, time } = last;
   const closed = await checkPort(reader, pod, port);
-  if (typeof closed === 'string') return [];
+  if (closed.state !== 'closed') return [];
   const role = await servicePortRole(reader, pod, port);
   const roleNote = role ? ` ${port} is ${role}.` : '';
   const alternative = closed.alternative ? `, ${closed.alternative}` : '';

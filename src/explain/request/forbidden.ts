@@ -4,7 +4,7 @@ import type { PolicyRule, Role, RoleBinding } from '../../api/generated/types.ts
 import { resources as builtIn } from '../../api/resources.ts';
 import { shellQuote } from '../../lib/shell-quote.ts';
 import { type ClusterReader, find, keyOf } from '../cluster-reader.ts';
-import { isSubject, roleKey, ruleGap } from '../diagnose/rbac.ts';
+import { checkRule, isSubject, type RuleCheck, roleKey } from '../diagnose/rbac.ts';
 import { code, formatList, namespaceFlag } from '../explanation.ts';
 import type { Cause, Step } from './model.ts';
 
@@ -62,14 +62,15 @@ function impliedGroups(user: string): string[] {
   return ['system:serviceaccounts', `system:serviceaccounts:${account.namespace}`, 'system:authenticated'];
 }
 
-/** Like `ruleGap`, but compares resourceNames with the request's name. */
-function gapOf(rule: PolicyRule, denial: Denial): string | undefined {
+/** Like `checkRule`, but compares resourceNames with the request's name. */
+function checkNamedRule(rule: PolicyRule, denial: Denial): RuleCheck {
   const { resourceNames = [], ...unnamed } = rule;
   const { name } = denial;
-  if (!name) return ruleGap(rule, denial);
-  const gap = ruleGap(unnamed, denial);
-  if (gap !== '' || resourceNames.length === 0 || resourceNames.includes(name)) return gap;
-  return `is limited to the resourceNames ${formatList(resourceNames.map(code))}, without ${code(name)}`;
+  if (!name) return checkRule(rule, denial);
+  const check = checkRule(unnamed, denial);
+  if (!check.ok || resourceNames.length === 0 || resourceNames.includes(name)) return check;
+  const gap = `is limited to the resourceNames ${formatList(resourceNames.map(code))}, without ${code(name)}`;
+  return { ok: false, gap };
 }
 
 function grant({ user, verb, resource, group, namespace }: Denial): Cause['fix'] {
@@ -125,8 +126,9 @@ async function checkBinding(
   if (!subject) return undefined;
 
   const role = await find<Role>(reader, roleKey(binding));
-  const gaps = (role?.rules ?? []).map((rule) => gapOf(rule, denial));
-  const roleAllows = gaps.includes('');
+  const checks = (role?.rules ?? []).map((rule) => checkNamedRule(rule, denial));
+  const roleAllows = checks.some(({ ok }) => ok);
+  const gaps = checks.map(({ gap }) => gap);
   const inScope = !scope || scope === namespace;
   const title = `The ${binding.kind} ${code(binding.metadata.name)}`;
   const roleTitle = `the ${binding.roleRef.kind} ${code(binding.roleRef.name)}`;

@@ -130,8 +130,8 @@ export async function notListeningYet(reader: ClusterReader, { upstream = '' }: 
   const pod = await podAt(reader, withoutPort(upstream));
   if (!pod) return undefined;
   const port = await checkPort(reader, pod, Number(upstream.split(':').at(-1)));
-  const isOpen = port === 'open';
-  const isStarting = typeof port === 'object' && port.starting;
+  const isOpen = port.state === 'open';
+  const isStarting = port.state === 'closed' && port.starting;
   if (!isOpen && !isStarting) return undefined;
 
   const when = isOpen ? 'then. It listens now' : 'yet';

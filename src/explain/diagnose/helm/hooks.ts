@@ -17,6 +17,17 @@ function needs(pod: Pod, kind: string, name: string): boolean {
   return kind === 'Service' && words.includes(name);
 }
 
+const manifestKind = /^kind: *"?(\w+)/m;
+const manifestName = /^metadata:.*?[\s{]name: *["']?([\w.-]+)/ms;
+
+function hookAdvice(hook: KubeObject, event: string, kind: string): string {
+  const earlier = `make the ${kind} a ${event} hook with a lower helm.sh/hook-weight`;
+  const later = `make the ${hook.kind} a ${event.replace('pre', 'post')} hook`;
+  const options = kind === 'Service' ? later : `${later}, or ${earlier}`;
+  const repeat = event === 'pre-install' ? 'uninstall the release and install it' : 'upgrade';
+  return `In the chart, ${options}. Then ${repeat} again. Do not create the ${kind} yourself: Helm refuses to take it over.`;
+}
+
 export async function withHookOrder(reader: ClusterReader, object: KubeObject, why: Explanation): Promise<Explanation> {
   if (why.state === 'ok' || (object.kind !== 'Job' && object.kind !== 'Pod')) return why;
   const hook = (await ownersOf(reader, object)).at(-1) ?? object;
@@ -28,23 +39,17 @@ export async function withHookOrder(reader: ClusterReader, object: KubeObject, w
     const own = hooks?.find(({ kind, name }) => kind === hook.kind && name === hookName);
     if (!own) continue;
     const ordinary = manifest.split(/^---/m).map((text) => ({
-      kind: /^kind: *"?(\w+)/m.exec(text)?.[1] ?? '',
-      name: /^metadata:.*?[\s{]name: *["']?([\w.-]+)/ms.exec(text)?.[1] ?? '',
+      kind: manifestKind.exec(text)?.[1] ?? '',
+      name: manifestName.exec(text)?.[1] ?? '',
     }));
-    for (const { kind, name } of [
-      ...ordinary,
-      ...(hooks ?? []).filter(({ weight = 0 }) => weight >= (own.weight ?? 0)),
-    ]) {
+    const laterHooks = (hooks ?? []).filter(({ weight = 0 }) => weight >= (own.weight ?? 0));
+    for (const { kind, name } of [...ordinary, ...laterHooks]) {
       if (!needs(pod, kind, name) || (await find(reader, { kind, namespace, name }))) continue;
-      const earlier = `make the ${kind} a ${event} hook with a lower helm.sh/hook-weight`;
-      const later = `make the ${hook.kind} a ${event.replace('pre', 'post')} hook`;
       return {
         ...why,
         state: 'stuck',
         sentence: `${why.sentence} The ${hook.kind} is a ${event} hook of the Helm release ${code(release)}, and Helm creates the chart's ${kind} ${code(name)} only after this hook has finished.`,
-        fix: {
-          text: `In the chart, ${later}${kind === 'Service' ? '' : `, or ${earlier}`}. Then ${event === 'pre-install' ? 'uninstall the release and install it' : 'upgrade'} again. Do not create the ${kind} yourself: Helm refuses to take it over.`,
-        },
+        fix: { text: hookAdvice(hook, event, kind) },
       };
     }
   }

@@ -19,6 +19,12 @@ export interface Release {
   hooks?: { kind: string; name: string; events: string[]; weight?: number }[];
 }
 
+/** Helm encodes the gzipped JSON in base64, and the Secret encodes that again. */
+async function decode(data: string): Promise<Release> {
+  const json = await gunzip(bytesOfBase64(atob(data)));
+  return JSON.parse(new TextDecoder().decode(json));
+}
+
 /** The latest revision of each release in a namespace, or of the named one. */
 export async function releasesIn(reader: ClusterReader, namespace: string | undefined, name?: string) {
   const revision = ({ metadata }: Secret) => Number(metadata.labels?.['version']);
@@ -26,16 +32,15 @@ export async function releasesIn(reader: ClusterReader, namespace: string | unde
     .filter(({ type, metadata }) => type === 'helm.sh/release.v1' && (!name || metadata.labels?.['name'] === name))
     .sort((a, b) => revision(a) - revision(b));
   const latest = new Map(secrets.map(({ metadata, data }) => [metadata.labels?.['name'], data?.['release'] ?? '']));
-  const decode = async (data: string): Promise<Release> =>
-    JSON.parse(new TextDecoder().decode(await gunzip(bytesOfBase64(atob(data)))));
   const decoded = await Promise.all([...latest.values()].map((data) => decode(data).catch(() => undefined)));
-  return decoded.flatMap((release) => (release?.chart?.metadata ? release : []));
+  return decoded.filter((release): release is Release => Boolean(release?.chart?.metadata));
 }
 
 export async function releaseOf(reader: ClusterReader, object: KubeObject): Promise<Release | undefined> {
-  const { annotations, namespace } = ((await ownersOf(reader, object)).at(-1) ?? object).metadata;
+  const outermost = (await ownersOf(reader, object)).at(-1) ?? object;
+  const { annotations, namespace } = outermost.metadata;
   const name = annotations?.['meta.helm.sh/release-name'];
-  return name
-    ? (await releasesIn(reader, annotations?.['meta.helm.sh/release-namespace'] ?? namespace, name))[0]
-    : undefined;
+  if (!name) return undefined;
+  const [release] = await releasesIn(reader, annotations?.['meta.helm.sh/release-namespace'] ?? namespace, name);
+  return release;
 }

@@ -6,10 +6,11 @@ import type { ClusterReader, KubeObject } from '../../cluster-reader.ts';
 import { closestMatch, code, type Finding } from '../../explanation.ts';
 import { type Release, releaseOf } from './release.ts';
 
-const leavesOf = (value: unknown, path = ''): [string, unknown][] =>
-  isObject(value)
-    ? Object.entries(value).flatMap(([key, each]) => leavesOf(each, path ? `${path}.${key}` : key))
-    : [[path, value]];
+/** Flattens nested values into map entries, keyed by dotted path. */
+function leavesOf(value: unknown, path = ''): [path: string, value: unknown][] {
+  if (!isObject(value)) return [[path, value]];
+  return Object.entries(value).flatMap(([key, each]) => leavesOf(each, path ? `${path}.${key}` : key));
+}
 
 const valuesOf = ({ chart, config }: Release) => new Map([...leavesOf(chart.values ?? {}), ...leavesOf(config ?? {})]);
 const overlaps = (a: string, b: string) => `${a}.`.startsWith(`${b}.`) || `${b}.`.startsWith(`${a}.`);
@@ -19,6 +20,12 @@ const upgrade = (text: string, advice: string): Finding => ({
 });
 
 const float = /\b\d(?:\.\d+)?e\+\d\d\b/g;
+/** A float in a field other than an environment variable's value. */
+const floatInNumericField = /^(?! *[A-Z_\d]+:| *value:) *[\w-]+: \S+e\+\d\d$/gm;
+/** A template that uses `.Values` as a whole may read any of them. */
+const wholeValues = /\.Values\b(?!\.\w)|\.Values\.AsMap|"Values"/;
+const valuePath = /(?<=\.Values\.)\w+(?:\.\w+)*/g;
+const maxWarnings = 3;
 
 function floatIn(release: Release, text: string): Finding[] {
   const [path] = [...valuesOf(release)].find(([, value]) => value === Number(text)) ?? [];
@@ -26,15 +33,33 @@ function floatIn(release: Release, text: string): Finding[] {
   return [
     upgrade(
       `The Helm release ${code(release.name)} rendered the value ${code(path)} in exponent form, because Helm reads an unquoted number in a values file as a float.`,
-      `Quote the number in the values file, or write ${code(`.Values.${path} | int64`)} in the template.`,
+      `Quote the number in the values file, or write \`.Values.${path} | int64\` in the template.`,
     ),
   ];
 }
 
 /** If `text` is a number that the object's chart rendered as a float. */
 export async function floatValue(reader: ClusterReader, object: KubeObject, text: string) {
-  const release = text.match(float) && (await releaseOf(reader, object));
+  if (!text.match(float)) return undefined;
+  const release = await releaseOf(reader, object);
   return release ? floatIn(release, text)[0] : undefined;
+}
+
+function subchartsOf({ chart }: Release): string[] {
+  const names = (chart.metadata.dependencies ?? []).map(({ name, alias }) => alias ?? name);
+  for (const [key, value] of Object.entries(chart.values ?? {})) {
+    if (isObject(value) && 'global' in value) names.push(key);
+  }
+  return names;
+}
+
+/** The candidate that `path` was probably meant to be. A value that the user gave is matched more loosely. */
+function intendedPath(path: string, candidates: readonly string[], isGiven: boolean): string | undefined {
+  const nestedDifferently = candidates.find((each) => each.endsWith(`.${path}`) || `${path}.`.includes(`.${each}.`));
+  const close = nestedDifferently ?? closestMatch(path, candidates);
+  if (close !== undefined || !isGiven) return close;
+  const lastKey = (dotted: string) => dotted.split('.').at(-1)?.toLowerCase();
+  return candidates.find((each) => lastKey(each) === lastKey(path) || each.startsWith(path.slice(0, -1)));
 }
 
 function unreadValues(release: Release): Finding[] {
@@ -43,43 +68,42 @@ function unreadValues(release: Release): Finding[] {
   // `tpl` can render files and values too.
   const files = [...(chart.templates ?? []), ...(chart.files ?? [])].map(({ data }) => textOfBase64(data));
   const source = [...files, ...values.values()].join('\n');
-  if (/\.Values\b(?!\.\w)|\.Values\.AsMap|"Values"/.test(source)) return [];
-  const read = [...new Set(source.match(/(?<=\.Values\.)\w+(?:\.\w+)*/g))];
+  if (wholeValues.test(source)) return [];
+
+  const read = [...new Set(source.match(valuePath))];
   const defaults = leavesOf(chart.values ?? {}).map(([path]) => path);
   // Subcharts' templates are not stored. They get `global`, and the values under their names.
-  const subcharts = [
-    ...(chart.metadata.dependencies ?? []).map(({ name, alias }) => alias ?? name),
-    ...Object.entries(chart.values ?? {}).flatMap(([key, value]) => (isObject(value) && 'global' in value ? key : [])),
-  ];
+  const subcharts = subchartsOf(release);
   const exempt = subcharts.length > 0 ? [...subcharts, ...defaults, 'global', 'tags'] : [];
   const given = leavesOf(config ?? {}).map(([path]) => path);
-  const last = (path: string) => path.split('.').at(-1)?.toLowerCase();
-  return [...values.keys()].flatMap((path) => {
-    if ([...read, ...exempt].some((each) => overlaps(each, path))) return [];
+
+  const found: Finding[] = [];
+  for (const path of values.keys()) {
+    if ([...read, ...exempt].some((each) => overlaps(each, path))) continue;
     const isGiven = given.includes(path);
     // A chart's own default is a mistake only beside a value that a template reads and nothing sets.
     const candidates = isGiven
       ? [...read, ...defaults.filter((each) => subcharts.some((name) => overlaps(name, each)))]
       : read.filter((each) => ![...values.keys()].some((key) => overlaps(key, each)));
-    const meant =
-      candidates.find((each) => each.endsWith(`.${path}`) || `${path}.`.includes(`.${each}.`)) ??
-      closestMatch(path, candidates) ??
-      candidates.find((each) => isGiven && (last(each) === last(path) || each.startsWith(path.slice(0, -1))));
-    if (!meant && !isGiven) return [];
-    return upgrade(
-      `No template of the Helm release ${code(release.name)} reads the value ${code(path)}, so it has no effect.${meant ? ` The chart reads ${code(meant)}${isGiven ? '' : ', which is not set'}.` : ''}`,
-      meant ? `Set ${code(meant)} instead, if that was meant.` : 'Compare its path with those of `helm show values`.',
-    );
-  });
+    const meant = intendedPath(path, candidates, isGiven);
+    const text = `No template of the Helm release ${code(release.name)} reads the value ${code(path)}, so it has no effect.`;
+    if (meant) {
+      const unset = isGiven ? '' : ', which is not set';
+      found.push(
+        upgrade(`${text} The chart reads ${code(meant)}${unset}.`, `Set ${code(meant)} instead, if that was meant.`),
+      );
+    } else if (isGiven) {
+      found.push(upgrade(text, 'Compare its path with those of `helm show values`.'));
+    }
+  }
+  return found;
 }
 
 export async function chartWarnings(reader: ClusterReader, object: KubeObject): Promise<Finding[]> {
   const release = await releaseOf(reader, object);
   if (!release) return [];
   // In a numeric field, YAML reads the exponent form as the same number.
-  const strings = (release.manifest ?? '').replace(/^(?! *[A-Z_\d]+:| *value:) *[\w-]+: \S+e\+\d\d$/gm, '');
-  return [
-    ...[...new Set(strings.match(float))].flatMap((text) => floatIn(release, text)),
-    ...unreadValues(release),
-  ].slice(0, 3);
+  const strings = (release.manifest ?? '').replace(floatInNumericField, '');
+  const floats = [...new Set(strings.match(float))].flatMap((text) => floatIn(release, text));
+  return [...floats, ...unreadValues(release)].slice(0, maxWarnings);
 }

@@ -30,36 +30,44 @@ export async function explainConnection(reader: ClusterReader, call: FailedConne
   const { namespace, clientError } = call;
   const caller = await find<Pod>(reader, { kind: 'Pod', namespace, name: call.pod });
   if (!caller) return undefined;
-  if (clientError.of === 'name')
-    return (await (clientError.host ? unknownHost(reader, caller, clientError.host) : resolverFault(reader, caller)))
-      ?.text;
+  if (clientError.of === 'name') {
+    const fault = clientError.host
+      ? await unknownHost(reader, caller, clientError.host)
+      : await resolverFault(reader, caller);
+    return fault?.text;
+  }
   if (clientError.of === 'nxdomain') return explainNxdomain(reader, caller, call);
+
   const destination = await destinationOf(reader, caller, call);
   if (!destination) return undefined;
   const service = await serviceAt(reader, caller, destination.address);
-  if (clientError.of === 'ping' && service && parseIp(service.spec.clusterIP ?? ''))
-    return `The ClusterIP of the Service ${code(service.metadata.name)} is virtual: it forwards only its ports (${formatList((service.spec.ports ?? []).map(({ port }) => String(port)))}) and does not respond to ping.`;
-  // A client's timeout may expire while it is still waiting for DNS.
-  const dns =
-    clientError.of === 'silence' && !parseIp(destination.address) ? await resolverFault(reader, caller) : undefined;
+  const hasClusterIp = service !== undefined && Boolean(parseIp(service.spec.clusterIP ?? ''));
+  if (clientError.of === 'ping' && hasClusterIp) {
+    const ports = (service.spec.ports ?? []).map(({ port }) => String(port));
+    return `The ClusterIP of the Service ${code(service.metadata.name)} is virtual: it forwards only its ports (${formatList(ports)}) and does not respond to ping.`;
+  }
+
   const fault =
-    dns ??
-    (await dialFault(reader, caller, destination)) ??
-    (clientError.of === 'silence'
-      ? ((await dialLoss(reader, caller, destination)) ??
-        (await clientDelay(
-          reader,
-          await peersOf(reader, caller, destination.address),
-          caller,
-          periodBefore(call.time ?? reader.now),
-        )))
-      : undefined);
-  if (fault || clientError.of !== 'refusal' || !service || !parseIp(service.spec.clusterIP ?? '')) return fault?.text;
+    clientError.of === 'silence'
+      ? await timeoutCause(reader, caller, destination, call.time ?? reader.now)
+      : await dialFault(reader, caller, destination);
+  if (fault) return fault.text;
+  if (clientError.of !== 'refusal' || !hasClusterIp) return undefined;
   const used = service.spec.ports?.find(({ port }) => port === destination.port);
-  return (
-    used &&
-    `The Service ${code(service.metadata.name)} forwards port ${used.port} to targetPort ${used.targetPort ?? used.port}. To check its pods: why service ${argsOf(service)}`
-  );
+  if (!used) return undefined;
+  return `The Service ${code(service.metadata.name)} forwards port ${used.port} to targetPort ${used.targetPort ?? used.port}. To check its pods: why service ${argsOf(service)}`;
+}
+
+async function timeoutCause(reader: ClusterReader, caller: Pod, destination: Destination, time: number) {
+  // A client's timeout may expire while it is still waiting for DNS.
+  if (!parseIp(destination.address)) {
+    const dns = await resolverFault(reader, caller);
+    if (dns) return dns;
+  }
+  const fault = (await dialFault(reader, caller, destination)) ?? (await dialLoss(reader, caller, destination));
+  if (fault) return fault;
+  const peers = await peersOf(reader, caller, destination.address);
+  return clientDelay(reader, peers, caller, periodBefore(time));
 }
 
 /** nslookup also prints NXDOMAIN on its way to an answer, so the name in its command line is checked instead. */
@@ -88,16 +96,18 @@ async function destinationOf(
   { clientError, before }: FailedConnection,
 ): Promise<Destination | undefined> {
   const { host, port } = clientError;
-  if (host && port && (parseIp(host) || isLoopback(host) || (await serviceAt(reader, caller, host))))
+  if (host && port && (parseIp(host) || isLoopback(host) || (await serviceAt(reader, caller, host)))) {
     return { address: host, port };
+  }
   const named = await lastNamed(reader, caller, commandLines(caller, { before }));
   if (clientError.of === 'ping') return named;
   const namedIp = named && (await canonical(reader, caller, named.address));
   if (named?.port && host === namedIp) return named;
   const recent = (await dialled(reader, caller)).filter(({ ageMs }) => ageMs < recentMs);
   // The last command on the screen may not be the one that failed.
-  if (!host && recent.length > 0 && !recent.some(({ address }) => address === namedIp))
+  if (!host && recent.length > 0 && !recent.some(({ address }) => address === namedIp)) {
     return recent.length === 1 ? recent[0] : undefined;
+  }
   const ip = host && parseIp(host) ? host : namedIp;
   const attempts = recent.filter((each) => (!ip || each.address === ip) && (!port || each.port === port));
   if (attempts.length === 1) return attempts[0];
@@ -112,24 +122,31 @@ async function canonical(reader: ClusterReader, caller: Pod, host: string): Prom
   return service && (parseIp(service.spec.clusterIP ?? '') ? service.spec.clusterIP : host);
 }
 
+const clientCommand = /(?:^Connecting to|^PING|\b(?:wget|curl|nc|telnet|ping)) (?!statistics)(?<args>.*)/;
+const httpClient = /\b(?:wget|curl) /;
+const wordSeparator = /[\s()'";]+/;
+const urlOrHost = /^(?:(?<scheme>https?):\/\/)?(?<host>[\w][\w.-]*)(?::(?<port>\d+))?(?:\/.*)?$/;
+
 /** The destination in the last command that connects somewhere, if it has only one. */
 async function lastNamed(
   reader: ClusterReader,
   caller: Pod,
   lines: readonly string[],
 ): Promise<Destination | undefined> {
-  const calling = /(?:^Connecting to|^PING|\b(?:wget|curl|nc|telnet|ping)) (?!statistics)(.*)/;
-  const line = lines.findLast((each) => calling.test(each)) ?? '';
+  const line = lines.findLast((each) => clientCommand.test(each)) ?? '';
+  const args = clientCommand.exec(line)?.groups?.args ?? '';
   const hosts = new Map<string, string>();
   const ports = new Set<number>();
-  for (const word of (calling.exec(line)?.[1] ?? '').split(/[\s()'";]+/)) {
-    const [, scheme, host = '', written] = /^(?:(https?):\/\/)?([\w][\w.-]*)(?::(\d+))?(?:\/.*)?$/.exec(word) ?? [];
+  for (const word of args.split(wordSeparator)) {
+    const { scheme, host = '', port } = urlOrHost.exec(word)?.groups ?? {};
     const ip = await canonical(reader, caller, host);
     if (!ip) continue;
     hosts.set(ip, host);
-    const port = Number(written) || (scheme === 'https' ? 443 : /\b(?:wget|curl) /.test(line) && 80);
-    if (port) ports.add(port);
+    if (Number(port) > 0) ports.add(Number(port));
+    else if (scheme === 'https') ports.add(443);
+    else if (httpClient.test(line)) ports.add(80);
   }
   const [address] = hosts.values();
-  return address && hosts.size === 1 ? { address, port: ports.size === 1 ? [...ports][0] : undefined } : undefined;
+  if (!address || hosts.size > 1) return undefined;
+  return { address, port: ports.size === 1 ? [...ports][0] : undefined };
 }

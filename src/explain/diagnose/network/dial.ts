@@ -33,8 +33,11 @@ export interface Destination {
   protocol?: string;
 }
 
-const toFinding = (why: Explanation | undefined, obstacle?: Finding['obstacle']): Finding | undefined =>
-  why && { text: why.sentence, fix: why.fix ?? { text: 'Try again.' }, ...(obstacle && { obstacle }) };
+function toFinding(why: Explanation | undefined, obstacle?: Finding['obstacle']): Finding | undefined {
+  if (!why) return undefined;
+  const found = { text: why.sentence, fix: why.fix ?? { text: 'Try again.' } };
+  return obstacle ? { ...found, obstacle } : found;
+}
 
 const ifStuck = (why: Explanation | undefined) => (why?.state === 'stuck' ? why : undefined);
 
@@ -112,19 +115,23 @@ async function destinationFault(
     const exposed = await nodePortAt(reader, destination);
     return exposed && serviceFault(reader, caller, exposed.service, { ...destination, port: exposed.port });
   }
+
   // Node addresses and each node's bridge are part of the cluster too.
-  if (!(await hasNoEgress(reader, caller)) || /^172\.18\.|^10\.244\.\d+\.1$|:/.test(address)) return undefined;
+  const isNodeOrBridge = /^172\.18\.|^10\.244\.\d+\.1$/.test(address);
+  const isIpv6 = address.includes(':');
+  if (!(await hasNoEgress(reader, caller)) || isNodeOrBridge || isIpv6) return undefined;
   if (address.startsWith('10.') && explainAddons.some((addon) => addon.watchesEndpoints?.(caller))) return undefined;
-  return address.startsWith('10.')
-    ? finding(
-        `No pod or Service has the IP address ${address}.`,
-        'IP addresses change; connect to the name of a Service.',
-        'kubectl get pods,services -A -o wide',
-      )
-    : finding(
-        `${address} is outside the cluster, and this cluster has no internet access.`,
-        'Run what the program needs inside the cluster.',
-      );
+  if (address.startsWith('10.')) {
+    return finding(
+      `No pod or Service has the IP address ${address}.`,
+      'IP addresses change; connect to the name of a Service.',
+      'kubectl get pods,services -A -o wide',
+    );
+  }
+  return finding(
+    `${address} is outside the cluster, and this cluster has no internet access.`,
+    'Run what the program needs inside the cluster.',
+  );
 }
 
 /** Destinations that the node saw the pod dial, newest first, without DNS queries. */
@@ -145,13 +152,15 @@ export async function recentDialFault(
   pod: Pod,
   withinMs = Infinity,
 ): Promise<Finding | undefined> {
-  for (const attempt of (await dialled(reader, pod)).filter(({ ageMs }) => ageMs < withinMs).slice(0, 5)) {
+  const recent = (await dialled(reader, pod)).filter(({ ageMs }) => ageMs < withinMs);
+  for (const attempt of recent.slice(0, 5)) {
     const fault = await dialFault(reader, pod, attempt);
-    if (fault)
+    if (fault) {
       return {
         ...fault,
         text: `It dialled ${attempt.address}:${attempt.port} ${formatDuration(attempt.ageMs)} ago. ${fault.text}`,
       };
+    }
   }
   return undefined;
 }
@@ -165,25 +174,30 @@ async function loopbackFault(
   const sockets = (await reader.inspect(caller))?.listeners?.filter(({ protocol }) => protocol === 'TCP');
   if (caller.spec.hostNetwork || sockets?.some((each) => each.port === port)) return undefined;
   const own = `${code(address)} is the pod itself, not its node or another pod.`;
-  if (caller.status?.initContainerStatuses?.some(({ ready }) => !ready))
+  if (caller.status?.initContainerStatuses?.some(({ ready }) => !ready)) {
     return finding(
       `${own} Its main containers start only after its init containers have finished.`,
       'Run the server as a sidecar or behind a Service.',
     );
-  const ports = [...new Set(sockets?.flatMap((each) => (isMeshPort(caller, each.port) ? [] : String(each.port))))];
-  const observed = sockets
-    ? ` The pod listens on ${ports.length > 0 ? `TCP ${formatList(ports)}` : 'no TCP port'}.`
-    : '';
+  }
+
+  const ownSockets = sockets?.filter((each) => !isMeshPort(caller, each.port)) ?? [];
+  const ports = [...new Set(ownSockets.map((each) => String(each.port)))];
+  const listening = ports.length > 0 ? `TCP ${formatList(ports)}` : 'no TCP port';
+  const observed = sockets ? ` The pod listens on ${listening}.` : '';
   const service = (await reader.list<Service>('Service', namespace)).find(({ spec }) =>
     spec.ports?.some((each) => each.port === port),
   );
-  if (!service && caller.spec.containers.length > 1 && ports.length > 0)
+  if (!service && caller.spec.containers.length > 1 && ports.length > 0) {
     return finding(
       `No container of the pod listens on port ${port}.${observed}`,
       'Use the port that the other container listens on, or the name of a Service if the server is in another pod.',
     );
+  }
+
+  const hint = service ? ` The Service ${code(service.metadata.name)} has port ${port}.` : '';
   return finding(
-    `${own}${observed}${service ? ` The Service ${code(service.metadata.name)} has port ${port}.` : ''}`,
+    `${own}${observed}${hint}`,
     'To reach another pod, use the name of its Service.',
     `kubectl get services${namespaceFlag(namespace)}`,
   );
@@ -198,11 +212,11 @@ async function podFault(
   const blocked = await blockedByPolicy(reader, caller, pod, port ? [{ port, protocol }] : []);
   if (blocked || !port) return toFinding(blocked, 'policy');
   const closed = await checkPort(reader, pod, port, protocol);
-  // A proxy dials pod IP addresses for Services too, so the address does not show whether it used mutual TLS.
-  if (typeof closed === 'string')
-    return proxyTypeOf(caller)
-      ? undefined
-      : toFinding(ifStuck(await meshToPod(reader, caller, pod, [{ port, protocol }])));
+  if (closed.state !== 'closed') {
+    // A proxy dials pod IP addresses for Services too, so the address does not show whether it used mutual TLS.
+    if (proxyTypeOf(caller)) return undefined;
+    return toFinding(ifStuck(await meshToPod(reader, caller, pod, [{ port, protocol }])));
+  }
   const found = finding(
     `The pod ${pod.metadata.name} ${closed.text}.`,
     closed.advice ?? "Use the program's own port: a pod IP address or a headless Service does not translate ports.",
@@ -228,23 +242,27 @@ async function serviceFault(
       ports.some((each) => each[field] === port && each.port !== port),
     );
     const offered = formatList(ports.map((each) => `${each.protocol ?? 'TCP'} ${each.port}`));
+    const hint = mistakenField ? ` (that is its ${mistakenField})` : '';
     return finding(
-      `The Service ${name} has no ${protocol} port ${port}${mistakenField ? ` (that is its ${mistakenField})` : ''}; it has ${offered}.`,
+      `The Service ${name} has no ${protocol} port ${port}${hint}; it has ${offered}.`,
       "Connect to the Service's port.",
       `kubectl get service ${argsOf(service)}`,
     );
   }
+
   const called = withPort(service, used);
   const why = await checkService(reader, called);
   const key = { kind: 'Service', name: service.metadata.name };
-  const starting = why.state === 'waiting' && pods.find((pod) => isStartingSlowly(pod) && !crashedContainer(pod));
-  if (starting)
+  const starting = pods.find((pod) => isStartingSlowly(pod) && !crashedContainer(pod));
+  if (why.state === 'waiting' && starting) {
     return {
       ...finding(attributed(key, `Its pod ${starting.metadata.name} ${startingSlowly}.`), 'Wait, and try again.'),
       transient: true,
       obstacle: 'service',
     };
+  }
   if (why.state !== 'ok') return toFinding({ ...why, sentence: attributed(key, why.sentence) }, 'service');
+
   const blocked = await blockedFromService(reader, caller, called, pods);
   return toFinding(blocked, 'policy') ?? toFinding(ifStuck(await meshToService(reader, caller, called)));
 }

@@ -13,20 +13,25 @@ export interface IsolatedPair {
 
 const keyOf = ({ metadata }: Pod) => `${metadata.namespace}/${metadata.name}`;
 
-export const limits = ({ spec }: NetworkPolicy, type: 'Ingress' | 'Egress') =>
-  (spec.policyTypes ?? (spec.egress ? ['Ingress', 'Egress'] : ['Ingress'])).includes(type);
+/** Whether a policy restricts traffic in this direction. */
+export function limits({ spec }: NetworkPolicy, type: 'Ingress' | 'Egress'): boolean {
+  if (spec.policyTypes) return spec.policyTypes.includes(type);
+  return type === 'Ingress' || Boolean(spec.egress);
+}
 
 /** `home`: the policy's namespace. `namespaceLabels`: those of the pod's namespace. */
-export const matchesPeer = (
+export function matchesPeer(
   { ipBlock, podSelector, namespaceSelector }: NetworkPolicyPeer,
   pod: Pod,
   home: string | undefined,
   namespaceLabels: Record<string, string> | undefined,
-): boolean =>
-  ipBlock
-    ? within(pod.status?.podIP, ipBlock.cidr) && !ipBlock.except?.some((each) => within(pod.status?.podIP, each))
-    : matches(podSelector, pod.metadata.labels) &&
-      (namespaceSelector ? matches(namespaceSelector, namespaceLabels) : pod.metadata.namespace === home);
+): boolean {
+  if (ipBlock) {
+    return within(pod.status?.podIP, ipBlock.cidr) && !ipBlock.except?.some((each) => within(pod.status?.podIP, each));
+  }
+  if (!matches(podSelector, pod.metadata.labels)) return false;
+  return namespaceSelector ? matches(namespaceSelector, namespaceLabels) : pod.metadata.namespace === home;
+}
 
 /** Connections to and from the pods of `policy` that no policy allows. */
 export function isolatedPairs(
@@ -47,13 +52,15 @@ export function isolatedPairs(
     return limiting.length > 0 && !limiting.some(rules);
   };
   const found: IsolatedPair[] = [];
-  for (const own of pods.filter((pod) => selects(policy, pod)))
+  for (const own of pods.filter((pod) => selects(policy, pod))) {
     for (const other of pods) {
       if (other === own) continue;
-      if (limits(policy, 'Ingress') && barred('Ingress', own, other))
+      if (limits(policy, 'Ingress') && barred('Ingress', own, other)) {
         found.push({ from: keyOf(other), to: keyOf(own) });
+      }
       if (limits(policy, 'Egress') && barred('Egress', own, other)) found.push({ from: keyOf(own), to: keyOf(other) });
     }
+  }
   return found;
 }
 

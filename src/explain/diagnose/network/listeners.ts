@@ -28,6 +28,7 @@ export const listSocketsCommand = (pod: Pod): string =>
   `kubectl debug ${argsOf(pod)} --attach --profile=general --image=busybox -- netstat -lntu`;
 
 export interface ClosedPort {
+  state: 'closed';
   /** Follows the pod's name: "listens on TCP 80, not on TCP 8080". */
   text: string;
   /** `text` without its likely cause, if it names one. */
@@ -45,8 +46,10 @@ export interface ClosedPort {
 }
 
 /** A sentence to follow `text`, with a leading space, for a program that may be starting. */
-export const mayBeStarting = (pod: Pod, { slow }: ClosedPort): string =>
-  crashedContainer(pod) ? ' It was restarted after a crash.' : slow ? '' : ' It may still be starting.';
+export function mayBeStarting(pod: Pod, { slow }: ClosedPort): string {
+  if (crashedContainer(pod)) return ' It was restarted after a crash.';
+  return slow ? '' : ' It may still be starting.';
+}
 
 export const crashedContainer = ({ status }: Pod): string | undefined =>
   status?.containerStatuses?.find(({ lastState }) => /^(?:OOMKilled|Error)$/.test(lastState?.terminated?.reason ?? ''))
@@ -58,15 +61,22 @@ export async function isWarmingUp(reader: ClusterReader, pod: Pod): Promise<bool
   if (!isReady(pod)) return true;
   // A program that crashes while it starts is always starting slowly, and the crash is what needs explaining.
   if (crashedContainer(pod)) return false;
-  return (await reader.inspect(pod))?.listeners?.some((each) => isServerSocket(pod, each)) === false;
+  const listeners = (await reader.inspect(pod))?.listeners;
+  if (!listeners) return false;
+  return !listeners.some((each) => isServerSocket(pod, each));
 }
+
+const firstEphemeralPort = 32_768;
 
 /** An unconnected UDP socket on an ephemeral port is usually a client's. */
 const isServerSocket = (pod: Pod, { protocol, port }: SocketAddress) =>
-  (protocol === 'TCP' || port < 32_768) && !isMeshPort(pod, port);
+  (protocol === 'TCP' || port < firstEphemeralPort) && !isMeshPort(pod, port);
 
-const format = ({ protocol, address, port }: SocketAddress) =>
-  `${protocol} ${isLoopback(address) ? `${address.includes(':') ? `[${address}]` : address}:` : ''}${port}`;
+function format({ protocol, address, port }: SocketAddress): string {
+  if (!isLoopback(address)) return `${protocol} ${port}`;
+  const host = address.includes(':') ? `[${address}]` : address;
+  return `${protocol} ${host}:${port}`;
+}
 
 /**
  * Whether the pod accepts connections to a port of its IP address. `orAtStop`: while it has no sockets, go by those
@@ -78,62 +88,85 @@ export async function checkPort(
   port: number,
   protocol = 'TCP',
   orAtStop = false,
-): Promise<ClosedPort | 'open' | 'unknown'> {
+): Promise<ClosedPort | { state: 'open' } | { state: 'unknown' }> {
   const { listeners: current, listenersAtStop, time = 0 } = (await reader.inspect(pod)) ?? {};
-  const listeners = (orAtStop && !current?.some((each) => !isMeshPort(pod, each.port)) && listenersAtStop) || current;
-  if (!listeners || protocol === 'SCTP') return 'unknown';
+  const hasOwnSocket = current?.some((each) => !isMeshPort(pod, each.port));
+  const listeners = orAtStop && !hasOwnSocket ? (listenersAtStop ?? current) : current;
+  if (!listeners || protocol === 'SCTP') return { state: 'unknown' };
+
   const onPort = listeners.filter((each) => each.port === port && each.protocol === protocol);
-  if (onPort.some(({ address }) => !isLoopback(address))) return 'open';
-  if (onPort[0])
+  if (onPort.some(({ address }) => !isLoopback(address))) return { state: 'open' };
+  if (onPort[0]) {
+    const option = await bindOption(reader, pod, port);
     return {
+      state: 'closed',
       text: `listens on ${format(onPort[0])}, a loopback address that is reachable only from inside the pod`,
-      advice: `Configure the program to listen on 0.0.0.0${await bindOption(reader, pod, port)}.`,
+      advice: `Configure the program to listen on 0.0.0.0${option}.`,
     };
-  if (proxyTypeOf(pod) === 'router')
+  }
+  if (proxyTypeOf(pod) === 'router') {
     return {
+      state: 'closed',
       text: `has no listener on port ${port}`,
       advice: 'A gateway opens only the ports that its Gateways and their routes configure.',
     };
+  }
+
   const others = listeners.filter((each) => isServerSocket(pod, each));
   // A probe's failure is reported only if emulation does not explain it.
-  if (!orAtStop && isStartingSlowly(pod) && (others.length === 0 || pod.spec.containers.length > 1))
+  if (!orAtStop && isStartingSlowly(pod) && (others.length === 0 || pod.spec.containers.length > 1)) {
     return {
+      state: 'closed',
       text: `${startingSlowly}, and does not listen on ${protocol} ${port} yet`,
       advice: 'Wait until it listens. To check:',
       starting: true,
       slow: true,
     };
+  }
+
   const recentlyStarted = (pod.status?.containerStatuses ?? []).some(
     ({ state }) => ageAfterSlowStart(pod, state?.running?.startedAt, { ...reader.instant, date: time }) < startupMs,
   );
-  const throttled = others.length === 0 && current && (await throttling(reader, pod));
-  const observed = `has no listening socket, and ${throttled}`;
-  if (throttled)
-    return {
-      text: `${observed}. Likely cause: the program is still starting`,
-      observed,
-      advice: 'Raise or remove resources.limits.cpu.',
-      idle: true,
-      starting: recentlyStarted,
-    };
-  if (others.length === 0)
-    return {
-      text: `${current ? 'has no listening socket' : 'had no listening socket when it was stopped'}${proxyTypeOf(pod) ? " other than its sidecar's" : ''}${await replacedCommand(reader, pod)}`,
-      advice: 'Check that the container starts a server.',
-      idle: true,
-      starting: recentlyStarted,
-    };
+  if (others.length === 0) {
+    const cause = await withoutSockets(reader, pod, Boolean(current));
+    return { state: 'closed', ...cause, idle: true, starting: recentlyStarted };
+  }
+
   const reachable = new Set(
     others.filter((each) => each.protocol === protocol && !isLoopback(each.address)).map((each) => each.port),
   );
   const declared = portsOf(pod).some(({ containerPort }) => containerPort === port);
   const otherProtocol = others.find((each) => each.port === port)?.protocol;
+  const sockets = formatList([...new Set(others.map(format))]);
+  const hint = declared && !otherProtocol ? ' (containerPort does not change the port that a program opens)' : '';
   return {
-    text: `listens on ${formatList([...new Set(others.map(format))])}, not on ${protocol} ${port}${declared && !otherProtocol ? ' (containerPort does not change the port that a program opens)' : ''}`,
+    state: 'closed',
+    text: `listens on ${sockets}, not on ${protocol} ${port}${hint}`,
     ...(otherProtocol && { advice: `Use the protocol ${otherProtocol}.` }),
     alternative: reachable.size === 1 ? [...reachable][0] : undefined,
     starting: recentlyStarted && pod.spec.containers.length > 1,
   };
+}
+
+/** Why a pod has no server socket. Unless `isCurrent`, that was observed when it was stopped. */
+async function withoutSockets(
+  reader: ClusterReader,
+  pod: Pod,
+  isCurrent: boolean,
+): Promise<Pick<ClosedPort, 'text' | 'observed' | 'advice'>> {
+  const throttled = isCurrent ? await throttling(reader, pod) : undefined;
+  if (throttled) {
+    const observed = `has no listening socket, and ${throttled}`;
+    return {
+      text: `${observed}. Likely cause: the program is still starting`,
+      observed,
+      advice: 'Raise or remove resources.limits.cpu.',
+    };
+  }
+  let text = isCurrent ? 'has no listening socket' : 'had no listening socket when it was stopped';
+  if (proxyTypeOf(pod)) text += " other than its sidecar's";
+  text += await replacedCommand(reader, pod);
+  return { text, advice: 'Check that the container starts a server.' };
 }
 
 /** These servers listen on loopback by default. */
@@ -147,25 +180,31 @@ async function bindOption(reader: ClusterReader, pod: Pod, port: number): Promis
 const minThrottledPeriods = 50;
 
 async function throttling(reader: ClusterReader, pod: Pod): Promise<string | undefined> {
-  for (const { name, cpuPeriods: { total = 0, throttled = 0 } = {} } of (await reader.inspect(pod))?.containers ?? []) {
+  const inspected = await reader.inspect(pod);
+  for (const { name, cpuPeriods } of inspected?.containers ?? []) {
+    const { total = 0, throttled = 0 } = cpuPeriods ?? {};
     const limit = pod.spec.containers.find((each) => each.name === name)?.resources?.limits?.cpu;
-    if (limit && throttled >= minThrottledPeriods && throttled > total / 2)
-      return `its container ${code(name)} was throttled at its CPU limit of ${limit} in ${Math.round((100 * throttled) / total)}% of the periods in which it ran`;
+    if (limit && throttled >= minThrottledPeriods && throttled > total / 2) {
+      const percent = Math.round((100 * throttled) / total);
+      return `its container ${code(name)} was throttled at its CPU limit of ${limit} in ${percent}% of the periods in which it ran`;
+    }
   }
   return undefined;
 }
 
+const bareInterpreter = /^(?:\S*entrypoint\.sh )?(?:python3?|node)$/;
+const bareShell = /^(?:\/\w+\/)?(?:ba)?sh$/;
+
 async function replacedCommand(reader: ClusterReader, pod: Pod): Promise<string> {
   const prompt = (await reader.inspect(pod))?.containers.find(
-    ({ argv, imageArgv }) =>
-      /^(?:\S*entrypoint\.sh )?(?:python3?|node)$/.test(argv.join(' ')) && argv.join() === imageArgv.join(),
+    ({ argv, imageArgv }) => bareInterpreter.test(argv.join(' ')) && argv.join() === imageArgv.join(),
   );
   if (prompt) return ` (the image's command is only ${code(prompt.argv.join(' '))}, which waits for standard input)`;
   const replaced = (await reader.inspect(pod))?.containers.find(
     ({ name, argv, imageArgv }) =>
       pod.spec.containers.some((each) => each.name === name) &&
       imageArgv.length > 0 &&
-      !/^(?:\/\w+\/)?(?:ba)?sh$/.test(imageArgv.join(' ')) &&
+      !bareShell.test(imageArgv.join(' ')) &&
       argv.join() !== imageArgv.join(),
   );
   return replaced ? ` (its command and args replace the image's \`${replaced.imageArgv.join(' ')}\`)` : '';

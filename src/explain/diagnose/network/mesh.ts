@@ -27,7 +27,7 @@ export async function meshToPod(
   pod: Pod,
   ports: readonly { port: number; protocol: string }[],
 ) {
-  const tcp = ports.flatMap(({ port, protocol }) => (protocol === 'TCP' ? port : []));
+  const tcp = ports.filter(({ protocol }) => protocol === 'TCP').map(({ port }) => port);
   if (ports.length > 0 && tcp.length === 0) return undefined;
   return (await meshOf([pod]))?.checkPodConnection(reader, caller, pod, tcp);
 }

@@ -6,8 +6,17 @@ import { shellQuote } from '../../../lib/shell-quote.ts';
 import { argsOf, type ClusterReader, type KubeObject } from '../../cluster-reader.ts';
 import { closestMatch, code, type Finding, finding } from '../../explanation.ts';
 
+const kindSuffix = /^-(?:app|svc|service|deploy|deployment|pod)$/;
+
 const isNear = (a: string, b: string) =>
-  closestMatch(a, [b], { sameDigits: true }) || /^-(?:app|svc|service|deploy|deployment|pod)$/.test(a.replace(b, ''));
+  closestMatch(a, [b], { sameDigits: true }) || kindSuffix.test(a.replace(b, ''));
+
+/** The pod's label that has this value, or this key and a similar value. */
+function nearLabel({ metadata }: Pod, wantedKey: string, wantedValue: string) {
+  return Object.entries(metadata.labels ?? {}).find(
+    ([key, value]) => value === wantedValue || (key === wantedKey && isNear(wantedValue, value)),
+  );
+}
 
 /** A policy that selects nothing causes no failure, so its advice must not replace that for one. */
 const missed = (...parts: Parameters<typeof finding>): Finding => ({ ...finding(...parts), unapplied: false });
@@ -23,29 +32,33 @@ export async function missedByPolicy(
   const matches = ({ metadata }: Pod) => wanted.every(([key, value]) => metadata.labels?.[key] === value);
   if (wanted.length === 0 || (await reader.list<Pod>('Pod', namespace)).some(matches)) return undefined;
   // Its workload may be scaled to zero.
-  for (const kind of ['Deployment', 'StatefulSet'])
-    for (const { spec } of await reader.list<KubeObject & { spec?: { template?: Pod } }>(kind, namespace))
+  for (const kind of ['Deployment', 'StatefulSet']) {
+    for (const { spec } of await reader.list<KubeObject & { spec?: { template?: Pod } }>(kind, namespace)) {
       if (spec?.template?.metadata && matches(spec.template)) return undefined;
+    }
+  }
+
   const text = `The ${policy.kind} ${code(name)} has no effect: its selector ${code(formatLabels(selector))} matches no pod in ${namespace}.`;
   const resource = `${policy.kind?.toLowerCase()} ${argsOf(policy)}`;
   for (const pod of pods) {
     const { metadata } = pod;
-    const labels = Object.entries(metadata.labels ?? {});
     // A manifest without a namespace lands in the default one.
-    if (namespace === 'default' && matches(pod))
+    if (namespace === 'default' && matches(pod)) {
       return missed(
         `${text} It would match ${metadata.name}, but that pod is in ${metadata.namespace}.`,
         `Create the policy in the namespace ${metadata.namespace}.`,
         `kubectl get ${resource} -o yaml`,
       );
-    const meant = wanted.map(([key, value]) => labels.find(([k, v]) => v === value || (k === key && isNear(value, v))));
+    }
+    const meant = wanted.map(([key, value]) => nearLabel(pod, key, value));
     if (metadata.namespace !== namespace || !meant.every((each) => each !== undefined)) continue;
     const corrected = Object.fromEntries(meant);
     const path = `/spec/${policy.kind === 'NetworkPolicy' ? 'podSelector' : 'selector'}/matchLabels`;
+    const patch = JSON.stringify([{ op: 'replace', path, value: corrected }]);
     return missed(
       `${text} The pod ${metadata.name} has ${code(formatLabels(corrected))}.`,
       'If the policy is meant for that pod, correct its selector.',
-      `kubectl patch ${resource} --type=json -p ${shellQuote(JSON.stringify([{ op: 'replace', path, value: corrected }]))}`,
+      `kubectl patch ${resource} --type=json -p ${shellQuote(patch)}`,
     );
   }
   return undefined;

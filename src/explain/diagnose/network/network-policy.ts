@@ -27,7 +27,7 @@ export const rulesOf = (spec: NetworkPolicy['spec'], side: 'Ingress' | 'Egress')
 export async function explainPolicy(reader: ClusterReader, policy: NetworkPolicy): Promise<Explanation> {
   const { metadata, spec } = policy;
   const pods = (await reader.list<Pod>('Pod', metadata.namespace)).filter((pod) => selects(policy, pod));
-  if (pods.length === 0)
+  if (pods.length === 0) {
     return {
       state: 'waiting',
       sentence: `It has no effect: the namespace ${metadata.namespace} has no pods${selectorInWords(spec.podSelector)}.`,
@@ -36,29 +36,28 @@ export async function explainPolicy(reader: ClusterReader, policy: NetworkPolicy
         command: `kubectl get pods -n ${metadata.namespace} --show-labels`,
       },
     };
+  }
+
   const sides = (['Ingress', 'Egress'] as const).filter((side) => limits(policy, side));
   const allowed = sides.map((side) => rulesInWords(rulesOf(spec, side), side, metadata.namespace));
   const others = (await reader.list<NetworkPolicy>('NetworkPolicy', metadata.namespace))
     .filter((other) => other.metadata.name !== metadata.name && pods.some((pod) => selects(other, pod)))
     .map((other) => `\`${other.metadata.name}\``);
+  const allow = others.length === 1 ? 'allows' : 'allow';
   const besides =
-    others.length > 0
-      ? ` Policies are additive: what ${formatList(others)} ${others.length === 1 ? 'allows' : 'allow'} is allowed too.`
-      : '';
+    others.length > 0 ? ` Policies are additive: what ${formatList(others)} ${allow} is allowed too.` : '';
   const peers = sides.flatMap((side) => rulesOf(spec, side)).flatMap((rule) => rule.peers);
-  const warnings = [
-    ...(await Promise.all(peers.map((peer) => unmatchedPeer(reader, peer, metadata.namespace)))),
-    ...(['Ingress', 'Egress'] as const).map(
-      (side) =>
-        !sides.includes(side) &&
-        rulesOf(spec, side).length > 0 &&
-        `Its ${side.toLowerCase()} rules are ignored, because policyTypes lacks ${side}.`,
-    ),
-    sides.includes('Egress') &&
-      others.length === 0 &&
-      !rulesOf(spec, 'Egress').some(mayReachDns) &&
-      'No egress rule allows DNS (UDP 53), so name lookups fail.',
-  ].filter(Boolean);
+  const unmatched = await Promise.all(peers.map((peer) => unmatchedPeer(reader, peer, metadata.namespace)));
+  const warnings = unmatched.filter((text) => text !== undefined);
+  for (const side of ['Ingress', 'Egress'] as const) {
+    if (!sides.includes(side) && rulesOf(spec, side).length > 0) {
+      warnings.push(`Its ${side.toLowerCase()} rules are ignored, because policyTypes lacks ${side}.`);
+    }
+  }
+
+  const blocksDns = sides.includes('Egress') && others.length === 0 && !rulesOf(spec, 'Egress').some(mayReachDns);
+  if (blocksDns) warnings.push('No egress rule allows DNS (UDP 53), so name lookups fail.');
+
   return {
     state: 'ok',
     warning: warnings.length > 0,
@@ -88,37 +87,47 @@ async function unmatchedPeer(
   return `Pods${selectorInWords(podSelector)} exist only in ${formatList([...new Set(namespaces)])}: without a namespaceSelector, a podSelector matches only the policy's own namespace.`;
 }
 
+const dnsPort = 53;
+
+function mayBeDnsPort({ protocol, port = dnsPort, endPort }: NetworkPolicyPort): boolean {
+  if (protocol !== 'UDP') return false;
+  return typeof port === 'string' || (port <= dnsPort && dnsPort <= (endPort ?? port));
+}
+
 /** Errs towards true: peers in other namespaces and IP blocks are not resolved. */
-const mayReachDns = ({ peers, ports }: Rule): boolean =>
-  (peers.length === 0 || peers.some(({ ipBlock, namespaceSelector }) => ipBlock ?? namespaceSelector)) &&
-  (ports.length === 0 ||
-    ports.some(
-      ({ protocol, port = 53, endPort }) =>
-        protocol === 'UDP' && (typeof port === 'string' || (port <= 53 && (endPort ?? port) >= 53)),
-    ));
+function mayReachDns({ peers, ports }: Rule): boolean {
+  const allowsPeer = peers.length === 0 || peers.some(({ ipBlock, namespaceSelector }) => ipBlock ?? namespaceSelector);
+  const allowsPort = ports.length === 0 || ports.some(mayBeDnsPort);
+  return allowsPeer && allowsPort;
+}
 
 function rulesInWords(rules: readonly Rule[], side: 'Ingress' | 'Egress', home: string | undefined): string {
   const each = rules.map(({ peers, ports }) => {
     const who = peers.length === 0 ? 'anywhere' : peers.map((peer) => describePeer(peer, home)).join(' or ');
     return ports.length === 0 ? who : `${who} on ${formatList(ports.map(describePort))}`;
   });
-  return each.length === 0
-    ? `no ${side.toLowerCase()}`
-    : `${side === 'Ingress' ? 'ingress from' : 'egress to'} ${each.join('; or ')}`;
+  if (each.length === 0) return `no ${side.toLowerCase()}`;
+  const direction = side === 'Ingress' ? 'ingress from' : 'egress to';
+  return `${direction} ${each.join('; or ')}`;
 }
 
-export const describePort = ({ port, endPort, protocol = 'TCP' }: NetworkPolicyPort): string =>
-  `${protocol}${port === undefined ? '' : ` ${port}`}${endPort ? ` to ${endPort}` : ''}`;
+export function describePort({ port, endPort, protocol = 'TCP' }: NetworkPolicyPort): string {
+  const start = port === undefined ? protocol : `${protocol} ${port}`;
+  return endPort ? `${start} to ${endPort}` : start;
+}
 
 export function describePeer(
   { ipBlock, podSelector, namespaceSelector }: NetworkPolicyPeer,
   home: string | undefined,
 ): string {
-  if (ipBlock)
-    return `IP addresses in ${ipBlock.cidr}${ipBlock.except?.length ? ` but not in ${formatList(ipBlock.except)}` : ''}`;
+  if (ipBlock) {
+    const except = ipBlock.except?.length ? ` but not in ${formatList(ipBlock.except)}` : '';
+    return `IP addresses in ${ipBlock.cidr}${except}`;
+  }
   const pods = selectorInWords(podSelector) ? `pods${selectorInWords(podSelector)}` : 'all pods';
   if (!namespaceSelector) return `${pods} in the namespace ${home}`;
-  return `${pods} in ${selectorInWords(namespaceSelector) ? `namespaces${selectorInWords(namespaceSelector)}` : 'any namespace'}`;
+  const labelled = selectorInWords(namespaceSelector);
+  return labelled ? `${pods} in namespaces${labelled}` : `${pods} in any namespace`;
 }
 
 function selectorInWords(selector: LabelSelector | undefined): string {

@@ -11,7 +11,9 @@ export async function packetLoss(
   { spec }: Pod,
   targets: readonly Pod[],
 ): Promise<PacketLoss | undefined> {
-  const between = reader.underlay && (await addonDiagnoses(reader)).find((addon) => addon.packetLoss)?.packetLoss;
+  if (!reader.underlay) return undefined;
+  const addons = await addonDiagnoses(reader);
+  const between = addons.find((addon) => addon.packetLoss)?.packetLoss;
   if (!between) return undefined;
   const losses = await Promise.all(
     targets.map(({ spec: target }) =>

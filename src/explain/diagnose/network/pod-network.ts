@@ -8,19 +8,26 @@ import { elapsedSince } from '../../../lib/async/date-steps.ts';
 import { argsOf, type ClusterReader } from '../../cluster-reader.ts';
 import type { Explanation } from '../../explanation.ts';
 
+/** How long a new node may take to get its pod CIDR and its network pod. */
+const nodeSetupMs = 30_000;
+const pluginError = /Network plugin returns error: (?<error>(?:cni plugin not initialized|invalid cni config).*)/;
+
 /** Omits a node that is still setting up its pod CIDR, which needs no add-on. */
-const cniError = ({ status }: Node) =>
-  status?.conditions
-    ?.find(({ type, status, message }) => type === 'Ready' && status === 'False' && !message?.includes(podCidrPending))
-    ?.message?.match(/Network plugin returns error: ((cni plugin not initialized|invalid cni config).*)/)?.[1];
+function cniError(node: Node): string | undefined {
+  const notReady = node.status?.conditions?.find(
+    ({ type, status, message }) => type === 'Ready' && status === 'False' && !message?.includes(podCidrPending),
+  );
+  return notReady?.message?.match(pluginError)?.groups?.error;
+}
 
 /** A node without a pod CIDR has the same condition, even with the add-on. */
 export const lacksPodNetwork = (node: Node): boolean => Boolean(node.spec?.podCIDR && cniError(node));
 
 /** For a node that has waited too long for its pod CIDR. */
 export function explainMissingCidr(reader: ClusterReader, { metadata, spec }: Node): Explanation | undefined {
-  if (spec?.podCIDR || elapsedSince(Date.parse(metadata.creationTimestamp ?? ''), reader.instant) < 30_000)
+  if (spec?.podCIDR || elapsedSince(Date.parse(metadata.creationTimestamp ?? ''), reader.instant) < nodeSetupMs) {
     return undefined;
+  }
   return {
     state: 'stuck',
     sentence: 'It is NotReady: the controller manager has not assigned it a pod CIDR, which the pod network needs.',
@@ -44,29 +51,35 @@ export async function explainPodNetwork(reader: ClusterReader, node: Node, intro
     sentence: `${intro}: ${cause}`,
     fix: { text, ...(command && { command }) },
   });
-  if (error.startsWith('invalid'))
+  if (error.startsWith('invalid')) {
     return result(
       'stuck',
       'the CNI configuration in /etc/cni/net.d is invalid.',
       "Correct it in the network add-on's ConfigMap, and delete the add-on's pod on the node.",
     );
+  }
+
   const addon = addons.find(({ podNetwork }) => podNetwork)?.name ?? '';
   const state = await reader.addonState();
-  if (addonSpecOf(state, addon)?.state !== 'enabled')
+  if (addonSpecOf(state, addon)?.state !== 'enabled') {
     return result(
       'stuck',
       'the cluster has no network add-on, so nothing has installed a CNI configuration in /etc/cni/net.d.',
       'Install a network add-on.',
       `addons enable ${addon}`,
     );
+  }
+
   const cause = `the add-on ${addon} has not installed its CNI configuration on ${name}`;
   const daemonSet = addonStatusOf(state, addon).objects?.find(({ kind }) => kind === 'DaemonSet');
   if (!daemonSet) return result('waiting', `${cause} yet.`, 'Check its installation.', 'addons list');
   const pods = await reader.list<Pod>('Pod', daemonSet.metadata.namespace);
   const pod = pods.find(({ spec }) => spec.nodeName === name);
-  if (pod)
+  if (pod) {
     return result('waiting', `${cause} yet.`, 'If this lasts, check its pod.', `kubectl describe pod ${argsOf(pod)}`);
-  const isNew = elapsedSince(Date.parse(node.metadata.creationTimestamp ?? ''), reader.instant) < 30_000;
+  }
+
+  const isNew = elapsedSince(Date.parse(node.metadata.creationTimestamp ?? ''), reader.instant) < nodeSetupMs;
   return result(
     isNew ? 'waiting' : 'stuck',
     `${cause}, because its DaemonSet has no pod there.`,

@@ -40,8 +40,9 @@ export function targetPorts(pod: Pod, service?: Service): Port[] {
 
 export function allows({ port, endPort, protocol = 'TCP' }: NetworkPolicyPort, wanted: Port, target: Pod): boolean {
   if (protocol !== wanted.protocol) return false;
-  if (typeof port === 'string')
+  if (typeof port === 'string') {
     return portsOf(target).some((each) => each.name === port && each.containerPort === wanted.port);
+  }
   return port === undefined || (port <= wanted.port && wanted.port <= (endPort ?? port));
 }
 
@@ -53,53 +54,65 @@ export async function blockedByPolicy(
   ports: readonly Port[],
 ): Promise<Explanation | undefined> {
   // A pod can always reach itself, and a node its own pods.
-  if (argsOf(caller) === argsOf(target) || (caller.spec.hostNetwork && caller.spec.nodeName === target.spec.nodeName))
+  if (argsOf(caller) === argsOf(target) || (caller.spec.hostNetwork && caller.spec.nodeName === target.spec.nodeName)) {
     return undefined;
-  for (const [side, own, other] of [
-    ['Ingress', target, caller],
-    ['Egress', caller, target],
-  ] as const) {
-    const home = own.metadata.namespace;
-    const policies = (await reader.list<NetworkPolicy>('NetworkPolicy', home)).filter(
-      (each) => limits(each, side) && selects(each, own),
-    );
-    const [first] = policies;
-    if (!first) continue;
-    const labels = (await reader.list<Namespace>('Namespace')).find(
-      ({ metadata }) => metadata.name === other.metadata.namespace,
-    )?.metadata.labels;
-    const rules = policies.flatMap(({ spec }) => rulesOf(spec, side));
-    const matching = rules.filter(
-      ({ peers }) => peers.length === 0 || peers.some((peer) => matchesPeer(peer, other, home, labels)),
-    );
-    const open = matching.flatMap((rule) => rule.ports);
-    if (matching.some((rule) => ports.length === 0 || rule.ports.length === 0)) continue;
-    if (open.some((each) => ports.some((port) => allows(each, port, target)))) continue;
-    const names = formatList(policies.map(({ metadata }) => code(metadata.name)));
-    const subject = policies.length === 1 ? `The NetworkPolicy ${names} allows` : `The NetworkPolicies ${names} allow`;
-    const [traffic, direction] =
-      side === 'Ingress' ? [`ingress to ${own.metadata.name}`, 'from'] : [`egress from ${own.metadata.name}`, 'to'];
-    const peers = rules.flatMap((rule) => rule.peers);
-    const sentence =
-      matching.length > 0
-        ? `${subject} ${traffic} ${direction} ${other.metadata.name} only on ${formatList([...new Set(open.map(describePort))])}; the connection arrives at the pod on ${formatList(ports.map(({ protocol, port }) => `${protocol} ${port}`))}.`
-        : peers.length === 0
-          ? `${subject} no ${traffic}.`
-          : `${subject} ${traffic} only ${direction} ${formatList([...new Set(peers.map((peer) => describePeer(peer, home)))])}; ${peerMismatch(peers, other, labels)}.`;
-    return {
-      state: 'stuck',
-      sentence,
-      fix: {
-        text:
-          matching.length > 0
-            ? "Allow that port. A policy applies to the pod's port, not the Service's."
-            : `Add an ${side.toLowerCase()} rule that matches ${other.metadata.name}.`,
-        command: `kubectl describe networkpolicy ${argsOf(first)}`,
-      },
-      about: keyOf({ ...first, kind: 'NetworkPolicy' }),
-    };
   }
-  return undefined;
+  const ingress = await blockedOnSide(reader, 'Ingress', caller, target, ports);
+  return ingress ?? blockedOnSide(reader, 'Egress', caller, target, ports);
+}
+
+/** Checks the target's ingress policies or the caller's egress policies. */
+async function blockedOnSide(
+  reader: ClusterReader,
+  side: 'Ingress' | 'Egress',
+  caller: Pod,
+  target: Pod,
+  ports: readonly Port[],
+): Promise<Explanation | undefined> {
+  const own = side === 'Ingress' ? target : caller;
+  const other = side === 'Ingress' ? caller : target;
+  const home = own.metadata.namespace;
+  const policies = (await reader.list<NetworkPolicy>('NetworkPolicy', home)).filter(
+    (each) => limits(each, side) && selects(each, own),
+  );
+  const [first] = policies;
+  if (!first) return undefined;
+
+  const namespaces = await reader.list<Namespace>('Namespace');
+  const labels = namespaces.find(({ metadata }) => metadata.name === other.metadata.namespace)?.metadata.labels;
+  const rules = policies.flatMap(({ spec }) => rulesOf(spec, side));
+  const matching = rules.filter(
+    ({ peers }) => peers.length === 0 || peers.some((peer) => matchesPeer(peer, other, home, labels)),
+  );
+  const open = matching.flatMap((rule) => rule.ports);
+  if (matching.some((rule) => ports.length === 0 || rule.ports.length === 0)) return undefined;
+  if (open.some((each) => ports.some((port) => allows(each, port, target)))) return undefined;
+
+  const names = formatList(policies.map(({ metadata }) => code(metadata.name)));
+  const subject = policies.length === 1 ? `The NetworkPolicy ${names} allows` : `The NetworkPolicies ${names} allow`;
+  const traffic = side === 'Ingress' ? `ingress to ${own.metadata.name}` : `egress from ${own.metadata.name}`;
+  const direction = side === 'Ingress' ? 'from' : 'to';
+  const blocked = (sentence: string, advice: string): Explanation => ({
+    state: 'stuck',
+    sentence,
+    fix: { text: advice, command: `kubectl describe networkpolicy ${argsOf(first)}` },
+    about: keyOf({ ...first, kind: 'NetworkPolicy' }),
+  });
+  if (matching.length > 0) {
+    const allowed = formatList([...new Set(open.map(describePort))]);
+    const used = formatList(ports.map(({ protocol, port }) => `${protocol} ${port}`));
+    return blocked(
+      `${subject} ${traffic} ${direction} ${other.metadata.name} only on ${allowed}; the connection arrives at the pod on ${used}.`,
+      "Allow that port. A policy applies to the pod's port, not the Service's.",
+    );
+  }
+
+  const peers = rules.flatMap((rule) => rule.peers);
+  const addRule = `Add an ${side.toLowerCase()} rule that matches ${other.metadata.name}.`;
+  if (peers.length === 0) return blocked(`${subject} no ${traffic}.`, addRule);
+  const allowed = formatList([...new Set(peers.map((peer) => describePeer(peer, home)))]);
+  const mismatch = peerMismatch(peers, other, labels);
+  return blocked(`${subject} ${traffic} only ${direction} ${allowed}; ${mismatch}.`, addRule);
 }
 
 const labelsInWords = (labels: Record<string, string> = {}) =>
@@ -115,7 +128,10 @@ function peerMismatch(
   const candidates = peers.filter(({ ipBlock, podSelector }) => !ipBlock && matches(podSelector, labels));
   const near = candidates.find(({ namespaceSelector }) => namespaceSelector) ?? candidates[0];
   if (!near) return `${name} in ${namespace} has ${labelsInWords(labels)}`;
-  return `${name} is in the namespace ${namespace}, ${near.namespaceSelector ? `which has ${labelsInWords(namespaceLabels)}` : 'and the rule has no namespaceSelector'}`;
+  const reason = near.namespaceSelector
+    ? `which has ${labelsInWords(namespaceLabels)}`
+    : 'and the rule has no namespaceSelector';
+  return `${name} is in the namespace ${namespace}, ${reason}`;
 }
 
 /** Undefined unless the connection is blocked to every one of the Service's pods. */

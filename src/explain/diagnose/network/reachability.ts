@@ -16,7 +16,8 @@ export async function explainReachability(
   from: ObjectKey,
   to: ObjectKey,
 ): Promise<Explanation | undefined> {
-  const [caller, called] = [await find<Pod>(reader, from), await find<Pod | Service>(reader, to)];
+  const caller = await find<Pod>(reader, from);
+  const called = await find<Pod | Service>(reader, to);
   if (!caller || !called) return undefined;
   const service = to.kind === 'Service' ? (called as Service) : undefined;
   const why = await (service ? explainService(reader, service) : explainPod(reader, called as Pod));
@@ -32,9 +33,6 @@ export async function explainReachability(
   const name = to.namespace === from.namespace ? to.name : `${to.name} in ${to.namespace}`;
   const dns = service && (await resolverFault(reader, caller));
   if (dns) return stuckOn({ ...dns, text: `It may connect to ${name}, but cannot resolve its name. ${dns.text}` });
-  return {
-    ...mesh,
-    state: 'ok',
-    sentence: `No NetworkPolicy blocks its connections to ${name}.${mesh ? ` ${mesh.sentence}` : ''}`,
-  };
+  const allowed = `No NetworkPolicy blocks its connections to ${name}.`;
+  return { ...mesh, state: 'ok', sentence: mesh ? `${allowed} ${mesh.sentence}` : allowed };
 }

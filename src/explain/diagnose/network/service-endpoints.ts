@@ -24,10 +24,12 @@ export async function checkService(reader: ClusterReader, service: Service): Pro
     .flatMap((slice) => slice.endpoints ?? [])
     .filter(({ conditions }) => conditions?.ready !== false).length;
   if (Object.keys(spec.selector ?? {}).length === 0) return checkManualEndpoints(service, slices, ready);
+
   const pods = await selectedPods(reader, service);
   const [first] = pods;
-  if (!first)
+  if (!first) {
     return stuckOn((await replacedEndpoints(reader, service, pods)) ?? (await selectorMismatch(reader, service)));
+  }
   const named = unknownPortName(service, pods);
   if (named) return named;
   if (ready > 0) {
@@ -39,8 +41,9 @@ export async function checkService(reader: ClusterReader, service: Service): Pro
       ? { ...why, facts: [replaced.text, ...(why.facts ?? [])] }
       : { ...stuckOn(replaced), facts: [why.sentence] };
   }
-  if (pods.some(isReady))
+  if (pods.some(isReady)) {
     return { state: 'waiting', sentence: 'It selects a ready pod, but its EndpointSlice lists no ready endpoint yet.' };
+  }
   return {
     state: 'waiting',
     sentence:
@@ -64,8 +67,10 @@ async function replacedEndpoints(
     (JSON.parse(applied) as Endpoints).subsets?.flatMap(({ addresses = [] }) => addresses.map(({ ip }) => ip)),
   );
   if (!ips?.length || pods.some(({ status }) => ips.includes(status?.podIP ?? ''))) return undefined;
+  const selector = formatLabels(service.spec.selector ?? {});
+  const matching = formatList(pods.map(({ metadata }) => metadata.name)) || 'none';
   return finding(
-    `Its Endpoints object was applied with ${formatList(ips)}. But the Service has the selector ${code(formatLabels(service.spec.selector ?? {}))}, so Kubernetes replaced that with the pods that match: ${formatList(pods.map(({ metadata }) => metadata.name)) || 'none'}.`,
+    `Its Endpoints object was applied with ${formatList(ips)}. But the Service has the selector ${code(selector)}, so Kubernetes replaced that with the pods that match: ${matching}.`,
     "To use the applied addresses, remove the selector and apply the Endpoints again. Kustomize's commonLabels adds a selector to every Service; `labels` without includeSelectors does not.",
     `kubectl edit service ${argsOf(service)}`,
   );
@@ -83,18 +88,22 @@ async function checkPorts(
   const fault = checks.find(({ state }) => state !== 'ok');
   // A headless Service may exist only for its DNS records.
   if (fault && passed.length === 0 && clusterIP !== 'None') return fault;
-  const remapped =
-    clusterIP === 'None' && ports.find(({ port, targetPort }) => typeof targetPort === 'number' && targetPort !== port);
+
+  const remapped = ports.find(({ port, targetPort }) => typeof targetPort === 'number' && targetPort !== port);
   const mixed = fault ? undefined : await mixedApplications(reader, service, samplePods(pods));
   const selection = fault || mixed || pods.length === 0 ? [] : [await describeSelection(reader, service, pods)];
   const fix = (fault ?? mixed)?.fix;
-  const warnings = [
-    fault?.sentence,
-    remapped &&
+  const pending = pendingAddress(service);
+
+  const warnings: string[] = [];
+  if (fault) warnings.push(fault.sentence);
+  if (clusterIP === 'None' && remapped) {
+    warnings.push(
       `It is headless, so ports are not translated: clients must use ${remapped.targetPort}, not ${remapped.port}.`,
-    mixed?.text,
-    pendingAddress(service),
-  ].filter(Boolean);
+    );
+  }
+  if (mixed) warnings.push(mixed.text);
+  if (pending) warnings.push(pending);
   return {
     state: 'ok',
     warning: warnings.length > 0,
@@ -105,37 +114,42 @@ async function checkPorts(
 }
 
 function exposure({ spec }: Service, pods: readonly Pod[]): string[] {
-  const nodePorts = (spec.ports ?? []).flatMap(({ port, nodePort }) =>
-    nodePort ? `${nodePort} (for port ${port})` : [],
-  );
-  if (spec.type === 'ClusterIP' && !spec.externalIPs?.length)
+  const nodePorts = (spec.ports ?? [])
+    .filter(({ nodePort }) => nodePort)
+    .map(({ port, nodePort }) => `${nodePort} (for port ${port})`);
+  if (spec.type === 'ClusterIP' && !spec.externalIPs?.length) {
     return ['Its type is ClusterIP, so it opens no port on the nodes and has no external IP address.'];
+  }
   if (nodePorts.length === 0) return [];
+  const nodeNames = [...new Set(pods.map((pod) => pod.spec.nodeName ?? ''))];
   const nodes =
     spec.externalTrafficPolicy === 'Local'
-      ? `With externalTrafficPolicy Local, only on ${formatList([...new Set(pods.map((pod) => pod.spec.nodeName ?? ''))])}`
+      ? `With externalTrafficPolicy Local, only on ${formatList(nodeNames)}`
       : "On a node's IP address";
   return [`${nodes}, use the nodePort ${formatList(nodePorts)}.`];
 }
 
 async function checkExternalName(reader: ClusterReader, name: string): Promise<Explanation> {
-  if (isIp(name))
+  if (isIp(name)) {
     return stuckOn(
       finding(
         `Its externalName ${code(name)} is treated as a DNS name, not as an IP address.`,
         'For an IP address, use a Service without a selector and create an EndpointSlice for it.',
       ),
     );
+  }
+
   const suggestion = (await reader.list('Service'))
     .map(({ metadata }) => `${metadata.name}.${metadata.namespace}.svc.cluster.local`)
     .find((full) => full.startsWith(`${name}.`));
-  if (suggestion)
+  if (suggestion) {
     return stuckOn(
       finding(
         `Its externalName ${code(name)} is not fully qualified, and search domains do not apply to a CNAME.`,
         `Use ${suggestion}.`,
       ),
     );
+  }
   return {
     state: 'ok',
     sentence: `It is a DNS alias (CNAME) for ${code(name)}: it selects no pods and translates no ports.`,
@@ -143,22 +157,26 @@ async function checkExternalName(reader: ClusterReader, name: string): Promise<E
 }
 
 function checkManualEndpoints({ spec }: Service, slices: readonly EndpointSlice[], ready: number): Explanation {
-  if (ready === 0)
+  if (ready === 0) {
     return stuckOn(
       finding(
         'It has no selector, and no EndpointSlice or Endpoints object of its name lists a ready endpoint.',
         'Give it a selector that matches the labels of its pods, or create an EndpointSlice for it.',
       ),
     );
+  }
+
   const names = slices.flatMap(({ ports }) => ports ?? []).map(({ name }) => name ?? '');
-  const unmatched = spec.clusterIP !== 'None' && spec.ports?.find(({ name = '' }) => !names.includes(name));
-  if (unmatched)
+  const unmatched = spec.ports?.find(({ name = '' }) => !names.includes(name));
+  if (unmatched && spec.clusterIP !== 'None') {
+    const naming = unmatched.name ? `is named ${code(unmatched.name)}` : 'has no name';
     return stuckOn(
       finding(
-        `Its port ${unmatched.port} ${unmatched.name ? `is named ${code(unmatched.name)}` : 'has no name'}, unlike any port of its endpoints. They are matched by name.`,
+        `Its port ${unmatched.port} ${naming}, unlike any port of its endpoints. They are matched by name.`,
         'Give both ports the same name.',
       ),
     );
+  }
   return {
     state: 'ok',
     sentence: `It has no selector; its EndpointSlices list ${pluralize(ready, 'ready endpoint')}.`,
@@ -168,9 +186,11 @@ function checkManualEndpoints({ spec }: Service, slices: readonly EndpointSlice[
 /** Why the EXTERNAL-IP of a LoadBalancer is <pending>. */
 function pendingAddress({ spec, status }: Service): string | undefined {
   if (spec.type !== 'LoadBalancer' || status?.loadBalancer?.ingress?.length) return undefined;
-  if (spec.loadBalancerClass)
+  if (spec.loadBalancerClass) {
     return `It has no external IP address: it waits for a load balancer of the class ${code(spec.loadBalancerClass)}.`;
-  if (spec.loadBalancerIP)
+  }
+  if (spec.loadBalancerIP) {
     return `It has no external IP address: the load balancer has not assigned the requested loadBalancerIP ${spec.loadBalancerIP}.`;
+  }
   return 'It has no external IP address yet.';
 }

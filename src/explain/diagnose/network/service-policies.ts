@@ -27,19 +27,25 @@ export async function ingressLimits(
   const subject = policies.length === 1 ? `The NetworkPolicy ${names} allows` : `The NetworkPolicies ${names} allow`;
   const describe = `kubectl describe networkpolicy ${argsOf(first)}`;
   const rules = policies.flatMap(({ spec }) => rulesOf(spec, 'Ingress'));
-  if (rules.length === 0)
+  if (rules.length === 0) {
     return finding(`${subject} no ingress to its pods.`, 'Add an ingress rule that matches its clients.', describe);
+  }
+
   const ports = targetPorts(pod, service);
   const open = rules.filter(
     (rule) => rule.ports.length === 0 || rule.ports.some((each) => ports.some((port) => allows(each, port, pod))),
   );
-  if (open.length === 0 && ports.length > 0)
+  if (open.length === 0 && ports.length > 0) {
+    const allowed = formatList(rules.flatMap((rule) => rule.ports.map(describePort)));
+    const used = formatList(ports.map(describePort));
     return finding(
-      `${subject} ingress only on ${formatList(rules.flatMap((rule) => rule.ports.map(describePort)))}, but connections arrive at its pods on ${formatList(ports.map(describePort))}.`,
+      `${subject} ingress only on ${allowed}, but connections arrive at its pods on ${used}.`,
       "Allow that port. A policy applies to the pod's port, not the Service's.",
       describe,
     );
+  }
   if (open.length === 0 || open.some(({ peers }) => peers.length === 0)) return undefined;
+
   const peers = new Set(open.flatMap((rule) => rule.peers.map((peer) => describePeer(peer, namespace))));
   return `${subject} ingress to its pods only from ${formatList([...peers])}.`;
 }
@@ -62,13 +68,14 @@ export async function untranslatedPolicyPort(reader: ClusterReader, pod: Pod): P
   const rules = policies.flatMap((policy) => rulesOf(policy.spec, 'Ingress').map(({ ports }) => ({ policy, ports })));
   if (rules.length === 0 || rules.some(({ ports }) => ports.length === 0)) return undefined;
   const open = rules.flatMap(({ policy, ports }) => ports.map((allowed) => ({ policy, allowed })));
-  for (const service of await servicesSelecting(reader, [pod]))
+  for (const service of await servicesSelecting(reader, [pod])) {
     for (const exposed of service.spec.ports ?? []) {
       const [target] = targetPorts(pod, withPort(service, exposed));
       if (!target || open.some(({ allowed }) => allows(allowed, target, pod))) continue;
       for (const { policy, allowed } of open) {
         const port = [exposed.port, exposed.nodePort].find((each) => each === allowed.port);
-        const role = port && !declaredPorts(pod).includes(port) && (await servicePortRole(reader, pod, port));
+        if (!port || declaredPorts(pod).includes(port)) continue;
+        const role = await servicePortRole(reader, pod, port);
         if (!role) continue;
         const text = `The NetworkPolicy ${code(policy.metadata.name)} allows ${describePort(allowed)}, which is ${role}, but connections arrive at the pod on ${describePort(target)} and are dropped.`;
         const advice = `Allow ${describePort(target)}. A policy applies to the pod's port, not the Service's.`;
@@ -78,5 +85,6 @@ export async function untranslatedPolicyPort(reader: ClusterReader, pod: Pod): P
         };
       }
     }
+  }
   return undefined;
 }

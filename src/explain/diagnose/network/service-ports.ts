@@ -7,21 +7,21 @@ import { type Explanation, finding, formatList, stuckOn } from '../../explanatio
 import { checkPort, crashedContainer, declaredPorts, listSocketsCommand, mayBeStarting, portsOf } from './listeners.ts';
 import { isMeshPort } from './mesh.ts';
 import { targetPorts } from './policy-check.ts';
-import { partlyServed } from './service-workloads.ts';
+import { type ClosedEndpoint, partlyServed } from './service-workloads.ts';
 
 /** The Service as a client of one of its ports sees it. */
 export const withPort = (service: Service, port: ServicePort | undefined): Service =>
   port ? { ...service, spec: { ...service.spec, ports: [port] } } : service;
 
+const maxSamples = 4;
+
 /** One pod of each controller, since replicas behave alike. */
-export const samplePods = (pods: readonly Pod[]): Pod[] =>
-  [
-    ...new Map(
-      pods.toReversed().map((pod) => [pod.metadata.ownerReferences?.[0]?.uid ?? pod.metadata.name, pod]),
-    ).values(),
-  ]
-    .reverse()
-    .slice(0, 4);
+export function samplePods(pods: readonly Pod[]): Pod[] {
+  const byOwner = new Map<string, Pod>();
+  // In reverse, so that each controller's first pod is the one that remains.
+  for (const pod of pods.toReversed()) byOwner.set(pod.metadata.ownerReferences?.[0]?.uid ?? pod.metadata.name, pod);
+  return [...byOwner.values()].reverse().slice(0, maxSamples);
+}
 
 /** A targetPort by a name that no container port has. */
 export function unknownPortName(service: Service, pods: readonly Pod[]): Explanation | undefined {
@@ -29,16 +29,13 @@ export function unknownPortName(service: Service, pods: readonly Pod[]): Explana
     const target = port.targetPort;
     if (typeof target !== 'string' || /^\d*$/.test(target)) continue;
     if (pods.some((pod) => portsOf(pod).some(({ name }) => name === target))) continue;
-    const names = [
-      ...new Set(
-        pods
-          .flatMap(portsOf)
-          .flatMap(({ name, containerPort }) => (name ? [`\`${name}\` (${containerPort})`] : [String(containerPort)])),
-      ),
-    ];
+    const names = pods
+      .flatMap(portsOf)
+      .map(({ name, containerPort }) => (name ? `\`${name}\` (${containerPort})` : String(containerPort)));
+    const existing = names.length > 0 ? `; they have ${formatList([...new Set(names)])}` : '';
     return {
       state: 'stuck',
-      sentence: `Its port ${port.port} forwards to the container port named \`${target}\`, and its pods have none of that name${names.length > 0 ? `; they have ${formatList(names)}` : ''}.`,
+      sentence: `Its port ${port.port} forwards to the container port named \`${target}\`, and its pods have none of that name${existing}.`,
       fix: { text: 'Correct targetPort of the Service, or name the port in the pods.' },
     };
   }
@@ -76,10 +73,12 @@ export async function checkEveryWorkload(
   pods: readonly Pod[],
 ) {
   const checks = await checkEndpoints(reader, service, port, pods);
-  const open = checks.flatMap(({ pod, result }) => (result === 'open' ? pod : []));
-  const closed = checks.flatMap(({ result, ...endpoint }) =>
-    typeof result === 'string' ? [] : { ...endpoint, result },
-  );
+  const open: Pod[] = [];
+  const closed: ClosedEndpoint[] = [];
+  for (const { pod, target, result } of checks) {
+    if (result.state === 'open') open.push(pod);
+    if (result.state === 'closed') closed.push({ pod, target, result });
+  }
   return partlyServed(reader, service, open, closed);
 }
 
@@ -93,11 +92,11 @@ export async function checkTargetPort(
   const partial = await checkEveryWorkload(reader, service, port, pods);
   if (partial) return partial;
   const checks = await checkEndpoints(reader, service, port, pods);
-  const working = checks.find(({ result }) => result === 'open');
+  const working = checks.find(({ result }) => result.state === 'open');
   for (const { pod, target, result } of checks) {
-    if (result === 'open') continue;
+    if (result.state === 'open') continue;
     const forwards = `It forwards port ${port.port} to targetPort ${target}`;
-    if (result === 'unknown') {
+    if (result.state === 'unknown') {
       const declared = declaredPorts(pod);
       if (working || declared.length === 0 || declared.includes(target) || isMeshPort(pod, target)) continue;
       return stuckOn(
@@ -109,18 +108,17 @@ export async function checkTargetPort(
       );
     }
     const observed = `${forwards}, but the pod ${pod.metadata.name} ${result.text}`;
-    if (result.starting)
+    if (result.starting) {
+      const sentence = `${observed}.${mayBeStarting(pod, result)}`;
+      const crashed = crashedContainer(pod);
+      if (!crashed) return { state: 'waiting', sentence };
       return {
         state: 'waiting',
-        sentence: `${observed}.${mayBeStarting(pod, result)}`,
-        ...(crashedContainer(pod) && {
-          about: keyOf({ ...pod, kind: 'Pod' }),
-          fix: {
-            text: 'Read the log of the crash.',
-            command: `kubectl logs ${argsOf(pod)} -c ${crashedContainer(pod)} --previous`,
-          },
-        }),
+        sentence,
+        about: keyOf({ ...pod, kind: 'Pod' }),
+        fix: { text: 'Read the log of the crash.', command: `kubectl logs ${argsOf(pod)} -c ${crashed} --previous` },
       };
+    }
     const { advice, alternative } = result;
     return stuckOn(
       finding(

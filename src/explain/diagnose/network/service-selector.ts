@@ -28,29 +28,29 @@ export async function servicesSelecting(reader: ClusterReader, pods: readonly Po
   );
 }
 
+const points = { sameLabel: 3, similarValue: 2, sameNamePrefix: 2 };
+
 /**
  * Evidence that the Service was meant for this pod. A shared label key alone is none: every `kubectl run` pod has
  * `run`.
  */
 function resemblance({ metadata: { name, labels = {} } }: Pod, { metadata, spec }: Service): number {
   const values = Object.values(labels);
-  const byLabels = Object.entries(spec.selector ?? {}).map(([key, value]): number => {
-    if (labels[key] === value) return 3;
-    return closestMatch(value, values) ||
-      values.some((each) => each.length > 2 && (each.includes(value) || value.includes(each)))
-      ? 2
-      : 0;
-  });
-  return byLabels.reduce((sum, each) => sum + each, name.split('-')[0] === metadata.name.split('-')[0] ? 2 : 0);
+  let score = 0;
+  if (name.split('-')[0] === metadata.name.split('-')[0]) score += points.sameNamePrefix;
+  for (const [key, value] of Object.entries(spec.selector ?? {})) {
+    const overlaps = (each: string) => each.length > 2 && (each.includes(value) || value.includes(each));
+    if (labels[key] === value) score += points.sameLabel;
+    else if (closestMatch(value, values) || values.some(overlaps)) score += points.similarValue;
+  }
+  return score;
 }
+
+const generatedLabel = /-hash$|-generation$|\/pod-(?:name|index)$|controller-uid$/;
 
 /** Without those that a controller adds for each revision or replica. */
 export const ownLabels = ({ metadata }: Pod): Labels =>
-  Object.fromEntries(
-    Object.entries(metadata.labels ?? {}).filter(
-      ([key]) => !/-hash$|-generation$|\/pod-(?:name|index)$|controller-uid$/.test(key),
-    ),
-  );
+  Object.fromEntries(Object.entries(metadata.labels ?? {}).filter(([key]) => !generatedLabel.test(key)));
 
 export async function selectorMismatch(reader: ClusterReader, service: Service): Promise<Finding> {
   const { namespace } = service.metadata;
@@ -62,37 +62,46 @@ export async function selectorMismatch(reader: ClusterReader, service: Service):
     const owner = (await reader.list<Deployment>(kind, namespace)).find(({ spec }) =>
       isMatch(spec.template.metadata?.labels),
     );
-    if (owner)
+    if (owner) {
       return finding(
         `Its selector ${wanted} matches the pod template of the ${kind} ${code(owner.metadata.name)}, which has no such pods.`,
         `Check the ${kind}.`,
         `kubectl describe ${kind.toLowerCase()} ${argsOf(owner)}`,
       );
+    }
   }
+
   const pods = (await reader.list<Pod>('Pod', namespace)).filter(isActive);
   const [best] = pods
     .filter((pod) => resemblance(pod, service) > 0)
     .sort((a, b) => resemblance(b, service) - resemblance(a, service));
-  const elsewhere =
-    !best && (await reader.list<Pod>('Pod')).find(({ metadata }) => isMatch(metadata.labels))?.metadata.namespace;
-  if (elsewhere)
-    return finding(
-      `It selects ${wanted} in its own namespace ${namespace}, where no pod matches; such pods are in ${elsewhere}.`,
-      `If it is meant for those, create the Service in the namespace ${elsewhere}.`,
-    );
-  if (pods.length === 0)
+  if (!best) {
+    const allPods = await reader.list<Pod>('Pod');
+    const elsewhere = allPods.find(({ metadata }) => isMatch(metadata.labels))?.metadata.namespace;
+    if (elsewhere) {
+      return finding(
+        `It selects ${wanted} in its own namespace ${namespace}, where no pod matches; such pods are in ${elsewhere}.`,
+        `If it is meant for those, create the Service in the namespace ${elsewhere}.`,
+      );
+    }
+  }
+  if (pods.length === 0) {
     return finding(
       `It selects ${wanted}, and there are no pods in the namespace ${namespace}.`,
       'Create the pods, for example with a Deployment.',
     );
+  }
+
   const summary = `Its selector ${wanted} matches 0 of ${pluralize(pods.length, 'pod')}`;
   const labels = best ? ownLabels(best) : {};
-  if (!best || Object.keys(labels).length === 0)
+  if (!best || Object.keys(labels).length === 0) {
     return finding(
-      `${summary}${best ? `; ${best.metadata.name} has no labels` : ''}.`,
+      best ? `${summary}; ${best.metadata.name} has no labels.` : `${summary}.`,
       "Make the selector match the pods' labels.",
       showLabels,
     );
+  }
+
   const similar = pods
     .filter((pod) => formatLabels(ownLabels(pod)) === formatLabels(labels))
     .map(({ metadata }) => metadata.name);
@@ -105,8 +114,10 @@ export async function selectorMismatch(reader: ClusterReader, service: Service):
   const patch = JSON.stringify([
     { op: 'replace', path: '/spec/selector', value: shared.length > 0 ? Object.fromEntries(shared) : labels },
   ]);
+  const have = similar.length === 1 ? 'has' : 'have';
+  const instead = shared.length > 0 ? '' : `, but ${code(formatLabels(labels))}`;
   return finding(
-    `${summary}; the nearest (${formatList(similar, 2)}) ${similar.length === 1 ? 'has' : 'have'} ${formatList(differences)}${shared.length > 0 ? '' : `, but ${code(formatLabels(labels))}`}.`,
+    `${summary}; the nearest (${formatList(similar, 2)}) ${have} ${formatList(differences)}${instead}.`,
     'If the Service is meant for those pods, make the selector match their labels.',
     `kubectl patch service ${argsOf(service)} --type=json -p '${patch}'`,
   );

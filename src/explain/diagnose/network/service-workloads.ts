@@ -31,9 +31,10 @@ const imageName = ({ spec }: Pod) => spec.containers[0]?.image?.replace(/[:@][^/
 
 /** Versions of one application may have images of different names. */
 function isSameApplication(a: Pod, b: Pod): boolean {
-  const [x = {}, y = {}] = [a.metadata.labels, b.metadata.labels];
-  const areVersions = (x['version'] && y['version']) || x['track'] !== y['track'];
-  return imageName(a) === imageName(b) || Boolean(areVersions && x['app'] === y['app']);
+  const first = a.metadata.labels ?? {};
+  const second = b.metadata.labels ?? {};
+  const areVersions = Boolean(first['version'] && second['version']) || first['track'] !== second['track'];
+  return imageName(a) === imageName(b) || (areVersions && first['app'] === second['app']);
 }
 
 const narrowSelector = ({ metadata }: Service): Fix => ({
@@ -41,8 +42,13 @@ const narrowSelector = ({ metadata }: Service): Fix => ({
   command: `kubectl get pods -n ${metadata.namespace} --show-labels`,
 });
 
-const writableClaims = ({ spec }: Pod) =>
-  (spec.volumes ?? []).flatMap(({ persistentVolumeClaim: claim }) => (claim && !claim.readOnly ? claim.claimName : []));
+function writableClaims({ spec }: Pod): string[] {
+  const names: string[] = [];
+  for (const { persistentVolumeClaim: claim } of spec.volumes ?? []) {
+    if (claim && !claim.readOnly) names.push(claim.claimName);
+  }
+  return names;
+}
 
 /** Two installations of a database have the same image, but not the same data. */
 async function separateData(
@@ -60,8 +66,9 @@ async function separateData(
   const names = claims.flat();
   const areSeparate = claims.every((each) => each.length > 0) && new Set(names).size === names.length;
   if (!areSeparate || service.spec.clusterIP === 'None') return undefined;
+  const selection = await describeSelection(reader, service, pods);
   return {
-    text: `${await describeSelection(reader, service, pods)} They have separate PVCs (${formatList(names.map(code))}), so unless they replicate, the data that a client sees depends on the pod that it reaches.`,
+    text: `${selection} They have separate PVCs (${formatList(names.map(code))}), so unless they replicate, the data that a client sees depends on the pod that it reaches.`,
     fix: narrowSelector(service),
   };
 }
@@ -74,8 +81,9 @@ export async function mixedApplications(
   if ((await workloadsOf(reader, pods)).length < 2) return undefined;
   if (pods.every((pod) => isSameApplication(pod, pods[0]!))) return separateData(reader, service, pods);
   const images = formatList([...new Set(pods.map(imageName))].map(code));
+  const selection = await describeSelection(reader, service, pods);
   return {
-    text: `${await describeSelection(reader, service, pods)} They run different images (${images}), and connections are spread over all of them.`,
+    text: `${selection} They run different images (${images}), and connections are spread over all of them.`,
     fix: narrowSelector(service),
   };
 }
@@ -91,24 +99,27 @@ export async function partlyServed(
   const serving = await workloadsOf(reader, open);
   const unrelated: ClosedEndpoint[] = [];
   for (const each of closed) {
-    const [workload = ''] = await workloadsOf(reader, [each.pod]);
+    const workload = await workloadOf(reader, each.pod);
     if (serving.includes(workload) || declaredPorts(each.pod).includes(each.target)) continue;
     if (!each.result.starting || !open.some((pod) => isSameApplication(pod, each.pod))) unrelated.push(each);
   }
+
   const { pod, target, result } = unrelated[0] ?? closed.find((each) => !each.result.starting) ?? closed[0];
   const selection = await describeSelection(reader, service, [...open, ...closed.map((each) => each.pod)]);
   const observed = `${selection} The pod ${open[0].metadata.name} listens on targetPort ${target}, but ${pod.metadata.name} ${result.text}, so some connections are refused.`;
-  if (unrelated.length === 0)
-    return result.starting
-      ? { state: 'waiting', sentence: observed + mayBeStarting(pod, result) }
-      : {
-          state: 'stuck',
-          sentence: observed,
-          fix: {
-            text: `${result.advice ?? `Make it listen on port ${target}.`} A readiness probe keeps such a pod out of the endpoints.`,
-            command: `kubectl logs ${argsOf(pod)} --tail=20`,
-          },
-        };
+  if (unrelated.length === 0) {
+    if (result.starting) return { state: 'waiting', sentence: observed + mayBeStarting(pod, result) };
+    const advice = result.advice ?? `Make it listen on port ${target}.`;
+    return {
+      state: 'stuck',
+      sentence: observed,
+      fix: {
+        text: `${advice} A readiness probe keeps such a pod out of the endpoints.`,
+        command: `kubectl logs ${argsOf(pod)} --tail=20`,
+      },
+    };
+  }
+
   const label = Object.entries(ownLabels(open[0])).find(([key, value]) => {
     const hasLabel = ({ metadata }: Pod) => metadata.labels?.[key] === value;
     return open.every(hasLabel) && !unrelated.some((each) => hasLabel(each.pod));

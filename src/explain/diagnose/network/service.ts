@@ -13,12 +13,13 @@ import { selectedPods } from './service-selector.ts';
 
 export async function explainService(reader: ClusterReader, service: Service): Promise<Explanation> {
   const own = await checkService(reader, service);
-  if (own.state === 'stuck' && service.spec.clusterIP === 'None')
+  if (own.state === 'stuck' && service.spec.clusterIP === 'None') {
     return { ...own, facts: ['A headless Service has DNS records only while it has ready endpoints.'] };
+  }
   const pod = own.about && (await find<Pod>(reader, own.about));
   if (!pod) return own;
   const current = await explainPod(reader, pod);
-  const crash = current.state === 'ok' && (await restartWarning(reader, pod));
+  const crash = current.state === 'ok' ? await restartWarning(reader, pod) : undefined;
   const why = crash ? { ...current, sentence: crash.text, fix: crash.fix } : current;
   // The Service's sentence names its only pod.
   const name = (await selectedPods(reader, service)).length === 1 ? '' : `${pod.metadata.name}: `;
@@ -52,28 +53,36 @@ async function backendFault(
 ): Promise<Explanation | undefined> {
   const key = { kind: 'Service', namespace, name };
   const service = await find<Service>(reader, key);
-  if (!service)
+  if (!service) {
+    const similar = await findSimilarName(reader, key);
     return stuckOn(
       finding(
-        `It routes to the Service ${code(name)}, and there is none of that name in the namespace ${namespace}.${await findSimilarName(reader, key)}`,
+        `It routes to the Service ${code(name)}, and there is none of that name in the namespace ${namespace}.${similar}`,
         'Name a Service in the namespace of the Ingress.',
         `kubectl get services -n ${namespace}`,
       ),
     );
+  }
+
   const wanted = port?.name ?? port?.number;
   const ports = service.spec.ports ?? [];
   const used = ports.find((each) => each.name === wanted || each.port === wanted);
-  if (wanted !== undefined && ports.length > 0 && !used)
+  if (wanted !== undefined && ports.length > 0 && !used) {
+    const offered = ports.map((each) => (each.name ? `${each.port} (${each.name})` : String(each.port)));
     return {
       state: 'stuck',
-      sentence: `It routes to port ${wanted} of the Service ${code(name)}, which has only ${formatList(ports.map((each) => `${each.port}${each.name ? ` (${each.name})` : ''}`))}.`,
+      sentence: `It routes to port ${wanted} of the Service ${code(name)}, which has only ${formatList(offered)}.`,
       fix: { text: "Use the Service's port there, not its targetPort or nodePort." },
       about: key,
     };
+  }
+
   const backend = withPort(service, used);
-  const own = await explainService(reader, backend);
-  const why = own.state === 'ok' ? controller && (await blockedBackend(reader, controller, backend)) : own;
-  return (
-    why && { ...why, sentence: `It routes to the Service ${code(name)}. ${why.sentence}`, about: why.about ?? key }
-  );
+  let why = await explainService(reader, backend);
+  if (why.state === 'ok') {
+    const blocked = controller && (await blockedBackend(reader, controller, backend));
+    if (!blocked) return undefined;
+    why = blocked;
+  }
+  return { ...why, sentence: `It routes to the Service ${code(name)}. ${why.sentence}`, about: why.about ?? key };
 }

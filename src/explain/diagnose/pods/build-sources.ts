@@ -15,20 +15,19 @@ export interface Build {
 const digest = (data: Uint8Array) => digestOf(new Uint8Array(data));
 
 /** By directory. Only the last build counts: earlier images are older than their sources on purpose. */
-const builds = new Map<string, Omit<Build, 'files'> & { digests: [path: string, digest: string][] }>();
+const builds = new Map<string, Omit<Build, 'files'> & { sources: { path: string; digest: string }[] }>();
 
 export async function recordBuild(directory: string, { files, ...build }: Build): Promise<void> {
-  const digests = await Promise.all(
-    [...files].map(async ([path, data]) => [path, await digest(data)] as [string, string]),
-  );
-  builds.set(directory, { ...build, digests });
+  const sources = await Promise.all([...files].map(async ([path, data]) => ({ path, digest: await digest(data) })));
+  builds.set(directory, { ...build, sources });
 }
 
 export async function editedSource(imageId: string): Promise<{ path: string; command: Build['command'] } | undefined> {
   const build = [...builds.values()].findLast((each) => each.imageId === imageId);
-  for (const [path, before] of build?.digests ?? []) {
-    const data = await build?.read(path).catch(() => undefined);
-    if (build && data && (await digest(data)) !== before) return { path, command: build.command };
+  if (!build) return undefined;
+  for (const { path, digest: before } of build.sources) {
+    const data = await build.read(path).catch(() => undefined);
+    if (data && (await digest(data)) !== before) return { path, command: build.command };
   }
   return undefined;
 }

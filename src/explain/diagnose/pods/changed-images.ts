@@ -23,8 +23,10 @@ export const latestImage = async (reader: ClusterReader, pod: Pod, image = '') =
 
 /** Whether the container's next start gets another image than its last one did. */
 export async function isRebuilt(reader: ClusterReader, pod: Pod, { name, image = '' }: Container): Promise<boolean> {
-  const local = !localhostPortOf(image) && (await localImage(reader, pod, image));
-  const running = local && (await inspectContainer(reader, pod, name))?.image;
+  if (localhostPortOf(image)) return false;
+  const local = await localImage(reader, pod, image);
+  if (!local) return false;
+  const running = (await inspectContainer(reader, pod, name))?.image;
   return Boolean(running && running.id !== local.id);
 }
 
@@ -37,8 +39,9 @@ async function unusedTag(
 ): Promise<Finding | undefined> {
   const { metadata } = (await workloadsOf(reader, pod)).at(-1) ?? pod;
   const latest = await latestImage(reader, pod, spec.image);
-  if (!latest?.created || latest.created <= Math.max(created, Date.parse(metadata.creationTimestamp ?? '')))
+  if (!latest?.created || latest.created <= Math.max(created, Date.parse(metadata.creationTimestamp ?? ''))) {
     return undefined;
+  }
   const specs = [
     ...(await reader.list<Pod>('Pod')).map(({ spec }) => spec),
     ...(await reader.list<ReplicaSet>('ReplicaSet')).map(({ spec }) => spec?.template?.spec),
@@ -61,18 +64,23 @@ export async function changedImage(reader: ClusterReader, pod: Pod): Promise<Fin
     const image = code(spec.image ?? '');
     const restart = await restartPods(reader, [pod]);
     const edited = await editedSource(local.id);
-    if (edited)
+    if (edited) {
+      const needsPush = Boolean(localhostPortOf(local.name));
+      const push = needsPush ? ' and push it' : '';
+      let command = edited.command;
+      if (command && !needsPush && restart.command) command += ` && ${restart.command}`;
       return finding(
         `${edited.path} was edited after the image ${image} was built, so the pod ${pod.metadata.name} runs the old code.`,
-        `Build the image again${localhostPortOf(local.name) ? ' and push it' : ''}. ${restart.text}`,
-        edited.command &&
-          [edited.command, !localhostPortOf(local.name) && restart.command].filter(Boolean).join(' && '),
+        `Build the image again${push}. ${restart.text}`,
+        command,
       );
-    if (await isRebuilt(reader, pod, spec))
+    }
+    if (await isRebuilt(reader, pod, spec)) {
       return {
         text: `The image ${image} was rebuilt or replaced after the pod ${pod.metadata.name} started, so the pod still runs the old one. With the same tag, the spec is unchanged and kubectl apply starts no rollout.`,
         fix: { ...restart, text: `${restart.text} On a real cluster, give each build a new tag.` },
       };
+    }
     const unused = await unusedTag(reader, pod, spec, local.created ?? 0);
     if (unused) return unused;
   }

@@ -7,6 +7,19 @@ import { code, type Finding, finding } from '../../explanation.ts';
 
 const useShell = 'Run it in a shell: ["sh", "-c", "the whole line"].';
 const split = 'Make each word a separate list item, or run the line in a shell: ["sh", "-c", "the whole line"].';
+
+const shellOperator = /^(?:&&?|\|\|?|2?>>?|<|2>&1)$/;
+const flagWithSpace = /^--?[a-z][\w.-]* +\S/i;
+const quotedArgument = /^(?:--?[\w.-]+=)?(["']).*\1$/;
+const shellVariable = /\$\{?(?<name>[A-Z][A-Z\d_]+)\}?/;
+const fileUtility = /(?:^|\/)(?:cp|mv|rm|ls|cat|chmod|chown|tail)$/;
+const plainWords = /^[\w\s@%+:,./=-]+$/;
+const leadingAssignmentOrExec = /^\s*(?:\w+=|exec\s)/;
+/** `-c`, alone or combined as in `-ec`. */
+const commandFlag = /^-[a-z]*c[a-z]*$/;
+const quotedScript = /^(["'])[^"']*\s[^"']*\1$/;
+const positionalParameter = /\$\{?[\d@*]/;
+
 export const isShell = (word: string) => /(?:^|\/)(?:a|ba|da|z)?sh$/.test(word);
 
 export const argvOf = ({ command = [], args = [] }: Container): string[] => [...command, ...args];
@@ -24,44 +37,50 @@ export function argvMistake(argv: readonly string[]): Finding | undefined {
   // The entrypoint script of an official image executes its arguments, unless they are options.
   if (argv[0] === 'docker-entrypoint.sh' && /^[^-]/.test(argv[1] ?? '')) return argvMistake(argv.slice(1));
   const [executableName = '', ...args] = argv;
-  if (/\s/.test(executableName))
+  if (/\s/.test(executableName)) {
     return finding(
       `${code(executableName.trim())} is treated as the name of one program, including its spaces.`,
       split,
     );
+  }
+
   const shell = argv.findIndex(isShell);
   if (shell >= 0) return shellMistake(argv.slice(shell + 1));
-  const operator = args.find(
-    (arg) => /^(?:&&?|\|\|?|2?>>?|<|2>&1)$/.test(arg) || (arg === ';' && !args.includes('-exec')),
-  );
-  if (operator)
+  const operator = args.find((arg) => shellOperator.test(arg) || (arg === ';' && !args.includes('-exec')));
+  if (operator) {
     return finding(
       `${code(operator)} is passed to ${code(executableName)} as a plain argument, because no shell interprets the command.`,
       useShell,
     );
-  const joined = args.find((arg) => /^--?[a-z][\w.-]* +\S/i.test(arg));
-  if (joined)
+  }
+
+  const joined = args.find((arg) => flagWithSpace.test(arg));
+  if (joined) {
     return finding(
       `${code(joined)} is passed as one argument, including the space.`,
       'Make the flag and its value separate list items.',
     );
-  const quoted = args.find((arg) => /^(?:--?[\w.-]+=)?(["']).*\1$/.test(arg));
-  if (quoted)
+  }
+
+  const quoted = args.find((arg) => quotedArgument.test(arg));
+  if (quoted) {
     return finding(
       `The quotes in ${code(quoted)} reach the program, because no shell removes them.`,
       'Remove the inner quotes.',
     );
-  const [variable, name] = /\$\{?([A-Z][A-Z\d_]+)\}?/.exec(args.join(' ')) ?? [];
-  if (variable)
+  }
+
+  const variable = shellVariable.exec(args.join(' '));
+  if (variable) {
     return finding(
-      `${code(variable)} is passed literally, because no shell expands it.`,
-      `In command and args, write $(${name}). Otherwise: ${useShell}`,
+      `${code(variable[0])} is passed literally, because no shell expands it.`,
+      `In command and args, write $(${variable.groups?.name}). Otherwise: ${useShell}`,
     );
-  const glob =
-    /(?:^|\/)(?:cp|mv|rm|ls|cat|chmod|chown|tail)$/.test(executableName) && args.find((arg) => arg.includes('*'));
-  return glob
-    ? finding(`${code(glob)} is passed literally, because no shell expands the wildcard.`, useShell)
-    : undefined;
+  }
+
+  const glob = args.find((arg) => arg.includes('*'));
+  if (!glob || !fileUtility.test(executableName)) return undefined;
+  return finding(`${code(glob)} is passed literally, because no shell expands the wildcard.`, useShell);
 }
 
 /** A mistake in the part of the command line that comes from the image, which only its Dockerfile can correct. */
@@ -77,11 +96,13 @@ export function imageMistake(
   });
   const [shell = '', flag, script = ''] = entrypoint;
   if (entrypoint.length === 3 && isShell(shell) && flag === '-c' && argv.length > 3) {
-    const execForm = /^[\w\s@%+:,./=-]+$/.test(script) && !/^\s*(?:\w+=|exec\s)/.test(script);
-    const words = execForm ? script.trim().split(/\s+/) : [shell, flag, `${script} "$@"`, '--'];
+    const needsShell = !plainWords.test(script) || leadingAssignmentOrExec.test(script);
+    const words = needsShell ? [shell, flag, `${script} "$@"`, '--'] : script.trim().split(/\s+/);
+    const items = words.map((word) => JSON.stringify(word)).join(', ');
+    const ignored = argv.slice(3).join(' ');
     return inDockerfile(
-      `The image's ENTRYPOINT is in shell form, so it runs as ${code(`${shell} -c`)} with ${code(script)} and ignores ${code(argv.slice(3).join(' '))}.`,
-      `In the Dockerfile, use the exec form: ${code(`ENTRYPOINT [${words.map((word) => JSON.stringify(word)).join(', ')}]`)}.`,
+      `The image's ENTRYPOINT is in shell form, so it runs as \`${shell} -c\` with ${code(script)} and ignores ${code(ignored)}.`,
+      `In the Dockerfile, use the exec form: \`ENTRYPOINT [${items}]\`.`,
     );
   }
   if (spec.args?.length && argvMistake(entrypoint)?.text !== mistake.text) return undefined;
@@ -89,23 +110,26 @@ export function imageMistake(
 }
 
 function shellMistake(args: readonly string[]): Finding | undefined {
-  const flag = args.findIndex((arg) => /^-[a-z]*c[a-z]*$/.test(arg));
+  const flag = args.findIndex((arg) => commandFlag.test(arg));
   const [first = ''] = args;
   if (/^-\w+\s/.test(first)) return finding(`${code(first)} is passed to the shell as one argument.`, useShell);
-  if (/\s/.test(first))
+  if (/\s/.test(first)) {
     return finding(
       'Without `-c`, the shell treats the command line as the name of a script file.',
       'Put "-c" before it.',
     );
+  }
   if (flag < 0 || !first.startsWith('-')) return undefined;
+
   const scriptAt = args.findIndex((arg, i) => i > flag && !arg.startsWith('-'));
   const [script = '', ...ignored] = scriptAt < 0 ? [] : args.slice(scriptAt);
-  if (/^(["'])[^"']*\s[^"']*\1$/.test(script.trim()))
+  if (quotedScript.test(script.trim())) {
     return finding(
       `The inner quotes make the shell treat ${code(script.trim())} as the name of one program.`,
       'Remove the inner quotes.',
     );
-  if (ignored.length === 0 || /\$\{?[\d@*]/.test(script)) return undefined;
+  }
+  if (ignored.length === 0 || positionalParameter.test(script)) return undefined;
   return finding(
     `The shell runs only the first argument after \`-c\`, ${code(script.trim())}, and ignores ${code(ignored.join(' '))}.`,
     'Put the whole command line in one list item.',

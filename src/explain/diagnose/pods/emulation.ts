@@ -16,15 +16,17 @@ export const enableEmulation: Fix = {
 
 /** Undefined unless the kubelet's `message` is about emulation. */
 export function explainEmulation({ who }: ContainerOf, image: string, message: string): Explanation | undefined {
-  const subject = `${who === 'It' ? 'Its' : `${who}'s`} image ${code(image)}`;
+  const whose = who === 'It' ? 'Its' : `${who}'s`;
+  const subject = `${whose} image ${code(image)}`;
   const facts = [message.replace(/^Back-off pulling image "[^"]*": ErrImagePull: /, '')];
-  if (message.includes(emulationOff))
+  if (message.includes(emulationOff)) {
     return {
       state: 'stuck',
       sentence: `${subject} needs amd64 emulation.`,
       facts: [...facts, dockerHost],
       fix: enableEmulation,
     };
+  }
   if (!message.includes(emulatorUnavailable)) return undefined;
   return {
     state: 'stuck',

@@ -8,38 +8,45 @@ import { mountOver } from './file-errors.ts';
 
 function fileFault(file: Executable, badFormat: boolean): Finding | undefined {
   const path = code(file.path);
-  if (file.format === 'script' && file.crlf)
+  if (file.format === 'script' && file.crlf) {
     return finding(
       `${path} has Windows (CRLF) line endings, so its shebang names an interpreter that ends in a carriage return.`,
       'Save the script with LF line endings.',
     );
-  if (file.format === 'script' && !badFormat)
+  }
+  if (file.format === 'script' && !badFormat) {
     return finding(
       `${path} exists, but the kernel could not load ${code(file.interpreter)}, the interpreter in its shebang.`,
       'Name an interpreter that the image has, such as #!/bin/sh.',
     );
-  if (file.format === 'text')
-    return file.bom
-      ? finding(
-          `${path} starts with a byte order mark, so the kernel finds no shebang.`,
-          'Save the script as UTF-8 without a BOM.',
-        )
-      : finding(
-          `${path} is a text file whose first line is not a shebang.`,
-          'Make #!/bin/sh its first line, or run it as ["sh", "the script"].',
-        );
-  if (file.format === 'elf' && file.architecture === 'amd64' && badFormat)
+  }
+  if (file.format === 'text') {
+    if (file.bom) {
+      return finding(
+        `${path} starts with a byte order mark, so the kernel finds no shebang.`,
+        'Save the script as UTF-8 without a BOM.',
+      );
+    }
+    return finding(
+      `${path} is a text file whose first line is not a shebang.`,
+      'Make #!/bin/sh its first line, or run it as ["sh", "the script"].',
+    );
+  }
+  if (file.format === 'elf' && file.architecture === 'amd64' && badFormat) {
     return { text: `${path} is built for amd64, and the node is 386.`, fix: enableEmulation };
-  if (file.format === 'elf' && !['386', 'amd64'].includes(file.architecture))
+  }
+  if (file.format === 'elf' && !['386', 'amd64'].includes(file.architecture)) {
     return finding(
       `${path} is built for ${file.architecture}, and the node is 386.`,
       "Use an image built for the node's architecture.",
     );
-  if (file.format === 'elf' && !badFormat)
+  }
+  if (file.format === 'elf' && !badFormat) {
     return finding(
       `${path} exists and is a binary. Likely cause: the image lacks its dynamic loader, as with a glibc program on Alpine.`,
       'Link it statically, or use the base image that it was built on.',
     );
+  }
   return undefined;
 }
 
@@ -60,14 +67,15 @@ export function execFailure(line: string, spec: Container, executable: Executabl
       : 'The file is in the image, so a change to it needs a new build.';
     return { ...found, fix: { text: `${found.fix.text} ${place}`, outsidePod: true } };
   }
-  return badFormat
-    ? finding(
-        'Likely cause: a script without a shebang, or a binary for another CPU architecture.',
-        "Check the file's first line, and compare the image's architecture with the node's.",
-        'kubectl get nodes -L kubernetes.io/arch',
-      )
-    : finding(
-        'Likely cause: the file exists, but its interpreter or dynamic loader does not; CRLF line endings have the same effect.',
-        'Check its shebang (#!/bin/sh), and save it with LF line endings.',
-      );
+  if (badFormat) {
+    return finding(
+      'Likely cause: a script without a shebang, or a binary for another CPU architecture.',
+      "Check the file's first line, and compare the image's architecture with the node's.",
+      'kubectl get nodes -L kubernetes.io/arch',
+    );
+  }
+  return finding(
+    'Likely cause: the file exists, but its interpreter or dynamic loader does not; CRLF line endings have the same effect.',
+    'Check its shebang (#!/bin/sh), and save it with LF line endings.',
+  );
 }

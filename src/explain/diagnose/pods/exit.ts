@@ -6,7 +6,7 @@ import { code, type Finding, finding, formatDuration, namespaceFlag } from '../.
 import { peersOf, recentDialFault } from '../network/dial.ts';
 import { argvMistake, argvOf, imageMistake, printableArgv } from './command-line.ts';
 import type { ContainerOf } from './container.ts';
-import { followError } from './environment.ts';
+import { followError } from './error-origin.ts';
 import { errorInLog, isCheckable } from './log-errors.ts';
 import { completed, lookupSucceeds } from './process.ts';
 import { periodBefore } from './slowness.ts';
@@ -27,7 +27,80 @@ const exitCodes: Record<number, string> = {
 /** Of curl and of `timeout`. */
 const timeoutCodes = [28, 124];
 
-/** `text` follow the container's name: "exited with code 1 after 2 s; ...". */
+const gunicornBootFailure = /Worker failed to boot|App failed to load/;
+const gunicornLogLength = 150;
+const errorWord = /\b(?:error|fatal|emerg|invalid|unrecognized|unknown)\b/i;
+
+/** The termination message if there is one, or else the end of the log. */
+async function finalOutput(
+  reader: ClusterReader,
+  { pod, spec }: ContainerOf,
+  end: ContainerStateTerminated,
+  previous: boolean,
+): Promise<string[] | undefined> {
+  const lines = end.message ? end.message.trim().split('\n') : await reader.logTail(pod, spec.name, previous);
+  if (!lines?.some((each) => gunicornBootFailure.test(each))) return lines;
+  // After a worker's exception, gunicorn's master logs one of its own.
+  const longer = await reader.logTail(pod, spec.name, previous, gunicornLogLength);
+  return longer?.filter((each) => !each.includes('HaltServer')) ?? lines;
+}
+
+async function commandMistake(reader: ClusterReader, { pod, spec }: ContainerOf): Promise<Finding | undefined> {
+  const actual = await inspectContainer(reader, pod, spec.name);
+  if (!actual) return argvMistake(spec.command ? argvOf(spec) : [spec.name, ...argvOf(spec)]);
+  const argv = printableArgv(spec, actual.argv);
+  return imageMistake(spec, { ...actual, argv }) ?? argvMistake(argv);
+}
+
+function lineToQuote(lines: readonly string[], exitCode: number): string | undefined {
+  if (exitCode === 0) return lines.at(-1);
+  return lines.findLast(isException) ?? lines.findLast((each) => errorWord.test(each)) ?? lines.at(-1);
+}
+
+interface Exit {
+  exitCode: number;
+  endedAt: number;
+  lines: readonly string[];
+  /** The line that the diagnosis quotes. */
+  line: string | undefined;
+}
+
+/** For an exit that neither the command line nor a recognized error explains. */
+async function likelyCause(
+  reader: ClusterReader,
+  { pod, spec }: ContainerOf,
+  { exitCode, endedAt, lines, line }: Exit,
+): Promise<Finding | undefined> {
+  if (exitCode === 0) return completed(reader, pod, spec);
+  const network = lookupSucceeds(spec, lines) ?? (await recentDialFault(reader, pod));
+  if (network) return network;
+  if (line && !isCheckable(line)) {
+    const origin = await followError(reader, pod, spec, lines, line);
+    if (origin) return origin;
+  }
+  if (timeoutCodes.includes(exitCode)) {
+    const peers = await peersOf(reader, pod);
+    const delay = await clientDelay(reader, peers, pod, periodBefore(endedAt, line), line);
+    if (delay) return delay;
+  }
+  if (!/connection refused/i.test(line ?? '')) return undefined;
+  return finding(
+    'Likely cause: the server was not listening on that address at the time.',
+    'Check host and port. If the server starts later, retry or wait in an init container.',
+    `kubectl get services,endpointslices${namespaceFlag(pod.metadata.namespace)}`,
+  );
+}
+
+function describeExitCode(end: ContainerStateTerminated): string {
+  const ran = Date.parse(end.finishedAt ?? '') - Date.parse(end.startedAt ?? '');
+  const usually = exitCodes[end.exitCode];
+  let text = `exited with code ${end.exitCode}`;
+  if (!Number.isNaN(ran)) text += ` after ${formatDuration(ran)}`;
+  if (usually) text += ` (usually ${usually})`;
+  return text;
+}
+
+/** `text` follows the container's name: "exited with code 1 after 2 s; ...". */
 export async function describeExit(
   reader: ClusterReader,
   of: ContainerOf,
@@ -36,57 +109,31 @@ export async function describeExit(
 ): Promise<Finding> {
   const { pod, spec } = of;
   const endedAt = Date.parse(end.finishedAt ?? '') || reader.now;
-  const ran = Date.parse(end.finishedAt ?? '') - Date.parse(end.startedAt ?? '');
-  const usually = exitCodes[end.exitCode];
-  let lines = end.message ? end.message.trim().split('\n') : await reader.logTail(pod, spec.name, previous);
-  // After a worker's exception, gunicorn's master logs one of its own.
-  if (lines?.some((each) => /Worker failed to boot|App failed to load/.test(each)))
-    lines = (await reader.logTail(pod, spec.name, previous, 150))?.filter((each) => !/HaltServer/.test(each)) ?? lines;
-  const actual = await inspectContainer(reader, pod, spec.name);
-  const inspected = actual && { ...actual, argv: printableArgv(spec, actual.argv) };
-  const mistake =
-    (inspected && imageMistake(spec, inspected)) ??
-    argvMistake(inspected?.argv ?? (spec.command ? argvOf(spec) : [spec.name, ...argvOf(spec)]));
-  const error = end.exitCode === 0 ? undefined : await errorInLog(reader, pod, spec, lines ?? [], () => endedAt);
-  const line =
-    error?.line ??
-    (end.exitCode === 0
-      ? undefined
-      : (lines?.findLast(isException) ??
-        lines?.findLast((each) => /\b(?:error|fatal|emerg|invalid|unrecognized|unknown)\b/i.test(each)))) ??
-    lines?.at(-1);
-  const log = line
-    ? `; ${line === lines?.at(-1) ? 'its last line was' : 'it logged'} ${code(await withoutSecrets(reader, pod, spec, line))}`
-    : lines
-      ? ' and logged nothing'
-      : '';
-  const causes = [mistake, error?.fix.text === mistake?.fix.text ? undefined : error].filter(
-    (each) => each !== undefined,
-  );
+  const { exitCode } = end;
+  const output = await finalOutput(reader, of, end, previous);
+  const lines = output ?? [];
+  const mistake = await commandMistake(reader, of);
+  const error = exitCode === 0 ? undefined : await errorInLog(reader, pod, spec, lines, () => endedAt);
+  const line = error?.line ?? lineToQuote(lines, exitCode);
+
+  let summary = describeExitCode(end);
+  if (line) {
+    const lead = line === lines.at(-1) ? 'its last line was' : 'it logged';
+    const redacted = await withoutSecrets(reader, pod, spec, line);
+    summary += `; ${lead} ${code(redacted)}`;
+  } else if (output) {
+    summary += ' and logged nothing';
+  }
+
+  const causes: Finding[] = [];
+  if (mistake) causes.push(mistake);
+  if (error && error.fix.text !== mistake?.fix.text) causes.push(error);
   if (causes.length === 0) {
-    const cause =
-      end.exitCode === 0
-        ? await completed(reader, pod, spec)
-        : (lookupSucceeds(spec, lines ?? []) ??
-          (await recentDialFault(reader, pod)) ??
-          (line && !isCheckable(line) ? await followError(reader, pod, spec, lines ?? [], line) : undefined) ??
-          (timeoutCodes.includes(end.exitCode) &&
-            (await clientDelay(reader, await peersOf(reader, pod), pod, periodBefore(endedAt, line), line))));
+    const cause = await likelyCause(reader, of, { exitCode, endedAt, lines, line });
     if (cause) causes.push(cause);
-    else if (/connection refused/i.test(line ?? ''))
-      causes.push(
-        finding(
-          'Likely cause: the server was not listening on that address at the time.',
-          'Check host and port. If the server starts later, retry or wait in an init container.',
-          `kubectl get services,endpointslices${namespaceFlag(pod.metadata.namespace)}`,
-        ),
-      );
   }
   return {
-    text: [
-      `exited with code ${end.exitCode}${Number.isNaN(ran) ? '' : ` after ${formatDuration(ran)}`}${usually ? ` (usually ${usually})` : ''}${log}.`,
-      ...causes.map(({ text }) => text),
-    ].join(' '),
+    text: [`${summary}.`, ...causes.map(({ text }) => text)].join(' '),
     fix: causes[0]?.fix ?? {
       text: 'Read its log, then fix its command, arguments or configuration.',
       command: `kubectl logs ${argsOf(pod)} -c ${spec.name}${previous ? ' --previous' : ''}`,

@@ -5,7 +5,7 @@ import { localhostLabel, localhostPortOf } from '../../../api/localhost-service.
 import { exceedsSizeLimit, lacksEgress, notJson, parseImageAdvice } from '../../../api/node-messages.ts';
 import { loadModule } from '../../../env/load-module.ts';
 import { type ClusterReader, find, findSimilarName } from '../../cluster-reader.ts';
-import { closestMatch, type Explanation, sentence } from '../../explanation.ts';
+import { closestMatch, type Explanation, type Fix, sentence } from '../../explanation.ts';
 import { setImageCommand } from '../workloads/pod-replacement.ts';
 import { familiarName, latestImage, localImage } from './changed-images.ts';
 import type { ContainerOf } from './container.ts';
@@ -14,21 +14,27 @@ import type { ContainerOf } from './container.ts';
 export function suggestImage({ pod, spec }: ContainerOf, message: string): string {
   const named = /image "([^"]*)"/.exec(message)?.[1] ?? '';
   const mounted = (pod.spec.volumes ?? []).flatMap(({ image }) => image?.reference ?? []);
-  return (
-    mounted.find((each) => named.replace(/:latest$/, '').endsWith(each.replace(/:latest$/, ''))) ?? spec.image ?? ''
-  );
+  const withoutLatest = (image: string) => image.replace(/:latest$/, '');
+  const ofVolume = mounted.find((each) => withoutLatest(named).endsWith(withoutLatest(each)));
+  return ofVolume ?? spec.image ?? '';
 }
 
 const substituteAdvice =
   " The cluster's `imageMap` can run another image under this name, and a teacher can supply it as a course image.";
 
-const password = /unauthorized|denied|authentication/i;
+const localBuildAdvice =
+  " Nodes do not see images built on your computer: push yours to a registry or, for the nodes of this page, run `docker build` in its terminal or drop the image's `docker save` archive on the page.";
+
+const credentialsError = /unauthorized|denied|authentication/i;
+/** A colon that no slash follows, unlike the one before a registry's port. */
+const tagSeparator = /:(?!.*\/)/;
 
 function causeIn(message: string, hasTag: boolean): string {
   if (lacksEgress(message)) return 'it is not a bundled image, and this page cannot reach its registry';
   if (exceedsSizeLimit(message)) return "it exceeds the page's image size limit";
-  if (/unexpected digest|failed size validation/.test(message))
+  if (/unexpected digest|failed size validation/.test(message)) {
     return 'the downloaded content does not match its manifest';
+  }
   if (/toomanyrequests|429 Too Many/i.test(message)) return 'its registry is rate-limiting pulls';
   if (/x509|certificate|HTTP response to HTTPS/.test(message)) return 'the TLS connection to its registry failed';
   if (/proxyconnect/.test(message)) return 'the connection through HTTPS_PROXY failed';
@@ -37,7 +43,7 @@ function causeIn(message: string, hasTag: boolean): string {
   if (message.includes(notJson)) return 'the response was not that of a registry';
   const status = /unexpected status from .*?: ((?:403|5\d\d)\b)/.exec(message)?.[1];
   if (status) return `its registry responded with status ${status}`;
-  if (password.test(message)) return 'its registry requires credentials, or has no such image';
+  if (credentialsError.test(message)) return 'its registry requires credentials, or has no such image';
   if (/failed to authorize/.test(message)) return 'its registry issued no token';
   if (/no such host|unreachable|unavailable|refused|timeout/i.test(message)) return 'its registry is unreachable';
   if (/manifest unknown|not found/i.test(message)) return `there is no image of this name${hasTag ? ' and tag' : ''}`;
@@ -57,19 +63,23 @@ async function similarImage(reader: ClusterReader, name: string): Promise<string
 export async function explainPull(reader: ClusterReader, of: ContainerOf, message: string): Promise<Explanation> {
   const { pod, spec, who } = of;
   const image = suggestImage(of, message);
-  if (/the image is not built yet/.test(message))
+  if (/the image is not built yet/.test(message)) {
     return {
       state: 'waiting',
       sentence: `The image \`${image}\` is not built yet. \`npm start\` builds it in the background, and the pull is retried.`,
     };
-  if (/the image is not built/.test(message))
+  }
+  if (/the image is not built/.test(message)) {
     return {
       state: 'stuck',
       sentence: `The build of the image \`${image}\` failed.`,
       facts: [message],
       fix: { text: 'Read the output of `npm start`; the next start tries again.', outsidePod: true },
     };
-  const subject = `${who === 'It' ? 'Its' : `${who}'s`} image \`${image}\``;
+  }
+
+  const whose = who === 'It' ? 'Its' : `${who}'s`;
+  const subject = `${whose} image \`${image}\``;
   const facts = message ? [message.replace(/^Back-off pulling image "[^"]*": ErrImagePull: /, '')] : [];
   const isRegistry = ({ metadata }: Service) => metadata.labels?.[localhostLabel] === 'true';
   if (localhostPortOf(image) || (await reader.list<Service>('Service')).some(isRegistry)) {
@@ -78,7 +88,7 @@ export async function explainPull(reader: ClusterReader, of: ContainerOf, messag
     const why = await explainLocalPull(reader, { pod, image, subject, container }, message);
     if (why) return { ...why, facts };
   }
-  if (/no match for platform/.test(message))
+  if (/no match for platform/.test(message)) {
     return {
       state: 'stuck',
       sentence: `${subject} cannot be pulled: it has no build for these nodes, which are linux/386.`,
@@ -87,38 +97,61 @@ export async function explainPull(reader: ClusterReader, of: ContainerOf, messag
         text: `Use an image with a 386 or amd64 build, or a Docker host of the image's architecture.${substituteAdvice}`,
       },
     };
-  const [name = '', tag] = image.split(/:(?!.*\/)/);
+  }
+
+  const { cause, fix } = await pullCause(reader, of, image, message);
+  return { state: 'stuck', sentence: `${subject} cannot be pulled: ${cause}`, facts, fix };
+}
+
+/** Sentences with a leading space; empty if every imagePullSecret exists. */
+async function describeMissingSecrets(reader: ClusterReader, { pod }: ContainerOf): Promise<string> {
+  let text = '';
+  for (const { name: secret = '' } of pod.spec.imagePullSecrets ?? []) {
+    const key = { kind: 'Secret', namespace: pod.metadata.namespace, name: secret };
+    if ((await find(reader, key)) || reader.unread?.has('Secret')) continue;
+    const similar = await findSimilarName(reader, key);
+    text += ` Its imagePullSecret \`${secret}\` does not exist in its namespace.${similar}`;
+  }
+  return text;
+}
+
+async function pullCause(
+  reader: ClusterReader,
+  of: ContainerOf,
+  image: string,
+  message: string,
+): Promise<{ cause: string; fix: Fix }> {
+  const { pod, spec } = of;
+  const [name = '', tag] = image.split(tagSeparator);
   const built = (await localImage(reader, pod, image)) ? undefined : await latestImage(reader, pod, image);
   const advice = built ? undefined : parseImageAdvice(message);
   // The image may exist in a registry that requires credentials.
-  const isLocked = password.test(message);
-  const suggestion = advice ? 'image' in advice && advice.image : await similarImage(reader, name);
+  const isLocked = credentialsError.test(message);
+
+  let suggestion: string | undefined;
+  if (!advice) suggestion = await similarImage(reader, name);
+  else if ('image' in advice) suggestion = advice.image;
+
+  let corrected: string | undefined;
+  if (built) corrected = familiarName(built.name);
+  else if (suggestion && !isLocked) corrected = tag ? `${suggestion}:${tag}` : suggestion;
+
   // The list of all images goes into the facts; advice about this image is the cause.
-  const particular = !isLocked && advice?.kind === 'specific' && advice.text;
-  const similar = suggestion && !isLocked ? `${suggestion}${tag ? `:${tag}` : ''}` : '';
-  const corrected = built ? familiarName(built.name) : similar;
-  const guess = corrected && ` Did you mean \`${corrected}\`${built ? ', which was built or loaded here' : ''}?`;
-  const absent: string[] = [];
-  for (const { name: secret = '' } of pod.spec.imagePullSecrets ?? []) {
-    const key = { kind: 'Secret', namespace: pod.metadata.namespace, name: secret };
-    if (!(await find(reader, key)) && !reader.unread?.has('Secret'))
-      absent.push(
-        ` Its imagePullSecret \`${secret}\` does not exist in its namespace.${await findSimilarName(reader, key)}`,
-      );
+  const specificAdvice = !isLocked && advice?.kind === 'specific' ? advice.text : undefined;
+  let cause = sentence(specificAdvice || causeIn(message, Boolean(tag)));
+  if (corrected) cause += ` Did you mean \`${corrected}\`${built ? ', which was built or loaded here' : ''}?`;
+  cause += await describeMissingSecrets(reader, of);
+
+  let text = 'Check the image.';
+  if (specificAdvice) text = 'Use another image.';
+  else if (isLocked) text = 'Check the image and imagePullSecrets.';
+  if (!corrected) {
+    const mayBeLocalBuild = !specificAdvice && /not found|does not exist/.test(message);
+    if (mayBeLocalBuild) text += localBuildAdvice;
+    if (specificAdvice || mayBeLocalBuild || lacksEgress(message)) text += substituteAdvice;
+  } else if (image === spec.image) {
+    const command = await setImageCommand(reader, pod, spec.name, corrected);
+    if (command) return { cause, fix: { text, command, outsidePod: true } };
   }
-  const local =
-    !guess && !particular && /not found|does not exist/.test(message)
-      ? " Nodes do not see images built on your computer: push yours to a registry or, for the nodes of this page, run `docker build` in its terminal or drop the image's `docker save` archive on the page."
-      : '';
-  const substitute = !guess && (particular || local || lacksEgress(message)) ? substituteAdvice : '';
-  const command = corrected && image === spec.image && (await setImageCommand(reader, pod, spec.name, corrected));
-  return {
-    state: 'stuck',
-    sentence: `${subject} cannot be pulled: ${sentence(particular || causeIn(message, Boolean(tag)))}${guess}${absent.join('')}`,
-    facts,
-    fix: {
-      text: `${particular ? 'Use another' : 'Check the'} image${isLocked ? ' and imagePullSecrets' : ''}.${local}${substitute}`,
-      ...(command && { command, outsidePod: true }),
-    },
-  };
+  return { cause, fix: { text } };
 }

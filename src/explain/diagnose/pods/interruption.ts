@@ -14,7 +14,7 @@ const toleranceMs = 2000;
 
 export async function interruptionOf(reader: ClusterReader, pod: Pod, period: Period): Promise<Finding | undefined> {
   const { from, to } = period;
-  for (const [spec, status, who] of containersOf(pod)) {
+  for (const { spec, status, who } of containersOf(pod)) {
     const { state, lastState } = status;
     const end = state?.terminated ?? lastState?.terminated;
     const endedAt = Date.parse(end?.finishedAt ?? '');

@@ -18,8 +18,10 @@ export interface KubeletKill {
 export function hookFails({ exec, httpGet }: LifecycleHandler = {}, output?: string): KubeletKill {
   const what = exec?.command ? `, \`${exec.command.join(' ').trim()}\`,` : '';
   const mistake = argvMistake(exec?.command ?? []);
+  let because = output ? `its postStart hook fails: ${sentence(output)}` : `its postStart hook${what} fails.`;
+  if (mistake) because += ` ${mistake.text}`;
   return {
-    because: `its postStart hook${output ? '' : what} fails${output ? `: ${sentence(output)}` : '.'}${mistake ? ` ${mistake.text}` : ''}`,
+    because,
     fix: mistake?.fix ?? {
       text: httpGet
         ? 'The hook sends one request as soon as the container starts, when the server may not be listening yet.'
@@ -29,7 +31,7 @@ export function hookFails({ exec, httpGet }: LifecycleHandler = {}, output?: str
 }
 
 /** Exit codes of a process that was terminated or killed. */
-const obedient = [0, 130, 137, 143];
+const stoppedExitCodes = [0, 130, 137, 143];
 
 /** Why the kubelet stopped the container at this end; undefined if it did not. */
 export async function killReason(
@@ -43,14 +45,12 @@ export async function killReason(
   if (!killing) return undefined;
   // Repeated Events are rate-limited, so this one may be older than the run that it describes.
   const isDone = end.exitCode === 0 && pod.spec.restartPolicy === 'OnFailure';
-  if (timeOfEvent(killing) < Date.parse(end.startedAt ?? '') && (isDone || !obedient.includes(end.exitCode)))
-    return undefined;
+  const isEarlierEvent = timeOfEvent(killing) < Date.parse(end.startedAt ?? '');
+  if (isEarlierEvent && (isDone || !stoppedExitCodes.includes(end.exitCode))) return undefined;
   if (killing.message === 'FailedPostStartHook') return hookFails(spec.lifecycle?.postStart);
   const failed = /failed (liveness|startup) probe/.exec(killing.message ?? '')?.[1];
   if (!failed) return undefined;
   const failure = await probeFailure(reader, pod, spec, failed as ProbeKind);
-  return {
-    because: `its ${failed} probe fails${failure ? `: ${failure.text}` : '.'}`,
-    fix: failure?.fix ?? { text: `Check the ${failed}Probe.` },
-  };
+  if (!failure) return { because: `its ${failed} probe fails.`, fix: { text: `Check the ${failed}Probe.` } };
+  return { because: `its ${failed} probe fails: ${failure.text}`, fix: failure.fix };
 }

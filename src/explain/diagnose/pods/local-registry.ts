@@ -25,7 +25,7 @@ async function credentials(reader: ClusterReader, pod: Pod, host: string, wereSe
   const replace = (name: string) => `${create(name)} --dry-run=client -o yaml | kubectl apply -f -`;
   const names = (pod.spec.imagePullSecrets ?? []).flatMap(({ name }) => name ?? []);
   const needed = 'the registry requires credentials, and';
-  if (names.length === 0)
+  if (names.length === 0) {
     return {
       text: `${needed} the pod has no imagePullSecrets. The kubelet does not use your docker login.`,
       fix: {
@@ -34,6 +34,8 @@ async function credentials(reader: ClusterReader, pod: Pod, host: string, wereSe
         outsidePod: false,
       },
     };
+  }
+
   const keyOf = (name: string) => ({ kind: 'Secret', namespace, name });
   const secrets = await Promise.all(names.map((name) => find<Secret>(reader, keyOf(name))));
   const matching = secrets.find((secret) => serversOf(secret).some((server) => server.includes(host)));
@@ -42,32 +44,39 @@ async function credentials(reader: ClusterReader, pod: Pod, host: string, wereSe
   const name = matching?.metadata.name ?? names[0] ?? '';
   const mistyped = suspects.find((secret) => secret && !secret.type?.startsWith('kubernetes.io/docker'));
   // A Secret's type is immutable, so applying a corrected one would fail.
-  if (wereSent && !mistyped)
+  if (wereSent && !mistyped) {
     return finding(
       `the registry rejected the username or password in the imagePullSecret ${code(name)}.`,
       'Correct them. The kubelet reads the Secret again at its next attempt.',
       replace(name),
     );
+  }
+
   const absent = matching || reader.unread?.has('Secret') ? undefined : names.find((_, i) => !secrets[i]);
-  if (absent)
+  if (absent) {
+    const similar = await findSimilarName(reader, keyOf(absent));
     return finding(
-      `${needed} the imagePullSecret ${code(absent)} does not exist in the pod's namespace.${await findSimilarName(reader, keyOf(absent))}`,
+      `${needed} the imagePullSecret ${code(absent)} does not exist in the pod's namespace.${similar}`,
       'Create it.',
       create(absent),
     );
-  if (mistyped)
+  }
+  if (mistyped) {
     return finding(
       `${needed} the Secret ${code(mistyped.metadata.name)} has the type ${mistyped.type}, not kubernetes.io/dockerconfigjson.`,
       'Delete it and create it again.',
       create(mistyped.metadata.name),
     );
+  }
+
   const servers = secrets.flatMap(serversOf);
-  if (!matching && servers.length > 0)
+  if (!matching && servers.length > 0) {
     return finding(
       `${needed} the pod's imagePullSecrets have them only for ${servers.map(code).join(', ')}.`,
       `The server must be ${host}, as in the image's name. Replace the Secret or, if you still need its credentials, create another and list both.`,
       replace(name),
     );
+  }
   return finding(
     `${needed} at the last attempt the imagePullSecret ${code(name)} had none for ${host}.`,
     'If you have just corrected it, wait for the next attempt, or replace the pod.',
@@ -79,29 +88,31 @@ async function outage(reader: ClusterReader, host: string): Promise<Finding> {
   const service = serviceOnLocalhost(await reader.list<Service>('Service'), localhostPortOf(host) ?? 0);
   if (!service) return finding(`the registry at ${host} did not respond.`, 'Start it again.');
   const where = `service ${argsOf(service)}`;
-  return (await selectedPods(reader, service)).some(isReady)
-    ? finding(
-        `the registry at ${host} did not respond at the last attempt, but has a ready pod now.`,
-        'The kubelet retries by itself. If that fails too, check the Service.',
-        `why ${where}`,
-      )
-    : finding(`the registry at ${host} is down: its Service has no ready pod.`, 'Find out why.', `why ${where}`);
+  if ((await selectedPods(reader, service)).some(isReady)) {
+    return finding(
+      `the registry at ${host} did not respond at the last attempt, but has a ready pod now.`,
+      'The kubelet retries by itself. If that fails too, check the Service.',
+      `why ${where}`,
+    );
+  }
+  return finding(`the registry at ${host} is down: its Service has no ready pod.`, 'Find out why.', `why ${where}`);
 }
 
 function missing(image: string): Finding {
-  const [, host, path] = /^([^/]*)\/([^:@]*)/.exec(image) ?? [];
+  const { host, path } = /^(?<host>[^/]*)\/(?<path>[^:@]*)/.exec(image)?.groups ?? {};
   const list = `curl ${host}/v2/${path}/tags/list`;
-  return image.includes('@')
-    ? finding(
-        'the repository has no manifest with this digest.',
-        'Use the digest that docker push printed, which is not the image ID.',
-        'docker images --digests',
-      )
-    : finding(
-        'the registry does not have this name and tag. Building or tagging an image does not push it.',
-        `Push it, or compare its name with those in the registry: ${list}`,
-        `docker push ${shellQuote(image)}`,
-      );
+  if (image.includes('@')) {
+    return finding(
+      'the repository has no manifest with this digest.',
+      'Use the digest that docker push printed, which is not the image ID.',
+      'docker images --digests',
+    );
+  }
+  return finding(
+    'the registry does not have this name and tag. Building or tagging an image does not push it.',
+    `Push it, or compare its name with those in the registry: ${list}`,
+    `docker push ${shellQuote(image)}`,
+  );
 }
 
 interface FailedPull {
@@ -119,12 +130,13 @@ async function explainPushed(
 ): Promise<Explanation | undefined> {
   const pushed = await findPushedImage(reader, image);
   if (!pushed) return undefined;
-  if (pushed === image)
+  if (pushed === image) {
     return {
       state: 'waiting',
       sentence: `${subject} was missing at the last attempt, but the registry has it now. The kubelet retries after its back-off, which lasts up to five minutes.`,
       fix: await retryNow(reader, pod),
     };
+  }
   const command = container && (await setImageCommand(reader, pod, container, pushed));
   return {
     state: 'stuck',
@@ -133,31 +145,44 @@ async function explainPushed(
   };
 }
 
+const addonRegistryPort = 5000;
+const noRegistryError = /failed to resolve reference .*(: not found \(|refused|--allow)/;
+
+async function pullCause(
+  reader: ClusterReader,
+  { pod, image }: FailedPull,
+  host: string,
+  message: string,
+): Promise<Finding | undefined> {
+  if (/(no basic auth credentials|401 Unauthorized)$/.test(message)) {
+    return credentials(reader, pod, host, message.endsWith('Unauthorized'));
+  }
+  if (/failed to do request[^()]*$/.test(message)) return outage(reader, host);
+  if (/failed to resolve reference .*: not found$/.test(message)) return missing(image);
+  return undefined;
+}
+
 /** Undefined for errors that have nothing to do with a registry on localhost. */
 export async function explainLocalPull(
   reader: ClusterReader,
   pull: FailedPull,
   message: string,
 ): Promise<Explanation | undefined> {
-  const { pod, image, subject } = pull;
+  const { image, subject } = pull;
   // A wrong host fails in the same ways as a missing image, or with a note on bundled images in parentheses.
   const isMissing =
     (/: not found$|no such host/.test(message) || parseImageAdvice(message)) &&
     !/no match for platform|denied|unauthorized/i.test(message);
-  const pushed = isMissing && (await explainPushed(reader, pull));
-  if (pushed || !localhostPortOf(image)) return pushed || undefined;
+  if (isMissing) {
+    const pushed = await explainPushed(reader, pull);
+    if (pushed) return pushed;
+  }
+  if (!localhostPortOf(image)) return undefined;
+
   const host = image.replace(/\/.*/, '');
-  const cause = /(no basic auth credentials|401 Unauthorized)$/.test(message)
-    ? await credentials(reader, pod, host, message.endsWith('Unauthorized'))
-    : /failed to do request[^()]*$/.test(message)
-      ? await outage(reader, host)
-      : /failed to resolve reference .*: not found$/.test(message) && missing(image);
-  if (
-    !cause &&
-    localhostPortOf(host) === 5000 &&
-    /failed to resolve reference .*(: not found \(|refused|--allow)/.test(message) &&
-    !message.includes('no match for platform')
-  )
+  const cause = await pullCause(reader, pull, host, message);
+  const hasNoRegistry = noRegistryError.test(message) && !message.includes('no match for platform');
+  if (!cause && hasNoRegistry && localhostPortOf(host) === addonRegistryPort) {
     return {
       state: 'stuck',
       sentence: `${subject} cannot be pulled: no registry runs on the node's ${host}, and one on your computer did not supply it.`,
@@ -167,6 +192,7 @@ export async function explainLocalPull(
         outsidePod: true,
       },
     };
+  }
   if (!cause) return undefined;
   return {
     state: 'stuck',

@@ -10,14 +10,25 @@ export interface Line {
 
 /** Enough lines for a long traceback. */
 export const logLength = 200;
+const maxLineLength = 400;
+
+const colourCode = /\p{Cc}\[[\d;]*m/gu;
+const stampedLine = /^(?<stamp>\d{4}-\S+Z )?(?<message>.*)/s;
 
 /** The last non-empty lines. Undefined if they cannot be read. */
 export async function readLog(reader: ClusterReader, pod: Pod, container: string): Promise<Line[] | undefined> {
   const { namespace, name } = pod.metadata;
   const path = `/api/v1/namespaces/${namespace}/pods/${name}/log?container=${container}&tailLines=${logLength}&timestamps=true`;
-  return (await reader.readProxied(path, pod))?.split('\n').flatMap((line) => {
+  const log = await reader.readProxied(path, pod);
+  if (log === undefined) return undefined;
+
+  const lines: Line[] = [];
+  for (const line of log.split('\n')) {
     // Flask's server colours the requests that fail.
-    const [, stamp = '', text = ''] = /^(\d{4}-\S+Z )?(.*)/s.exec(line.replace(/\p{Cc}\[[\d;]*m/gu, '')) ?? [];
-    return text.trim() ? { text: text.trim().slice(0, 400), time: Date.parse(stamp.trim()) || undefined } : [];
-  });
+    const uncoloured = line.replace(colourCode, '');
+    const { stamp = '', message = '' } = stampedLine.exec(uncoloured)?.groups ?? {};
+    const text = message.trim().slice(0, maxLineLength);
+    if (text) lines.push({ text, time: Date.parse(stamp.trim()) || undefined });
+  }
+  return lines;
 }

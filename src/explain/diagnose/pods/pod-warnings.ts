@@ -17,8 +17,8 @@ const recentRestartMs = 600_000;
 
 /** Why a running container was recently restarted. */
 export async function restartWarning(reader: ClusterReader, pod: Pod): Promise<Finding | undefined> {
-  for (const [spec, status, who] of containersOf(pod)) {
-    const of = { pod, spec, status, who };
+  for (const of of containersOf(pod)) {
+    const { status, who } = of;
     const end = status.lastState?.terminated;
     if (
       end &&
@@ -36,16 +36,18 @@ export async function restartWarning(reader: ClusterReader, pod: Pod): Promise<F
 
 export async function specWarnings(reader: ClusterReader, pod: Pod): Promise<Finding[]> {
   const found = [...unitMistakes(pod.spec), ...unmountedVolumes(pod)];
-  const hollow =
-    pod.status?.phase !== 'Succeeded' &&
-    (await eventsAbout(reader, pod)).find(({ reason }) => reason === 'HollowNodeWaiting')?.message;
-  if (hollow) found.push(finding(sentence(hollow), 'To run the program, schedule the pod on a Linux node.'));
-  for (const spec of [...(pod.spec.initContainers ?? []), ...pod.spec.containers])
+  if (pod.status?.phase !== 'Succeeded') {
+    const events = await eventsAbout(reader, pod);
+    const hollow = events.find(({ reason }) => reason === 'HollowNodeWaiting')?.message;
+    if (hollow) found.push(finding(sentence(hollow), 'To run the program, schedule the pod on a Linux node.'));
+  }
+  for (const spec of [...(pod.spec.initContainers ?? []), ...pod.spec.containers]) {
     found.push(
       ...commandWarnings(spec),
       ...(await envWarnings(reader, pod, spec)),
       ...(await mountWarnings(reader, pod, spec)),
     );
+  }
   return found;
 }
 
@@ -64,46 +66,59 @@ function unmountedVolumes({ spec }: Pod): Finding[] {
 }
 
 function commandWarnings(spec: Container): Finding[] {
-  const { livenessProbe, readinessProbe, startupProbe, lifecycle: { postStart, preStop } = {} } = spec;
-  const handlers = Object.entries({ livenessProbe, readinessProbe, startupProbe, postStart, preStop });
-  // Without `command`, the image's entrypoint may be a shell that interprets the args.
-  return [
-    ['command', spec.command && argvOf(spec)] as const,
-    ...handlers.map(([field, handler]) => [field, handler?.exec?.command] as const),
-  ].flatMap(([field, argv]) => {
+  const commands = {
+    // Without `command`, the image's entrypoint may be a shell that interprets the args.
+    command: spec.command && argvOf(spec),
+    livenessProbe: spec.livenessProbe?.exec?.command,
+    readinessProbe: spec.readinessProbe?.exec?.command,
+    startupProbe: spec.startupProbe?.exec?.command,
+    postStart: spec.lifecycle?.postStart?.exec?.command,
+    preStop: spec.lifecycle?.preStop?.exec?.command,
+  };
+  const found: Finding[] = [];
+  for (const [field, argv] of Object.entries(commands)) {
     const mistake = argv && argvMistake(argv);
-    return mistake ? { ...mistake, field: `In the ${field} of ${code(spec.name)}` } : [];
-  });
+    if (mistake) found.push({ ...mistake, field: `In the ${field} of ${code(spec.name)}` });
+  }
+  return found;
+}
+
+function hasSubPath(files: readonly string[], subPath: string): boolean {
+  const normalized = subPath.replace(/^\.\/|\/$/g, '');
+  return files.some((file) => file === normalized || file.startsWith(`${normalized}/`));
 }
 
 async function mountWarnings(reader: ClusterReader, pod: Pod, { volumeMounts = [] }: Container): Promise<Finding[]> {
   const found: Finding[] = [];
   for (const mount of volumeMounts) {
     const { name, mountPath, subPath } = mount;
-    if (mountPath === '/')
+    if (mountPath === '/') {
       found.push(
         finding(
           `The volume ${code(name)} has the mountPath /, but a volume cannot be merged into the root directory.`,
           'Mount it at a subdirectory, or mount single files with subPath.',
         ),
       );
+    }
     const files = await filesOf(reader, pod, mount);
-    if (files && subPath && !files.some((file) => `${file}/`.startsWith(`${subPath.replace(/^\.\/|\/$/g, '')}/`)))
+    if (files && subPath && !hasSubPath(files, subPath)) {
       found.push(
         finding(
           `The subPath ${code(subPath)} is not in the volume ${code(name)}, which has ${formatList(files.map(code)) || 'no files'}, so an empty directory is mounted.`,
           'Set subPath to the name of a key.',
         ),
       );
-    const same =
-      !subPath && !mount.subPathExpr && files?.find((file) => file.includes('.') && mountPath.endsWith(`/${file}`));
-    if (same)
+    }
+    if (subPath || mount.subPathExpr) continue;
+    const same = files?.find((file) => file.includes('.') && mountPath.endsWith(`/${file}`));
+    if (same) {
       found.push(
         finding(
           `${mountPath} is a directory that contains ${code(same)}, because the mount has no subPath.`,
           `To mount the file itself, add subPath: ${same}.`,
         ),
       );
+    }
   }
   return found;
 }

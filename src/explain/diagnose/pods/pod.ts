@@ -1,9 +1,10 @@
 // Diagnoses a pod. Lifecycle stages are checked from last to first, and the first match is reported.
 
 import { emulatedContainers } from '../../../api/emulation.ts';
-import type { Container, ContainerStatus, Node, Pod } from '../../../api/generated/types.ts';
+import type { Node, Pod } from '../../../api/generated/types.ts';
 import { isReady } from '../../../api/helpers/readiness.ts';
 import { elapsedSince } from '../../../lib/async/date-steps.ts';
+import { pluralize } from '../../../lib/pluralize.ts';
 import { argsOf, type ClusterReader, find } from '../../cluster-reader.ts';
 import { code, type Explanation, formatDuration, formatList, namespaceFlag, sentence } from '../../explanation.ts';
 import { explainDeletion } from '../deletion.ts';
@@ -28,27 +29,41 @@ export async function explainPod(reader: ClusterReader, pod: Pod): Promise<Expla
 
 async function explainStatus(reader: ClusterReader, pod: Pod): Promise<Explanation> {
   const { spec, status = {} } = pod;
-  if (status.phase === 'Succeeded')
+  if (status.phase === 'Succeeded') {
     return { state: 'ok', sentence: 'It has completed: its containers exited with code 0.' };
+  }
   if (status.phase === 'Failed') return explainFailed(reader, pod);
   if (!spec.nodeName) return explainUnscheduled(reader, pod);
   const node = await find<Node>(reader, { kind: 'Node', name: spec.nodeName });
-  const alive = node?.status?.conditions?.find(({ type }) => type === 'Ready')?.status === 'True';
-  const hasNoNetwork = node !== undefined && lacksPodNetwork(node);
-  if (hasNoNetwork && !spec.hostNetwork && status.phase === 'Pending')
-    return explainPodNetwork(reader, node, `It cannot start, because its node ${spec.nodeName} has no pod network`);
-  if (!alive && !hasNoNetwork)
+  if (!node) {
     return {
       state: 'waiting',
-      sentence: node
-        ? `Its node ${spec.nodeName} is not Ready, so the pod's status may be out of date. ${staysOnNode(pod) ? 'Static and DaemonSet pods are not evicted.' : 'By default it is evicted after five minutes, and replaced only if it has a controller.'}`
-        : `Its nodeName is ${spec.nodeName}, and there is no such node; the pod will be deleted.`,
-      ...(node ? { about: { kind: 'Node', name: spec.nodeName } } : {}),
+      sentence: `Its nodeName is ${spec.nodeName}, and there is no such node; the pod will be deleted.`,
     };
-  for (const process of pod.metadata.name === `etcd-${spec.nodeName}` ? reader.processes : []) {
-    const isHere = (await reader.hostOf?.(process.name))?.name === spec.nodeName;
-    const removal = isHere && explainRemoval(spec.nodeName, process, reader.processes);
-    if (removal) return { ...removal, state: 'stuck' };
+  }
+
+  const alive = node.status?.conditions?.find(({ type }) => type === 'Ready')?.status === 'True';
+  const hasNoNetwork = lacksPodNetwork(node);
+  if (hasNoNetwork && !spec.hostNetwork && status.phase === 'Pending') {
+    return explainPodNetwork(reader, node, `It cannot start, because its node ${spec.nodeName} has no pod network`);
+  }
+  if (!alive && !hasNoNetwork) {
+    const eviction = staysOnNode(pod)
+      ? 'Static and DaemonSet pods are not evicted.'
+      : 'By default it is evicted after five minutes, and replaced only if it has a controller.';
+    return {
+      state: 'waiting',
+      sentence: `Its node ${spec.nodeName} is not Ready, so the pod's status may be out of date. ${eviction}`,
+      about: { kind: 'Node', name: spec.nodeName },
+    };
+  }
+  if (pod.metadata.name === `etcd-${spec.nodeName}`) {
+    for (const process of reader.processes) {
+      const host = await reader.hostOf?.(process.name);
+      if (host?.name !== spec.nodeName) continue;
+      const removal = explainRemoval(spec.nodeName, process, reader.processes);
+      if (removal) return { ...removal, state: 'stuck' };
+    }
   }
   return (await explainContainers(reader, pod)) ?? explainReadiness(reader, pod);
 }
@@ -58,8 +73,8 @@ async function explainStatus(reader: ClusterReader, pod: Pod): Promise<Explanati
  */
 async function explainContainers(reader: ClusterReader, pod: Pod): Promise<Explanation | undefined> {
   const failures: { why: Explanation; hasRun: boolean }[] = [];
-  for (const [spec, status, who] of containersOf(pod)) {
-    const of = { pod, spec, status, who };
+  for (const of of containersOf(pod)) {
+    const { status } = of;
     const found = await explainContainer(reader, of);
     const hasRun = !status.state?.waiting || status.lastState?.terminated !== undefined;
     if (found) failures.push({ why: await withChangedInputs(reader, of, found), hasRun });
@@ -71,25 +86,22 @@ async function explainContainers(reader: ClusterReader, pod: Pod): Promise<Expla
 }
 
 /** Containers with their states, in the order in which they are started; init containers only while they matter. */
-export function containersOf(pod: Pod): [Container, ContainerStatus, string][] {
-  const { spec, status = {} } = pod;
-  const join = (specs: readonly Container[], states: readonly ContainerStatus[], who: (name: string) => string) =>
-    specs.flatMap((container): [Container, ContainerStatus, string][] => {
-      const state = states.find(({ name }) => name === container.name);
-      return state ? [[container, state, who(container.name)]] : [];
-    });
-  const init = join(
-    spec.initContainers ?? [],
-    status.initContainerStatuses ?? [],
-    (name) =>
-      `Its ${spec.initContainers?.find((each) => each.name === name)?.restartPolicy === 'Always' ? 'sidecar' : 'init container'} \`${name}\``,
-  );
-  const main = join(spec.containers, status.containerStatuses ?? [], (name) =>
-    spec.containers.length === 1 ? 'It' : `Its container \`${name}\``,
-  );
-  const pending = init.filter(([, state]) => state.state?.terminated?.exitCode !== 0 && !state.ready);
-  // the others wait for the first init container that has not ended
-  return pending.length > 0 ? pending.slice(0, 1) : main;
+export function containersOf(pod: Pod): ContainerOf[] {
+  // The others wait for the first init container that has not ended.
+  for (const spec of pod.spec.initContainers ?? []) {
+    const status = pod.status?.initContainerStatuses?.find(({ name }) => name === spec.name);
+    if (!status || status.ready || status.state?.terminated?.exitCode === 0) continue;
+    const role = spec.restartPolicy === 'Always' ? 'sidecar' : 'init container';
+    return [{ pod, spec, status, who: `Its ${role} ${code(spec.name)}` }];
+  }
+
+  const containers: ContainerOf[] = [];
+  for (const spec of pod.spec.containers) {
+    const status = pod.status?.containerStatuses?.find(({ name }) => name === spec.name);
+    const who = pod.spec.containers.length === 1 ? 'It' : `Its container ${code(spec.name)}`;
+    if (status) containers.push({ pod, spec, status, who });
+  }
+  return containers;
 }
 
 /**
@@ -98,7 +110,8 @@ export function containersOf(pod: Pod): [Container, ContainerStatus, string][] {
  */
 async function explainUnready(reader: ClusterReader, { pod, spec, status, who }: ContainerOf): Promise<Explanation> {
   const age = elapsedSince(Date.parse(status.state?.running?.startedAt ?? ''), reader.instant) || 0;
-  const isNew = !(ageAfterSlowStart(pod, status.state?.running?.startedAt, reader.instant) >= startupMs);
+  const effectiveAge = ageAfterSlowStart(pod, status.state?.running?.startedAt, reader.instant);
+  const isNew = Number.isNaN(effectiveAge) || effectiveAge < startupMs;
   if (pod.spec.initContainers?.includes(spec) && spec.restartPolicy !== 'Always') {
     const lines = (await reader.logTail(pod, spec.name)) ?? [];
     const cause =
@@ -106,69 +119,79 @@ async function explainUnready(reader: ClusterReader, { pod, spec, status, who }:
       (await errorInLog(reader, pod, spec, lines)) ??
       (await recentDialFault(reader, pod));
     const line = lines.at(-1);
+    let text = `${who} is still running; the other containers start only after it exits.`;
+    if (line) text += ` Its last line is ${code(await withoutSecrets(reader, pod, spec, line))}.`;
+    if (cause) text += ` ${cause.text}`;
     return {
       state: cause && !cause.transient && !isNew ? 'stuck' : 'waiting',
-      sentence: `${who} is still running; the other containers start only after it exits.${line ? ` Its last line is ${code(await withoutSecrets(reader, pod, spec, line))}.` : ''}${cause ? ` ${cause.text}` : ''}`,
+      sentence: text,
       fix: cause?.fix ?? {
         text: 'Check what it waits for. If it is meant to keep running, make it a sidecar with restartPolicy: Always.',
         command: `kubectl logs ${argsOf(pod)} -c ${spec.name}`,
       },
     };
   }
+
   const kind = spec.startupProbe && !status.started ? 'startup' : 'readiness';
   const failure = await probeFailure(reader, pod, spec, kind);
-  if (failure && !(failure.transient && isNew))
+  if (failure && !(failure.transient && isNew)) {
     return {
       state: 'stuck',
       sentence: `${who} is running but not ready, because its ${kind} probe fails: ${failure.text}`,
       fix: failure.fix,
     };
+  }
+
   const probe = spec[`${kind}Probe`];
   const delay =
     (probe?.initialDelaySeconds ?? 0) * 1000 > age ? ` Its initialDelaySeconds is ${probe?.initialDelaySeconds}.` : '';
-  return {
-    state: 'waiting',
-    sentence: `${who} has been running for ${formatDuration(age)}; ${probe ? `its ${kind} probe has not succeeded` : 'the kubelet has not reported it ready'} yet.${delay}`,
-  };
+  const pending = probe ? `its ${kind} probe has not succeeded` : 'the kubelet has not reported it ready';
+  return { state: 'waiting', sentence: `${who} has been running for ${formatDuration(age)}; ${pending} yet.${delay}` };
 }
 
 async function explainReadiness(reader: ClusterReader, pod: Pod): Promise<Explanation> {
   const { spec, status = {} } = pod;
-  if (!status.containerStatuses?.length)
+  if (!status.containerStatuses?.length) {
     return { state: 'waiting', sentence: `The kubelet on ${spec.nodeName} has not reported its containers yet.` };
-  if (await isWarmingUp(reader, pod))
+  }
+  if (await isWarmingUp(reader, pod)) {
+    const readyNote = isReady(pod) ? ' It counts as ready, but has no listening socket yet.' : '';
     return {
       state: 'waiting',
-      sentence: `It ${startingSlowly}.${isReady(pod) ? ' It counts as ready, but has no listening socket yet.' : ''}`,
+      sentence: `It ${startingSlowly}.${readyNote}`,
       facts: [slowStartFact],
     };
-  for (const [container, state, who] of containersOf(pod))
-    if (!state.ready && !state.state?.terminated) {
-      const of = { pod, spec: container, status: state, who };
+  }
+  for (const of of containersOf(pod)) {
+    if (!of.status.ready && !of.status.state?.terminated) {
       return withChangedInputs(reader, of, await explainUnready(reader, of));
     }
+  }
+
   const gate = spec.readinessGates?.find(
     ({ conditionType }) => status.conditions?.find(({ type }) => type === conditionType)?.status !== 'True',
   );
-  if (gate)
+  if (gate) {
     return {
       state: 'stuck',
       sentence: `Its containers are ready, but the readiness gate \`${gate.conditionType}\` is not: a controller must set that condition.`,
     };
+  }
+
   // Containers that failed or will be restarted were handled earlier.
   const ended = (status.containerStatuses ?? [])
     .filter(({ state }) => state?.terminated)
     .map(({ name }) => `\`${name}\``);
-  if (ended.length > 0)
-    return {
-      state: 'ok',
-      sentence: `Its ${ended.length === 1 ? 'container' : 'containers'} ${formatList(ended)} exited with code 0${ended.length < spec.containers.length ? `; the others still run on ${spec.nodeName}` : ''}.`,
-    };
+  if (ended.length > 0) {
+    const noun = ended.length === 1 ? 'container' : 'containers';
+    const others = ended.length < spec.containers.length ? `; the others still run on ${spec.nodeName}` : '';
+    return { state: 'ok', sentence: `Its ${noun} ${formatList(ended)} exited with code 0${others}.` };
+  }
+
   const restarts = (status.containerStatuses ?? []).reduce((sum, each) => sum + (each.restartCount ?? 0), 0);
-  return {
-    state: 'ok',
-    sentence: `It runs on ${spec.nodeName} and is ready${emulatedContainers(pod).length > 0 ? ' under amd64 emulation' : ''}${restarts > 0 ? `, after ${restarts} ${restarts === 1 ? 'restart' : 'restarts'}` : ''}.`,
-  };
+  const emulated = emulatedContainers(pod).length > 0 ? ' under amd64 emulation' : '';
+  const restarted = restarts > 0 ? `, after ${pluralize(restarts, 'restart')}` : '';
+  return { state: 'ok', sentence: `It runs on ${spec.nodeName} and is ready${emulated}${restarted}.` };
 }
 
 const rejected = 'Pod was rejected: ';
@@ -176,12 +199,12 @@ const rejected = 'Pod was rejected: ';
 /** The kubelet runs its own admission checks, and a rejected pod is not rescheduled. */
 function explainRejected({ metadata, spec, status }: Pod, message: string): Explanation {
   const sysctl = /forbidden sysctl: "(.+)" not allowlisted/.exec(message)?.[1];
-  const why =
-    status?.reason === 'PodOSNotSupported'
-      ? `it is for ${spec.os?.name}, which is not the node's operating system.`
-      : sysctl
-        ? `it sets the sysctl \`${sysctl}\`, which is unsafe and not on the kubelet's allowlist.`
-        : sentence(message.slice(rejected.length));
+  let why = sentence(message.slice(rejected.length));
+  if (status?.reason === 'PodOSNotSupported') {
+    why = `it is for ${spec.os?.name}, which is not the node's operating system.`;
+  } else if (sysctl) {
+    why = `it sets the sysctl \`${sysctl}\`, which is unsafe and not on the kubelet's allowlist.`;
+  }
   const owner = metadata.ownerReferences?.find(({ controller }) => controller)?.kind;
   const again = owner === 'ReplicaSet' ? ' Its ReplicaSet keeps replacing each rejected pod.' : '';
   return { state: 'stuck', sentence: `${spec.nodeName} rejected it: ${why}${again}`, facts: [message] };
@@ -189,7 +212,7 @@ function explainRejected({ metadata, spec, status }: Pod, message: string): Expl
 
 async function explainFailed(reader: ClusterReader, pod: Pod): Promise<Explanation> {
   const { reason, message } = pod.status ?? {};
-  if (reason === 'Evicted')
+  if (reason === 'Evicted') {
     return {
       state: 'stuck',
       sentence: `The kubelet evicted it: ${sentence(message ?? 'no reason was recorded')}`,
@@ -199,14 +222,18 @@ async function explainFailed(reader: ClusterReader, pod: Pod): Promise<Explanati
           : 'Set requests that match what the pod uses.',
       },
     };
-  if (reason === 'DeadlineExceeded')
+  }
+  if (reason === 'DeadlineExceeded') {
     return { state: 'stuck', sentence: 'It exceeded its activeDeadlineSeconds and was terminated.' };
+  }
   if (message?.startsWith(rejected)) return explainRejected(pod, message);
-  for (const [container, state, who] of containersOf(pod)) {
-    const found = await explainContainer(reader, { pod, spec: container, status: state, who });
+  for (const of of containersOf(pod)) {
+    const found = await explainContainer(reader, of);
     if (found) return { ...found, state: 'stuck' };
   }
-  return { state: 'stuck', sentence: sentence(message ?? `It has failed${reason ? ` (${reason})` : ''}`) };
+
+  const failed = reason ? `It has failed (${reason})` : 'It has failed';
+  return { state: 'stuck', sentence: sentence(message ?? failed) };
 }
 
 async function explainLeaving(reader: ClusterReader, pod: Pod): Promise<Explanation> {
@@ -214,7 +241,7 @@ async function explainLeaving(reader: ClusterReader, pod: Pod): Promise<Explanat
   if (held) return held;
   const node = await find<Node>(reader, { kind: 'Node', name: pod.spec.nodeName ?? '' });
   const isNodeReady = node?.status?.conditions?.find(({ type }) => type === 'Ready')?.status === 'True';
-  if (pod.spec.nodeName && !isNodeReady)
+  if (pod.spec.nodeName && !isNodeReady) {
     return {
       state: 'stuck',
       sentence: `It was deleted, but its node ${pod.spec.nodeName} is not Ready, so no kubelet has confirmed that its containers stopped.`,
@@ -223,11 +250,11 @@ async function explainLeaving(reader: ClusterReader, pod: Pod): Promise<Explanat
         command: `kubectl delete pod ${pod.metadata.name}${namespaceFlag(pod.metadata.namespace)} --grace-period=0 --force`,
       },
     };
+  }
   const ignored = await ignoredSignal(reader, pod);
   const left = Date.parse(pod.metadata.deletionTimestamp ?? '') - reader.now;
-  return {
-    state: 'waiting',
-    sentence: `It is Terminating: its containers are shutting down${left > 0 ? ` and will be killed when the grace period ends in ${formatDuration(left)}` : ''}.${ignored ? ` ${ignored.text}` : ''}`,
-    ...(ignored && { fix: ignored.fix }),
-  };
+  const deadline = left > 0 ? ` and will be killed when the grace period ends in ${formatDuration(left)}` : '';
+  const text = `It is Terminating: its containers are shutting down${deadline}.`;
+  if (!ignored) return { state: 'waiting', sentence: text };
+  return { state: 'waiting', sentence: `${text} ${ignored.text}`, fix: ignored.fix };
 }

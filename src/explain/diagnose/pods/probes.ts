@@ -18,6 +18,12 @@ interface ProbeFailure extends Finding {
   observed?: string | undefined;
 }
 
+const eventPrefix = /^\w+ probe (?:failed|errored[\w ]*): ?/;
+const timeoutError = /^command timed out|Client\.Timeout|i\/o timeout|deadline exceeded/;
+const refusedDial = /dial tcp (?<address>\S+):(?<port>\d+): connect: connection refused/;
+const failedRequest = /^Get "(?<url>.+?)": (?<error>.*)/s;
+const urlParts = /^(?<scheme>\w+):\/\/.*?:(?<port>\d+)(?<path>\/.*)/;
+
 export const isAbout = ({ involvedObject: { fieldPath } }: CoreV1Event, container: string): boolean =>
   !fieldPath || fieldPath.includes(`{${container}}`);
 
@@ -61,22 +67,22 @@ async function reportedFailure(
       isAbout(each, spec.name),
   );
   if (!event?.message) return undefined;
-  const output = event.message.replace(/^\w+ probe (?:failed|errored[\w ]*): ?/, '').trim();
+
+  const output = event.message.replace(eventPrefix, '').trim();
   const mesh = await meshOf([pod]);
   const original = mesh?.originalProbe(pod, spec[`${kind}Probe`] ?? {});
   const probe = original ?? spec[`${kind}Probe`] ?? {};
   const logs = `kubectl logs ${argsOf(pod)} -c ${spec.name}`;
   const mistake = argvMistake(probe.exec?.command ?? []);
   const executableName = missingExecutable(output);
-  if (executableName)
-    return (
-      (/\s/.test(executableName) && mistake) ||
-      finding(
-        `its command ${code(executableName)} was not found in the container.`,
-        'Use a program that the image has, or an httpGet or tcpSocket probe.',
-      )
+  if (executableName) {
+    if (mistake && /\s/.test(executableName)) return mistake;
+    return finding(
+      `its command ${code(executableName)} was not found in the container.`,
+      'Use a program that the image has, or an httpGet or tcpSocket probe.',
     );
-  if (/^command timed out|Client\.Timeout|i\/o timeout|deadline exceeded/.test(output) && !hostOf(probe))
+  }
+  if (timeoutError.test(output) && !hostOf(probe)) {
     return {
       ...finding(
         `there is no response within its timeoutSeconds (${probe.timeoutSeconds ?? 1}).`,
@@ -85,69 +91,94 @@ async function reportedFailure(
       ),
       slow: true,
     };
-  if (probe.exec)
+  }
+  if (probe.exec) {
+    const command = probe.exec.command?.join(' ').trim() ?? '';
+    let text = `${code(command)} exits with an error`;
+    text += output ? `: ${sentence(output)}` : ' and no output.';
+    if (mistake) text += ` ${mistake.text}`;
     return {
-      text: `${code(probe.exec.command?.join(' ').trim() ?? '')} exits with an error${output ? `: ${sentence(output)}` : ' and no output.'}${mistake ? ` ${mistake.text}` : ''}`,
+      text,
       fix: mistake?.fix ?? { text: 'Run the command with kubectl exec; it must exit with code 0.' },
       slow: true,
     };
+  }
+
   if (!output) return finding('the kubelet recorded no output.', `Check the ${kind}Probe.`);
   const name = /^strconv\.Atoi: parsing "(.*)"/.exec(output)?.[1];
-  if (name)
+  if (name) {
     return finding(
       `it uses the port named ${code(name)}, and the container has none of that name.`,
       'Name the port in `ports`, or use its number.',
     );
+  }
+
   const redirected = redirectFailure(pod, spec, probe, output);
   if (redirected) return redirected;
-  if (/HTTP response to HTTPS client/.test(output))
+  if (/HTTP response to HTTPS client/.test(output)) {
     return finding('it uses HTTPS, and the program responds with plain HTTP.', 'Set scheme: HTTP.');
+  }
   const status = /^HTTP probe failed with statuscode: (\d+)/.exec(output)?.[1];
   const ofProxy = mesh?.proxyProbeFailure(spec.name, status, logs);
   if (ofProxy) return { ...ofProxy, transient: true };
-  if (original && status === '500') {
-    const port = Number((original.httpGet ?? original.tcpSocket)?.port);
-    if (original.tcpSocket || typeof (await checkPort(reader, pod, port, 'TCP', true)) !== 'string')
-      return refused(reader, pod, probe, kind, pod.status?.podIP ?? '', port);
-    return {
-      ...finding(
-        `the sidecar, which relays it, reports status 500: GET ${original.httpGet?.path ?? '/'} on port ${port} returned that status or no response.`,
-        "Check the program's log, and the sidecar's for a connection error.",
-        `kubectl logs ${argsOf(pod)} --all-containers`,
-      ),
-      transient: true,
-    };
-  }
-  if (status)
+  if (original && status === '500') return relayedFailure(reader, pod, original, kind);
+  if (status) {
     return finding(
       `GET ${probe.httpGet?.path ?? '/'} returns status ${status}; only 200 to 399 count as success.`,
       statusAdvice[status] ?? "Check the program's log.",
       logs,
     );
+  }
+
   const host = hostOf(probe);
-  if (host)
+  if (host) {
+    const isNode = isLoopback(host) && !pod.spec.hostNetwork;
+    const effect = isNode ? 'so that is the node and not the pod' : 'without cluster DNS';
     return finding(
-      `${sentence(output)} The probe sets host ${code(host)}, and the kubelet connects from the node${isLoopback(host) && !pod.spec.hostNetwork ? ', so that is the node and not the pod' : ', without cluster DNS'}.`,
+      `${sentence(output)} The probe sets host ${code(host)}, and the kubelet connects from the node, ${effect}.`,
       "Remove `host`; it defaults to the pod's IP address.",
     );
-  const [, address, port] = /dial tcp (\S+):(\d+): connect: connection refused/.exec(output) ?? [];
+  }
+
+  const { address, port } = refusedDial.exec(output)?.groups ?? {};
   return address
     ? refused(reader, pod, probe, kind, address, Number(port))
     : finding(sentence(output), `Compare the ${kind}Probe with what the program serves.`, logs);
 }
 
+/** A mesh sidecar that relays the `original` probe reports a failed connection as status 500. */
+async function relayedFailure(
+  reader: ClusterReader,
+  pod: Pod,
+  original: Probe,
+  kind: ProbeKind,
+): Promise<ProbeFailure> {
+  const port = Number((original.httpGet ?? original.tcpSocket)?.port);
+  const isClosed = original.tcpSocket || (await checkPort(reader, pod, port, 'TCP', true)).state === 'closed';
+  if (isClosed) return refused(reader, pod, original, kind, pod.status?.podIP ?? '', port);
+  return {
+    ...finding(
+      `the sidecar, which relays it, reports status 500: GET ${original.httpGet?.path ?? '/'} on port ${port} returned that status or no response.`,
+      "Check the program's log, and the sidecar's for a connection error.",
+      `kubectl logs ${argsOf(pod)} --all-containers`,
+    ),
+    transient: true,
+  };
+}
+
 /** The kubelet follows redirects to the same host, and its error names the last URL. */
 function redirectFailure(pod: Pod, { ports }: Container, { httpGet }: Probe, output: string): Finding | undefined {
-  const [, url = '', error = ''] = /^Get "(.+?)": (.*)/s.exec(output) ?? [];
-  const [, scheme, port, path] = /^(\w+):\/\/.*?:(\d+)(\/.*)/.exec(url) ?? [];
+  const { url = '', error = '' } = failedRequest.exec(output)?.groups ?? {};
+  const { scheme, port, path } = urlParts.exec(url)?.groups ?? {};
   if (!httpGet || !scheme) return undefined;
   const own = String(ports?.find(({ name }) => name === httpGet.port)?.containerPort ?? httpGet.port);
   const isLoop = /^stopped after \d+ redirects/.test(error);
   // A sidecar relays the probe from a port of its own.
   const isSame = isMeshPort(pod, Number(port)) || (port === own && scheme === (httpGet.scheme ?? 'HTTP').toLowerCase());
   if (isSame && !isLoop) return undefined;
+  const target = isLoop ? `in a loop, last to ${path}` : `to ${url}`;
   return finding(
-    `GET ${httpGet.path ?? '/'} on port ${own} is redirected ${isLoop ? `in a loop, last to ${path}` : `to ${url}`}. The kubelet follows redirects to the same host, and that request fails: ${sentence(error)}`,
+    `GET ${httpGet.path ?? '/'} on port ${own} is redirected ${target}. The kubelet follows redirects to the same host, and that request fails: ${sentence(error)}`,
     'Exempt the path from the redirect, or probe one that responds directly.',
   );
 }
@@ -177,7 +208,7 @@ async function refused(
       ? ''
       : ` The probe gives the program at most ${initialDelaySeconds + periodSeconds * failureThreshold} s to start.`;
   const moreTime = 'If it starts slowly, allow more time with a startupProbe or failureThreshold.';
-  if (result === 'open')
+  if (result.state === 'open') {
     return {
       ...finding(
         `${observed} The port opened later. Likely cause: the program was still starting.${allowed}`,
@@ -187,29 +218,31 @@ async function refused(
       slow: true,
       observed: `${observed} The port opened later.`,
     };
-  if (result !== 'unknown')
+  }
+  if (result.state === 'closed') {
+    const text = `${observed} The pod ${result.text}.`;
+    const idleAdvice = allowed ? `${result.advice} ${moreTime}` : `${result.advice}`;
+    const portAdvice =
+      result.advice ?? `Set the probe's port to ${result.alternative ?? 'one that the program listens on'}.`;
+    const found = result.idle
+      ? finding(text + allowed, idleAdvice, listSocketsCommand(pod))
+      : finding(text, portAdvice);
     return {
-      ...(result.idle
-        ? finding(
-            `${observed} The pod ${result.text}.${allowed}`,
-            `${result.advice} ${allowed && moreTime}`.trim(),
-            listSocketsCommand(pod),
-          )
-        : finding(
-            `${observed} The pod ${result.text}.`,
-            result.advice ?? `Set the probe's port to ${result.alternative ?? 'one that the program listens on'}.`,
-          )),
+      ...found,
       transient: result.starting ?? false,
       slow: result.idle,
       observed: result.observed && `${observed} The pod ${result.observed}.`,
     };
+  }
+
   const declared = declaredPorts(pod);
-  if (declared.length > 0 && !declared.includes(port))
+  if (declared.length > 0 && !declared.includes(port)) {
     return finding(
       `${observed} Likely cause: the wrong port, since the pod declares containerPort ${declared.join(', ')}.`,
       'Probe the port that the program listens on.',
       listSocketsCommand(pod),
     );
+  }
   return {
     ...finding(
       `${observed} Likely cause: the program was still starting, uses another port or listens only on 127.0.0.1.${allowed}`,

@@ -13,34 +13,40 @@ const daemonizing =
 /** For a container that exits successfully and is restarted. */
 export async function completed(reader: ClusterReader, pod: Pod, spec: Container): Promise<Finding> {
   const { argv = argvOf(spec), imageArgv = [] } = (await inspectContainer(reader, pod, spec.name)) ?? {};
-  const [line, original] = [argv.join(' ').trim(), imageArgv.join(' ')];
+  const line = argv.join(' ').trim();
+  const original = imageArgv.join(' ');
   const restarted = 'With restartPolicy Always, a container is restarted even after success.';
   const source = await sourceLines(reader, pod, spec);
   if (interactive.test(line) && !spec.stdin) {
     const text = `Its command is only ${code(line)}, which exits at once without standard input.`;
-    return line === original && (await imageFiles(reader, pod, spec))?.lines.length
-      ? finding(
-          `${text} Likely cause: the Dockerfile has no CMD, so the base image's applies.`,
-          'Add a CMD that starts the program and build the image with a new tag, or set `command`.',
-        )
-      : finding(`${text} ${restarted}`, 'Give it a long-running command, such as ["sleep", "infinity"].');
+    if (line === original && (await imageFiles(reader, pod, spec))?.lines.length) {
+      return finding(
+        `${text} Likely cause: the Dockerfile has no CMD, so the base image's applies.`,
+        'Add a CMD that starts the program and build the image with a new tag, or set `command`.',
+      );
+    }
+    return finding(`${text} ${restarted}`, 'Give it a long-running command, such as ["sleep", "infinity"].');
   }
+
   const background = daemonizing.exec(line)?.[0];
-  if (background)
+  if (background) {
+    const option = background === 'nginx' ? ', with -g "daemon off;"' : '';
     return finding(
       `${code(background)} puts the server into the background, and a container ends with its main process. ${restarted}`,
-      `Run the server in the foreground${background === 'nginx' ? ', with -g "daemon off;"' : ''}.`,
+      `Run the server in the foreground${option}.`,
     );
+  }
+
   const application = source.find(({ text }) => /(?:Flask|FastAPI)\(/.test(text));
-  if (
-    application &&
-    /^python\S* (?:-u )?\S+\.py$/.test(line) &&
-    !source.some(({ text }) => /(?:\.run|serve)\(/.test(text))
-  )
+  const isPythonScript = /^python\S* (?:-u )?\S+\.py$/.test(line);
+  const startsServer = source.some(({ text }) => /(?:\.run|serve)\(/.test(text));
+  if (application && isPythonScript && !startsServer) {
     return finding(
       `The program creates an application in ${placeOf(application)}, but never starts a server. ${restarted}`,
       'Run it with gunicorn or uvicorn, or start a server on 0.0.0.0 at the end of the script.',
     );
+  }
+
   const replaced =
     original && original !== line && !interactive.test(original)
       ? ` Its command and args replace the image's ${code(original)}.`
@@ -56,8 +62,9 @@ export function lookupSucceeds(spec: Container, lines: readonly string[]): Findi
   const name = lines.map((line) => /^Name:\s+(\S+\.cluster\.local)/.exec(line)?.[1]).findLast(Boolean);
   const command = argvOf(spec).join(' ');
   if (!name || !command.includes('nslookup') || command.includes(name)) return undefined;
-  if (!lines.some((line) => line.includes("server can't find")) || !command.includes(name.split('.')[0]!))
+  if (!lines.some((line) => line.includes("server can't find")) || !command.includes(name.split('.')[0]!)) {
     return undefined;
+  }
   return finding(
     `The name resolves, as ${name}. But BusyBox's nslookup also tries the other search domains, and exits with 1 because those fail.`,
     `Look up the full name, ${name}, or use busybox:1.28.`,
@@ -66,19 +73,21 @@ export function lookupSucceeds(spec: Container, lines: readonly string[]): Findi
 
 /** A container whose main process does not receive the stop signal. */
 export async function ignoredSignal(reader: ClusterReader, pod: Pod): Promise<Finding | undefined> {
-  for (const { name, ignoresStop: [main, ...children] = [] } of (await reader.inspect(pod))?.containers ?? []) {
+  const inspected = await reader.inspect(pod);
+  for (const { name, ignoresStop = [] } of inspected?.containers ?? []) {
+    const [main, child] = ignoresStop;
     if (!main) continue;
-    const child = /sh$/.test(main) && children[0];
     const killed = `so it runs until it is killed after the grace period of ${pod.spec.terminationGracePeriodSeconds ?? 30} s`;
-    return child
-      ? finding(
-          `PID 1 of the container ${code(name)} is the shell ${code(main)}, which does not pass SIGTERM on to ${code(child)}, ${killed}.`,
-          'Start the program with `exec` in the script, or use the exec form of CMD.',
-        )
-      : finding(
-          `${code(main)} is PID 1 of the container ${code(name)} and has no handler for SIGTERM, ${killed}.`,
-          'Handle SIGTERM in the program, or run it under an init process such as tini.',
-        );
+    if (child && main.endsWith('sh')) {
+      return finding(
+        `PID 1 of the container ${code(name)} is the shell ${code(main)}, which does not pass SIGTERM on to ${code(child)}, ${killed}.`,
+        'Start the program with `exec` in the script, or use the exec form of CMD.',
+      );
+    }
+    return finding(
+      `${code(main)} is PID 1 of the container ${code(name)} and has no handler for SIGTERM, ${killed}.`,
+      'Handle SIGTERM in the program, or run it under an init process such as tini.',
+    );
   }
   return undefined;
 }

@@ -10,12 +10,16 @@ import { mountOver } from './file-errors.ts';
 export const imageFiles = async (reader: ClusterReader, pod: Pod, spec: Container): Promise<ImageFiles | undefined> =>
   (await reader.files(pod))?.find(({ name }) => name === spec.name);
 
+const sourceFile = /\.(?:py|[cm]?js|env)$/;
+const interpreter = /^(?:python[\d.]*|node)$/;
+
 async function mountedSource(reader: ClusterReader, pod: Pod, { name, mountPath, subPath }: VolumeMount) {
   const volume = pod.spec.volumes?.find((each) => each.name === name)?.configMap;
-  const key = { kind: 'ConfigMap', namespace: pod.metadata.namespace, name: volume?.name ?? '' };
-  const data = (volume && !volume.items && (await find<ConfigMap>(reader, key))?.data) || {};
-  return Object.entries(data)
-    .filter(([file]) => /\.(?:py|[cm]?js|env)$/.test(file) && (subPath || file) === file)
+  if (!volume || volume.items) return [];
+  const key = { kind: 'ConfigMap', namespace: pod.metadata.namespace, name: volume.name ?? '' };
+  const configMap = await find<ConfigMap>(reader, key);
+  return Object.entries(configMap?.data ?? {})
+    .filter(([file]) => sourceFile.test(file) && (!subPath || subPath === file))
     .flatMap(([file, text]) => notableLines(subPath ? mountPath : joinPath(mountPath, file), text));
 }
 
@@ -23,11 +27,10 @@ async function mountedSource(reader: ClusterReader, pod: Pod, { name, mountPath,
 export async function sourceLines(reader: ClusterReader, pod: Pod, spec: Container): Promise<SourceLine[]> {
   const argv = [...(spec.command ?? []), ...(spec.args ?? [])];
   const mounted = await Promise.all((spec.volumeMounts ?? []).map((mount) => mountedSource(reader, pod, mount)));
-  return [
-    ...((await imageFiles(reader, pod, spec))?.lines ?? []).filter(({ path }) => !mountOver(spec, path)),
-    ...mounted.flat(),
-    ...(/^(?:python[\d.]*|node)$/.test(argv[0] ?? '') ? notableLines('its command', argv.at(-1) ?? '') : []),
-  ];
+  const image = await imageFiles(reader, pod, spec);
+  const inImage = (image?.lines ?? []).filter(({ path }) => !mountOver(spec, path));
+  const inline = interpreter.test(argv[0] ?? '') ? notableLines('its command', argv.at(-1) ?? '') : [];
+  return [...inImage, ...mounted.flat(), ...inline];
 }
 
 export const placeOf = ({ path, number }: Omit<SourceLine, 'text'>): string => `line ${number} of ${path}`;
@@ -38,10 +41,21 @@ export interface Read extends SourceLine {
   fallback: string | undefined;
 }
 
-const read =
-  /(?:(?:getenv\(|environ\.get\(|environ\[|process\.env\[)\s*["']|process\.env\.)(\w+)(?:["'][\])]?)?(?:(?:(?<=["'])\s*,|\)?\s*(?:\|\||\?\?| or ))\s*((?:default=)?f?(["'`]).*?\3|\w+))?/g;
+// The parts of a read such as `os.getenv("PORT", "80")` or `process.env.PORT || 80`.
+const accessor = /(?:(?:getenv\(|environ\.get\(|environ\[|process\.env\[)\s*["']|process\.env\.)/;
+const variableName = /(?<name>\w+)(?:["'][\])]?)?/;
+const defaultOperator = /(?:(?<=["'])\s*,|\)?\s*(?:\|\||\?\?| or ))\s*/;
+const defaultValue = /(?<fallback>(?:default=)?f?(?<quote>["'`]).*?\k<quote>|\w+)/;
+const read = new RegExp(
+  `${accessor.source}${variableName.source}(?:${defaultOperator.source}${defaultValue.source})?`,
+  'g',
+);
 
 export const readsIn = (lines: readonly SourceLine[]): Read[] =>
   lines.flatMap((line) =>
-    [...line.text.matchAll(read)].map(([, name = '', fallback]) => ({ ...line, name, fallback })),
+    [...line.text.matchAll(read)].map(({ groups }) => ({
+      ...line,
+      name: groups?.name ?? '',
+      fallback: groups?.fallback,
+    })),
   );

@@ -31,23 +31,24 @@ export async function findPushedImage(reader: ClusterReader, image: string): Pro
   const wanted = parseImageReference(image);
   if ('error' in wanted || wanted.digest) return undefined;
   const services = await reader.list<Service>('Service');
-  for (const service of services.filter(({ metadata }) => metadata.labels?.[localhostLabel] === 'true'))
+  for (const service of services.filter(({ metadata }) => metadata.labels?.[localhostLabel] === 'true')) {
     for (const { port } of service.spec?.ports ?? []) {
       const { paths, tagsOf, isCurrent } = await contentsOf(reader, service, port);
       const isHere = localhostPortOf(image) === port;
       // With another host, the rest of the name must be right.
-      const path = paths.includes(wanted.path)
-        ? wanted.path
-        : isHere &&
-          (closestMatch(wanted.path, paths, { sameDigits: true }) ??
-            paths.find((each) => lastSegment(each) === lastSegment(wanted.path)));
+      let path = paths.find((each) => each === wanted.path);
+      if (isHere) {
+        path ??= closestMatch(wanted.path, paths, { sameDigits: true });
+        path ??= paths.find((each) => lastSegment(each) === lastSegment(wanted.path));
+      }
       if (!path) continue;
+
       const tags = await tagsOf(path);
-      const tag = tags.includes(wanted.tag)
-        ? wanted.tag
-        : isHere && closestMatch(wanted.tag, tags, { sameDigits: true });
+      let tag = tags.find((each) => each === wanted.tag);
+      if (isHere) tag ??= closestMatch(wanted.tag, tags, { sameDigits: true });
       if (isHere && path === wanted.path && tag === wanted.tag) return isCurrent ? image : undefined;
       if (tag) return `localhost:${port}/${path}:${tag}`;
     }
+  }
   return undefined;
 }

@@ -26,10 +26,14 @@ export interface Period {
   to: number;
 }
 
+const statedTimeout = /\b(?:timeout(?:=| of )|timed out after )(?<amount>[\d.]+) ?(?<milli>ms|milli)?/i;
+const assumedTimeoutMs = 5000;
+
 /** The time that a client waited before it printed `line`. Few clients say so, and most wait at least 5 s. */
 export function periodBefore(to: number, line = ''): Period {
-  const [, amount, unit] = /\b(?:timeout(?:=| of )|timed out after )([\d.]+) ?(ms|milli)?/i.exec(line) ?? [];
-  return { from: to - (Number(amount) * (unit ? 1 : 1000) || 5000), to };
+  const { amount, milli } = statedTimeout.exec(line)?.groups ?? {};
+  const statedMs = Number(amount) * (milli ? 1 : 1000);
+  return { from: to - (statedMs || assumedTimeoutMs), to };
 }
 
 export const wasStartingSlowly = (pod: Pod, { from, to }: Period): boolean =>
@@ -38,20 +42,32 @@ export const wasStartingSlowly = (pod: Pod, { from, to }: Period): boolean =>
 const minComputingShare = 0.5;
 const maxIdleShare = 0.2;
 
+/** The total ms of the intervals, each multiplied by its weight. */
+const sum = (intervals: CpuInterval[], weight = (_: CpuInterval) => 1) =>
+  intervals.reduce((total, each) => total + weight(each) * (each.to - each.from), 0);
+
+/** Undefined if the history covers less than half of the period. */
+function cpuShare(cpuHistory: readonly CpuInterval[], { from, to }: Period) {
+  const duration = to - from;
+  const around = cpuHistory.filter((each) => each.to > from && each.from < to);
+  if (duration <= 0 || sum(around) < duration / 2) return undefined;
+
+  const within = around.filter((each) => each.from >= from && each.to <= to);
+  const used = sum(within) >= duration / 3 ? within : around;
+  const busy = sum(used, (each) => each.busy);
+  const throttled = sum(used, (each) => each.throttled);
+  const length = Math.min(sum(used), duration);
+  // The work of an interval that reaches beyond the period may have been done outside it.
+  const outside = sum(used) - length;
+  return { least: (busy - outside) / length, most: busy / length, wasThrottled: throttled > busy / 2 };
+}
+
 /** Bounds on the share of a period in which the pod's busiest container wanted the CPU. */
-async function cpuDuring(reader: ClusterReader, pod: Pod, { from, to }: Period) {
-  const sum = (intervals: CpuInterval[], weight = (_: CpuInterval) => 1) =>
-    intervals.reduce((total, each) => total + weight(each) * (each.to - each.from), 0);
-  const shares = ((await reader.inspect(pod))?.containers ?? []).flatMap(({ cpuHistory = [] }) => {
-    const around = cpuHistory.filter((each) => each.to > from && each.from < to);
-    if (to <= from || sum(around) < (to - from) / 2) return [];
-    const within = around.filter((each) => each.from >= from && each.to <= to);
-    const used = sum(within) >= (to - from) / 3 ? within : around;
-    const [busy, length] = [sum(used, (each) => each.busy), Math.min(sum(used), to - from)];
-    // The work of an interval that reaches beyond the period may have been done outside it.
-    const least = (busy - (sum(used) - length)) / length;
-    return { least, most: busy / length, wasThrottled: sum(used, (each) => each.throttled) > busy / 2 };
-  });
+async function cpuDuring(reader: ClusterReader, pod: Pod, period: Period) {
+  const containers = (await reader.inspect(pod))?.containers ?? [];
+  const shares = containers
+    .map(({ cpuHistory = [] }) => cpuShare(cpuHistory, period))
+    .filter((share) => share !== undefined);
   return shares.sort((a, b) => b.most - a.most)[0];
 }
 
@@ -72,25 +88,29 @@ export async function slownessDuring(
     const cpu = await cpuDuring(reader, pod, period);
     const name = `the pod ${pod.metadata.name}`;
     isMeasured ||= cpu !== undefined;
-    if (wasStartingSlowly(pod, period) && !(await wasIdle(reader, pod, period)))
+    if (wasStartingSlowly(pod, period) && !(await wasIdle(reader, pod, period))) {
       return cause(`${name} was starting slowly because its node is emulated.`, raise);
+    }
     if (!cpu || cpu.least < minComputingShare) continue;
-    if (cpu.wasThrottled)
+    if (cpu.wasThrottled) {
       return cause(
         `${name} was computing in that time, and was mostly throttled at its CPU limit.`,
         'Raise resources.limits.cpu, and check the code for an endless loop.',
       );
+    }
     return cause(
       `${name} was computing in that time. That is an endless loop, or work that takes up to ${emulationSlowdown} times as long on an emulated node as on a real one.`,
       'Check that the code ends. If it does, raise that timeout for this cluster.',
     );
   }
+
   // A busy computer slows a Linux node's timers along with its programs.
   const { slowedAt = -Infinity } = reader;
-  return !isMeasured && slowedAt >= period.from && slowedAt <= period.to + 1000
-    ? cause(
-        'this computer was too busy to keep up with the cluster.',
-        'Try again, and close other programs if it happens again.',
-      )
-    : undefined;
+  if (!isMeasured && slowedAt >= period.from && slowedAt <= period.to + 1000) {
+    return cause(
+      'this computer was too busy to keep up with the cluster.',
+      'Try again, and close other programs if it happens again.',
+    );
+  }
+  return undefined;
 }

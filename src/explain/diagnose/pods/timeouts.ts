@@ -33,20 +33,26 @@ export async function clientDelay(
   error = '',
 ) {
   const slow = await slownessDuring(reader, client ? [...servers, client] : servers, period);
+  if (slow) return slow;
   const owners = new Set(servers.map(({ metadata }) => metadata.ownerReferences?.[0]?.uid ?? metadata.uid));
-  return slow ?? (owners.size === 1 && readTimeout.test(error) ? delayDuring(reader, servers[0]!, period) : undefined);
+  return owners.size === 1 && readTimeout.test(error) ? delayDuring(reader, servers[0]!, period) : undefined;
 }
 
 export const workerTimeoutLine = /\bWORKER TIMEOUT\b/;
+const timeoutOption = /(?:^| )(?:-t ?|--timeout[ =])(\d+)/;
+const applicationFrame = /^File "(?!<|[^"]*\/lib\/python)[^"]*", line/;
+const framePosition = /"(?<file>.*)", line (?<line>\d+)/;
 
 /** The innermost frame of the application's own code, in the traceback that gunicorn logs for an aborted worker. */
 function abortedAt(lines: readonly Line[]): string {
   const end = lines.findIndex(({ text }) => /Worker exiting|Booting worker/.test(text));
   const texts = lines.slice(0, end < 0 ? undefined : end).map(({ text }) => text);
   const path = /Error handling request (?:[A-Z]+ )?(\/\S*)/.exec(texts.join('\n'))?.[1];
-  const at = texts.findLastIndex((text) => /^File "(?!<|[^"]*\/lib\/python)[^"]*", line/.test(text));
-  const [, file, line] = /"(.*)", line (\d+)/.exec(texts[at] ?? '') ?? [];
-  return `${path ? ` while it handled ${code(path)}` : ''}${file ? `, at ${code(texts[at + 1] ?? '')} (${file}:${line})` : ''}`;
+  const at = texts.findLastIndex((text) => applicationFrame.test(text));
+  const { file, line } = framePosition.exec(texts[at] ?? '')?.groups ?? {};
+  const request = path ? ` while it handled ${code(path)}` : '';
+  const place = file ? `, at ${code(texts[at + 1] ?? '')} (${file}:${line})` : '';
+  return request + place;
 }
 
 /** gunicorn killed a worker at `time`. `after`: the log lines that followed. */
@@ -59,8 +65,9 @@ export async function explainWorkerTimeout(
 ): Promise<Finding> {
   const argv = (await inspectContainer(reader, pod, spec.name))?.argv ?? [];
   const settings = [...argv, spec.env?.find(({ name }) => name === 'GUNICORN_CMD_ARGS')?.value].join(' ');
-  const seconds = Number(/(?:^| )(?:-t ?|--timeout[ =])(\d+)/.exec(settings)?.[1]);
-  const killed = `gunicorn killed a worker that exceeded its --timeout (${seconds ? `${seconds} s` : '30 s by default'})${abortedAt(after)}.`;
+  const seconds = Number(timeoutOption.exec(settings)?.[1]);
+  const limit = seconds ? `${seconds} s` : '30 s by default';
+  const killed = `gunicorn killed a worker that exceeded its --timeout (${limit})${abortedAt(after)}.`;
   const delay = await delayDuring(reader, pod, { from: time - (seconds || 30) * 1000, to: time });
   const fix = { text: "Make the request faster or move its work to a background job, or raise gunicorn's --timeout." };
   return {

@@ -7,16 +7,23 @@ export const isException = (line: string): boolean =>
 
 const library = /\/(?:site-packages|dist-packages|node_modules)\/|^\/usr\/(?:local\/)?(?:lib|bin)\/|^<frozen|^node:/;
 
+const nodeFrame = /^at (?:.*\()?(?:file:\/\/)?(?<path>\/[^:]+):(?<number>\d+):\d+/;
+const pythonFrame = /^File "(?<path>.+)", line (?<number>\d+)/;
+const maxNodeFrames = 11;
+
 /** The innermost frame of the application's own code in the trace of an exception. Only Python prints its `text`. */
 export function ownFrame(lines: readonly string[], exception: string): SourceLine | undefined {
   const at = lines.lastIndexOf(exception);
   const frames: SourceLine[] = [];
-  for (const line of lines.slice(at + 1, at + 12)) {
-    const [, path, number] = /^at (?:.*\()?(?:file:\/\/)?(\/[^:]+):(\d+):\d+/.exec(line) ?? [];
+  // Node.js prints the frames after the exception, and Python before it.
+  for (const line of lines.slice(at + 1, at + 1 + maxNodeFrames)) {
+    const { path, number } = nodeFrame.exec(line)?.groups ?? {};
     if (path) frames.push({ path, number: Number(number), text: '' });
   }
-  for (let i = at - 1; i >= 0 && !/^Traceback /.test(lines[i]!) && !isException(lines[i]!); i--) {
-    const [, path, number] = /^File "(.+)", line (\d+)/.exec(lines[i]!) ?? [];
+  for (let i = at - 1; i >= 0; i--) {
+    const line = lines[i]!;
+    if (line.startsWith('Traceback ') || isException(line)) break;
+    const { path, number } = pythonFrame.exec(line)?.groups ?? {};
     if (path) frames.push({ path, number: Number(number), text: i + 1 < at ? lines[i + 1]! : '' });
   }
   const frame = frames.find(({ path }) => !library.test(path));

@@ -16,44 +16,80 @@ export interface Variable {
   origin: string;
 }
 
+/** The NAME_PORT variables of the Services that existed when the pod started. */
+async function serviceLinks(reader: ClusterReader, pod: Pod): Promise<Variable[]> {
+  if (pod.spec.enableServiceLinks === false) return [];
+  const startTime = pod.status?.startTime;
+  const links: Variable[] = [];
+  for (const { metadata, spec } of await reader.list<Service>('Service', pod.metadata.namespace)) {
+    const { clusterIP = 'None', ports = [] } = spec ?? {};
+    const isNewer = startTime && (metadata.creationTimestamp ?? '') > startTime;
+    if (clusterIP === 'None' || isNewer) continue;
+    const name = `${metadata.name.toUpperCase().replaceAll('-', '_')}_PORT`;
+    links.push({
+      name,
+      value: `tcp://${clusterIP}:${ports[0]?.port}`,
+      from: 'Service',
+      origin: `the Service ${code(metadata.name)}`,
+    });
+  }
+  return links;
+}
+
+/** The keys of a ConfigMap or Secret, as variables of the same names. */
+async function keysOf(reader: ClusterReader, pod: Pod, kind: 'ConfigMap' | 'Secret', name = ''): Promise<Variable[]> {
+  const source = await find<ConfigMap>(reader, { kind, namespace: pod.metadata.namespace, name });
+  return Object.entries(source?.data ?? {}).map(([key, value]) => ({
+    name: key,
+    value: kind === 'Secret' ? attempt(() => textOfBase64(value)) : value,
+    from: kind,
+    origin: `the key ${code(key)} of the ${kind} ${code(name)}`,
+  }));
+}
+
 export async function variablesOf(reader: ClusterReader, pod: Pod, spec: Container): Promise<Variable[]> {
-  const { namespace } = pod.metadata;
+  // A later definition overrides an earlier one.
   const all = new Map<string, Variable>();
-  const put = (name: string, value: string | undefined, from: Variable['from'], origin: string) =>
-    all.set(name, { name, value, from, origin });
-  const putKeys = async (kind: 'ConfigMap' | 'Secret', name: string, nameOf: (key: string) => string | false) => {
-    for (const [key, value] of Object.entries((await find<ConfigMap>(reader, { kind, namespace, name }))?.data ?? {})) {
-      const variable = nameOf(key);
-      const text = kind === 'Secret' ? attempt(() => textOfBase64(value)) : value;
-      if (variable) put(variable, text, kind, `the key ${code(key)} of the ${kind} ${code(name)}`);
-    }
-  };
-  for (const entry of (await inspectContainer(reader, pod, spec.name))?.imageEnv ?? [])
-    put(entry.split('=')[0]!, entry.slice(entry.indexOf('=') + 1), 'image', "the image's ENV");
-  const services = pod.spec.enableServiceLinks === false ? [] : await reader.list<Service>('Service', namespace);
-  for (const { metadata, spec: { clusterIP = 'None', ports = [] } = {} } of services)
-    if (clusterIP !== 'None' && !((metadata.creationTimestamp ?? '') > (pod.status?.startTime ?? '~'))) {
-      const name = `${metadata.name.toUpperCase().replaceAll('-', '_')}_PORT`;
-      put(name, `tcp://${clusterIP}:${ports[0]?.port}`, 'Service', `the Service ${code(metadata.name)}`);
-    }
-  for (const { prefix = '', configMapRef, secretRef } of spec.envFrom ?? [])
-    await putKeys(secretRef ? 'Secret' : 'ConfigMap', (secretRef ?? configMapRef)?.name ?? '', (key) => prefix + key);
+  const put = (variable: Variable) => all.set(variable.name, variable);
+
+  const inspected = await inspectContainer(reader, pod, spec.name);
+  for (const entry of inspected?.imageEnv ?? []) {
+    const [name = ''] = entry.split('=');
+    put({ name, value: entry.slice(entry.indexOf('=') + 1), from: 'image', origin: "the image's ENV" });
+  }
+  for (const link of await serviceLinks(reader, pod)) put(link);
+
+  for (const { prefix = '', configMapRef, secretRef } of spec.envFrom ?? []) {
+    const kind = secretRef ? 'Secret' : 'ConfigMap';
+    const keys = await keysOf(reader, pod, kind, (secretRef ?? configMapRef)?.name);
+    for (const key of keys) put({ ...key, name: prefix + key.name });
+  }
+
   for (const { name, value = '', valueFrom } of spec.env ?? []) {
     const reference = valueFrom?.secretKeyRef ?? valueFrom?.configMapKeyRef;
-    const kind = valueFrom?.secretKeyRef ? 'Secret' : 'ConfigMap';
-    const expanded = value.replace(/\$\((\w+)\)/g, (written, each) => all.get(each)?.value ?? written);
-    if (reference) await putKeys(kind, reference.name ?? '', (key) => key === reference.key && name);
-    else put(name, valueFrom ? undefined : expanded, 'env', "the container's env");
+    if (reference) {
+      const kind = valueFrom?.secretKeyRef ? 'Secret' : 'ConfigMap';
+      const keys = await keysOf(reader, pod, kind, reference.name);
+      const key = keys.find((each) => each.name === reference.key);
+      if (key) put({ ...key, name });
+    } else {
+      const expanded = value.replace(/\$\((\w+)\)/g, (written, each) => all.get(each)?.value ?? written);
+      put({ name, value: valueFrom ? undefined : expanded, from: 'env', origin: "the container's env" });
+    }
   }
   return [...all.values()];
 }
 
 export const mask = '[redacted]';
+const minSecretLength = 6;
+const credentialName = /PASS|PWD|SECRET|TOKEN|KEY/i;
+const passwordInUrl = /:\/\/[^:/]*:(.+)@/;
+const plainWord = /^[a-z]{1,10}$/;
 
 /** Long lines are truncated, so one may end with only the start of a secret. */
 function masked(line: string, secret: string): string {
   const text = line.replaceAll(secret, mask);
-  const start = text.indexOf(secret.slice(0, 6), text.length - secret.length);
+  const start = text.indexOf(secret.slice(0, minSecretLength), text.length - secret.length);
   return start >= 0 && secret.startsWith(text.slice(start)) ? text.slice(0, start) + mask : text;
 }
 
@@ -63,54 +99,65 @@ function masked(line: string, secret: string): string {
  */
 export async function withoutSecrets(reader: ClusterReader, pod: Pod, spec: Container, line: string): Promise<string> {
   if (!usesSecrets(spec)) return line;
-  return (await variablesOf(reader, pod, spec))
-    .flatMap(({ from, name, value = '' }) => {
-      if (from !== 'Secret') return [];
-      return /PASS|PWD|SECRET|TOKEN|KEY/i.test(name) ? value.trim() : (/:\/\/[^:/]*:(.+)@/.exec(value)?.[1] ?? []);
-    })
-    .filter((secret) => secret.length >= 6 && !/^[a-z]{1,10}$/.test(secret))
-    .sort((a, b) => b.length - a.length)
-    .reduce(masked, line);
+  const secrets: string[] = [];
+  for (const { from, name, value = '' } of await variablesOf(reader, pod, spec)) {
+    if (from !== 'Secret') continue;
+    const secret = credentialName.test(name) ? value.trim() : passwordInUrl.exec(value)?.[1];
+    if (secret && secret.length >= minSecretLength && !plainWord.test(secret)) secrets.push(secret);
+  }
+  return secrets.sort((a, b) => b.length - a.length).reduce(masked, line);
 }
 
 export const isOwn = ({ from }: Variable): boolean => from !== 'image' && from !== 'Service';
 
-export const changeIn = ({ from, origin }: Variable, advice = ''): Fix =>
-  from === 'ConfigMap' || from === 'Secret'
-    ? { text: `${advice}Correct ${origin}, then restart the pod.`, outsidePod: true }
-    : { text: `${advice}${from === 'image' ? 'Override' : 'Correct'} it in the container's env.` };
+export function changeIn({ from, origin }: Variable, advice = ''): Fix {
+  if (from === 'ConfigMap' || from === 'Secret') {
+    return { text: `${advice}Correct ${origin}, then restart the pod.`, outsidePod: true };
+  }
+  const verb = from === 'image' ? 'Override' : 'Correct';
+  return { text: `${advice}${verb} it in the container's env.` };
+}
+
+const trailingNewline = /^[^\n]+\r?\n$/;
+const outerSpace = /^[^\n]*\s$|^ /;
+const quoted = /^(["'])[^"']*\1$/;
+const variableReference = /\$[({]?[A-Z][A-Z\d]*[_)}]/;
+const base64 = /^(?:[A-Za-z\d+/]{4})+(?:[A-Za-z\d+/]{2}==|[A-Za-z\d+/]{3}=)?$/;
+const readableText = /^[\w@:/.!#%=?&-]{5,}\n?$/;
 
 /** What looks wrong with a value. Some of this is legitimate, so it counts only if an error involves the variable. */
 export function defectOf(variable: Variable): Finding | undefined {
   const { name, value, from, origin } = variable;
   if (value === undefined) return undefined;
-  if (from === 'Service')
+  if (from === 'Service') {
     return finding(
       `Likely cause: the program reads ${name}, which Kubernetes sets to the URL ${value} for ${origin}.`,
       'Set the variable yourself, or set enableServiceLinks: false.',
     );
-  const decoded = /^(?:[A-Za-z\d+/]{4})+(?:[A-Za-z\d+/]{2}==|[A-Za-z\d+/]{3}=)?$/.test(value) ? atob(value) : '';
-  const defects: [boolean, string, string][] = [
-    [value === '', 'is empty', ''],
-    [/^[^\n]+\r?\n$/.test(value), 'ends with a newline', 'Encode a value with `echo -n`, or use stringData. '],
-    [/^[^\n]*\s$|^ /.test(value), 'begins or ends with white space', ''],
-    [
-      /^(["'])[^"']*\1$/.test(value),
-      'includes its quotes',
-      'Remove the quotes: unlike a shell, an env file keeps them. ',
-    ],
-    [
-      /\$[({]?[A-Z][A-Z\d]*[_)}]/.test(value),
+  }
+
+  const defect = (problem: string, advice?: string): Finding => ({
+    text: `The variable ${name}, from ${origin}, ${problem}.`,
+    fix: changeIn(variable, advice),
+  });
+  if (value === '') return defect('is empty');
+  if (trailingNewline.test(value)) {
+    return defect('ends with a newline', 'Encode a value with `echo -n`, or use stringData. ');
+  }
+  if (outerSpace.test(value)) return defect('begins or ends with white space');
+  if (quoted.test(value)) {
+    return defect('includes its quotes', 'Remove the quotes: unlike a shell, an env file keeps them. ');
+  }
+  if (variableReference.test(value)) {
+    return defect(
       'contains a reference to a variable that was not expanded',
       'Kubernetes expands only $(NAME), only in env, command and args, and only if NAME is defined earlier. ',
-    ],
-    [
-      /^[\w@:/.!#%=?&-]{5,}\n?$/.test(decoded),
-      `is ${from === 'Secret' ? 'base64-encoded twice' : 'base64, which Kubernetes decodes only in the data of a Secret'}`,
-      'Give stringData and --from-literal the plain value. ',
-    ],
-  ];
-  const [, problem, advice] = defects.find(([applies]) => applies) ?? [];
-  if (!problem) return undefined;
-  return { text: `The variable ${name}, from ${origin}, ${problem}.`, fix: changeIn(variable, advice) };
+    );
+  }
+  if (base64.test(value) && readableText.test(atob(value))) {
+    const encoding =
+      from === 'Secret' ? 'base64-encoded twice' : 'base64, which Kubernetes decodes only in the data of a Secret';
+    return defect(`is ${encoding}`, 'Give stringData and --from-literal the plain value. ');
+  }
+  return undefined;
 }

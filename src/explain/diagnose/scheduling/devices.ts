@@ -33,8 +33,9 @@ export async function explainDevices(
       if (!template) return missing('the ResourceClaim', 'ResourceClaim', name, namespace);
       continue;
     }
-    if (claim.metadata.deletionTimestamp)
+    if (claim.metadata.deletionTimestamp) {
       return { state: 'waiting', sentence: `Its ResourceClaim \`${name}\` is being deleted.`, about };
+    }
     if (claim.status?.allocation) continue;
     const why = await explainRequests(reader, claim, message);
     if (why) return { ...why, about };
@@ -61,13 +62,15 @@ async function explainRequests(
   const unknown = options.find(
     ({ deviceClassName }) => !classes.some((each) => each.metadata.name === deviceClassName),
   );
-  if (unknown)
+  if (unknown) {
     return {
       state: 'stuck',
       sentence: `Its ResourceClaim \`${metadata.name}\` requests devices of the class \`${unknown.deviceClassName}\`, and there is no DeviceClass of that name.`,
       fix: { text: 'Create the class, or name another.', command: 'kubectl get deviceclasses' },
     };
+  }
   if (!message.includes('cannot allocate all claims')) return undefined;
+
   const slices = await reader.list<ResourceSlice>('ResourceSlice');
   const devices = slices.reduce((sum, each) => sum + (each.spec.devices?.length ?? 0), 0);
   const claims = await reader.list<ResourceV1ResourceClaim>('ResourceClaim');

@@ -5,37 +5,51 @@ import { nodeSelectorMatches, requiredNodeAffinityMatches } from '../../../clien
 import { shellQuote } from '../../../lib/shell-quote.ts';
 import type { ClusterReader } from '../../cluster-reader.ts';
 import { code, formatList } from '../../explanation.ts';
-import type { Refusal } from './pod-scheduling.ts';
+import type { Refusal } from './refusals.ts';
 
 /** "disk In ssd and zone In a, or gpu Exists" */
-export const describeSelectorTerms = (terms: readonly NodeSelectorTerm[]): string =>
-  terms
-    .map((term) =>
-      [...(term.matchExpressions ?? []), ...(term.matchFields ?? [])]
-        .map(({ key, operator, values }) => `${key} ${operator}${values?.length ? ` ${values.join(', ')}` : ''}`)
-        .join(' and '),
+export function describeSelectorTerms(terms: readonly NodeSelectorTerm[]): string {
+  return terms.map(describeTerm).join(', or ');
+}
+
+function describeTerm(term: NodeSelectorTerm): string {
+  const requirements = [...(term.matchExpressions ?? []), ...(term.matchFields ?? [])];
+  return requirements
+    .map(({ key, operator, values }) =>
+      values?.length ? `${key} ${operator} ${values.join(', ')}` : `${key} ${operator}`,
     )
-    .join(', or ');
+    .join(' and ');
+}
 
 export async function pinnedByVolumes(reader: ClusterReader, pod: Pod, nodes: readonly Node[]): Promise<Refusal[]> {
   const claims = (pod.spec.volumes ?? []).flatMap(
     ({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? [],
   );
   const volumes = claims.length > 0 ? await reader.list<PersistentVolume>('PersistentVolume') : [];
-  return volumes.flatMap(({ metadata, spec: { claimRef, nodeAffinity: { required } = {} }, status }) => {
-    const claim = claimRef?.namespace === pod.metadata.namespace && claims.find((name) => name === claimRef?.name);
-    if (!required || !claim || status?.phase !== 'Bound') return [];
-    const names = (matches: boolean) =>
-      nodes.filter((node) => nodeSelectorMatches(required, node) === matches).map((node) => node.metadata.name);
-    if (names(false).length === 0) return [];
-    const reason = `its PVC ${code(claim)} is bound to the PersistentVolume ${code(metadata.name)}, whose nodeAffinity ties the pod to ${formatList(names(true)) || 'a node that does not exist'}`;
-    return {
-      nodes: names(false),
+  const refusals: Refusal[] = [];
+  for (const { metadata, spec, status } of volumes) {
+    if (spec.claimRef?.namespace !== pod.metadata.namespace) continue;
+    const claim = claims.find((name) => name === spec.claimRef?.name);
+    const required = spec.nodeAffinity?.required;
+    if (!required || !claim || status?.phase !== 'Bound') continue;
+
+    const matching: string[] = [];
+    const refusing: string[] = [];
+    for (const node of nodes) {
+      if (nodeSelectorMatches(required, node)) matching.push(node.metadata.name);
+      else refusing.push(node.metadata.name);
+    }
+    if (refusing.length === 0) continue;
+    const place = formatList(matching) || 'a node that does not exist';
+    const reason = `its PVC ${code(claim)} is bound to the PersistentVolume ${code(metadata.name)}, whose nodeAffinity ties the pod to ${place}`;
+    refusals.push({
+      nodes: refusing,
       text: `cannot run it, because ${reason}`,
       intended: true,
       whole: { sentence: `It is unschedulable: ${reason}.` },
-    };
-  });
+    });
+  }
+  return refusals;
 }
 
 export function unmatchedAffinity(pod: Pod, nodes: readonly Node[]): Refusal[] {
@@ -49,26 +63,21 @@ export function unmatchedAffinity(pod: Pod, nodes: readonly Node[]): Refusal[] {
   const [first] = missing;
   if (first) {
     const [key] = first;
-    const wanted = missing.map(([k, v]) => `\`${k}=${v}\``);
+    const wanted = missing.map(([label, value]) => `${label}=${value}`);
     const others = [...new Set(nodes.flatMap(({ metadata }) => metadata.labels?.[key] ?? []))];
+    const existing = others.length > 0 ? ` (${code(key)} is ${formatList(others.map(code))} here)` : '';
+    const sentence = `Its nodeSelector requires a node with the label ${formatList(wanted.map(code))}, and no node has it${existing}.`;
     // The kubelet sets these to describe its machine.
     const isFixed = missing.some(([each]) => /^kubernetes\.io\/(?:hostname|os|arch)$/.test(each));
-    const labels = missing.map(([k, v]) => shellQuote(`${k}=${v}`)).join(' ');
+    if (isFixed) return [{ nodes: names, text, whole: { sentence, fix: { text: 'Correct the nodeSelector.' } } }];
+
+    const labels = wanted.map((label) => shellQuote(label)).join(' ');
     const overwrite = nodes.some(({ metadata }) => missing.some(([each]) => metadata.labels?.[each] !== undefined));
-    return [
-      {
-        nodes: names,
-        text,
-        whole: {
-          sentence: `Its nodeSelector requires a node with the label ${formatList(wanted)}, and no node has it${others.length > 0 ? ` (\`${key}\` is ${formatList(others.map((each) => `\`${each}\``))} here)` : ''}.`,
-          fix: { text: isFixed ? 'Correct the nodeSelector.' : 'Give a node that label, or change the selector.' },
-        },
-        ...(!isFixed && {
-          remedy: (node: string) => `kubectl label node ${node} ${labels}${overwrite ? ' --overwrite' : ''}`,
-        }),
-      },
-    ];
+    const remedy = (node: string) => `kubectl label node ${node} ${labels}${overwrite ? ' --overwrite' : ''}`;
+    const fix = { text: 'Give a node that label, or change the selector.' };
+    return [{ nodes: names, text, whole: { sentence, fix }, remedy }];
   }
+
   const terms =
     pod.spec.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? [];
   return [

@@ -7,36 +7,49 @@ import { code, type Explanation, type Finding, finding } from '../../explanation
 import { titleOf, workloadsOf } from '../workloads/pod-template.ts';
 import { claimMounts, claimOf, type DataMount, dataMounts, describeVolume, otherWriters } from './mounts.ts';
 
-const lockError =
-  /(?:unable to|cannot|can't|could not|couldn't|failed to) (?:(?:acquire|obtain|get|take) (?:\S+ ){0,2})?f?lock|(?:\b|_)f?lock(?:file)?\b.*(?:temporarily unavailable|already (?:exists|held)|held by|in use)|is (?:already )?locked|(?:locked|in use) by another|another .*is (?:already )?(?:running|using)/i;
+const lockErrors = [
+  /(?:unable to|cannot|can't|could not|couldn't|failed to) (?:(?:acquire|obtain|get|take) (?:\S+ ){0,2})?f?lock/i,
+  /(?:\b|_)f?lock(?:file)?\b.*(?:temporarily unavailable|already (?:exists|held)|held by|in use)/i,
+  /is (?:already )?locked/i,
+  /(?:locked|in use) by another/i,
+  /another .*is (?:already )?(?:running|using)/i,
+];
 
 const isSamePod = (a: DataMount, b: DataMount) => a.pod.metadata.uid === b.pod.metadata.uid;
 
 export function describeUser(own: DataMount, other: DataMount): string {
   const { namespace, name } = other.pod.metadata;
   if (isSamePod(own, other)) return `container ${code(other.container)}`;
-  return `pod ${namespace === own.pod.metadata.namespace ? '' : `${namespace}/`}${name}`;
+  return namespace === own.pod.metadata.namespace ? `pod ${name}` : `pod ${namespace}/${name}`;
 }
 
 async function relation(reader: ClusterReader, own: DataMount, other: DataMount, separate: string): Promise<Finding> {
   if (isSamePod(own, other)) return finding('', 'Give each container its own volume or subPath.');
-  if (other.pod.metadata.deletionTimestamp)
+  if (other.pod.metadata.deletionTimestamp) {
     return finding('That pod is terminating.', `If it does not go away, run why pod/${argsOf(other.pod)}.`);
-  const [mine, theirs] = [await workloadsOf(reader, own.pod), await workloadsOf(reader, other.pod)];
+  }
+  const mine = await workloadsOf(reader, own.pod);
+  const theirs = await workloadsOf(reader, other.pod);
   const owner = theirs.at(-1);
-  if (!owner || owner.metadata.uid !== mine.at(-1)?.metadata.uid)
+  if (!owner || owner.metadata.uid !== mine.at(-1)?.metadata.uid) {
     return finding(owner ? `That pod belongs to the ${titleOf(owner)}.` : '', separate);
+  }
+
   const isSameRevision = mine[0]?.metadata.uid === theirs[0]?.metadata.uid;
-  if (owner.kind === 'CronJob' && !isSameRevision)
+  if (owner.kind === 'CronJob' && !isSameRevision) {
     return finding(`That pod belongs to another Job of the ${titleOf(owner)}.`, 'Set its concurrencyPolicy to Forbid.');
-  if (owner.kind === 'DaemonSet' && own.pod.spec.nodeName === other.pod.spec.nodeName)
+  }
+  if (owner.kind === 'DaemonSet' && own.pod.spec.nodeName === other.pod.spec.nodeName) {
     return finding(`The ${titleOf(owner)} starts a new pod before it stops the old one.`, 'Set its maxSurge to 0.');
+  }
+
   const { replicas = 1, strategy } = (owner as Deployment).spec;
-  if (isSameRevision || replicas > 1)
+  if (isSameRevision || replicas > 1) {
     return finding(
       `All pods of the ${titleOf(owner)} use the same volume.`,
       "Run a single pod, or give each its own PVC with a StatefulSet's volumeClaimTemplates.",
     );
+  }
   if (strategy?.type === 'Recreate') return finding('That pod is being replaced.', 'Wait until it is gone.');
   return finding(
     'That pod belongs to the previous revision, and a rolling update stops it only once the new pod is ready.',
@@ -64,18 +77,22 @@ export async function lockHolder(
   spec: Container,
   line: string,
 ): Promise<Finding | undefined> {
+  if (!lockErrors.some((pattern) => pattern.test(line))) return undefined;
   // Healthy programs also take turns on a lock.
-  if (!lockError.test(line) || (isReady(pod) && !/\b(?:error|fatal)\b/i.test(line))) return undefined;
+  if (isReady(pod) && !/\b(?:error|fatal)\b/i.test(line)) return undefined;
+
   const mounts = (await dataMounts(reader, [pod])).filter((each) => each.container === spec.name && each.writable);
   const namesPath = /(?<![\w/.:])\/\w/.test(line);
-  const pairs: [DataMount, DataMount][] = [];
-  for (const own of mounts.filter(({ path }) => !namesPath || line.includes(path)))
-    for (const other of await otherWriters(reader, own)) pairs.push([own, other]);
+  const pairs: { own: DataMount; other: DataMount }[] = [];
+  for (const own of mounts.filter(({ path }) => !namesPath || line.includes(path))) {
+    for (const other of await otherWriters(reader, own)) pairs.push({ own, other });
+  }
   // A sidecar often mounts the data without locking it.
-  const pair = pairs.find((each) => !isSamePod(...each)) ?? pairs[0];
+  const pair = pairs.find(({ own, other }) => !isSamePod(own, other)) ?? pairs[0];
   if (!pair) return undefined;
-  const observed = `Likely cause: the ${describeUser(...pair)}, which also mounts the ${describeVolume(pair[0])}, holds the lock.`;
-  return contention(reader, ...pair, observed);
+  const { own, other } = pair;
+  const observed = `Likely cause: the ${describeUser(own, other)}, which also mounts the ${describeVolume(own)}, holds the lock.`;
+  return contention(reader, own, other, observed);
 }
 
 /** @param message that of the pod's Multi-Attach Event */

@@ -6,12 +6,15 @@ import { isWithin } from '../../../cri/node-files.ts';
 import { dirname } from '../../../files/path.ts';
 import { mountOver } from '../pods/file-errors.ts';
 
-const disposable = [
-  /^\/(?:etc|dev|s?bin|lib\w*|usr\/(?:local\/)?(?:s?bin|lib\w*|include|etc)|usr\/share(?!\/nginx)|var\/lib\/(?:apt|dpkg|nginx|php))\//,
-  /[/_-](?:te?mp|caches?|logs?|run|locks?|sessions|conf(?:ig)?)(?:\/|$)/i,
-  /\.(?:pid|lock|log(?:\.\w+)*|out|te?mp|cache|pyc|conf|cfg|ini|pem|crt|key|sh)$/,
-  /\/(?:\.|(?:health[yz]?|ready|a?live|heartbeat)$)/,
-];
+const systemDirectory =
+  /^\/(?:etc|dev|s?bin|lib\w*|usr\/(?:local\/)?(?:s?bin|lib\w*|include|etc)|usr\/share(?!\/nginx)|var\/lib\/(?:apt|dpkg|nginx|php))\//;
+const nonDataDirectory = /[/_-](?:te?mp|caches?|logs?|run|locks?|sessions|conf(?:ig)?)(?:\/|$)/i;
+const nonDataExtension = /\.(?:pid|lock|log(?:\.\w+)*|out|te?mp|cache|pyc|conf|cfg|ini|pem|crt|key|sh)$/;
+const hiddenOrHealthFile = /\/(?:\.|(?:health[yz]?|ready|a?live|heartbeat)$)/;
+const disposable = [systemDirectory, nonDataDirectory, nonDataExtension, hiddenOrHealthFile];
+
+const sqliteFile = /\.(?:db|sqlite3?)$/;
+const programDirectory = /^(?:\/(?:var\/\w+|usr\/\w+|home|opt|srv|mnt))?\/[^/]+/;
 
 /** Whether a path is for caches, logs, runtime state, configuration or installed software. */
 export const isDisposable = (path: string): boolean => disposable.some((pattern) => pattern.test(path));
@@ -39,20 +42,21 @@ export function unsavedData(
 ): UnsavedData | undefined {
   const isData = (path: string) => !isDisposable(path) && !mountOver(spec, path);
   const paths = written.map(({ path }) => path);
-  const stored = [...open, ...paths.filter((path) => isServerFile(path) || /\.(?:db|sqlite3?)$/.test(path))].filter(
-    isData,
-  );
+  const databaseFiles = paths.filter((path) => isServerFile(path) || sqliteFile.test(path));
+  const stored = [...open, ...databaseFiles].filter(isData);
   const others = written
     .filter(({ path, afterMs }) => (afterMs > startupMs || inDataDirectory(path)) && isData(path))
     .map(({ path }) => path);
   const [first] = [...stored, ...others];
   // After a loss of data, the new container may not have written anything yet.
-  if (!first)
+  if (!first) {
     return inDataDirectory(workingDirectory) && isData(workingDirectory)
       ? { directory: workingDirectory, files: [], isDatastore: false }
       : undefined;
+  }
+
   // Directories such as /var/lib hold many programs' data, so the search for a common parent stops below them.
-  const top = /^(?:\/(?:var\/\w+|usr\/\w+|home|opt|srv|mnt))?\/[^/]+/.exec(dirname(first))?.[0];
+  const top = programDirectory.exec(dirname(first))?.[0];
   const files = [...new Set([...stored, ...others])].filter((path) =>
     top ? isWithin(path, top) : dirname(path) === '/',
   );

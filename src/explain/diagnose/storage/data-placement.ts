@@ -28,7 +28,8 @@ async function sharing(reader: ClusterReader, own: DataMount): Promise<Note[]> {
   const others = (await otherWriters(reader, own)).filter(({ pod }) => pod.metadata.uid !== own.pod.metadata.uid);
   if (others.length === 0) return [];
   const files = await openServerFiles(reader, own);
-  for (const other of files.length > 0 ? others.slice(0, maxWriters) : []) {
+  const suspects = files.length > 0 ? others.slice(0, maxWriters) : [];
+  for (const other of suspects) {
     const file = (await openServerFiles(reader, other)).find((each) => files.includes(each));
     if (!file) continue;
     const observed = `The pod ${own.pod.metadata.name} and the ${describeUser(own, other)} both have ${code(file)} in the ${describeVolume(own)} open for writing, which can corrupt the database.`;
@@ -60,7 +61,10 @@ async function placement(reader: ClusterReader, pods: readonly Pod[], all: reado
   const notes = await outsideVolumes(reader, pod, mounts);
   const isPerNode = staysOnNode(pod);
   for (const mount of mounts) notes.push(...(await sharing(reader, mount)));
-  for (const mount of all) if (mount.pod === pod && !isPerNode) notes.push(...(await splitAcrossNodes(reader, mount)));
+  if (!isPerNode) {
+    const ownMounts = all.filter((mount) => mount.pod === pod);
+    for (const mount of ownMounts) notes.push(...(await splitAcrossNodes(reader, mount)));
+  }
   return [...new Set(notes)];
 }
 
@@ -68,8 +72,9 @@ async function placement(reader: ClusterReader, pods: readonly Pod[], all: reado
 async function blockedUser(reader: ClusterReader, mounts: readonly DataMount[]): Promise<Note[]> {
   for (const mount of mounts.filter(({ pod }) => pod.spec.nodeName && !isReady(pod)).slice(0, maxWriters)) {
     const { state, sentence, fix } = await explainPod(reader, mount.pod);
-    if (state === 'stuck' && fix && sentence.includes(describeVolume(mount)))
+    if (state === 'stuck' && fix && sentence.includes(describeVolume(mount))) {
       return [{ field: `Pod ${mount.pod.metadata.name}`, text: sentence, fix }];
+    }
   }
   return [];
 }

@@ -21,6 +21,10 @@ export async function hasAllItems(reader: ClusterReader, { metadata: { namespace
   return true;
 }
 
+const wrongHostPathType = /hostPath type check failed: (?<path>.+) is not a (?<kind>.+)$/;
+const missingLocalPath =
+  /NewMounter initialization failed for volume "(?<volume>.+)" : path "(?<path>.+)" does not exist/;
+
 /** Undefined if the message is of something else. */
 export function mountFailure({ spec }: Pod, message: string): Explanation | undefined {
   const stuck = (text: string, fix: string): Explanation => ({
@@ -30,43 +34,51 @@ export function mountFailure({ spec }: Pod, message: string): Explanation | unde
     fix: { text: fix },
   });
   const node = spec.nodeName;
-  const [, path = '', kind] = /hostPath type check failed: (.+) is not a (.+)$/.exec(message) ?? [];
-  if (/\/(docker|containerd|crio)\.sock$/.test(path))
+  const { path = '', kind } = wrongHostPathType.exec(message)?.groups ?? {};
+  if (/\/(docker|containerd|crio)\.sock$/.test(path)) {
     return stuck(
       `it mounts ${path} from its node, and ${node} has no such socket: its container runtime does not expose one.`,
       "Workloads that need the container runtime's socket cannot run here.",
     );
-  if (kind)
+  }
+  if (kind) {
+    const text = `it mounts the ${kind} ${path} from its node, and ${node} has none there.`;
+    const create = `Create it in the shell of ${node}, or use the type`;
+    if (kind === 'directory') return stuck(text, `${create} DirectoryOrCreate.`);
+    if (kind === 'file') return stuck(text, `${create} FileOrCreate, which requires the parent directory to exist.`);
+    return stuck(text, 'Correct the path, or the type.');
+  }
+
+  const local = missingLocalPath.exec(message)?.groups;
+  if (local) {
     return stuck(
-      `it mounts the ${kind} ${path} from its node, and ${node} has none there.`,
-      kind === 'directory' || kind === 'file'
-        ? `Create it in the shell of ${node}, or use the type ${kind === 'file' ? 'File' : 'Directory'}OrCreate${kind === 'file' ? ', which requires the parent directory to exist' : ''}.`
-        : 'Correct the path, or the type.',
+      `its PersistentVolume \`${local.volume}\` is the directory ${local.path} of ${node}, which does not exist.`,
+      `In the shell of ${node}: mkdir -p ${shellQuote(local.path ?? '')}`,
     );
-  const local = /NewMounter initialization failed for volume "(.+)" : path "(.+)" does not exist/.exec(message);
-  if (local)
-    return stuck(
-      `its PersistentVolume \`${local[1]}\` is the directory ${local[2]} of ${node}, which does not exist.`,
-      `In the shell of ${node}: mkdir -p ${shellQuote(local[2] ?? '')}`,
-    );
+  }
+
   const driver = /driver name (\S+) not found in the list of registered CSI drivers/.exec(message)?.[1];
-  if (driver || message.includes('no volume plugin matched'))
+  if (driver || message.includes('no volume plugin matched')) {
     return stuck(
       driver
         ? `one of its volumes needs the CSI driver \`${driver}\`, which ${node} does not have.`
         : 'one of its volumes has a type that these nodes cannot mount, such as NFS, iSCSI or a cloud disk.',
       'Use a PVC without a storageClassName: the default StorageClass provisions a volume for it. In place of NFS, use the StorageClass shared.',
     );
-  if (message.includes(`${fileServerHost}: connection timed out`))
+  }
+  if (message.includes(`${fileServerHost}: connection timed out`)) {
     return stuck(
       `${node} cannot reach the file server of its shared volume.`,
       'Reconnect the node or its rack. The kubelet keeps retrying.',
     );
+  }
+
   const key = /references non-existent (?:config|secret) key: (\S+)/i.exec(message)?.[1];
-  if (key)
+  if (key) {
     return stuck(
       `a volume refers to the key \`${key}\`, which its ConfigMap or Secret does not have.`,
       'Add the key, or correct `items` of the volume.',
     );
+  }
   return undefined;
 }

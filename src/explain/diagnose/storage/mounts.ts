@@ -45,11 +45,10 @@ async function resolve(
         status?.phase === 'Bound' && claimRef?.name === claim.claimName && claimRef.namespace === namespace,
     );
   const hostPath = (volume.hostPath ?? bound?.spec.hostPath)?.path;
-  const root = hostPath
-    ? `node/${pod.spec.nodeName}/${hostPath}`
-    : claim
-      ? `pvc/${namespace}/${claim.claimName}`
-      : `pod/${uid}/${volume.name}`;
+  let root = `pod/${uid}/${volume.name}`;
+  if (hostPath) root = `node/${pod.spec.nodeName}/${hostPath}`;
+  else if (claim) root = `pvc/${namespace}/${claim.claimName}`;
+
   // A subPathExpr is assumed to differ between pods, which is its purpose.
   const subPath = mount.subPathExpr ? `${uid}/${mount.subPathExpr}` : (mount.subPath ?? '');
   return [

@@ -18,93 +18,114 @@ import { explainDeletion } from '../deletion.ts';
 import { describeSelectorTerms } from '../scheduling/node-labels.ts';
 
 /** The claim that a pod names does not exist. */
-export const missingClaim = async (
+export async function missingClaim(
   reader: ClusterReader,
   name: string,
   namespace: string | undefined,
-): Promise<Explanation> => ({
-  state: 'stuck',
-  sentence: `It needs the PersistentVolumeClaim \`${name}\`, which does not exist in its namespace.${await findSimilarName(reader, { kind: 'PersistentVolumeClaim', namespace, name })}`,
-  fix: {
-    text: `Create the PVC ${name}, or name one that exists.`,
-    command: `kubectl get pvc${namespaceFlag(namespace)}`,
-  },
-});
+): Promise<Explanation> {
+  const similar = await findSimilarName(reader, { kind: 'PersistentVolumeClaim', namespace, name });
+  return {
+    state: 'stuck',
+    sentence: `It needs the PersistentVolumeClaim \`${name}\`, which does not exist in its namespace.${similar}`,
+    fix: {
+      text: `Create the PVC ${name}, or name one that exists.`,
+      command: `kubectl get pvc${namespaceFlag(namespace)}`,
+    },
+  };
+}
+
+function explainMissingClass(name: string, classes: readonly StorageClass[]): Explanation {
+  const names = classes.map((each) => each.metadata.name);
+  const suggestion = nearName(name, names);
+  const existing = names.length > 0 ? ` (there is ${formatList(names.map(code))})` : '';
+  const guess = suggestion ? ` Did you mean ${code(suggestion)}?` : '';
+  return {
+    state: 'stuck',
+    sentence: `It requests the StorageClass \`${name}\`, which does not exist${existing}.${guess}`,
+    fix: {
+      text: `Delete the PVC and create it again with a class that exists, or with none; or create a PersistentVolume with the storageClassName ${name}.`,
+      command: 'kubectl get storageclass',
+    },
+  };
+}
+
+/** For a claim of the WaitForFirstConsumer class `name`. Undefined if the scheduler handles a pod that uses it. */
+async function explainMissingConsumer(
+  reader: ClusterReader,
+  { metadata }: PersistentVolumeClaim,
+  name: string,
+): Promise<Explanation | undefined> {
+  const users = (await reader.list<Pod>('Pod', metadata.namespace)).filter((pod) =>
+    pod.spec.volumes?.some(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName === metadata.name),
+  );
+  if (users.length === 0) {
+    return {
+      state: 'waiting',
+      sentence: `It gets its volume when the first pod uses it: the StorageClass \`${name}\` has volumeBindingMode WaitForFirstConsumer.`,
+      facts: ['This is expected. Create a pod that mounts the PVC.'],
+    };
+  }
+  const selectedNode = metadata.annotations?.['volume.kubernetes.io/selected-node'];
+  if (selectedNode || users.some((pod) => !pod.spec.nodeName)) return undefined;
+  return {
+    state: 'stuck',
+    sentence: `The StorageClass ${code(name)} waits for the scheduler (WaitForFirstConsumer), but the pod sets nodeName and bypasses it.`,
+    fix: { text: 'Use a nodeSelector instead of nodeName.' },
+  };
+}
 
 export async function explainClaim(reader: ClusterReader, object: KubeObject): Promise<Explanation> {
   const claim = object as PersistentVolumeClaim;
   const held = explainDeletion(claim);
   if (held) return held;
-  const { metadata, spec, status } = claim;
+  const { spec, status } = claim;
   const volumes = await reader.list<PersistentVolume>('PersistentVolume');
   if (status?.phase === 'Bound') return explainBound(claim, volumes);
-  if (status?.phase === 'Lost')
+  if (status?.phase === 'Lost') {
     return {
       state: 'stuck',
       sentence: `Its volume \`${spec?.volumeName}\` no longer exists or is bound to another PVC.`,
       fix: { text: 'Delete the PVC and create a new one.' },
     };
+  }
+
   const classes = await reader.list<StorageClass>('StorageClass');
   const name = spec?.storageClassName;
-  if (spec.volumeName)
+  if (spec.volumeName) {
     return explainNoMatch(
       claim,
       volumes.filter((each) => each.metadata.name === spec.volumeName),
       `Its volumeName is ${code(spec.volumeName)}`,
     );
+  }
   if (name) {
     const found = classes.find((each) => each.metadata.name === name);
     if (!found && !volumes.some((volume) => volume.spec?.storageClassName === name)) {
-      const names = classes.map((each) => each.metadata.name);
-      const suggestion = nearName(name, names);
-      return {
-        state: 'stuck',
-        sentence: `It requests the StorageClass \`${name}\`, which does not exist${names.length > 0 ? ` (there is ${formatList(names.map((each) => `\`${each}\``))})` : ''}.${suggestion ? ` Did you mean \`${suggestion}\`?` : ''}`,
-        fix: {
-          text: `Delete the PVC and create it again with a class that exists, or with none; or create a PersistentVolume with the storageClassName ${name}.`,
-          command: 'kubectl get storageclass',
-        },
-      };
+      return explainMissingClass(name, classes);
     }
     if (found?.volumeBindingMode === 'WaitForFirstConsumer') {
-      const users = (await reader.list<Pod>('Pod', metadata.namespace)).filter((pod) =>
-        pod.spec.volumes?.some(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName === metadata.name),
-      );
-      if (
-        users.length > 0 &&
-        users.every((pod) => pod.spec.nodeName) &&
-        !metadata.annotations?.['volume.kubernetes.io/selected-node']
-      )
-        return {
-          state: 'stuck',
-          sentence: `The StorageClass ${code(name)} waits for the scheduler (WaitForFirstConsumer), but the pod sets nodeName and bypasses it.`,
-          fix: { text: 'Use a nodeSelector instead of nodeName.' },
-        };
-      if (users.length === 0)
-        return {
-          state: 'waiting',
-          sentence: `It gets its volume when the first pod uses it: the StorageClass \`${name}\` has volumeBindingMode WaitForFirstConsumer.`,
-          facts: ['This is expected. Create a pod that mounts the PVC.'],
-        };
+      const why = await explainMissingConsumer(reader, claim, name);
+      if (why) return why;
     }
   }
+
   const failed = (await eventsAbout(reader, claim)).find(({ type }) => type === 'Warning');
   const provisioner = classes.find((each) => each.metadata.name === name)?.provisioner;
-  if (!provisioner || provisioner === 'kubernetes.io/no-provisioner')
-    return explainNoMatch(
-      claim,
-      volumes,
-      `${name ? `The class ${code(name)} has no provisioner` : 'It has no StorageClass'}, so it needs an existing PersistentVolume`,
-    );
-  if ([diskDriver, localPathProvisioner].includes(provisioner) && isShareable(claim))
+  if (!provisioner || provisioner === 'kubernetes.io/no-provisioner') {
+    const reason = name ? `The class ${code(name)} has no provisioner` : 'It has no StorageClass';
+    return explainNoMatch(claim, volumes, `${reason}, so it needs an existing PersistentVolume`);
+  }
+  if ([diskDriver, localPathProvisioner].includes(provisioner) && isShareable(claim)) {
     return explainNotShareable(claim, classes, volumes);
-  if (failed)
+  }
+  if (failed) {
     return {
       state: 'stuck',
       sentence: `Provisioning a volume failed: ${sentence(failed.message ?? '')}`,
       facts: unusedVolumes(claim, volumes),
     };
-  if (!isBuiltInDriver(provisioner) && provisioner !== localPathProvisioner)
+  }
+  if (!isBuiltInDriver(provisioner) && provisioner !== localPathProvisioner) {
     return {
       state: 'waiting',
       sentence: `The class \`${name}\` uses the provisioner \`${provisioner}\`, which has not created a volume. If that persists, the likely cause is that it is not installed.`,
@@ -113,6 +134,7 @@ export async function explainClaim(reader: ClusterReader, object: KubeObject): P
         command: 'kubectl get storageclass,csidriver',
       },
     };
+  }
   return { state: 'waiting', sentence: 'It is waiting for a volume to be provisioned.' };
 }
 
@@ -125,12 +147,15 @@ function explainNotShareable(
   const shared = names.includes('shared') ? 'shared' : names[0];
   const isDisk = classes.some((each) => each.metadata.name === classOf(claim) && each.provisioner === diskDriver);
   const modes = formatList(claim.spec.accessModes?.filter((mode) => mode.endsWith('Many')) ?? []);
+  const storage = isDisk ? 'disks, which attach to one node at a time' : 'directories on a single node';
+  const hint = shared ? ` The StorageClass ${code(shared)} supports that.` : '';
+  const alternative = shared ? `storageClassName: ${shared}` : `a new StorageClass whose provisioner is ${fileDriver}`;
   return {
     state: 'stuck',
-    sentence: `It requests ${modes}, but the StorageClass ${code(classOf(claim))} provisions ${isDisk ? 'disks, which attach to one node at a time' : 'directories on a single node'}.${shared ? ` The StorageClass ${code(shared)} supports that.` : ''}`,
+    sentence: `It requests ${modes}, but the StorageClass ${code(classOf(claim))} provisions ${storage}.${hint}`,
     facts: unusedVolumes(claim, volumes),
     fix: {
-      text: `Delete the PVC and create it again with ${shared ? `storageClassName: ${shared}` : `a new StorageClass whose provisioner is ${fileDriver}`}, or with ReadWriteOnce.`,
+      text: `Delete the PVC and create it again with ${alternative}, or with ReadWriteOnce.`,
       command: 'kubectl get storageclass',
     },
   };
@@ -143,8 +168,9 @@ export async function explainUnreachable(
 ): Promise<Explanation | undefined> {
   const volume = await find<PersistentVolume>(reader, { kind: 'PersistentVolume', name: spec.volumeName ?? '' });
   const required = volume?.spec.nodeAffinity?.required;
-  if (!required || (await reader.list<Node>('Node')).some((node) => nodeSelectorMatches(required, node)))
+  if (!required || (await reader.list<Node>('Node')).some((node) => nodeSelectorMatches(required, node))) {
     return undefined;
+  }
   return {
     state: 'stuck',
     sentence: `Its volume \`${spec.volumeName}\` can be used only on a node with ${describeSelectorTerms(required.nodeSelectorTerms)}, and there is none.`,
@@ -159,47 +185,56 @@ export async function explainUnreachable(
 function mismatches(volume: PersistentVolume, claim: PersistentVolumeClaim): string[] {
   const { claimRef, capacity, accessModes = [], volumeMode } = volume.spec;
   const size = capacity?.['storage'] ?? '0';
-  return [
-    claimRef &&
-      !isBoundTo(volume, claim) &&
-      (volume.status?.phase === 'Released'
+  const reasons: string[] = [];
+  if (claimRef && !isBoundTo(volume, claim)) {
+    reasons.push(
+      volume.status?.phase === 'Released'
         ? 'is Released and still has the claimRef of a deleted PVC'
-        : `belongs to the PVC ${claimRef.namespace}/${claimRef.name} (a volume binds to one PVC only)`),
-    classOf(volume) !== classOf(claim) && `has the storageClassName "${classOf(volume)}", not "${classOf(claim)}"`,
-    compareQuantity(size, requestedStorage(claim)) < 0 &&
-      `has ${size}, less than the requested ${requestedStorage(claim)}`,
-    !offersModes(volume, claim) && `offers ${formatList(accessModes)}, not ${formatList(claim.spec.accessModes ?? [])}`,
-    volumeMode !== claim.spec.volumeMode && `has the volumeMode ${volumeMode}`,
-    !claim.spec.volumeName &&
-      !matches(claim.spec.selector, volume.metadata.labels) &&
-      "lacks the labels in the PVC's selector",
-  ].filter((each) => typeof each === 'string');
+        : `belongs to the PVC ${claimRef.namespace}/${claimRef.name} (a volume binds to one PVC only)`,
+    );
+  }
+  if (classOf(volume) !== classOf(claim)) {
+    reasons.push(`has the storageClassName "${classOf(volume)}", not "${classOf(claim)}"`);
+  }
+  if (compareQuantity(size, requestedStorage(claim)) < 0) {
+    reasons.push(`has ${size}, less than the requested ${requestedStorage(claim)}`);
+  }
+  if (!offersModes(volume, claim)) {
+    reasons.push(`offers ${formatList(accessModes)}, not ${formatList(claim.spec.accessModes ?? [])}`);
+  }
+  if (volumeMode !== claim.spec.volumeMode) reasons.push(`has the volumeMode ${volumeMode}`);
+  if (!claim.spec.volumeName && !matches(claim.spec.selector, volume.metadata.labels)) {
+    reasons.push("lacks the labels in the PVC's selector");
+  }
+  return reasons;
 }
 
-/** A sentence for each of the closest volumes; empty for one that matches. */
+/** Another class counts as this many further mismatches. */
+const otherClassPenalty = 1.5;
+const maxCompared = 3;
+
+/** A sentence for each of the closest volumes that does not match. */
 function compareVolumes(claim: PersistentVolumeClaim, volumes: readonly PersistentVolume[]): string[] {
   const distance = (volume: PersistentVolume) =>
-    mismatches(volume, claim).length + (classOf(volume) === classOf(claim) ? 0 : 1.5);
+    mismatches(volume, claim).length + (classOf(volume) === classOf(claim) ? 0 : otherClassPenalty);
   return volumes
     .toSorted((a, b) => distance(a) - distance(b))
-    .slice(0, 3)
-    .map(
-      (volume) =>
-        formatList(mismatches(volume, claim)) &&
-        `The PersistentVolume ${code(volume.metadata.name)} ${formatList(mismatches(volume, claim))}.`,
-    );
+    .slice(0, maxCompared)
+    .filter((volume) => mismatches(volume, claim).length > 0)
+    .map((volume) => `The PersistentVolume ${code(volume.metadata.name)} ${formatList(mismatches(volume, claim))}.`);
 }
 
 const unusedVolumes = (claim: PersistentVolumeClaim, volumes: readonly PersistentVolume[]) =>
   compareVolumes(
     claim,
     volumes.filter(({ status }) => status?.phase === 'Available'),
-  ).filter(Boolean);
+  );
 
 function explainBound(claim: PersistentVolumeClaim, volumes: readonly PersistentVolume[]): Explanation {
   const { volumeName = '' } = claim.spec;
-  if (volumeName !== `pvc-${claim.metadata.uid}`)
+  if (volumeName !== `pvc-${claim.metadata.uid}`) {
     return { state: 'ok', sentence: `It is bound to the PersistentVolume ${code(volumeName)}.` };
+  }
   return {
     state: 'ok',
     sentence: `It is bound to ${code(volumeName)}, which the StorageClass ${code(classOf(claim))} provisioned for it.`,
@@ -208,20 +243,19 @@ function explainBound(claim: PersistentVolumeClaim, volumes: readonly Persistent
 }
 
 function explainNoMatch(claim: PersistentVolumeClaim, volumes: readonly PersistentVolume[], need: string): Explanation {
-  const [closest, ...others] = compareVolumes(
-    claim,
-    volumes.filter(
-      ({ spec }) => claim.spec.volumeName || !spec.claimRef || (spec.storageClassName ?? '') === classOf(claim),
-    ),
+  const candidates = volumes.filter(
+    ({ spec }) => claim.spec.volumeName || !spec.claimRef || (spec.storageClassName ?? '') === classOf(claim),
   );
-  if (closest === '') {
-    const terms = volumes.find((each) => mismatches(each, claim).length === 0)?.spec.nodeAffinity?.required
-      ?.nodeSelectorTerms;
-    return {
-      state: 'waiting',
-      sentence: `A matching PersistentVolume exists, but is not bound yet.${terms ? ` Its nodeAffinity needs the pod to run on a node with ${describeSelectorTerms(terms)}.` : ''}`,
-    };
+  const isMatch = (volume: PersistentVolume) => mismatches(volume, claim).length === 0;
+  if (candidates.some(isMatch)) {
+    const terms = volumes.find(isMatch)?.spec.nodeAffinity?.required?.nodeSelectorTerms;
+    const affinity = terms
+      ? ` Its nodeAffinity needs the pod to run on a node with ${describeSelectorTerms(terms)}.`
+      : '';
+    return { state: 'waiting', sentence: `A matching PersistentVolume exists, but is not bound yet.${affinity}` };
   }
+
+  const [closest, ...others] = compareVolumes(claim, candidates);
   return {
     state: 'stuck',
     sentence: closest ? `${need}. ${closest}` : `${need}, and no such volume is available.`,

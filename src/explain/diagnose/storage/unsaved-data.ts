@@ -42,10 +42,11 @@ export async function outsideVolumes(reader: ClusterReader, pod: Pod, mounts: re
       continue;
     }
     const remount = directory === '/' ? '' : `set the mountPath of ${code(unused.volume.name)} to ${directory}, or `;
+    const owner = (await workloadsOf(reader, pod)).at(-1);
     notes.push(
       finding(
         `${observed} The ${describeVolume(unused)} is mounted at ${unused.path} and has no files.`,
-        `Save the files that you need with kubectl cp. Then ${remount}make the program write to ${unused.path}. ${whereToChange(pod, (await workloadsOf(reader, pod)).at(-1))}`,
+        `Save the files that you need with kubectl cp. Then ${remount}make the program write to ${unused.path}. ${whereToChange(pod, owner)}`,
       ),
     );
   }

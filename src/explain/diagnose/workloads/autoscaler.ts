@@ -17,20 +17,24 @@ export async function explainAutoscaler(reader: ClusterReader, hpa: V2Horizontal
   const why = explainConditions(hpa);
   const unable =
     hpa.status?.conditions?.find(({ type, status }) => type === 'AbleToScale' && status === 'False')?.message ?? '';
-  const suggestion = /no matches for kind/.test(unable) && closestMatch(kind, scalableKinds);
-  if (suggestion)
+  const suggestion = unable.includes('no matches for kind') ? closestMatch(kind, scalableKinds) : undefined;
+  if (suggestion) {
     return stuckOn(
       finding(
         `Its scaleTargetRef is the kind ${code(kind)} in ${code(apiVersion ?? '')}, which the cluster does not serve. Did you mean ${code(suggestion)} in \`apps/v1\`?`,
         'Correct scaleTargetRef.',
       ),
     );
-  const target = scalableKinds.includes(kind) && (await find<Deployment>(reader, key));
-  if (/not found/.test(unable))
+  }
+
+  const target = scalableKinds.includes(kind) ? await find<Deployment>(reader, key) : undefined;
+  if (/not found/.test(unable)) {
     return target
       ? { state: 'waiting', sentence: `Its scale target exists now. ${nextSync}` }
       : { ...why, sentence: why.sentence + (await findSimilarName(reader, key)) };
+  }
   if (!target) return why;
+
   const own = await podsOf(reader, target, kind);
   const inactive = hpa.status?.conditions?.find(({ type, status }) => type === 'ScalingActive' && status === 'False');
   if (inactive?.reason === 'ScalingDisabled') {
@@ -38,10 +42,13 @@ export async function explainAutoscaler(reader: ClusterReader, hpa: V2Horizontal
     const command = `kubectl scale ${kind.toLowerCase()} ${argsOf(target)} --replicas=${hpa.spec.minReplicas ?? 1}`;
     return { ...why, fix: { text: 'Scale it up to enable autoscaling again.', command } };
   }
+
   const resource = /missing request for (\S+)/.exec(inactive?.message ?? '')?.[1];
-  const named = /of Pod (\S+)/.exec(inactive?.message ?? '')?.[1] ?? '';
-  const missing = resource && (await missingRequest(reader, { ...target, kind }, own, { resource, named }, why));
-  if (missing) return missing;
+  if (resource) {
+    const named = /of Pod (\S+)/.exec(inactive?.message ?? '')?.[1] ?? '';
+    const missing = await missingRequest(reader, { ...target, kind }, own, { resource, named }, why);
+    if (missing) return missing;
+  }
   const foreign = (await reader.list<Pod>('Pod', key.namespace)).find(
     (pod) =>
       !own.includes(pod) && !pod.metadata.deletionTimestamp && matches(target.spec.selector, pod.metadata.labels),
@@ -75,23 +82,29 @@ async function missingRequest(
       .filter(({ resources }) => !(resources?.requests?.[resource] ?? resources?.limits?.[resource]))
       .map(({ name }) => name);
   const [container] = withoutRequests(target.spec.template.spec);
-  if (container)
+  if (container) {
+    const amount = resource === 'cpu' ? '100m' : '64Mi';
     return {
       ...why,
       fix: {
         text: `Add resources.requests.${resource} to the container ${code(container)} of the ${titleOf(target)}.`,
-        command: `kubectl set resources ${target.kind?.toLowerCase()} ${argsOf(target)} -c ${container} --requests=${resource}=${resource === 'cpu' ? '100m' : '64Mi'}`,
+        command: `kubectl set resources ${target.kind?.toLowerCase()} ${argsOf(target)} -c ${container} --requests=${resource}=${amount}`,
       },
     };
+  }
+
   const pod = pods.find(({ spec }) => withoutRequests(spec).length > 0);
   const outdated = pod && (await outdatedPod(reader, pod));
-  if (outdated?.fix)
+  if (outdated?.fix) {
     return { ...why, sentence: `${why.sentence} ${pod?.metadata.name}: ${outdated.text}`, fix: outdated.fix };
-  if (pod && !outdated)
+  }
+  if (pod && !outdated) {
     return {
       ...why,
       fix: { text: `The template has requests, but ${pod.metadata.name} does not. Check for an injected container.` },
     };
+  }
+
   const other = await find<Pod>(reader, { kind: 'Pod', namespace: target.metadata.namespace, name: named });
   if (other && !other.metadata.deletionTimestamp && !pods.includes(other)) return undefined;
   return { state: 'waiting', sentence: `The template of its target has ${resource} requests now. ${nextSync}` };
@@ -102,34 +115,44 @@ function explainConditions(hpa: V2HorizontalPodAutoscaler): Explanation {
   const target = `${spec?.scaleTargetRef.kind} \`${spec?.scaleTargetRef.name}\``;
   const condition = (type: string) => status?.conditions?.find((each) => each.type === type);
   const able = condition('AbleToScale');
-  if (able?.status === 'False')
-    return /not found/.test(able.message ?? '')
-      ? {
-          state: 'stuck',
-          sentence: `Its scale target, ${target}, does not exist.`,
-          fix: { text: 'Correct scaleTargetRef.' },
-        }
-      : { state: 'stuck', sentence: `It cannot scale ${target}: ${sentence(able.message ?? '')}` };
-  const active = condition('ScalingActive');
-  if (active?.status === 'False') {
-    const request = /missing request for (\S+)/.exec(active.message ?? '');
-    if (request)
+  if (able?.status === 'False') {
+    if (/not found/.test(able.message ?? '')) {
       return {
         state: 'stuck',
-        sentence: `It cannot compute the utilization of ${target}: that is a percentage of the ${request[1]} request, and ${/in container (\S+)/.exec(active.message ?? '')?.[0].replace('in', 'the') ?? 'a container'} has no such request.`,
-        facts: [active.message ?? ''],
+        sentence: `Its scale target, ${target}, does not exist.`,
+        fix: { text: 'Correct scaleTargetRef.' },
       };
-    if (active.reason === 'ScalingDisabled')
+    }
+    return { state: 'stuck', sentence: `It cannot scale ${target}: ${sentence(able.message ?? '')}` };
+  }
+
+  const active = condition('ScalingActive');
+  if (active?.status === 'False') {
+    const message = active.message ?? '';
+    const resource = /missing request for (\S+)/.exec(message)?.[1];
+    if (resource) {
+      const name = /in container (\S+)/.exec(message)?.[1];
+      const container = name ? `the container ${name}` : 'a container';
+      return {
+        state: 'stuck',
+        sentence: `It cannot compute the utilization of ${target}: that is a percentage of the ${resource} request, and ${container} has no such request.`,
+        facts: [message],
+      };
+    }
+    if (active.reason === 'ScalingDisabled') {
       return { state: 'stuck', sentence: `${target} is scaled to 0, which disables autoscaling.` };
+    }
     return { state: 'stuck', sentence: `It cannot get its metrics: ${sentence(active.message ?? '')}` };
   }
   if (!active) return { state: 'waiting', sentence: 'It has not evaluated its metrics yet.' };
+
   const limited = condition('ScalingLimited');
-  if (limited?.status === 'True')
+  if (limited?.status === 'True') {
     return {
       state: 'ok',
       sentence: `It keeps ${target} at ${pluralize(status?.desiredReplicas ?? 0, 'pod')}, and scaling is limited: ${sentence(limited.message ?? '')}`,
     };
+  }
   return {
     state: 'ok',
     sentence: `It keeps ${target} at ${pluralize(status?.desiredReplicas ?? 0, 'pod')} (between ${spec?.minReplicas ?? 1} and ${spec?.maxReplicas}).`,

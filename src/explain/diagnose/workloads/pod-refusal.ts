@@ -11,7 +11,7 @@ export async function explainRefusal(reader: ClusterReader, event: CoreV1Event, 
   const { message = '', metadata } = event;
   const { kind, name: owner } = event.involvedObject;
   const change = await causeRemoved(reader, event);
-  if (change)
+  if (change) {
     return {
       state: 'waiting',
       sentence: `The API server rejected its last pod, but ${change}. Its controller retries with exponential backoff, which can reach 17 minutes.`,
@@ -21,10 +21,13 @@ export async function explainRefusal(reader: ClusterReader, event: CoreV1Event, 
         command: `kubectl annotate ${kind?.toLowerCase()} ${owner}${namespaceFlag(metadata.namespace)} --overwrite retry=${reader.now}`,
       },
     };
+  }
+
   const why = describeRefusal(message, metadata.namespace, head);
   const name = missingAccount.exec(message)?.[1];
-  if (name)
+  if (name) {
     why.sentence += await findSimilarName(reader, { kind: 'ServiceAccount', namespace: metadata.namespace, name });
+  }
   const limits = [
     ...(await reader.list<ResourceQuota>('ResourceQuota', metadata.namespace)),
     ...(await reader.list<LimitRange>('LimitRange', metadata.namespace)),
@@ -34,17 +37,26 @@ export async function explainRefusal(reader: ClusterReader, event: CoreV1Event, 
 }
 
 const missingAccount = /serviceaccount "([^"]+)" not found/;
+const exceededQuota =
+  /exceeded quota: (?<name>[^,]+), requested: (?<requested>.+?), used: (?<used>.+?), limited: (?<limited>.+)$/;
+const unspecifiedResources = /failed quota: (?<quota>[^:]+): must specify (?<resources>.+)$/;
+const securityViolation = /violates PodSecurity "(?<level>[^"]+)": (?<violations>.+)$/;
 
 async function causeRemoved(reader: ClusterReader, event: CoreV1Event): Promise<string | undefined> {
   const { message = '' } = event;
   const { namespace = 'default' } = event.metadata;
   const account = missingAccount.exec(message)?.[1];
-  if (account && (await find(reader, { kind: 'ServiceAccount', namespace, name: account })))
+  if (account && (await find(reader, { kind: 'ServiceAccount', namespace, name: account }))) {
     return `the ServiceAccount ${code(account)} exists now`;
+  }
   const level = /violates PodSecurity "(\w+)/.exec(message)?.[1];
-  const labels = level && (await find<Namespace>(reader, { kind: 'Namespace', name: namespace }))?.metadata.labels;
-  if (labels && labels['pod-security.kubernetes.io/enforce'] !== level)
-    return `the namespace no longer enforces the level ${level}`;
+  if (level) {
+    const labels = (await find<Namespace>(reader, { kind: 'Namespace', name: namespace }))?.metadata.labels;
+    if (labels && labels['pod-security.kubernetes.io/enforce'] !== level) {
+      return `the namespace no longer enforces the level ${level}`;
+    }
+  }
+
   const name = /(?:exceeded|failed) quota: ([^,:]+)/.exec(message)?.[1];
   if (!name) return undefined;
   const quota = await find<ResourceQuota>(reader, { kind: 'ResourceQuota', namespace, name });
@@ -57,6 +69,7 @@ async function causeRemoved(reader: ClusterReader, event: CoreV1Event): Promise<
     };
     return limited.every((each) => isRaised(each.split('='))) ? `the quota ${code(name)} has been raised` : undefined;
   }
+
   const range = (await reader.list<LimitRange>('LimitRange', namespace)).find(
     ({ metadata }) => Date.parse(metadata.creationTimestamp ?? '') > timeOfEvent(event),
   );
@@ -64,9 +77,9 @@ async function causeRemoved(reader: ClusterReader, event: CoreV1Event): Promise<
 }
 
 function describeRefusal(message: string, namespace: string | undefined, head: string): Explanation {
-  const quota = /exceeded quota: ([^,]+), requested: (.+?), used: (.+?), limited: (.+)$/.exec(message);
+  const quota = exceededQuota.exec(message)?.groups;
   if (quota) {
-    const [, name, requested, used, limited] = quota;
+    const { name, requested, used, limited } = quota;
     return {
       state: 'stuck',
       sentence: `${head} the quota \`${name}\` allows ${limited}, ${used} is used, and one more pod requests ${requested}.`,
@@ -77,27 +90,34 @@ function describeRefusal(message: string, namespace: string | undefined, head: s
       },
     };
   }
-  const must = /failed quota: ([^:]+): must specify (.+)$/.exec(message);
-  if (must)
+
+  const unspecified = unspecifiedResources.exec(message)?.groups;
+  if (unspecified) {
+    const resources = unspecified.resources?.replace(/ for: .*/, '');
     return {
       state: 'stuck',
-      sentence: `${head} the quota \`${must[1]}\` requires each pod to specify ${must[2]?.replace(/ for: .*/, '')}, and these do not.`,
+      sentence: `${head} the quota \`${unspecified.quota}\` requires each pod to specify ${resources}, and these do not.`,
       facts: [message],
       fix: { text: 'Add resources to its containers, or a LimitRange with defaults to the namespace.' },
     };
+  }
+
   const account = missingAccount.exec(message);
-  if (account)
+  if (account) {
     return {
       state: 'stuck',
       sentence: `${head} there is no ServiceAccount \`${account[1]}\`.`,
       fix: { text: 'Create it.', command: `kubectl create serviceaccount ${account[1]}${namespaceFlag(namespace)}` },
     };
-  const security = /violates PodSecurity "([^"]+)": (.+)$/.exec(message);
-  if (security)
+  }
+
+  const security = securityViolation.exec(message)?.groups;
+  if (security) {
     return {
       state: 'stuck',
-      sentence: `${head} the namespace enforces the Pod Security level ${security[1]}, which they violate: ${sentence(security[2] ?? '')}`,
+      sentence: `${head} the namespace enforces the Pod Security level ${security.level}, which they violate: ${sentence(security.violations ?? '')}`,
       fix: { text: "Set the securityContext that the message names, or change the namespace's label." },
     };
+  }
   return { state: 'stuck', sentence: `${head} ${sentence(message.replace(/^Error creating: /, ''))}` };
 }

@@ -27,30 +27,37 @@ function belowPartition({ metadata }: Pod, { spec }: Workload): number | undefin
 }
 
 /** Why the owner has not replaced an outdated pod; undefined if it will. */
-function findBlocker(pod: Pod, [nearest, owner = nearest]: readonly Workload[]): Finding | undefined {
+function findBlocker(pod: Pod, owners: readonly Workload[]): Finding | undefined {
+  const nearest = owners[0];
+  const owner = owners[1] ?? nearest;
   if (!nearest || !owner) return undefined;
   const remove = deletePods('Delete the pod; its replacement uses the current template.', [pod]);
-  if (owner.kind === 'CronJob')
+  if (owner.kind === 'CronJob') {
     return finding(
       'That applies only to new Jobs.',
       'Delete the Job; the next one uses the current template.',
       `kubectl delete job ${argsOf(nearest)}`,
     );
+  }
   if (owner.spec.paused) return { text: 'The rollout is paused.', fix: resumeRollout(owner) };
-  if (isOnDelete(owner))
+  if (isOnDelete(owner)) {
     return { text: 'With the updateStrategy OnDelete, existing pods are not updated.', fix: remove };
+  }
+
   const index = belowPartition(pod, owner);
-  if (index !== undefined)
+  if (index !== undefined) {
     return finding(
       'Pods below the partition of its updateStrategy are not updated.',
       `Lower the partition to ${index}.`,
       `kubectl patch statefulset ${argsOf(owner)} -p '{"spec":{"updateStrategy":{"rollingUpdate":{"partition":${index}}}}}'`,
     );
-  if (owner.kind === 'StatefulSet')
+  }
+  if (owner.kind === 'StatefulSet') {
     return {
       text: 'A rolling update of a StatefulSet waits for its pods to be ready, even outdated ones.',
       fix: remove,
     };
+  }
   return owner.kind === 'Deployment' || owner.kind === 'DaemonSet'
     ? undefined
     : { text: `A ${owner.kind} does not update existing pods.`, fix: remove };
@@ -76,14 +83,12 @@ export function whereToChange(pod: Pod, owner: Workload | undefined): string {
   if (release) return `The pod's spec comes from the Helm release ${code(release)}.`;
   if (!owner) return "To change a pod's spec, other than an image, delete the pod and create it again.";
   if (owner.kind === 'Job') return `To change the pod's spec, delete the ${titleOf(owner)} and create it again.`;
-  const then = owner.spec.paused
-    ? ', then resume its rollout'
-    : owner.kind === 'CronJob'
-      ? '; that applies to new Jobs'
-      : isOnDelete(owner) || !/^(?:Deployment|DaemonSet)$/.test(owner.kind ?? '')
-        ? ', then delete the pod'
-        : '';
-  return `Change the pod's spec in the template of the ${titleOf(owner)}${then}.`;
+
+  const change = `Change the pod's spec in the template of the ${titleOf(owner)}`;
+  if (owner.spec.paused) return `${change}, then resume its rollout.`;
+  if (owner.kind === 'CronJob') return `${change}; that applies to new Jobs.`;
+  const rollsOut = (owner.kind === 'Deployment' || owner.kind === 'DaemonSet') && !isOnDelete(owner);
+  return rollsOut ? `${change}.` : `${change}, then delete the pod.`;
 }
 
 /** Advice about a failing pod is withheld if its template has changed, since it may have been followed already. */
@@ -134,5 +139,6 @@ export async function retryNow(reader: ClusterReader, pod: Pod): Promise<Fix | u
 export async function setImageCommand(reader: ClusterReader, pod: Pod, container: string, image: string) {
   const target = (await workloadsOf(reader, pod)).at(-1) ?? { ...pod, kind: 'Pod' };
   if (getControllerOf(target.metadata) || target.kind === 'Job') return undefined;
-  return `kubectl set image ${target.kind?.toLowerCase()}/${argsOf(target)} ${shellQuote(`${container}=${image}`)}`;
+  const assignment = shellQuote(`${container}=${image}`);
+  return `kubectl set image ${target.kind?.toLowerCase()}/${argsOf(target)} ${assignment}`;
 }

@@ -31,9 +31,11 @@ export const titleOf = ({ kind, metadata }: KubeObject): string => `${kind} ${co
 
 const templateOf = ({ spec }: Workload) => (spec.jobTemplate?.spec?.template ?? spec.template)?.spec;
 
-const imagesAndCommands = ({ containers, initContainers = [] }: PodSpec, of = [...containers, ...initContainers]) => ({
-  containers: of.map(({ name }) => {
-    const { image, command, args } = [...containers, ...initContainers].find((each) => each.name === name) ?? {};
+const allContainers = ({ containers, initContainers = [] }: PodSpec) => [...containers, ...initContainers];
+
+const imagesAndCommands = (spec: PodSpec, names: readonly string[]) => ({
+  containers: names.map((name) => {
+    const { image, command, args } = allContainers(spec).find((each) => each.name === name) ?? {};
     return { name, image, command, args };
   }),
 });
@@ -42,8 +44,9 @@ const imagesAndCommands = ({ containers, initContainers = [] }: PodSpec, of = [.
 function changedFields(before: unknown, after: unknown, field = ''): string[] {
   if (semanticEqual(before, after)) return [];
   if (field === 'image' && typeof after === 'string') return [`image (now ${code(after)})`];
-  if (/containers$/i.test(field) && Array.isArray(before) && Array.isArray(after) && before.length === after.length)
+  if (/containers$/i.test(field) && Array.isArray(before) && Array.isArray(after) && before.length === after.length) {
     return after.flatMap((each, i) => changedFields(before[i], each));
+  }
   if (field || !isObject(before) || !isObject(after)) return [field];
   return Object.keys({ ...before, ...after }).flatMap((key) => changedFields(before[key], after[key], key));
 }
@@ -51,10 +54,10 @@ function changedFields(before: unknown, after: unknown, field = ''): string[] {
 async function revisionOf(reader: ClusterReader, pod: Pod, owner: Workload): Promise<PodSpec | undefined> {
   const hash = pod.metadata.labels?.['controller-revision-hash'];
   if (!hash) return undefined;
-  const revision = ownedBy(
-    await reader.list<ControllerRevision>('ControllerRevision', pod.metadata.namespace),
-    owner,
-  ).find(({ metadata }) => metadata.name === hash || metadata.labels?.['controller-revision-hash'] === hash);
+  const revisions = await reader.list<ControllerRevision>('ControllerRevision', pod.metadata.namespace);
+  const revision = ownedBy(revisions, owner).find(
+    ({ metadata }) => metadata.name === hash || metadata.labels?.['controller-revision-hash'] === hash,
+  );
   return (revision?.data as Workload | undefined)?.spec?.template?.spec;
 }
 
@@ -78,6 +81,6 @@ export async function templateChanges(reader: ClusterReader, pod: Pod, owners: r
   if ((nearest.metadata.generation ?? 1) === 1) return '';
   // A ReplicaSet keeps no history, and admission adds to a pod, so only fields that it normally leaves alone are
   // compared.
-  const wanted = imagesAndCommands(current);
-  return formatFields(changedFields(imagesAndCommands(pod.spec, wanted.containers), wanted));
+  const names = allContainers(current).map(({ name }) => name);
+  return formatFields(changedFields(imagesAndCommands(pod.spec, names), imagesAndCommands(current, names)));
 }

@@ -17,12 +17,17 @@ export async function rolloutDeadlock(
   if (maxUnavailable === undefined || scaledValue(maxUnavailable, replicas, false) > 0) return undefined;
   // Without a surge, the controller allows one unavailable pod anyway.
   if ((deployment.status?.replicas ?? 0) <= replicas) return undefined;
-  for (const old of oldPods.slice(0, 10))
-    if (await fitsInPlaceOf(reader, pending, old))
+
+  const rounding = maxUnavailable === 0 ? '' : ', which rounds down to 0,';
+  const cost = replicas === 1 ? ', at the cost of a short outage' : '';
+  for (const old of oldPods.slice(0, 10)) {
+    if (await fitsInPlaceOf(reader, pending, old)) {
       return finding(
-        `The new pod would likely fit in place of ${old.metadata.name}, but with maxUnavailable ${maxUnavailable}${maxUnavailable === 0 ? '' : ', which rounds down to 0,'} no old pod stops before a new one is ready.`,
-        `Set maxUnavailable to 1${replicas === 1 ? ', at the cost of a short outage' : ''}.`,
+        `The new pod would likely fit in place of ${old.metadata.name}, but with maxUnavailable ${maxUnavailable}${rounding} no old pod stops before a new one is ready.`,
+        `Set maxUnavailable to 1${cost}.`,
         `kubectl patch deployment ${argsOf(deployment)} -p '{"spec":{"strategy":{"rollingUpdate":{"maxUnavailable":1}}}}'`,
       );
+    }
+  }
   return undefined;
 }

@@ -28,7 +28,7 @@ import { rolloutDeadlock } from './rollout-deadlock.ts';
 interface Counts {
   wanted: number;
   ready: number;
-  /** "new pod", of a rollout. */
+  /** What to call the pods: "new pod" during a rollout. */
   what?: string;
 }
 
@@ -41,35 +41,39 @@ export async function explainDeployment(reader: ClusterReader, deployment: Deplo
   const newest = [...sets].sort((a, b) => byRevision(b, a))[0];
   const current = (status.updatedReplicas ?? 0) >= wanted && (status.replicas ?? 0) === wanted;
   const generation = status.observedGeneration ?? 0;
-  if (spec?.paused && (!current || generation < (metadata.generation ?? 0) || !newest))
+  if (spec?.paused && (!current || generation < (metadata.generation ?? 0) || !newest)) {
     return {
       state: 'stuck',
       sentence: 'It is paused: changes to its pod template are not rolled out until it is resumed.',
       fix: resumeRollout(deployment),
     };
+  }
   if (!newest || generation < (metadata.generation ?? 0)) return explainUnreconciled(reader, deployment, 'Deployment');
+
   const pods = await podsOf(reader, newest);
-  // of a rollout only the new pods count
+  // During a rollout, only the new pods count.
   const rolling = (status.replicas ?? 0) > (newest.status?.replicas ?? 0);
   const ready = Math.min(wanted, newest.status?.readyReplicas ?? 0);
   const why = await explainPods(reader, newest, pods, { wanted, ready, what: rolling ? 'new pod' : 'pod' });
   if (why.state === 'ok') return why;
   const old = (status.readyReplicas ?? 0) - pods.filter(isReady).length;
+  const be = old === 1 ? 'is' : 'are';
   const oldPodsNote =
-    sets.length > 1 && old > 0
-      ? ` The ${pluralize(old, 'pod')} of the previous revision ${old === 1 ? 'is' : 'are'} still ready.`
-      : '';
+    sets.length > 1 && old > 0 ? ` The ${pluralize(old, 'pod')} of the previous revision ${be} still ready.` : '';
   // The revision just before this one may have failed too.
   const working = sets.filter((set) => set !== newest && set.status?.readyReplicas).sort((a, b) => byRevision(b, a))[0];
-  if (!working || why.state !== 'stuck' || spec?.paused || old <= 0)
+  if (!working || why.state !== 'stuck' || spec?.paused || old <= 0) {
     return { ...why, sentence: why.sentence + oldPodsNote };
+  }
+
   const back = `kubectl rollout undo deployment/${metadata.name}${namespaceFlag(metadata.namespace)} --to-revision=${revisionOf(working)}`;
   const changes = revisionChanges(working, newest);
   const pending = pods.find((pod) => !pod.spec.nodeName && pod.metadata.name === why.about?.name);
   const deadlock = pending && (await rolloutDeadlock(reader, deployment, pending, await podsOf(reader, working)));
+  const deadlockNote = deadlock ? ` ${deadlock.text}` : '';
   return {
     ...why,
-    sentence: `${why.sentence}${oldPodsNote}${deadlock ? ` ${deadlock.text}` : ''}`,
+    sentence: `${why.sentence}${oldPodsNote}${deadlockNote}`,
     ...(deadlock && { fix: deadlock.fix }),
     facts: [
       ...(why.facts ?? []),
@@ -88,8 +92,9 @@ export async function explainReplicas(
   const held = explainDeletion(set);
   if (held) return held;
   const { spec, status } = set;
-  if ((status?.observedGeneration ?? 0) < (set.metadata.generation ?? 0))
+  if ((status?.observedGeneration ?? 0) < (set.metadata.generation ?? 0)) {
     return explainUnreconciled(reader, set, set.kind ?? 'ReplicaSet');
+  }
   return explainPods(reader, set, await podsOf(reader, set), {
     wanted: spec?.replicas ?? 1,
     ready: status?.readyReplicas ?? 0,
@@ -100,8 +105,9 @@ export async function explainStatefulSet(reader: ClusterReader, set: StatefulSet
   const held = explainDeletion(set);
   if (held) return held;
   const { metadata, spec, status } = set;
-  if ((status?.observedGeneration ?? 0) < (metadata.generation ?? 0))
+  if ((status?.observedGeneration ?? 0) < (metadata.generation ?? 0)) {
     return explainUnreconciled(reader, set, 'StatefulSet');
+  }
   const pods = await podsOf(reader, set);
   const counts = { wanted: spec?.replicas ?? 1, ready: status?.readyReplicas ?? 0 };
   const why = await explainPods(reader, set, pods, counts);
@@ -111,9 +117,10 @@ export async function explainStatefulSet(reader: ClusterReader, set: StatefulSet
   }
   const blocked = counts.wanted - pods.length;
   if (blocked <= 0 || pods.length === 0 || spec?.podManagementPolicy === 'Parallel') return why;
+  const others = blocked === 1 ? 'pod is' : `${blocked} pods are`;
   return {
     ...why,
-    sentence: `${why.sentence} The other ${blocked === 1 ? 'pod is' : `${blocked} pods are`} created only after it is ready: a StatefulSet starts its pods in order.`,
+    sentence: `${why.sentence} The other ${others} created only after it is ready: a StatefulSet starts its pods in order.`,
   };
 }
 
@@ -128,8 +135,9 @@ export async function explainDaemonSet(reader: ClusterReader, set: DaemonSet): P
   const held = explainDeletion(set);
   if (held) return held;
   const { metadata, status } = set;
-  if ((status?.observedGeneration ?? 0) < (metadata.generation ?? 0))
+  if ((status?.observedGeneration ?? 0) < (metadata.generation ?? 0)) {
     return explainUnreconciled(reader, set, 'DaemonSet');
+  }
   const wanted = status?.desiredNumberScheduled ?? 0;
   if (wanted === 0) {
     const nodes = await reader.list<Node>('Node');
@@ -150,21 +158,22 @@ const podsOf = async (reader: ClusterReader, owner: KubeObject) =>
 /** The controller has not observed the object's latest generation. */
 async function explainUnreconciled(reader: ClusterReader, object: KubeObject, kind: string): Promise<Explanation> {
   const managers = reader.processes.filter(({ role }) => role === 'kube-controller-manager');
-  if (managers.length > 0 && managers.every(({ state }) => state !== 'running'))
+  if (managers.length > 0 && managers.every(({ state }) => state !== 'running')) {
     return explainStopped(
       reader,
       managers[0]!,
       'It is stored but not reconciled: no controller manager is running.',
       'Start a controller manager.',
     );
+  }
   const age = elapsedSince(Date.parse(object.metadata.creationTimestamp ?? ''), reader.instant);
+  const isOverdue = age > 30_000;
   return {
-    state: age > 30_000 ? 'stuck' : 'waiting',
+    state: isOverdue ? 'stuck' : 'waiting',
     sentence: `The ${kind} controller has not observed its latest generation yet.`,
-    facts:
-      age > 30_000
-        ? ['If the leading controller manager has failed, a standby takes over when its Lease expires (15 s).']
-        : [],
+    facts: isOverdue
+      ? ['If the leading controller manager has failed, a standby takes over when its Lease expires (15 s).']
+      : [],
   };
 }
 
@@ -176,18 +185,21 @@ async function explainReady(
 ): Promise<Explanation> {
   if (wanted === 0) return { state: 'ok', sentence: 'It is scaled to 0 replicas.' };
   const sentence = wanted === 1 ? 'Its pod is ready.' : `All of its ${wanted} pods are ready.`;
-  for (const pod of pods)
-    if (await isWarmingUp(reader, pod))
+  for (const pod of pods) {
+    if (await isWarmingUp(reader, pod)) {
       return {
         state: 'waiting',
         sentence: `${sentence} However, ${pod.metadata.name} ${startingSlowly}, and has no listening socket yet.`,
         about: keyOf(pod),
       };
-  if ((spec as Workload['spec']).updateStrategy?.type === 'OnDelete')
+    }
+  }
+  if ((spec as Workload['spec']).updateStrategy?.type === 'OnDelete') {
     for (const pod of pods) {
       const { text, fix } = (await outdatedPod(reader, pod)) ?? {};
       if (fix) return { state: 'ok', warning: true, sentence: `${sentence} ${pod.metadata.name}: ${text}`, fix };
     }
+  }
   return { state: 'ok', sentence };
 }
 
@@ -197,25 +209,26 @@ async function explainPods(
   pods: readonly Pod[],
   { wanted, ready: reported, what = 'pod' }: Counts,
 ): Promise<Explanation> {
-  // the controller's count comes after the pods
+  // The controller's count lags behind the pods' own status.
   const ready = Math.max(reported, Math.min(wanted, pods.filter(isReady).length));
   if (ready >= wanted && pods.length >= wanted) return explainReady(reader, owner, pods, wanted);
   if (pods.length < wanted) {
     const refused = (await eventsAbout(reader, owner)).find(({ reason }) => reason === 'FailedCreate');
     const allReady = pods.filter(isReady).length === pods.length;
-    if (refused && allReady)
+    if (refused && allReady) {
       return explainRefusal(
         reader,
         refused,
         `It has ${pods.length} of ${pluralize(wanted, 'pod')}, and the API server rejects new ones:`,
       );
+    }
   }
-  // a rollout makes the next ones when these are ready
+
+  // A rollout creates further pods only once these are ready.
   const total = what !== 'pod' && pods.some((pod) => !isReady(pod)) ? pods.length : wanted;
+  const be = ready > 1 ? 'are' : 'is';
   const share =
-    total === 1
-      ? `Its ${what} is not ready`
-      : `${ready || 'None'} of its ${pluralize(total, what)} ${ready > 1 ? 'are' : 'is'} ready`;
+    total === 1 ? `Its ${what} is not ready` : `${ready || 'None'} of its ${pluralize(total, what)} ${be} ready`;
   let first: Explanation | undefined;
   for (const pod of pods.filter((each) => !isReady(each)).slice(0, 10)) {
     const why = await explainPod(reader, pod);
@@ -229,11 +242,9 @@ async function explainPods(
     if (why.state === 'stuck') return diagnosis;
     first ??= diagnosis;
   }
-  return (
-    first ?? {
-      state: 'waiting',
-      sentence:
-        wanted === 1 ? `Its ${what} has not been created yet.` : `${share}; the others have not been created yet.`,
-    }
-  );
+  if (first) return first;
+
+  const sentence =
+    wanted === 1 ? `Its ${what} has not been created yet.` : `${share}; the others have not been created yet.`;
+  return { state: 'waiting', sentence };
 }
