@@ -102,9 +102,10 @@ export class Conductor {
 
   /** Removes waiting gates of a process without releasing them. */
   withdraw(process: string, matches: (localId: number) => boolean): void {
-    const gone = new Set(
-      [...this.#localIds].filter(([, at]) => at.process === process && matches(at.localId)).map(([id]) => id),
-    );
+    const gone = new Set<number>();
+    for (const [id, origin] of this.#localIds) {
+      if (origin.process === process && matches(origin.localId)) gone.add(id);
+    }
     if (gone.size === 0) return;
     for (const id of gone) this.#localIds.delete(id);
     this.#set({ waiting: this.#state.waiting.filter((gate) => !gone.has(gate.id)) });
@@ -130,8 +131,9 @@ export class Conductor {
    */
   arrived(process: string, localId: number, event: UnplacedEvent): void {
     this.onArrive(event);
-    const stops = this.#stops?.(event) === true;
-    if (!stops && !(this.#state.paused && this.#holds(event))) {
+    const isBreakpoint = this.#stops?.(event) === true;
+    const mustWait = isBreakpoint || (this.#state.paused && this.#holds(event));
+    if (!mustWait) {
       this.#keepers.get(process)?.release(localId);
       return;
     }

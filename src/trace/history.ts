@@ -62,7 +62,7 @@ export function historyUntil(
   };
 }
 
-/** ms of cluster time. */
+/** How far back the history reaches, in cluster ms. */
 export const span = 3_600_000;
 const maxObservationLag = 2000;
 const maxMarks = 400;
@@ -111,8 +111,10 @@ export class History {
         this.#moments = [];
         this.#compacted = 0;
       }
-      const revision = event.gate === 'committed' ? Number(event.subject?.resourceVersion) : Number.NaN;
-      if (!(revision > this.#compacted)) continue;
+      if (event.gate !== 'committed') continue;
+      const revision = Number(event.subject?.resourceVersion);
+      if (Number.isNaN(revision) || revision <= this.#compacted) continue;
+
       if (this.#lastStored && event.time > this.#lastStored.time) {
         if (revision < this.#lastStored.revision) this.#moments = [];
         this.#lastStored = undefined;
@@ -168,7 +170,8 @@ export class History {
 
   /** When the page recorded the states that follow a fault, which is a moment after the fault's own time. */
   observedAt(time: number): number {
-    return this.#processStates.find((each) => each.time >= time && each.time - time < maxObservationLag)?.time ?? time;
+    const observed = this.#processStates.find((each) => each.time >= time && each.time - time < maxObservationLag);
+    return observed?.time ?? time;
   }
 
   /** The newest revision at a time; undefined before the first that is known. */
@@ -202,6 +205,7 @@ export class History {
 
   /** The history to store for the next visit, sampled evenly. */
   keep(): StoredHistory {
+    // Counting from the end keeps the newest revision.
     const every = Math.ceil(this.#moments.length / maxStoredMoments);
     const moments = this.#moments.filter((_, i) => (this.#moments.length - 1 - i) % every === 0);
     return {

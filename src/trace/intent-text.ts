@@ -155,7 +155,8 @@ const deleteReasons: Readonly<Record<DeleteReason, string>> = {
 
 function describeOutcome({ parent, failed }: RouteOutcome): string {
   if (failed?.type === 'Accepted') return `rejected by ${parent} (${failed.reason})`;
-  return `accepted by ${parent}${failed ? `, with an unresolved reference (${failed.reason})` : ''}`;
+  if (failed) return `accepted by ${parent}, with an unresolved reference (${failed.reason})`;
+  return `accepted by ${parent}`;
 }
 
 const describeProxies = (pods: string | number) =>
@@ -176,14 +177,13 @@ export function phraseOf(
     case 'create':
     case 'update': {
       const { type, kind, name, purpose } = intent;
-      return [type, `${name ? `${kind} ${name}` : `a ${kind}`}${suffix(' ', purpose)}`];
+      const target = name ? `${kind} ${name}` : `a ${kind}`;
+      return [type, `${target}${suffix(' ', purpose)}`];
     }
     case 'delete': {
       const { kind, name, reason, limit } = intent;
-      return [
-        'delete',
-        `${kind} ${name}${suffix(': ', reason && deleteReasons[reason])}${suffix(' ', limit?.toString())}`,
-      ];
+      const explanation = reason ? deleteReasons[reason] : undefined;
+      return ['delete', `${kind} ${name}${suffix(': ', explanation)}${suffix(' ', limit?.toString())}`];
     }
     case 'updateStatus':
       return ['update', 'status'];
@@ -204,7 +204,8 @@ export function phraseOf(
       return ['record', `the desired replicas on ReplicaSet ${intent.name}`];
     case 'scale': {
       const { direction, kind, name, replicas, message } = intent;
-      return ['scale', `${direction ? `${direction} ` : ''}${kind} ${name} to ${replicas}${suffix(': ', message)}`];
+      const target = direction ? `${direction} ${kind} ${name}` : `${kind} ${name}`;
+      return ['scale', `${target} to ${replicas}${suffix(': ', message)}`];
     }
     case 'finishJob':
       return ['mark', `${object} ${intent.condition}`];

@@ -31,10 +31,11 @@ export const isNodeStatus = (record: ReceivedRecord): boolean =>
   record.subject?.kind === 'Node' && subresourceOf(record) === 'status';
 
 /** Whether a controller maintains legacy Endpoints, which duplicate the EndpointSlices. */
-export const isForEndpoints = (record: ReceivedRecord): boolean =>
-  intentOf(record, 'create', 'update', 'delete', 'updateMetadata')?.kind === 'Endpoints' ||
-  (record.gate === 'reconcile' &&
-    record.subject?.kind === 'Endpoints' &&
-    !intentOf(record, 'syncEndpointSlices', 'text'));
+export function isForEndpoints(record: ReceivedRecord): boolean {
+  const write = intentOf(record, 'create', 'update', 'delete', 'updateMetadata');
+  if (write?.kind === 'Endpoints') return true;
+  const reconcilesEndpoints = record.gate === 'reconcile' && record.subject?.kind === 'Endpoints';
+  return reconcilesEndpoints && !intentOf(record, 'syncEndpointSlices', 'text');
+}
 
 export const isElected = (record: Planned): boolean => intentOf(record, 'changeRole')?.role === 'leader';

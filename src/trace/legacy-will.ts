@@ -209,28 +209,33 @@ const fitsSubject = ([, , only]: Phrase, { subject }: Traced) =>
 /** Whether a phrase has exactly the intent's operands. A Job's reason is stated by its message. */
 function fitsIntent([template, implied]: Phrase, intent: Intent): boolean {
   if (implied.type !== intent.type) return false;
-  const left: Record<string, unknown> = { ...intent };
+  const unmatched: Record<string, unknown> = { ...intent };
   for (const [name, value] of Object.entries(implied)) {
-    if (left[name] !== value) return false;
-    left[name] = undefined;
+    if (unmatched[name] !== value) return false;
+    unmatched[name] = undefined;
   }
   for (const { sigil, name } of placeholdersOf(template)) {
     if (sigil === '$') continue;
-    if (left[name] === undefined) return false;
-    left[name] = undefined;
+    if (unmatched[name] === undefined) return false;
+    unmatched[name] = undefined;
   }
-  if (intent.type === 'deletePods') left['reason'] = undefined;
-  return Object.values(left).every((value) => value === undefined);
+  if (intent.type === 'deletePods') unmatched['reason'] = undefined;
+  return Object.values(unmatched).every((value) => value === undefined);
 }
 
 function format(intent: Intent, record: Traced): string | undefined {
   const { kind = '', namespace, name = '' } = record.subject ?? {};
   const subject: Record<string, unknown> = { kind, name, key: namespace ? `${namespace}/${name}` : name };
   const operands: Record<string, unknown> = intent;
-  const [template] = phrases[record.gate].find((each) => fitsIntent(each, intent) && fitsSubject(each, record)) ?? [];
-  return template?.replace(placeholder, (_, sigil, field) =>
-    sigil === ',' ? (operands[field] as string[]).join(', ') : String((sigil === '$' ? subject : operands)[field]),
-  );
+  const phrase = phrases[record.gate].find((each) => fitsIntent(each, intent) && fitsSubject(each, record));
+  if (!phrase) return undefined;
+
+  const [template] = phrase;
+  return template.replace(placeholder, (_, sigil, field) => {
+    if (sigil === '$') return String(subject[field]);
+    if (sigil === ',') return (operands[field] as string[]).join(', ');
+    return String(operands[field]);
+  });
 }
 
 /** The sentence that release 0.5 recorded for the same intents. */
@@ -259,6 +264,7 @@ export function exposeWills({ trace, conductor }: { trace?: TraceLog; conductor?
   conductor.onArrive = (event) => add([event]);
 }
 
+/** The pattern that a placeholder matches, by its sigil. */
 const captures: Readonly<Record<string, string>> = { '#': '-?[\\d.]+', '*': '.+', ',': '[^\\s,]*(?:, [^\\s,]+)*' };
 const patternOf = memoize((template) => {
   const source = template
@@ -267,15 +273,22 @@ const patternOf = memoize((template) => {
   return new RegExp(`^${source}$`, 's');
 });
 
+function parseOperand(sigil: string, text: string): string | number | string[] {
+  if (sigil === '#') return Number(text);
+  return sigil === ',' ? text.split(', ') : text;
+}
+
 function parse(text: string, record: Traced): Intent | undefined {
   for (const phrase of phrases[record.gate]) {
-    const [template, implied, { containing = '' } = {}] = phrase;
-    const match = text.includes(containing) && fitsSubject(phrase, record) && patternOf(template).exec(text);
+    const [template, implied, only] = phrase;
+    if (!text.includes(only?.containing ?? '') || !fitsSubject(phrase, record)) continue;
+    const match = patternOf(template).exec(text);
     if (!match) continue;
-    const operands = placeholdersOf(template).flatMap(({ sigil, name }, index) => {
-      const value = match[index + 1] as string;
-      return sigil === '$' ? [] : [[name, sigil === '#' ? Number(value) : sigil === ',' ? value.split(', ') : value]];
-    });
+
+    const operands = [];
+    for (const [index, { sigil, name }] of placeholdersOf(template).entries()) {
+      if (sigil !== '$') operands.push([name, parseOperand(sigil, match[index + 1] as string)]);
+    }
     return { ...implied, ...Object.fromEntries(operands) };
   }
   return undefined;
@@ -288,9 +301,13 @@ const nextAction = /, (?=(?:start|stop|create|delete|is|loses|has) )/;
 export function fromWill<T extends Traced>(recorded: T & { will?: string }): T & Traced {
   if (recorded.will === undefined || recorded.intents) return recorded;
   const { will, ...record } = recorded;
-  const parts = will === 'nothing' ? [] : will.split(nextAction).map((part) => parse(part, recorded));
-  const intents = parts.every((part) => part !== undefined)
-    ? parts
-    : [parse(will, recorded) ?? { type: 'text', text: will }];
-  return { ...(record as T), intents };
+  return { ...(record as T), intents: parseWill(will, recorded) };
+}
+
+function parseWill(will: string, record: Traced): Intent[] {
+  if (will === 'nothing') return [];
+  const parts = will.split(nextAction).map((part) => parse(part, record));
+  if (parts.every((part) => part !== undefined)) return parts;
+  // The commas may belong to the message of a single action.
+  return [parse(will, record) ?? { type: 'text', text: will }];
 }

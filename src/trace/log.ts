@@ -55,33 +55,37 @@ export class TraceLog {
     const placed = batch.map((event) => ({ ...event, seq: this.#nextSeq++ }));
     for (const event of placed) {
       this.#events.push(event);
-      pushTo(this.#bySpan, event.spanId, event);
-      if (event.parentSpanId && isOutcome(event)) pushTo(this.#outcomes, event.parentSpanId, event);
-      const { resourceVersion: revision, uid } = event.subject ?? {};
-      if (uid && event.gate === 'committed' && isWriteOf(event, 'create')) this.#creations.set(uid, event);
-      if (revision && event.gate === 'committed') this.#byRevision.set(revision, event);
-      // A list carries etcd's latest revision, which may belong to any object.
-      else if (revision && event.gate === 'watch event' && event.subject?.name)
-        this.#watchEvents.set(`${event.pod ?? event.component} ${revision}`, event);
+      this.#index(event);
     }
-    // dropping in large slices keeps the cost per event constant
+
+    // Dropping in large slices keeps the cost per event constant.
     if (this.#events.length > this.#capacity * 1.25) this.#drop(this.#events.length - this.#capacity);
     for (const subscriber of this.#subscribers) subscriber(placed);
   }
 
+  #index(event: TraceEvent): void {
+    pushTo(this.#bySpan, event.spanId, event);
+    if (event.parentSpanId && isOutcome(event)) pushTo(this.#outcomes, event.parentSpanId, event);
+
+    const { resourceVersion: revision, uid, name } = event.subject ?? {};
+    if (event.gate === 'committed') {
+      if (uid && isWriteOf(event, 'create')) this.#creations.set(uid, event);
+      if (revision) this.#byRevision.set(revision, event);
+    }
+    // A list has no name. It carries etcd's latest revision, which may belong to any object.
+    if (event.gate === 'watch event' && revision && name) this.#watchEvents.set(watchKey(event, revision), event);
+  }
+
   #drop(count: number): void {
     for (const event of this.#events.splice(0, count)) {
-      const spanEvents = this.#bySpan.get(event.spanId);
-      if (spanEvents?.[0] === event) spanEvents.shift();
-      if (spanEvents?.length === 0) this.#bySpan.delete(event.spanId);
-      const outcomes = event.parentSpanId === undefined ? undefined : this.#outcomes.get(event.parentSpanId);
-      if (outcomes?.[0] === event) outcomes.shift();
-      if (outcomes?.length === 0) this.#outcomes.delete(event.parentSpanId as string);
+      removeOldest(this.#bySpan, event.spanId, event);
+      if (event.parentSpanId) removeOldest(this.#outcomes, event.parentSpanId, event);
+
       const { resourceVersion: revision, uid } = event.subject ?? {};
       if (uid && this.#creations.get(uid) === event) this.#creations.delete(uid);
       if (revision && this.#byRevision.get(revision) === event) this.#byRevision.delete(revision);
-      const learned = `${event.pod ?? event.component} ${revision}`;
-      if (this.#watchEvents.get(learned) === event) this.#watchEvents.delete(learned);
+      const key = watchKey(event, revision);
+      if (this.#watchEvents.get(key) === event) this.#watchEvents.delete(key);
     }
   }
 
@@ -124,8 +128,7 @@ export class TraceLog {
   causesOf(event: UnplacedEvent & { seq?: number }): TraceEvent[] {
     const found = new Set<TraceEvent>();
     const seq = this.#seqOf(event);
-    const earlier = this.span(event.spanId).filter((other) => other.seq < seq);
-    const before = earlier[earlier.length - 1];
+    const before = this.span(event.spanId).findLast((other) => other.seq < seq);
     if (before) found.add(before);
     else if (event.parentSpanId) {
       const last = lastBefore(this.span(event.parentSpanId), event);
@@ -159,11 +162,9 @@ export class TraceLog {
 
   #resolve(cause: Cause, event: UnplacedEvent): TraceEvent | undefined {
     if ('resourceVersion' in cause) {
-      const learned =
-        event.gate === 'watch event'
-          ? undefined
-          : this.#watchEvents.get(`${event.pod ?? event.component} ${cause.resourceVersion}`);
-      return learned ?? this.#byRevision.get(cause.resourceVersion);
+      const commit = this.#byRevision.get(cause.resourceVersion);
+      if (event.gate === 'watch event') return commit;
+      return this.#watchEvents.get(watchKey(event, cause.resourceVersion)) ?? commit;
     }
     if ('spanId' in cause) return lastBefore(this.span(cause.spanId), event);
     return undefined;
@@ -205,7 +206,7 @@ export class TraceLog {
         open.push({ event: next, causes: this.#predecessors(next).filter((cause) => events.has(cause)) });
       };
       visit(event);
-      for (let top = open[open.length - 1]; top; top = open[open.length - 1]) {
+      for (let top = open.at(-1); top; top = open.at(-1)) {
         const cause = top.causes.shift();
         if (cause) visit(cause);
         else {
@@ -218,6 +219,16 @@ export class TraceLog {
   }
 }
 
+const watchKey = ({ pod, component }: UnplacedEvent, revision: string | undefined) => `${pod ?? component} ${revision}`;
+
+/** Removes an event from the front of its list, and the list from the index once it is empty. */
+function removeOldest(index: Map<string, TraceEvent[]>, key: string, event: TraceEvent): void {
+  const events = index.get(key);
+  if (events?.[0] === event) events.shift();
+  if (events?.length === 0) index.delete(key);
+}
+
+/** Whether an event is a commit, or a request that was rejected as forbidden or invalid. */
 function isOutcome({ gate, detail }: UnplacedEvent): boolean {
   if (gate === 'committed') return true;
   const status = gate === 'request' ? detail?.responseStatus : undefined;
@@ -230,8 +241,8 @@ function isOutcome({ gate, detail }: UnplacedEvent): boolean {
  */
 function lastBefore(span: readonly TraceEvent[], event: UnplacedEvent & { seq?: number }): TraceEvent | undefined {
   const seq = event.seq ?? Number.POSITIVE_INFINITY;
-  const arrived = span.filter((other) => other.seq < seq);
-  return arrived[arrived.length - 1] ?? span.findLast((other) => other.time <= event.time + skew) ?? span[0];
+  const arrived = span.findLast((other) => other.seq < seq);
+  return arrived ?? span.findLast((other) => other.time <= event.time + skew) ?? span[0];
 }
 
 function matches<G extends Gate>(event: TraceEvent, filter: TraceFilter<G>): event is EventAt<G> {

@@ -6,6 +6,7 @@
 // link.
 
 import type { Json } from '../env/env.ts';
+import type { Cause } from '../env/trace.ts';
 import { getOrInsert, pushTo } from '../lib/maps.ts';
 import type { TraceEvent } from './event.ts';
 import { withWill } from './legacy-will.ts';
@@ -54,18 +55,25 @@ export function toOtlp(events: readonly TraceEvent[]): TracesData {
     const spans = getOrInsert(components, component, () => new Map<string, TraceEvent[]>());
     pushTo(spans, spanId, event);
   }
-  const linksOf = (spanEvents: readonly TraceEvent[]): Span['links'] =>
-    spanEvents
-      .flatMap(({ causes = [] }) => causes)
-      .flatMap((cause) => {
-        if ('reason' in cause) return [];
-        const commit = 'resourceVersion' in cause ? commits.get(cause.resourceVersion) : undefined;
-        const spanId = 'spanId' in cause ? cause.spanId : commit?.spanId;
-        const traceId = spanId && traces.get(spanId);
-        const attributes =
-          'resourceVersion' in cause ? attributesOf({ 'k8s.resource_version': cause.resourceVersion }) : [];
-        return traceId ? [{ traceId, spanId, attributes }] : [];
-      });
+
+  function linkTo(spanId: string | undefined, attributes: KeyValue[]) {
+    if (!spanId) return undefined;
+    const traceId = traces.get(spanId);
+    return traceId ? { traceId, spanId, attributes } : undefined;
+  }
+
+  function linkOf(cause: Cause) {
+    if ('reason' in cause) return undefined;
+    if ('spanId' in cause) return linkTo(cause.spanId, []);
+    const commit = commits.get(cause.resourceVersion);
+    return linkTo(commit?.spanId, attributesOf({ 'k8s.resource_version': cause.resourceVersion }));
+  }
+
+  function linksOf(spanEvents: readonly TraceEvent[]): Span['links'] {
+    const causes = spanEvents.flatMap((event) => event.causes ?? []);
+    return causes.map(linkOf).filter((link) => link !== undefined);
+  }
+
   return {
     resourceSpans: [...components].map(([component, spans]) => ({
       resource: {
@@ -92,7 +100,7 @@ function spanOf(spanEvents: readonly TraceEvent[]): Omit<Span, 'links'> {
     traceId: first.traceId,
     spanId: first.spanId,
     ...(parentSpanId ? { parentSpanId } : {}),
-    name: [first.gate, subject?.kind].filter(Boolean).join(' '),
+    name: subject?.kind ? `${first.gate} ${subject.kind}` : first.gate,
     kind: first.gate === 'request' ? SpanKind.Server : SpanKind.Internal,
     startTimeUnixNano: nanoseconds(Math.min(...times)),
     endTimeUnixNano: nanoseconds(Math.max(...times)),
@@ -118,14 +126,18 @@ function spanOf(spanEvents: readonly TraceEvent[]): Omit<Span, 'links'> {
 /** OTLP encodes 64-bit integers as strings, because JSON numbers would lose precision. */
 const nanoseconds = (milliseconds: number) => String(BigInt(Math.round(milliseconds * 1000)) * 1000n);
 
-const attributesOf = (values: Readonly<Record<string, Json | undefined>>): KeyValue[] =>
-  Object.entries(values).flatMap(([key, value]) =>
-    value === undefined || value === null ? [] : [{ key, value: anyValueOf(value) }],
-  );
+function attributesOf(values: Readonly<Record<string, Json | undefined>>): KeyValue[] {
+  const attributes: KeyValue[] = [];
+  for (const [key, value] of Object.entries(values)) {
+    if (value !== undefined && value !== null) attributes.push({ key, value: anyValueOf(value) });
+  }
+  return attributes;
+}
 
 function anyValueOf(value: NonNullable<Json>): Value {
   if (typeof value === 'boolean') return { boolValue: value };
-  if (typeof value === 'number')
+  if (typeof value === 'number') {
     return Number.isSafeInteger(value) ? { intValue: String(value) } : { doubleValue: value };
+  }
   return { stringValue: typeof value === 'string' ? value : JSON.stringify(value) };
 }

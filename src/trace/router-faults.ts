@@ -1,5 +1,7 @@
 /** One phrase for each fault of the router between racks, with the router as its subject. */
-export const describeRouterFaults = (faults: { blockedUdpPorts?: number[]; mtu?: number }): string[] => [
-  ...(faults.blockedUdpPorts ? [`blocks UDP ${faults.blockedUdpPorts.join(', ')}`] : []),
-  ...(faults.mtu ? [`drops packets over ${faults.mtu} bytes`] : []),
-];
+export function describeRouterFaults(faults: { blockedUdpPorts?: number[]; mtu?: number }): string[] {
+  const phrases: string[] = [];
+  if (faults.blockedUdpPorts) phrases.push(`blocks UDP ${faults.blockedUdpPorts.join(', ')}`);
+  if (faults.mtu) phrases.push(`drops packets over ${faults.mtu} bytes`);
+  return phrases;
+}

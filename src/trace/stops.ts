@@ -20,9 +20,13 @@ export interface Stop {
 export function stopsAt({ component = '', kind, name = '', writes }: Stop, event: UnplacedEvent): boolean {
   const { gate, subject } = event;
   const isWrite = gate === 'write';
-  if (writes ? !isWrite : !isWrite && !isDecision(event) && gate !== 'bind' && gate !== 'runtime') return false;
-  // Leases and node status are written constantly.
-  if (isWrite && !kind && (subject?.kind === 'Lease' || subject?.kind === 'Event' || isNodeStatus(event))) return false;
+  if (writes && !isWrite) return false;
+  const canStop = isWrite || isDecision(event) || gate === 'bind' || gate === 'runtime';
+  if (!canStop) return false;
+
+  // These are written constantly, so a breakpoint must name their kind.
+  const isRoutine = subject?.kind === 'Lease' || subject?.kind === 'Event' || isNodeStatus(event);
+  if (isWrite && isRoutine && !kind) return false;
   return (
     event.component.startsWith(component) &&
     (kind === undefined || subject?.kind.toLowerCase() === kind.toLowerCase()) &&

@@ -59,7 +59,7 @@ export type PreemptionCandidate = {
 };
 
 export type PreemptionRecord = {
-  /** Of the preemptor. */
+  /** The priority of the preemptor. */
   priority: number;
   /** The best of `candidateCount`, starting with the nominated node. */
   candidates: PreemptionCandidate[];
@@ -89,11 +89,12 @@ export function listRejections(all: CycleRecord['rejected']): Pick<CycleRecord, 
   // Searching the few groups is several times faster than building a map key for every node.
   const groups: NonNullable<CycleRecord['moreRejected']> = [];
   function add(rejection: Rejection, limit: number): void {
-    for (const group of groups)
+    for (const group of groups) {
       if (isSameRejection(group, rejection)) {
         group.count++;
         return;
       }
+    }
     const { plugin, reasons, preFilter } = rejection;
     // An extender may give a different reason for every node.
     if (groups.length >= limit) add({ plugin, reasons: ['various reasons'] }, Number.POSITIVE_INFINITY);
@@ -113,10 +114,11 @@ export function listScores(
   const listed = order.slice(0, maxListed);
   // If it is missing, all of the listed nodes are tied with it.
   if (!listed.includes(chosen)) listed[maxListed - 1] = chosen;
-  const count = order.length - listed.length;
-  return {
-    scores: listed.map(scoreAt),
-    tied: totals.filter((total) => total === totals[chosen]).length,
-    ...(count > 0 && { moreScores: { count, lowest: totals[order.at(-1)!]!, highest: totals[order[maxListed]!]! } }),
-  };
+  const scores = listed.map(scoreAt);
+  const tied = totals.filter((total) => total === totals[chosen]).length;
+  if (order.length <= listed.length) return { scores, tied };
+
+  const lowest = totals[order.at(-1)!]!;
+  const highest = totals[order[maxListed]!]!;
+  return { scores, tied, moreScores: { count: order.length - listed.length, lowest, highest } };
 }

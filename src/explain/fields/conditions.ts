@@ -48,8 +48,9 @@ const minor = new Set([
 export const isMinor = ({ type, status }: Condition): boolean => minor.has(type) && status === 'True';
 
 export function describeCondition({ type, status, reason = '' }: Condition): string {
-  if (type === 'Progressing')
+  if (type === 'Progressing') {
     return rollouts[reason] ?? (status === 'False' ? 'Its rollout is stuck.' : 'Its rollout is in progress.');
+  }
   const [holds, not] = sentences[type] ?? [`Its condition ${type} is True.`, `Its condition ${type} is False.`];
   if (status === 'True') return holds;
   if (status === 'False') return not;

@@ -21,7 +21,7 @@ export interface LastChangeOptions {
   valueAt(revision: number): Promise<string>;
 }
 
-/** @param revision the object's, which has `value` */
+/** @param revision the object's resourceVersion, at which the field has `value` */
 export async function lastChange(
   { log, now, valueAt }: LastChangeOptions,
   { kind, namespace, name }: ObjectKey,
@@ -34,6 +34,7 @@ export async function lastChange(
     .filter((event) => revisionOf(event) <= revision)
     .sort((a, b) => revisionOf(b) - revisionOf(a))
     .slice(0, maxRevisions);
+
   let since: number | undefined;
   for (const event of writes) {
     const ago = `${formatDuration(now - event.time)} ago`;
@@ -41,14 +42,12 @@ export async function lastChange(
     if (!replaced) return { sentence: `It has not changed since the ${kind} was created, ${ago}.`, event };
     const before = await valueAt(Number(replaced)).catch(() => undefined);
     if (before === undefined) break;
-    if (before !== value)
+    if (before !== value) {
       return { sentence: before ? `It changed from ${before} to ${value}, ${ago}.` : `It was set ${ago}.`, event };
+    }
     since = event.time;
   }
-  return {
-    sentence:
-      since === undefined
-        ? 'The available history does not show when it was set.'
-        : `It has not changed for at least ${formatDuration(now - since)}.`,
-  };
+
+  if (since === undefined) return { sentence: 'The available history does not show when it was set.' };
+  return { sentence: `It has not changed for at least ${formatDuration(now - since)}.` };
 }

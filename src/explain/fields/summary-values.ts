@@ -1,6 +1,7 @@
 // Explains each value in the inspector's summary, indexed by kind and label.
 
 import type {
+  ContainerStatus,
   CronJob,
   DaemonSet,
   Deployment,
@@ -27,7 +28,7 @@ type Meaning<T> = string | ((object: T, reader: ClusterReader) => string | Promi
 type Meanings<T> = Readonly<Record<string, Meaning<T>>>;
 
 /** Explains a value with the diagnosis of its object. */
-const whole = async (object: KubeObject, reader: ClusterReader) =>
+const diagnosis = async (object: KubeObject, reader: ClusterReader) =>
   (await explain(reader, keyOf(object)))?.sentence ?? '';
 
 const namesOf = (objects: readonly KubeObject[]) =>
@@ -46,27 +47,34 @@ async function podsOf(owner: KubeObject, reader: ClusterReader): Promise<Pod[]> 
     .filter((pod) => !pod.metadata.deletionTimestamp && !isPodTerminal(pod));
 }
 
-async function ready(owner: KubeObject, reader: ClusterReader): Promise<string> {
+async function explainReady(owner: KubeObject, reader: ClusterReader): Promise<string> {
   const pods = await podsOf(owner, reader);
-  const late = pods.filter((pod) => !isReady(pod));
-  const [first] = late;
+  const unready = pods.filter((pod) => !isReady(pod));
+  const [first] = unready;
   if (pods.length === 0) return 'It has no active pods.';
-  if (!first)
-    return `${pods.length === 1 ? 'Its pod is' : `All ${pods.length} of its pods are`} ready: the containers run, and no readiness probe fails.`;
+  if (!first) {
+    const all = pods.length === 1 ? 'Its pod is' : `All ${pods.length} of its pods are`;
+    return `${all} ready: the containers run, and no readiness probe fails.`;
+  }
+
   const { sentence } = await explainPod(reader, first);
-  return `${late.length} of its ${pluralize(pods.length, 'pod')} ${late.length === 1 ? 'is' : 'are'} not ready. ${first.metadata.name}: ${sentence}`;
+  const share = `${unready.length} of its ${pluralize(pods.length, 'pod')}`;
+  const verb = unready.length === 1 ? 'is' : 'are';
+  return `${share} ${verb} not ready. ${first.metadata.name}: ${sentence}`;
 }
 
-async function has(owner: KubeObject, reader: ClusterReader): Promise<string> {
+async function explainCurrent(owner: KubeObject, reader: ClusterReader): Promise<string> {
   const pods = await podsOf(owner, reader);
   return `The pods that it owns, excluding finished and terminating ones: ${namesOf(pods) || 'there are none'}.`;
 }
 
-async function wanted(object: KubeObject, reader: ClusterReader): Promise<string> {
+async function explainDesired(object: KubeObject, reader: ClusterReader): Promise<string> {
   const { kind, metadata } = object;
   const owner = metadata.ownerReferences?.find(({ controller }) => controller);
   if (owner) return `${owner.kind} ${owner.name} manages spec.replicas and reverts other changes to it.`;
-  const scaler = (await reader.list<V2HorizontalPodAutoscaler>('HorizontalPodAutoscaler', metadata.namespace)).find(
+
+  const scalers = await reader.list<V2HorizontalPodAutoscaler>('HorizontalPodAutoscaler', metadata.namespace);
+  const scaler = scalers.find(
     ({ spec }) => spec?.scaleTargetRef.kind === kind && spec?.scaleTargetRef.name === metadata.name,
   );
   return scaler
@@ -78,30 +86,37 @@ const upToDate = 'The number of its pods that match the current pod template. A 
 const selects = 'Its label selector. It manages pods with all of these labels, unless another controller owns them.';
 const image = 'The image in its template. Changing it starts a rollout: running pods are replaced, not changed.';
 
-const replicaSet: Meanings<ReplicaSet> = { Desired: wanted, Current: has, Ready: ready, Selector: selects };
+const replicaSet: Meanings<ReplicaSet> = {
+  Desired: explainDesired,
+  Current: explainCurrent,
+  Ready: explainReady,
+  Selector: selects,
+};
+
+function describeRestarts({ name, restartCount, lastState }: ContainerStatus): string {
+  const times = restartCount === 1 ? 'once' : `${restartCount} times`;
+  const restarts = `${name} was restarted ${times}`;
+  const { reason, exitCode } = lastState?.terminated ?? {};
+  if (reason === 'OOMKilled') return `${restarts}, most recently after running out of memory (OOMKilled)`;
+  return exitCode === undefined ? restarts : `${restarts}, most recently after exit code ${exitCode}`;
+}
+
+const signalNames: Readonly<Record<number, string>> = { 9: 'SIGKILL', 15: 'SIGTERM' };
 
 const pod: Meanings<Pod> = {
-  Status: whole,
-  Message: whole,
+  Status: diagnosis,
+  Message: diagnosis,
   Ready: async (object, reader) => {
-    const late = (object.status?.containerStatuses ?? []).filter((each) => !each.ready).map(({ name }) => name);
+    const unready = (object.status?.containerStatuses ?? []).filter((each) => !each.ready).map(({ name }) => name);
     if (isReady(object)) return 'Its containers run, and no readiness probe fails: Services can route traffic to it.';
-    return `${late.length > 0 ? `Not ready: ${formatList(late)}. ` : ''}${await whole(object, reader)}`;
+    const cause = await diagnosis(object, reader);
+    return unready.length > 0 ? `Not ready: ${formatList(unready)}. ${cause}` : cause;
   },
   Emulated:
     'These containers are built for amd64 and the node is 386, so QEMU translates their instructions. On a real amd64 node they run at full speed.',
   Restarts: ({ spec, status }) => {
-    const again = (status?.containerStatuses ?? []).filter(({ restartCount }) => restartCount > 0);
-    const descriptions = again.map(({ name, restartCount, lastState }) => {
-      const { reason, exitCode } = lastState?.terminated ?? {};
-      const how =
-        reason === 'OOMKilled'
-          ? ', most recently after running out of memory (OOMKilled)'
-          : exitCode === undefined
-            ? ''
-            : `, most recently after exit code ${exitCode}`;
-      return `${name} was restarted ${restartCount === 1 ? 'once' : `${restartCount} times`}${how}`;
-    });
+    const restarted = (status?.containerStatuses ?? []).filter(({ restartCount }) => restartCount > 0);
+    const descriptions = restarted.map(describeRestarts);
     return descriptions.length > 0
       ? `Container ${formatList(descriptions)}. The kubelet does that on the same node, since restartPolicy is ${spec.restartPolicy}.`
       : 'None of its containers has restarted. A replacement pod starts counting at 0.';
@@ -109,20 +124,25 @@ const pod: Meanings<Pod> = {
   Node: (object, reader) =>
     object.spec.nodeName
       ? `It is bound to ${object.spec.nodeName} for its lifetime: pods are replaced, never moved.`
-      : whole(object, reader),
+      : diagnosis(object, reader),
   'Pod IP': async ({ spec }, reader) => {
     if (spec.hostNetwork) return 'It has hostNetwork, so this is the IP address of its node.';
     const node = (await reader.list<Node>('Node')).find(({ metadata }) => metadata.name === spec.nodeName);
-    return `Its node assigned it a free IP address${node?.spec?.podCIDR ? ` from the pod CIDR ${node.spec.podCIDR}` : ''}. A replacement pod gets a new one, which is why clients use Services.`;
+    const range = node?.spec?.podCIDR ? ` from the pod CIDR ${node.spec.podCIDR}` : '';
+    return `Its node assigned it a free IP address${range}. A replacement pod gets a new one, which is why clients use Services.`;
   },
   Image: 'The container images in its spec.',
   Started: 'When the process of its first container was last started.',
   'Last exit': ({ status }) => {
     const { exitCode = 0, reason } = status?.containerStatuses?.[0]?.lastState?.terminated ?? {};
-    if (reason === 'OOMKilled')
+    if (reason === 'OOMKilled') {
       return 'The kernel killed it, because it reached a memory limit or the node ran out of memory.';
-    if (exitCode > 128)
-      return `Codes above 128 usually stand for a signal, here ${exitCode - 128}${{ 137: ', SIGKILL', 143: ', SIGTERM' }[exitCode] ?? ''}.`;
+    }
+    if (exitCode > 128) {
+      const signal = exitCode - 128;
+      const name = signalNames[signal] ? `, ${signalNames[signal]}` : '';
+      return `Codes above 128 usually stand for a signal, here ${signal}${name}.`;
+    }
     return exitCode === 0
       ? 'Exit code 0 means success. A program may also exit with it when the kubelet stops it.'
       : 'A non-zero exit code means failure. `kubectl logs --previous` may show why.';
@@ -130,7 +150,7 @@ const pod: Meanings<Pod> = {
 };
 
 const node: Meanings<Node> = {
-  Status: whole,
+  Status: diagnosis,
   'Internal IP': 'The IP address at which other nodes and the API server reach it.',
   'Pod CIDR':
     'Its pod CIDR: the subnet for its pods, assigned by the node IPAM controller. Every other node has a route to it.',
@@ -138,13 +158,21 @@ const node: Meanings<Node> = {
     const pods = (await reader.list<Pod>('Pod')).filter(
       (each) => each.spec.nodeName === metadata.name && !isPodTerminal(each),
     );
-    const requested = (resource: string) =>
-      pods
-        .flatMap(({ spec }) => spec.containers)
-        .reduce((sum, { resources }) => sum + quantityMilliValue(resources?.requests?.[resource] ?? 0), 0) / 1000;
-    const part = (resource: string) =>
-      Math.round((100_000 * requested(resource)) / (quantityMilliValue(status?.allocatable?.[resource] ?? 0) || 1));
-    return `The resources allocatable to pods. The scheduler counts requests, not actual usage. The containers of its ${pluralize(pods.length, 'pod')} request ${part('cpu')} % of the CPU and ${part('memory')} % of the memory.`;
+    const containers = pods.flatMap(({ spec }) => spec.containers);
+
+    function percentRequested(resource: string): number {
+      let requestedMilli = 0;
+      for (const { resources } of containers) {
+        requestedMilli += quantityMilliValue(resources?.requests?.[resource] ?? 0);
+      }
+      const requested = requestedMilli / 1000;
+      const allocatableMilli = quantityMilliValue(status?.allocatable?.[resource] ?? 0) || 1;
+      return Math.round((100 * 1000 * requested) / allocatableMilli);
+    }
+
+    const meaning = 'The resources allocatable to pods. The scheduler counts requests, not actual usage.';
+    const requests = `${percentRequested('cpu')} % of the CPU and ${percentRequested('memory')} % of the memory`;
+    return `${meaning} The containers of its ${pluralize(pods.length, 'pod')} request ${requests}.`;
   },
   Kernel: 'The kernel version that its kubelet reports. All containers on it share this one kernel.',
   'OS image':
@@ -155,19 +183,24 @@ const node: Meanings<Node> = {
 };
 
 const service: Meanings<Service> = {
-  Type: ({ spec }) =>
-    ({
-      NodePort: 'It has a ClusterIP and a port on every node.',
-      LoadBalancer:
-        'It has a ClusterIP and a port on every node, and requests an external IP address from a load balancer.',
-      ExternalName: `It is a DNS alias (CNAME) for ${spec?.externalName}.`,
-    })[spec?.type ?? ''] ?? 'It can be reached from inside the cluster only.',
+  Type: ({ spec }) => {
+    switch (spec?.type) {
+      case 'NodePort':
+        return 'It has a ClusterIP and a port on every node.';
+      case 'LoadBalancer':
+        return 'It has a ClusterIP and a port on every node, and requests an external IP address from a load balancer.';
+      case 'ExternalName':
+        return `It is a DNS alias (CNAME) for ${spec.externalName}.`;
+      default:
+        return 'It can be reached from inside the cluster only.';
+    }
+  },
   'Cluster IP': ({ spec }) =>
     spec?.clusterIP === 'None'
       ? 'It is headless: its DNS name resolves to the IP addresses of its ready pods.'
       : "Its ClusterIP is a stable virtual IP address. On every node, kube-proxy's rules translate it to the IP address of a ready pod.",
   Ports: "Traffic to the Service's port (the first number) is forwarded to a pod's targetPort (the second).",
-  Selector: whole,
+  Selector: diagnosis,
 };
 
 const byKind = {
@@ -192,18 +225,20 @@ const byKind = {
     Image: image,
   } satisfies Meanings<Deployment>,
   StatefulSet: {
-    Desired: wanted,
-    Current: has,
-    Ready: ready,
+    Desired: explainDesired,
+    Current: explainCurrent,
+    Ready: explainReady,
     'Up to date': upToDate,
     Selector: selects,
     Image: image,
   } satisfies Meanings<StatefulSet>,
   DaemonSet: {
-    Desired: async (_, reader) =>
-      `One pod for each node that its selector, affinity and tolerations allow, of ${pluralize((await reader.list('Node')).length, 'node')}.`,
-    Current: has,
-    Ready: ready,
+    Desired: async (_, reader) => {
+      const nodes = await reader.list('Node');
+      return `One pod for each node that its selector, affinity and tolerations allow, of ${pluralize(nodes.length, 'node')}.`;
+    },
+    Current: explainCurrent,
+    Ready: explainReady,
     'Up to date': upToDate,
     Selector: selects,
     Image: image,
@@ -218,24 +253,28 @@ const byKind = {
       `The number of its failed pods. The Job fails after more than ${spec?.backoffLimit ?? 6} failures (spec.backoffLimit).`,
   } satisfies Meanings<Job>,
   CronJob: {
-    Schedule: whole,
+    Schedule: diagnosis,
     Running: ({ spec }) =>
       `The number of its active Jobs. Its concurrencyPolicy, ${spec?.concurrencyPolicy}, decides whether they may overlap.`,
     'Last schedule': 'When it last scheduled a Job, in cluster time.',
   } satisfies Meanings<CronJob>,
   HorizontalPodAutoscaler: {
-    Desired: whole,
+    Desired: diagnosis,
     Current: 'The number of replicas that it last observed on its target.',
     'Replica range': 'Its minReplicas and maxReplicas: whatever the metrics are, it stays within them.',
   } satisfies Meanings<V2HorizontalPodAutoscaler>,
   PodDisruptionBudget: {
-    'Allowed disruptions': whole,
+    'Allowed disruptions': diagnosis,
     Ready: 'The number of selected pods that are ready and not being evicted.',
-    'Desired healthy': ({ spec }) =>
-      `The number of pods that must stay ready, given its ${spec?.minAvailable === undefined ? `maxUnavailable of ${spec?.maxUnavailable}` : `minAvailable of ${spec.minAvailable}`}.`,
+    'Desired healthy': ({ spec }) => {
+      const { minAvailable, maxUnavailable } = spec ?? {};
+      const budget =
+        minAvailable === undefined ? `maxUnavailable of ${maxUnavailable}` : `minAvailable of ${minAvailable}`;
+      return `The number of pods that must stay ready, given its ${budget}.`;
+    },
   } satisfies Meanings<PodDisruptionBudget>,
   PersistentVolumeClaim: {
-    Status: whole,
+    Status: diagnosis,
     Requested: 'The minimum capacity that it requests.',
     Capacity: 'The capacity of its volume, which may exceed the request.',
     Volume: 'The PersistentVolume that it is bound to. The binding is exclusive and lasts as long as the PVC.',
@@ -256,10 +295,10 @@ const byKind = {
   },
 };
 
-const ofAll: Meanings<KubeObject> = {
+const commonMeanings: Meanings<KubeObject> = {
   Labels: 'Key-value pairs that label selectors match.',
   Age: ({ metadata }) => `It was created at ${metadata.creationTimestamp}, in cluster time.`,
-  'Deletion timestamp': whole,
+  'Deletion timestamp': diagnosis,
   'Resource version':
     'Its resourceVersion: the etcd revision of its last change. An update with an outdated resourceVersion is rejected with a conflict (optimistic concurrency).',
 };
@@ -271,6 +310,6 @@ export async function explainSummaryValue(
   name: string,
 ): Promise<string | undefined> {
   const own = (byKind as Record<string, Meanings<never> | undefined>)[object.kind ?? ''];
-  const meaning = own?.[name] ?? ofAll[name];
+  const meaning = own?.[name] ?? commonMeanings[name];
   return typeof meaning === 'function' ? meaning(object as never, reader) : meaning;
 }

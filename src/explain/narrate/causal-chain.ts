@@ -17,11 +17,11 @@ export interface CausalChainRow {
  * spec.
  */
 function reasonFor(log: TraceLog, event: TraceEvent): TraceEvent | undefined {
-  const origin = event.gate === 'reconcile' && log.originOf(event);
+  const origin = event.gate === 'reconcile' ? log.originOf(event) : undefined;
   if (origin) return origin;
   const causes = log.causesOf(event);
   const inSpan = causes.filter((cause) => cause.spanId === event.spanId || cause.spanId === event.parentSpanId);
-  return (inSpan.length > 0 ? inSpan : causes).at(-1) ?? lastSpecChange(log, event);
+  return inSpan.at(-1) ?? causes.at(-1) ?? lastSpecChange(log, event);
 }
 
 /** A kubelet also syncs its pods unprompted; the cause is then the last write that was not a status update. */
@@ -50,7 +50,7 @@ function pathTo(log: TraceLog, event: TraceEvent): TraceEvent[] {
 /** At most `max` rows that lead to an event, the first cause on top. */
 export function causalChain(log: TraceLog, event: TraceEvent, max = 6): CausalChainRow[] {
   const rows: CausalChainRow[] = [];
-  for (const each of pathTo(log, event).filter(decides)) {
+  for (const each of pathTo(log, event).filter(deservesRow)) {
     const text = narrate(each, log);
     // Of a repeating cycle, only the last occurrence is shown.
     const before = rows.findIndex((row) => row.text === text);
@@ -58,10 +58,11 @@ export function causalChain(log: TraceLog, event: TraceEvent, max = 6): CausalCh
     rows.push({ text, event: each });
   }
   if (rows.length <= max) return rows;
-  return [rows[0]!, ...rows.slice(1 - max)];
+  const latest = rows.slice(1 - max);
+  return [rows[0]!, ...latest];
 }
 
-function decides(event: TraceEvent): boolean {
+function deservesRow(event: TraceEvent): boolean {
   switch (event.gate) {
     case 'committed':
       return isYours(event);

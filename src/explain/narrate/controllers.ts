@@ -28,26 +28,36 @@ export function narrateController(
 ): string {
   const { subject } = event;
   const who = `the ${controllerName(controllerOf(event) ?? subject?.kind ?? event.component)}`;
-  const first = who.replace('the', 'The');
-  if (!intent) return `${first} reconciled ${objectOf(subject)}: no change was needed.`;
-  const changes = effects.filter(({ gate, subject: changed }) => gate === 'committed' && changed?.kind !== 'Event');
-  const since = reconcileReason(event, intent);
-  const action = actionOf(event, intent, changes, since !== '');
-  const about =
-    !since && subject && ![subject.name, objectOf(subject)].some((name) => action.does.includes(name))
-      ? ` for ${objectOf(subject)}`
-      : '';
-  const end = `${about}${action.next ? `: ${action.next}` : ''}.`;
-  if (changes.some(action.matchesChange ?? (() => true)))
-    return `${since ? `${reconcileReason(event, intent, 'had')}, so ${who}` : first} ${action.did}${end}`;
-  if (effects.some(({ gate }) => gate === 'request'))
-    return `${since ? `${since}, but ${who}` : first} could not ${action.does}${about}: the API server rejected it.`;
-  return `${since ? `${since}, so ${who}` : first} plans to ${action.does}${end}`;
+  const capitalized = who.replace('the', 'The');
+  const object = objectOf(subject);
+  if (!intent) return `${capitalized} reconciled ${object}: no change was needed.`;
+
+  const changes = effects.filter((effect) => effect.gate === 'committed' && effect.subject?.kind !== 'Event');
+  const reason = reconcileReason(event, intent);
+  const action = actionOf(event, intent, changes, reason !== undefined);
+  const omitsSubject = subject && !reason && !action.does.includes(subject.name) && !action.does.includes(object);
+  const about = omitsSubject ? ` for ${object}` : '';
+  const consequence = action.next ? `: ${action.next}` : '';
+
+  const isDone = action.matchesChange ? changes.some(action.matchesChange) : changes.length > 0;
+  if (isDone) {
+    const opening = reason ? `${reconcileReason(event, intent, 'had')}, so ${who}` : capitalized;
+    return `${opening} ${action.did}${about}${consequence}.`;
+  }
+
+  const isRejected = effects.some(({ gate }) => gate === 'request');
+  if (isRejected) {
+    const opening = reason ? `${reason}, but ${who}` : capitalized;
+    return `${opening} could not ${action.does}${about}: the API server rejected it.`;
+  }
+
+  const opening = reason ? `${reason}, so ${who}` : capitalized;
+  return `${opening} plans to ${action.does}${about}${consequence}.`;
 }
 
 const irregular: Readonly<Record<string, string>> = { bind: 'bound', copy: 'copied', find: 'found', set: 'set' };
 const pastOf = (verb: string) => irregular[verb] ?? `${verb.replace(/e$/, '')}ed`;
-const both = (verb: string, rest: string) => ({ did: `${pastOf(verb)} ${rest}`, does: `${verb} ${rest}` });
+const conjugate = (verb: string, rest: string) => ({ did: `${pastOf(verb)} ${rest}`, does: `${verb} ${rest}` });
 const wrote = (verb: string, kind: string) => (change: TraceEvent) => isWriteOf(change, verb, kind);
 const shorten = (text: string) => withShortIds(text).replace(/\bdefault\//g, '');
 
@@ -63,88 +73,85 @@ function actionOf(
   const object = objectOf(subject);
   switch (intent.type) {
     case 'text':
-      if (!intent.text.trim()) return both('act', `on ${object}`);
+      if (!intent.text.trim()) return conjugate('act', `on ${object}`);
       return { did: `carried out its plan to ${intent.text}`, does: intent.text };
     case 'create':
     case 'update':
     case 'delete': {
       const { type, kind } = intent;
       if (kind === 'Endpoints' && type !== 'delete') return recordEndpoints(event);
-      if (type === 'delete' && intent.reason === 'TTLExpired') return both('delete', 'it');
-      if (type === 'create' && kind === 'PersistentVolume') return both('provision', 'a PersistentVolume');
+      if (type === 'delete' && intent.reason === 'TTLExpired') return conjugate('delete', 'it');
+      if (type === 'create' && kind === 'PersistentVolume') return conjugate('provision', 'a PersistentVolume');
       const [, rest] = phraseOf(intent, subject);
       const action =
         kind === 'ControllerRevision'
-          ? both('save', `its template as revision ${saw['revision']}`)
-          : both(type, shorten(rest));
+          ? conjugate('save', `its template as revision ${saw['revision']}`)
+          : conjugate(type, shorten(rest));
       return type === 'update' ? action : { ...action, matchesChange: wrote(type, kind) };
     }
     case 'createPods':
     case 'deletePods': {
       const { type, count } = intent;
-      const deleted = type === 'createPods' && intentOf(event, 'deletePods')?.count;
-      if (deleted)
+      const deleted = type === 'createPods' ? intentOf(event, 'deletePods')?.count : undefined;
+      if (deleted) {
         return { did: `created ${count} and deleted ${deleted}`, does: `create ${count} and delete ${deleted}` };
+      }
       const verb = type === 'createPods' ? 'create' : 'delete';
       const matchesChange = wrote(verb, 'Pod');
       const done = changes.filter(matchesChange).length;
       // The reason has already named the replicas.
       const wanted = typeof saw['wanted'] === 'number' ? String(count) : pluralize(count, 'pod');
       const next = type === 'deletePods' && !hasReason ? intent.message : undefined;
-      return {
-        did: `${verb}d ${done < count ? `${done} of ${wanted}` : wanted}`,
-        does: `${verb} ${wanted}`,
-        matchesChange,
-        next,
-      };
+      const progress = done < count ? `${done} of ${wanted}` : wanted;
+      return { did: `${pastOf(verb)} ${progress}`, does: `${verb} ${wanted}`, matchesChange, next };
     }
     case 'createReplicaSet':
-      return { ...both(...phraseOf(intent, subject)), matchesChange: wrote('create', 'ReplicaSet') };
+      return { ...conjugate(...phraseOf(intent, subject)), matchesChange: wrote('create', 'ReplicaSet') };
     case 'reuseReplicaSet':
-      return both('reuse', `that ReplicaSet as revision ${intent.revision}`);
+      return conjugate('reuse', `that ReplicaSet as revision ${intent.revision}`);
     case 'scale': {
       const { kind, name, replicas, message } = intent;
-      return { ...both('scale', `${kind} ${name} to ${pluralize(replicas, 'replica')}`), next: message };
+      return { ...conjugate('scale', `${kind} ${name} to ${pluralize(replicas, 'replica')}`), next: message };
     }
     case 'finishJob':
-      return { ...both('mark', `it ${intent.condition}`), next: 'no more pods are created' };
+      return { ...conjugate('mark', `it ${intent.condition}`), next: 'no more pods are created' };
     case 'syncEndpointSlices':
       return recordEndpoints(event);
     case 'collect':
-      return both('delete', 'it');
+      return conjugate('delete', 'it');
     case 'orphanDependents':
-      return { ...both('orphan', `the dependents of ${object}`), next: 'they remain without an owner' };
+      return { ...conjugate('orphan', `the dependents of ${object}`), next: 'they remain without an owner' };
     case 'deleteContents':
       return { did: 'began deleting its contents', does: 'delete its contents' };
     case 'unprotect':
-      return both('remove', 'its protection finalizer');
+      return conjugate('remove', 'its protection finalizer');
     case 'markNodeUnknown':
-      return both('mark', 'it NotReady: the state of its pods is unknown');
+      return conjugate('mark', 'it NotReady: the state of its pods is unknown');
     case 'taint': {
       const evicts = intent.taints.includes('node.kubernetes.io/unreachable:NoExecute');
       const next = evicts ? 'by default its pods are evicted after 5 minutes' : undefined;
-      return { ...both('taint', 'it to keep new pods off'), next };
+      return { ...conjugate('taint', 'it to keep new pods off'), next };
     }
     case 'removeTaints':
-      return both('remove', 'its taints');
+      return conjugate('remove', 'its taints');
     case 'evict':
-      return { ...both('evict', 'it'), next: 'it is replaced only if it has a controller' };
+      return { ...conjugate('evict', 'it'), next: 'it is replaced only if it has a controller' };
     case 'assignPodCIDR':
-      return both('assign', `${object} the pod CIDR ${intent.cidr}`);
+      return conjugate('assign', `${object} the pod CIDR ${intent.cidr}`);
     case 'requestVolume':
-      return both('request', `one from ${intent.provisioner}`);
+      return conjugate('request', `one from ${intent.provisioner}`);
     case 'bindVolume': {
       const { volume, namespace, claim: name } = intent;
       return subject?.kind === 'PersistentVolume'
-        ? both('bind', `${object} to ${objectOf({ kind: 'PersistentVolumeClaim', namespace, name })}`)
-        : both('bind', `it to PersistentVolume ${withShortIds(volume)}`);
+        ? conjugate('bind', `${object} to ${objectOf({ kind: 'PersistentVolumeClaim', namespace, name })}`)
+        : conjugate('bind', `it to PersistentVolume ${withShortIds(volume)}`);
     }
     default: {
       const [verb, rest] = phraseOf(intent, subject, object);
-      const prepared = intent.type === 'pushProxyConfig' && intentOf(event, 'prepareProxyConfig');
-      const first = both(verb, shorten(rest));
+      const prepared = intent.type === 'pushProxyConfig' ? intentOf(event, 'prepareProxyConfig') : undefined;
+      const first = conjugate(verb, shorten(rest));
       if (!prepared) return first;
-      const second = both('prepare', shorten(phraseOf(prepared, subject)[1]));
+      const second = conjugate('prepare', shorten(phraseOf(prepared, subject)[1]));
       return { did: `${first.did}, and ${second.did}`, does: `${first.does}, and ${second.does}` };
     }
   }
@@ -157,7 +164,7 @@ function recordEndpoints(event: UnplacedEvent): ControllerAction {
   const recorded = `${count} for ${objectOf(event.subject)}`;
 
   const isAllReady = typeof ready !== 'number' || ready >= Number(endpoints);
-  if (isAllReady) return both('record', recorded);
-  if (endpoints === 1) return both('record', `${recorded} (not ready)`);
-  return both('record', `${recorded}, ${ready || 'none'} of them ready`);
+  if (isAllReady) return conjugate('record', recorded);
+  if (endpoints === 1) return conjugate('record', `${recorded} (not ready)`);
+  return conjugate('record', `${recorded}, ${ready || 'none'} of them ready`);
 }

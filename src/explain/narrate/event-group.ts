@@ -6,15 +6,24 @@ import { controllerName } from './names.ts';
 /** How often an Event occurred. The scheduler records this in `series`. */
 export const countOf = ({ series, count }: CoreV1Event): number => series?.count ?? count ?? 1;
 
+const sumOfCounts = (events: readonly CoreV1Event[]) => events.reduce((sum, event) => sum + countOf(event), 0);
+
 export const sourceOf = ({ source, reportingComponent }: CoreV1Event): string =>
   source?.component || reportingComponent || '';
 
-const wordsOf = ({ message = '' }: CoreV1Event) => message.replace('(combined from similar events): ', '').trim();
+const plainMessageOf = ({ message = '' }: CoreV1Event) =>
+  message.replace('(combined from similar events): ', '').trim();
 /** "reason: message", which patterns are matched against. */
-export const lineOf = (event: CoreV1Event) => `${event.reason}: ${wordsOf(event)}`;
-export const containerOf = ({ involvedObject }: CoreV1Event) =>
-  /\{(.+)\}/.exec(involvedObject.fieldPath ?? '')?.[1] ?? '';
-export const describeCount = (times: number) => (times < 2 ? '' : times === 2 ? ' twice' : ` ${times} times`);
+export const lineOf = (event: CoreV1Event) => `${event.reason}: ${plainMessageOf(event)}`;
+
+/** The container in a fieldPath such as "spec.containers{nginx}", if there is one. */
+export const containerOf = ({ involvedObject }: CoreV1Event): string | undefined =>
+  /\{(?<name>.+)\}/.exec(involvedObject.fieldPath ?? '')?.groups?.['name'];
+
+export function describeCount(times: number): string {
+  if (times < 2) return '';
+  return times === 2 ? ' twice' : ` ${times} times`;
+}
 
 export class EventGroup {
   readonly last: CoreV1Event;
@@ -26,11 +35,12 @@ export class EventGroup {
   }
 
   get message(): string {
-    return wordsOf(this.last);
+    return plainMessageOf(this.last);
   }
 
   get container(): string {
-    return containerOf(this.last) ? `container ${containerOf(this.last)}` : 'its container';
+    const name = containerOf(this.last);
+    return name ? `container ${name}` : 'its container';
   }
 
   get who(): string {
@@ -42,19 +52,31 @@ export class EventGroup {
 
   /** " 3 times", or nothing for once. */
   get often(): string {
-    return describeCount(this.times(/^/));
+    return describeCount(this.total);
   }
 
+  /** How often the Events occurred in all. */
+  get total(): number {
+    return sumOfCounts(this.#events);
+  }
+
+  /** How often the Events that match a pattern occurred. */
   times(line: RegExp): number {
-    return this.#events.reduce((sum, event) => sum + (line.test(lineOf(event)) ? countOf(event) : 0), 0);
+    return sumOfCounts(this.#events.filter((event) => line.test(lineOf(event))));
   }
 
   /** The distinct matches of a pattern's first group in the Events, oldest first. */
   all(line: RegExp): string[] {
-    return [...new Set(this.#events.flatMap((event) => line.exec(lineOf(event))?.[1] ?? []))];
+    return [...new Set(this.#captures(line))];
   }
 
+  /** The newest non-empty match of a pattern's first group. */
   newest(line: RegExp): string | undefined {
-    return this.#events.map((event) => line.exec(lineOf(event))?.[1]).findLast(Boolean);
+    return this.#captures(line).findLast((capture) => capture !== '');
+  }
+
+  #captures(line: RegExp): string[] {
+    const captures = this.#events.map((event) => line.exec(lineOf(event))?.[1]);
+    return captures.filter((capture) => capture !== undefined);
   }
 }

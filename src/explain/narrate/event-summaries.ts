@@ -17,30 +17,38 @@ export interface EventSummary {
   events: readonly CoreV1Event[];
 }
 
-/** The reports on one object, the newest first. */
+/** Summarizes the Events of one object, newest first. */
 export function summarizeEvents(events: readonly CoreV1Event[]): EventSummary[] {
   const order = (a: CoreV1Event, b: CoreV1Event) =>
     secondOf(a) - secondOf(b) || Number(a.metadata.resourceVersion) - Number(b.metadata.resourceVersion);
   const groups = new Map<string, { topic: Topic | undefined; events: CoreV1Event[] }>();
   for (const event of [...events].sort(order)) {
-    const topic = topics.find(({ is }) => is.test(lineOf(event)));
-    const which = topic
-      ? `${topics.indexOf(topic)} ${topic.is.exec(lineOf(event))?.groups?.['apart'] ?? ''}`
-      : event.reason;
-    const key = `${which} ${containerOf(event)}`;
+    const topic = topics.find(({ pattern }) => pattern.test(lineOf(event)));
+    const key = groupKeyOf(event, topic);
     const group = groups.get(key) ?? { topic, events: [] };
     group.events.push(event);
     // Move the group to the end, as the newest.
     groups.delete(key);
     groups.set(key, group);
   }
+
   return [...groups].reverse().map(([key, { topic, events: all }]) => {
     const group = new EventGroup(all);
-    const text =
-      topic?.describe(group) ??
-      `${group.who} reports ${group.last.reason}${group.often}${group.message && `: ${group.message}`}`;
+    const text = topic?.describe(group) ?? describeUnknown(group);
     return { key, text: sentence(text), warning: all.some(({ type }) => type === 'Warning'), events: all };
   });
+}
+
+function groupKeyOf(event: CoreV1Event, topic: Topic | undefined): string {
+  const container = containerOf(event) ?? '';
+  if (!topic) return `${event.reason} ${container}`;
+  const variant = topic.pattern.exec(lineOf(event))?.groups?.['variant'] ?? '';
+  return `${topics.indexOf(topic)} ${variant} ${container}`;
+}
+
+function describeUnknown({ who, last, often, message }: EventGroup): string {
+  const report = `${who} reports ${last.reason}${often}`;
+  return message ? `${report}: ${message}` : report;
 }
 
 /** Most Events have one-second resolution; the resourceVersion breaks ties. */

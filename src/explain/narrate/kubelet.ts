@@ -9,7 +9,7 @@ import { formatList, sentence } from '../explanation.ts';
 import { objectOf } from './names.ts';
 
 /** Why a kubelet terminates a pod that was not deleted, by the traced reason. */
-const ownAccount: Readonly<Record<string, string>> = {
+const terminationReasons: Readonly<Record<string, string>> = {
   DeadlineExceeded: 'exceeded its activeDeadlineSeconds',
   Evicted: 'is evicted',
   orphan: 'no longer exists in the API server',
@@ -24,8 +24,12 @@ const stopReasons: Readonly<Record<StopReason, string>> = {
 };
 
 /** Why a pod that was not deleted must terminate, if it must. */
-export const terminationReason = ({ causes = [] }: UnplacedEvent): string | undefined =>
-  causes.map((cause) => ('reason' in cause ? ownAccount[cause.reason] : undefined)).find(Boolean);
+export function terminationReason({ causes = [] }: UnplacedEvent): string | undefined {
+  for (const cause of causes) {
+    if ('reason' in cause && terminationReasons[cause.reason]) return terminationReasons[cause.reason];
+  }
+  return undefined;
+}
 
 /** Whether a kubelet syncs a pod that has a deletionTimestamp. */
 export const isForDeletedPod = ({ gate, saw }: UnplacedEvent): boolean => gate === 'sync pod' && Boolean(saw?.deleted);
@@ -37,15 +41,23 @@ export function exitedContainers({ gate, saw }: UnplacedEvent): string[] {
   return Object.keys(states).filter((name) => states[name] === 'exited');
 }
 
+const missingObject = /(?<resource>configmap|secret) "(?<name>[^"]+)" not found/i;
+
 /** The innermost cause of a start failure. */
 export function startError(error: string): string {
-  const [, kind, name] = /(configmap|secret) "([^"]+)" not found/i.exec(error) ?? [];
-  if (kind) return `there is no ${/^s/i.test(kind) ? 'Secret' : 'ConfigMap'} ${name}`;
+  const { resource, name } = missingObject.exec(error)?.groups ?? {};
+  if (resource) {
+    const kind = resource.toLowerCase() === 'secret' ? 'Secret' : 'ConfigMap';
+    return `there is no ${kind} ${name}`;
+  }
+
   const executableName = missingExecutable(error);
   if (executableName) return `the executable ${executableName} was not found`;
   if (error.includes('runAsUser breaks non-root policy')) return 'runAsNonRoot forbids root, and its runAsUser is 0';
-  if (error.includes('runAsNonRoot'))
-    return `runAsNonRoot forbids root, and its image ${error.includes('non-numeric') ? 'has a non-numeric user, which cannot be verified' : 'runs as root'}`;
+  if (error.includes('runAsNonRoot')) {
+    const problem = error.includes('non-numeric') ? 'has a non-numeric user, which cannot be verified' : 'runs as root';
+    return `runAsNonRoot forbids root, and its image ${problem}`;
+  }
   if (error.startsWith('PostStartHookError')) return 'its postStart hook fails';
   return innermost(error)
     .replace(/^MountVolume\.\w+ failed for volume "([^"]+)" : /, 'for its volume $1, ')
@@ -64,7 +76,7 @@ export function narrateKubelet(event: UnplacedEvent): string {
   if (deleted) return `${pod} was deleted, so ${component} stops it.`;
   const because = terminationReason(event);
   // The message of an eviction states the usage and the threshold.
-  const more = because === ownAccount['Evicted'] && message ? ` ${sentence(message)}` : '';
+  const more = because === terminationReasons['Evicted'] && message ? ` ${sentence(message)}` : '';
   if (because) return `${pod} ${because}, so ${component} stops it.${more}`;
   if (running) {
     return running.length === 0
@@ -72,6 +84,13 @@ export function narrateKubelet(event: UnplacedEvent): string {
       : `${pod} has finished, so ${component} stops its remaining containers: ${formatList(running)}.`;
   }
 
+  return narrateContainerChanges(event);
+}
+
+/** Describes which containers a kubelet starts or stops in a pod that should keep running. */
+function narrateContainerChanges(event: UnplacedEvent): string {
+  const { component } = event;
+  const pod = objectOf(event.subject);
   const starts = intentsOf(event, 'start').map(({ container }) => container);
   const stop = intentOf(event, 'stop');
   if (stop) {
@@ -79,8 +98,10 @@ export function narrateKubelet(event: UnplacedEvent): string {
     return `Container ${stop.container} in ${pod} ${stopReasons[stop.reason]}, so ${component} stops it${restart}.`;
   }
   if (starts.length === 0) return `${component} will ${describeIntents(event)} for ${pod}.`;
-  if (intentOf(event, 'stopOldSandbox'))
+  if (intentOf(event, 'stopOldSandbox')) {
     return `${pod} has no ready sandbox, so ${component} recreates it and starts ${formatList(starts)}.`;
+  }
+
   const ended = starts.filter((each) => exitedContainers(event).includes(each));
   if (ended.length === 0) return `${pod} is assigned to ${component}, whose kubelet will start ${formatList(starts)}.`;
   return ended.length === 1

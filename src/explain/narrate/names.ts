@@ -7,7 +7,7 @@ import { intentOf } from '../../trace/intents.ts';
 import { addonDisplayNames, explainAddons } from '../addons/registry.ts';
 
 /** The unique suffix of an Event's name. */
-const noteId = /\.[0-9a-f]+$/;
+const eventNameSuffix = /\.[0-9a-f]+$/;
 
 /** Abbreviates UIDs in generated names: "pvc-5e0a41c2…". */
 export const withShortIds = (text: string): string => text.replace(/(-[0-9a-f]{8})-[0-9a-f-]{27}(?![\w.-])/g, '$1…');
@@ -17,28 +17,36 @@ export function objectOf(subject: ObjectReference | undefined): string {
   if (!subject) return '';
   const { namespace } = subject;
   const kind = addonDisplayNames.get(qualifiedKind(subject)) ?? subject.kind;
-  const name = withShortIds(subject.name).replace(kind === 'Event' ? noteId : '', '');
-  return `${kind === 'Node' ? '' : `${kind} `}${name}${namespace && namespace !== 'default' ? ` in ${namespace}` : ''}`.trim();
+  let name = withShortIds(subject.name);
+  if (kind === 'Event') name = name.replace(eventNameSuffix, '');
+  const label = kind === 'Node' ? name : `${kind} ${name}`;
+  const where = namespace && namespace !== 'default' ? ` in ${namespace}` : '';
+  return `${label}${where}`.trim();
 }
 
-/**
- * What pods are named after: "web-7d4b9c6f5" for its pod "web-7d4b9c6f5-x7k2p", "db" for "db-0"; the name of anything
- * else.
- */
-export const ownerNameOf = (subject: ObjectReference | undefined): string =>
-  (subject?.kind === 'Pod' ? subject.name.replace(/-(?:[bcdfghjklmnpqrstvwxz2456789]{5}|\d+)$/, '') : subject?.name) ??
-  '';
+/** The random suffix of a generated pod name, or the ordinal of a StatefulSet's pod. */
+const podSuffix = /-(?:[bcdfghjklmnpqrstvwxz2456789]{5}|\d+)$/;
+const podTemplateHash = /-[bcdfghjklmnpqrstvwxz2456789]{7,10}$/;
+
+/** Derives the owner's name from a pod's: "db" from "db-0". For any other object, returns its own name. */
+export function ownerNameOf(subject: ObjectReference | undefined): string {
+  if (subject?.kind === 'Pod') return subject.name.replace(podSuffix, '');
+  return subject?.name ?? '';
+}
 
 /** "Pod web-1", or "3 pods of web"; with the namespace, unless it is the default one. */
 export function describePods(events: readonly { subject?: ObjectReference }[]): string {
-  const pods = new Map(events.map(({ subject }) => [`${subject?.namespace} ${subject?.name}`, subject] as const));
-  const [first] = pods.values();
-  if (pods.size === 1) return objectOf(first);
-  const all = [...pods.values()];
-  const sets = new Set(all.map((pod) => ownerNameOf(pod).replace(/-[bcdfghjklmnpqrstvwxz2456789]{7,10}$/, '')));
-  const namespace = first?.namespace ?? 'default';
-  const where = namespace !== 'default' && all.every((pod) => pod?.namespace === namespace) ? ` in ${namespace}` : '';
-  return `${pods.size} pods${sets.size === 1 ? ` of ${[...sets][0]}` : ''}${where}`;
+  const byName = new Map(events.map(({ subject }) => [`${subject?.namespace} ${subject?.name}`, subject]));
+  const pods = [...byName.values()];
+  if (pods.length === 1) return objectOf(pods[0]);
+
+  let text = `${pods.length} pods`;
+  const workloads = pods.map((pod) => ownerNameOf(pod).replace(podTemplateHash, ''));
+  if (new Set(workloads).size === 1) text += ` of ${workloads[0]}`;
+
+  const namespace = pods[0]?.namespace ?? 'default';
+  if (namespace !== 'default' && pods.every((pod) => pod?.namespace === namespace)) text += ` in ${namespace}`;
+  return text;
 }
 
 /** How many different pods some events are about. */
@@ -65,12 +73,18 @@ export function describeWriteVerb(event: UnplacedEvent): string {
 export const describeUserAction = (event: UnplacedEvent): string =>
   `${describeWriteVerb(event)} ${objectOf(event.subject)}`;
 
+const serviceAccountUser = /^system:serviceaccount:(?<namespace>[^:]+):(?<account>.+)$/;
+
 /** The display name of an API user, for use inside a sentence. */
 export function describeUser(user: string | undefined): string {
   const name = user ?? 'an unknown user';
   if (name === 'kubernetes-admin') return 'you';
-  const account = /^system:serviceaccount:([^:]+):(.+)$/.exec(name);
-  if (account) return `ServiceAccount ${account[2]}${account[1] === 'default' ? '' : ` in ${account[1]}`}`;
+
+  const { namespace, account } = serviceAccountUser.exec(name)?.groups ?? {};
+  if (account) {
+    return namespace === 'default' ? `ServiceAccount ${account}` : `ServiceAccount ${account} in ${namespace}`;
+  }
+
   const known: Readonly<Record<string, string>> = {
     'system:apiserver': 'the API server',
     'system:kube-controller-manager': 'the controller manager',
@@ -101,9 +115,12 @@ const kinds = [
   'PersistentVolumeClaim',
   ...explainAddons.flatMap((addon) => addon.kinds ?? []),
 ];
-const named = new Map([...kinds.map((kind) => [kind.toLowerCase(), kind] as const), ['endpoint', 'Endpoints']]);
+const kindsByLowerCase = new Map([
+  ...kinds.map((kind) => [kind.toLowerCase(), kind] as const),
+  ['endpoint', 'Endpoints'],
+]);
 
-const special: Readonly<Record<string, string>> = {
+const irregularControllerNames: Readonly<Record<string, string>> = {
   'addon-manager': 'add-on manager',
   'garbage-collector': 'garbage collector',
   'horizontal-pod-autoscaler': 'autoscaler',
@@ -115,13 +132,17 @@ const special: Readonly<Record<string, string>> = {
 /** "ReplicaSet controller" for "replicaset-controller". */
 export function controllerName(name: string): string {
   const short = name.replace(/-controller$/, '');
-  const words = short.split('-').map((word) => named.get(word.toLowerCase()) ?? word);
-  return special[short] ?? addonDisplayNames.get(short) ?? `${words.join(' ')} controller`;
+  const words = short.split('-').map((word) => kindsByLowerCase.get(word.toLowerCase()) ?? word);
+  return irregularControllerNames[short] ?? addonDisplayNames.get(short) ?? `${words.join(' ')} controller`;
 }
 
 /** "networkpolicy" for "networkpolicies". */
-const singular = (resource: string) =>
-  resource === 'endpoints' ? resource : resource.replace(/ies$/, 'y').replace(/((?:ss|x|ch|sh))es$|s$/, '$1');
+function singular(resource: string): string {
+  if (resource === 'endpoints') return resource;
+  if (resource.endsWith('ies')) return resource.replace(/ies$/, 'y');
+  if (/(ss|x|ch|sh)es$/.test(resource)) return resource.replace(/es$/, '');
+  return resource.replace(/s$/, '');
+}
 
 const verbs: Readonly<Record<string, string>> = {
   get: 'read',
@@ -166,10 +187,10 @@ function describePurpose(detail: RequestDetail, path: string): string {
 
 /** "Deployment web", "a Deployment" or "Deployments". */
 function describeTarget(verb: string, resource: string, name: string | undefined): string {
-  const knownKind = named.get(singular(resource));
+  const knownKind = kindsByLowerCase.get(singular(resource));
   const kind = knownKind ?? singular(resource);
   if (name) {
-    const shortName = resource === 'events' ? name.replace(noteId, '') : name;
+    const shortName = resource === 'events' ? name.replace(eventNameSuffix, '') : name;
     return `${kind} ${shortName}`;
   }
   if (verb === 'create') return /^[aeio]/i.test(kind) ? `an ${kind}` : `a ${kind}`;

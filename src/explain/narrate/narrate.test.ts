@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { TraceEvent, UnplacedEvent } from '../../trace/event.ts';
 import { TraceLog } from '../../trace/log.ts';
 import { event } from '../../trace/testing/event.ts';
-import { describeAction } from './actions.ts';
+import { describeAction } from './action-text.ts';
 import { narrate } from './narrate.ts';
 
 const pod = { kind: 'Pod', namespace: 'default', name: 'web-1' };

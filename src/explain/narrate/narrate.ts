@@ -3,7 +3,7 @@
 
 import type { ControllerIntent, ProcessIntent } from '../../env/intent.ts';
 import { pluralize } from '../../lib/pluralize.ts';
-import type { EventAt, UnplacedEvent } from '../../trace/event.ts';
+import type { UnplacedEvent } from '../../trace/event.ts';
 import { userOf, verbOf } from '../../trace/fields.ts';
 import { describeIntents } from '../../trace/intent-text.ts';
 import { intentOf, isWriteOf, subresourceOf } from '../../trace/intents.ts';
@@ -26,14 +26,15 @@ export type Log = Pick<TraceLog, 'cameOf' | 'causesOf' | 'span'>;
 
 /** Describes an event. Without a log, or for a pending step, its outcome is unknown. */
 export function narrate(event: UnplacedEvent, log?: Log): string {
-  const { gate, subject, detail, intents: [intent] = [] } = event;
+  const { gate, subject, detail } = event;
+  const intent = event.intents?.[0];
   const component = event.pod ? `Pod ${event.pod}` : event.component;
   const object = objectOf(subject);
   const effects = log?.cameOf(event.spanId) ?? [];
 
   if (event.gate === 'watch event') return narrateWatchEvent(event, component);
   if (event.gate === 'dequeue') return narrateDequeue(event, component);
-  if (gate === 'process') return processed(event);
+  if (gate === 'process') return narrateProcess(event);
   if (gate === 'sync pod' && !intent) return narrateKubelet(event);
   if (gate === 'raft' && !intent) return `${component} has committed the Raft log up to index ${detail?.commit}.`;
   if (!intent) return narrateController(event, intent, effects);
@@ -50,10 +51,12 @@ export function narrate(event: UnplacedEvent, log?: Log): string {
     case 'retryScheduling':
       return `The scheduler could not place ${object}, and will ${describeIntents(event)}.`;
     case 'bind': {
-      if (gate === 'schedule') return `The scheduler chose ${intent.node} for ${object}: ${couldTake(event)}.`;
+      if (gate === 'schedule') return `The scheduler chose ${intent.node} for ${object}: ${describeFiltering(event)}.`;
       const done = effects.some((effect) => effect.gate === 'committed' && effect.subject?.kind === 'Pod');
       const choice = log?.causesOf(event).find((cause) => cause.gate === 'schedule');
-      return `The scheduler ${done ? 'assigned' : 'plans to assign'} ${object} to ${intent.node}${choice ? `: ${couldTake(choice)}` : ''}.`;
+      const verb = done ? 'assigned' : 'plans to assign';
+      const reason = choice ? `: ${describeFiltering(choice)}` : '';
+      return `The scheduler ${verb} ${object} to ${intent.node}${reason}.`;
     }
     case 'stopOldSandbox':
     case 'createSandbox':
@@ -96,8 +99,9 @@ export function narrate(event: UnplacedEvent, log?: Log): string {
       return `${component} is no longer the leader: a standby can take over.`;
     case 'changeRole': {
       const { role, term } = intent;
-      if (role === 'leader')
+      if (role === 'leader') {
         return `${component} is the etcd leader in term ${term}: a quorum of members voted for it.`;
+      }
       if (role === 'follower') return `${component} is a follower in term ${term}.`;
       return `${component} is campaigning to become the etcd leader, in term ${term}.`;
     }
@@ -114,28 +118,32 @@ export function narrate(event: UnplacedEvent, log?: Log): string {
   }
 }
 
-function narrateWatchEvent({ subject, saw }: Omit<EventAt<'watch event'>, 'seq'>, component: string): string {
+function narrateWatchEvent({ subject, saw }: UnplacedEvent & { gate: 'watch event' }, component: string): string {
   const { type, count } = saw ?? {};
   if (type === 'LIST') return `${component} listed all objects of kind ${subject?.kind}: ${count || 'none'}.`;
   const changePhrases: Record<string, string> = { ADDED: 'was added', DELETED: 'was deleted' };
   return `${component} received a watch event: ${objectOf(subject)} ${changePhrases[String(type)] ?? 'was modified'}.`;
 }
 
-function narrateDequeue(event: Omit<EventAt<'dequeue'>, 'seq'>, component: string): string {
+function narrateDequeue(event: UnplacedEvent & { gate: 'dequeue' }, component: string): string {
   const { controller, key } = event.detail ?? {};
-  if (controller)
+  if (controller) {
     return `The ${controllerName(controller)} takes ${String(key).replace(/\bdefault\//, '')} from its work queue.`;
+  }
   return intentOf(event, 'findNode')
     ? `The scheduler takes ${objectOf(event.subject)} from its scheduling queue.`
     : `${component} dequeues ${objectOf(event.subject)}.`;
 }
 
-/** That some nodes could not pull an image or start a container for some pods, without a full stop. */
+/** The steps and the image reference with which the runtime prefixes the cause of a failed pull. */
+const pullErrorPrefix = /^(failed to [^"]*"[^"]*": )*(\S+: )?/;
+
+/** Describes a failure to pull an image or to start a container. The caller ends the sentence. */
 export function describeStartFailure({ gate, detail }: UnplacedEvent, nodes: string, pods: string): string {
   const failure = gate === 'runtime' ? detail : undefined;
   const { container, image, error } = failure ?? {};
   if (container) return `${nodes} could not start container ${container} for ${pods}: ${startError(String(error))}`;
-  const why = String(error).replace(/^(failed to [^"]*"[^"]*": )*(\S+: )?/, '');
+  const why = String(error).replace(pullErrorPrefix, '');
   return `${nodes} could not pull the image ${image} for ${pods}: ${why}`;
 }
 
@@ -166,8 +174,9 @@ function narrateRaftMessage({ gate, detail }: UnplacedEvent, type: string): stri
   return fate === 'dropped' ? `${sentence} The message was lost.` : sentence;
 }
 
-function processed(event: UnplacedEvent): string {
-  const { component, intents: [intent] = [] } = event;
+function narrateProcess(event: UnplacedEvent): string {
+  const { component } = event;
+  const intent = event.intents?.[0];
   switch (intent?.type) {
     case 'starting':
       return `${component} is starting.`;
@@ -177,26 +186,28 @@ function processed(event: UnplacedEvent): string {
     case 'reconnected':
       return describePartition([component], [intent.peer], intent.type === 'reconnected');
     case 'killed':
-      return `${component} was killed${consequences.find(([role]) => component.startsWith(role))?.[1] ?? ''}.`;
+      return `${component} was killed: ${effectOfKilling(component)}.`;
     default:
       return `${component} ${describeIntents(event)}.`;
   }
 }
 
 /** Describes a network partition, or its end. */
-export function describePartition(some: readonly string[], others: readonly string[], again: boolean): string {
-  const everyone = again ? 'the others' : 'any other process';
+export function describePartition(some: readonly string[], others: readonly string[], isHealed: boolean): string {
+  const everyone = isHealed ? 'the others' : 'any other process';
   const whom = others.includes('*') ? everyone : formatList(others);
-  return `${formatList(some)} ${again ? `can reach ${whom} again` : `can no longer reach ${whom}`}.`;
+  const who = formatList(some);
+  return isHealed ? `${who} can reach ${whom} again.` : `${who} can no longer reach ${whom}.`;
 }
 
-/** The effect of killing a process, by role. */
-const consequences: readonly (readonly [string, string])[] = [
-  ['etcd', ': etcd stays available as long as it has a quorum'],
-  ['kube-apiserver', ': it serves no more API requests, and running containers are unaffected'],
-  ['kube-', ': if it was the leader, a standby can take over in about 15 s'],
-  ['', ': the control plane detects this only after about 50 s without a heartbeat'],
-];
+function effectOfKilling(component: string): string {
+  if (component.startsWith('etcd')) return 'etcd stays available as long as it has a quorum';
+  if (component.startsWith('kube-apiserver')) {
+    return 'it serves no more API requests, and running containers are unaffected';
+  }
+  if (component.startsWith('kube-')) return 'if it was the leader, a standby can take over in about 15 s';
+  return 'the control plane detects this only after about 50 s without a heartbeat';
+}
 
 export const isPreemption = (event: UnplacedEvent): boolean =>
   event.gate === 'committed' && isWriteOf(event, 'delete', 'Pod') && event.detail?.user === 'system:kube-scheduler';
@@ -231,7 +242,7 @@ function narrateCommit(event: UnplacedEvent): string {
   return `${who} ${describeUserAction(event)}.`;
 }
 
-function couldTake({ gate, saw }: UnplacedEvent): string {
+function describeFiltering({ gate, saw }: UnplacedEvent): string {
   const counts = gate === 'schedule' ? saw : undefined;
   const { feasible, evaluated } = counts ?? {};
   return `${feasible} of ${pluralize(Number(evaluated), 'node')} passed filtering`;
@@ -256,7 +267,7 @@ const reasons: readonly (readonly [RegExp, string])[] = [
 export const describeRejection = (message: string): string =>
   reasons.find(([pattern]) => pattern.test(message))?.[1] ?? message;
 
-/** That no node can take the pods of some events, and why not according to the last. */
+/** Describes pods that no node fits, with the reasons from the latest scheduling cycle. */
 export function describeUnschedulable(events: readonly UnplacedEvent[]): string {
   const { saw, detail } = events.findLast((event) => event.gate === 'schedule') ?? {};
   const pods = describePods(events);
@@ -272,14 +283,14 @@ export function describeUnschedulable(events: readonly UnplacedEvent[]): string 
 
   // In a large cluster, the record lists only the first rejected nodes.
   const atLeast = (saw?.rejected ?? 0) > rejected.length ? 'at least ' : '';
-  const why =
-    counts.size === 1
-      ? [...counts.keys()][0]
-      : formatList([...counts].map(([reason, count]) => `${reason} (${atLeast}${pluralize(count, 'node')})`));
-  return `No node fits ${pods}, ${so}${why ? `: ${why}` : ''}.`;
+  const counted = [...counts].map(([reason, count]) => `${reason} (${atLeast}${pluralize(count, 'node')})`);
+  const [firstReason] = counts.keys();
+  const why = counts.size === 1 ? firstReason : formatList(counted);
+  const outcome = `No node fits ${pods}, ${so}`;
+  return why ? `${outcome}: ${why}.` : `${outcome}.`;
 }
 
-/** What some pods' probe found. */
+/** Describes the result of a probe in one or more pods. */
 export function describeProbe(events: readonly UnplacedEvent[]): string {
   const { probe, verdict } = events.findLast((event) => event.gate === 'probe')?.detail ?? {};
   const passes = verdict === 'success';

@@ -24,7 +24,7 @@ test('the cache is as recent as the last watch event delivered before the step',
   log.append([about('committed', 9), watchEvent]);
   expect(describeCache(step, log, [step, watchEvent])).toBe(`${fresh} 1 watch event is still pending. ${outrun}`);
   expect(describeCache(step, log, [step])).toBe(`${fresh} ${outrun}`);
-  expect(describeCache(about('committed', 9), log, [])).toBe('');
+  expect(describeCache(about('committed', 9), log, [])).toBeUndefined();
 });
 
 test('the queue', () => {

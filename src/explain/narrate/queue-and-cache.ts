@@ -19,30 +19,38 @@ export function describeQueue({ gate, detail }: UnplacedEvent): string | undefin
   return failures ? `${sentence} Reconciling it has failed ${pluralize(failures, 'time')} in a row.` : sentence;
 }
 
-/** '' for a component without a cache. `waiting`: all pending steps, including undelivered watch events. */
-export function describeCache(event: UnplacedEvent, log: TraceLog, waiting: readonly UnplacedEvent[]): string {
+/**
+ * Describes how current the informer cache was at this step, if the component has one.
+ * @param waiting all pending steps, including undelivered watch events
+ */
+export function describeCache(
+  event: UnplacedEvent,
+  log: TraceLog,
+  waiting: readonly UnplacedEvent[],
+): string | undefined {
   const { component, subject } = event;
-  const held = new Set(
-    waiting.flatMap((each) => (each.gate === 'watch event' && each.component === component ? each.spanId : [])),
-  );
-  const own = log.span(event.spanId).at(-1)?.seq ?? Number.POSITIVE_INFINITY;
+  const undelivered = waiting.filter((each) => each.gate === 'watch event' && each.component === component);
+  const held = new Set(undelivered.map(({ spanId }) => spanId));
+  const stepSeq = log.span(event.spanId).at(-1)?.seq ?? Number.POSITIVE_INFINITY;
   const received = log
     .events({ gates: ['watch event'], component })
-    .filter(({ seq, spanId }) => seq < own && !held.has(spanId));
+    .filter(({ seq, spanId }) => seq < stepSeq && !held.has(spanId));
   const last = received.at(-1);
-  if (!last) return '';
+  if (!last) return undefined;
+
   const age = event.time - last.time;
-  const sentences = [
-    `It reads from its informer cache, last updated ${age < 1000 ? 'just now' : `${formatDuration(age)} ago`} (revision ${revisionOf(last)}).`,
-  ];
+  const updated = age < 1000 ? 'just now' : `${formatDuration(age)} ago`;
+  const sentences = [`It reads from its informer cache, last updated ${updated} (revision ${revisionOf(last)}).`];
   if (held.size > 0) sentences.push(`${pluralize(held.size, 'watch event is', 'watch events are')} still pending.`);
-  const known = subject?.uid && received.findLast((each) => each.subject?.uid === subject.uid);
-  if (known) {
+
+  const cached = subject?.uid ? received.findLast((each) => each.subject?.uid === subject.uid) : undefined;
+  if (cached) {
     const [stored] = log.events({ gates: ['committed'], subject }, 1);
-    if (revisionOf(stored) > revisionOf(known))
+    if (revisionOf(stored) > revisionOf(cached)) {
       sentences.push(
-        `Its cache has ${objectOf(subject)} at revision ${revisionOf(known)}, but etcd has the newer revision ${revisionOf(stored)}.`,
+        `Its cache has ${objectOf(subject)} at revision ${revisionOf(cached)}, but etcd has the newer revision ${revisionOf(stored)}.`,
       );
+    }
   }
   return sentences.join(' ');
 }

@@ -11,7 +11,8 @@ import { observationsOf, verbOf } from '../../trace/fields.ts';
 import { intentOf, isElected, isForEndpoints, isWriteOf } from '../../trace/intents.ts';
 import type { TraceLog } from '../../trace/log.ts';
 import { formatList } from '../explanation.ts';
-import { type Action, candidateActions, describeAction, findAction, sortTime } from './actions.ts';
+import { describeAction } from './action-text.ts';
+import { type Action, candidateActions, findAction, sortTime } from './actions.ts';
 import { CommitIndex, revisionOf } from './commit-index.ts';
 import { isForDeletedPod } from './kubelet.ts';
 import { describeWriteVerb, objectOf } from './names.ts';
@@ -27,44 +28,47 @@ export interface Scene {
   time: number;
 }
 
-/** Cluster ms, and scenes between, within which the same thing happening again is the same scene. */
-const together = 3000;
-const between = 4;
+/** An event can join one of this many latest scenes, if it follows that scene within `maxGapMs` of cluster time. */
+const openScenes = 4;
+const maxGapMs = 3000;
 /** Cluster ms for which the last scene waits, so that it includes the owners' status updates. */
-const settling = 1000;
+const settlingMs = 1000;
 
 interface SceneAction extends Action {
   events: TraceEvent[];
-  /** Actions that repeat an earlier one for other pods, and that earlier action. */
-  again?: SceneAction[];
-  before?: SceneAction;
+  /** The actions merged into this scene, each of which repeats an earlier one for other pods. */
+  repetitions?: SceneAction[];
+  /** The earlier action that the last repetition repeats. */
+  original?: SceneAction;
 }
 
 /** The scenes of a stretch of the log, in order of revision. */
 export function scenesOf(events: readonly TraceEvent[], log: TraceLog): Scene[] {
   const index = new CommitIndex(log);
-  const actions = folded(grouped(events));
-  const effects = actions
-    .flatMap((action) => action.events)
-    .concat(events.filter(writesEmptySlice))
-    .flatMap((event) => index.effectsOf(event).map((commit) => ({ event, commit })));
+  const actions = mergeRepetitions(groupIntoActions(events));
+  const visible = [...actions.flatMap((action) => action.events), ...events.filter(writesEmptySlice)];
+  const effects = visible.flatMap((event) => index.effectsOf(event).map((commit) => ({ event, commit })));
+
   const pinned = actions
     .flatMap((action) => (action.key === 'you' ? splitAtReaction(action, effects) : action))
     .map((action) => ({ action, ...pin(action, index) }))
     .sort((a, b) => a.revision - b.revision);
   const last = pinned.at(-1);
   if (last && last.action.key !== 'you') {
-    last.time = Math.max(last.time, Math.min(last.time + settling, events.at(-1)?.time ?? 0));
+    const settled = Math.min(last.time + settlingMs, events.at(-1)?.time ?? 0);
+    last.time = Math.max(last.time, settled);
     last.revision = Math.max(last.revision, index.revisionAt(last.time));
   }
-  let [from, time, unseen] = [0, 0, effects];
+
+  let from = 0;
+  let time = 0;
+  let unseen = effects;
   return pinned.map(({ action, revision, time: completed }) => {
     from = Math.max(from, action.events[0]?.time ?? 0);
     time = Math.max(time, completed);
     // A status report is not in the span of what it reports, so views could not find it themselves.
-    const reports = action.events.flatMap((event) =>
-      event.gate === 'container' || event.gate === 'probe' ? index.effectsOf(event) : [],
-    );
+    const reported = action.events.filter(({ gate }) => gate === 'container' || gate === 'probe');
+    const reports = reported.flatMap((event) => index.effectsOf(event));
     const own = new Set(action.events);
     const early = unseen.filter(({ event, commit }) => revisionOf(commit) <= revision && !own.has(event));
     unseen = unseen.filter(({ commit }) => revisionOf(commit) > revision);
@@ -92,12 +96,12 @@ interface Effect {
 
 /** The revision and time at which an action is complete. */
 function pin({ events }: SceneAction, index: CommitIndex): { revision: number; time: number } {
-  // The reconcile that creates a ReplicaSet then scales down the old one, by when the new pods may already exist.
-  const commits = events.flatMap((event) =>
-    index
-      .effectsOf(event)
-      .filter((commit) => !intentOf(event, 'createReplicaSet') || isWriteOf(commit, 'create', 'ReplicaSet')),
-  );
+  const commits = events.flatMap((event) => {
+    const effects = index.effectsOf(event);
+    if (!intentOf(event, 'createReplicaSet')) return effects;
+    // The reconcile that creates a ReplicaSet then scales down the old one, by when the new pods may already exist.
+    return effects.filter((commit) => isWriteOf(commit, 'create', 'ReplicaSet'));
+  });
   const all = [...events, ...commits];
   const time = all.reduce((latest, event) => Math.max(latest, event.time), 0);
   // Without a write, as when kube-proxy syncs, only the time places it.
@@ -111,17 +115,16 @@ function splitAtReaction({ key, events }: SceneAction, effects: readonly Effect[
   const reaction = effects
     .filter(({ commit }) => !isYours(commit) && revisionOf(commit) > first)
     .reduce((earliest, { commit }) => Math.min(earliest, revisionOf(commit)), Number.POSITIVE_INFINITY);
-  return [
-    events.filter((event) => revisionOf(event) < reaction),
-    events.filter((event) => revisionOf(event) > reaction),
-  ]
-    .filter((part) => part.length > 0)
-    .map((part) => ({ key, events: part }));
+  const before = events.filter((event) => revisionOf(event) < reaction);
+  const after = events.filter((event) => revisionOf(event) > reaction);
+  return [before, after].filter((part) => part.length > 0).map((part) => ({ key, events: part }));
 }
 
 function captionOf(action: SceneAction, log: TraceLog): string {
-  if (action.key === 'you') return yours(action.events);
-  return action.again ? same(action.again, action.before, log) : describeAction(action, log);
+  if (action.key === 'you') return describeUserWrites(action.events);
+  return action.repetitions
+    ? describeRepetitions(action.repetitions, action.original, log)
+    : describeAction(action, log);
 }
 
 function changeOf({ event, commit }: Effect): string {
@@ -161,65 +164,84 @@ function withoutEarlySyncs(events: readonly TraceEvent[]): TraceEvent[] {
   return retained.reverse();
 }
 
-function grouped(events: readonly TraceEvent[]): SceneAction[] {
-  const found: SceneAction[] = [];
-  for (const event of withoutEarlySyncs(events.filter(isScene).sort((a, b) => sortTime(a) - sortTime(b)))) {
-    const near = found.slice(-between).reverse();
-    const same = isYours(event) ? near.find(({ key }) => key === 'you') : findAction(event, near);
-    if (same && event.time - (same.events.at(-1)?.time ?? 0) < together) same.events.push(event);
-    else found.push({ key: isYours(event) ? 'you' : (candidateActions(event).at(-1)?.key ?? ''), events: [event] });
+function groupIntoActions(events: readonly TraceEvent[]): SceneAction[] {
+  const sorted = events.filter(isScene).sort((a, b) => sortTime(a) - sortTime(b));
+  const actions: SceneAction[] = [];
+  for (const event of withoutEarlySyncs(sorted)) {
+    const recent = actions.slice(-openScenes).reverse();
+    const action = isYours(event) ? recent.find(({ key }) => key === 'you') : findAction(event, recent);
+    const lastTime = action?.events.at(-1)?.time ?? 0;
+    if (action && event.time - lastTime < maxGapMs) {
+      action.events.push(event);
+    } else {
+      const key = isYours(event) ? 'you' : (candidateActions(event).at(-1)?.key ?? '');
+      actions.push({ key, events: [event] });
+    }
   }
-  return found;
+  return actions;
 }
 
-/** The lifecycle stage of an action, ignoring its ReplicaSet; '' for actions that are never merged. */
-const stageOf = ({ key }: Action): string =>
-  /^(create|delete|scale|place|start|stop|probe|slices|end|orphan|unstarted) /.test(key)
-    ? key.replace(/-[bcdfghjklmnpqrstvwxz2456789]{7,10}\b/, '')
-    : (/^sync\b/.exec(key)?.[0] ?? '');
+const podStageKey = /^(create|delete|scale|place|start|stop|probe|slices|end|orphan|unstarted) /;
+const podTemplateHash = /-[bcdfghjklmnpqrstvwxz2456789]{7,10}\b/;
+
+/** The lifecycle stage of an action, ignoring its ReplicaSet. Actions without one are never merged. */
+function stageOf({ key }: Action): string | undefined {
+  if (podStageKey.test(key)) return key.replace(podTemplateHash, '');
+  return key.startsWith('sync ') ? 'sync' : undefined;
+}
 
 /** Merges stages that repeat since the user's last action into one final scene. */
-function folded(actions: readonly SceneAction[]): SceneAction[] {
+function mergeRepetitions(actions: readonly SceneAction[]): SceneAction[] {
   const result: SceneAction[] = [];
-  const seen = new Map<string, SceneAction>();
-  let again: SceneAction | undefined;
+  const firstOfStage = new Map<string, SceneAction>();
+  let merged: SceneAction | undefined;
   for (const action of actions) {
-    const stage = stageOf(action);
     if (action.key === 'you') {
-      seen.clear();
-      again = undefined;
+      firstOfStage.clear();
+      merged = undefined;
     }
-    const first = seen.get(stage);
-    if (!stage || !first) {
-      seen.set(stage, action);
+
+    const stage = stageOf(action);
+    const original = stage ? firstOfStage.get(stage) : undefined;
+    if (!original) {
+      if (stage) firstOfStage.set(stage, action);
       result.push(action);
       continue;
     }
-    if (again) result.splice(result.lastIndexOf(again), 1);
-    again ??= { key: 'again', events: [], again: [] };
-    for (const event of action.events) again.events.push(event);
-    again.again?.push(action);
-    again.before = first;
-    result.push(again);
+
+    // The merged scene moves to the position of its latest repetition.
+    if (merged) result.splice(result.lastIndexOf(merged), 1);
+    merged ??= { key: 'again', events: [], repetitions: [] };
+    for (const event of action.events) merged.events.push(event);
+    merged.repetitions?.push(action);
+    merged.original = original;
+    result.push(merged);
   }
   return result;
 }
 
 /** "The other pods follow the same steps: 2 more run now, and 2 were stopped." */
-function same(actions: readonly SceneAction[], before: SceneAction | undefined, log?: TraceLog): string {
+function describeRepetitions(
+  actions: readonly SceneAction[],
+  original: SceneAction | undefined,
+  log?: TraceLog,
+): string {
   const last = actions.at(-1) as SceneAction;
   const events = actions.flatMap((action) => action.events);
-  const pods = (fits: (event: TraceEvent) => boolean) =>
+  const countPods = (fits: (event: TraceEvent) => boolean) =>
     new Set(events.filter(fits).map(({ subject }) => subject?.name)).size;
-  const started = pods((event) => intentOf(event, 'containerStarted') !== undefined);
-  const stopped = pods(isForDeletedPod);
+  const started = countPods((event) => intentOf(event, 'containerStarted') !== undefined);
+  const stopped = countPods(isForDeletedPod);
   if (started + stopped === 0 || actions.every((action) => stageOf(action) === stageOf(last))) {
-    const similar = [...(before ? [before] : []), ...actions].filter(({ key }) => key === last.key);
+    const all = original ? [original, ...actions] : actions;
+    const similar = all.filter(({ key }) => key === last.key);
     return describeAction({ key: last.key, events: similar.flatMap((action) => action.events) }, log);
   }
-  const [run, were] = [started === 1 ? 'runs' : 'run', stopped === 1 ? 'was' : 'were'];
-  const changes = [started > 0 && `${started} more ${run} now`, stopped > 0 && `${stopped} ${were} stopped`];
-  return `The other pods follow the same steps: ${changes.filter(Boolean).join(', and ')}.`;
+
+  const changes: string[] = [];
+  if (started > 0) changes.push(started === 1 ? '1 more runs now' : `${started} more run now`);
+  if (stopped > 0) changes.push(stopped === 1 ? '1 was stopped' : `${stopped} were stopped`);
+  return `The other pods follow the same steps: ${changes.join(', and ')}.`;
 }
 
 /** Whether a user who watches from outside would call it a step. */
@@ -237,8 +259,9 @@ function isScene(event: TraceEvent): boolean {
 }
 
 /** "You created Deployment web and Service web." */
-function yours(events: readonly TraceEvent[]): string {
+function describeUserWrites(events: readonly TraceEvent[]): string {
   const byVerb = [...groupBy(events, describeWriteVerb)];
   const objectsOf = (writes: readonly TraceEvent[]) => [...new Set(writes.map(({ subject }) => objectOf(subject)))];
-  return `You ${formatList(byVerb.map(([verb, writes]) => `${verb} ${formatList(objectsOf(writes))}`))}.`;
+  const parts = byVerb.map(([verb, writes]) => `${verb} ${formatList(objectsOf(writes))}`);
+  return `You ${formatList(parts)}.`;
 }

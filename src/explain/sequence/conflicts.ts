@@ -18,42 +18,59 @@ export interface Conflict {
 export function findConflicts(index: TraceIndex): Conflict[] {
   const stale = [...index.requests.values()].filter(isStale);
   if (stale.length === 0) return [];
-  const requeued = new Map<string | undefined, TraceEvent[]>();
-  for (const events of index.steps.values())
-    for (const cause of events[0]?.causes ?? []) if ('spanId' in cause) requeued.set(cause.spanId, events);
+
+  const stepsByCause = new Map<string | undefined, TraceEvent[]>();
+  for (const events of index.steps.values()) {
+    for (const cause of events[0]?.causes ?? []) {
+      if ('spanId' in cause) stepsByCause.set(cause.spanId, events);
+    }
+  }
+
   return stale.map((rejected) => {
-    const { facts, response, first, subresource } = rejected;
-    const others = index.requestsByObject.get(objectKey(rejected.object)) ?? [];
-    const client = clientOf(index, rejected).id;
-    const overwrote = others.find((other) => Number(revisionWritten(other)) > Number(facts.precondition));
-    const stored = index.requestByRevision.get(facts.stored ?? '');
-    const isOlder = Number(facts.precondition) < Number(facts.stored);
-    const retry = others.find(
-      (other) =>
-        other.first.seq > (response?.seq ?? 0) &&
-        other.facts.method === facts.method &&
-        other.subresource === subresource &&
-        clientOf(index, other).id === client,
-    );
-    // A write after the requeued reconcile has another reason.
-    const next = requeued.get(first.parentSpanId);
-    const isRetry = retry && (!next?.[0] || (index.senderOf(retry)[0]?.seq ?? 0) <= next[0].seq);
-    return {
-      rejected,
-      competing: isOlder && stored ? [...new Set([overwrote ?? stored, stored])] : [],
-      retry: isRetry ? retry : undefined,
-      requeued: isRetry ? undefined : next,
-    };
+    const requeued = stepsByCause.get(rejected.first.parentSpanId);
+    const retry = findRetry(index, rejected, requeued?.[0]);
+    return { rejected, competing: findCompeting(index, rejected), retry, requeued: retry ? undefined : requeued };
   });
+}
+
+function findCompeting(index: TraceIndex, { object, facts }: ApiRequest): ApiRequest[] {
+  const sentVersion = Number(facts.precondition);
+  const isOutdated = sentVersion < Number(facts.stored);
+  const latest = index.requestByRevision.get(facts.stored ?? '');
+  if (!isOutdated || !latest) return [];
+
+  const requests = index.requestsByObject.get(objectKey(object));
+  const first = requests?.find((other) => Number(revisionWritten(other)) > sentVersion);
+  return first && first !== latest ? [first, latest] : [latest];
+}
+
+function findRetry(index: TraceIndex, rejected: ApiRequest, requeued: TraceEvent | undefined): ApiRequest | undefined {
+  const client = clientOf(index, rejected).id;
+  const rejectedAt = rejected.response?.seq ?? 0;
+  const requests = index.requestsByObject.get(objectKey(rejected.object));
+  const next = requests?.find(
+    (other) =>
+      other.first.seq > rejectedAt &&
+      other.facts.method === rejected.facts.method &&
+      other.subresource === rejected.subresource &&
+      clientOf(index, other).id === client,
+  );
+  if (!next || !requeued) return next;
+
+  // A write after the requeued reconcile has another reason.
+  const senderStart = index.senderOf(next)[0]?.seq ?? 0;
+  return senderStart <= requeued.seq ? next : undefined;
 }
 
 /** The conflicts in which a request that matches takes part, with the earlier and later attempts of the same client. */
 export function conflictsInvolving(all: readonly Conflict[], matches: (request: ApiRequest) => boolean): Conflict[] {
   const attempts = new Set<ApiRequest>();
+  // The forward pass finds later attempts, and the backward pass earlier ones.
   for (const { rejected, competing, retry } of [...all, ...all.toReversed()]) {
     const own = retry ? [rejected, retry] : [rejected];
-    if (competing.some(matches) || own.some((each) => attempts.has(each) || matches(each)))
-      for (const each of own) attempts.add(each);
+    const isInvolved = competing.some(matches) || own.some((each) => attempts.has(each) || matches(each));
+    if (!isInvolved) continue;
+    for (const each of own) attempts.add(each);
   }
   return all.filter(({ rejected }) => attempts.has(rejected));
 }

@@ -29,40 +29,68 @@ export function fold(
   groups: readonly Group[],
   keeps: (row: Row) => boolean,
 ): Row[] {
-  const retained = new Set([...rows.filter(keeps), ...groups.flatMap((group) => (group.pinned ? group.rows : []))]);
-  const triggers = new Set(groups.flatMap((group) => (group.rows.length > 1 ? group.rows.filter(isWatchRow) : [])));
-  const firstPods = new Map<string, string | undefined>();
-  /** The first row of each request, by span. Its other rows are kept or folded with it. */
-  const openings = new Map<string | undefined, Row>();
+  const openings = openingRows(rows);
+  /** The row with which a row is kept or folded: the first of its request, or else the row itself. */
   const leadOf = (row: Row) => {
     const opening = openings.get(row.event.spanId);
     return opening && opening.object === row.object ? opening : row;
   };
-  const shapes = new Map<Row, string>();
+
+  const pinned = groups.filter((group) => group.pinned).flatMap((group) => group.rows);
+  const retained = new Set([...rows.filter(keeps), ...pinned]);
   for (const row of rows) {
-    if (isPodRow(row) && !firstPods.has(ownerOf(row))) firstPods.set(ownerOf(row), row.object?.name);
-    if (isServerEvent(row.event) && !openings.has(row.event.spanId)) openings.set(row.event.spanId, row);
     if (retained.has(row)) retained.add(leadOf(row));
-    if (leadOf(row) === row && !row.tag && !triggers.has(row)) shapes.set(row, shapeOf(row));
   }
 
-  const isFollowed = (row: Row) => isPodRow(row) && firstPods.get(ownerOf(row)) === row.object?.name;
-  const examples = new Map<string | undefined, Row>();
-  for (const row of [...rows.filter(isFollowed), ...rows]) {
-    if (!shapes.has(row) || examples.has(shapes.get(row))) continue;
-    examples.set(shapes.get(row), row);
-    retained.add(row);
+  const triggers = new Set(groups.flatMap(triggersOf));
+  const shapes = new Map<Row, string>();
+  for (const row of rows) {
+    if (leadOf(row) === row && !row.tag && !triggers.has(row)) shapes.set(row, shapeOf(row));
   }
+  const examples = chooseExamples(rows, shapes);
+  for (const example of examples.values()) retained.add(example);
+
   // Keep the direct causes of what remains. Keeping their causes too would unfold everything.
-  for (const group of groups.filter((each) => each.rows.some((row) => retained.has(row))))
-    for (const row of group.rows.filter(isWatchRow)) {
-      retained.add(row);
-      const write = openings.get(index.requestByRevision.get(row.object?.resourceVersion ?? '')?.first.spanId);
-      if (write) retained.add(write);
-    }
+  const shownGroups = groups.filter((group) => group.rows.some((row) => retained.has(row)));
+  for (const watch of shownGroups.flatMap((group) => group.rows.filter(isWatchRow))) {
+    retained.add(watch);
+    const request = index.requestByRevision.get(watch.object?.resourceVersion ?? '');
+    const write = openings.get(request?.first.spanId);
+    if (write) retained.add(write);
+  }
+
   for (const [row, shape] of shapes) {
     const example = examples.get(shape);
     if (example && !retained.has(row)) example.similar = (example.similar ?? 0) + 1;
   }
   return rows.filter((row) => retained.has(leadOf(row)));
+}
+
+/** The watch events that caused the other rows of a group. */
+const triggersOf = ({ rows }: Group): Row[] => (rows.length > 1 ? rows.filter(isWatchRow) : []);
+
+/** The first row of each request, by span ID. */
+function openingRows(rows: readonly Row[]): Map<string | undefined, Row> {
+  const openings = new Map<string | undefined, Row>();
+  for (const row of rows) {
+    if (isServerEvent(row.event) && !openings.has(row.event.spanId)) openings.set(row.event.spanId, row);
+  }
+  return openings;
+}
+
+/** Chooses one row of each shape, preferring the rows about each owner's first pod. */
+function chooseExamples(rows: readonly Row[], shapes: ReadonlyMap<Row, string>): Map<string, Row> {
+  const podRows = rows.filter(isPodRow);
+  const firstPods = new Map<string, string | undefined>();
+  for (const row of podRows) {
+    if (!firstPods.has(ownerOf(row))) firstPods.set(ownerOf(row), row.object?.name);
+  }
+  const preferred = podRows.filter((row) => firstPods.get(ownerOf(row)) === row.object?.name);
+
+  const examples = new Map<string, Row>();
+  for (const row of [...preferred, ...rows]) {
+    const shape = shapes.get(row);
+    if (shape !== undefined && !examples.has(shape)) examples.set(shape, row);
+  }
+  return examples;
 }

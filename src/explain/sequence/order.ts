@@ -23,13 +23,16 @@ function prerequisites(index: TraceIndex, rows: readonly Row[]): Map<Row, Row[]>
       return [byEvent.get(source?.write), byEvent.get(source?.commit)];
     }
     // A key is requeued only after its request has failed.
-    if (!isServerEvent(event))
-      return (event.causes ?? []).map((cause) => ('spanId' in cause ? failures.get(cause.spanId) : undefined));
+    if (!isServerEvent(event)) {
+      const spans = (event.causes ?? []).filter((cause) => 'spanId' in cause);
+      return spans.map(({ spanId }) => failures.get(spanId));
+    }
+
     const [first, ...rest] = index.steps.get(event.parentSpanId ?? '') ?? [];
     // A reconcile may read before it decides, and decide again between writes.
     const isWrite = index.requests.get(event.spanId)?.facts.method !== 'GET';
-    const sender =
-      rest.findLast((step, i) => isWrite && (i === 0 || step.gate === 'bind' || step.time < event.time)) ?? first;
+    const lastDecision = rest.findLast((step, i) => i === 0 || step.gate === 'bind' || step.time < event.time);
+    const sender = isWrite && lastDecision ? lastDecision : first;
     return sender ? [lastRowUpTo(sender)] : [];
   }
 
@@ -51,9 +54,11 @@ function groupByProcess(rows: readonly Row[]): Map<string, Row[]> {
 export function inCausalOrder(index: TraceIndex, rows: readonly Row[]): Row[] {
   const arrived = rows.toSorted((a, b) => a.event.seq - b.event.seq);
   const required = prerequisites(index, arrived);
+  // Each process has a stack, with its earliest row on top.
   const stacks = [...groupByProcess(arrived.toReversed()).values()];
   const placed = new Set<Row>();
   const awaited = (row: Row) => required.get(row)?.find((other) => !placed.has(other));
+
   while (placed.size < arrived.length) {
     const heads: Row[] = [];
     let next: Row | undefined;
@@ -62,11 +67,14 @@ export function inCausalOrder(index: TraceIndex, rows: readonly Row[]): Row[] {
       const head = stack.at(-1);
       if (!head) continue;
       heads.push(head);
-      if ((!next || head.event.seq < next.event.seq) && !awaited(head)) next = head;
+      const isEarliest = !next || head.event.seq < next.event.seq;
+      if (isEarliest && !awaited(head)) next = head;
     }
     // etcd's watch can overtake its response, so the API server may record a commit after requests that it caused.
     next ??= heads.map(awaited).find((row) => row?.event.gate === 'committed');
-    placed.add(next ?? heads.find(({ event }) => isServerEvent(event)) ?? (heads[0] as Row));
+    // Any other cycle is broken at the API server, if possible.
+    next ??= heads.find(({ event }) => isServerEvent(event));
+    placed.add(next ?? (heads[0] as Row));
   }
   return [...placed];
 }

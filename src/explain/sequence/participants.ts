@@ -23,9 +23,10 @@ export function participant(role: Participant['role'], name: string, caption = '
 export const etcd = participant('etcd', 'etcd');
 export const apiServer = participant('server', 'API server');
 
+/** The last word of the title becomes the caption. */
 function controller(title: string): Participant {
-  const [, name = title, caption] = /^(.+) (\S+)$/.exec(title) ?? [];
-  return participant('controller', name, caption);
+  const { name, caption } = /^(?<name>.+) (?<caption>\S+)$/.exec(title)?.groups ?? {};
+  return participant('controller', name ?? title, caption);
 }
 
 export function actorOf(event: TraceEvent): Participant {
@@ -43,6 +44,9 @@ export function actorOf(event: TraceEvent): Participant {
   return isKubelet ? participant('kubelet', 'kubelet', component) : controller(component);
 }
 
+/** The product name at the start of a User-Agent header, unless it is a browser's. */
+const programName = /^(?!Mozilla)[\w.-]+/;
+
 export function clientOf(index: TraceIndex, request: ApiRequest): Participant {
   const [step] = index.senderOf(request);
   if (step) return actorOf(step);
@@ -50,9 +54,12 @@ export function clientOf(index: TraceIndex, request: ApiRequest): Participant {
   if (user.startsWith('system:node:')) return participant('kubelet', 'kubelet', describeUser(user));
   if (user === 'system:kube-scheduler') return participant('scheduler', 'scheduler');
   if (!isInteractive(request)) return controller(describeUser(user).replace(/^the /, ''));
-  const program = /^(?!Mozilla)[\w.-]+/.exec(facts.userAgent ?? '')?.[0] ?? 'browser';
+
+  const program = programName.exec(facts.userAgent ?? '')?.[0] ?? 'browser';
   const { fieldManager = program } = facts;
   // A field manager that the user chose tells concurrent clients apart.
   if (!fieldManager.startsWith(program)) return participant('user', fieldManager, program);
-  return participant('user', user === 'kubernetes-admin' ? 'You' : (user.split(':').at(-1) ?? user), program);
+  if (user === 'kubernetes-admin') return participant('user', 'You', program);
+  const shortName = user.split(':').at(-1) ?? user;
+  return participant('user', shortName, program);
 }

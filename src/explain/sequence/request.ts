@@ -103,4 +103,4 @@ export const revisionWritten = (request: ApiRequest): string | undefined =>
   ownTransactions(request).at(-1)?.commit?.subject?.resourceVersion;
 
 export const revisionsCited = ({ causes = [] }: TraceEvent): string[] =>
-  causes.flatMap((cause) => ('resourceVersion' in cause ? cause.resourceVersion : []));
+  causes.filter((cause) => 'resourceVersion' in cause).map((cause) => cause.resourceVersion);

@@ -48,20 +48,28 @@ export interface Row {
   delay?: number;
 }
 
+const maxNameLength = 32;
+
 function nameOf({ kind, name }: ObjectReference): string {
   const short = withShortIds(kind === 'Event' ? name.replace(/\.[0-9a-f]+$/, '') : name);
-  return `${kind} ${short.length > 32 ? `${short.slice(0, 17)}…${short.slice(-14)}` : short}`.trim();
+  const abbreviated = short.length > maxNameLength ? `${short.slice(0, 17)}…${short.slice(-14)}` : short;
+  return `${kind} ${abbreviated}`.trim();
 }
 
 const rv = (revision: string | undefined) => (revision ? `rv ${revision}` : '');
-const withDetails = (text: string, ...details: unknown[]) =>
-  details.some(Boolean) ? `${text} (${details.filter(Boolean).join(', ')})` : text;
+
+/** Appends the non-empty details in parentheses. */
+function withDetails(text: string, ...details: string[]): string {
+  const present = details.filter((detail) => detail !== '');
+  return present.length > 0 ? `${text} (${present.join(', ')})` : text;
+}
 
 export const changesOf = (request: ApiRequest): string[] => ownTransactions(request)[0]?.write.detail?.changes ?? [];
 
 function listedText({ count, names }: { count: number; names: string[] }): string {
   if (count === 0) return 'no items';
-  return `${pluralize(count, 'item')}: ${withShortIds(names.join(', '))}${count > names.length ? ', …' : ''}`;
+  const ellipsis = count > names.length ? ', …' : '';
+  return `${pluralize(count, 'item')}: ${withShortIds(names.join(', '))}${ellipsis}`;
 }
 
 function responseText(request: ApiRequest): string {
@@ -70,13 +78,16 @@ function responseText(request: ApiRequest): string {
   if (isStale(request)) return `${text} (sent rv ${facts.precondition}, stored rv ${facts.stored})`;
   if (hasFailed(request)) return facts.message ? `${text}: ${facts.message}` : text;
   if (facts.listed) return withDetails(text, listedText(facts.listed));
-  return withDetails(text, facts.method === 'GET' ? rv(facts.returned) : rv(revisionWritten(request)) || 'no change');
+  if (facts.method === 'GET') return withDetails(text, rv(facts.returned));
+  return withDetails(text, rv(revisionWritten(request)) || 'no change');
 }
 
 function transactionText({ write, commit }: Transaction, withResponse: boolean): string {
   const operation = write.detail?.removes ? 'delete' : 'put';
-  if (commit && !withResponse)
-    return `${operation === 'put' ? 'commit' : operation} ${rv(commit.subject?.resourceVersion)}`;
+  if (commit && !withResponse) {
+    const result = operation === 'put' ? 'commit' : 'delete';
+    return `${result} ${rv(commit.subject?.resourceVersion)}`;
+  }
   const [expected] = revisionsCited(write);
   return `${operation} if ${rv(expected) || 'absent'}`;
 }
@@ -85,7 +96,8 @@ function transactionText({ write, commit }: Transaction, withResponse: boolean):
 export function requestRows(request: ApiRequest, client: Participant, withResponse: boolean): Row[] {
   const { first, facts, subresource, transactions, response } = request;
   const object = request.object.kind ? request.object : { kind: facts.kind ?? '', name: '' };
-  const target = `${facts.method} ${nameOf(object)}${subresource && `/${subresource}`}`;
+  const path = subresource ? `${nameOf(object)}/${subresource}` : nameOf(object);
+  const target = `${facts.method} ${path}`;
   const text = withDetails(target, rv(facts.precondition), ...changesOf(request));
   const gist = object.kind === 'Pod' && subresource !== 'binding' ? text : target;
   const rows: Row[] = [];
@@ -94,11 +106,15 @@ export function requestRows(request: ApiRequest, client: Participant, withRespon
     rows.push(row);
     return row;
   };
+
   // The API server's own controllers write without a request.
-  const opening =
-    facts.method && addRow('request', first, { type: 'request', from: client, to: apiServer, text, gist });
+  let opening: Row | undefined;
+  if (facts.method) opening = addRow('request', first, { type: 'request', from: client, to: apiServer, text, gist });
+
+  /** The row of etcd's response to the last transaction, which the response to the client shares. */
   let closing: Row | undefined;
   for (const [i, transaction] of transactions.entries()) {
+    closing = undefined;
     const { write, commit } = transaction;
     const { subject = object } = write;
     const isOwn = subject.kind === object.kind && subject.name === object.name;
@@ -112,19 +128,22 @@ export function requestRows(request: ApiRequest, client: Participant, withRespon
       const row = addRow('write', write, { type: 'note', from: apiServer, to: apiServer, text: nameOf(subject) });
       row.object = subject;
       row.messages.push(put);
-      closing = undefined;
       continue;
     }
     if (i === 0 && opening) opening.messages.push(put);
     else addRow('write', write, put);
-    // The server writes again, or responds with 409, only after a failed comparison.
-    const outcome = commit ?? transactions[i + 1]?.write ?? (request.status === 409 ? response : undefined);
-    const result = commit ? `commit ${rv(commit.subject?.resourceVersion)}` : 'compare failed';
-    closing =
-      outcome && (withResponse || !commit)
-        ? addRow('result', outcome, { type: 'response', from: etcd, to: apiServer, text: result, failed: !commit })
-        : undefined;
+
+    const result = { type: 'response', from: etcd, to: apiServer, failed: !commit } as const;
+    if (!commit) {
+      // The server writes again, or responds with 409, only after a failed comparison.
+      const conflict = request.status === 409 ? response : undefined;
+      const outcome = transactions[i + 1]?.write ?? conflict;
+      if (outcome) closing = addRow('result', outcome, { ...result, text: 'compare failed' });
+    } else if (withResponse) {
+      closing = addRow('result', commit, { ...result, text: `commit ${rv(commit.subject?.resourceVersion)}` });
+    }
   }
+
   if (response && withResponse) {
     const reply: Message = {
       type: 'response',
@@ -133,8 +152,9 @@ export function requestRows(request: ApiRequest, client: Participant, withRespon
       text: responseText(request),
       failed: hasFailed(request),
     };
-    closing?.messages.push(reply);
-    (closing ?? addRow('response', response, reply)).error = facts.message;
+    if (closing) closing.messages.push(reply);
+    else closing = addRow('response', response, reply);
+    closing.error = facts.message;
   }
   return rows;
 }
@@ -142,7 +162,7 @@ export function requestRows(request: ApiRequest, client: Participant, withRespon
 export function watchRow(event: EventAt<'watch event'>, to: Participant): Row {
   const { subject = { kind: '', name: '' }, saw } = event;
   const { type: change, count } = saw ?? {};
-  const items = typeof count === 'number' && pluralize(count, 'item');
+  const items = count === undefined ? '' : pluralize(count, 'item');
   const gist = `${change} ${nameOf(subject)}`;
   const text = withDetails(gist, rv(subject.resourceVersion), items);
   const type = subject.name ? 'watch' : 'response';
@@ -150,17 +170,20 @@ export function watchRow(event: EventAt<'watch event'>, to: Participant): Row {
 }
 
 function noteText(event: TraceEvent): string {
-  const { gate, component, subject, detail, intents: [intent] = [] } = event;
+  const { gate, component, subject, detail } = event;
+  const intent = event.intents?.[0];
   if (gate === 'dequeue') return detail?.key ? `start reconciling ${detail.key}` : `dequeue ${subject?.name}`;
   if (!intent) return 'nothing to do';
   if (intent.type === 'bind' && gate === 'schedule') return `filter and score: choose ${intent.node}`;
   if (intent.type === 'changeRole') return `${component} became ${intent.role} in term ${intent.term}`;
-  // An identity ends in a random suffix.
-  if ('identity' in intent)
-    return `${describeIntents({ intents: [{ ...intent, identity: intent.identity.replace(/_.*/, '') }] })}`;
+  if ('identity' in intent) {
+    // An identity ends in a random suffix.
+    const identity = intent.identity.replace(/_.*/, '');
+    return describeIntents({ intents: [{ ...intent, identity }] }) ?? '';
+  }
   if (intent.type === 'syncEndpointSlices') {
     const counts = Object.entries({ create: intent.create, update: intent.update, delete: intent.remove });
-    const changes = counts.flatMap(([verb, count]) => (count > 0 ? `${verb} ${count}` : []));
+    const changes = counts.filter(([, count]) => count > 0).map(([verb, count]) => `${verb} ${count}`);
     return `EndpointSlices: ${changes.join(', ') || 'no change'}`;
   }
   const text = withShortIds(`${describeIntents(event)}`).replaceAll(' default/', ' ');

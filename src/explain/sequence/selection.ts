@@ -3,7 +3,7 @@
 
 import { getOrInsert } from '../../lib/maps.ts';
 import { isDecision } from '../../trace/decisions.ts';
-import type { TraceEvent } from '../../trace/event.ts';
+import type { EventAt, TraceEvent } from '../../trace/event.ts';
 import { intentOf, isForEndpoints } from '../../trace/intents.ts';
 import { attribute, precedes } from './attribution.ts';
 import { type Conflict, conflictsInvolving, findConflicts, sourceOfVersion } from './conflicts.ts';
@@ -30,10 +30,12 @@ function isMainRequest(request: ApiRequest): boolean {
   if (isRead(request) || object.kind === 'Event' || object.kind === 'Endpoints') return false;
   if (hasFailed(request)) return status !== 404 && status !== 409;
   const changes = changesOf(request);
-  if (subresource !== 'status')
+  if (subresource !== 'status') {
     return request.transactions.length > 0 && !changes[0]?.startsWith('deployment.kubernetes.io/revision');
-  if (object.kind === 'Pod' && request.user.startsWith('system:node:'))
+  }
+  if (object.kind === 'Pod' && request.user.startsWith('system:node:')) {
     return changes.some((change) => /^(phase=|Ready=True)/.test(change));
+  }
   return changes.some((change) => /^(phase|Ready|Complete|Failed)=/.test(change));
 }
 
@@ -45,6 +47,8 @@ function isMainEvent(event: TraceEvent): boolean {
     ['container', 'probe', 'leader', 'raft', 'process', 'schedule failed'].includes(gate) && !intentOf(event, 'running')
   );
 }
+
+const involvesUser = ({ rejected, competing }: Conflict) => isInteractive(rejected) || competing.some(isInteractive);
 
 export class Selection {
   readonly conflicts: Conflict[];
@@ -63,38 +67,56 @@ export class Selection {
     this.#index = index;
     this.#detail = detail;
     this.#belongs = (spanId) => action === wholeTrace || actionOf(spanId) === action;
+
     const requests = [...index.requests.values()].filter(
       ({ first }) => !precedes(first, action) && this.#belongs(first.spanId),
     );
     this.conflicts = conflictsInvolving(findConflicts(index), ({ first }) => this.#belongs(first.spanId));
     // Controllers often conflict with each other, which is not the main story.
-    this.#addConflicts(
-      this.conflicts.filter(
-        ({ rejected, competing }) => detail !== 'main' || [rejected, ...competing].some(isInteractive),
-      ),
-    );
-    const events = [...required];
+    this.#addConflicts(detail === 'main' ? this.conflicts.filter(involvesUser) : this.conflicts);
+
+    let events = required;
     if (detail !== 'conflicts') {
       for (const request of action.requests) this.#addRead(request, clientOf(index, request));
-      for (const request of requests) if (detail === 'all' || isMainRequest(request)) this.#addRequest(request);
-      for (const [spanId, steps] of index.steps)
-        for (const event of steps)
-          if (
-            !precedes(event, action) &&
-            (detail === 'all' ? event.gate !== 'dequeue' : isMainEvent(event)) &&
-            this.#belongs(spanId)
-          )
-            events.push(event);
+      for (const request of requests) {
+        if (detail === 'all' || isMainRequest(request)) this.#addRequest(request);
+      }
+      events = [...required, ...this.#stepsOf(action)];
     }
-    for (const event of events) {
-      const request = index.requests.get(event.spanId);
-      if (request) this.#addRequest(request);
-      else if (event.gate !== 'watch event') this.#addNote(event);
+
+    for (const event of events) this.#addEvent(event);
+    if (detail !== 'conflicts') {
+      // Adding a trigger opens the step that caused it, which this loop then visits too.
+      for (const spanId of this.#open) this.#addTrigger(spanId);
     }
-    if (detail !== 'conflicts') for (const spanId of this.#open) this.#addTrigger(spanId);
+    this.#addRemainingWatchEvents(events);
+  }
+
+  /** The steps that follow from an action and are shown at this level of detail. */
+  #stepsOf(action: Action): TraceEvent[] {
+    const events: TraceEvent[] = [];
+    for (const [spanId, steps] of this.#index.steps) {
+      for (const event of steps) {
+        if (precedes(event, action)) continue;
+        const isShown = this.#detail === 'all' ? event.gate !== 'dequeue' : isMainEvent(event);
+        if (isShown && this.#belongs(spanId)) events.push(event);
+      }
+    }
+    return events;
+  }
+
+  #addEvent(event: TraceEvent): void {
+    const request = this.#index.requests.get(event.spanId);
+    if (request) this.#addRequest(request);
+    else if (event.gate !== 'watch event') this.#addNote(event);
+  }
+
+  /** Adds the watch events that are not yet drawn as the trigger of a step. */
+  #addRemainingWatchEvents(events: readonly TraceEvent[]): void {
     const drawn = new Set([...this.#rows.values()].map(({ event }) => event));
-    for (const event of events)
+    for (const event of events) {
       if (event.gate === 'watch event' && !drawn.has(event)) this.#add(event.spanId, watchRow(event, actorOf(event)));
+    }
   }
 
   get groups(): Group[] {
@@ -121,8 +143,8 @@ export class Selection {
     const byUser = isInteractive(request);
     const withResponse = tag !== undefined || byUser || hasFailed(request) || this.#detail === 'all';
     const pinned = tag !== undefined || (byUser && request.object.kind !== 'Pod');
-    for (const [i, row] of requestRows(request, client ?? clientOf(this.#index, request), withResponse).entries())
-      this.#add(parentSpanId, i === 0 ? { ...row, tag } : row, pinned);
+    const rows = requestRows(request, client ?? clientOf(this.#index, request), withResponse);
+    for (const [i, row] of rows.entries()) this.#add(parentSpanId, i === 0 ? { ...row, tag } : row, pinned);
     this.#open.add(parentSpanId);
   }
 
@@ -132,16 +154,21 @@ export class Selection {
     const source = sourceOfVersion(this.#index, write, (read) => this.#requests.has(read));
     const [step] = this.#index.senderOf(write);
     const watch = step && this.#index.watchEvent(step, write.facts.precondition ?? '');
-    if (source) this.#addRequest(source, tag, client);
-    else if (watch)
-      this.#add(step.spanId, { ...watchRow(watch, client), tag: tag === 'read again' ? 'cache updated' : tag }, true);
+    if (source) {
+      this.#addRequest(source, tag, client);
+    } else if (watch) {
+      const row = watchRow(watch, client);
+      row.tag = tag === 'read again' ? 'cache updated' : tag;
+      this.#add(step.spanId, row, true);
+    }
   }
 
   #addConflicts(conflicts: readonly Conflict[]): void {
     const index = this.#index;
     const add = (request: ApiRequest, tag: Row['tag'], client = clientOf(index, request)) => {
-      if (tag !== 'competing write' || isInteractive(request))
+      if (tag !== 'competing write' || isInteractive(request)) {
         this.#addRead(request, client, tag === 'retry' ? 'read again' : 'read');
+      }
       this.#addRequest(request, tag, client);
       // A reconcile keeps the version that was cached when it started, which explains a stale write after a newer
       // event.
@@ -154,13 +181,16 @@ export class Selection {
       const last = requeued.at(-1);
       if (last) this.#add(last.spanId, { ...noteRow(last), tag: 'retry' }, true);
     }
+
+    // A user who races against their own command gets a second lifeline for it.
     const isSingleRace = new Set(conflicts.map(({ competing }) => competing[0])).size === 1;
-    for (const { rejected, competing } of conflicts)
+    for (const { rejected, competing } of conflicts) {
       for (const request of competing) {
         const client = clientOf(index, request);
         const playsBoth = isSingleRace && client.role === 'user' && client.id === clientOf(index, rejected).id;
         add(request, 'competing write', playsBoth ? participant('user', client.name, 'other command') : client);
       }
+    }
   }
 
   #addTrigger(spanId: string): void {
@@ -168,11 +198,14 @@ export class Selection {
     const [step] = index.steps.get(spanId) ?? [];
     const hasRead = this.#groups.get(spanId)?.rows.some(({ event, tag }) => tag && event.gate === 'watch event');
     if (!step || (hasRead && this.#detail !== 'all')) return;
-    const triggers = revisionsCited(step).flatMap((revision) => {
+
+    const triggers: { request: ApiRequest; watch: EventAt<'watch event'> }[] = [];
+    for (const revision of revisionsCited(step)) {
       const request = index.requestByRevision.get(revision);
-      const watch = index.watchEvent(step, revision) ?? (request && index.listing(step, request.object.kind, revision));
-      return request && watch && this.#belongs(request.first.spanId) ? { request, watch } : [];
-    });
+      if (!request) continue;
+      const watch = index.watchEvent(step, revision) ?? index.listing(step, request.object.kind, revision);
+      if (watch && this.#belongs(request.first.spanId)) triggers.push({ request, watch });
+    }
     const main = triggers.findLast(({ request }) => this.#requests.has(request)) ?? triggers.at(-1);
     for (const trigger of triggers) {
       if (trigger !== main && this.#detail !== 'all') continue;

@@ -39,7 +39,8 @@ export function locate(index: TraceIndex, event: UnplacedEvent & { seq?: number 
   if (event.seq !== undefined) return [event as TraceEvent];
   const events =
     index.steps.get(event.spanId) ?? index.requests.get(event.spanId)?.transactions.map(({ write }) => write);
-  return events?.filter((each) => each.gate === event.gate && isSameStep(each, event)).slice(-1) ?? [];
+  const indexed = events?.findLast((each) => each.gate === event.gate && isSameStep(each, event));
+  return indexed ? [indexed] : [];
 }
 
 /** The row that stands for an event. A request's commit and response may have no row of their own. */
@@ -49,8 +50,9 @@ export const rowOf = (rows: readonly Row[], { seq, spanId }: TraceEvent): Row | 
 export function buildSequence(index: TraceIndex, action: Action, options: SequenceOptions = {}): Sequence {
   const { detail = 'main', foldBefore = Number.POSITIVE_INFINITY, inNamespace = () => true } = options;
   const required = (options.required ?? []).flatMap((event) => locate(index, event));
-  const waiting = new Set((options.waiting ?? []).flatMap((event) => locate(index, event)));
+  const waiting = (options.waiting ?? []).flatMap((event) => locate(index, event));
   const requiredSpans = new Set(required.map(({ spanId }) => spanId));
+
   const { groups, conflicts } = new Selection(index, action, detail, required);
   const all = groups.flatMap((group) => group.rows);
   const inScope = all.filter(
@@ -61,16 +63,14 @@ export function buildSequence(index: TraceIndex, action: Action, options: Sequen
       index.actionBySpan.has(event.spanId) ||
       requiredSpans.has(event.spanId),
   );
+
   let rows = inCausalOrder(index, inScope);
-  if (foldBefore > 0)
+  if (foldBefore > 0) {
     rows = fold(index, rows, groups, ({ event }) => event.seq >= foldBefore || requiredSpans.has(event.spanId));
-  // Of several rows at one event, only the last has not happened yet.
-  for (const row of rows.toReversed()) row.pending = waiting.delete(row.event);
-  let latest = rows[0]?.event.time ?? 0;
-  for (const row of rows) {
-    if (row.event.time - latest >= longDelay) row.delay = row.event.time - latest;
-    latest = Math.max(latest, row.event.time);
   }
+  markPending(rows, waiting);
+  markDelays(rows);
+
   const participants = assignLifelines(rows);
   return {
     title: actionTitle(action),
@@ -79,6 +79,24 @@ export function buildSequence(index: TraceIndex, action: Action, options: Sequen
     conflicts: conflicts.length,
     filtered: all.length - inScope.length,
   };
+}
+
+/** If a waiting event has several rows, only the last has not happened yet. */
+function markPending(rows: readonly Row[], waiting: readonly TraceEvent[]): void {
+  const unmarked = new Set(waiting);
+  for (const row of rows.toReversed()) {
+    row.pending = unmarked.has(row.event);
+    unmarked.delete(row.event);
+  }
+}
+
+function markDelays(rows: readonly Row[]): void {
+  let latest = rows[0]?.event.time ?? 0;
+  for (const row of rows) {
+    const delay = row.event.time - latest;
+    if (delay >= longDelay) row.delay = delay;
+    latest = Math.max(latest, row.event.time);
+  }
 }
 
 /** Lists the participants. Beyond the first few nodes, messages are moved to a shared lifeline. */
@@ -98,6 +116,6 @@ function assignLifelines(rows: readonly Row[]): Participant[] {
     message.to = lifelineOf(message.to);
   }
   // With etcd on one side of the API server and all clients on the other, no arrow passes it.
-  const rank = ({ role }: Participant) => Number(role !== 'etcd' && role !== 'server' && role !== 'user');
+  const rank = ({ role }: Participant) => (role === 'etcd' || role === 'server' || role === 'user' ? 0 : 1);
   return [...lifelines.values()].sort((a, b) => rank(a) - rank(b));
 }

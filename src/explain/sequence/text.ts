@@ -6,19 +6,25 @@ import type { Message, Row } from './rows.ts';
 import type { Sequence } from './sequence.ts';
 
 /** "pending", "retry", "12 s later", "+4 similar". */
-export const remarksOf = ({ pending, tag, delay, similar }: Row): string =>
-  [pending && 'pending', tag, delay && `${formatDuration(delay)} later`, similar && `+${similar} similar`]
-    .filter(Boolean)
-    .join(', ');
+export function remarksOf({ pending, tag, delay, similar }: Row): string {
+  const remarks: string[] = [];
+  if (pending) remarks.push('pending');
+  if (tag) remarks.push(tag);
+  if (delay) remarks.push(`${formatDuration(delay)} later`);
+  if (similar) remarks.push(`+${similar} similar`);
+  return remarks.join(', ');
+}
 
-const withNotes = (text: string, row: Row) => (remarksOf(row) ? `${text} [${remarksOf(row)}]` : text);
+const withRemarks = (text: string, row: Row) => (remarksOf(row) ? `${text} [${remarksOf(row)}]` : text);
 export const labelOf = ({ type, text }: Message): string => (type === 'watch' ? `watch ${text}` : text);
 
 export function describeRow(row: Row): string {
-  const parts = row.messages.map(
-    (message) => `${message.from.id}${message.type === 'note' ? '' : ` to ${message.to.id}`}: ${labelOf(message)}`,
-  );
-  return withNotes(parts.join('; '), row);
+  const parts = row.messages.map((message) => {
+    const { type, from, to } = message;
+    const route = type === 'note' ? from.id : `${from.id} to ${to.id}`;
+    return `${route}: ${labelOf(message)}`;
+  });
+  return withRemarks(parts.join('; '), row);
 }
 
 /** Mermaid's entity codes keep everything else from being read as syntax, a directive, HTML or a formula. */
@@ -29,18 +35,23 @@ const arrows = { request: '->>', response: '-->>', watch: '-)' };
 
 export function toMermaid({ title, participants, rows }: Sequence): string {
   const alias = ({ id, role }: Participant) => `${role}${participants.findIndex((each) => each.id === id)}`;
-  const lines = [
-    `accTitle: ${escapeMermaid(title)}`,
-    ...participants.map((each) => `participant ${alias(each)} as ${escapeMermaid(each.id)}`),
-    ...rows.flatMap((row) =>
-      row.messages.map((message, i) => {
-        const { type, from, to, failed } = message;
-        const hasNotes = i === (row.pending ? row.messages.length - 1 : 0);
-        const label = escapeMermaid(hasNotes ? withNotes(labelOf(message), row) : labelOf(message));
-        if (type === 'note') return `Note over ${alias(from)}: ${label}`;
-        return `${alias(from)}${failed ? '--x' : arrows[type]}${alias(to)}: ${label}`;
-      }),
-    ),
-  ];
-  return `sequenceDiagram\n${lines.map((line) => `    ${line}\n`).join('')}`;
+  const lines = [`accTitle: ${escapeMermaid(title)}`];
+  for (const each of participants) lines.push(`participant ${alias(each)} as ${escapeMermaid(each.id)}`);
+
+  for (const row of rows) {
+    const remarksAt = row.pending ? row.messages.length - 1 : 0;
+    for (const [i, message] of row.messages.entries()) {
+      const { type, from, to, failed } = message;
+      const label = escapeMermaid(i === remarksAt ? withRemarks(labelOf(message), row) : labelOf(message));
+      if (type === 'note') {
+        lines.push(`Note over ${alias(from)}: ${label}`);
+      } else {
+        const arrow = failed ? '--x' : arrows[type];
+        lines.push(`${alias(from)}${arrow}${alias(to)}: ${label}`);
+      }
+    }
+  }
+
+  const body = lines.map((line) => `    ${line}\n`).join('');
+  return `sequenceDiagram\n${body}`;
 }

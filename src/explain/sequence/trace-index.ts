@@ -138,23 +138,30 @@ export class TraceIndex {
     addToRequest(request, event);
     if (event.gate === 'committed') this.requestByRevision.set(event.subject?.resourceVersion ?? '', request);
     if (!wasIdentified && request.object.kind) pushTo(this.requestsByObject, objectKey(request.object), request);
-    if (isInteractive(request) && !isRead(request) && !this.actionBySpan.has(event.spanId))
+    if (isInteractive(request) && !isRead(request) && !this.actionBySpan.has(event.spanId)) {
       this.#actionAt(event, 'requests', request.facts.session).requests.push(request);
+    }
   }
 
   #addFault(event: TraceEvent): void {
     const { component } = event;
     const change = processChangeOf(event);
+    const wasStopped = this.#stopped.has(component);
     if (change === 'stops') this.#stopped.add(component);
-    if (change === 'absent') this.#stopped.delete(component);
-    if (change === 'absent' || change === 'runs' || (change === 'starts' && !this.#stopped.delete(component))) return;
+    if (change === 'absent' || change === 'starts') this.#stopped.delete(component);
+
+    const isFirstStart = change === 'starts' && !wasStopped;
+    if (change === 'absent' || change === 'runs' || isFirstStart) return;
     this.#actionAt(event, 'faults').faults.push(event);
   }
 
+  /** Returns the latest action if the event continues it, and otherwise starts a new one. */
   #actionAt({ seq, time, spanId }: TraceEvent, part: 'requests' | 'faults', session?: string): Action {
     let action = this.actions.at(-1);
     const isSameCommand = session !== undefined && action?.requests.at(-1)?.facts.session === session;
-    if (!action?.[part].length || (time - action.lastTime > actionGap && !isSameCommand)) {
+    const followsClosely = action !== undefined && time - action.lastTime <= actionGap;
+    const continues = followsClosely || isSameCommand;
+    if (!action || action[part].length === 0 || !continues) {
       action = { id: seq, time, lastTime: time, requests: [], faults: [] };
       this.actions.push(action);
     }
@@ -173,11 +180,12 @@ const subresourceVerbs = new Map([
 
 /** "scale Deployment web", "node-1 was killed". */
 export function actionTitle({ requests, faults }: Action): string {
-  const writes = requests.map(
-    ({ subresource, facts, object }) =>
-      `${subresourceVerbs.get(subresource) ?? verbs[facts.method ?? ''] ?? facts.method} ${objectOf(object)}`,
-  );
+  const writes = requests.map(({ subresource, facts, object }) => {
+    const verb = subresourceVerbs.get(subresource) ?? verbs[facts.method ?? ''] ?? facts.method;
+    return `${verb} ${objectOf(object)}`;
+  });
   const parts = new Set([...writes, ...faults.map((fault) => `${fault.component} ${describeIntents(fault)}`)]);
   const failed = requests.find(hasFailed);
-  return `${formatList([...parts], 2)}${failed ? ` (${failed.status})` : ''}`;
+  const title = formatList([...parts], 2);
+  return failed ? `${title} (${failed.status})` : title;
 }

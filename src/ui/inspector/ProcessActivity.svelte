@@ -1,6 +1,6 @@
 <!-- A process's recent actions and the underlying trace events. -->
 <script lang="ts">
-  import { describeAction } from '../../explain/narrate/actions.ts';
+  import { describeAction } from '../../explain/narrate/action-text.ts';
   import type { TraceEvent } from '../../trace/event.ts';
   import { useFeatures } from '../state/features.ts';
   import { familyOf, withDisplayNames } from '../timeline/components.ts';

@@ -68,7 +68,7 @@ export class MergedLog {
     for (const event of added.sort((a, b) => timeOfEvent(a) - timeOfEvent(b) || revisionOf(a) - revisionOf(b))) {
       const { namespace, name = '' } = event.involvedObject;
       const object = { kind: qualifiedKind(event.involvedObject), namespace, name };
-      const container = containerOf(event) || undefined;
+      const container = containerOf(event);
       const source = { id: `${object.kind}/${name}/${container}`, object, container, node: event.source?.host };
       const text = `${event.reason}${countOf(event) > 1 ? ` (x${countOf(event)})` : ''}: ${event.message ?? ''}`;
       const type = event.type === 'Warning' ? 'Warning' : 'Normal';

@@ -37,7 +37,7 @@
           waiting.map((each) => each.event),
         )
       : '';
-    return `${describeQueue(event) ?? ''} ${cache}`.trim();
+    return `${describeQueue(event) ?? ''} ${cache ?? ''}`.trim();
   }
 
   function because({ event }: WaitingGate): { key: string; family: string; what: string }[] {

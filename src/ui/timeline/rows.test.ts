@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { describeAction } from '../../explain/narrate/actions.ts';
+import { describeAction } from '../../explain/narrate/action-text.ts';
 import type { UnplacedEvent } from '../../trace/event.ts';
 import { TraceLog } from '../../trace/log.ts';
 import { event } from '../../trace/testing/event.ts';

@@ -27,7 +27,7 @@ export class Breakpoints {
   /** The error in a breakpoint's expression. */
   expressionError = $state('');
   #conditions = new Map<string, (event: UnplacedEvent) => boolean>();
-  #once: Stop | undefined;
+  #target: Stop | undefined;
   #waiting: AbortController | undefined;
   readonly #page: Dependencies;
 
@@ -37,20 +37,26 @@ export class Breakpoints {
 
   /** Sends the breakpoints to the cluster. */
   apply(): void {
-    const stops = [...this.all, ...(this.#once ? [this.#once] : [])];
-    const fits = (stop: Stop, event: UnplacedEvent) =>
-      stopsAt(stop, event) && (stop.when === undefined || this.#conditions.get(stop.when)?.(event) === true);
-    this.#page.connection.cluster?.conductor.stopAt(
-      stops.length > 0 ? (event) => stops.some((stop) => fits(stop, event)) : undefined,
-    );
+    const stops = this.#target ? [...this.all, this.#target] : this.all;
+    const shouldPause = (event: UnplacedEvent) => stops.some((stop) => this.#matches(stop, event));
+    this.#page.connection.cluster?.conductor.stopAt(stops.length > 0 ? shouldPause : undefined);
+
     // Compiles expressions restored from the last visit.
     for (const { when } of stops) if (when !== undefined) void this.#compile(when);
+  }
+
+  #matches(stop: Stop, event: UnplacedEvent): boolean {
+    if (!stopsAt(stop, event)) return false;
+    if (stop.when === undefined) return true;
+    const condition = this.#conditions.get(stop.when);
+    return condition?.(event) === true;
   }
 
   /** Resolves with false if the expression is invalid. */
   async add(stop: Stop): Promise<boolean> {
     if (stop.when !== undefined && !(await this.#compile(stop.when))) return false;
-    this.#keep([...this.all.filter((each) => describeBreakpoint(each) !== describeBreakpoint(stop)), stop]);
+    const others = this.all.filter((each) => describeBreakpoint(each) !== describeBreakpoint(stop));
+    this.#save([...others, stop]);
     return true;
   }
 
@@ -67,28 +73,28 @@ export class Breakpoints {
   }
 
   remove(stop: Stop): void {
-    this.#keep(this.all.filter((each) => each !== stop));
+    this.#save(this.all.filter((each) => each !== stop));
   }
 
   /** Lets the cluster run until a component is about to do something that matches. */
-  runTo(stop: Stop, words: string): void {
-    this.#begin(words);
-    this.#once = stop;
+  runTo(stop: Stop, description: string): void {
+    this.#begin(description);
+    this.#target = stop;
     this.apply();
     this.#page.connection.cluster?.conductor.resume();
   }
 
   /** Lets the cluster run until `kubectl wait` with these arguments succeeds: "--for=condition=Ready pod/web". */
   async runToCondition(args: string): Promise<void> {
-    const stepper = this.#begin(args);
+    const waiting = this.#begin(args);
     const { cluster } = this.#page.connection;
     cluster?.conductor.resume();
     const { exitCode, stderr } = await this.#page.commands.kubectl(
       `wait --timeout=24h ${args}`,
       undefined,
-      stepper.signal,
+      waiting.signal,
     );
-    if (stepper.signal.aborted) return;
+    if (waiting.signal.aborted) return;
     if (exitCode !== 0) this.errorMessage = stderr.trim();
     cluster?.conductor.pause();
   }
@@ -98,21 +104,21 @@ export class Breakpoints {
     this.#waiting?.abort();
     this.#waiting = undefined;
     this.until = '';
-    if (!this.#once) return;
-    this.#once = undefined;
+    if (!this.#target) return;
+    this.#target = undefined;
     this.apply();
   }
 
-  #begin(words: string): AbortController {
+  #begin(description: string): AbortController {
     this.#waiting?.abort();
     this.#waiting = new AbortController();
-    this.#once = undefined;
+    this.#target = undefined;
     this.errorMessage = '';
-    this.until = words;
+    this.until = description;
     return this.#waiting;
   }
 
-  #keep(breakpoints: readonly Stop[]): void {
+  #save(breakpoints: readonly Stop[]): void {
     this.all = breakpoints;
     writeStored('breakpoints', breakpoints);
     this.apply();
@@ -123,5 +129,7 @@ export class Breakpoints {
 export function describeBreakpoint({ component, kind, name, when }: Stop): string {
   const who = component?.replace('kube-controller-manager', 'controllers').replace('kube-', '');
   const what = [kind, name].filter(Boolean).join(' ');
-  return [[who, what].filter(Boolean).join(': '), when && `when ${when}`].filter(Boolean).join(' ');
+  const scope = [who, what].filter(Boolean).join(': ');
+  if (!when) return scope;
+  return scope ? `${scope} when ${when}` : `when ${when}`;
 }

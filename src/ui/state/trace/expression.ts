@@ -1,6 +1,6 @@
-// The conditions of breakpoints: CEL, as in Kubernetes' own policies, about what a component says at a gate.
+// Compiles the conditions of breakpoints, which are CEL expressions over a trace event.
 //
-// Loaded when there is such a breakpoint. What an event does not have makes no condition true.
+// This module loads only once a breakpoint has a condition. A condition that fails on a missing field does not match.
 
 import { type Compiled, CompileError, compile, environmentOf } from '../../../api/cel/index.ts';
 import { dynType, stringType } from '../../../api/cel/types.ts';
@@ -19,7 +19,7 @@ const environment = environmentOf([
 
 /** Compiles a predicate on events. Throws if the expression is invalid or not boolean. */
 export function compileCondition(text: string): (event: UnplacedEvent) => boolean {
-  const { type, run } = understood(text);
+  const { type, run } = compileExpression(text);
   if (type.kind !== 'bool' && type.kind !== 'dyn') throw new Error('the expression must evaluate to true or false');
   return (event) => {
     const { component, gate, subject = {}, saw = {}, intents = [], will = '' } = withWill(event);
@@ -29,10 +29,12 @@ export function compileCondition(text: string): (event: UnplacedEvent) => boolea
 }
 
 /** Compiles with single-line errors that omit the source excerpt. */
-function understood(text: string): Compiled {
+function compileExpression(text: string): Compiled {
   try {
     return compile(text, environment);
   } catch (error) {
-    throw error instanceof CompileError ? new Error(error.issues.map(({ message }) => message).join('; ')) : error;
+    if (!(error instanceof CompileError)) throw error;
+    const messages = error.issues.map(({ message }) => message);
+    throw new Error(messages.join('; '));
   }
 }

@@ -6,7 +6,7 @@ import type { TraceEvent } from '../../../trace/event.ts';
 import type { TraceLog } from '../../../trace/log.ts';
 import { batchUpdate } from '../page-time.ts';
 
-const page = 200;
+const pageSize = 200;
 
 /** How much is shown: what changed or was decided; every step; heartbeats too. */
 type Detail = 'main' | 'steps' | 'all';
@@ -24,7 +24,7 @@ export class TimelineState {
   detail = $state<Detail>('main');
   /** Whether the newest events stay in view. */
   follow = $state(true);
-  limit = $state(page);
+  limit = $state(pageSize);
   query = $state.raw<CausalQuery | undefined>();
   /** The events of the open row, which the views highlight. */
   selected = $state.raw<readonly TraceEvent[]>([]);
@@ -63,14 +63,15 @@ export class TimelineState {
     this.selected = events;
   }
 
-  /** Forgets the filter. */
+  /** Clears the filter. */
   clear(): void {
     this.text = '';
     this.gate = '';
   }
 
+  /** Shows another page of older events. */
   older(): void {
-    this.limit += page;
+    this.limit += pageSize;
   }
 
   /** Shows the causes or the effects of an event. */
@@ -79,7 +80,7 @@ export class TimelineState {
     this.select();
   }
 
-  /** Back from a chain to the newest events. */
+  /** Closes the causal chain and returns to the newest events. */
   answered(): void {
     this.query = undefined;
   }

@@ -2,7 +2,7 @@
 
 import { beforeAll, expect } from 'vitest';
 import { useSimulatedCluster } from '../../../cluster/testing/simulated-cluster.ts';
-import { describeAction, hasFinalDescription } from '../../../explain/narrate/actions.ts';
+import { describeAction, hasFinalDescription } from '../../../explain/narrate/action-text.ts';
 import { narrate } from '../../../explain/narrate/narrate.ts';
 import { describeObserved, describeReason } from '../../../explain/narrate/observations.ts';
 import { weightOf } from '../describe.ts';
