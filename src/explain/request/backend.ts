@@ -60,7 +60,7 @@ export async function diagnosisOf(reader: ClusterReader, key: ObjectKey | undefi
 async function closedPort({ reader, exchange: { peer } }: Context): Promise<Cause | undefined> {
   const pod = peer?.kind === 'Pod' && peer.port ? await find<Pod>(reader, peer) : undefined;
   const closed = pod && (await checkPort(reader, pod, peer?.port ?? 0, 'TCP'));
-  if (!closed || closed.state !== 'closed') return undefined;
+  if (!pod || closed?.state !== 'closed') return undefined;
   return {
     sentence: `The pod ${pod.metadata.name} ${closed.text}.`,
     fix: { text: closed.advice ?? "Use the program's own port.", command: listSocketsCommand(pod) },
