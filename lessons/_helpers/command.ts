@@ -12,6 +12,12 @@ import { since } from '../../src/lib/async/date-steps.ts';
 import { all, must } from './criteria.ts';
 
 const hour = 3_600_000;
+const maxSteps = 1000;
+const minUptimeMs = 4000;
+/** `-c`, alone or combined as in `-ec`. */
+const scriptFlag = /^-[a-z]*c[a-z]*$/;
+const shellOption = /^-[a-z-]+$/;
+const positionalParameter = /\$\{?[\d@*]/;
 
 /** Accepts every write, because the lesson checks the volumes of the files that are written. */
 const writableFiles: CommandFiles = {
@@ -26,9 +32,10 @@ export const commandLine = (container: Container): string => argvOf(container).j
 /** The script that a container passes to a shell with `-c`, and the words after it. Empty if there is none. */
 export function scriptOf(container: Container): string[] {
   const words = argvOf(container);
-  const flag = words.findIndex((word) => /^-[a-z]*c[a-z]*$/.test(word));
-  const script = words.findIndex((word, at) => at > flag && !/^-[a-z-]+$/.test(word));
-  return flag > 0 && script > 0 && words.slice(0, flag).some(isShell) ? words.slice(script) : [];
+  const flagIndex = words.findIndex((word) => scriptFlag.test(word));
+  if (flagIndex === -1 || !words.slice(0, flagIndex).some(isShell)) return [];
+  const scriptIndex = words.findIndex((word, index) => index > flagIndex && !shellOption.test(word));
+  return scriptIndex === -1 ? [] : words.slice(scriptIndex);
 }
 
 /** Asserts that a command is split into the right words. A hollow node reports it as running in any case. */
@@ -37,12 +44,14 @@ export function isWellSplit(container: Container): void {
   if (script === undefined) {
     const program = argvOf(container).find((word) => !isShell(word)) ?? '';
     const isOption = program.startsWith('-') && program !== container.command?.[0];
-    must(isOption || !/^-|\s/.test(program), `The container ${container.name} has no program named "${program}".`);
-  } else
-    must(
-      ignored.length === 0 || /\$\{?[\d@*]/.test(script),
-      `The shell of the container ${container.name} runs only "${script}", and ignores "${ignored.join(' ')}".`,
-    );
+    const isProgramName = !program.startsWith('-') && !/\s/.test(program);
+    must(isOption || isProgramName, `The container ${container.name} has no program named "${program}".`);
+    return;
+  }
+  must(
+    ignored.length === 0 || positionalParameter.test(script),
+    `The shell of the container ${container.name} runs only "${script}", and ignores "${ignored.join(' ')}".`,
+  );
 }
 
 /**
@@ -57,7 +66,9 @@ export function effectsOf(container: Container) {
   const run = simulate(argv, { envs, hostname: '', isBusyBox: true, now: () => 0, files: writableFiles });
   const writes: { file: string; content: string }[] = [];
   if (stdin && waitsForInput(argv)) return { writes, exits: false };
-  for (let elapsed = 0, steps = 0; elapsed < hour && steps < 1000; steps++) {
+
+  let elapsed = 0;
+  for (let steps = 0; elapsed < hour && steps < maxSteps; steps++) {
     const step = run.next();
     if (step.done) return step.value.ok ? { writes, exits: true, code: step.value.exitCode } : { writes };
     if ('file' in step.value) writes.push(step.value);
@@ -68,13 +79,15 @@ export function effectsOf(container: Container) {
 
 /** Asserts that a container has run for a few seconds in each pod. One that crashes is also ready for a moment. */
 export function staysUp(look: Look, pods: readonly Pod[], container: string): void {
-  for (const { metadata, status: { containerStatuses = [], initContainerStatuses = [] } = {} } of pods) {
-    const { state } = [...containerStatuses, ...initContainerStatuses].find(({ name }) => name === container) ?? {};
+  for (const { metadata, status } of pods) {
+    const { containerStatuses = [], initContainerStatuses = [] } = status ?? {};
+    const state = [...containerStatuses, ...initContainerStatuses].find(({ name }) => name === container)?.state;
     const subject = `The container ${container} of ${metadata.name}`;
     const reason = (state?.waiting ?? state?.terminated)?.reason;
-    must(state?.running?.startedAt, `${subject} is not running${reason ? `: ${reason}` : ''}.`);
+    const detail = reason ? `: ${reason}` : '';
+    must(state?.running?.startedAt, `${subject} is not running${detail}.`);
     const uptime = since(look.cluster.clock, Date.parse(state.running.startedAt));
-    must(uptime >= 4000, `${subject} has only just started.`);
+    must(uptime >= minUptimeMs, `${subject} has only just started.`);
   }
 }
 
@@ -82,11 +95,12 @@ export function staysUp(look: Look, pods: readonly Pod[], container: string): vo
 export async function canFinish(look: Look, matchLabels: Record<string, string>): Promise<void> {
   const reason = unknownProgramReasons.wait;
   const events = await look.list<CoreV1Event>(`/api/v1/events?fieldSelector=reason%3D${reason}`);
-  for (const { metadata } of await all(look, 'Pod', { matchLabels }))
+  for (const { metadata } of await all(look, 'Pod', { matchLabels })) {
     must(
       !events.some(({ involvedObject }) => involvedObject.uid === metadata.uid),
       `The pod ${metadata.name} is on a hollow node, which cannot finish its command. It simulates only simple ones, such as echo. The Events of the pod name the unsupported part.`,
     );
+  }
 }
 
 /** Asserts that a BusyBox container's command runs for at least an hour. */

@@ -37,8 +37,11 @@ export const criterion =
 
 type Scalar = string | number | boolean | undefined;
 
-const differs = (what: string, found: Scalar, wanted: Scalar) =>
-  `${what} is ${found === undefined || found === '' ? 'not set' : found}; expected ${wanted}.`;
+function differs(what: string, found: Scalar, wanted: Scalar): string {
+  const isUnset = found === undefined || found === '';
+  const actual = isUnset ? 'not set' : found;
+  return `${what} is ${actual}; expected ${wanted}.`;
+}
 
 export const same = (what: string, found: Scalar, wanted: Scalar): void =>
   must(found !== undefined && String(found) === String(wanted), differs(what, found, wanted));
@@ -50,18 +53,38 @@ export const sameQuantity = (what: string, found: string | number | undefined, w
 export const sameImage = ({ name, image }: Pick<api.Container, 'name' | 'image'>, wanted: string | undefined): void =>
   same(`The image of the container ${name}`, image?.replace(/^(docker\.io\/)?(library\/)?/, ''), wanted);
 
+/** `-c`, alone or combined as in `-ec`. */
+const scriptFlag = /^-[a-z]*c[a-z]*$/;
+const shellProgram = /^(\S*\/)?(sh|ash|bash)$/;
+
+// These patterns match the format of `commandsOf`.
+const commandSeparator = /^(?:;|&&|"&")\n/m;
+/** The keywords, wrappers and directory before a program's name, including its opening quote. */
+const programPrefix = /^("(exec|do|then|(\/bin\/)?busybox)"\n)*"((\/usr)?\/bin\/)?/;
+const betweenEchoArguments = /(?<!^"echo)"\n"/g;
+const optionsAndStderrRedirections = /^(("[-+].*|2>&1|2>\n.*)\n)*$/;
+
 /** The simple commands of a script, one token per line. Words are in JSON, which distinguishes them from operators. */
 function commandsOf(tokens: Token[]): string[] {
   const lines = tokens.map((token) => ('word' in token ? JSON.stringify(token.word) : token.operator));
   return `${lines.join('\n')}\n`
-    .split(/^(?:;|&&|"&")\n/m)
-    .map((command) => command.replace(/^("(exec|do|then|(\/bin\/)?busybox)"\n)*"((\/usr)?\/bin\/)?/, '"'))
-    .map((command) => (command.startsWith('"echo"\n') ? command.replace(/(?<!^"echo)"\n"/g, ' ') : command));
+    .split(commandSeparator)
+    .map((command) => command.replace(programPrefix, '"'))
+    .map((command) => (command.startsWith('"echo"\n') ? command.replace(betweenEchoArguments, ' ') : command));
+}
+
+/** The tokens of the script that a command line passes to a shell, or else its own words. */
+function executedTokens(words: string[]): Token[] {
+  const flagIndex = words.findIndex((word) => scriptFlag.test(word));
+  const isScript = flagIndex > 0 && words.slice(0, flagIndex).some((word) => shellProgram.test(word));
+  if (!isScript) return words.map((word) => ({ word, quoted: true }));
+  const script = words.slice(flagIndex).find((word) => !word.startsWith('-')) ?? '';
+  return attempt(() => tokenize(script)) ?? [];
 }
 
 /**
- * However the command is quoted, or split between `command` and `args`. Shell syntax needs a shell. Options and a
- * redirection of stderr may follow it.
+ * Asserts that a container runs a command, however it is quoted or split between `command` and `args`. Shell syntax
+ * needs a shell. Options and a redirection of stderr may follow the command.
  */
 export function runs(
   { name, command = [], args = [] }: api.Container,
@@ -69,14 +92,11 @@ export function runs(
   what = `The container ${name}`,
 ): void {
   const words = [...command, ...args];
-  const flag = words.findIndex((word) => /^-[a-z]*c[a-z]*$/.test(word));
-  const isScript = flag > 0 && words.slice(0, flag).some((word) => /^(\S*\/)?(|a|ba)sh$/.test(word));
-  const script = words.slice(flag).find((word) => !word.startsWith('-')) ?? '';
-  const executed = commandsOf(
-    isScript ? (attempt(() => tokenize(script)) ?? []) : words.map((word) => ({ word, quoted: true })),
-  );
-  const isExecuted = (one: string) =>
-    executed.some((each) => each.startsWith(one) && /^(("[-+].*|2>&1|2>\n.*)\n)*$/.test(each.slice(one.length)));
+  const executed = commandsOf(executedTokens(words));
+  const isExecuted = (required: string) =>
+    executed.some(
+      (each) => each.startsWith(required) && optionsAndStderrRedirections.test(each.slice(required.length)),
+    );
   must(
     commandsOf(tokenize(wanted)).every(isExecuted),
     `${what} has the command ${JSON.stringify(words)}, which does not run: ${wanted}`,
@@ -119,10 +139,8 @@ export async function read<K extends keyof Kinds>(look: Look, kind: K, name: str
   const objects = await all(look, kind);
   const object = objects.find(({ metadata }) => metadata.name === name);
   const others = objects.map(({ metadata }) => metadata.name).join(', ');
-  must(
-    object,
-    `There is no ${kind} named ${name} in the namespace ${look.values.ns}.${others && ` Found: ${others}.`}`,
-  );
+  const hint = others ? ` Found: ${others}.` : '';
+  must(object, `There is no ${kind} named ${name} in the namespace ${look.values.ns}.${hint}`);
   return object;
 }
 
@@ -150,7 +168,7 @@ export async function original<K extends keyof Kinds>(look: Look, kind: K, name:
 /** The objects of a kind in a manifest, with their defaults. */
 export function objectsIn<K extends keyof Kinds>(manifest: string, kind: K, source = 'the manifest'): Kinds[K][] {
   const objects = (parseDocuments(manifest, source) as unknown[])
-    .flatMap((each) => (isObject(each) && each['items']) || each)
+    .flatMap((each) => (isObject(each) && each['items'] ? each['items'] : each))
     .filter((each) => isObject(each) && each['kind'] === kind) as Kinds[K][];
   for (const object of objects) setDefaults(kind, object);
   return objects;
@@ -165,7 +183,8 @@ export const taskFiles = ({ templateFiles, values }: Look, prefix: string) =>
 /** An object as the manifests in start/ define it. */
 export const given = <K extends keyof Kinds>(look: Look, kind: K, name: string | undefined) =>
   taskFiles(look, 'start/')
-    .flatMap(({ path, text }) => (path.endsWith('.yaml') ? objectsIn(text, kind, path) : []))
+    .filter(({ path }) => path.endsWith('.yaml'))
+    .flatMap(({ path, text }) => objectsIn(text, kind, path))
     .find(({ metadata }) => metadata.name === name);
 
 /** The pod spec of a Deployment, and the container that it was set up with, or else its first. */
@@ -182,7 +201,8 @@ export function requiresLabel({ nodeSelector, affinity }: api.PodSpec, key: stri
   const terms = affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms;
   const requires = (each: api.NodeSelectorRequirement) =>
     each.key === key && each.operator === 'In' && each.values?.every((one) => one === value);
-  return nodeSelector?.[key] === value || !!terms?.every(({ matchExpressions }) => matchExpressions?.some(requires));
+  if (nodeSelector?.[key] === value) return true;
+  return terms?.every(({ matchExpressions }) => matchExpressions?.some(requires)) ?? false;
 }
 
 /** Asserts that all replicas of a Deployment are updated and available, and returns its pods. */
@@ -209,7 +229,8 @@ export function mountAt(pod: api.PodSpec, { name, volumeMounts = [] }: api.Conta
   const mount = volumeMounts.find(({ mountPath }) => cleanPath(mountPath) === path);
   const volume = pod.volumes?.find((each) => each.name === mount?.name);
   const paths = volumeMounts.map(({ mountPath }) => mountPath).join(', ');
-  must(mount && volume, `The container ${name} mounts nothing at ${path}.${paths && ` It mounts ${paths}.`}`);
+  const hint = paths ? ` It mounts ${paths}.` : '';
+  must(mount && volume, `The container ${name} mounts nothing at ${path}.${hint}`);
   return { mount, volume };
 }
 
@@ -219,7 +240,9 @@ export function locate(pod: api.PodSpec, container: api.Container, path = '') {
   const paths = (container.volumeMounts ?? []).map(({ mountPath }) => cleanPath(mountPath));
   const innermost = paths.sort().findLast((each) => isWithin(target, each)) ?? target;
   const { mount, volume } = mountAt(pod, container, innermost);
-  const inVolume = cleanPath(`/${mount.subPath || mount.subPathExpr || ''}/${target.slice(innermost.length)}`).slice(1);
+  const subPath = mount.subPath || mount.subPathExpr || '';
+  const belowMount = target.slice(innermost.length);
+  const inVolume = cleanPath(`/${subPath}/${belowMount}`).slice(1);
   return { mount, volume, inVolume };
 }
 
@@ -227,7 +250,7 @@ export function locate(pod: api.PodSpec, container: api.Container, path = '') {
 export function sharedVolume(pod: api.PodSpec, writer: api.Container, from: string, reader: api.Container, to: string) {
   const written = locate(pod, writer, from);
   const place = ({ volume, inVolume }: typeof written) =>
-    [volume.name, inVolume].filter(Boolean).join(' with the subPath ');
+    inVolume ? `${volume.name} with the subPath ${inVolume}` : volume.name;
   same(`The volume of ${reader.name} at ${to}`, place(locate(pod, reader, to)), place(written));
   must(!written.mount.readOnly, `${writer.name} mounts the volume read-only.`);
   return written.volume;
@@ -236,8 +259,9 @@ export function sharedVolume(pod: api.PodSpec, writer: api.Container, from: stri
 /** Asserts that all of a container's mounts of the volume at a path are read-only. */
 export function mountsReadOnly(pod: api.PodSpec, container: api.Container, path: string | undefined): void {
   const { volume } = locate(pod, container, path);
-  for (const { name, mountPath, readOnly } of container.volumeMounts ?? [])
+  for (const { name, mountPath, readOnly } of container.volumeMounts ?? []) {
     if (name === volume.name) same(`readOnly of the mount at ${mountPath}`, readOnly, true);
+  }
 }
 
 export const keyIn = (kind: string, name: string | undefined, key: string | undefined): string =>
@@ -286,19 +310,20 @@ export async function referenceOf(look: Look, { env = [], envFrom = [] }: api.Co
   if (reference) return { kind: secretKeyRef ? 'Secret' : 'ConfigMap', name: reference.name, key: reference.key };
   if (entry) return { kind: 'Pod' };
   for (const { prefix = '', configMapRef, secretRef } of envFrom.toReversed()) {
-    const [kind, name] = secretRef
-      ? (['Secret', secretRef.name] as const)
-      : (['ConfigMap', configMapRef?.name] as const);
-    const key = Object.keys((await read(look, kind, name)).data ?? {}).find((each) => prefix + each === variable);
+    const kind = secretRef ? 'Secret' : 'ConfigMap';
+    const name = (secretRef ?? configMapRef)?.name;
+    const { data } = await read(look, kind, name);
+    const key = Object.keys(data ?? {}).find((each) => prefix + each === variable);
     if (key) return { kind, name, key };
   }
   return undefined;
 }
 
-/** The same in words. */
+/** Describes where an environment variable comes from. */
 export async function sourceOf(look: Look, container: api.Container, variable: string | undefined) {
-  const { kind, name, key } = (await referenceOf(look, container, variable)) ?? {};
-  return kind && (kind === 'Pod' ? 'the pod spec' : keyIn(kind, name, key));
+  const reference = await referenceOf(look, container, variable);
+  if (!reference) return undefined;
+  return reference.kind === 'Pod' ? 'the pod spec' : keyIn(reference.kind, reference.name, reference.key);
 }
 
 /** In a pod, a request defaults to the limit. A template does not show that. */

@@ -5,13 +5,20 @@ import { parseCron } from '../../src/api/validation/workloads/cron-schedule.ts';
 import { nextTime } from '../../src/controllers/cronjob/cron-schedule.ts';
 import { memoize } from '../../src/lib/memoize.ts';
 
+/** No required schedule runs more than three times a day. */
+const maxRuns = 4 * 366;
+
 /** Equal for schedules that are only written differently. A leap year has every date, and both seasons of a zone. */
 const runsInYear = memoize((key) => {
   const [text = '', timeZone] = key.split('\n');
   const schedule = parseCron(text, timeZone);
-  const [times, end] = [[Date.UTC(2028, 0)], Date.UTC(2029, 0)];
-  // No required schedule runs more than three times a day.
-  while (times.at(-1)! < end && times.length < 4 * 366) times.push(nextTime(schedule, times.at(-1)!) ?? end);
+  const end = Date.UTC(2029, 0);
+  let time = Date.UTC(2028, 0);
+  const times = [time];
+  while (time < end && times.length < maxRuns) {
+    time = nextTime(schedule, time) ?? end;
+    times.push(time);
+  }
   return times.join();
 });
 

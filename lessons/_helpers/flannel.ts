@@ -1,4 +1,4 @@
-// What Flannel's daemons are running with. They read their ConfigMap only at startup, so it may say something else.
+// Reads the settings of Flannel's running daemons. They read their ConfigMap only at startup, so it may differ.
 
 import { type NetConf, parseNetConf, vxlanOverhead } from '../../src/addons/flannel/net-conf.ts';
 import type { ConfigMap, Node, Pod } from '../../src/api/generated/types.ts';
@@ -8,6 +8,7 @@ import { messageOf } from '../../src/lib/errors.ts';
 import { logOf, podsOf } from './queries.ts';
 
 const namespace = 'kube-flannel';
+const vxlanLogLine = /VXLAN config: .*Port=(?<port>\d+) .*DirectRouting=(?<directRouting>\w+)/;
 
 /** A daemon's settings. `mtu` is that of the underlay. */
 export type Settings = Pick<NetConf, 'backend' | 'port' | 'directRouting' | 'mtu'>;
@@ -18,14 +19,15 @@ export const flannelPods = (look: Look): Promise<Pod[]> => podsOf(look, 'flannel
 async function settingsOf(look: Look, { metadata, spec }: Pod): Promise<Settings | undefined> {
   const log = await logOf(look, metadata.name ?? '', 'kube-flannel', namespace);
   if (!log.includes('Running backend')) return undefined;
-  const [, port, direct] = /VXLAN config: .*Port=(\d+) .*DirectRouting=(\w+)/.exec(log) ?? [];
+  const { port, directRouting } = vxlanLogLine.exec(log)?.groups ?? {};
   if (!port) return { backend: 'host-gw', port: 0, directRouting: false, mtu: undefined };
   const file = await connectNode(look.cluster, spec.nodeName ?? '').files.read('/run/flannel/subnet.env');
-  const [, podMtu] = /FLANNEL_MTU=(\d+)/.exec(new TextDecoder().decode(file)) ?? [];
+  const subnetEnv = new TextDecoder().decode(file);
+  const podMtu = /FLANNEL_MTU=(\d+)/.exec(subnetEnv)?.[1];
   return {
     backend: 'vxlan',
     port: Number(port),
-    directRouting: direct === 'true',
+    directRouting: directRouting === 'true',
     mtu: Number(podMtu) + vxlanOverhead,
   };
 }
@@ -33,8 +35,10 @@ async function settingsOf(look: Look, { metadata, spec }: Pod): Promise<Settings
 /** The settings of the daemons that are up, and the number of nodes without one. */
 export async function flannelDaemons(look: Look): Promise<{ running: Settings[]; missing: number }> {
   const pods = (await flannelPods(look)).filter(isReady);
-  const running = (await Promise.all(pods.map((pod) => settingsOf(look, pod)))).flatMap((each) => each ?? []);
-  return { running, missing: (await look.list<Node>('/api/v1/nodes')).length - running.length };
+  const settings = await Promise.all(pods.map((pod) => settingsOf(look, pod)));
+  const running = settings.filter((each) => each !== undefined);
+  const nodes = await look.list<Node>('/api/v1/nodes');
+  return { running, missing: nodes.length - running.length };
 }
 
 /** Passes if `judge` accepts the ConfigMap, and every node's daemon runs with settings that it accepts too. */
@@ -50,7 +54,8 @@ export async function flannelRunsWith(look: Look, judge: (settings: Settings) =>
   const verdict = judge(configured);
   if (verdict !== true) return verdict;
   const { running, missing } = await flannelDaemons(look);
-  if (running.some((each) => judge(each) !== true))
+  if (running.some((each) => judge(each) !== true)) {
     return 'Some daemons still use the previous configuration. They read it only when they start.';
+  }
   return missing === 0 || 'Flannel is not running on every node yet.';
 }

@@ -21,6 +21,7 @@ interface Constraint {
 export const nameLabel = 'kubernetes.io/metadata.name';
 /** Not a valid label value, so no selector names it. */
 const other = '<other>';
+const maxPort = 65535;
 
 /** Values that meet all of `required`, and violate a constraint in each list of `excluded`. */
 function findExample(required: Constraint[], excluded: Constraint[][] = []): Example | undefined {
@@ -41,26 +42,28 @@ function findExample(required: Constraint[], excluded: Constraint[][] = []): Exa
   return undefined;
 }
 
-const labelConstraints = (owner: string, { matchLabels = {}, matchExpressions = [] }: api.LabelSelector = {}) =>
-  [
-    ...Object.entries(matchLabels).map(([key, value]) => ({ key, operator: 'In', values: [value] })),
-    ...matchExpressions,
-  ].map(
-    (expression): Constraint => ({
-      variable: `${owner}:${expression.key}`,
-      values: [undefined, ...(expression.values ?? []), other],
-      holds: (value) =>
-        matches({ matchExpressions: [expression] }, value === undefined ? {} : { [expression.key]: `${value}` }),
-    }),
-  );
+function labelConstraints(owner: string, selector: api.LabelSelector = {}): Constraint[] {
+  const { matchLabels = {}, matchExpressions = [] } = selector;
+  const equalities = Object.entries(matchLabels).map(([key, value]) => ({ key, operator: 'In', values: [value] }));
+  return [...equalities, ...matchExpressions].map((expression) => ({
+    variable: `${owner}:${expression.key}`,
+    values: [undefined, ...(expression.values ?? []), other],
+    holds: (value) => {
+      const labels = value === undefined ? {} : { [expression.key]: `${value}` };
+      return matches({ matchExpressions: [expression] }, labels);
+    },
+  }));
+}
 
-const labelsIn = (example: Example, owner: string) =>
-  [...example].flatMap(([variable, value]) =>
-    variable.startsWith(`${owner}:`) ? [[variable.slice(owner.length + 1), value] as const] : [],
-  );
+function labelsIn(example: Example, owner: string) {
+  const prefix = `${owner}:`;
+  return [...example]
+    .filter(([variable]) => variable.startsWith(prefix))
+    .map(([variable, value]) => ({ key: variable.slice(prefix.length), value }));
+}
 
 function withLabels(noun: string, example: Example, owner: string): string {
-  const labels = labelsIn(example, owner).map(([key, value]) =>
+  const labels = labelsIn(example, owner).map(({ key, value }) =>
     value === undefined ? `no label ${key}` : `${key}=${value}`,
   );
   return labels.length > 0 ? `${noun} with ${labels.join(' and ')}` : noun;
@@ -74,15 +77,19 @@ export function podOutside(selector: api.LabelSelector | undefined, excluded: ap
 
 /** A named port is a value of its own, since a pod can give the name to any number. */
 function portConstraints({ protocol = 'TCP', port, endPort }: api.NetworkPolicyPort): Constraint[] {
-  const [low, high] = typeof port === 'number' ? [port, endPort ?? port] : [1, 65535];
-  const numbers = [low, high, high + 1, low - 1].filter((each) => each >= 1 && each <= 65535);
+  const isNumeric = typeof port === 'number';
+  const low = isNumeric ? port : 1;
+  const high = isNumeric ? (endPort ?? port) : maxPort;
+  const numbers = [low, high, high + 1, low - 1].filter((each) => each >= 1 && each <= maxPort);
   return [
     { variable: 'protocol', values: ['TCP', 'UDP', 'SCTP'], holds: (value) => value === protocol },
     {
       variable: 'port',
       values: typeof port === 'string' ? [port, ...numbers] : numbers,
-      holds: (value) =>
-        typeof port === 'number' ? Number(value) >= low && Number(value) <= high : !port || value === port,
+      holds: (value) => {
+        if (isNumeric) return Number(value) >= low && Number(value) <= high;
+        return !port || value === port;
+      },
     },
   ];
 }
@@ -98,14 +105,15 @@ function possibleNamespaces(existing: readonly api.Namespace[], peers: readonly 
     .map(([key, value]) => labelConstraints('ns', { matchLabels: { [key]: value } }));
   const named = labelConstraints('ns', { matchExpressions: [{ key: nameLabel, operator: 'Exists' }] });
   for (const { namespaceSelector } of peers) {
+    if (!namespaceSelector) continue;
     const required = [...labelConstraints('ns', namespaceSelector), ...named];
     const relevant = taken.filter(([label]) => required.some(({ variable }) => variable === label?.variable));
-    const example = namespaceSelector && findExample(required, relevant);
+    const example = findExample(required, relevant);
     if (!example) continue;
-    const labels = labelsIn(example, 'ns').filter(([, value]) => value !== undefined);
+    const labels = labelsIn(example, 'ns').filter(({ value }) => value !== undefined);
     found.set(
       withLabels('a namespace', example, 'ns'),
-      Object.fromEntries(labels.map(([key, value]) => [key, `${value}`])),
+      Object.fromEntries(labels.map(({ key, value }) => [key, `${value}`])),
     );
   }
   return found;
@@ -150,6 +158,7 @@ export function policyDifference({ policy, policies, namespaces, wanted, side, i
     }),
     ...labelConstraints('peer', peer.podSelector),
   ];
+  // An empty list of peers or ports allows all of them.
   const orAny = (alternatives: Constraint[][]) => (alternatives.length > 0 ? alternatives : [[]]);
   const ofRule = (rule: Rule) =>
     orAny(rule.peers.map(peerConstraints)).flatMap((peer) =>
@@ -167,13 +176,12 @@ export function policyDifference({ policy, policies, namespaces, wanted, side, i
       .find(Boolean);
     if (!example) return undefined;
     const peer = `${example.get('peer')}`;
-    const ends = [
-      withLabels('a pod', example, 'pod'),
-      labels.has(peer) ? `${withLabels('a pod', example, 'peer')} in ${peer}` : peer,
-    ];
-    const [from, to] = side === 'Egress' ? ends : ends.toReversed();
+    const local = withLabels('a pod', example, 'pod');
+    const remote = labels.has(peer) ? `${withLabels('a pod', example, 'peer')} in ${peer}` : peer;
+    const direction = side === 'Egress' ? `from ${local} to ${remote}` : `from ${remote} to ${local}`;
+    const protocol = example.get('protocol') ?? 'any port';
     const port = example.has('port') ? ` port ${example.get('port')}` : '';
-    return `Traffic from ${from} to ${to} on ${example.get('protocol') ?? 'any port'}${port}`;
+    return `Traffic ${direction} on ${protocol}${port}`;
   };
   const missing = connectionOutside(wanted, policy.spec);
   if (missing) return `${missing} is not allowed by the NetworkPolicy ${name}.`;

@@ -41,8 +41,8 @@ export async function readyEndpoints(look: Look, name: string): Promise<number> 
   const slices = await labelled<EndpointSlice>(look, '/apis/discovery.k8s.io/v1/namespaces/default/endpointslices', {
     'kubernetes.io/service-name': name,
   });
-  return slices.flatMap(({ endpoints }) => endpoints ?? []).filter(({ conditions }) => conditions?.ready !== false)
-    .length;
+  const endpoints = slices.flatMap((slice) => slice.endpoints ?? []);
+  return endpoints.filter(({ conditions }) => conditions?.ready !== false).length;
 }
 
 /** "1 pod", "3 pods". */
@@ -50,13 +50,17 @@ export const count = (number: number, noun: string): string => `${number} ${noun
 
 /** The names of the running processes with this role. */
 export const running = (look: Look, role: string): string[] =>
-  look.cluster.processes().flatMap((each) => (each.role === role && each.state === 'running' ? [each.name] : []));
+  look.cluster
+    .processes()
+    .filter((each) => each.role === role && each.state === 'running')
+    .map(({ name }) => name);
 
 /** No majority of the etcd members is running and connected. */
 export const lostQuorum: Check = async (look) => {
   const members = look.cluster.processes().filter(({ role }) => role === 'etcd');
-  const { length } = running(look, 'etcd').filter((name) => !isCutOff(look.cluster.faults.cuts, name));
-  return 2 * length <= members.length || `${length} etcd members are running and connected, which is still a quorum.`;
+  const connected = running(look, 'etcd').filter((name) => !isCutOff(look.cluster.faults.cuts, name));
+  if (connected.length <= members.length / 2) return true;
+  return `${connected.length} etcd members are running and connected, which is still a quorum.`;
 };
 
 /** Whether a process with this name prefix has been killed since the lesson started. */
@@ -66,13 +70,19 @@ export const wasKilled = (look: Look, prefix: string): boolean =>
     .some((event) => event.component.startsWith(prefix) && isKill(event));
 
 /** The learner's writes to pods in the default namespace since the lesson started, oldest first. */
-export const ownPodWrites = (look: Look) =>
-  look.trace
-    .events({ gates: ['committed'], subject: { kind: 'Pod', namespace: 'default' }, afterSeq: look.began })
-    .flatMap(({ subject, detail }) => {
-      const { user, verb } = detail ?? {};
-      return user === 'kubernetes-admin' ? [{ name: subject?.name, verb }] : [];
-    });
+export function ownPodWrites(look: Look) {
+  const events = look.trace.events({
+    gates: ['committed'],
+    subject: { kind: 'Pod', namespace: 'default' },
+    afterSeq: look.began,
+  });
+  const writes = [];
+  for (const { subject, detail } of events) {
+    const { user, verb } = detail ?? {};
+    if (user === 'kubernetes-admin') writes.push({ name: subject?.name, verb });
+  }
+  return writes;
+}
 
 /** Stops at the first check that fails. */
 export const all =

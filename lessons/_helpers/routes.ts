@@ -21,11 +21,18 @@ export const isBelow = (path: string, prefix = ''): boolean => `${path}/`.starts
 
 const wordsOf = (pattern: string) => pattern.match(/[\w-]+/g) ?? [];
 
+const literalPath = /^\/[\w/.~%-]*$/;
+
+/** A literal path itself, or paths made from the words of a regular expression. */
+function samplePaths(pattern: string): string[] {
+  if (literalPath.test(pattern)) return [pattern];
+  const words = wordsOf(pattern);
+  return [words.join('/'), ...words].map((path) => `/${path}`);
+}
+
 /** Each path that a pattern names, and paths beside and below it. */
 function pathsAround(patterns: string[]): Set<string> {
-  const literals = patterns.flatMap((each) =>
-    /^\/[\w/.~%-]*$/.test(each) ? [each] : [wordsOf(each).join('/'), ...wordsOf(each)].map((word) => `/${word}`),
-  );
+  const literals = patterns.flatMap(samplePaths);
   return new Set(
     ['/', ...literals].flatMap((path) => {
       const stem = path.replace(/\/+$/, '');
@@ -48,7 +55,9 @@ function withPorts(ingress: Ingress, services: Service[]): Ingress {
     if (!service) continue;
     const { number, name } = service.port ?? {};
     const ports = services.find(({ metadata }) => metadata.name === service.name)?.spec.ports;
-    service.name += `:${number ?? ports?.find((each) => each.name === name)?.port ?? name}`;
+    const namedPort = ports?.find((each) => each.name === name);
+    const port = number ?? namedPort?.port ?? name;
+    service.name += `:${port}`;
   }
   return copy;
 }
@@ -63,7 +72,9 @@ function matchesPattern(pattern: string, path: string): boolean {
 
 /** The route that nginx selects for a request. */
 function ingressRoute(sites: Site[], host: string, path: string) {
-  const [site] = [host, host.replace(/^[^.]+/, '*'), ''].flatMap((name) => sites.filter((each) => each.host === name));
+  const siteNamed = (name: string) => sites.find((each) => each.host === name);
+  const wildcard = host.replace(/^[^.]+/, '*');
+  const site = siteNamed(host) ?? siteNamed(wildcard) ?? siteNamed('');
   const routes = site?.routes.toSorted((a, b) => b.path.length - a.path.length) ?? [];
   return (
     routes.find((each) => each.kind === 'Exact' && each.path === path) ??
@@ -74,7 +85,7 @@ function ingressRoute(sites: Site[], host: string, path: string) {
 }
 
 /** The sites of an Ingress by itself, and together with the others in its namespace. */
-async function ingressSites(look: Look, name: string | undefined): Promise<[subject: string, sites: Site[]][]> {
+async function ingressSites(look: Look, name: string | undefined): Promise<{ subject: string; sites: Site[] }[]> {
   const own = await read(look, 'Ingress', name);
   const services = await all(look, 'Service');
   const others = (await all(look, 'Ingress')).filter(
@@ -82,9 +93,10 @@ async function ingressSites(look: Look, name: string | undefined): Promise<[subj
   );
   const sites = (...ingresses: Ingress[]) =>
     sitesOf({ ingresses: ingresses.map((each) => withPorts(each, services)), services: [], slices: [] });
+  const otherNames = others.map(({ metadata }) => metadata.name).join(', ');
   return [
-    [`The Ingress ${name}`, sites(own)],
-    [`Another Ingress (${others.map(({ metadata }) => metadata.name).join(', ')})`, sites(own, ...others)],
+    { subject: `The Ingress ${name}`, sites: sites(own) },
+    { subject: `Another Ingress (${otherNames})`, sites: sites(own, ...others) },
   ];
 }
 
@@ -96,8 +108,9 @@ export async function ingressSends(
   prefix: string,
   backends: { below?: string; others?: string },
 ) {
-  for (const [subject, sites] of await ingressSites(look, name))
-    for (const path of pathsAround([prefix, ...sites.flatMap(({ routes }) => routes.map((each) => each.path))])) {
+  for (const { subject, sites } of await ingressSites(look, name)) {
+    const patterns = sites.flatMap(({ routes }) => routes.map((each) => each.path));
+    for (const path of pathsAround([prefix, ...patterns])) {
       const wanted = isBelow(path, prefix) ? backends.below : backends.others;
       if (!wanted) continue;
       const route = ingressRoute(sites, host, path);
@@ -107,10 +120,11 @@ export async function ingressSends(
       must(!route?.shut, `${subject} has an annotation that restricts access to ${host}${path}.`);
       must(!route?.canary, `${subject} is a canary for ${host}${path}.`);
     }
+  }
 }
 
 export async function ingressServesOnly(look: Look, name: string | undefined, host: string): Promise<void> {
-  for (const [subject, sites] of await ingressSites(look, name)) {
+  for (const { subject, sites } of await ingressSites(look, name)) {
     const extra = sites.find((each) => each.host !== host && (each.host || each.routes.length > 0));
     must(!extra, `${subject} serves ${extra?.host || 'every host'}; expected only ${host}.`);
   }
@@ -120,11 +134,15 @@ export async function ingressServesOnly(look: Look, name: string | undefined, ho
 export function describeShares(backends: readonly { cluster?: string; weight: number }[]): string {
   const total = backends.reduce((sum, { weight }) => sum + weight, 0);
   const shares = new Map<string, number>();
-  for (const { cluster = 'an invalid backend', weight } of backends)
+  for (const { cluster = 'an invalid backend', weight } of backends) {
     shares.set(cluster, (shares.get(cluster) ?? 0) + weight);
-  const parts = [...shares].map(([name, weight]) =>
-    weight === total ? name : `${name} (${Number(((100 * weight) / total).toFixed(1))}%)`,
-  );
+  }
+  const parts = [...shares].map(([name, weight]) => {
+    if (weight === total) return name;
+    const percent = (100 * weight) / total;
+    const rounded = Number(percent.toFixed(1));
+    return `${name} (${rounded}%)`;
+  });
   return parts.sort().join(' and ') || 'nowhere';
 }
 
@@ -160,12 +178,21 @@ interface GatewayExpectation {
 function* requestsFor(matches: RouteMatch[], { prefix = '/', header }: GatewayExpectation) {
   const paths = pathsAround([prefix, ...matches.map(({ path }) => path?.value ?? '/')]);
   const unnamed = ['GET', 'POST', 'PUT', 'DELETE'].find((each) => !matches.some(({ method }) => method === each));
-  for (const { method = unnamed ?? 'PROPFIND', headers, query } of [{} as RouteMatch, ...matches])
-    for (const own of valuesFor(headers?.map((each) => ({ ...each, name: each.name.toLowerCase() }))))
-      for (const search of valuesFor(query).map((each) => `${new URLSearchParams(each)}`))
-        for (const path of paths)
-          for (const fields of [own, { ...own, ...header }])
-            yield { method, path, target: search ? `${path}?${search}` : path, fields };
+  const unconditional: RouteMatch = {};
+  for (const match of [unconditional, ...matches]) {
+    const method = match.method ?? unnamed ?? 'PROPFIND';
+    const headerConditions = match.headers?.map((each) => ({ ...each, name: each.name.toLowerCase() }));
+    const queries = valuesFor(match.query).map((each) => new URLSearchParams(each).toString());
+    for (const fields of valuesFor(headerConditions)) {
+      for (const query of queries) {
+        for (const path of paths) {
+          const target = query ? `${path}?${query}` : path;
+          yield { method, path, target, fields };
+          yield { method, path, target, fields: { ...fields, ...header } };
+        }
+      }
+    }
+  }
 }
 
 /** Asserts where an HTTPRoute sends all requests, by itself and together with the other routes of a Gateway. */
@@ -185,9 +212,8 @@ export async function httpRouteSends(
       (status) => targetKey(status.parentRef, route) === `${ns}/${gateway}` && has({ status }, 'Accepted'),
     ),
   );
-  const spec = (await look.get<Gateway>(gatewayApiPath(`gateways/${gateway}`, ns)))?.spec.listeners.find(
-    ({ port }) => port === 80,
-  );
+  const parent = await look.get<Gateway>(gatewayApiPath(`gateways/${gateway}`, ns));
+  const spec = parent?.spec.listeners.find(({ port }) => port === 80);
   must(spec && attached.includes(own), `The HTTPRoute ${name} is not attached to port 80 of the Gateway ${gateway}.`);
   const backends: Partial<Snapshot> = {
     services: await look.list<Service>('/api/v1/services'),

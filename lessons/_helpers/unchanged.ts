@@ -11,23 +11,32 @@ import { given, must, original, rolledOut, sameImage, taskFiles, templateOf } fr
 /** Members by path suffix, or undefined for a value that is compared whole. Named list items may be in any order. */
 function membersOf(value: unknown): Map<string, unknown> | undefined {
   if (value === undefined || value === null) return new Map();
-  if (Array.isArray(value))
-    return value.every(isObject)
-      ? new Map(value.map((item, i) => [`[${item['mountPath'] ?? item['name'] ?? i}]`, item]))
-      : undefined;
-  return isObject(value) ? new Map(Object.entries(value).map(([key, each]) => [`.${key}`, each])) : undefined;
+  if (Array.isArray(value)) {
+    if (!value.every(isObject)) return undefined;
+    const items = new Map<string, unknown>();
+    for (const [index, item] of value.entries()) {
+      const key = item['mountPath'] ?? item['name'] ?? index;
+      items.set(`[${key}]`, item);
+    }
+    return items;
+  }
+  if (!isObject(value)) return undefined;
+  return new Map(Object.entries(value).map(([key, each]) => [`.${key}`, each]));
 }
 
 /** Asserts that two JSON values are equal, and names the first field that differs. Empty maps and lists equal none. */
 export function sameFields(problem: string, found: unknown, wanted: unknown, path = ''): void {
-  const [own, others] = [membersOf(found), membersOf(wanted)];
-  if (own && others) {
-    for (const key of new Set([...others.keys(), ...own.keys()]))
-      sameFields(problem, own.get(key), others.get(key), path + key);
+  const foundMembers = membersOf(found);
+  const wantedMembers = membersOf(wanted);
+  if (foundMembers && wantedMembers) {
+    const keys = new Set([...wantedMembers.keys(), ...foundMembers.keys()]);
+    for (const key of keys) sameFields(problem, foundMembers.get(key), wantedMembers.get(key), path + key);
     return;
   }
-  const [text = 'not set', expected = 'none'] = [found, wanted].map((each) => JSON.stringify(each));
-  must(text === expected, `${problem}: ${path.replace(/^\./, '')} is ${text}; expected ${expected}.`);
+  const actual = JSON.stringify(found) ?? 'not set';
+  const expected = JSON.stringify(wanted) ?? 'none';
+  const field = path.replace(/^\./, '');
+  must(actual === expected, `${problem}: ${field} is ${actual}; expected ${expected}.`);
 }
 
 /** Asserts that the files which the task provides in a directory have their content. */
@@ -81,9 +90,8 @@ export function fromSetUp(kind: string, { metadata }: { metadata: ObjectMeta }):
 
 /** Ignores the labels that Kubernetes adds. */
 export function keepsLabels({ metadata }: Pod, labels: Record<string, string>): void {
-  const own = Object.entries(metadata.labels ?? {}).filter(
-    ([key]) => !/^pod-template-hash$|kubernetes\.io\//.test(key),
-  );
+  const isSystemLabel = (key: string) => key === 'pod-template-hash' || key.includes('kubernetes.io/');
+  const own = Object.entries(metadata.labels ?? {}).filter(([key]) => !isSystemLabel(key));
   const found = formatLabels(Object.fromEntries(own));
   must(found === formatLabels(labels), `The labels of the Pod ${metadata.name} were changed to ${found}.`);
 }
