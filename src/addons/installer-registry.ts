@@ -14,23 +14,33 @@ const installers = [istio, prometheus, gatewayApi, ingressNginx, knativeServing,
 /** Bounds the work of the patterns. */
 const maxUrlLength = 300;
 
-const withoutScheme = (url: string) => url.replace(/^\w+:\/\//, '').replace(/(?<!:)\/\/+/g, '/');
+const scheme = /^\w+:\/\//;
+const repeatedSlashes = /(?<!:)\/\/+/g;
+const queryAndFragment = /[?#].*/s;
+const repositoryWithGitSuffix = /^(?<repository>github\.com\/[^/]+\/[^/]+)\.git\//;
+/** In a remote kustomization, `//` ends the repository. */
+const repositoryWithDoubleSlash = /^(?<repository>github\.com\/[^/]+\/[^/]+)\/\//;
+const kustomizationFileOrSlash = /\/(kustomization(\.ya?ml)?|placeholder\.yaml)?$/i;
 
 /** What `Installer.urls` and `download` receive. */
 export const canonicalUrl = (url: string): string =>
-  withoutScheme(url)
+  url
+    .replace(scheme, '')
+    .replace(repeatedSlashes, '/')
     .replace(/^raw\.githubusercontent\.com\//, 'github.com/')
-    .replace(/^(github\.com\/[^/]+\/[^/]+)\.git\//, '$1/')
-    .replace(/[?#].*/s, '');
+    .replace(repositoryWithGitSuffix, '$<repository>/')
+    .replace(queryAndFragment, '');
 
 /** What an unset variable leaves of `/$V/`, `/v$V/`, `/release-$V/` or `helm-$V-linux`. */
 const emptyVersion = /[/-]v?\/|-v?-/;
 
 /** Whether the URL is one of the installer's `urls`, or a file of such a kustomization. */
 export function hasUrl({ urls }: Installer, url: string): boolean {
-  // In a remote kustomization, `//` ends the repository.
-  const path = url.replace(/^\w+:\/\/|[?#].*/gs, '').replace(/^(github\.com\/[^/]+\/[^/]+)\/\//, '$1/');
-  const location = canonicalUrl(url).replace(/\/(kustomization(\.ya?ml)?|placeholder\.yaml)?$/i, '');
+  const path = url
+    .replace(scheme, '')
+    .replace(queryAndFragment, '')
+    .replace(repositoryWithDoubleSlash, '$<repository>/');
+  const location = canonicalUrl(url).replace(kustomizationFileOrSlash, '');
   return !emptyVersion.test(path) && urls?.test(location) === true;
 }
 
@@ -41,11 +51,14 @@ export function findInstaller(url: string): Installer | undefined {
   return installers.find((installer) => hasUrl(installer, url) || installer.charts?.includes(untagged));
 }
 
+const repositoryOf = (chart: string) => chart.replace(/[^/]+$/, '');
+
 /** Whether the table has a chart of this Helm repository. */
 export const isKnownRepository = (url: string): boolean =>
-  installers.some(({ charts }) => charts?.some((chart) => chart.replace(/[^/]+$/, '') === canonicalUrl(`${url}/`)));
+  installers.some(({ charts }) => charts?.some((chart) => repositoryOf(chart) === canonicalUrl(`${url}/`)));
 
 export function describeInstaller({ name, effect, unavailable, isFallback }: Installer): string {
+  if (!unavailable) return `${name}: ${effect}`;
   const exception = isFallback ? ' unless the real manifests are downloaded' : '';
-  return `${name}: ${unavailable ? `Drydock has no equivalent, so nothing is installed${exception}. ` : ''}${effect}`;
+  return `${name}: Drydock has no equivalent, so nothing is installed${exception}. ${effect}`;
 }

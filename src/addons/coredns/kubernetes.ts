@@ -31,13 +31,14 @@ export interface Objects {
   slices: Lister<EndpointSlice>;
 }
 
-interface Place {
+interface ReadyEndpoint {
   ip: string;
   host: string;
   ports: readonly DiscoveryV1EndpointPort[];
 }
 
-const serviceOf = 'kubernetes.io/service-name';
+const serviceNameLabel = 'kubernetes.io/service-name';
+const dottedQuad = /^(\d{1,3}\.){3}\d{1,3}$/;
 
 export class KubernetesRecords {
   readonly #objects: Objects;
@@ -70,9 +71,11 @@ export class KubernetesRecords {
     const labels = name.replace(/\.svc$/, '').split('.');
     const [service = '', last = ''] = labels.slice(-2);
     if (!services.get(last, service)) {
-      const own = services.list().some(({ metadata }) => metadata.name === last) && (await clientNamespace());
-      if (!own || !services.get(own, last)) return undefined;
-      labels.push(own);
+      const endsWithService = services.list().some(({ metadata }) => metadata.name === last);
+      if (!endsWithService) return undefined;
+      const namespace = await clientNamespace();
+      if (!namespace || !services.get(namespace, last)) return undefined;
+      labels.push(namespace);
     }
     const found = this.answer({ name: `${labels.join('.')}.svc.${this.#options.zone}`, type });
     if (found?.code !== 'NOERROR') return undefined;
@@ -83,8 +86,10 @@ export class KubernetesRecords {
   #find(labels: readonly string[], name: string, type: string): Resource[] | undefined {
     const { zone, ttl } = this.#options;
     if (labels.length === 0) return type === 'SOA' || type === 'ANY' ? [this.#authority()] : [];
-    if (labels.length === 1 && labels[0] === 'dns-version')
+    if (labels.length === 1 && labels[0] === 'dns-version') {
       return type === 'TXT' ? [{ name, type: 'TXT', ttl, data: ['1.1.0'] }] : [];
+    }
+
     const kind = labels.at(-1);
     const namespace = labels.at(-2);
     if (kind !== 'svc' && kind !== 'pod') return undefined;
@@ -93,40 +98,46 @@ export class KubernetesRecords {
     const rest = labels.slice(0, -2);
     if (rest.length === 0) return [];
     if (kind === 'pod') return this.#pod(rest, name, type);
+
     const service = this.#objects.services.get(namespace, rest.at(-1) ?? '');
     if (!service) return undefined;
     const base = `${service.metadata.name}.${namespace}.svc.${zone}`;
-    const before = rest.slice(0, -1);
-    if (service.spec?.type === 'ExternalName')
-      return before.length > 0 ? undefined : [{ name, type: 'CNAME', ttl, data: service.spec.externalName ?? '' }];
-    if (before.length === 2 && before.every((label) => label.startsWith('_')))
-      return this.#ports(service, base, name, before[0]!.slice(1), before[1]!.slice(1), type);
-    if (before.length > 1) return undefined;
-    if (before.length === 1) {
-      const places = this.#places(service).filter(({ host }) => host === before[0]);
-      return places.length > 0 ? this.#addresses(name, type, places) : undefined;
+    const subdomains = rest.slice(0, -1);
+    if (service.spec?.type === 'ExternalName') {
+      return subdomains.length > 0 ? undefined : [{ name, type: 'CNAME', ttl, data: service.spec.externalName ?? '' }];
     }
-    if (type === 'SRV') return this.#ports(service, base, name, undefined, undefined, type);
+    if (subdomains.length === 2 && subdomains.every((label) => label.startsWith('_'))) {
+      const [portName, protocol] = subdomains.map((label) => label.slice(1));
+      return this.#srvRecords(service, base, name, portName, protocol, type);
+    }
+    if (subdomains.length > 1) return undefined;
+    if (subdomains.length === 1) {
+      const endpoints = this.#readyEndpoints(service).filter(({ host }) => host === subdomains[0]);
+      return endpoints.length > 0 ? this.#addresses(name, type, endpoints) : undefined;
+    }
+
+    if (type === 'SRV') return this.#srvRecords(service, base, name, undefined, undefined, type);
     const { clusterIP } = service.spec ?? {};
     if (clusterIP && clusterIP !== 'None') return type === 'A' ? [{ name, type: 'A', ttl, data: clusterIP }] : [];
-    const places = this.#places(service);
-    return places.length > 0 ? this.#addresses(name, type, places) : undefined;
+    const endpoints = this.#readyEndpoints(service);
+    return endpoints.length > 0 ? this.#addresses(name, type, endpoints) : undefined;
   }
 
   #pod(rest: readonly string[], name: string, type: string): Resource[] | undefined {
-    const ip = rest.length === 1 ? rest[0]!.replaceAll('-', '.') : '';
-    if (!this.#options.pods || !/^(\d{1,3}\.){3}\d{1,3}$/.test(ip) || ip.split('.').some((part) => Number(part) > 255))
-      return undefined;
+    if (!this.#options.pods || rest.length !== 1) return undefined;
+    const ip = rest[0]!.replaceAll('-', '.');
+    const isValid = dottedQuad.test(ip) && ip.split('.').every((octet) => Number(octet) <= 255);
+    if (!isValid) return undefined;
     return type === 'A' ? [{ name, type: 'A', ttl: this.#options.ttl, data: ip }] : [];
   }
 
-  #addresses(name: string, type: string, places: readonly Place[]): Resource[] {
+  #addresses(name: string, type: string, endpoints: readonly ReadyEndpoint[]): Resource[] {
     if (type !== 'A') return [];
-    return [...new Set(places.map(({ ip }) => ip))].map((data) => ({ name, type, ttl: this.#options.ttl, data }));
+    return [...new Set(endpoints.map(({ ip }) => ip))].map((data) => ({ name, type, ttl: this.#options.ttl, data }));
   }
 
   /** SRV records of the ports with this name and protocol, or of all. */
-  #ports(
+  #srvRecords(
     service: Service,
     base: string,
     name: string,
@@ -140,7 +151,7 @@ export class KubernetesRecords {
     const targets =
       clusterIP && clusterIP !== 'None'
         ? (service.spec?.ports ?? []).filter(fits).map(({ port }) => ({ port, target: base }))
-        : this.#places(service).flatMap(({ host, ports }) =>
+        : this.#readyEndpoints(service).flatMap(({ host, ports }) =>
             ports.filter(fits).map(({ port }) => ({ port: port ?? 0, target: `${host}.${base}` })),
           );
     if (targets.length === 0) return undefined;
@@ -157,18 +168,17 @@ export class KubernetesRecords {
   }
 
   /** Ready endpoints, by the name that their pods have below the Service. */
-  #places(service: Service): Place[] {
+  #readyEndpoints(service: Service): ReadyEndpoint[] {
     const { name, namespace } = service.metadata;
-    return this.#objects.slices
-      .list(namespace)
-      .filter((slice) => slice.metadata.labels?.[serviceOf] === name && slice.addressType === 'IPv4')
-      .flatMap(({ endpoints, ports }) =>
-        (endpoints ?? [])
-          .filter(({ conditions }) => conditions?.ready !== false)
-          .flatMap((endpoint) =>
-            endpoint.addresses.map((ip) => ({ ip, host: hostOf(endpoint, ip), ports: ports ?? [] })),
-          ),
-      );
+    const ready: ReadyEndpoint[] = [];
+    for (const slice of this.#objects.slices.list(namespace)) {
+      if (slice.metadata.labels?.[serviceNameLabel] !== name || slice.addressType !== 'IPv4') continue;
+      for (const endpoint of slice.endpoints ?? []) {
+        if (endpoint.conditions?.ready === false) continue;
+        for (const ip of endpoint.addresses) ready.push({ ip, host: hostOf(endpoint, ip), ports: slice.ports ?? [] });
+      }
+    }
+    return ready;
   }
 
   #reverse(name: string, type: string): DnsResponse | undefined {
@@ -184,10 +194,11 @@ export class KubernetesRecords {
       if (service.spec?.clusterIP === ip) return point(base);
     }
     for (const slice of this.#objects.slices.list()) {
-      const service = slice.metadata.labels?.[serviceOf];
+      const service = slice.metadata.labels?.[serviceNameLabel];
       const endpoint = slice.endpoints?.find(({ addresses }) => addresses.includes(ip));
-      if (service && endpoint)
+      if (service && endpoint) {
         return point(`${hostOf(endpoint, ip)}.${service}.${slice.metadata.namespace}.svc.${zone}`);
+      }
     }
     return undefined;
   }

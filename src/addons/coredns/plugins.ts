@@ -34,6 +34,10 @@ const noOpPlugins = new Set([
 ]);
 
 const noEgress = 'this cluster has no internet access: only Service and pod names resolve';
+const maxAliasAnswers = 8;
+const ipv4WithOptionalPort = /^\d+\.\d+\.\d+\.\d+(:\d+)?$/;
+/** A single label, or a name below .svc or .local. */
+const nonPublicName = /^[^.]+$|\.(?:svc|local)$/;
 
 /** The plugin order is fixed by CoreDNS's plugin.cfg, not by the Corefile. */
 const order = ['hosts', 'kubernetes', 'forward'];
@@ -59,13 +63,14 @@ export function serverOf(block: ServerBlock, context: PluginContext): (question:
       if (response) break;
     }
     response = await followAlias(response ?? { code: 'REFUSED', answers: [] }, question, handlers);
-    if (question.name !== original.name)
+    if (question.name !== original.name) {
       response = {
         ...response,
         answers: response.answers.map((each) =>
           each.name === question.name ? { ...each, name: original.name } : each,
         ),
       };
+    }
     if (logs) context.log(`[INFO] "${original.type} IN ${original.name}." ${response.code}`);
     return response;
   };
@@ -78,7 +83,7 @@ async function followAlias(
   handlers: readonly Handler[],
 ): Promise<DnsResponse> {
   const last = response.answers.at(-1);
-  if (last?.type !== 'CNAME' || type === 'CNAME' || response.answers.length > 8) return response;
+  if (last?.type !== 'CNAME' || type === 'CNAME' || response.answers.length > maxAliasAnswers) return response;
   const question = { name: String(last.data).toLowerCase().replace(/\.$/, ''), type };
   for (const handler of handlers) {
     const next = await handler(question);
@@ -104,7 +109,8 @@ function kubernetes({ args, block }: Directive, { objects, namespaceAt }: Plugin
   return async (question) => {
     const clientNamespace = async () => (question.from ? namespaceAt(question.from) : undefined);
     for (const each of records) {
-      const response = each.answer(question) ?? (short ? await each.answerShort(question, clientNamespace) : undefined);
+      let response = each.answer(question);
+      if (!response && short) response = await each.answerShort(question, clientNamespace);
       if (response) return response;
     }
     return undefined;
@@ -114,15 +120,15 @@ function kubernetes({ args, block }: Directive, { objects, namespaceAt }: Plugin
 function hosts({ args, block }: Directive): Handler {
   const ttl = 3600;
   const zones = args.slice(1).map(zoneOf); // the first is a file
-  const rows = block.filter(([ip]) => /^\d+\./.test(ip ?? ''));
-  const through = block.some(([word]) => word === 'fallthrough');
+  const rows = block.map(([ip = '', ...names]) => ({ ip, names })).filter(({ ip }) => /^\d+\./.test(ip));
+  const fallsThrough = block.some(([word]) => word === 'fallthrough');
   return ({ name, type }) => {
     const isOurs = zones.length === 0 || zones.some((zone) => zone === '' || `.${name}`.endsWith(`.${zone}`));
     if (!isOurs || type === 'PTR') return undefined;
-    const ips = rows.filter(([, ...names]) => names.some((each) => zoneOf(each) === name)).map(([ip = '']) => ip);
-    if (ips.length > 0)
-      return { code: 'NOERROR', answers: type === 'A' ? ips.map((data) => ({ name, type: 'A', ttl, data })) : [] };
-    return through ? undefined : { code: 'NXDOMAIN', answers: [] };
+    const matching = rows.filter(({ names }) => names.some((each) => zoneOf(each) === name));
+    if (matching.length === 0) return fallsThrough ? undefined : { code: 'NXDOMAIN', answers: [] };
+    if (type !== 'A') return { code: 'NOERROR', answers: [] };
+    return { code: 'NOERROR', answers: matching.map(({ ip }) => ({ name, type: 'A', ttl, data: ip })) };
   };
 }
 
@@ -130,33 +136,38 @@ function hosts({ args, block }: Directive): Handler {
 function forward({ args }: Directive, { exchange, log }: PluginContext): Handler {
   const [from = '.', ...to] = args;
   const zone = zoneOf(from);
-  const servers = to.filter((server) => /^\d+\.\d+\.\d+\.\d+(:\d+)?$/.test(server));
+  const servers = to.filter((server) => ipv4WithOptionalPort.test(server));
   const inFlight = new Map<string, Promise<DnsResponse>>();
   const repeated = new Set<string>();
-  async function passOn(question: Question, key: string): Promise<DnsResponse> {
+  async function queryUpstreams(question: Question, key: string): Promise<DnsResponse> {
     for (const server of servers) {
       const response = await exchange(server, question);
       if (response) return response;
     }
     const words = servers.length > 0 ? `${servers.join(', ')} did not respond` : noEgress;
-    if (servers.length > 0 && repeated.has(key))
+    if (servers.length > 0 && repeated.has(key)) {
       log(
         `[ERROR] plugin/forward: ${words} for "${question.name}", and the same query arrived again: possible forwarding loop`,
       );
+    }
     return { code: 'SERVFAIL', answers: [], words };
   }
   return (question) => {
     if (zone && question.name !== zone && !question.name.endsWith(`.${zone}`)) return undefined;
-    // The node's resolver has no internet access, but these names contain their own answer.
-    const { name, type } = question;
-    const data = servers.length === 0 && wildcardDnsAddress(name);
-    if (data) return { code: 'NOERROR', answers: type === 'A' ? [{ name, type, ttl: 30, data }] : [] };
-    // Public DNS has no hosts with these names either. A search for a mistyped Service ends with such a query.
-    if (servers.length === 0 && /^[^.]+$|\.(?:svc|local)$/.test(name)) return { code: 'NXDOMAIN', answers: [] };
+    if (servers.length === 0) {
+      // The node's resolver has no internet access, but these names contain their own answer.
+      const { name, type } = question;
+      const data = wildcardDnsAddress(name);
+      if (data) return { code: 'NOERROR', answers: type === 'A' ? [{ name, type, ttl: 30, data }] : [] };
+      // Public DNS has no hosts with these names either. A search for a mistyped Service ends with such a query.
+      if (nonPublicName.test(name)) return { code: 'NXDOMAIN', answers: [] };
+    }
+
     const key = `${question.type} ${question.name}`;
-    if (inFlight.has(key)) repeated.add(key);
-    else {
-      const response = passOn(question, key).finally(() => {
+    if (inFlight.has(key)) {
+      repeated.add(key);
+    } else {
+      const response = queryUpstreams(question, key).finally(() => {
         inFlight.delete(key);
         repeated.delete(key);
       });
@@ -169,10 +180,11 @@ function forward({ args }: Directive, { exchange, log }: PluginContext): Handler
 /** `rewrite name [exact|prefix|suffix|substring] FROM TO`. */
 function rewrite({ args }: Directive): (name: string) => string {
   const words = args.filter((word) => !['stop', 'continue', 'name', 'answer', 'auto'].includes(word));
-  const [how, from = '', to = ''] = words.length === 2 ? ['exact', ...words] : words;
-  const [a, b] = [zoneOf(from), zoneOf(to)];
-  if (how === 'suffix') return (name) => (name.endsWith(a) ? name.slice(0, -a.length) + b : name);
-  if (how === 'prefix') return (name) => (name.startsWith(a) ? b + name.slice(a.length) : name);
-  if (how === 'substring') return (name) => name.replaceAll(a, b);
-  return (name) => (name === a ? b : name);
+  const [mode, fromWord = '', toWord = ''] = words.length === 2 ? ['exact', ...words] : words;
+  const from = zoneOf(fromWord);
+  const to = zoneOf(toWord);
+  if (mode === 'suffix') return (name) => (name.endsWith(from) ? name.slice(0, -from.length) + to : name);
+  if (mode === 'prefix') return (name) => (name.startsWith(from) ? to + name.slice(from.length) : name);
+  if (mode === 'substring') return (name) => name.replaceAll(from, to);
+  return (name) => (name === from ? to : name);
 }

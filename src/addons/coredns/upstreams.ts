@@ -7,6 +7,9 @@ import { randomInt } from '../../env/random.ts';
 import type { DnsResponse, Question } from './message.ts';
 
 const timeoutMs = 2000;
+const headerBytes = 12;
+/** The QR bit of the header's flags. */
+const responseFlag = 0x8000;
 
 export class Upstreams {
   readonly #env: Env;
@@ -44,8 +47,12 @@ export class Upstreams {
 
   /** Returns whether a datagram was the response to a forwarded query. */
   take(address: string, payload: Uint8Array): boolean {
-    if (this.#pending.size === 0 || payload.length < 12 || ((payload[2] ?? 0) & 0x80) === 0) return false;
-    const done = this.#pending.get(`${address} ${((payload[0] ?? 0) << 8) | (payload[1] ?? 0)}`);
+    if (this.#pending.size === 0 || payload.length < headerBytes) return false;
+    const header = new DataView(payload.buffer, payload.byteOffset, headerBytes);
+    const id = header.getUint16(0);
+    const flags = header.getUint16(2);
+    if ((flags & responseFlag) === 0) return false;
+    const done = this.#pending.get(`${address} ${id}`);
     if (!done) return false;
     try {
       const { answers = [], rcode } = decode(payload);

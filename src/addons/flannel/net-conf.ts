@@ -21,22 +21,23 @@ export interface NetConf {
 export const vxlanOverhead = 50;
 
 function invalid(field: string, value: unknown, expected: string): never {
-  throw new Error(
-    `${field}: ${value === undefined ? 'is missing' : `invalid value ${JSON.stringify(value)}`}: must be ${expected}`,
-  );
+  const problem = value === undefined ? 'is missing' : `invalid value ${JSON.stringify(value)}`;
+  throw new Error(`${field}: ${problem}: must be ${expected}`);
 }
 
 /** `take` consumes a field, and `rest` names those that are left and switch something on. */
 function fieldsOf(value: unknown, name: string, prefix = '') {
   if (typeof value !== 'object' || !value || Array.isArray(value)) invalid(name, value, 'a JSON object');
-  const fields = new Map(Object.entries(value).map((entry) => [entry[0].toLowerCase(), entry]));
+  const fields = new Map<string, { key: string; setting: unknown }>();
+  for (const [key, setting] of Object.entries(value)) fields.set(key.toLowerCase(), { key, setting });
   return {
     take(field: string): unknown {
       const entry = fields.get(field.toLowerCase());
       fields.delete(field.toLowerCase());
-      return entry?.[1] ?? undefined;
+      // As in Go, null leaves a field unset.
+      return entry?.setting ?? undefined;
     },
-    rest: () => [...fields.values()].flatMap(([field, set]) => (set ? prefix + field : [])),
+    rest: () => [...fields.values()].filter(({ setting }) => setting).map(({ key }) => prefix + key),
   };
 }
 
@@ -46,16 +47,17 @@ export function parseNetConf(text: string): NetConf {
     'net-conf.json',
   );
   const network = top.take('Network');
-  if (typeof network !== 'string' || parseCidr(network)?.family !== 4)
+  if (typeof network !== 'string' || parseCidr(network)?.family !== 4) {
     invalid('Network', network, 'an IPv4 CIDR, such as "10.244.0.0/16"');
+  }
   const fields = fieldsOf(top.take('Backend') ?? {}, 'Backend', 'Backend.');
   const backend = fields.take('Type');
   if (backend !== 'vxlan' && backend !== 'host-gw') invalid('Backend.Type', backend, '"vxlan" or "host-gw"');
   const option = (field: string) => (backend === 'vxlan' ? fields.take(field) : undefined);
   function integer(field: string, min: number, max: number): number | undefined {
     const value = option(field);
-    if (value === undefined || (typeof value === 'number' && Number.isInteger(value) && value >= min && value <= max))
-      return value;
+    if (value === undefined) return undefined;
+    if (typeof value === 'number' && Number.isInteger(value) && value >= min && value <= max) return value;
     return invalid(`Backend.${field}`, value, `an integer from ${min} to ${max}`);
   }
   const directRouting = option('DirectRouting') ?? false;

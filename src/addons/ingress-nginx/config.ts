@@ -43,24 +43,26 @@ const ownServers = [
   '}',
 ];
 
+/** The default servers for the ports on which no site is the default. */
+function fallbackServers(sites: readonly Site[], certificates: ReadonlySet<string>): string[] {
+  const defaultSite = sites.find(({ host }) => host === '');
+  const lines: string[] = [];
+  if (!defaultSite) {
+    const body = ['listen 80 default_server;', `listen ${afterTlsPort} default_server;`, 'location / { return 404; }'];
+    lines.push(...block('server', body));
+  }
+  if (certificates.size > 0 && !defaultSite?.certificate) {
+    // nginx logs a rejected handshake only at the level info.
+    const body = ['listen 443 ssl default_server;', 'ssl_reject_handshake on;', 'error_log stderr info;'];
+    lines.push(...block('server', body));
+  }
+  return lines;
+}
+
 /** The configuration without the PID file. `certificates`: Secrets whose files exist. */
 export function nginxConfig(sites: readonly Site[], certificates: ReadonlySet<string>): string {
   const declared = new Declarations();
   const servers = sites.map((site) => server(site, certificates, declared));
-  const unnamed = sites.some(({ host }) => host === '')
-    ? []
-    : [
-        'server {',
-        '  listen 80 default_server;',
-        `  listen ${afterTlsPort} default_server;`,
-        '  location / { return 404; }',
-        '}',
-      ];
-  const secure =
-    certificates.size > 0 && !sites.some(({ host, certificate }) => host === '' && certificate)
-      ? // nginx logs a rejected handshake only at the level info.
-        ['server {', '  listen 443 ssl default_server;', '  ssl_reject_handshake on;', '  error_log stderr info;', '}']
-      : [];
   const lines = [
     'map $host $route { default ""; }',
     `log_format short '${logFormat}';`,
@@ -73,64 +75,60 @@ export function nginxConfig(sites: readonly Site[], certificates: ReadonlySet<st
     'map $http_upgrade $connection_upgrade { default upgrade; "" ""; }',
     ...declared.lines,
     ...ownServers,
-    ...unnamed,
-    ...secure,
+    ...fallbackServers(sites, certificates),
     ...servers.flat(),
   ];
   return ['worker_processes 1;', 'error_log stderr warn;', 'events {}', ...block('http', lines), ''].join('\n');
 }
 
 /** An Ingress wildcard matches one label, whereas nginx's matches any number. */
-const serverName = (host: string) => quoted(host.startsWith('*') ? `~^[^.]+${literally(host.slice(1))}$` : host);
+function serverName(host: string): string {
+  if (!host.startsWith('*')) return quoted(host);
+  const suffix = literally(host.slice(1));
+  return quoted(`~^[^.]+${suffix}$`);
+}
 
 function server(site: Site, certificates: ReadonlySet<string>, declared: Declarations): string[] {
   const { host, certificate, appRoot } = site;
-  const first = host === '' ? ' default_server' : '';
-  const secure = certificate !== undefined && certificates.has(certificate);
-  const tls = secure
-    ? [
-        `listen 443 ssl${first};`,
-        `ssl_certificate ${certificatePath(certificate)};`,
-        `ssl_certificate_key ${certificatePath(certificate)};`,
-      ]
-    : [];
-  const redirect = secure && site.redirect ? [toHttps] : [];
-  const heads = new Set<string>();
+  const defaultFlag = host === '' ? ' default_server' : '';
+  const body = [`listen 80${defaultFlag};`, `listen ${afterTlsPort}${defaultFlag};`];
+  if (host !== '') body.push(`server_name ${serverName(host)};`);
+  if (certificate !== undefined && certificates.has(certificate)) {
+    const file = certificatePath(certificate);
+    body.push(`listen 443 ssl${defaultFlag};`, `ssl_certificate ${file};`, `ssl_certificate_key ${file};`);
+    if (site.redirect) body.push(toHttps);
+  }
+  if (appRoot) {
+    const target = quoted(`$asked_by://$asked_for${appRoot}`);
+    body.push(`if ($uri = /) { return 302 ${target}; }`);
+  }
+
   // An exact path takes precedence over a matching prefix.
-  const routes = [
-    ...site.routes.filter(({ kind }) => kind === 'Exact'),
-    ...site.routes.filter(({ kind }) => kind !== 'Exact'),
-  ].flatMap((route) => locations(route, declared, heads));
-  const body = [
-    `listen 80${first};`,
-    `listen ${afterTlsPort}${first};`,
-    ...(host === '' ? [] : [`server_name ${serverName(host)};`]),
-    ...tls,
-    ...redirect,
-    ...(appRoot ? [`if ($uri = /) { return 302 ${quoted(`$asked_by://$asked_for${appRoot}`)}; }`] : []),
-    ...routes,
-    ...(heads.has('/') ? [] : ['location / { return 404; }']),
-  ];
+  const exact = site.routes.filter(({ kind }) => kind === 'Exact');
+  const others = site.routes.filter(({ kind }) => kind !== 'Exact');
+  const heads = new Set<string>();
+  for (const route of [...exact, ...others]) body.push(...locations(route, declared, heads));
+  if (!heads.has('/')) body.push('location / { return 404; }');
   return block('server', body);
 }
 
-/**
- * /shop matches /shop and everything below /shop/, but not /shopping.
- * @param taken existing location headers, because nginx rejects duplicates. New ones are added.
- */
+/** The prefix /shop matches /shop and everything below /shop/, but not /shopping. */
+function locationHeads({ path, kind }: Route): string[] {
+  if (kind === 'Exact') return [`= ${quoted(path)}`];
+  if (kind === 'Regex') {
+    const anchored = quoted(`^${path}`);
+    return [`~* ${anchored}`];
+  }
+  const prefix = path.replace(/\/+$/, '');
+  if (prefix === '') return ['/'];
+  return [`= ${quoted(prefix)}`, quoted(`${prefix}/`)];
+}
+
+/** @param taken existing location headers, because nginx rejects duplicates. New ones are added. */
 function locations(route: Route, declared: Declarations, taken: Set<string>): string[] {
-  const { path, kind } = route;
-  const whole = path.replace(/\/+$/, '');
-  const heads =
-    kind === 'Regex'
-      ? [`~* ${quoted(`^${path}`)}`]
-      : kind === 'Exact'
-        ? [`= ${quoted(path)}`]
-        : whole === ''
-          ? ['/']
-          : [`= ${quoted(whole)}`, quoted(`${whole}/`)];
-  const free = heads.filter((head) => !taken.has(head));
+  const free = locationHeads(route).filter((head) => !taken.has(head));
   for (const head of free) taken.add(head);
-  const body = [`set $route ${quoted(`${route.ingress}/${route.service}`)};`, ...locationBody(route, declared)];
+  const routeName = quoted(`${route.ingress}/${route.service}`);
+  const body = [`set $route ${routeName};`, ...locationBody(route, declared)];
   return free.flatMap((head) => block(`location ${head}`, body));
 }

@@ -8,8 +8,8 @@ export const passwordsPath = (ingress: string): string => `/tmp/passwords/${ingr
 export const toHttps = 'if ($asked_by = http) { return 308 https://$host$request_uri; }';
 
 const canServe = ({ endpoints, named }: Backend) => endpoints.length > 0 || named !== undefined;
-/** The line, if there is a value for it. */
-const given = (value: string | undefined, line: (value: string) => string) => (value ? [line(value)] : []);
+const maxRate = 1e6;
+const safeCookiePath = /^[\w/.~-]+$/;
 
 export function locationBody(route: Route, declared: Declarations): string[] {
   const { path, rewrite, options } = route;
@@ -18,18 +18,28 @@ export function locationBody(route: Route, declared: Declarations): string[] {
   const code = options['temporal-redirect'] ? 302 : (options['permanent-redirect-code'] ?? 301);
   if (moved) return [`return ${code} ${quoted(moved)};`];
   if (!canServe(route)) return ['return 503;'];
+
   const { key, setCookie } = affinity(route, declared);
+  const lines: string[] = [];
+  if (options['force-ssl-redirect'] === 'true') lines.push(toHttps);
+  lines.push(...guards(route, declared), ...cors(options, declared));
+  if (setCookie) lines.push(`add_header Set-Cookie ${setCookie} always;`);
+  if (options['proxy-body-size']) lines.push(`client_max_body_size ${options['proxy-body-size']};`);
+  for (const phase of ['connect', 'read', 'send'] as const) {
+    const seconds = options[`proxy-${phase}-timeout`];
+    if (seconds) lines.push(`proxy_${phase}_timeout ${seconds}s;`);
+  }
+  if (rewrite !== undefined) {
+    const pattern = quoted(`(?i)${path}`);
+    lines.push(`rewrite ${pattern} ${quoted(rewrite)} break;`);
+  }
+  return [...lines, ...proxyDirectives(route, key, declared)];
+}
+
+function proxyDirectives(route: Route, hashKey: string | undefined, declared: Declarations): string[] {
+  const { options } = route;
   const host = options['upstream-vhost'] ?? '$asked_for';
-  return [
-    ...(options['force-ssl-redirect'] === 'true' ? [toHttps] : []),
-    ...guards(route, declared),
-    ...cors(options, declared),
-    ...given(setCookie, (value) => `add_header Set-Cookie ${value} always;`),
-    ...given(options['proxy-body-size'], (size) => `client_max_body_size ${size};`),
-    ...(['connect', 'read', 'send'] as const).flatMap((what) =>
-      given(options[`proxy-${what}-timeout`], (seconds) => `proxy_${what}_timeout ${seconds}s;`),
-    ),
-    ...(rewrite === undefined ? [] : [`rewrite ${quoted(`(?i)${path}`)} ${quoted(rewrite)} break;`]),
+  const lines = [
     'proxy_http_version 1.1;',
     `proxy_set_header Host ${host};`,
     'proxy_set_header Upgrade $http_upgrade;',
@@ -38,34 +48,40 @@ export function locationBody(route: Route, declared: Declarations): string[] {
     'proxy_set_header X-Forwarded-For $remote_addr;',
     'proxy_set_header X-Forwarded-Host $asked_for;',
     'proxy_set_header X-Forwarded-Proto $asked_by;',
-    ...given(options['x-forwarded-prefix'], (prefix) => `proxy_set_header X-Forwarded-Prefix ${quoted(prefix)};`),
-    ...given((route.named ?? route.canary?.named)?.resolver, (address) => `resolver ${address} valid=5s ipv6=off;`),
-    `proxy_pass ${options['backend-protocol']?.toLowerCase() ?? 'http'}://${destination(route, key, declared)};`,
   ];
+  const prefix = options['x-forwarded-prefix'];
+  if (prefix) lines.push(`proxy_set_header X-Forwarded-Prefix ${quoted(prefix)};`);
+  const externalName = route.named ?? route.canary?.named;
+  if (externalName?.resolver) lines.push(`resolver ${externalName.resolver} valid=5s ipv6=off;`);
+  const scheme = options['backend-protocol']?.toLowerCase() ?? 'http';
+  lines.push(`proxy_pass ${scheme}://${destination(route, hashKey, declared)};`);
+  return lines;
 }
 
 function guards({ ingress, options }: Route, declared: Declarations): string[] {
   const allowed = itemsOf(options['allowlist-source-range'] ?? options['whitelist-source-range']);
+  const lines = itemsOf(options['denylist-source-range']).map((range) => `deny ${range};`);
+  for (const range of allowed) lines.push(`allow ${range};`);
+  if (allowed.length > 0) lines.push('deny all;');
+
   const zone = (kind: string, rate = '') =>
     declared.name(kind, (name) => [`limit_${kind}_zone $binary_remote_addr zone=${name}:64k${rate};`], ingress);
-  const rates = (['s', 'm'] as const).flatMap((unit) => {
+  for (const unit of ['s', 'm'] as const) {
     const rate = Number(options[`limit-rp${unit}`] ?? 0);
-    const burst = Math.min(1e6, rate * Number(options['limit-burst-multiplier'] ?? 5));
-    return rate > 0
-      ? `limit_req zone=${zone('req', ` rate=${Math.min(1e6, rate)}r/${unit}`)} burst=${burst} nodelay;`
-      : [];
-  });
+    if (rate > 0) {
+      const burst = Math.min(maxRate, rate * Number(options['limit-burst-multiplier'] ?? 5));
+      const zoneName = zone('req', ` rate=${Math.min(maxRate, rate)}r/${unit}`);
+      lines.push(`limit_req zone=${zoneName} burst=${burst} nodelay;`);
+    }
+  }
   const connections = Number(options['limit-connections'] ?? 0);
-  return [
-    ...itemsOf(options['denylist-source-range']).map((range) => `deny ${range};`),
-    ...allowed.map((range) => `allow ${range};`),
-    ...(allowed.length > 0 ? ['deny all;'] : []),
-    ...rates,
-    ...(connections > 0 ? [`limit_conn ${zone('conn')} ${connections};`] : []),
-    ...(options['auth-type']
-      ? [`auth_basic ${quoted(options['auth-realm'] ?? '')};`, `auth_basic_user_file ${passwordsPath(ingress)};`]
-      : []),
-  ];
+  if (connections > 0) lines.push(`limit_conn ${zone('conn')} ${connections};`);
+
+  if (options['auth-type']) {
+    const realm = quoted(options['auth-realm'] ?? '');
+    lines.push(`auth_basic ${realm};`, `auth_basic_user_file ${passwordsPath(ingress)};`);
+  }
+  return lines;
 }
 
 const defaultCorsHeaders =
@@ -74,9 +90,10 @@ const defaultCorsHeaders =
 function cors(options: IngressOptions, declared: Declarations): string[] {
   if (options['enable-cors'] !== 'true') return [];
   const origins = itemsOf(options['cors-allow-origin'] ?? '*');
-  const patterns = origins.map(
-    (origin) => [`^${literally(origin).replace('\\*', '[\\w-]+')}$`, '$http_origin'] as const,
-  );
+  const patterns = origins.map((origin) => {
+    const withWildcard = literally(origin).replace('\\*', '[\\w-]+');
+    return [`^${withWildcard}$`, '$http_origin'] as const;
+  });
   const headers = {
     'Allow-Origin': origins.includes('*') ? '*' : declared.map('$http_origin', patterns, ''),
     'Allow-Credentials': options['cors-allow-credentials'] === 'false' ? '' : 'true',
@@ -85,14 +102,15 @@ function cors(options: IngressOptions, declared: Declarations): string[] {
     'Expose-Headers': options['cors-expose-headers'] ?? '',
     'Max-Age': options['cors-max-age'] ?? '1728000',
   };
-  return [
-    ...Object.entries(headers).flatMap(([name, value]) =>
-      value
-        ? [`proxy_hide_header Access-Control-${name};`, `add_header Access-Control-${name} ${quoted(value)} always;`]
-        : [],
-    ),
-    'if ($request_method = OPTIONS) { return 204; }',
-  ];
+  const lines: string[] = [];
+  for (const [name, value] of Object.entries(headers)) {
+    if (!value) continue;
+    lines.push(
+      `proxy_hide_header Access-Control-${name};`,
+      `add_header Access-Control-${name} ${quoted(value)} always;`,
+    );
+  }
+  return [...lines, 'if ($request_method = OPTIONS) { return 204; }'];
 }
 
 const cookieNamed = (name: string, value: string) => `(?:^|; *)${literally(name)}=${value}(?:;|$)`;
@@ -103,8 +121,10 @@ function affinity({ path, kind, options }: Route, declared: Declarations): { key
   if (!options['affinity']) return by ? { key: by } : {};
   const name = options['session-cookie-name'] ?? 'INGRESSCOOKIE';
   const age = options['session-cookie-max-age'] ?? options['session-cookie-expires'];
-  const scope = options['session-cookie-path'] ?? (kind !== 'Regex' && /^[\w/.~-]+$/.test(path) ? path : '/');
-  const cookie = `${name}=$request_id; Path=${scope}${age ? `; Max-Age=${age}` : ''}; HttpOnly`;
+  const defaultScope = kind !== 'Regex' && safeCookiePath.test(path) ? path : '/';
+  const scope = options['session-cookie-path'] ?? defaultScope;
+  const maxAge = age ? `; Max-Age=${age}` : '';
+  const cookie = `${name}=$request_id; Path=${scope}${maxAge}; HttpOnly`;
   const has = cookieNamed(name, '(?<session>[^;]+)');
   return {
     key: declared.map('$http_cookie', [[has, '$session']], '$request_id'),
@@ -114,30 +134,32 @@ function affinity({ path, kind, options }: Route, declared: Declarations): { key
 
 /** An upstream, or a variable that names one. A canary is chosen by header, then by cookie, then by weight. */
 function destination(route: Route, key: string | undefined, declared: Declarations): string {
-  // A name in a variable is resolved on demand rather than at nginx startup.
-  const upstream = ({ endpoints, named }: Backend) =>
-    named
-      ? declared.map('$host', [], named.address)
-      : declared.name('endpoints', (name) =>
-          block(`upstream ${name}`, [
-            ...given(key, (by) => `hash ${quoted(by)} consistent;`),
-            ...endpoints.map((endpoint) => `server ${endpoint};`),
-          ]),
-        );
+  function upstream({ endpoints, named }: Backend): string {
+    // A name in a variable is resolved on demand rather than at nginx startup.
+    if (named) return declared.map('$host', [], named.address);
+    const body = endpoints.map((endpoint) => `server ${endpoint};`);
+    if (key) body.unshift(`hash ${quoted(key)} consistent;`);
+    return declared.name('endpoints', (name) => block(`upstream ${name}`, body));
+  }
+
   const primary = upstream(route);
   if (!route.canary || !canServe(route.canary)) return primary;
   const { options } = route.canary;
   const canary = upstream(route.canary);
-  const share = Math.min(
-    100,
-    (100 * Number(options['canary-weight'] ?? 0)) / Number(options['canary-weight-total'] ?? 100),
-  );
+
+  const weight = Number(options['canary-weight'] ?? 0);
+  const totalWeight = Number(options['canary-weight-total'] ?? 100);
+  const share = Math.min(100, (100 * weight) / totalWeight);
   const splitClients = (name: string) =>
     block(`split_clients "lot $request_id" $${name}`, [`${share.toFixed(2)}% yes;`, '* no;']);
-  let chosen =
-    share >= 0.01 ? declared.map(`$${declared.name('lot', splitClients)}`, [['yes', canary]], primary) : primary;
+  let chosen = primary;
+  if (share >= 0.01) {
+    const variable = declared.name('lot', splitClients);
+    chosen = declared.map(`$${variable}`, [['yes', canary]], primary);
+  }
+
   const cookie = options['canary-by-cookie'];
-  if (cookie)
+  if (cookie) {
     chosen = declared.map(
       '$http_cookie',
       [
@@ -146,18 +168,18 @@ function destination(route: Route, key: string | undefined, declared: Declaratio
       ],
       chosen,
     );
+  }
   const header = options['canary-by-header']?.toLowerCase().replaceAll('-', '_');
   if (!header) return chosen;
   const value = options['canary-by-header-value'];
   const pattern = value ? `^${literally(value)}$` : options['canary-by-header-pattern'];
+  if (pattern) return declared.map(`$http_${header}`, [[pattern, canary]], chosen);
   return declared.map(
     `$http_${header}`,
-    pattern
-      ? [[pattern, canary]]
-      : [
-          ['^always$', canary],
-          ['^never$', primary],
-        ],
+    [
+      ['^always$', canary],
+      ['^never$', primary],
+    ],
     chosen,
   );
 }

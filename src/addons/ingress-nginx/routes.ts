@@ -71,55 +71,67 @@ export function passwordsOf(ingress: Ingress, secrets: readonly Secret[]): strin
   return lines.join('') || undefined;
 }
 
+function routeKind(pathType: string | undefined, usesRegex: boolean): Route['kind'] {
+  if (pathType === 'Exact') return 'Exact';
+  return usesRegex ? 'Regex' : 'Prefix';
+}
+
+function addIngress(ingress: Ingress, sites: Map<string, Site>, objects: IngressObjects): void {
+  const siteOf = (host: string) => getOrInsert(sites, host, () => ({ host, routes: [], redirect: false }));
+  const { spec, metadata } = ingress;
+  const { options, deniedBy } = readIngressAnnotations(metadata.annotations);
+  const lacksPasswords = options['auth-type'] && !passwordsOf(ingress, objects.secrets ?? []);
+  const shut = Boolean(deniedBy || lacksPasswords);
+  const to = (backend: IngressBackend | undefined) => ({
+    ...backendOf(ingress, backend, objects),
+    ingress: `${metadata.namespace}/${metadata.name}`,
+    service: backend?.service?.name ?? '',
+    options,
+    shut,
+  });
+
+  const rewrite = options['rewrite-target'];
+  for (const rule of spec?.rules ?? []) {
+    const site = siteOf(rule.host ?? '');
+    // "/" would be a redirect loop.
+    if (options['app-root'] && options['app-root'] !== '/') site.appRoot ??= options['app-root'];
+    for (const { path = '/', pathType, backend } of rule.http?.paths ?? []) {
+      // Rewriting "/" to "/" is ignored: it would map every path to one page.
+      const rewrites = rewrite !== undefined && rewrite !== path;
+      const kind = routeKind(pathType, options['use-regex'] === 'true' || rewrites);
+      if (site.routes.some((route) => route.path === path && route.kind === kind)) continue;
+      site.routes.push({ path, kind, ...to(backend), ...(rewrites ? { rewrite } : {}) });
+    }
+  }
+
+  if (spec?.defaultBackend) {
+    const hosts = spec.rules?.length ? spec.rules.map(({ host }) => host ?? '') : [''];
+    for (const host of new Set(hosts)) {
+      const site = siteOf(host);
+      if (!site.routes.some(({ path, kind }) => path === '/' && kind === 'Prefix')) {
+        site.routes.push({ path: '/', kind: 'Prefix', ...to(spec.defaultBackend) });
+      }
+    }
+  }
+
+  for (const { hosts, secretName } of spec?.tls ?? []) {
+    if (!secretName) continue;
+    for (const host of hosts ?? ['']) {
+      const site = siteOf(host);
+      site.certificate ??= `${metadata.namespace}/${secretName}`;
+      site.redirect = options['ssl-redirect'] !== 'false';
+    }
+  }
+}
+
 export function sitesOf(objects: IngressObjects): Site[] {
   const sites = new Map<string, Site>();
-  const siteOf = (host: string) => {
-    return getOrInsert(sites, host, () => ({ host, routes: [], redirect: false }));
-  };
   const ingresses = [...objects.ingresses].sort((a, b) => (isOlder(a, b) ? -1 : 1));
-  for (const ingress of ingresses.filter((each) => !isCanary(each))) {
-    const { spec, metadata } = ingress;
-    const { options, deniedBy } = readIngressAnnotations(metadata.annotations);
-    const shut = Boolean(deniedBy || (options['auth-type'] && !passwordsOf(ingress, objects.secrets ?? [])));
-    const to = (backend: IngressBackend | undefined) => ({
-      ...backendOf(ingress, backend, objects),
-      ingress: `${metadata.namespace}/${metadata.name}`,
-      service: backend?.service?.name ?? '',
-      options,
-      shut,
-    });
-    const rewrite = options['rewrite-target'];
-    for (const rule of spec?.rules ?? []) {
-      const site = siteOf(rule.host ?? '');
-      // "/" would be a redirect loop.
-      if (options['app-root'] && options['app-root'] !== '/') site.appRoot ??= options['app-root'];
-      for (const { path = '/', pathType, backend } of rule.http?.paths ?? []) {
-        // Rewriting "/" to "/" is ignored: it would map every path to one page.
-        const rewrites = rewrite !== undefined && rewrite !== path;
-        const regex = options['use-regex'] === 'true' || rewrites;
-        const kind = regex && pathType !== 'Exact' ? 'Regex' : pathType === 'Exact' ? 'Exact' : 'Prefix';
-        if (site.routes.some((route) => route.path === path && route.kind === kind)) continue;
-        site.routes.push({ path, kind, ...to(backend), ...(rewrites ? { rewrite } : {}) });
-      }
-    }
-    if (spec?.defaultBackend) {
-      const hosts = spec.rules?.length ? spec.rules.map(({ host }) => host ?? '') : [''];
-      for (const host of new Set(hosts)) {
-        const site = siteOf(host);
-        if (!site.routes.some(({ path, kind }) => path === '/' && kind === 'Prefix'))
-          site.routes.push({ path: '/', kind: 'Prefix', ...to(spec.defaultBackend) });
-      }
-    }
-    for (const { hosts, secretName } of spec?.tls ?? [])
-      for (const host of secretName ? (hosts ?? ['']) : []) {
-        const site = siteOf(host);
-        site.certificate ??= `${metadata.namespace}/${secretName}`;
-        site.redirect = options['ssl-redirect'] !== 'false';
-      }
-  }
+  for (const ingress of ingresses.filter((each) => !isCanary(each))) addIngress(ingress, sites, objects);
   for (const ingress of ingresses.filter(isCanary)) joinCanary(ingress, sites, objects);
-  for (const site of sites.values())
+  for (const site of sites.values()) {
     if (site.routes.some(({ kind }) => kind === 'Regex')) site.routes = asRegex(site.routes);
+  }
   return [...sites.values()].sort((a, b) => (a.host < b.host ? -1 : 1));
 }
 
@@ -132,11 +144,19 @@ const asRegex = (routes: readonly Route[]): Route[] =>
     .sort((a, b) => b.path.length - a.path.length);
 
 function joinCanary(ingress: Ingress, sites: ReadonlyMap<string, Site>, objects: IngressObjects): void {
-  const { rules = [], defaultBackend: backend } = ingress.spec ?? {};
-  const paths = rules.flatMap(({ host = '', http }) => (http?.paths ?? []).map((each) => ({ host, ...each })));
-  for (const { host, path = '/', backend: to } of rules.length > 0 ? paths : [{ host: '', path: '/', backend }])
-    for (const route of sites.get(host)?.routes ?? [])
-      if (route.path === path) route.canary ??= { ...backendOf(ingress, to, objects), options: optionsOf(ingress) };
+  function join(host: string, path: string, backend: IngressBackend | undefined): void {
+    for (const route of sites.get(host)?.routes ?? []) {
+      if (route.path === path) {
+        route.canary ??= { ...backendOf(ingress, backend, objects), options: optionsOf(ingress) };
+      }
+    }
+  }
+
+  const { rules = [], defaultBackend } = ingress.spec ?? {};
+  if (rules.length === 0) join('', '/', defaultBackend);
+  for (const { host = '', http } of rules) {
+    for (const { path = '/', backend } of http?.paths ?? []) join(host, path, backend);
+  }
 }
 
 /** Ready addresses behind a port of a Service, by its name or number. */
@@ -156,7 +176,8 @@ function backendOf(
     const number = Number(port?.targetPort) || (port?.port ?? wanted?.number);
     const resolver = serviceOf('kube-system', 'kube-dns')?.spec?.clusterIP;
     const address = `${service.spec.externalName}:${number}`;
-    return { endpoints: [], ...(number && resolver && { named: { address, resolver } }) };
+    if (!number || !resolver) return { endpoints: [] };
+    return { endpoints: [], named: { address, resolver } };
   }
   if (!port) return { endpoints: [] };
   const endpoints = slices

@@ -15,6 +15,8 @@ const charts = (...names: string[]) =>
   repositories.flatMap((repository) => names.map((name) => `${repository}/${name}`));
 
 const dashboards = ['kiali', 'grafana', 'jaeger', 'loki'];
+const archiveName = /\/(?<name>istio|istioctl)-(?<release>[^/]+)-linux[^/]*$/;
+const istioctlScriptName = /ctl(\.sh)?$/i;
 
 export const installers: Installer[] = [
   {
@@ -22,8 +24,8 @@ export const installers: Installer[] = [
     effect: `Its directory gets Drydock's own istioctl, profiles and main samples. They install a mesh that is compatible with Istio ${version}, whichever version was requested, and has no Envoy or ambient mode.`,
     urls: /^(istio\.io\/downloadIstio(ctl)?|git\.io\/getLatestIstio|github\.com\/istio\/istio\/(.*\/release\/downloadIstio\w+\.sh|releases\/download\/[^/]+\/istio(ctl)?-[^/]+-linux[^/]*\.tar\.gz))$/,
     download(url) {
-      const [, name, release = ''] = /\/(istio|istioctl)-([^/]+)-linux[^/]*$/.exec(url) ?? [];
-      if (!name) return downloadScript(/ctl(\.sh)?$/i.test(url));
+      const { name, release = '' } = archiveName.exec(url)?.groups ?? {};
+      if (!name) return downloadScript(istioctlScriptName.test(url));
       return name === 'istioctl'
         ? { istioctl: istioctlOf(release) }
         : releaseFiles(release, [...dashboards, 'prometheus']);

@@ -7,6 +7,9 @@ import { type ConfigRequest, type ConfigResponse, configPath } from './config-pr
 import type { ControllerClient } from './controller-client.ts';
 import type { ProxyConfig } from './model.ts';
 
+const initialBackoffMs = 250;
+const maxBackoffMs = 2000;
+
 /** Runs until the container ends. If `apply` rejects, the error is reported and it is called again after each poll. */
 export async function watchProxyConfig<Config = ProxyConfig>(
   host: ContainerHost,
@@ -18,24 +21,29 @@ export async function watchProxyConfig<Config = ProxyConfig>(
   let current: ConfigResponse<Config> | undefined;
   let error: string | undefined;
   let lastFailure: string | undefined;
-  for (let failures = 0; !host.signal.aborted; ) {
+  let failures = 0;
+  while (!host.signal.aborted) {
     try {
       const update = await poll({ name, version: current?.version, error });
       // Routine updates are not logged: every endpoint change in a mesh reaches every sidecar.
       const routine = current && !error && failures === 0;
-      [failures, lastFailure] = [0, undefined];
+      failures = 0;
+      lastFailure = undefined;
       current = update ?? current;
-      if (!current || !(update || error)) continue;
+      const needsApply = update || error;
+      if (!current || !needsApply) continue;
       error = await apply(current).then(() => undefined, messageOf);
-      if (error ? update : !routine)
-        host.log(`applied configuration ${current.version}${error ? ` with errors: ${error}` : ''}`);
+      if (error && update) host.log(`applied configuration ${current.version} with errors: ${error}`);
+      if (!error && !routine) host.log(`applied configuration ${current.version}`);
     } catch (cause) {
       if (host.signal.aborted) return;
       const failure = messageOf(cause);
-      if (failure !== lastFailure)
-        host.log(`cannot get the configuration from ${server}${current ? ', keeping the last one' : ''}: ${failure}`);
+      const fallback = current ? ', keeping the last one' : '';
+      if (failure !== lastFailure) host.log(`cannot get the configuration from ${server}${fallback}: ${failure}`);
       lastFailure = failure;
-      await sleep(host.clock, Math.min(250 * 2 ** failures++, 2000), host.signal).catch(() => {});
+      const backoffMs = Math.min(initialBackoffMs * 2 ** failures, maxBackoffMs);
+      failures++;
+      await sleep(host.clock, backoffMs, host.signal).catch(() => {});
     }
   }
 }

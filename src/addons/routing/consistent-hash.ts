@@ -9,6 +9,8 @@ import { queryOf } from '../../lib/http/message.ts';
 import type { ServerRequest } from '../../lib/http/server.ts';
 import type { Endpoint, HashPolicy } from './model.ts';
 
+const unsafeInCookie = /[^\x21-\x7e]|;/g;
+
 export function hashKeyOf(
   policy: HashPolicy | undefined,
   request: ServerRequest,
@@ -17,8 +19,8 @@ export function hashKeyOf(
   if (!policy) return {};
   if (policy.type === 'source-ip') return { hashKey: request.info.source.ip };
   const { name } = policy;
-  if (policy.type !== 'cookie')
-    return { hashKey: (policy.type === 'header' ? request.headers : queryOf(request)).get(name) ?? undefined };
+  if (policy.type === 'header') return { hashKey: request.headers.get(name) };
+  if (policy.type !== 'cookie') return { hashKey: queryOf(request).get(name) ?? undefined };
 
   const cookies = request.headers.getAll('cookie').flatMap((field) => field.split(';').map((pair) => pair.trim()));
   const cookie = cookies.find((pair) => pair.startsWith(`${name}=`));
@@ -27,7 +29,9 @@ export function hashKeyOf(
   const parts = [`${name}="${hashKey}"`];
   if (policy.ttl) parts.push(`Max-Age=${Math.ceil(policy.ttl / 1000)}`);
   if (policy.path) parts.push(`Path=${policy.path}`);
-  return { hashKey, setCookie: [...parts, 'HttpOnly'].map((part) => part.replace(/[^\x21-\x7e]|;/g, '_')).join('; ') };
+  parts.push('HttpOnly');
+  const setCookie = parts.map((part) => part.replace(unsafeInCookie, '_')).join('; ');
+  return { hashKey, setCookie };
 }
 
 /** A CRC is linear, so without this some endpoints would get more keys than others. */

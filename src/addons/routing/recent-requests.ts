@@ -24,26 +24,31 @@ interface Config {
 
 /** Leaves out other hosts, ports and endpoints, which change whenever any pod starts. */
 function relevantPart({ listeners, routes = [], clusters, security }: Config, record: RequestRecord): string {
-  const [ip, port] = record.downstream.local.split(':');
+  const [ip, portText] = record.downstream.local.split(':');
+  const port = Number(portText);
   const host = record.authority.replace(/:\d+$/, '').toLowerCase();
   const { endpoint } = record.attempts.at(-1) ?? {};
   const cluster = clusters.find(({ name }) => name === record.cluster);
-  const parts = [
-    listeners.filter((each) => (each.port ?? Number(port)) === Number(port) && (each.address ?? ip) === ip),
-    [...new Set(routes.map(({ virtualHosts }) => JSON.stringify(selectByDomain(virtualHosts, host))))],
-    { ...cluster, endpoints: cluster?.endpoints.filter((each) => !endpoint || each.ip === endpoint.ip) },
-    record.direction !== 'outbound' && security,
-  ];
+  const selectedHosts = routes.map(({ virtualHosts }) => JSON.stringify(selectByDomain(virtualHosts, host)));
+  const endpoints = cluster?.endpoints.filter((each) => !endpoint || each.ip === endpoint.ip);
+  const parts = {
+    listeners: listeners.filter((each) => (each.port ?? port) === port && (each.address ?? ip) === ip),
+    selectedHosts: [...new Set(selectedHosts)],
+    cluster: { ...cluster, endpoints },
+    security: record.direction === 'outbound' ? undefined : security,
+  };
   return JSON.stringify(parts, (key, value) => (key === 'virtualHosts' ? selectByDomain(value, host) : value));
 }
 
 export function markOutdated(records: readonly RequestRecord[], before: Config | undefined, after: Config): void {
+  if (!before) return;
   const changed = new Map<string, boolean>();
   for (const record of records) {
     const { status, flags, decisions, outdated, downstream, authority, cluster, attempts } = record;
-    if (!before || outdated || (status < 300 && !flags.length && !decisions.some(({ rejected }) => rejected))) continue;
+    const succeeded = status < 300 && flags.length === 0 && !decisions.some(({ rejected }) => rejected);
+    if (outdated || succeeded) continue;
     const key = [downstream.local, authority, cluster, attempts.at(-1)?.endpoint.ip].join(' ');
-    if (getOrInsert(changed, key, () => relevantPart(before, record) !== relevantPart(after, record)))
-      record.outdated = true;
+    const hasChanged = getOrInsert(changed, key, () => relevantPart(before, record) !== relevantPart(after, record));
+    if (hasChanged) record.outdated = true;
   }
 }

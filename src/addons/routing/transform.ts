@@ -8,14 +8,18 @@ import { replaceRegex } from './regex.ts';
 import { withoutTrailingSlash } from './route-table.ts';
 
 const wellKnownPorts: Record<string, number> = { http: 80, https: 443 };
+const encodedAscii = /%([0-7][0-9a-f])/gi;
+const unreserved = /[\w.~-]/;
+const unsafeInPath = /[^\x21-\x7e]+|[?#]/g;
+const hostAndPort = /^(?<host>.+?)(?::(?<port>\d+))?$/;
 
 const withPath = (request: HttpRequest, path: string) => path + request.target.slice(pathOf(request).length);
 
 /** RFC 3986 normalization, as Envoy's normalize_path, so that "/public/../admin" does not match "/public". */
 export function normalizeTarget(request: HttpRequest): string {
-  const decoded = pathOf(request).replace(/%([0-7][0-9a-f])/gi, (encoded, hex: string) => {
+  const decoded = pathOf(request).replace(encodedAscii, (encoded, hex: string) => {
     const character = String.fromCharCode(Number.parseInt(hex, 16));
-    return /[\w.~-]/.test(character) ? character : encoded;
+    return unreserved.test(character) ? character : encoded;
   });
   const [root, ...segments] = decoded.split(/[/\\]/);
   const normalized: string[] = [];
@@ -34,10 +38,11 @@ export function rewriteTarget(request: HttpRequest, match?: PathMatch, rewrite?:
   if (!rewrite) return request.target;
   const { type, value } = match ?? { type: 'segmentPrefix', value: '/' };
   const replacement = rewrite.type === 'regex' ? replaceRegex(rewrite, pathOf(request), request) : rewrite.value;
-  let path = replacement.replace(/[^\x21-\x7e]+|[?#]/g, percentEncode);
+  let path = replacement.replace(unsafeInPath, percentEncode);
   if (rewrite.type === 'prefix' && type === 'prefix') path += pathOf(request).slice(value.length);
-  if (rewrite.type === 'prefix' && type === 'segmentPrefix')
+  if (rewrite.type === 'prefix' && type === 'segmentPrefix') {
     path = withoutTrailingSlash(path) + pathOf(request).slice(withoutTrailingSlash(value).length);
+  }
   return withPath(request, path.startsWith('/') ? path : `/${path}`);
 }
 
@@ -48,13 +53,20 @@ export function redirectLocation(
   listener: { scheme: string; port: number },
 ): string {
   const scheme = redirect.scheme ?? listener.scheme;
-  const [, host = hostnameOf(request), hostPort] = /^(.+?)(?::(\d+))?$/.exec(redirect.host ?? '') ?? [];
-  const requestPort = Number(/:(\d+)$/.exec(request.headers.get('host') ?? '')?.[1]);
-  const preservedPort =
-    redirect.host || requestPort === wellKnownPorts[listener.scheme] ? Number(hostPort) : requestPort;
-  const port =
-    redirect.port ?? (redirect.keepPort ? preservedPort : (wellKnownPorts[redirect.scheme ?? ''] ?? listener.port));
-  const authority = host + (!port || port === wellKnownPorts[scheme] ? '' : `:${port}`);
+  const target = hostAndPort.exec(redirect.host ?? '')?.groups;
+  const host = target?.host ?? hostnameOf(request);
+
+  function derivePort(): number | undefined {
+    if (!redirect.keepPort) return wellKnownPorts[redirect.scheme ?? ''] ?? listener.port;
+    if (redirect.host) return target?.port ? Number(target.port) : undefined;
+    const requestPort = /:(\d+)$/.exec(request.headers.get('host') ?? '')?.[1];
+    if (!requestPort || Number(requestPort) === wellKnownPorts[listener.scheme]) return undefined;
+    return Number(requestPort);
+  }
+
+  const port = redirect.port ?? derivePort();
+  const isDefaultPort = !port || port === wellKnownPorts[scheme];
+  const authority = isDefaultPort ? host : `${host}:${port}`;
   return `${scheme}://${authority}${rewriteTarget(request, match, redirect.path)}`;
 }
 

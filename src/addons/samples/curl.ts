@@ -19,6 +19,9 @@ const specs = flagList(`s|silent S|show-error f|fail i|include I|head v|verbose
   X|request= H|header= d|data= o|output= D|dump-header= w|write-out= m|max-time=`);
 /** Stands in for no timeout. */
 const day = 86_400_000;
+const variableOrEscape = /%\w*\{[\w-]+\}|\\[nt]/g;
+/** Splits a header into its name and value. */
+const atFirstColon = /:\s*(.*)/s;
 
 export const runCurl: Program = async (_, host) => exitAfter(host, curl(host, host.command.slice(1)));
 
@@ -42,10 +45,10 @@ async function curl(host: ContainerHost, args: string[]): Promise<number> {
   return code;
 }
 
-const unsupported = (what: string) =>
-  new Error(
-    `${what} needs a Linux node. On a hollow node, curl has only -${specs.map(({ short }) => short).join(' -')}`,
-  );
+function unsupported(what: string): Error {
+  const supported = specs.map(({ short }) => short).join(' -');
+  return new Error(`${what} needs a Linux node. On a hollow node, curl has only -${supported}`);
+}
 
 function onError({ problem, flag }: FlagError): never {
   throw problem === 'missing' ? new Error(`option ${flag}: requires parameter`) : unsupported(`option ${flag}`);
@@ -62,13 +65,17 @@ function parseOptions(args: string[]) {
   const writesFile = ['output', 'dump-header'].some((name) => !['-', '/dev/null'].includes(last(name) ?? '-'));
   if (writesFile || body?.startsWith('@')) throw unsupported('access to files');
   const seconds = Number(last('max-time') ?? 0);
-  if (!(seconds >= 0)) throw new Error('option -m: expected a proper numerical parameter');
+  if (Number.isNaN(seconds) || seconds < 0) throw new Error('option -m: expected a proper numerical parameter');
+
   const headers = new HttpHeaders({ 'user-agent': 'curl/8.14.1', accept: '*/*' });
   if (body !== undefined) headers.set('content-type', 'application/x-www-form-urlencoded');
-  const fields = flags.list('header').map((field) => field.split(/:\s*(.*)/s));
+  const fields = flags.list('header').map((field) => field.split(atFirstColon));
   for (const [name = ''] of fields) headers.delete(name);
   for (const [name, value] of fields) if (name && value) headers.append(name, value);
-  const method = last('request') ?? (flags.changed('head') ? 'HEAD' : body === undefined ? 'GET' : 'POST');
+
+  let impliedMethod = body === undefined ? 'GET' : 'POST';
+  if (flags.changed('head')) impliedMethod = 'HEAD';
+  const method = last('request') ?? impliedMethod;
   const printsBody = last('output') !== '/dev/null';
   return {
     urls,
@@ -83,7 +90,10 @@ function parseOptions(args: string[]) {
   };
 }
 
-type Failure = [code: number, message: string];
+interface Failure {
+  exitCode: number;
+  message: string;
+}
 
 async function transfer(host: ContainerHost, url: URL, options: Options): Promise<number> {
   const start = monotonic(host.clock);
@@ -111,17 +121,27 @@ async function transfer(host: ContainerHost, url: URL, options: Options): Promis
     if (options.printsHead) await print(host, 'stdout', formatHead(response));
     if (options.fail && status >= 400) {
       discard(response);
-      failure = [22, `The requested URL returned error: ${status}`];
-    } else if (isStream(response.body)) await forEachChunk(response.body, write);
-    else await write(toBytes(response.body ?? ''));
+      failure = { exitCode: 22, message: `The requested URL returned error: ${status}` };
+    } else if (isStream(response.body)) {
+      await forEachChunk(response.body, write);
+    } else {
+      await write(toBytes(response.body ?? ''));
+    }
   } catch (error) {
-    if (signal.aborted) failure = [28, `Operation timed out after ${options.timeout} milliseconds`];
-    else if (wasReset) failure = [56, 'Recv failure: Connection reset by peer'];
-    else failure = status ? [18, 'transfer closed with outstanding read data remaining'] : requestFailure(error, url);
+    if (signal.aborted) {
+      failure = { exitCode: 28, message: `Operation timed out after ${options.timeout} milliseconds` };
+    } else if (wasReset) {
+      failure = { exitCode: 56, message: 'Recv failure: Connection reset by peer' };
+    } else if (status) {
+      failure = { exitCode: 18, message: 'transfer closed with outstanding read data remaining' };
+    } else {
+      failure = requestFailure(error, url);
+    }
   } finally {
     cancel();
   }
-  if (failure && options.printsErrors) host.log(`curl: (${failure[0]}) ${failure[1]}`);
+  if (failure && options.printsErrors) host.log(`curl: (${failure.exitCode}) ${failure.message}`);
+
   const code = String(status).padStart(3, '0');
   const variables: Record<string, string> = {
     '%{http_code}': code,
@@ -135,14 +155,17 @@ async function transfer(host: ContainerHost, url: URL, options: Options): Promis
     if (!variables[name]) host.log(`curl: the --write-out variable ${name} needs a Linux node`);
     return variables[name] ?? '';
   };
-  await print(host, 'stdout', options.writeOut.replace(/%\w*\{[\w-]+\}|\\[nt]/g, expand));
-  return failure?.[0] ?? 0;
+  await print(host, 'stdout', options.writeOut.replace(variableOrEscape, expand));
+  return failure?.exitCode ?? 0;
 }
 
 function requestFailure(error: unknown, { hostname, port }: URL): Failure {
-  if (error instanceof ResetError) return [52, 'Empty reply from server'];
-  if (error instanceof ProtocolError) return [1, 'Received HTTP/0.9 when not allowed'];
-  if (!(error instanceof ConnectError)) return [43, messageOf(error)];
-  if (error.message.startsWith('lookup ')) return [6, `Could not resolve host: ${hostname}`];
-  return [error.timedOut ? 28 : 7, `Failed to connect to ${hostname} port ${port || 80}: ${error.message}`];
+  if (error instanceof ResetError) return { exitCode: 52, message: 'Empty reply from server' };
+  if (error instanceof ProtocolError) return { exitCode: 1, message: 'Received HTTP/0.9 when not allowed' };
+  if (!(error instanceof ConnectError)) return { exitCode: 43, message: messageOf(error) };
+  if (error.message.startsWith('lookup ')) return { exitCode: 6, message: `Could not resolve host: ${hostname}` };
+  return {
+    exitCode: error.timedOut ? 28 : 7,
+    message: `Failed to connect to ${hostname} port ${port || 80}: ${error.message}`,
+  };
 }

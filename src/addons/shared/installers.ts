@@ -24,6 +24,20 @@ const metalLbManifests = [
   ...metalLbKinds.map((of) => crdManifest(of, { schema: schema.object({ spec: schema.anyObject() }) })),
 ];
 
+const calicoSites = [
+  'github.com/projectcalico/calico/*',
+  'docs.projectcalico.org(/*)?',
+  '(projectcalico.)?docs.tigera.io(/*)?',
+].join('|');
+const calicoManifests = [
+  'calico(-(bpf|etcd|policy-only|typha|vxlan|v3-crds))?',
+  'canal(-etcd)?',
+  'tigera-operator',
+  '(operator-)?crds',
+  '(v1_crd|v3)_projectcalico_org',
+  'custom-resources(-bpf)?',
+].join('|');
+
 const useFlannel = {
   effect: 'For a pod network, run `addons enable flannel`. NetworkPolicies are enforced with it too.',
   unavailable: true,
@@ -59,9 +73,7 @@ export const installers: Installer[] = [
     onBareMachines: useFlannel,
     effect:
       "The built-in pod network is used, which enforces Kubernetes NetworkPolicies. Calico's pods and custom resources do not exist.",
-    urls: oneOf(
-      '(github.com/projectcalico/calico/*|(docs.projectcalico.org|(projectcalico.)?docs.tigera.io)(/*)?)/manifests/(calico(-(bpf|etcd|policy-only|typha|vxlan|v3-crds))?|canal(-etcd)?|tigera-operator|(operator-)?crds|(v1_crd|v3)_projectcalico_org|custom-resources(-bpf)?).yaml',
-    ),
+    urls: oneOf(`(${calicoSites})/manifests/(${calicoManifests}).yaml`),
     charts: ['tigera-operator', 'crd.projectcalico.org.v1', 'projectcalico.org.v3'].map(
       (name) => `docs.tigera.io/calico/charts/${name}`,
     ),

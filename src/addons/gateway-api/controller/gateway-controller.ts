@@ -40,20 +40,22 @@ export function addGatewayController(addon: AddonContext, dataPlane: DataPlane):
   const gatewayInformer = informers.of(gateways);
   const routeInformer = informers.of(httpRoutes);
   const provisioner = newProvisioner(addon, dataPlane);
-  const proxyKey = (gateway: Gateway) =>
-    `${gateway.metadata.namespace}/${manualService?.(gateway) ?? proxyName(gateway)}`;
+
+  function proxyKey(gateway: Gateway): string {
+    const service = manualService?.(gateway) ?? proxyName(gateway);
+    return `${gateway.metadata.namespace}/${service}`;
+  }
 
   function proxyProblem(snapshot: Snapshot, gateway: Gateway): Problem | undefined {
     const slices = snapshot.endpointSlices.filter((slice) => serviceKeyOf(slice) === proxyKey(gateway));
     const subject = manualService?.(gateway) ? `Service ${proxyKey(gateway)}` : `Deployment ${proxyName(gateway)}`;
-    if (!slices.some(({ endpoints }) => endpoints?.some(({ conditions }) => conditions?.ready)))
-      return { reason: 'NoResources', message: `${subject} has no ready pod` };
+    const hasReadyPod = slices.some(({ endpoints }) => endpoints?.some(({ conditions }) => conditions?.ready));
+    if (!hasReadyPod) return { reason: 'NoResources', message: `${subject} has no ready pod` };
     // A generation stays programmed while routes change, and while its proxies are connected to another replica.
     const last = findCondition(gateway.status?.conditions, 'Programmed');
     if (last?.status === 'True' && last.observedGeneration === gateway.metadata.generation) return undefined;
-    return !configs || configs.isApplied(keyOf(gateway))
-      ? undefined
-      : { reason: 'Pending', message: 'The proxy has not applied its configuration yet' };
+    if (!configs || configs.isApplied(keyOf(gateway))) return undefined;
+    return { reason: 'Pending', message: 'The proxy has not applied its configuration yet' };
   }
 
   async function report(context: ReconcileContext, resolved: ResolvedGateway, proxy: ProxyState): Promise<void> {

@@ -21,7 +21,8 @@ import { gatewayKeysOf, isIn, isTrustedBy, usesService } from './dependencies.ts
 function outcome({ parentRef, conditions }: RouteParentStatus): RouteOutcome {
   const parent = `${parentRef.kind} ${parentRef.name}`;
   const failed = conditions.find(({ status }) => status === 'False');
-  return { parent, ...(failed && { failed: { type: failed.type, reason: failed.reason } }) };
+  if (!failed) return { parent };
+  return { parent, failed: { type: failed.type, reason: failed.reason } };
 }
 
 export function addRouteController(
@@ -41,7 +42,8 @@ export function addRouteController(
     const own = parents.filter(({ controllerName }) => controllerName === snapshot.controllerName);
     const problems = own
       .flatMap(({ conditions }) => conditions)
-      .flatMap(({ status, message }) => (status === 'False' ? message : []));
+      .filter(({ status }) => status === 'False')
+      .map(({ message }) => message);
     await context.plan({
       subject: referenceTo(route),
       saw: {

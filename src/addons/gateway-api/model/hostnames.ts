@@ -9,11 +9,16 @@ export const covers = (pattern: string, other: string): boolean =>
 /** The patterns for the hosts that match both a listener's hostname and one of a route's. */
 export function intersect(listener = anyHost, route: readonly string[] = []): string[] {
   if (route.length === 0) return [listener];
-  return [
-    ...new Set(route.flatMap((each) => (covers(listener, each) ? each : covers(each, listener) ? listener : []))),
-  ];
+  const common = new Set<string>();
+  for (const hostname of route) {
+    if (covers(listener, hostname)) common.add(hostname);
+    else if (covers(hostname, listener)) common.add(listener);
+  }
+  return [...common];
 }
 
 /** Sorts the most specific first: names, then wildcards by length. */
-export const bySpecificity = (a: string, b: string): number =>
-  Number(a.startsWith('*')) - Number(b.startsWith('*')) || b.length - a.length;
+export function bySpecificity(a: string, b: string): number {
+  if (a.startsWith('*') === b.startsWith('*')) return b.length - a.length;
+  return a.startsWith('*') ? 1 : -1;
+}

@@ -35,14 +35,14 @@ export const findTarget = <T extends KubernetesObject>(
 
 export function isPermitted(grants: readonly ReferenceGrant[], from: KubernetesObject, to: Reference): boolean {
   const { namespace } = from.metadata;
-  return (
-    namespaceOf(to, from) === namespace ||
-    grants.some(
-      ({ metadata, spec }) =>
-        metadata.namespace === to.namespace &&
-        spec.from.some((each) => each.group === group && each.kind === from.kind && each.namespace === namespace) &&
-        spec.to.some((each) => each.group === to.group && each.kind === to.kind && (each.name ?? to.name) === to.name),
-    )
+  if (namespaceOf(to, from) === namespace) return true;
+  const coversSource = ({ spec }: ReferenceGrant) =>
+    spec.from.some((each) => each.group === group && each.kind === from.kind && each.namespace === namespace);
+  // An entry without a name covers every object of its kind.
+  const coversTarget = ({ spec }: ReferenceGrant) =>
+    spec.to.some((each) => each.group === to.group && each.kind === to.kind && (each.name ?? to.name) === to.name);
+  return grants.some(
+    (grant) => grant.metadata.namespace === to.namespace && coversSource(grant) && coversTarget(grant),
   );
 }
 
@@ -62,26 +62,30 @@ export function resolveBackend(
   reference: BackendReference,
 ): ResolvedBackend | Problem {
   const kind = groupKind(reference);
-  if (kind !== 'Service')
+  if (kind !== 'Service') {
     return {
       reason: 'InvalidKind',
       message: `Backend ${reference.name} has kind ${kind}, but only Service is supported`,
     };
-  if (!snapshot.allowAllBackends && !isPermitted(snapshot.referenceGrants, route, reference))
+  }
+  if (!snapshot.allowAllBackends && !isPermitted(snapshot.referenceGrants, route, reference)) {
     return notPermitted(route, reference);
+  }
   const subject = `Service ${targetKey(reference, route)}`;
   const service = findTarget(snapshot.services, reference, route);
   if (!service) return { reason: 'BackendNotFound', message: `${subject} does not exist` };
   // The specification advises against these, because they would bypass ReferenceGrants.
-  if (service.spec.type === 'ExternalName')
+  if (service.spec.type === 'ExternalName') {
     return { reason: 'InvalidKind', message: `${subject} has type ExternalName, which is not supported` };
+  }
   const port = service.spec.ports?.find((each) => each.port === reference.port && each.protocol === 'TCP');
   if (!port) return { reason: 'BackendNotFound', message: `${subject} has no TCP port ${reference.port}` };
-  if (/^kubernetes\.io\/(h2c|wss)$/.test(port.appProtocol ?? ''))
+  if (port.appProtocol === 'kubernetes.io/h2c' || port.appProtocol === 'kubernetes.io/wss') {
     return {
       reason: 'UnsupportedProtocol',
       message: `${subject} has appProtocol ${port.appProtocol}, but only plain HTTP/1.1 is supported`,
     };
+  }
   return { service, port };
 }
 

@@ -6,20 +6,31 @@ import type { VirtualService } from './virtual-service.ts';
 
 export type GatewayServer = NonNullable<NonNullable<IstioGateway['spec']>['servers']>[number];
 
+const plainHttpProtocols = ['HTTP', 'HTTP2', 'HTTP_PROXY', 'GRPC', 'GRPC-WEB'];
+
 const withoutNamespace = (host: string) => host.slice(host.indexOf('/') + 1).toLowerCase();
 
 export const serverHosts = ({ hosts }: GatewayServer): string[] => [...new Set(hosts.map(withoutNamespace))];
 
 /** Of each pair of overlapping patterns, the narrower one. */
-export const intersectHosts = (left: readonly string[], right: readonly string[]): string[] => [
-  ...new Set(left.flatMap((a) => right.flatMap((b) => (hostCovers(a, b) ? b : hostCovers(b, a) ? a : [])))),
-];
+export function intersectHosts(left: readonly string[], right: readonly string[]): string[] {
+  const narrower = new Set<string>();
+  for (const a of left) {
+    for (const b of right) {
+      if (hostCovers(a, b)) narrower.add(b);
+      else if (hostCovers(b, a)) narrower.add(a);
+    }
+  }
+  return [...narrower];
+}
 
 /** The hosts of a VirtualService that a server exposes. "namespace/host" admits only that namespace's. */
 export function boundHosts(gateway: IstioGateway, { hosts }: GatewayServer, virtualService: VirtualService): string[] {
   const admitted = hosts.filter((host) => {
     const from = host.includes('/') ? host.split('/')[0] : '*';
-    return from === '*' || (from === '.' ? gateway.metadata.namespace : from) === virtualService.metadata.namespace;
+    if (from === '*') return true;
+    const namespace = from === '.' ? gateway.metadata.namespace : from;
+    return namespace === virtualService.metadata.namespace;
   });
   const wanted = (virtualService.spec?.hosts ?? []).map((host) => resolveHost(host.toLowerCase(), virtualService));
   return intersectHosts(admitted.map(withoutNamespace), wanted);
@@ -31,8 +42,9 @@ export function classifyServer({ port, tls }: GatewayServer): {
   encrypted: boolean;
 } {
   const protocol = port.protocol?.toUpperCase() ?? '';
-  if (/^(HTTP2?|HTTP_PROXY|GRPC(-WEB)?)$/.test(protocol)) return { routeKind: 'http', encrypted: false };
+  if (plainHttpProtocols.includes(protocol)) return { routeKind: 'http', encrypted: false };
   if (!tls) return { routeKind: 'tcp', encrypted: false };
   const passthrough = !tls.mode || tls.mode.endsWith('PASSTHROUGH');
-  return { routeKind: passthrough ? 'tls' : protocol === 'HTTPS' ? 'http' : 'tcp', encrypted: true };
+  if (passthrough) return { routeKind: 'tls', encrypted: true };
+  return { routeKind: protocol === 'HTTPS' ? 'http' : 'tcp', encrypted: true };
 }

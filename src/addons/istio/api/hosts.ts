@@ -21,7 +21,10 @@ export const hostsOverlap = (a: string, b: string): boolean => hostCovers(a, b) 
 
 /** The items that name the host, or else those with the longest wildcard that covers it. */
 export function mostSpecific<T>(items: readonly T[], host: string, patternsOf: (item: T) => readonly string[]): T[] {
-  const score = (pattern: string) => (pattern === host ? Infinity : hostCovers(pattern, host) ? pattern.length : 0);
+  function score(pattern: string): number {
+    if (pattern === host) return Infinity;
+    return hostCovers(pattern, host) ? pattern.length : 0;
+  }
   const scores = items.map((item) => Math.max(0, ...patternsOf(item).map(score)));
   const best = Math.max(1, ...scores);
   return items.filter((_, index) => scores[index] === best);
@@ -35,14 +38,17 @@ export function resolveGateway(gateway: string, { metadata }: KubernetesObject):
   return `${namespace}/${name}`;
 }
 
-export const isExportedTo = (
+export function isExportedTo(
   { metadata, spec }: IstioObject<{ exportTo?: string[] }>,
   namespace: string,
   byDefault: readonly string[] = ['*'],
-): boolean =>
-  (spec?.exportTo?.length ? spec.exportTo : byDefault).some(
-    (target) => target === '*' || (target === '.' ? metadata.namespace : target) === namespace,
-  );
+): boolean {
+  const targets = spec?.exportTo?.length ? spec.exportTo : byDefault;
+  return targets.some((target) => {
+    if (target === '.') return metadata.namespace === namespace;
+    return target === '*' || target === namespace;
+  });
+}
 
 /**
  * The rules for a client's traffic to a service, from the first of these namespaces that has any: the client's, the
@@ -69,8 +75,8 @@ export function destinationRulesFor(
   );
   for (const candidates of [local, within(service.namespace), within(rootNamespace)]) {
     const found = mostSpecific(candidates, service.hostname, (rule) => [resolveHost(rule.spec?.host ?? '', rule)]);
-    if (found.length > 0)
-      return oldestFirst(found).sort((a, b) => Number(!a.spec?.workloadSelector) - Number(!b.spec?.workloadSelector));
+    const rank = ({ spec }: DestinationRule) => (spec?.workloadSelector ? 0 : 1);
+    if (found.length > 0) return oldestFirst(found).sort((a, b) => rank(a) - rank(b));
   }
   return [];
 }

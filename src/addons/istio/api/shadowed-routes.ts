@@ -15,14 +15,18 @@ const same = (a: unknown, b: unknown) => JSON.stringify(a) === JSON.stringify(b)
 
 function coversValue(earlier: StringMatch | undefined, later: StringMatch | undefined): boolean {
   if (!earlier || same(earlier, later)) return true;
-  return earlier.prefix !== undefined && ((later?.prefix ?? later?.exact)?.startsWith(earlier.prefix) ?? false);
+  if (earlier.prefix === undefined) return false;
+  const literal = later?.prefix ?? later?.exact;
+  return literal?.startsWith(earlier.prefix) ?? false;
 }
 
 function covers(earlier: HttpMatchRequest, later: HttpMatchRequest): boolean {
   const { name: _, uri, ignoreUriCase, headers = {}, queryParams = {}, sourceLabels, ...others } = earlier;
   const anyPath = !uri || uri.prefix === '/' || uri.regex === '.*';
+  const coversCase = ignoreUriCase || !later.ignoreUriCase;
+  const coversPath = anyPath || (coversValue(uri, later.uri) && coversCase);
   return (
-    (anyPath || (coversValue(uri, later.uri) && (ignoreUriCase || !later.ignoreUriCase))) &&
+    coversPath &&
     Object.entries(headers).every(([name, value]) => coversValue(value ?? {}, later.headers?.[name])) &&
     Object.entries(queryParams).every(([name, value]) => coversValue(value ?? {}, later.queryParams?.[name])) &&
     hasLabels(later.sourceLabels, sourceLabels) &&
@@ -32,6 +36,10 @@ function covers(earlier: HttpMatchRequest, later: HttpMatchRequest): boolean {
 
 const matchesOf = ({ match }: HttpRoute) => (match?.length ? match : [{}]);
 
+/** A rule with a delegate never certainly covers a match, because the delegate may narrow the rule. */
+const ruleCovers = (rule: HttpRoute, match: HttpMatchRequest) =>
+  !rule.delegate && matchesOf(rule).some((each) => covers(each, match));
+
 /** The comparison is quadratic. */
 const maxMatches = 500;
 
@@ -39,13 +47,10 @@ function* checkRules(path: string, rules: readonly HttpRoute[]): Generator<Shado
   const label = (index: number) => (rules[index]?.name ? JSON.stringify(rules[index].name) : `#${index}`);
   if (rules.flatMap(matchesOf).length > maxMatches) return;
   for (const [index, rule] of rules.entries()) {
-    // A delegate may narrow the match of its rule.
-    const winners = matchesOf(rule).map((match) =>
-      rules
-        .slice(0, index)
-        .findIndex((earlier) => !earlier.delegate && matchesOf(earlier).some((each) => covers(each, match))),
-    );
-    if (!winners.includes(-1)) {
+    const earlierRules = rules.slice(0, index);
+    const winners = matchesOf(rule).map((match) => earlierRules.findIndex((earlier) => ruleCovers(earlier, match)));
+    const isUnreachable = winners.every((winner) => winner >= 0);
+    if (isUnreachable) {
       const earlier = [...new Set(winners)].map((winner) => `${path}[${winner}]`).join(' or ');
       const reason = winners.every((winner) => rules[winner]?.match?.length)
         ? 'all matches used by prior rules'
@@ -58,13 +63,14 @@ function* checkRules(path: string, rules: readonly HttpRoute[]): Generator<Shado
       };
       continue;
     }
-    for (const [match, winner] of winners.entries())
-      if (winner >= 0)
-        yield {
-          type: 'VirtualServiceIneffectiveMatch',
-          headline: `VirtualService rule ${label(index)} match #${match} is not used (duplicate/overlapping match in rule ${label(winner)}).`,
-          text: `${path}[${index}].match[${match}] is never used, because ${path}[${winner}] matches first.`,
-        };
+    for (const [match, winner] of winners.entries()) {
+      if (winner < 0) continue;
+      yield {
+        type: 'VirtualServiceIneffectiveMatch',
+        headline: `VirtualService rule ${label(index)} match #${match} is not used (duplicate/overlapping match in rule ${label(winner)}).`,
+        text: `${path}[${index}].match[${match}] is never used, because ${path}[${winner}] matches first.`,
+      };
+    }
   }
 }
 

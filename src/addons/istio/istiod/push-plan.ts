@@ -17,23 +17,36 @@ const parts: Record<string, (config: MeshProxyConfig) => unknown> = {
   routes: ({ routes }) => routes,
   clusters: ({ clusters }) => clusters.map(({ endpoints, ...settings }) => settings),
   endpoints: ({ clusters }) =>
-    clusters.flatMap(({ name, endpoints }) => (endpoints.length > 0 ? { name, endpoints } : [])),
+    clusters.filter(({ endpoints }) => endpoints.length > 0).map(({ name, endpoints }) => ({ name, endpoints })),
   'security policies': ({ security }) => security,
   'telemetry settings': ({ telemetry }) => telemetry,
 };
 
 const podsOf = (updates: Update[]) => (updates.length === 1 ? keyOf(updates[0]!.pod) : updates.length);
 
+function changedPartsOf(updates: Update[]): string[] {
+  const names: string[] = [];
+  for (const [name, select] of Object.entries(parts)) {
+    const serialize = (config: MeshProxyConfig) => JSON.stringify(select(config));
+    if (updates.some(({ config, previous }) => previous && serialize(config) !== serialize(previous))) names.push(name);
+  }
+  return names;
+}
+
+function objectsOf(causes: readonly Cause[]) {
+  const objects = [];
+  for (const cause of causes) {
+    if ('object' in cause && cause.object) objects.push(cause.object);
+  }
+  return objects;
+}
+
 /** `updates` must not be empty. `proxies` counts all proxies of the mesh. */
 export function pushPlan(updates: Update[], proxies: number, causes: readonly Cause[]) {
   const added = updates.filter(({ previous }) => !previous);
   const changed = updates.filter(({ previous }) => previous);
-  const changedParts = Object.entries(parts).flatMap(([name, select]) =>
-    changed.some(({ config, previous }) => JSON.stringify(select(config)) !== JSON.stringify(select(previous!)))
-      ? name
-      : [],
-  );
-  const objects = changed.length > 0 ? causes.flatMap((cause) => ('object' in cause && cause.object) || []) : [];
+  const changedParts = changedPartsOf(changed);
+  const objects = changed.length > 0 ? objectsOf(causes) : [];
   const intent: ControllerIntent[] = [];
   if (changed.length > 0) intent.push({ type: 'pushProxyConfig', parts: changedParts, pods: podsOf(changed) });
   if (added.length > 0) intent.push({ type: 'prepareProxyConfig', pods: podsOf(added) });

@@ -41,19 +41,44 @@ export interface InstallValues {
 type Tree = Record<string, unknown>;
 type Path = readonly string[];
 
-const operatorFields =
-  'profile meshConfig values components hub tag namespace revision compatibilityVersion installPackagePath unvalidatedValues'.split(
-    ' ',
-  );
+const operatorFields = [
+  'profile',
+  'meshConfig',
+  'values',
+  'components',
+  'hub',
+  'tag',
+  'namespace',
+  'revision',
+  'compatibilityVersion',
+  'installPackagePath',
+  'unvalidatedValues',
+];
 
-const get = (tree: unknown, path: Path) =>
-  path.reduce((node, key) => (node && Object.hasOwn(node, key) ? (node as Tree)[key] : undefined), tree);
+const listIndex = /^\[\d+\]$/;
+const assignment = /^(?<path>[^=]+)=(?<text>.*)$/s;
+const jsonLiteral = /^(true|false|null|-?(0|[1-9]\d*)(\.\d+)?)$/;
+/** A dot, or the position before an index. */
+const pathSeparator = /\.|(?=\[)/;
+
+function get(tree: unknown, path: Path): unknown {
+  let node = tree;
+  for (const key of path) {
+    if (!node || !Object.hasOwn(node, key)) return undefined;
+    node = (node as Tree)[key];
+  }
+  return node;
+}
 
 /** A copy with the value at the path, where "[0]" is an index. */
 function set(tree: unknown, [key, ...rest]: Path, value: unknown): unknown {
   if (key === undefined) return value;
-  if (!/^\[\d+\]$/.test(key)) return { ...(isObject(tree) && tree), [key]: set(get(tree, [key]), rest, value) };
-  const [list, index] = [Array.isArray(tree) ? tree : [], Number(key.slice(1, -1))];
+  if (!listIndex.test(key)) {
+    const fields = isObject(tree) ? tree : {};
+    return { ...fields, [key]: set(get(tree, [key]), rest, value) };
+  }
+  const list = Array.isArray(tree) ? tree : [];
+  const index = Number(key.slice(1, -1));
   if (index > list.length) throw new Error(`index ${index} is out of range: the list has ${list.length} items`);
   return list.toSpliced(index, 1, set(list[index], rest, value));
 }
@@ -64,20 +89,18 @@ const leaves = (tree: unknown, path: Path = []): Path[] =>
     : [path];
 
 function applyFlag(spec: unknown, flag: string): unknown {
-  const [, path, text = ''] = /^([^=]+)=(.*)$/s.exec(flag) ?? [];
+  const { path, text = '' } = assignment.exec(flag)?.groups ?? {};
   if (!path) throw new Error(`set flag ${flag} has incorrect format, must be path=value`);
-  const value = /^(true|false|null|-?(0|[1-9]\d*)(\.\d+)?)$/.test(text)
-    ? JSON.parse(text)
-    : text.replaceAll('\\,', ',');
-  return set(spec, path.replace(/^spec\./, '').split(/\.|(?=\[)/), value);
+  const value = jsonLiteral.test(text) ? JSON.parse(text) : text.replaceAll('\\,', ',');
+  const keys = path.replace(/^spec\./, '').split(pathSeparator);
+  return set(spec, keys, value);
 }
 
-const isMeshField = ([field = '', child = '', leaf]: Path) =>
-  field === 'defaultConfig'
-    ? isProxySetting(child, leaf) || (child === 'tracing' && leaf === 'sampling')
-    : Object.hasOwn(defaultMeshConfig, field) ||
-      ['defaultHttpRetryPolicy', 'pathNormalization'].includes(field) ||
-      (field === 'meshMTLS' && child === 'minProtocolVersion');
+function isMeshField([field = '', child = '', leaf]: Path): boolean {
+  if (field === 'defaultConfig') return isProxySetting(child, leaf) || (child === 'tracing' && leaf === 'sampling');
+  if (field === 'meshMTLS' && child === 'minProtocolVersion') return true;
+  return Object.hasOwn(defaultMeshConfig, field) || ['defaultHttpRetryPolicy', 'pathNormalization'].includes(field);
+}
 
 /** Checks a value of the injector, and converts it to the type of its default. */
 function injectorValue(path: Path, value: unknown): unknown {
@@ -100,8 +123,9 @@ function gatewaysOf(spec: Tree, profile: InstallValues['profile']): GatewayValue
   const gateways = new Map(defaultGateways(profile).map((gateway) => [gateway.name, gateway]));
   for (const role of ['ingress', 'egress'] as const) {
     const entries = get(spec, ['components', `${role}Gateways`]) ?? [];
-    if (!Array.isArray(entries) || !entries.every(isObject))
+    if (!Array.isArray(entries) || !entries.every(isObject)) {
       throw new Error(`components.${role}Gateways: expected a list of objects`);
+    }
     for (const entry of entries) {
       const { name = `istio-${role}gateway`, label, k8s } = entry as Partial<GatewayValues>;
       if (entry.enabled === false) gateways.delete(name);
@@ -131,22 +155,29 @@ export function parseInstallOptions(options: InstallOptions): {
   const unknown = Object.keys(spec).find((field) => !operatorFields.includes(field));
   if (unknown !== undefined) throw new Error(`unknown field ${JSON.stringify(unknown)} in the IstioOperator's spec`);
   const profile = profiles.find((name) => name === (spec.profile || 'default'));
-  if (!profile)
+  if (!profile) {
     throw new Error(
       `profile ${JSON.stringify(spec.profile)} is not available in this cluster: choose from ${profiles.join(', ')}`,
     );
+  }
 
   let meshConfig = applyMergePatch(get(spec, ['values', 'meshConfig']) ?? {}, spec.meshConfig ?? {});
   let injector: unknown = {};
   const warnings: string[] = [];
   for (const path of leaves(spec)) {
-    const [name, value, inner] = [path.join('.'), get(spec, path), path.slice(1)];
-    if (name === 'values.pilot.traceSampling')
+    const name = path.join('.');
+    const value = get(spec, path);
+    const innerPath = path.slice(1);
+    const defaultType = typeof get(defaultInjectorValues, innerPath);
+    const isInjectorValue = path[0] === 'values' && ['string', 'boolean'].includes(defaultType);
+    if (name === 'values.pilot.traceSampling') {
       meshConfig = set(meshConfig, ['defaultConfig', 'tracing', 'sampling'], value);
-    else if (path[0] === 'values' && ['string', 'boolean'].includes(typeof get(defaultInjectorValues, inner)))
-      injector = set(injector, inner, injectorValue(inner, value));
-    else if (!isSatisfied(spec, path))
-      warnings.push(`${name.replace(/\.(\d+)\b/g, '[$1]')} has no effect in this cluster`);
+    } else if (isInjectorValue) {
+      injector = set(injector, innerPath, injectorValue(innerPath, value));
+    } else if (!isSatisfied(spec, path)) {
+      const withIndexes = name.replace(/\.(\d+)\b/g, '[$1]');
+      warnings.push(`${withIndexes} has no effect in this cluster`);
+    }
   }
   parseMeshConfig(JSON.stringify(meshConfig));
   return {

@@ -42,18 +42,28 @@ function narrowsString(root?: StringMatch, leaf?: StringMatch): boolean {
 const agree = <T>(root?: T, leaf?: T) => !root || !leaf || root === leaf;
 
 /** A delegate's match must be a subset of its root's. */
-const narrows = (root: HttpMatchRequest, leaf: HttpMatchRequest): boolean =>
-  (['uri', 'scheme', 'method', 'authority'] as const).every((field) => narrowsString(root[field], leaf[field])) &&
-  (['headers', 'withoutHeaders', 'queryParams'] as const).every((field) =>
-    Object.entries(leaf[field] ?? {}).every(([name, match]) => narrowsString(root[field]?.[name], match)),
-  ) &&
-  Object.entries(leaf.sourceLabels ?? {}).every(([name, value]) => agree(root.sourceLabels?.[name], value)) &&
-  (!root.uri || !leaf.uri || !root.ignoreUriCase === !leaf.ignoreUriCase) &&
-  agree(root.port, leaf.port) &&
-  agree(root.sourceNamespace, leaf.sourceNamespace) &&
-  (leaf.gateways ?? []).every((gateway) => !root.gateways?.length || root.gateways.includes(gateway));
+function narrows(root: HttpMatchRequest, leaf: HttpMatchRequest): boolean {
+  for (const field of ['uri', 'scheme', 'method', 'authority'] as const) {
+    if (!narrowsString(root[field], leaf[field])) return false;
+  }
+  for (const field of ['headers', 'withoutHeaders', 'queryParams'] as const) {
+    for (const [name, match] of Object.entries(leaf[field] ?? {})) {
+      if (!narrowsString(root[field]?.[name], match)) return false;
+    }
+  }
+  for (const [name, value] of Object.entries(leaf.sourceLabels ?? {})) {
+    if (!agree(root.sourceLabels?.[name], value)) return false;
+  }
+  if (root.uri && leaf.uri && Boolean(root.ignoreUriCase) !== Boolean(leaf.ignoreUriCase)) return false;
+  if (!agree(root.port, leaf.port) || !agree(root.sourceNamespace, leaf.sourceNamespace)) return false;
+  return (leaf.gateways ?? []).every((gateway) => !root.gateways?.length || root.gateways.includes(gateway));
+}
 
-const joinNames = (...parts: { name?: string }[]) => parts.flatMap(({ name }) => name || []).join('-');
+const joinNames = (...parts: { name?: string }[]) =>
+  parts
+    .map(({ name }) => name)
+    .filter(Boolean)
+    .join('-');
 
 const merge = (root: HttpRule, leaf: HttpRule): HttpRule => ({
   route: { ...root.route, ...leaf.route, name: joinNames(root.route, leaf.route) },
@@ -81,7 +91,11 @@ function* delegatedRules(snapshot: Snapshot, roots: HttpRule[], delegate: Virtua
         delegate,
         `spec.http[${index}] is ignored: its match is not a subset of ${fieldPath} in VirtualService ${namespace}/${name}`,
       );
-    } else for (const leaf of leaves) for (const root of parentsOf(leaf)) yield merge(root, leaf);
+      continue;
+    }
+    for (const leaf of leaves) {
+      for (const root of parentsOf(leaf)) yield merge(root, leaf);
+    }
   }
 }
 
@@ -97,10 +111,14 @@ export function* httpRules(snapshot: Snapshot, virtualService: VirtualService): 
     const delegate = snapshot.virtualServices.find((each) => keyOf(each) === key);
     const ignore = (reason: string) =>
       snapshot.report(virtualService, `spec.http[${index}] is ignored: the delegate ${key} ${reason}`);
-    if (!delegate) ignore('does not exist');
-    else if (delegate.spec?.hosts?.length) ignore('must not have hosts');
-    else if (!isExportedTo(delegate, namespace, snapshot.mesh.defaultVirtualServiceExportTo))
+    if (!delegate) {
+      ignore('does not exist');
+    } else if (delegate.spec?.hosts?.length) {
+      ignore('must not have hosts');
+    } else if (!isExportedTo(delegate, namespace, snapshot.mesh.defaultVirtualServiceExportTo)) {
       ignore(`is not exported to ${namespace}`);
-    else yield* delegatedRules(snapshot, rules, delegate);
+    } else {
+      yield* delegatedRules(snapshot, rules, delegate);
+    }
   }
 }

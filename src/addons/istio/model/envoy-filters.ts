@@ -32,10 +32,11 @@ const rateLimitPatches = (owner: EnvoyFilter): RateLimitPatch[] =>
 
 /** In the order of application: by priority, then the root namespace first, then by age. */
 function selectFilters({ snapshot: { envoyFilters, mesh }, workload }: ProxyScope): EnvoyFilter[] {
-  const isLocal = ({ metadata }: EnvoyFilter) => Number(metadata.namespace !== mesh.rootNamespace);
+  const priority = ({ spec }: EnvoyFilter) => spec?.priority ?? 0;
+  const namespaceRank = ({ metadata }: EnvoyFilter) => (metadata.namespace === mesh.rootNamespace ? 0 : 1);
   return envoyFilters
     .filter((filter) => envoyFilterApplies(filter, workload, mesh.rootNamespace))
-    .sort((a, b) => (a.spec?.priority ?? 0) - (b.spec?.priority ?? 0) || isLocal(a) - isLocal(b));
+    .sort((a, b) => priority(a) - priority(b) || namespaceRank(a) - namespaceRank(b));
 }
 
 const allows = <T>(wanted: T | undefined, ...actual: (T | undefined)[]) =>
@@ -46,19 +47,20 @@ const matchesListener = ({ match }: EnvoyConfigPatch, { direction, port }: MeshL
   allows(match?.listener?.portNumber, port, direction === 'inbound' ? proxyPorts.inbound : undefined) &&
   allows(match?.listener?.filterChain?.destinationPort, port);
 
-const actionOf = ({ redirect, directResponse }: Route) =>
-  directResponse ? 'DIRECT_RESPONSE' : redirect ? 'REDIRECT' : 'ROUTE';
+function actionOf({ redirect, directResponse }: Route): string {
+  if (directResponse) return 'DIRECT_RESPONSE';
+  return redirect ? 'REDIRECT' : 'ROUTE';
+}
 
 function patchVirtualHost({ applyTo, match, limit }: RateLimitPatch, virtualHost: VirtualHost): void {
   const { name, domainName, route: wanted } = match?.routeConfiguration?.vhost ?? {};
   if (!allows(name, virtualHost.name) || !allows(domainName, ...virtualHost.domains)) return;
-  if (applyTo === 'VIRTUAL_HOST') virtualHost.rateLimit = limit;
-  else
-    virtualHost.routes = virtualHost.routes.map((route) =>
-      allows(wanted?.name, route.name) && allows(wanted?.action, actionOf(route))
-        ? { ...route, rateLimit: limit }
-        : route,
-    );
+  if (applyTo === 'VIRTUAL_HOST') {
+    virtualHost.rateLimit = limit;
+    return;
+  }
+  const isSelected = (route: Route) => allows(wanted?.name, route.name) && allows(wanted?.action, actionOf(route));
+  virtualHost.routes = virtualHost.routes.map((route) => (isSelected(route) ? { ...route, rateLimit: limit } : route));
 }
 
 /** As in Envoy, the limit of a route or virtual host applies only where the listener has the filter. */
@@ -71,19 +73,21 @@ export function applyEnvoyFilters(scope: ProxyScope, { listeners, routes }: Traf
       (patch) => !filters.includes(patch) && filters.some(({ filterName }) => filterName === patch.filterName),
     );
     const [first, ...others] = filters.filter(({ limit }) => limit);
-    for (const { owner } of others)
+    for (const { owner } of others) {
       scope.snapshot.report(
         owner,
         `a listener has only one rate limit in Drydock, and that of EnvoyFilter ${keyOf(first!.owner)} comes first`,
       );
+    }
     for (const { http } of listener.filterChains) {
       if (!http) continue;
       http.rateLimit = first?.limit;
       for (const patch of overrides) {
         const { name, portNumber } = patch.match?.routeConfiguration ?? {};
         if (!allows(name, http.routes) || !allows(portNumber, listener.port, http.externalPort)) continue;
-        for (const virtualHost of routes.find((each) => each.name === http.routes)?.virtualHosts ?? [])
+        for (const virtualHost of routes.find((each) => each.name === http.routes)?.virtualHosts ?? []) {
           patchVirtualHost(patch, virtualHost);
+        }
       }
     }
   }

@@ -60,14 +60,16 @@ export class ProxyScope {
 
   #visibleServices(): MeshService[] {
     const { namespace } = this.workload;
-    const rank = (service: MeshService) =>
-      service.source.kind === 'Service' ? 0 : !this.imports(service) ? 3 : service.namespace === namespace ? 1 : 2;
+    // Among services with the same host and port, the lowest rank wins.
+    const rank = (service: MeshService) => {
+      if (service.source.kind === 'Service') return 0;
+      if (!this.imports(service)) return 3;
+      return service.namespace === namespace ? 1 : 2;
+    };
+    const { defaultServiceExportTo } = this.snapshot.mesh;
     const unique = new Map<string, MeshService>();
     for (const service of this.registry.services) {
-      if (
-        !isExportedTo({ metadata: service.source, spec: service }, namespace, this.snapshot.mesh.defaultServiceExportTo)
-      )
-        continue;
+      if (!isExportedTo({ metadata: service.source, spec: service }, namespace, defaultServiceExportTo)) continue;
       const key = `${service.hostname}:${service.port}`;
       const other = unique.get(key);
       if (!other || rank(service) < rank(other)) unique.set(key, service);
@@ -82,9 +84,8 @@ export class ProxyScope {
     const listener = egress.find((each) => each.port?.number === port) ?? egress.find((each) => !each.port);
     return (listener?.hosts ?? []).some((entry) => {
       const [from, host = ''] = entry.split('/');
-      return (
-        (from === '*' || (from === '.' ? this.workload.namespace : from) === namespace) && hostsOverlap(host, hostname)
-      );
+      const listedNamespace = from === '.' ? this.workload.namespace : from;
+      return (from === '*' || listedNamespace === namespace) && hostsOverlap(host, hostname);
     });
   }
 
@@ -97,12 +98,13 @@ export class ProxyScope {
   virtualServices(gateway: string, port: number): VirtualService[] {
     const { virtualServices, mesh } = this.snapshot;
     const exported = (each: VirtualService, to: string) => isExportedTo(each, to, mesh.defaultVirtualServiceExportTo);
+    const rank = (each: VirtualService) => (exported(each, '*') ? 1 : 0);
     return virtualServices
       .filter((each) => exported(each, this.workload.namespace) && gatewaysOf(each).includes(gateway))
       .filter((each) =>
         hostsOf(each).some((hostname) => this.imports({ namespace: each.metadata.namespace ?? '', hostname, port })),
       )
-      .sort((a, b) => Number(exported(a, '*')) - Number(exported(b, '*')));
+      .sort((a, b) => rank(a) - rank(b));
   }
 
   /** Without a port, a destination means the service's only port, or else the port that the request arrived on. */
@@ -111,15 +113,17 @@ export class ProxyScope {
     const hostname = this.registry.aliases.get(named) ?? named;
     this.#destinations.add(hostname);
     const ports = this.services.filter((service) => service.hostname === hostname);
-    return outboundClusterName(port?.number || (ports.length === 1 ? ports[0]!.port : listenerPort), hostname, subset);
+    const defaultPort = ports.length === 1 ? ports[0]!.port : listenerPort;
+    return outboundClusterName(port?.number || defaultPort, hostname, subset);
   }
 
   /** Counts generated configuration against its object's size limit, and throws beyond it. */
   measured<T>(object: KubernetesObject, generated: T): T {
     const size = (this.#sizes.get(object) ?? 0) + JSON.stringify(generated).length;
     this.#sizes.set(object, size);
-    if (size > maxMebibytesPerObject * 2 ** 20)
+    if (size > maxMebibytesPerObject * 2 ** 20) {
       throw new Error(`it expands to more than ${maxMebibytesPerObject} MiB of proxy configuration`);
+    }
     return generated;
   }
 
@@ -136,8 +140,9 @@ export class ProxyScope {
   /** What happens to traffic for hosts outside the registry, and the setting that decides it. */
   outboundPolicy(): { allowAny: boolean; source: RouteSource } {
     const own = this.#sidecar?.spec?.outboundTrafficPolicy;
-    if (this.#sidecar && own)
+    if (this.#sidecar && own) {
       return { allowAny: own.mode === 'ALLOW_ANY', source: sourceOf(this.#sidecar, 'spec.outboundTrafficPolicy') };
+    }
     const { name, key } = meshConfigMap;
     return {
       allowAny: this.snapshot.mesh.outboundTrafficPolicy.mode === 'ALLOW_ANY',

@@ -11,20 +11,23 @@ export const passthroughCluster = 'PassthroughCluster';
 
 export const onlyBackend = (cluster: string): Backend[] => [{ cluster, weight: 100 }];
 
+const clusterHostname = /^(?<name>[^*]+)\.(?<namespace>[^.]+)\.svc\.cluster\.local$/;
+
 /** The names that DNS search domains expand to the host name, in a pod of the given namespace. */
 function shortNames(hostname: string, from: string): string[] {
-  const [, name, namespace] = /^([^*]+)\.([^.]+)\.svc\.cluster\.local$/.exec(hostname) ?? [];
-  return name ? [...(namespace === from ? [name] : []), `${name}.${namespace}`, `${name}.${namespace}.svc`] : [];
+  const { name, namespace } = clusterHostname.exec(hostname)?.groups ?? {};
+  if (!name) return [];
+  const qualified = [`${name}.${namespace}`, `${name}.${namespace}.svc`];
+  return namespace === from ? [name, ...qualified] : qualified;
 }
 
 function domainsOf({ registry, workload }: ProxyScope, service: MeshService): string[] {
-  const aliases = [...registry.aliases].flatMap(([alias, target]) => (target === service.hostname ? alias : []));
+  const aliases = [...registry.aliases].filter(([, target]) => target === service.hostname).map(([alias]) => alias);
   const names = [service.hostname, ...aliases].flatMap((name) => [name, ...shortNames(name, workload.namespace)]);
   const isHeadless = service.passthrough && service.source.kind === 'Service';
-  return [
-    ...names,
-    ...(isHeadless ? names.map((name) => `*.${name}`) : service.addresses.filter((address) => !address.includes('/'))),
-  ];
+  if (isHeadless) return [...names, ...names.map((name) => `*.${name}`)];
+  const ips = service.addresses.filter((address) => !address.includes('/'));
+  return [...names, ...ips];
 }
 
 /** Unlike at a gateway, VirtualServices for the same host are not merged: the first one that applies wins. */

@@ -23,12 +23,15 @@ function statsResponse(proxy: ProxyRuntime, request: HttpRequest): HttpResponse 
   const query = queryOf(request);
   if (query.get('format') === 'prometheus') return textResponse(200, prometheusStats(proxy));
   const filter = query.get('filter') ?? '';
-  const error = filter && regexError(filter);
+  const error = filter ? regexError(filter) : undefined;
   if (error) return linesResponse([`Invalid re2 regex: ${error}`], 400);
   const match = { value: `.*(?:${filter}).*` };
-  const matches = (name: string) => (/\W/.test(filter) ? matchesRegex(match, name, request) : name.includes(filter));
-  const stats = listStats(proxy).filter(({ name, value }) => (value > 0 || !query.has('usedonly')) && matches(name));
-  return wantsJson(request) ? adminJson({ stats }) : linesResponse(stats.map(({ name, value }) => `${name}: ${value}`));
+  const isRegex = /\W/.test(filter);
+  const matches = (name: string) => (isRegex ? matchesRegex(match, name, request) : name.includes(filter));
+  const includesUnused = !query.has('usedonly');
+  const stats = listStats(proxy).filter(({ name, value }) => (value > 0 || includesUnused) && matches(name));
+  if (wantsJson(request)) return adminJson({ stats });
+  return linesResponse(stats.map(({ name, value }) => `${name}: ${value}`));
 }
 
 const clusterStatus = (upstream: Upstream) => ({
@@ -50,10 +53,11 @@ function clusterLines(upstream: Upstream): string[] {
     `default_priority::max_pending_requests::${breaker.limit('pending')}`,
     `default_priority::max_requests::${breaker.limit('rq')}`,
     `default_priority::max_retries::${breaker.limit('retries')}`,
-    ...config.endpoints.flatMap((endpoint) => [
-      `${formatAddress(endpoint)}::rq_active::${upstream.activeRequests(endpoint)}`,
-      `${formatAddress(endpoint)}::health_flags::${outliers.isEjected(endpoint) ? '/failed_outlier_check' : 'healthy'}`,
-    ]),
+    ...config.endpoints.flatMap((endpoint) => {
+      const address = formatAddress(endpoint);
+      const health = outliers.isEjected(endpoint) ? '/failed_outlier_check' : 'healthy';
+      return [`${address}::rq_active::${upstream.activeRequests(endpoint)}`, `${address}::health_flags::${health}`];
+    }),
   ].map((line) => `${config.name}::${line}`);
 }
 
@@ -67,6 +71,7 @@ const postOnly =
 export function adminHandler(proxy: ProxyRuntime, logger: ProxyLogger): HttpHandler {
   const { host, engine } = proxy;
   const start = monotonic(host.clock);
+  const uptimeSeconds = () => Math.floor((monotonic(host.clock) - start) / 1000);
   const upstreams = () => [...engine.upstreams.values()];
   const handlers: Record<string, HttpHandler> = {
     '/certs': () => adminJson(proxy.security.certificates()),
@@ -92,7 +97,7 @@ export function adminHandler(proxy: ProxyRuntime, logger: ProxyLogger): HttpHand
     '/server_info': () =>
       adminJson({
         state: proxy.state,
-        uptime_current_epoch: `${Math.floor((monotonic(host.clock) - start) / 1000)}s`,
+        uptime_current_epoch: `${uptimeSeconds()}s`,
         node: {
           id: [
             proxy.type,
@@ -108,6 +113,7 @@ export function adminHandler(proxy: ProxyRuntime, logger: ProxyLogger): HttpHand
   return (request) => {
     const path = pathOf(request);
     const help = ['admin commands are:', ...Object.keys(handlers).map((name) => `  ${name}`)];
-    return handlers[path]?.(request) ?? linesResponse(help, path === '/' || path === '/help' ? 200 : 404);
+    const helpStatus = path === '/' || path === '/help' ? 200 : 404;
+    return handlers[path]?.(request) ?? linesResponse(help, helpStatus);
   };
 }

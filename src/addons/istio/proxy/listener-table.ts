@@ -6,8 +6,13 @@ import { selectByDomain } from '../../routing/route-table.ts';
 import type { FilterChain, HttpProxy, MeshListener, MeshProxyConfig, TcpProxy } from './config.ts';
 import type { Downstream } from './hooks.ts';
 
+/** A listener with a port outranks one without, whatever their prefix lengths. */
+const portRank = 1000;
+
 function cidrOf(address = '0.0.0.0') {
-  return parseCidrBlock(address.includes('/') ? address : `${address}/${address === '0.0.0.0' ? 0 : 32}`);
+  if (address.includes('/')) return parseCidrBlock(address);
+  const prefixLength = address === '0.0.0.0' ? 0 : 32;
+  return parseCidrBlock(`${address}/${prefixLength}`);
 }
 
 function chainOf({ filterChains }: MeshListener, serverName: string | undefined): FilterChain | undefined {
@@ -27,18 +32,20 @@ export class ListenerTable {
 
   constructor({ listeners, routes }: Pick<MeshProxyConfig, 'listeners' | 'routes'>) {
     this.#routes = new Map(routes.map(({ name, virtualHosts }) => [name, virtualHosts]));
-    this.#entries = listeners
-      .flatMap((listener) => {
-        const cidr = cidrOf(listener.address);
-        return cidr ? { listener, cidr, rank: (listener.port ? 1000 : 0) + cidr.bits } : [];
-      })
-      .sort((a, b) => b.rank - a.rank);
+    const entries = [];
+    for (const listener of listeners) {
+      const cidr = cidrOf(listener.address);
+      if (!cidr) continue;
+      const rank = listener.port ? portRank + cidr.bits : cidr.bits;
+      entries.push({ listener, cidr, rank });
+    }
+    this.#entries = entries.sort((a, b) => b.rank - a.rank);
   }
 
   #listeners({ direction, destination: { ip, port } }: Downstream): MeshListener[] {
     const address = parseIp(ip);
     return this.#entries
-      .filter(({ listener }) => listener.direction === direction && (listener.port || port) === port)
+      .filter(({ listener }) => listener.direction === direction && (!listener.port || listener.port === port))
       .filter(({ cidr }) => cidr.bits === 0 || (address && cidrContains(cidr, address)))
       .map(({ listener }) => listener);
   }
@@ -62,7 +69,8 @@ export class ListenerTable {
   /** For HTTP/2 at a gateway: the route that every request would take, if there is one. */
   unconditionalRoute({ routes }: HttpProxy): TcpProxy | undefined {
     const [host, ...others] = this.#routes.get(routes) ?? [];
-    const route = others.length === 0 && host?.domains.includes('*') ? host.routes[0] : undefined;
+    if (others.length > 0 || !host?.domains.includes('*')) return undefined;
+    const [route] = host.routes;
     if (!route?.backends || route.redirect || route.directResponse || !matchesEverything(route.match)) return undefined;
     return { source: route.source, backends: route.backends };
   }

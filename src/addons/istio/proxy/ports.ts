@@ -16,6 +16,14 @@ const capturePorts = new Map<number, Direction>([
   [proxyPorts.inbound, 'inbound'],
 ]);
 
+function portsOf(listeners: MeshListener[]): Map<number, Direction> {
+  const ports = new Map<number, Direction>();
+  for (const { port, direction } of listeners) {
+    if (port) ports.set(port, direction);
+  }
+  return ports;
+}
+
 export class TrafficPorts {
   readonly #proxy: ProxyRuntime;
   readonly #open = new Map<number, AbortController>();
@@ -31,19 +39,17 @@ export class TrafficPorts {
   /** Calls must not overlap. If a port cannot be opened, it opens the rest and then rejects. */
   async apply(listeners: MeshListener[]): Promise<void> {
     for (const connection of this.#connections) connection.revalidate();
-    const wanted =
-      this.#proxy.type === 'sidecar'
-        ? capturePorts
-        : new Map(listeners.flatMap(({ port, direction }) => (port ? [[port, direction] as const] : [])));
+    const wanted = this.#proxy.type === 'sidecar' ? capturePorts : portsOf(listeners);
     for (const [port, listening] of this.#open) {
       if (wanted.has(port)) continue;
       listening.abort();
       this.#open.delete(port);
     }
     const errors: string[] = [];
-    for (const [port, direction] of wanted)
-      if (!this.#open.has(port))
-        await this.#listen(port, direction).catch((error) => errors.push(`port ${port}: ${messageOf(error)}`));
+    for (const [port, direction] of wanted) {
+      if (this.#open.has(port)) continue;
+      await this.#listen(port, direction).catch((error) => errors.push(`port ${port}: ${messageOf(error)}`));
+    }
     if (errors.length > 0) throw new Error(errors.join('; '));
   }
 
@@ -58,7 +64,8 @@ export class TrafficPorts {
 
   async #serve(port: number, duplex: Duplex, downstream: Downstream): Promise<void> {
     const overflow = this.#connections.size >= maxConnections;
-    this.#proxy.count(`listener.0.0.0.0_${port}.downstream_cx_${overflow ? 'overflow' : 'total'}`);
+    const counter = overflow ? 'downstream_cx_overflow' : 'downstream_cx_total';
+    this.#proxy.count(`listener.0.0.0.0_${port}.${counter}`);
     if (overflow) return resetDuplex(duplex);
     const connection = new DownstreamConnection(this.#proxy, duplex, downstream);
     this.#connections.add(connection);

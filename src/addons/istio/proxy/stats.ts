@@ -24,7 +24,8 @@ const openGauges: [Resource, string][] = [
 
 export function countResponse({ counters }: Upstream, { status, details }: RequestRecord): void {
   if (status === 0) return;
-  for (const name of ['completed', status, `${Math.floor(status / 100)}xx`]) counters.add(`upstream_rq_${name}`);
+  const statusClass = `${Math.floor(status / 100)}xx`;
+  for (const name of ['completed', status, statusClass]) counters.add(`upstream_rq_${name}`);
   if (details === 'response_timeout') counters.add('upstream_rq_timeout');
 }
 
@@ -45,7 +46,7 @@ function clusterStats({ config, counters, breaker, outliers }: Upstream): Stats 
   for (const [resource, gauge] of openGauges) {
     const remaining = Math.max(breaker.limit(resource) - breaker.used[resource], 0);
     stats[`circuit_breakers.default.remaining_${resource}`] = remaining;
-    stats[`circuit_breakers.default.${gauge}`] = Number(remaining === 0);
+    stats[`circuit_breakers.default.${gauge}`] = remaining === 0 ? 1 : 0;
     // Istio routes nothing at high priority.
     stats[`circuit_breakers.high.${gauge}`] = 0;
   }
@@ -55,7 +56,7 @@ function clusterStats({ config, counters, breaker, outliers }: Upstream): Stats 
 const serverStats = ({ counters, engine, state }: ProxyRuntime): Stats => ({
   ...Object.fromEntries(counters),
   'cluster_manager.active_clusters': engine.upstreams.size,
-  'server.live': Number(state === 'LIVE'),
+  'server.live': state === 'LIVE' ? 1 : 0,
 });
 
 /** Clusters that have had no traffic and have no limits are left out. */

@@ -6,8 +6,13 @@ import { version } from '../images.ts';
 import { completionScript, legacySidecarsMark, profiles } from './names.ts';
 import { samples } from './samples.ts';
 
-export const istioctlOf = (release: string): string =>
-  launcherOf('istioctl') + (Number(/^1\.(\d+)/.exec(release)?.[1]) < 27 ? legacySidecarsMark : '');
+const firstMinorWithNativeSidecars = 27;
+
+export function istioctlOf(release: string): string {
+  const minor = Number(/^1\.(\d+)/.exec(release)?.[1]);
+  const launcher = launcherOf('istioctl');
+  return minor < firstMinorWithNativeSidecars ? launcher + legacySidecarsMark : launcher;
+}
 
 export const sampleText = (path: string): string | undefined =>
   Object.hasOwn(samples, path) ? samples[path]?.map(toYaml).join('---\n') : undefined;
@@ -16,26 +21,37 @@ const archiveUrl = (name: string) =>
   `https://github.com/istio/istio/releases/download/$version/${name}-$version-linux-amd64.tar.gz`;
 
 /** Like the real scripts, these unpack the release into the working directory, or istioctl into the home directory. */
-export const downloadScript = (onlyIstioctl: boolean): string => `#!/bin/sh
+export function downloadScript(onlyIstioctl: boolean): string {
+  const enterDirectory = onlyIstioctl ? 'mkdir -p "$HOME/.istioctl/bin"\ncd "$HOME/.istioctl/bin"' : '';
+  const url = archiveUrl(onlyIstioctl ? 'istioctl' : 'istio');
+  const binDirectory = onlyIstioctl ? '$PWD' : '$PWD/istio-$version/bin';
+  return `#!/bin/sh
 set -e
 version=\${ISTIO_VERSION:-${version}}
-${onlyIstioctl ? 'mkdir -p "$HOME/.istioctl/bin"\ncd "$HOME/.istioctl/bin"' : ''}
-curl -fsSL "${archiveUrl(onlyIstioctl ? 'istioctl' : 'istio')}" | tar -xzf -
-echo "istioctl is in $PWD${onlyIstioctl ? '' : '/istio-$version/bin'}"
+${enterDirectory}
+curl -fsSL "${url}" | tar -xzf -
+echo "istioctl is in ${binDirectory}"
 `;
+}
 
 /** `addons` are the manifests in samples/addons. Other rows of the table decide what applying them does. */
 export function releaseFiles(release: string, addons: string[]): Record<string, string> {
-  const files = [
-    ['bin/istioctl', istioctlOf(release)],
-    ['tools/istioctl.bash', completionScript],
-    ['tools/_istioctl', completionScript],
-    ...profiles.map((profile) => [
-      `manifests/profiles/${profile}.yaml`,
-      toYaml({ apiVersion: 'install.istio.io/v1alpha1', kind: 'IstioOperator', spec: { profile } }),
-    ]),
-    ...Object.keys(samples).map((path) => [`samples/${path}`, sampleText(path)]),
-    ...addons.map((name) => `samples/addons/${name}.yaml`).map((path) => [path, placeholderFor(path)]),
-  ];
-  return Object.fromEntries(files.map(([path, text]) => [`istio-${release}/${path}`, text ?? '']));
+  const files: Record<string, string> = {};
+  function add(path: string, text = ''): void {
+    files[`istio-${release}/${path}`] = text;
+  }
+
+  add('bin/istioctl', istioctlOf(release));
+  add('tools/istioctl.bash', completionScript);
+  add('tools/_istioctl', completionScript);
+  for (const profile of profiles) {
+    const operator = { apiVersion: 'install.istio.io/v1alpha1', kind: 'IstioOperator', spec: { profile } };
+    add(`manifests/profiles/${profile}.yaml`, toYaml(operator));
+  }
+  for (const path of Object.keys(samples)) add(`samples/${path}`, sampleText(path));
+  for (const name of addons) {
+    const path = `samples/addons/${name}.yaml`;
+    add(path, placeholderFor(path));
+  }
+  return files;
 }

@@ -52,13 +52,16 @@ function* findTokens(request: HttpRequest, provider: JwtProvider): Generator<Fou
   for (const { name, prefix = '' } of fromHeaders) {
     const value = headers.get(name);
     if (!value?.includes(prefix)) continue;
-    const token = headers.getAll(name).length > 1 ? value : value.slice(value.indexOf(prefix) + prefix.length).trim();
+    const isRepeated = headers.getAll(name).length > 1;
+    const tokenStart = value.indexOf(prefix) + prefix.length;
+    const token = isRepeated ? value : value.slice(tokenStart).trim();
     yield { token, provider, location: `header ${name.toLowerCase()}`, remove: () => headers.delete(name) };
   }
   for (const name of fromParams) {
     const token = queryOf(request).getAll(name).join();
-    if (token)
+    if (token) {
       yield { token, provider, location: `query parameter ${name}`, remove: () => removeParameter(request, name) };
+    }
   }
   for (const name of fromCookies) {
     const token = headers
@@ -90,13 +93,16 @@ function splitListClaims(claims: Claims, { spaceDelimitedClaims = [] }: JwtProvi
   for (const name of ['scope', 'permission', ...spaceDelimitedClaims]) {
     const path = Object.hasOwn(claims, name) ? [name] : name.split('.');
     const value = claimAt(claims, path);
-    if (typeof value === 'string')
-      (claimAt(claims, path.slice(0, -1)) as Claims)[path.at(-1)!] = value.split(' ').filter(Boolean);
+    if (typeof value !== 'string') continue;
+    const parent = claimAt(claims, path.slice(0, -1)) as Claims;
+    parent[path.at(-1)!] = value.split(' ').filter(Boolean);
   }
 }
 
 function rejection({ headers, target }: HttpRequest, { status = 401, error }: JwtFailure): HttpResponse {
-  const url = `${headers.get('x-forwarded-proto') ?? 'http'}://${headers.get('host') ?? ''}${target.slice(0, 256)}`;
+  const scheme = headers.get('x-forwarded-proto') ?? 'http';
+  const host = headers.get('host') ?? '';
+  const url = `${scheme}://${host}${target.slice(0, 256)}`;
   const challenge = `Bearer realm=${JSON.stringify(url)}, error="invalid_token"`;
   return textResponse(status, error, { 'www-authenticate': challenge, 'content-type': 'text/plain' });
 }
@@ -109,18 +115,26 @@ export async function authenticateRequest(
 ): Promise<HttpResponse | undefined> {
   const { request, record } = exchange;
   const { headers } = request;
-  const decide = (message: string, provider = providers[0], rejected = false) =>
-    void record.decisions.push({ type: 'jwt', message, source: provider?.source, rejected });
+  function decide(message: string, provider = providers[0], rejected = false): void {
+    record.decisions.push({ type: 'jwt', message, source: provider?.source, rejected });
+  }
+
   const found = providers.flatMap((provider) => [...findTokens(request, provider)]);
   // The application trusts these headers, so a client must not be able to set them.
   for (const name of providers.flatMap(outputHeadersOf)) headers.delete(name);
-  if (request.method === 'OPTIONS' && headers.get('origin') && headers.get('access-control-request-method'))
-    return decide('CORS preflight requests are not authenticated.');
-  if (found.length === 0) return decide('The request has no JWT. RequestAuthentication rejects only invalid tokens.');
+  if (request.method === 'OPTIONS' && headers.get('origin') && headers.get('access-control-request-method')) {
+    decide('CORS preflight requests are not authenticated.');
+    return undefined;
+  }
+  if (found.length === 0) {
+    decide('The request has no JWT. RequestAuthentication rejects only invalid tokens.');
+    return undefined;
+  }
 
   for (const [index, { token, location, remove }] of found.entries()) {
     const same = found.filter((other) => other.location === location && other.token === token);
-    if (same[0] !== found[index]) continue;
+    const isAlreadyVerified = same[0] !== found[index];
+    if (isAlreadyVerified) continue;
     const result = await verifyJwt(
       token,
       same.map(({ provider }) => provider),
@@ -128,11 +142,8 @@ export async function authenticateRequest(
     );
     const { provider } = result;
     if ('error' in result) {
-      decide(
-        `The JWT in the ${location} was rejected with "${result.error}"${result.cause ? `: ${result.cause}` : ''}.`,
-        provider,
-        true,
-      );
+      const cause = result.cause ? `: ${result.cause}` : '';
+      decide(`The JWT in the ${location} was rejected with "${result.error}"${cause}.`, provider, true);
       record.details = `jwt_authn_access_denied{${result.error.replaceAll(' ', '_')}}`;
       return rejection(request, result);
     }

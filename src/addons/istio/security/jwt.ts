@@ -8,11 +8,11 @@ import { isObject } from '../../../lib/is-object.ts';
 import type { JwtProvider } from '../api/security/config.ts';
 
 const clockSkewSeconds = 60;
-const keyTypes: [algorithms: RegExp, kty: string][] = [
-  [/^[RP]S(256|384|512)$/, 'RSA'],
-  [/^ES(256|384|512)$/, 'EC'],
-  [/^HS(256|384|512)$/, 'oct'],
-  [/^EdDSA$/, 'OKP'],
+const keyTypes = [
+  { algorithms: /^[RP]S(256|384|512)$/, kty: 'RSA' },
+  { algorithms: /^ES(256|384|512)$/, kty: 'EC' },
+  { algorithms: /^HS(256|384|512)$/, kty: 'oct' },
+  { algorithms: /^EdDSA$/, kty: 'OKP' },
 ];
 
 export interface JwtFailure {
@@ -37,25 +37,36 @@ interface Jwt {
 const quote = (value: unknown) => JSON.stringify(value)?.slice(0, 200) ?? 'not set';
 const audiencesOf = ({ aud = [] }: JWTPayload) => [aud].flat();
 
-/** Returns the error message for a malformed token. */
-function parseJwt(token: string): Jwt | string {
-  if (token.split('.').length !== 3)
-    return 'Jwt is not in the form of Header.Payload.Signature with two dots and 3 sections';
+type ParseResult = { ok: true; jwt: Jwt } | { ok: false; error: string };
+
+const malformed = (error: string): ParseResult => ({ ok: false, error });
+
+function parseJwt(token: string): ParseResult {
+  if (token.split('.').length !== 3) {
+    return malformed('Jwt is not in the form of Header.Payload.Signature with two dots and 3 sections');
+  }
   const header = attempt(() => decodeProtectedHeader(token));
-  if (!header) return 'Jwt header is an invalid JSON';
+  if (!header) return malformed('Jwt header is an invalid JSON');
   const { alg, kid } = header;
-  if (typeof alg !== 'string') return 'Jwt header [alg] field is required and must be a string';
-  const kty = keyTypes.find(([algorithms]) => algorithms.test(alg))?.[1];
-  if (!kty) return 'Jwt header [alg] is not supported';
+  if (typeof alg !== 'string') return malformed('Jwt header [alg] field is required and must be a string');
+  const kty = keyTypes.find(({ algorithms }) => algorithms.test(alg))?.kty;
+  if (!kty) return malformed('Jwt header [alg] is not supported');
   const claims = attempt(() => decodeJwt(token));
-  if (!claims) return 'Jwt payload is an invalid JSON';
-  for (const name of ['iss', 'sub', 'jti'])
-    if (name in claims && typeof claims[name] !== 'string') return `Jwt payload [${name}] field is not a string`;
-  for (const name of ['iat', 'nbf', 'exp'])
-    if (name in claims && typeof claims[name] !== 'number') return `Jwt payload [${name}] field is not an integer`;
-  if (audiencesOf(claims).some((audience) => typeof audience !== 'string'))
-    return 'Jwt payload [aud] field is not a string or string list';
-  return { token, alg, kty, kid, claims };
+  if (!claims) return malformed('Jwt payload is an invalid JSON');
+  for (const name of ['iss', 'sub', 'jti']) {
+    if (name in claims && typeof claims[name] !== 'string') {
+      return malformed(`Jwt payload [${name}] field is not a string`);
+    }
+  }
+  for (const name of ['iat', 'nbf', 'exp']) {
+    if (name in claims && typeof claims[name] !== 'number') {
+      return malformed(`Jwt payload [${name}] field is not an integer`);
+    }
+  }
+  if (audiencesOf(claims).some((audience) => typeof audience !== 'string')) {
+    return malformed('Jwt payload [aud] field is not a string or string list');
+  }
+  return { ok: true, jwt: { token, alg, kty, kid, claims } };
 }
 
 function checkClaims(
@@ -65,10 +76,12 @@ function checkClaims(
 ): JwtFailure | undefined {
   const { nbf, exp } = claims;
   const seconds = Math.floor(dates.now / 1000);
-  if (nbf !== undefined && isNotYetValid((nbf - clockSkewSeconds) * 1000, dates))
+  if (nbf !== undefined && isNotYetValid((nbf - clockSkewSeconds) * 1000, dates)) {
     return { error: 'Jwt not yet valid', cause: `it becomes valid in ${nbf - seconds} s on the cluster's clock` };
-  if (exp !== undefined && exp < seconds - clockSkewSeconds)
+  }
+  if (exp !== undefined && exp < seconds - clockSkewSeconds) {
     return { error: 'Jwt is expired', cause: `it expired ${seconds - exp} s ago on the cluster's clock` };
+  }
   const normalize = (audience: string) => audience.replace(/^https?:\/\/|\/$/g, '');
   const actual = audiencesOf(claims).map(normalize);
   if (audiences.length === 0 || audiences.some((audience) => actual.includes(normalize(audience)))) return undefined;
@@ -80,15 +93,17 @@ function checkClaims(
 const keySets = new WeakMap<JwtProvider, JWK[]>();
 
 function keysOf(provider: JwtProvider): JWK[] {
-  const keys =
-    keySets.get(provider) ?? attempt<JWK[]>(() => JSON.parse(provider.jwks ?? '').keys.filter(isObject)) ?? [];
+  const cached = keySets.get(provider);
+  if (cached) return cached;
+  const keys = attempt<JWK[]>(() => JSON.parse(provider.jwks ?? '').keys.filter(isObject)) ?? [];
   keySets.set(provider, keys);
   return keys;
 }
 
 async function checkSignature({ token, alg, kty, kid }: Jwt, provider: JwtProvider): Promise<JwtFailure | undefined> {
-  if (provider.error)
+  if (provider.error) {
     return { error: provider.jwks ? 'Jwt verification fails' : 'Jwks remote fetch is failed', cause: provider.error };
+  }
   const keys = keysOf(provider);
   if (keys.length === 0) return { error: "Jwks doesn't have any valid public key" };
   let failure: JwtFailure = {
@@ -96,7 +111,9 @@ async function checkSignature({ token, alg, kty, kid }: Jwt, provider: JwtProvid
     cause: `its key ID is ${quote(kid)} and its algorithm is ${alg}`,
   };
   for (const key of keys) {
-    if (key.kty !== kty || (key.alg && key.alg !== alg) || (kid && key.kid && key.kid !== kid)) continue;
+    if (key.kty !== kty) continue;
+    if (key.alg && key.alg !== alg) continue;
+    if (kid && key.kid && key.kid !== kid) continue;
     try {
       await withCrypto(() => compactVerify(token, key, { algorithms: [alg] }));
       return undefined;
@@ -113,8 +130,9 @@ export async function verifyJwt(
   providers: readonly JwtProvider[],
   dates: ValidationDates,
 ): Promise<JwtResult> {
-  const jwt = parseJwt(token);
-  if (typeof jwt === 'string') return { provider: providers[0]!, error: jwt };
+  const parsed = parseJwt(token);
+  if (!parsed.ok) return { provider: providers[0]!, error: parsed.error };
+  const { jwt } = parsed;
   const { claims } = jwt;
   let result: JwtResult = {
     provider: providers[0]!,

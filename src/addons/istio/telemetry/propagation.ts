@@ -6,21 +6,48 @@ import type { MeshRecord, SpanContext } from '../api/records.ts';
 
 const traceIdPattern = /^(?!0+$)(?:[\da-f]{16}){1,2}$/;
 const spanIdPattern = /^(?!0+$)[\da-f]{16}$/;
-const traceparentPattern = /^(?!ff)[\da-f]{2}-([\da-f]{32})-([\da-f]{16})-([\da-f]{2})(?:-|$)/;
+const traceparentPattern =
+  /^(?!ff)[\da-f]{2}-(?<traceId>[\da-f]{32})-(?<spanId>[\da-f]{16})-(?<flags>[\da-f]{2})(?:-|$)/;
+const sampledBit = 1;
 
-const samplingDecision = (flag = '') =>
-  /^(1|d|true)$/.test(flag) ? true : /^(0|false)$/.test(flag) ? false : undefined;
+interface ParentSpan {
+  traceId?: string;
+  spanId?: string;
+  sampled?: string;
+}
+
+function samplingDecision(flag = ''): boolean | undefined {
+  if (['1', 'd', 'true'].includes(flag)) return true;
+  if (['0', 'false'].includes(flag)) return false;
+  return undefined;
+}
+
+function parseB3(header = ''): ParentSpan {
+  const [traceId, spanId, sampled] = header.split('-');
+  return { traceId, spanId, sampled };
+}
+
+function parseTraceparent(header = ''): ParentSpan {
+  const { traceId, spanId, flags } = traceparentPattern.exec(header)?.groups ?? {};
+  if (!flags) return {};
+  return { traceId, spanId, sampled: String(Number.parseInt(flags, 16) & sampledBit) };
+}
+
+function findParent(headers: HttpHeaders): ParentSpan | undefined {
+  const candidates = [
+    parseB3(headers.get('b3')),
+    { traceId: headers.get('x-b3-traceid'), spanId: headers.get('x-b3-spanid'), sampled: headers.get('x-b3-sampled') },
+    parseTraceparent(headers.get('traceparent')),
+  ];
+  return candidates.find(({ traceId = '', spanId = '' }) => traceIdPattern.test(traceId) && spanIdPattern.test(spanId));
+}
 
 /** Continues the trace in the headers, or starts one, and rewrites them to make this span the next one's parent. */
 export function startSpan(headers: HttpHeaders, spanId: string, sampling: number, random: Random): SpanContext {
-  const w3c = traceparentPattern.exec(headers.get('traceparent') ?? '');
-  const candidates = [
-    headers.get('b3')?.split('-') ?? [],
-    ['traceid', 'spanid', 'sampled'].map((field) => headers.get(`x-b3-${field}`)),
-    w3c ? [w3c[1], w3c[2], String(Number.parseInt(w3c[3]!, 16) & 1)] : [],
-  ];
-  const [traceId = randomHex(random, 32), parentId, flag = headers.get('x-b3-sampled') ?? headers.get('b3')] =
-    candidates.find(([trace = '', span = '']) => traceIdPattern.test(trace) && spanIdPattern.test(span)) ?? [];
+  const parent = findParent(headers);
+  const traceId = parent?.traceId ?? randomHex(random, 32);
+  const parentId = parent?.spanId;
+  const flag = parent?.sampled ?? headers.get('x-b3-sampled') ?? headers.get('b3');
   const sampled = samplingDecision(flag) ?? random.next() * 100 < sampling;
   const context = { traceId: traceId.padStart(32, '0'), parentId, sampled };
 

@@ -74,21 +74,25 @@ export function validateAutoscalingAnnotations(annotations: Annotations, config:
   number('panic-window-percentage', parseDecimal, 1, 100);
   number('panic-threshold-percentage', parseDecimal, 110, 1000);
   number('target-utilization-percentage', parseDecimal, 1, 100);
-  if ((number('target', parseDecimal) ?? minTarget) < minTarget)
+  const target = number('target', parseDecimal);
+  if (target !== undefined && target < minTarget) {
     fail(`target ${text('target')} should be at least ${minTarget}`, 'target');
+  }
   const burst = number('target-burst-capacity', parseDecimal) ?? 0;
   if (burst < 0 && burst !== -1) invalid('target-burst-capacity');
 
   number('scale-to-zero-pod-retention-period', parseDuration, 0, maxWindowMs);
-  for (const [name, shortest] of Object.entries({ window: minWindowMs, 'scale-down-delay': 0 }))
-    if ((number(name, parseDuration, shortest, maxWindowMs) ?? 0) % 1000)
-      fail('must be specified with at most second precision', name);
+  for (const [name, shortest] of Object.entries({ window: minWindowMs, 'scale-down-delay': 0 })) {
+    const durationMs = number(name, parseDuration, shortest, maxWindowMs) ?? 0;
+    if (durationMs % 1000 !== 0) fail('must be specified with at most second precision', name);
+  }
 
   if (scaler === hpaClass && text('metric') === '') invalid('metric');
   if (scaler === kpaClass) {
     if (![undefined, 'concurrency', 'rps'].includes(text('metric'))) invalid('metric');
-    if (![undefined, '', 'linear', ...exponentialAlgorithms].includes(text('metric-aggregation-algorithm')))
+    if (![undefined, '', 'linear', ...exponentialAlgorithms].includes(text('metric-aggregation-algorithm'))) {
       invalid('metric-aggregation-algorithm');
+    }
   }
   return errors;
 }
@@ -106,17 +110,14 @@ export function autoscalingSettings(annotations: Annotations, config: Autoscaler
   const metric = text('metric') ?? (scaler === hpaClass ? 'cpu' : 'concurrency');
   const explicitTarget = number('target', parseDecimal, minTarget);
   const explicitWindowMs = number('window', parseDuration, minWindowMs);
-  const capacity =
-    metric === 'rps'
-      ? (explicitTarget ?? config.rpsTarget)
-      : containerConcurrency > 0
-        ? Math.min(containerConcurrency, explicitTarget ?? Infinity)
-        : (explicitTarget ?? config.concurrencyTarget);
-  const utilization =
-    number('target-utilization-percentage', parseDecimal, 1) ??
-    (metric === 'rps' ? 70 : config.concurrencyTargetPercentage);
+  let capacity = explicitTarget ?? config.concurrencyTarget;
+  if (metric === 'rps') capacity = explicitTarget ?? config.rpsTarget;
+  else if (containerConcurrency > 0) capacity = Math.min(containerConcurrency, explicitTarget ?? Infinity);
+  const defaultUtilization = metric === 'rps' ? 70 : config.concurrencyTargetPercentage;
+  const utilization = number('target-utilization-percentage', parseDecimal, 1) ?? defaultUtilization;
   const stableWindowMs = Math.min(maxWindowMs, explicitWindowMs ?? config.stableWindowMs);
   const panicPercentage = number('panic-window-percentage', parseDecimal, 1) ?? config.panicWindowPercentage;
+  const panicWindowSeconds = Math.round((stableWindowMs * panicPercentage) / (100 * 1000));
   return {
     class: scaler,
     metric,
@@ -128,7 +129,7 @@ export function autoscalingSettings(annotations: Annotations, config: Autoscaler
     target: Math.max(minTarget, (capacity * utilization) / 100),
     exponential: exponentialAlgorithms.includes(text('metric-aggregation-algorithm') ?? ''),
     stableWindowMs,
-    panicWindowMs: Math.max(1, Math.round((stableWindowMs * panicPercentage) / 100_000)) * 1000,
+    panicWindowMs: Math.max(1, panicWindowSeconds) * 1000,
     panicThreshold: (number('panic-threshold-percentage', parseDecimal, 110) ?? config.panicThresholdPercentage) / 100,
     targetBurstCapacity: number('target-burst-capacity', parseDecimal, -1) ?? config.targetBurstCapacity,
     minScale: number('min-scale', parseInteger) ?? config.minScale,

@@ -34,8 +34,13 @@ export const autoscalerDefaults = {
 type Data = Readonly<Record<string, string>>;
 export type AutoscalerConfig = ReturnType<typeof read>;
 
-export const parseDecimal = (text: string): number | undefined =>
-  /^[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d+)?$/i.test(text) && Number.isFinite(Number(text)) ? Number(text) : undefined;
+const decimalPattern = /^[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d+)?$/i;
+
+export function parseDecimal(text: string): number | undefined {
+  if (!decimalPattern.test(text)) return undefined;
+  const value = Number(text);
+  return Number.isFinite(value) ? value : undefined;
+}
 
 export const parseInteger = (text: string): number | undefined => (/^[+-]?\d+$/.test(text) ? Number(text) : undefined);
 
@@ -57,10 +62,10 @@ function read(data: Data) {
   const decimal = reader(parseDecimal, syntax('Float'));
   const integer = reader(parseInteger, syntax('Int'));
   const boolean = reader(parseBoolean, syntax('Bool'));
-  const duration = reader(
-    parseDuration,
-    (quoted) => `time: ${/^"\d+"$/.test(quoted) ? 'missing unit in' : 'invalid'} duration ${quoted}`,
-  );
+  const duration = reader(parseDuration, (quoted) => {
+    const isBareNumber = /^"\d+"$/.test(quoted);
+    return isBareNumber ? `time: missing unit in duration ${quoted}` : `time: invalid duration ${quoted}`;
+  });
   const percentage = decimal('container-concurrency-target-percentage');
   return {
     class: data['pod-autoscaler-class'] ?? kpaClass,
@@ -89,37 +94,48 @@ function read(data: Data) {
 
 function firstProblem(config: AutoscalerConfig): string | undefined {
   const { minScale, maxScale, maxScaleLimit, initialScale, targetBurstCapacity, stableWindowMs } = config;
-  const [window, delay] = [stableWindowMs, config.scaleDownDelayMs].map(formatDuration);
+  const window = formatDuration(stableWindowMs);
+  const delay = formatDuration(config.scaleDownDelayMs);
   const fraction = config.concurrencyTargetPercentage / 100;
   const wholeSeconds = 'must be specified with at most second precision';
-  if (config.gracePeriodMs <= 0)
+  if (config.gracePeriodMs <= 0) {
     return `scale-to-zero-grace-period must be positive, was: ${formatDuration(config.gracePeriodMs)}`;
+  }
   if (config.scaleDownDelayMs < 0) return `scale-down-delay cannot be negative, was: ${delay}`;
   if (config.scaleDownDelayMs % 1000) return `scale-down-delay = ${delay}, ${wholeSeconds}`;
-  if (config.retentionPeriodMs < 0)
+  if (config.retentionPeriodMs < 0) {
     return `scale-to-zero-pod-retention-period cannot be negative, was: ${formatDuration(config.retentionPeriodMs)}`;
-  if (targetBurstCapacity < 0 && targetBurstCapacity !== -1)
+  }
+  if (targetBurstCapacity < 0 && targetBurstCapacity !== -1) {
     return `target-burst-capacity must be either non-negative or -1 (for unlimited), was: ${targetBurstCapacity.toFixed(6)}`;
-  if (fraction <= 0 || fraction > 1)
+  }
+  if (fraction <= 0 || fraction > 1) {
     return `container-concurrency-target-percentage = ${fraction.toFixed(6)} is outside of valid range of (0, 100]`;
-  if (fraction * config.concurrencyTarget < minTarget)
+  }
+  if (fraction * config.concurrencyTarget < minTarget) {
     return `container-concurrency-target-percentage and container-concurrency-target-default yield target concurrency of ${fraction * config.concurrencyTarget}, can't be less than ${minTarget}`;
-  if (config.rpsTarget < minTarget)
+  }
+  if (config.rpsTarget < minTarget) {
     return `requests-per-second-target-default must be at least ${minTarget}, was: ${config.rpsTarget}`;
+  }
   if (config.activatorCapacity < 1) return `activator-capacity = ${config.activatorCapacity}, must be at least 1`;
   if (config.maxScaleUpRate <= 1) return `max-scale-up-rate = ${config.maxScaleUpRate}, must be greater than 1.0`;
   if (config.maxScaleDownRate <= 1) return `max-scale-down-rate = ${config.maxScaleDownRate}, must be greater than 1.0`;
-  if (stableWindowMs < minWindowMs || stableWindowMs > maxWindowMs)
+  if (stableWindowMs < minWindowMs || stableWindowMs > maxWindowMs) {
     return `stable-window = ${window}, must be in [6s; 1h0m0s] range`;
+  }
   if (stableWindowMs % 1000) return `stable-window = ${window}, ${wholeSeconds}`;
-  if (config.panicWindowPercentage < 1 || config.panicWindowPercentage > 100)
+  if (config.panicWindowPercentage < 1 || config.panicWindowPercentage > 100) {
     return `panic-window-percentage = ${config.panicWindowPercentage}, must be in [1, 100] interval`;
-  if (initialScale < (config.allowZeroInitialScale ? 0 : 1))
+  }
+  if (initialScale < (config.allowZeroInitialScale ? 0 : 1)) {
     return `initial-scale = ${initialScale}, must be at least 0 (or at least 1 when allow-zero-initial-scale is false)`;
+  }
   if (minScale < 0) return `min-scale = ${minScale}, must be at least 0`;
   const lowest = maxScaleLimit > 0 ? 1 : 0;
-  if (maxScale < lowest || (maxScaleLimit > 0 && maxScale > maxScaleLimit))
+  if (maxScale < lowest || (maxScaleLimit > 0 && maxScale > maxScaleLimit)) {
     return `max-scale = ${maxScale}, must be in [${lowest}, max-scale-limit(${maxScaleLimit})] range`;
+  }
   if (maxScaleLimit < 0) return `max-scale-limit = ${maxScaleLimit}, must be at least 0`;
   if (maxScale > 0 && minScale > maxScale) return `min-scale (${minScale}) must be less than max-scale (${maxScale})`;
   return undefined;

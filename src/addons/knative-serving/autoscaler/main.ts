@@ -37,11 +37,12 @@ export const runAutoscaler: Program = (env, host, apiServer) =>
         case 'GET /revisions': {
           if (!leading) return textResponse(503, 'this autoscaler replica is not the leader\n');
           const query = queryOf(request);
-          const reports = [...scalers.values()].map((scaler) => scaler.report(Number(query.get('since')) || 0));
-          return jsonResponse(
-            200,
-            reports.filter((report) => filters.every((name) => !query.has(name) || query.get(name) === report[name])),
-          );
+          const since = Number(query.get('since')) || 0;
+          const activeFilters = filters.filter((name) => query.has(name));
+          const reports = [...scalers.values()]
+            .map((scaler) => scaler.report(since))
+            .filter((report) => activeFilters.every((name) => query.get(name) === report[name]));
+          return jsonResponse(200, reports);
         }
         default:
           return textResponse(404, '404 page not found\n');

@@ -8,6 +8,8 @@ import type { Configuration, Revision } from '../api/types.ts';
 import type { Config } from '../config/config.ts';
 import { addReconciler, generationOf, labelKey, type ServingContext } from './reconciler.ts';
 
+const maxRequeueMs = 3_600_000;
+
 const created = ({ metadata }: Revision) => Date.parse(metadata.creationTimestamp ?? '');
 const lastActive = (revision: Revision) =>
   Date.parse(revision.metadata.annotations?.[annotationKeys.routingStateModified] ?? '') || created(revision);
@@ -45,6 +47,6 @@ export function addGcController(serving: ServingContext): void {
       else if (remaining <= 0) await remove(revisions, revision, 'RetentionEnded');
       else wait = Math.min(wait, remaining);
     }
-    return wait === Infinity ? {} : { requeueAfterMs: Math.min(wait, 3_600_000) };
+    return wait === Infinity ? {} : { requeueAfterMs: Math.min(wait, maxRequeueMs) };
   }).watch(informer, (revision) => (isInReserve(revision) ? configurationKey(revision) : []));
 }

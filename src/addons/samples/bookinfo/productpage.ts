@@ -15,6 +15,9 @@ import { indexPage, product, productPage, unavailable } from './pages.ts';
 import { type Messages, port, serviceCaller } from './services.ts';
 
 const timeout = 3000;
+const productPath = /^\/api\/v1\/products\/(?<id>\w+)(?:\/(?<service>reviews|ratings))?$/;
+const sessionCookie = /(?:^|[;,] *)(?<cookie>session=[^;,]*)/;
+const controlCharacters = /\p{Cc}/gu;
 
 export const runProductPage: Program = async (_, host) => {
   const call = serviceCaller(host);
@@ -23,7 +26,8 @@ export const runProductPage: Program = async (_, host) => {
   /** Retries a failed call to reviews once, as upstream does. Istio's "Request Timeouts" task relies on that. */
   async function get<Service extends keyof Messages>(service: Service, id: string, headers: HttpHeaders) {
     const result = await call(service, id, headers, timeout);
-    return result.value || service !== 'reviews' ? result : call(service, id, headers, timeout);
+    if (!result.value && service === 'reviews') return call(service, id, headers, timeout);
+    return result;
   }
 
   async function route(request: ServerRequest): Promise<HttpResponse> {
@@ -34,12 +38,13 @@ export const runProductPage: Program = async (_, host) => {
     headers.delete('end-user');
     if (user) headers.set('end-user', user);
     if (path === '/' || path === '/index.html') return indexPage(user);
-    if (path === '/productpage')
+    if (path === '/productpage') {
       return productPage(user, await get('details', '0', headers), await get('reviews', '0', headers));
+    }
     if (path === '/login') return signIn(request);
     if (path === '/logout') return redirectWithSession('; Max-Age=0');
     if (path === '/api/v1/products') return jsonResponse(200, [product]);
-    const [, id, service = 'details'] = /^\/api\/v1\/products\/(\w+)(?:\/(reviews|ratings))?$/.exec(path) ?? [];
+    const { id, service = 'details' } = productPath.exec(path)?.groups ?? {};
     if (!id) return textResponse(404, 'Not found: try /productpage\n');
     const { status, value } = await get(service as keyof Messages, id, headers);
     return jsonResponse(status, value ?? { error: unavailable(service) });
@@ -55,8 +60,9 @@ export const runProductPage: Program = async (_, host) => {
 };
 
 function userOf(headers: HttpHeaders): string {
-  const cookie = /(?:^|[;,] *)(session=[^;,]*)/.exec(headers.get('cookie') ?? '')?.[1];
-  return (new URLSearchParams(cookie).get('session') ?? '').replace(/\p{Cc}/gu, '').trim();
+  const cookie = sessionCookie.exec(headers.get('cookie') ?? '')?.groups?.cookie;
+  const user = new URLSearchParams(cookie).get('session') ?? '';
+  return user.replace(controlCharacters, '').trim();
 }
 
 async function signIn(request: ServerRequest): Promise<HttpResponse> {

@@ -10,7 +10,8 @@ export class Counter {
   #squares = 0;
 
   add(value: number): void {
-    this.min = this.count++ === 0 ? value : Math.min(this.min, value);
+    this.min = this.count === 0 ? value : Math.min(this.min, value);
+    this.count++;
     this.max = Math.max(this.max, value);
     this.#sum += value;
     this.#squares += value ** 2;
@@ -21,7 +22,9 @@ export class Counter {
   }
 
   summary(): string {
-    const deviation = Math.sqrt(Math.max(0, this.#squares / (this.count || 1) - this.mean ** 2));
+    const meanSquare = this.#squares / (this.count || 1);
+    const variance = Math.max(0, meanSquare - this.mean ** 2);
+    const deviation = Math.sqrt(variance);
     const [mean, min, max, sum] = [this.mean, this.min, this.max, this.#sum].map((value) => significant(value, 8));
     return `count ${this.count} avg ${mean} +/- ${significant(deviation, 4)} min ${min} max ${max} sum ${sum}`;
   }
@@ -37,7 +40,8 @@ export class Histogram extends Counter {
 
   override add(seconds: number): void {
     super.add(seconds);
-    this.#counts[bounds.findIndex((bound) => seconds <= bound)]!++;
+    const bucket = bounds.findIndex((bound) => seconds <= bound);
+    this.#counts[bucket]!++;
   }
 
   /** Percentiles are interpolated within their bucket. */
@@ -50,10 +54,14 @@ export class Histogram extends Counter {
       const from = significant(Math.max(this.min, bounds[index - 1] ?? 0));
       const to = significant(Math.min(this.max, bounds[index]!));
       const cumulative = ((100 * (below + count)) / this.count).toFixed(2);
-      rows.push(`${below ? '>' : '>='} ${from} <= ${to} , ${significant((from + to) / 2)} , ${cumulative}, ${count}`);
+      const operator = below === 0 ? '>=' : '>';
+      const midpoint = significant((from + to) / 2);
+      rows.push(`${operator} ${from} <= ${to} , ${midpoint} , ${cumulative}, ${count}`);
       for (const percentile of percentiles) {
-        const share = ((percentile * this.count) / 100 - below) / count;
-        if (share > 0 && share <= 1) targets.push(`# target ${percentile}% ${significant(from + share * (to - from))}`);
+        const rank = (percentile * this.count) / 100;
+        const share = (rank - below) / count;
+        const value = from + share * (to - from);
+        if (share > 0 && share <= 1) targets.push(`# target ${percentile}% ${significant(value)}`);
       }
       below += count;
     }

@@ -11,14 +11,25 @@ import { type Httpbin, respond } from './endpoints.ts';
 
 type LogFormat = (request: ServerRequest, response: { status: number; size: number; duration: number }) => string;
 
+const flagPattern = /^--?(?<name>\w[\w-]*)(?:=(?<value>.*))?$/;
+const addressPattern = /^(?<ip>.*):(?<port>\d+)$/;
+const wildcardAddresses = ['', '0.0.0.0', '::', '[::]'];
+
+function logLevel(status: number): string {
+  if (status >= 500) return 'ERROR';
+  return status >= 400 ? 'WARN' : 'INFO';
+}
+
 export const runGoHttpbin: Program = async ({ random, clock }, host) => {
   const flags = readFlags(host, ['port', 'host', 'use-real-hostname']);
-  const address = `${flags.get('host') ?? host.env.HOST ?? '0.0.0.0'}:${flags.get('port') ?? host.env.PORT ?? 8080}`;
+  const ip = flags.get('host') ?? host.env.HOST ?? '0.0.0.0';
+  const port = flags.get('port') ?? host.env.PORT ?? 8080;
+  const address = `${ip}:${port}`;
   await serve({ host, random, implementation: 'go' }, address, (request, { status, size, duration }) => {
     const { method, target, headers, info } = request;
     const message = `${status} ${method} ${target} ${duration.toFixed(1)}ms`;
     return [
-      `time=${new Date(clock.now()).toISOString()} level=${status >= 500 ? 'ERROR' : status >= 400 ? 'WARN' : 'INFO'}`,
+      `time=${new Date(clock.now()).toISOString()} level=${logLevel(status)}`,
       `msg=${JSON.stringify(message)} status=${status} method=${method} uri=${target} size_bytes=${size}`,
       `user_agent=${JSON.stringify(headers.get('user-agent') ?? '')} client_ip=${info.source.ip}`,
     ].join(' ');
@@ -41,19 +52,20 @@ export const runGunicorn: Program = async ({ random, clock }, host) => {
 /** Warns about other flags, so that manifests with the originals' tuning flags still start. */
 function readFlags({ command, log }: ContainerHost, known: string[]): Map<string, string | undefined> {
   const flags = new Map<string, string | undefined>();
-  for (const [at, arg] of command.entries()) {
-    const [, name, value = command[at + 1]] = /^--?(\w[\w-]*)(?:=(.*))?$/.exec(arg) ?? [];
-    if (name && known.includes(name)) flags.set(name, value);
-    else if (name) log(`Warning: ${arg} has no effect in Drydock`);
+  for (const [index, arg] of command.entries()) {
+    const { name, value } = flagPattern.exec(arg)?.groups ?? {};
+    if (!name) continue;
+    if (known.includes(name)) flags.set(name, value ?? command[index + 1]);
+    else log(`Warning: ${arg} has no effect in Drydock`);
   }
   return flags;
 }
 
 async function serve(httpbin: Httpbin, bind: string, logLine: LogFormat): Promise<void> {
   const { host } = httpbin;
-  const [, ip = '', port] = /^(.*):(\d+)$/.exec(bind) ?? [];
+  const { ip = '', port } = addressPattern.exec(bind)?.groups ?? {};
   if (!port) throw new Error(`invalid listen address ${JSON.stringify(bind)}: expected HOST:PORT`);
-  const [address] = ['', '0.0.0.0', '::', '[::]'].includes(ip) ? [] : await host.resolve(ip);
+  const address = wildcardAddresses.includes(ip) ? undefined : (await host.resolve(ip))[0];
   async function handle(request: ServerRequest) {
     const start = monotonic(host.clock);
     const response = request.method === 'OPTIONS' ? preflight(request) : await respond(httpbin, request);

@@ -16,5 +16,8 @@ export function asGoHeaders(headers: HttpHeaders): Record<string, string[]> {
   return Object.fromEntries(names.sort().map((name) => [capitalize(name), headers.getAll(name)]));
 }
 
-export const formatHead = ({ status, headers }: HttpResponse): string =>
-  [`HTTP/1.1 ${status} ${statusText(status)}`, ...[...headers].map((field) => field.join(': ')), '\r\n'].join('\r\n');
+export function formatHead({ status, headers }: HttpResponse): string {
+  let head = `HTTP/1.1 ${status} ${statusText(status)}\r\n`;
+  for (const [name, value] of headers) head += `${name}: ${value}\r\n`;
+  return `${head}\r\n`;
+}

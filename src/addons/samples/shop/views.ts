@@ -12,17 +12,22 @@ export function present(outcome: Outcome, accept = ''): HttpResponse {
   return textResponse(outcome.status, `${chain(outcome)}\n`);
 }
 
-const label = ({ service, version, error }: Outcome) =>
-  [service, version, error && `[${error}]`].filter(Boolean).join(' ');
+function label({ service, version, error }: Outcome): string {
+  const parts = [service, version].filter(Boolean);
+  if (error) parts.push(`[${error}]`);
+  return parts.join(' ');
+}
 
 /** For example "frontend v1 -> catalog v2 -> inventory v1". */
 const chain = (outcome: Outcome): string =>
   [label(outcome), outcome.calls?.map(chain).join(', ')].filter(Boolean).join(' -> ');
 
-const tree = (outcome: Outcome, depth = 0): string[] => [
-  `${depth ? `${'  '.repeat(depth - 1)}└ ` : ''}${label(outcome)}${outcome.pod ? ` (${outcome.pod})` : ''}`,
-  ...(outcome.calls ?? []).flatMap((call) => tree(call, depth + 1)),
-];
+function tree(outcome: Outcome, depth = 0): string[] {
+  const branch = depth > 0 ? `${'  '.repeat(depth - 1)}└ ` : '';
+  const pod = outcome.pod ? ` (${outcome.pod})` : '';
+  const children = (outcome.calls ?? []).flatMap((call) => tree(call, depth + 1));
+  return [branch + label(outcome) + pod, ...children];
+}
 
 const card = ({ name, price, stock, rating }: Product) => html`<section><h2>${name}</h2>
 <p>€${price} <small>· ${stock} in stock</small></p>
@@ -32,9 +37,8 @@ ${rating && html`<p>★ Rated ${rating} of 5</p>`}
 function content({ status, data }: Outcome) {
   if (status !== 200) return html`<h1 class="error">The request failed with status ${status}</h1>`;
   if (data?.payment) return html`<h1>Thank you for your order</h1><p>Payment ${data.payment} was accepted.</p>`;
-  return (
-    data?.products && html`<h1>Equipment for your next voyage</h1><div class="cards">${data.products.map(card)}</div>`
-  );
+  if (!data?.products) return undefined;
+  return html`<h1>Equipment for your next voyage</h1><div class="cards">${data.products.map(card)}</div>`;
 }
 
 const page = (outcome: Outcome) =>

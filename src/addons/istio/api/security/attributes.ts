@@ -49,18 +49,25 @@ function matchesGlob(pattern: string, value: string): boolean {
 
 const isTemplate = (pattern: string) => /\{\*\*?\}/.test(pattern);
 
+const operatorOrLiteral = /^(\{\*\*?\}|[^*{}]*)$/;
+const operatorAfterDoubleStar = /\{\*\*\}.*\{/;
+
 /** Operators are whole segments, and none follows {**}. */
 const isValidTemplate = (pattern: string) =>
-  pattern.split('/').every((segment) => /^(\{\*\*?\}|[^*{}]*)$/.test(segment)) && !/\{\*\*\}.*\{/.test(pattern);
+  pattern.split('/').every((segment) => operatorOrLiteral.test(segment)) && !operatorAfterDoubleStar.test(pattern);
 
 function matchesPath(pattern: string, path: string): boolean {
   if (!isTemplate(pattern)) return matchesString(pattern, path);
-  const [expected, actual] = [pattern.split('/'), path.split('/')];
+  const expected = pattern.split('/');
+  const actual = path.split('/');
+  // {**} absorbs the surplus segments.
   if (expected.includes('{**}')) actual.splice(expected.indexOf('{**}'), actual.length - expected.length);
-  return (
-    actual.length === expected.length &&
-    expected.every((segment, i) => segment === '{**}' || (segment === '{*}' ? actual[i] !== '' : segment === actual[i]))
-  );
+  if (actual.length !== expected.length) return false;
+  return expected.every((segment, index) => {
+    if (segment === '{**}') return true;
+    if (segment === '{*}') return actual[index] !== '';
+    return segment === actual[index];
+  });
 }
 
 function requestPrincipal({ iss, sub }: Claims = {}): string | undefined {
@@ -71,24 +78,39 @@ function requestPrincipal({ iss, sub }: Claims = {}): string | undefined {
 function matchesRequestPrincipal(pattern: string, { iss, sub }: Claims = {}): boolean {
   if (typeof iss !== 'string' || typeof sub !== 'string') return false;
   const slash = pattern.lastIndexOf('/');
-  const [issuer, subject] = [pattern.slice(0, slash), pattern.slice(slash + 1)];
-  if (pattern.startsWith('*'))
-    return slash < 0 ? matchesString(pattern, sub) : matchesString(issuer, iss) && sub === subject;
-  if (slash < 0) return pattern.endsWith('*') && matchesString(pattern, iss);
-  return iss === issuer && (subject.endsWith('*') ? sub.startsWith(subject.slice(0, -1)) : sub === subject);
+  if (slash < 0) {
+    if (pattern.startsWith('*')) return matchesString(pattern, sub);
+    return pattern.endsWith('*') && matchesString(pattern, iss);
+  }
+
+  const issuer = pattern.slice(0, slash);
+  const subject = pattern.slice(slash + 1);
+  if (pattern.startsWith('*')) return matchesString(issuer, iss) && sub === subject;
+  if (iss !== issuer) return false;
+  return subject.endsWith('*') ? sub.startsWith(subject.slice(0, -1)) : sub === subject;
 }
 
-export const claimAt = (claims: Claims | undefined, path: readonly string[]): unknown =>
-  path.reduce<unknown>((at, name) => (isObject(at) && Object.hasOwn(at, name) ? at[name] : undefined), claims);
+export function claimAt(claims: Claims | undefined, path: readonly string[]): unknown {
+  let value: unknown = claims;
+  for (const name of path) {
+    if (!isObject(value) || !Object.hasOwn(value, name)) return undefined;
+    value = value[name];
+  }
+  return value;
+}
 
-const parseBlock = (text: string) =>
-  parseCidrBlock(text.includes('/') ? text : `${text}/${text.includes(':') ? 128 : 32}`);
+function parseBlock(text: string) {
+  if (text.includes('/')) return parseCidrBlock(text);
+  const addressBits = text.includes(':') ? 128 : 32;
+  return parseCidrBlock(`${text}/${addressBits}`);
+}
 
 const address = (read: Attribute['read']): Attribute => ({
   read,
   isValid: (pattern) => parseBlock(pattern) !== undefined,
   matches(pattern, value) {
-    const [block, ip] = [parseBlock(pattern), parseIp(value)];
+    const block = parseBlock(pattern);
+    const ip = parseIp(value);
     return block !== undefined && ip !== undefined && cidrContains(block, ip);
   },
 });

@@ -38,20 +38,26 @@ function virtualHostsOf(scope: ProxyScope, servers: Server[], port: number): Vir
   const redirects = new Map<string, Route[]>();
   for (const server of servers) {
     const bound = bindings(scope, server);
-    for (const { virtualService, binding, hosts } of bound)
+    for (const { virtualService, binding, hosts } of bound) {
       for (const host of hosts) {
         const routes = httpRoutes(scope, virtualService, binding);
         if (routes.length > 0) merged.set(host, [...(merged.get(host) ?? []), ...routes]);
       }
+    }
     if (server.encrypted || !server.spec.tls?.httpsRedirect) continue;
     const source = childOf(server.source, 'tls.httpsRedirect');
-    for (const host of [...serverHosts(server.spec), ...bound.flatMap(({ hosts }) => hosts)])
+    for (const host of [...serverHosts(server.spec), ...bound.flatMap(({ hosts }) => hosts)]) {
       redirects.set(host, [{ source, redirect: { status: 301, scheme: 'https', keepPort: true } }]);
+    }
   }
-  const virtualHosts = [...new Map([...merged, ...redirects])].map(([host, routes]) => ({
+
+  // A host's redirect replaces its routes.
+  const routesByHost = new Map([...merged, ...redirects]);
+  const rank = (route: Route) => (isCatchAll(route) ? 1 : 0);
+  const virtualHosts = [...routesByHost].map(([host, routes]) => ({
     name: `${host}:${port}`,
     domains: [host],
-    routes: routes.sort((a, b) => Number(isCatchAll(a)) - Number(isCatchAll(b))),
+    routes: routes.sort((a, b) => rank(a) - rank(b)),
   }));
   return virtualHosts.length > 0 ? virtualHosts : [{ name: `blackhole:${port}`, domains: ['*'], routes: [] }];
 }
@@ -69,6 +75,7 @@ function serverTls({ snapshot, workload }: ProxyScope, server: Server): ServerTl
   );
   if (unenforceable) return refuse(`${source.fieldPath}.${unenforceable} cannot be enforced`);
   if (tls.mode === 'ISTIO_MUTUAL') return { source, mode: tls.mode, subjectAltNames: tls.subjectAltNames };
+
   // OPTIONAL_MUTUAL fails closed.
   const mode = tls.mode === 'SIMPLE' ? tls.mode : 'MUTUAL';
   const name = tls.credentialName ?? tls.credentialNames?.[0];
@@ -76,37 +83,45 @@ function serverTls({ snapshot, workload }: ProxyScope, server: Server): ServerTl
   const read = (secret: string) => readCredential(snapshot, workload.namespace, secret);
   const credential = name ? read(name) : { ...files, certificate: files.serverCertificate, hasCrl: false };
   const { certificate, privateKey } = credential ?? {};
-  const { caCertificates, hasCrl } = (tls.caCertCredentialName ? read(tls.caCertCredentialName) : credential) ?? {};
-  if (hasCrl && mode === 'MUTUAL')
+  const caCredential = tls.caCertCredentialName ? read(tls.caCertCredentialName) : credential;
+  const { caCertificates, hasCrl } = caCredential ?? {};
+  if (hasCrl && mode === 'MUTUAL') {
     return refuse(`${source.fieldPath}: the revocation list in its Secret cannot be enforced`);
-  if (certificate && privateKey) {
-    if (mode === 'SIMPLE') return { source, mode, certificate, privateKey };
-    if (caCertificates)
-      return { source, mode, certificate, privateKey, caCertificates, subjectAltNames: tls.subjectAltNames };
   }
-  const missing = !certificate ? 'certificate' : !privateKey ? 'private key' : 'CA certificate';
+
   const subject = name ? `Secret ${workload.namespace}/${name}` : 'the server';
-  return { ...refuse(`${source.fieldPath}: ${subject} ${credential ? `has no ${missing}` : 'not found'}`), mode };
+  const incomplete = (problem: string): ServerTls => ({
+    ...refuse(`${source.fieldPath}: ${subject} ${problem}`),
+    mode,
+  });
+  if (!credential) return incomplete('not found');
+  if (!certificate) return incomplete('has no certificate');
+  if (!privateKey) return incomplete('has no private key');
+  if (mode === 'SIMPLE') return { source, mode, certificate, privateKey };
+  if (!caCertificates) return incomplete('has no CA certificate');
+  return { source, mode, certificate, privateKey, caCertificates, subjectAltNames: tls.subjectAltNames };
+}
+
+function passthroughChains(scope: ProxyScope, server: Server): GatewayChain[] {
+  const chains: GatewayChain[] = [];
+  for (const { virtualService, binding, hosts } of bindings(scope, server)) {
+    for (const { serverNames = [], tcp } of connectionRoutes(scope, virtualService, 'tls', binding)) {
+      const sniHosts = serverNames.map((name) => name.toLowerCase());
+      const names = intersectHosts(hosts, sniHosts);
+      if (names.length > 0) chains.push({ protocol: 'tcp', serverNames: serverNamesOf(names), tcp });
+    }
+  }
+  return chains;
 }
 
 function serverChains(scope: ProxyScope, server: Server): GatewayChain[] {
   const { gateway, spec, routeKind, encrypted } = server;
-  if (routeKind === 'tls')
-    return bindings(scope, server).flatMap(({ virtualService, binding, hosts }) =>
-      connectionRoutes(scope, virtualService, routeKind, binding).flatMap(({ serverNames = [], tcp }) => {
-        const names = intersectHosts(
-          hosts,
-          serverNames.map((name) => name.toLowerCase()),
-        );
-        return names.length > 0 ? { protocol: 'tcp', serverNames: serverNamesOf(names), tcp } : [];
-      }),
-    );
+  if (routeKind === 'tls') return passthroughChains(scope, server);
   // `cipherSuites` restricts only TLS 1.2, whose suites cannot be selected here.
   const requireTls13 = spec.tls?.minProtocolVersion === 'TLSV1_3' || Boolean(spec.tls?.cipherSuites?.length);
-  const termination = encrypted && {
-    serverNames: serverNamesOf(serverHosts(spec)),
-    tls: { ...serverTls(scope, server), requireTls13 },
-  };
+  const termination = encrypted
+    ? { serverNames: serverNamesOf(serverHosts(spec)), tls: { ...serverTls(scope, server), requireTls13 } }
+    : {};
   if (routeKind === 'tcp') {
     const [first] = bindings(scope, server).flatMap(({ virtualService, binding }) =>
       connectionRoutes(scope, virtualService, routeKind, binding),

@@ -32,13 +32,15 @@ export class RateLimiter {
       const key = JSON.stringify([limit, scope]);
       this.#buckets.set(limit, previous.get(key) ?? { key, tokens: limit.maxTokens, filledAt });
     };
-    for (const { name, port, filterChains } of listeners)
+    for (const { name, port, filterChains } of listeners) {
       for (const { http, serverNames } of filterChains) add(http?.rateLimit, name, port, serverNames);
-    for (const { name, virtualHosts } of routes)
+    }
+    for (const { name, virtualHosts } of routes) {
       for (const host of virtualHosts) {
         add(host.rateLimit, name, host.domains);
         for (const route of host.routes) add(route.rateLimit, name, host.domains, route.source);
       }
+    }
   }
 
   #take({ maxTokens, tokensPerFill, fillInterval }: RateLimit, bucket: Bucket) {
@@ -48,7 +50,9 @@ export class RateLimiter {
     bucket.filledAt = now;
     const allowed = bucket.tokens >= 1;
     if (allowed) bucket.tokens--;
-    const reset = Math.ceil((Math.max(1 - bucket.tokens, 0) * fillInterval) / tokensPerFill / 1000);
+    const missingTokens = Math.max(1 - bucket.tokens, 0);
+    const nextTokenMs = (missingTokens * fillInterval) / tokensPerFill;
+    const reset = Math.ceil(nextTokenMs / 1000);
     return { allowed, quota: { limit: maxTokens, remaining: Math.floor(bucket.tokens), reset } };
   }
 
@@ -66,9 +70,9 @@ export class RateLimiter {
     const rejected = !allowed && sample(limit.enforcedPercent);
     count('enabled');
     count(allowed ? 'ok' : 'rate_limited');
-    const outcome = allowed
-      ? `allowed the request, with ${quota.remaining} of ${quota.limit} tokens left`
-      : `was exceeded${rejected ? '' : ', but not enforced'}`;
+    let outcome = 'was exceeded';
+    if (allowed) outcome = `allowed the request, with ${quota.remaining} of ${quota.limit} tokens left`;
+    else if (!rejected) outcome = 'was exceeded, but not enforced';
     const message = `The rate limit of ${limit.tokensPerFill} per ${limit.fillInterval / 1000}s ${outcome}.`;
     record.decisions.push({ type: 'rate-limit', source: limit.source, message, rejected });
 
@@ -80,8 +84,9 @@ export class RateLimiter {
       exchange.recordReply({ details: 'local_rate_limited', flag: 'RL' });
       changeHeaders(response.headers, limit.responseHeaders);
     }
-    if (limit.rateLimitHeaders)
+    if (limit.rateLimitHeaders) {
       for (const [name, value] of Object.entries(quota)) response.headers.set(`x-ratelimit-${name}`, String(value));
+    }
     return response;
   };
 }
