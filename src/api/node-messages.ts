@@ -15,10 +15,14 @@ export const podCidrPending = 'the pod CIDR is not set up yet';
 export const pullProgress = (done: number, total: number): string =>
   `${formatMegabytes(done)} of ${formatMegabytes(total)}`;
 
+const pullProgressPattern = /Pulling image "(?<image>.+)": (?<text>(?<done>[\d.]+) MB of (?<total>[\d.]+) MB)$/;
+
 /** The progress at the end of a Pulling Event's message. */
 export function parsePullProgress(message = '') {
-  const [, image, text, done, total] = /Pulling image "(.+)": (([\d.]+) MB of ([\d.]+) MB)$/.exec(message) ?? [];
-  return image && text ? { image, text, percent: Math.floor((100 * Number(done)) / Number(total)) || 0 } : undefined;
+  const { image, text, done, total } = pullProgressPattern.exec(message)?.groups ?? {};
+  if (!image || !text) return undefined;
+  const percent = Math.floor((100 * Number(done)) / Number(total)) || 0;
+  return { image, text, percent };
 }
 
 /** What a Linux node suggests for an image that it does not bundle. */
@@ -44,20 +48,24 @@ function describeAdvice(advice: ImageAdvice): string {
 export function formatImageAdvice(advice: ImageAdvice, noEgress?: string): string {
   const text = describeAdvice(advice);
   if (noEgress === undefined) return `(${text})`;
-  return `(${text}${text.endsWith('?') ? ' This' : '; this'} page cannot reach its registry: ${noEgress})`;
+  const continuation = text.endsWith('?') ? ' This' : '; this';
+  return `(${text}${continuation} page cannot reach its registry: ${noEgress})`;
 }
 
 const noEgressClause = /(?:;|(?<=\?)) this page cannot (?:ask|reach) its registry: /i;
+/** The final parentheses, which may contain one more level of parentheses. */
+const advicePattern = /failed to resolve reference .*? \((?<advice>[^()]*(?:\([^()]*\)[^()]*)*)\)$/;
+const suggestionPattern = /^(?:(?<typo>did you mean)|this cluster has it as) (?<image>[^?]*)/;
+const imageListPattern = /^(?:available images|images that can be had):? ?(?<images>.*)/s;
 
 export const lacksEgress = (message: string): boolean => noEgressClause.test(message);
 
 export function parseImageAdvice(message: string): ImageAdvice | undefined {
-  const [text] =
-    /failed to resolve reference .*? \(([^()]*(?:\([^()]*\)[^()]*)*)\)$/.exec(message)?.[1]?.split(noEgressClause) ??
-    [];
+  const advice = advicePattern.exec(message)?.groups?.advice;
+  const text = advice?.split(noEgressClause)[0];
   if (!text) return undefined;
-  const [, typo, image] = /^(?:(did you mean)|this cluster has it as) ([^?]*)/.exec(text) ?? [];
+  const { typo, image } = suggestionPattern.exec(text)?.groups ?? {};
   if (image) return { kind: typo ? 'typo' : 'renamed', image };
-  const images = /^(?:available images|images that can be had):? ?(.*)/s.exec(text)?.[1];
+  const images = imageListPattern.exec(text)?.groups?.images;
   return images === undefined ? { kind: 'specific', text } : { kind: 'list', images };
 }

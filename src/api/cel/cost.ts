@@ -38,67 +38,67 @@ const traversalCounts: Record<string, number> = {
  * of strings or bytes.
  */
 export function callCost(name: string, sizes: readonly number[], kinds: readonly string[], textItems = false): number {
-  const [a = 1, b = 1] = sizes;
-  const texts = kinds.map((kind) => kind === 'string' || kind === 'bytes');
+  const [firstSize = 1, secondSize = 1] = sizes;
+  const isText = kinds.map((kind) => kind === 'string' || kind === 'bytes');
   const factor = traversalCounts[name];
-  if (factor !== undefined && Object.hasOwn(traversalCounts, name)) return scan(a, factor);
+  if (factor !== undefined && Object.hasOwn(traversalCounts, name)) return scan(firstSize, factor);
   switch (name) {
     case 'check':
       return 350_000;
     case 'fieldSelector':
     case 'labelSelector':
-      return listCost + scan(b) + Math.ceil(Math.ceil(b * 0.5) * (listCost + structCost));
+      return listCost + scan(secondSize) + Math.ceil(Math.ceil(secondSize * 0.5) * (listCost + structCost));
     case 'isSorted':
     case 'sum':
     case 'max':
     case 'min':
     case 'indexOf':
     case 'lastIndexOf':
-      return texts[0] ? scan(a) : a;
+      return isText[0] ? scan(firstSize) : firstSize;
     case 'find':
     case 'findAll':
     case 'matches':
-      return patternCost(a, b);
+      return patternCost(firstSize, secondSize);
     case 'validate':
-      return patternCost(b, 128);
+      return patternCost(secondSize, 128);
     case 'contains':
-      return product(scan(a), scan(b));
+      return product(scan(firstSize), scan(secondSize));
     case 'containsIP':
-      return scan(32) + (texts[1] ? scan(b) : 0);
+      return scan(32) + (isText[1] ? scan(secondSize) : 0);
     case 'containsCIDR':
-      return scan(32) + scan(16) + 1 + (texts[1] ? scan(b) : 0);
+      return scan(32) + scan(16) + 1 + (isText[1] ? scan(secondSize) : 0);
     case 'ip':
     case 'bytes':
-      return kinds[0] === 'string' ? scan(a) : 1;
+      return kinds[0] === 'string' ? scan(firstSize) : 1;
     case 'string':
-      return kinds[0] === 'bytes' ? scan(a) : 1;
+      return kinds[0] === 'bytes' ? scan(firstSize) : 1;
     case 'sets.contains':
     case 'sets.intersects':
-      return 1 + product(a, b);
+      return 1 + product(firstSize, secondSize);
     case 'sets.equivalent':
-      return 1 + 2 * product(a, b);
+      return 1 + 2 * product(firstSize, secondSize);
     case 'reverse':
     case 'flatten':
-      return listCost + 1 + a;
+      return listCost + 1 + firstSize;
     case 'distinct':
     case 'sort':
     case '@sortByAssociatedKeys':
-      return listCost + 1 + Math.ceil(a * a * (textItems ? 2 + traversal : 2));
+      return listCost + 1 + Math.ceil(firstSize * firstSize * (textItems ? 2 + traversal : 2));
     case 'startsWith':
     case 'endsWith':
-      return scan(b);
+      return scan(secondSize);
     case '@in':
-      return kinds[1] === 'list' ? b : 1;
+      return kinds[1] === 'list' ? secondSize : 1;
     case '_==_':
     case '_!=_':
-      return scan(Math.min(a, b));
+      return scan(Math.min(firstSize, secondSize));
     case '_<_':
     case '_<=_':
     case '_>_':
     case '_>=_':
-      return texts[0] ? scan(Math.min(a, b)) : 1;
+      return isText[0] ? scan(Math.min(firstSize, secondSize)) : 1;
     case '_+_':
-      return texts[0] ? scan(a + b) : 1;
+      return isText[0] ? scan(firstSize + secondSize) : 1;
     default:
       return 1;
   }

@@ -43,8 +43,19 @@ const total = (parts: readonly Estimate[]) => parts.reduce((sum, { cost }) => su
 const below = ({ path = [] }: Estimate, step: string) => [...path, step];
 const sizeOf = (parts: readonly Operand[]) => union(parts.map(({ size }) => size));
 const listEntries = (value: Size) => ({ list: true, key: exactly(1), value });
-const mergedEntries = ({ entries: a }: Estimate, { entries: b }: Estimate) =>
-  a && b && { list: a.list, key: union([a.key, b.key]), value: union([a.value, b.value]) };
+
+function mergedEntries({ entries: a }: Estimate, { entries: b }: Estimate): Estimate['entries'] {
+  if (!a || !b) return undefined;
+  return { list: a.list, key: union([a.key, b.key]), value: union([a.value, b.value]) };
+}
+
+function childType(parent: Type | undefined, step: string): Type | undefined {
+  if (parent?.kind === 'object') return parent.fields.get(step);
+  if (parent?.kind === 'map' && step === '@keys') return parent.key;
+  if (step !== '@items' && step !== '@values') return undefined;
+  if (parent?.kind === 'map') return parent.value;
+  return parent?.kind === 'list' ? parent.elem : undefined;
+}
 
 const isText = (type: Type) => type.kind === 'string' || type.kind === 'bytes';
 const holdsText = (type: Type) => type.kind === 'list' && isText(type.elem);
@@ -76,13 +87,10 @@ class Estimator {
   }
 
   #schemaSize(path: readonly string[] | undefined): Size | undefined {
-    const type = path?.slice(1).reduce<Type | undefined>((at, step) => {
-      if (at?.kind === 'object') return at.fields.get(step);
-      const isElement = step === '@items' || step === '@values';
-      if (at?.kind === 'map') return isElement ? at.value : step === '@keys' ? at.key : undefined;
-      return at?.kind === 'list' && isElement ? at.elem : undefined;
-    }, this.#self);
-    return type && upTo(type.max ?? 0);
+    if (!path) return undefined;
+    let type: Type | undefined = this.#self;
+    for (const step of path.slice(1)) type = childType(type, step);
+    return type ? upTo(type.max ?? 0) : undefined;
   }
 
   #estimate(expr: Expr, scope: Scope): Estimate {
@@ -104,7 +112,8 @@ class Estimator {
         if (expr.test) return { cost: operand.cost };
         if (expr.optional) return { cost: operand.cost + 1 };
         const { kind } = operand.type;
-        return { cost: operand.cost + (kind === 'map' || kind === 'object' ? 1 : 0), path: below(operand, expr.field) };
+        const selectCost = kind === 'map' || kind === 'object' ? 1 : 0;
+        return { cost: operand.cost + selectCost, path: below(operand, expr.field) };
       }
       case 'list': {
         const items = valuesOf(expr.items);
@@ -122,7 +131,8 @@ class Estimator {
         const value = this.operand(expr.value, scope);
         const { cost, size, entries } = this.operand(expr.body, new Map(scope).set(expr.name, value));
         // Upstream's optMap evaluates its target twice, where ours binds it once and reads it twice.
-        return { cost: cost + (expr.name === '@target' ? 2 * (value.cost - 1) : listCost + value.cost), size, entries };
+        const bindCost = expr.name === '@target' ? 2 * (value.cost - 1) : listCost + value.cost;
+        return { cost: cost + bindCost, size, entries };
       }
       case 'call':
         return this.#call(this.#checked.calls.get(expr) as ResolvedCall, scope);
@@ -136,11 +146,13 @@ class Estimator {
     const [a, b, c] = operands as [Operand, Operand, Operand];
     const cost = total(operands);
     if (name === '_&&_' || name === '_||_') return { cost };
-    if (name === '_?_:_')
+    if (name === '_?_:_') {
       return { cost: a.cost + Math.max(b.cost, c.cost), size: sizeOf([b, c]), entries: mergedEntries(b, c) };
+    }
     if (name === 'dyn') return { cost: cost + 1, size: a.size, entries: a.entries };
-    if (name === '_[_]' && !isOptional(a.type))
+    if (name === '_[_]' && !isOptional(a.type)) {
       return { cost: cost + 1, size: a.entries?.value, path: below(a, '@items') };
+    }
     const candidates = overloads.map((overload) => this.#overload(name, overload, operands));
     const sizes = candidates.flatMap(({ size }) => size ?? []);
     return {
@@ -160,7 +172,10 @@ class Estimator {
       args.map((type) => type.kind),
       args.some(holdsText),
     );
-    const itemSize = () => (this.#schemaSize(a.path && below(a, '@items')) ?? unknown).max;
+    const itemSize = () => {
+      if (!a.path) return Infinity;
+      return this.#schemaSize(below(a, '@items'))?.max ?? Infinity;
+    };
     const bound = (operand: Operand, fallback: number) => Math.max(0, integerOf(operand) ?? fallback);
     const newList = (length: number) => ({ cost: listCost + 1 + length, size: exactly(length) });
     switch (name) {
@@ -215,8 +230,10 @@ class Estimator {
         const length = bound(c, a.size.max) - bound(b, 0);
         return newList(length < 0 ? Infinity : length);
       }
-      case 'flatten':
-        return { ...newList(product(a.size.max, operands.length > 1 ? bound(b, Infinity) : 1)), size: a.size };
+      case 'flatten': {
+        const depth = operands.length > 1 ? bound(b, Infinity) : 1;
+        return { ...newList(product(a.size.max, depth)), size: a.size };
+      }
       case 'distinct':
       case 'sort':
       case '@sortByAssociatedKeys':

@@ -31,6 +31,9 @@ export class CompileError extends Error {
   }
 }
 
+const fullWidthDot = '\uff0e';
+const fullWidthCaret = '\uff3e';
+
 function showIssue(source: string, { at, message, suffix = '' }: Issue): string {
   const before = source.slice(0, at).split('\n');
   const line = before.length;
@@ -38,10 +41,10 @@ function showIssue(source: string, { at, message, suffix = '' }: Issue): string 
   const text = (source.split('\n')[line - 1] ?? '').replaceAll('\t', ' ');
   const characters = [...text];
   const wide = (character: string | undefined) => character !== undefined && character.codePointAt(0)! > 127;
-  const dots = characters.slice(0, column).map((character) => (wide(character) ? '\uff0e' : '.'));
-  const pad = '.'.repeat(Math.max(0, column - characters.length));
-  const mark = wide(characters[column]) ? '\uff3e' : '^';
-  return `ERROR: <input>:${line}:${column + 1}: ${message}${suffix}\n | ${text}\n | ${dots.join('')}${characters.length === 0 ? '' : pad}${mark}`;
+  const dots = characters.slice(0, column).map((character) => (wide(character) ? fullWidthDot : '.'));
+  const caret = wide(characters[column]) ? fullWidthCaret : '^';
+  const pointer = dots.join('') + caret;
+  return `ERROR: <input>:${line}:${column + 1}: ${message}${suffix}\n | ${text}\n | ${pointer}`;
 }
 
 const operators = [
@@ -121,6 +124,11 @@ function next(source: string, at: number): Token {
   throw new CompileError(source, [{ at, message: `Syntax error: token recognition error at: '${rest}'` }]);
 }
 
+function malformedLiteral(source: string, at: number): CompileError {
+  const [restOfLine] = source.slice(at).split('\n');
+  return new CompileError(source, [{ at, message: `Syntax error: token recognition error at: '${restOfLine}'` }]);
+}
+
 function quoted(source: string, at: number, start: string): Token {
   const prefix = start.replace(/["']+$/, '').toLowerCase();
   const quote = start.slice(prefix.length);
@@ -130,16 +138,15 @@ function quoted(source: string, at: number, start: string): Token {
   for (; i < source.length; i++) {
     if (source.startsWith(quote, i)) break;
     if (source[i] === '\\' && !raw) i++;
-    else if (quote.length === 1 && (source[i] === '\n' || source[i] === '\r')) i = source.length;
+    else if (quote.length === 1 && (source[i] === '\n' || source[i] === '\r')) throw malformedLiteral(source, at);
   }
-  if (i >= source.length)
-    throw new CompileError(source, [
-      { at, message: `Syntax error: token recognition error at: '${source.slice(at).split('\n')[0]}'` },
-    ]);
+  if (i >= source.length) throw malformedLiteral(source, at);
+
   const body = source.slice(at + start.length, i).replace(/\r\n?/g, '\n');
   const text = source.slice(at, i + quote.length);
-  const value = raw ? (bytes ? new TextEncoder().encode(body) : body) : unescapeBody(source, at, body, bytes);
-  return { kind: bytes ? 'bytes' : 'string', text, at, value };
+  const kind = bytes ? 'bytes' : 'string';
+  if (!raw) return { kind, text, at, value: unescapeBody(source, at, body, bytes) };
+  return { kind, text, at, value: bytes ? new TextEncoder().encode(body) : body };
 }
 
 const simpleEscapes: Record<string, string> = {
@@ -157,6 +164,17 @@ const simpleEscapes: Record<string, string> = {
   '?': '?',
 };
 
+/** A valid escape, a stray backslash, or literal text. */
+const stringPieces = [
+  /\\[xX](?<hex>[0-9a-fA-F]{2})/,
+  /\\(?<unicode>u[0-9a-fA-F]{4}|U[0-9a-fA-F]{8})/,
+  /\\(?<octal>[0-3][0-7]{2})/,
+  /\\(?<simple>[abfnrtv\\'"`?])/,
+  /\\/,
+  /(?<literal>[^\\]+)/,
+];
+const stringPiece = new RegExp(stringPieces.map(({ source }) => source).join('|'), 'g');
+
 function unescapeBody(source: string, at: number, body: string, bytes: boolean): string | Uint8Array {
   const out: number[] = [];
   let text = '';
@@ -165,22 +183,25 @@ function unescapeBody(source: string, at: number, body: string, bytes: boolean):
     if (bytes) out.push(...encoder.encode(piece));
     else text += piece;
   };
-  const pattern =
-    /\\(?:x([0-9a-fA-F]{2})|X([0-9a-fA-F]{2})|u([0-9a-fA-F]{4})|U([0-9a-fA-F]{8})|([0-3][0-7]{2})|([abfnrtv\\'"`?]))|\\|[^\\]+/g;
-  for (const [all, x, upperX, u, upperU, octal, plain] of body.matchAll(pattern)) {
-    const code = x ?? upperX ?? u ?? upperU;
-    if (plain !== undefined) put(simpleEscapes[plain] as string);
-    else if (code !== undefined || octal !== undefined) {
-      const number = code !== undefined ? Number.parseInt(code, 16) : Number.parseInt(octal as string, 8);
-      if (bytes && u === undefined && upperU === undefined) out.push(number);
-      else if (number > 0x10ffff || (number >= 0xd800 && number < 0xe000) || (bytes && number > 255))
-        throw new CompileError(source, [{ at, message: 'invalid unicode code point' }]);
-      else put(String.fromCodePoint(number));
-    } else if (all === '\\') {
-      throw new CompileError(source, [
-        { at, message: `Syntax error: token recognition error at: '${source.slice(at).split('\n')[0]}'` },
-      ]);
-    } else put(all);
+  const putByte = (code: number) => {
+    if (bytes) out.push(code);
+    else text += String.fromCodePoint(code);
+  };
+  const putCodePoint = (code: number) => {
+    const maxCode = bytes ? 0xff : 0x10ffff;
+    const isSurrogate = code >= 0xd800 && code < 0xe000;
+    if (code > maxCode || isSurrogate) throw new CompileError(source, [{ at, message: 'invalid unicode code point' }]);
+    put(String.fromCodePoint(code));
+  };
+
+  for (const piece of body.matchAll(stringPiece)) {
+    const { literal, simple, hex, octal, unicode } = piece.groups ?? {};
+    if (literal) put(literal);
+    else if (simple) put(simpleEscapes[simple] as string);
+    else if (hex) putByte(Number.parseInt(hex, 16));
+    else if (octal) putByte(Number.parseInt(octal, 8));
+    else if (unicode) putCodePoint(Number.parseInt(unicode.slice(1), 16));
+    else throw malformedLiteral(source, at);
   }
   return bytes ? Uint8Array.from(out) : text;
 }

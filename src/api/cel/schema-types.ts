@@ -24,33 +24,33 @@ import { AssociativeList, fromJson, JsonMap, parseSchemaDuration, parseTimestamp
 
 /** The request body limit, which bounds the size of every value. */
 const maxRequestSize: number = 3 * 1024 * 1024;
+/** What remains inside a pair of quotes or brackets. */
+const maxContentSize = maxRequestSize - 2;
+const maxBytesPerCharacter = 4;
 
 const reserved = new Set(
   'true false null in as break const continue else for function if import let loop package namespace return var void while'.split(
     ' ',
   ),
 );
-const escapes: [RegExp, string, string][] = [
-  [/__/g, '__underscores__', '__'],
-  [/\./g, '__dot__', '.'],
-  [/-/g, '__dash__', '-'],
-  [/\//g, '__slash__', '/'],
-];
+const escapes: Record<string, string> = { __underscores__: '__', __dot__: '.', __dash__: '-', __slash__: '/' };
+const escapeSequence = /__(?:underscores|dot|dash|slash)__/g;
+const escapableName = /^[a-zA-Z_.\-/][a-zA-Z0-9_.\-/]*$/;
 
 /** A property's name as a CEL field, or undefined if it cannot be one. */
 function escapeField(name: string): string | undefined {
   if (reserved.has(name)) return `__${name}__`;
-  if (!/^[a-zA-Z_.\-/][a-zA-Z0-9_.\-/]*$/.test(name)) return undefined;
-  return escapes.reduce((text, [pattern, replacement]) => text.replace(pattern, replacement), name);
+  if (!escapableName.test(name)) return undefined;
+  let field = name;
+  for (const [sequence, text] of Object.entries(escapes)) field = field.replaceAll(text, sequence);
+  return field;
 }
 
 /** The property that a CEL field names. */
 function unescapeField(name: string): string {
   const word = /^__([a-z]+)__$/.exec(name)?.[1];
   if (word !== undefined && reserved.has(word)) return word;
-  return name.replace(/__(underscores|dot|dash|slash)__/g, (_all, kind: string) =>
-    kind === 'underscores' ? '__' : kind === 'dot' ? '.' : kind === 'dash' ? '-' : '/',
-  );
+  return name.replace(escapeSequence, (sequence) => escapes[sequence] ?? sequence);
 }
 
 const isSchema = (value: unknown): value is JSONSchemaProps =>
@@ -92,11 +92,12 @@ const sized = (type: Type, max: number): Type => ({ ...type, max });
 
 /** The type of a schema, or undefined if expressions cannot see its values. `root` for the root of an object. */
 export function schemaType(given: JSONSchemaProps, root: boolean, name = 'selfType'): SchemaType | undefined {
-  if (given['x-kubernetes-int-or-string'])
+  if (given['x-kubernetes-int-or-string']) {
     return {
-      type: sized(dynType, given.maxLength === undefined ? maxRequestSize - 2 : given.maxLength * 4),
+      type: sized(dynType, given.maxLength === undefined ? maxContentSize : given.maxLength * maxBytesPerCharacter),
       minSize: 1,
     };
+  }
   const embedded = given['x-kubernetes-embedded-resource'] === true;
   const schema = root || embedded ? withObjectMeta(given) : given;
   switch (schema.type) {
@@ -104,7 +105,7 @@ export function schemaType(given: JSONSchemaProps, root: boolean, name = 'selfTy
       const items = itemsOf(schema);
       const inner = items && schemaType(items, false, `${name}.@idx`);
       if (!inner) return undefined;
-      const max = schema.maxItems ?? Math.floor((maxRequestSize - 2) / (inner.minSize + 1));
+      const max = schema.maxItems ?? Math.floor(maxContentSize / (inner.minSize + 1));
       return { type: listOf(inner.type, Math.max(0, max)), minSize: 2 };
     }
     case 'object':
@@ -127,7 +128,7 @@ function objectOf(schema: JSONSchemaProps, name: string): SchemaType | undefined
   if (values) {
     const inner = schemaType(values, false, `${name}.@elem`);
     if (!inner) return undefined;
-    const max = schema.maxProperties ?? Math.floor((maxRequestSize - 2) / (inner.minSize + 6));
+    const max = schema.maxProperties ?? Math.floor(maxContentSize / (inner.minSize + 6));
     return { type: mapOf(stringType, inner.type, Math.max(0, max)), minSize: 2 };
   }
   const fields: [string, Type][] = [];
@@ -137,8 +138,9 @@ function objectOf(schema: JSONSchemaProps, name: string): SchemaType | undefined
     const inner = schemaType(propertySchema, false, `${name}.${field ?? property}`);
     if (!inner) continue;
     if (field !== undefined) fields.push([field, inner.type]);
-    if (schema.required?.includes(property) && propertySchema.default === undefined)
+    if (schema.required?.includes(property) && propertySchema.default === undefined) {
       minSize += property.length + inner.minSize + 4;
+    }
   }
   return { type: objectType(name, fields), minSize };
 }
@@ -147,19 +149,23 @@ function stringOf(schema: JSONSchemaProps): SchemaType {
   const { maxLength } = schema;
   switch (schema.format) {
     case 'byte':
-      return { type: sized(bytesType, maxLength ?? maxRequestSize - 2), minSize: 2 };
+      return { type: sized(bytesType, maxLength ?? maxContentSize), minSize: 2 };
     case 'duration':
       return { type: sized(durationType, 32), minSize: 3 };
     case 'date':
       return { type: sized(timestampType, 12), minSize: 12 };
     case 'date-time':
       return { type: sized(timestampType, 32), minSize: 21 };
-    default: {
-      const values = schema.enum?.map((each) => (typeof each === 'string' ? new TextEncoder().encode(each).length : 0));
-      const max = maxLength !== undefined ? maxLength * 4 : values ? Math.max(0, ...values) : maxRequestSize - 2;
-      return { type: sized(stringType, max), minSize: 2 };
-    }
+    default:
+      return { type: sized(stringType, maxStringSize(schema)), minSize: 2 };
   }
+}
+
+function maxStringSize(schema: JSONSchemaProps): number {
+  if (schema.maxLength !== undefined) return schema.maxLength * maxBytesPerCharacter;
+  if (!schema.enum) return maxContentSize;
+  const sizes = schema.enum.map((each) => (typeof each === 'string' ? new TextEncoder().encode(each).length : 0));
+  return Math.max(0, ...sizes);
 }
 
 /** The maximum number of evaluations of a rule whose enclosing lists and maps are unbounded. */
@@ -172,8 +178,9 @@ export function schemaValue(value: unknown, schema: JSONSchemaProps | undefined,
   if (schema['x-kubernetes-int-or-string']) return fromJson(value);
   const embedded = root || schema['x-kubernetes-embedded-resource'] === true;
   if (Array.isArray(value)) return listValue(value, schema);
-  if (typeof value === 'object')
+  if (typeof value === 'object') {
     return mapValue(value as Record<string, unknown>, embedded ? withObjectMeta(schema) : schema);
+  }
   if (typeof value === 'string') return textValue(value, schema);
   if (typeof value === 'number') return schema.type === 'number' ? value : fromJson(value);
   return fromJson(value);
@@ -191,16 +198,19 @@ function listValue(value: unknown[], schema: JSONSchemaProps): Value {
   const inner = itemsOf(schema);
   const items = value.map((item) => schemaValue(item, inner) ?? null);
   const type = schema['x-kubernetes-list-type'];
-  if (type === 'set') return AssociativeList.make(items, (item) => plain(item));
+  if (type === 'set') return AssociativeList.make(items, (item) => identityText(item));
   if (type !== 'map') return items;
   const keys = schema['x-kubernetes-list-map-keys'] ?? [];
   return AssociativeList.make(items, (item) =>
-    keys.map((key) => plain(item instanceof JsonMap ? (item.raw[key] as Value) : null)).join(' '),
+    keys.map((key) => identityText(item instanceof JsonMap ? (item.raw[key] as Value) : null)).join(' '),
   );
 }
 
-const plain = (item: unknown): string =>
-  typeof item === 'bigint' ? String(item) : JSON.stringify(item instanceof JsonMap ? item.raw : (item ?? null));
+function identityText(item: unknown): string {
+  if (typeof item === 'bigint') return String(item);
+  if (item instanceof JsonMap) return JSON.stringify(item.raw);
+  return JSON.stringify(item ?? null);
+}
 
 function textValue(value: string, { format }: JSONSchemaProps): Value {
   switch (format) {

@@ -96,14 +96,17 @@ const identityOf = (key: Value): unknown => {
   if (key instanceof Uint) return key.value;
   if (key instanceof TypeValue) return `type ${key.name}`;
   if (key instanceof Timestamp || key instanceof Duration) return `${typeName(key)} ${key.nanos}`;
-  if (key instanceof Uint8Array)
+  if (key instanceof Uint8Array) {
     throw new CelError('internal error: runtime error: hash of unhashable type types.Bytes');
+  }
   return typeof key === 'string' ? `string ${key}` : key;
 };
 
 /** The text of a number, string, boolean or null. Undefined for any other key. */
-const scalarText = (key: Value): string | undefined =>
-  key instanceof Uint ? String(key.value) : key && typeof key === 'object' ? undefined : String(key);
+function scalarText(key: Value): string | undefined {
+  if (key instanceof Uint) return String(key.value);
+  return key !== null && typeof key === 'object' ? undefined : String(key);
+}
 
 /** A key as error messages print it. */
 export const describeKey = (key: Value): string => scalarText(key) ?? `<${typeName(key)}>`;
@@ -227,8 +230,9 @@ export function toJson(value: Value): unknown {
     const out: Record<string, unknown> = {};
     for (const key of value.keys()) {
       const name = scalarText(key);
-      if (name === undefined || key === null || typeof key === 'number')
+      if (name === undefined || key === null || typeof key === 'number') {
         throw new CelError(`unsupported key type: ${typeName(key)}`);
+      }
       Object.defineProperty(out, name, {
         value: toJson(value.get(key) as Value),
         enumerable: true,
@@ -264,8 +268,10 @@ export function typeName(value: Value): string {
   return value.typeName;
 }
 
-const asNumber = (value: Value): bigint | number | undefined =>
-  typeof value === 'bigint' || typeof value === 'number' ? value : value instanceof Uint ? value.value : undefined;
+function asNumber(value: Value): bigint | number | undefined {
+  if (typeof value === 'bigint' || typeof value === 'number') return value;
+  return value instanceof Uint ? value.value : undefined;
+}
 
 export function equalValues(a: Value, b: Value): boolean {
   const x = asNumber(a);
@@ -275,8 +281,9 @@ export function equalValues(a: Value, b: Value): boolean {
   if (a === b) return true;
   if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return false;
   if (Array.isArray(a) && Array.isArray(b)) return equalLists(a, b);
-  if (a instanceof Uint8Array && b instanceof Uint8Array)
+  if (a instanceof Uint8Array && b instanceof Uint8Array) {
     return a.length === b.length && a.every((byte, i) => byte === b[i]);
+  }
   if (a instanceof Timestamp && b instanceof Timestamp) return a.nanos === b.nanos;
   if (a instanceof Duration && b instanceof Duration) return a.nanos === b.nanos;
   if (a instanceof TypeValue && b instanceof TypeValue) return a.name === b.name;
@@ -310,18 +317,23 @@ function equalLists(a: readonly Value[], b: readonly Value[]): boolean {
   return a.every((item, i) => equalValues(item, b[i] as Value));
 }
 
+function compareNumbers(a: bigint | number, b: bigint | number): number {
+  if (a < b) return -1;
+  return a > b ? 1 : 0;
+}
+
 /** Negative, zero or positive. Throws when the two are not comparable. */
 export function compareValues(a: Value, b: Value): number {
   const x = asNumber(a);
   const y = asNumber(b);
   if (x !== undefined && y !== undefined) {
     if (Number.isNaN(x) || Number.isNaN(y)) throw new CelError('NaN values cannot be ordered');
-    return x < y ? -1 : x > y ? 1 : 0;
+    return compareNumbers(x, y);
   }
   if (typeof a === 'string' && typeof b === 'string') return compareText(a, b);
   if (typeof a === 'boolean' && typeof b === 'boolean') return Number(a) - Number(b);
-  if (a instanceof Timestamp && b instanceof Timestamp) return a.nanos < b.nanos ? -1 : a.nanos > b.nanos ? 1 : 0;
-  if (a instanceof Duration && b instanceof Duration) return a.nanos < b.nanos ? -1 : a.nanos > b.nanos ? 1 : 0;
+  if (a instanceof Timestamp && b instanceof Timestamp) return compareNumbers(a.nanos, b.nanos);
+  if (a instanceof Duration && b instanceof Duration) return compareNumbers(a.nanos, b.nanos);
   if (a instanceof Uint8Array && b instanceof Uint8Array) {
     for (let i = 0; i < a.length && i < b.length; i++) if (a[i] !== b[i]) return (a[i] as number) - (b[i] as number);
     return a.length - b.length;
@@ -350,35 +362,49 @@ export function sizeForCost(value: Value): number {
 
 const second = 1_000_000_000n;
 
+function formatFraction(nanos: bigint): string {
+  if (nanos === 0n) return '';
+  const digits = nanos.toString().padStart(9, '0').replace(/0+$/, '');
+  return `.${digits}`;
+}
+
 export function formatTimestamp({ nanos }: Timestamp): string {
-  const seconds = nanos >= 0n ? nanos / second : -((-nanos + second - 1n) / second);
+  // Division truncates, but a time before the epoch must round down.
+  let seconds = nanos / second;
+  if (nanos % second < 0n) seconds--;
   const rest = nanos - seconds * second;
   const base = new Date(Number(seconds) * 1000).toISOString().slice(0, 19);
-  const fraction = rest === 0n ? '' : `.${rest.toString().padStart(9, '0').replace(/0+$/, '')}`;
-  return `${base}${fraction}Z`;
+  return `${base}${formatFraction(rest)}Z`;
 }
 
 /** CEL's text of a duration: seconds with an s. */
 export function formatDuration({ nanos }: Duration): string {
   const sign = nanos < 0n ? '-' : '';
   const absolute = nanos < 0n ? -nanos : nanos;
-  const rest = absolute % second;
-  const fraction = rest === 0n ? '' : `.${rest.toString().padStart(9, '0').replace(/0+$/, '')}`;
+  const fraction = formatFraction(absolute % second);
   return `${sign}${absolute / second}${fraction}s`;
 }
 
-const stamp = /^(\d{4})-(\d{2})-(\d{2})T(\d{2}):(\d{2}):(\d{2})(\.\d+)?(Z|[+-]\d{2}:\d{2})$/;
+const rfc3339 =
+  /^(?<date>\d{4}-\d{2}-\d{2})T(?<time>\d{2}:\d{2}:\d{2})(?:\.(?<fraction>\d+))?(?<zone>Z|[+-]\d{2}:\d{2})$/;
+
+function offsetMinutes(zone: string): number {
+  if (zone === 'Z') return 0;
+  const [hours, minutes] = zone.slice(1).split(':');
+  const total = Number(hours) * 60 + Number(minutes);
+  return zone.startsWith('-') ? -total : total;
+}
 
 /** RFC 3339, or undefined. */
 export function parseTimestamp(text: string): Timestamp | undefined {
-  const match = stamp.exec(text);
-  if (!match) return undefined;
-  const at = Date.parse(`${text.slice(0, 19)}Z`);
-  if (Number.isNaN(at) || new Date(at).toISOString().slice(0, 10) !== text.slice(0, 10)) return undefined;
-  const zone = match[8] as string;
-  const shift = zone === 'Z' ? 0 : (zone[0] === '-' ? 1 : -1) * (Number(zone.slice(1, 3)) * 60 + Number(zone.slice(4)));
-  const fraction = BigInt((match[7] ?? '.').slice(1, 10).padEnd(9, '0'));
-  return new Timestamp(BigInt(at + shift * 60_000) * 1_000_000n + fraction);
+  const { date, time, fraction = '', zone } = rfc3339.exec(text)?.groups ?? {};
+  if (!date || !zone) return undefined;
+  const localMs = Date.parse(`${date}T${time}Z`);
+  // Date.parse may roll a day such as February 30 over into the next month.
+  if (Number.isNaN(localMs) || !new Date(localMs).toISOString().startsWith(date)) return undefined;
+  const utcMs = localMs - offsetMinutes(zone) * 60_000;
+  const fractionNanos = BigInt(fraction.slice(0, 9).padEnd(9, '0'));
+  return new Timestamp(BigInt(utcMs) * 1_000_000n + fractionNanos);
 }
 
 /** Go's time.ParseDuration, or undefined. */
@@ -388,18 +414,34 @@ export function parseDurationText(text: string): Duration | undefined {
 }
 
 const day = 86_400n * second;
-const unitWords =
-  /(?<!\d)(\d{1,19})\s*(?:(ns\b|nano)|([uµ]s\b|micro)|(ms\b|milli)|(s\b|sec)|(m\b|min)|(hr?\b|hour)|(d\b|day)|(wk?\b|week))/gi;
-const wordNanos = [1n, 1000n, 1_000_000n, second, 60n * second, 3600n * second, day, 7n * day];
+const durationUnits = [
+  { pattern: /ns\b|nano/, nanos: 1n },
+  { pattern: /[uµ]s\b|micro/, nanos: 1000n },
+  { pattern: /ms\b|milli/, nanos: 1_000_000n },
+  { pattern: /s\b|sec/, nanos: second },
+  { pattern: /m\b|min/, nanos: 60n * second },
+  { pattern: /hr?\b|hour/, nanos: 3600n * second },
+  { pattern: /d\b|day/, nanos: day },
+  { pattern: /wk?\b|week/, nanos: 7n * day },
+];
+const groupPerUnit = durationUnits.map(({ pattern }) => `(${pattern.source})`).join('|');
+const countAndUnit = new RegExp(String.raw`(?<!\d)(\d{1,19})\s*(?:${groupPerUnit})`, 'gi');
+const betweenUnitAndCount = /(?<=[a-z])(?=\d)/gi;
 
 /**
  * A string of the OpenAPI format "duration", which also allows "3 days" and "1w2d" (strfmt.ParseDuration), or
  * undefined.
  */
 export function parseSchemaDuration(text: string): Duration | undefined {
-  const parts = [...text.replace(/(?<=[a-z])(?=\d)/gi, ' ').matchAll(unitWords)].map(
-    ([, count = '', ...unit]) => BigInt(count) * (wordNanos[unit.findIndex(Boolean)] as bigint),
-  );
-  const total = parts.reduce((sum, part) => sum + part, 0n);
-  return parseDurationText(text) ?? (parts.length > 0 ? new Duration(BigInt.asIntN(64, total)) : undefined);
+  const goDuration = parseDurationText(text);
+  if (goDuration) return goDuration;
+
+  const parts = [...text.replace(betweenUnitAndCount, ' ').matchAll(countAndUnit)];
+  if (parts.length === 0) return undefined;
+  let total = 0n;
+  for (const [, count = '', ...unitGroups] of parts) {
+    const unit = durationUnits.find((_, index) => unitGroups[index] !== undefined);
+    if (unit) total += BigInt(count) * unit.nanos;
+  }
+  return new Duration(BigInt.asIntN(64, total));
 }

@@ -3,7 +3,7 @@
 import type { PodSpec } from '../generated/types.ts';
 import { compareQuantity, quantityMilliValue } from '../quantity.ts';
 
-const computed = ['cpu', 'memory'] as const;
+const qosResources = ['cpu', 'memory'] as const;
 
 /** Whether the pod sets pod-level resources. */
 function hasPodLevelResources({ resources }: PodSpec): boolean {
@@ -16,21 +16,21 @@ function hasPodLevelResources({ resources }: PodSpec): boolean {
  * Burstable. Pod-level resources override the containers'.
  */
 export function qosClass(spec: PodSpec): 'Guaranteed' | 'Burstable' | 'BestEffort' {
-  let any = false;
+  let hasResources = false;
   let guaranteed = true;
   const parts =
     spec?.resources && hasPodLevelResources(spec)
       ? [spec]
       : [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])];
   for (const { resources } of parts) {
-    for (const name of computed) {
+    for (const name of qosResources) {
       const request = positive(resources?.requests?.[name]);
       const limit = positive(resources?.limits?.[name]);
-      if (request !== undefined || limit !== undefined) any = true;
+      if (request !== undefined || limit !== undefined) hasResources = true;
       if (limit === undefined || (request !== undefined && compareQuantity(request, limit) !== 0)) guaranteed = false;
     }
   }
-  if (!any) return 'BestEffort';
+  if (!hasResources) return 'BestEffort';
   return guaranteed ? 'Guaranteed' : 'Burstable';
 }
 

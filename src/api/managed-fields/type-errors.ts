@@ -63,29 +63,37 @@ export function typeErrors(view: View, value: unknown): string[] {
   const walk = (at: View, given: unknown, inherited = false): void => {
     if (given === null || given === undefined) return;
     // Here, unlike in pruning, x-kubernetes-preserve-unknown-fields also covers nested schemas.
-    const open = !!at.schema && (inherited || !!at.schema['x-kubernetes-preserve-unknown-fields']);
-    const wanted = expected(at);
-    const other = typeof given === 'object';
-    if (wanted === 'map') {
-      if (isObject(given)) walkMap(at, given, open);
-      else fail(`expected map, got &{${goMap(given)}}`);
-    } else if (wanted === 'list') {
-      if (Array.isArray(given)) walkList(at, given, open);
-      else fail(`expected list, got &{${goMap(given)}}`);
-    } else if (wanted === 'numeric') {
-      if (typeof given !== 'number') fail(`expected numeric (int or float), got ${goType(given)}`);
-    } else if (wanted === 'string') {
-      if (typeof given !== 'string') fail(`expected string, got &value.valueUnstructured{Value:${literal(given)}}`);
-    } else if (wanted === 'boolean') {
-      if (typeof given !== 'boolean') fail(`expected boolean, got &{${goMap(given)}}`);
-    } else if (wanted === 'scalar' && other) fail(`expected any scalar, got &{${goMap(given)}}`);
+    const open = at.schema !== undefined && (inherited || Boolean(at.schema['x-kubernetes-preserve-unknown-fields']));
+    switch (expected(at)) {
+      case 'map':
+        if (isObject(given)) walkMap(at, given, open);
+        else fail(`expected map, got &{${goMap(given)}}`);
+        break;
+      case 'list':
+        if (Array.isArray(given)) walkList(at, given, open);
+        else fail(`expected list, got &{${goMap(given)}}`);
+        break;
+      case 'numeric':
+        if (typeof given !== 'number') fail(`expected numeric (int or float), got ${goType(given)}`);
+        break;
+      case 'string':
+        if (typeof given !== 'string') fail(`expected string, got &value.valueUnstructured{Value:${literal(given)}}`);
+        break;
+      case 'boolean':
+        if (typeof given !== 'boolean') fail(`expected boolean, got &{${goMap(given)}}`);
+        break;
+      case 'scalar':
+        if (typeof given === 'object') fail(`expected any scalar, got &{${goMap(given)}}`);
+        break;
+    }
   };
   const walkMap = (at: View, given: Record<string, unknown>, open: boolean): void => {
-    for (const name of Object.keys(given))
+    for (const name of Object.keys(given)) {
       within(`f:${name}`, () => {
         if (open || declares(at, name)) walk(childView(at, name), given[name], open);
         else fail('field not declared in schema');
       });
+    }
   };
   const walkList = (at: View, given: unknown[], open: boolean): void => {
     const { listType } = at.field ?? {};
@@ -126,7 +134,8 @@ function itemKeyError({ field }: View, item: unknown): string {
 function goType(value: unknown): string {
   if (Array.isArray(value)) return '[]interface {}';
   if (isObject(value)) return 'map[string]interface {}';
-  return typeof value === 'boolean' ? 'bool' : typeof value === 'number' ? 'float64' : typeof value;
+  if (typeof value === 'boolean') return 'bool';
+  return typeof value === 'number' ? 'float64' : typeof value;
 }
 
 /** Go's %#v. */
@@ -134,6 +143,8 @@ function literal(value: unknown): string {
   if (Array.isArray(value)) return `[]interface {}{${value.map(literal).join(', ')}}`;
   if (typeof value === 'string') return JSON.stringify(value);
   if (!isObject(value)) return value === null ? 'interface {}(nil)' : String(value);
-  const members = Object.keys(value).sort();
-  return `map[string]interface {}{${members.map((key) => `${JSON.stringify(key)}:${literal(value[key])}`).join(', ')}}`;
+  const members = Object.keys(value)
+    .sort()
+    .map((key) => `${JSON.stringify(key)}:${literal(value[key])}`);
+  return `map[string]interface {}{${members.join(', ')}}`;
 }

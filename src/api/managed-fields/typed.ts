@@ -26,15 +26,13 @@ export interface View {
 /** The view for a structural schema. */
 export function viewOfSchema(schema: JSONSchemaProps, root = false): View {
   const listType = schema['x-kubernetes-list-type'] as FieldSchema['listType'];
-  const atomicMap = schema['x-kubernetes-map-type'] === 'atomic';
-  return {
-    schema,
-    field: {
-      ...(schema.type === 'array' ? { listType: listType ?? 'atomic' } : atomicMap ? { listType: 'atomic' } : {}),
-      mapKeys: schema['x-kubernetes-list-map-keys'] ?? [],
-    },
-    ...((root || schema['x-kubernetes-embedded-resource']) && { root: true }),
-  };
+  const mapKeys = schema['x-kubernetes-list-map-keys'] ?? [];
+  let field: View['field'];
+  if (schema.type === 'array') field = { listType: listType ?? 'atomic', mapKeys };
+  else if (schema['x-kubernetes-map-type'] === 'atomic') field = { listType: 'atomic', mapKeys };
+  else field = { mapKeys };
+  if (root || schema['x-kubernetes-embedded-resource']) return { schema, field, root: true };
+  return { schema, field };
 }
 
 function schemaChild(view: View, name: string): View {
@@ -77,8 +75,9 @@ export const itemView = (view: View): View => {
 
 /** Names declared by the schema; the entries of a plain map are not. */
 export const isDeclared = (view: View, name: string): boolean => {
-  if (view.schema)
+  if (view.schema) {
     return Object.hasOwn(view.schema.properties ?? {}, name) || (view.root === true && rootFields.includes(name));
+  }
   return view.type?.byName.has(name) ?? false;
 };
 const rootFields = ['apiVersion', 'kind', 'metadata'];
@@ -112,8 +111,9 @@ export function itemsOf(view: View, value: unknown): Map<string, unknown> | unde
 
 /** The key of an associative list item (v:... in a set, k:... in a map), or undefined if the item is invalid. */
 export function itemKey(view: View, element: unknown): string | undefined {
-  if (view.field?.listType === 'set')
+  if (view.field?.listType === 'set') {
     return isObject(element) || Array.isArray(element) ? undefined : `v:${JSON.stringify(element)}`;
+  }
   if (!isObject(element)) return undefined;
   const inner = itemView(view);
   const keys: Record<string, unknown> = {};
@@ -151,8 +151,9 @@ export function fieldsOf(view: View, value: unknown): FieldSet {
   const entries = Object.keys(value).map((name): [string, FieldSet] => {
     const child = value[name];
     const set = fieldsOf(childView(view, name), child);
-    const own = child === null || (isObject(child) && Object.keys(child).length === 0) || !isDeclared(view, name);
-    return [fieldKey(name), own ? FieldSet.leaf.union(set) : set];
+    const isEmpty = child === null || (isObject(child) && Object.keys(child).length === 0);
+    const ownsFieldItself = isEmpty || !isDeclared(view, name);
+    return [fieldKey(name), ownsFieldItself ? FieldSet.leaf.union(set) : set];
   });
   return FieldSet.of(false, entries);
 }
@@ -182,9 +183,11 @@ function allOf(view: View, value: unknown): FieldSet {
   if (typeof value !== 'object') return FieldSet.leaf;
   const items = itemsOf(view, value);
   const children = new Map<string, FieldSet>();
-  if (items) for (const [key, item] of items) children.set(key, allOf(itemView(view), item));
-  else if (isGranular(view, value))
+  if (items) {
+    for (const [key, item] of items) children.set(key, allOf(itemView(view), item));
+  } else if (isGranular(view, value)) {
     for (const name of Object.keys(value)) children.set(fieldKey(name), allOf(childView(view, name), value[name]));
+  }
   return new FieldSet(true, children);
 }
 
@@ -224,8 +227,10 @@ class ComparisonBuilder {
 /** How `now` differs from `old`. */
 export function compare(view: View, old: unknown, now: unknown): Comparison {
   if (old === now) return same;
-  const empty = (old === null || now === null) && emptyLike(view, old ?? now);
-  if (empty) return compare(view, old ?? empty, now ?? empty);
+  if (old === null || now === null) {
+    const empty = emptyLike(view, old ?? now);
+    if (empty) return compare(view, old ?? empty, now ?? empty);
+  }
   if (isGranular(view, old) && isGranular(view, now)) return compareObjects(view, old, now);
   if (deepEqual(old, now)) return same;
   const before = itemsOf(view, old);
@@ -243,7 +248,9 @@ export function compare(view: View, old: unknown, now: unknown): Comparison {
     if (previous !== undefined && Array.isArray(previous) === Array.isArray(value)) {
       out.putAll(key, compare(child, previous, value));
       before.delete(key);
-    } else out.put('added', key, newlyAdded(child, value));
+    } else {
+      out.put('added', key, newlyAdded(child, value));
+    }
   }
   for (const [key, value] of before) out.put('removed', key, allOf(child, value));
   return out.comparison;
@@ -256,8 +263,9 @@ function compareObjects(view: View, old: Record<string, unknown>, now: Record<st
     if (!Object.hasOwn(old, name)) out.put('added', fieldKey(name), newlyAdded(childView(view, name), value));
     else if (old[name] !== value) out.putAll(fieldKey(name), compare(childView(view, name), old[name], value));
   }
-  for (const name of Object.keys(old))
+  for (const name of Object.keys(old)) {
     if (!Object.hasOwn(now, name)) out.put('removed', fieldKey(name), allOf(childView(view, name), old[name]));
+  }
   return out.comparison;
 }
 

@@ -24,10 +24,7 @@ interface Parameter {
   schema: { type: string; uniqueItems: true };
 }
 
-/** "name", or "name#" for a number and "name?" for a flag. */
-function query(spec: string, description: string): Parameter {
-  const name = spec.replace(/[#?]$/, '');
-  const type = spec.endsWith('#') ? 'integer' : spec.endsWith('?') ? 'boolean' : 'string';
+function query(name: string, description: string, type: 'string' | 'integer' | 'boolean' = 'string'): Parameter {
   return { name, in: 'query', description, schema: { type, uniqueItems: true } };
 }
 const inPath = (name: string, description: string): Parameter => ({
@@ -45,59 +42,60 @@ const writing = [
   query('fieldManager', 'The name of the field manager that makes this change.'),
   query('fieldValidation', 'Ignore, Warn or Strict: what to do with unknown or repeated fields.'),
 ];
-const patching = [...writing, query('force?', 'Take fields from other managers (apply only).')];
+const patching = [...writing, query('force', 'Take fields from other managers (apply only).', 'boolean')];
 const watching = [
-  query('allowWatchBookmarks?', 'Whether a watch may receive BOOKMARK events.'),
-  query('watch?', 'Changes are sent as they happen.'),
+  query('allowWatchBookmarks', 'Whether a watch may receive BOOKMARK events.', 'boolean'),
+  query('watch', 'Changes are sent as they happen.', 'boolean'),
 ];
 const listing = [
   query('continue', 'The continue token from the previous page.'),
   query('fieldSelector', 'A field selector that filters the objects.'),
   query('labelSelector', 'A label selector that filters the objects.'),
-  query('limit#', 'The maximum number of objects per page.'),
+  query('limit', 'The maximum number of objects per page.', 'integer'),
   query('resourceVersion', 'As of when.'),
   query('resourceVersionMatch', 'Exact or NotOlderThan: what resourceVersion means.'),
-  query('sendInitialEvents?', 'Whether a watch begins with events for the existing objects.'),
-  query('timeoutSeconds#', 'The timeout of the call, in seconds.'),
+  query('sendInitialEvents', 'Whether a watch begins with events for the existing objects.', 'boolean'),
+  query('timeoutSeconds', 'The timeout of the call, in seconds.', 'integer'),
 ];
 const deleting = [
   dryRun,
-  query('gracePeriodSeconds#', 'The termination grace period, in seconds.'),
+  query('gracePeriodSeconds', 'The termination grace period, in seconds.', 'integer'),
   query(
-    'ignoreStoreReadErrorWithClusterBreakingPotential?',
+    'ignoreStoreReadErrorWithClusterBreakingPotential',
     'Delete the object even if it cannot be read from storage.',
+    'boolean',
   ),
-  query('orphanDependents?', 'Whether dependents are orphaned; see propagationPolicy.'),
+  query('orphanDependents', 'Whether dependents are orphaned; see propagationPolicy.', 'boolean'),
   query('propagationPolicy', 'Orphan, Background or Foreground: how dependents are garbage collected.'),
 ];
 const container = query('container', 'Which container; needed where there are several.');
 const streams = [
   container,
-  query('stderr?', 'Whether to stream stderr.'),
-  query('stdin?', 'Whether to stream stdin.'),
-  query('stdout?', 'Whether to stream stdout.'),
-  query('tty?', 'Whether to allocate a TTY.'),
+  query('stderr', 'Whether to stream stderr.', 'boolean'),
+  query('stdin', 'Whether to stream stdin.', 'boolean'),
+  query('stdout', 'Whether to stream stdout.', 'boolean'),
+  query('tty', 'Whether to allocate a TTY.', 'boolean'),
 ];
 const path = query('path', 'The URL path to request.');
 /** The query parameters of subresources, by options kind. */
 const options: Record<string, Parameter[]> = {
   PodAttachOptions: streams,
   PodExecOptions: [...streams, query('command', 'The command to run, one parameter for each argument.')],
-  PodPortForwardOptions: [query('ports#', 'The ports to forward.')],
+  PodPortForwardOptions: [query('ports', 'The ports to forward.', 'integer')],
   PodProxyOptions: [path],
   ServiceProxyOptions: [path],
   NodeProxyOptions: [path],
 };
 const logOptions = [
   container,
-  query('follow?', 'Whether lines are sent as they are written.'),
-  query('insecureSkipTLSVerifyBackend?', "Whether to skip verifying the kubelet's certificate."),
-  query('limitBytes#', 'The maximum number of bytes to return.'),
-  query('previous?', 'The log of the container before its last restart.'),
-  query('sinceSeconds#', 'Only lines newer than this many seconds.'),
+  query('follow', 'Whether lines are sent as they are written.', 'boolean'),
+  query('insecureSkipTLSVerifyBackend', "Whether to skip verifying the kubelet's certificate.", 'boolean'),
+  query('limitBytes', 'The maximum number of bytes to return.', 'integer'),
+  query('previous', 'The log of the container before its last restart.', 'boolean'),
+  query('sinceSeconds', 'Only lines newer than this many seconds.', 'integer'),
   query('stream', 'All, Stdout or Stderr.'),
-  query('tailLines#', 'The number of most recent lines to return.'),
-  query('timestamps?', 'Whether each line begins with a timestamp.'),
+  query('tailLines', 'The number of most recent lines to return.', 'integer'),
+  query('timestamps', 'Whether each line begins with a timestamp.', 'boolean'),
 ];
 
 const title = (text: string) => text.slice(0, 1).toUpperCase() + text.slice(1).toLowerCase();
@@ -117,6 +115,7 @@ type Verb =
   | 'watchlist'
   | 'connect';
 const actionNames: Partial<Record<Verb, string>> = { read: 'get', create: 'post', replace: 'put' };
+const operationIdVerbs: Partial<Record<Verb, string>> = { watchlist: 'watch', deletecollection: 'delete' };
 const methods: Record<Exclude<Verb, 'connect'>, string> = {
   read: 'get',
   list: 'get',
@@ -135,7 +134,7 @@ const streamed = (types: readonly string[]) => [
   ...types,
   ...types.filter((type) => !type.endsWith('yaml')).map((type) => `${type};stream=watch`),
 ];
-const anything = ['*/*'];
+const anyMediaType = ['*/*'];
 const patchTypes = [
   'application/apply-patch+yaml',
   'application/json-patch+json',
@@ -147,113 +146,135 @@ interface OperationSpec {
   verb: Verb;
   /** The operation ID's suffix, after verb, group and version. */
   id: string;
-  says: string;
+  summary: string;
   parameters: readonly Parameter[];
-  gives: string;
-  takes?: string;
+  responseType: string;
+  requestType?: string;
   gvk: { group: string; version: string; kind: string };
 }
 
 /** All paths of a resource. */
 export function pathsOf(resource: PathResource, nameOf: NameOf): Record<string, JsonSchema> {
   const { group, version, kind, plural, namespaced, verbs, custom } = resource;
-  const tag = `${identifier((group || 'core').replace(/\.k8s\.io$/, '')).replace(/^./, (first) => first.toLowerCase())}_${version}`;
-  const within = identifier((group || 'core').replace(/\.k8s\.io$/, '')) + identifier(version);
+  const groupId = identifier((group || 'core').replace(/\.k8s\.io$/, ''));
+  const groupTag = groupId.replace(/^./, (first) => first.toLowerCase());
+  const tag = `${groupTag}_${version}`;
+  const groupVersionId = groupId + identifier(version);
   const types = custom ? json : [...json, protobuf];
   const reference = (type: string) => (type === 'string' ? { type } : { $ref: `#/components/schemas/${nameOf(type)}` });
   const content = (media: readonly string[], type: string) =>
     Object.fromEntries(media.map((each) => [each, { schema: reference(type) }]));
 
-  function operation({ verb, id, says, parameters, gives, takes, gvk }: OperationSpec): JsonSchema {
-    const start = verb === 'watchlist' ? 'watch' : verb === 'deletecollection' ? 'delete' : verb;
-    const media =
-      verb === 'connect'
-        ? anything
-        : /^(watch|list)/.test(verb)
-          ? streamed(types)
-          : gives === 'string'
-            ? ['text/plain', ...types]
-            : types;
-    const response = (description: string) => ({ description, content: content(media, gives) });
-    const bodies = verb === 'patch' ? patchTypes.filter((type) => !custom || !type.includes('strategic')) : anything;
+  function responseMedia(verb: Verb, responseType: string): string[] {
+    if (verb === 'connect') return anyMediaType;
+    if (verb === 'list' || verb === 'watch' || verb === 'watchlist') return streamed(types);
+    return responseType === 'string' ? ['text/plain', ...types] : types;
+  }
+
+  function requestBody(verb: Verb, requestType: string): JsonSchema {
+    const supportedPatches = custom ? patchTypes.filter((type) => !type.includes('strategic')) : patchTypes;
+    const body = { content: content(verb === 'patch' ? supportedPatches : anyMediaType, requestType) };
+    return requestType === 'DeleteOptions' ? body : { ...body, required: true };
+  }
+
+  function operation({ verb, id, summary, parameters, responseType, requestType, gvk }: OperationSpec): JsonSchema {
+    const idVerb = operationIdVerbs[verb] ?? verb;
+    const idNoun = verb === 'deletecollection' ? `Collection${id}` : id;
+    const media = responseMedia(verb, responseType);
+    const response = (description: string) => ({ description, content: content(media, responseType) });
+    const responses: JsonSchema = { '200': response('OK'), '401': { description: 'Unauthorized' } };
+    if (verb === 'create' || verb === 'replace' || verb === 'patch') responses['201'] = response('Created');
+    if (verb === 'create' || verb === 'delete') responses['202'] = response('Accepted');
     return {
       tags: [tag],
-      description: says,
-      operationId: `${start}${within}${verb === 'deletecollection' ? 'Collection' : ''}${id}`,
+      description: summary,
+      operationId: idVerb + groupVersionId + idNoun,
       ...(parameters.length > 0 && { parameters: [...parameters].sort(byName) }),
-      ...(takes && {
-        requestBody: { content: content(bodies, takes), ...(takes !== 'DeleteOptions' && { required: true }) },
-      }),
-      responses: {
-        '200': response('OK'),
-        ...(/^(create|replace|patch)$/.test(verb) && { '201': response('Created') }),
-        ...(/^(create|delete)$/.test(verb) && { '202': response('Accepted') }),
-        '401': { description: 'Unauthorized' },
-      },
+      ...(requestType && { requestBody: requestBody(verb, requestType) }),
+      responses,
       'x-kubernetes-action': actionNames[verb] ?? verb,
       'x-kubernetes-group-version-kind': gvk,
     };
   }
 
   const out: Record<string, JsonSchema> = {};
-  function add(
+  function addPath(
     at: string,
     commonParameters: readonly Parameter[],
     operations: readonly [method: string, JsonSchema][],
   ): void {
-    if (operations.length > 0)
+    if (operations.length > 0) {
       out[at] = { ...Object.fromEntries(operations), parameters: [...commonParameters].sort(byName) };
+    }
   }
   /** A path with one operation declares all parameters itself. */
-  function put(at: string, commonParameters: readonly Parameter[], specs: readonly OperationSpec[]): void {
+  function addSpecs(at: string, commonParameters: readonly Parameter[], specs: readonly OperationSpec[]): void {
     const shared = specs.length === 1 ? (specs[0]?.parameters ?? []) : [];
     const operations = specs.map((each): [string, JsonSchema] => [
       methods[each.verb as 'list'],
       operation(specs.length === 1 ? { ...each, parameters: [] } : each),
     ]);
-    add(at, [...commonParameters, ...shared], operations);
+    addPath(at, [...commonParameters, ...shared], operations);
   }
 
   const root = group === '' ? `/api/${version}` : `/apis/${group}/${version}`;
   const inNamespace = namespaced ? '/namespaces/{namespace}' : '';
   const collection = `${inNamespace}/${plural}`;
   const scope = namespaced ? [inPath('namespace', 'The namespace of the objects.')] : [];
-  const one = [...scope, inPath('name', `The name of the ${kind}.`)];
+  const objectParameters = [...scope, inPath('name', `The name of the ${kind}.`)];
   const own = { group, version, kind };
   const noun = `${namespaced ? 'Namespaced' : ''}${kind}`;
   const list = (id: string): OperationSpec => ({
     verb: 'list',
     id,
-    says: `Lists objects of kind ${kind}, or watches them.`,
+    summary: `Lists objects of kind ${kind}, or watches them.`,
     parameters: [...listing, ...watching],
-    gives: `${kind}List`,
+    responseType: `${kind}List`,
     gvk: own,
   });
   const watchOf = (verb: 'watch' | 'watchlist', id: string): OperationSpec => ({
     ...list(id),
     verb,
-    says: `Watches objects of kind ${kind}: deprecated in favour of watch=true.`,
+    summary: `Watches objects of kind ${kind}: deprecated in favour of watch=true.`,
     parameters: [pretty, ...listing, ...watching],
-    gives: 'WatchEvent',
+    responseType: 'WatchEvent',
   });
   const rest: Record<string, Omit<OperationSpec, 'gvk' | 'id'>> = {
-    create: { verb: 'create', says: `Creates a new ${kind}.`, parameters: writing, gives: kind, takes: kind },
+    create: {
+      verb: 'create',
+      summary: `Creates a new ${kind}.`,
+      parameters: writing,
+      responseType: kind,
+      requestType: kind,
+    },
     deletecollection: {
       verb: 'deletecollection',
-      says: `Deletes objects of kind ${kind}.`,
+      summary: `Deletes objects of kind ${kind}.`,
       parameters: [...deleting, ...listing],
-      gives: 'Status',
-      takes: 'DeleteOptions',
+      responseType: 'Status',
+      requestType: 'DeleteOptions',
     },
-    get: { verb: 'read', says: `Reads one ${kind}.`, parameters: [], gives: kind },
-    update: { verb: 'replace', says: `Replaces one ${kind}.`, parameters: writing, gives: kind, takes: kind },
-    patch: { verb: 'patch', says: `Patches one ${kind}.`, parameters: patching, gives: kind, takes: 'Patch' },
+    get: { verb: 'read', summary: `Reads one ${kind}.`, parameters: [], responseType: kind },
+    update: {
+      verb: 'replace',
+      summary: `Replaces one ${kind}.`,
+      parameters: writing,
+      responseType: kind,
+      requestType: kind,
+    },
+    patch: {
+      verb: 'patch',
+      summary: `Patches one ${kind}.`,
+      parameters: patching,
+      responseType: kind,
+      requestType: 'Patch',
+    },
     delete: {
       verb: 'delete',
-      says: `Deletes one ${kind}.`,
+      summary: `Deletes one ${kind}.`,
       parameters: deleting,
-      gives: returnsDeleted.has(plural) ? kind : 'Status',
-      takes: 'DeleteOptions',
+      responseType: returnsDeleted.has(plural) ? kind : 'Status',
+      requestType: 'DeleteOptions',
     },
   };
   const served = (...names: string[]): OperationSpec[] =>
@@ -263,13 +284,13 @@ export function pathsOf(resource: PathResource, nameOf: NameOf): Record<string, 
         name === 'list' ? list(noun) : { ...(rest[name] as Omit<OperationSpec, 'gvk' | 'id'>), id: noun, gvk: own },
       );
 
-  put(root + collection, [...scope, pretty], served('list', 'create', 'deletecollection'));
-  put(`${root}${collection}/{name}`, [...one, pretty], served('get', 'update', 'patch', 'delete'));
-  if (namespaced && verbs.includes('list')) put(`${root}/${plural}`, [pretty], [list(`${kind}ForAllNamespaces`)]);
+  addSpecs(root + collection, [...scope, pretty], served('list', 'create', 'deletecollection'));
+  addSpecs(`${root}${collection}/{name}`, [...objectParameters, pretty], served('get', 'update', 'patch', 'delete'));
+  if (namespaced && verbs.includes('list')) addSpecs(`${root}/${plural}`, [pretty], [list(`${kind}ForAllNamespaces`)]);
   if (verbs.includes('watch') && !custom) {
-    put(`${root}/watch${collection}`, scope, [watchOf('watchlist', `${noun}List`)]);
-    put(`${root}/watch${collection}/{name}`, one, [watchOf('watch', noun)]);
-    if (namespaced) put(`${root}/watch/${plural}`, [], [watchOf('watchlist', `${kind}ListForAllNamespaces`)]);
+    addSpecs(`${root}/watch${collection}`, scope, [watchOf('watchlist', `${noun}List`)]);
+    addSpecs(`${root}/watch${collection}/{name}`, objectParameters, [watchOf('watch', noun)]);
+    if (namespaced) addSpecs(`${root}/watch/${plural}`, [], [watchOf('watchlist', `${kind}ListForAllNamespaces`)]);
   }
 
   for (const subresource of resource.subresources) {
@@ -291,43 +312,58 @@ export function pathsOf(resource: PathResource, nameOf: NameOf): Record<string, 
           operation({
             verb: 'connect',
             id: `${title(method)}${id}${suffix}`,
-            says: `Connects to ${of}.`,
+            summary: `Connects to ${of}.`,
             parameters: [],
-            gives: 'string',
+            responseType: 'string',
             gvk,
           }),
         ]);
-      add(at, [...one, ...queryParameters], connect(''));
-      if (name === 'proxy')
-        add(
+      addPath(at, [...objectParameters, ...queryParameters], connect(''));
+      if (name === 'proxy') {
+        addPath(
           `${at}/{path}`,
-          [...one, inPath('path', 'The URL path to request.'), ...queryParameters],
+          [...objectParameters, inPath('path', 'The URL path to request.'), ...queryParameters],
           connect('WithPath'),
         );
+      }
       continue;
     }
     const object = subresource.kind;
-    const can: [string, Omit<OperationSpec, 'gvk' | 'id'>][] = [
+    const specsByVerb: [string, Omit<OperationSpec, 'gvk' | 'id'>][] = [
       [
         'get',
         {
           verb: 'read',
-          says: `Reads ${of}.`,
+          summary: `Reads ${of}.`,
           parameters: name === 'log' ? logOptions : [],
-          gives: name === 'log' ? 'string' : object,
+          responseType: name === 'log' ? 'string' : object,
         },
       ],
-      ['update', { verb: 'replace', says: `Replaces ${of}.`, parameters: writing, gives: object, takes: object }],
-      ['create', { verb: 'create', says: `Makes ${of}.`, parameters: writing, gives: object, takes: object }],
-      ['patch', { verb: 'patch', says: `Patches ${of}.`, parameters: patching, gives: object, takes: 'Patch' }],
+      [
+        'update',
+        { verb: 'replace', summary: `Replaces ${of}.`, parameters: writing, responseType: object, requestType: object },
+      ],
+      [
+        'create',
+        { verb: 'create', summary: `Makes ${of}.`, parameters: writing, responseType: object, requestType: object },
+      ],
+      [
+        'patch',
+        { verb: 'patch', summary: `Patches ${of}.`, parameters: patching, responseType: object, requestType: 'Patch' },
+      ],
     ];
-    const found = can.filter(([verb]) => subresource.verbs.includes(verb)).map(([, specs]) => ({ ...specs, id, gvk }));
-    put(at, [...one, pretty], found);
+    const found = specsByVerb
+      .filter(([verb]) => subresource.verbs.includes(verb))
+      .map(([, specs]) => ({ ...specs, id, gvk }));
+    addSpecs(at, [...objectParameters, pretty], found);
   }
   return out;
 }
 
-const byName = (a: Parameter, b: Parameter) => (a.name < b.name ? -1 : a.name > b.name ? 1 : 0);
+function byName(a: Parameter, b: Parameter): number {
+  if (a.name === b.name) return 0;
+  return a.name < b.name ? -1 : 1;
+}
 
 /** Resources whose DELETE returns the object (rest.MayReturnFullObjectDeleter). */
 const returnsDeleted = new Set([

@@ -17,18 +17,22 @@ import {
 import { formatDouble } from './standard.ts';
 
 /** By verb: the names of the types that it accepts, and the error for any other. */
-const clauses: Record<string, [RegExp, string]> = {
-  s: [
-    /^(string|bool|bytes|u?int|double|map|list|(null_)?type|google\..*)$/,
-    'string clause can only be used on strings, bools, bytes, ints, doubles, maps, lists, types, durations, and timestamps',
-  ],
-  d: [/^u?int$/, 'decimal clause can only be used on integers'],
-  f: [/^double$/, 'fixed-point clause can only be used on doubles'],
-  e: [/^double$/, 'scientific clause can only be used on doubles'],
-  b: [/^(u?int|bool)$/, 'only integers and bools can be formatted as binary'],
-  o: [/^u?int$/, 'octal clause can only be used on integers'],
-  x: [/^(u?int|string|bytes)$/, 'only integers, byte buffers, and strings can be formatted as hex'],
+const clauses: Record<string, { accepted: RegExp; error: string }> = {
+  s: {
+    accepted: /^(string|bool|bytes|u?int|double|map|list|(null_)?type|google\..*)$/,
+    error:
+      'string clause can only be used on strings, bools, bytes, ints, doubles, maps, lists, types, durations, and timestamps',
+  },
+  d: { accepted: /^u?int$/, error: 'decimal clause can only be used on integers' },
+  f: { accepted: /^double$/, error: 'fixed-point clause can only be used on doubles' },
+  e: { accepted: /^double$/, error: 'scientific clause can only be used on doubles' },
+  b: { accepted: /^(u?int|bool)$/, error: 'only integers and bools can be formatted as binary' },
+  o: { accepted: /^u?int$/, error: 'octal clause can only be used on integers' },
+  x: { accepted: /^(u?int|string|bytes)$/, error: 'only integers, byte buffers, and strings can be formatted as hex' },
 };
+
+const clausePattern = /%(?:\.(\d+))?(.?)/gs;
+const oneDigitExponent = /e(?<sign>[+-])(?<digit>\d)$/;
 
 /** An argument of the wrong type for its clause. */
 export class FormatArgumentError extends CelError {}
@@ -43,16 +47,19 @@ export function replaceClauses(
   render: (index: number, verb: string, precision: number) => string,
 ): string {
   let index = 0;
-  return text.replace(/%(?:\.(\d+))?(.?)/gs, (clause, precision: string | undefined, verb: string) => {
+  return text.replace(clausePattern, (clause, precision: string | undefined, verb: string) => {
     if (clause === '%%') return '%';
     if (verb === '') throw new CelError('unexpected end of string');
     const type = types[index];
     if (type === undefined) throw new CelError(`index ${index} out of range`);
-    const [accepted, error] = clauses[verb === 'X' ? 'x' : verb] ?? [];
+    const { accepted, error } = clauses[verb === 'X' ? 'x' : verb] ?? {};
     if (!accepted) throw new CelError(`could not parse formatting clause: unrecognized formatting clause "${verb}"`);
-    if (type !== 'dyn' && !accepted.test(type))
+    if (type !== 'dyn' && !accepted.test(type)) {
       throw new FormatArgumentError(`error during formatting: ${error}, was given ${type}`);
-    return render(index++, verb, Number(precision ?? 6));
+    }
+    const rendered = render(index, verb, Number(precision ?? 6));
+    index++;
+    return rendered;
   });
 }
 
@@ -65,14 +72,16 @@ function asString(value: Value): string {
   if (value instanceof Duration) return formatDuration(value);
   if (value instanceof TypeValue) return value.name;
   if (Array.isArray(value)) return `[${value.map(asLiteral).join(', ')}]`;
-  if (!(value instanceof MapValue))
+  if (!(value instanceof MapValue)) {
     throw new CelError(`error during formatting: no formatting function for ${typeName(value)}`);
+  }
   const unsupported = value
     .keys()
     .map(typeName)
     .find((type) => !['string', 'bool', 'int', 'uint'].includes(type));
-  if (unsupported)
+  if (unsupported) {
     throw new CelError(`error during formatting: no formatting function for map key of type ${unsupported}`);
+  }
   const entries = value.keys().map((key) => `${asLiteral(key)}:${asLiteral(value.get(key) ?? null)}`);
   return `{${entries.sort().join(', ')}}`;
 }
@@ -97,16 +106,16 @@ export const format = (text: string, values: Value[]): string =>
   replaceClauses(text, values.map(typeName), (index, verb, digits) => {
     const value = values[index] as Value;
     if (verb === 's' || verb === 'd') return asString(value);
-    if (verb === 'f')
+    if (verb === 'f') {
       return Number(value).toLocaleString('en-US', {
         minimumFractionDigits: digits,
         maximumFractionDigits: digits,
         roundingMode: 'halfEven',
       });
-    if (verb === 'e')
-      return Number(value)
-        .toExponential(digits)
-        .replace(/e([+-])(\d)$/, 'e$10$2');
-    const number = inRadix(value, verb === 'b' ? 2 : verb === 'o' ? 8 : 16);
-    return verb === 'X' ? number.toUpperCase() : number;
+    }
+    if (verb === 'e') return Number(value).toExponential(digits).replace(oneDigitExponent, 'e$<sign>0$<digit>');
+    if (verb === 'b') return inRadix(value, 2);
+    if (verb === 'o') return inRadix(value, 8);
+    const hex = inRadix(value, 16);
+    return verb === 'X' ? hex.toUpperCase() : hex;
   });

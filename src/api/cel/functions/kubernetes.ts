@@ -27,11 +27,16 @@ class QuantityValue extends OpaqueValue {
   }
 }
 
-const one = 1_000_000_000n;
-const limit = 1n << 63n;
+const nanosPerUnit = 1_000_000_000n;
+const int64Limit = 1n << 63n;
 const isWhole = ({ quantity: { nanos } }: QuantityValue) =>
-  nanos % one === 0n && nanos / one < limit && nanos / one >= -limit;
-const whole = (units: bigint): Quantity => ({ nanos: units * one, format: 'DecimalSI' });
+  nanos % nanosPerUnit === 0n && nanos / nanosPerUnit < int64Limit && nanos / nanosPerUnit >= -int64Limit;
+const whole = (units: bigint): Quantity => ({ nanos: units * nanosPerUnit, format: 'DecimalSI' });
+
+function sign({ quantity: { nanos } }: QuantityValue): bigint {
+  if (nanos === 0n) return 0n;
+  return nanos > 0n ? 1n : -1n;
+}
 
 function quantity(text: string): QuantityValue {
   try {
@@ -56,41 +61,37 @@ class Format extends OpaqueValue {
 }
 
 /** A generateName's prefix may end with a dash. */
-const masked = (check: (text: string) => string[]) => (text: string) =>
+const asPrefix = (check: (text: string) => string[]) => (text: string) =>
   check(text.length > 1 && text.endsWith('-') ? `${text.slice(0, -1)}a` : text);
-const unless = (good: (text: string) => boolean, message: string) => (text: string) => (good(text) ? [] : [message]);
+const checkWith = (good: (text: string) => boolean, message: string) => (text: string) => (good(text) ? [] : [message]);
 const isDate = (text: string) => /^\d{4}-\d{2}-\d{2}$/.test(text) && parseTimestamp(`${text}T00:00:00Z`) !== undefined;
 
-const formats: Record<string, Format> = Object.fromEntries(
-  (
-    [
-      ['dns1123Label', isDns1123Label],
-      ['dns1123Subdomain', isDns1123Subdomain],
-      ['dns1035Label', isDns1035Label],
-      ['qualifiedName', isQualifiedName],
-      ['dns1123LabelPrefix', masked(isDns1123Label)],
-      ['dns1123SubdomainPrefix', masked(isDns1123Subdomain)],
-      ['dns1035LabelPrefix', masked(isDns1035Label)],
-      ['labelValue', isValidLabelValue],
-      ['uri', (text) => [urlError(text) ?? []].flat()],
-      [
-        'uuid',
-        unless(
-          (text) => /^[0-9a-f]{8}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{12}$/i.test(text),
-          'does not match the UUID format',
-        ),
-      ],
-      [
-        'byte',
-        unless(
-          (text) => /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/.test(text),
-          'invalid base64',
-        ),
-      ],
-      ['date', unless(isDate, 'invalid date')],
-      ['datetime', unless((text) => parseTimestamp(text) !== undefined, 'invalid datetime')],
-    ] satisfies [string, (text: string) => string[]][]
-  ).map(([name, check]) => [name, new Format(name, check)]),
+const uuidPattern = /^[0-9a-f]{8}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{12}$/i;
+const base64Pattern = /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/;
+
+function checkUri(text: string): string[] {
+  const error = urlError(text);
+  return error ? [error] : [];
+}
+
+const formatChecks = {
+  dns1123Label: isDns1123Label,
+  dns1123Subdomain: isDns1123Subdomain,
+  dns1035Label: isDns1035Label,
+  qualifiedName: isQualifiedName,
+  dns1123LabelPrefix: asPrefix(isDns1123Label),
+  dns1123SubdomainPrefix: asPrefix(isDns1123Subdomain),
+  dns1035LabelPrefix: asPrefix(isDns1035Label),
+  labelValue: isValidLabelValue,
+  uri: checkUri,
+  uuid: checkWith((text) => uuidPattern.test(text), 'does not match the UUID format'),
+  byte: checkWith((text) => base64Pattern.test(text), 'invalid base64'),
+  date: checkWith(isDate, 'invalid date'),
+  datetime: checkWith((text) => parseTimestamp(text) !== undefined, 'invalid datetime'),
+};
+
+const formats = Object.fromEntries(
+  Object.entries(formatChecks).map(([name, check]) => [name, new Format(name, check)]),
 );
 
 function validate(format: Format, text: string): Value {
@@ -112,24 +113,29 @@ class Semver extends OpaqueValue {
   }
 }
 
-const versionPattern =
-  /^(0|[1-9]\d*)\.(0|[1-9]\d*)\.(0|[1-9]\d*)(?:-((?:0|[1-9]\d*|\d*[A-Za-z-][0-9A-Za-z-]*)(?:\.(?:0|[1-9]\d*|\d*[A-Za-z-][0-9A-Za-z-]*))*))?(?:\+[0-9A-Za-z-]+(?:\.[0-9A-Za-z-]+)*)?$/;
+const numericId = '(?:0|[1-9][0-9]*)';
+const preReleaseId = `(?:${numericId}|[0-9]*[A-Za-z-][0-9A-Za-z-]*)`;
+const buildId = '[0-9A-Za-z-]+';
+const dotSeparated = (id: string) => `${id}(?:[.]${id})*`;
+const versionCore = `(?<major>${numericId})[.](?<minor>${numericId})[.](?<patch>${numericId})`;
+const preRelease = `-(?<pre>${dotSeparated(preReleaseId)})`;
+const buildMetadata = `[+]${dotSeparated(buildId)}`;
+const versionPattern = new RegExp(`^${versionCore}(?:${preRelease})?(?:${buildMetadata})?$`);
+const looseVersionPattern = /^v?(?<core>[^-+]*)(?<suffix>.*)$/;
+
+/** Removes a leading "v" and leading zeros, and adds a missing minor or patch number. */
+function normalizeVersion(text: string): string {
+  const { core = '', suffix = '' } = looseVersionPattern.exec(text)?.groups ?? {};
+  const numbers = core.split('.').map((part) => part.replace(/^0+(?=\d)/, ''));
+  while (numbers.length < 3) numbers.push('0');
+  return numbers.join('.') + suffix;
+}
 
 function readSemver(text: string, normalize = false): Semver | undefined {
-  let source = text;
-  if (normalize) {
-    source = source.replace(/^v/, '');
-    const [, core = '', rest = ''] = /^([^-+]*)(.*)$/.exec(source) ?? [];
-    const numbers = core.split('.').map((part) => part.replace(/^0+(?=\d)/, ''));
-    while (numbers.length < 3) numbers.push('0');
-    source = numbers.join('.') + rest;
-  }
-  const match = versionPattern.exec(source);
-  if (!match) return undefined;
-  return new Semver(
-    [BigInt(match[1] as string), BigInt(match[2] as string), BigInt(match[3] as string)],
-    match[4]?.split('.') ?? [],
-  );
+  const source = normalize ? normalizeVersion(text) : text;
+  const { major, minor, patch, pre } = versionPattern.exec(source)?.groups ?? {};
+  if (!major || !minor || !patch) return undefined;
+  return new Semver([BigInt(major), BigInt(minor), BigInt(patch)], pre?.split('.') ?? []);
 }
 
 function semver(text: string, normalize = false): Semver {
@@ -150,60 +156,70 @@ function compareSemver(a: Semver, b: Semver): bigint {
     const y = b.pre[i];
     if (x === undefined || y === undefined) return x === undefined ? -1n : 1n;
     if (x === y) continue;
-    const digits = [/^\d+$/.test(x), /^\d+$/.test(y)];
-    if (digits[0] && digits[1]) return BigInt(x) < BigInt(y) ? -1n : 1n;
-    if (digits[0] !== digits[1]) return digits[0] ? -1n : 1n;
+    const xIsNumeric = /^\d+$/.test(x);
+    const yIsNumeric = /^\d+$/.test(y);
+    if (xIsNumeric && yIsNumeric) return BigInt(x) < BigInt(y) ? -1n : 1n;
+    if (xIsNumeric) return -1n;
+    if (yIsNumeric) return 1n;
     return x < y ? -1n : 1n;
   }
   return 0n;
 }
 
-const q = 'kubernetes.Quantity';
-const v = 'kubernetes.Semver';
+const quantityType = 'kubernetes.Quantity';
+const semverType = 'kubernetes.Semver';
 
 export const kubernetesFunctions: Declaration[] = [
-  ['quantity', `(string)${q}`, quantity],
+  ['quantity', `(string)${quantityType}`, quantity],
   ['isQuantity', '(string)bool', (text: string) => tryParseQuantity(text) !== undefined],
-  ['sign', `${q}.()int`, ({ quantity: { nanos } }: QuantityValue) => (nanos > 0n ? 1n : nanos < 0n ? -1n : 0n)],
-  ['sign', `(${q})int`, ({ quantity: { nanos } }: QuantityValue) => (nanos > 0n ? 1n : nanos < 0n ? -1n : 0n)],
+  ['sign', `${quantityType}.()int`, sign],
+  ['sign', `(${quantityType})int`, sign],
   [
     'isGreaterThan',
-    `${q}.(${q})bool`,
+    `${quantityType}.(${quantityType})bool`,
     (a: QuantityValue, b: QuantityValue) => compareQuantity(a.quantity, b.quantity) > 0,
   ],
   [
     'isLessThan',
-    `${q}.(${q})bool`,
+    `${quantityType}.(${quantityType})bool`,
     (a: QuantityValue, b: QuantityValue) => compareQuantity(a.quantity, b.quantity) < 0,
   ],
   [
     'compareTo',
-    `${q}.(${q})int`,
+    `${quantityType}.(${quantityType})int`,
     (a: QuantityValue, b: QuantityValue) => BigInt(Math.sign(compareQuantity(a.quantity, b.quantity))),
   ],
-  ['asApproximateFloat', `${q}.()double`, ({ quantity: { nanos } }: QuantityValue) => Number(nanos) / 1e9],
+  ['asApproximateFloat', `${quantityType}.()double`, ({ quantity: { nanos } }: QuantityValue) => Number(nanos) / 1e9],
   [
     'asInteger',
-    `${q}.()int`,
+    `${quantityType}.()int`,
     (it: QuantityValue) => {
       if (!isWhole(it)) throw new CelError('cannot convert value to integer');
-      return it.quantity.nanos / one;
+      return it.quantity.nanos / nanosPerUnit;
     },
   ],
-  ['isInteger', `${q}.()bool`, isWhole],
+  ['isInteger', `${quantityType}.()bool`, isWhole],
   [
     'add',
-    `${q}.(${q})${q}`,
+    `${quantityType}.(${quantityType})${quantityType}`,
     (a: QuantityValue, b: QuantityValue) => new QuantityValue(addQuantity(a.quantity, b.quantity)),
   ],
-  ['add', `${q}.(int)${q}`, (a: QuantityValue, b: bigint) => new QuantityValue(addQuantity(a.quantity, whole(b)))],
+  [
+    'add',
+    `${quantityType}.(int)${quantityType}`,
+    (a: QuantityValue, b: bigint) => new QuantityValue(addQuantity(a.quantity, whole(b))),
+  ],
   [
     'sub',
-    `${q}.(${q})${q}`,
+    `${quantityType}.(${quantityType})${quantityType}`,
     (a: QuantityValue, b: QuantityValue) => new QuantityValue(subQuantity(a.quantity, b.quantity)),
   ],
-  ['sub', `${q}.(int)${q}`, (a: QuantityValue, b: bigint) => new QuantityValue(subQuantity(a.quantity, whole(b)))],
-  ['string', `(${q})string`, ({ quantity: it }: QuantityValue) => formatQuantity(it)],
+  [
+    'sub',
+    `${quantityType}.(int)${quantityType}`,
+    (a: QuantityValue, b: bigint) => new QuantityValue(subQuantity(a.quantity, whole(b))),
+  ],
+  ['string', `(${quantityType})string`, ({ quantity: it }: QuantityValue) => formatQuantity(it)],
   ...Object.entries(formats).map(
     ([name, format]): Declaration => [`format.${name}`, '()kubernetes.NamedFormat', () => format],
   ),
@@ -216,15 +232,15 @@ export const kubernetesFunctions: Declaration[] = [
     },
   ],
   ['validate', 'kubernetes.NamedFormat.(string)optional(list(string))', validate],
-  ['semver', `(string)${v}`, (text: string) => semver(text)],
-  ['semver', `(string,bool)${v}`, semver],
+  ['semver', `(string)${semverType}`, (text: string) => semver(text)],
+  ['semver', `(string,bool)${semverType}`, semver],
   ['isSemver', '(string)bool', (text: string) => readSemver(text) !== undefined],
   ['isSemver', '(string,bool)bool', (text: string, normalize: boolean) => readSemver(text, normalize) !== undefined],
-  ['major', `${v}.()int`, ({ numbers }: Semver) => numbers[0]],
-  ['minor', `${v}.()int`, ({ numbers }: Semver) => numbers[1]],
-  ['patch', `${v}.()int`, ({ numbers }: Semver) => numbers[2]],
-  ['isGreaterThan', `${v}.(${v})bool`, (a: Semver, b: Semver) => compareSemver(a, b) > 0n],
-  ['isLessThan', `${v}.(${v})bool`, (a: Semver, b: Semver) => compareSemver(a, b) < 0n],
-  ['compareTo', `${v}.(${v})int`, compareSemver],
+  ['major', `${semverType}.()int`, ({ numbers }: Semver) => numbers[0]],
+  ['minor', `${semverType}.()int`, ({ numbers }: Semver) => numbers[1]],
+  ['patch', `${semverType}.()int`, ({ numbers }: Semver) => numbers[2]],
+  ['isGreaterThan', `${semverType}.(${semverType})bool`, (a: Semver, b: Semver) => compareSemver(a, b) > 0n],
+  ['isLessThan', `${semverType}.(${semverType})bool`, (a: Semver, b: Semver) => compareSemver(a, b) < 0n],
+  ['compareTo', `${semverType}.(${semverType})int`, compareSemver],
   ['jsonpatch.escapeKey', '(string)string', (text: string) => text.replaceAll('~', '~0').replaceAll('/', '~1')],
 ];

@@ -30,8 +30,9 @@ const isSorted = (list: Value[]) => list.every((item, i) => i === 0 || compareVa
 
 function slice(list: Value[], start: bigint, end: bigint): Value[] {
   if (start < 0n || end < 0n) throw new CelError(`cannot slice(${start}, ${end}), negative indexes not supported`);
-  if (start > end)
+  if (start > end) {
     throw new CelError(`cannot slice(${start}, ${end}), start index must be less than or equal to end index`);
+  }
   if (end > BigInt(list.length)) throw new CelError(`cannot slice(${start}, ${end}), list is length ${list.length}`);
   return list.slice(Number(start), Number(end));
 }
@@ -54,7 +55,7 @@ function numbers(count: bigint): Value[] {
   return Array.from({ length: Number(count) }, (_, i) => BigInt(i));
 }
 
-const unwrap = (list: Optional[]) => list.flatMap(({ value }) => (value === undefined ? [] : [value]));
+const unwrap = (list: Optional[]) => list.map(({ value }) => value).filter((value) => value !== undefined);
 
 export const listFunctions: Declaration[] = [
   ['optional.unwrap', '(list(optional(A)))list(A)', unwrap],

@@ -5,6 +5,17 @@ import { formatIp, mappedPrefix, parseIp } from '../../util/ip.ts';
 import type { Declaration } from '../environment.ts';
 import { CelError, EntryMap, OpaqueValue, type Value } from '../values.ts';
 
+const schemePart = '(?<scheme>[A-Za-z][A-Za-z0-9+.-]*):';
+/** The host includes the port. */
+const authorityPart = '//(?:[^/?#@]*@)?(?<host>[^/?#]*)';
+const pathAndQueryPart = '(?<path>[^?#]*)(?:[?](?<query>[^#]*))?';
+const urlPattern = new RegExp(`^(?:${schemePart})?(?:${authorityPart})?${pathAndQueryPart}`);
+/** Excludes existing escapes, brackets, and the lone surrogates on which encodeURI throws. */
+const encodable = /[^%[\]\p{Cs}]+/gu;
+const controlCharacter = /[\x00-\x1f\x7f]/;
+const invalidEscape = /%(?![0-9a-fA-F]{2}).{0,2}/;
+const invalidInHost = /[\s<>"{}|\\^`]/;
+
 class UrlValue extends OpaqueValue {
   readonly typeName = 'kubernetes.URL';
   readonly text: string;
@@ -15,11 +26,10 @@ class UrlValue extends OpaqueValue {
   constructor(text: string) {
     super();
     this.text = text;
-    const [, scheme = '', host = '', path = '', query = ''] =
-      /^(?:([A-Za-z][A-Za-z0-9+.-]*):)?(?:\/\/(?:[^/?#@]*@)?([^/?#]*))?([^?#]*)(?:\?([^#]*))?/.exec(text) ?? [];
+    const { scheme = '', host = '', path = '', query = '' } = urlPattern.exec(text)?.groups ?? {};
     this.scheme = scheme.toLowerCase();
     this.host = host;
-    this.path = path.replace(/[^%[\]\p{Cs}]+/gu, encodeURI);
+    this.path = path.replace(encodable, encodeURI);
     this.query = query;
   }
   equals(other: Value): boolean {
@@ -31,21 +41,20 @@ class UrlValue extends OpaqueValue {
 export function urlError(text: string): string | undefined {
   if (text === '') return 'parse "": empty url';
   const quoted = JSON.stringify(text);
-  if (/[\x00-\x1f\x7f]/.test(text)) return `parse ${quoted}: net/url: invalid control character in URL`;
-  const badEscape = /%(?![0-9a-fA-F]{2}).{0,2}/.exec(text.split('?')[0] as string);
+  if (controlCharacter.test(text)) return `parse ${quoted}: net/url: invalid control character in URL`;
+  const badEscape = invalidEscape.exec(text.split('?')[0] as string);
   if (badEscape) return `parse ${quoted}: invalid URL escape ${JSON.stringify(badEscape[0])}`;
   if (text.startsWith('/')) return undefined;
-  const scheme = /^([A-Za-z][A-Za-z0-9+.-]*):(.*)$/s.exec(text);
-  if (!scheme)
-    return text.startsWith(':')
-      ? `parse ${quoted}: missing protocol scheme`
-      : `parse ${quoted}: invalid URI for request`;
-  const authority = /^\/\/(?:[^/?#@]*@)?([^/?#]*)/.exec(scheme[2] as string)?.[1] ?? '';
-  const port = /:([^\]:]*)$/.exec(authority)?.[1];
-  if (port !== undefined && !/^\d*$/.test(port))
-    return `parse ${quoted}: invalid port ${JSON.stringify(`:${port}`)} after host`;
-  if (/[\s<>"{}|\\^`]/.test(authority))
-    return `parse ${quoted}: invalid character ${JSON.stringify(/[\s<>"{}|\\^`]/.exec(authority)?.[0])} in host name`;
+  if (text.startsWith(':')) return `parse ${quoted}: missing protocol scheme`;
+
+  const { scheme, host = '' } = urlPattern.exec(text)?.groups ?? {};
+  if (!scheme) return `parse ${quoted}: invalid URI for request`;
+  const portSuffix = /:[^\]:]*$/.exec(host)?.[0];
+  if (portSuffix && !/^:\d*$/.test(portSuffix)) {
+    return `parse ${quoted}: invalid port ${JSON.stringify(portSuffix)} after host`;
+  }
+  const badCharacter = invalidInHost.exec(host)?.[0];
+  if (badCharacter) return `parse ${quoted}: invalid character ${JSON.stringify(badCharacter)} in host name`;
   return undefined;
 }
 
@@ -55,11 +64,15 @@ function url(text: string): UrlValue {
   return new UrlValue(text);
 }
 
-const port = (host: string) => /:(\d*)$/.exec(host.replace(/^\[[^\]]*\]/, ''))?.[1] ?? '';
-const hostname = (host: string) => {
-  const bracketed = /^\[([^\]]*)\]/.exec(host);
-  return bracketed ? (bracketed[1] as string) : host.replace(/:\d*$/, '');
-};
+const bracketedIpv6 = /^\[(?<address>[^\]]*)\]/;
+const trailingPort = /:(?<port>\d*)$/;
+
+function port(host: string): string {
+  const withoutIpv6 = host.replace(bracketedIpv6, '');
+  return trailingPort.exec(withoutIpv6)?.groups?.port ?? '';
+}
+
+const hostname = (host: string) => bracketedIpv6.exec(host)?.groups?.address ?? host.replace(trailingPort, '');
 
 function query({ query: text }: UrlValue): Value {
   const out = new Map<string, string[]>();
@@ -100,7 +113,11 @@ class Cidr extends OpaqueValue {
     this.bits = bits;
   }
   masked(): Bytes {
-    return this.bytes.map((byte, i) => byte & (255 << Math.max(0, Math.min(8, 8 * (i + 1) - this.bits))) & 255);
+    return this.bytes.map((byte, index) => {
+      const bitsBeyondPrefix = 8 * (index + 1) - this.bits;
+      const hostBits = Math.max(0, Math.min(8, bitsBeyondPrefix));
+      return byte & (0xff << hostBits);
+    });
   }
   contains(bytes: Bytes): boolean {
     return (
@@ -115,20 +132,22 @@ class Cidr extends OpaqueValue {
 
 function ip(text: string): Ip {
   const bytes = addressBytes(text);
-  if (!bytes)
+  if (!bytes) {
     throw new CelError(
       `IP Address ${JSON.stringify(text)} parse error during conversion from string: ParseAddr(${JSON.stringify(text)}): unable to parse IP`,
     );
+  }
   if (mapped(bytes)) throw new CelError(`IPv4-mapped IPv6 address ${JSON.stringify(text)} is not allowed`);
   return new Ip(bytes);
 }
 
 function cidr(text: string): Cidr {
   const found = parseCidr(text);
-  if (!found)
+  if (!found) {
     throw new CelError(
       `network address parse error during conversion from string: netip.ParsePrefix(${JSON.stringify(text)}): no '/'`,
     );
+  }
   return new Cidr(addressBytes(found.address) as Bytes, found.bits);
 }
 
@@ -138,11 +157,14 @@ const isAddress = (text: string) => {
   return bytes !== undefined && !mapped(bytes);
 };
 const loopback = ({ bytes }: Ip) => (bytes.length === 4 ? bytes[0] === 127 : formatIp({ bytes }) === '::1');
+/** 224.0.0.0/4 or ff00::/8. */
 const multicast = ({ bytes }: Ip) => (bytes.length === 4 ? ((bytes[0] as number) & 0xf0) === 224 : bytes[0] === 255);
+/** 224.0.0.0/24, or IPv6 multicast with scope 2. */
 const linkMulticast = ({ bytes }: Ip) =>
   bytes.length === 4
     ? bytes[0] === 224 && bytes[1] === 0 && bytes[2] === 0
     : bytes[0] === 255 && ((bytes[1] as number) & 15) === 2;
+/** 169.254.0.0/16 or fe80::/10. */
 const linkUnicast = ({ bytes }: Ip) =>
   bytes.length === 4
     ? bytes[0] === 169 && bytes[1] === 254

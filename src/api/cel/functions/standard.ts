@@ -11,8 +11,7 @@ import {
   equalValues,
   formatDuration,
   formatTimestamp,
-  MapValue as MapBase,
-  type MapValue,
+  MapValue,
   noneOptional,
   Optional,
   parseDurationText,
@@ -26,6 +25,10 @@ import {
 
 const max = (1n << 63n) - 1n;
 const min = -(1n << 63n);
+const maxUint = (1n << 64n) - 1n;
+const nanosPerMillisecond = 1_000_000n;
+const utcOffset = /^(?<sign>[+-]?)(?<hours>\d{2}):(?<minutes>\d{2})$/;
+const oneDigitExponent = /e(?<sign>[+-])(?<digit>\d)$/;
 
 function int(value: bigint): bigint {
   if (value > max || value < min) throw new CelError('integer overflow');
@@ -49,8 +52,11 @@ function fromDouble(value: number): bigint {
 const notConvertible = (type: string) => new CelError(`type conversion error from 'string' to '${type}'`);
 
 function parseInteger(text: string, type: 'int' | 'uint'): bigint {
-  const value = (type === 'int' ? /^[+-]?\d+$/ : /^\d+$/).test(text) ? BigInt(text) : undefined;
-  if (value === undefined || value < min || value > (type === 'int' ? max : max - min)) throw notConvertible(type);
+  const pattern = type === 'int' ? /^[+-]?\d+$/ : /^\d+$/;
+  if (!pattern.test(text)) throw notConvertible(type);
+  const value = BigInt(text);
+  const limit = type === 'int' ? max : maxUint;
+  if (value < min || value > limit) throw notConvertible(type);
   return value;
 }
 
@@ -98,25 +104,13 @@ const comparable: [string, string][] = [
   ['duration', 'duration'],
 ];
 
-const comparisons = (
-  [
-    ['_<_', (order: number) => order < 0],
-    ['_<=_', (order: number) => order <= 0],
-    ['_>_', (order: number) => order > 0],
-    ['_>=_', (order: number) => order >= 0],
-  ] as const
-).flatMap(([name, holds]) =>
-  comparable.map(
-    ([a, b]): Declaration => [
-      name,
-      `(${a},${b})bool`,
-      (x: Value, y: Value) => {
-        if (Number.isNaN(x) || Number.isNaN(y)) return false;
-        return holds(compareValues(x, y));
-      },
-    ],
-  ),
-);
+function comparisons(operator: string, holds: (order: number) => boolean): Declaration[] {
+  function compare(a: Value, b: Value): boolean {
+    if (Number.isNaN(a) || Number.isNaN(b)) return false;
+    return holds(compareValues(a, b));
+  }
+  return comparable.map(([left, right]) => [operator, `(${left},${right})bool`, compare]);
+}
 
 const decode = (bytes: Uint8Array) => {
   try {
@@ -126,12 +120,20 @@ const decode = (bytes: Uint8Array) => {
   }
 };
 
+function floorToMilliseconds(nanos: bigint): number {
+  const truncated = Number(nanos / nanosPerMillisecond);
+  return nanos % nanosPerMillisecond < 0n ? truncated - 1 : truncated;
+}
+
+/** A date whose UTC fields are the local time in a zone. */
 const zoned = (time: Timestamp, zone: string): Date => {
-  const at = Number(time.nanos / 1_000_000n - (time.nanos < 0n && time.nanos % 1_000_000n !== 0n ? 1n : 0n));
+  const at = floorToMilliseconds(time.nanos);
   if (zone === 'UTC' || zone === '') return new Date(at);
-  const offset = /^([+-]?)(\d{2}):(\d{2})$/.exec(zone);
-  if (offset)
-    return new Date(at + (offset[1] === '-' ? -1 : 1) * (Number(offset[2]) * 60 + Number(offset[3])) * 60_000);
+  const offset = utcOffset.exec(zone)?.groups;
+  if (offset) {
+    const offsetMs = (Number(offset.hours) * 60 + Number(offset.minutes)) * 60_000;
+    return new Date(offset.sign === '-' ? at - offsetMs : at + offsetMs);
+  }
   try {
     const parts = new Intl.DateTimeFormat('en-US', {
       timeZone: zone,
@@ -182,23 +184,25 @@ const length = (text: string) => BigInt([...text].length);
 const count = (value: { length: number }) => BigInt(value.length);
 const entries = (map: MapValue) => BigInt(map.size);
 
-const sizes: Declaration[] = ['', '.'].flatMap((dot): Declaration[] => {
-  const signature = (type: string) => (dot ? `${type}.()int` : `(${type})int`);
-  return [
-    ['size', signature('string'), length],
-    ['size', signature('bytes'), count],
-    ['size', signature('list(A)'), count],
-    ['size', signature('map(A,B)'), entries],
-  ];
-});
+const sizes: Declaration[] = [
+  ['size', '(string)int', length],
+  ['size', '(bytes)int', count],
+  ['size', '(list(A))int', count],
+  ['size', '(map(A,B))int', entries],
+  ['size', 'string.()int', length],
+  ['size', 'bytes.()int', count],
+  ['size', 'list(A).()int', count],
+  ['size', 'map(A,B).()int', entries],
+];
 
 /** Go's shortest representation of a float64, as returned by string(double). */
 export function formatDouble(value: number): string {
   if (Number.isNaN(value)) return 'NaN';
   if (!Number.isFinite(value)) return value > 0 ? '+Inf' : '-Inf';
   const absolute = Math.abs(value);
-  if (absolute !== 0 && (absolute < 1e-4 || absolute >= 1e6))
-    return value.toExponential().replace(/e([+-])(\d)$/, 'e$10$2');
+  if (absolute !== 0 && (absolute < 1e-4 || absolute >= 1e6)) {
+    return value.toExponential().replace(oneDigitExponent, 'e$<sign>0$<digit>');
+  }
   return Object.is(value, -0) ? '-0' : String(value);
 }
 
@@ -212,12 +216,15 @@ const isZero = (value: Value): boolean =>
   (value instanceof Duration && value.nanos === 0n) ||
   (Array.isArray(value) && value.length === 0) ||
   (value instanceof Uint8Array && value.length === 0) ||
-  (value instanceof MapBase && value.size === 0);
+  (value instanceof MapValue && value.size === 0);
 
 export const standard: Declaration[] = [
   ['_==_', '(A,A)bool', equalValues],
   ['_!=_', '(A,A)bool', (a: Value, b: Value) => !equalValues(a, b)],
-  ...comparisons,
+  ...comparisons('_<_', (order) => order < 0),
+  ...comparisons('_<=_', (order) => order <= 0),
+  ...comparisons('_>_', (order) => order > 0),
+  ...comparisons('_>=_', (order) => order >= 0),
   ['_&&_', '(bool,bool)bool', () => false],
   ['_||_', '(bool,bool)bool', () => false],
   ['_?_:_', '(bool,A,A)A', () => false],

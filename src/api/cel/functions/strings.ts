@@ -5,41 +5,43 @@ import { findMatches } from '../regexp.ts';
 import { CelError } from '../values.ts';
 import { format } from './format.ts';
 
-const range = (index: bigint | number) => new CelError(`index out of range: ${index}`);
+const outOfRange = (index: bigint | number) => new CelError(`index out of range: ${index}`);
 
 function charAt(text: string, index: bigint): string {
-  const all = [...text];
-  if (index < 0n || index > BigInt(all.length)) throw range(index);
-  return all[Number(index)] ?? '';
+  const characters = [...text];
+  if (index < 0n || index > BigInt(characters.length)) throw outOfRange(index);
+  return characters[Number(index)] ?? '';
 }
 
 function substring(text: string, start: bigint, end?: bigint): string {
-  const all = [...text];
-  const size = BigInt(all.length);
+  const characters = [...text];
+  const size = BigInt(characters.length);
   const to = end ?? size;
   if (end !== undefined && start > end) throw new CelError(`invalid substring range. start: ${start}, end: ${to}`);
-  if (start < 0n || start > size) throw range(start);
-  if (to < 0n || to > size) throw range(to);
-  return all.slice(Number(start), Number(to)).join('');
+  if (start < 0n || start > size) throw outOfRange(start);
+  if (to < 0n || to > size) throw outOfRange(to);
+  return characters.slice(Number(start), Number(to)).join('');
 }
 
 function findFrom(text: string, part: string, offset: bigint, backwards: boolean): bigint {
-  const all = [...text];
+  const characters = [...text];
   const wanted = [...part];
   if (part === '') return offset;
-  if (offset < 0n) throw range(offset);
-  if (offset >= all.length) return -1n;
-  const here = (i: number) => wanted.every((c, j) => all[i + j] === c);
+  if (offset < 0n) throw outOfRange(offset);
+  if (offset >= characters.length) return -1n;
+  const matchesAt = (i: number) => wanted.every((c, j) => characters[i + j] === c);
   if (backwards) {
-    for (let i = Math.min(Number(offset), all.length - wanted.length); i >= 0; i--) if (here(i)) return BigInt(i);
+    for (let i = Math.min(Number(offset), characters.length - wanted.length); i >= 0; i--) {
+      if (matchesAt(i)) return BigInt(i);
+    }
     return -1n;
   }
-  for (let i = Number(offset); i <= all.length - wanted.length; i++) if (here(i)) return BigInt(i);
+  for (let i = Number(offset); i <= characters.length - wanted.length; i++) if (matchesAt(i)) return BigInt(i);
   return -1n;
 }
 
 function replace(text: string, from: string, to: string, limit = -1n): string {
-  if (from === '') return spread(text, to, limit < 0n ? Infinity : Number(limit));
+  if (from === '') return replaceEmpty(text, to, limit < 0n ? Infinity : Number(limit));
   if (limit < 0n) return text.replaceAll(from, () => to);
   let out = '';
   let rest = text;
@@ -53,18 +55,19 @@ function replace(text: string, from: string, to: string, limit = -1n): string {
 }
 
 /** Go's strings.Replace of the empty string: before each character and at the end. */
-function spread(text: string, to: string, limit: number): string {
-  const all = [...text];
-  return all.map((c, i) => (i < limit ? to : '') + c).join('') + (all.length < limit ? to : '');
+function replaceEmpty(text: string, to: string, limit: number): string {
+  const characters = [...text];
+  const replaced = characters.map((character, index) => (index < limit ? to + character : character)).join('');
+  return characters.length < limit ? replaced + to : replaced;
 }
 
 function split(text: string, separator: string, limit = -1n): string[] {
   if (limit === 0n) return [];
   if (limit === 1n) return [text];
-  const all = separator === '' ? [...text] : text.split(separator);
-  if (limit < 0n || BigInt(all.length) <= limit) return all;
-  const head = all.slice(0, Number(limit) - 1);
-  return [...head, all.slice(Number(limit) - 1).join(separator)];
+  const characters = separator === '' ? [...text] : text.split(separator);
+  if (limit < 0n || BigInt(characters.length) <= limit) return characters;
+  const head = characters.slice(0, Number(limit) - 1);
+  return [...head, characters.slice(Number(limit) - 1).join(separator)];
 }
 
 function findAll(text: string, source: string, limit = -1n): string[] {
@@ -93,6 +96,11 @@ const quotes: Record<string, string> = {
   '"': '\\"',
 };
 
+function quote(text: string): string {
+  const escaped = text.replace(/[\x07-\r\\"]/g, (character) => quotes[character] ?? character);
+  return `"${escaped}"`;
+}
+
 export const stringFunctions: Declaration[] = [
   ['charAt', 'string.(int)string', charAt],
   ['indexOf', 'string.(string)int', (text: string, part: string) => findFrom(text, part, 0n, false)],
@@ -114,7 +122,7 @@ export const stringFunctions: Declaration[] = [
   ['substring', 'string.(int,int)string', substring],
   ['trim', 'string.()string', trim],
   ['format', 'string.(list(dyn))string', format],
-  ['strings.quote', '(string)string', (text: string) => `"${text.replace(/[\x07-\r\\"]/g, (c) => quotes[c] ?? c)}"`],
+  ['strings.quote', '(string)string', quote],
   ['join', 'list(string).()string', (list: string[]) => list.join('')],
   ['join', 'list(string).(string)string', (list: string[], by: string) => list.join(by)],
   ['find', 'string.(string)string', find],
