@@ -2,85 +2,145 @@
 
 import { parseDuration } from '../api/time.ts';
 import { baseImageLabel, officialImage } from '../cri/official-images.ts';
+import { parseRestart } from '../docker/commands/container-flags.ts';
 import { parseTmpfs } from '../docker/commands/mount-flags.ts';
-import type { ContainerOptions, MountOptions } from '../dockerd/api.ts';
+import { type ContainerOptions, isPredefined, type MountOptions, type PublishedPort } from '../dockerd/api.ts';
 import { absolute, isWithin } from '../files/path.ts';
-import type { DockerConfig } from '../image-store/oci-image.ts';
+import type { DockerConfig, HealthConfig } from '../image-store/oci-image.ts';
+import { label } from './labels.ts';
 import type { Project } from './loader/load.ts';
 import type { Model, Service } from './loader/schema.ts';
-import { label } from './project.ts';
 
-export const imageOf = ({ name, services }: Model, key: string) =>
-  services[key]?.image ?? `${name}-${key}`.toLowerCase();
+type ServiceMount = NonNullable<Service['volumes']>[number];
 
-function healthConfig({ test = [], disable, retries = 0, interval, timeout, ...times }: Service['healthcheck'] = {}) {
-  const ns = (duration = '0') => parseDuration(duration)! * 1e6;
-  const start = { StartPeriod: ns(times.start_period), StartInterval: ns(times.start_interval) };
-  return { Test: disable ? ['NONE'] : test, Interval: ns(interval), Timeout: ns(timeout), Retries: retries, ...start };
+export function imageOf({ name, services }: Model, key: string): string {
+  return services[key]?.image ?? `${name}-${key}`.toLowerCase();
 }
 
-function mountsOf(model: Model, { volumes = [], secrets = [] }: Service): MountOptions[] {
-  const files = secrets.map(({ source: key = '', target = '' }) => {
-    const source = model.secrets[key]?.file;
-    if (!source) throw new Error(`unsupported secret ${key}: only secrets from a file are supported here`);
-    return { type: 'bind' as const, source, target: absolute(target, '/run/secrets'), read_only: true };
+const nanoseconds = (duration = '0') => parseDuration(duration)! * 1e6;
+
+function healthConfig({ healthcheck = {} }: Service): HealthConfig {
+  const { test = [], disable, retries = 0 } = healthcheck;
+  return {
+    Test: disable ? ['NONE'] : test,
+    Interval: nanoseconds(healthcheck.interval),
+    Timeout: nanoseconds(healthcheck.timeout),
+    Retries: retries,
+    StartPeriod: nanoseconds(healthcheck.start_period),
+    StartInterval: nanoseconds(healthcheck.start_interval),
+  };
+}
+
+function secretMounts(model: Model, { secrets = [] }: Service): ServiceMount[] {
+  return secrets.map(({ source: key = '', target = '' }) => {
+    const file = model.secrets[key]?.file;
+    if (!file) throw new Error(`unsupported secret ${key}: only secrets from a file are supported here`);
+    return { type: 'bind', source: file, target: absolute(target, '/run/secrets'), read_only: true };
   });
-  return volumes.concat(files).map(({ type, source = '', target, read_only: readOnly = false, bind, volume }) => {
-    const named = source && { source: (type === 'volume' && model.volumes[source]?.name) || source };
+}
+
+function mountSource(model: Model, { type, source }: ServiceMount): Pick<MountOptions, 'source'> {
+  if (!source) return {};
+  if (type !== 'volume') return { source };
+  return { source: model.volumes[source]?.name || source };
+}
+
+function mountsOf(model: Model, service: Service): MountOptions[] {
+  const { volumes = [], tmpfs = [] } = service;
+  const mounts = [...volumes, ...secretMounts(model, service)].map((mount) => ({
+    type: mount.type,
+    ...mountSource(model, mount),
+    target: mount.target,
+    readOnly: mount.read_only ?? false,
     // The short syntax implies `bind`, and so creates a missing directory.
-    const mustExist = !bind || bind.create_host_path === false;
-    return { type, ...named, target, readOnly, mustExist, noCopy: volume?.nocopy ?? false };
-  });
+    mustExist: !mount.bind || mount.bind.create_host_path === false,
+    noCopy: mount.volume?.nocopy ?? false,
+  }));
+  return [...mounts, ...tmpfs.map(parseTmpfs)];
 }
 
 /** Gives each VOLUME of the image an anonymous volume, so that its data outlasts a recreation. */
-export function addImageVolumes({ image, mounts = [] }: ContainerOptions, { Volumes, Labels }: DockerConfig = {}) {
-  const paths = Object.keys(Volumes ?? {}).concat(officialImage(Labels?.[baseImageLabel] ?? image)?.volume ?? []);
-  for (const target of paths.map((path) => absolute(path, '/'))) {
-    if (!mounts.some((each) => isWithin(target, absolute(each.target, '/')))) mounts.push({ type: 'volume', target });
+export function addImageVolumes({ image, mounts = [] }: ContainerOptions, config: DockerConfig = {}): void {
+  const baseImage = officialImage(config.Labels?.[baseImageLabel] ?? image);
+  const paths = Object.keys(config.Volumes ?? {}).concat(baseImage?.volume ?? []);
+  for (const path of paths) {
+    const target = absolute(path, '/');
+    const isCovered = mounts.some((mount) => isWithin(target, absolute(mount.target, '/')));
+    if (!isCovered) mounts.push({ type: 'volume', target });
   }
 }
 
-function networksOf(model: Model, key: string, { network_mode: mode = '', networks = { default: null } }: Service) {
-  if (/^(bridge|host|none)$/.test(mode)) return [{ name: mode }];
-  const links = Object.values(model.services).flatMap(({ links = [] }) => links.map((link) => link.split(':')));
-  const aliases = [key, ...links.flatMap(([target, alias]) => (target === key && alias) || [])];
-  return Object.entries(networks).map(([each, own]) => ({
-    name: model.networks[each]?.name ?? each,
-    aliases: aliases.concat(own?.aliases ?? []),
+/** The names that the project's `links` give to a service. */
+function linkAliases(model: Model, key: string): string[] {
+  const aliases: string[] = [];
+  for (const { links = [] } of Object.values(model.services)) {
+    for (const link of links) {
+      const [target, alias] = link.split(':');
+      if (target === key && alias) aliases.push(alias);
+    }
+  }
+  return aliases;
+}
+
+function networksOf(model: Model, key: string, service: Service) {
+  const { network_mode: mode, networks = { default: null } } = service;
+  if (mode && isPredefined(mode)) return [{ name: mode }];
+
+  const aliases = [key, ...linkAliases(model, key)];
+  return Object.entries(networks).map(([network, attachment]) => ({
+    name: model.networks[network]?.name ?? network,
+    aliases: aliases.concat(attachment?.aliases ?? []),
   }));
 }
 
-/** `number` counts a service's replicas from 1. */
-export function containerOptions({ model, files }: Project, key: string, number: number): ContainerOptions {
+function publishedPorts({ ports = [] }: Service, replica: number): PublishedPort[] {
+  const tcpPorts = ports.filter(({ protocol }) => protocol === 'tcp');
+  return tcpPorts.map(({ target = 0, published = '' }) => {
+    // Each replica takes the next port of a range.
+    const [first = 0, last = first] = published.split('-').map(Number);
+    return { host: Math.min(first + replica - 1, last), container: target };
+  });
+}
+
+function exposedPorts({ expose = [] }: Service): string[] {
+  return expose.map((port) => (port.includes('/') ? port : `${port}/tcp`));
+}
+
+function environmentOf({ environment = {} }: Service): string[] {
+  return Object.entries(environment)
+    .filter(([, value]) => value !== null)
+    .map(([name, value]) => `${name}=${value}`);
+}
+
+/** `replica` counts from 1. The result's JSON goes into the config hash, so the order of its keys matters. */
+export function containerOptions({ model, files }: Project, key: string, replica: number): ContainerOptions {
   const service = model.services[key]!;
-  const { environment = {}, ports = [], expose = [], user = '', hostname = '', tty = false } = service;
-  const [policy, retries = 0] = (service.restart ?? 'no').split(':') as ['no', string?];
-  const own = { project: model.name, service: key, 'container-number': number, 'project.config_files': files };
-  const labels = Object.entries({ ...own, oneoff: 'False' }).map(([name, value]) => [label(name), `${value}`]);
   return {
     image: imageOf(model, key),
-    name: service.container_name ?? `${model.name}-${key}-${number}`,
+    name: service.container_name ?? `${model.name}-${key}-${replica}`,
     entrypoint: service.entrypoint,
     args: service.command ?? [],
-    env: Object.entries(environment).flatMap(([name, value]) => (value === null ? [] : `${name}=${value}`)),
-    labels: { ...service.labels, ...Object.fromEntries(labels) },
-    user,
+    env: environmentOf(service),
+    labels: {
+      ...service.labels,
+      [label('project')]: model.name,
+      [label('service')]: key,
+      [label('container-number')]: String(replica),
+      [label('project.config_files')]: files.join(','),
+      [label('oneoff')]: 'False',
+    },
+    user: service.user ?? '',
     workdir: service.working_dir ?? '',
-    hostname,
-    ports: ports.flatMap(({ target = 0, published = '', protocol }) => {
-      // Replicas share out a range of host ports.
-      const [first = 0, last = first] = published.split('-').map(Number);
-      return protocol === 'tcp' ? { host: Math.min(first + number - 1, last), container: target } : [];
-    }),
-    expose: expose.map((port) => (port.includes('/') ? port : `${port}/tcp`)),
+    hostname: service.hostname ?? '',
+    ports: publishedPorts(service, replica),
+    expose: exposedPorts(service),
     stdin: service.stdin_open ?? false,
-    tty,
+    tty: service.tty ?? false,
     networks: networksOf(model, key, service),
-    restart: { policy, maxRetries: Number(retries) },
-    healthcheck: healthConfig(service.healthcheck),
+    restart: parseRestart(service.restart ?? 'no'),
+    healthcheck: healthConfig(service),
     stopSignal: service.stop_signal ?? '',
     extraHosts: service.extra_hosts ?? [],
-    mounts: [...mountsOf(model, service), ...(service.tmpfs ?? []).map(parseTmpfs)],
+    mounts: mountsOf(model, service),
   };
 }

@@ -5,47 +5,55 @@ import { build as dockerBuild } from '../docker/commands/build.ts';
 import { pullImage } from '../docker/commands/transfer.ts';
 import { absolute } from '../files/path.ts';
 import { imageOf } from './container-options.ts';
+import { runDockerCommand } from './context.ts';
 import type { Model } from './loader/schema.ts';
-import { command, givenFlags, openProject, progress, runDocker } from './project.ts';
+import { progress } from './output.ts';
 
-async function buildService(context: Context, model: Model, key: string, extra: string[] = []): Promise<void> {
-  const { context: folder, dockerfile = '', args, labels, target = '' } = model.services[key]?.build ?? {};
-  if (!folder) return;
-  const each = (flag: string, table = {}) => Object.entries(table).map((pair) => `--${flag}=${pair.join('=')}`);
-  const words = ['-t', imageOf(model, key), '--target', target, ...each('build-arg', args), ...each('label', labels)];
-  if (dockerfile !== 'Dockerfile') words.push('-f', absolute(dockerfile, folder));
-  if (await runDocker(context, dockerBuild, [...words, ...extra, folder])) throw new Error(`failed to build "${key}"`);
-  progress(context, `Image ${imageOf(model, key)}`, 'Built');
+function repeatedFlag(flag: string, table: Record<string, string | null> = {}): string[] {
+  return Object.entries(table).map(([name, value]) => `--${flag}=${name}=${value}`);
 }
 
-async function pullService(context: Context, model: Model, key: string): Promise<void> {
-  if (await pullImage(context, imageOf(model, key), () => {})) throw new Error(`failed to pull the image of "${key}"`);
-  progress(context, `Image ${imageOf(model, key)}`, 'Pulled');
+/** Does nothing for a service without `build`. */
+export async function buildService(
+  context: Context,
+  model: Model,
+  key: string,
+  extraFlags: string[] = [],
+): Promise<void> {
+  const build = model.services[key]?.build;
+  if (!build?.context) return;
+  const { dockerfile = '', target = '' } = build;
+  const image = imageOf(model, key);
+
+  const words = ['-t', image, '--target', target];
+  words.push(...repeatedFlag('build-arg', build.args), ...repeatedFlag('label', build.labels));
+  if (dockerfile !== 'Dockerfile') words.push('-f', absolute(dockerfile, build.context));
+  words.push(...extraFlags, build.context);
+
+  const code = await runDockerCommand(context, dockerBuild, words);
+  if (code !== 0) throw new Error(`failed to build "${key}"`);
+  progress(context, `Image ${image}`, 'Built');
+}
+
+export async function pullService(context: Context, model: Model, key: string): Promise<void> {
+  const image = imageOf(model, key);
+  const code = await pullImage(context, image, () => {});
+  if (code !== 0) throw new Error(`failed to pull the image of "${key}"`);
+  progress(context, `Image ${image}`, 'Pulled');
 }
 
 /** Builds come first, because a service may use the image that another one builds. */
 export async function ensureImages(context: Context, model: Model, keys: string[]): Promise<void> {
-  const isMissing = async (key: string) =>
-    !(await context.daemon.call('findImage', imageOf(model, key), context.podman));
+  async function isMissing(key: string): Promise<boolean> {
+    const image = await context.daemon.call('findImage', imageOf(model, key), context.podman);
+    return !image;
+  }
+
+  const rebuilds = context.flags.bool('build');
   for (const key of keys) {
-    if (context.flags.bool('build') || (await isMissing(key))) await buildService(context, model, key);
+    if (rebuilds || (await isMissing(key))) await buildService(context, model, key);
   }
   for (const key of keys) {
     if (await isMissing(key)) await pullService(context, model, key);
   }
 }
-
-const buildFlags = (dockerBuild.flags ?? []).filter(({ name }) => /^(build-arg|no-cache|pull|push|quiet)$/.test(name));
-
-export const build = command('build [SERVICE...]', 'Build the images of services', buildFlags, async (context) => {
-  const { model, selected } = await openProject(context);
-  const extra = givenFlags(context);
-  for (const key of context.args.length > 0 ? context.args : selected) await buildService(context, model, key, extra);
-});
-
-export const pull = command('pull [SERVICE...]', 'Pull the images that are not built', [], async (context) => {
-  const { model, selected } = await openProject(context);
-  for (const key of context.args.length > 0 ? context.args : selected) {
-    if (!model.services[key]?.build) await pullService(context, model, key);
-  }
-});

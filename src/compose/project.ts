@@ -1,34 +1,33 @@
-// What the subcommands share: the project's files, its containers, and the labels that tie them together.
+// Finds the project that a command line refers to, and its containers.
 
-import { type FlagSpec, Flags } from '../command/flags.ts';
-import type { Context, DockerCommand } from '../docker/client.ts';
+import type { Context } from '../docker/client.ts';
 import type { ContainerRecord } from '../dockerd/api.ts';
 import { decodeText } from '../lib/encoding/text.ts';
-import { loadProject, NoComposeFile, type Problem, type Project } from './loader/load.ts';
+import type { ComposeContext } from './context.ts';
+import { labelOf, replicasOf, serviceOf } from './labels.ts';
+import { loadProject, NoComposeFile, type Project } from './loader/load.ts';
+import { placeText, warn } from './output.ts';
 
-/** `globals` are the flags before the subcommand. */
-export type ComposeContext = Context & { globals: Flags };
-type Action = (context: ComposeContext) => Promise<unknown>;
-
-/** A number that `action` resolves with is the exit code. */
-export function command(use: string, short: string, flags: FlagSpec[], action: Action) {
-  return { use, short, flags, action, passesArguments: use.includes('COMMAND') };
+/** The containers that a command acts on. */
+export interface Group {
+  /** Undefined if there is no Compose file. */
+  project: Project | undefined;
+  containers: ContainerRecord[];
 }
 
-export const label = (name: string): string => `com.docker.compose.${name}`;
-export const labelOf = ({ options }: ContainerRecord, name: string): string => options.labels?.[label(name)] ?? '';
-/** Without the one-off containers of `run`. */
-export const ofService = (containers: ContainerRecord[], key: string): ContainerRecord[] =>
-  containers.filter((each) => labelOf(each, 'service') === key && labelOf(each, 'oneoff') !== 'True');
-
-export const placeText = ({ at }: Problem): string => (at ? `${at.file}:${at.line}: ` : '');
-export const warn = ({ io }: Context, message: string): void => io.stderr(`WARN[0000] ${message}\n`);
-export const progress = ({ io }: Context, subject: string, state: string) => io.stderr(` ${subject}  ${state}\n`);
+export interface FoundGroup extends Group {
+  projectName: string;
+  /** Every container of the project, including orphans and one-off containers. */
+  all: ContainerRecord[];
+}
 
 export function openProject(context: ComposeContext, services = context.args): Promise<Project> {
   const { io, globals } = context;
   return loadProject({
-    read: (path) => io.files.read(path).then((content) => content && decodeText(content).text),
+    async read(path) {
+      const content = await io.files.read(path);
+      return content ? decodeText(content).text : undefined;
+    },
     warn: (problem) => warn(context, placeText(problem) + problem.message),
     cwd: io.cwd,
     environment: { PWD: io.cwd, ...io.environment() },
@@ -40,27 +39,25 @@ export function openProject(context: ComposeContext, services = context.args): P
   });
 }
 
-export async function containersOf({ daemon }: Context, project: string): Promise<ContainerRecord[]> {
-  const own = (await daemon.call('containers')).filter((each) => labelOf(each, 'project') === project);
-  return own.sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
+export async function containersOf({ daemon }: Context, projectName: string): Promise<ContainerRecord[]> {
+  const containers = await daemon.call('containers');
+  return containers
+    .filter((container) => labelOf(container, 'project') === projectName)
+    .sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
 }
 
 /** The containers of the named services, or of all enabled ones. With a project name, no file is needed. */
-export async function findContainers(context: ComposeContext, services = context.args) {
-  const given = context.globals.string('project-name') || context.io.variable('COMPOSE_PROJECT_NAME');
-  const project = await openProject(context, services).catch((error) =>
-    given && error instanceof NoComposeFile ? undefined : Promise.reject(error),
-  );
-  const name = project?.model.name ?? given ?? '';
-  const all = await containersOf(context, name);
-  const keys = services.length > 0 ? services : (project?.selected ?? all.map((each) => labelOf(each, 'service')));
-  return { name, project, all, containers: [...new Set(keys)].sort().flatMap((key) => ofService(all, key)) };
-}
+export async function findContainers(context: ComposeContext, services = context.args): Promise<FoundGroup> {
+  const givenName = context.globals.string('project-name') || context.io.variable('COMPOSE_PROJECT_NAME');
+  const project = await openProject(context, services).catch((error) => {
+    if (givenName && error instanceof NoComposeFile) return undefined;
+    throw error;
+  });
+  const projectName = project?.model.name ?? givenName ?? '';
+  const all = await containersOf(context, projectName);
 
-export const givenFlags = ({ flags }: Context) => flags.given.map((pair) => `--${pair.join('=')}`);
-
-/** Runs a subcommand of docker. */
-export async function runDocker(context: Context, subcommand: DockerCommand, words: string[]): Promise<number> {
-  const flags = new Flags(subcommand.flags ?? []);
-  return (await subcommand.action?.({ ...context, flags, args: flags.parse(words, subcommand).args })) ?? 0;
+  const enabled = project?.selected ?? all.map(serviceOf);
+  const keys = new Set(services.length > 0 ? services : enabled);
+  const containers = [...keys].sort().flatMap((key) => replicasOf(all, key));
+  return { projectName, project, all, containers };
 }

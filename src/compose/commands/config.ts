@@ -1,30 +1,56 @@
-// docker compose config.
+// `docker compose config` prints a project as one Compose file in the long syntax.
 
 import { stringify } from 'yaml';
 import { bool } from '../../command/flags.ts';
-import { resourceKinds, resourcesOf } from '../loader/normalize.ts';
-import { command, openProject } from '../project.ts';
+import type { ComposeCommand } from '../context.ts';
+import type { Project } from '../loader/load.ts';
+import { usedResources } from '../loader/references.ts';
+import { mapValues } from '../loader/rules.ts';
+import { openProject } from '../project.ts';
 
-const pick = <T>(table: Record<string, T>, keys: string[]) =>
-  Object.fromEntries(keys.toSorted().map((key) => [key, table[key]!]));
+/** The entries with these keys, in alphabetical order. */
+function sorted<T>(table: Record<string, T>, keys = Object.keys(table)): Record<string, T> {
+  return Object.fromEntries(keys.toSorted().map((key) => [key, table[key]!]));
+}
 
-/** Compose omits empty fields, except those whose emptiness has a meaning. */
-const isShown = ([key, value]: [string, unknown]) =>
-  /^(command|entrypoint|x-.*)$/.test(key) || (typeof value === 'object' ? Object.keys(value ?? {}).length > 0 : value);
-const shown = (fields: object) => Object.fromEntries(Object.entries(fields).filter(isShown));
+function isEmpty(value: unknown): boolean {
+  if (!value) return true;
+  return typeof value === 'object' && Object.keys(value).length === 0;
+}
 
-const flags = [bool('quiet', 'Only validate', { short: 'q' }), bool('services', 'Print the names of the services')];
+/** Compose omits empty fields, except these, whose emptiness has a meaning. */
+const alwaysShown = /^(command|entrypoint|x-.*)$/;
 
-export const config = command('config [SERVICE...]', 'Print the merged and resolved files', flags, async (context) => {
-  const { model, selected } = await openProject(context);
-  if (context.flags.bool('quiet')) return;
-  if (context.flags.bool('services')) return context.io.stdout(selected.map((key) => `${key}\n`).join(''));
-  const services = pick(model.services, selected);
-  const used = (kind: (typeof resourceKinds)[number]) => selected.flatMap((key) => resourcesOf(services[key]!)[kind]);
-  const result: Record<string, unknown> = { name: model.name, services };
-  for (const kind of resourceKinds) result[kind] = pick(model[kind], used(kind));
-  for (const [key, service] of Object.entries(services)) services[key] = shown(pick(service, Object.keys(service)));
-  const text = stringify(shown({ ...result, ...model, ...result }), { version: '1.1', lineWidth: 0 });
-  // The output is a Compose file again.
-  context.io.stdout(text.replaceAll('$', '$$$$'));
-});
+function withoutEmptyFields(fields: object): object {
+  const shown = Object.entries(fields).filter(([key, value]) => alwaysShown.test(key) || !isEmpty(value));
+  return Object.fromEntries(shown);
+}
+
+/** The selected services, and the resources that they use. */
+function projectYaml({ model, selected }: Project): string {
+  const { name, services, networks, volumes, secrets, ...otherFields } = model;
+  const document = withoutEmptyFields({
+    name,
+    services: mapValues(sorted(services, selected), (service) => withoutEmptyFields(sorted(service))),
+    networks: sorted(networks, usedResources(model, selected, 'networks')),
+    volumes: sorted(volumes, usedResources(model, selected, 'volumes')),
+    secrets: sorted(secrets, usedResources(model, selected, 'secrets')),
+    ...otherFields,
+  });
+  const text = stringify(document, { version: '1.1', lineWidth: 0 });
+  // The output is a Compose file again, in which a dollar sign must be escaped.
+  return text.split('$').join('$$');
+}
+
+export const config: ComposeCommand = {
+  use: 'config [SERVICE...]',
+  short: 'Print the merged and resolved files',
+  flags: [bool('quiet', 'Only validate', { short: 'q' }), bool('services', 'Print the names of the services')],
+  async action(context) {
+    const { io, flags } = context;
+    const project = await openProject(context);
+    if (flags.bool('quiet')) return;
+    if (flags.bool('services')) io.stdout(project.selected.map((key) => `${key}\n`).join(''));
+    else io.stdout(projectYaml(project));
+  },
+};

@@ -3,29 +3,75 @@
 import { bool } from '../../command/flags.ts';
 import { containerRow, stateOf } from '../../docker/commands/containers.ts';
 import { listFlags, printRows } from '../../docker/commands/format.ts';
-import { isActive } from '../../dockerd/api.ts';
+import { type ContainerRecord, isActive } from '../../dockerd/api.ts';
 import { groupBy } from '../../lib/group-by.ts';
-import { command, findContainers, labelOf } from '../project.ts';
+import type { ComposeCommand } from '../context.ts';
+import { isOneOff, labelOf, serviceOf } from '../labels.ts';
+import { findContainers } from '../project.ts';
 
 const flags = [...listFlags, bool('all', 'Also show what is stopped', { short: 'a' })];
 
-export const ps = command('ps [SERVICE...]', 'List containers', flags, async (context) => {
-  const { all, containers } = await findContainers(context);
-  const rows = (context.args.length > 0 ? containers : all)
-    .filter((each) => context.flags.bool('all') || (isActive(each) && labelOf(each, 'oneoff') !== 'True'))
-    .map((each) => ({ ...containerRow(context, each), Name: each.name, Service: labelOf(each, 'service') }));
-  const columns = ['Name', 'Image', 'Command', 'Service', 'RunningFor', 'Status', 'Ports'];
-  const titles = Object.fromEntries([...columns, 'ID', 'State'].map((name) => [name, name.toUpperCase()]));
-  printRows<string>(context, { ...titles, RunningFor: 'CREATED' }, columns, rows);
-});
+const containerHeaders = {
+  Name: 'NAME',
+  Image: 'IMAGE',
+  Command: 'COMMAND',
+  Service: 'SERVICE',
+  RunningFor: 'CREATED',
+  Status: 'STATUS',
+  Ports: 'PORTS',
+  ID: 'ID',
+  State: 'STATE',
+};
 
-export const ls = command('ls', 'List projects', flags, async (context) => {
-  const shown = (await context.daemon.call('containers')).filter((each) => context.flags.bool('all') || isActive(each));
-  const projects = [...groupBy(shown, (each) => labelOf(each, 'project'))].filter(([name]) => name).sort();
-  const rows = projects.map(([Name, members]) => {
-    const Status = [...groupBy(members, stateOf)].map(([state, { length }]) => `${state}(${length})`).join(', ');
-    return { ID: Name, Name, Status, ConfigFiles: labelOf(members[0]!, 'project.config_files') };
-  });
-  const titles = { Name: 'NAME', Status: 'STATUS', ConfigFiles: 'CONFIG FILES' };
-  printRows(context, titles, ['Name', 'Status', 'ConfigFiles'], rows);
-});
+export const ps: ComposeCommand = {
+  use: 'ps [SERVICE...]',
+  short: 'List containers',
+  flags,
+  async action(context) {
+    const { all, containers } = await findContainers(context);
+    let shown = context.args.length > 0 ? containers : all;
+    if (!context.flags.bool('all')) {
+      shown = shown.filter((container) => isActive(container) && !isOneOff(container));
+    }
+
+    const rows = shown.map((container) => ({
+      ...containerRow(context, container),
+      Name: container.name,
+      Service: serviceOf(container),
+    }));
+    printRows(
+      context,
+      containerHeaders,
+      ['Name', 'Image', 'Command', 'Service', 'RunningFor', 'Status', 'Ports'],
+      rows,
+    );
+  },
+};
+
+const projectHeaders = { Name: 'NAME', Status: 'STATUS', ConfigFiles: 'CONFIG FILES' };
+
+function projectRow(name: string, containers: ContainerRecord[]) {
+  const byState = groupBy(containers, stateOf);
+  const counts = [...byState].map(([state, members]) => `${state}(${members.length})`);
+  return {
+    ID: name,
+    Name: name,
+    Status: counts.join(', '),
+    ConfigFiles: labelOf(containers[0]!, 'project.config_files'),
+  };
+}
+
+export const ls: ComposeCommand = {
+  use: 'ls',
+  short: 'List projects',
+  flags,
+  async action(context) {
+    const all = await context.daemon.call('containers');
+    const shown = context.flags.bool('all') ? all : all.filter(isActive);
+    const byProject = groupBy(shown, (container) => labelOf(container, 'project'));
+
+    const names = [...byProject.keys()].filter((name) => name !== '').sort();
+    const rows = names.map((name) => projectRow(name, byProject.get(name)!));
+    printRows(context, projectHeaders, ['Name', 'Status', 'ConfigFiles'], rows);
+  },
+};

@@ -5,18 +5,25 @@ import { array, Flags, helpFlag, text } from '../../command/flags.ts';
 import { DaemonClient, errorText } from '../../docker/client.ts';
 import type { DockerIo } from '../../docker/io.ts';
 import { manualUrl } from '../../lib/manual.ts';
-import { build, pull } from '../images.ts';
-import { command, placeText } from '../project.ts';
+import type { ComposeCommand } from '../context.ts';
+import { placeText } from '../output.ts';
 import { config } from './config.ts';
 import { down, restart, start, stop } from './control.ts';
+import { build, pull } from './images.ts';
 import { ls, ps } from './list.ts';
 import { logs } from './logs.ts';
 import { exec, run } from './run.ts';
 import { up } from './up.ts';
 
-const version = command('version', 'Show the version', [], async ({ io }) =>
-  io.stdout("Docker Compose version v5.5.1 (Drydock's own implementation of a subset)\n"),
-);
+const version: ComposeCommand = {
+  use: 'version',
+  short: 'Show the version',
+  flags: [],
+  async action({ io }) {
+    io.stdout("Docker Compose version v5.5.1 (Drydock's own implementation of a subset)\n");
+  },
+};
+
 const commands = [build, config, down, exec, logs, ls, ps, pull, restart, run, start, stop, up, version];
 const flags = [
   array('file', 'Compose files, each of which overrides those before it', { short: 'f' }),
@@ -50,7 +57,7 @@ async function dispatch(words: string[], io: DockerIo, podman: boolean): Promise
   const wantsVersion = words.length === 1 && (words[0] === '-v' || words[0] === '--version');
   const rest = wantsVersion ? ['version'] : globals.parse(words, { passesArguments: true }).args;
 
-  const call = findCall<Partial<typeof up> & { use: string }>(root, rest);
+  const call = findCall<Partial<ComposeCommand> & { use: string }>(root, rest);
   const { action, use } = call.command;
   if (!action && call.operand) rejectUnsupported(call.operand);
   const { args } = call.parse(rejectUnsupported);
@@ -73,7 +80,7 @@ async function dispatch(words: string[], io: DockerIo, podman: boolean): Promise
       return new DaemonClient(io);
     },
   });
-  return typeof code === 'number' ? code : 0;
+  return code ?? 0;
 }
 
 /** Resolves with the exit code. */

@@ -1,67 +1,122 @@
-// docker compose exec and docker compose run.
+// `docker compose exec` runs a command in a container of a service, and `run` in a new one.
 
 import { bool, int } from '../../command/flags.ts';
 import { assignments, type Context } from '../../docker/client.ts';
 import { exec as dockerExec, run as dockerRun } from '../../docker/commands/run.ts';
 import { createContainer, startAttached, startContainer } from '../../docker/lifecycle.ts';
-import { isActive } from '../../dockerd/api.ts';
+import { type ContainerOptions, type ContainerRecord, isActive } from '../../dockerd/api.ts';
 import { fnv1a64 } from '../../lib/encoding/checksum.ts';
 import { containerOptions } from '../container-options.ts';
+import { type ComposeCommand, type ComposeContext, dockerFlags, forwardedFlags, runDockerCommand } from '../context.ts';
 import { converge, prepare } from '../converge.ts';
-import { startAll, waitForDependencies } from '../lifecycle.ts';
+import { label, labelOf } from '../labels.ts';
+import { startAll } from '../lifecycle.ts';
+import type { Project } from '../loader/load.ts';
 import { splitCommand } from '../loader/short-syntax.ts';
-import { command, findContainers, givenFlags, label, labelOf, openProject, runDocker, warn } from '../project.ts';
-import { startFlags } from './up.ts';
+import { warn } from '../output.ts';
+import { findContainers, openProject } from '../project.ts';
+import { waitForDependencies } from '../wait.ts';
+import { startFlags } from './flags.ts';
 
-const fromDocker = (names: string) => (dockerRun.flags ?? []).filter(({ name }) => names.split(' ').includes(name));
-const processFlags = [...fromDocker('env user workdir interactive tty'), bool('no-tty', 'No TTY', { short: 'T' })];
-const execFlags = [...processFlags, int('index', 'The number of the container, if the service has several')];
-const portsFlag = bool('service-ports', "Publish the service's ports", { short: 'P' });
-const runFlags = [...processFlags, ...startFlags, ...fromDocker('rm name entrypoint'), portsFlag];
+const nameSuffixLength = 12;
 
-/** Unlike in docker, both are on by default. */
-function streams({ flags, io }: Context) {
+const processFlags = [
+  ...dockerFlags(dockerRun, ['env', 'user', 'workdir', 'interactive', 'tty']),
+  bool('no-tty', 'No TTY', { short: 'T' }),
+];
+
+/** Unlike in docker, standard input and the TTY are on by default. */
+function streamOptions({ flags, io }: Context) {
   const stdin = !flags.bool('detach') && Boolean(io.stdin);
-  return { stdin, tty: stdin && !flags.bool('no-tty') && Boolean(io.tty?.prints) };
+  const tty = stdin && !flags.bool('no-tty') && Boolean(io.tty?.prints);
+  return { stdin, tty };
 }
 
-export const exec = command('exec SERVICE COMMAND...', 'Run a command in a container', execFlags, async (context) => {
-  const [key = '', ...words] = context.args;
+/** The replica that --index names, or else the first one that is running. */
+async function runningReplica(context: ComposeContext, key: string): Promise<ContainerRecord> {
   const index = context.flags.int('index');
-  const running = (await findContainers(context, [key])).containers.filter(isActive);
-  const found = running.find((each) => !index || labelOf(each, 'container-number') === String(index));
-  if (!found) throw new Error(`service "${key}" is not running${index ? ` container #${index}` : ''}`);
-  const { stdin, tty } = streams(context);
-  const options = givenFlags(context).filter((word) => /^--(env|user|workdir)=/.test(word));
-  return runDocker(context, dockerExec, [...options, `-i=${stdin}`, `-t=${tty}`, found.status.id, ...words]);
-});
-
-export const run = command('run SERVICE [COMMAND...]', 'Run a one-off container', runFlags, async (context) => {
-  const { flags, io } = context;
-  const [key = '', ...words] = context.args;
-  const project = await openProject(context, [key]);
-  const dependencies = flags.bool('no-deps') ? [] : project.selected.slice(0, -1);
-  await prepare(context, project, [...dependencies, key]);
-  await startAll(context, { project, containers: await converge(context, project, dependencies) });
-  await waitForDependencies(context, project, key);
-
-  const { environment } = project.model.services[key]!;
-  Object.assign(environment!, assignments(flags.list('env'), io.environment()));
-  const options = { ...containerOptions(project, key, 1), ...streams(context), autoRemove: flags.bool('rm') };
-  const suffix = fnv1a64(String(io.clock.now())).toString(16).slice(-12);
-  options.name = flags.string('name') || `${project.model.name}-${key}-run-${suffix}`;
-  options.labels![label('oneoff')] = 'True';
-  options.networks = options.networks!.map(({ name }) => ({ name }));
-  options.restart = { policy: 'no' };
-  const scope = { path: ['--entrypoint'], folder: '', warn: (message: string) => warn(context, message), spend() {} };
-  if (flags.changed('entrypoint')) options.entrypoint = splitCommand(flags.string('entrypoint'), scope);
-  if (flags.changed('entrypoint') || words.length > 0) options.args = words;
-  if (!flags.bool('service-ports')) options.ports = [];
-  for (const name of ['user', 'workdir'] as const) {
-    if (flags.changed(name)) options[name] = flags.string(name);
+  const { containers } = await findContainers(context, [key]);
+  for (const container of containers.filter(isActive)) {
+    if (!index || labelOf(container, 'container-number') === String(index)) return container;
   }
-  const container = await createContainer(context, options);
-  if (!flags.bool('detach')) return startAttached(context, container, options.stdin);
-  await startContainer(context, container);
-  return io.stdout(`${container.status.id}\n`);
-});
+  const replica = index ? ` container #${index}` : '';
+  throw new Error(`service "${key}" is not running${replica}`);
+}
+
+export const exec: ComposeCommand = {
+  use: 'exec SERVICE COMMAND...',
+  short: 'Run a command in a container',
+  passesArguments: true,
+  flags: [...processFlags, int('index', 'The number of the container, if the service has several')],
+  async action(context) {
+    const [key = '', ...command] = context.args;
+    const container = await runningReplica(context, key);
+
+    const { stdin, tty } = streamOptions(context);
+    const options = forwardedFlags(context, ['env', 'user', 'workdir']);
+    options.push(`-i=${stdin}`, `-t=${tty}`);
+    return runDockerCommand(context, dockerExec, [...options, container.status.id, ...command]);
+  },
+};
+
+/** The service's options, as changed by the command line. */
+function oneOffOptions(context: Context, project: Project, key: string, command: string[]): ContainerOptions {
+  const { flags, io } = context;
+  const service = project.model.services[key]!;
+  service.environment = { ...service.environment, ...assignments(flags.list('env'), io.environment()) };
+
+  const defaults = containerOptions(project, key, 1);
+  const suffix = fnv1a64(String(io.clock.now())).toString(16).slice(-nameSuffixLength);
+  const options: ContainerOptions = {
+    ...defaults,
+    ...streamOptions(context),
+    autoRemove: flags.bool('rm'),
+    name: flags.string('name') || `${project.model.name}-${key}-run-${suffix}`,
+    labels: { ...defaults.labels, [label('oneoff')]: 'True' },
+    // Without its aliases, the container receives none of the service's traffic.
+    networks: defaults.networks!.map(({ name }) => ({ name })),
+    restart: { policy: 'no' },
+  };
+
+  if (flags.changed('entrypoint')) {
+    options.entrypoint = splitCommand(flags.string('entrypoint'), {
+      path: ['--entrypoint'],
+      warn: (message) => warn(context, message),
+    });
+  }
+  if (flags.changed('entrypoint') || command.length > 0) options.args = command;
+  if (!flags.bool('service-ports')) options.ports = [];
+  if (flags.changed('user')) options.user = flags.string('user');
+  if (flags.changed('workdir')) options.workdir = flags.string('workdir');
+  return options;
+}
+
+export const run: ComposeCommand = {
+  use: 'run SERVICE [COMMAND...]',
+  short: 'Run a one-off container',
+  passesArguments: true,
+  flags: [
+    ...processFlags,
+    ...startFlags,
+    ...dockerFlags(dockerRun, ['rm', 'name', 'entrypoint']),
+    bool('service-ports', "Publish the service's ports", { short: 'P' }),
+  ],
+  async action(context) {
+    const { flags, io } = context;
+    const [key = '', ...command] = context.args;
+    const project = await openProject(context, [key]);
+
+    const dependencies = flags.bool('no-deps') ? [] : project.selected.filter((other) => other !== key);
+    await prepare(context, project, [...dependencies, key]);
+    const containers = await converge(context, project, dependencies);
+    await startAll(context, { project, containers });
+    await waitForDependencies(context, project, key);
+
+    const options = oneOffOptions(context, project, key, command);
+    const container = await createContainer(context, options);
+    if (!flags.bool('detach')) return startAttached(context, container, Boolean(options.stdin));
+    await startContainer(context, container);
+    io.stdout(`${container.status.id}\n`);
+    return 0;
+  },
+};

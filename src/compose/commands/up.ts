@@ -1,72 +1,100 @@
-// docker compose up.
+// `docker compose up` makes a project's containers match its files, and starts them.
 
 import { array, bool } from '../../command/flags.ts';
 import { type Context, DaemonClient } from '../../docker/client.ts';
 import { type ContainerRecord, isActive } from '../../dockerd/api.ts';
+import { type ComposeCommand, isRequested } from '../context.ts';
 import { converge, prepare } from '../converge.ts';
-import { completion, startAll, stopAll, waitFor } from '../lifecycle.ts';
+import { serviceOf } from '../labels.ts';
+import { startAll, stopAll } from '../lifecycle.ts';
 import type { Project } from '../loader/load.ts';
-import { command, labelOf, openProject } from '../project.ts';
-import { orphansFlag, timeoutFlag } from './control.ts';
-import { logPrinter, shortName } from './logs.ts';
+import { logPrinter, shortName } from '../log-printer.ts';
+import { type Group, openProject } from '../project.ts';
+import { Condition, waitFor } from '../wait.ts';
+import { startFlags, timeoutFlag } from './flags.ts';
 
-export const startFlags = [
-  bool('detach', 'Run in the background', { short: 'd' }),
-  bool('build', 'Build images even if they exist'),
-  bool('no-deps', 'Do not start the services that these depend on'),
-  orphansFlag,
-];
-const upFlags = [
-  ...startFlags,
-  array('scale', 'SERVICE=NUM: the number of containers of a service'),
-  bool('force-recreate', 'Recreate containers even if they have not changed'),
-  bool('wait', 'Run in the background, and wait until the services are running or healthy'),
-  timeoutFlag,
-];
+const scaleOption = /^(?<service>.+)=\d+$/;
 
-function withSignal(context: Context, signal?: AbortSignal): Context {
-  return { ...context, io: { ...context.io, signal }, daemon: new DaemonClient({ ...context.io, signal }) };
-}
-
-/** Starts the containers and prints their logs until all have exited. Ctrl-C stops them. */
-async function runAttached(context: Context, project: Project, containers: ContainerRecord[]): Promise<void> {
-  const { io, args } = context;
-  const attached = containers.filter((each) => args.length === 0 || args.includes(labelOf(each, 'service')));
-  const ended = new AbortController();
-  const printer = logPrinter(withSignal(context, AbortSignal.any([ended.signal, io.signal ?? ended.signal])), attached);
-  const followed: unknown[] = [];
-  const follow = (each: ContainerRecord) =>
-    attached.includes(each) && followed.push(printer.follow(each).catch(() => {}));
-  try {
-    io.stdout(`Attaching to ${attached.map(shortName).sort().join(', ')}\n`);
-    for (const each of attached) await printer.read(each, false, 1, () => {}); // skips earlier lines
-    containers.filter(isActive).forEach(follow);
-    await startAll(context, { project, containers }, follow);
-    await Promise.all(followed);
-  } finally {
-    ended.abort();
-    if (io.signal?.aborted) io.stderr('Gracefully stopping...\n');
-    if (io.signal?.aborted) await stopAll(withSignal(context), { project, containers });
-  }
-}
-
-export const up = command('up [SERVICE...]', 'Create, update and start containers', upFlags, async (context) => {
-  const { flags, args } = context;
-  const project = await openProject(context);
-  const { services } = project.model;
-  const keys = project.selected.filter((key) => !flags.bool('no-deps') || args.length === 0 || args.includes(key));
+function checkScaleFlags({ flags }: Context, project: Project): void {
   for (const value of flags.list('scale')) {
-    if (!project.declared.includes(/^(.+)=\d+$/.exec(value)?.[1] ?? '')) {
+    const { service = '' } = scaleOption.exec(value)?.groups ?? {};
+    if (!project.declared.includes(service)) {
       throw new Error(`invalid --scale option "${value}". Should be SERVICE=NUM, for a service of this project`);
     }
   }
-  if (keys.length === 0) throw new Error('no service selected');
-  await prepare(context, project, keys);
-  const containers = await converge(context, project, keys);
-  if (!flags.bool('detach') && !flags.bool('wait')) return runAttached(context, project, containers);
-  await startAll(context, { project, containers });
-  const isJob = (key: string) => keys.some((each) => services[each]?.depends_on?.[key]?.condition === completion);
-  for (const each of flags.bool('wait') ? containers : []) {
-    await waitFor(context, each, isJob(labelOf(each, 'service')) ? completion : 'ready');
+}
+
+/** A context whose requests `signal` cancels, instead of Ctrl-C. */
+function withSignal(context: Context, signal: AbortSignal | undefined): Context {
+  const io = { ...context.io, signal };
+  return { ...context, io, daemon: new DaemonClient(io) };
+}
+
+/** Starts the containers and prints their logs until all have exited. Ctrl-C stops them. */
+async function runAttached(context: Context, group: Group): Promise<void> {
+  const { io } = context;
+  const attached = group.containers.filter((container) => isRequested(context, serviceOf(container)));
+  const ended = new AbortController();
+  const logSignal = io.signal ? AbortSignal.any([ended.signal, io.signal]) : ended.signal;
+  const printer = logPrinter(withSignal(context, logSignal), attached);
+
+  const followed: Promise<void>[] = [];
+  function follow(container: ContainerRecord): void {
+    if (attached.includes(container)) followed.push(printer.follow(container).catch(() => {}));
   }
-});
+
+  try {
+    const names = attached.map(shortName).sort();
+    io.stdout(`Attaching to ${names.join(', ')}\n`);
+    for (const container of attached) await printer.skipExisting(container);
+    for (const container of attached.filter(isActive)) follow(container);
+    await startAll(context, group, follow);
+    await Promise.all(followed);
+  } finally {
+    ended.abort();
+    if (io.signal?.aborted) {
+      io.stderr('Gracefully stopping...\n');
+      await stopAll(withSignal(context, undefined), group);
+    }
+  }
+}
+
+/** What --wait expects of a service: to complete if one of `started` waits for that, or else to be ready. */
+function expectedCondition({ model }: Project, started: string[], service: string): string {
+  const conditions = started.map((key) => model.services[key]?.depends_on?.[service]?.condition);
+  return conditions.includes(Condition.Completed) ? Condition.Completed : Condition.Ready;
+}
+
+export const up: ComposeCommand = {
+  use: 'up [SERVICE...]',
+  short: 'Create, update and start containers',
+  flags: [
+    ...startFlags,
+    array('scale', 'SERVICE=NUM: the number of containers of a service'),
+    bool('force-recreate', 'Recreate containers even if they have not changed'),
+    bool('wait', 'Run in the background, and wait until the services are running or healthy'),
+    timeoutFlag,
+  ],
+  async action(context) {
+    const { flags } = context;
+    const project = await openProject(context);
+    checkScaleFlags(context, project);
+
+    let keys = project.selected;
+    if (flags.bool('no-deps')) keys = keys.filter((key) => isRequested(context, key));
+    if (keys.length === 0) throw new Error('no service selected');
+
+    await prepare(context, project, keys);
+    const containers = await converge(context, project, keys);
+    if (!flags.bool('detach') && !flags.bool('wait')) {
+      await runAttached(context, { project, containers });
+      return;
+    }
+
+    await startAll(context, { project, containers });
+    if (!flags.bool('wait')) return;
+    for (const container of containers) {
+      await waitFor(context, container, expectedCondition(project, keys, serviceOf(container)));
+    }
+  },
+};

@@ -5,70 +5,150 @@ import { absolute, home } from '../../files/path.ts';
 import { isObject } from '../../lib/is-object.ts';
 
 export type Path = (string | number)[];
-/** `folder` is the project directory. `spend` counts characters towards the limit on its expanded size. */
-type Scope = { path: Path; folder: string; warn(message: string, path: Path): void; spend(size: number): void };
+
+export interface Scope {
+  /** Where the value is in its file. */
+  path: Path;
+  /** The project directory. */
+  folder: string;
+  warn(message: string, path: Path): void;
+  /** Counts characters towards the limit on the project's expanded size. */
+  countSize(characters: number): void;
+}
+
 export type Rule<T = unknown> = (value: unknown, scope: Scope) => T;
 
 /** An error in the value at `path`. */
-export const errorAt = (path: Path, message: string): Error => Object.assign(new Error(message), { path });
-
-export function fail({ path }: Scope, problem: string): never {
-  throw errorAt(path, `${path.join('.') || 'the top level'} ${problem}`);
+export function errorAt(path: Path, message: string): Error {
+  return Object.assign(new Error(message), { path });
 }
 
-export const mapValues = <T, U>(table: Record<string, T>, convert: (value: T, key: string) => U): Record<string, U> =>
-  Object.fromEntries(Object.entries(table).map(([key, value]) => [key, convert(value, key)]));
-
-const below = (scope: Scope, step: string | number): Scope => ({ ...scope, path: [...scope.path, step] });
-
-export const text: Rule<string> = (value, at) =>
-  typeof value === 'object' ? fail(at, 'must be a string') : `${value}`;
-
-export function matching<T = string>(pattern: RegExp, expected: string, convert = (value: string) => value as T) {
-  return (value: unknown, at: Scope): NoInfer<T> =>
-    pattern.test(text(value, at)) ? convert(`${value}`) : fail(at, `must be ${expected}`);
+export function fail({ path }: Pick<Scope, 'path'>, problem: string): never {
+  const subject = path.join('.') || 'the top level';
+  throw errorAt(path, `${subject} ${problem}`);
 }
 
-export const number = matching(/^\d+$/, 'a whole number', Number);
-export const flag = matching(/^(true|false|yes|no|on|off)$/i, 'a boolean', (value) => /^(t|y|on)/i.test(value));
-export const hostPath: Rule<string> = (value, at) => absolute(text(value, at).replace(/^~(?=\/|$)/, home), at.folder);
-export const duration: Rule<string> = (value, at) =>
-  formatDuration(parseDuration(text(value, at)) ?? fail(at, 'must be a duration, such as 30s or 1m30s'));
+export function mapValues<T, U>(table: Record<string, T>, convert: (value: T, key: string) => U): Record<string, U> {
+  const entries = Object.entries(table).map(([key, value]) => [key, convert(value, key)]);
+  return Object.fromEntries(entries);
+}
 
-/** Any other value is valid, but has no effect. */
-export function limitedTo(supported: RegExp): Rule<string> {
-  return (value, at) => {
-    if (!supported.test(text(value, at))) at.warn(`${at.path.join('.')}: "${value}" is not supported here`, at.path);
-    return `${value}`;
+function childScope(scope: Scope, step: string | number): Scope {
+  return { ...scope, path: [...scope.path, step] };
+}
+
+export const text: Rule<string> = (value, scope) => {
+  if (typeof value === 'object') fail(scope, 'must be a string');
+  return String(value);
+};
+
+export function matching(pattern: RegExp, expected: string): Rule<string> {
+  return (value, scope) => {
+    const given = text(value, scope);
+    if (!pattern.test(given)) fail(scope, `must be ${expected}`);
+    return given;
   };
 }
 
-/** A rule may expand an item to several. */
+export function oneOf<const T extends string>(choices: T[], expected: string): Rule<T> {
+  return (value, scope) => {
+    const given = text(value, scope);
+    const choice = choices.find((each) => each === given);
+    if (choice === undefined) fail(scope, `must be ${expected}`);
+    return choice;
+  };
+}
+
+export const number: Rule<number> = (value, scope) => {
+  if (!/^\d+$/.test(text(value, scope))) fail(scope, 'must be a whole number');
+  return Number(String(value));
+};
+
+export const flag: Rule<boolean> = (value, scope) => {
+  const word = text(value, scope).toLowerCase();
+  if (['true', 'yes', 'on'].includes(word)) return true;
+  if (['false', 'no', 'off'].includes(word)) return false;
+  return fail(scope, 'must be a boolean');
+};
+
+const leadingTilde = /^~(?=\/|$)/;
+
+export const hostPath: Rule<string> = (value, scope) => {
+  const path = text(value, scope).replace(leadingTilde, home);
+  return absolute(path, scope.folder);
+};
+
+export const duration: Rule<string> = (value, scope) => {
+  const milliseconds = parseDuration(text(value, scope));
+  if (milliseconds === undefined) fail(scope, 'must be a duration, such as 30s or 1m30s');
+  return formatDuration(milliseconds);
+};
+
+/** Any other value is valid, but has no effect and causes a warning. */
+export function limitedTo(...supported: string[]): Rule<string> {
+  return (value, scope) => {
+    const given = text(value, scope);
+    if (!supported.includes(given)) {
+      scope.warn(`${scope.path.join('.')}: "${given}" is not supported here`, scope.path);
+    }
+    return given;
+  };
+}
+
+export function nullable<T>(rule: Rule<T>): Rule<T | null> {
+  return (value, scope) => (value === null ? null : rule(value, scope));
+}
+
+/** The rule may expand an item to several. */
 export function list<T>(rule: Rule<T | T[]>): Rule<T[]> {
-  return (value, at) =>
-    Array.isArray(value) ? value.flatMap((item, index) => rule(item, below(at, index))) : fail(at, 'must be a list');
-}
-
-/** With `entry`, it may also be written as a list of strings. */
-export function table<T>(rule: Rule<T>, entry?: (item: string) => [string, unknown]): Rule<Record<string, T>> {
-  return (given, at) => {
-    const value = entry && Array.isArray(given) ? Object.fromEntries(list(text)(given, at).map(entry)) : given;
-    if (!isObject(value)) fail(at, 'must be a mapping');
-    return mapValues(value, (item, key) => rule(item, below(at, key)));
+  return (value, scope) => {
+    if (!Array.isArray(value)) fail(scope, 'must be a list');
+    return value.flatMap((item, index) => rule(item, childScope(scope, index)));
   };
 }
 
-/** Other keys are kept, with a warning. `short` expands the short syntax. */
-export function fields<Rules extends Record<string, Rule>>(rules: Rules, short?: (value: string, at: Scope) => object) {
-  const check = table((value, at) => {
-    const key = String(at.path.at(-1));
-    if (Object.hasOwn(rules, key)) return rules[key]!(value, at);
-    if (!key.startsWith('x-')) {
-      at.warn(`${at.path.join('.')} is unknown or not supported here, and is ignored`, at.path);
+export const texts = list(text);
+
+/** A list, or a single item that stands for a list of one. */
+export function oneOrList<T>(rule: Rule<T>): Rule<T[]> {
+  const checkList = list(rule);
+  return (value, scope) => checkList(Array.isArray(value) ? value : [value], scope);
+}
+
+/** A mapping with any keys. With `parseEntry`, it may also be written as a list of strings. */
+export function table<T>(rule: Rule<T>, parseEntry?: (item: string) => [string, unknown]): Rule<Record<string, T>> {
+  return (value, scope) => {
+    let mapping = value;
+    if (parseEntry && Array.isArray(value)) {
+      mapping = Object.fromEntries(texts(value, scope).map(parseEntry));
+    }
+    if (!isObject(mapping)) fail(scope, 'must be a mapping');
+    return mapValues(mapping, (item, key) => rule(item, childScope(scope, key)));
+  };
+}
+
+type Checked<Rules extends Record<string, Rule>> = { [Key in keyof Rules]?: ReturnType<Rules[Key]> };
+
+/** A mapping with a rule for each key. Other keys are kept, with a warning. */
+export function fields<Rules extends Record<string, Rule>>(
+  rules: Rules,
+  expandShortSyntax?: (value: string, scope: Scope) => object,
+): Rule<Checked<Rules>> {
+  const checkMapping = table((value, scope) => {
+    const { path } = scope;
+    const key = String(path.at(-1));
+    if (Object.hasOwn(rules, key)) return rules[key]!(value, scope);
+
+    const isExtension = key.startsWith('x-');
+    if (!isExtension) {
+      scope.warn(`${path.join('.')} is unknown or not supported here, and is ignored`, path);
     }
     return value;
   });
-  type Checked = { [Key in keyof Rules]?: ReturnType<Rules[Key]> };
-  return (value: unknown, at: Scope) =>
-    check(short && typeof value === 'string' ? short(value, at) : value, at) as Checked;
+
+  return (value, scope) => {
+    const isShort = expandShortSyntax !== undefined && typeof value === 'string';
+    const mapping = isShort ? expandShortSyntax(value, scope) : value;
+    return checkMapping(mapping, scope) as Checked<Rules>;
+  };
 }

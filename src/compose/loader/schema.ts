@@ -2,65 +2,155 @@
 
 import { cleanPath } from '../../files/path.ts';
 import { isObject } from '../../lib/is-object.ts';
-import * as r from './rules.ts';
+import {
+  duration,
+  fail,
+  fields,
+  flag,
+  hostPath,
+  limitedTo,
+  list,
+  matching,
+  nullable,
+  number,
+  oneOf,
+  oneOrList,
+  type Rule,
+  table,
+  text,
+  texts,
+} from './rules.ts';
 import { parseMount, parsePorts, splitCommand } from './short-syntax.ts';
 
-const { duration, fields, flag, hostPath, limitedTo, list, matching, number, table, text } = r;
-const texts = list(text);
-const pair = (item: string) => [item.split('=')[0], /=(.*)/s.exec(item)?.[1] ?? null] as [string, string | null];
-const variables = table((value, at) => (value === null ? null : text(value, at)), pair);
-const labels = table((value, at) => text(value ?? '', at), pair);
-const hostLines = (value: unknown) => (isObject(value) ? Object.entries(value).map((each) => each.join('=')) : value);
-const command: r.Rule<string[] | undefined> = (value, at) =>
-  value === null ? undefined : (Array.isArray(value) ? texts : splitCommand)(value, at);
+/** NAME=VALUE, or a bare NAME, whose value is null. */
+function parseAssignment(item: string): [string, string | null] {
+  const equals = item.indexOf('=');
+  if (equals === -1) return [item, null];
+  return [item.slice(0, equals), item.slice(equals + 1)];
+}
 
-const port = fields({ mode: text, host_ip: text, target: number, published: text, protocol: limitedTo(/^tcp$/) });
-const ports = list((value, at) => {
-  const items = isObject(value) ? [{ protocol: 'tcp', ...value }] : parsePorts(text(value, at), at.path);
-  at.spend(items.length * 50);
-  return items.map((item) => port({ mode: 'ingress', target: '', ...item }, at));
+const variables = table(nullable(text), parseAssignment);
+const labels = table((value, scope) => text(value ?? '', scope), parseAssignment);
+
+const command: Rule<string[] | undefined> = (value, scope) => {
+  if (value === null) return undefined;
+  if (Array.isArray(value)) return texts(value, scope);
+  return splitCommand(text(value, scope), scope);
+};
+
+const buildContext: Rule<string> = (value, scope) => {
+  const isRemote = /^(\w+:\/\/|git@)/.test(String(value));
+  return isRemote ? String(value) : hostPath(value, scope);
+};
+
+const build = fields(
+  {
+    context: buildContext,
+    dockerfile: text,
+    args: variables,
+    labels,
+    target: text,
+  },
+  (context) => ({ context }),
+);
+
+/** What each port adds to the expanded size of the project. */
+const portSize = 50;
+
+const port = fields({
+  mode: text,
+  host_ip: text,
+  target: number,
+  published: text,
+  protocol: limitedTo('tcp'),
 });
 
-const type = matching<'bind' | 'volume' | 'tmpfs'>(/^(bind|volume|tmpfs)$/, 'bind, volume or tmpfs');
-const details = { bind: fields({ create_host_path: flag, selinux: text }), volume: fields({ nocopy: flag }) };
-const mount = fields({ type, source: text, target: text, read_only: flag, ...details }, parseMount);
-const mounts = list((value, at) => {
-  const { type, target, ...rest } = mount(value, at);
-  if (!type || !target) return r.fail(at, 'needs a type and a target, or SOURCE:TARGET');
-  if (type === 'bind') rest.source = hostPath(rest.source ?? null, at);
+const ports = list((value, scope) => {
+  const items = isObject(value) ? [{ protocol: 'tcp', ...value }] : parsePorts(text(value, scope), scope.path);
+  scope.countSize(items.length * portSize);
+  // The empty default makes a missing target an error.
+  return items.map((item) => port({ mode: 'ingress', target: '', ...item }, scope));
+});
+
+const mountType = oneOf(['bind', 'volume', 'tmpfs'], 'bind, volume or tmpfs');
+
+const mount = fields(
+  {
+    type: mountType,
+    source: text,
+    target: text,
+    read_only: flag,
+    bind: fields({ create_host_path: flag, selinux: text }),
+    volume: fields({ nocopy: flag }),
+  },
+  parseMount,
+);
+
+const mounts = list((value, scope) => {
+  const { type, target, ...rest } = mount(value, scope);
+  if (!type || !target) fail(scope, 'needs a type and a target, or SOURCE:TARGET');
+  if (type === 'bind') rest.source = hostPath(rest.source ?? null, scope);
   return { type, ...rest, target: cleanPath(target) };
 });
 
-const conditions = ['service_started', 'service_healthy', 'service_completed_successfully'];
-const condition = matching(new RegExp(`^(${conditions.join('|')})$`), `one of '${conditions.join("', '")}'`);
-const test: r.Rule<string[]> = (value, at) => {
-  const words = typeof value === 'string' ? ['CMD-SHELL', value] : texts(value, at);
-  return /^(CMD|CMD-SHELL|NONE|)$/.test(words[0] ?? '') ? words : r.fail(at, 'must start with CMD, CMD-SHELL or NONE');
+/** Accepts a mapping, or a list of NAME:IP or NAME=IP. Returns the last form. */
+const extraHosts: Rule<string[]> = (value, scope) => {
+  const lines = isObject(value) ? Object.entries(value).map((entry) => entry.join('=')) : value;
+  return texts(lines, scope).map((line) => line.replace(/[:=]/, '='));
 };
-const times = { interval: duration, timeout: duration, start_period: duration, start_interval: duration };
-const context: r.Rule<string> = (value, at) => (/^(\w+:\/\/|git@)/.test(`${value}`) ? `${value}` : hostPath(value, at));
-const envFiles = list(fields({ path: hostPath, required: flag }, (path) => ({ path })));
-const network = fields({ aliases: texts });
+
+const conditions = ['service_started', 'service_healthy', 'service_completed_successfully'];
+const quotedConditions = conditions.map((condition) => `'${condition}'`).join(', ');
+
+const dependency = fields({
+  condition: oneOf(conditions, `one of ${quotedConditions}`),
+  required: flag,
+});
+
+const healthTest: Rule<string[]> = (value, scope) => {
+  if (typeof value === 'string') return ['CMD-SHELL', value];
+  const words = texts(value, scope);
+  const [form] = words;
+  if (form && !['CMD', 'CMD-SHELL', 'NONE'].includes(form)) {
+    fail(scope, 'must start with CMD, CMD-SHELL or NONE');
+  }
+  return words;
+};
+
+const healthcheck = fields({
+  test: healthTest,
+  interval: duration,
+  timeout: duration,
+  start_period: duration,
+  start_interval: duration,
+  retries: number,
+  disable: flag,
+});
+
+const restartPolicy = /^(no|always|unless-stopped|on-failure(:\d+)?)$/;
+const envFile = fields({ path: hostPath, required: flag }, (path) => ({ path }));
+const secretMount = fields({ source: text, target: text }, (source) => ({ source }));
+const networkAttachment = fields({ aliases: texts });
 
 const service = fields({
   image: text,
-  build: fields({ context, dockerfile: text, args: variables, labels, target: text }, (context) => ({ context })),
+  build,
   command,
   entrypoint: command,
   environment: variables,
-  env_file: (value, at) => envFiles([value].flat(), at),
+  env_file: oneOrList(envFile),
   ports,
   expose: texts,
   volumes: mounts,
-  tmpfs: (value, at) => texts([value].flat(), at),
-  secrets: list(fields({ source: text, target: text }, (source) => ({ source }))),
-  networks: table((value, at) => (value === null ? null : network(value, at)), pair),
-  network_mode: limitedTo(/^(bridge|host|none)$/),
+  tmpfs: oneOrList(text),
+  secrets: list(secretMount),
+  networks: table(nullable(networkAttachment), parseAssignment),
+  network_mode: limitedTo('bridge', 'host', 'none'),
   links: texts,
-  extra_hosts: (value, at) => texts(hostLines(value), at).map((line) => line.replace(/[:=]/, '=')),
-  depends_on: table(fields({ condition, required: flag }), (name) => [name, { condition: conditions[0] }]),
-  healthcheck: fields({ test, ...times, retries: number, disable: flag }),
-  restart: matching(/^(no|always|unless-stopped|on-failure(:\d+)?)$/, 'no, always, unless-stopped or on-failure'),
+  extra_hosts: extraHosts,
+  depends_on: table(dependency, (name) => [name, { condition: 'service_started' }]),
+  healthcheck,
+  restart: matching(restartPolicy, 'no, always, unless-stopped or on-failure'),
   profiles: texts,
   deploy: fields({ replicas: number }),
   container_name: text,
@@ -74,15 +164,29 @@ const service = fields({
   stop_grace_period: duration,
 });
 
-const resource = fields({ name: text, external: flag, labels, driver: limitedTo(/^(bridge|local)$/), file: hostPath });
-/** `external: {name: NAME}` is the older way to write `name`. */
-const resources = table((value, at) => {
-  const older = isObject(value) && isObject(value['external']) && { ...value, ...value['external'], external: true };
-  return resource(older || (value ?? {}), at);
+/** A top-level network, volume or secret. */
+const resource = fields({
+  name: text,
+  external: flag,
+  labels,
+  driver: limitedTo('bridge', 'local'),
+  file: hostPath,
 });
 
+const resources = table((value, scope) => {
+  // `external: {name: NAME}` is the older way to write `name`.
+  if (isObject(value) && isObject(value['external'])) {
+    return resource({ ...value, ...value['external'], external: true }, scope);
+  }
+  return resource(value ?? {}, scope);
+});
+
+const obsoleteVersion: Rule<void> = (_, scope) => {
+  scope.warn('the attribute `version` is obsolete, it will be ignored', scope.path);
+};
+
 export const composeFile = fields({
-  version: (_, { warn, path }) => warn('the attribute `version` is obsolete, it will be ignored', path),
+  version: obsoleteVersion,
   name: text,
   services: table(service),
   networks: resources,

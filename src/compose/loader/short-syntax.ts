@@ -1,44 +1,85 @@
-// The strings that stand for ports, mounts and commands.
+// Parses the strings that stand for ports, mounts and commands.
 
-import { errorAt, fail, type Path, type Rule, text } from './rules.ts';
+import { errorAt, fail, type Path, type Scope } from './rules.ts';
 
+const maxPort = 65535;
+const portRange = /^\d+(-\d+)?$/;
 /** [[IP:][HOST[-HOST]]:]CONTAINER[-CONTAINER][/PROTOCOL] */
+const portMapping = /^(?:(?:\[?(?<ip>.*?)\]?:)?(?<host>[^:]*):)?(?<container>[^:/]*)(?:\/(?<protocol>.*))?$/;
+
+function expandRange(range: string, role: string, path: Path): number[] {
+  const [first = 0, last = first] = range.split('-').map(Number);
+  if (!portRange.test(range) || first > last || last > maxPort) {
+    throw errorAt(path, `invalid ${role}: ${range}`);
+  }
+  return Array.from({ length: last - first + 1 }, (_, index) => first + index);
+}
+
+/** Returns one item for each container port. */
 export function parsePorts(value: string, path: Path): object[] {
-  const [, ip, host, container = '', protocol] =
-    /^(?:(?:\[?(.*?)\]?:)?([^:]*):)?([^:/]*)(?:\/(.*))?$/.exec(value) ?? [];
-  const range = (ports: string, role: string) => {
-    const [first = 0, last = first] = ports.split('-').map(Number);
-    if (!/^\d+(-\d+)?$/.test(ports) || first > last || last > 65535) throw errorAt(path, `invalid ${role}: ${ports}`);
-    return Array.from({ length: last - first + 1 }, (_, index) => first + index);
-  };
-  const [targets, hosts] = [range(container, 'containerPort'), host && range(host, 'hostPort')];
-  if (hosts && targets.length > 1 && hosts.length !== targets.length) {
+  const { ip, host, container = '', protocol = 'tcp' } = portMapping.exec(value)?.groups ?? {};
+  const targets = expandRange(container, 'containerPort', path);
+  const hostPorts = host ? expandRange(host, 'hostPort', path) : [];
+  const isRange = targets.length > 1;
+  if (host && isRange && hostPorts.length !== targets.length) {
     throw errorAt(path, `invalid ranges specified for container and host Ports: ${container} and ${host}`);
   }
+
   return targets.map((target, index) => {
-    const published = hosts && { published: targets.length > 1 ? hosts[index] : host };
-    return { ...(ip && { host_ip: ip }), target, ...published, protocol: protocol?.toLowerCase() ?? 'tcp' };
+    const port: Record<string, unknown> = { target };
+    if (ip) port['host_ip'] = ip;
+    if (host) port['published'] = isRange ? hostPorts[index] : host;
+    port['protocol'] = protocol.toLowerCase();
+    return port;
   });
 }
 
 /** [SOURCE:]TARGET[:OPTIONS] */
-export function parseMount(value: string, { path }: { path: Path }): object {
-  if (value.split(':').includes('')) throw errorAt(path, `invalid spec: ${value}: empty section between colons`);
-  const [source = '', target, options = ''] = value.split(':');
-  if (target === undefined) return { type: 'volume', target: source, volume: {} };
-  const type = /^[./~]/.test(source) ? 'bind' : 'volume';
-  const [selinux] = (type === 'bind' && /\bz\b/i.exec(options)) || [];
-  const details = { ...(selinux && { selinux }), ...(/\bnocopy\b/.test(options) && { nocopy: true }) };
-  return { type, source, target, ...(/\bro\b/.test(options) && { read_only: true }), [type]: details };
+export function parseMount(value: string, { path }: Scope): object {
+  const parts = value.split(':');
+  if (parts.includes('')) throw errorAt(path, `invalid spec: ${value}: empty section between colons`);
+  if (parts.length === 1) return { type: 'volume', target: value, volume: {} };
+
+  const [source = '', target, optionText = ''] = parts;
+  const options = optionText.split(/\W/);
+  const isHostPath = /^[./~]/.test(source);
+  const type = isHostPath ? 'bind' : 'volume';
+
+  const details: { selinux?: string; nocopy?: boolean } = {};
+  const selinux = options.find((option) => option === 'z' || option === 'Z');
+  if (type === 'bind' && selinux) details.selinux = selinux;
+  if (options.includes('nocopy')) details.nocopy = true;
+
+  const access = options.includes('ro') ? { read_only: true } : {};
+  return { type, source, target, ...access, [type]: details };
+}
+
+/** An escaped character, a string in double quotes, or one in single quotes. */
+const quotedPart = /\\.|"(?:[^"\\]|\\.)*"|'[^']*'/gs;
+const plainCharacter = /[^\s"'\\;&|<>]/;
+/** A word, or else a single character: an operator or a quote that is not closed. */
+const commandToken = new RegExp(`(?:${plainCharacter.source}|${quotedPart.source})+|\\S`, 'gs');
+
+const isUnclosedQuote = (token: string) => /^["'\\]$/.test(token);
+const isShellOperator = (token: string) => /^[;&|<>]$/.test(token);
+
+function unquote(word: string): string {
+  return word.replace(quotedPart, (part) => {
+    if (part.startsWith('\\')) return part.slice(1);
+    const content = part.slice(1, -1);
+    return part.startsWith('"') ? content.replace(/\\(.)/gs, '$1') : content;
+  });
 }
 
 /** No shell runs a command, and Compose drops everything from its first operator on. */
-export const splitCommand: Rule<string[]> = (value, at) => {
-  const words: string[] = text(value, at).match(/(?:[^\s"'\\;&|<>]|\\.|"(?:[^"\\]|\\.)*"|'[^']*')+|\S/gs) ?? [];
-  if (words.some((word) => /^["'\\]$/.test(word))) fail(at, 'has an unclosed quote: invalid command line string');
-  const [operator] = words.splice([...words, ';'].findIndex((word) => /^[;&|<>]$/.test(word)));
-  if (operator) at.warn(`${at.path.join('.')} ends at "${operator}", as no shell runs it. Use sh -c "..."`, at.path);
-  const unquote = (_: string, char?: string, double?: string, single = '') =>
-    char ?? double?.replace(/\\(.)/gs, '$1') ?? single;
-  return words.map((word) => word.replace(/\\(.)|"((?:[^"\\]|\\.)*)"|'([^']*)'/gs, unquote));
-};
+export function splitCommand(line: string, scope: Pick<Scope, 'path' | 'warn'>): string[] {
+  const tokens = line.match(commandToken) ?? [];
+  if (tokens.some(isUnclosedQuote)) fail(scope, 'has an unclosed quote: invalid command line string');
+
+  const end = tokens.findIndex(isShellOperator);
+  if (end === -1) return tokens.map(unquote);
+
+  const field = scope.path.join('.');
+  scope.warn(`${field} ends at "${tokens[end]}", as no shell runs it. Use sh -c "..."`, scope.path);
+  return tokens.slice(0, end).map(unquote);
+}

@@ -1,0 +1,72 @@
+// Follows and checks the references from a service to other services, networks, volumes and secrets.
+
+import { errorAt } from './rules.ts';
+import type { Model, Service } from './schema.ts';
+
+export const resourceKinds = ['networks', 'volumes', 'secrets'] as const;
+type ResourceKind = (typeof resourceKinds)[number];
+
+export const singular = { networks: 'network', volumes: 'volume', secrets: 'secret' };
+
+/** The keys of the top-level resources that a service uses. */
+function resourcesOf({ networks = {}, volumes = [], secrets = [] }: Service) {
+  const namedVolumes = volumes.filter(({ type, source }) => type === 'volume' && source);
+  return {
+    networks: Object.keys(networks),
+    volumes: namedVolumes.map(({ source = '' }) => source),
+    secrets: secrets.map(({ source = '' }) => source),
+  };
+}
+
+/** The keys of the resources of one kind that any of these services uses. */
+export function usedResources(model: Model, services: string[], kind: ResourceKind): string[] {
+  const keys = services.flatMap((service) => resourcesOf(model.services[service]!)[kind]);
+  return [...new Set(keys)];
+}
+
+function invalidService(name: string, problem: string, ...path: string[]): Error {
+  const message = `service "${name}" ${problem}: invalid compose project`;
+  return errorAt(['services', name, ...path], message);
+}
+
+/** The named services and what they depend on, dependencies first. */
+export function withDependencies(services: Model['services'], names = Object.keys(services)): string[] {
+  const ordered = new Set<string>();
+
+  /** `chain` lists the dependents that led to this service. */
+  function visit(name: string, chain: string[]): void {
+    if (chain.includes(name)) {
+      const cycle = [...chain.slice(chain.indexOf(name)), name].join(' -> ');
+      throw errorAt(['services', name, 'depends_on'], `dependency cycle detected: ${cycle}`);
+    }
+    if (ordered.has(name)) return;
+
+    for (const [dependency, { required }] of Object.entries(services[name]?.depends_on ?? {})) {
+      if (Object.hasOwn(services, dependency)) {
+        visit(dependency, [...chain, name]);
+      } else if (required) {
+        throw invalidService(name, `depends on undefined service "${dependency}"`, 'depends_on');
+      }
+    }
+    ordered.add(name);
+  }
+
+  for (const name of names) visit(name, []);
+  return [...ordered];
+}
+
+export function checkReferences(model: Model): void {
+  // Throws for a cycle or a missing dependency.
+  withDependencies(model.services);
+
+  for (const [name, service] of Object.entries(model.services)) {
+    if (!service.image && !service.build) {
+      throw invalidService(name, 'has neither an image nor a build context specified');
+    }
+    for (const kind of resourceKinds) {
+      const missing = resourcesOf(service)[kind].find((key) => !Object.hasOwn(model[kind], key));
+      if (missing === undefined) continue;
+      throw invalidService(name, `refers to undefined ${singular[kind]} ${missing}`, kind);
+    }
+  }
+}
