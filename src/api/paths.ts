@@ -27,16 +27,19 @@ export function pathSegment(value: unknown, what = 'resource name'): string {
 
 /** A template tag for the path of a fixed resource. Each value goes through `pathSegment`. */
 export function apiPath(literals: TemplateStringsArray, ...values: (string | number | undefined)[]): string {
-  return literals.reduce(
-    (path, literal, i) =>
-      path + pathSegment(values[i - 1], path.endsWith('/namespaces/') ? 'namespace' : undefined) + literal,
-  );
+  let path = literals[0] ?? '';
+  for (let i = 1; i < literals.length; i++) {
+    const what = path.endsWith('/namespaces/') ? 'namespace' : 'resource name';
+    path += pathSegment(values[i - 1], what) + literals[i];
+  }
+  return path;
 }
 
 /** Without a namespace, the collection spans all namespaces. */
 export function collectionPath({ group, version, plural, namespaced }: PathResource, namespace?: string): string {
   const root = group === '' ? `/api/${version}` : `/apis/${group}/${version}`;
-  return `${root}${namespaced && namespace ? apiPath`/namespaces/${namespace}` : ''}/${plural}`;
+  const scope = namespaced && namespace ? apiPath`/namespaces/${namespace}` : '';
+  return `${root}${scope}/${plural}`;
 }
 
 /** Throws unless the arguments identify one object. */

@@ -22,46 +22,60 @@ const suffixError = "unable to parse quantity's suffix";
 
 const decimalSuffixes = ['n', 'u', 'm', '', 'k', 'M', 'G', 'T', 'P', 'E'];
 const binarySuffixes = ['', 'Ki', 'Mi', 'Gi', 'Ti', 'Pi', 'Ei'];
-const one = 1_000_000_000n;
-const max = ((1n << 63n) - 1n) * one;
-const quantityPattern = /^([+-]?)([0-9]*)(?:\.([0-9]*))?([eEinumkKMGTP]*[-+]?[0-9]*)$/;
+const nanosPerUnit = 1_000_000_000n;
+const maxNanos = ((1n << 63n) - 1n) * nanosPerUnit;
+const nanosPerMilli = 1_000_000n;
+const quantityPattern =
+  /^(?<sign>[+-]?)(?<whole>[0-9]*)(?:\.(?<fraction>[0-9]*))?(?<suffix>[eEinumkKMGTP]*[-+]?[0-9]*)$/;
+const exponentSuffix = /^[eE][-+]?[0-9]+$/;
+/** The suffixes of canonical quantities that can be finer than a thousandth. */
+const fineSuffix = /([un]|e-\d+)$/;
+
+/** The power of ten of an index into `decimalSuffixes`. */
+const exponentAt = (index: number) => index * 3 - 9;
+
+/** A suffix scales the number by `multiplier` * 10^`exponent`. */
+interface Scale {
+  format: QuantityFormat;
+  multiplier: bigint;
+  exponent: number;
+}
+
+function parseSuffix(suffix: string): Scale {
+  const decimalIndex = decimalSuffixes.indexOf(suffix);
+  if (decimalIndex >= 0) return { format: 'DecimalSI', multiplier: 1n, exponent: exponentAt(decimalIndex) };
+  const binaryIndex = binarySuffixes.indexOf(suffix);
+  if (binaryIndex >= 0) return { format: 'BinarySI', multiplier: 1024n ** BigInt(binaryIndex), exponent: 0 };
+  const exponent = Number(suffix.slice(1));
+  if (!exponentSuffix.test(suffix) || Math.abs(exponent) > 2 ** 31) throw new QuantityError(suffixError);
+  return { format: 'DecimalExponent', multiplier: 1n, exponent };
+}
+
+function toNanos(whole: string, fraction: string, { multiplier, exponent }: Scale): bigint {
+  const digits = (whole + fraction).replace(/^0+/, '');
+  if (digits === '') return 0n;
+  const power = exponent - fraction.length + 9;
+  // Values far beyond the cap or below a billionth return early, to keep the arithmetic small.
+  const magnitude = digits.length + power;
+  if (magnitude > 60) return maxNanos;
+  if (magnitude < -40) return 1n;
+  const amount = BigInt(digits) * multiplier;
+  if (power >= 0) return amount * 10n ** BigInt(power);
+  return divideAwayFromZero(amount, 10n ** BigInt(-power));
+}
 
 /** Throws a QuantityError with upstream's text. */
 export const parseQuantity = memoize((text): Quantity => {
-  const match = quantityPattern.exec(text);
-  if (!match || text === '') throw new QuantityError(formatError);
-  const [, sign, whole = '', fraction = '', suffix = ''] = match;
+  const parts = quantityPattern.exec(text)?.groups;
+  if (!parts) throw new QuantityError(formatError);
+  const { sign, whole = '', fraction = '', suffix = '' } = parts;
   if (whole === '' && fraction === '') throw new QuantityError(formatError);
-  let format: QuantityFormat;
-  let multiplier = 1n;
-  let exponent = 0;
-  const binary = suffix === '' ? -1 : binarySuffixes.indexOf(suffix);
-  if (binary > 0) {
-    format = 'BinarySI';
-    multiplier = 1n << BigInt(10 * binary);
-  } else if (decimalSuffixes.includes(suffix)) {
-    format = 'DecimalSI';
-    exponent = (decimalSuffixes.indexOf(suffix) - 3) * 3;
-  } else {
-    const scientific = /^[eE]([-+]?[0-9]+)$/.exec(suffix);
-    if (!scientific || Math.abs(Number(scientific[1])) > 2 ** 31) throw new QuantityError(suffixError);
-    format = 'DecimalExponent';
-    exponent = Number(scientific[1]);
-  }
-  // Far beyond the cap or below a billionth: keep the arithmetic small.
-  const digits = (whole + fraction).replace(/^0+/, '');
-  let nanos: bigint;
-  const scale = exponent - fraction.length + 9;
-  if (digits === '') nanos = 0n;
-  else if (digits.length + scale > 60) nanos = max;
-  else if (digits.length + scale < -40) nanos = 1n;
-  else if (scale >= 0) nanos = BigInt(digits) * 10n ** BigInt(scale) * multiplier;
-  else {
-    const divisor = 10n ** BigInt(-scale);
-    nanos = (BigInt(digits) * multiplier + divisor - 1n) / divisor;
-  }
-  if (nanos > max) nanos = max;
-  if (format === 'BinarySI' && nanos < one && nanos > 0n) format = 'DecimalSI';
+
+  const scale = parseSuffix(suffix);
+  let nanos = toNanos(whole, fraction, scale);
+  if (nanos > maxNanos) nanos = maxNanos;
+  let { format } = scale;
+  if (format === 'BinarySI' && nanos < nanosPerUnit && nanos > 0n) format = 'DecimalSI';
   return { nanos: sign === '-' ? -nanos : nanos, format };
 });
 
@@ -71,10 +85,10 @@ export function formatQuantity(quantity: Quantity): string {
   if (nanos === 0n) return '0';
   const absolute = nanos < 0n ? -nanos : nanos;
   const sign = nanos < 0n ? '-' : '';
-  if (quantity.format === 'BinarySI' && absolute >= 1024n * one && absolute % one === 0n) {
-    let amount = absolute / one;
+  if (quantity.format === 'BinarySI' && absolute >= 1024n * nanosPerUnit && absolute % nanosPerUnit === 0n) {
+    let amount = absolute / nanosPerUnit;
     let step = 0;
-    while (step < 6 && amount % 1024n === 0n) {
+    while (step < binarySuffixes.length - 1 && amount % 1024n === 0n) {
       amount /= 1024n;
       step++;
     }
@@ -82,11 +96,12 @@ export function formatQuantity(quantity: Quantity): string {
   }
   let amount = absolute;
   let step = 0;
-  while (step < 9 && amount % 1000n === 0n) {
+  while (step < decimalSuffixes.length - 1 && amount % 1000n === 0n) {
     amount /= 1000n;
     step++;
   }
-  if (quantity.format === 'DecimalExponent') return `${sign}${amount}${step === 3 ? '' : `e${(step - 3) * 3}`}`;
+  const exponent = exponentAt(step);
+  if (quantity.format === 'DecimalExponent' && exponent !== 0) return `${sign}${amount}e${exponent}`;
   return `${sign}${amount}${decimalSuffixes[step]}`;
 }
 
@@ -95,9 +110,9 @@ export const canonicalQuantity = (value: string | number): string => formatQuant
 
 /** A canonical quantity rounded up to thousandths, as amounts of resources are (SetDefaults_ResourceList). */
 export function inThousandths(text: string): string {
-  if (!/([un]|e-\d+)$/.test(text)) return text;
+  if (!fineSuffix.test(text)) return text;
   const { nanos, format } = parseQuantity(text);
-  return formatQuantity({ nanos: ceilDivide(nanos, 1_000_000n) * 1_000_000n, format });
+  return formatQuantity({ nanos: divideAwayFromZero(nanos, nanosPerMilli) * nanosPerMilli, format });
 }
 
 /** Undefined instead of an error. */
@@ -110,7 +125,8 @@ const toQuantity = (q: Quantity | string | number): Quantity => (typeof q === 'o
 /** Negative, zero or positive, as a is less than, equal to or more than b. */
 export function compareQuantity(a: Quantity | string | number, b: Quantity | string | number): number {
   const difference = toQuantity(a).nanos - toQuantity(b).nanos;
-  return difference < 0n ? -1 : difference > 0n ? 1 : 0;
+  if (difference === 0n) return 0;
+  return difference < 0n ? -1 : 1;
 }
 
 /** a + b, in a's notation (b's when a is zero). */
@@ -126,21 +142,25 @@ export function subQuantity(a: Quantity | string | number, b: Quantity | string 
   return addQuantity(a, { nanos: -y.nanos, format: y.format });
 }
 
-const ceilDivide = (n: bigint, d: bigint): bigint => (n >= 0n ? (n + d - 1n) / d : n / d - (n % d !== 0n ? 1n : 0n));
+function divideAwayFromZero(dividend: bigint, divisor: bigint): bigint {
+  if (dividend < 0n) return -divideAwayFromZero(-dividend, divisor);
+  return (dividend + divisor - 1n) / divisor;
+}
 
 /** Whole units, rounded away from zero (Quantity.Value): bytes of memory, cores of CPU. */
-export const quantityValue = (q: Quantity | string | number): number => Number(ceilDivide(toQuantity(q).nanos, one));
+export const quantityValue = (q: Quantity | string | number): number =>
+  Number(divideAwayFromZero(toQuantity(q).nanos, nanosPerUnit));
 /** Thousandths, rounded away from zero (Quantity.MilliValue): millicores. */
 export const quantityMilliValue = (q: Quantity | string | number): number =>
-  Number(ceilDivide(toQuantity(q).nanos, 1_000_000n));
+  Number(divideAwayFromZero(toQuantity(q).nanos, nanosPerMilli));
 
 /** A quantity of whole units. */
 export const quantityOf = (units: number, format: QuantityFormat = 'DecimalSI'): Quantity => ({
-  nanos: BigInt(Math.round(units)) * one,
+  nanos: BigInt(Math.round(units)) * nanosPerUnit,
   format,
 });
 /** A quantity of thousandths. */
 export const milliQuantityOf = (milli: number, format: QuantityFormat = 'DecimalSI'): Quantity => ({
-  nanos: BigInt(Math.round(milli)) * 1_000_000n,
+  nanos: BigInt(Math.round(milli)) * nanosPerMilli,
   format,
 });

@@ -5,25 +5,36 @@
 
 import { memoize } from '../lib/memoize.ts';
 
-const rfc3339Pattern = /^(\d{4})-(\d{2})-(\d{2})T(\d{2}):(\d{2}):(\d{2})([.,]\d+)?(Z|[+-]\d{2}:\d{2})$/;
+const rfc3339Pattern =
+  /^(?<year>\d{4})-(?<month>\d{2})-(?<day>\d{2})T(?<hour>\d{2}):(?<minute>\d{2}):(?<second>\d{2})(?<fraction>[.,]\d+)?(?<zone>Z|[+-]\d{2}:\d{2})$/;
+
+/** Midnight UTC in milliseconds, or undefined if the date does not exist. Months count from 1. */
+function startOfDay(year: number, month: number, day: number): number | undefined {
+  const date = new Date(0);
+  date.setUTCFullYear(year, month - 1, day);
+  const exists = date.getUTCFullYear() === year && date.getUTCMonth() === month - 1 && date.getUTCDate() === day;
+  return exists ? date.getTime() : undefined;
+}
+
+/** Milliseconds of an offset such as "+05:30". */
+function zoneOffset(zone: string): number {
+  const sign = zone.startsWith('-') ? -1 : 1;
+  const hours = Number(zone.slice(1, 3));
+  const minutes = Number(zone.slice(4, 6));
+  return sign * (hours * 60 + minutes) * 60_000;
+}
 
 /** Milliseconds of an RFC 3339 time, or undefined if it is not one (a real calendar date, seconds at most 59). */
 export const parseTime = memoize((text): number | undefined => {
-  const match = rfc3339Pattern.exec(text);
-  if (!match) return undefined;
-  const [, year, month, day, hour, minute, second, fraction, zone] = match;
-  const y = Number(year);
-  const base = new Date(0);
-  base.setUTCFullYear(y, Number(month) - 1, Number(day));
-  if (base.getUTCFullYear() !== y || base.getUTCMonth() !== Number(month) - 1 || base.getUTCDate() !== Number(day))
-    return undefined;
+  const parts = rfc3339Pattern.exec(text)?.groups;
+  if (!parts) return undefined;
+  const { year, month, day, hour, minute, second, fraction, zone } = parts;
+  const midnight = startOfDay(Number(year), Number(month), Number(day));
+  if (midnight === undefined) return undefined;
   if (Number(hour) > 23 || Number(minute) > 59 || Number(second) > 59) return undefined;
-  let at = base.getTime() + Number(hour) * 3_600_000 + Number(minute) * 60_000 + Number(second) * 1000;
+  let at = midnight + Number(hour) * 3_600_000 + Number(minute) * 60_000 + Number(second) * 1000;
   if (fraction) at += Math.floor(Number(`0.${fraction.slice(1)}`) * 1000);
-  if (zone && zone !== 'Z') {
-    const sign = zone.startsWith('-') ? 1 : -1;
-    at += sign * (Number(zone.slice(1, 3)) * 60 + Number(zone.slice(4, 6))) * 60_000;
-  }
+  if (zone && zone !== 'Z') at -= zoneOffset(zone);
   return at;
 });
 
@@ -36,23 +47,23 @@ export const formatMicroTime = (milliseconds: number): string =>
 /** The error Go's time.Parse gives for an invalid RFC 3339 time, as decoders report it. */
 export function parseTimeError(text: string): string {
   const layout = '2006-01-02T15:04:05Z07:00';
-  const parts: [RegExp, string][] = [
-    [/^\d{4}/, '2006'],
-    [/^-/, '-'],
-    [/^\d{2}/, '01'],
-    [/^-/, '-'],
-    [/^\d{2}/, '02'],
-    [/^T/, 'T'],
-    [/^\d{2}/, '15'],
-    [/^:/, ':'],
-    [/^\d{2}/, '04'],
-    [/^:/, ':'],
-    [/^\d{2}([.,]\d+)?/, '05'],
-    [/^(Z|[+-]\d{2}:\d{2})/, 'Z07:00'],
+  const parts = [
+    { pattern: /^\d{4}/, element: '2006' },
+    { pattern: /^-/, element: '-' },
+    { pattern: /^\d{2}/, element: '01' },
+    { pattern: /^-/, element: '-' },
+    { pattern: /^\d{2}/, element: '02' },
+    { pattern: /^T/, element: 'T' },
+    { pattern: /^\d{2}/, element: '15' },
+    { pattern: /^:/, element: ':' },
+    { pattern: /^\d{2}/, element: '04' },
+    { pattern: /^:/, element: ':' },
+    { pattern: /^\d{2}([.,]\d+)?/, element: '05' },
+    { pattern: /^(Z|[+-]\d{2}:\d{2})/, element: 'Z07:00' },
   ];
   const quoted = JSON.stringify(text);
   let rest = text;
-  for (const [pattern, element] of parts) {
+  for (const { pattern, element } of parts) {
     const match = pattern.exec(rest);
     if (!match) return `parsing time ${quoted} as "${layout}": cannot parse ${JSON.stringify(rest)} as "${element}"`;
     rest = rest.slice(match[0].length);
@@ -104,15 +115,20 @@ export function translateTimestampSince(time: string | undefined | null, now: nu
   return at === undefined ? '<unknown>' : humanDuration(now - at);
 }
 
+const durationPattern = /^[+-]?(0|((\d+(\.\d*)?|\.\d+)([nuµμm]?s|m|h))+)$/;
+const durationTerm = /(?<whole>\d*)(?:\.(?<fraction>\d*))?(?<unit>[a-zµμ]+)/g;
 const unitNanos = { ns: 1, us: 1e3, µs: 1e3, μs: 1e3, ms: 1e6, s: 1e9, m: 60e9, h: 3600e9 };
 
 /** Nanoseconds of a Go duration ("1h30m", "250ms"), or undefined if it is not one. Not limited to 64 bits. */
 export function parseDurationNanos(text: string): bigint | undefined {
-  if (!/^[+-]?(0|((\d+(\.\d*)?|\.\d+)([nuµμm]?s|m|h))+)$/.test(text)) return undefined;
+  if (!durationPattern.test(text)) return undefined;
   let nanos = 0n;
-  for (const [, whole = '', fraction = '', unit] of text.matchAll(/(\d*)(?:\.(\d*))?([a-zµμ]+)/g))
-    nanos +=
-      (BigInt(whole + fraction) * BigInt(unitNanos[unit as keyof typeof unitNanos])) / 10n ** BigInt(fraction.length);
+  for (const term of text.matchAll(durationTerm)) {
+    const { whole = '', fraction = '', unit } = term.groups ?? {};
+    const nanosPerUnit = BigInt(unitNanos[unit as keyof typeof unitNanos]);
+    const divisor = 10n ** BigInt(fraction.length);
+    nanos += (BigInt(whole + fraction) * nanosPerUnit) / divisor;
+  }
   return text.startsWith('-') ? -nanos : nanos;
 }
 
@@ -122,17 +138,21 @@ export function parseDuration(text: string): number | undefined {
   return nanos === undefined ? undefined : Number(nanos) / 1e6;
 }
 
+const round = (value: number, decimals: number) => Number(value.toFixed(decimals));
+
 /** A Go duration's String(): "1h30m0s", "1.5s", "250ms". */
 export function formatDuration(milliseconds: number): string {
   if (milliseconds === 0) return '0s';
   const sign = milliseconds < 0 ? '-' : '';
   const ms = Math.abs(milliseconds);
-  if (ms < 1000) {
-    if (ms < 0.001) return `${sign}${+(ms * 1e6).toFixed(0)}ns`;
-    return ms < 1 ? `${sign}${+(ms * 1000).toFixed(3)}µs` : `${sign}${+ms.toFixed(6)}ms`;
-  }
+  if (ms < 0.001) return `${sign}${round(ms * 1e6, 0)}ns`;
+  if (ms < 1) return `${sign}${round(ms * 1000, 3)}µs`;
+  if (ms < 1000) return `${sign}${round(ms, 6)}ms`;
+
   const hours = Math.floor(ms / 3_600_000);
   const minutes = Math.floor((ms % 3_600_000) / 60_000);
-  const seconds = +((ms % 60_000) / 1000).toFixed(9);
-  return `${sign}${hours ? `${hours}h` : ''}${hours || minutes ? `${minutes}m` : ''}${seconds}s`;
+  const seconds = round((ms % 60_000) / 1000, 9);
+  if (hours > 0) return `${sign}${hours}h${minutes}m${seconds}s`;
+  if (minutes > 0) return `${sign}${minutes}m${seconds}s`;
+  return `${sign}${seconds}s`;
 }

@@ -3,20 +3,23 @@
 
 import { findType, typeNames } from '../schema/schema.ts';
 
-const mismatch = /^json: cannot unmarshal (\w+)(?: (\S+))? into Go .* of type (.+)$/;
+const typeErrorPattern = /^json: cannot unmarshal (?<given>\w+)(?: (?<literal>\S+))? into Go .* of type (?<target>.+)$/;
 
 const goKinds: Record<string, string> = { object: 'map', array: 'slice', number: 'int64' };
 
 /** Rewrites an encoding/json type error as the converter's. Other messages are unchanged. */
 export function conversionError(message: string): string {
-  const [, given, literal, target] = mismatch.exec(message) ?? [];
+  const { given, literal, target } = typeErrorPattern.exec(message)?.groups ?? {};
   if (given === undefined || target === undefined) return message;
-  const kind = given === 'number' && literal?.includes('.') ? 'float64' : (goKinds[given] ?? given);
+  const isFloat = given === 'number' && literal?.includes('.');
+  const kind = isFloat ? 'float64' : (goKinds[given] ?? given);
   if (target.startsWith('[]')) return `cannot restore slice from ${kind}`;
   if (target.startsWith('map[')) return `cannot restore map from ${kind}`;
   if (typeNames().some((name) => findType(name)?.goType === target)) return `cannot restore struct from: ${kind}`;
-  const isNumber = ['int32', 'int64', 'float64'].includes(target);
-  if ((kind === 'int64' && !isNumber && target !== 'bool') || (kind === 'float64' && isNumber))
-    return `cannot convert ${kind} to ${target}`;
-  return `unrecognized type: ${isNumber || target === 'bool' ? target : 'string'}`;
+
+  const wantsNumber = ['int32', 'int64', 'float64'].includes(target);
+  const wantsString = !wantsNumber && target !== 'bool';
+  const isBadConversion = (kind === 'int64' && wantsString) || (kind === 'float64' && wantsNumber);
+  if (isBadConversion) return `cannot convert ${kind} to ${target}`;
+  return wantsString ? 'unrecognized type: string' : `unrecognized type: ${target}`;
 }

@@ -1,7 +1,7 @@
 // Applies JSON, merge and strategic merge patches, and converts failures to the API server's errors.
 
 import { isObject } from '../../lib/is-object.ts';
-import { parseJsonDocument } from '../serializer/decode.ts';
+import { jsonType, parseJsonDocument } from '../serializer/decode.ts';
 import { ApiError, newBadRequest, newGenericServerResponse, newRequestEntityTooLarge, quote } from '../status.ts';
 import {
   applyJsonPatch,
@@ -44,11 +44,11 @@ export function applyPatch<T extends object>(
 ): PatchResult<T> {
   const { value, strictErrors } = parsePatch(body, mediaType);
   if (mediaType === patchTypes.json) {
-    const operations = readOperations(value);
+    const { operations, unknownFields } = readOperations(value);
     try {
       return {
-        object: applyJsonPatch(document, operations.known),
-        strictErrors: [...strictErrors, ...operations.unknown].map((error) => `json patch ${error}`),
+        object: applyJsonPatch(document, operations),
+        strictErrors: [...strictErrors, ...unknownFields].map((error) => `json patch ${error}`),
       };
     } catch (error) {
       if (error instanceof PatchError) throw doesNotApply();
@@ -67,11 +67,11 @@ export function applyPatch<T extends object>(
 /** For a well-formed patch that does not apply to this object. */
 const doesNotApply = () => newGenericServerResponse(422, '');
 
-const prefixOf = (mediaType: string) => (mediaType === patchTypes.strategic ? '' : 'error decoding patch: ');
+const errorPrefix = (mediaType: string) => (mediaType === patchTypes.strategic ? '' : 'error decoding patch: ');
 
 const malformed = (mediaType: string, value: unknown, goType: string) => {
-  const got = Array.isArray(value) ? 'array' : typeof value === 'boolean' ? 'bool' : typeof value;
-  return newBadRequest(`${prefixOf(mediaType)}json: cannot unmarshal ${got} into Go value of type ${goType}`);
+  const got = jsonType(value);
+  return newBadRequest(`${errorPrefix(mediaType)}json: cannot unmarshal ${got} into Go value of type ${goType}`);
 };
 
 /**
@@ -85,29 +85,32 @@ function strategicError(message: string): ApiError {
 const operationFields = ['op', 'path', 'from', 'value'];
 
 /** Parses a JSON patch's operations, and reports their unknown fields. */
-function readOperations(value: unknown): { known: JsonPatchOperation[]; unknown: string[] } {
-  if (value === null) return { known: [], unknown: [] };
+function readOperations(value: unknown): { operations: JsonPatchOperation[]; unknownFields: string[] } {
+  if (value === null) return { operations: [], unknownFields: [] };
   if (!Array.isArray(value)) throw malformed(patchTypes.json, value, '[]handlers.jsonPatchOp');
-  const unknown: string[] = [];
+  const unknownFields: string[] = [];
   for (const [i, operation] of value.entries()) {
     if (!isObject(operation)) throw malformed(patchTypes.json, operation, 'handlers.jsonPatchOp');
     for (const field of Object.keys(operation)) {
       const given = operation[field];
-      if (!operationFields.includes(field)) unknown.push(`unknown field ${quote(`[${i}].${field}`)}`);
-      else if (field !== 'value' && typeof given !== 'string' && given !== null) {
-        const got = Array.isArray(given) ? 'array' : typeof given === 'boolean' ? 'bool' : typeof given;
+      if (!operationFields.includes(field)) {
+        const fieldPath = `[${i}].${field}`;
+        unknownFields.push(`unknown field ${quote(fieldPath)}`);
+      } else if (field !== 'value' && typeof given !== 'string' && given !== null) {
+        const got = jsonType(given);
         throw newBadRequest(
           `error decoding patch: json: cannot unmarshal ${got} into Go struct field jsonPatchOp.${field} of type string`,
         );
       }
     }
   }
-  if (value.length > maxJsonPatchOperations)
+  if (value.length > maxJsonPatchOperations) {
     throw newRequestEntityTooLarge(
       `The allowed maximum operations in a JSON patch is ${maxJsonPatchOperations}, got ${value.length}`,
     );
+  }
   try {
-    return { known: parseJsonPatch(value), unknown };
+    return { operations: parseJsonPatch(value), unknownFields };
   } catch (error) {
     throw error instanceof PatchError ? doesNotApply() : error;
   }
@@ -117,8 +120,11 @@ function parsePatch(body: string, mediaType: string): { value: unknown; strictEr
   try {
     return parseJsonDocument(body);
   } catch (error) {
-    if (error instanceof ApiError)
-      throw newBadRequest(error.message.replace("couldn't get version/kind; json parse error: ", prefixOf(mediaType)));
+    if (error instanceof ApiError) {
+      throw newBadRequest(
+        error.message.replace("couldn't get version/kind; json parse error: ", errorPrefix(mediaType)),
+      );
+    }
     throw error;
   }
 }

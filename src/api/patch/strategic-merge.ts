@@ -28,10 +28,11 @@ export function applyStrategicMergePatch<T extends object>(type: string, documen
 function fieldOf(type: TypeSchema | undefined, name: string): FieldSchema | undefined {
   if (!type) return undefined;
   const field = type.byName.get(name);
-  if (!field)
+  if (!field) {
     throw new PatchError(
       `unable to find api field in struct ${type.goName} for the json field ${JSON.stringify(name)}`,
     );
+  }
   return field;
 }
 
@@ -62,14 +63,17 @@ function mergeObject(original: Json, given: Json, type: TypeSchema | undefined):
     }
     const old = Object.hasOwn(out, key) ? out[key] : undefined;
     if (old === undefined || old === null) {
-      if (isDirected(value)) delete out[key];
+      if (hasDirective(value)) delete out[key];
       else setOwn(out, key, withoutDirectives(value));
     } else if (isObject(old) && isObject(value)) {
       const field = fieldOf(type, key);
       const replace = field?.patchStrategies.includes('replace');
       setOwn(out, key, replace ? withoutDirectives(value) : mergeObject(old, value, objectType(field?.shape)));
-    } else if (Array.isArray(old) && Array.isArray(value)) setOwn(out, key, mergeList(old, value, fieldOf(type, key)));
-    else setOwn(out, key, cloneJson(value));
+    } else if (Array.isArray(old) && Array.isArray(value)) {
+      setOwn(out, key, mergeList(old, value, fieldOf(type, key)));
+    } else {
+      setOwn(out, key, cloneJson(value));
+    }
   }
   return out;
 }
@@ -77,10 +81,13 @@ function mergeObject(original: Json, given: Json, type: TypeSchema | undefined):
 function applyRetainKeys(out: Json, patch: Json): void {
   const keep = patch[retainKeys];
   if (!Array.isArray(keep)) throw new PatchError('invalid patch format of retainKeys');
-  for (const key of Object.keys(patch))
+  for (const key of Object.keys(patch)) {
     if (!key.startsWith('$') && patch[key] !== null && !keep.includes(key))
       throw new PatchError("patch content doesn't match retainKeys list");
-  for (const key of Object.keys(out)) if (!keep.includes(key)) delete out[key];
+  }
+  for (const key of Object.keys(out)) {
+    if (!keep.includes(key)) delete out[key];
+  }
 }
 
 function applyDeletions(out: Json, patch: Json): void {
@@ -114,7 +121,7 @@ function applyOrders(out: Json, patch: Json, type: TypeSchema | undefined): void
     let merged = before;
     if (Array.isArray(given))
       merged = Array.isArray(old) ? mergeList(old, given, field) : (withoutDirectives(given) as unknown[]);
-    out[name] = ordered(merged, order, before, field?.patchMergeKey);
+    out[name] = orderElements(merged, order, before, field?.patchMergeKey);
   }
 }
 
@@ -124,9 +131,15 @@ function mergeList(original: unknown[], patch: unknown[], field: FieldSchema | u
   const sample = original[0] ?? patch[0];
   if (!isObject(sample)) {
     const merged: unknown[] = [];
-    for (const item of [...original, ...patch]) if (!merged.some((known) => deepEqual(known, item))) merged.push(item);
-    return ordered(merged, patch, original, undefined);
+    for (const item of [...original, ...patch]) {
+      if (!merged.some((known) => deepEqual(known, item))) merged.push(item);
+    }
+    return orderElements(merged, patch, original, undefined);
   }
+  return mergeListByKey(original, patch, field);
+}
+
+function mergeListByKey(original: unknown[], patch: unknown[], field: FieldSchema): unknown[] {
   const key = field.patchMergeKey;
   if (!key)
     throw new PatchError(`cannot merge lists without merge key for ${objectType(field.shape)?.goType ?? field.name}`);
@@ -134,28 +147,28 @@ function mergeList(original: unknown[], patch: unknown[], field: FieldSchema | u
   const items: Json[] = [];
   let replace = false;
   for (const item of patch) {
-    if (!isObject(item))
-      throw new PatchError(`expected a map, but received a ${Array.isArray(item) ? 'slice' : goKind(item)}`);
+    if (!isObject(item)) throw new PatchError(`expected a map, but received a ${goKind(item)}`);
     const mode = item[directive];
-    if (mode === undefined || mode === 'merge') {
-      if (!Object.hasOwn(item, key))
-        throw new PatchError(`map: ${goMap(item)} does not contain declared merge key: ${key}`);
-      items.push(mode === undefined ? item : omit(item, directive));
-    } else if (mode === 'delete') {
-      if (!Object.hasOwn(item, key))
-        throw new PatchError(`map: ${goMap(item)} does not contain declared merge key: ${key}`);
-      before = before.filter((old) => !sameKey(old, item, key));
-    } else if (mode === 'replace') replace = true;
-    else throw new PatchError(`unknown patch type: ${String(mode)} in map: ${goMap(item)}`);
+    if (mode === 'replace') {
+      replace = true;
+      continue;
+    }
+    if (mode !== undefined && mode !== 'merge' && mode !== 'delete')
+      throw new PatchError(`unknown patch type: ${String(mode)} in map: ${goMap(item)}`);
+    if (!Object.hasOwn(item, key))
+      throw new PatchError(`map: ${goMap(item)} does not contain declared merge key: ${key}`);
+    if (mode === 'delete') before = before.filter((old) => !sameKey(old, item, key));
+    else items.push(mode === undefined ? item : omit(item, directive));
   }
   if (replace) return withoutDirectives(items) as unknown[];
+
   const merged: Json[] = [...before];
   for (const item of items) {
     const at = merged.findIndex((old) => sameKey(old, item, key));
     if (at < 0) merged.push(withoutDirectives(item) as Json);
     else merged[at] = mergeObject(merged[at] as Json, item, objectType(field.shape));
   }
-  return ordered(merged, items, before, key);
+  return orderElements(merged, items, before, key);
 }
 
 const sameKey = (a: unknown, b: unknown, key: string): boolean =>
@@ -165,7 +178,7 @@ const sameKey = (a: unknown, b: unknown, key: string): boolean =>
  * Elements that `order` names come in that order; each of the others goes before the first of them that followed it in
  * `before`.
  */
-function ordered(merged: unknown[], order: unknown[], before: unknown[], key: string | undefined): unknown[] {
+function orderElements(merged: unknown[], order: unknown[], before: unknown[], key: string | undefined): unknown[] {
   const same = (a: unknown, b: unknown) => (key ? sameKey(a, b, key) : deepEqual(a, b));
   const indexIn = (list: unknown[], item: unknown) => list.findIndex((other) => same(other, item));
   const named = merged
@@ -174,45 +187,54 @@ function ordered(merged: unknown[], order: unknown[], before: unknown[], key: st
   const others = merged.filter((item) => indexIn(order, item) < 0);
   others.sort((a, b) => indexIn(before, a) - indexIn(before, b));
   const out: unknown[] = [];
-  let i = 0;
+  let nextOther = 0;
   for (const item of named) {
-    const place = indexIn(before, item);
-    while (i < others.length && place >= 0 && indexIn(before, others[i]) >= 0 && indexIn(before, others[i]) < place)
-      out.push(others[i++]);
+    const oldIndex = indexIn(before, item);
+    while (nextOther < others.length && oldIndex >= 0) {
+      const other = others[nextOther];
+      const otherOldIndex = indexIn(before, other);
+      if (otherOldIndex < 0 || otherOldIndex >= oldIndex) break;
+      out.push(other);
+      nextOther++;
+    }
     out.push(item);
   }
-  return [...out, ...others.slice(i)];
+  return [...out, ...others.slice(nextOther)];
 }
 
 function omit(source: Json, ...keys: string[]): Json {
   const out: Json = {};
-  for (const key of Object.keys(source)) if (!keys.includes(key)) setOwn(out, key, source[key]);
-  return out;
-}
-
-const isDirected = (value: unknown) => isObject(value) && value[directive] !== undefined;
-
-/** Cleans a patch value that has no counterpart in the original, so its directives and nulls have no effect. */
-function withoutDirectives(value: unknown): unknown {
-  if (Array.isArray(value)) return value.filter((item) => !isDirected(item)).map(withoutDirectives);
-  if (!isObject(value)) return value;
-  const out: Json = {};
-  for (const key of Object.keys(value)) {
-    if (key === directive || key === retainKeys || key.startsWith(deleteFrom) || key.startsWith(setOrder)) continue;
-    if (value[key] !== null && !isDirected(value[key])) setOwn(out, key, withoutDirectives(value[key]));
+  for (const key of Object.keys(source)) {
+    if (!keys.includes(key)) setOwn(out, key, source[key]);
   }
   return out;
 }
 
-const goKind = (value: unknown): string =>
-  typeof value === 'number' ? 'float64' : typeof value === 'boolean' ? 'bool' : typeof value;
+const hasDirective = (value: unknown) => isObject(value) && value[directive] !== undefined;
+
+/** Cleans a patch value that has no counterpart in the original, so its directives and nulls have no effect. */
+function withoutDirectives(value: unknown): unknown {
+  if (Array.isArray(value)) return value.filter((item) => !hasDirective(item)).map(withoutDirectives);
+  if (!isObject(value)) return value;
+  const out: Json = {};
+  for (const key of Object.keys(value)) {
+    if (key === directive || key === retainKeys || key.startsWith(deleteFrom) || key.startsWith(setOrder)) continue;
+    if (value[key] !== null && !hasDirective(value[key])) setOwn(out, key, withoutDirectives(value[key]));
+  }
+  return out;
+}
+
+function goKind(value: unknown): string {
+  if (Array.isArray(value)) return 'slice';
+  if (typeof value === 'number') return 'float64';
+  return typeof value === 'boolean' ? 'bool' : typeof value;
+}
 
 /** A map as Go's %v prints it: map[a:1 b:[2 3]]. */
 export function goMap(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(goMap).join(' ')}]`;
   if (!isObject(value)) return value === null ? '<nil>' : String(value);
-  return `map[${Object.keys(value)
-    .sort()
-    .map((key) => `${key}:${goMap(value[key])}`)
-    .join(' ')}]`;
+  const keys = Object.keys(value).sort();
+  const entries = keys.map((key) => `${key}:${goMap(value[key])}`);
+  return `map[${entries.join(' ')}]`;
 }

@@ -31,9 +31,8 @@ function newRequirement(
   at: FieldPath = new FieldPath(),
 ): Requirement {
   const errors: FieldErrorList = [];
-  const name = (path: FieldPath) => path;
   const keyErrors = isQualifiedName(key);
-  if (keyErrors.length > 0) errors.push(invalid(name(at.child('key')), key, keyErrors.join('; ')));
+  if (keyErrors.length > 0) errors.push(invalid(at.child('key'), key, keyErrors.join('; ')));
   const valuesAt = at.child('values');
   if (operator === 'in' || operator === 'notin') {
     if (values.length === 0)
@@ -51,10 +50,11 @@ function newRequirement(
       if (!integer.test(value))
         errors.push(invalid(valuesAt.index(i), value, "for 'Gt', 'Lt' operators, the value must be an integer"));
     });
-  } else
+  } else {
     errors.push(
       notSupported(at.child('operator'), operator, ['in', 'notin', '=', '==', '!=', 'gt', 'lt', 'exists', '!']),
     );
+  }
   values.forEach((value, i) => {
     const problems = isValidLabelValue(value);
     if (problems.length > 0) errors.push(invalid(valuesAt.index(i).key(key), value, problems.join('; ')));
@@ -94,6 +94,8 @@ type Token = {
   text: string;
 };
 
+const symbolPattern = /^(==|!=|[!(),=<>])$/;
+
 function* tokens(text: string): Generator<Token> {
   const pattern = /\s*(==|!=|[!(),=<>]|[^\s!(),=<>]+)/y;
   let at = 0;
@@ -101,7 +103,7 @@ function* tokens(text: string): Generator<Token> {
     pattern.lastIndex = at;
     const found = pattern.exec(text)?.[1] as string;
     at = pattern.lastIndex;
-    if (/^(==|!=|[!(),=<>])$/.test(found)) yield { kind: found as Token['kind'], text: found };
+    if (symbolPattern.test(found)) yield { kind: found as Token['kind'], text: found };
     else if (found === 'in' || found === 'notin') yield { kind: found, text: found };
     else yield { kind: 'identifier', text: found };
   }
@@ -115,12 +117,14 @@ class Parser {
     this.list = [...tokens(text)];
   }
   /** In a position where values are expected, "in" and "notin" are plain words. */
-  private peek(values = false): Token {
+  private peek(context?: 'values'): Token {
     const token = this.list[this.at] ?? { kind: 'end', text: '' };
-    return values && (token.kind === 'in' || token.kind === 'notin') ? { kind: 'identifier', text: token.text } : token;
+    const isKeyword = token.kind === 'in' || token.kind === 'notin';
+    if (context === 'values' && isKeyword) return { kind: 'identifier', text: token.text };
+    return token;
   }
-  private next(values = false): Token {
-    const token = this.peek(values);
+  private next(context?: 'values'): Token {
+    const token = this.peek(context);
     this.at++;
     return token;
   }
@@ -128,7 +132,7 @@ class Parser {
   parse(): Requirement[] {
     const out: Requirement[] = [];
     for (;;) {
-      const token = this.peek(true);
+      const token = this.peek('values');
       if (token.kind === 'end') return out;
       if (token.kind !== 'identifier' && token.kind !== '!')
         throw new SelectorError(`found '${token.text}', expected: !, identifier, or 'end of string'`);
@@ -141,18 +145,18 @@ class Parser {
       if (separator.kind === 'end') return out;
       if (separator.kind !== ',')
         throw new SelectorError(`found '${separator.text}', expected: ',' or 'end of string'`);
-      const following = this.peek(true);
+      const following = this.peek('values');
       if (following.kind !== 'identifier' && following.kind !== '!')
         throw new SelectorError(`found '${following.text}', expected: identifier after ','`);
     }
   }
 
   private requirement(): Requirement {
-    let token = this.next(true);
+    let token = this.next('values');
     let absent = false;
     if (token.kind === '!') {
       absent = true;
-      token = this.next(true);
+      token = this.next('values');
     }
     if (token.kind !== 'identifier') throw new SelectorError(`found '${token.text}', expected: identifier`);
     const key = token.text;
@@ -166,53 +170,61 @@ class Parser {
     switch (operator.kind) {
       case 'in':
       case 'notin':
-        return newRequirement(key, operator.kind, this.set());
+        return newRequirement(key, operator.kind, this.valueSet());
       case '=':
       case '==':
       case '!=':
-        return newRequirement(key, operator.kind, [this.exact()]);
+        return newRequirement(key, operator.kind, [this.singleValue()]);
       case '>':
-        return newRequirement(key, 'gt', [this.exact()]);
+        return newRequirement(key, 'gt', [this.singleValue()]);
       case '<':
-        return newRequirement(key, 'lt', [this.exact()]);
+        return newRequirement(key, 'lt', [this.singleValue()]);
       default:
         throw new SelectorError(`found '${operator.text}', expected: in, notin, =, ==, !=, gt, lt`);
     }
   }
 
-  private exact(): string {
-    const token = this.peek(true);
+  private singleValue(): string {
+    const token = this.peek('values');
     if (token.kind === 'end' || token.kind === ',') return '';
     if (token.kind !== 'identifier') throw new SelectorError(`found '${token.text}', expected: identifier`);
     this.at++;
     return token.text;
   }
 
-  private set(): string[] {
-    const open = this.next(true);
+  private valueSet(): string[] {
+    const open = this.next('values');
     if (open.kind !== '(') throw new SelectorError(`found '${open.text}' expected: '('`);
     const values = new Set<string>();
-    if (this.peek(true).kind === ')') {
+    if (this.peek('values').kind === ')') {
       this.at++;
       return [''];
     }
     for (;;) {
-      const token = this.peek(true);
+      const token = this.peek('values');
       if (token.kind === 'identifier') {
         values.add(token.text);
         this.at++;
-      } else if (token.kind === ',' || token.kind === ')') values.add('');
-      else throw new SelectorError(`found '${token.text}', expected: ',', ')' or identifier`);
-      const separator = this.next(true);
+      } else if (token.kind === ',' || token.kind === ')') {
+        values.add('');
+      } else {
+        throw new SelectorError(`found '${token.text}', expected: ',', ')' or identifier`);
+      }
+      const separator = this.next('values');
       if (separator.kind === ')') return [...values];
       if (separator.kind !== ',') throw new SelectorError(`found '${separator.text}', expected: ',' or ')'`);
     }
   }
 }
 
+function byKey(a: Requirement, b: Requirement): number {
+  if (a.key < b.key) return -1;
+  return a.key > b.key ? 1 : 0;
+}
+
 /** Parses `app=web,tier in (a,b),!old`. Throws a SelectorError. */
 export function parseSelector(text: string): Selector {
-  return new Parser(text).parse().sort((a, b) => (a.key < b.key ? -1 : a.key > b.key ? 1 : 0));
+  return new Parser(text).parse().sort(byKey);
 }
 
 /** A selector that requires all of these labels. */
@@ -228,13 +240,13 @@ export function selectorFromSet(labels: Labels): Selector {
  */
 export function labelSelectorAsSelector(selector: LabelSelector | null | undefined): Selector {
   if (!selector) return nothing;
-  const requirements: Requirement[] = [...selectorFromSet(selector.matchLabels)].map((r) => ({ ...r, operator: '=' }));
+  const requirements = [...selectorFromSet(selector.matchLabels)];
   for (const { key, operator, values } of selector.matchExpressions ?? []) {
     const op = expressionOperators[operator];
     if (!op) throw new SelectorError(`${JSON.stringify(operator)} is not a valid label selector operator`);
     requirements.push(newRequirement(key, op, values ?? []));
   }
-  return requirements.sort((a, b) => (a.key < b.key ? -1 : a.key > b.key ? 1 : 0));
+  return requirements.sort(byKey);
 }
 
 /**

@@ -9,6 +9,7 @@ import {
   DecodeError,
   decodeTyped,
   type FieldValidation,
+  jsonType,
   type RawDocument,
   strictDecodingError,
 } from './decode.ts';
@@ -31,36 +32,36 @@ export interface DecodedRequest<T> {
 
 /** The object's kind and version, which default to the expected ones. */
 export function checkKind(value: unknown, expected: ExpectedKind): { apiVersion: string; kind: string } {
-  if (!isObject(value)) {
-    const got = Array.isArray(value) ? 'array' : typeof value === 'boolean' ? 'bool' : typeof value;
-    if (value !== null)
-      throw newBadRequest(
-        `couldn't get version/kind; json parse error: json: cannot unmarshal ${got} into Go value of type struct { APIVersion string "json:\\"apiVersion,omitempty\\""; Kind string "json:\\"kind,omitempty\\"" }`,
-      );
+  if (value !== null && !isObject(value)) {
+    throw newBadRequest(
+      `couldn't get version/kind; json parse error: json: cannot unmarshal ${jsonType(value)} into Go value of type struct { APIVersion string "json:\\"apiVersion,omitempty\\""; Kind string "json:\\"kind,omitempty\\"" }`,
+    );
   }
   const source = (value ?? {}) as Record<string, unknown>;
   for (const name of ['apiVersion', 'kind'] as const) {
     const given = source[name];
-    if (given !== undefined && given !== null && typeof given !== 'string')
+    if (given !== undefined && given !== null && typeof given !== 'string') {
       throw newBadRequest(
-        `couldn't get version/kind; json parse error: json: cannot unmarshal ${typeof given === 'boolean' ? 'bool' : Array.isArray(given) ? 'array' : typeof given} into Go struct field .${name} of type string`,
+        `couldn't get version/kind; json parse error: json: cannot unmarshal ${jsonType(given)} into Go struct field .${name} of type string`,
       );
+    }
   }
   const apiVersion = (source['apiVersion'] as string | undefined) || groupVersion(expected);
   const kind = (source['kind'] as string | undefined) || expected.kind;
   const gv = parseGroupVersion(apiVersion);
   if (!gv) throw newBadRequest(`unexpected GroupVersion string: ${apiVersion}`);
-  const ours = gv.group === expected.group && gv.version === expected.version;
-  if (ours && kind === expected.kind) return { apiVersion, kind };
+  const isExpectedVersion = gv.group === expected.group && gv.version === expected.version;
+  if (isExpectedVersion && kind === expected.kind) return { apiVersion, kind };
   const refuse = (why: string) => newBadRequest(cannotBeHandled(kind, apiVersion, expected.kind, why));
-  if (!isKnown(gv, kind))
+  if (!isRegistered(gv, kind)) {
     throw refuse(
       `no kind ${quote(kind)} is registered for version ${quote(apiVersion)} in scheme "pkg/api/legacyscheme/scheme.go:30"`,
     );
-  if (kind !== expected.kind || gv.group !== expected.group)
-    throw refuse(
-      `converting (${gv.version}.${kind}) to (${expected.group.split('.')[0] || 'core'}.${expected.kind}): unknown conversion`,
-    );
+  }
+  if (kind !== expected.kind || gv.group !== expected.group) {
+    const goPackage = expected.group.split('.')[0] || 'core';
+    throw refuse(`converting (${gv.version}.${kind}) to (${goPackage}.${expected.kind}): unknown conversion`);
+  }
   throw newBadRequest(
     `the API version in the data (${apiVersion}) does not match the expected API version (${groupVersion(expected)})`,
   );
@@ -89,10 +90,11 @@ const formerVersions: Record<string, readonly string[]> = {
 };
 
 /** Whether upstream's scheme registers the kind, inferred from the served kinds and `formerVersions`. */
-function isKnown({ group, version }: { group: string; version: string }, kind: string): boolean {
+function isRegistered({ group, version }: { group: string; version: string }, kind: string): boolean {
   if (findKind(groupVersion({ group, version }), kind)) return true;
   if (!formerVersions[group]?.includes(version)) return false;
-  return ['v1', 'v2'].some((now) => findKind(groupVersion({ group, version: now }), kind)) || group === 'extensions';
+  if (group === 'extensions') return true;
+  return ['v1', 'v2'].some((served) => findKind(groupVersion({ group, version: served }), kind));
 }
 
 /** Decodes a whole object. Throws BadRequest, or the error that `refuse` builds from the message. */

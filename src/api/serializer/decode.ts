@@ -62,7 +62,7 @@ interface Member extends Pick<FieldSchema, 'name' | 'shape' | 'pointer' | 'alway
 /** A type's fields in serialization order, with an index by name. */
 interface Layout {
   members: readonly Member[];
-  places: ReadonlyMap<string, number>;
+  indexByName: ReadonlyMap<string, number>;
 }
 
 const layouts = new Map<TypeSchema, Layout>();
@@ -70,16 +70,17 @@ const layouts = new Map<TypeSchema, Layout>();
 function layoutOf(type: TypeSchema): Layout {
   const known = layouts.get(type);
   if (known) return known;
+  const goPackage = type.goType.slice(0, type.goType.indexOf('.'));
   const members = type.fields.map(({ name, shape, pointer, always, omitZero, goScalar }): Member => {
-    const goType = goScalar && `${type.goType.slice(0, type.goType.indexOf('.'))}.${goScalar}`;
+    const goType = goScalar && `${goPackage}.${goScalar}`;
     // Times and quantities are structs.
     const isStruct =
       shape.kind === 'object' || isTime(shape) || (shape.kind === 'scalar' && shape.scalar === 'quantity');
-    const alwaysWritten =
-      !pointer && !omitZero && (isStruct || (always && shape.kind === 'scalar' && shape.scalar !== 'bytes'));
+    const isNonNilScalar = shape.kind === 'scalar' && shape.scalar !== 'bytes';
+    const alwaysWritten = !pointer && !omitZero && (isStruct || (always && isNonNilScalar));
     return { name, shape, pointer, always, omitZero, goType, alwaysWritten };
   });
-  const layout = { members, places: new Map(members.map(({ name }, place) => [name, place])) };
+  const layout = { members, indexByName: new Map(members.map(({ name }, index) => [name, index])) };
   layouts.set(type, layout);
   return layout;
 }
@@ -109,18 +110,19 @@ class Decoder {
       this.mismatch(value, type.goType);
       return out;
     }
-    const { members, places } = layoutOf(type);
+    const { members, indexByName } = layoutOf(type);
     const given = new Array<unknown>(members.length);
-    if (value)
+    if (value) {
       for (const key of Object.keys(value)) {
-        const place = places.get(key);
-        if (place === undefined) this.unknown.push(`unknown field ${quote(formatJsonPath([...this.path, key]))}`);
-        else given[place] = value[key];
+        const index = indexByName.get(key);
+        if (index === undefined) this.unknown.push(`unknown field ${quote(formatJsonPath([...this.path, key]))}`);
+        else given[index] = value[key];
       }
+    }
     const outer = this.owner;
-    for (let place = 0; place < members.length; place++) {
-      const member = members[place] as Member;
-      const item = given[place];
+    for (let index = 0; index < members.length; index++) {
+      const member = members[index] as Member;
+      const item = given[index];
       if (item === undefined && !member.alwaysWritten) continue;
       this.path.push(member.name);
       this.owner = type.goName;
@@ -140,7 +142,8 @@ class Decoder {
     }
     const value = this.value(shape, given, field.goType);
     if (field.omitZero && isObject(value) && Object.keys(value).length === 0) return undefined;
-    return field.pointer || field.always || !isZero(value, shape) ? value : undefined;
+    if (field.pointer || field.always) return value;
+    return isZero(value, shape) ? undefined : value;
   }
 
   private value(shape: Shape, given: unknown, goType?: string): unknown {
@@ -204,28 +207,29 @@ class Decoder {
         return 0;
       }
       case 'bytes':
-        if (typeof given !== 'string') this.mismatch(given, goType);
-        else {
-          const bad = base64Error(given);
-          if (bad < 0) return given.replace(/[\r\n]/g, '');
-          this.fail(`illegal base64 data at input byte ${bad}`);
+        if (typeof given !== 'string') {
+          this.mismatch(given, goType);
+        } else {
+          const errorOffset = base64ErrorOffset(given);
+          if (errorOffset === undefined) return withoutLineBreaks(given);
+          this.fail(`illegal base64 data at input byte ${errorOffset}`);
         }
         return '';
       case 'quantity':
         try {
-          if (typeof given !== 'string' && typeof given !== 'number') throw new QuantityError(canonicalError);
+          if (typeof given !== 'string' && typeof given !== 'number') throw new QuantityError(quantityFormatError);
           return canonicalQuantity(typeof given === 'string' ? given.trim() : given);
         } catch (error) {
           this.fail((error as Error).message);
           return '0';
         }
-      case 'intOrString':
+      case 'intOrString': {
         if (typeof given === 'string') return given;
         if (typeof given === 'number' && Number.isInteger(given) && Math.abs(given) <= 2 ** 31) return given;
-        this.fail(
-          `json: cannot unmarshal ${jsonType(given)}${typeof given === 'number' ? ` ${given}` : ''} into Go value of type int32`,
-        );
+        const got = typeof given === 'number' ? `number ${given}` : jsonType(given);
+        this.fail(`json: cannot unmarshal ${got} into Go value of type int32`);
         return 0;
+      }
       default:
         return this.time(scalar, given);
     }
@@ -248,26 +252,31 @@ class Decoder {
     }
     // A time such as "2026-01-02T03:04:05Z" is already canonical.
     if (scalar === 'time') return given.length === 20 ? given : formatTime(at);
-    const micro = /\.(\d+)/.exec(given)?.[1];
-    return micro
-      ? formatMicroTime(at).replace(/\.\d+Z$/, `.${micro.padEnd(6, '0').slice(0, 6)}Z`)
-      : formatMicroTime(at);
+    const fraction = /\.(\d+)/.exec(given)?.[1];
+    if (!fraction) return formatMicroTime(at);
+    // `at` has only milliseconds, so the microseconds come from the text.
+    const microseconds = fraction.padEnd(6, '0').slice(0, 6);
+    return formatMicroTime(at).replace(/\.\d+Z$/, `.${microseconds}Z`);
   }
 }
 
-const canonicalError = "quantities must match the regular expression '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'";
+const quantityFormatError =
+  "quantities must match the regular expression '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'";
 
-/** The offset of the first error in standard base64, or -1. */
-function base64Error(text: string): number {
-  const match = /^[A-Za-z0-9+/\r\n]*/.exec(text) as RegExpExecArray;
-  const body = match[0];
+const withoutLineBreaks = (text: string) => text.replace(/[\r\n]/g, '');
+const leadingBase64Digits = /^[A-Za-z0-9+/\r\n]*/;
+const notPadding = /[^=\r\n]/;
+
+/** The offset of the first error in standard base64, if there is one. */
+function base64ErrorOffset(text: string): number | undefined {
+  const body = leadingBase64Digits.exec(text)?.[0] ?? '';
   const rest = text.slice(body.length);
-  const length = body.replace(/[\r\n]/g, '').length;
-  const padding = rest.replace(/[\r\n]/g, '');
-  const wanted = (4 - (length % 4)) % 4;
-  if (wanted === 3) return Math.max(0, text.length - 1);
-  if (padding === '='.repeat(wanted)) return -1;
-  return /^=*$/.test(padding) ? text.length : body.length + rest.search(/[^=\r\n]/);
+  const digitsInLastGroup = withoutLineBreaks(body).length % 4;
+  if (digitsInLastGroup === 1) return text.length - 1;
+  const expectedPadding = '='.repeat((4 - digitsInLastGroup) % 4);
+  if (withoutLineBreaks(rest) === expectedPadding) return undefined;
+  const strayOffset = rest.search(notPadding);
+  return strayOffset < 0 ? text.length : body.length + strayOffset;
 }
 
 function zero(scalar: Scalar): unknown {
@@ -280,15 +289,12 @@ function zero(scalar: Scalar): unknown {
 /** A non-pointer time is a struct with its own encoding: it is written as null when it was never set. */
 const isTime = (shape: Shape) => shape.kind === 'scalar' && (shape.scalar === 'time' || shape.scalar === 'microtime');
 
-const zeroOf = (decoder: Decoder, shape: Shape): unknown =>
-  shape.kind === 'object'
-    ? decoder.object(typeSchema(shape.type), undefined)
-    : shape.kind === 'scalar'
-      ? // Nil bytes become empty after a round trip through storage.
-        shape.scalar === 'bytes'
-        ? ''
-        : zero(shape.scalar)
-      : null;
+function zeroOf(decoder: Decoder, shape: Shape): unknown {
+  if (shape.kind === 'object') return decoder.object(typeSchema(shape.type), undefined);
+  if (shape.kind !== 'scalar') return null;
+  // Nil bytes become empty after a round trip through storage.
+  return shape.scalar === 'bytes' ? '' : zero(shape.scalar);
+}
 
 function isZero(value: unknown, shape: Shape): boolean {
   if (value === undefined || value === null) return true;
@@ -325,8 +331,10 @@ export function writeLists(type: string, object: Record<string, unknown>, emptie
     if (shape.kind === 'list' && always) {
       // The status may be shared with the stored object, which is already normalized and must not be mutated.
       if (value === undefined || (emptied && (value as unknown[] | null)?.length === 0)) object[name] = null;
-    } else if (shape.kind === 'object' && isObject(value))
-      if (name === 'status' || /^(LimitRange|CSINode)Spec$/.test(shape.type)) writeLists(shape.type, value, emptied);
+    } else if (shape.kind === 'object' && isObject(value)) {
+      const hasOptionalList = shape.type === 'LimitRangeSpec' || shape.type === 'CSINodeSpec';
+      if (name === 'status' || hasOptionalList) writeLists(shape.type, value, emptied);
+    }
   }
 }
 

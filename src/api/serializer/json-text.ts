@@ -8,18 +8,26 @@ export { JsonSyntaxError } from '../../lib/encoding/json-scanner.ts';
 /** Upstream stops at 10,000; browsers' stacks are smaller, and no manifest comes near it. */
 const maxDepth = 1000;
 
+const escapes: Record<string, string> = { "'": "\\'", '\t': '\\t', '\n': '\\n', '\r': '\\r' };
+
 /** A character as Go's %q of a byte shows it. */
-function quoteChar(c: string): string {
-  if (c === "'") return "'\\''";
-  const code = c.codePointAt(0) as number;
-  if (code < 0x20) return `'\\${{ 9: 't', 10: 'n', 13: 'r' }[code] ?? `x${code.toString(16).padStart(2, '0')}`}'`;
-  return `'${c}'`;
+function quoteChar(char: string): string {
+  if (escapes[char]) return `'${escapes[char]}'`;
+  const code = char.charCodeAt(0);
+  const isControl = code < 0x20;
+  if (!isControl) return `'${char}'`;
+  const hex = code.toString(16).padStart(2, '0');
+  return `'\\x${hex}'`;
 }
 
 /** spec.containers[0].name, as strict decoding errors name a field. */
 export function formatJsonPath(path: readonly (string | number)[]): string {
   let out = '';
-  for (const part of path) out += typeof part === 'number' ? `[${part}]` : out === '' ? part : `.${part}`;
+  for (const part of path) {
+    if (typeof part === 'number') out += `[${part}]`;
+    else if (out === '') out = part;
+    else out += `.${part}`;
+  }
   return out;
 }
 

@@ -17,6 +17,15 @@ interface LexerInternals extends Pick<Lexer, 'lex'> {
   pushIndicators: Step;
 }
 
+const bareDash = /^-[,\]}]/;
+/** A key's colon, followed on the next line by the header of a block scalar. */
+const headerOnNextLine = /^:(?<gap> *\r?\n *)[|>]/;
+const maxLookahead = 256;
+
+function unescapeSingleQuotes(text: string): string {
+  return text.replace(/\\./g, (sequence) => (sequence === "\\'" ? "'" : sequence));
+}
+
 /**
  * Also accepts any indentation inside quotes and brackets, a bare `-` in brackets, the escape `\'`, and a block
  * scalar's header directly under its key.
@@ -34,7 +43,7 @@ export function lenientLexer(): Pick<Lexer, 'lex'> {
   lexer.parseFlowCollection = () => unindented(parseFlowCollection);
   lexer.parseQuotedScalar = function* () {
     for (const text of unindented(parseQuotedScalar)) {
-      const standard = text[0] === '"' ? text.replace(/\\./g, (pair) => (pair === "\\'" ? "'" : pair)) : text;
+      const standard = text.startsWith('"') ? unescapeSingleQuotes(text) : text;
       yield standard;
       // Padding keeps later offsets right.
       if (standard !== text) yield ' '.repeat(text.length - standard.length);
@@ -42,10 +51,11 @@ export function lenientLexer(): Pick<Lexer, 'lex'> {
     return lexer.flowLevel > 0 ? 'flow' : 'doc';
   };
   lexer.pushIndicators = function* () {
-    return lexer.flowLevel > 0 && /^-[,\]}]/.test(lexer.peek(2)) ? 0 : yield* pushIndicators.call(lexer);
+    if (lexer.flowLevel > 0 && bareDash.test(lexer.peek(2))) return 0;
+    return yield* pushIndicators.call(lexer);
   };
   lexer.parseDocument = function* () {
-    const gap = /^:( *\r?\n *)[|>]/.exec(lexer.peek(256))?.[1];
+    const gap = headerOnNextLine.exec(lexer.peek(maxLookahead))?.groups?.['gap'];
     if (!gap) return yield* parseDocument.call(lexer);
     yield* [':', ' '.repeat(gap.length)];
     lexer.pos += 1 + gap.length;
@@ -55,17 +65,22 @@ export function lenientLexer(): Pick<Lexer, 'lex'> {
   return lexer;
 }
 
-const falseIndent = /^ *[\u00a0\u2000-\u200a\u202f\u205f\u3000]/m;
+const unicodeSpaceInIndent = /^ *[\u00a0\u2000-\u200a\u202f\u205f\u3000]/m;
 export const falseIndentMessage = 'found a no-break space in the indentation; replace it with a plain space';
 
 /** go-yaml makes these characters part of the key, which then ends up in the wrong mapping. We refuse that. */
 function checkIndentation(document: Document, text: string): void {
   visit(document, {
     Scalar(role, { type, range }) {
-      if (type !== 'PLAIN' || !range || (role !== 'key' && document.errors.length === 0)) return;
-      const found = text.slice(range[0], range[1]).search(falseIndent);
-      const at = range[0] + found;
-      if (found < 0 || /[^ -]/.test(text.slice(text.lastIndexOf('\n', at) + 1, at))) return;
+      if (type !== 'PLAIN' || !range) return;
+      if (role !== 'key' && document.errors.length === 0) return;
+      const [start, end] = range;
+      const offset = text.slice(start, end).search(unicodeSpaceInIndent);
+      if (offset < 0) return;
+      const at = start + offset;
+      const lineStart = text.lastIndexOf('\n', at) + 1;
+      const followsContent = /[^ -]/.test(text.slice(lineStart, at));
+      if (followsContent) return;
       document.errors.unshift(new YAMLParseError([at, at + 1], 'BAD_INDENT', falseIndentMessage));
       return visit.BREAK;
     },
@@ -76,13 +91,18 @@ function checkIndentation(document: Document, text: string): void {
 export function applyDialect(document: Document, text: string): void {
   document.errors = document.errors.filter(({ message }) => !message.startsWith('Comments must be separated'));
   const [start, , end] = document.range ?? [];
-  if (falseIndent.test(text.slice(start, end))) checkIndentation(document, text);
-  if (end !== text.length || !text.slice(text.lastIndexOf('\n') + 1).trim()) return;
+  if (unicodeSpaceInIndent.test(text.slice(start, end))) checkIndentation(document, text);
+
+  if (end !== text.length) return;
+  const lastLine = text.slice(text.lastIndexOf('\n') + 1);
+  if (lastLine.trim() === '') return;
   // A block scalar at the end of a text without a final newline does not gain one.
   visit(document, {
     Scalar(_, node) {
-      if (node.type?.startsWith('BLOCK') && node.range?.[1] === end && typeof node.value === 'string')
-        node.value = node.source = node.value.replace(/\n$/, '');
+      const isFinalBlock = node.type?.startsWith('BLOCK') && node.range?.[1] === end;
+      if (!isFinalBlock || typeof node.value !== 'string') return;
+      node.source = node.value.replace(/\n$/, '');
+      node.value = node.source;
     },
   });
 }

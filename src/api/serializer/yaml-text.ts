@@ -24,18 +24,22 @@ export class YamlError extends Error {}
 function readInteger(text: string): number {
   const negative = text.startsWith('-');
   const digits = text.replace(/^[-+]/, '').replaceAll('_', '').toLowerCase();
-  const value = /^0[0-7]+$/.test(digits) ? Number.parseInt(digits, 8) : Number(digits);
+  const isOctal = /^0[0-7]+$/.test(digits);
+  const value = isOctal ? Number.parseInt(digits, 8) : Number(digits);
   return negative ? -value : value;
 }
 
+const differingTags = /(timestamp|binary|omap|pairs|set|int|float)$/;
+
+function isSameInGo(tag: Tags[number]): boolean {
+  if (typeof tag === 'string') return true;
+  const isNonFiniteFloat = tag.test?.test('.nan');
+  return isNonFiniteFloat || !differingTags.test(tag.tag);
+}
+
 /** Numbers as go-yaml reads them, and nothing else that YAML 1.1 would: timestamps and base-60 numbers stay strings. */
-const asGo = (tags: Tags): Tags => [
-  ...tags.filter(
-    (tag) =>
-      typeof tag === 'string' ||
-      tag.test?.test('.nan') ||
-      !/(timestamp|binary|omap|pairs|set|int|float)$/.test(tag.tag),
-  ),
+const goYamlTags = (tags: Tags): Tags => [
+  ...tags.filter(isSameInGo),
   {
     tag: 'tag:yaml.org,2002:int',
     default: true,
@@ -58,7 +62,7 @@ const asGo = (tags: Tags): Tags => [
 export const goYamlOptions = {
   version: '1.1',
   merge: true,
-  customTags: asGo,
+  customTags: goYamlTags,
   uniqueKeys: false,
   logLevel: 'error',
 } as const;
@@ -110,20 +114,26 @@ function mergedEntries(value: unknown): [string, unknown][] {
 export function jsonOfDocument(document: Document, { ownKeysWin = false } = {}): unknown {
   const anchors = new Map<string, unknown>();
   const convertMap = ({ items }: YAMLMap) => {
-    const defaults: [string, unknown][][] = [];
-    const entries = items.flatMap(({ key, value }) => {
+    const defaults: [string, unknown][] = [];
+    const entries: [string, unknown][] = [];
+    for (const { key, value } of items) {
       const isMerge = isScalar(key) && key.type === 'PLAIN' && key.source === '<<';
-      if (!isMerge) return [[jsonKey(convert(key)), convert(value)]];
-      if (!ownKeysWin) return mergedEntries(convert(value));
-      defaults.push(mergedEntries(convert(value)));
-      return [];
-    });
-    return Object.fromEntries([...defaults.flat(), ...entries]);
+      if (isMerge) {
+        const target = ownKeysWin ? defaults : entries;
+        for (const entry of mergedEntries(convert(value))) target.push(entry);
+      } else {
+        entries.push([jsonKey(convert(key)), convert(value)]);
+      }
+    }
+    return Object.fromEntries([...defaults, ...entries]);
   };
   const convert = (node: unknown): unknown => {
     if (!isNode(node)) return null;
     if (isAlias(node)) return structuredClone(anchors.get(node.source));
-    const value = isMap(node) ? convertMap(node) : isSeq(node) ? node.items.map(convert) : node.value;
+    let value: unknown;
+    if (isMap(node)) value = convertMap(node);
+    else if (isSeq(node)) value = node.items.map(convert);
+    else value = node.value;
     if (typeof value === 'number' && !Number.isFinite(value)) throw new YamlError(`json: unsupported value: ${value}`);
     if (node.anchor) anchors.set(node.anchor, value);
     return value;
@@ -140,7 +150,11 @@ export function parseYaml(text: string): YamlDocument[] {
   for (const document of parseAllDocuments(text, goYamlOptions)) {
     const error = document.errors[0];
     if (error?.code === 'RESOURCE_EXHAUSTION') throw new YamlError(`yaml: ${error.message}`);
-    if (error) throw new YamlError(`yaml: line ${lines.linePos(error.pos[0]).line}: ${error.message.split('\n')[0]}`);
+    if (error) {
+      const { line } = lines.linePos(error.pos[0]);
+      const [summary] = error.message.split('\n');
+      throw new YamlError(`yaml: line ${line}: ${summary}`);
+    }
     const value = jsonOfDocument(document);
     if (value === null) continue;
     out.push({

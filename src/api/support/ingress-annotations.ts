@@ -7,7 +7,7 @@ import { isIp, parseCidr } from '../names.ts';
 
 export const annotationPrefix = 'nginx.ingress.kubernetes.io/';
 
-interface Values {
+interface Validator {
   test(value: string): boolean;
 }
 
@@ -18,8 +18,8 @@ export const itemsOf = (value = ''): string[] =>
     .map((item) => item.trim())
     .filter(Boolean);
 
-const listOf = (fits: (item: string) => boolean): Values => ({
-  test: (value) => itemsOf(value).length > 0 && itemsOf(value).every(fits),
+const listOf = (isValid: (item: string) => boolean): Validator => ({
+  test: (value) => itemsOf(value).length > 0 && itemsOf(value).every(isValid),
 });
 
 const any = /^/;
@@ -79,7 +79,7 @@ const known = {
   'proxy-connect-timeout': /^\d{1,6}$/,
   'proxy-read-timeout': /^\d{1,6}$/,
   'proxy-send-timeout': /^\d{1,6}$/,
-} satisfies Record<string, Values>;
+} satisfies Record<string, Validator>;
 
 type Name = keyof typeof known;
 export type IngressOptions = Readonly<Partial<Record<Name, string>>>;
@@ -105,12 +105,16 @@ export function readIngressAnnotations(annotations: Readonly<Record<string, stri
     else ignored.push({ name, hasOtherValues: isKnown });
   }
   const deniedBy = ignored.find(({ name }) => accessControl.test(name))?.name;
-  return { options, ignored, ...(deniedBy && { deniedBy }) };
+  return deniedBy ? { options, ignored, deniedBy } : { options, ignored };
 }
 
 /** The name of the basic auth Secret: '' if it names none in its own namespace, undefined without authentication. */
-export function passwordSecretOf({ 'auth-type': type, 'auth-secret': secret = '' }: IngressOptions, namespace = '') {
-  return type && (secret.includes('/') && !secret.startsWith(`${namespace}/`) ? '' : secret.replace(/^.*\//, ''));
+export function passwordSecretOf(options: IngressOptions, namespace = ''): string | undefined {
+  if (!options['auth-type']) return undefined;
+  const secret = options['auth-secret'] ?? '';
+  const isInOtherNamespace = secret.includes('/') && !secret.startsWith(`${namespace}/`);
+  if (isInOtherNamespace) return '';
+  return secret.slice(secret.lastIndexOf('/') + 1);
 }
 
 export const isCanary = ({ metadata }: Ingress): boolean =>
@@ -118,6 +122,6 @@ export const isCanary = ({ metadata }: Ingress): boolean =>
 
 /** Whether `one` takes precedence when both define the same path. */
 export function isOlder(one: Ingress, other: Ingress): boolean {
-  const stamp = ({ metadata }: Ingress) => `${metadata.creationTimestamp} ${metadata.namespace}/${metadata.name}`;
-  return stamp(one) < stamp(other);
+  const sortKey = ({ metadata }: Ingress) => `${metadata.creationTimestamp} ${metadata.namespace}/${metadata.name}`;
+  return sortKey(one) < sortKey(other);
 }

@@ -19,15 +19,20 @@ const idOf = ({ group, plural }: { group: string; plural: string }) => (group ==
 /** "statefulsets.apps" -> "StatefulSet". */
 const kindOf = (id: string): string => resources.find((resource) => idOf(resource) === id)?.kind ?? id;
 
+function describeSupport({ by, missing, but }: { by?: string; missing?: string; but?: string }): string {
+  if (by === undefined) return `stored only: ${missing}`;
+  return but === undefined ? by : `${by}; ${but}`;
+}
+
 export function kindList(): { area: string; rows: SupportRow[] }[] {
   return Object.entries(kindSupport).map(([area, kinds]) => ({
     area,
-    rows: Object.entries(kinds).map(([id, { by, missing, but }]) => ({
+    rows: Object.entries(kinds).map(([id, support]) => ({
       kind: kindOf(id),
       group: id.split('.').slice(1).join('.'),
-      actedOn: by !== undefined,
-      but,
-      text: by === undefined ? `stored only: ${missing}` : but === undefined ? by : `${by}; ${but}`,
+      actedOn: support.by !== undefined,
+      but: support.but,
+      text: describeSupport(support),
     })),
   }));
 }

@@ -8,7 +8,6 @@ import type {
   Ingress,
   IngressClass,
   IPAddress,
-  LoadBalancerIngress,
   NetworkPolicy,
   Node,
   Service,
@@ -18,10 +17,14 @@ import { formatLabels } from '../selection/labels.ts';
 import { translateTimestampSince } from '../time.ts';
 import { age, columns, firstFew, none, selectorCell, sorted, unset } from './columns.ts';
 
-const ingressAddresses = (ingress: readonly { ip?: string; hostname?: string }[] | undefined): string =>
-  sorted(new Set((ingress ?? []).map((at: LoadBalancerIngress) => at.ip || at.hostname || '').filter(Boolean))).join(
-    ',',
-  );
+function ingressAddresses(ingress: readonly { ip?: string; hostname?: string }[] | undefined): string {
+  const addresses = new Set<string>();
+  for (const { ip, hostname } of ingress ?? []) {
+    const address = ip || hostname;
+    if (address) addresses.add(address);
+  }
+  return sorted(addresses).join(',');
+}
 
 function externalIp(service: Service): string {
   const { spec } = service;
@@ -37,9 +40,10 @@ function externalIp(service: Service): string {
 export const serviceColumns = columns<Service>(
   'Name|Type|Cluster-IP|External-IP|Port(s)|Age|Selector*',
   (service, now) => {
-    const ports = (service.spec.ports ?? []).map(
-      (port) => `${port.port}${port.nodePort ? `:${port.nodePort}` : ''}/${port.protocol ?? 'TCP'}`,
-    );
+    const ports = (service.spec.ports ?? []).map(({ port, nodePort, protocol }) => {
+      const numbers = nodePort ? `${port}:${nodePort}` : port;
+      return `${numbers}/${protocol ?? 'TCP'}`;
+    });
     return [
       service.metadata.name,
       service.spec.type ?? 'ClusterIP',
@@ -58,9 +62,12 @@ export const endpointsColumns = columns<Endpoints>('Name|Endpoints|Age', (endpoi
   const { subsets = [] } = endpoints;
   const list: string[] = [];
   for (const subset of subsets) {
-    if ((subset.ports ?? []).length === 0) list.push(...(subset.addresses ?? []).map((address) => address.ip));
-    for (const port of subset.ports ?? [])
-      for (const address of subset.addresses ?? []) list.push(hostPort(address.ip, port.port));
+    const ports = subset.ports ?? [];
+    const ips = (subset.addresses ?? []).map(({ ip }) => ip);
+    if (ports.length === 0) list.push(...ips);
+    for (const { port } of ports) {
+      for (const ip of ips) list.push(hostPort(ip, port));
+    }
   }
   return [endpoints.metadata.name, subsets.length > 0 ? firstFew(list) : none, age(endpoints, now)];
 });
@@ -98,16 +105,18 @@ export const ingressColumns = columns<Ingress>('Name|Class|Hosts|Address|Ports|A
   age(ingress, now),
 ]);
 
-export const ingressClassColumns = columns<IngressClass>('Name|Controller|Parameters|Age', (c, now) => {
-  const parameters = c.spec?.parameters;
-  const kind =
-    parameters && `${parameters.kind}${parameters.apiGroup ? `.${parameters.apiGroup}` : ''}/${parameters.name}`;
-  const isDefault = c.metadata?.annotations?.['ingressclass.kubernetes.io/is-default-class'] === 'true';
+const withGroup = (name: string, group?: string) => (group ? `${name}.${group}` : name);
+
+export const ingressClassColumns = columns<IngressClass>('Name|Controller|Parameters|Age', (ingressClass, now) => {
+  const { metadata, spec } = ingressClass;
+  const name = metadata?.name ?? '';
+  const parameters = spec?.parameters;
+  const isDefault = metadata?.annotations?.['ingressclass.kubernetes.io/is-default-class'] === 'true';
   return [
-    `${c.metadata?.name ?? ''}${isDefault ? ' (default)' : ''}`,
-    c.spec?.controller ?? '',
-    kind ?? none,
-    age(c, now),
+    isDefault ? `${name} (default)` : name,
+    spec?.controller ?? '',
+    parameters ? `${withGroup(parameters.kind, parameters.apiGroup)}/${parameters.name}` : none,
+    age(ingressClass, now),
   ];
 });
 
@@ -117,12 +126,19 @@ export const networkPolicyColumns = columns<NetworkPolicy>('Name|Pod-Selector|Ag
   age(p, now),
 ]);
 
+function parentRefCell({ spec }: IPAddress): string {
+  if (!spec?.parentRef) return none;
+  const { resource, group, namespace, name } = spec.parentRef;
+  const parts = [withGroup(resource, group).toLowerCase(), namespace, name];
+  return parts.filter(Boolean).join('/');
+}
+
 /** As upstream, rows have one more cell than there are columns. */
-export const ipAddressColumns = columns<IPAddress>('Name|ParentRef', (a, now) => {
-  const ref = a.spec?.parentRef;
-  const resource = ref && (ref.resource + (ref.group ? `.${ref.group}` : '')).toLowerCase();
-  return [a.metadata.name, ref ? [resource, ref.namespace, ref.name].filter(Boolean).join('/') : none, age(a, now)];
-});
+export const ipAddressColumns = columns<IPAddress>('Name|ParentRef', (address, now) => [
+  address.metadata.name,
+  parentRefCell(address),
+  age(address, now),
+]);
 
 export const serviceCidrColumns = columns<ServiceCIDR>('Name|CIDRs|Age', (c, now) => [
   c.metadata.name,
@@ -133,9 +149,9 @@ export const serviceCidrColumns = columns<ServiceCIDR>('Name|CIDRs|Age', (c, now
 /** Ready, NotReady or Unknown, with SchedulingDisabled when cordoned. */
 function nodeStatus(node: Node): string {
   const ready = node.status?.conditions?.find((c) => c.type === 'Ready');
-  const words = [ready ? (ready.status === 'True' ? 'Ready' : 'NotReady') : 'Unknown'];
-  if (node.spec.unschedulable) words.push('SchedulingDisabled');
-  return words.join(',');
+  let status = 'Unknown';
+  if (ready) status = ready.status === 'True' ? 'Ready' : 'NotReady';
+  return node.spec.unschedulable ? `${status},SchedulingDisabled` : status;
 }
 
 /** From node-role.kubernetes.io/<role> and kubernetes.io/role labels, in order; "<none>" when there is none. */
@@ -183,13 +199,16 @@ interface EventView {
   count: number;
 }
 
+function objectCell({ object }: EventView): string {
+  const kind = (object?.kind ?? '').toLowerCase();
+  return object?.name ? `${kind}/${object.name}` : kind;
+}
+
 const eventCells = (event: EventView, now: number) => [
   translateTimestampSince(event.last, now),
   event.type ?? '',
   event.reason ?? '',
-  event.object?.name
-    ? `${(event.object.kind ?? '').toLowerCase()}/${event.object.name}`
-    : (event.object?.kind ?? '').toLowerCase(),
+  objectCell(event),
   event.object?.fieldPath ?? '',
   event.source,
   (event.message ?? '').trim(),

@@ -20,15 +20,41 @@ export interface Cidr {
   leadingZeros: boolean;
 }
 
-const zero = (n: number): number[] => Array<number>(n).fill(0);
-export const mappedPrefix = [...zero(10), 255, 255];
+export const mappedPrefix = [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 255, 255];
+const ipv6Groups = 8;
+const hexGroup = /^[0-9a-fA-F]{1,4}$/;
+
+const hasLeadingZero = (digits: string) => digits.length > 1 && digits.startsWith('0');
+const formatGroups = (groups: number[]) => groups.map((group) => group.toString(16)).join(':');
+
+/** Joins pairs of bytes into 16-bit groups. */
+function toGroups(bytes: readonly number[], count: number): number[] {
+  return Array.from({ length: count }, (_, i) => {
+    const high = bytes[2 * i] ?? 0;
+    const low = bytes[2 * i + 1] ?? 0;
+    return high * 256 + low;
+  });
+}
 
 function parseOctets(text: string): { bytes: number[]; leadingZeros: boolean } | undefined {
   const parts = text.split('.');
   if (parts.length !== 4 || !parts.every((part) => /^\d{1,9}$/.test(part))) return undefined;
   const bytes = parts.map(Number);
   if (bytes.some((byte) => byte > 255)) return undefined;
-  return { bytes, leadingZeros: parts.some((part) => part.length > 1 && part.startsWith('0')) };
+  return { bytes, leadingZeros: parts.some(hasLeadingZero) };
+}
+
+/** The groups of an IPv6 address in hexadecimal, with "::" expanded. */
+function parseGroups(text: string): number[] | undefined {
+  const halves = text.split('::').map((half) => (half === '' ? [] : half.split(':')));
+  if (halves.length > 2 || !halves.flat().every((group) => hexGroup.test(group))) return undefined;
+  const [left = [], right = []] = halves;
+  const omitted = ipv6Groups - left.length - right.length;
+  const isCompressed = halves.length === 2;
+  const hasValidLength = isCompressed ? omitted > 0 : omitted === 0;
+  if (!hasValidLength) return undefined;
+  const zeros = Array<string>(omitted).fill('0');
+  return [...left, ...zeros, ...right].map((group) => Number.parseInt(group, 16));
 }
 
 /** An address in any form that upstream has ever accepted. */
@@ -37,27 +63,21 @@ export function parseIp(text: string): Ip | undefined {
     const octets = parseOctets(text);
     return octets && { ...octets, mapped: false };
   }
-  let head = text;
+  let hexText = text;
   let leadingZeros = false;
   const tail = text.slice(text.lastIndexOf(':') + 1);
   if (tail.includes('.')) {
     const octets = parseOctets(tail);
     if (!octets) return undefined;
-    const [a = 0, b = 0, c = 0, d = 0] = octets.bytes;
     leadingZeros = octets.leadingZeros;
-    head = `${text.slice(0, -tail.length)}${(a * 256 + b).toString(16)}:${(c * 256 + d).toString(16)}`;
+    hexText = text.slice(0, -tail.length) + formatGroups(toGroups(octets.bytes, 2));
   }
-  const halves = head.split('::').map((half) => (half === '' ? [] : half.split(':')));
-  if (halves.length > 2 || !halves.flat().every((group) => /^[0-9a-fA-F]{1,4}$/.test(group))) return undefined;
-  const [left = [], right] = halves;
-  const given = left.length + (right?.length ?? 0);
-  if (right === undefined ? given !== 8 : given > 7) return undefined;
-  const groups = [...left, ...Array<string>(8 - given).fill('0'), ...(right ?? [])].map((group) =>
-    Number.parseInt(group, 16),
-  );
+
+  const groups = parseGroups(hexText);
+  if (!groups) return undefined;
   const bytes = groups.flatMap((group) => [group >> 8, group & 255]);
   const mapped = mappedPrefix.every((byte, i) => bytes[i] === byte);
-  return { bytes: mapped ? bytes.slice(12) : bytes, mapped, leadingZeros };
+  return { bytes: mapped ? bytes.slice(mappedPrefix.length) : bytes, mapped, leadingZeros };
 }
 
 export function parseCidrBlock(text: string): Cidr | undefined {
@@ -65,9 +85,9 @@ export function parseCidrBlock(text: string): Cidr | undefined {
   const length = text.slice(slash + 1);
   const ip = slash < 0 ? undefined : parseIp(text.slice(0, slash));
   if (!ip || !/^\d{1,6}$/.test(length)) return undefined;
-  const bits = Number(length) - (ip.mapped ? 96 : 0);
+  const bits = Number(length) - (ip.mapped ? mappedPrefix.length * 8 : 0);
   if (bits < 0 || bits > ip.bytes.length * 8) return undefined;
-  return { ip, bits, leadingZeros: ip.leadingZeros || (length.length > 1 && length.startsWith('0')) };
+  return { ip, bits, leadingZeros: ip.leadingZeros || hasLeadingZero(length) };
 }
 
 export const isIpv6Address = ({ bytes }: Ip): boolean => bytes.length === 16;
@@ -75,22 +95,28 @@ export const isIpv6Address = ({ bytes }: Ip): boolean => bytes.length === 16;
 /** The RFC 5952 form: lower case, with the longest run of zero groups compressed. */
 export function formatIp({ bytes }: Pick<Ip, 'bytes'>): string {
   if (bytes.length === 4) return bytes.join('.');
-  const groups = Array.from({ length: 8 }, (_, i) => (bytes[2 * i] ?? 0) * 256 + (bytes[2 * i + 1] ?? 0));
-  let best = { from: -1, length: 1 };
-  for (let i = 0; i < 8; i++) {
+  const groups = toGroups(bytes, ipv6Groups);
+  let longestRun = { start: 0, length: 0 };
+  for (let i = 0; i < ipv6Groups; i++) {
     let length = 0;
     while (groups[i + length] === 0) length++;
-    if (length > best.length) best = { from: i, length };
+    if (length > longestRun.length) longestRun = { start: i, length };
     i += length;
   }
-  const hex = (part: number[]) => part.map((group) => group.toString(16)).join(':');
-  if (best.from < 0) return hex(groups);
-  return `${hex(groups.slice(0, best.from))}::${hex(groups.slice(best.from + best.length))}`;
+  if (longestRun.length < 2) return formatGroups(groups);
+  const before = groups.slice(0, longestRun.start);
+  const after = groups.slice(longestRun.start + longestRun.length);
+  return `${formatGroups(before)}::${formatGroups(after)}`;
 }
 
 /** The network address, with all host bits cleared. */
 export function networkOf({ ip, bits }: Cidr): Ip {
-  const bytes = ip.bytes.map((byte, i) => byte & (255 << Math.min(8, Math.max(0, 8 * (i + 1) - bits))) & 255);
+  const bytes = ip.bytes.map((byte, i) => {
+    const bitsPastPrefix = 8 * (i + 1) - bits;
+    const hostBits = Math.min(8, Math.max(0, bitsPastPrefix));
+    const mask = (0xff << hostBits) & 0xff;
+    return byte & mask;
+  });
   return { bytes, mapped: false, leadingZeros: false };
 }
 
@@ -104,6 +130,8 @@ export const cidrContains = (cidr: Cidr, ip: Ip): boolean =>
 
 /** Whether one CIDR is within another. False if either is malformed. */
 export function containsCidr(outer: string, inner: string): boolean {
-  const [a, b] = [parseCidrBlock(outer), parseCidrBlock(inner)];
-  return a !== undefined && b !== undefined && a.bits <= b.bits && cidrContains(a, b.ip);
+  const outerBlock = parseCidrBlock(outer);
+  const innerBlock = parseCidrBlock(inner);
+  if (!outerBlock || !innerBlock) return false;
+  return outerBlock.bits <= innerBlock.bits && cidrContains(outerBlock, innerBlock.ip);
 }

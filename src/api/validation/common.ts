@@ -62,7 +62,7 @@ export function requiredOneOf(
   else oneOf(errors, at, value, valid);
 }
 
-const isNothing = (value: unknown): boolean =>
+const isUnset = (value: unknown): boolean =>
   value === undefined || value === null || (Array.isArray(value) && value.length === 0);
 
 /**
@@ -71,17 +71,20 @@ const isNothing = (value: unknown): boolean =>
  */
 export function semanticEqual(a: unknown, b: unknown): boolean {
   if (a === b) return true;
-  if (isNothing(a) || isNothing(b)) return isNothing(a) && isNothing(b);
+  if (isUnset(a) || isUnset(b)) return isUnset(a) && isUnset(b);
   if (typeof a !== 'object' || typeof b !== 'object') return false;
   if (Array.isArray(a))
     return Array.isArray(b) && a.length === b.length && a.every((item, i) => semanticEqual(item, b[i]));
   if (Array.isArray(b)) return false;
   const left = a as Record<string, unknown>;
   const right = b as Record<string, unknown>;
-  for (const key in left)
-    if (!semanticEqual(left[key], right[key]) && !(resourceLists.has(key) && sameAmounts(left[key], right[key])))
-      return false;
-  for (const key in right) if (!(key in left) && !isNothing(right[key])) return false;
+  for (const key in left) {
+    if (semanticEqual(left[key], right[key])) continue;
+    if (!resourceLists.has(key) || !sameAmounts(left[key], right[key])) return false;
+  }
+  for (const key in right) {
+    if (!(key in left) && !isUnset(right[key])) return false;
+  }
   return true;
 }
 
@@ -108,6 +111,8 @@ export function validateLabels(
   }
 }
 
+const maxAnnotationsSize = 256 * 1024;
+
 export function validateAnnotations(
   errors: FieldErrorList,
   annotations: Record<string, string> | undefined,
@@ -118,31 +123,24 @@ export function validateAnnotations(
     for (const message of isQualifiedName(key.toLowerCase())) errors.push(invalid(at, key, message));
     size += key.length + value.length;
   }
-  if (size > 256 * 1024) errors.push(tooLong(at, 256 * 1024));
+  if (size > maxAnnotationsSize) errors.push(tooLong(at, maxAnnotationsSize));
 }
 
 function validateOwners(errors: FieldErrorList, owners: readonly OwnerReference[] | undefined, at: FieldPath): void {
   let controller: OwnerReference | undefined;
   for (const owner of owners ?? []) {
     const { apiVersion, kind } = owner;
-    const must = (name: 'kind' | 'name' | 'uid') => {
-      if (!owner[name]) errors.push(invalid(at.child(name), '', 'must not be empty'));
-    };
     if (!parseGroupVersion(apiVersion)?.version)
       errors.push(invalid(at.child('apiVersion'), apiVersion ?? '', 'version must not be empty'));
-    must('kind');
-    must('name');
-    must('uid');
-    if (kind === 'Event' && (apiVersion === 'v1' || apiVersion === 'events.k8s.io/v1'))
-      errors.push(
-        invalid(
-          at,
-          owner,
-          `${apiVersion.includes('/') ? '' : '/'}${apiVersion}, Kind=Event is disallowed from being an owner`,
-        ),
-      );
+    for (const field of ['kind', 'name', 'uid'] as const) {
+      if (!owner[field]) errors.push(invalid(at.child(field), '', 'must not be empty'));
+    }
+    if (kind === 'Event' && (apiVersion === 'v1' || apiVersion === 'events.k8s.io/v1')) {
+      const groupAndVersion = apiVersion === 'v1' ? '/v1' : apiVersion;
+      errors.push(invalid(at, owner, `${groupAndVersion}, Kind=Event is disallowed from being an owner`));
+    }
     if (!owner.controller) continue;
-    if (controller)
+    if (controller) {
       errors.push(
         invalid(
           at,
@@ -150,6 +148,7 @@ function validateOwners(errors: FieldErrorList, owners: readonly OwnerReference[
           `Only one reference can have Controller set to true. Found "true" in references for ${controller.kind}/${controller.name} and ${owner.kind}/${owner.name}`,
         ),
       );
+    }
     controller ??= owner;
   }
 }
@@ -160,14 +159,15 @@ export function validateFinalizers(
   errors: FieldErrorList,
   finalizers: readonly string[] | undefined,
   at: FieldPath,
-  any = false,
+  allowUnqualified = false,
 ): void {
   for (const [i, finalizer] of (finalizers ?? []).entries()) {
     check(errors, at, finalizer, isQualifiedName);
-    if (!any && !finalizer.includes('/') && !standardFinalizers.includes(finalizer))
+    if (!allowUnqualified && !finalizer.includes('/') && !standardFinalizers.includes(finalizer)) {
       errors.push(
         invalid(at.index(i), finalizer, 'name is neither a standard finalizer name nor is it fully qualified'),
       );
+    }
   }
   if (finalizers?.includes('orphan') && finalizers.includes('foregroundDeletion'))
     errors.push(invalid(at, finalizers, 'finalizer orphan and foregroundDeletion cannot be both set'));
@@ -195,21 +195,23 @@ const anyFinalizerTypes =
 
 export function validateMeta(metadata: ObjectMeta, type: string, namespaced: boolean): FieldErrorList {
   const errors: FieldErrorList = [];
-  const name = nameChecks[type] ?? isDns1123Subdomain;
+  const nameCheck = nameChecks[type] ?? isDns1123Subdomain;
   if (metadata.generateName) {
     // A generated suffix follows: a trailing dash is fine.
     const prefix = metadata.generateName.endsWith('-')
       ? `${metadata.generateName.slice(0, -1)}a`
       : metadata.generateName;
-    for (const message of name(prefix))
+    for (const message of nameCheck(prefix))
       errors.push(invalid(metadataPath.child('generateName'), metadata.generateName, message));
   }
   if (!metadata.name) errors.push(required(metadataPath.child('name'), 'name or generateName is required'));
-  else check(errors, metadataPath.child('name'), metadata.name, name);
+  else check(errors, metadataPath.child('name'), metadata.name, nameCheck);
   if (namespaced) {
     if (!metadata.namespace) errors.push(required(metadataPath.child('namespace')));
     else check(errors, metadataPath.child('namespace'), metadata.namespace, isDns1123Label);
-  } else if (metadata.namespace) errors.push(forbidden(metadataPath.child('namespace'), 'not allowed on this type'));
+  } else if (metadata.namespace) {
+    errors.push(forbidden(metadataPath.child('namespace'), 'not allowed on this type'));
+  }
   if ((metadata.generation ?? 0) < 0)
     errors.push(invalid(metadataPath.child('generation'), metadata.generation, nonNegativeMessage));
   validateLabels(errors, metadata.labels, metadataPath.child('labels'));
@@ -228,18 +230,17 @@ export function validateMetaUpdate(metadata: ObjectMeta, old: ObjectMeta): Field
     'creationTimestamp',
     'deletionTimestamp',
     'deletionGracePeriodSeconds',
-  ] as const)
+  ] as const) {
     if (metadata[name] !== undefined || old[name] !== undefined)
       immutable(errors, metadataPath.child(name), metadata[name], old[name]);
+  }
   if (old.deletionTimestamp) {
-    const added = (metadata.finalizers ?? []).filter((f) => !(old.finalizers ?? []).includes(f));
-    if (added.length > 0)
-      errors.push(
-        forbidden(
-          metadataPath.child('finalizers'),
-          `no new finalizers can be added if the object is being deleted, found new finalizers []string{${added.map((f) => JSON.stringify(f)).join(', ')}}`,
-        ),
-      );
+    const added = (metadata.finalizers ?? []).filter((finalizer) => !old.finalizers?.includes(finalizer));
+    if (added.length > 0) {
+      const quoted = added.map((finalizer) => JSON.stringify(finalizer)).join(', ');
+      const message = `no new finalizers can be added if the object is being deleted, found new finalizers []string{${quoted}}`;
+      errors.push(forbidden(metadataPath.child('finalizers'), message));
+    }
   }
   return errors;
 }
@@ -274,11 +275,17 @@ export function validateLabelSelector(
 
 /** A domain, a slash, a path (IsDomainPrefixedPath): "acme.io/foo". */
 export function domainPrefixedPath(errors: FieldErrorList, at: FieldPath, value: string): void {
-  if (value === '') return void errors.push(required(at));
+  if (value === '') {
+    errors.push(required(at));
+    return;
+  }
   const slash = value.indexOf('/');
-  const [host, rest] = [value.slice(0, Math.max(slash, 0)), value.slice(slash + 1)];
-  if (host === '' || rest === '')
-    return void errors.push(invalid(at, value, 'must be a domain-prefixed path (such as "acme.io/foo")'));
+  const host = slash < 0 ? '' : value.slice(0, slash);
+  const rest = value.slice(slash + 1);
+  if (host === '' || rest === '') {
+    errors.push(invalid(at, value, 'must be a domain-prefixed path (such as "acme.io/foo")'));
+    return;
+  }
   for (const message of isDns1123Subdomain(host)) errors.push(invalid(at, host, message));
   if (!/^[A-Za-z0-9/\-._~%!$&'()*+,;=:]+$/.test(rest))
     errors.push(invalid(at, rest, regexError('Invalid path', "[A-Za-z0-9/\\-._~%!$&'()*+,;=:]+")));

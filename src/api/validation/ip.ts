@@ -17,7 +17,7 @@ import {
 
 const invalidIpMessage = 'must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)';
 const invalidCidrMessage = 'must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)';
-const canonical = (text: string) => `must be in canonical form (${JSON.stringify(text)})`;
+const canonicalFormMessage = (text: string) => `must be in canonical form (${JSON.stringify(text)})`;
 
 /** Validates an IP address, and returns it parsed if it is valid. */
 export function checkIp(errors: FieldErrorList, at: FieldPath, value: string, old?: readonly string[]): Ip | undefined {
@@ -33,7 +33,7 @@ export function checkIp(errors: FieldErrorList, at: FieldPath, value: string, ol
 /** For fields introduced with strict validation. */
 export function checkCanonicalIp(errors: FieldErrorList, at: FieldPath, value: string): void {
   const ip = checkIp(errors, at, value);
-  if (ip && formatIp(ip) !== value) errors.push(invalid(at, value, canonical(formatIp(ip))));
+  if (ip && formatIp(ip) !== value) errors.push(invalid(at, value, canonicalFormMessage(formatIp(ip))));
 }
 
 /** An IPAddress's name must be a canonical IP address. */
@@ -58,7 +58,25 @@ export function checkCidr(errors: FieldErrorList, at: FieldPath, value: string, 
 export function checkCanonicalCidr(errors: FieldErrorList, at: FieldPath, value: string): void {
   if (!checkCidr(errors, at, value)) return;
   const cidr = parseCidrBlock(value);
-  if (cidr && formatCidr(cidr) !== value) errors.push(invalid(at, value, canonical(formatCidr(cidr))));
+  if (cidr && formatCidr(cidr) !== value) errors.push(invalid(at, value, canonicalFormMessage(formatCidr(cidr))));
+}
+
+const isUnspecified = (ip: Ip) => ip.bytes.every((byte) => byte === 0);
+
+function isLoopback(ip: Ip): boolean {
+  return isIpv6Address(ip) ? formatIp(ip) === '::1' : ip.bytes[0] === 127;
+}
+
+function isLinkLocalUnicast(ip: Ip): boolean {
+  const [first, second = 0] = ip.bytes;
+  if (isIpv6Address(ip)) return first === 0xfe && (second & 0xc0) === 0x80;
+  return first === 169 && second === 254;
+}
+
+function isLinkLocalMulticast(ip: Ip): boolean {
+  const [first, second = 0, third] = ip.bytes;
+  if (isIpv6Address(ip)) return first === 0xff && (second & 0x0f) === 2;
+  return first === 224 && second === 0 && third === 0;
 }
 
 /** Rejects special addresses that cannot be Service endpoints. */
@@ -68,16 +86,11 @@ export function checkEndpointIp(errors: FieldErrorList, at: FieldPath, value: st
     errors.push(invalid(at, value, 'must be a valid IP address'));
     return;
   }
-  const [first = 0, second = 0, third = 0] = ip.bytes;
-  const six = isIpv6Address(ip);
-  const zeros = ip.bytes.slice(0, -1).every((byte) => byte === 0);
-  const last = ip.bytes.at(-1);
-  if (zeros && last === 0) errors.push(invalid(at, value, `may not be unspecified (${value})`));
-  if (six ? zeros && last === 1 : first === 127)
-    errors.push(invalid(at, value, 'may not be in the loopback range (127.0.0.0/8, ::1/128)'));
-  if (six ? first === 0xfe && (second & 0xc0) === 0x80 : first === 169 && second === 254)
+  if (isUnspecified(ip)) errors.push(invalid(at, value, `may not be unspecified (${value})`));
+  if (isLoopback(ip)) errors.push(invalid(at, value, 'may not be in the loopback range (127.0.0.0/8, ::1/128)'));
+  if (isLinkLocalUnicast(ip))
     errors.push(invalid(at, value, 'may not be in the link-local range (169.254.0.0/16, fe80::/10)'));
-  if (six ? first === 0xff && (second & 0x0f) === 2 : first === 224 && second === 0 && third === 0)
+  if (isLinkLocalMulticast(ip))
     errors.push(invalid(at, value, 'may not be in the link-local multicast range (224.0.0.0/24, ff02::/10)'));
 }
 
@@ -93,17 +106,18 @@ export function ipWarnings(at: FieldPath, value: string): string[] {
   return [];
 }
 
-/** GetWarningsForCIDR */
+/** Warnings for an accepted but ambiguous or non-canonical CIDR block (GetWarningsForCIDR). */
 export function cidrWarnings(at: FieldPath, value: string): string[] {
   const cidr = parseCidrBlock(value);
   if (!cidr) return [];
   const warnings: string[] = [];
   const text = formatCidr(cidr);
   const shown = JSON.stringify(value);
-  if (!sameIp(networkOf(cidr), cidr.ip))
+  if (!sameIp(networkOf(cidr), cidr.ip)) {
     warnings.push(
       `${at}: CIDR value ${shown} is ambiguous in this context (should be "${text}" or "${formatIp(cidr.ip)}/${cidr.ip.bytes.length * 8}"?)`,
     );
+  }
   if (cidr.leadingZeros || cidr.ip.mapped)
     warnings.push(`${at}: non-standard CIDR value ${shown} is invalid: use "${text}"`);
   if (warnings.length === 0 && isIpv6Address(cidr.ip) && text !== value)

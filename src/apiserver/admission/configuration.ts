@@ -22,7 +22,7 @@ const podSecurityVersions = ['v1', 'v1beta1', 'v1alpha1'].map(
 
 /** Parses and validates the file. `readFile` loads the files it references. Throws if any is invalid. */
 export function readAdmissionConfiguration(text: string, readFile: (path: string) => string): AdmissionConfiguration {
-  const { plugins = [] } = shaped(parsed(text), 'AdmissionConfiguration', versions, ['plugins']);
+  const { plugins = [] } = documentFields(parseStrictYaml(text), 'AdmissionConfiguration', versions, ['plugins']);
   if (!Array.isArray(plugins)) throw new Error('plugins: must be a list');
   const out: AdmissionConfiguration = {};
   for (const [i, plugin] of plugins.entries()) {
@@ -32,43 +32,46 @@ export function readAdmissionConfiguration(text: string, readFile: (path: string
     if (name !== 'PodSecurity')
       throw new Error(`${at}.name: the plugin ${JSON.stringify(name)} takes no configuration`);
     if (path !== undefined && typeof path !== 'string') throw new Error(`${at}.path: must be a string`);
-    const given = configuration ?? (path ? parsed(readFile(path)) : undefined);
+    let given = configuration;
+    if (given === undefined && path) given = parseStrictYaml(readFile(path));
     // If a plugin is configured more than once, the first entry wins.
     if (given !== undefined) out.podSecurity ??= podSecurityOf(given);
   }
   return out;
 }
 
-function parsed(text: string): unknown {
+function parseStrictYaml(text: string): unknown {
   const { value, strictErrors } = parseDocument(text, 'yaml');
   if (strictErrors.length > 0) throw new Error(`strict decoding error: ${strictErrors.join(', ')}`);
   return value;
 }
 
 function podSecurityOf(value: unknown): PodSecurityConfiguration {
-  const document = shaped(value, 'PodSecurityConfiguration', podSecurityVersions, ['defaults', 'exemptions']);
+  const document = documentFields(value, 'PodSecurityConfiguration', podSecurityVersions, ['defaults', 'exemptions']);
   const defaults = fieldsOf(
     document['defaults'] ?? {},
     'defaults',
     modes.flatMap((mode) => [mode, `${mode}-version`]),
   );
-  for (const [name, text] of Object.entries(defaults))
+  for (const [name, text] of Object.entries(defaults)) {
     if (typeof text !== 'string') throw new Error(`defaults.${name}: must be a string`);
+  }
   const exemptions = fieldsOf(document['exemptions'] ?? {}, 'exemptions', [
     'usernames',
     'namespaces',
     'runtimeClasses',
   ]);
-  for (const [name, list] of Object.entries(exemptions))
+  for (const [name, list] of Object.entries(exemptions)) {
     if (!Array.isArray(list) || list.some((each) => typeof each !== 'string'))
       throw new Error(`exemptions.${name}: must be a list of strings`);
+  }
   const { configuration, errors } = configurationOf({ defaults, exemptions } as PodSecurityDocument);
   if (errors.length > 0) throw new Error(renderErrors(errors));
   return configuration;
 }
 
 /** Checks the kind, apiVersion and field names of a document, and returns its fields. */
-function shaped(
+function documentFields(
   value: unknown,
   kind: string,
   apiVersions: readonly string[],
@@ -81,9 +84,11 @@ function shaped(
 
 function fieldsOf(value: unknown, at: string, names: readonly string[]): Record<string, unknown> {
   if (!isObject(value)) throw new Error(`${at}: must be an object`);
-  for (const name of Object.keys(value))
-    if (!names.includes(name))
-      throw new Error(`strict decoding error: unknown field ${JSON.stringify(at === '' ? name : `${at}.${name}`)}`);
+  for (const name of Object.keys(value)) {
+    if (names.includes(name)) continue;
+    const fieldPath = at === '' ? name : `${at}.${name}`;
+    throw new Error(`strict decoding error: unknown field ${JSON.stringify(fieldPath)}`);
+  }
   // A null field counts as absent.
   return Object.fromEntries(Object.entries(value).filter(([, field]) => field !== null));
 }

@@ -1,6 +1,7 @@
 // Validation of ConfigMaps and Secrets (pkg/apis/core/validation: ValidateConfigMap, ValidateSecret and their updates).
 
 import { deepEqual } from '../../../lib/deep-equal.ts';
+import { isObject } from '../../../lib/is-object.ts';
 import { type FieldErrorList, FieldPath, forbidden, invalid, path, required, tooLong } from '../../field-error.ts';
 import type { ConfigMap, Secret } from '../../generated/types.ts';
 import { isConfigMapKey } from '../../names.ts';
@@ -8,7 +9,7 @@ import { JsonSyntaxError, parseJson } from '../../serializer/json-text.ts';
 import { check, immutable, metadataPath } from '../common.ts';
 
 const maxSize = 1024 * 1024;
-const frozen = 'field is immutable when `immutable` is set';
+const immutableDataMessage = 'field is immutable when `immutable` is set';
 const dataPath = path('data');
 /** Upstream's field path for the whole object. */
 const wholeObject = new FieldPath('[]');
@@ -19,6 +20,7 @@ const decodedSize = (text: string) => Math.floor((text.replace(/=+$/, '').length
 /** The total UTF-8 size, which is computed exactly only if it may exceed the limit. */
 function textSize(texts: readonly string[]): number {
   const units = texts.reduce((sum, text) => sum + text.length, 0);
+  // A UTF-16 code unit takes at most three bytes.
   if (units * 3 <= maxSize) return units;
   const encoder = new TextEncoder();
   return texts.reduce((sum, text) => sum + encoder.encode(text).length, 0);
@@ -43,21 +45,22 @@ export function validateConfigMap({ data = {}, binaryData = {} }: ConfigMap): Fi
 export function validateConfigMapUpdate(map: ConfigMap, old: ConfigMap): FieldErrorList {
   const errors: FieldErrorList = [];
   if (old.immutable) {
-    if (!map.immutable) errors.push(forbidden(path('immutable'), frozen));
-    for (const name of ['data', 'binaryData'] as const)
-      if (!deepEqual(map[name] ?? {}, old[name] ?? {})) errors.push(forbidden(path(name), frozen));
+    if (!map.immutable) errors.push(forbidden(path('immutable'), immutableDataMessage));
+    for (const name of ['data', 'binaryData'] as const) {
+      if (!deepEqual(map[name] ?? {}, old[name] ?? {})) errors.push(forbidden(path(name), immutableDataMessage));
+    }
   }
   errors.push(...validateConfigMap(map));
   return errors;
 }
 
 /** The required keys of each Secret type. Values may be empty. */
-const neededKeys: Readonly<Record<string, readonly string[]>> = {
+const requiredKeys: Readonly<Record<string, readonly string[]>> = {
   'kubernetes.io/dockerconfigjson': ['.dockerconfigjson'],
   'kubernetes.io/dockercfg': ['.dockercfg'],
   'kubernetes.io/tls': ['tls.crt', 'tls.key'],
 };
-const accountName = 'kubernetes.io/service-account.name';
+const accountNameAnnotation = 'kubernetes.io/service-account.name';
 
 export function validateSecret(secret: Secret): FieldErrorList {
   const errors: FieldErrorList = [];
@@ -68,11 +71,12 @@ export function validateSecret(secret: Secret): FieldErrorList {
     size += decodedSize(value);
   }
   if (size > maxSize) errors.push(tooLong(dataPath, maxSize));
-  for (const key of neededKeys[type] ?? [])
+  for (const key of requiredKeys[type] ?? []) {
     if (!Object.hasOwn(data, key)) errors.push(required(dataPath.key(key)));
     else if (type !== 'kubernetes.io/tls') checkJson(errors, dataPath.key(key), data[key] ?? '');
-  if (type === 'kubernetes.io/service-account-token' && !secret.metadata?.annotations?.[accountName])
-    errors.push(required(metadataPath.child('annotations').key(accountName)));
+  }
+  if (type === 'kubernetes.io/service-account-token' && !secret.metadata?.annotations?.[accountNameAnnotation])
+    errors.push(required(metadataPath.child('annotations').key(accountNameAnnotation)));
   if (type === 'kubernetes.io/ssh-auth' && !data['ssh-privatekey'])
     errors.push(required(dataPath.key('ssh-privatekey')));
   if (type === 'kubernetes.io/basic-auth' && !Object.hasOwn(data, 'username') && !Object.hasOwn(data, 'password'))
@@ -86,9 +90,11 @@ function checkJson(errors: FieldErrorList, at: FieldPath, base64: string): void 
   try {
     const bytes = Uint8Array.from(atob(base64), (char) => char.charCodeAt(0));
     const { value } = parseJson(new TextDecoder().decode(bytes));
-    const kind = Array.isArray(value) ? 'array' : typeof value === 'boolean' ? 'bool' : typeof value;
-    if (value !== null && kind !== 'object')
-      refuse(`json: cannot unmarshal ${kind} into Go value of type map[string]interface {}`);
+    if (value === null || isObject(value)) return;
+    let kind: string = typeof value;
+    if (Array.isArray(value)) kind = 'array';
+    if (typeof value === 'boolean') kind = 'bool';
+    refuse(`json: cannot unmarshal ${kind} into Go value of type map[string]interface {}`);
   } catch (error) {
     if (!(error instanceof JsonSyntaxError)) throw error;
     refuse(error.message);
@@ -99,8 +105,8 @@ export function validateSecretUpdate(secret: Secret, old: Secret): FieldErrorLis
   const errors: FieldErrorList = [];
   immutable(errors, path('type'), secret.type, old.type);
   if (old.immutable) {
-    if (!secret.immutable) errors.push(forbidden(path('immutable'), frozen));
-    if (!deepEqual(secret.data ?? {}, old.data ?? {})) errors.push(forbidden(dataPath, frozen));
+    if (!secret.immutable) errors.push(forbidden(path('immutable'), immutableDataMessage));
+    if (!deepEqual(secret.data ?? {}, old.data ?? {})) errors.push(forbidden(dataPath, immutableDataMessage));
   }
   errors.push(...validateSecret(secret));
   return errors;

@@ -15,25 +15,27 @@ export function validateMigrationUpdate({ spec }: Migration, old: Migration): Fi
   return errors;
 }
 
-const is = ({ status }: Migration, type: string) =>
+const hasCondition = ({ status }: Migration, type: string) =>
   status?.conditions?.some((each) => each.type === type && each.status === 'True') === true;
 
 export function validateMigrationStatus(now: Migration, old: Migration): FieldErrorList {
   const { resourceVersion = '', conditions = [] } = now.status ?? {};
-  const [versionPath, conditionsPath] = [path('status', 'resourceVersion'), path('status', 'conditions')];
+  const versionPath = path('status', 'resourceVersion');
+  const conditionsPath = path('status', 'conditions');
   const errors: FieldErrorList = [];
   if (!/^\d*$/.test(resourceVersion))
     errors.push(invalid(versionPath, resourceVersion, `failed to parse resource version "${resourceVersion}"`));
   validateConditions(errors, conditions, conditionsPath);
   if (old.status?.resourceVersion) immutable(errors, versionPath, resourceVersion, old.status.resourceVersion);
-  const [running, succeeded, failed] = [is(now, 'Running'), is(now, 'Succeeded'), is(now, 'Failed')];
-  for (const [isSo, message] of [
-    [succeeded && failed, 'Both success and failed conditions cannot be true at the same time'],
-    [succeeded && running, 'Running condition cannot be true when success condition is true'],
-    [failed && running, 'Running condition cannot be true when failed condition is true'],
-    [is(old, 'Succeeded') && !succeeded, 'Success condition cannot be set to false once it is true'],
-    [is(old, 'Failed') && !failed, 'Failed condition cannot be set to false once it is true'],
-  ] as const)
-    if (isSo) errors.push(invalid(conditionsPath, conditions, message));
+
+  const running = hasCondition(now, 'Running');
+  const succeeded = hasCondition(now, 'Succeeded');
+  const failed = hasCondition(now, 'Failed');
+  const reject = (message: string) => errors.push(invalid(conditionsPath, conditions, message));
+  if (succeeded && failed) reject('Both success and failed conditions cannot be true at the same time');
+  if (succeeded && running) reject('Running condition cannot be true when success condition is true');
+  if (failed && running) reject('Running condition cannot be true when failed condition is true');
+  if (hasCondition(old, 'Succeeded') && !succeeded) reject('Success condition cannot be set to false once it is true');
+  if (hasCondition(old, 'Failed') && !failed) reject('Failed condition cannot be set to false once it is true');
   return errors;
 }

@@ -10,7 +10,7 @@ import { checkIp } from '../ip.ts';
 const ipsPath = specPath.child('clusterIPs');
 const familiesPath = specPath.child('ipFamilies');
 const policyPath = specPath.child('ipFamilyPolicy');
-const changed = 'may not change once set';
+const changedMessage = 'may not change once set';
 
 /** A Service's IP fields, with lists defaulted to empty. */
 const fieldsOf = ({ spec }: Service) => ({
@@ -22,7 +22,7 @@ const fieldsOf = ({ spec }: Service) => ({
 });
 
 /** A list as an error shows it: an empty one is Go's nil. */
-const shown = (list: readonly string[]) => (list.length > 0 ? list : null);
+const nullIfEmpty = (list: readonly string[]) => (list.length > 0 ? list : null);
 
 export const isHeadless = ({ spec }: Service): boolean =>
   spec.clusterIPs?.length === 1 && spec.clusterIPs[0] === 'None';
@@ -61,62 +61,72 @@ export function checkClusterIps(errors: FieldErrorList, service: Service, old?: 
   if (isHeadless(service)) return;
   for (const [i, family] of families.entries()) {
     const address = ips[i];
-    if (address !== undefined && (family === 'IPv4' || family === 'IPv6') && familyOf(address) !== family)
+    const isKnownFamily = family === 'IPv4' || family === 'IPv6';
+    if (address !== undefined && isKnownFamily && familyOf(address) !== family) {
       errors.push(
         invalid(ipsPath.index(i), address, `expected an ${family} value as indicated by \`ipFamilies[${i}]\``),
       );
+    }
   }
 }
 
 /** Whether all are valid IP addresses, or the only item is "None". */
 function checkAddresses(errors: FieldErrorList, ips: readonly string[], old: readonly string[] | undefined): boolean {
-  let good = true;
+  let allValid = true;
   for (const [i, address] of ips.entries()) {
     if (i === 0 && address === 'None') {
       if (ips.length === 1) continue;
       errors.push(invalid(ipsPath, ips, "'None' must be the first and only value"));
-      good = false;
+      allValid = false;
       continue;
     }
-    if (!checkIp(errors, ipsPath.index(i), address, old)) good = false;
+    if (!checkIp(errors, ipsPath.index(i), address, old)) allValid = false;
   }
   if (ips.length > 2) errors.push(invalid(ipsPath, ips, 'may only hold up to 2 values'));
-  return good;
+  return allValid;
 }
 
 export function checkClusterIpsChange(errors: FieldErrorList, service: Service, old: Service): void {
   const { type, ips, policy } = fieldsOf(service);
   const before = fieldsOf(old);
-  if (type === 'ExternalName' || before.type === 'ExternalName' || (isHeadless(old) && isHeadless(service))) return;
+  if (type === 'ExternalName' || before.type === 'ExternalName') return;
+  if (isHeadless(old) && isHeadless(service)) return;
   if (before.ips.length === ips.length) {
-    for (const [i, address] of before.ips.entries())
-      if (address !== ips[i]) errors.push(invalid(ipsPath.index(i), ips, changed));
+    for (const [i, address] of before.ips.entries()) {
+      if (address !== ips[i]) errors.push(invalid(ipsPath.index(i), ips, changedMessage));
+    }
     return;
   }
   if (ips.length === 0) errors.push(invalid(ipsPath.index(0), null, 'primary clusterIP can not be unset'));
-  else if (before.ips.length > 0 && ips[0] !== before.ips[0]) errors.push(invalid(ipsPath.index(0), ips, changed));
-  if (before.ips.length > ips.length && ips.length === 1 && policy !== 'SingleStack')
+  else if (before.ips.length > 0 && ips[0] !== before.ips[0])
+    errors.push(invalid(ipsPath.index(0), ips, changedMessage));
+  if (before.ips.length > ips.length && ips.length === 1 && policy !== 'SingleStack') {
     errors.push(
       invalid(policyPath, policy ?? null, "must be set to 'SingleStack' when releasing the secondary clusterIP"),
     );
+  }
 }
 
 export function checkFamiliesChange(errors: FieldErrorList, service: Service, old: Service): void {
   const { type, ips, families, policy } = fieldsOf(service);
   const before = fieldsOf(old);
-  if (type === 'ExternalName' || before.type === 'ExternalName' || isHeadless(service) || isHeadless(old)) return;
-  const first = familiesPath.index(0);
+  if (type === 'ExternalName' || before.type === 'ExternalName') return;
+  if (isHeadless(service) || isHeadless(old)) return;
+  const primaryPath = familiesPath.index(0);
   if (before.families.length === families.length) {
-    for (const [i, family] of before.families.entries())
-      if (family !== families[i]) errors.push(invalid(first, families, changed));
+    for (const [i, family] of before.families.entries()) {
+      if (family !== families[i]) errors.push(invalid(primaryPath, families, changedMessage));
+    }
     return;
   }
-  const fewer = before.families.length > families.length;
-  if (fewer && ips.length === 0) errors.push(invalid(first, shown(families), 'primary ipFamily can not be unset'));
+  const isDowngrade = before.families.length > families.length;
+  if (isDowngrade && ips.length === 0)
+    errors.push(invalid(primaryPath, nullIfEmpty(families), 'primary ipFamily can not be unset'));
   if (families.length > 0 && before.families.length > 0 && families[0] !== before.families[0])
-    errors.push(invalid(first, shown(ips), changed));
-  if (fewer && families.length === 1 && policy !== 'SingleStack')
+    errors.push(invalid(primaryPath, nullIfEmpty(ips), changedMessage));
+  if (isDowngrade && families.length === 1 && policy !== 'SingleStack') {
     errors.push(
       invalid(policyPath, policy ?? null, "must be set to 'SingleStack' when releasing the secondary ipFamily"),
     );
+  }
 }

@@ -19,7 +19,7 @@ import { goValue } from './go-values.ts';
 import { allContainersCouldRestart, shouldRestart } from './restart-rules.ts';
 
 const statusPath = path('status');
-const maxId = 2147483647;
+const maxGid = 2147483647;
 const maxUid = 4294967295;
 const systemConditions = ['PodScheduled', 'Ready', 'Initialized'];
 const healths = ['Healthy', 'Unhealthy', 'Unknown'];
@@ -40,11 +40,9 @@ function validateTransitions(
     const next = now.find((each) => each.name === name);
     if (!next || next.state?.terminated) continue;
     const container = containers?.find((each) => each.name === name);
-    const allowed =
-      containers !== undefined &&
-      (allContainersCouldRestart(spec) ||
-        (container !== undefined && shouldRestart(container, spec, state.terminated.exitCode)));
-    if (!allowed) errors.push(forbidden(at.index(i).child('state'), 'may not be transitioned to non-terminated state'));
+    if (containers && allContainersCouldRestart(spec)) continue;
+    if (container && shouldRestart(container, spec, state.terminated.exitCode)) continue;
+    errors.push(forbidden(at.index(i).child('state'), 'may not be transitioned to non-terminated state'));
   }
 }
 
@@ -56,7 +54,9 @@ function validateIps(
 ): void {
   const known = old.map(({ ip = '' }) => ip);
   for (const [i, { ip = '' }] of list.entries()) checkIp(errors, at.index(i), ip, known);
-  if (list.length > 1 && (list.length > 2 || isIpv6(list[0]?.ip ?? '') === isIpv6(list[1]?.ip ?? '')))
+  if (list.length < 2) return;
+  const families = new Set(list.map(({ ip }) => isIpv6(ip ?? '')));
+  if (families.size < list.length)
     errors.push(invalid(at, goValue('IP', list as object[]), 'may specify no more than one IP for each IP family'));
 }
 
@@ -67,10 +67,15 @@ function validateUser(errors: FieldErrorList, { user }: ContainerStatus, at: Fie
   if (os !== 'linux') return;
   const { uid = 0, gid = 0, supplementalGroups = [] } = user.linux;
   for (const message of isInRange(uid, 0, maxUid)) errors.push(invalid(where.child('uid'), uid, message));
-  for (const message of isInRange(gid, 0, maxId)) errors.push(invalid(where.child('gid'), gid, message));
-  for (const [i, group] of supplementalGroups.entries())
-    for (const message of isInRange(group, 0, maxId))
+  for (const message of isInRange(gid, 0, maxGid)) errors.push(invalid(where.child('gid'), gid, message));
+  for (const [i, group] of supplementalGroups.entries()) {
+    for (const message of isInRange(group, 0, maxGid))
       errors.push(invalid(where.child('supplementalGroups').index(i), group, message));
+  }
+}
+
+function claimStatusName({ name, request }: { name: string; request?: string }): string {
+  return request ? `claim:${name}/${request}` : `claim:${name}`;
 }
 
 /** Device health must refer to resources that the container requests. */
@@ -84,10 +89,8 @@ function validateHealth(
     const where = at.child('allocatedResourcesStatus').index(i);
     const { requests = {}, claims = [] } = container?.resources ?? {};
     const isClaim = name.startsWith('claim:');
-    const known = isClaim
-      ? claims.some((claim) => name === `claim:${claim.name}${claim.request ? `/${claim.request}` : ''}`)
-      : Object.hasOwn(requests, name);
-    if (container && !known)
+    const known = isClaim ? claims.some((claim) => name === claimStatusName(claim)) : Object.hasOwn(requests, name);
+    if (container && !known) {
       errors.push(
         invalid(
           where.child('name'),
@@ -97,6 +100,7 @@ function validateHealth(
             : "must match one of the container's resource requests",
         ),
       );
+    }
     const ids = new Set<string>();
     for (const [j, { resourceID, health = '' }] of resources.entries()) {
       const place = where.child('resources').index(j);
@@ -127,68 +131,60 @@ function validateClaimStatuses(
 function validateContainerStatuses(errors: FieldErrorList, status: PodStatus, spec: PodSpec): void {
   const os = spec.os ? spec.os.name : 'linux';
   const lists = [
-    ['containerStatuses', spec.containers],
-    ['initContainerStatuses', spec.initContainers],
-    ['ephemeralContainerStatuses', undefined],
+    { list: 'containerStatuses', containers: spec.containers },
+    { list: 'initContainerStatuses', containers: spec.initContainers },
+    { list: 'ephemeralContainerStatuses', containers: undefined },
   ] as const;
-  for (const [list] of lists)
-    for (const [i, each] of (status[list] ?? []).entries())
+  for (const { list } of lists) {
+    for (const [i, each] of (status[list] ?? []).entries()) {
       if (each.user) validateUser(errors, each, statusPath.child(list).index(i), os);
-  for (const [list, containers] of lists)
+    }
+  }
+  for (const { list, containers } of lists) {
     for (const [i, each] of (status[list] ?? []).entries()) {
       if ((each.allocatedResourcesStatus ?? []).length === 0) continue;
       const where = statusPath.child(list).index(i);
-      if (list === 'ephemeralContainerStatuses')
+      if (list === 'ephemeralContainerStatuses') {
         errors.push(forbidden(where.child('allocatedResourcesStatus'), 'must not be specified in container status'));
-      else
+      } else {
         validateHealth(
           errors,
           each,
           containers?.find(({ name }) => name === each.name),
           where,
         );
+      }
     }
+  }
 }
 
-export function validatePodStatusUpdate(pod: Pod, old: Pod): FieldErrorList {
-  const errors: FieldErrorList = [];
-  const at = metadataPath.child('annotations');
-  const { annotations } = pod.metadata;
-  const was = old.metadata.annotations;
-  validateAnnotationChanges(errors, annotations, was, at);
-  validatePodAnnotations(errors, annotations, pod.spec, at, { old: old.spec, oldAnnotations: was ?? {} });
-  const status: PodStatus = pod.status ?? {};
-  const before: PodStatus = old.status ?? {};
+function validatePodConditions(errors: FieldErrorList, status: PodStatus): void {
   for (const [i, { type = '', observedGeneration = 0 }] of (status.conditions ?? []).entries()) {
-    if (observedGeneration < 0)
+    if (observedGeneration < 0) {
       errors.push(
         invalid(statusPath.child('conditions').index(i).child('observedGeneration'), observedGeneration, notNegative),
       );
-    if (!systemConditions.includes(type))
+    }
+    if (!systemConditions.includes(type)) {
       for (const message of isQualifiedName(type))
         errors.push(invalid(statusPath.child('conditions').index(i).child('Type'), type, message));
+    }
   }
-  const { nominatedNodeName: nominated, observedGeneration = 0 } = status;
-  if (nominated && nominated !== before.nominatedNodeName) {
+}
+
+function validateNominatedNode(errors: FieldErrorList, status: PodStatus, old: Pod): void {
+  const nominated = status.nominatedNodeName;
+  if (nominated && nominated !== old.status?.nominatedNodeName) {
     check(errors, statusPath.child('nominatedNodeName'), nominated, isDns1123Subdomain);
-    if (old.spec.nodeName)
+    if (old.spec.nodeName) {
       errors.push(
         forbidden(statusPath.child('nominatedNodeName'), 'may not be set on pods that are already bound to a node'),
       );
+    }
   }
-  if (observedGeneration < 0)
-    errors.push(invalid(statusPath.child('observedGeneration'), observedGeneration, notNegative));
-  immutable(errors, statusPath.child('qosClass'), status.qosClass, before.qosClass);
-  const transitions = (
-    list: 'containerStatuses' | 'initContainerStatuses' | 'ephemeralContainerStatuses',
-    containers: readonly Container[] | undefined,
-  ) => validateTransitions(errors, status[list], before[list], statusPath.child(list), old.spec, containers);
-  transitions('containerStatuses', old.spec.containers ?? []);
-  transitions('initContainerStatuses', old.spec.initContainers ?? []);
-  transitions('ephemeralContainerStatuses', undefined);
-  validateClaimStatuses(errors, status, pod.spec);
-  validateExtended(errors, status, pod.spec);
-  if (status.podIPs) validateIps(errors, status.podIPs, before.podIPs ?? [], statusPath.child('podIPs'));
+}
+
+function validateHostIps(errors: FieldErrorList, status: PodStatus, before: PodStatus): void {
   const { hostIPs } = status;
   if (hostIPs && hostIPs.length > 0) {
     const where = statusPath.child('hostIPs');
@@ -197,12 +193,43 @@ export function validatePodStatusUpdate(pod: Pod, old: Pod): FieldErrorList {
       errors.push(invalid(where.index(0).child('ip'), first, 'must be equal to `hostIP`'));
     validateIps(errors, hostIPs, before.hostIPs ?? [], where);
   }
+}
+
+export function validatePodStatusUpdate(pod: Pod, old: Pod): FieldErrorList {
+  const errors: FieldErrorList = [];
+  const at = metadataPath.child('annotations');
+  const { annotations } = pod.metadata;
+  const oldAnnotations = old.metadata.annotations;
+  validateAnnotationChanges(errors, annotations, oldAnnotations, at);
+  validatePodAnnotations(errors, annotations, pod.spec, at, { old: old.spec, oldAnnotations: oldAnnotations ?? {} });
+
+  const status: PodStatus = pod.status ?? {};
+  const before: PodStatus = old.status ?? {};
+  validatePodConditions(errors, status);
+  validateNominatedNode(errors, status, old);
+  const { observedGeneration = 0 } = status;
+  if (observedGeneration < 0)
+    errors.push(invalid(statusPath.child('observedGeneration'), observedGeneration, notNegative));
+  immutable(errors, statusPath.child('qosClass'), status.qosClass, before.qosClass);
+
+  const checkTransitions = (
+    list: 'containerStatuses' | 'initContainerStatuses' | 'ephemeralContainerStatuses',
+    containers: readonly Container[] | undefined,
+  ) => validateTransitions(errors, status[list], before[list], statusPath.child(list), old.spec, containers);
+  checkTransitions('containerStatuses', old.spec.containers ?? []);
+  checkTransitions('initContainerStatuses', old.spec.initContainers ?? []);
+  checkTransitions('ephemeralContainerStatuses', undefined);
+
+  validateClaimStatuses(errors, status, pod.spec);
+  validateExtendedResourceClaim(errors, status, pod.spec);
+  if (status.podIPs) validateIps(errors, status.podIPs, before.podIPs ?? [], statusPath.child('podIPs'));
+  validateHostIps(errors, status, before);
   validateContainerStatuses(errors, status, pod.spec);
   return errors;
 }
 
 /** Each extended resource mapping must name a container and a resource that it requests. */
-function validateExtended(
+function validateExtendedResourceClaim(
   errors: FieldErrorList,
   { extendedResourceClaimStatus: extended }: PodStatus,
   spec: PodSpec,
@@ -216,7 +243,7 @@ function validateExtended(
   for (const [i, { containerName, resourceName }] of mappings.entries()) {
     const where = at.child('requestMappings').index(i);
     const container = containers.find(({ name }) => name === containerName);
-    if (!container)
+    if (!container) {
       errors.push(
         invalid(
           where.child('containerName'),
@@ -224,7 +251,7 @@ function validateExtended(
           'must match the name of an entry in spec.initContainers.name or spec.containers.name',
         ),
       );
-    else if (!Object.hasOwn(container.resources?.requests ?? {}, resourceName))
+    } else if (!Object.hasOwn(container.resources?.requests ?? {}, resourceName)) {
       errors.push(
         invalid(
           where.child('resourceName'),
@@ -232,6 +259,7 @@ function validateExtended(
           'must match the extended resource name of an entry in spec.initContainers.resources.requests or spec.containers.resources.requests',
         ),
       );
+    }
   }
   if (!extended.resourceClaimName) errors.push(required(at.child('resourceClaimName')));
   else check(errors, at.child('resourceClaimName'), extended.resourceClaimName, isDns1123Subdomain);

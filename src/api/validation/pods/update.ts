@@ -21,18 +21,20 @@ const mutableFields =
 
 const same = (a: unknown, b: unknown): boolean => deepEqual(a ?? null, b ?? null);
 
+const isObjectOrArray = (value: unknown): value is Record<string, unknown> =>
+  typeof value === 'object' && value !== null;
+
+function childPath(at: string, parent: object, key: string): string {
+  if (Array.isArray(parent)) return `${at}[${key}]`;
+  return at ? `${at}.${key}` : key;
+}
+
 /** The diff that follows "may not change fields other than", with one line per leaf. */
 export function describeChange(old: unknown, now: unknown, at = ''): string[] {
   if (same(old, now)) return [];
-  if (typeof old === 'object' && typeof now === 'object' && old && now && Array.isArray(old) === Array.isArray(now)) {
+  if (isObjectOrArray(old) && isObjectOrArray(now) && Array.isArray(old) === Array.isArray(now)) {
     const keys = [...new Set([...Object.keys(old), ...Object.keys(now)])];
-    return keys.flatMap((key) =>
-      describeChange(
-        (old as Record<string, unknown>)[key],
-        (now as Record<string, unknown>)[key],
-        Array.isArray(old) ? `${at}[${key}]` : at ? `${at}.${key}` : key,
-      ),
-    );
+    return keys.flatMap((key) => describeChange(old[key], now[key], childPath(at, old, key)));
   }
   const lines: string[] = [];
   if (old !== undefined) lines.push(`- ${at}: ${JSON.stringify(old)}`);
@@ -67,21 +69,26 @@ function checkDeadline(errors: FieldErrorList, now: number | undefined, old: num
     return true;
   }
   const [message] = isInRange(now, 0, 2147483647);
-  if (message) errors.push(invalid(at, now, message));
-  else if (old !== undefined && old < now)
+  if (message) {
+    errors.push(invalid(at, now, message));
+    return false;
+  }
+  if (old !== undefined && old < now) {
     errors.push(invalid(at, now, 'must be less than or equal to previous value'));
-  else return true;
-  return false;
+    return false;
+  }
+  return true;
 }
 
 function checkTolerations(errors: FieldErrorList, now: readonly Toleration[], old: readonly Toleration[]): void {
   const preserved = old.every((toleration) =>
     now.some((each) => same({ ...each, tolerationSeconds: 0 }, { ...toleration, tolerationSeconds: 0 })),
   );
-  if (!preserved)
+  if (!preserved) {
     errors.push(
       forbidden(specPath.child('tolerations'), 'existing toleration can not be modified except its tolerationSeconds'),
     );
+  }
 }
 
 function checkGates(
@@ -89,14 +96,17 @@ function checkGates(
   now: readonly PodSchedulingGate[],
   old: readonly PodSchedulingGate[],
 ): void {
-  for (const [name, i] of new Map(now.map((gate, i) => [gate.name, i])))
-    if (!old.some((gate) => gate.name === name))
+  const lastIndexByName = new Map(now.map((gate, i) => [gate.name, i]));
+  for (const [name, i] of lastIndexByName) {
+    if (!old.some((gate) => gate.name === name)) {
       errors.push(
         forbidden(
           specPath.child('schedulingGates').index(i).child('name'),
           `only deletion is allowed, but found new scheduling gate '${name}'`,
         ),
       );
+    }
+  }
 }
 
 /** Whether the term only appends requirements. */
@@ -105,7 +115,11 @@ function onlyAdds(now: NodeSelectorTerm, old: NodeSelectorTerm): boolean {
   const length = (term: NodeSelectorTerm) => lists.reduce((sum, list) => sum + (term[list] ?? []).length, 0);
   // An empty term selects nothing: a requirement would widen it.
   if (length(old) === 0 && length(now) > 0) return false;
-  return lists.every((list) => same((now[list] ?? []).slice(0, (old[list] ?? []).length), old[list] ?? []));
+  return lists.every((list) => {
+    const before = old[list] ?? [];
+    const after = now[list] ?? [];
+    return same(after.slice(0, before.length), before);
+  });
 }
 
 /** While a pod is gated its node affinity may become narrower. */
@@ -126,7 +140,7 @@ function checkNodeAffinity(errors: FieldErrorList, now: NodeAffinity | undefined
   }
   for (const [i, term] of before.entries()) {
     const next = after[i] as NodeSelectorTerm;
-    if (!onlyAdds(next, term))
+    if (!onlyAdds(next, term)) {
       errors.push(
         invalid(
           at.index(i),
@@ -134,14 +148,15 @@ function checkNodeAffinity(errors: FieldErrorList, now: NodeAffinity | undefined
           'only additions are allowed (no mutations or deletions)',
         ),
       );
+    }
   }
 }
 
 /** Validates the changes allowed in a gated pod, and returns the new spec with them reverted. */
-function unGated(errors: FieldErrorList, { spec }: Pod, old: Pod): object {
+function revertGatedChanges(errors: FieldErrorList, { spec }: Pod, old: Pod): object {
   const { nodeSelector = {} } = spec;
   const before = old.spec.nodeSelector ?? {};
-  if (Object.keys(before).some((key) => nodeSelector[key] !== before[key]))
+  if (Object.keys(before).some((key) => nodeSelector[key] !== before[key])) {
     errors.push(
       invalid(
         specPath.child('nodeSelector'),
@@ -149,6 +164,7 @@ function unGated(errors: FieldErrorList, { spec }: Pod, old: Pod): object {
         'only additions to spec.nodeSelector are allowed (no mutations or deletions)',
       ),
     );
+  }
   checkNodeAffinity(errors, spec.affinity?.nodeAffinity, old.spec.affinity?.nodeAffinity);
   const affinity = { ...spec.affinity, nodeAffinity: old.spec.affinity?.nodeAffinity };
   const empty = Object.values(affinity).every((each) => each === undefined) && !old.spec.affinity;
@@ -165,29 +181,33 @@ export function validatePodUpdate(pod: Pod, old: Pod): FieldErrorList {
     metadataPath.child('annotations'),
   );
   const { spec } = pod;
-  for (const list of ['containers', 'initContainers'] as const)
+  for (const list of ['containers', 'initContainers'] as const) {
     if (!checkContainers(errors, spec[list] ?? [], old.spec[list] ?? [], specPath.child(list))) return errors;
+  }
   if (!checkDeadline(errors, spec.activeDeadlineSeconds, old.spec.activeDeadlineSeconds)) return errors;
   checkTolerations(errors, spec.tolerations ?? [], old.spec.tolerations ?? []);
   checkGates(errors, spec.schedulingGates ?? [], old.spec.schedulingGates ?? []);
   if (same(spec, old.spec)) return errors;
-  const images = (list: 'containers' | 'initContainers') =>
+
+  // With the mutable fields reverted, any remaining difference is forbidden.
+  const withOldImages = (list: 'containers' | 'initContainers') =>
     spec[list]?.map((container, i) => ({ ...container, image: old.spec[list]?.[i]?.image }));
   const masked: Record<string, unknown> = {
     ...spec,
-    containers: images('containers'),
-    initContainers: images('initContainers'),
+    containers: withOldImages('containers'),
+    initContainers: withOldImages('initContainers'),
     activeDeadlineSeconds: old.spec.activeDeadlineSeconds,
     tolerations: old.spec.tolerations,
     schedulingGates: old.spec.schedulingGates,
-    ...((old.spec.schedulingGates ?? []).length > 0 ? unGated(errors, pod, old) : {}),
   };
+  if (old.spec.schedulingGates?.length) Object.assign(masked, revertGatedChanges(errors, pod, old));
   if ((old.spec.terminationGracePeriodSeconds ?? 0) < 0 && spec.terminationGracePeriodSeconds === 1)
     masked['terminationGracePeriodSeconds'] = old.spec.terminationGracePeriodSeconds;
   const changes = describeChange(old.spec, JSON.parse(JSON.stringify(masked)));
-  if (changes.length > 0)
+  if (changes.length > 0) {
     errors.push(
       forbidden(specPath, `pod updates may not change fields other than ${mutableFields}\n${changes.join('\n')}\n`),
     );
+  }
   return errors;
 }

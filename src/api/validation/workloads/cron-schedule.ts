@@ -39,17 +39,23 @@ const descriptors: Record<string, string> = {
 const months = 'jan feb mar apr may jun jul aug sep oct nov dec'.split(' ');
 export const weekdays = 'sun mon tue wed thu fri sat'.split(' ');
 
+const timeZonePrefix = /^(?<prefix>(?:CRON_)?TZ=(?<zone>[^ ]*))/;
+/** Skips a duration's valid terms, and captures the unit of the next one. */
+const invalidUnitPattern = /^[-+]?(?:[\d.]+(?:[nuµμm]?s|m|h))*[\d.]+(?<unit>[^\d.]*)/;
+
 /** Throws a CronError. A TZ= or CRON_TZ= prefix overrides `timeZone`. The control plane's local time is UTC. */
 export function parseCron(schedule: string, timeZone = 'UTC'): CronSchedule {
   if (schedule === '') throw new CronError('empty spec string');
-  const [prefix, zone] = /^(?:CRON_)?TZ=([^ ]*)/.exec(schedule) ?? [];
+  const { prefix, zone } = timeZonePrefix.exec(schedule)?.groups ?? {};
   if (zone && !isKnownTimeZone(zone)) throw new CronError(`provided bad location ${zone}: unknown time zone ${zone}`);
   // Laxer than validation, so that a stored CronJob with a name such as "PST" keeps running.
   if (!isSupportedTimeZone(timeZone)) throw new UnknownTimeZoneError(`unknown time zone ${timeZone}`);
   const text = prefix ? schedule.slice(prefix.length).trim() : schedule;
   if (text.startsWith('@every ')) return { everyMs: parseInterval(text.slice('@every '.length)) };
-  const fields = (text.startsWith('@') ? descriptors[text] : text)?.split(/\s+/).filter(Boolean);
-  if (!fields) throw new CronError(`unrecognized descriptor: ${text}`);
+
+  const expanded = text.startsWith('@') ? descriptors[text] : text;
+  if (expanded === undefined) throw new CronError(`unrecognized descriptor: ${text}`);
+  const fields = expanded.split(/\s+/).filter(Boolean);
   if (fields.length !== 5)
     throw new CronError(`expected exactly 5 fields, found ${fields.length}: [${fields.join(' ')}]`);
   const [minute = '', hour = '', dayOfMonth = '', month = '', dayOfWeek = ''] = fields;
@@ -78,18 +84,21 @@ export function cronScheduleError(schedule: string): string | undefined {
 function parseInterval(duration: string): number {
   const milliseconds = parseDuration(duration);
   if (milliseconds !== undefined) return Math.max(1, Math.floor(milliseconds / 1000)) * 1000;
-  const unit = /^[-+]?(?:[\d.]+(?:[nuµμm]?s|m|h))*[\d.]+([^\d.]*)/.exec(duration)?.[1];
-  const problem = unit === undefined ? 'invalid' : unit ? `unknown unit ${JSON.stringify(unit)} in` : 'missing unit in';
+  const unit = invalidUnitPattern.exec(duration)?.groups?.['unit'];
+  let problem = 'invalid';
+  if (unit === '') problem = 'missing unit in';
+  else if (unit !== undefined) problem = `unknown unit ${JSON.stringify(unit)} in`;
   throw new CronError(
     `failed to parse duration @every ${duration}: time: ${problem} duration ${JSON.stringify(duration)}`,
   );
 }
 
 function parseInteger(text: string): number {
+  const atoiError = (problem: string) =>
+    new CronError(`failed to parse int from ${text}: strconv.Atoi: parsing ${JSON.stringify(text)}: ${problem}`);
+  if (!/^[+-]?\d+$/.test(text)) throw atoiError('invalid syntax');
   const value = Number(text);
-  const problem = /^[+-]?\d+$/.test(text) ? value >= 2 ** 63 && 'value out of range' : 'invalid syntax';
-  if (problem)
-    throw new CronError(`failed to parse int from ${text}: strconv.Atoi: parsing ${JSON.stringify(text)}: ${problem}`);
+  if (value >= 2 ** 63) throw atoiError('value out of range');
   if (value < 0) throw new CronError(`negative number (${value}) not allowed: ${text}`);
   return value;
 }
@@ -108,7 +117,8 @@ function parseField(text: string, min: number, max: number, names: string[] = []
     const start = wildcard ? min : parseValue(first);
     if (!wildcard && extraEnds.length > 0) throw new CronError(`too many hyphens: ${part}`);
     // "5/15" runs from 5 to the maximum.
-    const end = wildcard || (last === undefined && stepText !== undefined) ? max : parseValue(last ?? first);
+    const isOpenEnded = last === undefined && stepText !== undefined;
+    const end = wildcard || isOpenEnded ? max : parseValue(last ?? first);
     if (extraSteps.length > 0) throw new CronError(`too many slashes: ${part}`);
     const step = parseInteger(stepText ?? '1');
     if (start < min) throw new CronError(`beginning of range (${start}) below minimum (${min}): ${part}`);
@@ -116,7 +126,7 @@ function parseField(text: string, min: number, max: number, names: string[] = []
     if (start > end) throw new CronError(`beginning of range (${start}) beyond end of range (${end}): ${part}`);
     if (step === 0) throw new CronError(`step of range should be a positive number: ${part}`);
     for (let value = start; value <= end; value += step) field.allowed.add(value);
-    field.any ||= wildcard && step === 1;
+    if (wildcard && step === 1) field.any = true;
   }
   return field;
 }

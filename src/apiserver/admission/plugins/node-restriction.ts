@@ -20,18 +20,20 @@ export function nodeRestriction(catalog: Catalog): AdmissionPlugin {
       const node = nodeOf(user.name, user.groups);
       if (node === undefined || operation === 'CONNECT') return undefined;
       const refuse: Refuse = (why) => newForbidden(resource.groupResource, name, why);
-      switch (resource.group === '' ? resource.resource : `${resource.resource}.${resource.group}`) {
+      const qualifiedResource = resource.group === '' ? resource.resource : `${resource.resource}.${resource.group}`;
+      switch (qualifiedResource) {
         case 'nodes':
           admitNode(attributes, node, refuse);
           return undefined;
         case 'pods':
-          if (subresource !== 'eviction') admitPod(attributes, node, refuse);
-          else
+          if (subresource === 'eviction') {
             return podOf(namespace, name).then((pod) => {
               if (pod.spec.nodeName !== node)
                 throw refuse(`node ${node} can only evict pods with spec.nodeName set to itself`);
               return undefined;
             });
+          }
+          admitPod(attributes, node, refuse);
           return undefined;
         case 'serviceaccounts':
           return subresource === 'token' ? admitToken(attributes, node, refuse, podOf) : undefined;
@@ -61,18 +63,16 @@ function admitNode({ operation, subresource, object, old, name }: AdmissionAttri
   const target = object?.metadata.name ?? name;
   if (target !== node) throw refuse(`${who} is not allowed to modify node ${JSON.stringify(target)}`);
   if (!object) return;
-  const labels = changedLabels(object, old);
+  const reserved = changedLabels(object, old).filter(isReserved);
   if (operation === 'CREATE') {
-    const wrong = labels.filter((label) => isReserved(label));
-    if (wrong.length > 0) throw refuse(`${who} is not allowed to set the following labels: ${wrong.join(', ')}`);
+    if (reserved.length > 0) throw refuse(`${who} is not allowed to set the following labels: ${reserved.join(', ')}`);
     if (object.metadata.ownerReferences?.length) throw refuse(`${who} is not allowed to set ownerReferences`);
   }
   if (operation !== 'UPDATE' || !old) return;
   const taints = (it: KubeObject) => (it as unknown as Node).spec?.taints ?? [];
   if (subresource === '' && !deepEqual(taints(object), taints(old)))
     throw refuse(`${who} is not allowed to modify taints`);
-  const wrong = labels.filter((label) => isReserved(label));
-  if (wrong.length > 0) throw refuse(`${who} is not allowed to modify labels: ${wrong.join(', ')}`);
+  if (reserved.length > 0) throw refuse(`${who} is not allowed to modify labels: ${reserved.join(', ')}`);
   if (!deepEqual(object.metadata.ownerReferences ?? [], old.metadata.ownerReferences ?? []))
     throw refuse(`${who} is not allowed to modify ownerReferences`);
 }
@@ -135,24 +135,28 @@ function admitMirrorPod({ metadata, spec }: Pod, who: string, node: string, refu
   const owners = metadata.ownerReferences ?? [];
   if (owners.some(({ kind, name }) => kind !== 'Node' || name !== node))
     throw refuse(`${who} can only create pods with an owner reference set to itself`);
-  const no = (what: string) => refuse(`${who} can not create pods that reference ${what}`);
-  if (spec.serviceAccountName) throw no('a service account');
+  const refuseReference = (what: string) => refuse(`${who} can not create pods that reference ${what}`);
+  if (spec.serviceAccountName) throw refuseReference('a service account');
   const containers = [...spec.containers, ...(spec.initContainers ?? [])];
-  const sources = [
+  const volumeSources = [
     ...(spec.volumes ?? []),
     ...(spec.volumes ?? []).flatMap(({ projected }) => projected?.sources ?? []),
   ] as { secret?: unknown; configMap?: unknown; persistentVolumeClaim?: unknown }[];
-  const values = containers.flatMap(({ env = [] }) => env.map(({ valueFrom }) => valueFrom));
-  const wholes = containers.flatMap(({ envFrom = [] }) => envFrom);
-  if (sources.some(({ secret }) => secret) || values.some((v) => v?.secretKeyRef) || wholes.some((w) => w.secretRef))
-    throw no('secrets');
-  if (
-    sources.some(({ configMap }) => configMap) ||
-    values.some((v) => v?.configMapKeyRef) ||
-    wholes.some((w) => w.configMapRef)
-  )
-    throw no('configmaps');
-  if (sources.some(({ persistentVolumeClaim }) => persistentVolumeClaim)) throw no('persistentvolumeclaims');
+  const envSources = containers.flatMap(({ env = [] }) => env.map(({ valueFrom }) => valueFrom));
+  const envFromSources = containers.flatMap(({ envFrom = [] }) => envFrom);
+
+  const usesSecret =
+    volumeSources.some(({ secret }) => secret) ||
+    envSources.some((source) => source?.secretKeyRef) ||
+    envFromSources.some((source) => source.secretRef);
+  if (usesSecret) throw refuseReference('secrets');
+  const usesConfigMap =
+    volumeSources.some(({ configMap }) => configMap) ||
+    envSources.some((source) => source?.configMapKeyRef) ||
+    envFromSources.some((source) => source.configMapRef);
+  if (usesConfigMap) throw refuseReference('configmaps');
+  if (volumeSources.some(({ persistentVolumeClaim }) => persistentVolumeClaim))
+    throw refuseReference('persistentvolumeclaims');
 }
 
 /** A node may only request tokens bound to its own pods. */
@@ -167,10 +171,11 @@ async function admitToken(
     throw refuse('node requested token not bound to a pod');
   if (!bound.uid) throw refuse('node requested token with a pod binding without a uid');
   const pod = await podOf(namespace, bound.name);
-  if (pod.metadata.uid !== bound.uid)
+  if (pod.metadata.uid !== bound.uid) {
     throw refuse(
       `the UID in the bound object reference (${bound.uid}) does not match the UID in record. The object might have been deleted and then recreated`,
     );
+  }
   if (pod.spec.nodeName !== node) throw refuse('node requested token bound to a pod scheduled on a different node');
   return undefined;
 }

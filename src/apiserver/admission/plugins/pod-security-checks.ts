@@ -18,58 +18,73 @@ interface Pod {
   minor: number;
 }
 
+interface Failure {
+  reason: string;
+  explanation: string;
+}
+
 interface Check {
   id: string;
   /** The minor version that introduced the check. */
   since: number;
   /** The ID of the baseline check that this one replaces. */
   overrides?: string;
-  check(pod: Pod): [reason: string, detail: string] | undefined;
+  check(pod: Pod): Failure | undefined;
 }
 
 const quoted = (names: readonly string[]) => names.map((name) => JSON.stringify(name)).join(', ');
 const plural = (word: string, count: number) => (count === 1 ? word : `${word}s`);
-const named = (list: readonly Container[]) =>
-  `${plural('container', list.length)} ${quoted(list.map(({ name }) => name))}`;
+/** For example, `volumes "a", "b"`. */
+const labeledList = (noun: string, names: readonly string[]) => `${plural(noun, names.length)} ${quoted(names)}`;
+const namesOf = (list: readonly { name: string }[]) => list.map(({ name }) => name);
+const containerList = (list: readonly Container[]) => labeledList('container', namesOf(list));
 const uses = (list: readonly unknown[]) => (list.length === 1 ? 'uses' : 'use');
 const distinct = (values: readonly string[]) => [...new Set(values)].sort();
 
 /** "pod and containers "a", "b"", or undefined when neither. */
 function setters(pod: boolean, bad: readonly Container[]): string | undefined {
-  const parts = [...(pod ? ['pod'] : []), ...(bad.length > 0 ? [named(bad)] : [])];
+  const parts: string[] = [];
+  if (pod) parts.push('pod');
+  if (bad.length > 0) parts.push(containerList(bad));
   return parts.length > 0 ? parts.join(' and ') : undefined;
 }
 
-const windows = ({ spec, minor }: Pod) => minor >= 25 && spec.os?.name === 'windows';
-const ownUsers = ({ spec, minor }: Pod) => minor >= 35 && spec.hostUsers === false;
+const isWindowsPod = ({ spec, minor }: Pod) => minor >= 25 && spec.os?.name === 'windows';
+const usesUserNamespace = ({ spec, minor }: Pod) => minor >= 35 && spec.hostUsers === false;
 
 const capabilities = new Set(
   'AUDIT_WRITE CHOWN DAC_OVERRIDE FOWNER FSETID KILL MKNOD NET_BIND_SERVICE SETFCAP SETGID SETPCAP SETUID SYS_CHROOT'.split(
     ' ',
   ),
 );
-const sysctls: [since: number, name: string][] = [
-  [0, 'kernel.shm_rmid_forced'],
-  [0, 'net.ipv4.ip_local_port_range'],
-  [0, 'net.ipv4.tcp_syncookies'],
-  [0, 'net.ipv4.ping_group_range'],
-  [0, 'net.ipv4.ip_unprivileged_port_start'],
-  [27, 'net.ipv4.ip_local_reserved_ports'],
-  [29, 'net.ipv4.tcp_keepalive_time'],
-  [29, 'net.ipv4.tcp_fin_timeout'],
-  [29, 'net.ipv4.tcp_keepalive_intvl'],
-  [29, 'net.ipv4.tcp_keepalive_probes'],
-  [32, 'net.ipv4.tcp_rmem'],
-  [32, 'net.ipv4.tcp_wmem'],
+const sysctls: { since: number; name: string }[] = [
+  { since: 0, name: 'kernel.shm_rmid_forced' },
+  { since: 0, name: 'net.ipv4.ip_local_port_range' },
+  { since: 0, name: 'net.ipv4.tcp_syncookies' },
+  { since: 0, name: 'net.ipv4.ping_group_range' },
+  { since: 0, name: 'net.ipv4.ip_unprivileged_port_start' },
+  { since: 27, name: 'net.ipv4.ip_local_reserved_ports' },
+  { since: 29, name: 'net.ipv4.tcp_keepalive_time' },
+  { since: 29, name: 'net.ipv4.tcp_fin_timeout' },
+  { since: 29, name: 'net.ipv4.tcp_keepalive_intvl' },
+  { since: 29, name: 'net.ipv4.tcp_keepalive_probes' },
+  { since: 32, name: 'net.ipv4.tcp_rmem' },
+  { since: 32, name: 'net.ipv4.tcp_wmem' },
 ];
+const isAllowedAppArmorProfile = (name: string) =>
+  name === '' || name === 'runtime/default' || name.startsWith('localhost/');
 const appArmorPrefix = 'container.apparmor.security.beta.kubernetes.io/';
 
-function procMount({ containers }: Pod): [string, string] | undefined {
-  const bad = containers.filter(({ securityContext: own }) => own?.procMount && own.procMount !== 'Default');
-  const types = distinct(bad.map(({ securityContext: own }) => own?.procMount ?? ''));
-  return bad.length > 0
-    ? ['procMount', `${named(bad)} must not set securityContext.procMount to ${quoted(types)}`]
-    : undefined;
+function procMount({ containers }: Pod): Failure | undefined {
+  const bad = containers.filter(
+    ({ securityContext }) => securityContext?.procMount && securityContext.procMount !== 'Default',
+  );
+  const types = distinct(bad.map(({ securityContext }) => securityContext?.procMount ?? ''));
+  if (bad.length === 0) return undefined;
+  return {
+    reason: 'procMount',
+    explanation: `${containerList(bad)} must not set securityContext.procMount to ${quoted(types)}`,
+  };
 }
 
 interface Profile {
@@ -83,13 +98,17 @@ function badProfiles({ spec, containers }: Pod, field: 'seccompProfile' | 'appAr
   const isBad = (type: string | undefined): type is string =>
     type !== undefined && type !== 'RuntimeDefault' && type !== 'Localhost';
   const bad = containers.filter(({ securityContext }) => isBad(typeOf(securityContext)));
-  const whole = typeOf(spec.securityContext);
-  const types = distinct([whole, ...bad.map(({ securityContext }) => typeOf(securityContext))].filter(isBad));
-  const silent = containers.filter(({ securityContext }) => typeOf(securityContext) === undefined);
-  return { who: setters(isBad(whole), bad), types, unset: whole === undefined || isBad(whole) ? silent : [] };
+  const podValue = typeOf(spec.securityContext);
+  const types = distinct([podValue, ...bad.map(({ securityContext }) => typeOf(securityContext))].filter(isBad));
+  const inheriting = containers.filter(({ securityContext }) => typeOf(securityContext) === undefined);
+  return {
+    who: setters(isBad(podValue), bad),
+    types,
+    unset: podValue === undefined || isBad(podValue) ? inheriting : [],
+  };
 }
 
-const hosts = (container: Container): string[] => {
+const handlerHosts = (container: Container): string[] => {
   const { livenessProbe, readinessProbe, startupProbe, lifecycle } = container;
   return [livenessProbe, readinessProbe, startupProbe, lifecycle?.postStart, lifecycle?.preStop].flatMap((each) =>
     [each?.httpGet?.host, each?.tcpSocket?.host].filter((host): host is string => Boolean(host)),
@@ -103,47 +122,41 @@ const baseline: Check[] = [
     since: 0,
     check(pod) {
       const { who, types } = badProfiles(pod, 'appArmorProfile');
-      const notes = Object.entries(pod.metadata.annotations ?? {})
-        .filter(
-          ([key, value]) =>
-            key.startsWith(appArmorPrefix) &&
-            value !== '' &&
-            value !== 'runtime/default' &&
-            !value.startsWith('localhost/'),
-        )
+      const annotations = Object.entries(pod.metadata.annotations ?? {})
+        .filter(([key, value]) => key.startsWith(appArmorPrefix) && !isAllowedAppArmorProfile(value))
         .map(([key, value]) => `${key}=${JSON.stringify(value)}`)
         .sort();
-      const values = [...types, ...notes];
-      const all = [...(who ? [who] : []), ...(notes.length > 0 ? [plural('annotation', notes.length)] : [])];
-      return all.length > 0
-        ? [
-            plural('forbidden AppArmor profile', values.length),
-            `${all.join(' and ')} must not set AppArmor profile type to ${values.map((value) => `"${value}"`).join(', ')}`,
-          ]
-        : undefined;
+      const sources = who ? [who] : [];
+      if (annotations.length > 0) sources.push(plural('annotation', annotations.length));
+      if (sources.length === 0) return undefined;
+      const values = [...types, ...annotations].map((value) => `"${value}"`);
+      return {
+        reason: plural('forbidden AppArmor profile', values.length),
+        explanation: `${sources.join(' and ')} must not set AppArmor profile type to ${values.join(', ')}`,
+      };
     },
   },
   {
     id: 'capabilities_baseline',
     since: 0,
     check({ containers }) {
-      const extra = ({ securityContext: own }: Container) =>
-        (own?.capabilities?.add ?? []).filter((name) => !capabilities.has(name));
+      const extra = ({ securityContext }: Container) =>
+        (securityContext?.capabilities?.add ?? []).filter((name) => !capabilities.has(name));
       const bad = containers.filter((container) => extra(container).length > 0);
-      return bad.length > 0
-        ? [
-            'non-default capabilities',
-            `${named(bad)} must not include ${quoted(distinct(bad.flatMap(extra)))} in securityContext.capabilities.add`,
-          ]
-        : undefined;
+      if (bad.length === 0) return undefined;
+      return {
+        reason: 'non-default capabilities',
+        explanation: `${containerList(bad)} must not include ${quoted(distinct(bad.flatMap(extra)))} in securityContext.capabilities.add`,
+      };
     },
   },
   {
     id: 'hostNamespaces',
     since: 0,
     check({ spec }) {
-      const on = (['hostNetwork', 'hostPID', 'hostIPC'] as const).filter((field) => spec[field]);
-      return on.length > 0 ? ['host namespaces', on.map((field) => `${field}=true`).join(', ')] : undefined;
+      const shared = (['hostNetwork', 'hostPID', 'hostIPC'] as const).filter((field) => spec[field]);
+      if (shared.length === 0) return undefined;
+      return { reason: 'host namespaces', explanation: shared.map((field) => `${field}=true`).join(', ') };
     },
   },
   {
@@ -151,7 +164,8 @@ const baseline: Check[] = [
     since: 0,
     check({ spec }) {
       const bad = (spec.volumes ?? []).filter(({ hostPath }) => hostPath).map(({ name }) => name);
-      return bad.length > 0 ? ['hostPath volumes', `${plural('volume', bad.length)} ${quoted(bad)}`] : undefined;
+      if (bad.length === 0) return undefined;
+      return { reason: 'hostPath volumes', explanation: labeledList('volume', bad) };
     },
   },
   {
@@ -159,26 +173,26 @@ const baseline: Check[] = [
     since: 0,
     check({ containers }) {
       const bad = containers.filter(({ ports }) => ports?.some(({ hostPort }) => hostPort));
-      const ports = distinct(
-        bad.flatMap(({ ports: list = [] }) => list.flatMap(({ hostPort }) => (hostPort ? [String(hostPort)] : []))),
-      );
-      return bad.length > 0
-        ? ['hostPort', `${named(bad)} ${uses(bad)} ${plural('hostPort', ports.length)} ${ports.join(', ')}`]
-        : undefined;
+      const published = bad.flatMap(({ ports = [] }) => ports).filter(({ hostPort }) => hostPort);
+      const ports = distinct(published.map(({ hostPort }) => String(hostPort)));
+      if (bad.length === 0) return undefined;
+      return {
+        reason: 'hostPort',
+        explanation: `${containerList(bad)} ${uses(bad)} ${plural('hostPort', ports.length)} ${ports.join(', ')}`,
+      };
     },
   },
   {
     id: 'hostProbesAndHostLifecycle',
     since: 34,
     check({ containers }) {
-      const bad = containers.filter((container) => hosts(container).length > 0);
-      const found = distinct(bad.flatMap(hosts));
-      return bad.length > 0
-        ? [
-            'probe or lifecycle host',
-            `${plural('container', bad.length)} ${quoted(distinct(bad.map(({ name }) => name)))} ${uses(bad)} ${plural('probe or lifecycle host', found.length)} ${quoted(found)}`,
-          ]
-        : undefined;
+      const bad = containers.filter((container) => handlerHosts(container).length > 0);
+      const found = distinct(bad.flatMap(handlerHosts));
+      if (bad.length === 0) return undefined;
+      return {
+        reason: 'probe or lifecycle host',
+        explanation: `${plural('container', bad.length)} ${quoted(distinct(namesOf(bad)))} ${uses(bad)} ${labeledList('probe or lifecycle host', found)}`,
+      };
     },
   },
   {
@@ -186,21 +200,20 @@ const baseline: Check[] = [
     since: 0,
     check({ containers }) {
       const bad = containers.filter(({ securityContext }) => securityContext?.privileged);
-      return bad.length > 0 ? ['privileged', `${named(bad)} must not set securityContext.privileged=true`] : undefined;
+      if (bad.length === 0) return undefined;
+      return {
+        reason: 'privileged',
+        explanation: `${containerList(bad)} must not set securityContext.privileged=true`,
+      };
     },
   },
-  { id: 'procMount', since: 0, check: (pod) => (ownUsers(pod) ? undefined : procMount(pod)) },
+  { id: 'procMount', since: 0, check: (pod) => (usesUserNamespace(pod) ? undefined : procMount(pod)) },
   {
     id: 'seLinuxOptions',
     since: 0,
     check({ spec, containers, minor }) {
-      const allowed = [
-        '',
-        'container_t',
-        'container_init_t',
-        'container_kvm_t',
-        ...(minor >= 31 ? ['container_engine_t'] : []),
-      ];
+      const allowed = ['', 'container_t', 'container_init_t', 'container_kvm_t'];
+      if (minor >= 31) allowed.push('container_engine_t');
       const options = (context: { seLinuxOptions?: { type?: string; user?: string; role?: string } } | undefined) =>
         context?.seLinuxOptions ?? {};
       const isBad = ({ type = '', user, role }: ReturnType<typeof options>) =>
@@ -209,14 +222,15 @@ const baseline: Check[] = [
       const all = [options(spec.securityContext), ...bad.map(({ securityContext }) => options(securityContext))];
       const who = setters(isBad(options(spec.securityContext)), bad);
       const types = distinct(all.map(({ type = '' }) => type).filter((type) => !allowed.includes(type)));
-      const why = [
-        ...(types.length > 0 ? [`${plural('type', types.length)} ${quoted(types)}`] : []),
-        ...(all.some(({ user }) => user) ? ['user may not be set'] : []),
-        ...(all.some(({ role }) => role) ? ['role may not be set'] : []),
-      ];
-      return who
-        ? ['seLinuxOptions', `${who} set forbidden securityContext.seLinuxOptions: ${why.join('; ')}`]
-        : undefined;
+      const why: string[] = [];
+      if (types.length > 0) why.push(labeledList('type', types));
+      if (all.some(({ user }) => user)) why.push('user may not be set');
+      if (all.some(({ role }) => role)) why.push('role may not be set');
+      if (!who) return undefined;
+      return {
+        reason: 'seLinuxOptions',
+        explanation: `${who} set forbidden securityContext.seLinuxOptions: ${why.join('; ')}`,
+      };
     },
   },
   {
@@ -224,18 +238,21 @@ const baseline: Check[] = [
     since: 19,
     check(pod) {
       const { who, types } = badProfiles(pod, 'seccompProfile');
-      return who
-        ? ['seccompProfile', `${who} must not set securityContext.seccompProfile.type to ${quoted(types)}`]
-        : undefined;
+      if (!who) return undefined;
+      return {
+        reason: 'seccompProfile',
+        explanation: `${who} must not set securityContext.seccompProfile.type to ${quoted(types)}`,
+      };
     },
   },
   {
     id: 'sysctls',
     since: 0,
     check({ spec, minor }) {
-      const safe = new Set(sysctls.filter(([since]) => since <= minor).map(([, name]) => name));
+      const safe = new Set(sysctls.filter(({ since }) => since <= minor).map(({ name }) => name));
       const bad = (spec.securityContext?.sysctls ?? []).map(({ name }) => name).filter((name) => !safe.has(name));
-      return bad.length > 0 ? ['forbidden sysctls', bad.join(', ')] : undefined;
+      if (bad.length === 0) return undefined;
+      return { reason: 'forbidden sysctls', explanation: bad.join(', ') };
     },
   },
   {
@@ -244,7 +261,11 @@ const baseline: Check[] = [
     check({ spec, containers }) {
       const bad = containers.filter(({ securityContext }) => securityContext?.windowsOptions?.hostProcess);
       const who = setters(spec.securityContext?.windowsOptions?.hostProcess === true, bad);
-      return who ? ['hostProcess', `${who} must not set securityContext.windowsOptions.hostProcess=true`] : undefined;
+      if (!who) return undefined;
+      return {
+        reason: 'hostProcess',
+        explanation: `${who} must not set securityContext.windowsOptions.hostProcess=true`,
+      };
     },
   },
 ];
@@ -258,9 +279,11 @@ const restricted: Check[] = [
     since: 8,
     check(pod) {
       const bad = pod.containers.filter(({ securityContext }) => securityContext?.allowPrivilegeEscalation !== false);
-      return bad.length > 0 && !windows(pod)
-        ? ['allowPrivilegeEscalation != false', `${named(bad)} must set securityContext.allowPrivilegeEscalation=false`]
-        : undefined;
+      if (bad.length === 0 || isWindowsPod(pod)) return undefined;
+      return {
+        reason: 'allowPrivilegeEscalation != false',
+        explanation: `${containerList(bad)} must set securityContext.allowPrivilegeEscalation=false`,
+      };
     },
   },
   {
@@ -268,20 +291,22 @@ const restricted: Check[] = [
     since: 22,
     overrides: 'capabilities_baseline',
     check(pod) {
-      if (windows(pod)) return undefined;
-      const extra = ({ securityContext: own }: Container) =>
-        (own?.capabilities?.add ?? []).filter((name) => name !== 'NET_BIND_SERVICE');
-      const violating = pod.containers.filter(({ securityContext: own }) => !own?.capabilities?.drop?.includes('ALL'));
+      if (isWindowsPod(pod)) return undefined;
+      const extra = ({ securityContext }: Container) =>
+        (securityContext?.capabilities?.add ?? []).filter((name) => name !== 'NET_BIND_SERVICE');
+      const violating = pod.containers.filter(
+        ({ securityContext }) => !securityContext?.capabilities?.drop?.includes('ALL'),
+      );
       const added = pod.containers.filter((container) => extra(container).length > 0);
-      const parts = [
-        ...(violating.length > 0 ? [`${named(violating)} must set securityContext.capabilities.drop=["ALL"]`] : []),
-        ...(added.length > 0
-          ? [
-              `${named(added)} must not include ${quoted(distinct(added.flatMap(extra)))} in securityContext.capabilities.add`,
-            ]
-          : []),
-      ];
-      return parts.length > 0 ? ['unrestricted capabilities', parts.join('; ')] : undefined;
+      const parts: string[] = [];
+      if (violating.length > 0)
+        parts.push(`${containerList(violating)} must set securityContext.capabilities.drop=["ALL"]`);
+      if (added.length > 0) {
+        const forbidden = distinct(added.flatMap(extra));
+        parts.push(`${containerList(added)} must not include ${quoted(forbidden)} in securityContext.capabilities.add`);
+      }
+      if (parts.length === 0) return undefined;
+      return { reason: 'unrestricted capabilities', explanation: parts.join('; ') };
     },
   },
   { id: 'procMount_restricted', since: 35, overrides: 'procMount', check: procMount },
@@ -292,37 +317,44 @@ const restricted: Check[] = [
     check({ spec }) {
       const bad = (spec.volumes ?? []).filter((volume) => !allowedVolumes.some((field) => field in volume));
       const types = distinct(bad.map((volume) => Object.keys(volume).find((field) => field !== 'name') ?? 'unknown'));
-      return bad.length > 0
-        ? [
-            'restricted volume types',
-            `${plural('volume', bad.length)} ${quoted(bad.map(({ name }) => name))} ${uses(bad)} ${plural('restricted volume type', types.length)} ${quoted(types)}`,
-          ]
-        : undefined;
+      if (bad.length === 0) return undefined;
+      return {
+        reason: 'restricted volume types',
+        explanation: `${labeledList('volume', namesOf(bad))} ${uses(bad)} ${labeledList('restricted volume type', types)}`,
+      };
     },
   },
   {
     id: 'runAsNonRoot',
     since: 0,
     check(pod) {
-      if (ownUsers(pod)) return undefined;
-      const whole = pod.spec.securityContext?.runAsNonRoot;
+      if (usesUserNamespace(pod)) return undefined;
+      const podValue = pod.spec.securityContext?.runAsNonRoot;
       const explicit = pod.containers.filter(({ securityContext }) => securityContext?.runAsNonRoot === false);
-      const silent = pod.containers.filter(({ securityContext }) => securityContext?.runAsNonRoot === undefined);
-      const who = setters(whole === false, explicit);
-      if (who) return ['runAsNonRoot != true', `${who} must not set securityContext.runAsNonRoot=false`];
-      return silent.length > 0 && whole !== true
-        ? ['runAsNonRoot != true', `pod or ${named(silent)} must set securityContext.runAsNonRoot=true`]
-        : undefined;
+      const inheriting = pod.containers.filter(({ securityContext }) => securityContext?.runAsNonRoot === undefined);
+      const who = setters(podValue === false, explicit);
+      if (who) {
+        return {
+          reason: 'runAsNonRoot != true',
+          explanation: `${who} must not set securityContext.runAsNonRoot=false`,
+        };
+      }
+      if (inheriting.length === 0 || podValue === true) return undefined;
+      return {
+        reason: 'runAsNonRoot != true',
+        explanation: `pod or ${containerList(inheriting)} must set securityContext.runAsNonRoot=true`,
+      };
     },
   },
   {
     id: 'runAsUser',
     since: 23,
     check(pod) {
-      if (ownUsers(pod)) return undefined;
+      if (usesUserNamespace(pod)) return undefined;
       const bad = pod.containers.filter(({ securityContext }) => securityContext?.runAsUser === 0);
       const who = setters(pod.spec.securityContext?.runAsUser === 0, bad);
-      return who ? ['runAsUser=0', `${who} must not set runAsUser=0`] : undefined;
+      if (!who) return undefined;
+      return { reason: 'runAsUser=0', explanation: `${who} must not set runAsUser=0` };
     },
   },
   {
@@ -330,34 +362,44 @@ const restricted: Check[] = [
     since: 19,
     overrides: 'seccompProfile_baseline',
     check(pod) {
-      if (windows(pod)) return undefined;
+      if (isWindowsPod(pod)) return undefined;
       const { who, types, unset } = badProfiles(pod, 'seccompProfile');
-      if (who) return ['seccompProfile', `${who} must not set securityContext.seccompProfile.type to ${quoted(types)}`];
-      return unset.length > 0
-        ? [
-            'seccompProfile',
-            `pod or ${named(unset)} must set securityContext.seccompProfile.type to "RuntimeDefault" or "Localhost"`,
-          ]
-        : undefined;
+      if (who) {
+        return {
+          reason: 'seccompProfile',
+          explanation: `${who} must not set securityContext.seccompProfile.type to ${quoted(types)}`,
+        };
+      }
+      if (unset.length === 0) return undefined;
+      return {
+        reason: 'seccompProfile',
+        explanation: `pod or ${containerList(unset)} must set securityContext.seccompProfile.type to "RuntimeDefault" or "Localhost"`,
+      };
     },
   },
 ];
 
+const latestMinor = 36;
+const versionPattern = /^v1\.(?<minor>\d+)$/;
+
 /** A pod's violations of `level`, with upstream's messages and order. `version` is "latest" or like "v1.25". */
 export function violations(level: Level, version: string, metadata: Partial<ObjectMeta>, spec: PodSpec): Violation[] {
   if (level === 'privileged') return [];
-  const minor = version === 'latest' ? 36 : Number(/^v1\.(\d+)$/.exec(version)?.[1] ?? 36);
+  const minor = Number(versionPattern.exec(version)?.groups?.['minor'] ?? latestMinor);
   const containers = [
     ...(spec.initContainers ?? []),
     ...(spec.containers ?? []),
     ...(spec.ephemeralContainers ?? []),
   ] as Container[];
   const pod: Pod = { metadata, spec, containers, minor };
-  const upper = level === 'restricted' ? restricted.filter(({ since }) => since <= minor) : [];
-  const overridden = new Set(upper.map(({ overrides }) => overrides));
-  const lower = baseline.filter(({ id, since }) => since <= minor && !overridden.has(id));
-  return [...lower, ...upper].flatMap(({ check }) => {
-    const found = check(pod);
-    return found ? [{ reason: found[0], detail: `${found[0]} (${found[1]})` }] : [];
-  });
+  const restrictedChecks = level === 'restricted' ? restricted.filter(({ since }) => since <= minor) : [];
+  const overridden = new Set(restrictedChecks.map(({ overrides }) => overrides));
+  const baselineChecks = baseline.filter(({ id, since }) => since <= minor && !overridden.has(id));
+
+  const found: Violation[] = [];
+  for (const { check } of [...baselineChecks, ...restrictedChecks]) {
+    const failure = check(pod);
+    if (failure) found.push({ reason: failure.reason, detail: `${failure.reason} (${failure.explanation})` });
+  }
+  return found;
 }

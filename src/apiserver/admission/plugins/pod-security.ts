@@ -8,7 +8,7 @@ import type { Catalog } from '../../registry/catalog.ts';
 import { templatePath, workloadResources } from '../../strategies/pod-warnings.ts';
 import type { AdmissionAttributes, AdmissionPlugin } from '../admission.ts';
 import { namespaceOf } from '../matching.ts';
-import { violations } from './pod-security-checks.ts';
+import { type Violation, violations } from './pod-security-checks.ts';
 import {
   defaultConfiguration,
   exemptionWarning,
@@ -22,7 +22,7 @@ import {
   stricter,
 } from './pod-security-policy.ts';
 
-const ignored = ['exec', 'attach', 'binding', 'eviction', 'log', 'portforward', 'proxy', 'status'];
+const ignoredSubresources = ['exec', 'attach', 'binding', 'eviction', 'log', 'portforward', 'proxy', 'status'];
 const maxPods = 3000;
 
 interface Environment {
@@ -40,7 +40,7 @@ export function podSecurity(catalog: Catalog, configured: () => PodSecurityConfi
       const key = resource.group === '' ? resource.resource : `${resource.resource}.${resource.group}`;
       const environment = { catalog, configuration: configured() ?? defaultConfiguration };
       if (key === 'namespaces' && subresource === '') await validateNamespace(environment, attributes);
-      else if (key === 'pods' && !ignored.includes(subresource)) await validatePod(environment, attributes);
+      else if (key === 'pods' && !ignoredSubresources.includes(subresource)) await validatePod(environment, attributes);
       else if (templatePath(key) && subresource === '')
         await validateTemplate(environment, attributes, templatePath(key) as string[]);
     },
@@ -58,50 +58,61 @@ async function validateNamespace(environment: Environment, attributes: Admission
     throw newInvalid(resource.groupKind, metadata.name, errors);
   const now = policy.enforce;
   const was = before?.policy.enforce;
-  if (was && (now.level === 'privileged' || (now.version === was.version && !stricter(now, was)))) return;
+  if (was && now.level === 'privileged') return;
+  if (was && now.version === was.version && !stricter(now, was)) return;
+
   if (exemptions.namespaces.includes(metadata.name)) {
     const warning = exemptionWarning(metadata.name, labels, policy, defaults);
     if (warning) context.warnings.add(warning);
-  } else if (was) for (const warning of existing(environment, metadata.name, now)) context.warnings.add(warning);
+  } else if (was) {
+    for (const warning of existingPodWarnings(environment, metadata.name, now)) context.warnings.add(warning);
+  }
 }
 
 /** Warnings about existing pods that violate the new standard. */
-function existing({ catalog, configuration }: Environment, namespace: string, standard: Standard): string[] {
+function existingPodWarnings({ catalog, configuration }: Environment, namespace: string, standard: Standard): string[] {
   const registry = catalog.registry('', 'pods');
   const entries = registry.store.cache.collection(registry.resource.storagePrefix).list(registry.prefixOf(namespace));
   const pods = entries.map(({ object }) => object as unknown as Pod);
-  const all = oneOfEachFirst(pods.filter(({ spec }) => !isExemptClass(configuration, spec)));
-  const found = new Map<string, string[]>();
+  const all = prioritizePods(pods.filter(({ spec }) => !isExemptClass(configuration, spec)));
+  const podsByReasons = new Map<string, string[]>();
   for (const { metadata, spec } of all.slice(0, maxPods)) {
     const reasons = violations(standard.level, standard.version, metadata, spec).map(({ reason }) => reason);
-    if (reasons.length > 0) found.set(reasons.join(', '), [...(found.get(reasons.join(', ')) ?? []), metadata.name]);
+    if (reasons.length === 0) continue;
+    const key = reasons.join(', ');
+    const names = podsByReasons.get(key) ?? [];
+    names.push(metadata.name);
+    podsByReasons.set(key, names);
   }
   const out: string[] = [];
   if (all.length > maxPods)
     out.push(`new PodSecurity enforce level only checked against the first ${maxPods} of ${all.length} existing pods`);
-  if (found.size > 0)
+  if (podsByReasons.size > 0) {
     out.push(
       `existing pods in namespace ${JSON.stringify(namespace)} violate the new PodSecurity enforce level ${JSON.stringify(shown(standard))}`,
     );
-  const lines = [...found].map(([reasons, names]) => {
+  }
+  const lines = [...podsByReasons].map(([reasons, names]) => {
     const others = names.length - 1;
-    const more = others === 0 ? '' : ` (and ${others} other ${others === 1 ? 'pod' : 'pods'})`;
-    return `${[...names].sort()[0]}${more}: ${reasons}`;
+    const [firstName] = names.sort();
+    if (others === 0) return `${firstName}: ${reasons}`;
+    const noun = others === 1 ? 'pod' : 'pods';
+    return `${firstName} (and ${others} other ${noun}): ${reasons}`;
   });
   return [...out, ...lines.sort()];
 }
 
 /** Moves one pod per controller ahead of the other replicas (prioritizePods). */
-function oneOfEachFirst(pods: readonly Pod[]): Pod[] {
+function prioritizePods(pods: readonly Pod[]): Pod[] {
   const seen = new Set<string>();
   const others: Pod[] = [];
-  const first = pods.filter((pod) => {
+  const first: Pod[] = [];
+  for (const pod of pods) {
     const uid = pod.metadata.ownerReferences?.find(({ controller }) => controller)?.uid;
-    const another = uid !== undefined && seen.has(uid);
-    if (another) others.push(pod);
-    else if (uid !== undefined) seen.add(uid);
-    return !another;
-  });
+    if (uid !== undefined && seen.has(uid)) others.push(pod);
+    else first.push(pod);
+    if (uid !== undefined) seen.add(uid);
+  }
   return [...first, ...others];
 }
 
@@ -114,29 +125,36 @@ async function policyFor(
   { namespace, user, context }: AdmissionAttributes,
 ): Promise<Policy | undefined> {
   const { defaults, exemptions } = configuration;
-  const exempt = exemptions.namespaces.includes(namespace)
-    ? 'namespace'
-    : exemptions.usernames.includes(user.name)
-      ? 'user'
-      : undefined;
-  if (exempt === undefined)
-    return policyOf((await namespaceOf(catalog, namespace, context))?.metadata.labels ?? {}, defaults).policy;
-  context.annotations?.set(`${labelPrefix}exempt`, exempt);
-  return undefined;
+  const isExemptNamespace = exemptions.namespaces.includes(namespace);
+  if (isExemptNamespace || exemptions.usernames.includes(user.name)) {
+    context.annotations?.set(`${labelPrefix}exempt`, isExemptNamespace ? 'namespace' : 'user');
+    return undefined;
+  }
+  const namespaceObject = await namespaceOf(catalog, namespace, context);
+  return policyOf(namespaceObject?.metadata.labels ?? {}, defaults).policy;
 }
 
 /** Whether the pod's RuntimeClass is exempt. If so, adds an audit annotation. */
-function passes({ configuration }: Environment, { context }: AdmissionAttributes, spec: PodSpec): boolean {
+function exemptByRuntimeClass(
+  { configuration }: Environment,
+  { context }: AdmissionAttributes,
+  spec: PodSpec,
+): boolean {
   if (!isExemptClass(configuration, spec)) return false;
   context.annotations?.set(`${labelPrefix}exempt`, 'runtimeClass');
   return true;
 }
 
 /** An update is re-evaluated only if it adds or removes containers or changes their images. */
-function significant(now: PodSpec, before: PodSpec): boolean {
+function isSignificantUpdate(now: PodSpec, before: PodSpec): boolean {
   const images = ({ containers, initContainers, ephemeralContainers }: PodSpec) =>
     [containers, initContainers, ephemeralContainers].map((list) => (list ?? []).map(({ image }) => image));
   return !deepEqual(images(now), images(before));
+}
+
+function describeViolations(standard: Standard, failures: readonly Violation[]): string {
+  const details = failures.map(({ detail }) => detail).join(', ');
+  return `${JSON.stringify(shown(standard))}: ${details}`;
 }
 
 async function validatePod(environment: Environment, attributes: AdmissionAttributes): Promise<void> {
@@ -146,19 +164,23 @@ async function validatePod(environment: Environment, attributes: AdmissionAttrib
   const policy = await policyFor(environment, attributes);
   if (!policy) return;
   const { enforce } = policy;
-  const enforced = () => context.annotations?.set(`${labelPrefix}enforce-policy`, shown(enforce));
-  if (isPrivileged(policy)) return void enforced();
-  if (operation === 'UPDATE' && old && !significant(spec, (old as unknown as Pod).spec)) return;
-  if (passes(environment, attributes, spec)) return;
-  enforced();
-  const wrong = violations(enforce.level, enforce.version, metadata, spec);
-  note(attributes, policy, metadata, spec, wrong.length === 0);
-  if (wrong.length > 0)
+  const annotateEnforcement = () => context.annotations?.set(`${labelPrefix}enforce-policy`, shown(enforce));
+  if (isPrivileged(policy)) {
+    annotateEnforcement();
+    return;
+  }
+  if (operation === 'UPDATE' && old && !isSignificantUpdate(spec, (old as unknown as Pod).spec)) return;
+  if (exemptByRuntimeClass(environment, attributes, spec)) return;
+  annotateEnforcement();
+  const failures = violations(enforce.level, enforce.version, metadata, spec);
+  auditAndWarn(attributes, policy, metadata, spec, failures.length === 0);
+  if (failures.length > 0) {
     throw newForbidden(
       resource.groupResource,
       metadata.name,
-      `violates PodSecurity ${JSON.stringify(shown(enforce))}: ${wrong.map(({ detail }) => detail).join(', ')}`,
+      `violates PodSecurity ${describeViolations(enforce, failures)}`,
     );
+  }
 }
 
 async function validateTemplate(
@@ -171,11 +193,12 @@ async function validateTemplate(
   let at: unknown = attributes.object;
   for (const field of where) at = (at as Record<string, unknown> | undefined)?.[field];
   const { metadata = {}, spec } = (at ?? {}) as { metadata?: Partial<ObjectMeta>; spec?: PodSpec };
-  if (spec && !passes(environment, attributes, spec)) note(attributes, policy, metadata, spec, true);
+  if (spec && !exemptByRuntimeClass(environment, attributes, spec))
+    auditAndWarn(attributes, policy, metadata, spec, true);
 }
 
 /** Adds the audit annotation and, unless the pod is being rejected, the warning. */
-function note(
+function auditAndWarn(
   { context }: AdmissionAttributes,
   { audit, warn }: Policy,
   metadata: Partial<ObjectMeta>,
@@ -183,9 +206,9 @@ function note(
   warning: boolean,
 ): void {
   const text = (standard: Standard): string | undefined => {
-    const wrong = violations(standard.level, standard.version, metadata, spec);
-    if (wrong.length === 0) return undefined;
-    return `would violate PodSecurity ${JSON.stringify(shown(standard))}: ${wrong.map(({ detail }) => detail).join(', ')}`;
+    const failures = violations(standard.level, standard.version, metadata, spec);
+    if (failures.length === 0) return undefined;
+    return `would violate PodSecurity ${describeViolations(standard, failures)}`;
   };
   const auditViolations = text(audit);
   if (auditViolations) context.annotations?.set(`${labelPrefix}audit-violations`, auditViolations);
