@@ -18,14 +18,22 @@ import { ruleFor } from './policy.ts';
 /** Larger bodies are left out. This is upstream's default with --audit-log-truncate-enabled. */
 const maxBodyLength = 100 * 1024;
 
-const nonEmpty = <T extends object>(fields: T) => Object.fromEntries(Object.entries(fields).filter(([, it]) => it));
-const userOf = ({ name, uid, groups, extra }: UserInfo) =>
-  nonEmpty({ username: name, uid, groups, extra: Object.keys(extra).length > 0 && extra });
+const overlongUserAgent = /^(?<kept>.{1024}).+/;
+const ipAddresses = /[\da-f]*[.:][\da-f.:]+/gi;
+
+const nonEmpty = (fields: object) => Object.fromEntries(Object.entries(fields).filter(([, value]) => value));
+
+function userOf({ name, uid, groups, extra }: UserInfo) {
+  const hasExtra = Object.keys(extra).length > 0;
+  return nonEmpty({ username: name, uid, groups, extra: hasExtra ? extra : undefined });
+}
 
 function dropManagedFields(object: Partial<KubeObject> | undefined): void {
   delete object?.metadata?.managedFields;
-  const children = /(List|^Table)$/.test(object?.kind ?? '') && (object?.['items'] ?? object?.['rows']);
-  if (Array.isArray(children)) for (const child of children) dropManagedFields(child?.object ?? child);
+  const isCollection = /(List|^Table)$/.test(object?.kind ?? '');
+  const children = object?.['items'] ?? object?.['rows'];
+  if (!isCollection || !Array.isArray(children)) return;
+  for (const child of children) dropManagedFields(child?.object ?? child);
 }
 
 /** The structured fields that the legacy format prints. */
@@ -42,8 +50,8 @@ export type RequestAudit = ReturnType<typeof auditRequest>;
 export function auditRequest(core: Core, context: RequestContext, auditID: string, write: (event: AuditEvent) => void) {
   const { request, url, info, annotations = new Map<string, string>() } = context;
   const { resource, namespace, name, group, version, subresource, verb } = info;
-  const agent = request.headers.get('user-agent')?.replace(/^(.{1024}).+/, '$1...TRUNCATED');
-  const forwarded = request.headers.get('x-forwarded-for')?.match(/[\da-f]*[.:][\da-f.:]+/gi) ?? [];
+  const userAgent = request.headers.get('user-agent')?.replace(overlongUserAgent, '$<kept>...TRUNCATED');
+  const forwarded = request.headers.get('x-forwarded-for')?.match(ipAddresses) ?? [];
   // In upstream's order, with the fields that only the request's object has.
   const ref = { resource, namespace, name, uid: '', apiGroup: group, apiVersion: version, resourceVersion: '' };
   const requestReceivedTimestamp = formatMicroTime(core.env.clock.now());
@@ -54,20 +62,33 @@ export function auditRequest(core: Core, context: RequestContext, auditID: strin
   function log(stage: string): void {
     if (rule.level === 'None' || rule.omitStages?.includes(stage)) return;
     const shown = [...annotations].filter(([key]) => rule.level !== 'Metadata' || !key.startsWith('patch.webhook.'));
+    shown.sort(([a], [b]) => (a < b ? -1 : 1));
+    const isImpersonating = user !== undefined && user !== context.user;
+    const { responseStatus, ...bodies } = results;
     const event = {
-      ...{ kind: 'Event', apiVersion: 'audit.k8s.io/v1', level: rule.level, auditID, stage },
-      ...{ requestURI: url.pathname + url.search, verb, user: user ? userOf(user) : {} },
-      impersonatedUser: user && user !== context.user && userOf(context.user),
+      kind: 'Event',
+      apiVersion: 'audit.k8s.io/v1',
+      level: rule.level,
+      auditID,
+      stage,
+      requestURI: url.pathname + url.search,
+      verb,
+      user: user ? userOf(user) : {},
+      impersonatedUser: isImpersonating ? userOf(context.user) : undefined,
       // Requests carry no address, so all come from the load balancer.
-      ...{ sourceIPs: [...forwarded, defaults.advertiseAddress], userAgent: agent },
-      ...{ objectRef: info.isResource && nonEmpty({ ...ref, subresource }), responseStatus: undefined, ...results },
-      ...{ requestReceivedTimestamp, stageTimestamp: formatMicroTime(core.env.clock.now()) },
-      annotations: shown.length > 0 && Object.fromEntries(shown.sort(([a], [b]) => (a < b ? -1 : 1))),
+      sourceIPs: [...forwarded, defaults.advertiseAddress],
+      userAgent,
+      objectRef: info.isResource ? nonEmpty({ ...ref, subresource }) : undefined,
+      responseStatus,
+      ...bodies,
+      requestReceivedTimestamp,
+      stageTimestamp: formatMicroTime(core.env.clock.now()),
+      annotations: shown.length > 0 ? Object.fromEntries(shown) : undefined,
     };
     write(nonEmpty(event));
   }
 
-  function keep(field: 'requestObject' | 'responseObject', json: Content | undefined, isPatch = false): void {
+  function recordBody(field: 'requestObject' | 'responseObject', json: Content | undefined, isPatch = false): void {
     if (!rule.level.startsWith('Request') || results[field]) return;
     if (json === undefined || json.length > maxBodyLength) annotations.set('audit.k8s.io/truncated', 'true');
     else results[field] = attempt(() => JSON.parse(bodyText(json)));
@@ -90,9 +111,9 @@ export function auditRequest(core: Core, context: RequestContext, auditID: strin
     decoded(object: Partial<KubeObject>): void {
       for (const key of ['namespace', 'name', 'uid', 'resourceVersion'] as const)
         ref[key] ||= object.metadata?.[key] ?? '';
-      if (rule.level.startsWith('Request')) keep('requestObject', JSON.stringify(object));
+      if (rule.level.startsWith('Request')) recordBody('requestObject', JSON.stringify(object));
     },
-    patched: (patch: Content) => keep('requestObject', patch, true),
+    patched: (patch: Content) => recordBody('requestObject', patch, true),
     webhookCalled(
       round: number,
       index: number,
@@ -116,15 +137,21 @@ export function auditRequest(core: Core, context: RequestContext, auditID: strin
       const code = response.headers.get('content-type') === channelStreamType ? 101 : response.status;
       results.responseStatus = { metadata: {}, status, message, reason, details, code };
       const hasObject = status || (info.path.startsWith('/api') && !isLongRunning);
-      if (rule.level === 'RequestResponse' && hasObject) keep('responseObject', json);
+      if (rule.level === 'RequestResponse' && hasObject) recordBody('responseObject', json);
       if (isLongRunning || !user) log('ResponseStarted');
       const isDeprecated = context.authorized && core.catalog.find(group, version, resource)?.resource.deprecation;
       if (isDeprecated) annotations.set('k8s.io/deprecated', 'true');
-      const complete = () => user && log('ResponseComplete');
-      const stream = isLongRunning && !json && response.body && new TransformStream();
-      if (stream) response.body?.pipeTo(stream.writable).then(complete, complete);
-      else complete();
-      return stream ? new Response(stream.readable, response) : response;
+
+      const complete = () => {
+        if (user) log('ResponseComplete');
+      };
+      if (isLongRunning && !json && response.body) {
+        const stream = new TransformStream();
+        response.body.pipeTo(stream.writable).then(complete, complete);
+        return new Response(stream.readable, response);
+      }
+      complete();
+      return response;
     },
   };
 }

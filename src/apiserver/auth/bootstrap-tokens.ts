@@ -6,20 +6,24 @@ import type { Clock } from '../../env/clock.ts';
 import type { Catalog } from '../registry/catalog.ts';
 import type { TokenAuthenticator } from './authenticator.ts';
 
-/** Constant-time comparison. */
-const isSame = (a: string, b: string) =>
-  [...a].reduce((differs, letter, i) => differs | (letter.charCodeAt(0) ^ b.charCodeAt(i)), a.length ^ b.length) === 0;
+const tokenPattern = /^(?<id>[a-z0-9]{6})\.(?<key>[a-z0-9]{16})$/;
+const groupPattern = /^system:bootstrappers:[a-z0-9:-]{0,255}[a-z0-9]$/;
+
+function constantTimeEqual(a: string, b: string): boolean {
+  let difference = a.length ^ b.length;
+  for (let i = 0; i < a.length; i++) difference |= a.charCodeAt(i) ^ b.charCodeAt(i);
+  return difference === 0;
+}
 
 export const bootstrapTokens =
   (catalog: Catalog, clock: Clock): TokenAuthenticator =>
-  async (shown) => {
-    const [, id, key] = /^([a-z0-9]{6})\.([a-z0-9]{16})$/.exec(shown) ?? [];
+  async (bearerToken) => {
+    const { id, key } = tokenPattern.exec(bearerToken)?.groups ?? {};
     if (!key) return undefined;
     const secret = await catalog.registry('', 'secrets').find('kube-system', `bootstrap-token-${id}`);
     const token = secret && usableToken(secret.object as Secret, 'authentication', clock.now());
-    if (!token || !isSame(key, token.key)) return undefined;
-    if (!token.groups.every((group) => /^system:bootstrappers:[a-z0-9:-]{0,255}[a-z0-9]$/.test(group)))
-      return undefined;
+    if (!token || !constantTimeEqual(key, token.key)) return undefined;
+    if (!token.groups.every((group) => groupPattern.test(group))) return undefined;
     const groups = ['system:bootstrappers', ...new Set(token.groups.sort()), 'system:authenticated'];
     return { name: `system:bootstrap:${id}`, uid: '', groups, extra: {} };
   };

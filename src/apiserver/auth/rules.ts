@@ -31,16 +31,15 @@ export function ruleAllows(rule: PolicyRule, attributes: AuthorizationAttributes
 /** One rule for each combination of verb, group and resource (or path). */
 function atoms(rule: PolicyRule): PolicyRule[] {
   const out: PolicyRule[] = [];
+  const names = rule.resourceNames ?? [];
   for (const verb of rule.verbs) {
-    for (const group of rule.apiGroups ?? [])
-      for (const resource of rule.resources ?? [])
-        for (const name of rule.resourceNames?.length ? rule.resourceNames : [undefined])
-          out.push({
-            verbs: [verb],
-            apiGroups: [group],
-            resources: [resource],
-            ...(name !== undefined && { resourceNames: [name] }),
-          });
+    for (const group of rule.apiGroups ?? []) {
+      for (const resource of rule.resources ?? []) {
+        const atom = { verbs: [verb], apiGroups: [group], resources: [resource] };
+        if (names.length === 0) out.push(atom);
+        for (const name of names) out.push({ ...atom, resourceNames: [name] });
+      }
+    }
     for (const url of rule.nonResourceURLs ?? []) out.push({ verbs: [verb], nonResourceURLs: [url] });
   }
   return out;
@@ -53,16 +52,13 @@ function atomCovered(atom: PolicyRule, owned: readonly PolicyRule[]): boolean {
     const [url] = atom.nonResourceURLs ?? [];
     if (url !== undefined) return pathMatches(rule.nonResourceURLs, url);
     const [group] = atom.apiGroups as [string];
-    const [resource = '', subresource = ''] = ((atom.resources as [string])[0] ?? '').split('/');
+    const [resourcePath = ''] = atom.resources ?? [];
+    const [resource = '', subresource = ''] = resourcePath.split('/');
     if (!includes(rule.apiGroups, group)) return false;
-    if (
-      resource === '*'
-        ? !rule.resources?.includes('*') && !(subresource && rule.resources?.includes(`*/${subresource}`))
-        : !resourceMatches(rule.resources, resource, subresource)
-    )
-      return false;
-    const names = rule.resourceNames ?? [];
-    return names.length === 0 || (atom.resourceNames !== undefined && names.includes(atom.resourceNames[0] as string));
+    if (!resourceMatches(rule.resources, resource, subresource)) return false;
+    if (!rule.resourceNames?.length) return true;
+    const [name] = atom.resourceNames ?? [];
+    return name !== undefined && rule.resourceNames.includes(name);
   });
 }
 
@@ -79,8 +75,9 @@ export function compacted(atoms: readonly PolicyRule[]): PolicyRule[] {
     const { apiGroups, resources, resourceNames, nonResourceURLs, verbs } = atom;
     const key = JSON.stringify([apiGroups, resources, resourceNames]);
     const known = nonResourceURLs ? undefined : byResource.get(key);
-    if (known) known.verbs.push(...verbs.filter((verb) => !known.verbs.includes(verb)));
-    else {
+    if (known) {
+      known.verbs.push(...verbs.filter((verb) => !known.verbs.includes(verb)));
+    } else {
       const rule = { ...atom, verbs: [...verbs] };
       out.push(rule);
       if (!nonResourceURLs) byResource.set(key, rule);
@@ -91,13 +88,18 @@ export function compacted(atoms: readonly PolicyRule[]): PolicyRule[] {
 
 /** Formats a rule for error messages: {APIGroups:[""], Resources:["pods"], Verbs:["get"]}. */
 export function compactRule({ apiGroups, resources, nonResourceURLs, resourceNames, verbs }: PolicyRule): string {
-  const part = (title: string, list: readonly string[] | undefined) =>
-    list && list.length > 0 ? [`${title}:[${list.map((text) => JSON.stringify(text)).join(' ')}]`] : [];
-  return `{${[
-    ...part('APIGroups', apiGroups),
-    ...part('Resources', resources),
-    ...part('NonResourceURLs', nonResourceURLs),
-    ...part('ResourceNames', resourceNames),
-    ...part('Verbs', verbs),
-  ].join(', ')}}`;
+  const lists = {
+    APIGroups: apiGroups,
+    Resources: resources,
+    NonResourceURLs: nonResourceURLs,
+    ResourceNames: resourceNames,
+    Verbs: verbs,
+  };
+  const parts: string[] = [];
+  for (const [title, list] of Object.entries(lists)) {
+    if (!list?.length) continue;
+    const quoted = list.map((text) => JSON.stringify(text)).join(' ');
+    parts.push(`${title}:[${quoted}]`);
+  }
+  return `{${parts.join(', ')}}`;
 }

@@ -30,36 +30,54 @@ export function validateConversion(
   const client = at.child('webhookClientConfig');
   if (strategy !== 'Webhook') {
     if (webhook?.clientConfig) errors.push(forbidden(client, 'should not be set when strategy is not set to Webhook'));
-    if (webhook?.conversionReviewVersions?.length)
+    if (webhook?.conversionReviewVersions?.length) {
       errors.push(
         forbidden(at.child('conversionReviewVersions'), 'should not be set when strategy is not set to Webhook'),
       );
+    }
     return;
   }
-  if (!webhook?.clientConfig) errors.push(required(client, 'required when strategy is set to Webhook'));
-  else {
+  if (!webhook?.clientConfig) {
+    errors.push(required(client, 'required when strategy is set to Webhook'));
+  } else {
     errors.push(...validateWebhookClient(webhook.clientConfig, client));
     const bundle = webhook.clientConfig.caBundle;
     // An invalid caBundle is tolerated until the CRD is established, or if the old one was also invalid.
-    const before = old?.spec.conversion?.webhook?.clientConfig?.caBundle;
-    if (bundle && old && isEstablished(old) && !(before && bundleProblem(before)) && bundleProblem(bundle))
+    const oldBundle = old?.spec.conversion?.webhook?.clientConfig?.caBundle;
+    const wasValid = !oldBundle || hasCertificate(oldBundle);
+    const mustBeValid = old !== undefined && isEstablished(old) && wasValid;
+    if (bundle && mustBeValid && !hasCertificate(bundle))
       errors.push(invalid(client.child('caBundle'), bundle, noCertificates));
   }
-  const where = at.child('conversionReviewVersions');
-  const versions = webhook?.conversionReviewVersions ?? [];
-  if (versions.length === 0) return void errors.push(required(where));
-  for (const [i, version] of versions.entries()) {
-    if (versions.indexOf(version) < i) errors.push(invalid(where.index(i), version, 'duplicate version'));
-    else for (const wrong of isDns1035Label(version)) errors.push(invalid(where.index(i), version, wrong));
+  validateReviewVersions(errors, at.child('conversionReviewVersions'), webhook?.conversionReviewVersions ?? [], old);
+}
+
+function validateReviewVersions(
+  errors: FieldErrorList,
+  at: FieldPath,
+  versions: string[],
+  old: CustomResourceDefinition | undefined,
+): void {
+  if (versions.length === 0) {
+    errors.push(required(at));
+    return;
   }
-  const known = (list: readonly string[]) => list.some((version) => version === 'v1' || version === 'v1beta1');
+  for (const [i, version] of versions.entries()) {
+    if (versions.indexOf(version) < i) errors.push(invalid(at.index(i), version, 'duplicate version'));
+    else for (const message of isDns1035Label(version)) errors.push(invalid(at.index(i), version, message));
+  }
+  const hasKnownVersion = (list: readonly string[]) =>
+    list.some((version) => version === 'v1' || version === 'v1beta1');
   const before = old?.spec.conversion?.webhook?.conversionReviewVersions ?? [];
-  if (!known(versions) && (before.length === 0 || known(before)))
-    errors.push(invalid(where, versions, 'must include at least one of v1, v1beta1'));
+  if (!hasKnownVersion(versions) && (before.length === 0 || hasKnownVersion(before)))
+    errors.push(invalid(at, versions, 'must include at least one of v1, v1beta1'));
 }
 
 const noCertificates = 'unable to load root certificates: data does not contain any valid RSA or ECDSA certificates';
 
-function bundleProblem(bundle: string): boolean {
-  return attempt(() => !/-----BEGIN CERTIFICATE-----[\s\S]+-----END CERTIFICATE-----/.test(atob(bundle))) ?? true;
+const pemCertificate = /-----BEGIN CERTIFICATE-----[\s\S]+-----END CERTIFICATE-----/;
+
+function hasCertificate(bundle: string): boolean {
+  const pem = attempt(() => atob(bundle));
+  return pem !== undefined && pemCertificate.test(pem);
 }

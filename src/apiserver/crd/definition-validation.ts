@@ -14,10 +14,19 @@ import { isEstablished, validateConversion } from './conversion-validation.ts';
 import { schemaErrors } from './schema-rules.ts';
 import { maxSelectable, validateColumn, validateSelectable, validateSubresources } from './version-parts.ts';
 
-const label = (errors: FieldErrorList, at: FieldPath, text: string | undefined, prefix = ''): void => {
-  const wrong = text ? isDns1035Label(prefix ? text.toLowerCase() : text) : [];
-  if (wrong.length > 0) errors.push(invalid(at, text, prefix + wrong.join(',')));
-};
+/** Checks a DNS label, if it is set. */
+function checkLabel(errors: FieldErrorList, at: FieldPath, text: string | undefined): void {
+  if (!text) return;
+  const problems = isDns1035Label(text);
+  if (problems.length > 0) errors.push(invalid(at, text, problems.join(',')));
+}
+
+function checkKindName(errors: FieldErrorList, at: FieldPath, kind: string | undefined): void {
+  if (!kind) return;
+  const problems = isDns1035Label(kind.toLowerCase());
+  if (problems.length > 0)
+    errors.push(invalid(at, kind, `may have mixed case, but should otherwise match: ${problems.join(',')}`));
+}
 
 /** `old` is undefined on create. */
 export function validateDefinition(
@@ -34,11 +43,12 @@ export function validateDefinition(
   if (!spec.scope) errors.push(required(at.child('scope')));
   else if (spec.scope !== 'Namespaced' && spec.scope !== 'Cluster')
     errors.push(notSupported(at.child('scope'), spec.scope, ['Cluster', 'Namespaced']));
-  for (const [i, version] of (spec.versions ?? []).entries())
+  for (const [i, version] of (spec.versions ?? []).entries()) {
     if (!version.schema?.openAPIV3Schema)
       errors.push(required(at.child('versions').index(i).child('schema', 'openAPIV3Schema')));
+  }
   validateVersions(errors, at, definition, old);
-  if (spec.preserveUnknownFields && spec.conversion && spec.conversion.strategy !== 'None')
+  if (spec.preserveUnknownFields && spec.conversion && spec.conversion.strategy !== 'None') {
     errors.push(
       invalid(
         at.child('conversion', 'strategy'),
@@ -46,12 +56,13 @@ export function validateDefinition(
         'must be None if spec.preserveUnknownFields is true',
       ),
     );
+  }
   validateConversion(errors, at.child('conversion'), spec.conversion, old);
-  if (old) validateFixed(errors, at, definition, old);
+  if (old) validateImmutableFields(errors, at, definition, old);
   validateStatusNames(errors, definition);
   validateStoredVersions(errors, definition);
   validateApproval(errors, definition, old);
-  if (spec.preserveUnknownFields && !old?.spec.preserveUnknownFields)
+  if (spec.preserveUnknownFields && !old?.spec.preserveUnknownFields) {
     errors.push(
       invalid(
         at.child('preserveUnknownFields'),
@@ -59,6 +70,7 @@ export function validateDefinition(
         'cannot set to true, set x-kubernetes-preserve-unknown-fields to true in spec.versions[*].schema instead',
       ),
     );
+  }
   return errors;
 }
 
@@ -73,34 +85,37 @@ function validateStatusNames(errors: FieldErrorList, { status }: CustomResourceD
 }
 
 /** The fields that determine how objects are stored are immutable. */
-function validateFixed(
+function validateImmutableFields(
   errors: FieldErrorList,
   at: FieldPath,
   { spec }: CustomResourceDefinition,
   old: CustomResourceDefinition,
 ): void {
-  const fixed = (where: FieldPath, value: unknown, before: unknown) => {
+  const checkUnchanged = (where: FieldPath, value: unknown, before: unknown) => {
     if (value !== before) errors.push(invalid(where, value, 'field is immutable'));
   };
   if (isEstablished(old)) {
-    fixed(at.child('scope'), spec.scope, old.spec.scope);
-    fixed(at.child('names', 'kind'), spec.names.kind, old.spec.names.kind);
+    checkUnchanged(at.child('scope'), spec.scope, old.spec.scope);
+    checkUnchanged(at.child('names', 'kind'), spec.names.kind, old.spec.names.kind);
   }
-  fixed(at.child('group'), spec.group, old.spec.group);
-  fixed(at.child('names', 'plural'), spec.names.plural, old.spec.names.plural);
+  checkUnchanged(at.child('group'), spec.group, old.spec.group);
+  checkUnchanged(at.child('names', 'plural'), spec.names.plural, old.spec.names.plural);
 }
 
 function validateGroup(errors: FieldErrorList, at: FieldPath, group: string): void {
-  if (!group) return void errors.push(required(at));
-  const wrong = isDns1123Subdomain(group);
-  if (wrong.length > 0) errors.push(invalid(at, group, wrong.join(',')));
+  if (!group) {
+    errors.push(required(at));
+    return;
+  }
+  const problems = isDns1123Subdomain(group);
+  if (problems.length > 0) errors.push(invalid(at, group, problems.join(',')));
   else if (!group.includes('.')) errors.push(invalid(at, group, 'should be a domain with at least one dot'));
 }
 
 type Part = 'schema' | 'subresources' | 'additionalPrinterColumns' | 'selectableFields';
 
 /** A part that is identical in all versions is validated once, as a top-level field of the spec. */
-const common = (versions: readonly CustomResourceDefinitionVersion[], part: Part): boolean =>
+const isShared = (versions: readonly CustomResourceDefinitionVersion[], part: Part): boolean =>
   versions.every((version) => deepEqual(version[part] ?? null, versions[0]?.[part] ?? null));
 
 function validateVersions(
@@ -112,26 +127,29 @@ function validateVersions(
   const versions = spec.versions ?? [];
   const [first] = versions;
   const shared = {
-    schema: common(versions, 'schema'),
-    subresources: common(versions, 'subresources'),
-    additionalPrinterColumns: common(versions, 'additionalPrinterColumns'),
-    selectableFields: common(versions, 'selectableFields'),
+    schema: isShared(versions, 'schema'),
+    subresources: isShared(versions, 'subresources'),
+    additionalPrinterColumns: isShared(versions, 'additionalPrinterColumns'),
+    selectableFields: isShared(versions, 'selectableFields'),
   };
-  const beforeOf = ({ name }: CustomResourceDefinitionVersion) =>
+  const oldVersionOf = ({ name }: CustomResourceDefinitionVersion) =>
     old?.spec.versions.find((version) => version.name === name);
   for (const [i, version] of versions.entries()) {
     const here = at.child('versions').index(i);
-    label(errors, here.child('name'), version.name);
-    for (const wrong of deprecationProblems(version))
-      errors.push(invalid(here.child('deprecationWarning'), version.deprecationWarning, wrong));
+    checkLabel(errors, here.child('name'), version.name);
+    for (const problem of deprecationProblems(version))
+      errors.push(invalid(here.child('deprecationWarning'), version.deprecationWarning, problem));
     const own = { ...version };
-    for (const part of Object.keys(shared) as Part[]) if (shared[part]) delete own[part];
+    for (const part of Object.keys(shared) as Part[]) {
+      if (shared[part]) delete own[part];
+    }
     const hasStatus = version.subresources?.status !== undefined;
-    validateParts(errors, here, here.child('schema'), own, version, beforeOf(version), hasStatus);
+    validateParts(errors, here, here.child('schema'), own, version, oldVersionOf(version), hasStatus);
   }
+
   if (new Set(versions.map(({ name }) => name)).size < versions.length)
     errors.push(invalid(at.child('versions'), shownVersions(versions, shared), 'must contain unique version names'));
-  if (versions.filter(({ storage }) => storage).length !== 1)
+  if (versions.filter(({ storage }) => storage).length !== 1) {
     errors.push(
       invalid(
         at.child('versions'),
@@ -139,15 +157,20 @@ function validateVersions(
         'must have exactly one version marked as storage version',
       ),
     );
-  if (first) label(errors, at.child('version'), first.name);
-  for (const field of ['plural', 'singular', 'kind', 'listKind'] as const)
+  }
+  if (first) checkLabel(errors, at.child('version'), first.name);
+  for (const field of ['plural', 'singular', 'kind', 'listKind'] as const) {
     if (!spec.names[field]) errors.push(required(at.child('names', field)));
+  }
   validateNames(errors, at.child('names'), spec.names);
+
   if (!first) return;
   const own = { ...first };
-  for (const part of Object.keys(shared) as Part[]) if (!shared[part]) delete own[part];
+  for (const part of Object.keys(shared) as Part[]) {
+    if (!shared[part]) delete own[part];
+  }
   const hasStatus = versions.some(({ subresources }) => subresources?.status !== undefined);
-  validateParts(errors, at, at.child('validation'), own, first, beforeOf(first), hasStatus);
+  validateParts(errors, at, at.child('validation'), own, first, oldVersionOf(first), hasStatus);
 }
 
 /** Versions as upstream prints them in errors: the internal type, without the shared parts. */
@@ -158,10 +181,10 @@ const shownVersions = (versions: readonly CustomResourceDefinitionVersion[], sha
     Storage: version.storage,
     Deprecated: version.deprecated ?? false,
     DeprecationWarning: version.deprecationWarning ?? null,
-    Schema: (shared.schema ? undefined : version.schema) ?? null,
-    Subresources: (shared.subresources ? undefined : version.subresources) ?? null,
-    AdditionalPrinterColumns: (shared.additionalPrinterColumns ? undefined : version.additionalPrinterColumns) ?? null,
-    SelectableFields: (shared.selectableFields ? undefined : version.selectableFields) ?? null,
+    Schema: shared.schema ? null : (version.schema ?? null),
+    Subresources: shared.subresources ? null : (version.subresources ?? null),
+    AdditionalPrinterColumns: shared.additionalPrinterColumns ? null : (version.additionalPrinterColumns ?? null),
+    SelectableFields: shared.selectableFields ? null : (version.selectableFields ?? null),
   }));
 
 function deprecationProblems({ deprecated, deprecationWarning: text }: CustomResourceDefinitionVersion): string[] {
@@ -170,9 +193,9 @@ function deprecationProblems({ deprecated, deprecationWarning: text }: CustomRes
   const problems: string[] = [];
   if (new TextEncoder().encode(text).length > 256) problems.push('must be <= 256 characters long');
   if (text === '') problems.push('must not be an empty string');
-  const odd = /[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/u.exec(text);
-  if (odd) {
-    const index = new TextEncoder().encode(text.slice(0, odd.index)).length;
+  const unprintable = /[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/u.exec(text);
+  if (unprintable) {
+    const index = new TextEncoder().encode(text.slice(0, unprintable.index)).length;
     problems.push(`must only contain printable UTF-8 characters; non-printable character found at index ${index}`);
   }
   return problems;
@@ -196,28 +219,30 @@ function validateParts(
     validateColumn(errors, at.child('additionalPrinterColumns').index(i), column);
   const { selectableFields: fields } = part;
   const schema = whole.schema?.openAPIV3Schema as JSONSchemaProps | undefined;
-  const asMany = (before?.selectableFields ?? []).length > maxSelectable && deepEqual(before?.selectableFields, fields);
-  if (schema && fields) validateSelectable(errors, at.child('selectableFields'), fields, schema, asMany);
+  const isExcessUnchanged =
+    (before?.selectableFields ?? []).length > maxSelectable && deepEqual(before?.selectableFields, fields);
+  if (schema && fields) validateSelectable(errors, at.child('selectableFields'), fields, schema, isExcessUnchanged);
 }
 
 function validateNames(errors: FieldErrorList, at: FieldPath, names: CustomResourceDefinitionNames): void {
-  const mixed = 'may have mixed case, but should otherwise match: ';
-  label(errors, at.child('plural'), names.plural);
-  label(errors, at.child('singular'), names.singular);
-  label(errors, at.child('kind'), names.kind, mixed);
-  label(errors, at.child('listKind'), names.listKind, mixed);
-  for (const [i, name] of (names.shortNames ?? []).entries()) label(errors, at.child('shortNames').index(i), name);
+  checkLabel(errors, at.child('plural'), names.plural);
+  checkLabel(errors, at.child('singular'), names.singular);
+  checkKindName(errors, at.child('kind'), names.kind);
+  checkKindName(errors, at.child('listKind'), names.listKind);
+  for (const [i, name] of (names.shortNames ?? []).entries()) checkLabel(errors, at.child('shortNames').index(i), name);
   if (names.kind && names.kind === names.listKind)
     errors.push(invalid(at.child('listKind'), names.listKind, 'kind and listKind may not be the same'));
-  for (const [i, name] of (names.categories ?? []).entries()) label(errors, at.child('categories').index(i), name);
+  for (const [i, name] of (names.categories ?? []).entries()) checkLabel(errors, at.child('categories').index(i), name);
 }
 
+const urlPattern = /^[a-zA-Z][a-zA-Z0-9+.-]*:\/\/[^/]+/;
+const protectedGroup = /(^|\.)(k8s|kubernetes)\.io$/;
 const approval = 'api-approved.kubernetes.io';
 
 function approvalState(given: string | undefined): 'missing' | 'bypassed' | 'approved' | 'invalid' {
   if (!given) return 'missing';
   if (given.startsWith('unapproved')) return 'bypassed';
-  return /^[a-zA-Z][a-zA-Z0-9+.-]*:\/\/[^/]+/.test(given) ? 'approved' : 'invalid';
+  return urlPattern.test(given) ? 'approved' : 'invalid';
 }
 
 /** Groups under k8s.io and kubernetes.io require the API approval annotation. */
@@ -226,18 +251,18 @@ function validateApproval(
   { metadata, spec }: CustomResourceDefinition,
   old: CustomResourceDefinition | undefined,
 ): void {
-  if (!/(^|\.)(k8s|kubernetes)\.io$/.test(spec.group)) return;
+  if (!protectedGroup.test(spec.group)) return;
   const given = metadata.annotations?.[approval];
   if (old && approvalState(old.metadata.annotations?.[approval]) === approvalState(given)) return;
   const at = path('metadata', 'annotations').key(approval);
-  if (!given)
+  if (!given) {
     errors.push(
       required(
         at,
         'protected groups must have approval annotation "api-approved.kubernetes.io", see https://github.com/kubernetes/enhancements/pull/1111',
       ),
     );
-  else if (approvalState(given) === 'invalid')
+  } else if (approvalState(given) === 'invalid') {
     errors.push(
       invalid(
         at,
@@ -245,20 +270,22 @@ function validateApproval(
         'protected groups must have approval annotation "api-approved.kubernetes.io" with either a URL or a reason starting with "unapproved", see https://github.com/kubernetes/enhancements/pull/1111',
       ),
     );
+  }
 }
 
 function validateStoredVersions(errors: FieldErrorList, { spec, status }: CustomResourceDefinition): void {
   const stored = status?.storedVersions ?? [];
   const at = path('status', 'storedVersions');
-  if (stored.length === 0)
-    return void errors.push(
-      invalid(at, status?.storedVersions?.length ? stored : null, 'must have at least one stored version'),
-    );
+  if (stored.length === 0) {
+    errors.push(invalid(at, null, 'must have at least one stored version'));
+    return;
+  }
   const versions = spec.versions ?? [];
-  for (const { name, storage } of versions)
+  for (const { name, storage } of versions) {
     if (storage && !stored.includes(name)) errors.push(invalid(at, stored, `must have the storage version ${name}`));
-  for (const [i, name] of stored.entries())
-    if (!versions.some((version) => version.name === name))
+  }
+  for (const [i, name] of stored.entries()) {
+    if (!versions.some((version) => version.name === name)) {
       errors.push(
         invalid(
           at.index(i),
@@ -266,4 +293,6 @@ function validateStoredVersions(errors: FieldErrorList, { spec, status }: Custom
           `missing from spec.versions; ${name} was previously a storage version, and must remain in spec.versions until a storage migration ensures no data remains persisted in ${name} and removes ${name} from status.storedVersions`,
         ),
       );
+    }
+  }
 }

@@ -9,7 +9,11 @@ import { isObject } from '../../lib/is-object.ts';
 export function oldItems(list: JSONSchemaProps, old: unknown): (item: unknown) => unknown {
   const keys = list['x-kubernetes-list-map-keys'];
   if (!keys || !Array.isArray(old)) return () => undefined;
-  const keyOf = (item: unknown) => isObject(item) && JSON.stringify(keys.map((key) => item[key]));
+  const keyOf = (item: unknown) => {
+    if (!isObject(item)) return undefined;
+    return JSON.stringify(keys.map((key) => item[key]));
+  };
+  // Reversed, so that the first of several items with the same key wins.
   const byKey = new Map(old.toReversed().map((item) => [keyOf(item), item]));
   return (item) => byKey.get(keyOf(item));
 }
@@ -18,8 +22,8 @@ export function oldItems(list: JSONSchemaProps, old: unknown): (item: unknown) =
 export function isUnchanged(value: unknown, old: unknown, schema: JSONSchemaProps | undefined): boolean {
   if (!schema || old === undefined) return false;
   if (Array.isArray(value) && Array.isArray(old) && schema['x-kubernetes-list-map-keys']) {
-    const before = oldItems(schema, old);
-    return value.length === old.length && value.every((item) => isUnchanged(item, before(item), itemsOf(schema)));
+    const oldItemOf = oldItems(schema, old);
+    return value.length === old.length && value.every((item) => isUnchanged(item, oldItemOf(item), itemsOf(schema)));
   }
   if (!isObject(value) || !isObject(old)) return deepEqual(value, old);
   const keys = Object.keys(value);

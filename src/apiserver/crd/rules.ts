@@ -41,13 +41,14 @@ export interface CompiledRule {
   usesOldSelf: boolean;
 }
 
-const boolKind = boolType.kind;
+type CompileResult = { ok: true; program: Compiled } | { ok: false; error: string };
 
-function attempt(text: string, self: Type, oldSelf: Type, strictLiterals: boolean): Compiled | string {
+function tryCompile(text: string, self: Type, oldSelf: Type, strictLiterals: boolean): CompileResult {
   try {
-    return compile(text, { ...environmentOf(Object.entries({ self, oldSelf })), strictLiterals });
+    const environment = environmentOf(Object.entries({ self, oldSelf }));
+    return { ok: true, program: compile(text, { ...environment, strictLiterals }) };
   } catch (error) {
-    if (error instanceof CompileError) return `compilation failed: ${error.message}`;
+    if (error instanceof CompileError) return { ok: false, error: `compilation failed: ${error.message}` };
     throw error;
   }
 }
@@ -64,16 +65,18 @@ export function compileRule(rule: ValidationRule, { type }: SchemaType, stored =
   };
   if (rule.rule.trim() === '') return out;
   const oldSelf = rule.optionalOldSelf ? optionalOf(type) : type;
-  const program = attempt(rule.rule, type, oldSelf, !stored);
-  if (typeof program === 'string') return { ...out, error: program };
-  if (program.type.kind !== boolKind) return { ...out, error: 'cel expression must evaluate to a bool' };
+  const result = tryCompile(rule.rule, type, oldSelf, !stored);
+  if (!result.ok) return { ...out, error: result.error };
+  const { program } = result;
+  if (program.type.kind !== boolType.kind) return { ...out, error: 'cel expression must evaluate to a bool' };
   out.program = program;
   out.usesOldSelf = program.references.has('oldSelf');
   if (rule.messageExpression) {
-    const message = attempt(rule.messageExpression, type, oldSelf, !stored);
-    if (typeof message === 'string') out.messageError = `messageExpression ${message}`;
-    else if (message.type.kind !== stringType.kind) out.messageError = 'messageExpression must evaluate to a string';
-    else out.message = message;
+    const message = tryCompile(rule.messageExpression, type, oldSelf, !stored);
+    if (!message.ok) out.messageError = `messageExpression ${message.error}`;
+    else if (message.program.type.kind !== stringType.kind)
+      out.messageError = 'messageExpression must evaluate to a string';
+    else out.message = message.program;
   }
   return out;
 }
@@ -106,7 +109,8 @@ function nodeOf(schema: JSONSchemaProps, root: boolean): Node | undefined {
     values: values && nodeOf(values, false),
     properties,
   };
-  return node.rules.length > 0 || node.items || node.values || properties.size > 0 ? node : undefined;
+  const hasRules = node.rules.length > 0 || node.items || node.values || properties.size > 0;
+  return hasRules ? node : undefined;
 }
 
 interface RuleOutcome {
@@ -124,7 +128,7 @@ export function ruleCheck(schema: JSONSchemaProps | undefined, isRoot = true): R
   let root: Node | undefined;
   return (object, old, at) => {
     root ??= nodeOf(schema, isRoot);
-    const run = new Run();
+    const run = new RuleEvaluation();
     if (root) run.node(root, object, old, at, old !== undefined, isUnchanged(object, old, schema));
     return { errors: run.errors, warnings: run.warnings };
   };
@@ -132,42 +136,56 @@ export function ruleCheck(schema: JSONSchemaProps | undefined, isRoot = true): R
 
 type Fields = Record<string, unknown>;
 
-class Run {
+const maxMessageLength = 5 * 1024;
+
+/** Binds `self` and `oldSelf`. */
+function ruleVariables(rule: ValidationRule, self: Value | undefined, old: Value | undefined) {
+  let oldSelf = old;
+  if (rule.optionalOldSelf) oldSelf = old === undefined ? noneOptional : new Optional(old);
+  return (name: string): Value | undefined => {
+    if (name === 'self') return self;
+    return name === 'oldSelf' ? oldSelf : undefined;
+  };
+}
+
+class RuleEvaluation {
   readonly errors: FieldErrorList = [];
   readonly warnings: string[] = [];
   #budget = runtimeBudget;
   #stopped = false;
 
-  /** `correlated`: `old` is this node's old value. `same`: this node or a correlated ancestor is unchanged. */
-  node(node: Node, value: unknown, old: unknown, at: FieldPath, correlated: boolean, same: boolean): void {
+  /** `correlated`: `old` is this node's old value. `unchanged`: this node or a correlated ancestor is unchanged. */
+  node(node: Node, value: unknown, old: unknown, at: FieldPath, correlated: boolean, unchanged: boolean): void {
     if (this.#stopped || value === null || value === undefined) return;
-    this.#rules(node, value, correlated ? old : undefined, at, same);
-    if (Array.isArray(value) && node.items) this.#list(node, node.items, value, old, at, same);
-    if (isObject(value)) this.#object(node, value, old, at, same);
+    this.#rules(node, value, correlated ? old : undefined, at, unchanged);
+    if (Array.isArray(value) && node.items) this.#list(node, node.items, value, old, at, unchanged);
+    if (isObject(value)) this.#object(node, value, old, at, unchanged);
   }
 
-  #list(node: Node, items: Node, value: unknown[], old: unknown, at: FieldPath, same: boolean): void {
+  #list(node: Node, items: Node, value: unknown[], old: unknown, at: FieldPath, unchanged: boolean): void {
     const before = oldItems(node.schema, old);
     for (const [i, item] of value.entries()) {
-      const was = before(item);
-      const correlated = was !== undefined;
-      this.node(items, item, was, at.index(i), correlated, correlated ? isUnchanged(item, was, items.schema) : same);
+      const oldItem = before(item);
+      const correlated = oldItem !== undefined;
+      const itemUnchanged = correlated ? isUnchanged(item, oldItem, items.schema) : unchanged;
+      this.node(items, item, oldItem, at.index(i), correlated, itemUnchanged);
     }
   }
 
-  #object(node: Node, value: Fields, old: unknown, at: FieldPath, same: boolean): void {
+  #object(node: Node, value: Fields, old: unknown, at: FieldPath, unchanged: boolean): void {
     const before = isObject(old) ? old : undefined;
     for (const [key, item] of Object.entries(value)) {
       const child = node.properties.get(key) ?? (node.schema.properties ? undefined : node.values);
       if (!child) continue;
-      const was = before && Object.hasOwn(before, key) ? before[key] : undefined;
-      const correlated = was !== undefined;
+      const oldItem = before && Object.hasOwn(before, key) ? before[key] : undefined;
+      const correlated = oldItem !== undefined;
       const path = node.properties.has(key) ? at.child(key) : at.key(key);
-      this.node(child, item, was, path, correlated, correlated ? isUnchanged(item, was, child.schema) : same);
+      const itemUnchanged = correlated ? isUnchanged(item, oldItem, child.schema) : unchanged;
+      this.node(child, item, oldItem, path, correlated, itemUnchanged);
     }
   }
 
-  #rules({ schema, root, rules }: Node, value: unknown, old: unknown, at: FieldPath, same: boolean): void {
+  #rules({ schema, root, rules }: Node, value: unknown, old: unknown, at: FieldPath, unchanged: boolean): void {
     if (rules.length === 0) return;
     const type = schema.type ?? '';
     const self = schemaValue(value, schema, root);
@@ -179,51 +197,39 @@ class Run {
         this.errors.push(invalid(at, type, `rule compile error: ${compiled.error}`));
         continue;
       }
-      if (!program || (usesOldSelf && before === undefined && !rule.optionalOldSelf)) continue;
-      const oldSelf = rule.optionalOldSelf ? (before === undefined ? noneOptional : new Optional(before)) : before;
-      const variables = (name: string): Value | undefined =>
-        name === 'self' ? self : name === 'oldSelf' ? oldSelf : undefined;
+      if (!program) continue;
+      if (usesOldSelf && before === undefined && !rule.optionalOldSelf) continue;
+
+      const variables = ruleVariables(rule, self, before);
       const outcome = program.run(variables, perCallLimit);
       this.#budget -= outcome.cost;
-      const shown = (rule.message ?? '').trim() || rule.rule.trim();
+      const staticMessage = (rule.message ?? '').trim();
+      const shown = staticMessage || rule.rule.trim();
       if (outcome.error instanceof CostExceeded) {
-        this.#stop(
-          invalid(
-            at,
-            type,
-            `'${outcome.error.message}': no further validation rules will be run due to call cost exceeds limit for rule: ${shown}`,
-          ),
-        );
+        const detail = `'${outcome.error.message}': no further validation rules will be run due to call cost exceeds limit for rule: ${shown}`;
+        this.#stop(invalid(at, type, detail));
         return;
       }
       if (this.#budget < 0) {
-        this.#stop(
-          invalid(
-            at,
-            type,
-            'validation failed due to running out of cost budget, no further validation rules will be run',
-          ),
-        );
+        const detail = 'validation failed due to running out of cost budget, no further validation rules will be run';
+        this.#stop(invalid(at, type, detail));
         return;
       }
       if (outcome.error) {
         const { message } = outcome.error;
-        this.errors.push(
-          invalid(
-            at,
-            type,
-            message.startsWith('no such overload')
-              ? `'${message}': call arguments did not match a supported operator, function or macro signature for rule: ${shown}`
-              : `${message} evaluating rule: ${shown}`,
-          ),
-        );
+        const detail = message.startsWith('no such overload')
+          ? `'${message}': call arguments did not match a supported operator, function or macro signature for rule: ${shown}`
+          : `${message} evaluating rule: ${shown}`;
+        this.errors.push(invalid(at, type, detail));
         continue;
       }
       if (outcome.value === true) continue;
-      const detail = this.#message(compiled, variables) ?? ((rule.message ?? '').trim() || `failed rule: ${shown}`);
-      const path = rule.fieldPath ? (fieldPathOf(rule.fieldPath, schema)?.under(at) ?? at) : at;
-      const error = failure(path, type === 'object' || type === 'array' ? omitValue : value, detail, rule.reason);
-      if (same && !usesOldSelf) this.warnings.push(renderError(error));
+
+      const detail = this.#message(compiled, variables) || staticMessage || `failed rule: ${shown}`;
+      const fieldPath = rule.fieldPath ? fieldPathOf(rule.fieldPath, schema) : undefined;
+      const shownValue = type === 'object' || type === 'array' ? omitValue : value;
+      const error = failure(fieldPath?.under(at) ?? at, shownValue, detail, rule.reason);
+      if (unchanged && !usesOldSelf) this.warnings.push(renderError(error));
       else this.errors.push(error);
     }
   }
@@ -239,7 +245,8 @@ class Run {
     const { value, cost } = message.run(variables, perCallLimit);
     this.#budget -= cost;
     const text = typeof value === 'string' ? value.trim() : '';
-    return text === '' || text.includes('\n') || text.length > 5 * 1024 ? undefined : text;
+    if (text === '' || text.includes('\n') || text.length > maxMessageLength) return undefined;
+    return text;
   }
 }
 

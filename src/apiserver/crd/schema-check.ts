@@ -30,7 +30,7 @@ interface Result {
   count: number;
 }
 
-const fine: Result = { errors: [], count: 0 };
+const passed: Result = { errors: [], count: 0 };
 const failed = (...errors: FieldErrorList): Result => ({ errors, count: 0 });
 
 function schemaTypeOf(value: unknown): string {
@@ -40,8 +40,10 @@ function schemaTypeOf(value: unknown): string {
 }
 
 /** The format that upstream infers for a non-string value. */
-const formatSeen = (value: unknown): string =>
-  typeof value !== 'number' ? '' : Number.isInteger(value) ? 'int64' : 'float64';
+function inferredFormat(value: unknown): string {
+  if (typeof value !== 'number') return '';
+  return Number.isInteger(value) ? 'int64' : 'float64';
+}
 
 const numberFormats: Readonly<Record<string, readonly string[]>> = {
   integer: ['int32', 'int64'],
@@ -55,8 +57,19 @@ function formatFor({ type, format }: JSONSchemaProps): string {
   return known ? format : '';
 }
 
-const typesOf = (schema: JSONSchemaProps): string[] =>
-  schema['x-kubernetes-int-or-string'] ? ['integer', 'string'] : schema.type ? [schema.type] : [];
+function typesOf(schema: JSONSchemaProps): string[] {
+  if (schema['x-kubernetes-int-or-string']) return ['integer', 'string'];
+  return schema.type ? [schema.type] : [];
+}
+
+/** The first result with the highest match count. */
+function bestMatch(results: readonly Result[]): Result | undefined {
+  let best: Result | undefined;
+  for (const result of results) {
+    if (!best || result.count > best.count) best = result;
+  }
+  return best;
+}
 
 const join = (name: string, field: string): string => (name === '' ? field : `${name}.${field}`);
 
@@ -73,21 +86,14 @@ class SchemaCheck {
 
   /** `name` is the value's path relative to the base, as printed in messages. */
   check(value: unknown, schema: JSONSchemaProps, name: string, old?: unknown): Result {
-    if (isUnchanged(value, old, schema)) return fine;
-    const parts =
-      value === null
-        ? [this.#type(value, schema, name), this.#enum(value, schema, name)]
-        : [
-            this.#type(value, schema, name),
-            this.#combined(value, schema, name),
-            ...(typeof value === 'string'
-              ? [this.#string(value, schema, name), this.#format(value, schema, name)]
-              : []),
-            ...(typeof value === 'number' ? [this.#number(value, schema, name)] : []),
-            ...(Array.isArray(value) ? [this.#list(value, schema, name, old)] : []),
-            this.#enum(value, schema, name),
-            ...(isObject(value) ? [this.#object(value, schema, name, old)] : []),
-          ];
+    if (isUnchanged(value, old, schema)) return passed;
+    const parts = [this.#type(value, schema, name)];
+    if (value !== null) parts.push(this.#combined(value, schema, name));
+    if (typeof value === 'string') parts.push(this.#string(value, schema, name), this.#format(value, schema, name));
+    if (typeof value === 'number') parts.push(this.#number(value, schema, name));
+    if (Array.isArray(value)) parts.push(this.#list(value, schema, name, old));
+    parts.push(this.#enum(value, schema, name));
+    if (isObject(value)) parts.push(this.#object(value, schema, name, old));
     return {
       errors: parts.flatMap(({ errors }) => errors),
       count: parts.reduce((sum, { count }) => sum + count + 1, 1),
@@ -97,17 +103,17 @@ class SchemaCheck {
   #type(value: unknown, schema: JSONSchemaProps, name: string): Result {
     const types = typesOf(schema);
     const format = formatFor(schema);
-    if (types.length === 0 && format === '') return fine;
-    const wrong = (wanted: string, seen: string) =>
+    if (types.length === 0 && format === '') return passed;
+    const typeError = (wanted: string, seen: string) =>
       failed(typeInvalid(this.#at(name), seen, `${name} in body must be of type ${wanted}: ${JSON.stringify(seen)}`));
     if (value === null)
-      return types.length > 0 && !schema.nullable ? wrong(types.join(','), 'null') : { errors: [], count: 1 };
+      return types.length > 0 && !schema.nullable ? typeError(types.join(','), 'null') : { errors: [], count: 1 };
     const type = schemaTypeOf(value);
     const fits = types.includes(type) || (type === 'integer' && types.includes('number'));
-    const seen = formatSeen(value);
-    if (format !== '' && typeof value !== 'string' && !Array.isArray(value) && !fits && seen !== format)
-      return wrong(format, seen);
-    return fits || types.length === 0 ? { errors: [], count: 1 } : wrong(types.join(','), type);
+    const seen = inferredFormat(value);
+    const checksFormat = format !== '' && typeof value !== 'string' && !Array.isArray(value);
+    if (checksFormat && !fits && seen !== format) return typeError(format, seen);
+    return fits || types.length === 0 ? { errors: [], count: 1 } : typeError(types.join(','), type);
   }
 
   /** anyOf, oneOf, allOf, not. */
@@ -116,38 +122,38 @@ class SchemaCheck {
     let count = 1;
     const shown = JSON.stringify(name);
     const addError = (why: string) => errors.push(invalid(this.#base, '', `${shown} must ${why}`));
-    const take = (result: Result | undefined) => {
+    const merge = (result: Result | undefined) => {
       errors.push(...(result?.errors ?? []));
       count += result?.count ?? 0;
     };
     const results = (list: readonly JSONSchemaProps[] | undefined) =>
       (list ?? []).map((part) => this.check(value, part, name));
-    const best = (list: readonly Result[]) =>
-      list.reduce<Result | undefined>((most, each) => (most && most.count >= each.count ? most : each), undefined);
-    const holds = ({ errors }: Result) => errors.length === 0;
+    const isValid = ({ errors }: Result) => errors.length === 0;
     if (schema.anyOf?.length) {
       const all = results(schema.anyOf);
-      const first = all.find(holds);
+      const first = all.find(isValid);
       if (!first) addError('validate at least one schema (anyOf)');
-      take(first ?? best(all));
+      merge(first ?? bestMatch(all));
     }
     if (schema.oneOf?.length) {
       const all = results(schema.oneOf);
-      const valid = all.filter(holds);
-      if (valid.length === 1) take(valid[0]);
-      else {
+      const valid = all.filter(isValid);
+      if (valid.length === 1) {
+        merge(valid[0]);
+      } else {
         const found = valid.length === 0 ? 'Found none valid' : `Found ${valid.length} valid alternatives`;
         addError(`validate one and only one schema (oneOf). ${found}`);
-        if (valid.length === 0) take(best(all));
+        if (valid.length === 0) merge(bestMatch(all));
       }
     }
     if (schema.allOf?.length) {
       const all = results(schema.allOf);
-      for (const result of all) take(result);
-      const valid = all.filter(holds).length;
-      if (valid !== all.length) addError(`validate all the schemas (allOf)${valid === 0 ? '. None validated' : ''}`);
+      for (const result of all) merge(result);
+      const valid = all.filter(isValid).length;
+      if (valid === 0) addError('validate all the schemas (allOf). None validated');
+      else if (valid < all.length) addError('validate all the schemas (allOf)');
     }
-    if (schema.not && holds(this.check(value, schema.not, name))) addError('not validate the schema (not)');
+    if (schema.not && isValid(this.check(value, schema.not, name))) addError('not validate the schema (not)');
     return { errors, count };
   }
 
@@ -157,18 +163,16 @@ class SchemaCheck {
     if (maxLength !== undefined && length > maxLength) return failed(tooLong(this.#at(name), maxLength));
     if (minLength !== undefined && length < minLength)
       return failed(invalid(this.#at(name), value, `${name} in body should be at least ${minLength} chars long`));
-    return pattern === undefined || matchesPattern(pattern, value)
-      ? fine
-      : failed(invalid(this.#at(name), value, `${name} in body should match '${pattern}'`));
+    if (pattern === undefined || matchesPattern(pattern, value)) return passed;
+    return failed(invalid(this.#at(name), value, `${name} in body should match '${pattern}'`));
   }
 
   #format(value: string, schema: JSONSchemaProps, name: string): Result {
     const format = formatFor(schema);
-    return formatOf(format)?.(value) === false
-      ? failed(
-          typeInvalid(this.#at(name), value, `${name} in body must be of type ${format}: ${JSON.stringify(value)}`),
-        )
-      : fine;
+    const isValid = formatOf(format);
+    if (!isValid || isValid(value)) return passed;
+    const detail = `${name} in body must be of type ${format}: ${JSON.stringify(value)}`;
+    return failed(typeInvalid(this.#at(name), value, detail));
   }
 
   #number(value: number, schema: JSONSchemaProps, name: string): Result {
@@ -181,12 +185,16 @@ class SchemaCheck {
       const type = format === '' ? 'integer (default format)' : `integer with format ${format}`;
       errors.push(invalid(this.#base, '', `Checked value must be of type ${type} in ${name}`));
     }
-    const times = multipleOf ? value / multipleOf : 0;
-    if (Math.abs(times - Math.round(times)) > 1e-9) addError(`a multiple of ${multipleOf}`);
-    if (minimum !== undefined && (exclusiveMinimum ? value <= minimum : value < minimum))
-      addError(`greater than ${exclusiveMinimum ? '' : 'or equal to '}${minimum}`);
-    if (maximum !== undefined && (exclusiveMaximum ? value >= maximum : value > maximum))
-      addError(`less than ${exclusiveMaximum ? '' : 'or equal to '}${maximum}`);
+    const quotient = multipleOf ? value / multipleOf : 0;
+    if (Math.abs(quotient - Math.round(quotient)) > 1e-9) addError(`a multiple of ${multipleOf}`);
+    if (minimum !== undefined) {
+      if (exclusiveMinimum && value <= minimum) addError(`greater than ${minimum}`);
+      else if (value < minimum) addError(`greater than or equal to ${minimum}`);
+    }
+    if (maximum !== undefined) {
+      if (exclusiveMaximum && value >= maximum) addError(`less than ${maximum}`);
+      else if (value > maximum) addError(`less than or equal to ${maximum}`);
+    }
     return { errors, count: 1 };
   }
 
@@ -206,7 +214,7 @@ class SchemaCheck {
   }
 
   #enum(value: unknown, { enum: values }: JSONSchemaProps, name: string): Result {
-    if (!values?.length || values.some((each) => each !== null && deepEqual(each, value))) return fine;
+    if (!values?.length || values.some((each) => each !== null && deepEqual(each, value))) return passed;
     const shown = values.map((each) => (typeof each === 'string' ? each : JSON.stringify(each)));
     return failed(notSupported(this.#at(name), value, shown));
   }
@@ -222,16 +230,18 @@ class SchemaCheck {
     const values = isObject(schema.additionalProperties) ? (schema.additionalProperties as JSONSchemaProps) : undefined;
     let count = 0;
     for (const [key, item] of Object.entries(value)) {
-      const own = Object.hasOwn(properties, key) ? properties[key] : values;
-      if (!own && schema.additionalProperties === false)
+      const itemSchema = Object.hasOwn(properties, key) ? properties[key] : values;
+      if (!itemSchema && schema.additionalProperties === false)
         errors.push(invalid(this.#at(name), key, `${name}.${key} in body is a forbidden property`));
-      if (!own) continue;
-      const result = this.check(item, own, own === values ? `${name}.${key}` : join(name, key), before(key));
+      if (!itemSchema) continue;
+      const itemName = itemSchema === values ? `${name}.${key}` : join(name, key);
+      const result = this.check(item, itemSchema, itemName, before(key));
       errors.push(...result.errors);
       count += result.count;
     }
-    for (const key of schema.required ?? [])
+    for (const key of schema.required ?? []) {
       if (!Object.hasOwn(value, key)) errors.push(required(this.#at(join(name, key))));
+    }
     return { errors, count };
   }
 }

@@ -34,22 +34,21 @@ export function schemaErrors(schema: JSONSchemaProps, at: FieldPath, hasStatus: 
   const structural = structuralErrors(schema, at);
   if (structural.length === 0) structural.push(...defaultErrors(schema, at));
   errors.push(...structural);
-  const walk = new Walk(structural.length === 0);
-  errors.push(
-    ...walk.schema(schema, at, { root: true, meta: false, noDefault: '', uncorrelated: undefined, cardinality: 1 }),
-  );
-  errors.push(...walk.ruleErrors);
-  if (walk.totalCost > totalLimit) {
-    for (const where of walk.expensive())
+  const validator = new SchemaValidator(structural.length === 0);
+  errors.push(...validator.schema(schema, at, { root: true, meta: false, uncorrelated: undefined, cardinality: 1 }));
+  errors.push(...validator.ruleErrors);
+  if (validator.totalCost > totalLimit) {
+    for (const where of validator.mostExpensiveRules()) {
       errors.push(
         forbidden(where, 'contributed to estimated rule cost total exceeding cost limit for entire OpenAPIv3 schema'),
       );
+    }
     errors.push(
       forbidden(
         at,
         costMessage(
           'x-kubernetes-validations estimated rule cost total for entire OpenAPIv3 schema',
-          walk.totalCost,
+          validator.totalCost,
           totalLimit,
         ),
       ),
@@ -58,9 +57,19 @@ export function schemaErrors(schema: JSONSchemaProps, at: FieldPath, hasStatus: 
   return errors;
 }
 
+const capitalize = (word: string) => word.charAt(0).toUpperCase() + word.slice(1);
+
+/** "maxItems" is "MaxItems" in Go, and "x-kubernetes-list-type" is "XListType". */
+function goFieldName(key: string): string {
+  const extensionPrefix = 'x-kubernetes-';
+  if (!key.startsWith(extensionPrefix)) return capitalize(key);
+  const words = key.slice(extensionPrefix.length).split('-');
+  return `X${words.map(capitalize).join('')}`;
+}
+
 /** The status subresource is validated on its own, so the root may not use keywords that could constrain it. */
 function rootErrors(schema: JSONSchemaProps, at: FieldPath): FieldErrorList {
-  if (schema.type !== undefined && schema.type !== 'object')
+  if (schema.type !== undefined && schema.type !== 'object') {
     return [
       invalid(
         at.child('type'),
@@ -68,26 +77,20 @@ function rootErrors(schema: JSONSchemaProps, at: FieldPath): FieldErrorList {
         'only "object" is allowed as the type at the root of the schema if the status subresource is enabled',
       ),
     ];
+  }
   const allowed = new Set(rootFields.split(' '));
-  const goName = (key: string) =>
-    key.startsWith('x-kubernetes-')
-      ? `X${key.slice(13).replace(/(^|-)(\w)/g, (_all, _dash, c: string) => c.toUpperCase())}`
-      : key.charAt(0).toUpperCase() + key.slice(1);
-  const bad = Object.keys(schema).some((key) => schema[key as 'type'] !== undefined && !allowed.has(goName(key)));
-  return bad
-    ? [
-        invalid(
-          at,
-          schema,
-          `only [${rootFields}] fields are allowed at the root of the schema if the status subresource is enabled`,
-        ),
-      ]
-    : [];
+  const hasOtherFields = Object.entries(schema).some(
+    ([key, value]) => value !== undefined && !allowed.has(goFieldName(key)),
+  );
+  if (!hasOtherFields) return [];
+  const detail = `only [${rootFields}] fields are allowed at the root of the schema if the status subresource is enabled`;
+  return [invalid(at, schema, detail)];
 }
 
 function costMessage(name: string, cost: number, limit: number): string {
   const factor = cost / limit;
-  const text = factor > 100 ? 'more than 100x' : factor < 1.5 ? `${factor.toFixed(6)}x` : `${factor.toFixed(1)}x`;
+  const decimals = factor < 1.5 ? 6 : 1;
+  const text = factor > 100 ? 'more than 100x' : `${factor.toFixed(decimals)}x`;
   return `${name} exceeds budget by factor of ${text} (try simplifying the rule, or adding maxItems, maxProperties, and maxLength where arrays, maps, and strings are declared)`;
 }
 
@@ -95,15 +98,15 @@ interface Place {
   root: boolean;
   /** Inside the metadata of an object. */
   meta: boolean;
-  /** Why defaults are not allowed here; '' where they are. */
-  noDefault: string;
+  /** Why defaults are not allowed here, if they are not. */
+  noDefault?: string;
   /** The ancestor within which old and new values cannot be correlated. */
   uncorrelated: FieldPath | undefined;
   /** The maximum number of values for this node. Undefined if unbounded. */
   cardinality: number | undefined;
 }
 
-class Walk {
+class SchemaValidator {
   readonly ruleErrors: FieldErrorList = [];
   totalCost = 0;
   readonly #costs: { at: FieldPath; cost: number }[] = [];
@@ -113,7 +116,7 @@ class Walk {
     this.#valid = valid;
   }
 
-  expensive(): FieldPath[] {
+  mostExpensiveRules(): FieldPath[] {
     return [...this.#costs]
       .sort((a, b) => b.cost - a.cost)
       .slice(0, 4)
@@ -121,68 +124,50 @@ class Walk {
       .map(({ at }) => at);
   }
 
-  schema(schema: JSONSchemaProps | undefined, at: FieldPath, place: Place, inRules = true): FieldErrorList {
+  schema(schema: JSONSchemaProps | undefined, at: FieldPath, place: Place, checksRules = true): FieldErrorList {
     if (!schema || typeof schema !== 'object') return [];
     const errors: FieldErrorList = [];
     this.#forbidden(errors, schema, at, place);
     const inner = { ...place, root: false };
     const values = valuesOf(schema);
     const others = schema.additionalProperties as JSONSchemaProps | boolean | undefined;
-    if (others !== undefined && others !== true && Object.keys(schema.properties ?? {}).length > 0)
+    if (others !== undefined && others !== true && Object.keys(schema.properties ?? {}).length > 0) {
       errors.push(
         forbidden(at.child('additionalProperties'), 'additionalProperties and properties are mutual exclusive'),
       );
-    if (values)
-      errors.push(
-        ...this.schema(
-          values,
-          at.child('additionalProperties'),
-          {
-            ...inner,
-            ...(place.meta && { noDefault: 'inside additionalProperties applying to object metadata' }),
-            cardinality: times(place.cardinality, schema.maxProperties),
-          },
-          inRules,
-        ),
-      );
-    for (const [name, property] of Object.entries(schema.properties ?? {})) {
-      const isMeta = (place.root || schema['x-kubernetes-embedded-resource']) && metaFields.includes(name);
-      errors.push(
-        ...this.schema(
-          property,
-          at.child('properties').key(name),
-          {
-            ...inner,
-            meta: place.meta || Boolean(isMeta),
-            noDefault: isMeta && place.root ? `in top-level ${name}` : place.noDefault,
-          },
-          inRules,
-        ),
-      );
     }
-    const plain = (part: JSONSchemaProps | undefined, where: FieldPath) =>
-      errors.push(...this.schema(part, where, inner, false));
-    plain(schema.not, at.child('not'));
-    for (const kind of ['allOf', 'oneOf', 'anyOf'] as const)
-      for (const [i, part] of (schema[kind] ?? []).entries()) plain(part, at.child(kind).index(i));
-    const items = itemsOf(schema);
-    errors.push(
-      ...this.schema(
-        items,
-        at.child('items'),
-        {
-          ...inner,
-          uncorrelated: place.uncorrelated ?? (schema['x-kubernetes-list-type'] === 'map' ? undefined : at),
-          cardinality: times(place.cardinality, schema.maxItems),
-        },
-        inRules,
-      ),
-    );
+
+    const visit = (child: JSONSchemaProps | undefined, where: FieldPath, overrides: Partial<Place>) =>
+      errors.push(...this.schema(child, where, { ...inner, ...overrides }, checksRules));
+    const visitWithoutRules = (child: JSONSchemaProps | undefined, where: FieldPath) =>
+      errors.push(...this.schema(child, where, inner, false));
+    visit(values, at.child('additionalProperties'), {
+      noDefault: place.meta ? 'inside additionalProperties applying to object metadata' : place.noDefault,
+      cardinality: times(place.cardinality, schema.maxProperties),
+    });
+    const isResource = place.root || Boolean(schema['x-kubernetes-embedded-resource']);
+    for (const [name, property] of Object.entries(schema.properties ?? {})) {
+      const isMeta = isResource && metaFields.includes(name);
+      visit(property, at.child('properties').key(name), {
+        meta: place.meta || isMeta,
+        noDefault: isMeta && place.root ? `in top-level ${name}` : place.noDefault,
+      });
+    }
+    visitWithoutRules(schema.not, at.child('not'));
+    for (const kind of ['allOf', 'oneOf', 'anyOf'] as const) {
+      for (const [i, part] of (schema[kind] ?? []).entries()) visitWithoutRules(part, at.child(kind).index(i));
+    }
+    const isMapList = schema['x-kubernetes-list-type'] === 'map';
+    visit(itemsOf(schema), at.child('items'), {
+      uncorrelated: place.uncorrelated ?? (isMapList ? undefined : at),
+      cardinality: times(place.cardinality, schema.maxItems),
+    });
+
     listErrors(errors, schema, at);
     const rules = schema['x-kubernetes-validations'] ?? [];
     for (const [i, rule] of rules.entries())
-      ruleForm(errors, schema, rule, at.child('x-kubernetes-validations').index(i));
-    if (rules.length > 0 && errors.length === 0 && inRules && this.#valid) this.#rules(schema, rules, at, place);
+      validateRuleFields(errors, schema, rule, at.child('x-kubernetes-validations').index(i));
+    if (rules.length > 0 && errors.length === 0 && checksRules && this.#valid) this.#rules(schema, rules, at, place);
     return errors;
   }
 
@@ -191,22 +176,24 @@ class Walk {
       errors.push(notSupported(at.child('type'), schema.type, openApiTypes));
     if (schema.default !== undefined && noDefault)
       errors.push(forbidden(at.child('default'), `must not be set ${noDefault}`));
-    for (const name of ['id', 'additionalItems', 'patternProperties', 'definitions', 'dependencies', '$ref'] as const)
+    for (const name of ['id', 'additionalItems', 'patternProperties', 'definitions', 'dependencies', '$ref'] as const) {
       if (schema[name] !== undefined && schema[name] !== '')
         errors.push(forbidden(at.child(name), `${name} is not supported`));
+    }
     if (schema.type === 'null')
       errors.push(forbidden(at.child('type'), 'type cannot be set to null, use nullable as an alternative'));
     if (Array.isArray(schema.items))
       errors.push(forbidden(at.child('items'), 'items must be a schema object and not an array'));
     if (meta && schema['x-kubernetes-embedded-resource'])
       errors.push(forbidden(at.child('x-kubernetes-embedded-resource'), 'must not be used inside of resource meta'));
-    if (schema.uniqueItems)
+    if (schema.uniqueItems) {
       errors.push(
         forbidden(
           at.child('uniqueItems'),
           'uniqueItems cannot be set to true since the runtime complexity becomes quadratic',
         ),
       );
+    }
     if (schema['x-kubernetes-preserve-unknown-fields'] === false)
       errors.push(invalid(at.child('x-kubernetes-preserve-unknown-fields'), false, 'must be true or undefined'));
   }
@@ -216,7 +203,8 @@ class Walk {
     if (!type) {
       const detail =
         'internal error: failed to construct type information for x-kubernetes-validations rules: unable to convert structural schema to CEL declarations';
-      return void this.ruleErrors.push(internalError(at.child('x-kubernetes-validations'), detail));
+      this.ruleErrors.push(internalError(at.child('x-kubernetes-validations'), detail));
+      return;
     }
     for (const [i, rule] of rules.entries())
       this.#rule(rule, type, at.child('x-kubernetes-validations').index(i), place);
@@ -230,14 +218,15 @@ class Walk {
 
   #rule(rule: ValidationRule, type: SchemaType, at: FieldPath, { cardinality, uncorrelated }: Place): void {
     const { program, error, message, messageError, usesOldSelf } = compileRule(rule, type);
-    const often = cardinality ?? unboundedCardinality(type);
-    if (program) this.#charge(at.child('rule'), product(program.maxCost(type.type), often), 'estimated rule cost');
+    const maxEvaluations = cardinality ?? unboundedCardinality(type);
+    if (program)
+      this.#charge(at.child('rule'), product(program.maxCost(type.type), maxEvaluations), 'estimated rule cost');
     if (error !== undefined) this.ruleErrors.push(invalid(at.child('rule'), internalRule(rule), error));
     if (messageError !== undefined)
       this.ruleErrors.push(invalid(at.child('messageExpression'), internalRule(rule), messageError));
     if (message)
       this.#charge(at.child('messageExpression'), message.maxCost(type.type), 'estimated messageExpression cost');
-    if (usesOldSelf && uncorrelated)
+    if (usesOldSelf && uncorrelated) {
       this.ruleErrors.push(
         invalid(
           at.child('rule'),
@@ -245,10 +234,12 @@ class Walk {
           `oldSelf cannot be used on the uncorrelatable portion of the schema within ${uncorrelated}`,
         ),
       );
-    if (!usesOldSelf && rule.optionalOldSelf !== undefined)
+    }
+    if (!usesOldSelf && rule.optionalOldSelf !== undefined) {
       this.ruleErrors.push(
         invalid(at.child('optionalOldSelf'), rule.optionalOldSelf, 'may not be set if oldSelf is not used in rule'),
       );
+    }
   }
 }
 
@@ -265,17 +256,23 @@ const internalRule = (rule: ValidationRule) => ({
   OptionalOldSelf: rule.optionalOldSelf ?? null,
 });
 
+const lineBreak = /[\n\r]/;
 const reasons = ['FieldValueDuplicate', 'FieldValueForbidden', 'FieldValueInvalid', 'FieldValueRequired'];
 
-function ruleForm(errors: FieldErrorList, schema: JSONSchemaProps, rule: ValidationRule, at: FieldPath): void {
+function validateRuleFields(
+  errors: FieldErrorList,
+  schema: JSONSchemaProps,
+  rule: ValidationRule,
+  at: FieldPath,
+): void {
   const text = (rule.rule ?? '').trim();
   const message = rule.message ?? '';
   if (text === '') errors.push(required(at.child('rule'), 'rule is not specified'));
   else if (message !== '' && message.trim() === '')
     errors.push(invalid(at.child('message'), message, 'must be non-empty if specified'));
-  else if (/[\n\r]/.test(message.trim()))
+  else if (lineBreak.test(message.trim()))
     errors.push(invalid(at.child('message'), message, 'must not contain line breaks'));
-  else if (/[\n\r]/.test(text) && message.trim() === '')
+  else if (lineBreak.test(text) && message.trim() === '')
     errors.push(required(at.child('message'), 'message must be specified if rule contains line breaks'));
   if (rule.messageExpression && rule.messageExpression.trim() === '')
     errors.push(required(at.child('messageExpression'), 'messageExpression must be non-empty if specified'));
@@ -284,7 +281,7 @@ function ruleForm(errors: FieldErrorList, schema: JSONSchemaProps, rule: Validat
   if (!rule.fieldPath) return;
   const { fieldPath } = rule;
   if (fieldPath.trim() === '') errors.push(invalid(at.child('fieldPath'), fieldPath, 'must be non-empty if specified'));
-  if (/[\n\r]/.test(fieldPath)) errors.push(invalid(at.child('fieldPath'), fieldPath, 'must not contain line breaks'));
+  if (lineBreak.test(fieldPath)) errors.push(invalid(at.child('fieldPath'), fieldPath, 'must not contain line breaks'));
   if (!fieldPathOf(fieldPath, schema)) errors.push(invalid(at.child('fieldPath'), fieldPath, 'must be a valid path'));
 }
 
@@ -311,7 +308,7 @@ function listErrors(errors: FieldErrorList, schema: JSONSchemaProps, at: FieldPa
       errors.push(notSupported(at.child('x-kubernetes-list-type'), listType, ['atomic', 'set', 'map']));
   }
   const itemListType = items?.['x-kubernetes-list-type'];
-  if (listType === 'set' && items?.type === 'array' && itemListType !== undefined && itemListType !== 'atomic')
+  if (listType === 'set' && items?.type === 'array' && itemListType !== undefined && itemListType !== 'atomic') {
     errors.push(
       invalid(
         at.child('items', 'x-kubernetes-list-type'),
@@ -319,7 +316,8 @@ function listErrors(errors: FieldErrorList, schema: JSONSchemaProps, at: FieldPa
         'must be atomic as item of a list with x-kubernetes-list-type=set',
       ),
     );
-  if (listType === 'set' && items?.type === 'object' && items['x-kubernetes-map-type'] !== 'atomic')
+  }
+  if (listType === 'set' && items?.type === 'object' && items['x-kubernetes-map-type'] !== 'atomic') {
     errors.push(
       invalid(
         at.child('items', 'x-kubernetes-map-type'),
@@ -327,15 +325,17 @@ function listErrors(errors: FieldErrorList, schema: JSONSchemaProps, at: FieldPa
         'must be atomic as item of a list with x-kubernetes-list-type=set',
       ),
     );
+  }
   const where = at.child('x-kubernetes-list-type');
   if (keys.length > 0 && listType === undefined)
     errors.push(required(where, 'must be map if x-kubernetes-list-map-keys is non-empty'));
   else if (keys.length > 0 && listType !== 'map')
     errors.push(invalid(where, listType, 'must be map if x-kubernetes-list-map-keys is non-empty'));
-  if ((listType === 'set' || listType === 'map') && items?.nullable)
+  if ((listType === 'set' || listType === 'map') && items?.nullable) {
     errors.push(
       forbidden(at.child('items', 'nullable'), `cannot be nullable when x-kubernetes-list-type is ${listType}`),
     );
+  }
   if (listType === 'map') mapListErrors(errors, keys, items, at);
 }
 
@@ -347,21 +347,26 @@ function mapListErrors(
 ): void {
   const where = at.child('x-kubernetes-list-map-keys');
   if (keys.length === 0) errors.push(required(where, 'must not be empty if x-kubernetes-list-type is map'));
-  if (!items)
-    return void errors.push(required(at.child('items'), 'must have a schema if x-kubernetes-list-type is map'));
-  if (items.type !== 'object')
-    return void errors.push(
+  if (!items) {
+    errors.push(required(at.child('items'), 'must have a schema if x-kubernetes-list-type is map'));
+    return;
+  }
+  if (items.type !== 'object') {
+    errors.push(
       invalid(
         at.child('items', 'type'),
         items.type ?? '',
         "must be object if parent array's x-kubernetes-list-type is map",
       ),
     );
+    return;
+  }
   for (const [i, key] of keys.entries()) {
     const property = items.properties?.[key];
     const place = at.child('items', 'properties').key(key);
-    if (!property) errors.push(invalid(where, keys, 'entries must all be names of item properties'));
-    else if (property.type === 'array' || property.type === 'object')
+    if (!property) {
+      errors.push(invalid(where, keys, 'entries must all be names of item properties'));
+    } else if (property.type === 'array' || property.type === 'object') {
       errors.push(
         invalid(
           place.child('type'),
@@ -369,17 +374,20 @@ function mapListErrors(
           "must be a scalar type if parent array's x-kubernetes-list-type is map",
         ),
       );
+    }
     if (keys.indexOf(key) < i) errors.push(invalid(where, keys, 'must not contain duplicate entries'));
-    if (property && !items.required?.includes(key) && property.default === undefined)
+    if (property && !items.required?.includes(key) && property.default === undefined) {
       errors.push(
         required(
           place.child('default'),
           'this property is in x-kubernetes-list-map-keys, so it must have a default or be a required property',
         ),
       );
-    if (property?.nullable)
+    }
+    if (property?.nullable) {
       errors.push(
         forbidden(place.child('nullable'), 'this property is in x-kubernetes-list-map-keys, so it cannot be nullable'),
       );
+    }
   }
 }

@@ -9,24 +9,26 @@ import { parseCidrBlock, parseIp } from '../../api/util/ip.ts';
 
 type Format = (value: string) => boolean;
 
-const like =
+const matching =
   (pattern: RegExp): Format =>
   (value) =>
     pattern.test(value);
 
-const address =
-  (mark: string): Format =>
+const ipWithSeparator =
+  (separator: string): Format =>
   (value) =>
-    value.includes(mark) && parseIp(value) !== undefined;
+    value.includes(separator) && parseIp(value) !== undefined;
 
 const label = /^[\p{S}\p{L}\d](?:[\p{S}\p{L}\d-]*[\p{S}\p{L}\d])?$/u;
+const undottedName = /^[\p{S}\p{L}\d]-?[\p{S}\p{L}\d]*$/u;
+const topLevelDomain = /\.\p{L}{2,}$/u;
 
 /** As upstream, a name without dots may have a dash only as its second character. */
 function isHostname(value: string): boolean {
   const labels = value.split('.');
   if (value.length > 255 || labels.some((part) => part.length > 63)) return false;
-  if (labels.length === 1) return /^[\p{S}\p{L}\d]-?[\p{S}\p{L}\d]*$/u.test(value);
-  return /\.\p{L}{2,}$/u.test(value) && labels.every((part) => label.test(part));
+  if (labels.length === 1) return undottedName.test(value);
+  return topLevelDomain.test(value) && labels.every((part) => label.test(part));
 }
 
 /** Six, eight or twenty bytes, in pairs of digits or in groups of four. */
@@ -43,52 +45,62 @@ const total = (numbers: readonly number[]): number => numbers.reduce((sum, each)
 
 function isIsbn10(value: string): boolean {
   const text = value.replaceAll(/[\s-]/g, '');
-  return /^\d{9}[\dX]$/i.test(text) && total(digitsOf(text).map((digit, i) => digit * (i + 1))) % 11 === 0;
+  if (!/^\d{9}[\dX]$/i.test(text)) return false;
+  const weighted = digitsOf(text).map((digit, i) => digit * (i + 1));
+  return total(weighted) % 11 === 0;
 }
 
 function isIsbn13(value: string): boolean {
   const text = value.replaceAll(/[\s-]/g, '');
-  return /^\d{13}$/.test(text) && total(digitsOf(text).map((digit, i) => digit * (i % 2 === 0 ? 1 : 3))) % 10 === 0;
+  if (!/^\d{13}$/.test(text)) return false;
+  const weighted = digitsOf(text).map((digit, i) => digit * (i % 2 === 0 ? 1 : 3));
+  return total(weighted) % 10 === 0;
 }
 
-const cards =
+const cardNumber =
   /^(?:4\d{12}(?:\d{3})?|5[1-5]\d{14}|6(?:011|5\d\d)\d{12}|3[47]\d{13}|3(?:0[0-5]|[68]\d)\d{11}|(?:2131|1800|35\d{3})\d{11})$/;
+
+const digitSumOfDouble = (digit: number) => (digit > 4 ? digit * 2 - 9 : digit * 2);
 
 /** Uses the Luhn checksum. */
 function isCreditCard(value: string): boolean {
   const text = value.replaceAll(/\D/g, '');
   const sums = digitsOf(text)
     .reverse()
-    .map((digit, i) => (i % 2 === 0 ? digit : digit > 4 ? digit * 2 - 9 : digit * 2));
-  return cards.test(text) && total(sums) % 10 === 0;
+    .map((digit, i) => (i % 2 === 0 ? digit : digitSumOfDouble(digit)));
+  return cardNumber.test(text) && total(sums) % 10 === 0;
 }
 
 const octet = '(?:0|[1-9]\\d?|1\\d\\d|2[0-4]\\d|25[0-5])';
-const digits = (n: number) => `[0-9a-f]{${n}}`;
-const uuid = (third: string, fourth: string) =>
-  like(new RegExp(`^${[digits(8), digits(4), third, fourth, digits(12)].join('-?')}$`, 'i'));
+const hexDigits = (n: number) => `[0-9a-f]{${n}}`;
+
+/** The third group holds a UUID's version, and the fourth its variant. */
+function uuid(third: string, fourth: string): Format {
+  const pattern = [hexDigits(8), hexDigits(4), third, fourth, hexDigits(12)].join('-?');
+  return matching(new RegExp(`^${pattern}$`, 'i'));
+}
 
 const formats = new Map<string, Format>(
   Object.entries({
-    bsonobjectid: like(/^[0-9a-f]{24}$/i),
+    bsonobjectid: matching(/^[0-9a-f]{24}$/i),
     uri: (value) => urlError(value) === undefined,
-    email: like(/^[^@\s<>]+@[^@\s<>]+$|<[^@\s<>]+@[^@\s<>]+>$/),
+    email: matching(/^[^@\s<>]+@[^@\s<>]+$|<[^@\s<>]+@[^@\s<>]+>$/),
     hostname: isHostname,
-    ipv4: address('.'),
-    ipv6: address(':'),
+    ipv4: ipWithSeparator('.'),
+    ipv6: ipWithSeparator(':'),
     cidr: (value) => parseCidrBlock(value) !== undefined,
     mac: isMac,
-    uuid: uuid(digits(4), digits(4)),
-    uuid3: uuid(`3${digits(3)}`, digits(4)),
-    uuid4: uuid(`4${digits(3)}`, `[89ab]${digits(3)}`),
-    uuid5: uuid(`5${digits(3)}`, `[89ab]${digits(3)}`),
+    uuid: uuid(hexDigits(4), hexDigits(4)),
+    uuid3: uuid(`3${hexDigits(3)}`, hexDigits(4)),
+    uuid4: uuid(`4${hexDigits(3)}`, `[89ab]${hexDigits(3)}`),
+    uuid5: uuid(`5${hexDigits(3)}`, `[89ab]${hexDigits(3)}`),
     isbn: (value) => isIsbn10(value) || isIsbn13(value),
     isbn10: isIsbn10,
     isbn13: isIsbn13,
     creditcard: isCreditCard,
-    ssn: like(/^\d{3}[- ]?\d{2}[- ]?\d{4}$/),
-    hexcolor: like(/^#?(?:[0-9a-f]{3}|[0-9a-f]{6})$/i),
-    rgbcolor: like(new RegExp(`^rgb\\(\\s*${octet}\\s*,\\s*${octet}\\s*,\\s*${octet}\\s*\\)$`)),
+    ssn: matching(/^\d{3}[- ]?\d{2}[- ]?\d{4}$/),
+    hexcolor: matching(/^#?(?:[0-9a-f]{3}|[0-9a-f]{6})$/i),
+    rgbcolor: matching(new RegExp(`^rgb\\(\\s*${octet}\\s*,\\s*${octet}\\s*,\\s*${octet}\\s*\\)$`)),
     byte: (value) => /^[A-Za-z0-9+/]+={0,2}$/.test(value) && value.length % 4 === 0,
     password: () => true,
     date: (value) => /^\d{4}-\d{2}-\d{2}$/.test(value) && parseTime(`${value}T00:00:00Z`) !== undefined,

@@ -13,23 +13,19 @@ import { deepCopy } from '../object.ts';
 import { schemaErrors } from './schema-check.ts';
 
 type Flag = 'preserve-unknown-fields' | 'embedded-resource' | 'int-or-string';
-const flag = (schema: JSONSchemaProps, name: Flag) => schema[`x-kubernetes-${name}`] === true;
+const hasFlag = (schema: JSONSchemaProps, name: Flag) => schema[`x-kubernetes-${name}`] === true;
 
 /** A schema and every schema within it. */
 export function subschemas(value: unknown): JSONSchemaProps[] {
   if (!isObject(value)) return [];
   const schema = value as JSONSchemaProps;
   const { items, not, additionalProperties, allOf, anyOf, oneOf, properties } = schema;
-  return [
-    schema,
-    ...[items, not, additionalProperties, allOf, anyOf, oneOf, Object.values(properties ?? {})]
-      .flat()
-      .flatMap(subschemas),
-  ];
+  const children = [items, not, additionalProperties, allOf, anyOf, oneOf, Object.values(properties ?? {})].flat();
+  return [schema, ...children.flatMap(subschemas)];
 }
 
 // Implicit fields of root and embedded objects.
-const always = new Set(['apiVersion', 'kind', 'metadata']);
+const implicitFields = new Set(['apiVersion', 'kind', 'metadata']);
 
 interface PruneOptions {
   /** The value is a part of an object: apiVersion, kind and metadata are not implied. */
@@ -48,19 +44,23 @@ export function prune(
 ): string[] {
   const unknown: string[] = [];
   function visit(value: unknown, schema: JSONSchemaProps, at: string, inPreservedList = false): void {
-    const preserve = inPreservedList || flag(schema, 'preserve-unknown-fields');
+    const preserve = inPreservedList || hasFlag(schema, 'preserve-unknown-fields');
     if (Array.isArray(value))
       for (const [i, item] of value.entries()) visit(item, itemsOf(schema) ?? {}, `${at}[${i}]`, preserve);
     if (!isObject(value)) return;
     const isRoot = !partial && value === root;
+    const isResource = isRoot || hasFlag(schema, 'embedded-resource');
     for (const [key, item] of Object.entries(value)) {
       const path = at === '' ? key : `${at}.${key}`;
-      const known = propertyOf(schema, key) ?? valuesOf(schema);
-      if (item === null && !keep && known && !known.nullable && known.default === undefined) delete value[key];
-      else if ((isRoot || flag(schema, 'embedded-resource')) && always.has(key)) {
+      const fieldSchema = propertyOf(schema, key) ?? valuesOf(schema);
+      const forbidsNull = fieldSchema && !fieldSchema.nullable && fieldSchema.default === undefined;
+      if (item === null && !keep && forbidsNull) {
+        delete value[key];
+      } else if (isResource && implicitFields.has(key)) {
         if (!isRoot && key === 'metadata' && metadata) value[key] = metadata(item ?? {}, at);
-      } else if (known || schema.additionalProperties !== undefined) visit(item, known ?? {}, path);
-      else if (!preserve && !keep) {
+      } else if (fieldSchema || schema.additionalProperties !== undefined) {
+        visit(item, fieldSchema ?? {}, path);
+      } else if (!preserve && !keep) {
         delete value[key];
         unknown.push(path);
       }
@@ -74,9 +74,11 @@ export function prune(
 export function applyDefaults(value: unknown, schema: JSONSchemaProps | undefined): void {
   if (!schema || typeof value !== 'object' || value === null) return;
   const children = value as Record<string, unknown>;
-  if (isObject(value))
-    for (const [key, property] of Object.entries(schema.properties ?? {}))
+  if (isObject(value)) {
+    for (const [key, property] of Object.entries(schema.properties ?? {})) {
       if (property.default !== undefined && !Object.hasOwn(value, key)) setOwn(value, key, deepCopy(property.default));
+    }
+  }
   for (const key of Object.keys(children)) {
     const child = Array.isArray(value) ? itemsOf(schema) : (propertyOf(schema, key) ?? valuesOf(schema));
     if (children[key] === null && child?.default !== undefined && !child.nullable)
@@ -115,8 +117,8 @@ function walk(
   }
   const rest = valuesOf(schema);
   for (const [key, item] of Object.entries(value)) {
-    const known = propertyOf(schema, key);
-    walk(item, known ?? rest, known ? at.child(key) : at.key(key), visit);
+    const fieldSchema = propertyOf(schema, key);
+    walk(item, fieldSchema ?? rest, fieldSchema ? at.child(key) : at.key(key), visit);
   }
 }
 
@@ -124,34 +126,40 @@ function walk(
 export function embeddedErrors(value: unknown, schema: JSONSchemaProps | undefined, at: FieldPath): FieldErrorList {
   const errors: FieldErrorList = [];
   walk(value, schema, at, (part, partSchema, where) => {
-    if (!flag(partSchema, 'embedded-resource') || !isObject(part)) return;
-    for (const field of ['apiVersion', 'kind'])
+    if (!hasFlag(partSchema, 'embedded-resource') || !isObject(part)) return;
+    for (const field of ['apiVersion', 'kind']) {
       if (part[field] === undefined) errors.push(required(where.child(field)));
-    for (const [field, given] of Object.entries(part))
+    }
+    for (const [field, given] of Object.entries(part)) {
       if (field === 'metadata') metadataErrors(errors, given, where.child(field));
       else if (field === 'apiVersion' || field === 'kind') typeMetaErrors(errors, field, given, where.child(field));
+    }
   });
   return errors;
 }
 
 function typeMetaErrors(errors: FieldErrorList, field: 'apiVersion' | 'kind', given: unknown, at: FieldPath): void {
-  if (typeof given !== 'string') errors.push(invalid(at, given, 'must be a string'));
-  else if (given === '') errors.push(invalid(at, given, 'must not be empty'));
-  else if (field === 'apiVersion') {
+  if (typeof given !== 'string') {
+    errors.push(invalid(at, given, 'must be a string'));
+  } else if (given === '') {
+    errors.push(invalid(at, given, 'must not be empty'));
+  } else if (field === 'apiVersion') {
     if (given.split('/').length > 2) errors.push(invalid(at, given, `unexpected GroupVersion string: ${given}`));
   } else {
-    const wrong = isDns1035Label(given.toLowerCase());
+    const problems = isDns1035Label(given.toLowerCase());
     const start = 'may have mixed case, but should otherwise match: ';
-    if (wrong.length > 0) errors.push(invalid(at, given, start + wrong.join(',')));
+    if (problems.length > 0) errors.push(invalid(at, given, start + problems.join(',')));
   }
 }
 
 function metadataErrors(errors: FieldErrorList, given: unknown, at: FieldPath): void {
   if (!isObject(given)) return;
   const { name, namespace, labels, annotations } = given as Partial<ObjectMeta>;
-  if (name) for (const wrong of isValidPathSegmentName(name)) errors.push(invalid(at.child('name'), name, wrong));
+  if (name) {
+    for (const problem of isValidPathSegmentName(name)) errors.push(invalid(at.child('name'), name, problem));
+  }
   if (namespace)
-    for (const wrong of isDns1123Label(namespace)) errors.push(invalid(at.child('namespace'), namespace, wrong));
+    for (const problem of isDns1123Label(namespace)) errors.push(invalid(at.child('namespace'), namespace, problem));
   if (labels) validateLabels(errors, labels, at.child('labels'));
   if (annotations) validateAnnotations(errors, annotations, at.child('annotations'));
 }
@@ -168,30 +176,37 @@ export function listTypeErrors(
   walk(value, schema, at, (part, partSchema, where) => {
     const type = partSchema['x-kubernetes-list-type'];
     if (!Array.isArray(part) || (type !== 'set' && type !== 'map')) return;
-    const scalar = type === 'map' ? part.findIndex((item) => item !== null && !isObject(item)) : -1;
-    if (scalar >= 0)
-      return void errors.push(
-        invalid(where.index(scalar), part[scalar], 'must be an object for an array of list-type map'),
-      );
-    const keys = partSchema['x-kubernetes-list-map-keys'] ?? [];
-    const identities =
-      type === 'set'
-        ? part
-        : part.map((item) =>
-            Object.fromEntries(keys.flatMap((key) => (isObject(item) && key in item ? [[key, item[key]]] : []))),
-          );
+    let identities: unknown[] = part;
+    if (type === 'map') {
+      const badIndex = part.findIndex((item) => item !== null && !isObject(item));
+      if (badIndex >= 0) {
+        errors.push(invalid(where.index(badIndex), part[badIndex], 'must be an object for an array of list-type map'));
+        return;
+      }
+      const keys = partSchema['x-kubernetes-list-map-keys'] ?? [];
+      identities = part.map((item) => keyFields(item, keys));
+    }
     for (const i of repeated(identities)) errors.push(duplicate(where.index(i), identities[i]));
   });
   return errors;
 }
 
+/** The fields that identify an item of a map list. */
+function keyFields(item: unknown, keys: readonly string[]): object {
+  if (!isObject(item)) return {};
+  const present = keys.filter((key) => key in item);
+  return Object.fromEntries(present.map((key) => [key, item[key]]));
+}
+
 /** The index of each duplicated item's second occurrence. */
 function repeated(items: readonly unknown[]): number[] {
-  const times = new Map<string, number>();
-  return items.flatMap((item, i) => {
+  const counts = new Map<string, number>();
+  const indexes: number[] = [];
+  for (const [i, item] of items.entries()) {
     const text = JSON.stringify(item);
-    const seen = (times.get(text) ?? 0) + 1;
-    times.set(text, seen);
-    return seen === 2 ? [i] : [];
-  });
+    const count = (counts.get(text) ?? 0) + 1;
+    counts.set(text, count);
+    if (count === 2) indexes.push(i);
+  }
+  return indexes;
 }

@@ -27,20 +27,27 @@ interface GroupVersions {
   versions: Map<string, Listed[]>;
 }
 
+const versionPattern = /^v(?<major>\d+)(?:(?<stage>alpha|beta)(?<minor>\d+))?$/;
+const stages = ['alpha', 'beta', 'ga'];
+
+function parseVersion(text: string) {
+  const parts = versionPattern.exec(text)?.groups;
+  if (!parts) return undefined;
+  const { major, stage = 'ga', minor = '0' } = parts;
+  return { stability: stages.indexOf(stage), major: Number(major), minor: Number(minor) };
+}
+
 // Higher versions first: GA, then beta, then alpha (apimachinery/pkg/version.CompareKubeAwareVersionStrings).
 export function compareVersions(a: string, b: string): number {
-  const parse = (text: string): [number, number, number] | undefined => {
-    const match = /^v(\d+)(?:(alpha|beta)(\d+))?$/.exec(text);
-    return match
-      ? [match[2] === 'alpha' ? 0 : match[2] === 'beta' ? 1 : 2, Number(match[1]), Number(match[3] ?? 0)]
-      : undefined;
-  };
-  const left = parse(a);
-  const right = parse(b);
-  if (!left || !right) return left ? -1 : right ? 1 : a < b ? -1 : 1;
-  for (let i = 0; i < 3; i++) if (left[i] !== right[i]) return (right[i] as number) - (left[i] as number);
-  return 0;
+  const left = parseVersion(a);
+  const right = parseVersion(b);
+  if (left && right) return right.stability - left.stability || right.major - left.major || right.minor - left.minor;
+  if (left) return -1;
+  if (right) return 1;
+  return a < b ? -1 : 1;
 }
+
+const byResourceName = (a: Listed, b: Listed) => (a.resource < b.resource ? -1 : 1);
 
 function groups({ catalog, remoteApis }: Sources): GroupVersions[] {
   const found = new Map<string, GroupVersions>();
@@ -53,14 +60,18 @@ function groups({ catalog, remoteApis }: Sources): GroupVersions[] {
   // CRD groups have equal priority and are sorted by name, which decides how kubectl resolves an ambiguous name.
   const rank = ({ custom, group }: ResourceInfo) => (custom ? group : '');
   const local = [...catalog.all()].map(({ resource }) => resource);
-  for (const resource of local.sort((a, b) => Number(rank(a) > rank(b)) - Number(rank(a) < rank(b))))
-    add(resource.group, resource.version, [resource]);
-  for (const { group, version, resources } of remoteApis)
+  local.sort((a, b) => {
+    if (rank(a) === rank(b)) return 0;
+    return rank(a) < rank(b) ? -1 : 1;
+  });
+  for (const resource of local) add(resource.group, resource.version, [resource]);
+  for (const { group, version, resources } of remoteApis) {
     add(
       group,
       version,
       resources.map((each) => ({ ...each, group, version, custom: true, subresources: [] })),
     );
+  }
   for (const entry of found.values())
     entry.versions = new Map([...entry.versions].sort(([a], [b]) => compareVersions(a, b)));
   return [...found.values()];
@@ -106,6 +117,29 @@ async function storageVersionHash(catalog: Catalog, resource: ResourceInfo): Pro
   return btoa(String.fromCharCode(...new Uint8Array(digest, 0, 8)));
 }
 
+function legacyEntries(resource: ResourceInfo, hash: string | undefined) {
+  return [
+    {
+      name: resource.resource,
+      singularName: resource.singular,
+      namespaced: resource.namespaced,
+      kind: resource.kind,
+      verbs: resource.verbs,
+      ...(resource.shortNames.length > 0 && { shortNames: resource.shortNames }),
+      ...(resource.categories.length > 0 && { categories: resource.categories }),
+      ...(hash && { storageVersionHash: hash }),
+    },
+    ...resource.subresources.map((sub) => ({
+      name: `${resource.resource}/${sub.name}`,
+      singularName: '',
+      namespaced: resource.namespaced,
+      ...(sub.group !== undefined && { group: sub.group, version: sub.version }),
+      kind: sub.kind,
+      verbs: sub.verbs,
+    })),
+  ];
+}
+
 /** /api/v1 and /apis/<group>/<version>: each resource followed by its subresources. */
 export async function apiResourceList(catalog: Catalog, group: string, version: string) {
   const list = [...catalog.all()]
@@ -113,29 +147,10 @@ export async function apiResourceList(catalog: Catalog, group: string, version: 
     .filter((each) => each.group === group && each.version === version);
   if (list.length === 0) return undefined;
   const hashes = new Map<ResourceInfo, string | undefined>();
-  for (const each of list) if (each.verbs.includes('watch')) hashes.set(each, await storageVersionHash(catalog, each));
-  const resources = [...list]
-    .sort((a, b) => (a.resource < b.resource ? -1 : 1))
-    .flatMap((resource) => [
-      {
-        name: resource.resource,
-        singularName: resource.singular,
-        namespaced: resource.namespaced,
-        kind: resource.kind,
-        verbs: resource.verbs,
-        ...(resource.shortNames.length > 0 && { shortNames: resource.shortNames }),
-        ...(resource.categories.length > 0 && { categories: resource.categories }),
-        ...(hashes.get(resource) && { storageVersionHash: hashes.get(resource) }),
-      },
-      ...resource.subresources.map((sub) => ({
-        name: `${resource.resource}/${sub.name}`,
-        singularName: '',
-        namespaced: resource.namespaced,
-        ...(sub.group !== undefined && { group: sub.group, version: sub.version }),
-        kind: sub.kind,
-        verbs: sub.verbs,
-      })),
-    ]);
+  for (const each of list) {
+    if (each.verbs.includes('watch')) hashes.set(each, await storageVersionHash(catalog, each));
+  }
+  const resources = list.sort(byResourceName).flatMap((each) => legacyEntries(each, hashes.get(each)));
   return {
     kind: 'APIResourceList',
     ...(group !== '' && { apiVersion: 'v1' }),
@@ -145,10 +160,29 @@ export async function apiResourceList(catalog: Catalog, group: string, version: 
 }
 
 /** The group and version of a responseKind. Built-in kinds omit them unless they differ from the resource's. */
-const own = ({ custom, ...resource }: Listed, { group, version }: { group?: string; version?: string } = {}) => ({
-  group: group ?? (custom ? resource.group : ''),
-  version: version ?? (custom ? resource.version : ''),
-});
+function responseGroupVersion(resource: Listed, subresource?: { group?: string; version?: string }) {
+  const fallback = resource.custom ? resource : { group: '', version: '' };
+  return { group: subresource?.group ?? fallback.group, version: subresource?.version ?? fallback.version };
+}
+
+function aggregatedEntry(resource: Listed) {
+  return {
+    resource: resource.resource,
+    responseKind: { ...responseGroupVersion(resource), kind: resource.kind },
+    scope: resource.namespaced ? 'Namespaced' : 'Cluster',
+    singularResource: resource.singular,
+    verbs: resource.verbs,
+    ...(resource.shortNames.length > 0 && { shortNames: resource.shortNames }),
+    ...(resource.categories.length > 0 && { categories: resource.categories }),
+    ...(resource.subresources.length > 0 && {
+      subresources: resource.subresources.map((sub) => ({
+        subresource: sub.name,
+        responseKind: { ...responseGroupVersion(resource, sub), kind: sub.kind },
+        verbs: sub.verbs,
+      })),
+    }),
+  };
+}
 
 /** The aggregated document of /api (the core group) or /apis (all others). */
 export function aggregated(sources: Sources, core: boolean) {
@@ -158,24 +192,7 @@ export function aggregated(sources: Sources, core: boolean) {
       metadata: group === '' ? {} : { name: group },
       versions: [...versions].map(([name, list]) => ({
         version: name,
-        resources: [...list]
-          .sort((a, b) => (a.resource < b.resource ? -1 : 1))
-          .map((resource) => ({
-            resource: resource.resource,
-            responseKind: { ...own(resource), kind: resource.kind },
-            scope: resource.namespaced ? 'Namespaced' : 'Cluster',
-            singularResource: resource.singular,
-            verbs: resource.verbs,
-            ...(resource.shortNames.length > 0 && { shortNames: resource.shortNames }),
-            ...(resource.categories.length > 0 && { categories: resource.categories }),
-            ...(resource.subresources.length > 0 && {
-              subresources: resource.subresources.map((sub) => ({
-                subresource: sub.name,
-                responseKind: { ...own(resource, sub), kind: sub.kind },
-                verbs: sub.verbs,
-              })),
-            }),
-          })),
+        resources: [...list].sort(byResourceName).map(aggregatedEntry),
         freshness: 'Current',
       })),
     }));

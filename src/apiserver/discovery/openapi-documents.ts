@@ -30,19 +30,26 @@ const objectProperties = {
 };
 
 /** A CRD's schema with what its extensions imply written out, for clients that do not know them. */
-function published({ example: _, externalDocs: __, ...schema }: JSONSchemaProps, isRoot = false): JsonSchema {
+function published(schema: JSONSchemaProps, isRoot = false): JsonSchema {
   const { properties, required } = schema;
   const out: JsonSchema = { ...schema };
+  delete out['example'];
+  delete out['externalDocs'];
+
   const embedded = schema['x-kubernetes-embedded-resource'];
-  if (properties || embedded || isRoot)
-    out['properties'] = {
-      ...Object.fromEntries(Object.entries(properties ?? {}).map(([name, inner]) => [name, published(inner)])),
-      ...((embedded || isRoot) && objectProperties),
-    };
-  for (const key of ['items', 'additionalProperties']) if (isObject(out[key])) out[key] = published(out[key]);
+  const isResource = embedded || isRoot;
+  if (properties || isResource) {
+    const entries = Object.entries(properties ?? {}).map(([name, inner]) => [name, published(inner)]);
+    const declared = Object.fromEntries(entries);
+    out['properties'] = isResource ? { ...declared, ...objectProperties } : declared;
+  }
+  for (const key of ['items', 'additionalProperties']) {
+    if (isObject(out[key])) out[key] = published(out[key]);
+  }
   // Schemas under `items` are stored unchecked, and `required: true` is a common mistake.
-  const names = Array.isArray(required) ? required : [];
-  out['required'] = embedded ? [...new Set([...names, 'kind', 'apiVersion'])] : names.length > 0 ? names : undefined;
+  let names = Array.isArray(required) ? required : [];
+  if (embedded) names = [...new Set([...names, 'kind', 'apiVersion'])];
+  out['required'] = names.length > 0 ? names : undefined;
   if (schema['x-kubernetes-int-or-string']) out['anyOf'] ??= [{ type: 'integer' }, { type: 'string' }];
   return out;
 }
@@ -60,16 +67,17 @@ export async function customDocument(resources: ResourceInfo[]): Promise<JsonSch
   for (const resource of resources) {
     const { group, version, kind, schema, listKind } = resource;
     const name = `${reversed(group)}.${version}.${kind}`;
+    const listName = `${reversed(group)}.${version}.${listKind}`;
     const gvk = { group, version, kind };
     const fields = resource.selectableFields.map((fieldPath) => ({ fieldPath }));
-    const selectable = fields.length > 0 && { 'x-kubernetes-selectable-fields': fields };
+    const selectable = fields.length > 0 ? { 'x-kubernetes-selectable-fields': fields } : {};
     schemas[name] = {
       ...published(schema ?? {}, true),
       type: 'object',
       'x-kubernetes-group-version-kind': [gvk],
       ...selectable,
     };
-    schemas[`${reversed(group)}.${version}.${listKind}`] = {
+    schemas[listName] = {
       type: 'object',
       required: ['items'],
       properties: {
@@ -83,7 +91,7 @@ export async function customDocument(resources: ResourceInfo[]): Promise<JsonSch
     };
     const nameOf = (type: string) => {
       if (type === kind) return name;
-      if (type === `${kind}List` || type === listKind) return `${reversed(group)}.${version}.${listKind}`;
+      if (type === `${kind}List` || type === listKind) return listName;
       return type === 'Scale' ? scale : `${meta}.${type}`;
     };
     Object.assign(paths, pathsOf({ ...resource, plural: resource.resource }, nameOf));

@@ -23,8 +23,9 @@ function schemaV2(schema: unknown): Fields {
   const { type, nullable, required, properties, additionalProperties } = schema as Constraints;
   const out: Fields = {};
   for (const [key, value] of Object.entries(schema)) {
-    if (key === 'allOf' && Array.isArray(value) && value.length === 1 && isObject(value[0]) && '$ref' in value[0])
-      out['$ref'] = referenceV2(String(value[0]['$ref']));
+    const onlyItem = Array.isArray(value) && value.length === 1 ? value[0] : undefined;
+    if (key === 'allOf' && isObject(onlyItem) && '$ref' in onlyItem)
+      out['$ref'] = referenceV2(String(onlyItem['$ref']));
     else if (key === '$ref') out['$ref'] = referenceV2(String(value));
     else if (key === 'properties' && isObject(value))
       out[key] = Object.fromEntries(Object.entries(value).map(([name, property]) => [name, schemaV2(property)]));
@@ -32,12 +33,18 @@ function schemaV2(schema: unknown): Fields {
     else if (!['default', 'nullable', 'oneOf', 'anyOf', 'not', 'allOf'].includes(key)) out[key] = value;
   }
   // kubectl validates against this document, so whatever it would wrongly reject is left out (ToStructuralOpenAPIV2).
-  const open = schema['x-kubernetes-preserve-unknown-fields'];
-  if (open && schema[gvks]) return { type: 'object', [gvks]: schema[gvks] };
-  if (open || nullable) for (const key of ['properties', 'items']) delete out[key];
-  if (nullable || (open && (type === 'object' || type === 'array'))) delete out['type'];
-  const isOptional = (name: string) =>
-    open ? schema['x-kubernetes-embedded-resource'] : (properties?.[name] ?? additionalProperties)?.nullable;
+  const preservesUnknown = schema['x-kubernetes-preserve-unknown-fields'];
+  if (preservesUnknown && schema[gvks]) return { type: 'object', [gvks]: schema[gvks] };
+  if (preservesUnknown || nullable) {
+    delete out['properties'];
+    delete out['items'];
+  }
+  if (nullable || (preservesUnknown && (type === 'object' || type === 'array'))) delete out['type'];
+  const isOptional = (name: string) => {
+    if (preservesUnknown) return schema['x-kubernetes-embedded-resource'];
+    const property = properties?.[name] ?? additionalProperties;
+    return property?.nullable;
+  };
   const kept = required?.filter((name) => !isOptional(name));
   out['required'] = kept?.length ? kept : undefined;
   return out;
@@ -58,7 +65,7 @@ interface Parameter {
 }
 
 /** Deduplicates the parameters that operations and paths share. */
-class Shared {
+class SharedParameters {
   readonly all: Fields = {};
   readonly #names = new Map<string, string>();
 
@@ -67,7 +74,8 @@ class Shared {
     let name = this.#names.get(text);
     if (name === undefined) {
       const base = String(parameter['name']);
-      for (let i = 1; name === undefined || name in this.all; i++) name = i === 1 ? base : `${base}-${i}`;
+      name = base;
+      for (let i = 2; name in this.all; i++) name = `${base}-${i}`;
       this.#names.set(text, name);
       this.all[name] = parameter;
     }
@@ -75,13 +83,15 @@ class Shared {
   }
 }
 
-const flat = ({ schema, ...parameter }: Parameter): Fields => ({ ...schema, ...parameter });
-const contentOf = ({ content }: Content): [types: string[], schema: Fields] => [
-  Object.keys(content ?? {}),
-  schemaV2(Object.values(content ?? {})[0]?.schema),
-];
+const inlineSchema = ({ schema, ...parameter }: Parameter): Fields => ({ ...schema, ...parameter });
+const mediaTypesOf = ({ content }: Content) => Object.keys(content ?? {});
 
-function operationV2(method: string, operation: Fields, shared: Shared): Fields {
+function bodySchemaOf({ content }: Content): Fields {
+  const [first] = Object.values(content ?? {});
+  return schemaV2(first?.schema);
+}
+
+function operationV2(method: string, operation: Fields, shared: SharedParameters): Fields {
   const {
     parameters = [],
     requestBody,
@@ -92,56 +102,48 @@ function operationV2(method: string, operation: Fields, shared: Shared): Fields 
     requestBody?: Content;
     responses?: Record<string, Content>;
   };
-  const given = parameters.map(flat);
+  const given = parameters.map(inlineSchema);
   if (requestBody) {
     const { required } = requestBody;
-    given.unshift({ name: 'body', in: 'body', ...(required && { required }), schema: contentOf(requestBody)[1] });
+    given.unshift({ name: 'body', in: 'body', ...(required && { required }), schema: bodySchemaOf(requestBody) });
   }
   // kubectl before 1.27 looks for dryRun in PATCH and follows no references.
   const listed = method === 'patch' ? given : given.map((parameter) => shared.reference(parameter));
-  const consumes = requestBody ? contentOf(requestBody)[0] : ['*/*'];
+  const consumes = requestBody ? mediaTypesOf(requestBody) : ['*/*'];
   return {
     ...rest,
     consumes,
-    produces: responses['200'] ? contentOf(responses['200'])[0] : ['*/*'],
+    produces: responses['200'] ? mediaTypesOf(responses['200']) : ['*/*'],
     schemes: ['https'],
     ...(listed.length > 0 && { parameters: listed }),
     responses: Object.fromEntries(
       Object.entries(responses).map(([code, response]) => [
         code,
-        { description: response.description ?? '', ...(response.content && { schema: contentOf(response)[1] }) },
+        { description: response.description ?? '', ...(response.content && { schema: bodySchemaOf(response) }) },
       ]),
     ),
   };
 }
 
-function pathV2({ parameters, ...operations }: Fields, shared: Shared): Fields {
-  return {
-    ...Object.fromEntries(
-      Object.entries(operations).map(([method, operation]) => [
-        method,
-        operationV2(method, operation as Fields, shared),
-      ]),
-    ),
-    ...(Array.isArray(parameters) && {
-      parameters: (parameters as Parameter[]).map((parameter) => shared.reference(flat(parameter))),
-    }),
-  };
+function pathV2({ parameters, ...operations }: Fields, shared: SharedParameters): Fields {
+  const out: Fields = {};
+  for (const [method, operation] of Object.entries(operations))
+    out[method] = operationV2(method, operation as Fields, shared);
+  if (Array.isArray(parameters))
+    out['parameters'] = parameters.map((parameter) => shared.reference(inlineSchema(parameter)));
+  return out;
 }
 
 /** Merges the v3 documents of all group versions. */
 export function openApiV2(documents: readonly JsonSchema[], version: string): JsonSchema {
   const definitions: Fields = {};
   const paths: Fields = {};
-  const shared = new Shared();
+  const shared = new SharedParameters();
   for (const document of documents) {
     const { schemas } = document['components'] as { schemas: Record<string, JsonSchema> };
     for (const [name, schema] of Object.entries(schemas)) {
-      const known = definitions[name] as Fields | undefined;
-      const converted = schemaV2(schema);
       // Shared types such as DeleteOptions appear in every document.
-      if (known && Array.isArray(known[gvks]) && Array.isArray(converted[gvks])) continue;
-      definitions[name] = known ?? converted;
+      definitions[name] ??= schemaV2(schema);
     }
     for (const [path, item] of Object.entries((document['paths'] ?? {}) as Record<string, Fields>))
       paths[path] = pathV2(item, shared);
@@ -160,78 +162,89 @@ export function openApiV2(documents: readonly JsonSchema[], version: string): Js
   };
 }
 
+// The numbers below are the field numbers of gnostic's openapi.v2 messages.
+
 /** gnostic's Any holds YAML, of which JSON is a subset. */
-const any = (writer: ProtobufWriter, field: number, value: unknown) =>
+const writeAny = (writer: ProtobufWriter, field: number, value: unknown) =>
   writer.message(field, (inner) => inner.string(2, JSON.stringify(value)));
 
-function extensions(writer: ProtobufWriter, field: number, source: Fields): void {
+function writeExtensions(writer: ProtobufWriter, field: number, source: Fields): void {
   for (const [name, value] of Object.entries(source)) {
     if (!name.startsWith('x-')) continue;
     writer.message(field, (named) => {
       named.string(1, name);
-      any(named, 2, value);
+      writeAny(named, 2, value);
     });
   }
 }
 
-function strings(writer: ProtobufWriter, field: number, values: unknown): void {
+function writeStrings(writer: ProtobufWriter, field: number, values: unknown): void {
   if (Array.isArray(values)) for (const value of values) writer.string(field, String(value));
 }
 
 // Field numbers of gnostic's Schema, grouped by type.
-const schemaTexts: [string, number][] = [
-  ['$ref', 1],
-  ['format', 2],
-  ['title', 3],
-  ['description', 4],
-  ['pattern', 13],
+const schemaTexts = [
+  { name: '$ref', field: 1 },
+  { name: 'format', field: 2 },
+  { name: 'title', field: 3 },
+  { name: 'description', field: 4 },
+  { name: 'pattern', field: 13 },
 ];
-const schemaDoubles: [string, number][] = [
-  ['multipleOf', 6],
-  ['maximum', 7],
-  ['minimum', 9],
+const schemaDoubles = [
+  { name: 'multipleOf', field: 6 },
+  { name: 'maximum', field: 7 },
+  { name: 'minimum', field: 9 },
 ];
-const schemaIntegers: [string, number][] = [
-  ['maxLength', 11],
-  ['minLength', 12],
-  ['maxItems', 14],
-  ['minItems', 15],
-  ['maxProperties', 17],
-  ['minProperties', 18],
+const schemaIntegers = [
+  { name: 'maxLength', field: 11 },
+  { name: 'minLength', field: 12 },
+  { name: 'maxItems', field: 14 },
+  { name: 'minItems', field: 15 },
+  { name: 'maxProperties', field: 17 },
+  { name: 'minProperties', field: 18 },
 ];
-const schemaBooleans: [string, number][] = [
-  ['exclusiveMaximum', 8],
-  ['exclusiveMinimum', 10],
-  ['uniqueItems', 16],
+const schemaBooleans = [
+  { name: 'exclusiveMaximum', field: 8 },
+  { name: 'exclusiveMinimum', field: 10 },
+  { name: 'uniqueItems', field: 16 },
 ];
 
-function schema(writer: ProtobufWriter, source: Fields): void {
-  for (const [name, field] of schemaTexts) if (typeof source[name] === 'string') writer.string(field, source[name]);
-  for (const [name, field] of schemaDoubles) if (typeof source[name] === 'number') writer.double(field, source[name]);
-  for (const [name, field] of schemaBooleans) if (source[name] === true) writer.boolean(field, true);
-  for (const [name, field] of schemaIntegers) if (typeof source[name] === 'number') writer.integer(field, source[name]);
-  strings(writer, 19, source['required']);
-  if (Array.isArray(source['enum'])) for (const value of source['enum']) any(writer, 20, value);
+function writeSchema(writer: ProtobufWriter, source: Fields): void {
+  for (const { name, field } of schemaTexts) {
+    if (typeof source[name] === 'string') writer.string(field, source[name]);
+  }
+  for (const { name, field } of schemaDoubles) {
+    if (typeof source[name] === 'number') writer.double(field, source[name]);
+  }
+  for (const { name, field } of schemaBooleans) {
+    if (source[name] === true) writer.boolean(field, true);
+  }
+  for (const { name, field } of schemaIntegers) {
+    if (typeof source[name] === 'number') writer.integer(field, source[name]);
+  }
+  writeStrings(writer, 19, source['required']);
+  if (Array.isArray(source['enum'])) for (const value of source['enum']) writeAny(writer, 20, value);
   const rest = source['additionalProperties'];
-  if (isObject(rest)) writer.message(21, (item) => item.message(1, (inner) => schema(inner, rest)));
+  if (isObject(rest)) writer.message(21, (item) => item.message(1, (inner) => writeSchema(inner, rest)));
   else if (typeof rest === 'boolean') writer.message(21, (item) => item.boolean(2, rest));
   if (typeof source['type'] === 'string') writer.message(22, (type) => type.string(1, source['type'] as string));
   const { items, properties } = source;
-  if (isObject(items)) writer.message(23, (item) => item.message(1, (inner) => schema(inner, items)));
-  if (isObject(properties)) writer.message(25, (all) => named(all, 1, properties));
-  extensions(writer, 31, source);
+  if (isObject(items)) writer.message(23, (item) => item.message(1, (inner) => writeSchema(inner, items)));
+  if (isObject(properties)) writer.message(25, (all) => writeNamedSchemas(all, 1, properties));
+  writeExtensions(writer, 31, source);
 }
 
-function named(writer: ProtobufWriter, field: number, schemas: Fields): void {
-  for (const [name, source] of Object.entries(schemas))
+function writeNamedSchemas(writer: ProtobufWriter, field: number, schemas: Fields): void {
+  for (const [name, source] of Object.entries(schemas)) {
     writer.message(field, (entry) => {
       entry.string(1, name);
-      entry.message(2, (inner) => schema(inner, source as Fields));
+      entry.message(2, (inner) => writeSchema(inner, source as Fields));
     });
+  }
 }
 
 /** gnostic's Parameter: one in the body, or in the query or path. */
-function parameter(writer: ProtobufWriter, source: Fields): void {
+function writeParameter(writer: ProtobufWriter, source: Fields): void {
   const { required, schema: type } = source;
   const text = (name: string) => String(source[name] ?? '');
   if (text('in') === 'body') {
@@ -239,7 +252,7 @@ function parameter(writer: ProtobufWriter, source: Fields): void {
       body.string(2, text('name'));
       body.string(3, 'body');
       if (required === true) body.boolean(4, true);
-      if (isObject(type)) body.message(5, (inner) => schema(inner, type));
+      if (isObject(type)) body.message(5, (inner) => writeSchema(inner, type));
     });
     return;
   }
@@ -257,39 +270,49 @@ function parameter(writer: ProtobufWriter, source: Fields): void {
 }
 
 /** gnostic's ParametersItem: a parameter, or a reference to one. */
-function parameters(writer: ProtobufWriter, field: number, sources: unknown): void {
-  for (const source of (sources ?? []) as Fields[])
+function writeParameters(writer: ProtobufWriter, field: number, sources: unknown): void {
+  for (const source of (sources ?? []) as Fields[]) {
     writer.message(field, (item) => {
       if (typeof source['$ref'] === 'string') item.message(2, (inner) => inner.string(1, source['$ref'] as string));
-      else item.message(1, (inner) => parameter(inner, source));
+      else item.message(1, (inner) => writeParameter(inner, source));
     });
+  }
 }
 
-function operation(writer: ProtobufWriter, source: Fields): void {
-  strings(writer, 1, source['tags']);
+function writeResponse(writer: ProtobufWriter, response: Fields): void {
+  writer.string(1, String(response['description'] ?? ''));
+  const { schema } = response;
+  if (isObject(schema)) writer.message(2, (item) => item.message(1, (inner) => writeSchema(inner, schema)));
+}
+
+function writeOperation(writer: ProtobufWriter, source: Fields): void {
+  writeStrings(writer, 1, source['tags']);
   if (source['description']) writer.string(3, String(source['description']));
   if (source['operationId']) writer.string(5, String(source['operationId']));
-  strings(writer, 6, source['produces']);
-  strings(writer, 7, source['consumes']);
-  parameters(writer, 8, source['parameters']);
+  writeStrings(writer, 6, source['produces']);
+  writeStrings(writer, 7, source['consumes']);
+  writeParameters(writer, 8, source['parameters']);
   writer.message(9, (responses) => {
-    for (const [code, response] of Object.entries((source['responses'] ?? {}) as Record<string, Fields>))
+    for (const [code, response] of Object.entries((source['responses'] ?? {}) as Record<string, Fields>)) {
       responses.message(1, (entry) => {
         entry.string(1, code);
-        entry.message(2, (value) =>
-          value.message(1, (inner) => {
-            inner.string(1, String(response['description'] ?? ''));
-            const type = response['schema'];
-            if (isObject(type)) inner.message(2, (item) => item.message(1, (own) => schema(own, type)));
-          }),
-        );
+        entry.message(2, (value) => value.message(1, (inner) => writeResponse(inner, response)));
       });
+    }
   });
-  strings(writer, 10, source['schemes']);
-  extensions(writer, 13, source);
+  writeStrings(writer, 10, source['schemes']);
+  writeExtensions(writer, 13, source);
 }
 
 const methods: Record<string, number> = { get: 2, put: 3, post: 4, delete: 5, options: 6, head: 7, patch: 8 };
+
+function writePathItem(writer: ProtobufWriter, item: Fields): void {
+  for (const [method, source] of Object.entries(item)) {
+    const field = methods[method];
+    if (field !== undefined) writer.message(field, (inner) => writeOperation(inner, source as Fields));
+  }
+  writeParameters(writer, 9, item['parameters']);
+}
 
 /** The document as gnostic's protobuf. */
 export function encodeOpenApiV2(document: JsonSchema): Uint8Array<ArrayBuffer> {
@@ -301,25 +324,21 @@ export function encodeOpenApiV2(document: JsonSchema): Uint8Array<ArrayBuffer> {
     inner.string(2, info.version);
   });
   writer.message(8, (paths) => {
-    for (const [path, item] of Object.entries(document['paths'] as Record<string, Fields>))
+    for (const [path, item] of Object.entries(document['paths'] as Record<string, Fields>)) {
       paths.message(2, (entry) => {
         entry.string(1, path);
-        entry.message(2, (value) => {
-          for (const [method, source] of Object.entries(item)) {
-            const field = methods[method];
-            if (field !== undefined) value.message(field, (inner) => operation(inner, source as Fields));
-          }
-          parameters(value, 9, item['parameters']);
-        });
+        entry.message(2, (value) => writePathItem(value, item));
       });
+    }
   });
-  writer.message(9, (definitions) => named(definitions, 1, document['definitions'] as Fields));
+  writer.message(9, (definitions) => writeNamedSchemas(definitions, 1, document['definitions'] as Fields));
   writer.message(10, (all) => {
-    for (const [name, source] of Object.entries(document['parameters'] as Record<string, Fields>))
+    for (const [name, source] of Object.entries(document['parameters'] as Record<string, Fields>)) {
       all.message(1, (entry) => {
         entry.string(1, name);
-        entry.message(2, (inner) => parameter(inner, source));
+        entry.message(2, (inner) => writeParameter(inner, source));
       });
+    }
   });
   return writer.finish();
 }

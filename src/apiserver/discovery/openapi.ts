@@ -15,7 +15,9 @@ export function fingerprint(text: string): string {
     a = Math.imul(a ^ c, 0x01000193);
     b = Math.imul(b ^ c, 0x85ebca6b) ^ (a >>> 13);
   }
-  return ((a >>> 0).toString(16).padStart(8, '0') + (b >>> 0).toString(16).padStart(8, '0')).repeat(2).toUpperCase();
+  const hex = (word: number) => (word >>> 0).toString(16).padStart(8, '0');
+  const hash = hex(a) + hex(b);
+  return hash.repeat(2).toUpperCase();
 }
 
 interface Document {
@@ -54,9 +56,10 @@ export class OpenApi {
   document(path: string): Promise<Document> | undefined {
     if (this.#generation !== this.#catalog.generation) {
       // Built-in documents never change, so they stay cached.
-      for (const key of this.#documents.keys())
-        if (this.#resources(key).some(({ custom }) => custom) || this.#resources(key).length === 0)
-          this.#documents.delete(key);
+      for (const key of this.#documents.keys()) {
+        const resources = this.#resources(key);
+        if (resources.length === 0 || resources.some(({ custom }) => custom)) this.#documents.delete(key);
+      }
       this.#generation = this.#catalog.generation;
     }
     let found = this.#documents.get(path);
@@ -97,16 +100,16 @@ export class OpenApi {
 
   async #make(resources: ResourceInfo[]): Promise<Document> {
     const { describedOpenApiV3, customDocument } = await loadModule(() => import('./openapi-documents.ts'));
-    if (resources.some(({ custom }) => custom)) return customDocument(resources).then(written);
+    if (resources.some(({ custom }) => custom)) return customDocument(resources).then(serialize);
     const { group, version } = resources[0] as ResourceInfo;
-    return getOrInsert(builtIn, `${group}/${version}`, () => describedOpenApiV3(group, version).then(written));
+    return getOrInsert(builtIn, `${group}/${version}`, () => describedOpenApiV3(group, version).then(serialize));
   }
 }
 
 /** Documents of built-in groups, shared by the API servers in one thread. */
 const builtIn = new Map<string, Promise<Document>>();
 
-function written(document: JsonSchema): Document {
+function serialize(document: JsonSchema): Document {
   const text = JSON.stringify(document);
   return { text, hash: fingerprint(text) };
 }

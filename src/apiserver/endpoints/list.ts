@@ -6,6 +6,7 @@ import { parseJson } from '../../api/serializer/json-text.ts';
 import { newBadRequest, newExpired, newTooLargeResourceVersion } from '../../api/status.ts';
 import { prefixRangeEnd } from '../../etcd/bytes.ts';
 import { EtcdError } from '../../etcd/client/types.ts';
+import { grpc } from '../../etcd/errors.ts';
 import { base64UrlOfBytes, bytesOfBase64Url } from '../../lib/encoding/base64.ts';
 import { lowerBound } from '../../lib/key-index.ts';
 import type { Registry } from '../registry/registry.ts';
@@ -25,12 +26,12 @@ export interface ListResult {
   remaining: number | undefined;
 }
 
-const waitForRevision = 3000;
-const storePage = 1000;
+const revisionTimeoutMs = 3000;
+const etcdPageSize = 1000;
 
 /** Waits until the cache reaches `revision`. Throws Timeout (504: too large resource version). */
 export async function waitUntilFresh(cache: WatchCache, revision: number): Promise<void> {
-  if (!(await cache.waitFor(revision, waitForRevision))) throw newTooLargeResourceVersion(revision, cache.revision);
+  if (!(await cache.waitFor(revision, revisionTimeoutMs))) throw newTooLargeResourceVersion(revision, cache.revision);
 }
 
 interface ContinueToken {
@@ -48,8 +49,10 @@ const invalidToken = (why: string) => newBadRequest(`invalid continue token: con
 
 /** storage.DecodeContinue. Throws BadRequest. */
 function decodeToken(text: string): ContinueToken {
-  const wrong = /[^A-Za-z0-9_-]/.exec(text)?.index ?? (text.length % 4 === 1 ? text.length - 1 : -1);
-  if (wrong >= 0) throw invalidToken(`: illegal base64 data at input byte ${wrong}`);
+  const illegalAt = (offset: number) => invalidToken(`: illegal base64 data at input byte ${offset}`);
+  const illegalCharacter = /[^A-Za-z0-9_-]/.exec(text);
+  if (illegalCharacter) throw illegalAt(illegalCharacter.index);
+  if (text.length % 4 === 1) throw illegalAt(text.length - 1);
   let token: Partial<ContinueToken> | null;
   try {
     token = parseJson(new TextDecoder().decode(bytesOfBase64Url(text))).value as typeof token;
@@ -97,59 +100,41 @@ async function readList(
   const prefix = registry.prefixOf(namespace);
   const { cache } = registry.store;
   const collectionPrefix = registry.resource.storagePrefix;
+  const isUnchangedSince = (revision: number) =>
+    cache.whole && cache.revision >= revision && cache.collection(collectionPrefix).eventsAfter(revision)?.length === 0;
+
+  let start = prefix;
+  let exactRevision: number | undefined;
   if (options.continue !== '') {
     const token = decodeToken(options.continue);
     if (options.resourceVersion !== '' && options.resourceVersion !== '0')
       throw newBadRequest('specifying resource version is not allowed when using continue');
-    if (token.rv > 0) {
-      const unchanged =
-        cache.whole && cache.revision >= token.rv && cache.collection(collectionPrefix).eventsAfter(token.rv);
-      if (unchanged && unchanged.length === 0)
-        return page(
-          await registry.view(cache.collection(collectionPrefix).list(prefix)),
-          prefix,
-          prefix + token.start,
-          token.rv,
-          selection,
-          options,
-        );
-      return fromStore(registry, prefix, prefix + token.start, token.rv, selection, options);
+    start = prefix + token.start;
+    if (token.rv > 0) exactRevision = token.rv;
+  } else if (options.resourceVersion !== '') {
+    const wanted = parseResourceVersion(options.resourceVersion, 'invalid resource version: ');
+    const isImplicitlyExact = wanted > 0 && options.limit > 0 && options.resourceVersionMatch === '';
+    if (options.resourceVersionMatch === 'Exact' || isImplicitlyExact) {
+      exactRevision = wanted;
+    } else {
+      await waitUntilFresh(cache, wanted);
+      const now = cache.revision;
+      const entries = await registry.view(cache.collection(collectionPrefix).list(prefix));
+      return page(entries, prefix, start, now, selection, options);
     }
-    const fresh = await registry.store.fresh(collectionPrefix);
-    if (!fresh) return fromStore(registry, prefix, prefix + token.start, 0, selection, options);
-    const now = cache.revision;
-    return page(await registry.view(fresh.list(prefix)), prefix, prefix + token.start, now, selection, options);
   }
-  const wanted =
-    options.resourceVersion === ''
-      ? undefined
-      : parseResourceVersion(options.resourceVersion, 'invalid resource version: ');
-  if (
-    options.resourceVersionMatch === 'Exact' ||
-    (wanted !== undefined && wanted > 0 && options.limit > 0 && options.resourceVersionMatch === '')
-  ) {
-    const exact = wanted as number;
-    if (cache.whole && cache.revision >= exact && cache.collection(collectionPrefix).eventsAfter(exact)?.length === 0)
-      return page(
-        await registry.view(cache.collection(collectionPrefix).list(prefix)),
-        prefix,
-        prefix,
-        exact,
-        selection,
-        options,
-      );
-    return fromStore(registry, prefix, prefix, exact, selection, options);
-  }
-  if (wanted !== undefined) {
-    await waitUntilFresh(cache, wanted);
-    const now = cache.revision;
+
+  if (exactRevision !== undefined) {
+    if (!isUnchangedSince(exactRevision))
+      return pageFromEtcd(registry, prefix, start, exactRevision, selection, options);
     const entries = await registry.view(cache.collection(collectionPrefix).list(prefix));
-    return page(entries, prefix, prefix, now, selection, options);
+    return page(entries, prefix, start, exactRevision, selection, options);
   }
+
   const fresh = await registry.store.fresh(collectionPrefix);
-  if (!fresh) return fromStore(registry, prefix, prefix, 0, selection, options);
+  if (!fresh) return pageFromEtcd(registry, prefix, start, 0, selection, options);
   const now = cache.revision;
-  return page(await registry.view(fresh.list(prefix)), prefix, prefix, now, selection, options);
+  return page(await registry.view(fresh.list(prefix)), prefix, start, now, selection, options);
 }
 
 /** Selects one page from the entries under a prefix. */
@@ -162,7 +147,8 @@ function page(
   { limit }: ListOptions,
 ): ListResult {
   const entries: Entry[] = [];
-  for (let i = start === prefix ? 0 : lowerBound(all, start); i < all.length; i++) {
+  const firstIndex = start === prefix ? 0 : lowerBound(all, start);
+  for (let i = firstIndex; i < all.length; i++) {
     const entry = all[i] as Entry;
     if (!selection.all && !selection.matches(entry.object)) continue;
     if (limit > 0 && entries.length === limit) {
@@ -175,7 +161,7 @@ function page(
   return { revision, entries, continue: '', remaining: undefined };
 }
 
-async function fromStore(
+async function pageFromEtcd(
   registry: Registry,
   prefix: string,
   start: string,
@@ -190,12 +176,13 @@ async function fromStore(
   let at = revision;
   for (;;) {
     const response = await registry.store.etcd
-      .range({ key, rangeEnd, revision: at, limit: limit > 0 && selection.all ? limit : storePage })
+      .range({ key, rangeEnd, revision: at, limit: limit > 0 && selection.all ? limit : etcdPageSize })
       .catch((error) => {
-        throw translate(error, at, registry, prefix, key);
+        throw toApiError(error, at, registry, prefix, key);
       });
     if (at === 0) at = response.revision;
-    const read = await registry.view(response.kvs.flatMap((kv) => decodeEntry(kv) ?? []));
+    const decoded = response.kvs.map(decodeEntry).filter((entry) => entry !== undefined);
+    const read = await registry.view(decoded);
     for (const [i, entry] of read.entries()) {
       if (!selection.all && !selection.matches(entry.object)) continue;
       entries.push(entry);
@@ -214,8 +201,8 @@ async function fromStore(
 const expiredWithToken =
   'The provided continue parameter is too old to display a consistent list result. You can start a new list without the continue parameter, or use the continue token in this response to retrieve the remainder of the results. Continuing with the provided token results in an inconsistent list - objects that were created, modified, or deleted between the time the first chunk was returned and now may show up in the list.';
 
-function translate(error: unknown, revision: number, registry: Registry, prefix: string, key: string): unknown {
-  if (!(error instanceof EtcdError) || error.code !== 11) return error;
+function toApiError(error: unknown, revision: number, registry: Registry, prefix: string, key: string): unknown {
+  if (!(error instanceof EtcdError) || error.code !== grpc.outOfRange) return error;
   if (/future/.test(error.message)) return newTooLargeResourceVersion(revision, registry.store.cache.revision);
   if (key === prefix) return newExpired(`The resourceVersion for the provided list is too old.`);
   const expired = newExpired(expiredWithToken);
@@ -223,7 +210,7 @@ function translate(error: unknown, revision: number, registry: Registry, prefix:
   return expired;
 }
 
-const batch = 500;
+const batchSize = 500;
 
 /** Serializes a list as JSON. A long list is streamed in batches to avoid holding all its text in memory. */
 export function renderList(
@@ -238,18 +225,20 @@ export function renderList(
   const { head, tail } = representation.list(metadata);
   const { compare } = representation;
   const entries = compare ? [...result.entries].sort(compare) : result.entries;
-  if (entries.length <= batch) return head + entries.map(representation.item).join(',') + tail;
+  if (entries.length <= batchSize) return head + entries.map(representation.item).join(',') + tail;
   const encoder = new TextEncoder();
   let at = 0;
   return new ReadableStream({
     pull(controller) {
       const piece = entries
-        .slice(at, at + batch)
+        .slice(at, at + batchSize)
         .map(representation.item)
         .join(',');
-      const end = at + batch >= entries.length;
-      controller.enqueue(encoder.encode((at === 0 ? head : ',') + piece + (end ? tail : '')));
-      at += batch;
+      const end = at + batchSize >= entries.length;
+      const opening = at === 0 ? head : ',';
+      const closing = end ? tail : '';
+      controller.enqueue(encoder.encode(opening + piece + closing));
+      at += batchSize;
       if (end) controller.close();
     },
   });

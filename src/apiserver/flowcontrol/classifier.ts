@@ -33,7 +33,8 @@ export const levelsPrefix = '/registry/prioritylevelconfigurations/';
 export class FlowClassifier {
   readonly #cache: WatchCache;
   #candidates: Candidate[] = [];
-  #seen = [-1, -1, -1];
+  /** The cache's counters when `#candidates` was computed. */
+  #seen: { fills: number; schemaChanges: number; levelChanges: number } | undefined;
 
   constructor(cache: WatchCache) {
     this.#cache = cache;
@@ -48,9 +49,9 @@ export class FlowClassifier {
     const schemas = this.#cache.collection(schemasPrefix);
     const levels = this.#cache.collection(levelsPrefix);
     const { fills } = this.#cache;
-    const [fillsThen, schemasThen, levelsThen] = this.#seen;
-    if (fillsThen !== fills || schemasThen !== schemas.changes || levelsThen !== levels.changes) {
-      this.#seen = [fills, schemas.changes, levels.changes];
+    const seen = this.#seen;
+    if (seen?.fills !== fills || seen.schemaChanges !== schemas.changes || seen.levelChanges !== levels.changes) {
+      this.#seen = { fills, schemaChanges: schemas.changes, levelChanges: levels.changes };
       this.#candidates = inOrder(
         withMandatory(objects<FlowSchema>(schemas, schemasPrefix), flowSchemas),
         withMandatory(objects<PriorityLevelConfiguration>(levels, levelsPrefix), priorityLevels),
@@ -73,25 +74,25 @@ function withMandatory<T extends { metadata?: { name?: string } }>(existing: T[]
 function inOrder(schemas: FlowSchema[], levels: PriorityLevelConfiguration[]): Candidate[] {
   const uids = new Map(levels.map((level) => [nameOf(level), level.metadata?.uid ?? '']));
   const precedence = ({ spec }: FlowSchema) => spec?.matchingPrecedence ?? 0;
-  return schemas
-    .sort((a, b) => precedence(a) - precedence(b) || (nameOf(a) < nameOf(b) ? -1 : 1))
-    .flatMap(({ metadata, spec }) => {
-      const level = uids.get(spec?.priorityLevelConfiguration.name ?? '');
-      return level === undefined ? [] : [{ schema: metadata?.uid ?? '', level, rules: spec?.rules ?? [] }];
-    });
+  schemas.sort((a, b) => precedence(a) - precedence(b) || (nameOf(a) < nameOf(b) ? -1 : 1));
+  const candidates: Candidate[] = [];
+  for (const { metadata, spec } of schemas) {
+    const level = uids.get(spec?.priorityLevelConfiguration.name ?? '');
+    if (level !== undefined) candidates.push({ schema: metadata?.uid ?? '', level, rules: spec?.rules ?? [] });
+  }
+  return candidates;
 }
 
-const matches = (rules: Candidate['rules'], user: UserInfo, info: RequestInfo): boolean =>
-  rules.some(
-    ({ subjects, resourceRules = [], nonResourceRules = [] }) =>
-      subjects.some((subject) => isSubject(subject, user)) &&
-      (info.isResource
-        ? resourceRules.some((rule) => ofResource(rule, info))
-        : nonResourceRules.some((rule) => ofPath(rule, info))),
-  );
+function matches(rules: Candidate['rules'], user: UserInfo, info: RequestInfo): boolean {
+  return rules.some(({ subjects, resourceRules = [], nonResourceRules = [] }) => {
+    if (!subjects.some((subject) => isSubject(subject, user))) return false;
+    if (info.isResource) return resourceRules.some((rule) => matchesResource(rule, info));
+    return nonResourceRules.some((rule) => matchesPath(rule, info));
+  });
+}
 
-function isSubject({ kind, user: one, group, serviceAccount }: FlowcontrolV1Subject, user: UserInfo): boolean {
-  if (kind === 'User') return one !== undefined && (one.name === '*' || one.name === user.name);
+function isSubject({ kind, user: subjectUser, group, serviceAccount }: FlowcontrolV1Subject, user: UserInfo): boolean {
+  if (kind === 'User') return subjectUser !== undefined && (subjectUser.name === '*' || subjectUser.name === user.name);
   if (kind === 'Group') return group !== undefined && (group.name === '*' || user.groups.includes(group.name));
   if (kind !== 'ServiceAccount' || !serviceAccount) return false;
   const start = `system:serviceaccount:${serviceAccount.namespace}:`;
@@ -102,14 +103,20 @@ function isSubject({ kind, user: one, group, serviceAccount }: FlowcontrolV1Subj
 const has = (list: readonly string[] | undefined, value: string): boolean =>
   list !== undefined && (list.includes(value) || (list.length === 1 && list[0] === '*'));
 
-function ofResource(rule: ResourcePolicyRule, { verb, resource, subresource, group, namespace }: RequestInfo): boolean {
+function matchesResource(
+  rule: ResourcePolicyRule,
+  { verb, resource, subresource, group, namespace }: RequestInfo,
+): boolean {
   const what = subresource === '' ? resource : `${resource}/${subresource}`;
   if (!has(rule.verbs, verb) || !has(rule.resources, what) || !has(rule.apiGroups, group)) return false;
   return namespace === '' ? rule.clusterScope === true : has(rule.namespaces, namespace);
 }
 
-const ofPath = ({ verbs, nonResourceURLs }: NonResourcePolicyRule, { verb, path }: RequestInfo): boolean =>
-  has(verbs, verb) &&
-  nonResourceURLs.some(
-    (url) => url === '*' || url === path || path.startsWith(`${url.replace(/\*$/, '').replace(/\/$/, '')}/`),
-  );
+function matchesPath({ verbs, nonResourceURLs }: NonResourcePolicyRule, { verb, path }: RequestInfo): boolean {
+  if (!has(verbs, verb)) return false;
+  return nonResourceURLs.some((url) => {
+    if (url === '*' || url === path) return true;
+    const parent = url.replace(/\*$/, '').replace(/\/$/, '');
+    return path.startsWith(`${parent}/`);
+  });
+}

@@ -1,6 +1,6 @@
 // Traces each write before and after its commit, linking the client's span to the resulting revision.
 
-import type { PodStatus } from '../../api/generated/types.ts';
+import type { ContainerStatus, PodStatus } from '../../api/generated/types.ts';
 import type { Intent } from '../../env/intent.ts';
 import type { ObjectReference } from '../../env/trace.ts';
 import type { KubeObject } from '../object.ts';
@@ -30,15 +30,16 @@ export function notePrecondition(
   if (info.verb === 'update' || info.verb === 'delete' || required !== facts.stored) facts.precondition = required;
 }
 
+function stateOf({ state, ready }: ContainerStatus): string {
+  if (state?.running) return ready ? 'ready' : 'running';
+  return state?.terminated ? 'terminated' : 'waiting';
+}
+
 /** Lets a replay find the revision at which a container's change was reported. */
 function containerStates(pod: KubeObject): Record<string, string> {
   const status = pod['status'] as PodStatus | undefined;
-  return Object.fromEntries(
-    [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])].map(({ name, state, ready }) => [
-      name,
-      state?.running ? (ready ? 'ready' : 'running') : state?.terminated ? 'terminated' : 'waiting',
-    ]),
-  );
+  const containers = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
+  return Object.fromEntries(containers.map((container) => [container.name, stateOf(container)]));
 }
 
 /** An observer that passes the gate "write" and records "committed". */
@@ -49,18 +50,19 @@ export function commitObserver(context: RequestContext, verb: string): CommitObs
   return {
     before(_key, object, previous) {
       if (!env.trace.wants('write')) return undefined;
-      const about = object ?? previous?.object;
-      if (!about) return undefined;
+      const target = object ?? previous?.object;
+      if (!target) return undefined;
       return env.trace.gate({
         gate: 'write',
         ...base,
-        subject: reference(about),
+        subject: reference(target),
         intents,
         detail: {
           user: user.name,
           verb,
           ...(facts && { facts: { ...facts } }),
-          ...(object ? previous && { changes: summarizeChange(previous.object, object) } : { removes: true }),
+          ...(object && previous && { changes: summarizeChange(previous.object, object) }),
+          ...(!object && { removes: true }),
         },
         ...(previous && {
           causes: [{ resourceVersion: String(previous.revision), object: reference(previous.object) }],
@@ -69,20 +71,19 @@ export function commitObserver(context: RequestContext, verb: string): CommitObs
     },
     after(_key, revision, object, previous: Entry | undefined) {
       if (!env.trace.wants('committed')) return;
-      const about = object ?? previous?.object;
-      if (!about) return;
+      const target = object ?? previous?.object;
+      if (!target) return;
+      const isPodStatus = info.resource === 'pods' && target.apiVersion === 'v1' && info.subresource === 'status';
       env.trace.record({
         gate: 'committed',
         ...base,
-        subject: { ...reference(about), resourceVersion: String(revision) },
+        subject: { ...reference(target), resourceVersion: String(revision) },
         intents,
         detail: {
           user: user.name,
           verb,
           ...(previous && { replaced: String(previous.revision) }),
-          ...(info.resource === 'pods' &&
-            about.apiVersion === 'v1' &&
-            info.subresource === 'status' && { containers: containerStates(about) }),
+          ...(isPodStatus && { containers: containerStates(target) }),
         },
       });
     },

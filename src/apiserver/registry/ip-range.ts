@@ -16,8 +16,10 @@ export function ipRange(cidr: string): IpRange {
   const base = parsed && parseIpv4(parsed.address);
   if (!parsed || base === undefined || parsed.family !== 4 || parsed.bits > 30)
     throw new RangeError(`not a usable IPv4 range: ${cidr}`);
-  const mask = parsed.bits === 0 ? 0 : (0xffffffff << (32 - parsed.bits)) >>> 0;
-  return { first: ((base & mask) >>> 0) + 1, size: 2 ** (32 - parsed.bits) - 2 };
+  const hostBits = 32 - parsed.bits;
+  const mask = parsed.bits === 0 ? 0 : 0xffffffff << hostBits;
+  const network = (base & mask) >>> 0;
+  return { first: network + 1, size: 2 ** hostBits - 2 };
 }
 
 /** The `index`-th address of a range, from 0. */

@@ -11,14 +11,16 @@ export function copyField(object: KubeObject, old: KubeObject, field: string): v
 
 /** Whether anything but metadata and status differs. */
 export function desiredChanged(object: KubeObject, old: KubeObject): boolean {
-  for (const field of new Set([...Object.keys(object), ...Object.keys(old)]))
+  for (const field of new Set([...Object.keys(object), ...Object.keys(old)])) {
     if (field !== 'metadata' && field !== 'status' && !deepEqual(object[field], old[field])) return true;
+  }
   return false;
 }
 
 /** Whether a write would change only the timestamps in managedFields, which upstream treats as a no-op. */
 export function equalIgnoringTimestamps(object: KubeObject, old: KubeObject): boolean {
-  const [owners, oldOwners] = [object.metadata.managedFields ?? [], old.metadata.managedFields ?? []];
+  const owners = object.metadata.managedFields ?? [];
+  const oldOwners = old.metadata.managedFields ?? [];
   return (
     equalIgnoring('metadata', object, old) &&
     equalIgnoring('managedFields', object.metadata, old.metadata) &&
@@ -28,8 +30,12 @@ export function equalIgnoringTimestamps(object: KubeObject, old: KubeObject): bo
 }
 
 function equalIgnoring<T extends object>(field: keyof T, a: T, b: T): boolean {
-  for (const key in a) if (key !== field && !deepEqual(a[key], b[key])) return false;
-  for (const key in b) if (key !== field && a[key] === undefined && b[key] !== undefined) return false;
+  for (const key in a) {
+    if (key !== field && !deepEqual(a[key], b[key])) return false;
+  }
+  for (const key in b) {
+    if (key !== field && a[key] === undefined && b[key] !== undefined) return false;
+  }
   return true;
 }
 

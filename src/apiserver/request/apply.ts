@@ -4,7 +4,7 @@ import { applyAcrossVersions, foreignVersions, type Versions } from '../../api/m
 import { applyConfiguration, mergeIgnoringOwnership, typeErrors, viewFor } from '../../api/managed-fields/index.ts';
 import { withoutOwners } from '../../api/managed-fields/owners.ts';
 import { parseGroupVersion } from '../../api/resources.ts';
-import type { FieldValidation, RawDocument } from '../../api/serializer/decode.ts';
+import { type FieldValidation, jsonType, type RawDocument } from '../../api/serializer/decode.ts';
 import { tryFastParse } from '../../api/serializer/json-fast-path.ts';
 import { newBadRequest } from '../../api/status.ts';
 import { deepEqual } from '../../lib/deep-equal.ts';
@@ -16,6 +16,14 @@ import { addStrictWarning, otherTypes, readOther, toCustomObject, toTypedObject 
 import { checkLargeIntegers } from './large-integers.ts';
 import { fieldManagerOptions, type Writer } from './managed-fields.ts';
 import { loadYaml, yaml } from './yaml.ts';
+
+const typeAndSchema = ({ type, schema }: ResourceInfo) => (schema ? { type, schema } : { type });
+
+/** A single error stays on its line. Several become an indented list. */
+function formatErrors(errors: readonly string[]): string {
+  const lines = errors.length === 1 ? errors : ['errors:', ...errors];
+  return lines.join('\n  ');
+}
 
 /** Parses an apply configuration and checks it against the schema, without defaulting. Throws BadRequest. */
 export async function readConfiguration(
@@ -32,16 +40,11 @@ export async function readConfiguration(
     throw newBadRequest(`invalid object type: ${named?.group ?? ''}/${named?.version ?? ''}, Kind=${kind}`);
   }
   if (metadata?.managedFields !== undefined) throw newBadRequest('metadata.managedFields must be nil');
-  const errors = typeErrors(
-    viewFor({ type: resource.type, ...(resource.schema && { schema: resource.schema }) }),
-    config,
-  );
+  const errors = typeErrors(viewFor(typeAndSchema(resource)), config);
   if (errors.length > 0) {
     const { name = '', namespace = '' } = metadata ?? {};
     const about = `${namespace}/${name}; ${resource.group}/${resource.version}, Kind=${kind}`;
-    throw newBadRequest(
-      `failed to create typed patch object (${about}): ${errors.length === 1 ? errors[0] : ['errors:', ...errors.map((error) => `  ${error}`)].join('\n')}`,
-    );
+    throw newBadRequest(`failed to create typed patch object (${about}): ${formatErrors(errors)}`);
   }
   for (const error of strictErrors) {
     if (validation === 'Strict')
@@ -55,17 +58,17 @@ export async function readConfiguration(
 
 /** Most clients send JSON under the YAML media type, so JSON is tried first. */
 async function readYamlPatch(text: string): Promise<RawDocument> {
-  const faultless = tryFastParse(text);
-  if (faultless === undefined) await loadYaml();
+  const json = tryFastParse(text);
+  if (json === undefined) await loadYaml();
   let document: RawDocument;
   try {
-    document = faultless === undefined ? yaml().parseYamlDocument(text) : { value: faultless, strictErrors: [] };
+    document = json === undefined ? yaml().parseYamlDocument(text) : { value: json, strictErrors: [] };
   } catch (error) {
     throw newBadRequest(`error decoding YAML: error converting YAML to JSON: ${(error as Error).message}`);
   }
   const { value } = document;
   if (value === null || isObject(value)) return document;
-  const got = Array.isArray(value) ? 'array' : typeof value === 'boolean' ? 'bool' : typeof value;
+  const got = jsonType(value);
   throw newBadRequest(
     `error decoding YAML: error unmarshaling JSON: while decoding JSON: json: cannot unmarshal ${got} into Go value of type map[string]interface {}`,
   );
@@ -97,10 +100,6 @@ export async function serverSideApply(
 export function applyFields(resource: ResourceInfo, object: KubeObject, fields: KubeObject): KubeObject {
   if (object.kind !== resource.kind)
     return readOther(mergeIgnoringOwnership({ type: otherTypes[object.kind] ?? '' }, object, fields) as KubeObject);
-  const value = mergeIgnoringOwnership(
-    { type: resource.type, ...(resource.schema && { schema: resource.schema }) },
-    object,
-    fields,
-  );
+  const value = mergeIgnoringOwnership(typeAndSchema(resource), object, fields);
   return toTypedObject(resource, { value, strictErrors: [] }, 'Ignore', new Set());
 }

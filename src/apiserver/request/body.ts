@@ -23,14 +23,17 @@ export async function readBody(request: Request): Promise<Uint8Array> {
 /** A request body. It stays a string if a client in the same thread sent one. */
 export type Content = string | Uint8Array;
 
+const bomOrSurrogate = /^\ufeff|[\ud800-\udfff]/;
+const maxBytesPerCodeUnit = 3;
+
 /** Whether the text is certain to round-trip through UTF-8 and to fit the size limit. */
-const isPlain = (text: string) => 3 * text.length <= limit && !/^\ufeff|[\ud800-\udfff]/.test(text);
+const canSkipEncoding = (text: string) => maxBytesPerCodeUnit * text.length <= limit && !bomOrSurrogate.test(text);
 
 /** Like `readBody`, but avoids encoding a body that is already a string. */
 export function readContent(request: Request): Content | Promise<Content> {
-  const it: unknown = request;
-  const text = it instanceof BufferedRequest ? it.givenText : undefined;
-  return text !== undefined && isPlain(text) ? text : readBody(request);
+  const candidate: unknown = request;
+  const text = candidate instanceof BufferedRequest ? candidate.givenText : undefined;
+  return text !== undefined && canSkipEncoding(text) ? text : readBody(request);
 }
 
 const decoder = new TextDecoder('utf-8', { fatal: true });
@@ -63,7 +66,8 @@ export function contentType(request: Request): string {
 export function bodyType(request: Request): BodyType {
   const type = contentType(request);
   // fetch defaults to text/plain for a string body, so treat that as unspecified.
-  const found = Object.hasOwn(types, type) ? types[type] : type === 'text/plain' ? 'json' : undefined;
+  if (type === 'text/plain') return 'json';
+  const found = Object.hasOwn(types, type) ? types[type] : undefined;
   if (!found)
     throw newUnsupportedMediaType(['application/json', 'application/yaml', 'application/vnd.kubernetes.protobuf']);
   return found;

@@ -85,16 +85,20 @@ function readMetadata(value: unknown, at: string, unknown: string[]): KubeObject
 
 /** checkKind for custom resources. Throws BadRequest for a wrong apiVersion and Invalid for a wrong kind. */
 function checkCustomKind(value: unknown, resource: ResourceInfo): { apiVersion: string; kind: string } {
-  const { apiVersion, kind, metadata } = (isObject(value) ? value : {}) as Partial<KubeObject>;
-  if (isObject(value) && kind && (apiVersion ?? '') !== resource.apiVersion && typeof (apiVersion ?? '') === 'string')
+  if (!isObject(value)) return checkKind(value, resource);
+  const { apiVersion, kind, metadata } = value as Partial<KubeObject>;
+  if (!kind) throw newBadRequest(`Object 'Kind' is missing in '${JSON.stringify(value)}'`);
+  const givenVersion = apiVersion ?? '';
+  if (typeof givenVersion === 'string' && givenVersion !== resource.apiVersion) {
     throw newBadRequest(
-      `the API version in the data (${apiVersion ?? ''}) does not match the expected API version (${resource.apiVersion})`,
+      `the API version in the data (${givenVersion}) does not match the expected API version (${resource.apiVersion})`,
     );
-  if (isObject(value) && !kind) throw newBadRequest(`Object 'Kind' is missing in '${JSON.stringify(value)}'`);
-  if (typeof kind === 'string' && kind !== '' && kind !== resource.kind)
+  }
+  if (typeof kind === 'string' && kind !== resource.kind) {
     throw newInvalid(resource.groupKind, metadata?.name ?? '', [
       invalid(path('kind'), kind, `must be ${resource.kind}`),
     ]);
+  }
   return checkKind(value, resource);
 }
 
@@ -129,6 +133,9 @@ export function toCustomObject(
   return object;
 }
 
+const missingKindError = /^(couldn't get version\/kind|Object 'Kind')/;
+const maxSummaryBytes = 30;
+
 /** Decodes a body into an object of `resource`, defaults filled in. Throws BadRequest. */
 export function decodeObject(
   content: Content,
@@ -140,18 +147,18 @@ export function decodeObject(
   try {
     return toTypedObject(resource, readDocument(content, type), validation, warnings);
   } catch (error) {
-    if (!(error instanceof ApiError) || !/^(couldn't get version\/kind|Object 'Kind')/.test(error.message)) throw error;
+    if (!(error instanceof ApiError) || !missingKindError.test(error.message)) throw error;
     throw unrecognized(resource.kind, toBytes(content), error.message);
   }
 }
 
 /** The error for a body whose kind cannot be determined (handlers/rest.go, transformDecodeError). */
 function unrecognized(kind: string, bytes: Uint8Array, why: string): ApiError {
-  const start = bytes.subarray(0, 30);
-  const isJson = bytes[0] === 0x7b;
-  const hex = () => hexOf(start);
-  const shown = isJson ? new TextDecoder().decode(start) : hex();
-  const summary = bytes.length === 0 ? '<empty>' : bytes.length > 30 ? `${shown} ...` : shown;
+  const start = bytes.subarray(0, maxSummaryBytes);
+  const isJson = bytes[0] === '{'.charCodeAt(0);
+  let summary = isJson ? new TextDecoder().decode(start) : hexOf(start);
+  if (bytes.length === 0) summary = '<empty>';
+  else if (bytes.length > maxSummaryBytes) summary += ' ...';
   return newBadRequest(`the object provided is unrecognized (must be of type ${kind}): ${why} (${summary})`);
 }
 

@@ -22,8 +22,9 @@ const resetByStatus: Record<string, string[]> = {
 
 export function fieldManagerOptions(resource: ResourceInfo, { manager, subresource, time }: Writer) {
   const hasStatus = resource.subresources.some(({ name }) => name === 'status');
-  const resetFields =
-    subresource === 'status' ? ['spec', ...(resetByStatus[resource.type] ?? [])] : hasStatus ? ['status'] : [];
+  const resetFields: string[] = [];
+  if (subresource === 'status') resetFields.push('spec', ...(resetByStatus[resource.type] ?? []));
+  else if (hasStatus) resetFields.push('status');
   if (resource.type === 'CertificateSigningRequest') resetFields.push('spec');
   if (subresource === 'status' && resource.custom) resetFields.push('metadata');
   const { type, schema } = resource;

@@ -31,14 +31,22 @@ interface Clause {
 const parseAccept = memoize((header): readonly Clause[] => {
   const clauses = header.split(',').map((part): Clause => {
     const [type = '', ...rest] = part.split(';').map((piece) => piece.trim());
-    const parameters = new Map(rest.map((piece) => [piece.split('=')[0] ?? '', piece.split('=')[1] ?? '']));
+    const parameters = new Map<string, string>();
+    for (const piece of rest) {
+      const [name = '', value = ''] = piece.split('=');
+      parameters.set(name, value);
+    }
     return { type: type.toLowerCase(), parameters, q: Number(parameters.get('q') ?? 1) };
   });
+  const acceptable = clauses.filter(({ q }) => q > 0 || Number.isNaN(q));
   // At equal q, specific types precede wildcards. The stable sort otherwise keeps the client's order.
-  return clauses.filter(({ q }) => !(q <= 0)).sort((a, b) => b.q - a.q || openness(a.type) - openness(b.type));
+  return acceptable.sort((a, b) => b.q - a.q || wildcardRank(a.type) - wildcardRank(b.type));
 });
 
-const openness = (type: string): number => (type.startsWith('*/') ? 2 : type.endsWith('/*') ? 1 : 0);
+function wildcardRank(type: string): number {
+  if (type.startsWith('*/')) return 2;
+  return type.endsWith('/*') ? 1 : 0;
+}
 
 /** Whether a clause's representation, stream type and server version are supported (EndpointRestrictions). */
 function allows(parameters: Clause['parameters'], encoding: Encoding, forms: readonly string[]): boolean {
@@ -50,10 +58,11 @@ function allows(parameters: Clause['parameters'], encoding: Encoding, forms: rea
   if (as === undefined) return !parameters.has('g') && !parameters.has('v');
   // Tables have no protobuf form.
   if (!forms.includes(as) || (as === 'Table' && encoding === 'protobuf')) return false;
+  const group = parameters.get('g');
+  const version = parameters.get('v');
   // Aggregated discovery is served only as v2; v1.36 no longer supports v2beta1.
-  const discovery = as === 'APIGroupDiscoveryList';
-  if (parameters.get('g') !== (discovery ? 'apidiscovery.k8s.io' : 'meta.k8s.io')) return false;
-  return (discovery ? ['v2'] : ['v1', 'v1beta1']).includes(parameters.get('v') ?? '');
+  if (as === 'APIGroupDiscoveryList') return group === 'apidiscovery.k8s.io' && version === 'v2';
+  return group === 'meta.k8s.io' && (version === 'v1' || version === 'v1beta1');
 }
 
 /**
@@ -62,20 +71,22 @@ function allows(parameters: Clause['parameters'], encoding: Encoding, forms: rea
  */
 export function negotiate(request: Request, url: URL, forms: readonly string[] = [], binary = false): Negotiated {
   const header = request.headers.get('accept');
-  const pretty = wantsLines(request, url);
+  const pretty = isPrettyPrint(request, url);
   if (header === null || header === '' || header === '*/*') return { encoding: 'json', as: '', version: '', pretty };
   for (const { type, parameters } of parseAccept(header)) {
     const encoding = encodings[type];
     if (!encoding || (encoding === 'protobuf' && !binary) || !allows(parameters, encoding, forms)) continue;
-    const [as = '', version = ''] = [parameters.get('as'), parameters.get('v')];
+    const as = parameters.get('as') ?? '';
+    const version = parameters.get('v') ?? '';
     return { encoding, as, version, pretty: pretty || parameters.get('pretty') === '1' };
   }
-  const accepted = ['application/json', 'application/yaml', ...(binary ? ['application/vnd.kubernetes.protobuf'] : [])];
+  const accepted = ['application/json', 'application/yaml'];
+  if (binary) accepted.push('application/vnd.kubernetes.protobuf');
   throw newNotAcceptable(accepted);
 }
 
 /** Whether to pretty-print JSON, by the `pretty` parameter or else the User-Agent (negotiate.go, isPrettyPrint). */
-function wantsLines(request: Request, url: URL): boolean {
+function isPrettyPrint(request: Request, url: URL): boolean {
   const pretty = url.search === '' ? null : url.searchParams.get('pretty');
   if (pretty) return ['1', 't', 'T', 'true', 'TRUE', 'True'].includes(pretty);
   return /^(curl|Wget|Mozilla\/5\.0)/.test(request.headers.get('user-agent') ?? '');

@@ -21,15 +21,16 @@ export function integerOf(query: URLSearchParams, name: string): number | undefi
   return Number(value);
 }
 
+const firstDurationTerm = /^[+-]?(?:\d+\.?\d*|\.\d+)(?<unit>[^\d.]*)/;
+
 /** Throws BadRequest if `timeout` is not a duration. Not for long-running requests (filters/request_deadline.go). */
 export function checkTimeout(query: URLSearchParams): void {
   const text = query.get('timeout');
   if (!text || parseDuration(text) !== undefined) return;
-  const [, number, unit = ''] = /^[+-]?(\d+\.?\d*|\.\d+)([^\d.]*)/.exec(text) ?? [];
+  const unit = firstDurationTerm.exec(text)?.groups?.['unit'];
   const shown = JSON.stringify(text);
   let why = `invalid duration ${shown}`;
-  if (number !== undefined)
-    why =
-      unit === '' ? `missing unit in duration ${shown}` : `unknown unit ${JSON.stringify(unit)} in duration ${shown}`;
+  if (unit === '') why = `missing unit in duration ${shown}`;
+  else if (unit !== undefined) why = `unknown unit ${JSON.stringify(unit)} in duration ${shown}`;
   throw newBadRequest(`invalid timeout specified in the request URL - time: ${why}`);
 }

@@ -3,6 +3,7 @@
 import type { ApiFailures, Denial, RevertedWrite } from '../../api/endpoints/failures.ts';
 import { qualifiedKind } from '../../api/qualified-kind.ts';
 import { deepEqual } from '../../lib/deep-equal.ts';
+import { isObject } from '../../lib/is-object.ts';
 import { setNewest } from '../../lib/set-newest.ts';
 import { type AuthorizationAttributes, type Authorizer, forbiddenMessage } from '../auth/authorizer.ts';
 import type { KubeObject } from '../object.ts';
@@ -19,24 +20,25 @@ interface Change {
   after: unknown;
 }
 
-const isMap = (value: unknown): value is Record<string, unknown> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
-
 /** Lists are compared as a whole. */
 function changes(before: unknown, after: unknown, path: string[] = []): Change[] {
-  if (!isMap(before) || !isMap(after)) return deepEqual(before, after) ? [] : [{ path, before, after }];
+  if (!isObject(before) || !isObject(after)) return deepEqual(before, after) ? [] : [{ path, before, after }];
   return Object.keys({ ...before, ...after }).flatMap((key) => changes(before[key], after[key], [...path, key]));
 }
 
-const desiredState = ({ status: _, metadata: { labels = {} }, ...rest }: KubeObject) => ({
-  ...rest,
-  metadata: { labels },
-});
+/** The object without its status, and with only the labels of its metadata. */
+function desiredState({ status: _, metadata, ...rest }: KubeObject) {
+  const { labels = {} } = metadata;
+  return { ...rest, metadata: { labels } };
+}
 
 /** Controllers also extend lists and fill in missing fields, which undoes nothing. */
 function isUndone({ path, before, after }: Change, object: KubeObject): boolean {
-  const now = path.reduce<unknown>((value, key) => (isMap(value) ? value[key] : undefined), object);
-  return deepEqual(now, before) || (after !== undefined && typeof after !== 'object' && now !== after);
+  let now: unknown = object;
+  for (const key of path) now = isObject(now) ? now[key] : undefined;
+  if (deepEqual(now, before)) return true;
+  const wasSetToScalar = after !== undefined && typeof after !== 'object';
+  return wasSetToScalar && now !== after;
 }
 
 export class FailureRecorder {
@@ -66,7 +68,8 @@ export class FailureRecorder {
       return;
     }
     const edit = this.#edits.get(uid);
-    const undone = edit && time - edit.time < reactionMs && edit.changes.find((each) => isUndone(each, stored.object));
+    if (!edit || time - edit.time >= reactionMs) return;
+    const undone = edit.changes.find((each) => isUndone(each, stored.object));
     if (!undone) return;
     this.#edits.delete(uid);
     const { namespace, name, generation, ownerReferences } = stored.object.metadata;

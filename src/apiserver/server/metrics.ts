@@ -28,10 +28,15 @@ const buckets = [0.005, 0.025, 0.05, 0.1, 0.2, 0.4, 0.6, 0.8, 1, 1.25, 1.5, 2, 3
 /** Further label sets of apiserver_request_total are counted without their resource, so that sums stay correct. */
 const maxRequestSeries = 500;
 
+interface Series<T> {
+  labels: Labels;
+  value: T;
+}
+
 export class Metrics {
-  readonly #requests = new Map<string, [Labels, number]>();
+  readonly #requests = new Map<string, Series<number>>();
   /** By verb and scope only. With upstream's labels, it would have thousands of series. */
-  readonly #durations = new Map<string, [Labels, Histogram]>();
+  readonly #durations = new Map<string, Series<Histogram>>();
   #reading = 0;
   #writing = 0;
 
@@ -46,31 +51,34 @@ export class Metrics {
     else this.#writing--;
     const labels = labelsOf(core, context, code);
     if (!labels) return;
-    this.#counter(labels)[1]++;
+    this.#counter(labels).value++;
     const { component, scope, verb } = labels;
     // Upstream observes the lifetime of a stream, which is not known here.
     if (component === '' || verb === 'WATCH' || verb === 'CONNECT') return;
-    const [, histogram] = getOrInsert(this.#durations, `${scope} ${verb}`, (): [Labels, Histogram] => [
-      { component, scope, verb },
-      new Histogram(buckets),
-    ]);
-    histogram.observe(milliseconds / 1000);
+    const series = getOrInsert(this.#durations, `${scope} ${verb}`, () => ({
+      labels: { component, scope, verb },
+      value: new Histogram(buckets),
+    }));
+    series.value.observe(milliseconds / 1000);
   }
 
-  #counter(labels: Labels): [Labels, number] {
+  #counter(labels: Labels): Series<number> {
     const key = Object.values(labels).join();
     if (labels.resource && this.#requests.size >= maxRequestSeries && !this.#requests.has(key))
       return this.#counter({ ...labels, group: '', resource: '', subresource: '', version: '' });
-    return getOrInsert(this.#requests, key, (): [Labels, number] => [labels, 0]);
+    return getOrInsert(this.#requests, key, () => ({ labels, value: 0 }));
   }
 
   render({ catalog, config, store }: Core): string {
     const version = config.version ?? defaults.version;
-    const [, major, minor] = /^v(\d+)\.(\d+)/.exec(version) ?? [];
-    const stored = new Map<string, [Labels, number]>();
-    for (const { group, resource, storagePrefix, verbs } of [...catalog.all()].map((served) => served.resource))
-      if (verbs.includes('watch') && !stored.has(storagePrefix))
-        stored.set(storagePrefix, [{ group, resource }, store.cache.collection(storagePrefix).entries.size]);
+    const { major, minor } = /^v(?<major>\d+)\.(?<minor>\d+)/.exec(version)?.groups ?? {};
+    const stored = new Map<string, Series<number>>();
+    for (const served of catalog.all()) {
+      const { group, resource, storagePrefix, verbs } = served.resource;
+      if (!verbs.includes('watch') || stored.has(storagePrefix)) continue;
+      const count = store.cache.collection(storagePrefix).entries.size;
+      stored.set(storagePrefix, { labels: { group, resource }, value: count });
+    }
     return [
       formatFamily({ name: 'apiserver_current_inflight_requests', type: 'gauge', help: 'Requests in progress.' }, [
         [{ request_kind: 'mutating' }, this.#writing],
@@ -96,7 +104,11 @@ export class Metrics {
   }
 }
 
-const sorted = <T>(series: Map<string, T>): T[] => [...series.keys()].sort().map((key) => series.get(key)!);
+/** The series in key order, in the form that `formatFamily` takes. */
+function sorted<T>(series: Map<string, Series<T>>): [Labels, T][] {
+  const entries = [...series].sort(([a], [b]) => (a < b ? -1 : 1));
+  return entries.map(([, { labels, value }]) => [labels, value]);
+}
 
 /** As upstream, only authorized requests for a served resource or a health check are counted. */
 function labelsOf({ catalog }: Core, { authorized, info, request, url }: RequestContext, code: number) {
@@ -109,7 +121,9 @@ function labelsOf({ catalog }: Core, { authorized, info, request, url }: Request
   if (!isServed) return undefined;
   let verb = connecting.has(sub) ? 'CONNECT' : (verbs[info.verb] ?? 'other');
   if (verb === 'PATCH' && request.headers.get('content-type')?.startsWith('application/apply-patch')) verb = 'APPLY';
-  const scope = info.name !== '' || verb === 'POST' ? 'resource' : info.namespace ? 'namespace' : 'cluster';
+  let scope = 'cluster';
+  if (info.name !== '' || verb === 'POST') scope = 'resource';
+  else if (info.namespace) scope = 'namespace';
   return {
     code: String(code),
     component: known ? 'apiserver' : '',

@@ -39,26 +39,27 @@ function decode({ key, value }: StoredValue): string {
   const object: KubeObject = JSON.parse(value);
   if (!isObject(object) || typeof object.kind !== 'string' || typeof object.apiVersion !== 'string')
     throw new Error("couldn't get version/kind");
-  const { name, namespace, uid, creationTimestamp, resourceVersion } = decodeTyped<ObjectMeta>(
-    'ObjectMeta',
-    object.metadata ?? {},
-  ).object;
-  if (!name || !key.endsWith(namespace ? `/${namespace}/${name}` : `/${name}`))
-    throw new Error("the object's name or namespace does not match the key");
+  const metadata = decodeTyped<ObjectMeta>('ObjectMeta', object.metadata ?? {}).object;
+  const { name, namespace, uid, creationTimestamp, resourceVersion } = metadata;
+  const keySuffix = namespace ? `${namespace}/${name}` : name;
+  if (!name || !key.endsWith(`/${keySuffix}`)) throw new Error("the object's name or namespace does not match the key");
   const isCanonical = canonicalStart.test(value) && resourceVersion === undefined && !value.includes('\n');
-  const candidates = builtIn.get(key.slice(0, -`${namespace ? `${namespace}/` : ''}${name}`.length));
+  const storagePrefix = key.slice(0, -keySuffix.length);
+  const candidates = builtIn.get(storagePrefix);
   if (candidates) {
     const resource = candidates.find((each) => each.kind === object.kind && groupVersion(each) === object.apiVersion);
     if (resource?.namespaced !== Boolean(namespace)) throw new Error("the object's kind does not match the key");
     if (!uid || !creationTimestamp) throw new Error('metadata.uid and metadata.creationTimestamp are required');
     const typed = decodeTyped<KubeObject>(resource.type, object).object;
     // A handwritten object gets the empty structs and defaults that every client relies on.
-    if (!isCanonical || Object.keys(typed).some((field) => !object[field] && isObject(typed[field]))) {
+    const lacksStruct = Object.keys(typed).some((field) => !object[field] && isObject(typed[field]));
+    if (!isCanonical || lacksStruct) {
       setDefaults(resource.type, typed);
       return encodeForStorage(typed);
     }
-  } else if ([...builtIn.keys()].some((prefix) => key.startsWith(prefix)))
+  } else if ([...builtIn.keys()].some((prefix) => key.startsWith(prefix))) {
     throw new Error('the namespace does not match the key');
+  }
   return isCanonical ? value : encodeForStorage(object);
 }
 

@@ -11,8 +11,9 @@ import { type Layout, layoutOf, unionOf } from './layout.ts';
 type Fields = Record<string, unknown>;
 
 const magic = [0x6b, 0x38, 0x73, 0];
+const wireType = { varint: 0, fixed64: 1, lengthDelimited: 2, fixed32: 5 };
 const maxDepth = 64;
-const text = new TextDecoder();
+const utf8 = new TextDecoder();
 
 const malformed = (why: string) => newBadRequest(`the protobuf body is malformed: ${why}`);
 
@@ -54,10 +55,10 @@ class Reader {
   }
 
   skip(wire: number): void {
-    if (wire === 0) this.varint();
-    else if (wire === 1) this.fixed(8);
-    else if (wire === 2) this.bytes();
-    else if (wire === 5) this.fixed(4);
+    if (wire === wireType.varint) this.varint();
+    else if (wire === wireType.fixed64) this.fixed(8);
+    else if (wire === wireType.lengthDelimited) this.bytes();
+    else if (wire === wireType.fixed32) this.fixed(4);
     else throw malformed(`wire type ${wire}`);
   }
 }
@@ -73,11 +74,11 @@ function eachField(bytes: Uint8Array, take: (number: number, wire: number, reade
 }
 
 /** A message's bytes and varint fields by number. The last occurrence wins. */
-function parts(bytes: Uint8Array): Map<number, Uint8Array | bigint> {
+function fieldsByNumber(bytes: Uint8Array): Map<number, Uint8Array | bigint> {
   const out = new Map<number, Uint8Array | bigint>();
   eachField(bytes, (number, wire, reader) => {
-    if (wire === 2) out.set(number, reader.bytes());
-    else if (wire === 0) out.set(number, reader.varint());
+    if (wire === wireType.lengthDelimited) out.set(number, reader.bytes());
+    else if (wire === wireType.varint) out.set(number, reader.varint());
     else return false;
     return true;
   });
@@ -86,21 +87,21 @@ function parts(bytes: Uint8Array): Map<number, Uint8Array | bigint> {
 
 const signed = (value: Uint8Array | bigint | undefined) =>
   typeof value === 'bigint' ? Number(BigInt.asIntN(64, value)) : 0;
-const stringOf = (value: Uint8Array | bigint | undefined) => (value instanceof Uint8Array ? text.decode(value) : '');
+const stringOf = (value: Uint8Array | bigint | undefined) => (value instanceof Uint8Array ? utf8.decode(value) : '');
 
-function message(bytes: Uint8Array, layout: Layout, out: Fields, depth: number): void {
+function decodeMessage(bytes: Uint8Array, layout: Layout, out: Fields, depth: number): void {
   if (depth > maxDepth) throw malformed('nested too deeply');
   eachField(bytes, (number, wire, reader) => {
     const found = layout.get(number);
     if (found === undefined) return false;
     if (found instanceof Map) {
-      if (wire !== 2) return false;
-      message(reader.bytes(), found, out, depth + 1);
+      if (wire !== wireType.lengthDelimited) return false;
+      decodeMessage(reader.bytes(), found, out, depth + 1);
       return true;
     }
     const union = unionOf(found.owner, found.name);
     if (union) setUnion(out, found.name, union, reader.bytes(), depth);
-    else set(out, found.name, found.shape, wire, reader, depth);
+    else setField(out, found.name, found.shape, wire, reader, depth);
     return true;
   });
 }
@@ -109,7 +110,7 @@ function message(bytes: Uint8Array, layout: Layout, out: Fields, depth: number):
 function setUnion(out: Fields, name: string, union: string, bytes: Uint8Array, depth: number): void {
   if (union === 'map') {
     out[name] ??= {};
-    const entry = parts(bytes);
+    const entry = fieldsByNumber(bytes);
     const inner: Fields = {};
     const value = entry.get(2);
     setUnion(inner, 'value', 'schemaOrStrings', value instanceof Uint8Array ? value : new Uint8Array(), depth);
@@ -121,36 +122,40 @@ function setUnion(out: Fields, name: string, union: string, bytes: Uint8Array, d
     });
     return;
   }
-  const schema = (of: Uint8Array): Fields => {
-    const it: Fields = {};
-    message(of, layoutOf(typeSchema('JSONSchemaProps')), it, depth + 1);
-    return it;
+  const decodeSchema = (encoded: Uint8Array): Fields => {
+    const decoded: Fields = {};
+    decodeMessage(encoded, layoutOf(typeSchema('JSONSchemaProps')), decoded, depth + 1);
+    return decoded;
   };
+  const schemaField = union === 'schemaOrBool' ? 2 : 1;
   const list: unknown[] = [];
   let found: unknown;
   eachField(bytes, (number, wire, reader) => {
-    if (wire === 0 && number === 1) found ??= reader.varint() !== 0n;
-    else if (wire !== 2) return false;
-    else if (union === 'schemaOrBool' ? number === 2 : number === 1) found = schema(reader.bytes());
-    else if (number === 2) list.push(union === 'schemaOrArray' ? schema(reader.bytes()) : text.decode(reader.bytes()));
+    if (wire === wireType.varint && number === 1) found ??= reader.varint() !== 0n;
+    else if (wire !== wireType.lengthDelimited) return false;
+    else if (number === schemaField) found = decodeSchema(reader.bytes());
+    else if (number === 2)
+      list.push(union === 'schemaOrArray' ? decodeSchema(reader.bytes()) : utf8.decode(reader.bytes()));
     else return false;
     return true;
   });
   out[name] = found ?? list;
 }
 
-function set(out: Fields, name: string, shape: Shape, wire: number, reader: Reader, depth: number): void {
+function setField(out: Fields, name: string, shape: Shape, wire: number, reader: Reader, depth: number): void {
   if (shape.kind === 'list') {
     out[name] ??= [];
     const list = out[name] as unknown[];
     const packed =
-      wire === 2 && shape.items.kind === 'scalar' && ['int32', 'int64', 'bool'].includes(shape.items.scalar);
+      wire === wireType.lengthDelimited &&
+      shape.items.kind === 'scalar' &&
+      ['int32', 'int64', 'bool'].includes(shape.items.scalar);
     if (!packed) {
-      list.push(value(shape.items, wire, reader, depth));
+      list.push(decodeValue(shape.items, wire, reader, depth));
       return;
     }
     const inner = new Reader(reader.bytes());
-    while (!inner.done) list.push(value(shape.items, 0, inner, depth));
+    while (!inner.done) list.push(decodeValue(shape.items, wireType.varint, inner, depth));
     return;
   }
   if (shape.kind === 'map') {
@@ -159,7 +164,7 @@ function set(out: Fields, name: string, shape: Shape, wire: number, reader: Read
     let key = '';
     let entry: unknown;
     eachField(reader.bytes(), (number, innerWire, inner) => {
-      if (number === 1 && innerWire === 2) key = text.decode(inner.bytes());
+      if (number === 1 && innerWire === wireType.lengthDelimited) key = utf8.decode(inner.bytes());
       else if (number === 2) entry = mapValue(shape.values, innerWire, inner, depth);
       else return false;
       return true;
@@ -168,32 +173,32 @@ function set(out: Fields, name: string, shape: Shape, wire: number, reader: Read
     Object.defineProperty(map, key, { value: entry, enumerable: true, configurable: true, writable: true });
     return;
   }
-  out[name] = value(shape, wire, reader, depth);
+  out[name] = decodeValue(shape, wire, reader, depth);
 }
 
 /** A list used as a map value is wrapped in a message, with the items as field 1. */
 function mapValue(shape: Shape, wire: number, reader: Reader, depth: number): unknown {
-  if (shape.kind !== 'list') return value(shape, wire, reader, depth);
+  if (shape.kind !== 'list') return decodeValue(shape, wire, reader, depth);
   const holder: Fields = { items: [] };
   eachField(reader.bytes(), (number, innerWire, inner) => {
     if (number !== 1) return false;
-    set(holder, 'items', shape, innerWire, inner, depth);
+    setField(holder, 'items', shape, innerWire, inner, depth);
     return true;
   });
   return holder['items'];
 }
 
-function value(shape: Shape, wire: number, reader: Reader, depth: number): unknown {
+function decodeValue(shape: Shape, wire: number, reader: Reader, depth: number): unknown {
   if (shape.kind === 'object') {
     const out: Fields = {};
-    message(reader.bytes(), layoutOf(typeSchema(shape.type)), out, depth + 1);
+    decodeMessage(reader.bytes(), layoutOf(typeSchema(shape.type)), out, depth + 1);
     return out;
   }
   if (shape.kind === 'any') {
     // RawExtension, JSON, FieldsV1: their JSON text as field 1.
-    const raw = parts(reader.bytes()).get(1);
+    const raw = fieldsByNumber(reader.bytes()).get(1);
     try {
-      return raw instanceof Uint8Array && raw.length > 0 ? JSON.parse(text.decode(raw)) : null;
+      return raw instanceof Uint8Array && raw.length > 0 ? JSON.parse(utf8.decode(raw)) : null;
     } catch {
       throw malformed('an embedded object is not JSON');
     }
@@ -201,34 +206,37 @@ function value(shape: Shape, wire: number, reader: Reader, depth: number): unkno
   if (shape.kind !== 'scalar') throw malformed('unexpected shape');
   switch (shape.scalar) {
     case 'string':
-      return text.decode(reader.bytes());
+      return utf8.decode(reader.bytes());
     case 'int32':
     case 'int64':
-      if (wire !== 0) throw malformed('an integer was expected');
+      if (wire !== wireType.varint) throw malformed('an integer was expected');
       return Number(BigInt.asIntN(64, reader.varint()));
     case 'bool':
-      if (wire !== 0) throw malformed('a boolean was expected');
+      if (wire !== wireType.varint) throw malformed('a boolean was expected');
       return reader.varint() !== 0n;
     case 'double':
-      return wire === 1 ? reader.fixed(8).getFloat64(0, true) : reader.fixed(4).getFloat32(0, true);
+      return wire === wireType.fixed64 ? reader.fixed(8).getFloat64(0, true) : reader.fixed(4).getFloat32(0, true);
     case 'bytes':
       return btoa(Array.from(reader.bytes(), (byte) => String.fromCharCode(byte)).join(''));
     case 'time':
     case 'microtime': {
-      const fields = parts(reader.bytes());
+      const fields = fieldsByNumber(reader.bytes());
       if (fields.size === 0) return null;
       const nanos = signed(fields.get(2));
-      const at = signed(fields.get(1)) * 1000 + Math.floor(nanos / 1e6);
+      const seconds = signed(fields.get(1));
+      const at = seconds * 1000 + Math.floor(nanos / 1e6);
       if (shape.scalar === 'time') return formatTime(at);
-      return formatMicroTime(at).replace(/\.\d+Z$/, `.${String(Math.floor(nanos / 1000)).padStart(6, '0')}Z`);
+      const microseconds = String(Math.floor(nanos / 1000)).padStart(6, '0');
+      return formatMicroTime(at).replace(/\.\d+Z$/, `.${microseconds}Z`);
     }
     case 'duration':
-      return formatDuration(signed(parts(reader.bytes()).get(1)) / 1e6);
+      return formatDuration(signed(fieldsByNumber(reader.bytes()).get(1)) / 1e6);
     case 'quantity':
-      return stringOf(parts(reader.bytes()).get(1));
+      return stringOf(fieldsByNumber(reader.bytes()).get(1));
     case 'intOrString': {
-      const fields = parts(reader.bytes());
-      return signed(fields.get(1)) === 1 ? stringOf(fields.get(3)) : signed(fields.get(2));
+      const fields = fieldsByNumber(reader.bytes());
+      const isString = signed(fields.get(1)) === 1;
+      return isString ? stringOf(fields.get(3)) : signed(fields.get(2));
     }
   }
 }
@@ -239,9 +247,9 @@ const isProtobuf = (bytes: Uint8Array): boolean => magic.every((byte, i) => byte
 export function decodeProtobuf(bytes: Uint8Array, typeOf: (apiVersion: string, kind: string) => string): Fields {
   if (!isProtobuf(bytes))
     throw newBadRequest('provided data does not appear to be a protobuf message, expected prefix [107 56 115 0]');
-  const envelope = parts(bytes.subarray(magic.length));
+  const envelope = fieldsByNumber(bytes.subarray(magic.length));
   const typeMeta = envelope.get(1);
-  const names = typeMeta instanceof Uint8Array ? parts(typeMeta) : new Map<number, Uint8Array>();
+  const names = typeMeta instanceof Uint8Array ? fieldsByNumber(typeMeta) : new Map<number, Uint8Array>();
   const apiVersion = stringOf(names.get(1));
   const kind = stringOf(names.get(2));
   const raw = envelope.get(2);
@@ -249,6 +257,6 @@ export function decodeProtobuf(bytes: Uint8Array, typeOf: (apiVersion: string, k
   if (!type)
     throw newBadRequest(`no kind ${JSON.stringify(kind)} is registered for version ${JSON.stringify(apiVersion)}`);
   const out: Fields = {};
-  message(raw instanceof Uint8Array ? raw : new Uint8Array(0), layoutOf(type), out, 0);
+  decodeMessage(raw instanceof Uint8Array ? raw : new Uint8Array(0), layoutOf(type), out, 0);
   return { ...out, apiVersion, kind };
 }
