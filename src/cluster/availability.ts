@@ -14,9 +14,8 @@ export function canServe(cluster: Pick<Cluster, 'config' | 'processes'>): boolea
   const processes = cluster.processes();
   const members = processes.filter(({ role, state }) => role === 'etcd' && state !== 'absent');
   const voters = members[0]?.membership?.voters ?? members.map(({ name }) => name);
-  const intact = members.filter(
-    (member) => voters.includes(member.name) && isAlive(member) && (member.damage?.state ?? 'rejoined') === 'rejoined',
-  );
+  const isUndamaged = ({ damage }: ProcessStatus) => !damage || damage.state === 'rejoined';
+  const intact = members.filter((member) => voters.includes(member.name) && isAlive(member) && isUndamaged(member));
   // One endpoint of an external etcd is enough. Its proxy has a message while it is unreachable.
   const hasEtcd = cluster.config.etcd ? intact.some(({ message }) => !message) : intact.length * 2 > voters.length;
   return hasEtcd && processes.some((process) => process.role === 'kube-apiserver' && isAlive(process));

@@ -22,21 +22,22 @@ export function etcdNetwork(
   const isDirect = !cluster.config.kubeadm || from === undefined;
   // Like a load balancer, the default prefers voters that are not partitioned.
   const cuts = (name: string) => cluster.faults.cuts.filter(({ a, b }) => a === name || b === name).length;
-  const isNonVoter = ({ name, membership }: ProcessStatus) => Number(membership?.voters.includes(name) === false);
-  const preferred = () => members().sort((a, b) => isNonVoter(a) - isNonVoter(b) || cuts(a.name) - cuts(b.name));
+  const voterRank = ({ name, membership }: ProcessStatus) => (!membership || membership.voters.includes(name) ? 0 : 1);
+  const preferred = () => members().sort((a, b) => voterRank(a) - voterRank(b) || cuts(a.name) - cuts(b.name));
   return {
     endpoints: isDirect ? preferred().map(({ name }) => `${name}:2379`) : undefined,
     async dial(host, port) {
       if (port !== 2379) return undefined;
-      const direct =
-        isDirect && preferred().find(({ name, state }) => state === 'running' && (name === host || isLocalhost(host)));
-      if (direct) return { fetch: fetchFrom(direct.name) };
+      if (isDirect) {
+        const running = preferred().filter(({ state }) => state === 'running');
+        const member = running.find(({ name }) => name === host || isLocalhost(host));
+        if (member) return { fetch: fetchFrom(member.name) };
+      }
       const target = memberAt(cluster.config, host, from);
       if (!target) return undefined;
       const node = connectNode(cluster, target.node);
-      return node.unreachable(from)
-        ? undefined
-        : etcdListener(node.files, target.address, withNodeAddresses(cluster.config, fetchFrom(target.member)));
+      if (node.unreachable(from)) return undefined;
+      return etcdListener(node.files, target.address, withNodeAddresses(cluster.config, fetchFrom(target.member)));
     },
   };
 }

@@ -41,7 +41,8 @@ export function connectNode(cluster: Cluster, host: string): NodeClient {
     if (!cluster.fetchNode || state === 'starting' || runtime === 'docker') return 'Connection refused';
     if (state !== 'running') return 'No route to host';
     const { cuts, troubles } = cluster.faults;
-    const peers = cuts.flatMap(({ a, b }) => (a === name ? [b] : b === name ? [a] : []));
+    const ownCuts = cuts.filter(({ a, b }) => a === name || b === name);
+    const peers = ownCuts.map(({ a, b }) => (a === name ? b : a));
     const fromRack = allNodes(cluster.config).find((other) => other.name === from)?.rack;
     const isRackCut = rack !== fromRack && [rack, fromRack].some((each) => each && isCutOff(cuts, each));
     const isCut = isRackCut || peers.some((peer) => peer === '*' || peer === from);
@@ -65,7 +66,8 @@ export function connectNode(cluster: Cluster, host: string): NodeClient {
       call,
       async (...args: unknown[]) => {
         const body = encodeValue(args.filter((arg) => arg !== undefined));
-        return decodeValue(await (await post(`/files/${call}`, { body })).text());
+        const response = await post(`/files/${call}`, { body });
+        return decodeValue(await response.text());
       },
     ]),
   );

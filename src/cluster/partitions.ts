@@ -31,7 +31,8 @@ export class Partitions {
   /** Returns whether `cuts` changed. */
   set(a: string, b: string, cut: boolean): boolean {
     const at = this.cuts.findIndex((known) => (known.a === a && known.b === b) || (known.a === b && known.b === a));
-    if (cut === at >= 0) return false;
+    const wasCut = at >= 0;
+    if (cut === wasCut) return false;
     this.#change(() => {
       if (cut) this.cuts.push({ a, b });
       else this.cuts.splice(at, 1);
@@ -42,7 +43,9 @@ export class Partitions {
   /** Adds a process, to which the existing cuts apply. */
   join(process: string): void {
     // A process that returns under a known name may be in another rack.
-    this.#change(() => this.#processes.includes(process) || this.#processes.push(process));
+    this.#change(() => {
+      if (!this.#processes.includes(process)) this.#processes.push(process);
+    });
   }
 
   /** Cuts exactly these processes off in addition to `cuts`, as a load balancer does with unhealthy backends. */
@@ -76,7 +79,9 @@ export class Partitions {
       for (const one of ends(a)) {
         for (const other of ends(b)) {
           // Cutting a node off leaves its loopback interface working, and cutting a rack off its switch.
-          if ([a, b, one, other].map(machine).some((local) => local.includes(one) && local.includes(other))) continue;
+          const machines = [a, b, one, other].map(machine);
+          const isLocalLink = machines.some((local) => local.includes(one) && local.includes(other));
+          if (isLocalLink) continue;
           const pair = [one, other].sort() as [string, string];
           pairs.set(pair.join('|'), pair);
         }

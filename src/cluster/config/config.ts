@@ -156,7 +156,11 @@ export interface WorkerNode extends NodeConfig, HollowNodesConfig {
   ip: string;
 }
 
-const nodeIp = (index: number) => `172.18.${(index + 2) >> 8}.${(index + 2) & 255}`;
+function nodeIp(index: number): string {
+  const host = index + 2;
+  return `172.18.${host >> 8}.${host & 255}`;
+}
+
 const twoDigits = (number: number) => String(number).padStart(2, '0');
 
 export const zoneLabel = 'topology.kubernetes.io/zone';
@@ -183,7 +187,7 @@ export function controlPlaneNodes(config: ClusterConfig): WorkerNode[] {
     .map((node, i, all) => ({
       ...node,
       ...config.hollowNodes,
-      name: `controlplane${i === 0 ? '' : twoDigits(i + 1)}`,
+      name: i === 0 ? 'controlplane' : `controlplane${twoDigits(i + 1)}`,
       ip: nodeIp(i),
       ...placement(config, node, () => all.slice(0, i)),
     }));
@@ -207,8 +211,12 @@ export function workerNodes(config: ClusterConfig): WorkerNode[] {
 export const allNodes = (config: ClusterConfig): WorkerNode[] => [...controlPlaneNodes(config), ...workerNodes(config)];
 
 /** The names of a rack's nodes. Empty if there is no such rack. */
-export const nodesInRack = (config: ClusterConfig, rack: string): string[] =>
-  config.racks ? allNodes(config).flatMap((node) => (node.rack === rack ? [node.name] : [])) : [];
+export function nodesInRack(config: ClusterConfig, rack: string): string[] {
+  if (!config.racks) return [];
+  return allNodes(config)
+    .filter((node) => node.rack === rack)
+    .map(({ name }) => name);
+}
 
 /** The node whose static pod runs a process, such as controlplane02 for etcd-2. */
 export const nodeOfProcess = (config: ClusterConfig, process: string): WorkerNode | undefined =>
@@ -226,7 +234,7 @@ export function processes(config: ClusterConfig): { name: string; role: ProcessR
     Array.from({ length: count }, (_, i) => ({ name: `${role}-${i + 1}`, role }));
   const { controlPlane } = config;
   return [
-    // of an external store there is a process for each line to it
+    // An external etcd has one proxy process per endpoint.
     ...numbered('etcd', config.etcd?.external.endpoints.length ?? controlPlane.etcd),
     ...numbered('kube-apiserver', controlPlane.apiServers),
     ...numbered('kube-controller-manager', controlPlane.controllerManagers),
@@ -236,8 +244,14 @@ export function processes(config: ClusterConfig): { name: string; role: ProcessR
 }
 
 /** The names that faults can refer to: processes, racks and the router. */
-export const faultTargets = (config: ClusterConfig): ReadonlySet<string> =>
-  new Set([...processes(config), ...(config.racks ?? [])].map(({ name }) => name).concat(config.racks ? 'router' : []));
+export function faultTargets(config: ClusterConfig): ReadonlySet<string> {
+  const targets = new Set(processes(config).map(({ name }) => name));
+  if (config.racks) {
+    for (const { name } of config.racks) targets.add(name);
+    targets.add('router');
+  }
+  return targets;
+}
 
 /** Removes the user's Docker hosts and external etcd, so that the configuration can be shared. */
 export const withoutExternalHosts = ({ etcd: _, ...config }: ClusterConfig): ClusterConfig => ({

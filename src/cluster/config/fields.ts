@@ -7,8 +7,9 @@ export function object(value: unknown, path: string, known: readonly string[] | 
     errors.push(`${path || 'configuration'}: Invalid value: ${show(value)}: must be an object`);
     return {};
   }
+  const prefix = path ? `${path}.` : '';
   for (const key of Object.keys(value)) {
-    if (known && !known.includes(key)) errors.push(`unknown field "${path ? `${path}.` : ''}${key}"`);
+    if (known && !known.includes(key)) errors.push(`unknown field "${prefix}${key}"`);
   }
   return value as Fields;
 }

@@ -8,15 +8,17 @@ import { advertiseAddress } from './pki.ts';
 
 /** Faults address racks and processes by name alike. */
 const reservedName = /^(node-?\d+|controlplane\d*|etcd-\d+|kube-.*|page|outside|router|file-server)$/;
+const rackName = /^[a-z]([-a-z0-9]{0,30}[a-z0-9])?$/;
+const labelValue = /^[a-z0-9]([-\w.]{0,61}[a-z0-9])?$/i;
 
-const reservedSubnets: [string, string][] = [
-  [`${advertiseAddress.address}/32`, "the API server's address"],
-  ['172.18.255.0/24', 'the addresses of load balancers'],
-  ['172.17.0.0/16', "Docker's bridge on the nodes"],
-  ['0.0.0.0/8', 'reserved addresses'],
-  ['127.0.0.0/8', 'loopback addresses'],
-  ['169.254.0.0/16', 'link-local addresses'],
-  ['224.0.0.0/3', 'multicast and reserved addresses'],
+const reservedSubnets = [
+  { cidr: `${advertiseAddress.address}/32`, use: "the API server's address" },
+  { cidr: '172.18.255.0/24', use: 'the addresses of load balancers' },
+  { cidr: '172.17.0.0/16', use: "Docker's bridge on the nodes" },
+  { cidr: '0.0.0.0/8', use: 'reserved addresses' },
+  { cidr: '127.0.0.0/8', use: 'loopback addresses' },
+  { cidr: '169.254.0.0/16', use: 'link-local addresses' },
+  { cidr: '224.0.0.0/3', use: 'multicast and reserved addresses' },
 ];
 
 export function readRacks(value: unknown, config: ClusterConfig, errors: string[]): RackConfig[] | undefined {
@@ -42,11 +44,13 @@ function readRack(value: unknown, index: number, errors: string[]): RackConfig {
   const invalid = (key: string, given: unknown, why: string) =>
     errors.push(`${path}.${key}: Invalid value: ${show(given)}: ${why}`);
   if (name === undefined) errors.push(`${path}.name: Required value`);
-  else if (typeof name !== 'string' || !/^[a-z]([-a-z0-9]{0,30}[a-z0-9])?$/.test(name))
+  else if (typeof name !== 'string' || !rackName.test(name))
     invalid('name', name, "must be 1 to 32 lower case letters, digits or '-', beginning with a letter");
   else if (reservedName.test(name)) invalid('name', name, 'is reserved for a node or another part of the cluster');
-  if (zone !== undefined && (typeof zone !== 'string' || !/^[a-z0-9]([-\w.]{0,61}[a-z0-9])?$/i.test(zone)))
+
+  if (zone !== undefined && (typeof zone !== 'string' || !labelValue.test(zone)))
     invalid('zone', zone, 'must be a label value that is not empty');
+
   const block = typeof subnet === 'string' ? parseCidrBlock(subnet) : undefined;
   const isValid = block?.ip.bytes.length === 4 && block.bits >= 16 && block.bits <= 29;
   if (!isValid)
@@ -56,18 +60,19 @@ function readRack(value: unknown, index: number, errors: string[]): RackConfig {
 }
 
 function checkConflicts(racks: RackConfig[], { networking }: ClusterConfig, errors: string[]): void {
-  const taken: [string, string][] = [
-    [networking.podSubnet, 'networking.podSubnet'],
-    [networking.serviceSubnet, 'networking.serviceSubnet'],
+  const taken = [
+    { cidr: networking.podSubnet, use: 'networking.podSubnet' },
+    { cidr: networking.serviceSubnet, use: 'networking.serviceSubnet' },
     ...reservedSubnets,
   ];
   for (const [i, { name, subnet }] of racks.entries()) {
     if (racks.findIndex((other) => other.name === name) < i)
       errors.push(`racks[${i}].name: Duplicate value: "${name}"`);
     const { first, last } = subnetOf(subnet);
-    const overlap = taken.find(([other]) => subnetOf(other).first <= last && first <= subnetOf(other).last);
-    if (overlap) errors.push(`racks[${i}].subnet: Invalid value: "${subnet}": overlaps ${overlap[1]} (${overlap[0]})`);
-    taken.push([subnet, `racks[${i}].subnet`]);
+    const overlap = taken.find(({ cidr }) => subnetOf(cidr).first <= last && first <= subnetOf(cidr).last);
+    if (overlap)
+      errors.push(`racks[${i}].subnet: Invalid value: "${subnet}": overlaps ${overlap.use} (${overlap.cidr})`);
+    taken.push({ cidr: subnet, use: `racks[${i}].subnet` });
   }
 }
 

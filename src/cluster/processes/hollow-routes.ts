@@ -56,21 +56,28 @@ export async function watchRoutes(
     { services: serviceInformer.lister, slices: sliceInformer.lister },
     { zone: 'cluster.local', pods: true, ttl: 0 },
   );
-  const lookup = (name: string, cnames = 0): string[] =>
-    (records.answer({ name, type: 'A' })?.answers ?? []).flatMap((record) => {
-      if (record.type === 'A') return [record.data];
-      return record.type === 'CNAME' && cnames < maxCnames ? lookup(record.data.replace(/\.$/, ''), cnames + 1) : [];
-    });
+  function lookup(name: string, cnames = 0): string[] {
+    const addresses: string[] = [];
+    for (const record of records.answer({ name, type: 'A' })?.answers ?? []) {
+      if (record.type === 'A') addresses.push(record.data);
+      if (record.type === 'CNAME' && cnames < maxCnames) {
+        const target = record.data.replace(/\.$/, '');
+        addresses.push(...lookup(target, cnames + 1));
+      }
+    }
+    return addresses;
+  }
 
   informers.start(signal);
   await informers.waitForCacheSync(signal);
   return {
     lookup,
     endpointFor({ source, destination: { ip, port } }) {
-      const route = currentRoutes().find(
-        ({ clusterIp, outerIps, portNumber, nodePort }) =>
-          (portNumber === port && (clusterIp === ip || outerIps.includes(ip))) || (nodePort === port && ip === node.ip),
-      );
+      const route = currentRoutes().find(({ clusterIp, outerIps, portNumber, nodePort }) => {
+        const isServicePort = portNumber === port && (clusterIp === ip || outerIps.includes(ip));
+        const isNodePort = nodePort === port && ip === node.ip;
+        return isServicePort || isNodePort;
+      });
       const balancer = route && balancers.get(route.title);
       if (!balancer) return undefined;
       balancer.endpoints = ip === route.clusterIp ? route.internal : route.cluster;

@@ -102,19 +102,25 @@ const stores: Store[] = [
 
 const namesOf = ({ names }: Store, id: string) => (Array.isArray(names) ? names : names(id));
 
-const covers = (listed: string, name: string) =>
-  name.startsWith(listed) && (listed.endsWith('/') || /^([/ ]|$)/.test(name.slice(listed.length)));
+function covers(listed: string, name: string): boolean {
+  if (!name.startsWith(listed)) return false;
+  const next = name[listed.length];
+  return listed.endsWith('/') || next === undefined || next === '/' || next === ' ';
+}
+
+const sandboxDatabase = /^(?:damaged\/)?drydock(?:-data)?\/(?<id>[^/]+)/;
+const sandboxScope = /^(sandbox|separate)-[^/]+\/(?=drydock\/)/;
 
 /** The entry for a key, database, path or cache, as the browser names it. */
 export function findStore(area: Area, stored: string): Store | undefined {
   const name = stored.replace(coursePrefix, '');
-  const id = /^(?:damaged\/)?drydock(?:-data)?\/([^/]+)/.exec(name)?.[1] ?? firstId;
-  const unscoped = name.replace(/^(sandbox|separate)-[^/]+\/(?=drydock\/)/, '');
-  return stores.find(
-    (store) =>
-      store.area === area &&
-      namesOf(store, id).some((listed) => covers(listed, store.owner === 'sandbox' ? unscoped : name)),
-  );
+  const id = sandboxDatabase.exec(name)?.groups?.['id'] ?? firstId;
+  const unscoped = name.replace(sandboxScope, '');
+  return stores.find((store) => {
+    if (store.area !== area) return false;
+    const wanted = store.owner === 'sandbox' ? unscoped : name;
+    return namesOf(store, id).some((listed) => covers(listed, wanted));
+  });
 }
 
 /** An unlisted "drydock/..." key, as another release may write, stays with its sandbox and travels in its file. */
@@ -131,4 +137,6 @@ export function isWork(key: string): boolean {
 
 /** The prefixes of all databases of a sandbox. */
 export const databasesOf = (id: string): string[] =>
-  stores.flatMap((store) => (store.owner === 'sandbox' && store.area === 'indexedDB' ? namesOf(store, id) : []));
+  stores
+    .filter(({ owner, area }) => owner === 'sandbox' && area === 'indexedDB')
+    .flatMap((store) => namesOf(store, id));

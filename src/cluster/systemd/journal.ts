@@ -31,16 +31,20 @@ export class Journal {
 
   write(unit: string, pid: number, text: string, priority = 6): void {
     const message = text.slice(0, maxMessageLength);
-    this.entries.push({ cursor: ++this.cursor, time: this.#clock.now(), unit, pid, priority, message });
+    this.cursor++;
+    this.entries.push({ cursor: this.cursor, time: this.#clock.now(), unit, pid, priority, message });
     if (this.entries.length > this.capacity) this.entries.shift();
   }
 
   /** Writes in klog's text format. As on a real node, the priority is info whatever the severity. */
   klog(unit: string, pid: number): Log {
     return (severity, source, message, fields = {}) => {
-      const time = new Date(this.#clock.now()).toISOString().slice(5, 23).replace('-', '').replace('T', ' ');
+      const iso = new Date(this.#clock.now()).toISOString();
+      // "2026-01-31T12:00:00.000Z" becomes "0131 12:00:00.000".
+      const time = iso.slice(5, 23).replace('-', '').replace('T', ' ');
+      const paddedPid = String(pid).padStart(7);
       const pairs = Object.entries(fields).map(([key, value]) => ` ${key}=${JSON.stringify(value)}`);
-      this.write(unit, pid, `${severity}${time}000 ${`${pid}`.padStart(7)} ${source}] "${message}"${pairs.join('')}`);
+      this.write(unit, pid, `${severity}${time}000 ${paddedPid} ${source}] "${message}"${pairs.join('')}`);
     };
   }
 }
@@ -49,6 +53,7 @@ export const identifierOf = ({ pid, unit }: JournalEntry): string => (pid === 1 
 
 /** journalctl's default format. */
 export function formatEntry(entry: JournalEntry, host: string, timestamp?: string): string {
-  const [, day, month, , time] = new Date(entry.time).toUTCString().split(' ');
-  return `${timestamp ?? `${month} ${day} ${time}`} ${host} ${identifierOf(entry)}[${entry.pid}]: ${entry.message}\n`;
+  const [_weekday, day, month, _year, time] = new Date(entry.time).toUTCString().split(' ');
+  const shownTime = timestamp ?? `${month} ${day} ${time}`;
+  return `${shownTime} ${host} ${identifierOf(entry)}[${entry.pid}]: ${entry.message}\n`;
 }

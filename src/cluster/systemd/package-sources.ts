@@ -8,11 +8,15 @@ import { repositoryOf } from './packages.ts';
 /** Exists once `apt update` has read the repository. */
 export const indexFileOf = (minor: number) => `/var/lib/apt/lists/pkgs.k8s.io_core:_stable:_v1.${minor}_deb_Packages`;
 
+/** "deb [OPTIONS] URL ...". The URL is captured without a trailing slash. */
+const sourceLine = /^\s*deb\s+(?:\[.*?\]\s+)?(?<url>\S+?)\/?\s/gm;
+
 /** `minor` is undefined for a repository that Drydock does not have. */
 export async function readSources(files: NodeFiles) {
   const lists = (await files.list('/etc/apt', 2)).filter(({ path }) => path.endsWith('.list'));
   const texts = await Promise.all(lists.map(async ({ path }) => new TextDecoder().decode(await files.read(path))));
-  return [...texts.join('\n').matchAll(/^\s*deb\s+(?:\[.*?\]\s+)?(\S+?)\/?\s/gm)].map(([, url]) => ({
+  const urls = Array.from(texts.join('\n').matchAll(sourceLine), (match) => match.groups?.['url']);
+  return urls.map((url) => ({
     url,
     minor: releases.map(minorOf).find((minor) => repositoryOf(minor) === url),
   }));
@@ -22,7 +26,9 @@ export async function readSources(files: NodeFiles) {
 export async function availableReleases(files: NodeFiles, config: ClusterConfig): Promise<string[]> {
   const initial = minorOf(initialVersion(config));
   const minors: number[] = [];
-  for (const { minor } of await readSources(files))
-    if (minor && (minor === initial || (await files.stat(indexFileOf(minor))))) minors.push(minor);
+  for (const { minor } of await readSources(files)) {
+    if (!minor) continue;
+    if (minor === initial || (await files.stat(indexFileOf(minor)))) minors.push(minor);
+  }
   return releases.filter((release) => minors.includes(minorOf(release))).reverse();
 }

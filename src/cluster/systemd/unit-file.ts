@@ -20,16 +20,28 @@ const supportedKeys = new Map([
   ['Install', ['WantedBy']],
 ]);
 
+/** The closing quote may be missing. */
+const quotedValue = /^(?<quote>["'])(?<text>.*?)(?:\k<quote>|$)/;
+const bareVariable = /^\$\w+$/;
+const bracedVariable = /\$\{(\w+)\}/g;
+const wordWithQuotes = /(?:"[^"]*"|'[^']*'|\S)+/g;
+const quotedPart = /"[^"]*"|'[^']*'/g;
+
 export async function listUnitPaths(files: NodeFiles): Promise<string[]> {
   const entries = await Promise.all(unitDirectories.map((directory) => files.list(directory, 2)));
-  return entries.flat().flatMap(({ path, type }) => (type === 'file' ? path : []));
+  return entries
+    .flat()
+    .filter(({ type }) => type === 'file')
+    .map(({ path }) => path);
 }
 
 /** The unit file, then its drop-ins by name. Empty if there is no unit file. */
 export function readUnitFiles(files: NodeFiles, paths: string[], unit: string): Promise<UnitFile[]> {
   const main = unitDirectories.map((each) => `${each}/${unit}.service`).findLast((path) => paths.includes(path));
   const dropIns = paths.filter((path) => basename(dirname(path)) === `${unit}.service.d` && path.endsWith('.conf'));
-  const byName = [...new Map(dropIns.map((path) => [basename(path), path]))].sort(([a], [b]) => (a < b ? -1 : 1));
+  // Of two drop-ins with the same name, the later one takes precedence.
+  const effective = new Map(dropIns.map((path) => [basename(path), path]));
+  const byName = [...effective].sort(([a], [b]) => (a < b ? -1 : 1));
   const selected = main ? [main, ...byName.map(([, path]) => path)] : [];
   return Promise.all(selected.map(async (path) => ({ path, text: await readTextFile(files, path) })));
 }
@@ -39,7 +51,7 @@ export function parseUnit(sources: UnitFile[], warn: (message: string) => void):
   const settings = new Map<string, string[]>();
   for (const { path, text } of sources) {
     let section = '';
-    for (const [number, line] of logicalLines(text)) {
+    for (const { number, line } of logicalLines(text)) {
       const [key, value] = splitAssignment(line);
       const at = `${path}:${number}`;
       if (/^\[.*\]$/.test(line)) section = line.slice(1, -1);
@@ -57,29 +69,29 @@ export function parseUnit(sources: UnitFile[], warn: (message: string) => void):
 export async function commandLine(files: NodeFiles, settings: Map<string, string[]>): Promise<string[]> {
   const variables = new Map(settings.get('Environment')?.flatMap(splitWords).map(splitAssignment));
   for (const path of settings.get('EnvironmentFile') ?? []) {
-    const text = await (path.startsWith('-')
-      ? readTextFile(files, path.slice(1)).catch(() => '')
-      : readTextFile(files, path));
-    for (const [, line] of logicalLines(text)) {
+    const isOptional = path.startsWith('-');
+    const text = await (isOptional ? readTextFile(files, path.slice(1)).catch(() => '') : readTextFile(files, path));
+    for (const { line } of logicalLines(text)) {
       const [name, value] = splitAssignment(line);
-      variables.set(name, value.replace(/^(["'])(.*?)(\1|$)/, '$2'));
+      variables.set(name, value.replace(quotedValue, '$<text>'));
     }
   }
-  return splitWords(settings.get('ExecStart')?.[0] ?? '').flatMap((word) =>
-    /^\$\w+$/.test(word)
-      ? splitWords(variables.get(word.slice(1)) ?? '')
-      : word.replace(/\$\{(\w+)\}/g, (_, name) => variables.get(name) ?? ''),
-  );
+
+  const expand = (word: string): string[] => {
+    if (bareVariable.test(word)) return splitWords(variables.get(word.slice(1)) ?? '');
+    return [word.replace(bracedVariable, (_, name) => variables.get(name) ?? '')];
+  };
+  return splitWords(settings.get('ExecStart')?.[0] ?? '').flatMap(expand);
 }
 
 /** Numbered lines without comments, with continuations joined. */
-function* logicalLines(text: string): Generator<[number, string]> {
+function* logicalLines(text: string): Generator<{ number: number; line: string }> {
   let pending = '';
   for (const [index, raw] of `${text}\n`.split(/\r\n?|\n/).entries()) {
     if (/^\s*[#;]/.test(raw)) continue;
     const line = (pending + raw).trim();
     pending = line.endsWith('\\') ? `${line.slice(0, -1)} ` : '';
-    if (line && !pending) yield [index + 1, line];
+    if (line && !pending) yield { number: index + 1, line };
   }
 }
 
@@ -88,5 +100,7 @@ function splitAssignment(line: string): [string, string] {
   return at < 0 ? ['', ''] : [line.slice(0, at).trim(), line.slice(at + 1).trim()];
 }
 
-const splitWords = (text: string): string[] =>
-  (text.match(/(?:"[^"]*"|'[^']*'|\S)+/g) ?? []).map((word) => word.replace(/"([^"]*)"|'([^']*)'/g, '$1$2'));
+function splitWords(text: string): string[] {
+  const words = text.match(wordWithQuotes) ?? [];
+  return words.map((word) => word.replace(quotedPart, (part) => part.slice(1, -1)));
+}

@@ -33,10 +33,13 @@ export interface ContextOptions {
 }
 
 /** Strings unchanged, other values as JSON. */
-export const asText = (value: unknown): string =>
-  typeof value === 'string' ? value : value instanceof Error ? String(value) : (JSON.stringify(value) ?? String(value));
+export function asText(value: unknown): string {
+  if (typeof value === 'string') return value;
+  if (value instanceof Error) return String(value);
+  return JSON.stringify(value) ?? String(value);
+}
 
-const place = (of: Resource, { metadata }: KubeObject) => ({
+const objectKey = (of: Resource, { metadata }: KubeObject) => ({
   name: metadata.name,
   ...(of.namespaced ? { namespace: metadata.namespace ?? 'default' } : {}),
 });
@@ -54,10 +57,14 @@ function intentsFor(text: unknown = 'nothing'): ControllerIntent[] {
 
 /** A context that gets a new client at the start of each call, so that a request can be traced to its call. */
 export function contextPerCall(options: ContextOptions, clientForCall: () => RestClient): Context {
-  const methods = (Object.keys(contextFor(options)) as (keyof Context)[]).map((name) => [
-    name,
-    (...args: unknown[]) => Reflect.apply(contextFor({ ...options, client: clientForCall() })[name], undefined, args),
-  ]);
+  const names = Object.keys(contextFor(options)) as (keyof Context)[];
+  const methods = names.map((name) => {
+    const method = (...args: unknown[]) => {
+      const context = contextFor({ ...options, client: clientForCall() });
+      return Reflect.apply(context[name], undefined, args);
+    };
+    return [name, method];
+  });
   return Object.fromEntries(methods);
 }
 
@@ -93,13 +100,14 @@ export function contextFor(options: ContextOptions): Context {
     async create(object, { owner } = {}) {
       const of = await kinds.ofObject(object);
       const body = { ...object, metadata: await ownedBy(owner, object.metadata) };
-      return asKube(await client.create(of, { ...body, metadata: { ...body.metadata, ...place(of, body) } }, call));
+      const metadata = { ...body.metadata, ...objectKey(of, body) };
+      return asKube(await client.create(of, { ...body, metadata }, call));
     },
     async apply(object, { owner } = {}) {
       const of = await kinds.ofObject(object);
       const { resourceVersion: _, uid: __, managedFields: ___, ...metadata } = object.metadata;
       const body = { ...object, metadata: await ownedBy(owner, metadata) };
-      const key = place(of, body);
+      const key = objectKey(of, body);
       const query = { fieldManager: name, force: true };
       const contentType = 'application/apply-patch+yaml';
       const path = client.path(of, key.namespace, key.name);
@@ -111,7 +119,7 @@ export function contextFor(options: ContextOptions): Context {
       asKube(await client.updateStatus(await kinds.ofObject(object), object as KubernetesObject, call)),
     async delete(object, { preconditions } = {}) {
       const of = await kinds.ofObject(object);
-      await client.delete(of, place(of, object), { preconditions }, call).catch(ignoreNotFound);
+      await client.delete(of, objectKey(of, object), { preconditions }, call).catch(ignoreNotFound);
     },
     async bind({ metadata: { name: pod, namespace = 'default', uid } }, node) {
       const body = { apiVersion: 'v1', kind: 'Binding', metadata: { name: pod, uid }, target: { name: node } };

@@ -23,13 +23,16 @@ import type { KubeObject, SchedulerOptions } from './drydock.ts';
 
 const asKube = (object: Pod | Node) => structuredClone(object) as unknown as KubeObject;
 const isSchedulable = ({ spec, status }: KubeObject) => !spec?.unschedulable && isReady({ status });
+const isTerminated = ({ status }: Pod) => /Succeeded|Failed/.test(status?.phase ?? '');
+const defaultFilter = (_pod: KubeObject, node: KubeObject) => (isSchedulable(node) ? true : 'node(s) were not ready');
 
-/** Why no node will do: "0/2 nodes are available: 2 it is full." */
-function refusal(reasons: readonly string[], nodeCount: number): string {
+/** Why no node fits: "0/2 nodes are available: 2 it is full." */
+function unschedulableMessage(reasons: readonly string[], nodeCount: number): string {
   const counts = new Map<string, number>();
   for (const reason of reasons) counts.set(reason, (counts.get(reason) ?? 0) + 1);
   const parts = [...counts].map(([reason, count]) => `${count} ${reason}`).sort();
-  return `0/${nodeCount} nodes are available${parts.length > 0 ? `: ${parts.join(', ')}` : ''}.`;
+  const detail = parts.length > 0 ? `: ${parts.join(', ')}` : '';
+  return `0/${nodeCount} nodes are available${detail}.`;
 }
 
 /** Runs until the signal aborts. */
@@ -39,7 +42,7 @@ export async function runScheduler(
   signal: AbortSignal,
 ): Promise<void> {
   const { env, client, print } = parts;
-  const { name, filter = (_pod, node) => isSchedulable(node) || 'node(s) were not ready', score = () => 0 } = options;
+  const { name, filter = defaultFilter, score = () => 0 } = options;
   const informers = new InformerFactory(env, client, {
     onError: (of, error) => print(`${name}: cannot watch ${of.resource}: ${messageOf(error)}`),
   });
@@ -47,22 +50,27 @@ export async function runScheduler(
   const nodeInformer = informers.of(nodes);
   const recorder = newEventRecorder(env, client, { component: name });
   const queue = new WorkQueue({ clock: env.clock });
-  const given = new Map<string, string>();
-  const waits = (pod: Pod) =>
-    pod.spec.schedulerName === name && !pod.spec.nodeName && !pod.metadata.deletionTimestamp && !given.has(keyOf(pod));
+
+  /** The node of each pod whose binding the informer has not seen yet. */
+  const assumed = new Map<string, string>();
+  const needsScheduling = (pod: Pod) =>
+    pod.spec.schedulerName === name &&
+    !pod.spec.nodeName &&
+    !pod.metadata.deletionTimestamp &&
+    !assumed.has(keyOf(pod));
   const onPod = (pod: Pod) => {
-    if (pod.spec.nodeName) given.delete(keyOf(pod));
-    if (waits(pod)) queue.addObject(pod);
+    if (pod.spec.nodeName) assumed.delete(keyOf(pod));
+    if (needsScheduling(pod)) queue.addObject(pod);
   };
   const requeuePods = () => podInformer.lister.list().forEach(onPod);
   podInformer.addHandler({
     onAddOrUpdate: onPod,
     onDelete(pod) {
-      given.delete(keyOf(pod));
+      assumed.delete(keyOf(pod));
       requeuePods();
     },
   });
-  // heartbeats are no news
+  // Leaves out what a heartbeat changes.
   const fingerprint = ({ spec, status, metadata }: Node) =>
     JSON.stringify([spec, metadata.labels, status?.allocatable, status?.conditions?.map(({ status: is }) => is)]);
   nodeInformer.addHandler({
@@ -78,10 +86,7 @@ export async function runScheduler(
   const podsOn = (node: string) =>
     podInformer.lister
       .list()
-      .filter(
-        (pod) =>
-          (pod.spec.nodeName ?? given.get(keyOf(pod))) === node && !/Succeeded|Failed/.test(pod.status?.phase ?? ''),
-      )
+      .filter((pod) => (pod.spec.nodeName ?? assumed.get(keyOf(pod))) === node && !isTerminated(pod))
       .map(asKube);
 
   async function failed(pod: Pod, reason: string, message: string, trace: TraceContext): Promise<void> {
@@ -101,16 +106,18 @@ export async function runScheduler(
     onError: errorPrinter(name, queue, print),
     async reconcile(key, { plan, trace }) {
       const pod = podInformer.lister.getByKey(key);
-      if (!pod || !waits(pod)) return;
+      if (!pod || !needsScheduling(pod)) return;
       const all = nodeInformer.lister.list();
       const rejections: CycleRecord['rejected'] = [];
       const scores: Record<string, number> = {};
       try {
         for (const node of all) {
-          const on = podsOn(node.metadata.name);
-          const verdict = filter(asKube(pod), asKube(node), on);
-          if (verdict === true) scores[node.metadata.name] = Number(score(asKube(pod), asKube(node), on)) || 0;
-          else {
+          const nodePods = podsOn(node.metadata.name);
+          const verdict = filter(asKube(pod), asKube(node), nodePods);
+          if (verdict === true) {
+            const points = score(asKube(pod), asKube(node), nodePods);
+            scores[node.metadata.name] = Number(points) || 0;
+          } else {
             const reason = typeof verdict === 'string' ? verdict : `node(s) did not pass the filter of ${name}`;
             rejections.push({ node: node.metadata.name, plugin: 'filter()', reasons: [reason] });
           }
@@ -119,10 +126,12 @@ export async function runScheduler(
         await failed(pod, 'SchedulerError', `${name} failed: ${messageOf(error)}`, trace);
         throw error;
       }
+
       const ranked = Object.entries(scores)
         .sort(([, a], [, b]) => b - a)
         .map(([node, total]) => ({ node, total, parts: { 'score()': total } }));
       const [best] = ranked;
+      const totals = ranked.map(({ total }) => total);
       const cycle: CycleRecord = {
         profile: name,
         nodes: all.length,
@@ -132,22 +141,19 @@ export async function runScheduler(
         ...listRejections(rejections),
         ...(best && {
           chosen: best.node,
-          ...listScores(
-            ranked.map(({ total }) => total),
-            0,
-            (i) => ranked[i]!,
-          ),
+          ...listScores(totals, 0, (i) => ranked[i]!),
         }),
       };
       const subject = referenceTo(pod);
       if (!best) {
-        const message = refusal(
+        const message = unschedulableMessage(
           rejections.flatMap(({ reasons }) => reasons),
           all.length,
         );
         await plan({ subject, intent: { type: 'findNoNode' }, saw: message, detail: { cycle } });
         return failed(pod, 'Unschedulable', message, trace);
       }
+
       const { node } = best;
       await plan({ subject, intent: { type: 'assignNode', node }, saw: scores, detail: { cycle } });
       const { namespace, name: podName, uid } = pod.metadata;
@@ -157,11 +163,11 @@ export async function runScheduler(
         metadata: { name: podName, namespace, uid },
         target: { kind: 'Node', name: node },
       };
-      given.set(key, node);
+      assumed.set(key, node);
       try {
         await client.request('POST', client.path(pods, namespace, podName, 'binding'), { body, trace });
       } catch (error) {
-        given.delete(key);
+        assumed.delete(key);
         throw error;
       }
       recorder.event(pod, 'Normal', 'Scheduled', `Successfully assigned ${key} to ${node}`, { trace });

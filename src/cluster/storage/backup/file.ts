@@ -54,16 +54,23 @@ const textOf = (value: unknown) => (typeof value === 'string' && value ? value :
 /** Drops the disposable mark: the learner restores a sandbox in order to have it. */
 function readEntry(entry: unknown): Sandbox {
   const fields = isObject(entry) ? entry : {};
-  const { created, opened, isolated } = fields;
-  const names = ['id', 'title', 'slot', 'owner', 'loginNode', 'source', 'previous'];
-  const [id, title, slot, owner, loginNode, source, previous] = names.map((name) => textOf(fields[name]));
+  const { created, opened } = fields;
+  const id = textOf(fields['id']);
+  const title = textOf(fields['title']);
+  const slot = textOf(fields['slot']);
+  const owner = textOf(fields['owner']);
+  const loginNode = textOf(fields['loginNode']);
+  const source = textOf(fields['source']);
+  const previous = textOf(fields['previous']);
+
   // Slots and IDs are looked up together, so such a slot would hide another sandbox.
   const isId = slot === firstId || [idPrefix, 'separate-'].some((prefix) => slot?.startsWith(prefix));
   if (!id || !title || !isTime(created) || !isTime(opened) || isId) throw damagedBackupError();
-  return {
-    ...{ id, title, created, opened, slot, owner, loginNode, source, previous },
-    isolated: isolated || slot || owner || loginNode ? true : isolated === false ? false : undefined,
-  };
+
+  let isolated: boolean | undefined;
+  if (fields['isolated'] || slot || owner || loginNode) isolated = true;
+  else if (fields['isolated'] === false) isolated = false;
+  return { id, title, created, opened, slot, owner, loginNode, source, previous, isolated };
 }
 
 /** Reads and verifies the manifest, but not the sandbox files. Rejects with a message for the user. */
@@ -72,11 +79,13 @@ export async function openBackup(file: Blob): Promise<Backup> {
   const [header = ''] = (await file.slice(0, maxHeaderSize).text()).split('\n');
   const [, fileFormat, manifestSize, manifestDigest] = header.split(' ');
   if (Number(fileFormat) > format) throw new Error('a newer version of Drydock wrote this backup: restore it there');
+
   let end = header.length + 1;
   const take = (size: unknown) => {
     if (!isSize(size) || end + Number(size) > file.size) throw damagedBackupError();
+    const start = end;
     end += Number(size);
-    return file.slice(end - Number(size), end);
+    return file.slice(start, end);
   };
   const manifest = take(Number(manifestSize));
   if (Number(fileFormat) !== format || (await digestOfBlob(manifest)) !== manifestDigest) throw damagedBackupError();
@@ -84,13 +93,16 @@ export async function openBackup(file: Blob): Promise<Backup> {
   const { created, site, origin, courseTitle, learner, sandboxes, warnings } = attempt(() => JSON.parse(text)) ?? {};
   if (!isTime(created) || !isObject(learner) || !Array.isArray(sandboxes) || !Array.isArray(warnings))
     throw damagedBackupError();
+
   const saved = sandboxes.map((each): SavedSandbox => {
     const { entry, settings, version, digest, size } = each ?? {};
     if (!isStringMap(settings) || !isStringMap(version) || typeof digest !== 'string') throw damagedBackupError();
     const { data = '', objects = '' } = version;
     return { entry: readEntry(entry), settings, version: { data, objects }, digest, file: take(size) };
   });
-  if (end !== file.size || new Set(saved.map(({ entry }) => entry.id)).size < saved.length) throw damagedBackupError();
+  const hasDuplicateIds = new Set(saved.map(({ entry }) => entry.id)).size < saved.length;
+  if (end !== file.size || hasDuplicateIds) throw damagedBackupError();
+
   return {
     created,
     ...(typeof site === 'string' && { site }),
@@ -98,6 +110,6 @@ export async function openBackup(file: Blob): Promise<Backup> {
     ...(typeof courseTitle === 'string' && { courseTitle: courseTitle.slice(0, 200) }),
     learner,
     sandboxes: saved,
-    warnings: warnings.flatMap((each) => textOf(each) ?? []),
+    warnings: warnings.filter((each) => textOf(each) !== undefined),
   };
 }

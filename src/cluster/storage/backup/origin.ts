@@ -8,6 +8,7 @@ import type { LearnerKind } from '../stores.ts';
 import type { Backup } from './file.ts';
 
 const courseLessonPrefix = `drydock/lesson/${ownIdPrefix}`;
+const maxNameLength = 80;
 const personalKinds: string[] = [
   'progress',
   'review',
@@ -20,19 +21,22 @@ const personalKinds: string[] = [
 const progressIn = ({ learner }: Backup) => Object.entries(fieldsOf(fieldsOf(learner['progress'])['settings']));
 
 /** Student IDs cannot tell people apart, because each of a learner's browsers has its own. */
-const namesIn = (read: (key: string) => unknown): string[] =>
-  [fieldsOf(read('drydock/class'))['name'], read('drydock/student-name')].flatMap((name) =>
-    typeof name === 'string' && name.trim() ? name.trim().slice(0, 80) : [],
-  );
+function namesIn(read: (key: string) => unknown): string[] {
+  const nameInClass = fieldsOf(read('drydock/class'))['name'];
+  return [nameInClass, read('drydock/student-name')]
+    .filter((name) => typeof name === 'string')
+    .map((name) => name.trim().slice(0, maxNameLength))
+    .filter((name) => name !== '');
+}
 
 /** `lessonsHere`: the IDs of this course's own lessons, if they are known. */
 export function originOf(backup: Backup, lessonsHere?: readonly string[]) {
   const names = namesIn((key) => fieldsOf(backup.learner['class'])[key]);
   const own = namesIn((key) => attempt(() => JSON.parse(readSetting(key) ?? '')));
   const isOwn = (name: string) => own.some((each) => each.localeCompare(name, 'en', { sensitivity: 'base' }) === 0);
-  const courseLessons = progressIn(backup).flatMap(([key]) =>
-    key.startsWith(courseLessonPrefix) ? key.slice(courseLessonPrefix.length) : [],
-  );
+  const courseLessons = progressIn(backup)
+    .filter(([key]) => key.startsWith(courseLessonPrefix))
+    .map(([key]) => key.slice(courseLessonPrefix.length));
   const isSameSite = backup.site === siteKey && (backup.origin ?? location.origin) === location.origin;
   const foreignLessons = isSameSite ? [] : courseLessons.sort();
   return {

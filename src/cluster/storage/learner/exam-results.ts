@@ -11,12 +11,15 @@ import { siteStorage } from '../site/site-storage.ts';
 import type { LearnerData } from './learner-data.ts';
 
 const prefix = 'drydock/exam-results/';
+const resultId = /^[\w.~-]{1,200}$/;
 
 type Entry = [id: string, result: object];
 
 /** Accepts later formats too, so that they survive a backup. */
-const isEntry = (entry: [string, unknown]): entry is Entry =>
-  /^[\w.~-]{1,200}$/.test(entry[0]) && isObject(entry[1]) && typeof entry[1]['paper'] === 'string';
+function isEntry(entry: [string, unknown]): entry is Entry {
+  const [id, result] = entry;
+  return resultId.test(id) && isObject(result) && typeof result['paper'] === 'string';
+}
 
 export const storedResults = (): Entry[] =>
   keysUnder(prefix)
@@ -63,7 +66,8 @@ export const examResultsData: LearnerData = {
     const known = new Map(storedResults().map(([id, result]) => [withoutTexts(result), id]));
     let added = 0;
     for (const [wanted, result] of resultsIn(offered)) {
-      const [whole, short] = [JSON.stringify(result), withoutTexts(result)];
+      const whole = JSON.stringify(result);
+      const short = withoutTexts(result);
       const id = known.get(short) ?? unusedResultId(wanted);
       const addsTexts = whole !== short && siteStorage.getItem(prefix + id) === short;
       if (known.has(short) && !addsTexts) continue;

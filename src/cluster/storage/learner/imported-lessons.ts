@@ -30,22 +30,24 @@ const collectionsPrefix = 'drydock/lessons-stored/';
 export function lessonsIn(settings: Settings): List {
   const parse = (key: string): unknown => attempt(() => JSON.parse(settings[key] ?? ''));
   const stored = Object.keys(settings).filter((key) => key.startsWith(collectionsPrefix));
-  const collections = [openCollectionKey, ...stored.sort()].flatMap((key) => {
+  const lessons = readRecords(parse(lessonsSetting));
+  for (const key of [openCollectionKey, ...stored.sort()]) {
     const { name, address, texts } = fieldsOf(parse(key));
-    return typeof name === 'string' && isTexts(texts)
-      ? splitLessons(texts, name, typeof address === 'string' ? address : '')
-      : [];
-  });
-  return [...readRecords(parse(lessonsSetting)), ...collections];
+    if (typeof name !== 'string' || !isTexts(texts)) continue;
+    const url = typeof address === 'string' ? address : '';
+    for (const lesson of splitLessons(texts, name, url)) lessons.push(lesson);
+  }
+  return lessons;
 }
 
-const legacyCollections = (): Settings =>
-  Object.fromEntries(
-    [openCollectionKey, collectionsPrefix]
-      .flatMap(keysUnder)
-      .map((key) => [key, siteStorage.getItem(key) ?? ''] as const)
-      .filter(([key, text]) => lessonsIn({ [key]: text }).length > 0),
-  );
+function legacyCollections(): Settings {
+  const collections: Record<string, string> = {};
+  for (const key of [...keysUnder(openCollectionKey), ...keysUnder(collectionsPrefix)]) {
+    const text = siteStorage.getItem(key) ?? '';
+    if (lessonsIn({ [key]: text }).length > 0) collections[key] = text;
+  }
+  return collections;
+}
 
 function removeLegacy(collections: Settings): void {
   for (const [key, text] of Object.entries(collections)) {

@@ -26,34 +26,52 @@ export interface ImportedLesson {
 
 type List = readonly ImportedLesson[];
 
+const importedId = /^~[\w.-]+(~\w+)?$/;
+const titleLine = /^title:(?<title>.*)/m;
+const quoted = /^(?<quote>["'])(?<text>.*)\k<quote>$/;
+const jsonString = /"(?:[^"\\]|\\.)*"/g;
+const percentEscapes = /(%[\da-f]{2})+/gi;
+const pictureExtension = /\.(png|jpe?g|gif|webp|svg)$/i;
+const ignoredFolder = /(^|\/)(assets|node_modules)\//;
+/** An index.json that has one of a scenario's keys, or is blank. */
+const scenarioIndex = /\b(details|backend)\b|^\s*$/;
+
 export const isTexts = (value: unknown): value is Texts =>
   fieldsOf(value) === value && Object.values(fieldsOf(value)).every((text) => typeof text === 'string');
 
 /** The well-formed records in a list from a file. */
 export function readRecords(offered: unknown): ImportedLesson[] {
-  return [offered].flat().flatMap((each, position) => {
+  const records: ImportedLesson[] = [];
+  const candidates = [offered].flat();
+  for (const [position, each] of candidates.entries()) {
     const { id, source, address, root, texts } = fieldsOf(each);
-    if (typeof id !== 'string' || !/^~[\w.-]+(~\w+)?$/.test(id)) return [];
-    if (typeof source !== 'string' || typeof root !== 'string' || !isTexts(texts)) return [];
-    return [{ format: 1, id, source, address: typeof address === 'string' ? address : '', root, texts, position }];
-  });
+    if (typeof id !== 'string' || !importedId.test(id)) continue;
+    if (typeof source !== 'string' || typeof root !== 'string' || !isTexts(texts)) continue;
+    records.push({ format: 1, id, source, address: typeof address === 'string' ? address : '', root, texts, position });
+  }
+  return records;
 }
 
 const parseIndex = (root: string, texts: Texts): unknown => attempt(() => JSON.parse(texts[`${root}index.json`] ?? ''));
 
 /** Also works for a lesson that has errors. Empty if there is none. */
 export function titleOf({ root, texts }: ImportedLesson): string {
-  const [, title = fieldsOf(parseIndex(root, texts))['title']] =
-    /^title:(.*)/m.exec(texts[`${root}lesson.md`] ?? '') ?? [];
-  return typeof title === 'string' ? title.trim().replace(/^(["'])(.*)\1$/, '$2') : '';
+  const markdown = texts[`${root}lesson.md`] ?? '';
+  const lessonTitle = titleLine.exec(markdown)?.groups?.['title'];
+  const title = lessonTitle ?? fieldsOf(parseIndex(root, texts))['title'];
+  return typeof title === 'string' ? title.trim().replace(quoted, '$<text>') : '';
 }
 
 /** Resolves a name against a folder of the import. Empty if it leaves the import. */
 export function resolvePath(root: string, name: string): string {
   const segments: string[] = [];
   for (const segment of `${root}${name}`.split(/[/\\]/)) {
-    if (segment === '..' && segments.pop() === undefined) return '';
-    if (!/^\.{0,2}$/.test(segment)) segments.push(segment);
+    if (segment === '..') {
+      if (segments.length === 0) return '';
+      segments.pop();
+    } else if (segment !== '' && segment !== '.') {
+      segments.push(segment);
+    }
   }
   return segments.join('/');
 }
@@ -62,15 +80,12 @@ export function resolvePath(root: string, name: string): string {
  * The files in a folder. A scenario also gets those outside it that its index names, and the pictures that these name.
  */
 function textsOf(root: string, texts: Texts): Texts {
-  const strings = texts[`${root}index.json`]?.match(/"(?:[^"\\]|\\.)*"/g) ?? [];
+  const strings = texts[`${root}index.json`]?.match(jsonString) ?? [];
   const named = new Set(strings.map((each) => resolvePath(root, attempt(() => JSON.parse(each).trim()) ?? '')));
   const content = [...named].map((path) => texts[path] ?? '').join('\n');
-  const decoded = content.replace(
-    /(%[\da-f]{2})+/gi,
-    (escaped) => attempt(() => decodeURIComponent(escaped)) ?? escaped,
-  );
+  const decoded = content.replace(percentEscapes, (escaped) => attempt(() => decodeURIComponent(escaped)) ?? escaped);
   const isShown = (path: string) =>
-    /\.(png|jpe?g|gif|webp|svg)$/i.test(path) && decoded.includes(path.slice(path.lastIndexOf('/') + 1));
+    pictureExtension.test(path) && decoded.includes(path.slice(path.lastIndexOf('/') + 1));
   return Object.fromEntries(
     Object.entries(texts).filter(([path]) => path.startsWith(root) || named.has(path) || isShown(path)),
   );
@@ -80,23 +95,18 @@ function textsOf(root: string, texts: Texts): Texts {
 export function splitLessons(texts: Texts, source = '', address = ''): ImportedLesson[] {
   const paths = Object.keys(texts).sort();
   const rootsWith = (name: string) =>
-    paths.flatMap((path) => (`/${path}`.endsWith(`/${name}`) ? path.slice(0, -name.length) : []));
+    paths.filter((path) => path === name || path.endsWith(`/${name}`)).map((path) => path.slice(0, -name.length));
   const lessons = rootsWith('lesson.md').sort();
   const scenarios = rootsWith('index.json').filter(
-    (root) =>
-      !/(^|\/)(assets|node_modules)\//.test(root) &&
-      /\b(details|backend)\b|^\s*$/.test(texts[`${root}index.json`] ?? ''),
+    (root) => !ignoredFolder.test(root) && scenarioIndex.test(texts[`${root}index.json`] ?? ''),
   );
   const ids = new Set<string>();
   // invalid scenarios come last, so that they do not change the numbers of the others
   const roots = new Set([...lessons, ...scenarios.filter((root) => parseIndex(root, texts)), ...scenarios]);
   return [...roots].map((root, position) => {
-    const base = `~${
-      root
-        .split('/')
-        .at(-2)
-        ?.replace(/[^\w.-]+/g, '-') || 'lesson'
-    }`;
+    const folder = root.split('/').at(-2) || 'lesson';
+    const safeName = folder.replace(/[^\w.-]+/g, '-');
+    const base = `~${safeName}`;
     let id = base;
     for (let number = 2; ids.has(id); number++) id = `${base}-${number}`;
     ids.add(id);
@@ -107,10 +117,14 @@ export function splitLessons(texts: Texts, source = '', address = ''): ImportedL
 const withoutNumber = (source: string) => source.replace(/ \(version \d+\)$/, '');
 
 /** The lessons with this base ID from the source, then from its numbered copies. */
-export const versionsOf = (list: List, { id, source }: Pick<ImportedLesson, 'id' | 'source'>): ImportedLesson[] =>
-  list
-    .filter((each) => baseId(each.id) === baseId(id) && withoutNumber(each.source) === withoutNumber(source))
-    .sort((a, b) => Number(b.source === source) - Number(a.source === source));
+export function versionsOf(list: List, { id, source }: Pick<ImportedLesson, 'id' | 'source'>): ImportedLesson[] {
+  const versions = list.filter(
+    (each) => baseId(each.id) === baseId(id) && withoutNumber(each.source) === withoutNumber(source),
+  );
+  const fromSource = versions.filter((each) => each.source === source);
+  const fromCopies = versions.filter((each) => each.source !== source);
+  return [...fromSource, ...fromCopies];
+}
 
 /** A lesson from a file is stored under a numbered source if a different one has its source and ID here. */
 export const storedSource = (list: List, lesson: Pick<ImportedLesson, 'id' | 'source'>, title: unknown): string =>
@@ -122,8 +136,12 @@ export function addLesson(list: List, lesson: ImportedLesson): List {
   let { source } = lesson;
   for (let number = 2; taken.includes(source); number++) source = `${withoutNumber(lesson.source)} (version ${number})`;
   let { id } = lesson;
-  for (let number = 0; list.some((each) => each.id === id); number++) id = qualifiedId(id, source) + (number || '');
-  return [...list, { ...lesson, id, source, position: (list.at(-1)?.position ?? -1) + 1 }];
+  for (let number = 0; list.some((each) => each.id === id); number++) {
+    id = qualifiedId(id, source);
+    if (number > 0) id += number;
+  }
+  const lastPosition = list.at(-1)?.position ?? -1;
+  return [...list, { ...lesson, id, source, position: lastPosition + 1 }];
 }
 
 /** Adds the versions that the list lacks, and replaces nothing. */

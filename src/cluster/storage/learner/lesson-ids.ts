@@ -23,12 +23,15 @@ export async function localLessonIds(offered: readonly ImportedLesson[]): Promis
     // Two versions must not get one folder in the stash.
     const unused = versionsOf(merged, lesson).filter(({ id }) => ![...ids.values()].includes(id));
     const local = unused.find((each) => titleOf(each) === titleOf(lesson)) ?? lesson;
-    ids.set(lesson.id, local.id).set(stateKeyOf(lesson), stateKeyOf(local));
+    ids.set(lesson.id, local.id);
+    ids.set(stateKeyOf(lesson), stateKeyOf(local));
   }
   return new Map([...ids].filter(([from, to]) => from !== to));
 }
 
 const settingsWithIds = ['drydock/lesson-files', 'drydock/lesson-open'];
+/** An imported lesson's ID as a JSON string that is not a key. */
+const idValue = /(?<=")~[\w.~-]+(?="(?!:))/g;
 
 /** Renames the open lesson, lesson states, the owners of files and the folders of the lesson stash. */
 export function renameLessons(content: SandboxContent, ids: LessonIds): SandboxContent {
@@ -38,7 +41,7 @@ export function renameLessons(content: SandboxContent, ids: LessonIds): SandboxC
       .split('/')
       .map((name, at, all) => (all[at - 1] === basename(lessonStash) ? rename(name) : name))
       .join('/');
-  const inValues = (json: string) => json.replace(/(?<=")~[\w.~-]+(?="(?!:))/g, rename);
+  const inValues = (json: string) => json.replace(idValue, rename);
   const settings = Object.entries(content.kept).map(([key, json]) => [
     inPath(rename(key)),
     settingsWithIds.includes(key) ? inValues(json) : json,

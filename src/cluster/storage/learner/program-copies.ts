@@ -11,7 +11,7 @@ import { ownIdPrefix } from '../site/course.ts';
 import { copyKey, type Version } from './program-record.ts';
 
 /** In earlier releases, resetting an assignment left a numbered copy. */
-const programFile = /\/(replicaset|rolling-update|leader-election|operator|scheduler)(?:-\d+)?\.ts$/;
+const programFile = /\/(?<assignment>replicaset|rolling-update|leader-election|operator|scheduler)(?:-\d+)?\.ts$/;
 
 export interface Copy extends Version {
   assignment: string;
@@ -34,20 +34,27 @@ export async function workingCopies({ id, title }: Sandbox): Promise<Copy[]> {
     return typeof owner === 'string' ? owner : undefined;
   };
   return withSandboxFiles({ id }, (tree) => {
-    const files = [...tree.walk('/')].flatMap(([path, { type, mtime }]) => {
-      const [, assignment] = programFile.exec(path) ?? [];
+    const files: { path: string; assignment: string; mtime: number; owner: string | undefined }[] = [];
+    for (const [path, { type, mtime }] of tree.walk('/')) {
+      const assignment = programFile.exec(path)?.groups?.['assignment'];
       const isInPlace = dirname(path) === home || path.startsWith(`${lessonStash}/`);
-      return assignment && isInPlace && type === 'file' ? [{ path, assignment, mtime, owner: ownerOf(path) }] : [];
-    });
-    return files.flatMap(({ path, assignment, mtime, owner }) => {
+      if (assignment && isInPlace && type === 'file') files.push({ path, assignment, mtime, owner: ownerOf(path) });
+    }
+
+    const copies: Copy[] = [];
+    for (const { path, assignment, mtime, owner } of files) {
       const file = basename(path);
       const isNumbered = file !== `${assignment}.ts`;
-      const lesson = owner ?? files.find((each) => isNumbered && each.assignment === assignment && each.owner)?.owner;
-      if (lesson !== `assignment-${assignment}` && !lesson?.startsWith('~') && !lesson?.startsWith(ownIdPrefix))
-        return [];
+      let lesson = owner;
+      if (isNumbered) lesson ??= files.find((each) => each.assignment === assignment && each.owner)?.owner;
+      if (lesson === undefined) continue;
+      const isBundled = !lesson.startsWith('~') && !lesson.startsWith(ownIdPrefix);
+      if (isBundled && lesson !== `assignment-${assignment}`) continue;
+
       const source = new TextDecoder('utf-8', { ignoreBOM: true }).decode(tree.readFile(path));
       const origin = isNumbered ? `${file} in ${title}` : title;
-      return [{ assignment, key: copyKey(id, lesson, file), lesson, source, saved: Math.floor(mtime), origin }];
-    });
+      copies.push({ assignment, key: copyKey(id, lesson, file), lesson, source, saved: Math.floor(mtime), origin });
+    }
+    return copies;
   });
 }

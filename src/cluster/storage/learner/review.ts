@@ -28,11 +28,14 @@ const reviewPrefix = 'drydock/review/';
 const isCount = (value: unknown): value is number => Number.isSafeInteger(value) && (value as number) >= 0;
 
 function resultsIn(record: unknown): ReviewResults {
-  const valid = Object.entries(fieldsOf(fieldsOf(record)['items'])).flatMap(([item, result]) => {
+  const items = fieldsOf(fieldsOf(record)['items']);
+  const results: ReviewResults = {};
+  for (const [item, result] of Object.entries(items)) {
+    if (item === '__proto__') continue;
     const { reviews, recalls, time } = fieldsOf(result);
-    return isCount(reviews) && isCount(recalls) && isCount(time) ? [[item, { reviews, recalls, time }] as const] : [];
-  });
-  return Object.fromEntries(valid.filter(([item]) => item !== '__proto__'));
+    if (isCount(reviews) && isCount(recalls) && isCount(time)) results[item] = { reviews, recalls, time };
+  }
+  return results;
 }
 
 const read = (key: string) => resultsIn(attempt(() => JSON.parse(siteStorage.getItem(key) ?? '')));
@@ -46,8 +49,11 @@ export function storeReviewResult(lesson: string, item: string, result: ReviewRe
 }
 
 /** Between equally many reviews, a miss counts. */
-const supersedes = (a: ReviewResult, b: ReviewResult) =>
-  (a.reviews - b.reviews || b.recalls - a.recalls || a.time - b.time) > 0;
+function supersedes(a: ReviewResult, b: ReviewResult): boolean {
+  if (a.reviews !== b.reviews) return a.reviews > b.reviews;
+  if (a.recalls !== b.recalls) return a.recalls < b.recalls;
+  return a.time > b.time;
+}
 
 /** Merge `importedLessonsData` first. An imported lesson's record carries its title, for `storedSource`. */
 export const reviewData: LearnerData = {

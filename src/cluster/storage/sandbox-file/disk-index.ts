@@ -47,8 +47,15 @@ const isNamedList = (list: unknown, test: (item: Fields) => boolean): boolean =>
   Array.isArray(list) && list.every((item) => isObject(item) && typeof item['name'] === 'string' && test(item));
 
 /** Indexes start at 1 and increase. */
-const isRecordList = (list: unknown): boolean =>
-  Array.isArray(list) && list.every(isSizeList) && list.every(([index = 0], at) => index > (list[at - 1]?.[0] ?? 0));
+function isRecordList(list: unknown): boolean {
+  if (!Array.isArray(list) || !list.every(isSizeList)) return false;
+  let previous = 0;
+  for (const [index] of list) {
+    if (index === undefined || index <= previous) return false;
+    previous = index;
+  }
+  return true;
+}
 
 const isDiskEntry = ({ name, blobs, logs }: Fields): boolean =>
   isProcessName(String(name)) &&
@@ -89,10 +96,11 @@ export async function readDisks(index: unknown, take: (size: number) => Promise<
       `this sandbox has ${formatMegabytes(size)} of etcd data and node files; the limit is ${formatMegabytes(limits.bytes)}`,
     );
   const bytes = await take(poolSize);
-  let end = 0;
-  const pool = index.pieceSizes.map((pieceSize) => {
-    end += pieceSize;
-    return bytes.subarray(end - pieceSize, end);
-  });
+  const pool: Uint8Array[] = [];
+  let start = 0;
+  for (const pieceSize of index.pieceSizes) {
+    pool.push(bytes.subarray(start, start + pieceSize));
+    start += pieceSize;
+  }
   return new Map(index.disks.map((entry) => [entry.name, imageOf(entry, pool)]));
 }

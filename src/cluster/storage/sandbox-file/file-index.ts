@@ -46,7 +46,9 @@ export async function readFiles(index: unknown, take: (size: number) => Promise<
   checkSize(index.reduce((sum, { size = 0 }) => sum + size, 0));
   const entries: FileEntry[] = [];
   for (const { name, size, target, mode, mtime = wallNow() } of index) {
-    const type = size !== undefined ? 'file' : target !== undefined ? 'symlink' : 'directory';
+    let type: FileEntry['type'] = 'directory';
+    if (size !== undefined) type = 'file';
+    else if (target !== undefined) type = 'symlink';
     entries.push({
       path: pathOf(name),
       type,

@@ -60,11 +60,14 @@ export interface DataIndex {
   images: LoadedImage[];
 }
 
-export const sizeOfData = ({ disks = [], blobs = [] }: Partial<DataIndex>): number =>
-  [...disks.flatMap(({ extents }) => extents.map(([, length]) => length)), ...blobs.map(({ size }) => size)].reduce(
-    (sum, size) => sum + size,
-    0,
-  );
+export function sizeOfData({ disks = [], blobs = [] }: Partial<DataIndex>): number {
+  let total = 0;
+  for (const { extents } of disks) {
+    for (const [, length] of extents) total += length;
+  }
+  for (const { size } of blobs) total += size;
+  return total;
+}
 
 const kind = 'DrydockSandbox';
 const format = 11;
@@ -76,7 +79,8 @@ const sliceSize = 512 << 10;
 function formatOf(content: SandboxContent | SandboxRecipe): number {
   if ('kept' in content && content.processDisks) return 11;
   const config = 'kept' in content ? storedConfig((key) => content.kept[key] ?? null) : content.config;
-  const nodeBlobs = Object.values(('kept' in content && content.staticPods) || {}).flatMap(Object.keys);
+  const staticPods = 'kept' in content ? content.staticPods : undefined;
+  const nodeBlobs = Object.values(staticPods ?? {}).flatMap(Object.keys);
   // A stored configuration has not been validated.
   if (config.kubeadm?.bare || config.kubeadm?.version || nodeBlobs.includes(installedBlob)) return 10;
   if (config.kubeadm && 'kept' in content && content.store?.includes('k8s:enc:')) return 10;
@@ -90,22 +94,28 @@ function formatOf(content: SandboxContent | SandboxRecipe): number {
   return content.actions || content.faults.troubles || content.seed !== undefined ? 3 : 2;
 }
 
+const sizeOf = (part: Blob | Uint8Array) => ('size' in part ? part.size : part.length);
+
+function* slicesOf(parts: (Blob | Uint8Array)[]) {
+  for (const part of parts) {
+    for (let at = 0; at < sizeOf(part); at += sliceSize) yield part.slice(at, at + sliceSize);
+  }
+}
+
 /** Streams the parts in slices, so that compressing a large one does not block the page. */
 function streamParts(
   parts: (Blob | Uint8Array)[],
   { onProgress, signal }: TransferOptions = {},
 ): ReadableStream<BufferSource> {
-  const sizeOf = (part: Blob | Uint8Array) => ('size' in part ? part.size : part.length);
   const total = parts.reduce((sum, part) => sum + sizeOf(part), 0);
-  const slices = (function* () {
-    for (const part of parts) for (let at = 0; at < sizeOf(part); at += sliceSize) yield part.slice(at, at + sliceSize);
-  })();
+  const slices = slicesOf(parts);
   let done = 0;
   return new ReadableStream({
     async pull(controller) {
       signal?.throwIfAborted();
       const batch: BlobPart[] = [];
-      for (const end = Math.min(total, done + sliceSize); done < end; ) {
+      const end = Math.min(total, done + sliceSize);
+      while (done < end) {
         const slice = slices.next().value!;
         batch.push(slice);
         done += sizeOf(slice);
@@ -127,12 +137,14 @@ export function streamSandbox(
   const { entries = [], ...fields } = content;
   const disks = 'kept' in content && content.processDisks ? diskIndexOf(content.processDisks) : undefined;
   const tree = entries.length > 0 ? fileIndexOf(entries, 'kept' in content) : undefined;
-  const versions = (disks && 'trash' in content && content.trash) || [];
+  const versions = disks && 'trash' in content ? (content.trash ?? []) : [];
   const trash = versions.length > 0 ? trashIndexOf(versions) : undefined;
   const indexes = { tree, processDisks: disks?.index, trash };
   const json = JSON.stringify({ kind, format: formatOf(content), ...fields, ...indexes });
-  const head = toBytes(tree || disks || bytes.size > 0 ? `${json}\0` : json);
-  const files = entries.flatMap((entry) => entry.content ?? []);
+
+  const hasBinaryParts = tree !== undefined || disks !== undefined || bytes.size > 0;
+  const head = toBytes(hasBinaryParts ? `${json}\0` : json);
+  const files = entries.map((entry) => entry.content).filter((file) => file !== undefined);
   const trashed = versions.map((version) => version.content);
   const stream = streamParts([head, ...files, disks?.bytes ?? new Uint8Array(), ...trashed, bytes], options);
   return stream.pipeThrough(new CompressionStream('gzip'));
@@ -209,14 +221,13 @@ function readIndex(index: unknown): DataIndex {
   const all = (list: unknown, test: (item: Fields) => boolean) =>
     Array.isArray(list) && list.every((item) => isObject(item) && test(item));
   const isBlob = ({ digest, size }: Fields) => typeof digest === 'string' && isSize(size);
-  const isValid =
-    isObject(index) &&
-    all(
-      index['disks'] ?? [],
-      ({ name, extents }) => typeof name === 'string' && Array.isArray(extents) && extents.every(isExtent),
-    ) &&
-    all(index['blobs'], isBlob) &&
-    all(index['images'], ({ name, descriptor }) => typeof name === 'string' && all([descriptor], isBlob));
+  const isDisk = ({ name, extents }: Fields) =>
+    typeof name === 'string' && Array.isArray(extents) && extents.every(isExtent);
+  const isImage = ({ name, descriptor }: Fields) =>
+    typeof name === 'string' && isObject(descriptor) && isBlob(descriptor);
+
+  if (!isObject(index)) throw damagedSandboxError();
+  const isValid = all(index['disks'] ?? [], isDisk) && all(index['blobs'], isBlob) && all(index['images'], isImage);
   if (!isValid) throw damagedSandboxError();
   return index as unknown as DataIndex;
 }

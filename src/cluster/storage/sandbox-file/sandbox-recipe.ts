@@ -78,7 +78,7 @@ export async function readRecipe(fields: Fields): Promise<SandboxRecipe> {
   if (typeof note !== 'string' || typeof manifests !== 'string' || !isStringMap(files)) throw damagedSandboxError();
   const described = await readConfig(JSON.stringify(config ?? null));
   const names = faultTargets(described);
-  const recipe: SandboxRecipe = { note, config: described, files, manifests, faults: readBroken(faults, names) };
+  const recipe: SandboxRecipe = { note, config: described, files, manifests, faults: readFaults(faults, names) };
   if (seed !== undefined) {
     if (!isUpTo(seed, 2 ** 32)) throw damagedSandboxError();
     recipe.seed = seed;
@@ -101,12 +101,12 @@ function readAction(action: unknown, names: ReadonlySet<string>): Action {
     ready,
     ...(apply && { apply }),
     ...(remove && { remove }),
-    ...(faults !== undefined && { faults: readBroken(faults, names) }),
+    ...(faults !== undefined && { faults: readFaults(faults, names) }),
   };
 }
 
 const day = 86_400_000;
-const canBe: Readonly<Record<string, (value: unknown) => boolean>> = {
+const validators: Readonly<Record<string, (value: unknown) => boolean>> = {
   frozen: (value) => typeof value === 'boolean',
   diskFull: (value) => typeof value === 'boolean',
   delay: (value) => isUpTo(value, day),
@@ -116,9 +116,11 @@ const canBe: Readonly<Record<string, (value: unknown) => boolean>> = {
 
 const isProcessFaults = (processFaults: unknown): processFaults is ProcessFaults =>
   isObject(processFaults) &&
-  Object.entries(processFaults).every(([how, much]) => Object.hasOwn(canBe, how) && canBe[how]?.(much));
+  Object.entries(processFaults).every(
+    ([fault, value]) => Object.hasOwn(validators, fault) && validators[fault]?.(value),
+  );
 
-function readBroken(faults: unknown, names: ReadonlySet<string>): FaultState {
+function readFaults(faults: unknown, names: ReadonlySet<string>): FaultState {
   if (!isObject(faults)) throw damagedSandboxError();
   const { killed, cuts, troubles = {}, router } = faults;
   if (!Array.isArray(killed) || !Array.isArray(cuts) || !isObject(troubles)) throw damagedSandboxError();
@@ -128,12 +130,13 @@ function readBroken(faults: unknown, names: ReadonlySet<string>): FaultState {
     isObject(cut) && [cut['a'], cut['b']].every((end) => end === '*' || known(end));
   if (!killed.every(known) || !cuts.every(isCut) || !Object.keys(troubles).every(known) || (router && !known('router')))
     throw new Error('this sandbox injects faults into processes that its cluster does not have');
-  const routerFaults = router !== undefined && attempt(() => readRouterFaults(router));
-  if (routerFaults === undefined) throw damagedSandboxError();
-  return {
-    killed,
-    cuts: cuts.map(({ a, b }) => ({ a, b })),
-    ...(Object.keys(troubles).length > 0 && { troubles: troubles as Record<string, ProcessFaults> }),
-    ...(routerFaults && { router: routerFaults }),
-  };
+
+  const state: FaultState = { killed, cuts: cuts.map(({ a, b }) => ({ a, b })) };
+  if (Object.keys(troubles).length > 0) state.troubles = troubles as Record<string, ProcessFaults>;
+  if (router !== undefined) {
+    const routerFaults = attempt(() => readRouterFaults(router));
+    if (routerFaults === undefined) throw damagedSandboxError();
+    state.router = routerFaults;
+  }
+  return state;
 }

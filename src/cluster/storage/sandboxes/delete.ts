@@ -40,11 +40,14 @@ export async function deleteSandbox(id: string): Promise<void> {
 /** Erases the data of an unlisted sandbox. The caller holds its lock. */
 export async function erase(id: string): Promise<void> {
   await deleteCommitRecord(id);
-  const aside = id === firstId && (await readSetAside().catch(() => 'unreadable' as const));
+  const aside = id === firstId ? await readSetAside().catch(() => 'unreadable' as const) : undefined;
   // An unreadable file may be readable later, so every volume that could be its own stays, and so does the setting
   // that tells them apart if this is repeated.
   const isUnreadable = aside === 'unreadable';
-  const spared = isUnreadable ? await otherVolumes() : aside ? [aside.volumes] : [];
+  let spared: string[] = [];
+  if (isUnreadable) spared = await otherVolumes();
+  else if (aside) spared = [aside.volumes];
+
   for (const key of settingKeys(id))
     if (!isUnreadable || key !== volumeSetKey) siteStorage.removeItem(scopedKey(key, id));
   await deleteFileTree(filesDatabaseOf(id));

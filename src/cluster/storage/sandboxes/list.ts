@@ -57,7 +57,8 @@ const hasEntry = (id: string) => read(entryPrefix + id) !== undefined;
 const defaults = (id: string): Sandbox => ({ id, title: 'My sandbox', created: wallNow(), opened: wallNow() });
 
 function readEntry(key: string): Sandbox | undefined {
-  const { name, format: _, disposableAs, ...entry } = attempt(() => JSON.parse(read(entryPrefix + key) ?? '')) ?? {};
+  const stored = attempt(() => JSON.parse(read(entryPrefix + key) ?? ''));
+  const { name, format: _, disposableAs, ...entry } = stored ?? {};
   if (typeof name !== 'string') return undefined;
   // The mark names the title, so that a rename clears it even in a tab of a release that does not know the mark.
   if (disposableAs && disposableAs === entry.title) entry.disposable = true;
@@ -84,16 +85,17 @@ export const unlistedIds = (): string[] => entryNames().filter((id) => read(entr
 
 /** The last step of collecting an unlisted sandbox. */
 export function removeEntry(id: string): void {
-  for (const key of [...entryNames().filter((slot) => readEntry(slot)?.id === id), id])
-    siteStorage.removeItem(entryPrefix + key);
+  const keys = entryNames().filter((slot) => readEntry(slot)?.id === id);
+  for (const key of [...keys, id]) siteStorage.removeItem(entryPrefix + key);
 }
 
 /** Most recently opened first. Includes those of format 1, which have no entry of their own. */
 export function listSandboxes(): Sandbox[] {
-  const all = entryNames().flatMap((key) => {
+  const all: Sandbox[] = [];
+  for (const key of entryNames()) {
     const entry = readEntry(key);
-    return entry && (entry.id === key || !hasEntry(entry.id)) ? [entry] : [];
-  });
+    if (entry && (entry.id === key || !hasEntry(entry.id))) all.push(entry);
+  }
   const hasSetting = (name: string) => keysUnder(scopedKey(settingPrefix + name, initialId)).length > 0;
   if (!hasEntry(initialId) && ['file', 'config', 'seed', 'election'].some(hasSetting)) all.push(defaults(initialId));
   return all.sort((a, b) => b.opened - a.opened);
@@ -141,13 +143,13 @@ export const homeSandbox = (): Sandbox | undefined =>
 
 const query = new URLSearchParams(globalThis.location?.search);
 /** With ?window, the parameter names a cluster of the local server. */
-const requested = (!query.has('window') && query.get('cluster')) || '';
+const requested = query.has('window') ? '' : (query.get('cluster') ?? '');
+const lessonRoute = /^#(?<route>(?:lessons?|exams?|assignments|teaching)\b.*)/;
 /** In the lessons' slot, the fragment says what to open, and the page finds or creates its sandbox. */
-const fragment =
-  (requested === lessonSlot && /^#((?:lessons?|exams?|assignments|teaching)\b.*)/.exec(location.hash)?.[1]) || '';
+const fragment = requested === lessonSlot ? lessonRoute.exec(location.hash)?.groups?.['route'] : undefined;
 
 function findRequested(): Sandbox | undefined {
-  if (fragment.startsWith('exam/')) return listSandboxes().find(({ owner }) => owner === fragment);
+  if (fragment?.startsWith('exam/')) return listSandboxes().find(({ owner }) => owner === fragment);
   // An exam's sandbox would show its own paper if that is due for marking.
   if (fragment) return listSandboxes().find(({ slot, owner }) => slot === lessonSlot && !owner?.startsWith('exam/'));
   const stored = findSandbox(requested);
@@ -222,9 +224,12 @@ export function redirectTo(id: string): void {
 export function switchSandbox(idOrSlot: string | undefined, hash = '', replace = false): void {
   const url = idOrSlot ? selectSandbox(idOrSlot, hash) : sandboxUrl(undefined, hash);
   // A navigation that changes only the fragment would not reload.
-  if (new URL(url).search !== location.search) location[replace ? 'replace' : 'assign'](url);
-  else {
+  if (new URL(url).search === location.search) {
     history.replaceState(null, '', url);
     location.reload();
+  } else if (replace) {
+    location.replace(url);
+  } else {
+    location.assign(url);
   }
 }

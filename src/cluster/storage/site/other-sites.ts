@@ -13,10 +13,14 @@ function isWork(name: string): boolean {
 }
 
 export function otherSiteKeys(): string[] {
-  const keys = allNames()
-    .filter(isWork)
-    .flatMap((name) => attempt(() => decodeURIComponent(coursePrefix.exec(name)?.[1] ?? '')) ?? []);
-  return [...new Set(keys)].filter((key) => key !== siteKey && key !== ownSiteKey).sort();
+  const keys = new Set<string>();
+  for (const name of allNames().filter(isWork)) {
+    // A site without a course has no prefix, and the empty key.
+    const encoded = coursePrefix.exec(name)?.[1] ?? '';
+    const key = attempt(() => decodeURIComponent(encoded));
+    if (key !== undefined && key !== siteKey && key !== ownSiteKey) keys.add(key);
+  }
+  return [...keys].sort();
 }
 
 const pathOf = (key: string) => key.slice(0, key.lastIndexOf('/') + 1);
@@ -25,10 +29,11 @@ const pathOf = (key: string) => key.slice(0, key.lastIndexOf('/') + 1);
 const earlierSiteKeys = () => otherSiteKeys().filter((key) => !key || pathOf(key) === pathOf(ownSiteKey));
 
 const acknowledgedKey = 'drydock/earlier-sites';
+const acknowledgedSites = () => JSON.parse(readSetting(acknowledgedKey) ?? '[]');
 
 /** Whether there is work from such a site that the learner has not been told about. */
 export const hasEarlierWork = (): boolean =>
-  earlierSiteKeys().some((key) => !attempt(() => JSON.parse(readSetting(acknowledgedKey) ?? '[]').includes(key)));
+  earlierSiteKeys().some((key) => !attempt(() => acknowledgedSites().includes(key)));
 
 export function acknowledgeEarlierWork(): void {
   writeSetting(acknowledgedKey, JSON.stringify(earlierSiteKeys()));
