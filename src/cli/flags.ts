@@ -22,8 +22,10 @@ export function listenError(error: NodeJS.ErrnoException, host: string, port: nu
   return error;
 }
 
+const unixSocket = /^(?:unix:\/\/)?(?<path>\/.+)$/;
+
 function socketPath(address: string): string {
-  const [, path] = /^(?:unix:\/\/)?(\/.+)$/.exec(address) ?? [];
+  const path = unixSocket.exec(address)?.groups?.['path'];
   if (path) return path;
   throw new Error(`--docker must be a unix socket like unix:///var/run/docker.sock, not ${JSON.stringify(address)}`);
 }

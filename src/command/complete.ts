@@ -19,23 +19,30 @@ export interface Position {
   slot: string;
 }
 
+/** In a usage line: everything from the first flag on. */
+const usageFlags = / \[?-.*/;
+const usagePunctuation = / ?\.\.\.|[[\]<>]/g;
+const flagWithEquals = /^(?<prefix>--?(?<name>[\w-]+)=)/;
+/** A placeholder that lists its values, such as "on|off". */
+const alternatives = /^[a-z][\w-]*\|/;
+
 function spellings({ name, short, bare, hidden, deprecated }: FlagSpec, style = 'pflag'): string[] {
   if (hidden || deprecated) return [];
   if (style === 'go' || name === short) return [`-${name}`];
-  return [`--${name}${bare === undefined && style === 'pflag' ? '=' : ''}`, ...(short ? [`-${short}`] : [])];
+  const needsEquals = bare === undefined && style === 'pflag';
+  const long = needsEquals ? `--${name}=` : `--${name}`;
+  return short ? [long, `-${short}`] : [long];
 }
 
 function placeholder({ use }: CommandNode, index: number): string {
-  const operands = use
-    .replace(/ \[?-.*/, '')
-    .replace(/ ?\.\.\.|[[\]<>]/g, '')
-    .split(' ')
-    .slice(1);
-  return operands[index] ?? (use.includes('...') ? (operands.at(-1) ?? '') : '');
+  const operands = use.replace(usageFlags, '').replace(usagePunctuation, '').split(' ').slice(1);
+  const repeated = use.includes('...') ? operands.at(-1) : undefined;
+  return operands[index] ?? repeated ?? '';
 }
 
 export async function positionIn(root: CommandNode, words: string[], typed: string): Promise<Position> {
-  const globals = [...(root.globalFlags ?? []), ...(root.commands ? [helpFlag] : [])];
+  const globals = [...(root.globalFlags ?? [])];
+  if (root.commands) globals.push(helpFlag);
   const flagsOf = ({ flags = [] }: CommandNode) => [
     ...flags,
     ...globals.filter(({ name }) => !flags.some((own) => own.name === name)),
@@ -46,6 +53,7 @@ export async function positionIn(root: CommandNode, words: string[], typed: stri
     found = descend(await found.command.load(), found.args, flagsOf);
     path.push(...found.path.slice(1));
   }
+
   const { command } = found;
   const flags = new Flags(flagsOf(command));
   const args: string[] = [];
@@ -61,13 +69,14 @@ export async function positionIn(root: CommandNode, words: string[], typed: stri
     if (token.type === 'operand') args.push(token.value);
     if (token.type === 'flag' && !valueProblem(token.spec.kind, token.value)) flags.set(token.spec, token.value);
   }
+
   if (typed.startsWith('-') && !(command.passesArguments && args.length > 0)) {
-    const [prefix = '', name = ''] = /^--?([\w-]+)=/.exec(typed) ?? [];
-    const spec = flags.specs().find((each) => prefix && [each.name, each.short].includes(name));
+    const { prefix = '', name } = flagWithEquals.exec(typed)?.groups ?? {};
+    const spec = name ? flags.specs().find((each) => each.name === name || each.short === name) : undefined;
     if (spec) return { ...valueFor(spec), prefix, word: typed.slice(prefix.length) };
     return { ...position, keywords: flags.specs().flatMap((each) => spellings(each, command.style)) };
   }
   if (command.commands) return { ...position, keywords: args.length === 0 ? command.commands.map(nameOfCommand) : [] };
   const slot = placeholder(command, args.length);
-  return /^[a-z][\w-]*\|/.test(slot) ? { ...position, keywords: slot.split('|') } : { ...position, slot };
+  return alternatives.test(slot) ? { ...position, keywords: slot.split('|') } : { ...position, slot };
 }

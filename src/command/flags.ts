@@ -36,11 +36,18 @@ export const duration = flagOf('duration', { default: '0s' });
 export const strings = flagOf('strings');
 export const array = flagOf('array');
 
+const flagDeclaration = /(?:(?<letter>\w)\|)?(?<name>[\w-]+)(?<equals>=?)/g;
+const goBoolean = /^([01tfTF]|[tT]rue|TRUE|[fF]alse|FALSE)$/;
+const integer = /^[+-]?\d+$/;
+const decimal = /^[+-]?\d+(\.\d+)?$/;
+
 /** Declares flags without help texts: "s|silent o|output= retry= x". Those with "=" take a value. */
 export const flagList = (list: string): FlagSpec[] =>
-  [...list.matchAll(/(?:(\w)\|)?([\w-]+)(=?)/g)].map(([, letter, name = '', valued]) => {
+  [...list.matchAll(flagDeclaration)].map((match) => {
+    const { letter, name = '', equals } = match.groups ?? {};
     const short = name.length === 1 ? name : letter;
-    return (valued ? array : bool)(name, '', short ? { short } : {});
+    const declareFlag = equals ? array : bool;
+    return declareFlag(name, '', short ? { short } : {});
   });
 
 export const helpFlag = bool('help', 'Help for this command', { short: 'h' });
@@ -48,11 +55,10 @@ export const helpFlag = bool('help', 'Help for this command', { short: 'h' });
 /** Go's error for a value of the wrong type. */
 export function valueProblem(kind: FlagSpec['kind'], value: string): string | undefined {
   const quoted = JSON.stringify(value);
-  if (kind === 'bool' && !/^([01tfTF]|[tT]rue|TRUE|[fF]alse|FALSE)$/.test(value))
-    return `strconv.ParseBool: parsing ${quoted}: invalid syntax`;
-  if (kind === 'int' && !/^[+-]?\d+$/.test(value)) return `strconv.ParseInt: parsing ${quoted}: invalid syntax`;
+  if (kind === 'bool' && !goBoolean.test(value)) return `strconv.ParseBool: parsing ${quoted}: invalid syntax`;
+  if (kind === 'int' && !integer.test(value)) return `strconv.ParseInt: parsing ${quoted}: invalid syntax`;
   if (kind === 'duration' && parseDuration(value) === undefined)
-    return `time: ${/^[+-]?\d+(\.\d+)?$/.test(value) ? 'missing unit in' : 'invalid'} duration ${quoted}`;
+    return decimal.test(value) ? `time: missing unit in duration ${quoted}` : `time: invalid duration ${quoted}`;
   return undefined;
 }
 
@@ -131,14 +137,15 @@ export class Flags {
   }
 }
 
+function formatDefault({ kind, default: value = '' }: FlagSpec): string {
+  if (kind === 'string') return `'${value}'`;
+  if (kind === 'strings' || kind === 'array') return `[${value}]`;
+  return value;
+}
+
 /** One line of help per flag, in kubectl's layout. */
 export function flagHelp(spec: FlagSpec): string {
-  const quoted =
-    spec.kind === 'string'
-      ? `'${spec.default ?? ''}'`
-      : spec.kind === 'strings' || spec.kind === 'array'
-        ? `[${spec.default ?? ''}]`
-        : (spec.default ?? '');
+  const quoted = formatDefault(spec);
   const head = spec.short ? `    -${spec.short}, --${spec.name}=${quoted}:` : `    --${spec.name}=${quoted}:`;
   return `${head}\n\t${spec.usage}\n`;
 }

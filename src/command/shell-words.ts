@@ -10,6 +10,12 @@ export type Token =
 /** An unclosed quote, after which a terminal may prompt for more input. */
 class UnterminatedError extends CliError {}
 
+const variableName = /^(\?|[A-Za-z_]\w*|\{[A-Za-z_]\w*\})/;
+const escapableInQuotes = /["\\$`\n]/;
+const operatorAfterWord = /^(\|\||&&|\||;|>>|>|<)/;
+/** "2>" is an operator only at the start of a word. */
+const anyOperator = /^(2>&1|2>|\|\||&&|\||;|>>|>|<)/;
+
 /**
  * Tokenizes a line, expanding `$?` and `$NAME` outside single quotes with `variable`. Throws UnterminatedError on an
  * unclosed quote.
@@ -25,8 +31,9 @@ export function tokenize(line: string, variable: (name: string) => string | unde
     inWord = false;
     quoted = false;
   };
+  /** Appends the variable whose "$" is at `at`, and returns the index of the last character read. */
   const expand = (at: number): number => {
-    const name = /^(\?|[A-Za-z_]\w*|\{[A-Za-z_]\w*\})/.exec(line.slice(at + 1))?.[0];
+    const name = variableName.exec(line.slice(at + 1))?.[0];
     const value = name === undefined ? undefined : variable(name.replace(/[{}]/g, ''));
     inWord = true;
     if (value === undefined) {
@@ -36,6 +43,22 @@ export function tokenize(line: string, variable: (name: string) => string | unde
     word += value;
     return at + name!.length;
   };
+  /** Appends the text after the opening quote at `at`, and returns the index of the closing quote. */
+  const readDoubleQuoted = (at: number): number => {
+    for (let i = at + 1; i < line.length; i++) {
+      if (line[i] === '"') return i;
+      if (line[i] === '\\' && escapableInQuotes.test(line[i + 1] ?? '')) {
+        i++;
+        if (line[i] !== '\n') word += line[i];
+      } else if (line[i] === '$') {
+        i = expand(i);
+      } else {
+        word += line[i];
+      }
+    }
+    throw new UnterminatedError('unexpected EOF while looking for matching `"\'');
+  };
+
   for (let i = 0; i < line.length; i++) {
     const char = line[i]!;
     if (char === "'") {
@@ -48,17 +71,12 @@ export function tokenize(line: string, variable: (name: string) => string | unde
     } else if (char === '"') {
       inWord = true;
       quoted = true;
-      for (i++; ; i++) {
-        if (i >= line.length) throw new UnterminatedError('unexpected EOF while looking for matching `"\'');
-        if (line[i] === '"') break;
-        if (line[i] === '\\' && /["\\$`\n]/.test(line[i + 1] ?? '')) word += line[++i] === '\n' ? '' : line[i];
-        else if (line[i] === '$') i = expand(i);
-        else word += line[i];
-      }
+      i = readDoubleQuoted(i);
     } else if (char === '\\') {
       if (line[i + 1] === '\n') i++;
       else if (i + 1 < line.length) {
-        word += line[++i];
+        i++;
+        word += line[i];
         inWord = true;
         quoted = true;
       }
@@ -71,7 +89,8 @@ export function tokenize(line: string, variable: (name: string) => string | unde
       end();
       if (char === '\n' && tokens.length > 0) tokens.push({ operator: ';' });
     } else {
-      const operator = (inWord ? /^(\|\||&&|\||;|>>|>|<)/ : /^(2>&1|2>|\|\||&&|\||;|>>|>|<)/).exec(line.slice(i))?.[1];
+      const pattern = inWord ? operatorAfterWord : anyOperator;
+      const operator = pattern.exec(line.slice(i))?.[0];
       if (operator) {
         end();
         tokens.push({ operator } as Token);

@@ -46,17 +46,15 @@ export function alignTabs(text: string, options: TabOptions, sharedWidths?: numb
   }
   format(0, lines.length, 0);
 
-  return lines
-    .map((cells, line) =>
-      cells
-        .map((cell, column) =>
-          column < cells.length - 1
-            ? cell + ' '.repeat(Math.max(0, widths[line]![column]! - widthOf(cell))) + (options.separator ?? '')
-            : cell,
-        )
-        .join(''),
-    )
-    .join('\n');
+  function formatLine(cells: string[], line: number): string {
+    const padded = cells.map((cell, column) => {
+      if (column === cells.length - 1) return cell;
+      const spaces = Math.max(0, widths[line]![column]! - widthOf(cell));
+      return cell + ' '.repeat(spaces) + (options.separator ?? '');
+    });
+    return padded.join('');
+  }
+  return lines.map(formatLine).join('\n');
 }
 
 export const formatTable = (rows: readonly (readonly unknown[])[], options = tableTabs): string =>

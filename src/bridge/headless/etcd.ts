@@ -13,9 +13,15 @@ import { type MemberHooks, type RecoveryOptions, startMembers } from './etcd-sta
 /** Returns a faster replacement for an API server's etcd client. */
 export type ConnectEtcd = (env: Env, overNetwork: EtcdClient) => EtcdClient;
 
+const memberDirectory = /^etcd-(?<number>\d+)$/;
+
 /** Throws if the directory holds more than `count` members, because etcd would wait for the missing ones forever. */
 export function checkMemberCount(directory: string, count: number): void {
-  const stored = Math.max(0, ...readdirSync(directory).map((name) => Number(/^etcd-(\d+)$/.exec(name)?.[1] ?? 0)));
+  let stored = 0;
+  for (const name of readdirSync(directory)) {
+    const number = memberDirectory.exec(name)?.groups?.['number'];
+    if (number) stored = Math.max(stored, Number(number));
+  }
   if (stored <= count) return;
   const start = [1, 3, 5].includes(stored)
     ? `start it with --etcd-members=${stored}`
@@ -29,7 +35,10 @@ export async function startLocalEtcd(
   openDisk: OpenDisk,
   { durable, quotaBytes, ...recovery }: RecoveryOptions & { durable: boolean; quotaBytes?: number | undefined },
 ): Promise<ConnectEtcd> {
-  const names = cluster.processes().flatMap(({ name, role }) => (role === 'etcd' ? name : []));
+  const names = cluster
+    .processes()
+    .filter(({ role }) => role === 'etcd')
+    .map(({ name }) => name);
   const members = new Map<string, RunningEtcdMember>();
   const hooks = new Map<string, MemberHooks>();
   const omitsCommands = !durable && names.length === 1;
@@ -77,7 +86,9 @@ function connectDirectly({ faults, trace }: InProcessCluster, members: Map<strin
     if (event?.gate !== 'process' || healthy === isHealthy()) return;
     healthy = !healthy;
     // Watchers resume through the other client.
-    for (const { streams } of servers()) for (const stream of [...streams]) stream.noLeader();
+    for (const { streams } of servers()) {
+      for (const stream of [...streams]) stream.noLeader();
+    }
   });
   return ({ clock }, overNetwork) => {
     const direct = createDirectEtcdClient({ member: leader, clock, defer: (work) => void setImmediate(work) });

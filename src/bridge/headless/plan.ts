@@ -10,11 +10,12 @@ import { podCidrRange } from './pod-cidr.ts';
 export function headlessPlan(options: ServeOptions): ClusterPlan {
   const { controllers, etcdServers, dataDir, hollowUnknownPrograms: unknownPrograms, addons = false } = options;
   const workers = controllers ? workersOf(options) : [];
+  const localMembers = options.etcdMembers ?? (dataDir === undefined ? 1 : 3);
   const config: ClusterConfig = {
     ...defaultClusterConfig,
     nodes: [{ role: 'control-plane' }, ...workers],
     controlPlane: {
-      etcd: etcdServers.length > 0 ? 0 : (options.etcdMembers ?? (dataDir === undefined ? 1 : 3)),
+      etcd: etcdServers.length > 0 ? 0 : localMembers,
       apiServers: 1,
       controllerManagers: controllers ? 1 : 0,
       schedulers: controllers ? 1 : 0,
@@ -24,7 +25,8 @@ export function headlessPlan(options: ServeOptions): ClusterPlan {
     ...(unknownPrograms && { hollowNodes: { unknownPrograms } }),
   };
   const credentials = makeCredentials(config, systemRandom);
-  credentials.find(({ user }) => user === 'system:kube-proxy')?.groups.push('system:node-proxier');
+  const kubeProxy = credentials.find(({ user }) => user === 'system:kube-proxy');
+  kubeProxy?.groups.push('system:node-proxier');
   return { config, credentials, addons: addons === true };
 }
 

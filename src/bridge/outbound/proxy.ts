@@ -9,16 +9,16 @@ export const hostnameOf = (url: URL): string => url.hostname.replace(/^\[(.*)\]$
 export const portOf = (url: URL): number => Number(url.port || (url.protocol === 'https:' ? 443 : 80));
 
 const loopback = ['localhost', '127.0.0.0/8', '::1'];
+const bracketedHost = /^\[(?<host>.*)\](?::(?<port>\d+))?$/;
+const hostWithPort = /^(?<host>[^:]*):(?<port>\d+)$/;
 
 /** Undefined for a direct connection. Throws if the variable is not the URL of an HTTP or HTTPS proxy. */
 export function proxyFor(url: URL, env: NodeJS.ProcessEnv): URL | undefined {
   const read = (name: string) => (env[name] || env[name.toLowerCase()] || '').trim();
   const variable = url.protocol === 'https:' ? 'HTTPS_PROXY' : 'HTTP_PROXY';
   const value = read(variable);
-  const exceptions =
-    read('NO_PROXY')
-      .toLowerCase()
-      .match(/[^\s,]+/g) ?? [];
+  const noProxy = read('NO_PROXY').toLowerCase();
+  const exceptions = noProxy.match(/[^\s,]+/g) ?? [];
   if (!value || [...loopback, ...exceptions].some((entry) => matches(entry, url))) return undefined;
   const proxy = value.includes('://') ? value : `http://${value}`;
   // the value may contain a password, and this message ends up in Events
@@ -29,7 +29,8 @@ export function proxyFor(url: URL, env: NodeJS.ProcessEnv): URL | undefined {
 
 function matches(entry: string, url: URL): boolean {
   if (entry === '*') return true;
-  const [, host = entry, port] = /^\[(.*)\](?::(\d+))?$/.exec(entry) ?? /^([^:]*):(\d+)$/.exec(entry) ?? [];
+  const match = bracketedHost.exec(entry) ?? hostWithPort.exec(entry);
+  const { host = entry, port } = match?.groups ?? {};
   if (port && Number(port) !== portOf(url)) return false;
   const name = hostnameOf(url);
   const ip = parseIp(name);

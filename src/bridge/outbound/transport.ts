@@ -34,7 +34,7 @@ export const dialTcp: Dial = async (host, port, signal) => {
 /** ms before the next address is tried as well (RFC 8305). */
 const attemptDelay = 250;
 
-const hostPort = (host: string, port: number) => `${isIPv6(host) ? `[${host}]` : host}:${port}`;
+const hostPort = (host: string, port: number) => (isIPv6(host) ? `[${host}]:${port}` : `${host}:${port}`);
 
 /** `ca` replaces the trusted root certificates. */
 export function createTransport(clock: Clock, dial: Dial = dialTcp, ca?: string): Connect {
@@ -51,7 +51,9 @@ export function createTransport(clock: Clock, dial: Dial = dialTcp, ca?: string)
       const controller = new AbortController();
       controllers.push(controller);
       attempts.push(open(host, port, controller.signal).then((socket) => ({ socket, controller })));
-      if (await Promise.race([Promise.any(attempts), sleep(clock, attemptDelay)]).catch(() => false)) break;
+      const connectionOrDelay = Promise.race([Promise.any(attempts), sleep(clock, attemptDelay)]);
+      const connection = await connectionOrDelay.catch(() => undefined);
+      if (connection) break;
     }
     const { socket, controller } = await Promise.any(attempts).catch(({ errors }: AggregateError) => {
       throw new Error([...new Set(errors.map(messageOf))].join('; '));
@@ -109,5 +111,11 @@ export function createTransport(clock: Clock, dial: Dial = dialTcp, ca?: string)
 function alternateFamilies(hosts: string[]): string[] {
   const preferred = hosts.filter((host) => isIP(host) === isIP(hosts[0] ?? ''));
   const others = hosts.filter((host) => !preferred.includes(host));
-  return hosts.flatMap((_, i) => [preferred[i] ?? [], others[i] ?? []].flat());
+  const alternating: string[] = [];
+  for (let i = 0; i < hosts.length; i++) {
+    for (const host of [preferred[i], others[i]]) {
+      if (host !== undefined) alternating.push(host);
+    }
+  }
+  return alternating;
 }

@@ -44,7 +44,12 @@ function entriesOf(config: Fields, list: string): Fields[] {
 }
 
 /** Looks up the cluster or user that a context refers to. */
-function named(config: Fields, list: 'clusters' | 'users', name: string | undefined, context: string): Fields {
+function referencedEntry(
+  config: Fields,
+  list: 'clusters' | 'users',
+  name: string | undefined,
+  context: string,
+): Fields {
   const what = list.slice(0, -1);
   if (name === undefined) throw new Error(`its context "${context}" names no ${what}`);
   const found = entriesOf(config, list).find((entry) => entry['name'] === name);
@@ -71,7 +76,9 @@ function read(file: string): Fields {
 
 /** The scheme defaults to HTTP unless TLS is configured (client-go's DefaultServerURL). */
 function serverOf(text: string, secure: boolean): URL {
-  const full = /^[a-z]+:\/\//i.test(text) ? text : `${secure ? 'https' : 'http'}://${text}`;
+  const defaultScheme = secure ? 'https' : 'http';
+  const hasScheme = /^[a-z]+:\/\//i.test(text);
+  const full = hasScheme ? text : `${defaultScheme}://${text}`;
   const url = URL.canParse(full) ? new URL(full) : undefined;
   if (!url || !/^https?:$/.test(url.protocol)) throw new Error(`its server "${text}" is not a valid URL`);
   return url;
@@ -82,19 +89,19 @@ function impersonationOf(user: Fields): [string, string][] {
   const uid = textOf(user, 'as-uid');
   const groups = Array.isArray(user['as-groups']) ? user['as-groups'] : [];
   const extra = isObject(user['as-user-extra']) ? Object.entries(user['as-user-extra']) : [];
-  return [
-    ...(as ? [['impersonate-user', as] as [string, string]] : []),
-    ...(uid ? [['impersonate-uid', uid] as [string, string]] : []),
-    ...groups.map((group): [string, string] => ['impersonate-group', String(group)]),
-    ...extra.flatMap(([name, values]) =>
-      [values]
-        .flat()
-        .map((value): [string, string] => [
-          `impersonate-extra-${encodeURIComponent(name.toLowerCase())}`,
-          String(value),
-        ]),
-    ),
-  ];
+
+  const headers: [string, string][] = [];
+  if (as) headers.push(['impersonate-user', as]);
+  if (uid) headers.push(['impersonate-uid', uid]);
+  for (const group of groups) headers.push(['impersonate-group', String(group)]);
+  for (const [name, given] of extra) {
+    const values = Array.isArray(given) ? given : [given];
+    for (const value of values) {
+      const key = encodeURIComponent(name.toLowerCase());
+      headers.push([`impersonate-extra-${key}`, String(value)]);
+    }
+  }
+  return headers;
 }
 
 /** Reads the connection settings of `context`, or of the current context. Throws if they are invalid. */
@@ -117,9 +124,9 @@ function accessIn(config: Fields, folder: string, requested: string | undefined)
   const found = contexts.find((each) => each['name'] === name);
   if (!found) throw new Error(`it has no context "${name}", only ${known || 'none'}`);
   const context = isObject(found['context']) ? found['context'] : {};
-  const cluster = named(config, 'clusters', textOf(context, 'cluster'), name);
+  const cluster = referencedEntry(config, 'clusters', textOf(context, 'cluster'), name);
   // Without a user, requests are anonymous.
-  const user = context['user'] ? named(config, 'users', textOf(context, 'user'), name) : {};
+  const user = context['user'] ? referencedEntry(config, 'users', textOf(context, 'user'), name) : {};
   if (user['auth-provider'])
     throw new Error(
       `its user "${context['user']}" gets its credentials from a provider, which Drydock does not run: create a kubeconfig with an exec plugin, a token (kubectl create token NAME) or a certificate`,
@@ -139,14 +146,23 @@ function accessIn(config: Fields, folder: string, requested: string | undefined)
   const key = pemOf(user, 'client-key');
   const insecure = cluster['insecure-skip-tls-verify'] === true;
   const servername = textOf(cluster, 'tls-server-name');
-  checked({ ...(ca && { ca }) }, 'its certificate-authority');
-  checked({ ...(cert && { cert }), ...(key && { key }) }, `the certificate and key of its user "${context['user']}"`);
+
+  const trust: ClusterAccess['trust'] = {};
+  if (ca) trust.ca = ca;
+  if (servername) trust.servername = servername;
+  if (insecure) trust.rejectUnauthorized = false;
+  const certificate: ClusterAccess['certificate'] = {};
+  if (cert) certificate.cert = cert;
+  if (key) certificate.key = key;
+  validateTls(ca ? { ca } : {}, 'its certificate-authority');
+  validateTls(certificate, `the certificate and key of its user "${context['user']}"`);
   const server = serverOf(textOf(cluster, 'server') ?? 'localhost:8080', insecure || Boolean(ca ?? cert));
 
   const token = textOf(user, 'token');
   const tokenFile = textOf(user, 'tokenFile');
   const username = textOf(user, 'username');
-  const basic = username && Buffer.from(`${username}:${textOf(user, 'password') ?? ''}`).toString('base64');
+  const password = textOf(user, 'password') ?? '';
+  const basic = username ? Buffer.from(`${username}:${password}`).toString('base64') : undefined;
   const credentials = (): Record<string, string> => {
     const bearer = tokenFile ? readFileSync(fileOf(tokenFile), 'utf8').trim() : token;
     if (bearer) return { authorization: `Bearer ${bearer}` };
@@ -159,8 +175,8 @@ function accessIn(config: Fields, folder: string, requested: string | undefined)
     user: String(context['user'] ?? ''),
     namespace: textOf(context, 'namespace'),
     server,
-    trust: { ...(ca && { ca }), ...(servername && { servername }), ...(insecure && { rejectUnauthorized: false }) },
-    certificate: { ...(cert && { cert }), ...(key && { key }) },
+    trust,
+    certificate,
     credentials,
     plugin:
       user['exec'] && !hasCredentials ? new ExecPlugin(readExecConfig(user['exec'], folder, cluster, ca)) : undefined,
@@ -168,6 +184,6 @@ function accessIn(config: Fields, folder: string, requested: string | undefined)
   };
 }
 
-function checked(context: SecureContextOptions, what: string): void {
+function validateTls(context: SecureContextOptions, what: string): void {
   withErrorContext(`${what} cannot be used`, () => createSecureContext(context));
 }

@@ -22,7 +22,8 @@ export interface EtcdServersOptions {
 }
 
 const calls = /^\/(version|health|v3\/(kv|lease)\/\w+|v3\/watch|v3\/maintenance\/status)$/;
-const minVersion = [3, 4] as const;
+const minVersion = { major: 3, minor: 4 };
+const serverVersion = /"etcdserver":\s*"(?<full>(?<major>\d+)\.(?<minor>\d+)[^"]*)"/;
 
 const isLoopback = ({ protocol, hostname }: URL) =>
   /^https?:$/.test(protocol) && /^(localhost|127(\.\d+){3}|\[::1\])$/.test(hostname);
@@ -43,8 +44,10 @@ export function etcdServers(flags: {
   for (const server of servers)
     if (!URL.canParse(server) || !/^https?:$/.test(new URL(server).protocol))
       throw new Error(`--etcd-servers must be URLs like http://127.0.0.1:2379, not ${JSON.stringify(server)}`);
-  const [ca, cert, key] = [pem('etcd-cafile'), pem('etcd-certfile'), pem('etcd-keyfile')];
-  if (!cert !== !key) throw new Error('--etcd-certfile and --etcd-keyfile must be specified together');
+  const ca = pem('etcd-cafile');
+  const cert = pem('etcd-certfile');
+  const key = pem('etcd-keyfile');
+  if (Boolean(cert) !== Boolean(key)) throw new Error('--etcd-certfile and --etcd-keyfile must be specified together');
   return {
     servers: servers.map((server) => new URL(server).origin),
     ...(ca && { trust: { ca } }),
@@ -84,11 +87,14 @@ export function serveEtcds(
     const response = await handle(new Request(`${origin}/version`, { signal }));
     const text = await response.text();
     if (response.status === 503) return textResponse(503, statusMessage(text));
-    const version = /"etcdserver":\s*"((\d+)\.(\d+)[^"]*)"/.exec(text);
+    const version = serverVersion.exec(text)?.groups;
     if (!response.ok || !version) return textResponse(421, `${origin} is not an etcd server`);
-    const [major, minor] = [Number(version[2]), Number(version[3])];
-    if (major < minVersion[0] || (major === minVersion[0] && minor < minVersion[1]))
-      return textResponse(421, `${origin} is etcd ${version[1]}: ${minVersion.join('.')} or newer is needed`);
+    const major = Number(version['major']);
+    const minor = Number(version['minor']);
+    if (major < minVersion.major || (major === minVersion.major && minor < minVersion.minor)) {
+      const needed = `${minVersion.major}.${minVersion.minor}`;
+      return textResponse(421, `${origin} is etcd ${version['full']}: ${needed} or newer is needed`);
+    }
     verified.add(origin);
     return undefined;
   };

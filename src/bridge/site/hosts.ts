@@ -5,10 +5,13 @@
 
 import { isIP, isIPv6 } from 'node:net';
 
+const hostHeader = /^(?:\[(?<ipv6>[\da-f:.]+)\]|(?<name>[\w.-]+))(?::\d+)?$/i;
+const loopbackName = /^(?:.+\.)?localhost$|^127\.[\d.]+$|^::1$/i;
+
 /** The name or IP address in a Host header, without port and brackets. Undefined if it is invalid. */
 function nameIn(header: string): string | undefined {
-  const match = /^(?:\[([\da-f:.]+)\]|([\w.-]+))(?::\d+)?$/i.exec(header);
-  return (match?.[1] ?? match?.[2])?.toLowerCase().replace(/\.$/, '');
+  const { ipv6, name } = hostHeader.exec(header)?.groups ?? {};
+  return (ipv6 ?? name)?.toLowerCase().replace(/\.$/, '');
 }
 
 /** Whether a request with this Host header is for us. `own`: this machine's names. */
@@ -26,7 +29,7 @@ export function isAllowedHost(header: string | undefined, own: readonly string[]
 /** Whether a Host header or listen address is loopback, which browsers treat as a secure context. */
 export function isLoopback(header: string | undefined): boolean {
   const name = isIPv6(header ?? '') ? header : nameIn(header ?? '');
-  return name !== undefined && /^(?:.+\.)?localhost$|^127\.[\d.]+$|^::1$/i.test(name);
+  return name !== undefined && loopbackName.test(name);
 }
 
 /** Whether a browser sent this request from another site. False for other clients. */
@@ -34,7 +37,8 @@ export function isCrossSite(headers: Headers): boolean {
   const site = headers.get('sec-fetch-site');
   if (site !== null) return site !== 'same-origin' && site !== 'none';
   const origin = headers.get('origin');
-  return origin !== null && !(URL.canParse(origin) && new URL(origin).host === headers.get('host'));
+  if (origin === null) return false;
+  return !URL.canParse(origin) || new URL(origin).host !== headers.get('host');
 }
 
 /** Whether a socket's remote address is this machine. */

@@ -14,10 +14,10 @@ export interface Contents {
 /** A lesson, or each variation of an exam task. */
 export const contentsOf = (own: Own): Contents[] => ('lesson' in own ? [own] : variationsOf(own.template));
 
+const scriptPath = /^((start|solution)\/steps|(ways|wrong)\/.+)\.txt$/;
+
 export const scriptsIn = ({ files }: Contents): LessonFile[] =>
-  [...files]
-    .filter(([name]) => /^((start|solution)\/steps|(ways|wrong)\/.+)\.txt$/.test(name))
-    .map(([name, text]) => ({ name, text }));
+  [...files].filter(([name]) => scriptPath.test(name)).map(([name, text]) => ({ name, text }));
 
 /** Leaves out the scripts that cannot be parsed. */
 export const actionsIn = (contents: Contents): Action[] =>

@@ -20,27 +20,37 @@ function fullName(image: string): string {
 export async function loadImageOrigin(site: string, course: Course | undefined): Promise<ImageOrigin> {
   const { hasImage = () => true } = await loadAvailable(siteFetch(site, new Map()));
   const own = new Set(course?.images.map(({ name }) => fullName(name)));
-  return (image) => (own.has(fullName(image)) ? 'course' : hasImage(image) ? 'bundled' : undefined);
+  return (image) => {
+    if (own.has(fullName(image))) return 'course';
+    return hasImage(image) ? 'bundled' : undefined;
+  };
 }
 
 /** The name that a build, a build stage or a tag command gives to an image. */
 const builtName =
   /(?:\s(?:-t|--tag)[ =]|^FROM .* AS |\b(?:docker|podman) (?:image )?(?:tag|commit) \S+ )["']?([\w./:-]+)/gim;
+/** An image in `kubectl set image`, in JSON or in a YAML flow mapping. */
 const otherUse = /(?:\bset image \S+ \S+=|[{,]\s*"?image"?: *)["']?([a-z\d][\w./:@-]*)(?=["'\s,}]|$)/gm;
 
 export function* missingImages({ lesson, files }: Contents, originOf: ImageOrigin): Generator<LessonWarning> {
-  const built = [...files.values()].flatMap((text) => [...text.matchAll(builtName)].map(([, name = '']) => name));
-  const known = new Set(['scratch', ...built].map(fullName));
+  const known = new Set([fullName('scratch')]);
+  for (const text of files.values()) {
+    for (const match of text.matchAll(builtName)) known.add(fullName(match[1] ?? ''));
+  }
+
   for (const [file, text] of files) {
     if (file.startsWith('wrong/')) continue;
-    for (const { 0: match, 1: name = '', index } of [...text.matchAll(imagePattern), ...text.matchAll(otherUse)]) {
+    for (const match of [...text.matchAll(imagePattern), ...text.matchAll(otherUse)]) {
+      const name = match[1] ?? '';
       const image = mappedImage(lesson.cluster?.imageMap, name) ?? name;
       const isMeantToFail = /^[^/]*\.invalid\/|:does-not-exist$/.test(image);
       if (isMeantToFail || known.has(fullName(image)) || originOf(image)) continue;
+      const end = match.index + match[0].length;
+      const line = text.slice(0, end).split('\n').length;
       yield new LessonWarning(
         'unknown-container-image',
         file,
-        text.slice(0, index + match.length).split('\n').length,
+        line,
         `no node has the image ${image}: correct its name, or add it to "images" in course.yaml`,
       );
     }

@@ -37,8 +37,17 @@ const simpleStatement = /^\s*((do )?(sleep|echo|true|false|exit)( [^$`|&<>(]*)?|
 const linuxFields = ['livenessProbe', 'readinessProbe', 'startupProbe', 'lifecycle', 'securityContext'] as const;
 /** Below 20 MB, even a simple image may run out of memory. */
 const tightLimit = /^(1?\dMi?|\d{1,4}(Ki|k)|\d{1,7}m?)$/;
+const simpleProgram = /^(sleep|echo|true|false)$/;
+const statementSeparator = /;|&&|\n/;
 
 const isSet = (value: object | undefined) => Object.keys(value ?? {}).length > 0;
+
+function isSimpleCommand(words: string[]): boolean {
+  const [program = '', flag, script] = words;
+  const runsScript = (program === 'sh' || program === '/bin/sh') && flag === '-c';
+  if (!runsScript || typeof script !== 'string') return simpleProgram.test(program);
+  return script.split(statementSeparator).every((statement) => simpleStatement.test(statement));
+}
 
 function needOfContainer(container: Container, originOf: ImageOrigin): string | undefined {
   const { image = '', command = [], args = [], volumeMounts = [], resources } = container;
@@ -47,10 +56,7 @@ function needOfContainer(container: Container, originOf: ImageOrigin): string | 
   if (field) return `sets ${field}`;
   if (tightLimit.test(String(resources?.limits?.['memory']))) return 'has a low memory limit';
   const words = [...command, ...args];
-  const script = /^(\/bin\/)?sh$/.test(words[0] ?? '') && words[1] === '-c' ? words[2] : undefined;
-  const isSimple = script?.split(/;|&&|\n/).every((each) => simpleStatement.test(each));
-  if (words.length > 0)
-    return (isSimple ?? /^(sleep|echo|true|false)$/.test(words[0]!)) ? undefined : 'has a command of its own';
+  if (words.length > 0) return isSimpleCommand(words) ? undefined : 'has a command of its own';
   const mount = volumeMounts.find(({ name }) => !name.startsWith('kube-api-access-'));
   return mount && `mounts a volume at ${mount.mountPath}`;
 }

@@ -2,9 +2,18 @@
 
 import type { Action } from '../../lessons/format/actions.ts';
 
+const wordOrOperator = /(?:'[^']*'|"[^"]*"|[^\s|&;()<>])+|\S/g;
+const readsNoLocalFiles = /^([>)]|echo|printf|ssh|(docker|podman) (run|exec)|kubectl logs) /;
+const fileFlagValue = /(?<=(^| )(-[fk]|--(filename|kustomize|patch-file|cert|key|values)|--from(-env)?-file)[ =])\S+/g;
+const flagOrNumber = /^(-|\d+$)/;
+/** Programs whose first operand is a pattern or a script. */
+const textFilter = /^([ef]?grep|sed|awk|jq|yq)$/;
+const looksLikePath = (word: string) => /[./]/.test(word);
+
+/** Splits a line into the words of each command. `<`, `>` and `)` each start a command with that name. */
 function simpleCommands(line: string): string[][] {
   const commands: string[][] = [[]];
-  for (const token of line.match(/(?:'[^']*'|"[^"]*"|[^\s|&;()<>])+|\S/g) ?? []) {
+  for (const token of line.match(wordOrOperator) ?? []) {
     if ('|&;()<>'.includes(token)) commands.push([]);
     if (!'|&;(!'.includes(token)) commands.at(-1)?.push(token.replace(/['"]/g, ''));
   }
@@ -13,15 +22,17 @@ function simpleCommands(line: string): string[][] {
 
 function pathsOf([name = '', ...args]: string[]): string[] {
   if (name === '<') return args.slice(0, 1);
-  if (/^([>)]|echo|printf|ssh|(docker|podman) (run|exec)|kubectl logs) /.test(`${name} ${args[0]} `)) return [];
+  if (readsNoLocalFiles.test(`${name} ${args[0]} `)) return [];
   const own = args.includes('--') ? args.slice(0, args.indexOf('--')) : args;
-  const flagged: string[] =
-    own
-      .join(' ')
-      .match(/(?<=(^| )(-[fk]|--(filename|kustomize|patch-file|cert|key|values)|--from(-env)?-file)[ =])\S+/g) ?? [];
-  const operands = name === 'kubectl' && args[0] !== 'cp' ? [] : own.filter((arg) => !/^(-|\d+$)/.test(arg));
-  const files = /^([ef]?grep|sed|awk|jq|yq)$/.test(name) ? operands.slice(1) : [name, ...operands];
-  return [...flagged.map((value) => value.replace(/.*=/, '')), ...files.filter((word) => /[./]/.test(word))];
+
+  const flagValues: string[] = own.join(' ').match(fileFlagValue) ?? [];
+  // --from-file also takes KEY=PATH.
+  const flagPaths = flagValues.map((value) => value.replace(/.*=/, ''));
+
+  const takesFileOperands = name !== 'kubectl' || args[0] === 'cp';
+  const operands = takesFileOperands ? own.filter((arg) => !flagOrNumber.test(arg)) : [];
+  const candidates = textFilter.test(name) ? operands.slice(1) : [name, ...operands];
+  return [...flagPaths, ...candidates.filter(looksLikePath)];
 }
 
 export function pathsReadBy({ operation }: Action): string[] {

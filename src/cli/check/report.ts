@@ -6,12 +6,19 @@ import { printable, type Warning } from '../course/problems.ts';
 import { type Finding, type Nodes, type Own, type Result, solutionFile } from './job.ts';
 
 const maxOutput = 2000;
+const scriptPath = /(steps|^(ways|wrong)\/.+)\.txt$/;
+const optionalLocation = /^(?<location>.*?:\d+: )?/;
+const clearLine = '\r\x1b[K';
 
 /** A failed action is quoted, with its output below it. */
 function formatFinding({ file, line, problem, isAboutScript, notes }: Finding, { files }: Own): string {
-  const action = /(steps|^(ways|wrong)\/.+)\.txt$/.test(file) && files.get(file)?.split('\n')[line - 1]?.trim();
   const output = problem.length > maxOutput ? `...${problem.slice(-maxOutput)}` : problem;
-  return [...(action && !isAboutScript ? [action] : []), ...output.split(/\r?\n/), ...notes].join('\n    ');
+  const lines = [...output.split(/\r?\n/), ...notes];
+  if (scriptPath.test(file) && !isAboutScript) {
+    const action = files.get(file)?.split('\n')[line - 1]?.trim();
+    if (action) lines.unshift(action);
+  }
+  return lines.join('\n    ');
 }
 
 export class Report {
@@ -27,7 +34,9 @@ export class Report {
   /** On a terminal, shows a line that the next one replaces. */
   progress(text: string): void {
     const { stderr } = process;
-    if (stderr.isTTY) stderr.write(`\r\x1b[K${printable(text).slice(1 - (stderr.columns || 80))}`);
+    if (!stderr.isTTY) return;
+    const width = (stderr.columns || 80) - 1;
+    stderr.write(clearLine + printable(text).slice(-width));
   }
 
   print(text: string): void {
@@ -37,7 +46,7 @@ export class Report {
 
   /** `message` is "file:line: problem". A repeated one is ignored. */
   #add(kind: 'error' | 'warning' | 'newerWarning' | 'advisory', message: string, label: string = kind): void {
-    const text = message.replace(/^(.*?:\d+: )?/, `$1${label}: `);
+    const text = message.replace(optionalLocation, `$<location>${label}: `);
     if (this.#printed.has(text)) return;
     this.#printed.add(text);
     this.#counts[kind]++;

@@ -36,11 +36,12 @@ const catalog = new SchemaCatalog(
   () => {},
 );
 
+const isManifest = (name: string) =>
+  /\.(ya?ml|json)$/.test(name) && !name.startsWith('wrong/') && !name.includes('/templates/');
+
 /** Only start/ is always applied as it is. Any other manifest may be broken on purpose. */
 async function checkManifests({ files }: Contents, problems: Problems): Promise<void> {
-  const project = [...files]
-    .filter(([name]) => /\.(ya?ml|json)$/.test(name) && !/^wrong\/|\/templates\//.test(name))
-    .map(([name, text]) => parseManifests(name, text));
+  const project = [...files].filter(([name]) => isManifest(name)).map(([name, text]) => parseManifests(name, text));
   for (const file of project) {
     const { name, text, manifests } = file;
     problems.addWarnings(...yamlErrors(name, text));
@@ -72,10 +73,15 @@ function checkScripts(contents: Contents, problems: Problems): void {
 function* starterFilesInSolution(contents: Contents, { source }: Target): Generator<LessonWarning> {
   const own = filesOf(contents.lesson).map(({ name }) => name);
   const starter = [...(source?.starterFiles.keys() ?? [])].filter((name) => !own.includes(name));
-  const isStarter = (path: string) => starter.some((name) => `${name}/`.startsWith(path.replace(/\/?$/, '/')));
+  const isStarter = (path: string) => {
+    const relative = path.replace(/^\.?\//, '');
+    const prefix = relative.endsWith('/') ? relative : `${relative}/`;
+    return starter.some((name) => `${name}/`.startsWith(prefix));
+  };
   for (const action of actionsIn(contents)) {
     const { file, line } = action;
-    const path = file === solutionFile && pathsReadBy(action).find((each) => isStarter(each.replace(/^\.?\//, '')));
+    if (file !== solutionFile) continue;
+    const path = pathsReadBy(action).find(isStarter);
     const problem = `Show me cannot read the starter file ${path}: copy it to solution/`;
     if (path) yield new LessonWarning('starter-file-in-solution', file, line, problem);
   }
@@ -109,21 +115,30 @@ function lessonFinder({ site, source }: Target): FindLesson {
 function* unknownLessons(own: Own, { source, isWholeCourse }: Target, find: FindLesson): Generator<LessonWarning> {
   // Without a course, a name may mean another lesson of the import. Reading a whole course has checked `after`.
   if (!source || (isWholeCourse && 'lesson' in own)) return;
-  const [key, names] = 'lesson' in own ? ['after', own.lesson.after] : ['revisit', [own.template.revisit]];
+  const key = 'lesson' in own ? 'after' : 'revisit';
+  const names = 'lesson' in own ? own.lesson.after : [own.template.revisit];
   const lines = (own.files.get('lesson.md') ?? '').split('\n');
-  const line = lines.findIndex((each) => each.startsWith(`${key}:`)) + 1 || 1;
+  const index = lines.findIndex((each) => each.startsWith(`${key}:`));
+  const line = index === -1 ? 1 : index + 1;
   for (const name of names) {
-    const unknown = name && find(name, own.id).unknown;
+    if (!name) continue;
+    const { unknown } = find(name, own.id);
     if (unknown) yield textWarning('unknown-lesson-in-front-matter', line, `"${key}" names an ${unknown}`);
   }
 }
 
+const lessonLink = /^#lesson\/(?<name>[^/]+)(?:\/(?<step>.+))?/;
+/** A full URL, a fragment, a query, or a path that may lead outside the site. */
+const uncheckedLink = /^([a-z][\w+.-]*:|[#?/]|\.\.\/)/i;
+
 function linkChecker({ site, source }: Target, find: FindLesson) {
   return (href: string, { lesson }: Contents): string | undefined => {
-    const [, name, step] = /^#lesson\/([^/]+)(?:\/(.+))?/.exec(attempt(() => decodeURI(href)) ?? href) ?? [];
+    const decoded = attempt(() => decodeURI(href)) ?? href;
+    const { name, step } = lessonLink.exec(decoded)?.groups ?? {};
     if (!name) {
-      if (/^([a-z][\w+.-]*:|[#?/]|\.\.\/)/i.test(href) || editorLink.test(href)) return undefined;
-      return existsSync(join(site, href.replace(/[#?].*/, ''))) ? undefined : `the site has no ${href}: use a full URL`;
+      if (uncheckedLink.test(href) || editorLink.test(href)) return undefined;
+      const path = href.replace(/[#?].*/, '');
+      return existsSync(join(site, path)) ? undefined : `the site has no ${href}: use a full URL`;
     }
     // The other lessons of an import are unknown.
     if (!source && name.startsWith('~')) return undefined;
@@ -155,7 +170,8 @@ export async function checkFiles(target: Target): Promise<void> {
       await checkManifests(contents, problems);
       problems.addWarnings(...missingImages(contents, originOf));
       for (const { type, href, line } of referencesOf(contents.files.get('lesson.md') ?? '')) {
-        const problem = type === 'link' && checkLink(href, contents);
+        if (type !== 'link') continue;
+        const problem = checkLink(href, contents);
         if (problem) problems.addWarnings(textWarning('broken-link', line, problem));
       }
     }

@@ -6,17 +6,22 @@ import type { Course } from '../../lessons/courses/format.ts';
 import { reportUrlMeta } from '../../lib/report-url.ts';
 import { contentHash, contentOf, type SiteFiles } from './site-files.ts';
 
+const courseMeta = /<meta name="drydock-course" content="(?<path>course\/\w+\.json)" data-id="(?<id>[\w-]+)"/;
+const serviceWorkerParts = /^const release = (?<json>[^\n]+);\n(?<code>.+)/s;
+
 const escapeHtml = (text: string) => text.replace(/[&<>"]/g, (each) => `&#${each.charCodeAt(0)};`);
 
 /** The course that an index.html loads. */
 export function courseOfPage(html: string): { path: string; id: string } | undefined {
-  const [, path, id] = /<meta name="drydock-course" content="(course\/\w+\.json)" data-id="([\w-]+)"/.exec(html) ?? [];
+  const { path, id } = courseMeta.exec(html)?.groups ?? {};
   return path && id ? { path, id } : undefined;
 }
 
 /** The address for bug reports that an index.html names. */
 export function reportUrlOfPage(html: string): string | undefined {
-  return new RegExp(`<meta name="${reportUrlMeta}" content="([^"]+)"`).exec(html)?.[1]?.replaceAll('&#38;', '&');
+  const meta = new RegExp(`<meta name="${reportUrlMeta}" content="(?<url>[^"]+)"`);
+  const escaped = meta.exec(html)?.groups?.['url'];
+  return escaped?.replaceAll('&#38;', '&');
 }
 
 // Replacement strings would interpret "$" in the publisher's text.
@@ -30,7 +35,7 @@ const readBuilt = (site: string, name: string) => readFileSync(join(site, name),
 
 /** The page, and a service worker that caches it along with all of `offline`. */
 function releaseFiles(site: string, page: string, offline: SiteFiles): SiteFiles {
-  const [, json, code] = /^const release = ([^\n]+);\n(.+)/s.exec(readBuilt(site, 'service-worker.js')) ?? [];
+  const { json, code } = serviceWorkerParts.exec(readBuilt(site, 'service-worker.js'))?.groups ?? {};
   if (!json) throw new Error(`the page in ${site} is too old: npm run build`);
   const built: { name: string; files: string[] } = JSON.parse(json);
   const hashes = [...offline.values()].map((source) => contentHash(contentOf(source)));
@@ -67,5 +72,7 @@ export function pageFiles(
     short_name: title,
     ...(description && { description }),
   };
-  return releaseFiles(site, page, offline).set('manifest.webmanifest', Buffer.from(JSON.stringify(manifest, null, 2)));
+  const files = releaseFiles(site, page, offline);
+  files.set('manifest.webmanifest', Buffer.from(JSON.stringify(manifest, null, 2)));
+  return files;
 }

@@ -18,25 +18,30 @@ import type { ValidCourse } from './site.ts';
 
 const marker = '<!-- added in revision N -->';
 const tasksOf = (steps: readonly Step[]) => steps.flatMap(({ tasks }) => tasks);
-const rightChoices = ({ choices }: Question) => choices.flatMap(({ right }, index) => (right ? index : [])).join();
+const rightChoices = ({ choices }: Question) => [...choices.keys()].filter((index) => choices[index]?.right).join();
 const warning = (line: number, problem: string) => new LessonError('lesson.md', line, problem);
 
 function* taskWarnings(before: readonly Step[], after: readonly Step[]): Generator<LessonError> {
-  const [old, current, added] = [tasksOf(before), tasksOf(after), addedTasks(after)];
+  const old = tasksOf(before);
+  const current = tasksOf(after);
+  const added = addedTasks(after);
   const revision = Math.max(1, ...Object.values(addedTasks(before)));
   for (const { id } of old)
     if (!current.some((task) => task.id === id))
       yield warning(1, `the published task ${id} was removed or renamed, so students lose credit for it`);
-  for (const { id, line } of current)
-    if (!old.some((task) => task.id === id) && (added[id] ?? 1) <= revision)
-      yield warning(
-        line,
-        `the new task ${id} makes the lesson unfinished again: end its line with ${marker.replace('N', `${revision + 1}`)}`,
-      );
+
+  const nextMarker = marker.replace('N', String(revision + 1));
+  for (const { id, line } of current) {
+    const isPublished = old.some((task) => task.id === id);
+    const isMarkedAsNew = (added[id] ?? 1) > revision;
+    if (isPublished || isMarkedAsNew) continue;
+    yield warning(line, `the new task ${id} makes the lesson unfinished again: end its line with ${nextMarker}`);
+  }
 }
 
 function* positionWarnings(before: readonly Step[], after: readonly Step[]): Generator<LessonError> {
-  const [oldIndexes, indexes] = [storedIndexes(before), storedIndexes(after)];
+  const oldIndexes = storedIndexes(before);
+  const indexes = storedIndexes(after);
   const moved = after.find(({ title }, at) => {
     const previous = oldIndexes.filter((_, index) => before[index]?.title === title);
     return previous.length > 0 && !previous.includes(indexes[at]!);
@@ -50,7 +55,8 @@ function* positionWarnings(before: readonly Step[], after: readonly Step[]): Gen
   for (const [question, key] of questionKeys(after)) {
     const stored = storedAnswer(published, key);
     const hasMoved = stored?.ask !== question.ask && Object.values(published).some(({ ask }) => ask === question.ask);
-    if (!hasMoved && (!stored || rightChoices(stored) === rightChoices(question))) continue;
+    const hasSameAnswer = !stored || rightChoices(stored) === rightChoices(question);
+    if (!hasMoved && hasSameAnswer) continue;
     const step = after.find((each) => questionsOf([each]).includes(question));
     yield warning(
       step!.line,
@@ -64,16 +70,17 @@ const movedWork =
 
 function* clusterWarnings({ cluster: before }: LessonText, { cluster: after }: LessonText): Generator<LessonError> {
   if (JSON.stringify(before) === JSON.stringify(after)) return;
-  const [from, to] = [before, after].map((config) => JSON.stringify(config && { ...config, imageMap: undefined }));
-  if (from === to) {
+  const withoutImages = (config: LessonText['cluster']) => JSON.stringify({ ...config, imageMap: undefined });
+  if (before && after && withoutImages(before) === withoutImages(after)) {
     yield warning(
       1,
       'images changed. Students who have started are offered to continue in their sandbox with the new images',
     );
     return;
   }
-  const change =
-    before && after ? 'cluster changed' : after ? 'cluster or images was added' : 'cluster or images was removed';
+  let change = 'cluster changed';
+  if (!after) change = 'cluster or images was removed';
+  else if (!before) change = 'cluster or images was added';
   yield warning(
     1,
     `${change}, so students who have started continue in another sandbox. ${movedWork}. To avoid this, undo the change, and publish it as a new lesson`,
@@ -97,7 +104,8 @@ export function updateWarnings(target: string, read: ValidCourse): string[] {
   if (html === undefined) return [];
   const previous = courseOfPage(html);
   if (!previous || previous.id !== read.course.id) {
-    const [from, to] = [previous, read.course].map((each) => (each ? `the course ID "${each.id}"` : 'no course'));
+    const from = previous ? `the course ID "${previous.id}"` : 'no course';
+    const to = `the course ID "${read.course.id}"`;
     return [
       `the site had ${from} and now has ${to}. Unless you change it back, students must copy their progress and sandboxes from Menu > Sandboxes > Work from other sites`,
     ];
@@ -108,16 +116,15 @@ export function updateWarnings(target: string, read: ValidCourse): string[] {
   const directory = dirname(read.file);
   const messages: string[] = [];
   const warnInCourse = (problem: string) => messages.push(formatProblem(directory, courseError(1, problem)));
-  const [newLessons, newTasks] = [read.lessons, read.examTasks].map((folders) =>
-    folders.filter(({ id }) => !(id in ownLessons || id in ownTasks)),
-  );
+  const isNew = ({ id }: OwnLesson | OwnTask) => !(id in ownLessons || id in ownTasks);
+
   for (const [id, { 'lesson.md': text = '' }] of Object.entries(ownLessons)) {
     const own = read.lessons.find((each) => each.id === id);
     const before = attempt(() => parseLesson(text));
     if (!own) {
       const loss =
         'its links stop working and its progress is no longer shown. Students are told where its files and sandboxes are';
-      warnInCourse(goneWarning('lesson', id, text, newLessons!, loss));
+      warnInCourse(goneWarning('lesson', id, text, read.lessons.filter(isNew), loss));
     } else if (before) {
       const { steps } = own.lesson;
       const warnings = [...taskWarnings(before.steps, steps), ...positionWarnings(before.steps, steps)];
@@ -128,11 +135,12 @@ export function updateWarnings(target: string, read: ValidCourse): string[] {
   for (const [id, { 'lesson.md': text = '' }] of Object.entries(ownTasks))
     if (!read.examTasks.some((task) => task.id === id)) {
       const loss = 'its links stop working. Started papers keep it, unless they were last opened in Drydock 0.5';
-      warnInCourse(goneWarning('exam task', id, text, newTasks!, loss));
+      warnInCourse(goneWarning('exam task', id, text, read.examTasks.filter(isNew), loss));
     }
   // Bundled lessons choose the default cluster while the course has another, which changes their sandboxes' owner.
-  const [was, is] = [published, read.course].map(({ cluster = 'default' }) => cluster === 'default');
-  if (was !== is && sections.some(({ lessons }) => lessons.some((id) => !isOwnId(id))))
+  const usesDefault = ({ cluster = 'default' }: { cluster?: unknown }) => cluster === 'default';
+  const defaultChanged = usesDefault(published) !== usesDefault(read.course);
+  if (defaultChanged && sections.some(({ lessons }) => lessons.some((id) => !isOwnId(id))))
     warnInCourse(
       `cluster changed, so students who have started a bundled lesson continue it in another sandbox. ${movedWork}. To avoid this, undo the change, and set cluster in the lessons that need it`,
     );

@@ -28,6 +28,7 @@ const recordName = '.drydock-export.json';
 const stagingName = '.drydock-staging';
 /** How long a file stays after the site has stopped using it, for open tabs and cached copies of index.html. */
 export const retentionDays = 7;
+const retentionMs = retentionDays * 24 * 60 * 60 * 1000;
 
 /** For each exported path, the time at which the site stopped using it, or null. */
 type Exported = Map<string, number | null>;
@@ -70,8 +71,13 @@ function readRecord(target: string, files: SiteFiles): Exported {
   const layers = [...(attempt(() => listFiles(target, 'images/blobs').keys()) ?? [])];
   // Releases without courses did not export these names.
   const supportsCourses = serviceWorkerOf(target).startsWith('const release');
-  const replaceable = [...files.keys()].filter((path) => supportsCourses || !/^(lessons\.json$|course\/)/.test(path));
-  return new Map([...replaceable, ...layers.map((name) => `images/blobs/${name}`)].map((path) => [path, null]));
+  const exported: Exported = new Map();
+  for (const path of files.keys()) {
+    const isCourseFile = path === 'lessons.json' || path.startsWith('course/');
+    if (supportsCourses || !isCourseFile) exported.set(path, null);
+  }
+  for (const name of layers) exported.set(`images/blobs/${name}`, null);
+  return exported;
 }
 
 const staysInside = (target: string, path: string) => isInside(target, realPathOf(join(target, path)));
@@ -131,13 +137,16 @@ interface WriteOptions {
 
 async function update(target: string, staging: string, files: SiteFiles, { now, prune, signal }: WriteOptions) {
   const previous = readRecord(target, files);
-  const unused = [...previous]
-    .filter(
-      ([path]) =>
-        !files.has(path) && staysInside(target, path) && attempt(() => lstatSync(join(target, path)).isFile()),
-    )
-    .map(([path, since]) => [path, since ?? now] as const);
-  const exported: Exported = new Map([...[...files.keys()].map((path) => [path, null] as const), ...unused]);
+  const unused = new Map<string, number>();
+  for (const [path, since] of previous) {
+    if (files.has(path) || !staysInside(target, path)) continue;
+    const isFile = attempt(() => lstatSync(join(target, path)).isFile());
+    if (isFile) unused.set(path, since ?? now);
+  }
+  const exported: Exported = new Map();
+  for (const path of files.keys()) exported.set(path, null);
+  for (const [path, since] of unused) exported.set(path, since);
+
   const stageRecord = () => stage(join(target, recordName), encodeRecord(exported), join(staging, 'record'));
   // The record goes first, so that the next export recognizes the files of one that was killed.
   const changes = [stageRecord()];
@@ -156,7 +165,8 @@ async function update(target: string, staging: string, files: SiteFiles, { now, 
   for (const [path, since] of unused)
     attempt(() => {
       const file = join(target, path);
-      if (!prune && now - since < retentionDays * 86_400_000 && sizeOf({ file }) <= maxFileBytes) return;
+      const isRetained = !prune && now - since < retentionMs && sizeOf({ file }) <= maxFileBytes;
+      if (isRetained) return;
       rmSync(file);
       exported.delete(path);
     });

@@ -54,9 +54,12 @@ async function collectTarballs([lockFile]: Entry[], downloads: PackageCache): Pr
   for (const [path, locked] of Object.entries<LockedPackage>(parseJson(lockFile?.data).packages)) {
     const { name = path.replace(/.*node_modules\//, ''), version, integrity, hasInstallScript } = locked;
     // Not downloaded: packages that are bundled, inside another one, or optional and for another platform.
-    const tarball = integrity && (await downloads.get(tarballUrl(name, version)))?.bytes;
+    if (!integrity) continue;
+    const tarball = (await downloads.get(tarballUrl(name, version)))?.bytes;
     if (!tarball) continue;
-    const own = parseJson((await readTarball(tarball)).find(({ header }) => header.name === 'package.json')?.data);
+    const entries = await readTarball(tarball);
+    const packageJson = entries.find(({ header }) => header.name === 'package.json');
+    const own = parseJson(packageJson?.data);
     const manifest = { ...own, name, version, hasInstallScript, dist: { integrity } };
     files.push(
       fileEntry(`${name}@${version}.tgz`, tarball),
@@ -119,6 +122,9 @@ function groupsOf({ pattern }: Tool, packages: Packages['npm']): string[][] {
   return groups.map((group) => [...group.values()].sort());
 }
 
+/** A command's output in the build log, after the step number and the elapsed time. */
+const stepOutput = /^ *#\d+ [\d.]+ (?<text>.*)/;
+
 async function download(tool: Installer, specs: string[], options: BuilderOptions): Promise<Entry[]> {
   const dockerfile = `FROM ${tool.base}
 WORKDIR /packages
@@ -129,7 +135,7 @@ COPY --from=0 /packages/${tool.output} /`;
   const downloads = createMemoryDisks().open('packages');
   // Only the tool's own output: the teacher did not write this Dockerfile.
   const print = (line: string) => {
-    const [, text] = /^ *#\d+ [\d.]+ (.*)/.exec(line) ?? [];
+    const text = stepOutput.exec(line)?.groups?.['text'];
     if (text) options.print(`  ${text}`);
   };
   const { layers } = await buildImage({ dockerfile, entries: [] }, { ...options, print, downloads });
