@@ -105,32 +105,38 @@ function podLevelErrors(errors: FieldErrorList, now: PodSpec, old: PodSpec): voi
 function sameContainers(errors: FieldErrorList, now: PodSpec, old: PodSpec): boolean {
   const before = errors.length;
   for (const list of lists) {
-    const [after, known] = [now[list] ?? [], old[list] ?? []];
-    if (after.length !== known.length)
+    const after = now[list] ?? [];
+    const known = old[list] ?? [];
+    if (after.length !== known.length) {
       errors.push(forbidden(spec.child(list), `${list} may not be added or removed on resize`));
-    else
-      for (const [i, { name }] of known.entries())
-        if (after[i]?.name !== name)
-          errors.push(
-            forbidden(spec.child(list).index(i).child('name'), `${list} may not be renamed or reordered on resize`),
-          );
+      continue;
+    }
+    for (const [i, { name }] of known.entries()) {
+      if (after[i]?.name === name) continue;
+      const at = spec.child(list).index(i).child('name');
+      errors.push(forbidden(at, `${list} may not be renamed or reordered on resize`));
+    }
   }
   return errors.length === before;
 }
 
 const withoutResources = ({ resources: _, ...rest }: Container): unknown => rest;
 
-function containerErrors(errors: FieldErrorList, now: PodSpec, old: PodSpec): void {
-  for (const list of ['initContainers', 'containers'] as const)
+function removedResourceErrors(errors: FieldErrorList, now: PodSpec, old: PodSpec): void {
+  for (const list of ['initContainers', 'containers'] as const) {
     for (const [i, known] of (old[list] ?? []).entries()) {
       if (list === 'initContainers' && known.restartPolicy !== 'Always') continue;
-      for (const field of ['requests', 'limits'] as const)
-        if (anyRemoved(now[list]?.[i]?.resources?.[field], known.resources?.[field]))
-          errors.push(
-            forbidden(spec.child(list).index(i).child('resources', field), `resource ${field} cannot be removed`),
-          );
+      for (const field of ['requests', 'limits'] as const) {
+        if (!anyRemoved(now[list]?.[i]?.resources?.[field], known.resources?.[field])) continue;
+        const at = spec.child(list).index(i).child('resources', field);
+        errors.push(forbidden(at, `resource ${field} cannot be removed`));
+      }
     }
-  for (const list of lists)
+  }
+}
+
+function immutableFieldErrors(errors: FieldErrorList, now: PodSpec, old: PodSpec): void {
+  for (const list of lists) {
     for (const [i, known] of (old[list] ?? []).entries()) {
       const after = now[list]?.[i] as Container;
       const same = deepEqual(withoutResources(after), withoutResources(known));
@@ -138,16 +144,12 @@ function containerErrors(errors: FieldErrorList, now: PodSpec, old: PodSpec): vo
       if (list === 'containers') {
         if (!onlySizes) errors.push(forbidden(spec, 'only cpu and memory resources are mutable'));
       } else if (known.restartPolicy === 'Always') {
-        if (!onlySizes)
-          errors.push(
-            forbidden(
-              spec.child(list).index(i),
-              'only cpu and memory resources for init or sidecar containers are mutable',
-            ),
-          );
+        const detail = 'only cpu and memory resources for init or sidecar containers are mutable';
+        if (!onlySizes) errors.push(forbidden(spec.child(list).index(i), detail));
       } else if (!same || !deepEqual(after.resources ?? {}, known.resources ?? {}))
         errors.push(forbidden(spec, 'resources for non-sidecar init containers are immutable'));
     }
+  }
 }
 
 export const resize: SubresourceStrategy = {
@@ -176,7 +178,10 @@ export const resize: SubresourceStrategy = {
     podLevelErrors(errors, pod.spec, before.spec);
     if ((before.status?.nodeAllocatableResourceClaimStatuses ?? []).length > 0)
       errors.push(forbidden(spec, 'pods with node allocatable resource claims cannot be resized'));
-    if (sameContainers(errors, pod.spec, before.spec)) containerErrors(errors, pod.spec, before.spec);
+    if (sameContainers(errors, pod.spec, before.spec)) {
+      removedResourceErrors(errors, pod.spec, before.spec);
+      immutableFieldErrors(errors, pod.spec, before.spec);
+    }
     return errors;
   },
 };

@@ -35,10 +35,11 @@ function nodeTermWarnings(warn: Warn, term: NodeSelectorTerm, at: FieldPath, che
     const where = at.child('matchExpressions').index(i);
     const text = deprecatedNodeLabels[key];
     if (text) warn(where.child('key'), `${key} is ${text}`);
-    if (checkValues)
-      for (const [j, value] of values.entries())
-        for (const message of isValidLabelValue(value))
-          warn(where.child('values').index(j), `${value} is invalid, ${message}`);
+    if (!checkValues) continue;
+    for (const [j, value] of values.entries()) {
+      const valueAt = where.child('values').index(j);
+      for (const message of isValidLabelValue(value)) warn(valueAt, `${value} is invalid, ${message}`);
+    }
   }
 }
 
@@ -139,9 +140,14 @@ export function warningsOfPod(pod: Pod, old: Pod | undefined): string[] {
   const { metadata, spec, status } = pod;
   if (!old) return [...hostnameWarnings(metadata, "the Pod's hostname"), ...podWarnings(metadata, spec, path(), false)];
   if (deepEqual(status, old.status)) return [];
-  return (['podIPs', 'hostIPs'] as const).flatMap((list) =>
-    (status?.[list] ?? []).flatMap(({ ip }, i) => ipWarnings(path('status', list).index(i).child('ip'), ip ?? '')),
-  );
+  const warnings: string[] = [];
+  for (const list of ['podIPs', 'hostIPs'] as const) {
+    for (const [i, { ip }] of (status?.[list] ?? []).entries()) {
+      const at = path('status', list).index(i).child('ip');
+      warnings.push(...ipWarnings(at, ip ?? ''));
+    }
+  }
+  return warnings;
 }
 
 // The path of the pod template in each workload resource.
@@ -156,7 +162,7 @@ const templates: Record<string, string[]> = {
   'cronjobs.batch': ['spec', 'jobTemplate', 'spec', 'template'],
 };
 export const workloadResources = Object.keys(templates);
-const unnamed = new Set(['podtemplates', 'daemonsets.apps']);
+const withoutHostnameCheck = new Set(['podtemplates', 'daemonsets.apps']);
 
 /** Whether a kind has a pod template, by "plural.group". */
 export const makesPods = (resource: string): boolean => templates[resource] !== undefined;
@@ -178,10 +184,9 @@ export function templateWarnings(resource: string): Pick<Strategy, 'warnings'> {
     warnings(object, old) {
       if (old && deepEqual(object['spec'], old['spec']) && deepEqual(object['template'], old['template'])) return [];
       const { metadata, spec } = templateOf(resource, object) ?? {};
-      return [
-        ...(old || unnamed.has(resource) ? [] : hostnameWarnings(object.metadata, 'Pod names and hostnames')),
-        ...podWarnings(metadata, spec, path(...fields), true),
-      ];
+      const checksName = !old && !withoutHostnameCheck.has(resource);
+      const nameWarnings = checksName ? hostnameWarnings(object.metadata, 'Pod names and hostnames') : [];
+      return [...nameWarnings, ...podWarnings(metadata, spec, path(...fields), true)];
     },
   };
 }

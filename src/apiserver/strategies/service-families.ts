@@ -21,7 +21,9 @@ export function initFamilies(service: Service, old: Service | undefined): void {
   if (spec.ipFamilyPolicy === 'PreferDualStack' && fields.every((name) => deepEqual(spec[name], old?.spec[name])))
     return;
   const selectorless = spec.clusterIP === 'None' && Object.keys(spec.selector ?? {}).length === 0;
-  spec.ipFamilyPolicy ??= old?.spec.ipFamilyPolicy ?? (selectorless ? 'RequireDualStack' : 'SingleStack');
+  const defaultPolicy = selectorless ? 'RequireDualStack' : 'SingleStack';
+  spec.ipFamilyPolicy ??= old?.spec.ipFamilyPolicy ?? defaultPolicy;
+
   const errors: FieldErrorList = [];
   const refuseIfAny = () => {
     if (errors.length > 0) throw newInvalid({ group: '', kind: 'Service' }, service.metadata.name, errors);
@@ -47,15 +49,13 @@ export function initFamilies(service: Service, old: Service | undefined): void {
 
 /** Releasing the secondary cluster IP or family requires ipFamilyPolicy SingleStack. */
 function checkReduction(errors: FieldErrorList, { spec }: Service, old: Service): void {
-  for (const [field, what] of [
-    ['clusterIPs', 'cluster IP'],
-    ['ipFamilies', 'IP family'],
-  ] as const) {
+  for (const field of ['clusterIPs', 'ipFamilies'] as const) {
     const now = spec[field] ?? [];
     const before = old.spec[field] ?? [];
     if (spec.ipFamilyPolicy === 'SingleStack') {
       if (now.length > 1 && deepEqual(now, before)) spec[field] = now.slice(0, 1);
     } else if (now.length > 0 && now.length < before.length) {
+      const what = field === 'clusterIPs' ? 'cluster IP' : 'IP family';
       errors.push(invalid(policyPath, spec.ipFamilyPolicy, `must be 'SingleStack' to release the secondary ${what}`));
     }
   }
@@ -91,5 +91,6 @@ function completeSelectorless({ spec }: Service): void {
   const families = spec.ipFamilies ?? [];
   const [first = 'IPv4'] = families;
   if (families.length > 1) return;
-  spec.ipFamilies = spec.ipFamilyPolicy === 'SingleStack' ? [first] : [first, first === 'IPv4' ? 'IPv6' : 'IPv4'];
+  const second = first === 'IPv4' ? 'IPv6' : 'IPv4';
+  spec.ipFamilies = spec.ipFamilyPolicy === 'SingleStack' ? [first] : [first, second];
 }

@@ -28,20 +28,24 @@ const urlAttributes = new Map(
 );
 /** Elements whose content is text, even if it looks like markup. */
 const rawText = /^(iframe|noembed|noframes|noscript|script|style|textarea|title|xmp)$/;
+/** Captures the name, the equals sign, and a double-quoted, single-quoted or bare value. */
 const attribute = /([^\s=/]+)(?:(\s*=\s*)(?:"([^"]*)"|'([^']*)'|(\S*)))?/g;
+const hostAndPath = /^(?:(?:[a-z][a-z\d+.-]*:)?\/\/(?<host>[^/?#]*))?(?<path>.*)/is;
 
 function rewriteHtml(html: string, rewrite: (url: string) => string): string {
-  const markup = /<!--.*?(?:-->|$)|<([a-z][^\s/>]*)((?:=\s*"[^"]*"|=\s*'[^']*'|[^>])*)/gis;
+  // Matches a comment or a start tag.
+  const markup = /<!--.*?(?:-->|$)|<(?<element>[a-z][^\s/>]*)(?<attributes>(?:=\s*"[^"]*"|=\s*'[^']*'|[^>])*)/gis;
   let result = '';
   let copied = 0;
   for (let tag = markup.exec(html); tag; tag = markup.exec(html)) {
-    const element = tag[1]?.toLowerCase() ?? '';
-    const attributes = tag[2] ?? '';
+    const element = tag.groups?.['element']?.toLowerCase() ?? '';
+    const attributes = tag.groups?.['attributes'] ?? '';
     result += html.slice(copied, markup.lastIndex - attributes.length);
     result += attributes.replace(attribute, (whole, name: string, equals, double, single, bare) => {
       if (!equals || !urlAttributes.get(name.toLowerCase())?.includes(element)) return whole;
-      const quote = double !== undefined ? '"' : single !== undefined ? "'" : '';
-      return name + equals + quote + rewrite(double ?? single ?? bare) + quote;
+      if (double !== undefined) return `${name}${equals}"${rewrite(double)}"`;
+      if (single !== undefined) return `${name}${equals}'${rewrite(single)}'`;
+      return name + equals + rewrite(bare);
     });
     copied = markup.lastIndex;
     if (!rawText.test(element)) continue;
@@ -58,7 +62,7 @@ function rewriteHtml(html: string, rewrite: (url: string) => string): string {
  */
 export async function rewriteLinks(response: Response, prefix: string, backend: string): Promise<Response> {
   const rewrite = (url: string) => {
-    const [, host = backend, path = ''] = /^(?:(?:[a-z][a-z\d+.-]*:)?\/\/([^/?#]*))?(.*)/is.exec(url) ?? [];
+    const { host = backend, path = '' } = hostAndPath.exec(url)?.groups ?? {};
     if (host !== backend || !path.startsWith('/')) return url;
     return path.startsWith(prefix) ? path : prefix + path;
   };
@@ -68,7 +72,8 @@ export async function rewriteLinks(response: Response, prefix: string, backend: 
   const encoding = headers.get('content-encoding');
   if (location || !body || (encoding && encoding !== 'gzip')) return response;
   const [copy, original] = body.tee();
-  const bytes = await bodyOf({ body: encoding ? copy.pipeThrough(new DecompressionStream('gzip')) : copy }, (size) => {
+  const decoded = encoding ? copy.pipeThrough(new DecompressionStream('gzip')) : copy;
+  const bytes = await bodyOf({ body: decoded }, (size) => {
     if (size > maxHtmlBytes) throw new RangeError();
   }).catch(() => undefined);
   if (!bytes) return newResponse(original, { status, headers });

@@ -96,7 +96,8 @@ export class Election {
     const world = this.#world;
     const holder = () => world.mirror.get(leases, 'writer')?.spec?.holderIdentity;
     if (await world.until(holder, acquireMs + toleranceMs)) return;
-    const message = `No replica has acquired the Lease 9 s after its release. Its holderIdentity is ${holder() === '' ? 'empty' : 'absent'}.`;
+    const state = holder() === '' ? 'empty' : 'absent';
+    const message = `No replica has acquired the Lease 9 s after its release. Its holderIdentity is ${state}.`;
     world.violate(progress, message + world.replicas.errorHint(), this.culprit());
   }
 
@@ -105,14 +106,15 @@ export class Election {
     const world = this.#world;
     world.faults.stop();
     const deadline = Math.max(world.elapsed(), world.faults.endsAt) + recoveryMs;
-    for (let since = deadline - recoveryMs; world.elapsed() - since < stableMs; ) {
+    let stableSince = deadline - recoveryMs;
+    while (world.elapsed() - stableSince < stableMs) {
       const { term, holder } = this;
       const due = this.#accepted.time + maxGapMs + toleranceMs - world.elapsed();
       const isRecovering = world.elapsed() < deadline;
       await world.sleep(due > 0 ? Math.min(due + 1, 1000) : 1000);
       const gap = world.elapsed() - this.#accepted.time;
       if (this.term === term && gap <= maxGapMs + toleranceMs) continue;
-      since = Math.max(since, world.elapsed());
+      stableSince = Math.max(stableSince, world.elapsed());
       if (isRecovering) continue;
       if (this.term === term) return this.reportSilence();
       const message = `The Lease passed from ${holder ?? 'no holder'} to ${this.holder ?? 'no holder'}, over 30 s after the last fault.`;
@@ -137,13 +139,11 @@ export class Election {
       const message = `${replica} changed leaseDurationSeconds from 10 to ${duration ?? 'nothing'}.`;
       world.violate(ownership, message, this.culprit('spec.leaseDurationSeconds'));
     }
-    for (const map of ['labels', 'annotations'] as const)
-      if (object.metadata[map]?.[foreignKey] !== old?.metadata[map]?.[foreignKey])
-        world.violate(
-          ownership,
-          `${replica} overwrote ${foreignKey} in the Lease's ${map}.`,
-          this.culprit(`metadata.${map}`),
-        );
+    for (const map of ['labels', 'annotations'] as const) {
+      if (object.metadata[map]?.[foreignKey] === old?.metadata[map]?.[foreignKey]) continue;
+      const message = `${replica} overwrote ${foreignKey} in the Lease's ${map}.`;
+      world.violate(ownership, message, this.culprit(`metadata.${map}`));
+    }
   }
 
   #track({ object: { spec }, old, replica }: Write<Lease>): void {
@@ -184,12 +184,16 @@ export class Election {
     const gap = this.#world.elapsed() - this.#accepted.time;
     const { holder } = this;
     const { replicas } = this.#world;
-    const facts = [
-      this.#lastRejection && `The store rejected the last write: ${this.#lastRejection}.`,
-      `No write has been accepted${Number.isFinite(gap) ? ` for ${seconds(gap)}` : ''}.`,
-      holder ? `The holder is ${holder}${replicas.get(holder) ? '' : ', which is down'}.` : 'The Lease has no holder.',
-    ];
+
+    const facts: string[] = [];
+    if (this.#lastRejection) facts.push(`The store rejected the last write: ${this.#lastRejection}.`);
+    const duration = Number.isFinite(gap) ? ` for ${seconds(gap)}` : '';
+    facts.push(`No write has been accepted${duration}.`);
+    if (!holder) facts.push('The Lease has no holder.');
+    else if (replicas.get(holder)) facts.push(`The holder is ${holder}.`);
+    else facts.push(`The holder is ${holder}, which is down.`);
+
     const culprit = this.#lastRejection ? { external: 'Highest token' } : this.culprit();
-    this.#world.violate(progress, facts.filter(Boolean).join(' ') + replicas.errorHint(), culprit);
+    this.#world.violate(progress, facts.join(' ') + replicas.errorHint(), culprit);
   }
 }

@@ -100,22 +100,26 @@ export class Sandbox {
     send.dispose();
     connect.dispose();
     this.#stack = options.traceCall && new StackReader(context.runtime);
-    context.runtime.setInterruptHandler(
-      () => !this.#stack?.isReading && (--options.budget.left < 0 || this.#state !== 'running'),
-    );
+    context.runtime.setInterruptHandler(() => {
+      if (this.#stack?.isReading) return false;
+      options.budget.left--;
+      return options.budget.left < 0 || this.#state !== 'running';
+    });
   }
 
   /** Runs the top level of the compiled program, with `library` as the `drydock` module. Throws if it fails. */
   load(code: string, library: object): void {
     const { env, print } = this.#options;
-    const after = (ms: unknown, callback: () => unknown) =>
-      void env.clock.after(Math.max(1, Number(ms) || 0), async () => {
+    const after = (ms: unknown, callback: () => unknown) => {
+      const delay = Math.max(1, Number(ms) || 0);
+      env.clock.after(delay, async () => {
         try {
           await callback();
         } catch (error) {
           print(messageOf(error));
         }
       });
+    };
     this.#call(0, [{ library, print, after, now: () => env.clock.now(), random: () => env.random.next() }]);
     this.#enter(() => {
       const parsed = this.#context.evalCode(code, fileName, { type: 'global', compileOnly: true });
@@ -188,8 +192,12 @@ export class Sandbox {
     const references: [fn: number, key: string, path: string[]][] = [];
     const find = (parent: object, path: string[]) => {
       for (const [key, value] of Object.entries(parent)) {
-        if (typeof value === 'function') references.push([this.#functions.push(value) - 1, key, path]);
-        else if (value && typeof value === 'object' && !('metadata' in value)) find(value, [...path, key]);
+        if (typeof value === 'function') {
+          references.push([this.#functions.length, key, path]);
+          this.#functions.push(value);
+        } else if (value && typeof value === 'object' && !('metadata' in value)) {
+          find(value, [...path, key]);
+        }
       }
     };
     find(message, []);
@@ -201,8 +209,11 @@ export class Sandbox {
   #decode(text: string): Message {
     if (text.length > maxMessageLength) throw new ProgramError('memory', 'The program passed a value of over 4 MB.');
     this.#charge(costOf(text));
-    const reviver = (_: string, value?: { $fn?: unknown }) =>
-      typeof value?.$fn === 'number' ? (...args: unknown[]) => this.#call(value.$fn as number, args) : value;
+    const reviver = (_: string, value?: { $fn?: unknown }) => {
+      const fn = value?.$fn;
+      if (typeof fn !== 'number') return value;
+      return (...args: unknown[]) => this.#call(fn, args);
+    };
     return JSON.parse(text, text.includes('"$fn"') ? reviver : undefined);
   }
 
@@ -241,7 +252,11 @@ export class Sandbox {
         this.#promises.delete(message.settles);
         return '[{},[]]';
       }
-      const call = () => this.#functions[Number(message.fn)]?.(...(message.args ?? []).map((each) => each.value));
+      const call = () => {
+        const target = this.#functions[Number(message.fn)];
+        const args = message.args ?? [];
+        return target?.(...args.map((each) => each.value));
+      };
       const value = this.#stack ? this.#options.traceCall?.(this.#stack.lines(), call) : call();
       return this.#encode(value instanceof Promise ? { promise: this.#forward(value) } : { value });
     } catch (error) {

@@ -90,19 +90,24 @@ export class Wire {
     if (fault === 'delay')
       return this.#wait(4000 * this.#random.next()).then(() => (incarnation.alive ? send() : never()));
     await send();
-    await this.#wait(this.#random.next() < 0.5 ? 1 : 3000 * this.#random.next());
+    const failsAtOnce = this.#random.next() < 0.5;
+    await this.#wait(failsAtOnce ? 1 : 3000 * this.#random.next());
     if (!incarnation.alive) return never();
     throw connectionLostError();
   }
 
   #watch(incarnation: Incarnation, path: string, source: PushSource): ReadableStream<Uint8Array> {
-    let due = this.#outages.findLast((each) => each.incarnation === incarnation && each.path === path)?.until ?? 0;
+    const outage = this.#outages.findLast((each) => each.incarnation === incarnation && each.path === path);
+    let due = outage?.until ?? 0;
     let open = true;
-    let read = true;
+    let hasReader = true;
     const later = (lag: number, work: () => void) => {
       const now = this.#simulation.now();
+      // Each delivery is due strictly after the previous one, which keeps the events in order.
       due = Math.max(due + 1e-3, now + lag);
-      this.#simulation.after(due - now, () => read && incarnation.alive && work());
+      this.#simulation.after(due - now, () => {
+        if (hasReader && incarnation.alive) work();
+      });
     };
     const close = () => {
       open = false;
@@ -124,7 +129,7 @@ export class Wire {
         source.start({ write, end: () => later(2, () => reader.close()) });
       },
       cancel: () => {
-        read = false;
+        hasReader = false;
         close();
       },
     });

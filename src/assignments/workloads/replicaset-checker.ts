@@ -88,7 +88,8 @@ export class ReplicaSetChecker {
         };
       const wanted = { replicas: active.length, readyReplicas: active.filter(isPodReady).length };
       for (const key of ['replicas', 'readyReplicas'] as const) {
-        const [field, value] = [`status.${key}`, object.status?.[key] ?? 0];
+        const field = `status.${key}`;
+        const value = object.status?.[key] ?? 0;
         if (value !== wanted[key])
           return { object, field, message: `${has} ${field} ${value} instead of ${wanted[key]}` };
       }
@@ -106,19 +107,20 @@ export class ReplicaSetChecker {
     if (!set) {
       const owner = getControllerOf((old ?? pod).metadata);
       const whose = owner ? `belongs to ${owner.kind} ${owner.name} with the UID ${owner.uid}` : 'has no controller';
-      fail(`${old ? 'changed or deleted' : 'created'} pod ${name}, which ${whose}`);
+      const verb = old ? 'changed or deleted' : 'created';
+      fail(`${verb} pod ${name}, which ${whose}`);
       return;
     }
     if (!isControlledBy(pod.metadata, set)) fail(`took pod ${name} from ReplicaSet ${set.metadata.name}`);
     const differences = states.map(({ spec }) =>
       differenceFrom(old ? templateOf(old, spec?.template) : spec?.template, pod),
     );
-    const difference = differences.every(Boolean) && differences.at(-1);
-    if (difference)
-      fail(
-        `wrote pod ${name} with ${difference.text}, unlike ${old ? 'the template that it was created from' : 'its template'}`,
-        difference.field,
-      );
+    const difference = differences.at(-1);
+    const differsFromEveryState = differences.every(Boolean);
+    if (difference && differsFromEveryState) {
+      const expected = old ? 'the template that it was created from' : 'its template';
+      fail(`wrote pod ${name} with ${difference.text}, unlike ${expected}`, difference.field);
+    }
     this.#checkCount(write, set, states.map(desired));
   }
 
@@ -127,7 +129,8 @@ export class ReplicaSetChecker {
     const isAlone = this.#rounds.count('a second replica') === 0;
     const slack = this.#rounds.count('lost responses');
     const lost = this.#lost.filter(({ metadata }) => isControlledBy(metadata, set)).length;
-    const [lowest, highest] = [Math.min(...sizes), Math.max(...sizes)];
+    const lowest = Math.min(...sizes);
+    const highest = Math.max(...sizes);
     const { length } = activePods(this.#world, set);
     const message = (limit: string, verb: string) =>
       `ReplicaSet ${set.metadata.name} has ${counted(length)} but needs ${limit}, after ${replica} ${verb} pod ${pod.metadata.name}.`;

@@ -70,17 +70,19 @@ export class RolloutChecker {
       const current = this.current(deployment);
       const sets = this.#setsOf(deployment);
       if (!current) {
-        const difference = sets.length > 0 && differenceFrom(deployment.spec?.template, sets.at(-1)?.spec?.template);
+        const newest = sets.at(-1);
+        const difference = newest ? differenceFrom(deployment.spec?.template, newest.spec?.template) : undefined;
         const detail = difference ? `: the newest has ${difference.text}` : '';
         const message = `Deployment ${deployment.metadata.name} has no ReplicaSet for its template${detail}`;
         return { object: deployment, field: 'spec.template', message };
       }
       const wanted = (set: ReplicaSet) => (set === current ? desired(deployment) : 0);
       const wrong = sets.filter((set) => desired(set) !== wanted(set) || this.#available(set) !== wanted(set));
-      const states = wrong.map(
-        (set) =>
-          `the ${set === current ? 'current' : 'old'} ReplicaSet ${set.metadata.name} has spec.replicas ${desired(set)} and ${this.#available(set)} available instead of ${wanted(set)}`,
-      );
+      const states = wrong.map((set) => {
+        const age = set === current ? 'current' : 'old';
+        const counts = `spec.replicas ${desired(set)} and ${this.#available(set)} available`;
+        return `the ${age} ReplicaSet ${set.metadata.name} has ${counts} instead of ${wanted(set)}`;
+      });
       if (wrong.length > 0) return { object: wrong[0], field: 'spec.replicas', message: states.join('; ') };
     }
     return undefined;
@@ -115,18 +117,18 @@ export class RolloutChecker {
     const history = this.#histories.get(owner?.metadata.uid);
     if (owner && history) history.trusted = Math.max(history.trusted, reported(this.current(owner)));
     if (!replica) return;
-    const fail = (problem: string, field = 'spec.template') =>
-      this.#world.violate(
-        revisions,
-        `${replica} ${gone ? 'deleted' : 'wrote'} ReplicaSet ${set.metadata.name}, which ${problem}.`,
-        { object: set, field },
-      );
+
+    const verb = gone ? 'deleted' : 'wrote';
+    const fail = (problem: string, field = 'spec.template') => {
+      const message = `${replica} ${verb} ReplicaSet ${set.metadata.name}, which ${problem}.`;
+      this.#world.violate(revisions, message, { object: set, field });
+    };
     if (!owner || !history) {
       fail('is not controlled by an existing Deployment', 'metadata.ownerReferences');
       return;
     }
     const template = history.templates.find((each) => hasTemplate(set, each));
-    const difference = !template && differenceFrom(owner.spec?.template, set.spec?.template);
+    const difference = template ? undefined : differenceFrom(owner.spec?.template, set.spec?.template);
     const duplicate = this.#setsOf(owner).find((each) => each !== set && hasTemplate(each, template));
     if (difference) fail(`has ${difference.text} in its template`, `spec.template.${difference.field}`);
     else if (!hasTemplate(old, template)) fail('had another template. Changing it replaces no pods');
@@ -136,19 +138,21 @@ export class RolloutChecker {
   }
 
   #checkBounds({ object: set, old, gone, replica }: Write<ReplicaSet>, owner: Deployment, { trusted }: History): void {
-    const [from, to, replicas] = [desired(old), gone ? 0 : desired(set), desired(owner)];
-    const [most, least] = [replicas + maxSurge(owner), replicas - maxUnavailable(owner)];
+    const from = desired(old);
+    const to = gone ? 0 : desired(set);
+    const replicas = desired(owner);
+    const most = replicas + maxSurge(owner);
+    const least = replicas - maxUnavailable(owner);
     const cause = (bound: 'maxSurge' | 'maxUnavailable') =>
       `(replicas ${replicas}, ${bound} ${owner.spec?.strategy?.rollingUpdate?.[bound]}), after ${replica} scaled ReplicaSet ${set.metadata.name} from ${from} to ${to}.`;
     const culprit = { object: set, field: 'spec.replicas' };
     const sets = this.#setsOf(owner);
     const total = sets.reduce((sum, each) => sum + desired(each), 0);
-    if (to > from && total > most)
-      this.#world.violate(
-        surge,
-        `${total} pods are requested, but the maximum is ${most} ${cause('maxSurge')}`,
-        culprit,
-      );
+    if (to > from && total > most) {
+      const message = `${total} pods are requested, but the maximum is ${most} ${cause('maxSurge')}`;
+      this.#world.violate(surge, message, culprit);
+    }
+
     const current = this.current(owner);
     const allowance = current && current !== set ? Math.max(0, trusted - this.#available(current)) : 0;
     const available = sets.reduce((sum, each) => sum + this.#available(each), 0);

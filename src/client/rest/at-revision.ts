@@ -48,13 +48,16 @@ interface ResourcePath {
   subresource: string | undefined;
 }
 
+const groupVersionPath = /^(?<root>\/api\/v1|\/apis\/[^/]+\/[^/]+)\/(?<rest>.+)$/;
+
 /** Parses a path such as /api/v1/namespaces/a/pods/b/log. Undefined for discovery and non-resource paths. */
 function parsePath(path: string): ResourcePath | undefined {
-  const [, root = '', rest = ''] = /^(\/api\/v1|\/apis\/[^/]+\/[^/]+)\/(.+)$/.exec(path) ?? [];
+  const { root, rest = '' } = groupVersionPath.exec(path)?.groups ?? {};
   if (!root) return undefined;
   const parts = rest.split('/');
-  const scope = parts[0] === 'namespaces' && parts.length > 2 ? parts.splice(0, 2) : [];
-  const [resource = '', name, subresource] = parts;
+  const isNamespaced = parts[0] === 'namespaces' && parts.length > 2;
+  const scope = isNamespaced ? parts.slice(0, 2) : [];
+  const [resource = '', name, subresource] = parts.slice(scope.length);
   return {
     collection: [root, ...scope, resource].join('/'),
     resource,
@@ -84,9 +87,9 @@ async function logAt(fetch: Fetch, url: URL, time: number, init?: RequestInit): 
     response = await read('&previous=true');
     lines = response.ok ? linesIn(await response.text()) : [];
   }
-  const then = lines.filter((line) => timeOfLine(line) >= from && timeOfLine(line) <= time);
-  then.splice(0, then.length - tail);
-  const shown = stamped ? then : then.map((line) => line.slice(line.indexOf(' ') + 1));
+  const inRange = lines.filter((line) => timeOfLine(line) >= from && timeOfLine(line) <= time);
+  const lastLines = inRange.slice(Math.max(0, inRange.length - tail));
+  const shown = stamped ? lastLines : lastLines.map((line) => line.slice(line.indexOf(' ') + 1));
   return new Response(shown.join(''), { headers: { 'content-type': 'text/plain' } });
 }
 

@@ -2,15 +2,22 @@
 
 import { type DerElement, derChildren, derElement, pemBytes } from '../../api/util/der.ts';
 
-const broken = () => new Error('unable to parse certificate data: malformed certificate');
+const utcTimeTag = 0x17;
+const versionTag = 0xa0;
+const generalizedTime = /^(?<year>\d{4})(?<month>\d\d)(?<day>\d\d)(?<hour>\d\d)(?<minute>\d\d)(?<second>\d\d)Z$/;
+
+const malformedError = () => new Error('unable to parse certificate data: malformed certificate');
 
 /** "260101000000Z" (UTCTime: years 1950 to 2049) or "20260101000000Z" (GeneralizedTime), in ms. */
 function readTime(bytes: Uint8Array, { tag, start, end }: DerElement): number {
   let text = new TextDecoder().decode(bytes.subarray(start, end));
-  if (tag === 0x17) text = `${Number(text.slice(0, 2)) < 50 ? '20' : '19'}${text}`;
-  const match = /^(\d{4})(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)Z$/.exec(text);
-  if (!match) throw broken();
-  const [, year, month, day, hour, minute, second] = match;
+  if (tag === utcTimeTag) {
+    const century = Number(text.slice(0, 2)) < 50 ? '20' : '19';
+    text = century + text;
+  }
+  const parts = generalizedTime.exec(text)?.groups;
+  if (!parts) throw malformedError();
+  const { year, month, day, hour, minute, second } = parts;
   return Date.parse(`${year}-${month}-${day}T${hour}:${minute}:${second}Z`);
 }
 
@@ -23,11 +30,12 @@ export function expiryOf(pem: string): number {
     const [body] = derChildren(bytes, derElement(bytes, 0));
     // version [0] (optional), serialNumber, signature, issuer, validity
     const fields = body ? derChildren(bytes, body) : [];
-    const validity = fields[fields[0]?.tag === 0xa0 ? 4 : 3];
+    const hasVersion = fields[0]?.tag === versionTag;
+    const validity = fields[hasVersion ? 4 : 3];
     notAfter = validity && derChildren(bytes, validity)[1];
   } catch {
-    throw broken();
+    throw malformedError();
   }
-  if (!notAfter) throw broken();
+  if (!notAfter) throw malformedError();
   return readTime(bytes, notAfter);
 }

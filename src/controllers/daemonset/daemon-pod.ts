@@ -11,12 +11,13 @@ const templateGenerationLabel = 'pod-template-generation';
 
 /** Node condition taints that every daemon pod tolerates. */
 const daemonTolerations: readonly Toleration[] = [
-  ...['not-ready', 'unreachable'].map((key) => ({ key, effect: 'NoExecute' })),
-  ...['disk-pressure', 'memory-pressure', 'pid-pressure', 'unschedulable'].map((key) => ({
-    key,
-    effect: 'NoSchedule',
-  })),
-].map(({ key, effect }) => ({ key: `node.kubernetes.io/${key}`, operator: 'Exists', effect }));
+  { key: 'node.kubernetes.io/not-ready', operator: 'Exists', effect: 'NoExecute' },
+  { key: 'node.kubernetes.io/unreachable', operator: 'Exists', effect: 'NoExecute' },
+  { key: 'node.kubernetes.io/disk-pressure', operator: 'Exists', effect: 'NoSchedule' },
+  { key: 'node.kubernetes.io/memory-pressure', operator: 'Exists', effect: 'NoSchedule' },
+  { key: 'node.kubernetes.io/pid-pressure', operator: 'Exists', effect: 'NoSchedule' },
+  { key: 'node.kubernetes.io/unschedulable', operator: 'Exists', effect: 'NoSchedule' },
+];
 
 const networkUnavailable: Toleration = {
   key: 'node.kubernetes.io/network-unavailable',

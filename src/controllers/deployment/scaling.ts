@@ -21,18 +21,20 @@ export async function scaleReplicaSet(sync: DeploymentSync, replicaSet: ReplicaS
   const { deployment, client, recorder } = sync;
   const { trace } = sync.context;
   const wanted = wantedReplicas(deployment);
-  const notes = {
+  const sizeAnnotations = {
     [annotations.desiredReplicas]: String(wanted),
     [annotations.maxReplicas]: String(wanted + maxSurge(deployment)),
   };
   const from = wantedReplicas(replicaSet);
   const { name } = replicaSet.metadata;
-  const isAnnotated = Object.entries(notes).every(([key, value]) => replicaSet.metadata.annotations?.[key] === value);
+  const isAnnotated = Object.entries(sizeAnnotations).every(
+    ([key, value]) => replicaSet.metadata.annotations?.[key] === value,
+  );
   if (from === size && isAnnotated) return false;
   const direction = from < size ? 'up' : 'down';
   const changed = structuredClone(replicaSet);
   changed.spec = { ...changed.spec!, replicas: size };
-  changed.metadata.annotations = { ...changed.metadata.annotations, ...notes };
+  changed.metadata.annotations = { ...changed.metadata.annotations, ...sizeAnnotations };
   const change = from === size ? { field: 'metadata.annotations' } : { field: 'spec.replicas', from, to: size };
   await sync.plan(
     from === size

@@ -16,7 +16,8 @@ export type AddressType = 'IPv4' | 'IPv6';
 
 export function addressTypesOf(service: Service): AddressType[] {
   const families = service.spec?.ipFamilies ?? [];
-  return families.length > 0 ? families.map((family) => (family === 'IPv6' ? 'IPv6' : 'IPv4')) : ['IPv4'];
+  if (families.length === 0) return ['IPv4'];
+  return families.map((family) => (family === 'IPv6' ? 'IPv6' : 'IPv4'));
 }
 
 /** Keyed by `portsText`. */
@@ -51,7 +52,8 @@ export function portsText(ports: readonly DiscoveryV1EndpointPort[]): string {
 
 function addressesOf(pod: Pod, addressType: AddressType): string[] {
   const all = pod.status?.podIPs?.map(({ ip }) => ip) ?? [pod.status?.podIP ?? ''];
-  return all.filter((ip) => ip !== '' && ip.includes(':') === (addressType === 'IPv6'));
+  const typeOf = (ip: string): AddressType => (ip.includes(':') ? 'IPv6' : 'IPv4');
+  return all.filter((ip) => ip !== '' && typeOf(ip) === addressType);
 }
 
 function portsOf(service: Service, pod: Pod): DiscoveryV1EndpointPort[] {

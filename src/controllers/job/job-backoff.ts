@@ -15,9 +15,13 @@ export class JobBackoff {
     let lastSuccess = 0;
     for (const pod of pods) {
       const id = pod.metadata.uid ?? '';
-      if (pod.status?.phase === 'Succeeded' && !failures.has(id)) lastSuccess = Math.max(lastSuccess, finishedAt(pod));
-      else if (!failures.has(id) && isFailed(job, pod) && (hasTrackingFinalizer(pod) || pod.status?.phase === 'Failed'))
-        if (failureCounts(job, pod)) failures.set(id, finishedAt(pod));
+      if (failures.has(id)) continue;
+      if (pod.status?.phase === 'Succeeded') {
+        lastSuccess = Math.max(lastSuccess, finishedAt(pod));
+        continue;
+      }
+      const hasFailed = isFailed(job, pod) && (hasTrackingFinalizer(pod) || pod.status?.phase === 'Failed');
+      if (hasFailed && failureCounts(job, pod)) failures.set(id, finishedAt(pod));
     }
     for (const [id, at] of failures) if (at <= lastSuccess) failures.delete(id);
     if (failures.size > 0) this.#failures.set(uid, failures);
@@ -26,8 +30,10 @@ export class JobBackoff {
 
   /** The ms until new pods may be created. */
   remaining(job: Job, now: Instant): number {
-    const times = [...(this.#failures.get(job.metadata.uid ?? '')?.values() ?? [])];
-    return times.length === 0 ? 0 : backoffMs(times.length) - elapsedSince(Math.max(...times), now);
+    const failures = this.#failures.get(job.metadata.uid ?? '');
+    if (!failures) return 0;
+    const lastFailure = Math.max(...failures.values());
+    return backoffMs(failures.size) - elapsedSince(lastFailure, now);
   }
 
   forget(job: Job): void {

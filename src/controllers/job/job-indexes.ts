@@ -5,6 +5,8 @@ import type { Job, Pod } from '../../api/generated/types.ts';
 export const indexAnnotation = 'batch.kubernetes.io/job-completion-index';
 const failureCountAnnotation = 'batch.kubernetes.io/job-index-failure-count';
 const ignoredCountAnnotation = 'batch.kubernetes.io/job-index-ignored-failure-count';
+const indexRange = /^(?<first>[0-9]+)(?:-(?<last>[0-9]+))?$/;
+const maxInt32 = 2_147_483_647;
 
 export const isIndexed = (job: Job): boolean => job.spec?.completionMode === 'Indexed';
 export const hasLimitPerIndex = (job: Job): boolean => job.spec?.backoffLimitPerIndex !== undefined;
@@ -24,10 +26,11 @@ export function validIndex(job: Job, pod: Pod): number | undefined {
 export function parseIndexes(text: string | undefined, completions = Number.POSITIVE_INFINITY): Set<number> {
   const out = new Set<number>();
   for (const part of (text ?? '').split(',')) {
-    const match = /^([0-9]+)(?:-([0-9]+))?$/.exec(part);
-    if (!match) continue;
-    const last = Math.min(Number(match[2] ?? match[1]), completions - 1);
-    for (let index = Number(match[1]); index <= last; index++) out.add(index);
+    const range = indexRange.exec(part)?.groups;
+    if (!range) continue;
+    const first = Number(range['first']);
+    const last = Math.min(Number(range['last'] ?? first), completions - 1);
+    for (let index = first; index <= last; index++) out.add(index);
   }
   return out;
 }
@@ -39,7 +42,8 @@ export function formatIndexes(indexes: Iterable<number>): string {
   for (let i = 0; i < sorted.length; ) {
     let end = i;
     while (sorted[end + 1] === (sorted[end] as number) + 1) end++;
-    parts.push(end === i ? `${sorted[i]}` : `${sorted[i]}${end === i + 1 ? ',' : '-'}${sorted[end]}`);
+    const separator = end === i + 1 ? ',' : '-';
+    parts.push(end === i ? `${sorted[i]}` : `${sorted[i]}${separator}${sorted[end]}`);
     i = end + 1;
   }
   return parts.join(',');
@@ -49,7 +53,7 @@ export function formatIndexes(indexes: Iterable<number>): string {
 export function earlierFailures(pod: Pod): { counted: number; ignored: number } {
   const read = (name: string) => {
     const text = pod.metadata.annotations?.[name] ?? '';
-    return /^[0-9]{1,10}$/.test(text) && Number(text) <= 2_147_483_647 ? Number(text) : 0;
+    return /^[0-9]{1,10}$/.test(text) && Number(text) <= maxInt32 ? Number(text) : 0;
   };
   return { counted: read(failureCountAnnotation), ignored: read(ignoredCountAnnotation) };
 }

@@ -34,7 +34,7 @@ export function surveyOf(job: Job, pods: readonly Pod[]): Survey {
     : new Set<number>();
   if (isIndexed(job)) for (const pod of newlySucceeded) succeededIndexes.add(indexOf(pod) as number);
   const active = pods.filter(isPodActive);
-  const failedIndexes = hasLimitPerIndex(job) ? givenUp(job, pods) : undefined;
+  const failedIndexes = hasLimitPerIndex(job) ? failedIndexesOf(job, pods) : undefined;
   return {
     pods,
     active,
@@ -48,7 +48,7 @@ export function surveyOf(job: Job, pods: readonly Pod[]): Survey {
   };
 }
 
-function givenUp(job: Job, pods: readonly Pod[]): Set<number> {
+function failedIndexesOf(job: Job, pods: readonly Pod[]): Set<number> {
   const out = parseIndexes(job.status?.failedIndexes, job.spec?.completions);
   const limit = job.spec?.backoffLimitPerIndex ?? 0;
   for (const pod of pods) {

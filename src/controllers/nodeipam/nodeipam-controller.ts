@@ -14,36 +14,36 @@ export const initNodeIpamController: InitController = (controllerContext) => {
   const nodeInformer = informers.of(nodes);
   const blocks = new CidrBlocks(config.clusterCidr, config.nodeCidrMaskSize);
   /** Observed and newly allocated pod CIDRs, by node name. */
-  const given = new Map<string, string>();
+  const allocated = new Map<string, string>();
   const taken = new Set<string>();
 
-  function give(node: string, podCIDR: string): void {
-    taken.delete(given.get(node) ?? '');
-    given.set(node, podCIDR);
+  function allocate(node: string, podCIDR: string): void {
+    taken.delete(allocated.get(node) ?? '');
+    allocated.set(node, podCIDR);
     taken.add(podCIDR);
   }
   function observe(node: Node): void {
-    if (node.spec?.podCIDR) give(node.metadata.name, node.spec.podCIDR);
+    if (node.spec?.podCIDR) allocate(node.metadata.name, node.spec.podCIDR);
     else queue.addObject(node);
   }
   nodeInformer.addHandler({
     onAddOrUpdate: observe,
     onDelete: ({ metadata: { name } }) => {
-      taken.delete(given.get(name) ?? '');
-      given.delete(name);
+      taken.delete(allocated.get(name) ?? '');
+      allocated.delete(name);
     },
   });
 
   async function reconcile(key: string, context: ReconcileContext): Promise<ReconcileResult> {
     const node = nodeInformer.lister.getByKey(key);
     if (!node || node.spec?.podCIDR || !config.allocateNodeCidrs) return {};
-    const podCIDR = given.get(key) ?? blocks.choose(node, taken);
+    const podCIDR = allocated.get(key) ?? blocks.choose(node, taken);
     if (podCIDR === undefined) {
       const message = `Node ${key} status is now: CIDRNotAvailable`;
       recorder.event(node, 'Normal', 'CIDRNotAvailable', message, { trace: context.trace });
       throw new Error('CIDR allocation failed; there are no remaining CIDRs left to allocate in the accepted range');
     }
-    give(key, podCIDR);
+    allocate(key, podCIDR);
     await context.plan({
       subject: referenceTo(node),
       saw: { podCIDR: '' },
@@ -63,6 +63,9 @@ export const initNodeIpamController: InitController = (controllerContext) => {
   });
 };
 
+const ipv4Cidr = /^(?<address>\d+\.\d+\.\d+\.\d+)\/(?<prefix>\d+)$/;
+const trailingNumber = /[0-9]{1,5}$/;
+
 /** The subnets of an IPv4 CIDR. */
 export class CidrBlocks {
   readonly #base: number;
@@ -71,12 +74,12 @@ export class CidrBlocks {
 
   /** Throws RangeError if `cidr` is not an IPv4 CIDR or is smaller than one subnet. */
   constructor(cidr: string, mask: number) {
-    const match = /^(\d+)\.(\d+)\.(\d+)\.(\d+)\/(\d+)$/.exec(cidr);
-    const [, a, b, c, d, length] = match?.map(Number) ?? [];
-    if (!match || length! > mask || mask > 32) throw new RangeError(`no /${mask} subnets in ${cidr}`);
-    this.#base = a! * 2 ** 24 + b! * 2 ** 16 + c! * 2 ** 8 + d!;
+    const { address, prefix } = ipv4Cidr.exec(cidr)?.groups ?? {};
+    const prefixLength = Number(prefix);
+    if (!address || prefixLength > mask || mask > 32) throw new RangeError(`no /${mask} subnets in ${cidr}`);
+    this.#base = address.split('.').reduce((value, octet) => value * 256 + Number(octet), 0);
     this.#mask = mask;
-    this.count = 2 ** (mask - length!);
+    this.count = 2 ** (mask - prefixLength);
   }
 
   /** "10.244.3.0/24" for 3. */
@@ -87,7 +90,7 @@ export class CidrBlocks {
   }
 
   choose(node: Node, taken: ReadonlySet<string>): string | undefined {
-    const preferred = Number(/([0-9]{1,5})$/.exec(node.metadata.name)?.[1] ?? 0);
+    const preferred = Number(trailingNumber.exec(node.metadata.name)?.[0] ?? 0);
     if (preferred > 0 && preferred < this.count && !taken.has(this.at(preferred))) return this.at(preferred);
     for (let index = 1; index < this.count; index++) {
       if (!taken.has(this.at(index))) return this.at(index);

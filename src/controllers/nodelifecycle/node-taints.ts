@@ -8,21 +8,21 @@ const notReadyTaint = 'node.kubernetes.io/not-ready';
 const unreachableTaint = 'node.kubernetes.io/unreachable';
 const unschedulableTaint = 'node.kubernetes.io/unschedulable';
 
-const conditionTaints: [condition: string, status: string, taint: string][] = [
-  ['Ready', 'False', notReadyTaint],
-  ['Ready', 'Unknown', unreachableTaint],
-  ['MemoryPressure', 'True', 'node.kubernetes.io/memory-pressure'],
-  ['DiskPressure', 'True', 'node.kubernetes.io/disk-pressure'],
-  ['NetworkUnavailable', 'True', 'node.kubernetes.io/network-unavailable'],
-  ['PIDPressure', 'True', 'node.kubernetes.io/pid-pressure'],
+const conditionTaints = [
+  { type: 'Ready', status: 'False', taint: notReadyTaint },
+  { type: 'Ready', status: 'Unknown', taint: unreachableTaint },
+  { type: 'MemoryPressure', status: 'True', taint: 'node.kubernetes.io/memory-pressure' },
+  { type: 'DiskPressure', status: 'True', taint: 'node.kubernetes.io/disk-pressure' },
+  { type: 'NetworkUnavailable', status: 'True', taint: 'node.kubernetes.io/network-unavailable' },
+  { type: 'PIDPressure', status: 'True', taint: 'node.kubernetes.io/pid-pressure' },
 ];
-const managedNoSchedule = new Set([...conditionTaints.map(([, , taint]) => taint), unschedulableTaint]);
+const managedNoSchedule = new Set([...conditionTaints.map(({ taint }) => taint), unschedulableTaint]);
 
 /** Syncs the NoSchedule taints for node conditions and cordoning, preserving other taints. */
 export function withNoScheduleTaints(node: Node, now: string): Taint[] {
   const wanted = conditionTaints
-    .filter(([type, status]) => findCondition(node.status?.conditions, type)?.status === status)
-    .map(([, , taint]) => taint);
+    .filter(({ type, status }) => findCondition(node.status?.conditions, type)?.status === status)
+    .map(({ taint }) => taint);
   if (node.spec?.unschedulable) wanted.push(unschedulableTaint);
   const taints = node.spec?.taints ?? [];
   const isManaged = (taint: Taint) => taint.effect === 'NoSchedule' && managedNoSchedule.has(taint.key);
@@ -34,14 +34,12 @@ export function withNoScheduleTaints(node: Node, now: string): Taint[] {
 
 /** Sets the not-ready or unreachable NoExecute taint according to `ready`, or removes both. */
 export function withNoExecuteTaints(node: Node, ready: string, now: string): Taint[] {
-  const wanted = ready === 'False' ? notReadyTaint : ready === 'Unknown' ? unreachableTaint : undefined;
+  const wanted = conditionTaints.find(({ type, status }) => type === 'Ready' && status === ready)?.taint;
   const taints = node.spec?.taints ?? [];
-  const retained = taints.filter(
-    ({ key, effect }) =>
-      effect !== 'NoExecute' || (key !== notReadyTaint && key !== unreachableTaint) || key === wanted,
-  );
-  if (wanted === undefined || retained.some(({ key, effect }) => key === wanted && effect === 'NoExecute'))
-    return retained;
+  const isManaged = ({ key, effect }: Taint) =>
+    effect === 'NoExecute' && (key === notReadyTaint || key === unreachableTaint);
+  const retained = taints.filter((taint) => !isManaged(taint) || taint.key === wanted);
+  if (wanted === undefined || retained.some(isManaged)) return retained;
   return [...retained, { key: wanted, effect: 'NoExecute', timeAdded: now }];
 }
 

@@ -55,7 +55,8 @@ async function syncFree(
   }
   const pending = await store.setClaimPhase(claim, 'Pending');
   if (delayed && !hasAnnotation(claim, volumeAnnotations.selectedNode)) {
-    store.event(pending, 'Normal', ...whyDelayed(parts, claim));
+    const { reason, message } = whyDelayed(parts, claim);
+    store.event(pending, 'Normal', reason, message);
   } else if (className) {
     await provision(store, pending, className, storageClass);
   } else {
@@ -72,11 +73,13 @@ async function findClass({ classes, client }: BinderParts, name: string): Promis
   return await client.get(storageClasses, { name }).catch(ignoreNotFound);
 }
 
-function whyDelayed({ podsOf }: BinderParts, claim: PersistentVolumeClaim): [reason: string, message: string] {
+function whyDelayed({ podsOf }: BinderParts, claim: PersistentVolumeClaim): { reason: string; message: string } {
   const waiting = podsOf(keyOf(claim)).filter((pod) => !pod.spec.nodeName);
-  if (waiting.length === 0) return ['WaitForFirstConsumer', 'waiting for first consumer to be created before binding'];
+  if (waiting.length === 0)
+    return { reason: 'WaitForFirstConsumer', message: 'waiting for first consumer to be created before binding' };
   const names = waiting.map(({ metadata }) => metadata.name).join(',');
-  return ['WaitForPodScheduled', `waiting for pod${waiting.length > 1 ? 's' : ''} ${names} to be scheduled`];
+  const noun = waiting.length > 1 ? 'pods' : 'pod';
+  return { reason: 'WaitForPodScheduled', message: `waiting for ${noun} ${names} to be scheduled` };
 }
 
 /** Reconciles an unbound PVC that sets spec.volumeName. */
@@ -146,9 +149,10 @@ async function lose(
 /** The newest class that is marked as the default. */
 function defaultClass(classes: readonly StorageClass[]): StorageClass | undefined {
   const stamp = ({ metadata }: StorageClass) => metadata.creationTimestamp ?? '';
-  return classes
-    .filter(({ metadata }) => metadata.annotations?.[volumeAnnotations.defaultClass] === 'true')
-    .sort((a, b) =>
-      stamp(a) === stamp(b) ? (a.metadata.name < b.metadata.name ? -1 : 1) : stamp(a) > stamp(b) ? -1 : 1,
-    )[0];
+  const defaults = classes.filter(({ metadata }) => metadata.annotations?.[volumeAnnotations.defaultClass] === 'true');
+  defaults.sort((a, b) => {
+    if (stamp(a) !== stamp(b)) return stamp(a) > stamp(b) ? -1 : 1;
+    return a.metadata.name < b.metadata.name ? -1 : 1;
+  });
+  return defaults[0];
 }

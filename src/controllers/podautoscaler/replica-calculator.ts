@@ -92,14 +92,22 @@ function propose(
   const scalesUpWithUnready = unready.length > 0 && ratio > 1;
   if (!scalesUpWithUnready && missing.length === 0)
     return within(ratio, tolerances) ? current : Math.ceil(ratio * ready);
+
   const assumed = new Map(usable);
-  if (ratio < 1) for (const pod of missing) assumed.set(pod, full(pod));
-  else if (ratio > 1) for (const pod of missing) assumed.set(pod, 0);
-  if (scalesUpWithUnready) for (const pod of unready) assumed.set(pod, 0);
+  for (const pod of missing) {
+    if (ratio < 1) assumed.set(pod, full(pod));
+    else if (ratio > 1) assumed.set(pod, 0);
+  }
+  if (scalesUpWithUnready) {
+    for (const pod of unready) assumed.set(pod, 0);
+  }
+
   const next = ratioOf(assumed);
-  if (within(next, tolerances) || (ratio < 1 && next > 1) || (ratio > 1 && next < 1)) return current;
+  const reversesDirection = (ratio < 1 && next > 1) || (ratio > 1 && next < 1);
+  if (within(next, tolerances) || reversesDirection) return current;
   const replicas = Math.ceil(next * assumed.size);
-  return (next < 1 && replicas > current) || (next > 1 && replicas < current) ? current : replicas;
+  const contradictsRatio = (next < 1 && replicas > current) || (next > 1 && replicas < current);
+  return contradictsRatio ? current : replicas;
 }
 
 const total = (use: ReadonlyMap<string, number>) => [...use.values()].reduce((sum, value) => sum + value, 0);
@@ -120,7 +128,8 @@ export function byUtilization(
     const known = [...use].filter(([pod]) => requests.has(pod));
     const requested = known.reduce((sum, [pod]) => sum + requests.get(pod)!, 0);
     if (requested === 0) throw new Error('no metrics returned matched known pods');
-    return Math.trunc((known.reduce((sum, [, value]) => sum + value, 0) * 100) / requested);
+    const used = known.reduce((sum, [, value]) => sum + value, 0);
+    return Math.trunc((used * 100) / requested);
   };
   const ratioOf = (use: ReadonlyMap<string, number>) => utilizationOf(use) / target;
   const replicas = propose(measured, current, tolerances, ratioOf, (pod) => requests.get(pod) ?? 0);
@@ -149,7 +158,8 @@ export function byValue(
   if (pods.length === 0) {
     throw new Error('unable to calculate ready pods: no pods returned by selector while calculating replica count');
   }
-  return Math.ceil(ratio * pods.filter((pod) => pod.status?.phase === 'Running' && isPodReady(pod)).length);
+  const readyPods = pods.filter((pod) => pod.status?.phase === 'Running' && isPodReady(pod));
+  return Math.ceil(ratio * readyPods.length);
 }
 
 /** For an AverageValue target: one value divided by the replica count. */

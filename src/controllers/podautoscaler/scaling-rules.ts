@@ -24,7 +24,9 @@ export interface Limited {
   isLimited: boolean;
 }
 
-interface Moment {
+type Bounded = Pick<Limited, 'replicas' | 'limit'>;
+
+interface Sample {
   at: number;
   replicas: number;
 }
@@ -64,17 +66,17 @@ const tooFastDown = {
 
 /** One HPA's recent recommendations and scale events. */
 export class ScalingHistory {
-  #wanted: Moment[] = [];
-  #ups: Moment[] = [];
-  #downs: Moment[] = [];
+  #recommendations: Sample[] = [];
+  #ups: Sample[] = [];
+  #downs: Sample[] = [];
 
   /** Seeds an empty history with the current replica count. */
   begin(current: number, now: number): void {
-    if (this.#wanted.length === 0) this.#wanted.push({ at: now, replicas: current });
+    if (this.#recommendations.length === 0) this.#recommendations.push({ at: now, replicas: current });
   }
 
   scaled(from: number, to: number, now: number): void {
-    const recent = (moments: readonly Moment[]) => moments.filter(({ at }) => at > now - longestPeriodSeconds * 1000);
+    const recent = (samples: readonly Sample[]) => samples.filter(({ at }) => at > now - longestPeriodSeconds * 1000);
     this.#ups = recent(this.#ups);
     this.#downs = recent(this.#downs);
     if (to > from) this.#ups.push({ at: now, replicas: to - from });
@@ -87,14 +89,14 @@ export class ScalingHistory {
     const down = behavior?.scaleDown;
     const upSeconds = up?.stabilizationWindowSeconds ?? 0;
     const downSeconds = down?.stabilizationWindowSeconds ?? downscaleStabilizationSeconds;
-    const recent = (seconds: number) => this.#wanted.filter(({ at }) => at > now - seconds * 1000);
+    const recent = (seconds: number) => this.#recommendations.filter(({ at }) => at > now - seconds * 1000);
     const lowest = Math.min(desired, ...recent(upSeconds).map(({ replicas }) => replicas));
     const highest = Math.max(desired, ...recent(downSeconds).map(({ replicas }) => replicas));
     const stable = behavior ? Math.min(Math.max(range.current, lowest), highest) : highest;
-    this.#wanted = [...recent(Math.max(upSeconds, downSeconds)), { at: now, replicas: desired }];
+    this.#recommendations = [...recent(Math.max(upSeconds, downSeconds)), { at: now, replicas: desired }];
     const held = behavior && desired >= range.current ? stabilizedUp : stabilizedDown;
     const able = stable === desired ? ready : held;
-    const [replicas, limit] = behavior ? this.#byRules(stable, range, up, down, now) : byDefault(stable, range);
+    const { replicas, limit } = behavior ? this.#byRules(stable, range, up, down, now) : byDefault(stable, range);
     return { replicas, able, limit, isLimited: replicas !== stable };
   }
 
@@ -104,23 +106,24 @@ export class ScalingHistory {
     up: V2HPAScalingRules | undefined,
     down: V2HPAScalingRules | undefined,
     now: number,
-  ): [number, Verdict] {
+  ): Bounded {
     if (desired > current) {
       const fastest = Math.max(current, this.#fastestUp(current, up, now));
-      const limit = Math.min(max, fastest);
-      if (desired > limit) return [limit, max > fastest ? tooFastUp : tooMany];
+      const most = Math.min(max, fastest);
+      if (desired > most) return { replicas: most, limit: max > fastest ? tooFastUp : tooMany };
     } else if (desired < current) {
       const fastest = Math.min(current, this.#fastestDown(current, down, now));
       const least = Math.max(min, fastest);
-      if (desired < least) return [least, min < fastest ? tooFastDown : tooFew];
+      if (desired < least) return { replicas: least, limit: min < fastest ? tooFastDown : tooFew };
     }
-    return [desired, inRange];
+    return { replicas: desired, limit: inRange };
   }
 
   /** Replicas at the start of a policy's period. */
   #before(current: number, periodSeconds: number, now: number): number {
-    const sum = (moments: readonly Moment[]) =>
-      moments.reduce((all, { at, replicas }) => all + (at > now - periodSeconds * 1000 ? replicas : 0), 0);
+    const periodStart = now - periodSeconds * 1000;
+    const sum = (samples: readonly Sample[]) =>
+      samples.filter(({ at }) => at > periodStart).reduce((total, { replicas }) => total + replicas, 0);
     return current - sum(this.#ups) + sum(this.#downs);
   }
 
@@ -145,9 +148,10 @@ export class ScalingHistory {
 }
 
 /** Without spec.behavior, one step scales up to at most max(2 * current, 4). */
-function byDefault(desired: number, { current, min, max }: Range): [number, Verdict] {
+function byDefault(desired: number, { current, min, max }: Range): Bounded {
   const fastest = Math.max(2 * current, 4);
-  if (desired < min) return [min, tooFew];
-  if (desired > Math.min(max, fastest)) return max > fastest ? [fastest, tooFastUp] : [max, tooMany];
-  return [desired, inRange];
+  const most = Math.min(max, fastest);
+  if (desired < min) return { replicas: min, limit: tooFew };
+  if (desired > most) return { replicas: most, limit: max > fastest ? tooFastUp : tooMany };
+  return { replicas: desired, limit: inRange };
 }

@@ -24,16 +24,19 @@ export function podsToDelete(candidates: readonly Pod[], related: readonly Pod[]
 /** Negative if `a` should be deleted first. */
 export function comparePods(a: Pod, b: Pod, rank: (pod: Pod) => number, now: number): number {
   return (
-    Number(Boolean(a.spec.nodeName)) - Number(Boolean(b.spec.nodeName)) ||
+    schedulingOrder(a) - schedulingOrder(b) ||
     phaseOrder(a) - phaseOrder(b) ||
-    Number(isPodReady(a)) - Number(isPodReady(b)) ||
+    readinessOrder(a) - readinessOrder(b) ||
     deletionCost(a) - deletionCost(b) ||
     rank(b) - rank(a) ||
-    compareAges(a, b, isPodReady(a) ? readySince : () => undefined, now) ||
+    (isPodReady(a) ? compareAges(a, b, readySince, now) : 0) ||
     maxRestarts(b) - maxRestarts(a) ||
     compareAges(a, b, (pod) => parseTime(pod.metadata.creationTimestamp ?? ''), now)
   );
 }
+
+const schedulingOrder = (pod: Pod) => (pod.spec.nodeName ? 1 : 0);
+const readinessOrder = (pod: Pod) => (isPodReady(pod) ? 1 : 0);
 
 const phases: Record<string, number> = { Pending: 0, Unknown: 1, Running: 2 };
 

@@ -13,22 +13,25 @@ interface Field {
 type Structs = ReadonlyMap<string, readonly Field[]>;
 type Fields = Record<string, unknown>;
 
+const fieldSyntax = /^(?<name>\w+)(?:\/(?<json>\w*))?:(?<type>.+)$/;
+const typeSyntax = /^(?<prefix>(?:\*|\[\])*)(?<rest>.*)$/;
+const mapType = /^map\[\w+\](?<valueType>.+)$/;
+const numericType = /^(u?int|float)/;
+const quantitySyntax = /^(?<sign>[+-]?)(?<whole>\d*)(?:\.(?<fraction>\d*))?(?<suffix>.*)$/;
+
+function parseField(text: string): Field {
+  const { name = '', json, type = '' } = fieldSyntax.exec(text)?.groups ?? {};
+  const camelCase = name.charAt(0).toLowerCase() + name.slice(1);
+  return { name, json: json ?? camelCase, type };
+}
+
 export function parseStructs(text: string): Structs {
-  return new Map(
-    text
-      .trim()
-      .split('\n')
-      .map((line): [string, Field[]] => {
-        const [struct = '', ...fields] = line.split(' ');
-        return [
-          struct,
-          fields.map((field) => {
-            const [, name = '', json, type = ''] = /^(\w+)(?:\/(\w*))?:(.+)$/.exec(field) ?? [];
-            return { name, json: json ?? `${name.charAt(0).toLowerCase()}${name.slice(1)}`, type };
-          }),
-        ];
-      }),
-  );
+  const structs = new Map<string, Field[]>();
+  for (const line of text.trim().split('\n')) {
+    const [name = '', ...fields] = line.split(' ');
+    structs.set(name, fields.map(parseField));
+  }
+  return structs;
 }
 
 let known: Structs | undefined;
@@ -44,7 +47,7 @@ const resourceList = 'map[ResourceName]resource.Quantity';
 
 /** The type as reflection names it. */
 function goName(type: string): string {
-  const [, prefix = '', rest = ''] = /^((?:\*|\[\])*)(.*)$/.exec(type) ?? [];
+  const { prefix = '', rest = '' } = typeSyntax.exec(type)?.groups ?? {};
   if (plain.test(rest) || rest.startsWith('map[')) return prefix + rest;
   return prefix + (rest.includes('.') ? rest.replace(/^meta\./, 'v1.') : `v1.${rest}`);
 }
@@ -63,14 +66,17 @@ class Printer {
     if (type.startsWith('[]')) {
       const items = (value ?? []) as unknown[];
       if (items.length === 0) return `${head}<nil>`;
-      return `${head}[${items.map((item) => this.print(type.slice(2), item, false)).join(' ')}]`;
+      const shown = items.map((item) => this.print(type.slice(2), item, false));
+      return `${head}[${shown.join(' ')}]`;
     }
-    const map = /^map\[\w+\](.+)$/.exec(type === 'ResourceList' ? resourceList : type)?.[1];
-    if (map) {
+    const underlying = type === 'ResourceList' ? resourceList : type;
+    const valueType = mapType.exec(underlying)?.groups?.['valueType'];
+    if (valueType) {
       const entries = (value ?? {}) as Fields;
       const keys = Object.keys(entries).sort();
       if (keys.length === 0) return `${head}<nil>`;
-      return `${head}map[${keys.map((key) => `${key}:${this.print(map, entries[key], false)}`).join(' ')}]`;
+      const shown = keys.map((key) => `${key}:${this.print(valueType, entries[key], false)}`);
+      return `${head}map[${shown.join(' ')}]`;
     }
     if (type === 'meta.Time') return head + zeroTime;
     if (type === 'resource.Quantity') return head + quantity(String(value ?? ''));
@@ -79,12 +85,14 @@ class Printer {
     if (fields) {
       const of = (value ?? {}) as Fields;
       const shown = fields.map(({ name, json, type: inner }) => {
-        return `${name}:${this.print(inner, json === '' ? of : of[json], true)}`;
+        const member = json === '' ? of : of[json];
+        return `${name}:${this.print(inner, member, true)}`;
       });
       return `${head}{${shown.join(' ')}}`;
     }
     if (!absent) return head + String(value);
-    return head + (type === 'bool' ? 'false' : /^(u?int|float)/.test(type) ? '0' : '');
+    if (type === 'bool') return `${head}false`;
+    return numericType.test(type) ? `${head}0` : head;
   }
 }
 
@@ -97,7 +105,7 @@ const decimalSuffixes: Record<string, number> = { n: -9, u: -6, m: -3, '': 0, k:
 
 /** Prints the result of Go's ParseQuantity, for up to 18 digits. */
 function quantity(text: string): string {
-  const [, sign = '', whole = '', fraction = '', suffix = ''] = /^([+-]?)(\d*)(?:\.(\d*))?(.*)$/.exec(text) ?? [];
+  const { sign = '', whole = '', fraction = '', suffix = '' } = quantitySyntax.exec(text)?.groups ?? {};
   let value = BigInt(`${whole}${fraction}` || '0');
   let scale = -fraction.length;
   let format = 'DecimalSI';

@@ -22,8 +22,16 @@ export function formatRequest(method: string, path: string, body: unknown): stri
 
 /** An operation of the node's agent; undefined for one that only reads or connects. */
 export function formatAgentOperation([operation, ...items]: readonly (string | Uint8Array)[]): string | undefined {
-  if (operation === 'exec') return `run ${items.filter((_, i) => items[i - 1] === 'arg' && i % 2 === 1).join(' ')}`;
+  if (operation === 'exec') {
+    // The items are pairs of a key and a value.
+    const args = items.filter((_, i) => i % 2 === 1 && items[i - 1] === 'arg');
+    return `run ${args.join(' ')}`;
+  }
   if (operation !== 'batch') return undefined;
-  // "file", path, mode, content
-  return `do ${items.map((item, i) => (items[i - 3] === 'file' ? `(${item.length} long)` : String(item))).join(' ')}`;
+  const shown = items.map((item, i) => {
+    // A file takes four items: "file", path, mode and content.
+    const isFileContent = items[i - 3] === 'file';
+    return isFileContent ? `(${item.length} long)` : String(item);
+  });
+  return `do ${shown.join(' ')}`;
 }

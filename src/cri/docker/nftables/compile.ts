@@ -13,6 +13,8 @@ import { commentData, element } from './values.ts';
 const hooks: Record<string, number> = { prerouting: 0, input: 1, forward: 2, output: 3, postrouting: 4 };
 /** An attribute holds at most 64 KiB. Even, so that the bounds of an interval stay together. */
 const elementsPerMessage = 100;
+const baseChainSyntax = /^type (?<type>\w+) hook (?<hook>\w+) priority (?<priority>-?\d+)$/;
+const commentedRule = /^(?<statements>.*) comment "(?<comment>[^"]*)"$/;
 
 /** The sequence number in an error from the kernel is the position of the command, counted from 1. */
 export function compile(commands: readonly Command[]): Buffer {
@@ -29,7 +31,8 @@ function messagesOf(command: Command, nextSetId: () => number): Message[] {
     case 'chain':
       return [message(verb, kind, { table, name, ...(body && baseChain(body)) })];
     case 'set':
-      return [message(verb, kind, { table, name, ...(verb === 'add' && { ...declareSet(body), id: nextSetId() }) })];
+      if (verb === 'delete') return [message(verb, kind, { table, name })];
+      return [message(verb, kind, { table, name, ...declareSet(body), id: nextSetId() })];
     case 'element':
       return [message(verb, 'elements', { table, set: name, elements: list([element(body)]) })];
     case 'rule':
@@ -38,16 +41,17 @@ function messagesOf(command: Command, nextSetId: () => number): Message[] {
 }
 
 function baseChain(text: string) {
-  const [, type, hook = '', priority] = /^type (\w+) hook (\w+) priority (-?\d+)$/.exec(text) ?? [];
+  const { type, hook = '', priority } = baseChainSyntax.exec(text)?.groups ?? {};
   return { type, hook: encode('hook', { number: hooks[hook] ?? unsupported(text), priority: Number(priority) }) };
 }
 
 function ruleMessages({ table, name: chain, body }: Command, nextSetId: () => number): Message[] {
-  const [, statements = body, comment] = /^(.*) comment "([^"]*)"$/.exec(body) ?? [];
+  const { statements = body, comment } = commentedRule.exec(body)?.groups ?? {};
   const messages: Message[] = [];
   const expressions = compileRule(statements, ({ declaration, elements }) => {
-    // the kernel fills in the number
-    const [set, setId] = ['__set%d', nextSetId()];
+    // The kernel fills in the number.
+    const set = '__set%d';
+    const setId = nextSetId();
     messages.push(message('add', 'set', { ...declaration, table, name: set, id: setId }));
     for (let at = 0; at < elements.length; at += elementsPerMessage) {
       const chunk = list(elements.slice(at, at + elementsPerMessage));

@@ -13,6 +13,10 @@ export interface Command {
   body: string;
 }
 
+const stringOrPunctuation = /"[^"]*"|[{},;\n]/g;
+const statementSyntax = /^(?:(?<verb>add|delete|flush(?= chain)) )?(?<kind>\w+) ip (?<table>\S+) ?(?<rest>.*)$/s;
+const objectSyntax = /^(?<keyword>chain|set|map|element|rule) (?<name>\S+) ?(?<rest>.*)$/s;
+
 export function unsupported(text: string): never {
   throw new RuntimeError('InvalidArgument', `nftables: unsupported syntax on a Docker host: ${text}`);
 }
@@ -23,24 +27,31 @@ export const formatCommand = ({ verb, kind, table, name, body }: Command): strin
 /** Splits at the separators that are outside braces and quotes. */
 export function split(text: string, separators = ';\n'): string[] {
   const parts: string[] = [];
-  let [start, depth] = [0, 0];
-  for (const { 0: token, index } of text.matchAll(/"[^"]*"|[{},;\n]/g)) {
+  let start = 0;
+  let depth = 0;
+  for (const match of text.matchAll(stringOrPunctuation)) {
+    const token = match[0];
     if (token === '{') depth++;
     if (token === '}') depth--;
     if (depth > 0 || !separators.includes(token)) continue;
-    parts.push(text.slice(start, index));
-    start = index + 1;
+    parts.push(text.slice(start, match.index));
+    start = match.index + 1;
   }
   return [...parts, text.slice(start)].map((part) => part.trim()).filter(Boolean);
 }
 
-const blockOf = (text: string) => text && (/^\{(.*)\}$/s.exec(text)?.[1] ?? unsupported(text));
+/** The text between the braces of an optional block. */
+function blockOf(text: string): string {
+  if (text === '') return '';
+  if (!text.startsWith('{') || !text.endsWith('}')) unsupported(text);
+  return text.slice(1, -1);
+}
 
 /** Throws a RuntimeError for syntax that kube-proxy does not use. */
 export function parseScript(script: string): Command[] {
   return split(script).flatMap((statement) => {
-    const [, verb = 'add', kind = '', table = '', rest = ''] =
-      /^(?:(add|delete|flush(?= chain)) )?(\w+) ip (\S+) ?(.*)$/s.exec(statement) ?? unsupported(statement);
+    const parts = statementSyntax.exec(statement)?.groups ?? unsupported(statement);
+    const { verb = 'add', kind = '', table = '', rest = '' } = parts;
     const base = { verb: verb as Command['verb'], table };
     if (kind !== 'table') return parseObject(base, `${kind} ${rest}`);
     const objects = split(blockOf(rest)).filter((each) => !each.startsWith('comment '));
@@ -50,8 +61,7 @@ export function parseScript(script: string): Command[] {
 }
 
 function parseObject(base: Pick<Command, 'verb' | 'table'>, text: string): Command[] {
-  const [, keyword, name = '', rest = ''] =
-    /^(chain|set|map|element|rule) (\S+) ?(.*)$/s.exec(text) ?? unsupported(text);
+  const { keyword, name = '', rest = '' } = objectSyntax.exec(text)?.groups ?? unsupported(text);
   const command = (kind: Command['kind'], body: string): Command => ({ ...base, kind, name, body });
   const elements = (block: string) => split(blockOf(block), ',').map((each) => command('element', each));
   if (keyword === 'rule') return base.verb === 'add' ? [command('rule', rest)] : unsupported(text);

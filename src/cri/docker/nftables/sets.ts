@@ -15,17 +15,27 @@ const flags = { anonymous: 0x1, constant: 0x2, interval: 0x4, map: 0x8, timeout:
 const keyTypes: Record<string, number> = { integer: 4, ipv4_addr: 7, inet_proto: 12, inet_service: 13 };
 const NFT_DATA_VERDICT = 0xffffff00;
 const BYTEORDER_HOST_ENDIAN = 1;
+const setSyntax =
+  /^type (?<key>[\w. ]+?)(?<verdict> : verdict)?(?:; flags dynamic, timeout; timeout (?<seconds>\d+)s)?$/;
 
 export function declareSet(text: string, moreFlags = 0): Fields<'set'> {
-  const [, key = '', isMap, seconds] =
-    /^type ([\w. ]+?)( : verdict)?(?:; flags dynamic, timeout; timeout (\d+)s)?$/.exec(text) ?? unsupported(text);
+  const { key = '', verdict, seconds } = setSyntax.exec(text)?.groups ?? unsupported(text);
+  let setFlags = moreFlags;
+  if (verdict) setFlags |= flags.map;
+  if (seconds) setFlags |= flags.dynamic | flags.timeout;
+
   const parts = key.split(' . ');
+  let keyType = 0;
+  for (const part of parts) {
+    const partType = keyTypes[part] ?? unsupported(text);
+    keyType = (keyType << 6) | partType;
+  }
   return {
-    flags: moreFlags | (isMap ? flags.map : 0) | (seconds ? flags.dynamic | flags.timeout : 0),
-    keyType: parts.reduce((type, part) => (type << 6) | (keyTypes[part] ?? unsupported(text)), 0),
+    flags: setFlags,
+    keyType,
     keyLength: 4 * parts.length,
-    dataType: isMap && NFT_DATA_VERDICT,
-    timeout: seconds && bigEndian(Number(seconds) * 1000, 8),
+    dataType: verdict ? NFT_DATA_VERDICT : undefined,
+    timeout: seconds ? bigEndian(Number(seconds) * 1000, 8) : undefined,
   };
 }
 

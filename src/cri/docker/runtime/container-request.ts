@@ -13,14 +13,20 @@ export const containerName = (name: string, pod: PodSandboxConfig['metadata'], a
 /** Omitted limits stay unchanged. */
 export function resourceLimits(resources: LinuxContainerResources): Record<string, number> {
   const { cpuShares, cpuQuota, cpuPeriod, memoryLimitInBytes, oomScoreAdj } = resources;
-  return {
-    ...(cpuShares === undefined ? {} : { CpuShares: cpuShares }),
-    ...(cpuQuota === undefined ? {} : { CpuQuota: cpuQuota > 0 ? cpuQuota : -1, CpuPeriod: cpuPeriod ?? 100_000 }),
-    // No swap.
-    ...(memoryLimitInBytes ? { Memory: memoryLimitInBytes, MemorySwap: memoryLimitInBytes } : {}),
-    // Never protect a pod from the OOM killer at the expense of host processes.
-    ...(oomScoreAdj === undefined ? {} : { OomScoreAdj: Math.max(0, oomScoreAdj) }),
-  };
+  const limits: Record<string, number> = {};
+  if (cpuShares !== undefined) limits['CpuShares'] = cpuShares;
+  if (cpuQuota !== undefined) {
+    limits['CpuQuota'] = cpuQuota > 0 ? cpuQuota : -1;
+    limits['CpuPeriod'] = cpuPeriod ?? 100_000;
+  }
+  if (memoryLimitInBytes) {
+    limits['Memory'] = memoryLimitInBytes;
+    // An equal limit disables swap.
+    limits['MemorySwap'] = memoryLimitInBytes;
+  }
+  // Never protect a pod from the OOM killer at the expense of host processes.
+  if (oomScoreAdj !== undefined) limits['OomScoreAdj'] = Math.max(0, oomScoreAdj);
+  return limits;
 }
 
 const portKey = ({ protocol, containerPort }: PortMapping) => `${containerPort}/${protocol.toLowerCase()}`;
@@ -72,21 +78,25 @@ export interface ContainerContext {
   seccomp?: string;
 }
 
+function pidMode({ processesOf }: ContainerConfig, { sandbox, sandboxId }: ContainerContext): string {
+  if (processesOf === 'node') return 'host';
+  if (processesOf) return `container:${processesOf.containerId}`;
+  return sandbox.shareProcessNamespace ? `container:${sandboxId}` : '';
+}
+
+/** "UID" or "UID:GID". Undefined keeps the image's user. */
+function userOf({ runAsUser, runAsGroup }: ContainerConfig['securityContext']): string | undefined {
+  if (runAsGroup === undefined) return runAsUser?.toString();
+  return `${runAsUser ?? 0}:${runAsGroup}`;
+}
+
 /** One container of a pod. */
 export function containerRequest(config: ContainerConfig, context: ContainerContext) {
-  const { securityContext: security, resources, mounts, processesOf } = config;
+  const { securityContext: security, resources, mounts } = config;
   const { sandboxId, sandbox, nodeName, files } = context;
   const taken = new Set(mounts.map(({ containerPath }) => containerPath));
   const own = ['hosts', 'hostname', 'resolv.conf'].filter((name) => !taken.has(`/etc/${name}`));
-  const pid =
-    processesOf === 'node'
-      ? 'host'
-      : processesOf
-        ? `container:${processesOf.containerId}`
-        : sandbox.shareProcessNamespace
-          ? `container:${sandboxId}`
-          : '';
-  const user = security.runAsUser ?? (security.runAsGroup === undefined ? undefined : 0);
+  const user = userOf(security);
   return {
     Image: config.image,
     Labels: {
@@ -104,9 +114,7 @@ export function containerRequest(config: ContainerConfig, context: ContainerCont
     ...(config.args.length > 0 || config.command.length > 0 ? { Cmd: config.args } : {}),
     Env: config.envs.map(({ key, value }) => `${key}=${value}`),
     ...(config.workingDir ? { WorkingDir: config.workingDir } : {}),
-    ...(user === undefined
-      ? {}
-      : { User: security.runAsGroup === undefined ? String(user) : `${user}:${security.runAsGroup}` }),
+    ...(user === undefined ? {} : { User: user }),
     ...(config.stopSignal ? { StopSignal: config.stopSignal } : {}),
     OpenStdin: config.stdin,
     StdinOnce: config.stdinOnce,
@@ -116,7 +124,7 @@ export function containerRequest(config: ContainerConfig, context: ContainerCont
     HostConfig: {
       NetworkMode: `container:${sandboxId}`,
       IpcMode: `container:${sandboxId}`,
-      PidMode: pid,
+      PidMode: pidMode(config, context),
       Mounts: [
         ...own.map((name) => ({ Type: 'bind', Source: `${files}/${name}`, Target: `/etc/${name}` })),
         ...mounts

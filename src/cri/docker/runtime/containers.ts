@@ -125,9 +125,7 @@ export class DockerContainers {
       startedAt,
       // The engine records the start asynchronously, possibly after the exit.
       finishedAt: ended ? Math.max(startedAt, timeOf(State.FinishedAt)) : 0,
-      exitCode: failed ? 128 : ended ? State.ExitCode : 0,
-      reason: failed ? 'StartError' : ended ? endReason(State) : '',
-      message: failed ? State.Error : '',
+      ...(failed ? { exitCode: 128, reason: 'StartError', message: State.Error } : exitOf(State)),
       imageRef: await this.imageRef(container.Image),
       pid: State.Running ? State.Pid : 0,
     };
@@ -185,8 +183,15 @@ const stateName = ({ State }: Inspected) => `CONTAINER_${(states[State.Status] ?
 /** The engine reports an unset time as year 1. */
 const timeOf = (text: string) => Math.max(0, Date.parse(text) || 0);
 
-const endReason = ({ OOMKilled, ExitCode }: Inspected['State']) =>
-  OOMKilled && ExitCode !== 0 ? 'OOMKilled' : ExitCode === 0 ? 'Completed' : 'Error';
+function exitOf({
+  Status,
+  OOMKilled,
+  ExitCode: exitCode,
+}: Inspected['State']): Pick<ContainerStatus, 'exitCode' | 'reason' | 'message'> {
+  if (states[Status] !== 'exited') return { exitCode: 0, reason: '', message: '' };
+  if (exitCode === 0) return { exitCode, reason: 'Completed', message: '' };
+  return { exitCode, reason: OOMKilled ? 'OOMKilled' : 'Error', message: '' };
+}
 
 export const sandboxConfigOf = ({ Config }: Inspected): PodSandboxConfig =>
   JSON.parse(Config.Labels[configLabel] ?? '{}') as PodSandboxConfig;
@@ -199,12 +204,13 @@ export const podUidOf = (labels: Readonly<Record<string, string>>): string => {
 export function sandboxStatus(sandbox: Inspected): PodSandboxStatus {
   const { metadata, labels, annotations } = sandboxConfigOf(sandbox);
   const [network] = Object.values(sandbox.NetworkSettings.Networks);
+  const labelledIp = sandbox.State.Running ? sandbox.Config.Labels[addressLabel] : undefined;
   return {
     id: sandbox.Id,
     metadata,
     state: sandbox.State.Running ? 'ready' : 'notready',
     createdAt: Date.parse(sandbox.Created),
-    ip: (sandbox.State.Running && sandbox.Config.Labels[addressLabel]) || (network?.IPAddress ?? ''),
+    ip: labelledIp || (network?.IPAddress ?? ''),
     labels,
     annotations,
   };
