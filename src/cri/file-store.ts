@@ -1,5 +1,5 @@
-// A small file system in memory, persisted on the node process's disk (docs/contributing/storage-formats.md). It is the file
-// system of a hollow node, and holds a Linux node's configuration across restarts.
+// A small file system in memory, persisted on the node process's disk (docs/contributing/storage-formats.md).
+// It is the file system of a hollow node, and holds a Linux node's configuration across restarts.
 
 import type { Env } from '../env/env.ts';
 import { basename, dirname } from '../files/path.ts';

@@ -1,3 +1,5 @@
+// Implements the daemon's calls: the methods of api.ts that return one result.
+
 import { fullName } from '../cri/image-reference.ts';
 import { type DockerdCalls, familiarName, isActive, shortId } from './api.ts';
 import type { Daemon } from './daemon.ts';

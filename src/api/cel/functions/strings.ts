@@ -64,10 +64,10 @@ function replaceEmpty(text: string, to: string, limit: number): string {
 function split(text: string, separator: string, limit = -1n): string[] {
   if (limit === 0n) return [];
   if (limit === 1n) return [text];
-  const characters = separator === '' ? [...text] : text.split(separator);
-  if (limit < 0n || BigInt(characters.length) <= limit) return characters;
-  const head = characters.slice(0, Number(limit) - 1);
-  return [...head, characters.slice(Number(limit) - 1).join(separator)];
+  const parts = separator === '' ? [...text] : text.split(separator);
+  if (limit < 0n || BigInt(parts.length) <= limit) return parts;
+  const head = parts.slice(0, Number(limit) - 1);
+  return [...head, parts.slice(Number(limit) - 1).join(separator)];
 }
 
 function findAll(text: string, source: string, limit = -1n): string[] {
