@@ -1,4 +1,4 @@
-// Builds the Linux worker node (public/node) and the container images (public/images) with Node alone. See docs/images.md.
+// Builds the Linux worker node (public/node) and the container images (public/images) with Node alone. See docs/reference/images.md.
 //
 //   node scripts/build-node-image.mjs              everything
 //   node scripts/build-node-image.mjs --ready      the node, and the images that need no download
