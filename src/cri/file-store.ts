@@ -22,6 +22,8 @@ const blobPrefix = 'file-v1:';
 const legacyBlob = '/etc/kubernetes/manifests';
 const volatile = /^\/(tmp|run|var\/log)\//;
 const maxEntries = 5000;
+const smallLogBytes = 64 * 1024;
+const logBlockBytes = 256 * 1024;
 const standardDirectories = '/ /data /etc /home /mnt /opt /root /run /srv /tmp /var /var/lib /var/log'.split(' ');
 
 export class FileStore implements NodeFiles {
@@ -53,11 +55,13 @@ export class FileStore implements NodeFiles {
   /** Creates a file, or a directory if there is no content. It is visible at once, and durable when this resolves. */
   async put(path: string, content: Uint8Array | undefined, mode?: number, isDurable = true): Promise<void> {
     const old = this.#entries.get(path);
-    if (old && !old.content !== !content) throw new Error(`${path}: ${content ? 'Is a directory' : 'File exists'}`);
+    if (old && !old.content && content) throw new Error(`${path}: Is a directory`);
+    if (old?.content && !content) throw new Error(`${path}: File exists`);
     const growth = (content?.length ?? 0) - (old?.content?.length ?? 0);
     if (this.#bytes + growth > maxFileBytes || (!old && this.#entries.size >= maxEntries))
       throw new Error(`${path}: No space left on device`);
-    const entry = { content, mode: mode ?? old?.mode ?? (content ? 0o644 : 0o755), mtime: this.#env.clock.now() };
+    const defaultMode = content ? 0o644 : 0o755;
+    const entry = { content, mode: mode ?? old?.mode ?? defaultMode, mtime: this.#env.clock.now() };
     const created = this.#insert(path, entry);
     for (const watcher of this.#watchers) if (watcher.path === dirname(path)) watcher.notify();
     if (isDurable) await this.#persist(created);
@@ -66,7 +70,8 @@ export class FileStore implements NodeFiles {
   /** For a log. Beyond 64 KiB it is persisted only every 256 KiB, because that stores the whole file. */
   append(path: string, bytes: Uint8Array): Promise<void> {
     const old = this.peek(path) ?? new Uint8Array();
-    const isDurable = old.length < 2 ** 16 || old.length >> 18 !== (old.length + bytes.length) >> 18;
+    const fillsBlock = (old.length % logBlockBytes) + bytes.length >= logBlockBytes;
+    const isDurable = old.length < smallLogBytes || fillsBlock;
     return this.put(path, concat([old, bytes]), 0o600, isDurable);
   }
 
@@ -143,8 +148,12 @@ export class FileStore implements NodeFiles {
     return this.#writes.run(async () => {
       for (const path of paths.filter((each) => !volatile.test(each))) {
         const entry = this.#entries.get(path);
-        const stored = entry && JSON.stringify({ ...entry, content: entry.content && base64OfBytes(entry.content) });
-        await (stored ? disk.put(blobPrefix + path, toBytes(stored)) : disk.delete(blobPrefix + path));
+        if (entry) {
+          const content = entry.content && base64OfBytes(entry.content);
+          await disk.put(blobPrefix + path, toBytes(JSON.stringify({ ...entry, content })));
+        } else {
+          await disk.delete(blobPrefix + path);
+        }
       }
     });
   }

@@ -6,7 +6,10 @@ import { messageOf } from '../lib/errors.ts';
 import type { ContainerHost, HostedContainers } from './hosted-container.ts';
 import type { ExecOptions, Process } from './runtime.ts';
 
-const [interruptKey, lineFeed, carriageReturn] = [3, 10, 13];
+const interruptKey = 3;
+const lineFeed = 10;
+const carriageReturn = 13;
+const etcdTool = /\betcd[cu]tl\b/;
 const bufferSize = 256 * 1024;
 
 /** "fortio" for `/usr/bin/fortio load`. */
@@ -17,7 +20,9 @@ export const executableName = ([path = '']: readonly string[]): string => path.s
  */
 export function execProgramName(command: readonly string[]): string {
   const name = executableName(command);
-  return /\betcd[cu]tl\b/.test(['sh', 'bash', 'env'].includes(name) ? command.join(' ') : name) ? 'etcd' : name;
+  const isWrapper = ['sh', 'bash', 'env'].includes(name);
+  const invoked = isWrapper ? command.join(' ') : name;
+  return etcdTool.test(invoked) ? 'etcd' : name;
 }
 
 export function execHosted(program: HostedContainers[string], container: ContainerHost, options: ExecOptions): Process {
@@ -42,15 +47,18 @@ export function execHosted(program: HostedContainers[string], container: Contain
   };
   const unsubscribe = onAbort(container.signal, () => exit(137));
   onAbort(signal, unsubscribe);
-  (async () => program(host))().catch((error) => {
+  const run = async () => program(host);
+  run().catch((error) => {
     host.log(messageOf(error));
     exit(1);
   });
   return {
     stdin: new WritableStream({
       write(bytes) {
-        if (options.tty && bytes.includes(interruptKey))
-          void Promise.allSettled(drains.splice(0).map((drain) => drain())).then(() => exit(130));
+        if (options.tty && bytes.includes(interruptKey)) {
+          const draining = drains.splice(0).map((drain) => drain());
+          void Promise.allSettled(draining).then(() => exit(130));
+        }
         return stdin?.write(bytes);
       },
       close: () => stdin?.close(),

@@ -41,19 +41,19 @@ export function parseImageReference(text: string): ImageReference | { error: str
   let path = rest;
   const slash = rest.indexOf('/');
   const first = slash < 0 ? '' : rest.slice(0, slash);
-  if (slash >= 0 && (/[.:]/.test(first) || first === 'localhost' || first.toLowerCase() !== first)) {
+  const startsWithDomain = /[.:]/.test(first) || first === 'localhost' || first.toLowerCase() !== first;
+  if (startsWithDomain) {
     domain = first;
     path = rest.slice(slash + 1);
     if (!domainPattern.test(domain)) return invalid;
   }
-  if (path.toLowerCase() !== path && !path.split('/').some((part) => !/^[\w.-]+$/.test(part)))
-    return {
-      error:
-        'invalid reference format: repository name (' +
-        (domain === 'docker.io' && !path.includes('/') ? `library/${path}` : path) +
-        ') must be lowercase',
-    };
-  if (!path.split('/').every((part) => pathComponent.test(part))) return invalid;
+  const components = path.split('/');
+  const hasUpperCase = path.toLowerCase() !== path;
+  if (hasUpperCase && components.every((part) => /^[\w.-]+$/.test(part))) {
+    const repository = domain === 'docker.io' && !path.includes('/') ? `library/${path}` : path;
+    return { error: `invalid reference format: repository name (${repository}) must be lowercase` };
+  }
+  if (!components.every((part) => pathComponent.test(part))) return invalid;
   if (domain === 'index.docker.io') domain = 'docker.io';
   if (domain === 'docker.io' && !path.includes('/')) path = `library/${path}`;
   if (tag === '' && digest === '') tag = 'latest';
@@ -62,7 +62,9 @@ export function parseImageReference(text: string): ImageReference | { error: str
 
 /** "docker.io/library/nginx:1.27". */
 export function formatImageReference(reference: ImageReference): string {
-  return `${reference.domain}/${reference.path}${reference.tag ? `:${reference.tag}` : ''}${reference.digest ? `@${reference.digest}` : ''}`;
+  const tag = reference.tag ? `:${reference.tag}` : '';
+  const digest = reference.digest ? `@${reference.digest}` : '';
+  return imageRepository(reference) + tag + digest;
 }
 
 /** The name without its tag or digest: "docker.io/library/nginx". */

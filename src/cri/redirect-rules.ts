@@ -37,32 +37,42 @@ function invalid(value: unknown): never {
   throw new Error(`invalid value in a redirect rule: ${JSON.stringify(value)}`);
 }
 
-const text = (value: string, pattern: RegExp) => (pattern.test(value) ? value : invalid(value));
-const integer = (value: number, bits: number) =>
+const checkedText = (value: string, pattern: RegExp) => (pattern.test(value) ? value : invalid(value));
+const checkedUint = (value: number, bits: number) =>
   Number.isInteger(value) && value >= 0 && value < 2 ** bits ? value : invalid(value);
-const block = (cidr: string) => parseCidrBlock(text(cidr, /^[\d./]+$/)) ?? invalid(cidr);
-const set = (items: (string | number)[]) => (items.length > 1 ? `{ ${[...new Set(items)].join(', ')} }` : items[0]);
-const blocks = (cidrs: readonly string[]) => set(cidrs.map((cidr) => formatCidr(block(cidr))));
+const checkedCidr = (cidr: string) => parseCidrBlock(checkedText(cidr, /^[\d./]+$/)) ?? invalid(cidr);
+
+function formatSet(items: (string | number)[]) {
+  if (items.length <= 1) return items[0];
+  const unique = [...new Set(items)];
+  return `{ ${unique.join(', ')} }`;
+}
+
+const formatCidrs = (cidrs: readonly string[]) => formatSet(cidrs.map((cidr) => formatCidr(checkedCidr(cidr))));
+const formatPorts = (ports: readonly number[]) => formatSet(ports.map((port) => checkedUint(port, 16)));
+
+const safeComment = /^[\w ,.-]{1,128}$/;
+const safeTableName = /^[a-z][a-z-]*$/;
 
 function formatRule({ comment, sources, destinations, ports, loopback, uid, gid, toPort }: RedirectRule): string[] {
   if ([sources, destinations, ports].some((list) => list?.length === 0)) return [];
-  const parts = [
-    loopback && 'oifname "lo"',
-    uid !== undefined && `meta skuid ${integer(uid, 32)}`,
-    gid !== undefined && `meta skgid ${integer(gid, 32)}`,
-    sources && `ip saddr ${blocks(sources)}`,
-    destinations && `ip daddr ${blocks(destinations)}`,
-    ports ? `tcp dport ${set(ports.map((port) => integer(port, 16)))}` : toPort !== undefined && 'meta l4proto tcp',
-    'counter',
-    toPort === undefined ? 'return' : `redirect to :${integer(toPort, 16)}`,
-    `comment "${text(comment, /^[\w ,.-]{1,128}$/)}"`,
-  ];
-  return [`    ${parts.filter(Boolean).join(' ')}`];
+  const parts: string[] = [];
+  if (loopback) parts.push('oifname "lo"');
+  if (uid !== undefined) parts.push(`meta skuid ${checkedUint(uid, 32)}`);
+  if (gid !== undefined) parts.push(`meta skgid ${checkedUint(gid, 32)}`);
+  if (sources) parts.push(`ip saddr ${formatCidrs(sources)}`);
+  if (destinations) parts.push(`ip daddr ${formatCidrs(destinations)}`);
+  if (ports) parts.push(`tcp dport ${formatPorts(ports)}`);
+  else if (toPort !== undefined) parts.push('meta l4proto tcp');
+
+  const verdict = toPort === undefined ? 'return' : `redirect to :${checkedUint(toPort, 16)}`;
+  parts.push('counter', verdict, `comment "${checkedText(comment, safeComment)}"`);
+  return [`    ${parts.join(' ')}`];
 }
 
 /** Input for `nft -f` that replaces the table's rules. Throws if any value is invalid. */
 export function nftablesScript(rules: RedirectRules): string {
-  const table = `table ip ${text(rules.table, /^[a-z][a-z-]*$/)}`;
+  const table = `table ip ${checkedText(rules.table, safeTableName)}`;
   const chains = (['prerouting', 'output'] as const).flatMap((hook) => [
     `  chain ${hook} {`,
     `    type nat hook ${hook} priority -100; policy accept;`,
@@ -75,7 +85,7 @@ export function nftablesScript(rules: RedirectRules): string {
 function contains(cidrs: readonly string[] | undefined, address: string): boolean {
   if (!cidrs) return true;
   const ip = parseIp(address);
-  return ip !== undefined && cidrs.some((cidr) => cidrContains(block(cidr), ip));
+  return ip !== undefined && cidrs.some((cidr) => cidrContains(checkedCidr(cidr), ip));
 }
 
 /** The port to which a chain redirects a connection, if any. */

@@ -29,8 +29,10 @@ export const isFile = async (response: Response): Promise<boolean> => response.o
 
 /** Browsers refuse a script or style sheet of another type. */
 export function hasWrongType(url: string, { headers }: Response): boolean {
-  const expected = url.endsWith('.js') ? 'script' : url.endsWith('.css') ? 'css' : '';
-  return !(headers.get('content-type') ?? '').includes(expected);
+  const type = headers.get('content-type') ?? '';
+  if (url.endsWith('.js')) return !type.includes('script');
+  if (url.endsWith('.css')) return !type.includes('css');
+  return false;
 }
 
 /** Rejects with a DownloadError unless the response is the requested file, which must not be HTML. */

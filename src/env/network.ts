@@ -40,7 +40,9 @@ export interface Channel extends Closable {
 /** The "host:port" that serves a URL. */
 export function addressOf(url: string): string {
   const { host, port, protocol } = new URL(url);
-  return port === '' ? `${host}:${protocol === 'https:' ? 443 : 80}` : host;
+  if (port !== '') return host;
+  const defaultPort = protocol === 'https:' ? 443 : 80;
+  return `${host}:${defaultPort}`;
 }
 
 /** Aborts the requests in flight to a process that stops. */

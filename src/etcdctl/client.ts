@@ -15,6 +15,7 @@ import { handshakeError, loadCredentials } from './tls.ts';
 /** Matched by message, because the lock and election services drop the status code. */
 const transient =
   /^(context deadline exceeded|etcdserver: (no leader|leader changed|server stopped|request timed out))/;
+const endpointPattern = /^(?:(?<scheme>https?):\/\/)?\[?(?<host>[^/\]]*)\]?:(?<port>\d+)\/?$/;
 const retryDelay = 500;
 const deadlineExceeded = () => new CliError('context deadline exceeded');
 
@@ -47,7 +48,8 @@ export class Client {
     const errors = new Map<string, Extract<Attempt, { error: string }>>();
     try {
       while (!this.#connection) {
-        const endpoint = endpoints[this.#next++ % endpoints.length]!;
+        const endpoint = endpoints[this.#next % endpoints.length]!;
+        this.#next++;
         if (errors.has(endpoint)) await sleep(this.#io.clock, retryDelay, signal);
         const attempt = await this.#dial(endpoint, signal);
         signal.throwIfAborted();
@@ -84,13 +86,14 @@ export class Client {
   async #dial(endpoint: string, signal: AbortSignal): Promise<Attempt> {
     const io = this.#io;
     const credentials = await loadCredentials(this.#flags, io);
-    const [, scheme, host, port] = /^(?:(https?):\/\/)?\[?([^/\]]*)\]?:(\d+)\/?$/.exec(endpoint) ?? [];
+    const { scheme, host, port } = endpointPattern.exec(endpoint)?.groups ?? {};
     if (!port) return { error: `dial tcp: address ${endpoint}: missing port in address`, permanent: true };
     const name = host || 'localhost';
     const timeout = timeoutSignal(io.clock, this.#flags.duration('dial-timeout'), signal);
     const probe = async () => {
       const listener = await io.dial(name, Number(port));
-      await (await listener?.fetch('/version', { signal: timeout.signal }))?.text();
+      const response = await listener?.fetch('/version', { signal: timeout.signal });
+      await response?.text();
       return listener;
     };
     const listener = await abortable(probe(), timeout.signal)
@@ -98,11 +101,15 @@ export class Client {
       .catch((error) => {
         if (error instanceof CliError) throw error;
       });
-    if (!listener)
-      return {
-        error: `dial tcp ${name}:${port}: ${timeout.signal.aborted ? 'i/o timeout' : 'connect: connection refused'}`,
-      };
-    const tls = scheme === 'http' ? undefined : (credentials ?? (scheme ? {} : undefined));
+    if (!listener) {
+      const cause = timeout.signal.aborted ? 'i/o timeout' : 'connect: connection refused';
+      return { error: `dial tcp ${name}:${port}: ${cause}` };
+    }
+
+    // Without a scheme, TLS is used only if there are credentials.
+    let tls = credentials;
+    if (scheme === 'http') tls = undefined;
+    else if (scheme === 'https') tls ??= {};
     const error = await handshakeError(tls, listener.tls, listener.serverName ?? name, validationDates(io.clock));
     return error ? { error, permanent: true } : { fetch: listener.fetch };
   }

@@ -39,10 +39,12 @@ const integerSyntax = { decimal: /^[+-]?\d+$/, hex: /^[\da-f]+$/i, unsignedHex: 
 /** Parses 64 bits as Go's strconv does, into a decimal string. */
 export function parseInteger(text: string, kind: keyof typeof integerSyntax, fail: (cause: string) => Error): string {
   const unsigned = kind === 'unsignedHex';
-  const prefix = `strconv.Parse${unsigned ? 'Uint' : 'Int'}: parsing ${quote(text)}`;
+  const goFunction = unsigned ? 'ParseUint' : 'ParseInt';
+  const prefix = `strconv.${goFunction}: parsing ${quote(text)}`;
   if (!integerSyntax[kind].test(text)) throw fail(`${prefix}: invalid syntax`);
   const value = BigInt(kind === 'decimal' ? text : `0x${text}`);
-  if (value !== (unsigned ? BigInt.asUintN : BigInt.asIntN)(64, value)) throw fail(`${prefix}: value out of range`);
+  const truncated = unsigned ? BigInt.asUintN(64, value) : BigInt.asIntN(64, value);
+  if (value !== truncated) throw fail(`${prefix}: value out of range`);
   return String(value);
 }
 
@@ -51,7 +53,8 @@ const maxInputBytes = 2 << 20;
 /** Standard input as byte strings. */
 export async function* inputChunks({ stdin, signal }: EtcdctlIo): AsyncGenerator<string> {
   const reader = stdin.getReader();
-  for (let total = 0; ; ) {
+  let total = 0;
+  for (;;) {
     const { value } = await abortable(reader.read(), signal);
     if (!value) return;
     total += value.length;
@@ -88,17 +91,29 @@ const escapes: Record<string, string> = {
   '\\': '\\',
 };
 
+const escapeSequence = /\\(x[\da-fA-F]{2}|u[\da-fA-F]{4}|[0-3][0-7]{2}|.)/g;
+const quotedOrBareWord = /"(?:[^"\\]|\\.)*"|'[^']*'|[^'"\s]\S*/g;
+
+/** The bytes of an escape sequence, given without its backslash. */
+function decodeEscape(code: string): string {
+  const isOctal = /^\d../.test(code);
+  if (isOctal) return String.fromCharCode(Number.parseInt(code, 8));
+  const isHex = code.length > 1;
+  const character = isHex ? String.fromCharCode(Number.parseInt(code.slice(1), 16)) : escapes[code];
+  if (character === undefined) throw invalidInput('invalid syntax');
+  return code.startsWith('u') ? utf8ToBytes(character) : character;
+}
+
 /** The bytes of a double-quoted Go string. */
 export const unquote = (literal: string): string =>
-  utf8ToBytes(literal.slice(1, -1)).replace(/\\(x[\da-fA-F]{2}|u[\da-fA-F]{4}|[0-3][0-7]{2}|.)/g, (_, code: string) => {
-    if (/^\d../.test(code)) return String.fromCharCode(Number.parseInt(code, 8));
-    const character = code.length > 1 ? String.fromCharCode(Number.parseInt(code.slice(1), 16)) : escapes[code];
-    if (character === undefined) throw invalidInput('invalid syntax');
-    return code.startsWith('u') ? utf8ToBytes(character) : character;
-  });
+  utf8ToBytes(literal.slice(1, -1)).replace(escapeSequence, (_, code: string) => decodeEscape(code));
 
 /** Splits a line of `txn` or `watch -i` into byte strings. */
-export const splitWords = (line: string): string[] =>
-  (line.match(/"(?:[^"\\]|\\.)*"|'[^']*'|[^'"\s]\S*/g) ?? []).map((word) =>
-    word.startsWith('"') ? unquote(word) : utf8ToBytes(word.startsWith("'") ? word.slice(1, -1) : word),
-  );
+export function splitWords(line: string): string[] {
+  const words = line.match(quotedOrBareWord) ?? [];
+  return words.map((word) => {
+    if (word.startsWith('"')) return unquote(word);
+    if (word.startsWith("'")) return utf8ToBytes(word.slice(1, -1));
+    return utf8ToBytes(word);
+  });
+}

@@ -341,32 +341,37 @@ export class V86Runtime implements cri.ContainerRuntime, PodInspector {
 
   async stats(): Promise<cri.ContainerStats[]> {
     const running = this.containers.list().filter((container) => container.stream);
-    const files = await this.agent.read(
-      running.flatMap(({ cgroup }) =>
-        ['cpu.stat', 'memory.current', 'memory.stat', 'pids.current', 'cpu.pressure'].map(
-          (name) => `/sys/fs/cgroup${cgroup}/${name}`,
-        ),
-      ),
-    );
-    for (const [i, { clock }] of running.entries())
-      clock?.record(decoder.decode(files[5 * i]), decoder.decode(files[5 * i + 4]));
-    const number = (index: number, pattern: RegExp) => Number(pattern.exec(decoder.decode(files[index]))?.[1] ?? 0);
-    const cpuNanos = ({ clock }: Container, cpuMs: number) => Math.round((clock?.meter(cpuMs) ?? cpuMs) * 1e6);
-    return running.map((container, i) => ({
-      containerId: container.status.id,
-      podUid: container.podSandbox.config.metadata.uid,
-      cpuUsageNanos: cpuNanos(container, number(5 * i, /usage_usec (\d+)/) / 1000),
-      memoryWorkingSetBytes: Math.max(0, number(5 * i + 1, /(\d+)/) - number(5 * i + 2, /inactive_file (\d+)/)),
-      throttling: {
-        periods: number(5 * i, /nr_periods (\d+)/),
-        throttledPeriods: number(5 * i, /nr_throttled (\d+)/),
-        throttledNanos: number(5 * i, /throttled_usec (\d+)/) * 1000,
-      },
-      cgroup: container.cgroup,
-      processCount: number(5 * i + 3, /(\d+)/),
-      directories: [`${container.bundle}/upper`, container.log.replace(/\/[^/]*$/, '')],
-    }));
+    const names = ['cpu.stat', 'memory.current', 'memory.stat', 'pids.current', 'cpu.pressure'];
+    const paths = running.flatMap(({ cgroup }) => names.map((name) => `/sys/fs/cgroup${cgroup}/${name}`));
+    const files = await this.agent.read(paths);
+    const textByPath = new Map(paths.map((path, i) => [path, decoder.decode(files[i])]));
+    const read = ({ cgroup }: Container, name: string) => textByPath.get(`/sys/fs/cgroup${cgroup}/${name}`) ?? '';
+    for (const container of running) {
+      container.clock?.record(read(container, 'cpu.stat'), read(container, 'cpu.pressure'));
+    }
+    return running.map((container) => containerStats(container, (name) => read(container, name)));
   }
+}
+
+function containerStats(container: Container, readCgroupFile: (name: string) => string): cri.ContainerStats {
+  const counter = (file: string, pattern = /(\d+)/) => Number(pattern.exec(readCgroupFile(file))?.[1] ?? 0);
+  const cpuMs = counter('cpu.stat', /usage_usec (\d+)/) / 1000;
+  const meteredMs = container.clock?.meter(cpuMs) ?? cpuMs;
+  const logDirectory = container.log.replace(/\/[^/]*$/, '');
+  return {
+    containerId: container.status.id,
+    podUid: container.podSandbox.config.metadata.uid,
+    cpuUsageNanos: Math.round(meteredMs * 1e6),
+    memoryWorkingSetBytes: Math.max(0, counter('memory.current') - counter('memory.stat', /inactive_file (\d+)/)),
+    throttling: {
+      periods: counter('cpu.stat', /nr_periods (\d+)/),
+      throttledPeriods: counter('cpu.stat', /nr_throttled (\d+)/),
+      throttledNanos: counter('cpu.stat', /throttled_usec (\d+)/) * 1000,
+    },
+    cgroup: container.cgroup,
+    processCount: counter('pids.current'),
+    directories: [`${container.bundle}/upper`, logDirectory],
+  };
 }
 
 /** Waits for a process to start; rejects with containerd's wording. */
@@ -378,15 +383,15 @@ export async function started(stream: AgentStream, command: string[]): Promise<v
   }
 }
 
+function execFailureReason(error: AgentError, program: string): string {
+  if (error.errno !== errno.ENOENT) return error.message.replace(/^[^:]*: /, '').toLowerCase();
+  return program.includes('/') ? `stat ${program}: no such file or directory` : 'executable file not found in $PATH';
+}
+
 function execError(error: unknown, command: string[]): Error {
   if (!(error instanceof AgentError)) return error instanceof Error ? error : new Error(String(error));
   const program = command[0] ?? '';
-  const why =
-    error.errno === errno.ENOENT && !program.includes('/')
-      ? 'executable file not found in $PATH'
-      : error.errno === errno.ENOENT
-        ? `stat ${program}: no such file or directory`
-        : error.message.replace(/^[^:]*: /, '').toLowerCase();
+  const why = execFailureReason(error, program);
   return new RuntimeError(
     'Internal',
     `failed to exec in container: failed to start exec: OCI runtime exec failed: exec failed: unable to start container process: exec: "${program}": ${why}: unknown`,

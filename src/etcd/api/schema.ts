@@ -60,7 +60,7 @@ function goKind(value: unknown): string {
   return value instanceof GoNumber ? 'number' : typeof value;
 }
 
-function misfit(value: unknown, type: string): EtcdError {
+function typeMismatch(value: unknown, type: string): EtcdError {
   return invalid(`json: cannot unmarshal ${goKind(value)} into Go value of type ${type}`);
 }
 
@@ -86,17 +86,18 @@ export function parseJson(text: string): unknown {
 export function decode(type: Message, json: unknown): Data {
   if (json === null) return {};
   if (typeof json !== 'object' || Array.isArray(json) || json instanceof GoNumber)
-    throw misfit(json, 'map[string]json.RawMessage');
+    throw typeMismatch(json, 'map[string]json.RawMessage');
   const given = json as Data;
   const out: Data = {};
   for (const { wire, name, type: inner, repeated } of type.fields) {
-    const value = Object.hasOwn(given, name) ? given[name] : Object.hasOwn(given, wire) ? given[wire] : null;
+    const key = Object.hasOwn(given, name) ? name : wire;
+    const value = Object.hasOwn(given, key) ? given[key] : null;
     if (value === null) continue;
     if (!repeated) out[name] = decodeOne(inner, value);
     else if (Array.isArray(value)) out[name] = value.map((item) => decodeOne(inner, item));
     else if (typeof value === 'string' && isEnum(inner))
       throw invalid(`invalid target "slice" for enum ${inner.enumName}`);
-    else throw misfit(value, '[]json.RawMessage');
+    else throw typeMismatch(value, '[]json.RawMessage');
   }
   return out;
 }
@@ -110,11 +111,11 @@ function decodeOne(type: Field['type'], value: unknown): unknown {
       return decodeBytes(value);
     case 'string':
       if (value === null) return '';
-      if (typeof value !== 'string') throw misfit(value, 'string');
+      if (typeof value !== 'string') throw typeMismatch(value, 'string');
       return value;
     case 'bool':
       if (value === null) return false;
-      if (typeof value !== 'boolean') throw misfit(value, 'bool');
+      if (typeof value !== 'boolean') throw typeMismatch(value, 'bool');
       return value;
     case 'uint32':
     case 'int64':
@@ -129,9 +130,9 @@ function decodeOne(type: Field['type'], value: unknown): unknown {
 function decodeBytes(value: unknown): string {
   if (value === null) return '';
   if (Array.isArray(value)) return value.map((item) => String.fromCharCode(decodeByte(item))).join('');
-  if (typeof value !== 'string') throw misfit(value, '[]uint8');
+  if (typeof value !== 'string') throw typeMismatch(value, '[]uint8');
   const bytes = fromBase64(value);
-  if (bytes === undefined) throw invalid(`illegal base64 data at input byte ${firstBad(value)}`);
+  if (bytes === undefined) throw invalid(`illegal base64 data at input byte ${invalidBase64Offset(value)}`);
   return bytes;
 }
 
@@ -144,7 +145,7 @@ const bounds = {
 function integer(value: unknown, type: keyof typeof bounds): string {
   const number = typeof value === 'string' ? numberIn(value) : value;
   if (number === null) return '0';
-  if (typeof number !== 'number' && !(number instanceof GoNumber)) throw misfit(number, type);
+  if (typeof number !== 'number' && !(number instanceof GoNumber)) throw typeMismatch(number, type);
   const text = number instanceof GoNumber ? number.text : String(number);
   const [low, high] = bounds[type];
   const whole = /^-?\d+$/.test(text) ? BigInt(text) : undefined;
@@ -171,8 +172,9 @@ function decodeEnum(type: EnumType, value: unknown): string | number {
     throw invalid(`unknown value ${JSON.stringify(value)} for enum ${type.enumName}`);
   }
   const number = value instanceof GoNumber ? Number.NaN : value;
-  if (typeof number !== 'number') throw misfit(value, type.enumName);
-  if (number !== (number | 0)) {
+  if (typeof number !== 'number') throw typeMismatch(value, type.enumName);
+  const isInt32 = number === (number | 0);
+  if (!isInt32) {
     const text = value instanceof GoNumber ? value.text : String(value);
     throw invalid(`json: cannot unmarshal number ${text} into Go value of type ${type.enumName}`);
   }
@@ -189,15 +191,17 @@ function decodeByte(value: unknown): number {
 }
 
 /** The offset that Go reports for invalid base64. Line breaks are skipped, but counted. */
-function firstBad(text: string): number {
+function invalidBase64Offset(text: string): number {
   let digits = 0;
   let at = 0;
   const skipBreaks = () => {
     while (text[at] === '\n' || text[at] === '\r') at++;
   };
-  for (skipBreaks(); /[A-Za-z0-9+/]/.test(text[at] ?? ''); skipBreaks()) {
+  skipBreaks();
+  while (/[A-Za-z0-9+/]/.test(text[at] ?? '')) {
     digits++;
     at++;
+    skipBreaks();
   }
   if (at === text.length) return at - (digits % 4);
   if (text[at] !== '=' || digits % 4 < 2) return at;
@@ -221,7 +225,7 @@ export function encode(type: Message, data: Data): Data {
     }
     if (value === 0 || value === '' || value === false) continue;
     if ((field.type === 'id' || field.type === 'uid') && value === '0') continue;
-    if (typeof field.type === 'object' && 'values' in field.type && value === field.type.values[0]) continue;
+    if (isEnum(field.type) && value === field.type.values[0]) continue;
     out[field.wire] = encodeOne(field.type, value);
   }
   return out;

@@ -21,8 +21,10 @@ export function gatherEntries(versions: Iterable<Version>): Entry[] {
     run.push(entry);
   }
   // Merge the newest runs first, since they are usually the shortest.
-  for (let older = runs.pop(); older; older = runs.pop()) run = merge(older, run);
-  for (const { versions: own } of run) if (own.length > 1 && !ascends(own)) own.sort(byRevision);
+  for (const older of runs.reverse()) run = merge(older, run);
+  for (const merged of run) {
+    if (merged.versions.length > 1 && !ascends(merged.versions)) merged.versions.sort(byRevision);
+  }
   return run;
 }
 
@@ -30,7 +32,10 @@ export function gatherEntries(versions: Iterable<Version>): Entry[] {
 export function sortEvents(versions: readonly Version[], first: number, range: number): Version[] {
   // Counting sort is linear here, because every revision has at least one version.
   const starts = new Uint32Array(range + 1);
-  for (const { modRevision } of versions) starts[modRevision - first + 1] = (starts[modRevision - first + 1] ?? 0) + 1;
+  for (const { modRevision } of versions) {
+    const slot = modRevision - first + 1;
+    starts[slot] = (starts[slot] ?? 0) + 1;
+  }
   for (let i = 1; i <= range; i++) starts[i] = (starts[i] as number) + (starts[i - 1] as number);
   const events = new Array<Version>(versions.length);
   let ordered = true;
@@ -47,9 +52,18 @@ function merge(older: Entry[], newer: Entry[]): Entry[] {
   const out: Entry[] = [];
   let at = 0;
   for (const entry of newer) {
-    for (let next = older[at]; next && next.key < entry.key; next = older[++at]) out.push(next);
-    const same = older[at]?.key === entry.key ? older[at++] : undefined;
-    out.push(same ? { key: entry.key, versions: [...same.versions, ...entry.versions] } : entry);
+    let next = older[at];
+    while (next && next.key < entry.key) {
+      out.push(next);
+      at++;
+      next = older[at];
+    }
+    if (next?.key === entry.key) {
+      out.push({ key: entry.key, versions: [...next.versions, ...entry.versions] });
+      at++;
+    } else {
+      out.push(entry);
+    }
   }
   for (; at < older.length; at++) out.push(older[at] as Entry);
   return out;

@@ -37,7 +37,10 @@ export async function checkCorruption(member: EtcdMember): Promise<string[]> {
     if (response && response.compactRevision === own.compactRevision) hashes.push(response);
   const votes = new Map<number, number>();
   for (const { hash } of hashes) votes.set(hash, (votes.get(hash) ?? 0) + 1);
-  const majorityHash = [...votes].sort((a, b) => b[1] - a[1] || (a[0] === own.hash ? -1 : 1))[0]?.[0];
+  const ranking = [...votes].map(([hash, count]) => ({ hash, count }));
+  // This member's hash wins a tie.
+  ranking.sort((a, b) => b.count - a.count || (a.hash === own.hash ? -1 : 1));
+  const majorityHash = ranking[0]?.hash;
   const corrupt = hashes.filter(({ hash }) => hash !== majorityHash).map(({ id }) => id);
   for (const memberID of corrupt) await member.backend.raiseAlarm({ memberID, alarm: 'CORRUPT' });
   return corrupt;

@@ -37,16 +37,21 @@ export function summarizeEntry(entry: Entry, { store, attributes }: State): Entr
   }
   const summary = { index, term, operation: put ? 'put' : 'delete', key: bytesToUtf8(key) };
   const compared = command.txn?.compare?.[0]?.modRevision ?? 0;
-  const value = bytesToUtf8((put ?? store.before(key, compared + 1))?.value ?? '');
+  const writtenOrDeleted = put ?? store.before(key, compared + 1);
+  const value = bytesToUtf8(writtenOrDeleted?.value ?? '');
   const object = key.startsWith('/registry/') ? objectIn(value) : undefined;
-  return object ? { ...summary, object } : { ...summary, ...(put && { value: value.slice(0, 24) }) };
+  if (object) return { ...summary, object };
+  return put ? { ...summary, value: value.slice(0, 24) } : summary;
 }
 
 function summarizeChange(entry: Entry, attributes: State['attributes']): { operation: string; key: string } {
   const { changes, transition, context = '{}' } = readConfChange(entry).change;
   const { type, id = '' } = changes.at(-1) ?? {};
   const added: string | undefined = JSON.parse(context).member?.name;
-  const simple = type === 'remove' ? type : type === 'addLearner' ? 'add learner' : added ? 'add voter' : 'promote';
+  let simple = 'promote';
+  if (type === 'remove') simple = 'remove';
+  else if (type === 'addLearner') simple = 'add learner';
+  else if (added) simple = 'add voter';
   const operation = { simple, joint: 'replace', leave: 'leave joint', force: 'keep only' }[transition];
   return { operation, key: added ?? attributes.get(id)?.name ?? '' };
 }

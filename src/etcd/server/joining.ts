@@ -57,13 +57,15 @@ export async function findIdentity(
       throw new Error(
         'cannot fetch cluster info from peer urls: could not retrieve cluster information from the given URLs',
       );
+
     const awaited = reply?.voters ?? founders.map((each) => each.name);
-    const allReplied =
-      awaited.every((other) => other === name || replies.has(other)) && (!!reply || !isSubset || timedOut);
+    const mayAwaitOthers = !reply && isSubset && !timedOut;
+    const allReplied = !mayAwaitOthers && awaited.every((other) => other === name || replies.has(other));
     const isLost = allReplied && isQuorumLost(replies);
     const joining = reply?.identity && joiningIdentity(name, incarnation, reply.identity);
-    const missing = (allReplied || timedOut) && missingVoter(name, replies, awaited);
+    const missing = allReplied || timedOut ? missingVoter(name, replies, awaited) : undefined;
     if (joining && missing) return announcedIdentity(joining, missing);
+
     const isRefused = allReplied && firstJoin !== undefined && monotonic(member.clock) - firstJoin > joinTimeout;
     const hadData = reply ? typeof reply.standing === 'number' && !reply.announced : mayFound;
     if ((isLost || isRefused) && (disk === 'damaged' || hadData)) noQuorum();
@@ -83,8 +85,8 @@ export async function findIdentity(
 function checkStanding({ config }: EtcdMember, { standing, announced }: HelloReply, disk: DiskState): void {
   const { state, members = [] } = config.initialCluster ?? {};
   if (state === 'rejoin') return;
-  if (state === 'existing' && (typeof standing !== 'number' || (announced && standing !== members.length)))
-    throw new Error('error validating peerURLs: member count is unequal');
+  const hasWrongCount = typeof standing !== 'number' || (announced && standing !== members.length);
+  if (state === 'existing' && hasWrongCount) throw new Error('error validating peerURLs: member count is unequal');
   if (standing === 'removed' || (standing === 'unknown' && disk === 'removed')) throw new NotMemberError();
 }
 
@@ -97,11 +99,13 @@ async function join(
 ): Promise<Identity | undefined> {
   const { name, members } = member.config;
   const own = members.find((known) => known.name === name);
+  const peerAddress = own?.peer ?? `${name}:2380`;
+  const clientAddress = own?.client ?? `${name}:2379`;
   const args = {
     id: identity.id,
     name,
-    peerURLs: [`http://${own?.peer ?? `${name}:2380`}`],
-    clientURLs: [`http://${own?.client ?? `${name}:2379`}`],
+    peerURLs: [`http://${peerAddress}`],
+    clientURLs: [`http://${clientAddress}`],
     begun,
     rejoins: member.config.initialCluster?.state === 'rejoin',
   };

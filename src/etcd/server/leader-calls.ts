@@ -89,7 +89,7 @@ async function changeMember(member: EtcdMember, replica: Replica, change: Reques
     return null;
   }
   if (change.type === 'remove') {
-    if (!conf.learners.includes(change.ID)) mayRemove(member, votersOf(replica, members), change.ID);
+    if (!conf.learners.includes(change.ID)) checkRemoval(member, votersOf(replica, members), change.ID);
     if (!members.some(({ ID }) => ID === change.ID)) throw etcdError('memberNotFound');
     await commit(replica, { changes: [{ type: 'remove', id: change.ID }], transition: 'simple' });
     return null;
@@ -112,20 +112,22 @@ function processAt({ config }: EtcdMember, [url = '']: string[]): string {
 const votersOf = (replica: Replica, members: Member[]) =>
   members.filter(({ ID = '' }) => replica.raft.conf.voters.includes(ID));
 
+const quorumOf = (voterCount: number) => Math.floor(voterCount / 2) + 1;
+
 /** Whether started voters remain a quorum after an addition. One may always add a second, to restore a cluster. */
 function readyToAdd(voters: Member[]): boolean {
   const startedCount = voters.filter(hasStarted).length;
-  return (voters.length === 1 && startedCount === 1) || startedCount >= ((voters.length + 1) >> 1) + 1;
+  return (voters.length === 1 && startedCount === 1) || startedCount >= quorumOf(voters.length + 1);
 }
 
 /** Rejects a removal that would leave no quorum of started or of connected voters. */
-function mayRemove(member: EtcdMember, voters: Member[], id: string): void {
+function checkRemoval(member: EtcdMember, voters: Member[], id: string): void {
   const rest = voters.filter(({ ID }) => ID !== id);
-  if (rest.filter(hasStarted).length < (rest.length >> 1) + 1) throw etcdError('memberNotEnoughStarted');
+  if (rest.filter(hasStarted).length < quorumOf(rest.length)) throw etcdError('memberNotEnoughStarted');
   // Removing a disconnected member cannot lose quorum.
   const connected = voters.filter((voter) => member.isConnected(voter));
   if (!connected.some(({ ID }) => ID === id)) return;
-  if (connected.length - 1 < 1 + ((voters.length - 1) >> 1)) throw etcdError('unhealthy');
+  if (connected.length - 1 < quorumOf(voters.length - 1)) throw etcdError('unhealthy');
 }
 
 interface JoiningMember {
@@ -157,10 +159,12 @@ async function replace(member: EtcdMember, replica: Replica, joining: JoiningMem
     return announced.ID;
   }
   if (member.wasRemoved(name) && !joining.rejoins) throw etcdError('memberNotFound');
+  const sameName = known.filter((each) => each.name === name);
   // A delayed request from a dead process must not evict its successor.
-  if (known.some(({ ID, name }) => name === joining.name && (attributes.get(ID ?? '')?.begun ?? 0) > joining.begun))
-    throw etcdError('memberNotFound');
-  const old = known.filter(({ name }) => name === joining.name).map(({ ID }) => ID as string);
+  const hasSuccessor = sameName.some(({ ID = '' }) => (attributes.get(ID)?.begun ?? 0) > begun);
+  if (hasSuccessor) throw etcdError('memberNotFound');
+
+  const old = sameName.map(({ ID }) => ID as string);
   const rest = replica.raft.conf.voters.filter((id) => !old.includes(id));
   // At least one voter must remain. A single one is a point of failure, but there is no alternative.
   if (rest.length === 0) throw etcdError('memberNotEnoughStarted');

@@ -7,14 +7,17 @@ import { badArgs, invalidInput } from '../errors.ts';
 import { fieldLines, headerFields, jsonOf, type Printer } from '../printer.ts';
 import { del, delRequest, delResult, get, getRequest, getResult, put, putRequest, putResult } from './kv.ts';
 
+const comparison = /^(?<target>\w+)\((?<key>"(?:[^"\\]|\\.)*")\) +(?<operator>\S+) +(?<literal>"(?:[^"\\]|\\.)*")/;
+/** In the order of etcd's CompareResult enum. */
+const operators = ['=', '>', '<', '!='];
+
 function parseCompare(line: string): Compare {
-  const [, target, key, operator = '', literal] =
-    /^(\w+)\(("(?:[^"\\]|\\.)*")\) +(\S+) +("(?:[^"\\]|\\.)*")/.exec(line) ?? [];
-  const result = ['=', '>', '<', '!='].indexOf(operator);
-  if (!key || !literal || result < 0)
-    throw invalidInput(
-      `malformed comparison: ${line}${line.includes('(') ? ' (expected the form mod("key") = "1")' : ''}`,
-    );
+  const { target, key, operator = '', literal } = comparison.exec(line)?.groups ?? {};
+  const result = operators.indexOf(operator);
+  if (!key || !literal || result < 0) {
+    const hint = line.includes('(') ? ' (expected the form mod("key") = "1")' : '';
+    throw invalidInput(`malformed comparison: ${line}${hint}`);
+  }
   const common = { key: unquote(key), result };
   const value = unquote(literal);
   const invalid = () => invalidInput(`invalid txn compare request: ${line}`);

@@ -24,6 +24,10 @@ export interface CaptureHost {
 
 const maxLines = 8000;
 const maxConntrackBytes = 2 << 20;
+const udpHeaderBytes = 8;
+const markerHeader = /udp dport (?<port>\d+) udp length (?<length>\d+)/;
+const tracedDestination = (line: string) => / packet: .*? ip daddr ([\d.]+)/.exec(line)?.[1];
+const conntrackDestination = (line: string) => / dst=(\S+)/.exec(line)?.[1] ?? '';
 export const toolEnvironment = ['PATH=/usr/sbin:/usr/bin:/sbin:/bin'];
 
 export const outputLines = (output?: Uint8Array): string[] =>
@@ -75,11 +79,12 @@ export class Capture {
 
   async collect(): Promise<NodeObservations> {
     const { total, idle } = await this.#readUptime();
-    const load = 1 - (idle - this.#collectedAt.idle) / Math.max(0.01, total - this.#collectedAt.total);
+    const elapsed = Math.max(0.01, total - this.#collectedAt.total);
+    const load = 1 - (idle - this.#collectedAt.idle) / elapsed;
     await this.#waitForMarker();
     const trace = [...this.#lines];
     const { frames, truncated } = this.#recorder;
-    const destinations = new Set(trace.flatMap((line) => / packet: .*? ip daddr ([\d.]+)/.exec(line)?.[1] ?? []));
+    const destinations = new Set(trace.map(tracedDestination).filter((ip) => ip !== undefined));
     const traced = (set: string) => trace.filter((line) => line.includes(`${this.#filter.port} ${set} rule `));
     const [[conntrack], tables, headers] = await Promise.all([
       this.#host.machine.agent.read(['/proc/net/nf_conntrack'], maxConntrackBytes),
@@ -90,7 +95,7 @@ export class Capture {
     return {
       load,
       trace,
-      conntrack: outputLines(conntrack).filter((line) => destinations.has(/ dst=(\S+)/.exec(line)?.[1] ?? '')),
+      conntrack: outputLines(conntrack).filter((line) => destinations.has(conntrackDestination(line))),
       ...tables,
       frames,
       headers,
@@ -122,8 +127,8 @@ export class Capture {
         if (this.#lines.length < maxLines) this.#lines.push(line.trim());
         continue;
       }
-      const [, port, length] = /udp dport (\d+) udp length (\d+)/.exec(line) ?? [];
-      if (Number(port) === this.#filter.port) this.#markers.add(Number(length) - 8);
+      const { port, length } = markerHeader.exec(line)?.groups ?? {};
+      if (Number(port) === this.#filter.port) this.#markers.add(Number(length) - udpHeaderBytes);
     }
   }
 
@@ -165,8 +170,10 @@ export class Capture {
     const leftNode = this.#recorder.frames.some(
       ({ bytes }) => portOf(decodeFrame(bytes)?.packet.source ?? '') === port,
     );
-    if (leftNode || !this.#lines.some((line) => line.includes(' packet: ') && line.includes(` tcp sport ${port} `)))
-      return [];
-    return parseHeaders((await this.#run('nft', `list set ip ${captureTable}${port} headers`)).join('\n'));
+    if (leftNode) return [];
+    const wasTraced = this.#lines.some((line) => line.includes(' packet: ') && line.includes(` tcp sport ${port} `));
+    if (!wasTraced) return [];
+    const listing = await this.#run('nft', `list set ip ${captureTable}${port} headers`);
+    return parseHeaders(listing.join('\n'));
   }
 }

@@ -28,8 +28,10 @@ export class FrameRecorder {
     const isOwn = [packet.source, packet.destination].some(
       (address) => ipOf(address) === podIp && portOf(address) >= port && portOf(address) < port + portsPerCapture,
     );
-    const begins = packet.protocol === 'UDP' || packet.flags === tcpFlags.SYN;
-    if (!isOwn && !this.#flows.has(flowOf(packet)) && !(begins && nodeIps.includes(ipOf(packet.source)))) return;
+    const startsFlow = packet.protocol === 'UDP' || packet.flags === tcpFlags.SYN;
+    const startsFlowFromNode = startsFlow && nodeIps.includes(ipOf(packet.source));
+    if (!isOwn && !startsFlowFromNode && !this.#flows.has(flowOf(packet))) return;
+
     const budget = isOwn ? 'own' : 'others';
     this.#bytes[budget] += frame.length;
     if (this.#bytes[budget] > maxBytes) {

@@ -13,6 +13,8 @@ export const markerIp = '127.0.84.1';
 const families = ['ip', 'bridge'];
 const packetKey = 'ip saddr . ip daddr . @th,0,32 . ip length . @th,104,8';
 const headerKey = 'numgen inc mod 65536 . @nh,0,128 . @nh,128,128 . @nh,256,64';
+/** A listed `headerKey`. nft omits the leading zeros of each part. */
+const headerElement = /(?<sequence>\d+) \. 0x(?<first>\w+) \. 0x(?<second>\w+) \. 0x(?<third>\w+)/g;
 
 export const removalRules = (port: number): string =>
   families
@@ -45,8 +47,11 @@ export function captureRules({ port, podIp, nodeIps }: CaptureFilter): string {
   }`;
   const record = [`ip saddr ${podIp} tcp sport ${port} jump record`, `ip daddr ${podIp} tcp dport ${port} jump record`];
   // Chains before and after all others show each packet as it arrives and as it leaves, even if they are empty.
-  const chain = (name: string, hook: string, priority: number, ...rules: string[]) =>
-    `chain ${name} { type filter hook ${hook} priority ${priority}; ${rules.map((rule) => `${rule};`).join(' ')} }`;
+  function chain(name: string, hook: string, priority: number, ...rules: string[]): string {
+    const body = rules.map((rule) => `${rule};`).join(' ');
+    return `chain ${name} { type filter hook ${hook} priority ${priority}; ${body} }`;
+  }
+  const traceMarker = `ip daddr ${markerIp} udp dport ${port} meta nftrace set 1 drop`;
   return `${removalRules(port)}
 table bridge ${captureTable}${port} {${selection}
   ${chain('bridge-in', 'prerouting', -500, 'meta protocol ip jump select')}
@@ -58,7 +63,7 @@ table ip ${captureTable}${port} {${selection}
   ${chain('received', 'prerouting', -500, ...record, 'meta iifkind "bridge" accept', 'jump select')}
   ${chain('routing', 'prerouting', 500)}
   ${chain('delivered', 'input', 500)}
-  ${chain('created', 'output', -500, `ip daddr ${markerIp} udp dport ${port} meta nftrace set 1 drop`, 'jump select')}
+  ${chain('created', 'output', -500, traceMarker, 'jump select')}
   ${chain('sent', 'postrouting', 500, ...record)}
 }
 `;
@@ -66,9 +71,13 @@ table ip ${captureTable}${port} {${selection}
 
 /** The packets in the listing of the set `headers`, in order. One that passed unchanged is recorded twice. */
 export function parseHeaders(listing: string): Uint8Array[] {
-  const elements = [...listing.matchAll(/(\d+) \. 0x(\w+) \. 0x(\w+) \. 0x(\w+)/g)]
-    .sort((a, b) => Number(a[1]) - Number(b[1]))
-    .map(([, , ...parts]) => parts.map((part, i) => part.padStart(i < 2 ? 32 : 16, '0')).join(''));
+  const elements = [...listing.matchAll(headerElement)]
+    .map((match) => match.groups ?? {})
+    .sort((a, b) => Number(a.sequence) - Number(b.sequence))
+    .map(
+      ({ first = '', second = '', third = '' }) =>
+        first.padStart(32, '0') + second.padStart(32, '0') + third.padStart(16, '0'),
+    );
   return elements
     .filter((hex, i) => hex !== elements[i - 1])
     .map((hex) => Uint8Array.from(hex.match(/../g) ?? [], (byte) => Number.parseInt(byte, 16)));

@@ -80,7 +80,8 @@ export class V86ContainerClock implements ContainerClock {
     this.#awaiting++;
     this.#update();
     return () => {
-      if (--this.#awaiting === 0) this.#start.finish();
+      this.#awaiting--;
+      if (this.#awaiting === 0) this.#start.finish();
       this.#update();
     };
   }
@@ -89,14 +90,17 @@ export class V86ContainerClock implements ContainerClock {
   meter(cpu: number): number {
     const last = this.#metered;
     const now = this.node.now();
-    const excess = this.limitFactor > 1 ? cpu - last.cpu - (now - last.now) * Math.min(1, this.#cores()) : 0;
+    const allowed = (now - last.now) * Math.min(1, this.#cores());
+    const excess = this.limitFactor > 1 ? cpu - last.cpu - allowed : 0;
     this.#metered = { now, cpu, excess: last.excess + Math.max(0, excess) };
     return cpu - this.#metered.excess;
   }
 
   /** Adds a reading of the cgroup's cpu.stat and cpu.pressure to `history`. */
   record(stat = '', pressure = ''): void {
-    const [last, now, date] = [this.#recorded, this.node.now(), this.#host.env.clock.now()];
+    const last = this.#recorded;
+    const now = this.node.now();
+    const date = this.#host.env.clock.now();
     if (!stat || now - last.now < pollMs) return;
     const busy = milliseconds(/usage_usec (\d+)/, stat) + stalled(pressure);
     const throttled = milliseconds(/throttled_usec (\d+)/, stat);
@@ -153,9 +157,10 @@ export class V86ContainerClock implements ContainerClock {
     }
 
     const since = phase === 'starting' ? this.#start.slowSince : undefined;
-    if ((since === undefined) !== (status.slowSince === undefined)) {
-      status.slowSince =
-        since === undefined ? since : dateBefore(this.node.now() - since, instantOf(this.#host.env.clock));
+    const wasSlow = status.slowSince !== undefined;
+    const isSlow = since !== undefined;
+    if (isSlow !== wasSlow) {
+      status.slowSince = isSlow ? dateBefore(this.node.now() - since, instantOf(this.#host.env.clock)) : undefined;
       this.#host.onChange();
     }
 

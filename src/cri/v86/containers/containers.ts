@@ -60,7 +60,8 @@ export interface Container {
  */
 export function userOf({ securityContext }: ContainerConfig, own: { uid: number; gid: number }): ContainerUser {
   const { runAsUser, runAsGroup, supplementalGroups } = securityContext;
-  const gid = runAsGroup ?? (runAsUser === undefined || runAsUser === own.uid ? own.gid : 0);
+  const isImageUser = runAsUser === undefined || runAsUser === own.uid;
+  const gid = runAsGroup ?? (isImageUser ? own.gid : 0);
   return { uid: runAsUser ?? own.uid, gid, groups: [...new Set([gid, ...supplementalGroups])] };
 }
 
@@ -71,7 +72,8 @@ export const logsOf = ({ config: { metadata } }: PodSandboxRecord): string =>
 /** The symlink to a container's log, for log collectors. File names are limited to 255 bytes. */
 function linkToLog({ podSandbox, status }: Container): string {
   const { name, namespace } = podSandbox.config.metadata;
-  return `/var/log/containers/${`${name}_${namespace}_${status.metadata.name}`.slice(0, 186)}-${status.id}.log`;
+  const prefix = `${name}_${namespace}_${status.metadata.name}`.slice(0, 186);
+  return `/var/log/containers/${prefix}-${status.id}.log`;
 }
 
 export class Containers {
@@ -157,19 +159,24 @@ export class Containers {
     }
   }
 
+  private checkNameIsFree(podSandbox: PodSandboxRecord, { name, attempt }: ContainerConfig['metadata']): void {
+    const holder = this.of(podSandbox).find(
+      ({ config }) => config.metadata.name === name && config.metadata.attempt === attempt,
+    );
+    if (!holder) return;
+    const pod = podSandbox.config.metadata;
+    const fullName = `${name}_${pod.name}_${pod.namespace}_${pod.uid}_${attempt}`;
+    throw new RuntimeError(
+      'AlreadyExists',
+      `failed to reserve container name "${fullName}": name is reserved for "${holder.status.id}"`,
+    );
+  }
+
   async create(podSandbox: PodSandboxRecord, config: ContainerConfig): Promise<string> {
     if (podSandbox.status.state !== 'ready')
       throw new RuntimeError('FailedPrecondition', `sandbox container "${podSandbox.status.id}" is not running`);
-    const { metadata } = podSandbox.config;
-    for (const other of this.of(podSandbox))
-      if (
-        other.config.metadata.name === config.metadata.name &&
-        other.config.metadata.attempt === config.metadata.attempt
-      )
-        throw new RuntimeError(
-          'AlreadyExists',
-          `failed to reserve container name "${config.metadata.name}_${metadata.name}_${metadata.namespace}_${metadata.uid}_${config.metadata.attempt}": name is reserved for "${other.status.id}"`,
-        );
+    this.checkNameIsFree(podSandbox, config.metadata);
+
     const image = await this.images.get(config.image);
     if (!image)
       throw new RuntimeError(
@@ -178,8 +185,10 @@ export class Containers {
       );
     const isAmd64 = await this.emulation.prepareImage(image);
     const { runAsUser } = config.securityContext;
-    const as = runAsUser === undefined ? image : { ...image, config: { ...image.config, User: String(runAsUser) } };
-    const user = userOf(config, await imageUser(this.agent, as));
+    const imageWithUser =
+      runAsUser === undefined ? image : { ...image, config: { ...image.config, User: String(runAsUser) } };
+    const user = userOf(config, await imageUser(this.agent, imageWithUser));
+
     const id = randomHex(this.env.random, 64);
     const bundle = `/run/containers/${id}`;
     const cgroup = `${podSandbox.config.cgroupParent}/${id}`;
@@ -218,7 +227,8 @@ export class Containers {
     try {
       const { mounts, references } = await mountImages(this.agent, this.images, bundle, config.mounts);
       if (references.length > 0) container.status.mountedImageRefs = references;
-      mounts.push(...((await this.packages?.mountsFor(image.config, mounts)) ?? []));
+      const packageMounts = await this.packages?.mountsFor(image.config, mounts);
+      if (packageMounts) mounts.push(...packageMounts);
       const spec = containerSpec({
         config: { ...config, mounts },
         image: image.config,
@@ -232,19 +242,12 @@ export class Containers {
         pausePid,
       });
       container.launch = seccomp && !this.agentSeccomp ? [] : launchKeys(spec);
-      const log = [
-        'mkdir',
-        logs,
-        '755',
-        'file',
-        container.log,
-        '640',
-        '',
-        'symlink',
-        container.log,
-        linkToLog(container),
+      const logSteps = [
+        ['mkdir', logs, '755'],
+        ['file', container.log, '640', ''],
+        ['symlink', container.log, linkToLog(container)],
       ];
-      await this.agent.batch([...makeBundle(bundle, image, spec), ...log]);
+      await this.agent.batch([...makeBundle(bundle, image, spec), ...logSteps.flat()]);
       if (isAmd64 || (await this.emulation.prepareCommand(container))) container.status.emulated = true;
     } catch (error) {
       this.all.delete(id);
@@ -275,7 +278,8 @@ export class Containers {
       status.pid = Number(started.get('pid') ?? 0);
     } catch (error) {
       status.state = 'exited';
-      status.startedAt = status.finishedAt = this.env.clock.now();
+      status.startedAt = this.env.clock.now();
+      status.finishedAt = status.startedAt;
       status.exitCode = 128;
       status.reason = 'StartError';
       status.message = `failed to create containerd task: failed to create shim task: OCI runtime create failed: ${crunMessage(messageOf(error))}: unknown`;
@@ -306,8 +310,8 @@ export class Containers {
     status.finishedAt = Math.max(this.env.clock.now(), status.startedAt);
     status.exitCode = exitCode;
     if (signal > 0) status.signal = signal;
-    status.reason =
-      outOfMemory && exitCode === 137 && !container.killed ? 'OOMKilled' : exitCode === 0 ? 'Completed' : 'Error';
+    if (outOfMemory && exitCode === 137 && !container.killed) status.reason = 'OOMKilled';
+    else status.reason = exitCode === 0 ? 'Completed' : 'Error';
     status.pid = 0;
     delete container.stream;
     this.events.publish({
@@ -401,5 +405,6 @@ export class Containers {
 /** crun's error message without its timestamp. */
 function crunMessage(text: string): string {
   const last = text.split('\n').filter(Boolean).at(-1) ?? text;
-  return `crun create failed: ${last.replace(/^\d{4}-\d\d-\d\dT\S+ /, '').replace(/^\[\S+\]\s*/, '')}`;
+  const message = last.replace(/^\d{4}-\d\d-\d\dT\S+ /, '').replace(/^\[\S+\]\s*/, '');
+  return `crun create failed: ${message}`;
 }

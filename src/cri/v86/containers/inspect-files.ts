@@ -10,6 +10,8 @@ const maxSources = 40;
 const timeoutMs = 5000;
 
 const packages = /\/(?:node_modules|site-packages)\//;
+const sourceFile = /\.(?:py|[cm]?js|env)$/;
+const auxiliaryFile = /\/(?:tests?|public|static|bin)\/.*\.|\.(?:test|min)\.js$/;
 const skipped = [...systemDirectories.map((path) => `-path .${path}`), '-name __pycache__', '-name .git'];
 
 // Packages are listed without their contents. A regular file is printed twice, because BusyBox has no -printf.
@@ -26,10 +28,11 @@ export async function inspectFiles(agent: Agent, { bundle, config }: Container):
   const entries = new TextDecoder()
     .decode(stdout)
     .split('\n')
-    .flatMap((entry) => (entry.length > 1 ? entry.replace(/^(?:\.\/)?/, '/') : []));
-  const sources = entries
-    .filter((path, i) => path === entries[i - 1] && /\.(?:py|[cm]?js|env)$/.test(path) && !packages.test(path))
-    .filter((path) => !/\/(?:tests?|public|static|bin)\/.*\.|\.(?:test|min)\.js$/.test(path))
+    .filter((entry) => entry.length > 1)
+    .map((entry) => entry.replace(/^(?:\.\/)?/, '/'));
+  const regularFiles = entries.filter((path, i) => path === entries[i - 1]);
+  const sources = regularFiles
+    .filter((path) => sourceFile.test(path) && !packages.test(path) && !auxiliaryFile.test(path))
     .slice(0, maxSources);
   const contents = await agent.read(
     sources.map((path) => `${bundle}/rootfs${path}`),

@@ -26,6 +26,11 @@ for volume; do
   [ -d "$volume" ] && found=$(find "$volume/" ! -type d -print -quit) && [ -z "$found" ] && echo "empty $volume"
 done`;
 
+const bundleConfigLine = /^file (?<modified>\d+) \.\.\/config\.json$/m;
+const writtenFileLine = /^file (?<modified>\d+) \.(?<path>\/.*)$/gm;
+/** The mode of a link in /proc/PID/fd is the descriptor's access mode. */
+const writableDescriptorLine = /^l.w.*? \d+ -> (?<path>\/(?!dev\/|proc\/|sys\/).*)(?<! \(deleted\))$/gm;
+
 export async function inspectStorage(
   agent: Agent,
   { bundle, cgroup, config, status }: Container,
@@ -45,16 +50,16 @@ export async function inspectStorage(
     timeout: timeoutMs,
   });
   const output = new TextDecoder().decode(stdout);
-  const created = Number(/^file (\d+) \.\.\/config\.json$/m.exec(output)?.[1]);
-  // The mode of a link in /proc/PID/fd is the descriptor's access mode.
-  const open = [...output.matchAll(/^l.w.*? \d+ -> (\/(?!dev\/|proc\/|sys\/).*)(?<! \(deleted\))$/gm)];
+  const created = Number(bundleConfigLine.exec(output)?.groups?.modified);
+  const written = [...output.matchAll(writtenFileLine)].map((match) => {
+    const { modified, path = '' } = match.groups ?? {};
+    return { path, afterMs: (Number(modified) - created) * 1000 };
+  });
+  const openPaths = [...output.matchAll(writableDescriptorLine)].map((match) => match.groups?.path ?? '');
   return {
     name: config.metadata.name,
-    written: [...output.matchAll(/^file (\d+) \.(\/.*)$/gm)].map(([, modified, path = '']) => ({
-      path,
-      afterMs: (Number(modified) - created) * 1000,
-    })),
-    open: [...new Set(open.map(([, path = '']) => path))].slice(0, maxFiles),
+    written,
+    open: [...new Set(openPaths)].slice(0, maxFiles),
     workingDirectory: / \/proc\/\d+\/cwd -> (.*)/.exec(output)?.[1],
     emptyMounts: mounts
       .filter(({ hostPath }) => output.includes(`empty ${hostPath}\n`))

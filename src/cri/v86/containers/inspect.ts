@@ -14,6 +14,12 @@ const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 const socketTables = ['tcp', 'tcp6', 'udp', 'udp6'];
 /** By ELF e_machine. */
 const architectures: Record<number, string> = { 3: '386', 40: 'arm', 62: 'amd64', 183: 'arm64' };
+const elfMachineOffset = 18;
+const socketRow = /^ *\d+: (?<address>\w+):(?<port>\w+) \S+ (?<state>\w\w) /gm;
+const ipv4MappedPrefix = /^0{16}FFFF0000/;
+const shebang = /^#![ \t]*(?<interpreter>[^\r\n]*)(?<cr>\r)?/;
+/** Matches the program's base name in /proc/PID/cmdline. */
+const programName = /[^/\0 ]+(?=[\0 ])/;
 
 export const latestAttempts = (containers: readonly Container[]) => [
   ...new Map(containers.map((each) => [each.config.metadata.name, each])).values(),
@@ -36,9 +42,9 @@ export async function inspectPod(agent: Agent, containers: readonly Container[],
     ...resolver,
     containers: inspected.map((each) => ({
       ...each,
-      cpuHistory: containers.flatMap(
-        ({ config, clock }) => (config.metadata.name === each.name && clock?.history) || [],
-      ),
+      cpuHistory: containers
+        .filter(({ config }) => config.metadata.name === each.name)
+        .flatMap(({ clock }) => clock?.history ?? []),
     })),
   };
 }
@@ -56,16 +62,16 @@ export async function readListeners(agent: Agent, { status }: Container): Promis
 /** Parses /proc/net/{tcp,udp}[6], where an address is printed as little-endian 32-bit words. */
 function parseListeners(protocol: string, table: string): SocketAddress[] {
   const listening = protocol === 'TCP' ? '0A' : '07';
-  return [...table.matchAll(/^ *\d+: (\w+):(\w+) \S+ (\w\w) /gm)].flatMap(([, hex = '', port = '', state]) => {
-    if (state !== listening) return [];
-    const pairs = (hex.replace(/^0{16}FFFF0000/, '').match(/.{8}/g) ?? []).flatMap((word) =>
-      word.match(/../g)!.reverse(),
-    );
-    const address = formatIp({
-      bytes: pairs.map((pair) => Number.parseInt(pair, 16)),
-    });
-    return { protocol, address, port: Number.parseInt(port, 16) };
-  });
+  const listeners: SocketAddress[] = [];
+  for (const row of table.matchAll(socketRow)) {
+    const { address = '', port = '', state } = row.groups ?? {};
+    if (state !== listening) continue;
+    const words = address.replace(ipv4MappedPrefix, '').match(/.{8}/g) ?? [];
+    const hexBytes = words.flatMap((word) => word.match(/../g)!.reverse());
+    const bytes = hexBytes.map((hex) => Number.parseInt(hex, 16));
+    listeners.push({ protocol, address: formatIp({ bytes }), port: Number.parseInt(port, 16) });
+  }
+  return listeners;
 }
 
 async function readResolver(agent: Agent, { config, podSandbox }: Container) {
@@ -75,7 +81,7 @@ async function readResolver(agent: Agent, { config, podSandbox }: Container) {
     .decode(file)
     .split('\n')
     .map((line) => line.trim().split(/\s+/));
-  const values = (keyword: string) => lines.flatMap(([first, ...rest]) => (first === keyword ? rest : []));
+  const values = (keyword: string) => lines.filter((words) => words[0] === keyword).flatMap((words) => words.slice(1));
   return file && { nameservers: values('nameserver'), searches: values('search') };
 }
 
@@ -88,17 +94,17 @@ async function readCpuPeriods(agent: Agent, { cgroup, clock }: Container): Promi
 
 async function readIgnoresStop(agent: Agent, { cgroup, config, image, status: { pid }, terminate }: Container) {
   const [status, members] = await agent.read([`/proc/${pid}/status`, `/sys/fs/cgroup${cgroup}/cgroup.procs`]);
-  if (
-    terminate ||
-    !wouldIgnoreSignal(decoder.decode(status), signalNumber(config.stopSignal ?? image.config.StopSignal))
-  )
-    return undefined;
-  const pids = [...new Set([String(pid), ...(decoder.decode(members).match(/\d+/g) ?? [])])].slice(0, 5);
+  if (terminate) return undefined;
+  const stopSignal = signalNumber(config.stopSignal ?? image.config.StopSignal);
+  if (!wouldIgnoreSignal(decoder.decode(status), stopSignal)) return undefined;
+
+  const cgroupPids = decoder.decode(members).match(/\d+/g) ?? [];
+  const pids = [...new Set([String(pid), ...cgroupPids])].slice(0, 5);
   const commands = await agent.read(
     pids.map((each) => `/proc/${each}/cmdline`),
     256,
   );
-  return commands.flatMap((command) => /[^/\0 ]+(?=[\0 ])/.exec(decoder.decode(command))?.[0] ?? []);
+  return commands.map((command) => programName.exec(decoder.decode(command))?.[0]).filter((name) => name !== undefined);
 }
 
 async function inspectContainer(agent: Agent, container: Container): Promise<ContainerInspection> {
@@ -142,9 +148,11 @@ export async function findExecutable(agent: Agent, container: Container): Promis
 
 function classify(path: string, head: Uint8Array): Executable {
   const text = decoder.decode(head);
-  if (text.startsWith('\x7fELF'))
-    return { path, format: 'elf', architecture: architectures[head[18] ?? 0] ?? 'another architecture' };
-  const [, interpreter, cr] = /^#![ \t]*([^\r\n]*)(\r)?/.exec(text) ?? [];
+  if (text.startsWith('\x7fELF')) {
+    const machine = head[elfMachineOffset] ?? 0;
+    return { path, format: 'elf', architecture: architectures[machine] ?? 'another architecture' };
+  }
+  const { interpreter, cr } = shebang.exec(text)?.groups ?? {};
   if (interpreter) return { path, format: 'script', interpreter, crlf: cr !== undefined };
   return head.length === 0 || head.includes(0)
     ? { path, format: 'other' }

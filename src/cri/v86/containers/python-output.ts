@@ -11,16 +11,30 @@ const startupSeconds = 120;
 /** Earlier lines come from a shell that then executed Python. */
 const shellSeconds = 2;
 const timeoutMs = 3000;
+const ticksPerSecond = 100;
+
+const pythonProgram = /(?:^|\/)python[\d.]*$/;
+const unbufferedVariable = /(?:^|\0)PYTHONUNBUFFERED=(?!0?\0)/;
+/** Boolean flags, then at most one option that takes a value, as in `-uBcCODE`. */
+const flagGroup = /^-(?<letters>[^cmWX]*)(?<option>[cmWX])?(?<attached>.*)/s;
+const grepLine = /^(?:\/proc\/\d+\/root)?(?<location>.*?:\d+):(?<text>[^#]*)/;
+/** A line with only the `flush` argument belongs to a call that spans several lines. */
+const managesBuffer = /stdout\.flush|line_buffering|write_through|^(?!.*print\().*flush=/;
+/** A print() without `flush` or `file`, and the literal text that its output starts with. */
+const bufferedPrint = /(?<![\w.])print\((?!.*\b(?:flush|file) *=)(?:f?["'](?:\\n)?(?<start>[^"'{%\\]+))?/;
+/** The output of `script`, if standard output is a pipe. `stat` starts after the command's name. */
+const scriptOutput =
+  /^pipe:.*\n.*\) (?<stat>.*)\n(?<uptime>\S+).*\n(?<now>\d+)\n(?<size>\d+)\n\n(?<log>(?:.+\n)*)\n(?<found>[\s\S]*)/;
 
 /** Python's own flags as letters, and the text of `-c` or the script's path. */
 function parseCommand(args: readonly string[]): { flags: string; code?: string; script?: string } {
   let flags = '';
   for (let i = 0; i < args.length; i++) {
-    const [, letters, option, attached] = /^-([^cmWX]*)([cmWX])?(.*)/s.exec(args[i]!) ?? [];
+    const { letters, option, attached } = flagGroup.exec(args[i]!)?.groups ?? {};
     if (letters === undefined) return { flags, script: args[i] };
     if (!letters.startsWith('-')) flags += letters;
-    const value = option && (attached || args[++i]);
-    if (option === 'c') return { flags, code: value };
+    if (option === 'c') return { flags, code: attached || args[i + 1] };
+    if (option && !attached) i++; // skips the option's value
     if (option === 'm') break;
   }
   return { flags };
@@ -40,14 +54,16 @@ grep -HnE 'print\\(|flush|line_buffering|write_through' /dev/null "$@" | cut -c 
  * buffer itself.
  */
 function unflushedPrint(lines: readonly string[], log: string): string | undefined {
-  const code = lines.map((line) => /^(?:\/proc\/\d+\/root)?(.*?:\d+):([^#]*)/.exec(line) ?? []);
-  // A line with only the argument belongs to a call that spans several lines.
-  if (code.some(([, , text = '']) => /stdout\.flush|line_buffering|write_through|^(?!.*print\().*flush=/.test(text)))
-    return undefined;
-  return code.find(([, , text = '']) => {
-    const [call, start] = /(?<![\w.])print\((?!.*\b(?:flush|file) *=)(?:f?["'](?:\\n)?([^"'{%\\]+))?/.exec(text) ?? [];
-    return call && !(start && log.includes(` stdout F ${start}`));
-  })?.[1];
+  const code = lines.map((line) => grepLine.exec(line)?.groups ?? {});
+  if (code.some(({ text = '' }) => managesBuffer.test(text))) return undefined;
+  for (const { location, text = '' } of code) {
+    const call = bufferedPrint.exec(text);
+    if (!call) continue;
+    const start = call.groups?.start;
+    const isLogged = start !== undefined && log.includes(` stdout F ${start}`);
+    if (!isLogged) return location;
+  }
+  return undefined;
 }
 
 export async function findBufferedPython(agent: Agent, container: Container): Promise<BufferedPython | undefined> {
@@ -56,26 +72,29 @@ export async function findBufferedPython(agent: Agent, container: Container): Pr
   const commands = await agent.read(pids.map((pid) => `/proc/${pid}/cmdline`));
   // The kernel puts the interpreter first for a console script such as `flask`.
   const argvs = commands.map((bytes) => decoder.decode(bytes).split('\0').slice(0, -1));
-  const index = argvs.findIndex(([program = '']) => /(?:^|\/)python[\d.]*$/.test(program));
+  const index = argvs.findIndex(([program = '']) => pythonProgram.test(program));
   if (index < 0) return undefined;
   const pid = pids[index]!;
   const command = parseCommand(argvs[index]!.slice(1));
   const [environment] = await agent.read([`/proc/${pid}/environ`]);
-  if (command.flags.includes('u') || /(?:^|\0)PYTHONUNBUFFERED=(?!0?\0)/.test(decoder.decode(environment)))
-    return undefined;
+  if (command.flags.includes('u') || unbufferedVariable.test(decoder.decode(environment))) return undefined;
 
   const { stdout } = await agent.run({
     command: ['/bin/sh', '-c', script, 'sh', pid, container.log, command.script ?? ''],
     timeout: timeoutMs,
   });
-  const [, stat = '', uptime, now, size, log = '', found = ''] =
-    /^pipe:.*\n.*\) (.*)\n(\S+).*\n(\d+)\n(\d+)\n\n((?:.+\n)*)\n([\s\S]*)/.exec(decoder.decode(stdout)) ?? [];
+  const { stat, uptime, now, size, log = '', found = '' } = scriptOutput.exec(decoder.decode(stdout))?.groups ?? {};
   if (!stat) return undefined;
   const fields = stat.split(' ');
-  const age = Number(uptime) - Number(fields[19]) / 100;
-  if (fields[0] !== 'S' && age < startupSeconds) return undefined;
+  const isSleeping = fields[0] === 'S';
+  const startTicks = Number(fields[19]);
+  const age = Number(uptime) - startTicks / ticksPerSecond;
+  if (!isSleeping && age < startupSeconds) return undefined;
+
   const lastLine = log.split('\n').at(-2) ?? '';
-  const isFromShell = Date.parse(lastLine.split(' ')[0]!) / 1000 < Number(now) - age + shellSeconds;
+  const loggedAt = Date.parse(lastLine.split(' ')[0]!) / 1000;
+  const startedAt = Number(now) - age;
+  const isFromShell = loggedAt < startedAt + shellSeconds;
   // Flask's banner flushes earlier output, but nothing that the application prints afterwards.
   if (lastLine && !isFromShell && !lastLine.includes(' * Debug mode: ')) return undefined;
   const print = unflushedPrint(

@@ -9,6 +9,9 @@ const timeoutMs = 600_000;
 /** Entries age by the guest's clock, pods by the cluster's. */
 const clockSkewMs = 10_000;
 const unitMs: Record<string, number> = { m: 60_000, s: 1000, ms: 1 };
+const tcpProtocolNumber = '6';
+const setElement =
+  /(?<source>[\d.]+) \. (?<address>[\d.]+) \. (?<protocol>\d+) \. (?<port>\d+) [^,]*?expires (?<expires>\w+)/g;
 
 /**
  * A nat chain sees only the first packet of a connection; this priority puts it before Service and hostPort
@@ -39,19 +42,26 @@ export async function connectionAttempts(agent: Agent, podIp: string, podAgeMs: 
 /** Newest first. */
 export async function nodeConnectionAttempts(agent: Agent): Promise<NodeConnectionAttempt[]> {
   const { stdout } = await agent.run({ command: ['/usr/sbin/nft', '-p', 'list set ip diagnostics dialled'] });
-  const entries = new TextDecoder()
-    .decode(stdout)
-    .matchAll(/([\d.]+) \. ([\d.]+) \. (\d+) \. (\d+) [^,]*?expires (\w+)/g);
-  return [...entries]
-    .map(([, source = '', address = '', protocol, port, expires = '']) => ({
+  const listing = new TextDecoder().decode(stdout);
+  const attempts = [...listing.matchAll(setElement)].map((match) => {
+    const { source = '', address = '', protocol, port, expires = '' } = match.groups ?? {};
+    return {
       source,
-      protocol: protocol === '6' ? 'TCP' : 'UDP',
+      protocol: protocol === tcpProtocolNumber ? 'TCP' : 'UDP',
       address,
       port: Number(port),
-      ageMs: [...expires.matchAll(/(\d+)(\D+)/g)].reduce(
-        (age, [, count, unit = '']) => age - Number(count) * (unitMs[unit] ?? 0),
-        timeoutMs,
-      ),
-    }))
-    .sort((a, b) => a.ageMs - b.ageMs);
+      ageMs: timeoutMs - durationMs(expires),
+    };
+  });
+  return attempts.sort((a, b) => a.ageMs - b.ageMs);
+}
+
+/** Parses an nft duration, such as "9m58s20ms". */
+function durationMs(text: string): number {
+  let total = 0;
+  for (const match of text.matchAll(/(?<count>\d+)(?<unit>\D+)/g)) {
+    const { count, unit = '' } = match.groups ?? {};
+    total += Number(count) * (unitMs[unit] ?? 0);
+  }
+  return total;
 }

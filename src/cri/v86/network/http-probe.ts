@@ -61,8 +61,8 @@ async function requestHttps(
   agent: Agent,
   { host, port, path, headers, timeoutSeconds, deadline }: HttpProbe,
 ): Promise<ProbeResponse | string> {
-  const own = new Set(headers.map(({ name }) => name.toLowerCase()));
-  const all = own.has('user-agent') ? headers : [...headers, { name: 'User-Agent', value: 'kube-probe/1.36' }];
+  const hasUserAgent = headers.some(({ name }) => name.toLowerCase() === 'user-agent');
+  const all = hasUserAgent ? headers : [...headers, { name: 'User-Agent', value: 'kube-probe/1.36' }];
   const command = ['/bin/busybox', 'wget', '-S', '-O', '/dev/null'];
   for (const { name, value } of all) command.push('--header', `${name}: ${value}`);
   command.push(`https://${host}:${port}${path}`);
@@ -87,11 +87,6 @@ export function wgetError(output: string, host: string, port: number): string {
   if (/bad TLS record/i.test(output)) return probeNotTls;
   const alert = /alert code \d+\): (.*)/.exec(output)?.[1];
   if (alert) return `remote error: tls: ${alert}`;
-  return (
-    output
-      .trim()
-      .split('\n')
-      .at(-1)
-      ?.replace(/^wget: /, '') || 'EOF'
-  );
+  const lastLine = output.trim().split('\n').at(-1) ?? '';
+  return lastLine.replace(/^wget: /, '') || 'EOF';
 }

@@ -15,6 +15,8 @@ const decoder = new TextDecoder();
 
 /** /proc/net/route has addresses in little-endian hexadecimal. */
 const octets = (hex = '') => (hex.match(/../g) ?? []).map((byte) => Number.parseInt(byte, 16)).reverse();
+const routeColumn = { destination: 1, gateway: 2, mask: 7 };
+const countOneBits = (byte: number) => byte.toString(2).replaceAll('0', '').length;
 
 /** Stops changing anything once `signal` aborts. */
 export function nodeRouting(agent: Agent, signal: AbortSignal): NodeRouting {
@@ -24,13 +26,10 @@ export function nodeRouting(agent: Agent, signal: AbortSignal): NodeRouting {
       command: command.map(String),
       env: ['PATH=/usr/sbin:/usr/bin:/sbin:/bin'],
     });
-    if (exitCode !== 0)
-      throw new Error(
-        decoder
-          .decode(stderr)
-          .trim()
-          .replace(/^(Error|RTNETLINK answers): /, ''),
-      );
+    if (exitCode !== 0) {
+      const message = decoder.decode(stderr).trim();
+      throw new Error(message.replace(/^(Error|RTNETLINK answers): /, ''));
+    }
     return decoder.decode(stdout);
   }
 
@@ -39,14 +38,19 @@ export function nodeRouting(agent: Agent, signal: AbortSignal): NodeRouting {
       const [table] = await agent.read(['/proc/net/route']);
       const [, ...lines] = decoder.decode(table).trim().split('\n');
       return lines.map((line): NodeRoute => {
-        const [, destination, gateway, , , , , mask] = line.split(/\s+/);
-        const bits = octets(mask).reduce((sum, byte) => sum + byte.toString(2).replaceAll('0', '').length, 0);
+        const columns = line.split(/\s+/);
+        const network = octets(columns[routeColumn.destination]).join('.');
+        const prefixLength = octets(columns[routeColumn.mask]).reduce((sum, byte) => sum + countOneBits(byte), 0);
+        const gateway = columns[routeColumn.gateway];
         const via = gateway === '00000000' ? '' : octets(gateway).join('.');
-        return { destination: `${octets(destination).join('.')}/${bits}`, via };
+        return { destination: `${network}/${prefixLength}`, via };
       });
     },
     async replaceRoute({ destination, via, tunnel }) {
-      if (!tunnel) return void (await run('ip', 'route', 'replace', destination, 'via', via, 'dev', 'eth0'));
+      if (!tunnel) {
+        await run('ip', 'route', 'replace', destination, 'via', via, 'dev', 'eth0');
+        return;
+      }
       const { device, mac, remote } = tunnel;
       await run('ip', 'neighbour', 'replace', via, 'lladdr', mac, 'dev', device, 'nud', 'permanent');
       await run('bridge', 'fdb', 'replace', mac, 'dev', device, 'dst', remote, 'self', 'permanent');

@@ -23,25 +23,33 @@ const rowsOf = (file: string) =>
 export async function resolveName(resolver: Resolver, name: string): Promise<string[]> {
   if (isIPv4(name)) return [name];
   const bare = name.toLowerCase().replace(/\.$/, '');
-  const listed = rowsOf(resolver.files.hosts).flatMap(([ip = '', ...names]) =>
-    isIPv4(ip) && names.includes(bare) ? [ip] : [],
-  );
+  const listed: string[] = [];
+  for (const [ip = '', ...names] of rowsOf(resolver.files.hosts)) {
+    if (isIPv4(ip) && names.includes(bare)) listed.push(ip);
+  }
   if (listed.length > 0) return listed;
 
   const rows = rowsOf(resolver.files.resolvConf);
-  const setting = (key: string) => rows.flatMap(([first, ...values]) => (first === key ? values : []));
+  const setting = (key: string) => rows.filter((row) => row[0] === key).flatMap((row) => row.slice(1));
   const options = Object.fromEntries(setting('options').map((option) => option.split(':')));
   const searched = name.endsWith('.') ? [] : setting('search').map((domain) => `${bare}.${domain.replace(/\.$/, '')}`);
-  const candidates = bare.split('.').length > Number(options.ndots ?? 1) ? [bare, ...searched] : [...searched, bare];
+  const hasEnoughDots = bare.split('.').length > Number(options.ndots ?? 1);
+  const candidates = hasEnoughDots ? [bare, ...searched] : [...searched, bare];
+  const timeoutMs = (Number(options.timeout) || 5) * 1000;
   const attempts = Math.min(Number(options.attempts) || 2, 5);
   const servers = Array.from({ length: attempts }, () => setting('nameserver')).flat();
   let problem = 'no such host';
   for (const candidate of candidates.filter(isDomainName)) {
     let response: Awaited<ReturnType<typeof query>>;
-    for (const server of servers)
-      response ??= await query(resolver, server, candidate, (Number(options.timeout) || 5) * 1000);
+    for (const server of servers) {
+      response = await query(resolver, server, candidate, timeoutMs);
+      if (response) break;
+    }
     if (!response) throw new Error(`lookup ${name}: i/o timeout`);
-    const addresses = response.answers?.flatMap((answer) => (answer.type === 'A' ? [answer.data] : [])) ?? [];
+    const addresses: string[] = [];
+    for (const answer of response.answers ?? []) {
+      if (answer.type === 'A') addresses.push(answer.data);
+    }
     if (addresses.length > 0) return addresses;
     if (response.rcode === 'SERVFAIL') problem = 'server misbehaving';
   }
