@@ -72,7 +72,8 @@ function stringify(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(stringify).join(',')}]`;
   if (typeof value !== 'object' || value === null) return JSON.stringify(value);
   const members = Object.entries(value).filter(([, member]) => member !== undefined);
-  return `{${members.map(([name, member]) => `"${name}":${stringify(member)}`).join(',')}}`;
+  const pairs = members.map(([name, member]) => `"${name}":${stringify(member)}`);
+  return `{${pairs.join(',')}}`;
 }
 
 function goValue(type: Field['type'], value: unknown): unknown {
@@ -100,12 +101,24 @@ export const hex = (id: string | number = 0, width = 0): string => BigInt(id).to
 
 const escapeByte = (byte: string) => `\\x${hex(byte.charCodeAt(0), 2)}`;
 
+const namedEscapes = new Map([
+  ['\x07', '\\a'],
+  ['\b', '\\b'],
+  ['\t', '\\t'],
+  ['\n', '\\n'],
+  ['\v', '\\v'],
+  ['\f', '\\f'],
+  ['\r', '\\r'],
+  ['"', '\\"'],
+  ['\\', '\\\\'],
+]);
+
 /** Go's %q of a byte string. */
 export function quoteBytes(bytes = ''): string {
   const special = /[\xc2-\xdf][\x80-\xbf]|[\xe0-\xef][\x80-\xbf]{2}|[\xf0-\xf4][\x80-\xbf]{3}|[^ -~]|["\\]/g;
   const escaped = bytes.replace(special, (sequence) => {
-    const letter = 'abtnvfr"\\'['\x07\b\t\n\v\f\r"\\'.indexOf(sequence)];
-    if (letter) return `\\${letter}`;
+    const named = namedEscapes.get(sequence);
+    if (named) return named;
     const character = bytesToUtf8(sequence);
     if (sequence.length === 1 || utf8ToBytes(character) !== sequence) return sequence.replace(/./gs, escapeByte);
     const code = character.codePointAt(0)!;
@@ -137,5 +150,7 @@ export function kvFields(kv: KeyValue | undefined, prefix = ''): string[] {
 export function humanBytes(bytes = 0): string {
   const power = Math.min(3, Math.floor((String(bytes).length - 1) / 3));
   const value = Math.round((bytes / 1000 ** power) * 10) / 10;
-  return `${value.toFixed(power > 0 && value < 10 ? 1 : 0)} ${['B', 'kB', 'MB', 'GB'][power]}`;
+  const decimals = power > 0 && value < 10 ? 1 : 0;
+  const units = ['B', 'kB', 'MB', 'GB'];
+  return `${value.toFixed(decimals)} ${units[power]}`;
 }

@@ -60,8 +60,11 @@ const globalsOf = (program: Program, io: Pick<EtcdctlIo, 'endpoints'>) =>
   program === 'etcdctl' ? [...clientFlags(io), ...outputFlags] : outputFlags;
 
 /** The image's tag is kubeadm's, so the last line explains why the two versions differ. */
-export const versionText = (label: string, image: string | undefined): string =>
-  `${label}: 3.4.23\nAPI version: 3.4${image ? `\nImplementation: Drydock's own, which follows etcd 3.4 and runs in place of ${image}` : ''}`;
+export function versionText(label: string, image: string | undefined): string {
+  const lines = [`${label}: 3.4.23`, 'API version: 3.4'];
+  if (image) lines.push(`Implementation: Drydock's own, which follows etcd 3.4 and runs in place of ${image}`);
+  return lines.join('\n');
+}
 
 function commandsOf(program: Program): Command[] {
   const version: Command = {
@@ -92,15 +95,16 @@ export function commandTree(program: Program): CommandNode {
   for (const { name, operands = '', flags = [] } of commandsOf(program)) {
     const [first = '', second] = name.split(' ');
     const leaf = { use: `${second ?? first} ${operands}`, flags };
-    commands.set(first, second ? { use: first, commands: [...(commands.get(first)?.commands ?? []), leaf] } : leaf);
+    const siblings = commands.get(first)?.commands ?? [];
+    commands.set(first, second ? { use: first, commands: [...siblings, leaf] } : leaf);
   }
   return { use: program, globalFlags: globalsOf(program, {}), commands: [...commands.values()] };
 }
 
-const unsupported: [RegExp, string][] = [
-  [/^etcdctl (auth|user|role)$/, 'its etcd has no users or roles'],
-  [/^etcdctl (check|make-mirror|migrate|downgrade|completion)$/, "see 'etcdctl --help'"],
-  [/^etcdutl (backup|defrag|hashkv|migrate|completion)$/, "see 'etcdutl --help'"],
+const unsupported = [
+  { pattern: /^etcdctl (auth|user|role)$/, reason: 'its etcd has no users or roles' },
+  { pattern: /^etcdctl (check|make-mirror|migrate|downgrade|completion)$/, reason: "see 'etcdctl --help'" },
+  { pattern: /^etcdutl (backup|defrag|hashkv|migrate|completion)$/, reason: "see 'etcdutl --help'" },
 ];
 
 function helpText(program: Program, path: string, commands: Command[], globals: FlagSpec[]): string {
@@ -108,13 +112,14 @@ function helpText(program: Program, path: string, commands: Command[], globals: 
   const sections = {
     NAME: [command ? `${path} - ${command.short}` : `${program} - Drydock's own implementation of etcd's ${program}`],
     USAGE: [[program, path, command ? command.operands : '<command>', '[flags]'].filter(Boolean).join(' ')],
-    COMMANDS: !command && commands.map(({ name, short }) => `${name}\t${short}`),
+    COMMANDS: command ? undefined : commands.map(({ name, short }) => `${name}\t${short}`),
     OPTIONS: command?.flags?.map(flagLine),
     'GLOBAL OPTIONS': globals.filter((spec) => !ignoredFlags.includes(spec)).map(flagLine),
   };
-  const parts = Object.entries(sections).flatMap(([title, lines]) =>
-    lines ? [`${title}:`, ...lines].join('\n  ') : [],
-  );
+  const parts: string[] = [];
+  for (const [title, lines] of Object.entries(sections)) {
+    if (lines) parts.push([`${title}:`, ...lines].join('\n  '));
+  }
   return alignTabs(`${parts.join('\n\n')}\n`, tableTabs).trimEnd();
 }
 
@@ -139,10 +144,12 @@ function findCommands(program: Program, words: string[], globals: FlagSpec[]) {
   // A subcommand's flags may precede its name: etcdutl --data-dir DIR snapshot restore FILE.
   const specs = [...globals, ...commands.flatMap(({ flags = [] }) => flags)];
   let path = '';
-  for (let at = firstWord(words, specs); at >= 0 && commands[0]?.name !== path; at = firstWord(words, specs)) {
+  while (commands[0]?.name !== path) {
+    const at = firstWord(words, specs);
+    if (at < 0) break;
     const [word = ''] = words.splice(at, 1);
     const parent = `${program} ${path}`.trim();
-    const reason = unsupported.find(([pattern]) => pattern.test(`${parent} ${word}`))?.[1];
+    const reason = unsupported.find(({ pattern }) => pattern.test(`${parent} ${word}`))?.reason;
     if (reason)
       throw badFeature(
         `"${parent} ${word}" is not supported in Drydock: ${reason}. See ${manualUrl('administration/etcd.md#differences-from-etcdctl')}`,
@@ -185,16 +192,16 @@ export async function runEtcdctl(program: Program, words: readonly string[], io:
   const ended = new AbortController();
   const unsubscribe = onAbort(io.signal, () => ended.abort());
   try {
-    await dispatch(program, words[0] === 'help' ? [...words.slice(1), '--help'] : [...words], {
-      ...io,
-      signal: ended.signal,
-    });
+    const args = words[0] === 'help' ? [...words.slice(1), '--help'] : [...words];
+    await dispatch(program, args, { ...io, signal: ended.signal });
     return 0;
   } catch (error) {
     if (io.signal.aborted) return 130;
     const message = messageOf(error);
-    if (message) io.onError?.(error);
-    if (message) io.stderr(`${error instanceof PlainError ? '' : 'Error: '}${message}\n`);
+    if (message) {
+      io.onError?.(error);
+      io.stderr(error instanceof PlainError ? `${message}\n` : `Error: ${message}\n`);
+    }
     if (message.startsWith('open /etc/kubernetes/pki/'))
       io.hint?.(
         "etcd's certificates are in /etc/kubernetes/pki/etcd on a control plane node (ssh controlplane). Outside a node, etcdctl needs no flags.",

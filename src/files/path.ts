@@ -19,7 +19,8 @@ export function cleanPath(path: string): string {
   const root = path.startsWith('/') ? '/' : '';
   const parts: string[] = [];
   for (const part of path.split('/')) {
-    if (part === '..' && (root || (parts.length > 0 && parts.at(-1) !== '..'))) parts.pop();
+    const canGoUp = root !== '' || (parts.length > 0 && parts.at(-1) !== '..');
+    if (part === '..' && canGoUp) parts.pop();
     else if (part !== '' && part !== '.') parts.push(part);
   }
   return root + parts.join('/') || '.';
@@ -71,7 +72,8 @@ export function unusedPath(path: string, label: string, exists: (path: string) =
   const dot = path.lastIndexOf('.');
   const end = dot > path.lastIndexOf('/') + 1 ? dot : path.length;
   for (let count = 1; ; count++) {
-    const candidate = `${path.slice(0, end)}.${label}${count > 1 ? `-${count}` : ''}${path.slice(end)}`;
+    const suffix = count > 1 ? `${label}-${count}` : label;
+    const candidate = `${path.slice(0, end)}.${suffix}${path.slice(end)}`;
     if (!exists(candidate)) return candidate;
   }
 }

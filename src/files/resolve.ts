@@ -39,10 +39,12 @@ export function resolve(
     const parent = table.get(current);
     if (parent?.type !== 'directory') throw new FileError(parent ? 'ENOTDIR' : 'ENOENT', path);
     if (name === '.') continue;
-    const next = name === '..' ? dirname(current) : `${current === '/' ? '' : current}/${name}`;
+    const prefix = current === '/' ? '' : current;
+    const next = name === '..' ? dirname(current) : `${prefix}/${name}`;
     const inode = table.get(next);
     if (inode?.type === 'symlink' && (follow || remaining.length > 0)) {
-      if (++symlinks > maxSymlinks) throw new FileError('ELOOP', path);
+      symlinks++;
+      if (symlinks > maxSymlinks) throw new FileError('ELOOP', path);
       const target = targetOf(inode);
       remaining.push(...componentsOf(target));
       if (target.startsWith('/')) current = '/';

@@ -15,9 +15,10 @@ const chartTypes = ['application/vnd.cncf.helm.chart.content.v1.tar+gzip', 'appl
 const toTag = (version: string) => version.replaceAll('+', '_');
 const toVersion = (tag: string) => tag.replaceAll('_', '+');
 
+const referencePattern = /^oci:\/\/(?<host>[\w.-]+(?::\d+)?)\/(?<path>[^:@]+)(?::(?<tag>[^@]*))?(?:@(?<digest>.*))?$/;
+
 function parseReference(url: string) {
-  const [, host, path = '', tag = '', digest] =
-    /^oci:\/\/([\w.-]+(?::\d+)?)\/([^:@]+)(?::([^@]*))?(?:@(.*))?$/.exec(url) ?? [];
+  const { host, path = '', tag = '', digest } = referencePattern.exec(url)?.groups ?? {};
   const invalid = (problem: string) => new Error(`invalid reference: ${problem}`);
   if (!host) throw invalid('missing registry or repository');
   if (!/^[a-z\d]+(([./]|__?|-+)[a-z\d]+)*$/.test(path)) throw invalid(`invalid repository "${path}"`);
@@ -63,12 +64,12 @@ export async function pullChart(io: HelmIo, url: string, version = '', latest = 
   const wanted = version || toVersion(tag);
   if (digest && wanted) await verifyTag(client, toTag(wanted), digest);
   const reference = digest ?? (await resolveTag(client, repository, wanted || latest));
-  const name = `${repository}${digest ? '@' : ':'}${reference}`;
+  const name = digest ? `${repository}@${reference}` : `${repository}:${reference}`;
   const { descriptor, content } = await client
     .document(reference)
     .catch(failure(`failed to perform "FetchReference" on source: ${name}`));
   const { layers } = content as Partial<Manifest>;
-  const layer = Array.isArray(layers) && layers.find((each) => chartTypes.includes(each?.mediaType));
+  const layer = Array.isArray(layers) ? layers.find((each) => chartTypes.includes(each?.mediaType)) : undefined;
   if (!layer) throw new Error(`manifest does not contain a layer with mediatype ${chartTypes[0]}`);
   if (!(layer.size <= maxChartBytes)) throw new Error(`${name} is larger than the maximum size ${maxChartBytes}`);
   const archive = await client.blob(layer).catch(failure(`failed to perform "Fetch" on source: ${name}`));

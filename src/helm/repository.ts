@@ -31,8 +31,11 @@ type Index = Map<string, { version: string; read(): IndexEntry }[]>;
 export const digestOf = (bytes: Uint8Array): string => hexOf(sha256(bytes));
 
 /** A lesson's scripts have no `web`, and must not reach the rest of the site through the course's repository. */
-const fetcherFor = ({ courseCharts, web }: HelmIo, url: string) =>
-  courseCharts && url.replace(/\/\w(?:[\w.+-]|%2B)*$/, '') === courseCharts.url ? courseCharts.fetch : web;
+function fetcherFor({ courseCharts, web }: HelmIo, url: string) {
+  if (!courseCharts) return web;
+  const plainFileName = /\/\w(?:[\w.+-]|%2B)*$/;
+  return url.replace(plainFileName, '') === courseCharts.url ? courseCharts.fetch : web;
+}
 
 export async function download(io: HelmIo, url: string): Promise<Uint8Array> {
   if (url.startsWith('oci://'))
@@ -67,15 +70,19 @@ export async function repositoryUrl(io: HelmIo, name: string): Promise<string> {
   return found.url;
 }
 
+const beforeTopLevelKey = /\n(?=[a-z])/;
+const beforeChartName = /\n {2}(?=[^\s-])/;
+const anchorOrBareDash = /[:-] &\w+\s|^ {2}-$/m;
+
 /**
  * An index can have many megabytes, which would block the page to parse. One in the layout that Helm writes is split by
  * indentation instead, and entries are parsed on use. Undefined for other layouts, and if there are anchors.
  */
 function splitIndex(text: string): Index | undefined {
-  const section = text.split(/\n(?=[a-z])/).find((each) => /^entries:\n {2}\w/.test(each));
-  if (!section || /[:-] &\w+\s|^ {2}-$/m.test(section)) return undefined;
+  const section = text.split(beforeTopLevelKey).find((each) => /^entries:\n {2}\w/.test(each));
+  if (!section || anchorOrBareDash.test(section)) return undefined;
   const index: Index = new Map();
-  for (const chart of section.split(/\n {2}(?=[^\s-])/).slice(1)) {
+  for (const chart of section.split(beforeChartName).slice(1)) {
     const [heading = '', ...entries] = chart.split('\n  - ');
     const name = /^"?([\w.-]+)"?:( \[\]| null)?$/.exec(heading)?.[1];
     const versions = entries
@@ -118,7 +125,8 @@ function resolveUrl(repository: string, reference: string): string {
 
 export async function indexOf(io: HelmIo, url: string, refresh = false): Promise<Index> {
   try {
-    const index = (!refresh && indexes.get(url)) || parseIndex(await download(io, resolveUrl(url, 'index.yaml')));
+    const cached = refresh ? undefined : indexes.get(url);
+    const index = cached ?? parseIndex(await download(io, resolveUrl(url, 'index.yaml')));
     setNewest(indexes, url, index, maxIndexes);
     return index;
   } catch (error) {
@@ -139,10 +147,10 @@ export async function downloadChart(io: HelmIo, url: string, name: string, const
   // Constraints ignore build metadata, so an exact match goes first.
   const exact = versions?.find(({ version }) => version === constraint);
   const entry = (exact ?? matchingVersions(versions ?? [], constraint)[0])?.read();
-  if (!entry)
-    throw new Error(
-      `chart "${name}"${versions ? ` version "${constraint}"` : ''} not found in ${url} repository (try 'helm repo update')`,
-    );
+  if (!entry) {
+    const wanted = versions ? `"${name}" version "${constraint}"` : `"${name}"`;
+    throw new Error(`chart ${wanted} not found in ${url} repository (try 'helm repo update')`);
+  }
   const source = entry.urls?.[0];
   if (!source) throw new Error(`chart "${name}" has no downloadable URLs`);
   if (source.startsWith('oci://')) return pullOciChart(io, source, '', String(entry.version));

@@ -7,14 +7,17 @@ export interface Version {
   metadata: string;
 }
 
+const versionPattern =
+  /^v?(?<major>\d+)(?:\.(?<minor>\d+))?(?:\.(?<patch>\d+))?(?:-(?<prerelease>[\da-zA-Z.-]+))?(?:\+(?<metadata>[\da-zA-Z.-]+))?$/;
+const comparisonPattern = /^(?<operator>[!<>]?=?|=[<>]|~>?|\^)v?(?<core>[\dxX*][\dxX*.]*)(?<suffix>[-+].*)?$/;
+const hyphenRange = /(?<!\S)(\S+) +- +(\S+)/g;
+const spacedOperator = /([<>=~^])\s+/g;
+
 export function parseVersion(text: string): Version | undefined {
-  const match = /^v?(\d+)(?:\.(\d+))?(?:\.(\d+))?(?:-([\da-zA-Z.-]+))?(?:\+([\da-zA-Z.-]+))?$/.exec(text);
-  if (!match) return undefined;
-  return {
-    numbers: match.slice(1, 4).map((part) => Number(part ?? 0)),
-    prerelease: match[4] ?? '',
-    metadata: match[5] ?? '',
-  };
+  const groups = versionPattern.exec(text)?.groups;
+  if (!groups) return undefined;
+  const { major, minor = '0', patch = '0', prerelease = '', metadata = '' } = groups;
+  return { numbers: [major, minor, patch].map(Number), prerelease, metadata };
 }
 
 export function compareVersions(a: Version, b: Version): number {
@@ -31,32 +34,39 @@ export function compareVersions(a: Version, b: Version): number {
 }
 
 function parseComparison(text: string): ((version: Version) => boolean) | undefined {
-  const [, operator, core = '', suffix] = /^([!<>]?=?|=[<>]|~>?|\^)v?([\dxX*][\dxX*.]*)([-+].*)?$/.exec(text) ?? [];
-  const given = core.replace(/[xX*].*/, '').match(/\d+/g) ?? [];
-  const bound = core && parseVersion((given.join('.') || '0') + (suffix ?? ''));
+  const { operator = '', core, suffix = '' } = comparisonPattern.exec(text)?.groups ?? {};
+  if (!core) return undefined;
+  const beforeWildcard = core.replace(/[xX*].*/, '');
+  const given = beforeWildcard.match(/\d+/g) ?? [];
+  const bound = parseVersion((given.join('.') || '0') + suffix);
   if (!bound) return undefined;
+  // A caret pins the numbers up to the first that is not zero.
+  const firstNonZero = bound.numbers.findIndex((number) => number !== 0);
+  const pinnedByCaret = firstNonZero < 0 ? 3 : firstNonZero + 1;
+
   return (version) => {
     const order = compareVersions(version, bound);
-    const shares = (count: number) => given.slice(0, count).every((part, i) => Number(part) === version.numbers[i]);
-    const equal = given.length === 3 ? order === 0 : order >= 0 && shares(3);
-    if (operator === '^') return order >= 0 && shares(bound.numbers.findIndex(Boolean) + 1 || 3);
-    if (operator?.startsWith('~')) return order >= 0 && shares(2);
+    const sharesFirst = (count: number) =>
+      given.slice(0, count).every((part, i) => Number(part) === version.numbers[i]);
+    const equal = given.length === 3 ? order === 0 : order >= 0 && sharesFirst(3);
+    if (operator === '^') return order >= 0 && sharesFirst(pinnedByCaret);
+    if (operator.startsWith('~')) return order >= 0 && sharesFirst(2);
     if (operator === '!=') return !equal;
     if (equal) return operator !== '<' && operator !== '>';
-    return Boolean(operator?.includes(order > 0 ? '>' : '<'));
+    return operator.includes(order > 0 ? '>' : '<');
   };
 }
 
 export function satisfies(text: string, constraint: string): boolean {
   const version = parseVersion(text);
   const results = constraint.split('||').map((group) => {
-    const words = group
-      .trim()
-      .replace(/(?<!\S)(\S+) +- +(\S+)/g, '>=$1 <=$2')
-      .replace(/([<>=~^])\s+/g, '$1');
+    const words = group.trim().replace(hyphenRange, '>=$1 <=$2').replace(spacedOperator, '$1');
     const comparisons = words.split(/[\s,]+/).map(parseComparison);
     if (comparisons.includes(undefined)) throw new Error(`improper constraint: ${constraint}`);
-    return version && (!version.prerelease || words.includes('-')) && comparisons.every((holds) => holds!(version));
+    if (!version) return false;
+    const admitsPrereleases = words.includes('-');
+    if (version.prerelease && !admitsPrereleases) return false;
+    return comparisons.every((holds) => holds!(version));
   });
   return results.includes(true);
 }

@@ -101,8 +101,10 @@ export async function readTable(transaction: Transaction, contents: Map<number, 
   const missing = new Set(
     entries.filter(({ size, version }) => size > 0 && !contents.has(version)).map(({ ino }) => ino),
   );
-  const ranges = missing.size > contents.size ? [undefined] : [...missing].map(chunksOf);
-  const chunks = groupBy((await Promise.all(ranges.map((range) => store.getAll(range)))).flat(), ({ ino }) => ino);
+  const readsWholeStore = missing.size > contents.size;
+  const reads = readsWholeStore ? [store.getAll()] : [...missing].map((ino) => store.getAll(chunksOf(ino)));
+  const records = await Promise.all(reads);
+  const chunks = groupBy(records.flat(), ({ ino }) => ino);
   const table = new InodeTable();
   for (const { path, type, mode, mtime, ino, version } of entries) {
     const parts = (chunks.get(ino) ?? []).map(({ bytes }) => bytes);
@@ -127,14 +129,18 @@ export function writeCommit(
   const transaction = unwrap(wrapped as unknown as IDBPTransaction);
   const store = (name: (typeof stores)[number]) => transaction.objectStore(name);
   const changed = new Set(changes.map(({ path }) => path));
-  const inodes = new Map(changes.flatMap(({ after }) => (after ? [[after.ino, after]] : [])));
+  const inodes = new Map<number, Inode>();
+  for (const { after } of changes) {
+    if (after) inodes.set(after.ino, after);
+  }
+  const losesAllLinks = (ino: number) => !inodes.has(ino) && [...stored.links(ino)].every((link) => changed.has(link));
 
   for (const id of deleteFromTrash) {
     store('trash').delete(id);
     store('trashContents').delete(id);
   }
   for (const { path, before, after } of changes) {
-    if (before && !inodes.has(before.ino) && [...stored.links(before.ino)].every((link) => changed.has(link))) {
+    if (before && losesAllLinks(before.ino)) {
       store('chunks').delete(chunksOf(before.ino));
     }
     if (after) {

@@ -67,7 +67,8 @@ export class StoredVolume extends Volume {
     this.#next = this.#queue.then(async () => {
       this.#next = undefined;
       try {
-        if (!(await this.#commit(() => ({ changes: this.#edits(), ...this.#trashChanges() })))) await this.#salvage();
+        const fits = await this.#commit(() => ({ changes: this.#edits(), ...this.#trashChanges() }));
+        if (!fits) await this.#salvage();
       } catch (cause) {
         const [path = '/'] = this.#dirty;
         throw new FileError('EIO', path, { cause });
@@ -232,7 +233,10 @@ export class StoredVolume extends Volume {
       return { changes: this.#changesFor(deletions), deleteFromTrash: this.#trashChanges().deleteFromTrash };
     });
     await this.#storeLightestEdits();
-    while (!(await this.#commit(() => this.#trashChanges())) && this.trash.contents.size > 0) {
+    for (;;) {
+      const fits = await this.#commit(() => this.#trashChanges());
+      if (fits || this.trash.contents.size === 0) return;
+      // Drops half of the unstored trash, by size.
       const largestFirst = [...this.trash.contents].sort(([, a], [, b]) => b.length - a.length);
       let excess = largestFirst.reduce((sum, [, content]) => sum + content.length + 1, 0) / 2;
       for (const [id, content] of largestFirst) {
@@ -246,7 +250,8 @@ export class StoredVolume extends Volume {
   /** Halves the number of groups per transaction until a single one is refused. */
   async #storeLightestEdits(): Promise<void> {
     const untried = new Set(this.#dirty);
-    for (let count = Infinity; untried.size > 0; ) {
+    let count = Infinity;
+    while (untried.size > 0) {
       let groups: Edit[][] = [];
       const fits = await this.#commit(() => {
         const all = groupEdits(this.#edits());
@@ -254,10 +259,17 @@ export class StoredVolume extends Volume {
         return { changes: this.#changesFor(groups) };
       });
       if (fits && groups.length === 0) return;
-      if (fits) for (const { path } of groups.flat()) untried.delete(path);
-      else if (groups.length > 1) count = groups.length >> 1;
-      else if (await this.#evictTrashFor(groups.flat())) count = Infinity;
-      else if (this.#undoFrom(weightOf(groups.flat())) === 0 && groups.length === 0) return;
+      const edits = groups.flat();
+      if (fits) {
+        for (const { path } of edits) untried.delete(path);
+      } else if (groups.length > 1) {
+        count = Math.floor(groups.length / 2);
+      } else if (await this.#evictTrashFor(edits)) {
+        count = Infinity;
+      } else {
+        const undoneCount = this.#undoFrom(weightOf(edits));
+        if (undoneCount === 0 && groups.length === 0) return;
+      }
     }
   }
 

@@ -18,6 +18,8 @@ export interface Chart {
 }
 
 const maxNesting = 16;
+const reservedPath = /^(templates|charts)\/|^(Chart\.(yaml|lock)|values\.(yaml|schema\.json))$/;
+const subchartPath = /^charts\/(?<name>[^_./][^/]*)(?:\/(?<inner>.+))?$/;
 
 /** Empty if the file does not exist. */
 export const textIn = (files: Files, path: string): string => decodeText(files.get(path) ?? new Uint8Array()).text;
@@ -25,8 +27,7 @@ export const textIn = (files: Files, path: string): string => decodeText(files.g
 export const templatesOf = ({ files }: Chart) => [...files].filter(([path]) => path.startsWith('templates/'));
 
 /** What templates see as `.Files`. */
-export const plainFilesOf = ({ files }: Chart) =>
-  [...files].filter(([path]) => !/^(templates|charts)\/|^(Chart\.(yaml|lock)|values\.(yaml|schema\.json))$/.test(path));
+export const plainFilesOf = ({ files }: Chart) => [...files].filter(([path]) => !reservedPath.test(path));
 
 export function crdsOf(chart: Chart, root = chart.metadata.name): { path: string; text: string }[] {
   const own = [...chart.files.keys()].filter((path) => /^crds\/.*\.(ya?ml|json)$/.test(path));
@@ -46,9 +47,14 @@ async function loadFiles(io: HelmIo, files: Files, budget = newBudget(), depth =
   const values = readValues(textIn(files, 'values.yaml'), 'cannot load values.yaml');
   const sources = new Map<string, Files>();
   for (const [path, data] of files) {
-    const [, name, inner] = /^charts\/([^_./][^/]*)(?:\/(.+))?$/.exec(path) ?? [];
-    if (name && inner) sources.set(name, (sources.get(name) ?? new Map()).set(inner, data));
-    else if (name?.endsWith('.tgz')) sources.set(name, await unpack(io, data, budget));
+    const { name, inner } = subchartPath.exec(path)?.groups ?? {};
+    if (name && inner) {
+      const source: Files = sources.get(name) ?? new Map();
+      source.set(inner, data);
+      sources.set(name, source);
+    } else if (name?.endsWith('.tgz')) {
+      sources.set(name, await unpack(io, data, budget));
+    }
   }
   const subcharts: Chart[] = [];
   for (const [name, source] of sortedEntries(sources)) {
@@ -73,7 +79,8 @@ function isIgnored(rule: string, path: string): boolean {
   return path.split('/').some((part, i, parts) => {
     const subject = glob.includes('/') ? parts.slice(0, i + 1).join('/') : part;
     const applies = !rule.endsWith('/') || i < parts.length - 1;
-    return (applies && matchesGlob(glob.replace(/^\//, ''), subject)) !== rule.startsWith('!');
+    const matches = applies && matchesGlob(glob.replace(/^\//, ''), subject);
+    return rule.startsWith('!') ? !matches : matches;
   });
 }
 

@@ -80,20 +80,20 @@ export const readMetadata = (text: string, file: string) =>
   conform(readMapping(text, `cannot load ${file}`), metadataShape, `cannot load ${file}: metadata`) as Metadata;
 
 export function validateMetadata({ name, version, type = 'application', dependencies = [] }: Metadata): void {
+  const invalid = (problem: string) => new Error(`validation: ${problem}`);
+  if (!name) throw invalid('chart.metadata.name is required');
+  const isPath = /[/\\]|^\.\.?$/.test(name);
+  if (isPath) throw invalid(`chart.metadata.name "${name}" is invalid`);
+  if (!version) throw invalid('chart.metadata.version is required');
+  if (!parseVersion(version)) throw invalid(`chart.metadata.version "${version}" is invalid`);
+  if (type !== 'application' && type !== 'library') throw invalid('chart.metadata.type must be application or library');
+
+  if (dependencies.some((each) => !each.name)) throw invalid('dependencies must have a name');
+  const badAlias = dependencies.find(({ alias }) => alias && !/^[\w-]+$/.test(alias));
+  if (badAlias) throw invalid(`dependency "${badAlias.name}" has disallowed characters in the alias`);
   const names = dependencies.map((each) => each.alias ?? each.name);
   const duplicate = names.find((each, i) => names.indexOf(each) < i);
-  const badAlias = dependencies.find(({ alias }) => alias && !/^[\w-]+$/.test(alias));
-  const problem = [
-    !name && 'chart.metadata.name is required',
-    /[/\\]|^\.\.?$/.test(name) && `chart.metadata.name "${name}" is invalid`,
-    !version && 'chart.metadata.version is required',
-    !parseVersion(version) && `chart.metadata.version "${version}" is invalid`,
-    type !== 'application' && type !== 'library' && 'chart.metadata.type must be application or library',
-    dependencies.some((each) => !each.name) && 'dependencies must have a name',
-    badAlias && `dependency "${badAlias.name}" has disallowed characters in the alias`,
-    duplicate && `more than one dependency with name or alias "${duplicate}"`,
-  ].find(Boolean);
-  if (problem) throw new Error(`validation: ${problem}`);
+  if (duplicate) throw invalid(`more than one dependency with name or alias "${duplicate}"`);
 }
 
 export const chartId = ({ name, version }: Metadata): string => `${name}-${version}`;

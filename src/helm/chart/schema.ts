@@ -13,27 +13,51 @@ import { type Chart, textIn } from './load.ts';
 import { asDict } from './values.ts';
 
 type Schema = boolean | Keywords;
-interface Keywords
-  extends Partial<
-    Record<
-      'not' | 'if' | 'then' | 'else' | 'contains' | 'propertyNames' | `additional${'Items' | 'Properties'}`,
-      Schema
-    > &
-      Record<'allOf' | 'anyOf' | 'oneOf' | 'prefixItems', Schema[]> &
-      Record<'properties' | 'patternProperties', Record<string, Schema>> &
-      Record<'dependencies' | 'dependentRequired' | 'dependentSchemas', Record<string, Schema | string[]>> &
-      Record<`${'min' | 'max'}${'imum' | 'Length' | 'Items' | 'Properties'}`, number> &
-      Record<'exclusiveMinimum' | 'exclusiveMaximum' | 'multipleOf', number> & {
-        $ref: string;
-        type: string | string[];
-        enum: Json[];
-        const: Json;
-        pattern: string;
-        required: string[];
-        items: Schema | Schema[];
-        uniqueItems: boolean;
-      }
-  > {}
+type Dependents = Record<string, Schema | string[]>;
+
+interface Keywords {
+  $ref?: string;
+  type?: string | string[];
+  enum?: Json[];
+  const?: Json;
+
+  allOf?: Schema[];
+  anyOf?: Schema[];
+  oneOf?: Schema[];
+  not?: Schema;
+  if?: Schema;
+  then?: Schema;
+  else?: Schema;
+
+  minimum?: number;
+  maximum?: number;
+  exclusiveMinimum?: number;
+  exclusiveMaximum?: number;
+  multipleOf?: number;
+
+  minLength?: number;
+  maxLength?: number;
+  pattern?: string;
+
+  items?: Schema | Schema[];
+  prefixItems?: Schema[];
+  additionalItems?: Schema;
+  contains?: Schema;
+  minItems?: number;
+  maxItems?: number;
+  uniqueItems?: boolean;
+
+  properties?: Record<string, Schema>;
+  patternProperties?: Record<string, Schema>;
+  additionalProperties?: Schema;
+  propertyNames?: Schema;
+  minProperties?: number;
+  maxProperties?: number;
+  required?: string[];
+  dependencies?: Dependents;
+  dependentRequired?: Dependents;
+  dependentSchemas?: Dependents;
+}
 
 const maxChecks = 200_000;
 const unchecked = ['format', 'unevaluatedProperties', 'unevaluatedItems', 'minContains', 'maxContains', '$dynamicRef'];
@@ -43,14 +67,20 @@ const listed = (items: Json[]) =>
 const matches = (pattern: string, text: string) => compileRegexp(pattern).matcher(text).find();
 
 function* checkBounds(schema: Keywords, suffix: 'imum' | 'Length' | 'Items' | 'Properties', actual: number) {
-  const [min = actual, max = actual] = [schema[`min${suffix}`], schema[`max${suffix}`]];
-  if (actual < min) yield `min${suffix}: got ${actual}, want ${min}`;
-  if (actual > max) yield `max${suffix}: got ${actual}, want ${max}`;
+  const min = schema[`min${suffix}`];
+  const max = schema[`max${suffix}`];
+  if (min !== undefined && actual < min) yield `min${suffix}: got ${actual}, want ${min}`;
+  if (max !== undefined && actual > max) yield `max${suffix}: got ${actual}, want ${max}`;
+}
+
+function jsonTypeOf(value: Json): string {
+  if (value === null) return 'null';
+  return Array.isArray(value) ? 'array' : typeof value;
 }
 
 /** The keywords that have no subschemas. */
 function* checkValue(schema: Keywords, value: Json): Generator<string> {
-  const type = value === null ? 'null' : Array.isArray(value) ? 'array' : typeof value;
+  const type = jsonTypeOf(value);
   const types = [schema.type ?? type].flat();
   if (!types.includes(type) && !(types.includes('integer') && Number.isInteger(value)))
     yield `got ${type}, want ${types.join(' or ')}`;
@@ -89,14 +119,17 @@ function validate(root: Schema, values: Json, skipped: Set<string>): string[] {
       Object.entries({ ...schema.dependencies, ...schema.dependentRequired, ...schema.dependentSchemas }),
     );
     for (const [key, item] of Object.entries(value)) {
-      const schemas = Object.entries(schema.patternProperties ?? {}).flatMap(([pattern, each]) =>
-        matches(pattern, key) ? each : [],
-      );
+      const schemas = Object.entries(schema.patternProperties ?? {})
+        .filter(([pattern]) => matches(pattern, key))
+        .flatMap(([, each]) => each);
       if (schema.properties && Object.hasOwn(schema.properties, key)) schemas.push(schema.properties[key]!);
-      if (schemas.length === 0 && schema.additionalProperties === false) extra.push(key);
-      else
-        for (const each of schemas.length > 0 ? schemas : [schema.additionalProperties])
-          yield* check(each, item, `${path}/${key}`);
+      if (schemas.length > 0) {
+        for (const each of schemas) yield* check(each, item, `${path}/${key}`);
+      } else if (schema.additionalProperties === false) {
+        extra.push(key);
+      } else {
+        yield* check(schema.additionalProperties, item, `${path}/${key}`);
+      }
       yield* check(schema.propertyNames, key, path);
       const dependent = dependents.get(key);
       yield* check(Array.isArray(dependent) ? { required: dependent } : dependent, value as Json, path);
@@ -108,7 +141,9 @@ function validate(root: Schema, values: Json, skipped: Set<string>): string[] {
     const here = `- at '${path}': `;
     if (schema === false) yield `${here}false schema`;
     if (typeof schema !== 'object') return;
-    if (++checks > maxChecks) throw new Error(`validation takes more than ${maxChecks} steps`);
+    checks++;
+    if (checks > maxChecks) throw new Error(`validation takes more than ${maxChecks} steps`);
+
     const { $ref, items, prefixItems, additionalItems, contains } = schema;
     for (const keyword of unchecked) if (keyword in schema) skipped.add(keyword);
     if ($ref && /^#(\/|$)/.test($ref)) {
@@ -124,7 +159,8 @@ function validate(root: Schema, values: Json, skipped: Set<string>): string[] {
     if (schema.not && accepts(schema.not, value)) yield `${here}'not' failed`;
     if (schema.if !== undefined) yield* check(accepts(schema.if, value) ? schema.then : schema.else, value, path);
     if (Array.isArray(value)) {
-      const [first, others] = Array.isArray(items) ? [items, additionalItems] : [prefixItems, items];
+      const first = Array.isArray(items) ? items : prefixItems;
+      const others = Array.isArray(items) ? additionalItems : items;
       for (const [i, item] of value.entries()) yield* check(first?.[i] ?? others, item, `${path}/${i}`);
       if (contains && !value.some((item) => accepts(contains, item))) yield `${here}no items match contains schema`;
     } else if (value && typeof value === 'object') yield* checkProperties(schema, value, path);
@@ -139,7 +175,8 @@ function problemsOf(io: HelmIo, { metadata: { name }, files, subcharts }: Chart,
   try {
     own = text ? validate(JSON.parse(text), jsonOf(values), skipped) : [];
   } catch (error) {
-    own = [`invalid values.schema.json: ${error instanceof RangeError ? '$ref forms a cycle' : messageOf(error)}`];
+    const cause = error instanceof RangeError ? '$ref forms a cycle' : messageOf(error);
+    own = [`invalid values.schema.json: ${cause}`];
   }
   if (skipped.size > 0) io.stderr(`Warning: not checked in the schema of ${name}: ${[...skipped].join(', ')}\n`);
   const nested = subcharts.flatMap((each) => problemsOf(io, each, asDict(values).get(each.metadata.name)));

@@ -7,6 +7,12 @@ import { asDict } from './values.ts';
 const maxIndex = 65536;
 const maxNesting = 30;
 
+const leadingKey = /^(?:\\.|[^=,\\])*/s;
+const indexOrName = /\[[^\]]*\]?|(?:\\.|[^.[\\])+/gs;
+const leadingListOrScalar = /^\{(?<items>(?:\\.|[^}\\])*)\}|^(?:\\.|[^,\\])*/s;
+const unescapedComma = /(?<!\\),/;
+const jsonStringOrPunctuation = /"(?:\\.|[^"\\])*"|[[\]{},]/g;
+
 type Path = (string | number)[];
 type SetFlag = 'set' | 'set-string' | 'set-json' | 'set-file' | 'set-literal';
 
@@ -18,7 +24,7 @@ function typed(text: string): Value {
 }
 
 function parsePath(key: string): Path {
-  const path = (key.match(/\[[^\]]*\]?|(?:\\.|[^.[\\])+/gs) ?? []).map((part) => {
+  const path = (key.match(indexOrName) ?? []).map((part) => {
     if (part[0] !== '[') return unescaped(part);
     if (!/^\[\d+\]$/.test(part)) throw new Error(`error parsing index: ${part} is not a non-negative integer`);
     const index = Number(part.slice(1, -1));
@@ -40,22 +46,31 @@ function assign(target: Value, [key, ...rest]: Path, value: Value): Value {
   return list;
 }
 
+/** The text before the first comma that is outside all strings, arrays and objects. */
+function leadingJson(text: string): string {
+  let depth = 0;
+  for (const match of text.matchAll(jsonStringOrPunctuation)) {
+    const token = match[0];
+    if (token === '[' || token === '{') depth++;
+    else if (token === ']' || token === '}') depth--;
+    else if (token === ',' && depth === 0) return text.slice(0, match.index);
+  }
+  return text;
+}
+
 /** Returns the value at the start of `text`, and its length there. */
-function parseValue(text: string, flag: SetFlag): [Value, number] {
-  if (flag === 'set-literal') return [text, text.length];
+function parseValue(text: string, flag: SetFlag): { value: Value; length: number } {
+  if (flag === 'set-literal') return { value: text, length: text.length };
   if (flag === 'set-json') {
-    let depth = 0;
-    const comma = [...text.matchAll(/"(?:\\.|[^"\\])*"|[[\]{},]/g)].find(([token]) => {
-      depth += Number('[{'.includes(token)) - Number(']}'.includes(token));
-      return token === ',' && depth === 0;
-    });
-    const json = text.slice(0, comma?.index);
-    return [fromJson(JSON.parse(json || 'null')), json.length];
+    const json = leadingJson(text);
+    return { value: fromJson(JSON.parse(json || 'null')), length: json.length };
   }
   const scalar = (item: string) => (flag === 'set' ? typed(unescaped(item)) : unescaped(item));
-  const [all, items] = /^\{((?:\\.|[^}\\])*)\}|^(?:\\.|[^,\\])*/s.exec(text)!;
+  const match = leadingListOrScalar.exec(text)!;
+  const items = match.groups?.items;
   if (text[0] === '{' && items === undefined) throw new Error("list must terminate with '}'");
-  return [items === undefined ? scalar(all) : items.split(/(?<!\\),/).map(scalar), all.length];
+  const value = items === undefined ? scalar(match[0]) : items.split(unescapedComma).map(scalar);
+  return { value, length: match[0].length };
 }
 
 export async function setValues(
@@ -64,12 +79,16 @@ export async function setValues(
   text: string,
   read: (file: string) => Promise<string>,
 ): Promise<void> {
-  for (let rest = text; rest; ) {
-    const [key] = /^(?:\\.|[^=,\\])*/s.exec(rest)!;
+  let rest = text;
+  while (rest) {
+    const [key] = leadingKey.exec(rest)!;
     const path = parsePath(key);
-    if (rest[key.length] !== '=')
-      throw new Error(`key "${path.at(-1)}" has no value${rest[key.length] ? ' (cannot end with ,)' : ''}`);
-    const [value, length] = parseValue(rest.slice(key.length + 1), flag);
+    const separator = rest[key.length];
+    if (separator !== '=') {
+      const hint = separator ? ' (cannot end with ,)' : '';
+      throw new Error(`key "${path.at(-1)}" has no value${hint}`);
+    }
+    const { value, length } = parseValue(rest.slice(key.length + 1), flag);
     assign(values, path, flag === 'set-file' ? await read(String(value)) : value);
     rest = rest.slice(key.length + 1 + length).replace(/^(,|\\$)/, '');
   }

@@ -75,15 +75,22 @@ export const pull: HelmCommand = {
   ],
   async run(context) {
     const { io, flags } = context;
-    const [destination, untardir] = [flags.string('destination'), flags.string('untardir')];
+    const destination = flags.string('destination');
+    const untardir = flags.string('untardir');
+    const untarBase = untardir.startsWith('/') ? '' : destination;
     for (const reference of context.args) {
       const archive = await fetchArchive(context, reference);
       const { metadata, files } = await loadArchive(io, archive);
-      const directory = io.absolute(`${untardir.startsWith('/') ? '' : destination}/${untardir}/${metadata.name}`);
-      if (!flags.bool('untar')) await writeFile(io, `${destination}/${chartId(metadata)}.tgz`, archive);
-      else if ((await io.filesUnder(directory)).length > 0)
+      if (!flags.bool('untar')) {
+        await writeFile(io, `${destination}/${chartId(metadata)}.tgz`, archive);
+        continue;
+      }
+      const directory = io.absolute(`${untarBase}/${untardir}/${metadata.name}`);
+      const existing = await io.filesUnder(directory);
+      if (existing.length > 0) {
         throw new Error(`failed to untar: a file or directory with the name ${directory} already exists`);
-      else for (const [path, data] of files) await writeFile(io, `${directory}/${path}`, data);
+      }
+      for (const [path, data] of files) await writeFile(io, `${directory}/${path}`, data);
     }
   },
 };
@@ -120,12 +127,10 @@ export const show: HelmCommand = {
       async run(context) {
         const chart = await locateChart(context, context.args[0]!);
         const path = context.flags.string('jsonpath');
-        const parts = (name === 'all' ? Object.keys(sections) : [name])
-          .map((each) => sections[each]!(chart))
-          .filter(Boolean);
-        context.io.stdout(
-          path ? compileJsonPath(path)(jsonOf(chart.values)) : parts.map((part) => `${part}\n`).join('---\n'),
-        );
+        const selected = name === 'all' ? Object.keys(sections) : [name];
+        const parts = selected.map((each) => sections[each]!(chart)).filter(Boolean);
+        if (path) context.io.stdout(compileJsonPath(path)(jsonOf(chart.values)));
+        else context.io.stdout(parts.map((part) => `${part}\n`).join('---\n'));
       },
     }),
   ),

@@ -108,25 +108,34 @@ export function normalizeFlags(flags: Flags, warn: (text: string) => void): void
   }
 }
 
-const unsupported: [names: RegExp, reason: string][] = [
-  [/^helm (registry|push)$/, 'Public oci:// charts can be pulled without a login'],
-  [
-    /^helm (plugin|diff|secrets)$|^--post-renderer/,
-    'Plugins cannot be installed. Pipe helm template into another command',
-  ],
-  [/^helm verify$|^--(verify|sign|key|keyring|prov|passphrase-file)$/, 'Charts cannot be signed or verified'],
-  [/^helm search hub$/, "Find the chart on https://artifacthub.io, and use 'helm repo add'"],
-  [/^helm completion$/, 'The --help of each command lists its flags'],
-  [/^helm (init|serve)$|^--(name|purge|tiller-namespace)$/, 'It belongs to Helm 2'],
-  [/^--(username|password(-stdin)?|pass-credentials|(ca|cert|key)-file)$/, 'Only public repositories can be used'],
-  [/^--kube-(apiserver|ca-file|insecure-skip-tls-verify|tls-server-name)$/, "It connects to the terminal's cluster"],
-  [/^--recreate-pods$/, "Use 'kubectl rollout restart'"],
-  [/^--starter$/, "Copy the chart with 'cp -r'"],
+const unsupported = [
+  { names: /^helm (registry|push)$/, reason: 'Public oci:// charts can be pulled without a login' },
+  {
+    names: /^helm (plugin|diff|secrets)$|^--post-renderer/,
+    reason: 'Plugins cannot be installed. Pipe helm template into another command',
+  },
+  {
+    names: /^helm verify$|^--(verify|sign|key|keyring|prov|passphrase-file)$/,
+    reason: 'Charts cannot be signed or verified',
+  },
+  { names: /^helm search hub$/, reason: "Find the chart on https://artifacthub.io, and use 'helm repo add'" },
+  { names: /^helm completion$/, reason: 'The --help of each command lists its flags' },
+  { names: /^helm (init|serve)$|^--(name|purge|tiller-namespace)$/, reason: 'It belongs to Helm 2' },
+  {
+    names: /^--(username|password(-stdin)?|pass-credentials|(ca|cert|key)-file)$/,
+    reason: 'Only public repositories can be used',
+  },
+  {
+    names: /^--kube-(apiserver|ca-file|insecure-skip-tls-verify|tls-server-name)$/,
+    reason: "It connects to the terminal's cluster",
+  },
+  { names: /^--recreate-pods$/, reason: "Use 'kubectl rollout restart'" },
+  { names: /^--starter$/, reason: "Copy the chart with 'cp -r'" },
 ];
 
 /** Takes a flag or a command path. */
 export function rejectUnsupported(name: string): void {
-  const [, reason] = unsupported.find(([names]) => names.test(name)) ?? [];
+  const reason = unsupported.find(({ names }) => names.test(name))?.reason;
   if (reason)
     throw new Error(
       `${name} is not supported by Drydock's helm. ${reason}. See ${manualUrl('reference/helm.md#differences')}`,

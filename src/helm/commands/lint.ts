@@ -43,23 +43,25 @@ function* lintFiles(chart: Chart): Generator<string> {
   }
 }
 
+function nameProblems(kind: string, name: string): string[] {
+  if (kind === 'Service') return isDns1035Label(name);
+  if (/Role(Binding)?$/.test(kind)) return isValidPathSegmentName(name);
+  return isDns1123Subdomain(name);
+}
+
 function* lintObject(path: string, { apiVersion = '', kind, metadata, spec }: Partial<KubeObject>): Generator<string> {
   if (!kind) return;
   const name = String(metadata?.name ?? '');
-  const check =
-    kind === 'Service' ? isDns1035Label : /Role(Binding)?$/.test(kind) ? isValidPathSegmentName : isDns1123Subdomain;
-  for (const problem of check(name))
+  for (const problem of nameProblems(kind, name))
     yield `[WARNING] ${path}: object name does not conform to Kubernetes naming requirements: "${name}": metadata.name: Invalid value: "${name}": ${problem}`;
-  const current = resources.find(
-    (each) => each.kind === kind && [each.group, 'extensions'].includes(String(apiVersion).split('/')[0]!),
-  );
+
+  const [group] = String(apiVersion).split('/');
+  const current = resources.find((each) => each.kind === kind && (group === each.group || group === 'extensions'));
   if (current && !findKind(apiVersion, kind))
     yield `[WARNING] ${path}: ${apiVersion} ${kind} is unavailable; use ${groupVersion(current)} ${kind}`;
-  if (
-    /^(Deployment|(Replica|Daemon|Stateful)Set)$/.test(kind) &&
-    !at(spec, 'selector', 'matchLabels') &&
-    !at(spec, 'selector', 'matchExpressions')
-  )
+
+  const needsSelector = /^(Deployment|ReplicaSet|DaemonSet|StatefulSet)$/.test(kind);
+  if (needsSelector && !at(spec, 'selector', 'matchLabels') && !at(spec, 'selector', 'matchExpressions'))
     yield `[ERROR] ${path}: a ${kind} must contain matchLabels or matchExpressions, and "${name}" does not`;
 }
 
@@ -93,13 +95,15 @@ export const lint: HelmCommand = {
     const { io, flags, args } = context;
     const values = await givenValues(context);
     const quiet = flags.bool('quiet');
-    let [linted, failed] = [0, 0];
+    let linted = 0;
+    let failed = 0;
     function report(path: string, findings: string[]) {
       const problems = findings.filter((line) => !line.startsWith('[INFO]'));
       linted++;
       if (problems.some((line) => flags.bool('strict') || line.startsWith('[ERROR]'))) failed++;
-      if (!quiet || problems.length > 0)
-        io.stdout(`${[`==> Linting ${path}`, ...(quiet ? problems : findings)].join('\n')}\n\n`);
+      if (quiet && problems.length === 0) return;
+      const lines = [`==> Linting ${path}`, ...(quiet ? problems : findings)];
+      io.stdout(`${lines.join('\n')}\n\n`);
     }
     async function visit(path: string, chart: Chart) {
       report(path, await lintChart(context, chart, values));

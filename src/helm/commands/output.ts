@@ -15,11 +15,12 @@ export const formatTimestamp = (time: string | undefined, layout = 'Mon Jan _2 1
 /** Columns are padded, and separated by tabs. */
 export function table({ flags }: Context, headings: string[], records: object[]): string {
   const limit = flags.int('max-col-width') || Number.POSITIVE_INFINITY;
-  const rows = [...(flags.bool('no-headers') ? [] : [headings]), ...records.map(Object.values)].map((row) =>
-    row
-      .map((cell) => String(cell ?? '').replace(/[\n\t]/g, ' '))
-      .map((cell) => (cell.length > limit ? `${cell.slice(0, limit - 3)}...` : cell)),
-  );
+  function formatCell(value: unknown): string {
+    const cell = String(value ?? '').replace(/[\n\t]/g, ' ');
+    return cell.length > limit ? `${cell.slice(0, limit - 3)}...` : cell;
+  }
+  const rows = records.map((record) => Object.values(record).map(formatCell));
+  if (!flags.bool('no-headers')) rows.unshift(headings.map(formatCell));
   // The empty cell makes the last column padded too.
   const padded = rows.map((row) => [...row, '']);
   return formatTable(padded, { minWidth: 0, padding: 0, separator: '\t' }).replaceAll('\t\n', '\n');
@@ -28,7 +29,9 @@ export function table({ flags }: Context, headings: string[], records: object[])
 /** Prints `data` if --output is json or yaml, and otherwise `text`. */
 export function print({ flags, io }: Context, data: unknown, text: string): undefined {
   const format = flags.string('output');
-  io.stdout(format === 'json' ? `${JSON.stringify(data)}\n` : format === 'yaml' ? toYaml(asJson(data)) : text);
+  if (format === 'json') io.stdout(`${JSON.stringify(data)}\n`);
+  else if (format === 'yaml') io.stdout(toYaml(asJson(data)));
+  else io.stdout(text);
 }
 
 export const fieldLines = (fields: object): string =>
@@ -65,19 +68,21 @@ export function printRelease(
       STATUS: info.status,
       REVISION: version,
     }),
-    all &&
-      fieldLines({
-        CHART: chart.metadata.name,
-        VERSION: chart.metadata.version,
-        APP_VERSION: chart.metadata.appVersion ?? '',
-      }),
-    `DESCRIPTION: ${info.description}\n`,
-    resources && `RESOURCES:\n${resources}\n`,
-    testSuites(release),
-    verbose && `USER-SUPPLIED VALUES:\n${toYaml(release.config ?? {})}\n`,
-    verbose && `COMPUTED VALUES:\n${toYaml(jsonOf(computedValuesOf(release)))}\n`,
-    (verbose || manifests) && `HOOKS:\n${joinDocuments(release.hooks)}MANIFEST:\n${release.manifest}\n`,
-    notes && info.notes && !context.flags.bool('hide-notes') && `NOTES:\n${info.notes.trim()}\n`,
   ];
-  print(context, { ...release, labels: undefined }, sections.filter(Boolean).join(''));
+  if (all) {
+    const { metadata } = chart;
+    sections.push(
+      fieldLines({ CHART: metadata.name, VERSION: metadata.version, APP_VERSION: metadata.appVersion ?? '' }),
+    );
+  }
+  sections.push(`DESCRIPTION: ${info.description}\n`);
+  if (resources) sections.push(`RESOURCES:\n${resources}\n`);
+  sections.push(testSuites(release));
+  if (verbose) {
+    sections.push(`USER-SUPPLIED VALUES:\n${toYaml(release.config ?? {})}\n`);
+    sections.push(`COMPUTED VALUES:\n${toYaml(jsonOf(computedValuesOf(release)))}\n`);
+  }
+  if (verbose || manifests) sections.push(`HOOKS:\n${joinDocuments(release.hooks)}MANIFEST:\n${release.manifest}\n`);
+  if (notes && info.notes && !context.flags.bool('hide-notes')) sections.push(`NOTES:\n${info.notes.trim()}\n`);
+  print(context, { ...release, labels: undefined }, sections.join(''));
 }

@@ -50,17 +50,22 @@ export const template: HelmCommand = {
     if (online) await targetsOf(context, joinDocuments(documents));
     const last = documents.at(-1);
     if (last) last.manifest = last.manifest.trimEnd();
-    const all = [
-      ...(flags.bool('include-crds') ? crdsOf(chart).map((crd) => ({ path: crd.path, manifest: crd.text })) : []),
-      ...documents,
-      ...hooks.filter(
-        ({ events }) => !flags.bool('no-hooks') && !(flags.bool('skip-tests') && events.includes('test')),
-      ),
-    ];
+
+    const crds = flags.bool('include-crds') ? crdsOf(chart) : [];
+    const all = [...crds.map((crd) => ({ path: crd.path, manifest: crd.text })), ...documents];
+    for (const hook of hooks) {
+      const isSkippedTest = flags.bool('skip-tests') && hook.events.includes('test');
+      if (!flags.bool('no-hooks') && !isSkippedTest) all.push(hook);
+    }
     const shown = flags.changed('show-only') ? flags.list('show-only').flatMap((glob) => fromTemplate(all, glob)) : all;
-    if (!flags.string('output-dir')) return void io.stdout(joinDocuments(shown));
+    if (!flags.string('output-dir')) {
+      io.stdout(joinDocuments(shown));
+      return;
+    }
+
+    const subdirectory = flags.bool('release-name') ? name : '';
     for (const [path, group] of groupBy(shown, (each) => each.path)) {
-      const file = cleanPath(`${flags.string('output-dir')}/${flags.bool('release-name') ? name : ''}/${path}`);
+      const file = cleanPath(`${flags.string('output-dir')}/${subdirectory}/${path}`);
       await writeFile(io, file, joinDocuments(group));
       io.stdout(`wrote ${file}\n`);
     }

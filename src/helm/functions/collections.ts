@@ -31,9 +31,15 @@ const includes = (list: Value[], value: Value, visit = traversal()) =>
 function uniq(list: Value[]): Value[] {
   const visit = traversal();
   const objects: Value[] = [];
-  return [...new Set(list)].filter(
-    (item) => typeof item !== 'object' || (!includes(objects, item, visit) && objects.push(item)),
-  );
+  const unique: Value[] = [];
+  for (const item of new Set(list)) {
+    if (typeof item === 'object') {
+      if (includes(objects, item, visit)) continue;
+      objects.push(item);
+    }
+    unique.push(item);
+  }
+  return unique;
 }
 
 /** Changes `target`, and shares nested maps with `source`. Empty values such as false count as unset. */
@@ -64,7 +70,7 @@ function chunk(size: number, list: Value[]): Value[][] {
   return Array.from({ length: Math.ceil(list.length / size) }, (_, i) => list.slice(i * size, (i + 1) * size));
 }
 
-/** There is one integer type, which answers to both names. */
+/** There is one integer type, which matches both "int" and "int64". */
 const isNamed = (name: string, actual: string) => (name === 'int' ? 'int64' : name) === actual;
 
 export const collectionFunctions: Functions = {

@@ -27,7 +27,8 @@ export function formatDate(layout: string, time: number, zone = 'UTC'): string {
   const { offset, name } = zoneAt(time, zone);
   const date = new Date(time - Date.parse(`1970-01-01T00:00${offset}`));
   const [year = '', month, day, hour = '', minute, second, fraction] = date.toISOString().split(/\D/);
-  const [January, Monday] = [months[date.getUTCMonth()]!, weekdays[date.getUTCDay()]!];
+  const January = months[date.getUTCMonth()]!;
+  const Monday = weekdays[date.getUTCDay()]!;
   const PM = Number(hour) < 12 ? 'AM' : 'PM';
   const named: Record<string, string> = {
     January,
@@ -40,18 +41,40 @@ export function formatDate(layout: string, time: number, zone = 'UTC'): string {
     PM,
     pm: PM.toLowerCase(),
   };
+  // A layout refers to these fields by the numbers 1 to 6.
   const numbered = [month, day, Number(hour) % 12 || 12, minute, second, year.slice(2)].map(Number);
   return layout.replace(elements, (element) => {
     if (element[0] === 'Z' && offset === '+00:00') return 'Z';
-    if (element.includes('07'))
-      return (element.includes(':') ? offset : offset.replace(':', '')).slice(0, element.length);
-    if (element[0] === '.')
-      return `.${fraction}000000`.slice(0, element.length).replace(/\.?0+$/, element[1] === '9' ? '' : '$&');
-    return (
-      named[element] ??
-      String(numbered[Number(element.at(-1)) - 1]).padStart(element.length, element[0] === '_' ? ' ' : '0')
-    );
+    if (isZoneOffset(element)) {
+      const fullOffset = element.includes(':') ? offset : offset.replace(':', '');
+      return fullOffset.slice(0, element.length);
+    }
+    if (element[0] === '.') {
+      const padded = `.${fraction}000000`.slice(0, element.length);
+      const trimsZeros = element[1] === '9';
+      return trimsZeros ? padded.replace(/\.?0+$/, '') : padded;
+    }
+    if (named[element] !== undefined) return named[element];
+    const fieldNumber = Number(element.at(-1));
+    const padding = element[0] === '_' ? ' ' : '0';
+    return String(numbered[fieldNumber - 1]).padStart(element.length, padding);
   });
+}
+
+const isZoneOffset = (element: string) => element.includes('07');
+
+/** Matches the text that a layout element stands for. */
+function patternOf(element: string): RegExp {
+  if (isZoneOffset(element)) return /^(Z|[+-][\d:]+)/;
+  if (element[0] === '.') return /^(\.\d+)?/;
+  if (element === '2006') return /^\d{4}/;
+  return /\d/.test(element) ? /^ ?\d\d?/ : /^[a-z]+/i;
+}
+
+/** One key for all forms of an element: "2" for "02" and "_2", "JAN" for "Jan" and "January", "200" for "2006". */
+function keyOf(element: string): string {
+  if (isZoneOffset(element)) return 'zone';
+  return element.replace(/^[0_]/, '').slice(0, 3).toUpperCase();
 }
 
 /** NaN if the text does not match the layout. */
@@ -59,18 +82,24 @@ function parseDate(layout: string, text: string): number {
   const found = new Map<string, string>();
   let rest = text;
   for (const [i, element] of layout.split(elements).entries()) {
-    const numeric = element === '2006' ? /^\d{4}/ : /\d/.test(element) ? /^ ?\d\d?/ : /^[a-z]+/i;
-    const pattern = element.includes('07') ? /^(Z|[+-][\d:]+)/ : element[0] === '.' ? /^(\.\d+)?/ : numeric;
-    const part = i % 2 ? pattern.exec(rest)?.[0] : element;
+    // The split alternates between literal text and elements.
+    const isLiteral = i % 2 === 0;
+    const part = isLiteral ? element : patternOf(element).exec(rest)?.[0];
     if (part === undefined || !rest.startsWith(part)) return Number.NaN;
-    if (i % 2)
-      found.set(element.includes('07') ? 'zone' : element.replace(/^[0_]/, '').slice(0, 3).toUpperCase(), part);
+    if (!isLiteral) found.set(keyOf(element), part);
     rest = rest.slice(part.length);
   }
-  const get = (...keys: string[]) => keys.map((key) => found.get(key)).find(Boolean);
-  const day = `${get('2') ?? 1} ${get('JAN') ?? months[Number(get('1') ?? 1) - 1]} ${get('200', '6') ?? 1970}`;
-  const time = `${get('15', '3') ?? 0}:${get('4') ?? 0}:${get('5') ?? 0} ${get('PM') ?? ''}`;
-  return rest ? Number.NaN : Date.parse(`${day} ${time} GMT${get('zone')?.replace(/[Z:]/, '') ?? ''}`);
+  if (rest) return Number.NaN;
+
+  const day = found.get('2') ?? 1;
+  const month = found.get('JAN') ?? months[Number(found.get('1') ?? 1) - 1];
+  const year = found.get('200') ?? found.get('6') ?? 1970;
+  const hour = found.get('15') ?? found.get('3') ?? 0;
+  const minute = found.get('4') ?? 0;
+  const second = found.get('5') ?? 0;
+  const meridiem = found.get('PM') ?? '';
+  const offset = found.get('zone')?.replace(/[Z:]/, '') ?? '';
+  return Date.parse(`${day} ${month} ${year} ${hour}:${minute}:${second} ${meridiem} GMT${offset}`);
 }
 
 class Time extends Struct {
@@ -94,8 +123,10 @@ class Time extends Struct {
 const units = Object.entries({ y: 31_536_000, mo: 2_592_000, d: 86_400, h: 3600, m: 60, s: 1 });
 
 export function dateFunctions(clock: Clock): Functions {
-  const timeOf = (value: Value) =>
-    value instanceof Time ? value.time : typeof value === 'bigint' ? Number(value) * 1000 : clock.now();
+  function timeOf(value: Value): number {
+    if (value instanceof Time) return value.time;
+    return typeof value === 'bigint' ? Number(value) * 1000 : clock.now();
+  }
   return {
     now: fn('', () => new Time(clock.now())),
     date: fn('string any', (layout, date) => formatDate(layout, timeOf(date))),
@@ -109,10 +140,12 @@ export function dateFunctions(clock: Clock): Functions {
       formatDuration(typeof seconds === 'number' ? 0 : Number(toInteger(seconds)) * 1000),
     ),
     durationRound: fn('any', (value) => {
-      const seconds =
-        Math.abs(typeof value === 'string' ? (parseDuration(value) ?? 0) : clock.now() - timeOf(value)) / 1000;
-      const unit = units.find(([, length]) => seconds > length);
-      return unit ? Math.floor(seconds / unit[1]) + unit[0] : '0s';
+      const ms = typeof value === 'string' ? (parseDuration(value) ?? 0) : clock.now() - timeOf(value);
+      const seconds = Math.abs(ms) / 1000;
+      for (const [unit, unitSeconds] of units) {
+        if (seconds > unitSeconds) return `${Math.floor(seconds / unitSeconds)}${unit}`;
+      }
+      return '0s';
     }),
     toDate: fn('string string', (layout, text) => {
       const time = parseDate(layout, text);

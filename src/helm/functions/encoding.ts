@@ -16,13 +16,17 @@ const exactJson = (value: Value) => jsonOf(value, { exact: true });
 function jsonText(value: unknown, indent = ''): string {
   if (typeof value === 'bigint') return String(value);
   if (typeof value !== 'object' || value === null) return JSON.stringify(value);
+  const colon = indent ? ': ' : ':';
   const items = Array.isArray(value)
     ? value.map((item) => jsonText(item, indent))
     : Object.entries(value)
         .sort(([a], [b]) => (a < b ? -1 : 1))
-        .map(([key, item]) => `${JSON.stringify(key)}:${indent && ' '}${jsonText(item, indent)}`);
-  const body =
-    indent && items.length > 0 ? `\n${indent}${items.join(',\n').replaceAll('\n', `\n${indent}`)}\n` : items.join();
+        .map(([key, item]) => JSON.stringify(key) + colon + jsonText(item, indent));
+  let body = items.join(indent ? ',\n' : ',');
+  if (indent && items.length > 0) {
+    const indented = indent + body.replaceAll('\n', `\n${indent}`);
+    body = `\n${indented}\n`;
+  }
   return Array.isArray(value) ? `[${body}]` : `{${body}}`;
 }
 
@@ -45,7 +49,8 @@ const base32 = 'ABCDEFGHIJKLMNOPQRSTUVWXYZ234567';
 /** Regroups digits of `from` bits into digits of `to` bits, padding the last with zeros. */
 function regroup(digits: Iterable<number>, from: number, to: number): number[] {
   const bits = Array.from(digits, (digit) => digit.toString(2).padStart(from, '0')).join('');
-  return (bits.match(new RegExp(`.{1,${to}}`, 'g')) ?? []).map((group) => Number.parseInt(group.padEnd(to, '0'), 2));
+  const groups = bits.match(new RegExp(`.{1,${to}}`, 'g')) ?? [];
+  return groups.map((group) => Number.parseInt(group.padEnd(to, '0'), 2));
 }
 
 export const encodingFunctions: Functions = {
@@ -63,10 +68,10 @@ export const encodingFunctions: Functions = {
   fromToml: fn('string', (text) => toml().then(({ parse }) => decode(new Map(), () => parse(text), true))),
   b64enc: fn('string', (text) => base64OfBytes(bytesOf(text))),
   b64dec: fn('string', (text) => {
-    return (
-      attempt(() => stringOf(bytesOfBase64(text))) ??
-      `illegal base64 data at input byte ${text.search(/[^A-Za-z\d+/]|.$/)}`
-    );
+    const decoded = attempt(() => stringOf(bytesOfBase64(text)));
+    if (decoded !== undefined) return decoded;
+    const firstInvalidOrLast = text.search(/[^A-Za-z\d+/]|.$/);
+    return `illegal base64 data at input byte ${firstInvalidOrLast}`;
   }),
   b32enc: fn('string', (text) => {
     const digits = regroup(bytesOf(text), 8, 5).map((digit) => base32[digit]);
@@ -75,6 +80,7 @@ export const encodingFunctions: Functions = {
   b32dec: fn('string', (text) => {
     const digits = Array.from(text.replaceAll('=', ''), (char) => base32.indexOf(char));
     if (digits.includes(-1)) return `illegal base32 data at input byte ${digits.indexOf(-1)}`;
-    return stringOf(Uint8Array.from(regroup(digits, 5, 8).slice(0, (digits.length * 5) >> 3)));
+    const wholeBytes = Math.floor((digits.length * 5) / 8);
+    return stringOf(Uint8Array.from(regroup(digits, 5, 8).slice(0, wholeBytes)));
   }),
 };

@@ -26,7 +26,7 @@ function divisor<T>(value: T): T {
 }
 
 function untilStep(start: number, stop: number, step: number): bigint[] {
-  const length = step && Math.ceil((stop - start) / step);
+  const length = step === 0 ? 0 : Math.ceil((stop - start) / step);
   checkSize(length);
   return Array.from({ length }, (_, i) => BigInt(start + i * step));
 }
@@ -41,7 +41,9 @@ function semver(Original: string): Struct {
   const version = requireVersion(Original);
   const { numbers, prerelease: Prerelease, metadata: Metadata } = version;
   const [Major, Minor, Patch] = numbers.map(BigInt);
-  const text = numbers.join('.') + (Prerelease && `-${Prerelease}`) + (Metadata && `+${Metadata}`);
+  let text = numbers.join('.');
+  if (Prerelease) text += `-${Prerelease}`;
+  if (Metadata) text += `+${Metadata}`;
   const compare = (other: Value) => Math.sign(compareVersions(version, requireVersion(show(other))));
   return withMethods(
     new Struct('*semver.Version', { Major, Minor, Patch, Prerelease, Metadata, Original, String: text }, text),
@@ -78,18 +80,21 @@ export const numberFunctions: Functions = {
   ceil: fn('any', (value) => Math.ceil(toFloat(value))),
   round: fn('any int ...any', (value, places, threshold) => {
     const scaled = toFloat(value) * 10 ** places;
-    return (scaled % 1 >= toFloat(threshold ?? 0.5) ? Math.ceil(scaled) : Math.floor(scaled)) / 10 ** places;
+    const roundsUp = scaled % 1 >= toFloat(threshold ?? 0.5);
+    const rounded = roundsUp ? Math.ceil(scaled) : Math.floor(scaled);
+    return rounded / 10 ** places;
   }),
   until: fn('int', (count) => untilStep(0, count, Math.sign(count))),
   untilStep: fn('int int int', untilStep),
   seq: fn('int ...int', (...args) => {
-    const [start, end] = [args.length > 1 ? args[0] : 1, args.at(-1)!];
+    const start = args.length > 1 ? args[0] : 1;
+    const end = args.at(-1)!;
     const direction = end < start ? -1 : 1;
     return untilStep(start, end + direction, args.length > 2 ? args[1]! : direction).join(' ');
   }),
   semver: fn('string', semver),
-  semverCompare: fn(
-    'string string',
-    (constraint, version) => requireVersion(version) && satisfies(version, constraint),
-  ),
+  semverCompare: fn('string string', (constraint, version) => {
+    requireVersion(version);
+    return satisfies(version, constraint);
+  }),
 };

@@ -20,10 +20,9 @@ function join(parts: string[], separator: string): string {
 const indent = (width: number, text: string) => ' '.repeat(width) + join(text.split('\n'), `\n${' '.repeat(width)}`);
 const abbreviate = (width: number, text: string) =>
   width < 4 || text.length <= width ? text : `${text.slice(0, width - 3)}...`;
+const wordBoundary = /(?<=[a-z\d])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])|[-_ ]/g;
 const separateWords = (separator: string) =>
-  fn('string', (text) =>
-    text.replace(/(?<=[a-z\d])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])|[-_ ]/g, separator).toLowerCase(),
-  );
+  fn('string', (text) => text.replace(wordBoundary, separator).toLowerCase());
 
 function trimAll(cutset: string, text: string): string {
   const chars = [...text];
@@ -41,7 +40,10 @@ function wrap(columns: number, newline: string, text: string, breakWords: boolea
       continue;
     }
     const space = text.slice(at, at + width + 1).lastIndexOf(' ');
-    const end = space > 0 ? at + space : breakWords ? at + width : text.indexOf(' ', at);
+    let end: number;
+    if (space > 0) end = at + space;
+    else if (breakWords) end = at + width;
+    else end = text.indexOf(' ', at);
     if (end < 0) break;
     lines.push(text.slice(at, end));
     at = text[end] === ' ' ? end + 1 : end;
@@ -54,8 +56,11 @@ type Matcher = ReturnType<ReturnType<typeof compileRegexp>['matcher']>;
 /** As in Go, an empty match directly after another match does not count. A negative limit means all. */
 function* matches(pattern: string, text: string, limit = -1): Generator<Matcher> {
   const matcher = compileRegexp(pattern).matcher(text);
-  for (let count = 0, end = -1; count !== limit && matcher.find(); end = matcher.end()) {
-    if (matcher.end() === end) continue;
+  let count = 0;
+  let previousEnd: number | undefined;
+  while (count !== limit && matcher.find()) {
+    if (matcher.end() === previousEnd) continue;
+    previousEnd = matcher.end();
     count++;
     yield matcher;
   }
@@ -65,7 +70,8 @@ const findAll = (pattern: string, text: string, limit: number) =>
   Array.from(matches(pattern, text, limit), (match) => match.group() ?? '');
 
 function replaceAll(pattern: string, text: string, replacement: (match: Matcher) => string): string {
-  let [result, end] = ['', 0];
+  let result = '';
+  let end = 0;
   for (const match of matches(pattern, text)) {
     result += text.slice(end, match.start()) + replacement(match);
     end = match.end();
@@ -83,19 +89,25 @@ const expand = (template: string, match: Matcher) =>
 
 function regexSplit(pattern: string, text: string, limit: number): string[] {
   const parts: string[] = [];
-  let [start, end] = [-1, 0];
+  let start: number | undefined;
+  let end = 0;
   for (const match of matches(pattern, text)) {
     if (parts.length === limit - 1) break;
     start = match.start();
     if (match.end() > 0) parts.push(text.slice(end, start));
     end = match.end();
   }
-  return limit === 0 ? [] : start === text.length ? parts : [...parts, text.slice(end)];
+  if (limit === 0) return [];
+  if (start !== text.length) parts.push(text.slice(end));
+  return parts;
 }
 
+const urlPattern =
+  /^(?:(?<scheme>[a-z][\w+.-]*):)?(?:\/\/(?:(?<userinfo>[^/?#]*)@)?(?<host>[^/?#]*))?(?<rest>[^?#]*)(?:\?(?<query>[^#]*))?(?:#(?<fragment>.*))?/is;
+
 function urlParse(url: string): Dict {
-  const [, scheme = '', userinfo = '', host = '', rest = '', query = '', fragment = ''] =
-    /^(?:([a-z][\w+.-]*):)?(?:\/\/(?:([^/?#]*)@)?([^/?#]*))?([^?#]*)(?:\?([^#]*))?(?:#(.*))?/is.exec(url)!;
+  const parts = urlPattern.exec(url)?.groups ?? {};
+  const { scheme = '', userinfo = '', host = '', rest = '', query = '', fragment = '' } = parts;
   const opaque = scheme && !rest.startsWith('/') ? rest : '';
   const hostname = host.replace(/:\d*$|[[\]]/g, '');
   return dict({
@@ -174,7 +186,10 @@ export const stringFunctions: Functions = {
   split: fn('string string', (separator, text) => numbered(text.split(separator))),
   splitn: fn('string int string', (separator, count, text) => {
     const parts = count === 0 ? [] : text.split(separator);
-    if (count > 0 && parts.length > count) parts.push(parts.splice(count - 1).join(separator));
+    if (count > 0 && parts.length > count) {
+      const remainder = parts.splice(count - 1);
+      parts.push(remainder.join(separator));
+    }
     return numbered(parts);
   }),
   regexMatch: fn('string string', (pattern, text) => {

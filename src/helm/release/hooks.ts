@@ -14,12 +14,13 @@ export async function printLogs({ kube, io }: Context, targets: Target[]): Promi
     const path = apiPath`/api/v1/namespaces/${namespace}/pods`;
     const query =
       resource.kind === 'Pod' ? { fieldSelector: `metadata.name=${name}` } : { labelSelector: `job-name=${name}` };
-    for (const { metadata, spec } of (await kube.client.json<{ items: Pod[] }>(path, { query })).items) {
+    const pods = await kube.client.json<{ items: Pod[] }>(path, { query });
+    for (const { metadata, spec } of pods.items) {
       io.stdout(`POD LOGS: ${metadata.name}\n`);
-      for (const { name: container } of spec?.containers ?? [])
-        io.stdout(
-          `${await kube.client.text(`${path}/${metadata.name}/log`, { query: { container } }).catch(messageOf)}\n`,
-        );
+      for (const { name: container } of spec?.containers ?? []) {
+        const log = await kube.client.text(`${path}/${metadata.name}/log`, { query: { container } }).catch(messageOf);
+        io.stdout(`${log}\n`);
+      }
     }
   }
 }
@@ -27,8 +28,9 @@ export async function printLogs({ kube, io }: Context, targets: Target[]): Promi
 async function applyPolicy(context: Context, hook: Hook, targets: Target[], policy: string): Promise<void> {
   if (hook.output_log_policies?.includes(policy)) await printLogs(context, targets);
   // Deleting a CRD would delete all its objects.
-  if (hook.kind === 'CustomResourceDefinition' || !(hook.delete_policies ?? ['before-hook-creation']).includes(policy))
-    return;
+  if (hook.kind === 'CustomResourceDefinition') return;
+  const deletePolicies = hook.delete_policies ?? ['before-hook-creation'];
+  if (!deletePolicies.includes(policy)) return;
   for (const target of targets) await deleteObject(context, target);
   await waitUntilDeleted(context, targets);
 }
@@ -43,13 +45,13 @@ export async function runHooks(
   if (context.flags.bool('no-hooks')) return;
   const selected = hooks.filter(({ events }) => events.includes(event));
   selected.sort((a, b) => (a.weight ?? 0) - (b.weight ?? 0) || (a.name < b.name ? -1 : Number(a.name > b.name)));
-  const started: [Hook, Target[]][] = [];
+  const started: { hook: Hook; targets: Target[] }[] = [];
   try {
     for (const hook of selected) {
       const targets = await targetsOf(context, hook.manifest);
       await applyPolicy(context, hook, targets, 'before-hook-creation');
       hook.last_run = { started_at: timestamp(context.io), phase: 'Failed' };
-      started.unshift([hook, targets]);
+      started.unshift({ hook, targets });
       try {
         for (const target of targets) await applyObject(context, target, release.apply_method);
         await waitUntilFinished(context, targets);
@@ -62,7 +64,7 @@ export async function runHooks(
     }
   } finally {
     // Only now, because a hook may depend on an earlier one, such as its ServiceAccount.
-    for (const [hook, targets] of started)
+    for (const { hook, targets } of started)
       await applyPolicy(context, hook, targets, `hook-${hook.last_run.phase.toLowerCase()}`);
   }
 }

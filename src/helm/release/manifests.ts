@@ -20,6 +20,8 @@ const installOrder =
     /\s+/,
   );
 
+const knownHookEvent = /^((pre|post)-(install|upgrade|rollback|delete)|test)$/;
+
 function byKind({ kind: a }: { kind: string }, { kind: b }: { kind: string }): number {
   const rank = (kind: string) => (installOrder.includes(kind) ? installOrder.indexOf(kind) : installOrder.length);
   return rank(a) - rank(b) || (a < b ? -1 : Number(a > b));
@@ -40,7 +42,8 @@ export async function sortManifests(io: HelmIo, outputs: Map<string, string>) {
   const documents: (Document & { kind: string; object: Partial<KubeObject> })[] = [];
   const hooks: Hook[] = [];
   for (const [path, output] of sortedEntries(outputs)) {
-    for (const manifest of path.endsWith('NOTES.txt') ? [] : splitDocuments(output)) {
+    if (path.endsWith('NOTES.txt')) continue;
+    for (const manifest of splitDocuments(output)) {
       await io.pause();
       const object = readMapping<Partial<KubeObject>>(manifest, `YAML parse error on ${path}`);
       const document = { path, manifest, kind: String(object.kind ?? '') };
@@ -49,10 +52,11 @@ export async function sortManifests(io: HelmIo, outputs: Map<string, string>) {
           .toLowerCase()
           .match(/[^\s,]+/g) ?? undefined;
       const events = words('hook')?.map((event) => (event === 'test-success' ? 'test' : event));
-      if (!events) documents.push({ ...document, object });
-      else if (!events.every((event) => /^((pre|post)-(install|upgrade|rollback|delete)|test)$/.test(event)))
+      if (!events) {
+        documents.push({ ...document, object });
+      } else if (!events.every((event) => knownHookEvent.test(event))) {
         io.stderr(`Warning: skipping unknown hook "${events}" in ${path}\n`);
-      else
+      } else {
         hooks.push({
           ...document,
           name: String(object.metadata?.name ?? ''),
@@ -62,6 +66,7 @@ export async function sortManifests(io: HelmIo, outputs: Map<string, string>) {
           output_log_policies: words('hook-output-log-policy'),
           last_run: { phase: '' },
         });
+      }
     }
   }
   return { documents: documents.sort(byKind), hooks: hooks.sort(byKind) };

@@ -34,18 +34,21 @@ export async function targetsOf({ kube, io }: Context, manifest: string, stored 
   const failure = 'unable to build kubernetes objects from release manifest';
   const targets: Target[] = [];
   // A hook's manifest may be trimmed. Upstream's reader restores the newline, which matters in a `|` block.
-  for (const text of manifest.replace(/(?<!\n)$/, '\n').split(/^---/m)) {
+  const terminated = manifest.endsWith('\n') ? manifest : `${manifest}\n`;
+  for (const text of terminated.split(/^---/m)) {
     await io.pause();
     const parsed = readMapping<KubeObject>(text, failure);
     if (Object.keys(parsed).length === 0) continue;
     const isList = /List$/.test(parsed.kind) && 'items' in parsed;
-    for (const object of isList ? ((parsed['items'] ?? []) as KubeObject[]) : [parsed]) {
+    const objects = isList ? ((parsed['items'] ?? []) as KubeObject[]) : [parsed];
+    for (const object of objects) {
       const unset = ['apiVersion', 'kind'].find((field) => typeof object[field] !== 'string');
       if (unset) throw new Error(`${failure}: error validating data: ${unset} not set`);
       const { group, version } = groupVersion(object.apiVersion);
       const resource = await kube.discovery.forKind(group, version, object.kind);
       object.metadata ??= {};
-      const [name, namespace] = [object.metadata.name ?? '', object.metadata.namespace ?? ''];
+      const name = object.metadata.name ?? '';
+      const namespace = object.metadata.namespace ?? '';
       if (!name && !object.metadata.generateName)
         throw new Error(`${failure}: ${object.kind}: resource name may not be empty`);
       const scope = resource?.namespaced ? namespace : '';
@@ -75,20 +78,19 @@ export const liveObject = (context: Context, target: Target) => request(context,
 export const deleteObject = (context: Context, target: Target, propagationPolicy = 'Background') =>
   request(context, target, 'DELETE', { propagationPolicy });
 
-const ownership = ({ name, namespace }: Release) =>
-  [
-    ['label', 'app.kubernetes.io/managed-by', 'Helm'],
-    ['annotation', 'meta.helm.sh/release-name', name],
-    ['annotation', 'meta.helm.sh/release-namespace', namespace],
-  ] as const;
+const ownership = ({ name, namespace }: Release) => [
+  { kind: 'label', key: 'app.kubernetes.io/managed-by', value: 'Helm' },
+  { kind: 'annotation', key: 'meta.helm.sh/release-name', value: name },
+  { kind: 'annotation', key: 'meta.helm.sh/release-namespace', value: namespace },
+];
 
 export function markOwned({ object }: Target, release: Release): void {
-  for (const [kind, key, value] of ownership(release)) put(object, ['metadata', `${kind}s`, key], value);
+  for (const { kind, key, value } of ownership(release)) put(object, ['metadata', `${kind}s`, key], value);
 }
 
 /** Empty if the object belongs to the release. */
 export const ownershipErrors = (live: KubeObject, release: Release): string[] =>
-  ownership(release).flatMap(([kind, key, wanted]) => {
+  ownership(release).flatMap(({ kind, key, value: wanted }) => {
     const actual = at(live.metadata, `${kind}s`, key);
     if (actual === wanted) return [];
     if (actual === undefined) return `${kind} validation error: missing key "${key}": must be set to "${wanted}"`;

@@ -53,17 +53,15 @@ export async function addonHints(
     if (text) return [text];
   }
   if (realCluster) return [];
-  const suggested = await addonsFor(installs ? args.filter((arg) => /https?:\/\/|github\.com\//.test(arg)) : []);
+  const urls = installs ? args.filter((arg) => /https?:\/\/|github\.com\//.test(arg)) : [];
+  const suggested = await addonsFor(urls);
+  const upstreamFiles = installs ? crdFiles.filter((text) => !text.startsWith(ownManifestsHeader)) : [];
   const hints: string[] = [];
   for (const addon of listedAddons) {
     const { name, kinds = {} } = addon;
     const kind = missingKind(addon, args, error);
-    const files = crdFiles.filter(
-      (text) =>
-        installs &&
-        !text.startsWith(ownManifestsHeader) &&
-        Object.keys(kinds).some((group) => text.includes(`\n  group: ${group}`)),
-    );
+    const groups = Object.keys(kinds);
+    const files = upstreamFiles.filter((text) => groups.some((group) => text.includes(`\n  group: ${group}`)));
     const hasControllers = files.some((text) => /^kind: Deployment\b/m.test(text));
     const isInstall = files.length > 0 || suggested.includes(name);
     if (!kind && !isInstall) continue;

@@ -2,15 +2,24 @@
 // line by line, because such text often does not parse. The content of block scalars is preserved.
 
 import { findType, typeNames } from '../../api/schema/schema.ts';
-import type { Finding } from './finding.ts';
+import type { Edit, Finding } from './finding.ts';
 
 const blanks = /[\u00a0\u2000-\u200a\u202f\u205f\u3000]/g;
 const invisible = /[\u200b-\u200d\u2060\ufeff]/g;
 const quotes = '[“”„‟″‘’‚‛′«»]';
-const quoted = new RegExp(`(^|[:,[{=-]\\s*)${quotes}([^“”„‟″‘’‚‛′«»"]*)${quotes}(?=\\s*($|[,:\\]}]|#))`, 'g');
+const quoted = new RegExp(
+  `(?<before>^|[:,[{=-]\\s*)${quotes}(?<value>[^“”„‟″‘’‚‛′«»"]*)${quotes}(?=\\s*($|[,:\\]}]|#))`,
+  'g',
+);
 /** A Markdown code fence. */
 const fence = /^\s*(?:`{3,}|~{3,})[\w-]*\s*$/;
-const rule = /^(?:-{2}|-{4,}|[–—−‐]+-*|-[–—−‐]+-*)\s*$/;
+const damagedSeparator = /^(?:-{2}|-{4,}|[–—−‐]+-*|-[–—−‐]+-*)\s*$/;
+const blockScalarHeader = /(^|[:-]\s+)[|>][-+0-9]*\s*(#.*)?$/;
+const tabsAfterDash = /(?<=^\s*-)\t+/g;
+const fieldOfAnyWidth = /^(?<before>\s*(?:- +)*)(?<name>[\w\uff01-\uff5e]+)(?<between>\s*[:：]\s*)(?<value>[^#]*)/;
+const fullWidthColon = /^\s*(?:- )*[\w./-]+：\s*/;
+const colonWithoutSpace = /^\s*(?<dash>- +)*(?<key>[A-Za-z][\w./-]*):(?=[^\s/:])(?<value>.*)$/;
+const dashWithoutSpace = /^\s*-(?<key>[A-Za-z][\w-]*)(?=:( |$))/;
 
 let known: Set<string> | undefined;
 const isField = (name: string): boolean => {
@@ -30,12 +39,12 @@ interface Line {
 function* yamlLines(text: string): Generator<Line> {
   let start = 0;
   let number = 0;
-  let block = -1;
+  let blockIndent: number | undefined;
   for (const line of text.split('\n')) {
     number++;
     const indent = /^\s*/.exec(line)![0].length;
-    const inside = block >= 0 && (line.trim() === '' || indent > block);
-    if (!inside) block = /(^|[:-]\s+)[|>][-+0-9]*\s*(#.*)?$/.test(line) ? indent : -1;
+    const inside = blockIndent !== undefined && (line.trim() === '' || indent > blockIndent);
+    if (!inside) blockIndent = blockScalarHeader.test(line) ? indent : undefined;
     if (inside || !/^\s*#/.test(line)) yield { text: line.replace(/\r$/, ''), start, number, inside };
     start += line.length + 1;
   }
@@ -47,8 +56,7 @@ const plainValues =
 
 /** Finds a field name, or the value of one of the fields above, in full-width letters (Ｐｏｄ), and normalizes it. */
 function wideWord(line: string): { start: number; end: number; plain: string } | undefined {
-  const [, before = '', name = '', between = '', value = ''] =
-    /^(\s*(?:- +)*)([\w\uff01-\uff5e]+)(\s*[:：]\s*)([^#]*)/.exec(line) ?? [];
+  const { before = '', name = '', between = '', value = '' } = fieldOfAnyWidth.exec(line)?.groups ?? {};
   const plain = (text: string) => text.normalize('NFKC');
   const full = /[\uff01-\uff19\uff1b-\uff5e]/;
   if (full.test(name) && isField(plain(name))) {
@@ -64,118 +72,147 @@ function wideWord(line: string): { start: number; end: number; plain: string } |
   return { start, end: start + value.trimEnd().length, plain: plain(value).trimEnd() };
 }
 
-const lines = (numbers: number[]) => (numbers.length === 1 ? 'This line' : `This line and ${numbers.length - 1} more`);
+interface Damage {
+  label: string;
+  message(lineCount: number): string;
+  /** Its offsets are relative to the line. */
+  edit: Edit;
+}
+
+const singularVerbs = { have: 'has', begin: 'begins', contain: 'contains' };
+
+/** A message whose subject is the damaged lines. */
+function linesMessage(verb: keyof typeof singularVerbs, rest: string): Damage['message'] {
+  return (count) =>
+    count === 1 ? `This line ${singularVerbs[verb]} ${rest}` : `This line and ${count - 1} more ${verb} ${rest}`;
+}
+
+const replacing = (match: RegExpExecArray, text: string): Edit => ({
+  start: match.index,
+  end: match.index + match[0].length,
+  text,
+});
 
 export const plainQuotesLabel = 'Use plain quotes';
 
+function* whitespaceDamage(content: string, isFirstLine: boolean): Generator<Damage> {
+  const indent = /^\s*/.exec(content)![0];
+  if (indent.includes('\t')) {
+    yield {
+      label: 'Replace tabs with spaces',
+      message: linesMessage('begin', 'with a tab. YAML is indented with spaces only.'),
+      edit: { start: 0, end: indent.length, text: indent.replace(/ *\t/g, '  ') },
+    };
+  }
+  for (const match of content.matchAll(tabsAfterDash)) {
+    yield {
+      label: 'Replace tabs with spaces',
+      message: linesMessage('have', 'a tab where YAML allows only spaces.'),
+      edit: replacing(match, ' '),
+    };
+  }
+  for (const match of content.matchAll(blanks)) {
+    yield {
+      label: 'Use plain spaces',
+      message: linesMessage('have', 'a no-break space where a plain space belongs.'),
+      edit: replacing(match, ' '),
+    };
+  }
+  for (const match of content.matchAll(invisible)) {
+    const isByteOrderMark = isFirstLine && match.index === 0 && match[0] === '\ufeff';
+    if (isByteOrderMark) continue;
+    yield { label: 'Remove it', message: linesMessage('have', 'an invisible character.'), edit: replacing(match, '') };
+  }
+}
+
+function* typographicDamage(content: string): Generator<Damage> {
+  for (const match of content.matchAll(quoted)) {
+    const { before = '', value } = match.groups ?? {};
+    yield {
+      label: plainQuotesLabel,
+      message: linesMessage(
+        'have',
+        `typographic quotes, “ ”, which YAML treats as part of the string. Plain ones are " and '.`,
+      ),
+      edit: { start: match.index + before.length, end: match.index + match[0].length, text: `"${value}"` },
+    };
+  }
+  const word = wideWord(content);
+  if (word) {
+    yield {
+      label: 'Use ASCII letters',
+      message: linesMessage('have', `full-width characters instead of ASCII: \`${word.plain}\`.`),
+      edit: { start: word.start, end: word.end, text: word.plain },
+    };
+  }
+  const colon = fullWidthColon.exec(content);
+  if (colon) {
+    yield {
+      label: 'Use an ASCII colon',
+      message: () => 'This line has a full-width colon, “：”. YAML requires “:”.',
+      edit: { start: content.indexOf('：'), end: colon[0].length, text: ': ' },
+    };
+  }
+}
+
+function* missingSpaces(content: string): Generator<Damage> {
+  const { dash, key, value = '' } = colonWithoutSpace.exec(content)?.groups ?? {};
+  if (key && !/:\s/.test(value) && (isField(key) || !dash)) {
+    const colon = content.indexOf(':');
+    const corrected = `${key}: ${value.trim()}`;
+    yield {
+      label: `Write ${corrected}`,
+      message: () => `YAML requires a space after a colon: \`${corrected}\`.`,
+      edit: { start: colon, end: colon + 1, text: ': ' },
+    };
+  }
+  const itemKey = dashWithoutSpace.exec(content)?.groups?.key;
+  if (itemKey) {
+    const afterDash = content.indexOf('-') + 1;
+    yield {
+      label: `Write - ${itemKey}`,
+      message: () => `YAML requires a space after the dash of a list item: \`- ${itemKey}\`.`,
+      edit: { start: afterDash, end: afterDash, text: ' ' },
+    };
+  }
+}
+
+function* damageIn(line: Line): Generator<Damage> {
+  const content = line.inside ? /^[\t\u00a0]*/.exec(line.text)![0] : line.text;
+  if (damagedSeparator.test(content)) {
+    yield {
+      label: 'Write ---',
+      message: () => `Documents are separated by exactly three dashes, \`---\`, not \`${content.trim()}\`.`,
+      edit: { start: 0, end: content.length, text: '---' },
+    };
+  } else if (fence.test(content)) {
+    yield {
+      label: 'Remove the code fence',
+      message: linesMessage('contain', 'a Markdown code fence, which is not YAML.'),
+      edit: { start: 0, end: content.length, text: '' },
+    };
+  } else {
+    yield* whitespaceDamage(content, line.number === 1);
+    yield* typographicDamage(content);
+    yield* missingSpaces(content);
+  }
+}
+
 /** One finding per kind of damage, at its first line. Its fix covers all lines. */
 export function characterFindings(text: string): Finding[] {
-  const found = new Map<
-    string,
-    { at: Line; numbers: number[]; edits: Finding['edits']; message: (n: number[]) => string; label: string }
-  >();
-  const note = (
-    label: string,
-    line: Line,
-    message: (n: number[]) => string,
-    start: number,
-    end: number,
-    put: string,
-  ) => {
-    const entry = found.get(label) ?? { at: line, numbers: [], edits: [], message, label };
-    if (entry.numbers.at(-1) !== line.number) entry.numbers.push(line.number);
-    entry.edits!.push({ start: line.start + start, end: line.start + end, text: put });
-    found.set(label, entry);
-  };
+  const byLabel = new Map<string, { first: Line; lines: Set<Line>; edits: Edit[]; message: Damage['message'] }>();
   for (const line of yamlLines(text)) {
-    const content = line.inside ? /^[\t\u00a0]*/.exec(line.text)![0] : line.text;
-    if (rule.test(content)) {
-      const report = () => `Documents are separated by exactly three dashes, \`---\`, not \`${content.trim()}\`.`;
-      note(`Write ---`, line, report, 0, content.length, '---');
-      continue;
-    }
-    if (fence.test(content)) {
-      const report = (n: number[]) =>
-        `${lines(n)} contain${n.length === 1 ? 's' : ''} a Markdown code fence, which is not YAML.`;
-      note('Remove the code fence', line, report, 0, content.length, '');
-      continue;
-    }
-    const indent = /^\s*/.exec(content)![0];
-    if (indent.includes('\t')) {
-      const report = (n: number[]) =>
-        `${lines(n)} begin${n.length === 1 ? 's' : ''} with a tab. YAML is indented with spaces only.`;
-      note('Replace tabs with spaces', line, report, 0, indent.length, indent.replace(/ *\t/g, '  '));
-    }
-    for (const match of content.matchAll(/(?<=^\s*-)\t+/g))
-      note(
-        'Replace tabs with spaces',
-        line,
-        (n) => `${lines(n)} ha${n.length === 1 ? 's' : 've'} a tab where YAML allows only spaces.`,
-        match.index,
-        match.index + match[0].length,
-        ' ',
-      );
-    for (const match of content.matchAll(blanks)) {
-      const report = (n: number[]) =>
-        `${lines(n)} ha${n.length === 1 ? 's' : 've'} a no-break space where a plain space belongs.`;
-      note('Use plain spaces', line, report, match.index, match.index + 1, ' ');
-    }
-    for (const match of content.matchAll(invisible)) {
-      if (line.number === 1 && match.index === 0 && match[0] === '\ufeff') continue;
-      note(
-        'Remove it',
-        line,
-        (n) => `${lines(n)} ha${n.length === 1 ? 's' : 've'} an invisible character.`,
-        match.index,
-        match.index + 1,
-        '',
-      );
-    }
-    for (const match of content.matchAll(quoted)) {
-      const start = match.index + match[1]!.length;
-      const report = (n: number[]) =>
-        `${lines(n)} ha${n.length === 1 ? 's' : 've'} typographic quotes, “ ”, which YAML treats as part of the string. Plain ones are " and '.`;
-      note(plainQuotesLabel, line, report, start, match.index + match[0].length, `"${match[2]!}"`);
-    }
-    const broad = wideWord(content);
-    if (broad)
-      note(
-        'Use ASCII letters',
-        line,
-        (n) =>
-          `${lines(n)} ha${n.length === 1 ? 's' : 've'} full-width characters instead of ASCII: \`${broad.plain}\`.`,
-        broad.start,
-        broad.end,
-        broad.plain,
-      );
-    const wide = /^(\s*(?:- )*[\w./-]+)(：)\s*/.exec(content);
-    if (wide) {
-      const at = wide[1]!.length;
-      note(
-        'Use an ASCII colon',
-        line,
-        () => 'This line has a full-width colon, “：”. YAML requires “:”.',
-        at,
-        wide[0].length,
-        ': ',
-      );
-    }
-    const glued = /^(\s*(- +)*)([A-Za-z][\w./-]*):(?=[^\s/:])(.*)$/.exec(content);
-    if (glued && !/:\s/.test(glued[4]!) && (isField(glued[3]!) || !glued[2])) {
-      const at = glued[1]!.length + glued[3]!.length;
-      const report = () => `YAML requires a space after a colon: \`${glued[3]}: ${glued[4]!.trim()}\`.`;
-      note(`Write ${glued[3]}: ${glued[4]!.trim()}`, line, report, at, at + 1, ': ');
-    }
-    const dash = /^(\s*)-([A-Za-z][\w-]*)(?=:( |$))/.exec(content);
-    if (dash) {
-      const at = dash[1]!.length + 1;
-      const report = () => `YAML requires a space after the dash of a list item: \`- ${dash[2]}\`.`;
-      note(`Write - ${dash[2]}`, line, report, at, at, ' ');
+    for (const { label, message, edit } of damageIn(line)) {
+      const entry = byLabel.get(label) ?? { first: line, lines: new Set(), edits: [], message };
+      entry.lines.add(line);
+      entry.edits.push({ start: line.start + edit.start, end: line.start + edit.end, text: edit.text });
+      byLabel.set(label, entry);
     }
   }
-  return [...found.values()].map(({ at, numbers, edits, message, label }) => {
-    const start = at.start + (at.text.length - at.text.trimStart().length);
-    return { start, end: at.start + at.text.length, message: message(numbers), label, edits };
+  return [...byLabel].map(([label, { first, lines, edits, message }]) => {
+    const end = first.start + first.text.length;
+    const start = end - first.text.trimStart().length;
+    return { start, end, message: message(lines.size), label, edits };
   });
 }
 

@@ -13,10 +13,35 @@ const nouns: Record<string, string> = {
   PodSpec: 'a pod’s spec',
   ObjectMeta: 'metadata',
 };
-const nounOf = (type: TypeSchema): string =>
-  nouns[type.name] ?? `${/^[AEIOU]/.test(type.goName) ? 'an' : 'a'} ${type.goName}`;
-/** A button label and its edits; empty if there is no fix. */
-type Fix = [label?: string, edits?: Edit[]];
+
+function nounOf(type: TypeSchema): string {
+  const article = /^[AEIOU]/.test(type.goName) ? 'an' : 'a';
+  return nouns[type.name] ?? `${article} ${type.goName}`;
+}
+
+/** Offered only if it has both a label and edits. */
+type Fix = Pick<Finding, 'label' | 'edits'>;
+
+/** A likely `key: value` line for a required field that is missing. */
+function guessField(map: YAMLMap, field: FieldSchema, type: TypeSchema): string | undefined {
+  if (type.name === 'HTTPIngressPath' && field.name === 'pathType') return 'pathType: Prefix';
+  if (type.name !== 'Container' || field.name !== 'name') return undefined;
+  const image = fieldOf(map, 'image');
+  if (!isScalar(image)) return undefined;
+  const imageName = /([a-z0-9-]+)(?:[:@][^/]*)?$/.exec(String(image.value))?.[1];
+  return imageName ? `name: ${imageName}` : undefined;
+}
+
+const byteSize = /^(?<amount>\d+(?:\.\d+)?)\s*(?<prefix>[kmgt])(?<binary>i)?b?$/i;
+
+/** "128Mi" for "128 MiB". */
+function guessQuantity(value: string): string | undefined {
+  const { amount, prefix, binary } = byteSize.exec(value.trim())?.groups ?? {};
+  if (!prefix) return undefined;
+  const letter = prefix.toUpperCase();
+  if (binary) return `${amount}${letter}i`;
+  return letter === 'K' ? `${amount}k` : `${amount}${letter}`;
+}
 
 const shown = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value));
 
@@ -30,12 +55,12 @@ export class FieldCheck {
     this.#text = text;
   }
 
-  #note(at: readonly [number, number], message: string, label?: string, edits?: Edit[]): void {
-    const end = this.#text.indexOf('\n', at[0]);
-    const limit = end < 0 ? this.#text.length : end;
+  #note([start, end]: readonly [number, number], message: string, { label, edits }: Fix = {}): void {
+    const newline = this.#text.indexOf('\n', start);
+    const lineEnd = newline < 0 ? this.#text.length : newline;
     this.findings.push({
-      start: at[0],
-      end: Math.max(at[0] + 1, Math.min(at[1], limit)),
+      start,
+      end: Math.max(start + 1, Math.min(end, lineEnd)),
       message,
       ...(label && edits?.length ? { label, edits } : {}),
     });
@@ -53,9 +78,10 @@ export class FieldCheck {
       else if (pair.value) this.value(pair.value, field.shape, pair, field);
     }
     this.#ancestors.pop();
-    const misspelled = pairsOf(map).flatMap((pair) =>
-      type.byName.has(keyOf(pair)) ? [] : [this.#suggestField(map, keyOf(pair), type)],
-    );
+    const unknownNames = pairsOf(map)
+      .map(keyOf)
+      .filter((name) => !type.byName.has(name));
+    const misspelled = unknownNames.map((name) => this.#suggestField(map, name, type));
     for (const field of type.fields)
       if (field.required && !skip.includes(field.name) && !misspelled.includes(field.name))
         this.#required(map, field, type);
@@ -66,16 +92,16 @@ export class FieldCheck {
     const at = rangeOf(pair.key);
     const rewritten = rewrittenField(this.#text, type.name, map, name);
     if (rewritten) {
-      this.#note(at, rewritten.message, rewritten.label, rewritten.edits);
+      this.#note(at, rewritten.message, rewritten);
       return;
     }
     const near = this.#suggestField(map, name, type);
-    const message = `There is no field \`${name}\` in ${nounOf(type)}.${this.#placeOf(name, type)}`;
-    if (near)
-      this.#note(at, `There is no field \`${name}\`. Did you mean \`${near}\`?`, `Write ${near}`, [
-        { start: at[0], end: at[1], text: near },
-      ]);
-    else this.#note(at, message);
+    if (near) {
+      const fix = { label: `Write ${near}`, edits: [{ start: at[0], end: at[1], text: near }] };
+      this.#note(at, `There is no field \`${name}\`. Did you mean \`${near}\`?`, fix);
+    } else {
+      this.#note(at, `There is no field \`${name}\` in ${nounOf(type)}.${this.#placeOf(name, type)}`);
+    }
   }
 
   /** Where a field of this name exists instead: one level down, or further out. */
@@ -84,7 +110,8 @@ export class FieldCheck {
       const shape = elementShape(field.shape);
       return field.name !== 'status' && shape.kind === 'object' && typeSchema(shape.type).byName.has(name);
     });
-    if (children.length > 0) return ` It exists under ${children.map((field) => `\`${field.name}\``).join(', ')}.`;
+    const names = children.map((field) => `\`${field.name}\``);
+    if (names.length > 0) return ` It exists under ${names.join(', ')}.`;
     const outer = this.#ancestors.findLast(({ byName }) => byName.has(name));
     return outer ? ` It exists at an outer level, in ${nounOf(outer)}.` : '';
   }
@@ -103,19 +130,9 @@ export class FieldCheck {
     if (field.default !== undefined || (field.shape.kind === 'object' && field.name === 'metadata')) return;
     const first = pairsOf(map)[0];
     const at = first ? rangeOf(first.key) : rangeOf(map);
-    const image = type.name === 'Container' && field.name === 'name' ? fieldOf(map, 'image') : undefined;
-    const guess = isScalar(image) ? /([a-z0-9-]+)(?:[:@][^/]*)?$/.exec(String(image.value))?.[1] : undefined;
-    const put = guess
-      ? `name: ${guess}`
-      : type.name === 'HTTPIngressPath' && field.name === 'pathType'
-        ? 'pathType: Prefix'
-        : undefined;
-    this.#note(
-      at,
-      `\`${field.name}\` is missing: ${nounOf(type)} must have it.`,
-      put && `Add ${put}`,
-      put ? insertion(this.#text, map, [put], put) : [],
-    );
+    const guess = guessField(map, field, type);
+    const fix = guess ? { label: `Add ${guess}`, edits: insertion(this.#text, map, [guess], guess) } : undefined;
+    this.#note(at, `\`${field.name}\` is missing: ${nounOf(type)} must have it.`, fix);
   }
 
   value(given: YamlNode, shape: Shape, pair: Entry | undefined, field?: FieldSchema): void {
@@ -128,50 +145,51 @@ export class FieldCheck {
     if (shape.kind === 'any' || nothing) return;
     if (shape.kind === 'scalar') {
       if (isScalar(given)) this.#scalar(given, shape.scalar, name, at, field);
-      else
-        this.#note(
-          at,
-          `${name} takes one value, not ${isSeq(given) ? 'a list' : 'fields'}.`,
-          ...this.#unwrapList(given),
-        );
+      else {
+        const what = isSeq(given) ? 'a list' : 'fields';
+        this.#note(at, `${name} takes one value, not ${what}.`, this.#unwrapList(given));
+      }
     } else if (shape.kind === 'list') {
-      if (isSeq(given))
-        for (const item of given.items as (YamlNode | null)[]) item && this.value(item, shape.items, undefined);
-      else
-        this.#note(
-          at,
-          `${name} takes a list: each item begins with a dash.`,
-          'Make it a list',
-          this.#asList(given, shape.items),
-        );
+      if (isSeq(given)) {
+        for (const item of given.items as (YamlNode | null)[]) {
+          if (item) this.value(item, shape.items, undefined);
+        }
+      } else {
+        const fix = { label: 'Make it a list', edits: this.#asList(given, shape.items) };
+        this.#note(at, `${name} takes a list: each item begins with a dash.`, fix);
+      }
     } else if (!isMap(given)) {
       const what = isSeq(given) ? 'a list' : 'one value';
-      this.#note(at, `${name} takes a mapping (\`key: value\`), not ${what}.`, ...this.#withoutDash(given));
-    } else if (shape.kind === 'object') this.object(given, typeSchema(shape.type));
-    else for (const each of pairsOf(given)) if (each.value) this.value(each.value, shape.values, each);
+      this.#note(at, `${name} takes a mapping (\`key: value\`), not ${what}.`, this.#withoutDash(given));
+    } else if (shape.kind === 'object') {
+      this.object(given, typeSchema(shape.type));
+    } else {
+      for (const each of pairsOf(given)) {
+        if (each.value) this.value(each.value, shape.values, each);
+      }
+    }
   }
 
   /** Unwraps a single-item list where a scalar is expected. */
-  #unwrapList(given: YamlNode): Fix {
-    if (!isSeq(given) || given.items.length !== 1 || !isScalar(given.items[0])) return [];
+  #unwrapList(given: YamlNode): Fix | undefined {
+    if (!isSeq(given) || given.items.length !== 1 || !isScalar(given.items[0])) return undefined;
     const [start, end] = rangeOf(given);
     const [from, to] = rangeOf(given.items[0]);
     const put = this.#text.slice(from, to);
     const before = /\n?[ ]*$/.exec(this.#text.slice(0, start))![0].length;
-    return [
-      'Unwrap the list',
-      given.flow ? [{ start, end, text: put }] : [{ start: start - before, end: to, text: ` ${put}` }],
-    ];
+    const edit = given.flow ? { start, end, text: put } : { start: start - before, end: to, text: ` ${put}` };
+    return { label: 'Unwrap the list', edits: [edit] };
   }
 
-  #withoutDash(given: YamlNode): Fix {
-    if (!isSeq(given) || given.flow || !given.items.every((item) => isMap(item) && !item.flow)) return [];
-    const edits = given.items.flatMap((item) => {
+  #withoutDash(given: YamlNode): Fix | undefined {
+    if (!isSeq(given) || given.flow || !given.items.every((item) => isMap(item) && !item.flow)) return undefined;
+    const edits: Edit[] = [];
+    for (const item of given.items) {
       const [start] = rangeOf(item);
       const dash = this.#text.lastIndexOf('-', start - 1);
-      return dash < 0 ? [] : [{ start: dash, end: dash + 1, text: ' ' }];
-    });
-    return ['Remove the dashes', edits];
+      if (dash >= 0) edits.push({ start: dash, end: dash + 1, text: ' ' });
+    }
+    return { label: 'Remove the dashes', edits };
   }
 
   #asList(given: YamlNode, items: Shape): Edit[] {
@@ -189,9 +207,12 @@ export class FieldCheck {
     if (given.flow) return [{ start, end, text: `[${this.#text.slice(start, end)}]` }];
     // Indent the map by two columns, with a dash on its first line.
     const edits: Edit[] = [{ start, end: start, text: '- ' }];
-    for (let at = this.#text.indexOf('\n', start); at >= 0 && at + 1 < end; at = this.#text.indexOf('\n', at + 1))
-      if (!/^\s*(\n|$)/.test(this.#text.slice(at + 1, at + 200)))
-        edits.push({ start: at + 1, end: at + 1, text: '  ' });
+    let lineStart = this.#text.indexOf('\n', start) + 1;
+    while (lineStart > 0 && lineStart < end) {
+      const isBlank = /^\s*(\n|$)/.test(this.#text.slice(lineStart, lineStart + 199));
+      if (!isBlank) edits.push({ start: lineStart, end: lineStart, text: '  ' });
+      lineStart = this.#text.indexOf('\n', lineStart) + 1;
+    }
     return edits;
   }
 
@@ -205,8 +226,8 @@ export class FieldCheck {
     const { value } = given;
     const [start, end] = rangeOf(given);
     const source = this.#text.slice(start, end);
-    const put = (text: string): Fix => [`Write ${text}`, [{ start, end, text }]];
-    const report = (message: string, fix: Fix = []) => this.#note(at, `${name} ${message}`, ...fix);
+    const put = (text: string): Fix => ({ label: `Write ${text}`, edits: [{ start, end, text }] });
+    const report = (message: string, fix?: Fix) => this.#note(at, `${name} ${message}`, fix);
     switch (scalar) {
       case 'int32':
       case 'int64':
@@ -219,12 +240,10 @@ export class FieldCheck {
         return;
       case 'bool': {
         if (typeof value === 'boolean') return;
-        const suggestion = /^(true|yes|on|1)$/i.test(String(value))
-          ? 'true'
-          : /^(false|no|off|0)$/i.test(String(value))
-            ? 'false'
-            : undefined;
-        report(`takes true or false, not \`${source}\`.`, suggestion && put(suggestion));
+        let fix: Fix | undefined;
+        if (/^(true|yes|on|1)$/i.test(String(value))) fix = put('true');
+        else if (/^(false|no|off|0)$/i.test(String(value))) fix = put('false');
+        report(`takes true or false, not \`${source}\`.`, fix);
         return;
       }
       case 'quantity':
@@ -263,17 +282,10 @@ export class FieldCheck {
     try {
       parseQuantity(value);
     } catch {
-      const match = /^(\d+(?:\.\d+)?)\s*([kmgt]i?)b?$/i.exec(value.trim());
-      const unit =
-        match?.[2] &&
-        (match[2].length === 2
-          ? `${match[2][0]!.toUpperCase()}i`
-          : match[2][0] === 'k' || match[2][0] === 'K'
-            ? 'k'
-            : match[2][0]!.toUpperCase());
+      const guess = guessQuantity(value);
       report(
         `takes a quantity such as \`500m\`, \`2\` or \`128Mi\`, not \`${source}\`.`,
-        unit ? put(`${match![1]}${unit}`) : undefined,
+        guess ? put(guess) : undefined,
       );
     }
   }

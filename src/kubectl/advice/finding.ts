@@ -35,16 +35,20 @@ export function edited(text: string, edits: readonly Edit[]): string {
   return result;
 }
 
+function maxTypos(word: string): number {
+  if (word.length <= 3) return 1;
+  return word.length <= 7 ? 2 : 3;
+}
+
 /** The name that `word` is most likely a misspelling of. */
 export function closest(word: string, names: readonly string[]): string | undefined {
   const plain = (name: string) => name.toLowerCase().replace(/[-_ ]/g, '');
   const same = names.filter((name) => plain(name) === plain(word));
   if (same.length > 0) return same[0];
-  const limit = word.length <= 3 ? 1 : word.length <= 7 ? 2 : 3;
-  const near = names
-    .map((name) => ({ name, far: editDistance(plain(word), plain(name), { transpositions: true }) }))
-    .filter((each) => each.far <= limit && each.far < each.name.length)
-    .sort((a, b) => a.far - b.far);
-  if (near.length === 0 || (near[1] && near[1].far === near[0]!.far)) return undefined;
-  return near[0]!.name;
+  const [best, runnerUp] = names
+    .map((name) => ({ name, distance: editDistance(plain(word), plain(name), { transpositions: true }) }))
+    .filter(({ name, distance }) => distance <= maxTypos(word) && distance < name.length)
+    .sort((a, b) => a.distance - b.distance);
+  if (!best || best.distance === runnerUp?.distance) return undefined;
+  return best.name;
 }

@@ -18,7 +18,11 @@ import { meantBy } from './versions.ts';
 
 export interface Mistake extends Place {
   message: string;
-  fix?: { label: string /** The whole text after the fix. */; text: string };
+  fix?: {
+    label: string;
+    /** The whole text after the fix. */
+    text: string;
+  };
 }
 
 /** kubectl accepts a duplicate key, but in a refused manifest it is a likely cause. */
@@ -35,14 +39,16 @@ export function findMistakes(text: string): Mistake[] {
     text,
     characters.flatMap((each) => each.edits ?? []),
   );
-  const base = weight(clean);
-  const before = characters.length === 0 ? base : weight(text);
-  const real = characters.filter(() => base <= before);
-  const mistakes = real.map((finding) => mistakeOf(text, finding, edited(text, finding.edits ?? [])));
-  const shifted = real.length > 0 ? clean : text;
-  for (const finding of structureFindings(shifted)) {
-    const fixed = fix(shifted, finding, real.length > 0 ? base : before);
-    mistakes.push(mistakeOf(shifted, fixed?.finding ?? finding, fixed?.text));
+  const cleanWeight = weight(clean);
+  const originalWeight = characters.length === 0 ? cleanWeight : weight(text);
+  // Character fixes are offered only if they add no errors.
+  const accepted = cleanWeight <= originalWeight ? characters : [];
+  const mistakes = accepted.map((finding) => mistakeOf(text, finding, edited(text, finding.edits ?? [])));
+
+  const current = accepted.length > 0 ? clean : text;
+  for (const finding of structureFindings(current)) {
+    const fixed = fix(current, finding, Math.min(cleanWeight, originalWeight));
+    mistakes.push(mistakeOf(current, fixed?.finding ?? finding, fixed?.text));
   }
   return mistakes.sort((a, b) => a.line - b.line || a.column - b.column);
 }
@@ -98,9 +104,13 @@ function fix(text: string, finding: Finding, before: number): { finding: Finding
 /** The line whose indentation causes all of a document's syntax errors, if there is one. Yields before each trial. */
 export function* findIndentationMistake(text: string): Generator<void, Finding | undefined> {
   const error = structureFindings(text).find((finding) => finding.unreadable);
+  if (!error) return undefined;
+  const fixed = yield* indentation(text, error, syntaxErrorWeight);
+  if (!fixed) return undefined;
+  const { finding } = fixed;
   // Indenting a half-typed key would make it part of the value above.
-  const found = error && (yield* indentation(text, error, syntaxErrorWeight))?.finding;
-  return found && /^- |:( |$)/.test(text.slice(found.start, found.end)) ? found : undefined;
+  const isItemOrField = /^- |:( |$)/.test(text.slice(finding.start, finding.end));
+  return isItemOrField ? finding : undefined;
 }
 
 /** Finds the unique reindentation near the finding that fixes the text. Equivalent results count as one. */
@@ -118,12 +128,13 @@ function* indentation(
   const best = Math.min(...tries.map((each) => each.weight));
   const good = tries.filter((each) => each.weight === best);
   if (best >= before || new Set(good.map((each) => meaning(each.fixed))).size > 1) return undefined;
-  const { line, start, from, to, fixed, edits } = good.sort(
-    (a, b) => (a.to % 2) - (b.to % 2) || a.edits.length - b.edits.length,
-  )[0]!;
+  // Prefers an even indentation, and then fewer edits.
+  good.sort((a, b) => (a.to % 2) - (b.to % 2) || a.edits.length - b.edits.length);
+  const { line, start, from, to, fixed, edits } = good[0]!;
   const word = /^(?:- )*[^:]+/.exec(line)?.[0] ?? line;
-  const spaces = `${to} space${to === 1 ? '' : 's'}`;
-  const message = `\`${word}\` ${to === 0 ? 'must not be indented' : `must be indented by ${spaces}, not ${from}`}.`;
+  const spaces = to === 1 ? '1 space' : `${to} spaces`;
+  const requirement = to === 0 ? 'must not be indented' : `must be indented by ${spaces}, not ${from}`;
+  const message = `\`${word}\` ${requirement}.`;
   const label = to === 0 ? 'Remove the indentation' : `Indent with ${spaces}`;
   return { finding: { start, end: start + line.length, message, label, edits }, text: fixed };
 }
@@ -223,11 +234,10 @@ function objectFindings(text: string, object: YAMLMap): Finding[] {
       (pair) => keyOf(pair).toLowerCase() === 'apiversion' && keyOf(pair) !== 'apiVersion',
     );
     const [start, end] = misspelled ? rangeOf(misspelled.key) : rangeOf(versionNode ?? first.key);
-    const edits = misspelled
-      ? [{ start, end, text: 'apiVersion' }]
-      : versionNode
-        ? [{ start, end, text: right! }]
-        : insertion(text, object, [put], put);
+    let edits: Finding['edits'];
+    if (misspelled) edits = [{ start, end, text: 'apiVersion' }];
+    else if (versionNode) edits = [{ start, end, text: right! }];
+    else edits = insertion(text, object, [put], put);
     findings.push({
       start,
       end,
@@ -244,8 +254,10 @@ function objectFindings(text: string, object: YAMLMap): Finding[] {
     check.object(object, typeSchema(suggestion.resource.type), ['apiVersion', 'kind', 'status']);
     findings.push(...check.findings, ...ruleFindings(text, object, suggestion.resource.kind));
   }
-  const seen = new Set<string>();
-  return findings.filter(
-    (each) => !seen.has(`${each.start} ${each.message}`) && seen.add(`${each.start} ${each.message}`),
-  );
+  const unique = new Map<string, Finding>();
+  for (const finding of findings) {
+    const key = `${finding.start} ${finding.message}`;
+    if (!unique.has(key)) unique.set(key, finding);
+  }
+  return [...unique.values()];
 }

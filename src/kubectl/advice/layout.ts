@@ -33,11 +33,13 @@ export function movedLines(text: string, offset: number, near: number): Move[] {
     const from = indentOf(line);
     const last = endOfBlock(lines, at);
     const move = (to: number, end: number): Move => {
-      const edits = starts.slice(at, end + 1).flatMap((each, i) => {
-        const indent = indentOf(lines[at + i]!);
-        const put = Math.max(0, indent + to - from);
-        return lines[at + i]!.trim() === '' ? [] : [{ start: each, end: each + indent, text: ' '.repeat(put) }];
-      });
+      const edits: Edit[] = [];
+      for (let i = at; i <= end; i++) {
+        if (lines[i]!.trim() === '') continue;
+        const oldIndent = indentOf(lines[i]!);
+        const newIndent = Math.max(0, oldIndent + to - from);
+        edits.push({ start: starts[i]!, end: starts[i]! + oldIndent, text: ' '.repeat(newIndent) });
+      }
       return { edits, line: line.trim(), start: starts[at]! + from, from, to };
     };
     for (const to of columnsAbove(lines, at)) {
@@ -74,8 +76,11 @@ function columnsAbove(lines: string[], at: number): Set<number> {
     columns.add(indentOf(each));
     const dashes = /^\s*(- +)+/.exec(each);
     if (dashes) columns.add(dashes[0].length);
-    if (/:\s*(#.*)?$/.test(each)) columns.add((dashes?.[0].length ?? indentOf(each)) + 2);
+    const opensBlock = /:\s*(#.*)?$/.test(each);
+    const keyColumn = dashes?.[0].length ?? indentOf(each);
+    if (opensBlock) columns.add(keyColumn + 2);
   }
   // A document's first line has none above it.
-  return columns.size > 0 ? columns : columns.add(0);
+  if (columns.size === 0) columns.add(0);
+  return columns;
 }

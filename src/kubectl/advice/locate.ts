@@ -39,9 +39,11 @@ export function objectsIn(text: string): SourceObject[] {
  */
 export function pathSteps(path: string): (string | number)[] {
   const steps: (string | number)[] = [];
-  for (const match of path.matchAll(/([^.[\]]+)|\[([^\]]*)\]/g)) {
-    const step = match[1] ?? match[2] ?? '';
-    steps.push(match[2] !== undefined && /^\d+$/.test(step) ? Number(step) : step.replace(/^"(.*)"$/, '$1'));
+  for (const match of path.matchAll(/(?<name>[^.[\]]+)|\[(?<subscript>[^\]]*)\]/g)) {
+    const { name, subscript = '' } = match.groups ?? {};
+    const step = name ?? subscript;
+    const isIndex = /^\d+$/.test(subscript);
+    steps.push(isIndex ? Number(step) : step.replace(/^"(.*)"$/, '$1'));
   }
   return steps;
 }
@@ -80,17 +82,23 @@ export function locateAnywhere(text: string, path: string): Place | undefined {
   return index < 0 ? undefined : locate(text, index, path);
 }
 
+const fieldPath = /[A-Za-z][\w-]*(?:\.[\w-]+|\[[^\]]*\])*/.source;
+const errorTypes =
+  'Required value|Invalid value|Unsupported value|Forbidden|Duplicate value|Too long|Too many|Internal error|Not found';
+const nextErrorOrEnd = `, ${fieldPath}: (?:Required|Invalid|Unsupported|Forbidden|Duplicate|Too)|\\]?$`;
+const fieldError = new RegExp(`(?<path>${fieldPath}): (?<error>(?:${errorTypes}).*?)(?=${nextErrorOrEnd})`, 'gs');
+
 /** The field paths in an API server message, each with its error. */
 export function fieldsIn(message: string): { path: string; message: string }[] {
   const found: { path: string; message: string }[] = [];
   for (const match of message.matchAll(/unknown field "([^"]+)"|duplicate field "([^"]+)"/g))
     found.push({ path: match[1] ?? match[2] ?? '', message: match[0] });
   if (found.length > 0) return found;
-  const list = /is invalid: (.*)$/s.exec(message)?.[1];
-  for (const match of (list ?? '').matchAll(
-    /([A-Za-z][\w-]*(?:\.[\w-]+|\[[^\]]*\])*): ((?:Required value|Invalid value|Unsupported value|Forbidden|Duplicate value|Too long|Too many|Internal error|Not found)[\s\S]*?)(?=, [A-Za-z][\w-]*(?:\.[\w-]+|\[[^\]]*\])*: (?:Required|Invalid|Unsupported|Forbidden|Duplicate|Too)|\]?$)/g,
-  ))
-    found.push({ path: match[1] ?? '', message: match[2] ?? '' });
+  const list = /is invalid: (.*)$/s.exec(message)?.[1] ?? '';
+  for (const match of list.matchAll(fieldError)) {
+    const { path = '', error = '' } = match.groups ?? {};
+    found.push({ path, message: error });
+  }
   if (found.length > 0) return found;
   const typed = /(?:into Go struct field [\w]+\.|at field |field "?)([\w.[\]]+)/.exec(message)?.[1];
   return typed ? [{ path: typed, message }] : [];

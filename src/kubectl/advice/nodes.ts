@@ -25,5 +25,6 @@ export function insertion(text: string, map: YAMLMap, lines: string[], flow: str
   const [start] = rangeOf(next.key);
   if (map.flow) return [{ start, end: start, text: `${flow}, ` }];
   const indent = ' '.repeat(columnOf(text, start));
-  return [{ start, end: start, text: `${lines.join(`\n${indent}`)}\n${indent}` }];
+  const block = lines.join(`\n${indent}`);
+  return [{ start, end: start, text: `${block}\n${indent}` }];
 }

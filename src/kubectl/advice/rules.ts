@@ -2,49 +2,64 @@
 // Always, and upper-case names.
 
 import { isMap, isScalar, type YAMLMap, type Node as YamlNode } from 'yaml';
-import type { Finding } from './finding.ts';
+import type { Edit, Finding } from './finding.ts';
 import { fieldOf, insertion, keyOf, pairsOf, rangeOf } from './nodes.ts';
 
-const selecting = ['Deployment', 'ReplicaSet', 'DaemonSet', 'StatefulSet', 'ReplicationController'];
+const kindsWithSelector = ['Deployment', 'ReplicaSet', 'DaemonSet', 'StatefulSet', 'ReplicationController'];
 
 const at = (node: unknown, ...path: string[]): YamlNode | null | undefined =>
   path.reduce<unknown>((current, name) => fieldOf(current, name), node) as YamlNode | null | undefined;
 
-const textsOf = (node: unknown): [string, string][] =>
-  isMap(node)
-    ? pairsOf(node).flatMap((pair): [string, string][] =>
-        isScalar(pair.value) ? [[keyOf(pair), String(pair.value.value)]] : [],
-      )
-    : [];
-const written = (value: string) =>
-  /^[A-Za-z][\w./-]*$/.test(value) && !/^(true|false|yes|no|on|off|null|y|n)$/i.test(value)
-    ? value
-    : JSON.stringify(value);
+interface Label {
+  key: string;
+  value: string;
+}
+
+function labelsOf(node: unknown): Label[] {
+  if (!isMap(node)) return [];
+  const labels: Label[] = [];
+  for (const pair of pairsOf(node)) {
+    if (isScalar(pair.value)) labels.push({ key: keyOf(pair), value: String(pair.value.value) });
+  }
+  return labels;
+}
+
+function yamlString(value: string): string {
+  const isWord = /^[A-Za-z][\w./-]*$/.test(value);
+  const isKeyword = /^(true|false|yes|no|on|off|null|y|n)$/i.test(value);
+  return isWord && !isKeyword ? value : JSON.stringify(value);
+}
+
+const labelLine = ({ key, value }: Label) => `${key}: ${yamlString(value)}`;
+const describeLabels = (labels: Label[]) => labels.map(({ key, value }) => `\`${key}: ${value}\``).join(', ');
 
 export function ruleFindings(text: string, object: YAMLMap, kind: string): Finding[] {
   const findings: Finding[] = [];
   const spec = fieldOf(object, 'spec');
-  if (selecting.includes(kind) && isMap(spec)) findings.push(...selectorFindings(text, spec, kind));
-  const job = kind === 'Job' ? spec : kind === 'CronJob' ? at(spec, 'jobTemplate', 'spec') : undefined;
-  const podSpec = at(job, 'template', 'spec');
-  if (isMap(podSpec)) {
-    const policy = fieldOf(podSpec, 'restartPolicy');
-    const value = isScalar(policy) ? policy.value : undefined;
-    if (policy === undefined || value === 'Always') {
-      const [start, end] = policy ? rangeOf(policy) : rangeOf(pairsOf(podSpec)[0]?.key);
-      findings.push({
-        start,
-        end,
-        rule: 'restart-policy',
-        message:
-          'The pods of a Job must terminate: `restartPolicy` must be `Never` or `OnFailure`, and it defaults to `Always`.',
-        label: policy ? 'Write Never' : 'Add restartPolicy: Never',
-        edits: policy
-          ? [{ start, end, text: 'Never' }]
-          : insertion(text, podSpec, ['restartPolicy: Never'], 'restartPolicy: Never'),
-      });
-    }
-  }
+  if (kindsWithSelector.includes(kind) && isMap(spec)) findings.push(...selectorFindings(text, spec, kind));
+  if (kind === 'Job') findings.push(...restartPolicyFindings(text, spec));
+  if (kind === 'CronJob') findings.push(...restartPolicyFindings(text, at(spec, 'jobTemplate', 'spec')));
+  return [...findings, ...nameFindings(object, kind)];
+}
+
+function restartPolicyFindings(text: string, jobSpec: unknown): Finding[] {
+  const podSpec = at(jobSpec, 'template', 'spec');
+  if (!isMap(podSpec)) return [];
+  const policy = fieldOf(podSpec, 'restartPolicy');
+  const isAlways = policy === undefined || (isScalar(policy) && policy.value === 'Always');
+  if (!isAlways) return [];
+
+  const [start, end] = rangeOf(policy ?? pairsOf(podSpec)[0]?.key);
+  const message =
+    'The pods of a Job must terminate: `restartPolicy` must be `Never` or `OnFailure`, and it defaults to `Always`.';
+  const finding: Finding = { start, end, rule: 'restart-policy', message };
+  if (policy) return [{ ...finding, label: 'Write Never', edits: [{ start, end, text: 'Never' }] }];
+  const line = 'restartPolicy: Never';
+  return [{ ...finding, label: `Add ${line}`, edits: insertion(text, podSpec, [line], line) }];
+}
+
+function nameFindings(object: YAMLMap, kind: string): Finding[] {
+  const findings: Finding[] = [];
   const name = at(object, 'metadata', 'name');
   if (
     isScalar(name) &&
@@ -75,16 +90,17 @@ export function ruleFindings(text: string, object: YAMLMap, kind: string): Findi
 }
 
 function selectorFindings(text: string, spec: YAMLMap, kind: string): Finding[] {
-  const plain = kind === 'ReplicationController';
-  const selector = plain ? fieldOf(spec, 'selector') : at(spec, 'selector', 'matchLabels');
+  const hasFlatSelector = kind === 'ReplicationController';
+  const selector = hasFlatSelector ? fieldOf(spec, 'selector') : at(spec, 'selector', 'matchLabels');
   const template = fieldOf(spec, 'template');
   const labels = at(template, 'metadata', 'labels');
-  const given = textsOf(labels);
+  const given = labelsOf(labels);
   if (fieldOf(spec, 'selector') === undefined) {
-    if (plain) return [];
+    if (hasFlatSelector) return [];
     const [start, end] = rangeOf(pairsOf(spec)[0]?.key);
-    const lines = ['selector:', '  matchLabels:', ...given.map(([key, value]) => `    ${key}: ${written(value)}`)];
-    const flow = `selector: {matchLabels: {${given.map(([key, value]) => `${key}: ${written(value)}`).join(', ')}}}`;
+    const entries = given.map(labelLine);
+    const lines = ['selector:', '  matchLabels:', ...entries.map((entry) => `    ${entry}`)];
+    const flow = `selector: {matchLabels: {${entries.join(', ')}}}`;
     return [
       {
         start,
@@ -97,42 +113,39 @@ function selectorFindings(text: string, spec: YAMLMap, kind: string): Finding[] 
       },
     ];
   }
-  const wanted = textsOf(selector);
-  const missing = wanted.filter(([key, value]) => !given.some(([k, v]) => k === key && v === value));
+
+  const isGiven = ({ key, value }: Label) => given.some((label) => label.key === key && label.value === value);
+  const missing = labelsOf(selector).filter((label) => !isGiven(label));
   if (missing.length === 0 || !isMap(template)) return [];
-  const required = missing.map(([key, value]) => `\`${key}: ${value}\``).join(', ');
-  const has = given.length === 0 ? 'none' : given.map(([key, value]) => `\`${key}: ${value}\``).join(', ');
+  const required = describeLabels(missing);
+  const has = given.length === 0 ? 'none' : describeLabels(given);
   const message = `The selector requires pods with ${required}, and the template’s labels are ${has}. They must match.`;
-  const common = { rule: 'selector-mismatch', message, label: 'Correct the labels' } as const;
-  const where = isMap(labels) ? labels : template;
-  const pair = isMap(labels) ? pairsOf(labels)[0] : pairsOf(template)[0];
-  const [start, end] = [rangeOf(pair?.key)[0], Math.max(rangeOf(pair?.value)[1], rangeOf(pair?.key)[1])];
-  if (isMap(labels)) {
-    const changed = missing.flatMap(([key, value]) => {
-      const old = fieldOf(labels, key);
-      return old ? [{ start: rangeOf(old)[0], end: rangeOf(old)[1], text: written(value) }] : [];
-    });
-    const added = missing
-      .filter(([key]) => fieldOf(labels, key) === undefined)
-      .map(([key, value]) => `${key}: ${written(value)}`);
-    return [
-      {
-        start,
-        end,
-        ...common,
-        edits: [...changed, ...(added.length > 0 ? insertion(text, labels, added, added.join(', ')) : [])],
-      },
-    ];
+  const [pair] = pairsOf(isMap(labels) ? labels : template);
+  const [start, keyEnd] = rangeOf(pair?.key);
+  const end = Math.max(rangeOf(pair?.value)[1], keyEnd);
+  const edits = isMap(labels) ? correctLabels(text, labels, missing) : addLabelsField(text, template, missing);
+  return [{ start, end, rule: 'selector-mismatch', message, label: 'Correct the labels', edits }];
+}
+
+function correctLabels(text: string, labels: YAMLMap, missing: Label[]): Edit[] {
+  const edits: Edit[] = [];
+  for (const { key, value } of missing) {
+    const old = fieldOf(labels, key);
+    if (!old) continue;
+    const [start, end] = rangeOf(old);
+    edits.push({ start, end, text: yamlString(value) });
   }
-  const each = missing.map(([key, value]) => `${key}: ${written(value)}`);
+  const added = missing.filter(({ key }) => fieldOf(labels, key) === undefined).map(labelLine);
+  if (added.length > 0) edits.push(...insertion(text, labels, added, added.join(', ')));
+  return edits;
+}
+
+function addLabelsField(text: string, template: YAMLMap, labels: Label[]): Edit[] {
+  const indent = (line: string) => `  ${line}`;
+  const entries = labels.map(labelLine);
+  const block = ['labels:', ...entries.map(indent)];
+  const flow = `labels: {${entries.join(', ')}}`;
   const metadata = fieldOf(template, 'metadata');
-  const edits = isMap(metadata)
-    ? insertion(text, metadata, ['labels:', ...each.map((line) => `  ${line}`)], `labels: {${each.join(', ')}}`)
-    : insertion(
-        text,
-        where,
-        ['metadata:', '  labels:', ...each.map((line) => `    ${line}`)],
-        `metadata: {labels: {${each.join(', ')}}}`,
-      );
-  return [{ start, end, ...common, edits }];
+  if (isMap(metadata)) return insertion(text, metadata, block, flow);
+  return insertion(text, template, ['metadata:', ...block.map(indent)], `metadata: {${flow}}`);
 }

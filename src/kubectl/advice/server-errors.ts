@@ -27,9 +27,10 @@ export function refusedAt(text: string, refusal: Refusal, body = ''): FieldProbl
   const object =
     named.find(({ kind }) => kind === refusedKind) ?? named.find(({ kind }) => body.includes(`"${kind}"`)) ?? named[0];
   const at = object?.index ?? 0;
-  const causes = (refusal.details?.causes ?? []).flatMap((cause) =>
-    cause.field ? [{ path: cause.field, message: cause.message ?? message }] : [],
-  );
+  const causes: { path: string; message: string }[] = [];
+  for (const cause of refusal.details?.causes ?? []) {
+    if (cause.field) causes.push({ path: cause.field, message: cause.message ?? message });
+  }
   const fields = causes.length > 0 ? causes : fieldsIn(message);
   if (fields.length === 0) return [{ ...locate(text, at, 'kind'), message }];
   return fields.map((field) => ({
@@ -42,21 +43,24 @@ export function refusedAt(text: string, refusal: Refusal, body = ''): FieldProbl
 /** "Invalid value: -1: must be ..." of spec.replicas as "`replicas` cannot be `-1`: it must be ...". */
 export function explainFieldError(path: string, message: string): string {
   const field = `\`${nameOf(path)}\``;
-  const invalid = /^Invalid value: ("(?:\\.|[^"\\])*"|[^:{[]+): (.*)$/s.exec(message);
+  const invalid = /^Invalid value: (?<literal>"(?:\\.|[^"\\])*"|[^:{[]+): (?<detail>.*)$/s.exec(message)?.groups;
   if (invalid) {
-    const value = invalid[1]!.replace(/^"(.*)"$/s, '$1');
+    const { literal = '', detail = '' } = invalid;
+    const value = literal.replace(/^"(.*)"$/s, '$1');
     // A CRD's schema repeats the path and the value. For a wrong type, the "value" is the type that was found.
-    const [, type] = / in body must be of type (\S+): "/.exec(invalid[2]!) ?? [];
+    const type = / in body must be of type (\S+): "/.exec(detail)?.[1];
     if (type && /^(object|array|string|integer|number|float64|boolean|null)$/.test(value))
       return `${field} must be of type ${type.replace(',', ' or ')}, not ${value}.`;
-    const reason = type ? `it must be of type ${type}` : invalid[2]!.replace(/^(?:\S* in body |(?=must ))/, 'it ');
+    const reason = type ? `it must be of type ${type}` : detail.replace(/^(?:\S* in body |(?=must ))/, 'it ');
     return `${field} cannot be \`${value}\`: ${reason}`;
   }
-  const required = /^Required value(?:: (.*))?$/s.exec(message);
-  if (required) return `${field} is missing${required[1] ? `: ${required[1]}` : '.'}`;
-  const unsupported = /^Unsupported value: (.*?): supported values: (.*)$/s.exec(message);
-  if (unsupported)
-    return `${field} cannot be ${unsupported[1]}. It can be ${unsupported[2]!.replaceAll(',', ', ').replace(/ {2}/g, ' ')}.`;
+  const required = /^Required value(?:: (?<detail>.*))?$/s.exec(message)?.groups;
+  if (required) return required.detail ? `${field} is missing: ${required.detail}` : `${field} is missing.`;
+  const unsupported = /^Unsupported value: (?<value>.*?): supported values: (?<choices>.*)$/s.exec(message)?.groups;
+  if (unsupported) {
+    const choices = unsupported.choices!.replaceAll(',', ', ').replace(/ {2}/g, ' ');
+    return `${field} cannot be ${unsupported.value}. It can be ${choices}.`;
+  }
   if (isUnknownField(message)) return `There is no field ${field} here.`;
   return `${field}: ${message}`;
 }

@@ -53,9 +53,9 @@ export function meantBy(apiVersion: string, kind: string): Meant | undefined {
   const exact = kinds.find((each) => groupVersion(each) === apiVersion && each.kind === kind);
   if (exact) return { resource: exact };
   const group = groupOf(apiVersion);
-  const ours = resources.some((each) => each.group === group) || group === 'extensions';
+  const isBuiltInGroup = resources.some((each) => each.group === group) || group === 'extensions';
   const removed = removedIn[`${apiVersion} ${kind}`] ?? removedIn[apiVersion];
-  if (kind === 'PodSecurityPolicy' && ours)
+  if (kind === 'PodSecurityPolicy' && isBuiltInGroup)
     return {
       kind: {
         message:
@@ -64,27 +64,25 @@ export function meantBy(apiVersion: string, kind: string): Meant | undefined {
     };
   const named = byKind(kind);
   if (named.length > 0) {
-    if (!ours && group.includes('.') && !group.endsWith('.k8s.io')) return undefined;
+    if (!isBuiltInGroup && group.includes('.') && !group.endsWith('.k8s.io')) return undefined;
     const resource = newest(named.filter((each) => each.group === group)) ?? named[0]!;
     const right = groupVersion(resource);
-    const message = removed
-      ? `Kubernetes ${removed} removed ${kind} from \`${apiVersion}\`. It is in \`${right}\` now.`
-      : apiVersion === ''
-        ? `\`apiVersion\` is missing. For a ${kind} it is \`${right}\`.`
-        : `A ${kind} is in \`${right}\`, not in \`${apiVersion}\`.`;
+    let message = `A ${kind} is in \`${right}\`, not in \`${apiVersion}\`.`;
+    if (removed) message = `Kubernetes ${removed} removed ${kind} from \`${apiVersion}\`. It is in \`${right}\` now.`;
+    else if (apiVersion === '') message = `\`apiVersion\` is missing. For a ${kind} it is \`${right}\`.`;
     return { resource, apiVersion: { message, right } };
   }
-  if (!ours) return undefined;
+  if (!isBuiltInGroup) return undefined;
   const word = kind.toLowerCase();
   const alias = kinds.find(
     (each) => each.kind.toLowerCase() === word || each.plural === word || each.shortNames.includes(word),
   );
   const near = alias?.kind ?? closest(kind, [...new Set(kinds.map((each) => each.kind))]);
   if (!near) return { kind: { message: `There is no kind \`${kind}\` in \`${apiVersion}\`.` } };
-  const then = meantBy(apiVersion, near);
+  const corrected = meantBy(apiVersion, near);
   const why =
     near.toLowerCase() === word
       ? `Kinds are case-sensitive: \`${near}\`.`
       : `There is no kind \`${kind}\`. Did you mean \`${near}\`?`;
-  return { ...then, kind: { message: why, right: near } };
+  return { ...corrected, kind: { message: why, right: near } };
 }

@@ -72,7 +72,7 @@ export const command: Command = {
     };
     list.sort(order[flags.string('sort-by')]!);
     if (output === 'name') {
-      for (const each of list) kube.out(`${each.name}${each.group ? `.${each.group}` : ''}\n`);
+      for (const { name, group } of list) kube.out(group ? `${name}.${group}\n` : `${name}\n`);
       return 0;
     }
     if (output === 'json' || output.endsWith('yaml')) {
@@ -82,13 +82,9 @@ export const command: Command = {
       return 0;
     }
     const wide = output === 'wide';
-    const lines = flags.bool('no-headers')
-      ? []
-      : [
-          ['NAME', 'SHORTNAMES', 'APIVERSION', 'NAMESPACED', 'KIND', ...(wide ? ['VERBS', 'CATEGORIES'] : [])].join(
-            '\t',
-          ),
-        ];
+    const headings = ['NAME', 'SHORTNAMES', 'APIVERSION', 'NAMESPACED', 'KIND'];
+    if (wide) headings.push('VERBS', 'CATEGORIES');
+    const lines = flags.bool('no-headers') ? [] : [headings.join('\t')];
     for (const each of list) {
       const cells = [each.name, each.shortNames.join(','), apiVersionOf(each), String(each.namespaced), each.kind];
       if (wide) cells.push(each.verbs.join(','), each.categories.join(','));

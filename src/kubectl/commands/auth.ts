@@ -40,11 +40,15 @@ async function list({ kube, flags }: CommandContext): Promise<number> {
     resourceNames?: string[];
     verbs: string[];
   }[];
-  const other = (at(review, 'status', 'nonResourceRules') ?? []) as { nonResourceURLs?: string[]; verbs: string[] }[];
+  const nonResourceRules = (at(review, 'status', 'nonResourceRules') ?? []) as {
+    nonResourceURLs?: string[];
+    verbs: string[];
+  }[];
   const rows: { key: string; cells: string[] }[] = [];
   const add = (verbs: string[], group: string, resource: string, names: string[], url: string) => {
     const [base, sub] = resource.split('/');
-    const shown = group === '' ? resource : `${base}.${group}${sub ? `/${sub}` : ''}`;
+    const suffix = sub ? `/${sub}` : '';
+    const shown = group === '' ? resource : `${base}.${group}${suffix}`;
     const list = (values: string[]) => `[${values.join(' ')}]`;
     const key = `${list(verbs)},APIGroups:[${group}],Resources:[${resource}],ResourceNames:${list(names)},URLs:[${url}]`;
     rows.push({
@@ -58,17 +62,17 @@ async function list({ kube, flags }: CommandContext): Promise<number> {
     for (const group of apiGroups) {
       for (const resource of resources) {
         const key = JSON.stringify([group, resource, names]);
-        joined.set(key, { verbs: [...new Set([...(joined.get(key)?.verbs ?? []), ...verbs])], group, resource, names });
+        const earlierVerbs = joined.get(key)?.verbs ?? [];
+        joined.set(key, { verbs: [...new Set([...earlierVerbs, ...verbs])], group, resource, names });
       }
     }
   }
   for (const { verbs, group, resource, names } of joined.values()) add(verbs, group, resource, names, '');
-  for (const rule of other) for (const url of rule.nonResourceURLs ?? []) add(rule.verbs, '', '', [], url);
+  for (const rule of nonResourceRules) for (const url of rule.nonResourceURLs ?? []) add(rule.verbs, '', '', [], url);
   rows.sort((a, b) => (a.key < b.key ? -1 : a.key > b.key ? 1 : 0));
-  const head = flags.bool('no-headers') ? [] : [['Resources', 'Non-Resource URLs', 'Resource Names', 'Verbs']];
-  kube.out(
-    alignTabs(`${[...head, ...rows.map((row) => row.cells)].map((row) => row.join('\t')).join('\n')}\n`, tableTabs),
-  );
+  const lines = rows.map(({ cells }) => cells.join('\t'));
+  if (!flags.bool('no-headers')) lines.unshift('Resources\tNon-Resource URLs\tResource Names\tVerbs');
+  kube.out(alignTabs(`${lines.join('\n')}\n`, tableTabs));
   return 0;
 }
 
@@ -102,14 +106,13 @@ const canI: Command = {
       // The access review works for an unknown type too, so a failure gives only the warning below.
       const known = type === '*' ? undefined : await kube.discovery.find(type).catch(() => undefined);
       const [base = '', ...group] = type.split('.');
-      if (!known && !['*', 'users', 'groups'].includes(type))
-        kube.err(
-          `Warning: the server doesn't have a resource type '${base}'${group.length > 0 ? ` in group '${group.join('.')}'` : ''}\n\n`,
-        );
+      if (!known && !['*', 'users', 'groups'].includes(type)) {
+        const inGroup = group.length > 0 ? ` in group '${group.join('.')}'` : '';
+        kube.err(`Warning: the server doesn't have a resource type '${base}'${inGroup}\n\n`);
+      }
       if (known && !known.namespaced && !flags.bool('all-namespaces')) {
-        kube.err(
-          `Warning: resource '${known.name}' is not namespace scoped${known.group ? ` in group '${known.group}'` : ''}\n\n`,
-        );
+        const inGroup = known.group ? ` in group '${known.group}'` : '';
+        kube.err(`Warning: resource '${known.name}' is not namespace scoped${inGroup}\n\n`);
       }
       spec = {
         resourceAttributes: {
@@ -133,9 +136,8 @@ const canI: Command = {
     if (!flags.bool('quiet')) {
       const reason = String(at(review, 'status', 'reason') ?? '');
       const failure = String(at(review, 'status', 'evaluationError') ?? '');
-      kube.out(
-        `${allowed ? 'yes' : 'no'}${!allowed && reason ? ` - ${reason}` : ''}${!allowed && failure ? ` - ${failure}` : ''}\n`,
-      );
+      const denial = ['no', reason, failure].filter((part) => part !== '').join(' - ');
+      kube.out(allowed ? 'yes\n' : `${denial}\n`);
     }
     if (!allowed) throw new PlainError('', 1);
     return 0;
@@ -199,21 +201,33 @@ const missingSubjects = (given: Subject[], wanted: Subject[]) =>
   wanted.filter((each) => !given.some((one) => subjectText(one) === subjectText(each)));
 
 /** The missing and extra rules or subjects, in upstream's format, and the desired list. */
-function difference(live: KubeObject | undefined, object: KubeObject, only: boolean) {
+function difference(live: KubeObject | undefined, object: KubeObject, removesExtra: boolean) {
   if (object.kind.endsWith('Binding')) {
-    const [have, want] = [(live?.['subjects'] ?? []) as Subject[], (object['subjects'] ?? []) as Subject[]];
+    const have = (live?.['subjects'] ?? []) as Subject[];
+    const want = (object['subjects'] ?? []) as Subject[];
     const missing = missingSubjects(have, want);
-    const extra = only ? missingSubjects(want, have) : [];
+    const extra = removesExtra ? missingSubjects(want, have) : [];
     return {
       missing: missing.map(subjectText),
       extra: extra.map(subjectText),
-      held: only ? want : [...have, ...missing],
+      desired: removesExtra ? want : [...have, ...missing],
     };
   }
-  const [have, want] = [(live?.['rules'] ?? []) as Rule[], (object['rules'] ?? []) as Rule[]];
+  const have = (live?.['rules'] ?? []) as Rule[];
+  const want = (object['rules'] ?? []) as Rule[];
   const missing = live ? uncoveredRules(have, want) : want;
-  const extra = only ? uncoveredRules(want, have) : [];
-  return { missing: missing.map(ruleText), extra: extra.map(ruleText), held: only ? want : [...have, ...missing] };
+  const extra = removesExtra ? uncoveredRules(want, have) : [];
+  return {
+    missing: missing.map(ruleText),
+    extra: extra.map(ruleText),
+    desired: removesExtra ? want : [...have, ...missing],
+  };
+}
+
+function reportSection(title: string, lines: string[]): string {
+  if (lines.length === 0) return '';
+  const body = lines.map((line) => `\t\t${line}\n`).join('');
+  return `\t${title}:\n${body}`;
 }
 
 const reconcile: Command = {
@@ -242,9 +256,9 @@ const reconcile: Command = {
           throw error;
         });
         const field = resource.kind.endsWith('Binding') ? 'subjects' : 'rules';
-        const only = flags.bool(field === 'rules' ? 'remove-extra-permissions' : 'remove-extra-subjects');
-        const { missing, extra, held } = difference(live, object, only);
-        const after = live ? { ...clone(live), [field]: held } : object;
+        const removesExtra = flags.bool(field === 'rules' ? 'remove-extra-permissions' : 'remove-extra-subjects');
+        const { missing, extra, desired } = difference(live, object, removesExtra);
+        const after = live ? { ...clone(live), [field]: desired } : object;
         const changed = !live || missing.length + extra.length > 0;
         const written = () =>
           live
@@ -252,11 +266,10 @@ const reconcile: Command = {
             : createObject(kube, resource, namespace, after, { dryRun });
         print(changed && dryRun !== 'client' ? await written() : after, 'reconciled');
         if (!changed) continue;
-        const listed = (title: string, lines: string[]) =>
-          lines.length > 0 ? `\t${title}:\n${lines.map((line) => `\t\t${line}\n`).join('')}` : '';
-        kube.err(
-          `\treconciliation required ${live ? 'update' : 'create'}\n${listed(`missing ${field} added`, missing)}${listed(`extra ${field} removed`, extra)}`,
-        );
+        const operation = live ? 'update' : 'create';
+        const added = reportSection(`missing ${field} added`, missing);
+        const removed = reportSection(`extra ${field} removed`, extra);
+        kube.err(`\treconciliation required ${operation}\n${added}${removed}`);
       } catch (error) {
         errors.push(error);
       }

@@ -37,7 +37,8 @@ function workload(object: KubeObject): void {
 
 function ingress(object: KubeObject): void {
   const backendOf = (owner: unknown) => {
-    const [name, port] = [at(owner, 'backend', 'serviceName'), at(owner, 'backend', 'servicePort')];
+    const name = at(owner, 'backend', 'serviceName');
+    const port = at(owner, 'backend', 'servicePort');
     if (name === undefined) return at(owner, 'backend');
     return asJson({ service: { name, port: typeof port === 'string' ? { name: port } : { number: port ?? 0 } } });
   };
@@ -50,11 +51,14 @@ function ingress(object: KubeObject): void {
 }
 
 /** By "apiVersion kind". Without a function, the schema is unchanged. */
-const conversions: [RegExp, ((object: KubeObject) => void)?][] = [
-  [/^(extensions\/v1beta1|apps\/v1beta[12]) (Deployment|DaemonSet|ReplicaSet|StatefulSet)$/, workload],
-  [/^(extensions|networking\.k8s\.io)\/v1beta1 Ingress$/, ingress],
-  [/^(batch|(rbac\.authorization|scheduling|storage|coordination|node)\.k8s\.io)\/v1beta1 /],
-  [/\/v1beta1 (NetworkPolicy|IngressClass|PodDisruptionBudget)$|^autoscaling\/v2beta2 /],
+const conversions: { pattern: RegExp; rewrite?(object: KubeObject): void }[] = [
+  {
+    pattern: /^(extensions\/v1beta1|apps\/v1beta[12]) (Deployment|DaemonSet|ReplicaSet|StatefulSet)$/,
+    rewrite: workload,
+  },
+  { pattern: /^(extensions|networking\.k8s\.io)\/v1beta1 Ingress$/, rewrite: ingress },
+  { pattern: /^(batch|(rbac\.authorization|scheduling|storage|coordination|node)\.k8s\.io)\/v1beta1 / },
+  { pattern: /\/v1beta1 (NetworkPolicy|IngressClass|PodDisruptionBudget)$|^autoscaling\/v2beta2 / },
 ];
 
 function convert(object: KubeObject, wanted: string): void {
@@ -63,12 +67,13 @@ function convert(object: KubeObject, wanted: string): void {
   if (!resource) throw new CliError(`no kind "${kind}" is registered for version "${apiVersion}"`);
   const served = groupVersion(resource);
   // --output-version leaves the objects of other groups alone
-  const target = [served, apiVersion].some((each) => each.split('/')[0] === wanted.split('/')[0]) ? wanted : served;
+  const isWantedGroup = [served, apiVersion].some((each) => each.split('/')[0] === wanted.split('/')[0]);
+  const target = isWantedGroup ? wanted : served;
   if (target === apiVersion) return;
-  const conversion = conversions.find(([pattern]) => pattern.test(`${apiVersion} ${kind}`));
+  const conversion = conversions.find(({ pattern }) => pattern.test(`${apiVersion} ${kind}`));
   if (!conversion || target !== served)
     throw new CliError(`converting a ${kind} from ${apiVersion} to ${target} is not supported here`);
-  conversion[1]?.(object);
+  conversion.rewrite?.(object);
   object.apiVersion = served;
 }
 
@@ -85,7 +90,8 @@ export const command: Command = {
   ],
   ignoredFlags: { local: 'the conversion never contacts the API server' },
   async run({ kube, flags }) {
-    const [names, format] = [flags.list('filename'), flags.string('output')];
+    const names = flags.list('filename');
+    const format = flags.string('output');
     if (names.length === 0) throw new CliError('must specify -f');
     if (format !== 'json' && format !== 'yaml') throw new CliError('--output must be json or yaml here');
     const { objects, errors } = await readObjects(kube.io, names, flags.bool('recursive'));

@@ -70,7 +70,7 @@ const namesIn = ({ spec }: Pod) =>
   [...spec.containers, ...(spec.initContainers ?? []), ...(spec.ephemeralContainers ?? [])].map((each) => each.name);
 
 /** Adds an ephemeral container to the running pod. */
-async function intoPod(context: CommandContext, info: Info): Promise<{ pod: string; container: string }> {
+async function addEphemeralContainer(context: CommandContext, info: Info): Promise<{ pod: string; container: string }> {
   const { kube, flags } = context;
   const pod = podOf(info);
   const target = flags.string('target');
@@ -103,7 +103,7 @@ function setImages(spec: PodSpec, images: string[]): void {
 }
 
 /** Creates a copy of the pod with the debugging container in it, or with one of its own containers changed. */
-async function asCopy(context: CommandContext, info: Info): Promise<{ pod: string; container: string }> {
+async function createPodCopy(context: CommandContext, info: Info): Promise<{ pod: string; container: string }> {
   const { kube, flags, args, dashAt } = context;
   const { metadata, spec } = clone(podOf(info));
   const copy: Pod = {
@@ -154,7 +154,7 @@ async function asCopy(context: CommandContext, info: Info): Promise<{ pod: strin
 }
 
 /** Creates a pod on the node, with the node's file system at /host. */
-async function onNode(context: CommandContext, info: Info): Promise<{ pod: string; container: string }> {
+async function createNodePod(context: CommandContext, info: Info): Promise<{ pod: string; container: string }> {
   const { kube, flags } = context;
   const container = containerOf(context, flags.string('container') || 'debugger');
   const name = `node-debugger-${info.name}-${randomSuffix()}`;
@@ -178,16 +178,11 @@ async function onNode(context: CommandContext, info: Info): Promise<{ pod: strin
   return { pod: name, container: container.name };
 }
 
-function check({ flags, args, dashAt, usage }: CommandContext): void {
+function validateFlags({ flags, args, dashAt, usage }: CommandContext): void {
   const copy = flags.string('copy-to') !== '';
   if (!copy) {
-    if (!flags.string('image'))
-      throw new CliError(
-        flags.list('set-image').length > 0
-          ? '--set-image may only be used with --copy-to.'
-          : 'you must specify --image when not using --copy-to.',
-      );
     if (flags.list('set-image').length > 0) throw new CliError('--set-image may only be used with --copy-to.');
+    if (!flags.string('image')) throw new CliError('you must specify --image when not using --copy-to.');
     for (const name of ['replace', 'same-node'])
       if (flags.bool(name)) throw new CliError(`--${name} may only be used with --copy-to.`);
   } else {
@@ -246,7 +241,7 @@ export const command: Command = {
   ],
   async run(context) {
     const { kube, flags, args, dashAt } = context;
-    check(context);
+    validateFlags(context);
     if (flags.string('profile') === 'legacy')
       kube.err(
         '--profile=legacy is deprecated and will be removed in the future. It is recommended to explicitly specify a profile, for example "--profile=general".\n',
@@ -261,12 +256,13 @@ export const command: Command = {
     const attach = flags.changed('attach') ? flags.bool('attach') : flags.bool('stdin') || flags.bool('tty');
     for (const info of infos) {
       const { kind } = info.resource;
-      if (kind !== 'Pod' && kind !== 'Node')
-        throw new CliError(
-          `${JSON.stringify(`${info.resource.group ? '' : '/'}${apiVersionOf(info.resource)}, Kind=${kind}`)} not supported by debug`,
-        );
-      const make = kind === 'Node' ? onNode : flags.string('copy-to') ? asCopy : intoPod;
-      const created = await make(context, info);
+      if (kind !== 'Pod' && kind !== 'Node') {
+        const emptyGroup = info.resource.group ? '' : '/';
+        const groupVersionKind = `${emptyGroup}${apiVersionOf(info.resource)}, Kind=${kind}`;
+        throw new CliError(`${JSON.stringify(groupVersionKind)} not supported by debug`);
+      }
+      const debugPod = flags.string('copy-to') ? createPodCopy : addEphemeralContainer;
+      const created = kind === 'Node' ? await createNodePod(context, info) : await debugPod(context, info);
       if (attach) await attachToContainer(context, kind === 'Node' ? kube.namespace : info.namespace, created);
     }
     return 0;
