@@ -1,6 +1,7 @@
 // Semantic versions and constraints in Helm's dialect, which differs from npm's: versions may be partial, commas and
 // `!=` are allowed, and a prerelease in a constraint (">=1.19-0") admits the prereleases of every version.
 
+import { compareStrings } from '../lib/compare-strings.ts';
 export interface Version {
   numbers: number[];
   prerelease: string;
@@ -30,7 +31,7 @@ export function compareVersions(a: Version, b: Version): number {
       .split('.')
       .map((part) => (/^\d+$/.test(part) ? part.padStart(32) : part))
       .join('\0');
-  return key(a) < key(b) ? -1 : Number(key(a) > key(b));
+  return compareStrings(key(a), key(b));
 }
 
 function parseComparison(text: string): ((version: Version) => boolean) | undefined {

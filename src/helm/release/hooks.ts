@@ -2,6 +2,7 @@
 
 import type { Pod } from '../../api/generated/types.ts';
 import { apiPath } from '../../api/paths.ts';
+import { compareStrings } from '../../lib/compare-strings.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { Context } from '../context.ts';
 import { type Hook, type Release, timestamp } from './release.ts';
@@ -44,7 +45,7 @@ export async function runHooks(
 ): Promise<void> {
   if (context.flags.bool('no-hooks')) return;
   const selected = hooks.filter(({ events }) => events.includes(event));
-  selected.sort((a, b) => (a.weight ?? 0) - (b.weight ?? 0) || (a.name < b.name ? -1 : Number(a.name > b.name)));
+  selected.sort((a, b) => (a.weight ?? 0) - (b.weight ?? 0) || compareStrings(a.name, b.name));
   const started: { hook: Hook; targets: Target[] }[] = [];
   try {
     for (const hook of selected) {

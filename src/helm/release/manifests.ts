@@ -1,6 +1,7 @@
 // Splits rendered templates into documents, separates the hooks, and sorts both into Helm's install order.
 
 import type { KubeObject } from '../../kubectl/object.ts';
+import { compareStrings } from '../../lib/compare-strings.ts';
 import { sortedEntries } from '../../lib/go-template/value.ts';
 import type { HelmIo } from '../context.ts';
 import { readMapping } from '../yaml.ts';
@@ -24,7 +25,7 @@ const knownHookEvent = /^((pre|post)-(install|upgrade|rollback|delete)|test)$/;
 
 function byKind({ kind: a }: { kind: string }, { kind: b }: { kind: string }): number {
   const rank = (kind: string) => (installOrder.includes(kind) ? installOrder.indexOf(kind) : installOrder.length);
-  return rank(a) - rank(b) || (a < b ? -1 : Number(a > b));
+  return rank(a) - rank(b) || compareStrings(a, b);
 }
 
 /** Helm preserves the whitespace at the end of a file, which matters in a `|+` block. */

@@ -4,6 +4,7 @@ import { CliError } from '../../command/errors.ts';
 import { bool, strings, text } from '../../command/flags.ts';
 import { alignTabs, tableTabs } from '../../command/tabwriter.ts';
 import type { Json } from '../../env/env.ts';
+import { compareStrings } from '../../lib/compare-strings.ts';
 import { toYaml } from '../../lib/encoding/yaml.ts';
 import type { Command } from '../cli/command.ts';
 import { toKyaml } from '../print/kyaml.ts';
@@ -64,11 +65,10 @@ export const command: Command = {
       .filter((each) => !flags.changed('namespaced') || each.namespaced === flags.bool('namespaced'))
       .filter((each) => flags.list('verbs').every((verb) => each.verbs.includes(verb)))
       .filter((each) => flags.list('categories').every((category) => each.categories.includes(category)));
-    const by = (a: string, b: string) => (a < b ? -1 : a > b ? 1 : 0);
     const order: Record<string, (a: Resource, b: Resource) => number> = {
-      '': (a, b) => by(a.group, b.group) || by(a.name, b.name),
-      name: (a, b) => by(a.name, b.name),
-      kind: (a, b) => by(a.kind, b.kind),
+      '': (a, b) => compareStrings(a.group, b.group) || compareStrings(a.name, b.name),
+      name: (a, b) => compareStrings(a.name, b.name),
+      kind: (a, b) => compareStrings(a.kind, b.kind),
     };
     list.sort(order[flags.string('sort-by')]!);
     if (output === 'name') {

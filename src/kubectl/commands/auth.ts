@@ -4,6 +4,7 @@ import { CliError, PlainError } from '../../command/errors.ts';
 import { bool } from '../../command/flags.ts';
 import { alignTabs, tableTabs } from '../../command/tabwriter.ts';
 import type { Json } from '../../env/env.ts';
+import { compareStrings } from '../../lib/compare-strings.ts';
 import type { Command, CommandContext } from '../cli/command.ts';
 import { isNotFound, StatusError, throwAll } from '../cli/errors.ts';
 import { asJson, at, clone, type KubeObject } from '../object.ts';
@@ -69,7 +70,7 @@ async function list({ kube, flags }: CommandContext): Promise<number> {
   }
   for (const { verbs, group, resource, names } of joined.values()) add(verbs, group, resource, names, '');
   for (const rule of nonResourceRules) for (const url of rule.nonResourceURLs ?? []) add(rule.verbs, '', '', [], url);
-  rows.sort((a, b) => (a.key < b.key ? -1 : a.key > b.key ? 1 : 0));
+  rows.sort((a, b) => compareStrings(a.key, b.key));
   const lines = rows.map(({ cells }) => cells.join('\t'));
   if (!flags.bool('no-headers')) lines.unshift('Resources\tNon-Resource URLs\tResource Names\tVerbs');
   kube.out(alignTabs(`${lines.join('\n')}\n`, tableTabs));
