@@ -7,7 +7,7 @@
 
   let { geometry }: { geometry: Geometry } = $props();
   const { connection, lists } = useFeatures();
-  const of = (role: ProcessRole) => connection.processes.filter((process) => process.role === role);
+  const withRole = (role: ProcessRole) => connection.processes.filter((process) => process.role === role);
   const etcdLeader = $derived(connection.etcdLeader);
 
   /** Matches the 800 px container query below, with the diagram's padding. */
@@ -20,12 +20,14 @@
   function etcdNote(name: string): string {
     const view = connection.etcd[name];
     if (!view?.role) return connection.usesExternalEtcd ? 'unreachable' : 'joining';
-    return `${view.role}${view.term === undefined || isNarrow ? '' : ` · term ${view.term}`}`;
+    if (view.term === undefined || isNarrow) return view.role;
+    return `${view.role} · term ${view.term}`;
   }
 
-  function loopNote(component: string, name: string): string {
+  function leaderNote(component: string, name: string): string {
     const holder = lists.holderOf(component);
-    return holder === undefined ? '' : holder === name ? 'leader' : 'standby';
+    if (holder === undefined) return '';
+    return holder === name ? 'leader' : 'standby';
   }
 
   const revision = $derived(Math.max(0, ...Object.values(connection.etcd).map((view) => view.revision ?? 0)));
@@ -48,15 +50,15 @@
       </small>
     </h3>
     <div class="row">
-      {#each of('etcd') as process (process.name)}
+      {#each withRole('etcd') as process (process.name)}
         <ProcessCard {process} {geometry} leads={etcdLeader === process.name} note={etcdNote(process.name)} />
       {/each}
     </div>
   </div>
   <div class="group server vstack">
     <h3 class="text-caption">{@render term('API server')}</h3>
-    {#each of('kube-apiserver') as process (process.name)}
-      {@const thin = of('kube-apiserver').length > 1}
+    {#each withRole('kube-apiserver') as process (process.name)}
+      {@const thin = withRole('kube-apiserver').length > 1}
       <ProcessCard
         {process}
         {geometry}
@@ -68,15 +70,15 @@
   </div>
   <div class="group loops vstack">
     <h3 class="text-caption">{@render term('Controller managers')}</h3>
-    {#each of('kube-controller-manager') as process, i (process.name)}
-      {@const note = loopNote('kube-controller-manager', process.name)}
+    {#each withRole('kube-controller-manager') as process, i (process.name)}
+      {@const note = leaderNote('kube-controller-manager', process.name)}
       <ProcessCard {process} {geometry} thin label="manager-{i + 1}" leads={note === 'leader'} {note} />
     {/each}
   </div>
   <div class="group loops vstack">
     <h3 class="text-caption">{@render term('Schedulers')}</h3>
-    {#each of('kube-scheduler') as process, i (process.name)}
-      {@const note = loopNote('kube-scheduler', process.name)}
+    {#each withRole('kube-scheduler') as process, i (process.name)}
+      {@const note = leaderNote('kube-scheduler', process.name)}
       <ProcessCard {process} {geometry} thin label="scheduler-{i + 1}" leads={note === 'leader'} {note} />
     {/each}
   </div>

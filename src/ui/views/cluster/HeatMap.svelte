@@ -19,9 +19,11 @@
   /** Target height, exceeded when cells would become too small to click. */
   const height = 200;
 
-  const size = $derived(
-    Math.max(4, Math.min(12, Math.floor(Math.sqrt((width * height) / Math.max(1, blocks.length))))),
-  );
+  const size = $derived.by(() => {
+    const areaPerPod = (width * height) / Math.max(1, blocks.length);
+    const side = Math.floor(Math.sqrt(areaPerPod));
+    return Math.max(4, Math.min(12, side));
+  });
   const columns = $derived(Math.max(1, Math.floor(width / size)));
   const rows = $derived(Math.ceil(blocks.length / columns));
 
@@ -38,7 +40,8 @@
     for (const [i, { key, view }] of blocks.entries()) {
       let colour = colours.get(view.tone);
       if (colour === undefined) {
-        colour = style.getPropertyValue(`--${view.tone === 'leaving' ? 'ended' : view.tone}`);
+        const tone = view.tone === 'leaving' ? 'ended' : view.tone;
+        colour = style.getPropertyValue(`--${tone}`);
         colours.set(view.tone, colour);
       }
       context.globalAlpha = focus && !focus.has(key) ? 0.15 : 1;
@@ -47,9 +50,10 @@
     }
   });
 
-  function at(event: MouseEvent): PodBlock | undefined {
+  function blockAt(event: MouseEvent): PodBlock | undefined {
     const column = Math.floor(event.offsetX / size);
-    return column < columns ? blocks[Math.floor(event.offsetY / size) * columns + column] : undefined;
+    const row = Math.floor(event.offsetY / size);
+    return column < columns ? blocks[row * columns + column] : undefined;
   }
 </script>
 
@@ -60,11 +64,11 @@
     bind:this={canvas}
     style:height="{rows * size}px"
     onclick={(event) => {
-      const block = at(event);
+      const block = blockAt(event);
       if (block) onpick(block.pod);
     }}
     onpointermove={(event) => {
-      const block = at(event);
+      const block = blockAt(event);
       if (canvas) canvas.title = block ? `${block.pod.metadata.name}\n${block.view.word}` : '';
     }}
   >

@@ -21,9 +21,11 @@
   const { connection, faults, traffic } = useFeatures();
   /** Loaded for the first tooltip. Without it, the tooltip is shorter. */
   let texts = $state.raw<typeof import('./text-view.ts')>();
-  const loadTexts = async () => (texts ??= await import('./text-view.ts').catch(() => undefined));
+  async function loadTexts() {
+    texts ??= await import('./text-view.ts').catch(() => undefined);
+  }
 
-  const role = $derived(new Map(connection.processes.map((process) => [process.name, process])));
+  const processByName = $derived(new Map(connection.processes.map((process) => [process.name, process])));
   const members = $derived(connection.processes.filter((process) => process.role === 'etcd'));
   const servers = $derived(connection.processes.filter((process) => process.role === 'kube-apiserver'));
 
@@ -33,28 +35,32 @@
     if (!server) return 0;
     const row = connection.processes
       .filter((process) => process.role !== 'node')
-      .flatMap((process) => geometry.boxes.get(process.name) ?? [])
+      .map((process) => geometry.boxes.get(process.name))
+      .filter((box) => box !== undefined)
       .filter((box) => box.y < server.y + server.height);
     return Math.max(...row.map((box) => box.y + box.height)) + 12;
   });
 
-  const firstRow = $derived(
-    Math.min(
-      ...connection.processes.flatMap((each) => (each.role === 'node' ? (geometry.boxes.get(each.name)?.y ?? []) : [])),
-    ),
-  );
+  const firstRow = $derived.by(() => {
+    const nodes = connection.processes.filter(({ role }) => role === 'node');
+    return Math.min(...nodes.map(({ name }) => geometry.boxes.get(name)?.y ?? Infinity));
+  });
 
   /** The API servers of a kubeadm-style cluster are load-balanced, so their links start from the stack as a whole. */
   function boxOf(name: string): Box | undefined {
-    if (!connection.cluster?.config.kubeadm || role.get(name)?.role !== 'kube-apiserver')
+    if (!connection.cluster?.config.kubeadm || processByName.get(name)?.role !== 'kube-apiserver')
       return geometry.boxes.get(name);
-    const [first, last] = [servers[0], servers.at(-1)].map((server) => geometry.boxes.get(server?.name ?? ''));
-    return first && last && { ...first, height: last.y + last.height - first.y };
+    const first = geometry.boxes.get(servers[0]?.name ?? '');
+    const last = geometry.boxes.get(servers.at(-1)?.name ?? '');
+    if (!first || !last) return undefined;
+    return { ...first, height: last.y + last.height - first.y };
   }
 
   function path(from: string, to: string): string | undefined {
-    const [a, b] = [boxOf(from), geometry.boxes.get(to)];
-    const [fromRole, toRole] = [role.get(from)?.role, role.get(to)?.role];
+    const a = boxOf(from);
+    const b = geometry.boxes.get(to);
+    const fromRole = processByName.get(from)?.role;
+    const toRole = processByName.get(to)?.role;
     // The stacked layout has no room for links to nodes.
     if (!a || !b || (geometry.width < 520 && (fromRole === 'node' || toRole === 'node'))) return undefined;
     if (fromRole === 'etcd' && toRole === 'etcd') return arcPath(a, b);
@@ -65,7 +71,7 @@
   }
 
   function isNeighbour(name: string): boolean {
-    return name === members[members.length - 1]?.name || role.get(name)?.role === 'kube-controller-manager';
+    return name === members[members.length - 1]?.name || processByName.get(name)?.role === 'kube-controller-manager';
   }
 
   function way(from: string, to: string): { d: string; back: boolean } | undefined {
@@ -80,9 +86,9 @@
       [];
     const add = (a: string, b: string, strong = false) => {
       const d = path(a, b);
-      const down = [a, b].some((name) => role.get(name)?.state !== 'running');
+      const down = [a, b].some((name) => processByName.get(name)?.state !== 'running');
       const cut = !connection.past && faults.isCut(a, b);
-      if (d && ![a, b].some((name) => role.get(name)?.state === 'absent'))
+      if (d && ![a, b].some((name) => processByName.get(name)?.state === 'absent'))
         found.push({ key: linkKey(a, b), ends: [a, b], d, down, cut, strong });
     };
     for (const [i, a] of members.entries()) for (const b of members.slice(i + 1)) add(a.name, b.name);
@@ -97,55 +103,58 @@
 
   /** The labelled boxes that a link from a Service to a pod must avoid. */
   const labels = $derived(
-    [...geometry.boxes].filter(([key]) => /^(pod|chip|label) /.test(key) || role.get(key)?.role === 'node'),
+    [...geometry.boxes].filter(([key]) => /^(pod|chip|label) /.test(key) || processByName.get(key)?.role === 'node'),
   );
-  const around = (...ends: (Box | undefined)[]) => labels.flatMap(([, box]) => (ends.includes(box) ? [] : [box]));
+  const obstaclesBetween = (a: Box, b: Box) => labels.map(([, box]) => box).filter((box) => box !== a && box !== b);
 
   const reachesPods = $derived(apart.length > 0 || services.some(({ endpoints }) => endpoints.length > 0));
   $effect(() => geometry.follow(reachesPods));
 
-  const threads = $derived(
-    services.flatMap((service) =>
-      service.endpoints.flatMap((endpoint) => {
+  const endpointLinks = $derived.by(() => {
+    const links = [];
+    for (const service of services) {
+      for (const endpoint of service.endpoints) {
         const from = geometry.boxes.get(`chip Service ${service.key}`);
         const to = geometry.boxes.get(`pod ${endpoint.pod}`);
-        if (!from || !to) return [];
+        if (!from || !to) continue;
         const way = routeUpward(
           [from.x + from.width / 2, from.y],
           [to.x + to.width / 2, to.y + to.height],
-          around(from, to),
+          obstaclesBetween(from, to),
         );
-        return [
-          { key: `${service.key} ${endpoint.pod}`, d: trackPath(way, 5), ready: endpoint.ready, pod: endpoint.pod },
-        ];
-      }),
-    ),
-  );
+        const { pod, ready } = endpoint;
+        links.push({ key: `${service.key} ${pod}`, d: trackPath(way, 5), ready, pod });
+      }
+    }
+    return links;
+  });
 
   /** A crossed-out link from each blocked pod to the nearest pod it cannot reach. */
   const cuts = $derived.by(() => {
-    const nearest = new Map<string, { a: Box; b: Box; far: number }>();
+    const nearest = new Map<string, { a: Box; b: Box; distance: number }>();
     for (const { from, to } of apart) {
-      const [a, b] = [geometry.boxes.get(`pod ${from}`), geometry.boxes.get(`pod ${to}`)];
+      const a = geometry.boxes.get(`pod ${from}`);
+      const b = geometry.boxes.get(`pod ${to}`);
       if (!a || !b) continue;
-      const far = Math.hypot(a.x - b.x, a.y - b.y);
-      if (far < (nearest.get(from)?.far ?? Number.POSITIVE_INFINITY)) nearest.set(from, { a, b, far });
+      const distance = Math.hypot(a.x - b.x, a.y - b.y);
+      if (distance < (nearest.get(from)?.distance ?? Number.POSITIVE_INFINITY)) nearest.set(from, { a, b, distance });
     }
     return [...nearest].map(([key, { a, b }]) => {
       const lower = a.y > b.y + 4 ? a : b;
       const upper = lower === a ? b : a;
-      const [x1, x2] = [lower.x + lower.width / 2, upper.x + upper.width / 2];
-      const side = Math.abs(a.y - b.y) <= 4;
-      const way = side
+      const x1 = lower.x + lower.width / 2;
+      const x2 = upper.x + upper.width / 2;
+      const inSameRow = Math.abs(a.y - b.y) <= 4;
+      const way = inSameRow
         ? ([
             [x1, lower.y],
             [x1, lower.y - 4],
             [x2, lower.y - 4],
             [x2, upper.y],
           ] as const)
-        : routeUpward([x1, lower.y], [x2, upper.y + upper.height], around(a, b));
+        : routeUpward([x1, lower.y], [x2, upper.y + upper.height], obstaclesBetween(a, b));
       const x = a.x + a.width / 2;
-      const y = side || lower === a ? a.y - 3 : a.y + a.height + 3;
+      const y = inSameRow || lower === a ? a.y - 3 : a.y + a.height + 3;
       return { key, d: trackPath(way, 4), cross: `M${x - 4} ${y - 4}l8 8m0-8l-8 8` };
     });
   });
@@ -173,19 +182,19 @@
       >
         <title>
           {wire.cut ? 'Restore' : 'Cut'} the link between {wire.ends[0]} and {wire.ends[1]}. {texts?.describeLinkFaults(
-            wire.ends.map((end) => role.get(end)?.role),
+            wire.ends.map((end) => processByName.get(end)?.role),
           )}
         </title>
       </path>
     {/if}
   {/each}
-  {#each threads as thread (thread.key)}
+  {#each endpointLinks as link (link.key)}
     <path
       class="thread"
-      class:unready={!thread.ready}
-      class:lit={focus?.has(thread.pod)}
-      class:dim={focus && !focus.has(thread.pod)}
-      d={thread.d}
+      class:unready={!link.ready}
+      class:lit={focus?.has(link.pod)}
+      class:dim={focus && !focus.has(link.pod)}
+      d={link.d}
     />
   {/each}
   {#each cuts as cut (cut.key)}

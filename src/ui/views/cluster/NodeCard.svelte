@@ -29,14 +29,16 @@
 
   const down = $derived(process?.state === 'killed' || process?.state === 'failed');
   const view = $derived(node ? viewNode(node) : undefined);
-  const word = $derived(
-    down
-      ? 'down'
-      : process?.state === 'starting' && view?.word !== 'Ready'
-        ? 'starting'
-        : (view?.word ?? (lists.nodes.loaded || connection.awaitsInit ? 'not registered' : 'unknown')),
-  );
-  const tone = $derived(down ? 'bad' : view?.word === 'Ready' ? 'ok' : 'wait');
+  const word = $derived.by(() => {
+    if (down) return 'down';
+    if (process?.state === 'starting' && view?.word !== 'Ready') return 'starting';
+    if (view) return view.word;
+    return lists.nodes.loaded || connection.awaitsInit ? 'not registered' : 'unknown';
+  });
+  const tone = $derived.by(() => {
+    if (down) return 'bad';
+    return view?.word === 'Ready' ? 'ok' : 'wait';
+  });
   const cpu = $derived(shareOf(requested?.cpu, node?.status?.allocatable?.['cpu']));
   const memory = $derived(shareOf(requested?.memory, node?.status?.allocatable?.['memory']));
   const percent = (share: number) => `${Math.round(share * 100)}%`;

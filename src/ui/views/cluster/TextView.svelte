@@ -14,15 +14,15 @@
   const { connection, faults, lists, selection } = features;
   let news = $state.raw<{ text: string }[]>([]);
 
-  const object = (kind: string, namespace: string | undefined, name: string, state: string): Line => ({
-    name: `${kind} ${name}${namespace && namespace !== 'default' ? ` in ${namespace}` : ''}`,
-    state,
-    open: () => selection.selectObject(kind, namespace, name),
-  });
+  function objectLine(kind: string, namespace: string | undefined, name: string, state: string): Line {
+    const scope = namespace && namespace !== 'default' ? ` in ${namespace}` : '';
+    return { name: `${kind} ${name}${scope}`, state, open: () => selection.selectObject(kind, namespace, name) };
+  }
 
   function faultKindOf(name: string): string | undefined {
     const state = connection.processes.find((each) => each.name === name)?.state ?? 'running';
-    return state !== 'running' ? state : faults.cutOff.has(name) ? 'partitioned' : undefined;
+    if (state !== 'running') return state;
+    return faults.cutOff.has(name) ? 'partitioned' : undefined;
   }
 
   function partOf(name: string, role: string): string {
@@ -35,55 +35,52 @@
   function podsAt(node: string): Line[] {
     const { blocks, groups } = places.at(node);
     const where = node ? `on ${node}` : 'not scheduled';
-    if (places.detail !== 'blocks')
-      return groups.map((group) => ({
-        name: `Pods ${group.owner ? `of ${group.owner}` : 'without an owner'} in ${group.namespace}, ${where}`,
-        state: toneCounts(group.blocks),
-      }));
-    return blocks.map(({ pod: { metadata }, view }) =>
-      object(
-        'Pod',
-        metadata.namespace,
-        metadata.name,
-        `${view.tone === 'ready' ? 'ready' : view.word}${view.isSlow ? ', starting slowly' : ''}, ${where}`,
-      ),
-    );
+    if (places.detail !== 'blocks') {
+      return groups.map((group) => {
+        const owner = group.owner ? `of ${group.owner}` : 'without an owner';
+        return { name: `Pods ${owner} in ${group.namespace}, ${where}`, state: toneCounts(group.blocks) };
+      });
+    }
+    return blocks.map(({ pod: { metadata }, view }) => {
+      let state = view.tone === 'ready' ? 'ready' : view.word;
+      if (view.isSlow) state += ', starting slowly';
+      return objectLine('Pod', metadata.namespace, metadata.name, `${state}, ${where}`);
+    });
   }
 
-  const parts = $derived<[string, Line[]][]>([
-    [
-      'Control plane',
-      connection.processes
-        .filter(({ role }) => role !== 'node')
-        .map(({ name, role }) => ({
-          name,
-          state: [faultKindOf(name) ?? partOf(name, role), connection.nodeOf(name)]
-            .filter(Boolean)
-            .join(', static pod on '),
-          open: () => selection.select({ type: 'process', name }),
-        })),
-    ],
-    [
-      'Nodes',
-      lists.nodes.all.map((node) => {
-        const facts = [
-          faultKindOf(node.metadata.name),
-          `status ${viewNode(node).word}`,
-          node.spec?.unschedulable && 'cordoned',
-        ];
-        return object('Node', undefined, node.metadata.name, facts.filter(Boolean).join(', '));
-      }),
-    ],
-    ['Racks', rackLines(features)],
-    ['Pods', ['', ...places.nodes].flatMap(podsAt)],
-    ...resourceGroups.map(({ title, chips }): [string, Line[]] => [
+  function controlPlaneLines(): Line[] {
+    const processes = connection.processes.filter(({ role }) => role !== 'node');
+    return processes.map(({ name, role }) => {
+      let state = faultKindOf(name) ?? partOf(name, role);
+      const node = connection.nodeOf(name);
+      if (node) state += `, static pod on ${node}`;
+      return { name, state, open: () => selection.select({ type: 'process', name }) };
+    });
+  }
+
+  function nodeLines(): Line[] {
+    return lists.nodes.all.map((node) => {
+      const fault = faultKindOf(node.metadata.name);
+      const facts = fault ? [fault] : [];
+      facts.push(`status ${viewNode(node).word}`);
+      if (node.spec?.unschedulable) facts.push('cordoned');
+      return objectLine('Node', undefined, node.metadata.name, facts.join(', '));
+    });
+  }
+
+  const sections = $derived<{ title: string; lines: Line[] }[]>([
+    { title: 'Control plane', lines: controlPlaneLines() },
+    { title: 'Nodes', lines: nodeLines() },
+    { title: 'Racks', lines: rackLines(features) },
+    { title: 'Pods', lines: ['', ...places.nodes].flatMap(podsAt) },
+    ...resourceGroups.map(({ title, chips }) => ({
       title,
-      chips.map(({ kind, namespace, name, note }) => object(kind, namespace, name, note)),
-    ]),
+      lines: chips.map(({ kind, namespace, name, note }) => objectLine(kind, namespace, name, note)),
+    })),
   ]);
 
   onMount(() => {
-    const lines = () => parts.flatMap(([, each]) => each);
+    const lines = () => sections.flatMap((section) => section.lines);
     let before = lines();
     // Throttled so that speech can keep up.
     return repeat(3000, () => {
@@ -96,7 +93,7 @@
 </script>
 
 <section class="scroll sized fill-height" aria-label="Cluster view as text">
-  {#each parts.filter(([, lines]) => lines.length > 0) as [title, lines] (title)}
+  {#each sections.filter(({ lines }) => lines.length > 0) as { title, lines } (title)}
     <div>
       <h3>{title}</h3>
       <ul>

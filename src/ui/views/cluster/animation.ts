@@ -12,8 +12,10 @@ export function createPodAnimation() {
   const [send, receive] = crossfade({
     duration,
     easing: cubicOut,
-    fallback: (node: Element, _params: CrossfadeParams, intro: boolean) =>
-      fade(node, { duration: still ? 0 : intro ? 220 : 320 }),
+    fallback(node: Element, _params: CrossfadeParams, intro: boolean) {
+      const fadeMs = intro ? 220 : 320;
+      return fade(node, { duration: still ? 0 : fadeMs });
+    },
   });
   // While another view replaces the diagram, pods have no size, and a crossfade would scale them by NaN.
   const whileShown =
@@ -39,11 +41,14 @@ export function stepsAlong(d: string): Keyframe[] {
   const length = path.getTotalLength();
   const count = Math.max(1, Math.ceil(length / stride));
   const points = Array.from({ length: count + 1 }, (_, at) => path.getPointAtLength((length * at) / count));
-  const steps = points.flatMap(({ x, y }, at) => {
-    const [a, b] = [points[at - 1], points[at + 1]];
-    const isStraight = a && b && Math.hypot(a.x + b.x - 2 * x, a.y + b.y - 2 * y) < 0.01;
-    return isStraight ? [] : [{ offset: at / count, transform: `translate(${x}px, ${y}px)` }];
-  });
+  const steps: Keyframe[] = [];
+  for (const [at, { x, y }] of points.entries()) {
+    const previous = points[at - 1];
+    const next = points[at + 1];
+    // On a straight stretch, a point is midway between its neighbours.
+    const isStraight = previous && next && Math.hypot(previous.x + next.x - 2 * x, previous.y + next.y - 2 * y) < 0.01;
+    if (!isStraight) steps.push({ offset: at / count, transform: `translate(${x}px, ${y}px)` });
+  }
   if (known.size >= maxCached) known.clear();
   known.set(d, steps);
   return steps;

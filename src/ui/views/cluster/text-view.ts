@@ -13,7 +13,7 @@ const words: Readonly<Record<PodTone, string>> = {
   leaving: 'terminating',
 };
 
-/** "3 ready, 1 failing"; '' of none. */
+/** "3 ready, 1 failing", or '' if there are no pods. */
 export function toneCounts(blocks: readonly PodBlock[]): string {
   const counts = new Map<PodTone, number>();
   for (const { view } of blocks) counts.set(view.tone, (counts.get(view.tone) ?? 0) + 1);
@@ -34,15 +34,20 @@ const maxAnnouncements = 4;
 
 /** '' if nothing has changed. */
 export function changesBetween(before: readonly Line[], now: readonly Line[]): string {
-  const left = new Map(before.map(({ name, state }) => [name, state]));
-  const changes = now.flatMap(({ name, state }) => {
-    const was = left.get(name);
-    left.delete(name);
-    return was === state ? [] : `${name}${was === undefined ? ' was added' : ''}${state && `: ${state}`}.`;
-  });
-  for (const name of left.keys()) changes.push(`${name} was removed.`);
-  const more = changes.splice(maxAnnouncements).length;
-  return changes.join(' ') + (more > 0 ? ` And ${counted(more, 'more change')}.` : '');
+  const unmatched = new Map(before.map(({ name, state }) => [name, state]));
+  const changes: string[] = [];
+  for (const { name, state } of now) {
+    const previous = unmatched.get(name);
+    unmatched.delete(name);
+    if (previous === state) continue;
+    const subject = previous === undefined ? `${name} was added` : name;
+    changes.push(state ? `${subject}: ${state}.` : `${subject}.`);
+  }
+  for (const name of unmatched.keys()) changes.push(`${name} was removed.`);
+
+  const announced = changes.slice(0, maxAnnouncements).join(' ');
+  const omitted = changes.length - maxAnnouncements;
+  return omitted > 0 ? `${announced} And ${counted(omitted, 'more change')}.` : announced;
 }
 
 /** Describes a link's traffic, given the roles of its endpoints. */

@@ -10,7 +10,9 @@ import type { ObjectKey } from '../../state/kube.ts';
 export function namespaceOfKey(key: string): string | undefined {
   const [, root, first = '', ...rest] = key.split('/');
   const hasLongPrefix = first.includes('.') || first === 'services' || first === 'ranges';
-  return root === 'registry' && rest.length === (hasLongPrefix ? 3 : 2) ? rest.at(-2) : undefined;
+  const namespacedLength = hasLongPrefix ? 3 : 2;
+  if (root !== 'registry' || rest.length !== namespacedLength) return undefined;
+  return rest.at(-2);
 }
 
 /** What a key holds, if its value should not be shown unasked. */

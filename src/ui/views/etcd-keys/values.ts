@@ -3,6 +3,7 @@
 import { qualifiedKind } from '../../../api/qualified-kind.ts';
 import { bytesToUtf8 } from '../../../cluster/etcd-api.ts';
 import { bytesOfBinary, hexOf } from '../../../lib/encoding/bytes.ts';
+import { attempt } from '../../../lib/errors.ts';
 import { isObject } from '../../../lib/is-object.ts';
 import { type FieldChange, fieldChanges } from '../../rewind/field-changes.ts';
 import type { ObjectKey } from '../../state/kube.ts';
@@ -11,7 +12,9 @@ import type { ObjectKey } from '../../state/kube.ts';
 export const maxShownBytes = 32 * 1024;
 
 const unprintable = /[^ -~]/g;
+const encryptionPrefix = /^k8s:enc:(?<provider>\w+):v\d+:(?<key>[^:]{1,253}):/;
 const hex = (bytes: string) => hexOf(bytesOfBinary(bytes));
+/** Whether decoded text has a replacement character, or a control character other than a tab or line break. */
 const isBinary = (text: string) => /[^\P{Cc}\t\n\r]|\ufffd/u.test(text);
 
 /** UTF-8 text as it is, and anything else with \xNN escapes. */
@@ -26,15 +29,19 @@ export function rawText(bytes: string): string {
   if (!isBinary(bytesToUtf8(bytes))) return bytesToUtf8(shown);
   const lines = (shown.match(/.{1,8}/gs) ?? []).map((line, index) => {
     const offset = (index * 8).toString(16).padStart(4, '0');
-    return `${offset}  ${hex(line).replace(/../g, '$& ').padEnd(24)} ${line.replace(unprintable, '.')}`;
+    const hexColumn = hex(line).replace(/../g, '$& ').padEnd(24);
+    const textColumn = line.replace(unprintable, '.');
+    return `${offset}  ${hexColumn} ${textColumn}`;
   });
   return lines.join('\n');
 }
 
 /** The prefix of a value that the API server encrypted, and the provider and key that it names. */
 export function encryptionOf(bytes: string) {
-  const [prefix, provider, key] = /^k8s:enc:(\w+):v\d+:([^:]{1,253}):/.exec(bytes)?.map(printable) ?? [];
-  return prefix ? { prefix, provider, key } : undefined;
+  const match = encryptionPrefix.exec(bytes);
+  if (!match) return undefined;
+  const { provider = '', key = '' } = match.groups ?? {};
+  return { prefix: printable(match[0]), provider, key: printable(key) };
 }
 
 export function parseObject(bytes: string): Record<string, unknown> | undefined {
@@ -61,22 +68,26 @@ export function objectKeyOf(bytes: string): ObjectKey | undefined {
 /** A Secret's data, decoded from base64. Entries that are not base64 are omitted. */
 export function secretData(bytes: string): [name: string, value: string][] {
   const { data } = parseObject(bytes) ?? {};
-  return Object.entries(isObject(data) ? data : {}).flatMap(([name, value]): [string, string][] => {
-    try {
-      return [[name, printable(atob(String(value)))]];
-    } catch {
-      return [];
-    }
-  });
+  if (!isObject(data)) return [];
+  const decoded: [string, string][] = [];
+  for (const [name, value] of Object.entries(data)) {
+    const text = attempt(() => printable(atob(String(value))));
+    if (text !== undefined) decoded.push([name, text]);
+  }
+  return decoded;
 }
 
 /** By field for JSON objects. Otherwise one change, from the first to the last byte that differs. */
 export function valueChanges(before: string, after: string): FieldChange[] {
   if (before === after) return [];
-  const objects = [parseObject(before), parseObject(after)] as const;
-  if (objects.every(Boolean)) return fieldChanges(...objects);
+  const objectBefore = parseObject(before);
+  const objectAfter = parseObject(after);
+  if (objectBefore && objectAfter) return fieldChanges(objectBefore, objectAfter);
+
+  // Count the equal bytes at the start and at the end.
   const shared = Math.min(before.length, after.length);
-  let [start, end] = [0, 0];
+  let start = 0;
+  let end = 0;
   while (start < shared && before[start] === after[start]) start++;
   while (start + end < shared && before.at(-1 - end) === after.at(-1 - end)) end++;
   const part = (bytes: string) => printable(bytes.slice(start, Math.min(bytes.length - end, start + maxShownBytes)));

@@ -36,7 +36,9 @@ export const hopKinds: Record<Hop['kind'], { short: string; title: string; shape
 
 /** "Service rule on node-1", "Switch in rack-a". */
 export function hopTitle({ kind, node, rack }: Hop): string {
-  return `${hopKinds[kind].title}${node ? ` on ${node}` : rack ? ` in ${rack}` : ''}`;
+  const { title } = hopKinds[kind];
+  if (node) return `${title} on ${node}`;
+  return rack ? `${title} in ${rack}` : title;
 }
 
 /** A hop with its position in the whole path. */

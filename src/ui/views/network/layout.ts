@@ -77,7 +77,9 @@ function legsOf({ steps, underlay }: Visit, position: number, visits: readonly V
   const open = steps.some(({ hop }) => hop.failure && hop.kind !== 'pod');
   // The packet turns within a node on its way to another node, or to another pod of the same one.
   const endsAtPod = steps.length > 2 && steps.at(-1)?.hop.kind === 'pod';
-  const turns = arrives ? leaves && steps.length > 1 : !leaves && (endsAtPod || steps.length > longestLeg);
+  const turnsToNode = arrives && leaves && steps.length > 1;
+  const turnsLocally = !arrives && !leaves && (endsAtPod || steps.length > longestLeg);
+  const turns = turnsToNode || turnsLocally;
   if (!turns) return [{ steps, upward: arrives, open }];
   const half = Math.ceil(steps.length / 2);
   return [
@@ -96,13 +98,16 @@ function connect(from: Rect, to: Rect): Point[] {
   if (Math.abs(middleY(from) - middleY(to)) < 1) return [side(from, to), side(to, from)];
   if (from.y > to.y) return connect(to, from).reverse();
   const start = end(from, to);
-  const isAbove = start[0] > to.x && start[0] < to.x + to.width;
-  return isAbove ? [start, [start[0], to.y]] : [start, [start[0], middleY(to)], side(to, from)];
+  const x = middleX(from);
+  const isAbove = x > to.x && x < to.x + to.width;
+  if (isAbove) return [start, [x, to.y]];
+  return [start, [x, middleY(to)], side(to, from)];
 }
 
 /** A rack's rectangle, without the lower corners that a router occupies. */
 function outlineOf({ x, y, width, height }: Rect, routers: readonly Rect[]): Point[] {
-  const [right, bottom] = [x + width, y + height];
+  const right = x + width;
+  const bottom = y + height;
   const corner = (edge: number, inward: 1 | -1): Point[] => {
     const router = routers.find((box) => box.y < bottom && box.x < edge && edge < box.x + box.width);
     if (!router) return [[edge, bottom]];
@@ -135,7 +140,8 @@ export function layOutPath(steps: readonly Step[], client: Hop | undefined, spac
   const underlayHeight = Math.max(30, space.boxHeight);
   const underlayRow = visits.some(({ underlay }) => underlay.length > 0) ? underlayHeight + 2 * padding : 0;
   const below = underlayRow + inset + (routerBelow ? underlayHeight + padding : 0);
-  const nodeTop = inset && titleHeight;
+
+  const nodeTop = inset > 0 ? titleHeight : 0;
   const top = nodeTop + titleHeight;
   const rows = Math.max(4, ...legs.flat().map((leg) => leg.steps.length));
   const availableHeight = space.height - top - padding - below;
@@ -145,8 +151,8 @@ export function layOutPath(steps: readonly Step[], client: Hop | undefined, spac
   const nodeBottom = top + span + height + padding;
   const rackBottom = nodeBottom + underlayRow + inset;
 
-  /** `margins` leave room for the wire between the two legs of a node. */
-  function placeLeg({ steps, upward, open }: Leg, x: number, [left, right]: Point): Box[] {
+  /** The margins `left` and `right` leave room for the wire between the two legs of a node. */
+  function placeLeg({ steps, upward, open }: Leg, x: number, { left, right }: { left: number; right: number }): Box[] {
     const distance = open ? pitch : span / Math.max(1, steps.length - 1);
     // An open leg starts where the packet entered it, which for a reply is its far end.
     const skipped = open && isReply ? rows - steps.length : 0;
@@ -169,7 +175,8 @@ export function layOutPath(steps: readonly Step[], client: Hop | undefined, spac
     const switchWidth = Math.min(150, besideRouter ? legWidth - routerWidth - 2 : legWidth - 2 * padding);
     const reach = (gap + legWidth) / 2 + (besideRouter ? 14 : 0);
     return underlay.map((step, i) => {
-      const offset = router < 0 ? Number(step.hop.rack !== rack) : Math.sign(i - router);
+      const rackOffset = step.hop.rack === rack ? 0 : 1;
+      const offset = router < 0 ? rackOffset : Math.sign(i - router);
       const width = i === router ? routerWidth : switchWidth;
       const y = i === router && routerBelow ? rackBottom + padding : nodeBottom + 2 * padding;
       return { ...step, x: middle + offset * reach - width / 2, y, width, height: underlayHeight };
@@ -189,14 +196,16 @@ export function layOutPath(steps: readonly Step[], client: Hop | undefined, spac
   for (const [position, visit] of visits.entries()) {
     const [first, second] = legs[position] as [Leg, Leg?];
     const right = x + (second ? 2 : 1) * legWidth;
-    boxes.push(...placeLeg(first, x, [padding, second ? 2 * padding : padding]));
-    if (second) boxes.push(...placeLeg(second, x + legWidth, [2 * padding, padding]));
+    boxes.push(...placeLeg(first, x, { left: padding, right: second ? 2 * padding : padding }));
+    if (second) boxes.push(...placeLeg(second, x + legWidth, { left: 2 * padding, right: padding }));
     nodes.push({ name: visit.node, x, y: nodeTop, width: right - x, height: nodeBottom - nodeTop });
     extendRack(visit.rack, x, right);
     x = right + gap;
     const between = placeUnderlay(visit, right + gap / 2);
-    for (const box of between)
-      if (box.hop.rack) extendRack(box.hop.rack, x, Math.max(box.x + box.width, box.x > right ? x + legWidth : 0));
+    for (const box of between) {
+      const nextNodeRight = box.x > right ? x + legWidth : 0;
+      if (box.hop.rack) extendRack(box.hop.rack, x, Math.max(box.x + box.width, nextNodeRight));
+    }
     boxes.push(...between);
   }
 
@@ -207,6 +216,6 @@ export function layOutPath(steps: readonly Step[], client: Hop | undefined, spac
     racks: racks.map((rack) => ({ ...rack, outline: outlineOf(rack, boxes.filter(isRouter)) })),
     nodes,
     boxes,
-    wires: boxes.flatMap((from, i) => (boxes[i + 1] ? [{ from, points: connect(from, boxes[i + 1] as Box) }] : [])),
+    wires: boxes.slice(0, -1).map((from, i) => ({ from, points: connect(from, boxes[i + 1] as Box) })),
   };
 }

@@ -13,11 +13,18 @@
   let { node, highlight, width }: { node: GraphNode; highlight: Highlight | undefined; width: number } = $props();
   const { selection } = useFeatures();
   const members = $derived(membersOf(node));
-  const lacking = $derived(
-    Math.max(0, (desiredPods(node.owner) ?? 0) - (node.objects as Pod[]).filter(isActive).length),
-  );
+  const lacking = $derived.by(() => {
+    const desired = desiredPods(node.owner) ?? 0;
+    const active = (node.objects as Pod[]).filter(isActive).length;
+    return Math.max(0, desired - active);
+  });
   const size = $derived(members.length + lacking);
-  const density = $derived(size <= 4 ? 'rows' : size <= 8 ? 'pairs' : size <= 40 ? 'tiles' : 'counts');
+  const capacity = { rows: 4, pairs: 8, tiles: 40 };
+  const density = $derived.by(() => {
+    if (size <= capacity.rows) return 'rows';
+    if (size <= capacity.pairs) return 'pairs';
+    return size <= capacity.tiles ? 'tiles' : 'counts';
+  });
 
   let names: (string | undefined)[] = [];
   const slots = $derived.by(() => {
@@ -25,14 +32,16 @@
     names = assignSlots(
       names,
       members.map(({ name }) => name),
-      { rows: 4, pairs: 8, tiles: 40 }[density],
+      capacity[density],
     );
     let vacancies = lacking;
-    return names.map((name) => ({
-      member: members.find((each) => each.name === name),
-      vacant: !name && vacancies-- > 0,
-    }));
+    return names.map((name) => {
+      const vacant = !name && vacancies > 0;
+      if (vacant) vacancies--;
+      return { member: members.find((each) => each.name === name), vacant };
+    });
   });
+  /** At most four statuses. Up to two failing ones have priority. */
   const statuses = $derived.by(() => {
     const all = byStatus(members);
     const failing = all.filter(([first]) => first?.tone === 'failed');
@@ -44,8 +53,16 @@
   const isMatched = ({ name }: Member) =>
     node.kind === 'Pod' && selection.highlightedPods?.has(`${node.namespace}/${name}`);
   const select = ({ name }: Member) => selection.selectObject(node.kind, node.namespace, name);
-  const shortName = (name: string) =>
-    node.owner && node.objects[0]?.metadata.generateName && /-\w{5}$/.test(name) ? name.slice(-5) : name;
+
+  function selectNext(group: readonly Member[]) {
+    const next = (group.findIndex(isSelected) + 1) % group.length;
+    select(group[next]!);
+  }
+
+  function shortName(name: string): string {
+    const hasRandomSuffix = node.owner && node.objects[0]?.metadata.generateName && /-\w{5}$/.test(name);
+    return hasRandomSuffix ? name.slice(-5) : name;
+  }
 </script>
 
 <div class="box {density}" class:empty={size === 0}>
@@ -72,7 +89,7 @@
           title="Select the next of these"
           aria-current={group.some(isSelected)}
           style:--share="{(100 * group.length) / size}%"
-          onclick={() => select(group[(group.findIndex(isSelected) + 1) % group.length]!)}
+          onclick={() => selectNext(group)}
         >
           <i aria-hidden="true">{glyphs[tone]}</i><span class="status">{status}</span>
           <b>{group.length.toLocaleString('en')}</b>

@@ -53,19 +53,24 @@ function actorOf(event: UnplacedEvent): string {
   return ['sync pod', 'runtime', 'container', 'probe'].includes(gate) ? `kubelet on ${component}` : (pod ?? component);
 }
 
+const subresourceFields: Readonly<Record<string, string>> = {
+  scale: 'spec.replicas',
+  binding: 'spec.nodeName',
+  status: 'status',
+};
+
+/** What a request does to the object itself. */
+function effectOf(verb: string, subresource: string | undefined): Write['verb'] {
+  if (verb.startsWith('delete') || subresource === 'eviction') return 'delete';
+  return verb === 'create' && !subresource ? 'create' : 'update';
+}
+
 function writeOf(event: UnplacedEvent): Write[] {
   const { gate, subject } = event;
   if (!subject || subject.kind === 'Event') return [];
   const { verb = '', subresource } = intentOf(event, 'write') ?? {};
-  const deletes = verb.startsWith('delete') || subresource === 'eviction';
-  const write: Write = {
-    ...keyOf(subject),
-    verb: deletes ? 'delete' : verb === 'create' && !subresource ? 'create' : 'update',
-  };
-  if (gate === 'write')
-    return [
-      { ...write, field: { scale: 'spec.replicas', binding: 'spec.nodeName', status: 'status' }[subresource ?? ''] },
-    ];
+  const write: Write = { ...keyOf(subject), verb: effectOf(verb, subresource) };
+  if (gate === 'write') return [{ ...write, field: subresourceFields[subresource ?? ''] }];
   return [{ ...write, revision: Number(subject.resourceVersion) }];
 }
 
@@ -91,7 +96,11 @@ function readsOf(event: UnplacedEvent): Activity['reads'] {
   const { gate, subject, causes = [] } = event;
   if (isWrite(event) || gate === 'request') return [];
   if (subject?.name && gate !== 'sync proxy') return [{ ...keyOf(subject), related: accessOf(event)?.reads ?? [] }];
-  return causes.flatMap((cause) => ('object' in cause && cause.object ? { ...keyOf(cause.object), related: [] } : []));
+  const reads: Activity['reads'] = [];
+  for (const cause of causes) {
+    if ('object' in cause && cause.object) reads.push({ ...keyOf(cause.object), related: [] });
+  }
+  return reads;
 }
 
 export function activityOf(
@@ -106,7 +115,9 @@ export function activityOf(
     const outcomes = source === 'pending' ? [] : log.cameOf(event.spanId);
     const commits = outcomes.filter((each) => each.gate === 'committed' && includes(each)).flatMap(writeOf);
     const planned = plannedWrites(event).flatMap((plan) => fulfil(plan, commits));
-    const writes = isWrite(event) ? writeOf(event) : planned.length > 0 ? planned : commits;
+    let writes = commits;
+    if (isWrite(event)) writes = writeOf(event);
+    else if (planned.length > 0) writes = planned;
     const subject = decision.subject && keyOf(decision.subject);
     return { decision, actor: actorOf(decision), writes: writes.map((write) => ({ ...write, source: subject })) };
   });
@@ -117,11 +128,13 @@ export function activityOf(
   const own = parts.filter(({ actor }) => program(actor) === program(last.actor));
   const actors = new Set(own.map(({ actor }) => actor));
   const writes = own.flatMap((part) => part.writes);
+  // Each commit counts once. A planned write has no revision, so it gets a key that no revision can have.
+  const distinct = new Map(writes.map((write, index) => [write.revision ?? -index, write]));
   return {
     actor: actors.size > 1 ? `${program(last.actor)} on ${actors.size} nodes` : last.actor,
     decision: last.decision,
     reads: own.flatMap(({ decision }) => readsOf(decision)),
-    writes: [...new Map(writes.map((write, index) => [write.revision ?? -index, write])).values()],
+    writes: [...distinct.values()],
   };
 }
 
@@ -131,15 +144,14 @@ export function describeWrites(writes: readonly Write[]): string {
   const similar = writes.filter(({ verb, field }) => verb === last.verb && field === last.field);
   const { verb, kind, field, from, to } = last;
   const values = [...new Set(similar.map((write) => write.to))];
-  const change =
-    field &&
-    (to === undefined || values.length > 2
-      ? field
-      : `${field} ${from === undefined ? '=' : `${from} →`} ${values.join(', ')}`);
+  let change = field;
+  if (field && to !== undefined && values.length <= 2) {
+    const newValues = values.join(', ');
+    change = from === undefined ? `${field} = ${newValues}` : `${field} ${from} → ${newValues}`;
+  }
+
   if (verb === 'update') return change && change !== field ? change : `${verb} ${field ?? kindLabel(kind)}`;
   if (kind !== 'Pod') return change ? `${verb}, ${change}` : `${verb} ${kindLabel(kind)}`;
-  return `${verb} ${counted(
-    similar.reduce((sum, { count = 1 }) => sum + count, 0),
-    kind,
-  )}`;
+  const pods = similar.reduce((sum, { count = 1 }) => sum + count, 0);
+  return `${verb} ${counted(pods, kind)}`;
 }

@@ -1,11 +1,28 @@
 // Makes the buttons inside an element one tab stop, with arrow keys moving to the nearest button in their direction.
 
-const directions: Readonly<Record<string, readonly [x: number, y: number]>> = {
-  ArrowLeft: [-1, 0],
-  ArrowRight: [1, 0],
-  ArrowUp: [0, -1],
-  ArrowDown: [0, 1],
+type Direction = 'left' | 'right' | 'up' | 'down';
+
+const directions: Readonly<Record<string, Direction>> = {
+  ArrowLeft: 'left',
+  ArrowRight: 'right',
+  ArrowUp: 'up',
+  ArrowDown: 'down',
 };
+
+/** Undefined if `to` is not in that direction. A sideways gap counts four times. */
+function distanceBetween(from: DOMRect, to: DOMRect, direction: Direction): number | undefined {
+  const gaps = {
+    right: to.left - from.right,
+    left: from.left - to.right,
+    down: to.top - from.bottom,
+    up: from.top - to.bottom,
+  };
+  const ahead = gaps[direction];
+  if (ahead <= -1) return undefined;
+  const isVertical = direction === 'up' || direction === 'down';
+  const sideways = isVertical ? Math.max(gaps.right, gaps.left) : Math.max(gaps.down, gaps.up);
+  return ahead + 4 * Math.max(0, sideways + 1);
+}
 
 /** A Svelte attachment. The buttons must be rendered with tabindex="-1". */
 export function arrowKeys(root: HTMLElement): () => void {
@@ -24,20 +41,12 @@ export function arrowKeys(root: HTMLElement): () => void {
     if (!direction || !stop || event.altKey || event.metaKey || event.ctrlKey) return;
     event.preventDefault();
     event.stopPropagation();
-    const [x, y] = direction;
     const from = stop.getBoundingClientRect();
-    const candidates = [...root.querySelectorAll('button')].flatMap((button) => {
-      const to = button.getBoundingClientRect();
-      const [right, left, below, above] = [
-        to.left - from.right,
-        from.left - to.right,
-        to.top - from.bottom,
-        from.top - to.bottom,
-      ];
-      const ahead = x > 0 ? right : x < 0 ? left : y > 0 ? below : above;
-      const crossDistance = x === 0 ? Math.max(0, right + 1, left + 1) : Math.max(0, below + 1, above + 1);
-      return ahead > -1 ? { button, distance: ahead + 4 * crossDistance } : [];
-    });
+    const candidates: { button: HTMLElement; distance: number }[] = [];
+    for (const button of root.querySelectorAll('button')) {
+      const distance = distanceBetween(from, button.getBoundingClientRect(), direction);
+      if (distance !== undefined) candidates.push({ button, distance });
+    }
     candidates.sort((a, b) => a.distance - b.distance)[0]?.button.focus();
   }
 

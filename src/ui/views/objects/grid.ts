@@ -30,33 +30,49 @@ export function topologicalOrder({ nodes, edges }: ObjectGraph): string[] {
   return finished.reverse();
 }
 
-/** With `facing`, Services and routes are mirrored to the far side of the pods. `nodes` must be ordered by age. */
-export function assignCells({ nodes, edges }: ObjectGraph, facing: boolean): Map<string, Cell> {
+function indexGraph({ nodes, edges }: ObjectGraph) {
   const byId = new Map(nodes.map((node) => [node.id, node]));
-  const kindOf = (id: string) => byId.get(id)!.kind;
   const order = topologicalOrder({ nodes, edges });
   const position = new Map(order.map((id, index) => [id, index]));
   const forward = edges.filter(({ from, to }) => position.get(from)! < position.get(to)!);
-  const { incoming, outgoing, targets, sources } = indexEdges(forward);
+  const network = new Set(nodes.filter(isNetwork).map(({ id }) => id));
+  return { nodes, edges, byId, order, network, ...indexEdges(forward) };
+}
+
+type IndexedGraph = ReturnType<typeof indexGraph>;
+
+/** With `facing`, Services and routes are mirrored to the far side of the pods. `nodes` must be ordered by age. */
+export function assignCells(graph: ObjectGraph, facing: boolean): Map<string, Cell> {
+  const indexed = indexGraph(graph);
+  return assignRows(indexed, assignColumns(indexed, facing));
+}
+
+function assignColumns(graph: IndexedGraph, facing: boolean): Map<string, number> {
+  const { edges, byId, order, network, incoming, outgoing, sources } = graph;
+  const kindOf = (id: string) => byId.get(id)!.kind;
 
   // Columns stay free for the ReplicaSet, pods and EndpointSlice that are yet to be created.
   const toPods = (id: string) => (indirectPodOwnerKinds.includes(kindOf(id)) ? 2 : 0);
   const length = ({ from, to, type }: GraphEdge) => {
     if (type === 'uses') return 1 + toPods(from);
     if (type !== 'selects' && type !== 'applies to') return 1;
-    return (kindOf(from) === 'Service' && kindOf(to) !== 'EndpointSlice' ? 2 : 1) - toPods(to);
+    const skipsEndpointSlice = kindOf(from) === 'Service' && kindOf(to) !== 'EndpointSlice';
+    return (skipsEndpointSlice ? 2 : 1) - toPods(to);
   };
   const columns = new Map<string, number>();
   const column = (id: string) => columns.get(id)!;
-  for (const id of order) columns.set(id, Math.max(0, ...incoming(id).map((edge) => column(edge.from) + length(edge))));
-  for (const id of order.toReversed())
-    if (outgoing(id).length > 0)
-      columns.set(id, Math.min(...outgoing(id).map((edge) => column(edge.to) - length(edge))));
-  for (const id of order)
-    if (outgoing(id).length === 0 && incoming(id).length > 0)
-      columns.set(id, Math.max(...incoming(id).map((edge) => column(edge.from) + length(edge))));
+  const afterSources = (id: string) => Math.max(...incoming(id).map((edge) => column(edge.from) + length(edge)));
+  const beforeTargets = (id: string) => Math.min(...outgoing(id).map((edge) => column(edge.to) - length(edge)));
 
-  const network = new Set(nodes.filter(isNetwork).map(({ id }) => id));
+  // Start as far left as possible. Then move sources next to their targets, and leaves next to their sources.
+  for (const id of order) columns.set(id, Math.max(0, afterSources(id)));
+  for (const id of order.toReversed()) {
+    if (outgoing(id).length > 0) columns.set(id, beforeTargets(id));
+  }
+  for (const id of order) {
+    if (outgoing(id).length === 0 && incoming(id).length > 0) columns.set(id, afterSources(id));
+  }
+
   const podColumns = order
     .filter((id) => byId.get(id)?.type !== 'missing' && (kindOf(id) === 'Pod' || toPods(id)))
     .map((id) => column(id) + toPods(id));
@@ -66,7 +82,12 @@ export function assignCells({ nodes, edges }: ObjectGraph, facing: boolean): Map
     const isCertificate = (id: string) => kindOf(id) === 'Secret' && sources(id).every((source) => network.has(source));
     for (const id of order) if (network.has(id) || isCertificate(id)) columns.set(id, 2 * axis - column(id));
   }
+  return columns;
+}
 
+function assignRows(graph: IndexedGraph, columns: ReadonlyMap<string, number>): Map<string, Cell> {
+  const { nodes, byId, order, network, incoming, outgoing, targets, sources } = graph;
+  const column = (id: string) => columns.get(id)!;
   const first = Math.min(...columns.values());
   const age = new Map(nodes.map(({ id }, index) => [id, index]));
   const cells = new Map<string, Cell>();
@@ -89,14 +110,17 @@ export function assignCells({ nodes, edges }: ObjectGraph, facing: boolean): Map
     for (const target of unplacedTargets(id)) place(target, row);
   }
   const topRow = (ids: Iterable<string>) => {
-    const rows = [...ids].flatMap((id) => cells.get(id)?.row ?? []);
+    const rows = [...ids].map((id) => cells.get(id)?.row).filter((row) => row !== undefined);
     return rows.length > 0 ? Math.min(...rows) : 0;
   };
 
   // Workloads first, then Services and routes from the pods outwards, then configuration and storage.
   const isRoot = (id: string) => incoming(id).every(({ type }) => type !== 'owns' && type !== 'scales');
-  for (const { id, type } of nodes)
-    if (!network.has(id) && !isUsed(id) && isRoot(id) && (type !== 'missing' || sources(id).length === 0)) place(id, 0);
+  for (const { id, type } of nodes) {
+    const isWorkload = !network.has(id) && !isUsed(id);
+    const isMissingTarget = type === 'missing' && sources(id).length > 0;
+    if (isWorkload && isRoot(id) && !isMissingTarget) place(id, 0);
+  }
   const services = nodes.filter(({ kind, type }) => kind === 'Service' && type === 'object').map(({ id }) => id);
   for (const id of [...services, ...order.toReversed()])
     if (network.has(id)) place(id, topRow(reachable([id], targets)));

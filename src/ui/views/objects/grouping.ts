@@ -8,7 +8,8 @@ import { type GraphEdge, type GraphNode, type ObjectGraph, reachable } from './t
 const maxUngrouped = 4;
 
 export function indexEdges(edges: readonly GraphEdge[]) {
-  const [byFrom, byTo] = [groupBy(edges, ({ from }) => from), groupBy(edges, ({ to }) => to)];
+  const byFrom = groupBy(edges, ({ from }) => from);
+  const byTo = groupBy(edges, ({ to }) => to);
   const outgoing = (id: string) => byFrom.get(id) ?? [];
   const incoming = (id: string) => byTo.get(id) ?? [];
   return {
@@ -17,6 +18,11 @@ export function indexEdges(edges: readonly GraphEdge[]) {
     targets: (id: string) => outgoing(id).map(({ to }) => to),
     sources: (id: string) => incoming(id).map(({ from }) => from),
   };
+}
+
+/** The edge that is drawn for several between the same nodes. */
+function representative(edges: readonly GraphEdge[]): GraphEdge {
+  return edges.find(({ state }) => state === 'broken') ?? edges.find(({ state }) => state === 'ok') ?? edges[0]!;
 }
 
 /** Merges objects of one kind that have the same neighbours. Workloads and broken targets stay apart. */
@@ -47,14 +53,10 @@ function merge({ nodes, edges }: ObjectGraph): ObjectGraph {
     from: groups.get(edge.from)?.id ?? edge.from,
     to: groups.get(edge.to)?.id ?? edge.to,
   }));
+  const parallelEdges = groupBy(moved, ({ from, to }) => `${from}>${to}`);
   return {
     nodes: [...new Set(nodes.map((node) => groups.get(node.id) ?? node))],
-    edges: [...groupBy(moved, ({ from, to }) => `${from}>${to}`).values()].map(
-      (parallel) =>
-        parallel.find(({ state }) => state === 'broken') ??
-        parallel.find(({ state }) => state === 'ok') ??
-        parallel[0]!,
-    ),
+    edges: [...parallelEdges.values()].map(representative),
   };
 }
 
@@ -75,9 +77,11 @@ export function components({ nodes, edges }: ObjectGraph): ObjectGraph[] {
       compareText(createdAt(a), createdAt(b)) || byRevision(a.objects[0], b.objects[0]) || compareText(a.id, b.id),
   );
   const roots = new Map<string, string>();
-  for (const { id } of ordered)
-    if (!roots.has(id))
-      for (const member of reachable([id], (each) => [...sources(each), ...targets(each)])) roots.set(member, id);
+  const neighbours = (id: string) => [...sources(id), ...targets(id)];
+  for (const { id } of ordered) {
+    if (roots.has(id)) continue;
+    for (const member of reachable([id], neighbours)) roots.set(member, id);
+  }
   return [...groupBy(ordered, ({ id }) => roots.get(id)).values()].map((members) => ({
     nodes: members,
     edges: members.flatMap(({ id }) => outgoing(id)),
@@ -96,11 +100,9 @@ export interface Application extends ObjectGraph {
  */
 export function applicationsOf({ nodes, edges }: ObjectGraph): Application[] {
   const ofType = (...types: GraphEdge['type'][]) => edges.filter(({ type }) => types.includes(type));
-  const [all, upstream, downstream] = [
-    indexEdges(edges),
-    indexEdges(ofType('routes to', 'applies to')),
-    indexEdges(ofType('uses')),
-  ];
+  const all = indexEdges(edges);
+  const upstream = indexEdges(ofType('routes to', 'applies to'));
+  const downstream = indexEdges(ofType('uses'));
   const byId = new Map(nodes.map((node) => [node.id, node]));
   const remaining = new Set(byId.keys());
   const extend = (core: Iterable<string>): ObjectGraph => {
@@ -118,7 +120,6 @@ export function applicationsOf({ nodes, edges }: ObjectGraph): Application[] {
       const { id, name, namespace } = roots.find(({ kind }) => kind === 'Service') ?? roots[0] ?? core.nodes[0]!;
       return { id, name: name || 'Pods without an owner', namespace, ...extend(core.nodes.map((node) => node.id)) };
     });
-  return remaining.size > 0
-    ? [...applications, { id: 'other', name: 'Other objects', ...extend(remaining) }]
-    : applications;
+  if (remaining.size > 0) applications.push({ id: 'other', name: 'Other objects', ...extend(remaining) });
+  return applications;
 }

@@ -19,8 +19,13 @@ export interface Highlight {
 /** Marks one object as wrong. `detail` is its field, or what happened to it. */
 export function violationHighlights(graph: ObjectGraph, key: ObjectKey, detail?: string): Map<string, Highlight> {
   const node = findNode(graph, key);
-  const violation = [node?.type === 'group' && key.name, detail].filter(Boolean).join(': ') || 'violation';
-  return new Map(node && [[node.id, { read: false, writes: [], names: new Set([key.name]), violation }]]);
+  if (!node) return new Map();
+  const parts: string[] = [];
+  if (node.type === 'group' && key.name) parts.push(key.name);
+  if (detail) parts.push(detail);
+  const violation = parts.join(': ') || 'violation';
+  const highlight: Highlight = { read: false, writes: [], names: new Set([key.name]), violation };
+  return new Map([[node.id, highlight]]);
 }
 
 /** Adds an outline for each dependent, other than a pod, that is about to be created. */
@@ -48,16 +53,13 @@ export function highlightsOf(graph: ObjectGraph, activity: Activity | undefined)
     return graph.nodes.filter(({ id, kind }) => ids.has(id) && kinds.includes(kind));
   };
   const highlight = ({ id }: GraphNode, name?: string) => {
-    const found = highlights.get(id) ?? {
-      read: false,
-      writes: [],
-      names: new Set(),
-      ...(highlights.size === 0 && { actor: activity.actor }),
-    };
+    const found: Highlight = highlights.get(id) ?? { read: false, writes: [], names: new Set() };
+    if (highlights.size === 0) found.actor = activity.actor;
     highlights.set(id, found);
     found.names.add(name);
     return found;
   };
+
   for (const read of activity.reads) {
     const node = findNode(graph, read);
     if (node) highlight(node, read.name).read = true;
@@ -66,10 +68,9 @@ export function highlightsOf(graph: ObjectGraph, activity: Activity | undefined)
   }
   for (const write of activity.writes) {
     const { kind, name, source } = write;
+    let node = name ? findNode(graph, { ...write, name }) : undefined;
     // A pod that does not exist yet, or any longer, belongs to the box of the reconciled owner.
-    const node =
-      (name && findNode(graph, { ...write, name })) ||
-      (source && (!name || kind === 'Pod') && related(findNode(graph, source), [kind])[0]);
+    if (!node && source && (!name || kind === 'Pod')) node = related(findNode(graph, source), [kind])[0];
     if (node) highlight(node, name).writes.push(write);
   }
   // What the step creates cannot have been read.

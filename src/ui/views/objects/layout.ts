@@ -34,38 +34,43 @@ const podsExtra = 64;
 const gap = { column: 30, row: 26 };
 const margin = { x: 12, y: 17 };
 const arrowLength = 7;
+/** The distance from the middle of a card's side to its second port. */
+const portOffset = 20;
+/** The gap between cards that are side by side in a vertical layout. */
+const narrowGap = 14;
 
 /** A long edge runs between the rows unless its own row is free, so that it never crosses a card. */
 function route(edge: GraphEdge, boxes: ReadonlyMap<string, Box>, vertical: boolean): Route {
-  const [source, target] = [boxes.get(edge.from)!, boxes.get(edge.to)!];
+  const source = boxes.get(edge.from)!;
+  const target = boxes.get(edge.to)!;
   const transpose = (box: Box) => (vertical ? { x: box.y, y: box.x, width: box.height, height: box.width } : box);
   const at = (x: number, y: number) => (vertical ? `${y},${x}` : `${x},${y}`);
   const curve = (x1: number, y1: number, x2: number, y2: number) =>
     `C${at((x1 + x2) / 2, y1)} ${at((x1 + x2) / 2, y2)} ${at(x2, y2)}`;
-  const [from, to] = [transpose(source), transpose(target)];
+  const from = transpose(source);
+  const to = transpose(target);
   const sameColumn = from.x === to.x;
   const sign = to.x > from.x ? 1 : -1;
+
   // Separate ports keep edges of different meaning, and the two edges of a cycle, apart.
-  const offset =
-    edge.type === 'uses' || (edge.type === 'owns' && sign < 0 && !edge.to.startsWith('EndpointSlice')) ? 20 : 0;
+  const ownsBackward = edge.type === 'owns' && sign < 0 && !edge.to.startsWith('EndpointSlice');
+  const offset = edge.type === 'uses' || ownsBackward ? portOffset : 0;
+  const selectsAcrossRows = sign > 0 && from.y !== to.y && ['lists', 'selects', 'applies to'].includes(edge.type);
   const start = sign > 0 || sameColumn ? from.x + from.width : from.x;
   const tip = sign > 0 ? to.x : to.x + to.width;
   const end = tip - sign * arrowLength;
   const y1 = from.y + from.height / 2 + (source === target ? -offset : offset);
-  const y2 =
-    to.y +
-    to.height / 2 +
-    offset +
-    (sign > 0 && from.y !== to.y && ['lists', 'selects', 'applies to'].includes(edge.type) ? 20 : 0);
+  const y2 = to.y + to.height / 2 + offset + (selectsAcrossRows ? portOffset : 0);
+
   const isBetween = ({ x, y }: Box) => y === from.y && (x - from.x) * (x - to.x) < 0;
+  const isLong = Math.abs(tip - start) > 2 * gap.column;
+  const hasFreeRow = () => from.y === to.y && ![...boxes.values()].map(transpose).some(isBetween);
   let path = curve(start, y1, end, y2);
   if (sameColumn) path = `C${at(start + 22, y1)} ${at(start + 22, y2)} ${at(end, y2)}`;
-  else if (
-    Math.abs(tip - start) > 2 * gap.column &&
-    (from.y !== to.y || [...boxes.values()].map(transpose).some(isBetween))
-  ) {
-    const lane = y2 > y1 + 20 ? to.y - 7 : to.y + to.height + 7;
-    const [enter, leave] = [start + sign * gap.column, tip - sign * gap.column];
+  else if (isLong && !hasFreeRow()) {
+    const lane = y2 > y1 + portOffset ? to.y - 7 : to.y + to.height + 7;
+    const enter = start + sign * gap.column;
+    const leave = tip - sign * gap.column;
     path = `${curve(start, y1, enter, lane)}L${at(leave, lane)}${curve(leave, lane, end, y2)}`;
   }
   return {
@@ -77,7 +82,12 @@ function route(edge: GraphEdge, boxes: ReadonlyMap<string, Box>, vertical: boole
 }
 
 /** The boxes of one component, relative to its corner. */
-function arrange(part: ObjectGraph, contentWidth: number, vertical: boolean, compact: boolean): [GraphNode, Box][] {
+function arrange(
+  part: ObjectGraph,
+  contentWidth: number,
+  vertical: boolean,
+  compact: boolean,
+): { node: GraphNode; box: Box }[] {
   const columnCount = (cells: Map<string, Cell>) => Math.max(...[...cells.values()].map(({ column }) => column)) + 1;
   const lastRow = (cells: Map<string, Cell>) => Math.max(...[...cells.values()].map(({ row }) => row));
   const widthFor = (columns: number) => Math.floor((contentWidth - podsExtra - (columns - 1) * gap.column) / columns);
@@ -90,23 +100,30 @@ function arrange(part: ObjectGraph, contentWidth: number, vertical: boolean, com
       : columnCount(other) <= columnCount(cells);
     if (isBetter) cells = other;
   }
+
   // Sizing for five columns where they fit aligns workloads with and without a Service.
   const columns = Math.max(columnCount(cells), widthFor(5) < card.minWidth ? 3 : 5);
   const width = vertical
-    ? Math.max(card.minWidth, Math.floor((contentWidth - 14) / 2))
+    ? Math.max(card.minWidth, Math.floor((contentWidth - narrowGap) / 2))
     : Math.max(card.minWidth, Math.min(card.maxWidth, widthFor(columns)));
-  const wide = new Set(
-    part.nodes.flatMap(({ id, kind }) => {
-      const { column } = cells.get(id)!;
-      return kind === 'Pod' ? column : indirectPodOwnerKinds.includes(kind) ? column + 2 : [];
-    }),
-  );
+  const podColumns = new Set<number>();
+  for (const { id, kind } of part.nodes) {
+    const { column } = cells.get(id)!;
+    if (kind === 'Pod') podColumns.add(column);
+    else if (indirectPodOwnerKinds.includes(kind)) podColumns.add(column + 2);
+  }
+
   return part.nodes.map((node) => {
     const { column, row } = cells.get(node.id)!;
     const { height } = card;
-    if (vertical) return [node, { x: row * (width + 14), y: column * (height + gap.column + 6), width, height }];
-    const x = column * (width + gap.column) + [...wide].filter((each) => each < column).length * podsExtra;
-    return [node, { x, y: row * (height + gap.row), width: width + (wide.has(column) ? podsExtra : 0), height }];
+    if (vertical) {
+      return { node, box: { x: row * (width + narrowGap), y: column * (height + gap.column + 6), width, height } };
+    }
+    const podColumnsBefore = [...podColumns].filter((each) => each < column).length;
+    const x = column * (width + gap.column) + podColumnsBefore * podsExtra;
+    const y = row * (height + gap.row);
+    const extraWidth = podColumns.has(column) ? podsExtra : 0;
+    return { node, box: { x, y, width: width + extraWidth, height } };
   });
 }
 
@@ -122,7 +139,8 @@ function freePlace(
 ): Box | undefined {
   const cards = [...boxes.values()];
   const corridors = edges.map(({ from, to }) => {
-    const [a, b] = [boxes.get(from)!, boxes.get(to)!];
+    const a = boxes.get(from)!;
+    const b = boxes.get(to)!;
     const x = Math.min(a.x + a.width, b.x + b.width);
     return {
       x,
@@ -147,23 +165,33 @@ export function layOut(graph: ObjectGraph, available: number, compact = false): 
   const boxes = new Map<string, Box>();
   const isLoose = ({ nodes, edges }: ObjectGraph) =>
     edges.length === 0 && !indirectPodOwnerKinds.includes(nodes[0]!.kind);
-  let [left, top, right, bottom] = [0, 0, 0, -gap.row];
-  for (const part of components(graph).sort((a, b) => Number(isLoose(a)) - Number(isLoose(b)))) {
+  const parts = components(graph);
+  const looseLast = [...parts.filter((part) => !isLoose(part)), ...parts.filter(isLoose)];
+
+  let left = 0;
+  let top = 0;
+  let right = 0;
+  let bottom = -gap.row;
+  for (const part of looseLast) {
     const arranged = arrange(part, contentWidth, vertical, compact);
-    const [first, { width }] = arranged[0]!;
-    const place = compact && isLoose(part) && freePlace(width, boxes, graph.edges, available - margin.x);
+    const first = arranged[0]!;
+    const { width } = first.box;
+    const place = compact && isLoose(part) ? freePlace(width, boxes, graph.edges, available - margin.x) : undefined;
     if (place) {
-      boxes.set(first.id, place);
+      boxes.set(first.node.id, place);
       continue;
     }
     // Objects without edges share rows at the end.
-    if (compact || left === 0 || left + width > contentWidth) [left, top] = [0, bottom + gap.row];
-    for (const [{ id }, box] of arranged) {
-      boxes.set(id, { ...box, x: margin.x + left + box.x, y: margin.y + top + box.y });
+    if (compact || left === 0 || left + width > contentWidth) {
+      left = 0;
+      top = bottom + gap.row;
+    }
+    for (const { node, box } of arranged) {
+      boxes.set(node.id, { ...box, x: margin.x + left + box.x, y: margin.y + top + box.y });
       right = Math.max(right, left + box.x + box.width);
       bottom = Math.max(bottom, top + box.y + box.height);
     }
-    if (isLoose(part)) left += width + (vertical ? 14 : gap.column);
+    if (isLoose(part)) left += width + (vertical ? narrowGap : gap.column);
   }
   const routes = graph.edges.filter(({ state }) => state !== 'reserved').map((edge) => route(edge, boxes, vertical));
   return { width: Math.max(available, right + 2 * margin.x), height: bottom + 2 * margin.y, boxes, routes };
@@ -183,16 +211,20 @@ const twoRows = 2 * (card.height + margin.y) + gap.row;
 export function fitLayout(graph: ObjectGraph, width: number, height: number): { layout: Layout; scale: number } {
   const at = (scale: number, compact = false) => ({ layout: layOut(graph, Math.floor(width / scale), compact), scale });
   function fit(scale: number, compact = false) {
-    if (graph.nodes.length * card.minWidth * card.height * scale ** 2 > width * height) return undefined;
+    const minArea = graph.nodes.length * card.minWidth * card.height * scale ** 2;
+    if (minArea > width * height) return undefined;
     const { layout } = at(scale, compact);
     return Math.floor(layout.width * scale) <= width && layout.height * scale <= height ? { layout, scale } : undefined;
   }
-  for (let scale = Math.min(width / basePane.width, height / basePane.height, 1.8); scale > 1.1; scale -= 0.25) {
+
+  const maxScale = Math.min(width / basePane.width, height / basePane.height, 1.8);
+  for (let scale = maxScale; scale > 1.1; scale -= 0.25) {
     const enlarged = fit(scale);
     if (enlarged) return enlarged;
   }
   for (const scale of [1, 0.92, 0.85, minScale]) {
-    const fitted = !isVertical(Math.floor(width / scale)) && (fit(scale) ?? fit(scale, true));
+    if (isVertical(Math.floor(width / scale))) continue;
+    const fitted = fit(scale) ?? fit(scale, true);
     if (fitted) return fitted;
   }
   return at(isVertical(width) ? 1 : Math.max(minScale, Math.min(1, height / twoRows)));

@@ -87,10 +87,22 @@ function failureOf(object: KubeObject): string | undefined {
   return String(condition['reason'] || `${condition['type']}: ${condition['status']}`);
 }
 
+const imagePathOrDigest = /[^ ]*\/|@sha256:\w+/g;
+
+function summarizeService(service: api.Service): Summary {
+  const { selector, externalName, clusterIP = '', type } = service.spec ?? {};
+  if (externalName) return { badge: type, lines: [externalName] };
+  const host = clusterIP === 'None' ? 'headless' : clusterIP;
+  const ports = textAt(service, 'spec.ports.port');
+  const address = host && ports ? `${host}:${ports}` : host || ports;
+  const selectorLines = selector ? ['selector:', formatLabels(selector)] : ['no selector'];
+  return { badge: type, lines: [address, ...selectorLines] };
+}
+
 function summarizeKind({ kind, objects }: ObjectNode, object: KubeObject, ownedPods: () => api.Pod[]): Summary {
   const text = (path: string) => textAt(object, path);
   const count = (path: string) => numberAt(object, path) ?? 0;
-  const images = text('spec.template.spec.containers.image').replace(/[^ ]*\/|@sha256:\w+/g, '');
+  const images = text('spec.template.spec.containers.image').replace(imagePathOrDigest, '');
   const podGauge = (desired: number) => {
     const pods = ownedPods().filter(isActive);
     return gaugeOf(desired, pods.length, pods.filter(isReady).length);
@@ -101,8 +113,9 @@ function summarizeKind({ kind, objects }: ObjectNode, object: KubeObject, ownedP
     case 'ReplicationController':
     case 'StatefulSet':
     case 'DaemonSet': {
-      const revision = kind === 'ReplicaSet' && revisionOf(object);
-      const badge = text('spec.paused') === 'true' ? 'paused' : revision ? `rev ${revision}` : undefined;
+      const revision = kind === 'ReplicaSet' ? revisionOf(object) : undefined;
+      const revisionBadge = revision ? `rev ${revision}` : undefined;
+      const badge = text('spec.paused') === 'true' ? 'paused' : revisionBadge;
       return { badge, lines: [images], gauge: podGauge(desiredPods(object) ?? 0) };
     }
     case 'Job':
@@ -119,16 +132,12 @@ function summarizeKind({ kind, objects }: ObjectNode, object: KubeObject, ownedP
         badge: text('spec.suspend') === 'true' ? 'suspended' : undefined,
         lines: [text('spec.schedule'), counted(valuesAt(object, 'status.active').length, 'active Job')],
       };
-    case 'HorizontalPodAutoscaler':
-      return {
-        lines: [
-          `${numberAt(object, 'spec.minReplicas') ?? 1} to ${count('spec.maxReplicas')} replicas`,
-          count('status.desiredReplicas') ? '' : 'no recommendation',
-        ],
-        gauge: count('status.desiredReplicas')
-          ? gaugeOf(count('status.desiredReplicas'), count('status.currentReplicas'))
-          : undefined,
-      };
+    case 'HorizontalPodAutoscaler': {
+      const range = `${numberAt(object, 'spec.minReplicas') ?? 1} to ${count('spec.maxReplicas')} replicas`;
+      const desired = count('status.desiredReplicas');
+      if (!desired) return { lines: [range, 'no recommendation'] };
+      return { lines: [range], gauge: gaugeOf(desired, count('status.currentReplicas')) };
+    }
     case 'PodDisruptionBudget':
       return {
         lines: [`${counted(count('status.disruptionsAllowed'), 'disruption')} allowed`],
@@ -137,18 +146,8 @@ function summarizeKind({ kind, objects }: ObjectNode, object: KubeObject, ownedP
           isMinimum: true,
         },
       };
-    case 'Service': {
-      const { selector, externalName, clusterIP = '', type } = (object as api.Service).spec ?? {};
-      const address = [clusterIP === 'None' ? 'headless' : clusterIP, text('spec.ports.port')]
-        .filter(Boolean)
-        .join(':');
-      return {
-        badge: type,
-        lines: externalName
-          ? [externalName]
-          : [address, ...(selector ? ['selector:', formatLabels(selector)] : ['no selector'])],
-      };
-    }
+    case 'Service':
+      return summarizeService(object as api.Service);
     case 'EndpointSlice': {
       const endpoints = (objects as api.EndpointSlice[]).flatMap((slice) => slice.endpoints ?? []);
       const ready = endpoints.filter(({ conditions }) => conditions?.ready !== false);
@@ -226,10 +225,10 @@ export function summarize({ nodes, edges }: ObjectGraph): Map<string, Summary> {
     ({ from }) => from,
   );
   const dependents = (id: string) => owned.get(id)?.map(({ to }) => to) ?? [];
-  const podsUnder = (id: string) =>
-    [...reachable([id], dependents)].flatMap((each) =>
-      byId.get(each)?.kind === 'Pod' ? (byId.get(each)?.objects as api.Pod[]) : [],
-    );
+  function podsUnder(id: string): api.Pod[] {
+    const descendants = [...reachable([id], dependents)].map((each) => byId.get(each));
+    return descendants.filter((node) => node?.kind === 'Pod').flatMap((node) => node?.objects as api.Pod[]);
+  }
 
   function summarizeNode(node: GraphNode): Summary {
     const { type, kind, problem, id } = node;
@@ -242,7 +241,9 @@ export function summarize({ nodes, edges }: ObjectGraph): Map<string, Summary> {
   const summaries = new Map(nodes.map((node) => [node.id, summarizeNode(node)]));
   for (const { id, kind } of nodes) {
     if (kind !== 'Deployment') continue;
-    const gauges = [id, ...dependents(id)].flatMap((each) => summaries.get(each)?.gauge ?? []);
+    const gauges = [id, ...dependents(id)]
+      .map((each) => summaries.get(each)?.gauge)
+      .filter((gauge) => gauge !== undefined);
     // Leaves room for the default maxSurge, so that the scale holds during a rollout.
     const scale = Math.max(...gauges.map((gauge) => Math.max(gauge.scale, Math.ceil(gauge.desired * 1.25))));
     for (const gauge of gauges) gauge.scale = scale;
@@ -250,11 +251,18 @@ export function summarize({ nodes, edges }: ObjectGraph): Map<string, Summary> {
   return summaries;
 }
 
-const describeGauge = ({ labels, desired, actual, ready }: Gauge): string =>
-  `${labels[0]} ${desired}, ${labels[1]} ${actual}${ready === undefined ? '' : `, ready ${ready}`}`;
+function describeGauge({ labels, desired, actual, ready }: Gauge): string {
+  const [desiredLabel, actualLabel] = labels;
+  const text = `${desiredLabel} ${desired}, ${actualLabel} ${actual}`;
+  return ready === undefined ? text : `${text}, ready ${ready}`;
+}
 
-export const describeSummary = ({ badge, lines, gauge, problem }: Summary): string =>
-  [badge, ...lines, gauge && describeGauge(gauge), problem].filter(Boolean).join('; ').replace(':;', '');
+export function describeSummary({ badge, lines, gauge, problem }: Summary): string {
+  const gaugeText = gauge ? describeGauge(gauge) : undefined;
+  const parts = [badge, ...lines, gaugeText, problem].filter(Boolean);
+  // A heading such as "selector:" runs on into the next line.
+  return parts.join('; ').replace(':;', '');
+}
 
 export function nodeTitle({ type, kind, name, owner, objects }: GraphNode): string {
   if (owner) return `Pods of ${name}`;

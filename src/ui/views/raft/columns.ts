@@ -24,6 +24,8 @@ export interface ColumnOptions {
 export const gapWidth = 0.4;
 /** How many of the newest entries are searched for notable ones. */
 export const searchDepth = 300;
+/** How many of each member's oldest uncommitted entries have priority. */
+const maxUncommitted = 8;
 
 /** Up to `count` indexes that end at `last`, newest first. */
 export const countDown = (last: number, count: number): number[] =>
@@ -42,32 +44,38 @@ export function chooseColumns(frame: Frame, options: ColumnOptions): Column[] {
   for (const index of new Set(wanted)) {
     if (index < first || index > last) continue;
     const columns = withGaps([...chosen, index], first, last);
-    if (chosen.length === 0 || columns.reduce((sum, { from }) => sum + (from ? gapWidth : 1), 0) <= room)
-      chosen.push(index);
+    const width = columns.reduce((sum, { from }) => sum + (from ? gapWidth : 1), 0);
+    if (chosen.length === 0 || width <= room) chosen.push(index);
   }
   return withGaps(chosen, first, last);
 }
 
 function byPriority(frame: Frame, last: number, options: ColumnOptions): number[] {
   const { members } = frame;
-  const recent = countDown(last, searchDepth).flatMap((index) => {
+  const recent: EntrySummary[] = [];
+  for (const index of countDown(last, searchDepth)) {
     const term = members.map((member) => termAt(member, index)).find(Boolean);
-    return (term && options.summaryOf(index, term)) || [];
-  });
+    const summary = term ? options.summaryOf(index, term) : undefined;
+    if (summary) recent.push(summary);
+  }
+
   const newest = (matches: (entry: EntrySummary) => boolean, count: number) =>
     recent
       .filter(matches)
       .slice(0, count)
       .map(({ index }) => index);
-  const isNotable = ({ object, operation }: EntrySummary) =>
-    object
-      ? !['Lease', 'Event', 'Node'].includes(object.kind) &&
-        (!object.namespace || options.inNamespace(object.namespace))
-      : !operation.startsWith('lease');
-  const contested = members.map(({ replaced, commit, lastIndex }) => [
-    ...(replaced?.entries.map(({ index }) => index) ?? []),
-    ...countDown(Math.min(lastIndex, commit + 8), Math.min(lastIndex - commit, 8)).reverse(),
-  ]);
+  const isNotable = ({ object, operation }: EntrySummary) => {
+    if (!object) return !operation.startsWith('lease');
+    if (['Lease', 'Event', 'Node'].includes(object.kind)) return false;
+    return !object.namespace || options.inNamespace(object.namespace);
+  };
+  const contested = members.map(({ replaced, commit, lastIndex }) => {
+    const replacedIndexes = replaced?.entries.map(({ index }) => index) ?? [];
+    const count = Math.min(lastIndex - commit, maxUncommitted);
+    const uncommitted = countDown(commit + count, count).reverse();
+    return [...replacedIndexes, ...uncommitted];
+  });
+
   return [
     last,
     ...contested.flatMap((indexes) => indexes.slice(0, 2)),

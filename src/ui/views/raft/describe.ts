@@ -82,40 +82,37 @@ export function roleOf(frame: Frame, member: Member): string {
   return standing ?? (role === 'preCandidate' ? 'pre-candidate' : role);
 }
 
-const quorumOf = ({ voters }: Member) => `${(voters.length >> 1) + 1} of ${voters.length}`;
+const quorumOf = ({ voters }: Member) => `${Math.floor(voters.length / 2) + 1} of ${voters.length}`;
 
 export function quorumText(frame: Frame): string {
   const member = latestMember(frame);
   const unstarted = member.voters.filter((name) => member.unstarted.includes(name));
-  return member.voters.length > 0
-    ? `Quorum: ${quorumOf(member)}${unstarted.map((name) => `\n${name} unstarted`).join('')}`
-    : '';
+  if (member.voters.length === 0) return '';
+  const notes = unstarted.map((name) => `${name} unstarted`);
+  return [`Quorum: ${quorumOf(member)}`, ...notes].join('\n');
 }
 
 export function indexesText(frame: Frame, { name, commit }: Member): string {
   const progress = progressOf(frame, name);
-  return `commit ${commit}${progress ? `, match ${progress.match}` : ''}`;
+  return progress ? `commit ${commit}, match ${progress.match}` : `commit ${commit}`;
 }
 
 export function memberText(frame: Frame, member: Member): string {
   const { name, term, vote, votes, timer, role, cutFrom } = member;
   const progress = progressOf(frame, name);
   const deadline = role === 'leader' ? 'quorum check' : 'election timeout';
-  return [
-    `${name}: ${roleOf(frame, member)}`,
-    term > 0 && `term ${term}, ${indexesText(frame, member)}`,
-    progress && `next ${progress.next}`,
-    vote && `voted for ${vote}`,
-    votes.length > 0 && `has votes from ${votes.join(' and ')}`,
-    timer && `${deadline} in ${(timer.timeout - timer.elapsed) * timer.tickMs} ms`,
-    cutFrom.length > 0 && `cut off from ${cutFrom.join(' and ')}`,
-  ]
-    .filter(Boolean)
-    .join(', ');
+  const facts = [`${name}: ${roleOf(frame, member)}`];
+  if (term > 0) facts.push(`term ${term}`, indexesText(frame, member));
+  if (progress) facts.push(`next ${progress.next}`);
+  if (vote) facts.push(`voted for ${vote}`);
+  if (votes.length > 0) facts.push(`has votes from ${votes.join(' and ')}`);
+  if (timer) facts.push(`${deadline} in ${(timer.timeout - timer.elapsed) * timer.tickMs} ms`);
+  if (cutFrom.length > 0) facts.push(`cut off from ${cutFrom.join(' and ')}`);
+  return facts.join(', ');
 }
 
-function describeRole(before: Member, { role, term, leader }: Member): string | false {
-  if (role === before.role && term === before.term) return false;
+function describeRole(before: Member, { role, term, leader }: Member): string | undefined {
+  if (role === before.role && term === before.term) return undefined;
   if (role === 'leader') return `won the election for term ${term}`;
   if (role === 'candidate') return `won the pre-vote and is a candidate in term ${term}`;
   if (role === 'preCandidate') return 'timed out and started a pre-vote';
@@ -126,47 +123,71 @@ function describeRole(before: Member, { role, term, leader }: Member): string | 
 
 const configurationOf = ({ voters, learners }: Member) => `${voters} ${learners}`;
 
+function memberChanges(before: Member, member: Member, replication: boolean): string[] {
+  const { name, vote, term, replaced, lastIndex, commit } = member;
+  const changes: string[] = [];
+  const roleChange = describeRole(before, member);
+  if (roleChange) changes.push(roleChange);
+
+  const isNewVote = vote !== before.vote || term !== before.term;
+  if (replication && vote && vote !== name && isNewVote) changes.push(`voted for ${vote}`);
+
+  const lostBefore = before.replaced?.entries[0];
+  const lost = replaced?.entries[0];
+  const truncated = replaced && lost && (lost.index !== lostBefore?.index || lost.term !== lostBefore.term);
+  if (truncated) {
+    const range = entries(lost.index, lost.index + replaced.count - 1);
+    changes.push(`replaced its uncommitted ${range} with the leader’s log`);
+  } else if (replication && lastIndex > before.lastIndex) {
+    changes.push(`appended ${entries(before.lastIndex + 1, lastIndex)}`);
+  }
+  if (replication && commit > before.commit) changes.push(`committed up to ${commit}`);
+
+  const isReconfigured = configurationOf(member) !== configurationOf(before);
+  if (isReconfigured && (replication || member.role === 'leader')) {
+    changes.push(`applied a configuration with a quorum of ${quorumOf(member)}`);
+  }
+  return changes;
+}
+
 /** What changed between two frames. Without `replication`, routine appends and commits are left out. */
 export function describeChanges(previous: Frame, frame: Frame, replication: boolean): string {
-  const sentences = frame.members.flatMap((member) => {
-    const { name, vote, term, replaced, lastIndex, commit } = member;
-    const before = memberOf(previous, name);
-    if (before.term === 0) return [];
-    if (before.state !== member.state) return [`${name} is ${member.state}.`];
-    const [old, lost] = [before.replaced?.entries[0], replaced?.entries[0]];
-    const truncated = replaced && lost && (lost.index !== old?.index || lost.term !== old.term);
-    const changes = [
-      describeRole(before, member),
-      replication && vote && vote !== name && (vote !== before.vote || term !== before.term) && `voted for ${vote}`,
-      truncated
-        ? `replaced its uncommitted ${entries(lost.index, lost.index + replaced.count - 1)} with the leader’s log`
-        : replication && lastIndex > before.lastIndex && `appended ${entries(before.lastIndex + 1, lastIndex)}`,
-      replication && commit > before.commit && `committed up to ${commit}`,
-      (replication || member.role === 'leader') &&
-        configurationOf(member) !== configurationOf(before) &&
-        `applied a configuration with a quorum of ${quorumOf(member)}`,
-    ].filter(Boolean);
-    const responses = member.responses
-      .filter(({ value }) => !before.responses.some((known) => known.value === value))
-      .map(({ value, error }) => `The write ${demoKey}=${value} ${error ? `got “${error}”` : 'was acknowledged'}.`);
-    return [...(changes.length > 0 ? [`${name} ${changes.join(' and ')}.`] : []), ...responses];
-  });
+  const sentences: string[] = [];
+  for (const member of frame.members) {
+    const before = memberOf(previous, member.name);
+    if (before.term === 0) continue;
+    if (before.state !== member.state) {
+      sentences.push(`${member.name} is ${member.state}.`);
+      continue;
+    }
+
+    const changes = memberChanges(before, member, replication);
+    if (changes.length > 0) sentences.push(`${member.name} ${changes.join(' and ')}.`);
+    for (const { value, error } of member.responses) {
+      if (before.responses.some((known) => known.value === value)) continue;
+      const outcome = error ? `got “${error}”` : 'was acknowledged';
+      sentences.push(`The write ${demoKey}=${value} ${outcome}.`);
+    }
+  }
   return sentences.join(' ');
 }
 
 /** The caption for a delivery that changed no role, log or commit index. */
 export function describeDelivery(previous: Frame, frame: Frame, message: Message): string {
   const { from, to, type, term } = message;
-  const [before, receiver] = [memberOf(previous, to), memberOf(frame, to)];
+  const before = memberOf(previous, to);
+  const receiver = memberOf(frame, to);
   if (receiver.received === before.received)
     return `The message did not reach ${to}: ${obstacle(previous, message) ?? 'the network lost or delayed it'}.`;
   const newest = previous.messages.at(-1)?.serial ?? 0;
   const reply = frame.messages.find((each) => each.serial > newest && each.from === to && each.to === from);
   if (type === 'vote' || type === 'preVote') {
-    if (!reply && term > receiver.term)
-      return `${to} ignored the request: ${receiver.leader === to ? 'it is the leader' : 'it heard from its leader less than an election timeout ago'}.`;
-    if (reply)
-      return `${to} ${reply.reject ? `rejected the request: ${whyRejected(receiver, message)}` : 'granted the request'}.`;
+    if (reply?.reject) return `${to} rejected the request: ${whyRejected(receiver, message)}.`;
+    if (reply) return `${to} granted the request.`;
+    if (term > receiver.term) {
+      if (receiver.leader === to) return `${to} ignored the request: it is the leader.`;
+      return `${to} ignored the request: it heard from its leader less than an election timeout ago.`;
+    }
   }
   if (term !== 0 && term < receiver.term) return `${to} is in term ${receiver.term}, so the message was stale.`;
   if (reply?.reject) return `${to} rejected the append: it has no entry ${message.index} of term ${message.logTerm}.`;
@@ -181,7 +202,9 @@ export function describeDelivery(previous: Frame, frame: Frame, message: Message
 
 function whyRejected({ term, vote, leader }: Member, request: Message): string {
   if (request.term < term) return `it is already in term ${term}`;
-  if (request.term === term && vote !== request.from && (vote || leader))
-    return vote ? `it has voted for ${vote} in this term` : `it follows ${leader} in this term`;
+  if (request.term === term && vote !== request.from) {
+    if (vote) return `it has voted for ${vote} in this term`;
+    if (leader) return `it follows ${leader} in this term`;
+  }
   return 'its own log is more up to date';
 }

@@ -64,8 +64,10 @@ export function progressOf({ members }: Frame, name: string): Member['progress']
 }
 
 /** The member whose configuration is shown: a leader, or the one that has committed most. */
-export const latestMember = ({ members }: Frame): Member =>
-  members.toSorted((a, b) => Number(isLeader(b)) - Number(isLeader(a)) || b.commit - a.commit)[0] ?? unknownMember('');
+export function latestMember({ members }: Frame): Member {
+  const byCommit = members.toSorted((a, b) => b.commit - a.commit);
+  return byCommit.find(isLeader) ?? byCommit[0] ?? unknownMember('');
+}
 
 /** Why a message would not be processed now, if so. */
 export function obstacle(frame: Frame, { from, to }: { from: string; to: string }): string | undefined {

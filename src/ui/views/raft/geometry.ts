@@ -5,7 +5,7 @@ interface Point {
   y: number;
 }
 
-/** Of a member's election timer. */
+/** The radius of the ring that shows a member's election timer. */
 export const radius = 26;
 /** Leaves room for a member and its badge. */
 const margin = { x: 40, y: 44 };
@@ -15,8 +15,11 @@ export function placeMembers<T>(members: readonly T[], width: number, height: nu
   const angleOf = (i: number) => (2 * Math.PI * i) / members.length;
   const stretch = (project: (angle: number) => number, i: number, size: number) => {
     const all = members.map((_, each) => project(angleOf(each)));
-    const range = Math.max(...all) - Math.min(...all);
-    return range < 0.01 ? 0 : ((project(angleOf(i)) - Math.min(...all)) / range - 0.5) * size;
+    const min = Math.min(...all);
+    const range = Math.max(...all) - min;
+    if (range < 0.01) return 0;
+    const fraction = (project(angleOf(i)) - min) / range;
+    return (fraction - 0.5) * size;
   };
   return members.map((member, i) => ({
     ...member,

@@ -33,10 +33,12 @@ export function rovingFocus(figure: HTMLElement): () => void {
 
 function nearest(from: HTMLElement, all: HTMLElement[], direction: number): HTMLElement | undefined {
   const origin = from.getBoundingClientRect();
-  const candidates = all.flatMap((button) => {
+  const candidates: { button: HTMLElement; distance: number }[] = [];
+  for (const button of all) {
     const { x, y } = button.getBoundingClientRect();
     const ahead = (y - origin.y) * direction;
-    return ahead > origin.height / 2 ? [{ button, distance: ahead + 3 * Math.abs(x - origin.x) }] : [];
-  });
+    const sideways = Math.abs(x - origin.x);
+    if (ahead > origin.height / 2) candidates.push({ button, distance: ahead + 3 * sideways });
+  }
   return candidates.sort((a, b) => a.distance - b.distance)[0]?.button;
 }

@@ -33,7 +33,10 @@ export const podState = ({ pod }: PodEntry): string => (pod ? (pod.spec.nodeName
 
 /** The pods whose name contains `query`: unscheduled ones first, deleted ones last. */
 export function searchPods(entries: readonly PodEntry[], query: string): PodEntry[] {
-  const rank = ({ pod }: PodEntry) => (pod ? (pod.spec.nodeName ? 1 : 0) : 2);
+  const rank = ({ pod }: PodEntry) => {
+    if (!pod) return 2;
+    return pod.spec.nodeName ? 1 : 0;
+  };
   const text = query.trim().toLowerCase();
   return entries.filter(({ name }) => name.includes(text)).sort((a, b) => rank(a) - rank(b));
 }

@@ -21,8 +21,11 @@ export function describeOutcome({ cycle, failure, event }: Attempt): string {
   if (cycle.nominated) return `Its nominated node, ${chosen}, is feasible.`;
   const [best, second] = scores;
   if (!best || !second) return `${chosen} is the only feasible node.`;
-  if (tied > 1)
-    return `${tied} nodes tie for the highest score. ${chosen} was chosen ${event.gate === 'schedule' ? 'at random' : 'as the first of them'}.`;
+  if (tied > 1) {
+    const how = event.gate === 'schedule' ? 'at random' : 'as the first of them';
+    return `${tied} nodes tie for the highest score. ${chosen} was chosen ${how}.`;
+  }
+
   const differences = Object.entries(best.parts)
     .map(([plugin, points]) => ({ plugin, lead: points - (second.parts[plugin] ?? 0) }))
     .filter(({ lead }) => lead !== 0)
@@ -51,20 +54,31 @@ const criteria = {
   startTime: 'Its victims have been running longer',
 };
 
-export const describeCandidate = ({ lostOn }: PreemptionCandidate, rank: number): string =>
-  rank === 0 ? 'Nominated node' : lostOn ? criteria[lostOn] : 'Equally good, but evaluated later';
+export function describeCandidate({ lostOn }: PreemptionCandidate, rank: number): string {
+  if (rank === 0) return 'Nominated node';
+  return lostOn ? criteria[lostOn] : 'Equally good, but evaluated later';
+}
+
+const verdictLabels = { passed: 'Passed', rejected: 'Rejected by', 'not run': 'Not run:' };
+
+function describeResult({ score, result, reason, observed }: Row): string {
+  if (score) {
+    const terms = score.terms.map((term) => `${term.plugin} ${formatScore(term.score)} × ${term.weight}`);
+    return `Score: ${terms.join(' + ')} = ${formatScore(score.total)}.`;
+  }
+  const label = result === 'rejected' ? 'Reason: ' : '';
+  const observation = observed ? ` (${observed})` : '';
+  return `${label}${reason}${observation}.`;
+}
 
 export function describeRow(row: Row, { filters }: Table): string {
-  const verdicts = (['passed', 'rejected', 'not run'] as const).flatMap((verdict) => {
+  const sentences = [`${nodeNames(row)}: ${row.result}.`];
+  for (const [verdict, label] of Object.entries(verdictLabels)) {
     const names = filters.filter((_, i) => row.verdicts[i] === verdict).map(({ name }) => name);
-    const label = { passed: 'Passed', rejected: 'Rejected by', 'not run': 'Not run:' }[verdict];
-    return names.length > 0 ? `${label} ${names.join(', ')}.` : [];
-  });
-  const terms = row.score?.terms.map(({ plugin, score, weight }) => `${plugin} ${formatScore(score)} × ${weight}`);
-  const result = row.score
-    ? `Score: ${terms?.join(' + ')} = ${formatScore(row.score.total)}`
-    : `${row.result === 'rejected' ? 'Reason: ' : ''}${row.reason}${row.observed ? ` (${row.observed})` : ''}`;
-  return [`${nodeNames(row)}: ${row.result}.`, ...verdicts, `${result}.`].join(' ');
+    if (names.length > 0) sentences.push(`${label} ${names.join(', ')}.`);
+  }
+  sentences.push(describeResult(row));
+  return sentences.join(' ');
 }
 
 /** Why the trace has no attempt for a pod. `boundBy` is the user who created its Binding, if that is in the trace. */

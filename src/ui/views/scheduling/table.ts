@@ -47,6 +47,11 @@ const countOf = (rows: readonly Row[]) => rows.reduce((sum, { count }) => sum + 
 export const feasibleCount = ({ scores = [], moreScores }: CycleRecord): number =>
   scores.length + (moreScores?.count ?? 0);
 
+function reasonOf({ reasons, preFilter }: Pick<Rejection, 'reasons' | 'preFilter'>): string {
+  const text = reasons.join(', ') || 'No reason given';
+  return preFilter ? `PreFilter: ${text}` : text;
+}
+
 export function buildTable(cycle: CycleRecord): Table {
   const rejections = [
     ...cycle.rejected
@@ -71,7 +76,7 @@ export function buildTable(cycle: CycleRecord): Table {
       count,
       result: 'rejected',
       verdicts: verdicts(rejection),
-      reason: `${rejection.preFilter ? 'PreFilter: ' : ''}${rejection.reasons.join(', ') || 'No reason given'}`,
+      reason: reasonOf(rejection),
       preFilter: rejection.preFilter,
       observed: rejection.observed,
     }),
@@ -95,31 +100,30 @@ function feasibleRows(cycle: CycleRecord, verdicts: Verdict[]): Row[] {
   const { scores = [], chosen, moreScores, weights } = cycle;
   const best = scores[0]?.total;
   const toRow = ({ node, total, parts }: NodeScore): Row => {
-    const result = node === chosen ? 'chosen' : total === best ? 'tied' : 'feasible';
+    let result: Row['result'] = 'feasible';
+    if (node === chosen) result = 'chosen';
+    else if (total === best) result = 'tied';
     const terms = Object.entries(parts).map(([plugin, points]) => {
       const weight = weights[plugin] ?? 1;
       return { plugin, weight, points, score: weight === 0 ? 0 : points / weight };
     });
-    const reason = `Not scored: ${scores.length === 1 ? 'no other node to compare with' : 'no score plugin applies'}`;
-    return {
-      nodes: [node],
-      count: 1,
-      result,
-      verdicts,
-      ...(terms.length > 0 ? { score: { total, terms } } : { reason }),
-    };
+    const row: Row = { nodes: [node], count: 1, result, verdicts };
+    if (terms.length > 0) row.score = { total, terms };
+    else if (scores.length === 1) row.reason = 'Not scored: no other node to compare with';
+    else row.reason = 'Not scored: no score plugin applies';
+    return row;
   };
-  const ranked = scores.toSorted(
-    (a, b) => Number(b.node === chosen) - Number(a.node === chosen) || b.total - a.total || byName(a.node, b.node),
-  );
+
+  const rank = ({ node }: NodeScore) => (node === chosen ? 0 : 1);
+  const ranked = scores.toSorted((a, b) => rank(a) - rank(b) || b.total - a.total || byName(a.node, b.node));
   const rows = grouped(cycle, ranked.map(toRow));
   const rest = rows.splice(maxScoreRows);
   if (rest.length === 0 && !moreScores) return rows;
-  const totals = [
-    ...rest.map(({ score }) => score?.total ?? 0),
-    ...(moreScores ? [moreScores.lowest, moreScores.highest] : []),
-  ];
-  const [lowest, highest] = [Math.min(...totals), Math.max(...totals)];
+
+  const totals = rest.map(({ score }) => score?.total ?? 0);
+  if (moreScores) totals.push(moreScores.lowest, moreScores.highest);
+  const lowest = Math.min(...totals);
+  const highest = Math.max(...totals);
   return rows.concat({
     nodes: rest.flatMap(({ nodes }) => nodes),
     count: countOf(rest) + (moreScores?.count ?? 0),
@@ -145,14 +149,18 @@ function grouped(cycle: CycleRecord, rows: Row[]): Row[] {
 type Nodes = Pick<Row, 'nodes' | 'count'>;
 
 /** "node-1", "40 nodes" or, if no name was recorded, "40 other nodes". */
-export const nodesLabel = ({ nodes, count }: Nodes): string =>
-  nodes[0] && count === 1 ? nodes[0] : counted(count, nodes[0] ? 'node' : 'other node');
+export function nodesLabel({ nodes, count }: Nodes): string {
+  const [first] = nodes;
+  if (!first) return counted(count, 'other node');
+  return count === 1 ? first : counted(count, 'node');
+}
 
 /** "node-1, node-2, node-3 and 37 more" */
 export function nodeNames({ nodes, count }: Nodes, limit = 3): string {
   const names = nodes.toSorted(byName).slice(0, limit);
   if (names.length === 0) return nodesLabel({ nodes, count });
-  return formatList(count > names.length ? [...names, `${count - names.length} more`] : names, limit + 1);
+  if (count > names.length) names.push(`${count - names.length} more`);
+  return formatList(names, limit + 1);
 }
 
 /** A user's scheduler may return fractions. */

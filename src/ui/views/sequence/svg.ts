@@ -34,15 +34,19 @@ function element({ tag, attributes, text = '' }: Shape): string {
   return `<${tag}${pairs.join('')}>${escapeXml(text)}</${tag}>`;
 }
 
-const group = (y: number, shapes: Shape[], title?: string) =>
-  `<g transform="translate(0 ${y})">${title ? `<title>${escapeXml(title)}</title>` : ''}${shapes.map(element).join('')}</g>`;
+function group(y: number, shapes: Shape[], title?: string): string {
+  const titleElement = title ? `<title>${escapeXml(title)}</title>` : '';
+  const content = shapes.map(element).join('');
+  return `<g transform="translate(0 ${y})">${titleElement}${content}</g>`;
+}
 
 export function toSvg(sequence: Sequence, measure: Style['measure']): string {
   const { title, rows } = sequence;
   const figure = new Figure(sequence, { measure, color: (name) => colors[name] });
   const top = rowHeight + headHeight;
   const length = rows.length * rowHeight + 12;
-  const [width, height] = [Math.max(figure.width, measure(title, true) + 16), top + length + rowHeight + 8];
+  const width = Math.max(figure.width, measure(title, true) + 16);
+  const height = top + length + rowHeight + 8;
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" viewBox="0 0 ${width} ${height}" font-family="${exportFont}" font-size="${fontSize}">`,
     `<title>${escapeXml(title)}</title>`,
