@@ -39,8 +39,9 @@ export class FaultControls {
   /** The rack of a node, or of the node that runs a static pod. */
   rackOf(process: string): string | undefined {
     const config = this.#connection.cluster?.config;
-    const node = config?.racks && (this.#connection.nodeOf(process) ?? process);
-    return node && config.racks?.find(({ name }) => nodesInRack(config, name).includes(node))?.name;
+    if (!config?.racks) return undefined;
+    const node = this.#connection.nodeOf(process) ?? process;
+    return node && config.racks.find(({ name }) => nodesInRack(config, name).includes(node))?.name;
   }
 
   /** Refreshes the active faults from the cluster. */
@@ -51,21 +52,27 @@ export class FaultControls {
     this.router = cluster?.faults.router ?? {};
     const names = processesNow.map(({ name }) => name);
     const away = new Set(cutOff(names, this.cuts));
-    for (const { name: rack } of cluster?.config.racks ?? [])
-      if (cluster && isCutOff(this.cuts, rack))
-        for (const name of [rack, ...nodesInRack(cluster.config, rack)]) away.add(name);
+    for (const { name: rack } of cluster?.config.racks ?? []) {
+      if (!cluster || !isCutOff(this.cuts, rack)) continue;
+      away.add(rack);
+      for (const node of nodesInRack(cluster.config, rack)) away.add(node);
+    }
     // A node's static pods are cut off with it, but that is one fault.
-    this.away = new Set([...away].flatMap((name) => [name, ...(cluster ? processesOn(cluster.config, name) : [])]));
+    const withStaticPods = (name: string) => (cluster ? [name, ...processesOn(cluster.config, name)] : [name]);
+    this.away = new Set([...away].flatMap(withStaticPods));
+
     const now = cluster?.clock.now() ?? 0;
-    this.faulty = processesNow.flatMap((process) => {
+    const faulty: FaultyProcess[] = [];
+    for (const process of processesNow) {
       const how = faultKindOf(process.state, away.has(process.name), this.troubles.get(process.name));
-      if (!how) return [];
+      if (!how) continue;
       // ControlPlaneBanner reports stopped static pods, and a node's fault covers the processes on it.
       const node = this.#connection.nodeOf(process.name);
-      if (node && (how === 'off' || this.troubles.has(node))) return [];
+      if (node && (how === 'off' || this.troubles.has(node))) continue;
       const known = this.faulty.find((each) => each.name === process.name && each.how === how);
-      return [known ?? { name: process.name, role: process.role, state: process.state, how, since: now }];
-    });
+      faulty.push(known ?? { name: process.name, role: process.role, state: process.state, how, since: now });
+    }
+    this.faulty = faulty;
   }
 
   /** Whether the cluster's host can do more than kill and cut. */
@@ -139,8 +146,10 @@ export class FaultControls {
 
   /** The racks whose uplinks carry the traffic between two processes. */
   #racksBetween(a: string, b: string): string[] {
-    const [one, other] = [this.rackOf(a), this.rackOf(b)];
-    return one === other ? [] : [one, other].flatMap((rack) => rack ?? []);
+    const rackA = this.rackOf(a);
+    const rackB = this.rackOf(b);
+    if (rackA === rackB) return [];
+    return [rackA, rackB].filter((rack) => rack !== undefined);
   }
 
   isCut(a: string, b: string): boolean {
@@ -179,24 +188,41 @@ function faultKindOf(state: string, away: boolean, faults: ProcessFaults | undef
   return faults?.skew ? 'skewed' : undefined;
 }
 
+function connectedComponents(names: readonly string[], reaches: (a: string, b: string) => boolean): string[][] {
+  const components: string[][] = [];
+  const unvisited = new Set(names);
+  for (const first of unvisited) {
+    unvisited.delete(first);
+    // The component is also the queue of a breadth-first search.
+    const component = [first];
+    for (const member of component) {
+      for (const other of unvisited) {
+        if (!reaches(member, other)) continue;
+        unvisited.delete(other);
+        component.push(other);
+      }
+    }
+    components.push(component);
+  }
+  return components;
+}
+
 /**
  * The processes outside the largest connected component, or cut from most of it. No process relays traffic, so one
  * neighbour that reaches both sides does not end a partition.
  */
 export function cutOff(names: readonly string[], cuts: readonly Cut[]): ReadonlySet<string> {
   if (cuts.length === 0) return new Set();
-  const apart = new Set(
-    cuts.flatMap(({ a, b }) => (a === '*' || b === '*' ? [a === '*' ? b : a] : [`${a} ${b}`, `${b} ${a}`])),
-  );
-  const reaches = (a: string, b: string) => !apart.has(a) && !apart.has(b) && !apart.has(`${a} ${b}`);
-  const groups: string[][] = [];
-  const left = new Set(names);
-  for (const first of names) {
-    if (!left.delete(first)) continue;
-    const group = [first];
-    for (const one of group) for (const other of left) if (reaches(one, other) && left.delete(other)) group.push(other);
-    groups.push(group);
+  const disconnected = new Set<string>();
+  const cutLinks = new Set<string>();
+  for (const { a, b } of cuts) {
+    if (a === '*') disconnected.add(b);
+    else if (b === '*') disconnected.add(a);
+    else cutLinks.add(`${a} ${b}`).add(`${b} ${a}`);
   }
+  const reaches = (a: string, b: string) => !disconnected.has(a) && !disconnected.has(b) && !cutLinks.has(`${a} ${b}`);
+
+  const groups = connectedComponents(names, reaches);
   const largest = groups.reduce((best, group) => (group.length > best.length ? group : best), []);
   const isIsolated = (name: string) =>
     largest.filter((other) => other !== name && !reaches(name, other)).length > (largest.length - 1) / 2;

@@ -80,17 +80,26 @@ const slowStart = {
   message: 'Starting slowly, because its node is emulated. Its probes allow for that.',
 };
 
-/** A pod's status as `kubectl get pods` shows it. */
-export function viewPod(pod: Pod): PodView {
+/** Counts a pod's containers, including its sidecars. */
+function countContainers(pod: Pod): Pick<PodView, 'readyContainers' | 'containers' | 'restarts'> {
   const statuses = pod.status?.containerStatuses ?? [];
   const sidecars = pod.spec.initContainers?.filter((each) => each.restartPolicy === 'Always').map(({ name }) => name);
-  const counted = statuses.concat(pod.status?.initContainerStatuses?.filter((s) => sidecars?.includes(s.name)) ?? []);
+  const sidecarStatuses = pod.status?.initContainerStatuses?.filter(({ name }) => sidecars?.includes(name)) ?? [];
+  const counted = statuses.concat(sidecarStatuses);
   const readyContainers = counted.filter((status) => status.ready).length;
   const containers = pod.spec.containers.length + (sidecars?.length ?? 0);
   const restarts = counted.reduce((sum, status) => sum + (status.restartCount ?? 0), 0);
-  const counts = { readyContainers, containers, restarts };
+  return { readyContainers, containers, restarts };
+}
+
+/** A pod's status as `kubectl get pods` shows it. */
+export function viewPod(pod: Pod): PodView {
+  const statuses = pod.status?.containerStatuses ?? [];
+  const counts = countContainers(pod);
+  const { readyContainers, containers } = counts;
   const phase = pod.status?.phase ?? 'Pending';
   if (pod.metadata.deletionTimestamp) return { tone: 'leaving', word: 'Terminating', ...counts };
+
   const waiting = [...(pod.status?.initContainerStatuses ?? []), ...statuses].find(
     (status) => status.state?.waiting?.reason && status.state.waiting.reason !== 'PodInitializing',
   );
@@ -100,8 +109,9 @@ export function viewPod(pod: Pod): PodView {
     return { tone: 'failed', word: init || waitingState.reason, message: waitingState.message, ...counts };
   if (phase === 'Succeeded') return { tone: 'ended', word: 'Completed', ...counts };
   if (phase === 'Failed')
-    return { tone: 'failed', word: init || (pod.status?.reason ?? ended(statuses) ?? 'Error'), ...counts };
-  const slow = isStartingSlowly(pod) && slowStart;
+    return { tone: 'failed', word: init || (pod.status?.reason ?? terminationReason(statuses) ?? 'Error'), ...counts };
+
+  const slow = isStartingSlowly(pod) ? slowStart : undefined;
   if (phase === 'Pending') {
     if (!pod.spec.nodeName) {
       const unscheduled = (pod.status?.conditions ?? []).find(
@@ -112,7 +122,7 @@ export function viewPod(pod: Pod): PodView {
     const next = statuses.find((status) => status.state?.waiting?.reason)?.state?.waiting?.reason;
     return { tone: 'working', word: init || next || 'ContainerCreating', ...counts, ...slow };
   }
-  const stopped = ended(statuses);
+  const stopped = terminationReason(statuses);
   if (stopped && readyContainers < containers) return { tone: 'failed', word: stopped, ...counts };
   if (phase === 'Unknown') return { tone: 'failed', word: 'Unknown', ...counts };
   return { tone: readyContainers === containers ? 'ready' : 'working', word: 'Running', ...counts, ...slow };
@@ -122,28 +132,34 @@ export function viewPod(pod: Pod): PodView {
 function initializing({ spec: { initContainers = [] }, status }: Pod): string {
   for (const [i, { name, started, state = {} }] of (status?.initContainerStatuses ?? []).entries()) {
     const { terminated, waiting } = state;
-    const runsOn = started && initContainers.some((each) => each.name === name && each.restartPolicy === 'Always');
-    if (runsOn || terminated?.exitCode === 0) continue;
+    const isStartedSidecar =
+      started && initContainers.some((each) => each.name === name && each.restartPolicy === 'Always');
+    if (isStartedSidecar || terminated?.exitCode === 0) continue;
     const reason = terminated ? terminated.reason || `ExitCode:${terminated.exitCode}` : waiting?.reason;
-    return `Init:${reason && reason !== 'PodInitializing' ? reason : `${i}/${initContainers.length}`}`;
+    if (reason && reason !== 'PodInitializing') return `Init:${reason}`;
+    return `Init:${i}/${initContainers.length}`;
   }
   return '';
 }
 
-function ended(statuses: readonly ContainerStatus[]): string | undefined {
+function terminationReason(statuses: readonly ContainerStatus[]): string | undefined {
   const terminated = statuses.find((status) => status.state?.terminated)?.state?.terminated;
-  return terminated && (terminated.reason ?? (terminated.exitCode === 0 ? 'Completed' : 'Error'));
+  if (!terminated) return undefined;
+  return terminated.reason ?? (terminated.exitCode === 0 ? 'Completed' : 'Error');
 }
 
 /** Ready, NotReady or Unknown, with the reason the node gives. */
 export function viewNode(node: Node): { word: 'Ready' | 'NotReady' | 'Unknown'; message?: string | undefined } {
   const condition = (node.status?.conditions ?? []).find((each) => each.type === 'Ready');
-  const word = condition?.status === 'True' ? 'Ready' : condition?.status === 'False' ? 'NotReady' : 'Unknown';
-  return { word, message: condition?.message };
+  const message = condition?.message;
+  if (condition?.status === 'True') return { word: 'Ready', message };
+  if (condition?.status === 'False') return { word: 'NotReady', message };
+  return { word: 'Unknown', message };
 }
 
 /** "3m12s", "45s", "2d4h": how long between two moments, as kubectl writes ages. */
 export function ageOf(from: string | number | undefined, now: number): string {
   if (from === undefined) return '';
-  return humanDuration(Math.max(0, now - (typeof from === 'string' ? Date.parse(from) : from)));
+  const start = typeof from === 'string' ? Date.parse(from) : from;
+  return humanDuration(Math.max(0, now - start));
 }

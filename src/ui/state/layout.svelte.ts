@@ -57,6 +57,11 @@ const formerDefaultBench = 0.4;
 
 const isTab = (view: View): view is BottomPanelTab => view === 'terminal' || view === 'timeline' || view === 'preview';
 
+function narrowPaneOf(view: View): NarrowPane {
+  if (view === 'inspector') return 'picture';
+  return view === 'preview' ? 'terminal' : view;
+}
+
 export class Layout {
   /** The editor's share of the width, outside lessons. */
   left = $state(initial.left);
@@ -123,7 +128,9 @@ export class Layout {
     this.lessonOpen = false;
     const tab = (['terminal', 'timeline', 'preview'] as const).find((each) => this.shows(each));
     if (tab && !this.shows(this.tab)) this.tab = tab;
-    if (!this.shows('picture')) this.pane = this.shows('editor') ? 'editor' : tab === 'timeline' ? tab : 'terminal';
+    if (this.shows('picture')) return;
+    if (this.shows('editor')) this.pane = 'editor';
+    else this.pane = tab === 'timeline' ? 'timeline' : 'terminal';
   }
 
   shows(...parts: readonly Part[]): boolean {
@@ -183,7 +190,7 @@ export class Layout {
       return;
     }
     if (this.maximised !== (isTab(view) ? 'panel' : view)) this.maximised = undefined;
-    if (this.narrow) this.pane = view === 'inspector' ? 'picture' : view === 'preview' ? 'terminal' : view;
+    if (this.narrow) this.pane = narrowPaneOf(view);
     if (view === 'inspector') this.inspectorCovers = true;
     if (view !== 'lesson') this.#raise(view);
   }

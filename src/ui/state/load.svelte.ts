@@ -25,9 +25,9 @@ export class ServiceLoad {
   readonly #page: Dependencies;
   readonly #path: string;
   #inFlight = 0;
-  #times: number[] = [];
-  #ends: (() => void)[] = [];
-  #ending = new AbortController();
+  #latencies: number[] = [];
+  #stopTimers: (() => void)[] = [];
+  #aborter = new AbortController();
 
   constructor(page: Dependencies, namespace: string, name: string, port: string) {
     this.#page = page;
@@ -36,31 +36,34 @@ export class ServiceLoad {
     this.#path = `/api/v1/namespaces/${namespace}/services/${name}:${port}/proxy/`;
   }
 
-  /** 0 ends it. */
+  /** Sets the requests per second. A rate of 0 stops the load. */
   set(rate: number): void {
     const load = this.#page.serviceLoad.current;
     if (load !== this) load?.set(0);
-    for (const end of this.#ends) end();
-    this.#ends = rate > 0 ? [repeat(1000 / rate, () => void this.#poll()), repeat(1000, () => this.#count())] : [];
+    for (const stop of this.#stopTimers) stop();
+    this.#stopTimers =
+      rate > 0
+        ? [repeat(1000 / rate, () => void this.#sendRequest()), repeat(1000, () => this.#updateStatistics())]
+        : [];
     this.rate = rate;
     this.#page.serviceLoad.current = rate > 0 ? this : undefined;
     if (rate > 0) return;
-    this.#ending.abort();
-    this.#ending = new AbortController();
+    this.#aborter.abort();
+    this.#aborter = new AbortController();
   }
 
-  async #poll(): Promise<void> {
+  async #sendRequest(): Promise<void> {
     const { cluster } = this.#page.connection;
     const { stopped } = this.#page.clock;
     if (!cluster || stopped || this.#inFlight >= maxInFlight) return;
     this.#inFlight++;
     const began = pageNow();
-    const { signal } = this.#ending;
+    const { signal } = this.#aborter;
     try {
       const response = await cluster.fetch(this.#path, { signal });
       const text = await response.text();
       if (response.status >= 500) this.errorMessage = reasonIn(text) ?? `status ${response.status}`;
-      else this.#times.push(pageNow() - began);
+      else this.#latencies.push(pageNow() - began);
     } catch (error) {
       if (!signal.aborted) this.errorMessage = messageOf(error);
     } finally {
@@ -68,14 +71,14 @@ export class ServiceLoad {
     }
   }
 
-  #count(): void {
+  #updateStatistics(): void {
     const { services } = this.#page.lists;
     if (services.state === 'live' && !services.now.has(`${this.namespace}/${this.name}`)) this.set(0);
-    const times = this.#times;
-    this.#times = [];
-    this.answered = times.length;
-    if (times.length === 0) return;
-    this.took = Math.round(times.reduce((sum, each) => sum + each, 0) / times.length);
+    const latencies = this.#latencies;
+    this.#latencies = [];
+    this.answered = latencies.length;
+    if (latencies.length === 0) return;
+    this.took = Math.round(latencies.reduce((sum, each) => sum + each, 0) / latencies.length);
     this.errorMessage = '';
   }
 }

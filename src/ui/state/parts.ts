@@ -28,13 +28,15 @@ export function partsIn(query: string): readonly Part[] {
   const all = isFigure ? figureParts : (Object.keys(parts) as Part[]);
   const requested = wordsIn(query).map((word) => (isViewId(word) ? 'picture' : word));
   const found = all.filter((part) => requested.includes(part));
-  return found.some((part) => part !== 'bar') ? found : isFigure ? ['picture'] : all;
+  if (found.some((part) => part !== 'bar')) return found;
+  return isFigure ? ['picture'] : all;
 }
 
 /** The URL of a page that shows only these parts. */
 export function addressOf(page: string, shown: readonly Part[], view: ViewId = 'cluster'): string {
   const url = new URL(page);
   const words = shown.map((part) => (part === 'picture' && view !== 'cluster' ? view : part));
-  url.search = view !== 'cluster' || shown.length < Object.keys(parts).length ? `?show=${words.join(',')}` : '';
+  const isDefault = view === 'cluster' && shown.length >= Object.keys(parts).length;
+  url.search = isDefault ? '' : `?show=${words.join(',')}`;
   return url.href;
 }

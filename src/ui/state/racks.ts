@@ -16,7 +16,7 @@ export interface RackView extends RackConfig {
 
 export function viewRacks({ connection, faults }: RackDependencies): RackView[] {
   // Read first: the configuration is not reactive, and changes together with the processes.
-  const killed = new Set(connection.processes.flatMap(({ name, state }) => (state === 'killed' ? name : [])));
+  const killed = new Set(connection.processes.filter(({ state }) => state === 'killed').map(({ name }) => name));
   const config = connection.cluster?.config;
   if (!config?.racks) return [];
   const all = allNodes(config);
@@ -28,5 +28,8 @@ export function viewRacks({ connection, faults }: RackDependencies): RackView[] 
 }
 
 /** Empty during a troubleshooting exercise, whose cause they may be. */
-export const visibleRouterFaults = ({ connection, diagnostics, faults }: RackDependencies): string[] =>
-  diagnostics.onlyAsked ? [] : describeRouterFaults(connection.past ? (connection.past.router ?? {}) : faults.router);
+export function visibleRouterFaults({ connection, diagnostics, faults }: RackDependencies): string[] {
+  if (diagnostics.onlyAsked) return [];
+  if (connection.past) return describeRouterFaults(connection.past.router ?? {});
+  return describeRouterFaults(faults.router);
+}

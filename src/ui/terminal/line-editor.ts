@@ -31,6 +31,20 @@ export interface LineEditorHost {
 }
 
 export const maxHistory = 500;
+/** Listing more completions than this takes a second Tab. */
+const maxListedAtOnce = 30;
+
+/** A CSI or SS3 escape sequence, an Alt key, a control character, or a run of text. */
+const inputToken = /^(?:\x1b\[[0-9;]*[A-Za-z~]|\x1bO[A-Z]|\x1b[bfd.\x7f]|[\x00-\x1f\x7f]|[^\x00-\x1f\x7f]+)/;
+const controlKey = /^[\x00-\x1f\x7f]/;
+/** In a paste, Tab and DEL are text. */
+const controlKeyInPaste = /^[\x00-\x08\x0a-\x1f]/;
+const pasteStart = '\x1b[200~';
+const pasteEnd = '\x1b[201~';
+const escapeKey = '\x1b';
+
+/** The character that a terminal sends for Ctrl and a capital letter. */
+const ctrl = (letter: string) => String.fromCharCode(letter.charCodeAt(0) - 64);
 
 export class LineEditor {
   readonly #host: LineEditorHost;
@@ -39,12 +53,12 @@ export class LineEditor {
   #line = '';
   #cursor = 0;
   #row = 0;
-  #back = 0;
+  #historyOffset = 0;
   #draft = '';
   #busy = true;
-  #ahead = '';
+  #typeahead = '';
   /** The last line waits for more. */
-  #open = false;
+  #awaitsContinuation = false;
   #pasting = false;
   #pastes = 0;
   /** The paste that the line holds text of. */
@@ -72,15 +86,15 @@ export class LineEditor {
     this.#busy = false;
     this.#reset();
     this.#draw();
-    const ahead = this.#ahead;
-    this.#ahead = '';
+    const ahead = this.#typeahead;
+    this.#typeahead = '';
     if (ahead) this.input(ahead);
   }
 
   /** Removes and returns the input that is waiting for the next prompt. */
   takeTypeahead(): string {
-    const ahead = this.#ahead;
-    this.#ahead = '';
+    const ahead = this.#typeahead;
+    this.#typeahead = '';
     return ahead;
   }
 
@@ -89,12 +103,10 @@ export class LineEditor {
     let rest = data;
     while (rest) {
       if (this.#busy) {
-        this.#ahead += rest;
+        this.#typeahead += rest;
         return;
       }
-      const match = /^(?:\x1b\[[0-9;]*[A-Za-z~]|\x1bO[A-Z]|\x1b[bfd.\x7f]|[\x00-\x1f\x7f]|[^\x00-\x1f\x7f]+)/.exec(
-        rest,
-      );
+      const match = inputToken.exec(rest);
       const token = match?.[0] ?? rest.slice(0, 1);
       rest = rest.slice(token.length);
       // a pasted "\r\n" is one Enter
@@ -110,16 +122,16 @@ export class LineEditor {
   }
 
   #key(token: string): void {
-    if (token === '\x1b[200~') {
+    if (token === pasteStart) {
       this.#pasting = true;
       this.#pastes++;
       return;
     }
-    if (token === '\x1b[201~') {
+    if (token === pasteEnd) {
       this.#pasting = false;
       return;
     }
-    if (this.#pasting && !/^[\x00-\x08\x0b-\x1f]/.test(token) && token !== '\n') {
+    if (this.#pasting && !controlKeyInPaste.test(token)) {
       this.#pasted = this.#pastes;
       this.#insert(token);
       return;
@@ -131,7 +143,7 @@ export class LineEditor {
       action();
       return;
     }
-    if (/^[\x00-\x1f\x7f]/.test(token)) return;
+    if (controlKey.test(token)) return;
     this.#insert(token);
   }
 
@@ -153,60 +165,60 @@ export class LineEditor {
     const wordLeft = () => this.#move(this.#wordBefore());
     const wordRight = () => this.#move(this.#wordAfter());
     const eraseWord = () => this.#erase(this.#wordBefore(), this.#cursor);
-    const older = () => this.#recall(this.#back + 1);
-    const newer = () => this.#recall(this.#back - 1);
+    const older = () => this.#recall(this.#historyOffset + 1);
+    const newer = () => this.#recall(this.#historyOffset - 1);
     return {
       '\r': enter,
       '\n': enter,
       '\x7f': eraseBefore,
       '\b': eraseBefore,
       '\x1b[3~': eraseAt,
-      '\x04': () => {
+      [ctrl('D')]: () => {
         if (this.#line !== '') eraseAt();
-        else if (!this.#open) this.#host.endOfInput?.();
+        else if (!this.#awaitsContinuation) this.#host.endOfInput?.();
       },
       '\x1b[D': left,
-      '\x02': left,
+      [ctrl('B')]: left,
       '\x1b[C': right,
-      '\x06': right,
+      [ctrl('F')]: right,
       '\x1b[H': begin,
       '\x1bOH': begin,
       '\x1b[1~': begin,
-      '\x01': begin,
+      [ctrl('A')]: begin,
       '\x1b[F': end,
       '\x1bOF': end,
       '\x1b[4~': end,
-      '\x05': end,
+      [ctrl('E')]: end,
       '\x1b[1;5D': wordLeft,
       '\x1b[1;3D': wordLeft,
       '\x1bb': wordLeft,
       '\x1b[1;5C': wordRight,
       '\x1b[1;3C': wordRight,
       '\x1bf': wordRight,
-      '\x17': eraseWord,
+      [ctrl('W')]: eraseWord,
       '\x1b\x7f': eraseWord,
       '\x1bd': () => this.#erase(this.#cursor, this.#wordAfter()),
-      '\x15': () => this.#erase(0, this.#cursor),
-      '\x0b': () => this.#erase(this.#cursor, this.#line.length),
+      [ctrl('U')]: () => this.#erase(0, this.#cursor),
+      [ctrl('K')]: () => this.#erase(this.#cursor, this.#line.length),
       '\x1b[A': older,
-      '\x10': older,
+      [ctrl('P')]: older,
       '\x1b[B': newer,
-      '\x0e': newer,
-      '\x0c': () => {
+      [ctrl('N')]: newer,
+      [ctrl('L')]: () => {
         this.#host.clear();
         this.redraw();
       },
-      '\x03': () => {
+      [ctrl('C')]: () => {
         end();
         this.#host.write('^C\r\n');
-        if (this.#open) this.#host.giveUp?.();
-        this.#open = false;
+        if (this.#awaitsContinuation) this.#host.giveUp?.();
+        this.#awaitsContinuation = false;
         this.#pasting = false;
         this.#reset();
         this.#draw();
       },
       '\t': () => void this.#complete(),
-      '\x12': () => {
+      [ctrl('R')]: () => {
         this.#search = { text: '', at: this.history.length, before: this.#line };
         this.#draw();
       },
@@ -217,16 +229,15 @@ export class LineEditor {
   #searchKey(token: string): boolean {
     const search = this.#search;
     if (!search) return false;
-    if (token === '\x12') this.#find(search.text, search.at - 1);
+    if (token === ctrl('R')) this.#find(search.text, search.at - 1);
     else if (token === '\x7f' || token === '\b') this.#find(search.text.slice(0, -1), this.history.length - 1);
-    else if (!/^[\x00-\x1f\x7f]/.test(token))
-      this.#find(search.text + token, Math.min(search.at, this.history.length - 1));
+    else if (!controlKey.test(token)) this.#find(search.text + token, Math.min(search.at, this.history.length - 1));
     else {
       this.#search = undefined;
-      if (token === '\x07' || token === '\x03') this.#line = search.before;
+      if (token === ctrl('G') || token === ctrl('C')) this.#line = search.before;
       this.#cursor = this.#line.length;
       this.#draw();
-      return token === '\x07' || token === '\x1b';
+      return token === ctrl('G') || token === escapeKey;
     }
     return true;
   }
@@ -257,10 +268,10 @@ export class LineEditor {
     void this.#host
       .run(line, paste)
       .then((more) => {
-        this.#open = more === 'more';
+        this.#awaitsContinuation = more === 'more';
       })
       .catch((error: unknown) => {
-        this.#open = false;
+        this.#awaitsContinuation = false;
         this.#host.write(`${messageOf(error)}\r\n`);
       })
       .finally(() => this.start());
@@ -268,7 +279,7 @@ export class LineEditor {
 
   #addToHistory(line: string): void {
     const { history } = this;
-    if (this.#open && history.length > 0) history.push(`${history.pop()}\n${line}`);
+    if (this.#awaitsContinuation && history.length > 0) history.push(`${history.pop()}\n${line}`);
     else if (line.trim() !== '' && history.at(-1) !== line.trim()) history.push(line.trim());
     if (history.length > maxHistory) history.splice(0, history.length - maxHistory);
   }
@@ -281,20 +292,19 @@ export class LineEditor {
     const word = before.slice(completions.start);
     const found = completions.candidates;
     if (found.length === 0) return;
-    const common = found.reduce((shared, each) => {
-      let i = 0;
-      while (i < shared.length && shared[i] === each[i]) i++;
-      return shared.slice(0, i);
-    });
-    const only = found.length === 1 && completions.space;
-    if (common.length > word.length || only) {
-      const added = common.slice(word.length) + (only && this.#line[this.#cursor] !== ' ' ? ' ' : '');
+    const common = found.reduce(commonPrefix);
+    const endsWord = found.length === 1 && completions.space;
+    if (common.length > word.length || endsWord) {
+      let added = common.slice(word.length);
+      if (endsWord && this.#line[this.#cursor] !== ' ') added += ' ';
       this.#line = before + added + this.#line.slice(this.#cursor);
       this.#cursor += added.length;
       this.#draw();
       return;
     }
-    if (++this.#tabs < 2 && found.length > 30) return;
+
+    this.#tabs++;
+    if (this.#tabs < 2 && found.length > maxListedAtOnce) return;
     const cursor = this.#cursor;
     this.#move(this.#line.length);
     this.#host.write(`\r\n${inColumns(found, this.#host.columns())}`);
@@ -304,8 +314,8 @@ export class LineEditor {
 
   #recall(back: number): void {
     if (back < 0 || back > this.history.length) return;
-    if (this.#back === 0) this.#draft = this.#line;
-    this.#back = back;
+    if (this.#historyOffset === 0) this.#draft = this.#line;
+    this.#historyOffset = back;
     this.#line = back === 0 ? this.#draft : (this.history[this.history.length - back] ?? '');
     this.#cursor = this.#line.length;
     this.#draw();
@@ -337,34 +347,45 @@ export class LineEditor {
     this.#line = '';
     this.#cursor = 0;
     this.#row = 0;
-    this.#back = 0;
+    this.#historyOffset = 0;
     this.#draft = '';
     this.#pasted = 0;
   }
 
+  #currentPrompt(): Prompt {
+    if (this.#search) {
+      const text = `(reverse-i-search)\`${this.#search.text}': `;
+      return { text, width: text.length };
+    }
+    return this.#awaitsContinuation ? { text: '> ', width: 2 } : this.#prompt();
+  }
+
   #draw(): void {
     const columns = Math.max(8, this.#host.columns());
-    const searchPrompt = this.#search && `(reverse-i-search)\`${this.#search.text}': `;
-    const prompt = searchPrompt
-      ? { text: searchPrompt, width: searchPrompt.length }
-      : this.#open
-        ? { text: '> ', width: 2 }
-        : this.#prompt();
+    const prompt = this.#currentPrompt();
     const end = placeOf(this.#line, this.#line.length, prompt.width, columns);
     const at = placeOf(this.#line, this.#cursor, prompt.width, columns);
-    let out = this.#row > 0 ? `\x1b[${this.#row}A` : '';
-    out += `\r\x1b[J${prompt.text}${this.#line.replaceAll('\t', ' ').replaceAll('\n', '\r\n')}`;
-    // a line that fills the last column leaves the cursor there: push it on
+    const line = this.#line.replaceAll('\t', ' ').replaceAll('\n', '\r\n');
+    let out = `${cursorUp(this.#row)}\r${eraseBelow}${prompt.text}${line}`;
+    // A line that fills the last column leaves the cursor there, so force it to wrap.
     if (end.column === 0 && !this.#line.endsWith('\n')) out += ' \r';
-    const up = end.row - at.row;
-    if (up > 0) out += `\x1b[${up}A`;
-    out += `\r${at.column > 0 ? `\x1b[${at.column}C` : ''}`;
+    out += `${cursorUp(end.row - at.row)}\r${cursorRight(at.column)}`;
     this.#row = at.row;
     this.#host.write(out);
   }
 }
 
-/** Where the character at `index` stands on a screen of so many columns, counted from a prompt of `width`. */
+const eraseBelow = '\x1b[J';
+const cursorUp = (rows: number) => (rows > 0 ? `\x1b[${rows}A` : '');
+const cursorRight = (columns: number) => (columns > 0 ? `\x1b[${columns}C` : '');
+
+function commonPrefix(a: string, b: string): string {
+  let length = 0;
+  while (length < a.length && a[length] === b[length]) length++;
+  return a.slice(0, length);
+}
+
+/** The screen position of the character at `index`, after a prompt that is `width` columns wide. */
 function placeOf(text: string, index: number, width: number, columns: number): { row: number; column: number } {
   let row = Math.floor(width / columns);
   let column = width % columns;

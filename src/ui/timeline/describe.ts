@@ -32,7 +32,8 @@ export function weightOf(event: UnplacedEvent): Weight {
   if (isDetail) return 'detail';
   if (intentOf(event, 'deleteContents')) return 'main';
   const { namespace = '', name = '' } = event.subject ?? {};
-  return !isYours(event) && (isSystemNamespace(namespace) || (kind === 'Namespace' && name !== '')) ? 'own' : 'main';
+  const isSystemObject = isSystemNamespace(namespace) || (kind === 'Namespace' && name !== '');
+  return isSystemObject && !isYours(event) ? 'own' : 'main';
 }
 
 /** Whether a reconcile is not worth a row, although it changes something. */
@@ -116,7 +117,8 @@ export function formatElapsed(milliseconds: number): string {
 export function subjectOf(event: UnplacedEvent): string {
   const subject = event.subject;
   if (!subject) return '';
-  return `${subject.kind} ${subject.namespace ? `${subject.namespace}/` : ''}${subject.name}`;
+  const { kind, namespace, name } = subject;
+  return namespace ? `${kind} ${namespace}/${name}` : `${kind} ${name}`;
 }
 
 /** The event as its component recorded it: "kube-scheduler-1 bind: bind to node-1, Pod default/web-1, revision 7". */

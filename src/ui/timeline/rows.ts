@@ -36,13 +36,15 @@ export interface BackgroundRow {
 
 export type Row = ActionRow | BackgroundRow;
 
+const isActionRow = (row: Row): row is ActionRow => 'key' in row;
+
 /** Cluster ms without a row after which the cluster counts as idle. */
 const quietPeriodMs = 8000;
-/** How many rows back an event may join an action (`far` for a failing one), and within how many cluster ms. */
-const near = 12;
-const far = 200;
-const together = 15_000;
-/** One Apply writes many objects: cluster ms. */
+/** How many rows back an event may join an action, and within how many cluster ms. */
+const maxRowsBack = 12;
+const maxRowsBackIfFailing = 200;
+const joinWindowMs = 15_000;
+/** The user's writes within this many cluster ms count as one Apply. */
 const oneApply = 1000;
 const maxEvents = 1000;
 const maxBackground = 40;
@@ -76,7 +78,7 @@ export class Rows {
 
   #add(event: TraceEvent): void {
     if (!this.#keeps(event)) {
-      if (this.#folds) this.#hush(event);
+      if (this.#folds) this.#addToBackground(event);
       return;
     }
     if (this.#quiet.events.length > 0 && event.time - this.#last > quietPeriodMs) {
@@ -84,23 +86,24 @@ export class Rows {
       this.#quiet = { after: event.seq, counts: {}, events: [] };
     } else if (this.#quiet.events.length === 0) this.#quiet.after = event.seq;
     this.#last = Math.max(this.#last, event.time);
+
     const same = this.#folds ? this.#actionOf(event) : undefined;
-    if (same) this.#take(same);
+    if (same) this.#remove(same);
     const row = same ?? { key: candidateActions(event).at(-1)?.key ?? '', seq: event.seq, events: [], times: 0 };
     row.events.push(event);
     if (row.events.length > maxEvents) row.events.shift();
     if (row.times === 0 || isCounted(row.key)) row.times++;
-    let at = this.#rows.length;
-    for (
-      let before = this.#rows[at - 1];
-      before && 'key' in before && sortTime(before.events.at(-1)!) > sortTime(event);
-    )
-      before = this.#rows[--at - 1];
     // A new object, so that the view detects the change.
-    this.#rows.splice(at, 0, { ...row });
+    this.#rows.splice(this.#insertionIndex(event), 0, { ...row });
   }
 
-  #hush(event: TraceEvent): void {
+  /** The position that keeps the rows in time order. It is never before a background row. */
+  #insertionIndex(event: TraceEvent): number {
+    const isLater = (row: Row) => isActionRow(row) && sortTime(row.events.at(-1)!) > sortTime(event);
+    return this.#rows.findLastIndex((row) => !isLater(row)) + 1;
+  }
+
+  #addToBackground(event: TraceEvent): void {
     const kind = backgroundKindOf(event);
     if (!kind) return;
     const { counts, events } = this.#quiet;
@@ -110,11 +113,12 @@ export class Rows {
   }
 
   /** Removes a row and merges the background rows around it. */
-  #take(row: Row): void {
+  #remove(row: Row): void {
     const at = this.#rows.indexOf(row);
     this.#rows.splice(at, 1);
-    const [before, after] = [this.#rows[at - 1], this.#rows[at]];
-    if (!before || !after || 'key' in before || 'key' in after) return;
+    const before = this.#rows[at - 1];
+    const after = this.#rows[at];
+    if (!before || !after || isActionRow(before) || isActionRow(after)) return;
     const counts = { ...before.counts };
     for (const kind of Object.keys(after.counts) as BackgroundKind[])
       counts[kind] = (counts[kind] ?? 0) + (after.counts[kind] ?? 0);
@@ -133,17 +137,20 @@ export class Rows {
     if (isYours(event)) return undefined;
     const actions: ActionRow[] = [];
     let quietSince = false;
-    for (const [back, row] of this.#rows.slice(-far).reverse().entries()) {
-      if (!('key' in row)) {
+    const newestFirst = this.#rows.slice(-maxRowsBackIfFailing).reverse();
+    for (const [rowsBack, row] of newestFirst.entries()) {
+      if (!isActionRow(row)) {
         quietSince = true;
         continue;
       }
       const newest = row.events.at(-1)!;
       if (isYours(newest)) {
         if (event.time - newest.time > oneApply) break;
-      } else if (isFailing(row.key)) actions.push(row);
-      else if (back < near && (isRetried(row.key) || (!quietSince && event.time - newest.time < together)))
-        actions.push(row);
+        continue;
+      }
+      const isRecent = !quietSince && event.time - newest.time < joinWindowMs;
+      const isNear = rowsBack < maxRowsBack && (isRetried(row.key) || isRecent);
+      if (isNear || isFailing(row.key)) actions.push(row);
     }
     return findAction(event, actions);
   }
@@ -157,7 +164,11 @@ const words: Readonly<Record<BackgroundKind, (count: number) => string>> = {
 };
 
 /** "Background activity: 12 heartbeats and 3 status updates." */
-export const describeBackground = ({ counts }: Pick<BackgroundRow, 'counts'>): string =>
-  `Background activity: ${formatList(
-    (Object.keys(words) as BackgroundKind[]).flatMap((kind) => (counts[kind] ? [words[kind](counts[kind])] : [])),
-  )}.`;
+export function describeBackground({ counts }: Pick<BackgroundRow, 'counts'>): string {
+  const phrases: string[] = [];
+  for (const kind of Object.keys(words) as BackgroundKind[]) {
+    const count = counts[kind];
+    if (count) phrases.push(words[kind](count));
+  }
+  return `Background activity: ${formatList(phrases)}.`;
+}

@@ -3,6 +3,8 @@
 import { plainLines } from '../../../lib/encoding/text.ts';
 
 export const maxEditableBytes = 2_000_000;
+const lineWithEnding = /[^\r\n]*(?:\r\n?|\n)|[^\r\n]+/g;
+const optionalExtension = /(\.[^./]*)?$/;
 
 export class EditorFile {
   readonly name: string;
@@ -32,10 +34,12 @@ export class EditorFile {
 
   /** Only 'text' can be edited. */
   get kind(): 'text' | 'binary' | 'large' {
+    // A UTF-16 code unit takes at most three bytes, so short text need not be encoded.
     const isShort = this.#text !== undefined && this.#text.length * 3 <= maxEditableBytes;
     if (!isShort && this.bytes.length > maxEditableBytes) return 'large';
     if (this.text.includes('\0')) return 'binary';
     try {
+      // A replacement character is either in the file or stands for invalid UTF-8, on which this throws.
       if (this.text.includes('\ufffd')) new TextDecoder('utf-8', { fatal: true }).decode(this.bytes);
       return 'text';
     } catch {
@@ -48,15 +52,18 @@ export class EditorFile {
 export function withFormatOf(original: string, edited: string): string {
   const mark = original.startsWith('\ufeff') ? '\ufeff' : '';
   if (!original.includes('\r')) return mark + plainLines(edited);
-  const linesOf = (text: string) => text.match(/[^\r\n]*(?:\r\n?|\n)|[^\r\n]+/g) ?? [];
+  const linesOf = (text: string) => text.match(lineWithEnding) ?? [];
   const before = linesOf(original.slice(mark.length));
   const after = linesOf(plainLines(edited));
+
+  // Count the unchanged lines at the start and at the end.
   const isSame = (index: number) => plainLines(before.at(index) ?? '') === after.at(index);
   const common = Math.min(before.length, after.length);
   let head = 0;
   let tail = 0;
   while (head < common && isSame(head)) head++;
   while (head + tail < common && isSame(-1 - tail)) tail++;
+
   const ending = /\r\n?|\n/.exec(original)?.[0] ?? '\n';
   const changed = after.slice(head, after.length - tail).map((line) => line.replace('\n', ending));
   return [mark, ...before.slice(0, head), ...changed, ...before.slice(before.length - tail)].join('');
@@ -65,6 +72,6 @@ export function withFormatOf(original: string, edited: string): string {
 /** Adds a number to a name that is taken: "web-2.yaml". */
 export function numberedName(name: string, isTaken: (name: string) => boolean): string {
   let free = name;
-  for (let i = 2; isTaken(free); i++) free = name.replace(/(\.[^./]*)?$/, `-${i}$1`);
+  for (let i = 2; isTaken(free); i++) free = name.replace(optionalExtension, `-${i}$1`);
   return free;
 }

@@ -40,6 +40,7 @@ export function giveLessonFiles(files: EditorFiles, options: Options): void {
     }
     delete owners[name];
   }
+
   const stash = `${lessonStash}/${owner}`;
   for (const { name, text } of startFiles) {
     const stashed = files.get(`${stash}/${name}`);
@@ -49,15 +50,18 @@ export function giveLessonFiles(files: EditorFiles, options: Options): void {
       files.show(name);
       continue;
     }
-    const parents = [...name.matchAll(/\//g)].map(({ index }) => name.slice(0, index));
-    for (const parent of parents) if (files.get(parent)) files.move(parent, files.freeName(parent));
-    if (owners[name] !== owner && files.exists(name) && (stashed || files.get(name)?.text !== text))
-      files.move(name, files.freeName(name));
+
+    moveFilesBlockingFolders(files, name);
+    if (owners[name] !== owner && files.exists(name)) {
+      const conflicts = stashed !== undefined || files.get(name)?.text !== text;
+      if (conflicts) files.move(name, files.freeName(name));
+    }
     if (stashed && !files.exists(name)) files.move(stashed.name, name);
     if (!files.exists(name)) files.put(name, text);
     files.show(name);
     owners[name] = owner;
   }
+
   // Files that an earlier version of the lesson had may contain the learner's edits.
   for (const path of stashedFiles(files, stash)) {
     const name = files.freeName(path.slice(stash.length + 1));
@@ -68,19 +72,33 @@ export function giveLessonFiles(files: EditorFiles, options: Options): void {
   else ownersInMemory.set(files, owners);
 }
 
-const stashedFiles = (files: EditorFiles, stash: string): string[] =>
-  files.exists(stash)
-    ? [...files.tree.walk(stash)].flatMap(([path, { type }]) => (type === 'directory' ? [] : path))
-    : [];
+/** Renames each file that has the name of one of the parent folders of `name`. */
+function moveFilesBlockingFolders(files: EditorFiles, name: string): void {
+  for (const slash of name.matchAll(/\//g)) {
+    const parent = name.slice(0, slash.index);
+    if (files.get(parent)) files.move(parent, files.freeName(parent));
+  }
+}
+
+function stashedFiles(files: EditorFiles, stash: string): string[] {
+  if (!files.exists(stash)) return [];
+  const paths: string[] = [];
+  for (const [path, { type }] of files.tree.walk(stash)) {
+    if (type !== 'directory') paths.push(path);
+  }
+  return paths;
+}
 
 /** The storage IDs of the lessons that have files in the stash. */
-export const stashedLessons = (files: EditorFiles): string[] => [
-  ...new Set(stashedFiles(files, lessonStash).map((path) => path.slice(lessonStash.length).split('/')[1] ?? '')),
-];
+export function stashedLessons(files: EditorFiles): string[] {
+  const ownerOf = (path: string) => path.slice(lessonStash.length).split('/')[1] ?? '';
+  return [...new Set(stashedFiles(files, lessonStash).map(ownerOf))];
+}
 
 /** Moves the stash of a lesson that can no longer be opened into a new folder, and returns that folder's name. */
 export function unstashLesson(files: EditorFiles, owner: string, wanted: string): string {
-  const [stash, folder] = [`${lessonStash}/${owner}`, files.freeName(wanted)];
+  const stash = `${lessonStash}/${owner}`;
+  const folder = files.freeName(wanted);
   for (const path of stashedFiles(files, stash)) {
     const name = folder + path.slice(stash.length);
     files.move(path, name);

@@ -64,7 +64,8 @@ export class PendingWrites {
     if (from === to) return;
     this.supersede(to);
     for (const name of this.within(from)) {
-      this.write(nameOf(pathOf(to) + pathOf(name).slice(pathOf(from).length)), this.textOf(name)!);
+      const movedPath = pathOf(to) + pathOf(name).slice(pathOf(from).length);
+      this.write(nameOf(movedPath), this.textOf(name)!);
       this.discard(name);
     }
   }
@@ -87,8 +88,10 @@ export class PendingWrites {
   }
 
   writeJournal(): void {
-    for (const [name, { text, time }] of this.failures)
-      if (writeStored(`unsaved/${name}`, { text, time })) this.#journaled.add(name);
+    for (const [name, { text, time }] of this.failures) {
+      const isStored = writeStored(`unsaved/${name}`, { text, time });
+      if (isStored) this.#journaled.add(name);
+    }
   }
 
   /** Repeats the writes of a closed page. If a file has changed since, both versions are kept. */

@@ -11,6 +11,12 @@ interface Saved {
   recent?: string[] | undefined;
 }
 
+/** A few files all get a tab. Of many, only the first and those outside folders do. */
+function defaultTabs(files: string[]): string[] {
+  if (files.length <= maxTabs) return files;
+  return files.filter((name, index) => index === 0 || !name.includes('/')).slice(0, maxTabs);
+}
+
 export class Tabs {
   readonly #onChange: () => void;
   readonly #mustStay: (name: string) => boolean;
@@ -44,15 +50,11 @@ export class Tabs {
     return this.recent[0] ?? '';
   }
 
-  /** Without saved tabs, a few files all get one, and of many only those outside folders. */
   restore(files: string[], saved: Saved | null, active: string): void {
-    const wanted = Array.isArray(saved?.names)
-      ? saved.names
-      : files.filter((name, at) => files.length <= maxTabs || at === 0 || !name.includes('/')).slice(0, maxTabs);
+    const wanted = Array.isArray(saved?.names) ? saved.names : defaultTabs(files);
     this.#names = [...new Set([...wanted, active])].filter((name) => files.includes(name));
-    this.#recent = [...new Set([active, saved?.recent ?? [], wanted].flat())].filter((name) =>
-      this.#names.includes(name),
-    );
+    const byRecency = new Set([active, saved?.recent ?? [], wanted].flat());
+    this.#recent = [...byRecency].filter((name) => this.#names.includes(name));
     this.#preview = this.#names.find((name) => name === saved?.preview) ?? '';
     this.#revision = {};
   }
@@ -63,7 +65,10 @@ export class Tabs {
         this.close(this.#preview);
         this.#preview = name;
       }
-      if (this.#names.length >= maxTabs) this.close(this.#recent.findLast((each) => !this.#mustStay(each)) ?? '');
+      if (this.#names.length >= maxTabs) {
+        const leastRecent = this.#recent.findLast((each) => !this.#mustStay(each));
+        this.close(leastRecent ?? '');
+      }
       this.#names = [...this.#names, name];
     } else if (!preview) this.keep(name);
     this.#recent = [...new Set([name, ...this.#recent])];
