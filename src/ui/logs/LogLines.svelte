@@ -63,13 +63,24 @@
     if (!showsPods) return container ?? 'pod';
     const start = name.startsWith(`${subject.name}-`) ? '' : name.slice(0, 8);
     const short = name.length > 14 ? `${start}…${name.slice(-5)}` : name;
-    return kind === 'Pod' ? `${short}${container ? `/${container}` : ''}` : `${kind.split('.')[0]} ${short}`;
+    if (kind !== 'Pod') return `${kind.split('.')[0]} ${short}`;
+    return container ? `${short}/${container}` : short;
   }
 
-  const titleOf = ({ object, container, node }: Source) =>
-    `${object.kind} ${object.name}${container ? `, container ${container}` : ''}${node ? `, on node ${node}` : ''}`;
-  const hueOf = ({ object, container = '' }: Source) =>
-    [...(showsPods ? object.name : container)].reduce((hue, letter) => (hue * 31 + letter.charCodeAt(0) * 47) % 359, 0);
+  function titleOf({ object, container, node }: Source): string {
+    let title = `${object.kind} ${object.name}`;
+    if (container) title += `, container ${container}`;
+    if (node) title += `, on node ${node}`;
+    return title;
+  }
+
+  /** Hashes the source's name, so that it keeps its colour. */
+  function hueOf({ object, container = '' }: Source): number {
+    const name = showsPods ? object.name : container;
+    let hue = 0;
+    for (const letter of name) hue = (hue * 31 + letter.charCodeAt(0) * 47) % 359;
+    return hue;
+  }
 </script>
 
 <div class="lines">

@@ -1,6 +1,6 @@
 <!-- The logs and Events of an object's pods, merged by time. -->
 <script lang="ts">
-  import type { CoreV1Event } from '../../api/generated/types.ts';
+  import type { CoreV1Event, Pod } from '../../api/generated/types.ts';
   import { qualifiedKind } from '../../api/qualified-kind.ts';
   import { useFeatures } from '../state/features.ts';
   import { keyOf, viewNode } from '../state/kube.ts';
@@ -39,17 +39,16 @@
 
   const pods = $derived(scope.pods);
   const narrowed = $derived(pods.filter(({ metadata }) => !filter.pod || metadata.name === filter.pod));
-  const live = $derived(
-    narrowed.flatMap((pod) => {
-      const now = lists.pods.now.get(keyOf(pod));
-      return now && now.metadata.uid === pod.metadata.uid ? [now] : [];
-    }),
-  );
+  function liveVersionOf(pod: Pod): Pod | undefined {
+    const current = lists.pods.now.get(keyOf(pod));
+    return current?.metadata.uid === pod.metadata.uid ? current : undefined;
+  }
+  const live = $derived(narrowed.map(liveVersionOf).filter((pod) => pod !== undefined));
   $effect(() => log.follow(live, { container: filter.container, paused: clock.stopped }));
 
   $effect(() => {
     const { kind, name } = scope.key;
-    const uids = new Set([scope.object, ...pods].flatMap((each) => each?.metadata.uid ?? []));
+    const uids = new Set([scope.object, ...pods].map((each) => each?.metadata.uid));
     log.addEvents([...lists.events.now.values()], ({ involvedObject: about }: CoreV1Event) => {
       if (kind === 'Namespace') return about.namespace === name;
       if (uids.has(about.uid ?? '')) return true;
@@ -74,47 +73,62 @@
       queued,
     };
   });
-  const choices = (names: (string | undefined)[]) => [...new Set(names.flatMap((name) => name || []))].sort();
+
+  /** Sorts the distinct names, and drops empty ones. */
+  function choices(names: (string | undefined)[]): string[] {
+    const present = names.filter((name): name is string => Boolean(name));
+    return [...new Set(present)].sort();
+  }
+
   const existing = $derived(pods.map(({ metadata }) => metadata.name));
-  const podNames = $derived(
-    choices([filter.pod, ...existing, ...view.sources.map(({ object }) => (object.kind === 'Pod' ? object.name : ''))]),
-  );
-  const containers = $derived(
-    choices([
+  const podNames = $derived.by(() => {
+    const logged = view.sources.filter(({ object }) => object.kind === 'Pod');
+    return choices([filter.pod, ...existing, ...logged.map(({ object }) => object.name)]);
+  });
+  const containers = $derived.by(() => {
+    const declared = narrowed.flatMap(({ spec }) => [...(spec.initContainers ?? []), ...spec.containers]);
+    const logged = view.sources.filter(({ object }) => !filter.pod || object.name === filter.pod);
+    return choices([
       filter.container,
-      ...narrowed.flatMap(({ spec }) => [...(spec.initContainers ?? []), ...spec.containers].map(({ name }) => name)),
-      ...view.sources.map(({ object, container }) => (!filter.pod || object.name === filter.pod ? container : '')),
-    ]),
-  );
+      ...declared.map(({ name }) => name),
+      ...logged.map(({ container }) => container),
+    ]);
+  });
   const unreadyNodes = $derived(
     choices(live.map(({ spec }) => spec.nodeName)).filter((name) => {
       const node = lists.nodes.now.get(name);
       return node && viewNode(node).word !== 'Ready';
     }),
   );
-  const warnings = $derived([
-    ...(unreadyNodes.length > 0
-      ? [`Lines may be missing from nodes that are not ready: ${unreadyNodes.join(', ')}.`]
-      : []),
-    ...(clock.stopped ? [] : view.problems.slice(0, 2).map((problem) => `Cannot read some logs: ${problem}`)),
-    ...(view.queued > 0
-      ? [
-          `Following ${maxStreams} of ${maxStreams + view.queued} containers. Choose a pod or container to see the others.`,
-        ]
-      : []),
-  ]);
-  const notes = $derived(
-    [
-      connection.past && 'Rewound: later lines are hidden.',
-      clock.stopped && 'Paused: unread lines appear when the cluster resumes.',
-      connection.past && live.length < narrowed.length && 'Logs of pods that were deleted since can no longer be read.',
-      view.dropped > 0 && `Dropped ${view.dropped} older lines to keep ${maxEntries}.`,
-    ].filter(Boolean),
-  );
+  const warnings = $derived.by(() => {
+    const lines: string[] = [];
+    if (unreadyNodes.length > 0) {
+      lines.push(`Lines may be missing from nodes that are not ready: ${unreadyNodes.join(', ')}.`);
+    }
+    if (!clock.stopped) {
+      for (const problem of view.problems.slice(0, 2)) lines.push(`Cannot read some logs: ${problem}`);
+    }
+    if (view.queued > 0) {
+      const total = maxStreams + view.queued;
+      lines.push(`Following ${maxStreams} of ${total} containers. Choose a pod or container to see the others.`);
+    }
+    return lines;
+  });
+  const notes = $derived.by(() => {
+    const lines: string[] = [];
+    if (connection.past) lines.push('Rewound: later lines are hidden.');
+    if (clock.stopped) lines.push('Paused: unread lines appear when the cluster resumes.');
+    if (connection.past && live.length < narrowed.length) {
+      lines.push('Logs of pods that were deleted since can no longer be read.');
+    }
+    if (view.dropped > 0) lines.push(`Dropped ${view.dropped} older lines to keep ${maxEntries}.`);
+    return lines;
+  });
   const command = $derived(logsCommand(scope.key, scope.object, pods, filter));
-  const empty = $derived(
-    filter.text ? 'No lines match the filter.' : pods.length > 0 ? 'No log output yet.' : 'There are no pods.',
-  );
+  const empty = $derived.by(() => {
+    if (filter.text) return 'No lines match the filter.';
+    return pods.length > 0 ? 'No log output yet.' : 'There are no pods.';
+  });
 </script>
 
 <div class="logs vstack">

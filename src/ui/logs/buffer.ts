@@ -63,8 +63,10 @@ export class LogBuffer {
     const wanted = text.toLowerCase();
     return [...this.#entries.values()]
       .filter((entries) => {
-        const { object, container: own = container } = entries[0]!.source;
-        return (!pod || (object.kind === 'Pod' && object.name === pod)) && (!container || own === container);
+        const { source } = entries[0]!;
+        const matchesPod = !pod || (source.object.kind === 'Pod' && source.object.name === pod);
+        const matchesContainer = !container || source.container === undefined || source.container === container;
+        return matchesPod && matchesContainer;
       })
       .flat()
       .filter((entry) => entry.time <= until && (!wanted || entry.text.toLowerCase().includes(wanted)))
@@ -74,7 +76,8 @@ export class LogBuffer {
   #evict(): void {
     const all = [...this.#entries.values()];
     const largest = all.reduce((a, b) => (b.length > a.length ? b : a));
-    const victim = largest.length > fairShare ? largest : all.reduce((a, b) => (b[0]!.time < a[0]!.time ? b : a));
+    const oldest = () => all.reduce((a, b) => (b[0]!.time < a[0]!.time ? b : a));
+    const victim = largest.length > fairShare ? largest : oldest();
     const { source } = victim.shift()!;
     if (victim.length === 0) this.#entries.delete(source.id);
     this.dropped++;

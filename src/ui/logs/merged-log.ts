@@ -38,20 +38,33 @@ export class MergedLog {
   }
 
   get problems(): string[] {
-    return [...new Set([...this.#wanted.keys()].flatMap(({ problem }) => problem || []))];
+    const problems = new Set<string>();
+    for (const { problem } of this.#wanted.keys()) {
+      if (problem) problems.add(problem);
+    }
+    return [...problems];
   }
 
   /** Follows these pods from now on: all their containers, or the named one. */
   follow(pods: readonly Pod[], { container = '', paused = false } = {}): void {
-    this.#readWhilePaused = paused ? (this.#readWhilePaused ?? new Set(this.#streams.keys())) : undefined;
+    if (paused) this.#readWhilePaused ??= new Set(this.#streams.keys());
+    else this.#readWhilePaused = undefined;
+
     const before = this.#wanted;
     this.#wanted = new Map();
-    for (const pod of pods)
-      for (const status of statusesOf(pod))
+    for (const pod of pods) {
+      for (const status of statusesOf(pod)) {
         if (!container || status.name === container) this.#wanted.set(this.#readerOf(pod, status.name), status);
+      }
+    }
+
     for (const [id, reader] of this.#readers) {
       if (this.#wanted.has(reader)) continue;
-      if (before.has(reader)) later(drainMs, () => this.#wanted.has(reader) || this.#streams.get(reader)?.abort());
+      if (before.has(reader)) {
+        later(drainMs, () => {
+          if (!this.#wanted.has(reader)) this.#streams.get(reader)?.abort();
+        });
+      }
       if (!this.#streams.has(reader) && !this.buffer.has(reader.source)) this.#readers.delete(id);
     }
     this.#startStreams();
@@ -65,12 +78,15 @@ export class MergedLog {
     const added = events.filter((event) => before.get(event.metadata.uid) !== timeOfEvent(event));
     // Event times have a precision of seconds, so the order of writes breaks ties.
     const revisionOf = ({ metadata }: CoreV1Event) => Number(metadata.resourceVersion);
-    for (const event of added.sort((a, b) => timeOfEvent(a) - timeOfEvent(b) || revisionOf(a) - revisionOf(b))) {
+    added.sort((a, b) => timeOfEvent(a) - timeOfEvent(b) || revisionOf(a) - revisionOf(b));
+
+    for (const event of added) {
       const { namespace, name = '' } = event.involvedObject;
       const object = { kind: qualifiedKind(event.involvedObject), namespace, name };
       const container = containerOf(event);
       const source = { id: `${object.kind}/${name}/${container}`, object, container, node: event.source?.host };
-      const text = `${event.reason}${countOf(event) > 1 ? ` (x${countOf(event)})` : ''}: ${event.message ?? ''}`;
+      const repeats = countOf(event) > 1 ? ` (x${countOf(event)})` : '';
+      const text = `${event.reason}${repeats}: ${event.message ?? ''}`;
       const type = event.type === 'Warning' ? 'Warning' : 'Normal';
       // A restart backoff follows the container's last lines, which are usually from the same second.
       const offset = type === 'Warning' && event.reason === 'BackOff' ? 999.999 : 0;
@@ -96,7 +112,9 @@ export class MergedLog {
       ([reader, status]) =>
         !this.#streams.has(reader) && !this.#readWhilePaused?.has(reader) && reader.hasUnread(status),
     );
-    for (const [reader, status] of due.splice(0, maxStreams - this.#streams.size)) {
+    const freeStreams = maxStreams - this.#streams.size;
+    const starting = due.splice(0, freeStreams);
+    for (const [reader, status] of starting) {
       const stream = new AbortController();
       this.#streams.set(reader, stream);
       this.#readWhilePaused?.add(reader);

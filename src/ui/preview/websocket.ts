@@ -15,12 +15,37 @@ import type { SocketMessage } from './messages.ts';
 
 export type Connection = Pick<TerminalSession, 'stdin' | 'stdout' | 'close'>;
 
-const opcodes = { more: 0, text: 1, binary: 2, close: 8, ping: 9, pong: 10 };
-const largest = 16 * 2 ** 20;
-/** Reserved close codes, never sent: no status and abnormal closure. */
-const [noCode, broken] = [1005, 1006];
+const opcodes = { continuation: 0, text: 1, binary: 2, close: 8, ping: 9, pong: 10 };
+const maxMessageBytes = 16 * 2 ** 20;
+/** Reserved close codes, which are never sent. */
+const closeCodes = { noStatus: 1005, abnormal: 1006 };
+
+// The first byte of a frame.
+const finalBit = 0x80;
+const reservedBits = 0x70;
+const opcodeBits = 0x0f;
+// The second byte holds the mask bit and the payload length, or a marker that a longer length follows.
+const maskBit = 0x80;
+const length16Marker = 126;
+const length64Marker = 127;
 
 const randomBytes = (length: number) => Uint8Array.from({ length }, () => randomInt(systemRandom, 256));
+
+/** The header of a masked, final frame. */
+function frameHeader(opcode: number, length: number): Uint8Array {
+  const first = finalBit | opcode;
+  if (length < length16Marker) return Uint8Array.of(first, maskBit | length);
+  if (length < 2 ** 16) return Uint8Array.of(first, maskBit | length16Marker, length >> 8, length & 255);
+  const header = new Uint8Array(10);
+  header.set([first, maskBit | length64Marker]);
+  new DataView(header.buffer).setBigUint64(2, BigInt(length));
+  return header;
+}
+
+function closePayload(code: number, reason: string): Uint8Array {
+  if (code === closeCodes.noStatus) return new Uint8Array();
+  return concat([Uint8Array.of(code >> 8, code & 255), toBytes(reason)]);
+}
 
 /**
  * Opens a WebSocket to `url` and passes its events to `onMessage`.
@@ -40,26 +65,27 @@ export function openWebSocket(
   function send(opcode: number, payload: Uint8Array): Promise<void> {
     if (closing) return Promise.resolve();
     closing = opcode === opcodes.close;
-    const size = payload.length < 126 ? 0 : payload.length < 65_536 ? 2 : 8;
-    const head = new DataView(new ArrayBuffer(2 + size));
-    head.setUint8(0, 0x80 | opcode);
-    head.setUint8(1, 0x80 | (size === 0 ? payload.length : size === 2 ? 126 : 127));
-    if (size === 2) head.setUint16(2, payload.length);
-    if (size === 8) head.setBigUint64(2, BigInt(payload.length));
     const mask = randomBytes(4);
-    return write(concat([new Uint8Array(head.buffer), mask, payload.map((byte, i) => byte ^ (mask[i % 4] as number))]));
+    const masked = payload.map((byte, i) => byte ^ (mask[i % 4] as number));
+    return write(concat([frameHeader(opcode, payload.length), mask, masked]));
   }
 
-  async function exactly(length: number): Promise<Uint8Array<ArrayBuffer>> {
+  async function readBytes(length: number): Promise<Uint8Array<ArrayBuffer>> {
     const parts: Uint8Array[] = [];
-    for (let left = length; left > 0; left -= parts.at(-1)?.length ?? 0) {
+    let left = length;
+    while (left > 0) {
       const part = await reader.some(left);
       if (!part) throw new Error('the connection was closed');
       parts.push(part);
+      left -= part.length;
     }
     return concat(parts);
   }
-  const number = async (length: number) => (await exactly(length)).reduce((sum, byte) => sum * 256 + byte, 0);
+
+  async function readUint(length: number): Promise<number> {
+    const bytes = await readBytes(length);
+    return bytes.reduce((sum, byte) => sum * 256 + byte, 0);
+  }
 
   async function shakeHands(): Promise<string> {
     const key = base64OfBytes(randomBytes(16));
@@ -89,24 +115,30 @@ export function openWebSocket(
     const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
     let message = { isText: false, size: 0, parts: [] as Uint8Array[] };
     for (;;) {
-      const [first = 0, second = 0] = await exactly(2);
-      const opcode = first & 15;
-      if (first & 0x70 || second & 0x80 || !Object.values(opcodes).includes(opcode))
+      const [first = 0, second = 0] = await readBytes(2);
+      const opcode = first & opcodeBits;
+      if (first & reservedBits || second & maskBit || !Object.values(opcodes).includes(opcode)) {
         throw new Error('the server sent an invalid frame');
-      const length = second < 126 ? second : await number(second === 126 ? 2 : 8);
-      if (message.size + length > largest) throw new Error('a message exceeds 16 MiB');
-      const payload = await exactly(length);
+      }
+      let length = second;
+      if (second === length16Marker) length = await readUint(2);
+      else if (second === length64Marker) length = await readUint(8);
+      if (message.size + length > maxMessageBytes) throw new Error('a message exceeds 16 MiB');
+      const payload = await readBytes(length);
+
       if (opcode === opcodes.close) {
         await send(opcodes.close, payload.subarray(0, 2));
-        const code = length < 2 ? noCode : new DataView(payload.buffer).getUint16(0);
+        const code = length < 2 ? closeCodes.noStatus : new DataView(payload.buffer).getUint16(0);
         return { code, reason: decoder.decode(payload.subarray(2)) };
       }
       if (opcode === opcodes.ping) void send(opcodes.pong, payload);
-      if (opcode >= opcodes.close) continue;
+      const isControlFrame = opcode >= opcodes.close;
+      if (isControlFrame) continue;
+
       message.isText ||= opcode === opcodes.text;
       message.size += length;
       message.parts.push(payload);
-      if (!(first & 0x80)) continue;
+      if (!(first & finalBit)) continue;
       const bytes = concat(message.parts);
       onMessage({ type: 'message', data: message.isText ? decoder.decode(bytes) : bytes });
       message = { isText: false, size: 0, parts: [] };
@@ -114,18 +146,17 @@ export function openWebSocket(
   }
 
   void listen()
-    .catch((error) => ({ code: broken, reason: messageOf(error) }))
+    .catch((error) => ({ code: closeCodes.abnormal, reason: messageOf(error) }))
     .then((end) => {
       connection.close();
       onMessage({ type: 'close', ...end });
     });
 
   return (message) => {
-    if (message.type === 'message')
+    if (message.type === 'message') {
       void send(typeof message.data === 'string' ? opcodes.text : opcodes.binary, toBytes(message.data));
-    if (message.type !== 'close') return;
-    const payload =
-      message.code === noCode ? [] : [Uint8Array.of(message.code >> 8, message.code & 255), toBytes(message.reason)];
-    void send(opcodes.close, concat(payload));
+    } else if (message.type === 'close') {
+      void send(opcodes.close, closePayload(message.code, message.reason));
+    }
   };
 }

@@ -7,7 +7,8 @@ import { pluralize } from '../../lib/pluralize.ts';
 import { type FieldChange, formatValue } from './field-changes.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
-type Words = (change: FieldChange, found: readonly string[], kind: string) => string;
+/** Describes a change, given the groups that its rule's pattern captured. An empty text omits the change. */
+type Describer = (change: FieldChange, captures: readonly string[], kind: string) => string;
 
 /** At least one sentence about an object's changes: the spec first, then the status. */
 export function describeChanges(kind: string, fields: readonly FieldChange[]): string[] {
@@ -16,10 +17,12 @@ export function describeChanges(kind: string, fields: readonly FieldChange[]): s
 }
 
 function describeField(kind: string, field: FieldChange): string[] {
-  if (countOf(field)) return [];
-  for (const [pattern, words] of rules) {
-    const found = pattern.exec(field.path);
-    if (found) return [words(field, found.slice(1), kind)].filter(Boolean);
+  if (countedState(field)) return [];
+  for (const [pattern, describer] of rules) {
+    const match = pattern.exec(field.path);
+    if (!match) continue;
+    const text = describer(field, match.slice(1), kind);
+    return text ? [text] : [];
   }
   return [changed(field.path, field)];
 }
@@ -46,18 +49,20 @@ const counts: Readonly<Record<string, string>> = {
   failed: 'failed',
 };
 
-const countOf = ({ path, before, after }: FieldChange): string | undefined =>
-  [before, after].every((each) => each === undefined || typeof each === 'number')
-    ? counts[/^status\.(\w+)$/.exec(path)?.[1] ?? '']
-    : undefined;
+function countedState({ path, before, after }: FieldChange): string | undefined {
+  const isNumeric = [before, after].every((each) => each === undefined || typeof each === 'number');
+  const statusField = /^status\.(\w+)$/.exec(path)?.[1];
+  return isNumeric && statusField ? counts[statusField] : undefined;
+}
 
 /** "5 pods are present, ready and available now, instead of 2.": numbers that moved alike are described together. */
 function countsInWords(fields: readonly FieldChange[]): string[] {
   const similar = new Map<string, { before: number; after: number; words: string[] }>();
   for (const field of fields) {
-    const words = countOf(field);
+    const words = countedState(field);
     if (!words) continue;
-    const [before, after] = [Number(field.before ?? 0), Number(field.after ?? 0)];
+    const before = Number(field.before ?? 0);
+    const after = Number(field.after ?? 0);
     // The first status write also includes zero counts.
     if (before === after) continue;
     const same = similar.get(`${before} ${after}`) ?? { before, after, words: [] };
@@ -66,7 +71,9 @@ function countsInWords(fields: readonly FieldChange[]): string[] {
   }
   return [...similar.values()].map(({ before, after, words }) => {
     if (after === 0) return `No pod is ${words.join(' or ')} any more; it was ${before}.`;
-    return `${pluralize(after, 'pod')} ${after === 1 ? 'is' : 'are'} ${formatList(words, 8)} now${before > 0 ? `, instead of ${before}` : ''}.`;
+    const verb = after === 1 ? 'is' : 'are';
+    const insteadOf = before > 0 ? `, instead of ${before}` : '';
+    return `${pluralize(after, 'pod')} ${verb} ${formatList(words, 8)} now${insteadOf}.`;
   });
 }
 
@@ -74,7 +81,10 @@ const fieldsOf = (value: unknown): Fields =>
   typeof value === 'object' && value !== null && !Array.isArray(value) ? (value as Fields) : {};
 
 /** The length of a list. Any other value counts as one. */
-const sizeOf = (value: unknown) => (Array.isArray(value) ? value.length : value === undefined ? 0 : 1);
+function sizeOf(value: unknown): number {
+  if (value === undefined) return 0;
+  return Array.isArray(value) ? value.length : 1;
+}
 
 /** "Its label app is web instead of shop." */
 function changed(what: string, { before, after }: FieldChange, be = 'is'): string {
@@ -83,8 +93,8 @@ function changed(what: string, { before, after }: FieldChange, be = 'is'): strin
   return `${what} ${be} ${formatValue(after)} instead of ${formatValue(before)}.`;
 }
 
-const silent: Words = () => '';
-/** A name in a path: with brackets, if it has dots. */
+const silent: Describer = () => '';
+/** Removes the brackets that a path puts around a name with dots. */
 const plainName = (name = '') => name.replace(/^\[(.*)\]$/, '$1');
 
 const phases: Readonly<Record<string, string>> = {
@@ -98,23 +108,37 @@ const phases: Readonly<Record<string, string>> = {
 };
 
 /** Describes a container's `state`. */
-function container(name: string, state: Fields): string {
-  const [running, ended, waiting] = [state['running'], state['terminated'], state['waiting']];
+function describeContainer(name: string, state: Fields): string {
+  const { running, terminated, waiting } = state;
   if (running) return `Container ${name} runs.`;
-  if (ended) return `Container ${name} terminated with exit code ${fieldsOf(ended)['exitCode'] ?? 0}.`;
+  if (terminated) return `Container ${name} terminated with exit code ${fieldsOf(terminated)['exitCode'] ?? 0}.`;
+  if (!waiting) return '';
   const { reason } = fieldsOf(waiting);
-  return waiting ? `Container ${name} is waiting${reason ? `: ${reason}` : ''}.` : '';
+  return reason ? `Container ${name} is waiting: ${reason}.` : `Container ${name} is waiting.`;
 }
 
-const inContainer = /containers\[([^\]]+)\]/i;
+const containerNameIn = (path: string) => /containers\[([^\]]+)\]/i.exec(path)?.[1];
 
-const rules: readonly (readonly [RegExp, Words])[] = [
-  [
-    /^spec\.replicas$/,
-    ({ before, after }) =>
-      `It specifies ${pluralize(Number(after ?? 1), 'replica')}${before === undefined ? '' : ` instead of ${before}`}.`,
-  ],
-  [/^status\.conditions$/, ({ after }) => all(after, condition)],
+const describeReplicas: Describer = ({ before, after }) => {
+  const insteadOf = before === undefined ? '' : ` instead of ${before}`;
+  return `It specifies ${pluralize(Number(after ?? 1), 'replica')}${insteadOf}.`;
+};
+
+const describeImage: Describer = ({ path, before, after }) => {
+  const insteadOf = before === undefined ? '' : ` instead of ${formatValue(before)}`;
+  return `Container ${containerNameIn(path)} specifies the image ${formatValue(after)}${insteadOf}.`;
+};
+
+const describeEnvOrResources: Describer = (field, [variable, resource = '']) => {
+  const scope = `For container ${containerNameIn(field.path)}`;
+  if (variable) return changed(`${scope}, the variable ${variable}`, field);
+  return changed(`${scope}, ${resource.replace('.', ' ')}`, field, 'are');
+};
+
+/** The first rule whose pattern matches a field's path describes it. */
+const rules: readonly (readonly [RegExp, Describer])[] = [
+  [/^spec\.replicas$/, describeReplicas],
+  [/^status\.conditions$/, ({ after }) => describeEach(after, condition)],
   [/^status\.conditions\[[^\]]+\]$/, ({ after }) => (after === undefined ? '' : condition(fieldsOf(after)))],
   [/^status\.conditions\[(Progressing)\]\.reason$/, ({ after: reason }, [type]) => condition({ type, reason })],
   [/^status\.conditions\[Progressing\]/, silent],
@@ -129,19 +153,19 @@ const rules: readonly (readonly [RegExp, Words])[] = [
   ],
   [
     /^status\.(?:c|initC)ontainerStatuses$/,
-    ({ after }) => all(after, (each) => container(String(each['name']), fieldsOf(each['state']))),
+    ({ after }) => describeEach(after, (each) => describeContainer(String(each['name']), fieldsOf(each['state']))),
   ],
   [
     /^status\.(?:c|initC)ontainerStatuses\[([^\]]+)\]$/,
-    ({ after }, [name = '']) => container(name, fieldsOf(fieldsOf(after)['state'])),
+    ({ after }, [name = '']) => describeContainer(name, fieldsOf(fieldsOf(after)['state'])),
   ],
   [
     /^status\.(?:c|initC)ontainerStatuses\[([^\]]+)\]\.state\.(\w+)$/,
-    ({ after }, [name = '', state = '']) => (after === undefined ? '' : container(name, { [state]: after })),
+    ({ after }, [name = '', state = '']) => (after === undefined ? '' : describeContainer(name, { [state]: after })),
   ],
   [
     /^status\.(?:c|initC)ontainerStatuses\[([^\]]+)\]\.state\.waiting\.reason$/,
-    ({ after }, [name = '']) => container(name, { waiting: { reason: after } }),
+    ({ after }, [name = '']) => describeContainer(name, { waiting: { reason: after } }),
   ],
   [
     /^status\.(?:c|initC)ontainerStatuses\[([^\]]+)\]\.restartCount$/,
@@ -157,20 +181,8 @@ const rules: readonly (readonly [RegExp, Words])[] = [
     /^spec\.taints/,
     ({ before, after }) => (sizeOf(after) < sizeOf(before) ? 'A taint was removed.' : 'A taint was added or changed.'),
   ],
-  [
-    /containers\[[^\]]+\]\.image$/i,
-    ({ path, before, after }) =>
-      `Container ${inContainer.exec(path)?.[1]} specifies the image ${formatValue(after)}${before === undefined ? '' : ` instead of ${formatValue(before)}`}.`,
-  ],
-  [
-    /containers\[[^\]]+\]\.(?:env\[([^\]]+)\]\.value|resources\.(.+))$/i,
-    (field, [variable, resource]) =>
-      changed(
-        `For container ${inContainer.exec(field.path)?.[1]}, ${variable ? `the variable ${variable}` : resource?.replace('.', ' ')}`,
-        field,
-        resource ? 'are' : 'is',
-      ),
-  ],
+  [/containers\[[^\]]+\]\.image$/i, describeImage],
+  [/containers\[[^\]]+\]\.(?:env\[([^\]]+)\]\.value|resources\.(.+))$/i, describeEnvOrResources],
   [/^metadata\.annotations\.\[deployment\.kubernetes\.io\/revision\]$/, ({ after }) => `It is at revision ${after}.`],
   [/^metadata\.annotations\.\[(?:kubectl|deployment|node|pv|volume)\.[\w.]*kubernetes\.io\//, silent],
   [/^metadata\.annotations$/, silent],
@@ -181,22 +193,24 @@ const rules: readonly (readonly [RegExp, Words])[] = [
     /^spec\.selector\.(?:matchLabels\.)?(.+)$/,
     (field, [name]) => changed(`Its selector label ${plainName(name)}`, field),
   ],
-  [/^(?:data|stringData|binaryData)\.(.+)$/, (field, [name], kind) => entry(field, plainName(name), kind)],
+  [/^(?:data|stringData|binaryData)\.(.+)$/, (field, [name], kind) => describeDataKey(field, plainName(name), kind)],
 ];
 
-const all = (list: unknown, words: (each: Fields) => string) =>
-  (Array.isArray(list) ? list : [])
-    .map((each) => words(fieldsOf(each)))
-    .filter(Boolean)
-    .join(' ');
+function describeEach(list: unknown, describeItem: (item: Fields) => string): string {
+  if (!Array.isArray(list)) return '';
+  const sentences = list.map((item) => describeItem(fieldsOf(item)));
+  return sentences.filter(Boolean).join(' ');
+}
 
 function condition(fields: Fields): string {
   const it = { type: '', status: '', ...fields } as Condition;
   return isMinor(it) ? '' : describeCondition(it);
 }
 
-function entry(field: FieldChange, name: string, kind: string): string {
+function describeDataKey(field: FieldChange, name: string, kind: string): string {
   // Base64 values are not worth showing.
   if (kind !== 'Secret') return changed(`Its key ${name}`, field);
-  return `Its key ${name} ${field.before === undefined ? 'is new' : field.after === undefined ? 'was removed' : 'has a new value'}.`;
+  if (field.before === undefined) return `Its key ${name} is new.`;
+  if (field.after === undefined) return `Its key ${name} was removed.`;
+  return `Its key ${name} has a new value.`;
 }

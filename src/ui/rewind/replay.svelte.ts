@@ -18,14 +18,22 @@ type Dependencies = Pick<
 
 const minute = 60_000;
 /** The number of scenes above which a replay is shortened. */
-const most = 12;
+const maxScenes = 12;
 /** Writes within this many cluster ms count as one action of the user. */
 const oneAction = 3000;
 /** Reading time for a caption, in real ms: a fixed part and a part per character. */
-const glance = 1100;
-const perCharacter = 48;
+const readingBaseMs = 1100;
+const readingMsPerCharacter = 48;
 
 export const speeds = [0.5, 1, 2, 4];
+
+/** Drops the scenes before the user's last action, if there is one. */
+function sinceLastAction(scenes: readonly Scene[]): readonly Scene[] {
+  const byUser = scenes.filter(({ events }) => events.some(isYours));
+  const lastWrite = byUser.at(-1)?.from ?? 0;
+  const first = byUser.find((scene) => lastWrite - scene.from < oneAction);
+  return first ? scenes.slice(scenes.indexOf(first)) : scenes;
+}
 
 export class Replay {
   scenes = $state.raw<readonly Scene[]>([]);
@@ -79,12 +87,8 @@ export class Replay {
     );
     const since = from ?? (all.at(-1)?.from ?? 0) - minute;
     const scenes = all.filter((scene) => scene.from >= since);
-    // In a busy minute, show only the effects of the user's last action.
-    const yours = scenes.filter(({ events }) => events.some(isYours));
-    const last = scenes.findIndex(
-      (scene) => yours.includes(scene) && (yours.at(-1)?.from ?? 0) - scene.from < oneAction,
-    );
-    this.scenes = from === undefined && scenes.length > most && last > 0 ? scenes.slice(last) : scenes;
+    const isBusyMinute = from === undefined && scenes.length > maxScenes;
+    this.scenes = isBusyMinute ? sinceLastAction(scenes) : scenes;
     this.playing = this.scenes.length > 0;
     if (!this.playing) {
       const errorMessage = 'Nothing to replay: nothing has happened since you opened the page.';
@@ -113,7 +117,8 @@ export class Replay {
     else if (this.#page.layout.view === 'cluster') this.#draw(scene);
     if (!this.playing) return;
     const last = this.at === this.scenes.length - 1;
-    this.#cancel = later((glance + (scene.text + scene.meanwhile).length * perCharacter) / this.speed, () => {
+    const readingMs = readingBaseMs + (scene.text + scene.meanwhile).length * readingMsPerCharacter;
+    this.#cancel = later(readingMs / this.speed, () => {
       if (!last) this.go(this.at + 1);
       else if (this.automatic) this.stop();
       else this.playing = false;

@@ -26,10 +26,17 @@ import { markOf } from './marks.ts';
 type Dependencies = Pick<Features, 'clock' | 'connection' | 'dialogs' | 'faults' | 'files' | 'lists' | 'traffic'>;
 
 /** The shortest time that the scrubber spans, ms. */
-const shortest = 60_000;
-const pace = 2000;
+const minSpan = 60_000;
+const updateInterval = 2000;
 
 type Position = Pick<Past, 'time' | 'revision' | 'frame'>;
+
+function describeFault(event: TraceEvent): string | undefined {
+  // A partition cuts many links, but gets one mark per process.
+  const link = intentOf(event, 'cut', 'reconnected');
+  if (!link) return describeIntents(event);
+  return link.type === 'cut' ? 'cut off' : 'reconnected';
+}
 
 export class Rewind {
   /** Why the requested time cannot be shown. */
@@ -61,7 +68,7 @@ export class Rewind {
       // Record faults immediately: replaying a session depends on their order relative to writes.
       $effect(() => {
         void [page.faults.cuts, page.faults.troubles, page.faults.router];
-        untrack(() => this.#pulse());
+        untrack(() => this.#updateHistory());
       });
     });
   }
@@ -69,7 +76,9 @@ export class Rewind {
   /** The start of the scrubber's range, in cluster ms. */
   get from(): number {
     const now = this.#page.clock.instant;
-    return now.date && Math.min(Math.max(this.#oldest ?? now.date, dateBefore(span, now)), dateBefore(shortest, now));
+    if (!now.date) return now.date;
+    const earliestViewable = Math.max(this.#oldest ?? now.date, dateBefore(span, now));
+    return Math.min(earliestViewable, dateBefore(minSpan, now));
   }
 
   #follow(cluster: Cluster): () => void {
@@ -77,24 +86,24 @@ export class Rewind {
     this.now();
     this.history = new History(readStored<Partial<StoredHistory>>('rewind', {}));
     this.traceStart = Number.POSITIVE_INFINITY;
-    this.#take(cluster.trace.events());
+    this.#record(cluster.trace.events());
     const ends = [
-      cluster.trace.subscribe((events) => this.#take(events)),
+      cluster.trace.subscribe((events) => this.#record(events)),
       page.lists.events.subscribe(() => this.#readWarnings()),
-      repeat(pace, () => this.#pulse()),
-      repeat(10_000, () => this.#keep()),
+      repeat(updateInterval, () => this.#updateHistory()),
+      repeat(10_000, () => this.#save()),
     ];
-    this.#pulse();
+    this.#updateHistory();
     return () => {
       for (const end of ends) end();
     };
   }
 
-  #keep(): void {
+  #save(): void {
     if (!this.#page.connection.readOnly) writeStored('rewind', this.history.keep());
   }
 
-  #take(events: readonly TraceEvent[]): void {
+  #record(events: readonly TraceEvent[]): void {
     this.history.take(events);
     this.traceStart = Math.min(this.traceStart, events[0]?.time ?? this.traceStart);
     for (const event of events) {
@@ -112,15 +121,13 @@ export class Rewind {
       return;
     }
     const began = change === 'starts' || change === 'runs';
-    if (began && !this.#killed.delete(component)) return;
+    if (began) {
+      const wasKilled = this.#killed.delete(component);
+      if (!wasKilled) return;
+    }
     if (change === 'stops') this.#killed.add(component);
-    // A partition cuts many links, but gets one mark per process.
-    const link = intentOf(event, 'cut', 'reconnected');
-    const what = began
-      ? 'starts again'
-      : link
-        ? { cut: 'cut off', reconnected: 'reconnected' }[link.type]
-        : describeIntents(event);
+
+    const what = began ? 'starts again' : describeFault(event);
     const text = withDisplayNames(`${component} ${what}`);
     if (this.history.marks.findLast((mark) => mark.text === text && Math.abs(time - mark.time) < 1000)) return;
     this.history.mark({ time, kind: 'fault', text });
@@ -144,16 +151,18 @@ export class Rewind {
   }
 
   /** Updates the history available to the scrubber. */
-  #pulse(): void {
+  #updateHistory(): void {
     const page = this.#page;
     const now = page.clock.timeNow;
     if (!now) return;
     const members = Object.values(page.connection.etcdNow);
     const { history } = this;
-    history.forget(page.clock.instant, Math.max(0, ...members.map(({ compactRevision = 0 }) => compactRevision)));
-    const leader = Object.entries(page.connection.etcdNow)
-      .filter(([, { role }]) => role === 'leader')
-      .sort(([, a], [, b]) => (b.term ?? 0) - (a.term ?? 0))[0];
+    const compactedRevision = Math.max(0, ...members.map(({ compactRevision = 0 }) => compactRevision));
+    history.forget(page.clock.instant, compactedRevision);
+    const [leader] = Object.entries(page.connection.etcdNow)
+      .map(([name, { role, term }]) => ({ name, role, term }))
+      .filter(({ role }) => role === 'leader')
+      .sort((a, b) => (b.term ?? 0) - (a.term ?? 0));
     history.surround({
       time: page.connection.cluster?.clock.now() ?? now,
       down: page.connection.processesNow
@@ -163,8 +172,8 @@ export class Rewind {
       cuts: page.faults.cuts.map(({ a, b }) => ({ a, b })),
       troubles: Object.fromEntries(page.faults.troubles),
       router: page.faults.router,
-      leader: leader?.[0],
-      term: leader?.[1].term,
+      leader: leader?.name,
+      term: leader?.term,
     });
     this.#oldest = history.oldest?.time;
     this.#showMarks();
@@ -181,13 +190,13 @@ export class Rewind {
     const { timeNow } = this.#page.clock;
     this.history.mark({ time: past?.time ?? cluster?.clock.now() ?? timeNow, kind: 'bookmark', text });
     this.marks = [...this.history.marks];
-    this.#keep();
+    this.#save();
   }
 
   unmark(mark: Mark): void {
     this.history.unmark(mark);
     this.marks = [...this.history.marks];
-    this.#keep();
+    this.#save();
   }
 
   /** Shows the cluster at a time, or live if that time is not in the past. */
@@ -244,15 +253,18 @@ export class Rewind {
 
   async #read(): Promise<void> {
     try {
-      for (let wanted = this.#wanted; wanted; wanted = this.#wanted === wanted ? undefined : this.#wanted) {
-        await this.#put(wanted);
+      while (this.#wanted) {
+        const wanted = this.#wanted;
+        await this.#load(wanted);
+        const isLatestRequest = this.#wanted === wanted;
+        if (isLatestRequest) break;
       }
     } finally {
       this.#reading = undefined;
     }
   }
 
-  async #put(wanted: Position): Promise<void> {
+  async #load(wanted: Position): Promise<void> {
     const page = this.#page;
     const { cluster, past } = page.connection;
     if (!cluster) return;
@@ -286,10 +298,10 @@ export class Rewind {
       time,
       revision,
       frame,
-      processes: page.connection.processesNow.map(({ message: _, ...process }) => ({
-        ...process,
-        state: down.has(process.name) ? 'killed' : process.state === 'absent' ? 'absent' : 'running',
-      })),
+      processes: page.connection.processesNow.map(({ message: _, ...process }) => {
+        if (down.has(process.name)) return { ...process, state: 'killed' };
+        return { ...process, state: process.state === 'absent' ? 'absent' : 'running' };
+      }),
       etcd: Object.fromEntries(
         page.connection.processesNow
           .filter(({ name, role, state }) => role === 'etcd' && state !== 'absent' && !down.has(name))

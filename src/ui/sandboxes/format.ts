@@ -6,7 +6,8 @@ export const maxTitleLength = 60;
 
 /** The first line of `text`, shortened to fit a title. */
 export function titleFrom(text: string): string {
-  const characters = [...(text.trim().split('\n', 1)[0] ?? '').replace(/\s+/g, ' ').trim()];
+  const [firstLine = ''] = text.trim().split('\n', 1);
+  const characters = [...firstLine.replace(/\s+/g, ' ').trim()];
   return characters.length > maxTitleLength
     ? `${characters.slice(0, maxTitleLength - 1).join('')}…`
     : characters.join('');
@@ -18,17 +19,18 @@ export function fileNameOf(title: string, now: number): string {
 }
 
 const units = [
-  ['day', 86_400_000],
-  ['hour', 3_600_000],
-  ['minute', 60_000],
+  { name: 'day', ms: 86_400_000 },
+  { name: 'hour', ms: 3_600_000 },
+  { name: 'minute', ms: 60_000 },
 ] as const;
 
 export function formatAgo(milliseconds: number): string {
-  const [unit, length] = units.find(([, each]) => milliseconds >= each) ?? [];
-  return unit ? new Intl.RelativeTimeFormat('en').format(-Math.floor(milliseconds / length), unit) : 'just now';
+  const unit = units.find(({ ms }) => milliseconds >= ms);
+  if (!unit) return 'just now';
+  return new Intl.RelativeTimeFormat('en').format(-Math.floor(milliseconds / unit.ms), unit.name);
 }
 
-/** An error's message as a sentence. */
+/** An error's message as a sentence. A leading "etcd" or URL is not capitalized. */
 export const sentenceOf = (error: unknown): string =>
   messageOf(error)
     .replace(/^(?!etcd|https?:)./, (first) => first.toUpperCase())

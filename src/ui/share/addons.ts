@@ -19,30 +19,35 @@ export async function withCurrentAddons(config: ClusterConfig, fetch: KubectlIo[
   const client = addonClient(fetch);
   const state = await readState(client);
   const having = (wanted: string) => listedAddons.filter(({ name }) => addonSpecOf(state, name)?.state === wanted);
-  const addons = having('enabled').flatMap((addon) => (addon.default ? [] : addon.name));
-  const disabledAddons = having('disabled').flatMap((addon) => (addon.default || addon.onDemand ? addon.name : []));
+  const addons = having('enabled')
+    .filter((addon) => !addon.default)
+    .map(({ name }) => name);
+  const disabledAddons = having('disabled')
+    .filter((addon) => addon.default || addon.onDemand)
+    .map(({ name }) => name);
   const addonValues: Record<string, object> = {};
   for (const { name, currentValues } of listedAddons.filter(({ name }) => addons.includes(name))) {
     const stored = addonSpecOf(state, name)?.values;
     const values = currentValues ? await currentValues(client, stored) : stored;
     if (values) addonValues[name] = values;
   }
-  const { addons: _, disabledAddons: __, addonValues: ___, ...rest } = config;
-  return {
-    ...rest,
-    ...(addons.length > 0 && { addons }),
-    ...(Object.keys(addonValues).length > 0 && { addonValues }),
-    ...(disabledAddons.length > 0 && { disabledAddons }),
-  };
+
+  const current = { ...config };
+  delete current.addons;
+  delete current.addonValues;
+  delete current.disabledAddons;
+  if (addons.length > 0) current.addons = addons;
+  if (Object.keys(addonValues).length > 0) current.addonValues = addonValues;
+  if (disabledAddons.length > 0) current.disabledAddons = disabledAddons;
+  return current;
 }
 
 /** False if the steps use the kinds of an add-on that has been disabled since. */
 export function canReplay(steps: RecipeSteps, { addons = [] }: ClusterConfig): boolean {
   const text = JSON.stringify(steps);
-  return listedAddons.every(
-    ({ name, kinds = {} }) =>
-      addons.includes(name) || !Object.keys(kinds).some((group) => text.includes(`apiVersion: ${group}/`)),
-  );
+  const usesGroup = (group: string) => text.includes(`apiVersion: ${group}/`);
+  const disabled = listedAddons.filter(({ name }) => !addons.includes(name));
+  return !disabled.some(({ kinds = {} }) => Object.keys(kinds).some(usesGroup));
 }
 
 /** Waits for a new cluster's add-ons. Resolves with the error, or ''. */
@@ -59,7 +64,8 @@ export async function addonHistory(state: KubeObject[], fetch: KubectlIo['fetch'
   const used = addonLinkSteps.filter(({ apiVersion }) => state.some((object) => object.apiVersion === apiVersion));
   const histories = await Promise.all(used.map(async ({ load }) => (await loadModule(load)).history(state, fetch)));
   const versions = new Map(histories.flatMap((each) => each.versions));
-  const length = 1 + Math.max(0, ...[...versions.values()].map((each) => each.length));
+  const versionCounts = [...versions.values()].map((each) => each.length);
+  const length = 1 + Math.max(0, ...versionCounts);
   const states = Array.from({ length }, (_, i) => state.map((object) => versions.get(object)?.[i] ?? object));
   return { states, placeholders: histories.flatMap((each) => each.placeholders) };
 }

@@ -30,51 +30,65 @@ export type Origin = 'link' | 'file' | 'fork';
 
 /** What the original cluster may have had and the opened one will not. */
 export function omissionsOf(sandbox: SandboxContent | SandboxRecipe, origin: Origin): string[] {
-  const data = 'kept' in sandbox ? sandbox.data : undefined;
-  const hasDisks = data?.disks !== undefined;
-  return [
-    !hasDisks && 'The contents of PersistentVolumes and volume snapshots. Volumes start empty.',
-    hasDisks
-      ? 'Node files that do not survive a restart, such as those in /tmp, even if mounted as a hostPath.'
-      : 'Files on nodes, including hostPath volumes, static pod manifests and kubeadm upgrades.',
-    !('processDisks' in sandbox) &&
-      'Data that kubectl did not show, such as an earlier etcd data directory or a second etcd cluster.',
-    origin !== 'fork' && !data && 'Images imported from files or built here. Import or build them again.',
-    'Container file systems, emptyDir volumes and logs. All containers restart.',
-    origin !== 'fork' &&
-      'kept' in sandbox &&
+  const isSnapshot = 'kept' in sandbox;
+  const isFork = origin === 'fork';
+  const hasProcessDisks = 'processDisks' in sandbox;
+  const data = isSnapshot ? sandbox.data : undefined;
+
+  const omitted: string[] = [];
+  if (data?.disks === undefined) {
+    omitted.push('The contents of PersistentVolumes and volume snapshots. Volumes start empty.');
+    omitted.push('Files on nodes, including hostPath volumes, static pod manifests and kubeadm upgrades.');
+  } else {
+    omitted.push('Node files that do not survive a restart, such as those in /tmp, even if mounted as a hostPath.');
+  }
+  if (!hasProcessDisks) {
+    omitted.push('Data that kubectl did not show, such as an earlier etcd data directory or a second etcd cluster.');
+  }
+  if (!isFork && !data) omitted.push('Images imported from files or built here. Import or build them again.');
+  omitted.push('Container file systems, emptyDir volumes and logs. All containers restart.');
+  if (!isFork && isSnapshot) {
+    omitted.push(
       'Trust in the original cluster CA. Client certificates issued in another browser must be issued again.',
-    !('processDisks' in sandbox) && 'The trash.',
-    'kept' in sandbox && 'Injected faults, breakpoints, and connections to Docker hosts or an external etcd.',
-    ...(origin === 'fork' ? [] : omittedWork(sandbox)),
-  ].filter((sentence) => sentence !== false);
+    );
+  }
+  if (!hasProcessDisks) omitted.push('The trash.');
+  if (isSnapshot) omitted.push('Injected faults, breakpoints, and connections to Docker hosts or an external etcd.');
+  if (!isFork) omitted.push(...omittedWork(sandbox));
+  return omitted;
 }
 
 function omittedWork(sandbox: SandboxContent | SandboxRecipe): string[] {
   if (!('kept' in sandbox)) return ['Lesson progress, imported lessons, exam papers and results.'];
   const sitting = sittingIn(sandbox);
-  return [
-    !(resultsSetting in sandbox.kept) && 'Exam results.',
-    sitting?.isMarked === false &&
-      !sitting.paper &&
+  const omitted: string[] = [];
+  if (!(resultsSetting in sandbox.kept)) omitted.push('Exam results.');
+  if (sitting?.isMarked === false && !sitting.paper) {
+    omitted.push(
       'Its unfinished exam paper, which cannot be marked here. Save the file again with this version of Drydock.',
-    Boolean(sandbox.owner) &&
-      !sitting?.paper &&
-      !lessonStatesIn(sandbox.kept).some(([, { owner }]) => owner === sandbox.owner) &&
-      'Its connection to its lesson or exam, which will start in a new cluster.',
+    );
+  }
+  if (sandbox.owner && !sitting?.paper) {
+    const hasLessonState = lessonStatesIn(sandbox.kept).some(([, { owner }]) => owner === sandbox.owner);
+    if (!hasLessonState) omitted.push('Its connection to its lesson or exam, which will start in a new cluster.');
+  }
+  omitted.push(
     'Other sandboxes, assignment programs outside its files, preferences and class membership. “Back up everything” saves those.',
-  ].filter((sentence) => sentence !== false);
+  );
+  return omitted;
 }
 
 function contentsOfExams(content: SandboxContent): string[] {
   const sitting = sittingIn(content);
-  const paper = sitting?.isMarked === false && parsePaperId(sitting.paper);
+  const paper = sitting?.isMarked === false ? parsePaperId(sitting.paper) : undefined;
   const results = resultsInFile(content.kept).length;
-  const timer = ' Its timer has kept running: if the time is up, it is marked at once.';
-  return [
-    ...(paper ? [`It continues the unfinished ${paperTitle(paper)}.${isPractice(paper) ? '' : timer}`] : []),
-    ...(results > 0 ? [`It has ${counted(results, 'exam result')}.`] : []),
-  ];
+  const sentences: string[] = [];
+  if (paper) {
+    const timer = isPractice(paper) ? '' : ' Its timer has kept running: if the time is up, it is marked at once.';
+    sentences.push(`It continues the unfinished ${paperTitle(paper)}.${timer}`);
+  }
+  if (results > 0) sentences.push(`It has ${counted(results, 'exam result')}.`);
+  return sentences;
 }
 
 /** The names under which a sandbox can create files, including the text in its settings that the editor restores. */
@@ -90,65 +104,95 @@ function writtenNames(sandbox: SandboxContent | SandboxRecipe): string[] {
 /** Names the startup scripts that a shell would run. Any folder counts, because the home directory may be a link. */
 export function warningsOf(sandbox: SandboxContent | SandboxRecipe, origin: Origin): string[] {
   if (origin === 'fork') return [];
-  return [
-    writtenNames(sandbox).some((name) => name.split('/').includes('.bashrc')) &&
+  const warnings: string[] = [];
+  if (writtenNames(sandbox).some((name) => name.split('/').includes('.bashrc'))) {
+    warnings.push(
       'It has a .bashrc, a script that runs before your first terminal command. Open it only if you trust its author.',
-    'kept' in sandbox &&
-      Boolean(sandbox.data?.disks?.length) &&
-      'Its node files may include a .bashrc, which runs when you log in with ssh.',
-  ].filter((sentence) => sentence !== false);
+    );
+  }
+  if ('kept' in sandbox && sandbox.data?.disks?.length) {
+    warnings.push('Its node files may include a .bashrc, which runs when you log in with ssh.');
+  }
+  return warnings;
 }
 
 function contentsOfData({ disks = [], blobs, images }: DataIndex): string[] {
   const names = listed(images.map(({ name }) => name));
-  return [
-    disks.length > 0 && `It includes ${formatMegabytes(sizeOfData({ disks }))} of volumes, snapshots and node files.`,
-    images.length > 0 &&
-      `It imports ${counted(images.length, 'image')} (${formatMegabytes(sizeOfData({ blobs }))}): ${names}.`,
-  ].filter((sentence) => sentence !== false);
+  const sentences: string[] = [];
+  if (disks.length > 0) {
+    sentences.push(`It includes ${formatMegabytes(sizeOfData({ disks }))} of volumes, snapshots and node files.`);
+  }
+  if (images.length > 0) {
+    const size = formatMegabytes(sizeOfData({ blobs }));
+    sentences.push(`It imports ${counted(images.length, 'image')} (${size}): ${names}.`);
+  }
+  return sentences;
 }
 
 function contentsOfFiles(sandbox: SandboxContent | SandboxRecipe): string[] {
-  const names = entriesOf(sandbox).flatMap(({ type, path }) => (type === 'directory' ? [] : editorNameOf(path)));
-  return names.length > 0 ? [`It has ${counted(names.length, 'file')}: ${listed(names)}.`] : [];
+  const files = entriesOf(sandbox).filter(({ type }) => type !== 'directory');
+  const names = files.map(({ path }) => editorNameOf(path));
+  return listSentence('It has', 'file', names);
+}
+
+/** Returns a sentence such as "It has 2 files: a and b.", or none if there are no items. */
+function listSentence(start: string, noun: string, items: readonly string[] = []): string[] {
+  return items.length > 0 ? [`${start} ${counted(items.length, noun)}: ${listed(items)}.`] : [];
 }
 
 function contentsOfWhole(content: SandboxContent): string[] {
   const { now, store = '', processDisks, data } = content;
   const size = formatSize(store.length + sizeOfDisks(processDisks));
   const state = processDisks ? 'etcd data and node files' : 'objects';
+  const date = new Date(now).toISOString().slice(0, 16).replace('T', ' at ');
   return [
-    `It is a snapshot of a cluster taken on ${new Date(now).toISOString().slice(0, 16).replace('T', ' at ')} UTC, with ${size} of ${state}. The cluster resumes from that state.`,
+    `It is a snapshot of a cluster taken on ${date} UTC, with ${size} of ${state}. The cluster resumes from that state.`,
     ...(data ? contentsOfData(data) : []),
     ...contentsOfFiles(content),
     ...contentsOfExams(content),
   ];
 }
 
+function describeTopology({ nodes, kubeadm, controlPlane }: SandboxRecipe['config']): string {
+  const workers = nodes.filter(({ role }) => role === 'worker').length;
+  if (!kubeadm) {
+    return `It starts an empty cluster with ${counted(controlPlane.etcd, 'etcd member')} and ${counted(workers, 'node')}.`;
+  }
+  const cluster = kubeadm.bare ? 'bare machines for a kubeadm cluster' : 'an empty kubeadm cluster';
+  const controlPlaneNodes = counted(nodes.length - workers, 'control-plane node');
+  return `It starts ${cluster} with ${controlPlaneNodes} and ${counted(workers, 'worker')}.`;
+}
+
+function contentsOfConfig(config: SandboxRecipe['config']): string[] {
+  const sentences = [describeTopology(config)];
+  const racks = config.racks?.map(({ name }) => name);
+  if (racks) sentences.push(`Its nodes are in ${counted(racks.length, 'rack')}: ${listed(racks)}.`);
+  const replacements = Object.entries(config.imageMap ?? {}).map(([from, to]) => `${from} with ${to}`);
+  return [
+    ...sentences,
+    ...listSentence('It enables', 'add-on', config.addons),
+    ...listSentence('It has custom settings for', 'add-on', Object.keys(config.addonValues ?? {})),
+    ...listSentence('It disables', 'add-on', config.disabledAddons),
+    ...listSentence('It replaces', 'image', replacements),
+  ];
+}
+
+function describeWrites(applied: string[], removed: string[], existing: ReadonlySet<string>): string[] {
+  const exists = (name: string) => existing.has(name) || name.startsWith('Node ');
+  const created = applied.filter((name) => !exists(name));
+  const updated = applied.filter(exists);
+  const phrases: string[] = [];
+  if (created.length > 0) phrases.push(`creates ${listed(created)}`);
+  if (updated.length > 0) phrases.push(`updates ${listed(updated)}`);
+  if (removed.length > 0) phrases.push(`deletes ${listed(removed)}`);
+  return phrases;
+}
+
 function contentsOfRecipe(recipe: SandboxRecipe): string[] {
   const { config, manifests, faults, actions = [] } = recipe;
-  const workers = config.nodes.filter(({ role }) => role === 'worker').length;
-  const sentences = [
-    config.kubeadm
-      ? `It starts ${config.kubeadm.bare ? 'bare machines for a' : 'an empty'} kubeadm cluster with ${counted(config.nodes.length - workers, 'control-plane node')} and ${counted(workers, 'worker')}.`
-      : `It starts an empty cluster with ${counted(config.controlPlane.etcd, 'etcd member')} and ${counted(workers, 'node')}.`,
-  ];
-  if (config.racks)
-    sentences.push(
-      `Its nodes are in ${counted(config.racks.length, 'rack')}: ${listed(config.racks.map(({ name }) => name))}.`,
-    );
-  for (const [verb, addons = []] of [
-    ['enables', config.addons],
-    ['has custom settings for', Object.keys(config.addonValues ?? {})],
-    ['disables', config.disabledAddons],
-  ] as const)
-    if (addons.length > 0) sentences.push(`It ${verb} ${counted(addons.length, 'add-on')}: ${listed(addons)}.`);
-  const mapped = Object.entries(config.imageMap ?? {}).map(([from, to]) => `${from} with ${to}`);
-  if (mapped.length > 0) sentences.push(`It replaces ${counted(mapped.length, 'image')}: ${listed(mapped)}.`);
-  sentences.push(...contentsOfFiles(recipe));
+  const sentences = [...contentsOfConfig(config), ...contentsOfFiles(recipe)];
   const objects = objectsIn(manifests);
-  if (objects.length > 0)
-    sentences.push(`It creates ${counted(objects.length, 'object')}: ${listed(objects.map(nameOf))}.`);
+  sentences.push(...listSentence('It creates', 'object', objects.map(nameOf)));
   let broken = describeFaults(faults);
   if (broken.length > 0) sentences.push(`Then it ${listed(broken)}.`);
 
@@ -156,12 +200,11 @@ function contentsOfRecipe(recipe: SandboxRecipe): string[] {
   for (const action of actions) {
     const applied = objectsIn(action.apply ?? '');
     objects.push(...applied);
-    const exists = (name: string) => existing.has(name) || name.startsWith('Node ');
-    const [all, removed] = [applied.map(nameOf), objectsIn(action.remove ?? '').map(nameOf)];
-    const verbs = { creates: all.filter((name) => !exists(name)), updates: all.filter(exists), deletes: removed };
-    const phrases = Object.entries(verbs).flatMap(([verb, what]) => (what.length > 0 ? `${verb} ${listed(what)}` : []));
-    for (const name of all) existing.add(name);
-    for (const name of removed) existing.delete(name);
+    const appliedNames = applied.map(nameOf);
+    const removedNames = objectsIn(action.remove ?? '').map(nameOf);
+    const phrases = describeWrites(appliedNames, removedNames, existing);
+    for (const name of appliedNames) existing.add(name);
+    for (const name of removedNames) existing.delete(name);
     if (action.faults) {
       const now = describeFaults(action.faults);
       if (broken.some((words) => !now.includes(words))) phrases.push('clears the earlier faults', ...now);
@@ -172,24 +215,20 @@ function contentsOfRecipe(recipe: SandboxRecipe): string[] {
   }
 
   const images = [...new Set(objects.flatMap(imagesIn))].sort();
-  if (images.length > 0)
-    sentences.push(
-      `It runs containers in this page from ${images.length === 1 ? 'the image' : 'the images'} ${listed(images)}.`,
-    );
+  const noun = images.length === 1 ? 'image' : 'images';
+  if (images.length > 0) sentences.push(`It runs containers in this page from the ${noun} ${listed(images)}.`);
   return sentences;
 }
 
 /** Every manifest of a recipe, in the order in which it is used. */
-export const manifestsOf = ({ manifests, actions = [] }: SandboxRecipe): string =>
-  [
-    manifests,
-    ...actions.flatMap(({ apply, remove }) => [
-      apply && `# then applied:\n${apply}`,
-      remove && `# then deleted:\n${remove}`,
-    ]),
-  ]
-    .filter(Boolean)
-    .join('---\n');
+export function manifestsOf({ manifests, actions = [] }: SandboxRecipe): string {
+  const documents = manifests ? [manifests] : [];
+  for (const { apply, remove } of actions) {
+    if (apply) documents.push(`# then applied:\n${apply}`);
+    if (remove) documents.push(`# then deleted:\n${remove}`);
+  }
+  return documents.join('---\n');
+}
 
 const appliedObjects = ({ manifests, actions = [] }: SandboxRecipe): Loose[] =>
   [manifests, ...actions.map(({ apply = '' }) => apply)].flatMap(objectsIn);
@@ -216,24 +255,28 @@ export const loginFiles = (entries: readonly FileEntry[]): string[] =>
     .filter(({ content }) => /"(auth|password)":\s*"/.test(new TextDecoder().decode(content)))
     .map(({ path }) => editorNameOf(path));
 
+function describeProcessFaults(name: string, { frozen, delay, loss, skew, diskFull }: ProcessFaults): string[] {
+  const phrases: string[] = [];
+  if (frozen) phrases.push(`freezes ${name}`);
+  if (delay) phrases.push(`adds ${delay} ms of latency to ${name}`);
+  if (loss) phrases.push(`drops ${Math.round(loss * 100)}% of the messages to and from ${name}`);
+  if (skew) phrases.push(`sets the clock of ${name} ahead by ${formatDuration(skew)}`);
+  if (diskFull) phrases.push(`fills the disk of ${name}`);
+  return phrases;
+}
+
+function describeCut(a: string, b: string): string {
+  if (a === '*') return `disconnects ${b} from the network`;
+  if (b === '*') return `disconnects ${a} from the network`;
+  return `disconnects ${a} from ${b}`;
+}
+
 /** One phrase for each thing that is broken: "kills etcd-2". */
 export function describeFaults({ killed, cuts, troubles = {}, router = {} }: FaultState): string[] {
-  const describeProcessFaults = (name: string, { frozen, delay, loss, skew, diskFull }: ProcessFaults) => [
-    frozen && `freezes ${name}`,
-    delay && `adds ${delay} ms of latency to ${name}`,
-    loss && `drops ${Math.round(loss * 100)}% of the messages to and from ${name}`,
-    skew && `sets the clock of ${name} ahead by ${formatDuration(skew)}`,
-    diskFull && `fills the disk of ${name}`,
-  ];
   return [
     ...killed.map((name) => `kills ${name}`),
-    ...cuts.map(
-      ({ a, b }) =>
-        `disconnects ${a === '*' || b === '*' ? `${a === '*' ? b : a} from the network` : `${a} from ${b}`}`,
-    ),
-    ...Object.entries(troubles).flatMap(([name, faults]) =>
-      describeProcessFaults(name, faults).flatMap((words) => words || []),
-    ),
+    ...cuts.map(({ a, b }) => describeCut(a, b)),
+    ...Object.entries(troubles).flatMap(([name, faults]) => describeProcessFaults(name, faults)),
     ...describeRouterFaults(router).map((words) => `${words} at the router`),
   ];
 }
@@ -256,13 +299,15 @@ const withItems = (object: Loose): Loose[] =>
     ? object['items'].filter(isObject).flatMap(withItems)
     : [object];
 
+const containerFields = ['containers', 'initContainers', 'ephemeralContainers'];
+
 /** Every `image` of a container, wherever the pod template is. */
 function imagesIn(value: unknown): string[] {
   if (Array.isArray(value)) return value.flatMap(imagesIn);
   if (!isObject(value)) return [];
-  return Object.entries(value).flatMap(([key, each]) =>
-    /^(initC|ephemeralC|c)ontainers$/.test(key) && Array.isArray(each)
-      ? each.filter(isObject).flatMap(({ image }) => (typeof image === 'string' ? [image] : []))
-      : imagesIn(each),
-  );
+  return Object.entries(value).flatMap(([key, child]) => {
+    if (!containerFields.includes(key) || !Array.isArray(child)) return imagesIn(child);
+    const images = child.filter(isObject).map(({ image }) => image);
+    return images.filter((image) => typeof image === 'string');
+  });
 }

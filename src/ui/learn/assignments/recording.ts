@@ -33,11 +33,18 @@ const isUserMiss = ({ gate, detail }: TraceEvent) =>
   gate === 'request' && detail?.responseStatus === 404 && detail.user === 'kubernetes-admin';
 
 /** "db-10" does not mention "db-1". */
-const mentions = (line: string, text: string) =>
-  line
-    .split(text)
-    .slice(1)
-    .some((rest) => !/^\w\w/.test(text.slice(-1) + rest));
+function mentions(line: string, text: string): boolean {
+  const continuesWord = (rest: string) => /^\w\w/.test(text.slice(-1) + rest);
+  const afterOccurrences = line.split(text).slice(1);
+  return afterOccurrences.some((rest) => !continuesWord(rest));
+}
+
+/** A row would truncate the checker's message, which the dialog's heading shows whole. */
+const asFailureReport = (event: TraceEvent & { gate: 'process' }): TraceEvent => ({
+  ...event,
+  intents: [{ type: 'text', text: 'reports the failure' }],
+  detail: { error: describeIntents(event) ?? '' },
+});
 
 /** Kinds that only set the scenario up. */
 const setupKinds = ['CustomResourceDefinition', 'APIService'];
@@ -60,20 +67,14 @@ export class Recording {
 
   constructor(replay: Replay, detail: Detail) {
     const { violationSeq, culprit, calls, changes, replicas } = replay;
-    // A row would truncate the checker's message, which the dialog's heading shows whole.
     const events = replay.events.map((event) =>
-      event.gate === 'process' && event.seq === violationSeq
-        ? {
-            ...event,
-            intents: [{ type: 'text', text: 'reports the failure' } as const],
-            detail: { error: describeIntents(event) ?? '' },
-          }
-        : byReplica(event),
+      event.gate === 'process' && event.seq === violationSeq ? asFailureReport(event) : byReplica(event),
     );
     const shown = events.filter((event) => detail === 'all' || !(isNote(event, 'read') || isUserMiss(event)));
     this.#replay = replay;
     this.#index = new TraceIndex(shown, { leases: true });
     this.#log.append(events);
+
     // Even a write that the live diagram leaves out, such as a conflict, can be the program's mistake.
     const writes = [...this.#index.requests.values()].filter(
       (request) => !isRead(request) && request.user.endsWith(':your-program'),
@@ -83,8 +84,12 @@ export class Recording {
       ...withActorNames(buildSequence(this.#index, wholeTrace, { detail, foldBefore: 0, required }), replicas),
       title: 'the recorded run',
     };
+
     const { rows } = this.sequence;
-    this.faults = rows.flatMap(({ event }, position) => (isNote(event, 'fault') ? position : []));
+    this.faults = [];
+    for (const [position, { event }] of rows.entries()) {
+      if (isNote(event, 'fault')) this.faults.push(position);
+    }
     this.violation = rows.findIndex(({ event }) => event.seq === violationSeq);
     const call = calls[rows[this.violation]?.event.spanId ?? ''];
     this.offendingCall = rows.findIndex(
@@ -93,6 +98,7 @@ export class Recording {
     );
     const last = changes.findLast(({ object }) => object.metadata.uid === culprit?.object?.metadata.uid);
     this.culprit = last && { object: last.object as KubeObject, deleted: last.deleted, field: culprit?.field };
+
     let latest = 0;
     this.#seqs = rows.map((row) => {
       latest = Math.max(latest, this.#outcomeOf(row).seq);
@@ -131,8 +137,8 @@ export class Recording {
       if (deleted) stored.delete(id);
       else stored.set(id, object as KubeObject);
     }
-    const culprit = position === this.violation && this.culprit?.object;
-    if (culprit) stored.set(idOf(objectKey(culprit)), culprit);
+    const culprit = this.culprit?.object;
+    if (culprit && position === this.violation) stored.set(idOf(objectKey(culprit)), culprit);
     return groupBy([...stored.values()], qualifiedKind);
   }
 

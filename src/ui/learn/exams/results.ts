@@ -12,20 +12,22 @@ export interface ListedResult {
 
 /** Newest first. */
 export function listResults(): ListedResult[] {
-  return storedResults()
-    .flatMap(([id, stored]) => {
-      const result = readResult(stored);
-      const paper = result && parsePaperId(result.paper);
-      return paper ? [{ id, paper, result }] : [];
-    })
-    .sort((a, b) => b.result.ended - a.result.ended);
+  const listed: ListedResult[] = [];
+  for (const [id, stored] of storedResults()) {
+    const result = readResult(stored);
+    if (!result) continue;
+    const paper = parsePaperId(result.paper);
+    if (paper) listed.push({ id, paper, result });
+  }
+  return listed.sort((a, b) => b.result.ended - a.result.ended);
 }
 
 /** By ID. "EXAM.TASK" also names a practice task's latest result. */
 export function loadResult(name: string): ExamResult | undefined {
   const all = listResults();
-  return (all.find(({ id }) => id === name) ?? all.find(({ paper }) => `${paper.exam}.${paper.selection}` === name))
-    ?.result;
+  const byId = all.find(({ id }) => id === name);
+  if (byId) return byId.result;
+  return all.find(({ paper }) => `${paper.exam}.${paper.selection}` === name)?.result;
 }
 
 /** The results of a sitting and of its copies in other sandboxes. `ended` is 0 for a practice task. */

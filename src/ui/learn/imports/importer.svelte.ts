@@ -36,7 +36,11 @@ export class Importer {
 
   async openFiles(found: readonly LocalFile[]): Promise<void> {
     const source = found[0]?.name.split('/')[0];
-    if (source !== undefined) await this.#run(async () => this.#add(await (await sources()).fromFiles(found), source));
+    if (source === undefined) return;
+    await this.#run(async () => {
+      const { fromFiles } = await sources();
+      return this.#add(await fromFiles(found), source);
+    });
   }
 
   openUrl(): Promise<void> {
@@ -47,19 +51,26 @@ export class Importer {
       await pause(seconds * 1000);
       this.status = '';
     });
-    return this.#run(async () => this.#add(await (await sources()).fromUrl(address, get), source, address));
+    return this.#run(async () => {
+      const { fromUrl } = await sources();
+      return this.#add(await fromUrl(address, get), source, address);
+    });
   }
 
   /** Removes lessons of one source, and their progress, after confirmation. */
   async remove(lessons: readonly ImportedLesson[]): Promise<void> {
-    const [first, second] = lessons;
+    const [first] = lessons;
     if (!first) return;
-    const what = second ? `all ${lessons.length} lessons` : `“${labelOf(first)}”`;
-    if (!confirm(`Remove ${what} from ${first.source}, and your progress in ${second ? 'them' : 'it'}?`)) return;
+    const question =
+      lessons.length > 1
+        ? `Remove all ${lessons.length} lessons from ${first.source}, and your progress in them?`
+        : `Remove “${labelOf(first)}” from ${first.source}, and your progress in it?`;
+    if (!confirm(question)) return;
     await this.#run(async () => {
       const isRemoved = ({ id, source }: ImportedLesson) =>
         source === first.source && lessons.some((each) => each.id === id);
-      if (!(await this.#imports.change((all) => all.filter((each) => !isRemoved(each)))))
+      const isStored = await this.#imports.change((all) => all.filter((each) => !isRemoved(each)));
+      if (!isStored)
         throw new Error('Browser storage is full or unavailable, so this removal lasts only until a reload.');
       lessons.forEach(removeProgress);
     });
@@ -73,23 +84,24 @@ export class Importer {
     const refusals = offered.map((lesson) => refusalOf(before, lesson));
     const lessons = offered.filter((_, index) => !refusals[index]);
     const separate = address ? [] : chooseSeparate(before, lessons);
-    const isStored = await this.#imports.change((all) =>
-      lessons.reduce((list, lesson) => (separate.includes(lesson) ? addLesson : updateLesson)(list, lesson), all),
-    );
+
+    const withLesson = (list: readonly ImportedLesson[], lesson: ImportedLesson) =>
+      separate.includes(lesson) ? addLesson(list, lesson) : updateLesson(list, lesson);
+    const isStored = await this.#imports.change((all) => lessons.reduce(withLesson, all));
     this.#imports.address = '';
-    if (!isStored)
+    if (!isStored) {
       throw new Error(
         'Browser storage is full or unavailable, so you will have to import these lessons again after a reload.',
       );
+    }
+
     const added = this.#imports.all.slice(before.length);
     added.forEach(adoptProgress);
     const updated = lessons.length - added.length;
-    this.status = [
-      added.length > 0 ? `Added ${counted(added.length, 'lesson')}.` : '',
-      updated > 0 ? `Updated ${counted(updated, 'lesson')}; your progress is kept.` : '',
-    ]
-      .join(' ')
-      .trim();
+    const sentences: string[] = [];
+    if (added.length > 0) sentences.push(`Added ${counted(added.length, 'lesson')}.`);
+    if (updated > 0) sentences.push(`Updated ${counted(updated, 'lesson')}; your progress is kept.`);
+    this.status = sentences.join(' ');
     this.#imports.problem = refusals.filter(Boolean).join(' ');
   }
 
@@ -107,30 +119,32 @@ export class Importer {
   }
 }
 
-/** Why a lesson, exam task or scenario cannot be opened, or '' if it can. */
-function errorOf(lesson: ImportedLesson): string {
+/** Why a lesson, exam task or scenario cannot be opened, or undefined if it can. */
+function errorOf(lesson: ImportedLesson): string | undefined {
   const { lessons, examTasks, errors } = readImported([lesson]);
-  return lessons.length + examTasks.length > 0 ? '' : (errors[0] ?? 'it is not a lesson or scenario');
+  if (lessons.length > 0 || examTasks.length > 0) return undefined;
+  return errors[0] ?? 'it is not a lesson or scenario';
 }
 
-/** A version that cannot be opened never replaces one that can. Returns the message for that case, or ''. */
-function refusalOf(own: readonly ImportedLesson[], lesson: ImportedLesson): string {
+/** A version that cannot be opened never replaces one that can. Returns the message for that case. */
+function refusalOf(own: readonly ImportedLesson[], lesson: ImportedLesson): string | undefined {
   const previous = previousVersion(own, lesson);
-  const error = previous && !errorOf(previous) && errorOf(lesson);
-  return previous && error
-    ? `“${labelOf(previous)}” was not updated, and your working version is kept. The new version has an error: ${error.replace(/\.$/, '')}.`
-    : '';
+  if (!previous || errorOf(previous)) return undefined;
+  const error = errorOf(lesson);
+  if (!error) return undefined;
+  const withoutPeriod = error.replace(/\.$/, '');
+  return `“${labelOf(previous)}” was not updated, and your working version is kept. The new version has an error: ${withoutPeriod}.`;
 }
 
 /**
  * An update often has another file name, such as "week1 (1).zip". With consent, its lessons take their earlier source.
  */
 function chooseSources(own: readonly ImportedLesson[], lessons: readonly ImportedLesson[]): readonly ImportedLesson[] {
-  const earlier = lessons.map((lesson) =>
-    titleOf(lesson) && !previousVersion(own, lesson)
-      ? own.findLast((each) => !each.address && baseId(each.id) === lesson.id && titleOf(each) === titleOf(lesson))
-      : undefined,
-  );
+  const earlier = lessons.map((lesson) => {
+    const title = titleOf(lesson);
+    if (!title || previousVersion(own, lesson)) return undefined;
+    return own.findLast((each) => !each.address && baseId(each.id) === lesson.id && titleOf(each) === title);
+  });
   const [first, ...rest] = earlier.filter((each) => each !== undefined);
   if (!first) return lessons;
   const more = rest.length > 0 ? `, and ${counted(rest.length, 'other lesson')} of this import` : '';
@@ -142,10 +156,11 @@ function chooseSources(own: readonly ImportedLesson[], lessons: readonly Importe
 
 /** Unrelated files can share a name, so the learner decides whether a lesson with another title is an update. */
 function chooseSeparate(own: readonly ImportedLesson[], lessons: readonly ImportedLesson[]): ImportedLesson[] {
-  const retitled = lessons.flatMap((lesson) => {
+  const retitled: { lesson: ImportedLesson; previous: ImportedLesson }[] = [];
+  for (const lesson of lessons) {
     const previous = previousVersion(own, lesson);
-    return previous && titleOf(previous) && titleOf(previous) !== titleOf(lesson) ? { lesson, previous } : [];
-  });
+    if (previous && titleOf(previous) && titleOf(previous) !== titleOf(lesson)) retitled.push({ lesson, previous });
+  }
   if (retitled.length === 0) return [];
   const pairs = retitled.map(({ lesson, previous }) => `“${labelOf(previous)}” with “${labelOf(lesson)}”`);
   const question = `You have imported ${lessons[0]?.source} before. Replace ${pairs.join(', and ')}?\n\nChoose Cancel to keep both.`;

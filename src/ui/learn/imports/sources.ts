@@ -15,6 +15,7 @@ const maxBytes = 1_500_000;
 const maxIndexBytes = 100_000;
 const maxScenarios = 500;
 const concurrentReads = 32;
+const inAssetsFolder = /(^|\/)assets\//;
 
 /** `entries` have the size 0 if it is unknown. `readFile` resolves to undefined if a file does not exist. */
 async function readLessons(
@@ -25,6 +26,7 @@ async function readLessons(
   const aliases = aliasesOf([...sizes.keys()]);
   for (const [alias, path] of aliases) sizes.set(alias, sizes.get(path) ?? 0);
   const read = (path: string) => readFile(aliases.get(path) ?? path);
+  const sizeOf = (path: string) => sizes.get(path) ?? 0;
   const paths = [...sizes.keys()];
   const tooLarge = `The lessons are larger than ${maxBytes / 1e6} MB. Remove large files from their folders, or open a single folder.`;
 
@@ -34,30 +36,40 @@ async function readLessons(
     const found: { path: string; bytes: Uint8Array | undefined }[] = [];
     for (let at = 0; at < wanted.length; at += concurrentReads) {
       const batch = wanted.slice(at, at + concurrentReads);
-      found.push(...(await Promise.all(batch.map(async (path) => ({ path, bytes: await read(path) })))));
+      const reads = batch.map(async (path) => ({ path, bytes: await read(path) }));
+      found.push(...(await Promise.all(reads)));
     }
     return found;
   };
   const add = (path: string, bytes: Uint8Array) => {
     const { text, binary } = decodeText(bytes);
-    texts[path] = binary && (isRaster(path) || /(^|\/)assets\//.test(path)) ? binaryMark + base64OfBytes(bytes) : text;
+    const keepsBytes = binary && (isRaster(path) || inAssetsFolder.test(path));
+    texts[path] = keepsBytes ? binaryMark + base64OfBytes(bytes) : text;
     remaining -= bytes.length;
   };
+  const addIfFits = (path: string, bytes: Uint8Array | undefined) => {
+    if (bytes && bytes.length <= remaining) add(path, bytes);
+  };
   const addAll = async (wanted: string[]) => {
-    if (wanted.reduce((sum, path) => sum + (sizes.get(path) ?? 0), 0) > remaining) throw new Error(tooLarge);
+    const declaredBytes = wanted.reduce((sum, path) => sum + sizeOf(path), 0);
+    if (declaredBytes > remaining) throw new Error(tooLarge);
     for (const { path, bytes } of await readAll(wanted)) {
       if (!bytes) throw new Error(`${path} is listed but was not found. If there is a lessons.txt, it is out of date.`);
       add(path, bytes);
     }
     if (remaining < 0) throw new Error(tooLarge);
   };
+
   await addAll([...lessonFiles(paths).values()].flat());
-  // beside lessons, a large index.json is something else, such as a site's search index
-  const limit = remaining < maxBytes ? maxIndexBytes : Number.POSITIVE_INFINITY;
-  const indexes = indexFiles(paths).filter((path) => !(path in texts) && (sizes.get(path) ?? 0) < limit);
+
+  // Beside lessons, a large index.json is something else, such as a site's search index.
+  const hasLessons = remaining < maxBytes;
+  const indexLimit = hasLessons ? maxIndexBytes : Number.POSITIVE_INFINITY;
+  const indexes = indexFiles(paths).filter((path) => !(path in texts) && sizeOf(path) < indexLimit);
   if (indexes.length > maxScenarios)
     throw new Error(`There are more than ${maxScenarios} scenarios. Open a single folder.`);
   await addAll(indexes);
+
   const scenarios = indexes.map((path) => ({
     root: rootOf(path),
     files: scenarioFiles(path, texts[path] ?? '', paths),
@@ -65,17 +77,18 @@ async function readLessons(
   const used = new Set(scenarios.flatMap(({ files }) => files));
   for (const path of indexes) if (!used.has(path)) delete texts[path];
   await addAll([...used].filter((path) => !(path in texts)));
-  // a diagram that is missing or does not fit only causes a warning
-  const diagrams = diagramFiles(texts).filter((path) => !(path in texts) && (sizes.get(path) ?? 0) <= remaining);
-  for (const { path, bytes } of await readAll(diagrams)) if (bytes && bytes.length <= remaining) add(path, bytes);
+
+  // A diagram that is missing or does not fit only causes a warning.
+  const diagrams = diagramFiles(texts).filter((path) => !(path in texts) && sizeOf(path) <= remaining);
+  for (const { path, bytes } of await readAll(diagrams)) addIfFits(path, bytes);
+
   const pictures = scenarios.flatMap(({ root, files }) =>
     files.flatMap((file) => picturesIn(texts[file] ?? '', file, root, (path) => sizes.has(path))),
   );
-  // one at a time, so that those that do not fit are not downloaded
-  for (const path of new Set(pictures.flatMap(({ path }) => path ?? []))) {
-    if (path in texts || (sizes.get(path) ?? 0) > remaining) continue;
-    const bytes = await read(path).catch(() => undefined);
-    if (bytes && bytes.length <= remaining) add(path, bytes);
+  // Pictures are read one at a time, so that those that do not fit are not downloaded.
+  for (const path of new Set(pictures.map(({ path }) => path))) {
+    if (path === undefined || path in texts || sizeOf(path) > remaining) continue;
+    addIfFits(path, await read(path).catch(() => undefined));
   }
   return texts;
 }
@@ -126,14 +139,14 @@ export async function fromUrl(href: string, get: (url: string) => Promise<Respon
   if (/\.md$/i.test(url.pathname)) {
     const folder = `${decodeURIComponent(url.pathname.split('/').at(-2) || 'lesson')}/`;
     const lesson = `${folder}lesson.md`;
-    return readLessons([{ path: lesson, size: bytes.length }], async (path) =>
-      // object stores return 403 for a missing file
-      path === lesson
-        ? bytes
-        : download(new URL(encodePath(path.slice(folder.length)), url).href).catch(() => undefined),
-    );
+    return readLessons([{ path: lesson, size: bytes.length }], async (path) => {
+      if (path === lesson) return bytes;
+      const sibling = new URL(encodePath(path.slice(folder.length)), url);
+      // Object stores return 403 for a missing file.
+      return download(sibling.href).catch(() => undefined);
+    });
   }
-  if (bytes[0] !== 0x50 || bytes[1] !== 0x4b)
-    throw new Error('The URL is not a GitHub repository, a zip archive or a lesson.md file.');
+  const hasZipSignature = bytes[0] === 0x50 && bytes[1] === 0x4b;
+  if (!hasZipSignature) throw new Error('The URL is not a GitHub repository, a zip archive or a lesson.md file.');
   return unzip(bytes);
 }

@@ -43,7 +43,8 @@ export function resumeExam(): Target | undefined {
 
 function lastWorkedOn(lessons: Lessons): { lesson: LessonSummary | undefined; time: number } {
   // Reopening a lesson stores no time in its progress, but its sandbox has one.
-  const opened = new Map(listSandboxes().flatMap(({ id, owner, opened }) => (owner ? [[id, opened]] : [])));
+  const owned = listSandboxes().filter(({ owner }) => owner);
+  const opened = new Map(owned.map(({ id, opened }) => [id, opened]));
   const [latest] = lessons
     .map((lesson) => ({ lesson, ...progressOf(lesson.id, lesson.source) }))
     .filter((each) => each.started)
@@ -55,11 +56,13 @@ function lastWorkedOn(lessons: Lessons): { lesson: LessonSummary | undefined; ti
 function positionIn(lesson: LessonSummary): string {
   const steps = lesson.tasks.length;
   const { step: stored, passed } = progressOf(lesson.id, lesson.source);
-  // as in viewLesson, an untouched lesson opens at its first step
+  // As in viewLesson, an untouched lesson opens at its first step.
   const order = stored > 0 || passed.length > 0 ? lesson.steps : undefined;
-  const step = (order?.findIndex((each) => each.stored === stored) ?? -1) + 1 || Math.min(stored + 1, steps);
+  const index = (order ?? []).findIndex((each) => each.stored === stored);
+  const step = index >= 0 ? index + 1 : Math.min(stored + 1, steps);
+  const position = `Step ${step} of ${steps}`;
   const tasks = tasksOf(lesson).length;
-  return `Step ${step} of ${steps}${tasks > 0 ? ` · ${passedOf(lesson)} of ${tasks} tasks passed` : ''}`;
+  return tasks > 0 ? `${position} · ${passedOf(lesson)} of ${tasks} tasks passed` : position;
 }
 
 /** The open or most recent lesson. If that is completed, the next pending one of `candidates`. */
@@ -72,11 +75,13 @@ export function resumeLesson(lessons: Lessons, openId: string, candidates: Lesso
   const pending = candidates.filter((each) => isPending(each) && !isOutgrown(each, lessons));
   const next = pending.find((each) => lesson && lessons.indexOf(each) > lessons.indexOf(lesson)) ?? pending[0];
   if (!next) return undefined;
-  const recap = lesson && openRecapQuestions(lesson) > 0 && { recap: lesson };
-  const target = { id: next.id, title: next.title, time, ...recap };
+  const target: Omit<Target, 'kind' | 'detail'> = { id: next.id, title: next.title, time };
+  if (lesson && openRecapQuestions(lesson) > 0) target.recap = lesson;
   if (progressOf(next.id, next.source).started) return { ...target, kind: 'lesson', detail: positionIn(next) };
   return { ...target, kind: lesson ? 'next' : 'first', detail: next.summary };
 }
 
-export const mostRecent = (a: Target | undefined, b: Target | undefined): Target | undefined =>
-  a && b && b.time > a.time ? b : (a ?? b);
+export function mostRecent(a: Target | undefined, b: Target | undefined): Target | undefined {
+  if (!a || !b) return a ?? b;
+  return b.time > a.time ? b : a;
+}

@@ -38,7 +38,8 @@ export class LessonPanes {
   /** Turns off whatever would give away an unfinished exercise, and turns it back on afterwards. */
   updateAssistance(): void {
     const { diagnostics, editorState } = this.#page;
-    const [view, waiting] = untrack(() => [this.#lesson.view, this.#lesson.waiting] as const);
+    const view = untrack(() => this.#lesson.view);
+    const waiting = untrack(() => this.#lesson.waiting);
     const unfinished = view?.state === 'done' ? undefined : view;
     diagnostics.onlyAsked = unfinished?.isPractice ?? false;
     editorState.assistance = unfinished?.editorAssistance ?? true;
@@ -75,10 +76,11 @@ export class LessonPanes {
     );
     if (file) this.#openFile(file);
     this.#setView(showLinks(step)[0]);
-    this.#page.layout.subject = { part: namesControlPlane(step) ? 'control plane' : 'workloads' };
-    this.#page.layout.arrange(
-      this.#lesson.plan?.scenario ? ['terminal'] : view.assignment ? ['editor', 'terminal'] : panes,
-    );
+    const { layout } = this.#page;
+    layout.subject = { part: namesControlPlane(step) ? 'control plane' : 'workloads' };
+    if (this.#lesson.plan?.scenario) layout.arrange(['terminal']);
+    else if (view.assignment) layout.arrange(['editor', 'terminal']);
+    else layout.arrange(panes);
   }
 
   /** Switches to the view that a link names, or else to the cluster diagram. */
@@ -98,7 +100,7 @@ export class LessonPanes {
   /** Follows a link to a file, an object, a process, a view or the timeline. */
   go(to: string): void {
     const page = this.#page;
-    const [, scheme, rest = ''] = /^(show|timeline):(.+)$/.exec(to) ?? [];
+    const { scheme, rest = '' } = /^(?<scheme>show|timeline):(?<rest>.+)$/.exec(to)?.groups ?? {};
     if (scheme === 'timeline') {
       page.timeline.answered();
       page.timeline.text = rest;
@@ -112,7 +114,8 @@ export class LessonPanes {
       // An object is selected in the view that the step's text last linked to.
       const step = this.#lesson.view?.steps[this.#lesson.view.step];
       const links = step ? showLinks(step) : [];
-      this.#setView(links.slice(0, links.indexOf(to) + 1).findLast((link) => viewOf(link)));
+      const linksSoFar = links.slice(0, links.indexOf(to) + 1);
+      this.#setView(linksSoFar.findLast((link) => viewOf(link)));
       page.layout.show('picture');
       if (name) page.selection.selectObject(kind, kind === 'Node' ? undefined : 'default', name);
       else page.selection.select({ type: 'process', name: kind });

@@ -11,6 +11,8 @@ import type { StepLink } from '../../../lessons/render/step-links.ts';
 export const places = ['lessons', 'assignments', 'exams', 'teaching', 'review'] as const;
 export type Place = (typeof places)[number];
 
+const lessonFragment = /^#lesson\/(?<id>[^/]+)(?:\/(?<step>[^/]+))?\/?$/;
+
 /** A typed URL may not be valid percent-encoding. */
 function decoded(text: string): string {
   try {
@@ -22,18 +24,20 @@ function decoded(text: string): string {
 
 /** The lesson in a URL fragment, and its step's name or number. */
 export function parseHash(hash: string): { id: string; step: string | undefined } | undefined {
-  const [, id, step] = /^#lesson\/([^/]+)(?:\/([^/]+))?\/?$/.exec(hash) ?? [];
+  const { id, step } = lessonFragment.exec(hash)?.groups ?? {};
   return id ? { id: currentId(decoded(id)), step: step && decoded(step) } : undefined;
 }
 
 /** The index of the step with this name or number, or -1. */
-export const findStep = (links: readonly StepLink[], step: string): number =>
-  links.findIndex(({ name, number }) =>
-    /^\d+$/.test(step) ? number === Number(step) : name === step.normalize().toLowerCase(),
-  );
+export function findStep(links: readonly StepLink[], step: string): number {
+  if (/^\d+$/.test(step)) return links.findIndex(({ number }) => number === Number(step));
+  return links.findIndex(({ name }) => name === step.normalize().toLowerCase());
+}
 
-export const lessonHash = (id: string, step?: string): string =>
-  `#lesson/${encodeURIComponent(id)}${step ? `/${encodeURIComponent(step)}` : ''}`;
+export function lessonHash(id: string, step?: string): string {
+  const lesson = `#lesson/${encodeURIComponent(id)}`;
+  return step ? `${lesson}/${encodeURIComponent(step)}` : lesson;
+}
 
 export function setHash(hash: string, newEntry = false): void {
   if (location.hash === hash) return;

@@ -22,9 +22,12 @@ export const isPending = (lesson: LessonSummary): boolean =>
   lesson.tasks.flat().length > 0 ? !isDone(lesson) : !progressOf(lesson.id, lesson.source).started;
 
 /** Whether it is an introduction, and the learner has passed a task of a later lesson that is not imported. */
-export const isOutgrown = (lesson: LessonSummary, course: readonly LessonSummary[]): boolean =>
-  !!lesson.isIntroduction &&
-  course.slice(course.indexOf(lesson) + 1).some((later) => !later.id.startsWith('~') && passedOf(later) > 0);
+export function isOutgrown(lesson: LessonSummary, course: readonly LessonSummary[]): boolean {
+  if (!lesson.isIntroduction) return false;
+  const isImported = ({ id }: LessonSummary) => id.startsWith('~');
+  const laterLessons = course.slice(course.indexOf(lesson) + 1);
+  return laterLessons.some((later) => !isImported(later) && passedOf(later) > 0);
+}
 
 /** How many questions of the last step have no answer. */
 export function openRecapQuestions({ id, source, tasks, questions = [] }: LessonSummary): number {

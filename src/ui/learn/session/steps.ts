@@ -16,6 +16,10 @@ export const isSpoiler = ({ isPractice, steps, state }: LessonView, index: numbe
 
 type NeededPane = 'editor' | 'picture' | 'terminal' | 'timeline';
 
+const viewLink = /^show:(?<id>\w+)(?:\/(?<detail>\w+))?$/;
+const linkOrCommand = /data-go="(?<link>[^"]+)"|data-run="/g;
+
+/** `link` is undefined for a command. */
 function paneFor(link: string | undefined): NeededPane {
   if (link === undefined) return 'terminal';
   if (link.startsWith('show:')) return 'picture';
@@ -24,7 +28,7 @@ function paneFor(link: string | undefined): NeededPane {
 
 /** The view that a link opens: `show:objects`, `show:mesh/traces`. */
 export function viewOf(link = ''): { id: ViewId; detail: string | undefined } | undefined {
-  const [, id = '', detail] = /^show:(\w+)(?:\/(\w+))?$/.exec(link) ?? [];
+  const { id = '', detail } = viewLink.exec(link)?.groups ?? {};
   return isViewId(id) ? { id, detail } : undefined;
 }
 
@@ -41,14 +45,16 @@ export const namesControlPlane = (step: StepView): boolean =>
 /** The panes that a step uses, in order of first use, and the file (or "file#field") to open for it. */
 export function needsOf(step: StepView, files: readonly string[]): { panes: NeededPane[]; file: string | undefined } {
   const html = htmlOf(step);
-  const links = [...html.matchAll(/data-go="([^"]+)"|data-run="/g)].map(([, link]) => link?.replaceAll('&quot;', '"'));
+  const links = [...html.matchAll(linkOrCommand)].map(({ groups }) => groups?.['link']?.replaceAll('&quot;', '"'));
   const panes = new Set(links.map(paneFor));
   const named = files.filter((name) => html.includes(name)).sort((a, b) => html.indexOf(a) - html.indexOf(b));
   // a file that only a command names does not have to be read
   const prose = html.replace(/<pre>.*?<\/pre>/gs, '');
   if (named.some((name) => prose.includes(name))) panes.add('editor');
   if (panes.size === 0 && step.tasks.length > 0) panes.add('terminal');
-  const linked = links.filter((link) => paneFor(link) === 'editor');
-  const field = linked.find((link) => link?.startsWith(`${linked[0]?.split('#')[0]}#`));
-  return { panes: [...panes], file: field ?? linked[0] ?? named[0] };
+
+  const fileLinks = links.filter((link) => paneFor(link) === 'editor');
+  const firstFile = fileLinks[0]?.split('#')[0];
+  const fieldLink = fileLinks.find((link) => link?.startsWith(`${firstFile}#`));
+  return { panes: [...panes], file: fieldLink ?? fileLinks[0] ?? named[0] };
 }

@@ -1,4 +1,7 @@
-// Cookies and storage for a page in the frame, where the browser's own throw.
+// Polyfills cookies and storage for a page in the frame, where the browser's own APIs throw.
+
+/** An attribute that deletes a cookie: a Max-Age of zero or less, or an expiry in the 1900s. */
+const expiredAttribute = /;\s*(max-age=(0|-)|expires=[^;]*\b19\d\d\b)/i;
 
 /** Polyfills document.cookie, passing writes to `set`. Returns a function that updates it after a response. */
 export function installCookies(first: string, set: (text: string) => void): (cookies: string) => void {
@@ -10,9 +13,9 @@ export function installCookies(first: string, set: (text: string) => void): (coo
       const text = String(written);
       set(text);
       const [pair = ''] = text.split(';');
-      const isGone = /;\s*(max-age=(0|-)|expires=[^;]*\b19\d\d\b)/i.test(text);
-      const others = cookies.split('; ').filter((each) => each !== '' && nameOf(each) !== nameOf(pair));
-      cookies = [...others, ...(isGone ? [] : [pair.trim()])].join('; ');
+      const pairs = cookies.split('; ').filter((each) => each !== '' && nameOf(each) !== nameOf(pair));
+      if (!expiredAttribute.test(text)) pairs.push(pair.trim());
+      cookies = pairs.join('; ');
     },
   });
   return (now) => {
