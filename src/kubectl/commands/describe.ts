@@ -6,6 +6,7 @@ import type { Command } from '../cli/command.ts';
 import { isNotFound, throwAll } from '../cli/errors.ts';
 import { describeObject } from '../describe/index.ts';
 import { DescribeWriter } from '../describe/writer.ts';
+import type { Kube } from '../kube.ts';
 import type { Info } from '../resource/builder.ts';
 import {
   allNamespacesFlag,
@@ -16,6 +17,19 @@ import {
   resolveTargets,
   selectorFlag,
 } from '../resource/builder.ts';
+
+async function findByPrefix(kube: Kube, type: string, prefix: string): Promise<Info[]> {
+  const { targets } = await resolveTargets(kube, { args: [type] });
+  const found: Info[] = [];
+  for (const { resource, namespace } of targets) {
+    const { items } = await listAll(kube, resource, namespace);
+    for (const object of items) {
+      const { name } = object.metadata;
+      if (name?.startsWith(prefix)) found.push({ resource, namespace, name, object });
+    }
+  }
+  return found;
+}
 
 export const command: Command = {
   use: 'describe (-f FILENAME | TYPE [NAME_PREFIX | -l label] | TYPE/NAME)',
@@ -46,8 +60,9 @@ export const command: Command = {
     };
     let prefixed = false;
     let { infos, errors } = await fetchInfos(kube, options);
-    if (errors.some(isNotFound) && args.length === 2 && !args[0]!.includes('/')) {
-      const matching = await byPrefix();
+    const isTypeAndName = args.length === 2 && !args[0]!.includes('/');
+    if (errors.some(isNotFound) && isTypeAndName) {
+      const matching = await findByPrefix(kube, args[0]!, args[1]!);
       if (matching.length > 0) {
         prefixed = true;
         infos = matching;
@@ -73,22 +88,11 @@ export const command: Command = {
         errors.push(error);
         continue;
       }
-      kube.out(prefixed ? `${w.text()}\n` : `${first ? '' : '\n\n'}${w.text()}`);
+      const separator = first ? '' : '\n\n';
+      kube.out(prefixed ? `${w.text()}\n` : separator + w.text());
       first = false;
     }
     throwAll(errors);
     return 0;
-
-    async function byPrefix(): Promise<Info[]> {
-      const { targets } = await resolveTargets(kube, { args: [args[0]!] });
-      const found: Info[] = [];
-      for (const { resource, namespace } of targets) {
-        for (const object of (await listAll(kube, resource, namespace)).items) {
-          if (object.metadata.name?.startsWith(args[1]!))
-            found.push({ resource, namespace, name: object.metadata.name, object });
-        }
-      }
-      return found;
-    }
   },
 };

@@ -6,11 +6,30 @@ import { CliError } from '../../command/errors.ts';
 import { bool, int, strings, text } from '../../command/flags.ts';
 import { alignTabs, tableTabs } from '../../command/tabwriter.ts';
 import type { Command } from '../cli/command.ts';
-import { lastSeen } from '../describe/common.ts';
+import { byLastSeen, eventAge } from '../describe/common.ts';
 import { since } from '../describe/writer.ts';
 import { asJson, type KubeObject, type ListObject } from '../object.ts';
 import { machineFormat, outputOf, printFlags, withoutManagedFields } from '../print/printer.ts';
 import { allNamespacesFlag } from '../resource/builder.ts';
+
+function eventRow(event: CoreV1Event, now: number, withNamespace: boolean): string {
+  const firstSeen = since(event.firstTimestamp || event.eventTime, now);
+  const cells = [
+    eventAge(event, firstSeen, now),
+    event.type ?? '',
+    event.reason ?? '',
+    `${event.involvedObject.kind ?? ''}/${event.involvedObject.name ?? ''}`,
+    (event.message ?? '').trim(),
+  ];
+  if (withNamespace) cells.unshift(event.metadata.namespace ?? '');
+  return cells.join('\t');
+}
+
+function headerRow(withNamespace: boolean): string {
+  const cells = ['LAST SEEN', 'TYPE', 'REASON', 'OBJECT', 'MESSAGE'];
+  if (withNamespace) cells.unshift('NAMESPACE');
+  return cells.join('\t');
+}
 
 export const command: Command = {
   use: 'events [(-o|--output=)json|yaml|kyaml|name|go-template|go-template-file|template|templatefile|jsonpath|jsonpath-as-json|jsonpath-file] [--for TYPE/NAME] [--watch] [--types=Normal,Warning]',
@@ -52,9 +71,8 @@ export const command: Command = {
       resourceVersion = metadata?.resourceVersion;
       next = metadata?.continue ?? '';
     } while (next);
-    const events = found
-      .filter(wanted)
-      .sort((a, b) => (lastSeen(a) < lastSeen(b) ? -1 : lastSeen(a) > lastSeen(b) ? 1 : 0));
+
+    const events = found.filter(wanted).sort(byLastSeen);
     if (events.length === 0 && !flags.bool('watch')) {
       kube.err(everywhere ? 'No events found.\n' : `No events found in ${kube.namespace} namespace.\n`);
       return 0;
@@ -76,27 +94,12 @@ export const command: Command = {
       const separator = outputOf(flags).format === 'yaml' ? '---\n' : '';
       return await watch((event) => separator + render(asJson(withoutManagedFields(event, flags))));
     }
+
     const widths: number[] = [];
-    const row = (event: CoreV1Event) => {
-      const now = kube.io.clock.now();
-      const first = since(event.firstTimestamp || event.eventTime, now);
-      let age = first;
-      if (event.series) age = `${since(event.series.lastObservedTime, now)} (x${event.series.count} over ${first})`;
-      else if ((event.count ?? 0) > 1) age = `${since(event.lastTimestamp, now)} (x${event.count} over ${first})`;
-      const cells = [
-        age,
-        event.type ?? '',
-        event.reason ?? '',
-        `${event.involvedObject.kind ?? ''}/${event.involvedObject.name ?? ''}`,
-        (event.message ?? '').trim(),
-      ];
-      if (everywhere) cells.unshift(event.metadata.namespace ?? '');
-      return cells.join('\t');
-    };
-    const head = flags.bool('no-headers')
-      ? []
-      : [[...(everywhere ? ['NAMESPACE'] : []), 'LAST SEEN', 'TYPE', 'REASON', 'OBJECT', 'MESSAGE'].join('\t')];
-    kube.out(alignTabs(`${[...head, ...events.map(row)].join('\n')}\n`, tableTabs, widths));
+    const row = (event: CoreV1Event) => eventRow(event, kube.io.clock.now(), everywhere);
+    const lines = events.map(row);
+    if (!flags.bool('no-headers')) lines.unshift(headerRow(everywhere));
+    kube.out(alignTabs(`${lines.join('\n')}\n`, tableTabs, widths));
     return await watch((event) => alignTabs(`${row(event)}\n`, tableTabs, widths));
   },
 };

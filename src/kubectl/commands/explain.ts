@@ -7,6 +7,9 @@ import type { Command } from '../cli/command.ts';
 import { match } from '../rest/discovery.ts';
 import { type SchemaNode, schemaOf } from '../rest/openapi.ts';
 
+const descriptionWidth = 76;
+const maxEnumValues = 4;
+
 /** Breaks text at `width` columns between words, keeping its own line breaks and spacing, and indents every line. */
 export function wrap(textToWrap: string, width: number, indent: string): string {
   let out = '';
@@ -49,8 +52,8 @@ export function typeText(node: SchemaNode): string {
   const { schema, typeName } = node;
   if (schema.type === 'array') return `[]${inner(node.items())}`;
   if (node.values() !== undefined) return `map[string]${inner(node.values())}`;
-  if (schema.type === 'object' || schema.properties)
-    return schema.properties ? (typeName ?? 'Object') : typeName && typeName !== 'Object' ? typeName : 'Object';
+  if (schema.properties) return typeName ?? 'Object';
+  if (schema.type === 'object') return typeName || 'Object';
   if (typeName && !schema.type) return typeName;
   return schema.type ?? (schema['x-kubernetes-int-or-string'] ? 'IntOrString' : 'Object');
 }
@@ -64,6 +67,24 @@ function contentOf(node: SchemaNode): SchemaNode {
   return values && !node.schema.properties ? contentOf(values) : node;
 }
 
+const enumValues = ({ schema }: SchemaNode): string[] =>
+  (schema.enum ?? []).map((each) => (each === '' ? '""' : String(each)));
+
+function abbreviate(values: string[]): string {
+  const shown = values.slice(0, maxEnumValues).join(', ');
+  return values.length > maxEnumValues ? `${shown}, ....` : shown;
+}
+
+function descriptionText(node: SchemaNode): string {
+  const description = node.description() || '<empty>';
+  const paragraphs = [description];
+  const { typeDescription } = contentOf(node);
+  if (typeDescription !== '' && typeDescription !== description) paragraphs.push(typeDescription);
+  const wrapped = paragraphs.map((each) => wrap(each, descriptionWidth, '    '));
+  const end = description === '<empty>' ? '' : '    \n';
+  return `DESCRIPTION:\n${wrapped.join('\n')}\n${end}`;
+}
+
 function fieldLines(node: SchemaNode, recursive: boolean, level: number, seen: Set<string>): string[] {
   const content = contentOf(node);
   const pad = '  '.repeat(level);
@@ -71,21 +92,18 @@ function fieldLines(node: SchemaNode, recursive: boolean, level: number, seen: S
   return names.flatMap((name) => {
     const field = content.property(name)!;
     const required = content.schema.required?.includes(name) ? ' -required-' : '';
-    const head = `${pad}${name}\t<${typeText(field)}>${required}`;
-    const values = (field.schema.enum ?? []).map((each) => (each === '' ? '""' : String(each)));
-    const enumLine =
-      values.length > 0
-        ? [`${pad}enum: ${values.length > 4 ? `${values.slice(0, 4).join(', ')}, ....` : values.join(', ')}`]
-        : [];
+    const lines = [`${pad}${name}\t<${typeText(field)}>${required}`];
+    const values = enumValues(field);
+    if (values.length > 0) lines.push(`${pad}enum: ${abbreviate(values)}`);
     if (!recursive) {
-      const description = field.description() && wrap(field.description(), 76, `${pad}  `);
-      return [head, ...enumLine, ...(description ? [description] : [`${pad}  <no description>`]), ''];
+      const description = field.description() || '<no description>';
+      return [...lines, wrap(description, descriptionWidth, `${pad}  `), ''];
     }
     const under = contentOf(field);
     const type = under.typeName ?? '';
     // Only named types can be recursive. The objects in a CRD's schema have no name.
-    const deeper = type && seen.has(type) ? [] : fieldLines(field, true, level + 1, new Set([...seen, type]));
-    return [head, ...enumLine, ...deeper];
+    if (type && seen.has(type)) return lines;
+    return [...lines, ...fieldLines(field, true, level + 1, new Set([...seen, type]))];
   });
 }
 
@@ -103,10 +121,11 @@ export const command: Command = {
     }),
   ],
   async run({ kube, flags, args }) {
-    if (args.length === 0)
+    if (args.length === 0) {
       throw new CliError(
         'You must specify the type of resource to explain. Use "kubectl api-resources" for a complete list of supported resources.',
       );
+    }
     if (args.length > 1) throw new CliError('We accept only this format: explain RESOURCE');
     if (!/^plaintext(-openapiv2)?$/.test(flags.string('output')))
       throw new CliError(`unrecognized format: ${flags.string('output')}`);
@@ -132,15 +151,18 @@ export const command: Command = {
       const found = (await kube.discovery.resources()).find(
         (each) => each.group === group && each.version === name && each.kind === resource.kind,
       );
-      if (!found)
-        throw new CliError(`couldn't find resource for ${JSON.stringify(`${version}, Resource=${resource.name}`)}`);
+      if (!found) {
+        const wanted = `${version}, Resource=${resource.name}`;
+        throw new CliError(`couldn't find resource for ${JSON.stringify(wanted)}`);
+      }
       resource = found;
     }
     const root = await schemaOf(kube.io, kube.client, resource);
-    if (!root)
-      throw new CliError(
-        `couldn't find resource for ${JSON.stringify(`${resource.group ? `${resource.group}/` : '/'}${resource.version}, Kind=${resource.kind}`)}`,
-      );
+    if (!root) {
+      const wanted = `${resource.group}/${resource.version}, Kind=${resource.kind}`;
+      throw new CliError(`couldn't find resource for ${JSON.stringify(wanted)}`);
+    }
+
     const group = resource.group ? `GROUP:      ${resource.group}\n` : '';
     kube.out(`${group}KIND:       ${resource.kind}\nVERSION:    ${resource.version}\n\n`);
     let node = root;
@@ -151,16 +173,13 @@ export const command: Command = {
       node = next;
     }
     const content = contentOf(node);
-    const values = node.schema.enum ?? [];
+    const values = enumValues(node);
     if (path.length > 0) kube.out(`FIELD: ${path.at(-1)} <${typeText(node)}>\n`);
     if (values.length > 0) {
-      kube.out(`ENUM:\n${values.map((each) => `    ${each === '' ? '""' : String(each)}\n`).join('')}\n`);
+      const list = values.map((each) => `    ${each}\n`).join('');
+      kube.out(`ENUM:\n${list}\n`);
     } else if (path.length > 0) kube.out('\n\n');
-    const texts = [
-      ...new Set([node.description() || '<empty>', content.typeDescription].filter((each) => each !== '')),
-    ];
-    const end = texts[0] === '<empty>' ? '' : '    \n';
-    kube.out(`DESCRIPTION:\n${texts.map((each) => `${wrap(each, 76, '    ')}\n`).join('')}${end}`);
+    kube.out(descriptionText(node));
     const lines = fieldLines(node, flags.bool('recursive'), 1, new Set([content.typeName ?? '']));
     kube.out(lines.length > 0 ? `FIELDS:\n${lines.join('\n')}\n\n` : '\n');
     return 0;

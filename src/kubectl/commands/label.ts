@@ -21,14 +21,19 @@ import { fieldManagerFlag, patchObject, patchTypes } from '../resource/helper.ts
 
 type Which = 'label' | 'annotation';
 
+const assignment = /^[^=]+=/;
+const removalOfPrefixedKey = /^[^=]+\/[^=]+-$/;
+
+function isChange(arg: string): boolean {
+  if (assignment.test(arg)) return true;
+  return arg.includes('/') ? removalOfPrefixedKey.test(arg) : arg.endsWith('-');
+}
+
 /** Splits "pods web a=b c-" into targets and changes. */
 function splitArguments(
   args: string[],
   which: Which,
 ): { targets: string[]; set: { [key: string]: string }; remove: string[] } {
-  const isChange = (arg: string) =>
-    /^[^=]+=.*$/s.test(arg) ||
-    (/-$/.test(arg) && !arg.includes('/') ? true : /^[^=]+\/[^=]+-$/.test(arg) && arg.endsWith('-'));
   const first = args.findIndex((arg) => arg.includes('=') || arg.endsWith('-'));
   const targets = first < 0 ? args : args.slice(0, first);
   const set: { [key: string]: string } = {};
@@ -52,6 +57,21 @@ function checkLabels(set: { [key: string]: string }): void {
   }
 }
 
+function refuseOverwrites(which: Which, current: Record<string, string>, set: Record<string, string>): void {
+  const conflicts = Object.keys(set)
+    .filter((key) => key in current && current[key] !== set[key])
+    .map((key) => `'${key}' already has a value (${current[key]})`);
+  if (conflicts.length === 0) return;
+  if (which === 'annotation') {
+    throw new CliError(`--overwrite is false but found the following declared annotation(s): ${conflicts[0]}`);
+  }
+  throw new CliError(conflicts.map((conflict) => `${conflict}, and --overwrite is false`).join('; '));
+}
+
+function listValues({ kube }: CommandContext, values: Record<string, string>): void {
+  for (const key of Object.keys(values).sort()) kube.out(`${key}=${values[key]}\n`);
+}
+
 async function run(context: CommandContext, which: Which): Promise<number> {
   const { kube, flags, args } = context;
   const field = which === 'label' ? 'labels' : 'annotations';
@@ -60,8 +80,8 @@ async function run(context: CommandContext, which: Which): Promise<number> {
   if (targets.length === 0 && filenames.length === 0)
     throw new CliError('one or more resources must be specified as <resource> <name> or <resource>/<name>');
   const listing = flags.bool('list');
-  if (Object.keys(set).length === 0 && remove.length === 0 && !listing)
-    throw new CliError(`at least one ${which} update is required`);
+  const hasChanges = Object.keys(set).length > 0 || remove.length > 0;
+  if (!hasChanges && !listing) throw new CliError(`at least one ${which} update is required`);
   if (which === 'label') checkLabels(set);
   if (flags.bool('all') && flags.string('selector'))
     throw new CliError('cannot set --all and --selector at the same time');
@@ -81,32 +101,19 @@ async function run(context: CommandContext, which: Which): Promise<number> {
   });
   for (const info of infos) {
     try {
-      if (listing && Object.keys(set).length === 0 && remove.length === 0) {
-        if (infos.length > 1)
-          kube.out(
-            `Listing ${field} for ${info.resource.kind}.${info.resource.group ? `${info.resource.group}/` : ''}/${info.name}:\n`.replace(
-              './/',
-              '/',
-            ),
-          );
-        for (const key of Object.keys(info.object.metadata[field] ?? {}).sort())
-          kube.out(`${key}=${info.object.metadata[field]![key]}\n`);
+      if (listing && !hasChanges) {
+        if (infos.length > 1) {
+          const group = info.resource.group ? `${info.resource.group}/` : '';
+          const heading = `Listing ${field} for ${info.resource.kind}.${group}/${info.name}:\n`;
+          kube.out(heading.replace('.//', '/'));
+        }
+        listValues(context, info.object.metadata[field] ?? {});
         continue;
       }
       const before = info.object;
       const after = clone(before);
       const values: { [key: string]: string } = { ...after.metadata[field] };
-      if (!flags.bool('overwrite')) {
-        const taken = Object.keys(set).filter((key) => key in values && values[key] !== set[key]);
-        if (taken.length > 0) {
-          const errorText = taken.map((key) =>
-            which === 'label'
-              ? `'${key}' already has a value (${values[key]}), and --overwrite is false`
-              : `--overwrite is false but found the following declared annotation(s): '${key}' already has a value (${values[key]})`,
-          );
-          throw new CliError(which === 'label' ? errorText.join('; ') : errorText[0]!);
-        }
-      }
+      if (!flags.bool('overwrite')) refuseOverwrites(which, values, set);
       for (const key of remove) {
         if (which === 'label' && !(key in values)) kube.out(`${which} ${JSON.stringify(key)} not found.\n`);
         delete values[key];
@@ -126,10 +133,8 @@ async function run(context: CommandContext, which: Which): Promise<number> {
           fieldManager: flags.string('field-manager'),
         });
       }
-      if (outputOf(flags).format === '' && listing) {
-        for (const key of Object.keys(shown.metadata[field] ?? {}).sort())
-          kube.out(`${key}=${shown.metadata[field]![key]}\n`);
-      } else print(shown, operation);
+      if (outputOf(flags).format === '' && listing) listValues(context, shown.metadata[field] ?? {});
+      else print(shown, operation);
     } catch (error) {
       errors.push(error);
     }
@@ -142,7 +147,8 @@ function operationOf(which: Which, unchanged: boolean, set: object, remove: stri
   if (which === 'annotation') return 'annotated';
   if (unchanged) return 'not labeled';
   const removed = remove.some((key) => key in (before.metadata.labels ?? {}));
-  return removed && Object.keys(set).length === 0 ? 'unlabeled' : removed ? 'modified' : 'labeled';
+  if (!removed) return 'labeled';
+  return Object.keys(set).length === 0 ? 'unlabeled' : 'modified';
 }
 
 const shared = (which: Which) => [

@@ -14,6 +14,9 @@ import { fetchInfos, listAll, selectorFlag } from '../resource/builder.ts';
 import { defaultContainer, podsOfWorkload } from '../resource/pods.ts';
 import { chunksOf } from '../rest/client.ts';
 
+const newline = 0x0a;
+const rfc3339Time = /^\d{4}-\d\d-\d\dT[\d:.]+(Z|[-+]\d\d:\d\d)$/;
+
 interface Stream {
   pod: Pod;
   container: string;
@@ -32,8 +35,9 @@ async function streamsOf({ kube, flags, args, usage }: CommandContext): Promise<
   const selector = flags.string('selector');
   if (selector) {
     if (args.length > 0) throw usage('only a selector (-l) or a POD name is allowed');
-    pods = (await listAll(kube, await kube.discovery.find('pods'), kube.namespace, { selector }))
-      .items as unknown as Pod[];
+    const resource = await kube.discovery.find('pods');
+    const { items } = await listAll(kube, resource, kube.namespace, { selector });
+    pods = items as unknown as Pod[];
     if (pods.length === 0) {
       kube.err(`No resources found in ${kube.namespace} namespace.\n`);
       return [];
@@ -71,7 +75,8 @@ async function streamsOf({ kube, flags, args, usage }: CommandContext): Promise<
 }
 
 function queryOf(flags: CommandContext['flags'], selecting: boolean) {
-  const tail = flags.changed('tail') ? flags.int('tail') : selecting ? 10 : -1;
+  const defaultTail = selecting ? 10 : -1;
+  const tail = flags.changed('tail') ? flags.int('tail') : defaultTail;
   const since = flags.duration('since');
   return {
     follow: flags.bool('follow'),
@@ -98,8 +103,9 @@ async function copy(
   const print = () => kube.out(concat([toBytes(prefix), ...pending.splice(0)]));
   for await (let chunk of chunksOf(response, kube.signal)) {
     for (;;) {
-      const end = (prefix ? chunk.indexOf(0x0a) : chunk.lastIndexOf(0x0a)) + 1;
-      if (end === 0) break;
+      const newlineAt = prefix ? chunk.indexOf(newline) : chunk.lastIndexOf(newline);
+      if (newlineAt < 0) break;
+      const end = newlineAt + 1;
       pending.push(chunk.subarray(0, end));
       print();
       chunk = chunk.subarray(end);
@@ -143,20 +149,17 @@ export const command: Command = {
     if (args.length === 2 && flags.string('container'))
       throw usage('only one of -c or an inline [CONTAINER] arg is allowed');
     if (flags.bool('all-containers') && (flags.string('container') || args.length === 2)) {
-      throw new CliError(
-        '--all-containers=true should not be specified with container name'.replace(
-          'name',
-          `name ${flags.string('container') || args[1]}`,
-        ),
-      );
+      const container = flags.string('container') || args[1];
+      throw new CliError(`--all-containers=true should not be specified with container name ${container}`);
     }
     if (flags.changed('since') && flags.changed('since-time'))
       throw new CliError('at most one of `sinceTime` or `sinceSeconds` may be specified');
     const since = flags.string('since-time');
-    if (since && !/^\d{4}-\d\d-\d\dT[\d:.]+(Z|[-+]\d\d:\d\d)$/.test(since))
+    if (since && !rfc3339Time.test(since)) {
       throw new CliError(
         `parsing time ${JSON.stringify(since)} as "2006-01-02T15:04:05Z07:00": cannot parse ${JSON.stringify(since)} as "2006"`,
       );
+    }
     if (flags.int('tail') < -1) throw new CliError('--tail must be greater than or equal to -1');
     const streams = await streamsOf(context);
     if (flags.bool('follow') && streams.length > flags.int('max-log-requests')) {
@@ -174,11 +177,14 @@ export const command: Command = {
         kube.err(`error: ${messageOf(error)}\n`);
       }
     };
-    const hint = (following?: AbortSignal) =>
-      !query.previous && streams[0] && hintAtBuffering(kube.io, streams[0], following);
+    const hint = (following?: AbortSignal) => {
+      if (query.previous || !streams[0]) return undefined;
+      return hintAtBuffering(kube.io, streams[0], following);
+    };
     if (query.follow) {
       const following = new AbortController();
-      await Promise.all([Promise.all(streams.map(work)).finally(() => following.abort()), hint(following.signal)]);
+      const copying = Promise.all(streams.map(work)).finally(() => following.abort());
+      await Promise.all([copying, hint(following.signal)]);
     } else {
       for (const stream of streams) await work(stream);
       await hint();

@@ -24,6 +24,8 @@ import {
 import { watchObject } from '../resource/watching.ts';
 import { pathOf } from '../rest/discovery.ts';
 
+const defaultDeletionTimeout = 300_000;
+
 /**
  * Custom resources and some other kinds reject an update without a resourceVersion, so the live one is filled in.
  * Upstream does this for every kind, which can cause a needless conflict.
@@ -89,11 +91,11 @@ export const command: Command = {
         if (flags.bool('force')) {
           try {
             await kube.client.json(pathOf(resource, namespace, name), { method: 'DELETE', body: deletionOf(flags) });
-            const kind = `${resource.kind.toLowerCase()}${resource.group ? `.${resource.group}` : ''}`;
-            kube.out(
-              `${kind} ${JSON.stringify(name)} deleted${resource.namespaced ? ` from ${namespace} namespace` : ''}\n`,
-            );
-            const timer = timeoutSignal(kube.io.clock, flags.duration('timeout') || 300_000);
+            const group = resource.group ? `.${resource.group}` : '';
+            const location = resource.namespaced ? ` from ${namespace} namespace` : '';
+            kube.out(`${resource.kind.toLowerCase()}${group} ${JSON.stringify(name)} deleted${location}\n`);
+
+            const timer = timeoutSignal(kube.io.clock, flags.duration('timeout') || defaultDeletionTimeout);
             const signal = kube.signal ? AbortSignal.any([kube.signal, timer.signal]) : timer.signal;
             for await (const event of watchObject(kube, { resource, namespace, name }, signal))
               if (!event.object) break;

@@ -13,18 +13,32 @@ import { fetchInfos, selectorFlag } from '../resource/builder.ts';
 import { fieldManagerFlag, fieldValidation, patchObject, patchTypes, validateFlag } from '../resource/helper.ts';
 
 const effects = ['NoSchedule', 'PreferNoSchedule', 'NoExecute'];
+const taintSyntax = /^(?<key>[^=:]+)(?:=(?<value>[^:]*))?(?::(?<effect>.*))?$/;
+
+const isTaintSpec = (arg: string) => /[=:]|-$/.test(arg) && !/^nodes?\//.test(arg);
+
+function notFoundMessage({ key, effect }: Taint): string {
+  const name = effect ? `${key}:${effect}` : key;
+  return `taint ${JSON.stringify(name)} not found`;
+}
+
+function operationOf(add: Taint[], remove: Taint[]): string {
+  if (remove.length === 0) return 'tainted';
+  return add.length === 0 ? 'untainted' : 'modified';
+}
 
 function parse(spec: string): { taint: Taint; remove: boolean } {
   const remove = spec.endsWith('-');
   const text = remove ? spec.slice(0, -1) : spec;
-  const match = /^([^=:]+)(?:=([^:]*))?(?::(.*))?$/.exec(text);
-  if (!match) throw new CliError(`invalid taint spec: ${spec}`);
-  // without an effect all of it counts as the key
-  if (!remove && !match[3]) {
-    const wrong = isQualifiedName(text);
-    throw new CliError(`invalid taint spec: ${spec}${wrong.length > 0 ? `, ${wrong.join('; ')}` : ''}`);
+  const parts = taintSyntax.exec(text)?.groups;
+  if (!parts) throw new CliError(`invalid taint spec: ${spec}`);
+  const { key = '', value, effect = '' } = parts;
+  if (!remove && !effect) {
+    // Without an effect, the whole text is validated as the key.
+    const problems = isQualifiedName(text);
+    const details = problems.length > 0 ? `, ${problems.join('; ')}` : '';
+    throw new CliError(`invalid taint spec: ${spec}${details}`);
   }
-  const [, key = '', value, effect = ''] = match;
   const wrong = isQualifiedName(key);
   if (wrong.length > 0) throw new CliError(`invalid taint spec: ${spec}, ${wrong.join('; ')}`);
   const wrongValue = isValidLabelValue(value ?? '');
@@ -48,7 +62,7 @@ export const command: Command = {
     bool('overwrite', 'Allow taints to be overwritten.'),
   ],
   async run({ kube, flags, args, usage }) {
-    const first = args.findIndex((arg) => /[=:]|-$/.test(arg) && !/^nodes?\//.test(arg));
+    const first = args.findIndex(isTaintSpec);
     const targets = first < 0 ? args : args.slice(0, first);
     const specs = first < 0 ? [] : args.slice(first);
     if (targets.length === 0) throw new CliError('one or more resources must be specified as <resource> <name>');
@@ -67,10 +81,11 @@ export const command: Command = {
     const twice = add.find(
       (taint, i) => add.findIndex((one) => one.key === taint.key && one.effect === taint.effect) < i,
     );
-    if (twice)
+    if (twice) {
       throw usage(
         `duplicated taints with the same key and effect: {${twice.key} ${twice.value ?? ''} ${twice.effect} <nil>}`,
       );
+    }
     const remove = changes.filter((each) => each.remove).map((each) => each.taint);
     const dryRun = dryRunOf(kube, flags);
     // Upstream's output does not mention a dry run.
@@ -93,24 +108,16 @@ export const command: Command = {
           );
         }
         const missing = remove.filter((taint) => !before.some((each) => same(each, taint)));
-        if (missing.length > 0)
-          throw new CliError(
-            missing
-              .map(
-                (taint) =>
-                  `taint ${JSON.stringify(taint.effect ? `${taint.key}:${taint.effect}` : taint.key)} not found`,
-              )
-              .join(', '),
-          );
+        if (missing.length > 0) throw new CliError(missing.map(notFoundMessage).join(', '));
+
         const retained = before.filter(
           (each) => !add.some((taint) => same(each, taint)) && !remove.some((taint) => same(each, taint)),
         );
         const taints = [...add, ...retained];
-        const plain = remove.length === 0 ? 'tainted' : add.length === 0 ? 'untainted' : 'modified';
-        const operation = flags.bool('overwrite') ? 'modified' : plain;
+        const operation = flags.bool('overwrite') ? 'modified' : operationOf(add, remove);
         let shown = clone(info.object);
         put(shown, ['spec', 'taints'], asJson(taints));
-        if (dryRun !== 'client')
+        if (dryRun !== 'client') {
           shown = await patchObject(
             kube,
             info,
@@ -118,6 +125,7 @@ export const command: Command = {
             { spec: { taints: taints.length > 0 ? taints : null } },
             { dryRun, fieldManager: flags.string('field-manager'), validation: fieldValidation(flags) },
           );
+        }
         print(shown, operation);
       } catch (error) {
         errors.push(error);

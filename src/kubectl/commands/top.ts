@@ -2,7 +2,7 @@
 
 import type { Node, Pod } from '../../api/generated/types.ts';
 import { apiPath } from '../../api/paths.ts';
-import { addQuantity, quantityMilliValue, quantityValue } from '../../api/quantity.ts';
+import { addQuantity, type Quantity, quantityMilliValue, quantityValue } from '../../api/quantity.ts';
 import { CliError } from '../../command/errors.ts';
 import { bool, text } from '../../command/flags.ts';
 import { alignTabs, tableTabs } from '../../command/tabwriter.ts';
@@ -33,7 +33,18 @@ async function metrics<T>({ kube, flags }: CommandContext, path: string): Promis
 }
 
 const milli = (cpu: string) => quantityMilliValue(cpu);
-const mebi = (memory: string) => Math.trunc(quantityValue(memory) / 1048576);
+const mebi = (memory: string | Quantity) => Math.trunc(quantityValue(memory) / 1024 ** 2);
+const usageCells = (cpu: string | Quantity, memory: string | Quantity) => [
+  `${quantityMilliValue(cpu)}m`,
+  `${mebi(memory)}Mi`,
+];
+
+/** Every cell ends with a tab, so that the last column is padded too. */
+function formatTable(lines: string[]): string {
+  const table = lines.map((line) => `${line}\t`).join('\n');
+  return alignTabs(`${table}\n`, tableTabs);
+}
+
 function order(flags: CommandContext['flags']): string {
   const by = flags.string('sort-by');
   if (!['', 'cpu', 'memory'].includes(by)) throw new CliError('--sort-by accepts only cpu or memory');
@@ -70,15 +81,12 @@ const node: Command = {
       : (await metrics<{ items: NodeMetrics[] }>(context, '/nodes')).items;
     if (found.length === 0) throw new CliError('metrics not available yet');
     const nodes = (await kube.client.json<{ items: Node[] }>('/api/v1/nodes')).items;
-    found.sort((a, b) =>
-      key === 'cpu'
-        ? milli(b.usage.cpu) - milli(a.usage.cpu)
-        : key === 'memory'
-          ? mebi(b.usage.memory) - mebi(a.usage.memory)
-          : a.metadata.name < b.metadata.name
-            ? -1
-            : 1,
-    );
+    found.sort((a, b) => {
+      if (key === 'cpu') return milli(b.usage.cpu) - milli(a.usage.cpu);
+      if (key === 'memory') return mebi(b.usage.memory) - mebi(a.usage.memory);
+      return a.metadata.name < b.metadata.name ? -1 : 1;
+    });
+
     const lines = flags.bool('no-headers') ? [] : ['NAME\tCPU(cores)\tCPU(%)\tMEMORY(bytes)\tMEMORY(%)'];
     for (const { metadata, usage } of found) {
       const status = nodes.find((each) => each.metadata.name === metadata.name)?.status;
@@ -90,7 +98,7 @@ const node: Command = {
       const memory = share(quantityValue(usage.memory), quantityValue(whole?.memory ?? '0'));
       lines.push(`${metadata.name}\t${milli(usage.cpu)}m\t${cpu}\t${mebi(usage.memory)}Mi\t${memory}`);
     }
-    kube.out(alignTabs(`${lines.map((line) => `${line}\t`).join('\n')}\n`, tableTabs));
+    kube.out(formatTable(lines));
     return 0;
   },
 };
@@ -103,10 +111,13 @@ async function checkPods({ kube, flags }: CommandContext, path: string): Promise
   const { items } = await kube.client.json<{ items: Pod[] }>(path, { query });
   for (const { metadata } of items) {
     const age = kube.io.clock.now() - Date.parse(metadata.creationTimestamp ?? '');
-    if (age > metricsDelay)
+    if (age > metricsDelay) {
+      const minutes = Math.floor(age / 60_000);
+      const seconds = Math.floor(age / 1000) % 60;
       throw new CliError(
-        `Metrics not available for pod ${metadata.namespace}/${metadata.name}, age: ${Math.floor(age / 60_000)}m${Math.floor(age / 1000) % 60}s`,
+        `Metrics not available for pod ${metadata.namespace}/${metadata.name}, age: ${minutes}m${seconds}s`,
       );
+    }
   }
   if (items.length > 0) throw new CliError('metrics not available yet');
 }
@@ -142,50 +153,37 @@ const pod: Command = {
     }
     const total = (each: PodMetrics, name: 'cpu' | 'memory') =>
       each.containers.reduce((sum, container) => addQuantity(sum, container.usage[name]), addQuantity('0', '0'));
-    found.sort((a, b) =>
-      key === 'cpu' || key === 'memory'
-        ? quantityMilliValue(total(b, key)) - quantityMilliValue(total(a, key))
-        : `${a.metadata.namespace}/${a.metadata.name}` < `${b.metadata.namespace}/${b.metadata.name}`
-          ? -1
-          : 1,
-    );
-    const byContainer = flags.bool('containers');
-    const head = [
-      ...(everywhere ? ['NAMESPACE'] : []),
-      ...(byContainer ? ['POD', 'NAME'] : ['NAME']),
-      'CPU(cores)',
-      'MEMORY(bytes)',
-    ];
-    const rows = found.flatMap((each) => {
-      const lead = [...(everywhere ? [each.metadata.namespace] : []), each.metadata.name];
-      if (byContainer)
-        return each.containers.map((container) => [
-          ...lead,
-          container.name,
-          `${milli(container.usage.cpu)}m`,
-          `${mebi(container.usage.memory)}Mi`,
-        ]);
-      return [
-        [
-          ...lead,
-          `${quantityMilliValue(total(each, 'cpu'))}m`,
-          `${Math.trunc(quantityValue(total(each, 'memory')) / 1048576)}Mi`,
-        ],
-      ];
+    const fullName = ({ metadata }: PodMetrics) => `${metadata.namespace}/${metadata.name}`;
+    found.sort((a, b) => {
+      if (key === 'cpu' || key === 'memory') {
+        return quantityMilliValue(total(b, key)) - quantityMilliValue(total(a, key));
+      }
+      return fullName(a) < fullName(b) ? -1 : 1;
     });
+
+    const byContainer = flags.bool('containers');
+    const nameColumns = byContainer ? ['POD', 'NAME'] : ['NAME'];
+    if (everywhere) nameColumns.unshift('NAMESPACE');
+    const rows: string[][] = [];
+    if (!flags.bool('no-headers')) rows.push([...nameColumns, 'CPU(cores)', 'MEMORY(bytes)']);
+    for (const each of found) {
+      const names = everywhere ? [each.metadata.namespace, each.metadata.name] : [each.metadata.name];
+      if (byContainer) {
+        for (const { name, usage } of each.containers) {
+          rows.push([...names, name, ...usageCells(usage.cpu, usage.memory)]);
+        }
+      } else {
+        rows.push([...names, ...usageCells(total(each, 'cpu'), total(each, 'memory'))]);
+      }
+    }
     if (flags.bool('sum')) {
-      const before = head.slice(2).map(() => '');
+      const blanks = nameColumns.map(() => '');
       const sum = (name: 'cpu' | 'memory') =>
         found.reduce((all, each) => addQuantity(all, total(each, name)), addQuantity('0', '0'));
-      rows.push([...before, '________', '________']);
-      rows.push([
-        ...before,
-        `${quantityMilliValue(sum('cpu'))}m`,
-        `${Math.trunc(quantityValue(sum('memory')) / 1048576)}Mi`,
-      ]);
+      rows.push([...blanks, '________', '________']);
+      rows.push([...blanks, ...usageCells(sum('cpu'), sum('memory'))]);
     }
-    const lines = [...(flags.bool('no-headers') ? [] : [head]), ...rows].map((cells) => `${cells.join('\t')}\t`);
-    kube.out(alignTabs(`${lines.join('\n')}\n`, tableTabs));
+    kube.out(formatTable(rows.map((cells) => cells.join('\t'))));
     return 0;
   },
 };

@@ -3,11 +3,23 @@
 import type { CoreV1Event, LabelSelector } from '../../api/generated/types.ts';
 import { apiPath } from '../../api/paths.ts';
 import { formatLabelSelector } from '../../api/selection/labels.ts';
+import { compareStrings } from '../compare-strings.ts';
 import type { KubeObject, Metadata } from '../object.ts';
-import { type DescribeContext, type DescribeWriter, since } from './writer.ts';
+import { capital, type DescribeContext, type DescribeWriter, since } from './writer.ts';
 
 const hidden = new Set(['kubectl.kubernetes.io/last-applied-configuration']);
 const maxAnnotationLength = 140;
+const maxLineLength = maxAnnotationLength - 2;
+
+/** Writes one value per line, the first beside the title, or <none>. */
+export function writeList(w: DescribeWriter, title: string, values: string[]): void {
+  const text = values.length === 0 ? '<none>' : values.join('\n\t');
+  w.write(0, `${title}:\t${text}\n`);
+}
+
+export function optionalBooleanText(value: boolean | undefined): string {
+  return value === undefined ? '<unset>' : capital(value);
+}
 
 export function writeLabels(
   w: DescribeWriter,
@@ -40,10 +52,8 @@ export function writeAnnotations(
     if (value.length + key.length + 2 > maxAnnotationLength || value.includes('\n')) {
       w.write(0, `${key}:\n`);
       for (const line of value.split('\n')) {
-        w.write(
-          level,
-          `\t  ${line.length > maxAnnotationLength - 2 ? `${line.slice(0, maxAnnotationLength - 2)}...` : line}\n`,
-        );
+        const shown = line.length > maxLineLength ? `${line.slice(0, maxLineLength)}...` : line;
+        w.write(level, `\t  ${shown}\n`);
       }
     } else w.write(0, `${key}: ${value}\n`);
   });
@@ -82,20 +92,26 @@ export async function writeEvents(
   const path = namespace ? apiPath`/api/v1/namespaces/${namespace}/events` : '/api/v1/events';
   let events: CoreV1Event[] = [];
   try {
-    events =
-      (
-        await kube.client.json<{ items: CoreV1Event[] }>(path, {
-          query: { fieldSelector: terms.join(','), limit: 500 },
-        })
-      ).items ?? [];
+    const query = { fieldSelector: terms.join(','), limit: 500 };
+    const list = await kube.client.json<{ items: CoreV1Event[] }>(path, { query });
+    events = list.items ?? [];
   } catch {
     return;
   }
   writeEventList(w, events, now);
 }
 
-export function lastSeen(event: CoreV1Event): string {
+function lastSeen(event: CoreV1Event): string {
   return event.series?.lastObservedTime || event.lastTimestamp || event.eventTime || event.firstTimestamp || '';
+}
+
+export const byLastSeen = (a: CoreV1Event, b: CoreV1Event): number => compareStrings(lastSeen(a), lastSeen(b));
+
+/** Such as "5s (x3 over 2m)" for a repeated Event. `firstSeen` is the age of its first occurrence. */
+export function eventAge({ series, count, lastTimestamp }: CoreV1Event, firstSeen: string, now: number): string {
+  if (series) return `${since(series.lastObservedTime, now)} (x${series.count} over ${firstSeen})`;
+  if ((count ?? 0) > 1) return `${since(lastTimestamp, now)} (x${count} over ${firstSeen})`;
+  return firstSeen;
 }
 
 function writeEventList(w: DescribeWriter, events: CoreV1Event[], now: number): void {
@@ -106,12 +122,9 @@ function writeEventList(w: DescribeWriter, events: CoreV1Event[], now: number): 
   w.flush();
   w.write(0, 'Events:\n  Type\tReason\tAge\tFrom\tMessage\n');
   w.write(1, '----\t------\t----\t----\t-------\n');
-  const sorted = [...events].sort((a, b) => (lastSeen(a) < lastSeen(b) ? -1 : lastSeen(a) > lastSeen(b) ? 1 : 0));
-  for (const event of sorted) {
-    const first = since(event.eventTime || event.firstTimestamp, now);
-    let age = first;
-    if (event.series) age = `${since(event.series.lastObservedTime, now)} (x${event.series.count} over ${first})`;
-    else if ((event.count ?? 0) > 1) age = `${since(event.lastTimestamp, now)} (x${event.count} over ${first})`;
+  for (const event of events.toSorted(byLastSeen)) {
+    const firstSeen = since(event.eventTime || event.firstTimestamp, now);
+    const age = eventAge(event, firstSeen, now);
     const source = event.source?.component || event.reportingComponent || '';
     w.write(1, `${event.type ?? ''}\t${event.reason ?? ''}\t${age}\t${source}\t${(event.message ?? '').trim()}\n`);
   }

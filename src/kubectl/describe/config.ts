@@ -16,7 +16,15 @@ import type {
 import { apiPath } from '../../api/paths.ts';
 import { canonicalQuantity } from '../../api/quantity.ts';
 import type { KubeObject } from '../object.ts';
-import { writeAnnotations, writeEvents, writeHead, writeLabels, writeLabelsAndAnnotations } from './common.ts';
+import {
+  optionalBooleanText,
+  writeAnnotations,
+  writeEvents,
+  writeHead,
+  writeLabels,
+  writeLabelsAndAnnotations,
+  writeList,
+} from './common.ts';
 import { type DescribeContext, longTime, since } from './writer.ts';
 
 const accessModes: Record<string, string> = {
@@ -29,6 +37,27 @@ const modesText = (modes: string[] | undefined): string =>
   [...new Set(modes ?? [])].map((mode) => accessModes[mode] ?? mode).join(',');
 
 const base64Length = (text: string): number => Math.floor((text.replace(/=+$/, '').length * 3) / 4);
+
+function pairsText(pairs: Record<string, string> | undefined): string {
+  const entries = Object.entries(pairs ?? {}).sort();
+  return entries.map(([key, value]) => `${key}=${value}`).join(',') || '<none>';
+}
+
+function storageStatus({ metadata, status }: PersistentVolume | PersistentVolumeClaim, now: number): string {
+  if (metadata.deletionTimestamp) return `Terminating (lasts ${since(metadata.deletionTimestamp, now)})`;
+  return status?.phase ?? '';
+}
+
+/** Lists a namespace's objects. A failed request counts as an empty list. */
+async function listOrEmpty<T>(
+  { kube }: DescribeContext,
+  namespace: string | undefined,
+  resource: string,
+): Promise<T[]> {
+  const path = apiPath`/api/v1/namespaces/${namespace}/${resource}`;
+  const list = await kube.client.json<{ items?: T[] }>(path).catch(() => undefined);
+  return list?.items ?? [];
+}
 
 function head(on: DescribeContext, object: KubeObject, namespaced: boolean): void {
   writeHead(on.w, object.metadata, namespaced);
@@ -69,9 +98,7 @@ export async function describeServiceAccount(on: DescribeContext, object: KubeOb
   const { w } = on;
   const account = object as unknown as ServiceAccount;
   head(on, object, true);
-  const path = apiPath`/api/v1/namespaces/${object.metadata.namespace}/secrets`;
-  const secrets =
-    (await on.kube.client.json<{ items?: Secret[] }>(path).catch(() => ({ items: [] as Secret[] }))).items ?? [];
+  const secrets = await listOrEmpty<Secret>(on, object.metadata.namespace, 'secrets');
   const tokens = secrets.filter(
     (each) =>
       each.type === 'kubernetes.io/service-account-token' &&
@@ -80,22 +107,14 @@ export async function describeServiceAccount(on: DescribeContext, object: KubeOb
   const known = new Set(secrets.map((each) => each.metadata.name));
   const names = (list: { name?: string }[] | undefined) =>
     (list ?? []).map(({ name = '' }) => (known.has(name) ? name : `${name} (not found)`)).sort();
-  for (const [title, values] of [
-    ['Image pull secrets: ', names(account.imagePullSecrets)],
-    ['Mountable secrets: ', names(account.secrets)],
-    ['Tokens: ', tokens.map((each) => each.metadata.name).sort()],
-  ] as const) {
-    const label = title.trim().slice(0, -1);
-    if (values.length === 0) w.write(0, `${label}:\t<none>\n`);
-    values.forEach((value, i) => {
-      w.write(0, i === 0 ? `${label}:\t${value}\n` : `\t${value}\n`);
-    });
-  }
+  writeList(w, 'Image pull secrets', names(account.imagePullSecrets));
+  writeList(w, 'Mountable secrets', names(account.secrets));
+  writeList(w, 'Tokens', tokens.map((each) => each.metadata.name).sort());
   await writeEvents(on, object);
 }
 
 export async function describeNamespace(on: DescribeContext, object: KubeObject): Promise<void> {
-  const { w, kube } = on;
+  const { w } = on;
   const namespace = object as unknown as Namespace;
   w.write(0, `Name:\t${object.metadata.name}\n`);
   writeLabelsAndAnnotations(w, object.metadata);
@@ -110,25 +129,21 @@ export async function describeNamespace(on: DescribeContext, object: KubeObject)
       );
     }
   }
-  const list = async <T>(name: string): Promise<T[]> =>
-    (
-      await kube.client
-        .json<{ items?: T[] }>(apiPath`/api/v1/namespaces/${object.metadata.name}/${name}`)
-        .catch(() => ({ items: [] as T[] }))
-    ).items ?? [];
-  const quotas = await list<ResourceQuota>('resourcequotas');
+
+  const quotas = await listOrEmpty<ResourceQuota>(on, object.metadata.name, 'resourcequotas');
   w.write(0, quotas.length === 0 ? '\nNo resource quota.\n' : '\nResource Quotas\n');
   for (const quota of quotas) {
     w.write(1, `Name:\t${quota.metadata.name}\n`);
     writeQuotaRows(on, quota, 1, '---');
   }
-  const ranges = await list<LimitRange>('limitranges');
-  w.write(
-    0,
-    ranges.length === 0
-      ? '\nNo LimitRange resource.\n'
-      : '\nResource Limits\n Type\tResource\tMin\tMax\tDefault Request\tDefault Limit\tMax Limit/Request Ratio\n ----\t--------\t---\t---\t---------------\t-------------\t-----------------------\n',
-  );
+
+  const ranges = await listOrEmpty<LimitRange>(on, object.metadata.name, 'limitranges');
+  if (ranges.length === 0) {
+    w.write(0, '\nNo LimitRange resource.\n');
+    return;
+  }
+  w.write(0, '\nResource Limits\n');
+  writeLimitsHeader(on, ' ');
   for (const range of ranges) writeLimits(on, range, ' ');
 }
 
@@ -140,6 +155,11 @@ function writeQuotaRows({ w }: DescribeContext, quota: ResourceQuota, level: num
   for (const name of Object.keys(hard).sort()) w.write(level, `${name}\t${used[name] ?? '0'}\t${hard[name]}\n`);
 }
 
+function writeLimitsHeader({ w }: DescribeContext, indent: string): void {
+  w.write(0, `${indent}Type\tResource\tMin\tMax\tDefault Request\tDefault Limit\tMax Limit/Request Ratio\n`);
+  w.write(0, `${indent}----\t--------\t---\t---\t---------------\t-------------\t-----------------------\n`);
+}
+
 function writeLimits({ w }: DescribeContext, range: LimitRange, indent: string): void {
   for (const item of range.spec?.limits ?? []) {
     const lists = [item.min, item.max, item.defaultRequest, item.default, item.maxLimitRequestRatio] as (
@@ -148,10 +168,8 @@ function writeLimits({ w }: DescribeContext, range: LimitRange, indent: string):
     )[];
     const names = [...new Set(lists.flatMap((list) => Object.keys(list ?? {})))].sort();
     for (const name of names) {
-      w.write(
-        0,
-        `${indent}${item.type}\t${name}\t${lists.map((list) => (list?.[name] === undefined ? '-' : canonicalQuantity(list[name]))).join('\t')}\n`,
-      );
+      const cells = lists.map((list) => (list?.[name] === undefined ? '-' : canonicalQuantity(list[name])));
+      w.write(0, `${indent}${item.type}\t${name}\t${cells.join('\t')}\n`);
     }
   }
 }
@@ -165,8 +183,7 @@ export async function describeResourceQuota(on: DescribeContext, object: KubeObj
 
 export async function describeLimitRange(on: DescribeContext, object: KubeObject): Promise<void> {
   writeHead(on.w, object.metadata);
-  on.w.write(0, 'Type\tResource\tMin\tMax\tDefault Request\tDefault Limit\tMax Limit/Request Ratio\n');
-  on.w.write(0, '----\t--------\t---\t---\t---------------\t-------------\t-----------------------\n');
+  writeLimitsHeader(on, '');
   writeLimits(on, object as unknown as LimitRange, '');
 }
 
@@ -178,8 +195,7 @@ export async function describePriorityClass(on: DescribeContext, object: KubeObj
   w.write(0, `GlobalDefault:\t${priority.globalDefault ?? false}\n`);
   w.write(0, `PreemptionPolicy:\t${priority.preemptionPolicy ?? ''}\n`);
   w.write(0, `Description:\t${priority.description ?? ''}\n`);
-  const annotations = Object.entries(object.metadata.annotations ?? {}).sort();
-  w.write(0, `Annotations:\t${annotations.map(([key, value]) => `${key}=${value}`).join(',') || '<none>'}\n`);
+  w.write(0, `Annotations:\t${pairsText(object.metadata.annotations)}\n`);
   await writeEvents(on, object);
 }
 
@@ -190,30 +206,39 @@ export async function describePersistentVolume(on: DescribeContext, object: Kube
   head(on, object, false);
   w.write(0, `Finalizers:\t[${(object.metadata.finalizers ?? []).join(' ')}]\n`);
   w.write(0, `StorageClass:\t${spec.storageClassName ?? ''}\n`);
-  const { deletionTimestamp } = object.metadata;
-  w.write(
-    0,
-    `Status:\t${deletionTimestamp ? `Terminating (lasts ${since(deletionTimestamp, now)})` : (volume.status?.phase ?? '')}\n`,
-  );
-  w.write(0, `Claim:\t${spec.claimRef ? `${spec.claimRef.namespace}/${spec.claimRef.name}` : ''}\n`);
+  w.write(0, `Status:\t${storageStatus(volume, now)}\n`);
+  const claim = spec.claimRef ? `${spec.claimRef.namespace}/${spec.claimRef.name}` : '';
+  w.write(0, `Claim:\t${claim}\n`);
   w.write(0, `Reclaim Policy:\t${spec.persistentVolumeReclaimPolicy ?? ''}\n`);
   w.write(0, `Access Modes:\t${modesText(spec.accessModes)}\n`);
   if (spec.volumeMode) w.write(0, `VolumeMode:\t${spec.volumeMode}\n`);
   w.write(0, `Capacity:\t${spec.capacity?.['storage'] ?? ''}\n`);
-  const terms = spec.nodeAffinity?.required?.nodeSelectorTerms;
-  if (!spec.nodeAffinity) w.write(0, 'Node Affinity:\t<none>\n');
-  else {
-    w.write(0, 'Node Affinity:\n');
-    w.write(1, `Required Terms:\t${terms?.length ? '' : '<none>'}\n`);
-    terms?.forEach((term, i) => {
-      w.write(2, `Term ${i}:\t`);
-      (term.matchExpressions ?? []).forEach((each, j) => {
-        const values = each.values?.length ? ` [${each.values.join(', ')}]` : '';
-        w.write(j === 0 ? 0 : 3, `${j === 0 ? '' : '\t'}${each.key} ${(each.operator ?? '').toLowerCase()}${values}\n`);
-      });
+  writeNodeAffinity(on, volume);
+  w.write(0, `Message:\t${volume.status?.message ?? ''}\n`);
+  writeVolumeSource(on, volume);
+  await writeEvents(on, object);
+}
+
+function writeNodeAffinity({ w }: DescribeContext, { spec }: PersistentVolume): void {
+  if (!spec.nodeAffinity) {
+    w.write(0, 'Node Affinity:\t<none>\n');
+    return;
+  }
+  const terms = spec.nodeAffinity.required?.nodeSelectorTerms ?? [];
+  w.write(0, 'Node Affinity:\n');
+  w.write(1, terms.length > 0 ? 'Required Terms:\t\n' : 'Required Terms:\t<none>\n');
+  for (const [termIndex, term] of terms.entries()) {
+    w.write(2, `Term ${termIndex}:\t`);
+    term.matchExpressions?.forEach((each, i) => {
+      const operator = (each.operator ?? '').toLowerCase();
+      const values = each.values?.length ? ` [${each.values.join(', ')}]` : '';
+      if (i > 0) w.write(3, '\t');
+      w.write(0, `${each.key} ${operator}${values}\n`);
     });
   }
-  w.write(0, `Message:\t${volume.status?.message ?? ''}\n`);
+}
+
+function writeVolumeSource({ w }: DescribeContext, { spec }: PersistentVolume): void {
   w.write(0, 'Source:\n');
   if (spec.hostPath) {
     w.write(2, 'Type:\tHostPath (bare host directory volume)\n');
@@ -238,10 +263,10 @@ export async function describePersistentVolume(on: DescribeContext, object: Kube
     const keys = Object.keys(attributes).sort();
     if (keys.length === 0) w.write(0, '<none>\n');
     keys.forEach((key, i) => {
-      w.write(i === 0 ? 0 : 2, `${i === 0 ? '' : '\t'}    ${key}=${attributes[key]}\n`);
+      if (i > 0) w.write(2, '\t');
+      w.write(0, `    ${key}=${attributes[key]}\n`);
     });
   } else w.write(1, '<unknown>\n');
-  await writeEvents(on, object);
 }
 
 export async function describePersistentVolumeClaim(on: DescribeContext, object: KubeObject): Promise<void> {
@@ -249,68 +274,32 @@ export async function describePersistentVolumeClaim(on: DescribeContext, object:
   const claim = object as unknown as PersistentVolumeClaim;
   writeHead(w, object.metadata);
   w.write(0, `StorageClass:\t${claim.spec.storageClassName ?? ''}\n`);
-  const { deletionTimestamp } = object.metadata;
-  w.write(
-    0,
-    `Status:\t${deletionTimestamp ? `Terminating (lasts ${since(deletionTimestamp, now)})` : (claim.status?.phase ?? '')}\n`,
-  );
+  w.write(0, `Status:\t${storageStatus(claim, now)}\n`);
   w.write(0, `Volume:\t${claim.spec.volumeName ?? ''}\n`);
   writeLabelsAndAnnotations(w, object.metadata);
   w.write(0, `Finalizers:\t[${(object.metadata.finalizers ?? []).join(' ')}]\n`);
-  const bound = claim.spec.volumeName;
-  w.write(0, `Capacity:\t${bound ? (claim.status?.capacity?.['storage'] ?? '') : ''}\n`);
-  w.write(0, `Access Modes:\t${bound ? modesText(claim.status?.accessModes) : ''}\n`);
+  const boundStatus = claim.spec.volumeName ? claim.status : undefined;
+  w.write(0, `Capacity:\t${boundStatus?.capacity?.['storage'] ?? ''}\n`);
+  w.write(0, `Access Modes:\t${modesText(boundStatus?.accessModes)}\n`);
   if (claim.spec.volumeMode) w.write(0, `VolumeMode:\t${claim.spec.volumeMode}\n`);
   const pods = await kube.client.json<{ items: Pod[] }>(apiPath`/api/v1/namespaces/${object.metadata.namespace}/pods`);
   const users = pods.items.filter((pod) =>
     pod.spec.volumes?.some((volume) => volume.persistentVolumeClaim?.claimName === object.metadata.name),
   );
-  writeUsers(
-    on,
-    users.map((pod) => pod.metadata.name),
-  );
+  writeList(w, 'Used By', users.map((pod) => pod.metadata.name).sort());
   await writeEvents(on, object);
-}
-
-function writeUsers({ w }: DescribeContext, names: string[]): void {
-  w.write(0, 'Used By:\t');
-  if (names.length === 0) w.write(0, '<none>\n');
-  names.sort().forEach((name, i) => {
-    w.write(0, `${i === 0 ? '' : '\t'}${name}\n`);
-  });
 }
 
 export async function describeStorageClass(on: DescribeContext, object: KubeObject): Promise<void> {
   const { w } = on;
   const storage = object as unknown as StorageClass;
   w.write(0, `Name:\t${object.metadata.name}\n`);
-  w.write(
-    0,
-    `IsDefaultClass:\t${object.metadata.annotations?.['storageclass.kubernetes.io/is-default-class'] === 'true' ? 'Yes' : 'No'}\n`,
-  );
-  w.write(
-    0,
-    `Annotations:\t${
-      Object.entries(object.metadata.annotations ?? {})
-        .sort()
-        .map(([key, value]) => `${key}=${value}`)
-        .join(',') || '<none>'
-    }\n`,
-  );
+  const isDefault = object.metadata.annotations?.['storageclass.kubernetes.io/is-default-class'] === 'true';
+  w.write(0, `IsDefaultClass:\t${isDefault ? 'Yes' : 'No'}\n`);
+  w.write(0, `Annotations:\t${pairsText(object.metadata.annotations)}\n`);
   w.write(0, `Provisioner:\t${storage.provisioner}\n`);
-  w.write(
-    0,
-    `Parameters:\t${
-      Object.entries(storage.parameters ?? {})
-        .sort()
-        .map(([key, value]) => `${key}=${value}`)
-        .join(',') || '<none>'
-    }\n`,
-  );
-  w.write(
-    0,
-    `AllowVolumeExpansion:\t${storage.allowVolumeExpansion === undefined ? '<unset>' : storage.allowVolumeExpansion ? 'True' : 'False'}\n`,
-  );
+  w.write(0, `Parameters:\t${pairsText(storage.parameters)}\n`);
+  w.write(0, `AllowVolumeExpansion:\t${optionalBooleanText(storage.allowVolumeExpansion)}\n`);
   const options = storage.mountOptions ?? [];
   if (options.length === 0) w.write(0, 'MountOptions:\t<none>\n');
   else {

@@ -2,9 +2,11 @@
 
 import type {
   Container,
+  ContainerPort,
   ContainerState,
   ContainerStatus,
   EnvVar,
+  HTTPGetAction,
   Pod,
   Probe,
   ResourceRequirements,
@@ -20,11 +22,14 @@ export function writeContainers(
   inTemplate: boolean,
   pod?: Pod,
 ): void {
-  w.write(0, `${inTemplate ? '  ' : ''}${label}:${containers.length === 0 ? ' <none>' : ''}\n`);
+  const indent = inTemplate ? '  ' : '';
+  const placeholder = containers.length === 0 ? ' <none>' : '';
+  w.write(0, `${indent}${label}:${placeholder}\n`);
   for (const container of containers) {
     const status = statuses?.find((each) => each.name === container.name);
     writeBasics(w, container, status, inTemplate);
-    writeCommand(w, container);
+    writeWords(w, 'Command', container.command);
+    writeWords(w, 'Args', container.args);
     if (status) {
       writeState(w, 'State', status.state);
       if (status.lastState && Object.keys(status.lastState).length > 0) writeState(w, 'Last State', status.lastState);
@@ -46,6 +51,11 @@ export function writeContainers(
   }
 }
 
+function portText(number: number, { protocol, name }: ContainerPort): string {
+  const text = `${number}/${protocol ?? ''}`;
+  return name ? `${text} (${name})` : text;
+}
+
 function writeBasics(
   w: DescribeWriter,
   container: Container,
@@ -56,12 +66,8 @@ function writeBasics(
   if (status) w.write(2, `Container ID:\t${status.containerID ?? ''}\n`);
   w.write(2, `Image:\t${container.image ?? ''}\n`);
   if (status) w.write(2, `Image ID:\t${status.imageID ?? ''}\n`);
-  const ports = (container.ports ?? []).map(
-    (port) => `${port.containerPort}/${port.protocol ?? ''}${port.name ? ` (${port.name})` : ''}`,
-  );
-  const hosts = (container.ports ?? []).map(
-    (port) => `${port.hostPort ?? 0}/${port.protocol ?? ''}${port.name ? ` (${port.name})` : ''}`,
-  );
+  const ports = (container.ports ?? []).map((port) => portText(port.containerPort, port));
+  const hosts = (container.ports ?? []).map((port) => portText(port.hostPort ?? 0, port));
   w.write(2, ports.length > 1 ? `Ports:\t${ports.join(', ')}\n` : `Port:\t${ports[0] ?? '<none>'}\n`);
   w.write(2, hosts.length > 1 ? `Host Ports:\t${hosts.join(', ')}\n` : `Host Port:\t${hosts[0] ?? '<none>'}\n`);
   const seccomp = container.securityContext?.seccompProfile;
@@ -71,15 +77,10 @@ function writeBasics(
   }
 }
 
-function writeCommand(w: DescribeWriter, container: Container): void {
-  for (const [title, words] of [
-    ['Command', container.command],
-    ['Args', container.args],
-  ] as const) {
-    if (!words || words.length === 0) continue;
-    w.write(2, `${title}:\n`);
-    for (const word of words) for (const line of word.split('\n')) w.write(3, `${line}\n`);
-  }
+function writeWords(w: DescribeWriter, title: string, words: string[] | undefined): void {
+  if (!words?.length) return;
+  w.write(2, `${title}:\n`);
+  for (const line of words.flatMap((word) => word.split('\n'))) w.write(3, `${line}\n`);
 }
 
 function writeState(w: DescribeWriter, title: string, state: ContainerState | undefined): void {
@@ -113,16 +114,25 @@ export function writeResources(w: DescribeWriter, resources: ResourceRequirement
   }
 }
 
+function probeUrl({ scheme, host, port, path }: HTTPGetAction): string {
+  let url = scheme ? `${scheme.toLowerCase()}://` : '//';
+  if (host) url += host;
+  if (port !== undefined && port !== '') url += `:${port}`;
+  if (path) url += path.startsWith('/') ? path : `/${path}`;
+  return url;
+}
+
 /** A probe in one line: "http-get http://:80/ delay=0s timeout=1s period=10s #success=1 #failure=3". */
 function probeText(probe: Probe): string {
-  const timing = `delay=${probe.initialDelaySeconds ?? 0}s timeout=${probe.timeoutSeconds ?? 0}s period=${probe.periodSeconds ?? 0}s #success=${probe.successThreshold ?? 0} #failure=${probe.failureThreshold ?? 0}`;
+  const timing = [
+    `delay=${probe.initialDelaySeconds ?? 0}s`,
+    `timeout=${probe.timeoutSeconds ?? 0}s`,
+    `period=${probe.periodSeconds ?? 0}s`,
+    `#success=${probe.successThreshold ?? 0}`,
+    `#failure=${probe.failureThreshold ?? 0}`,
+  ].join(' ');
   if (probe.exec) return `exec [${(probe.exec.command ?? []).join(' ')}] ${timing}`;
-  if (probe.httpGet) {
-    const { scheme, host, port, path } = probe.httpGet;
-    const target = port === undefined || port === '' ? (host ?? '') : `${host ?? ''}:${port}`;
-    const url = `${scheme ? `${scheme.toLowerCase()}:` : ''}//${target}${path ? (path.startsWith('/') ? path : `/${path}`) : ''}`;
-    return `http-get ${url} ${timing}`;
-  }
+  if (probe.httpGet) return `http-get ${probeUrl(probe.httpGet)} ${timing}`;
   if (probe.tcpSocket) return `tcp-socket ${probe.tcpSocket.host ?? ''}:${probe.tcpSocket.port} ${timing}`;
   if (probe.grpc) return `grpc <pod>:${probe.grpc.port} ${probe.grpc.service ?? ''} ${timing}`;
   return `unknown ${timing}`;
@@ -136,8 +146,8 @@ function writeProbes(w: DescribeWriter, container: Container): void {
 
 function fieldValue(pod: Pod | undefined, path: string): string {
   if (!pod) return '';
-  const keyed = /^metadata\.(labels|annotations)\['(.*)'\]$/.exec(path);
-  if (keyed) return pod.metadata[keyed[1] as 'labels' | 'annotations']?.[keyed[2]!] ?? '';
+  const { map, key = '' } = /^metadata\.(?<map>\w+)\['(?<key>.*)'\]$/.exec(path)?.groups ?? {};
+  if (map === 'labels' || map === 'annotations') return pod.metadata[map]?.[key] ?? '';
   const values: Record<string, string | undefined> = {
     'metadata.name': pod.metadata.name,
     'metadata.namespace': pod.metadata.namespace,

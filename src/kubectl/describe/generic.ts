@@ -6,25 +6,28 @@ import { asJson, type KubeObject } from '../object.ts';
 import { writeAnnotations, writeEvents, writeHead, writeLabels } from './common.ts';
 import type { DescribeContext } from './writer.ts';
 
-/** "podIPs" -> "Pod I Ps" as upstream's smartLabelFor: capital letters begin words, known abbreviations stay whole;
- * a name with a digit or a sign is left as it is. */
-function labelFor(field: string): string {
-  if (/[^A-Za-z-]/.test(field)) return field;
-  const common = ['API', 'URL', 'UID', 'OSB', 'GUID'];
-  const words = field.match(/[A-Z]?[a-z0-9_]+|[A-Z]+(?![a-z])|[A-Z]|[^A-Za-z0-9_]+/g) ?? [field];
-  return words
-    .map((word) =>
-      common.includes(word.toUpperCase())
-        ? word.toUpperCase()
-        : word === 'Uid'
-          ? 'UID'
-          : word.charAt(0).toUpperCase() + word.slice(1),
-    )
-    .join(' ');
+const abbreviations = ['API', 'URL', 'UID', 'OSB', 'GUID'];
+const camelCaseWord = /[A-Z]?[a-z0-9_]+|[A-Z]+(?![a-z])|[A-Z]|[^A-Za-z0-9_]+/g;
+
+function capitalize(word: string): string {
+  if (abbreviations.includes(word.toUpperCase())) return word.toUpperCase();
+  return word.charAt(0).toUpperCase() + word.slice(1);
 }
 
-const scalar = (value: Json): string =>
-  value === null ? '<nil>' : typeof value === 'number' ? formatGoFloat(value) : String(value);
+/**
+ * Turns "podIPs" into "Pod I Ps", as upstream's smartLabelFor does: capital letters begin words, and known
+ * abbreviations stay whole. A name with a digit or a symbol is left as it is.
+ */
+function labelFor(field: string): string {
+  if (/[^A-Za-z-]/.test(field)) return field;
+  const words = field.match(camelCaseWord) ?? [field];
+  return words.map(capitalize).join(' ');
+}
+
+function scalar(value: Json): string {
+  if (value === null) return '<nil>';
+  return typeof value === 'number' ? formatGoFloat(value) : String(value);
+}
 
 function writeFields(
   on: DescribeContext,
@@ -40,13 +43,9 @@ function writeFields(
     if (Array.isArray(value)) {
       on.w.write(level, `${labelFor(key)}:\n`);
       for (const item of value) {
-        if (typeof item === 'object' && item !== null && !Array.isArray(item))
-          writeFields(on, level + 1, item, skip, here);
-        else
-          on.w.write(
-            level + 1,
-            `${Array.isArray(item) ? `[${item.map((each) => scalar(each)).join(' ')}]` : scalar(item)}\n`,
-          );
+        if (Array.isArray(item)) on.w.write(level + 1, `[${item.map(scalar).join(' ')}]\n`);
+        else if (typeof item === 'object' && item !== null) writeFields(on, level + 1, item, skip, here);
+        else on.w.write(level + 1, `${scalar(item)}\n`);
       }
     } else if (typeof value === 'object' && value !== null) {
       on.w.write(level, `${labelFor(key)}:\n`);

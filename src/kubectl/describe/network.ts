@@ -32,7 +32,7 @@ function endpointsText(slices: EndpointSlice[], portName: string): string {
   if (slices.length === 0) return '<none>';
   const addresses: string[] = [];
   for (const slice of slices) {
-    const ports = slice.ports?.length ? slice.ports.filter((port) => (port.name ?? '') === portName) : [];
+    const ports = (slice.ports ?? []).filter((port) => (port.name ?? '') === portName);
     for (const port of ports) {
       for (const endpoint of slice.endpoints ?? []) {
         if (endpoint.conditions?.ready === false) continue;
@@ -90,11 +90,11 @@ export async function describeEndpoints(on: DescribeContext, object: KubeObject)
   writeHead(w, object.metadata);
   writeLabelsAndAnnotations(w, object.metadata);
   w.write(0, 'Subsets:\n');
-  (endpoints.subsets ?? []).forEach((subset) => {
+  for (const subset of endpoints.subsets ?? []) {
     const ready = (subset.addresses ?? []).map((address) => address.ip).join(',');
-    const not = (subset.notReadyAddresses ?? []).map((address) => address.ip).join(',');
+    const notReady = (subset.notReadyAddresses ?? []).map((address) => address.ip).join(',');
     w.write(1, `Addresses:\t${ready || '<none>'}\n`);
-    w.write(1, `NotReadyAddresses:\t${not || '<none>'}\n`);
+    w.write(1, `NotReadyAddresses:\t${notReady || '<none>'}\n`);
     if (subset.ports?.length) {
       w.write(1, 'Ports:\n');
       w.write(2, 'Name\tPort\tProtocol\n');
@@ -102,7 +102,7 @@ export async function describeEndpoints(on: DescribeContext, object: KubeObject)
       for (const port of subset.ports) w.write(2, `${port.name || '<unset>'}\t${port.port}\t${port.protocol ?? ''}\n`);
     }
     w.write(0, '\n');
-  });
+  }
   await writeEvents(on, object);
 }
 
@@ -138,10 +138,12 @@ export async function describeEndpointSlice(on: DescribeContext, object: KubeObj
 }
 
 function backendText(backend: IngressBackend | undefined): string {
-  if (backend?.service)
-    return `${backend.service.name}:${backend.service.port?.number ?? backend.service.port?.name ?? ''}`;
-  if (backend?.resource)
-    return `APIGroup: ${backend.resource.apiGroup ?? ''}, Kind: ${backend.resource.kind}, Name: ${backend.resource.name}`;
+  const { service, resource } = backend ?? {};
+  if (service) {
+    const port = service.port?.number ?? service.port?.name ?? '';
+    return `${service.name}:${port}`;
+  }
+  if (resource) return `APIGroup: ${resource.apiGroup ?? ''}, Kind: ${resource.kind}, Name: ${resource.name}`;
   return '<default>';
 }
 
@@ -156,7 +158,7 @@ export async function describeIngress(on: DescribeContext, object: KubeObject): 
         apiPath`/api/v1/namespaces/${metadata.namespace}/services/${backend.service.name}`,
       );
       const wanted = backend.service.port;
-      const port = (service as unknown as Service).spec.ports?.find(
+      const port = service.spec.ports?.find(
         (each) => each.port === wanted?.number || (wanted?.name && each.name === wanted.name),
       );
       return endpointsText(await slicesOf(on, metadata.namespace ?? '', backend.service.name), port?.name ?? '');
@@ -164,6 +166,11 @@ export async function describeIngress(on: DescribeContext, object: KubeObject): 
       return `<error: ${messageOf(error)}>`;
     }
   };
+  const backendWithEndpoints = async (backend: IngressBackend) => {
+    const endpoints = await endpointsOf(backend);
+    return `${backendText(backend)} (${endpoints})`;
+  };
+
   w.write(0, `Name:\t${metadata.name}\n`);
   writeLabels(w, 'Labels', metadata.labels);
   w.write(0, `Namespace:\t${metadata.namespace}\n`);
@@ -171,10 +178,8 @@ export async function describeIngress(on: DescribeContext, object: KubeObject): 
   w.write(0, `Address:\t${addresses.join(',')}\n`);
   w.write(0, `Ingress Class:\t${ingress.spec?.ingressClassName ?? '<none>'}\n`);
   const fallback = ingress.spec?.defaultBackend;
-  w.write(
-    0,
-    `Default backend:\t${fallback ? `${backendText(fallback)}${fallback.service ? ` (${await endpointsOf(fallback)})` : ''}` : '<default>'}\n`,
-  );
+  const fallbackText = fallback?.service ? await backendWithEndpoints(fallback) : backendText(fallback);
+  w.write(0, `Default backend:\t${fallbackText}\n`);
   if (ingress.spec?.tls?.length) {
     w.write(0, 'TLS:\n');
     for (const tls of ingress.spec.tls) {
@@ -190,11 +195,14 @@ export async function describeIngress(on: DescribeContext, object: KubeObject): 
     rules++;
     w.write(1, `${rule.host || '*'}\t\n`);
     for (const path of rule.http.paths) {
-      w.write(2, `\t${path.path ?? ''} \t${backendText(path.backend)} (${await endpointsOf(path.backend)})\n`);
+      const backend = await backendWithEndpoints(path.backend);
+      w.write(2, `\t${path.path ?? ''} \t${backend}\n`);
     }
   }
-  if (rules === 0)
-    w.write(1, `*\t*\t${fallback ? `${backendText(fallback)} (${await endpointsOf(fallback)})` : '<default>'}\n`);
+  if (rules === 0) {
+    const backend = fallback ? await backendWithEndpoints(fallback) : '<default>';
+    w.write(1, `*\t*\t${backend}\n`);
+  }
   writeAnnotations(w, metadata.annotations);
   await writeEvents(on, object);
 }

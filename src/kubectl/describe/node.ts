@@ -1,11 +1,11 @@
 // `describe node`: its details, capacity and allocated resources.
 
-import type { Lease, Node, Pod } from '../../api/generated/types.ts';
+import type { Lease, Node, Pod, Taint } from '../../api/generated/types.ts';
 import { apiPath } from '../../api/paths.ts';
 import { formatQuantity, type Quantity, quantityMilliValue, quantityValue } from '../../api/quantity.ts';
 import { type Amounts, addAll, podAmounts } from '../../api/quota/pod-resources.ts';
 import type { KubeObject } from '../object.ts';
-import { writeEvents, writeLabelsAndAnnotations } from './common.ts';
+import { writeEvents, writeLabelsAndAnnotations, writeList } from './common.ts';
 import { type DescribeContext, longTime, since } from './writer.ts';
 
 function writeAmounts(on: DescribeContext, title: string, amounts: { [name: string]: string } | undefined): void {
@@ -21,11 +21,9 @@ async function writePods(on: DescribeContext, node: Node, pods: Pod[]): Promise<
   const percent = (name: string, amount: Quantity) => {
     const whole = allocatable[name];
     if (!whole) return 0;
-    const [a, b] =
-      name === 'cpu'
-        ? [quantityMilliValue(amount), quantityMilliValue(whole)]
-        : [quantityValue(amount), quantityValue(whole)];
-    return b === 0 ? 0 : Math.trunc((a / b) * 100);
+    const toNumber = name === 'cpu' ? quantityMilliValue : quantityValue;
+    const total = toNumber(whole);
+    return total === 0 ? 0 : Math.trunc((toNumber(amount) / total) * 100);
   };
   const show = (name: string, amounts: Amounts) => {
     const amount = amounts.get(name) ?? zero;
@@ -69,29 +67,30 @@ async function leaseOf({ kube }: DescribeContext, name: string): Promise<Lease |
   }
 }
 
+function rolesText({ metadata }: Node): string {
+  const prefix = 'node-role.kubernetes.io/';
+  const roles = new Set<string>();
+  for (const [key, value] of Object.entries(metadata.labels ?? {})) {
+    if (key.startsWith(prefix) && key !== prefix) roles.add(key.slice(prefix.length));
+    else if (key === 'kubernetes.io/role' && value) roles.add(value);
+  }
+  return [...roles].sort().join(',') || '<none>';
+}
+
+const taintText = ({ key, value, effect }: Taint) => (value ? `${key}=${value}:${effect}` : `${key}:${effect}`);
+const byEffectAndKey = (a: Taint, b: Taint) => (`${a.effect}${a.key}` < `${b.effect}${b.key}` ? -1 : 1);
+
 export async function describeNode(on: DescribeContext, object: KubeObject): Promise<void> {
   const { w, kube } = on;
   const node = object as unknown as Node;
   const { metadata, spec } = node;
   const status = node.status ?? {};
-  const prefix = 'node-role.kubernetes.io/';
-  const roles = Object.entries(metadata.labels ?? {}).flatMap(([key, value]) =>
-    key.startsWith(prefix) && key.length > prefix.length
-      ? [key.slice(prefix.length)]
-      : key === 'kubernetes.io/role' && value
-        ? [value]
-        : [],
-  );
   w.write(0, `Name:\t${metadata.name}\n`);
-  w.write(0, `Roles:\t${roles.length > 0 ? [...new Set(roles)].sort().join(',') : '<none>'}\n`);
+  w.write(0, `Roles:\t${rolesText(node)}\n`);
   writeLabelsAndAnnotations(w, metadata);
   w.write(0, `CreationTimestamp:\t${longTime(metadata.creationTimestamp)}\n`);
-  const taints = [...(spec.taints ?? [])].sort((a, b) => (`${a.effect}${a.key}` < `${b.effect}${b.key}` ? -1 : 1));
-  w.write(0, 'Taints:\t');
-  if (taints.length === 0) w.write(0, '<none>\n');
-  taints.forEach((taint, i) => {
-    w.write(0, `${i > 0 ? '\t' : ''}${taint.key}${taint.value ? `=${taint.value}` : ''}:${taint.effect}\n`);
-  });
+  const taints = (spec.taints ?? []).toSorted(byEffectAndKey);
+  writeList(w, 'Taints', taints.map(taintText));
   w.write(0, `Unschedulable:\t${spec.unschedulable ?? false}\n`);
   const lease = await leaseOf(on, metadata.name);
   if (lease) {

@@ -3,8 +3,16 @@
 import type { Pod, PodTemplateSpec, Toleration, TopologySpreadConstraint } from '../../api/generated/types.ts';
 import { compareQuantity } from '../../api/quantity.ts';
 import { formatLabelSelector } from '../../api/selection/labels.ts';
+import { compareStrings } from '../compare-strings.ts';
 import type { KubeObject } from '../object.ts';
-import { controllerOf, writeAnnotations, writeEvents, writeLabels, writeLabelsAndAnnotations } from './common.ts';
+import {
+  controllerOf,
+  writeAnnotations,
+  writeEvents,
+  writeLabels,
+  writeLabelsAndAnnotations,
+  writeList,
+} from './common.ts';
 import { writeContainers, writeResources } from './container.ts';
 import { writeVolumes } from './volumes.ts';
 import { type DescribeContext, type DescribeWriter, longTime, since } from './writer.ts';
@@ -20,7 +28,8 @@ export async function describePod(on: DescribeContext, object: KubeObject): Prom
   if (spec.priorityClassName) w.write(0, `Priority Class Name:\t${spec.priorityClassName}\n`);
   if (spec.runtimeClassName) w.write(0, `Runtime Class Name:\t${spec.runtimeClassName}\n`);
   if (spec.serviceAccountName) w.write(0, `Service Account:\t${spec.serviceAccountName}\n`);
-  w.write(0, `Node:\t${spec.nodeName ? `${spec.nodeName}/${status.hostIP ?? ''}` : '<none>'}\n`);
+  const node = spec.nodeName ? `${spec.nodeName}/${status.hostIP ?? ''}` : '<none>';
+  w.write(0, `Node:\t${node}\n`);
   if (status.startTime) w.write(0, `Start Time:\t${longTime(status.startTime)}\n`);
   writeLabelsAndAnnotations(w, metadata);
   if (metadata.deletionTimestamp && status.phase !== 'Failed' && status.phase !== 'Succeeded') {
@@ -81,12 +90,15 @@ export async function describePod(on: DescribeContext, object: KubeObject): Prom
 function qosOf(pod: Pod): string {
   const lists = pod.spec.containers.map((container) => container.resources ?? {});
   if (lists.every((each) => !each.limits && !each.requests)) return 'BestEffort';
-  const guaranteed = lists.every(({ limits, requests }) =>
-    ['cpu', 'memory'].every(
-      (name) => limits?.[name] && compareQuantity(requests?.[name] ?? limits[name]!, limits[name]!) === 0,
-    ),
-  );
-  return guaranteed ? 'Guaranteed' : 'Burstable';
+  for (const { limits, requests } of lists) {
+    for (const name of ['cpu', 'memory']) {
+      const limit = limits?.[name];
+      if (!limit) return 'Burstable';
+      const request = requests?.[name] ?? limit;
+      if (compareQuantity(request, limit) !== 0) return 'Burstable';
+    }
+  }
+  return 'Guaranteed';
 }
 
 function tolerationText(toleration: Toleration): string {
@@ -101,13 +113,9 @@ function tolerationText(toleration: Toleration): string {
 }
 
 function writeTolerations(w: DescribeWriter, title: string, tolerations: Toleration[] | undefined): void {
-  w.write(0, `${title}:\t`);
   const keyOf = (each: Toleration) => `${each.key ?? ''}\u0000${each.operator ?? ''}`;
-  const sorted = [...(tolerations ?? [])].sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : keyOf(a) > keyOf(b) ? 1 : 0));
-  if (sorted.length === 0) w.write(0, '<none>\n');
-  sorted.forEach((toleration, i) => {
-    w.write(0, `${i > 0 ? '\t' : ''}${tolerationText(toleration)}\n`);
-  });
+  const sorted = (tolerations ?? []).toSorted((a, b) => compareStrings(keyOf(a), keyOf(b)));
+  writeList(w, title, sorted.map(tolerationText));
 }
 
 function writeSpread(w: DescribeWriter, indent: string, constraints: TopologySpreadConstraint[] | undefined): void {
@@ -132,8 +140,7 @@ export function writePodTemplate(w: DescribeWriter, template: PodTemplateSpec | 
   const { metadata, spec } = template;
   writeLabels(w, '  Labels', metadata?.labels);
   if (metadata?.annotations && Object.keys(metadata.annotations).length > 0) {
-    const inner = metadata.annotations;
-    writeAnnotations(w, inner, 1);
+    writeAnnotations(w, metadata.annotations, 1);
   }
   if (!spec) return;
   if (spec.serviceAccountName) w.write(0, `  Service Account:\t${spec.serviceAccountName}\n`);

@@ -1,6 +1,7 @@
 // `describe` of roles and their bindings.
 
 import type { PolicyRule, RoleBinding } from '../../api/generated/types.ts';
+import { compareStrings } from '../compare-strings.ts';
 import type { KubeObject } from '../object.ts';
 import { writeLabelsAndAnnotations } from './common.ts';
 import type { DescribeContext } from './writer.ts';
@@ -13,6 +14,13 @@ interface Row {
   rule: PolicyRule;
 }
 
+/** Inserts the group before any subresource: "deployments.apps/scale". */
+function qualifiedResource(resource: string, group: string): string {
+  if (resource === '' || !group) return resource;
+  const [base, ...subresources] = resource.split('/');
+  return [`${base}.${group}`, ...subresources].join('/');
+}
+
 /** Splits the rules into one row per resource, merges rows that differ only in their verbs, and sorts them. */
 function compact(rules: PolicyRule[]): Row[] {
   const rows = new Map<string, Row>();
@@ -21,21 +29,23 @@ function compact(rules: PolicyRule[]): Row[] {
     const resources = rule.resources?.length ? rule.resources : [''];
     for (const group of groups) {
       for (const resource of resources) {
-        const [base, ...sub] = resource.split('/');
-        const name =
-          resource === '' ? '' : group ? `${base}.${group}${sub.length ? `/${sub.join('/')}` : ''}` : resource;
+        const name = qualifiedResource(resource, group);
         const key = JSON.stringify([name, rule.nonResourceURLs ?? [], rule.resourceNames ?? []]);
         const known = rows.get(key);
-        if (known) known.rule = { ...known.rule, verbs: [...new Set([...known.rule.verbs, ...rule.verbs])] };
-        else
-          rows.set(key, { resource: name, group, rule: { ...rule, ...(resource ? { resources: [resource] } : {}) } });
+        if (known) {
+          const verbs = new Set([...known.rule.verbs, ...rule.verbs]);
+          known.rule = { ...known.rule, verbs: [...verbs] };
+        } else {
+          const narrowed = resource ? { ...rule, resources: [resource] } : rule;
+          rows.set(key, { resource: name, group, rule: narrowed });
+        }
       }
     }
   }
   // Approximates upstream's order, which compares the rules' string forms.
   const sortKey = ({ group, rule }: Row) =>
     `${rule.verbs.join(' ')}],APIGroups:[${group}],Resources:[${rule.resources?.join(' ') ?? ''}]`;
-  return [...rows.values()].sort((a, b) => (sortKey(a) < sortKey(b) ? -1 : sortKey(a) > sortKey(b) ? 1 : 0));
+  return [...rows.values()].sort((a, b) => compareStrings(sortKey(a), sortKey(b)));
 }
 
 export async function describeRole({ w }: DescribeContext, object: KubeObject): Promise<void> {

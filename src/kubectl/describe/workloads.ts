@@ -16,24 +16,32 @@ import { formatLabelSelector } from '../../api/selection/labels.ts';
 import { humanDuration } from '../../api/time.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { KubeObject } from '../object.ts';
-import { controllerOf, selectorText, writeEvents, writeLabels, writeLabelsAndAnnotations } from './common.ts';
+import {
+  controllerOf,
+  optionalBooleanText,
+  selectorText,
+  writeEvents,
+  writeLabels,
+  writeLabelsAndAnnotations,
+} from './common.ts';
 import { writePodTemplate } from './pod.ts';
 import { type DescribeContext, longTime } from './writer.ts';
 
-/** Pods of a selector, counted by phase; undefined when they cannot be listed. */
+/** Counts the selected pods that the object with `uid` controls, by phase. */
 async function podCounts({ kube }: DescribeContext, namespace: string, selector: string, uid: string) {
   const list = await kube.client.json<{ items: Pod[] }>(apiPath`/api/v1/namespaces/${namespace}/pods`, {
     query: { labelSelector: selector },
   });
-  const counts = { running: 0, waiting: 0, succeeded: 0, failed: 0 };
-  for (const pod of list.items) {
-    if (!pod.metadata.ownerReferences?.some((owner) => owner.controller && owner.uid === uid)) continue;
-    const key = ({ Running: 'running', Pending: 'waiting', Succeeded: 'succeeded', Failed: 'failed' } as const)[
-      pod.status?.phase ?? ''
-    ];
-    if (key) counts[key]++;
-  }
-  return counts;
+  const controlled = list.items.filter((pod) =>
+    pod.metadata.ownerReferences?.some((owner) => owner.controller && owner.uid === uid),
+  );
+  const count = (phase: string) => controlled.filter((pod) => pod.status?.phase === phase).length;
+  return {
+    running: count('Running'),
+    waiting: count('Pending'),
+    succeeded: count('Succeeded'),
+    failed: count('Failed'),
+  };
 }
 
 async function writePodCounts(on: DescribeContext, object: KubeObject, selector: string): Promise<void> {
@@ -49,12 +57,26 @@ async function writePodCounts(on: DescribeContext, object: KubeObject, selector:
   }
 }
 
-const replicaSetsText = (sets: ReplicaSet[]): string =>
-  sets.length === 0
-    ? '<none>'
-    : sets
-        .map((set) => `${set.metadata.name} (${set.status?.replicas ?? 0}/${set.spec.replicas ?? 0} replicas created)`)
-        .join(', ');
+const replicaSetText = ({ metadata, spec, status }: ReplicaSet): string =>
+  `${metadata.name} (${status?.replicas ?? 0}/${spec.replicas ?? 0} replicas created)`;
+
+const replicaSetsText = (sets: ReplicaSet[]): string => sets.map(replicaSetText).join(', ') || '<none>';
+
+/** Sorts keys and drops creationTimestamp, at any depth. */
+function normalize(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(normalize);
+  if (typeof value !== 'object' || value === null) return value;
+  const entries = Object.entries(value).filter(([key]) => key !== 'creationTimestamp');
+  return Object.fromEntries(entries.sort().map(([key, each]) => [key, normalize(each)]));
+}
+
+/** The pod template as comparable text, without the hash label that only a ReplicaSet has. */
+function templateKey({ spec }: ReplicaSet | Deployment): string {
+  const labels = { ...spec.template?.metadata?.labels };
+  delete labels['pod-template-hash'];
+  const metadata = { ...spec.template?.metadata, labels };
+  return JSON.stringify(normalize({ ...spec.template, metadata }));
+}
 
 /** A Deployment's old and new ReplicaSets, for `describe` and `rollout`. */
 export async function replicaSetsOf(
@@ -68,23 +90,8 @@ export async function replicaSetsOf(
     set.metadata.ownerReferences?.some((owner) => owner.uid === deployment.metadata.uid),
   );
   const revision = deployment.metadata.annotations?.['deployment.kubernetes.io/revision'];
-  const template = (set: ReplicaSet | Deployment) => {
-    const { 'pod-template-hash': _hash, ...labels } = set.spec.template?.metadata?.labels ?? {};
-    const sorted = (value: unknown): unknown =>
-      Array.isArray(value)
-        ? value.map(sorted)
-        : value && typeof value === 'object'
-          ? Object.fromEntries(
-              Object.entries(value)
-                .filter((entry) => entry[0] !== 'creationTimestamp')
-                .sort()
-                .map(([key, each]) => [key, sorted(each)]),
-            )
-          : value;
-    return JSON.stringify(sorted({ ...set.spec.template, metadata: { ...set.spec.template?.metadata, labels } }));
-  };
   const fresh =
-    all.find((set) => template(set) === template(deployment)) ??
+    all.find((set) => templateKey(set) === templateKey(deployment)) ??
     all.find((set) => revision && set.metadata.annotations?.['deployment.kubernetes.io/revision'] === revision);
   return { old: all.filter((set) => set !== fresh), fresh, all };
 }
@@ -99,10 +106,14 @@ export async function describeDeployment(on: DescribeContext, object: KubeObject
   w.write(0, `CreationTimestamp:\t${longTime(metadata.creationTimestamp)}\n`);
   writeLabelsAndAnnotations(w, metadata);
   w.write(0, `Selector:\t${selectorText(spec.selector)}\n`);
-  w.write(
-    0,
-    `Replicas:\t${spec.replicas ?? 0} desired | ${status.updatedReplicas ?? 0} updated | ${status.replicas ?? 0} total | ${status.availableReplicas ?? 0} available | ${status.unavailableReplicas ?? 0} unavailable\n`,
-  );
+  const counts = [
+    `${spec.replicas ?? 0} desired`,
+    `${status.updatedReplicas ?? 0} updated`,
+    `${status.replicas ?? 0} total`,
+    `${status.availableReplicas ?? 0} available`,
+    `${status.unavailableReplicas ?? 0} unavailable`,
+  ];
+  w.write(0, `Replicas:\t${counts.join(' | ')}\n`);
   w.write(0, `StrategyType:\t${spec.strategy?.type ?? ''}\n`);
   w.write(0, `MinReadySeconds:\t${spec.minReadySeconds ?? 0}\n`);
   const rolling = spec.strategy?.rollingUpdate;
@@ -227,7 +238,12 @@ export async function describeJob(on: DescribeContext, object: KubeObject): Prom
   }
   if (spec.activeDeadlineSeconds !== undefined)
     w.write(0, `Active Deadline Seconds:\t${spec.activeDeadlineSeconds}s\n`);
-  const counts = `${status.active ?? 0} Active${status.ready === undefined ? '' : ` (${status.ready} Ready)`} / ${status.succeeded ?? 0} Succeeded / ${status.failed ?? 0} Failed`;
+  const ready = status.ready === undefined ? '' : ` (${status.ready} Ready)`;
+  const counts = [
+    `${status.active ?? 0} Active${ready}`,
+    `${status.succeeded ?? 0} Succeeded`,
+    `${status.failed ?? 0} Failed`,
+  ].join(' / ');
   w.write(0, `Pods Statuses:\t${counts}\n`);
   if (spec.completionMode === 'Indexed') w.write(0, `Completed Indexes:\t${status.completedIndexes || '<none>'}\n`);
   writePodTemplate(w, spec.template);
@@ -239,34 +255,28 @@ export async function describeCronJob(on: DescribeContext, object: KubeObject): 
   const cron = object as unknown as CronJob;
   const { metadata, spec } = cron;
   const status = cron.status ?? {};
-  const or = (value: unknown, none: string) => (value === undefined || value === null ? none : String(value));
   w.write(0, `Name:\t${metadata.name}\n`);
   w.write(0, `Namespace:\t${metadata.namespace}\n`);
   writeLabelsAndAnnotations(w, metadata);
   w.write(0, `Schedule:\t${spec.schedule}\n`);
   w.write(0, `Concurrency Policy:\t${spec.concurrencyPolicy ?? ''}\n`);
-  w.write(0, `Suspend:\t${spec.suspend === undefined ? '<unset>' : spec.suspend ? 'True' : 'False'}\n`);
-  w.write(0, `Successful Job History Limit:\t${or(spec.successfulJobsHistoryLimit, '<unset>')}\n`);
-  w.write(0, `Failed Job History Limit:\t${or(spec.failedJobsHistoryLimit, '<unset>')}\n`);
-  w.write(
-    0,
-    `Starting Deadline Seconds:\t${spec.startingDeadlineSeconds === undefined ? '<unset>' : `${spec.startingDeadlineSeconds}s`}\n`,
-  );
+  w.write(0, `Suspend:\t${optionalBooleanText(spec.suspend)}\n`);
+  w.write(0, `Successful Job History Limit:\t${spec.successfulJobsHistoryLimit ?? '<unset>'}\n`);
+  w.write(0, `Failed Job History Limit:\t${spec.failedJobsHistoryLimit ?? '<unset>'}\n`);
+  const deadline = spec.startingDeadlineSeconds === undefined ? '<unset>' : `${spec.startingDeadlineSeconds}s`;
+  w.write(0, `Starting Deadline Seconds:\t${deadline}\n`);
   const job = spec.jobTemplate.spec;
   if (job?.selector) w.write(0, `Selector:\t${selectorText(job.selector)}\n`);
   else w.write(0, 'Selector:\t<unset>\n');
-  w.write(0, `Parallelism:\t${or(job?.parallelism, '<unset>')}\n`);
-  w.write(0, `Completions:\t${or(job?.completions, '<unset>')}\n`);
+  w.write(0, `Parallelism:\t${job?.parallelism ?? '<unset>'}\n`);
+  w.write(0, `Completions:\t${job?.completions ?? '<unset>'}\n`);
   if (job?.activeDeadlineSeconds !== undefined) w.write(0, `Active Deadline Seconds:\t${job.activeDeadlineSeconds}s\n`);
   writePodTemplate(w, job?.template);
-  w.write(
-    0,
-    status.lastScheduleTime
-      ? `Last Schedule Time:\t${longTime(status.lastScheduleTime)}\n`
-      : 'Last Schedule Time:\t<unset>\n',
-  );
+  const lastSchedule = status.lastScheduleTime ? longTime(status.lastScheduleTime) : '<unset>';
+  w.write(0, `Last Schedule Time:\t${lastSchedule}\n`);
   const active = (status.active ?? []).map((each) => each.name ?? '');
-  w.write(0, `Active Jobs:${active.length === 0 ? '\t<none>' : `\t${active.join(', ')}`}\n`);
+  const activeText = active.length === 0 ? '<none>' : active.join(', ');
+  w.write(0, `Active Jobs:\t${activeText}\n`);
   await writeEvents(on, object);
 }
 

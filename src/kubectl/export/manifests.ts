@@ -22,22 +22,26 @@ const apply = `kubectl apply -f ${fileName}`;
 /** kubectl resolves all kinds before it creates any object, so custom resources need a second pass. */
 const applyTwice = `${apply} || kubectl wait --for=condition=Established crd --all && ${apply}`;
 
+/** The API group, or "v1" for a core object. */
+const groupOf = ({ apiVersion }: KubeObject): string => apiVersion.split('/')[0] ?? '';
+
 /** `loaded` lists the images that the user loaded from files, such as `docker.io/library/shop:1`. */
 export async function exportManifests(io: KubectlIo, loaded: readonly string[]): Promise<ExportedManifests> {
   const objects = await userObjects(io);
   if (objects.length === 0) return { text: '', command: apply, needs: [] };
-  const ownKinds = new Set(
-    objects.filter(({ kind }) => kind === 'CustomResourceDefinition').map(({ spec }) => `${spec?.['group']}`),
-  );
-  const command = objects.some(({ apiVersion }) => ownKinds.has(apiVersion.split('/')[0] ?? '')) ? applyTwice : apply;
+  const definitions = objects.filter(({ kind }) => kind === 'CustomResourceDefinition');
+  const customGroups = new Set(definitions.map(({ spec }) => String(spec?.['group'])));
+  const hasCustomResources = objects.some((object) => customGroups.has(groupOf(object)));
+  const command = hasCustomResources ? applyTwice : apply;
   const needs = needsOf(objects, loaded);
   const head = [
     'Objects exported from Drydock. To apply them to another cluster, such as a kind cluster:',
     '',
     `  ${command}`,
-    ...(needs.length > 0 ? ['', 'That cluster also needs:', ...needs.map((need) => `- ${need}`)] : []),
   ];
-  return { text: `${head.map((line) => `# ${line}`.trimEnd()).join('\n')}\n${textOf(objects)}`, command, needs };
+  if (needs.length > 0) head.push('', 'That cluster also needs:', ...needs.map((need) => `- ${need}`));
+  const comment = head.map((line) => `# ${line}`.trimEnd()).join('\n');
+  return { text: `${comment}\n${textOf(objects)}`, command, needs };
 }
 
 type Loose = Record<string, unknown>;
@@ -49,10 +53,13 @@ export function needsOf(objects: readonly KubeObject[], loaded: readonly string[
   for (const object of objects) {
     const { kind, metadata, spec } = object;
     const name = `${kind} ${metadata.name}`;
-    const addon = listedAddons.find(({ kinds }) => kinds?.[object.apiVersion.split('/')[0] ?? '']);
-    if (addon) needs.add(`the CRDs and controllers of ${addon.name} ${addon.version}`);
-    for (const { revisionName } of addon ? listOf(spec?.['traffic']) : [])
-      if (revisionName) needs.add(`the Revision ${revisionName} for ${name}: this file has only the latest template`);
+    const addon = listedAddons.find(({ kinds }) => kinds?.[groupOf(object)]);
+    if (addon) {
+      needs.add(`the CRDs and controllers of ${addon.name} ${addon.version}`);
+      for (const { revisionName } of listOf(spec?.['traffic'])) {
+        if (revisionName) needs.add(`the Revision ${revisionName} for ${name}: this file has only the latest template`);
+      }
+    }
     if (kind === 'Ingress') needs.add('an ingress controller, for Ingresses');
     if (kind === 'HorizontalPodAutoscaler') needs.add('metrics-server, for HorizontalPodAutoscalers');
     if (kind === 'Service' && spec?.['type'] === 'LoadBalancer')
@@ -65,21 +72,25 @@ export function needsOf(objects: readonly KubeObject[], loaded: readonly string[
     if (claims.some((claim) => at(claim, 'spec', 'storageClassName') === 'local-path'))
       needs.add("a StorageClass named local-path, such as that of Rancher's local-path-provisioner");
     const path = podSpecPath(kind);
-    if (path) for (const need of needsOfPods(name, at(object, ...path) as Loose, loaded)) needs.add(need);
+    if (!path) continue;
+    const podSpec = at(object, ...path) as Loose;
+    for (const need of needsOfPods(name, podSpec, loaded)) needs.add(need);
   }
   return [...needs];
 }
 
 function* needsOfPods(name: string, spec: Loose | undefined, loaded: readonly string[]): Iterable<string> {
-  for (const { image } of [...listOf(spec?.['initContainers']), ...listOf(spec?.['containers'])])
+  for (const { image } of [...listOf(spec?.['initContainers']), ...listOf(spec?.['containers'])]) {
     if (loaded.includes(fullName(String(image))))
       yield `the image ${image}, which you loaded into Drydock from a file: kind load image-archive FILE`;
+  }
   const scheduler = spec?.['schedulerName'];
   if (scheduler && scheduler !== 'default-scheduler')
     yield `the scheduler ${scheduler} for ${name}: it runs in Drydock only. Without it, remove schedulerName`;
-  for (const [label, value] of Object.entries((spec?.['nodeSelector'] ?? {}) as Loose))
+  for (const [label, value] of Object.entries((spec?.['nodeSelector'] ?? {}) as Loose)) {
     if (!/^kubernetes\.io\/(os|arch)$/.test(label))
       yield `a node for ${name}: kubectl label node NAME ${label}=${value} --overwrite`;
+  }
 }
 
 /** Normalizes an image reference: "nginx" is docker.io/library/nginx:latest. */

@@ -5,7 +5,6 @@
 import { addons } from '../../addons/registry.ts';
 import { addonLabel, addonStateKey } from '../../api/addon-state.ts';
 import { Flags } from '../../command/flags.ts';
-import type { Json } from '../../env/env.ts';
 import { toYaml } from '../../lib/encoding/yaml.ts';
 import type { KubectlIo } from '../io.ts';
 import { globalFlags, Kube } from '../kube.ts';
@@ -37,8 +36,11 @@ const first = [
 ];
 /** Admission configuration goes last, after the Services that it calls. */
 const last = /^(Validating|Mutating)(WebhookConfiguration|AdmissionPolicy|AdmissionPolicyBinding)$/;
-const rank = ({ kind }: KubeObject): number =>
-  last.test(kind) ? first.length + 1 : (first.indexOf(kind) + first.length + 1) % (first.length + 1);
+
+function rank({ kind }: KubeObject): number {
+  if (first.includes(kind)) return first.indexOf(kind);
+  return last.test(kind) ? first.length + 1 : first.length;
+}
 
 /** The add-on manager installs DNS and, with the first Ingress, its controller. Other clusters have their own. */
 const component =
@@ -104,26 +106,45 @@ const systemAnnotations =
 
 type Loose = Record<string, unknown>;
 
+/** Removes the matching items from a list field, and the field itself if none remain. */
+function removeItems<T>(parent: Loose, field: string, shouldRemove: (item: T) => boolean): void {
+  const items = (parent[field] ?? []) as T[];
+  const remaining = items.filter((item) => !shouldRemove(item));
+  if (remaining.length > 0) parent[field] = remaining;
+  else delete parent[field];
+}
+
+/** Removes the matching keys from a map field, and the field itself if none remain. */
+function removeKeys(parent: Loose, field: string, pattern: RegExp): void {
+  const remaining = Object.entries(parent[field] ?? {}).filter(([key]) => !pattern.test(key));
+  if (remaining.length > 0) parent[field] = Object.fromEntries(remaining);
+  else delete parent[field];
+}
+
+const systemFinalizer = /^(kubernetes\.io\/|customresourcecleanup\.|foregroundDeletion$|orphan$)/;
+
 /** The labels with which the Job controller identifies its pods. */
 const jobLabel = /^(batch\.kubernetes\.io\/)?(controller-uid|job-name)$/;
 function withoutJobLabels(metadata: Loose | undefined): void {
-  if (!metadata?.['labels']) return;
-  const labels = Object.entries(metadata['labels']).filter(([name]) => !jobLabel.test(name));
-  if (labels.length > 0) metadata['labels'] = Object.fromEntries(labels);
-  else delete metadata['labels'];
+  if (metadata?.['labels']) removeKeys(metadata, 'labels', jobLabel);
 }
+
+const isDefaultToleration = ({ key, tolerationSeconds }: Loose) =>
+  /^node\.kubernetes\.io\/(not-ready|unreachable)$/.test(String(key)) && tolerationSeconds === 300;
+
+const isTokenVolume = ({ name }: Loose) => String(name).startsWith('kube-api-access-');
 
 /** Removes the fields that admission adds to every pod. */
 function withoutAdmitted(spec: Loose): void {
   if (spec['serviceAccountName'] === 'default')
     for (const name of ['serviceAccountName', 'serviceAccount']) delete spec[name];
   if (!spec['priorityClassName']) for (const name of ['priority', 'preemptionPolicy']) delete spec[name];
-  const tolerations = ((spec['tolerations'] ?? []) as Loose[]).filter(
-    ({ key, tolerationSeconds }) =>
-      !(/^node\.kubernetes\.io\/(not-ready|unreachable)$/.test(String(key)) && tolerationSeconds === 300),
-  );
-  if (tolerations.length > 0) spec['tolerations'] = tolerations;
-  else delete spec['tolerations'];
+  removeItems(spec, 'tolerations', isDefaultToleration);
+  removeItems(spec, 'volumes', isTokenVolume);
+  for (const field of ['containers', 'initContainers']) {
+    const containers = (spec[field] ?? []) as Loose[];
+    for (const container of containers) removeItems(container, 'volumeMounts', isTokenVolume);
+  }
 }
 
 /** Whether the pod's creator set nodeName. After a scheduler binding, that field has no manager. */
@@ -150,16 +171,9 @@ function clean(object: KubeObject): KubeObject {
     'generateName',
   ])
     delete metadata[field];
-  const finalizers = ((metadata['finalizers'] ?? []) as string[]).filter(
-    (name) => !/^(kubernetes\.io\/|customresourcecleanup\.|foregroundDeletion$|orphan$)/.test(name),
-  );
-  if (finalizers.length > 0) metadata['finalizers'] = finalizers;
-  else delete metadata['finalizers'];
-  const annotations = Object.entries((metadata['annotations'] ?? {}) as Record<string, string>).filter(
-    ([name]) => !systemAnnotations.test(name),
-  );
-  if (annotations.length > 0) metadata['annotations'] = Object.fromEntries(annotations);
-  else delete metadata['annotations'];
+  removeItems(metadata, 'finalizers', (name: string) => systemFinalizer.test(name));
+  removeKeys(metadata, 'annotations', systemAnnotations);
+
   const { spec } = copy;
   if (spec && copy.kind === 'Service') {
     delete spec['clusterIPs'];
@@ -172,18 +186,6 @@ function clean(object: KubeObject): KubeObject {
     // Ephemeral containers can only be added to an existing pod.
     delete spec['ephemeralContainers'];
     withoutAdmitted(spec);
-    const token = (each: unknown) => /^kube-api-access-/.test(String((each as Loose)['name']));
-    const volumes = ((spec['volumes'] ?? []) as Json[]).filter((each) => !token(each));
-    if (volumes.length > 0) spec['volumes'] = volumes;
-    else delete spec['volumes'];
-    for (const container of [
-      ...((spec['containers'] ?? []) as Loose[]),
-      ...((spec['initContainers'] ?? []) as Loose[]),
-    ]) {
-      const mounts = ((container['volumeMounts'] ?? []) as unknown[]).filter((each) => !token(each));
-      if (mounts.length > 0) container['volumeMounts'] = mounts;
-      else delete container['volumeMounts'];
-    }
   }
   if (spec && copy.kind === 'PersistentVolume') delete spec['claimRef'];
   // The target cluster binds or provisions its own volume for the PVC.
@@ -208,12 +210,11 @@ const isDefaultClass = ({ kind, metadata }: KubeObject): boolean =>
  * class.
  */
 function withoutDefaultClass(objects: readonly KubeObject[], byDefault: ReadonlySet<string>): void {
-  const volumes = new Set(
-    objects.flatMap(({ kind, spec }) => (kind === 'PersistentVolume' ? [spec?.['storageClassName']] : [])),
-  );
+  const volumes = objects.filter(({ kind }) => kind === 'PersistentVolume');
+  const volumeClasses = new Set(volumes.map(({ spec }) => spec?.['storageClassName']));
   for (const { kind, spec } of objects) {
     const name = spec?.['storageClassName'] as string;
-    if (kind === 'PersistentVolumeClaim' && byDefault.has(name) && !volumes.has(name))
+    if (kind === 'PersistentVolumeClaim' && byDefault.has(name) && !volumeClasses.has(name))
       delete spec?.['storageClassName'];
   }
 }
@@ -223,13 +224,8 @@ export async function userObjects(io: KubectlIo, changes = false): Promise<KubeO
   const kube = new Kube(io, new Flags(globalFlags));
   const seen = new Set<string>();
   const wanted = (await kube.discovery.resources()).filter(({ name, group, verbs }) => {
-    if (
-      excludedResources.test(name) ||
-      !verbs.includes('list') ||
-      !verbs.includes('create') ||
-      seen.has(`${group}/${name}`)
-    )
-      return false;
+    const isExportable = !excludedResources.test(name) && verbs.includes('list') && verbs.includes('create');
+    if (!isExportable || seen.has(`${group}/${name}`)) return false;
     seen.add(`${group}/${name}`);
     return true;
   });
@@ -242,12 +238,9 @@ export async function userObjects(io: KubectlIo, changes = false): Promise<KubeO
     const { ownerReferences = [], managedFields, namespace = '' } = object.metadata;
     // An object with only a name has no field manager, so it is attributed to its namespace's creator.
     const bare = managedFields === undefined && namespace !== 'default' && systemCreatedNamespaces.has(namespace);
-    return (
-      ownerReferences.length === 0 &&
-      !bare &&
-      !isSystemManaged(object) &&
-      (!isBootstrapObject(object) || (changes && isUserModified(object)))
-    );
+    if (ownerReferences.length > 0 || bare || isSystemManaged(object)) return false;
+    if (isBootstrapObject(object)) return changes && isUserModified(object);
+    return true;
   };
   // Export a system-created namespace if it contains user objects.
   const needed = new Set(all.filter(isUserObject).map(({ metadata }) => metadata.namespace));

@@ -19,10 +19,11 @@ export const optionsHelp = (): string =>
   `The following options can be passed to any command:\n\n${flagsHelp(globalFlags, ignoredGlobalFlags)}`;
 
 export function rootHelp(groups: string[], registry: CommandEntry[]): string {
-  const width = (entries: { name: string }[]) => Math.max(...entries.map((each) => each.name.length), 13) + 3;
   const sections = groups.map((group) => {
     const entries = registry.filter((each) => each.group === group);
-    return `${group}\n${entries.map((each) => `  ${each.name.padEnd(width(entries))}${each.short}`).join('\n')}`;
+    const width = Math.max(13, ...entries.map((each) => each.name.length)) + 3;
+    const lines = entries.map((each) => `  ${each.name.padEnd(width)}${each.short}`);
+    return `${group}\n${lines.join('\n')}`;
   });
   return `kubectl controls the Kubernetes cluster manager.
 
@@ -38,13 +39,21 @@ Use "kubectl options" for a list of global command-line options (applies to all 
 `;
 }
 
+function usageLine(command: Command, path: string): string {
+  const parent = path.split(' ').slice(0, -1).join(' ');
+  let usage = `${parent} ${command.use}`.trim();
+  const isGroupWithoutOperands = !command.run && !command.use.includes(' ');
+  if (isGroupWithoutOperands) usage += ' [flags]';
+  if (!command.use.includes('[options]')) usage += ' [options]';
+  return usage;
+}
+
 /** The help of one command. */
 export function helpText(command: Command, path: string): string {
   const parts = [command.long ?? `${command.short}.`];
   if (command.aliases?.length) parts.push(`Aliases:\n${[nameOfCommand(command), ...command.aliases].join(', ')}`);
-  const uses = Object.entries(examples[path.replace('kubectl ', '')] ?? {}).map(
-    ([purpose, line]) => `  # ${purpose}\n  ${line}`,
-  );
+  const ownExamples = examples[path.replace('kubectl ', '')] ?? {};
+  const uses = Object.entries(ownExamples).map(([purpose, line]) => `  # ${purpose}\n  ${line}`);
   if (uses.length > 0) parts.push(`Examples:\n${uses.join('\n\n')}`);
   if (command.commands) {
     const width = Math.max(11, ...command.commands.map((each) => nameOfCommand(each).length)) + 3;
@@ -52,11 +61,7 @@ export function helpText(command: Command, path: string): string {
     parts.push(`Available Commands:\n${lines.join('\n')}`);
   }
   if (command.flags?.length) parts.push(`Options:\n${flagsHelp(command.flags, command.ignoredFlags).trimEnd()}`);
-  const parent = path.split(' ').slice(0, -1).join(' ');
-  parts.push(
-    // A command group without operand placeholders gets "[flags]".
-    `Usage:\n  ${`${parent} ${command.use}`.trim()}${command.run || command.use.includes(' ') ? '' : ' [flags]'}${command.use.includes('[options]') ? '' : ' [options]'}`,
-  );
+  parts.push(`Usage:\n  ${usageLine(command, path)}`);
   const more = command.commands ? `Use "${path} <command> --help" for more information about a given command.\n` : '';
   return `${parts.join('\n\n')}\n\n${more}Use "kubectl options" for a list of global command-line options (applies to all commands).\n`;
 }

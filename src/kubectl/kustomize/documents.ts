@@ -52,39 +52,52 @@ export const readValues = (text: string, source: string, { isPatch = false } = {
       },
     });
     const annotations = document.getIn(['metadata', 'annotations']);
-    if (isMap(annotations))
-      for (const { value } of annotations.items)
-        if (isScalar(value) && !(isPatch && value.value === null)) value.value = value.source;
+    if (isMap(annotations)) {
+      for (const { value } of annotations.items) {
+        if (!isScalar(value)) continue;
+        const isDeletion = isPatch && value.value === null;
+        if (!isDeletion) value.value = value.source;
+      }
+    }
     const json = jsonOfDocument(document, { ownKeysWin: true });
     recordStyles(document, json);
     return json;
   });
 
+/** The start of yes, no, on or off, which are strings in a resource. */
+const legacyBoolean = /^[yno]/i;
+
 /** The text of a number or boolean in `text`, such as "1.20" for 1.2. */
 export function spellingIn(text: string, value: unknown): string {
   const found = new Set<string | undefined>();
-  for (const document of parseAllDocuments(text, goYamlOptions))
+  for (const document of parseAllDocuments(text, goYamlOptions)) {
     visit(document, {
-      Scalar: (role, node) => void (role !== 'key' && node.value === value && found.add(node.source)),
+      Scalar(role, node) {
+        if (role !== 'key' && node.value === value) found.add(node.source);
+      },
     });
-  const [first = String(value), second] = [...found].filter((source) => !/^[yno]/i.test(source ?? ''));
+  }
+  const [first = String(value), second] = [...found].filter((source) => !legacyBoolean.test(source ?? ''));
   if (second) throw new Error(`${first} or ${second} replaces a string: put it in quotes`);
   return first;
 }
 
 /** The items of a List, or else the value itself. */
-export const flattenList = (value: unknown): unknown[] =>
-  isObject(value) && String(value['kind']).endsWith('List') && 'items' in value
-    ? [value['items'] ?? []].flat().flatMap(flattenList)
-    : [value];
+export function flattenList(value: unknown): unknown[] {
+  const isList = isObject(value) && String(value['kind']).endsWith('List') && 'items' in value;
+  if (!isList) return [value];
+  const items = value['items'] ?? [];
+  return Array.isArray(items) ? items.flatMap(flattenList) : flattenList(items);
+}
 
-export const readResources = (text: string, source: string): KubeObject[] =>
-  readValues(text, source)
-    .flatMap(flattenList)
-    .flatMap((value) => {
-      if (isObject(value) && Object.keys(value).length === 0) return [];
-      const object = value as KubeObject;
-      if (typeof object?.kind !== 'string') throw new Error('missing kind in object');
-      if (!object.metadata?.name) throw new Error(`missing metadata.name in object of kind ${object.kind}`);
-      return [object];
-    });
+export function readResources(text: string, source: string): KubeObject[] {
+  const objects: KubeObject[] = [];
+  for (const value of readValues(text, source).flatMap(flattenList)) {
+    if (isObject(value) && Object.keys(value).length === 0) continue;
+    const object = value as KubeObject;
+    if (typeof object?.kind !== 'string') throw new Error('missing kind in object');
+    if (!object.metadata?.name) throw new Error(`missing metadata.name in object of kind ${object.kind}`);
+    objects.push(object);
+  }
+  return objects;
+}

@@ -35,10 +35,15 @@ export const idOf = ({ apiVersion, kind, metadata }: KubeObject): Id => ({
 const idsOf = ({ object, previous }: Item): Id[] => [...previous, idOf(object)];
 
 /** Call before a change of name or namespace that references should follow. */
-export const saveId = (item: Item): void => void item.previous.push(idOf(item.object));
+export function saveId(item: Item): void {
+  item.previous.push(idOf(item.object));
+}
 
-export const idText = ({ group, version, kind, name, namespace }: Selector): string =>
-  `${kind || '[noKind]'}.${version || '[noVer]'}.${group || '[noGrp]'}/${name || '[noName]'}.${namespace || '[noNs]'}`;
+export function idText({ group, version, kind, name, namespace }: Selector): string {
+  const type = [kind || '[noKind]', version || '[noVer]', group || '[noGrp]'].join('.');
+  const qualifiedName = [name || '[noName]', namespace || '[noNs]'].join('.');
+  return `${type}/${qualifiedName}`;
+}
 
 /** Upstream's list of cluster-scoped kinds lacks these, so it gives them a namespace, which kubectl then ignores. */
 const unlisted =
@@ -75,8 +80,11 @@ export function findItem(items: Item[], id: Id, warn?: (message: string) => void
   const named = items.filter((item) => hasId(item, { ...id, namespace: '' }));
   const exact = named.filter((item) => idsOf(item).some((each) => idKey(each) === idKey(id)));
   if (exact.length > 1) throw new Error(`multiple matches for Id ${idText(id)}`);
-  if (exact[0] || !warn || id.namespace || named.length !== 1 || idOf(named[0]!.object).group !== id.group)
-    return exact[0];
+  if (exact[0]) return exact[0];
+
+  if (!warn || id.namespace) return undefined;
+  const isUnambiguous = named.length === 1 && idOf(named[0]!.object).group === id.group;
+  if (!isUnambiguous) return undefined;
   warn(`real kustomize finds no match for ${idText(id)}: add its namespace.`);
   return named[0];
 }

@@ -21,6 +21,12 @@ function strategyOf({ $patch = 'merge' }: { $patch?: unknown } = {}) {
   throw new Error(`unknown patch strategy '${$patch}'`);
 }
 
+/** Compares only the keys that both items have. */
+function agreeOnKeys(a: Record<string, unknown>, b: Record<string, unknown>, keys: string[]): boolean {
+  const shared = keys.filter((key) => key in a && key in b);
+  return shared.every((key) => a[key] === b[key]);
+}
+
 function mergeList(
   original: unknown[],
   patch: unknown[],
@@ -42,11 +48,10 @@ function mergeList(
   const existing = original.map(keyed);
   // With a composite key in use, such as port and protocol, only new items go first.
   const inPlace = [...existing, ...changes.map(keyed)].some((item) => otherKeys.some((key) => key in item));
-  const [first, rest]: [unknown[], unknown[]] = [[], [...existing]];
+  const first: unknown[] = [];
+  const rest: unknown[] = [...existing];
   for (const change of changes.map(keyed)) {
-    const index = existing.findIndex((item) =>
-      [patchMergeKey, ...otherKeys].every((key) => !(key in item && key in change) || item[key] === change[key]),
-    );
+    const index = existing.findIndex((item) => agreeOnKeys(item, change, [patchMergeKey, ...otherKeys]));
     const item = existing[index];
     const merged = merge(item, change, context, shape.items);
     if (!item || !inPlace) first.push(merged);
@@ -57,6 +62,7 @@ function mergeList(
     if (partial) context.warn(`${ignored}: set '${partial}' in both the patch and the resource.`);
     else if (strategyOf(change) === 'replace') context.warn(`${ignored}: use a JSON patch to replace one item.`);
   }
+  // Deleted and moved items have left undefined in their place.
   return [...first, ...rest].filter(Boolean);
 }
 
@@ -73,6 +79,12 @@ export function dropEmptyFields(value: unknown, shape?: Shape): void {
   }
 }
 
+/** What a patch is merged into if the original lacks the field. */
+function defaultOriginal(patch: unknown): unknown {
+  if (Array.isArray(patch)) return [];
+  return isObject(patch) ? {} : patch;
+}
+
 /** Undefined if the patch deletes the value. The result may share parts of `original`. */
 export function merge(
   original: unknown,
@@ -82,7 +94,7 @@ export function merge(
   field?: FieldSchema,
 ): unknown {
   if (patch === null) return undefined;
-  const before = original ?? (Array.isArray(patch) ? [] : isObject(patch) ? {} : patch);
+  const before = original ?? defaultOriginal(patch);
   if (Array.isArray(before) && Array.isArray(patch)) return mergeList(before, patch, context, field);
   if (typeof before !== 'object' && typeof patch !== 'object') return patch;
   if (!isObject(before) || !isObject(patch))
@@ -100,5 +112,6 @@ export function merge(
     const becomesText = isQuoted && (typeof change === 'number' || typeof change === 'boolean');
     result.set(key, becomesText ? context.spelling(change) : merge(old, change, context, child?.shape, child));
   }
-  return inheritStyles(Object.fromEntries([...result].filter(([, value]) => value !== undefined)), before, patch);
+  const remaining = [...result].filter(([, value]) => value !== undefined);
+  return inheritStyles(Object.fromEntries(remaining), before, patch);
 }

@@ -38,21 +38,28 @@ function sortKey(object: KubeObject): string {
 
 export function sortObjects(
   objects: KubeObject[],
-  { order, legacySortOptions }: Kustomization['sortOptions'] & {},
+  { order, legacySortOptions }: NonNullable<Kustomization['sortOptions']>,
 ): KubeObject[] {
   if (order !== 'fifo' && order !== 'legacy')
     throw new Error("the field 'sortOptions.order' must be one of [fifo, legacy]");
-  if (order === 'fifo' && legacySortOptions)
+  if (order === 'fifo' && legacySortOptions) {
     throw new Error(
       "the field 'sortOptions.legacySortOptions' is set but the selected sort order is 'fifo', not 'legacy'",
     );
+  }
   if (order === 'fifo') return objects;
   const { orderFirst = [], orderLast = [] } = legacySortOptions ?? { orderFirst: early, orderLast: late };
-  const rank = ({ kind }: KubeObject) =>
-    orderFirst.includes(kind) ? orderFirst.indexOf(kind) - orderFirst.length : orderLast.indexOf(kind) + 1;
-  // The core Namespace precedes custom kinds of that name.
-  const isCore = ({ apiVersion, kind }: KubeObject) => Number(kind === 'Namespace' && apiVersion === 'v1');
-  return objects.toSorted(
-    (a, b) => rank(a) - rank(b) || (a.kind === b.kind && isCore(b) - isCore(a)) || (sortKey(a) < sortKey(b) ? -1 : 1),
-  );
+  /** Negative for the first kinds, positive for the last ones, and 0 for all others. */
+  const rank = ({ kind }: KubeObject) => {
+    if (orderFirst.includes(kind)) return orderFirst.indexOf(kind) - orderFirst.length;
+    return orderLast.indexOf(kind) + 1;
+  };
+  const isCoreNamespace = ({ apiVersion, kind }: KubeObject) => kind === 'Namespace' && apiVersion === 'v1';
+  return objects.toSorted((a, b) => {
+    const byRank = rank(a) - rank(b);
+    if (byRank !== 0) return byRank;
+    // The core Namespace precedes custom kinds of that name.
+    if (a.kind === b.kind && isCoreNamespace(a) !== isCoreNamespace(b)) return isCoreNamespace(a) ? -1 : 1;
+    return sortKey(a) < sortKey(b) ? -1 : 1;
+  });
 }

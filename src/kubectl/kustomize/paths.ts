@@ -14,17 +14,35 @@ export interface Place {
   key: string | number;
 }
 
+const pathPart = /(?:\[[^\]]*\]|\\.|[^.\\])+/g;
+const bracketedKey = /^\[[^=]*\]$/;
+/** `[name=web]` selects list items by a field, and `[=web]` by their own value. */
+const itemSelector = /^\[(?<field>.*?)=(?<pattern>.*)\]$/;
+const patternOfSelector = /(?<=^\[[^=]*=).*(?=\]$)/;
+
 /** Splits a path at dots, except those in brackets or after a backslash. */
 export function splitPath(path: string): string[] {
-  const parts = path.match(/(?:\[[^\]]*\]|\\.|[^.\\])+/g) ?? [];
+  const parts = path.match(pathPart) ?? [];
   return parts.map((part) => {
     const plain = part.replace(/\\(.)/g, '$1');
-    return /^\[[^=]*\]$/.test(plain) ? plain.slice(1, -1) : plain;
+    return bracketedKey.test(plain) ? plain.slice(1, -1) : plain;
   });
 }
 
 const isContainer = (value: unknown): value is Container => typeof value === 'object' && value !== null;
-const isListIndex = (part: string | undefined): boolean => part !== undefined && /^(\d+|\*|-|\[.*=.*\])$/.test(part);
+const isListIndex = (part: string): boolean => /^(\d+|\*|-)$/.test(part) || itemSelector.test(part);
+
+/** The initial value of a created field, which the next part of the path must be able to index. */
+function emptyValueFor(nextPart: string | undefined): Json | undefined {
+  if (nextPart === undefined) return undefined;
+  return isListIndex(nextPart) ? [] : {};
+}
+
+function itemMatches(item: unknown, field: string, pattern: string): boolean {
+  let value = item;
+  if (field !== '') value = isContainer(item) ? item[field] : undefined;
+  return value !== undefined && matches(pattern, String(value));
+}
 
 /** The fields that a path selects. With `create`, adds missing parents. Throws for a missing list element. */
 export function placesAt(value: Container, path: readonly string[], create = false, refused = ''): Place[] {
@@ -32,15 +50,16 @@ export function placesAt(value: Container, path: readonly string[], create = fal
   const at = (key: string | number): Place[] => {
     if (!Object.hasOwn(value, key)) {
       if (!create) return [];
+      const empty = emptyValueFor(rest[0]);
       // An assignment would follow "__proto__".
-      const empty = rest.length === 0 ? undefined : isListIndex(rest[0]) ? [] : {};
       Object.defineProperty(value, key, { value: empty, writable: true, enumerable: true, configurable: true });
     }
     if (rest.length === 0) return [{ holder: value, key }];
     const next = value[key];
     return isContainer(next) ? placesAt(next as Container, rest, create, refused) : [];
   };
-  if (!Array.isArray(value) && create && /^\[.*=.*\]$/.test(part))
+
+  if (!Array.isArray(value) && create && itemSelector.test(part))
     throw new CliError(`${refused}: wrong node kind: expected SequenceNode but got MappingNode`);
   if (!Array.isArray(value)) return part === '*' ? Object.keys(value).flatMap(at) : at(part);
   if (part === '*') return value.flatMap((_, i) => at(i));
@@ -51,21 +70,22 @@ export function placesAt(value: Container, path: readonly string[], create = fal
       throw new CliError(`${refused}: index ${index} specified but only ${value.length} elements found`);
     return at(index);
   }
-  const wanted = /^\[(.*?)=(.*)\]$/.exec(part);
+
+  const wanted = itemSelector.exec(part)?.groups;
   if (!wanted) throw new CliError(`${refused}: wrong node kind: expected MappingNode but got SequenceNode`);
-  const [, field = '', pattern = ''] = wanted;
-  const found = value.flatMap((each: Json, i) => {
-    const text = field === '' ? each : isContainer(each) ? (each as Container)[field] : undefined;
-    return text !== undefined && matches(pattern, String(text)) ? [i] : [];
-  });
-  if (found.length === 0 && create) found.push(value.push(field === '' ? pattern : { [field]: pattern }) - 1);
+  const { field = '', pattern = '' } = wanted;
+  const found = [...value.keys()].filter((index) => itemMatches(value[index], field, pattern));
+  if (found.length === 0 && create) {
+    value.push(field === '' ? pattern : { [field]: pattern });
+    return at(value.length - 1);
+  }
   return found.flatMap(at);
 }
 
 /** The value at a source path, in which `[name=web]` is an exact match and not a pattern. */
 export function valueAt(object: object, path: string): Json | undefined {
   const literal = (text: string) => `^${text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')}$`;
-  const parts = splitPath(path).map((part) => part.replace(/(?<=^\[[^=]*=).*(?=\]$)/, literal));
+  const parts = splitPath(path).map((part) => part.replace(patternOfSelector, literal));
   const refused = 'error looking up replacement source';
   const [place, other] = placesAt(object as Container, parts, false, refused);
   if (other && parts.includes('*')) throw new CliError(`${refused}: wildcard is not supported in PathGetter`);

@@ -10,7 +10,8 @@ const originalNamespace = (item: Item) => namespaceOf(item.previous[0] ?? idOf(i
 const currentNamespace = (item: Item) => namespaceOf(idOf(item.object));
 
 function isVisible(target: Item, referrer: Item): boolean {
-  const [from, to] = [currentNamespace(referrer), currentNamespace(target)];
+  const from = currentNamespace(referrer);
+  const to = currentNamespace(target);
   const { subjects } = referrer.object;
   if (!from || !to || from === to) return true;
   return (
@@ -21,7 +22,7 @@ function isVisible(target: Item, referrer: Item): boolean {
 }
 
 /** Whether two objects went through the same overlays, as far as their prefixes and suffixes show. */
-const sameAffixes = (a: Item, b: Item, allowNone: boolean) =>
+const sameAffixes = (a: Item, b: Item, { allowNone }: { allowNone: boolean }) =>
   (['prefixes', 'suffixes'] as const).every((key) => {
     const shared = Math.min(a[key].length, b[key].length);
     return (allowNone && shared === 0) || a[key].slice(-shared).join() === b[key].slice(-shared).join();
@@ -29,13 +30,15 @@ const sameAffixes = (a: Item, b: Item, allowNone: boolean) =>
 
 function select(candidates: Item[], referrer: Item, name: unknown) {
   let found = candidates.filter((item) => item.previous.some((id) => id.name === name) && isVisible(item, referrer));
-  for (const allowNone of [true, false])
-    if (found.length > 1) found = found.filter((item) => sameAffixes(item, referrer, allowNone));
+  if (found.length > 1) found = found.filter((item) => sameAffixes(item, referrer, { allowNone: true }));
+  if (found.length > 1) found = found.filter((item) => sameAffixes(item, referrer, { allowNone: false }));
   const ids = found.map(({ object }) => idOf(object));
-  if (new Set(ids.map((id) => id.name)).size > 1)
-    throw new Error(
-      `updating name reference in '${idText(idOf(referrer.object))}': found multiple possible referrals: ${ids.map(idText).join(', ')}`,
-    );
+  const names = new Set(ids.map((id) => id.name));
+  if (names.size > 1) {
+    const referrerId = idText(idOf(referrer.object));
+    const referrals = ids.map(idText).join(', ');
+    throw new Error(`updating name reference in '${referrerId}': found multiple possible referrals: ${referrals}`);
+  }
   return ids[0];
 }
 
@@ -55,7 +58,9 @@ function update({ holder, key }: Place, referrer: Item, candidates: Item[], all:
       referrer,
       name,
     );
-    if (id) Object.assign(value, { name: id.name }, id.namespace && { namespace: id.namespace });
+    if (!id) return;
+    value['name'] = id.name;
+    if (id.namespace) value['namespace'] = id.namespace;
   } else {
     const isRoleRef = holder === referrer.object['roleRef'];
     const ofKind = candidates.filter(({ object }) => !isRoleRef || object.kind === holder['kind']);
@@ -68,6 +73,8 @@ export function followNames(items: Item[], { nameReference = [] }: Configuration
     const candidates = items.filter(({ previous }) => previous.some((id) => hasKind(id, gvk)));
     if (candidates.length === 0) continue;
     const specs = fieldSpecs.map((spec) => ({ ...spec, create: false }));
-    for (const item of items) for (const place of fieldsOf(item.object, specs)) update(place, item, candidates, items);
+    for (const item of items) {
+      for (const place of fieldsOf(item.object, specs)) update(place, item, candidates, items);
+    }
   }
 }

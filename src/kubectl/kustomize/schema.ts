@@ -20,31 +20,39 @@ export type Decoded<S> = S extends keyof Scalars
     ? Decoded<Item>[]
     : { -readonly [K in Exclude<keyof S, '$'>]?: Decoded<S[K]> };
 
-const goType = (schema: Schema): string =>
-  typeof schema === 'string' ? schema : '$' in schema ? `types.${schema.$}` : `[]${goType(schema[0])}`;
+function goType(schema: Schema): string {
+  if (typeof schema === 'string') return schema;
+  if ('$' in schema) return `types.${schema.$}`;
+  return `[]${goType(schema[0])}`;
+}
 
-const jsonType = (value: unknown) =>
-  Array.isArray(value) ? 'array' : typeof value === 'boolean' ? 'bool' : typeof value;
+function jsonType(value: unknown): string {
+  if (Array.isArray(value)) return 'array';
+  return typeof value === 'boolean' ? 'bool' : typeof value;
+}
 
 export function decode<S extends Schema>(root: S, document: unknown): Decoded<S> {
   const read = (schema: Schema, value: unknown, struct: string, path: string): unknown => {
-    if (schema === 'any' || schema === jsonType(value) || (schema === 'int64' && Number.isInteger(value))) return value;
+    if (schema === 'any' || schema === jsonType(value)) return value;
+    if (schema === 'int64' && Number.isInteger(value)) return value;
     if (value === null) return schema === 'string' ? '' : {};
     if (Array.isArray(schema) && Array.isArray(value)) return value.map((item) => read(schema[0], item, struct, path));
     if (schema === pairs && isObject(value))
       return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, read('string', item, struct, path)]));
-    if (typeof schema === 'string' || !('$' in schema) || !isObject(value))
-      throw new Error(
-        `json: cannot unmarshal ${jsonType(value)} into Go ${path ? `struct field ${struct}${path}` : 'value'} of type ${goType(schema)}`,
-      );
-    const { $, ...fields } = schema;
-    return Object.fromEntries(
-      Object.entries(value).flatMap(([key, item]) => {
-        const field = Object.entries<Schema>(fields).find(([name]) => name.toLowerCase() === key.toLowerCase());
-        if (!field) throw new Error(`json: unknown field ${JSON.stringify(key)}`);
-        return item === null ? [] : [[field[0], read(field[1], item, $, `${path}.${field[0]}`)]];
-      }),
-    );
+    if (typeof schema === 'string' || !('$' in schema) || !isObject(value)) {
+      const target = path ? `struct field ${struct}${path}` : 'value';
+      throw new Error(`json: cannot unmarshal ${jsonType(value)} into Go ${target} of type ${goType(schema)}`);
+    }
+
+    const { $: structName, ...fields } = schema;
+    const decoded: Record<string, unknown> = {};
+    for (const [key, item] of Object.entries(value)) {
+      const field = Object.entries<Schema>(fields).find(([name]) => name.toLowerCase() === key.toLowerCase());
+      if (!field) throw new Error(`json: unknown field ${JSON.stringify(key)}`);
+      const [name, fieldSchema] = field;
+      if (item !== null) decoded[name] = read(fieldSchema, item, structName, `${path}.${name}`);
+    }
+    return decoded;
   };
   return read(root, document, '', '') as Decoded<S>;
 }

@@ -20,15 +20,19 @@ export function recordStyles(document: Document, value: unknown, written: unknow
   const own = new Map<string, Style>();
   styles.set(value, own);
   for (const pair of node.items) {
-    const [key, child] = [String(pair.key), resolve(pair.value)];
+    const key = String(pair.key);
+    const child = resolve(pair.value);
     if (!child) own.set(key, 'empty');
     else if (!isScalar(child)) recordStyles(document, value[key], child);
-    else own.set(key, child.type !== 'PLAIN' ? 'quoted' : child.source ? 'plain' : 'empty');
+    else if (child.type !== 'PLAIN') own.set(key, 'quoted');
+    else own.set(key, child.source ? 'plain' : 'empty');
   }
 }
 
 /** A field keeps its original style, and a new field has that of the patch. */
 export function inheritStyles<T extends object>(merged: T, original: object, patch: object): T {
-  styles.set(merged, new Map([patch, original].flatMap((each) => [...(styles.get(each) ?? [])])));
+  const inherited = new Map(styles.get(patch));
+  for (const [key, style] of styles.get(original) ?? []) inherited.set(key, style);
+  styles.set(merged, inherited);
   return merged;
 }

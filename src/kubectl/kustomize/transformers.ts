@@ -36,8 +36,8 @@ export function setNamespace(
     const subjects = /^(Cluster)?RoleBinding$/.test(object.kind)
       ? fieldsOf(object, [{ path: 'subjects[]/namespace', create: true }])
       : [];
-    for (const { holder, key } of [...fieldsOf(object, own), ...subjects.filter(({ holder }) => isMoved(holder))])
-      if (!unsetOnly || !holder[key]) holder[key] = namespace;
+    const places = [...fieldsOf(object, own), ...subjects.filter(({ holder }) => isMoved(holder))];
+    for (const { holder, key } of places) if (!unsetOnly || !holder[key]) holder[key] = namespace;
   }
   checkUnique(items);
 }
@@ -59,21 +59,24 @@ export function addAffixes(items: Item[], { prefix = '', suffix = '' }, specs: F
 
 export function addPairs(items: Item[], pairs: Record<string, string> = {}, specs: FieldSpec[] = []): void {
   if (Object.keys(pairs).length === 0) return;
-  for (const { object } of items)
+  for (const { object } of items) {
     for (const { holder, key } of fieldsOf(object, specs)) {
       const before = holder[key] ?? {};
       if (!isObject(before)) throw new Error(`field '${key}' of object ${idText(idOf(object))}: expected a mapping`);
       holder[key] = inheritStyles({ ...before, ...pairs }, before, pairs);
     }
+  }
 }
 
 export function setReplicas(items: Item[], { name = '', count = 0 }: Replica = {}, specs: FieldSpec[] = []): void {
   const found = items.filter((item) => name && specs.some((spec) => hasId(item, { ...spec, name })));
-  if (found.length === 0)
-    throw new Error(
-      `resource with name ${name} does not match a config with the following GVK [${specs.map((spec) => idText(spec).split('/')[0]).join(' ')}]`,
-    );
-  for (const { object } of found) for (const { holder, key } of fieldsOf(object, specs)) holder[key] = count;
+  if (found.length === 0) {
+    const kinds = specs.map((spec) => idText(spec).split('/')[0]).join(' ');
+    throw new Error(`resource with name ${name} does not match a config with the following GVK [${kinds}]`);
+  }
+  for (const { object } of found) {
+    for (const { holder, key } of fieldsOf(object, specs)) holder[key] = count;
+  }
 }
 
 /** The image of every container, at any depth. */
@@ -84,6 +87,23 @@ function containerImages(value: unknown): Place[] {
       ? child.filter(isObject).map((holder) => ({ holder: holder as Container, key: 'image' }))
       : containerImages(child),
   );
+}
+
+const imageReference = /^(?<name>.*?)(?::(?<tag>[^:/@]*))?(?:@(?<digest>.*))?$/s;
+
+function rewriteImage(reference: string, image: Image): string {
+  let { name = '', tag = '', digest = '' } = imageReference.exec(reference)?.groups ?? {};
+  if (image.newTag || image.digest) {
+    tag = image.newTag ?? '';
+    digest = image.digest ?? '';
+  } else if (image.tagSuffix) {
+    tag += image.tagSuffix;
+    digest = '';
+  }
+  let rewritten = image.newName || name;
+  if (tag) rewritten += `:${tag}`;
+  if (digest) rewritten += `@${digest}`;
+  return rewritten;
 }
 
 export function setImage(items: Item[], { warn }: Loader, image: Image = {}, specs: FieldSpec[] = []): void {
@@ -99,11 +119,7 @@ export function setImage(items: Item[], { warn }: Loader, image: Image = {}, spe
       value: place.holder[place.key],
     }));
     for (const { holder, key, value } of fields) {
-      if (typeof value !== 'string' || !pattern.test(value)) continue;
-      let [, name, tag = '', digest = ''] = /^(.*?)(?::([^:/@]*))?(?:@(.*))?$/s.exec(value)!;
-      if (image.newTag || image.digest) [tag, digest] = [image.newTag ?? '', image.digest ?? ''];
-      else if (image.tagSuffix) [tag, digest] = [tag + image.tagSuffix, ''];
-      holder[key] = `${image.newName || name}${tag && `:${tag}`}${digest && `@${digest}`}`;
+      if (typeof value === 'string' && pattern.test(value)) holder[key] = rewriteImage(value, image);
     }
   }
 }

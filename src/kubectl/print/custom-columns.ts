@@ -12,10 +12,12 @@ export interface Column {
   path: string;
 }
 
+const commaOutsideBrackets = /,(?![^[]*\])/;
+
 /** Reads "NAME:.path,OTHER:.path". */
 export function parseColumns(spec: string): Column[] {
   if (spec === '') throw new CliError('custom-columns format specified but no custom columns given');
-  return spec.split(/,(?![^[]*\])/).map((part) => {
+  return spec.split(commaOutsideBrackets).map((part) => {
     const at = part.indexOf(':');
     const path = at < 0 ? '' : part.slice(at + 1);
     if (at < 0 || path === '') {
@@ -36,21 +38,17 @@ export function parseColumnsFile(text: string): Column[] {
   return headers.map((header, i) => ({ header, path: relaxed(paths[i]!) }));
 }
 
-const show = (value: Json): string =>
-  typeof value === 'string'
-    ? value
-    : value === null
-      ? '<nil>'
-      : typeof value === 'number'
-        ? formatGoFloat(value)
-        : Array.isArray(value)
-          ? `[${value.map(show).join(' ')}]`
-          : typeof value === 'object'
-            ? `map[${Object.keys(value)
-                .sort()
-                .map((key) => `${key}:${show(value[key]!)}`)
-                .join(' ')}]`
-            : toCompactJson(value);
+/** A value as Go's %v prints it. */
+function show(value: Json): string {
+  if (typeof value === 'string') return value;
+  if (value === null) return '<nil>';
+  if (typeof value === 'number') return formatGoFloat(value);
+  if (Array.isArray(value)) return `[${value.map(show).join(' ')}]`;
+  if (typeof value !== 'object') return toCompactJson(value);
+  const keys = Object.keys(value).sort();
+  const fields = keys.map((key) => `${key}:${show(value[key]!)}`);
+  return `map[${fields.join(' ')}]`;
+}
 
 export function columnsText(columns: Column[], objects: Json[], headers: boolean, widths?: number[]): string {
   const lines = headers ? [columns.map((column) => column.header).join('\t')] : [];

@@ -30,14 +30,19 @@ type Node =
   | { kind: 'identifier'; name: string }
   | { kind: 'end' };
 
+const quotedText = /^(".*"|'.*')$/s;
+const unionMember = /'(?:\\.|[^'])*'|"(?:\\.|[^"])*"|[^,]+/g;
+const sliceSyntax = /^(?<from>-?\d*)(?::(?<to>-?\d*))?(?::(?<step>-?\d*))?$/;
+const escapes: Record<string, string> = { n: '\n', t: '\t', r: '\r' };
+
 function unquote(text: string): string {
-  return text.slice(1, -1).replace(/\\(.)/g, (_, char: string) => ({ n: '\n', t: '\t', r: '\r' })[char] ?? char);
+  return text.slice(1, -1).replace(/\\(.)/g, (_, char: string) => escapes[char] ?? char);
 }
 
 /** The index of the bracket or brace that matches the one at `at`, skipping quoted text. */
 function closing(text: string, at: number): number {
   const open = text[at]!;
-  const close = open === '[' ? ']' : open === '(' ? ')' : '}';
+  const close = open === '[' ? ']' : '}';
   let depth = 0;
   let quote = '';
   for (let i = at; i < text.length; i++) {
@@ -47,14 +52,17 @@ function closing(text: string, at: number): number {
       else if (char === quote) quote = '';
     } else if (char === '"' || char === "'") quote = char;
     else if (char === open) depth++;
-    else if (char === close && --depth === 0) return i;
+    else if (char === close) {
+      depth--;
+      if (depth === 0) return i;
+    }
   }
-  throw new CliError(open === '[' ? 'unterminated array' : open === '(' ? 'unterminated filter' : 'unclosed action');
+  throw new CliError(open === '[' ? 'unterminated array' : 'unclosed action');
 }
 
 function parseOperand(text: string): Operand {
   const trimmed = text.trim();
-  if (/^(".*"|'.*')$/s.test(trimmed)) return { literal: unquote(trimmed) };
+  if (quotedText.test(trimmed)) return { literal: unquote(trimmed) };
   if (/^(true|false)$/.test(trimmed)) return { literal: trimmed === 'true' };
   if (/^-?\d+(\.\d+)?$/.test(trimmed)) return { literal: Number(trimmed) };
   return { path: parsePath(trimmed) };
@@ -88,21 +96,16 @@ function parseBracket(inner: string): Step {
   // An empty index selects every item.
   if (text === '') return { kind: 'index', from: undefined, to: undefined, step: 1, single: false };
   if (text.startsWith('?(') && text.endsWith(')')) return parseFilter(text.slice(2, -1));
-  const members = text.match(/'(?:\\.|[^'])*'|"(?:\\.|[^"])*"|[^,]+/g) ?? [];
+  const members = text.match(unionMember) ?? [];
   const steps = members.map((member): Step => {
     const each = member.trim();
     // Quoted text is itself a path, so dots in names must be escaped.
     if (/^'.*'$/s.test(each)) return { kind: 'path', path: parsePath(`.${each.slice(1, -1)}`) };
-    const slice = /^(-?\d*)(?::(-?\d*))?(?::(-?\d*))?$/.exec(each);
+    const slice = sliceSyntax.exec(each)?.groups;
     if (!slice) throw new CliError(`invalid array index ${each}`);
     const number = (part: string | undefined) => (part ? Number(part) : undefined);
-    return {
-      kind: 'index',
-      from: number(slice[1]),
-      to: number(slice[2]),
-      step: number(slice[3]) ?? 1,
-      single: slice[2] === undefined,
-    };
+    const { from, to, step } = slice;
+    return { kind: 'index', from: number(from), to: number(to), step: number(step) ?? 1, single: to === undefined };
   });
   return steps.length === 1 ? steps[0]! : { kind: 'union', members: steps };
 }
@@ -131,10 +134,10 @@ function parsePath(text: string): Path {
       }
       path.steps.push(name === '*' ? { kind: 'wild' } : { kind: 'field', name });
     } else if (/\s/.test(char)) at++;
-    else
-      throw new CliError(
-        `unrecognized character in action: U+${char.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')} '${char}'`,
-      );
+    else {
+      const code = char.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0');
+      throw new CliError(`unrecognized character in action: U+${code} '${char}'`);
+    }
   }
   return path;
 }
@@ -152,19 +155,31 @@ function parseTemplate(template: string): Node[] {
     const end = closing(template, open);
     const inner = template.slice(open + 1, end).trim();
     at = end + 1;
-    if (inner === 'end') flat.push({ kind: 'end' });
-    else if (/^range([\s.[$@]|$)/.test(inner))
-      flat.push({ kind: 'range', path: parsePath(inner.slice(5).trim()), body: [] });
-    else if (/^(".*"|'.*')$/s.test(inner)) flat.push({ kind: 'text', value: unquote(inner) });
-    else if (/^[a-z_]/i.test(inner)) flat.push({ kind: 'identifier', name: inner.replace(/[\s.,[\]$@].*/s, '') });
-    else {
-      for (const part of splitExpressions(inner)) {
-        flat.push(
-          /^["']/.test(part) ? { kind: 'text', value: unquote(part) } : { kind: 'path', path: parsePath(part) },
-        );
-      }
-    }
+    flat.push(...parseAction(inner));
   }
+  return nestRanges(flat);
+}
+
+/** Parses the text inside one pair of braces. */
+function parseAction(action: string): Node[] {
+  if (action === 'end') return [{ kind: 'end' }];
+  if (/^range([\s.[$@]|$)/.test(action)) {
+    const path = parsePath(action.slice('range'.length).trim());
+    return [{ kind: 'range', path, body: [] }];
+  }
+  if (quotedText.test(action)) return [{ kind: 'text', value: unquote(action) }];
+  if (/^[a-z_]/i.test(action)) {
+    const firstWord = action.replace(/[\s.,[\]$@].*/s, '');
+    return [{ kind: 'identifier', name: firstWord }];
+  }
+  return splitExpressions(action).map((part): Node => {
+    if (/^["']/.test(part)) return { kind: 'text', value: unquote(part) };
+    return { kind: 'path', path: parsePath(part) };
+  });
+}
+
+/** Moves the nodes between each {range} and its {end} into the range's body. */
+function nestRanges(flat: Node[]): Node[] {
   const root: Node[] = [];
   const stack: Node[][] = [root];
   for (const node of flat) {
@@ -198,14 +213,12 @@ function splitExpressions(inner: string): string[] {
   return parts;
 }
 
-const children = (value: Json): Json[] =>
-  Array.isArray(value)
-    ? value
-    : typeof value === 'object' && value !== null
-      ? Object.keys(value)
-          .sort()
-          .map((key) => value[key]!)
-      : [];
+function children(value: Json): Json[] {
+  if (Array.isArray(value)) return value;
+  if (typeof value !== 'object' || value === null) return [];
+  const keys = Object.keys(value).sort();
+  return keys.map((key) => value[key]!);
+}
 
 function compare(left: Json, operator: string, right: Json): boolean {
   if (operator === '==') return toCompactJson(left) === toCompactJson(right);
@@ -215,7 +228,10 @@ function compare(left: Json, operator: string, right: Json): boolean {
   }
   const l = left as number;
   const r = right as number;
-  return operator === '<' ? l < r : operator === '>' ? l > r : operator === '<=' ? l <= r : l >= r;
+  if (operator === '<') return l < r;
+  if (operator === '>') return l > r;
+  if (operator === '<=') return l <= r;
+  return l >= r;
 }
 
 /** Whether missing keys and out-of-range indexes are errors. */
@@ -224,6 +240,22 @@ interface Mode {
   bounds: boolean;
 }
 const lenient: Mode = { keys: false, bounds: false };
+
+function sliceArray(items: Json[], slice: Extract<Step, { kind: 'index' }>, mode: Mode): Json[] {
+  const { length } = items;
+  const absolute = (index: number) => (index < 0 ? length + index : index);
+  const from = absolute(slice.from ?? 0);
+  const to = slice.single ? from + 1 : absolute(slice.to ?? length);
+  if (mode.bounds && from !== to) {
+    const outOfBounds = (index: number) => new CliError(`array index out of bounds: index ${index}, length ${length}`);
+    if (from < 0 || from >= length) throw outOfBounds(from);
+    if (to < 0 || to > length) throw outOfBounds(to - 1);
+  }
+  if (from < 0) return [];
+  const selected: Json[] = [];
+  for (let i = from; i < Math.min(to, length); i += slice.step) selected.push(items[i]!);
+  return selected;
+}
 
 function apply(step: Step, value: Json, root: Json, mode: Mode): Json[] {
   switch (step.kind) {
@@ -247,16 +279,7 @@ function apply(step: Step, value: Json, root: Json, mode: Mode): Json[] {
     case 'index': {
       if (value === null) return [];
       if (!Array.isArray(value)) throw new CliError(`${toCompactJson(value)} is not array or slice`);
-      const { length } = value;
-      const from = (step.from ?? 0) < 0 ? length + step.from! : (step.from ?? 0);
-      const to = step.single ? from + 1 : step.to === undefined ? length : step.to < 0 ? length + step.to : step.to;
-      const beyond =
-        from === to ? undefined : from < 0 || from >= length ? from : to < 0 || to > length ? to - 1 : undefined;
-      if (beyond !== undefined && mode.bounds)
-        throw new CliError(`array index out of bounds: index ${beyond}, length ${length}`);
-      const out: Json[] = [];
-      for (let i = Math.max(0, from); i < Math.min(to, length); i += step.step) if (from >= 0) out.push(value[i]!);
-      return out;
+      return sliceArray(value, step, mode);
     }
     case 'path':
       return evaluate(step.path, value, root, mode);
@@ -281,27 +304,24 @@ function evaluate(path: Path, value: Json, root: Json, mode: Mode): Json[] {
   for (const step of path.steps) {
     const next: Json[] = [];
     // A union's results are grouped by member, not by input value.
-    for (const part of step.kind === 'union' ? step.members : [step])
+    for (const part of step.kind === 'union' ? step.members : [step]) {
       for (const each of values) {
         if (afterRecursive && part.kind === 'index' && !Array.isArray(each)) continue;
         next.push(...apply(part, each, root, afterRecursive ? lenient : mode));
       }
+    }
     values = next;
     afterRecursive = step.kind === 'recursive';
   }
   return values;
 }
 
-const show = (value: Json): string =>
-  typeof value === 'string'
-    ? value
-    : typeof value === 'number'
-      ? formatGoFloat(value)
-      : value === null
-        ? ''
-        : typeof value === 'object'
-          ? toCompactJson(value)
-          : String(value);
+function show(value: Json): string {
+  if (value === null) return '';
+  if (typeof value === 'number') return formatGoFloat(value);
+  if (typeof value === 'object') return toCompactJson(value);
+  return String(value);
+}
 
 /** Evaluates a single expression: "{.a.b}", ".a.b" or "a.b". */
 export function findPath(path: string, value: Json): Json[] {
@@ -343,10 +363,11 @@ export function compileJsonPath(template: string, strict = false): (value: Json)
           if (node.kind === 'text') return node.value;
           if (node.kind === 'identifier') throw new CliError(`unrecognized identifier ${node.name}`);
           if (node.kind === 'path') return evaluate(node.path, value, root, mode).map(show).join(' ');
-          if (node.kind === 'range')
+          if (node.kind === 'range') {
             return evaluate(node.path, value, root, mode)
               .map((item) => render(node.body, item))
               .join('');
+          }
           return '';
         })
         .join('');

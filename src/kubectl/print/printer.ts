@@ -68,11 +68,13 @@ export function dryRunOf(kube: Kube, flags: Flags): DryRun {
   const strategy = isFalse ? 'none' : 'client';
   if (!warned.has(flags)) {
     warned.add(flags);
-    const [source, what] =
-      value === 'unchanged'
-        ? ['helpers.go:731', '--dry-run is deprecated']
-        : [`helpers.go:${isFalse ? 748 : 745}`, `--dry-run=${!isFalse} is deprecated (boolean value)`];
-    kube.err(`${klog(kube.io.clock, 'W', source, `${what} and can be replaced with --dry-run=${strategy}.`)}\n`);
+    const warn = (source: string, problem: string) => {
+      const line = klog(kube.io.clock, 'W', source, `${problem} and can be replaced with --dry-run=${strategy}.`);
+      kube.err(`${line}\n`);
+    };
+    if (value === 'unchanged') warn('helpers.go:731', '--dry-run is deprecated');
+    else if (isFalse) warn('helpers.go:748', '--dry-run=false is deprecated (boolean value)');
+    else warn('helpers.go:745', '--dry-run=true is deprecated (boolean value)');
   }
   return strategy;
 }
@@ -81,11 +83,12 @@ export function dryRunOf(kube: Kube, flags: Flags): DryRun {
 export function outputOf(flags: Flags): { format: string; argument: string } {
   const output = flags.string('output').replace(/^(json|k?yaml|name)$/i, (format) => format.toLowerCase());
   const at = output.indexOf('=');
-  if (at < 0)
+  if (at < 0) {
     return {
       format: output === '' && flags.changed('template') ? 'go-template' : output,
       argument: flags.has('template') ? flags.string('template') : '',
     };
+  }
   return { format: output.slice(0, at), argument: output.slice(at + 1) };
 }
 
@@ -95,7 +98,9 @@ export function withoutManagedFields<T>(object: T, flags: Flags): T {
   if (flags.has('show-managed-fields') && flags.bool('show-managed-fields')) return object;
   const copy = clone(object) as T & { metadata?: { managedFields?: unknown }; items?: unknown[] };
   delete copy.metadata?.managedFields;
-  if (Array.isArray(copy.items)) for (const item of copy.items) delete (item as KubeObject).metadata?.managedFields;
+  if (Array.isArray(copy.items)) {
+    for (const item of copy.items) delete (item as KubeObject).metadata?.managedFields;
+  }
   return copy;
 }
 
@@ -112,8 +117,8 @@ export async function machineFormat(
       `unable to match a printer suitable for the output format ${JSON.stringify(format)}, allowed formats are: ${allowed.join(',')}`,
     );
   }
-  const needTemplate = (what: string) => {
-    if (argument === '') throw new CliError(`${what} specified but no template given`);
+  const requiredArgument = () => {
+    if (argument === '') throw new CliError('template format specified but no template given');
     return argument;
   };
   switch (format) {
@@ -127,21 +132,18 @@ export async function machineFormat(
       return (object) => namesOf(object as unknown as KubeObject);
     case 'jsonpath':
     case 'jsonpath-file': {
-      const template =
-        format === 'jsonpath'
-          ? needTemplate('template format')
-          : await readText(kube.io, needTemplate('template format'));
+      const template = format === 'jsonpath' ? requiredArgument() : await readText(kube.io, requiredArgument());
       return guarded('jsonpath', template, compileJsonPath(template, strict));
     }
     case 'jsonpath-as-json': {
-      const render = compileJsonPathValues(needTemplate('template format'));
+      const render = compileJsonPathValues(requiredArgument());
       return (object) => toJson(render(object));
     }
     case 'go-template':
     case 'template':
-      return guarded('template', needTemplate('template format'), compileTemplate(argument, strict));
+      return guarded('template', requiredArgument(), compileTemplate(argument, strict));
     default: {
-      const template = await readText(kube.io, needTemplate('template format'));
+      const template = await readText(kube.io, requiredArgument());
       return guarded('template', template, compileTemplate(template, strict));
     }
   }
@@ -163,7 +165,10 @@ function guarded(kind: string, template: string, render: (value: Json) => string
     } catch (error) {
       const detail = messageOf(error);
       throw new CliError(
-        `error executing ${kind} ${JSON.stringify(template)}: Error executing template: ${detail}. Printing more information for debugging the template:\n\ttemplate was:\n\t\t${template}\n\tobject given to ${kind} engine was:\n\t\t${toGoSyntax(sortKeys(value))}\n\n\n`,
+        `error executing ${kind} ${JSON.stringify(template)}: Error executing template: ${detail}. ` +
+          'Printing more information for debugging the template:\n' +
+          `\ttemplate was:\n\t\t${template}\n` +
+          `\tobject given to ${kind} engine was:\n\t\t${toGoSyntax(sortKeys(value))}\n\n\n`,
       );
     }
   };
@@ -212,9 +217,10 @@ export async function resultPrinter(
     };
   }
   const render = typed && format === 'json' ? toTypedJson : (await machineFormat(kube, flags))!;
-  let printed = 0;
+  let isFirst = true;
   return (object) => {
-    if (format === 'yaml' && printed++ > 0) kube.out('---\n');
+    if (format === 'yaml' && !isFirst) kube.out('---\n');
+    isFirst = false;
     kube.out(render(asJson(withoutManagedFields(object, flags))));
   };
 }

@@ -3,29 +3,34 @@
 import { compareQuantity, tryParseQuantity } from '../../api/quantity.ts';
 import { CliError } from '../../command/errors.ts';
 import type { Json } from '../../env/env.ts';
+import { compareStrings } from '../compare-strings.ts';
 import type { KubeObject } from '../object.ts';
 import { asJson } from '../object.ts';
 import { findPath } from './jsonpath.ts';
 
+const quantityLike = /^[\d.]+[a-zA-Z]{0,2}$/;
+const bracesAndLeadingDot = /^\{?\.?|\}$/g;
+
 /** Null, as in an unset timestamp, counts as missing. */
 function compare(a: Json = null, b: Json = null): number {
-  if (a === null || b === null) return a === b ? 0 : a === null ? -1 : 1;
+  if (a === null) return b === null ? 0 : -1;
+  if (b === null) return 1;
   if (typeof a === 'number' && typeof b === 'number') return a - b;
   if (typeof a === 'string' && typeof b === 'string') {
-    if (/^[\d.]+[a-zA-Z]{0,2}$/.test(a) && /^[\d.]+[a-zA-Z]{0,2}$/.test(b)) {
+    if (quantityLike.test(a) && quantityLike.test(b)) {
       const x = tryParseQuantity(a);
       const y = tryParseQuantity(b);
       if (x && y) return compareQuantity(x, y);
     }
-    return a < b ? -1 : a > b ? 1 : 0;
+    return compareStrings(a, b);
   }
-  const x = JSON.stringify(a);
-  const y = JSON.stringify(b);
-  return x < y ? -1 : x > y ? 1 : 0;
+  return compareStrings(JSON.stringify(a), JSON.stringify(b));
 }
 
-export const noField = (path: string): string =>
-  `couldn't find any field with path ${JSON.stringify(`{.${path.replace(/^\{?\.?|\}$/g, '')}}`)} in the list of objects`;
+export function noField(path: string): string {
+  const expression = `{.${path.replace(bracesAndLeadingDot, '')}}`;
+  return `couldn't find any field with path ${JSON.stringify(expression)} in the list of objects`;
+}
 
 /** `items` in the order of the field at `path`. Throws when no object has it, unless `warn` is given. */
 export function sortByPath<T>(

@@ -26,13 +26,15 @@ const maps = new Set([
   'requests',
 ]);
 
+/** Unknown fields go last, and the stable sort keeps their order. */
+const rankOf = (field: string): number => rank.get(field) ?? order.length;
+
 function reorder(value: Json, field: string): Json {
   if (Array.isArray(value)) return value.map((item) => reorder(item, field));
   if (typeof value !== 'object' || value === null) return value;
-  const places = new Map(Object.keys(value).map((key, i) => [key, rank.get(key) ?? order.length + i]));
-  const keys = Object.keys(value).sort((a, b) =>
-    maps.has(field) ? (a < b ? -1 : 1) : places.get(a)! - places.get(b)!,
-  );
+  const keys = Object.keys(value);
+  if (maps.has(field)) keys.sort();
+  else keys.sort((a, b) => rankOf(a) - rankOf(b));
   return Object.fromEntries(keys.map((key) => [key, reorder(value[key]!, key)]));
 }
 

@@ -23,8 +23,11 @@ function findHunks(before: string[], after: string[]): StructuredPatchHunk[] {
 }
 
 /** GNU diff omits a count of 1; the package's `formatPatch` does not. */
-const range = (start: number, count: number): string =>
-  count === 1 ? `${start}` : `${count === 0 ? start - 1 : start},${count}`;
+function range(start: number, count: number): string {
+  if (count === 0) return `${start - 1},0`;
+  if (count === 1) return `${start}`;
+  return `${start},${count}`;
+}
 
 /** Empty when the texts are equal. */
 export function unifiedDiff(before: string, after: string, nameBefore: string, nameAfter: string): string {

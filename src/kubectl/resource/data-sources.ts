@@ -26,6 +26,16 @@ export function textOf(bytes: Uint8Array): string | undefined {
 const sorted = <T>(entries: [string, T][]): { [key: string]: T } =>
   Object.fromEntries(entries.sort((a, b) => (a[0] < b[0] ? -1 : 1)));
 
+/** Parses the value of --from-file: PATH or KEY=PATH. */
+function parseFileSource(source: string): { key?: string; file: string } {
+  const at = source.indexOf('=');
+  if (at === 0) throw new CliError(`key name for file path ${source.slice(1)} missing`);
+  if (at === source.length - 1) throw new CliError(`file path for key name ${source.slice(0, at)} missing`);
+  if (at !== source.lastIndexOf('=')) throw new CliError("key names or file paths cannot contain '='");
+  if (at < 0) return { file: source };
+  return { key: source.slice(0, at), file: source.slice(at + 1) };
+}
+
 /** Reads all entries. `owner` ends the error for a duplicate key. */
 export async function readDataSources(
   io: KubectlIo,
@@ -42,21 +52,19 @@ export async function readDataSources(
     found.set(key, bytes);
   };
   for (const source of sources.files) {
-    const at = source.indexOf('=');
-    if (at === 0) throw new CliError(`key name for file path ${source.slice(1)} missing`);
-    if (at === source.length - 1) throw new CliError(`file path for key name ${source.slice(0, at)} missing`);
-    if (at !== source.lastIndexOf('=')) throw new CliError("key names or file paths cannot contain '='");
-    const file = at < 0 ? source : source.slice(at + 1);
+    const { key, file } = parseFileSource(source);
     const plain = file.replace(/^\.\//, '').replace(/\/+$/, '');
     const content = await io.files.read(plain);
     if (content !== undefined) {
-      add(at < 0 ? plain.slice(plain.lastIndexOf('/') + 1) : source.slice(0, at), toBytes(content));
+      const baseName = plain.slice(plain.lastIndexOf('/') + 1);
+      add(key ?? baseName, toBytes(content));
       continue;
     }
     const names = await io.files.list(file);
     if (!names) throw new CliError(`error reading ${file}: no such file or directory`);
     for (const name of names) {
-      if ((await io.files.lstat?.(`${file}/${name}`))?.type === 'symlink') continue;
+      const stat = await io.files.lstat?.(`${file}/${name}`);
+      if (stat?.type === 'symlink') continue;
       const data = await io.files.read(`${file}/${name}`);
       if (data !== undefined) add(name, toBytes(data));
     }

@@ -28,9 +28,12 @@ export function yamlMessage(error: YAMLError, text: string): string {
     MULTILINE_IMPLICIT_KEY: "could not find expected ':'",
   };
   if (error.message === falseIndentMessage) return `yaml: line ${line}: ${error.message}`;
-  const scanned = /BLOCK_AS_IMPLICIT_KEY|TAB_AS_INDENT|MISSING_CHAR|MULTILINE_IMPLICIT_KEY/.test(error.code);
-  const shown = line === 1 ? 0 : scanned ? line : line - 1;
-  return `yaml: ${shown > 0 ? `line ${shown}: ` : ''}${words[error.code] ?? error.message.split('\n')[0]!.replace(/ at line.*/, '')}`;
+  const problem = words[error.code] ?? error.message.split('\n')[0]!.replace(/ at line.*/, '');
+  if (line === 1) return `yaml: ${problem}`;
+  // go-yaml counts lines from 1 in scanner errors, and from 0 in parser errors.
+  const isScannerError = /BLOCK_AS_IMPLICIT_KEY|TAB_AS_INDENT|MISSING_CHAR|MULTILINE_IMPLICIT_KEY/.test(error.code);
+  const shownLine = isScannerError ? line : line - 1;
+  return `yaml: line ${shownLine}: ${problem}`;
 }
 
 /** Parses every document of `text`. Throws "error parsing <source>: error converting YAML to JSON: ..." */

@@ -23,11 +23,21 @@ function selectorOf(info: Info): string {
 
 const pollInterval = 500;
 
-const rank = (pod: Pod): string => {
-  const ready = pod.status?.conditions?.some((each) => each.type === 'Ready' && each.status === 'True');
-  const phase = { Running: '0', Pending: '1' }[pod.status?.phase ?? ''] ?? '2';
-  return `${pod.metadata.deletionTimestamp ? '1' : '0'}${pod.spec.nodeName ? '0' : '1'}${phase}${ready ? '0' : '1'}`;
-};
+/** Which pods come first, in order of importance. */
+const preferences: ((pod: Pod) => boolean)[] = [
+  ({ metadata }) => !metadata.deletionTimestamp,
+  ({ spec }) => Boolean(spec.nodeName),
+  ({ status }) => status?.phase === 'Running',
+  ({ status }) => status?.phase === 'Pending',
+  ({ status }) => (status?.conditions ?? []).some((each) => each.type === 'Ready' && each.status === 'True'),
+];
+
+function byPreference(a: Pod, b: Pod): number {
+  for (const isPreferred of preferences) {
+    if (isPreferred(a) !== isPreferred(b)) return isPreferred(a) ? -1 : 1;
+  }
+  return 0;
+}
 
 /** A workload's pods, ranked by readiness and phase. Waits up to `timeout` milliseconds for one to exist. */
 export async function podsOfWorkload(kube: Kube, info: Info, timeout = 0): Promise<Pod[]> {
@@ -37,7 +47,7 @@ export async function podsOfWorkload(kube: Kube, info: Info, timeout = 0): Promi
     await sleep(kube.io.clock, Math.min(timeout, pollInterval), kube.signal);
     return podsOfWorkload(kube, info, timeout - pollInterval);
   }
-  return (list.items as unknown as Pod[]).sort((a, b) => (rank(a) < rank(b) ? -1 : rank(a) > rank(b) ? 1 : 0));
+  return (list.items as unknown as Pod[]).sort(byPreference);
 }
 
 /** The annotated container, or else the first, with a notice if there are others. */

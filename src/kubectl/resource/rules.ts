@@ -11,32 +11,41 @@ export interface Rule {
 /** Splits a rule into rules of one permission each. */
 function splitRule(rule: Rule): Rule[] {
   const names = rule.resourceNames?.length ? rule.resourceNames.map((name) => ({ resourceNames: [name] })) : [{}];
-  return (rule.verbs ?? []).flatMap((verb) => [
-    ...(rule.apiGroups ?? []).flatMap((group) =>
-      (rule.resources ?? []).flatMap((resource) =>
-        names.map((named) => ({ verbs: [verb], apiGroups: [group], resources: [resource], ...named })),
-      ),
-    ),
-    ...(rule.nonResourceURLs ?? []).map((url) => ({ verbs: [verb], nonResourceURLs: [url] })),
-  ]);
+  const permissions: Rule[] = [];
+  for (const verb of rule.verbs ?? []) {
+    for (const group of rule.apiGroups ?? []) {
+      for (const resource of rule.resources ?? []) {
+        for (const named of names)
+          permissions.push({ verbs: [verb], apiGroups: [group], resources: [resource], ...named });
+      }
+    }
+    for (const url of rule.nonResourceURLs ?? []) permissions.push({ verbs: [verb], nonResourceURLs: [url] });
+  }
+  return permissions;
 }
 
-const has = (list: string[] | undefined, [wanted = '']: string[] = []): boolean =>
+const allows = (list: string[] | undefined, wanted = ''): boolean =>
   (list ?? []).some((each) => each === '*' || each === wanted);
 
-function covers(rule: Rule, one: Rule): boolean {
-  if (!has(rule.verbs, one.verbs)) return false;
-  const [url] = one.nonResourceURLs ?? [];
-  if (url !== undefined)
-    return (rule.nonResourceURLs ?? []).some(
-      (each) => each === url || (each.endsWith('*') && url.startsWith(each.slice(0, -1))),
-    );
-  const [, sub] = one.resources?.[0]?.split('/') ?? [];
-  return (
-    has(rule.apiGroups, one.apiGroups) &&
-    (has(rule.resources, one.resources) || (sub !== undefined && has(rule.resources, [`*/${sub}`]))) &&
-    (!rule.resourceNames?.length || (one.resourceNames !== undefined && has(rule.resourceNames, one.resourceNames)))
-  );
+const urlMatches = (pattern: string, url: string): boolean =>
+  pattern === url || (pattern.endsWith('*') && url.startsWith(pattern.slice(0, -1)));
+
+function allowsResource({ resources }: Rule, resource: string | undefined): boolean {
+  if (allows(resources, resource)) return true;
+  const subresource = resource?.split('/')[1];
+  return subresource !== undefined && allows(resources, `*/${subresource}`);
+}
+
+/** `permission` comes from `splitRule`, so each of its lists has one item. */
+function covers(rule: Rule, permission: Rule): boolean {
+  if (!allows(rule.verbs, permission.verbs?.[0])) return false;
+  const url = permission.nonResourceURLs?.[0];
+  if (url !== undefined) return (rule.nonResourceURLs ?? []).some((pattern) => urlMatches(pattern, url));
+
+  if (!allows(rule.apiGroups, permission.apiGroups?.[0])) return false;
+  if (!allowsResource(rule, permission.resources?.[0])) return false;
+  if (!rule.resourceNames?.length) return true;
+  return permission.resourceNames !== undefined && allows(rule.resourceNames, permission.resourceNames[0]);
 }
 
 /** The permissions of `wanted` that `given` does not cover, one per rule. */

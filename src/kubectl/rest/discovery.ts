@@ -72,7 +72,8 @@ export class Discovery {
     const known = await this.resources();
     if (known.some((each) => each.name === name)) return [];
     const isMember = ({ categories }: Resource) => categories.includes(name);
-    if (!this.#isFresh && (known.some(isMember) || !match(known, name))) this.invalidate();
+    const mayBeCategory = known.some(isMember) || !match(known, name);
+    if (!this.#isFresh && mayBeCategory) this.invalidate();
     return (await this.resources()).filter(isMember);
   }
 
@@ -131,7 +132,7 @@ export class Discovery {
           }),
         );
     });
-    return { resources, versions: all.map(({ group, version }) => (group ? `${group}/${version}` : version)) };
+    return { resources, versions: all.map(apiVersionOf) };
   }
 
   /**
@@ -143,7 +144,9 @@ export class Discovery {
       if (again) this.invalidate();
       const known = await this.resources();
       const found = match(known, argument);
-      if (!found || (!again && !this.#isFresh && isCustom(found))) continue;
+      if (!found) continue;
+      const mayBeStale = !again && !this.#isFresh && isCustom(found);
+      if (mayBeStale) continue;
       this.#warnOfOthers(known, found, argument);
       return found;
     }
@@ -206,19 +209,14 @@ export function fromAggregated(documents: AggregatedList[]): { resources: Resour
 export function match(resources: Resource[], argument: string): Resource | undefined {
   const parts = argument.split('.');
   const name = parts[0]!.toLowerCase();
-  const named = (each: Resource) =>
-    each.name === name ||
-    each.singular === name ||
-    each.kind.toLowerCase() === name ||
-    each.shortNames.includes(parts[0]!);
   const exact = (each: Resource) => each.name === name || each.singular === name || each.kind.toLowerCase() === name;
+  const named = (each: Resource) => exact(each) || each.shortNames.includes(parts[0]!);
+  // The ways to read the argument, in order of priority.
   const candidates: ((each: Resource) => boolean)[] = [];
-  if (parts.length >= 3 && /^v\d/.test(parts[1]!)) {
+  const hasVersion = /^v\d/.test(parts[1] ?? '');
+  if (hasVersion) {
     const group = parts.slice(2).join('.');
     candidates.push((each) => named(each) && each.version === parts[1] && each.group === group);
-  }
-  if (parts.length === 2 && /^v\d/.test(parts[1]!)) {
-    candidates.push((each) => named(each) && each.version === parts[1] && each.group === '');
   }
   if (parts.length >= 2) {
     const group = parts.slice(1).join('.');
@@ -245,8 +243,10 @@ export const groupResource = (resource: Resource): string =>
   resource.group ? `${resource.name}.${resource.group}` : resource.name;
 
 /** "pod/web" or "deployment.apps/web", as -o name prints it. */
-export const nameOf = (resource: Pick<Resource, 'kind' | 'group'>, name: string): string =>
-  `${resource.kind.toLowerCase()}${resource.group ? `.${resource.group}` : ''}/${name}`;
+export function nameOf({ kind, group }: Pick<Resource, 'kind' | 'group'>, name: string): string {
+  const type = kind.toLowerCase();
+  return group ? `${type}.${group}/${name}` : `${type}/${name}`;
+}
 
 export const collectionPathOf = (resource: Resource, namespace: string | undefined): string =>
   collectionPath({ ...resource, plural: resource.name }, namespace);
