@@ -14,8 +14,8 @@ export interface FieldContext {
 /** "metadata.name", "metadata.labels['app']", "status.podIP"... Throws on a path that is not supported. */
 export function fieldValue(context: FieldContext, path: string): string {
   const { pod, status, nodeName, nodeIp } = context;
-  const subscript = /^metadata\.(labels|annotations)\['(.*)'\]$/.exec(path);
-  if (subscript) return pod.metadata[subscript[1] as 'labels' | 'annotations']?.[subscript[2] as string] ?? '';
+  const { map, key = '' } = /^metadata\.(?<map>\w+)\['(?<key>.*)'\]$/.exec(path)?.groups ?? {};
+  if (map === 'labels' || map === 'annotations') return pod.metadata[map]?.[key] ?? '';
   switch (path) {
     case 'metadata.name':
       return pod.metadata.name;
@@ -56,7 +56,8 @@ export function resourceValue(
   container: Container,
   node: { cpu: number; memoryBytes: number; ephemeralStorageBytes: number },
 ): string {
-  const [list, name = ''] = selector.resource.split(/\.(.*)/);
+  const [list, ...nameParts] = selector.resource.split('.');
+  const name = nameParts.join('.');
   const { limits = {}, requests = {} } = container.resources ?? {};
   const capacity: Record<string, string> = {
     cpu: String(node.cpu),
@@ -66,7 +67,9 @@ export function resourceValue(
   const known = name in capacity || name.startsWith('hugepages-');
   if (!known || (list !== 'limits' && list !== 'requests'))
     throw new Error(`unsupported container resource : ${selector.resource}`);
-  const text = (list === 'limits' ? (limits[name] ?? capacity[name]) : (requests[name] ?? limits[name])) ?? '0';
+  const limit = limits[name] ?? capacity[name] ?? '0';
+  const request = requests[name] ?? limits[name] ?? '0';
+  const text = list === 'limits' ? limit : request;
   const divisor = !selector.divisor || selector.divisor === '0' ? '1' : selector.divisor;
   if (name === 'cpu') return String(Math.ceil(quantityMilliValue(text) / quantityMilliValue(divisor)));
   return String(Math.ceil(quantityValue(text) / quantityValue(parseQuantity(divisor))));

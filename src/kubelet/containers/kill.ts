@@ -40,6 +40,12 @@ const minimumGrace = 2;
 /** Seconds. The proxies never sync while the EndpointSlice controller is down. */
 const proxySyncTimeout = 10;
 
+/** The seconds of `grace` that are left after a step that started at `began`. */
+function remainingGrace(clock: Clock, grace: number, began: number): number {
+  const elapsed = Math.floor((monotonic(clock) - began) / 1000);
+  return Math.max(minimumGrace, grace - elapsed);
+}
+
 export async function killContainer(
   killer: Killer,
   context: CallContext,
@@ -50,11 +56,15 @@ export async function killContainer(
   const name = status.labels[containerNameLabel] ?? status.metadata.name;
   const container = pod && findSpecContainer(pod, name)?.container;
   let grace = options.graceSeconds ?? graceOf(pod, container, status, options.reason);
-  const events: ContainerEvents = (...event) => pod && killer.event(pod, name, ...event);
+  const events: ContainerEvents = (...event) => {
+    if (pod) killer.event(pod, name, ...event);
+  };
   events('Normal', 'Killing', options.message || `Stopping container ${name}`);
   const handler = preStopOf(container, status);
   const clock = killer.hooks.os.clock ?? killer.hooks.env.clock;
-  if (handler && grace > 0 && status.state === 'running') {
+  const isRunning = status.state === 'running';
+  const canDrain = isRunning && !options.predecessors && grace > minimumGrace;
+  if (handler && grace > 0 && isRunning) {
     const began = monotonic(clock);
     try {
       await runHook(killer.hooks, container ?? { name }, status.id, handler, grace, events);
@@ -64,26 +74,19 @@ export async function killContainer(
       const fields = { err: messageOf(error), ...(pod && { pod: podKey(pod) }), containerName: name };
       killer.log?.('E', 'kuberuntime_container.go', 'PreStop hook failed', fields);
     }
-    grace = Math.max(minimumGrace, grace - Math.floor((monotonic(clock) - began) / 1000));
-  } else if (
-    !options.predecessors &&
-    pod &&
-    mayBeServed(pod) &&
-    killer.waitForProxies &&
-    grace > minimumGrace &&
-    status.state === 'running'
-  ) {
+    grace = remainingGrace(clock, grace, began);
+  } else if (canDrain && pod && mayBeServed(pod) && killer.waitForProxies) {
     const began = monotonic(clock);
     const waiting = new AbortController();
     const timeout = Math.min(proxySyncTimeout, grace - minimumGrace);
     await within(clock, timeout * 1000, killer.waitForProxies(pod, waiting.signal));
     waiting.abort();
-    grace = Math.max(minimumGrace, grace - Math.floor((monotonic(clock) - began) / 1000));
+    grace = remainingGrace(clock, grace, began);
   }
   if (options.predecessors && grace > 0) {
     const began = monotonic(clock);
     await within(clock, grace * 1000, options.predecessors);
-    grace = Math.max(minimumGrace, grace - Math.floor((monotonic(clock) - began) / 1000));
+    grace = remainingGrace(clock, grace, began);
   }
   await killer.service.stopContainer(context, status.id, name, grace);
 }
@@ -104,6 +107,12 @@ function mayBeServed({ metadata, status }: Pod): boolean {
   return metadata.deletionTimestamp !== undefined && Object.keys(metadata.labels ?? {}).length > 0 && ready === true;
 }
 
+function failedProbe(container: Container | undefined, reason: KillOptions['reason']) {
+  if (reason === 'LivenessProbe') return container?.livenessProbe;
+  if (reason === 'StartupProbe') return container?.startupProbe;
+  return undefined;
+}
+
 function graceOf(
   pod: Pod | undefined,
   container: Container | undefined,
@@ -111,12 +120,7 @@ function graceOf(
   reason: KillOptions['reason'],
 ): number {
   if (pod?.metadata.deletionGracePeriodSeconds) return pod.metadata.deletionGracePeriodSeconds;
-  const probe =
-    reason === 'LivenessProbe'
-      ? container?.livenessProbe
-      : reason === 'StartupProbe'
-        ? container?.startupProbe
-        : undefined;
+  const probe = failedProbe(container, reason);
   if (probe?.terminationGracePeriodSeconds !== undefined) return probe.terminationGracePeriodSeconds;
   return pod ? gracePeriodOf(pod) : Number(status.annotations[gracePeriodAnnotation] ?? 30);
 }
@@ -146,9 +150,9 @@ export async function killPod(
     .map((status) => killContainer(killer, context, status, options));
   for (const name of sidecars.toReversed()) {
     const predecessors = Promise.allSettled([...kills]);
-    for (const status of active)
-      if (status.metadata.name === name)
-        kills.push(killContainer(killer, context, status, { ...options, predecessors }));
+    for (const status of active.filter(({ metadata }) => metadata.name === name)) {
+      kills.push(killContainer(killer, context, status, { ...options, predecessors }));
+    }
   }
   await Promise.all(kills);
   for (const sandbox of runtimePod.sandboxes)

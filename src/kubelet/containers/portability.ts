@@ -24,18 +24,23 @@ const originOf = ({ config, image }: Subject) => officialImage(image?.base?.name
 
 const commandLine = ({ config }: Subject) => [...config.command, ...config.args].join(' ');
 
+/** An entrypoint script or a server program, unless the program's name is the value of a flag, as in `-U postgres`. */
+const serverCommand =
+  /entrypoint|(^|[\s/;])(?<!(-\w|--\w+) )(postgres|pg_ctl|mysqld|mariadbd|mongod|apache2|php-fpm)([\s;_-]|$)/;
+const dataDirectoryFlag = /--(?:datadir|dbpath)[= ](?<path>\/[^\s;'"]*)/;
+
 /** Backup jobs and init containers use a database's image for its tools, and leave its VOLUME empty. */
 function runsServer(subject: Subject): boolean {
   const { command, args } = subject.config;
-  if (command.length === 0 && (args[0] ?? '-').startsWith('-')) return true;
-  return /entrypoint|(^|[\s/;])(?<!(-\w|--\w+) )(postgres|pg_ctl|mysqld|mariadbd|mongod|apache2|php-fpm)([\s;_-]|$)/.test(
-    commandLine(subject),
-  );
+  const argsNameProgram = args[0] !== undefined && !args[0].startsWith('-');
+  if (command.length === 0 && !argsNameProgram) return true;
+  return serverCommand.test(commandLine(subject));
 }
 
 function volumesOf(subject: Subject): string[] {
   const official = originOf(subject)?.volume;
-  const all = new Set([...(subject.image?.volumes ?? []).map(clean), ...(official ? [official] : [])]);
+  const all = new Set(subject.image?.volumes?.map(clean));
+  if (official) all.add(official);
   // An idle container waits for kubectl exec, which may write anywhere.
   const mayWrite = !official || runsServer(subject) || /^(sleep|tail) /.test(commandLine(subject));
   return [...all].filter((volume) => mayWrite || commandLine(subject).includes(volume));
@@ -44,10 +49,10 @@ function volumesOf(subject: Subject): string[] {
 /** The data directory of a database, if the pod or its Dockerfile overrides it. */
 function dataDirectory(subject: Subject): string | undefined {
   const { config, image } = subject;
-  const path =
-    /--(?:datadir|dbpath)[= ](\/[^\s;'"]*)/.exec(commandLine(subject))?.[1] ??
-    config.envs.findLast(({ key }) => key === 'PGDATA')?.value ??
-    image?.base?.env.find((each) => each.startsWith('PGDATA=') && each !== `PGDATA=${postgresData}`)?.split('=')[1];
+  const fromFlag = dataDirectoryFlag.exec(commandLine(subject))?.groups?.['path'];
+  const fromPod = config.envs.findLast(({ key }) => key === 'PGDATA')?.value;
+  const imageSetting = image?.base?.env.find((each) => each.startsWith('PGDATA=') && each !== `PGDATA=${postgresData}`);
+  const path = fromFlag ?? fromPod ?? imageSetting?.split('=')[1];
   return path && clean(path);
 }
 
@@ -72,7 +77,8 @@ function* hiddenVolumes(subject: Subject): Generator<string> {
 
 function* oldPostgresLayout(subject: Subject): Generator<string> {
   const { name, major = 0 } = originOf(subject) ?? {};
-  if (name !== 'postgres' || !(major >= 18) || dataDirectory(subject) || subject.config.command.length > 0) return;
+  const hasNewLayout = name === 'postgres' && major >= 18;
+  if (!hasNewLayout || dataDirectory(subject) || subject.config.command.length > 0) return;
   if (!runsServer(subject)) return;
   if (mountAt(subject, postgresData)?.path === postgresData)
     yield `Image "${subject.config.image}" is PostgreSQL 18 or later on a real cluster, which keeps its data elsewhere and exits if a volume is mounted at ${postgresData} ("unused mount/volume"). Use postgres:17, or set mountPath to ${postgresHome}.`;
@@ -102,14 +108,16 @@ export function specWarnings(subject: Subject): string[] {
   const { container, config, image } = subject;
   const messages = [...hiddenVolumes(subject), ...oldPostgresLayout(subject), ...trailingNewlines(subject)];
   const root = mountAt(subject, '/');
-  if (root)
+  if (root) {
     messages.push(
       `Volume "${root.name}" is mounted at /. On a real cluster the container does not start, because runc refuses a mount over the root file system. Set mountPath to a directory such as /data.`,
     );
-  if (image?.local && container.imagePullPolicy === 'Always')
+  }
+  if (image?.local && container.imagePullPolicy === 'Always') {
     messages.push(
       `Image "${config.image}" was built or loaded here, and its imagePullPolicy is Always, the default for the tag latest. A real kubelet then pulls it even if the node has it, and fails with ErrImagePull unless a registry has it. Set imagePullPolicy to IfNotPresent, or push the image.`,
     );
+  }
   return messages;
 }
 
@@ -120,10 +128,11 @@ export async function findPortabilityWarnings(
   subject: Subject,
 ): Promise<string[]> {
   const { startupProbe, readinessProbe, livenessProbe, lifecycle } = subject.container;
-  const programs = [startupProbe, readinessProbe, livenessProbe, lifecycle?.postStart, lifecycle?.preStop].flatMap(
-    (handler) => handler?.exec?.command?.[0] ?? [],
-  );
-  return [...specWarnings(subject), ...((await runtime.portabilityWarnings?.(id, programs).catch(() => [])) ?? [])];
+  const handlers = [startupProbe, readinessProbe, livenessProbe, lifecycle?.postStart, lifecycle?.preStop];
+  const programs = handlers.map((handler) => handler?.exec?.command?.[0]).filter((program) => program !== undefined);
+  const fromSpec = specWarnings(subject);
+  const fromRuntime = await runtime.portabilityWarnings?.(id, programs).catch(() => []);
+  return fromSpec.concat(fromRuntime ?? []);
 }
 
 /** Records the warnings now, and again for as long as the container runs. */

@@ -24,23 +24,34 @@ export interface PodStorage {
   containers: ReadonlyMap<string, number>;
 }
 
+/** A directory whose size counts toward the volume or container `name` of the pod with `uid`. */
+interface StoragePart {
+  uid: string;
+  kind: 'volumes' | 'containers';
+  name: string;
+  path: string;
+}
+
 /** `stats` carries each container's name from the pod spec. */
 export async function measureStorage(
   { os, volumePath }: StorageInputs,
   pods: readonly Pod[],
   stats: readonly (ContainerStats & { name: string })[],
 ): Promise<Map<string, PodStorage>> {
-  const parts = pods.flatMap(({ metadata: { uid = '' }, spec }) => [
-    ...(spec.volumes ?? []).flatMap(({ name, emptyDir }) => {
-      const path = emptyDir && emptyDir.medium !== 'Memory' ? volumePath(uid, name) : undefined;
-      return path === undefined ? [] : [{ uid, kind: 'volumes' as const, name, path }];
-    }),
-    ...stats
-      .filter(({ podUid }) => podUid === uid)
-      .flatMap(({ name, directories = [] }) =>
-        directories.map((path) => ({ uid, kind: 'containers' as const, name, path })),
-      ),
-  ]);
+  const parts: StoragePart[] = [];
+  for (const { metadata, spec } of pods) {
+    const uid = metadata.uid ?? '';
+    for (const { name, emptyDir } of spec.volumes ?? []) {
+      if (!emptyDir || emptyDir.medium === 'Memory') continue;
+      const path = volumePath(uid, name);
+      if (path !== undefined) parts.push({ uid, kind: 'volumes', name, path });
+    }
+    for (const { podUid, name, directories = [] } of stats) {
+      if (podUid !== uid) continue;
+      for (const path of directories) parts.push({ uid, kind: 'containers', name, path });
+    }
+  }
+
   const sizes = await directorySizes(
     os,
     parts.map(({ path }) => path),

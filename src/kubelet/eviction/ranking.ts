@@ -32,13 +32,20 @@ export function usageOf(
 
 /** Pods in the order in which they would be evicted. */
 export function rankForEviction(pods: readonly Pod[], usage: ReadonlyMap<string, PodUsage>, resource: Scarce): Pod[] {
-  const requested = (pod: Pod) =>
-    resource === 'pids' ? 0 : podRequests(pod)[resource === 'memory' ? 'memory' : 'ephemeralStorage'];
-  const over = (pod: Pod) => (usage.get(pod.metadata.uid ?? '')?.total ?? 0) - requested(pod);
-  const isOver = (pod: Pod) => Number(resource === 'pids' || over(pod) > 0);
-  return pods
-    .filter((pod) => !isCritical(pod))
-    .sort((a, b) => isOver(b) - isOver(a) || (a.spec?.priority ?? 0) - (b.spec?.priority ?? 0) || over(b) - over(a));
+  const requested = (pod: Pod) => {
+    if (resource === 'pids') return 0;
+    const { memory, ephemeralStorage } = podRequests(pod);
+    return resource === 'memory' ? memory : ephemeralStorage;
+  };
+  const excess = (pod: Pod) => (usage.get(pod.metadata.uid ?? '')?.total ?? 0) - requested(pod);
+  const exceedsRequests = (pod: Pod) => resource === 'pids' || excess(pod) > 0;
+  const priority = (pod: Pod) => pod.spec?.priority ?? 0;
+
+  const evictable = pods.filter((pod) => !isCritical(pod));
+  return evictable.sort((a, b) => {
+    if (exceedsRequests(a) !== exceedsRequests(b)) return exceedsRequests(a) ? -1 : 1;
+    return priority(a) - priority(b) || excess(b) - excess(a);
+  });
 }
 
 export function evictionMessage(

@@ -7,26 +7,32 @@ import { messageOf } from '../../lib/errors.ts';
 
 export const cniDirectory = '/etc/cni/net.d';
 
-export interface CniPlugin {
+interface CniPlugin {
   type: string;
   subnetFile?: unknown;
   delegate?: { mtu?: unknown };
 }
 
-const decoder = new TextDecoder();
+/** `problem` is the reason why the network is not ready. */
+export type CniConfig = { ok: true; plugins: CniPlugin[] } | { ok: false; problem: string };
 
-/** The plugins of the first configuration file by name, or the reason why the network is not ready. */
-export function loadCniConfig(files: ReadonlyMap<string, Uint8Array>): CniPlugin[] | string {
+const decoder = new TextDecoder();
+const minMtu = 68;
+const maxMtu = 65_535;
+
+/** Reads the plugins of the first configuration file by name. */
+export function loadCniConfig(files: ReadonlyMap<string, Uint8Array>): CniConfig {
   const [name] = [...files.keys()].filter((each) => /\.(conf|conflist|json)$/.test(each)).sort();
-  if (!name) return 'cni plugin not initialized';
+  if (!name) return { ok: false, problem: 'cni plugin not initialized' };
   try {
     const config = JSON.parse(decoder.decode(files.get(name)));
     const plugins = name.endsWith('.conflist') ? config?.plugins : [config];
     if (!Array.isArray(plugins) || plugins.length === 0) throw new Error('no plugins in list');
     if (plugins.some((plugin) => typeof plugin?.type !== 'string')) throw new Error("missing 'type'");
-    return plugins;
+    return { ok: true, plugins };
   } catch (error) {
-    return `invalid cni config: failed to load CNI config file ${cniDirectory}/${name}: ${messageOf(error)}`;
+    const problem = `invalid cni config: failed to load CNI config file ${cniDirectory}/${name}: ${messageOf(error)}`;
+    return { ok: false, problem };
   }
 }
 
@@ -46,6 +52,7 @@ export async function podMtu(os: NodeOs, plugins: readonly CniPlugin[]): Promise
     throw failure(type, `failed to load flannel 'subnet.env' file: open ${subnetFile}: no such file or directory`);
   const value = delegate?.mtu ?? /^FLANNEL_MTU=(.*)$/m.exec(decoder.decode(content))?.[1];
   const mtu = Number(value);
-  if (!Number.isInteger(mtu) || mtu < 68 || mtu > 65_535) throw failure(type, `invalid MTU ${JSON.stringify(value)}`);
+  const isValid = Number.isInteger(mtu) && mtu >= minMtu && mtu <= maxMtu;
+  if (!isValid) throw failure(type, `invalid MTU ${JSON.stringify(value)}`);
   return mtu;
 }

@@ -10,7 +10,7 @@ import type { NodeNetworkConfig, NodeOs } from '../../cri/node-os.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { KubeletOptions } from '../config.ts';
 import { type MachineState, machineState } from '../machine-state.ts';
-import { type CniPlugin, cniDirectory, loadCniConfig, podMtu } from './cni.ts';
+import { type CniConfig, cniDirectory, loadCniConfig, podMtu } from './cni.ts';
 
 export class NodeNetwork {
   private readonly os: NodeOs;
@@ -21,8 +21,8 @@ export class NodeNetwork {
   private work: Promise<void> = Promise.resolve();
   private configured = false;
   private lastError = '';
-  /** Undefined with the default network; a string is the reason why there is no usable configuration. */
-  private cni: CniPlugin[] | string | undefined;
+  /** Undefined with the default network. */
+  private cni: CniConfig | undefined;
   private hasWaitingPods = false;
 
   constructor(os: NodeOs, options: KubeletOptions, onReady: () => void) {
@@ -35,7 +35,7 @@ export class NodeNetwork {
 
   /** Why the pod network is not ready, or undefined if it is. */
   problem(): string | undefined {
-    const cniError = typeof this.cni === 'string' ? this.cni : '';
+    const cniError = this.cni?.ok === false ? this.cni.problem : '';
     if (this.configured && !cniError) return undefined;
     // The suffix tells a node that is still starting from one that lacks a network add-on.
     const why = this.lastError || cniError || `cni plugin not initialized: ${podCidrPending}`;
@@ -51,13 +51,13 @@ export class NodeNetwork {
     this.work = this.work
       .then(() => this.os.watchFiles?.(cniDirectory, signal, changed))
       .catch((error) => {
-        this.cni = messageOf(error);
+        this.cni = { ok: false, problem: messageOf(error) };
       });
   }
 
   async podMtu(): Promise<number | undefined> {
-    if (!Array.isArray(this.cni)) return undefined;
-    return podMtu(this.os, this.cni).catch((error) => {
+    if (!this.cni?.ok) return undefined;
+    return podMtu(this.os, this.cni.plugins).catch((error) => {
       this.hasWaitingPods = true;
       throw error;
     });

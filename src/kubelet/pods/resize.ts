@@ -34,20 +34,20 @@ export interface ResizeContext {
 }
 
 /** The key for pod-level resources in maps keyed by container name. */
-const whole = '';
+const podLevel = '';
 
 type Resources = ReadonlyMap<string, ResourceRequirements | undefined>;
 
 export class Allocations {
   /** By pod uid, then by container. */
-  readonly #given = new Map<string, Resources>();
+  readonly #allocated = new Map<string, Resources>();
   readonly #problems = new Map<string, ResizeProblem>();
   /** Pods whose resize is allocated but not yet applied to their containers. */
   readonly #started = new Set<string>();
 
   /** The pod with its allocated resources in place of the desired ones. */
   given(pod: Pod): Pod {
-    const resources = this.#given.get(pod.metadata.uid ?? '') ?? allocationInStatus(pod);
+    const resources = this.#allocated.get(pod.metadata.uid ?? '') ?? allocationInStatus(pod);
     return resources && !hasAll(pod, resources) ? withResources(pod, resources) : pod;
   }
 
@@ -61,10 +61,13 @@ export class Allocations {
     const uid = pod.metadata.uid ?? '';
     const before = this.given(pod);
     const changed = before !== pod && !jsonEqual([...resourcesOf(pod)], [...resourcesOf(before)]);
-    const problem =
-      changed && node ? (findBlocker(pod, others(), node) ?? (await tooFull(pod, before, memory))) : undefined;
+    let problem: ResizeProblem | undefined;
+    if (changed && node) {
+      problem = findBlocker(pod, others(), node);
+      problem ??= await checkMemoryUsage(pod, before, memory);
+    }
     const known = this.#problems.get(uid);
-    this.#given.set(uid, resourcesOf(problem ? before : pod));
+    this.#allocated.set(uid, resourcesOf(problem ? before : pod));
     if (problem) {
       this.#problems.set(uid, problem);
       const { reason, message } = problem;
@@ -88,7 +91,7 @@ export class Allocations {
   }
 
   forget(uid: string): void {
-    this.#given.delete(uid);
+    this.#allocated.delete(uid);
     this.#problems.delete(uid);
     this.#started.delete(uid);
   }
@@ -113,12 +116,13 @@ function resizeMessage({ metadata, spec }: Pod, what: string, error?: string): s
 function findBlocker(pod: Pod, others: Pod[], node: Node): ResizeProblem | undefined {
   const { allocatable } = node.status ?? {};
   const wanted = podRequests(pod);
-  const beyond = [
-    ['memory', wanted.memory, amountOf(allocatable, 'memory')] as const,
-    ['cpu', wanted.milliCpu, milliCpu(allocatable)] as const,
-  ].find(([, requested, capacity]) => requested > capacity);
-  if (beyond) {
-    const [resource, requested, capacity] = beyond;
+  const amounts = [
+    { resource: 'memory', requested: wanted.memory, capacity: amountOf(allocatable, 'memory') },
+    { resource: 'cpu', requested: wanted.milliCpu, capacity: milliCpu(allocatable) },
+  ];
+  const exceeded = amounts.find(({ requested, capacity }) => requested > capacity);
+  if (exceeded) {
+    const { resource, requested, capacity } = exceeded;
     const message = `Node didn't have enough capacity: ${resource}, requested: ${requested}, capacity: ${capacity}`;
     return { type: 'PodResizePending', reason: 'Infeasible', message };
   }
@@ -127,25 +131,34 @@ function findBlocker(pod: Pod, others: Pod[], node: Node): ResizeProblem | undef
 }
 
 /** A memory limit below current usage would get the container OOM-killed. */
-async function tooFull(pod: Pod, before: Pod, memory: ResizeContext['memory']): Promise<ResizeProblem | undefined> {
+async function checkMemoryUsage(
+  pod: Pod,
+  before: Pod,
+  memory: ResizeContext['memory'],
+): Promise<ResizeProblem | undefined> {
   const limitOf = (container: Pick<Container, 'resources'> | undefined) =>
     amountOf(container?.resources?.limits, 'memory') || Infinity;
-  const lowered = partsOf(pod).filter(
-    (container) =>
-      limitOf(container) < limitOf(partsOf(before).find(({ name }) => name === container.name)) &&
-      !container.resizePolicy?.some((each) => each.resourceName === 'memory' && each.restartPolicy !== 'NotRequired'),
-  );
+  const lowered = partsOf(pod).filter((container) => {
+    const previous = partsOf(before).find(({ name }) => name === container.name);
+    const restarts = container.resizePolicy?.some(
+      (each) => each.resourceName === 'memory' && each.restartPolicy !== 'NotRequired',
+    );
+    return limitOf(container) < limitOf(previous) && !restarts;
+  });
   if (lowered.length === 0) return undefined;
   const used = await memory();
-  const messages = lowered.flatMap((container) => {
+  const podUsage = [...used.values()].reduce((sum, bytes) => sum + bytes, 0);
+  const messages: string[] = [];
+  for (const container of lowered) {
     const { name } = container;
-    const usage = name === whole ? [...used.values()].reduce((sum, bytes) => sum + bytes, 0) : (used.get(name) ?? 0);
-    const [limit, subject] = [limitOf(container), name === whole ? 'pod' : `container "${name}"`];
-    return usage < limit ? [] : [`attempting to set ${subject} memory limit (${limit}) below current usage (${usage})`];
-  });
-  return messages.length === 0
-    ? undefined
-    : { type: 'PodResizeInProgress', reason: 'Error', message: messages.join(', ') };
+    const usage = name === podLevel ? podUsage : (used.get(name) ?? 0);
+    const limit = limitOf(container);
+    if (usage < limit) continue;
+    const subject = name === podLevel ? 'pod' : `container "${name}"`;
+    messages.push(`attempting to set ${subject} memory limit (${limit}) below current usage (${usage})`);
+  }
+  if (messages.length === 0) return undefined;
+  return { type: 'PodResizeInProgress', reason: 'Error', message: messages.join(', ') };
 }
 
 export const resizable = ({ spec }: Pod): Container[] => [
@@ -155,7 +168,7 @@ export const resizable = ({ spec }: Pod): Container[] => [
 
 const partsOf = (pod: Pod): Pick<Container, 'name' | 'resources' | 'resizePolicy'>[] => [
   ...resizable(pod),
-  { name: whole, resources: pod.spec.resources },
+  { name: podLevel, resources: pod.spec.resources },
 ];
 
 const resourcesOf = (pod: Pod): Resources => new Map(partsOf(pod).map(({ name, resources }) => [name, resources]));
@@ -167,7 +180,7 @@ function allocationInStatus(pod: Pod): Resources | undefined {
   const known = [
     ...(status.initContainerStatuses ?? []),
     ...(status.containerStatuses ?? []),
-    { name: whole, resources: status.resources },
+    { name: podLevel, resources: status.resources },
   ];
   return new Map(partsOf(pod).map(({ name }) => [name, known.find((each) => each.name === name)?.resources]));
 }
@@ -177,12 +190,13 @@ const hasAll = (pod: Pod, given: Resources): boolean =>
 
 function withResources(pod: Pod, given: Resources): Pod {
   const take = (container: Container): Container => {
+    if (!given.has(container.name)) return container;
     const { resources: _, ...rest } = container;
     const resources = given.get(container.name);
-    return given.has(container.name) ? { ...rest, ...(resources ? { resources } : {}) } : container;
+    return resources ? { ...rest, resources } : rest;
   };
   const { initContainers, containers, resources: _, ...spec } = pod.spec;
-  const resources = given.get(whole);
+  const resources = given.get(podLevel);
   return {
     ...pod,
     spec: {
