@@ -18,8 +18,14 @@ export const paths: Record<PathName, { label: string; note: string }> = {
 export function withPrerequisites(lessons: readonly LessonSummary[]): LessonSummary[] {
   return lessons.map((lesson) => {
     const dependents = new Set([lesson]);
-    for (const { id } of dependents) for (const other of lessons) if (other.after.includes(id)) dependents.add(other);
-    return { ...lesson, paths: [...new Set([...dependents].flatMap((each) => each.paths))] };
+    // Iterating over a Set also visits the items that the loop adds.
+    for (const { id } of dependents) {
+      for (const other of lessons) {
+        if (other.after.includes(id)) dependents.add(other);
+      }
+    }
+    const inherited = [...dependents].flatMap((each) => each.paths);
+    return { ...lesson, paths: [...new Set(inherited)] };
   });
 }
 
@@ -29,12 +35,10 @@ export function keyTerms(steps: readonly Step[]): string[] {
     `## ${title}`,
     ...blocks.map((block) => ('text' in block ? block.text : '')),
   ]);
-  const section =
-    text
-      .join('\n')
-      .split(/^#+ /m)
-      .find((each) => /^key terms\b/i.test(each)) ?? '';
-  return [...section.matchAll(/\*\*(.+?)\*\*/g)].map(([, term = '']) => term.replaceAll('`', ''));
+  const sections = text.join('\n').split(/^#+ /m);
+  const section = sections.find((each) => /^key terms\b/i.test(each)) ?? '';
+  const boldSpans = [...section.matchAll(/\*\*(.+?)\*\*/g)];
+  return boldSpans.map(([, term = '']) => term.replaceAll('`', ''));
 }
 
 /** Whether every word of a search occurs in the lesson's title, summary, part, goals or key terms. */

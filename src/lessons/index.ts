@@ -10,6 +10,7 @@ import { isOwnId } from './courses/own-id.ts';
 import type { PublishedCourse } from './courses/published.ts';
 import type { LessonText } from './format/format.ts';
 import { type Imports, readImported, recordsOf } from './format/imported.ts';
+import { questionsOf } from './format/step-text.ts';
 import { lessonIds, lessonText, loadLesson } from './library.ts';
 import { currentId, currentPart } from './progress/former-ids.ts';
 import { addedTasks, questionKeys, storedIndexes } from './progress/revisions.ts';
@@ -26,6 +27,19 @@ export { lessonIds, loadLesson } from './library.ts';
 
 const plain = (markdown: string) => markdown.replace(/`|\*\*/g, '');
 
+function questionSummaries(steps: LessonText['steps']) {
+  return [...questionKeys(steps)].map(([question, key]) => {
+    const step = steps.findIndex((each) => questionsOf([each]).includes(question));
+    const choices = question.choices.map(({ text, right }) => ({ text: plain(text), right }));
+    return { ...key, step, kind: question.kind, ask: plain(question.ask), choices };
+  });
+}
+
+function tasksWithAnswerFields(steps: LessonText['steps']): string[] {
+  const tasks = steps.flatMap((step) => step.tasks);
+  return tasks.filter(({ answerLabel }) => answerLabel !== undefined).map(({ id }) => id);
+}
+
 const summary = (
   id: string,
   { steps, title, summary, minutes, part, after, goals, paths, assignment }: LessonText,
@@ -41,32 +55,27 @@ const summary = (
   paths,
   assignment,
   tasks: steps.map(({ tasks }) => tasks.map((task) => task.id)),
-  fields: steps.flatMap(({ tasks }) => tasks.flatMap((task) => (task.answerLabel === undefined ? [] : task.id))),
+  fields: tasksWithAnswerFields(steps),
   added: addedTasks(steps),
   steps: stepLinks({ id, steps }).map(({ name }, at) => ({ name, stored: storedIndexes(steps)[at] ?? at })),
-  questions: [...questionKeys(steps)].map(([question, key]) => ({
-    ...key,
-    step: steps.findIndex(({ blocks }) => blocks.some((block) => 'question' in block && block.question === question)),
-    kind: question.kind,
-    ask: plain(question.ask),
-    choices: question.choices.map(({ text, right }) => ({ text: plain(text), right })),
-  })),
+  questions: questionSummaries(steps),
 });
 
 const sourceOf = (id: string, imports: Imports) => recordsOf(imports).find((each) => each.id === id)?.source;
 
-function loadOpened(id: string, imports: Imports) {
+function loadImported(id: string, imports: Imports) {
   const [lesson] = readImported(recordsOf(imports).filter((each) => each.id === id)).lessons;
-  if (!lesson)
+  if (!lesson) {
     throw new Error(
       `There is no lesson ${id} in this browser. Import its zip, folder or URL under Learn > Open lessons from a teacher.`,
     );
+  }
   return { lesson, checks: checksOf(lesson) };
 }
 
 /** A bundled, own or imported lesson. */
 export async function loadAnyLesson(id: string, imports: Imports) {
-  if (id.startsWith('~')) return loadOpened(id, imports);
+  if (id.startsWith('~')) return loadImported(id, imports);
   const course = await loadCourse();
   if (isOwnId(id)) {
     const lesson = readOwnLesson(course, id);
@@ -74,7 +83,8 @@ export async function loadAnyLesson(id: string, imports: Imports) {
   }
   const { lesson, checks } = await loadLesson(id);
   // Bundled lessons rely on the nodes and components of the default cluster.
-  if ((course.cluster ?? 'default') !== 'default' && !lesson.assignment) lesson.cluster ??= defaultClusterConfig;
+  const hasCustomCluster = (course.cluster ?? 'default') !== 'default';
+  if (hasCustomCluster && !lesson.assignment) lesson.cluster ??= defaultClusterConfig;
   return { lesson, checks };
 }
 
@@ -93,8 +103,11 @@ function summariesOf(course: PublishedCourse): LessonSummary[] {
   const unlisted = course === bundledCourse ? bundled.slice(listed.length).map(read) : [];
   // Choosing a learning path must not hide the teacher's lessons.
   const paths = [...new Set(listed.flatMap((lesson) => lesson.paths))];
-  for (const lesson of listed) if (isOwnId(lesson.id) && lesson.paths.length === 0) lesson.paths = paths;
-  return withPrerequisites([...groupBy([...listed, ...unlisted], ({ part }) => part).values()].flat());
+  for (const lesson of listed) {
+    if (isOwnId(lesson.id) && lesson.paths.length === 0) lesson.paths = paths;
+  }
+  const byPart = groupBy([...listed, ...unlisted], ({ part }) => part);
+  return withPrerequisites([...byPart.values()].flat());
 }
 
 let summaries: LessonSummary[] | undefined;

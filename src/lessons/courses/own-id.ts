@@ -6,15 +6,16 @@ import { currentId } from '../progress/former-ids.ts';
 
 export const isOwnId = (id: string): boolean => id.startsWith(ownIdPrefix);
 
+const combiningAccent = /[\u0300-\u036f]/g;
+const nonAsciiLetter = /(?!\w)[\p{L}\p{M}\p{N}]/gu;
+
 /** Ignores case and accents, which file systems store differently, and encodes other non-ASCII letters. */
-export const ownId = (path: string): string =>
-  ownIdPrefix +
-  (path.split(/[/\\]/).findLast(Boolean) ?? '')
-    .normalize('NFKD')
-    .toLowerCase()
-    .replace(/[\u0300-\u036f]/g, '')
-    .replace(/(?!\w)[\p{L}\p{M}\p{N}]/gu, (letter) => letter.codePointAt(0)!.toString(36))
-    .replace(/[^\w.-]+/g, '-');
+export function ownId(path: string): string {
+  const folder = path.split(/[/\\]/).findLast((segment) => segment !== '') ?? '';
+  const folded = folder.normalize('NFKD').toLowerCase().replace(combiningAccent, '');
+  const encoded = folded.replace(nonAsciiLetter, (letter) => letter.codePointAt(0)!.toString(36));
+  return ownIdPrefix + encoded.replace(/[^\w.-]+/g, '-');
+}
 
 /** The IDs that renamed lessons keep, by the ID that their new folder names would give them. */
 export type KeptIds = Record<string, string>;

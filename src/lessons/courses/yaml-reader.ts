@@ -26,15 +26,17 @@ export function unknownName(
 ): string {
   const containing = name.length > 2 ? known.find((each) => each.includes(name.toLowerCase())) : undefined;
   const similar = closestMatch(name, known) ?? containing;
-  return `unknown ${kind} "${name}": ${similar ? `did you mean "${similar}"?` : advice}`;
+  const hint = similar ? `did you mean "${similar}"?` : advice;
+  return `unknown ${kind} "${name}": ${hint}`;
 }
+
+/** An unquoted title or description that contains ": " before any comment. */
+const proseWithColon =
+  /^(?<key>[ -]*(?:title|description): +)(?<value>[^\s"'[{|>&!#](?:(?! #).)*: .*?)(?<comment> +#.*)?$/gm;
 
 /** YAML rejects "title: Week 1: Pods", although it has only one meaning. */
 const quoteProse = (source: string) =>
-  source.replace(
-    /^([ -]*(?:title|description): +)([^\s"'[{|>&!#](?:(?! #).)*: .*?)( +#.*)?$/gm,
-    (_, key: string, value: string) => key + JSON.stringify(value.trim()),
-  );
+  source.replace(proseWithColon, (_, key: string, value: string) => key + JSON.stringify(value.trim()));
 
 export class YamlReader {
   readonly errors: LessonError[] = [];
@@ -47,26 +49,37 @@ export class YamlReader {
     const parse = (source: string) => ({ source, documents: parseAllDocuments(source, { uniqueKeys: false }) });
     const plain = parse(plainLines(text).replaceAll('\u00a0', ' '));
     const { source, documents } = plain.documents[0]?.errors.length ? parse(quoteProse(plain.source)) : plain;
-    for (const { index } of `\n${source}`.matchAll(/\n/g)) this.#lines.addNewLine(index);
+    this.#lines.addNewLine(0);
+    for (const { index } of source.matchAll(/\n/g)) this.#lines.addNewLine(index + 1);
+
     const [document = new Document(), ...others] = documents;
     this.#document = document;
     this.warnings = cutValues('course.yaml', plain.source, source, document);
     this.root = this.#field('the course', document.contents);
-    const [error] = document.errors;
-    const advice = error?.code === 'BAD_DQ_ESCAPE' ? '. Write paths with "/"' : '';
-    const fence = /^```/m.exec(source);
-    if (error && fence)
-      this.fail(this.#lines.linePos(fence.index), 'this is a Markdown code fence: remove the lines with "```"');
-    else if (error)
-      this.fail(this.#lines.linePos(error.pos[0]), `invalid YAML: ${error.message.split('\n')[0]}${advice}`);
+
+    this.#reportSyntaxError(source);
     const extra = others.map(({ contents }) => this.#field('', contents)).find(({ node }) => node);
     if (extra) this.fail(extra, 'expected one YAML document: remove the "---" above this line');
   }
 
+  #reportSyntaxError(source: string): void {
+    const [error] = this.#document.errors;
+    if (!error) return;
+    const fence = /^```/m.exec(source);
+    if (fence) {
+      this.fail(this.#lines.linePos(fence.index), 'this is a Markdown code fence: remove the lines with "```"');
+      return;
+    }
+    const advice = error.code === 'BAD_DQ_ESCAPE' ? '. Write paths with "/"' : '';
+    this.fail(this.#lines.linePos(error.pos[0]), `invalid YAML: ${error.message.split('\n')[0]}${advice}`);
+  }
+
   #field(name: string, value: unknown, position = value): Field {
     const node = isAlias(value) ? value.resolve(this.#document) : value;
-    const { line } = this.#lines.linePos((isNode(position) && position.range?.[0]) || 0);
-    return { name, line, node: isScalar(node) && node.value === null ? undefined : (node ?? undefined) };
+    const offset = isNode(position) ? position.range?.[0] : undefined;
+    const { line } = this.#lines.linePos(offset ?? 0);
+    const isNull = node === null || (isScalar(node) && node.value === null);
+    return { name, line, node: isNull ? undefined : node };
   }
 
   fail({ line }: { line: number }, problem: string): undefined {
@@ -77,7 +90,9 @@ export class YamlReader {
   string(field: Field): string | undefined {
     const { name, node } = field;
     if (isScalar(node)) return (node.source ?? String(node.value)).trim();
-    return node ? this.fail(field, `${name} must be a string, not a ${isSeq(node) ? 'list' : 'map'}`) : undefined;
+    if (!node) return undefined;
+    const actual = isSeq(node) ? 'list' : 'map';
+    return this.fail(field, `${name} must be a string, not a ${actual}`);
   }
 
   required(field: Field): string | undefined {
@@ -111,9 +126,10 @@ export class YamlReader {
   /** A map with fixed keys. */
   fields<K extends string>(field: Field, keys: readonly K[], example: string): Record<K, Field> {
     const fields = new Map<string, Field>(keys.map((name) => [name, { name, node: undefined, line: field.line }]));
-    for (const pair of this.pairs(field, example))
+    for (const pair of this.pairs(field, example)) {
       if (fields.has(pair.name)) fields.set(pair.name, pair);
       else this.fail(pair, unknownName('key', pair.name, keys));
+    }
     return Object.fromEntries(fields) as Record<K, Field>;
   }
 

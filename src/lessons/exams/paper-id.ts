@@ -16,17 +16,24 @@ export interface PaperId {
 
 export const importedTasks = '~';
 
+const paperIdSyntax = /^exam\/(?<exam>\w+)\/(?<seed>[\w-]{1,40})(?:\/(?<selection>[\w.~-]+))?$/;
+
 export function parsePaperId(text: string): PaperId | undefined {
-  const [, exam = '', seed = '', selection = ''] = /^exam\/(\w+)\/([\w-]{1,40})(?:\/([\w.~-]+))?$/.exec(text) ?? [];
+  const { exam = '', seed = '', selection = '' } = paperIdSyntax.exec(text)?.groups ?? {};
   return isExamName(exam) ? { exam, seed, selection } : undefined;
 }
 
 export const formatPaperId = ({ exam, seed, selection }: PaperId): string =>
-  `exam/${exam}/${seed}${selection && `/${selection}`}`;
+  selection ? `exam/${exam}/${seed}/${selection}` : `exam/${exam}/${seed}`;
 
-export const isPractice = ({ selection }: PaperId): boolean => selection !== '' && !/^~($|~)/.test(selection);
+export function isPractice({ selection }: PaperId): boolean {
+  const isImportedPaper = selection === importedTasks || selection.startsWith('~~');
+  return selection !== '' && !isImportedPaper;
+}
 
 export function paperTitle(id: PaperId): string {
   const { title } = curricula[id.exam];
-  return isPractice(id) ? `${title} practice task` : `${title} paper ${id.seed}${id.selection && ' (imported tasks)'}`;
+  if (isPractice(id)) return `${title} practice task`;
+  const origin = id.selection ? ' (imported tasks)' : '';
+  return `${title} paper ${id.seed}${origin}`;
 }

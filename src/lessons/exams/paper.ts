@@ -43,35 +43,50 @@ const ranked = (templates: readonly TaskTemplate[], ...topic: string[]) =>
  */
 export function drawTasks(bank: readonly TaskTemplate[], exam: ExamName, seed: string): TaskTemplate[] {
   const candidates = ranked(bank, seed, exam).filter(({ domains }) => domains[exam]);
-  const drawn = [isClusterFault, isNodeFault].flatMap((isWanted) => candidates.find(isWanted) ?? []);
-  const priority = ({ domains }: TaskTemplate) =>
-    (curricula[exam].domains[domains[exam] ?? '']?.weight ?? 0) /
-    (2 * drawn.filter((each) => each.domains[exam] === domains[exam]).length + 1);
+  const drawn = [candidates.find(isClusterFault), candidates.find(isNodeFault)].filter((fault) => fault !== undefined);
+  const priority = ({ domains }: TaskTemplate) => {
+    const domain = domains[exam];
+    const weight = curricula[exam].domains[domain ?? '']?.weight ?? 0;
+    const places = drawn.filter((each) => each.domains[exam] === domain).length;
+    return weight / (2 * places + 1);
+  };
+
   let left = candidates.filter((each) => !faultOf(each) && !each.reserves.includes('cluster'));
   while (drawn.length < paperSize && left.length > 0) {
     const next = left.reduce((best, each) => (priority(each) > priority(best) ? each : best));
     drawn.push(next);
     left = left.filter((each) => each !== next && !each.reserves.some((name) => next.reserves.includes(name)));
   }
+
+  const ordered = ranked(drawn, seed, 'order');
   // The candidate must see the fault that affects all tasks first.
-  return ranked(drawn, seed, 'order').sort((a, b) => Number(isClusterFault(b)) - Number(isClusterFault(a)));
+  return [...ordered.filter(isClusterFault), ...ordered.filter((each) => !isClusterFault(each))];
 }
 
 /** Leaves out the tasks that need Linux nodes. In a paper, such a fault is replaced by one that does not. */
 export function forHollowNodes(drawn: readonly TaskTemplate[], bank: readonly TaskTemplate[]): TaskTemplate[] {
-  const substitute = drawn.length > 1 && bank.find((each) => isClusterFault(each) && !each.linux);
-  return drawn.flatMap((each) => (each.linux ? (isClusterFault(each) && substitute) || [] : each));
+  const isPaper = drawn.length > 1;
+  const substitute = bank.find((each) => isClusterFault(each) && !each.linux);
+  const tasks: TaskTemplate[] = [];
+  for (const task of drawn) {
+    if (!task.linux) tasks.push(task);
+    else if (isPaper && substitute && isClusterFault(task)) tasks.push(substitute);
+  }
+  return tasks;
 }
 
 /** The node fault gets a third worker if another task needs the second. */
-export const extraWorkerFor = (templates: readonly TaskTemplate[]): string | undefined =>
-  templates.some(isNodeFault) && templates.some((each) => !isNodeFault(each) && each.reserves.includes('node2'))
-    ? 'node03'
-    : undefined;
+export function extraWorkerFor(templates: readonly TaskTemplate[]): string | undefined {
+  if (!templates.some(isNodeFault)) return undefined;
+  const isSecondReserved = templates.some((each) => !isNodeFault(each) && each.reserves.includes('node2'));
+  return isSecondReserved ? 'node03' : undefined;
+}
 
-export const clusterFor = (exam: ExamName, templates: readonly TaskTemplate[]): ClusterConfig =>
-  templates[0]?.cluster ??
-  (extraWorkerFor(templates) ? kubeadmConfig({ workers: 3 }) : lessonClusters[curricula[exam].cluster]());
+export function clusterFor(exam: ExamName, templates: readonly TaskTemplate[]): ClusterConfig {
+  if (templates[0]?.cluster) return templates[0].cluster;
+  if (extraWorkerFor(templates)) return kubeadmConfig({ workers: 3 });
+  return lessonClusters[curricula[exam].cluster]();
+}
 
 /** Varies and weights the tasks. A domain's weight is divided among its tasks by their minutes. */
 export function createPaper(templates: readonly TaskTemplate[], exam: ExamName, seed: string): PaperTask[] {
@@ -82,12 +97,15 @@ export function createPaper(templates: readonly TaskTemplate[], exam: ExamName, 
   const taken: string[] = [];
   return templates.map((template) => {
     const domain = domainOf(template);
-    const minutes = templates.reduce((sum, each) => sum + (domainOf(each) === domain ? minutesOf(each) : 0), 0);
+    const inDomain = templates.filter((each) => domainOf(each) === domain);
+    const minutes = inDomain.reduce((sum, each) => sum + minutesOf(each), 0);
     const namespace = namespaceFor(template.id, seed, taken);
     taken.push(namespace);
-    const node2 = isNodeFault(template) && extraWorkerFor(templates);
+    const values = chooseValues(template, seed);
+    const extraWorker = extraWorkerFor(templates);
+    if (extraWorker && isNodeFault(template)) values['node2'] = extraWorker;
     return {
-      ...createTask(template, exam, namespace, { ...chooseValues(template, seed), ...(node2 && { node2 }) }),
+      ...createTask(template, exam, namespace, values),
       domain,
       weight: (100 * weightOf(domain) * minutesOf(template)) / (total * minutes),
     };
@@ -103,8 +121,9 @@ export function selectTasks(bank: readonly TaskTemplate[], id: PaperId): TaskTem
     : drawTasks(source, exam, seed);
   if (tasks.length > 0) return tasks;
   const advice = selection.startsWith(importedTasks) ? ' Import the tasks under Learn first.' : '';
-  throw new Error(`There is no ${curricula[exam].title} task${isPractice(id) ? ` ${selection}` : ''}.${advice}`);
+  const missing = isPractice(id) ? `task ${selection}` : 'task';
+  throw new Error(`There is no ${curricula[exam].title} ${missing}.${advice}`);
 }
 
-/** A shorter paper gets proportionally less time. */
+/** A shorter paper gets proportionally less time, rounded up to five minutes. */
 export const minutesFor = (tasks: number): number => Math.ceil((paperTime * tasks) / paperSize / 5) * 5;

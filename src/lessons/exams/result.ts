@@ -42,19 +42,31 @@ export const countUnchecked = (tasks: readonly Pick<TaskResult, 'marks'>[]): num
 
 /** Updates only the criteria that could not be checked, because the solutions have been shown since. */
 export const withRemarked = (earlier: readonly Mark[], later: readonly Mark[]): Mark[] =>
-  earlier.map((mark) => (isUndecided(mark.found) && later.find(({ id }) => id === mark.id)) || mark);
+  earlier.map((mark) => {
+    if (!isUndecided(mark.found)) return mark;
+    return later.find(({ id }) => id === mark.id) ?? mark;
+  });
+
+/** Keeps a floating-point error from rounding a whole score down. */
+const epsilon = 1e-9;
 
 /** In whole percent, rounded down so that a score below the pass mark never displays as that mark. */
 export function scoreOf(tasks: readonly Pick<TaskResult, 'weight' | 'marks'>[]): number {
   const earned = tasks.map(({ weight, marks }) => (weight * pointsOf(marks).earned) / pointsOf(marks).total);
-  return Math.floor((100 * sum(earned)) / sum(tasks.map(({ weight }) => weight)) + 1e-9) || 0;
+  const totalWeight = sum(tasks.map(({ weight }) => weight));
+  const percent = (100 * sum(earned)) / totalWeight;
+  return Number.isNaN(percent) ? 0 : Math.floor(percent + epsilon);
 }
 
 /** The weights in whole percent, rounded so that they still add up to 100 (the largest remainder method). */
 export function roundedWeights(tasks: readonly Pick<TaskResult, 'weight'>[]): number[] {
   const floors = tasks.map(({ weight }) => Math.floor(weight));
   const byRemainder = tasks.toSorted((a, b) => (b.weight % 1) - (a.weight % 1));
-  return tasks.map((task) => Math.floor(task.weight) + (byRemainder.indexOf(task) < 100 - sum(floors) ? 1 : 0));
+  const shortfall = 100 - sum(floors);
+  return tasks.map((task) => {
+    const floor = Math.floor(task.weight);
+    return byRemainder.indexOf(task) < shortfall ? floor + 1 : floor;
+  });
 }
 
 const hasFields = (value: unknown, type: 'string' | 'number', names: string[]): boolean =>

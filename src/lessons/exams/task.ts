@@ -31,19 +31,26 @@ export const randomFor = (...topic: string[]): Random =>
   seededRandom(crc32(new TextEncoder().encode(topic.join('\n'))));
 
 export function chooseValues({ id, vary }: TaskTemplate, seed: string): Values {
-  return Object.assign({}, ...Object.entries(vary).map(([name, items]) => pick(randomFor(seed, id, name), items)));
+  const values: Values = {};
+  for (const [name, alternatives] of Object.entries(vary)) {
+    Object.assign(values, pick(randomFor(seed, id, name), alternatives));
+  }
+  return values;
 }
 
 const variable = /@\{([\w.-]+)\}/g;
+const maxNesting = 3;
+const maxAlternatives = 20;
 
 /** A value may refer to other values. */
 function substitute(file: string, text: string, values: Values): string {
   const replace = (source: string, offset?: number, depth = 0): string =>
     source.replace(variable, (written, name: string, at: number) => {
       const value = Object.hasOwn(values, name) ? values[name] : undefined;
-      if (value !== undefined && depth < 3) return replace(value, offset ?? at, depth + 1);
+      if (value !== undefined && depth < maxNesting) return replace(value, offset ?? at, depth + 1);
       const problem = value === undefined ? 'is not defined: add it to vary' : 'is nested too deeply';
-      throw new LessonError(file, text.slice(0, offset ?? at).split('\n').length, `${written} ${problem}`);
+      const line = text.slice(0, offset ?? at).split('\n').length;
+      throw new LessonError(file, line, `${written} ${problem}`);
     });
   return replace(text);
 }
@@ -52,8 +59,10 @@ function substitute(file: string, text: string, values: Values): string {
 function substituteBody(source: string, values: Values): string {
   const text = plainLines(source);
   const [header = ''] = /^\s*---.*?\n---/s.exec(text) ?? [];
-  const blank = header.replace(/[^\n]/g, '');
-  return header + substitute('lesson.md', blank + text.slice(header.length), values).slice(blank.length);
+  // Blank lines stand in for the header, so that errors have the right line number.
+  const padding = header.replace(/[^\n]/g, '');
+  const body = substitute('lesson.md', padding + text.slice(header.length), values);
+  return header + body.slice(padding.length);
 }
 
 export const solutionHeading = /^###\s+Solution[\s#]*$/im;
@@ -63,9 +72,10 @@ export function createTask(template: TaskTemplate, exam: ExamName, namespace: st
   const [node1, node2] = curricula[exam].workers;
   const raw = { ns: namespace, node1, node2, ...chosen };
   const files = new Map<string, string>();
-  for (const [path, text] of template.files)
+  for (const [path, text] of template.files) {
     if (path === 'lesson.md') files.set(path, substituteBody(text, raw));
     else if (path !== 'checks.ts') files.set(substitute(path, path, raw), substitute(path, text, raw));
+  }
   const values = Object.fromEntries(
     Object.entries(raw).map(([name, text]) => [name, substitute('lesson.md', text, raw)]),
   );
@@ -74,9 +84,10 @@ export function createTask(template: TaskTemplate, exam: ExamName, namespace: st
   if (!step || extra) throw new LessonError('lesson.md', extra?.line ?? 1, 'an exam task has exactly one "## " step');
   if (step.tasks.length === 0)
     throw new LessonError('lesson.md', step.line, 'an exam task needs a criterion: "- [ ] `id` Text"');
-  for (const folder of ['start', 'solution'] as const)
+  for (const folder of ['start', 'solution'] as const) {
     for (const { name, text } of lesson[folder])
       if (name === 'steps.txt') parseActions({ name: `${folder}/${name}`, text });
+  }
 
   const checks = checksOf(lesson, template.checks);
   const criteria = step.tasks.map(({ id, title, line, points = 1, answerLabel }) => {
@@ -95,12 +106,12 @@ export function variationsOf(
   template: TaskTemplate,
   exam: ExamName = template.domains.ckad ? 'ckad' : 'cka',
 ): ExamTask[] {
-  const pinned = Object.entries(template.vary).flatMap(([name, items]) =>
-    (items.length > 20 ? [items.slice(0, 1), items.slice(-1)] : items.map((item) => [item])).map((one) => ({
-      [name]: one,
-    })),
-  );
-  return [{}, ...pinned].map((each) =>
-    createTask(template, exam, 'amber', chooseValues({ ...template, vary: { ...template.vary, ...each } }, '')),
-  );
+  const variation = (vary: TaskTemplate['vary']) =>
+    createTask(template, exam, 'amber', chooseValues({ ...template, vary }, ''));
+  const tasks = [variation(template.vary)];
+  for (const [name, items] of Object.entries(template.vary)) {
+    const sample = items.length > maxAlternatives ? [...items.slice(0, 1), ...items.slice(-1)] : items;
+    for (const item of sample) tasks.push(variation({ ...template.vary, [name]: [item] }));
+  }
+  return tasks;
 }

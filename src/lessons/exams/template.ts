@@ -38,8 +38,8 @@ const maxRange = 65_536;
 
 /** The front matter with scalars as they are written, so that `1.10` and `0644` keep their digits. */
 function readFields(yaml: string) {
-  const [plain] = parseAllDocuments(yaml);
-  const [document] = plain?.errors.length ? parseAllDocuments(repair(yaml)) : [plain];
+  let [document] = parseAllDocuments(yaml);
+  if (document?.errors.length) document = parseAllDocuments(repair(yaml))[0];
   if (!document || !isMap(document.contents)) return {};
   visit(document, {
     Scalar(_, node) {
@@ -49,16 +49,34 @@ function readFields(yaml: string) {
   return document.toJS() as Record<string, unknown>;
 }
 
+/** Expands a range such as "2..5". Undefined if it is malformed, empty or too long. */
+function expandRange(text: string): string[] | undefined {
+  const range = /^(?<from>\d+)\.\.(?<to>\d+)$/.exec(text)?.groups;
+  if (!range) return undefined;
+  const from = Number(range['from']);
+  const length = Number(range['to']) - from + 1;
+  const isValid = length > 0 && length <= maxRange;
+  return isValid ? Array.from({ length }, (_, i) => String(from + i)) : undefined;
+}
+
+/** The values that one list item sets. Undefined unless it is a string or a map of strings. */
+function valuesOfItem(name: string, item: unknown): Values | undefined {
+  if (typeof item === 'string') return { [name]: item };
+  if (!isObject(item)) return undefined;
+  const values: Values = {};
+  for (const [key, text] of Object.entries(item)) {
+    if (typeof text !== 'string') return undefined;
+    values[`${name}.${key}`] = text;
+  }
+  return values;
+}
+
 /** Undefined if `value` is invalid. */
 function alternativesOf(name: string, value: unknown): Values[] | undefined {
-  const [, from, to] = (typeof value === 'string' && /^(\d+)\.\.(\d+)$/.exec(value)) || [];
-  const length = Number(to) - Number(from) + 1;
-  if (length > 0 && length <= maxRange) return Array.from({ length }, (_, i) => ({ [name]: `${Number(from) + i}` }));
-  if (!Array.isArray(value) || value.length === 0) return undefined;
-  const items = value.map((item) =>
-    isObject(item) ? Object.entries(item).map(([key, text]) => [`${name}.${key}`, text]) : [[name, item]],
-  );
-  return items.flat().every(([, text]) => typeof text === 'string') ? items.map(Object.fromEntries) : undefined;
+  const items = typeof value === 'string' ? expandRange(value) : value;
+  if (!Array.isArray(items) || items.length === 0) return undefined;
+  const alternatives = items.map((item) => valuesOfItem(name, item));
+  return alternatives.every((values) => values !== undefined) ? alternatives : undefined;
 }
 
 /** The names that `@{NAME}` can have in a task with this front matter. */
@@ -82,8 +100,10 @@ export function readTemplate(
   const { yaml } = outline(files.get('lesson.md') ?? '');
   const { title, summary, minutes, cluster } = parseFrontMatter(yaml);
   const { domains, revisit = '', reserves = [], linux = 'false', vary = {} } = readFields(yaml);
-  const fail = (key: string, problem: string) =>
-    new LessonError('lesson.md', yaml.split('\n').findIndex((line) => line.startsWith(`${key}:`)) + 1 || 1, problem);
+  const fail = (key: string, problem: string) => {
+    const index = yaml.split('\n').findIndex((line) => line.startsWith(`${key}:`));
+    return new LessonError('lesson.md', index < 0 ? 1 : index + 1, problem);
+  };
 
   if (cluster && (!cluster.kubeadm || cluster.imageMap))
     throw fail('cluster', "a task runs in its exam's cluster, or in a kubeadm-style one: remove cluster and images");
@@ -108,6 +128,8 @@ export function readTemplate(
       throw fail('vary', `${name} must be a range such as 2..5, a list of values, or a list of maps of values`);
     return [name, alternatives];
   });
+
+  const reserved = reserves.map((name: string) => (curricula.cka.workers[1] === name ? 'node2' : name));
   return {
     id,
     title,
@@ -115,9 +137,7 @@ export function readTemplate(
     minutes,
     domains,
     revisit,
-    reserves: cluster
-      ? ['cluster']
-      : reserves.map((name: string) => (curricula.cka.workers[1] === name ? 'node2' : name)),
+    reserves: cluster ? ['cluster'] : reserved,
     ...(cluster && { cluster }),
     linux: linux === 'true',
     vary: Object.fromEntries(variables),

@@ -105,6 +105,28 @@ const gates = [
 ] as const;
 type Gate = (typeof gates)[number];
 
+/** LEFT [OPERATOR VALUE] */
+const comparisonSyntax = /^(?<left>(?:\[[^\]]*\]|[^[\s=!<>~])*)\s*(?:(?<operator>!=|<=|>=|=|<|>|~)\s*(?<value>.*))?$/s;
+/** http://SERVICE[.NAMESPACE[.svc[.cluster.local]]][:PORT][/PATH] */
+const urlSyntax =
+  /^http:\/\/(?<service>[a-z0-9-]+)(?:\.(?<namespace>[a-z0-9-]+)(?:\.svc(?:\.cluster\.local)?)?)?(?::(?<port>\d+))?(?:\/(?<path>\S*))?$/;
+/** [KIND[/NAME]] [by COMPONENT] [~ WORDS] */
+const stepSyntax =
+  /^\s*(?:(?<kind>[A-Za-z][\w.-]*)(?:\/(?<name>[\w.*-]+))?)??(?:\s*\bby (?<by>[\w-]+))?(?:\s*~\s*(?<words>.+))?$/;
+/** Such as "2+ Pod[app=web] in shop status.phase = Running". Only the kind is required. */
+const objectParts = [
+  /^(?:(?<amount>no|\d+)(?<plus>\+?)\s+)?/,
+  /(?<kind>[A-Za-z][\w.-]*)/,
+  /(?:\/(?<name>[a-z0-9][\w.:-]*|\$answer)|\[(?<selector>[^\]]*)\])?/,
+  /(?:\s+in\s+(?<namespace>[a-z0-9-]+))?/,
+  /(?:\s+(?<rest>.+))?$/,
+];
+const objectSyntax = new RegExp(objectParts.map(({ source }) => source).join(''), 's');
+/** [no] NODE:/PATH [OPERATOR VALUE] */
+const fileSyntax = /^(?<no>no\s+)?(?<node>[a-z0-9.-]+):(?<rest>\/[^/].*)$/s;
+/** [no] ~/PATH [OPERATOR VALUE] */
+const homeFileSyntax = /^(?<no>no\s+)?~\/(?<rest>.+)$/s;
+
 const unquoted = (text: string) => {
   const [, double, single] = /^"(.*)"$|^'(.*)'$/.exec(text) ?? [];
   return double ?? single ?? text;
@@ -112,10 +134,10 @@ const unquoted = (text: string) => {
 
 /** Splits "spec.replicas >= 3" at its first operator outside brackets. */
 function compare(text: string): { left: string; is?: Comparison } {
-  const match = /^((?:\[[^\]]*\]|[^[\s=!<>~])*)\s*(?:(!=|<=|>=|=|<|>|~)\s*(.*))?$/s.exec(text.trim());
+  const match = comparisonSyntax.exec(text.trim())?.groups;
   if (!match)
     throw new Error(`"${text}" is not a comparison: write FIELD = VALUE; operators are ${operators.join(' ')}`);
-  const [, left = '', operator, value = ''] = match;
+  const { left = '', operator, value = '' } = match;
   if (!operator) return { left };
   if (value === '') throw new Error(`expected a value after ${operator}`);
   return { left, is: { operator: operator as Operator, value: unquoted(value.trim()) } };
@@ -123,11 +145,9 @@ function compare(text: string): { left: string; is?: Comparison } {
 
 function readUrl(text: string): UrlCondition {
   const [url = '', ...rest] = text.split(/\s+/);
-  const match = /^http:\/\/([a-z0-9-]+)(?:\.([a-z0-9-]+)(?:\.svc(?:\.cluster\.local)?)?)?(?::(\d+))?(?:\/(\S*))?$/.exec(
-    url,
-  );
+  const match = urlSyntax.exec(url)?.groups;
   if (!match) throw new Error(`${url} is not a Service URL: write http://SERVICE/ or http://SERVICE.NAMESPACE:PORT/`);
-  const [, service = '', namespace = 'default', port = '80', path = ''] = match;
+  const { service = '', namespace = 'default', port = '80', path = '' } = match;
   if (!new URL(`http://service/in/${path}`).pathname.startsWith('/in/'))
     throw new Error(`${url} has a path outside its Service`);
   const { left, is } = compare(rest.join(' '));
@@ -137,24 +157,20 @@ function readUrl(text: string): UrlCondition {
 }
 
 function readStep(text: string): StepCondition {
-  const gate = [...gates].sort((a, b) => b.length - a.length).find((each) => `${text} `.startsWith(`${each} `));
+  const longestFirst = gates.toSorted((a, b) => b.length - a.length);
+  const gate = longestFirst.find((each) => text === each || text.startsWith(`${each} `));
   if (!gate) throw new Error(`"happened" must be followed by one of: ${gates.join(', ')}`);
-  const match = /^\s*(?:([A-Za-z][\w.-]*)(?:\/([\w.*-]+))?)??(?:\s*\bby ([\w-]+))?(?:\s*~\s*(.+))?$/.exec(
-    text.slice(gate.length),
-  );
+  const match = stepSyntax.exec(text.slice(gate.length))?.groups;
   if (!match) throw new Error('expected: happened TYPE [KIND[/NAME]] [by COMPONENT] [~ TEXT]');
-  const [, kind = '', name = '', by = '', words = ''] = match;
+  const { kind = '', name = '', by = '', words = '' } = match;
   return { type: 'step', gate, kind, name, by, words: unquoted(words) };
 }
 
 function readObject(text: string): ObjectCondition {
-  const match =
-    /^(?:(no|\d+)(\+?)\s+)?([A-Za-z][\w.-]*)(?:\/([a-z0-9][\w.:-]*|\$answer)|\[([^\]]*)\])?(?:\s+in\s+([a-z0-9-]+))?(?:\s+(.+))?$/s.exec(
-      text,
-    );
+  const match = objectSyntax.exec(text)?.groups;
   if (!match)
     throw new Error('a check begins with KIND/NAME, KIND[LABEL=VALUE], http://SERVICE/, $answer or "happened"');
-  const [, amount, plus, kind = '', name, selector = '', namespace = 'default', rest] = match;
+  const { amount, plus, kind = '', name, selector = '', namespace = 'default', rest } = match;
   const labels: Record<string, string> = {};
   for (const pair of selector.split(',').filter((each) => each.trim())) {
     const [key = '', value] = pair.split('=').map((each) => each.trim());
@@ -176,7 +192,8 @@ function readObject(text: string): ObjectCondition {
     const { left, is } = compare(rest);
     const steps = pathSteps(left);
     if (steps.length === 0) throw new Error(`"${rest}" is not a field path`);
-    condition.field = { path: left, steps, ...(is && { is }) };
+    condition.field = { path: left, steps };
+    if (is) condition.field.is = is;
   }
   return condition;
 }
@@ -188,14 +205,14 @@ function readAnswer(text: string): AnswerCondition {
 }
 
 function readFile(text: string): FileCondition | undefined {
-  const [, no, node, rest = ''] = /^(no\s+)?([a-z0-9.-]+):(\/[^/].*)$/s.exec(text) ?? [];
+  const { no, node, rest = '' } = fileSyntax.exec(text)?.groups ?? {};
   if (!node) return undefined;
   const { left, is } = compare(rest);
   return { type: 'file', node, path: left.replace(/\/$/, ''), negated: no !== undefined, is };
 }
 
 function readHomeFile(text: string): HomeFileCondition | undefined {
-  const [, no, rest] = /^(no\s+)?~\/(.+)$/s.exec(text) ?? [];
+  const { no, rest } = homeFileSyntax.exec(text)?.groups ?? {};
   if (!rest) return undefined;
   const { left, is } = compare(rest);
   return { type: 'home file', path: left, negated: no !== undefined, is };
@@ -204,12 +221,14 @@ function readHomeFile(text: string): HomeFileCondition | undefined {
 function read(text: string) {
   if (text.startsWith('happened ')) return readStep(text.slice('happened '.length).trim());
   if (text.startsWith(answerVariable)) return readAnswer(text);
-  return /^https?:/.test(text) ? readUrl(text) : (readHomeFile(text) ?? readFile(text) ?? readObject(text));
+  if (/^https?:/.test(text)) return readUrl(text);
+  return readHomeFile(text) ?? readFile(text) ?? readObject(text);
 }
 
 /** Parses the text after "check:". Throws if it is invalid. */
 export function parseCondition(line: string): Condition {
   const separator = line.lastIndexOf(' | ');
   const text = (separator < 0 ? line : line.slice(0, separator)).trim();
-  return { ...read(text), text, otherwise: separator < 0 ? '' : line.slice(separator + 3).trim() };
+  const otherwise = separator < 0 ? '' : line.slice(separator + ' | '.length).trim();
+  return { ...read(text), text, otherwise };
 }

@@ -11,7 +11,8 @@ export function imagePath(href: string): string | undefined {
     // the name contains a literal %
   }
   const segments = path.split(/[/\\]/).filter((segment) => segment !== '.');
-  return segments.some((segment) => /^$|^\.\.$|[:\t\r\n]/.test(segment)) ? undefined : segments.join('/');
+  const isUnsafe = (segment: string) => segment === '' || segment === '..' || /[:\t\r\n]/.test(segment);
+  return segments.some(isUnsafe) ? undefined : segments.join('/');
 }
 
 export const isSvg = (path: string): boolean => /\.svg$/i.test(path);
@@ -20,12 +21,13 @@ export const parseSvg = (source: string) => new DOMParser().parseFromString(sour
 
 /** Why a file cannot be displayed. Node has no XML parser, so there only the root element is checked. */
 export function svgError(file: string, source: string): LessonError | undefined {
-  if (!/<svg[\s>]/.test(source) || !/<\/svg\s*>/.test(source) || /^\s*<(!doctype )?html/i.test(source))
-    return new LessonError(file, 1, 'invalid SVG: expected <svg> ... </svg>');
+  const hasSvgElement = /<svg[\s>]/.test(source) && /<\/svg\s*>/.test(source);
+  const isHtml = /^\s*<(!doctype )?html/i.test(source);
+  if (!hasSvgElement || isHtml) return new LessonError(file, 1, 'invalid SVG: expected <svg> ... </svg>');
   if (typeof DOMParser === 'undefined') return undefined;
   const error = parseSvg(source).querySelector('parsererror');
   if (!error) return undefined;
   const message = (error.querySelector('div') ?? error).textContent ?? '';
-  const [, line = 1] = /line (?:number )?(\d+)/i.exec(message) ?? [];
+  const line = /line (?:number )?(\d+)/i.exec(message)?.[1] ?? 1;
   return new LessonError(file, Number(line), `invalid SVG: ${message.split('\n')[0]}`);
 }

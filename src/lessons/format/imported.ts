@@ -34,30 +34,30 @@ export function lessonFiles(paths: readonly string[]): Map<string, string[]> {
   const roots = paths
     .filter((path) => /(^|\/)lesson\.md$/.test(path))
     .map((path) => path.slice(0, -'lesson.md'.length));
-  return new Map(
-    roots
-      .sort()
-      .map((root) => [root, paths.filter((path) => path.startsWith(root) && ownFile.test(path.slice(root.length)))]),
-  );
+  const filesIn = (root: string) =>
+    paths.filter((path) => path.startsWith(root) && ownFile.test(path.slice(root.length)));
+  return new Map(roots.sort().map((root) => [root, filesIn(root)]));
 }
 
 /** The paths of the SVG files that the lessons display. */
 export function diagramFiles(texts: Texts): string[] {
-  const paths = [...lessonFiles(Object.keys(texts)).keys()].flatMap((root) =>
-    referencesOf(texts[`${root}lesson.md`] ?? '').flatMap(({ type, href }) => {
+  const paths = new Set<string>();
+  for (const root of lessonFiles(Object.keys(texts)).keys()) {
+    for (const { type, href } of referencesOf(texts[`${root}lesson.md`] ?? '')) {
       const path = imagePath(href);
-      return type === 'image' && path && isSvg(path) ? [root + path] : [];
-    }),
-  );
-  return [...new Set(paths)];
+      if (type === 'image' && path && isSvg(path)) paths.add(root + path);
+    }
+  }
+  return [...paths];
 }
 
 /** Errors that affect a lesson in the page, which does not use ways/ and wrong/. */
 export function errorsOf(lesson: Lesson, hasCode: boolean): LessonError[] {
   const errors: LessonError[] = [];
-  for (const { id, conditions, line } of lesson.steps.flatMap(({ tasks }) => tasks))
+  for (const { id, conditions, line } of lesson.steps.flatMap(({ tasks }) => tasks)) {
     if (conditions.length === 0 && !lesson.assignment)
       errors.push(new LessonError('lesson.md', line, `${id} has no check: write "- check: ..." below it`));
+  }
   if (hasCode)
     errors.push(new LessonError('checks.ts', 1, 'ignored: imported lessons must use "- check:" in lesson.md'));
   const collectError = (read: () => unknown) => {

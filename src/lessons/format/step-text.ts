@@ -57,19 +57,25 @@ export interface Section extends Pick<Step, 'title' | 'name' | 'line' | 'revisio
   lines: SourceLine[];
 }
 
-const taskItem = /^\[[\sxX]\]\s+`([a-z0-9-]+)`\s+(.+)$/;
+const taskItem = /^\[[\sxX]\]\s+`(?<id>[a-z0-9-]+)`\s+(?<title>.+)$/;
+const fieldItem = /^(?<name>check|hint|points|answer):\s+(?<value>\S.*)$/i;
 export const choiceItem = /^\(([\sxX])\)\s+(.+)$/;
 export const questionHeading = /^(predict|quiz):\s+(.+)$/i;
 export const notesHeading = /^for\sthe\steacher$/i;
 const quoteMarker = /^ {0,3}> ?/;
+/** At the end of a line, where only a step's name comment may follow it. */
+const revisionComment = /<!--\s*added in revision (?<revision>\d+)\s*-->\s*(?:<!--\s*name:[^<>]*-->\s*)?$/i;
 
 export function additionOf({ text }: SourceLine): Addition {
-  const revision = Number(/<!--\s*added in revision (\d+)\s*-->\s*(?:<!--\s*name:[^<>]*-->\s*)?$/i.exec(text)?.[1]);
+  const revision = Number(revisionComment.exec(text)?.groups?.['revision'] ?? 1);
   return revision > 1 ? { revision } : {};
 }
 
 export const questionsOf = (steps: readonly Step[]): Question[] =>
-  steps.flatMap(({ blocks }) => blocks.flatMap((block) => ('question' in block ? [block.question] : [])));
+  steps
+    .flatMap(({ blocks }) => blocks)
+    .filter((block) => 'question' in block)
+    .map(({ question }) => question);
 
 export const isTask = (item: string): boolean => taskItem.test(item);
 
@@ -77,8 +83,9 @@ const isIndented = ({ text }: SourceLine) => /^\s+\S/.test(text);
 
 /** Reads an indented "- check:", "- hint:", "- points:" or "- answer:" item. */
 export function fieldOf(line: SourceLine, item = line.item ?? ''): { name: string; value: string } | undefined {
-  const [, name, value] = /^(check|hint|points|answer):\s+(\S.*)$/i.exec(item) ?? [];
-  return name && value && isIndented(line) ? { name: name.toLowerCase(), value } : undefined;
+  const { name, value } = fieldItem.exec(item)?.groups ?? {};
+  if (!name || !value || !isIndented(line)) return undefined;
+  return { name: name.toLowerCase(), value };
 }
 
 function readCondition(text: string, line: number): Condition {
@@ -99,7 +106,10 @@ function readItem(lines: readonly SourceLine[], start: number): { item: string; 
   const continues = (line?: SourceLine) => line && isIndented(line) && !line.item && !line.literal;
   let item = withoutComment(lines[start]?.item ?? '');
   let end = start + 1;
-  while (item && continues(lines[end])) item += ` ${withoutComment(lines[end++]?.text ?? '')}`;
+  while (item && continues(lines[end])) {
+    item += ` ${withoutComment(lines[end]?.text ?? '')}`;
+    end++;
+  }
   return { item, end };
 }
 
@@ -108,8 +118,10 @@ export function readChoices(lines: readonly SourceLine[]) {
   const choices: Question['choices'] = [];
   const answer: string[] = [];
   const code: string[] = [];
-  const choiceFollows = (index: number) =>
-    choiceItem.test(lines.slice(index).find(({ text, literal }) => text.trim() && literal !== 'comment')?.item ?? '');
+  const choiceFollows = (index: number) => {
+    const nextContent = lines.slice(index).find(({ text, literal }) => text.trim() && literal !== 'comment');
+    return choiceItem.test(nextContent?.item ?? '');
+  };
   let length = 0;
   for (const [index, line] of lines.entries()) {
     if (!line.text.trim() || (line.literal === 'comment' && choiceFollows(index))) continue;
@@ -135,12 +147,16 @@ function choicesProblem(choices: Question['choices']): string | undefined {
 
 /** Adds the item to `tasks` if it is a task, or a field of the last one. Returns whether it was. */
 function addToTasks(tasks: Task[], line: SourceLine, item: string): boolean {
-  const [, id, title] = taskItem.exec(item) ?? [];
+  const { id, title } = taskItem.exec(item)?.groups ?? {};
+  if (id && title) {
+    tasks.push({ id, title, line: line.number, conditions: [], hints: [], ...additionOf(line) });
+    return true;
+  }
+
   const field = fieldOf(line, item);
   const task = tasks.at(-1);
-  if (id && title) tasks.push({ id, title, line: line.number, conditions: [], hints: [], ...additionOf(line) });
-  else if (!task || !field) return false;
-  else if (field.name === 'check') task.conditions.push(readCondition(field.value, line.number));
+  if (!task || !field) return false;
+  if (field.name === 'check') task.conditions.push(readCondition(field.value, line.number));
   else if (field.name === 'hint') task.hints.push(field.value);
   else if (field.name === 'points') task.points = readPoints(field.value, line.number);
   else task.answerLabel = field.value;

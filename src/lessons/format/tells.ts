@@ -6,7 +6,11 @@ type Choice = Question['choices'][number];
 /** Narrows the choices down to those that a guessing student picks from. */
 type Strategy = (choices: Choice[], ask: string) => Choice[];
 
-const lengthOf = ({ text }: Choice) => text.replace(/\]\([^)]*\)|[`*[]/g, '').length;
+const minDeviations = 2.5;
+const minAdvantage = 0.07;
+
+const markdownSyntax = /\]\([^)]*\)|[`*[]/g;
+const lengthOf = ({ text }: Choice) => text.replace(markdownSyntax, '').length;
 const wordsOf = (text: string) => new Set(text.toLowerCase().match(/\p{L}{5,}/gu));
 
 function highest(choices: Choice[], score: (choice: Choice) => number): Choice[] {
@@ -43,8 +47,12 @@ interface Guess {
 /** How well each strategy does on the questions that have one right choice. */
 export function guesses(questions: readonly Question[]): Guess[] {
   const single = questions.filter(({ choices }) => choices.filter(({ right }) => right).length === 1);
-  return Object.entries(strategies).flatMap(([strategy, narrow]) => {
-    let [count, score, chance, variance] = [0, 0, 0, 0];
+  const results: Guess[] = [];
+  for (const [strategy, narrow] of Object.entries(strategies)) {
+    let count = 0;
+    let score = 0;
+    let chance = 0;
+    let variance = 0;
     for (const { choices, ask } of single) {
       const picked = narrow(choices, ask);
       if (picked.length === 0 || picked.length === choices.length) continue;
@@ -53,17 +61,18 @@ export function guesses(questions: readonly Question[]): Guess[] {
       chance += 1 / choices.length;
       variance += 1 / (choices.length * picked.length) - 1 / choices.length ** 2;
     }
-    if (count === 0) return [];
+    if (count === 0) continue;
     const deviations = (score - chance) / Math.sqrt(variance);
-    return [{ strategy, questions: count, score: score / count, chance: chance / count, deviations }];
-  });
+    results.push({ strategy, questions: count, score: score / count, chance: chance / count, deviations });
+  }
+  return results;
 }
 
 /** A warning for each strategy that beats chance by more than luck explains, and by enough to matter. */
 export function tellsOf(questions: readonly Question[]): string[] {
   const percent = (share: number) => `${Math.round(100 * share)}%`;
   return guesses(questions)
-    .filter(({ deviations, score, chance }) => deviations > 2.5 && score > chance + 0.07)
+    .filter(({ deviations, score, chance }) => deviations > minDeviations && score > chance + minAdvantage)
     .map(
       ({ strategy, questions, score, chance }) =>
         `picking ${strategy} is right in ${percent(score)} of ${questions} questions, where chance is ${percent(chance)}: reword some choices`,

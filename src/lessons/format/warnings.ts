@@ -17,6 +17,9 @@ import type { SourceLine } from './source-lines.ts';
 
 type Files = ReadonlyMap<string, string>;
 
+const linkedImage = /<(?:image|use|img)\s[^>]*?(?:href|src)=["'](?!#|data:)/;
+const manifestPath = /^(start|solution)\/.+\.ya?ml$/;
+
 export function yamlErrors(name: string, text: string): LessonWarning[] {
   const [error] = parseAllDocuments(text).flatMap(({ errors }) => errors);
   if (!error) return [];
@@ -27,18 +30,20 @@ export function yamlErrors(name: string, text: string): LessonWarning[] {
 /** `title` is the heading of the step, if the lines are in one. */
 function* checkLines(lines: readonly SourceLine[], isExam: boolean, title?: SourceLine): Generator<LessonWarning> {
   for (const { number, heading, isUnclosed } of lines) {
-    if (isUnclosed)
+    if (isUnclosed) {
       yield textWarning(
         'unclosed-fence',
         number,
         'unclosed code block: end it with a matching fence, and indent every line of it equally',
       );
-    if (heading?.depth === 2)
+    }
+    if (heading?.depth === 2) {
       yield textWarning(
         'heading-is-no-step',
         number,
         'this heading is not a step: start the line with "## " like the others. For a rule, put a blank line before "---"',
       );
+    }
   }
   yield* headingNearMisses(lines, title, isExam);
   yield* questionNearMisses(lines, title);
@@ -48,18 +53,19 @@ function* checkLines(lines: readonly SourceLine[], isExam: boolean, title?: Sour
 
 function checkImage({ href, text, line }: Reference, files: Files): LessonWarning | undefined {
   const path = imagePath(href);
-  if (!path || !isSvg(path))
+  if (!path || !isSvg(path)) {
     return textWarning(
       'unsupported-image-file',
       line,
       `unsupported image ${href.slice(0, 100)}: use an SVG file in the lesson's folder`,
     );
+  }
   const source = files.get(path);
   if (source === undefined)
     return textWarning('missing-image-file', line, `the image ${path} is missing, or too large to import`);
   const error = svgError(path, source);
   if (error) return new LessonWarning('invalid-svg', error.file, error.line, error.problem);
-  const external = /<(?:image|use|img)\s[^>]*?(?:href|src)=["'](?!#|data:)/.exec(source);
+  const external = linkedImage.exec(source);
   if (external) {
     const at = source.slice(0, external.index).split('\n').length;
     return new LessonWarning('linked-image-in-svg', path, at, 'linked images are not loaded: embed them in the SVG');
@@ -72,37 +78,40 @@ export const editorLink = /^([\w./-]+\.(?:ya?ml|json|conf|sh|py|js|ts|txt)|(?:[\
 
 function checkLink({ href, line }: Reference, files: Files): LessonWarning | undefined {
   const [, name] = editorLink.exec(href) ?? [];
-  return name && !files.has(`files/${name}`)
-    ? textWarning('missing-linked-file', line, `the linked file ${name} is not in files/`)
-    : undefined;
+  if (!name || files.has(`files/${name}`)) return undefined;
+  return textWarning('missing-linked-file', line, `the linked file ${name} is not in files/`);
+}
+
+/** The warnings about lesson.md and the files that it refers to. */
+function* checkText(files: Files): Generator<LessonWarning> {
+  const source = files.get('lesson.md') ?? '';
+  const { yaml, intro, sections } = outline(source);
+  const isExam = isExamTask(files);
+  const tasks = parseLesson(source).steps.flatMap((step) => step.tasks);
+
+  yield* frontMatterNearMisses(yaml);
+  yield* checkLines(intro, isExam);
+  for (const { lines, first } of sections) yield* checkLines(lines, isExam, first);
+  if (isExam) {
+    const allLines = [...intro, ...sections.flatMap(({ lines }) => lines)];
+    yield* variableNearMisses(allLines, variableNames(yaml));
+  }
+  for (const reference of referencesOf(source)) {
+    const warning = reference.type === 'image' ? checkImage(reference, files) : checkLink(reference, files);
+    if (warning) yield warning;
+  }
+  for (const { id, line, answerLabel, conditions } of tasks) {
+    const usesAnswer = conditions.some(({ text }) => text.includes(answerVariable));
+    if (!usesAnswer || answerLabel) continue;
+    const problem = `${id} uses ${answerVariable} but has no answer field: add "- answer: LABEL" below it`;
+    yield textWarning('missing-answer-field', line, problem);
+  }
 }
 
 /** `files` maps paths in the lesson's folder to contents. Its lesson.md must be valid. */
 export function warningsOf(files: Files): LessonWarning[] {
-  const source = files.get('lesson.md') ?? '';
-  const { yaml, intro, sections } = outline(source);
-  const isExam = isExamTask(files);
-  const withoutField = parseLesson(source)
-    .steps.flatMap(({ tasks }) => tasks)
-    .filter(
-      ({ answerLabel, conditions }) => !answerLabel && conditions.some(({ text }) => text.includes(answerVariable)),
-    );
-  const inText = [
-    ...frontMatterNearMisses(yaml),
-    ...checkLines(intro, isExam),
-    ...sections.flatMap(({ lines, first }) => [...checkLines(lines, isExam, first)]),
-    ...(isExam ? variableNearMisses([...intro, ...sections.flatMap(({ lines }) => lines)], variableNames(yaml)) : []),
-    ...referencesOf(source).flatMap((each) => (each.type === 'image' ? checkImage : checkLink)(each, files) ?? []),
-    ...withoutField.map(({ id, line }) =>
-      textWarning(
-        'missing-answer-field',
-        line,
-        `${id} uses ${answerVariable} but has no answer field: add "- answer: LABEL" below it`,
-      ),
-    ),
-  ];
-  return [
-    ...[...files].flatMap(([name, text]) => (/^(start|solution)\/.+\.ya?ml$/.test(name) ? yamlErrors(name, text) : [])),
-    ...inText.sort((a, b) => a.line - b.line),
-  ];
+  const inText = [...checkText(files)].sort((a, b) => a.line - b.line);
+  const manifests = [...files].filter(([name]) => manifestPath.test(name));
+  const inManifests = manifests.flatMap(([name, text]) => yamlErrors(name, text));
+  return [...inManifests, ...inText];
 }

@@ -36,9 +36,11 @@ const ignored = [
 /** Whether a relative path belongs to an operating system or a project's tooling. Every other file gets a row. */
 export const isIgnored = (path: string): boolean => ignored.some((pattern) => pattern.test(path));
 
+const folderOrExtension = /^.*[\\/]|\.\w+$/gs;
+
 function inferAssignment(path: string, assignments: readonly string[]): string {
   const letters = (text: string) => text.toLowerCase().replace(/[^a-z]/g, '');
-  const name = letters(path.replace(/^.*[\\/]|\.\w+$/gs, ''));
+  const name = letters(path.replace(folderOrExtension, ''));
   const ids = [...new Set(assignments)];
   const [match, ...others] = ids.filter((id) => name.includes(letters(id)));
   if (match && others.length === 0) return match;
@@ -64,8 +66,10 @@ export async function readEntries(
       return { ...blank, ...student, assignment: printable(id.slice(0, 40)), source, problem };
     });
     if (!required) return entries;
+    const wanted = entries.find(({ assignment }) => assignment === required);
+    if (wanted) return [wanted];
     const problem = `It is for another assignment: ${entries[0]?.assignment}.`;
-    return [entries.find(({ assignment }) => assignment === required) ?? { ...blank, ...student, problem }];
+    return [{ ...blank, ...student, problem }];
   } catch (error) {
     return [{ ...blank, problem: printable(messageOf(error)) }];
   }

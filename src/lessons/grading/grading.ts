@@ -1,6 +1,6 @@
 // Reruns a class's submissions, all with the same seeds, and formats the results.
 
-import type { Runner, StageInfo } from '../../assignments/protocol.ts';
+import type { Failure, Runner, StageInfo } from '../../assignments/protocol.ts';
 import { type Random, randomInt } from '../../env/random.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { formatCsv, withVersion } from '../progress/csv.ts';
@@ -23,6 +23,12 @@ interface Options {
   onProgress?(stage: StageInfo, seedsDone: number): void;
 }
 
+function failureText(failure: Failure): string {
+  const line = lineOf(failure);
+  const where = line ? `line ${line}, seed ${failure.seed}` : `seed ${failure.seed}`;
+  return `${failureTitle(failure)} (${where}): ${failure.message}`;
+}
+
 /** A stage that crashes or hangs the runner has failed. Rejects if aborted, or if the runner cannot start. */
 export async function grade({ assignment, source }: Entry, options: Options): Promise<StageGrade[]> {
   const { runner, firstSeed, stages, signal, onProgress } = options;
@@ -39,9 +45,7 @@ export async function grade({ assignment, source }: Entry, options: Options): Pr
       const { failure, scores } = await runner.test({ assignment, stage, source }, seeds, (done) =>
         onProgress?.(info, done),
       );
-      const line = failure && lineOf(failure);
-      const where = `${line ? `line ${line}, ` : ''}seed ${failure?.seed}`;
-      add(failure ? `${failureTitle(failure)} (${where}): ${failure.message}` : '', scores);
+      add(failure ? failureText(failure) : '', scores);
     } catch (error) {
       signal?.throwIfAborted();
       add(`Not completed: ${messageOf(error)}`);
@@ -73,5 +77,6 @@ export function gradesCsv(entries: readonly Entry[], firstSeed: number): string 
     return cells;
   });
   const head = [...new Set(rows.flatMap((cells) => [...cells.keys()]))];
-  return formatCsv(withVersion([head, ...rows.map((cells) => head.map((column) => cells.get(column) ?? ''))]));
+  const body = rows.map((cells) => head.map((column) => cells.get(column) ?? ''));
+  return formatCsv(withVersion([head, ...body]));
 }

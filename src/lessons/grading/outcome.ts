@@ -11,10 +11,11 @@ const programErrors = {
   memory: 'Out of memory',
 };
 
-export const failureTitle = ({ reason }: Failure): string =>
-  'id' in reason
-    ? `${reason.kind === 'safety' ? 'Safety' : 'Liveness'} property ${reason.id} violated`
-    : programErrors[reason.kind];
+export function failureTitle({ reason }: Failure): string {
+  if (!('id' in reason)) return programErrors[reason.kind];
+  const kind = reason.kind === 'safety' ? 'Safety' : 'Liveness';
+  return `${kind} property ${reason.id} violated`;
+}
 
 export const lineOf = ({ reason }: Failure): number | undefined => ('id' in reason ? undefined : reason.line);
 

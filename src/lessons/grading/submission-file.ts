@@ -53,7 +53,8 @@ export async function readSubmission(name: string, file: FileContent): Promise<S
   try {
     content = JSON.parse(json);
   } catch {
-    throw new Error(`The file is ${/\.json$/i.test(name) ? 'not valid JSON' : 'neither a .ts file nor a submission'}.`);
+    const problem = /\.json$/i.test(name) ? 'not valid JSON' : 'neither a .ts file nor a submission';
+    throw new Error(`The file is ${problem}.`);
   }
   if (!isObject(content) || content['drydock'] !== 'submission') throw new Error('The file is not a submission.');
   if (content['format'] !== format) throw new Error(`The file does not have format ${format}. Update Drydock.`);

@@ -31,8 +31,9 @@ type Fields = Record<string, unknown>;
 const invalid = (problem: string, line = 1) => new LessonError('index.json', line, problem);
 
 function object(value: unknown, path: string): Fields {
-  if (!isObject(value ?? {})) throw invalid(`${path} must be an object`);
-  return (value ?? {}) as Fields;
+  const fields = value ?? {};
+  if (!isObject(fields)) throw invalid(`${path} must be an object`);
+  return fields;
 }
 
 function list(value: unknown, path: string, limit: number): unknown[] {
@@ -74,6 +75,7 @@ function readAssets(value: unknown): IndexFile['assets'] {
       return { host, file: field('file'), target: field('target'), chmod: field('chmod') };
     }),
   );
+  // The limit also applies to all hosts together.
   list(assets, 'details.assets', limits.assets);
   return assets;
 }
@@ -83,45 +85,54 @@ function parseJson(source: string): unknown {
     return JSON.parse(source);
   } catch (error) {
     const position = Number(/position (\d+)/.exec(messageOf(error))?.[1] ?? 0);
-    throw invalid(
-      `invalid JSON: ${messageOf(error).replace(/\s+/g, ' ')}`,
-      source.slice(0, position).split('\n').length,
-    );
+    const line = source.slice(0, position).split('\n').length;
+    const problem = messageOf(error).replace(/\s+/g, ' ');
+    throw invalid(`invalid JSON: ${problem}`, line);
   }
 }
+
+/** Such as "20 minutes", "10-15 min" or "1.5h". A range counts as its lower bound. */
+const durationSyntax = /(?<amount>\d{1,3}(?:\.\d)?)(?:-\d+)? ?(?<hours>h)?/i;
+const layoutSetting = /ide"|editor|iframe|dashboards|terminals/;
+
+function parseMinutes(time: string): number {
+  const { amount = '0', hours } = durationSyntax.exec(time)?.groups ?? {};
+  return Math.round(hours ? Number(amount) * 60 : Number(amount));
+}
+
+const hasFiles = ({ files }: Page) => Object.values(files).some((name) => name !== '');
 
 /** Undefined for an index.json that is not a scenario's. Throws a LessonError. */
 export function parseIndex(source: string): IndexFile | undefined {
   if (source.trim() && !/\b(details|backend)\b/.test(source)) return undefined;
   const index = object(parseJson(source), 'the file');
   const details = object(index['details'], 'details');
-  const optional = (name: string, title: string) =>
-    [readPage(details[name], `details.${name}`, title)].filter(({ files }) => Object.values(files).some(Boolean));
   const steps = list(details['steps'], 'details.steps', limits.steps);
-  const pages = [
-    ...optional('intro', 'Introduction'),
-    ...steps.map((step, i) => readPage(step, `details.steps[${i}]`, `Step ${i + 1}`)),
-    ...optional('finish', 'Finish'),
-  ];
-  const [, amount = 0, hours] = /(\d{1,3}(?:\.\d)?)(?:-\d+)? ?(h)?/i.exec(string(index['time'], 'time')) ?? [];
+  const intro = readPage(details['intro'], 'details.intro', 'Introduction');
+  const pages = steps.map((step, i) => readPage(step, `details.steps[${i}]`, `Step ${i + 1}`));
+  const finish = readPage(details['finish'], 'details.finish', 'Finish');
+  if (hasFiles(intro)) pages.unshift(intro);
+  if (hasFiles(finish)) pages.push(finish);
+
+  const minutes = parseMinutes(string(index['time'], 'time'));
   return {
     title: string(index['title'], 'title'),
     description: string(index['description'], 'description'),
-    minutes: Math.round(Number(amount) * (hours ? 60 : 1)),
+    minutes,
     imageId: string(object(index['backend'], 'backend')['imageid'], 'backend.imageid'),
     pages: pages.length > 0 ? pages : [readPage({}, '', 'Playground')],
     assets: readAssets(details['assets']),
-    hasLayout: /ide"|editor|iframe|dashboards|terminals/.test(
-      JSON.stringify([index['interface'], index['environment']]),
-    ),
+    hasLayout: layoutSetting.test(JSON.stringify([index['interface'], index['environment']])),
   };
 }
 
 /** The files in assets/ that match a pattern or are in a folder that does, relative to assets/. */
 export function matchAssets(root: string, pattern: string, paths: readonly string[]): string[] {
   const folder = `${root}assets/`;
-  const matches = compileGlob(resolvePath('', pattern).replace(/[[\\]/g, '\\$&'), 'docker', true);
-  return paths.flatMap((path) => (path.startsWith(folder) ? [path.slice(folder.length)] : [])).filter(matches);
+  const escaped = resolvePath('', pattern).replace(/[[\\]/g, '\\$&');
+  const matches = compileGlob(escaped, 'docker', true);
+  const names = paths.filter((path) => path.startsWith(folder)).map((path) => path.slice(folder.length));
+  return names.filter(matches);
 }
 
 export const indexFiles = (paths: readonly string[]): string[] =>

@@ -12,8 +12,10 @@ export const isRaster = (path: string): boolean => /\.(png|jpe?g|gif|webp)$/i.te
 
 /** The data URL of an imported file, if its content is a raster image. */
 export function rasterUrl(text: string): string | undefined {
-  const [type] = Object.entries(signatures).find(([, start]) => text.startsWith(binaryMark + start)) ?? [];
-  return type && `data:image/${type};base64,${text.slice(1)}`;
+  for (const [type, signature] of Object.entries(signatures)) {
+    if (text.startsWith(binaryMark + signature)) return `data:image/${type};base64,${text.slice(1)}`;
+  }
+  return undefined;
 }
 
 /** The same for a URL in Markdown and for its percent-encoded form in HTML. */
@@ -25,8 +27,8 @@ export function pictureName(href: string): string {
 /** The pictures in the Markdown file at `file`. Those in the collection have a `path`. */
 export function picturesIn(markdown: string, file: string, root: string, exists: (path: string) => boolean) {
   const references = /!\[|<img/i.test(markdown) ? referencesOf(markdown) : [];
-  return references.flatMap(({ type, href }) => {
-    if (type !== 'image') return [];
+  const images = references.filter(({ type }) => type === 'image');
+  return images.map(({ href }) => {
     const name = pictureName(href);
     const candidates = [
       resolvePath(`${file}/../`, name),
@@ -34,6 +36,7 @@ export function picturesIn(markdown: string, file: string, root: string, exists:
       // Katacoda served them at /USER/scenarios/NAME/assets/
       resolvePath(root, name.replace(/^.*\/assets\//, 'assets/')),
     ];
-    return [{ name, path: isRaster(name) || /\.svg$/i.test(name) ? candidates.find(exists) : undefined }];
+    const isSupported = isRaster(name) || /\.svg$/i.test(name);
+    return { name, path: isSupported ? candidates.find(exists) : undefined };
   });
 }

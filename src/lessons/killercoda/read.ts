@@ -28,14 +28,18 @@ function clusterOf({ imageId, assets }: IndexFile): ClusterConfig {
 }
 
 function notesOf({ imageId, hasLayout, pages }: IndexFile, lacksPictures: boolean): string[] {
-  return [
-    imageId &&
-      !imageId.startsWith('kubernetes') &&
+  const notes: string[] = [];
+  if (imageId && !imageId.startsWith('kubernetes')) {
+    notes.push(
       `It was written for the environment "${imageId}". Here it gets a Kubernetes node with BusyBox and no package manager.`,
-    hasLayout && 'Its IDE, dashboard and terminal layout settings are ignored.',
-    pages.some(({ files }) => files.hint.endsWith('.sh')) && 'Its hint scripts are not run.',
-    lacksPictures && 'Pictures that are on other sites, missing or too large are replaced by their descriptions.',
-  ].filter((note): note is string => Boolean(note));
+    );
+  }
+  if (hasLayout) notes.push('Its IDE, dashboard and terminal layout settings are ignored.');
+  if (pages.some(({ files }) => files.hint.endsWith('.sh'))) notes.push('Its hint scripts are not run.');
+  if (lacksPictures) {
+    notes.push('Pictures that are on other sites, missing or too large are replaced by their descriptions.');
+  }
+  return notes;
 }
 
 /**
@@ -52,34 +56,48 @@ export function readScenario(
   const missing = new Set<string>();
   let characters = 0;
   const read = (name: string): Script | undefined => {
+    if (!name) return undefined;
     const path = resolvePath(root, name);
-    const text = name && Object.hasOwn(texts, path) ? texts[path] : undefined;
-    if (name && text === undefined) missing.add(name);
-    characters += text?.length ?? 0;
+    const text = Object.hasOwn(texts, path) ? texts[path] : undefined;
+    if (text === undefined) {
+      missing.add(name);
+      return undefined;
+    }
+    characters += text.length;
     if (characters > maxCharacters) throw new LessonError('index.json', 1, 'the steps and assets are too large');
-    return text === undefined ? undefined : { name, text };
+    return { name, text };
   };
   const scripts = index.pages.map(({ files }) => ({
     background: read(files.background),
     foreground: read(files.foreground),
     verify: read(files.verify),
   }));
-  const folded = (title: string, name: string) =>
-    name.endsWith('.md') ? `\n\n<details><summary>${title}</summary>\n\n${read(name)?.text ?? ''}\n\n</details>` : '';
+  const folded = (title: string, name: string) => {
+    if (!name.endsWith('.md')) return '';
+    const text = read(name)?.text ?? '';
+    return `\n\n<details><summary>${title}</summary>\n\n${text}\n\n</details>`;
+  };
+
   let lacksPictures = false;
   let pictureCharacters = 0;
   const exists = (path: string) => Object.hasOwn(texts, path);
-  const picturesOf = (file: string) =>
-    picturesIn(texts[file] ?? '', file, root, exists).flatMap(({ name, path }) => {
-      const text = (path && texts[path]) ?? '';
-      pictureCharacters += text.length;
-      lacksPictures ||= !text || pictureCharacters > maxCharacters;
-      return text ? [{ name, text }] : [];
-    });
+  const picturesOf = (file: string) => {
+    const pictures: { name: string; text: string }[] = [];
+    for (const { name, path } of picturesIn(texts[file] ?? '', file, root, exists)) {
+      const text = path ? texts[path] : undefined;
+      if (text) {
+        pictures.push({ name, text });
+        pictureCharacters += text.length;
+      }
+      if (!text || pictureCharacters > maxCharacters) lacksPictures = true;
+    }
+    return pictures;
+  };
+
   const stepOf = ({ title, files }: Page, at: number): Step => {
     const source = (read(files.text)?.text ?? '') + folded('Hint', files.hint) + folded('Solution', files.answer);
     const { blocks, tasks } = convertText(source, at + 1);
-    if (scripts[at]?.verify)
+    if (scripts[at]?.verify) {
       tasks.push({
         id: verifyTask(at),
         title: 'Complete this step, then check your work.',
@@ -87,6 +105,7 @@ export function readScenario(
         conditions: [],
         hints: [],
       });
+    }
     const markdown = [files.text, files.hint, files.answer].map((name) => resolvePath(root, name)).filter(exists);
     const pictures = markdown.flatMap(picturesOf);
     return { title, line: 1, blocks, tasks, notes: '', pictures: pictureCharacters > maxCharacters ? [] : pictures };
@@ -101,7 +120,8 @@ export function readScenario(
       const text = read(`assets/${name}`)?.text ?? '';
       const binary = text.startsWith(binaryMark);
       const node = host === 'host02' ? workerNode : loginNode;
-      return { node, path: `/${resolvePath(`${folder}/`, name)}`, text: binary ? text.slice(1) : text, binary, chmod };
+      const path = resolvePath(`${folder}/`, name);
+      return { node, path: `/${path}`, text: binary ? text.slice(1) : text, binary, chmod };
     });
   });
   if (assets.length > maxAssets) throw new LessonError('index.json', 1, `there are more than ${maxAssets} assets`);
@@ -119,8 +139,18 @@ export function readScenario(
       assets,
       notes: [...notesOf(index, lacksPictures), ...problems.map((each) => `Its file ${each}.`)],
     },
-    ...{ part: '', after: [], goals: [], paths: [], intro: '', links: {} },
-    ...{ start: [], files: [], solution: [], ways: [], wrong: [], diagrams: [] },
+    part: '',
+    after: [],
+    goals: [],
+    paths: [],
+    intro: '',
+    links: {},
+    start: [],
+    files: [],
+    solution: [],
+    ways: [],
+    wrong: [],
+    diagrams: [],
   };
   return { lesson, warnings: problems.map((problem) => new LessonError('index.json', 1, problem)) };
 }

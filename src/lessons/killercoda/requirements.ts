@@ -32,6 +32,18 @@ interface SyntaxNode {
 }
 
 const wrappers = /^(sudo|nohup|time|timeout|env|exec|watch)$/;
+const flagNumberOrAssignment = /^[-\d]|=/;
+
+/** Skips wrappers and their arguments, such as `sudo -u app` or `timeout 5`. */
+function withoutWrappers(words: string[]): string[] {
+  const isPrefix = (word: string, at: number) => {
+    if (wrappers.test(word)) return true;
+    if (at === 0) return false;
+    return flagNumberOrAssignment.test(word) || words[at - 1] === '-u';
+  };
+  const start = words.findIndex((word, at) => !isPrefix(word, at));
+  return words.slice(start);
+}
 
 /** The words of each simple command, and the names of functions and aliases. */
 function scan(scripts: readonly string[]): { commands: string[][]; defined: Set<string> } {
@@ -42,21 +54,21 @@ function scan(scripts: readonly string[]): { commands: string[][]; defined: Set<
     if (node?.type !== 'Command' || !node.name) return node;
     const words = [node.name, ...(node.suffix ?? [])].map(({ value = '' }) => value);
     if (words[0] === 'alias') defined.add(words[1]?.split('=')[0] ?? '');
-    const isPrefix = (word: string, at: number) =>
-      wrappers.test(word) || (at > 0 && /^[-\d]|=/.test(word)) || words[at - 1] === '-u';
-    commands.push(words.slice(words.findIndex((word, at) => !isPrefix(word, at))));
+    commands.push(withoutWrappers(words));
     return node;
   };
-  for (const script of scripts)
+  for (const script of scripts) {
     try {
       // Serializing also visits the substitutions in words, which the parser computes lazily.
       JSON.stringify(parse(script), visit);
     } catch {
       // Too deeply nested. The shell reports this when it runs the script.
     }
+  }
   return { commands, defined };
 }
 
+/** The first group of every match in the texts. */
 const matches = (texts: readonly string[], pattern: RegExp) =>
   texts.flatMap((text) => [...text.matchAll(pattern)].map(([, found = '']) => found));
 const sorted = (names: readonly string[]) => [...new Set(names)].sort();
@@ -66,17 +78,39 @@ export const imagePattern =
 
 /** Names that labs give to their own Services and routes. */
 const clusterHosts = /\.(example\.\w+|local|svc|nip\.io|sslip\.io)$/;
+/** The name that a build gives to an image or a stage. */
+const builtImage = /(?: -t| --tag| AS)[ =]["']?([\w./:-]+)/g;
+const commentOrEcho = /^[ \t]*(#|echo ).*/gm;
+const shellWord = /([^\s"'`|;()<>=]+)/g;
+
+/** The words that may be URLs or paths. */
+function locationsIn(scripts: string[]): string[] {
+  const code = scripts.map((text) => text.replace(commentOrEcho, ''));
+  return matches(code, shellWord).filter((word) => word.includes('/'));
+}
+
+function needsDownload(url: string): boolean {
+  const installer = findInstaller(url);
+  if (installer) return Boolean(installer.isFallback);
+  const host = url.split('/')[2] ?? '';
+  // A known repository is still requested, but is not needed.
+  return !isKnownRepository(url) || isAllowedHost(host);
+}
 
 /** The charts that helm commands name, as REPOSITORY/NAME. */
 function chartsOf(commands: readonly string[][]): string[] {
   const calls = commands.filter(([name]) => name === 'helm');
-  const added = calls.filter((words) => words[1] === 'repo').map((words) => words.filter((word) => word[0] !== '-'));
-  const repositories = new Map(added.map(([, , , name, url]) => [name, url]));
+  const repositories = new Map<string, string | undefined>();
+  for (const words of calls) {
+    if (words[1] !== 'repo') continue;
+    // helm repo add NAME URL
+    const [name, url] = words.filter((word) => !word.startsWith('-')).slice(3);
+    if (name) repositories.set(name, url);
+  }
+  const expandRepository = (word: string) => word.replace(/^[^/]+(?=\/)/, (name) => repositories.get(name) ?? name);
   return calls.flatMap((words) => {
     const repository = /--repo[= ](\S+)/.exec(words.join(' '))?.[1];
-    return words.map((word) =>
-      repository ? `${repository}/${word}` : word.replace(/^[^/]+(?=\/)/, (name) => repositories.get(name) ?? name),
-    );
+    return words.map((word) => (repository ? `${repository}/${word}` : expandRepository(word)));
   });
 }
 
@@ -97,21 +131,12 @@ export function requirementsOf({ killercoda, steps }: Lesson, { hasCommand, hasI
   const needsFullGit = commands.some(([name, ...args]) => name === 'git' && !args.includes('clone'));
 
   const texts = [...scripts, ...[...assets, ...code].map(({ text }) => text)];
-  const built = new Set(['scratch', ...matches(texts, /(?: -t| --tag| AS)[ =]["']?([\w./:-]+)/g)]);
+  const built = new Set(['scratch', ...matches(texts, builtImage)]);
   const images = sorted(matches(texts, imagePattern)).filter((image) => !built.has(image));
-  const locationsIn = (sources: string[]) =>
-    matches(
-      sources.map((text) => text.replace(/^[ \t]*(#|echo ).*/gm, '')),
-      /([^\s"'`|;()<>=]+)/g,
-    ).filter((word) => word.includes('/'));
-  const installers = [...locationsIn([...scripts, ...blocks]), ...chartsOf(commands)].flatMap(
-    (location) => findInstaller(location) ?? [],
-  );
-  const urls = locationsIn(scripts).filter((url) => {
-    const installer = findInstaller(url);
-    // A known repository is still requested, but is not needed.
-    return installer ? installer.isFallback : !isKnownRepository(url) || isAllowedHost(url.split('/')[2] ?? '');
-  });
+
+  const locations = [...locationsIn([...scripts, ...blocks]), ...chartsOf(commands)];
+  const installers = locations.map((location) => findInstaller(location)).filter((each) => each !== undefined);
+  const urls = locationsIn(scripts).filter(needsDownload);
   const hostsIn = (pattern: RegExp) => matches(urls, pattern).filter((host) => !clusterHosts.test(host));
   const hosts = sorted(hostsIn(/https:\/\/([\w-]+\.[\w.-]*[a-z])/g));
   // Plain HTTP is always blocked. Only common top-level domains count: http://web.shop is probably a Service.

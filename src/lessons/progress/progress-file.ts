@@ -8,6 +8,9 @@ import { type Answer, type LessonSummary, type Progress, readProgress } from '..
 import { storageId } from './former-ids.ts';
 import { answerKeys, requiredTasks } from './revisions.ts';
 
+const maxFileBytes = 200_000;
+const maxExams = 20;
+
 /** The result of a practice exam. `score` is in percent. */
 interface ExamScore {
   paper: string;
@@ -68,25 +71,23 @@ export function writeProgress(
   student = '',
   exams: readonly ExamScore[] = [],
 ): string {
-  const startedLessons = lessons.flatMap(({ id, source, title }) => {
+  const startedLessons: FileContent['lessons'] = {};
+  for (const { id, source, title } of lessons) {
     const { started, passed, helped, began, ended, revision, answers: latest, firstAnswers } = progressOf(id, source);
     const answers = { ...latest, ...firstAnswers };
-    return started || passed.length + Object.keys(answers).length > 0
-      ? [
-          [
-            storageId(id),
-            { passed, helped, began, ended, revision, answers, ...(source && { source: sourceTag(source), title }) },
-          ] as const,
-        ]
-      : [];
-  });
+    const hasProgress = started || passed.length > 0 || Object.keys(answers).length > 0;
+    if (!hasProgress) continue;
+    const origin = source ? { source: sourceTag(source), title } : {};
+    startedLessons[storageId(id)] = { passed, helped, began, ended, revision, answers, ...origin };
+  }
+
   const content: FileContent = {
     drydock: 'progress',
     name,
     student,
     saved: saved.toISOString(),
     ...(exams.length > 0 && { exams }),
-    lessons: Object.fromEntries(startedLessons),
+    lessons: startedLessons,
   };
   // not indented, so that a whole course fits in a row of the live board
   return `${JSON.stringify(content)}\n`;
@@ -95,38 +96,67 @@ export function writeProgress(
 const texts = (value: unknown): string[] =>
   Array.isArray(value) ? value.filter((each) => typeof each === 'string') : [];
 
+const string = (value: unknown): string => (typeof value === 'string' ? value : '');
+
 const number = (value: unknown): number =>
   typeof value !== 'object' && Number.isFinite(Number(value)) ? Number(value) : 0;
 
 function answersIn(stored: unknown, { questions = [] }: LessonSummary): Pick<Result, 'answers'> {
   const { answers } = readProgress(stored);
-  const valid = questions.flatMap((question) => {
-    const answer = answers[answerKeys(answers, question)[0] ?? question.id] ?? [];
+  const valid = new Map<string, Answer>();
+  for (const question of questions) {
+    const key = answerKeys(answers, question)[0] ?? question.id;
+    const answer = answers[key] ?? [];
     const indexes = [answer].flat();
     const isValid = indexes.length > 0 && indexes.every((index) => question.choices[index]);
-    return isValid ? [[question.id, answer] as const] : [];
-  });
-  return valid.length > 0 ? { answers: Object.fromEntries(valid) } : {};
+    if (isValid) valid.set(question.id, answer);
+  }
+  return valid.size > 0 ? { answers: Object.fromEntries(valid) } : {};
+}
+
+/** A lesson, `id`, to which the file's entry `key` may belong. */
+interface Candidate {
+  key: string;
+  id: string;
+  score: number;
+}
+
+function candidatesFor(key: string, entry: unknown, lessons: readonly LessonSummary[]): Candidate[] {
+  const { title, source }: Record<string, unknown> = isObject(entry) ? entry : {};
+  const named = lessons.filter(({ id }) => baseId(id) === baseId(key));
+  if (named.length === 0) return [{ key, id: key, score: 0 }];
+
+  const candidates: Candidate[] = [];
+  for (const lesson of named) {
+    const sameTitle = title === lesson.title;
+    const sameSource = source === sourceTag(lesson.source ?? '');
+    const sameId = key === lesson.id;
+    const looksDifferent = title !== undefined && !sameTitle && !sameSource;
+    const isOnlyMatch = sameId && named.length === 1;
+    if (looksDifferent && !isOnlyMatch) continue;
+
+    // Each criterion outweighs the later ones together.
+    let score = 0;
+    if (sameTitle) score += 4;
+    if (sameSource) score += 2;
+    if (sameId) score += 1;
+    candidates.push({ key, id: lesson.id, score });
+  }
+  return candidates;
 }
 
 /**
  * Renames entries to the reader's IDs. Those of imported lessons with one folder name depend on the order of import.
  */
 function byLocalId(entries: Record<string, unknown>, lessons: readonly LessonSummary[]): Map<string, unknown> {
-  const pairs = Object.entries(entries).flatMap(([key, entry]) => {
-    const { title, source } = isObject(entry) ? entry : ({} as Record<string, unknown>);
-    const named = lessons.filter(({ id }) => baseId(id) === baseId(key));
-    if (named.length === 0) return [{ key, id: key, score: 0 }];
-    return named.flatMap((lesson) => {
-      const likeness = 4 * Number(title === lesson.title) + 2 * Number(source === sourceTag(lesson.source ?? ''));
-      const isUnrelated = title !== undefined && likeness === 0 && (named.length > 1 || key !== lesson.id);
-      return isUnrelated ? [] : { key, id: lesson.id, score: likeness + Number(key === lesson.id) };
-    });
-  });
+  const candidates = Object.entries(entries).flatMap(([key, entry]) => candidatesFor(key, entry, lessons));
   const unmatched = new Set(Object.keys(entries));
   const byId = new Map<string, unknown>();
-  for (const { key, id } of pairs.sort((a, b) => b.score - a.score))
-    if (!byId.has(id) && unmatched.delete(key)) byId.set(id, entries[key]);
+  for (const { key, id } of candidates.sort((a, b) => b.score - a.score)) {
+    if (byId.has(id) || !unmatched.has(key)) continue;
+    unmatched.delete(key);
+    byId.set(id, entries[key]);
+  }
   return byId;
 }
 
@@ -139,12 +169,22 @@ const otherKinds = new Map([
 /** Like `readStudent`, but the error names the kind of file that was handed in instead. */
 export async function readStudentFile(name: string, file: Blob, lessons: readonly LessonSummary[]): Promise<Student> {
   try {
-    if (file.size > 200_000) throw new Error('is not a progress file');
+    if (file.size > maxFileBytes) throw new Error('is not a progress file');
     return readStudent(new Uint8Array(await file.arrayBuffer()), lessons);
   } catch (error) {
     const kind = otherKinds.get(name.split('.').at(-1)!.toLowerCase());
     throw kind ? new Error(`is ${kind}, not a progress file from “Hand in my progress”`) : error;
   }
+}
+
+function readExams(stored: unknown): string[] {
+  const exams: string[] = [];
+  for (const entry of [stored].flat().filter(isObject)) {
+    const paper = parsePaperId(string(entry['paper']));
+    const score = Math.round(number(entry['score']));
+    if (paper) exams.push(`${paperTitle(paper)}: ${score}%`);
+  }
+  return exams.slice(0, maxExams);
 }
 
 /** Reads a student's file. Throws if it is not a progress file. */
@@ -171,26 +211,27 @@ export function readStudent(file: string | Uint8Array, lessons: readonly LessonS
       if (!passed.has(task)) return 'open';
       return helped.has(task) ? 'shown' : 'passed';
     };
-    const [began, ended] = [number(own['began']), number(own['ended'])];
+    const began = number(own['began']);
+    const minutes = Math.round((number(own['ended']) - began) / 60_000);
     results[id] = {
       passed: done.length,
       tasks: tasks.length,
       helped: done.filter((task) => helped.has(task)).length,
       states: Object.fromEntries(tasks.map((task) => [task, stateOf(task)])),
-      minutes: began && Math.max(0, Math.round((ended - began) / 60_000)),
+      minutes: began ? Math.max(0, minutes) : 0,
       ...answersIn(own, lesson),
     };
   }
-  const field = (key: string, length: number) => texts([content[key]])[0]?.trim().normalize().slice(0, length) ?? '';
+
+  const field = (key: string, length: number) => string(content[key]).trim().normalize().slice(0, length);
   const startTimes = Object.values(content['lessons'])
-    .map((own) => (isObject(own) && texts(own['passed']).length > 0 ? number(own['began']) : 0))
+    .filter(isObject)
+    .filter((own) => texts(own['passed']).length > 0)
+    .map((own) => number(own['began']))
     .filter((time) => time > 0);
-  const exams = [content['exams']].flat().flatMap((each) => {
-    const paper = isObject(each) && parsePaperId(texts([each['paper']])[0] ?? '');
-    return paper ? [`${paperTitle(paper)}: ${Math.round(number(each['score']))}%`] : [];
-  });
+  const exams = readExams(content['exams']);
   return {
-    ...(exams.length > 0 && { exams: exams.slice(0, 20) }),
+    ...(exams.length > 0 && { exams }),
     name: field('name', 80) || 'Unnamed',
     studentId: field('student', 16),
     startTimes,
@@ -221,9 +262,7 @@ export function withDistinctNames<T extends Student>(students: readonly T[]): T[
     const sameName = sorted.filter((_, i) => names[i] === names[at]);
     if (sameName.length === 1) return student;
     const isUnique = sameName.every((other) => other === student || other.studentId !== student.studentId);
-    return {
-      ...student,
-      name: `${student.name} (${(isUnique && student.studentId) || sameName.indexOf(student) + 1})`,
-    };
+    const suffix = isUnique && student.studentId ? student.studentId : sameName.indexOf(student) + 1;
+    return { ...student, name: `${student.name} (${suffix})` };
   });
 }

@@ -30,27 +30,33 @@ const reviewLength = 5;
 const day = 86_400_000;
 
 function missedQuestions(lesson: LessonSummary, progress: Progress, open: readonly string[]): Miss[] {
-  return (lesson.questions ?? []).flatMap((question) => {
+  const misses: Miss[] = [];
+  for (const question of lesson.questions ?? []) {
     const { id, kind, step, choices } = question;
     const [first] = answerKeys(progress.answers, question).flatMap((key) => allAnswers(progress, key));
     // the review would give away what the step's tasks are about to show
     const isUntested = kind === 'predict' && lesson.tasks[step]?.some((task) => open.includes(task));
-    return first === undefined || isUntested || isCorrect(choices, first) ? [] : { kind: 'question', id, step };
-  });
+    if (first === undefined || isUntested) continue;
+    if (!isCorrect(choices, first)) misses.push({ kind: 'question', id, step });
+  }
+  return misses;
 }
 
 function missedTasks({ tasks, fields = [], assignment }: LessonSummary, { passed, helped, tries }: Progress): Miss[] {
   // a stage of a program takes many runs, and cannot be recalled
   if (assignment) return [];
-  return tasks.flatMap((ids, step) =>
-    ids.flatMap((id, at) => {
+  const misses: Miss[] = [];
+  for (const [step, ids] of tasks.entries()) {
+    for (const [at, id] of ids.entries()) {
       // A change to the cluster counts for all of a step's open tasks without a field, even if it solves an earlier one.
       const peers = fields.includes(id) ? [] : ids.slice(0, at).filter((each) => !fields.includes(each));
       const earlier = Math.max(0, ...peers.map((each) => (tries[each] ?? 0) + 1));
-      const isMissed = helped.includes(id) || (tries[id] ?? 0) - earlier >= triesOfAMiss;
-      return isMissed && passed.includes(id) ? { kind: 'task', id, step } : [];
-    }),
-  );
+      const ownTries = (tries[id] ?? 0) - earlier;
+      const isMissed = helped.includes(id) || ownTries >= triesOfAMiss;
+      if (isMissed && passed.includes(id)) misses.push({ kind: 'task', id, step });
+    }
+  }
+  return misses;
 }
 
 /** The local midnight that is `days` after `time`. A time in the future was stored by a wrong clock, and is due. */
@@ -69,22 +75,29 @@ export function reviewItems(
 ): ReviewItem[] {
   const open = requiredTasks(lesson, progress).filter((task) => !progress.passed.includes(task));
   const firstDue = open.length === 0 ? 0 : dueAfter(Math.max(progress.began, progress.ended), 1, now);
-  return [...missedQuestions(lesson, progress, open), ...missedTasks(lesson, progress)].flatMap((miss) => {
+  const items: ReviewItem[] = [];
+  for (const miss of [...missedQuestions(lesson, progress, open), ...missedTasks(lesson, progress)]) {
     const key = `${miss.kind}/${miss.id}`;
     const result = results[key];
     const days = intervals[result?.recalls ?? 0];
-    return days ? { ...miss, lesson, key, result, due: result ? dueAfter(result.time, days, now) : firstDue } : [];
-  });
+    const isRetired = days === undefined;
+    if (isRetired) continue;
+    const due = result ? dueAfter(result.time, days, now) : firstDue;
+    items.push({ ...miss, lesson, key, result, due });
+  }
+  return items;
 }
 
 /** One review. Repetitions come before new items, so that a backlog does not delay them, and lessons take turns. */
 export function selectReview(items: readonly ReviewItem[], now: number): ReviewItem[] {
   const due = items.filter((item) => item.due <= now).sort((a, b) => a.due - b.due);
-  return due
+  const byTurn = due
     .map((item) => ({ item, turn: due.filter(({ lesson }) => lesson === item.lesson).indexOf(item) }))
-    .sort((a, b) => Number(!a.item.result) - Number(!b.item.result) || a.turn - b.turn)
-    .slice(0, reviewLength)
+    .sort((a, b) => a.turn - b.turn)
     .map(({ item }) => item);
+  const repetitions = byTurn.filter(({ result }) => result);
+  const newItems = byTurn.filter(({ result }) => !result);
+  return [...repetitions, ...newItems].slice(0, reviewLength);
 }
 
 /** `stored` is newer than the item's result if another tab has reviewed it too. Then only a miss changes anything. */
@@ -95,5 +108,6 @@ export function nextResult(
   now: number,
 ): ReviewResult {
   if (isRecalled && stored && stored.reviews !== item.result?.reviews) return stored;
-  return { reviews: (stored?.reviews ?? 0) + 1, recalls: isRecalled ? (stored?.recalls ?? 0) + 1 : 0, time: now };
+  const { reviews = 0, recalls = 0 } = stored ?? {};
+  return { reviews: reviews + 1, recalls: isRecalled ? recalls + 1 : 0, time: now };
 }
