@@ -3,7 +3,7 @@
 import type { CoreV1Event, LabelSelector } from '../../api/generated/types.ts';
 import { apiPath } from '../../api/paths.ts';
 import { formatLabelSelector } from '../../api/selection/labels.ts';
-import { compareStrings } from '../compare-strings.ts';
+import { compareStrings } from '../../lib/compare-strings.ts';
 import type { KubeObject, Metadata } from '../object.ts';
 import { capital, type DescribeContext, type DescribeWriter, since } from './writer.ts';
 

@@ -3,7 +3,7 @@
 import type { Pod, PodTemplateSpec, Toleration, TopologySpreadConstraint } from '../../api/generated/types.ts';
 import { compareQuantity } from '../../api/quantity.ts';
 import { formatLabelSelector } from '../../api/selection/labels.ts';
-import { compareStrings } from '../compare-strings.ts';
+import { compareStrings } from '../../lib/compare-strings.ts';
 import type { KubeObject } from '../object.ts';
 import {
   controllerOf,

@@ -1,7 +1,7 @@
 // `describe` of roles and their bindings.
 
 import type { PolicyRule, RoleBinding } from '../../api/generated/types.ts';
-import { compareStrings } from '../compare-strings.ts';
+import { compareStrings } from '../../lib/compare-strings.ts';
 import type { KubeObject } from '../object.ts';
 import { writeLabelsAndAnnotations } from './common.ts';
 import type { DescribeContext } from './writer.ts';

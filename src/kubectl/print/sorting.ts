@@ -3,7 +3,7 @@
 import { compareQuantity, tryParseQuantity } from '../../api/quantity.ts';
 import { CliError } from '../../command/errors.ts';
 import type { Json } from '../../env/env.ts';
-import { compareStrings } from '../compare-strings.ts';
+import { compareStrings } from '../../lib/compare-strings.ts';
 import type { KubeObject } from '../object.ts';
 import { asJson } from '../object.ts';
 import { findPath } from './jsonpath.ts';
