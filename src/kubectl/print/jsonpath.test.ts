@@ -16,6 +16,8 @@ describe('jsonpath', () => {
     ['{.items[*].metadata.name}', 'a b'],
     ['{.items[].metadata.name}', 'a b'],
     ['{.items[:].metadata.name}', 'a b'],
+    ['{.items[::2].metadata.name}', 'a'],
+    ['{.items[1].spec.ports[::0]}', ''],
     ['{.items[-1:].metadata.name}', 'b'],
     ['{range .items[*]}{.metadata.name}{"\\t"}{.spec.n}{"\\n"}{end}', 'a\t1\nb\t2\n'],
     ['{.items[?(@.spec.n==2)].metadata.name}', 'b'],
@@ -36,6 +38,11 @@ describe('jsonpath', () => {
   test('a short expression finds values', () => {
     expect(findPath('items[0].spec.n', list)).toEqual([1]);
     expect(findPath('.items[1].spec.n', list)).toEqual([2]);
+  });
+
+  test.each(['{.items[::0]}', '{.items[::-1]}', '{..[::-1]}'])('rejects the step of %s', (template) => {
+    expect(() => compileJsonPath(template)(list)).toThrow('step must be > 0');
+    expect(() => findPath(template, list)).toThrow('step must be > 0');
   });
 
   test('reports the syntax error of an invalid template', () => {

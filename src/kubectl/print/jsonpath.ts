@@ -251,6 +251,8 @@ function sliceArray(items: Json[], slice: Extract<Step, { kind: 'index' }>, mode
     if (from < 0 || from >= length) throw outOfBounds(from);
     if (to < 0 || to > length) throw outOfBounds(to - 1);
   }
+  // Upstream does not check the step of an empty slice.
+  if (from !== to && slice.step <= 0) throw new CliError('step must be > 0');
   if (from < 0) return [];
   const selected: Json[] = [];
   for (let i = from; i < Math.min(to, length); i += slice.step) selected.push(items[i]!);
