@@ -4,6 +4,7 @@
 // Invariant: an owner is a manager with an operation, a subresource and, unless it applies, an API version; there is
 // one entry for each.
 
+import { compareStrings } from '../../lib/compare-strings.ts';
 import { isObject } from '../../lib/is-object.ts';
 import type { ManagedFieldsEntry, ObjectMeta } from '../generated/types.ts';
 import { quote } from '../status.ts';
@@ -83,7 +84,7 @@ export const entryFor = (write: Writer, operation: string, apiVersion: string): 
   ...(write.subresource ? { subresource: write.subresource } : {}),
 });
 
-const byText = (a = '', b = ''): number => (a < b ? -1 : a > b ? 1 : 0);
+const byText = (a = '', b = ''): number => compareStrings(a, b);
 
 /** Entries in upstream's order: applies before updates, older before newer, then by name. */
 export function writeOwners<T extends ManagedObject>(object: T, owners: readonly Owner[]): T {

@@ -1,5 +1,6 @@
 // Formats the FailedScheduling message shown by `kubectl describe`. Upstream: pkg/scheduler/framework FitError.
 
+import { compareStrings } from '../../lib/compare-strings.ts';
 import type { Diagnosis, Status } from './types.ts';
 
 /** "0/3 nodes are available: 1 node(s) were unschedulable, 2 Insufficient cpu. preemption: ..." */
@@ -17,5 +18,5 @@ export function fitErrorMessage(nodeCount: number, diagnosis: Diagnosis, postFil
 function reasonHistogram(statuses: Iterable<Status>): string[] {
   const counts = new Map<string, number>();
   for (const { reasons } of statuses) for (const reason of reasons) counts.set(reason, (counts.get(reason) ?? 0) + 1);
-  return [...counts].map(([reason, count]) => `${count} ${reason}`).sort((a, b) => (a < b ? -1 : a > b ? 1 : 0));
+  return [...counts].map(([reason, count]) => `${count} ${reason}`).sort(compareStrings);
 }

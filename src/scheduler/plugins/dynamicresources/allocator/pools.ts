@@ -4,6 +4,7 @@
 
 import type { Device, Node, NodeSelector, ResourceSlice } from '../../../../api/generated/types.ts';
 import { nodeSelectorMatches } from '../../../../client/index.ts';
+import { compareStrings } from '../../../../lib/compare-strings.ts';
 
 export interface Candidate {
   /** "driver/pool/device" */
@@ -23,8 +24,6 @@ export interface Pool {
   candidates: readonly Candidate[];
 }
 
-const byText = (a: string, b: string) => (a < b ? -1 : a > b ? 1 : 0);
-
 /** The newest generation of each pool, in the order in which pools are tried. */
 export function newestGenerations(slices: readonly ResourceSlice[]): Map<string, ResourceSlice[]> {
   const pools = new Map<string, ResourceSlice[]>();
@@ -36,8 +35,8 @@ export function newestGenerations(slices: readonly ResourceSlice[]): Map<string,
     if (pool.generation > generation) pools.set(id, [slice]);
     else if (pool.generation === generation) known?.push(slice);
   }
-  for (const each of pools.values()) each.sort((a, b) => byText(a.metadata.name, b.metadata.name));
-  return new Map([...pools].sort(([a], [b]) => byText(a, b)));
+  for (const each of pools.values()) each.sort((a, b) => compareStrings(a.metadata.name, b.metadata.name));
+  return new Map([...pools].sort(([a], [b]) => compareStrings(a, b)));
 }
 
 interface Reach {
