@@ -3,6 +3,7 @@
 
 import { fieldValue, readLenientHeaders, readStatusLine, requestLine, serializeHead } from '../lib/http/head.ts';
 import { ByteReader } from '../lib/http/reader.ts';
+import type { Result } from '../lib/result.ts';
 import type { HttpProbe, ProbeOutcome } from './node-os.ts';
 
 /** The head of one response. */
@@ -19,7 +20,7 @@ export const probeTimedOut = 'context deadline exceeded (Client.Timeout exceeded
 /** `send` makes one request, and resolves with the response or an error message. */
 export async function followProbe(
   request: HttpProbe,
-  send: (request: HttpProbe) => Promise<ProbeResponse | string>,
+  send: (request: HttpProbe) => Promise<Result<ProbeResponse>>,
 ): Promise<ProbeOutcome> {
   const { scheme, host, port, path } = request;
   let url = new URL(`${scheme}://${host}:${port}`);
@@ -28,14 +29,18 @@ export async function followProbe(
     const shown = `${url.protocol}//${host}:${portOf(url)}${target}`;
     const failure = (message: string) => ({ success: false, message: `Get "${shown}": ${message}` });
     if (hops > maxRedirects) return failure(`stopped after ${maxRedirects} redirects`);
-    const response = await send({
+    const result = await send({
       ...request,
       scheme: url.protocol === 'https:' ? 'https' : 'http',
       port: portOf(url),
       path: target,
     });
-    if (response === probeNotTls) return { ...failure(response), notTls: true };
-    if (typeof response === 'string') return failure(response);
+    if (!result.ok) {
+      if (result.error === probeNotTls) return { ...failure(result.error), notTls: true };
+      return failure(result.error);
+    }
+
+    const response = result.value;
     const next =
       redirects.has(response.code) && response.location ? resolveLocation(response.location, shown) : undefined;
     if (next && next.hostname === url.hostname) {

@@ -5,6 +5,7 @@ import { RE2JS } from 're2js';
 import { messageOf } from '../../lib/errors.ts';
 import type { HttpRequest } from '../../lib/http/message.ts';
 import { getOrInsert } from '../../lib/maps.ts';
+import type { Result } from '../../lib/result.ts';
 import { LocalReply } from './local-reply.ts';
 
 const maxProgramSize = 2048;
@@ -24,31 +25,34 @@ function estimateSize(pattern: string): number {
   return size * Math.min(factor, 1000);
 }
 
-function compile(pattern: string): RE2JS | string {
+function compile(pattern: string): Result<RE2JS> {
   if (pattern.length > 2 * maxProgramSize || estimateSize(pattern) > maxEstimatedSize)
-    return 'regex is too large: shorten it or lower its repetition counts';
+    return { ok: false, error: 'regex is too large: shorten it or lower its repetition counts' };
   try {
     const regex = RE2JS.compile(pattern);
     const size = regex.programSize();
-    return size > maxProgramSize ? `RE2 program size of ${size} > max program size of ${maxProgramSize}` : regex;
+    if (size > maxProgramSize) {
+      return { ok: false, error: `RE2 program size of ${size} > max program size of ${maxProgramSize}` };
+    }
+    return { ok: true, value: regex };
   } catch (error) {
-    return messageOf(error);
+    return { ok: false, error: messageOf(error) };
   }
 }
 
 /** Why proxies cannot use a pattern, which then matches nothing. Controllers report it on the object. */
 export function regexError(pattern: string): string | undefined {
   const result = compile(pattern);
-  return typeof result === 'string' ? result : undefined;
+  return result.ok ? undefined : result.error;
 }
 
 /** Entries are released with the configuration that they belong to. */
-const compiled = new WeakMap<object, RE2JS | string>();
+const compiled = new WeakMap<object, Result<RE2JS>>();
 const stepsTaken = new WeakMap<HttpRequest, number>();
 
 function regexOf(owner: object, pattern: string): RE2JS | undefined {
   const result = getOrInsert(compiled, owner, () => compile(pattern));
-  return typeof result === 'string' ? undefined : result;
+  return result.ok ? result.value : undefined;
 }
 
 /** Throws instead of reporting a mismatch, which would let a long header skip a route. */

@@ -1,6 +1,7 @@
 // The CEL environment of device selectors (k8s.io/dynamic-resource-allocation/cel): device.driver,
 // device.attributes["domain"].name, device.capacity["domain"].name.
 
+import type { Result } from '../../lib/result.ts';
 import { type Compiled, CompileError, compile, type Environment, environmentOf } from './index.ts';
 import { boolType, dynType, formatType, mapOf, objectType, opaque, stringType, type Type } from './types.ts';
 
@@ -18,14 +19,14 @@ export const deviceEnvironment: Environment = environmentOf([
   ],
 ]);
 
-/** Returns an error message if compilation fails. */
-export function compileSelector(expression: string): Compiled | string {
+/** Compiles a selector, whose type must be bool or dyn. */
+export function compileSelector(expression: string): Result<Compiled> {
   try {
     const { type, ...rest } = compile(expression, deviceEnvironment);
-    if (type.kind === 'bool' || type.kind === 'dyn') return { type, ...rest };
-    return `must evaluate to bool or the unknown type, not ${formatType(type)}`;
+    if (type.kind === 'bool' || type.kind === 'dyn') return { ok: true, value: { type, ...rest } };
+    return { ok: false, error: `must evaluate to bool or the unknown type, not ${formatType(type)}` };
   } catch (error) {
-    if (error instanceof CompileError) return `compilation failed: ${error.message}`;
+    if (error instanceof CompileError) return { ok: false, error: `compilation failed: ${error.message}` };
     throw error;
   }
 }

@@ -10,6 +10,7 @@ import { CelError, CostExceeded, fromJson, MapValue, type Value } from '../../ap
 import type { Namespace } from '../../api/generated/types.ts';
 import { joinErrors } from '../../lib/errors.ts';
 import { getOrInsert } from '../../lib/maps.ts';
+import type { Result } from '../../lib/result.ts';
 import type { Authorizer } from '../auth/authorizer.ts';
 import type { KubeObject } from '../object.ts';
 import type { AdmissionAttributes } from './admission.ts';
@@ -25,16 +26,16 @@ function environment(scope: Scope): Environment {
   return getOrInsert(environments, key, () => admissionEnvironment(scope));
 }
 
-/** Compiles an expression whose type must be in `wanted` ('any' allows all). Returns a message on failure. */
-export function compileExpression(source: string, scope: Scope, wanted: readonly string[]): Compiled | string {
+/** Compiles an expression whose type must be in `wanted` ('any' allows all). */
+export function compileExpression(source: string, scope: Scope, wanted: readonly string[]): Result<Compiled> {
   try {
     const compiled = compile(source, environment(scope));
     const got = formatType(compiled.type);
-    if (wanted.includes('any') || wanted.includes(got)) return compiled;
+    if (wanted.includes('any') || wanted.includes(got)) return { ok: true, value: compiled };
     const shown = wanted.length === 1 ? wanted[0] : `one of [${wanted.join(' ')}]`;
-    return `must evaluate to ${shown} but got ${got}`;
+    return { ok: false, error: `must evaluate to ${shown} but got ${got}` };
   } catch (error) {
-    if (error instanceof CompileError) return `compilation failed: ${error.message}`;
+    if (error instanceof CompileError) return { ok: false, error: `compilation failed: ${error.message}` };
     throw error;
   }
 }
@@ -48,9 +49,8 @@ export interface Prepared {
 
 export function prepare(source: string, scope: Scope, wanted: readonly string[]): Prepared {
   const compiled = compileExpression(source, scope, wanted);
-  return typeof compiled === 'string'
-    ? { source, program: undefined, error: `compilation error: ${compiled}` }
-    : { source, program: compiled, error: undefined };
+  if (!compiled.ok) return { source, program: undefined, error: `compilation error: ${compiled.error}` };
+  return { source, program: compiled.value, error: undefined };
 }
 
 class LazyVariables extends MapValue {

@@ -65,7 +65,7 @@ function expressionError(
   at: FieldPath,
 ): void {
   const compiled = compileExpression(text, scope, wanted);
-  if (typeof compiled === 'string') errors.push(invalid(at, text, compiled));
+  if (!compiled.ok) errors.push(invalid(at, text, compiled.error));
 }
 
 const conditionScope = (params: boolean): Scope => ({ params, authorizer: true, variables: new Map() });
@@ -203,8 +203,8 @@ function validatePolicySpec(errors: FieldErrorList, it: PolicySpec, mutation: bo
       continue;
     }
     const compiled = compileExpression(expression, scope, ['any']);
-    if (typeof compiled === 'string') errors.push(invalid(here.child('expression'), expression, compiled));
-    (variables as Map<string, unknown>).set(name, typeof compiled === 'string' ? { kind: 'dyn' } : compiled.type);
+    if (!compiled.ok) errors.push(invalid(here.child('expression'), expression, compiled.error));
+    (variables as Map<string, unknown>).set(name, compiled.ok ? compiled.value.type : { kind: 'dyn' });
   }
   return scope;
 }

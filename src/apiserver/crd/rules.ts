@@ -28,6 +28,7 @@ import {
 } from '../../api/field-error.ts';
 import type { JSONSchemaProps, ValidationRule } from '../../api/generated/types.ts';
 import { isObject } from '../../lib/is-object.ts';
+import type { Result } from '../../lib/result.ts';
 import { fieldPathOf } from './field-path.ts';
 import { isUnchanged, oldItems } from './ratcheting.ts';
 
@@ -41,12 +42,10 @@ export interface CompiledRule {
   usesOldSelf: boolean;
 }
 
-type CompileResult = { ok: true; program: Compiled } | { ok: false; error: string };
-
-function tryCompile(text: string, self: Type, oldSelf: Type, strictLiterals: boolean): CompileResult {
+function tryCompile(text: string, self: Type, oldSelf: Type, strictLiterals: boolean): Result<Compiled> {
   try {
     const environment = environmentOf(Object.entries({ self, oldSelf }));
-    return { ok: true, program: compile(text, { ...environment, strictLiterals }) };
+    return { ok: true, value: compile(text, { ...environment, strictLiterals }) };
   } catch (error) {
     if (error instanceof CompileError) return { ok: false, error: `compilation failed: ${error.message}` };
     throw error;
@@ -67,16 +66,16 @@ export function compileRule(rule: ValidationRule, { type }: SchemaType, stored =
   const oldSelf = rule.optionalOldSelf ? optionalOf(type) : type;
   const result = tryCompile(rule.rule, type, oldSelf, !stored);
   if (!result.ok) return { ...out, error: result.error };
-  const { program } = result;
+  const program = result.value;
   if (program.type.kind !== boolType.kind) return { ...out, error: 'cel expression must evaluate to a bool' };
   out.program = program;
   out.usesOldSelf = program.references.has('oldSelf');
   if (rule.messageExpression) {
     const message = tryCompile(rule.messageExpression, type, oldSelf, !stored);
     if (!message.ok) out.messageError = `messageExpression ${message.error}`;
-    else if (message.program.type.kind !== stringType.kind)
+    else if (message.value.type.kind !== stringType.kind)
       out.messageError = 'messageExpression must evaluate to a string';
-    else out.message = message.program;
+    else out.message = message.value;
   }
   return out;
 }

@@ -48,9 +48,10 @@ const specPath = path('spec');
 
 const selectorErrors = (selectors: readonly DeviceSelector[] | undefined, at: FieldPath): FieldErrorList =>
   (selectors ?? []).flatMap(({ cel }, i) => {
-    const problem = cel && compileSelector(cel.expression);
+    if (!cel) return [];
+    const compiled = compileSelector(cel.expression);
     const where = at.child('selectors').index(i).child('cel', 'expression');
-    return typeof problem === 'string' ? [invalid(where, cel?.expression, problem)] : [];
+    return compiled.ok ? [] : [invalid(where, cel.expression, compiled.error)];
   });
 
 const requestErrors = (spec: ResourceClaimSpec | undefined, at: FieldPath): FieldErrorList =>

@@ -62,9 +62,10 @@ export class Endpoints {
         const custom = Object.fromEntries(headers.map(({ name, value }) => [name.toLowerCase(), value]));
         const response = await handle(path, { signal, headers: { 'user-agent': 'kube-probe/1.36', ...custom } });
         await response.body?.cancel();
-        return { code: response.status };
+        return { ok: true, value: { code: response.status } };
       } catch {
-        return signal.aborted ? probeTimedOut : `dial tcp ${host}:${port}: connect: connection refused`;
+        if (signal.aborted) return { ok: false, error: probeTimedOut };
+        return { ok: false, error: `dial tcp ${host}:${port}: connect: connection refused` };
       } finally {
         cancel();
       }

@@ -5,9 +5,9 @@ import { Simulation } from '../../env/simulated/simulation.ts';
 import { runHook } from './hooks.ts';
 
 test.each([
-  [{ code: 404 }, true],
-  ['dial tcp 10.244.1.2:80: connect: connection refused', false],
-])('an HTTP hook with the result %j succeeds: %s', async (result, done) => {
+  [{ ok: true, value: { code: 404 } }, true],
+  [{ ok: false, error: 'dial tcp 10.244.1.2:80: connect: connection refused' }, false],
+] as const)('an HTTP hook with the result %j succeeds: %s', async (result, done) => {
   const env = new Simulation().env('node-1');
   const { runtime, os } = createHollowNode(env);
   os.probeHttp = (probe) => followProbe(probe, async () => result);
@@ -29,7 +29,7 @@ test('an HTTPS hook of a plain HTTP server is repeated over HTTP, without creden
   os.probeHttp = (probe) =>
     followProbe(probe, async ({ scheme, headers }) => {
       seen.push([scheme, ...headers.map(({ name }) => name)]);
-      return scheme === 'https' ? probeNotTls : { code: 200 };
+      return scheme === 'https' ? { ok: false, error: probeNotTls } : { ok: true, value: { code: 200 } };
     });
   const httpHeaders = ['Authorization', 'X-Own'].map((name) => ({ name, value: '1' }));
   const handler = { httpGet: { scheme: 'HTTPS' as const, port: 80, httpHeaders } };

@@ -5,6 +5,7 @@ import { withCrypto } from '../../../env/crypto.ts';
 import { isNotYetValid, type ValidationDates } from '../../../lib/async/date-steps.ts';
 import { attempt, messageOf } from '../../../lib/errors.ts';
 import { isObject } from '../../../lib/is-object.ts';
+import type { Result } from '../../../lib/result.ts';
 import type { JwtProvider } from '../api/security/config.ts';
 
 const clockSkewSeconds = 60;
@@ -37,11 +38,9 @@ interface Jwt {
 const quote = (value: unknown) => JSON.stringify(value)?.slice(0, 200) ?? 'not set';
 const audiencesOf = ({ aud = [] }: JWTPayload) => [aud].flat();
 
-type ParseResult = { ok: true; jwt: Jwt } | { ok: false; error: string };
+const malformed = (error: string): Result<Jwt> => ({ ok: false, error });
 
-const malformed = (error: string): ParseResult => ({ ok: false, error });
-
-function parseJwt(token: string): ParseResult {
+function parseJwt(token: string): Result<Jwt> {
   if (token.split('.').length !== 3) {
     return malformed('Jwt is not in the form of Header.Payload.Signature with two dots and 3 sections');
   }
@@ -66,7 +65,7 @@ function parseJwt(token: string): ParseResult {
   if (audiencesOf(claims).some((audience) => typeof audience !== 'string')) {
     return malformed('Jwt payload [aud] field is not a string or string list');
   }
-  return { ok: true, jwt: { token, alg, kty, kid, claims } };
+  return { ok: true, value: { token, alg, kty, kid, claims } };
 }
 
 function checkClaims(
@@ -132,7 +131,7 @@ export async function verifyJwt(
 ): Promise<JwtResult> {
   const parsed = parseJwt(token);
   if (!parsed.ok) return { provider: providers[0]!, error: parsed.error };
-  const { jwt } = parsed;
+  const jwt = parsed.value;
   const { claims } = jwt;
   let result: JwtResult = {
     provider: providers[0]!,

@@ -69,12 +69,14 @@ export const runKourier: Program = (env, host, apiServer) =>
         slicesOf: (service) => sliceInformer.lister.byIndex('service', keyOf(service)),
         keyPair(namespace, name) {
           const secret = secretInformer.lister.get(namespace, name);
-          if (!secret) return 'not found';
+          if (!secret) return { ok: false, error: 'not found' };
           const [certificate, privateKey] = [
             atob(secret.data?.['tls.crt'] ?? ''),
             atob(secret.data?.['tls.key'] ?? ''),
           ];
-          return tls?.keyPairError({ cert: certificate, key: privateKey }) ?? { certificate, privateKey };
+          const error = tls?.keyPairError({ cert: certificate, key: privateKey });
+          if (error !== undefined) return { ok: false, error };
+          return { ok: true, value: { certificate, privateKey } };
         },
       });
       if (!semanticEqual(config, published)) {

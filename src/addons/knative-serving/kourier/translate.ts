@@ -2,6 +2,7 @@
 
 import type { EndpointSlice, Service } from '../../../api/generated/types.ts';
 import { type Lister, referenceTo } from '../../../client/index.ts';
+import type { Result } from '../../../lib/result.ts';
 import { serviceEndpoints } from '../../routing/endpoints.ts';
 import type {
   Backend,
@@ -17,12 +18,14 @@ import { failed, pending, type State } from '../api/conditions.ts';
 import { gateway } from '../api/names.ts';
 import type { IngressPath, IngressSplit, KnativeIngress } from '../api/types.ts';
 
+type KeyPair = Omit<TlsHost, 'domains'>;
+
 interface Inputs {
   ingresses: KnativeIngress[];
   services: Lister<Service>;
   slicesOf(service: Service): EndpointSlice[];
   /** The contents of a TLS Secret, or why it is unusable. */
-  keyPair(namespace: string, name: string): Omit<TlsHost, 'domains'> | string;
+  keyPair(namespace: string, name: string): Result<KeyPair>;
 }
 
 const setHeaders = (headers: Record<string, string> = {}): HeaderChanges => ({
@@ -101,16 +104,16 @@ export function translate({ ingresses, services, slicesOf, keyPair }: Inputs) {
   /** Returns the hosts that have a valid certificate. */
   function addCertificates(ingress: KnativeIngress): string[] {
     return (ingress.spec?.tls ?? []).flatMap(({ hosts: names = [], secretNamespace, secretName }) => {
-      const pair =
+      const pair: Result<KeyPair> =
         secretNamespace === ingress.metadata.namespace
           ? keyPair(secretNamespace, secretName)
-          : 'it is in another namespace';
-      if (typeof pair === 'string') {
-        problems.set(ingress, failed('ReconcileIngressFailed', `invalid secret "${secretName}": ${pair}`));
+          : { ok: false, error: 'it is in another namespace' };
+      if (!pair.ok) {
+        problems.set(ingress, failed('ReconcileIngressFailed', `invalid secret "${secretName}": ${pair.error}`));
         return [];
       }
       const domains = names.filter((host) => hostsOf(ingress).includes(host));
-      tls.push({ domains, ...pair });
+      tls.push({ domains, ...pair.value });
       return domains;
     });
   }

@@ -2,6 +2,7 @@
 
 import { type Clock, timeoutSignal } from '../../../env/clock.ts';
 import { messageOf } from '../../../lib/errors.ts';
+import type { Result } from '../../../lib/result.ts';
 import { encodeProbe, followProbe, type ProbeResponse, probeTimedOut, readProbeResponse } from '../../http-probe.ts';
 import type { HttpProbe, ProbeOutcome } from '../../node-os.ts';
 import type { PodNetwork } from './pod-network.ts';
@@ -18,16 +19,16 @@ export async function probeTcp(network: PodNetwork, host: string, port: number):
 
 /** An HTTPS probe checks only that the port accepts a connection. */
 export function probeHttp(network: PodNetwork, clock: Clock, probe: HttpProbe): Promise<ProbeOutcome> {
-  return followProbe(probe, async (request): Promise<ProbeResponse | string> => {
+  return followProbe(probe, async (request): Promise<Result<ProbeResponse>> => {
     const { signal, cancel } = timeoutSignal(clock, Math.max(1, request.timeoutSeconds) * 1000);
     let socket: Socket | undefined;
     try {
       socket = closeOnAbort(await network.dial(network.node, request.host, request.port, { signal }), signal);
-      if (request.scheme === 'https') return { code: 200 };
+      if (request.scheme === 'https') return { ok: true, value: { code: 200 } };
       await socket.writable.getWriter().write(encodeProbe(request));
-      return await readProbeResponse(socket.readable);
+      return { ok: true, value: await readProbeResponse(socket.readable) };
     } catch (error) {
-      return signal.aborted ? probeTimedOut : messageOf(error);
+      return { ok: false, error: signal.aborted ? probeTimedOut : messageOf(error) };
     } finally {
       cancel();
       socket?.close();

@@ -1,5 +1,6 @@
 // Runs an HTTP probe from the node, with the timeout in guest time. Certificates are not verified.
 
+import type { Result } from '../../../lib/result.ts';
 import type { Agent } from '../../../machine/agent.ts';
 import { AgentError, errno } from '../../../machine/agent-stream.ts';
 import {
@@ -33,21 +34,23 @@ function readHeads(text: string): ProbeResponse[] {
 }
 
 /** Resolves with the response's head, or with Go's error message. */
-async function requestHttp(agent: Agent, request: HttpProbe): Promise<ProbeResponse | string> {
+async function requestHttp(agent: Agent, request: HttpProbe): Promise<Result<ProbeResponse>> {
   const { host, port } = request;
   const stream = openProbe(agent, request);
   try {
     await stream.started;
     await stream.write(encodeProbe(request));
-    return await readProbeResponse(stream.stdout).catch(async (error) => {
-      if (!(error instanceof TypeError)) throw error;
-      if (error.message === 'EOF') await stream.result; // rejects with the cause, if there is one
-      return error.message;
-    });
+    return await readProbeResponse(stream.stdout).then(
+      (response) => ({ ok: true, value: response }),
+      async (error) => {
+        if (!(error instanceof TypeError)) throw error;
+        if (error.message === 'EOF') await stream.result; // rejects with the cause, if there is one
+        return { ok: false, error: error.message };
+      },
+    );
   } catch (error) {
-    return error instanceof AgentError && error.errno === errno.ETIMEDOUT
-      ? probeTimedOut
-      : dialError(error, host, port);
+    const timedOut = error instanceof AgentError && error.errno === errno.ETIMEDOUT;
+    return { ok: false, error: timedOut ? probeTimedOut : dialError(error, host, port) };
   } finally {
     stream.close();
   }
@@ -60,7 +63,7 @@ async function requestHttp(agent: Agent, request: HttpProbe): Promise<ProbeRespo
 async function requestHttps(
   agent: Agent,
   { host, port, path, headers, timeoutSeconds, deadline }: HttpProbe,
-): Promise<ProbeResponse | string> {
+): Promise<Result<ProbeResponse>> {
   const hasUserAgent = headers.some(({ name }) => name.toLowerCase() === 'user-agent');
   const all = hasUserAgent ? headers : [...headers, { name: 'User-Agent', value: 'kube-probe/1.36' }];
   const command = ['/bin/busybox', 'wget', '-S', '-O', '/dev/null'];
@@ -73,11 +76,12 @@ async function requestHttps(
     const next = redirects.has(code) && location ? resolveLocation(location, `https://${host}:${port}`) : undefined;
     return next !== undefined && next.hostname !== host;
   });
-  if (externalRedirect) return externalRedirect;
-  if (timedOut) return probeTimedOut;
-  if (/too many redirect/i.test(output)) return `stopped after ${maxRedirects} redirects`;
+  if (externalRedirect) return { ok: true, value: externalRedirect };
+  if (timedOut) return { ok: false, error: probeTimedOut };
+  if (/too many redirect/i.test(output)) return { ok: false, error: `stopped after ${maxRedirects} redirects` };
   const code = heads.at(-1)?.code;
-  return code === undefined ? wgetError(output, host, port) : { code };
+  if (code === undefined) return { ok: false, error: wgetError(output, host, port) };
+  return { ok: true, value: { code } };
 }
 
 /** Converts wget's error output to Go's message. */

@@ -4,23 +4,26 @@ import type { AllocatedDeviceStatus, Pod, ResourceV1ResourceClaim } from '../../
 import { parseTime } from '../../../api/time.ts';
 import { claimNotCreated, foreignResourceClaim, usedClaim } from '../../../client/index.ts';
 import { elapsedSince, type Instant } from '../../../lib/async/date-steps.ts';
+import type { Result } from '../../../lib/result.ts';
 import type { DeviceView } from '../../framework/devices.ts';
 
 /** In the order of spec.resourceClaims, or why one of them cannot be used. */
-export function claimsOf(view: DeviceView, pod: Pod): ResourceV1ResourceClaim[] | string {
+export function claimsOf(view: DeviceView, pod: Pod): Result<ResourceV1ResourceClaim[]> {
   const claims: ResourceV1ResourceClaim[] = [];
   for (const entry of pod.spec.resourceClaims ?? []) {
     const used = usedClaim(pod, entry);
-    if (!used) return claimNotCreated(pod);
+    if (!used) return { ok: false, error: claimNotCreated(pod) };
     if (used.name === undefined) continue;
     const claim = view.claims.get(`${pod.metadata.namespace}/${used.name}`);
-    if (!claim) return `resourceclaim ${JSON.stringify(used.name)} not found`;
-    if (claim.metadata.deletionTimestamp) return `resourceclaim ${JSON.stringify(used.name)} is being deleted`;
+    if (!claim) return { ok: false, error: `resourceclaim ${JSON.stringify(used.name)} not found` };
+    if (claim.metadata.deletionTimestamp) {
+      return { ok: false, error: `resourceclaim ${JSON.stringify(used.name)} is being deleted` };
+    }
     const foreign = used.generated ? foreignResourceClaim(pod, claim) : undefined;
-    if (foreign) return foreign;
+    if (foreign) return { ok: false, error: foreign };
     claims.push(claim);
   }
-  return claims;
+  return { ok: true, value: claims };
 }
 
 /** Checks the devices' binding conditions, which must become true within `timeoutMs` of allocation. */

@@ -10,6 +10,7 @@ import { type Clock, sleep } from '../../../env/clock.ts';
 import type { Random } from '../../../env/random.ts';
 import { instantOf, monotonic } from '../../../lib/async/date-steps.ts';
 import { messageOf } from '../../../lib/errors.ts';
+import type { Result } from '../../../lib/result.ts';
 import type { DeviceView } from '../../framework/devices.ts';
 import { type CycleState, maxNodeScore, type Plugin, type Status, skip, unresolvable } from '../../framework/types.ts';
 import type { Allocated, Allocator } from './allocator/allocator.ts';
@@ -128,12 +129,13 @@ export function dynamicResources(options: DynamicResourcesOptions): Plugin {
     load: (pod) =>
       !allocators && (hasClaims(pod) || extendedRequests(view, pod).length > 0) ? loadAllocator() : undefined,
     preEnqueue(pod) {
-      const claims = claimsOf(view, pod);
-      return typeof claims === 'string' ? unresolvable(claims) : undefined;
+      const lookup = claimsOf(view, pod);
+      return lookup.ok ? undefined : unresolvable(lookup.error);
     },
     preFilter(state, pod) {
-      const claims = claimsOf(view, pod);
-      if (typeof claims === 'string') return { status: unresolvable(claims) };
+      const lookup = claimsOf(view, pod);
+      if (!lookup.ok) return { status: unresolvable(lookup.error) };
+      const claims = lookup.value;
       const extended = extendedRequests(view, pod);
       if (claims.length === 0 && extended.length === 0) return { status: skip };
       const pending = claims.filter((claim) => !isAllocated(claim));
@@ -170,9 +172,9 @@ export function dynamicResources(options: DynamicResourcesOptions): Plugin {
         const requests = extended.filter(({ resourceName }) => !allocatable.get(resourceName));
         const wanted = requests.length > 0 ? [claimFor(pod, requests)] : [];
         const outcome = allocate(allocator, node, [...claims, ...wanted]);
-        if (typeof outcome === 'string') return unresolvable(outcome);
+        if (!outcome.ok) return unresolvable(outcome.error);
         for (const claim of wanted) own.set(node.metadata.name, { claim, requests });
-        found.set(node.metadata.name, outcome);
+        found.set(node.metadata.name, outcome.value);
       }
       return missed.length > 0 ? unresolvable('resourceclaim not available on the node') : undefined;
     },
@@ -264,7 +266,7 @@ const failed = (why: string): Status => ({
   reasons: [`running PreBind plugin "DynamicResources": ${why}`],
 });
 
-function allocate(allocator: Allocator, node: Node, claims: readonly ResourceV1ResourceClaim[]): Allocated | string {
+function allocate(allocator: Allocator, node: Node, claims: readonly ResourceV1ResourceClaim[]): Result<Allocated> {
   try {
     return allocator.allocate(
       node,

@@ -53,10 +53,9 @@ async function runWorker(requester: Requester, report: Report, options: Options,
   await sendPaced(clock, options, signal, async () => {
     const result = await requester.send(signal);
     if (signal.aborted) return false;
-    const failed = typeof result === 'string';
-    if (failed) report.addError(result);
-    else report.add(result);
-    return !failed;
+    if (result.ok) report.add(result.value);
+    else report.addError(result.error);
+    return result.ok;
   });
   requester.close();
 }

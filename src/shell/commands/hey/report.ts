@@ -1,7 +1,7 @@
 // Collects hey's results in bounded memory, and formats them as its summary or as CSV.
 
 /** One response. Times are in milliseconds. */
-export interface Result {
+export interface Sample {
   status: number;
   /** Its Content-Length, or 0. */
   size: number;
@@ -33,7 +33,7 @@ const section = (title: string, lines: string[]) =>
 
 export class Report {
   readonly #start: number;
-  readonly #samples: Result[] = [];
+  readonly #samples: Sample[] = [];
   readonly #statuses = new Map<number, number>();
   readonly #errors = new Map<string, number>();
   #bytes = 0;
@@ -42,7 +42,7 @@ export class Report {
     this.#start = start;
   }
 
-  add(result: Result): void {
+  add(result: Sample): void {
     if (this.#samples.length < maxSamples) this.#samples.push(result);
     increment(this.#statuses, result.status);
     this.#bytes += result.size;
@@ -118,7 +118,7 @@ export class Report {
     );
   }
 
-  #sorted(field: keyof Result): Float64Array {
+  #sorted(field: keyof Sample): Float64Array {
     return Float64Array.from(this.#samples, (sample) => sample[field]).sort();
   }
 }

@@ -5,9 +5,10 @@ import { messageOf } from '../../../lib/errors.ts';
 import { discard, forEachChunk, isStream } from '../../../lib/http/body.ts';
 import { HttpClient, ResetError } from '../../../lib/http/client.ts';
 import { HttpHeaders, type HttpResponse } from '../../../lib/http/message.ts';
+import type { Result } from '../../../lib/result.ts';
 import type { Duplex } from '../../../lib/socket.ts';
 import type { Options } from './options.ts';
-import type { Result } from './report.ts';
+import type { Sample } from './report.ts';
 import type { Targets } from './targets.ts';
 
 const redirects = new Set([301, 302, 303, 307, 308]);
@@ -31,8 +32,8 @@ export class Requester {
     this.#client = new HttpClient({ clock, dial: (origin, _, { signal } = {}) => this.#dial(targets, origin, signal) });
   }
 
-  /** Resolves with the result, or with an error message as Go's HTTP client words it. */
-  async send(interrupt: AbortSignal | undefined): Promise<Result | string> {
+  /** Resolves with the request's measurements, or with an error message as Go's HTTP client words it. */
+  async send(interrupt: AbortSignal | undefined): Promise<Result<Sample>> {
     const clock = this.#clock;
     const { timeout, method, url } = this.#options;
     const { signal, cancel } = timeoutSignal(clock, timeout || day, interrupt);
@@ -47,13 +48,13 @@ export class Requester {
       const end = clock.now();
       const wait = Math.max(0, responded - start - phases.dial - phases.write);
       const size = Number(headers.get('content-length')) || 0;
-      return { status, size, start, total: end - start, ...phases, wait, read: end - responded };
+      return { ok: true, value: { status, size, start, total: end - start, ...phases, wait, read: end - responded } };
     } catch (error) {
       const stage = responded === undefined ? 'awaiting headers' : 'reading body';
       const cause = signal.aborted
         ? `context deadline exceeded (Client.Timeout exceeded while ${stage})`
         : messageOf(error instanceof ResetError ? (this.#readError ?? 'EOF') : error);
-      return `${method[0]}${method.slice(1).toLowerCase()} "${url.href}": ${cause}`;
+      return { ok: false, error: `${method[0]}${method.slice(1).toLowerCase()} "${url.href}": ${cause}` };
     } finally {
       cancel();
     }

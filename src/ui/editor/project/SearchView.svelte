@@ -3,6 +3,7 @@
   import { onMount } from 'svelte';
   import { basename, dirname } from '../../../files/path.ts';
   import { messageOf } from '../../../lib/errors.ts';
+  import type { Result } from '../../../lib/result.ts';
   import { counted } from '../../common/counted.ts';
   import Icon from '../../common/Icon.svelte';
   import { useFeatures } from '../../state/features.ts';
@@ -18,8 +19,8 @@
     ['regex', 'Use a regular expression', '.*'],
   ] as const;
   const query = $state({ text: '', include: '', matchCase: false, wholeWord: false, regex: false });
-  /** A string is an error. */
-  let result = $state.raw<SearchResult | string>('');
+  /** Undefined while there is no search text. */
+  let result = $state.raw<Result<SearchResult>>();
   let revision = $state.raw({});
   let input: HTMLInputElement;
   let list: HTMLElement;
@@ -38,11 +39,19 @@
     void revision;
     const [wanted, stop] = [{ ...query }, new AbortController()];
     stop.signal.onabort = later(200, async () => {
-      const found = wanted.text && (await search(files, wanted, stop.signal).catch(messageOf));
+      const found = wanted.text ? await trySearch(wanted, stop.signal) : undefined;
       if (!stop.signal.aborted) result = found;
     });
     return () => stop.abort();
   });
+
+  async function trySearch(wanted: typeof query, signal: AbortSignal): Promise<Result<SearchResult>> {
+    try {
+      return { ok: true, value: await search(files, wanted, signal) };
+    } catch (error) {
+      return { ok: false, error: messageOf(error) };
+    }
+  }
 
   function summary({ files, count, isTruncated, skipped }: SearchResult): string {
     const found =
@@ -107,11 +116,11 @@
     autocapitalize="off"
     bind:value={query.include}
   />
-  <p class="text-muted" role="status">{typeof result === 'string' ? result : summary(result)}</p>
+  <p class="text-muted" role="status">{result?.ok ? summary(result.value) : result?.error}</p>
 </div>
 <!-- svelte-ignore a11y_no_noninteractive_element_interactions -->
 <section class="scroll fill-height" aria-label="Search results" bind:this={list} {onkeydown}>
-  {#each typeof result === 'string' ? [] : result.files as { name, matches }, index (name)}
+  {#each result?.ok ? result.value.files : [] as { name, matches }, index (name)}
     <details open>
       <summary title={name} tabindex={index === 0 ? 0 : -1}>
         <b>{basename(name)}</b> <span class="text-muted">{name.includes('/') ? dirname(name) : ''}</span>

@@ -12,6 +12,7 @@ import type {
 } from '../../../../api/generated/types.ts';
 import { keyOf } from '../../../../client/index.ts';
 import type { Random } from '../../../../env/random.ts';
+import type { Result } from '../../../../lib/result.ts';
 import { newestGenerations, type Pool, poolsFor } from './pools.ts';
 import { allocationOf } from './result.ts';
 import { type Option, Search, SearchTimeout } from './search.ts';
@@ -53,7 +54,7 @@ export class Allocator {
   }
 
   /** Returns the allocation, or the reason for failure. Throws on an invalid selector. */
-  allocate(node: Node, claims: readonly ResourceV1ResourceClaim[]): Allocated | string {
+  allocate(node: Node, claims: readonly ResourceV1ResourceClaim[]): Result<Allocated> {
     const pools = poolsFor(node, this.#generations);
     try {
       const wanted = claims.map((claim) => ({
@@ -66,15 +67,17 @@ export class Allocator {
           allocationOf(claims[i] as ResourceV1ResourceClaim, choices, node, this.#context.random),
         );
         const ranked = new Set(found.flat().flatMap(({ option }) => (option.name.includes('/') ? [option] : [])));
-        return { allocations, score: [...ranked].reduce((sum, { rank }) => sum + maxAlternatives - rank, 0) };
+        const score = [...ranked].reduce((sum, { rank }) => sum + maxAlternatives - rank, 0);
+        return { ok: true, value: { allocations, score } };
       }
     } catch (error) {
-      if (error instanceof Refusal || error instanceof SearchTimeout) return error.message;
+      if (error instanceof Refusal || error instanceof SearchTimeout) return { ok: false, error: error.message };
       throw error;
     }
-    return pools.some(({ problem }) => problem === 'invalid')
-      ? 'invalid resource pools were encountered'
-      : 'cannot allocate all claims';
+    if (pools.some(({ problem }) => problem === 'invalid')) {
+      return { ok: false, error: 'invalid resource pools were encountered' };
+    }
+    return { ok: false, error: 'cannot allocate all claims' };
   }
 
   #optionsOf(claim: ResourceV1ResourceClaim, request: DeviceRequest, pools: readonly Pool[]): Option[] {

@@ -5,6 +5,7 @@ import { compileSelector, deviceEnvironment } from '../../../../api/cel/devices.
 import type { Compiled } from '../../../../api/cel/index.ts';
 import { EntryMap, MapValue, type Value } from '../../../../api/cel/values.ts';
 import type { DeviceAttribute, DeviceSelector } from '../../../../api/generated/types.ts';
+import type { Result } from '../../../../lib/result.ts';
 import type { Candidate } from './pools.ts';
 
 /** Calls CEL's quantity() or semver(). */
@@ -78,9 +79,9 @@ function deviceValue({ device, slice }: Candidate): Value {
 }
 
 /** Caches recently compiled expressions and compile errors. */
-const compiled = new Map<string, Compiled | string>();
+const compiled = new Map<string, Result<Compiled>>();
 
-function compiledSelector(expression: string): Compiled | string {
+function compiledSelector(expression: string): Result<Compiled> {
   const selector = compiled.get(expression) ?? compileSelector(expression);
   compiled.set(expression, selector);
   if (compiled.size > 100) compiled.delete(compiled.keys().next().value as string);
@@ -95,8 +96,8 @@ export function selects(
 ): boolean {
   return (selectors ?? []).every(({ cel }, i) => {
     const selector = compiledSelector(cel?.expression ?? '');
-    if (typeof selector === 'string') throw new Error(`${subject}: selector #${i}: CEL compile error: ${selector}`);
-    const { value, error } = selector.run(() => deviceValue(candidate), Number.POSITIVE_INFINITY);
+    if (!selector.ok) throw new Error(`${subject}: selector #${i}: CEL compile error: ${selector.error}`);
+    const { value, error } = selector.value.run(() => deviceValue(candidate), Number.POSITIVE_INFINITY);
     if (error)
       throw new Error(`${subject}: selector #${i} on device ${candidate.id}: CEL runtime error: ${error.message}`);
     return value === true;
