@@ -92,7 +92,7 @@ test.afterAll(async () => {
 test('pods on each kind of node reach each other', async () => {
   for (const { socketPath } of hosts) {
     await page.getByRole('button', { name: 'External clients' }).click();
-    await page.getByRole('menuitem', { name: `Docker DockerClient at ${socketPath}` }).click();
+    await page.getByRole('menuitem', { name: `Docker Engine at ${socketPath}` }).click();
   }
   await kubectl('cordon', 'node-2');
   await apply(page, manifest);

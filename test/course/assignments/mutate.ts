@@ -63,7 +63,7 @@ async function measure(assignment: string, name: string, source: string, mutants
   for (const key of Object.keys(explained))
     if (!mutants.some((mutant) => mutant.key === key)) tally.record(false, `${program}: stale explanation of ${key}`);
 
-  const log = pathOf(`../../test-logs/mutants/${assignment}-${name}.json`);
+  const log = pathOf(`../../../test-logs/mutants/${assignment}-${name}.json`);
   if (values.survivors && !existsSync(log)) refuse(`--survivors needs an earlier run of ${program}`);
   const survivors = new Set(readJson<string[]>(log));
   // Sampling by hash keeps the selection stable when the program is edited.

@@ -10,7 +10,8 @@ import type { ControllerOptions } from '../../../src/cluster/user-code/drydock.t
 import { startProgram } from '../../../src/cluster/user-code/program.ts';
 import { createMemoryDisks } from '../../../src/env/simulated/memory-disk.ts';
 
-const read = (name: string) => readFileSync(join(import.meta.dirname, name), 'utf8');
+const lessonFolder = join(import.meta.dirname, '../../../lessons/custom-resources');
+const read = (name: string) => readFileSync(join(lessonFolder, name), 'utf8');
 
 async function controllerOf(source: string): Promise<ControllerOptions> {
   const { code } = await transform(source, { loader: 'ts', format: 'cjs' });
