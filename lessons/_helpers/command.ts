@@ -24,6 +24,7 @@ const writableFiles: CommandFiles = {
   resolve: (path) => path,
   read: () => undefined,
   canWrite: () => true,
+  mayMatch: () => false,
   canMakeDirectory: (path) => path.startsWith('/'),
 };
 

@@ -7,12 +7,38 @@ import type { ContainerConfig } from '../../runtime.ts';
 import { type HollowFiles, resolveMount } from '../files.ts';
 import { type CommandFiles, Unsupported } from './context.ts';
 
-const commonDirectories = ['/etc', '/home', '/root', '/tmp', '/usr', '/var'];
-const distributionDirectories = ['/mnt', '/opt', '/run', '/srv', '/usr/share', '/var/log', '/var/run', '/var/tmp'];
-const serverDirectories = new Map([
+const commonDirectories = ['/bin', '/dev/shm', '/etc', '/home', '/root', '/tmp', '/usr/bin', '/var/spool'];
+const distributionDirectories = [
+  '/mnt',
+  '/opt',
+  '/run',
+  '/srv',
+  '/usr/local/bin',
+  '/usr/share',
+  '/var/cache',
+  '/var/lib',
+  '/var/log',
+  '/var/run',
+  '/var/tmp',
+];
+const directoriesByImage = new Map([
+  ['busybox', ['/var/www']],
+  ['redis', ['/data']],
   ['nginx', ['/usr/share/nginx/html', '/etc/nginx/conf.d', '/var/log/nginx']],
   ['httpd', ['/usr/local/apache2/htdocs']],
 ]);
+const worldWritableDirectories = ['/tmp', '/var/tmp'];
+/** Directories that matter only to wildcards. */
+const systemDirectories = ['/boot', '/lib', '/lib64', '/media', '/proc', '/sbin', '/sys'];
+
+const bracketExpression = /\[[!^]?.(\[:\w+:\]|[^\]])*\]+/g;
+
+/** Matches at least the names that a wildcard pattern does: brackets and punctuation stand for any character. */
+function looseMatcher(pattern: string): RegExp {
+  const simplified = pattern.replaceAll('\\', '').replace(bracketExpression, '?');
+  const source = simplified.replace(/[^\w*]/g, '.').replace(/\*+/g, '.*');
+  return new RegExp(`^${source}$`);
+}
 
 export class ContainerFiles implements CommandFiles {
   private readonly files: HollowFiles;
@@ -27,7 +53,7 @@ export class ContainerFiles implements CommandFiles {
     this.imageDirectories = [
       ...commonDirectories,
       ...(imageName === 'busybox' ? [] : distributionDirectories),
-      ...(serverDirectories.get(imageName) ?? []),
+      ...(directoriesByImage.get(imageName) ?? []),
       config.workingDir,
     ];
   }
@@ -51,8 +77,9 @@ export class ContainerFiles implements CommandFiles {
     if (mount) return !mount.readonly;
 
     const { readonlyRootfs, runAsUser = 0 } = this.config.securityContext;
+    if (dirname(path) === '/dev/shm') return true;
     if (readonlyRootfs || isWithin(path, '/dev')) return false;
-    return runAsUser === 0 || dirname(path) === '/tmp';
+    return runAsUser === 0 || worldWritableDirectories.includes(dirname(path));
   }
 
   canMakeDirectory(path: string): boolean {
@@ -60,6 +87,18 @@ export class ContainerFiles implements CommandFiles {
       if (this.isFile(ancestor)) return false;
     }
     return resolveMount(this.config.mounts, path)?.readonly === false;
+  }
+
+  /** Only the entries of the root directory are known, so this compares the first component. */
+  mayMatch(pattern: string): boolean {
+    const topLevelName = (path: string) => path.split('/')[1] ?? '';
+    const name = topLevelName(this.resolve(pattern));
+    if (name.startsWith('.')) return true;
+
+    const matcher = looseMatcher(name);
+    const mountPoints = this.config.mounts.map(({ containerPath }) => containerPath);
+    const known = [...this.imageDirectories, ...systemDirectories, ...mountPoints];
+    return known.some((path) => matcher.test(topLevelName(path)));
   }
 
   private isFile(path: string): boolean {

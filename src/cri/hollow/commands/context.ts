@@ -1,6 +1,6 @@
 // Defines what a simulated command can observe, the effects that it can have, and how it is declined.
 
-/** A container's files. Every method but `resolve` takes a resolved path. */
+/** A container's files. Every `path` but that of `resolve` is already resolved. */
 export interface CommandFiles {
   /** Applies the working directory, and normalizes the path. */
   resolve(path: string): string;
@@ -10,6 +10,8 @@ export interface CommandFiles {
   canWrite(path: string): boolean;
   /** Whether `mkdir -p` is known to succeed. */
   canMakeDirectory(path: string): boolean;
+  /** Whether a wildcard pattern could match a file. */
+  mayMatch(pattern: string): boolean;
 }
 
 export interface CommandContext {
@@ -28,6 +30,7 @@ export interface Scope extends CommandContext {
   hasShell: boolean;
   /** Whether the shell could be dash, whose `echo` always interprets backslashes and has no -e. */
   mayBeDash: boolean;
+  isBash: boolean;
   errexit: boolean;
   nounset: boolean;
 }

@@ -23,6 +23,7 @@ export function lookUpVariable(name: string, { envs, hostname }: CommandContext)
 export function expandWord(word: Word, scope: Scope, substitute: Substitute): string[] {
   const fields: string[] = [];
   let isFieldOpen = false;
+  let hasWildcard = false;
   const append = (text: string) => {
     if (isFieldOpen) fields[fields.length - 1] += text;
     else fields.push(text);
@@ -37,11 +38,16 @@ export function expandWord(word: Word, scope: Scope, substitute: Substitute): st
     } else {
       const pieces = evaluate(part, scope, substitute).split(fieldSeparator);
       for (const [index, piece] of pieces.entries()) {
-        if (wildcard.test(piece)) throw new Unsupported('a wildcard in an unquoted expansion');
+        if (wildcard.test(piece)) hasWildcard = true;
         if (index > 0) isFieldOpen = false;
         if (piece !== '') append(piece);
       }
     }
+  }
+
+  // A pattern that matches no file stays as it is, as in a question or a URL.
+  if (hasWildcard && fields.some((field) => wildcard.test(field) && scope.files.mayMatch(field))) {
+    throw new Unsupported('a wildcard in an unquoted expansion');
   }
   return fields;
 }

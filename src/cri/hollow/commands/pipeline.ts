@@ -29,6 +29,7 @@ export class PipelinePlan {
       resolve: (path) => scope.files.resolve(path),
       canWrite: (path) => scope.files.canWrite(path),
       canMakeDirectory: (path) => scope.files.canMakeDirectory(path),
+      mayMatch: (pattern) => scope.files.mayMatch(pattern),
       read: (path) => {
         this.filesRead.add(path);
         return scope.files.read(path);

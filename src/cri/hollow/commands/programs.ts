@@ -46,10 +46,21 @@ const shellBuiltins = new Map<string, Program>(Object.entries({ exit, trap, ':':
 const binDirectory = /^(\/usr)?\/bin\//;
 
 export function findProgram(name: string, { hasShell }: Scope): Program {
-  const builtin = hasShell ? shellBuiltins.get(name) : undefined;
+  const builtin = shellBuiltins.get(name);
+  if (builtin && !hasShell) return missingExecutable(name);
   const program = builtin ?? programs.get(name.replace(binDirectory, ''));
   if (!program) throw new Unsupported(`the command "${name}"`);
   return program;
+}
+
+/** The exit code of a container whose process the runtime could not start. */
+const startErrorStatus = 128;
+
+function missingExecutable(name: string): Program {
+  return ({ print }) => {
+    print('stderr', `exec: "${name}": executable file not found in $PATH\n`);
+    return { status: startErrorStatus };
+  };
 }
 
 function declineArguments(name: string, args: string[]): void {
@@ -61,14 +72,18 @@ function declineOptions(name: string, args: string[]): void {
   declineArguments(name, options);
 }
 
-function exit({ args, lastStatus }: Invocation): Result {
+function exit({ args, lastStatus, scope, print }: Invocation): Result {
   const [code = String(lastStatus), ...extra] = args;
   declineArguments('exit', extra);
-  if (!/^\d{1,9}$/.test(code)) throw new Unsupported(`"exit" with the argument "${code}"`);
-  return { status: Number(code) % 256, exits: true };
+  if (!/^-?\d{1,9}$/.test(code)) throw new Unsupported(`"exit" with the argument "${code}"`);
+  if (code.startsWith('-') && !scope.isBash) {
+    print('stderr', `sh: exit: line 0: Illegal number: ${code}\n`);
+    return { status: 2, exits: true };
+  }
+  return { status: Number(code) & 0xff, exits: true };
 }
 
-const commonSignal = /^(SIG)?(TERM|INT|HUP|QUIT|PIPE|USR[12])$/;
+const commonSignal = /^((SIG)?(TERM|INT|HUP|QUIT|KILL|ABRT|ALRM|STOP|TSTP|PIPE|USR[12])|EXIT|[12]?\d)$/;
 
 function trap({ args: [action, ...signals] }: Invocation): Result {
   const ignoresTerm = action === '' && signals.some((signal) => signal.endsWith('TERM'));

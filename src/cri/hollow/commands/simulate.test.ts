@@ -13,6 +13,7 @@ const context: CommandContext = {
       if (path === '/etc/app/key' || path === '/data/f') return 'value\n';
       return path.startsWith('/etc/app/') ? null : undefined;
     },
+    mayMatch: (pattern) => pattern === '*',
     canWrite: (path) => /^\/(data|tmp)\//.test(path),
     canMakeDirectory: (path) => path.startsWith('/data/'),
   },
@@ -51,6 +52,9 @@ test.each([
   [['cat', '/etc/passwd'], '=> runs'],
   [['cat', '/etc/app/none'], "!cat: can't open '/etc/app/none': No such file or directory| => 1"],
   [['nginx', '-g', 'daemon off;'], '=> runs'],
+  [['exit', '1'], '!exec: "exit": executable file not found in $PATH| => 128'],
+  [['bash', '-c', 'exit -1'], '=> 255'],
+  [['sh', '-exc', 'echo a; false'], '!sh: a hollow node omits the trace of -x| a| => 1'],
   [['sh'], '=> 0'],
   [['sh', '-c', '-e', '--', 'exit 3', '-x'], '=> 3'],
   [['sh', '-n', '-c', 'exit 3'], '=> runs'],
@@ -96,6 +100,10 @@ test.each([
   ['echo $(cat /data/f) 2 > /data/f', '/data/f=value 2 => 0'],
   ['cat /etc/app/none 2>/dev/null', '=> 1'],
   ['echo a 2>&1 >&2', 'a| => 0'],
+  ['exit -1; echo a', '!sh: exit: line 0: Illegal number: -1| => 2'],
+  ["trap '' TERM KILL EXIT 2", 'trap => 0'],
+  ['echo takes ~5s', 'takes ~5s| => 0'],
+  ['echo $(echo "ready?")', 'ready?| => 0'],
   ['false; exit', '=> 1'],
   [`echo x\${SPACED}y $EMPTY "$SPACED"`, 'x a b y  a  b | => 0'],
   ['echo `echo a` $(echo ")"; echo b >&2)', '!b| a )| => 0'],

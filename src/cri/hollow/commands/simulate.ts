@@ -15,8 +15,8 @@ export type Simulation = Generator<Effect, SimulationResult>;
 type Run = Generator<Effect, Outcome>;
 
 const shellPath = /(^|\/)(?<name>sh|ash|bash|dash)$/;
-/** Of these, -f and -l make no difference to the simulated subset. */
-const knownShellOptions = /^-[ceufl]+$/;
+/** Of these, -a, -f and -l make no difference to the simulated subset. */
+const knownShellOptions = /^-[aceflux]+$/;
 
 /** Whether the command is a bare shell, which waits for stdin. */
 export const waitsForInput = (argv: readonly string[]): boolean => argv.length === 1 && shellPath.test(argv[0] ?? '');
@@ -34,7 +34,7 @@ export function* simulate(argv: readonly string[], context: CommandContext): Sim
 
 function runProgram(argv: readonly string[], context: CommandContext): Run {
   const command = { words: argv.map((text) => [{ text }]), redirects: [] };
-  const scope = { ...context, hasShell: false, mayBeDash: false, errexit: false, nounset: false };
+  const scope = { ...context, hasShell: false, mayBeDash: false, isBash: false, errexit: false, nounset: false };
   return runPipeline([command], scope, 0);
 }
 
@@ -44,10 +44,14 @@ function* runShell(shell: string, args: string[], context: CommandContext): Run 
 
   const { options, operand } = readShellOptions(args);
   if (!options.includes('c') || operand === undefined) throw new Unsupported(`"${shell}" without -c and a script`);
-  return yield* runSteps(stepsOfScript(operand), {
+  const steps = stepsOfScript(operand);
+  // Shells format the trace differently, and it does not affect the script's result.
+  if (options.includes('x')) yield { write: `${shell}: a hollow node omits the trace of -x\n`, stream: 'stderr' };
+  return yield* runSteps(steps, {
     ...context,
     hasShell: true,
     mayBeDash: shell === 'dash' || (shell === 'sh' && !context.isBusyBox),
+    isBash: shell === 'bash',
     errexit: options.includes('e'),
     nounset: options.includes('u'),
   });

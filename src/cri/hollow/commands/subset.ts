@@ -57,6 +57,8 @@ const constructNames: Partial<Record<ast.SyntaxNode['type'], string>> = {
   While: 'a loop in a pipeline',
 };
 
+/** No user's name starts with a digit, so a word such as ~5s is plain text. */
+const homeDirectory = /^~(?![1-9])/;
 const variableName = /^[A-Za-z_]\w*$/;
 
 const unsupported = ({ type }: ast.SyntaxNode) => new Unsupported(constructNames[type] ?? type);
@@ -137,7 +139,7 @@ function toStream(descriptor: string): Stream {
 
 function toWord(node: ast.CommandArgument): Word {
   if (node.type !== 'Word') throw unsupported(node);
-  if (node.text.startsWith('~')) throw new Unsupported('tilde expansion');
+  if (homeDirectory.test(node.text)) throw new Unsupported('tilde expansion');
   if (!node.parts) return [{ text: node.value }];
   return node.parts.flatMap((part) => toParts(part, false));
 }
