@@ -24,7 +24,8 @@ const printed = new WeakMap<CommandContext['line'], Set<string>>();
 
 function installerAt(url: string, { io }: CommandContext): Installer | undefined {
   const installer = findInstaller(url);
-  return io.inScenario ? installer : installer?.onBareMachines && { ...installer, ...installer.onBareMachines };
+  if (io.inScenario) return installer;
+  return installer?.onBareMachines ? { ...installer, ...installer.onBareMachines } : undefined;
 }
 
 async function notify(text: string, { io, line }: CommandContext): Promise<void> {
@@ -69,7 +70,12 @@ async function download(
   const { web, clock } = run.io;
   const real = async () => web?.(url, init) ?? Promise.reject(new Error(`${new URL(url).host} is unreachable`));
   const fallingBack = (substitute: () => Promise<Response | undefined>) =>
-    real().catch(async (error) => (!init?.signal?.aborted && (await substitute())) || Promise.reject(error));
+    real().catch(async (error) => {
+      if (init?.signal?.aborted) throw error;
+      const response = await substitute();
+      if (!response) throw error;
+      return response;
+    });
   const repository = /^(.*)\/index\.yaml$/.exec(url)?.[1];
   if (repository && isKnownRepository(repository))
     return fallingBack(async () => {
@@ -92,15 +98,17 @@ async function download(
   return installer.isFallback ? fallingBack(substitute) : ((await substitute()) ?? responseOf(undefined, 0));
 }
 
-/** Resolves to why it failed, or ''. */
-async function install(installer: Installer, run: CommandContext): Promise<string> {
+type InstallResult = { ok: true } | { ok: false; problem: string };
+
+async function install(installer: Installer, run: CommandContext): Promise<InstallResult> {
   const { name, script, unavailable } = installer;
   await notify(describeInstaller(installer), run);
-  if (unavailable) return `${name} cannot be installed in this cluster`;
-  const code = script && (await run.words(['/bin/bash', '-ec', script], { ...run, input: Input.empty() }));
-  if (!code) return '';
+  if (unavailable) return { ok: false, problem: `${name} cannot be installed in this cluster` };
+  if (!script) return { ok: true };
+  const code = await run.words(['/bin/bash', '-ec', script], { ...run, input: Input.empty() });
+  if (code === 0) return { ok: true };
   await notify(`${name}: The replacement failed with exit code ${code}.`, run);
-  return `${name} could not be installed`;
+  return { ok: false, problem: `${name} could not be installed` };
 }
 
 const substituteObjects =
@@ -109,25 +117,28 @@ const substituteObjects =
     const installers = new Set<Installer>();
     const others = objects.filter(({ object }) => {
       const isPlaceholder = object.apiVersion === placeholderType.apiVersion && object.kind === placeholderType.kind;
-      const installer = isPlaceholder && installerAt(String(object['url']), run);
+      const installer = isPlaceholder ? installerAt(String(object['url']), run) : undefined;
       if (installer) installers.add(installer);
       return !installer;
     });
     const installs = args.some((arg) => /^(apply|create|replace)$/.test(arg)) && !installsNothing(args);
     const problems: string[] = [];
     for (const installer of installers) {
+      if (installs) {
+        const result = await install(installer, run);
+        if (!result.ok) problems.push(result.problem);
+        continue;
+      }
       const removal =
         installer.addon && installer.script ? `. To remove it, run: addons disable ${installer.addon}` : '';
-      if (installs) problems.push(await install(installer, run));
-      else
-        problems.push(
-          `the manifests of ${installer.name} are replaced in this cluster, and can only be applied${removal}`,
-        );
+      problems.push(
+        `the manifests of ${installer.name} are replaced in this cluster, and can only be applied${removal}`,
+      );
     }
-    const failures = problems.filter(Boolean).map((problem) => `error: ${problem}`);
+    const failures = problems.map((problem) => `error: ${problem}`);
     // kubectl would report that it was given no objects.
     if (installers.size > 0 && others.length + errors.length === 0)
-      throw new PlainError(failures.join('\n'), Number(failures.length > 0));
+      throw new PlainError(failures.join('\n'), failures.length > 0 ? 1 : 0);
     errors.push(...failures.map((failure) => new PlainError(failure)));
     return others;
   };
@@ -140,8 +151,8 @@ export const withInstallers = (args: string[], run: CommandContext): ShellIo => 
   async substituteChart(url) {
     const installer = installerAt(url, run);
     if (!installer?.charts) return undefined;
-    const problem = await install(installer, run);
-    if (problem) throw new Error(problem);
+    const result = await install(installer, run);
+    if (!result.ok) throw new Error(result.problem);
     if (installer.chartFiles) return installer.chartFiles;
     await notify(
       'The Helm release of a replaced chart has no objects. Its values have no effect, and helm uninstall leaves the replacement.',

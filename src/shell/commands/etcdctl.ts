@@ -21,7 +21,8 @@ function howToStart(cluster: Cluster, peerUrl: string, isLearner: boolean): stri
   if (config.etcd) return '';
   const processes = cluster.processes().filter(({ role }) => role === 'etcd');
   const host = /^https?:\/\/(.+):2380$/.exec(peerUrl)?.[1] ?? '';
-  const process = processes.find(({ name }) => name === (memberAt(config, host, undefined)?.member ?? host))?.name;
+  const member = memberAt(config, host, undefined)?.member ?? host;
+  const process = processes.find(({ name }) => name === member)?.name;
   const losesQuorum = !isLearner && processes[0]?.membership?.voters.length === 1;
   const quorum = losesQuorum
     ? 'etcd now needs both members for a quorum, and commits nothing until the new one runs. '
@@ -54,6 +55,21 @@ function fileAccess({ io, state }: CommandContext): EtcdctlIo['files'] {
   };
 }
 
+function isSnapshotRestore(args: string[]): boolean {
+  const wantsHelp = args.includes('-h') || args.includes('--help');
+  return !wantsHelp && /\bsnapshot\b.* restore\b/.test(args.join(' '));
+}
+
+function hintAfterRestore(program: Program, { io }: CommandContext): void {
+  if (io.cluster && !memberAt(io.cluster.config, 'localhost', io.node?.name)) {
+    io.hint?.(
+      `etcd can use a restored data directory only on a control plane node: ssh controlplane. See ${manualUrl('administration/etcd.md#backup-and-restore')}`,
+    );
+  } else if (program === 'etcdctl') {
+    io.hint?.(portabilityHint('Since etcd 3.6, only etcdutl has `snapshot restore` and `snapshot status`.'));
+  }
+}
+
 async function runTool(program: Program, args: string[], run: CommandContext): Promise<number> {
   const { io, state } = run;
   const stdin = run.input.lend();
@@ -79,14 +95,7 @@ async function runTool(program: Program, args: string[], run: CommandContext): P
       }),
   }).finally(stdin.end);
   if (code === 0) recordSuccess(run, [program]);
-  const isRestore =
-    code === 0 && /\bsnapshot\b.* restore\b/.test(args.join(' ')) && !args.some((arg) => /^(-h|--help)$/.test(arg));
-  if (isRestore && io.cluster && !memberAt(io.cluster.config, 'localhost', io.node?.name))
-    io.hint?.(
-      `etcd can use a restored data directory only on a control plane node: ssh controlplane. See ${manualUrl('administration/etcd.md#backup-and-restore')}`,
-    );
-  else if (isRestore && program === 'etcdctl')
-    io.hint?.(portabilityHint('Since etcd 3.6, only etcdutl has `snapshot restore` and `snapshot status`.'));
+  if (code === 0 && isSnapshotRestore(args)) hintAfterRestore(program, run);
   return code;
 }
 

@@ -47,24 +47,29 @@ function kubectlFlags(flags: Flags): Flags {
   return translated;
 }
 
-function checkArity({ arity: [min, max] = [0, 0], use }: HelmCommand, path: string[], count: number): void {
+function describeArity(min: number, max: number, count: number): string {
+  if (max === 0) return 'accepts no arguments';
+  const bound = count < min ? min : max;
+  const noun = bound > 1 ? 'arguments' : 'argument';
+  if (min === max) return `requires ${bound} ${noun}`;
+  const qualifier = count < min ? 'at least' : 'at most';
+  return `requires ${qualifier} ${bound} ${noun}`;
+}
+
+function checkArity({ arity, use }: HelmCommand, path: string[], count: number): void {
+  const [min, max] = arity ?? [0, 0];
   if (count >= min && count <= max) return;
-  const [qualifier, bound] = count < min ? ['at least ', min] : ['at most ', max];
-  const problem =
-    max === 0
-      ? 'accepts no arguments'
-      : `requires ${min === max ? '' : qualifier}${bound} argument${bound > 1 ? 's' : ''}`;
-  throw new Error(`"${path.join(' ')}" ${problem}\n\nUsage:  ${path.slice(0, -1).join(' ')} ${use} [flags]`);
+  const parent = path.slice(0, -1).join(' ');
+  throw new Error(`"${path.join(' ')}" ${describeArity(min, max, count)}\n\nUsage:  ${parent} ${use} [flags]`);
 }
 
 const tree: HelmCommand = { ...root, globalFlags: [...commonFlags, ...ignoredFlags] };
 
 async function dispatch(words: string[], io: KubectlIo, shell: CommandContext): Promise<void> {
   const { command, flags, path, operand, parse, help } = findCall(tree, words);
-  const unknown = command.commands && operand;
-  if (unknown) {
-    rejectUnsupported(`${path} ${unknown}`);
-    throw new Error(`unknown command "${unknown}" for "${path}"\nRun '${path} --help' for usage.`);
+  if (command.commands && operand) {
+    rejectUnsupported(`${path} ${operand}`);
+    throw new Error(`unknown command "${operand}" for "${path}"\nRun '${path} --help' for usage.`);
   }
   const environment = shell.state.environment();
   if (!/^(secrets?)?$/.test(environment['HELM_DRIVER'] ?? ''))

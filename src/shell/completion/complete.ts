@@ -37,14 +37,25 @@ const wrappers = new Map([
   ['ssh', ssh.tree?.flags ?? []],
 ]);
 
+const redirectionPattern = /\d*[<>]+&?|&>+/;
+/** A run of ordinary characters, escapes and complete quotes. */
+const wordPattern = /(?:[^\s'"\\|;&()<>`]|\\.|'[^']*'|"(?:[^"\\]|\\.)*")+/;
+const tokenPattern = new RegExp(
+  `(?<redirection>${redirectionPattern.source})|(?<word>${wordPattern.source})|[\\S\\n]`,
+  'g',
+);
+
 /** Splits an unfinished line. An open quote is skipped, so that `ssh NODE 'COMMAND` completes. */
 function lastCommand(line: string) {
   const outer: string[][] = [];
   let words: string[] = [];
-  let [typed, redirected, quoted] = ['', false, false];
-  const tokens = /(\d*[<>]+&?|&>+)|((?:[^\s'"\\|;&()<>`]|\\.|'[^']*'|"(?:[^"\\]|\\.)*")+)|[\S\n]/g;
-  for (const { 0: token, 1: redirection, 2: word, index } of line.matchAll(tokens)) {
-    if (word && index + word.length === line.length) typed = word;
+  let typed = '';
+  let redirected = false;
+  let quoted = false;
+  for (const match of line.matchAll(tokenPattern)) {
+    const token = match[0];
+    const { redirection, word } = match.groups ?? {};
+    if (word && match.index + word.length === line.length) typed = word;
     else if (redirection) redirected = true;
     else if (word) {
       if (!redirected) words.push(...shellSplit(word));
@@ -65,6 +76,7 @@ function onNode(destination: string, run: CommandContext): CommandContext {
 }
 
 async function paths(word: string, { state, io }: CommandContext): Promise<string[]> {
+  // A path may follow a prefix, as in --file=PATH, NODE:PATH or @PATH.
   const [start = '', directory = ''] = /^(?:.*[=:@])?(.*\/)?/.exec(word) ?? [];
   const names = await filesIn(state, io.files).list(directory.replace(/^~(?=\/)/, state.home) || '.');
   return names?.map((name) => start + name) ?? [];
@@ -74,20 +86,20 @@ async function candidatesFor(
   [first, ...args]: string[],
   word: string,
   run: CommandContext,
-  expanded: string[] = [],
+  expandedAliases: string[] = [],
 ): Promise<string[]> {
   const { aliases, functions } = run.state;
   // The plugin would keep Tab from finishing "kubectl".
   const programs = commandNames.filter((name) => name !== 'kubectl-convert' || word.includes('-'));
   if (first === undefined)
     return word.includes('/') ? paths(word, run) : [...programs, 'history', ...aliases.keys(), ...functions.keys()];
-  const alias = !expanded.includes(first) && aliases.get(first);
-  if (alias) return candidatesFor([...lastCommand(`${alias} `).words, ...args], word, run, [...expanded, first]);
-  const [, variable, value = ''] = /^(\w+)=(.*)/s.exec(first) ?? [];
+  const alias = expandedAliases.includes(first) ? undefined : aliases.get(first);
+  if (alias) return candidatesFor([...lastCommand(`${alias} `).words, ...args], word, run, [...expandedAliases, first]);
+  const { variable, value = '' } = /^(?<variable>\w+)=(?<value>.*)/s.exec(first)?.groups ?? {};
   if (variable) {
     run.state.set(variable, value);
     run.state.exported.add(variable);
-    return candidatesFor(args, word, run, expanded);
+    return candidatesFor(args, word, run, expandedAliases);
   }
 
   const name = first.replace(/.*\/bin\//, '');
@@ -95,9 +107,11 @@ async function candidatesFor(
   if (wrapper) {
     const tokens = [...scan(args, wrapper, { style: 'getopt' })];
     const operands = tokens.filter((token) => token.type === 'operand');
-    const rest = args.slice(operands[/^(ssh|timeout)$/.test(name) ? 1 : 0]?.at ?? args.length);
-    if (name !== 'ssh') return candidatesFor(rest, word, run, expanded);
-    if (operands[0]) return candidatesFor(rest, word, onNode(operands[0].value, run), expanded);
+    // ssh takes a destination before the command, and timeout a duration.
+    const command = name === 'ssh' || name === 'timeout' ? operands[1] : operands[0];
+    const rest = command ? args.slice(command.at) : [];
+    if (name !== 'ssh') return candidatesFor(rest, word, run, expandedAliases);
+    if (operands[0]) return candidatesFor(rest, word, onNode(operands[0].value, run), expandedAliases);
   }
   if (name === 'scp' && word.includes(':')) return paths(word, onNode(word.slice(0, word.indexOf(':')), run));
 

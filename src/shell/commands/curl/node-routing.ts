@@ -75,16 +75,14 @@ export async function routeFromNode(
   if (openedAt(host, port, io) || !(isLocal || nodeAt(host, io))) return undefined;
   // Only the terminal's routing stands in for the default certificate of an Ingress.
   if (url.protocol === 'https:' && (port === 443 || isNodePort(port))) return undefined;
-  if (port === ports.kubelet)
-    return {
-      problem: connectFailure(
-        name,
-        "In Drydock, reach the kubelet's API with: kubectl get --raw /api/v1/nodes/NODE/proxy/pods",
-      ),
-    };
+  if (port === ports.kubelet) {
+    const advice = "In Drydock, reach the kubelet's API with: kubectl get --raw /api/v1/nodes/NODE/proxy/pods";
+    return { problem: connectFailure(name, advice) };
+  }
 
   const peer = isLocal ? node : connectNode(cluster, host);
-  const address = !isLocal ? peer.ip : host.startsWith('127.') ? host : '127.0.0.1';
+  const loopbackAddress = host.startsWith('127.') ? host : '127.0.0.1';
+  const address = isLocal ? loopbackAddress : peer.ip;
   const controlPlane = cluster.config.kubeadm && memberAt(cluster.config, peer.name, node.name);
   const fetchEtcd = cluster.fetchEtcd?.bind(cluster);
   const connect = async (): Promise<Duplex | undefined> => {
@@ -96,9 +94,9 @@ export async function routeFromNode(
       if (!cluster.processes().some((each) => each.name === member && each.state === 'running')) return undefined;
       const fetch = withNodeAddresses(cluster.config, (path, init) => fetchEtcd(member, path, init));
       const listener = await etcdListener(peer.files, address, fetch);
-      return (
-        listener && connectInMemory(io.clock, fetch, listener.tls && { ...listener.tls, ...validationDates(io.clock) })
-      );
+      if (!listener) return undefined;
+      const tls = listener.tls ? { ...listener.tls, ...validationDates(io.clock) } : undefined;
+      return connectInMemory(io.clock, fetch, tls);
     }
     if (isNodePort(port) && peer.kind === 'linux') await waitForKubeProxy(peer, io);
     // As in kube-proxy's iptables mode, NodePorts are also open on loopback.

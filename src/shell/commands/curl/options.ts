@@ -1,4 +1,4 @@
-// curl's command line.
+// Parses curl's command line.
 
 import { type FlagSpec, flagList } from '../../../command/flags.ts';
 import { scan } from '../../../command/scan.ts';
@@ -15,7 +15,7 @@ export interface Request {
   headers: Headers;
   data: string[];
   form?: FormData | undefined;
-  /** There where a file of cookies is read or written; `cookieFile` is the one to write. */
+  /** Set if a cookie file is read or written; `cookieFile` is the one to write. */
   cookies?: Cookies;
   cookieFile?: string;
   /** Where the body goes; undefined is standard output. */
@@ -50,9 +50,11 @@ const ignored = flagList(`capath= retry= retry-delay= retry-max-time= cert-type=
 export const curlFlags = [...supported, ...ignored];
 
 export function usage(program: string, specs: FlagSpec[]): string {
-  const lines = specs.map(
-    ({ short, name, bare }) => `  ${short ? `-${short},` : '   '} --${name}${bare ? '' : ' VALUE'}\n`,
-  );
+  const lines = specs.map(({ short, name, bare }) => {
+    const shortColumn = short ? `-${short},` : '   ';
+    const placeholder = bare ? '' : ' VALUE';
+    return `  ${shortColumn} --${name}${placeholder}\n`;
+  });
   return `Usage: ${program} [options...] URL\n\nThis is Drydock's own implementation. It accepts these options:\n${lines.join('')}`;
 }
 export const curlUsage = usage(
@@ -68,7 +70,7 @@ function ignore(flag: string, run: CommandContext): void {
   if (!harmless.test(flag)) warnIgnored('curl', flag, run);
 }
 
-/** Throws messages that begin with curl's number. */
+/** Throws a CurlError for an invalid option or an unreadable file. */
 export async function readOptions(args: string[], run: CommandContext): Promise<Request> {
   const request: Request = {
     url: '',
@@ -96,8 +98,33 @@ export async function readOptions(args: string[], run: CommandContext): Promise<
     return content;
   };
   const textOf = async (file: string) => new TextDecoder().decode(await contentOf(file));
-  let cookieJarPath: string | undefined;
-  const take = async (option: string, value: string) => {
+
+  /** Takes [NAME]=TEXT, [NAME]@FILE or TEXT. */
+  async function addUrlEncoded(value: string): Promise<void> {
+    const separator = value.includes('=') ? '=' : '@';
+    const at = value.indexOf(separator);
+    const prefix = at > 0 ? `${value.slice(0, at)}=` : '';
+    const content = value.slice(at + 1);
+    const isFile = at >= 0 && separator === '@';
+    request.data.push(prefix + encodeURIComponent(isFile ? await textOf(content) : content));
+  }
+
+  /** Takes NAME=TEXT, NAME=@FILE to upload a file, or NAME=<FILE to send its text. */
+  async function addFormField(value: string): Promise<void> {
+    const { name, marker, text = '' } = /^(?<name>[^=]*)=(?<marker>[@<]?)(?<text>.*)/s.exec(value)?.groups ?? {};
+    if (name === undefined) throw new CurlError(2, 'option -F: is badly used here');
+    const [file = '', type = ''] = text.split(';type=');
+    request.form ??= new FormData();
+    if (marker === '@') {
+      const content = await contentOf(file);
+      request.form.append(name, new Blob([content.slice()], { type }), file.split('/').at(-1));
+    } else {
+      request.form.append(name, marker === '<' ? await textOf(file) : text);
+    }
+  }
+
+  let cookieFileText: string | undefined;
+  const applyOption = async (option: string, value: string) => {
     if (option === 'request') request.method = value;
     else if (option === 'header') {
       const at = value.indexOf(':');
@@ -105,20 +132,11 @@ export async function readOptions(args: string[], run: CommandContext): Promise<
     } else if (option === 'data' || option === 'data-binary' || option === 'json') {
       request.data.push(value.startsWith('@') ? decodeInput(await contentOf(value.slice(1))) : value);
       if (option === 'json') request.headers.set('content-type', 'application/json');
-    } else if (option === 'data-urlencode') {
-      const [, name = '', sign, text = value] = /^([^=]*)(=)(.*)/s.exec(value) ?? /^([^@]*)(@)(.*)/s.exec(value) ?? [];
-      request.data.push(`${name && `${name}=`}${encodeURIComponent(sign === '@' ? await textOf(text) : text)}`);
-    } else if (option === 'form') {
-      const [, name, sign, text = ''] = /^([^=]*)=([@<]?)(.*)/s.exec(value) ?? [];
-      if (name === undefined) throw new CurlError(2, 'option -F: is badly used here');
-      const [file = '', type = ''] = text.split(';type=');
-      request.form ??= new FormData();
-      if (sign === '@')
-        request.form.append(name, new Blob([(await contentOf(file)).slice()], { type }), file.split('/').at(-1));
-      else request.form.append(name, sign ? await textOf(file) : text);
-    } else if (option === 'cookie') {
+    } else if (option === 'data-urlencode') await addUrlEncoded(value);
+    else if (option === 'form') await addFormField(value);
+    else if (option === 'cookie') {
       if (value.includes('=')) request.headers.set('cookie', value);
-      else cookieJarPath = await textOf(value).catch(() => ''); // curl ignores a missing cookie file
+      else cookieFileText = await textOf(value).catch(() => ''); // curl ignores a missing cookie file
     } else if (option === 'upload-file')
       throw new CurlError(2, 'option -T is not supported: -X PUT --data-binary @FILE sends a file');
     else if (option === 'data-raw') request.data.push(value);
@@ -152,12 +170,14 @@ export async function readOptions(args: string[], run: CommandContext): Promise<
     else ignore(`${option.length > 1 ? '--' : '-'}${option}`, run);
   };
   for (const token of scan(args, curlFlags, { style: 'getopt' })) {
-    if (token.type === 'operand') await take('url', token.value);
-    else if (token.type === 'flag') await take(token.spec.name, token.value);
-    else if (token.type === 'error' && token.spec) await take(token.spec.name, '');
+    if (token.type === 'operand') await applyOption('url', token.value);
+    else if (token.type === 'flag') await applyOption(token.spec.name, token.value);
+    else if (token.type === 'error' && token.spec) await applyOption(token.spec.name, '');
     else if (token.type === 'error') ignore(token.error.flag, run);
   }
-  if (cookieJarPath !== undefined || request.cookieFile)
-    request.cookies = new (await import('./cookies.ts')).Cookies(cookieJarPath);
+  if (cookieFileText !== undefined || request.cookieFile) {
+    const { Cookies } = await import('./cookies.ts');
+    request.cookies = new Cookies(cookieFileText);
+  }
   return request;
 }

@@ -7,10 +7,12 @@ export type Override = Record<'host' | 'port' | 'toHost' | 'toPort', string>;
 
 export const portOf = (url: URL): string => url.port || (url.protocol === 'https:' ? '443' : '80');
 
+const resolveEntry = /^\+?(?<host>[^:]+):(?<port>\d+):(?<toHost>(?:\d+\.){3}\d+|\[[\da-f:]+\])(?:,|$)/;
+const connectToEntry = /^(?<host>[^:]*):(?<port>\d*):(?<toHost>\[.*\]|[^:]*)(?::(?<toPort>\d*))?$/;
+
 /** Parses HOST:PORT:ADDRESS[,ADDRESS...]. */
 export function parseResolve(text: string): Override {
-  const [, host, port, toHost] =
-    /^\+?([^:]+):(\d+):((?:\d+\.){3}\d+|\[[\da-f:]+\])(?:,|$)/.exec(text.toLowerCase()) ?? [];
+  const { host, port, toHost } = resolveEntry.exec(text.toLowerCase())?.groups ?? {};
   if (!host || !port || !toHost || !URL.canParse(`http://${toHost}`))
     throw new CurlError(49, `Couldn't parse CURLOPT_RESOLVE entry '${text}'`);
   return { host: host === '*' ? '' : host, port, toHost, toPort: '' };
@@ -18,9 +20,9 @@ export function parseResolve(text: string): Override {
 
 /** Parses HOST:PORT:HOST[:PORT]. */
 export function parseConnectTo(text: string): Override {
-  const [all, host = '', port = '', toHost = '', toPort = ''] =
-    /^([^:]*):(\d*):(\[.*\]|[^:]*)(?::(\d*))?$/.exec(text.toLowerCase()) ?? [];
-  if (!all || !URL.canParse(`http://${toHost || 'localhost'}:${toPort}`))
+  const match = connectToEntry.exec(text.toLowerCase());
+  const { host = '', port = '', toHost = '', toPort = '' } = match?.groups ?? {};
+  if (!match || !URL.canParse(`http://${toHost || 'localhost'}:${toPort}`))
     throw new CurlError(49, `No valid host or port in connect to host string (${text})`);
   return { host, port, toHost, toPort };
 }

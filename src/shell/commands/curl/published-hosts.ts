@@ -35,7 +35,9 @@ export async function publishedHosts(list: List, services: readonly Service[]): 
   const hosts = await Promise.all(
     hostPublishers.map(async ({ isProxy, listsUnserved, load }) => {
       const proxy = services.find(isProxy);
-      return proxy || listsUnserved ? (await loadModule(load)).listHosts(list, services, proxy) : [];
+      if (!proxy && !listsUnserved) return [];
+      const { listHosts } = await loadModule(load);
+      return listHosts(list, services, proxy);
     }),
   );
   return hosts.flat();
@@ -43,7 +45,11 @@ export async function publishedHosts(list: List, services: readonly Service[]): 
 
 /** Prefers an entry that is served, then one on this port, then the most specific name. */
 export function findHost(hosts: readonly PublishedHost[], name: string, port: number): PublishedHost | undefined {
-  const rank = ({ hostname, listener }: PublishedHost) =>
-    (listener ? 2000 : 0) + (listener?.port === port ? 1000 : 0) + hostname.replace('*', '').length;
+  const rank = ({ hostname, listener }: PublishedHost) => {
+    const servedBonus = listener ? 2000 : 0;
+    const portBonus = listener?.port === port ? 1000 : 0;
+    const specificity = hostname.replace('*', '').length;
+    return servedBonus + portBonus + specificity;
+  };
   return hosts.filter(({ hostname }) => matchesHostname(hostname, name)).sort((a, b) => rank(b) - rank(a))[0];
 }

@@ -16,6 +16,7 @@ export interface Sample {
 
 const maxSamples = 100_000;
 const maxDistinctErrors = 100;
+const maxBarWidth = 40;
 const phases = [
   ['dial', 'DNS+dialup'],
   ['lookup', 'DNS-lookup'],
@@ -28,8 +29,12 @@ const seconds = (milliseconds = 0, digits = 4) => (milliseconds / 1000).toFixed(
 const sum = (values: Iterable<number>) => [...values].reduce((total, value) => total + value, 0);
 const mean = (values: Float64Array) => sum(values) / (values.length || 1);
 const increment = <Key>(counts: Map<Key, number>, key: Key) => counts.set(key, (counts.get(key) ?? 0) + 1);
-const section = (title: string, lines: string[]) =>
-  lines.length > 0 ? `\n${title}:\n${lines.map((line) => `  ${line}\n`).join('')}` : '';
+
+function section(title: string, lines: string[]): string {
+  if (lines.length === 0) return '';
+  const body = lines.map((line) => `  ${line}\n`).join('');
+  return `\n${title}:\n${body}`;
+}
 
 export class Report {
   readonly #start: number;
@@ -49,10 +54,8 @@ export class Report {
   }
 
   addError(message: string): void {
-    increment(
-      this.#errors,
-      this.#errors.has(message) || this.#errors.size < maxDistinctErrors ? message : 'other errors',
-    );
+    const isListed = this.#errors.has(message) || this.#errors.size < maxDistinctErrors;
+    increment(this.#errors, isListed ? message : 'other errors');
   }
 
   csv(): string {
@@ -71,6 +74,8 @@ export class Report {
   summary(end: number): string {
     const elapsed = end - this.#start;
     const responses = sum(this.#statuses.values());
+    const requests = responses + sum(this.#errors.values());
+    const requestsPerSecond = (requests * 1000) / (elapsed || 1);
     const times = this.#sorted('total');
     const sizes = [`Total data:\t${this.#bytes} bytes`, `Size/request:\t${Math.floor(this.#bytes / responses)} bytes`];
     const statuses = [...this.#statuses].sort(([a], [b]) => a - b);
@@ -80,7 +85,7 @@ export class Report {
         `Slowest:\t${seconds(times.at(-1))} secs`,
         `Fastest:\t${seconds(times[0])} secs`,
         `Average:\t${seconds(mean(times))} secs`,
-        `Requests/sec:\t${(((responses + sum(this.#errors.values())) * 1000) / (elapsed || 1)).toFixed(4)}`,
+        `Requests/sec:\t${requestsPerSecond.toFixed(4)}`,
         ...(this.#bytes > 0 ? ['', ...sizes] : []),
       ]),
       responses > 0 ? this.#distributions(times) : '',
@@ -103,13 +108,15 @@ export class Report {
   }
 
   #distributions(times: Float64Array): string {
-    const percentiles = [10, 25, 50, 75, 90, 95, 99].flatMap((percent) => {
+    const percentiles: string[] = [];
+    for (const percent of [10, 25, 50, 75, 90, 95, 99]) {
       const time = times[Math.ceil((percent * times.length) / 100)];
-      return time === undefined ? [] : `${percent}% in ${seconds(time)} secs`;
-    });
+      if (time !== undefined) percentiles.push(`${percent}% in ${seconds(time)} secs`);
+    }
     const details = phases.map(([phase, label]) => {
       const values = this.#sorted(phase);
-      return `${label}:\t${[mean(values), values[0], values.at(-1)].map((time) => `${seconds(time)} secs`).join(', ')}`;
+      const columns = [mean(values), values[0], values.at(-1)].map((time) => `${seconds(time)} secs`);
+      return `${label}:\t${columns.join(', ')}`;
     });
     return (
       section('Response time histogram', histogram(times)) +
@@ -128,10 +135,15 @@ function histogram(sorted: Float64Array): string[] {
   const fastest = sorted[0] ?? 0;
   const width = ((sorted.at(-1) ?? 0) - fastest) / 10;
   const counts = new Map<number, number>();
-  for (const time of sorted) increment(counts, width > 0 ? Math.min(10, Math.ceil((time - fastest) / width)) : 0);
+  for (const time of sorted) {
+    const bucket = width > 0 ? Math.ceil((time - fastest) / width) : 0;
+    increment(counts, Math.min(10, bucket));
+  }
   const largest = Math.max(...counts.values());
   return Array.from({ length: 11 }, (_, bucket) => {
     const count = counts.get(bucket) ?? 0;
-    return `${seconds(fastest + bucket * width, 3)} [${count}]\t|${'■'.repeat(Math.round((count * 40) / largest))}`;
+    const upperBound = seconds(fastest + bucket * width, 3);
+    const bar = '■'.repeat(Math.round((count * maxBarWidth) / largest));
+    return `${upperBound} [${count}]\t|${bar}`;
   });
 }

@@ -14,7 +14,7 @@ const specs = [
     c|compact-output s|slurp R|raw-input S|sort-keys e|exit-status tab`),
 ];
 
-interface Line {
+interface CommandLine {
   flags: string[][];
   /** The filter, then the names of files. */
   words: string[];
@@ -24,17 +24,18 @@ interface Line {
   fromFile: boolean;
 }
 
-function read(args: readonly string[]): Line {
-  const line: Line = { flags: [], words: [], positional: [], fromFile: false };
-  let mode = '';
+function parseCommandLine(args: readonly string[]): CommandLine {
+  const line: CommandLine = { flags: [], words: [], positional: [], fromFile: false };
+  let positionalMode: string | undefined;
   for (const token of scan(args, specs, { style: 'getopt' })) {
     if (token.type === 'operand') {
-      if (mode && line.words.length > 0) line.positional.push({ text: token.value, json: mode === 'jsonargs' });
+      if (positionalMode && line.words.length > 0)
+        line.positional.push({ text: token.value, json: positionalMode === 'jsonargs' });
       else line.words.push(token.value);
     } else if (token.type === 'error') line.flags.push(token.spec ? args.slice(token.at) : [token.error.flag]);
     else if (token.type === 'flag') {
       const { name, short, bare, valueCount } = token.spec;
-      if (name.endsWith('args')) mode = name;
+      if (name.endsWith('args')) positionalMode = name;
       else if (name === 'from-file') line.fromFile = true;
       else if (valueCount) line.flags.push(args.slice(token.at, token.at + 1 + valueCount));
       else line.flags.push([short ? `-${short}` : `--${name}`, ...(bare ? [] : [token.value])]);
@@ -55,7 +56,7 @@ const toRaw = (json: string, end: string) =>
     .join('');
 
 export const jq: ShellCommand = async (args, run) => {
-  const { flags, words, positional, fromFile } = read(args);
+  const { flags, words, positional, fromFile } = parseCommandLine(args);
   const files = filesIn(run.state, run.io.files);
   const fail = (message: string) => {
     err(run, `jq: error: ${message}\n`);
@@ -73,15 +74,19 @@ export const jq: ShellCommand = async (args, run) => {
     if (text === undefined) return missing(filter);
     filter = text;
   }
-  const given: string[] = [];
+  const fileVariables: string[] = [];
   for (const [flag = '', name = '', value = ''] of flags) {
     if (flag !== '--slurpfile' && flag !== '--rawfile') continue;
     const text = await open(value);
     if (text === undefined) return fail(`Bad JSON in --${flag.slice(2)} ${name} ${value}: Could not open ${value}`);
-    const all =
-      flag === '--rawfile' ? undefined : await runJq({ input: text, filter: '.', flags: ['-s', '-c'] }, run.signal);
-    if (all && all.exitCode !== 0) return fail(`Bad JSON in --slurpfile ${name} ${value}: ${all.stderr}`);
-    given.push(...(all ? ['--argjson', name, all.stdout] : ['--arg', name, text]));
+    if (flag === '--rawfile') {
+      fileVariables.push('--arg', name, text);
+      continue;
+    }
+    const slurped = await runJq({ input: text, filter: '.', flags: ['-s', '-c'] }, run.signal);
+    if (!slurped) fileVariables.push('--arg', name, text);
+    else if (slurped.exitCode === 0) fileVariables.push('--argjson', name, slurped.stdout);
+    else return fail(`Bad JSON in --slurpfile ${name} ${value}: ${slurped.stderr}`);
   }
   if (positional.length > 0) {
     const list: Json[] = [];
@@ -93,8 +98,8 @@ export const jq: ShellCommand = async (args, run) => {
       }
     filter = `{positional: ${JSON.stringify(list)}, named: $ARGS.named} as $ARGS | (${filter}\n)`;
   }
-  if (/(?<![.\w$])env\b|\$ENV\b/.test(filter))
-    filter = `${JSON.stringify(run.state.environment())} as $ENV | def env: $ENV;\n${filter}`;
+  const readsEnvironment = /(?<![.\w$])env\b|\$ENV\b/.test(filter);
+  if (readsEnvironment) filter = `${JSON.stringify(run.state.environment())} as $ENV | def env: $ENV;\n${filter}`;
   const texts: string[] = [];
   for (const name of names) {
     const text = await open(name);
@@ -106,24 +111,25 @@ export const jq: ShellCommand = async (args, run) => {
   if (names.length === 0 && readsInput) texts.push(new TextDecoder().decode(await run.input.bytes()));
 
   // With these options, strings stay quoted or values cannot be told apart.
-  const convertsOutput =
-    has(flags, ...rawFlags) && !flags.some((flag) => /^(-a|--ascii-output|--seq|--indent,0)$/.test(flag.join()));
-  const own = flags
-    .filter((flag) => !has([flag], '--slurpfile', '--rawfile', ...(convertsOutput ? rawFlags : [])))
-    .flat();
-  const result = await runJq(
-    { input: texts.join(has(flags, '-R') ? '' : '\n'), filter, flags: [...own, ...given] },
-    run.signal,
-  );
+  const preventsConversion = (flag: string[]) => /^(-a|--ascii-output|--seq|--indent,0)$/.test(flag.join());
+  const convertsOutput = has(flags, ...rawFlags) && !flags.some(preventsConversion);
+  const handledHere = ['--slurpfile', '--rawfile'];
+  if (convertsOutput) handledHere.push(...rawFlags);
+  const forwarded = flags.filter(([name = '']) => !handledHere.includes(name)).flat();
+  const input = texts.join(has(flags, '-R') ? '' : '\n');
+  const result = await runJq({ input, filter, flags: [...forwarded, ...fileVariables] }, run.signal);
   if (!result) return 130;
-  const end = has(flags, '-j', '--raw-output0') ? '' : '\n';
-  if (result.stdout)
-    out(run, convertsOutput ? toRaw(result.stdout, has(flags, '--raw-output0') ? '\0' : end) : result.stdout + end);
-  if (result.stderr)
-    err(
-      run,
-      `${result.stderr.replaceAll('/dev/stdin', () => (names.length === 1 ? names[0]! : '<stdin>')).trimEnd()}\n`,
-    );
+
+  if (result.stdout) {
+    const end = has(flags, '-j', '--raw-output0') ? '' : '\n';
+    const rawEnd = has(flags, '--raw-output0') ? '\0' : end;
+    out(run, convertsOutput ? toRaw(result.stdout, rawEnd) : result.stdout + end);
+  }
+  if (result.stderr) {
+    const inputName = names.length === 1 ? names[0]! : '<stdin>';
+    const message = result.stderr.replaceAll('/dev/stdin', () => inputName);
+    err(run, `${message.trimEnd()}\n`);
+  }
   return result.exitCode;
 };
 jq.tree = { use: 'jq FILTER FILE...', style: 'getopt', flags: specs };

@@ -19,7 +19,8 @@ const nameFields = ['namespace', 'namePrefix', 'nameSuffix'];
 const yamlOptions = { version: '1.1' } as const;
 
 async function read({ files }: KubectlIo, path: string): Promise<Document[]> {
-  return parseAllDocuments(decodeText(toBytes((await files.read(path)) ?? '')).text, yamlOptions);
+  const bytes = toBytes((await files.read(path)) ?? '');
+  return parseAllDocuments(decodeText(bytes).text, yamlOptions);
 }
 
 async function save({ files }: KubectlIo, path: string, document: Document): Promise<number> {
@@ -48,18 +49,20 @@ function setEntry(document: Document, field: string, name: string, values: Recor
   }
 }
 
+const imageArgument = /^(?:(?<oldName>[^=]+)=)?(?<name>[^=@]+?)(?::(?<newTag>[^:/@=]+))?(?:@(?<digest>.+))?$/;
+
 const setImages: Change = (document, args) => {
   for (const arg of args) {
-    const [, oldName, name, newTag, digest] = /^(?:([^=]+)=)?([^=@]+?)(?::([^:/@=]+))?(?:@(.+))?$/.exec(arg) ?? [];
+    const { oldName, name, newTag, digest } = imageArgument.exec(arg)?.groups ?? {};
     if (!name || !(oldName || newTag || digest))
       throw new Error('invalid format of image, use IMAGE=NEWIMAGE[:TAG][@DIGEST], IMAGE:TAG or IMAGE@DIGEST');
-    setEntry(document, 'images', oldName ?? name, { newName: oldName && name, newTag, digest });
+    setEntry(document, 'images', oldName ?? name, { newName: oldName ? name : undefined, newTag, digest });
   }
 };
 
 const setReplicas: Change = (document, args) => {
   for (const arg of args) {
-    const [, name, count] = /^([^=]+)=(\d+)$/.exec(arg) ?? [];
+    const { name, count } = /^(?<name>[^=]+)=(?<count>\d+)$/.exec(arg)?.groups ?? {};
     if (!name) throw new Error('invalid format of replica, use the following format: <name>=<count>');
     setEntry(document, 'replicas', name, { count: Number(count) });
   }
@@ -74,9 +77,9 @@ async function expand(pattern: string, { files }: KubectlIo): Promise<string[]> 
 }
 
 const addResources: Change = async (document, patterns, io) => {
-  const own = await findKustomization((name) => io.files.read(name));
+  const kustomizationPath = await findKustomization((name) => io.files.read(name));
   const paths = await Promise.all(patterns.map((pattern) => expand(pattern, io)));
-  for (const path of paths.flat().filter((each) => each.replace(/^\.\//, '') !== own)) {
+  for (const path of paths.flat().filter((each) => each.replace(/^\.\//, '') !== kustomizationPath)) {
     const list = listAt(document, 'resources');
     if (list.items.map(String).includes(path)) io.stderr(`resource ${path} already in kustomization file\n`);
     else list.add(document.createNode(path));
@@ -154,8 +157,13 @@ export const create: Command = {
   async run({ kube: { io }, flags }) {
     if (await findKustomization((name) => io.files.read(name))) throw new Error('kustomization file already exists');
     const resources = new Set(flags.list('resources'));
-    for (const path of flags.bool('autodetect') ? ((await io.files.list('.')) ?? []) : [])
-      if (/^[^/]+\.(ya?ml|json)$/.test(path) && (await read(io, path)).some(isManifest)) resources.add(path);
+    if (flags.bool('autodetect')) {
+      for (const path of (await io.files.list('.')) ?? []) {
+        if (!/^[^/]+\.(ya?ml|json)$/.test(path)) continue;
+        const documents = await read(io, path);
+        if (documents.some(isManifest)) resources.add(path);
+      }
+    }
     const document = new Document(header, yamlOptions);
     await addResources(document, [...resources], io);
     for (const field of nameFields)

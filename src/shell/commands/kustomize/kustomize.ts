@@ -18,7 +18,13 @@ const tree: CommandTree = {
       },
       create,
       edit,
-      { use: 'version', short: 'Print the version', run: async ({ kube }) => void kube.out(`${kustomizeVersion}\n`) },
+      {
+        use: 'version',
+        short: 'Print the version',
+        async run({ kube }) {
+          kube.out(`${kustomizeVersion}\n`);
+        },
+      },
     ],
   },
   manual: 'reference/differences.md#kustomize',

@@ -3,15 +3,16 @@
 import '../../../lib/reflect-metadata.ts';
 import * as x509 from '@peculiar/x509';
 
-const stamp = (date: Date): string => {
-  const [, day = '', month = '', year = '', time = ''] =
-    /^\w+, (\d+) (\w+) (\d+) ([\d:]+)/.exec(date.toUTCString()) ?? [];
+const utcString = /^\w+, (?<day>\d+) (?<month>\w+) (?<year>\d+) (?<time>[\d:]+)/;
+
+const formatDate = (date: Date): string => {
+  const { day = '', month = '', year = '', time = '' } = utcString.exec(date.toUTCString())?.groups ?? {};
   return `${month} ${String(Number(day)).padStart(2)} ${time} ${year} GMT`;
 };
 
 const nameTypes: Record<string, string> = { ip: 'IP Address', url: 'URI', dns: 'DNS' };
 
-/** By bit. */
+/** Indexed by their bit in the extension. */
 const keyUsages = [
   'Digital Signature',
   'Non Repudiation',
@@ -27,19 +28,23 @@ const extendedUsages: Record<string, string> = {
   [x509.ExtendedKeyUsage.clientAuth]: 'TLS Web Client Authentication',
 };
 
-function describeExtension(it: x509.Extension): [name: string, title: string, values: string[]] | undefined {
-  if (it instanceof x509.KeyUsagesExtension)
-    return ['keyUsage', 'Key Usage', keyUsages.filter((_, bit) => it.usages & (1 << bit))];
-  if (it instanceof x509.ExtendedKeyUsageExtension)
-    return ['extendedKeyUsage', 'Extended Key Usage', it.usages.map(String).map((oid) => extendedUsages[oid] ?? oid)];
-  if (it instanceof x509.BasicConstraintsExtension)
-    return ['basicConstraints', 'Basic Constraints', [it.ca ? 'CA:TRUE' : 'CA:FALSE']];
-  if (it instanceof x509.SubjectAlternativeNameExtension)
-    return [
-      'subjectAltName',
-      'Subject Alternative Name',
-      it.names.items.map(({ type, value }) => `${nameTypes[type] ?? type}:${value}`),
-    ];
+function describeExtension(extension: x509.Extension): { name: string; title: string; values: string[] } | undefined {
+  if (extension instanceof x509.KeyUsagesExtension) {
+    const values = keyUsages.filter((_, bit) => extension.usages & (1 << bit));
+    return { name: 'keyUsage', title: 'Key Usage', values };
+  }
+  if (extension instanceof x509.ExtendedKeyUsageExtension) {
+    const values = extension.usages.map(String).map((oid) => extendedUsages[oid] ?? oid);
+    return { name: 'extendedKeyUsage', title: 'Extended Key Usage', values };
+  }
+  if (extension instanceof x509.BasicConstraintsExtension) {
+    const values = [extension.ca ? 'CA:TRUE' : 'CA:FALSE'];
+    return { name: 'basicConstraints', title: 'Basic Constraints', values };
+  }
+  if (extension instanceof x509.SubjectAlternativeNameExtension) {
+    const values = extension.names.items.map(({ type, value }) => `${nameTypes[type] ?? type}:${value}`);
+    return { name: 'subjectAltName', title: 'Subject Alternative Name', values };
+  }
   return undefined;
 }
 
@@ -48,13 +53,18 @@ const indent = (lines: string[]) => lines.map((line) => `    ${line}`);
 /** As in OpenSSL, the parts follow the order of the options. */
 export function describeCertificate(certificate: x509.X509Certificate, options: Map<string, string>): string {
   const { subject, issuer, serialNumber, publicKey } = certificate;
-  const [from, until] = [stamp(certificate.notBefore), stamp(certificate.notAfter)];
-  const extensions = (only?: string[]) =>
-    certificate.extensions.flatMap((extension) => {
-      const [name, title, values = []] = describeExtension(extension) ?? [];
-      if (!name || only?.includes(name) === false) return [];
-      return [`X509v3 ${title}: ${extension.critical ? 'critical' : ''}`, `    ${values.join(', ')}`];
-    });
+  const from = formatDate(certificate.notBefore);
+  const until = formatDate(certificate.notAfter);
+  const extensions = (only?: string[]) => {
+    const lines: string[] = [];
+    for (const extension of certificate.extensions) {
+      const description = describeExtension(extension);
+      if (!description || (only && !only.includes(description.name))) continue;
+      const critical = extension.critical ? 'critical' : '';
+      lines.push(`X509v3 ${description.title}: ${critical}`, `    ${description.values.join(', ')}`);
+    }
+    return lines;
+  };
   const data = [
     `Serial Number: ${serialNumber}`,
     `Issuer: ${issuer}`,

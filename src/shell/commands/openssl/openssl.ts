@@ -21,17 +21,20 @@ const random = (length: number): Uint8Array =>
   crypto.getRandomValues(new Uint8Array(length));
 
 /** "/CN=a/O=b" as x509 names are written: "CN=a, O=b". Attributes without a value are skipped. */
-const subjectOf = (text: string, run: CommandContext): string =>
-  text
-    .split(/(?<!\\)\/(?=\w+=)/)
-    .filter((part) => {
-      const empty = /^(\w+)=$/.exec(part)?.[1];
-      if (empty) err(run, `req warning: No value provided for subject name attribute "${empty}", skipped\n`);
-      return part !== '' && !empty;
-    })
-    .map((part) => part.replace(/^\w+/, (name) => attributeNames.get(name) ?? name))
-    .map((part) => part.replace(/([,+"<>;])/g, '\\$1'))
-    .join(', ');
+function subjectOf(text: string, run: CommandContext): string {
+  const attributeSeparator = /(?<!\\)\/(?=\w+=)/;
+  const attributes: string[] = [];
+  for (const part of text.split(attributeSeparator)) {
+    const emptyAttribute = /^(\w+)=$/.exec(part)?.[1];
+    if (emptyAttribute) {
+      err(run, `req warning: No value provided for subject name attribute "${emptyAttribute}", skipped\n`);
+    } else if (part !== '') {
+      const abbreviated = part.replace(/^\w+/, (name) => attributeNames.get(name) ?? name);
+      attributes.push(abbreviated.replace(/([,+"<>;])/g, '\\$1'));
+    }
+  }
+  return attributes.join(', ');
+}
 
 const readConfig = async (name: string | undefined, run: CommandContext): Promise<Config> =>
   parseConfig(name === undefined ? '' : await textOf(name, run));
@@ -59,101 +62,115 @@ function configuredSubject(config: Config): string | undefined {
 async function issue(
   template: Template,
   ownKeys: CryptoKeyPair | undefined,
-  found: Options,
+  flags: Options,
   run: CommandContext,
 ): Promise<void> {
-  const ca = found.get('-CA');
+  const ca = flags.get('-CA');
   const issuer = ca === undefined ? undefined : new x509.X509Certificate(await textOf(ca, run));
-  const keys = issuer ? (await readKeys(found.get('-CAkey') ?? ca, run)).keys : ownKeys;
+  const keys = issuer ? (await readKeys(flags.get('-CAkey') ?? ca, run)).keys : ownKeys;
   if (!keys) throw new Error('We need a private key to sign with, use -key or -CAkey or -CA with private key');
-  const { file, next } = await readSerial(found, run);
-  const settings = next === undefined ? found : new Map(found).set('-set_serial', String(next));
+  const { file, next } = await readSerial(flags, run);
+  const settings = next === undefined ? flags : new Map(flags).set('-set_serial', String(next));
   const pem = await signCertificate(template, { keys, issuer }, settings, run.io.clock.now());
   if (file) await write(file, `${new x509.X509Certificate(pem).serialNumber.toUpperCase()}\n`, run);
-  await write(found.get('-out'), pem, run);
+  await write(flags.get('-out'), pem, run);
 }
 
-async function request(found: Options, run: CommandContext): Promise<void> {
-  if (found.has('-in')) {
-    const csr = new x509.Pkcs10CertificateRequest(await textOf(found.get('-in'), run));
-    if (found.has('-subject')) out(run, `subject=${csr.subject}\n`);
-    if (found.has('-text')) out(run, `Certificate Request:\n    Data:\n        Subject: ${csr.subject}\n`);
-    if (!found.has('-noout')) await write(found.get('-out'), `${csr.toString('pem')}\n`, run);
+/** Parses the value of -newkey, such as "rsa:4096" or "ec". */
+function newKeyAlgorithm(value = 'rsa') {
+  if (!value.startsWith('rsa')) return elliptic;
+  const bits = Number(value.split(':')[1] ?? 2048);
+  return rsa(bits);
+}
+
+async function reqCommand(flags: Options, run: CommandContext): Promise<void> {
+  if (flags.has('-in')) {
+    const csr = new x509.Pkcs10CertificateRequest(await textOf(flags.get('-in'), run));
+    if (flags.has('-subject')) out(run, `subject=${csr.subject}\n`);
+    if (flags.has('-text')) out(run, `Certificate Request:\n    Data:\n        Subject: ${csr.subject}\n`);
+    if (!flags.has('-noout')) await write(flags.get('-out'), `${csr.toString('pem')}\n`, run);
     return;
   }
-  const config = await readConfig(found.get('-config'), run);
-  const subject = found.get('-subj') ?? configuredSubject(config);
+  const config = await readConfig(flags.get('-config'), run);
+  const subject = flags.get('-subj') ?? configuredSubject(config);
   if (subject === undefined)
     throw new Error('specify the subject with -subj "/CN=name": interactive prompts are not supported');
-  const isCertificate = found.has('-x509') || found.has('-CA');
+  const isCertificate = flags.has('-x509') || flags.has('-CA');
   const section =
-    found.get('-extensions') ??
-    found.get('-reqexts') ??
+    flags.get('-extensions') ??
+    flags.get('-reqexts') ??
     config.get('req')?.get(isCertificate ? 'x509_extensions' : 'req_extensions');
-  const configured = section && found.has('-config') ? sectionOf(config, section) : [];
-  const added = sectionOf(parseConfig(found.get('-addext') ?? ''), '');
+  const configured = section && flags.has('-config') ? sectionOf(config, section) : [];
+  const added = sectionOf(parseConfig(flags.get('-addext') ?? ''), '');
   const extensions = extensionsOf(new Map([...configured, ...added]), config);
-  const wanted = found.get('-newkey');
-  const generated =
-    wanted === undefined && found.has('-key')
-      ? undefined
-      : await makeKeys(/^rsa/.test(wanted ?? 'rsa') ? rsa(Number(wanted?.split(':')[1] ?? 2048)) : elliptic);
-  const { keys, algorithm } = generated ?? (await readKeys(found.get('-key'), run));
-  if (generated) await write(found.get('-keyout') ?? 'privkey.pem', generated.pem, run);
+
+  const newKey = flags.get('-newkey');
+  const usesExistingKey = newKey === undefined && flags.has('-key');
+  const generated = usesExistingKey ? undefined : await makeKeys(newKeyAlgorithm(newKey));
+  const { keys, algorithm } = generated ?? (await readKeys(flags.get('-key'), run));
+  if (generated) await write(flags.get('-keyout') ?? 'privkey.pem', generated.pem, run);
   const name = subjectOf(subject, run);
   if (isCertificate) {
     // the default configuration file makes it a CA
     const defaults =
-      found.has('-config') || section === 'v3_req' ? [] : [new x509.BasicConstraintsExtension(true, undefined, true)];
+      flags.has('-config') || section === 'v3_req' ? [] : [new x509.BasicConstraintsExtension(true, undefined, true)];
     return issue(
       { subject: name, publicKey: keys.publicKey, extensions: [...defaults, ...extensions] },
       keys,
-      found,
+      flags,
       run,
     );
   }
   const csr = await withCrypto(() =>
     x509.Pkcs10CertificateRequestGenerator.create({ name, keys, signingAlgorithm: algorithm, extensions }),
   );
-  await write(found.get('-out'), `${csr.toString('pem')}\n`, run);
+  await write(flags.get('-out'), `${csr.toString('pem')}\n`, run);
 }
 
-async function certificate(found: Options, run: CommandContext): Promise<number> {
-  if (found.has('-req')) {
-    const csr = new x509.Pkcs10CertificateRequest(await textOf(found.get('-in'), run));
-    const keyFile = found.get('-signkey') ?? found.get('-key');
-    const keys = keyFile === undefined ? undefined : (await readKeys(keyFile, run)).keys;
-    if (!(await withCrypto(() => csr.verify())))
-      throw new Error('Certificate request self-signature did not match the contents');
-    err(run, `Certificate request self-signature ok\nsubject=${csr.subject}\n`);
-    const config = await readConfig(found.get('-extfile'), run);
-    const section = found.has('-extfile') ? (found.get('-extensions') ?? config.get('')?.get('extensions')) : '';
-    const extensions = [
-      ...(found.get('-copy_extensions')?.startsWith('copy') ? csr.extensions : []),
-      ...extensionsOf(sectionOf(config, section ?? ''), config),
-    ];
-    await issue({ subject: csr.subjectName, publicKey: csr.publicKey, extensions }, keys, found, run);
-    return 0;
-  }
+async function signRequest(flags: Options, run: CommandContext): Promise<number> {
+  const csr = new x509.Pkcs10CertificateRequest(await textOf(flags.get('-in'), run));
+  const keyFile = flags.get('-signkey') ?? flags.get('-key');
+  const keys = keyFile === undefined ? undefined : (await readKeys(keyFile, run)).keys;
+  if (!(await withCrypto(() => csr.verify())))
+    throw new Error('Certificate request self-signature did not match the contents');
+  err(run, `Certificate request self-signature ok\nsubject=${csr.subject}\n`);
+  const config = await readConfig(flags.get('-extfile'), run);
+  const section = flags.has('-extfile') ? (flags.get('-extensions') ?? config.get('')?.get('extensions')) : '';
+  const extensions = [
+    ...(flags.get('-copy_extensions')?.startsWith('copy') ? csr.extensions : []),
+    ...extensionsOf(sectionOf(config, section ?? ''), config),
+  ];
+  await issue({ subject: csr.subjectName, publicKey: csr.publicKey, extensions }, keys, flags, run);
+  return 0;
+}
+
+async function x509Command(flags: Options, run: CommandContext): Promise<number> {
+  if (flags.has('-req')) return signRequest(flags, run);
   rejectUnknown(
-    found,
+    flags,
     /^-(in|out|inform|outform|noout|text|subject|issuer|serial|dates|startdate|enddate|ext|pubkey|fingerprint|sha\d+|checkend|nameopt|certopt)$/,
   );
-  const read = (await readCertificates(found.get('-in'), run))[0]!;
-  out(run, describeCertificate(read, found));
-  if (found.has('-fingerprint')) {
-    const variant = shaVariant(found);
-    const hash = hexOf(await sha(variant ?? 1, read.rawData)).toUpperCase();
-    out(run, `${variant ? `sha${variant}` : 'SHA1'} Fingerprint=${hash.replace(/..\B/g, '$&:')}\n`);
+  const certificate = (await readCertificates(flags.get('-in'), run))[0]!;
+  out(run, describeCertificate(certificate, flags));
+  if (flags.has('-fingerprint')) {
+    const variant = shaVariant(flags);
+    const hash = hexOf(await sha(variant ?? 1, certificate.rawData)).toUpperCase();
+    const algorithm = variant ? `sha${variant}` : 'SHA1';
+    const colonSeparated = hash.replace(/..\B/g, '$&:');
+    out(run, `${algorithm} Fingerprint=${colonSeparated}\n`);
   }
-  if (found.has('-checkend')) {
-    const expires = read.notAfter.getTime() < run.io.clock.now() + Number(found.get('-checkend')) * 1000;
+  if (flags.has('-checkend')) {
+    const expires = certificate.notAfter.getTime() < run.io.clock.now() + Number(flags.get('-checkend')) * 1000;
     out(run, `Certificate will ${expires ? '' : 'not '}expire\n`);
     return expires ? 1 : 0;
   }
-  const isDer = found.get('-outform')?.toLowerCase() === 'der';
-  if (!found.has('-noout'))
-    await write(found.get('-out'), isDer ? new Uint8Array(read.rawData) : `${read.toString('pem')}\n`, run);
+  const isDer = flags.get('-outform')?.toLowerCase() === 'der';
+  if (!flags.has('-noout'))
+    await write(
+      flags.get('-out'),
+      isDer ? new Uint8Array(certificate.rawData) : `${certificate.toString('pem')}\n`,
+      run,
+    );
   return 0;
 }
 
@@ -161,21 +178,21 @@ const commands = 'dgst, genpkey, genrsa, pkey, rand, req, verify and x509';
 
 async function dispatch(args: string[], run: CommandContext): Promise<number> {
   const [command = '', ...rest] = args;
-  const found = options(rest);
+  const flags = options(rest);
   x509.cryptoProvider.set(crypto);
   if (command === 'rand') {
-    const bytes = random(Number(found.get('') ?? found.get('-hex') ?? found.get('-base64') ?? 16) || 16);
-    await write(found.get('-out'), found.has('-hex') ? `${hexOf(bytes)}\n` : `${base64OfBytes(bytes)}\n`, run);
+    const bytes = random(Number(flags.get('') ?? flags.get('-hex') ?? flags.get('-base64') ?? 16) || 16);
+    await write(flags.get('-out'), flags.has('-hex') ? `${hexOf(bytes)}\n` : `${base64OfBytes(bytes)}\n`, run);
   } else if (command === 'genrsa')
-    await write(found.get('-out'), (await makeKeys(rsa(Number(found.get('') ?? 2048)))).pem, run);
+    await write(flags.get('-out'), (await makeKeys(rsa(Number(flags.get('') ?? 2048)))).pem, run);
   else if (command === 'genpkey' || command === 'ecparam') {
-    const curve = command === 'ecparam' || /^ec/i.test(found.get('-algorithm') ?? '');
-    await write(found.get('-out'), (await makeKeys(curve ? elliptic : rsa(2048))).pem, run);
-  } else if (command === 'req') await request(found, run);
-  else if (command === 'x509') return certificate(found, run);
-  else if (command === 'verify') return verify(found, run);
-  else if (command === 'dgst') await digest(found, run);
-  else if (/^(pkey|rsa|ec)$/.test(command)) await publicKey(found, run);
+    const curve = command === 'ecparam' || /^ec/i.test(flags.get('-algorithm') ?? '');
+    await write(flags.get('-out'), (await makeKeys(curve ? elliptic : rsa(2048))).pem, run);
+  } else if (command === 'req') await reqCommand(flags, run);
+  else if (command === 'x509') return x509Command(flags, run);
+  else if (command === 'verify') return verify(flags, run);
+  else if (command === 'dgst') await digest(flags, run);
+  else if (/^(pkey|rsa|ec)$/.test(command)) await publicKey(flags, run);
   else if (command === 'version') out(run, `OpenSSL 3 (its commands ${commands}, in this page)\n`);
   else {
     err(run, `openssl: '${command}' is not supported here. The available commands are ${commands}.\n`);

@@ -10,6 +10,7 @@ import { SshError } from './options.ts';
 /** ssh's exit code for its own errors. */
 export const sshFailure = 255;
 const keepAliveMs = 1000;
+const maxListedNodes = 6;
 const controlPlaneName = /control-?plane|master|^cp\d*$/;
 
 export const nodeNames = ({ cluster }: Pick<ShellIo, 'cluster'>): string[] =>
@@ -24,7 +25,8 @@ export function connect(host: string, io: ShellIo): NodeClient {
   const target = io.node && /^(localhost|127\.0\.0\.1)$/.test(host) ? io.node.name : host.toLowerCase();
   if (!allNodes(cluster.config).some(({ name, ip }) => target === name || target === ip)) {
     const names = nodeNames(io);
-    let advice = `The nodes are ${names.slice(0, 6).join(', ')}${names.length > 6 ? ', ...' : '.'}`;
+    const ending = names.length > maxListedNodes ? ', ...' : '.';
+    let advice = `The nodes are ${names.slice(0, maxListedNodes).join(', ')}${ending}`;
     if (!cluster.config.kubeadm && (controlPlaneName.test(target) || /^node0\d$/.test(target))) {
       advice += ' The kubeadm preset has controlplane, node01 and node02.';
       if (io.tty && controlPlaneName.test(target)) io.offerPreset?.();
@@ -55,12 +57,10 @@ export async function whileConnected<T>(
   if (lost.signal.aborted) return undefined;
   const signal = io.signal ? AbortSignal.any([io.signal, lost.signal]) : lost.signal;
   try {
-    const installedVersion: ShellIo['installedVersion'] = async (name) =>
-      (await loadModule(() => import('../../../kubeadm/files/versions.ts'))).installedVersion(
-        node.files,
-        io.cluster!.config,
-        name,
-      );
+    const installedVersion: ShellIo['installedVersion'] = async (name) => {
+      const versions = await loadModule(() => import('../../../kubeadm/files/versions.ts'));
+      return versions.installedVersion(node.files, io.cluster!.config, name);
+    };
     const result = await work({ ...io, node, signal, files: nodeFileSystem(node), installedVersion });
     return lost.signal.aborted || node.unreachable() ? undefined : result;
   } finally {

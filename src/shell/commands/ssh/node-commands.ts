@@ -27,7 +27,11 @@ function prefersGuest(name: string, args: string[], run: CommandContext): boolea
   // Process substitution exists only in our interpreter.
   if (has(/^\/dev\/fd\//)) return false;
   // BusyBox walks a tree faster, but lacks GNU's long options and these short ones.
-  if (/^[ef]?grep$/.test(name)) return has(/^-[a-zA-Z]*[rR]/) && !has(/^-(-\w|[a-zA-Z]*[bdDGIPTUzZ]|\d)/);
+  if (/^[ef]?grep$/.test(name)) {
+    const isRecursive = has(/^-[a-zA-Z]*[rR]/);
+    const needsGnu = has(/^-(-\w|[a-zA-Z]*[bdDGIPTUzZ]|\d)/);
+    return isRecursive && !needsGnu;
+  }
   if (name === 'hostname') return !has(/^(-I|--all-ip-addresses)$/);
   if (name === 'diff') return has(/^-\w*r/);
   if (name === 'tail' && has(/^-\w*[fF]/)) return true;
@@ -36,8 +40,8 @@ function prefersGuest(name: string, args: string[], run: CommandContext): boolea
   if (name === 'sh') return args.length === 0 ? run.input.terminal : has(/\$\$/);
   const { jobs, exits } = run.state.machine;
   const shellPid = Number(run.state.get('$'));
-  if (name === 'kill')
-    return !has(/^%/) && !args.some((arg) => Number(arg) > shellPid && Number(arg) <= shellPid + exits.length);
+  const isJobPid = (arg: string) => Number(arg) > shellPid && Number(arg) <= shellPid + exits.length;
+  if (name === 'kill') return !has(/^%/) && !args.some(isJobPid);
   if (/^(pkill|pgrep|killall)$/.test(name)) return !jobs.some(({ text }) => text.includes(args.at(-1) ?? ''));
   return systemPrograms.has(name);
 }
@@ -58,6 +62,12 @@ const su: NodeCommand = async (args, run, node) => {
   return loginShell(node, flags.string('command'), run);
 };
 
+const interactiveBash: NodeCommand = async (args, run, node) => {
+  if (args.length > 0) return undefined;
+  const hasStarted = run.startSession?.(run, node, run.state.fork());
+  return hasStarted ? 0 : undefined;
+};
+
 const printing =
   (text: (options: string, node: NodeClient) => string): NodeCommand =>
   async (args, run, node) => {
@@ -68,10 +78,7 @@ const printing =
 const commands = new Map<string, NodeCommand>([
   ['sudo', sudo],
   ['su', su],
-  [
-    'bash',
-    async (args, run, node) => (args.length === 0 && run.startSession?.(run, node, run.state.fork()) ? 0 : undefined),
-  ],
+  ['bash', interactiveBash],
   ...pageEditors.map((name): [string, NodeCommand] => [
     name,
     async (args, run) => (run.io.edit ? editor(name)(args, run) : undefined),
@@ -105,9 +112,9 @@ export async function runOnNode(
   if (powerCommands.includes(word)) return power(word, args, run, node);
   if (/^(apt(-get|-cache|-mark)?|dpkg)$/.test(word) && run.io.cluster?.config.kubeadm)
     return (await loadModule(() => import('../apt/apt.ts'))).packageTools.get(word)?.(args, run);
-  const own = lookUp(word);
-  const name = own ? basename(word) : word;
-  const special = commands.get(name);
+  const terminalCommand = lookUp(word);
+  const name = terminalCommand ? basename(word) : word;
+  const nodeCommand = commands.get(name);
   if (name === 'rm' && args.some((arg) => arg && absolute(arg, folder) === '/'))
     throw new Error("it is dangerous to operate recursively on '/'");
   if (/^(ps|pgrep|pidof|killall)$/.test(name)) {
@@ -122,19 +129,17 @@ export async function runOnNode(
       for (const each of names) code = (await run.words([name, each], run)) || code;
       return code;
     }
-    if (
-      /^(which|type)$/.test(name) &&
-      !names.some((each) => lookUp(each) || run.state.functions.has(each) || run.state.aliases.has(each))
-    )
-      return runInGuest(node, ['which', ...names], run);
+    const isKnownToShell = (each: string) =>
+      lookUp(each) || run.state.functions.has(each) || run.state.aliases.has(each);
+    if (/^(which|type)$/.test(name) && !names.some(isKnownToShell)) return runInGuest(node, ['which', ...names], run);
     if (name.includes('/')) {
       const content = await node.files.read(absolute(name, folder));
       if (!content || textOf(content) !== undefined) return undefined;
     }
-    if (!(own || special) || prefersGuest(name, args, run)) {
+    if (!(terminalCommand || nodeCommand) || prefersGuest(name, args, run)) {
       const code = await runInGuest(node, [name, ...args], run);
       if (code !== undefined) return code;
     }
   }
-  return (await special?.(args, run, node)) ?? own?.(args, run);
+  return (await nodeCommand?.(args, run, node)) ?? terminalCommand?.(args, run);
 }

@@ -25,14 +25,17 @@ function fail(code: FileError['code'], path: string): never {
 
 /** A node reports errors as text. */
 function rethrow(error: unknown, path: string): never {
-  throw (
-    codes.map((code) => new FileError(code, path)).find(({ message }) => messageOf(error).endsWith(message)) ?? error
-  );
+  for (const code of codes) {
+    const fileError = new FileError(code, path);
+    if (messageOf(error).endsWith(fileError.message)) throw fileError;
+  }
+  throw error;
 }
 
-const clean = (path: string) => (path === '' ? fail('ENOENT', path) : absolute(path, '/'));
+const normalize = (path: string) => (path === '' ? fail('ENOENT', path) : absolute(path, '/'));
 const statsOf = ({ type, size, mode, mtime }: FileInfo): Stats => ({ type, size, mode, mtime, ino: 0, nlink: 1 });
-const existing = async ({ files }: NodeClient, path: string) => (await files.stat(clean(path))) ?? fail('ENOENT', path);
+const existing = async ({ files }: NodeClient, path: string) =>
+  (await files.stat(normalize(path))) ?? fail('ENOENT', path);
 
 function guestCalls(node: NodeClient): MetadataCalls {
   async function busybox(...words: string[]): Promise<string> {
@@ -47,16 +50,28 @@ function guestCalls(node: NodeClient): MetadataCalls {
       exited,
     ]);
     if (code === 0) return output.replace(/\n$/, '');
-    return message ? rethrow(new Error(message.trim()), words.at(-1)!) : fail('EINVAL', words.at(-1)!);
+    const path = words.at(-1)!;
+    if (!message) fail('EINVAL', path);
+    return rethrow(new Error(message.trim()), path);
   }
   return {
     realpath: (path) => busybox('realpath', path),
     readlink: (path) => busybox('readlink', path),
-    rename: async (from, to) => void (await busybox('mv', '-fT', from, to)),
-    symlink: async (target, path) => void (await busybox('ln', '-sT', '--', target, path)),
-    link: async (from, path) => void (await busybox('ln', '-T', from, path)),
-    chmod: async (path, mode) => void (await busybox('chmod', mode.toString(8), path)),
-    utimes: async (path, mtime) => void (await busybox('touch', '-cd', `@${Math.floor(mtime / 1000)}`, path)),
+    async rename(from, to) {
+      await busybox('mv', '-fT', from, to);
+    },
+    async symlink(target, path) {
+      await busybox('ln', '-sT', '--', target, path);
+    },
+    async link(from, path) {
+      await busybox('ln', '-T', from, path);
+    },
+    async chmod(path, mode) {
+      await busybox('chmod', mode.toString(8), path);
+    },
+    async utimes(path, mtime) {
+      await busybox('touch', '-cd', `@${Math.floor(mtime / 1000)}`, path);
+    },
   };
 }
 
@@ -71,10 +86,11 @@ function hollowCalls(node: NodeClient): MetadataCalls {
     readlink: async (path) => fail('EINVAL', path),
     symlink: async (_target, path) => fail('EPERM', path),
     link: async (_existing, path) => fail('EPERM', path),
-    chmod: async (path, mode) => copy({ ...(await existing(node, path)), mode }, clean(path)),
-    utimes: async (path) => copy(await existing(node, path), clean(path)),
+    chmod: async (path, mode) => copy({ ...(await existing(node, path)), mode }, normalize(path)),
+    utimes: async (path) => copy(await existing(node, path), normalize(path)),
     async rename(from, to) {
-      const [source, target] = [await existing(node, from), clean(to)];
+      const source = await existing(node, from);
+      const target = normalize(to);
       if (source.path === target) return;
       if (isWithin(target, source.path)) fail('EINVAL', to);
       if ((await files.list(target)).length > 0) fail('ENOTEMPTY', to);
@@ -91,7 +107,7 @@ export function nodeFileSystem(node: NodeClient): ShellFiles {
   const fs: AsyncFileSystem = {
     ...(node.kind === 'linux' ? guestCalls(node) : hollowCalls(node)),
     async stat(path) {
-      const info = await files.stat(clean(path));
+      const info = await files.stat(normalize(path));
       return info && statsOf(info);
     },
     lstat: (path) =>
@@ -100,34 +116,46 @@ export function nodeFileSystem(node: NodeClient): ShellFiles {
         () => fs.stat(path),
       ),
     async readdir(path, options) {
-      const entries = await files.list(clean(path), options?.recursive ? anyDepth : 1);
+      const entries = await files.list(normalize(path), options?.recursive ? anyDepth : 1);
       if (entries.length === 0 && (await existing(node, path)).type !== 'directory') fail('ENOTDIR', path);
-      const prefix = clean(path).replace(/\/?$/, '/');
+      const prefix = normalize(path).replace(/\/?$/, '/');
       return entries.map((entry) => ({ ...statsOf(entry), name: entry.path.slice(prefix.length) }));
     },
-    readFile: async (path) =>
-      (await files.read(clean(path))) ?? fail((await fs.stat(path))?.type === 'directory' ? 'EISDIR' : 'ENOENT', path),
+    async readFile(path) {
+      const content = await files.read(normalize(path));
+      if (content) return content;
+      const stats = await fs.stat(path);
+      return fail(stats?.type === 'directory' ? 'EISDIR' : 'ENOENT', path);
+    },
     writeFile: async (path, content, options) =>
-      files.write(clean(path), content, options?.mode).catch((error) => rethrow(error, path)),
-    appendFile: async (path, content) =>
-      fs.writeFile(path, concat([(await files.read(clean(path))) ?? new Uint8Array(), toBytes(content)])),
+      files.write(normalize(path), content, options?.mode).catch((error) => rethrow(error, path)),
+    async appendFile(path, content) {
+      const before = (await files.read(normalize(path))) ?? new Uint8Array();
+      return fs.writeFile(path, concat([before, toBytes(content)]));
+    },
     async mkdir(path, options) {
       if (!options?.recursive) {
         if (await fs.stat(path)) fail('EEXIST', path);
-        await existing(node, dirname(clean(path)));
+        await existing(node, dirname(normalize(path)));
       }
-      await files.mkdir(clean(path)).catch((error) => rethrow(error, path));
+      await files.mkdir(normalize(path)).catch((error) => rethrow(error, path));
     },
     async remove(path, options) {
-      if (/\/\.\.?\/*$/.test(path) || clean(path) === '/') fail('EINVAL', path);
+      if (/\/\.\.?\/*$/.test(path) || normalize(path) === '/') fail('EINVAL', path);
       const { type } = (await fs.lstat(path)) ?? fail('ENOENT', path);
       if (type === 'directory' && !options?.recursive && (await fs.readdir(path)).length > 0) fail('ENOTEMPTY', path);
-      await files.remove(clean(path));
+      await files.remove(normalize(path));
     },
     sync: async () => {},
     async hold(path) {
-      const [stats, content] = await Promise.all([fs.stat(path), files.read(clean(path))]);
-      return { release() {}, abort: () => (stats ? content && fs.writeFile(path, content) : fs.remove(path)) };
+      const [stats, content] = await Promise.all([fs.stat(path), files.read(normalize(path))]);
+      return {
+        release() {},
+        abort() {
+          if (!stats) return fs.remove(path);
+          return content ? fs.writeFile(path, content) : undefined;
+        },
+      };
     },
   };
   return inFolder(fs, '/root');

@@ -32,7 +32,7 @@ interface Location {
 }
 
 function locate(operand: string, port: string | undefined, run: CommandContext): Location {
-  const [, destination, name = operand] = /^([^/:]+):(.*)$/.exec(operand) ?? [];
+  const { destination, name = operand } = /^(?<destination>[^/:]+):(?<name>.*)$/.exec(operand)?.groups ?? {};
   if (!destination)
     return {
       files: filesIn(run.state, run.io.files),
@@ -46,14 +46,19 @@ function locate(operand: string, port: string | undefined, run: CommandContext):
 
 async function copy(source: Location, target: Location, options: Map<string, string>, run: CommandContext) {
   const top = await source.files.stat(source.path);
-  if (!top)
-    throw new Error(`${source.remote ? source.name : `stat local "${source.name}"`}: No such file or directory`);
+  if (!top) {
+    const subject = source.remote ? source.name : `stat local "${source.name}"`;
+    throw new Error(`${subject}: No such file or directory`);
+  }
   const isTree = top.type === 'directory';
   if (isTree && !options.has('r')) throw new Error(`${source.name}: not a regular file`);
   const existing = await target.files.stat(target.path);
   const hasParent = existing || (await target.files.stat(dirname(target.path)))?.type === 'directory';
-  if (!target.path || !hasParent || (!isTree && target.name.endsWith('/') && existing?.type !== 'directory'))
-    throw new Error(`${target.remote ? 'dest open' : 'open local'} "${target.name}": No such file or directory`);
+  const lacksDirectory = !isTree && target.name.endsWith('/') && existing?.type !== 'directory';
+  if (!target.path || !hasParent || lacksDirectory) {
+    const operation = target.remote ? 'dest open' : 'open local';
+    throw new Error(`${operation} "${target.name}": No such file or directory`);
+  }
   if (isTree && existing?.type === 'file') throw new Error(`${target.name}: Not a directory`);
   const keepsName = existing?.type === 'directory' && basename(source.name) !== '.';
   const root = keepsName ? absolute(basename(source.path), target.path) : target.path;
@@ -64,8 +69,10 @@ async function copy(source: Location, target: Location, options: Map<string, str
   if (entries.length > maxFiles) throw new Error(`${source.name}: more than ${maxFiles} files`);
   for (const { name, ...entry } of entries) {
     run.signal?.throwIfAborted();
-    const [path, destination] = [absolute(name, source.path), absolute(name, root)];
-    const { mode } = (entry.type === 'symlink' && (await source.files.stat(path))) || entry;
+    const path = absolute(name, source.path);
+    const destination = absolute(name, root);
+    const linkTarget = entry.type === 'symlink' ? await source.files.stat(path) : undefined;
+    const { mode } = linkTarget ?? entry;
     if (entry.type === 'directory') {
       await target.files.mkdir(destination, { recursive: true });
       continue;
@@ -99,7 +106,8 @@ export const scp: ShellCommand = async ([...args], run) => {
     return error instanceof SshError ? sshFailure : 1;
   }
   const target = locations.pop()!;
-  if (/^(?!root@)[^/:]+@[^/:]+:(?!\/)/.test(args.at(-1)!))
+  const targetsOtherUsersHome = /^(?!root@)[^/:]+@[^/:]+:(?!\/)/.test(args.at(-1)!);
+  if (targetsOtherUsersHome)
     run.io.hint?.('Every user is root on these nodes, so the home directory is /root, not one in /home.');
   const sources = (await Promise.all(locations.map(expand))).flat();
   if (sources.length > 1 && (await target.files.stat(target.path))?.type !== 'directory') {

@@ -16,38 +16,49 @@ const followIntervalMs = 500;
 export const matchesUnit = (glob: string, unit: string): boolean =>
   matchesGlob(glob, unit) || matchesGlob(glob, `${unit}.service`);
 
+/** "-5m" or "5 min ago". */
+const relativeTime = /^(?=-|.* ago$)-?(?<count>\d+) ?(?<unit>[smhdw])[a-z]*( ago)?$/;
+const absoluteTime = /^(?<date>\d{4}-\d\d-\d\d)?[ T]?(?<time>\d\d:[\d:]+)?(?:Z| UTC)?$/;
+
 /** The common forms of systemd.time(7). Nodes are in UTC. */
 function parseTimestamp(value: string, now: number): number {
   const today = now - (now % day);
-  const [, count, unit = ''] = /^(?=-|.* ago$)-?(\d+) ?([smhdw])[a-z]*( ago)?$/.exec(value) ?? [];
-  const [absolute, date = new Date(now).toISOString().slice(0, 10), time = '00:00'] =
-    /^(\d{4}-\d\d-\d\d)?[ T]?(\d\d:[\d:]+)?(?:Z| UTC)?$/.exec(value) ?? [];
-  const parsed = count
-    ? now - Number(count) * unitsOfTime[unit]!
-    : absolute
-      ? Date.parse(`${date}T${time}Z`)
-      : Number({ now, today, yesterday: today - day }[value]);
-  if (Number.isNaN(parsed)) throw new Error(`Failed to parse timestamp: ${value}`);
-  return parsed;
+  if (value === 'now') return now;
+  if (value === 'today') return today;
+  if (value === 'yesterday') return today - day;
+
+  const { count, unit } = relativeTime.exec(value)?.groups ?? {};
+  if (count && unit) return now - Number(count) * unitsOfTime[unit]!;
+
+  const absolute = absoluteTime.exec(value)?.groups;
+  if (absolute && value !== '') {
+    const currentDate = new Date(now).toISOString().slice(0, 10);
+    const { date = currentDate, time = '00:00' } = absolute;
+    const parsed = Date.parse(`${date}T${time}Z`);
+    if (!Number.isNaN(parsed)) return parsed;
+  }
+  throw new Error(`Failed to parse timestamp: ${value}`);
 }
 
 function filterOf({ flags, args, now }: NodeContext): (entry: JournalEntry) => boolean {
   if (args[0] !== undefined)
     throw new Error(`Failed to add match '${args[0]}': Invalid argument. Select a unit with -u.`);
-  const [since = 0, until = Infinity] = ['since', 'until'].map((name) =>
-    flags.changed(name) ? parseTimestamp(flags.string(name), now) : undefined,
-  );
+  const since = flags.changed('since') ? parseTimestamp(flags.string('since'), now) : 0;
+  const until = flags.changed('until') ? parseTimestamp(flags.string('until'), now) : Infinity;
   const level = flags.string('priority');
   const priority = /^[0-7]$/.test(level) ? Number(level) : priorities.indexOf(level);
   if (priority < 0) throw new Error(`Unknown log level ${level}`);
-  const [units, identifiers, grep] = [flags.list('unit'), flags.list('identifier'), flags.string('grep')];
+  const units = flags.list('unit');
+  const identifiers = flags.list('identifier');
+  const grep = flags.string('grep');
+  const smartCasePattern = /[A-Z]/.test(grep) ? grep : `(?i)${grep}`;
   return (entry) =>
     (units.length === 0 || units.some((glob) => matchesUnit(glob, entry.unit))) &&
     (identifiers.length === 0 || identifiers.includes(identifierOf(entry))) &&
     entry.time >= since &&
     entry.time <= until &&
     entry.priority <= priority &&
-    (!grep || matches(/[A-Z]/.test(grep) ? grep : `(?i)${grep}`, entry.message));
+    (!grep || matches(smartCasePattern, entry.message));
 }
 
 const fieldsOf = (entry: JournalEntry, host: string) => ({
@@ -69,13 +80,17 @@ const formats = new Map<string, (entry: JournalEntry, host: string) => string>([
 ]);
 const formatNames = [...formats.keys()].join(', ');
 
+function defaultLineCount({ flags }: NodeContext): string {
+  if (flags.bool('pager-end')) return '1000';
+  return flags.bool('follow') && !flags.changed('since') ? '10' : 'all';
+}
+
 async function action(context: NodeContext): Promise<void> {
   const { flags, node, run } = context;
   const format = formats.get(flags.string('output'));
   if (!format) throw new Error(`Unknown output format '${flags.string('output')}'. Drydock supports ${formatNames}.`);
   const follows = flags.bool('follow');
-  const lines =
-    flags.string('lines') || (flags.bool('pager-end') ? '1000' : follows && !flags.changed('since') ? '10' : 'all');
+  const lines = flags.string('lines') || defaultLineCount(context);
   if (!/^(\d+|all)$/.test(lines)) throw new Error(`Failed to parse --lines='${lines}'.`);
   const filter = filterOf(context);
   let cursor = 0;

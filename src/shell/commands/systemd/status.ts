@@ -6,6 +6,11 @@ import { basename, dirname } from '../../../files/path.ts';
 const activeStates = { running: 'active', dead: 'inactive', 'auto-restart': 'activating', failed: 'failed' };
 const symbols = { running: '●', dead: '○', 'auto-restart': '●', failed: '×' };
 
+function unitFileState({ load, enabled }: UnitStatus): string {
+  if (/masked|not-found/.test(load)) return load;
+  return enabled ? 'enabled' : 'disabled';
+}
+
 export function propertiesOf(unit: UnitStatus) {
   const { name, settings, sources, sub, load } = unit;
   return {
@@ -15,7 +20,7 @@ export function propertiesOf(unit: UnitStatus) {
     ActiveState: activeStates[sub],
     SubState: sub,
     Result: unit.result,
-    UnitFileState: /masked|not-found/.test(load) ? load : unit.enabled ? 'enabled' : 'disabled',
+    UnitFileState: unitFileState(unit),
     FragmentPath: sources[0]?.path ?? '',
     DropInPaths: sources
       .slice(1)
@@ -30,33 +35,43 @@ export function propertiesOf(unit: UnitStatus) {
   };
 }
 
+function formatAge(seconds: number): string {
+  const minutes = Math.floor(seconds / 60);
+  if (minutes === 0) return `${seconds}s`;
+  if (minutes < 60) return `${minutes}min ${seconds % 60}s`;
+  return `${Math.floor(minutes / 60)}h ${minutes % 60}min`;
+}
+
 function since(time: number, now: number): string {
   const date = new Date(time);
   const seconds = Math.max(0, Math.floor((now - time) / 1000));
-  const parts = [`${Math.floor(seconds / 3600)}h`, `${Math.floor(seconds / 60) % 60}min`, `${seconds % 60}s`];
-  const age = parts
-    .slice(seconds < 60 ? 2 : seconds < 3600 ? 1 : 0)
-    .slice(0, 2)
-    .join(' ');
-  return ` since ${date.toUTCString().slice(0, 3)} ${date.toISOString().slice(0, 19).replace('T', ' ')} UTC; ${age} ago`;
+  const weekday = date.toUTCString().slice(0, 3);
+  const timestamp = date.toISOString().slice(0, 19).replace('T', ' ');
+  return ` since ${weekday} ${timestamp} UTC; ${formatAge(seconds)} ago`;
 }
 
 export function statusText(unit: UnitStatus, now: number): string {
   const { name, sub, pid, result } = unit;
   const { Id, Description, ActiveState, FragmentPath, UnitFileState, ExecStart } = propertiesOf(unit);
   const exit = `(code=exited, status=${unit.exitStatus})`;
-  const state = `${ActiveState}${sub === 'failed' ? '' : ` (${sub})`}${result === 'success' ? '' : ` (Result: ${result})`}`;
+  const isRunning = sub === 'running';
+  const processDetail = isRunning ? `(${name})` : exit;
+  let state = ActiveState;
+  if (sub !== 'failed') state += ` (${sub})`;
+  if (result !== 'success') state += ` (Result: ${result})`;
+  if (unit.since !== undefined) state += since(unit.since, now);
+
   const rows = {
     Loaded: `${unit.load} (${FragmentPath}; ${UnitFileState}; preset: enabled)`,
     'Drop-In': unit.sources
       .slice(1)
       .map(({ path }) => `${dirname(path)}\n└─${basename(path)}`)
       .join('\n'),
-    Active: state + (unit.since === undefined ? '' : since(unit.since, now)),
+    Active: state,
     Docs: unit.settings['Documentation']?.join('\n'),
-    Process: pid && sub !== 'running' && `${pid} ExecStart=${ExecStart} ${exit}`,
-    'Main PID': pid && `${pid} ${sub === 'running' ? `(${name})` : exit}`,
-    CGroup: sub === 'running' && `/system.slice/${Id}\n└─${pid} ${unit.argv.join(' ')}`,
+    Process: pid && !isRunning ? `${pid} ExecStart=${ExecStart} ${exit}` : undefined,
+    'Main PID': pid ? `${pid} ${processDetail}` : undefined,
+    CGroup: isRunning ? `/system.slice/${Id}\n└─${pid} ${unit.argv.join(' ')}` : undefined,
   };
   const lines = Object.entries(rows).map(([label, value]) =>
     value ? `${label.padStart(11)}: ${value.replaceAll('\n', '\n'.padEnd(14))}\n` : '',

@@ -31,7 +31,10 @@ function unitCommand(verb: string, short: string, action: UnitAction, { defaults
       let code = 0;
       for (const pattern of args.length > 0 ? args : ['*']) {
         const matching = units.filter(({ name }) => matchesUnit(pattern, name));
-        if (matching.length === 0) code = notFound(verb, pattern.replace(/^[^.]*$/, '$&.service'), context);
+        if (matching.length === 0) {
+          const id = pattern.includes('.') ? pattern : `${pattern}.service`;
+          code = notFound(verb, id, context);
+        }
         for (const unit of matching) {
           if (unit.needsReload && /^(status|start|stop|restart|cat)$/.test(verb))
             err(
@@ -80,9 +83,12 @@ const link =
     const content = await node.files.read(path);
     const isUnitFile = path === overridePath(unit) && content?.length;
     if (change === 'create' && isUnitFile) throw new Error(`Failed to mask unit: File ${path} already exists.`);
-    if (change === 'create' ? !content : content && !isUnitFile) {
-      await (content ? node.files.remove(path) : node.files.write(path, '', 0o644));
-      if (!flags.bool('quiet')) err(run, `${content ? 'Removed' : 'Created'} "${path}".\n`);
+    if (change === 'create' && !content) {
+      await node.files.write(path, '', 0o644);
+      if (!flags.bool('quiet')) err(run, `Created "${path}".\n`);
+    } else if (change === 'remove' && content && !isUnitFile) {
+      await node.files.remove(path);
+      if (!flags.bool('quiet')) err(run, `Removed "${path}".\n`);
     }
     await daemonReload(context);
     if (flags.bool('now')) await job(nowJob)(unit, context);
@@ -100,9 +106,10 @@ const status: UnitAction = async (unit, context) => {
 
 const show: UnitAction = async (unit, { run, flags }) => {
   const selected = flags.list('property');
-  for (const [name, value] of Object.entries(propertiesOf(unit)))
-    if (selected.length === 0 || selected.includes(name))
-      out(run, `${flags.bool('value') ? '' : `${name}=`}${value}\n`);
+  for (const [name, value] of Object.entries(propertiesOf(unit))) {
+    if (selected.length > 0 && !selected.includes(name)) continue;
+    out(run, flags.bool('value') ? `${value}\n` : `${name}=${value}\n`);
+  }
 };
 
 const cat: UnitAction = async ({ sources }, { node, run }) => {
@@ -115,9 +122,9 @@ const cat: UnitAction = async ({ sources }, { node, run }) => {
 const edit: UnitAction = async (unit, context) => {
   const { node, run, flags } = context;
   if (!run.io.edit) throw new Error('Cannot edit units if not on a tty.');
-  const [path, initial] = flags.bool('full')
-    ? [overridePath(unit), unit.sources[0]?.text ?? '']
-    : [`${overridePath(unit)}.d/override.conf`, ''];
+  const editsUnitFile = flags.bool('full');
+  const path = editsUnitFile ? overridePath(unit) : `${overridePath(unit)}.d/override.conf`;
+  const initial = editsUnitFile ? (unit.sources[0]?.text ?? '') : '';
   const text = await run.io.edit(
     await readTextFile(node.files, path).catch(() => initial),
     `${node.name}:${unit.name}.service`,
@@ -132,7 +139,8 @@ type Columns = Record<string, keyof ReturnType<typeof propertiesOf>>;
 
 const list = (noun: string, columns: Columns) => async (context: NodeContext) => {
   const { args, flags, run } = context;
-  const [states, types] = [flags.bool('failed') ? ['failed'] : flags.list('state'), flags.list('type')];
+  const states = flags.bool('failed') ? ['failed'] : flags.list('state');
+  const types = flags.list('type');
   const rows = (await listUnits(context))
     .filter(({ name }) => args.length === 0 || args.some((pattern) => matchesUnit(pattern, name)))
     .filter(() => types.length === 0 || types.includes('service'))
@@ -214,7 +222,8 @@ export const service: ShellCommand = async ([unit = '', verb, ...rest], run) => 
   if (unit === '--status-all') return systemctl(['--all'], run);
   if (verb) return systemctl([verb, unit, ...rest], run);
   const wantsHelp = /^(-h|--help)$/.test(unit);
-  (wantsHelp ? out : err)(run, 'Usage: service --status-all | service UNIT {start|stop|restart|status}\n');
+  const print = wantsHelp ? out : err;
+  print(run, 'Usage: service --status-all | service UNIT {start|stop|restart|status}\n');
   return wantsHelp ? 0 : 1;
 };
 service.tree = { use: 'service UNIT start|stop|restart|status' };
