@@ -39,23 +39,31 @@ async function runWords(words: string[], { lookup, ...caller }: CommandContext):
   const { state } = run;
   const alias = state.aliases.get(name);
   const { activeAliases = [] } = run;
-  // Unlike in bash, `watch ALIAS` works too, unless a command has that name.
-  if (alias !== undefined && !activeAliases.includes(name) && (lookup ? lookup === 'typed' : !lookUp(name)))
-    return await runText([alias, ...args.map(singleQuoted)].join(' '), {
-      ...run,
-      activeAliases: [...activeAliases, name],
-    });
-  const own = lookup !== 'command' && state.functions.get(name);
-  if (own) return await callFunction(name, own, args, caller);
+  if (alias !== undefined && !activeAliases.includes(name)) {
+    // Unlike in bash, `watch ALIAS` works too, unless a command has that name.
+    const expandsAlias = lookup ? lookup === 'typed' : !lookUp(name);
+    if (expandsAlias) {
+      const text = [alias, ...args.map(singleQuoted)].join(' ');
+      return await runText(text, { ...run, activeAliases: [...activeAliases, name] });
+    }
+  }
+  const shellFunction = lookup === 'command' ? undefined : state.functions.get(name);
+  if (shellFunction) return await callFunction(name, shellFunction, args, caller);
+
   const { node } = run.io;
   try {
-    if ((run.io.inScenario || run.io.cluster?.config.kubeadm?.bare) && downloaders.test(name))
-      run.io = (await loadModule(() => import('./installers.ts'))).withInstallers(args, { ...run });
+    const replacesInstallers = run.io.inScenario || run.io.cluster?.config.kubeadm?.bare;
+    if (replacesInstallers && downloaders.test(name)) {
+      const { withInstallers } = await loadModule(() => import('./installers.ts'));
+      run.io = withInstallers(args, { ...run });
+    }
     const code = await (node ? runOnNode(node, words, run, lookUp) : lookUp(name)?.(args, run));
     if (code === 1 && apiClients.test(name) && awaitsInit(run.io.cluster?.processes() ?? []))
       run.io.hint?.('There is no API server yet. To create the cluster, run `kubeadm init` on controlplane.');
     if (code !== undefined) return code;
-    const path = name.includes('/') ? name : !node && (await findInPath(name, run));
+
+    if (name.includes('/')) return await runFile(name, args, run);
+    const path = node ? undefined : await findInPath(name, run);
     if (path) return await runFile(path, args, run);
     const [denied] = node ? [] : await findAllInPath(name, run, { executable: false });
     if (denied) {
@@ -65,25 +73,35 @@ async function runWords(words: string[], { lookup, ...caller }: CommandContext):
   } catch (error) {
     if (error instanceof ControlFlow || error instanceof FatalError) throw error;
     if (run.signal?.aborted) return 130;
-    err(
-      run,
-      `${name in builtins ? 'bash: ' : ''}${messageOf(error).startsWith(name) ? '' : `${name}: `}${messageOf(error)}\n`,
-    );
+    let message = messageOf(error);
+    if (!message.startsWith(name)) message = `${name}: ${message}`;
+    if (name in builtins) message = `bash: ${message}`;
+    err(run, `${message}\n`);
     return error instanceof BuiltinError ? 1 : 2;
   }
+  return reportNotFound(words, run);
+}
+
+function reportNotFound(words: string[], run: CommandContext): number {
+  const [name = ''] = words;
+  const { node } = run.io;
   const reason =
     unsupportedReason(name) ??
     (node?.kind === 'hollow' ? 'This is a hollow node, which runs no Linux programs.' : undefined);
   if (reason) recordFailure(run, { from: 'tool', args: [name], error: `command not found. ${reason}` });
-  const close =
-    reason || name.length < 3 ? [] : suggestions(name, ['kubectl', 'grep', 'curl', 'watch', 'export']).slice(0, 1);
-  const typographic = /[“”‘’–—]/.test(words.join(' '))
-    ? ' The line contains typographic quotes or dashes, which a shell does not recognize: type " and - instead.'
-    : '';
-  err(
-    run,
-    `${name}: command not found${reason ? `. ${reason}` : close[0] ? `. Did you mean ${close[0]}?` : ''}${typographic}\n`,
-  );
+
+  let message = `${name}: command not found`;
+  if (reason) {
+    message += `. ${reason}`;
+  } else if (name.length >= 3) {
+    const [suggestion] = suggestions(name, ['kubectl', 'grep', 'curl', 'watch', 'export']);
+    if (suggestion) message += `. Did you mean ${suggestion}?`;
+  }
+  if (/[“”‘’–—]/.test(words.join(' '))) {
+    message +=
+      ' The line contains typographic quotes or dashes, which a shell does not recognize: type " and - instead.';
+  }
+  err(run, `${message}\n`);
   return 127;
 }
 

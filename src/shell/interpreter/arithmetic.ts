@@ -6,7 +6,13 @@ import type { State } from './state.ts';
 type Operation = (a: bigint, b: bigint) => bigint | boolean;
 
 const wrap = (value: bigint | boolean) => BigInt.asIntN(64, BigInt(value));
-const power = (a: bigint, b: bigint): bigint => (b ? wrap(power(wrap(a * a), b / 2n) * (b % 2n ? a : 1n)) : 1n);
+
+/** Exponentiation by squaring, which keeps intermediate values within 64 bits. */
+function power(base: bigint, exponent: bigint): bigint {
+  if (exponent === 0n) return 1n;
+  const evenPart = power(wrap(base * base), exponent / 2n);
+  return exponent % 2n === 0n ? evenPart : wrap(evenPart * base);
+}
 
 /** From the lowest precedence to the highest. */
 const levels: Record<string, Operation>[] = [
@@ -30,8 +36,18 @@ const digits = '0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ@_
 const maxDepth = 100;
 const maxCharacters = 1_000_000;
 
+const plainDecimal = /^(0|-?[1-9]\d{0,17})$/;
+
+/** The base that a constant's prefix selects: none, "0", "0x" or "BASE#". */
+function baseOf(prefix: string): number {
+  if (prefix === '') return 10;
+  if (prefix === '0') return 8;
+  if (prefix.toLowerCase() === '0x') return 16;
+  return Number.parseInt(prefix, 10);
+}
+
 export function evaluate(source: string, state: State, depth = 0, work = { characters: 0 }): bigint {
-  if (/^(0|-?[1-9]\d{0,17})$/.test(source)) return BigInt(source);
+  if (plainDecimal.test(source)) return BigInt(source);
   const text = source.trimStart();
   let token = '';
   let start = 0;
@@ -43,6 +59,7 @@ export function evaluate(source: string, state: State, depth = 0, work = { chara
     throw new ExpansionError(`${subject}: ${problem} (error token is "${rest}")`);
   }
 
+  /** Consumes the current token and returns it. A name's subscript is part of its token. */
   function next(): string {
     const previous = token;
     tokenPattern.lastIndex = end;
@@ -53,15 +70,22 @@ export function evaluate(source: string, state: State, depth = 0, work = { chara
       let open = 0;
       do {
         if (text[end] === '\\') end++;
-        else open += Number(text[end] === '[') - Number(text[end] === ']');
-      } while (++end < text.length && open > 0);
+        else if (text[end] === '[') open++;
+        else if (text[end] === ']') open--;
+        end++;
+      } while (end < text.length && open > 0);
       if (open > 0) fail('bad array subscript');
       token = text.slice(start, end);
     }
     return previous;
   }
 
-  const accept = (wanted: string) => token === wanted && next() === wanted;
+  function accept(wanted: string): boolean {
+    if (token !== wanted) return false;
+    next();
+    return true;
+  }
+
   const atName = () => /^[A-Za-z_]/.test(token);
 
   function branch(isTaken: boolean, parse: () => bigint): bigint {
@@ -80,26 +104,32 @@ export function evaluate(source: string, state: State, depth = 0, work = { chara
   }
 
   function constant(): bigint {
-    const [subject, word] = [text.slice(0, end), next()];
-    const [, prefix = '', rest = ''] = /^(\d+#|0x|0)?(.*)/i.exec(word) ?? [];
-    const base = { '': 10, '0': 8, '0x': 16 }[prefix.toLowerCase()] ?? Number.parseInt(prefix, 10);
+    const subject = text.slice(0, end);
+    const word = next();
+    const prefix = /^(\d+#|0x|0)/i.exec(word)?.[0] ?? '';
+    const rest = word.slice(prefix.length);
+    const base = baseOf(prefix);
     if (base < 2 || base > 64) fail('invalid arithmetic base', word, subject);
-    return [...(base > 36 ? rest : rest.toLowerCase())].reduce((value, char) => {
+    const isCaseSensitive = base > 36;
+    let value = 0n;
+    for (const char of isCaseSensitive ? rest : rest.toLowerCase()) {
       const digit = digits.indexOf(char);
       if (digit < 0 || digit >= base) fail('value too great for base', word, subject);
-      return wrap(value * BigInt(base) + BigInt(digit));
-    }, 0n);
+      value = wrap(value * BigInt(base) + BigInt(digit));
+    }
+    return value;
   }
 
   function variable(prefix?: string): bigint {
     const [, name = '', index] = /^(\w+)(?:\[(.*)\])?$/s.exec(next()) ?? [];
-    const inner = (expression: string) => (skipping ? 0n : evaluate(expression, state, depth + 1, work));
+    const evaluateNested = (expression: string) => (skipping ? 0n : evaluate(expression, state, depth + 1, work));
     const subscript = index?.replace(/^'(.*)'$/s, '$1').replace(/\\([[\]"'\\])/g, '$1');
-    const key = subscript && (state.value(name) instanceof Map ? subscript : String(inner(subscript)));
+    let key = subscript;
+    if (subscript && !(state.value(name) instanceof Map)) key = String(evaluateNested(subscript));
     const get = () => {
       const value = key === undefined ? state.get(name) : (state.getAt(name, key) ?? '');
       if (value === undefined && state.options.nounset && !skipping) throw new FatalError(`${name}: unbound variable`);
-      return inner(value ?? '');
+      return evaluateNested(value ?? '');
     };
     const set = (value: bigint) => {
       if (!skipping) state.setAt(name, key, String(value));
@@ -107,10 +137,12 @@ export function evaluate(source: string, state: State, depth = 0, work = { chara
     };
     if (prefix || token === '++' || token === '--') {
       const before = get();
-      const after = set(wrap(before + ((prefix ?? next()) === '++' ? 1n : -1n)));
+      const operator = prefix ?? next();
+      const after = set(wrap(operator === '++' ? before + 1n : before - 1n));
       return prefix ? after : before;
     }
-    if (!token.endsWith('=') || operators.has(token)) return get();
+    const isAssignment = token.endsWith('=') && !operators.has(token);
+    if (!isAssignment) return get();
     const operator = next().slice(0, -1);
     return set(operator ? calculate(operator, get(), conditional(), start) : conditional());
   }
@@ -132,13 +164,20 @@ export function evaluate(source: string, state: State, depth = 0, work = { chara
   }
 
   function binary(lowest: number): bigint {
-    for (let left = operand(); ; ) {
+    let left = operand();
+    while (true) {
       // In 1--2, the second sign belongs to the operand.
-      if (token === '++' || token === '--') token = text.slice(start, --end);
-      const level = operators.get(token)?.level ?? -1;
-      if (level < lowest) return left;
-      const [operator, at] = [next(), start];
-      const right = branch(operator !== (left ? '||' : '&&'), () => binary(operator === '**' ? level : level + 1));
+      if (token === '++' || token === '--') {
+        end--;
+        token = text.slice(start, end);
+      }
+      const level = operators.get(token)?.level;
+      if (level === undefined || level < lowest) return left;
+      const operator = next();
+      const at = start;
+      const shortCircuits = left === 0n ? operator === '&&' : operator === '||';
+      const isRightAssociative = operator === '**';
+      const right = branch(!shortCircuits, () => binary(isRightAssociative ? level : level + 1));
       left = calculate(operator, left, right, at);
     }
   }

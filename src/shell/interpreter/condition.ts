@@ -35,10 +35,15 @@ const fileTests: Record<string, (stats: Stats) => boolean> = {
 /** The operator that holds for a device or a standard stream, which the file system does not list. */
 function specialFileType(path: string, { input, outputs, io }: CommandContext): string | undefined {
   if (path === '/dev/null' || path === '/dev/tty' || isDevice(path)) return '-c';
-  if (path === '/dev/stdin') return input.file ? '-f' : input.terminal || input.isDevice || !input.given ? '-c' : '-p';
+  if (path === '/dev/stdin') {
+    if (input.file) return '-f';
+    return input.terminal || input.isDevice || !input.given ? '-c' : '-p';
+  }
   if (path !== '/dev/stdout' && path !== '/dev/stderr') return undefined;
   const output = outputs.get(path === '/dev/stdout' ? 1 : 2);
-  return output?.stats ? '-f' : io.tty && (output === io.stdout || output === io.stderr) ? '-c' : '-p';
+  if (output?.stats) return '-f';
+  const isTerminal = io.tty && (output === io.stdout || output === io.stderr);
+  return isTerminal ? '-c' : '-p';
 }
 
 async function unary(operator: string, value: string, run: CommandContext): Promise<boolean> {
@@ -52,11 +57,11 @@ async function unary(operator: string, value: string, run: CommandContext): Prom
   }
   if (operator === '-o') return run.state.options[value as Option] === true;
   if (operator === '-R') return run.state.variables.get(value) instanceof Reference;
-  if (operator === '-t')
-    return value === '0'
-      ? run.input.terminal
-      : run.io.tty !== undefined &&
-          [run.io.stdout, run.io.stderr].some((each) => each === run.outputs.get(Number(value)));
+  if (operator === '-t') {
+    if (value === '0') return run.input.terminal;
+    const output = run.outputs.get(Number(value));
+    return run.io.tty !== undefined && (output === run.io.stdout || output === run.io.stderr);
+  }
   if (operator === '-s' && value === '/dev/stdin') return Boolean(run.input.file?.size);
   const special = specialFileType(value, run);
   if (special) return operator === special || /^-[aerw]$/.test(operator);
@@ -71,8 +76,14 @@ async function unary(operator: string, value: string, run: CommandContext): Prom
   return stats !== undefined && holds(stats);
 }
 
+/** Any file is newer than a missing one. */
+function isNewer(file: Stats | undefined, other: Stats | undefined): boolean {
+  if (!file) return false;
+  return !other || file.mtime > other.mtime;
+}
+
 /** -nt, -ot and -ef; undefined for other operators. */
-async function compared(
+async function compareFiles(
   left: string,
   operator: string,
   right: string,
@@ -81,10 +92,11 @@ async function compared(
   if (!/^-(nt|ot|ef)$/.test(operator)) return undefined;
   const files = filesIn(run.state, run.io.files);
   const [a, b] = await Promise.all([files.stat(left), files.stat(right)]);
-  if (!a || !b) return operator !== '-ef' && (operator === '-nt' ? a : b) !== undefined;
-  if (operator === '-ef')
-    return a.ino ? a.ino === b.ino : (await files.realpath(left)) === (await files.realpath(right));
-  return operator === '-nt' ? a.mtime > b.mtime : a.mtime < b.mtime;
+  if (operator === '-nt') return isNewer(a, b);
+  if (operator === '-ot') return isNewer(b, a);
+  if (!a || !b) return false;
+  if (a.ino) return a.ino === b.ino;
+  return (await files.realpath(left)) === (await files.realpath(right));
 }
 
 function binary(left: string, operator: string, right: string): boolean | undefined {
@@ -96,7 +108,7 @@ function binary(left: string, operator: string, right: string): boolean | undefi
     '-gt': (a, b) => a > b,
     '-ge': (a, b) => a >= b,
   };
-  const compare = operator.startsWith('-') && numbers[operator];
+  const compare = operator.startsWith('-') ? numbers[operator] : undefined;
   if (compare) {
     for (const each of [left, right])
       if (!/^\s*[-+]?\d{1,30}\s*$/.test(each)) throw new Error(`${each}: integer expression expected`);
@@ -113,12 +125,15 @@ export async function condition(node: TestExpression, run: CommandContext, by: E
   switch (node.type) {
     case 'TestGroup':
       return await condition(node.expression, run, by);
-    case 'TestNot':
-      return (await condition(node.operand, run, by)) !== (node.negations.length % 2 === 1);
+    case 'TestNot': {
+      const holds = await condition(node.operand, run, by);
+      return node.negations.length % 2 === 1 ? !holds : holds;
+    }
     case 'TestLogical': {
       for (const each of node.operands) {
         const holds = await condition(each, run, by);
-        if (holds === (node.operator === '||')) return holds;
+        if (holds && node.operator === '||') return true;
+        if (!holds && node.operator === '&&') return false;
       }
       return node.operator === '&&';
     }
@@ -126,10 +141,10 @@ export async function condition(node: TestExpression, run: CommandContext, by: E
       return await unary(node.operator, await expandToString(node.operand, by), run);
     case 'TestBinary': {
       const left = await expandToString(node.left, by);
-      if (/^(==?|!=)$/.test(node.operator))
-        return (
-          matches(left, await patternOf(node.right, by), run.state.options.nocasematch) === (node.operator !== '!=')
-        );
+      if (/^(==?|!=)$/.test(node.operator)) {
+        const isMatch = matches(left, await patternOf(node.right, by), run.state.options.nocasematch);
+        return node.operator === '!=' ? !isMatch : isMatch;
+      }
       if (node.operator === '=~') {
         const source = await regexOf(node.right, by);
         if (/(?<!\\)\\d/.test(source)) err(run, 'warning: \\d does not match digits in real bash. Use [0-9].\n');
@@ -149,7 +164,7 @@ export async function condition(node: TestExpression, run: CommandContext, by: E
           return false;
         }
       }
-      return (await compared(left, node.operator, right, run)) ?? binary(left, node.operator, right) === true;
+      return (await compareFiles(left, node.operator, right, run)) ?? binary(left, node.operator, right) === true;
     }
   }
 }
@@ -175,23 +190,23 @@ export async function test(words: string[], run: CommandContext): Promise<boolea
 
 async function testExpression(words: string[], run: CommandContext): Promise<boolean> {
   let at = 0;
-  const either = async (): Promise<boolean> => {
-    let value = await both();
+  const orExpression = async (): Promise<boolean> => {
+    let value = await andExpression();
     while (words[at] === '-o') {
       at++;
-      value = (await both()) || value;
+      value = (await andExpression()) || value;
     }
     return value;
   };
-  const both = async (): Promise<boolean> => {
-    let value = await one();
+  const andExpression = async (): Promise<boolean> => {
+    let value = await primary();
     while (words[at] === '-a') {
       at++;
-      value = (await one()) && value;
+      value = (await primary()) && value;
     }
     return value;
   };
-  const one = async (): Promise<boolean> => {
+  const primary = async (): Promise<boolean> => {
     const word = words[at++];
     if (word === undefined) {
       err(run, 'warning: test: argument expected. In bash, this is an error.\n');
@@ -200,16 +215,16 @@ async function testExpression(words: string[], run: CommandContext): Promise<boo
     const operator = words[at];
     const right = words[at + 1];
     if (operator !== undefined && right !== undefined) {
-      const result = (await compared(word, operator, right, run)) ?? binary(word, operator, right);
+      const result = (await compareFiles(word, operator, right, run)) ?? binary(word, operator, right);
       if (result !== undefined) {
         at += 2;
         return result;
       }
     }
     if (operator === undefined) return word !== '';
-    if (word === '!') return !(await one());
+    if (word === '!') return !(await primary());
     if (word === '(') {
-      const value = await either();
+      const value = await orExpression();
       if (words[at++] !== ')') throw new Error("`)' expected");
       return value;
     }
@@ -219,7 +234,7 @@ async function testExpression(words: string[], run: CommandContext): Promise<boo
     }
     return word !== '';
   };
-  const value = await either();
+  const value = await orExpression();
   if (at < words.length)
     throw new Error(words[at]!.startsWith('-') ? `syntax error: \`${words[at]}' unexpected` : 'too many arguments');
   return value;

@@ -27,24 +27,32 @@ export interface Expander {
   inputFile(script: ParsedScript): string;
 }
 
+const trailingNewlines = /(?<!\n)\n+$/;
+const tildePrefix = /^(?<assignment>[A-Za-z_]\w*=)?(?<tilde>~[+-]?)(?=\/|$)/;
+const tildeVariables: Record<string, string> = { '~+': 'PWD', '~-': 'OLDPWD' };
+
 /** Unquoted text, in which a backslash quotes the next character. */
-const literalPieces = (text: string): Piece[] =>
-  text
-    .split(/\\(.)/s)
-    .flatMap((each, i) => (each === '' || (i % 2 === 1 && each === '\n') ? [] : { text: each, quoted: i % 2 === 1 }));
+function literalPieces(text: string): Piece[] {
+  const result: Piece[] = [];
+  // The split alternates between plain text and escaped characters.
+  for (const [i, segment] of text.split(/\\(.)/s).entries()) {
+    const quoted = i % 2 === 1;
+    const isLineContinuation = quoted && segment === '\n';
+    if (segment !== '' && !isLineContinuation) result.push({ text: segment, quoted });
+  }
+  return result;
+}
 
 async function partPieces(part: WordPart, by: Expander, quoted: boolean): Promise<Piece[]> {
-  const found = (text: string): Piece[] => [{ text, quoted, pattern: !quoted, split: !quoted }];
+  const substituted = (text: string): Piece[] => [{ text, quoted, pattern: !quoted, split: !quoted }];
   switch (part.type) {
     case 'Literal':
       return quoted ? [{ text: part.value, quoted }] : literalPieces(part.text);
     case 'Glob':
     case 'ExtendedGlob': {
       if (!part.parts || !/[$`'"]/.test(part.text)) return [{ text: part.text, quoted: false, pattern: true }];
-      const [open, close] = [
-        part.text.slice(0, part.parts[0]!.pos - part.pos),
-        part.text.slice(part.parts.at(-1)!.end - part.pos),
-      ];
+      const open = part.text.slice(0, part.parts[0]!.pos - part.pos);
+      const close = part.text.slice(part.parts.at(-1)!.end - part.pos);
       const all = [...literalPieces(open), ...(await expandParts(part.parts, by, quoted)), ...literalPieces(close)];
       return all.map((each) => ({ ...each, pattern: !each.quoted }));
     }
@@ -56,15 +64,16 @@ async function partPieces(part: WordPart, by: Expander, quoted: boolean): Promis
     case 'DoubleQuoted':
     case 'LocaleString': {
       const inner = await expandParts(part.parts, by, true);
-      const none = inner.length === 0 && part.parts.length > 0;
-      return none ? [] : [{ text: '', quoted: true }, ...inner.map((each) => ({ ...each, quoted: true }))];
+      // Without arguments, "$@" gives no field, whereas "" gives an empty one.
+      if (inner.length === 0 && part.parts.length > 0) return [];
+      return [{ text: '', quoted: true }, ...inner.map((each) => ({ ...each, quoted: true }))];
     }
     case 'SimpleExpansion': {
       const name = part.text.slice(1);
       if (name === '@' || (name === '*' && !quoted)) {
         const { positional } = by.state;
         return positional.map((text, i) => ({
-          ...found(text)[0]!,
+          ...substituted(text)[0]!,
           next: i < positional.length - 1,
           isJoined: name === '*',
         }));
@@ -72,7 +81,7 @@ async function partPieces(part: WordPart, by: Expander, quoted: boolean): Promis
       const value = by.state.get(name);
       if (value === undefined && by.state.options.nounset)
         throw new FatalError(`${/^\d/.test(name) ? '$' : ''}${name}: unbound variable`);
-      return found(value ?? '');
+      return substituted(value ?? '');
     }
     case 'ParameterExpansion':
       return await expandParameter(part, by.state, quoted, {
@@ -80,12 +89,14 @@ async function partPieces(part: WordPart, by: Expander, quoted: boolean): Promis
         pattern: (word) => patternOf(word, by),
         pieces: (word, inQuotes) => pieces(word, by, inQuotes),
       });
-    case 'CommandExpansion':
-      return found(part.script ? (await by.output(part.script)).replace(/(?<!\n)\n+$/, '') : '');
-    case 'ArithmeticExpansion':
-      return found(
-        String(await arithmetic(part.text.startsWith('$[') ? part.text.slice(2, -1) : part.text.slice(3, -2), by)),
-      );
+    case 'CommandExpansion': {
+      const output = part.script ? await by.output(part.script) : '';
+      return substituted(output.replace(trailingNewlines, ''));
+    }
+    case 'ArithmeticExpansion': {
+      const expression = part.text.startsWith('$[') ? part.text.slice(2, -1) : part.text.slice(3, -2);
+      return substituted(String(await arithmetic(expression, by)));
+    }
     case 'ProcessSubstitution':
       if (!part.script) return [{ text: '', quoted: true }];
       return [
@@ -115,7 +126,10 @@ export async function arithmetic(text: string, by: Expander): Promise<bigint> {
     source += depth > 0 && part.type !== 'Literal' ? value.replace(/[[\]"'\\]/g, '\\$&') : value;
     checkLength(source.length);
   }
-  return evaluate((parts ? source.slice(0, -1) : source).replace(/(\\.)|"/gs, '$1'), by.state);
+  // The here-document added a newline.
+  if (parts) source = source.slice(0, -1);
+  const withoutDoubleQuotes = source.replace(/(\\.)|"/gs, '$1');
+  return evaluate(withoutDoubleQuotes, by.state);
 }
 
 /** In order, because a part may change a variable. */
@@ -131,26 +145,29 @@ async function expandParts(parts: readonly WordPart[], by: Expander, quoted: boo
   return all;
 }
 
-const tildeValue = (prefix: string, state: State) =>
-  state.get({ '~+': 'PWD', '~-': 'OLDPWD' }[prefix] ?? 'HOME') ?? prefix;
+const tildeValue = (prefix: string, state: State) => state.get(tildeVariables[prefix] ?? 'HOME') ?? prefix;
 
 /** In an argument that looks like an assignment, as in `env FILE=~/a`, a tilde also expands after the "=". */
 async function pieces(word: Word, by: Expander, quoted = false, isArgument = false): Promise<Piece[]> {
   if (quoted && !word.parts) return [{ text: word.text.replace(/\\([$`"\\}])/g, '$1'), quoted }];
   const all = word.parts ? await expandParts(word.parts, by, quoted) : literalPieces(word.text);
-  const [start, name = '', tilde] = (!quoted && /^([A-Za-z_]\w*=)?(~[+-]?)(?=\/|$)/.exec(word.text)) || [];
-  if (start && tilde && all[0] && (isArgument || !name))
-    all.splice(
-      0,
-      1,
-      { text: name + tildeValue(tilde, by.state), quoted: true },
-      { ...all[0], text: all[0].text.slice(start.length) },
-    );
-  return all;
+  const first = all[0];
+  if (quoted || !first) return all;
+  const { assignment = '', tilde } = tildePrefix.exec(word.text)?.groups ?? {};
+  if (!tilde || (assignment && !isArgument)) return all;
+  const expanded = { text: assignment + tildeValue(tilde, by.state), quoted: true };
+  const remainder = { ...first, text: first.text.slice(assignment.length + tilde.length) };
+  return [expanded, remainder, ...all.slice(1)];
 }
 
-const joined = (all: Piece[], state: State): string =>
-  all.reduce((sum, { text, next, isJoined }) => sum + text + (next ? (isJoined ? state.separator : ' ') : ''), '');
+function joined(all: Piece[], state: State): string {
+  let result = '';
+  for (const { text, next, isJoined } of all) {
+    result += text;
+    if (next) result += isJoined ? state.separator : ' ';
+  }
+  return result;
+}
 
 /** Expands a word without field splitting or globbing. */
 export const expandToString = async (word: Word, by: Expander): Promise<string> =>
@@ -176,13 +193,15 @@ export async function patternOf(word: Word, by: Expander): Promise<string> {
 /** A word as a regular expression, in which quoted parts are literal. */
 export async function regexOf(word: Word, by: Expander): Promise<string> {
   let source = '';
-  for (const part of word.parts ?? [undefined])
-    for (const { text, quoted } of part ? await partPieces(part, by, false) : literalPieces(word.text))
-      source += quoted && !endsInBracket(source) ? escapeRegex(text) : text;
+  const append = (all: Piece[]) => {
+    for (const { text, quoted } of all) source += quoted && !endsInBracket(source) ? escapeRegex(text) : text;
+  };
+  if (!word.parts) append(literalPieces(word.text));
+  for (const part of word.parts ?? []) append(await partPieces(part, by, false));
   return source;
 }
 
-/** A word of ${x##...} as the parser reads patterns elsewhere, with the extended ones in it. */
+/** Reparses the operand of ${x##...} as a pattern of [[ ]], where the parser recognizes extglob groups. */
 function patternFrom(text: string): Word {
   const command = parse(`[[ x == ${text} ]]`).commands[0]?.command;
   const expression = command?.type === 'TestCommand' ? command.expression : undefined;
@@ -195,12 +214,13 @@ export async function expandWords(words: readonly Word[], by: Expander): Promise
   let length = 0;
   for (const word of words) {
     const hasBraces = by.state.options.braceexpand && word.parts?.some((part) => part.type === 'BraceExpansion');
-    const each = hasBraces ? expandBraces(word.text).map(wordFrom) : [word];
-    for (const one of each)
-      for (const field of await expandWord(one, by)) {
+    const variants = hasBraces ? expandBraces(word.text).map(wordFrom) : [word];
+    for (const variant of variants)
+      for (const field of await expandWord(variant, by)) {
         length += field.length;
         checkLength(length);
-        checkWordCount(result.push(field));
+        result.push(field);
+        checkWordCount(result.length);
       }
   }
   return result;
@@ -216,13 +236,13 @@ export function wordFrom(text: string): Word {
 }
 
 async function expandWord(word: Word, by: Expander): Promise<string[]> {
-  const fields: { text: string; pattern: string; active: boolean }[] = [];
-  let field: { text: string; pattern: string; active: boolean } | undefined;
-  const add = (text: string, active: boolean) => {
-    field ??= { text: '', pattern: '', active: false };
+  const fields: { text: string; pattern: string; mayGlob: boolean }[] = [];
+  let field: { text: string; pattern: string; mayGlob: boolean } | undefined;
+  const add = (text: string, mayGlob: boolean) => {
+    field ??= { text: '', pattern: '', mayGlob: false };
     field.text += text;
-    field.pattern += active ? text : literal(text);
-    if (active && /[*?[(]/.test(text)) field.active = true;
+    field.pattern += mayGlob ? text : literal(text);
+    if (mayGlob && /[*?[(]/.test(text)) field.mayGlob = true;
   };
   const end = () => {
     if (field) fields.push(field);
@@ -240,33 +260,39 @@ async function expandWord(word: Word, by: Expander): Promise<string[]> {
   }
   end();
   const result: string[] = [];
-  for (const { text, pattern, active } of fields) {
+  for (const { text, pattern, mayGlob } of fields) {
     const { options } = by.state;
     const found =
-      active && !options.noglob && isPattern(pattern)
+      mayGlob && !options.noglob && isPattern(pattern)
         ? await glob(pattern, filesIn(by.state, by.files), options)
         : [text];
     if (found.length === 0 && options.failglob) throw new ExpansionError(`no match: ${text}`);
-    for (const each of found.length > 0 || options.nullglob ? found : [text]) checkWordCount(result.push(each));
+    const words = found.length > 0 || options.nullglob ? found : [text];
+    for (const each of words) {
+      result.push(each);
+      checkWordCount(result.length);
+    }
   }
   return result;
 }
 
 /** The text of a here-document. */
 export async function hereDocument({ operator, delimiter, body }: HereDoc, by: Expander): Promise<string> {
-  const bare = (text: string) => (operator === '<<-' ? text.replace(/^\t+/gm, '') : text);
-  if (delimiter?.quoted) return bare(body.text);
+  const stripTabs = (text: string) => (operator === '<<-' ? text.replace(/^\t+/gm, '') : text);
+  if (delimiter?.quoted) return stripTabs(body.text);
   if (!body.parts)
-    return bare(body.text).replace(/\\([\\$`]|\n)/g, (_all, char: string) => (char === '\n' ? '' : char));
+    return stripTabs(body.text).replace(/\\([\\$`]|\n)/g, (_all, char: string) => (char === '\n' ? '' : char));
   let text = '';
   for (const part of body.parts) {
-    if (part.type === 'Literal') {
-      const value =
-        operator === '<<-'
-          ? part.value.replace(text === '' || text.endsWith('\n') ? /^\t+/gm : /(?<=\n)\t+/g, '')
-          : part.value;
-      text += value;
-    } else text += (await partPieces(part, by, true)).map((each) => each.text + (each.next ? ' ' : '')).join('');
+    if (part.type !== 'Literal') {
+      for (const piece of await partPieces(part, by, true)) text += piece.next ? `${piece.text} ` : piece.text;
+    } else if (operator === '<<-') {
+      const atLineStart = text === '' || text.endsWith('\n');
+      const leadingTabs = atLineStart ? /^\t+/gm : /(?<=\n)\t+/g;
+      text += part.value.replace(leadingTabs, '');
+    } else {
+      text += part.value;
+    }
     checkLength(text.length);
   }
   return text;

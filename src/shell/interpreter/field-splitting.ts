@@ -21,11 +21,14 @@ export interface Field {
   begun: boolean;
 }
 
+const matchesNothing = '(?:(?!))';
+
+/** Matches one delimiter. The first group holds its character, unless it is only whitespace. */
 const separators = (ifs: string): RegExp => {
-  const inside = (text: string) => text.replace(/[\\\]^-]/g, '\\$&');
-  const blank = inside([...ifs].filter((char) => /[ \t\n]/.test(char)).join(''));
-  const other = inside([...ifs].filter((char) => !/[ \t\n]/.test(char)).join(''));
-  const blanks = blank ? `[${blank}]` : '(?:(?!))';
+  const escapeForClass = (text: string) => text.replace(/[\\\]^-]/g, '\\$&');
+  const blank = escapeForClass([...ifs].filter((char) => /[ \t\n]/.test(char)).join(''));
+  const other = escapeForClass([...ifs].filter((char) => !/[ \t\n]/.test(char)).join(''));
+  const blanks = blank ? `[${blank}]` : matchesNothing;
   return new RegExp(other ? `${blanks}*([${other}])${blanks}*|${blanks}+` : `${blanks}+()`, 'g');
 };
 
@@ -64,12 +67,14 @@ export function wordsOf(line: string, ifs = ' \t\n', count = Number.POSITIVE_INF
   }
   const rest = text.slice(from);
   // A single trailing separator terminates the last field.
-  if (rest !== '' || words.length === 0) words.push(words.length === count - 1 ? closed(rest, ifs) : rest);
+  if (rest !== '' || words.length === 0) words.push(words.length === count - 1 ? withoutTerminator(rest, ifs) : rest);
   return words;
 }
 
 /** Strips a single trailing separator: "a:" becomes "a". */
-function closed(rest: string, ifs: string): string {
+function withoutTerminator(rest: string, ifs: string): string {
   const last = rest.at(-1) ?? '';
-  return ifs.includes(last) && ![...rest.slice(0, -1)].some((char) => ifs.includes(char)) ? rest.slice(0, -1) : rest;
+  const body = rest.slice(0, -1);
+  const isSingleField = ![...body].some((char) => ifs.includes(char));
+  return isSingleField && ifs.includes(last) ? body : rest;
 }

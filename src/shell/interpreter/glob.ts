@@ -9,8 +9,10 @@ const maxEntries = 200_000;
 
 export function isPattern(text: string): boolean {
   const bare = text.replace(/\\./g, '_');
+  const hasWildcardOrGroup = /[*?]|[+@!]\(/.test(bare);
   // A lone "[" is the test command.
-  return /[*?]|[+@!]\(/.test(bare) || (bare.includes('[') && bare.lastIndexOf(']') > bare.indexOf('[') + 1);
+  const hasBracketExpression = bare.includes('[') && bare.lastIndexOf(']') > bare.indexOf('[') + 1;
+  return hasWildcardOrGroup || hasBracketExpression;
 }
 
 /** The matching paths, sorted. */
@@ -25,11 +27,18 @@ export async function glob(source: string, files: ShellFiles, options: Options =
   let prefixes = [''];
   for (const [i, segment] of segments.entries()) {
     const separator = i < segments.length - 1 ? '/' : '';
-    const pattern = isPattern(segment) && new Pattern(segment, options.nocaseglob);
+    const pattern = isPattern(segment) ? new Pattern(segment, options.nocaseglob) : undefined;
     const isRecursive = segment === '**' && options.globstar;
     const matches: string[] = [];
-    if (isRecursive)
-      for (const prefix of prefixes) if (prefix ? await files.stat(prefix) : separator) matches.push(prefix);
+    const matchesHidden = options.dotglob || /^\\?\./.test(segment);
+    if (isRecursive) {
+      // ** also matches zero directories, but the empty path is never a result.
+      for (const prefix of prefixes) {
+        const isMatch = prefix === '' ? separator !== '' : Boolean(await files.stat(prefix));
+        if (isMatch) matches.push(prefix);
+      }
+    }
+    // For **, this loop also visits the subdirectories that it appends to `prefixes`.
     for (const prefix of prefixes) {
       visit(1);
       if (!pattern) {
@@ -40,7 +49,7 @@ export async function glob(source: string, files: ShellFiles, options: Options =
       for (const entry of (await files.list(prefix || '.')) ?? []) {
         visit(1);
         const name = entry.replace(/\/$/, '');
-        if (name.startsWith('.') && !options.dotglob && !/^\\?\./.test(segment)) continue;
+        if (name.startsWith('.') && !matchesHidden) continue;
         if (entry.endsWith(separator) && pattern.matches(name)) matches.push(prefix + name + separator);
         if (isRecursive && name !== entry && (await files.lstat(prefix + name))?.type === 'directory')
           prefixes.push(prefix + entry);

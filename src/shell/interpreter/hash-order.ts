@@ -2,15 +2,20 @@
 
 import { encodeValue } from './raw-bytes.ts';
 
+const fnvPrime = 16777619;
+const fnvOffsetBasis = 2166136261;
+const signExtend = (byte: number) => (byte << 24) >> 24;
+
 /** 32-bit FNV-1 over signed bytes, as on x86. */
 const hashOf = (key: string) =>
-  encodeValue(key).reduce((hash, byte) => Math.imul(hash, 16777619) ^ ((byte << 24) >> 24), 2166136261);
+  encodeValue(key).reduce((hash, byte) => Math.imul(hash, fnvPrime) ^ signExtend(byte), fnvOffsetBasis);
 
 /** `keys` are in insertion order. */
 export function inHashOrder(keys: Iterable<string>): string[] {
   let buckets = 1024;
   const entries: { key: string; hash: number }[] = [];
-  const arrange = () => entries.reverse().sort((a, b) => (a.hash & (buckets - 1)) - (b.hash & (buckets - 1)));
+  const bucketOf = (hash: number) => hash & (buckets - 1);
+  const arrange = () => entries.reverse().sort((a, b) => bucketOf(a.hash) - bucketOf(b.hash));
   for (const key of keys) {
     if (entries.length === 2 * buckets) {
       // A table that grows reinserts its keys in listing order.

@@ -17,6 +17,7 @@ interface Operands {
   pieces(word: Word, quoted: boolean): Promise<Piece[]>;
 }
 
+/** Indexable by code point. Only text with surrogate pairs needs to be split. */
 const charactersOf = (text: string) => (/[\ud800-\udbff]/.test(text) ? [...text] : text);
 const badSubstitution = ({ text }: ParameterExpansionPart) => new ExpansionError(`${text}: bad substitution`);
 
@@ -37,62 +38,74 @@ export async function expandParameter(
   const isList = () => /^[@*]$/.test(index ?? name);
   const key = () => index && state.keyOf(name, index);
   if (operation?.type === 'Unknown' || !name) throw badSubstitution(part);
-  if (operation?.type === 'Names')
-    return listed(
-      [...state.variables.keys()].filter((each) => each.startsWith(name)).sort(),
-      operation.operator === '*',
-    );
+  if (operation?.type === 'Names') {
+    const names = [...state.variables.keys()].filter((each) => each.startsWith(name));
+    return listed(names.sort(), operation.operator === '*');
+  }
   if (prefix === '!') {
     if (isList()) return listed(state.keys(name));
     if (state.variables.get(name) instanceof Reference) return [piece(state.resolveName(name))];
     [name, index] = splitSubscript(state.getAt(name, key()) ?? '');
   }
-  const counted = prefix === '#' && isList() && state.value(name);
-  if (counted instanceof Map) return [piece(String(counted.size))];
+  if (prefix === '#' && isList()) {
+    const array = state.value(name);
+    if (array instanceof Map) return [piece(String(array.size))];
+  }
+
   const result = (list: string[]) => (isList() ? listed(list) : [piece(list[0] ?? '')]);
   const values = isList() ? state.all(name) : [state.getAt(name, key())].filter((each) => each !== undefined);
   if (operation?.type === 'Default') {
     const { operator, operand } = operation;
     const rejectsEmpty = operator.startsWith(':');
     const isMissing = values.length === 0 || (rejectsEmpty && values.length === 1 && values[0] === '');
-    if (isMissing === operator.endsWith('+')) return result(values);
-    if (operator.endsWith('?'))
-      throw new FatalError(
-        `${name}: ${(await operands.text(operand)) || `parameter ${rejectsEmpty ? 'null or ' : ''}not set`}`,
-      );
-    if (!operator.endsWith('='))
-      return [piece(''), ...(await operands.pieces(operand, quoted)).map((each) => ({ ...each, split: !each.quoted }))];
+    const usesOperand = operator.endsWith('+') ? !isMissing : isMissing;
+    if (!usesOperand) return result(values);
+    if (operator.endsWith('?')) {
+      const defaultMessage = rejectsEmpty ? 'parameter null or not set' : 'parameter not set';
+      const message = (await operands.text(operand)) || defaultMessage;
+      throw new FatalError(`${name}: ${message}`);
+    }
+    if (!operator.endsWith('=')) {
+      const pieces = await operands.pieces(operand, quoted);
+      return [piece(''), ...pieces.map((each) => ({ ...each, split: !each.quoted }))];
+    }
     state.setAt(name, key(), await operands.text(operand));
     return [piece(state.getAt(name, key()) ?? '')];
   }
-  if (values.length === 0 && !isList() && state.options.nounset)
-    throw new FatalError(`${name}${index ? `[${index}]` : ''}: unbound variable`);
-  if (prefix === '#') return [piece(String((isList() ? values : charactersOf(values[0] ?? '')).length))];
+
+  if (values.length === 0 && !isList() && state.options.nounset) {
+    const variable = index ? `${name}[${index}]` : name;
+    throw new FatalError(`${variable}: unbound variable`);
+  }
+  if (prefix === '#') {
+    const counted = isList() ? values : charactersOf(values[0] ?? '');
+    return [piece(String(counted.length))];
+  }
   if (!operation) return result(values);
   if (operation.type === 'Slice') {
     const number = async (word: Word) => Number(evaluate(await operands.text(word), state));
     const offset = await number(operation.offset);
     const length = operation.length ? await number(operation.length) : Number.POSITIVE_INFINITY;
     const array = state.value(name);
-    const elements = index ? (Array.isArray(array) ? array : values) : [state.name, ...values];
+    // Offsets count the holes of a sparse array, and the positional parameters start at $0.
+    const arrayElements = Array.isArray(array) ? array : values;
+    const elements = index ? arrayElements : [state.name, ...values];
     const all = isList() ? elements : charactersOf(values[0] ?? '');
     if (-offset > all.length || offset > all.length) return result([]);
     const rest = all.slice(offset);
-    if (length < (isList() ? 0 : -rest.length) && values.length > 0)
-      throw new ExpansionError(`${length}: substring expression < 0`);
+    const minLength = isList() ? 0 : -rest.length;
+    if (length < minLength && values.length > 0) throw new ExpansionError(`${length}: substring expression < 0`);
     if (typeof rest === 'string') return result([rest.slice(0, length)]);
     const selected = Object.values(rest).slice(0, length);
     return result(isList() ? selected : [selected.join('')]);
   }
   if (operation.type === 'Transform' && operation.operand.value === 'a') return [piece(state.attributesOf(name))];
-  if (operation.type === 'Transform' && operation.operand.value === 'A')
-    return [
-      piece(
-        state.attributesOf(name)
-          ? (declarationOf(name, state) ?? '')
-          : values.map((each) => `${name}=${singleQuoted(each)}`).join(''),
-      ),
-    ];
+  if (operation.type === 'Transform' && operation.operand.value === 'A') {
+    if (state.attributesOf(name)) return [piece(declarationOf(name, state) ?? '')];
+    const assignments = values.map((each) => `${name}=${singleQuoted(each)}`);
+    return [piece(assignments.join(''))];
+  }
+
   const transform = await transformOf(part, state, operands);
   let length = 0;
   return result(
@@ -134,12 +147,14 @@ async function transformOf(part: ParameterExpansionPart, { options }: State, ope
   if (operation?.type === 'CaseModification') {
     const { operator, operand } = operation;
     const convert = operator.startsWith('^') ? upper : lower;
-    if (operator.length === 2 && !operand) return convert;
-    const pattern = new Pattern((operand && (await operands.pattern(operand))) || '?');
-    return (value) =>
-      value.replace(operator.length === 2 ? /./gu : /^./u, (char) => (pattern.matches(char) ? convert(char) : char));
+    const convertsAll = operator.length === 2;
+    if (convertsAll && !operand) return convert;
+    const source = operand ? await operands.pattern(operand) : undefined;
+    const pattern = new Pattern(source || '?');
+    const convertIfMatching = (char: string) => (pattern.matches(char) ? convert(char) : char);
+    return (value) => value.replace(convertsAll ? /./gu : /^./u, convertIfMatching);
   }
-  const transform = operation?.type === 'Transform' && transforms.get(operation.operand.value);
+  const transform = operation?.type === 'Transform' ? transforms.get(operation.operand.value) : undefined;
   if (!transform) throw badSubstitution(part);
   return transform;
 }

@@ -19,10 +19,12 @@ const maxSteps = 5_000_000;
 const charactersPerStep = 64;
 /** [:class:], [=c=] or [.c.] inside a bracket expression. */
 const namedMember = String.raw`\[(?::\w+:|=.=|\..\.)\]`;
-const tokenPattern = new RegExp(
-  String.raw`\[([!^]?)(\]?(?:${namedMember}|\\.|(?!${namedMember})[^\]\\])*)\]|[^\\*?[+@!|()]+|\\?.`,
-  'gs',
-);
+/** Captures the negation and the members. */
+const bracketToken = String.raw`\[([!^]?)(\]?(?:${namedMember}|\\.|(?!${namedMember})[^\]\\])*)\]`;
+const literalToken = String.raw`[^\\*?[+@!|()]+`;
+const tokenPattern = new RegExp(String.raw`${bracketToken}|${literalToken}|\\?.`, 'gs');
+
+const isSurrogatePairAt = (text: string, at: number) => (text.codePointAt(at) ?? 0) > 0xffff;
 
 /** Escapes text for use in a pattern. */
 export const literal = (text: string): string => text.replace(/[\\*?[\]!@+()|^-]/g, '\\$&');
@@ -35,7 +37,8 @@ function bracketExpression(members: string, isNegated: boolean, ignoreCase: bool
     .replace(/\[([=.])(.)\1\]/gsu, '\\$2')
     .replace(/\[:(\w+):\]|\\?(.)(?:-\\?(.))?/gsu, (_, name, first, last = first) => {
       if (name) return classes.get(name) ?? '';
-      const [from, to] = [first.codePointAt(0), last.codePointAt(0)];
+      const from = first.codePointAt(0);
+      const to = last.codePointAt(0);
       return from > to ? '' : `\\u{${from.toString(16)}}-\\u{${to.toString(16)}}`;
     });
   return new RegExp(`[${isNegated ? '^' : ''}${source}]`, ignoreCase ? 'iuy' : 'uy');
@@ -63,6 +66,7 @@ export class Pattern {
     const tokens = this.#tokenize(source);
     const closing = closingParentheses(tokens);
     const groups: (Group & { end: number })[] = [];
+    // The end of the ordinary parentheses inside a group, between which "|" is literal.
     let plainUntil = 0;
     for (let i = 0; i < tokens.length; i++) {
       const [token, negation, members] = tokens[i]!;
@@ -70,8 +74,10 @@ export class Pattern {
       const elements = group?.alternatives.at(-1) ?? this.#elements;
       if (group && token === '(') plainUntil = Math.max(plainUntil, closing.get(i) ?? 0);
       if (/^[?*+@!]$/.test(token) && closing.has(i + 1)) {
-        groups.push({ operator: token, alternatives: [[]], end: closing.get(++i)! });
-        elements.push(groups.at(-1)!);
+        i++;
+        const opened: Group & { end: number } = { operator: token, alternatives: [[]], end: closing.get(i)! };
+        groups.push(opened);
+        elements.push(opened);
       } else if (group && token === '|' && (i > plainUntil || group.end < plainUntil)) group.alternatives.push([]);
       else if (i === group?.end) groups.pop();
       else if (token === '*') elements.push(star);
@@ -85,16 +91,16 @@ export class Pattern {
   }
 
   matches(text: string): boolean {
-    return this.#longest(this.#fold(text), 0) === text.length;
+    return this.#longestMatchEnd(this.#fold(text), 0) === text.length;
   }
 
   /** Implements ${x#p}, ${x##p}, ${x%p} and ${x%%p}. */
   remove(text: string, operator: string): string {
     if (operator === '#') return text.slice(this.#reach(this.#elements, text, [0]).positions[0]);
-    if (operator === '##') return text.slice(this.#longest(text, 0));
+    if (operator === '##') return text.slice(this.#longestMatchEnd(text, 0));
     for (let i = 0; i <= text.length; i++) {
       const start = operator === '%%' ? i : text.length - i;
-      if (this.#longest(text, start) === text.length) return text.slice(0, start);
+      if (this.#longestMatchEnd(text, start) === text.length) return text.slice(0, start);
     }
     return text;
   }
@@ -110,7 +116,7 @@ export class Pattern {
     for (let start = 0; start <= text.length; start = Math.max(start + 1, copied)) {
       if (typeof first === 'string') start = folded.indexOf(first, start);
       if (start < 0 || (start > 0 && operator === '/#')) break;
-      const end = this.#longest(folded, start);
+      const end = this.#longestMatchEnd(folded, start);
       if (end === undefined && first === star) break;
       if (end === undefined || (operator === '/%' && end < text.length)) continue;
       result += text.slice(copied, start) + replacement(text.slice(start, end));
@@ -123,7 +129,10 @@ export class Pattern {
 
   #tokenize(source: string): RegExpExecArray[] {
     return Array.from(source.matchAll(tokenPattern), (match) => {
-      this.#spend(match[0] === '[' ? source.length : match[2] ? 100 : 5);
+      const [token, , members] = match;
+      // An unclosed bracket was scanned to the end, and a bracket expression must be compiled.
+      if (token === '[') this.#spend(source.length);
+      else this.#spend(members ? 100 : 5);
       return match;
     });
   }
@@ -133,18 +142,17 @@ export class Pattern {
     if (this.#steps > maxSteps) throw new FatalError(`pattern matching exceeds the limit of ${maxSteps} steps`);
   }
 
-  #longest(text: string, start: number): number | undefined {
-    // Not inside a surrogate pair.
-    if ((text.codePointAt(start - 1) ?? 0) > 0xffff) return undefined;
+  #longestMatchEnd(text: string, start: number): number | undefined {
+    if (isSurrogatePairAt(text, start - 1)) return undefined;
     const { positions, open } = this.#reach(this.#elements, text, [start]);
     return open ? text.length : positions.at(-1);
   }
 
-  #list({ positions, open }: Reach, text: string): number[] {
+  #allPositions({ positions, open }: Reach, text: string): number[] {
     if (!open) return positions;
     this.#spend(text.length - positions[0]!);
     const all: number[] = [];
-    for (let at = positions[0]!; at <= text.length; at += (text.codePointAt(at) ?? 0) > 0xffff ? 2 : 1) all.push(at);
+    for (let at = positions[0]!; at <= text.length; at += isSurrogatePairAt(text, at) ? 2 : 1) all.push(at);
     return all;
   }
 
@@ -162,11 +170,11 @@ export class Pattern {
   #advance(element: string | RegExp | Group, text: string, reach: Reach): number[] {
     const ends: number[] = [];
     if (element instanceof RegExp) {
-      for (const at of this.#list(reach, text)) {
+      for (const at of this.#allPositions(reach, text)) {
         element.lastIndex = at;
         if (element.test(text)) ends.push(element.lastIndex);
       }
-    } else if (typeof element !== 'string') return this.#group(element, text, this.#list(reach, text));
+    } else if (typeof element !== 'string') return this.#group(element, text, this.#allPositions(reach, text));
     else if (reach.open) {
       this.#spend((text.length * (1 + element.length / 256)) / charactersPerStep);
       for (let at = text.indexOf(element, reach.positions[0]); at >= 0; at = text.indexOf(element, at + 1)) {
@@ -183,22 +191,34 @@ export class Pattern {
   #group({ operator, alternatives }: Group, text: string, starts: number[]): number[] {
     const once = (from: number[]) =>
       alternatives.flatMap((each) => {
-        const found = this.#list(this.#reach(each, text, from), text);
+        const found = this.#allPositions(this.#reach(each, text, from), text);
         this.#spend(10 + 4 * found.length);
         return found;
       });
     const sorted = (positions: Iterable<number>) => [...positions].sort((a, b) => a - b);
-    const ends = new Set('?*'.includes(operator) ? starts : []);
-    if (operator === '!')
+    const isOptional = operator === '?' || operator === '*';
+    const repeats = operator === '+' || operator === '*';
+    const ends = new Set(isOptional ? starts : []);
+    if (operator === '!') {
       for (const start of starts) {
         const excluded = new Set(once([start]));
-        for (const end of this.#list({ positions: [start], open: true }, text)) if (!excluded.has(end)) ends.add(end);
+        for (const end of this.#allPositions({ positions: [start], open: true }, text)) {
+          if (!excluded.has(end)) ends.add(end);
+        }
       }
-    else
-      for (let from = starts; from.length > 0; ) {
-        const added = once(from).filter((end) => !ends.has(end) && ends.add(end));
-        from = '+*'.includes(operator) ? sorted(added) : [];
+      return sorted(ends);
+    }
+
+    let frontier = starts;
+    while (frontier.length > 0) {
+      const added: number[] = [];
+      for (const end of once(frontier)) {
+        if (ends.has(end)) continue;
+        ends.add(end);
+        added.push(end);
       }
+      frontier = repeats ? sorted(added) : [];
+    }
     return sorted(ends);
   }
 }

@@ -6,12 +6,20 @@ const named: Record<string, string> = { '\n': 'n', '\t': 't', '\r': 'r', '\x1b':
 /** Control characters, raw bytes, and the characters that the parser normalizes. */
 const invisible = /[\p{Cc}\udc80-\udcff\u00a0\u2007\u202f\u200b\u2060]/u;
 
+const needsAnsiEscape = new RegExp(`${invisible.source}|['\\\\]`, 'gu');
+
+function ansiEscape(char: string): string {
+  if (named[char]) return `\\${named[char]}`;
+  const code = char.charCodeAt(0);
+  const isAsciiOrRawByte = code < 0x80 || code >= 0xdc80;
+  if (!isAsciiOrRawByte) return `\\u${code.toString(16).padStart(4, '0')}`;
+  const byte = code & 0xff;
+  return `\\${byte.toString(8).padStart(3, '0')}`;
+}
+
 function ansiQuoted(text: string): string | undefined {
   if (!invisible.test(text)) return undefined;
-  const escaped = text.replace(new RegExp(`${invisible.source}|['\\\\]`, 'gu'), (char) => {
-    const code = char.charCodeAt(0);
-    return `\\${named[char] ?? (code < 128 || code >= 0xdc80 ? (code & 255).toString(8).padStart(3, '0') : `u${code.toString(16).padStart(4, '0')}`)}`;
-  });
+  const escaped = text.replace(needsAnsiEscape, ansiEscape);
   return `$'${escaped}'`;
 }
 
@@ -28,11 +36,10 @@ export function declarationOf(name: string, state: State): string | undefined {
   const start = `declare -${state.attributesOf(name) || '-'} ${name}`;
   if (value === undefined) return state.variables.has(name) ? start : undefined;
   if (value instanceof Reference || typeof value === 'string') return `${start}=${doubleQuoted(String(value))}`;
-  const entries = state
-    .keys(name)
-    .map(
-      (key) =>
-        `[${quotedIfNeeded(key) === key ? key : doubleQuoted(key)}]=${doubleQuoted(state.getAt(name, key) ?? '')}`,
-    );
-  return `${start}=(${entries.join(' ')}${value instanceof Map && entries.length > 0 ? ' ' : ''})`;
+  const entries = state.keys(name).map((key) => {
+    const subscript = quotedIfNeeded(key) === key ? key : doubleQuoted(key);
+    return `[${subscript}]=${doubleQuoted(state.getAt(name, key) ?? '')}`;
+  });
+  const trailingSpace = value instanceof Map && entries.length > 0 ? ' ' : '';
+  return `${start}=(${entries.join(' ')}${trailingSpace})`;
 }

@@ -41,6 +41,21 @@ function classOf(name: string): string {
   return classes.get(name)!;
 }
 
+/** Whether the "}" at `index` ends a count such as {2,5}. */
+function closesRepetition(tokens: string[], index: number): boolean {
+  const maxLookBehind = 12;
+  const preceding = tokens.slice(Math.max(0, index - maxLookBehind), index).join('');
+  return /(?<!\\)\{[\d,]+$/.test(preceding);
+}
+
+function translateBracketExpression(token: string): string {
+  const classOrSpecial = /\[:(\w+):\]|[\\[\]]/g;
+  const members = token
+    .slice(1, -1)
+    .replace(classOrSpecial, (all, name?: string) => (name ? classOf(name) : `\\${all}`));
+  return `[${members}]`;
+}
+
 /** Translates an extended expression to the syntax that RE2 and JavaScript share. */
 const fromExtended = (pattern: string): string =>
   tokenize(pattern)
@@ -50,10 +65,9 @@ const fromExtended = (pattern: string): string =>
       if (/^\\w$/i.test(token)) return `[${token === '\\W' ? '^' : ''}${classOf('word')}]`;
       // JavaScript's Unicode mode rejects needless escapes, and closing brackets without one.
       if (/^\\[^\dbBdDsSfnrtvxAz]/.test(token)) return escapeRegex(token.slice(1));
-      if (token === ']' || (token === '}' && !/(?<!\\)\{[\d,]+$/.test(tokens.slice(Math.max(0, i - 12), i).join(''))))
-        return `\\${token}`;
-      if (!/^\[./s.test(token)) return token;
-      return `[${token.slice(1, -1).replace(/\[:(\w+):\]|[\\[\]]/g, (all, name: string) => (name ? classOf(name) : `\\${all}`))}]`;
+      if (token === ']' || (token === '}' && !closesRepetition(tokens, i))) return `\\${token}`;
+      const isBracketExpression = token.startsWith('[') && token.length > 1;
+      return isBracketExpression ? translateBracketExpression(token) : token;
     })
     .join('');
 
@@ -80,7 +94,8 @@ export async function search(text: string, pattern: string, ignoreCase = false):
   if (/[*+?{|]/.test(operators)) {
     const { RE2JS } = await loadModule(() => import('re2js'));
     // Compilation unrolls counted repetitions, up to 1,000 times.
-    const copies = [...operators.matchAll(/(\d+),?\}/g)].reduce((product, [, n]) => product * (Number(n) || 1), 1);
+    let copies = 1;
+    for (const [, repetitions] of operators.matchAll(/(\d+),?\}/g)) copies *= Number(repetitions) || 1;
     check(operators.length * Math.min(copies, 1000) * 10);
     try {
       const regex = RE2JS.compile(
@@ -97,6 +112,8 @@ export async function search(text: string, pattern: string, ignoreCase = false):
   }
   const native = new RegExp(source, ignoreCase ? 'isu' : 'su');
   const choices = (text.length + 1) ** count(/[*+{]/) * 2 ** count(/[?|]/);
-  check(text.length * operators.length * (/\)[*+{]/.test(operators) ? choices ** text.length : choices));
+  const hasRepeatedGroup = /\)[*+{]/.test(operators);
+  const worstCasePaths = hasRepeatedGroup ? choices ** text.length : choices;
+  check(text.length * operators.length * worstCasePaths);
   return native.exec(text) ?? undefined;
 }

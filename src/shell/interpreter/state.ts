@@ -26,7 +26,7 @@ export interface Job {
 /** A string, a possibly sparse indexed array, or an associative array. */
 export type Value = string | string[] | Map<string, string>;
 
-/** Another name for a variable, or for one place of a list: `declare -n`. */
+/** Another name for a variable, or for an array element: `declare -n`. */
 export class Reference {
   readonly to: string;
   constructor(to: string) {
@@ -58,6 +58,14 @@ export function indexIn(list: string[], name: string, key: string): number {
   if (index < 0 || index >= 2 ** 32 - 1) throw new ExpansionError(`${name}[${key}]: bad array subscript`);
   return index;
 }
+
+/** A new indexed array with a variable's elements. A scalar becomes element 0. */
+export function copyAsArray(value: string | string[] | undefined): string[] {
+  if (value === undefined) return [];
+  return Array.isArray(value) ? value.slice() : [value];
+}
+
+const maxReferenceDepth = 8;
 
 export class State {
   readonly account: Account;
@@ -91,7 +99,7 @@ export class State {
   options = { ...defaultOptions };
   umask = 0o022;
   subshellDepth = 0;
-  /** Whether the last failure only answered a question, as the first half of `a && b` does: `set -e` lets it pass. */
+  /** Whether the last failure was a condition, such as the first half of `a && b`, which `set -e` ignores. */
   errexitSuppressed = false;
   /** The exit code of the last $(...): that of a command which only assigns. */
   substituted = 0;
@@ -105,34 +113,35 @@ export class State {
   option = { index: 1, letter: 1 };
   /** The running functions and sourced files, innermost first (call-stack.ts). */
   calls: { name: string; command: State['command']; callerFile: string | undefined }[] = [];
-  /** How to end what `exec` opened in this shell. */
+  /** Functions that close the files that `exec` opened in this shell. */
   opened: (() => Promise<void>)[] = [];
-  /** Folders that pushd left. */
+  /** The directories that pushd saved. */
   directoryStack: string[] = [];
   /** The exit codes of the last pipe: PIPESTATUS. */
   codes: number[] = [];
   /** Restores what each local variable shadows. Undefined outside functions. */
   locals: Map<string, () => void> | undefined;
-  /** Shared by subshells, as they are of the machine and not of the shell; `passing`: files of <(...). */
+  /** Machine-wide state, which subshells share. */
   readonly machine: {
     jobs: Job[];
     accounts: Set<Account>;
-    /** The exit of every job there was, by its process ID. */
+    /** The exit code of every job started so far, in order of process ID. */
     exits: Promise<number>[];
     commands: number;
     /** Set while commands yield to the event loop. */
     pause?: Promise<void> | undefined;
     seed: number;
+    /** The files of <(...). */
     passing: Map<string, Uint8Array<ArrayBuffer>>;
     /** The number of process substitutions so far. */
     passed: number;
-    /** ms, of the terminal's clock. */
+    /** The terminal's clock, in milliseconds. */
     now(): number;
-    /** Writes out what `exec > FILE` holds back: the next command may read it. */
+    /** Flushes the buffered output of `exec > FILE`, because the next command may read it. */
     unsaved: Set<() => Promise<void>>;
     /** Files of >(...), which are written to. */
     sinks: Map<string, { write: Output; end(): Promise<void> }>;
-    /** Ends the input of a coprocess, by the number it is written to. */
+    /** Functions that close a coprocess's input, by file descriptor. */
     closers: Map<number, () => void>;
     /** See program-files.ts. */
     programPaths: Set<string>;
@@ -234,17 +243,17 @@ export class State {
     return `${path}/`.startsWith(`${this.home}/`) ? `~${path.slice(this.home.length)}` : path;
   }
 
-  /** Options and traps as a shell begins with them. */
+  /** Resets options, traps and IFS to their defaults. */
   renew(): void {
     this.options = { ...defaultOptions };
     this.traps.clear();
     this.variables.delete('IFS');
   }
 
-  /** The name that a name stands for in the end. */
+  /** Follows namerefs to the variable that they refer to. */
   resolveName(name: string): string {
     let found = name;
-    for (let i = 0; i < 8; i++) {
+    for (let i = 0; i < maxReferenceDepth; i++) {
       const value = this.variables.get(found);
       if (!(value instanceof Reference) || value.to === found) return found;
       found = value.to;
@@ -269,7 +278,9 @@ export class State {
   getAt(name: string, key: string | undefined): string | undefined {
     if (key === undefined) return this.get(name);
     const value = this.value(name);
-    return value instanceof Map ? value.get(key) : (Array.isArray(value) ? value : [value]).at(Number(key));
+    if (value instanceof Map) return value.get(key);
+    const elements = Array.isArray(value) ? value : [value];
+    return elements.at(Number(key));
   }
 
   /** Evaluates a subscript, unless the array is associative. */
@@ -281,25 +292,27 @@ export class State {
   all(name: string): string[] {
     if (name === '@' || name === '*') return this.positional;
     const value = this.value(name) ?? [];
-    return typeof value === 'string'
-      ? [value]
-      : value instanceof Map
-        ? this.keys(name).map((key) => value.get(key)!)
-        : Object.values(value);
+    if (typeof value === 'string') return [value];
+    if (value instanceof Map) return this.keys(name).map((key) => value.get(key)!);
+    return Object.values(value);
   }
 
   keys(name: string): string[] {
     const value = this.value(name) ?? [];
-    return typeof value === 'string' ? ['0'] : value instanceof Map ? inHashOrder(value.keys()) : Object.keys(value);
+    if (typeof value === 'string') return ['0'];
+    return value instanceof Map ? inHashOrder(value.keys()) : Object.keys(value);
   }
 
   attributesOf(name: string): string {
     const value = this.variables.get(name);
-    const kind = Array.isArray(value) ? 'a' : value instanceof Map ? 'A' : value instanceof Reference ? 'n' : '';
-    return Object.entries(this.attributes).reduce(
-      (all, [letter, names]) => (names.has(name) ? all + letter : all),
-      kind,
-    );
+    let letters = '';
+    if (Array.isArray(value)) letters = 'a';
+    else if (value instanceof Map) letters = 'A';
+    else if (value instanceof Reference) letters = 'n';
+    for (const [letter, names] of Object.entries(this.attributes)) {
+      if (names.has(name)) letters += letter;
+    }
+    return letters;
   }
 
   /** The separator for joining words, as in "$*". */
@@ -311,7 +324,9 @@ export class State {
   convert(name: string, text: string): string {
     const { i, l, u } = this.attributes;
     if (i.has(name)) return String(evaluate(text, this));
-    return l.has(name) ? text.toLowerCase() : u.has(name) ? text.toUpperCase() : text;
+    if (l.has(name)) return text.toLowerCase();
+    if (u.has(name)) return text.toUpperCase();
+    return text;
   }
 
   set(given: string, value: Value): void {
@@ -330,7 +345,7 @@ export class State {
     if (key === undefined && typeof before !== 'object') this.set(name, text);
     else if (before instanceof Map) this.set(name, new Map(before).set(key ?? '0', this.convert(name, text)));
     else {
-      const list = Array.isArray(before) ? before.slice() : before === undefined ? [] : [before];
+      const list = copyAsArray(before);
       list[indexIn(list, name, key ?? '0')] = this.convert(name, text);
       this.set(name, list);
     }
@@ -363,21 +378,22 @@ export class State {
     else if (Array.isArray(value)) {
       const rest = value.slice();
       delete rest[indexIn(rest, name, key)];
-      if (rest.at(-1) === undefined) rest.length = Number(Object.keys(rest).at(-1) ?? -1) + 1;
+      if (rest.at(-1) === undefined) {
+        // Drop trailing holes, because appending and negative subscripts use the length.
+        const lastKey = Object.keys(rest).at(-1);
+        rest.length = lastKey === undefined ? 0 : Number(lastKey) + 1;
+      }
       this.variables.set(name, rest);
     }
   }
 
   environment(): Record<string, string> {
     const fixed = { HOME: this.get('HOME') ?? this.home, PWD: this.folder, USER: this.host ? 'root' : 'you' };
-    return {
-      ...fixed,
-      ...Object.fromEntries(
-        [...this.exported].flatMap((name) => {
-          const value = this.get(name);
-          return value === undefined ? [] : [[name, value]];
-        }),
-      ),
-    };
+    const exported = new Map<string, string>();
+    for (const name of this.exported) {
+      const value = this.get(name);
+      if (value !== undefined) exported.set(name, value);
+    }
+    return { ...fixed, ...Object.fromEntries(exported) };
   }
 }

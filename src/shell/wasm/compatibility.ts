@@ -10,7 +10,9 @@ import { Input } from '../interpreter/streams.ts';
 
 /** For an option that the real program refuses, its replacement. */
 function replacementOf(name: string, args: string[], index: number): string[] | undefined {
-  const [arg = '', previous = '', next = '-'] = [args[index], args[index - 1], args[index + 1]];
+  const arg = args[index] ?? '';
+  const previous = args[index - 1] ?? '';
+  const next = args[index + 1] ?? '-';
   if (name === 'base64' && arg === '-D') return ['-d'];
   // Without -e, the empty word is the script, and the first file must not take its place.
   if (name === 'sed' && args.includes('-e') && arg === '-i' && next === '') return ['-i'];
@@ -19,19 +21,26 @@ function replacementOf(name: string, args: string[], index: number): string[] | 
   if (name === 'column' && arg === '-n' && !args.some((each) => /^(-\w*J|--json)/.test(each))) return [];
   if (name === 'strings' && [arg, arg + next, previous + arg].some((each) => /^-e[sS]$/.test(each))) return [];
   const isCount = /^(head|tail)$/.test(name) && /^-\d+$/.test(arg) && !/^(-\w*[nc]|--lines|--bytes)$/.test(previous);
-  return isCount && (index > 0 || (name === 'tail' && args.length > 2)) ? [`-n${arg.slice(1)}`] : undefined;
+  // The real programs accept -NUMBER only as the first argument, and tail only with at most one file.
+  const isMisplaced = index > 0 || (name === 'tail' && args.length > 2);
+  return isCount && isMisplaced ? [`-n${arg.slice(1)}`] : undefined;
 }
 
 export function withRealOptions(name: string, args: string[], run: CommandContext): string[] {
   const end = args.includes('--') ? args.indexOf('--') : args.length;
   return args.flatMap((arg, index) => {
     const real = index < end ? replacementOf(name, args, index) : undefined;
-    const shown = real?.[0] === arg ? `${arg} ''` : arg;
-    if (real?.[0]) err(run, `warning: on Linux, ${name} does not accept ${shown} here. Use ${real[0]}.\n`);
-    else if (real && arg.startsWith('-')) err(run, `warning: ${name} ignores ${arg}.\n`);
-    return real ?? arg;
+    if (!real) return [arg];
+    const [replacement] = real;
+    const shown = replacement === arg ? `${arg} ''` : arg;
+    if (replacement) err(run, `warning: on Linux, ${name} does not accept ${shown} here. Use ${replacement}.\n`);
+    else if (arg.startsWith('-')) err(run, `warning: ${name} ignores ${arg}.\n`);
+    return real;
   });
 }
+
+const ascii = { tab: 9, newline: 10, carriageReturn: 13, space: 32 };
+const isBlank = (byte: number) => byte === ascii.tab || byte === ascii.carriageReturn || byte === ascii.space;
 
 /** `base64 -d` refuses blanks and carriage returns, which `echo $UNQUOTED` and `kubectl exec -t` add. */
 export function inputFor(name: string, args: string[], run: CommandContext): Input {
@@ -40,11 +49,10 @@ export function inputFor(name: string, args: string[], run: CommandContext): Inp
   let hasWarned = false;
   return new Input(async () => {
     const chunk = await run.input.read();
-    const isBlank = (byte: number) => byte === 9 || byte === 13 || byte === 32;
     if (!chunk?.some(isBlank)) return chunk;
     if (!hasWarned) err(run, 'warning: on Linux, base64 -d refuses blanks and carriage returns. Add -i.\n');
     hasWarned = true;
-    return chunk.map((byte) => (isBlank(byte) ? 10 : byte));
+    return chunk.map((byte) => (isBlank(byte) ? ascii.newline : byte));
   });
 }
 
@@ -52,12 +60,18 @@ export function inputFor(name: string, args: string[], run: CommandContext): Inp
 export function cutWithLongDelimiter(args: string[], run: CommandContext): string[] | undefined {
   const flags = new Flags(flagList('d|delimiter= f|fields= s|only-delimited'));
   let isPlain = true;
-  const { args: files } = flags.parse(args, { style: 'getopt', onError: () => (isPlain = false) });
+  const { args: files } = flags.parse(args, {
+    style: 'getopt',
+    onError: () => {
+      isPlain = false;
+    },
+  });
   const delimiter = flags.string('delimiter');
   if (!isPlain || toBytes(delimiter).length < 2) return undefined;
   err(run, 'warning: on Linux, the delimiter of cut must be a single character. Use awk -F.\n');
   const pattern = delimiter.replace(/[$*./[\\^]/g, '\\$&');
   const fields = `-${flags.bool('only-delimited') ? 's' : ''}f${flags.string('fields')}`;
+  // sed replaces the delimiter by a single byte, the ASCII unit separator, and cut restores it.
   const script = `set -o pipefail; p=$1 f=$2 d=$3; shift 3; sed -- "s/$p/\x1f/g" "$@" | cut -d '\x1f' --output-delimiter="$d" "$f"`;
   return ['bash', '-c', script, 'cut', pattern, fields, delimiter, ...files];
 }
@@ -70,8 +84,12 @@ export const isLenient = (name: string, args: string[], { io }: CommandContext):
 
 /** The error for `cp` or `mv` to "", which coreutils 9.7 takes for ".": `cp -r dir "$UNSET"` would overwrite files. */
 export function emptyTargetError(name: string, args: string[]): string | undefined {
-  const isOperand = (arg: string, at: number) =>
-    args.slice(0, at).includes('--') || !(/^-./.test(arg) || /^(-\w*[St]|--suffix)$/.test(args[at - 1] ?? ''));
+  const isOperand = (arg: string, at: number) => {
+    if (args.slice(0, at).includes('--')) return true;
+    const isOption = /^-./.test(arg);
+    const isOptionValue = /^(-\w*[St]|--suffix)$/.test(args[at - 1] ?? '');
+    return !isOption && !isOptionValue;
+  };
   if (!/^(cp|mv)$/.test(name) || !args.includes('')) return undefined;
   const [source, target, ...others] = args.filter(isOperand);
   if (!source || target !== '' || others.length > 0) return undefined;

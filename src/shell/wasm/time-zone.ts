@@ -18,31 +18,41 @@ const millisecondsOf = (offset: string) => -Date.parse(`1970-01-01T00:00${offset
 /** A local time as month, week and weekday. Week 5 is the last. */
 function ruleFor(local: number): string {
   const date = new Date(local);
-  const nth = new Date(local + week).getUTCMonth() === date.getUTCMonth() ? Math.ceil(date.getUTCDate() / 7) : 5;
-  return `M${date.getUTCMonth() + 1}.${nth}.${date.getUTCDay()}/${date.toISOString().slice(11, 16)}`;
+  const isLastWeek = new Date(local + week).getUTCMonth() !== date.getUTCMonth();
+  const weekOfMonth = isLastWeek ? 5 : Math.ceil(date.getUTCDate() / 7);
+  const time = date.toISOString().slice(11, 16);
+  return `M${date.getUTCMonth() + 1}.${weekOfMonth}.${date.getUTCDay()}/${time}`;
 }
 
 /** Takes "YEAR ZONE". Throws for an unknown zone. */
 const posixZone = memoize((key) => {
-  const [year, zone] = [Number(key.slice(0, 4)), key.slice(5)];
+  const year = Number(key.slice(0, 4));
+  const zone = key.slice(5);
   const longOffset = zoneFormat(zone, 'longOffset');
-  const offsetAt = (time: number) => longOffset(time).slice(3) || '+00:00';
+  const offsetAt = (time: number) => longOffset(time).slice('GMT'.length) || '+00:00';
   function nameAndOffset(time: number): string {
     const offset = offsetAt(time);
     const name = locales.map((each) => zoneFormat(zone, 'short', each)(time)).find((each) => /^[A-Z]+$/.test(each));
-    return `<${name ?? offset.replace(/:(00)?/, '')}>${offset.startsWith('+') ? '-' : ''}${offset.slice(1)}`;
+    const abbreviation = name ?? offset.replace(/:(00)?/, '');
+    // POSIX offsets are positive west of Greenwich.
+    const sign = offset.startsWith('+') ? '-' : '';
+    return `<${abbreviation}>${sign}${offset.slice(1)}`;
   }
-  const changes: { time: number; before: number }[] = [];
+  const changes: { time: number; offsetBefore: number }[] = [];
   for (let from = Date.UTC(year, 0); from < Date.UTC(year + 1, 0); from += week) {
-    const before = offsetAt(from);
-    if (offsetAt(from + week) === before) continue;
+    const offsetBefore = offsetAt(from);
+    if (offsetAt(from + week) === offsetBefore) continue;
     let time = from;
-    while (offsetAt(time) === before) time += 30 * minute;
-    changes.push({ time, before: millisecondsOf(before) });
+    while (offsetAt(time) === offsetBefore) time += 30 * minute;
+    changes.push({ time, offsetBefore: millisecondsOf(offsetBefore) });
   }
-  const [start, end] = changes.sort((a, b) => a.before - b.before);
+
+  // Daylight saving time starts with the change from the smaller offset.
+  const [start, end] = changes.sort((a, b) => a.offsetBefore - b.offsetBefore);
   if (!start || !end) return nameAndOffset(Date.UTC(year + 1, 0));
-  return `${nameAndOffset(end.time)}${nameAndOffset(start.time)},${ruleFor(start.time + start.before)},${ruleFor(end.time + end.before)}`;
+  const standard = nameAndOffset(end.time);
+  const daylight = nameAndOffset(start.time);
+  return `${standard}${daylight},${ruleFor(start.time + start.offsetBefore)},${ruleFor(end.time + end.offsetBefore)}`;
 });
 
 /** The TZ for a program that reads or prints local times. Others, such as envsubst, must see the original. */
@@ -51,7 +61,9 @@ export function timeZoneFor(name: string, args: string[], run: CommandContext): 
   const usesTime = name.endsWith('awk')
     ? args.some((arg) => /^-f|strftime|mktime/.test(arg))
     : /^(date|diff|du|find|ls|stat|tar|touch|tree|unzip)$/.test(name);
-  if (!usesTime || !zone || /^(UTC$|[^/]*\d)/.test(zone)) return undefined;
+  if (!usesTime || !zone) return undefined;
+  const isAlreadyPosix = /^(UTC$|[^/]*\d)/.test(zone);
+  if (isAlreadyPosix) return undefined;
   try {
     return posixZone(`${new Date(run.io.clock.now()).getUTCFullYear()} ${zone}`);
   } catch {

@@ -12,13 +12,18 @@ const terminalChunkSize = 1024;
 const deviceNames = ['null', 'zero', 'full', 'random', 'urandom'].map((name) => `/dev/${name}`);
 let lastInode = deviceNames.length;
 
-function statAs(type: 'pipe' | 'device', ino = ++lastInode): () => Attributes {
+function nextInode(): number {
+  lastInode++;
+  return lastInode;
+}
+
+function statAs(type: 'pipe' | 'device', ino = nextInode()): () => Attributes {
   return () => ({ type, ino, size: 0, mode: 0o666, mtime: 0, nlink: 1 });
 }
 
 function seekable({ size, position, seek, stats }: NonNullable<Input['file']>): Pick<OpenFile, 'stat' | 'seek'> {
   // Above the inode numbers of stored files.
-  const ino = stats?.ino || 2 ** 53 - ++lastInode;
+  const ino = stats?.ino || 2 ** 53 - nextInode();
   return {
     stat: () => ({ type: 'file', mode: 0o644, mtime: 0, nlink: 1, ...stats, ino, size }),
     seek(offset, whence) {
@@ -55,7 +60,9 @@ function redirectedFile(output: Output, stats: Attributes): OpenFile {
     output,
     stat: () => ({ ...stats, size }),
     seek: (offset, whence) => (seekTarget(offset, whence, size, size) === size ? size : fail('ESPIPE')),
-    truncate: (length) => (length === 0 || length === size ? undefined : fail('EINVAL')),
+    truncate(length) {
+      if (length !== 0 && length !== size) fail('EINVAL');
+    },
     write(bytes, signal) {
       size += bytes.length;
       return writeChunks(output, bytes, signal);
@@ -102,8 +109,13 @@ export function openDevice(path: string, flags: number, random: (size: number) =
   return {
     flags,
     stat: statAs('device', deviceNames.indexOf(path) + 1),
-    read: (size) => (path.endsWith('random') ? random(size) : new Uint8Array(path === '/dev/null' ? 0 : size)),
-    write: () => (path === '/dev/full' ? fail('ENOSPC') : undefined),
+    read(size) {
+      if (path.endsWith('random')) return random(size);
+      return new Uint8Array(path === '/dev/null' ? 0 : size);
+    },
+    write() {
+      if (path === '/dev/full') fail('ENOSPC');
+    },
     seek: () => 0,
   };
 }

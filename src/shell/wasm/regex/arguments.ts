@@ -15,12 +15,21 @@ const options = {
   awk: flagList('e|source= f|file= F|field-separator= v|assign= i|include= l|load= W='),
 };
 
+const programAliases = new Map([
+  ['egrep', 'grep'],
+  ['gawk', 'awk'],
+]);
+
+function dialectOf(regexType: string): Dialect {
+  if (/awk|egrep|extended/.test(regexType)) return 'extended';
+  return /emacs|default/.test(regexType) ? 'emacs' : 'basic';
+}
+
 function rewriteFind(args: string[], syntax: PerlSyntax): string[] {
   let dialect: Dialect = 'emacs';
   return args.map((arg, index) => {
     const option = args[index - 1] ?? '';
-    if (option === '-regextype')
-      dialect = /awk|egrep|extended/.test(arg) ? 'extended' : /emacs|default/.test(arg) ? 'emacs' : 'basic';
+    if (option === '-regextype') dialect = dialectOf(arg);
     return /^-i?regex$/.test(option) ? syntax.pattern(arg, dialect) : arg;
   });
 }
@@ -29,22 +38,24 @@ function rewriteScripts(program: keyof typeof options, name: string, args: strin
   // The rest of sed's -i is a suffix, not more options.
   const words = program === 'sed' ? args.map((arg) => arg.replace(/^(-[nErsuz]*i).+/, '$1')) : args;
   const tokens = [...scan(words, options[program], { style: 'getopt', passesArguments: program === 'awk' })];
-  const given = (letters: string) =>
+  const flagsAmong = (letters: string) =>
     tokens.filter((token) => token.type === 'flag').filter(({ spec }) => spec.short && letters.includes(spec.short));
-  if (program === 'grep' && given('FP').length > 0) return args;
-  const dialect = name === 'egrep' || given('Er').length > 0 ? 'extended' : 'basic';
+  if (program === 'grep' && flagsAmong('FP').length > 0) return args;
+  const dialect = name === 'egrep' || flagsAmong('Er').length > 0 ? 'extended' : 'basic';
   const rewrite = {
     grep: (text: string) => text.replace(/.+/g, (line) => syntax.pattern(line, dialect)),
     sed: (text: string) => rewriteSed(text, dialect, syntax),
     awk: (text: string) => rewriteAwk(text, syntax),
   }[program];
 
-  const scripts = given('ef').length > 0 ? given('e') : tokens.filter((token) => token.type === 'operand').slice(0, 1);
+  const scripts =
+    flagsAmong('ef').length > 0 ? flagsAmong('e') : tokens.filter((token) => token.type === 'operand').slice(0, 1);
   const result = [...args];
   for (const [index, { at, value, type }] of scripts.entries()) {
     // The text of sed's a\, i\ or c\.
     if (scripts[index - 1]?.value.endsWith('\\')) continue;
-    const position = type === 'flag' && /^(-[^-e]*e|--[^=]+)$/.test(args[at]!) ? at + 1 : at;
+    const isValueInNextWord = type === 'flag' && /^(-[^-e]*e|--[^=]+)$/.test(args[at]!);
+    const position = isValueInNextWord ? at + 1 : at;
     const rewritten = rewrite(value);
     if (rewritten !== value) result[position] = args[position]!.slice(0, -value.length) + rewritten;
   }
@@ -53,7 +64,7 @@ function rewriteScripts(program: keyof typeof options, name: string, args: strin
 
 /** Prints hints about Perl's syntax, and returns the arguments with as much of it translated as possible. */
 export function withPosixRegexes(name: string, args: string[], run: CommandContext): string[] {
-  const program = name === 'egrep' ? 'grep' : name === 'gawk' ? 'awk' : name;
+  const program = programAliases.get(name) ?? name;
   if (program !== 'find' && program !== 'grep' && program !== 'sed' && program !== 'awk') return args;
   // Scanning cannot be interrupted, and is quadratic at worst.
   if (args.some((arg) => arg.length > 10_000)) return args;

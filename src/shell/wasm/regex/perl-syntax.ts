@@ -8,10 +8,20 @@ export type Dialect = 'basic' | 'extended' | 'emacs';
 
 /** The source of a pattern that matches a bracket expression. */
 export const bracket = String.raw`\[\^?\]?(?:\[:\w+:\]|(?!\[:\w+:\])[^\]\n])*\]`;
-const token = new RegExp(
-  String.raw`${bracket}|\(\?(?::|P?<\w+>|<?[=!])|${inlineFlags.source}|\{\d+,?\d*\}|\\d\d|\\x[\da-fA-F]{2}|${unicodeClass.source}|\\?.`,
+const groupStart = String.raw`\(\?(?::|P?<\w+>|<?[=!])`;
+const repetition = String.raw`\{\d+,?\d*\}`;
+const characterCode = String.raw`\\d\d|\\x[\da-fA-F]{2}`;
+const anyCharacter = String.raw`\\?.`;
+const tokenPattern = new RegExp(
+  [bracket, groupStart, inlineFlags.source, repetition, characterCode, unicodeClass.source, anyCharacter].join('|'),
   'gs',
 );
+const ignoreCaseOptions: Record<string, string> = {
+  sed: 'the modifier I',
+  grep: '-i',
+  awk: 'tolower()',
+  find: '-iregex',
+};
 const classes: Record<string, string> = { d: '0-9', s: '[:space:]', w: '[:alnum:]_' };
 
 function escapeHint(text: string, program: string): string | undefined {
@@ -41,7 +51,9 @@ function operatorHint(text: string, previous: string, dialect: Dialect): string 
   if (text === '?' && /^([*+?]|\{.+)$/.test(previous))
     return `${previous}? is greedy. To stop at the first x, use [^x]*`;
   if (/^\(\?<?[=!]/.test(text)) return `${text}...) is not a lookaround. Only grep -P has those`;
-  if (dialect === 'emacs' && (/^(\||\{.+|\[.*\[:.*)$/.test(text) || (previous === ')' && /^[*+?]$/.test(text))))
+  const isExtendedSyntax = /^(\||\{.+|\[.*\[:.*)$/.test(text);
+  const repeatsGroup = previous === ')' && /^[*+?]$/.test(text);
+  if (dialect === 'emacs' && (isExtendedSyntax || repeatsGroup))
     return '( | ), {N} and [:class:] are ordinary characters. Put -regextype posix-extended before -regex';
   return undefined;
 }
@@ -49,7 +61,7 @@ function operatorHint(text: string, previous: string, dialect: Dialect): string 
 function flagAdvice(flags: string, program: string): string {
   if (flags.includes('m')) return `The flag m is ignored here${program === 'sed' ? '. Use the modifier M' : ''}`;
   if (!flags.includes('i')) return 'A dot always matches a newline';
-  return `To ignore case, use ${{ sed: 'the modifier I', grep: '-i', awk: 'tolower()', find: '-iregex' }[program]}`;
+  return `To ignore case, use ${ignoreCaseOptions[program]}`;
 }
 
 export class PerlSyntax {
@@ -81,7 +93,7 @@ export class PerlSyntax {
     // In sed, an empty pattern repeats the last one.
     if (source === '') return source;
     const isPerlGroup = (text: string) => dialect !== 'basic' && /^\(\?(:|.+>)$/.test(text);
-    let tokens: string[] = source.match(token) ?? [];
+    let tokens: string[] = source.match(tokenPattern) ?? [];
     const perlGroup = tokens.find(isPerlGroup);
     if (perlGroup) this.#warn(`${perlGroup}...)`, 'Use an ordinary group, which is numbered');
     if (dialect !== 'basic') tokens = withoutInlineFlags(tokens.map((text) => this.#translate(text, dialect)));
@@ -89,13 +101,15 @@ export class PerlSyntax {
     if (tokens.some(isPerlGroup)) {
       for (const [index, text] of tokens.filter((each) => each.startsWith('(')).entries())
         if (text !== '(?:') this.#groups.push(index + 1);
-      tokens = tokens.map((text) => (isPerlGroup(text) ? '(' : text.startsWith('\\') ? this.references(text) : text));
-      if (dialect === 'emacs') tokens = tokens.map((text) => text.replace(/^\\(?=[(|)])|^(?=[(|)])/, toggleBackslash));
+      tokens = tokens.map((text) => {
+        if (isPerlGroup(text)) return '(';
+        return text.startsWith('\\') ? this.references(text) : text;
+      });
+      if (dialect === 'emacs') tokens = tokens.map(toggleBackslash);
     }
     for (const [index, text] of tokens.entries()) {
-      const hint =
-        (text.startsWith('[') ? bracketHint(text) : escapeHint(text, this.#program)) ??
-        (dialect !== 'basic' && operatorHint(text, tokens[index - 1] ?? '', dialect));
+      let hint = text.startsWith('[') ? bracketHint(text) : escapeHint(text, this.#program);
+      if (dialect !== 'basic') hint ??= operatorHint(text, tokens[index - 1] ?? '', dialect);
       if (hint) this.messages.add(`hint: in ${this.#program}, ${hint}.`);
     }
     return tokens.join('');
@@ -111,4 +125,8 @@ export class PerlSyntax {
   }
 }
 
-const toggleBackslash = (found: string) => (found ? '' : '\\');
+/** In the emacs dialect, ( | ) are operators with a backslash and ordinary characters without one. */
+function toggleBackslash(token: string): string {
+  if (/^\\[(|)]/.test(token)) return token.slice(1);
+  return /^[(|)]/.test(token) ? `\\${token}` : token;
+}

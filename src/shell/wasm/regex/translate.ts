@@ -30,7 +30,8 @@ const classOrEscape = new RegExp(String.raw`${unicodeClass.source}|\\.`, 'g');
 /** A class that has no translation is left as it is. */
 export const withoutUnicodeClasses = (token: string): string =>
   token.replace(classOrEscape, (all, letter?: string, caret?: string, long?: string, short = '') => {
-    const members = letter && membersOf(long ?? short);
+    if (!letter) return all;
+    const members = membersOf(long ?? short);
     if (!members) return all;
     const isNegated = (letter === 'P') !== (caret === '^');
     if (token === all) return `[${isNegated ? '^' : ''}${members}]`;
@@ -45,8 +46,11 @@ function bothCases(item: string): string {
   return other.length === item.length ? item + other : item;
 }
 
+/** The opening bracket, a class, an escape, a range or a character. */
+const bracketItem = /^\[\^?|\[:\w+:\]|\\x\w\w|\\.|.-[^\]]|./gu;
+
 function ignoringCase(token: string): string {
-  if (token.startsWith('[')) return token.replace(/^\[\^?|\[:\w+:\]|\\x\w\w|\\.|.-[^\]]|./gu, bothCases);
+  if (token.startsWith('[')) return token.replace(bracketItem, bothCases);
   const members = bothCases(token);
   return members === token ? token : `[${members}]`;
 }
@@ -55,13 +59,21 @@ function ignoringCase(token: string): string {
 export function withoutInlineFlags(tokens: string[]): string[] {
   const enclosing: boolean[] = [];
   let ignoresCase = false;
-  return tokens.flatMap((token) => {
+  const result: string[] = [];
+  for (const token of tokens) {
     if (token === ')') ignoresCase = enclosing.pop() ?? ignoresCase;
-    if (!token.startsWith('(')) return ignoresCase ? ignoringCase(token) : token;
-    const [, on = '', off = '', end] = inlineFlags.exec(token) ?? [];
-    if (end !== ')') enclosing.push(ignoresCase);
-    ignoresCase = (ignoresCase || on.includes('i')) && !off.includes('i');
-    if (!end) return token;
-    return end === ':' ? '(?:' : [];
-  });
+    if (!token.startsWith('(')) {
+      result.push(ignoresCase ? ignoringCase(token) : token);
+      continue;
+    }
+    const [, enabled = '', disabled = '', terminator] = inlineFlags.exec(token) ?? [];
+    const opensGroup = terminator !== ')';
+    if (opensGroup) {
+      enclosing.push(ignoresCase);
+      result.push(terminator === ':' ? '(?:' : token);
+    }
+    if (enabled.includes('i')) ignoresCase = true;
+    if (disabled.includes('i')) ignoresCase = false;
+  }
+  return result;
 }

@@ -33,14 +33,19 @@ export class Memory {
 
   /** A `struct timespec`, in milliseconds. */
   time(pointer: number): number {
-    return Number(this.#view.getBigInt64(pointer, true)) * 1000 + this.int(pointer + 8) / 1e6;
+    const seconds = Number(this.#view.getBigInt64(pointer, true));
+    const nanoseconds = this.int(pointer + 8);
+    return seconds * 1000 + nanoseconds / 1e6;
   }
 
   /** The buffers of an array of `struct iovec`. */
   vectors(pointer: number, count: number): Uint8Array[] {
-    return Array.from({ length: count }, (_, i) =>
-      this.bytes(this.int(pointer + 8 * i), this.int(pointer + 8 * i + 4)),
-    );
+    return Array.from({ length: count }, (_, i) => {
+      const iovec = pointer + 8 * i;
+      const base = this.int(iovec);
+      const length = this.int(iovec + 4);
+      return this.bytes(base, length);
+    });
   }
 
   /** Returns the number of bytes written. */
