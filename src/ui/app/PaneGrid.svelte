@@ -50,6 +50,7 @@
   const replaying = $derived(connection.past?.frame !== undefined);
   /** With a pixel for rounding. */
   const dividerHeight = 2;
+  const defaultViewHeight = 460;
   let rewindHeight = $state(0);
   const automaticHeight = $derived.by(() => {
     const showsEditor = layout.inLesson && layout.upper === 'editor';
@@ -57,16 +58,22 @@
     const showsSteps = stepping.conductor.paused && layout.tab === 'timeline';
     const inUse = inspects || ((showsSteps || layout.inUse === 'panel') && !replaying);
     // the view keeps one size during a replay
-    const viewNeeds = ((!replaying && layout.viewHeight) || 460 * layout.scale) + rewindHeight + dividerHeight;
+    const requestedHeight = replaying ? undefined : layout.viewHeight;
+    const viewNeeds = (requestedHeight || defaultViewHeight * layout.scale) + rewindHeight + dividerHeight;
+    const editorNeeds = inUse ? 0 : height;
     return panelHeight(height, {
-      content:
-        inspects && layout.tab !== 'preview' ? 'inspector' : layout.panelWasUsed || inspects ? layout.tab : 'unused',
+      content: panelContent(inspects),
       inUse,
-      upperNeeds: showsEditor ? (inUse ? 0 : height) : viewNeeds,
+      upperNeeds: showsEditor ? editorNeeds : viewNeeds,
     });
   });
   const lowerHeight = $derived(clamp(layout.bench ? layout.bench * height : automaticHeight, 120, height - 200));
   const inspectorWidth = $derived(Math.min(layout.inspector * layout.scale, (width - (hasSide ? sideWidth : 0)) * 0.7));
+
+  function panelContent(inspects: boolean) {
+    if (inspects && layout.tab !== 'preview') return 'inspector';
+    return layout.panelWasUsed || inspects ? layout.tab : 'unused';
+  }
 
   function resizeSide(pixels: number) {
     if (layout.inLesson) layout.lessonWidth = limitSide(sideWidth + pixels) / lessonScale;
@@ -75,7 +82,8 @@
 
   function isVisible(id: PaneId): boolean {
     if (single) return id === single || (id === 'lesson' && hasSide);
-    return !layout.inLesson || (id !== 'editor' && id !== 'picture') || id === layout.upper;
+    const sharesUpperArea = layout.inLesson && (id === 'editor' || id === 'picture');
+    return !sharesUpperArea || id === layout.upper;
   }
 
   function areaOf(id: PaneId): string {
@@ -88,7 +96,10 @@
   const placed = (id: PaneId) => ({ id, area: areaOf(id), visible: isVisible(id) });
   const splitsLower = $derived(!single && hasPanel && selection.current !== undefined);
   const lowerRight = $derived(splitsLower ? inspectorWidth : 0);
-  const lowerRow = $derived(single || !hasLower ? '0' : hasUpper ? `${lowerHeight}px` : '100%');
+  const lowerRow = $derived.by(() => {
+    if (single || !hasLower) return '0';
+    return hasUpper ? `${lowerHeight}px` : '100%';
+  });
   const showsScrubber = $derived(
     isVisible('picture') || (connection.past !== undefined && (!layout.narrow || single === 'inspector')),
   );

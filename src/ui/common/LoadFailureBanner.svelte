@@ -2,10 +2,16 @@
 <script lang="ts">
   import { loadFailureCauses, loadFailures, reload } from './load-failures.ts';
 
-  const [file, ...others] = $derived([...loadFailures].filter(Boolean).reverse());
-  const cause = $derived(loadFailureCauses.get(file ?? ''));
-  const more = $derived(others.length > 0 ? ` and ${others.length} more` : '');
-  const detail = $derived(file ? ` (${file}${more}${cause ? `: ${cause}` : ''})` : '');
+  const detail = $derived.by(() => {
+    const files = [...loadFailures].filter(Boolean);
+    const latest = files.at(-1);
+    if (!latest) return '';
+    let text = latest;
+    if (files.length > 1) text += ` and ${files.length - 1} more`;
+    const cause = loadFailureCauses.get(latest);
+    if (cause) text += `: ${cause}`;
+    return ` (${text})`;
+  });
 </script>
 
 {#if loadFailures.size > 0}

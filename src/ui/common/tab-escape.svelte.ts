@@ -6,13 +6,14 @@ export class TabEscape {
 
   /** Handles each key before the editor and terminal do. */
   readonly hear = (event: KeyboardEvent): void => {
-    const inside = (event.target as Element).closest('.monaco-editor, .xterm');
-    if (event.key === 'Tab' && this.from && inside) event.stopImmediatePropagation();
+    const pane = (event.target as Element).closest('.monaco-editor, .xterm');
+    if (event.key === 'Tab' && this.from && pane) event.stopImmediatePropagation();
     if (event.key === 'Shift') return;
     // Escape closes an open editor widget, or leaves a Vim mode, instead.
     const open = document.querySelector('.suggest-widget.visible, .find-widget.visible, .vim-uses-escape:focus-within');
-    const leaves = event.key === 'Escape' && inside && !open;
-    this.from = leaves ? (inside.matches('.xterm') ? 'terminal' : 'editor') : undefined;
+    const leaves = event.key === 'Escape' && pane && !open;
+    if (leaves) this.from = pane.matches('.xterm') ? 'terminal' : 'editor';
+    else this.from = undefined;
   };
 
   readonly stay = (): void => {

@@ -23,16 +23,22 @@
     buttons: { label: string; fix: () => void }[];
   }
 
+  interface RackFault {
+    name: string;
+    how: 'off' | 'cut';
+    members: FaultyProcess[];
+  }
+
   const features = useFeatures();
   const { clock, connection, diagnostics, faults, layout, lists, namespaceFilter } = features;
-  let whole = $state(false);
+  let isExpanded = $state(false);
   /** The latest first. */
   const all = $derived([...faults.faulty].sort((a, b) => b.since - a.since));
   /** A low window shows two lines of one fault until the list is expanded. */
   const isLow = new MediaQuery('(min-width: 640px) and (max-height: 480px)');
-  const most = $derived(layout.narrow || isLow.current ? 1 : 2);
+  const collapsedRows = $derived(layout.narrow || isLow.current ? 1 : 2);
 
-  const words: Readonly<Record<FaultKind, string>> = {
+  const descriptions: Readonly<Record<FaultKind, string>> = {
     off: 'is stopped',
     cut: 'is partitioned',
     frozen: 'is frozen',
@@ -53,11 +59,11 @@
 
   const processes = $derived(
     connection.processesNow.map((process) => {
-      const hit = all.find(
+      const fault = all.find(
         ({ name, how }) =>
           (name === process.name || name === connection.nodeOf(process.name)) && ['off', 'cut', 'frozen'].includes(how),
       );
-      return hit ? { ...process, state: hit.how } : process;
+      return fault ? { ...process, state: fault.how } : process;
     }),
   );
 
@@ -68,7 +74,7 @@
     return { holder: spec.holderIdentity.split('_')[0] ?? '', until };
   }
 
-  const outlook = (faulty: FaultyProcess, nodes = [faulty.name]) =>
+  const impactOf = (faulty: FaultyProcess, nodes = [faulty.name]) =>
     faultImpact(faulty, {
       processes,
       now: clock.instant,
@@ -86,16 +92,20 @@
     });
 
   /** The faults that a whole rack shares. A rack's only node that is off counts as a node's fault. */
-  const rackFaults = $derived(
-    viewRacks(features).flatMap(({ name, nodes, isOff, isCut }) => {
-      const how = isOff && nodes.length > 1 ? 'off' : isCut && !isOff ? 'cut' : undefined;
+  const rackFaults = $derived.by(() => {
+    const found: RackFault[] = [];
+    for (const { name, nodes, isOff, isCut } of viewRacks(features)) {
+      const isRackFault = isOff ? nodes.length > 1 : isCut;
+      if (!isRackFault) continue;
+      const how = isOff ? 'off' : 'cut';
       const members = all.filter((each) => each.how === how && nodes.some((node) => node.name === each.name));
-      return how && members.length > 0 ? [{ name, how, members } as const] : [];
-    }),
-  );
+      if (members.length > 0) found.push({ name, how, members });
+    }
+    return found;
+  });
 
-  function rackRow({ name, how, members }: (typeof rackFaults)[number]): Row {
-    const { next } = outlook(
+  function rackRow({ name, how, members }: RackFault): Row {
+    const { next } = impactOf(
       members[0]!,
       members.map((each) => each.name),
     );
@@ -114,15 +124,15 @@
   /** Stopped replicas of a component share a row if they have the same impact. */
   function processRows(faulty: FaultyProcess[]): Row[] {
     const groups = groupBy(faulty, (each) =>
-      each.how === 'off' && each.role !== 'node' ? each.role + outlook(each).sentence : each.name + each.how,
+      each.how === 'off' && each.role !== 'node' ? each.role + impactOf(each).sentence : each.name + each.how,
     );
     return [...groups.values()].map((group) => {
       group.sort((a, b) => a.name.localeCompare(b.name));
       const first = group[0]!;
       const names = group.map(({ name }) => name);
       return {
-        ...outlook(first),
-        title: `${formatList(names)} ${group.length > 1 ? 'are stopped' : words[first.how]}`,
+        ...impactOf(first),
+        title: `${formatList(names)} ${group.length > 1 ? 'are stopped' : descriptions[first.how]}`,
         buttons: group.map((each) => ({ label: `${fixes[each.how]} ${each.name}`, fix: () => faults.fix(each) })),
       };
     });
@@ -146,10 +156,11 @@
         buttons: [{ label: 'Restore the link', fix: () => faults.heal([cut]) }],
       })),
   ]);
-  const shown = $derived(whole ? rows : rows.slice(0, most));
+  const shown = $derived(isExpanded ? rows : rows.slice(0, collapsedRows));
+  const expandLabel = $derived(rows.length > collapsedRows ? `${rows.length - collapsedRows} more` : 'More');
 </script>
 
-<ul class="sized" class:compact={isLow.current && !whole} hidden={rows.length === 0} aria-label="Active faults">
+<ul class="sized" class:compact={isLow.current && !isExpanded} hidden={rows.length === 0} aria-label="Active faults">
   {#each shown as { title, sentence, next, buttons }, i (title)}
     {@const left = next ? next.at - clock.timeNow : 0}
     <li class="hstack">
@@ -174,9 +185,9 @@
           {withDisplayNames(label)}
         </button>
       {/each}
-      {#if i === shown.length - 1 && (rows.length > most || isLow.current)}
-        <button type="button" class="btn quiet" aria-expanded={whole} onclick={() => (whole = !whole)}>
-          {whole ? 'Show less' : rows.length > most ? `${rows.length - most} more` : 'More'}
+      {#if i === shown.length - 1 && (rows.length > collapsedRows || isLow.current)}
+        <button type="button" class="btn quiet" aria-expanded={isExpanded} onclick={() => (isExpanded = !isExpanded)}>
+          {isExpanded ? 'Show less' : expandLabel}
         </button>
       {/if}
     </li>

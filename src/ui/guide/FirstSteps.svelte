@@ -8,8 +8,8 @@
 
   let { oncourse }: { oncourse: () => void } = $props();
   const { connection, files, layout, lists, stepping } = useFeatures();
-  let away = $state(readStored('guide-away', false) || storedKeys('lesson/').length > 0);
-  let looked = $state(false);
+  let dismissed = $state(readStored('guide-away', false) || storedKeys('lesson/').length > 0);
+  let hasOpenedPreview = $state(false);
 
   const web = $derived(lists.deployments.now.get('default/web'));
   const pods = $derived(
@@ -20,12 +20,16 @@
         !pod.metadata.deletionTimestamp,
     ),
   );
-  const wanted = $derived(web?.spec?.replicas ?? 2);
+  const desired = $derived(web?.spec?.replicas ?? 2);
   const ready = $derived(pods.filter((pod) => viewPod(pod).tone === 'ready').length);
-  const readiness = $derived(`${ready} of ${counted(wanted, 'pod')} ${ready === 1 ? 'is' : 'are'} ready.`);
+  const readiness = $derived(`${ready} of ${counted(desired, 'pod')} ${ready === 1 ? 'is' : 'are'} ready.`);
   const applied = $derived(web !== undefined);
-  const running = $derived(applied && ready >= wanted && wanted > 0);
-  const step = $derived(!applied ? 0 : !running ? 1 : !looked ? 2 : 3);
+  const running = $derived(applied && ready >= desired && desired > 0);
+  const step = $derived.by(() => {
+    if (!applied) return 'apply';
+    if (!running) return 'wait';
+    return hasOpenedPreview ? 'done' : 'preview';
+  });
   const example = 'web.yaml';
   const showsExample = $derived(!layout.narrow && files.openName === example);
   const replaying = $derived(connection.past?.frame !== undefined);
@@ -35,24 +39,24 @@
     if (pods.length === 0) return 'The Deployment controller is creating a ReplicaSet, which will create the pods.';
     const waiting = pods.filter((pod) => !pod.spec.nodeName).length;
     if (waiting > 0)
-      return `${waiting} of ${counted(wanted, 'pod')} ${waiting === 1 ? 'is' : 'are'} waiting to be scheduled.`;
-    if (ready < wanted) return `${readiness} The kubelets are starting containers.`;
+      return `${waiting} of ${counted(desired, 'pod')} ${waiting === 1 ? 'is' : 'are'} waiting to be scheduled.`;
+    if (ready < desired) return `${readiness} The kubelets are starting containers.`;
     return readiness;
   });
 
   $effect(() => {
-    if (running && layout.tab === 'preview') looked = true;
+    if (running && layout.tab === 'preview') hasOpenedPreview = true;
   });
 
   function close() {
-    away = true;
+    dismissed = true;
     writeStored('guide-away', true);
   }
 
-  function look() {
+  function openPreview() {
     layout.previewTarget = { kind: 'services', namespace: 'default', name: 'web', port: 'http' };
     layout.showBottomPanel('preview');
-    looked = true;
+    hasOpenedPreview = true;
   }
 
   function toEditor() {
@@ -61,33 +65,38 @@
   }
 </script>
 
-{#if !away}
+{#if !dismissed}
   <section class="guide sized" aria-label="First steps">
     <p aria-live="polite">
-      {#if step === 0}
+      {#if step === 'apply'}
         <strong>New to Kubernetes?</strong>
         {#if showsExample}
           Take the hands-on course, or press <strong>Apply</strong> below to run this example.
         {:else}
           Take the hands-on course.
         {/if}
-      {:else if step === 1}
+      {:else if step === 'wait'}
         {progress}
-      {:else if step === 2}
+      {:else if step === 'preview'}
         {readiness} {replaying ? 'The replay shows how they got there.' : 'Open the page they serve.'}
       {:else}
         It works. Press <strong>Replay</strong> to see how, or select a pod and open <strong>Why?</strong>
       {/if}
     </p>
     <div class="wrap-row">
-      {#if step === 2}
-        <button type="button" class="btn" class:primary={!replaying && !stepping.conductor.paused} onclick={look}>
+      {#if step === 'preview'}
+        <button
+          type="button"
+          class="btn"
+          class:primary={!replaying && !stepping.conductor.paused}
+          onclick={openPreview}
+        >
           Open the page
         </button>
       {:else}
         <button type="button" class="btn" onclick={oncourse}><Icon name="book" size={14} />Open the course</button>
       {/if}
-      {#if step === 0 && !showsExample && files.get(example)}
+      {#if step === 'apply' && !showsExample && files.get(example)}
         <button type="button" class="btn" onclick={toEditor}>Try an example</button>
       {/if}
     </div>

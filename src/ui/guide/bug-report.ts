@@ -29,12 +29,12 @@ const list = (items: string[]) => items.join(', ') || 'none';
 
 /** Counts the allowed values: "2 running, 1 killed". */
 function tally<T extends string>(values: (T | undefined)[], allowed: NoInfer<T>[]): string {
-  return list(
-    allowed.flatMap((word) => {
-      const count = values.filter((value) => value === word).length;
-      return count > 0 ? `${count} ${word}` : [];
-    }),
-  );
+  const counts: string[] = [];
+  for (const word of allowed) {
+    const count = values.filter((value) => value === word).length;
+    if (count > 0) counts.push(`${count} ${word}`);
+  }
+  return list(counts);
 }
 
 function clusterLines({ cluster, failedToStart, addonState }: ReportInput): string[] {
@@ -68,6 +68,7 @@ function clusterLines({ cluster, failedToStart, addonState }: ReportInput): stri
 
 export function bugReport(input: ReportInput): string {
   const { browser, storage } = input;
+  const storageUse = storage ? `${megabytes(storage.usage)} of ${megabytes(storage.quota)}` : 'unknown';
   return [
     `Drydock: ${version}`,
     `Browser: ${browser.userAgent}`,
@@ -75,7 +76,7 @@ export function bugReport(input: ReportInput): string {
     `Viewport: ${browser.width}x${browser.height}`,
     `Secure context: ${yesNo(browser.secureContext)}`,
     `Service worker: ${yesNo(browser.serviceWorker)}`,
-    `Storage: ${storage ? `${megabytes(storage.usage)} of ${megabytes(storage.quota)}` : 'unknown'}`,
+    `Storage: ${storageUse}`,
     ...clusterLines(input),
   ].join('\n');
 }

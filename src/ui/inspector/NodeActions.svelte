@@ -1,7 +1,7 @@
 <!-- Actions on a process or node: open a shell, inject faults, kill and start. -->
 <script lang="ts">
   import Icon from '../common/Icon.svelte';
-  import Menu from '../common/Menu.svelte';
+  import Menu, { type MenuItem } from '../common/Menu.svelte';
   import { useFeatures } from '../state/features.ts';
 
   let { name }: { name: string } = $props();
@@ -9,62 +9,61 @@
   const process = $derived(connection.processes.find((each) => each.name === name));
   const up = $derived(process?.state === 'running' || process?.state === 'starting');
   /** For an external etcd, faults apply only to the connection. */
-  const isLine = $derived(process?.role === 'etcd' && connection.usesExternalEtcd);
+  const isExternalEtcd = $derived(process?.role === 'etcd' && connection.usesExternalEtcd);
   const host = $derived(connection.nodeOf(name));
   const isCut = $derived(faults.cutOff.has(name));
-  const trouble = $derived(faults.troubles.get(name) ?? {});
+  const injected = $derived(faults.troubles.get(name) ?? {});
 
   /** Only etcd members and Linux nodes exchange individual messages that can be dropped. */
-  const hasChannels = $derived((process?.role === 'etcd' && !isLine) || process?.runtime === 'linux');
+  const hasChannels = $derived((process?.role === 'etcd' && !isExternalEtcd) || process?.runtime === 'linux');
 
   const isServer = (role: string | undefined) => role === 'kube-apiserver';
   /** etcd members connect to each other, and every process to the API server. */
   const peers = $derived(
-    connection.processes.filter(
-      (other) =>
-        other.name !== name &&
-        (isServer(other.role) ||
-          isServer(process?.role) ||
-          (!isLine && other.role === 'etcd' && process?.role === 'etcd')),
-    ),
+    connection.processes.filter((other) => {
+      if (other.name === name) return false;
+      if (isServer(other.role) || isServer(process?.role)) return true;
+      return !isExternalEtcd && other.role === 'etcd' && process?.role === 'etcd';
+    }),
   );
-  const ways = $derived([
-    ...(isLine ? [] : [{ label: 'Restart', action: () => faults.restart(name) }]),
-    ...(faults.supportsProcessFaults
-      ? [
-          ...(isLine
-            ? []
-            : [
-                {
-                  label: trouble.frozen ? 'Unfreeze' : 'Freeze',
-                  note: 'A frozen process is suspended, as by SIGSTOP',
-                  action: () => faults.update(name, { frozen: !trouble.frozen }),
-                },
-              ]),
-          {
-            label: trouble.delay ? 'Remove latency' : 'Add latency',
-            note: '250 ms in each direction',
-            action: () => faults.update(name, { delay: trouble.delay ? 0 : 250 }),
-          },
-          ...(hasChannels
-            ? [
-                {
-                  label: trouble.loss ? 'Remove packet loss' : 'Add packet loss',
-                  note: 'A third in each direction; connections retransmit',
-                  action: () => faults.update(name, { loss: trouble.loss ? 0 : 1 / 3 }),
-                },
-              ]
-            : []),
-        ]
-      : []),
-    ...peers.map((peer) => {
+
+  function processFaultItems(): MenuItem[] {
+    const items: MenuItem[] = [];
+    if (!isExternalEtcd) {
+      items.push({
+        label: injected.frozen ? 'Unfreeze' : 'Freeze',
+        note: 'A frozen process is suspended, as by SIGSTOP',
+        action: () => faults.update(name, { frozen: !injected.frozen }),
+      });
+    }
+    items.push({
+      label: injected.delay ? 'Remove latency' : 'Add latency',
+      note: '250 ms in each direction',
+      action: () => faults.update(name, { delay: injected.delay ? 0 : 250 }),
+    });
+    if (hasChannels) {
+      items.push({
+        label: injected.loss ? 'Remove packet loss' : 'Add packet loss',
+        note: 'A third in each direction; connections retransmit',
+        action: () => faults.update(name, { loss: injected.loss ? 0 : 1 / 3 }),
+      });
+    }
+    return items;
+  }
+
+  const menuItems = $derived.by(() => {
+    const items: MenuItem[] = [];
+    if (!isExternalEtcd) items.push({ label: 'Restart', action: () => faults.restart(name) });
+    if (faults.supportsProcessFaults) items.push(...processFaultItems());
+    for (const peer of peers) {
       const cut = faults.isCut(name, peer.name);
-      return {
+      items.push({
         label: `${cut ? 'Restore' : 'Cut'} the link to ${peer.name}`,
         action: () => faults.setWire(name, peer.name, !cut),
-      };
-    }),
-  ]);
+      });
+    }
+    return items;
+  });
 </script>
 
 {#if process && !(host && process.state === 'absent')}
@@ -89,9 +88,9 @@
     <Icon name="cut" size={14} />{isCut ? 'Reconnect' : 'Cut network'}
   </button>
   {#if up && !connection.readOnly}
-    <Menu label="More faults" class="btn" items={ways}><Icon name="warning" size={14} />More</Menu>
+    <Menu label="More faults" class="btn" items={menuItems}><Icon name="warning" size={14} />More</Menu>
   {/if}
-  {#if isLine && up}
+  {#if isExternalEtcd && up}
     <!-- External etcd members cannot be killed from here. -->
   {:else if up}
     <button

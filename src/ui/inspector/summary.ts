@@ -1,4 +1,4 @@
-// The few lines that matter about each kind of object.
+// Builds the inspector's summary rows for each kind of object.
 
 import { emulatedContainers } from '../../api/emulation.ts';
 import type {
@@ -17,6 +17,7 @@ import type {
   ReplicationController,
   Service,
   StatefulSet,
+  Taint,
   V2HorizontalPodAutoscaler,
 } from '../../api/generated/types.ts';
 import { ageOf, type KubeObject, viewNode, viewPod } from '../state/kube.ts';
@@ -30,6 +31,10 @@ const labels = (record: Record<string, string> | undefined) =>
 
 const images = (template: PodTemplateSpec | undefined) =>
   template?.spec?.containers.map(({ image }) => image).join(', ');
+
+const formatTaint = ({ key, value, effect }: Taint) => (value ? `${key}=${value}:${effect}` : `${key}:${effect}`);
+
+const formatPort = ({ name, port }: { name?: string; port?: number }) => (name ? `${name} ${port}` : `${port}`);
 
 const byKind: Record<string, (object: never) => Row[]> = {
   Pod: (pod: Pod) => {
@@ -58,12 +63,7 @@ const byKind: Record<string, (object: never) => Row[]> = {
     ['OS image', node.status?.nodeInfo?.osImage],
     ['Runtime', node.status?.nodeInfo?.containerRuntimeVersion],
     ['Kubelet', node.status?.nodeInfo?.kubeletVersion],
-    [
-      'Taints',
-      node.spec?.taints
-        ?.map((taint) => `${taint.key}${taint.value ? `=${taint.value}` : ''}:${taint.effect}`)
-        .join(', '),
-    ],
+    ['Taints', node.spec?.taints?.map(formatTaint).join(', ')],
   ],
   Deployment: (deployment: Deployment) => [
     ['Desired', deployment.spec?.replicas ?? 1],
@@ -132,12 +132,7 @@ const byKind: Record<string, (object: never) => Row[]> = {
   Service: (service: Service) => [
     ['Type', service.spec?.type ?? 'ClusterIP'],
     ['Cluster IP', service.spec?.clusterIP],
-    [
-      'Ports',
-      service.spec?.ports
-        ?.map((port) => `${port.name ? `${port.name} ` : ''}${port.port} to ${port.targetPort ?? port.port}`)
-        .join(', '),
-    ],
+    ['Ports', service.spec?.ports?.map((port) => `${formatPort(port)} to ${port.targetPort ?? port.port}`).join(', ')],
     ['Selector', labels(service.spec?.selector)],
   ],
   Lease: (lease: Lease) => [
@@ -148,7 +143,7 @@ const byKind: Record<string, (object: never) => Row[]> = {
   ],
   EndpointSlice: (slice: EndpointSlice) => [
     ['Addresses', slice.endpoints?.flatMap((endpoint) => endpoint.addresses).join(', ')],
-    ['Ports', slice.ports?.map((port) => `${port.name ? `${port.name} ` : ''}${port.port}`).join(', ')],
+    ['Ports', slice.ports?.map(formatPort).join(', ')],
   ],
 };
 
@@ -168,5 +163,10 @@ export function summaryOf(kind: string, object: KubeObject, now: number): Row[] 
 }
 
 /** Reads one row's value from any revision of an object; undefined for the age, which changes without a write. */
-export const readerOf = (kind: string, name: string): ((object: KubeObject) => string) | undefined =>
-  name === 'Age' ? undefined : (object) => `${summaryOf(kind, object, 0).find(([each]) => each === name)?.[1] ?? ''}`;
+export function readerOf(kind: string, name: string): ((object: KubeObject) => string) | undefined {
+  if (name === 'Age') return undefined;
+  return (object) => {
+    const row = summaryOf(kind, object, 0).find(([label]) => label === name);
+    return String(row?.[1] ?? '');
+  };
+}

@@ -19,11 +19,14 @@
   const drawn = $derived(
     edges.slice(0, maxEdges).map((edge) => ({ ...edge, from: edge.source.id, to: edge.destination.id })),
   );
-  const nodes = $derived([
-    ...new Map(
-      drawn.flatMap(({ source, destination }) => [source, destination]).map((node) => [node.id, node]),
-    ).values(),
-  ]);
+  const nodes = $derived.by(() => {
+    const byId = new Map<string, GraphNode>();
+    for (const { source, destination } of drawn) {
+      byId.set(source.id, source);
+      byId.set(destination.id, destination);
+    }
+    return [...byId.values()];
+  });
 
   const captions = {
     sidecar: '',
@@ -40,23 +43,31 @@
     unknown: 'A client that is not a running pod, such as the terminal',
   };
   const titleOf = ({ name, kind }: GraphNode) => (kind === 'router' ? name.replace(/^istio-/, '') : name);
-  const captionOf = ({ kind, namespace }: GraphNode) =>
-    [kind === 'router' || namespace === 'default' ? '' : namespace, captions[kind]].filter(Boolean).join(' · ');
+
+  function captionOf({ kind, namespace }: GraphNode): string {
+    const parts: string[] = [];
+    if (namespace && namespace !== 'default' && kind !== 'router') parts.push(namespace);
+    if (captions[kind]) parts.push(captions[kind]);
+    return parts.join(' · ');
+  }
+
   const canvas = document.createElement('canvas').getContext('2d')!;
   canvas.font = `bold 13px ${getComputedStyle(document.body).fontFamily}`;
   const widthOf = (text: string) => Math.ceil(canvas.measureText(text).width);
-  const nodeSize = (node: GraphNode) => ({
-    width: Math.min(
-      200,
-      16 + Math.max(44, widthOf(titleOf(node)), widthOf(`${captionOf(node)} ${node.version ?? ''}`) * 0.85),
-    ),
-    height: 40,
-  });
+
+  function nodeSize(node: GraphNode) {
+    const padding = 16;
+    const captionScale = 0.85;
+    const captionWidth = widthOf(`${captionOf(node)} ${node.version ?? ''}`) * captionScale;
+    const textWidth = Math.max(44, widthOf(titleOf(node)), captionWidth);
+    return { width: Math.min(200, padding + textWidth), height: 40 };
+  }
 
   function stroke({ count, errors, share = 1 }: GraphEdge) {
     if (count === 0) return { color: 'var(--line-2)', width: 1, dashed: true };
+    const errorColor = errors < count / 5 ? 'var(--waiting)' : 'var(--failed)';
     return {
-      color: errors === 0 ? 'var(--ready)' : errors < count / 5 ? 'var(--waiting)' : 'var(--failed)',
+      color: errors === 0 ? 'var(--ready)' : errorColor,
       width: 1 + 1.5 * share,
     };
   }

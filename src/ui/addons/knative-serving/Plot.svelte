@@ -34,9 +34,9 @@
       const max = Math.max(0, ...spans.flatMap(({ sample }) => panel.series.map(({ field }) => sample[field])));
       const ticks = axisTicks(max, Math.max(2, Math.floor(panelHeight / (1.8 * em))));
       const base = top + panelHeight + i * (panelHeight + gap);
-      const legend = narrow
-        ? base + (1.2 + 1.4 * i) * em
-        : base - panelHeight / 2 - (panel.series.length - 1) * 0.75 * em;
+      const legendBelow = base + (1.2 + 1.4 * i) * em;
+      const legendBeside = base - panelHeight / 2 - (panel.series.length - 1) * 0.75 * em;
+      const legend = narrow ? legendBelow : legendBeside;
       return {
         ...panel,
         ticks,
@@ -50,19 +50,23 @@
     const intervals = minutes % 5 === 0 ? 5 : 4;
     return Array.from({ length: intervals + 1 }, (_, i) => (i * minutes * 60) / intervals);
   });
-  const timeLabel = (seconds: number) =>
-    seconds === 0 ? 'now' : minutes > 2 ? `−${seconds / 60} min` : `−${seconds} s`;
+
+  function timeLabel(seconds: number): string {
+    if (seconds === 0) return 'now';
+    return minutes > 2 ? `−${seconds / 60} min` : `−${seconds} s`;
+  }
 
   /** Pod counts change in steps; loads are interpolated, except across an idle period. */
   function points(run: readonly Span[], { field }: Series, y: (value: number) => number): string {
     const stepped = field === 'desired' || field === 'ready';
-    return run
-      .flatMap(({ from, to, sample }, i) =>
-        (stepped || sample.desired === 0 || i === run.length - 1 ? [from, to] : [from]).map(
-          (time) => `${x(time)},${y(sample[field])}`,
-        ),
-      )
-      .join(' ');
+    const vertices: string[] = [];
+    for (const [i, { from, to, sample }] of run.entries()) {
+      const level = y(sample[field]);
+      vertices.push(`${x(from)},${level}`);
+      const staysLevel = stepped || sample.desired === 0 || i === run.length - 1;
+      if (staysLevel) vertices.push(`${x(to)},${level}`);
+    }
+    return vertices.join(' ');
   }
 
   const description = $derived(

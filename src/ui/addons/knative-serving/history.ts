@@ -47,12 +47,14 @@ export interface Span {
 const maxGapMs = 10_000;
 
 export function spansBetween(history: readonly AutoscalerSample[], start: number, end: number): Span[] {
-  return history.flatMap((sample, i) => {
+  const spans: Span[] = [];
+  for (const [i, sample] of history.entries()) {
     const expires = sample.desired + sample.ready === 0 ? end : sample.time + maxGapMs;
     const from = Math.max(start, sample.time);
     const to = Math.min(end, expires, history[i + 1]?.time ?? end);
-    return from <= to ? [{ from, to, sample }] : [];
-  });
+    if (from <= to) spans.push({ from, to, sample });
+  }
+  return spans;
 }
 
 /** Splits spans into runs without gaps. */

@@ -34,10 +34,15 @@ export function panelsFor(metric: AutoscalerReport['metric']): { title: string; 
 export function axisTicks(max: number, intervals: number): number[] {
   const smallest = Math.max(1, max / intervals);
   const magnitude = 10 ** Math.floor(Math.log10(smallest));
-  const step = ([1, 2, 3, 5].find((factor) => factor * magnitude >= smallest) ?? 10) * magnitude;
-  return Array.from({ length: Math.max(1, Math.ceil(max / step)) + 1 }, (_, i) => i * step);
+  const factor = [1, 2, 3, 5].find((each) => each * magnitude >= smallest) ?? 10;
+  const step = factor * magnitude;
+  const stepCount = Math.max(1, Math.ceil(max / step));
+  return Array.from({ length: stepCount + 1 }, (_, i) => i * step);
 }
 
 /** A small load still keeps a pod, so it is never shown as 0. */
-export const formatValue = (value: number): string =>
-  value > 0 && value < 0.1 ? '<0.1' : String(Number(value.toFixed(value < 100 ? 1 : 0)));
+export function formatValue(value: number): string {
+  if (value > 0 && value < 0.1) return '<0.1';
+  const decimals = value < 100 ? 1 : 0;
+  return String(Number(value.toFixed(decimals)));
+}

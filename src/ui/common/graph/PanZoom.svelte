@@ -16,23 +16,22 @@
   let viewport: HTMLElement;
   let availableWidth = $state(0);
   let availableHeight = $state(0);
-  let chosen = $state<number | undefined>();
+  let userScale = $state<number | undefined>();
   let drag: { x: number; y: number } | undefined;
 
   const clamp = (value: number, low: number, high: number) => Math.min(high, Math.max(low, value));
+  const fittingScale = $derived(Math.min((availableWidth - 2) / width, (availableHeight - 2) / height));
   // Content that would be illegible scrolls instead.
-  const scale = $derived(
-    chosen ?? fixedScale ?? clamp(Math.min((availableWidth - 2) / width, (availableHeight - 2) / height), 0.6, 1.6),
-  );
+  const scale = $derived(userScale ?? fixedScale ?? clamp(fittingScale, 0.6, 1.6));
   const hasControls = $derived(
-    !fixedScale || chosen !== undefined || width * scale > availableWidth || height * scale > availableHeight * 1.5,
+    !fixedScale || userScale !== undefined || width * scale > availableWidth || height * scale > availableHeight * 1.5,
   );
 
   /** Keeps the centre in place. */
   function zoom(factor: number) {
     const x = (viewport.scrollLeft + viewport.clientWidth / 2) / viewport.scrollWidth;
     const y = (viewport.scrollTop + viewport.clientHeight / 2) / viewport.scrollHeight;
-    chosen = clamp(scale * factor, 0.2, 3);
+    userScale = clamp(scale * factor, 0.2, 3);
     flushSync();
     viewport.scrollTo(
       x * viewport.scrollWidth - viewport.clientWidth / 2,
@@ -51,6 +50,10 @@
     drag = { x: viewport.scrollLeft + x, y: viewport.scrollTop + y };
     viewport.setPointerCapture(pointerId);
   }
+
+  function onpointermove({ x, y }: PointerEvent) {
+    if (drag) viewport.scrollTo(drag.x - x, drag.y - y);
+  }
 </script>
 
 <div
@@ -65,7 +68,7 @@
     bind:this={viewport}
     {onwheel}
     {onpointerdown}
-    onpointermove={({ x, y }) => drag && viewport.scrollTo(drag.x - x, drag.y - y)}
+    {onpointermove}
     onlostpointercapture={() => (drag = undefined)}
   >
     <div class="extent" style:width="{width * scale}px" style:height="{height * scale}px">
@@ -74,7 +77,7 @@
   </div>
   <fieldset class:unneeded={!hasControls} aria-label="Zoom the graph">
     <button type="button" class="icon-btn" aria-label="Zoom out" onclick={() => zoom(0.8)}>−</button>
-    <button type="button" class="icon-btn" onclick={() => (chosen = undefined)}>{fixedScale ? '1:1' : 'Fit'}</button>
+    <button type="button" class="icon-btn" onclick={() => (userScale = undefined)}>{fixedScale ? '1:1' : 'Fit'}</button>
     <button type="button" class="icon-btn" aria-label="Zoom in" onclick={() => zoom(1.25)}>+</button>
   </fieldset>
 </div>

@@ -28,32 +28,41 @@ interface GraphLayout extends Size {
 }
 
 const arrowLength = 7;
+const arrowHalfWidth = 4.5;
 /** Descending, because dagre tends to place siblings in reverse order. */
 const sorted = <T extends { id: string }>(items: readonly T[]) => items.toSorted((a, b) => b.id.localeCompare(a.id));
 
 /** SVG paths for an edge that runs straight through its label and meets each box at the middle of a side. */
 function route(boxes: readonly Box[], direction: GraphShape['direction']): { path: string; arrow: string } {
-  const [main, cross, length] = direction === 'LR' ? (['x', 'y', 'width'] as const) : (['y', 'x', 'height'] as const);
+  const main = direction === 'LR' ? 'x' : 'y';
+  const cross = direction === 'LR' ? 'y' : 'x';
+  const length = direction === 'LR' ? 'width' : 'height';
   const at = (along: number, across: number) => (direction === 'LR' ? `${along},${across}` : `${across},${along}`);
-  const [first, last] = [boxes[0]!, boxes.at(-1)!];
+  const first = boxes[0]!;
+  const last = boxes.at(-1)!;
   const sign = last[main] < first[main] ? -1 : 1;
   const tip = last[main] - (sign * last[length]) / 2;
   const base = tip - sign * arrowLength;
   const segments = boxes.slice(1).map((to, index) => {
     const from = boxes[index]!;
-    let [start, end] = [
-      from[main] + (sign * from[length]) / 2,
-      to === last ? base : to[main] - (sign * to[length]) / 2,
-    ];
+    let start = from[main] + (sign * from[length]) / 2;
+    let end = to === last ? base : to[main] - (sign * to[length]) / 2;
     let bend = (start + end) / 2;
     // A self-loop passes through its label backwards.
-    if (first === last && index === 0) [end, bend] = [to[main] + to[length] / 2, start + 24];
-    else if (first === last) [start, bend] = [from[main] - from[length] / 2, end - 18];
-    return `${index === 0 ? 'M' : 'L'}${at(start, from[cross])}C${at(bend, from[cross])} ${at(bend, to[cross])} ${at(end, to[cross])}`;
+    if (first === last && index === 0) {
+      end = to[main] + to[length] / 2;
+      bend = start + 24;
+    } else if (first === last) {
+      start = from[main] - from[length] / 2;
+      bend = end - 18;
+    }
+    const command = index === 0 ? 'M' : 'L';
+    const controlPoints = `${at(bend, from[cross])} ${at(bend, to[cross])}`;
+    return `${command}${at(start, from[cross])}C${controlPoints} ${at(end, to[cross])}`;
   });
   return {
     path: segments.join(''),
-    arrow: `M${at(tip, last[cross])}L${at(base, last[cross] - 4.5)} ${at(base, last[cross] + 4.5)}Z`,
+    arrow: `M${at(tip, last[cross])}L${at(base, last[cross] - arrowHalfWidth)} ${at(base, last[cross] + arrowHalfWidth)}Z`,
   };
 }
 
@@ -66,18 +75,18 @@ export function layOut({ direction, nodes, edges }: GraphShape): GraphLayout {
   layout(graph);
 
   const boxes = new Map<string, Box>(nodes.map(({ id }) => [id, graph.node(id)]));
-  const routes = edges.map(({ id, from, to, width, height }) => {
+  const routes: GraphLayout['edges'] = new Map();
+  for (const { id, from, to, width, height } of edges) {
     const { x, y, points }: Partial<Point> & { points: Point[] } = graph.edge(from, to, id);
-    const middle = points[points.length >> 1]!;
+    const middle = points[Math.floor(points.length / 2)]!;
     const label = { x: x ?? middle.x, y: y ?? middle.y, width, height };
     const bends = points
       .slice(1, -1)
       .map((point) => (point.x === label.x && point.y === label.y ? label : { ...point, width: 0, height: 0 }));
-    return [
-      id,
-      { label, ...route([boxes.get(from)!, ...(from === to ? [label] : bends), boxes.get(to)!], direction) },
-    ] as const;
-  });
+    const waypoints = from === to ? [label] : bends;
+    const { path, arrow } = route([boxes.get(from)!, ...waypoints, boxes.get(to)!], direction);
+    routes.set(id, { label, path, arrow });
+  }
   const { width, height }: Size = graph.graph();
-  return { width: Math.max(width, 1), height: Math.max(height, 1), nodes: boxes, edges: new Map(routes) };
+  return { width: Math.max(width, 1), height: Math.max(height, 1), nodes: boxes, edges: routes };
 }

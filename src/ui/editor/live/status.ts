@@ -9,8 +9,10 @@ import { reachable } from '../../views/objects/types.ts';
 function describeGauge({ labels, desired, actual, ready, isMinimum }: Gauge): string {
   if (ready !== undefined)
     return ready > desired ? `${ready} ready, ${desired} desired` : `${ready} of ${desired} ready`;
-  if (isMinimum) return `${actual} ${labels[1]}, needs ${desired}`;
-  return `${actual} of ${desired} ${['actual', 'status'].includes(labels[1]) ? 'replicas' : labels[1]}`;
+  const actualLabel = labels[1];
+  if (isMinimum) return `${actual} ${actualLabel}, needs ${desired}`;
+  const noun = ['actual', 'status'].includes(actualLabel) ? 'replicas' : actualLabel;
+  return `${actual} of ${desired} ${noun}`;
 }
 
 interface Status {
@@ -25,7 +27,9 @@ export function liveStatus(object: KubeObject, workloads: readonly KubeObject[],
   if (kind === 'Pod') {
     const { word, tone, readyContainers, containers } = viewPod(object as Pod);
     const text = word === 'Running' && readyContainers < containers ? 'Running, not ready' : word;
-    return { text, tone: tone === 'failed' ? tone : tone === 'ready' || tone === 'ended' ? undefined : 'waiting' };
+    if (tone === 'failed') return { text, tone };
+    const isHealthy = tone === 'ready' || tone === 'ended';
+    return { text, tone: isHealthy ? undefined : 'waiting' };
   }
   const owners = reachable([object.metadata.uid!], (uid) =>
     workloads.filter((each) => ownedBy(each, uid)).map(({ metadata }) => metadata.uid!),
@@ -33,12 +37,12 @@ export function liveStatus(object: KubeObject, workloads: readonly KubeObject[],
   const owned = pods.filter(({ metadata }) => metadata.ownerReferences?.some(({ uid }) => owners.has(uid)));
   const { badge, lines, gauge, problem } = summarizeObject({ kind, objects: [object] }, () => owned);
   // A rollout can be stuck while all desired pods are ready.
-  const failure = gauge?.ready !== undefined && owned.map(viewPod).find(({ tone }) => tone === 'failed')?.word;
+  const failedPod = gauge?.ready === undefined ? undefined : owned.map(viewPod).find(({ tone }) => tone === 'failed');
+  const failure = failedPod?.word;
   const main = gauge ? describeGauge(gauge) : lines.find((line) => line !== splitKind(kind).group);
   const flag = ['paused', 'suspended', 'deleting'].find((each) => each === badge);
   const isWaiting = gauge?.ready !== undefined && gauge.ready < gauge.desired;
-  return {
-    text: [...new Set([main, flag, problem ?? failure])].filter(Boolean).join(', '),
-    tone: problem || failure ? 'failed' : isWaiting ? 'waiting' : undefined,
-  };
+  const text = [...new Set([main, flag, problem ?? failure])].filter(Boolean).join(', ');
+  if (problem || failure) return { text, tone: 'failed' };
+  return { text, tone: isWaiting ? 'waiting' : undefined };
 }

@@ -15,19 +15,24 @@ export const listItemIndents = [
 
 /** Most documents have neither aliases nor the punctuation for deep nesting, which saves parsing them. */
 function mayExceedParserLimits(document: string): boolean {
-  if (/&[^\s&]/.test(document) && document.includes('*')) return true;
-  if (document.replace(/[^[{]+/g, '').length > maxDepth / 4) return true;
-  return /^[ ?:-]{64}|(?:: [^:\n]*){64}/m.test(document);
+  const mayHaveAliases = /&[^\s&]/.test(document) && document.includes('*');
+  if (mayHaveAliases) return true;
+  const openingBrackets = document.replace(/[^[{]+/g, '').length;
+  if (openingBrackets > maxDepth / 4) return true;
+  const deepBlockNesting = /^[ ?:-]{64}|(?:: [^:\n]*){64}/m;
+  return deepBlockNesting.test(document);
 }
 
 function parserProblem(text: string): string | undefined {
-  const limit = exceededLimit(parseAllDocuments(splitDocuments(text).filter(mayExceedParserLimits).join('')));
-  return limit && `the YAML parser stopped: ${limit}`;
+  const suspects = splitDocuments(text).filter(mayExceedParserLimits);
+  const limit = exceededLimit(parseAllDocuments(suspects.join('')));
+  return limit ? `the YAML parser stopped: ${limit}` : undefined;
 }
 
 export function languageOf(name: string, text: string): { id: string; whyUnchecked?: string } {
   if (isDockerfile(name)) return { id: 'dockerfile' };
-  if (/\.(?!ya?ml$|json$)\w+$/i.test(name)) return { id: 'plaintext' };
+  const hasOtherExtension = /\.(?!ya?ml$|json$)\w+$/i.test(name);
+  if (hasOtherExtension) return { id: 'plaintext' };
   const tooLarge = sizeProblem(text);
   if (tooLarge) return { id: uncheckedYaml, whyUnchecked: tooLarge };
   // Deep nesting also overflows the highlighter's stack.

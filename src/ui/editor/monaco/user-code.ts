@@ -4,8 +4,10 @@
 export const isCode = (name: string): boolean => /\.ts$/.test(name);
 
 /** The editor's accessible name while it shows a file. */
-export const editorLabel = (name: string): string =>
-  `${isCode(name) ? 'TypeScript' : /\.ya?ml$/.test(name) ? 'YAML' : 'Text'} editor`;
+export function editorLabel(name: string): string {
+  if (isCode(name)) return 'TypeScript editor';
+  return /\.ya?ml$/.test(name) ? 'YAML editor' : 'Text editor';
+}
 
 /** The template for a new controller. */
 export const firstController = `// An example controller. Press Run, then:

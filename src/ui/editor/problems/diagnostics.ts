@@ -15,8 +15,14 @@ const severities = ['error', 'warning', 'info'];
 /**
  * Lower is better. The server's message is more exact than the schema's, and that of the last Apply may be out of date.
  */
-function rank({ severity, source }: SourcedDiagnostic): number {
-  return severities.indexOf(severity) * 3 + (source === applySource ? 2 : /schema/i.test(source) ? 1 : 0);
+function sourceRank(source: string): number {
+  if (source === applySource) return 2;
+  return /schema/i.test(source) ? 1 : 0;
+}
+
+function bestFirst(a: SourcedDiagnostic, b: SourcedDiagnostic): number {
+  const bySeverity = severities.indexOf(a.severity) - severities.indexOf(b.severity);
+  return bySeverity || sourceRank(a.source) - sourceRank(b.source) || a.source.localeCompare(b.source);
 }
 
 const overlap = (a: Place, b: Place) =>
@@ -25,7 +31,7 @@ const overlap = (a: Place, b: Place) =>
 /** Where sources mark the same text, keeps the best one's diagnostics and any quick fix. Sorts by position. */
 export function mergeDiagnostics(all: readonly SourcedDiagnostic[]): SourcedDiagnostic[] {
   const byLine = new Map<number, SourcedDiagnostic[]>();
-  for (const next of all.toSorted((a, b) => rank(a) - rank(b) || a.source.localeCompare(b.source))) {
+  for (const next of all.toSorted(bestFirst)) {
     const onLine = byLine.get(next.line) ?? [];
     byLine.set(next.line, onLine);
     const better = onLine.find(
@@ -44,14 +50,17 @@ function moved<T extends Place>(place: T, { line, endLine, added }: LineEdit): T
   return added === 0 ? place : { ...place, line: place.line + added, endLine: place.endLine + added };
 }
 
+function movedWithFix<T extends Diagnostic>(before: T, edit: LineEdit): T | undefined {
+  const diagnostic = moved(before, edit);
+  if (!diagnostic?.fix) return diagnostic;
+  const { fix } = diagnostic;
+  const edits = fix.edits.map((each) => moved(each, edit)).filter((each) => each !== undefined);
+  if (edits.length < fix.edits.length) return { ...diagnostic, fix: undefined };
+  const isUnchanged = fix.edits.every((each, index) => each === edits[index]);
+  return isUnchanged ? diagnostic : { ...diagnostic, fix: { ...fix, edits } };
+}
+
 /** Drops the diagnostics and fixes on edited lines, and moves those below. Unaffected ones keep their identity. */
 export function afterEdit<T extends Diagnostic>(diagnostics: readonly T[], edit: LineEdit): T[] {
-  return diagnostics.flatMap((before) => {
-    const diagnostic = moved(before, edit);
-    if (!diagnostic?.fix) return diagnostic ?? [];
-    const { fix } = diagnostic;
-    const edits = fix.edits.flatMap((each) => moved(each, edit) ?? []);
-    if (fix.edits.every((each, index) => each === edits[index])) return diagnostic;
-    return { ...diagnostic, fix: edits.length === fix.edits.length ? { ...fix, edits } : undefined };
-  });
+  return diagnostics.map((each) => movedWithFix(each, edit)).filter((each) => each !== undefined);
 }

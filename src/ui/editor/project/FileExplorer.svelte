@@ -25,7 +25,10 @@
   onMount(() => explorer.connect());
 
   $effect(() => {
-    if (openName) untrack(() => editing || explorer.reveal(pathOf(openName)));
+    if (!openName) return;
+    untrack(() => {
+      if (!editing) explorer.reveal(pathOf(openName));
+    });
   });
 
   $effect(() => {
@@ -52,7 +55,7 @@
     if (current) editing = { folder: dirname(current.path), name: basename(current.path), isFolder: current.isFolder };
   }
 
-  function named(path: string | undefined, byKey: boolean) {
+  function finishEditing(path: string | undefined, byKey: boolean) {
     // Renaming a folder may rename the open file, which must not take the selection afterwards.
     flushSync();
     const isNewFile = path && !editing?.name && !editing?.isFolder;
@@ -72,9 +75,12 @@
     });
 
   async function remove() {
-    const [{ index }, paths] = [explorer, selected];
+    const { index } = explorer;
+    const paths = selected;
     await project.run(() => operations.delete(paths));
-    if (!files.exists(nameOf(paths[0]!))) explorer.select((explorer.rows[index] ?? explorer.rows.at(-1))?.path ?? '');
+    if (files.exists(nameOf(paths[0]!))) return;
+    const successor = explorer.rows[index] ?? explorer.rows.at(-1);
+    explorer.select(successor?.path ?? '');
   }
 
   async function copyPath() {
@@ -112,9 +118,15 @@
     { label: 'Collapse folders', action: () => explorer.expanded.clear() },
   ]);
 
+  function shortcutOf({ key, ctrlKey, metaKey }: KeyboardEvent): string {
+    if (key === 'Backspace' && metaKey) return 'Delete';
+    return ctrlKey || metaKey ? `Ctrl-${key.toUpperCase()}` : key;
+  }
+
   /** Returns whether the key is a shortcut. */
-  function onshortcut({ key, ctrlKey, metaKey }: KeyboardEvent): boolean {
-    const shortcut = key === 'Backspace' && metaKey ? 'Delete' : ctrlKey || metaKey ? `Ctrl-${key.toUpperCase()}` : key;
+  function onshortcut(event: KeyboardEvent): boolean {
+    const { key } = event;
+    const shortcut = shortcutOf(event);
     const item = items.find((each) => each.shortcut === shortcut && !each.disabled);
     if (item) item.action();
     else if (shortcut === 'Ctrl-A') explorer.selectAll();
@@ -154,7 +166,7 @@
   onmenu={(event) => menu.openAt(event)}
   bind:this={view}
 >
-  {#if editing}<NameField {project} {...editing} ondone={named} />{/if}
+  {#if editing}<NameField {project} {...editing} ondone={finishEditing} />{/if}
 </TreeView>
 
 <style>

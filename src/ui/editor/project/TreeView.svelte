@@ -42,8 +42,14 @@
   const pageSize = $derived(Math.floor(height / rowHeight));
   const rendered = $derived.by(() => {
     const first = Math.floor(scrollTop / rowHeight) - overscan;
-    const indexes = new Set([active, ...Array.from({ length: pageSize + 2 * overscan }, (_, at) => first + at)]);
-    return [...indexes].sort((a, b) => a - b).flatMap((index) => (rows[index] ? [{ ...rows[index], index }] : []));
+    const inView = Array.from({ length: pageSize + 2 * overscan }, (_, at) => first + at);
+    const indexes = [...new Set([active, ...inView])].sort((a, b) => a - b);
+    const result: (Row & { index: number })[] = [];
+    for (const index of indexes) {
+      const row = rows[index];
+      if (row) result.push({ ...row, index });
+    }
+    return result;
   });
   const cut = $derived(new Set(explorer.clipboard?.isCut ? explorer.clipboard.paths : []));
 
@@ -60,20 +66,33 @@
     return folder ? later(600, () => explorer.expanded.add(folder)) : undefined;
   });
 
-  const rowAt = ({ target }: Event) =>
-    rows[Number((target as Element).closest('[data-index]')?.getAttribute('data-index') ?? -1)];
+  function rowAt({ target }: Event): Row | undefined {
+    const element = (target as Element).closest('[data-index]');
+    return element ? rows[Number(element.getAttribute('data-index'))] : undefined;
+  }
+
+  function selectionMode({ shiftKey, ctrlKey, metaKey }: MouseEvent) {
+    if (shiftKey) return 'range';
+    return ctrlKey || metaKey ? 'toggle' : undefined;
+  }
+
+  function iconOf(isFolder: boolean, isExpanded: boolean | undefined) {
+    if (!isFolder) return 'file';
+    return isExpanded ? 'down' : 'chevron';
+  }
+
   const isInField = ({ target }: Event) => target instanceof HTMLInputElement;
 
   function onclick(event: MouseEvent) {
     if (isInField(event)) return;
     const row = rowAt(event);
-    const mode = event.shiftKey ? 'range' : event.ctrlKey || event.metaKey ? 'toggle' : undefined;
-    explorer.select(row?.path ?? '', row && mode);
+    const mode = row ? selectionMode(event) : undefined;
+    explorer.select(row?.path ?? '', mode);
     if (row && !mode) onopen(row, event.detail < 2);
   }
 
   /** Keeps a selection that includes the row. */
-  function target(path: string) {
+  function focusRow(path: string) {
     const { selection } = explorer;
     explorer.select(path);
     if (selection.has(path)) explorer.selection = selection;
@@ -82,20 +101,21 @@
   function oncontextmenu(event: MouseEvent) {
     if (isInField(event)) return;
     // The menu key targets the tree itself, and applies to the selection.
-    if (event.target !== tree) target(rowAt(event)?.path ?? '');
+    if (event.target !== tree) focusRow(rowAt(event)?.path ?? '');
     onmenu(event);
   }
 
   function onkeydown(event: KeyboardEvent) {
     const isPlain = !event.ctrlKey && !event.metaKey && !event.altKey;
-    if (!onshortcut(event) && !(isPlain && explorer.navigate(event, pageSize))) return;
+    const isHandled = onshortcut(event) || (isPlain && explorer.navigate(event, pageSize));
+    if (!isHandled) return;
     event.preventDefault();
     event.stopPropagation();
   }
 
   function ondragstart(event: DragEvent) {
     if (isInField(event)) return;
-    target(rowAt(event)?.path ?? '');
+    focusRow(rowAt(event)?.path ?? '');
     dragged = explorer.selected;
     event.dataTransfer?.setData('application/x-drydock-paths', dragged.join('\n'));
   }
@@ -165,7 +185,7 @@
         data-index={index}
         draggable={!editing}
       >
-        <Icon name={isExpanded ? 'down' : isFolder ? 'chevron' : 'file'} size={14} />
+        <Icon name={iconOf(isFolder, isExpanded)} size={14} />
         {#if path === editedPath}{@render children()}{:else}<span>{label}</span>{/if}
       </div>
     {/each}

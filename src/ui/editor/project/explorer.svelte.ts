@@ -9,7 +9,10 @@ import { indexFolders, type Row, visibleRows } from './tree-rows.ts';
 const typeAheadTimeout = 700;
 
 /** Where something that is created, pasted or dropped at a row goes. */
-export const folderOf = (row: Row | undefined): string => (row?.isFolder ? row.path : row ? dirname(row.path) : home);
+export function folderOf(row: Row | undefined): string {
+  if (!row) return home;
+  return row.isFolder ? row.path : dirname(row.path);
+}
 
 export class Explorer {
   readonly expanded = new SvelteSet<string>();
@@ -25,7 +28,7 @@ export class Explorer {
     return indexFolders(this.#files);
   });
   readonly rows = $derived(visibleRows(this.#folders, this.expanded));
-  /** Of the focused row, or -1. */
+  /** The index of the focused row, or -1. */
   readonly index = $derived(this.rows.findIndex(({ path }) => path === this.#focused));
   readonly current = $derived(this.rows[this.index]);
   /** Only visible rows, so that no command acts on a hidden one. */
@@ -52,7 +55,8 @@ export class Explorer {
       return;
     }
     const selection = new Set(mode === 'toggle' ? this.selection : []);
-    if (!selection.delete(path)) selection.add(path);
+    if (selection.has(path)) selection.delete(path);
+    else selection.add(path);
     this.selection = selection;
     this.#anchor = path;
   }
@@ -68,7 +72,8 @@ export class Explorer {
   }
 
   toggle(path: string): void {
-    if (!this.expanded.delete(path)) this.expanded.add(path);
+    if (this.expanded.has(path)) this.expanded.delete(path);
+    else this.expanded.add(path);
   }
 
   /** Returns whether the key is one that navigates. */
@@ -86,18 +91,37 @@ export class Explorer {
     let next: Row | undefined;
     if (step) next = rows[Math.max(0, Math.min(rows.length - 1, index + step))];
     else if (key.length === 1) next = this.#typeAhead(key.toLowerCase());
-    else if (!current || (key !== 'ArrowLeft' && key !== 'ArrowRight')) return false;
-    else if (current.isFolder && this.expanded.has(current.path) === (key === 'ArrowLeft')) this.toggle(current.path);
-    else if (key === 'ArrowLeft') next = rows.find(({ path }) => path === dirname(current.path));
-    else if (rows[index + 1]?.level === current.level + 1) next = rows[index + 1];
+    else if (current && key === 'ArrowLeft') next = this.#collapseOrFindParent(current);
+    else if (current && key === 'ArrowRight') next = this.#expandOrFindChild(current);
+    else return false;
     if (next) this.select(next.path, step && shiftKey ? 'range' : undefined);
     return true;
   }
 
+  #collapseOrFindParent({ path, isFolder }: Row): Row | undefined {
+    if (isFolder && this.expanded.has(path)) {
+      this.expanded.delete(path);
+      return undefined;
+    }
+    return this.rows.find((row) => row.path === dirname(path));
+  }
+
+  #expandOrFindChild({ path, isFolder, level }: Row): Row | undefined {
+    if (isFolder && !this.expanded.has(path)) {
+      this.expanded.add(path);
+      return undefined;
+    }
+    const below = this.rows[this.index + 1];
+    return below?.level === level + 1 ? below : undefined;
+  }
+
   #typeAhead(key: string): Row | undefined {
-    const text = (pageNow() - this.#typed.time < typeAheadTimeout ? this.#typed.text : '') + key;
+    const continuesTyping = pageNow() - this.#typed.time < typeAheadTimeout;
+    const text = continuesTyping ? this.#typed.text + key : key;
     this.#typed = { text, time: pageNow() };
     const matches = ({ label }: Row) => label.toLowerCase().startsWith(text);
-    return this.rows.slice(Math.max(0, this.index + Number(text === key))).find(matches) ?? this.rows.find(matches);
+    // A first letter moves to the next match, whereas a longer prefix may still match the focused row.
+    const start = text === key ? this.index + 1 : Math.max(0, this.index);
+    return this.rows.slice(start).find(matches) ?? this.rows.find(matches);
   }
 }

@@ -34,18 +34,24 @@ export interface SearchResult {
   skipped: number;
 }
 
-async function compile({ text, matchCase, regex }: Query): Promise<(line: string) => Iterable<[number, number]>> {
+interface Range {
+  start: number;
+  end: number;
+}
+
+async function compile({ text, matchCase, regex }: Query): Promise<(line: string) => Iterable<Range>> {
   if (!regex) {
     const literal = new RegExp(text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'), matchCase ? 'g' : 'gi');
     return function* (line) {
-      for (const { index } of line.matchAll(literal)) yield [index, index + text.length];
+      for (const { index } of line.matchAll(literal)) yield { start: index, end: index + text.length };
     };
   }
   // RE2 does not backtrack, so that a half-typed pattern cannot freeze the page.
   const { RE2JS } = await import('re2js');
   const pattern = RE2JS.compile(text, matchCase ? 0 : RE2JS.CASE_INSENSITIVE);
   return function* (line) {
-    for (const matcher = pattern.matcher(line); matcher.find(); ) yield [matcher.start(), matcher.end()];
+    const matcher = pattern.matcher(line);
+    while (matcher.find()) yield { start: matcher.start(), end: matcher.end() };
   };
 }
 
@@ -57,9 +63,16 @@ function nameFilter(include: string): (name: string) => boolean {
   const matchers = (excludes: boolean) =>
     globs
       .filter((glob) => glob.startsWith('!') === excludes)
-      .map((glob) => compileGlob(`**/${glob.replace(/^!?(\.?\/)?|\/$/g, '')}`, 'docker', true));
-  const [wanted, unwanted] = [matchers(false), matchers(true)];
+      .map((glob) => glob.replace(/^!?(\.?\/)?|\/$/g, ''))
+      .map((glob) => compileGlob(`**/${glob}`, 'docker', true));
+  const wanted = matchers(false);
+  const unwanted = matchers(true);
   return (name) => (wanted.length === 0 || wanted.some((test) => test(name))) && !unwanted.some((test) => test(name));
+}
+
+function isWholeWord(line: string, start: number, end: number): boolean {
+  const neighbours = line.charAt(start - 1) + line.charAt(end);
+  return !/[\p{L}\p{N}_]/u.test(neighbours);
 }
 
 /** Rejects if a pattern is invalid or `signal` aborts. */
@@ -78,9 +91,9 @@ export async function search(files: EditorFiles, query: Query, signal?: AbortSig
         signal?.throwIfAborted();
         deadline = pageNow() + timeSlice;
       }
-      for (const [start, end] of find(line)) {
-        if (start === end || (query.wholeWord && /[\p{L}\p{N}_]/u.test(line.charAt(start - 1) + line.charAt(end))))
-          continue;
+      for (const { start, end } of find(line)) {
+        if (start === end) continue;
+        if (query.wholeWord && !isWholeWord(line, start, end)) continue;
         if (result.count === maxMatches) return { ...result, isTruncated: true };
         if (matches.length === 0) result.files.push({ name, matches });
         result.count++;

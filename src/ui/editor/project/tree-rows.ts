@@ -40,21 +40,30 @@ export function indexFolders({ tree, names }: EditorFiles): Map<string, Entry[]>
     add(parent, true);
   }
   const system = [...standardDirectories, swapDirectory, lessonStash];
-  for (const [path, { type }] of tree.walk('/'))
-    if (type !== 'file' && !isWithin(path, lessonStash) && !system.some((each) => isWithin(each, path)))
-      add(path, type === 'directory');
+  for (const [path, { type }] of tree.walk('/')) {
+    if (type === 'file' || isWithin(path, lessonStash)) continue;
+    const containsSystemDirectory = system.some((each) => isWithin(each, path));
+    if (!containsSystemDirectory) add(path, type === 'directory');
+  }
   for (const name of names) add(pathOf(name), false);
   return folders;
 }
 
 /** Folders come first, and numbers sort by value. */
+function compareEntries(a: Entry, b: Entry): number {
+  if (a.isFolder !== b.isFolder) return a.isFolder ? -1 : 1;
+  return compare(a.label, b.label);
+}
+
 export function visibleRows(folders: Map<string, Entry[]>, expanded: ReadonlySet<string>): Row[] {
-  const sorted = (folder: string) =>
-    (folders.get(folder) ?? []).sort((a, b) => Number(b.isFolder) - Number(a.isFolder) || compare(a.label, b.label));
-  const rowsOf = (entries: Entry[], level: number): Row[] =>
-    entries.flatMap((entry, at) => [
-      { ...entry, level, position: at + 1, siblings: entries.length },
-      ...(entry.isFolder && expanded.has(entry.path) ? rowsOf(sorted(entry.path), level + 1) : []),
-    ]);
-  return rowsOf([...sorted(home), ...sorted('/')], 1);
+  const sorted = (folder: string) => (folders.get(folder) ?? []).sort(compareEntries);
+  const rows: Row[] = [];
+  function addRows(entries: Entry[], level: number): void {
+    for (const [at, entry] of entries.entries()) {
+      rows.push({ ...entry, level, position: at + 1, siblings: entries.length });
+      if (entry.isFolder && expanded.has(entry.path)) addRows(sorted(entry.path), level + 1);
+    }
+  }
+  addRows([...sorted(home), ...sorted('/')], 1);
+  return rows;
 }

@@ -14,7 +14,7 @@ export interface VimMode {
 }
 
 /** Whatever Vim mode or :set may change, with Monaco's default. */
-const restored: monaco.editor.IEditorOptions = {
+const defaultOptions: monaco.editor.IEditorOptions = {
   readOnly: false,
   lineNumbers: 'on',
   renderWhitespace: 'selection',
@@ -25,7 +25,8 @@ const restored: monaco.editor.IEditorOptions = {
 function modeOf({ state: { vim, overwrite } }: Adapter): string {
   if (vim?.insertMode) return overwrite ? 'REPLACE' : 'INSERT';
   if (!vim?.visualMode) return 'NORMAL';
-  return vim.visualLine ? 'VISUAL LINE' : vim.visualBlock ? 'VISUAL BLOCK' : 'VISUAL';
+  if (vim.visualLine) return 'VISUAL LINE';
+  return vim.visualBlock ? 'VISUAL BLOCK' : 'VISUAL';
 }
 
 /** Types a key in insert mode. Monaco would close brackets and accept suggestions, which a Vim user does not expect. */
@@ -37,9 +38,10 @@ function insert(cm: Adapter, { key, shiftKey }: KeyboardEvent): boolean {
     return true;
   }
   const action = shiftKey && /^(Arrow|Home|End|Tab)/.test(key) ? undefined : insertKeys[key];
-  if (action) cm.input.dispatchEvent(new KeyboardEvent('keydown', { key }));
-  action?.(cm);
-  return action !== undefined;
+  if (!action) return false;
+  cm.input.dispatchEvent(new KeyboardEvent('keydown', { key }));
+  action(cm);
+  return true;
 }
 
 export function attachVim(
@@ -70,7 +72,8 @@ export function attachVim(
     if (key !== 'u' && key !== '<C-r>') adapter.ensureFinalNewline();
     if (Vim.handleKey(cm, key, 'user')) return true;
     const isShortcut = !isComposed && (event.ctrlKey || event.metaKey || event.altKey);
-    return vim.insertMode && !isShortcut && adapter.operation(() => insert(adapter, event));
+    if (!vim.insertMode || isShortcut) return false;
+    return adapter.operation(() => insert(adapter, event));
   }
 
   /**
@@ -88,7 +91,10 @@ export function attachVim(
     if (container.querySelector('.suggest-widget.visible') && /^(Enter|Tab|Arrow)/.test(event.key)) return;
     editor.updateOptions({ readOnly: false });
     if (session.busy || session.typeahead) session.typeahead += encodeKey(event);
-    else if (!press(event)) return void protectText(event);
+    else if (!press(event)) {
+      protectText(event);
+      return;
+    }
     if (event.key === 'Escape') editor.trigger('vim', 'hideSuggestWidget', undefined);
     event.preventDefault();
     event.stopPropagation();
@@ -124,7 +130,8 @@ export function attachVim(
   );
   overrideCase(({ ignoreCase }) => {
     const { ignorecase, smartcase } = adapter.flags;
-    return /s(\W).*\1.*\1[gc]*i[gc]*$/.test(commandLine.running) || (ignorecase && (ignoreCase || !smartcase));
+    const substitutesWithFlagI = /s(\W).*\1.*\1[gc]*i[gc]*$/.test(commandLine.running);
+    return substitutesWithFlagI || (ignorecase && (ignoreCase || !smartcase));
   });
   Vim.enterVimMode(cm);
   for (const command of [...session.settings.splice(0), ...session.startup.splice(0)]) Vim.handleEx(cm, command);
@@ -143,7 +150,7 @@ export function attachVim(
       Vim.leaveVimMode(cm);
       adapter.dispose();
       promptHost.replaceChildren();
-      editor.updateOptions(restored);
+      editor.updateOptions(defaultOptions);
     },
   };
 }

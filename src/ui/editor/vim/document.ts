@@ -9,6 +9,13 @@ export const posOf = ({ lineNumber, column }: monaco.IPosition): Pos => ({ line:
 
 const { NeverGrowsWhenTypingAtEdges, GrowsOnlyWhenTypingBefore } = monaco.editor.TrackedRangeStickiness;
 
+/** In Vim, \s and negated classes do not match a newline. */
+function excludeNewlines(source: string): string {
+  const escapeOrClass = /\\.|\[(?:\\.|[^\]])*\]/g;
+  const needsGuard = /^(\\[sWD]|\[\^(?!\\w))/;
+  return source.replace(escapeOrClass, (atom) => (needsGuard.test(atom) ? `(?:(?!\\n)${atom})` : atom));
+}
+
 export class VimDocument {
   readonly editor: monaco.editor.IStandaloneCodeEditor;
   readonly model: monaco.editor.ITextModel;
@@ -73,8 +80,13 @@ export class VimDocument {
     // The jump list outlives the buffer.
     const range = () => (this.model.isDisposed() ? null : this.model.getDecorationRange(id));
     return {
-      clear: () => range() && this.model.deltaDecorations([id], []),
-      find: () => range() && posOf(range()!.getStartPosition()),
+      clear: () => {
+        if (range()) this.model.deltaDecorations([id], []);
+      },
+      find() {
+        const current = range();
+        return current ? posOf(current.getStartPosition()) : null;
+      },
     };
   }
 
@@ -94,11 +106,7 @@ export class VimDocument {
   }
 
   getSearchCursor(query: RegExp, start: Pos) {
-    // In Vim, \s and negated classes do not match a newline.
-    const source = query.source.replace(/\\.|\[(?:\\.|[^\]])*\]/g, (atom) =>
-      /^(\\[sWD]|\[\^(?!\\w))/.test(atom) ? `(?:(?!\\n)${atom})` : atom,
-    );
-    const pattern = new RegExp(source, query.ignoreCase ? 'gim' : 'gm');
+    const pattern = new RegExp(excludeNewlines(query.source), query.ignoreCase ? 'gim' : 'gm');
     let text = this.getRange({ line: 0, ch: 0 }, { line: Infinity, ch: 0 });
     let from = this.indexFromPos(start);
     let to = from;
@@ -109,12 +117,17 @@ export class VimDocument {
       findNext: () => cursor.find(false),
       findPrevious: () => cursor.find(true),
       find(backwards: boolean) {
-        pattern.lastIndex = backwards ? 0 : to + (cursor.match?.[0] === '' ? 1 : 0);
+        // An empty match would otherwise be found again.
+        const resumeAt = cursor.match?.[0] === '' ? to + 1 : to;
+        pattern.lastIndex = backwards ? 0 : resumeAt;
         const match = backwards
           ? [...text.matchAll(pattern)].findLast(({ index }) => index < from)
           : pattern.exec(text);
         cursor.match = match ?? null;
-        if (match) [from, to] = [match.index, match.index + match[0].length];
+        if (match) {
+          from = match.index;
+          to = from + match[0].length;
+        }
         return cursor.match;
       },
       replace: (replacement: string) => {
@@ -141,7 +154,9 @@ export class VimDocument {
 
   findMatchingBracket({ line, ch }: Pos, options: { bracketRegex: RegExp }) {
     const opens = /[([{<]/.test(this.getLine(line).charAt(ch));
-    return { to: this.scanForBracket({ line, ch: opens ? ch + 1 : ch }, opens ? 1 : -1, undefined, options)?.pos };
+    const start = { line, ch: opens ? ch + 1 : ch };
+    const direction = opens ? 1 : -1;
+    return { to: this.scanForBracket(start, direction, undefined, options)?.pos };
   }
 
   #track(range: monaco.Range, stickiness = NeverGrowsWhenTypingAtEdges): string {

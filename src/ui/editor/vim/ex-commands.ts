@@ -55,19 +55,29 @@ const shift =
     cm.goToLine(last);
   };
 
+/** The line number, counted from 1, of an address such as "5", "$" or ".+2". Undefined if it is malformed. */
+function resolveAddress(cm: Adapter, address: string): number | undefined {
+  const groups = /^(?<base>\d+|[.$])?(?<offset>[+-]\d+)?$/.exec(address)?.groups;
+  if (!address || !groups) return undefined;
+  const { base = '.', offset = '0' } = groups;
+  if (base === '.') return cm.getCursor().line + 1 + Number(offset);
+  if (base === '$') return cm.lineCount() + Number(offset);
+  return Number(base) + Number(offset);
+}
+
 const transfer =
   (moves: boolean): ExCommand =>
   (cm, { argument, first, last }) => {
     // The engine runs a bare line number as :move.
     if (moves && !argument) return cm.goToLine(last);
-    const [address, base = '.', offset = 0] = /^(\d+|[.$])?([+-]\d+)?$/.exec(argument) ?? [];
-    const target = ({ '.': cm.getCursor().line + 1, $: cm.lineCount() }[base] ?? Number(base)) + Number(offset);
-    if (!address || target < 0 || Math.max(target, last + 1) > cm.lineCount())
+    const target = resolveAddress(cm, argument);
+    if (target === undefined || target < 0 || Math.max(target, last + 1) > cm.lineCount())
       return cm.session.fail('E16: Invalid range');
     if (moves && target > first && target <= last)
       return cm.session.fail('E134: Cannot move a range of lines into itself');
     const count = last - first + 1;
-    cm.spliceLines(target, target, `${cm.getRange({ line: first, ch: 0 }, { line: last, ch: Infinity })}\n`);
+    const text = cm.getRange({ line: first, ch: 0 }, { line: last, ch: Infinity });
+    cm.spliceLines(target, target, `${text}\n`);
     const source = target <= first ? first + count : first;
     if (moves) cm.spliceLines(source, source + count, '');
     return cm.goToLine(moves && target > first ? target - 1 : target + count - 1);
@@ -75,8 +85,9 @@ const transfer =
 
 const set: ExCommand = (cm, { argument }) => setOptions(cm, argument);
 
-const alwaysOn: ExCommand = ({ session }, { argument }) =>
-  argument.endsWith('off') && session.fail('Syntax highlighting cannot be turned off');
+const alwaysOn: ExCommand = ({ session }, { argument }) => {
+  if (argument.endsWith('off')) session.fail('Syntax highlighting cannot be turned off');
+};
 
 /** The optional part of each name is in brackets, as in Vim's help. */
 export const exCommands: Record<string, ExCommand> = {
@@ -108,9 +119,15 @@ export const exCommands: Record<string, ExCommand> = {
     }),
   'ret[ab]': (cm, { first, last, hasRange }) => {
     const { tabSize } = cm.model.getOptions();
-    for (let line = hasRange ? first : 0; line <= (hasRange ? last : cm.lastLine()); line++)
-      for (let ch = cm.getLine(line).indexOf('\t'); ch >= 0; ch = cm.getLine(line).indexOf('\t'))
-        cm.replaceRange(' '.repeat(tabSize - (ch % tabSize)), { line, ch }, { line, ch: ch + 1 });
+    const from = hasRange ? first : 0;
+    const to = hasRange ? last : cm.lastLine();
+    for (let line = from; line <= to; line++) {
+      while (cm.getLine(line).includes('\t')) {
+        const ch = cm.getLine(line).indexOf('\t');
+        const spaces = ' '.repeat(tabSize - (ch % tabSize));
+        cm.replaceRange(spaces, { line, ch }, { line, ch: ch + 1 });
+      }
+    }
   },
   'se[t]': set,
   'setl[ocal]': set,

@@ -25,18 +25,23 @@ export function targetOf(name: string, names: readonly string[]): Target | undef
     const siblings = roots.filter((each) => dirname(each) === dirname(path));
     return isValues && siblings.length === 1 ? helm(siblings[0]!, '-f', name) : undefined;
   }
-  const inner = path.slice(chart.length + 1);
-  if (inner.endsWith('NOTES.txt')) return undefined;
-  if (inner.startsWith('templates/') && !basename(path).startsWith('_')) return helm(chart, '-s', inner);
-  if (/^(charts\/[^/]+\/)*(templates\/|(Chart|values)\.yaml$)/.test(inner)) return helm(chart);
-  return isValues && !inner.startsWith('charts/') ? helm(chart, '-f', name) : undefined;
+  const pathInChart = path.slice(chart.length + 1);
+  if (pathInChart.endsWith('NOTES.txt')) return undefined;
+  if (pathInChart.startsWith('templates/') && !basename(path).startsWith('_')) return helm(chart, '-s', pathInChart);
+  const affectsWholeChart = /^(charts\/[^/]+\/)*(templates\/|(Chart|values)\.yaml$)/.test(pathInChart);
+  if (affectsWholeChart) return helm(chart);
+  return isValues && !pathInChart.startsWith('charts/') ? helm(chart, '-f', name) : undefined;
 }
 
-export const commandOf = ({ tool, directory, flags }: Target): string =>
-  [tool === 'helm' ? 'helm template' : 'kubectl kustomize', ...[directory, ...flags].map(shellQuote)].join(' ');
+export function commandOf({ tool, directory, flags }: Target): string {
+  const command = tool === 'helm' ? 'helm template' : 'kubectl kustomize';
+  const args = [directory, ...flags].map(shellQuote);
+  return [command, ...args].join(' ');
+}
 
 /** The innermost template line that a Helm error names. Its paths start with the chart's name, not its directory. */
 export function errorLocation({ directory }: Target, error: string): { name: string; line: number } | undefined {
-  const [, path, line] = [...error.matchAll(/\/((?:charts|templates)\/[^\s:]+):(\d+)/g)].at(-1) ?? [];
+  const locations = [...error.matchAll(/\/(?<path>(?:charts|templates)\/[^\s:]+):(?<line>\d+)/g)];
+  const { path, line } = locations.at(-1)?.groups ?? {};
   return path ? { name: nameOf(pathOf(`${directory}/${path}`)), line: Number(line) } : undefined;
 }
