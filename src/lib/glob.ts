@@ -24,12 +24,19 @@ const namedRanges: Record<string, string> = {
 function star(token: string): Step {
   return (path, starts) => {
     const ends: number[] = [];
-    let open = false;
-    for (let at = starts[0]!, next = 0; at <= path.length; at++) {
-      const [isStart, afterSlash] = [starts[next] === at, path[at - 1] === '/'];
-      if (isStart) next++;
-      open = isStart || (open && !(token === '*' && afterSlash));
-      if (open && (token !== '**/' || afterSlash || isStart)) ends.push(at);
+    let isReachable = false;
+    let nextStart = 0;
+    for (let at = starts[0]!; at <= path.length; at++) {
+      const isStart = starts[nextStart] === at;
+      const afterSlash = path[at - 1] === '/';
+      if (isStart) {
+        nextStart++;
+        isReachable = true;
+      } else if (token === '*' && afterSlash) {
+        isReachable = false;
+      }
+      const canEndHere = token !== '**/' || afterSlash || isStart;
+      if (isReachable && canEndHere) ends.push(at);
     }
     return ends;
   };
@@ -37,6 +44,46 @@ function star(token: string): Step {
 
 function character(accepts: (found: string) => boolean): Step {
   return (path, starts) => starts.filter((at) => at < path.length && accepts(path[at]!)).map((at) => at + 1);
+}
+
+const className = /\\.|\[:\w+:\]/g;
+const characterOrRange = /\\?(.)(?:-\\?(.))?/gsu;
+const wildcardToken = /^([*?]$|\[.)/;
+
+/** Compiles the text between brackets. Returns undefined if it is invalid. */
+function characterClass(body: string, dialect: Dialect): Step | undefined {
+  const isNegated = body.startsWith('^') || (dialect === 'helm' && body.startsWith('!'));
+  const members = isNegated ? body.slice(1) : body;
+  if (!members) return undefined;
+
+  const expanded = members.replace(className, (name) => namedRanges[name] ?? name);
+  const ranges: { from: string; to: string }[] = [];
+  for (const [, from = '', to = from] of expanded.matchAll(characterOrRange)) {
+    if (from > to) return undefined;
+    ranges.push({ from, to });
+  }
+  return character((found) => {
+    const isMember = ranges.some(({ from, to }) => from <= found && found <= to);
+    return isNegated ? !isMember : isMember;
+  });
+}
+
+function anyOf(choices: Step[]): Step {
+  return (path, starts) => {
+    const ends = new Set(choices.flatMap((step) => step(path, starts)));
+    return [...ends].sort((a, b) => a - b);
+  };
+}
+
+function sequence(steps: Step[]): Step {
+  return (path, starts) => {
+    let positions = starts;
+    for (const step of steps) {
+      if (positions.length === 0) break;
+      positions = step(path, positions);
+    }
+    return positions;
+  };
 }
 
 function compile(pattern: string, dialect: Dialect): Step {
@@ -47,33 +94,33 @@ function compile(pattern: string, dialect: Dialect): Step {
     if (token === '?') return character((found) => found !== '/');
     // For compatibility, an unclosed `[` before a wildcard is a literal, and a trailing backslash is ignored.
     if (dialect === 'docker') {
-      if (token === '[' && !all.some((later, at) => at > index && /^([*?]$|\[.)/.test(later))) throw syntaxError();
+      const isLaterWildcard = (other: string, at: number) => at > index && wildcardToken.test(other);
+      if (token === '[' && !all.some(isLaterWildcard)) throw syntaxError();
       if (token === '\\') return (_, starts) => starts;
     }
     if (token[0] === '[' && inner) {
-      const members = inner.replace(dialect === 'helm' ? /^[!^]/ : /^\^/, '');
-      const expanded = members.replace(/\\.|\[:\w+:\]/g, (name) => namedRanges[name] ?? name);
-      const ranges = Array.from(expanded.matchAll(/\\?(.)(?:-\\?(.))?/gsu), ([, from = '', to = from]) => ({
-        from,
-        to,
-      }));
-      if (!members || ranges.some(({ from, to }) => from > to)) throw syntaxError();
-      return character((found) => ranges.some(({ from, to }) => from <= found && found <= to) === (members === inner));
+      const step = characterClass(inner, dialect);
+      if (!step) throw syntaxError();
+      return step;
     }
     if (token[0] === '{' && token.length > 1) {
       const choices = inner.split(',').map((choice) => compile(choice, dialect));
-      return (path, starts) => [...new Set(choices.flatMap((step) => step(path, starts)))].sort((a, b) => a - b);
+      return anyOf(choices);
     }
     const literal = token.replace(/^\\(?=.)/s, '');
     return character((found) => found === literal);
   });
-  return (path, starts) => steps.reduce((from, step) => (from.length > 0 ? step(path, from) : from), starts);
+  return sequence(steps);
 }
 
 /** With `orBelow`, a pattern that matches a directory also matches its contents. Throws if the pattern is invalid. */
 export function compileGlob(pattern: string, dialect: Dialect, orBelow = false): (path: string) => boolean {
   const step = compile(pattern, dialect);
-  return ([...path]) => step(path, [0]).some((end) => end === path.length || (orBelow && path[end] === '/'));
+  return (path) => {
+    const characters = [...path];
+    const ends = step(characters, [0]);
+    return ends.some((end) => end === characters.length || (orBelow && characters[end] === '/'));
+  };
 }
 
 export const matchesGlob = (pattern: string, path: string): boolean => compileGlob(pattern, 'helm')(path);

@@ -12,9 +12,15 @@ export function fixHeap<T>(
     onMove?.(items[at]!, at);
     at = other;
   };
-  while (at > 0 && less(item, items[(at - 1) >> 1]!)) swapWith((at - 1) >> 1);
+  while (at > 0) {
+    const parent = (at - 1) >> 1;
+    if (!less(item, items[parent]!)) break;
+    swapWith(parent);
+  }
   for (let left = 2 * at + 1; left < items.length; left = 2 * at + 1) {
-    const child = left + 1 < items.length && less(items[left + 1]!, items[left]!) ? left + 1 : left;
+    const right = left + 1;
+    const isRightSmaller = right < items.length && less(items[right]!, items[left]!);
+    const child = isRightSmaller ? right : left;
     if (!less(items[child]!, item)) break;
     swapWith(child);
   }

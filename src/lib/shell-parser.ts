@@ -3,9 +3,16 @@
 
 import { parse, type Statement } from 'unbash';
 
-/** A prompt copied along with a command: "$ ", "user@host:~$ ", "controlplane $ ", "root@node:~# ", "PS C:\\> ". */
-const prompt =
-  /^[ \t]*(?:\$|%|➜|❯|PS [A-Za-z]:[^>\n]*>|[\w.-]+@[\w.-]+[: ]?[\w~./-]*[ ]?[$#%]|[\w.-]+ ~?[ ]?[$➜]|(?:controlplane|node\d+):[\w~./-]*[$#])[ \t]+(?=\S)/;
+/** Prompts that get copied along with a command. */
+const promptForms = [
+  /\$|%|➜|❯/,
+  /PS [A-Za-z]:[^>\n]*>/, // PS C:\>
+  /[\w.-]+@[\w.-]+[: ]?[\w~./-]*[ ]?[$#%]/, // user@host:~$
+  /[\w.-]+ ~?[ ]?[$➜]/, // controlplane $
+  /(?:controlplane|node\d+):[\w~./-]*[$#]/, // node01:~#
+];
+const anyPrompt = promptForms.map(({ source }) => source).join('|');
+const prompt = new RegExp(`^[ \\t]*(?:${anyPrompt})[ \\t]+(?=\\S)`);
 
 /** Strips a pasted prompt. Undefined if the line has none. */
 export function withoutPrompt(line: string): string | undefined {
@@ -22,10 +29,12 @@ export const plainText = (text: string): string =>
     .replace(/[\u200b\u2060]/g, '');
 
 /** Matches errors about incomplete input. */
-const early = /^(unterminated|expected ('do'|'done'|'then'|'fi'|'esac'|'\}'|'\)'|'\]\]'|command))/;
+const incompleteInputError = /^(unterminated|expected ('do'|'done'|'then'|'fi'|'esac'|'\}'|'\)'|'\]\]'|command))/;
+const trailingUnescapedBackslash = /(^|[^\\])(\\\\)*\\$/;
+const lineEndOrComment = /(?<!\\)\n|#/;
 
 /** Whether a here-document is unterminated. */
-function openHereDocument(text: string): boolean {
+function hasOpenHereDocument(text: string): boolean {
   // A placeholder for further lines. If it lands in a here-document, that is unterminated.
   const mark = '\u0001';
   let open = false;
@@ -46,37 +55,46 @@ function openHereDocument(text: string): boolean {
 
 /** Whether more lines must follow before this can run. */
 export function isIncomplete(text: string): boolean {
-  if (/(^|[^\\])(\\\\)*\\$/.test(text) && !/#[^\n]*$/.test(text.split('\n').at(-1) ?? '')) return true;
-  if (openHereDocument(text)) return true;
+  const lastLine = text.slice(text.lastIndexOf('\n') + 1);
+  if (trailingUnescapedBackslash.test(text) && !lastLine.includes('#')) return true;
+  if (hasOpenHereDocument(text)) return true;
   const errors = parse(text).errors ?? [];
   const last = errors.at(-1);
   if (!last) return false;
   // An error in the middle is final. One at the end, or an unterminated construct, may be resolved by more input.
   const atEnd = last.pos >= text.trimEnd().length || errors.some((error) => error.message.startsWith('unterminated'));
-  return atEnd && errors.every((error) => early.test(error.message));
+  return atEnd && errors.every((error) => incompleteInputError.test(error.message));
 }
 
 /**
  * With a syntax error, `commands` are those of the complete lines before it, which bash runs before it reports `error`.
  */
 export function parseScript(text: string): { commands: Statement[]; error?: string } {
-  const { commands, errors: [first] = [] } = parse(text);
-  if (!first) return { commands: [...commands] };
-  const last = commands.findLastIndex(({ end }, i) => {
-    const next = Math.min(commands[i + 1]?.pos ?? text.length, first.pos);
-    return /(?<!\\)\n|#/.test(text.slice(end, next)) && !parse(text.slice(0, next)).errors?.length;
+  const { commands, errors } = parse(text);
+  const firstError = errors?.[0];
+  if (!firstError) return { commands: [...commands] };
+
+  const lastComplete = commands.findLastIndex(({ end }, i) => {
+    const next = Math.min(commands[i + 1]?.pos ?? text.length, firstError.pos);
+    const endsLine = lineEndOrComment.test(text.slice(end, next));
+    return endsLine && !parse(text.slice(0, next)).errors?.length;
   });
-  return { commands: commands.slice(0, last + 1), error: inBashsWords(first.message, text, first.pos) };
+  return {
+    commands: commands.slice(0, lastComplete + 1),
+    error: bashErrorMessage(firstError.message, text, firstError.pos),
+  };
 }
 
-function inBashsWords(message: string, text: string, position: number): string {
+function bashErrorMessage(message: string, text: string, position: number): string {
   const quote = /^unterminated (single quote|double quote|backtick)/.exec(message)?.[1];
   if (quote) {
     const mark = { 'single quote': "'", 'double quote': '"', backtick: '`' }[quote];
     return `unexpected EOF while looking for matching \`${mark}'`;
   }
-  if (early.test(message) && position >= text.trimEnd().length) return 'syntax error: unexpected end of file';
+  if (incompleteInputError.test(message) && position >= text.trimEnd().length)
+    return 'syntax error: unexpected end of file';
   const token = /'([^']+)'/.exec(message)?.[1];
-  const nextWord = /^\s*(\S+)/.exec(text.slice(position))?.[1];
-  return `syntax error near unexpected token \`${/^unexpected/.test(message) ? token : (nextWord ?? 'newline')}'`;
+  const nextWord = /\S+/.exec(text.slice(position))?.[0] ?? 'newline';
+  const unexpected = message.startsWith('unexpected') ? token : nextWord;
+  return `syntax error near unexpected token \`${unexpected}'`;
 }

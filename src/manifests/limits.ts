@@ -16,8 +16,11 @@ export const isTemplate = (name: string, text: string): boolean =>
 /** Splits before each separator line, as kubectl does. The parts add up to the text. */
 export const splitDocuments = (text: string): string[] => text.split(/(?<=\n)(?=---(?:\s|$))/);
 
+/** A line that is not blank, a comment or a separator. */
+const contentLine = /^(?!---\s*$)[ \t]*[^#\s]/m;
+
 export const nonEmptyDocuments = (text: string): string[] =>
-  splitDocuments(text).filter((document) => /^(?!---\s*$)[ \t]*[^#\s]/m.test(document));
+  splitDocuments(text).filter((document) => contentLine.test(document));
 
 /** Why a text is too large to analyse, if it is. */
 export function sizeProblem(text: string): string | undefined {

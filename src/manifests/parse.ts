@@ -30,21 +30,21 @@ function objectsOf(value: unknown, node: unknown): ParsedObject[] {
   const list = node.get('items');
   if (kind.endsWith('List') && Array.isArray(items) && isSeq(list))
     return items.flatMap((item, index) => objectsOf(item, list.items[index]));
-  return [
-    { object: { ...value, metadata: isObject(metadata) ? metadata : {} } as unknown as Manifest['object'], node },
-  ];
+  const object = { ...value, metadata: isObject(metadata) ? metadata : {} } as unknown as Manifest['object'];
+  return [{ object, node }];
 }
 
 function parseDocument(text: string): ParsedDocument {
   const lines = new LineCounter();
   lines.addNewLine(0);
   for (const { index } of text.matchAll(/\n/g)) lines.addNewLine(index + 1);
-  const documents = text.includes('kind')
-    ? parseAllDocuments(text.endsWith('\n') ? text : `${text}\n`, goYamlOptions)
-    : [];
+  if (!text.includes('kind')) return { text, lines, objects: [] };
+
+  const documents = parseAllDocuments(text.endsWith('\n') ? text : `${text}\n`, goYamlOptions);
   const objects = documents.flatMap((document) => {
+    if (document.errors.length > 0) return [];
     try {
-      return document.errors.length > 0 ? [] : objectsOf(jsonOfDocument(document), document.contents);
+      return objectsOf(jsonOfDocument(document), document.contents);
     } catch (error) {
       if (error instanceof YamlError) return [];
       throw error;
@@ -77,25 +77,27 @@ function manifestOf(
     pathAt(lineInFile, column) {
       const line = lineInFile - linesAbove;
       if (line < first || line > lastEditable) return undefined;
-      return fieldAt(node, text, Math.min((lines.lineStarts[line - 1] ?? 0) + column - 1, lineEnd(line)));
+      const lineStart = lines.lineStarts[line - 1] ?? 0;
+      const offset = Math.min(lineStart + column - 1, lineEnd(line));
+      return fieldAt(node, text, offset);
     },
   };
 }
 
 /** Like `parseManifests`, but yields after each document that it had to parse. */
 export function* parseInSteps(name: string, text: string): Generator<void, ManifestFile> {
-  const known = cache.get(name) ?? new Map<string, ParsedDocument>();
-  cache.set(name, known);
+  const cached = cache.get(name) ?? new Map<string, ParsedDocument>();
+  cache.set(name, cached);
   const parts = sizeProblem(text) ? [] : splitDocuments(text);
   const current = new Set(parts);
-  for (const part of known.keys()) if (!current.has(part)) known.delete(part);
+  for (const part of cached.keys()) if (!current.has(part)) cached.delete(part);
   const manifests: Manifest[] = [];
   let linesAbove = 0;
   for (const part of parts) {
-    let document = known.get(part);
+    let document = cached.get(part);
     if (!document) {
       document = parseDocument(part);
-      known.set(part, document);
+      cached.set(part, document);
       yield;
     }
     for (const object of document.objects) manifests.push(manifestOf(object, document, linesAbove));

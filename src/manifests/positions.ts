@@ -21,14 +21,20 @@ function spanOf(node: unknown): [start: number, end: number] | undefined {
 /** The offsets of a field, or of its nearest ancestor. The last of duplicate keys counts. */
 export function fieldSpan(root: unknown, path: FieldPath, part?: 'key' | 'value'): [start: number, end: number] {
   let field: Omit<Field, 'step'> = { value: root };
-  const exists = path.every((step) => {
+  let exists = true;
+  for (const step of path) {
     const child = fieldsOf(field.value).findLast((each) => String(each.step) === String(step));
-    field = child ?? field;
-    return child !== undefined;
-  });
+    if (!child) {
+      exists = false;
+      break;
+    }
+    field = child;
+  }
+
   const value = spanOf(field.value) ?? spanOf(field.key) ?? [0, 0];
   const key = spanOf(field.key) ?? value;
-  return exists && part ? { key, value }[part] : [key[0], value[1]];
+  if (!exists || !part) return [key[0], value[1]];
+  return part === 'key' ? key : value;
 }
 
 /** The innermost field at an offset. Below a field's last line, indentation decides. */
@@ -38,10 +44,13 @@ export function fieldAt(node: unknown, text: string, offset: number): FieldPath 
   const field = fieldsOf(node).findLast((each) => startOf(each) <= offset);
   if (!field) return [];
   const start = startOf(field);
-  const depth = offset - lineStart(offset) - (start - lineStart(start));
-  const isInValue =
-    (isScalar(field.value) || (isCollection(node) && node.flow)) && offset < (spanOf(field.value)?.[1] ?? 0);
+  const columnOf = (at: number) => at - lineStart(at);
+  const ignoresIndentation = isScalar(field.value) || (isCollection(node) && node.flow);
+  const valueEnd = spanOf(field.value)?.[1] ?? 0;
+  const isInValue = ignoresIndentation && offset < valueEnd;
   // An item starts after its dash, in the same column as its fields.
-  const isInside = lineStart(start) === lineStart(offset) || isInValue || depth >= (isSeq(node) ? 0 : 1);
+  const minIndent = isSeq(node) ? 0 : 1;
+  const isIndented = columnOf(offset) - columnOf(start) >= minIndent;
+  const isInside = lineStart(start) === lineStart(offset) || isInValue || isIndented;
   return isInside ? [field.step, ...fieldAt(field.value, text, offset)] : [];
 }

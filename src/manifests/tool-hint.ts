@@ -3,20 +3,26 @@
 import { originalName } from './buffer-names.ts';
 import { isKustomizationName, isTemplate } from './limits.ts';
 
+const typeField = /^(apiVersion|kind):/m;
+const metadataField = /^\s*"?metadata"?:/m;
+const composeFileName = /compose(?![a-z])[^/]*\.ya?ml$/;
+const composeFileStart = /^(version:.*\n\s*)?services:\s+[\w.-]+:/;
+const nonKustomizeApiGroup = /^apiVersion: *(?!.*kustomize\.config\.k8s\.io)\S+\//m;
+
 export const isDockerfile = (name: string): boolean =>
   /(^|[/.])(Docker|Container)file(\.(?!ya?ml$)\w+)?$/.test(originalName(name));
 
 export const isHelmSettings = (name: string): boolean =>
   /(^|\/)(Chart|repositories|[^/]*values[^/]*)\.(ya?ml|json)$/.test(originalName(name));
 
-export const isComposeFile = ({ name, text }: { name: string; text: string }): boolean =>
-  !/^(apiVersion|kind):/m.test(text) &&
-  !isHelmSettings(name) &&
-  (/compose(?![a-z])[^/]*\.ya?ml$/.test(originalName(name)) || /^(version:.*\n\s*)?services:\s+[\w.-]+:/.test(text));
+export function isComposeFile({ name, text }: { name: string; text: string }): boolean {
+  if (typeField.test(text) || isHelmSettings(name)) return false;
+  return composeFileName.test(originalName(name)) || composeFileStart.test(text);
+}
 
 /** The operand of `-k`. Flux's Kustomization is an ordinary manifest, although its file often has the same name. */
 export function kustomizationFolder({ name, text }: { name: string; text: string }): string | undefined {
-  if (!isKustomizationName(name) || /^apiVersion: *(?!.*kustomize\.config\.k8s\.io)\S+\//m.test(text)) return undefined;
+  if (!isKustomizationName(name) || nonKustomizeApiGroup.test(text)) return undefined;
   return name.replace(/[^/]*$/, '') || '.';
 }
 
@@ -24,7 +30,7 @@ export function toolHint({ name, text }: { name: string; text: string }): string
   if (isDockerfile(name)) return 'This is a Dockerfile, not a manifest. Use docker build in the terminal.';
   if (isComposeFile({ name, text }))
     return 'This is a Compose file, not a manifest. Use docker compose up in the terminal.';
-  if (isTemplate(name, text) || (isHelmSettings(name) && !/^\s*"?metadata"?:/m.test(text)))
+  if (isTemplate(name, text) || (isHelmSettings(name) && !metadataField.test(text)))
     return 'This file is for Helm, and is not a manifest. Use helm install or helm upgrade in the terminal.';
   return undefined;
 }

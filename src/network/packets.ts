@@ -31,35 +31,54 @@ export const flowOf = ({ protocol, source, destination }: Packet): string =>
   [protocol, source, destination].sort().join(' ');
 
 export const ethernetHeaderLength = 14;
+const minIpHeaderLength = 20;
+/** An ICMP header has the same length. */
+const udpHeaderLength = 8;
+const vxlanHeaderLength = 8;
+const ipOffsets = { length: 2, id: 4, fragment: 6, protocol: 9, source: 12, destination: 16 };
+const tcpFlagsOffset = 13;
+const fragmentOffsetMask = 0x1fff;
+const protocols = { icmp: 1, tcp: 6, udp: 17 };
+/** Destination Unreachable and Time Exceeded. */
 const icmpErrors = [3, 11];
 const vxlanFlags = 0x0800_0000;
 
 /** Undefined for other protocols, and for fragments after the first. */
 export function decodeFrame(frame: Uint8Array): DecodedFrame | undefined {
-  return frame[12] === 8 && frame[13] === 0 ? decodeIp(frame.subarray(ethernetHeaderLength)) : undefined;
+  const isIpv4 = frame[12] === 8 && frame[13] === 0;
+  return isIpv4 ? decodeIp(frame.subarray(ethernetHeaderLength)) : undefined;
 }
 
 function decodeIp(bytes: Uint8Array): DecodedFrame | undefined {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
-  const start = ((bytes[0] ?? 0) & 15) * 4;
-  if (start < 20 || bytes.length < start + 8 || view.getUint16(6) & 0x1fff) return undefined;
-  const payload = bytes.subarray(start + 8);
-  if (bytes[9] === 1) {
-    const quote = icmpErrors.includes(view.getUint8(start)) ? decodeIp(payload) : undefined;
+  const headerLength = ((bytes[0] ?? 0) & 15) * 4;
+  const payloadStart = headerLength + udpHeaderLength;
+  if (headerLength < minIpHeaderLength || bytes.length < payloadStart) return undefined;
+  if (view.getUint16(ipOffsets.fragment) & fragmentOffsetMask) return undefined;
+
+  const payload = bytes.subarray(payloadStart);
+  const protocol = bytes[ipOffsets.protocol];
+  if (protocol === protocols.icmp) {
+    const quote = icmpErrors.includes(view.getUint8(headerLength)) ? decodeIp(payload) : undefined;
     return quote && { packet: quote.packet, quoted: true };
   }
-  if (bytes[9] !== 6 && bytes[9] !== 17) return undefined;
+  const isTcp = protocol === protocols.tcp;
+  if (!isTcp && protocol !== protocols.udp) return undefined;
+
   const address = (ip: number, port: number) => `${bytes.subarray(ip, ip + 4).join('.')}:${view.getUint16(port)}`;
   const packet: Packet = {
-    protocol: bytes[9] === 6 ? 'TCP' : 'UDP',
-    source: address(12, start),
-    destination: address(16, start + 2),
-    id: view.getUint16(4),
-    length: view.getUint16(2),
-    flags: bytes[9] === 6 ? (bytes[start + 13] ?? 0) : 0,
+    protocol: isTcp ? 'TCP' : 'UDP',
+    source: address(ipOffsets.source, headerLength),
+    destination: address(ipOffsets.destination, headerLength + 2),
+    id: view.getUint16(ipOffsets.id),
+    length: view.getUint16(ipOffsets.length),
+    flags: isTcp ? (bytes[headerLength + tcpFlagsOffset] ?? 0) : 0,
   };
+
   // VXLAN is recognized by its header, because its port is configurable.
-  const isVxlan = packet.protocol === 'UDP' && payload.length > 8 && view.getUint32(start + 8) === vxlanFlags;
-  const inner = isVxlan ? decodeFrame(payload.subarray(8)) : undefined;
-  return inner ? { ...inner, outer: { ...packet, vni: view.getUint32(start + 12) >>> 8 } } : { packet };
+  const isVxlan = !isTcp && payload.length > vxlanHeaderLength && view.getUint32(payloadStart) === vxlanFlags;
+  const inner = isVxlan ? decodeFrame(payload.subarray(vxlanHeaderLength)) : undefined;
+  if (!inner) return { packet };
+  const vni = view.getUint32(payloadStart + 4) >>> 8;
+  return { ...inner, outer: { ...packet, vni } };
 }

@@ -2,7 +2,20 @@
 
 /** Offsets in an Ethernet frame. */
 export const at = { type: 12, ip: 14, length: 16, fragment: 20, ttl: 22, protocol: 23, source: 26, destination: 30 };
+const macAt = { destination: 0, source: 6, end: 12 };
+const ipChecksumAt = 24;
+const arpAt = { operation: 20, senderMac: 22, senderIp: 28, targetMac: 32, targetIp: 38, end: 42 };
+/** These assume an IP header without options. */
+const icmpAt = { type: 34, checksum: 36, rest: 38 };
+
 export const protocols = { icmp: 1, udp: 17 };
+const arpOperations = { request: 1, reply: 2 };
+const macPrefix = 0x0242;
+const ipv4EtherType = 0x0800;
+const ipVersionAndHeaderLength = 0x45;
+const initialTtl = 64;
+const fragmentOffsetMask = 0x1fff;
+const moreFragmentsFlag = 0x2000;
 
 export const viewOf = (frame: Uint8Array) => new DataView(frame.buffer, frame.byteOffset, frame.length);
 
@@ -11,18 +24,21 @@ export const payloadOffset = (frame: Uint8Array) => at.ip + ((frame[at.ip] ?? 0)
 
 /** Every card's MAC address is 02:42 and its IP address, as `macAddress` sets it on nodes. */
 function writeMac(view: DataView, offset: number, address: number): void {
-  view.setUint16(offset, 0x0242);
+  view.setUint16(offset, macPrefix);
   view.setUint32(offset + 2, address);
 }
 
 export const isAddressedTo = (view: DataView, address: number): boolean =>
-  view.getUint16(0) === 0x0242 && view.getUint32(2) === address;
+  view.getUint16(0) === macPrefix && view.getUint32(2) === address;
 
 /** Writes the Internet checksum of the bytes from `start` to `end` at `field`, which is among them. */
 function writeChecksum(view: DataView, field: number, start: number, end: number): void {
   view.setUint16(field, 0);
   let sum = 0;
-  for (let i = start; i < end; i += 2) sum += i + 1 < end ? view.getUint16(i) : view.getUint8(i) << 8;
+  for (let i = start; i < end; i += 2) {
+    const isWholeWord = i + 1 < end;
+    sum += isWholeWord ? view.getUint16(i) : view.getUint8(i) << 8;
+  }
   while (sum > 0xffff) sum = (sum & 0xffff) + (sum >>> 16);
   view.setUint16(field, ~sum);
 }
@@ -30,15 +46,19 @@ function writeChecksum(view: DataView, field: number, start: number, end: number
 /** The reply to `frame`, if that is an ARP request for `gateway`. */
 export function arpReply(frame: Uint8Array, gateway: number): Uint8Array | undefined {
   const request = viewOf(frame);
-  if (frame.length < 42 || request.getUint16(20) !== 1 || request.getUint32(38) !== gateway) return undefined;
-  const reply = frame.slice(0, 42);
+  if (frame.length < arpAt.end) return undefined;
+  if (request.getUint16(arpAt.operation) !== arpOperations.request) return undefined;
+  if (request.getUint32(arpAt.targetIp) !== gateway) return undefined;
+
+  const reply = frame.slice(0, arpAt.end);
   const view = viewOf(reply);
-  reply.copyWithin(0, 6, 12);
-  writeMac(view, 6, gateway);
-  view.setUint16(20, 2);
-  reply.copyWithin(32, 22, 32);
-  writeMac(view, 22, gateway);
-  view.setUint32(28, gateway);
+  reply.copyWithin(macAt.destination, macAt.source, macAt.end);
+  writeMac(view, macAt.source, gateway);
+  view.setUint16(arpAt.operation, arpOperations.reply);
+  // The sender's two addresses become the target's.
+  reply.copyWithin(arpAt.targetMac, arpAt.senderMac, arpAt.targetMac);
+  writeMac(view, arpAt.senderMac, gateway);
+  view.setUint32(arpAt.senderIp, gateway);
   return reply;
 }
 
@@ -46,49 +66,65 @@ export function arpReply(frame: Uint8Array, gateway: number): Uint8Array | undef
 export function forwarded(frame: Uint8Array, gateway: number): Uint8Array {
   const out = frame.slice();
   const view = viewOf(out);
-  writeMac(view, 0, view.getUint32(at.destination));
-  writeMac(view, 6, gateway);
+  writeMac(view, macAt.destination, view.getUint32(at.destination));
+  writeMac(view, macAt.source, gateway);
   view.setUint8(at.ttl, view.getUint8(at.ttl) - 1);
-  writeChecksum(view, at.protocol + 1, at.ip, payloadOffset(out));
+  writeChecksum(view, ipChecksumAt, at.ip, payloadOffset(out));
   return out;
 }
 
 /** An ICMP message from `source` to the sender of `frame`. `rest` follows the checksum. */
 function icmpReply(frame: Uint8Array, source: number, type: number, code: number, rest: ArrayLike<number>) {
-  const reply = new Uint8Array(38 + rest.length);
+  const reply = new Uint8Array(icmpAt.rest + rest.length);
   const view = viewOf(reply);
-  reply.set(frame.subarray(6, 12));
-  reply.set(frame.subarray(0, 6), 6);
-  reply.set([0x08, 0x00, 0x45], at.type);
+  reply.set(frame.subarray(macAt.source, macAt.end), macAt.destination);
+  reply.set(frame.subarray(macAt.destination, macAt.source), macAt.source);
+  view.setUint16(at.type, ipv4EtherType);
+
+  view.setUint8(at.ip, ipVersionAndHeaderLength);
   view.setUint16(at.length, reply.length - at.ip);
-  reply.set([64, protocols.icmp], at.ttl);
+  view.setUint8(at.ttl, initialTtl);
+  view.setUint8(at.protocol, protocols.icmp);
   view.setUint32(at.source, source);
   view.setUint32(at.destination, viewOf(frame).getUint32(at.source));
-  writeChecksum(view, at.protocol + 1, at.ip, 34);
-  reply.set([type, code], 34);
-  reply.set(rest, 38);
-  writeChecksum(view, 36, 34, reply.length);
+  writeChecksum(view, ipChecksumAt, at.ip, icmpAt.type);
+
+  reply.set([type, code], icmpAt.type);
+  reply.set(rest, icmpAt.rest);
+  writeChecksum(view, icmpAt.checksum, icmpAt.type, reply.length);
   return reply;
 }
 
+const echoReply = 0;
 const echoRequest = 8;
-const icmpErrors = { 'no-route': [3, 0], 'no-host': [3, 1], 'no-port': [3, 3], 'ttl-exceeded': [11, 0] } as const;
+const icmpErrors = {
+  'no-route': { type: 3, code: 0 },
+  'no-host': { type: 3, code: 1 },
+  'no-port': { type: 3, code: 3 },
+  'ttl-exceeded': { type: 11, code: 0 },
+};
 const icmpTypeOf = (frame: Uint8Array) =>
   frame[at.protocol] === protocols.icmp ? frame[payloadOffset(frame)] : undefined;
 
 /** Quotes the packet's header and 8 bytes. No error is sent about a later fragment or about another ICMP error. */
 export function icmpError(frame: Uint8Array, source: number, error: keyof typeof icmpErrors): Uint8Array | undefined {
-  const isLaterFragment = (viewOf(frame).getUint16(at.fragment) & 0x1fff) !== 0;
-  if (isLaterFragment || ![undefined, 0, echoRequest].includes(icmpTypeOf(frame))) return undefined;
-  const [type, code] = icmpErrors[error];
-  return icmpReply(frame, source, type, code, [0, 0, 0, 0, ...frame.subarray(at.ip, payloadOffset(frame) + 8)]);
+  const isLaterFragment = (viewOf(frame).getUint16(at.fragment) & fragmentOffsetMask) !== 0;
+  const icmpType = icmpTypeOf(frame);
+  const isIcmpError = icmpType !== undefined && icmpType !== echoReply && icmpType !== echoRequest;
+  if (isLaterFragment || isIcmpError) return undefined;
+
+  const { type, code } = icmpErrors[error];
+  const unusedField = [0, 0, 0, 0];
+  const quoted = frame.subarray(at.ip, payloadOffset(frame) + 8);
+  return icmpReply(frame, source, type, code, [...unusedField, ...quoted]);
 }
 
 /** The response to a packet for the router itself, which serves only ping and does not reassemble fragments. */
 export function localReply(frame: Uint8Array): Uint8Array | undefined {
   const view = viewOf(frame);
   const address = view.getUint32(at.destination);
-  if (view.getUint16(at.fragment) & 0x3fff) return undefined;
+  if (view.getUint16(at.fragment) & (moreFragmentsFlag | fragmentOffsetMask)) return undefined;
   if (icmpTypeOf(frame) !== echoRequest) return icmpError(frame, address, 'no-port');
-  return icmpReply(frame, address, 0, 0, frame.subarray(payloadOffset(frame) + 4, at.ip + view.getUint16(at.length)));
+  const afterChecksum = frame.subarray(payloadOffset(frame) + 4, at.ip + view.getUint16(at.length));
+  return icmpReply(frame, address, echoReply, 0, afterChecksum);
 }

@@ -24,7 +24,7 @@ export const listing: Record<ProxyMode, string> = {
 
 export function explainRules(mode: ProxyMode, route: Route, node: ProxyNode): RuleGroup[] {
   if (mode === 'userspace') return inUserspace(route, node);
-  const rules = (mode === 'nftables' ? inNftables : inIptables)(route, node);
+  const rules = mode === 'nftables' ? inNftables(route, node) : inIptables(route, node);
   return Object.entries(sentencesOf(route))
     .map(([stage, sentence]) => ({ sentence, rules: rules[stage as Stage] }))
     .filter((group) => group.rules.length > 0);
@@ -35,18 +35,25 @@ const affinityNote = ({ affinitySeconds: seconds }: Route) =>
 
 function sentencesOf(route: Route): Record<Stage, string> {
   const { clusterIp, portNumber, nodePort, endpoints, internal, internalLocal } = route;
-  const here = internalLocal && internal.length > 0;
-  const count = (here ? internal : route.cluster).length;
-  const where = here ? ' on this node' : '';
-  const [first] = endpoints;
+  const isLocalOnly = internalLocal && internal.length > 0;
+  const count = (isLocalOnly ? internal : route.cluster).length;
+  const where = isLocalOnly ? ' on this node' : '';
+  const choice =
+    count === 1
+      ? `There is one endpoint${where} to choose`
+      : `One of ${count} endpoints${where} is chosen at random for each connection`;
+  const orNodePort = nodePort ? `, or for the NodePort ${nodePort},` : '';
+  const suchAs = endpoints.length > 1 ? 'such as ' : '';
+  const example = endpoints[0] ? `, ${suchAs}${addressOf(endpoints[0])}` : '';
+
   return {
-    find: `The ClusterIP ${clusterIp} is virtual: no interface has it. The kernel matches packets for its port ${portNumber}${nodePort ? `, or for the NodePort ${nodePort},` : ''} to this Service.`,
+    find: `The ClusterIP ${clusterIp} is virtual: no interface has it. The kernel matches packets for its port ${portNumber}${orNodePort} to this Service.`,
     firewall: `Only ${route.loadBalancerSourceRanges.join(', ')} may use the load balancer's address.`,
     external: route.externalLocal
       ? 'External traffic keeps its source IP address and goes only to pods on this node.'
       : "External traffic is masqueraded (SNAT) to the node's IP address, so that replies return through this node.",
-    pick: `${count === 1 ? `There is one endpoint${where} to choose` : `One of ${count} endpoints${where} is chosen at random for each connection`}.${affinityNote(route)}`,
-    rewrite: `DNAT rewrites the packet's destination to that endpoint${first ? `, ${endpoints.length > 1 ? 'such as ' : ''}${addressOf(first)}` : ''}. Connection tracking reverses this for replies.`,
+    pick: `${choice}.${affinityNote(route)}`,
+    rewrite: `DNAT rewrites the packet's destination to that endpoint${example}. Connection tracking reverses this for replies.`,
     refuse: route.served
       ? 'Traffic with a Local traffic policy is dropped, because this node has no endpoint.'
       : 'There is no endpoint, so a connection is refused at once.',
@@ -55,9 +62,10 @@ function sentencesOf(route: Route): Record<Stage, string> {
 
 function inNftables(route: Route, node: ProxyNode): Record<Stage, string[]> {
   const { sets, chains } = buildTable([route], node);
-  const elements = (prefix: string) => sets.flatMap((set) => (set.name.startsWith(prefix) ? set.elements : []));
+  const elements = (prefix: string) =>
+    sets.filter(({ name }) => name.startsWith(prefix)).flatMap((set) => set.elements);
   const rules = (kinds: RegExp) =>
-    chains.flatMap((chain) => (kinds.test(chain.name) && chain.name.includes('/') ? chain.rules : []));
+    chains.filter(({ name }) => kinds.test(name) && name.includes('/')).flatMap((chain) => chain.rules);
   return {
     find: elements('service-'),
     firewall: rules(/^firewall/),
@@ -70,15 +78,19 @@ function inNftables(route: Route, node: ProxyNode): Record<Stage, string[]> {
 
 function inIptables(route: Route, node: ProxyNode): Record<Stage, string[]> {
   const tables = buildTables([route], node);
-  const always = buildTables([], node);
-  const rules = (table: keyof typeof tables, kinds: RegExp) =>
-    [...tables[table]]
-      .filter(([chain]) => kinds.test(chain))
-      .flatMap(([chain, all]) =>
-        all
-          .filter((rule) => !always[table].get(chain)?.includes(rule))
-          .map((rule) => `-A ${chain} ${rule.replace(/^-m comment --comment ".*?" /, '')}`),
-      );
+  const baseTables = buildTables([], node);
+  const rules = (table: keyof typeof tables, kinds: RegExp) => {
+    const lines: string[] = [];
+    for (const [chain, chainRules] of tables[table]) {
+      if (!kinds.test(chain)) continue;
+      for (const rule of chainRules) {
+        if (baseTables[table].get(chain)?.includes(rule)) continue;
+        const withoutComment = rule.replace(/^-m comment --comment ".*?" /, '');
+        lines.push(`-A ${chain} ${withoutComment}`);
+      }
+    }
+    return lines;
+  };
   return {
     find: rules('nat', /-(SERVICES|NODEPORTS)$/),
     firewall: rules('nat', /-FW-/),
@@ -91,12 +103,12 @@ function inIptables(route: Route, node: ProxyNode): Record<Stage, string[]> {
 
 function inUserspace(route: Route, node: ProxyNode): RuleGroup[] {
   if (route.protocol === 'sctp') return [{ sentence: 'This mode does not support SCTP.', rules: [] }];
-  const carried = `kube-proxy connects to the endpoints round-robin and proxies the data, so they see the node as their client.${affinityNote(route)}`;
+  const proxied = `kube-proxy connects to the endpoints round-robin and proxies the data, so they see the node as their client.${affinityNote(route)}`;
   return [
     {
       sentence: 'The kernel redirects the connection to a local port on which kube-proxy listens.',
       rules: matchesOf(route, node).map((match) => `${match} redirect`),
     },
-    { sentence: route.served ? carried : 'There is no endpoint, so kube-proxy closes the connection.', rules: [] },
+    { sentence: route.served ? proxied : 'There is no endpoint, so kube-proxy closes the connection.', rules: [] },
   ];
 }

@@ -31,11 +31,13 @@ import {
 } from '../format/condition.ts';
 import type { Lesson } from '../format/format.ts';
 
-interface Found {
+interface ListedObject {
   metadata: { name: string; labels?: Record<string, string>; deletionTimestamp?: string };
 }
 
-const known = new WeakMap<Cluster, Resource[]>();
+const discoveryCache = new WeakMap<Cluster, Resource[]>();
+const maxListedNames = 3;
+const maxExcerptLength = 120;
 
 async function discover(cluster: Cluster): Promise<Resource[]> {
   const accept = 'application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList';
@@ -47,7 +49,7 @@ async function discover(cluster: Cluster): Promise<Resource[]> {
     }),
   );
   const { resources } = fromAggregated(documents);
-  known.set(cluster, resources);
+  discoveryCache.set(cluster, resources);
   return resources;
 }
 
@@ -55,13 +57,23 @@ async function discover(cluster: Cluster): Promise<Resource[]> {
 async function listKind(context: Look, kind: string, namespace: string) {
   const listIn = async (resources: Resource[]) => {
     const resource = match(resources, kind);
-    const list = resource && (await context.get<{ items?: Found[] }>(collectionPathOf(resource, namespace)));
-    if (!resource || !list) return undefined;
+    if (!resource) return undefined;
+    const list = await context.get<{ items?: ListedObject[] }>(collectionPathOf(resource, namespace));
+    if (!list) return undefined;
     const isShadowed = match(resources, resource.kind)?.group !== resource.group;
     const kindName = isShadowed ? `${resource.kind}.${resource.group}` : resource.kind;
     return { resource, kindName, items: list.items ?? [] };
   };
-  return (await listIn(known.get(context.cluster) ?? [])) ?? listIn(await discover(context.cluster));
+  const listed = await listIn(discoveryCache.get(context.cluster) ?? []);
+  return listed ?? listIn(await discover(context.cluster));
+}
+
+/** Selects a list item by index or by `key=value`. */
+function selectItem(items: unknown[], selector: string | number): unknown {
+  if (typeof selector === 'number') return items[selector];
+  const [key = '', wanted] = selector.split('=');
+  if (wanted === undefined) return undefined;
+  return items.find((item) => String(valueAt(item, [key])) === wanted);
 }
 
 /** The value at a path: keys of objects, list indexes, and `[type=Ready]` for the item that has it. */
@@ -69,14 +81,12 @@ function valueAt(object: unknown, steps: readonly (string | number)[]): unknown 
   let value = object;
   for (const step of steps) {
     if (Array.isArray(value)) {
-      const [key = '', wanted] = String(step).split('=');
-      value =
-        typeof step === 'number'
-          ? value[step]
-          : value.find((item) => wanted !== undefined && String(valueAt(item, [key])) === wanted);
-    } else if (typeof value === 'object' && value !== null && Object.hasOwn(value, step))
+      value = selectItem(value, step);
+    } else if (typeof value === 'object' && value !== null && Object.hasOwn(value, step)) {
       value = (value as Record<string, unknown>)[step];
-    else return undefined;
+    } else {
+      return undefined;
+    }
   }
   return value;
 }
@@ -105,7 +115,7 @@ function holds(value: unknown, is: Comparison | undefined): boolean {
 }
 
 /** "not 3", "which is not more than 3" and so on: what a value lacks. */
-const lacks = ({ operator, value }: Comparison): string =>
+const describeMismatch = ({ operator, value }: Comparison): string =>
   ({
     '=': `not ${value}`,
     '!=': 'and should not have it',
@@ -116,11 +126,20 @@ const lacks = ({ operator, value }: Comparison): string =>
     '>=': `less than ${value}`,
   })[operator];
 
-function fieldOf(object: Found, what: string, { path, steps, is }: FieldTest): string {
+function describeField(object: ListedObject, what: string, { path, steps, is }: FieldTest): string {
   const value = valueAt(object, steps);
   if (value === undefined || value === null || !is) return `${what} has no ${path} yet.`;
-  return `${what} has ${path} ${asText(value)}, ${lacks(is)}.`;
+  return `${what} has ${path} ${asText(value)}, ${describeMismatch(is)}.`;
 }
+
+function describeOthers(objects: ListedObject[]): string {
+  if (objects.length === 0) return '';
+  const names = objects.slice(0, maxListedNames).map(({ metadata }) => metadata.name);
+  const more = objects.length > maxListedNames ? ' and more' : '';
+  return ` Found: ${names.join(', ')}${more}.`;
+}
+
+const describeTest = ({ path, is }: FieldTest) => (is ? `${path} ${is.operator} ${is.value}` : path);
 
 async function checkObjects(context: Look, condition: ObjectCondition): Promise<Verdict> {
   const { kind, name, labels, namespace, count, field } = condition;
@@ -134,22 +153,23 @@ async function checkObjects(context: Look, condition: ObjectCondition): Promise<
       (name === undefined || metadata.name === name) &&
       Object.entries(labels).every(([key, value]) => metadata.labels?.[key] === value),
   );
-  const fitting = field ? named.filter((each) => holds(valueAt(each, field.steps), field.is)) : named;
-  if (count.orMore ? fitting.length >= count.number : fitting.length === count.number) return true;
+  const matching = field ? named.filter((each) => holds(valueAt(each, field.steps), field.is)) : named;
+  const hasExpectedCount = count.orMore ? matching.length >= count.number : matching.length === count.number;
+  if (hasExpectedCount) return true;
 
-  const [first] = fitting.length > 0 ? fitting : named;
+  const [first] = matching.length > 0 ? matching : named;
   const what = `${kindName} ${first?.metadata.name}`;
   if (count.number === 0 && first) return field ? `${what} still has this ${field.path}.` : `${what} still exists.`;
-  if (count.number === 1 && named.length <= 1 && field && first) return fieldOf(first, what, field);
+  if (count.number === 1 && named.length <= 1 && field && first) return describeField(first, what, field);
   const pairs = Object.entries(labels).map(([key, value]) => `${key}=${value}`);
   const labelled = pairs.length > 0 ? ` with ${pairs.join(', ')}` : '';
   if (named.length === 0) {
-    const others = all.slice(0, 3).map(({ metadata }) => metadata.name);
-    const foundNote = others.length > 0 ? ` Found: ${others.join(', ')}${all.length > 3 ? ' and more' : ''}.` : '';
-    return `There is no ${kindName}${name ? ` named ${name}` : labelled}${where}.${foundNote}`;
+    const selection = name ? ` named ${name}` : labelled;
+    return `There is no ${kindName}${selection}${where}.${describeOthers(all)}`;
   }
-  const test = field ? ` and ${field.path}${field.is ? ` ${field.is.operator} ${field.is.value}` : ''}` : '';
-  return `Found ${fitting.length} ${resource.name}${labelled}${test}${where}; expected ${count.number}${count.orMore ? ' or more' : ''}.`;
+  const test = field ? ` and ${describeTest(field)}` : '';
+  const expected = count.orMore ? `${count.number} or more` : count.number;
+  return `Found ${matching.length} ${resource.name}${labelled}${test}${where}; expected ${expected}.`;
 }
 
 async function checkUrl({ fetch }: Look, condition: UrlCondition): Promise<Verdict> {
@@ -175,22 +195,29 @@ async function checkHomeFile(context: Look, { path, negated, is }: HomeFileCondi
   const text = (await context.file(path))?.trim();
   if (text === undefined) return negated || `There is no file ~/${path}.`;
   if (!is) return !negated || `~/${path} still exists.`;
-  const found = text ? `contains "${text.length > 120 ? `${text.slice(0, 120)}…` : text}"` : 'is empty';
-  return holds(text, is) !== negated || `~/${path} ${found}${negated ? '' : `, ${lacks(is)}`}.`;
+  if (holds(text, is) !== negated) return true;
+
+  const excerpt = text.length > maxExcerptLength ? `${text.slice(0, maxExcerptLength)}…` : text;
+  const found = text ? `contains "${excerpt}"` : 'is empty';
+  const mismatch = negated ? '' : `, ${describeMismatch(is)}`;
+  return `~/${path} ${found}${mismatch}.`;
 }
 
 function checkStep(
   { trace, began }: Look,
   { gate, kind, name, by, words, text }: StepCondition & { text: string },
 ): Verdict {
-  const start = name.endsWith('*') ? name.slice(0, -1) : undefined;
+  const matchesName = (actual: string | undefined) =>
+    name.endsWith('*') ? actual?.startsWith(name.slice(0, -1)) : actual === name;
   const happened = trace.events({ gates: [gate], afterSeq: began }).some((event) => {
     const { subject, component } = event;
     const kinds = subject ? [subject.kind, qualifiedKind(subject)] : [];
     if (kind && !kinds.some((each) => each.toLowerCase() === kind.toLowerCase())) return false;
-    if (name && (start === undefined ? subject?.name !== name : !subject?.name.startsWith(start))) return false;
-    const user = userOf(event);
-    if (by && !(by === 'you' ? user === 'kubernetes-admin' : component.startsWith(by))) return false;
+    if (name && !matchesName(subject?.name)) return false;
+    if (by) {
+      const matchesActor = by === 'you' ? userOf(event) === 'kubernetes-admin' : component.startsWith(by);
+      if (!matchesActor) return false;
+    }
     return [willOf(event), describeIntents(event)].some((phrase = '') =>
       phrase.toLowerCase().includes(words.toLowerCase()),
     );
@@ -223,9 +250,12 @@ async function check(context: Look, condition: Condition): Promise<Verdict> {
   const usesAnswer = answer !== undefined && condition.text.includes(answerVariable);
   // Substituted after parsing, so an answer is only ever a value. It cannot change the URL that is requested.
   const bind = (key: string, value: unknown) => (value === answerVariable && key !== 'path' ? answer : value);
-  const verdict = await evaluate(context, usesAnswer ? JSON.parse(JSON.stringify(condition), bind) : condition);
-  // the default message would reveal the correct value
-  return verdict === true || condition.otherwise || (usesAnswer ? `"${answer}" is not correct.` : verdict);
+  const bound: Condition = usesAnswer ? JSON.parse(JSON.stringify(condition), bind) : condition;
+  const verdict = await evaluate(context, bound);
+  if (verdict === true) return true;
+  if (condition.otherwise) return condition.otherwise;
+  // The default message would reveal the correct value.
+  return usesAnswer ? `"${answer}" is not correct.` : verdict;
 }
 
 /** Combines the checks of checks.ts with the conditions in lesson.md. If a task has both, both must pass. */

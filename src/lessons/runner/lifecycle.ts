@@ -13,7 +13,7 @@ import { type Commands, type Player, play } from './play.ts';
 import { idempotent } from './show-me.ts';
 
 /** Files in subfolders, such as the templates of a chart, are not manifests. */
-const manifest = (file: LessonFile) => /^[^/]+\.(ya?ml|json)$/.test(file.name);
+const isManifest = (file: LessonFile) => /^[^/]+\.(ya?ml|json)$/.test(file.name);
 
 export class KubectlFailure extends Error {
   /** The file that the command was given with -f. */
@@ -27,7 +27,7 @@ export class KubectlFailure extends Error {
   }
 }
 
-async function must(commands: Commands, args: string[], files: readonly LessonFile[]): Promise<void> {
+async function runKubectl(commands: Commands, args: string[], files: readonly LessonFile[]): Promise<void> {
   const { exitCode, stderr } = await commands.kubectl(args, files);
   if (exitCode !== 0) throw new KubectlFailure(args, stderr);
 }
@@ -54,7 +54,7 @@ export async function enableLessonAddons(
 export async function configureProxyWait(lesson: Lesson, { commands }: Player): Promise<void> {
   if (lesson.waitForProxies !== false) return;
   const annotation = `${waitForProxiesAnnotation}=false`;
-  await must(commands, ['annotate', 'nodes', '--all', '--overwrite', fieldManager, annotation], []);
+  await runKubectl(commands, ['annotate', 'nodes', '--all', '--overwrite', fieldManager, annotation], []);
 }
 
 /** In ms. It is short, because the learner is waiting. */
@@ -76,20 +76,28 @@ export async function waitForNodes(
     if (usable.length < expected.length) return false;
     return (await context.get('/api/v1/namespaces/default/serviceaccounts/default')) !== undefined;
   }
-  while (!(await isUp().catch(() => false)) && monotonic(cluster.clock) < deadline) await rest(nodePollInterval);
+  while (true) {
+    const up = await isUp().catch(() => false);
+    if (up || monotonic(cluster.clock) >= deadline) return;
+    await rest(nodePollInterval);
+  }
 }
+
+const maxApplyRetries = 100;
 
 /** An immutable object that the cluster already has is recreated, except for a PVC, which holds data. */
 async function applyManifest(file: LessonFile, lesson: Lesson, { commands, rest }: Player): Promise<void> {
   const force = /^kind: *PersistentVolumeClaim/m.test(file.text) ? [] : ['--force', '--timeout=60s'];
-  for (let tries = 0; ; tries++)
+  for (let retries = 0; ; retries++) {
     try {
-      return await must(commands, ['apply', ...force, fieldManager, '-f', file.name], lesson.start);
+      return await runKubectl(commands, ['apply', ...force, fieldManager, '-f', file.name], lesson.start);
     } catch (error) {
-      // a controller creates it, possibly only after a leader election
-      if (tries === 100 || !/serviceaccount "default" not found/.test(messageOf(error))) throw error;
+      // A controller creates the ServiceAccount, possibly only after a leader election.
+      const lacksServiceAccount = /serviceaccount "default" not found/.test(messageOf(error));
+      if (retries === maxApplyRetries || !lacksServiceAccount) throw error;
       await rest();
     }
+  }
 }
 
 function startScript(lesson: Lesson): Action[] {
@@ -111,12 +119,12 @@ interface StartProgress {
 export async function applyStartState(
   lesson: Lesson,
   player: Player,
-  { resumeAt = -1, onPart }: StartProgress = {},
+  { resumeAt, onPart }: StartProgress = {},
 ): Promise<void> {
-  const parts = [...lesson.start.filter(manifest), ...startScript(lesson)];
+  const parts = [...lesson.start.filter(isManifest), ...startScript(lesson)];
   for (const [index, part] of parts.entries()) {
-    if (index < resumeAt) {
-      // the reload has ended the faults
+    if (resumeAt !== undefined && index < resumeAt) {
+      // The reload cleared the faults, so they are injected again.
       if ('operation' in part && isFault(part)) await play([part], player);
       continue;
     }

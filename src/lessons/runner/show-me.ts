@@ -15,7 +15,8 @@ function byTask(actions: readonly Action[]): Action[][] {
   const groups: Action[][] = [];
   for (const action of actions) {
     const previous = groups.at(-1)?.at(-1);
-    if (!previous || (taskOf(previous) && !('wait' in action.operation))) groups.push([]);
+    const startsGroup = !previous || (taskOf(previous) && !('wait' in action.operation));
+    if (startsGroup) groups.push([]);
     groups.at(-1)?.push(action);
   }
   return groups;
@@ -32,14 +33,17 @@ export const solutionOfTask = (lesson: Lesson, step: number, task: string): Acti
  * intends.
  */
 function isFaultInjected(action: Action, script: readonly Action[], { cluster }: Player): boolean {
-  const [, verb] = /^(kill|cut)\s+leader$/.exec(action.text) ?? [];
+  const verb = /^(?<verb>kill|cut)\s+leader$/.exec(action.text)?.groups?.verb;
   if (!verb) return false;
+
+  const undoVerb = verb === 'kill' ? 'start' : 'heal';
   let intended = 0;
   for (const { text } of script.slice(0, script.indexOf(action) + 1)) {
-    const [, used] = /^(\w+)\s+(leader|etcd-\d+)$/.exec(text) ?? [];
+    const used = /^(?<verb>\w+)\s+(?:leader|etcd-\d+)$/.exec(text)?.groups?.verb;
     if (used === verb) intended++;
-    else if (used === (verb === 'kill' ? 'start' : 'heal')) intended = Math.max(0, intended - 1);
+    else if (used === undoVerb) intended = Math.max(0, intended - 1);
   }
+
   const members = cluster.processes().filter(({ role }) => role === 'etcd');
   const affected = members.filter(({ name, state }) =>
     verb === 'kill' ? state !== 'running' : cluster.faults.cuts.some(({ a, b }) => a === name || b === name),
@@ -66,11 +70,13 @@ const isLostInElection = (stderr: string, cluster: Player['cluster']) =>
  */
 export function idempotent({ cluster, commands, onAction }: Player, action: Action, since: number): Commands {
   const attempt = async (run: () => Promise<Output>): Promise<Output> => {
-    const [, namespace] = /\s(?:-n|--namespace)[ =]([\w-]+)/.exec(action.text) ?? [];
+    const namespace = /\s(?:-n|--namespace)[ =](?<name>[\w-]+)/.exec(action.text)?.groups?.name;
     const scope = namespace ? ['-n', namespace] : [];
     const isRecent = async (object: string) => {
       const args = ['get', object, ...scope, '-o', 'jsonpath={.metadata.creationTimestamp}'];
-      return since > 0 && Date.parse((await commands.kubectl(args, [])).stdout) >= since;
+      if (since <= 0) return false;
+      const { stdout } = await commands.kubectl(args, []);
+      return Date.parse(stdout) >= since;
     };
     // a shell line may stop at its first conflict, so each retry deletes all that were found so far
     const replaced = new Set<string>();
@@ -78,10 +84,13 @@ export function idempotent({ cluster, commands, onAction }: Player, action: Acti
       let output = await run();
       if (output.exitCode !== 0 && isLostInElection(output.stderr, cluster)) output = await run();
       if (output.exitCode === 0) return output;
-      const known = replaced.size;
-      for (const [, kind = '', name] of output.stderr.matchAll(conflicts))
-        if (!neverReplaced.test(kind) && (await isRecent(`${kind}/${name}`))) replaced.add(`${kind}/${name}`);
-      if (replaced.size === known)
+      const countBefore = replaced.size;
+      for (const [, kind = '', name] of output.stderr.matchAll(conflicts)) {
+        if (neverReplaced.test(kind)) continue;
+        const object = `${kind}/${name}`;
+        if (await isRecent(object)) replaced.add(object);
+      }
+      if (replaced.size === countBefore)
         return isAlreadyDone(action.text, output.stderr) ? { ...output, exitCode: 0 } : output;
       const args = ['delete', ...replaced, ...scope, '--now', '--timeout=60s'];
       onAction?.({ ...action, operation: { run: args }, why: 'The object already exists: delete it and retry.' });
@@ -101,25 +110,30 @@ interface StepState {
   since: number;
 }
 
+const undoesFault = ({ text }: Action) => /^(start|heal|resume)\b/.test(text);
+
 export async function solveStep(lesson: Lesson, step: number, player: Player, { skip, since }: StepState) {
   const solution = solutionOf(lesson);
   if (lesson.steps[step]?.tasks.every(({ id }) => skip.includes(id))) return;
-  // commands would block in a paused cluster; a script that steps pauses it again itself
-  const pauses = solution
-    .slice(0, step)
-    .flat()
-    .findLast(({ text }) => /^(pause|resume)$/.test(text));
-  if (player.cluster.conductor.state.paused && pauses?.text !== 'pause') player.cluster.conductor.resume();
+
+  // Commands would block in a paused cluster. A script that single-steps pauses it again.
+  const earlierActions = solution.slice(0, step).flat();
+  const lastToggle = earlierActions.findLast(({ text }) => text === 'pause' || text === 'resume');
+  const { conductor } = player.cluster;
+  if (conductor.state.paused && lastToggle?.text !== 'pause') conductor.resume();
+
   let hasPlayed = false;
   for (const group of byTask(solution[step] ?? [])) {
     const tasks = group.flatMap((action) => taskOf(action) ?? []);
     const isSolved = tasks.length > 0 && tasks.every((task) => skip.includes(task));
-    hasPlayed ||= !isSolved;
-    // a solved group may still have to undo the faults of one that was just played
-    for (const action of isSolved
-      ? group.filter(({ text }) => hasPlayed && /^(start|heal|resume)\b/.test(text))
-      : group)
-      if (!isFaultInjected(action, solution.flat(), player))
-        await play([action], { ...player, commands: idempotent(player, action, since) });
+    if (isSolved && !hasPlayed) continue;
+    hasPlayed = true;
+
+    // A solved group may still have to undo the faults of one that was just played.
+    const actions = isSolved ? group.filter(undoesFault) : group;
+    for (const action of actions) {
+      if (isFaultInjected(action, solution.flat(), player)) continue;
+      await play([action], { ...player, commands: idempotent(player, action, since) });
+    }
   }
 }

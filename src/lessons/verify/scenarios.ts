@@ -22,6 +22,12 @@ export interface Scenario {
   steps: Attempt[];
 }
 
+interface StepScripts {
+  solution: Action[];
+  ways: Action[][];
+  wrong: Action[][];
+}
+
 const scripts = (files: readonly LessonFile[], folder: string) =>
   files.filter(({ name }) => name.endsWith('.txt')).map((file) => ({ ...file, name: `${folder}/${file.name}` }));
 
@@ -66,23 +72,23 @@ export function planScenarios(
   const solved = solution ? read({ ...solution, name: 'solution/steps.txt' }) : [];
 
   const alternatives = scripts(lesson.ways, 'ways').map(read);
-  const wrongs = scripts(lesson.wrong, 'wrong').map((file) => {
+  const mistakes = scripts(lesson.wrong, 'wrong').map((file) => {
     const actions = read(file);
     const failing = actions.flat().filter(({ operation }) => 'fails' in operation);
     if (actions.length > 0 && failing.length !== 1) fail(file.name, 1, 'must contain exactly one "fails TASK"');
     return actions;
   });
   const perStep = lesson.steps.map((step, at) => {
-    const own = (all: Action[][][]) => all.map((each) => each[at] ?? []).filter((each) => each.length > 0);
-    const other = own(alternatives);
-    const wrong = own(wrongs);
+    const forThisStep = (all: Action[][][]) => all.map((each) => each[at] ?? []).filter((each) => each.length > 0);
+    const other = forThisStep(alternatives);
+    const wrong = forThisStep(mistakes);
     for (const { id, line, answerLabel } of step.tasks) {
-      if (isBundled && answerLabel === undefined && !other.flat().some((action) => taskOf(action) === id))
-        fail(
-          'lesson.md',
-          line,
-          `${id} has no alternative solution: add one in ways/NAME.txt, ending with "wait ${id}"`,
-        );
+      const needsAlternative = isBundled && answerLabel === undefined;
+      const hasAlternative = other.flat().some((action) => taskOf(action) === id);
+      if (needsAlternative && !hasAlternative) {
+        const problem = `${id} has no alternative solution: add one in ways/NAME.txt, ending with "wait ${id}"`;
+        fail('lesson.md', line, problem);
+      }
     }
     if (isBundled && step.tasks.length > 0 && wrong.length === 0)
       fail(
@@ -93,7 +99,10 @@ export function planScenarios(
     return { solution: solved[at] ?? [], ways: other, wrong };
   });
   if (!solution) return { scenarios: isBundled ? [] : [{ kind: 'start', steps: [] }], errors };
+  return { scenarios: buildScenarios(perStep, solved.map(halfFinished)), errors };
+}
 
+function buildScenarios(perStep: StepScripts[], halfFinishedAttempts: Attempt[][]): Scenario[] {
   const variations = perStep.map(({ solution: right, ways: other, wrong }): Attempt[] => [
     ...other.map((way) => ({ right: way })),
     ...wrong.map((mistake) => ({ wrong: mistake, right })),
@@ -102,28 +111,37 @@ export function planScenarios(
     const length = Math.max(1, ...attempts.map((each) => each.length));
     return Array.from({ length }, (_, i) => ({
       kind,
-      steps: perStep.map(
-        (step, at) => attempts[at]?.[(i + shift * at) % length] ?? { right: kind === 'show me' ? [] : step.solution },
-      ),
+      steps: perStep.map((step, stepIndex) => {
+        const attemptIndex = (i + shift * stepIndex) % length;
+        const fallback = { right: kind === 'show me' ? [] : step.solution };
+        return attempts[stepIndex]?.[attemptIndex] ?? fallback;
+      }),
     }));
   };
-  const scenarios = [
-    ...combine('solution', [], 0),
-    // shifted from step to step, so that alternatives and mistakes follow each other
-    ...(variations.flat().length > 0 ? combine('variation', variations, 1) : []),
-    ...combine('show me', solved.map(halfFinished), 0),
-  ];
-  return { scenarios, errors };
+
+  const scenarios = combine('solution', [], 0);
+  // Variations are shifted from step to step, so that alternatives and mistakes follow each other.
+  if (variations.flat().length > 0) scenarios.push(...combine('variation', variations, 1));
+  scenarios.push(...combine('show me', halfFinishedAttempts, 0));
+  return scenarios;
 }
 
 /** What a learner may have done before "Show me": each prefix of the solution, or only its later create commands. */
 function halfFinished(solution: readonly Action[]): Attempt[] {
   const isWork = ({ operation }: Action) => !('wait' in operation || 'pass' in operation);
-  const ends = solution.flatMap((action, at) => (isWork(action) ? [at] : [])).slice(1);
+  const workIndexes = [...solution.keys()].filter((index) => isWork(solution[index]!));
+  const prefixLengths = [...workIndexes.slice(1), solution.findLastIndex(isWork) + 1];
+
   // Scenarios run on hollow nodes, where prefixes that differ only in `linux` actions have the same effect.
   const effectOf = (prefix: Action[]) => prefix.filter(({ operation }) => !('needsLinux' in operation)).length;
-  const all = [...ends, solution.findLastIndex(isWork) + 1].map((end) => solution.slice(0, end));
-  const prefixes = new Map(all.map((right) => [effectOf(right), { right }])).values();
+  const attemptsByEffect = new Map<number, Attempt>();
+  for (const length of prefixLengths) {
+    const prefix = solution.slice(0, length);
+    attemptsByEffect.set(effectOf(prefix), { right: prefix });
+  }
+
+  const attempts = [...attemptsByEffect.values()];
   const early = solution.slice(1).filter(({ text }) => /^kubectl (create|run|expose) /.test(text));
-  return [...(early.length > 0 ? [{ early, right: [] }] : []), ...prefixes];
+  if (early.length > 0) attempts.unshift({ early, right: [] });
+  return attempts;
 }

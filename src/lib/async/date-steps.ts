@@ -37,8 +37,14 @@ const maxSteps = 200;
 export const instantOf = (clock: DateSource): Instant => ({ date: clock.now(), steps: clock.timeSync?.steps });
 
 /** The ms that the steps skipped between two dates, or in all. */
-export const skippedMs = (steps: readonly DateStep[] = [], start = -Infinity, end = Infinity): number =>
-  steps.reduce((sum, { from, to }) => sum + Math.max(0, Math.min(to, end) - Math.max(from, start)), 0);
+export function skippedMs(steps: readonly DateStep[] = [], start = -Infinity, end = Infinity): number {
+  let total = 0;
+  for (const { from, to } of steps) {
+    const overlap = Math.min(to, end) - Math.max(from, start);
+    total += Math.max(0, overlap);
+  }
+  return total;
+}
 
 /** A reading in ms that advances as the clock's timers do. Only differences between readings have a meaning. */
 export const monotonic = (clock: DateSource): number => clock.now() - skippedMs(clock.timeSync?.steps);
@@ -50,11 +56,14 @@ export const elapsedSince = (date: number, now: Instant): number =>
 export const since = (clock: DateSource, date: number): number => elapsedSince(date, instantOf(clock));
 
 /** The inverse of `elapsedSince`. */
-export const dateBefore = (milliseconds: number, { date, steps = [] }: Instant): number =>
-  steps.reduceRight(
-    (result, { from, to }) => (result < to && from < date ? result - (Math.min(to, date) - from) : result),
-    date - milliseconds,
-  );
+export function dateBefore(milliseconds: number, { date, steps = [] }: Instant): number {
+  let result = date - milliseconds;
+  for (const { from, to } of steps.toReversed()) {
+    const crossesStep = result < to && from < date;
+    if (crossesStep) result -= Math.min(to, date) - from;
+  }
+  return result;
+}
 
 /** The date by which `milliseconds` will have elapsed since `start`, if there is no further step. */
 export const dateAfter = (start: number, milliseconds: number, now: Instant): number =>
@@ -82,7 +91,12 @@ export function withStep(steps: readonly DateStep[], step: DateStep): DateStep[]
   const all = [...steps, step];
   if (all.length <= maxSteps) return all;
   const gapAfter = (i: number) => (i < 0 ? Infinity : all[i + 1]!.from - all[i]!.to);
-  const costs = steps.map((_, i) => (gapAfter(i - 1) + gapAfter(i)) / (steps.length - i));
-  const i = costs.indexOf(Math.min(...costs));
-  return all.toSpliced(i, 2, { from: all[i]!.from + gapAfter(i), to: all[i + 1]!.to });
+  const costs = steps.map((_, i) => {
+    const mergedGap = gapAfter(i - 1) + gapAfter(i);
+    const age = steps.length - i;
+    return mergedGap / age;
+  });
+  const cheapest = costs.indexOf(Math.min(...costs));
+  const merged = { from: all[cheapest]!.from + gapAfter(cheapest), to: all[cheapest + 1]!.to };
+  return all.toSpliced(cheapest, 2, merged);
 }

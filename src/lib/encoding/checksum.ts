@@ -4,17 +4,21 @@
 // Invariant: corruption within one 32-bit word always changes the checksum, because each lane step is a bijection and
 // the lanes are combined with XOR.
 
-const table = new Uint32Array(256);
+const crcPolynomial = 0xedb88320;
+const crcTable = new Uint32Array(256);
 for (let n = 0; n < 256; n++) {
   let c = n;
-  for (let bit = 0; bit < 8; bit++) c = c & 1 ? 0xedb88320 ^ (c >>> 1) : c >>> 1;
-  table[n] = c >>> 0;
+  for (let bit = 0; bit < 8; bit++) c = c & 1 ? crcPolynomial ^ (c >>> 1) : c >>> 1;
+  crcTable[n] = c >>> 0;
 }
 
 /** CRC-32 of the bytes, as an unsigned number. */
 export function crc32(bytes: Uint8Array): number {
   let c = 0xffffffff;
-  for (let i = 0; i < bytes.length; i++) c = (table[(c ^ (bytes[i] as number)) & 0xff] as number) ^ (c >>> 8);
+  for (let i = 0; i < bytes.length; i++) {
+    const index = (c ^ bytes[i]!) & 0xff;
+    c = crcTable[index]! ^ (c >>> 8);
+  }
   return (c ^ 0xffffffff) >>> 0;
 }
 
@@ -45,10 +49,16 @@ export function checksum(bytes: Uint8Array): number {
   return (mix(a, 5) ^ mix(b, 6) ^ mix(c, 7) ^ mix(d, 8)) >>> 0;
 }
 
+const fnvOffsetBasis = 0xcbf29ce484222325n;
+const fnvPrime = 0x100000001b3n;
+
 /** FNV-1a with 64 bits, over UTF-16 code units. Stored IDs are derived from it. */
 export function fnv1a64(text: string): bigint {
-  let hash = 0xcbf29ce484222325n;
-  for (let i = 0; i < text.length; i++) hash = BigInt.asUintN(64, (hash ^ BigInt(text.charCodeAt(i))) * 0x100000001b3n);
+  let hash = fnvOffsetBasis;
+  for (let i = 0; i < text.length; i++) {
+    hash ^= BigInt(text.charCodeAt(i));
+    hash = BigInt.asUintN(64, hash * fnvPrime);
+  }
   return hash;
 }
 
@@ -73,12 +83,13 @@ export function unsealJson<T extends object>(
   try {
     parsed = { ...JSON.parse(text) };
   } catch (error) {
+    if (text === '') throw new Error('the file is empty');
     const offset = /at position (\d+)/.exec(String(error))?.[1];
-    throw new Error(text === '' ? 'the file is empty' : `invalid JSON${offset ? ` at offset ${offset}` : ''}`);
+    throw new Error(offset ? `invalid JSON at offset ${offset}` : 'invalid JSON');
   }
   const { checksum: sum, ...value } = parsed;
   if (sum !== undefined && sum !== checksumOfJson(value)) throw new Error('checksum mismatch');
-  if (Object.keys(value).sort().join() !== fields.toSorted().join())
-    throw new Error(`expected the fields ${fields.join(', ')}`);
+  const hasExpectedFields = Object.keys(value).sort().join() === fields.toSorted().join();
+  if (!hasExpectedFields) throw new Error(`expected the fields ${fields.join(', ')}`);
   return { value: value as T, sealed: sum !== undefined };
 }

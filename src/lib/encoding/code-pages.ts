@@ -24,23 +24,24 @@ function decode(bytes: Uint8Array, encoding: string): string | undefined {
 }
 
 /** Detects Japanese regardless of the user's language: other code pages do not produce kana by chance. */
-function japanese(bytes: Uint8Array): { text: string; encoding: string } | undefined {
+function decodeJapanese(bytes: Uint8Array): { text: string; encoding: string } | undefined {
   for (const encoding of ['shift_jis', 'euc-jp']) {
     const text = decode(bytes, encoding);
-    const foreign = text?.match(/[^\x00-\x7f]/g)?.length ?? 0;
+    const nonAscii = text?.match(/[^\x00-\x7f]/g)?.length ?? 0;
     const kana = text?.match(/[\u3041-\u30ff]/g)?.length ?? 0;
-    if (text !== undefined && kana >= 2 && kana > foreign / 5) return { text, encoding };
+    if (text !== undefined && kana >= 2 && kana > nonAscii / 5) return { text, encoding };
   }
   return undefined;
 }
 
 /** Decodes non-Unicode bytes, and returns the inferred encoding. */
 export function readCodePage(bytes: Uint8Array, languages: readonly string[]): { text: string; encoding: string } {
-  const found = japanese(bytes);
+  const found = decodeJapanese(bytes);
   if (found) return found;
   for (const language of languages) {
     const encoding = byLanguage.find(([pattern]) => pattern.test(language))?.[1];
-    const text = encoding && decode(bytes, encoding);
+    if (!encoding) continue;
+    const text = decode(bytes, encoding);
     if (text) return { text, encoding };
   }
   return { text: new TextDecoder('windows-1252').decode(bytes), encoding: 'windows-1252' };

@@ -23,6 +23,7 @@ function compareKeys(left: string, right: string): number {
     if (letterX || letterY) return letterY ? -1 : 1;
     let numberX = 0;
     let numberY = 0;
+    // A zero that follows a non-zero digit is significant, so both numbers get a leading 1.
     if (x === '0' || y === '0') {
       for (let j = i - 1; j >= 0 && isDigit(a[j]); j--) {
         if (a[j] !== '0') {
@@ -43,20 +44,25 @@ function compareKeys(left: string, right: string): number {
   return a.length - b.length;
 }
 
+const nullPattern = /^(~|null|Null|NULL)$/;
+const booleanPattern = /^(y|Y|yes|Yes|YES|true|True|TRUE|on|On|ON|n|N|no|No|NO|false|False|FALSE|off|Off|OFF)$/;
+const nonFinitePattern = /^[-+]?\.(inf|Inf|INF)$|^\.(nan|NaN|NAN)$/;
+const base60Pattern = /^[-+]?[0-9][0-9_]*(:[0-5]?[0-9])+(\.[0-9_]*)?$/;
+const numericStart = /^[-+.0-9]/;
+const timestampPattern = /^\d{4}-\d{1,2}-\d{1,2}([Tt ]\d{1,2}:\d{1,2}:\d{1,2}(\.\d+)?(Z|[-+]\d{2}:\d{2})?)?$/;
+const integerPattern = /^[-+]?(0[xX][0-9a-fA-F]+|0[oO]?[0-7]+|0[bB][01]+|0|[1-9][0-9]*)$/;
+const floatPattern = /^[-+]?(\.[0-9]+|[0-9]+(\.[0-9]*)?)([eE][-+]?[0-9]+)?$/;
+
 /** True when YAML 1.1, as go-yaml reads it, takes the plain text for something other than a string. */
 export function readsAsOther(value: string): boolean {
-  if (value === '' || /^(~|null|Null|NULL)$/.test(value)) return true;
-  if (/^(y|Y|yes|Yes|YES|true|True|TRUE|on|On|ON|n|N|no|No|NO|false|False|FALSE|off|Off|OFF)$/.test(value)) return true;
-  if (/^[-+]?\.(inf|Inf|INF)$|^\.(nan|NaN|NAN)$/.test(value)) return true;
-  if (/^[-+]?[0-9][0-9_]*(:[0-5]?[0-9])+(\.[0-9_]*)?$/.test(value)) return true;
-  if (!/^[-+.0-9]/.test(value)) return false;
-  if (/^\d{4}-\d{1,2}-\d{1,2}([Tt ]\d{1,2}:\d{1,2}:\d{1,2}(\.\d+)?(Z|[-+]\d{2}:\d{2})?)?$/.test(value)) return true;
-  const plain = value.replaceAll('_', '');
-  if (/^[-+]?(0[xX][0-9a-fA-F]+|0[oO]?[0-7]+|0[bB][01]+|0|[1-9][0-9]*)$/.test(plain)) return true;
-  return /^[-+]?(\.[0-9]+|[0-9]+(\.[0-9]*)?)([eE][-+]?[0-9]+)?$/.test(plain);
+  if (value === '' || nullPattern.test(value) || booleanPattern.test(value)) return true;
+  if (!numericStart.test(value)) return false;
+  if (nonFinitePattern.test(value) || base60Pattern.test(value) || timestampPattern.test(value)) return true;
+  const number = value.replaceAll('_', '');
+  return integerPattern.test(number) || floatPattern.test(number);
 }
 
-interface Analysis {
+interface AllowedStyles {
   plain: boolean;
   single: boolean;
   block: boolean;
@@ -68,11 +74,11 @@ const isPrintable = (point: number): boolean =>
   (point >= 0xa0 && point <= 0xd7ff) ||
   (point >= 0xe000 && point <= 0xfffd && point !== 0xfeff);
 
-function analyze(value: string): Analysis {
+function allowedStyles(value: string): AllowedStyles {
   if (value === '') return { plain: false, single: true, block: false };
-  let indicators = value.startsWith('---') || value.startsWith('...');
+  let hasIndicator = value.startsWith('---') || value.startsWith('...');
   let lineBreaks = false;
-  let special = false;
+  let hasUnprintable = false;
   let breakSpace = false;
   let spaceBreak = false;
   let before = '';
@@ -82,13 +88,12 @@ function analyze(value: string): Analysis {
   const chars = [...value];
   chars.forEach((char, i) => {
     if (i === 0) {
-      if (/[#,[\]{}&*!|>'"%@`]/.test(char)) indicators = true;
-      if ((char === '?' || char === '-') && isBlank(chars[1])) indicators = true;
+      if (/[#,[\]{}&*!|>'"%@`]/.test(char)) hasIndicator = true;
+      if ((char === '?' || char === '-') && isBlank(chars[1])) hasIndicator = true;
     }
-    if (i > 0 && char === '#' && isBlank(before)) indicators = true;
-    if (char === ':' && isBlank(chars[i + 1]) && i > 0) indicators = true;
-    if (char === ':' && i === 0 && isBlank(chars[1])) indicators = true;
-    if (!isPrintable(char.codePointAt(0)!)) special = true;
+    if (i > 0 && char === '#' && isBlank(before)) hasIndicator = true;
+    if (char === ':' && isBlank(chars[i + 1])) hasIndicator = true;
+    if (!isPrintable(char.codePointAt(0)!)) hasUnprintable = true;
     if (char === ' ' && isBreak(before)) breakSpace = true;
     if (isBreak(char)) {
       lineBreaks = true;
@@ -96,37 +101,38 @@ function analyze(value: string): Analysis {
     }
     before = char;
   });
-  const edge = (char: string | undefined) => char === ' ' || isBreak(char);
+  const isSpaceOrBreak = (char: string | undefined) => char === ' ' || isBreak(char);
   const trailingSpace = chars.at(-1) === ' ';
-  const never = spaceBreak || special;
+  const needsEscapes = spaceBreak || hasUnprintable;
+  const isPadded = isSpaceOrBreak(chars[0]) || isSpaceOrBreak(chars.at(-1));
   return {
-    plain: !(edge(chars[0]) || edge(chars.at(-1)) || breakSpace || never || lineBreaks || indicators),
-    single: !(breakSpace || never),
-    block: !(trailingSpace || never),
+    plain: !(isPadded || breakSpace || needsEscapes || lineBreaks || hasIndicator),
+    single: !(breakSpace || needsEscapes),
+    block: !(trailingSpace || needsEscapes),
   };
 }
 
 /** Folds `value` at single spaces once a line has passed the soft limit. */
-function fold(value: string, column: number, indent: number, edges: boolean): string {
+function fold(value: string, column: number, indent: number, isQuoted: boolean): string {
   let out = '';
   let at = column;
-  let spaces = false;
+  let afterSpace = false;
   for (let i = 0; i < value.length; i++) {
     const char = value[i]!;
     if (char === ' ') {
-      const inside = !edges || (i > 0 && i < value.length - 1);
-      if (!spaces && at > bestWidth && inside && value[i + 1] !== ' ') {
+      const inside = !isQuoted || (i > 0 && i < value.length - 1);
+      if (!afterSpace && at > bestWidth && inside && value[i + 1] !== ' ') {
         out += `\n${' '.repeat(indent)}`;
         at = indent;
       } else {
         out += char;
         at++;
       }
-      spaces = true;
+      afterSpace = true;
     } else {
       out += char;
-      at += char.codePointAt(0)! > 0xffff ? 2 : 1;
-      spaces = false;
+      at++;
+      afterSpace = false;
     }
   }
   return out;
@@ -150,27 +156,27 @@ const escapes: Record<string, string> = {
   '\u2029': '\\P',
 };
 
+function hexEscape(point: number): string {
+  const hex = point.toString(16).toUpperCase();
+  if (point <= 0xff) return `\\x${hex.padStart(2, '0')}`;
+  if (point <= 0xffff) return `\\u${hex.padStart(4, '0')}`;
+  return `\\U${hex.padStart(8, '0')}`;
+}
+
 function doubleQuoted(value: string, column: number, indent: number, canFold: boolean): string {
   let out = '"';
   let at = column + 1;
-  let spaces = false;
+  let afterSpace = false;
   const chars = [...value];
   chars.forEach((char, i) => {
     const point = char.codePointAt(0)!;
     if (char === '"' || char === '\\' || !isPrintable(point) || char === '\n') {
-      const hex = point.toString(16).toUpperCase();
-      const escaped =
-        escapes[char] ??
-        (point <= 0xff
-          ? `\\x${hex.padStart(2, '0')}`
-          : point <= 0xffff
-            ? `\\u${hex.padStart(4, '0')}`
-            : `\\U${hex.padStart(8, '0')}`);
+      const escaped = escapes[char] ?? hexEscape(point);
       out += escaped;
       at += escaped.length;
-      spaces = false;
+      afterSpace = false;
     } else if (char === ' ') {
-      if (canFold && !spaces && at > bestWidth && i > 0 && i < chars.length - 1) {
+      if (canFold && !afterSpace && at > bestWidth && i > 0 && i < chars.length - 1) {
         out += `\n${' '.repeat(indent)}`;
         at = indent;
         if (chars[i + 1] === ' ') {
@@ -181,19 +187,24 @@ function doubleQuoted(value: string, column: number, indent: number, canFold: bo
         out += ' ';
         at++;
       }
-      spaces = true;
+      afterSpace = true;
     } else {
       out += char;
       at++;
-      spaces = false;
+      afterSpace = false;
     }
   });
   return `${out}"`;
 }
 
+function chompingIndicator(value: string): string {
+  if (!value.endsWith('\n')) return '-';
+  return value === '\n' || value.endsWith('\n\n') ? '+' : '';
+}
+
 function literal(value: string, indent: number): string {
   const hint = value[0] === ' ' || value[0] === '\n' ? '2' : '';
-  const chomp = !value.endsWith('\n') ? '-' : value === '\n' || value.endsWith('\n\n') ? '+' : '';
+  const chomp = chompingIndicator(value);
   const body = value.endsWith('\n') ? value.slice(0, -1) : value;
   const lines = body.split('\n').map((line) => (line === '' ? '' : ' '.repeat(indent) + line));
   return `|${hint}${chomp}\n${lines.join('\n')}`;
@@ -201,11 +212,11 @@ function literal(value: string, indent: number): string {
 
 /** One scalar; `column` is where it starts, `indent` where its further lines start. */
 function scalar(value: string, column: number, indent: number, isKey: boolean): string {
-  const canBe = analyze(value);
-  if (value.includes('\n') && !isKey && canBe.block) return literal(value, indent);
+  const allowed = allowedStyles(value);
+  if (value.includes('\n') && !isKey && allowed.block) return literal(value, indent);
   if (!value.includes('\n') && !readsAsOther(value)) {
-    if (canBe.plain) return isKey ? value : fold(value, column, indent, false);
-    if (canBe.single) {
+    if (allowed.plain) return isKey ? value : fold(value, column, indent, false);
+    if (allowed.single) {
       const quoted = value.replaceAll("'", "''");
       return isKey ? `'${quoted}'` : `'${fold(quoted, column + 1, indent, true)}'`;
     }
@@ -218,7 +229,7 @@ const isEmpty = (value: unknown): boolean =>
   value !== null &&
   (Array.isArray(value) ? value.length === 0 : Object.values(value).every((item) => item === undefined));
 
-function flat(value: unknown, column: number, indent: number): string {
+function formatLeaf(value: unknown, column: number, indent: number): string {
   if (value === null || value === undefined) return 'null';
   if (Array.isArray(value)) return '[]';
   if (typeof value === 'object') return '{}';
@@ -239,7 +250,7 @@ function write(value: object, indent: number, lines: string[]): void {
         inner[0] = `${pad}- ${inner[0]!.slice(indent + 2)}`;
         lines.push(...inner);
       } else {
-        lines.push(`${pad}- ${flat(item, indent + 2, indent + 2)}`);
+        lines.push(`${pad}- ${formatLeaf(item, indent + 2, indent + 2)}`);
       }
     }
     return;
@@ -252,14 +263,14 @@ function write(value: object, indent: number, lines: string[]): void {
       lines.push(head);
       write(item, Array.isArray(item) ? indent : indent + 2, lines);
     } else {
-      lines.push(`${head} ${flat(item, head.length + 1, indent + 2)}`);
+      lines.push(`${head} ${formatLeaf(item, head.length + 1, indent + 2)}`);
     }
   }
 }
 
 /** `value` as a YAML document, newline at the end. */
 export function toYaml(value: unknown): string {
-  if (!isBlock(value)) return `${flat(value, 0, 2)}\n`;
+  if (!isBlock(value)) return `${formatLeaf(value, 0, 2)}\n`;
   const lines: string[] = [];
   write(value, 0, lines);
   return `${lines.join('\n')}\n`;

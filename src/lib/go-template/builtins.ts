@@ -15,9 +15,10 @@ function equal(a: Value, b: Value): boolean {
   return a === b;
 }
 
+const isOrdered = (value: Value) => ['string', 'number', 'bigint'].includes(typeof value);
+
 function less(a: Value, b: Value): boolean {
-  if (![a, b].every((each) => ['string', 'number', 'bigint'].includes(typeof each)))
-    throw new Error('invalid type for comparison');
+  if (!isOrdered(a) || !isOrdered(b)) throw new Error('invalid type for comparison');
   checkComparable(a, b);
   return a! < b!;
 }
@@ -25,7 +26,8 @@ function less(a: Value, b: Value): boolean {
 function sequence(value: Value, operation: string): Value[] | Uint8Array {
   if (typeof value === 'string') return bytesOf(value);
   if (Array.isArray(value) || value instanceof Uint8Array) return value;
-  throw new Error(`${operation} of ${isNil(value) ? 'nil pointer' : `type ${typeOf(value)}`}`);
+  if (isNil(value)) throw new Error(`${operation} of nil pointer`);
+  throw new Error(`${operation} of type ${typeOf(value)}`);
 }
 
 function index(value: Value, key: Value): Value {

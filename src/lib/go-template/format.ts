@@ -3,11 +3,15 @@
 import { hexOf } from '../encoding/bytes.ts';
 import { bytesOf, isNil, Struct, sortedEntries, stringOf, traversal, typeOf, type Value } from './value.ts';
 
+/** Go pads the exponent to two digits. */
 const exponential = (value: number, digits?: number) => value.toExponential(digits).replace(/(?<=e[+-])\d$/, '0$&');
 
 function formatFloat(value: number): string {
-  if (!Number.isFinite(value)) return value > 0 ? '+Inf' : value < 0 ? '-Inf' : 'NaN';
-  return value !== 0 && (Math.abs(value) < 1e-4 || Math.abs(value) >= 1e6) ? exponential(value) : String(value);
+  if (value === Infinity) return '+Inf';
+  if (value === -Infinity) return '-Inf';
+  const magnitude = Math.abs(value);
+  const needsExponent = value !== 0 && (magnitude < 1e-4 || magnitude >= 1e6);
+  return needsExponent ? exponential(value) : String(value);
 }
 
 export const escapes = { letters: 'abfnrtv\\"', characters: '\x07\b\f\n\r\t\v\\"' };
@@ -18,16 +22,17 @@ export function quote(text: string): string {
     const letter = escapes.letters[escapes.characters.indexOf(char)];
     if (letter) return `\\${letter}`;
     if (bytesOf(char).length === 1) return `\\x${hexOf(bytesOf(char))}`;
-    return point > 0xffff ? `\\U${point.toString(16).padStart(8, '0')}` : `\\u${point.toString(16).padStart(4, '0')}`;
+    const hex = point.toString(16);
+    return point > 0xffff ? `\\U${hex.padStart(8, '0')}` : `\\u${hex.padStart(4, '0')}`;
   });
   return `"${escaped}"`;
 }
 
-const bases: Record<string, [radix: number, prefix: string]> = {
-  d: [10, ''],
-  x: [16, '0x'],
-  o: [8, '0'],
-  b: [2, '0b'],
+const bases: Record<string, { radix: number; prefix: string }> = {
+  d: { radix: 10, prefix: '' },
+  x: { radix: 16, prefix: '0x' },
+  o: { radix: 8, prefix: '0' },
+  b: { radix: 2, prefix: '0b' },
 };
 
 interface Directive {
@@ -41,20 +46,29 @@ function formatScalar(value: Value, { verb, flags, precision }: Directive): stri
   if (typeof value === 'string') {
     const text = precision === undefined ? value : [...value].slice(0, precision).join('');
     if (verb === 'q' || (verb === 'v' && flags.includes('#'))) return quote(text);
-    return verb === 'x' ? hexOf(bytesOf(text)) : 'sv'.includes(verb) ? text : undefined;
+    if (verb === 'x') return hexOf(bytesOf(text));
+    return 'sv'.includes(verb) ? text : undefined;
   }
   if (typeof value === 'number') {
     if (verb === 'f') return value.toFixed(precision ?? 6);
     if (verb === 'e') return exponential(value, precision ?? 6);
-    return 'gv'.includes(verb) ? formatFloat(precision ? Number(value.toPrecision(precision)) : value) : undefined;
+    if (!'gv'.includes(verb)) return undefined;
+    const rounded = precision ? Number(value.toPrecision(precision)) : value;
+    return formatFloat(rounded);
   }
   if (typeof value !== 'bigint') return 'tv'.includes(verb) ? String(value) : undefined;
   if (verb === 'c') return String.fromCodePoint(Number(value));
-  if (verb === 'q') return `'${quote(String.fromCodePoint(Number(value))).slice(1, -1)}'`;
-  const [radix, prefix] = bases[verb === 'v' ? 'd' : verb] ?? [];
-  if (!radix) return undefined;
-  const digits = (value < 0 ? -value : value).toString(radix).padStart(precision ?? 0, '0');
-  return `${value < 0 ? '-' : ''}${flags.includes('#') ? prefix : ''}${digits}`;
+  if (verb === 'q') {
+    const quoted = quote(String.fromCodePoint(Number(value)));
+    return `'${quoted.slice(1, -1)}'`;
+  }
+
+  const base = bases[verb === 'v' ? 'd' : verb];
+  if (!base) return undefined;
+  const sign = value < 0 ? '-' : '';
+  const prefix = flags.includes('#') ? base.prefix : '';
+  const magnitude = value < 0 ? -value : value;
+  return sign + prefix + magnitude.toString(base.radix).padStart(precision ?? 0, '0');
 }
 
 function format(value: Value, directive: Directive, visit = traversal()): string {
@@ -81,11 +95,23 @@ export const show = (value: Value): string =>
 
 const withType = (value: Value) => (isNil(value) ? '<nil>' : `${typeOf(value)}=${show(value)}`);
 
-export const sprint = (...args: Value[]): string =>
-  args
-    .map((arg, i) => (i > 0 && typeof arg !== 'string' && typeof args[i - 1] !== 'string' ? ' ' : '') + show(arg))
-    .join('');
+export function sprint(...args: Value[]): string {
+  const parts = args.map((arg, i) => {
+    const needsSpace = i > 0 && typeof arg !== 'string' && typeof args[i - 1] !== 'string';
+    return needsSpace ? ` ${show(arg)}` : show(arg);
+  });
+  return parts.join('');
+}
 
+function pad(text: string, columns: number, flags: string, isNumber: boolean): string {
+  if (flags.includes('-')) return text.padEnd(columns);
+  if (!flags.includes('0')) return text.padStart(columns);
+  const padded = text.padStart(columns, '0');
+  return isNumber ? padded.replace(/^(?<zeros>0+)(?<sign>[+-])/, '$<sign>$<zeros>') : padded;
+}
+
+const maxWidth = 1e6;
+/** Captures the flags, width, precision, argument index and verb. */
 const directives = /%([-+# 0]*)(\d{1,6}|\*)?(?:\.(\d{0,6}))?(?:\[(\d+)\])?(.?)/gs;
 
 export function sprintf(template: string, ...args: Value[]): string {
@@ -93,19 +119,26 @@ export function sprintf(template: string, ...args: Value[]): string {
   let indexed = false;
   const visit = traversal();
   const result = template.replace(directives, (_, flags: string, width, precision, index, verb: string) => {
-    if (verb === '%' || verb === '') return verb || '%!(NOVERB)';
-    const columns = Math.min(Number(width === '*' ? args[next++] : (width ?? 0)), 1e6);
-    if (index) [next, indexed] = [Number(index) - 1, true];
-    if (next >= args.length) return `%!${verb}(${index ? 'BADINDEX' : 'MISSING'})`;
+    if (verb === '%') return '%';
+    if (verb === '') return '%!(NOVERB)';
+
+    let columns = Number(width ?? 0);
+    if (width === '*') columns = Number(args[next++]);
+    if (index) {
+      next = Number(index) - 1;
+      indexed = true;
+    }
+    if (next >= args.length) return index ? `%!${verb}(BADINDEX)` : `%!${verb}(MISSING)`;
+
     const value = args[next++];
     const isNumber = typeof value === 'bigint' || typeof value === 'number';
     let text = format(value, { verb, flags, precision: precision === undefined ? undefined : Number(precision) });
     if (isNumber && value >= 0 && flags.includes('+') && verb !== 'v') text = `+${text}`;
-    if (flags.includes('-')) text = text.padEnd(columns);
-    else if (flags.includes('0')) text = text.padStart(columns, '0').replace(/^(0+)([+-])/, isNumber ? '$2$1' : '$&');
-    else text = text.padStart(columns);
+    text = pad(text, Math.min(columns, maxWidth), flags, isNumber);
     visit(text);
     return text;
   });
-  return indexed || next >= args.length ? result : `${result}%!(EXTRA ${args.slice(next).map(withType).join(', ')})`;
+  if (indexed || next >= args.length) return result;
+  const unused = args.slice(next).map(withType);
+  return `${result}%!(EXTRA ${unused.join(', ')})`;
 }

@@ -33,14 +33,29 @@ export class ParseError extends Error {
 }
 
 const isSpace = (char: string | undefined) => char === ' ' || char === '\n' || char === '\t' || char === '\r';
-const tokenPattern =
-  /-?\}\}|"(?:\\.|[^"\\\n])*"|`[^`]*`|'(?:\\.|[^'\\\n])+'|[+-]?\.?\d(?:[eEpP][+-]|[\w.])*|[$.]?[\p{L}\d_]+|:=|[$.()|,=]/uy;
+const tokenKinds = {
+  closingDelimiter: /-?\}\}/,
+  string: /"(?:\\.|[^"\\\n])*"/,
+  rawString: /`[^`]*`/,
+  character: /'(?:\\.|[^'\\\n])+'/,
+  number: /[+-]?\.?\d(?:[eEpP][+-]|[\w.])*/,
+  name: /[$.]?[\p{L}\d_]+/u,
+  punctuation: /:=|[$.()|,=]/,
+};
+const tokenSources = Object.values(tokenKinds).map(({ source }) => source);
+const tokenPattern = new RegExp(tokenSources.join('|'), 'uy');
+const commentEnd = /^\*\/(\s-)?\}\}/;
+const escapeSequence = /\\(x\p{AHex}{2}|u\p{AHex}{4}|U000\p{AHex}{5}|[0-3][0-7]{2}|.)/gu;
+const integerLiteral = /^(?<sign>[+-]?)(?<digits>0x[\da-f]+|0b[01]+|0o?[0-7]+|0|[1-9]\d{0,18})$/i;
+const hexFloatLiteral = /^(?<whole>[+-]?0x[\da-f]*)(?:\.(?<fraction>[\da-f]*))?p(?<exponent>[+-]?\d+)$/i;
 
 function describeInvalid(char: string | undefined): string {
   if (char === undefined) return 'unclosed action';
-  if (char === '"' || char === '`') return `unterminated ${char === '`' ? 'raw ' : ''}quoted string`;
+  if (char === '"') return 'unterminated quoted string';
+  if (char === '`') return 'unterminated raw quoted string';
   if (char === '{' || char === '}') return `unexpected "${char}" in operand`;
-  return `bad character U+${char.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')} '${char}'`;
+  const hex = char.charCodeAt(0).toString(16).toUpperCase();
+  return `bad character U+${hex.padStart(4, '0')} '${char}'`;
 }
 
 export function lex(source: Source): Token[] {
@@ -54,11 +69,12 @@ export function lex(source: Source): Token[] {
     while (trims && end > offset && isSpace(text[end - 1])) end--;
     if (end > offset) tokens.push({ text: text.slice(offset, end), offset, literal: true });
     if (open < 0) break;
-    offset = open + (trims ? 4 : 2);
+
+    offset = open + (trims ? '{{- '.length : '{{'.length);
     if (text.startsWith('/*', offset)) {
       const close = text.indexOf('*/', offset + 2);
       if (close < 0) throw new ParseError(source, open, 'unclosed comment');
-      const [delimiter] = /^\*\/(\s-)?\}\}/.exec(text.slice(close, close + 6)) ?? [];
+      const delimiter = commentEnd.exec(text.slice(close, close + '*/ -}}'.length))?.[0];
       if (!delimiter) throw new ParseError(source, open, 'comment ends before closing delimiter');
       offset = close + delimiter.length;
     } else {
@@ -73,7 +89,9 @@ export function lex(source: Source): Token[] {
         offset += token.length;
       } while (tokens.at(-1)!.text !== '}}');
     }
-    if (text[offset - 3] === '-') while (isSpace(text[offset])) offset++;
+
+    const trimsAfter = text.endsWith('-}}', offset);
+    while (trimsAfter && isSpace(text[offset])) offset++;
   }
   return tokens;
 }
@@ -84,28 +102,35 @@ export function unquote(literal: string): string | undefined {
   if (literal[0] === '`') return body.replaceAll('\r', '');
   if (!body.includes('\\')) return body;
   let valid = true;
-  const text = body.replace(/\\(x\p{AHex}{2}|u\p{AHex}{4}|U000\p{AHex}{5}|[0-3][0-7]{2}|.)/gu, (_, code: string) => {
+  const text = body.replace(escapeSequence, (_, code: string) => {
     if (code === literal[0]) return code;
     if (code.length < 3) {
       valid &&= escapes.letters.includes(code);
       return escapes.characters[escapes.letters.indexOf(code)] ?? '';
     }
-    const point = Number(/^\d/.test(code) ? `0o${code}` : `0x${code.slice(1)}`);
-    return code.length === 3 ? stringOf(Uint8Array.of(point)) : String.fromCodePoint(point);
+    const isOctal = /^\d/.test(code);
+    const point = Number(isOctal ? `0o${code}` : `0x${code.slice(1)}`);
+    const isByte = isOctal || code.startsWith('x');
+    return isByte ? stringOf(Uint8Array.of(point)) : String.fromCodePoint(point);
   });
   return valid ? stringOf(bytesOf(text)) : undefined;
 }
 
 /** An integer in Go's syntax, with any base prefix. */
 export function parseInteger(text: string): bigint | undefined {
-  const [, sign, digits] =
-    /^([+-]?)(0x[\da-f]+|0b[01]+|0o?[0-7]+|0|[1-9]\d{0,18})$/i.exec(text.replaceAll('_', '')) ?? [];
-  return digits ? BigInt.asIntN(64, BigInt(digits.replace(/^0(?=\d)/, '0o')) * (sign === '-' ? -1n : 1n)) : undefined;
+  const { sign, digits } = integerLiteral.exec(text.replaceAll('_', ''))?.groups ?? {};
+  if (!digits) return undefined;
+  // A leading zero means octal.
+  const magnitude = BigInt(digits.replace(/^0(?=\d)/, '0o'));
+  return BigInt.asIntN(64, sign === '-' ? -magnitude : magnitude);
 }
 
 /** A decimal or hexadecimal ("0x1.8p3") floating-point literal; NaN if it is neither. */
 export function parseFloatLiteral(literal: string): number {
   const text = literal.replaceAll('_', '');
-  const [, whole, fraction = '', exponent] = /^([+-]?0x[\da-f]*)(?:\.([\da-f]*))?p([+-]?\d+)$/i.exec(text) ?? [];
-  return whole ? Number.parseInt(whole + fraction, 16) * 2 ** (Number(exponent) - 4 * fraction.length) : Number(text);
+  const { whole, fraction = '', exponent } = hexFloatLiteral.exec(text)?.groups ?? {};
+  if (!whole) return Number(text);
+  const mantissa = Number.parseInt(whole + fraction, 16);
+  const fractionBits = 4 * fraction.length;
+  return mantissa * 2 ** (Number(exponent) - fractionBits);
 }

@@ -39,22 +39,26 @@ export function kindOf(value: Value) {
   if (typeof value === 'bigint') return 'int64';
   if (typeof value === 'number') return 'float64';
   if (isNil(value)) return 'invalid';
-  return value instanceof Map ? 'map' : value instanceof Struct ? 'struct' : 'slice';
+  if (value instanceof Map) return 'map';
+  return value instanceof Struct ? 'struct' : 'slice';
 }
 
 export function typeOf(value: Value): string {
   if (value instanceof Struct) return value.type;
   if (value instanceof Map) return 'map[string]interface {}';
   if (value instanceof Uint8Array) return '[]uint8';
-  return Array.isArray(value) ? '[]interface {}' : isNil(value) ? '<nil>' : kindOf(value);
+  if (Array.isArray(value)) return '[]interface {}';
+  return isNil(value) ? '<nil>' : kindOf(value);
 }
 
 export function isTrue(value: Value): boolean {
   if (value instanceof Map) return value.size > 0;
-  return Array.isArray(value) || value instanceof Uint8Array ? value.length > 0 : Boolean(value);
+  if (Array.isArray(value) || value instanceof Uint8Array) return value.length > 0;
+  return Boolean(value);
 }
 
 const strictDecoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
+const loneSurrogates = /([\udc80-\udcff]+)/u;
 
 /** A Go string can hold any bytes. If they are not UTF-8, those above 127 become lone surrogates. */
 export function stringOf(bytes: Uint8Array): string {
@@ -65,14 +69,18 @@ export function stringOf(bytes: Uint8Array): string {
 }
 
 export function bytesOf(text: string): Uint8Array {
-  const parts = text.split(/([\udc80-\udcff]+)/u);
-  return concat(parts.map((part, i) => (i % 2 ? Uint8Array.from(part, (char) => char.charCodeAt(0)) : toBytes(part))));
+  const chunks = text.split(loneSurrogates).map((part, i) => {
+    const isRawBytes = i % 2 === 1;
+    return isRawBytes ? Uint8Array.from(part, (char) => char.charCodeAt(0)) : toBytes(part);
+  });
+  return concat(chunks);
 }
 
 /** Sizes count one per list item or map entry, and one per 16 characters. */
 export function sizeOf(value: Value): number {
   if (typeof value === 'string' || value instanceof Uint8Array) return value.length / 16;
-  return Array.isArray(value) ? value.length : value instanceof Map ? value.size : 0;
+  if (Array.isArray(value)) return value.length;
+  return value instanceof Map ? value.size : 0;
 }
 
 export function checkSize(size: number): void {

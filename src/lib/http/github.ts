@@ -10,12 +10,13 @@ export interface GitHubTree {
 export const treeUrl = (repository: string, ref: string): string =>
   `https://api.github.com/repos/${repository}/git/trees/${ref}?recursive=1`;
 
+const remotePrefix = /^(?:git::)?(?:(?:https?|ssh):\/\/)?(?:git@|www\.)?github\.com[:/]/i;
+const repositoryPath = /^(?<owner>[\w-]+)\/(?<name>[\w.-]+)(?<path>\/[^?]*)?(?<query>\?.*)?$/;
+
 /** Accepts the HTTPS, SSH and scheme-less forms of github.com/OWNER/NAME[/PATH][?QUERY]. */
 export function parseGitHubRemote(url: string) {
-  const [, owner, name, path = '', query] =
-    /^(?:git::)?(?:(?:https?|ssh):\/\/)?(?:git@|www\.)?github\.com[:/]([\w-]+)\/([\w.-]+)(\/[^?]*)?(\?.*)?$/i.exec(
-      url,
-    ) ?? [];
+  if (!remotePrefix.test(url)) return undefined;
+  const { owner, name, path = '', query } = repositoryPath.exec(url.replace(remotePrefix, ''))?.groups ?? {};
   return owner && name ? { owner, name, path, query } : undefined;
 }
 
@@ -23,21 +24,24 @@ export function parseGitHubRemote(url: string) {
 export const rawContentUrl = (owner: string, name: string, segments: string[]): string =>
   `https://raw.githubusercontent.com/${owner}/${name.replace(/\.git$/, '')}/${segments.join('/')}/`;
 
+const isQuotaExhausted = (headers: Headers) => headers.get('x-ratelimit-remaining') === '0';
+
 /** Explains a 403 or 429 response from GitHub. */
 export function gitHubRateLimit(url: string, { status, headers }: Response): string | undefined {
   const { host } = new URL(url);
-  if (![403, 429].includes(status) || !['api.github.com', 'raw.githubusercontent.com'].includes(host)) return undefined;
-  const reset = headers.get('x-ratelimit-remaining') === '0' && Number(headers.get('x-ratelimit-reset'));
+  if (status !== 403 && status !== 429) return undefined;
+  if (host !== 'api.github.com' && host !== 'raw.githubusercontent.com') return undefined;
+
+  const reset = isQuotaExhausted(headers) ? Number(headers.get('x-ratelimit-reset')) : undefined;
   const seconds = Number(headers.get('retry-after'));
   const cause =
     reset || seconds || status === 429
       ? "GitHub's rate limit for your network's IP address has been reached."
       : "GitHub refused the request (403), probably because of its rate limit for your network's IP address.";
-  let when = 'later';
-  if (seconds) when = `in ${Math.ceil(seconds / 60)} min`;
-  else if (reset)
-    when = `after ${new Date(reset * 1000).toLocaleTimeString([], { timeStyle: 'short' })}, when it resets`;
-  return `${cause} Try again ${when}`;
+  if (seconds) return `${cause} Try again in ${Math.ceil(seconds / 60)} min`;
+  if (!reset) return `${cause} Try again later`;
+  const resetTime = new Date(reset * 1000).toLocaleTimeString([], { timeStyle: 'short' });
+  return `${cause} Try again after ${resetTime}, when it resets`;
 }
 
 /** Seconds. A page cannot read Retry-After unless CORS exposes it. */
@@ -56,10 +60,12 @@ export function withRetryAfter(get: (url: string) => Promise<Response>, wait: (s
       const response = await get(url);
       const { status, headers } = response;
       const seconds = Number(headers.get('retry-after'));
-      const isBrief = seconds ? seconds <= maxDelay : status === 429 && headers.get('x-ratelimit-remaining') !== '0';
+      const isBrief = seconds ? seconds <= maxDelay : status === 429 && !isQuotaExhausted(headers);
       const fallback = defaultDelays[retries];
       if (!fallback || !isBrief || !gitHubRateLimit(url, response)) return response;
-      waiting ??= wait(seconds || fallback).finally(() => (waiting = undefined));
+      waiting ??= wait(seconds || fallback).finally(() => {
+        waiting = undefined;
+      });
     }
   };
 }

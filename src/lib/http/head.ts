@@ -8,10 +8,15 @@ import { type ByteReader, HeaderOverflowError, readFields } from './reader.ts';
 // Envoy's defaults.
 const maxHeadBytes = 60 * 1024;
 const maxFields = 100;
+const maxInterimResponses = 5;
 
 const tlsHandshake = 0x16;
 const token = /^[!#$%&'*+.^_`|~0-9A-Za-z-]+$/;
 const controlCharacter = /[\x00-\x08\x0a-\x1f\x7f]/;
+const requestLinePattern = /^(?<method>[^ ]+) (?<uri>[^\x00-\x20\x7f#]+) (?<version>HTTP\/\d\.\d)$/;
+const statusLinePattern = /^(?<version>HTTP\/1\.[01]) (?<code>[1-9]\d\d)(?: (?<reason>.*)|$)/;
+const absoluteUri = /^https?:\/\/(?<authority>[^/?]+)\/?(?<rest>.*)$/i;
+const beyondLatin1 = /[^\x00-\xff]+/g;
 const hopByHop = ['connection', 'keep-alive', 'proxy-connection', 'te', 'trailer', 'transfer-encoding'];
 
 /** A body's length in bytes. Infinity: until the connection closes. */
@@ -65,7 +70,8 @@ async function readHeaders(reader: ByteReader, limit = maxHeadBytes): Promise<Ht
 
 /** Resolves ambiguous framing instead of rejecting it: chunks take precedence, and a length may be repeated. */
 export async function readLenientHeaders(reader: ByteReader): Promise<HttpHeaders> {
-  const headers = new HttpHeaders((await readFields(reader)).map(([name, value]) => [name.trim(), value] as const));
+  const fields = await readFields(reader);
+  const headers = new HttpHeaders(fields.map(([name, value]) => [name.trim(), value] as const));
   const lengths = new Set(headers.tokens('content-length'));
   const chunked = headers.tokens('transfer-encoding').includes('chunked');
   for (const name of ['content-length', 'transfer-encoding']) headers.delete(name);
@@ -89,13 +95,13 @@ export async function readRequestHead(reader: ByteReader): Promise<RequestHead> 
   if (reader.peek() === tlsHandshake) throw new TypeError('an HTTPS request was sent to an HTTP port');
   // Some clients send an empty line after a body.
   const line = (await reader.line()) || (await reader.line());
-  const [, method = '', uri = '', version = ''] = /^([^ ]+) ([^\x00-\x20\x7f#]+) (HTTP\/\d\.\d)$/.exec(line) ?? [];
+  const { method = '', uri = '', version = '' } = requestLinePattern.exec(line)?.groups ?? {};
   if (!token.test(method)) throw new TypeError('malformed request line');
   if (version !== 'HTTP/1.1' && version !== 'HTTP/1.0') throw new HttpError(505, `${version} is not supported`);
   if (method === 'CONNECT') throw new HttpError(501, 'CONNECT is not supported');
   const head = headOf(await readHeaders(reader, maxHeadBytes - line.length), version, 0);
 
-  const [, authority, rest] = /^https?:\/\/([^/?]+)\/?(.*)$/i.exec(uri) ?? [];
+  const { authority, rest } = absoluteUri.exec(uri)?.groups ?? {};
   if (authority) head.headers.set('host', authority);
   const target = authority ? `/${rest}` : uri;
   if (!target.startsWith('/') && !(target === '*' && method === 'OPTIONS')) throw new TypeError('malformed path');
@@ -107,7 +113,8 @@ export async function readRequestHead(reader: ByteReader): Promise<RequestHead> 
 
 export async function readStatusLine(reader: ByteReader): Promise<{ version: string; status: number; reason: string }> {
   if (!(await reader.hasMore())) throw new TypeError('EOF');
-  const [, version, code, reason = ''] = /^(HTTP\/1\.[01]) ([1-9]\d\d)(?: (.*)|$)/.exec(await reader.line()) ?? [];
+  const line = await reader.line();
+  const { version, code, reason = '' } = statusLinePattern.exec(line)?.groups ?? {};
   if (!version) throw new TypeError('malformed HTTP response');
   return { version, status: Number(code), reason };
 }
@@ -118,13 +125,14 @@ export async function readResponseHead(
   method: string,
   lenient: boolean,
 ): Promise<Head & { status: number }> {
-  for (let interim = 0; interim <= 5; interim++) {
+  for (let interim = 0; interim <= maxInterimResponses; interim++) {
     const { version, status } = await readStatusLine(reader);
-    const headers = await (lenient ? readLenientHeaders : readHeaders)(reader);
+    const headers = lenient ? await readLenientHeaders(reader) : await readHeaders(reader);
     // Python's http.server declares HTTP/1.0 by default, even if its handler sends chunks.
     const head = headOf(headers, lenient ? 'HTTP/1.1' : version, Number.POSITIVE_INFINITY);
     if (status < 200 && status !== 101) continue;
-    return { ...head, version, status, framing: method !== 'HEAD' && statusAllowsBody(status) ? head.framing : 0 };
+    const hasBody = method !== 'HEAD' && statusAllowsBody(status);
+    return { ...head, version, status, framing: hasBody ? head.framing : 0 };
   }
   throw new TypeError('too many interim responses');
 }
@@ -158,5 +166,6 @@ export function serializeHead(startLine: string, fields: Iterable<readonly [stri
     if (!isValidField(name, value)) throw new TypeError(`invalid header field ${JSON.stringify(name)}`);
     lines.push(`${name}: ${value}`);
   }
-  return bytesOfBinary(`${lines.join('\r\n')}\r\n\r\n`.replace(/[^\x00-\xff]+/g, fieldValue));
+  const head = `${lines.join('\r\n')}\r\n\r\n`;
+  return bytesOfBinary(head.replace(beyondLatin1, fieldValue));
 }

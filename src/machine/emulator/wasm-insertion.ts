@@ -35,8 +35,12 @@ class Cursor {
   /** The remaining sections. `from` is the offset after the section ID. */
   sections() {
     const found = [];
-    while (this.at < this.bytes.length)
-      found.push({ id: this.number(), from: this.at, content: new Cursor(this.sized()), to: this.at });
+    while (this.at < this.bytes.length) {
+      const id = this.number();
+      const from = this.at;
+      const content = new Cursor(this.sized());
+      found.push({ id, from, content, to: this.at });
+    }
     return found;
   }
 }
@@ -45,10 +49,10 @@ class Cursor {
 export const leb128 = (value: number): number[] =>
   value < 128 ? [value] : [(value & 127) | 128, ...leb128(value >>> 7)];
 
-const sized = (parts: Uint8Array[]) => [
-  Uint8Array.from(leb128(parts.reduce((sum, { length }) => sum + length, 0))),
-  ...parts,
-];
+function withLength(parts: Uint8Array[]): Uint8Array[] {
+  const length = parts.reduce((sum, part) => sum + part.length, 0);
+  return [Uint8Array.from(leb128(length)), ...parts];
+}
 
 const endsWith = (name: Uint8Array, end: string) =>
   [...end].every((letter, at) => name[name.length - end.length + at] === letter.charCodeAt(0));
@@ -79,13 +83,15 @@ export function withInsertion(
 ): Uint8Array<ArrayBuffer> {
   const sections = new Cursor(module, headerLength).sections();
   const code = sections.find(({ id }) => id === sectionIds.code);
-  const list = sections
-    .find(({ id, content }) => id === sectionIds.custom && endsWith(content.sized(), 'name'))
-    ?.content.sections()
-    .find(({ id }) => id === functionNames)?.content;
+  const nameSection = sections.find(({ id, content }) => id === sectionIds.custom && endsWith(content.sized(), 'name'));
+  const subsections = nameSection?.content.sections();
+  const list = subsections?.find(({ id }) => id === functionNames)?.content;
   if (!code || !list) throw new Error('the WebAssembly module does not name its functions');
   const names: Uint8Array[] = [];
-  for (let left = list.number(); left > 0; left--) names[list.number()] = list.sized();
+  for (let left = list.number(); left > 0; left--) {
+    const index = list.number();
+    names[index] = list.sized();
+  }
   const indexOf = (wanted: string) => {
     const index = names.findIndex((each) => endsWith(each, wanted));
     if (index < 0) throw new Error(`the WebAssembly module has no function ${wanted}`);
@@ -94,17 +100,18 @@ export function withInsertion(
 
   const bodies = code.content;
   const imported = names.length - bodies.number();
+  // Skip the bodies of the preceding functions. Imported ones have none.
   for (let left = indexOf(name) - imported; left > 0; left--) bodies.sized();
   const before = bodies.bytes.subarray(0, bodies.at);
   const body = new Cursor(bodies.sized());
-  // its locals: pairs of count and type
+  // Skip the locals, which are pairs of count and type.
   for (let left = 2 * body.number(); left > 0; left--) body.number();
   const { instructions, after } = insertion(indexOf);
   const at = after ? endOf(after, body.bytes) : body.at;
   const changed = [body.bytes.subarray(0, at), Uint8Array.from(instructions), body.bytes.subarray(at)];
   return concat([
     module.subarray(0, code.from),
-    ...sized([before, ...sized(changed), bodies.bytes.subarray(bodies.at)]),
+    ...withLength([before, ...withLength(changed), bodies.bytes.subarray(bodies.at)]),
     module.subarray(code.to),
   ]);
 }

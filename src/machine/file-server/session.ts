@@ -41,6 +41,9 @@ const removeDirectory = 0x200;
 const basicAttributes = 0x7ff;
 const setattrBits = { mode: 1, uid: 2, gid: 4, size: 8, atime: 16, mtime: 32, atimeGiven: 128, mtimeGiven: 256 };
 const lockTypes = { read: 0, write: 1, unlock: 2 };
+const lockStatus = { success: 0, blocked: 1 };
+const blockingLockFlag = 1;
+const qidTypes = { file: 0, symlink: 2, directory: 0x80 };
 const v9fsMagic = 0x01021997;
 const permissionBits = 0o7777;
 
@@ -54,8 +57,13 @@ interface Fid extends OpenFile {
 
 type Reply = Uint8Array[];
 
-const qid = ({ ino, mode, entries }: Inode) =>
-  concat([u8(entries ? 0x80 : (mode & fileTypes.mask) === fileTypes.symlink ? 2 : 0), u32(0), u64(ino)]);
+function qidType({ mode, entries }: Inode): number {
+  if (entries) return qidTypes.directory;
+  return (mode & fileTypes.mask) === fileTypes.symlink ? qidTypes.symlink : qidTypes.file;
+}
+
+/** The server's identifier of a file: its type, version and inode number. */
+const qid = (inode: Inode) => concat([u8(qidType(inode)), u32(0), u64(inode.ino)]);
 const time = (ms: number) => concat([u64(Math.floor(ms / 1000)), u64((ms % 1000) * 1e6)]);
 const counted = (data: Uint8Array): Reply => [u32(data.length), data];
 
@@ -83,8 +91,12 @@ export class Session {
   }
 
   attach(input: FieldReader): Reply {
-    const [number, _authFid, _user, _tree] = [input.int(4), input.int(4), input.string(), input.string()];
-    this.#bind(number, this.#volume.root, input.int(4));
+    const number = input.int(4);
+    input.int(4); // authentication fid
+    input.string(); // user name
+    input.string(); // tree name
+    const uid = input.int(4);
+    this.#bind(number, this.#volume.root, uid);
     return [qid(this.#volume.root)];
   }
 
@@ -124,13 +136,17 @@ export class Session {
   }
 
   lopen(input: FieldReader): Reply {
-    return this.#open(this.#fid(input), input.int(4));
+    const fid = this.#fid(input);
+    const flags = input.int(4);
+    return this.#open(fid, flags);
   }
 
   lcreate(input: FieldReader): Reply {
     const number = input.int(4);
     const directory = this.#fidNumbered(number);
-    const [name, flags, mode] = [input.string(), input.int(4), input.int(4)];
+    const name = input.string();
+    const flags = input.int(4);
+    const mode = input.int(4);
     // Another node may have created it since this one looked.
     const existing = flags & openFlags.exclusive ? undefined : this.#volume.lookup(directory.inode, name);
     if (existing?.entries) throw new FileError('EISDIR');
@@ -142,36 +158,54 @@ export class Session {
   }
 
   mkdir(input: FieldReader): Reply {
-    const [directory, name, mode] = [this.#fid(input), input.string(), input.int(4)];
-    return [qid(this.#create(directory, name, fileTypes.directory | (mode & permissionBits), input.int(4)))];
+    const directory = this.#fid(input);
+    const name = input.string();
+    const permissions = input.int(4) & permissionBits;
+    const gid = input.int(4);
+    return [qid(this.#create(directory, name, fileTypes.directory | permissions, gid))];
   }
 
   symlink(input: FieldReader): Reply {
-    const [{ inode, uid }, name, target] = [this.#fid(input), input.string(), input.bytes(input.int(2))];
+    const { inode, uid } = this.#fid(input);
+    const name = input.string();
+    const target = input.bytes(input.int(2));
     const attributes = { mode: fileTypes.symlink | 0o777, uid, gid: input.int(4), rdev: 0 };
     return [qid(this.#volume.create(inode, name, attributes, target))];
   }
 
   mknod(input: FieldReader): Reply {
-    const [directory, name, mode] = [this.#fid(input), input.string(), input.int(4)];
-    const [major, minor] = [input.int(4), input.int(4)];
+    const directory = this.#fid(input);
+    const name = input.string();
+    const mode = input.int(4);
+    const major = input.int(4);
+    const minor = input.int(4);
+    const gid = input.int(4);
+    // Linux's encoding of a device number.
     const rdev = ((minor & 0xff) | (major << 8) | ((minor & ~0xff) << 12)) >>> 0;
-    return [qid(this.#create(directory, name, mode, input.int(4), rdev))];
+    return [qid(this.#create(directory, name, mode, gid, rdev))];
   }
 
   link(input: FieldReader): Reply {
-    const [directory, file] = [this.#fid(input), this.#fid(input)];
+    const directory = this.#fid(input);
+    const file = this.#fid(input);
     this.#volume.link(directory.inode, input.string(), file.inode);
     return [];
   }
 
   renameat(input: FieldReader): Reply {
-    this.#volume.rename(this.#fid(input).inode, input.string(), this.#fid(input).inode, input.string());
+    const oldDirectory = this.#fid(input);
+    const oldName = input.string();
+    const newDirectory = this.#fid(input);
+    const newName = input.string();
+    this.#volume.rename(oldDirectory.inode, oldName, newDirectory.inode, newName);
     return [];
   }
 
   unlinkat(input: FieldReader): Reply {
-    this.#volume.unlink(this.#fid(input).inode, input.string(), (input.int(4) & removeDirectory) !== 0);
+    const directory = this.#fid(input);
+    const name = input.string();
+    const flags = input.int(4);
+    this.#volume.unlink(directory.inode, name, (flags & removeDirectory) !== 0);
     return [];
   }
 
@@ -183,8 +217,9 @@ export class Session {
   getattr(input: FieldReader): Reply {
     const { inode } = this.#fid(input);
     const { mode, uid, gid, links, rdev, size, entries, atime, mtime, ctime } = inode;
+    const sectors = (blocksOf(size) * blockSize) / 512;
     // A directory reports one link, which tells find(1) that its subdirectories are not counted.
-    const numbers = [links, rdev, entries ? blockSize : size, blockSize, (blocksOf(size) * blockSize) / 512];
+    const numbers = [links, rdev, entries ? blockSize : size, blockSize, sectors];
     const times = [atime, mtime, ctime, 0].map(time);
     return [
       u64(basicAttributes),
@@ -192,8 +227,8 @@ export class Session {
       ...[mode, uid, gid].map(u32),
       ...numbers.map(u64),
       ...times,
-      u64(0),
-      u64(0),
+      u64(0), // generation
+      u64(0), // data version
     ];
   }
 
@@ -201,9 +236,12 @@ export class Session {
     const { inode } = this.#usableFid(input);
     const valid = input.int(4);
     const readTime = (givenBit: number) => {
-      const ms = input.int(8) * 1000 + Math.floor(input.int(8) / 1e6);
+      const seconds = input.int(8);
+      const nanoseconds = input.int(8);
+      if (!(valid & givenBit)) return this.#volume.now();
+      const ms = seconds * 1000 + Math.floor(nanoseconds / 1e6);
       // Times before 1970 arrive as huge unsigned numbers.
-      return valid & givenBit ? (Number.isSafeInteger(ms) ? ms : 0) : this.#volume.now();
+      return Number.isSafeInteger(ms) ? ms : 0;
     };
     const sent = {
       mode: (inode.mode & fileTypes.mask) | (input.int(4) & permissionBits),
@@ -242,25 +280,36 @@ export class Session {
 
   async read(input: FieldReader): Promise<Reply> {
     const { inode } = this.#usableFid(input);
-    return counted(await this.#volume.read(inode, input.int(8), Math.min(input.int(4), maxMessageSize)));
+    const offset = input.int(8);
+    const length = Math.min(input.int(4), maxMessageSize);
+    return counted(await this.#volume.read(inode, offset, length));
   }
 
   write(input: FieldReader): Reply {
-    const [{ inode, append }, offset] = [this.#usableFid(input), input.int(8)];
-    // The client's idea of the end may be out of date.
-    return [u32(this.#volume.write(inode, append ? inode.size : offset, input.bytes(input.int(4))))];
+    const { inode, append } = this.#usableFid(input);
+    const offset = input.int(8);
+    const data = input.bytes(input.int(4));
+    // The file size that the client has cached may be out of date.
+    const written = this.#volume.write(inode, append ? inode.size : offset, data);
+    return [u32(written)];
   }
 
   lock(input: FieldReader): Reply {
-    const [file, type, blocking] = [this.#fid(input), input.int(1), (input.int(4) & 1) === 1];
+    const file = this.#fid(input);
+    const type = input.int(1);
+    const blocking = (input.int(4) & blockingLockFlag) !== 0;
     const lock = readLock(input, file, type);
-    if (type !== lockTypes.unlock) return [u8(this.#locks.tryLock(lock, this.#volume.leaseTime()) ? 0 : 1)];
-    this.#locks.unlock(lock, blocking);
-    return [u8(0)];
+    if (type === lockTypes.unlock) {
+      this.#locks.unlock(lock, blocking);
+      return [u8(lockStatus.success)];
+    }
+    const acquired = this.#locks.tryLock(lock, this.#volume.leaseTime());
+    return [u8(acquired ? lockStatus.success : lockStatus.blocked)];
   }
 
   getlock(input: FieldReader): Reply {
-    const [file, type] = [this.#fid(input), input.int(1)];
+    const file = this.#fid(input);
+    const type = input.int(1);
     const wanted = readLock(input, file, type);
     const held = this.#locks.conflict(wanted, this.#volume.leaseTime());
     const { start, end, pid, exclusive } = held ?? wanted;

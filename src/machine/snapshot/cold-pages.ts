@@ -44,21 +44,23 @@ export function packColdPages(
     groups.push(group);
     ends.push((ends.at(-1) ?? 0) + group.length);
   }
-  return concat([wordBytes([format2, pages.size, ...pages.keys(), ...ends, ...groups.map(checksum)]), ...groups]);
+  const header = wordBytes([format2, pages.size, ...pages.keys(), ...ends, ...groups.map(checksum)]);
+  return concat([header, ...groups]);
 }
 
 function parse(file: ArrayBuffer) {
   const isFormat2 = new Uint32Array(file, 0, 1)[0] === format2;
   let offset = isFormat2 ? 4 : 0;
-  const words = (length: number) => {
-    offset += 4 * length;
-    return new Uint32Array(file, offset - 4 * length, length).slice();
+  const readWords = (length: number) => {
+    const values = new Uint32Array(file, offset, length).slice();
+    offset += values.byteLength;
+    return values;
   };
-  const [count = 0] = words(1);
-  const numbers = words(count);
-  const ends = words(Math.ceil(count / groupSize));
-  const sums = words(isFormat2 ? ends.length : 0);
-  return { numbers, ends, sums, groups: new Uint8Array(file, offset) };
+  const [count = 0] = readWords(1);
+  const pageNumbers = readWords(count);
+  const ends = readWords(Math.ceil(count / groupSize));
+  const sums = readWords(isFormat2 ? ends.length : 0);
+  return { pageNumbers, ends, sums, groups: new Uint8Array(file, offset) };
 }
 
 /** Splits a file into a part with at least its first `pageCount` pages, and the deferred rest. */
@@ -84,28 +86,34 @@ export async function openColdPages(
   offload = inMemory,
   deferred?: DeferredPages,
 ): Promise<ColdPages> {
-  const { numbers, ends, sums, groups } = parse(file);
+  const { pageNumbers, ends, sums, groups } = parse(file);
   const unpack = await decompressorFor(groups);
   let available = groups.length;
-  let read = (deferred ? inMemory : offload)(groups);
+  let read = deferred ? inMemory(groups) : offload(groups);
   void deferred?.download().then((rest) => {
     read = offload(concat([read(0, available), rest]));
     available += rest.length;
   });
   /** By page: its group, counted from 1; 0 for one that is in memory. */
   const waiting = new Uint16Array(memory.length / pageSize);
-  for (const [at, page] of numbers.entries()) waiting[page] = 1 + Math.floor(at / groupSize);
+  for (const [at, page] of pageNumbers.entries()) waiting[page] = 1 + Math.floor(at / groupSize);
+
+  function readGroup(group: number): Uint8Array {
+    const from = ends[group - 1] ?? 0;
+    const to = ends[group] ?? 0;
+    if (!deferred || to <= available) return read(from, to);
+    return deferred.read(from - available, to - available, sums[group] ?? 0);
+  }
 
   function load(page: number): void {
     const group = (waiting[page] ?? 0) - 1;
     if (group < 0) return;
-    const [from, to] = [ends[group - 1] ?? 0, ends[group] ?? 0];
-    const isMissing = deferred && to > available;
-    const out = unpack(isMissing ? deferred.read(from - available, to - available, sums[group] ?? 0) : read(from, to));
-    for (const [at, each] of numbers.subarray(group * groupSize, (group + 1) * groupSize).entries()) {
+    const out = unpack(readGroup(group));
+    const pagesInGroup = pageNumbers.subarray(group * groupSize, (group + 1) * groupSize);
+    for (const [at, each] of pagesInGroup.entries()) {
       memory.set(out.subarray(at * pageSize, (at + 1) * pageSize), each * pageSize);
       waiting[each] = 0;
     }
   }
-  return { load, loadAll: () => numbers.forEach(load) };
+  return { load, loadAll: () => pageNumbers.forEach(load) };
 }

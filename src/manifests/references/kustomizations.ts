@@ -33,16 +33,16 @@ const resolve = (file: string, path: string) => nameOf(joinPath(dirname(pathOf(f
 /** The apiVersion and kind are optional in a kustomization. */
 function parse(name: string, text: string): Manifest | undefined {
   const missing = ['apiVersion', 'kind'].filter((key) => !new RegExp(`^${key}:`, 'm').test(text));
-  return parseManifests(name, text + missing.map((key) => `\n${key}: implied`).join('')).manifests[0];
+  const addedLines = missing.map((key) => `\n${key}: implied`).join('');
+  return parseManifests(name, text + addedLines).manifests[0];
 }
 
 function generatedKeys(generator: Field, file: string, read: Read): string[] | undefined {
   const envFiles = generator.all('envs|env').map(({ text }) => read(resolve(file, text)));
   if (envFiles.includes(undefined)) return undefined;
-  return [
-    ...generator.all('literals|files').map(({ text }) => basename(text.split('=')[0]!)),
-    ...envFiles.flatMap((text) => text?.match(/^[ \t]*[\w.-]+/gm) ?? []).map((key) => key.trim()),
-  ];
+  const inlineKeys = generator.all('literals|files').map(({ text }) => basename(text.split('=')[0]!));
+  const envKeys = envFiles.flatMap((text) => text?.match(/^[ \t]*[\w.-]+/gm) ?? []);
+  return [...inlineKeys, ...envKeys.map((key) => key.trim())];
 }
 
 export function readKustomizations(names: readonly string[], readFile: Read): Kustomizations {
@@ -67,20 +67,19 @@ export function readKustomizations(names: readonly string[], readFile: Read): Ku
   function visit(name: string, outer: Overlay, visited: Set<string>): void {
     if (visited.has(name)) return;
     visited.add(name);
-    const { file, root } = byFolder.get(name) ?? {};
-    if (!file || !root) {
+    const kustomization = byFolder.get(name);
+    if (!kustomization) {
       pushTo(found.overlays, name, outer);
       return;
     }
+
+    const { file, root } = kustomization;
+    const labelMaps = [...root.all('commonLabels'), ...root.all('labels.pairs')].map(labelsIn);
     const overlay = {
       namespace: outer.namespace || root.get('namespace').text,
       prefix: outer.prefix + root.get('namePrefix').text,
       suffix: root.get('nameSuffix').text + outer.suffix,
-      labels: Object.assign(
-        {},
-        ...[...root.all('commonLabels'), ...root.all('labels.pairs')].map(labelsIn),
-        outer.labels,
-      ),
+      labels: Object.assign({}, ...labelMaps, outer.labels),
     };
     const filesAt = (path: string) => root.all(path).map(({ text }) => resolve(file, text));
     const patches = [...filesAt('patchesStrategicMerge|patches'), ...filesAt('patches.path')];

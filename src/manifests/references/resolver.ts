@@ -32,20 +32,24 @@ export function matches(selector: Selector, entry: Entry): boolean {
 
 const labelIndexes = new WeakMap<Entry[], Map<string, Map<string | undefined, Entry[]>>>();
 
+/** Entries that can have several values for the label are listed under undefined. */
+function groupByLabel(entries: Entry[], key: string): Map<string | undefined, Entry[]> {
+  return groupBy(entries, ({ labels, addedLabels }) => {
+    if (labels.length > 1 || addedLabels?.test(key)) return undefined;
+    return labels[0]?.[key] ?? '';
+  });
+}
+
 /** Looks up one label in an index first, because a large file has hundreds of both selectors and pods. */
 export function matching(selector: Selector, entries: Entry[]): Entry[] {
   const { key, values } = selector.find(({ operator }) => operator === '=') ?? {};
   if (!key || !values) return entries.filter((entry) => matches(selector, entry));
-  // Entries that can have several values are listed under undefined.
-  const index = getOrInsert(
-    getOrInsert(labelIndexes, entries, () => new Map()),
-    key,
-    () =>
-      groupBy(entries, ({ labels, addedLabels }) =>
-        labels.length > 1 || addedLabels?.test(key) ? undefined : (labels[0]?.[key] ?? ''),
-      ),
-  );
-  return [values[0], undefined].flatMap((value) => index.get(value) ?? []).filter((entry) => matches(selector, entry));
+
+  const indexesByKey = getOrInsert(labelIndexes, entries, () => new Map());
+  const index = getOrInsert(indexesByKey, key, () => groupByLabel(entries, key));
+  const withValue = index.get(values[0]) ?? [];
+  const ambiguous = index.get(undefined) ?? [];
+  return [...withValue, ...ambiguous].filter((entry) => matches(selector, entry));
 }
 
 export class Resolver {
@@ -61,7 +65,8 @@ export class Resolver {
     this.files = files;
     this.#entries = entries;
     this.#cluster = cluster;
-    this.#inFiles = groupBy([...files.flatMap((file) => entries.of(file)), ...entries.generated], ({ kind }) => kind);
+    const declared = files.flatMap((file) => entries.of(file));
+    this.#inFiles = groupBy([...declared, ...entries.generated], ({ kind }) => kind);
   }
 
   usagesIn(file: ManifestFile): Usage[] {
@@ -82,13 +87,13 @@ export class Resolver {
 
   /** In all namespaces. */
   ofKind(kind: string): Entry[] {
-    return getOrInsert(this.#byKind, kind, () => [
-      ...(this.#inFiles.get(kind) ?? []),
-      ...[kind, ...(declaredBy.get(kind) ?? [])]
-        .flatMap((each) => this.#cluster(each) ?? [])
-        .flatMap(clusterEntries)
-        .filter((entry) => entry.kind === kind),
-    ]);
+    return getOrInsert(this.#byKind, kind, () => {
+      const inFiles = this.#inFiles.get(kind) ?? [];
+      const declaringKinds = [kind, ...(declaredBy.get(kind) ?? [])];
+      const objects = declaringKinds.flatMap((each) => this.#cluster(each) ?? []);
+      const inCluster = objects.flatMap(clusterEntries).filter((entry) => entry.kind === kind);
+      return [...inFiles, ...inCluster];
+    });
   }
 
   /** Everything of the right kind in the namespaces that a reference reaches. */
@@ -103,11 +108,12 @@ export class Resolver {
 
   /** Undefined for all. */
   namespacesOf({ from, reference }: Usage): string[] | undefined {
-    const selector = reference.by === 'selector' && reference.namespaceSelector;
-    if (selector)
-      return selector.length === 0
-        ? undefined
-        : this.ofKind('Namespace').flatMap((each) => (matches(selector, each) ? each.names : []));
+    if (reference.by === 'selector' && reference.namespaceSelector) {
+      const selector = reference.namespaceSelector;
+      if (selector.length === 0) return undefined;
+      const selected = this.ofKind('Namespace').filter((each) => matches(selector, each));
+      return selected.flatMap(({ names }) => names);
+    }
     if (reference.namespace === undefined) return from.namespaces;
     return reference.namespace ? [reference.namespace] : undefined;
   }
@@ -120,12 +126,14 @@ export class Resolver {
     if (reference.by !== 'selector') return all;
     if (reference.own) return all.filter(({ source }) => source === from.source);
     if (!reference.service) return all;
-    const selectors = this.targets({ from, reference: reference.service }).flatMap(({ content }) =>
-      content ? labelMapsAt(content, 'spec.selector', 'Pod') : [],
-    );
-    return selectors.length === 0
-      ? all
-      : all.filter((pod) => selectors.some(({ selector = [] }) => matches(selector, pod)));
+
+    const selectors: Selector[] = [];
+    for (const { content } of this.targets({ from, reference: reference.service })) {
+      if (!content) continue;
+      for (const { selector = [] } of labelMapsAt(content, 'spec.selector', 'Pod')) selectors.push(selector);
+    }
+    if (selectors.length === 0) return all;
+    return all.filter((pod) => selectors.some((selector) => matches(selector, pod)));
   }
 
   targets(usage: Usage): Entry[] {

@@ -33,6 +33,11 @@ interface Warning {
   replacement?: unknown;
 }
 
+interface UsageWarning {
+  usage: Usage;
+  warning: Warning;
+}
+
 /** For envsubst, kustomize vars or a template engine. */
 const isPlaceholder = (text: string) => /[$<{]/.test(text);
 
@@ -40,15 +45,15 @@ const isPlaceholder = (text: string) => /[$<{]/.test(text);
 const isLocal = (reference: Reference): boolean =>
   reference.by === 'selector' ? reference.own === true : reference.by === 'part' && !reference.where;
 
-const nearMiss = (word: string, names: string[]) =>
-  word.length > maxNameLength
-    ? undefined
-    : closest(
-        word,
-        [...new Set(names)].filter((name) => name !== word && Math.abs(name.length - word.length) <= 2),
-      );
+function nearMiss(word: string, names: string[]): string | undefined {
+  if (word.length > maxNameLength) return undefined;
+  const ofSimilarLength = [...new Set(names)].filter(
+    (name) => name !== word && Math.abs(name.length - word.length) <= 2,
+  );
+  return closest(word, ofSimilarLength);
+}
 
-function listed(values: string[]): string {
+function formatList(values: string[]): string {
   const unique = [...new Set(values)];
   return unique.slice(0, maxListed).join(', ') + (unique.length > maxListed ? ', …' : '');
 }
@@ -59,18 +64,18 @@ function missingName(resolver: Resolver, usage: Usage, { kind, name, field }: Na
   const addon = addons.find(({ ingressClass }) => kind === 'IngressClass' && ingressClass === name);
   if (addon)
     return { field, message: `${subject} comes with an add-on. To enable it, run: addons enable ${addon.name}` };
-  const near = nearMiss(
-    name,
-    resolver.candidates(usage).flatMap(({ names }) => names),
-  );
-  const elsewhere = resolver.ofKind(kind).flatMap(({ names, namespaces }) => (names.includes(name) ? namespaces : []));
+
+  const candidateNames = resolver.candidates(usage).flatMap(({ names }) => names);
+  const near = nearMiss(name, candidateNames);
+  const withSameName = resolver.ofKind(kind).filter(({ names }) => names.includes(name));
+  const elsewhere = withSameName.flatMap(({ namespaces }) => namespaces);
   // The field can also hold a namespace: "NAMESPACE/NAME" or "NAME.NAMESPACE.svc".
   const start = field.text.lastIndexOf('/') + 1;
   return {
     field,
     message:
       elsewhere.length > 0
-        ? `${subject} is not in namespace ${resolver.namespacesOf(usage)?.[0]}, but in ${listed(elsewhere)}.`
+        ? `${subject} is not in namespace ${resolver.namespacesOf(usage)?.[0]}, but in ${formatList(elsewhere)}.`
         : `${subject} was not found in the files or the cluster.`,
     replacement: near && field.text.slice(0, start) + near + field.text.slice(start + name.length),
   };
@@ -78,19 +83,21 @@ function missingName(resolver: Resolver, usage: Usage, { kind, name, field }: Na
 
 /** The term without which the selector would match, preferring one that looks like a typo. */
 function faultyTerm(terms: SelectorReference['terms'], selector: Selector, candidates: Entry[]) {
-  const suspects = terms.flatMap(({ key, values: [value] }) => {
+  const suspects: Omit<Warning, 'message'>[] = [];
+  for (const { key, values } of terms) {
     const others = selector.filter((each) => each.key !== key.text);
-    const labels = candidates.flatMap((each) =>
-      matches(others, each) ? each.labels.flatMap(Object.entries<string>) : [],
-    );
-    if (labels.length === 0) return [];
-    const values = labels.flatMap(([name, text]) => (name === key.text ? text : []));
-    const keys = labels.flatMap(([name, text]) => (!value || text === value.text ? name : []));
-    return [
-      ...(value ? [{ field: value, replacement: nearMiss(value.text, values) }] : []),
-      { field: key, replacement: nearMiss(key.text, keys) },
-    ];
-  });
+    const matchingOthers = candidates.filter((each) => matches(others, each));
+    const labels = matchingOthers.flatMap((each) => each.labels.flatMap(Object.entries<string>));
+    if (labels.length === 0) continue;
+
+    const [value] = values;
+    if (value) {
+      const knownValues = labels.filter(([name]) => name === key.text).map(([, text]) => text);
+      suspects.push({ field: value, replacement: nearMiss(value.text, knownValues) });
+    }
+    const knownKeys = labels.filter(([, text]) => !value || text === value.text).map(([name]) => name);
+    suspects.push({ field: key, replacement: nearMiss(key.text, knownKeys) });
+  }
   return suspects.find(({ replacement }) => replacement) ?? suspects[0];
 }
 
@@ -103,11 +110,14 @@ function unmatchedSelector(resolver: Resolver, usage: Usage, reference: Selector
   if (isPlaceholder(text)) return undefined;
   // The usual way to allow DNS in a NetworkPolicy. Some of Drydock's clusters resolve names without these pods.
   if (!own && text === 'k8s-app=kube-dns' && (scope?.includes('kube-system') ?? true)) return undefined;
+
+  const target = kind === 'Pod' ? 'pod or pod template' : kind;
+  const where = scope ? ` in namespace ${formatList(scope)}` : '';
   return {
     field: terms[0]?.values[0] ?? field,
     message: own
       ? `The selector ${text} does not match the labels of the pod template.`
-      : `No ${kind === 'Pod' ? 'pod or pod template' : kind}${scope ? ` in namespace ${listed(scope)}` : ''} matches ${text}.`,
+      : `No ${target}${where} matches ${text}.`,
     ...faultyTerm(terms, selector, resolver.candidates(usage)),
   };
 }
@@ -116,14 +126,12 @@ function missingPart({ reference }: Usage, part: Part, targets: Entry[]): Warnin
   const { field, noun, definedIn } = part;
   if (!field.text || isPlaceholder(field.text)) return undefined;
   if (!targets.every(({ content }) => content && lacksPart(content, part))) return undefined;
-  const known = [
-    ...new Set(
-      targets.flatMap(({ content }) => definedIn(content!) ?? []).flatMap(({ value, text }) => (text ? [value] : [])),
-    ),
-  ];
+
+  const definitions = targets.flatMap(({ content }) => definedIn(content!) ?? []).filter(({ text }) => text);
+  const known = [...new Set(definitions.map(({ value }) => value))];
   const numbers = known.filter((value) => typeof value === 'number');
   const isNumber = typeof field.value === 'number';
-  const what = `${noun} ${isNumber ? field.text : `"${field.text}"`}`;
+  const what = isNumber ? `${noun} ${field.text}` : `${noun} "${field.text}"`;
   const { kind } = splitKind(reference.kind);
   const message = {
     name: `${kind} "${targets[0]?.names[0]}" has no ${what}.`,
@@ -132,7 +140,8 @@ function missingPart({ reference }: Usage, part: Part, targets: Entry[]): Warnin
   }[reference.by];
   const near = nearMiss(field.text, known.map(String));
   const replacement = isNumber && numbers.length === 1 ? numbers[0] : known.find((value) => String(value) === near);
-  const available = replacement === undefined && known.length > 0 ? ` Available: ${listed(known.map(String))}.` : '';
+  const available =
+    replacement === undefined && known.length > 0 ? ` Available: ${formatList(known.map(String))}.` : '';
   return { field, message: message + available, replacement };
 }
 
@@ -175,13 +184,15 @@ function diagnosticOf({ from }: Usage, { field, message, replacement }: Warning)
 }
 
 /** Yields before each reference. */
-function* warningsIn(resolver: Resolver, file: ManifestFile, usages: Usage[]): Generator<void, [Usage, Warning][]> {
-  const found: [Usage, Warning][] = [];
+function* warningsIn(resolver: Resolver, file: ManifestFile, usages: Usage[]): Generator<void, UsageWarning[]> {
+  const found: UsageWarning[] = [];
   const unparsed = usages.length > 0 ? unparsedText(file) : '';
   for (const usage of usages) {
     if (found.length > maxWarnings) break;
     yield;
-    for (const warning of check(resolver, usage, unparsed)) if (warning) found.push([usage, warning]);
+    for (const warning of check(resolver, usage, unparsed)) {
+      if (warning) found.push({ usage, warning });
+    }
   }
   return found;
 }
@@ -191,11 +202,12 @@ const folderOf = ({ name }: ManifestFile) => dirname(`/${originalName(name)}`);
 /** Also marks declarations that references from the same folder narrowly miss. Yields between units of work. */
 export function* danglingReferences(resolver: Resolver, file: ManifestFile): Generator<void, Diagnostic[]> {
   const warnings = yield* warningsIn(resolver, file, resolver.usagesIn(file));
-  const found = warnings.slice(0, maxWarnings).map((each) => diagnosticOf(...each));
+  const found = warnings.slice(0, maxWarnings).map(({ usage, warning }) => diagnosticOf(usage, warning));
   const excess = warnings[maxWarnings];
   if (excess) {
     const message = `Only the first ${maxWarnings} dangling references of a file are marked.`;
-    return [...found, { ...diagnosticOf(excess[0], { field: excess[1].field, message }), severity: 'info' }];
+    const notice = diagnosticOf(excess.usage, { field: excess.warning.field, message });
+    return [...found, { ...notice, severity: 'info' }];
   }
   const kinds = resolver.kindsIn(file);
   for (const other of resolver.files) {
@@ -203,10 +215,10 @@ export function* danglingReferences(resolver: Resolver, file: ManifestFile): Gen
     const usages = resolver.usagesIn(other).filter(({ reference }) => kinds.has(reference.kind) && !isLocal(reference));
     warnings.push(...(yield* warningsIn(resolver, other, usages)));
   }
-  for (const [usage, { field, replacement }] of warnings) {
+  for (const { usage, warning } of warnings) {
     yield;
-    const mark =
-      typeof replacement === 'string' && (yield* misspelledDeclaration(resolver, file, usage, field, replacement));
+    if (typeof warning.replacement !== 'string') continue;
+    const mark = yield* misspelledDeclaration(resolver, file, usage, warning.field, warning.replacement);
     if (mark && !found.some(({ line }) => line === mark.line)) found.push(mark);
   }
   return found;

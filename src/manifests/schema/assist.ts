@@ -31,11 +31,16 @@ export interface Suggestion {
 
 /** Stands for the word being typed, so that the document parses. */
 const placeholder = '__cursor__';
+const maxWordLength = 300;
+const maxDescriptionLength = 10_000;
+const maxListedValues = 50;
 
 /** The parts of the word before and after an offset. */
 export function wordAt(text: string, offset: number): [before: string, after: string] {
-  const before = /[\w./-]*$/.exec(text.slice(Math.max(0, offset - 300), offset));
-  return [before?.[0] ?? '', /^[\w./-]*/.exec(text.slice(offset))?.[0] ?? ''];
+  const preceding = text.slice(Math.max(0, offset - maxWordLength), offset);
+  const before = /[\w./-]*$/.exec(preceding)?.[0] ?? '';
+  const after = /^[\w./-]*/.exec(text.slice(offset))?.[0] ?? '';
+  return [before, after];
 }
 
 async function schemaAt({ name, catalog }: AssistRequest, { apiVersion, kind }: Field, path: Field['path']) {
@@ -53,43 +58,50 @@ function typeLabel(node: SchemaNode | undefined): string {
 }
 
 const descriptionOf = (node: SchemaNode | undefined) =>
-  (node?.description() || node?.items()?.description() || '').slice(0, 10_000);
+  (node?.description() || node?.items()?.description() || '').slice(0, maxDescriptionLength);
 
 /**
  * The kinds of the object's apiVersion, or the apiVersions of its kind. All of them if the other field matches none.
  */
 function typeValues(key: 'apiVersion' | 'kind', field: Field, { definitions }: AssistRequest): string[] {
-  const all = [
-    ...resources
-      .filter(({ verbs }) => verbs.includes('create'))
-      .map((each) => ({ apiVersion: groupVersion(each), kind: each.kind })),
-    ...definitions.flatMap(({ spec: { group, names, versions } }) =>
-      versions.filter(({ served }) => served).map(({ name }) => ({ apiVersion: `${group}/${name}`, kind: names.kind })),
-    ),
-  ];
+  const creatable = resources.filter(({ verbs }) => verbs.includes('create'));
+  const all = creatable.map((each) => ({ apiVersion: groupVersion(each), kind: each.kind }));
+  for (const { spec } of definitions) {
+    for (const { name, served } of spec.versions) {
+      if (served) all.push({ apiVersion: `${spec.group}/${name}`, kind: spec.names.kind });
+    }
+  }
+
   const other = key === 'kind' ? 'apiVersion' : 'kind';
   const matching = all.filter((each) => each[other] === field[other]);
-  return [...new Set((matching.length > 0 ? matching : all).map((each) => each[key]))];
+  const offered = matching.length > 0 ? matching : all;
+  return [...new Set(offered.map((each) => each[key]))];
 }
 
-const valuesOf = (node: SchemaNode | undefined): unknown[] =>
-  node?.schema.enum?.filter((value) => value !== '') ?? (node?.schema.type === 'boolean' ? [true, false] : []);
+function valuesOf(node: SchemaNode | undefined): unknown[] {
+  if (node?.schema.enum) return node.schema.enum.filter((value) => value !== '');
+  return node?.schema.type === 'boolean' ? [true, false] : [];
+}
+
+function punctuationAfterKey(node: SchemaNode | undefined, column: number): string {
+  const indent = ' '.repeat(column + 2);
+  if (node?.schema.type === 'object') return `:\n${indent}`;
+  if (node?.schema.type === 'array') return `:\n${indent}- `;
+  return ': ';
+}
 
 /** `column` is where the key starts. Without it, the line already has its punctuation and only the name is inserted. */
 function fieldSuggestions(parent: SchemaNode, siblings: string[], column: number | undefined): Suggestion[] {
   const required = requiredFields(parent);
   const names = new Set([...required, ...Object.keys(parent.schema.properties ?? {}).sort()]);
-  const nested = `:\n${' '.repeat((column ?? 0) + 2)}`;
   return [...names]
     .filter((name) => !siblings.includes(name))
     .map((name) => {
       const node = parent.property(name);
-      const type = node?.schema.type;
-      const suffix = type === 'object' ? nested : type === 'array' ? `${nested}- ` : ': ';
       return {
         type: 'field',
         label: name,
-        text: column === undefined ? name : yamlScalar(name) + suffix,
+        text: column === undefined ? name : yamlScalar(name) + punctuationAfterKey(node, column),
         detail: typeLabel(node) + (required.includes(name) ? ', required' : ''),
         documentation: descriptionOf(node),
         hasValues: column !== undefined && valuesOf(node).length > 0,
@@ -114,9 +126,12 @@ export async function complete(request: AssistRequest): Promise<Suggestion[]> {
   if (typed.startsWith('-')) return [];
   const before = document.source.slice(0, document.at - typed.length);
   const after = document.source.slice(document.at + rest.length);
-  const lead = before.slice(before.lastIndexOf('\n') + 1);
-  const isNewKey = /^[ -]*$/.test(lead) && /^ *(#|\r?\n|$)/.test(after);
-  const field = fieldAt(`${before}${placeholder}${isNewKey ? ': ' : ''}${after}`, before.length);
+  const linePrefix = before.slice(before.lastIndexOf('\n') + 1);
+  const startsLine = /^[ -]*$/.test(linePrefix);
+  const endsLine = /^ *(#|\r?\n|$)/.test(after);
+  const isNewKey = startsLine && endsLine;
+  const inserted = isNewKey ? `${placeholder}: ` : placeholder;
+  const field = fieldAt(before + inserted + after, before.length);
   if (field?.scalar.value !== placeholder) return [];
   const { path, siblings, scalar } = field;
   const toValue = (value: unknown): Suggestion => {
@@ -127,21 +142,22 @@ export async function complete(request: AssistRequest): Promise<Suggestion[]> {
   if (!siblings) {
     const [key] = path;
     const isType = (key === 'apiVersion' || key === 'kind') && !toolOf(request.name, field.apiVersion);
-    return (isType ? typeValues(key, field, request) : valuesOf(await schemaAt(request, field, path))).map(toValue);
+    if (isType) return typeValues(key, field, request).map(toValue);
+    return valuesOf(await schemaAt(request, field, path)).map(toValue);
   }
 
   const parent = await schemaAt(request, field, path.slice(0, -1));
   const items = parent?.items();
   if (items && isNewKey && siblings.length === 0) {
-    const suggestions = [...fieldSuggestions(items, [], lead.length + 2), ...valuesOf(items).map(toValue)];
+    const suggestions = [...fieldSuggestions(items, [], linePrefix.length + 2), ...valuesOf(items).map(toValue)];
     return suggestions.map((each) => ({ ...each, text: `- ${each.text}` }));
   }
   const isTopLevel = isNewKey && path.length === 1 && hasSkeletons(request.name);
-  const skeletons = isTopLevel && lead === '' && siblings.length === 0 ? skeletonSuggestions(request.name) : [];
+  const skeletons = isTopLevel && linePrefix === '' && siblings.length === 0 ? skeletonSuggestions(request.name) : [];
   if (parent)
     return [
       ...skeletons,
-      ...fieldSuggestions(parent, siblings, isNewKey ? lead.length : undefined),
+      ...fieldSuggestions(parent, siblings, isNewKey ? linePrefix.length : undefined),
       ...valuesOf(parent).map(toValue),
     ];
   const header = isTopLevel ? ['apiVersion', 'kind'].filter((key) => !siblings.includes(key)) : [];
@@ -154,14 +170,17 @@ export async function describeField(request: AssistRequest): Promise<string[]> {
   const field = document && fieldAt(document.source, document.at);
   if (!field || field.scalar.type?.startsWith('BLOCK')) return [];
   const isKind = field.path[0] === 'kind' && !field.siblings && !toolOf(request.name, field.apiVersion);
-  const path = isKind ? [] : field.path.slice(0, field.path.findLastIndex((step) => typeof step === 'string') + 1);
+  const lastKeyIndex = field.path.findLastIndex((step) => typeof step === 'string');
+  const path = isKind ? [] : field.path.slice(0, lastKeyIndex + 1);
   const node = await schemaAt(request, field, path);
   if (!node) return [];
-  const { enum: values, default: preset } = node.schema;
-  return [
-    isKind ? typeLabel(node) : `${path.at(-1) ?? ''} <${typeLabel(node)}>`,
-    descriptionOf(node),
-    values ? `Valid values: ${valuesOf(node).slice(0, 50).map(yamlScalar).join(', ')}` : '',
-    preset && typeof preset !== 'object' ? `Default: ${yamlScalar(preset)}` : '',
-  ].filter(Boolean);
+  const { enum: values, default: defaultValue } = node.schema;
+  const title = isKind ? typeLabel(node) : `${path.at(-1) ?? ''} <${typeLabel(node)}>`;
+  const paragraphs = [title, descriptionOf(node)].filter((text) => text !== '');
+  if (values) {
+    const listed = valuesOf(node).slice(0, maxListedValues).map(yamlScalar);
+    paragraphs.push(`Valid values: ${listed.join(', ')}`);
+  }
+  if (defaultValue && typeof defaultValue !== 'object') paragraphs.push(`Default: ${yamlScalar(defaultValue)}`);
+  return paragraphs;
 }

@@ -18,7 +18,8 @@ export interface Violation {
 export function typesOf(schema: Schema): string[] {
   if (schema['x-kubernetes-int-or-string']) return ['integer', 'string'];
   const alternatives = schema.oneOf?.flatMap(({ type }) => type ?? []) ?? [];
-  return alternatives.length > 0 || !schema.type ? alternatives : [schema.type];
+  if (alternatives.length > 0) return alternatives;
+  return schema.type ? [schema.type] : [];
 }
 
 function typeOf(value: unknown): string {
@@ -48,7 +49,8 @@ export function* violations(
   const types = typesOf(schema);
   const type = typeOf(value);
   const preserve = inPreservedList || schema['x-kubernetes-preserve-unknown-fields'] === true;
-  if (types.length > 0 && !types.includes(type) && !(type === 'integer' && types.includes('number'))) {
+  const isAllowedType = types.length === 0 || types.includes(type) || (type === 'integer' && types.includes('number'));
+  if (!isAllowedType) {
     const hint = types.includes('string') && typeof value !== 'object' ? ' Put the value in quotes.' : '';
     yield {
       rule: 'type',
@@ -61,17 +63,20 @@ export function* violations(
   } else if (isObject(value)) {
     yield* fieldViolations(value, node, path, preserve);
   } else if (value !== '' && schema.enum?.length && !schema.enum.includes(value)) {
-    const values = schema.enum.filter((each) => each !== '').map((each) => JSON.stringify(each));
-    const valid =
-      values.length > 8
-        ? `Press Ctrl-Space to list the ${values.length} valid values`
-        : `Valid values: ${values.join(', ')}`;
-    const replacement = nearMiss(
-      String(value),
-      schema.enum.filter((each) => typeof each === 'string'),
-    );
-    yield { rule: 'enum', path, message: `Unsupported value. ${valid}.`, replacement };
+    yield enumViolation(value, schema.enum, path);
   }
+}
+
+const maxListedValues = 8;
+
+function enumViolation(value: unknown, allowed: readonly unknown[], path: FieldPath): Violation {
+  const values = allowed.filter((each) => each !== '').map((each) => JSON.stringify(each));
+  const valid =
+    values.length > maxListedValues
+      ? `Press Ctrl-Space to list the ${values.length} valid values`
+      : `Valid values: ${values.join(', ')}`;
+  const strings = allowed.filter((each) => typeof each === 'string');
+  return { rule: 'enum', path, message: `Unsupported value. ${valid}.`, replacement: nearMiss(String(value), strings) };
 }
 
 /** Edit distance is quadratic, so long words get no suggestion. */
@@ -95,12 +100,13 @@ function* fieldViolations(
     // Keys such as $patch are directives of a strategic merge patch.
     else if (key.startsWith('$')) missing.clear();
     else if (type === 'object' && !preserve && additionalProperties === undefined) {
-      const replacement = nearMiss(
-        key,
-        Object.keys(properties).filter((name) => !Object.hasOwn(object, name)),
-      );
-      if (replacement) missing.delete(replacement);
-      const message = `Unknown field "${key}".${replacement ? ` Did you mean "${replacement}"?` : ''}`;
+      const unusedNames = Object.keys(properties).filter((name) => !Object.hasOwn(object, name));
+      const replacement = nearMiss(key, unusedNames);
+      let message = `Unknown field "${key}".`;
+      if (replacement) {
+        missing.delete(replacement);
+        message += ` Did you mean "${replacement}"?`;
+      }
       yield { rule: 'unknown', path: [...path, key], message, replacement };
       const parent = [...empty].find((name) => node.property(name)?.property(key));
       if (parent && !replacement) {

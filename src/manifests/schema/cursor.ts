@@ -3,6 +3,7 @@
 import { isMap, isScalar, isSeq, type Scalar } from 'yaml';
 import { parseAllDocuments } from '../../api/serializer/yaml-parser.ts';
 import { goYamlOptions } from '../../api/serializer/yaml-text.ts';
+import { getOrInsert } from '../../lib/maps.ts';
 import { limits } from '../limits.ts';
 import type { FieldPath } from '../manifest.ts';
 
@@ -41,11 +42,11 @@ export function documentAt(
 export function parserFailures(text: string): (offset: number) => boolean {
   const fails = new Map<string, boolean>();
   return (offset) => {
-    const { source = '' } = documentAt(text, offset, limits.document) ?? {};
-    const failed =
-      fails.get(source) ?? parseAllDocuments(source, goYamlOptions).some(({ errors }) => errors.length > 0);
-    fails.set(source, failed);
-    return failed;
+    const source = documentAt(text, offset, limits.document)?.source ?? '';
+    return getOrInsert(fails, source, () => {
+      const documents = parseAllDocuments(source, goYamlOptions);
+      return documents.some(({ errors }) => errors.length > 0);
+    });
   };
 }
 
@@ -56,8 +57,12 @@ export function fieldAt(source: string, at: number): Field | undefined {
 
   function search(node: unknown, outer: Omit<Field, 'scalar'>): Field | undefined {
     if (isAt(node)) return { ...outer, scalar: node };
-    if (isSeq(node))
-      return node.items.map((item, index) => search(item, { ...outer, path: [...outer.path, index] })).find(Boolean);
+    if (isSeq(node)) {
+      for (const [index, item] of node.items.entries()) {
+        const found = search(item, { ...outer, path: [...outer.path, index] });
+        if (found) return found;
+      }
+    }
     if (!isMap(node)) return undefined;
     const isItem = outer.path.length === 2 && outer.path[0] === 'items' && String(outer.kind).endsWith('List');
     const owner =
@@ -66,21 +71,16 @@ export function fieldAt(source: string, at: number): Field | undefined {
         : outer;
     for (const { key, value } of node.items) {
       const inner = { ...owner, path: [...owner.path, nameOf(key)] };
-      if (isAt(key))
-        return {
-          ...inner,
-          scalar: key,
-          siblings: node.items.flatMap((pair) => (pair.key === key ? [] : nameOf(pair.key))),
-        };
+      if (isAt(key)) {
+        const siblings = node.items.filter((pair) => pair.key !== key).map((pair) => nameOf(pair.key));
+        return { ...inner, scalar: key, siblings };
+      }
       const found = search(value, inner);
       if (found) return found;
     }
     return undefined;
   }
 
-  return search(parseAllDocuments(source, goYamlOptions)[0]?.contents, {
-    apiVersion: undefined,
-    kind: undefined,
-    path: [],
-  });
+  const [document] = parseAllDocuments(source, goYamlOptions);
+  return search(document?.contents, { apiVersion: undefined, kind: undefined, path: [] });
 }

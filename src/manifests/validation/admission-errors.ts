@@ -9,45 +9,58 @@ const containersOf = (pod: unknown) =>
 const named = (items: Field[], names: string[]) =>
   items.filter(({ value }) => names.includes(valueAt(value, ['name']) as string));
 const quotedIn = (text: string) => [...text.matchAll(/"([^"]*)"/g)].map(([, value = '']) => value);
+const pathsOf = (fields: Field[]) => fields.map(({ path }) => path);
+
+const podSecurityMessage = /violates? (?<level>PodSecurity "[^"]*"): (?<violations>.*)/;
+const podSecurityViolation = /(?:^|, )(?<reason>[^(]+) \((?<details>[^)]*)\)/g;
+const resourceName = /^(?:(?:.*\/)?(?<bound>requests|limits)\.)?(?<name>.*)/;
+const limitRangeViolation =
+  /(?:m\w+mum (?<bounded>\S+) usage|(?<ratio>[^\s[]+) max limit to request ratio) per \w+ is \S+ +(?<actual>[^,\]]*)/g;
 
 /** `detail` is like `container "web" must not set securityContext.privileged=true`. */
 function violatingFields(pod: unknown, reason: string, detail: string): FieldPath[] {
   if (reason === 'host namespaces') return (detail.match(/host\w+/g) ?? []).map((key) => ['spec', key]);
-  if (reason.includes('sysctls'))
-    return named(childrenAt(pod, ['spec', 'securityContext', 'sysctls']), detail.split(', ')).map(({ path }) => path);
+  if (reason.includes('sysctls')) {
+    const sysctls = childrenAt(pod, ['spec', 'securityContext', 'sysctls']);
+    return pathsOf(named(sysctls, detail.split(', ')));
+  }
+
   const [subject = '', rule = ''] = detail.split(/ (?:must|uses?|set forbidden) /);
-  if (subject.startsWith('volume'))
-    return named(childrenAt(pod, ['spec', 'volumes']), quotedIn(subject)).flatMap(({ path }) =>
-      childrenAt(pod, path)
-        .map((child) => child.path)
-        .filter((child) => keyOf(child) !== 'name'),
-    );
-  const owners = named(containersOf(pod), quotedIn(subject)).map(({ path }) => path);
+  if (subject.startsWith('volume')) {
+    const volumes = named(childrenAt(pod, ['spec', 'volumes']), quotedIn(subject));
+    const fields = volumes.flatMap(({ path }) => childrenAt(pod, path));
+    return pathsOf(fields).filter((path) => keyOf(path) !== 'name');
+  }
+
+  const owners = pathsOf(named(containersOf(pod), quotedIn(subject)));
   if (/^pod( and|$)/.test(subject)) owners.push(['spec']);
   const hostKey = /\bhost(Port)?(?=s?$)/.exec(reason)?.[0];
-  if (hostKey)
-    return owners
-      .flatMap((owner) => fieldsAt(pod, owner).map(({ path }) => path))
-      .filter((path) => path.at(-1) === hostKey);
-  const field =
-    /securityContext\.([\w.]+)/.exec(rule)?.[1] ?? (/AppArmor/.test(rule) ? 'appArmorProfile.type' : 'runAsUser');
+  if (hostKey) {
+    const fields = owners.flatMap((owner) => fieldsAt(pod, owner));
+    return pathsOf(fields).filter((path) => path.at(-1) === hostKey);
+  }
+
+  const impliedField = rule.includes('AppArmor') ? 'appArmorProfile.type' : 'runAsUser';
+  const field = /securityContext\.([\w.]+)/.exec(rule)?.[1] ?? impliedField;
   return owners.flatMap((owner) => {
     const path = [...owner, 'securityContext', ...field.split('.')];
     const items = childrenAt(pod, path).filter(({ value }) => quotedIn(rule).includes(value as string));
-    return items.length > 0 ? items.map((item) => item.path) : [path];
+    return items.length > 0 ? pathsOf(items) : [path];
   });
 }
 
 function podSecurity(pod: unknown, message: string): Finding[] {
-  const [, level, violations = ''] = /violates? (PodSecurity "[^"]*"): (.*)/.exec(message) ?? [];
-  return [...violations.matchAll(/(?:^|, )([^(]+) \(([^)]*)\)/g)].flatMap(([, reason = '', details = '']) =>
-    details.split(/; (?=container)/).flatMap((detail) => {
+  const { level, violations = '' } = podSecurityMessage.exec(message)?.groups ?? {};
+  const findings: Finding[] = [];
+  for (const violation of violations.matchAll(podSecurityViolation)) {
+    const { reason = '', details = '' } = violation.groups ?? {};
+    for (const detail of details.split(/; (?=container)/)) {
       const paths = violatingFields(pod, reason, detail);
-      return (paths.length > 0 ? paths : [['spec']]).map((path) =>
-        errorAt(path, `Violates ${level}: ${reason} (${detail})`),
-      );
-    }),
-  );
+      if (paths.length === 0) paths.push(['spec']);
+      for (const path of paths) findings.push(errorAt(path, `Violates ${level}: ${reason} (${detail})`));
+    }
+  }
+  return findings;
 }
 
 /**
@@ -55,9 +68,10 @@ function podSecurity(pod: unknown, message: string): Finding[] {
  * limit.
  */
 function amounts(object: unknown, resource: string, containers = containersOf(object)): Field[] {
-  const [, bound = 'requests', name = ''] = /^(?:(?:.*\/)?(requests|limits)\.)?(.*)/.exec(resource) ?? [];
-  return (containers.length > 0 ? containers : [{ path: ['spec'] }]).map((owner) => {
-    const at = (key: string) => [...owner.path, 'resources', key, name];
+  const { bound = 'requests', name = '' } = resourceName.exec(resource)?.groups ?? {};
+  const owners = containers.length > 0 ? pathsOf(containers) : [['spec']];
+  return owners.map((owner) => {
+    const at = (key: string) => [...owner, 'resources', key, name];
     const path = [at(bound), at('limits')].find((each) => valueAt(object, each) !== undefined) ?? at(bound);
     return { path, value: valueAt(object, path) };
   });
@@ -66,25 +80,30 @@ function amounts(object: unknown, resource: string, containers = containersOf(ob
 const nanosOf = (value: unknown) => (isCollection(value) ? undefined : tryParseQuantity(String(value))?.nanos);
 
 function limitRange(object: unknown, message: string): Finding[] {
-  const violation = /(?:m\w+mum (\S+) usage|([^\s[]+) max limit to request ratio) per \w+ is \S+ +([^,\]]*)/g;
-  return [...message.matchAll(violation)].flatMap(([text, bounded, ratio, actual = '']) => {
-    const all = amounts(object, `${actual.includes('request') ? 'requests' : 'limits'}.${bounded ?? ratio}`);
+  return [...message.matchAll(limitRangeViolation)].flatMap((violation) => {
+    const { bounded, ratio, actual = '' } = violation.groups ?? {};
+    const bound = actual.includes('request') ? 'requests' : 'limits';
+    const all = amounts(object, `${bound}.${bounded ?? ratio}`);
     const amount = nanosOf(actual.split(' ').at(-1));
     const exact = all.filter(({ value }) => nanosOf(value) === amount);
-    return (exact.length > 0 ? exact : all).map(({ path }) => errorAt(path, `LimitRange: ${text}`));
+    const fields = exact.length > 0 ? exact : all;
+    return fields.map(({ path }) => errorAt(path, `LimitRange: ${violation[0]}`));
   });
 }
 
 function quota(object: unknown, message: string): Finding[] {
   const unspecified = /^failed quota: .*must specify (.*)/.exec(message)?.[1]?.split('; ') ?? [];
   const exceeded = /^exceeded quota: .*requested: (\S+),/.exec(message)?.[1]?.split(',') ?? [];
-  const fields = [
-    ...unspecified.flatMap((part) => {
-      const [resource = '', names = ''] = part.split(' for: ');
-      return amounts(object, resource, named(containersOf(object), names.split(',')));
-    }),
-    ...exceeded.flatMap((part) => amounts(object, part.replace(/=.*/, ''))).filter(({ value }) => value !== undefined),
-  ];
+  const fields: Field[] = [];
+  for (const part of unspecified) {
+    const [resource = '', names = ''] = part.split(' for: ');
+    const containers = named(containersOf(object), names.split(','));
+    fields.push(...amounts(object, resource, containers));
+  }
+  for (const part of exceeded) {
+    const [resource = ''] = part.split('=');
+    fields.push(...amounts(object, resource).filter(({ value }) => value !== undefined));
+  }
   return fields.map(({ path }) => errorAt(path, message));
 }
 
@@ -103,5 +122,8 @@ export function locateAdmissionError(object: unknown, fullMessage: string): Find
   const message = fullMessage.replace(/^\S+ (".*?" )?is forbidden: /, '');
   const findings = [podSecurity, limitRange, quota].flatMap((locate) => locate(object, message));
   if (findings.length > 0) return findings;
-  return [errorAt(fixedFields.find(([pattern]) => pattern.test(message))?.[1] ?? ['kind'], message)];
+  for (const [pattern, path] of fixedFields) {
+    if (pattern.test(message)) return [errorAt(path, message)];
+  }
+  return [errorAt(['kind'], message)];
 }

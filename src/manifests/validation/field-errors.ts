@@ -8,6 +8,10 @@ import { childrenAt, type Field, fieldsAt, isCollection, keyOf, valueAt } from '
 
 /** Levels of the manifest that some paths skip, as in `spec.template.labels`. */
 const skippedLevels = ['metadata', 'spec', 'requests'];
+const quantityLengthLimit = 32;
+const maxChangedFields = 5;
+const lastPathSegments = /\w+(?![\w.[])/g;
+const quotedValue = /^(?:\w+ value|Not found): (?:\[?"(?<text>[^"\\]+)"\]?|(?<number>-?\d+))(?::|$)/;
 
 /** The existing fields that `steps` can mean below `at`. */
 function resolve(object: unknown, steps: FieldPath, at: FieldPath = []): FieldPath[] {
@@ -29,24 +33,29 @@ function nearest(object: unknown, steps: FieldPath): FieldPath {
   return resolve(object, steps)[0] ?? nearest(object, steps.slice(0, -1));
 }
 
+function quantityOf(value: unknown) {
+  const text = String(value);
+  return text.length < quantityLengthLimit ? tryParseQuantity(text) : undefined;
+}
+
 function isSame(a: unknown, b: unknown): boolean {
   if (isCollection(a) || isCollection(b)) return false;
   if (String(a) === String(b)) return true;
-  const [first, second] = [a, b].map((value) =>
-    String(value).length < 32 ? tryParseQuantity(String(value)) : undefined,
-  );
+  const first = quantityOf(a);
+  const second = quantityOf(b);
   return first !== undefined && first.nanos === second?.nanos;
 }
 
 /** The scalars below `path` that differ from the live object, without those that the message lists as mutable. */
 function changedFields(object: unknown, live: unknown, path: FieldPath, message: string): Field[] {
-  const mutable: string[] = /(?:other than|except) (.*)/.exec(message)?.[1]?.match(/\w+(?![\w.[])/g) ?? [];
+  const exceptions = /(?:other than|except) (.*)/.exec(message)?.[1];
+  const mutable: string[] = exceptions?.match(lastPathSegments) ?? [];
   const changed = fieldsAt(object, path).filter(({ path, value }) => {
     const stored = valueAt(live, path);
     return !isCollection(value) && (value || stored) && !isSame(value, stored);
   });
   const immutable = changed.filter((field) => !field.path.some((step) => mutable.includes(String(step))));
-  return (immutable.length > 0 ? immutable : changed).slice(0, 5);
+  return (immutable.length > 0 ? immutable : changed).slice(0, maxChangedFields);
 }
 
 /** Either side may be the wrong one. */
@@ -65,7 +74,7 @@ function mismatchedLabels(object: unknown): FieldPath[] {
 
 /** The field whose key or value the message quotes. */
 function quotedField(object: unknown, steps: FieldPath, exact: FieldPath[], message: string): Field | undefined {
-  const [, text, number] = /^(?:\w+ value|Not found): (?:\[?"([^"\\]+)"\]?|(-?\d+))(?::|$)/.exec(message) ?? [];
+  const { text, number } = quotedValue.exec(message)?.groups ?? {};
   const quoted = text ?? number;
   if (quoted === undefined) return undefined;
   const matches = ({ path, value }: Field) => path.at(-1) === quoted || isSame(value, quoted);
@@ -87,12 +96,20 @@ export function locateFieldError(object: unknown, field: string, message: string
   const exact = resolve(object, steps);
   if (steps[0] === 'data') exact.push(...resolve(object, ['stringData', ...steps.slice(1)]));
   const fallback = exact[0] ?? nearest(object, steps);
+
+  const isImmutable = /immutable|updates (to|may)|cannot change/.test(message);
+  const quotesScalar = /value: ["\d]/.test(message);
   let paths: FieldPath[] = [];
   if (message.includes('`selector` does not match')) paths = mismatchedLabels(object);
-  else if (live && /immutable|updates (to|may)|cannot change/.test(message) && !/value: ["\d]/.test(message))
+  else if (live && isImmutable && !quotesScalar)
     paths = changedFields(object, live, fallback, message).map(({ path }) => path);
   if (paths.length > 0) return paths;
+
+  const quoted = quotedField(object, steps, exact, message);
+  if (quoted) return [quoted.path];
+
   // The server drops a key without a value, and then finds its parent empty.
-  const [only, other] = exact[0] ? childrenAt(object, exact[0]) : [];
-  return [quotedField(object, steps, exact, message)?.path ?? (only?.value === null && !other ? only.path : fallback)];
+  const children = exact[0] ? childrenAt(object, exact[0]) : [];
+  if (children.length === 1 && children[0]?.value === null) return [children[0].path];
+  return [fallback];
 }

@@ -24,12 +24,19 @@ export const errorAt = (path: FieldPath, message: string): Finding => ({ path, s
 export const isCollection = (value: unknown): value is Record<string | number, unknown> =>
   typeof value === 'object' && value !== null;
 
-export const valueAt = (root: unknown, path: FieldPath): unknown =>
-  path.reduce((value, step) => (isCollection(value) && Object.hasOwn(value, step) ? value[step] : undefined), root);
+export function valueAt(root: unknown, path: FieldPath): unknown {
+  let value = root;
+  for (const step of path) {
+    if (!isCollection(value) || !Object.hasOwn(value, step)) return undefined;
+    value = value[step];
+  }
+  return value;
+}
 
 export function childrenAt(root: unknown, path: FieldPath): Field[] {
   const parent = valueAt(root, path);
-  const entries = Array.isArray(parent) ? [...parent.entries()] : isCollection(parent) ? Object.entries(parent) : [];
+  if (!isCollection(parent)) return [];
+  const entries = Array.isArray(parent) ? [...parent.entries()] : Object.entries(parent);
   return entries.map(([step, value]) => ({ path: [...path, step], value }));
 }
 

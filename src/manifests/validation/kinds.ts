@@ -11,11 +11,18 @@ import type { Api } from './dry-run.ts';
 import { servedResources } from './dry-run.ts';
 import { errorAt, type Finding } from './finding.ts';
 
+const toolApiVersions = [
+  /\.config\.k8s\.io\//,
+  /^(kubeadm|audit|apiserver)\.k8s\.io\//,
+  /^kind\.x-k8s\.io\//,
+  /^(k3d|eksctl)\.io\//,
+  /^skaffold\//,
+  /^builtin$/,
+];
+
 /** Looks like a manifest, but is read by a tool or a component instead of being applied. */
 export const isToolConfig = ({ apiVersion, kind }: Manifest['object']): boolean =>
-  /(\.config\.k8s\.io|^(kubeadm|audit|apiserver)\.k8s\.io|^kind\.x-k8s\.io|^(k3d|eksctl)\.io|^skaffold)\/|^builtin$/.test(
-    apiVersion,
-  ) ||
+  toolApiVersions.some((pattern) => pattern.test(apiVersion)) ||
   (apiVersion === 'v1' && ['Config', 'List'].includes(kind));
 
 export async function unknownKindFindings(
@@ -24,38 +31,41 @@ export async function unknownKindFindings(
   error: string,
 ): Promise<Finding[]> {
   const suggestion = meantBy(apiVersion, kind);
-  const builtIn = (['apiVersion', 'kind'] as const).flatMap((key) =>
-    suggestion?.[key] ? { ...errorAt([key], suggestion[key].message), replacement: suggestion[key].right } : [],
-  );
+  const builtIn: Finding[] = [];
+  for (const key of ['apiVersion', 'kind'] as const) {
+    const correction = suggestion?.[key];
+    if (correction) builtIn.push({ ...errorAt([key], correction.message), replacement: correction.right });
+  }
   if (builtIn.length > 0) return builtIn;
   const [hint] = await addonHints({ fetch: api.fetch }, [], error);
   if (hint) return [errorAt(['kind'], hint)];
+
   const served = await servedResources(api);
   const versions = served.filter((each) => each.kind === kind).map(apiVersionOf);
-  const version =
-    closest(apiVersion, versions) ?? versions.find((each) => each.startsWith(`${apiVersion.split('/')[0]}/`));
-  const replacement =
-    version ??
-    closest(
-      kind,
-      served.filter((each) => apiVersionOf(each) === apiVersion).map((each) => each.kind),
-    );
+  const [group] = apiVersion.split('/');
+  const version = closest(apiVersion, versions) ?? versions.find((each) => each.startsWith(`${group}/`));
+  const kinds = served.filter((each) => apiVersionOf(each) === apiVersion).map((each) => each.kind);
+  const replacement = version ?? closest(kind, kinds);
   const advice = replacement ? `Did you mean \`${replacement}\`?` : 'Install its CustomResourceDefinition first.';
   return [{ ...errorAt([version ? 'apiVersion' : 'kind'], `The cluster has ${error}. ${advice}`), replacement }];
 }
 
 const notString = /^(apiVersion|kind): +([\d.]+|true|false|null|\[.*\]) *(#.*)?$/;
+const topLevelKey = /^["']?(\w+)["']? *:/;
+const lineWithoutContent = /^(---|\s*(#|$))/;
+const mergeKeyOrKustomization = /^<<|^kind: Kustomization/m;
 
 /** Documents that have `metadata` but no usable `apiVersion` or `kind`. They are not parsed as manifests. */
 export function* missingTypeFields(text: string): Generator<Diagnostic> {
   let firstLine = 1;
   for (const document of splitDocuments(text)) {
     const lines = document.split('\n');
-    const keys = lines.map((line) => /^["']?(\w+)["']? *:/.exec(line)?.[1] ?? '');
-    const [key, other] = ['apiVersion', 'kind'].filter((each) => !keys.includes(each));
+    const keys = lines.map((line) => topLevelKey.exec(line)?.[1] ?? '');
+    const missing = ['apiVersion', 'kind'].filter((each) => !keys.includes(each));
+    const key = missing.length === 1 ? missing[0] : undefined;
     // An indented first field is a syntax error, not a missing field.
-    const isIndented = lines.find((line) => !/^(---|\s*(#|$))/.test(line))?.startsWith(' ');
-    if (key && !other && !isIndented && keys.includes('metadata') && !/^<<|^kind: Kustomization/m.test(document)) {
+    const isIndented = lines.find((line) => !lineWithoutContent.test(line))?.startsWith(' ');
+    if (key && !isIndented && keys.includes('metadata') && !mergeKeyOrKustomization.test(document)) {
       const typo = closest(key, keys.filter(Boolean));
       const marked = typo ?? keys.find(Boolean) ?? '';
       const line = firstLine + keys.indexOf(marked);

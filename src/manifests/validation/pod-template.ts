@@ -38,14 +38,17 @@ function podOf(workload: KubeObject, path: FieldPath): Manifest['object'] {
 }
 
 function* quotaShortfalls(pod: KubeObject, count: number, quotas: ResourceQuota[]): Generator<string> {
-  for (const quota of quotas.filter((each) => inScope(each, pods, pod)))
+  for (const quota of quotas) {
+    if (!inScope(quota, pods, pod)) continue;
     for (const [resource, { nanos }] of usageOf(pods, pod, 0)) {
       const hard = quota.status?.hard?.[resource];
       const used = quota.status?.used?.[resource] ?? '0';
-      const fitting = hard && nanos > 0n ? Number(subQuantity(hard, used).nanos / nanos) : count;
+      if (!hard || nanos <= 0n) continue;
+      const fitting = Number(subQuantity(hard, used).nanos / nanos);
       if (fitting < count)
         yield `ResourceQuota ${quota.metadata.name} has room for ${fitting} of the ${count} new pods (${resource}: ${used} of ${hard} used).`;
     }
+  }
 }
 
 export async function templateFindings(
@@ -56,17 +59,18 @@ export async function templateFindings(
 ): Promise<Finding[]> {
   if (!result) return [];
   const replicas = ['spec', 'replicas'];
+  const defaultCount = live ? 0 : 1;
+  const desired = Number(valueAt(result, replicas) ?? defaultCount);
   // Existing pods already count toward the quota.
-  const added =
-    Number(valueAt(result, replicas) ?? (live ? 0 : 1)) - Number(valueAt(live, ['status', 'replicas']) ?? 0);
+  const existing = Number(valueAt(live, ['status', 'replicas']) ?? 0);
+  const added = desired - existing;
+
   const pod = podOf(result, path);
   const response = await dryRun(pod);
-  if (response.result && added > 1)
-    return [...quotaShortfalls(response.result, added, await listQuotas())].map((message) => ({
-      path: replicas,
-      severity: 'warning',
-      message,
-    }));
+  if (response.result && added > 1) {
+    const shortfalls = [...quotaShortfalls(response.result, added, await listQuotas())];
+    return shortfalls.map((message) => ({ path: replicas, severity: 'warning', message }));
+  }
   if (added <= 0 && response.status?.message?.includes('exceeded quota')) return [];
   return statusFindings(pod, response).map((finding) => ({
     path: finding.path[0] === 'kind' && finding.message.includes('quota') ? replicas : [...path, ...finding.path],

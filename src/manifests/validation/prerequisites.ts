@@ -43,7 +43,8 @@ export function asPrerequisite(result: KubeObject): KubeObject {
   const object = { ...result, metadata: { name, namespace, labels } } as KubeObject;
   if (result.kind !== 'ResourceQuota') return object;
   const { spec, status } = result as unknown as ResourceQuota;
-  const used = Object.fromEntries(Object.keys(spec?.hard ?? {}).map((key) => [key, status?.used?.[key] ?? '0']));
+  const resources = Object.keys(spec?.hard ?? {});
+  const used = Object.fromEntries(resources.map((resource) => [resource, status?.used?.[resource] ?? '0']));
   return { ...object, status: { hard: spec?.hard, used } } as KubeObject;
 }
 
@@ -55,5 +56,6 @@ export const definesKind = (crd: KubeObject, { apiVersion, kind }: Manifest['obj
 export function affects(prerequisite: KubeObject, object: Manifest['object'], namespace: string): boolean {
   const { kind, metadata } = prerequisite;
   if (kind === 'CustomResourceDefinition') return definesKind(prerequisite, object);
-  return (kind === 'Namespace' ? metadata.name : (metadata.namespace ?? namespace)) === namespace;
+  if (kind === 'Namespace') return metadata.name === namespace;
+  return (metadata.namespace ?? namespace) === namespace;
 }

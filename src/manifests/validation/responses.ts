@@ -18,10 +18,10 @@ type Cause = { field?: string; message?: string };
 
 /** The errors for a bad quantity, time or base64 string name no field, so each field is decoded on its own. */
 function undecodable(object: Draft, type: string, path: FieldPath = []): Finding[] {
-  const alone = path.reduceRight(
-    (value, step) => (typeof step === 'number' ? [value] : { [step]: value }),
-    valueAt(object, path),
-  );
+  let alone = valueAt(object, path);
+  for (const step of path.toReversed()) {
+    alone = typeof step === 'number' ? [alone] : { [step]: alone };
+  }
   try {
     decodeTyped(type, alone);
     return [];
@@ -45,10 +45,9 @@ const shortened = (message: string) =>
 function decodingErrors(object: Draft, message = ''): Finding[] {
   const type = findKind(object.apiVersion, object.kind)?.type;
   const unknown = message.includes('strict decoding error') ? fieldsIn(message) : [];
-  return [
-    ...(type ? undecodable(object, type) : []),
-    ...unknown.map((field) => errorAt(pathSteps(field.path), field.message)),
-  ];
+  const findings = type ? undecodable(object, type) : [];
+  for (const field of unknown) findings.push(errorAt(pathSteps(field.path), field.message));
+  return findings;
 }
 
 /** About a value that the user wrote, so not a consequence of removing another field. */
@@ -96,13 +95,13 @@ function causeFindings(object: Draft, causes: Cause[], live: DryRun['live']): Fi
 /** `template` is the path of the object's pod template, if it has one. */
 export function warningFindings(object: Draft, warning: string, template: FieldPath = []): Finding[] {
   const severity = warning.includes(notActedOn) || warning.endsWith(webhookSkipped) ? 'info' : 'warning';
-  if (warning.startsWith('would violate'))
-    return locateAdmissionError(valueAt(object, template), warning).map(({ path, message }) => ({
-      path: [...template, ...path],
-      severity,
-      message,
-    }));
+  if (warning.startsWith('would violate')) {
+    const violations = locateAdmissionError(valueAt(object, template), warning);
+    return violations.map(({ path, message }) => ({ path: [...template, ...path], severity, message }));
+  }
+
   const annotation = /^annotation "(.*?)"/.exec(warning)?.[1];
-  const field = annotation ? `metadata.annotations[${annotation}]` : /^\w+[.[][^\s:]+/.exec(warning)?.[0];
+  const leadingPath = /^\w+[.[][^\s:]+/.exec(warning)?.[0];
+  const field = annotation ? `metadata.annotations[${annotation}]` : leadingPath;
   return locateFieldError(object, field ?? 'kind', '').map((path) => ({ path, severity, message: warning }));
 }

@@ -45,16 +45,13 @@ function unlessDefined(
 ): Finding[] {
   const definitionIn = ({ manifests }: ManifestFile) => manifests.find(({ object }) => defines(object));
   const line = definitionIn(file)?.line;
-  if (line !== undefined)
-    return line < user.line
-      ? []
-      : [errorAt(error.path, `${what} is defined later, on line ${line}. Objects are applied in order.`)];
+  if (line !== undefined) {
+    if (line < user.line) return [];
+    return [errorAt(error.path, `${what} is defined later, on line ${line}. Objects are applied in order.`)];
+  }
   const other = project.find(definitionIn);
-  return [
-    other
-      ? { path: error.path, severity: 'info', message: `${what} is not in the cluster. Apply ${other.name} first.` }
-      : error,
-  ];
+  if (!other) return [error];
+  return [{ path: error.path, severity: 'info', message: `${what} is not in the cluster. Apply ${other.name} first.` }];
 }
 
 /** The schema check describes unknown fields and wrong types better, but skips the status. */
@@ -62,25 +59,21 @@ const isLeftToSchema = ({ path, message }: Finding) =>
   path[0] !== 'status' && /^unknown field|cannot unmarshal \w+ into/.test(message);
 
 function findingsOf(input: Input, manifest: Manifest, { findings, missing, isServed }: Verdict): Finding[] {
-  if (!isServed)
-    return findings.flatMap((error) =>
-      error.replacement
-        ? error
-        : unlessDefined(
-            input,
-            manifest,
-            'Its CustomResourceDefinition',
-            (crd) => definesKind(crd, manifest.object),
-            error,
-          ),
-    );
+  const isItsCrd = (object: KubeObject) => definesKind(object, manifest.object);
+  if (!isServed) {
+    return findings.flatMap((error) => {
+      if (error.replacement) return [error];
+      return unlessDefined(input, manifest, 'Its CustomResourceDefinition', isItsCrd, error);
+    });
+  }
+
   const absent = missing.flatMap(({ kind, name, path }) => {
     const what = `${kind} "${name}"`;
     const defines = (object: KubeObject) => object.kind === kind && object.metadata.name === name;
     return unlessDefined(input, manifest, what, defines, errorAt(path, `${what} does not exist.`));
   });
   // The schema check also skips a kind that the file defines.
-  const isOwnKind = input.file.manifests.some(({ object }) => definesKind(object, manifest.object));
+  const isOwnKind = input.file.manifests.some(({ object }) => isItsCrd(object));
   return [...absent, ...findings.filter((finding) => isOwnKind || !isLeftToSchema(finding))];
 }
 
@@ -89,8 +82,11 @@ function validationOrder(manifests: readonly Manifest[], line: number): Set<numb
   const distances = manifests.map((each) => Math.max(each.line - line, line - each.endLine));
   const order = new Set<number>();
   let above = 0;
-  for (const index of [...manifests.keys()].sort((a, b) => distances[a]! - distances[b]!)) {
-    for (; above < index; above++) if (prerequisiteKinds.includes(manifests[above]!.object.kind)) order.add(above);
+  const nearestFirst = [...manifests.keys()].sort((a, b) => distances[a]! - distances[b]!);
+  for (const index of nearestFirst) {
+    for (; above < index; above++) {
+      if (prerequisiteKinds.includes(manifests[above]!.object.kind)) order.add(above);
+    }
     order.add(index);
   }
   return order;
@@ -124,18 +120,18 @@ export class Validator {
     for (const object of this.#cache.keys()) if (!current.has(object)) this.#cache.delete(object);
     const role = kustomizeRole(file.name, project);
     if (role === 'patch') return [];
+
     const lines = file.text.split('\n');
     const manifests = file.manifests.filter(({ object }) => !isToolConfig(object));
     const untyped = [...missingTypeFields(file.text)];
     const marks = new Map<Manifest, Diagnostic[]>();
     const diagnostics = () => [...untyped, ...manifests.flatMap((manifest) => marks.get(manifest) ?? [])];
-    const mark = (manifest: Manifest, verdict: Verdict) =>
-      marks.set(
-        manifest,
-        findingsOf(input, manifest, verdict).map((finding) =>
-          diagnosticOf(role ? asWarning(finding, 'Unless kustomize changes it') : finding, manifest, lines),
-        ),
-      );
+    const mark = (manifest: Manifest, verdict: Verdict) => {
+      let findings = findingsOf(input, manifest, verdict);
+      if (role) findings = findings.map((finding) => asWarning(finding, 'Unless kustomize changes it'));
+      const located = findings.map((finding) => diagnosticOf(finding, manifest, lines));
+      marks.set(manifest, located);
+    };
     for (const manifest of manifests) {
       await turn();
       signal.throwIfAborted();
@@ -145,7 +141,8 @@ export class Validator {
 
     const prerequisites: { index: number; object: KubeObject }[] = [];
     const errors: unknown[] = [];
-    let [dryRuns, failuresInRow] = [0, 0];
+    let dryRuns = 0;
+    let failuresInRow = 0;
     for (const index of validationOrder(manifests, line)) {
       await turn();
       signal.throwIfAborted();
@@ -153,15 +150,16 @@ export class Validator {
       const { object } = manifest;
       const own = object.metadata.namespace;
       const namespace = typeof own === 'string' && /^[\w-]+$/.test(own) ? own : input.namespace;
-      const assumed = prerequisites.flatMap((each) =>
-        each.index < index && affects(each.object, object, namespace) ? each.object : [],
-      );
+      const assumed = prerequisites
+        .filter((each) => each.index < index && affects(each.object, object, namespace))
+        .map((each) => each.object);
+
       const context = JSON.stringify([namespace, assumed]);
       let entry = this.#cache.get(object);
       if (entry?.context !== context) entry = { context };
       this.#cache.set(object, entry);
       const isCached = entry.verdict !== undefined;
-      if (!isCached && failuresInRow < maxFailures)
+      if (!isCached && failuresInRow < maxFailures) {
         try {
           entry.verdict = await verdictOn(this.#api, object, namespace, signal, { assumed, isEdit });
           failuresInRow = 0;
@@ -169,6 +167,8 @@ export class Validator {
           errors.push(error);
           failuresInRow++;
         }
+      }
+
       signal.throwIfAborted();
       if (!entry.verdict) {
         this.#lastVerdicts.delete(object);
@@ -178,7 +178,9 @@ export class Validator {
       this.#lastVerdicts.set(object, entry.verdict);
       if (entry.verdict.prerequisite) prerequisites.push({ index, object: entry.verdict.prerequisite });
       mark(manifest, entry.verdict);
-      if (!isCached && (++dryRuns < batchSize || dryRuns % batchSize === 0)) report(diagnostics());
+      if (isCached) continue;
+      dryRuns++;
+      if (dryRuns < batchSize || dryRuns % batchSize === 0) report(diagnostics());
     }
     if (errors.length === 0) return diagnostics();
     report(diagnostics());

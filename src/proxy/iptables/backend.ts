@@ -5,7 +5,7 @@ import type { Backend } from '../backend.ts';
 import { buildTables, Chains, type Tables } from './rules.ts';
 
 const tableNames = ['filter', 'nat'] as const;
-const isOurs =
+const kubeProxyChain =
   /^KUBE-((SVC|SVL|EXT|FW|SEP)-\w{16}|(EXTERNAL-)?SERVICES|NODEPORTS|FORWARD|PROXY-FIREWALL|MARK-MASQ|POSTROUTING)$/;
 const whenNew = (from: string[], to: string) => from.map((chain) => `${chain} -m conntrack --ctstate NEW -j ${to}`);
 
@@ -22,23 +22,28 @@ const jumps = {
 
 /** The iptables-restore input that turns `saved` into `wanted`. An empty table removes all of kube-proxy's chains. */
 function renderChange(saved: string, wanted: Tables): string {
-  const lines = tableNames.flatMap((name) => {
+  const lines: string[] = [];
+  for (const name of tableNames) {
     const current = saved.split(/^\*/m).find((table) => table.startsWith(`${name}\n`)) ?? '';
     const chains = wanted[name];
-    const stale = (current.match(/(?<=^:)\S+/gm) ?? []).filter((chain) => isOurs.test(chain) && !chains.has(chain));
-    const used = chains.size > 0;
-    return [
-      `*${name}`,
-      // declaring a chain empties it; one that nothing jumps to any more can then be deleted
-      ...[...chains.keys(), ...stale].map((chain) => `:${chain} - [0:0]`),
-      ...jumps[name]
-        .filter((jump) => current.includes(`-A ${jump}\n`) !== used)
-        .map((jump) => `${used ? '-I' : '-D'} ${jump}`),
-      ...[...chains].flatMap(([chain, rules]) => rules.map((rule) => `-A ${chain} ${rule}`)),
-      ...stale.map((chain) => `-X ${chain}`),
-      'COMMIT',
-    ];
-  });
+    const existingChains = current.match(/(?<=^:)\S+/gm) ?? [];
+    const stale = existingChains.filter((chain) => kubeProxyChain.test(chain) && !chains.has(chain));
+    const needsJumps = chains.size > 0;
+
+    lines.push(`*${name}`);
+    // Declaring a chain empties it. One that nothing jumps to any more can then be deleted.
+    for (const chain of [...chains.keys(), ...stale]) lines.push(`:${chain} - [0:0]`);
+    for (const jump of jumps[name]) {
+      const exists = current.includes(`-A ${jump}\n`);
+      if (needsJumps && !exists) lines.push(`-I ${jump}`);
+      if (!needsJumps && exists) lines.push(`-D ${jump}`);
+    }
+    for (const [chain, rules] of chains) {
+      for (const rule of rules) lines.push(`-A ${chain} ${rule}`);
+    }
+    for (const chain of stale) lines.push(`-X ${chain}`);
+    lines.push('COMMIT');
+  }
   return `${lines.join('\n')}\n`;
 }
 

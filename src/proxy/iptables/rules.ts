@@ -19,11 +19,11 @@ export class Chains extends Map<string, string[]> {
 export type Tables = Record<'filter' | 'nat', Chains>;
 
 const mark = '0x4000';
-const empty = (...names: string[]) => new Chains(names.map((name) => [name, []]));
+const emptyChains = (...names: string[]) => new Chains(names.map((name) => [name, []]));
 
 export function buildTables(routes: readonly Route[], node: ProxyNode): Tables {
-  const filter = empty('KUBE-SERVICES', 'KUBE-EXTERNAL-SERVICES', 'KUBE-FORWARD', 'KUBE-PROXY-FIREWALL');
-  const nat = empty('KUBE-SERVICES', 'KUBE-NODEPORTS');
+  const filter = emptyChains('KUBE-SERVICES', 'KUBE-EXTERNAL-SERVICES', 'KUBE-FORWARD', 'KUBE-PROXY-FIREWALL');
+  const nat = emptyChains('KUBE-SERVICES', 'KUBE-NODEPORTS');
   for (const route of routes) {
     addDestinations({ filter, nat }, route);
     if (route.exposed && route.served) addExternalChain(nat, route, node);
@@ -41,46 +41,49 @@ export function buildTables(routes: readonly Route[], node: ProxyNode): Tables {
 }
 
 function chainOf(kind: 'SVC' | 'SVL' | 'EXT' | 'FW' | 'SEP', route: Route, endpoint?: ProxyEndpoint): string {
-  const key = `${route.title}/${route.protocol}${endpoint ? addressOf(endpoint) : ''}`;
-  return `KUBE-${kind}-${shortHash(key)}${shortHash(`#${key}`)}`;
+  const address = endpoint ? addressOf(endpoint) : '';
+  const key = `${route.title}/${route.protocol}${address}`;
+  const hash = shortHash(key) + shortHash(`#${key}`);
+  return `KUBE-${kind}-${hash}`;
 }
 
-// The nodes' iptables lacks the sctp match extension.
-const atPort = ({ protocol }: Route, port: number) =>
-  `-p ${protocol} ${protocol === 'sctp' ? '-m multiport --dports' : `-m ${protocol} --dport`} ${port}`;
-const at = (route: Route, ip: string) => `-d ${ip}/32 ${atPort(route, route.portNumber)}`;
+function matchPort({ protocol }: Route, port: number): string {
+  // The nodes' iptables lacks the sctp match extension.
+  if (protocol === 'sctp') return `-p sctp -m multiport --dports ${port}`;
+  return `-p ${protocol} -m ${protocol} --dport ${port}`;
+}
+
+const matchAddress = (route: Route, ip: string) => `-d ${ip}/32 ${matchPort(route, route.portNumber)}`;
 const internalKind = (route: Route) => (route.internalLocal ? 'SVL' : 'SVC');
 
 function addDestinations({ filter, nat }: Tables, route: Route): void {
   const { title, served } = route;
-  const refuse = (chain: string, match: string) =>
-    filter.add(
-      chain,
-      `${title} has no ${served ? 'local ' : ''}endpoints`,
-      `${match} -j ${served ? 'DROP' : 'REJECT'}`,
-    );
+  const refuse = (chain: string, match: string) => {
+    if (served) filter.add(chain, `${title} has no local endpoints`, `${match} -j DROP`);
+    else filter.add(chain, `${title} has no endpoints`, `${match} -j REJECT`);
+  };
   const jump = (ip: string, what: string, chain: string) =>
-    nat.add('KUBE-SERVICES', `${title} ${what}`, `${at(route, ip)} -j ${chain}`);
+    nat.add('KUBE-SERVICES', `${title} ${what}`, `${matchAddress(route, ip)} -j ${chain}`);
 
   if (route.internal.length > 0) jump(route.clusterIp, 'cluster IP', chainOf(internalKind(route), route));
-  else refuse('KUBE-SERVICES', at(route, route.clusterIp));
+  else refuse('KUBE-SERVICES', matchAddress(route, route.clusterIp));
   if (route.external.length === 0) {
-    for (const ip of route.outerIps) refuse('KUBE-EXTERNAL-SERVICES', at(route, ip));
+    for (const ip of route.outerIps) refuse('KUBE-EXTERNAL-SERVICES', matchAddress(route, ip));
     if (route.nodePort > 0)
-      refuse('KUBE-EXTERNAL-SERVICES', `-m addrtype --dst-type LOCAL ${atPort(route, route.nodePort)}`);
+      refuse('KUBE-EXTERNAL-SERVICES', `-m addrtype --dst-type LOCAL ${matchPort(route, route.nodePort)}`);
   }
   if (!served) return;
 
   const external = chainOf('EXT', route);
   const firewall = chainOf('FW', route);
   const ranges = route.loadBalancerIps.length > 0 ? route.loadBalancerSourceRanges : [];
-  if (route.nodePort > 0) nat.add('KUBE-NODEPORTS', title, `${atPort(route, route.nodePort)} -j ${external}`);
+  if (route.nodePort > 0) nat.add('KUBE-NODEPORTS', title, `${matchPort(route, route.nodePort)} -j ${external}`);
   for (const ip of route.externalIps) jump(ip, 'external IP', external);
   for (const range of ranges) nat.add(firewall, `${title} loadbalancer IP`, `-s ${range} -j ${external}`);
   for (const ip of route.loadBalancerIps) {
     jump(ip, 'loadbalancer IP', ranges.length > 0 ? firewall : external);
     if (ranges.length > 0)
-      filter.add('KUBE-PROXY-FIREWALL', `${title} not let in by ${firewall}`, `${at(route, ip)} -j DROP`);
+      filter.add('KUBE-PROXY-FIREWALL', `${title} not let in by ${firewall}`, `${matchAddress(route, ip)} -j DROP`);
   }
 }
 
@@ -89,7 +92,7 @@ function addDestinations({ filter, nat }: Tables, route: Route): void {
  */
 function addExternalChain(nat: Chains, route: Route, { clusterCidr }: ProxyNode): void {
   const add = (what: string, rule: string) =>
-    nat.add(chainOf('EXT', route), what && `${what} for ${route.title}`, rule);
+    nat.add(chainOf('EXT', route), what ? `${what} for ${route.title}` : '', rule);
   const cluster = chainOf('SVC', route);
   if (!route.externalLocal) {
     add('masquerade traffic', '-j KUBE-MARK-MASQ');
@@ -111,16 +114,21 @@ function addPickChain(nat: Chains, route: Route, kind: 'SVC' | 'SVL', { clusterC
   const pick = (endpoint: ProxyEndpoint, match: string) =>
     nat.add(chain, `${title} -> ${addressOf(endpoint)}`, `${match}-j ${chainOf('SEP', route, endpoint)}`);
   if (clusterCidr && kind === internalKind(route))
-    nat.add(chain, `${title} cluster IP`, `! -s ${clusterCidr} ${at(route, route.clusterIp)} -j KUBE-MARK-MASQ`);
-  if (affinitySeconds > 0)
-    for (const endpoint of endpoints)
-      pick(
-        endpoint,
-        `-m recent --name ${chainOf('SEP', route, endpoint)} --rcheck --seconds ${affinitySeconds} --reap `,
-      );
+    nat.add(
+      chain,
+      `${title} cluster IP`,
+      `! -s ${clusterCidr} ${matchAddress(route, route.clusterIp)} -j KUBE-MARK-MASQ`,
+    );
+  if (affinitySeconds > 0) {
+    for (const endpoint of endpoints) {
+      const clientList = chainOf('SEP', route, endpoint);
+      pick(endpoint, `-m recent --name ${clientList} --rcheck --seconds ${affinitySeconds} --reap `);
+    }
+  }
   for (const [i, endpoint] of endpoints.entries()) {
     const left = endpoints.length - i;
-    pick(endpoint, left === 1 ? '' : `-m statistic --mode random --probability ${(1 / left).toFixed(10)} `);
+    const probability = (1 / left).toFixed(10);
+    pick(endpoint, left === 1 ? '' : `-m statistic --mode random --probability ${probability} `);
   }
 }
 

@@ -15,16 +15,19 @@ export interface DeviceView {
   onClaimChange(callback: () => void): () => void;
 }
 
-const ofClass = 'deviceclass.resource.kubernetes.io/';
+const implicitResourcePrefix = 'deviceclass.resource.kubernetes.io/';
+
+function newestFirst(a: DeviceClass, b: DeviceClass): number {
+  const createdA = a.metadata.creationTimestamp ?? '';
+  const createdB = b.metadata.creationTimestamp ?? '';
+  if (createdA !== createdB) return createdA > createdB ? -1 : 1;
+  return a.metadata.name < b.metadata.name ? -1 : 1;
+}
 
 /** Prefers the newest class, then the first by name. Each class also provides an implicit resource with its name. */
 export function classOffering(classes: readonly DeviceClass[], resource: string): DeviceClass | undefined {
-  if (resource.startsWith(ofClass))
-    return classes.find(({ metadata }) => metadata.name === resource.slice(ofClass.length));
-  const stamp = ({ metadata }: DeviceClass) => metadata.creationTimestamp ?? '';
-  return classes
-    .filter(({ spec }) => spec.extendedResourceName === resource)
-    .sort((a, b) =>
-      stamp(a) === stamp(b) ? (a.metadata.name < b.metadata.name ? -1 : 1) : stamp(a) > stamp(b) ? -1 : 1,
-    )[0];
+  if (resource.startsWith(implicitResourcePrefix))
+    return classes.find(({ metadata }) => metadata.name === resource.slice(implicitResourcePrefix.length));
+  const providers = classes.filter(({ spec }) => spec.extendedResourceName === resource);
+  return providers.sort(newestFirst)[0];
 }

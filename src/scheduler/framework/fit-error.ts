@@ -17,6 +17,8 @@ export function fitErrorMessage(nodeCount: number, diagnosis: Diagnosis, postFil
 /** "2 Insufficient cpu", sorted as text. */
 function reasonHistogram(statuses: Iterable<Status>): string[] {
   const counts = new Map<string, number>();
-  for (const { reasons } of statuses) for (const reason of reasons) counts.set(reason, (counts.get(reason) ?? 0) + 1);
+  for (const { reasons } of statuses) {
+    for (const reason of reasons) counts.set(reason, (counts.get(reason) ?? 0) + 1);
+  }
   return [...counts].map(([reason, count]) => `${count} ${reason}`).sort(compareStrings);
 }

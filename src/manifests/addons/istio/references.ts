@@ -16,9 +16,12 @@ import {
   servicePortsAt,
 } from '../../rules/reference.ts';
 
+const serviceHost = /^(?<name>[\w-]+)(?:\.(?<namespace>[\w-]+)\.svc\.cluster\.local)?$/;
+const principal = /^cluster\.local\/ns\/(?<namespace>[\w-]+)\/sa\/(?<name>[\w.-]+)$/;
+
 /** A host is a short name or a Service's full DNS name. Other hosts are outside the cluster. */
 function serviceOf(host: Field, options?: Partial<NameReference>): NameReference[] {
-  const [, name, namespace] = /^([\w-]+)(?:\.([\w-]+)\.svc\.cluster\.local)?$/.exec(host.text) ?? [];
+  const { name, namespace } = serviceHost.exec(host.text)?.groups ?? {};
   return name ? [byName(host, 'Service', { name, namespace, ...options })] : [];
 }
 
@@ -40,27 +43,30 @@ function destination(field: Field, edge?: 'routes to'): Reference[] {
 }
 
 function gateway(field: Field, edge?: 'routes to'): NameReference[] {
-  const [name = '', namespace] = field.text.split('/').reverse();
-  return name === 'mesh'
-    ? []
-    : [byName(field, 'Gateway.networking.istio.io', { name, namespace, edge, reversed: true })];
+  const parts = field.text.split('/');
+  const name = parts.at(-1) ?? '';
+  const namespace = parts.at(-2);
+  if (name === 'mesh') return [];
+  return [byName(field, 'Gateway.networking.istio.io', { name, namespace, edge, reversed: true })];
+}
+
+function serviceAccountOf(field: Field): NameReference[] {
+  const { namespace, name } = principal.exec(field.text)?.groups ?? {};
+  if (!name) return [];
+  return [byName(field, 'ServiceAccount', { namespace, name, optional: name === 'default' })];
 }
 
 const policy: KindRules = {
   references(root) {
     // A policy in the root namespace applies to the whole mesh.
     const scope = root.get('metadata.namespace').text === 'istio-system' ? { namespace: '' } : {};
+    const sourceNamespaces = namesAt(root, 'spec.rules.from.source.namespaces', 'Namespace', clusterScoped);
     return [
       ...selectorsAt(root, 'spec.selector', 'Pod', scope),
       ...labelMapsAt(root, 'spec.workloadSelector.labels', 'Pod', scope),
       ...root.all('spec.targetRef|targetRefs').map((ref) => byObject(ref, 'Service', scope)),
-      ...namesAt(root, 'spec.rules.from.source.namespaces', 'Namespace', clusterScoped).filter(
-        ({ name }) => !name.includes('*'),
-      ),
-      ...root.all('spec.rules.from.source.principals').flatMap((field) => {
-        const [, namespace, name] = /^cluster\.local\/ns\/([\w-]+)\/sa\/([\w.-]+)$/.exec(field.text) ?? [];
-        return name ? byName(field, 'ServiceAccount', { namespace, name, optional: name === 'default' }) : [];
-      }),
+      ...sourceNamespaces.filter(({ name }) => !name.includes('*')),
+      ...root.all('spec.rules.from.source.principals').flatMap(serviceAccountOf),
     ];
   },
 };
@@ -69,9 +75,8 @@ export const istioRules: Rules = {
   'VirtualService.networking.istio.io': {
     references: (root) => [
       ...root.all('spec.http|tcp|tls.route.destination').flatMap((field) => destination(field, 'routes to')),
-      ...[...root.all('spec.http.mirror'), ...root.all('spec.http.mirrors.destination')].flatMap((field) =>
-        destination(field),
-      ),
+      ...root.all('spec.http.mirror').flatMap((field) => destination(field)),
+      ...root.all('spec.http.mirrors.destination').flatMap((field) => destination(field)),
       ...root.all('spec.gateways').flatMap((field) => gateway(field, 'routes to')),
       ...root.all('spec.http|tcp|tls.match.gateways').flatMap((field) => gateway(field)),
       ...root.all('spec.hosts').flatMap((host) => serviceOf(host, { optional: true })),

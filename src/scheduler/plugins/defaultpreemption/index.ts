@@ -69,7 +69,7 @@ export function defaultPreemption(options: PreemptionOptions, args: PreemptionAr
   const { handle, evict, withdraw, onFailure } = options;
   const { minCandidateNodesPercentage = 10, minCandidateNodesAbsolute = 100 } = args;
   /** Pods whose victims are being evicted. */
-  const busy = new Set<string>();
+  const preempting = new Set<string>();
   const outcomes = new NodeResultCache<Candidate | Status>(handle);
 
   /** Returns a function that simulates preemption on a node, with caching where possible. */
@@ -85,18 +85,19 @@ export function defaultPreemption(options: PreemptionOptions, args: PreemptionAr
 
   function evictVictims(pod: Pod, { nodeName, victims }: Candidate): void {
     const uid = pod.metadata.uid ?? '';
-    const outdone = handle.nominatedPods(nodeName).filter((other) => podPriority(other) < podPriority(pod));
-    busy.add(uid);
-    Promise.all([...victims.map((victim) => evict(victim, pod, nodeName)), ...outdone.map(withdraw)])
+    const displaced = handle.nominatedPods(nodeName).filter((other) => podPriority(other) < podPriority(pod));
+    preempting.add(uid);
+    Promise.all([...victims.map((victim) => evict(victim, pod, nodeName)), ...displaced.map(withdraw)])
       .catch((error) => onFailure(pod, error))
-      .finally(() => busy.delete(uid));
+      .finally(() => preempting.delete(uid));
   }
 
   return {
     name: 'DefaultPreemption',
     async postFilter(state, pod, rejected): Promise<PostFilterResult> {
-      const ineligible = whyIneligible(pod, handle, busy, rejected);
+      const ineligible = whyIneligible(pod, handle, preempting, rejected);
       if (ineligible) return { message: `preemption: ${ineligible}` };
+
       const refusals = new Map<string, Status>();
       const candidates: Candidate[] = [];
       const nodes = handle.nodes();
@@ -106,9 +107,10 @@ export function defaultPreemption(options: PreemptionOptions, args: PreemptionAr
       );
       const start = randomInt(handle.random, nodes.length);
       const outcomeOn = dryRun(state, pod);
-      let harmless = false;
-      // Keep searching while every candidate violates a PDB.
-      for (let i = 0; i < nodes.length && !(candidates.length >= wanted && harmless); i++) {
+      let hasNonViolating = false;
+      for (let i = 0; i < nodes.length; i++) {
+        // Keep searching while every candidate violates a PDB.
+        if (candidates.length >= wanted && hasNonViolating) break;
         const info = nodes[(start + i) % nodes.length] as NodeInfo;
         const outcome =
           rejected.get(info.name)?.code === 'Unschedulable'
@@ -117,26 +119,31 @@ export function defaultPreemption(options: PreemptionOptions, args: PreemptionAr
         if ('reasons' in outcome) refusals.set(info.name, outcome);
         else {
           candidates.push(outcome);
-          harmless ||= outcome.budgetViolations === 0;
+          hasNonViolating ||= outcome.budgetViolations === 0;
         }
       }
+
       if (candidates.length === 0) {
         state.write(dryRunKey, { candidates, refusals } satisfies DryRun);
         const diagnosis = { rejected: refusals, preFilterMessage: '', rejectedBy: new Set<string>() };
         return { nominatedNodeName: '', message: `preemption: ${fitErrorMessage(nodes.length, diagnosis)}` };
       }
-      let left: readonly Candidate[] = candidates;
+
+      let remaining: readonly Candidate[] = candidates;
       try {
-        if (options.consultExtenders) left = await reviewed(pod, candidates, options.consultExtenders);
+        if (options.consultExtenders) remaining = await filterByExtenders(pod, candidates, options.consultExtenders);
       } catch (error) {
         return { message: `preemption: ${messageOf(error)}` };
       }
-      if (left !== candidates)
-        for (const { nodeName } of candidates)
-          if (!left.some((each) => each.nodeName === nodeName))
-            refusals.set(nodeName, unresolvable('Rejected by an extender'));
-      state.write(dryRunKey, { candidates: left, refusals } satisfies DryRun);
-      const best = pickOne(left);
+      if (remaining !== candidates) {
+        for (const { nodeName } of candidates) {
+          const isAccepted = remaining.some((each) => each.nodeName === nodeName);
+          if (!isAccepted) refusals.set(nodeName, unresolvable('Rejected by an extender'));
+        }
+      }
+
+      state.write(dryRunKey, { candidates: remaining, refusals } satisfies DryRun);
+      const best = pickOne(remaining);
       if (!best) return { message: 'preemption: no candidate node for preemption' };
       evictVictims(pod, best);
       return { nominatedNodeName: best.nodeName, message: '' };
@@ -144,14 +151,16 @@ export function defaultPreemption(options: PreemptionOptions, args: PreemptionAr
   };
 }
 
-async function reviewed(
+async function filterByExtenders(
   pod: Pod,
   candidates: readonly Candidate[],
   callExtenders: NonNullable<PreemptionOptions['consultExtenders']>,
 ): Promise<Candidate[]> {
-  const left = await callExtenders(pod, new Map(candidates.map((candidate) => [candidate.nodeName, candidate])));
-  return [...left].map(([nodeName, { victims, budgetViolations }]) => ({
-    ...{ nodeName, victims, budgetViolations },
+  const remaining = await callExtenders(pod, new Map(candidates.map((candidate) => [candidate.nodeName, candidate])));
+  return [...remaining].map(([nodeName, { victims, budgetViolations }]) => ({
+    nodeName,
+    victims,
+    budgetViolations,
     rank: rankOf(victims, budgetViolations),
   }));
 }
@@ -163,14 +172,14 @@ const isPreempted = ({ metadata, status }: Pod): boolean =>
 function whyIneligible(
   pod: Pod,
   handle: Handle,
-  busy: ReadonlySet<string>,
+  preempting: ReadonlySet<string>,
   rejected: ReadonlyMap<string, Status>,
 ): string | undefined {
   if (pod.spec.preemptionPolicy === 'Never') return 'not eligible due to preemptionPolicy=Never.';
-  if (busy.has(pod.metadata.uid ?? '')) return 'not eligible due to an ongoing preemption for this pod.';
+  if (preempting.has(pod.metadata.uid ?? '')) return 'not eligible due to an ongoing preemption for this pod.';
   const nominated = pod.status?.nominatedNodeName;
-  if (nominated && rejected.get(nominated)?.code === 'UnschedulableAndUnresolvable') return undefined;
-  const info = nominated ? handle.node(nominated) : undefined;
+  if (!nominated || rejected.get(nominated)?.code === 'UnschedulableAndUnresolvable') return undefined;
+  const info = handle.node(nominated);
   const leaving = [...(info?.pods.values() ?? [])].some(
     ({ pod: other }) => isPreempted(other) && podPriority(other) < podPriority(pod),
   );
@@ -193,8 +202,8 @@ function selectVictims(
   if (lower.length === 0) return unresolvable('No preemption victims found for incoming pod');
   for (const victim of lower) framework.removePod(trialState, pod, victim, trial);
   const nominated = handle.nominatedPods(info.name);
-  const without = framework.filterWithNominated(trialState, pod, trial, nominated);
-  if (without) return unschedulable(...without.reasons);
+  const rejection = framework.filterWithNominated(trialState, pod, trial, nominated);
+  if (rejection) return unschedulable(...rejection.reasons);
 
   // Reprieve as many as possible: PDB-protected pods first, each group in priority order.
   const { violating, others } = splitByBudget(lower.sort(moreImportant), handle);
@@ -224,11 +233,12 @@ function splitByBudget(pods: readonly Pod[], handle: Handle): { violating: Pod[]
       const selector = budget.spec.selector;
       if (!selector || !selectorMatches(labelSelectorAsSelector(selector), pod.metadata.labels)) continue;
       const key = `${budget.metadata.namespace}/${budget.metadata.name}`;
-      const left = (allowed.get(key) ?? budget.status?.disruptionsAllowed ?? 0) - 1;
-      allowed.set(key, left);
-      if (left < 0) violates = true;
+      const remaining = (allowed.get(key) ?? budget.status?.disruptionsAllowed ?? 0) - 1;
+      allowed.set(key, remaining);
+      if (remaining < 0) violates = true;
     }
-    (violates ? violating : others).push(pod);
+    if (violates) violating.push(pod);
+    else others.push(pod);
   }
   return { violating, others };
 }
@@ -243,10 +253,13 @@ function startOf(pod: Pod): number {
   return getOrInsert(starts, pod, () => Date.parse(pod.status?.startTime ?? pod.metadata.creationTimestamp ?? '') || 0);
 }
 
+/** Makes every priority non-negative, so that a further victim never lowers the sum. */
+const priorityOffset = 0x80000000;
+
 /** Prefers fewest PDB violations, lowest top priority, lowest priority sum, fewest victims, then latest start. */
 function rankOf(victims: readonly Pod[], budgetViolations: number): readonly number[] {
   const top = victims[0] ? podPriority(victims[0]) : Number.NEGATIVE_INFINITY;
-  const sum = victims.reduce((total, victim) => total + podPriority(victim) + 0x80000000, 0);
+  const sum = victims.reduce((total, victim) => total + podPriority(victim) + priorityOffset, 0);
   const earliest = Math.min(...victims.filter((victim) => podPriority(victim) === top).map(startOf));
   return [budgetViolations, top, sum, victims.length, -earliest];
 }

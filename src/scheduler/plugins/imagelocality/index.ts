@@ -5,7 +5,7 @@ import type { NodeInfo } from '../../cache/node-info.ts';
 import { type Handle, maxNodeScore, type Plugin } from '../../framework/types.ts';
 
 const mebibyte = 1024 * 1024;
-const least = 23 * mebibyte;
+const minThreshold = 23 * mebibyte;
 const maxContainerThreshold = 1000 * mebibyte;
 const stateKey = 'ImageLocality';
 
@@ -32,12 +32,15 @@ export function imageLocality(handle: Handle): Plugin {
 function scoreOf(spread: readonly [string, number][], pod: Pod, node: NodeInfo): number {
   let sum = 0;
   for (const [image, share] of spread) sum += Math.floor((node.images.get(image) ?? 0) * share);
-  const maxThreshold = maxContainerThreshold * ((pod.spec.initContainers?.length ?? 0) + pod.spec.containers.length);
-  return Math.floor((maxNodeScore * (Math.min(Math.max(sum, least), maxThreshold) - least)) / (maxThreshold - least));
+  const containerCount = (pod.spec.initContainers?.length ?? 0) + pod.spec.containers.length;
+  const maxThreshold = maxContainerThreshold * containerCount;
+  const clamped = Math.min(Math.max(sum, minThreshold), maxThreshold);
+  return Math.floor((maxNodeScore * (clamped - minThreshold)) / (maxThreshold - minThreshold));
 }
 
 /** Image names as nodes report them: with a tag. */
 function imagesOf(pod: Pod): string[] {
   const names = [...(pod.spec.initContainers ?? []), ...pod.spec.containers].map((container) => container.image ?? '');
-  return names.map((name) => (name.lastIndexOf(':') <= name.lastIndexOf('/') ? `${name}:latest` : name));
+  const hasTag = (name: string) => name.lastIndexOf(':') > name.lastIndexOf('/');
+  return names.map((name) => (hasTag(name) ? name : `${name}:latest`));
 }

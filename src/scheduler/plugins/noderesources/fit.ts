@@ -39,6 +39,9 @@ export interface FitArgs {
   };
 }
 
+const mostAllocated = (used: number, capacity: number) => Math.floor((used * maxNodeScore) / capacity);
+const leastAllocated = (used: number, capacity: number) => Math.floor(((capacity - used) * maxNodeScore) / capacity);
+
 /** @param isDevice whether a DeviceClass provides a resource; DynamicResources then checks nodes that lack it */
 export function nodeResourcesFit(args: FitArgs = {}, isDevice: (resource: string) => boolean = () => false): Plugin {
   const { ignoredResources = [], ignoredResourceGroups = [], scoringStrategy = {} } = args;
@@ -50,10 +53,9 @@ export function nodeResourcesFit(args: FitArgs = {}, isDevice: (resource: string
   const { type, resources = [], requestedToCapacityRatio } = scoringStrategy;
   const scoredResources = resources.length > 0 ? resources : [{ name: 'cpu' }, { name: 'memory' }];
   const byShape = type === 'RequestedToCapacityRatio';
-  const worth = byShape
-    ? brokenLine(requestedToCapacityRatio?.shape ?? [])
-    : (used: number, capacity: number) =>
-        Math.floor(((type === 'MostAllocated' ? used : capacity - used) * maxNodeScore) / capacity);
+  const allocationScorer = type === 'MostAllocated' ? mostAllocated : leastAllocated;
+  const scoreResource = byShape ? shapeScorer(requestedToCapacityRatio?.shape ?? []) : allocationScorer;
+
   return {
     name: 'NodeResourcesFit',
     events: ['node add', 'node allocatable', 'pod delete', 'pod scale down', 'device'],
@@ -82,7 +84,8 @@ export function nodeResourcesFit(args: FitArgs = {}, isDevice: (resource: string
         const wanted = requests.get(name) ?? 0;
         // Extended resources count only if the pod requests them.
         if (capacity === 0 || (wanted === 0 && name.includes('/'))) continue;
-        const score = worth(Math.min((node.nonZeroRequested.get(name) ?? 0) + wanted, capacity), capacity);
+        const used = (node.nonZeroRequested.get(name) ?? 0) + wanted;
+        const score = scoreResource(Math.min(used, capacity), capacity);
         if (byShape && score === 0) continue;
         sum += score * (weight || 1);
         weightSum += weight || 1;
@@ -94,28 +97,33 @@ export function nodeResourcesFit(args: FitArgs = {}, isDevice: (resource: string
 }
 
 /** Interpolates linearly between the shape's points, and is constant outside them. */
-function brokenLine(shape: readonly ShapePoint[]): (used: number, capacity: number) => number {
-  const points = shape.map(({ utilization = 0, score = 0 }) => [utilization, score * 10] as const);
+function shapeScorer(shape: readonly ShapePoint[]): (used: number, capacity: number) => number {
+  const points = shape.map(({ utilization = 0, score = 0 }) => ({ utilization, score: score * 10 }));
   return (used, capacity) => {
     const share = Math.floor((used * 100) / capacity);
-    const next = points.findIndex(([utilization]) => share <= utilization);
-    const [to, high] = points.at(next) ?? [0, 0];
-    const [from, low] = points[next - 1] ?? [0, high];
-    return next <= 0 ? high : low + Math.trunc(((high - low) * (share - from)) / (to - from));
+    const next = points.findIndex(({ utilization }) => share <= utilization);
+    const from = points[next - 1];
+    const to = points[next];
+    if (!to) return points.at(-1)?.score ?? 0;
+    if (!from) return to.score;
+    const rise = to.score - from.score;
+    const run = to.utilization - from.utilization;
+    return from.score + Math.trunc((rise * (share - from.utilization)) / run);
   };
 }
 
 /** Reports insufficient resources. A request above allocatable is unresolvable, since preemption cannot help. */
 function fits({ requests, devices }: Wanted, node: NodeInfo): Status | undefined {
   let reasons: string[] | undefined;
-  let beyond = false;
+  let exceedsAllocatable = false;
   if (node.pods.size + 1 > (node.allocatable.get('pods') ?? 0)) reasons = ['Too many pods'];
   for (const [name, wanted] of requests) {
     const allocatable = node.allocatable.get(name) ?? 0;
     if (wanted === 0 || (allocatable === 0 && devices.has(name))) continue;
     if (wanted <= allocatable - (node.requested.get(name) ?? 0)) continue;
-    reasons = [...(reasons ?? []), `Insufficient ${name}`];
-    if (wanted > allocatable) beyond = true;
+    reasons ??= [];
+    reasons.push(`Insufficient ${name}`);
+    if (wanted > allocatable) exceedsAllocatable = true;
   }
-  return reasons && { code: beyond ? 'UnschedulableAndUnresolvable' : 'Unschedulable', reasons };
+  return reasons && { code: exceedsAllocatable ? 'UnschedulableAndUnresolvable' : 'Unschedulable', reasons };
 }

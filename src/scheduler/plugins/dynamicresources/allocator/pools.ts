@@ -24,6 +24,8 @@ export interface Pool {
   candidates: readonly Candidate[];
 }
 
+const hasDuplicates = (names: string[]) => new Set(names).size < names.length;
+
 /** The newest generation of each pool, in the order in which pools are tried. */
 export function newestGenerations(slices: readonly ResourceSlice[]): Map<string, ResourceSlice[]> {
   const pools = new Map<string, ResourceSlice[]>();
@@ -39,60 +41,63 @@ export function newestGenerations(slices: readonly ResourceSlice[]): Map<string,
   return new Map([...pools].sort(([a], [b]) => compareStrings(a, b)));
 }
 
-interface Reach {
+interface NodeSelection {
   nodeName?: string;
   allNodes?: boolean;
   nodeSelector?: NodeSelector;
 }
 
-function reaches({ nodeName, allNodes, nodeSelector }: Reach, node: Node): boolean {
+function selectsNode({ nodeName, allNodes, nodeSelector }: NodeSelection, node: Node): boolean {
   if (nodeName) return nodeName === node.metadata.name;
   return allNodes === true || (nodeSelector !== undefined && nodeSelectorMatches(nodeSelector, node));
 }
 
-const isCounters = ({ spec }: ResourceSlice) => (spec.sharedCounters ?? []).length > 0;
+const hasSharedCounters = ({ spec }: ResourceSlice) => (spec.sharedCounters ?? []).length > 0;
 
 function devicesFor({ spec }: ResourceSlice, node: Node): readonly Device[] {
   const { devices = [], perDeviceNodeSelection } = spec;
-  if (perDeviceNodeSelection) return devices.filter((device) => reaches(device, node));
-  return reaches(spec, node) ? devices : [];
+  if (perDeviceNodeSelection) return devices.filter((device) => selectsNode(device, node));
+  return selectsNode(spec, node) ? devices : [];
 }
 
 export function poolsFor(node: Node, generations: ReadonlyMap<string, readonly ResourceSlice[]>): Pool[] {
   const pools: Pool[] = [];
-  const waiting: Pool[] = [];
+  const deferred: Pool[] = [];
   for (const [id, slices] of generations) {
-    const here = slices.filter(
-      (slice) => isCounters(slice) || reaches(slice.spec, node) || devicesFor(slice, node).length > 0,
+    const accessible = slices.filter(
+      (slice) => hasSharedCounters(slice) || selectsNode(slice.spec, node) || devicesFor(slice, node).length > 0,
     );
-    if (here.length === 0) continue;
+    if (accessible.length === 0) continue;
     const count = slices[0]?.spec.pool.resourceSliceCount;
-    const complete = here.length === count || slices.length === count;
+    const complete = accessible.length === count || slices.length === count;
     const pool: Pool = { id, problem: undefined, slices, candidates: [] };
     if (!complete) pool.problem = 'incomplete';
-    else if (contradictsItself(here, slices)) pool.problem = 'invalid';
+    else if (isInvalid(accessible, slices)) pool.problem = 'invalid';
     else
-      pool.candidates = here.flatMap((slice) =>
+      pool.candidates = accessible.flatMap((slice) =>
         devicesFor(slice, node).map((device) => ({ id: `${id}/${device.name}`, device, slice, pool })),
       );
     // Pools with binding conditions delay the pod, so try them last.
-    const slow = pool.candidates.some(({ device }) => device.bindingConditions);
-    (slow ? waiting : pools).push(pool);
+    if (pool.candidates.some(({ device }) => device.bindingConditions)) deferred.push(pool);
+    else pools.push(pool);
   }
-  return [...pools, ...waiting];
+  return [...pools, ...deferred];
 }
 
 /** Detects duplicate names and references to missing counters. */
-function contradictsItself(here: readonly ResourceSlice[], all: readonly ResourceSlice[]): boolean {
-  const names = here.flatMap(({ spec }) => (spec.devices ?? []).map(({ name }) => name));
+function isInvalid(accessible: readonly ResourceSlice[], all: readonly ResourceSlice[]): boolean {
+  const names = accessible.flatMap(({ spec }) => (spec.devices ?? []).map(({ name }) => name));
   const sets = all.flatMap(({ spec }) => spec.sharedCounters ?? []);
-  if (new Set(names).size < names.length || new Set(sets.map(({ name }) => name)).size < sets.length) return true;
-  return all.some(({ spec }) =>
-    spec.devices?.some(({ consumesCounters = [] }) =>
-      consumesCounters.some(({ counterSet, counters }) => {
+  if (hasDuplicates(names) || hasDuplicates(sets.map(({ name }) => name))) return true;
+
+  for (const { spec } of all) {
+    for (const { consumesCounters = [] } of spec.devices ?? []) {
+      for (const { counterSet, counters } of consumesCounters) {
         const set = sets.find(({ name }) => name === counterSet);
-        return !set || Object.keys(counters).some((name) => !Object.hasOwn(set.counters, name));
-      }),
-    ),
-  );
+        if (!set) return true;
+        if (Object.keys(counters).some((name) => !Object.hasOwn(set.counters, name))) return true;
+      }
+    }
+  }
+  return false;
 }
