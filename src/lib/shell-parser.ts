@@ -46,7 +46,9 @@ function hasOpenHereDocument(text: string): boolean {
     }
     const node = value as { type?: string; body?: { text?: string }; delimiter?: { value?: string } };
     if (node.type === 'HereDoc' && node.body?.text?.includes(mark)) open = true;
-    for (const [key, child] of Object.entries(node)) if (key !== 'text') visit(child);
+    for (const [key, child] of Object.entries(node)) {
+      if (key !== 'text') visit(child);
+    }
   };
   if (!text.includes('<<')) return false;
   visit(parse(`${text}\n${mark}`));
@@ -91,8 +93,9 @@ function bashErrorMessage(message: string, text: string, position: number): stri
     const mark = { 'single quote': "'", 'double quote': '"', backtick: '`' }[quote];
     return `unexpected EOF while looking for matching \`${mark}'`;
   }
-  if (incompleteInputError.test(message) && position >= text.trimEnd().length)
+  if (incompleteInputError.test(message) && position >= text.trimEnd().length) {
     return 'syntax error: unexpected end of file';
+  }
   const token = /'([^']+)'/.exec(message)?.[1];
   const nextWord = /\S+/.exec(text.slice(position))?.[0] ?? 'newline';
   const unexpected = message.startsWith('unexpected') ? token : nextWord;

@@ -27,7 +27,8 @@ export function sizeProblem(text: string): string | undefined {
   if (text.length > limits.file) return `the file is larger than ${limits.file / 1000} kB`;
   const documents = nonEmptyDocuments(text);
   if (documents.length > limits.documents) return `the file has more than ${limits.documents} documents`;
-  if (documents.some(({ length }) => length > limits.document))
+  if (documents.some(({ length }) => length > limits.document)) {
     return `a document is larger than ${limits.document / 1000} kB`;
+  }
   return undefined;
 }

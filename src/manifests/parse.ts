@@ -28,8 +28,9 @@ function objectsOf(value: unknown, node: unknown): ParsedObject[] {
   const { apiVersion, kind, metadata, items } = value;
   if (typeof apiVersion !== 'string' || typeof kind !== 'string' || !apiVersion || !kind) return [];
   const list = node.get('items');
-  if (kind.endsWith('List') && Array.isArray(items) && isSeq(list))
+  if (kind.endsWith('List') && Array.isArray(items) && isSeq(list)) {
     return items.flatMap((item, index) => objectsOf(item, list.items[index]));
+  }
   const object = { ...value, metadata: isObject(metadata) ? metadata : {} } as unknown as Manifest['object'];
   return [{ object, node }];
 }
@@ -90,7 +91,9 @@ export function* parseInSteps(name: string, text: string): Generator<void, Manif
   cache.set(name, cached);
   const parts = sizeProblem(text) ? [] : splitDocuments(text);
   const current = new Set(parts);
-  for (const part of cached.keys()) if (!current.has(part)) cached.delete(part);
+  for (const part of cached.keys()) {
+    if (!current.has(part)) cached.delete(part);
+  }
   const manifests: Manifest[] = [];
   let linesAbove = 0;
   for (const part of parts) {
@@ -112,5 +115,7 @@ export function parseManifests(name: string, text: string): ManifestFile {
 }
 
 export function evictManifests(keep: (name: string) => boolean): void {
-  for (const name of cache.keys()) if (!keep(name)) cache.delete(name);
+  for (const name of cache.keys()) {
+    if (!keep(name)) cache.delete(name);
+  }
 }

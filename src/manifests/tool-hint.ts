@@ -28,9 +28,11 @@ export function kustomizationFolder({ name, text }: { name: string; text: string
 
 export function toolHint({ name, text }: { name: string; text: string }): string | undefined {
   if (isDockerfile(name)) return 'This is a Dockerfile, not a manifest. Use docker build in the terminal.';
-  if (isComposeFile({ name, text }))
+  if (isComposeFile({ name, text })) {
     return 'This is a Compose file, not a manifest. Use docker compose up in the terminal.';
-  if (isTemplate(name, text) || (isHelmSettings(name) && !metadataField.test(text)))
+  }
+  if (isTemplate(name, text) || (isHelmSettings(name) && !metadataField.test(text))) {
     return 'This file is for Helm, and is not a manifest. Use helm install or helm upgrade in the terminal.';
+  }
   return undefined;
 }

@@ -177,8 +177,9 @@ async function checkUrl({ fetch }: Look, condition: UrlCondition): Promise<Verdi
   const target = apiPath`/api/v1/namespaces/${namespace}/services/${service}`;
   const response = await fetch(`${target}:${port}/proxy/${path}`, { headers: { [visitorHeader]: '' } });
   const text = await response.text();
-  if (is.operator === '=')
+  if (is.operator === '=') {
     return String(response.status) === is.value || `${url} returns ${response.status}, not ${is.value}.`;
+  }
   if (!response.ok) return `${url} returns ${response.status}.`;
   return text.includes(is.value) || `The response of ${url} does not contain "${is.value}".`;
 }

@@ -90,8 +90,9 @@ export function idempotent({ cluster, commands, onAction }: Player, action: Acti
         const object = `${kind}/${name}`;
         if (await isRecent(object)) replaced.add(object);
       }
-      if (replaced.size === countBefore)
+      if (replaced.size === countBefore) {
         return isAlreadyDone(action.text, output.stderr) ? { ...output, exitCode: 0 } : output;
+      }
       const args = ['delete', ...replaced, ...scope, '--now', '--timeout=60s'];
       onAction?.({ ...action, operation: { run: args }, why: 'The object already exists: delete it and retry.' });
       await commands.kubectl(args, []);

@@ -57,15 +57,19 @@ export function planScenarios(
   if (lesson.assignment) {
     const starter = `${lesson.assignment}.ts`;
     if (!lesson.files.some(({ name }) => name === starter)) fail(`files/${starter}`, 1, 'is missing');
-    for (const { id, line } of tasks)
+    for (const { id, line } of tasks) {
       if (checks[id]) fail('lesson.md', line, `${id} is a stage and cannot have a check`);
+    }
     return { scenarios: [], errors };
   }
-  for (const { id, line } of tasks)
-    if (isBundled && !checks[id])
+  for (const { id, line } of tasks) {
+    if (isBundled && !checks[id]) {
       fail('lesson.md', line, `${id} has no check: write "- check: ..." below it, or ${id} in checks.ts`);
-  for (const id of Object.keys(checks))
+    }
+  }
+  for (const id of Object.keys(checks)) {
     if (!tasks.some((task) => task.id === id)) fail('checks.ts', 1, `lesson.md has no task named ${id}`);
+  }
 
   const solution = lesson.solution.find(({ name }) => name === 'steps.txt');
   if (isBundled && !solution) fail('solution/steps.txt', 1, 'is missing');
@@ -90,12 +94,13 @@ export function planScenarios(
         fail('lesson.md', line, problem);
       }
     }
-    if (isBundled && step.tasks.length > 0 && wrong.length === 0)
+    if (isBundled && step.tasks.length > 0 && wrong.length === 0) {
       fail(
         'lesson.md',
         step.line,
         `this step has no wrong solution: add one in wrong/NAME.txt, ending with "fails TASK"`,
       );
+    }
     return { solution: solved[at] ?? [], ways: other, wrong };
   });
   if (!solution) return { scenarios: isBundled ? [] : [{ kind: 'start', steps: [] }], errors };

@@ -80,8 +80,9 @@ function format(value: Value, directive: Directive, visit = traversal()): string
   if (isNil(value)) return verb === 'v' ? '<nil>' : `%!${verb}(<nil>)`;
   if (value instanceof Uint8Array) return 'vd'.includes(verb) ? `[${value.join(' ')}]` : inner(stringOf(value));
   if (Array.isArray(value)) return `[${value.map(inner).join(' ')}]`;
-  if (value instanceof Struct)
+  if (value instanceof Struct) {
     return value.text ? inner(value.text) : `{${Array.from(value.fields.values(), inner).join(' ')}}`;
+  }
   if (value instanceof Map) {
     const entries = sortedEntries(value).map((entry) => entry.map(inner).join(':'));
     return `map[${entries.join(' ')}]`;

@@ -83,8 +83,9 @@ export function lex(source: Source): Token[] {
         while (isSpace(text[offset])) offset++;
         tokenPattern.lastIndex = offset;
         const token = tokenPattern.exec(text)?.[0];
-        if (!token || (token === '-}}' && !isSpace(text[offset - 1])))
+        if (!token || (token === '-}}' && !isSpace(text[offset - 1]))) {
           throw new ParseError(source, offset, describeInvalid(text[offset]));
+        }
         tokens.push({ text: token === '-}}' ? '}}' : token, offset });
         offset += token.length;
       } while (tokens.at(-1)!.text !== '}}');

@@ -118,12 +118,14 @@ export function fromJson(json: unknown, integers = false): Value {
 /** With `exact`, an integer that a number cannot hold stays a bigint, which JSON.stringify refuses. */
 export function jsonOf(value: Value, { exact = false, visit = traversal() } = {}): Json {
   visit(value);
-  if (typeof value === 'bigint')
+  if (typeof value === 'bigint') {
     return exact && !Number.isSafeInteger(Number(value)) ? (value as unknown as Json) : Number(value);
+  }
   if (typeof value !== 'object' || value === null) return value ?? null;
   if (value instanceof Uint8Array) return base64OfBytes(value);
-  if (value instanceof Struct)
+  if (value instanceof Struct) {
     return value.fields.size > 0 ? jsonOf(value.fields, { exact, visit }) : (value.text ?? {});
+  }
   if (Array.isArray(value)) return value.map((item) => jsonOf(item, { exact, visit }));
   return Object.fromEntries(sortedEntries(value).map(([key, item]) => [key, jsonOf(item, { exact, visit })]));
 }

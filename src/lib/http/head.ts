@@ -75,16 +75,20 @@ export async function readLenientHeaders(reader: ByteReader): Promise<HttpHeader
   const lengths = new Set(headers.tokens('content-length'));
   const chunked = headers.tokens('transfer-encoding').includes('chunked');
   for (const name of ['content-length', 'transfer-encoding']) headers.delete(name);
-  if (chunked) headers.set('transfer-encoding', 'chunked');
-  else for (const length of lengths) headers.append('content-length', length);
+  if (chunked) {
+    headers.set('transfer-encoding', 'chunked');
+  } else {
+    for (const length of lengths) headers.append('content-length', length);
+  }
   return headers;
 }
 
 function headOf(headers: HttpHeaders, version: string, unframed: Framing): Head {
   const framing = framingOf(headers, version) ?? unframed;
   const options = headers.tokens('connection');
-  for (const name of new Set([...hopByHop, ...options]))
+  for (const name of new Set([...hopByHop, ...options])) {
     if (name !== 'upgrade' && name !== 'host' && name !== 'content-length') headers.delete(name);
+  }
   // An h2c tunnel would carry further requests past the routing rules.
   if (!options.includes('upgrade') || headers.tokens('upgrade').includes('h2c')) headers.delete('upgrade');
   const keepAlive = !options.includes('close') && (version === 'HTTP/1.1' || options.includes('keep-alive'));

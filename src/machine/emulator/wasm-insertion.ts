@@ -66,8 +66,9 @@ export interface Insertion {
 /** The offset after `wanted` in `code`. Throws unless it occurs exactly once. */
 function endOf(wanted: readonly number[], code: Uint8Array): number {
   const ends: number[] = [];
-  for (let at = 0; at < code.length; at++)
+  for (let at = 0; at < code.length; at++) {
     if (wanted.every((byte, offset) => code[at + offset] === byte)) ends.push(at + wanted.length);
+  }
   if (ends.length !== 1) throw new Error(`the WebAssembly module has ${ends.length} places for what needs one`);
   return ends[0] as number;
 }

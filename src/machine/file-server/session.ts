@@ -252,8 +252,9 @@ export class Session {
       mtime: readTime(setattrBits.mtimeGiven),
     };
     const changes: Partial<Attributes> = valid & setattrBits.size ? { mtime: this.#volume.now() } : {};
-    for (const name of Object.keys(sent) as (keyof typeof sent)[])
+    for (const name of Object.keys(sent) as (keyof typeof sent)[]) {
       if (valid & setattrBits[name]) changes[name] = sent[name];
+    }
     this.#volume.update(inode, changes);
     return [];
   }

@@ -62,8 +62,9 @@ function missingName(resolver: Resolver, usage: Usage, { kind, name, field }: Na
   if (!name || isPlaceholder(name)) return undefined;
   const subject = `${kind} "${name}"`;
   const addon = addons.find(({ ingressClass }) => kind === 'IngressClass' && ingressClass === name);
-  if (addon)
+  if (addon) {
     return { field, message: `${subject} comes with an add-on. To enable it, run: addons enable ${addon.name}` };
+  }
 
   const candidateNames = resolver.candidates(usage).flatMap(({ names }) => names);
   const near = nearMiss(name, candidateNames);

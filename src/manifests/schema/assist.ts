@@ -154,12 +154,13 @@ export async function complete(request: AssistRequest): Promise<Suggestion[]> {
   }
   const isTopLevel = isNewKey && path.length === 1 && hasSkeletons(request.name);
   const skeletons = isTopLevel && linePrefix === '' && siblings.length === 0 ? skeletonSuggestions(request.name) : [];
-  if (parent)
+  if (parent) {
     return [
       ...skeletons,
       ...fieldSuggestions(parent, siblings, isNewKey ? linePrefix.length : undefined),
       ...valuesOf(parent).map(toValue),
     ];
+  }
   const header = isTopLevel ? ['apiVersion', 'kind'].filter((key) => !siblings.includes(key)) : [];
   return [...skeletons, ...header.map((label): Suggestion => ({ type: 'field', label, text: `${label}: ` }))];
 }

@@ -96,10 +96,12 @@ function* fieldViolations(
     if (embedded && isImplicit(key)) continue;
     // The server usually discards the status before it validates.
     if (field && key === 'status' && path.length === 0) continue;
-    if (field) yield* violations(value, field, [...path, key]);
-    // Keys such as $patch are directives of a strategic merge patch.
-    else if (key.startsWith('$')) missing.clear();
-    else if (type === 'object' && !preserve && additionalProperties === undefined) {
+    if (field) {
+      yield* violations(value, field, [...path, key]);
+    } else if (key.startsWith('$')) {
+      // Keys such as $patch are directives of a strategic merge patch.
+      missing.clear();
+    } else if (type === 'object' && !preserve && additionalProperties === undefined) {
       const unusedNames = Object.keys(properties).filter((name) => !Object.hasOwn(object, name));
       const replacement = nearMiss(key, unusedNames);
       let message = `Unknown field "${key}".`;

@@ -100,9 +100,11 @@ export function locateFieldError(object: unknown, field: string, message: string
   const isImmutable = /immutable|updates (to|may)|cannot change/.test(message);
   const quotesScalar = /value: ["\d]/.test(message);
   let paths: FieldPath[] = [];
-  if (message.includes('`selector` does not match')) paths = mismatchedLabels(object);
-  else if (live && isImmutable && !quotesScalar)
+  if (message.includes('`selector` does not match')) {
+    paths = mismatchedLabels(object);
+  } else if (live && isImmutable && !quotesScalar) {
     paths = changedFields(object, live, fallback, message).map(({ path }) => path);
+  }
   if (paths.length > 0) return paths;
 
   const quoted = quotedField(object, steps, exact, message);

@@ -45,8 +45,9 @@ function* quotaShortfalls(pod: KubeObject, count: number, quotas: ResourceQuota[
       const used = quota.status?.used?.[resource] ?? '0';
       if (!hard || nanos <= 0n) continue;
       const fitting = Number(subQuantity(hard, used).nanos / nanos);
-      if (fitting < count)
+      if (fitting < count) {
         yield `ResourceQuota ${quota.metadata.name} has room for ${fitting} of the ${count} new pods (${resource}: ${used} of ${hard} used).`;
+      }
     }
   }
 }

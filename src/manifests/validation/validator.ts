@@ -117,7 +117,9 @@ export class Validator {
   async validate(input: Input, signal: AbortSignal, { line, turn, report }: Progress): Promise<Diagnostic[]> {
     const { file, project, isEdit } = input;
     const current = new Set(file.manifests.map(({ object }) => object));
-    for (const object of this.#cache.keys()) if (!current.has(object)) this.#cache.delete(object);
+    for (const object of this.#cache.keys()) {
+      if (!current.has(object)) this.#cache.delete(object);
+    }
     const role = kustomizeRole(file.name, project);
     if (role === 'patch') return [];
 

@@ -69,8 +69,9 @@ function addDestinations({ filter, nat }: Tables, route: Route): void {
   else refuse('KUBE-SERVICES', matchAddress(route, route.clusterIp));
   if (route.external.length === 0) {
     for (const ip of route.outerIps) refuse('KUBE-EXTERNAL-SERVICES', matchAddress(route, ip));
-    if (route.nodePort > 0)
+    if (route.nodePort > 0) {
       refuse('KUBE-EXTERNAL-SERVICES', `-m addrtype --dst-type LOCAL ${matchPort(route, route.nodePort)}`);
+    }
   }
   if (!served) return;
 
@@ -82,8 +83,9 @@ function addDestinations({ filter, nat }: Tables, route: Route): void {
   for (const range of ranges) nat.add(firewall, `${title} loadbalancer IP`, `-s ${range} -j ${external}`);
   for (const ip of route.loadBalancerIps) {
     jump(ip, 'loadbalancer IP', ranges.length > 0 ? firewall : external);
-    if (ranges.length > 0)
+    if (ranges.length > 0) {
       filter.add('KUBE-PROXY-FIREWALL', `${title} not let in by ${firewall}`, `${matchAddress(route, ip)} -j DROP`);
+    }
   }
 }
 
@@ -113,12 +115,13 @@ function addPickChain(nat: Chains, route: Route, kind: 'SVC' | 'SVL', { clusterC
   const chain = chainOf(kind, route);
   const pick = (endpoint: ProxyEndpoint, match: string) =>
     nat.add(chain, `${title} -> ${addressOf(endpoint)}`, `${match}-j ${chainOf('SEP', route, endpoint)}`);
-  if (clusterCidr && kind === internalKind(route))
+  if (clusterCidr && kind === internalKind(route)) {
     nat.add(
       chain,
       `${title} cluster IP`,
       `! -s ${clusterCidr} ${matchAddress(route, route.clusterIp)} -j KUBE-MARK-MASQ`,
     );
+  }
   if (affinitySeconds > 0) {
     for (const endpoint of endpoints) {
       const clientList = chainOf('SEP', route, endpoint);

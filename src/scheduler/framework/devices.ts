@@ -26,8 +26,9 @@ function newestFirst(a: DeviceClass, b: DeviceClass): number {
 
 /** Prefers the newest class, then the first by name. Each class also provides an implicit resource with its name. */
 export function classOffering(classes: readonly DeviceClass[], resource: string): DeviceClass | undefined {
-  if (resource.startsWith(implicitResourcePrefix))
+  if (resource.startsWith(implicitResourcePrefix)) {
     return classes.find(({ metadata }) => metadata.name === resource.slice(implicitResourcePrefix.length));
+  }
   const providers = classes.filter(({ spec }) => spec.extendedResourceName === resource);
   return providers.sort(newestFirst)[0];
 }

@@ -6,8 +6,9 @@ import type { Diagnosis, Status } from './types.ts';
 /** "0/3 nodes are available: 1 node(s) were unschedulable, 2 Insufficient cpu. preemption: ..." */
 export function fitErrorMessage(nodeCount: number, diagnosis: Diagnosis, postFilterMessage = ''): string {
   let message = `0/${nodeCount} nodes are available`;
-  if (diagnosis.preFilterMessage !== '') message += `: ${diagnosis.preFilterMessage}.`;
-  else {
+  if (diagnosis.preFilterMessage !== '') {
+    message += `: ${diagnosis.preFilterMessage}.`;
+  } else {
     const histogram = reasonHistogram(diagnosis.rejected.values());
     if (histogram.length > 0) message += `: ${histogram.join(', ')}.`;
   }

@@ -31,9 +31,10 @@ export function cycleRecord(
   const rejections: CycleRecord['rejected'] = [];
   for (const [node, status] of rejected) {
     const { plugin = '', reasons } = status;
-    if (podRejected || status === excludedByPreFilter) rejections.push({ node, plugin, reasons, preFilter: true });
-    else {
-      const observed = rejected.size <= maxObserved && observe(status, pod, cache.node(node));
+    if (podRejected || status === excludedByPreFilter) {
+      rejections.push({ node, plugin, reasons, preFilter: true });
+    } else {
+      const observed = rejected.size <= maxObserved ? observe(status, pod, cache.node(node)) : undefined;
       rejections.push(observed ? { node, plugin, reasons, observed } : { node, plugin, reasons });
     }
   }
@@ -46,8 +47,9 @@ export function cycleRecord(
     weights: {},
     ...listRejections(rejections),
   };
-  if (!('nodeName' in decision))
+  if (!('nodeName' in decision)) {
     return { saw: { feasible: 0, rejected: rejected.size }, intents: [{ type: 'unschedulable' }], detail };
+  }
 
   const { nodeName, evaluated, scored } = decision;
   for (const name of scored.parts.keys()) {
@@ -60,11 +62,12 @@ export function cycleRecord(
     for (const [plugin, byNode] of scored.parts) parts[plugin] = byNode[i]!;
     return { node: scored.nodes[i]!.name, total: scored.totals[i]!, parts };
   });
-  const nominated = evaluated === 1 && nodeName === pod.status?.nominatedNodeName;
+  const result: CycleRecord = { ...detail, ...scores, chosen: nodeName };
+  if (evaluated === 1 && nodeName === pod.status?.nominatedNodeName) result.nominated = true;
   return {
     saw: { feasible: scored.nodes.length, evaluated, rejected: rejected.size },
     intents: [{ type: 'bind', node: nodeName }],
-    detail: { ...detail, ...scores, chosen: nodeName, ...(nominated && { nominated }) },
+    detail: result,
   };
 }
 
@@ -75,7 +78,9 @@ function observe({ plugin, reasons }: Status, pod: Pod, info: NodeInfo | undefin
   switch (plugin) {
     case 'TaintToleration': {
       const taint = findUntoleratedTaint(spec.taints ?? [], pod.spec.tolerations ?? [], ['NoSchedule', 'NoExecute']);
-      return taint && `${taint.key}${taint.value ? `=${taint.value}` : ''}:${taint.effect}`;
+      if (!taint) return undefined;
+      const value = taint.value ? `=${taint.value}` : '';
+      return `${taint.key}${value}:${taint.effect}`;
     }
     case 'NodeAffinity': {
       const required = pod.spec.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
@@ -101,7 +106,8 @@ function observe({ plugin, reasons }: Status, pod: Pod, info: NodeInfo | undefin
   }
 }
 
-const amount = (resource: string, value: number): string =>
-  formatQuantity(
-    resource === 'cpu' ? milliQuantityOf(value) : quantityOf(value, value % 1024 === 0 ? 'BinarySI' : 'DecimalSI'),
-  );
+function amount(resource: string, value: number): string {
+  if (resource === 'cpu') return formatQuantity(milliQuantityOf(value));
+  const format = value % 1024 === 0 ? 'BinarySI' : 'DecimalSI';
+  return formatQuantity(quantityOf(value, format));
+}

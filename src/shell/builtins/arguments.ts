@@ -10,14 +10,18 @@ export function parseOptions(args: string[], letters: string, unsupported = '') 
   const flags = new Map<string, string>();
   if (!args[0]?.startsWith('-')) return { flags, operands: args };
   const operands: string[] = [];
+  // "ab:" becomes " a b=".
   const specs = flagList(letters.replace(/\w/g, ' $&').replaceAll(':', '='));
   for (const token of scan(args, specs, { style: 'getopt', passesArguments: true })) {
-    if (token.type === 'flag') flags.set(token.spec.name, token.value);
-    else if (token.type === 'operand') operands.push(token.value);
-    else if (token.type === 'error') {
+    if (token.type === 'flag') {
+      flags.set(token.spec.name, token.value);
+    } else if (token.type === 'operand') {
+      operands.push(token.value);
+    } else if (token.type === 'error') {
       const { flag, problem } = token.error;
       if (problem === 'missing') throw new Error(`${flag}: option requires an argument`);
-      throw new Error(`${flag}: ${unsupported.includes(flag.slice(1)) ? 'not supported' : 'invalid option'}`);
+      if (unsupported.includes(flag.slice(1))) throw new Error(`${flag}: not supported`);
+      throw new Error(`${flag}: invalid option`);
     }
   }
   return { flags, operands };
@@ -25,15 +29,19 @@ export function parseOptions(args: string[], letters: string, unsupported = '') 
 
 export const isInteger = (text: string): boolean => /^\s*[-+]?\d+\s*$/.test(text);
 
+const interval = /^(?<number>\d*\.?\d+)(?<unit>[smhd])?$/;
+const secondsPerUnit: Record<string, number> = { s: 1, m: 60, h: 3600, d: 86400 };
+
 /** An operand of `sleep` or `timeout` in milliseconds, or NaN. "infinity" is the longest delay of a timer. */
 export function parseInterval(text: string): number {
   if (/^inf(inity)?$/i.test(text)) return 2 ** 31 - 1;
-  const [, number, unit = ''] = /^(\d*\.?\d+)([smhd]?)$/.exec(text) ?? [];
-  return Number(number) * 1000 * ({ m: 60, h: 3600, d: 86400 }[unit] ?? 1);
+  const { number, unit = 's' } = interval.exec(text)?.groups ?? {};
+  return Number(number) * 1000 * secondsPerUnit[unit]!;
 }
 
 export function checkName(name: string, shown = name): void {
-  if (!/^[A-Za-z_]\w*$/.test(splitSubscript(name)[0])) throw new BuiltinError(`\`${shown}': not a valid identifier`);
+  const [identifier] = splitSubscript(name);
+  if (!/^[A-Za-z_]\w*$/.test(identifier)) throw new BuiltinError(`\`${shown}': not a valid identifier`);
 }
 
 /** Prints an error after which the builtin continues, and returns the exit code. */

@@ -19,7 +19,7 @@ import { singleQuoted } from '../interpreter/quoting.ts';
 import { isInteger, parseInterval, parseOptions, report } from './arguments.ts';
 import { declarations } from './declarations.ts';
 import { directoryBuiltins } from './directories.ts';
-import { jobBuiltins, signalName } from './jobs.ts';
+import { jobBuiltins, pseudoSignals, signalName } from './jobs.ts';
 import { echo, printf } from './printf.ts';
 import { readBuiltins } from './read.ts';
 import { set, shopt, umask } from './set.ts';
@@ -29,14 +29,15 @@ async function trap(args: string[], run: CommandContext): Promise<number> {
   const { traps } = run.state;
   const rest = args[0] === '--' || args[0] === '-p' ? args.slice(1) : args;
   if (rest.length === 0 || args[0] === '-p') {
-    for (const [signal, command] of traps)
-      if (rest.length === 0 || rest.map(signalName).includes(signal))
-        out(
-          run,
-          `trap -- ${singleQuoted(command)} ${/^(EXIT|ERR|RETURN|DEBUG)$/.test(signal) ? '' : 'SIG'}${signal}\n`,
-        );
+    for (const [signal, command] of traps) {
+      if (rest.length > 0 && !rest.map(signalName).includes(signal)) continue;
+      const name = pseudoSignals.includes(signal) ? signal : `SIG${signal}`;
+      out(run, `trap -- ${singleQuoted(command)} ${name}\n`);
+    }
     return 0;
   }
+
+  // A signal without a command resets its handler.
   const [command = '', ...signals] = rest.length === 1 ? ['-', ...rest] : rest;
   for (const signal of signals) {
     const name = signalName(signal);
@@ -74,7 +75,8 @@ async function caller([depth]: string[], run: CommandContext): Promise<number> {
   if (depth !== undefined && !/^\d+$/.test(depth)) throw new Error(`${depth}: invalid number`);
   const [frame, parent] = callStack(run.state).slice(Number(depth ?? 0));
   if (!frame || (depth && !parent)) return 1;
-  out(run, `${frame.line} ${depth ? `${parent?.name} ` : ''}${parent?.file ?? 'NULL'}\n`);
+  const file = parent?.file ?? 'NULL';
+  out(run, depth ? `${frame.line} ${parent?.name} ${file}\n` : `${frame.line} ${file}\n`);
   return 0;
 }
 
@@ -91,7 +93,8 @@ async function alias(args: string[], run: CommandContext): Promise<number> {
   const { aliases } = run.state;
   const { operands } = parseOptions(args, 'p');
   let code = 0;
-  for (const arg of operands.length > 0 ? operands : [...aliases.keys()].sort()) {
+  const words = operands.length > 0 ? operands : [...aliases.keys()].sort();
+  for (const arg of words) {
     const at = arg.indexOf('=');
     if (at > 0) changeAlias(run, arg.slice(0, at), arg.slice(at + 1));
     else if (aliases.has(arg)) out(run, `alias ${arg}=${singleQuoted(aliases.get(arg) ?? '')}\n`);
@@ -102,7 +105,7 @@ async function alias(args: string[], run: CommandContext): Promise<number> {
 
 /** `command -v` succeeds if it finds any of the names. */
 async function printCommands(names: string[], run: CommandContext): Promise<number> {
-  let code = Number(names.length > 0);
+  let code = names.length > 0 ? 1 : 0;
   for (const name of names) {
     const path = await capture(['type', '-p', '--', name], { ...run, lookup: 'command' });
     if (path === undefined) continue;
@@ -126,11 +129,14 @@ const leave =
   (kind: 'return' | 'exit'): ShellCommand =>
   async (args, run) => {
     const { lastExit, locals, file, name } = run.state;
-    if (kind === 'return' && !locals && (file ?? name) === name)
+    const isSourced = file !== undefined && file !== name;
+    if (kind === 'return' && !locals && !isSourced) {
       throw new Error("can only `return' from a function or sourced script");
+    }
     const [code = String(lastExit)] = args;
-    if (!isInteger(code)) report(run, `${kind}: ${code}: numeric argument required`);
-    throw new ControlFlow(kind, isInteger(code) ? Number(code) & 255 : 2);
+    if (isInteger(code)) throw new ControlFlow(kind, Number(code) & 255);
+    report(run, `${kind}: ${code}: numeric argument required`);
+    throw new ControlFlow(kind, 2);
   };
 
 const withoutEffect =
@@ -156,8 +162,10 @@ export const builtins: Record<string, ShellCommand> = {
   bind: withoutEffect('bind'),
   hash: async (args, run) => {
     let code = 0;
-    for (const name of parseOptions(args, 'rd', 'lpt').operands)
-      if ((await capture(['type', '-t', name], run)) === undefined) code = report(run, `hash: ${name}: not found`);
+    for (const name of parseOptions(args, 'rd', 'lpt').operands) {
+      const type = await capture(['type', '-t', name], run);
+      if (type === undefined) code = report(run, `hash: ${name}: not found`);
+    }
     return code;
   },
   set,
@@ -167,11 +175,14 @@ export const builtins: Record<string, ShellCommand> = {
   unalias: async (args, run) => {
     const { flags, operands } = parseOptions(args, 'a');
     const { aliases } = run.state;
-    if (flags.has('a')) for (const name of [...aliases.keys()]) changeAlias(run, name, undefined);
+    if (flags.has('a')) {
+      for (const name of [...aliases.keys()]) changeAlias(run, name, undefined);
+    }
     let code = 0;
-    for (const name of operands)
+    for (const name of operands) {
       if (aliases.has(name)) changeAlias(run, name, undefined);
       else code = report(run, `unalias: ${name}: not found`);
+    }
     return code;
   },
   shift: async (args, run) => {
@@ -201,8 +212,9 @@ export const builtins: Record<string, ShellCommand> = {
   builtin: async (args, run) => {
     const [name] = args;
     if (name === undefined) return 0;
-    if (!Object.hasOwn(builtins, name) && !/^(type|help|history)$/.test(name))
+    if (!Object.hasOwn(builtins, name) && !/^(type|help|history)$/.test(name)) {
       throw new BuiltinError(`${name}: not a shell builtin`);
+    }
     return run.words(args, { ...run, lookup: 'command' });
   },
   break: leaveLoop('break'),
@@ -212,10 +224,11 @@ export const builtins: Record<string, ShellCommand> = {
   logout: leave('exit'),
   echo,
   printf,
-  test: async (args, run) => Number(!(await test(args, run))),
+  test: async (args, run) => ((await test(args, run)) ? 0 : 1),
   '[': async (args, run) => {
     if (args.at(-1) !== ']') throw new Error("[: missing `]'");
-    return Number(!(await test(args.slice(0, -1), run).catch(wrapError('['))));
+    const isTrue = await test(args.slice(0, -1), run).catch(wrapError('['));
+    return isTrue ? 0 : 1;
   },
   sleep: async (args, run) => {
     const invalid = args.find((arg) => Number.isNaN(parseInterval(arg)));

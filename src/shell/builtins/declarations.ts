@@ -8,22 +8,27 @@ import { declarationOf, doubleQuoted } from '../interpreter/quoting.ts';
 import { Reference, splitSubscript } from '../interpreter/state.ts';
 import { checkName, parseOptions, report } from './arguments.ts';
 
+const assignment = /^(?<target>\w+(?:\[.*?\])?)(?<append>\+)?=(?<value>.*)$/s;
+
 /** `added` and `removed` are option letters. */
 function declare(arg: string, added: string, removed: string, { state, arrays }: CommandContext): void {
-  const [, target = arg, append, value] = /^(\w+(?:\[.*?\])?)(\+)?=(.*)$/s.exec(arg) ?? [];
+  const { target = arg, append, value } = assignment.exec(arg)?.groups ?? {};
   checkName(target, arg);
   const [name, index] = splitSubscript(target);
   const { attributes, variables, locals } = state;
   if (locals && !added.includes('g') && !locals.has(name)) {
     // A readonly local may be shadowed, as in a recursive function.
-    if (attributes.r.has(name) && state.calls.filter((call) => call.name !== 'source').length === 1)
+    if (attributes.r.has(name) && state.calls.filter((call) => call.name !== 'source').length === 1) {
       throw new BuiltinError(`${name}: readonly variable`);
+    }
     locals.set(name, state.save(name));
     variables.delete(name);
     for (const letter of ['i', 'l', 'r', 'u'] as const) attributes[letter].delete(name);
   }
-  if (attributes.r.has(name) && (removed.includes('r') || added.includes('n')))
+
+  if (attributes.r.has(name) && (removed.includes('r') || added.includes('n'))) {
     throw new BuiltinError(`${name}: readonly variable`);
+  }
   if (!variables.has(name)) variables.set(name, undefined);
   if (added.includes('n')) {
     const to = value ?? state.get(name);
@@ -31,15 +36,19 @@ function declare(arg: string, added: string, removed: string, { state, arrays }:
     variables.set(name, new Reference(to));
     return;
   }
+
   for (const letter of ['i', 'l', 'u', 'x'] as const) {
     if (added.includes(letter)) attributes[letter].add(name);
     if (removed.includes(letter)) attributes[letter].delete(name);
   }
   if (added.includes('A') && !(state.value(name) instanceof Map)) state.set(name, new Map());
   else if (added.includes('a') && !Array.isArray(state.value(name))) state.set(name, state.all(name));
+
   const entries = arrays?.get(name);
-  if (/a/i.test(added) && /^\(.*\)$/s.test(value ?? ''))
+  const isArray = added.includes('a') || added.includes('A');
+  if (isArray && value?.startsWith('(') && value.endsWith(')')) {
     throw new BuiltinError(`${name}: a quoted array is not supported; use eval`);
+  }
   if (entries) assignArray(name, entries, Boolean(append), state);
   else if (value !== undefined) assignText(name, index, value, Boolean(append), state);
   if (added.includes('r')) attributes.r.add(name);
@@ -47,12 +56,34 @@ function declare(arg: string, added: string, removed: string, { state, arrays }:
 
 function printFunctions(names: string[], withBodies: boolean, run: CommandContext): number {
   const { functions } = run.state;
-  for (const name of names.length > 0 ? names : [...functions.keys()].sort()) {
+  const listed = names.length > 0 ? names : [...functions.keys()].sort();
+  for (const name of listed) {
     const { body, source } = functions.get(name) ?? {};
-    if (body && withBodies) out(run, `${name} () \n${source?.slice(body.pos, body.end)}\n`);
-    else if (body) out(run, `${names.length > 0 ? '' : 'declare -f '}${name}\n`);
+    if (!body) continue;
+    if (withBodies) out(run, `${name} () \n${source?.slice(body.pos, body.end)}\n`);
+    else if (names.length > 0) out(run, `${name}\n`);
+    else out(run, `declare -f ${name}\n`);
   }
-  return Number(names.some((name) => !functions.has(name)));
+  return names.every((name) => functions.has(name)) ? 0 : 1;
+}
+
+/** Prints the variables that have all the attributes among the option `letters`. */
+function printVariables(command: string, letters: string, run: CommandContext): void {
+  const { state } = run;
+  if (command === 'export') {
+    for (const [name, value] of Object.entries(state.environment()).sort()) {
+      out(run, `declare -x ${name}=${doubleQuoted(value)}\n`);
+    }
+    return;
+  }
+
+  const scope = command === 'local' && state.locals ? state.locals : state.variables;
+  const attributes = [...letters].filter((letter) => letter !== 'g' && letter !== 'p');
+  for (const name of [...scope.keys()].sort()) {
+    if (!state.variables.has(name)) continue;
+    const hasAll = attributes.every((letter) => state.attributesOf(name).includes(letter));
+    if (hasAll) out(run, `${declarationOf(name, state)}\n`);
+  }
 }
 
 const declaration =
@@ -60,28 +91,26 @@ const declaration =
   async (args, run) => {
     const { state } = run;
     if (command === 'local' && !state.locals) throw new BuiltinError('can only be used in a function');
-    const { flags, operands } = parseOptions(
-      args.filter((arg) => !arg.startsWith('+')),
-      'aAfFgilnprux',
-      'tI',
-    );
-    const removed =
-      command === 'export' && flags.delete('n') ? 'x' : args.filter((arg) => arg.startsWith('+')).join('');
+    const withoutRemovals = args.filter((arg) => !arg.startsWith('+'));
+    const { flags, operands } = parseOptions(withoutRemovals, 'aAfFgilnprux', 'tI');
+    let removed = args.filter((arg) => arg.startsWith('+')).join('');
+    if (command === 'export' && flags.has('n')) {
+      flags.delete('n');
+      removed = 'x';
+    }
     const added = [...flags.keys(), implied].join('');
-    if (/f/i.test(added) && (operands.length === 0 || !/[xr]/.test(added)))
-      return printFunctions(operands, !flags.has('F'), run);
+
+    const isForFunctions = flags.has('f') || flags.has('F');
+    const setsAttribute = operands.length > 0 && /[xr]/.test(added);
+    if (isForFunctions && !setsAttribute) return printFunctions(operands, !flags.has('F'), run);
+    if (operands.length === 0) printVariables(command, added, run);
+
     let code = 0;
-    if (operands.length === 0 && command === 'export')
-      for (const [name, value] of Object.entries(state.environment()).sort())
-        out(run, `declare -x ${name}=${doubleQuoted(value)}\n`);
-    else if (operands.length === 0)
-      for (const name of [...((command === 'local' && state.locals) || state.variables).keys()].sort())
-        if (state.variables.has(name) && [...added].every((letter) => `gp${state.attributesOf(name)}`.includes(letter)))
-          out(run, `${declarationOf(name, state)}\n`);
     for (const operand of operands) {
       if (flags.has('f')) {
         if (!state.functions.has(operand)) code = report(run, `${command}: ${operand}: not a function`);
-        else if (added.includes('x')) state.exported[removed ? 'delete' : 'add'](operand);
+        else if (added.includes('x') && removed) state.exported.delete(operand);
+        else if (added.includes('x')) state.exported.add(operand);
         else err(run, 'warning: readonly functions are not supported, so it can still be redefined.\n');
       } else if (flags.has('p')) {
         const line = declarationOf(operand, state);
@@ -116,48 +145,54 @@ const calculate: ShellCommand = async (args, run) => {
   if (args.length === 0) throw new BuiltinError('expression expected');
   let value = 0n;
   for (const arg of args) value = await arithmetic(arg, expander(run));
-  return Number(value === 0n);
+  return value === 0n ? 1 : 0;
 };
 
-/** Takes one option of a script's arguments after the other; OPTIND counts them. */
+/** Parses the next option of a script's arguments. OPTIND is the index of the next argument. */
 const getopts: ShellCommand = async (args, run) => {
   const { state } = run;
-  const [known = '', name = 'REPLY', ...given] = args;
+  const [optionString = '', name = 'REPLY', ...given] = args;
   const words = given.length > 0 ? given : state.positional;
   const at = Number(state.get('OPTIND') ?? 1);
   if (at !== state.option.index) state.option = { index: at, letter: 1 };
   const word = words[at - 1] ?? '';
-  const end = (code: number, index: number) => {
+  const advance = (code: number, index: number) => {
     state.option = { index, letter: 1 };
     state.set('OPTIND', String(index));
     return code;
   };
   if (!/^-./.test(word) || word === '--') {
     state.set(name, '?');
-    return end(1, at + Number(word === '--'));
+    return advance(1, word === '--' ? at + 1 : at);
   }
+
   const letter = word[state.option.letter] ?? '';
-  const last = state.option.letter + 1 >= word.length;
-  const place = letter === ':' ? -1 : known.indexOf(letter, known.startsWith(':') ? 1 : 0);
-  const quiet = known.startsWith(':');
+  const isLastLetter = state.option.letter + 1 >= word.length;
+  const isKnown = letter !== ':' && optionString.includes(letter);
+  const quiet = optionString.startsWith(':');
   state.unset('OPTARG');
-  const wrong = (what: string, sign: string) => {
+  const reject = (what: string, sign: string) => {
     if (quiet) state.set('OPTARG', letter);
     else err(run, `${state.name}: ${what} -- ${letter}\n`);
     state.set(name, quiet ? sign : '?');
   };
-  if (place >= 0 && known[place + 1] === ':') {
-    const value = last ? words[at] : word.slice(state.option.letter + 1);
-    if (value === undefined) wrong('option requires an argument', ':');
-    else {
+  const searchFrom = quiet ? 1 : 0;
+  const takesArgument = isKnown && optionString[optionString.indexOf(letter, searchFrom) + 1] === ':';
+  if (takesArgument) {
+    const value = isLastLetter ? words[at] : word.slice(state.option.letter + 1);
+    if (value === undefined) {
+      reject('option requires an argument', ':');
+    } else {
       state.set(name, letter);
       state.set('OPTARG', value);
     }
-    return end(0, at + (last && value !== undefined ? 2 : 1));
+    const usedNextWord = isLastLetter && value !== undefined;
+    return advance(0, usedNextWord ? at + 2 : at + 1);
   }
-  if (place < 0) wrong('illegal option', '?');
+
+  if (!isKnown) reject('illegal option', '?');
   else state.set(name, letter);
-  if (last) return end(0, at + 1);
+  if (isLastLetter) return advance(0, at + 1);
   state.option.letter++;
   state.set('OPTIND', String(at));
   return 0;

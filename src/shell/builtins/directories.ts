@@ -7,8 +7,8 @@ import { parseOptions } from './arguments.ts';
 async function enter(directory: string, { state, io }: CommandContext, isPhysical = false): Promise<void> {
   const path = absolute(directory, state.folder);
   const file = await io.files.stat(path);
-  if (file?.type !== 'directory')
-    throw new BuiltinError(`${directory}: ${file ? 'Not a directory' : 'No such file or directory'}`);
+  if (!file) throw new BuiltinError(`${directory}: No such file or directory`);
+  if (file.type !== 'directory') throw new BuiltinError(`${directory}: Not a directory`);
   state.set('OLDPWD', state.folder);
   state.variables.delete('PWD');
   state.folder = isPhysical ? await io.files.realpath(path) : path;
@@ -18,12 +18,16 @@ const dirs: ShellCommand = async (args, run) => {
   const { state } = run;
   const { flags, operands } = parseOptions(args, 'clpv', '0123456789');
   if (operands[0]) throw new Error(`${operands[0]}: not supported`);
-  const paths = [state.folder, ...state.directoryStack].map(
-    (path, i) =>
-      (flags.has('v') ? `${String(i).padStart(2)}  ` : '') + (flags.has('l') ? path : state.abbreviate(path)),
-  );
-  if (flags.has('c')) state.directoryStack = [];
-  else out(run, `${paths.join(flags.has('p') || flags.has('v') ? '\n' : ' ')}\n`);
+  if (flags.has('c')) {
+    state.directoryStack = [];
+    return 0;
+  }
+
+  let paths = [state.folder, ...state.directoryStack];
+  if (!flags.has('l')) paths = paths.map((path) => state.abbreviate(path));
+  if (flags.has('v')) paths = paths.map((path, i) => `${String(i).padStart(2)}  ${path}`);
+  const separator = flags.has('p') || flags.has('v') ? '\n' : ' ';
+  out(run, `${paths.join(separator)}\n`);
   return 0;
 };
 
@@ -40,11 +44,14 @@ export const directoryBuiltins: Record<string, ShellCommand> = {
   },
   async pushd(args, run) {
     const { folder, directoryStack } = run.state;
-    const [directory = directoryStack[0]] = parseOptions(args, '', 'n0123456789').operands;
+    const { operands } = parseOptions(args, '', 'n0123456789');
+    const directory = operands[0] ?? directoryStack[0];
     if (directory === undefined) throw new BuiltinError('no other directory');
     if (/^\+\d+$/.test(directory)) throw new Error(`${directory}: not supported`);
     await enter(directory, run);
-    run.state.directoryStack = [folder, ...directoryStack.slice(args.length > 0 ? 0 : 1)];
+    // Without arguments, the top two directories are swapped.
+    const below = args.length > 0 ? directoryStack : directoryStack.slice(1);
+    run.state.directoryStack = [folder, ...below];
     return dirs([], run);
   },
   async popd(args, run) {
@@ -56,7 +63,9 @@ export const directoryBuiltins: Record<string, ShellCommand> = {
   },
   async pwd(args, run) {
     const { folder } = run.state;
-    out(run, `${parseOptions(args, 'LP').flags.has('P') ? await run.io.files.realpath(folder) : folder}\n`);
+    const { flags } = parseOptions(args, 'LP');
+    const path = flags.has('P') ? await run.io.files.realpath(folder) : folder;
+    out(run, `${path}\n`);
     return 0;
   },
 };

@@ -31,23 +31,35 @@ const styles = {
   format: escapeWith('[0-7]{1,3}'),
 };
 
+const maxCodePoint = 0x10ffff;
+
+/** Decodes xHH as a byte, and uHHHH or UHHHHHHHH as UTF-8. */
+function decodeHex(sequence: string): string {
+  const code = Number.parseInt(sequence.slice(1), 16);
+  if (sequence.startsWith('x')) return String.fromCharCode(code);
+  return toBinary(code > maxCodePoint ? '\ufffd' : String.fromCodePoint(code));
+}
+
 /** `stop` means that \c ended the output. */
 export function decodeEscapes(text: string, style: keyof typeof styles): { binary: string; stop: boolean } {
-  const end = style === 'format' ? -1 : text.replaceAll('\\\\', '  ').indexOf('\\c');
-  const binary = toBinary(end < 0 ? text : text.slice(0, end)).replace(styles[style], (all, octal, hex, letter) => {
-    if (letter) return letters[letter] ?? (style === 'format' && `"'?`.includes(letter) ? letter : all);
-    const code = octal ? Number.parseInt(octal, 8) : Number.parseInt(hex.slice(1), 16);
-    return octal || hex[0] === 'x'
-      ? String.fromCharCode(code & 255)
-      : toBinary(String.fromCodePoint(code > 0x10ffff ? 0xfffd : code));
+  // Escaped backslashes are blanked out, so that \\c does not count.
+  const stopIndex = text.replaceAll('\\\\', '  ').indexOf('\\c');
+  const stop = style !== 'format' && stopIndex >= 0;
+  const printed = stop ? text.slice(0, stopIndex) : text;
+  const binary = toBinary(printed).replace(styles[style], (all, octal, hex, letter) => {
+    if (octal) return String.fromCharCode(Number.parseInt(octal, 8) & 255);
+    if (hex) return decodeHex(hex);
+    if (style === 'format' && `"'?`.includes(letter)) return letter;
+    return letters[letter] ?? all;
   });
-  return { binary, stop: end >= 0 };
+  return { binary, stop };
 }
+
+const controlCharacter = (key: string) => (key === '?' ? '\x7f' : String.fromCharCode(key.charCodeAt(0) & 31));
 
 /** Decodes the text of $'...', in which \cX is a control character and NUL ends the value. */
 export function expandEscapes(text: string): string {
-  const withControls = text.replace(/\\c(\\\\|.)|\\./gs, (all, key?: string) =>
-    key ? String.fromCharCode(key === '?' ? 127 : key.charCodeAt(0) & 31) : all,
-  );
-  return fromBinary(decodeEscapes(withControls, 'format').binary.replace(/\0.*/s, ''));
+  const withControls = text.replace(/\\c(\\\\|.)|\\./gs, (all, key?: string) => (key ? controlCharacter(key) : all));
+  const { binary } = decodeEscapes(withControls, 'format');
+  return fromBinary(binary.replace(/\0.*/s, ''));
 }

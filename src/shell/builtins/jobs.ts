@@ -16,6 +16,7 @@ const firstPid = 4243;
 const maxJobs = 1000;
 /** Timeout for a job to open its port, in ms. */
 const portTimeoutMs = 10_000;
+const exitCodes = { notFound: 127, signalBase: 128, interrupted: 130, terminated: 143 };
 
 export function startJob(
   run: CommandContext,
@@ -40,8 +41,9 @@ export function startJob(
     },
     done: Promise.resolve(0),
   };
-  job.done = work(io.hangup ? AbortSignal.any([stop.signal, io.hangup]) : stop.signal).then((code) => {
-    job.code = job.killed ? 143 : code;
+  const signal = io.hangup ? AbortSignal.any([stop.signal, io.hangup]) : stop.signal;
+  job.done = work(signal).then((code) => {
+    job.code = job.killed ? exitCodes.terminated : code;
     return job.code;
   });
   machine.exits.push(job.done);
@@ -66,19 +68,27 @@ export async function portOpened(
   while (!ended && ports.size === before && monotonic(clock) < until && !run.signal?.aborted) await sleep(clock, 20);
 }
 
-const stateOf = ({ code, killed }: Job): string =>
-  code === undefined ? 'Running' : killed ? 'Terminated' : code === 0 ? 'Done' : `Exit ${code}`;
+function stateOf({ code, killed }: Job): string {
+  if (code === undefined) return 'Running';
+  if (killed) return 'Terminated';
+  return code === 0 ? 'Done' : `Exit ${code}`;
+}
 
-function line(job: Job, jobs: readonly Job[], withPid = false): string {
-  const mark = job === jobs.at(-1) ? '+' : job === jobs.at(-2) ? '-' : ' ';
+function formatJob(job: Job, jobs: readonly Job[], withPid = false): string {
+  let mark = ' ';
+  if (job === jobs.at(-1)) mark = '+';
+  else if (job === jobs.at(-2)) mark = '-';
   const pid = withPid ? ` ${job.pid}` : '';
-  return `[${job.number}]${mark} ${pid} ${stateOf(job).padEnd(24)}${job.text}${job.code === undefined ? ' &' : ''}\n`;
+  const command = job.code === undefined ? `${job.text} &` : job.text;
+  return `[${job.number}]${mark} ${pid} ${stateOf(job).padEnd(24)}${command}\n`;
 }
 
 /** Removes finished jobs. A terminal reports each once. */
 export function reap({ machine }: State, io: KubectlIo): void {
   const { jobs } = machine;
-  if (io.tty) for (const each of jobs) if (each.code !== undefined) io.stderr(line(each, jobs));
+  for (const job of jobs) {
+    if (io.tty && job.code !== undefined) io.stderr(formatJob(job, jobs));
+  }
   machine.jobs = jobs.filter((each) => each.code === undefined);
 }
 
@@ -94,7 +104,7 @@ function jobOf(word: string | undefined, { machine: { jobs } }: State): Job | un
 }
 
 /** Resolves the job for fg and bg, or prints an error. */
-function named(command: string, args: readonly string[], run: CommandContext): Job | undefined {
+function runningJob(command: string, args: readonly string[], run: CommandContext): Job | undefined {
   const found = jobOf(args[0], run.state);
   if (!found || found.code !== undefined) {
     err(run, `bash: ${command}: ${args[0] ?? 'current'}: no such job\n`);
@@ -108,7 +118,7 @@ function unlessStopped(run: CommandContext, promise: Promise<number>): Promise<n
   const { signal } = run;
   if (!signal) return promise;
   return new Promise((resolve) => {
-    const stopped = () => resolve(130);
+    const stopped = () => resolve(exitCodes.interrupted);
     if (signal.aborted) stopped();
     signal.addEventListener('abort', stopped, { once: true });
     void promise.then(resolve).finally(() => signal.removeEventListener('abort', stopped));
@@ -119,21 +129,31 @@ const signals =
   'HUP INT QUIT ILL TRAP ABRT BUS FPE KILL USR1 SEGV USR2 PIPE ALRM TERM STKFLT CHLD CONT STOP TSTP TTIN TTOU URG XCPU XFSZ VTALRM PROF WINCH IO PWR SYS'.split(
     ' ',
   );
+export const pseudoSignals = ['EXIT', 'ERR', 'RETURN', 'DEBUG'];
 
 /** "15", "term" and "SIGTERM" are TERM, and "0" is EXIT. */
 export function signalName(word: string): string {
   const name = /^\d+$/.test(word) ? ['EXIT', ...signals][Number(word)] : word.toUpperCase().replace(/^SIG/, '');
-  if (!name || ![...signals, 'EXIT', 'ERR', 'RETURN', 'DEBUG'].includes(name))
+  if (!name || ![...signals, ...pseudoSignals].includes(name)) {
     throw new BuiltinError(`${word}: invalid signal specification`);
+  }
   return name;
+}
+
+function parseKillArguments(args: string[]): { signalSpec: string; targets: string[] } {
+  const [first = '', second = ''] = args;
+  if (first === '-s' || first === '-n') return { signalSpec: second, targets: args.slice(2) };
+  if (/^-\w/.test(first)) return { signalSpec: first.slice(1), targets: args.slice(1) };
+  return { signalSpec: 'TERM', targets: first.startsWith('-') ? args.slice(1) : args };
 }
 
 export const jobBuiltins: Record<string, ShellCommand> = {
   jobs: async (args, run) => {
     const { machine } = run.state;
     const flags = args.filter((arg) => arg.startsWith('-')).join('');
-    for (const each of machine.jobs)
-      out(run, flags.includes('p') ? `${each.pid}\n` : line(each, machine.jobs, flags.includes('l')));
+    for (const each of machine.jobs) {
+      out(run, flags.includes('p') ? `${each.pid}\n` : formatJob(each, machine.jobs, flags.includes('l')));
+    }
     machine.jobs = machine.jobs.filter((each) => each.code === undefined);
     return 0;
   },
@@ -142,7 +162,8 @@ export const jobBuiltins: Record<string, ShellCommand> = {
     const wanted = args.filter((arg) => !arg.startsWith('-'));
     if (args.includes('-n')) {
       const running = machine.jobs.filter((each) => each.code === undefined);
-      return running.length > 0 ? await unlessStopped(run, Promise.race(running.map((each) => each.done))) : 127;
+      if (running.length === 0) return exitCodes.notFound;
+      return await unlessStopped(run, Promise.race(running.map((each) => each.done)));
     }
     if (wanted.length === 0) {
       const all = Promise.all(machine.jobs.map((each) => each.done)).then(() => 0);
@@ -151,19 +172,18 @@ export const jobBuiltins: Record<string, ShellCommand> = {
     let code = 0;
     for (const word of wanted) {
       const exit = word.startsWith('%') ? jobOf(word, run.state)?.done : machine.exits[Number(word) - firstPid];
-      if (exit) code = await unlessStopped(run, exit);
-      else {
-        err(
-          run,
-          `bash: wait: ${word.startsWith('%') ? `${word}: no such job` : `pid ${word} is not a child of this shell`}\n`,
-        );
-        code = 127;
+      if (exit) {
+        code = await unlessStopped(run, exit);
+      } else {
+        const problem = word.startsWith('%') ? `${word}: no such job` : `pid ${word} is not a child of this shell`;
+        err(run, `bash: wait: ${problem}\n`);
+        code = exitCodes.notFound;
       }
     }
     return code;
   },
   fg: async (args, run) => {
-    const job = named('fg', args, run);
+    const job = runningJob('fg', args, run);
     if (!job) return 1;
     out(run, `${job.text}\n`);
     run.signal?.addEventListener('abort', job.stop, { once: true });
@@ -174,39 +194,39 @@ export const jobBuiltins: Record<string, ShellCommand> = {
     return code;
   },
   bg: async (args, run) => {
-    const job = named('bg', args, run);
+    const job = runningJob('bg', args, run);
     if (!job) return 1;
     err(run, `bash: bg: job ${job.number} already in background\n`);
     return 0;
   },
   disown: async (args, run) => {
     const { machine } = run.state;
-    const job = jobOf(
-      args.find((arg) => !arg.startsWith('-')),
-      run.state,
-    );
+    const jobSpec = args.find((arg) => !arg.startsWith('-'));
+    const job = jobOf(jobSpec, run.state);
     machine.jobs = args.includes('-a') ? [] : machine.jobs.filter((each) => each !== job);
     return 0;
   },
   kill: async (args, run) => {
     if (args[0] === '-l') {
-      out(run, `${signals.map((name, i) => `${String(i + 1).padStart(2)}) SIG${name}`).join('\t')}\n`);
+      const entries = signals.map((name, i) => `${String(i + 1).padStart(2)}) SIG${name}`);
+      out(run, `${entries.join('\t')}\n`);
       return 0;
     }
-    const [first = ''] = args;
-    const wanted = /^-[sn]$/.test(first) ? args.slice(2) : /^-/.test(first) ? args.slice(1) : args;
-    if (wanted.length === 0) {
+
+    const { signalSpec, targets } = parseKillArguments(args);
+    if (targets.length === 0) {
       err(run, 'kill: usage: kill [-s sigspec | -n signum | -sigspec] pid | jobspec ... or kill -l [sigspec]\n');
       return 2;
     }
     let code = 0;
-    const signal = signalName(/^-[sn]$/.test(first) ? args[1]! : /^-\w/.test(first) ? first.slice(1) : 'TERM');
-    for (const word of wanted) {
+    const signal = signalName(signalSpec);
+    const signalNumber = signals.indexOf(signal) + 1;
+    for (const word of targets) {
       if (word === shellPid) {
         if (signal === 'EXIT') continue;
         if (run.state.subshellDepth > 0) throw new BuiltinError('signalling the parent shell is not supported');
         if (run.state.traps.has(signal)) await runTrap(signal, 0, run);
-        else if (!run.state.interactive) throw new ControlFlow('exit', 129 + signals.indexOf(signal));
+        else if (!run.state.interactive) throw new ControlFlow('exit', exitCodes.signalBase + signalNumber);
         continue;
       }
       if (/^(STOP|TSTP|CONT)$/.test(signal)) throw new BuiltinError(`${signal}: suspending jobs is not supported`);
@@ -218,7 +238,8 @@ export const jobBuiltins: Record<string, ShellCommand> = {
         if (signal !== 'EXIT') job.stop();
         continue;
       }
-      err(run, `bash: kill: ${word.startsWith('%') ? `${word}: no such job` : `(${word}) - No such process`}\n`);
+      const problem = word.startsWith('%') ? `${word}: no such job` : `(${word}) - No such process`;
+      err(run, `bash: kill: ${problem}\n`);
       code = 1;
     }
     // The job exits asynchronously, and the next command should find it gone.

@@ -12,60 +12,68 @@ export const echo: ShellCommand = async (args, run) => {
   let flags = run.state.options.xpg_echo ? 'e' : '';
   while (/^-[neE]+$/.test(args[0] ?? '')) flags += args.shift();
   const text = args.join(' ') + (flags.includes('n') ? '' : '\n');
-  out(
-    run,
-    flags.lastIndexOf('e') > flags.lastIndexOf('E')
-      ? bytesOfBinary(decodeEscapes(text, 'echo').binary)
-      : text === wellFormed(text)
-        ? text
-        : encodeValue(text),
-  );
+  const decodesEscapes = flags.lastIndexOf('e') > flags.lastIndexOf('E');
+  if (decodesEscapes) out(run, bytesOfBinary(decodeEscapes(text, 'echo').binary));
+  else if (text === wellFormed(text)) out(run, text);
+  else out(run, encodeValue(text));
   return 0;
 };
 
+/** Matches literal text, or captures a directive's flags, width, precision, date format and conversion character. */
 const directives = /[^%]+|%([-+ 0#']*)(\*|\d*)(?:\.(\*|\d*))?[hlLjzt]*(?:\(([^)]*)\))?(.?)/gs;
 const integerPrefix = /^\s*[-+]?(0x[\da-f]+|0[0-7]*|\d{1,30})/i;
 const floatPrefix = /^\s*[-+]?(\d+\.?\d*|\.\d+)(e[-+]?\d+)?/i;
 
 export const printf: ShellCommand = async (args, run) => {
-  const variable = args[0] === '-v' ? args.splice(0, 2)[1] : undefined;
+  let variable: string | undefined;
+  if (args[0] === '-v') {
+    variable = args[1];
+    args.splice(0, 2);
+  }
   if (variable !== undefined) checkName(variable);
   const [format, ...values] = args.slice(args[0] === '--' ? 1 : 0);
   if (format === undefined) {
     err(run, 'printf: usage: printf [-v var] format [arguments]\n');
     return 2;
   }
-  if (args[0] !== '--' && /^-./s.test(format))
+  if (args[0] !== '--' && /^-./s.test(format)) {
     err(run, 'warning: bash takes a format that starts with "-" for an option. Use printf -- FORMAT.\n');
+  }
   let code = 0;
   let used = 0;
   let stopped = false;
   const next = () => values[used++] ?? '';
 
-  function numeric(prefix: RegExp): string {
+  function nextNumber(prefix: RegExp): string {
     const text = next();
     if (/^['"]/.test(text)) return String(text.codePointAt(1) ?? 0);
     const valid = prefix.exec(text)?.[0] ?? '';
-    if (valid !== text) code = report(run, `printf: ${text}: invalid ${/^0\d/.test(text) ? 'octal ' : ''}number`);
+    if (valid !== text) {
+      const expected = /^0\d/.test(text) ? 'octal number' : 'number';
+      code = report(run, `printf: ${text}: invalid ${expected}`);
+    }
     return valid.trim();
   }
 
-  function convert([all, flags, wide, digits, date, kind = '']: RegExpMatchArray): string | Promise<string> {
+  function convert([all, flags, widthText, precisionText, date, kind = '']: RegExpMatchArray):
+    | string
+    | Promise<string> {
     if (flags === undefined) return decodeEscapes(all, 'format').binary;
     if (kind === '%') return '%';
-    const width = Number(wide === '*' ? numeric(integerPrefix) : wide);
-    const given = Number(digits === '*' ? numeric(integerPrefix) : digits);
+
+    const width = Number(widthText === '*' ? nextNumber(integerPrefix) : widthText);
+    const given = Number(precisionText === '*' ? nextNumber(integerPrefix) : precisionText);
     const precision = given >= 0 ? given : undefined;
     checkLength(Math.max(Math.abs(width), precision ?? 0), 'output');
     const isLeft = width < 0 || flags.includes('-');
     const pad = (text: string) => (isLeft ? text.padEnd(Math.abs(width)) : text.padStart(width));
+
     if (/[diouxXeEfFgG]/.test(kind)) {
       const isFloat = /[efg]/i.test(kind);
       const text = isFloat
-        ? formatFloat(Number(numeric(floatPrefix)), kind.toLowerCase(), precision)
-        : formatInteger(numeric(integerPrefix), kind.toLowerCase(), flags.includes('#'), precision);
-      const plus = /[ouxX]/.test(kind) ? '' : (['+', ' '].find((each) => flags.includes(each)) ?? '');
-      const [, sign = plus, rest = ''] = /^(-|0x)?(.*)/.exec(text) ?? [];
+        ? formatFloat(Number(nextNumber(floatPrefix)), kind.toLowerCase(), precision)
+        : formatInteger(nextNumber(integerPrefix), kind.toLowerCase(), flags.includes('#'), precision);
+      const { sign = positiveSign(kind, flags), rest = '' } = /^(?<sign>-|0x)?(?<rest>.*)/.exec(text)?.groups ?? {};
       const hasZeros = flags.includes('0') && !isLeft && (isFloat || precision === undefined);
       const padded = pad(sign + rest.padStart(hasZeros ? width - sign.length : 0, '0'));
       return /[A-Z]/.test(kind) ? padded.toUpperCase() : padded;
@@ -78,11 +86,13 @@ export const printf: ShellCommand = async (args, run) => {
       return pad(binary.slice(0, precision));
     }
     if (kind === 'T' && date !== undefined) {
-      const seconds = Number(numeric(integerPrefix) || -1);
+      const seconds = Number(nextNumber(integerPrefix) || -1);
       const words = ['date', '-d', seconds === -1 ? 'now' : `@${seconds}`, `+${date || '%T'}`];
       return capture(words, { ...run, lookup: 'command' }).then((text = '') => pad(toBinary(text.slice(0, -1))));
     }
-    code = report(run, `printf: \`${kind || all}': ${kind ? 'invalid' : 'missing'} format character`);
+
+    const problem = kind ? 'invalid' : 'missing';
+    code = report(run, `printf: \`${kind || all}': ${problem} format character`);
     stopped = true;
     return '';
   }
@@ -100,11 +110,28 @@ export const printf: ShellCommand = async (args, run) => {
   return code;
 };
 
+function positiveSign(kind: string, flags: string): string {
+  const isUnsigned = /[ouxX]/.test(kind);
+  if (isUnsigned) return '';
+  if (flags.includes('+')) return '+';
+  return flags.includes(' ') ? ' ' : '';
+}
+
+const bases: Record<string, { radix: number; prefix: string }> = {
+  x: { radix: 16, prefix: '0x' },
+  o: { radix: 8, prefix: '0' },
+};
+
 function formatInteger(text: string, kind: string, showsBase: boolean, precision = 1): string {
-  const signed = BigInt(text.replace(/^[-+]/, '').replace(/^0(?=\d)/, '0o')) * (text.startsWith('-') ? -1n : 1n);
+  // A leading zero means octal.
+  const magnitude = BigInt(text.replace(/^[-+]/, '').replace(/^0(?=\d)/, '0o'));
+  const signed = text.startsWith('-') ? -magnitude : magnitude;
   const value = 'di'.includes(kind) ? signed : BigInt.asUintN(64, signed);
-  const prefix = value < 0n ? '-' : (showsBase && value && { x: '0x', o: '0' }[kind]) || '';
-  return prefix + (value < 0n ? -value : value).toString({ x: 16, o: 8 }[kind]).padStart(precision, '0');
+
+  const { radix, prefix } = bases[kind] ?? { radix: 10, prefix: '' };
+  const digitsOf = (number: bigint) => number.toString(radix).padStart(precision, '0');
+  if (value < 0n) return `-${digitsOf(-value)}`;
+  return showsBase && value !== 0n ? prefix + digitsOf(value) : digitsOf(value);
 }
 
 function formatFloat(value: number, kind: string, precision = 6): string {
@@ -112,8 +139,12 @@ function formatFloat(value: number, kind: string, precision = 6): string {
   if (kind === 'f') {
     // C rounds an exact tie to even, and toFixed away from zero.
     const isTie = Math.abs((value * 2 ** (precision + 1)) % 2) === 1;
-    return (isTie && /^(.*[02468])\.?5$/.exec(value.toFixed(precision + 1))?.[1]) || value.toFixed(precision);
+    if (!isTie) return value.toFixed(precision);
+    const truncatedToEven = /^(.*[02468])\.?5$/.exec(value.toFixed(precision + 1))?.[1];
+    return truncatedToEven ?? value.toFixed(precision);
   }
+
+  // %g chooses the notation by the exponent, and drops trailing zeros.
   const decimals = Math.max(precision, 1) - 1;
   const exponent = Number(value.toExponential(decimals).split('e')[1]);
   const text =

@@ -7,6 +7,10 @@ import { assignArray } from '../interpreter/assign.ts';
 import { wordsOf } from '../interpreter/field-splitting.ts';
 import { checkName, parseOptions } from './arguments.ts';
 
+const trailingUnescapedBackslash = /(^|[^\\])(\\\\)*\\$/;
+/** 128 plus SIGALRM. */
+const timeoutExitCode = 142;
+
 const delimiterOf = (option = '\n') => option[0] ?? '\0';
 
 function inputOf(descriptor: string | undefined, run: CommandContext) {
@@ -16,92 +20,99 @@ function inputOf(descriptor: string | undefined, run: CommandContext) {
 }
 
 function checkNumbers(flags: Map<string, string>, letters: string): void {
-  for (const [letter, value] of flags)
+  for (const [letter, value] of flags) {
     if (letters.includes(letter) && !(Number(value) >= 0)) throw new BuiltinError(`${value}: invalid number`);
+  }
 }
 
 const read: ShellCommand = async (args, run) => {
   const { state } = run;
   const { flags, operands: names } = parseOptions(args, 'ersa:d:i:n:N:p:t:u:');
-  const given = Object.fromEntries(flags);
+  const options = Object.fromEntries(flags);
   const raw = flags.has('r');
   for (const name of names) checkName(name);
   checkNumbers(flags, 'nNt');
-  const input = inputOf(given['u'], run);
-  if (given['p'] && input.terminal) err(run, given['p']);
-  const maxLength = Number(given['n'] ?? given['N'] ?? Number.POSITIVE_INFINITY);
-  let late = false;
+
+  const input = inputOf(options['u'], run);
+  if (options['p'] && input.terminal) err(run, options['p']);
+  const maxLength = Number(options['n'] ?? options['N'] ?? Number.POSITIVE_INFINITY);
+  let timedOut = false;
   const pendingLine = input.line({
-    end: given['N'] ? '' : delimiterOf(given['d']),
+    end: options['N'] ? '' : delimiterOf(options['d']),
     most: maxLength,
-    wanted: () => !late,
+    wanted: () => !timedOut,
   });
-  const line = given['t']
-    ? await Promise.race([
-        pendingLine,
-        sleep(run.io.clock, Number(given['t']) * 1000, run.signal).then(
-          () => {
-            late = true;
-            return undefined;
-          },
-          () => undefined,
-        ),
-      ])
-    : await pendingLine;
-  let text = line?.text ?? '';
-  if (!raw)
-    while (/(^|[^\\])(\\\\)*\\$/.test(text) && line?.ended) {
-      const next = await input.line();
-      text = text.slice(0, -1) + (next?.text ?? '');
-      if (!next) break;
+  const expireAfter = async (seconds: number): Promise<undefined> => {
+    try {
+      await sleep(run.io.clock, seconds * 1000, run.signal);
+      timedOut = true;
+    } catch {
+      // An interrupt is not a timeout.
     }
-  const ifs = given['N'] ? '' : state.get('IFS');
+  };
+  const line = options['t'] ? await Promise.race([pendingLine, expireAfter(Number(options['t']))]) : await pendingLine;
+
+  let text = line?.text ?? '';
+  while (!raw && trailingUnescapedBackslash.test(text) && line?.ended) {
+    const next = await input.line();
+    text = text.slice(0, -1) + (next?.text ?? '');
+    if (!next) break;
+  }
+
+  const ifs = options['N'] ? '' : state.get('IFS');
   // Variables cannot hold NUL, so it stands in for escaped characters while the line is split.
   const escaped: string[] = [];
   text = text.replaceAll('\0', '');
-  if (!raw)
+  if (!raw) {
     text = text.replace(/\\(.)/gs, (_, char) => {
       escaped.push(char);
       return '\0';
     });
+  }
   let restored = 0;
-  const bare = (word: string) => word.replaceAll('\0', () => escaped[restored++] ?? '');
-  if (given['a'])
-    state.set(
-      given['a'],
-      [...text].every((char) => /\s/.test(char) && ifs?.includes(char)) ? [] : wordsOf(text, ifs).map(bare),
-    );
-  else if (names.length === 0) state.set('REPLY', bare(text));
-  else {
+  const restoreEscaped = (word: string) => word.replaceAll('\0', () => escaped[restored++] ?? '');
+
+  if (options['a']) {
+    const isBlank = [...text].every((char) => /\s/.test(char) && ifs?.includes(char));
+    const words = isBlank ? [] : wordsOf(text, ifs);
+    state.set(options['a'], words.map(restoreEscaped));
+  } else if (names.length === 0) {
+    state.set('REPLY', restoreEscaped(text));
+  } else {
     const words = wordsOf(text, ifs, names.length);
     names.forEach((name, i) => {
-      state.set(name, bare(words[i] ?? ''));
+      state.set(name, restoreEscaped(words[i] ?? ''));
     });
   }
-  if (late) return 142;
-  return line?.ended || (line && text.length >= maxLength) ? 0 : 1;
+
+  if (timedOut) return timeoutExitCode;
+  if (!line) return 1;
+  return line.ended || text.length >= maxLength ? 0 : 1;
 };
 
 const mapfile: ShellCommand = async (args, run) => {
   const { flags, operands } = parseOptions(args, 'td:n:O:s:u:', 'Cc');
-  const given = Object.fromEntries(flags);
+  const options = Object.fromEntries(flags);
   const [name = 'MAPFILE'] = operands;
   checkName(name);
   checkNumbers(flags, 'nOs');
-  const end = delimiterOf(given['d']);
-  const skip = Number(given['s'] ?? 0);
-  const maxLength = Number(given['n'] ?? 0) || Number.POSITIVE_INFINITY;
+  const end = delimiterOf(options['d']);
+  const skip = Number(options['s'] ?? 0);
+  const maxLength = Number(options['n'] ?? 0) || Number.POSITIVE_INFINITY;
   const lines: string[] = [];
   const limit = new BufferLimit();
-  const input = inputOf(given['u'], run);
+  const input = inputOf(options['u'], run);
   for (let i = 0; lines.length < maxLength; i++) {
     const line = await input.line({ end });
     if (!line) break;
-    if (i >= skip) lines.push(limit.check(line.text) + (line.ended && !flags.has('t') && end !== '\0' ? end : ''));
+    if (i < skip) continue;
+    const text = limit.check(line.text);
+    const keepsDelimiter = line.ended && !flags.has('t') && end !== '\0';
+    lines.push(keepsDelimiter ? text + end : text);
   }
   assignArray(
     name,
-    lines.map((line, i) => [i === 0 ? given['O'] : undefined, line]),
+    lines.map((line, i) => [i === 0 ? options['O'] : undefined, line]),
     flags.has('O'),
     run.state,
   );

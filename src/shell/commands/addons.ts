@@ -46,7 +46,8 @@ function formatList(reports: readonly AddonReport[], output: string): string {
     ({ name, version, status, description }) => `${name}\t${version}\t${status}\t${description}\n`,
   );
   const notes = rows.map(({ name, message }) => (message ? `${name}: ${message}\n` : '')).join('');
-  return alignTabs(`NAME\tVERSION\tSTATUS\tDESCRIPTION\n${table.join('')}`, tableTabs) + (notes && `\n${notes}`);
+  const aligned = alignTabs(`NAME\tVERSION\tSTATUS\tDESCRIPTION\n${table.join('')}`, tableTabs);
+  return notes ? `${aligned}\n${notes}` : aligned;
 }
 
 const clientOf = ({ io, signal }: CommandContext) => addonClient((path, init) => io.fetch(path, { ...init, signal }));
@@ -59,8 +60,9 @@ async function change(enable: boolean, names: string[], flags: Flags, run: Comma
   const all = await (enable
     ? enableAddons(client, names)
     : disableAddons(client, names, flags.bool('delete-resources')));
-  out(run, `${enable ? 'Enabling' : 'Disabling'} ${all.map(({ name }) => name).join(', ')}\n`);
-  const warning = enable && (await mixedNodesWarning(client));
+  const changedNames = all.map(({ name }) => name).join(', ');
+  out(run, enable ? `Enabling ${changedNames}\n` : `Disabling ${changedNames}\n`);
+  const warning = enable ? await mixedNodesWarning(client) : undefined;
   if (warning) err(run, `Warning: ${warning}\n`);
   if (timeoutMs === 0) return;
   try {
@@ -72,8 +74,10 @@ async function change(enable: boolean, names: string[], flags: Flags, run: Comma
         if (!signal?.aborted) out(run, message ? `${message}...\n` : `${addon.name} is ${status.toLowerCase()}\n`);
       },
     });
-    for (const { name, web } of enable && io.previewService ? all : [])
+    if (!enable || !io.previewService) return;
+    for (const { name, web } of all) {
       if (web) out(run, `To open its web interface, run: addons open ${name}\n`);
+    }
   } finally {
     if (signal?.aborted) err(run, 'The change continues in the background. To see its status, run: addons list\n');
   }
@@ -85,12 +89,19 @@ async function open(name: string, run: CommandContext): Promise<void> {
   if (!web) throw new Error(`${addon.name} has no web interface`);
   const [report] = await listAddons(clientOf(run), [addon]);
   if (!report?.enabled) throw new Error(`${addon.name} is not enabled. Run: addons enable ${addon.name}`);
-  if (!run.io.previewService)
+  if (!run.io.previewService) {
     throw new Error(
       `only the page has a preview. Run: kubectl port-forward -n ${web.namespace} service/${web.name} :${web.port}`,
     );
+  }
   run.io.previewService(web);
   out(run, `Opened ${addon.name} in the preview\n`);
+}
+
+function isValidUsage(verb: string, names: string[]): boolean {
+  if (verb === 'list') return names.length === 0;
+  if (verb === 'open') return names.length === 1;
+  return (verb === 'enable' || verb === 'disable') && names.length > 0;
 }
 
 const specs = flagList('o|output= timeout= delete-resources h|help');
@@ -102,7 +113,7 @@ export const addons: ShellCommand = async (words, run) => {
     out(run, usage);
     return 0;
   }
-  if (!(names.length > 0 ? ['enable', 'disable', ...(names.length === 1 ? ['open'] : [])] : ['list']).includes(verb)) {
+  if (!isValidUsage(verb, names)) {
     err(run, `addons: expected list, enable NAME, disable NAME or open NAME\n\n${usage}`);
     return 2;
   }

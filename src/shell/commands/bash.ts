@@ -25,8 +25,11 @@ export async function script(args: string[], run: CommandContext): Promise<numbe
     }
     if (flag.startsWith('--')) throw new Error(`${flag}: not supported`);
     letters += flag;
-    settings.push(flag.replace(/[cilns]/g, ''), ...args.splice(0, Number(flag.includes('o'))));
+    // The letters c, i, l, n and s are for bash itself. The others are passed to `set`.
+    settings.push(flag.replace(/[cilns]/g, ''));
+    if (flag.includes('o') && args.length > 0) settings.push(args.shift()!);
   }
+
   const state = run.state.ofScript();
   if (settings.length > 0) await set(settings, { ...run, state });
   let text: string;
@@ -54,13 +57,15 @@ export async function script(args: string[], run: CommandContext): Promise<numbe
     state.file = state.name;
     state.setArguments(args.slice(1));
   }
+
   if (letters.includes('n')) {
     const { error } = parseScript(plainText(text));
     if (error) throw new SyntaxError(error);
     return 0;
   }
-  // what its exit decides outside does not keep `set -e` from ending it
-  const own: CommandContext = {
+
+  // `set -e` applies inside the script even if the caller uses it as a condition.
+  const scriptContext: CommandContext = {
     ...run,
     state,
     inCondition: false,
@@ -69,8 +74,10 @@ export async function script(args: string[], run: CommandContext): Promise<numbe
     outputs: new Map(run.outputs),
     inputs: new Map(run.inputs),
   };
-  return await runUntilExit(own, () => run.script(text, own));
+  return await runUntilExit(scriptContext, () => run.script(text, scriptContext));
 }
+
+const isExecutable = (mode: number) => (mode & 0o111) !== 0;
 
 /** Finds the user's scripts of this name in PATH. */
 export async function findAllInPath(
@@ -81,11 +88,12 @@ export async function findAllInPath(
   const files = filesIn(state, io.files);
   const directories = state.get('PATH')?.split(':') ?? [];
   const found: string[] = [];
-  for (const path of name.includes('/') ? [name] : directories.map((each) => `${each || '.'}/${name}`)) {
+  const candidates = name.includes('/') ? [name] : directories.map((each) => `${each || '.'}/${name}`);
+  for (const path of candidates) {
     const entry = await files.lstat(path);
     if (!entry || (isProgramFile(entry) && path !== name)) continue;
     const stats = entry.type === 'symlink' ? await files.stat(path) : entry;
-    if (stats?.type === 'file' && Boolean(stats.mode & 0o111) === executable) found.push(path);
+    if (stats?.type === 'file' && isExecutable(stats.mode) === executable) found.push(path);
   }
   return found;
 }
@@ -95,6 +103,8 @@ export const findInPath = async (name: string, run: CommandContext): Promise<str
 
 /** Any other `#!` line runs the shell, as in earlier releases. */
 const otherInterpreters = /^(g?awk|sed|jq|cat|python[\d.]*|perl|node|ruby|php)$/;
+const shebang = /^#! *\S*\/(?:env +(?:-S +)?)?(?<command>.*)/;
+const maxShebangLength = 256;
 
 export async function runFile(name: string, args: string[], run: CommandContext): Promise<number> {
   const stats = await filesIn(run.state, run.io.files).stat(name);
@@ -103,11 +113,15 @@ export async function runFile(name: string, args: string[], run: CommandContext)
     return 126;
   }
   // Earlier releases had no file modes.
-  if (stats && (stats.mode & 0o111) === 0)
+  if (stats && !isExecutable(stats.mode)) {
     err(run, `warning: ${name} is not executable. On Linux, run chmod +x first.\n`);
-  const start = new TextDecoder().decode((await filesIn(run.state, run.io.files).read(name))?.subarray(0, 256));
-  const [interpreter = '', ...options] =
-    /^#! *\S*\/(?:env +(?:-S +)?)?(.*)/.exec(start)?.[1]?.trim().split(/\s+/) ?? [];
+  }
+
+  const content = await filesIn(run.state, run.io.files).read(name);
+  const start = new TextDecoder().decode(content?.subarray(0, maxShebangLength));
+  const command = shebang.exec(start)?.groups?.command ?? '';
+  const [interpreter = '', ...options] = command.trim().split(/\s+/);
   if (otherInterpreters.test(interpreter)) return run.words([interpreter, ...options, name, ...args], run);
-  return script([...options.filter((option) => /^-[aefuxCE]+$/.test(option)), name, ...args], run);
+  const shellOptions = options.filter((option) => /^-[aefuxCE]+$/.test(option));
+  return script([...shellOptions, name, ...args], run);
 }

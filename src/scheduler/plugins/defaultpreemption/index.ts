@@ -116,8 +116,9 @@ export function defaultPreemption(options: PreemptionOptions, args: PreemptionAr
           rejected.get(info.name)?.code === 'Unschedulable'
             ? outcomeOn(info)
             : unresolvable('Preemption is not helpful for scheduling');
-        if ('reasons' in outcome) refusals.set(info.name, outcome);
-        else {
+        if ('reasons' in outcome) {
+          refusals.set(info.name, outcome);
+        } else {
           candidates.push(outcome);
           hasNonViolating ||= outcome.budgetViolations === 0;
         }
@@ -216,7 +217,9 @@ function selectVictims(
     return false;
   };
   let budgetViolations = 0;
-  for (const candidate of violating) if (!reprieve(candidate)) budgetViolations++;
+  for (const candidate of violating) {
+    if (!reprieve(candidate)) budgetViolations++;
+  }
   for (const candidate of others) reprieve(candidate);
   victims.sort(moreImportant);
   return { nodeName: info.name, victims, budgetViolations, rank: rankOf(victims, budgetViolations) };
@@ -266,7 +269,9 @@ function rankOf(victims: readonly Pod[], budgetViolations: number): readonly num
 
 function pickOne(candidates: readonly Candidate[]): Candidate | undefined {
   let best: Candidate | undefined;
-  for (const candidate of candidates) if (!best || compareRanks(candidate.rank, best.rank) < 0) best = candidate;
+  for (const candidate of candidates) {
+    if (!best || compareRanks(candidate.rank, best.rank) < 0) best = candidate;
+  }
   return best;
 }
 

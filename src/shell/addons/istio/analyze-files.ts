@@ -11,17 +11,26 @@ import { isObject } from '../../../lib/is-object.ts';
 
 export const originOf = (object: KubeObject): string => `${object.kind} ${fullName(object)}`;
 
+function jsonTypeOf(value: unknown): string {
+  if (value === null) return 'null';
+  return Array.isArray(value) ? 'array' : typeof value;
+}
+
 /** Checks types and field names, which analyzers rely on. The API server checks more. */
 function* structureErrors(value: unknown, schema: JSONSchemaProps, path: string): Generator<string> {
   const { type, properties, additionalProperties, items, required = [] } = schema;
-  const actual = Array.isArray(value) ? 'array' : value === null ? 'null' : typeof value;
-  if (type && actual !== type.replace('integer', 'number')) yield `${path} must be of type ${type}`;
-  else if (schema.enum?.every((each) => each !== value)) yield `${path} must be one of ${schema.enum.join(', ')}`;
-  else if (Array.isArray(value))
-    for (const [index, item] of value.entries())
-      yield* structureErrors(item, (items ?? {}) as JSONSchemaProps, `${path}[${index}]`);
-  else if (isObject(value)) {
-    for (const field of required) if (!(field in value)) yield `${path}.${field} is required`;
+  const expectedType = type === 'integer' ? 'number' : type;
+  if (expectedType && jsonTypeOf(value) !== expectedType) {
+    yield `${path} must be of type ${type}`;
+  } else if (schema.enum?.every((each) => each !== value)) {
+    yield `${path} must be one of ${schema.enum.join(', ')}`;
+  } else if (Array.isArray(value)) {
+    const itemSchema = (items ?? {}) as JSONSchemaProps;
+    for (const [index, item] of value.entries()) yield* structureErrors(item, itemSchema, `${path}[${index}]`);
+  } else if (isObject(value)) {
+    for (const field of required) {
+      if (!(field in value)) yield `${path}.${field} is required`;
+    }
     for (const [field, child] of Object.entries(value)) {
       const childSchema = properties?.[field] ?? additionalProperties;
       if (isObject(childSchema)) yield* structureErrors(child, childSchema, `${path}.${field}`);
@@ -34,11 +43,11 @@ function schemaErrors(object: KubeObject & { spec?: unknown }, crds: CustomResou
   const [group, version] = object.apiVersion?.split('/') ?? [];
   const inGroup = crds.filter(({ spec }) => spec.group === group);
   if (inGroup.length === 0) return [];
-  const served = inGroup
-    .find(({ spec }) => spec.names.kind === object.kind)
-    ?.spec.versions.find(({ name }) => name === version);
+  const crd = inGroup.find(({ spec }) => spec.names.kind === object.kind);
+  const served = crd?.spec.versions.find(({ name }) => name === version);
   if (!served) return [`${object.apiVersion} has no kind ${object.kind}`];
-  return [...structureErrors(object.spec ?? {}, served.schema?.openAPIV3Schema?.properties?.['spec'] ?? {}, 'spec')];
+  const specSchema = served.schema?.openAPIV3Schema?.properties?.['spec'] ?? {};
+  return [...structureErrors(object.spec ?? {}, specSchema, 'spec')];
 }
 
 export async function overlayFiles(kube: Kube, cluster: ClusterReader, files: string[]) {
@@ -54,25 +63,24 @@ export async function overlayFiles(kube: Kube, cluster: ClusterReader, files: st
     sources.set(originOf(object), source);
     const found = schemaErrors(object, crds);
     if (found.length === 0) valid.push(object);
-    for (const error of found)
+    for (const error of found) {
       invalid.push({
         type: 'SchemaValidationError',
         object,
         text: `Schema validation error: ${error}.`,
         fix: { text: 'Correct the field.' },
       });
+    }
   }
   const reader: ClusterReader = {
     ...cluster,
     async list<T extends KubeObject>(kind: string, namespace?: string) {
-      const own = valid.filter(
+      const fromFiles = valid.filter(
         (each) => qualifiedKind(each) === kind && (!namespace || each.metadata.namespace === namespace),
       ) as T[];
-      return [
-        ...new Map(
-          [...(await cluster.list<T>(kind, namespace)), ...own].map((each) => [fullName(each), each]),
-        ).values(),
-      ];
+      const fromCluster = await cluster.list<T>(kind, namespace);
+      const byName = new Map([...fromCluster, ...fromFiles].map((each) => [fullName(each), each]));
+      return [...byName.values()];
     },
   };
   return { reader, sources, invalid, errors };

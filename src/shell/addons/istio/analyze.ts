@@ -21,31 +21,39 @@ const exitCodes = { unparsable: 65, issues: 79 };
 /** The levels that are at least as severe as the flag's. */
 function threshold({ flags, usage }: CommandContext, name: string): readonly string[] {
   const index = levels.findIndex((level) => level.toLowerCase() === flags.string(name).toLowerCase());
-  if (index < 0)
+  if (index < 0) {
     throw usage(`invalid argument "${flags.string(name)}" for "--${name}" flag: valid values are ${levels.join(', ')}`);
+  }
   return levels.slice(0, index + 1);
 }
 
 function suppression({ flags }: CommandContext): (message: Message) => boolean {
   const rules = flags.list('suppress').map((rule) => {
-    if (rule.split('=').length !== 2)
-      throw new Error(`${rule} is not a valid suppression value. See istioctl analyze --help`);
-    return rule.split('=');
+    const parts = rule.split('=');
+    if (parts.length !== 2) throw new Error(`${rule} is not a valid suppression value. See istioctl analyze --help`);
+    return { code: parts[0]!, pattern: parts[1]! };
   });
   return ({ type, object }) => {
     const { code } = messageTypes[type];
-    const annotated = `${object.metadata.annotations?.['galley.istio.io/analyze-suppress']}`.split(',');
+    const annotation = String(object.metadata.annotations?.['galley.istio.io/analyze-suppress'] ?? '');
+    const annotated = annotation.split(',');
     const names = [originOf(object), `${object.kind} ${proxyId(object.metadata)}`];
     return (
       annotated.includes(code) ||
       annotated.includes('*') ||
-      rules.some(([wanted, pattern = '']) => wanted === code && names.some((name) => matches(name, pattern)))
+      rules.some((rule) => rule.code === code && names.some((name) => matches(name, rule.pattern)))
     );
   };
 }
 
 function toReport({ type, object, headline, text, fix }: Message, reference: string | undefined) {
   const { code, level } = messageTypes[type];
+  const advice: string[] = [];
+  if (headline && text) advice.push(text);
+  if (fix.text) advice.push(fix.text);
+  // Commands act on the cluster, not on the file.
+  if (fix.command && !reference) advice.push(`Run: ${fix.command}`);
+
   return {
     code,
     documentationUrl: code.startsWith('IST') ? `${documentation}/${code.toLowerCase()}/` : undefined,
@@ -53,8 +61,7 @@ function toReport({ type, object, headline, text, fix }: Message, reference: str
     message: headline ?? text,
     origin: originOf(object),
     reference,
-    // Commands act on the cluster, not on the file.
-    advice: [headline && text, fix.text, !reference && fix.command && `Run: ${fix.command}`].filter(Boolean).join(' '),
+    advice: advice.join(' '),
   };
 }
 
@@ -65,18 +72,23 @@ async function collect(context: CommandContext) {
   if (unknown) throw usage(`unknown analyzer "${unknown}": see istioctl analyze --list-analyzers`);
   const selected = analyzers.filter(({ name }) => wanted.length === 0 || wanted.includes(name));
   const isSuppressed = suppression(context);
+
   const live = flags.bool('use-kube');
   const cluster = live
     ? clusterReader(kube)
     : createClusterReader({ now: kube.io.clock.now(), fetch: async () => new Response(null, { status: 404 }) });
   const { reader, sources, invalid, errors } = await overlayFiles(kube, cluster, args);
   const snapshot = await completeSnapshot(reader);
-  if (live && !snapshot.namespaces.some(({ metadata }) => metadata.name === kube.namespace))
+  if (live && !snapshot.namespaces.some(({ metadata }) => metadata.name === kube.namespace)) {
     throw new Error(`namespace "${kube.namespace}" not found`);
+  }
   if (live && !snapshot.isInstalled) kube.io.hint?.('Istio is not installed. To install it, run: istioctl install');
   const meshFile = flags.string('meshConfigFile');
   if (meshFile) snapshot.mesh = parseMeshConfig(await readText(kube.io, meshFile));
-  if (flags.bool('verbose')) kube.err(`Executed analyzers:\n${selected.map(({ name }) => `\t ${name}\n`).join('')}`);
+  if (flags.bool('verbose')) {
+    const list = selected.map(({ name }) => `\t ${name}\n`).join('');
+    kube.err(`Executed analyzers:\n${list}`);
+  }
 
   const inScope = ({ type, object }: Message) =>
     flags.bool('all-namespaces') ||
@@ -92,8 +104,9 @@ async function collect(context: CommandContext) {
         levels.indexOf(a.level) - levels.indexOf(b.level) ||
         `${a.code}${a.origin}`.localeCompare(`${b.code}${b.origin}`),
     );
-  if (reader.unread?.size)
+  if (reader.unread?.size) {
     kube.err(`Warning: skipped the checks that need ${[...reader.unread].join(', ')}, which could not be listed\n`);
+  }
   return { reports, errors: flags.bool('ignore-unknown') ? [] : errors };
 }
 
@@ -123,23 +136,31 @@ export const analyze: Command = {
       for (const { name, description } of analyzers) kube.out(`* ${name}:\n    ${description}\n`);
       return;
     }
-    for (const name of ['color', 'timeout']) if (flags.changed(name)) kube.err(`Warning: --${name} has no effect\n`);
-    const [printed, failing] = [threshold(context, 'output-threshold'), threshold(context, 'failure-threshold')];
+    for (const name of ['color', 'timeout']) {
+      if (flags.changed(name)) kube.err(`Warning: --${name} has no effect\n`);
+    }
+
+    const printed = threshold(context, 'output-threshold');
+    const failing = threshold(context, 'failure-threshold');
     const { reports, errors } = await collect(context);
     for (const error of errors) kube.err(`Error(s) adding files: ${messageOf(error)}\n`);
     const shown = reports.filter(({ level }) => printed.includes(level));
     // As upstream, only the log format sets an exit code.
     if (printStructured(context, shown)) return;
     for (const { level, code, origin, reference, message, advice } of shown) {
-      kube.out(`${printable(`${level} [${code}] (${origin}${reference ? ` ${reference}` : ''}) ${message}`)}\n`);
+      const location = reference ? `${origin} ${reference}` : origin;
+      const line = printable(`${level} [${code}] (${location}) ${message}`);
+      kube.out(`${line}\n`);
       kube.io.hint?.(advice);
     }
+
     const scope = flags.bool('all-namespaces') ? 'all namespaces' : `namespace: ${kube.namespace}`;
-    if (reports.some(({ level }) => failing.includes(level)))
+    if (reports.some(({ level }) => failing.includes(level))) {
       throw new CliError(
         `Analyzers found issues when analyzing ${scope}.\nSee ${documentation} for more information about causes and resolutions.`,
         exitCodes.issues,
       );
+    }
     if (errors.length > 0) throw new CliError("Some files couldn't be parsed.", exitCodes.unparsable);
     if (shown.length === 0) kube.err(`✔ No validation issues found when analyzing ${args.join(', ') || scope}.\n`);
   },

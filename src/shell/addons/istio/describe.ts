@@ -38,7 +38,9 @@ function* ruleLines(rule: DestinationRule, matching: string[]): Lines {
   if (others.length < subsets.length) {
     yield `   Matching subsets: ${matching}`;
     if (others.length > 0) yield `      (Non-matching subsets ${others})`;
-  } else if (others.length > 0) yield `   WARNING POD DOES NOT MATCH ANY SUBSETS.  (Non matching subsets ${others})`;
+  } else if (others.length > 0) {
+    yield `   WARNING POD DOES NOT MATCH ANY SUBSETS.  (Non matching subsets ${others})`;
+  }
   const { tls, ...settings } = trafficPolicy ?? {};
   const policies = Object.keys(settings).map((name) => name.replace(/[A-Z]/g, ' $&').toLowerCase());
   if (!trafficPolicy) yield '   No Traffic Policy';
@@ -46,11 +48,17 @@ function* ruleLines(rule: DestinationRule, matching: string[]): Lines {
   if (policies.length > 0) yield `   Policies: ${policies.join('/')}`;
 }
 
+function formatUri(uri: HttpMatchRequest['uri']): string | undefined {
+  if (uri?.exact !== undefined) return uri.exact;
+  if (uri?.prefix) return `${uri.prefix}*`;
+  return uri?.regex ? `regex ${uri.regex}` : undefined;
+}
+
 function formatMatch({ uri, name: _, ...others }: HttpMatchRequest): string {
-  const path = uri?.exact ?? (uri?.prefix ? `${uri.prefix}*` : uri?.regex && `regex ${uri.regex}`);
-  return [path, ...Object.entries(others).map(([field, value]) => `${field}=${JSON.stringify(value)}`)]
-    .filter(Boolean)
-    .join(' ');
+  const parts = Object.entries(others).map(([field, value]) => `${field}=${JSON.stringify(value)}`);
+  const path = formatUri(uri);
+  if (path) parts.unshift(path);
+  return parts.join(' ');
 }
 
 function* routeLines(snapshot: Snapshot, routes: VirtualService, service: Service, subsets: string[]): Lines {
@@ -65,29 +73,38 @@ function* routeLines(snapshot: Snapshot, routes: VirtualService, service: Servic
         resolveHost(host, routes) === serviceHostname(service) && (!subset || subsets.includes(subset)),
     );
     for (const { host, subset, weight, match } of reaching) {
-      yield `   Route to host "${host}"${subset ? ` subset "${subset}"` : ''}${weight === undefined ? '' : ` with weight ${weight}%`}`;
+      let line = `   Route to host "${host}"`;
+      if (subset) line += ` subset "${subset}"`;
+      if (weight !== undefined) line += ` with weight ${weight}%`;
+      yield line;
       if (match?.length) yield `      Match: ${match.map(formatMatch).join(', ')}`;
     }
-    if (rules.length > 0 && reaching.length === 0)
+    if (rules.length > 0 && reaching.length === 0) {
       yield `   WARNING: No destinations match pod subsets (checked ${rules.length} ${protocol.toUpperCase()} routes)`;
-    else if (reaching.length < all.length)
+    } else if (reaching.length < all.length) {
       yield `   ${all.length - reaching.length} additional destination(s) that will not reach this pod`;
+    }
   }
-  for (const { fault } of routes.spec?.http ?? []) if (fault) yield `   Fault injection ${JSON.stringify(fault)}`;
-  for (const destination of destinationsOf(routes))
+  for (const { fault } of routes.spec?.http ?? []) {
+    if (fault) yield `   Fault injection ${JSON.stringify(fault)}`;
+  }
+  for (const destination of destinationsOf(routes)) {
     for (const { text } of destinationFaults(snapshot, routes, destination)) yield `   WARNING: ${text}`;
+  }
 }
 
 function* gatewayUrls(snapshot: Snapshot, routes: VirtualService): Lines {
   for (const gateway of snapshot.gateways) {
     const [service] = gatewayServices(snapshot, gateway);
-    if (!service || !routes.spec?.gateways?.some((each) => resolveGateway(each, routes) === fullName(gateway)))
-      continue;
+    const isBound = routes.spec?.gateways?.some((each) => resolveGateway(each, routes) === fullName(gateway));
+    if (!service || !isBound) continue;
     const ip = service.status?.loadBalancer?.ingress?.[0]?.ip ?? service.spec.clusterIP;
     for (const server of gateway.spec?.servers ?? []) {
       const port = exposedPort(service, server)?.port;
-      if (port && boundHosts(gateway, server, routes).length > 0)
-        yield `${server.port.protocol?.toLowerCase()}://${ip}${port === 80 || port === 443 ? '' : `:${port}`}`;
+      if (!port || boundHosts(gateway, server, routes).length === 0) continue;
+      const scheme = server.port.protocol?.toLowerCase();
+      const portSuffix = port === 80 || port === 443 ? '' : `:${port}`;
+      yield `${scheme}://${ip}${portSuffix}`;
     }
   }
 }
@@ -96,29 +113,32 @@ function* serviceLines(snapshot: Snapshot, service: Service, pods: [Pod, ...Pod[
   yield `Service: ${shortName(service)}`;
   for (const { servicePort, port } of portPairs(service, pods[0])) {
     const protocol = servicePortProtocol(servicePort);
-    yield `   Port: ${servicePort.name ?? ''} ${servicePort.port}/${protocol === 'auto' ? 'auto-detect' : protocol.toUpperCase()} targets pod port ${port}`;
+    const protocolName = protocol === 'auto' ? 'auto-detect' : protocol.toUpperCase();
+    yield `   Port: ${servicePort.name ?? ''} ${servicePort.port}/${protocolName} targets pod port ${port}`;
   }
+
   const client = workloadOf(pods[0]);
   const rules = rulesFor(snapshot, service, client);
   const subsets = rules
     .flatMap(({ spec }) => spec?.subsets ?? [])
-    .flatMap(({ name, labels }) => (pods.some(({ metadata }) => hasLabels(metadata.labels, labels)) ? name : []));
+    .filter(({ labels }) => pods.some(({ metadata }) => hasLabels(metadata.labels, labels)))
+    .map(({ name }) => name);
   for (const rule of rules) {
     yield* ruleLines(rule, subsets);
-    for (const { object, text } of checkTlsModes({ ...snapshot, services: [service], pods }))
+    for (const { object, text } of checkTlsModes({ ...snapshot, services: [service], pods })) {
       if (object === rule) yield `   WARNING: ${text}`;
+    }
   }
+
   const routes = virtualServiceFor(snapshot, service, client.namespace);
   if (routes) yield* routeLines(snapshot, routes, service, subsets);
   for (const each of snapshot.virtualServices) {
     const urls = [...gatewayUrls(snapshot, each)];
-    if (urls.length === 0 || !destinationsOf(each).some(({ hostname }) => hostname === serviceHostname(service)))
-      continue;
-    yield* [
-      separator,
-      ...urls.map((url) => `Exposed on Ingress Gateway ${url}`),
-      ...routeLines(snapshot, each, service, subsets),
-    ];
+    if (urls.length === 0) continue;
+    if (!destinationsOf(each).some(({ hostname }) => hostname === serviceHostname(service))) continue;
+    yield separator;
+    for (const url of urls) yield `Exposed on Ingress Gateway ${url}`;
+    yield* routeLines(snapshot, each, service, subsets);
   }
 }
 
@@ -135,7 +155,10 @@ function* securityLines(snapshot: Snapshot, pod: Pod): Lines {
   if (ports.length > 0) yield* ['   Port Level mTLS mode:', ...ports];
   for (const settings of [[mtls, ...Object.values(portMtls)], jwtProviders]) {
     const sources = settings.flatMap(({ source }) => source ?? []);
-    if (sources[0]) yield* [`Applied ${sources[0].kind}:`, `   ${[...new Set(sources.map(proxyId))].join(', ')}`];
+    if (!sources[0]) continue;
+    const names = [...new Set(sources.map(proxyId))];
+    yield `Applied ${sources[0].kind}:`;
+    yield `   ${names.join(', ')}`;
   }
 }
 
@@ -147,8 +170,10 @@ function* describePod(snapshot: Snapshot, pod: Pod, ignoreUnmeshed: boolean): Li
   yield `Pod: ${shortName(pod)}`;
   if (proxyTypeOf(pod)) yield '   Pod Revision: default';
   yield ports.length > 0 ? `   Pod Ports: ${ports.join(', ')}` : '   Pod does not expose ports';
-  for (const { name, ready } of [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])])
+  const statuses = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
+  for (const { name, ready } of statuses) {
     if (!ready) yield `WARNING: Pod ${shortName(pod)} Container ${name} NOT READY`;
+  }
   if (!proxyTypeOf(pod) && !ignoreUnmeshed) yield `WARNING: ${shortName(pod)} is not part of mesh; no Istio sidecar`;
   const services = snapshot.services.filter((service) => selects(service, pod.metadata));
   if (services.length === 0) yield `Warning: No Kubernetes Services select pod ${shortName(pod)}`;
@@ -159,10 +184,13 @@ function* describePod(snapshot: Snapshot, pod: Pod, ignoreUnmeshed: boolean): Li
 function* describeService(snapshot: Snapshot, service: Service, ignoreUnmeshed: boolean): Lines {
   const pods = podsBehind(snapshot, service);
   const [first, ...others] = pods.filter((pod) => ignoreUnmeshed || proxyTypeOf(pod));
-  if (first) yield* serviceLines(snapshot, service, [first, ...others]);
-  else
-    yield `Service "${shortName(service)}" has no ${pods.length > 0 ? `Istio pods.  (${pods.length} pods in service)` : 'pods'}.`;
-  if (first && proxyTypeOf(first)) yield* securityLines(snapshot, first);
+  if (!first) {
+    const missing = pods.length > 0 ? `Istio pods.  (${pods.length} pods in service)` : 'pods';
+    yield `Service "${shortName(service)}" has no ${missing}.`;
+    return;
+  }
+  yield* serviceLines(snapshot, service, [first, ...others]);
+  if (proxyTypeOf(first)) yield* securityLines(snapshot, first);
 }
 
 const subcommand = <T>(
@@ -178,8 +206,8 @@ const subcommand = <T>(
   async run({ kube, flags, args, usage }) {
     if (args.length !== 1 || !args[0]) throw usage(`expecting ${kind} name`);
     const object = await get(kube, args[0]);
-    for (const line of lines(await completeSnapshot(clusterReader(kube)), object, flags.bool('ignoreUnmeshed')))
-      kube.out(`${printable(line)}\n`);
+    const snapshot = await completeSnapshot(clusterReader(kube));
+    for (const line of lines(snapshot, object, flags.bool('ignoreUnmeshed'))) kube.out(`${printable(line)}\n`);
   },
 });
 

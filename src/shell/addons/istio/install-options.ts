@@ -40,8 +40,9 @@ async function releaseDefaults(io: IstioctlIo): Promise<object[]> {
 
 async function readOperators({ io }: Kube, file: string): Promise<object[]> {
   return parseDocuments(await readText(io, file), file).map((document) => {
-    if (!isObject(document) || (document['kind'] ?? 'IstioOperator') !== 'IstioOperator')
+    if (!isObject(document) || (document['kind'] ?? 'IstioOperator') !== 'IstioOperator') {
       throw new Error(`${file} must contain an IstioOperator. Apply other kinds with kubectl`);
+    }
     const unknown = Object.keys(document).find((field) => !/^(apiVersion|kind|metadata|spec)$/.test(field));
     if (unknown) throw new Error(`${file}: unknown field "${unknown}". Settings belong under spec`);
     return document;
@@ -53,17 +54,21 @@ async function readProfile(kube: Kube, name: string, directory: string) {
   const isPath = /\.ya?ml$/.test(name);
   const file = isPath ? name : `${directory}/profiles/${name}.yaml`;
   const exists = isPath || (directory !== '' && (await kube.io.files.read(file)) !== undefined);
-  if (directory)
-    kube.err(
-      `! This cluster has its own manifests, so the charts in ${directory} are not used. ${exists ? `The profile is read from ${file}` : `${file} does not exist, so the profile is the built-in one`}\n`,
-    );
+  if (directory) {
+    const origin = exists
+      ? `The profile is read from ${file}`
+      : `${file} does not exist, so the profile is the built-in one`;
+    kube.err(`! This cluster has its own manifests, so the charts in ${directory} are not used. ${origin}\n`);
+  }
   if (!exists) return { base: name, operators: [] as object[] };
   const operators = await readOperators(kube, file);
   const spec = mergeSpec({ operators });
-  const isAmbient = at(spec, 'components', 'ztunnel', 'enabled') === true;
+  if (at(spec, 'components', 'ztunnel', 'enabled') === true) return { base: 'ambient', operators };
+
   const base = spec['profile'] || at(spec, 'values', 'profile');
   const namesItself = base === name && name !== 'ambient' && !profiles.some((each) => each === name);
-  return { base: isAmbient ? 'ambient' : (!namesItself && base) || 'default', operators };
+  if (!base || namesItself) return { base: 'default', operators };
+  return { base, operators };
 }
 
 export const manifestsDirectory = ({ flags }: CommandContext): string =>
@@ -74,16 +79,15 @@ export async function readSettings(context: CommandContext, sets: string[] = [])
   const { kube, flags } = context;
   const given = { sets: [...flags.list('set'), ...sets], operators: [] as object[] };
   for (const file of flags.list('filename')) given.operators.push(...(await readOperators(kube, file)));
+
   const { profile, installPackagePath } = mergeSpec(given);
   const name = String(profile || 'default');
-  const { base, operators } = await readProfile(
-    kube,
-    name,
-    manifestsDirectory(context) || `${installPackagePath ?? ''}`,
-  );
+  const directory = manifestsDirectory(context) || String(installPackagePath ?? '');
+  const { base, operators } = await readProfile(kube, name, directory);
   operators.unshift(...(await releaseDefaults(kube.io)));
   const options = { sets: [...given.sets, `profile=${base}`], operators: [...operators, ...given.operators] };
   const spec = mergeSpec(options);
+
   // Ignoring a revision would replace or remove the only control plane.
   const revisions = [flags.string('revision'), spec['revision'], at(spec, 'values', 'revision')];
   if (revisions.some((revision) => revision && revision !== 'default')) rejectUnsupported('--revision');

@@ -24,13 +24,22 @@ async function configOf(read: Read): Promise<MeshProxyConfig> {
   return config;
 }
 
-const filters = (...names: string[]) => names.map((name) => (name === 'port' ? int : text)(name, `Filter by ${name}`));
+function filters(...names: string[]): FlagSpec[] {
+  return names.map((name) => {
+    const help = `Filter by ${name}`;
+    return name === 'port' ? int(name, help) : text(name, help);
+  });
+}
+
 const verboseFlag = bool('verbose', 'Show a row for each match', { default: 'true' });
 
-const passes = (flags: Flags, fields: Record<string, string | number>) =>
-  Object.entries(fields).every(([name, value]) =>
-    ['', '0', `${value}`.toLowerCase()].includes(flags.string(name).toLowerCase()),
-  );
+function matchesFilters(flags: Flags, fields: Record<string, string | number>): boolean {
+  return Object.entries(fields).every(([name, value]) => {
+    const wanted = flags.string(name).toLowerCase();
+    const isUnset = wanted === '' || wanted === '0';
+    return isUnset || wanted === String(value).toLowerCase();
+  });
+}
 
 const sorted = (rows: Row[]) => rows.sort((a, b) => a.join(' ').localeCompare(b.join(' '), 'en', { numeric: true }));
 
@@ -39,8 +48,11 @@ const sourceName = (source: RouteSource | undefined, ...kinds: string[]) =>
 
 function clusterFields({ name, originalDestination, endpoints }: UpstreamCluster) {
   const [direction = '-', port = '-', subset, fqdn = name] = name.includes('|') ? name.split('|') : [];
-  const discovery = endpoints.some(({ ip }) => !parseIp(ip)) ? 'STRICT_DNS' : direction === '-' ? 'STATIC' : 'EDS';
-  return { fqdn, port, subset: subset || '-', direction, type: originalDestination ? 'ORIGINAL_DST' : discovery };
+  let type = 'EDS';
+  if (originalDestination) type = 'ORIGINAL_DST';
+  else if (endpoints.some(({ ip }) => !parseIp(ip))) type = 'STRICT_DNS';
+  else if (direction === '-') type = 'STATIC';
+  return { fqdn, port, subset: subset || '-', direction, type };
 }
 
 const cluster: View = {
@@ -50,7 +62,7 @@ const cluster: View = {
   async load(read, flags) {
     const value = (await configOf(read)).clusters.filter((each) => {
       const { port, subset, direction } = clusterFields(each);
-      return each.name.includes(flags.string('fqdn')) && passes(flags, { port, subset, direction });
+      return each.name.includes(flags.string('fqdn')) && matchesFilters(flags, { port, subset, direction });
     });
     const rows = value.map((each) => [
       ...Object.values(clusterFields(each)),
@@ -77,21 +89,21 @@ function listenerFields({ direction, address = '0.0.0.0', port = proxyPorts.outb
 
 function chainRows(owner: MeshListener, { serverNames, protocol, http, tcp }: FilterChain): Row[] {
   const { address, port } = listenerFields(owner);
-  const conditions = [
-    serverNames && `SNI: ${serverNames}`,
-    owner.direction === 'inbound' && owner.port && `Addr: *:${owner.port}`,
-  ];
-  const row = (destination: string, application?: string) => [
-    address,
-    port,
-    [application, ...conditions].filter(Boolean).join('; ') || 'ALL',
-    destination,
-  ];
-  const clusters = tcp?.backends.map((backend) => backend.cluster).join() ?? '';
-  return [
-    ...(http && protocol !== 'tcp' ? [row(`Route: ${http.routes}`, protocol === 'auto' ? 'App: http/1.1' : '')] : []),
-    ...(tcp && protocol !== 'http' ? [row(clusters.includes('|') ? `Cluster: ${clusters}` : clusters)] : []),
-  ];
+  const conditions: string[] = [];
+  if (serverNames) conditions.push(`SNI: ${serverNames}`);
+  if (owner.direction === 'inbound' && owner.port) conditions.push(`Addr: *:${owner.port}`);
+  const row = (match: string[], destination: string) => [address, port, match.join('; ') || 'ALL', destination];
+
+  const rows: Row[] = [];
+  if (http && protocol !== 'tcp') {
+    const match = protocol === 'auto' ? ['App: http/1.1', ...conditions] : conditions;
+    rows.push(row(match, `Route: ${http.routes}`));
+  }
+  if (tcp && protocol !== 'http') {
+    const clusters = tcp.backends.map((backend) => backend.cluster).join();
+    rows.push(row(conditions, clusters.includes('|') ? `Cluster: ${clusters}` : clusters));
+  }
+  return rows;
 }
 
 const listener: View = {
@@ -100,15 +112,14 @@ const listener: View = {
   flags: [...filters('address', 'port', 'type'), verboseFlag],
   async load(read, flags) {
     const value = (await configOf(read)).listeners
-      .filter((each) => passes(flags, listenerFields(each)))
+      .filter((each) => matchesFilters(flags, listenerFields(each)))
       .sort((a, b) => listenerFields(a).port - listenerFields(b).port);
-    const rows = flags.bool('verbose')
-      ? [
-          ['ADDRESSES', 'PORT', 'MATCH', 'DESTINATION'],
-          ...value.flatMap((each) => each.filterChains.flatMap((chain) => chainRows(each, chain))),
-        ]
-      : [['ADDRESSES', 'PORT', 'TYPE'], ...value.map((each) => Object.values(listenerFields(each)))];
-    return { value, rows };
+    if (!flags.bool('verbose')) {
+      const rows = value.map((each) => Object.values(listenerFields(each)));
+      return { value, rows: [['ADDRESSES', 'PORT', 'TYPE'], ...rows] };
+    }
+    const rows = value.flatMap((each) => each.filterChains.flatMap((chain) => chainRows(each, chain)));
+    return { value, rows: [['ADDRESSES', 'PORT', 'MATCH', 'DESTINATION'], ...rows] };
   },
 };
 
@@ -123,12 +134,13 @@ const route: View = {
   alias: 'r',
   flags: [...filters('name'), verboseFlag],
   async load(read, flags) {
-    const value = (await configOf(read)).routes.filter(({ name }) => passes(flags, { name }));
-    if (!flags.bool('verbose'))
+    const value = (await configOf(read)).routes.filter(({ name }) => matchesFilters(flags, { name }));
+    if (!flags.bool('verbose')) {
       return {
         value,
         rows: [['NAME', 'VIRTUAL HOSTS'], ...value.map(({ name, virtualHosts }) => [name, virtualHosts.length])],
       };
+    }
     const rows = value.flatMap(({ name, virtualHosts }) =>
       virtualHosts.flatMap((host) => {
         const start = [name, host.name ?? '', formatDomains(host.domains)];
@@ -159,19 +171,21 @@ const endpoint: View = {
   async load(read, flags) {
     const { cluster_statuses } = await read<{ cluster_statuses: ClusterStatus[] }>('/clusters?format=json');
     const rows: Row[] = [];
-    const value = cluster_statuses.flatMap(({ name, host_statuses }) => {
-      const hostStatuses = host_statuses.flatMap((host) => {
+    const value = [];
+    for (const { name, host_statuses } of cluster_statuses) {
+      const hostStatuses = [];
+      for (const host of host_statuses) {
         const { address, port_value: port } = host.address.socket_address;
         const { eds_health_status: status, failed_outlier_check: failedOutlierCheck } = host.health_status;
-        if (!passes(flags, { address, port, status, cluster: name })) return [];
+        if (!matchesFilters(flags, { address, port, status, cluster: name })) continue;
         rows.push([`${address}:${port}`, status, failedOutlierCheck ? 'FAILED' : 'OK', name]);
-        return {
+        hostStatuses.push({
           address: { socketAddress: { address, portValue: port } },
           healthStatus: { edsHealthStatus: status, failedOutlierCheck },
-        };
-      });
-      return hostStatuses.length > 0 ? { name, hostStatuses } : [];
-    });
+        });
+      }
+      if (hostStatuses.length > 0) value.push({ name, hostStatuses });
+    }
     return { value, rows: [['ENDPOINT', 'STATUS', 'OUTLIER CHECK', 'CLUSTER'], ...sorted(rows)] };
   },
 };
@@ -190,25 +204,13 @@ const secret: View = {
     ]);
     const dynamicActiveSecrets = secrets.map(({ name, type, pem }) => {
       const data = { inlineBytes: btoa(pem) };
-      return {
-        name,
-        secret: {
-          name,
-          ...(type === 'CA'
-            ? { validationContext: { trustedCa: data } }
-            : { tlsCertificate: { certificateChain: data } }),
-        },
-      };
+      if (type === 'CA') return { name, secret: { name, validationContext: { trustedCa: data } } };
+      return { name, secret: { name, tlsCertificate: { certificateChain: data } } };
     });
-    const rows = secrets.map(({ name, type, serial_number, valid_from: from, expiration_time: to }) => [
-      name,
-      type,
-      'ACTIVE',
-      `${Date.parse(from) <= now && now < Date.parse(to)}`,
-      serial_number,
-      to,
-      from,
-    ]);
+    const rows = secrets.map(({ name, type, serial_number, valid_from: from, expiration_time: to }) => {
+      const isValid = Date.parse(from) <= now && now < Date.parse(to);
+      return [name, type, 'ACTIVE', String(isValid), serial_number, to, from];
+    });
     return {
       value: { dynamicActiveSecrets },
       rows: [['RESOURCE NAME', 'TYPE', 'STATUS', 'VALID CERT', 'SERIAL NUMBER', 'NOT AFTER', 'NOT BEFORE'], ...rows],

@@ -25,9 +25,9 @@ async function connectedProxies({ client }: Kube) {
       );
       return proxies.map((proxy) => ({ ...proxy, istiod: name }));
     });
-  return reports.length > 0
-    ? (await Promise.all(reports)).flat().sort((a, b) => (a.proxy < b.proxy ? -1 : 1))
-    : undefined;
+  if (reports.length === 0) return undefined;
+  const proxies = (await Promise.all(reports)).flat();
+  return proxies.sort((a, b) => (a.proxy < b.proxy ? -1 : 1));
 }
 
 export const versionCommand: Command = {
@@ -48,10 +48,9 @@ export const versionCommand: Command = {
     };
     if (printStructured(context, { clientVersion: { version }, ...remote })) return;
     kube.out(`client version: ${version}\n`);
-    if (proxies)
-      kube.out(
-        `control plane version: ${version}\ndata plane version: ${proxies.length > 0 ? `${version} (${proxies.length} proxies)` : 'none'}\n`,
-      );
+    if (!proxies) return;
+    const dataPlane = proxies.length > 0 ? `${version} (${proxies.length} proxies)` : 'none';
+    kube.out(`control plane version: ${version}\ndata plane version: ${dataPlane}\n`);
   },
 };
 
@@ -68,7 +67,8 @@ export const proxyStatus: Command = {
     if (args.length > 1) throw usage(`accepts at most 1 arg(s), received ${args.length}`);
     const all = await connectedProxies(kube);
     if (!all) throw new Error(noIstiod);
-    const wanted = args[0] && proxyId((await getPod(kube, args[0])).metadata);
+    const pod = args[0] ? await getPod(kube, args[0]) : undefined;
+    const wanted = pod ? proxyId(pod.metadata) : undefined;
     const proxies = all.filter(({ proxy }) =>
       wanted ? proxy === wanted : !kube.namespaceGiven || proxy.endsWith(`.${kube.namespace}`),
     );
@@ -78,19 +78,18 @@ export const proxyStatus: Command = {
     const verbose = flags.int('verbosity') > 0;
     const header = verbose ? [...configTypes, 'ISTIOD', 'VERSION'] : ['ISTIOD', 'VERSION', 'SUBSCRIBED TYPES'];
     const rows = proxies.map(({ proxy, status, pushedAt, istiod }): Row => {
+      if (!verbose) return [proxy, 'Kubernetes', istiod, version, `${configTypes.length} (${configTypes})`];
       const states = configTypes.map(() => `${status} (${humanDuration(kube.io.clock.now() - pushedAt)})`);
-      return [
-        proxy,
-        'Kubernetes',
-        ...(verbose ? [...states, istiod, version] : [istiod, version, `${configTypes.length} (${configTypes})`]),
-      ];
+      return [proxy, 'Kubernetes', ...states, istiod, version];
     });
-    const verdict = proxies[0]?.status === 'SYNCED' ? 'Match' : "Don't Match";
-    kube.out(
-      wanted
-        ? ['Clusters', 'Listeners', 'Routes'].map((type) => `${type} ${verdict}\n`).join('')
-        : table([['NAME', 'CLUSTER', ...header], ...rows]),
-    );
-    for (const { proxy, error } of proxies) if (error) kube.err(`${proxy}: ${printable(error)}\n`);
+    if (wanted) {
+      const verdict = proxies[0]?.status === 'SYNCED' ? 'Match' : "Don't Match";
+      kube.out(`Clusters ${verdict}\nListeners ${verdict}\nRoutes ${verdict}\n`);
+    } else {
+      kube.out(table([['NAME', 'CLUSTER', ...header], ...rows]));
+    }
+    for (const { proxy, error } of proxies) {
+      if (error) kube.err(`${proxy}: ${printable(error)}\n`);
+    }
   },
 };

@@ -37,9 +37,9 @@ const reasons: [names: RegExp, reason: string][] = [
 
 /** @param name a command without "istioctl", or a flag */
 export function rejectUnsupported(name: string): void {
-  const [, reason] = reasons.find(([names]) => names.test(name)) ?? [];
-  if (reason)
-    throw new Error(
-      `'${name}' is not supported by Drydock's istioctl. ${reason}. See ${manualUrl('addons/istio.md#istioctl')}`,
-    );
+  for (const [names, reason] of reasons) {
+    if (!names.test(name)) continue;
+    const manual = manualUrl('addons/istio.md#istioctl');
+    throw new Error(`'${name}' is not supported by Drydock's istioctl. ${reason}. See ${manual}`);
+  }
 }

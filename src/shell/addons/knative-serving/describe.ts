@@ -19,14 +19,20 @@ export const age = ({ kube }: CommandContext, time?: string | null) =>
 
 type Fields = Record<string, string | number | string[] | false | undefined>;
 
+const truncate = (text: string) => (text.length > maxWidth ? `${text.slice(0, maxWidth - 4)} ...` : text);
+
 /** Omits empty fields. A list takes one truncated line, or with `verbose` a line per item. */
 export function fields(values: Fields, verbose = false): string[] {
-  return Object.entries(values).flatMap(([label, value]) => {
-    if (!Array.isArray(value)) return value ? `${label}:\t${value}` : [];
-    if (verbose) return value.map((item, i) => `${i === 0 ? `${label}:` : ''}\t${item}`);
-    const joined = value.join(', ');
-    return fields({ [label]: joined.length > maxWidth ? `${joined.slice(0, maxWidth - 4)} ...` : joined });
-  });
+  const lines: string[] = [];
+  for (const [label, value] of Object.entries(values)) {
+    if (Array.isArray(value) && verbose) {
+      for (const [i, item] of value.entries()) lines.push(i === 0 ? `${label}:\t${item}` : `\t${item}`);
+    } else {
+      const text = Array.isArray(value) ? truncate(value.join(', ')) : value;
+      if (text) lines.push(`${label}:\t${text}`);
+    }
+  }
+  return lines;
 }
 
 export const indent = (lines: string[], prefix = '  ') => lines.map((line) => prefix + line);
@@ -54,21 +60,21 @@ function metadataLines(context: CommandContext, { metadata }: KnativeObject): st
   );
 }
 
+function rank({ type, severity }: Condition): number {
+  if (type === 'Ready') return 0;
+  return severity ? 2 : 1;
+}
+
 function conditionLines(context: CommandContext, conditions: Condition[] = []): string[] {
   const width = Math.max(0, ...conditions.map(({ type }) => type.length));
   const row = (mark: string, type: string, since: string, reason: string) =>
     `${mark} ${type.padEnd(width)} ${since.padStart(6)} ${reason}`;
-  const rank = ({ type, severity }: Condition) => (type === 'Ready' ? 0 : severity ? 2 : 1);
-  const rows = conditions
-    .toSorted((a, b) => rank(a) - rank(b))
-    .map(({ type, status, severity, reason = '', message = '', lastTransitionTime }) =>
-      row(
-        { True: '++', Unknown: '??', False: severity ? ` ${severity[0]}` : '!!' }[status],
-        type,
-        age(context, lastTransitionTime),
-        reason && context.flags.bool('verbose') ? `${reason} (${message})` : reason,
-      ),
-    );
+  const sorted = conditions.toSorted((a, b) => rank(a) - rank(b));
+  const rows = sorted.map(({ type, status, severity, reason = '', message = '', lastTransitionTime }) => {
+    const marks = { True: '++', Unknown: '??', False: severity ? ` ${severity[0]}` : '!!' };
+    const explanation = reason && context.flags.bool('verbose') ? `${reason} (${message})` : reason;
+    return row(marks[status], type, age(context, lastTransitionTime), explanation);
+  });
   return section('Conditions', [row('OK', 'TYPE', 'AGE', 'REASON'), ...rows]);
 }
 
@@ -79,16 +85,18 @@ export function describeCommand<T extends KnativeObject>(
   urlOf?: (object: T) => string | undefined,
 ): Command {
   return {
-    use: `describe NAME${urlOf ? ' [-o url]' : ''}`,
+    use: urlOf ? 'describe NAME [-o url]' : 'describe NAME',
     short: `Show details of a ${resource.kind.toLowerCase()}`,
     flags: [...printFlags, bool('verbose', 'Show more details', { short: 'v' })],
     async run(context) {
       const { kube, flags } = context;
       const object = await clientFor(kube, resource).get(singleName(context));
       const { format } = outputOf(flags);
-      if (urlOf && format.toLowerCase() === 'url') kube.out(`${urlOf(object) ?? ''}\n`);
-      else if (format) await printObject(context, object);
-      else {
+      if (urlOf && format.toLowerCase() === 'url') {
+        kube.out(`${urlOf(object) ?? ''}\n`);
+      } else if (format) {
+        await printObject(context, object);
+      } else {
         const lines = [
           ...metadataLines(context, object),
           ...(await body(object, context)),

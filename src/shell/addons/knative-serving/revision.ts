@@ -33,9 +33,11 @@ function trafficOf(item: Revision, services: KnativeService[]) {
   return { share: total ? `${total}%` : '', tags: targets.flatMap(({ tag }) => tag || []) };
 }
 
-export function revisionSummary({ spec, status: { actualReplicas, desiredReplicas } = {} }: Revision): string[] {
+export function revisionSummary({ spec, status }: Revision): string[] {
+  const { actualReplicas, desiredReplicas } = status ?? {};
   const known = actualReplicas !== undefined && desiredReplicas !== undefined;
-  return fields({ Image: servingContainer(spec).image, Replicas: known && `${actualReplicas}/${desiredReplicas}` });
+  const replicas = known ? `${actualReplicas}/${desiredReplicas}` : undefined;
+  return fields({ Image: servingContainer(spec).image, Replicas: replicas });
 }
 
 export function revisionSettings({ metadata, spec }: Revision, verbose: boolean): string[] {
@@ -44,14 +46,16 @@ export function revisionSettings({ metadata, spec }: Revision, verbose: boolean)
     keys.map((key) => metadata.annotations?.[autoscalingPrefix + key]).find(Boolean);
   const range = (name: string) =>
     [resources?.requests?.[name], resources?.limits?.[name]].filter(Boolean).join(' ... ');
-  const [min, max] = [setting('min-scale', 'minScale'), setting('max-scale', 'maxScale')];
+
+  const min = setting('min-scale', 'minScale');
+  const max = setting('max-scale', 'maxScale');
   const general = {
     Port: ports?.[0]?.containerPort,
     Env: env?.map(({ name, value = '', valueFrom }) => `${name}=${valueFrom ? '[ref]' : value}`),
     EnvFrom: envFrom?.map(({ configMapRef, secretRef }) =>
       configMapRef ? `cm:${configMapRef.name}` : `secret:${secretRef?.name}`,
     ),
-    Scale: (min || max) && `${min ?? 0} ... ${max ?? '∞'}`,
+    Scale: min || max ? `${min ?? 0} ... ${max ?? '∞'}` : undefined,
   };
   const concurrency = fields({
     Limit: spec.containerConcurrency,
@@ -59,11 +63,11 @@ export function revisionSettings({ metadata, spec }: Revision, verbose: boolean)
     Window: setting('window'),
     TargetUtilization: setting('target-utilization-percentage', 'targetUtilizationPercentage'),
   });
-  return [
-    ...fields(general, verbose),
-    ...(concurrency.length > 0 ? ['Concurrency:\t', ...indent(concurrency)] : []),
-    ...fields({ Memory: range('memory'), CPU: range('cpu') }),
-  ];
+
+  const lines = fields(general, verbose);
+  if (concurrency.length > 0) lines.push('Concurrency:\t', ...indent(concurrency));
+  lines.push(...fields({ Memory: range('memory'), CPU: range('cpu') }));
+  return lines;
 }
 
 const list: Command = {
@@ -74,8 +78,9 @@ const list: Command = {
   async run(context) {
     const name = context.flags.string('service');
     const services = await clientFor(context.kube, knativeServices, listedNamespace(context)).list();
-    if (name && !services.some(({ metadata }) => metadata.name === name))
+    if (name && !services.some(({ metadata }) => metadata.name === name)) {
       throw new Error(`services.serving.knative.dev "${name}" not found`);
+    }
     const items = await listObjects(context, revisions, name && serviceSelector(name));
     await printList(context, revisions, sortRevisions(items), {
       SERVICE: serviceOf,
@@ -115,17 +120,21 @@ const remove: Command = {
   async run(context) {
     const { kube, flags } = context;
     let names = context.args;
-    if (flags.bool('prune-all') && names.length > 0)
+    if (flags.bool('prune-all') && names.length > 0) {
       throw new Error("'kn revision delete' with --prune-all flag requires no arguments");
+    }
     if (flags.bool('prune-all') || flags.changed('prune')) {
       const items = await clientFor(kube, revisions).list({
         labelSelector: flags.changed('prune') && serviceSelector(flags.string('prune')),
       });
-      names = sortRevisions(items).flatMap(({ metadata }) =>
-        metadata.labels?.[labelKeys.routingState] === 'active' ? [] : metadata.name,
+      const unreferenced = sortRevisions(items).filter(
+        ({ metadata }) => metadata.labels?.[labelKeys.routingState] !== 'active',
       );
+      names = unreferenced.map(({ metadata }) => metadata.name);
       if (names.length === 0) kube.out('No unreferenced revisions found.\n');
-    } else if (names.length === 0) throw new Error("'kn revision delete' requires one or more revision name");
+    } else if (names.length === 0) {
+      throw new Error("'kn revision delete' requires one or more revision name");
+    }
     await deleteAll(context, revisions, names, 'deleted');
   },
 };

@@ -19,10 +19,13 @@ const list: Command = {
 };
 
 const describe = describeCommand(routes, ({ metadata, status }) => {
-  const targets = (status?.traffic ?? []).flatMap(({ percent = 0, latestRevision, revisionName, tag, url }) => [
-    `${String(percent).padStart(3)}%\t${latestRevision ? `@latest (${revisionName})` : revisionName}${tag ? ` #${tag}` : ''}`,
-    ...indent(fields({ URL: url }), '\t'),
-  ]);
+  const targets: string[] = [];
+  for (const { percent = 0, latestRevision, revisionName, tag, url } of status?.traffic ?? []) {
+    const share = String(percent).padStart(3);
+    const revision = latestRevision ? `@latest (${revisionName})` : revisionName;
+    const tagSuffix = tag ? ` #${tag}` : '';
+    targets.push(`${share}%\t${revision}${tagSuffix}`, ...indent(fields({ URL: url }), '\t'));
+  }
   const owner = metadata.ownerReferences?.find(({ kind }) => kind === 'Service');
   return [...fields({ URL: status?.url, Service: owner?.name }), ...section('Traffic Targets', targets)];
 });

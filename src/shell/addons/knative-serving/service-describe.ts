@@ -21,14 +21,15 @@ function revisionLines(context: CommandContext, service: KnativeService, revisio
   const targets: TrafficTarget[] = service.status?.traffic?.filter(({ revisionName }) => revisionName === name) ?? [];
   if (targets.length === 0 && (role || verbose)) targets.push({});
   const { status = 'Unknown', reason } = conditionOf(revision) ?? {};
-  const details = [
-    ...fields({ Error: status === 'False' && reason }),
-    ...revisionSummary(revision),
-    ...(verbose ? revisionSettings(revision, verbose) : []),
-  ];
+  const details = status === 'False' ? fields({ Error: reason }) : [];
+  details.push(...revisionSummary(revision));
+  if (verbose) details.push(...revisionSettings(revision, verbose));
+
   return targets.flatMap(({ percent, latestRevision, tag }) => {
-    const bullet = `${percent || ''}${{ True: percent ? '%' : '+', False: '!', Unknown: '?' }[status]}`.padStart(4);
-    const title = `${latestRevision ? `@latest (${name})` : name + role}${tag ? ` #${tag}` : ''}`;
+    const marks = { True: percent ? '%' : '+', False: '!', Unknown: '?' };
+    const bullet = `${percent || ''}${marks[status]}`.padStart(4);
+    let title = latestRevision ? `@latest (${name})` : name + role;
+    if (tag) title += ` #${tag}`;
     return [
       `${bullet}\t${title} [${generationOf(revision)}] (${age(context, creationTimestamp)})`,
       ...indent(details, '\t'),
@@ -42,7 +43,7 @@ async function serviceLines(service: KnativeService, context: CommandContext): P
   return [
     ...fields({
       URL: status?.url,
-      Cluster: context.flags.bool('verbose') && status?.address?.url,
+      Cluster: context.flags.bool('verbose') ? status?.address?.url : undefined,
       'Service Account': spec.template.spec.serviceAccountName,
       'Image Pull Secret': spec.template.spec.imagePullSecrets?.[0]?.name,
     }),

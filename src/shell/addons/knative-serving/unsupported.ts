@@ -25,11 +25,11 @@ const flags: Reasons = [
 ];
 
 function reject(reasons: Reasons, name: string, shown: string): void {
-  const [, reason] = reasons.find(([names]) => names.test(name)) ?? [];
-  if (reason)
-    throw new Error(
-      `${shown} is not supported by Drydock's kn. ${reason}. See ${manualUrl('addons/knative.md#the-kn-command')}`,
-    );
+  for (const [names, reason] of reasons) {
+    if (!names.test(name)) continue;
+    const manual = manualUrl('addons/knative.md#the-kn-command');
+    throw new Error(`${shown} is not supported by Drydock's kn. ${reason}. See ${manual}`);
+  }
 }
 
 export const rejectUnsupportedCommand = (path: string) => reject(commands, path, `'${path}'`);

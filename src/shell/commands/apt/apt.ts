@@ -15,9 +15,11 @@ type Loaded = Awaited<ReturnType<typeof loadPackages>>;
 const query =
   (linesOf: (found: Loaded['all'][number], available: string[]) => string[]) => async (context: NodeContext) => {
     const { all, available } = await loadPackages(context);
-    for (const found of all)
-      if (context.args.length === 0 || context.args.some((pattern) => matchesGlob(pattern, found.name)))
-        for (const line of linesOf(found, available)) out(context.run, `${line}\n`);
+    for (const found of all) {
+      const isSelected = context.args.length === 0 || context.args.some((pattern) => matchesGlob(pattern, found.name));
+      if (!isSelected) continue;
+      for (const line of linesOf(found, available)) out(context.run, `${line}\n`);
+    }
   };
 
 const madison = query(({ name }, available) =>
@@ -33,7 +35,7 @@ const mark = (held: boolean) => async (context: NodeContext) => {
   const { all, named } = await loadPackages(context);
   if (context.args.length === 0) throw new Error('No packages found');
   for (const found of context.args.map(named)) {
-    const same = `${found.name} was already ${held ? 'set' : 'not'} on hold.\n`;
+    const same = held ? `${found.name} was already set on hold.\n` : `${found.name} was already not on hold.\n`;
     const changed = held ? `${found.name} set on hold.\n` : `Canceled hold on ${found.name}.\n`;
     out(context.run, found.held === held ? same : changed);
     found.held = held;

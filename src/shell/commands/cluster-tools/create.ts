@@ -28,10 +28,9 @@ export const clusterName = ({ io }: CommandContext): string =>
 
 /** Parses Docker's [[IP:]HOST:]CONTAINER[/PROTOCOL]. A range is represented by its first port. */
 export function parsePortMapping(text: string): PortMapping {
-  const [container = '', host] = text
-    .replace(/\/(tcp|udp|sctp)$/i, '')
-    .split(':')
-    .reverse();
+  const parts = text.replace(/\/(tcp|udp|sctp)$/i, '').split(':');
+  const container = parts.at(-1) ?? '';
+  const host = parts.at(-2);
   const port = (field: string, value: string) => {
     const first = Number(/^(\d+)(-\d+)?$/.exec(value)?.[1]);
     if (first <= 65535) return first;
@@ -42,8 +41,12 @@ export function parsePortMapping(text: string): PortMapping {
 
 /** The terminal's localhost already has the Ingress controller's ports and every NodePort, under their own numbers. */
 function portAdvice({ hostPort, containerPort: port }: PortMapping): string {
-  const target = port === 80 || port === 443 ? 'an Ingress' : port >= 30000 && port <= 32767 && 'that NodePort';
-  if (!target) return `Port ${hostPort} is not mapped. Use: kubectl port-forward service/NAME ${hostPort}:${port}`;
+  const isIngress = port === 80 || port === 443;
+  const isNodePort = port >= 30000 && port <= 32767;
+  if (!isIngress && !isNodePort) {
+    return `Port ${hostPort} is not mapped. Use: kubectl port-forward service/NAME ${hostPort}:${port}`;
+  }
+  const target = isIngress ? 'an Ingress' : 'that NodePort';
   const instead = hostPort === port ? '' : ` instead of localhost:${hostPort}`;
   return `Port ${hostPort}: in this terminal, use localhost:${port}${instead} to reach ${target}.`;
 }
@@ -77,6 +80,16 @@ function addContext({ io: { config } }: CommandContext, name: string): void {
   config.changed?.(config.value);
 }
 
+const maxListedNodes = 8;
+
+function listNames(nodes: Node[]): string {
+  const names = nodes
+    .slice(0, maxListedNodes)
+    .map(({ metadata }) => metadata.name)
+    .join(', ');
+  return nodes.length > maxListedNodes ? `${names} and more` : names;
+}
+
 export async function createCluster(
   run: CommandContext,
   request: ClusterRequest,
@@ -87,14 +100,12 @@ export async function createCluster(
   run.signal?.throwIfAborted();
   if (usesPageConfig(run)) addContext(run, request.context);
   const nodes: Node[] = attempt(() => JSON.parse(list ?? '').items) ?? [];
-  const names = nodes.map(({ metadata }) => metadata.name);
   const version = nodes[0]?.status?.nodeInfo?.kubeletVersion;
-  const details = version
-    ? `: Kubernetes ${version} on ${names.slice(0, 8).join(', ')}${names.length > 8 ? ' and more' : ''}`
-    : '';
-  return [
-    `The cluster "${clusterName(run)}" is ${hasStarted ? 'now' : 'already'} running${details}.`,
-    ...(storageClass && list && !run.io.realCluster ? [await provideStorageClass(run, storageClass)] : []),
-    ...differences(run, request, nodes.length, version),
-  ].join('\n  ');
+  const details = version ? `: Kubernetes ${version} on ${listNames(nodes)}` : '';
+  const state = hasStarted ? 'now running' : 'already running';
+
+  const lines = [`The cluster "${clusterName(run)}" is ${state}${details}.`];
+  if (storageClass && list && !run.io.realCluster) lines.push(await provideStorageClass(run, storageClass));
+  lines.push(...differences(run, request, nodes.length, version));
+  return lines.join('\n  ');
 }

@@ -13,7 +13,9 @@ import { deleteCommand, stopCommand } from './power.ts';
 /** `onlyFirst`: the other words are a command line, in which -p has its own meaning. */
 function withoutProfile(words: string[], onlyFirst = false): string[] {
   const at = words.findIndex((word) => /^(-p|--profile)(=|$)/.test(word));
-  return at < 0 || (onlyFirst && at > 0) ? words : words.toSpliced(at, words[at]?.includes('=') ? 1 : 2);
+  if (at < 0 || (onlyFirst && at > 0)) return words;
+  const wordCount = words[at]?.includes('=') ? 1 : 2;
+  return words.toSpliced(at, wordCount);
 }
 
 const notice = (use: string, short: string): ToolCommand => ({ use, short, lenient: true, action: () => `${short}.` });

@@ -24,6 +24,16 @@ import { overridden, portOf } from './overrides.ts';
 import { cookiesOf, multipart, redirectOf, sendRequest } from './request.ts';
 import { addProxyCredentials, type Route, routeTo } from './routing.ts';
 
+const exitCodes = {
+  malformedUrl: 3,
+  unresolvedHost: 6,
+  httpError: 22,
+  writeError: 23,
+  timeout: 28,
+  tooManyRedirects: 47,
+};
+const maxRedirects = 50;
+
 /** One request, as far as it got. */
 export interface Attempt {
   request: Request;
@@ -35,20 +45,33 @@ export interface Attempt {
 
 export function urlOf({ url }: Request): URL {
   const text = /^[a-z]+:\/\//i.test(url) ? url : `http://${url}`;
-  if (!URL.canParse(text)) throw new CurlError(3, 'URL rejected: Malformed input to a URL function');
+  if (!URL.canParse(text)) {
+    throw new CurlError(exitCodes.malformedUrl, 'URL rejected: Malformed input to a URL function');
+  }
   return new URL(text);
 }
 
 const copyOf = (request: Request): Request => ({ ...request, headers: new Headers(request.headers) });
 
 /** Exit codes for a malformed URL and for the terminal's own files. */
-const localErrors = [3, 23];
+const localErrors = [exitCodes.malformedUrl, exitCodes.writeError];
 
-export const methodOf = ({ method, head, form, data, get }: Request): string =>
-  method ?? (head ? 'HEAD' : form || (data.length > 0 && !get) ? 'POST' : 'GET');
+export function methodOf({ method, head, form, data, get }: Request): string {
+  if (method !== undefined) return method;
+  if (head) return 'HEAD';
+  const hasBody = form || (data.length > 0 && !get);
+  return hasBody ? 'POST' : 'GET';
+}
 
 /** Restores the bytes of a file that is not UTF-8. */
 const bytesOf = (data: string) => (wellFormed(data) === data ? data : encodeValue(data).slice());
+
+function addDefaultHeaders(headers: Headers, hasBody: boolean): void {
+  if (hasBody && !headers.has('content-type')) headers.set('content-type', 'application/x-www-form-urlencoded');
+  if (!headers.has('accept')) headers.set('accept', '*/*');
+  // Servers format their responses for a terminal when the client is curl.
+  if (!headers.has('user-agent')) headers.set('user-agent', 'curl/8.14.1');
+}
 
 /** Routes and sends a request. Rejects with a CurlError, unless the server is outside the cluster. */
 export async function send(
@@ -61,69 +84,70 @@ export async function send(
   const host = request.headers.get('host') ?? url.host;
   const form = request.form && (await multipart(request.form));
   if (form) request.headers.set('content-type', form.type);
-  const body = form?.body ?? (request.data.length > 0 && !request.get ? bytesOf(request.data.join('&')) : undefined);
+  const postsData = request.data.length > 0 && !request.get;
+  const body = form?.body ?? (postsData ? bytesOf(request.data.join('&')) : undefined);
   if (request.get && request.data.length > 0) {
     url.search += (url.search ? '&' : '?') + request.data.join('&');
     request.data = [];
   }
   const method = methodOf(request);
-  if (body !== undefined && !request.headers.has('content-type'))
-    request.headers.set('content-type', 'application/x-www-form-urlencoded');
-  if (!request.headers.has('accept')) request.headers.set('accept', '*/*');
-  // Servers format their responses for a terminal when the client is curl.
-  if (!request.headers.has('user-agent')) request.headers.set('user-agent', 'curl/8.14.1');
-  const nodeRouting = run.io.node && (await loadModule(() => import('./node-routing.ts')));
-  const named = overridden(overridden(url, request.connectTo), request.resolve);
+  addDefaultHeaders(request.headers, body !== undefined);
+
+  const nodeRouting = run.io.node ? await loadModule(() => import('./node-routing.ts')) : undefined;
+  const overriddenUrl = overridden(overridden(url, request.connectTo), request.resolve);
   const io: ShellIo = { ...run.io, fetch: (path, init) => run.io.fetch(path, { signal, ...init }) };
-  const target = nodeRouting ? await abortable(nodeRouting.resolveOnNode(named, io), signal) : named;
+  const target = nodeRouting ? await abortable(nodeRouting.resolveOnNode(overriddenUrl, io), signal) : overriddenUrl;
   const findRoute = async () => (await nodeRouting?.routeFromNode(target, io, signal)) ?? routeTo(target, host, io);
   const route: Route = await abortable(findRoute(), signal);
   onRoute(route);
   if ('problem' in route) {
-    if (route.isUnmatched)
+    if (route.isUnmatched) {
       return { response: new Response('404 Not Found\n', { status: 404, statusText: 'Not Found' }), url };
+    }
     throw route.problem;
   }
+
   const headers = new Headers(request.headers);
   // Cookies are scoped to the Host header.
-  const called = Object.assign(new URL(url), { host });
-  const cookies = [request.cookies?.for(called), headers.get('cookie')].filter(Boolean);
+  const cookieUrl = new URL(url);
+  cookieUrl.host = host;
+  const cookies = [request.cookies?.for(cookieUrl), headers.get('cookie')].filter(Boolean);
   if (cookies.length > 0) headers.set('cookie', cookies.join('; '));
-  const init: BufferedRequest = {
-    method,
-    headers,
-    ...(body === undefined ? {} : { body }),
-    ...(signal ? { signal } : {}),
-  };
+  const init: BufferedRequest = { method, headers, signal };
+  if (body !== undefined) init.body = body;
+
   if ('connect' in route) {
     if (route.direct) await addCertificateProof(headers, url, request, run);
     const fail = (error: unknown) => Promise.reject(responseFailure(error, route.name));
     const response = await (url.protocol === 'https:'
       ? sendHttps(route, url, init, request, run)
       : sendOver(await route.connect(signal), url, init).catch(fail));
-    request.cookies?.keep(response, called);
+    request.cookies?.keep(response, cookieUrl);
     return { response, url };
   }
+
   if ('outside' in route) {
-    if (target.host !== url.host)
+    if (target.host !== url.host) {
       throw connectFailure(
         `${target.hostname} port ${portOf(target)}`,
         '--resolve, --connect-to and /etc/hosts work only with addresses in the cluster.',
       );
+    }
     if (!run.io.web) throw resolveFailure(url.hostname);
     return { response: await run.io.web(url.href, init), url };
   }
+
   if (route.direct) await addCertificateProof(headers, url, request, run);
   // Without credentials the request is anonymous: curl does not get the admin token.
   if (route.direct && !headers.has('authorization') && !route.proxied) headers.set('authorization', 'None');
   addProxyCredentials(headers, route.proxied);
   const { tlsPath } = route;
-  const response = await (route.direct
-    ? run.io.fetch(route.path, init)
-    : tlsPath
-      ? sendHttps({ ...route, tlsPath }, url, init, request, run)
-      : sendRequest(run.io.fetch, route.path, url, init));
-  request.cookies?.keep(response, called);
+  let response: Response;
+  if (route.direct) response = await run.io.fetch(route.path, init);
+  else if (tlsPath) response = await sendHttps({ ...route, tlsPath }, url, init, request, run);
+  else response = await sendRequest(run.io.fetch, route.path, url, init);
+  request.cookies?.keep(response, cookieUrl);
+
   const isFromServer = route.direct || response.headers.has(visitorHeader);
   if (!isFromServer && response.status >= 500 && response.headers.get('content-type')?.includes('json')) {
     const status = (await response
@@ -156,12 +180,48 @@ async function* bodyOf(response: Response, signal: AbortSignal | undefined) {
   signal?.throwIfAborted();
 }
 
+/** The request and response heads, as --verbose prints them. */
+function formatExchange(request: Request, url: URL, response: Response): string {
+  const host = request.headers.get('host') ?? url.host;
+  const lines = [`> ${methodOf(request)} ${url.pathname}${url.search} HTTP/1.1`, `> host: ${host}`];
+  for (const [name, value] of request.headers) {
+    if (name !== 'authorization' && name !== 'host') lines.push(`> ${name}: ${value}`);
+  }
+  lines.push('>');
+  for (const line of headLines(response).split('\r\n')) lines.push(`< ${line}`);
+  lines.push('<');
+  return `${lines.join('\n')}\n`;
+}
+
+function applyRedirect(request: Request, status: number, from: URL, to: string): void {
+  // Only 307 and 308 resend the body.
+  if (status < 307) {
+    request.data = [];
+    request.form = undefined;
+    request.headers.delete('content-type');
+  }
+  if (new URL(to).host !== from.host) {
+    for (const name of ['authorization', 'cookie', 'host']) request.headers.delete(name);
+  }
+  request.url = to;
+}
+
+/** Converts timeouts and file errors to curl's errors. */
+function failureOf(error: unknown, signal: AbortSignal): unknown {
+  const timedOut = signal.aborted || (error instanceof DOMException && error.name === 'TimeoutError');
+  if (timedOut) return new CurlError(exitCodes.timeout, 'Operation timed out');
+  if (error instanceof FileError) {
+    return new CurlError(exitCodes.writeError, `Failure writing output to ${error.message}`);
+  }
+  return error;
+}
+
 export const curl: ShellCommand = async (args, run) => {
   const timers: (() => void)[] = [];
   let quiet = false;
   // Closes a connection that a failure left open.
   const finished = new AbortController();
-  let signal = AbortSignal.any([finished.signal, ...(run.signal ? [run.signal] : [])]);
+  let signal = AbortSignal.any(run.signal ? [finished.signal, run.signal] : [finished.signal]);
   let format = '';
   let startTime = 0;
   let details: CurlError['details'] | undefined;
@@ -177,6 +237,7 @@ export const curl: ShellCommand = async (args, run) => {
   };
   /** The variables of --write-out, which is also printed after a failed transfer. */
   const values = { http_code: '000', size_download: 0, num_redirects: 0, exitcode: 0, errormsg: '' };
+
   try {
     const request = await readOptions(args, run);
     quiet = request.silent && !request.showErrors;
@@ -192,6 +253,7 @@ export const curl: ShellCommand = async (args, run) => {
       err(run, "curl: (2) no URL specified\ncurl: try 'curl --help' or 'curl --manual' for more information\n");
       return 2;
     }
+
     await waitForControllers({ ...run.io, signal });
     if (request.seconds > 0) {
       const timer = timeoutSignal(run.io.clock, request.seconds * 1000);
@@ -201,6 +263,7 @@ export const curl: ShellCommand = async (args, run) => {
     startTime = run.io.clock.now();
     format = request.write ?? '';
     Object.assign(values, { url: request.url, url_effective: request.url, method: methodOf(request) });
+
     let { response, url } = await sendNext(request);
     let heads = '';
     const recordResponse = () => {
@@ -210,82 +273,77 @@ export const curl: ShellCommand = async (args, run) => {
         redirect_url: redirectOf(response, url),
         content_type: response.headers.get('content-type'),
       });
-      const sent = [...request.headers]
-        .filter(([name]) => name !== 'authorization' && name !== 'host')
-        .map(([name, value]) => `> ${name}: ${value}\n`);
-      if (request.verbose)
-        err(
-          run,
-          `> ${methodOf(request)} ${url.pathname}${url.search} HTTP/1.1\n> host: ${request.headers.get('host') ?? url.host}\n${sent.join('')}>\n< ${headLines(response).replaceAll('\r\n', '\n< ')}\n<\n`,
-        );
+      if (request.verbose) err(run, formatExchange(request, url, response));
       const head = `${headLines(response)}\r\n\r\n`;
       heads += head;
       if (request.head || request.include || request.headerFile === '-') out(run, head);
     };
     recordResponse();
     for (let to = redirectOf(response, url); request.follow && to; to = redirectOf(response, url)) {
-      if (values.num_redirects++ === 50) throw new CurlError(47, 'Maximum (50) redirects followed');
-      await response.body?.cancel();
-      // Only 307 and 308 resend the body.
-      if (response.status < 307) {
-        request.data = [];
-        request.form = undefined;
-        request.headers.delete('content-type');
+      values.num_redirects++;
+      if (values.num_redirects > maxRedirects) {
+        throw new CurlError(exitCodes.tooManyRedirects, `Maximum (${maxRedirects}) redirects followed`);
       }
-      if (new URL(to).host !== url.host)
-        for (const name of ['authorization', 'cookie', 'host']) request.headers.delete(name);
-      request.url = to;
+      await response.body?.cancel();
+      applyRedirect(request, response.status, url, to);
       ({ response, url } = await sendNext(request));
       recordResponse();
     }
-    if (request.headerFile && !['-', '/dev/null'].includes(request.headerFile))
+
+    if (request.headerFile && !['-', '/dev/null'].includes(request.headerFile)) {
       await filesIn(run.state, run.io.files).write(request.headerFile, heads);
+    }
     const jar = (await request.cookies?.file()) ?? '';
-    if (request.cookieFile === '-') out(run, jar);
-    else if (request.cookieFile)
+    if (request.cookieFile === '-') {
+      out(run, jar);
+    } else if (request.cookieFile) {
       await filesIn(run.state, run.io.files).write(request.cookieFile, new TextEncoder().encode(jar));
+    }
+
     const file = request.remoteName ? (url.pathname.split('/').at(-1) ?? '') : request.output;
     const sink = file === undefined || file === '-' ? undefined : collector();
-    if (request.fail && response.status >= 400)
-      throw new CurlError(22, `The requested URL returned error: ${response.status}`);
-    if (!request.head)
+    if (request.fail && response.status >= 400) {
+      throw new CurlError(exitCodes.httpError, `The requested URL returned error: ${response.status}`);
+    }
+    if (!request.head) {
       for await (const chunk of bodyOf(response, signal)) {
         values.size_download += chunk.length;
         if (!sink) out(run, chunk);
         else if (file !== '/dev/null') sink.write(chunk);
       }
+    }
     if (sink && file !== '/dev/null') await filesIn(run.state, run.io.files).write(file ?? '', sink.bytes());
     return 0;
   } catch (error) {
     if (run.signal?.aborted) return 130;
-    const late = signal.aborted || (error instanceof DOMException && error.name === 'TimeoutError');
-    const failure = late
-      ? new CurlError(28, 'Operation timed out')
-      : error instanceof FileError
-        ? new CurlError(23, `Failure writing output to ${error.message}`)
-        : error;
+    const failure = failureOf(error, signal);
     const message = curlErrorText(failure);
     if (!quiet || message.includes('\n')) err(run, `curl: ${message}\n`);
     values.errormsg = messageOf(failure).split('\n')[0]!;
-    values.exitcode = failure instanceof CurlError ? failure.code : 6;
+    values.exitcode = failure instanceof CurlError ? failure.code : exitCodes.unresolvedHost;
     details = failure instanceof CurlError ? failure.details : undefined;
     return values.exitcode;
   } finally {
     for (const cancel of timers) cancel();
-    const [first, last] = [attempts[0], attempts.at(-1)];
+
+    const first = attempts[0];
+    const last = attempts.at(-1);
     const hasError = values.exitcode !== 0 && !localErrors.includes(values.exitcode);
     if (first && last && (hasError || Number(values.http_code) >= 400)) {
-      if (hasError && values.exitcode !== 22) last.error = new CurlError(values.exitcode, values.errormsg, details);
+      if (hasError && values.exitcode !== exitCodes.httpError) {
+        last.error = new CurlError(values.exitcode, values.errormsg, details);
+      }
       recordFailure(run, { from: 'curl', request: first.request, last, node: run.io.node });
-    } else if (first && values.exitcode === 0) recordSuccess(run, first.request);
+    } else if (first && values.exitcode === 0) {
+      recordSuccess(run, first.request);
+    }
     if (values.exitcode !== 0) finished.abort();
+
     if (format && !run.signal?.aborted) {
       const time_total = (since(run.io.clock, startTime) / 1000).toFixed(6);
       const all = new Map(Object.entries({ ...values, response_code: values.http_code, time_total }));
-      out(
-        run,
-        expandEscapes(format).replace(/%\{(\w+)\}/g, (_, name: string) => String(all.get(name) ?? '')),
-      );
+      const text = expandEscapes(format).replace(/%\{(\w+)\}/g, (_, name: string) => String(all.get(name) ?? ''));
+      out(run, text);
     }
   }
 };

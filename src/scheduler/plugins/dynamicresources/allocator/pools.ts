@@ -71,12 +71,15 @@ export function poolsFor(node: Node, generations: ReadonlyMap<string, readonly R
     const count = slices[0]?.spec.pool.resourceSliceCount;
     const complete = accessible.length === count || slices.length === count;
     const pool: Pool = { id, problem: undefined, slices, candidates: [] };
-    if (!complete) pool.problem = 'incomplete';
-    else if (isInvalid(accessible, slices)) pool.problem = 'invalid';
-    else
+    if (!complete) {
+      pool.problem = 'incomplete';
+    } else if (isInvalid(accessible, slices)) {
+      pool.problem = 'invalid';
+    } else {
       pool.candidates = accessible.flatMap((slice) =>
         devicesFor(slice, node).map((device) => ({ id: `${id}/${device.name}`, device, slice, pool })),
       );
+    }
     // Pools with binding conditions delay the pod, so try them last.
     if (pool.candidates.some(({ device }) => device.bindingConditions)) deferred.push(pool);
     else pools.push(pool);
