@@ -74,7 +74,8 @@ export function wordsOf(line: string, ifs = ' \t\n', count = Number.POSITIVE_INF
 /** Strips a single trailing separator: "a:" becomes "a". */
 function withoutTerminator(rest: string, ifs: string): string {
   const last = rest.at(-1) ?? '';
+  if (!ifs.includes(last)) return rest;
   const body = rest.slice(0, -1);
   const isSingleField = ![...body].some((char) => ifs.includes(char));
-  return isSingleField && ifs.includes(last) ? body : rest;
+  return isSingleField ? body : rest;
 }
