@@ -189,7 +189,7 @@ module.exports = {
       from: {
         pathNot: [
           '\\.test\\.ts$',
-          '^src/(trace/otlp|lessons/(check|runner/evaluate)|cluster/browser/(follower|share)-cluster)\\.ts$',
+          '^src/(trace/otlp|lessons/(check|checks/evaluate)|cluster/browser/(follower|share)-cluster)\\.ts$',
           '^src/ui/(app/automation\\.ts|rewind/marks\\.ts|state/trace/expression\\.ts|timeline/Timeline\\.svelte)$',
         ],
       },

@@ -4,6 +4,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { ChecksModule } from '../../src/lessons/check.ts';
+import { checksOf } from '../../src/lessons/checks/evaluate.ts';
 import { inTeachingOrder } from '../../src/lessons/course.ts';
 import { lessonsOf, parseCourse } from '../../src/lessons/courses/format.ts';
 import { readTemplate, type TaskTemplate } from '../../src/lessons/exams/template.ts';
@@ -12,7 +13,6 @@ import type { Lesson } from '../../src/lessons/format/format.ts';
 import type { LessonError } from '../../src/lessons/format/lesson-error.ts';
 import { warningsOf } from '../../src/lessons/format/warnings.ts';
 import { storageId } from '../../src/lessons/progress/former-ids.ts';
-import { checksOf } from '../../src/lessons/runner/evaluate.ts';
 
 const lessonsFolder = join(import.meta.dirname, '..', '..', 'lessons');
 

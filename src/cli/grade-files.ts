@@ -3,9 +3,9 @@
 import { lstatSync, readdirSync, type Stats, statSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { basename, join, resolve, sep } from 'node:path';
-import { isIgnored } from '../lessons/grading/entries.ts';
-import { printable } from '../lessons/grading/outcome.ts';
-import type { FileContent } from '../lessons/grading/submission-file.ts';
+import { isIgnored } from '../lessons/assignment-grading/entries.ts';
+import { printable } from '../lessons/assignment-grading/outcome.ts';
+import type { FileContent } from '../lessons/assignment-grading/submission-file.ts';
 
 interface FoundFile extends FileContent {
   path: string;

@@ -1,9 +1,9 @@
 // The output formats and exit codes of `drydock grade`, as documented in docs/reference/cli.md.
 
 import { formatTable } from '../command/tabwriter.ts';
-import type { Entry } from '../lessons/grading/entries.ts';
-import { gradesCsv, stagesPassed } from '../lessons/grading/grading.ts';
-import { formatScores } from '../lessons/grading/outcome.ts';
+import type { Entry } from '../lessons/assignment-grading/entries.ts';
+import { gradesCsv, stagesPassed } from '../lessons/assignment-grading/grading.ts';
+import { formatScores } from '../lessons/assignment-grading/outcome.ts';
 import { version } from '../lib/version.ts';
 
 const hasPassed = ({ grades }: Entry) => grades?.every(({ failure }) => !failure) ?? false;

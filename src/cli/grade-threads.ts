@@ -4,7 +4,7 @@ import { MessageChannel, Worker } from 'node:worker_threads';
 import type { Endpoint } from 'comlink';
 import { every } from '../env/clock.ts';
 import { realClock } from '../env/scaled-clock.ts';
-import type { WorkerHost } from '../lessons/grading/remote-runner.ts';
+import type { WorkerHost } from '../lessons/assignment-grading/remote-runner.ts';
 
 /** Limits what a program can make the compiler or the simulated cluster allocate. QuickJS has its own limit. */
 const resourceLimits = { maxOldGenerationSizeMb: 1024 };

@@ -8,9 +8,9 @@ import { beforeEach, expect, test } from 'vitest';
 import { programsOf } from '../../test/course/assignments/programs.ts';
 import { assignments } from '../assignments/registry.ts';
 import { createRunner } from '../assignments/runner.ts';
-import { readEntries } from '../lessons/grading/entries.ts';
-import { grade, gradesCsv } from '../lessons/grading/grading.ts';
-import { writeSubmission } from '../lessons/grading/submission-file.ts';
+import { readEntries } from '../lessons/assignment-grading/entries.ts';
+import { grade, gradesCsv } from '../lessons/assignment-grading/grading.ts';
+import { writeSubmission } from '../lessons/assignment-grading/submission-file.ts';
 
 const starterOf = (id: string) => readFileSync(`lessons/assignment-${id}/files/${id}.ts`, 'utf8');
 const correct = programsOf('replicaset', 'correct')[0]!.source;

@@ -4,8 +4,8 @@ import { slowStartCondition } from '../api/slow-start.ts';
 import { slowStart } from '../api/testing/slow-start.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { lookAt, slowStartIn } from './check.ts';
+import { checksOf, runChecks } from './checks/evaluate.ts';
 import { parseLesson } from './format/format.ts';
-import { checksOf, runChecks } from './runner/evaluate.ts';
 
 const header = '---\ntitle: T\nsummary: S\nminutes: 1\n---\n## Step\n\n';
 const checks = checksOf(

@@ -2,6 +2,7 @@
 
 import { defaultClusterConfig } from '../cluster/config/config.ts';
 import { groupBy } from '../lib/group-by.ts';
+import { checksOf } from './checks/evaluate.ts';
 import { keyTerms, withPrerequisites } from './course.ts';
 import { bundledCourse } from './courses/bundled.ts';
 import { readOwnLesson } from './courses/contents.ts';
@@ -18,7 +19,6 @@ import { renderInline, renderMarkdown } from './render/markdown.ts';
 import { stepLinks } from './render/step-links.ts';
 import type { LessonSummary } from './render/view.ts';
 import { type ClusterPlan, planCluster } from './runner/cluster-plan.ts';
-import { checksOf } from './runner/evaluate.ts';
 import { runExclusive } from './runner/exclusive.ts';
 import { LessonRun, type RunHost } from './runner/run.ts';
 

@@ -1,12 +1,12 @@
 // The bundled lessons: the folders of /lessons, discovered at build time.
 
 import type { ChecksModule } from './check.ts';
+import { checksOf } from './checks/evaluate.ts';
 import { inTeachingOrder } from './course.ts';
 import { bundledCourse } from './courses/bundled.ts';
 import { readFolder } from './format/folder.ts';
 import { type Lesson, parseLesson } from './format/format.ts';
 import { currentId } from './progress/former-ids.ts';
-import { checksOf } from './runner/evaluate.ts';
 
 const texts = import.meta.glob<string>('../../lessons/*/lesson.md', { query: '?raw', import: 'default', eager: true });
 const files = import.meta.glob<string>(

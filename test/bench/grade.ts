@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { writeSubmission } from '../../src/lessons/grading/submission-file.ts';
+import { writeSubmission } from '../../src/lessons/assignment-grading/submission-file.ts';
 import { programsOf } from '../course/assignments/programs.ts';
 import { measureCommand } from './measure-command.ts';
 

@@ -3,8 +3,8 @@
 import { beforeAll, expect, test } from 'vitest';
 import { useSimulatedCluster } from '../../src/cluster/testing/simulated-cluster.ts';
 import { lookAt } from '../../src/lessons/check.ts';
+import { checksOf } from '../../src/lessons/checks/evaluate.ts';
 import { parseLesson } from '../../src/lessons/format/format.ts';
-import { checksOf } from '../../src/lessons/runner/evaluate.ts';
 
 const deployments = '/apis/apps/v1/namespaces/default/deployments';
 const { cluster, pass, send } = useSimulatedCluster();

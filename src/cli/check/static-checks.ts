@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { ownIdPrefix } from '../../cluster/storage/site/course.ts';
 import { meantBy } from '../../kubectl/advice/versions.ts';
+import { checksOf } from '../../lessons/checks/evaluate.ts';
 import { lessonsOf } from '../../lessons/courses/format.ts';
 import { resolveLessonName } from '../../lessons/courses/own-id.ts';
 import { unknownName } from '../../lessons/courses/yaml-reader.ts';
@@ -13,7 +14,6 @@ import { LessonWarning, textWarning } from '../../lessons/format/lesson-warning.
 import { referencesOf } from '../../lessons/format/references.ts';
 import { editorLink, yamlErrors } from '../../lessons/format/warnings.ts';
 import { stepLinks } from '../../lessons/render/step-links.ts';
-import { checksOf } from '../../lessons/runner/evaluate.ts';
 import { filesOf } from '../../lessons/runner/play.ts';
 import { planScenarios } from '../../lessons/verify/scenarios.ts';
 import { attempt } from '../../lib/errors.ts';

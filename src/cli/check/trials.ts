@@ -2,13 +2,13 @@
 
 import type { ClusterConfig } from '../../cluster/config/config.ts';
 import { sleep } from '../../env/clock.ts';
+import { checksOf } from '../../lessons/checks/evaluate.ts';
 import { type ExamName, examNames } from '../../lessons/exams/curricula.ts';
 import { clusterFor } from '../../lessons/exams/paper.ts';
 import { type ExamTask, variationsOf } from '../../lessons/exams/task.ts';
 import type { TaskTemplate } from '../../lessons/exams/template.ts';
 import { createHost, scriptsOf, verifyScript } from '../../lessons/exams/verify.ts';
 import type { Lesson } from '../../lessons/format/format.ts';
-import { checksOf } from '../../lessons/runner/evaluate.ts';
 import { lessonClusters } from '../../lessons/runner/own-cluster.ts';
 import { commandsFor, directoryOf } from '../../lessons/verify/commands.ts';
 import { planScenarios } from '../../lessons/verify/scenarios.ts';

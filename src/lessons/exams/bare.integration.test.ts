@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { checksOf } from '../checks/evaluate.ts';
 import { readFolder } from '../format/folder.ts';
-import { checksOf } from '../runner/evaluate.ts';
 import { simulateScenario } from '../testing/simulated.ts';
 import { planScenarios } from '../verify/scenarios.ts';
 import { markPaper } from './marking.ts';

@@ -5,7 +5,7 @@ import type { Pod } from '../../api/generated/types.ts';
 import { type Clock, sleep } from '../../env/clock.ts';
 import { elapsedSince, type Instant, instantOf } from '../../lib/async/date-steps.ts';
 import { type Check, isReady, isUndecided, lookAt, undecided } from '../check.ts';
-import { runChecks } from '../runner/evaluate.ts';
+import { runChecks } from '../checks/evaluate.ts';
 import type { ExamHost } from './set-up.ts';
 import type { ExamTask } from './task.ts';
 

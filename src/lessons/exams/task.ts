@@ -4,11 +4,11 @@ import { pick, type Random, seededRandom } from '../../env/random.ts';
 import { crc32 } from '../../lib/encoding/checksum.ts';
 import { plainLines } from '../../lib/encoding/text.ts';
 import type { Check } from '../check.ts';
+import { checksOf } from '../checks/evaluate.ts';
 import { parseActions } from '../format/actions.ts';
 import { readFolder } from '../format/folder.ts';
 import type { Lesson } from '../format/format.ts';
 import { LessonError } from '../format/lesson-error.ts';
-import { checksOf } from '../runner/evaluate.ts';
 import { curricula, type ExamName } from './curricula.ts';
 import type { TaskTemplate, Values } from './template.ts';
 

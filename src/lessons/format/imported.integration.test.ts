@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { checksOf } from '../runner/evaluate.ts';
+import { checksOf } from '../checks/evaluate.ts';
 import { simulateScenario } from '../testing/simulated.ts';
 import { planScenarios } from '../verify/scenarios.ts';
 import { readImported } from './imported.ts';

@@ -3,7 +3,7 @@
 // Stored answers are keyed by a question's index in `blocks`, so the way that text splits into blocks must not change.
 
 import { messageOf } from '../../lib/errors.ts';
-import { type Condition, parseCondition } from './condition.ts';
+import { type Condition, parseCondition } from '../checks/condition.ts';
 import { LessonError } from './lesson-error.ts';
 import { type SourceLine, withoutComment } from './source-lines.ts';
 

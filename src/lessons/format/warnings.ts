@@ -1,8 +1,8 @@
 // Finds likely mistakes in a lesson that still opens, such as a malformed task or a link to a missing file.
 
 import { parseAllDocuments } from '../../api/serializer/yaml-parser.ts';
+import { answerVariable } from '../checks/condition.ts';
 import { isExamTask, variableNames } from '../exams/template.ts';
-import { answerVariable } from './condition.ts';
 import { outline, parseLesson } from './format.ts';
 import { imagePath, isSvg, svgError } from './images.ts';
 import { LessonWarning, textWarning } from './lesson-warning.ts';

@@ -3,7 +3,7 @@
 
 import { Lexer, marked } from 'marked';
 import { shellQuote } from '../../lib/shell-quote.ts';
-import { parseCondition } from '../format/condition.ts';
+import { parseCondition } from '../checks/condition.ts';
 import type { Step } from '../format/step-text.ts';
 import { loginNode, workerNode } from './scenario.ts';
 

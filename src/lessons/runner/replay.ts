@@ -2,8 +2,8 @@
 
 import { monotonic } from '../../lib/async/date-steps.ts';
 import { type Check, lookAt, newestEvent } from '../check.ts';
+import { runChecks } from '../checks/evaluate.ts';
 import type { Lesson } from '../format/format.ts';
-import { runChecks } from './evaluate.ts';
 import type { Player } from './play.ts';
 import { solveStep } from './show-me.ts';
 

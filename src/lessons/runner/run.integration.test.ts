@@ -1,10 +1,10 @@
 // A lesson as the page runs it, on a simulated cluster: answer fields, "Show me", replays and interrupted starts.
 
 import { expect, test } from 'vitest';
+import { checksOf } from '../checks/evaluate.ts';
 import { readFolder } from '../format/folder.ts';
 import { loadLesson } from '../library.ts';
 import { onSimulatedCluster } from '../testing/simulated.ts';
-import { checksOf } from './evaluate.ts';
 import { LessonRun, type RunHost } from './run.ts';
 
 const text = `---

@@ -4,6 +4,7 @@
 
 import { messageOf } from '../../lib/errors.ts';
 import { type Check, isUndecided, lookAt, newestEvent } from '../check.ts';
+import { runChecks } from '../checks/evaluate.ts';
 import type { Action } from '../format/actions.ts';
 import type { Lesson, LessonFile } from '../format/format.ts';
 import { LessonError } from '../format/lesson-error.ts';
@@ -22,7 +23,6 @@ import {
   viewLesson,
 } from '../render/view.ts';
 import { type AttemptHost, Attempts, isLearnerAction, isTooEarly } from './attempts.ts';
-import { runChecks } from './evaluate.ts';
 import { configureProxyWait, startLesson } from './lifecycle.ts';
 import { type Commands, filesOf, type Player } from './play.ts';
 import { replayPassed } from './replay.ts';

@@ -1,13 +1,13 @@
 <!-- Owns the program and tests of the open assignment, and shows its replay and the submission form. -->
 <script lang="ts">
   import { untrack } from 'svelte';
-  import { isIgnored } from '../../../lessons/grading/entries.ts';
+  import { isIgnored } from '../../../lessons/assignment-grading/entries.ts';
   import {
     isProgramName,
     readProgram,
     readSubmission,
     writeSubmission,
-  } from '../../../lessons/grading/submission-file.ts';
+  } from '../../../lessons/assignment-grading/submission-file.ts';
   import { messageOf } from '../../../lib/errors.ts';
   import { counted } from '../../common/counted.ts';
   import { download } from '../../common/download.ts';

@@ -1,7 +1,7 @@
 <!-- For teachers: reruns a class's submission files and lists the results. Nothing is uploaded. -->
 <script lang="ts">
-  import { gradesCsv, stagesPassed } from '../../../lessons/grading/grading.ts';
-  import { formatScores, maxSeed } from '../../../lessons/grading/outcome.ts';
+  import { gradesCsv, stagesPassed } from '../../../lessons/assignment-grading/grading.ts';
+  import { formatScores, maxSeed } from '../../../lessons/assignment-grading/outcome.ts';
   import { counted } from '../../common/counted.ts';
   import { download } from '../../common/download.ts';
   import { chosenFiles, droppedFiles, isFile } from '../../common/local-files.ts';

@@ -1,8 +1,8 @@
 // The teacher's run over a class's submissions. It continues while Learn is closed.
 
 import { systemRandom } from '../../../env/system-random.ts';
-import { type Entry, isIgnored, readEntries } from '../../../lessons/grading/entries.ts';
-import { grade, randomFirstSeed } from '../../../lessons/grading/grading.ts';
+import { type Entry, isIgnored, readEntries } from '../../../lessons/assignment-grading/entries.ts';
+import { grade, randomFirstSeed } from '../../../lessons/assignment-grading/grading.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import type { LocalFile } from '../../common/local-files.ts';
 import { WorkerRunner } from './worker-runner.ts';

@@ -1,10 +1,10 @@
 // Runs assignments in a Web Worker.
 
 import { retainWorker } from '../../../env/worker/retain-worker.ts';
-import { RemoteRunner, type WorkerHost } from '../../../lessons/grading/remote-runner.ts';
+import { RemoteRunner, type WorkerHost } from '../../../lessons/assignment-grading/remote-runner.ts';
 import { repeat } from '../../state/page-time.ts';
 
-export { Cancelled } from '../../../lessons/grading/remote-runner.ts';
+export { Cancelled } from '../../../lessons/assignment-grading/remote-runner.ts';
 
 const launcher =
   (name: string): WorkerHost['start'] =>

@@ -18,6 +18,7 @@ import { userOf } from '../../trace/fields.ts';
 import { describeIntents } from '../../trace/intent-text.ts';
 import { willOf } from '../../trace/legacy-will.ts';
 import type { Check, Look, Verdict } from '../check.ts';
+import type { Lesson } from '../format/format.ts';
 import {
   answerVariable,
   type Comparison,
@@ -28,8 +29,7 @@ import {
   type ObjectCondition,
   type StepCondition,
   type UrlCondition,
-} from '../format/condition.ts';
-import type { Lesson } from '../format/format.ts';
+} from './condition.ts';
 
 interface ListedObject {
   metadata: { name: string; labels?: Record<string, string>; deletionTimestamp?: string };
