@@ -3,7 +3,7 @@
   import { untrack } from 'svelte';
   import type { Gate } from '../../env/trace.ts';
   import { describeAction, hasFinalDescription } from '../../explain/narrate/action-text.ts';
-  import { type Action } from '../../explain/narrate/actions.ts';
+  import type { Action } from '../../explain/narrate/actions.ts';
   import { narrate } from '../../explain/narrate/narrate.ts';
   import type { TraceEvent } from '../../trace/event.ts';
   import { counted } from '../common/counted.ts';

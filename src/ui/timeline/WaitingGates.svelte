@@ -4,6 +4,7 @@
   import { describeObserved, describeReason } from '../../explain/narrate/observations.ts';
   import { describeCache, describeQueue } from '../../explain/narrate/queue-and-cache.ts';
   import type { WaitingGate } from '../../trace/conductor.ts';
+  import { userOf } from '../../trace/fields.ts';
   import Icon from '../common/Icon.svelte';
   import { useFeatures } from '../state/features.ts';
   import { readStored, writeStored } from '../state/local-storage.ts';
@@ -12,7 +13,6 @@
   import { dueFor } from './due.ts';
   import EventDetails from './EventDetails.svelte';
   import Predict from './Predict.svelte';
-  import { userOf } from '../../trace/fields.ts';
 
   const { breakpoints, connection, layout, lists, namespaceFilter, stepping, timeline } = useFeatures();
   const waiting = $derived(stepping.conductor.waiting);

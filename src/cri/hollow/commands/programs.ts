@@ -3,7 +3,7 @@
 import { type Effect, type Scope, type Stream, Unsupported } from './context.ts';
 import { lookUpVariable } from './expand.ts';
 
-export interface Invocation {
+interface Invocation {
   args: string[];
   scope: Scope;
   /** The output of the previous command in a pipeline. */

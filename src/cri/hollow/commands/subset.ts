@@ -8,7 +8,7 @@ import { type Stream, Unsupported } from './context.ts';
 export type Expansion = { variable: string; quoted: boolean } | { substitution: Step[]; quoted: boolean };
 export type Word = ({ text: string } | Expansion)[];
 
-export type Redirect = { stream: Stream; copyOf: Stream } | { stream: Stream; target: Word; append: boolean };
+type Redirect = { stream: Stream; copyOf: Stream } | { stream: Stream; target: Word; append: boolean };
 
 export interface Command {
   words: Word[];
