@@ -119,7 +119,8 @@ export class PipelinePlan {
     }
 
     const file = this.scope.files.resolve(path);
-    if (!this.scope.files.canWrite(file)) throw new Unsupported(`writing to "${path}", which may not be writable`);
+    if (!this.scope.files.canWrite(file))
+      throw new Unsupported(`writing to "${path}", whose directory may be missing or read-only`);
     if (this.filesWritten.has(file)) throw new Unsupported(`opening "${path}" twice`);
     this.filesWritten.add(file);
 
