@@ -15,9 +15,9 @@ const commit = (time: number, revision: number, kind = 'Pod'): TraceEvent => ({
 describe('history', () => {
   test('finds the newest revision at a time, despite late batches and clock skew', () => {
     const history = new History();
-    history.take([commit(1000, 5), commit(3000, 9)]);
+    history.recordCommits([commit(1000, 5), commit(3000, 9)]);
     // another server's batch; its clock is 100 ms behind
-    history.take([commit(1900, 7), commit(2900, 10)]);
+    history.recordCommits([commit(1900, 7), commit(2900, 10)]);
     expect([999, 1000, 1950, 2999, 3000, 9999].map((time) => history.at(time)?.revision)).toEqual([
       undefined,
       5,
@@ -38,7 +38,7 @@ describe('history', () => {
 
   test('steps between visible changes, skipping heartbeats', () => {
     const history = new History();
-    history.take([commit(1, 1), commit(2, 2, 'Lease'), commit(3, 3), commit(4, 4, 'Event')]);
+    history.recordCommits([commit(1, 1), commit(2, 2, 'Lease'), commit(3, 3), commit(4, 4, 'Event')]);
     expect(history.step(3, -1)?.revision).toBe(1);
     expect(history.step(1, 1)?.revision).toBe(3);
     expect(history.step(3, 1)).toBeUndefined();
@@ -47,24 +47,24 @@ describe('history', () => {
 
   test('drops revisions that are over an hour old or compacted', () => {
     const history = new History();
-    history.take([commit(0, 1), commit(1000, 2), commit(2000, 3), commit(3000, 4)]);
+    history.recordCommits([commit(0, 1), commit(1000, 2), commit(2000, 3), commit(3000, 4)]);
     history.mark({ time: 500, kind: 'you', text: 'You created Pod a' });
-    history.forget({ date: span + 1000 }, 0);
+    history.prune({ date: span + 1000 }, 0);
     expect(history.oldest?.revision).toBe(2);
     expect(history.marks).toEqual([]);
-    history.forget({ date: span + 1000 }, 4);
+    history.prune({ date: span + 1000 }, 4);
     expect(history.oldest?.revision).toBe(4);
     // A late report of a dropped revision is ignored.
-    history.take([commit(100, 1)]);
+    history.recordCommits([commit(100, 1)]);
     expect(history.oldest?.revision).toBe(4);
   });
 
   test("a fault's mark shows the fault, although the page observes it a moment later", () => {
     const history = new History();
-    history.surround({ time: 10, down: [], cut: [] });
-    history.surround({ time: 103, down: ['etcd-2'], cut: [] });
-    history.surround({ time: 60_000, down: [], cut: [] });
-    expect(history.around(history.observedAt(100))?.down).toEqual(['etcd-2']);
+    history.recordProcessStates({ time: 10, down: [], cut: [] });
+    history.recordProcessStates({ time: 103, down: ['etcd-2'], cut: [] });
+    history.recordProcessStates({ time: 60_000, down: [], cut: [] });
+    expect(history.processStatesAt(history.observedAt(100))?.down).toEqual(['etcd-2']);
     // This fault changed no recorded state.
     expect(history.observedAt(200)).toBe(200);
   });
@@ -72,19 +72,19 @@ describe('history', () => {
   test('records process states only when they change', () => {
     const history = new History();
     const healthy = { down: [], cut: [], leader: 'etcd-1', term: 2 };
-    history.surround({ time: 10, ...healthy });
-    history.surround({ time: 20, ...healthy });
-    history.surround({ time: 30, ...healthy, down: ['etcd-1'], leader: 'etcd-2', term: 3 });
-    expect(history.keep().surroundings.length).toBe(2);
-    expect(history.around(5)).toBeUndefined();
-    expect(history.around(29)?.leader).toBe('etcd-1');
-    expect(history.around(31)).toMatchObject({ down: ['etcd-1'], term: 3 });
+    history.recordProcessStates({ time: 10, ...healthy });
+    history.recordProcessStates({ time: 20, ...healthy });
+    history.recordProcessStates({ time: 30, ...healthy, down: ['etcd-1'], leader: 'etcd-2', term: 3 });
+    expect(history.toStored().surroundings.length).toBe(2);
+    expect(history.processStatesAt(5)).toBeUndefined();
+    expect(history.processStatesAt(29)?.leader).toBe('etcd-1');
+    expect(history.processStatesAt(31)).toMatchObject({ down: ['etcd-1'], term: 3 });
   });
 
   test('stores a busy hour compactly, and restores the same revisions on the next visit', () => {
     const history = new History();
-    history.take(Array.from({ length: 100_000 }, (_, i) => commit(i * 36, i + 1)));
-    const stored = JSON.parse(JSON.stringify(history.keep()));
+    history.recordCommits(Array.from({ length: 100_000 }, (_, i) => commit(i * 36, i + 1)));
+    const stored = JSON.parse(JSON.stringify(history.toStored()));
     expect(JSON.stringify(stored).length).toBeLessThan(50_000);
     const later = new History(stored);
     expect(later.newest).toEqual(history.newest);
@@ -95,10 +95,10 @@ describe('history', () => {
 
   test('history truncated at a revision has no later entries', () => {
     const history = new History();
-    history.take([commit(100, 1), commit(200, 2), commit(300, 3)]);
+    history.recordCommits([commit(100, 1), commit(200, 2), commit(300, 3)]);
     history.mark({ time: 150, kind: 'you', text: 'then' });
     history.mark({ time: 290, kind: 'you', text: 'later' });
-    const until = new History(historyUntil(history.keep(), { revision: 2, time: 250 }));
+    const until = new History(historyUntil(history.toStored(), { revision: 2, time: 250 }));
     expect(until.newest?.revision).toBe(2);
     expect(until.marks.map(({ text }) => text)).toEqual(['then']);
   });
@@ -124,7 +124,7 @@ test('a bookmark outlasts any number of writes', () => {
 test('drops the stored index if revisions went back between visits', () => {
   const oldestAfter = (resourceVersion: string) => {
     const history = new History({ moments: [[1000, 500, 1]] });
-    history.take([
+    history.recordCommits([
       { gate: 'committed', time: 9000, subject: { kind: 'Pod', name: 'web', resourceVersion } } as TraceEvent,
     ]);
     return history.oldest;

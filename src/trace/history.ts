@@ -26,15 +26,16 @@ export interface Mark {
   wrote?: { verb: string; object: ObjectReference };
 }
 
-/** The state of the processes from a given time on. */
+/** The state of the processes from a given time on. Its field names are part of the stored format. */
 export interface ProcessStates {
   time: number;
   /** Names of processes that were not running. */
   down: readonly string[];
-  /** Names of partitioned processes. */
+  /** Names of the processes and racks that were partitioned from most others. */
   cut: readonly string[];
-  /** Network partitions and process faults. */
+  /** The network partitions: `a` and `b` could not reach each other. */
   cuts?: readonly { a: string; b: string }[];
+  /** The injected process faults, by process name. */
   troubles?: Readonly<Record<string, ProcessFaults>>;
   router?: { blockedUdpPorts?: number[]; mtu?: number };
   /** The etcd leader. */
@@ -46,6 +47,7 @@ export interface StoredHistory {
   /** A sample of times and revisions. */
   moments: [time: number, revision: number, visible: 0 | 1][];
   marks: Mark[];
+  /** Each change in the state of the processes, oldest first. */
   surroundings: ProcessStates[];
 }
 
@@ -54,11 +56,11 @@ export function historyUntil(
   stored: Partial<StoredHistory>,
   { revision, time }: Omit<Moment, 'visible'>,
 ): StoredHistory {
-  const { moments = [], marks = [], surroundings = [] } = stored;
+  const { moments = [], marks = [], surroundings: processStates = [] } = stored;
   return {
     moments: moments.filter(([, momentRevision]) => momentRevision <= revision),
     marks: marks.filter((mark) => mark.time <= time),
-    surroundings: surroundings.filter((each) => each.time <= time),
+    surroundings: processStates.filter((each) => each.time <= time),
   };
 }
 
@@ -67,6 +69,12 @@ export const span = 3_600_000;
 const maxObservationLag = 2000;
 const maxMarks = 400;
 const maxStoredMoments = 1500;
+
+/** Whether a commit is of a kind that an idle cluster also makes: a Lease, an Event or a Node's status. */
+function isBackgroundWrite(event: TraceEvent): boolean {
+  const kind = event.subject?.kind;
+  return kind === 'Lease' || kind === 'Event' || isNodeStatus(event);
+}
 
 export class History {
   #moments: Moment[] = [];
@@ -91,7 +99,7 @@ export class History {
     return this.#marks;
   }
 
-  get surroundings(): readonly ProcessStates[] {
+  get processStates(): readonly ProcessStates[] {
     return this.#processStates;
   }
 
@@ -104,7 +112,7 @@ export class History {
   }
 
   /** Indexes the revisions committed in a batch of events. */
-  take(events: readonly TraceEvent[]): void {
+  recordCommits(events: readonly TraceEvent[]): void {
     for (const event of events) {
       // After a restore, earlier revisions are meaningless.
       if (intentOf(event, 'dataReplaced')) {
@@ -119,9 +127,7 @@ export class History {
         if (revision < this.#lastStored.revision) this.#moments = [];
         this.#lastStored = undefined;
       }
-      const kind = event.subject?.kind;
-      const isHeartbeat = kind === 'Lease' || kind === 'Event' || isNodeStatus(event);
-      this.#insert({ time: event.time, revision, visible: !isHeartbeat });
+      this.#insert({ time: event.time, revision, visible: !isBackgroundWrite(event) });
     }
   }
 
@@ -157,14 +163,14 @@ export class History {
   }
 
   /** Records the state of the processes if it changed. */
-  surround(now: ProcessStates): void {
+  recordProcessStates(states: ProcessStates): void {
     const last = this.#processStates.at(-1);
-    if (last && JSON.stringify({ ...last, time: 0 }) === JSON.stringify({ ...now, time: 0 })) return;
-    this.#processStates.push(now);
+    if (last && JSON.stringify({ ...last, time: 0 }) === JSON.stringify({ ...states, time: 0 })) return;
+    this.#processStates.push(states);
   }
 
   /** The state of the processes at a time, if known. */
-  around(time: number): ProcessStates | undefined {
+  processStatesAt(time: number): ProcessStates | undefined {
     return this.#processStates.findLast((each) => each.time <= time);
   }
 
@@ -192,7 +198,7 @@ export class History {
   }
 
   /** Drops entries that are over an hour old, or that etcd has compacted. */
-  forget(now: Instant, compactRevision: number): void {
+  prune(now: Instant, compactRevision: number): void {
     this.#compacted = Math.max(this.#compacted, compactRevision);
     const from = dateBefore(span, now);
     const first = this.#moments.findIndex(({ time, revision }) => time >= from && revision >= this.#compacted);
@@ -204,7 +210,7 @@ export class History {
   }
 
   /** The history to store for the next visit, sampled evenly. */
-  keep(): StoredHistory {
+  toStored(): StoredHistory {
     // Counting from the end keeps the newest revision.
     const every = Math.ceil(this.#moments.length / maxStoredMoments);
     const moments = this.#moments.filter((_, i) => (this.#moments.length - 1 - i) % every === 0);

@@ -221,7 +221,7 @@ function memory(): void {
   const before = held();
   const log = new TraceLog();
   const history = new History();
-  log.subscribe((events) => history.take(events));
+  log.subscribe((events) => history.recordCommits(events));
   const perSecond = 100;
   let revision = 1;
   for (let n = 0; n < 3600 * perSecond; n += perSecond) {

@@ -1,19 +1,27 @@
 // The page's part in time dilation: it sets the speed of dilated time for all threads.
 //
-// Invariant: each tick is a lease. No thread's time runs past it, so all clocks stop together when the page does not
-// run, as while the computer sleeps.
+// It broadcasts a tick every second: a message with the dilated time, its speed and an expiry time.
+//
+// Invariant: no thread's time runs past the expiry of its latest tick, so all clocks stop together when the page does
+// not run, as while the computer sleeps.
 
 import { realNow } from '../scaled-clock.ts';
 import { dilatedClock, type Tick } from './clock.ts';
 import type { CpuSample } from './cpu-sample.ts';
 import { SlowdownPolicy } from './policy.ts';
 
-const tickMs = 1000;
-const leaseMs = 2000;
+const tickIntervalMs = 1000;
+const tickLifetimeMs = 2000;
+
+/**
+ * How far this thread's monotonic clock, `realNow()`, is ahead of the system date. Threads share only the date, so the
+ * receiver of a tick uses this offset to convert the tick's times to its own monotonic clock.
+ */
+const driftFromDate = (monotonicNow: number): number => monotonicNow - Date.now();
 
 export interface GovernorEvents {
   broadcast(tick: Tick): void;
-  /** Called when the factor changes, and after a lease has expired. */
+  /** Called when the slowdown factor changes, and after a tick has expired. */
   onSlowdown(slowdown: number): void;
 }
 
@@ -27,51 +35,56 @@ export class Governor {
 
   constructor(events: GovernorEvents) {
     this.#events = events;
-    this.#tick = this.#nextTick();
-    document.addEventListener('visibilitychange', () => this.#renew(), { signal: this.#closed.signal });
+    this.#tick = this.#startNextTick();
+    document.addEventListener('visibilitychange', () => this.#broadcastNextTick(), { signal: this.#closed.signal });
   }
 
-  /** The current setting, for a new thread. */
+  /** The current tick, for a new thread. */
   get tick(): Tick {
-    return { ...this.#tick, drift: realNow() - Date.now() };
+    return { ...this.#tick, drift: driftFromDate(realNow()) };
   }
 
-  /** `emulator`: the node's name, if the sample is from its emulator. */
+  /** Records a CPU sample. `emulator` is the node's name, if the sample is from its emulator. */
   report(sample: CpuSample, emulator?: string): void {
     if (!this.#isActive()) return;
     this.#policy.add(realNow(), sample, emulator);
-    if (this.#slowdown === 1 && this.#policy.slowdownAt(realNow()) > 1) this.#renew();
+    if (this.#slowdown === 1 && this.#policy.slowdownAt(realNow()) > 1) this.#broadcastNextTick();
   }
 
   /** Returns the page to real speed. */
   close(): void {
     this.#closed.abort();
-    this.#nextTick();
+    this.#startNextTick();
   }
 
-  /** A hidden tab's timers are throttled, so it could not renew a lease in time. */
+  /** A hidden tab's timers are throttled, so it could not send the next tick before the last one expires. */
   #isActive(): boolean {
     return !document.hidden && !this.#closed.signal.aborted;
   }
 
-  #renew(): void {
+  #broadcastNextTick(): void {
     const before = this.#slowdown;
     const { hasExpired } = dilatedClock;
-    this.#tick = this.#nextTick();
+    this.#tick = this.#startNextTick();
     this.#events.broadcast(this.#tick);
     if (hasExpired || this.#slowdown !== before) this.#events.onSlowdown(this.#slowdown);
   }
 
-  /** Also applies the tick to the page, and schedules the next one. */
-  #nextTick(): Tick {
+  /** Creates a tick, applies it to the page's own clock, and schedules the next one. */
+  #startNextTick(): Tick {
     clearTimeout(this.#timer);
     const isActive = this.#isActive();
-    const real = realNow();
-    this.#slowdown = isActive ? this.#policy.slowdownAt(real) : 1;
-    const setting = { cluster: dilatedClock.now(), real, rate: 1 / this.#slowdown };
-    const tick = { ...setting, drift: real - Date.now(), ...(isActive && { until: real + leaseMs }) };
+    const monotonicNow = realNow();
+    this.#slowdown = isActive ? this.#policy.slowdownAt(monotonicNow) : 1;
+    const tick: Tick = {
+      cluster: dilatedClock.now(),
+      real: monotonicNow,
+      rate: 1 / this.#slowdown,
+      drift: driftFromDate(monotonicNow),
+    };
+    if (isActive) tick.until = monotonicNow + tickLifetimeMs;
     dilatedClock.set(tick);
-    if (isActive) this.#timer = setTimeout(() => this.#renew(), tickMs);
+    if (isActive) this.#timer = setTimeout(() => this.#broadcastNextTick(), tickIntervalMs);
     return tick;
   }
 }

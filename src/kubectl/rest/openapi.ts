@@ -36,6 +36,38 @@ export interface Document {
 
 const cache = new WeakMap<KubectlIo['fetch'], Map<string, { url: string; document: Document }>>();
 
+/** Limits a chain of references, which could be circular. */
+const maxReferenceDepth = 8;
+
+/** Turns "io.k8s.api.core.v1.Container" into "Container". */
+const shortTypeName = (qualifiedName: string) => qualifiedName.slice(qualifiedName.lastIndexOf('.') + 1);
+
+/** OpenAPI 3.0 ignores the siblings of `$ref`, so a property with fields of its own wraps its reference in `allOf`. */
+function referenceOf({ $ref, allOf }: Schema): string | undefined {
+  const wrapped = allOf?.length === 1 ? allOf[0] : undefined;
+  return $ref ?? wrapped?.$ref;
+}
+
+/** Merges a schema with the types that it refers to. Its own fields take precedence. */
+function resolveReferences(document: Document, schema: Schema) {
+  let merged = schema;
+  let typeName: string | undefined;
+  let typeDescription = '';
+  for (let depth = 0; depth < maxReferenceDepth; depth++) {
+    const reference = referenceOf(merged);
+    if (!reference) break;
+    const qualifiedName = reference.slice(reference.lastIndexOf('/') + 1);
+    typeName = shortTypeName(qualifiedName);
+    const target = document.components?.schemas?.[qualifiedName];
+    if (!target) break;
+
+    typeDescription = target.description ?? '';
+    const { $ref: _ref, allOf: _allOf, ...ownFields } = merged;
+    merged = { ...target, ...ownFields, description: ownFields.description ?? typeDescription };
+  }
+  return { schema: merged, typeName, typeDescription };
+}
+
 /** A schema with the document its references point into. */
 export class SchemaNode {
   readonly schema: Schema;
@@ -47,24 +79,10 @@ export class SchemaNode {
 
   constructor(document: Document, schema: Schema, typeName?: string) {
     this.#document = document;
-    let current = schema;
-    let name = typeName;
-    let described = '';
-    for (let depth = 0; depth < 8; depth++) {
-      const ref: string | undefined =
-        current.$ref ?? (current.allOf?.length === 1 ? current.allOf[0]!.$ref : undefined);
-      if (!ref) break;
-      const key = ref.slice(ref.lastIndexOf('/') + 1);
-      name = key.slice(key.lastIndexOf('.') + 1);
-      const target: Schema | undefined = document.components?.schemas?.[key];
-      if (!target) break;
-      described = target.description ?? '';
-      const { $ref: _ref, allOf: _allOf, ...own } = current;
-      current = { ...target, ...own, description: own.description ?? target.description ?? '' };
-    }
-    this.schema = current;
-    this.typeName = name;
-    this.typeDescription = described;
+    const resolved = resolveReferences(document, schema);
+    this.schema = resolved.schema;
+    this.typeName = resolved.typeName ?? typeName;
+    this.typeDescription = resolved.typeDescription;
   }
   property(name: string): SchemaNode | undefined {
     const { properties = {} } = this.schema;
@@ -81,7 +99,7 @@ export class SchemaNode {
     const values = this.schema.additionalProperties;
     return typeof values === 'object' ? new SchemaNode(this.#document, values) : undefined;
   }
-  /** The type's own description, where a property describes its use of it. */
+  /** The property's description or, if it has none, that of the type that it refers to. */
   description(): string {
     return this.schema.description ?? '';
   }
@@ -117,10 +135,10 @@ export async function schemaOf(
 
 export function findKind(document: Document, gvk: GroupVersionKind): SchemaNode | undefined {
   for (const [name, schema] of Object.entries(document.components?.schemas ?? {})) {
-    const is = schema['x-kubernetes-group-version-kind']?.some(
+    const describesKind = schema['x-kubernetes-group-version-kind']?.some(
       (each) => each.group === gvk.group && each.version === gvk.version && each.kind === gvk.kind,
     );
-    if (is) return new SchemaNode(document, schema, name.slice(name.lastIndexOf('.') + 1));
+    if (describesKind) return new SchemaNode(document, schema, shortTypeName(name));
   }
   return undefined;
 }

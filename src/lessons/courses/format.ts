@@ -47,6 +47,7 @@ export interface Course {
   exams: NameEntry<ExamName>[];
   /** Undefined for all bundled tasks. */
   examTasks: CourseEntry[] | undefined;
+  /** The original IDs that renamed lessons keep, by the ID that their new folder names would give them. */
   keptIds: KeptIds;
   files: PathEntry | undefined;
   charts: PathEntry[];
@@ -77,15 +78,31 @@ const keys = [
 
 const assignmentsTitle = 'Programming assignments';
 
+const controlCharacter = /[\x00-\x1f]/;
+const leadingDotOrAnySlash = /^\.|[/\\]/;
+const optionalAssignmentPrefix = /^(assignment-)?/;
+const validCourseId = /^[a-z0-9-]{1,63}$/;
+const positiveInteger = /^[1-9]\d*$/;
+/** Matches a leading slash, "~/", drive letter or URL scheme. */
+const absolutePathOrUrl = /^(~?[/\\]|[a-z]+:)/i;
+
+/** Returns "." for the course's folder itself, and undefined for a path outside it. */
+function normalizeCoursePath(written: string): string | undefined {
+  if (absolutePathOrUrl.test(written)) return undefined;
+  // resolvePath returns '' both for the folder itself and for a path that leaves it. An extra segment tells them apart.
+  const extraSegment = '/x';
+  const resolved = resolvePath('', written + extraSegment);
+  if (!resolved) return undefined;
+  return resolved.slice(0, -extraSegment.length) || '.';
+}
+
 function readPath(yaml: YamlReader, field: Field, { allowRoot = false } = {}): PathEntry | undefined {
   const written = yaml.required(field);
   if (!written) return undefined;
-  if (/[\x00-\x1f]/.test(written))
+  if (controlCharacter.test(written))
     return yaml.fail(field, `${JSON.stringify(written)} contains a control character: write paths with "/"`);
-  // The added segment distinguishes the folder itself from a path that leaves it.
-  const inside = !/^(~?[/\\]|[a-z]+:)/i.test(written) && resolvePath('', `${written}/x`);
-  if (!inside) return yaml.fail(field, `${written} is outside the course's folder: move it there, and write ./NAME`);
-  const path = inside.slice(0, -2) || '.';
+  const path = normalizeCoursePath(written);
+  if (!path) return yaml.fail(field, `${written} is outside the course's folder: move it there, and write ./NAME`);
   if (path === '.' && !allowRoot) return yaml.fail(field, `${written} is the whole course: name a folder inside it`);
   return { path, line: field.line };
 }
@@ -102,7 +119,8 @@ function readEntry(
   const name = yaml.required(field);
   if (!name) return undefined;
   if (isOwnId(name)) return yaml.fail(field, `name the folder of ${name} instead of its ID: write ./FOLDER`);
-  if (!/^\.|[/\\]/.test(name)) return { id: idOf(name), line: field.line };
+  const isPath = leadingDotOrAnySlash.test(name);
+  if (!isPath) return { id: idOf(name), line: field.line };
   const folder = readPath(yaml, field);
   return folder && { ...folder, id: renamed.find(({ path }) => path === folder.path)?.id ?? ownId(folder.path) };
 }
@@ -141,7 +159,7 @@ function readSections(yaml: YamlReader, field: Field, assignmentsField: Field, r
     ({ title }) => `section "${title}"`,
   );
   const assignments = yaml.list(assignmentsField, '[replicaset]', (item) =>
-    readEntry(yaml, item, (name) => name.replace(/^(assignment-)?/, 'assignment-'), renamed),
+    readEntry(yaml, item, (name) => name.replace(optionalAssignmentPrefix, 'assignment-'), renamed),
   );
   const existing = sections.find(({ title }) => title === assignmentsTitle);
   if (existing) existing.lessons.push(...assignments);
@@ -191,26 +209,35 @@ function readNames<Name extends string>(
   return yaml.unique(entries, ({ name }) => `"${name}" in ${field.name}`);
 }
 
+function checkRenamedAreListed(yaml: YamlReader, renamed: Renamed, entries: readonly CourseEntry[]): void {
+  for (const folder of renamed) {
+    if (entries.some(({ path }) => path === folder.path)) continue;
+    yaml.fail(folder, `./${folder.path} is not among the lessons or exam tasks: write "FORMER-NAME: ./PRESENT-PATH"`);
+  }
+}
+
+function originalLessonIds(renamed: Renamed, lessons: readonly CourseEntry[]): KeptIds {
+  const originalIds: KeptIds = {};
+  for (const folder of renamed) {
+    const idOfNewName = ownId(folder.path);
+    const lessonsWithName = lessons.filter(({ path }) => path !== undefined && ownId(path) === idOfNewName);
+    const isLesson = lessonsWithName.some(({ path }) => path === folder.path);
+    // A name that two folders share belongs to the one that was not renamed.
+    if (isLesson && lessonsWithName.length === 1) originalIds[idOfNewName] = folder.id;
+  }
+  return originalIds;
+}
+
 function readCourse(yaml: YamlReader, fields: Record<(typeof keys)[number], Field>): Course {
   const id = yaml.string(fields.id) ?? 'course';
-  if (!/^[a-z0-9-]{1,63}$/.test(id)) yaml.fail(fields.id, 'id must be 1 to 63 lowercase letters, digits and "-"');
+  if (!validCourseId.test(id)) yaml.fail(fields.id, 'id must be 1 to 63 lowercase letters, digits and "-"');
   const renamed = readRenamed(yaml, fields.renamed);
   const tasks = yaml.list(fields.examTasks, '[add-probes, ./my-task]', (item) =>
     readEntry(yaml, item, String, renamed),
   );
   const sections = readSections(yaml, fields.sections, fields.assignments, renamed);
-  const keptIds: KeptIds = {};
-  for (const folder of renamed) {
-    const hasSamePath = ({ path }: CourseEntry) => path === folder.path;
-    const namesakes = sections
-      .flatMap(({ lessons }) => lessons)
-      .filter(({ path }) => path !== undefined && ownId(path) === ownId(folder.path));
-    if (namesakes.some(hasSamePath)) {
-      // A name that two folders share belongs to the one that was not renamed.
-      if (namesakes.length === 1) keptIds[ownId(folder.path)] = folder.id;
-    } else if (!tasks.some(hasSamePath))
-      yaml.fail(folder, `./${folder.path} is not among the lessons or exam tasks: write "FORMER-NAME: ./PRESENT-PATH"`);
-  }
+  const lessons = sections.flatMap((section) => section.lessons);
+  checkRenamedAreListed(yaml, renamed, [...lessons, ...tasks]);
   const charts = yaml.list(fields.charts, '[./charts/shop]', (item) => readPath(yaml, item));
   const { python, npm, apt } = yaml.fields(fields.packages, ['python', 'npm', 'apt'], '{python: [humanize==4.9.0]}');
   const clusters = Object.keys(lessonClusters) as ClusterName[];
@@ -223,7 +250,7 @@ function readCourse(yaml: YamlReader, fields: Record<(typeof keys)[number], Fiel
     sections,
     exams: readNames(yaml, fields.exams, '[ckad]', (item) => yaml.choice(item, 'exam', examNames)),
     examTasks: fields.examTasks.node ? yaml.unique(tasks, describeEntry('exam task', renamed)) : undefined,
-    keptIds,
+    keptIds: originalLessonIds(renamed, lessons),
     files: fields.files.node ? readPath(yaml, fields.files) : undefined,
     charts: yaml.unique(charts, ({ path }) => `chart ./${path}`),
     cluster: fields.cluster.node ? yaml.choice(fields.cluster, 'cluster', clusters) : undefined,
@@ -247,7 +274,7 @@ export function parseCourse(text: string): { course?: Course; errors: LessonErro
   const fields = yaml.fields(root, keys, '"title: Cloud Computing"');
   if (root.node && !isMap(root.node)) return { errors };
   const format = yaml.string(fields.format) ?? String(courseFormat);
-  if (!/^[1-9]\d*$/.test(format)) yaml.fail(fields.format, `format must be ${courseFormat}`);
+  if (!positiveInteger.test(format)) yaml.fail(fields.format, `format must be ${courseFormat}`);
   else if (Number(format) > courseFormat) {
     yaml.fail(
       fields.format,

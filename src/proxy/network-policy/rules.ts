@@ -8,6 +8,8 @@ import type {
   LabelSelector,
   Namespace,
   NetworkPolicy,
+  NetworkPolicyEgressRule,
+  NetworkPolicyIngressRule,
   NetworkPolicyPeer,
   NetworkPolicyPort,
   Pod,
@@ -23,10 +25,21 @@ export interface PolicyObjects {
 
 type Direction = 'ingress' | 'egress';
 
+type PolicyRule = NetworkPolicyIngressRule | NetworkPolicyEgressRule;
+
+/** The pods that a rule's peers can select, and the labels of each namespace. */
+interface PeerCandidates {
+  pods: readonly Pod[];
+  namespaceLabels: ReadonlyMap<string, Record<string, string>>;
+}
+
+/** nft rejects a comment of more than 128 bytes. */
+const maxCommentLength = 120;
+
 /** The whole table as a script for `nft -f`; the same input gives the same text. */
 export function buildPolicyRules(nodeName: string, objects: PolicyObjects): string {
   const pods = objects.pods.filter(ownsIp);
-  const labels = new Map(objects.namespaces.map(({ metadata }) => [metadata.name, metadata.labels ?? {}]));
+  const namespaceLabels = new Map(objects.namespaces.map(({ metadata }) => [metadata.name, metadata.labels ?? {}]));
   const chains: Chain[] = [];
   /** Keyed by IP address, because a duplicate key makes nft reject the whole script. */
   const verdicts: Record<Direction, Map<string, string>> = { ingress: new Map(), egress: new Map() };
@@ -36,14 +49,7 @@ export function buildPolicyRules(nodeName: string, objects: PolicyObjects): stri
       const limiting = policies.filter((policy) => limits(policy, direction));
       if (limiting.length === 0) continue;
       const name = chainName(direction, `${pod.metadata.namespace}/${pod.metadata.name}`);
-      const rules = limiting.flatMap((policy) =>
-        (policy.spec[direction] ?? []).flatMap((rule) => {
-          const peers = ('from' in rule ? rule.from : 'to' in rule ? rule.to : undefined) ?? [];
-          return allowRules(direction, pod, peers, rule.ports ?? [], policy.metadata.namespace ?? '', pods, labels);
-        }),
-      );
-      const names = limiting.map(({ metadata }) => metadata.name).join(', ');
-      chains.push({ name, rules: [...new Set(rules), `counter drop comment ${JSON.stringify(names.slice(0, 120))}`] });
+      chains.push({ name, rules: chainRules(direction, pod, limiting, { pods, namespaceLabels }) });
       verdicts[direction].set(pod.status?.podIP ?? '', name);
     }
   }
@@ -88,47 +94,92 @@ export function limits({ spec }: NetworkPolicy, direction: Direction): boolean {
   return types.includes(direction === 'ingress' ? 'Ingress' : 'Egress');
 }
 
+/** The rules of an isolated pod's chain: what its policies allow, then a drop that names those policies. */
+function chainRules(
+  direction: Direction,
+  pod: Pod,
+  policies: readonly NetworkPolicy[],
+  candidates: PeerCandidates,
+): string[] {
+  const allowed = new Set<string>();
+  for (const { metadata, spec } of policies) {
+    for (const policyRule of spec[direction] ?? []) {
+      const rules = allowRules(direction, pod, policyRule, metadata.namespace ?? '', candidates);
+      for (const rule of rules) allowed.add(rule);
+    }
+  }
+  const policyNames = policies.map(({ metadata }) => metadata.name).join(', ');
+  const comment = JSON.stringify(policyNames.slice(0, maxCommentLength));
+  return [...allowed, `counter drop comment ${comment}`];
+}
+
+function peersOf(rule: PolicyRule): readonly NetworkPolicyPeer[] {
+  if ('from' in rule) return rule.from ?? [];
+  if ('to' in rule) return rule.to ?? [];
+  return [];
+}
+
+function selectPeerPods(
+  peers: readonly NetworkPolicyPeer[],
+  policyNamespace: string,
+  { pods, namespaceLabels }: PeerCandidates,
+): Pod[] {
+  return pods.filter(({ metadata }) =>
+    peers.some(({ ipBlock, podSelector, namespaceSelector }) => {
+      if (ipBlock || !matches(podSelector, metadata.labels)) return false;
+      if (!namespaceSelector) return metadata.namespace === policyNamespace;
+      return matches(namespaceSelector, namespaceLabels.get(metadata.namespace ?? ''));
+    }),
+  );
+}
+
+const isIpv6Cidr = (cidr: string) => cidr.includes(':');
+
 /** The nftables rules for one rule of a policy. */
 function allowRules(
   direction: Direction,
   pod: Pod,
-  peers: readonly NetworkPolicyPeer[],
-  ports: readonly NetworkPolicyPort[],
-  namespace: string,
-  pods: readonly Pod[],
-  labels: ReadonlyMap<string, Record<string, string>>,
+  policyRule: PolicyRule,
+  policyNamespace: string,
+  candidates: PeerCandidates,
 ): string[] {
-  const side = direction === 'ingress' ? 'saddr' : 'daddr';
-  const blocks = peers.flatMap(({ ipBlock }) => (ipBlock && !ipBlock.cidr.includes(':') ? [ipBlock] : []));
-  const chosen = pods.filter((each) =>
-    peers.some(
-      ({ ipBlock, podSelector, namespaceSelector }) =>
-        !ipBlock &&
-        matches(podSelector, each.metadata.labels) &&
-        (namespaceSelector
-          ? matches(namespaceSelector, labels.get(each.metadata.namespace ?? ''))
-          : each.metadata.namespace === namespace),
-    ),
-  );
-  // A named port is resolved for each destination pod, and can differ between them.
-  const targets = direction === 'ingress' ? [pod] : chosen;
-  const toPorts = (of: readonly Pod[]) => portMatches(ports, of);
+  const peers = peersOf(policyRule);
+  const ports = policyRule.ports ?? [];
+  const peerAddress = direction === 'ingress' ? 'ip saddr' : 'ip daddr';
   const rules: string[] = [];
-  if (peers.length === 0) for (const port of toPorts(direction === 'ingress' ? [pod] : pods)) rules.push(port);
-  for (const { cidr, except = [] } of blocks) {
-    const exclusion = except.length > 0 ? ` ip ${side} != { ${except.join(', ')} }` : '';
-    for (const port of toPorts(direction === 'ingress' ? [pod] : []))
-      rules.push(`ip ${side} ${cidr}${exclusion} ${port}`);
-  }
-  if (chosen.length > 0) {
-    const named = direction === 'egress' && ports.some(({ port }) => typeof port === 'string');
-    const groups = named ? chosen.map((each) => [each]) : [chosen];
-    for (const group of groups) {
-      const addresses = group.map(({ status }) => status?.podIP).sort();
-      for (const port of toPorts(named ? group : targets)) rules.push(`ip ${side} { ${addresses.join(', ')} } ${port}`);
+
+  /** Allows the rule's ports for some addresses. The pods at those addresses resolve an egress rule's named ports. */
+  const allow = (addressMatch: string, peerPods: readonly Pod[]) => {
+    const destinations = direction === 'ingress' ? [pod] : peerPods;
+    for (const portMatch of portMatches(ports, destinations)) {
+      const match = `${addressMatch} ${portMatch}`.trim();
+      rules.push(match ? `${match} return` : 'return');
     }
+  };
+  const allowPods = (peerPods: readonly Pod[]) => {
+    const addresses = peerPods.map(({ status }) => status?.podIP).sort();
+    allow(`${peerAddress} { ${addresses.join(', ')} }`, peerPods);
+  };
+
+  // A rule without peers matches every address.
+  if (peers.length === 0) allow('', candidates.pods);
+
+  for (const { ipBlock } of peers) {
+    if (!ipBlock || isIpv6Cidr(ipBlock.cidr)) continue;
+    const { cidr, except = [] } = ipBlock;
+    const exclusion = except.length > 0 ? ` ${peerAddress} != { ${except.join(', ')} }` : '';
+    allow(`${peerAddress} ${cidr}${exclusion}`, []);
   }
-  return rules.map((rule) => `${rule.trim()} return`.trim());
+
+  const selectedPods = selectPeerPods(peers, policyNamespace, candidates);
+  const hasNamedPort = ports.some(({ port }) => typeof port === 'string');
+  if (direction === 'egress' && hasNamedPort) {
+    // A named port can have a different number in each destination pod.
+    for (const destination of selectedPods) allowPods([destination]);
+  } else if (selectedPods.length > 0) {
+    allowPods(selectedPods);
+  }
+  return rules;
 }
 
 /** "meta l4proto tcp th dport { 80, 8000-8010 }" for each protocol; [""] matches all ports. */

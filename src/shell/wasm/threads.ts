@@ -29,17 +29,22 @@ function startThread(): Thread {
 function startInWorker(launch: Launch, kernel: Kernel): () => void {
   const worker = idle.pop() ?? startThread();
   /** The number of processes that are not waiting for a reply. */
-  let computing = 1;
+  let runningProcesses = 1;
   let isLarge = false;
   let isReleased = false;
   worker.onmessage = async ({ data }) => {
-    computing--;
-    worker.keepAlive?.(computing > 0);
+    runningProcesses--;
+    worker.keepAlive?.(runningProcesses > 0);
     isLarge ||= data.memory > maxIdleMemory;
     const reply = await kernel(data);
     if (isReleased) return;
-    if (!reply.ended) computing += data.name === 'fork' && !reply.error ? 2 : 1;
-    worker.keepAlive?.(computing > 0);
+    if (!reply.ended) {
+      // The reply resumes the caller. After a fork, its child runs in this worker too.
+      runningProcesses++;
+      const hasForked = data.name === 'fork' && !reply.error;
+      if (hasForked) runningProcesses++;
+    }
+    worker.keepAlive?.(runningProcesses > 0);
     worker.postMessage(reply);
   };
   worker.onerror = ({ message }) =>
@@ -49,7 +54,7 @@ function startInWorker(launch: Launch, kernel: Kernel): () => void {
   return () => {
     isReleased = true;
     worker.onmessage = worker.onerror = null;
-    if (computing > 0 || isLarge || idle.length >= maxIdleWorkers) return worker.terminate();
+    if (runningProcesses > 0 || isLarge || idle.length >= maxIdleWorkers) return worker.terminate();
     worker.postMessage('reset');
     idle.push(worker);
   };
@@ -58,11 +63,15 @@ function startInWorker(launch: Launch, kernel: Kernel): () => void {
 /** Returns a function that releases the thread, to call when all the program's processes have ended. */
 export function startProgram(launch: Launch, kernel: Kernel, clock: Clock): () => void {
   const needsWorker = typeof Worker !== 'undefined' || unboundedPrograms.test(launch.argv[0]!);
-  if (needsWorker && !isCryptoOrdered()) return startInWorker(launch, kernel);
+  // Only a simulation serializes Web Crypto calls.
+  const isSimulation = isCryptoOrdered();
+  if (needsWorker && !isSimulation) return startInWorker(launch, kernel);
+
   let calls = 0;
   startInstance(launch, async (call) => {
+    calls++;
     // Not 0 ms, so that virtual time passes and `timeout` expires.
-    if (++calls % callsPerSlice === 0) await sleep(clock, 1);
+    if (calls % callsPerSlice === 0) await sleep(clock, 1);
     return kernel(call);
   });
   return () => {};

@@ -100,11 +100,11 @@ export class Rewind {
   }
 
   #save(): void {
-    if (!this.#page.connection.readOnly) writeStored('rewind', this.history.keep());
+    if (!this.#page.connection.readOnly) writeStored('rewind', this.history.toStored());
   }
 
   #record(events: readonly TraceEvent[]): void {
-    this.history.take(events);
+    this.history.recordCommits(events);
     this.traceStart = Math.min(this.traceStart, events[0]?.time ?? this.traceStart);
     for (const event of events) {
       if (isYours(event)) this.history.mark(markOf(event));
@@ -158,12 +158,12 @@ export class Rewind {
     const members = Object.values(page.connection.etcdNow);
     const { history } = this;
     const compactedRevision = Math.max(0, ...members.map(({ compactRevision = 0 }) => compactRevision));
-    history.forget(page.clock.instant, compactedRevision);
+    history.prune(page.clock.instant, compactedRevision);
     const [leader] = Object.entries(page.connection.etcdNow)
       .map(([name, { role, term }]) => ({ name, role, term }))
       .filter(({ role }) => role === 'leader')
       .sort((a, b) => (b.term ?? 0) - (a.term ?? 0));
-    history.surround({
+    history.recordProcessStates({
       time: page.connection.cluster?.clock.now() ?? now,
       down: page.connection.processesNow
         .filter(({ state }) => state === 'killed' || state === 'failed')
@@ -292,7 +292,7 @@ export class Rewind {
 
   #pastAt({ time, revision, frame }: Position, cluster: Cluster): Past {
     const page = this.#page;
-    const around = this.history.around(time);
+    const around = this.history.processStatesAt(time);
     const down = new Set(around?.down);
     return {
       time,

@@ -30,7 +30,7 @@ async function open(seed: number) {
   const { simulation } = cluster;
   const history = new History();
   cluster.trace.subscribe((events) => {
-    history.take(events);
+    history.recordCommits(events);
     for (const event of events.filter(isYours)) history.mark(markOf(event));
   });
   const io = {
@@ -69,7 +69,7 @@ async function open(seed: number) {
     },
     setDown(...down: string[]) {
       for (const { name } of cluster.processes()) cluster.faults[down.includes(name) ? 'kill' : 'start'](name);
-      history.surround({ time: simulation.now(), down, cut: [] });
+      history.recordProcessStates({ time: simulation.now(), down, cut: [] });
     },
     items: async <T>(plural: string): Promise<T[]> => JSON.parse(await kubectl(`get ${plural} -o json`)).items,
     way: () => simulation.finish(reconstructSteps(traces())),
@@ -171,7 +171,7 @@ test('changes beyond the reach of the history or a link become the initial state
   expect(summarize(way)[0]).toMatch(/^It creates 6 objects: ConfigMap c0, .* and ConfigMap c5\.$/);
   await reader.follow(way);
   expect(await reader.state()).toEqual(await maker.state());
-  maker.history.forget({ date: maker.simulation.now() + 7_200_000 }, 0);
+  maker.history.prune({ date: maker.simulation.now() + 7_200_000 }, 0);
   expect(await maker.way()).toEqual(await maker.state());
 });
 

@@ -116,7 +116,7 @@ interface ActionGroup {
 function actionGroupsOf(traces: HistorySource): ActionGroup[] {
   const { history, until } = traces;
   const within = ({ time }: { time: number }) => time <= until && history.before(time) !== undefined;
-  const breaks = history.surroundings.filter(
+  const breaks = history.processStates.filter(
     ({ time }) => JSON.stringify(brokenAt(traces, time)) !== JSON.stringify(brokenAt(traces, time - 0.001)),
   );
   const all: ActionGroup[] = [
@@ -147,7 +147,7 @@ function belongs(mark: Mark, others: readonly Mark[]): boolean {
 }
 
 function brokenAt({ history, processes, isStaticPod }: HistorySource, time: number): FaultState {
-  const around = history.around(time);
+  const around = history.processStatesAt(time);
   const { down = [], troubles = {}, router = {} } = around ?? {};
   // History from earlier releases has no `cuts`.
   const cuts = around?.cuts ?? around?.cut.map((a) => ({ a, b: '*' })) ?? [];

@@ -115,7 +115,7 @@ describe('one control-plane node', () => {
       expect(containers).not.toContain('later');
     });
     const history = new History();
-    history.take(c.cluster.trace.events());
+    history.recordCommits(c.cluster.trace.events());
     expect(history.oldest?.time).toBeGreaterThan(restoredAt);
   });
 

@@ -21,7 +21,7 @@ export function fileSettings(id: string): Record<string, string> {
   return settings;
 }
 
-/** Without `content`, removes the file. */
+/** Stores a file as text and, if it is binary, also as base64. Without `content`, removes the file. */
 function store(id: string, name: string, content: Uint8Array | undefined): void {
   const textKey = scopedKey(textPrefix + name, id);
   const binaryKey = scopedKey(binaryPrefix + name, id);
@@ -31,7 +31,9 @@ function store(id: string, name: string, content: Uint8Array | undefined): void 
   const previous = siteStorage.getItem(textKey);
   set(textKey, content ? JSON.stringify(text) : null);
   try {
-    set(binaryKey, content && !sameBytes(toBytes(text), content) ? JSON.stringify(base64OfBytes(content)) : null);
+    // Content is binary if decoding it as UTF-8 and encoding it again changes its bytes.
+    const isBinary = content !== undefined && !sameBytes(toBytes(text), content);
+    set(binaryKey, isBinary ? JSON.stringify(base64OfBytes(content)) : null);
   } catch (error) {
     set(textKey, previous);
     throw error;
@@ -39,9 +41,10 @@ function store(id: string, name: string, content: Uint8Array | undefined): void 
 }
 
 class LocalStorageVolume extends Volume {
-  /** Set once the stored files are loaded. */
+  /** The sandbox's ID. It is set once the stored files are loaded. */
   id: string | undefined;
-  readonly #refused = new Set<string>();
+  /** The paths that were not stored because localStorage was full, until `sync` reports them. */
+  readonly #overQuota = new Set<string>();
 
   protected override markDirty(paths: readonly string[]): void {
     if (this.id === undefined) return;
@@ -49,26 +52,30 @@ class LocalStorageVolume extends Volume {
       const inode = this.table.get(path);
       return inode?.type === 'file' ? inode.content : undefined;
     };
-    const changed = paths.filter((path) => !this.holds.has(path));
+    // A file that is still being written is stored when its writer releases it.
+    const isBeingWritten = (path: string) => this.holds.has(path);
+    const changed = paths.filter((path) => !isBeingWritten(path));
     // Removals come last, so that a renamed file is always stored under one of its names.
     const pending = [...changed.filter(contentOf), ...changed.filter((path) => !contentOf(path))];
     for (const [index, path] of pending.entries()) {
       try {
         store(this.id, nameOf(path), contentOf(path));
-        this.#refused.delete(path);
+        this.#overQuota.delete(path);
       } catch (cause) {
         // Where the user has blocked storage, commands succeed in memory.
         if ((cause as Error).name === 'QuotaExceededError')
-          for (const each of pending.slice(index)) this.#refused.add(each);
+          for (const each of pending.slice(index)) this.#overQuota.add(each);
         this.emit(this.errorListeners, new FileError('EIO', path, { cause }));
         return;
       }
     }
   }
 
-  override async sync(paths: readonly string[] = [...this.#refused]): Promise<void> {
-    const [refused] = paths.filter((path) => this.#refused.delete(path));
-    if (refused) throw new FileError('ENOSPC', refused);
+  /** Writes are synchronous, so there is nothing to flush. This only reports, once, that some of `paths` did not fit. */
+  override async sync(paths: readonly string[] = [...this.#overQuota]): Promise<void> {
+    const firstFailure = paths.find((path) => this.#overQuota.has(path));
+    for (const path of paths) this.#overQuota.delete(path);
+    if (firstFailure) throw new FileError('ENOSPC', firstFailure);
   }
 }
 

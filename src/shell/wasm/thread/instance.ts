@@ -8,7 +8,14 @@ import { acquireInstance, type Exports, type Image, imageOf } from './instance-p
 import { Memory } from './memory.ts';
 import { type Caller, systemCalls } from './system-calls.ts';
 
-const unwindBytes = 256 * 1024;
+const wordBytes = 4;
+const nullPointer = 0;
+/** An auxiliary vector with only its terminating entry: the type AT_NULL and an unused value. */
+const emptyAuxiliaryVector = [0, 0];
+const forkResultInChild = 0;
+const unwindBufferBytes = 256 * 1024;
+/** Asyncify's buffer begins with two pointers: the start and the end of the space for the saved stack. */
+const unwindHeaderBytes = 2 * wordBytes;
 
 function errorResult(error: unknown): number {
   if (error instanceof SystemError) return -errno[error.code];
@@ -22,10 +29,10 @@ class Instance {
   readonly #recycle: () => void;
   readonly #memory: Memory;
   readonly #calls: ReturnType<typeof systemCalls>;
-  #arguments = 0;
-  #unwound = 0;
-  #pending: Promise<unknown> | undefined;
-  /** Set while the stack rewinds. */
+  #initialStackAddress = 0;
+  #unwindBufferAddress = 0;
+  #pendingCall: Promise<unknown> | undefined;
+  /** The result of the system call that waited. It is set only while the stack rewinds. */
   #result: number | undefined;
 
   constructor(launch: Launch, kernel: Kernel, image?: Image) {
@@ -41,24 +48,30 @@ class Instance {
     const { allocate } = this.#exports;
     const { argv, environment } = this.#launch;
     const strings = [...argv, ...environment].map((text) => encodeValue(`${text}\0`));
-    let next = allocate(strings.reduce((sum, { length }) => sum + length, 0));
-    const pointers = strings.map((bytes) => {
-      next += this.#memory.set(next, bytes);
-      return next - bytes.length;
-    });
-    const words = [argv.length, ...pointers.toSpliced(argv.length, 0, 0), 0, 0, 0];
-    this.#arguments = allocate(4 * words.length);
-    this.#memory.setInts(this.#arguments, words);
-    this.#unwound = allocate(unwindBytes);
+    let nextAddress = allocate(strings.reduce((sum, { length }) => sum + length, 0));
+    const stringAddresses: number[] = [];
+    for (const bytes of strings) {
+      stringAddresses.push(nextAddress);
+      this.#memory.set(nextAddress, bytes);
+      nextAddress += bytes.length;
+    }
+
+    const argc = argv.length;
+    const argvPointers = [...stringAddresses.slice(0, argc), nullPointer];
+    const envpPointers = [...stringAddresses.slice(argc), nullPointer];
+    const words = [argc, ...argvPointers, ...envpPointers, ...emptyAuxiliaryVector];
+    this.#initialStackAddress = allocate(wordBytes * words.length);
+    this.#memory.setInts(this.#initialStackAddress, words);
+    this.#unwindBufferAddress = allocate(unwindBufferBytes);
     return this.#run();
   }
 
   async #run(): Promise<never> {
     for (;;) {
-      if (this.#result !== undefined) this.#exports.asyncify_start_rewind(this.#unwound);
-      this.#exports.start(this.#arguments);
+      if (this.#result !== undefined) this.#exports.asyncify_start_rewind(this.#unwindBufferAddress);
+      this.#exports.start(this.#initialStackAddress);
       this.#exports.asyncify_stop_unwind();
-      this.#result = Number((await this.#pending!.catch(errorResult)) ?? 0);
+      this.#result = Number((await this.#pendingCall!.catch(errorResult)) ?? 0);
     }
   }
 
@@ -71,9 +84,11 @@ class Instance {
     }
     const result = this.#calls[number] ? this.#calls[number](...args) : -errno.ENOSYS;
     if (!(result instanceof Promise)) return result;
-    this.#pending = result;
-    this.#memory.setInts(this.#unwound, [this.#unwound + 8, this.#unwound + unwindBytes]);
-    return this.#exports.asyncify_start_unwind(this.#unwound);
+    this.#pendingCall = result;
+    const savedStackStart = this.#unwindBufferAddress + unwindHeaderBytes;
+    const savedStackEnd = this.#unwindBufferAddress + unwindBufferBytes;
+    this.#memory.setInts(this.#unwindBufferAddress, [savedStackStart, savedStackEnd]);
+    return this.#exports.asyncify_start_unwind(this.#unwindBufferAddress);
   };
 
   readonly #call = async (name: string, ...args: unknown[]): Promise<unknown> => {
@@ -88,9 +103,9 @@ class Instance {
     const pid = (await this.#call('fork')) as number;
     void reportCrash(pid, this.#kernel, () => {
       const child = new Instance({ ...this.#launch, pid }, this.#kernel, imageOf(this.#exports));
-      child.#arguments = this.#arguments;
-      child.#unwound = this.#unwound;
-      child.#result = 0;
+      child.#initialStackAddress = this.#initialStackAddress;
+      child.#unwindBufferAddress = this.#unwindBufferAddress;
+      child.#result = forkResultInChild;
       return child.#run();
     });
     return pid;

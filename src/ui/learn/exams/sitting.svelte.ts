@@ -1,4 +1,5 @@
-// The paper of this sandbox, from its set-up to its result.
+// Runs a sitting: one attempt at this sandbox's exam paper, from its set-up to its result.
+// The "draw" is the random selection of tasks for the paper, with the values chosen for each task's variations.
 //
 // Invariants: the deadline is a stored wall-clock time, and only the tab that runs the cluster sets up and marks.
 
@@ -50,21 +51,23 @@ import { resultsOfSitting } from './results.ts';
 
 const initial = {
   format: 3,
-  /** Task IDs. Stored when the set-up begins to create objects. */
+  /** The IDs of the tasks. They are stored when the set-up begins to create objects. */
   tasks: [] as string[],
-  /** Of the imported tasks, by ID. */
+  /** Where each imported task came from, by task ID. */
   origins: undefined as Record<string, TaskOrigin> | undefined,
   /** How many tasks were left out because they need Linux nodes. */
   omitted: 0,
-  /** When the set-up finished. */
+  /** When the set-up finished, or 0 until then. */
   began: 0,
+  /** When the exam ended, or 0 until then. */
   ended: 0,
   /** The ms for which the timer was stopped while the nodes restarted. */
   waited: 0,
   isMarked: false,
+  /** The index of the selected task. */
   current: 0,
   flagged: [] as number[],
-  /** Of the fault tasks, by ID. */
+  /** The repair state of each fault task, by task ID. */
   repairs: undefined as Record<string, unknown> | undefined,
 };
 
@@ -72,11 +75,14 @@ const drawSetting = 'drydock/exam-draw';
 
 const readState = (): typeof initial => ({ ...initial, ...readStored(sittingKey, {}) });
 
-/** In ms: how long the marks must be stable. After a reload, the nodes boot and their pods restart. */
+/** How long the marks must be stable, in ms. After a reload, the nodes boot and their pods restart. */
 const settleTime = { practice: 3000, paper: 8000, afterReload: 25_000 };
-const bootTime = 120_000;
-/** In ms. After a longer gap between ticks, the computer was asleep rather than busy. */
-const longestTick = 30_000;
+const bootMs = 120_000;
+/** After a longer gap between ticks, the computer was asleep rather than busy. */
+const maxTickGapMs = 30_000;
+
+/** A restart time so far in the past that marking does not wait for the nodes to boot. */
+const longAgo = 0;
 
 type Dependencies = Pick<Features, 'commands' | 'connection' | 'faults' | 'files' | 'layout' | 'nodeRestart'>;
 
@@ -90,6 +96,7 @@ export class Sitting {
   prepared = $state<number | undefined>();
   problem = $state('');
   isMarking = $state(false);
+  /** Whether the sandbox may hold someone else's work rather than this learner's. */
   isForeign = $state(isForeign(currentSandbox));
   /** Whether `result` is only in this tab, because the sitting may be someone else's. */
   isWithheld = $state(false);
@@ -97,15 +104,15 @@ export class Sitting {
   readonly #page: Dependencies;
   readonly #session: LessonSession;
   #isPreparing = false;
-  #lacksDraw = false;
+  #needsToStoreDraw = false;
   /** The result that was marked in this sandbox, which marking again updates. */
   #resultId: string | undefined;
-  /** When this tab began to run a cluster that was set up earlier, in dilated time. */
-  #resumed: number | undefined;
-  /** The latest tick with a cluster. Before that, the page was loading, which is part of the wait. */
+  /** When this tab began to run a cluster that was set up earlier, or repaired it, in dilated time. */
+  #restartedAt: number | undefined;
+  /** The time of the latest tick with a cluster. Before that, the page was loading, which is part of the wait. */
   #tickedAt = Math.round(performance.timeOrigin);
 
-  /** It lives as long as the page, so that the exam ends on time whatever the pane shows. */
+  /** A sitting lives as long as the page, so that the exam ends on time whatever the pane shows. */
   constructor(paper: PaperId, session: LessonSession, page: Dependencies) {
     this.paper = paper;
     this.#page = page;
@@ -119,7 +126,7 @@ export class Sitting {
     repeat(500, () => this.#tick());
   }
 
-  /** In ms. */
+  /** The time left until the deadline, in ms. */
   get remaining(): number {
     return Math.max(0, this.#deadline - this.now);
   }
@@ -147,6 +154,11 @@ export class Sitting {
 
   #update(change: Partial<typeof initial>): boolean {
     this.state = { ...this.state, ...change };
+    return this.#saveState();
+  }
+
+  /** Returns false if storage refused the write. A read-only tab writes nothing. */
+  #saveState(): boolean {
     return this.#page.connection.readOnly || writeStored(sittingKey, this.state);
   }
 
@@ -158,17 +170,20 @@ export class Sitting {
     this.tasks = draw
       ? readDraw(draw, all, exam, seed)
       : createPaper(tasksOfSitting(all, await this.#session.imports.load(), this.state), exam, seed);
-    this.#lacksDraw = !draw;
+    this.#needsToStoreDraw = !draw;
   }
 
-  /** In IndexedDB, because the files of a teacher's tasks could fill localStorage. */
+  /** Stores the draw in IndexedDB, because the files of a teacher's tasks could fill localStorage. */
   #storeDraw(): Promise<void> {
     return storeSettings(currentSandbox.id, { [drawSetting]: writeDraw(this.tasks) });
   }
 
-  /** Formats 1 and 2 derive the variations from the current tasks. If this fails, the next page load tries again. */
+  /**
+   * Stores a missing draw. Formats 1 and 2 had none, and derived the variations from the current tasks. If this fails,
+   * the next page load tries again.
+   */
   #upgrade(): void {
-    this.#lacksDraw = false;
+    this.#needsToStoreDraw = false;
     this.#storeDraw().then(
       () => this.#update({ format: initial.format }),
       () => {},
@@ -183,14 +198,14 @@ export class Sitting {
     if (!cluster || cluster.readOnly || this.problem || this.#isPreparing) return;
     if (!began) void this.#prepare(cluster);
     else {
-      if (this.#lacksDraw) this.#upgrade();
-      this.#resumed ??= dilatedClock.now();
+      if (this.#needsToStoreDraw) this.#upgrade();
+      this.#restartedAt ??= dilatedClock.now();
       if (!isMarked && (ended || this.remaining === 0)) void this.mark();
     }
   }
 
   #excludeWait(): void {
-    const since = Math.max(this.#tickedAt, this.now - longestTick);
+    const since = Math.max(this.#tickedAt, this.now - maxTickGapMs);
     this.#tickedAt = this.now;
     if (this.isWaiting && since < this.#deadline)
       this.#update({ waited: this.state.waited + Math.round(this.now - since) });
@@ -215,7 +230,7 @@ export class Sitting {
       if (worker && !cluster.processes().some(({ name }) => name === worker))
         throw new Error(`This cluster has no node ${worker}.`);
       // Full storage must not prevent the exam. The draw is then stored later.
-      await this.#storeDraw().catch(() => (this.#lacksDraw = true));
+      await this.#storeDraw().catch(() => (this.#needsToStoreDraw = true));
       await setUpPaper(this.tasks, host, (done) => {
         const started = { tasks: templates.map(({ id }) => id), origins, omitted: drawn.length - templates.length };
         if (done === 0 && !this.#update(started)) throw new Error('Browser storage is full.');
@@ -223,7 +238,7 @@ export class Sitting {
       });
       await (await import('../../../cluster/storage/index.ts')).flushRunning();
       this.#page.faults.read();
-      this.#resumed = 0;
+      this.#restartedAt = longAgo;
       this.now = pageNow();
       if (!isPractice(this.paper)) keepSandbox(currentSandbox.id);
       this.#update({ began: this.now });
@@ -271,14 +286,12 @@ export class Sitting {
     this.#session.openExam(ownPaper);
     try {
       await Promise.all([this.#loadTasks(), this.#page.files.flush(), this.repairs.finished]);
-      const now = dilatedClock.now();
-      const isBooting = now - (this.#resumed ?? now) < bootTime && !hasOnlyHollowNodes(cluster);
-      const quiet = settleTime[isBooting ? 'afterReload' : practice ? 'practice' : 'paper'];
+      const settleMs = this.#settleMs(cluster);
       const earlier = practice ? undefined : this.result?.tasks;
       const host = createExamHost(this.#page, cluster);
       const marking = practice
-        ? markPaper(this.tasks, host, quiet)
-        : markWithRepairs(this.tasks, host, quiet, this.repairs);
+        ? markPaper(this.tasks, host, settleMs)
+        : markWithRepairs(this.tasks, host, settleMs, this.repairs);
       const marks = (await marking).map((later, index) => withRemarked(earlier?.[index]?.marks ?? later, later));
       const result: ExamResult = {
         format: 1,
@@ -308,17 +321,25 @@ export class Sitting {
     }
   }
 
+  #settleMs(cluster: Cluster): number {
+    const now = dilatedClock.now();
+    const sinceRestart = now - (this.#restartedAt ?? now);
+    const isBooting = sinceRestart < bootMs && !hasOnlyHollowNodes(cluster);
+    if (isBooting) return settleTime.afterReload;
+    return isPractice(this.paper) ? settleTime.practice : settleTime.paper;
+  }
+
   /** Unless the result is stored, the sitting is marked again after a reload. */
   #store(result: ExamResult): void {
     this.isWithheld = this.isForeign;
     if (this.isWithheld) return;
     this.#resultId ??= unusedResultId(currentSandbox.id);
-    if (storeResult(this.#resultId, result)) this.#update({});
+    if (storeResult(this.#resultId, result)) this.#saveState();
     else
       this.result = { ...result, notes: [...result.notes, 'Browser storage is full, so this result is not stored.'] };
   }
 
-  /** The learner says that a withheld result is their own. */
+  /** Stores a withheld result, once the learner has confirmed that it is their own. */
   claim(): void {
     siteStorage.removeItem(scopedKey(foreignSetting));
     this.isForeign = false;
@@ -338,7 +359,7 @@ export class Sitting {
       for (const { name, role, state } of cluster.processes())
         if (role !== 'node' && state !== 'running') faults.start(name);
     this.#page.faults.read();
-    this.#resumed = dilatedClock.now();
+    this.#restartedAt = dilatedClock.now();
     await this.mark();
   }
 

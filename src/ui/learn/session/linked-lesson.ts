@@ -7,19 +7,25 @@ import type { LessonCatalog } from './catalog.ts';
 import { parseHash } from './lesson-url.ts';
 
 /**
- * Call before the page reads its sandbox. Gives up once `skipped` resolves. Never rejects: the session tries again, and
- * reports what fails.
+ * Call this before the page reads its sandbox. It gives up once `userSkippedWait` resolves, which happens when storage
+ * is slow and the user chooses not to wait. It never rejects: the lesson session tries again, and reports what fails.
  */
-export async function enterLinkedLesson(catalog: LessonCatalog, skipped: Promise<unknown>): Promise<void> {
+export async function enterLinkedLesson(catalog: LessonCatalog, userSkippedWait: Promise<unknown>): Promise<void> {
   const id = parseHash(location.hash)?.id;
-  if (!id || new URLSearchParams(location.search).has('window')) return;
-  // A reload must not wait for the lessons to load. An exam's state has been read already.
-  if (readStored('lesson-open', '') === id || ownPaper) return;
+  const showsExternalCluster = new URLSearchParams(location.search).has('window');
+  if (!id || showsExternalCluster) return;
+
+  // A reload must not wait for the lessons to load.
+  const isAlreadyOpen = readStored('lesson-open', '') === id;
+  // The page has already read the exam's state from this sandbox, so it is too late to switch to another.
+  const isExamSandbox = Boolean(ownPaper);
+  if (isAlreadyOpen || isExamSandbox) return;
+
   try {
     const found = import('./locate.ts').then(({ sandboxForLink }) => sandboxForLink(id, catalog));
-    const sandbox = await Promise.race([found, skipped.then(() => undefined)]);
+    const sandbox = await Promise.race([found, userSkippedWait.then(() => undefined)]);
     if (sandbox) redirectTo(sandbox);
   } catch {
-    // the page starts the sandbox that the URL names
+    // The page falls back to the sandbox that the URL names.
   }
 }

@@ -35,7 +35,7 @@
     error = await write((signal) => api.compact(request, signal)).then(() => '', messageOf);
     isBusy = false;
     if (error) return;
-    rewind.history.forget(clock.instant, request.revision);
+    rewind.history.prune(clock.instant, request.revision);
     if (connection.past && connection.past.revision < request.revision) rewind.now();
     dialog?.close();
   }
