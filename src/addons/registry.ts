@@ -30,7 +30,7 @@ export const addons: readonly Addon[] = [
 /** Those that users can enable and disable. */
 export const listedAddons = addons.filter(({ internal }) => !internal);
 
-/** By name or alias. Throws an error that lists the choices. */
+/** Finds an add-on by name or alias. Throws an error that lists the choices. */
 export function findAddon(name: string): Addon {
   const addon = listedAddons.find((each) => each.name === name || each.aliases?.includes(name));
   if (addon) return addon;
@@ -39,7 +39,7 @@ export function findAddon(name: string): Addon {
   );
 }
 
-/** In the order of installation. */
+/** The named add-ons and their dependencies, in the order of installation. */
 export function withDependencies(names: readonly string[]): Addon[] {
   const needed = new Set(names);
   for (const name of needed)

@@ -243,7 +243,7 @@ export function parseGroupVersion(apiVersion: string): { group: string; version:
   return undefined;
 }
 
-/** By the apiVersion and kind that an object carries. */
+/** Finds a resource by the apiVersion and kind that an object carries. */
 export function findKind(apiVersion: string, kind: string): Resource | undefined {
   const gv = parseGroupVersion(apiVersion);
   return gv && byKind.get(`${gv.group}/${gv.version}/${kind}`);

@@ -32,7 +32,7 @@ export interface ScriptedFault {
 
 export interface DrawnFault {
   scripted: ScriptedFault | undefined;
-  /** For its parameters, such as a duration. */
+  /** The random source for the fault's parameters, such as a duration. */
   random: Random;
   /** Records it. `what` continues a sentence that starts with the component: "crashes after ...". */
   report(component: string, what: string): void;

@@ -24,7 +24,7 @@ afterEach(() => {
 });
 
 const pass = (milliseconds: number) => vi.advanceTimersByTimeAsync(milliseconds);
-/** As on Linux and macOS, where only the date advances. */
+/** Simulates a sleeping computer, as on Linux and macOS, where only the date advances. */
 const sleep = (milliseconds: number) => vi.setSystemTime(Date.now() + milliseconds);
 
 test('after a sleep the date steps to the real one, and no timer fires early', async () => {

@@ -97,7 +97,7 @@ export interface Faults {
 /** A terminal session: bytes in, bytes out. */
 export interface TerminalSession {
   stdin: WritableStream<Uint8Array>;
-  /** With a tty, both streams. */
+  /** Standard output. With a tty, it includes standard error. */
   stdout: ReadableStream<Uint8Array>;
   resize(columns: number, rows: number): void;
   close(): void;

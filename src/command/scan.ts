@@ -19,7 +19,7 @@ type Problem = 'unknown' | 'missing' | 'malformed';
 /** Its message is that of pflag or Go's flag package. Other tools word their own from the fields. */
 export class FlagError extends CliError {
   readonly problem: Problem;
-  /** With its dashes, without its value. */
+  /** The flag's name, with its dashes, without its value. */
   readonly flag: string;
 
   constructor(problem: Problem, flag: string, message: string) {

@@ -20,7 +20,7 @@ export interface ImageRecord extends OciImage {
   note?: string | undefined;
 }
 
-/** By registry host. */
+/** Credentials, by registry host. */
 export type Logins = Record<string, Credentials>;
 
 /** `docker-archive` is an OCI layout plus manifest.json, as Docker writes since version 25. */

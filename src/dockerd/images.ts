@@ -24,7 +24,7 @@ interface DockerdState {
   images: (LoadedImage & { note?: string | undefined })[];
   /** Most recently used first. */
   steps: CachedStep[];
-  /** By image ID. Earlier releases did not write it. */
+  /** The repository digests, by image ID. Earlier releases did not write this field. */
   repoDigests?: Record<string, string[]>;
 }
 
@@ -94,7 +94,7 @@ export class DockerdImages implements BuildImages {
     return [...records.values()];
   }
 
-  /** By name, by digest, or by a prefix of the ID. */
+  /** Finds an image by name, by digest, or by a prefix of the ID. */
   async find(reference: string, podman = false): Promise<ImageRecord | undefined> {
     const all = await this.list();
     const name = fullName(reference);

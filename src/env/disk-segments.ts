@@ -33,7 +33,7 @@ export interface WatermarkFile {
 }
 
 export interface SegmentFolder {
-  /** For messages. */
+  /** Returns a file's location, to show in messages. */
   locate?(name: string): string;
   openWatermark?(name: string): WatermarkFile;
   /** Reads a file that another thread may have open. */

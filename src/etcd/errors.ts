@@ -120,7 +120,7 @@ export function httpStatus(code: number): number {
   }
 }
 
-/** As Go's http.StatusText. */
+/** The text of each status code, as Go's http.StatusText returns it. */
 export const statusText: Record<number, string> = {
   400: 'Bad Request',
   401: 'Unauthorized',

@@ -16,7 +16,7 @@ export type { EtcdMemberConfig } from './server/member-config.ts';
 export type { MemberConfig } from './server/peers.ts';
 
 export interface RunningEtcdMember extends Running {
-  /** For clients in the same thread (client/direct.ts). */
+  /** The member's internals, for clients in the same thread (client/direct.ts). */
   readonly server: Pick<EtcdMember, 'backend' | 'halted' | 'identity' | 'peers' | 'replica' | 'streams'>;
   /** Returns internal state, with the last `entries` log entries. */
   inspect(entries?: number): MemberInspection;

@@ -8,7 +8,7 @@ interface Heredoc {
 }
 
 export interface Instruction {
-  /** In upper case. */
+  /** The instruction's keyword, in upper case. */
   keyword: string;
   flags: { name: string; value: string }[];
   /** What follows the flags, with continuation lines joined. */

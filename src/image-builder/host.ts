@@ -17,7 +17,7 @@ export interface SolveOptions {
   target?: string;
   noCache?: boolean;
   pull?: boolean;
-  /** By registry host. */
+  /** Credentials, by registry host. */
   logins?: Record<string, Credentials>;
   /** Short names also match images in localhost/. */
   podman?: boolean;

@@ -163,7 +163,7 @@ export class BlobCache {
     return { blob, manifest: json, config: json };
   }
 
-  /** Of an image whose manifest is missing or damaged, only the manifest's digest is known. */
+  /** The digests of the images' blobs. If a manifest is missing or damaged, only its own digest is known. */
   async blobsOf(images: readonly LoadedImage[], pending?: ReadonlyMap<string, Uint8Array>): Promise<string[]> {
     const digests = images.map(async ({ descriptor: { digest } }) => {
       const bytes = pending?.get(digest) ?? (await this.store.get(digest));

@@ -7,7 +7,7 @@ import { fetchPublic, noImage } from '../machine/testing/image.ts';
 import { BundledRegistry } from './bundled-registry.ts';
 import { chooseImage, namesOf } from './catalogue.ts';
 
-/** As the Tasks and Tutorials of the Kubernetes docs write them. */
+/** Image references, as the Tasks and Tutorials of the Kubernetes docs write them. */
 const docsReferences = `nginx nginx:1.14.2 nginx:1.16.1 nginx:alpine nginx:stable busybox:1.28 busybox:1.37 docker.io/library/busybox debian ubuntu fedora alpine
   docker.io/library/bash:5 httpd:2.4 perl:5.34.0 python:3 redis:5.0.4 docker.io/redis:6.0.5 mysql:5.7 mysql:9 wordpress:6.2.1-apache vish/stress polinux/stress
   hashicorp/http-echo:1.0 radial/busyboxplus:curl bprashanth/nginxhttps:1.0 kicbase/echo-server:1.0 quay.io/crio/artifact:v2

@@ -36,7 +36,7 @@ skipIf(noImage).describe('images', () => {
     return text;
   }
 
-  /** As a kubelet mounts ConfigMaps. */
+  /** Prepares the mounts of configuration files, as a kubelet mounts ConfigMaps. */
   const mounts = (uid: string, configs: ImageCase['configs'] = {}) =>
     Promise.all(
       Object.entries(configs).map(async ([containerPath, files], i) => {

@@ -90,7 +90,7 @@ export class KeyIndex<T extends Keyed> {
   }
 }
 
-/** Of entries in key order: the index of the first whose key is >= `key`. */
+/** The index of the first entry whose key is >= `key`. The entries must be sorted by key. */
 export function lowerBound(entries: readonly Keyed[], key: string): number {
   return partitionPoint(entries, (entry) => entry.key < key);
 }

@@ -7,7 +7,7 @@ export interface Packet {
   destination: string;
   /** The IP header's identification, which routing and NAT preserve. */
   id: number;
-  /** Of the IP packet, in bytes. */
+  /** The length of the IP packet, in bytes. */
   length: number;
   /** The TCP flags; 0 for UDP. */
   flags: number;

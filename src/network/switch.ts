@@ -30,7 +30,7 @@ export interface Routing {
   /** The rack whose subnet contains the destination, if any. */
   toRack?: string;
   verdict: 'forwarded' | 'no-route' | 'no-host' | 'ttl-exceeded' | 'port-blocked' | 'mtu-exceeded' | 'rack-cut-off';
-  /** For 'mtu-exceeded'. */
+  /** The MTU that was exceeded, if the verdict is 'mtu-exceeded'. */
   mtu?: number;
 }
 

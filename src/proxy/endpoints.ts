@@ -20,9 +20,9 @@ export interface ProxyEndpoint {
 }
 
 export interface EndpointChoice {
-  /** For traffic policy Cluster. */
+  /** The endpoints for traffic policy Cluster. */
   cluster: ProxyEndpoint[];
-  /** For traffic policy Local. */
+  /** The endpoints for traffic policy Local. */
   local: ProxyEndpoint[];
   /** Whether any node has a usable endpoint. */
   any: boolean;

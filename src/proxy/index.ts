@@ -45,7 +45,7 @@ export interface KubeProxyOptions {
   configured?: boolean;
   /** With `configured`: route no Service until that ConfigMap exists. */
   needsConfigMap?: boolean | undefined;
-  /** Of its informers. */
+  /** The longest retry delay of kube-proxy's informers. */
   maxBackoffMs?: number | undefined;
   /** Default 1000. */
   minSyncPeriodMs?: number;

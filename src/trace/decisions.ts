@@ -66,7 +66,7 @@ function significance(intent: Intent, gate: UnplacedEvent['gate']): Significance
   }
 }
 
-/** By the first intent. An event without one is a detail. */
+/** An event's significance is that of its first intent. An event without one is a detail. */
 export const significanceOf = ({ intents, gate }: UnplacedEvent): Significance =>
   intents?.[0] ? significance(intents[0], gate) : 'detail';
 

@@ -193,7 +193,7 @@ export class TraceLog {
     return this.#inOrder(reached);
   }
 
-  /** In arrival order, except that causes precede their effects. */
+  /** Sorts events in arrival order, except that causes precede their effects. */
   #inOrder(events: ReadonlySet<TraceEvent>): TraceEvent[] {
     const placed = new Set<TraceEvent>();
     const ordered: TraceEvent[] = [];

@@ -37,7 +37,7 @@ export interface Expression {
 
 export const originOf = ({ origin, jq }: Expression) => origin ?? jq;
 
-/** For where yq evaluates an expression for one node at a time. */
+/** The jq code to use where yq evaluates an expression for one node at a time. */
 export const completeOf = ({ apply, jq }: Expression) => apply?.('.') ?? jq;
 
 export const isSelection = ({ jq }: Expression) => /^\(*_select\(/.test(jq);

@@ -7,7 +7,7 @@ import { type Path, type Source, startsWith } from './source.ts';
 import { checkMergedAnchors } from './uncertain.ts';
 
 interface PrintOptions extends Pick<YamlStyle, 'indent' | 'unwrapScalars' | 'resetStyle' | 'notations' | 'used'> {
-  /** From load and env. */
+  /** The sources that the `load` and `env` operators read. */
   included: Source[];
   /** The first document's results combine all documents. */
   combines: boolean;

@@ -14,7 +14,7 @@ const responseFlag = 0x8000;
 export class Upstreams {
   readonly #env: Env;
   readonly #port: DatagramPort;
-  /** By "address id". */
+  /** The callbacks of unanswered queries, by "address id". */
   readonly #pending = new Map<string, (response: DnsResponse | undefined) => void>();
 
   constructor(env: Env, port: DatagramPort) {

@@ -10,7 +10,7 @@ export interface NetConf {
   vni: number;
   /** 0: the kernel's default. */
   port: number;
-  /** Of the underlay, before encapsulation. Default: that of the node's interface. */
+  /** The underlay's MTU, before encapsulation. Default: that of the node's interface. */
   mtu: number | undefined;
   directRouting: boolean;
   /** The fields that are set but have no effect. */

@@ -19,7 +19,7 @@ export interface Listener {
   externalPort?: number;
   /** Replaces the Server header of responses. */
   serverHeader?: string;
-  /** For requests whose route and virtual host have none. */
+  /** The rate limit for requests whose route and virtual host have none. */
   rateLimit?: RateLimit;
 }
 
@@ -35,7 +35,7 @@ export interface TlsHost {
 /** Only the best match is used: an exact name, then the longest wildcard, then "*". Case and port are ignored. */
 export interface VirtualHost {
   name?: string;
-  /** For routes that have none. */
+  /** The rate limit for routes that have none. */
   rateLimit?: RateLimit;
   /** "example.com", "*.example.com" (one or more labels) or "*". */
   domains: string[];
@@ -46,7 +46,7 @@ export interface VirtualHost {
 /** The action is the first of `directResponse`, `redirect` and `backends`. Without any, the route responds with 500. */
 export interface Route {
   source: RouteSource;
-  /** For the access log. */
+  /** The route's name in the access log. */
   name?: string;
   match?: RouteMatch;
   requestHeaders?: HeaderChanges;
@@ -90,7 +90,7 @@ export interface RateLimit extends TokenBucket {
   enforcedPercent: number;
   /** Default: 429. */
   status?: number;
-  /** For rejected requests. */
+  /** The header changes in responses to rejected requests. */
   responseHeaders?: HeaderChanges;
   /** Adds x-ratelimit-limit, -remaining and -reset to responses. */
   rateLimitHeaders?: boolean;
@@ -112,7 +112,7 @@ export interface CorsPolicy {
 export interface RouteMatch {
   path?: PathMatch;
   method?: string;
-  /** For exact and prefix matches of the path. */
+  /** Whether exact and prefix matches of the path ignore case. */
   ignorePathCase?: boolean;
   /** Also ":authority", ":method", ":scheme" and ":path". The prefix "" tests for presence. */
   headers?: NamedMatch[];
@@ -175,7 +175,7 @@ export interface Backend {
 export interface Mirror {
   cluster: string;
   source?: RouteSource;
-  /** From 0 to 100, the default. */
+  /** The percentage of requests to mirror, from 0 to 100, the default. */
   percent?: number;
 }
 
@@ -194,7 +194,7 @@ export interface UpstreamCluster {
   name: string;
   /** The DestinationRule or its subset, or else the Service or ServiceEntry. */
   source?: RouteSource;
-  /** For telemetry. `host` is fully qualified. */
+  /** The service that telemetry reports. `host` is fully qualified. */
   service?: { host: string; name: string; namespace: string };
   /** Connects to the address that the client dialled. An endpoint with that address supplies `pod` and `mtls`. */
   originalDestination?: boolean;
@@ -229,9 +229,9 @@ interface ConnectionPool {
   maxRequestsPerConnection?: number;
   /** Retries in flight. */
   maxRetries?: number;
-  /** For pooled HTTP connections. Default: 60,000. */
+  /** The idle timeout for pooled HTTP connections. Default: 60,000. */
   idleTimeout?: number;
-  /** For proxied TCP connections. Default: one hour; 0 disables it. */
+  /** The idle timeout for proxied TCP connections. Default: one hour; 0 disables it. */
   tcpIdleTimeout?: number;
 }
 

@@ -49,7 +49,7 @@ export const typeNames: ReadonlySet<string> = new Set([
 ]);
 
 export interface ResolvedCall {
-  /** With its namespace: "sets.contains". */
+  /** The function's name, with its namespace: "sets.contains". */
   name: string;
   /** The receiver first. */
   args: readonly Expr[];

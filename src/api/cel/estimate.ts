@@ -11,7 +11,7 @@ import { callCost, listCost, mapCost, product, scan, structCost } from './cost.t
 import type { Overload } from './environment.ts';
 import { dynType, isOptional, type Type } from './types.ts';
 
-/** In characters, bytes or elements. */
+/** The bounds of a value's size, in characters, bytes or elements. */
 interface Size {
   min: number;
   max: number;
@@ -22,7 +22,7 @@ interface Estimate {
   size?: Size | undefined;
   /** Where the value is in the schema. */
   path?: readonly string[] | undefined;
-  /** Of a list or map that the expression builds itself. */
+  /** The key and value sizes of a list or map that the expression builds itself. */
   entries?: { list: boolean; key: Size; value: Size } | undefined;
 }
 

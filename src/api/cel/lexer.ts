@@ -4,7 +4,7 @@ type TokenKind = 'ident' | 'int' | 'uint' | 'double' | 'string' | 'bytes' | 'op'
 
 export interface Token {
   kind: TokenKind;
-  /** As written. */
+  /** The token as written in the source. */
   text: string;
   /** Offset in code units. */
   at: number;

@@ -8,7 +8,7 @@ export interface Denial {
   groups: string[];
   /** The UID of the pod whose token was used. */
   pod?: string | undefined;
-  /** As in the Forbidden response. */
+  /** The message of the Forbidden response. */
   message: string;
   time: number;
   count: number;

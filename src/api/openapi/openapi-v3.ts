@@ -190,6 +190,6 @@ export function openApiV3(group: string, version: string, descriptions: Descript
   };
 }
 
-/** With the descriptions, which are large. */
+/** The OpenAPI v3 document with the descriptions, which are large. */
 export const describedOpenApiV3 = async (group: string, version: string) =>
   openApiV3(group, version, await loadDescriptions());

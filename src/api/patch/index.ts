@@ -64,7 +64,7 @@ export function applyPatch<T extends object>(
   }
 }
 
-/** For a well-formed patch that does not apply to this object. */
+/** The error for a well-formed patch that does not apply to this object. */
 const doesNotApply = () => newGenericServerResponse(422, '');
 
 const errorPrefix = (mediaType: string) => (mediaType === patchTypes.strategic ? '' : 'error decoding patch: ');

@@ -8,7 +8,7 @@ export type Operator = '=' | '==' | '!=' | 'in' | 'notin' | 'exists' | '!' | 'gt
 export interface Requirement {
   readonly key: string;
   readonly operator: Operator;
-  /** In the order of their text (upstream sorts sets). */
+  /** The values, in the order of their text (upstream sorts sets). */
   readonly values: readonly string[];
 }
 

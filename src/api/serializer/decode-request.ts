@@ -26,7 +26,7 @@ export interface ExpectedKind {
 
 export interface DecodedRequest<T> {
   object: T;
-  /** For `Warning: 299` headers. */
+  /** The messages for `Warning: 299` headers. */
   warnings: string[];
 }
 

@@ -20,7 +20,7 @@ const actedOnBy = (by: string, but?: string): KindSupport => (but === undefined 
 /** `missing` ends the sentence "stored and not acted on in this cluster: ...". */
 const storedOnly = (missing: string): KindSupport => ({ missing });
 
-/** By area, then by "plural.group" (the core group has no dot). */
+/** The support for each kind, by area, then by "plural.group" (the core group has no dot). */
 export const kindSupport: Readonly<Record<string, Readonly<Record<string, KindSupport>>>> = {
   Workloads: {
     pods: actedOnBy('kube-scheduler and the kubelet'),

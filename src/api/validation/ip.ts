@@ -30,7 +30,7 @@ export function checkIp(errors: FieldErrorList, at: FieldPath, value: string, ol
   return errors.length === before ? ip : undefined;
 }
 
-/** For fields introduced with strict validation. */
+/** Checks that an IP address is in canonical form, for fields introduced with strict validation. */
 export function checkCanonicalIp(errors: FieldErrorList, at: FieldPath, value: string): void {
   const ip = checkIp(errors, at, value);
   if (ip && formatIp(ip) !== value) errors.push(invalid(at, value, canonicalFormMessage(formatIp(ip))));

@@ -9,7 +9,7 @@ const admin = async (method: string, path: string, body: object) => {
   expect([response.code < 300, response.body.message]).toEqual([true, undefined]);
   return response.body;
 };
-/** As the kubelet of node n1. */
+/** Sends a request as the kubelet of node n1. */
 const kubelet = (method: string, path: string, body?: object, headers = {}): Promise<Answer> =>
   api.call(method, path, body, { authorization: 'Bearer n1', ...headers });
 const refusal = async (...call: Parameters<typeof kubelet>) => {

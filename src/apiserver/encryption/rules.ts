@@ -3,7 +3,7 @@
 export interface Key {
   provider: 'aescbc' | 'aesgcm' | 'secretbox';
   name: string;
-  /** In base64. */
+  /** The key's bytes, in base64. */
   secret: string;
 }
 

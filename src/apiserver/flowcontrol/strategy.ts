@@ -22,7 +22,7 @@ function fixed(object: KubeObject): FieldErrorList {
 
 const strategy: Strategy = { generation: true, validate: fixed, validateUpdate: fixed };
 
-/** By "plural.group". */
+/** The strategies of the flow control resources, by "plural.group". */
 export const flowControlStrategies: Record<string, Strategy> = {
   'flowschemas.flowcontrol.apiserver.k8s.io': strategy,
   'prioritylevelconfigurations.flowcontrol.apiserver.k8s.io': strategy,

@@ -48,7 +48,7 @@ export interface Strategy {
   statusAtCreate?: boolean;
   /** Restores the fields of `old` that a status update may not change. The spec is always restored. */
   prepareStatusUpdate?(object: KubeObject, old: KubeObject): void;
-  /** By the subresource's name. */
+  /** The strategies of the subresources, by name. */
   subresources?: Record<string, SubresourceStrategy>;
   /** A PUT creates the object if it does not exist. */
   allowCreateOnUpdate?: boolean;

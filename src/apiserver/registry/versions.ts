@@ -4,7 +4,7 @@
 import { decodeTyped } from '../../api/serializer/decode.ts';
 import type { KubeObject } from '../object.ts';
 
-/** By "plural.group/version". */
+/** Conversions between API versions, by "plural.group/version". */
 export type Conversions = Record<
   string,
   { fromStorage: (object: KubeObject) => KubeObject; toStorage: (object: KubeObject) => KubeObject }

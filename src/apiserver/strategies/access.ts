@@ -21,7 +21,7 @@ const lease: Strategy = {
   },
 };
 
-/** By "plural.group". */
+/** The strategy of each resource, by "plural.group". */
 export const accessStrategies: Record<string, Strategy> = {
   limitranges: { allowCreateOnUpdate: true },
   'leases.coordination.k8s.io': lease,

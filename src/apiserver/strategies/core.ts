@@ -123,7 +123,7 @@ const strictEvent: Strategy = {
   validateUpdate: (object, old) => validateStrictEventUpdate(asEvent(object), asEvent(old)),
 };
 
-/** By "plural.group". */
+/** The strategies of the core resources, by "plural.group". */
 export const coreStrategies: Record<string, Strategy> = {
   ...storageStrategies,
   namespaces: namespace,

@@ -68,7 +68,7 @@ const requestErrors = (spec: ResourceClaimSpec | undefined, at: FieldPath): Fiel
 const classErrors = (object: KubeObject): FieldErrorList =>
   selectorErrors((object as unknown as DeviceClass).spec?.selectors, specPath);
 
-/** By "plural.group". */
+/** The strategies of the device resources, by "plural.group". */
 export const deviceStrategies: Record<string, Strategy> = {
   'deviceclasses.resource.k8s.io': {
     returnDeletedObject: true,

@@ -94,7 +94,7 @@ const driver: Strategy = {
   },
 };
 
-/** By "plural.group". */
+/** The strategies of the storage resources, by "plural.group". */
 export const storageStrategies: Record<string, Strategy> = {
   persistentvolumes: volume,
   persistentvolumeclaims: claim,

@@ -119,7 +119,7 @@ function tolerateLeftoverZeros({ spec }: DaemonSet, old: DaemonSet, warnings: Re
   );
 }
 
-/** By "plural.group". */
+/** The strategies of the workload resources, by "plural.group". */
 export const workloadStrategies: Record<string, Strategy> = {
   podtemplates: { returnDeletedObject: true, generation: true },
   'deployments.apps': {

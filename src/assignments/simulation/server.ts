@@ -27,7 +27,7 @@ const users = {
 export type User = keyof typeof users | typeof adminToken | typeof managerToken;
 
 export interface Change {
-  /** As it is now, or was last. */
+  /** The object's current state, or its last state if it was deleted. */
   object: KubernetesObject;
   old: KubernetesObject | undefined;
   gone: boolean;
@@ -40,7 +40,7 @@ export const qualifiedName = ({ name, namespace }: { name: string; namespace?: s
 
 export class Mirror {
   readonly #byKey = new Map<string, KubernetesObject>();
-  /** By kind, then by `qualifiedName`. */
+  /** The mirrored objects, by kind, then by `qualifiedName`. */
   readonly #objects = new Map<string, Map<string, KubernetesObject>>();
   readonly #listeners: ((change: Change) => void)[] = [];
 

@@ -50,7 +50,7 @@ interface History {
 export class RolloutChecker {
   readonly #world: ScenarioRun;
   readonly #rounds: Rounds;
-  /** By the Deployment's UID. */
+  /** The history of each Deployment, by UID. */
   readonly #histories = new Map<string | undefined, History>();
 
   constructor(world: ScenarioRun, rounds: Rounds) {

@@ -15,7 +15,7 @@ const namespaceIndex = 'namespace';
 
 /** The read-only view that reconcilers use. */
 export interface Lister<T extends KubernetesObject> {
-  /** By "namespace/name" or "name". */
+  /** Finds an object by "namespace/name" or "name". */
   getByKey(key: string): T | undefined;
   get(namespace: string | undefined, name: string): T | undefined;
   /** All objects, or those of one namespace, in no particular order. */

@@ -13,7 +13,7 @@ import type { KubernetesObject } from '../resources.ts';
 const expireAfterMs = 5 * 60_000;
 
 interface Expectation {
-  /** Of the owner. */
+  /** The UID of the owner. */
   uid: string | undefined;
   creations: number;
   deletions: Set<string>;

@@ -65,7 +65,7 @@ interface HollowNodesConfig {
 }
 
 export interface ExternalEtcd {
-  /** As in kubeadm. */
+  /** The etcd endpoints, in the same form as in kubeadm's configuration. */
   external: { endpoints: string[] };
   /** The ownership marker of this sandbox's data. */
   holder: string;
@@ -259,7 +259,7 @@ export const withoutExternalHosts = ({ etcd: _, ...config }: ClusterConfig): Clu
   nodes: config.nodes.filter(({ runtime }) => runtime !== 'docker'),
 });
 
-/** With Docker hosts, by their engines' sockets. */
+/** Adds Docker hosts to a configuration, given their engines' sockets. */
 export const withDockerHosts = (config: ClusterConfig, engines: readonly string[]): ClusterConfig => ({
   ...config,
   nodes: [

@@ -61,7 +61,7 @@ export class Supervisor {
   readonly #dataDirectories = new Map<string, string>();
   readonly #cluster: Supervised;
   readonly #control: ProcessControl;
-  /** By process. */
+  /** The current run of each live process. */
   readonly #alive = new Map<string, Run>();
   /** The members whose data directory has changed in this generation. */
   readonly #replaced = new Set<string>();

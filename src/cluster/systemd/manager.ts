@@ -48,7 +48,7 @@ const syslogLines = 150;
 export class ServiceManager {
   readonly #host: ServiceHost;
   readonly #authority: Authority;
-  /** In start order. */
+  /** The units, in start order. */
   readonly #units: Unit[];
   #syslogCursor = 0;
 

@@ -35,7 +35,7 @@ export interface MainProcess extends Running {
 }
 
 interface NodeServices extends Running {
-  /** For the node's console. */
+  /** The request handlers for the node's console. */
   routes: Record<string, Handler>;
   /** Call before a user sees the node's files. */
   prepareFiles(): Promise<void>;

@@ -4,7 +4,7 @@ import { type NodeFiles, readTextFile } from '../../cri/node-files.ts';
 import { basename, dirname } from '../../files/path.ts';
 
 export const adminUnitDirectory = '/etc/systemd/system';
-/** In order of increasing precedence. */
+/** The directories of unit files, in order of increasing precedence. */
 export const unitDirectories = ['/usr/lib/systemd/system', adminUnitDirectory];
 
 export const wantsLink = (unit: string) => `${adminUnitDirectory}/multi-user.target.wants/${unit}.service`;

@@ -16,7 +16,7 @@ export interface UnitState {
   result: 'success' | 'exit-code' | 'resources';
   /** Cluster ms of the last change of `sub`. */
   since?: number;
-  /** Of the current or last main process. */
+  /** The PID of the current or last main process. */
   pid?: number;
   argv: string[];
   /** Such as "203/EXEC". */
@@ -37,7 +37,7 @@ export class Unit {
     exitStatus: '0/SUCCESS',
     restarts: 0,
   };
-  /** As of the last daemon-reload. */
+  /** The unit's files, as of the last daemon-reload. */
   sources: UnitFile[] = [];
   settings = new Map<string, string[]>();
   readonly #host: ServiceHost;

@@ -5,7 +5,7 @@ import { absolute, dirname } from '../../files/path.ts';
 /** Resolves with undefined if there is no such file. */
 export type Read = (path: string) => Promise<string | undefined>;
 
-/** In order of preference. */
+/** The default names of a Compose file, in order of preference. */
 const baseNames = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];
 const overrideNames = baseNames.map((name) => name.replace('.', '.override.'));
 

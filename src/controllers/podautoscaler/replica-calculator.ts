@@ -113,7 +113,7 @@ function propose(
 const total = (use: ReadonlyMap<string, number>) => [...use.values()].reduce((sum, value) => sum + value, 0);
 const averageOf = (use: ReadonlyMap<string, number>) => Math.trunc(total(use) / use.size);
 
-/** For a target in percent of the pods' requests. */
+/** Proposes a replica count for a target in percent of the pods' requests. */
 export function byUtilization(
   measured: Measured & { resource: string },
   container: string | undefined,
@@ -137,7 +137,7 @@ export function byUtilization(
   return { replicas, average: averageOf(usable), utilization: utilizationOf(usable) };
 }
 
-/** For a target as an average over pods. */
+/** Proposes a replica count for a target as an average over pods. */
 export function byAverage(measured: Measured, current: number, target: number, tolerances: Tolerances): Proposal {
   const ratioOf = (use: ReadonlyMap<string, number>) => averageOf(use) / target;
   const replicas = propose(measured, current, tolerances, ratioOf, () => target);

@@ -17,7 +17,7 @@ export interface Verdict {
 
 export interface Limited {
   replicas: number;
-  /** For the AbleToScale condition. */
+  /** The verdict for the AbleToScale condition. */
   able: Verdict;
   /** For the ScalingLimited condition, which is True if `isLimited`. */
   limit: Verdict;

@@ -16,7 +16,7 @@ export interface ControllerContext {
   recorder(component: string): EventRecorder;
   /** A controller whose failed reconciles are reported through `onError`. */
   controller(name: string, options: Omit<ControllerOptions, 'env' | 'name' | 'onError'>): Runnable;
-  /** For Controller's onError. */
+  /** Creates the `onError` callback for a Controller. */
   onError(controller: string): (key: string, error: unknown) => void;
 }
 

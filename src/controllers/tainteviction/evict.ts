@@ -10,7 +10,7 @@ export interface Eviction {
   client: RestClient;
   clock: Clock;
   trace: TraceContext;
-  /** For the DisruptionTarget condition. */
+  /** The reason in the DisruptionTarget condition. */
   reason: string;
   message: string;
 }

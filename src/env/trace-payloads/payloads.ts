@@ -73,7 +73,7 @@ export type RequestFacts = {
   returned?: string;
   /** How many objects a list returned, and the names of the first few. */
   listed?: { count: number; names: string[] };
-  /** From the Status of a failed request. */
+  /** The reason from the Status of a failed request. */
   reason?: string;
   message?: string;
 };

@@ -52,7 +52,7 @@ function consecutiveRuns(records: readonly LogRecord[]): LogRecord[][] {
   return runs;
 }
 
-/** By the index of each row's last record. */
+/** Groups a log's records into rows, keyed by the index of each row's last record. */
 function rowsOf({ records, isDamaged }: LogImage): Map<number, Uint8Array[]> {
   const rows = new Map<number, Uint8Array[]>();
   let last = 0;

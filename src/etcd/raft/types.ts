@@ -112,11 +112,11 @@ export interface Unsaved {
 }
 
 export interface Ready {
-  /** To be sent at once. */
+  /** The messages to send at once. */
   messages: Message[];
   /** Only from ready(true), and only if there is pending work. */
   unsaved: Unsaved | undefined;
-  /** To be applied, in order, each once. */
+  /** The entries to apply, in order, each once. */
   committed: Entry[];
   /** Reads that may be served once `index` is applied. */
   reads: ReadState[];

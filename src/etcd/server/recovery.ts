@@ -19,7 +19,7 @@ import { loadSnapshot, takeSnapshot } from './snapshot.ts';
 import { State } from './state.ts';
 import { activeBlob, activeInterval, forcedBlob, recoveryBlob, Storage } from './storage.ts';
 
-/** By member name. */
+/** The disks of etcd's members, by member name. */
 export type MemberDisks = ReadonlyMap<string, Disk>;
 
 export interface RecoveryPlan {

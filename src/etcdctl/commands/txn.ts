@@ -8,7 +8,7 @@ import { fieldLines, headerFields, jsonOf, type Printer } from '../printer.ts';
 import { del, delRequest, delResult, get, getRequest, getResult, put, putRequest, putResult } from './kv.ts';
 
 const comparison = /^(?<target>\w+)\((?<key>"(?:[^"\\]|\\.)*")\) +(?<operator>\S+) +(?<literal>"(?:[^"\\]|\\.)*")/;
-/** In the order of etcd's CompareResult enum. */
+/** The comparison operators, in the order of etcd's CompareResult enum. */
 const operators = ['=', '>', '<', '!='];
 
 function parseCompare(line: string): Compare {

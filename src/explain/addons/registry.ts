@@ -33,7 +33,7 @@ export interface AddonDiagnoses {
   candidates?(reader: ClusterReader): Promise<readonly KubeObject[]>;
   /** For a network add-on: what drops packets between the pods of two nodes. */
   packetLoss?(reader: ClusterReader, from: string, to: string): Promise<PacketLoss | undefined>;
-  /** For pods that have the add-on's `proxy`. */
+  /** The connection checks for pods that have the add-on's `proxy`. */
   mesh?: {
     checkServiceConnection(reader: ClusterReader, caller: Pod, service: Service): Promise<Explanation | undefined>;
     checkPodConnection(reader: ClusterReader, caller: Pod, pod: Pod, ports: number[]): Promise<Explanation | undefined>;

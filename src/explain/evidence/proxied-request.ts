@@ -38,7 +38,7 @@ export interface ProxiedRequest {
   outdated?: boolean;
   /** The server's process ended while it handled the request. */
   interrupted?: boolean;
-  /** For a failure or a redirect loop. */
+  /** The cause of a failure or a redirect loop. */
   cause?: Finding;
   /** The object behind the cause. */
   about?: ObjectKey;

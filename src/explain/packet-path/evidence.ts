@@ -73,7 +73,7 @@ export class Evidence {
     );
   }
 
-  /** In the order in which they began. */
+  /** The traversals of a node, in the order in which they began. */
   traversalsOn(node: string): Traversal[] {
     return this.#traversals.filter((traversal) => traversal.node === node);
   }

@@ -15,7 +15,7 @@ export interface PacketHeader {
   /** "10.244.1.5:41234". */
   source: string;
   destination: string;
-  /** Of the IP packet, in bytes. */
+  /** The length of the IP packet, in bytes. */
   length?: number;
   /** "SYN", "SYN, ACK". */
   flags?: string;

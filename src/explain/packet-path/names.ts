@@ -97,7 +97,7 @@ export class Names {
     return this.node(ip) ? withPort(services, 'nodePort') : undefined;
   }
 
-  /** With `endpoint`, only those that list it. */
+  /** A Service's EndpointSlices. With `endpoint`, only those that list it. */
   slices(service: Service | undefined, endpoint?: string): EndpointSlice[] {
     return this.#objects.slices.filter(
       ({ metadata, endpoints }) =>

@@ -30,7 +30,7 @@ const decisiveRules = ({ rules }: Step) =>
 
 interface Rewrite {
   hop: Finding;
-  /** To the port of a userspace kube-proxy. */
+  /** Whether the packet was redirected to the port of a userspace kube-proxy. */
   redirected: boolean;
 }
 

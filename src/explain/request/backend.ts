@@ -82,7 +82,7 @@ export async function connectionFault(context: Context): Promise<Cause | undefin
   return fromFinding(fault, backend);
 }
 
-/** For a request that could not be sent. */
+/** Predicts the fault for a request that could not be sent. */
 export async function predictedFault(context: Context): Promise<Cause | undefined> {
   const { reader, exchange, caller } = context;
   const { address } = exchange.target;

@@ -61,7 +61,7 @@ async function statusCause(context: Context, status: number, body = ''): Promise
   return serverStatusCause(context, status, backend);
 }
 
-/** For an error status that the server itself sent. */
+/** Explains an error status that the server itself sent. */
 async function serverStatusCause(context: Context, status: number, backend: ObjectKey | undefined): Promise<Cause> {
   const { reader, exchange, proxied } = context;
   const pods = await podsBehind(reader, backend);
@@ -162,7 +162,7 @@ function commandFor({ exchange, caller }: Context, url: string): string {
   return words.join(' ');
 }
 
-/** For a request whose -H was meant to set the Host header. */
+/** Amends the cause for a request whose -H was meant to set the Host header. */
 export function withMisplacedHost(context: Context, cause: Cause): Cause {
   const { exchange } = context;
   const { misplacedHost: authority, response, failure, peer, url } = exchange;

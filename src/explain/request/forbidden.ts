@@ -11,7 +11,7 @@ import type { Cause, Step } from './model.ts';
 export interface Denial {
   user: string;
   verb: string;
-  /** With its subresource: "pods/log". */
+  /** The resource, with its subresource: "pods/log". */
   resource: string;
   group: string;
   name: string | undefined;

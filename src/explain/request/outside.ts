@@ -68,7 +68,7 @@ export async function unresolved(
   };
 }
 
-/** For a connection to these pods that timed out. */
+/** Looks for a NetworkPolicy that explains why a connection to these pods timed out. */
 export async function isolated(reader: ClusterReader, pods: readonly Pod[]): Promise<Cause | undefined> {
   const policy = (await reader.list<NetworkPolicy>('NetworkPolicy')).find(
     (each) => limits(each, 'Ingress') && pods.some((pod) => selects(each, pod)),
@@ -113,7 +113,7 @@ async function unservedIngress(reader: ClusterReader, exchange: Exchange): Promi
   return { sentence: unserved, fix, about };
 }
 
-/** For a connection that reached no Service or pod. */
+/** Explains a connection that reached no Service or pod. */
 export async function noListener(reader: ClusterReader, exchange: Exchange, home: string): Promise<Cause> {
   const { address, port } = exchange.target;
   const all = await reader.list<Service>('Service');

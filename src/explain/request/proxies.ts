@@ -23,7 +23,7 @@ function resembles(record: ProxiedRequest, { time, duration = 0, method, url, re
   return wasUnanswered && record.time >= time - skewMs;
 }
 
-/** In the order in which the request passed them. */
+/** The proxies' records of a request, in the order in which it passed them. */
 export async function proxiedRequests(reader: ClusterReader, exchange: Exchange): Promise<ProxiedRequest[]> {
   const { requestId, time, external } = exchange;
   if (external || exchange.failure?.layer === 'dns') return [];

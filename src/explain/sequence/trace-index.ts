@@ -72,7 +72,7 @@ const processOf = ({ pod, component }: TraceEvent): string => pod ?? component;
 
 export class TraceIndex {
   readonly actions: Action[] = [];
-  /** By span ID, in order of arrival. */
+  /** The API requests, by span ID, in order of arrival. */
   readonly requests = new Map<string, ApiRequest>();
   /** The events of components other than the API server, by span ID. */
   readonly steps = new Map<string, TraceEvent[]>();

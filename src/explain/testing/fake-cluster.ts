@@ -44,7 +44,7 @@ export interface PodOptions extends Evidence {
   metadata?: Json;
   spec?: Json;
   container?: Json;
-  /** Of a container that is not ready. */
+  /** The state of a container that is not ready. */
   state?: Json;
 }
 
@@ -64,7 +64,7 @@ export const pod = (name: string, { metadata, spec, container, state, ...evidenc
     { labels: { app: name }, ...metadata },
   );
 
-/** With an EndpointSlice that has one ready endpoint. */
+/** A Service with an EndpointSlice that has one ready endpoint. */
 export const service = (name: string, spec: Json = {}): Fixture[] => [
   object('Service', name, {
     spec: { clusterIP: '10.96.0.7', selector: { app: name }, ports: [{ port: 80 }], ...spec },

@@ -7,7 +7,7 @@ import { groupEdits } from './groups.ts';
 import { type Edit, merge } from './merge.ts';
 import type { StoredVolume } from './stored-volume.ts';
 
-/** In characters: about what an empty localStorage holds. */
+/** The size limit in characters: about what an empty localStorage holds. */
 const maxLength = 5e6;
 /** Small enough to write at each keystroke. */
 const maxLengthWhileVisible = 200_000;

@@ -6,7 +6,7 @@ import { shellFilesOf } from '../shell-files.ts';
 
 export class TextFiles {
   readonly tree = new FileTree();
-  /** For `io.files`. */
+  /** The adapter to pass as `io.files`. */
   readonly io = shellFilesOf(this.tree);
 
   constructor(initial: Record<string, string | Uint8Array> = {}) {

@@ -49,7 +49,7 @@ async function runtimeProblem(node: NodeClient, criSocket: string): Promise<stri
   }
 }
 
-/** For `init` and `join --control-plane`. */
+/** Runs the preflight checks for `init` and `join --control-plane`. */
 export async function checkControlPlaneNode(
   context: CommandContext,
   { configuration, node: { ip } }: ControlPlaneNode,

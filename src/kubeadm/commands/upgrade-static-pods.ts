@@ -25,7 +25,7 @@ export interface Upgrade {
   context: CommandContext;
   node: NodeClient;
   client: ApiClient;
-  /** With the version to upgrade to. */
+  /** The cluster's configuration, with the version to upgrade to. */
   configuration: ClusterConfiguration;
   /** The version of the kubeadm package. */
   kubeadm: string;

@@ -25,7 +25,7 @@ const nonceLength = 12;
 const twoHours = 7_200_000;
 const bytesOfHex = (hex: string) => Uint8Array.from(hex.match(/../g)!, (byte) => Number.parseInt(byte, 16));
 
-/** In the PKI directory. */
+/** The files that control plane nodes share, relative to the PKI directory. */
 export const sharedFiles = [...authorityNames.flatMap((name) => [`${name}.crt`, `${name}.key`]), 'sa.key', 'sa.pub'];
 
 export const newCertificateKey = () => randomHex(systemRandom, 64);

@@ -13,7 +13,7 @@ export interface Finding {
   start: number;
   end: number;
   message: string;
-  /** For findings that other code looks for. */
+  /** An identifier, set on findings that other code looks for. */
   rule?: 'name' | 'restart-policy' | 'missing-selector' | 'selector-mismatch';
   /** The fix's button label: "Write replicas". */
   label?: string;

@@ -50,7 +50,7 @@ async function remote(
   return { code, output: concat(chunks) };
 }
 
-/** As `remote`, for commands that have to succeed. */
+/** Runs tar through `remote`, and requires it to succeed. */
 async function tar(context: CommandContext, place: Place, words: string[], stdin?: Uint8Array): Promise<Uint8Array> {
   const { code, output } = await remote(context, place, ['tar', ...words], stdin);
   if (code !== 0) throw new PlainError(`command terminated with exit code ${code}`, code);

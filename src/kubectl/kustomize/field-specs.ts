@@ -87,7 +87,7 @@ const dataUses = (type: string, volumeField: string, ...others: string[]) => [
 const podUses = (path: string) => inPods(`${workloads} ReplicationController`, path);
 const nginx = 'metadata/annotations/nginx.ingress.kubernetes.io\\/';
 
-/** By the kind that is referred to. */
+/** The fields that refer to other objects, by the kind that is referred to. */
 const references: Record<string, FieldSpec[]> = {
   ...Object.fromEntries(
     scalable.split(' ').map((kind) => [kind, at('HorizontalPodAutoscaler', 'spec/scaleTargetRef/name')]),

@@ -35,7 +35,7 @@ export const fileFlags = (verb: string): FlagSpec[] => [
   bool('recursive', 'Process the folder used in -f, --filename recursively.', { short: 'R' }),
   text('kustomize', 'Process a kustomization folder', { short: 'k' }),
 ];
-/** For commands in which --recursive defaults to true. */
+/** Adapts a flag for commands in which --recursive defaults to true. */
 export const recursively = (spec: FlagSpec): FlagSpec =>
   spec.name === 'recursive' ? { ...spec, default: 'true' } : spec;
 export const selectorFlag = text(

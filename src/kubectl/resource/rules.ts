@@ -54,6 +54,6 @@ export const uncoveredRules = (given: Rule[], wanted: Rule[]): Rule[] =>
 
 const list = (values: string[] | undefined) => `[${(values ?? []).join(' ')}]`;
 
-/** As Go prints it. */
+/** Formats a rule as Go prints it. */
 export const ruleText = (rule: Rule): string =>
   `{Verbs:${list(rule.verbs)} APIGroups:${list(rule.apiGroups)} Resources:${list(rule.resources)} ResourceNames:${list(rule.resourceNames)} NonResourceURLs:${list(rule.nonResourceURLs)}}`;

@@ -16,7 +16,7 @@ interface PodUsage {
   containers: ReadonlyMap<string, number>;
 }
 
-/** By pod uid. */
+/** Each pod's usage of a resource, by pod UID. */
 export function usageOf(
   stats: readonly (ContainerUsage & { name: string })[],
   resource: 'memory' | 'pids',

@@ -39,7 +39,7 @@ export class PodInputs {
     this.tokens = new TokenManager(env, client);
   }
 
-  /** For volumes. */
+  /** The inputs from which the contents of a pod's volumes are built. */
   payload(pod: Pod, status: PodStatus): PayloadInputs {
     const { options, nodeInfo } = this.parts;
     const { uid = '', namespace = '' } = pod.metadata;

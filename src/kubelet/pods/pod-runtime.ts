@@ -47,7 +47,7 @@ const defaultRetry = 10_000;
 export class PodRuntime {
   private readonly options: PodRuntimeOptions;
   private readonly crashBackoff: ItemBackoff;
-  /** By "uid container". */
+  /** The failures to start a container, keyed by "uid container". */
   private readonly failures = new Map<string, StartFailure>();
   /** Resources applied by in-place resize, as JSON, by container ID. */
   private readonly resources = new Map<string, string>();

@@ -39,7 +39,7 @@ const podLevel = '';
 type Resources = ReadonlyMap<string, ResourceRequirements | undefined>;
 
 export class Allocations {
-  /** By pod uid, then by container. */
+  /** The allocated resources, by pod uid, then by container. */
   readonly #allocated = new Map<string, Resources>();
   readonly #problems = new Map<string, ResizeProblem>();
   /** Pods whose resize is allocated but not yet applied to their containers. */

@@ -28,7 +28,7 @@ export interface ProbeManagerOptions {
 
 interface ProbedPod {
   pod: Pod;
-  /** By "container kind". */
+  /** The probe workers, keyed by container name and probe kind: "container kind". */
   workers: Map<string, ProbeWorker>;
 }
 

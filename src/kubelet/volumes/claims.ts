@@ -66,7 +66,7 @@ const isReadOnlyShare = ({ spec: { csi } }: PersistentVolume, { spec: { accessMo
 export class ClaimVolumes {
   private readonly parts: ClaimVolumeParts;
   private readonly disks: MachineState['disks'];
-  /** By pod and volume. */
+  /** The mounted PVCs, by pod and volume. */
   private readonly mounted = new Map<string, Map<string, { at: number; claim: MountedClaim }>>();
 
   constructor(parts: ClaimVolumeParts) {

@@ -38,7 +38,7 @@ export interface UrlCondition {
   service: string;
   port: string;
   namespace: string;
-  /** With its query, without the slash before it. */
+  /** The URL's path, with its query, without the slash before it. */
   path: string;
   is: Comparison;
 }

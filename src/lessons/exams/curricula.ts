@@ -41,5 +41,5 @@ export const curricula: Record<ExamName, Curriculum> = {
 
 export const isExamName = (name: string): name is ExamName => examNames.some((each) => each === name);
 
-/** In percent. */
+/** The score needed to pass, in percent. */
 export const passMark = 66;

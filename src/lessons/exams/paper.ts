@@ -17,7 +17,7 @@ export interface PaperTask extends ExamTask {
 }
 
 const paperSize = 16;
-/** In minutes. */
+/** The duration of a full paper, in minutes. */
 const paperTime = 120;
 
 /** None contains another, so names that are derived from them cannot collide. */

@@ -4,7 +4,7 @@ export class LessonError extends Error {
   override readonly name = 'LessonError';
   /** Relative to the lesson's folder. */
   readonly file: string;
-  /** From 1. */
+  /** The line number, starting at 1. */
   readonly line: number;
   readonly problem: string;
 

@@ -3,7 +3,7 @@
 import { Lexer, type MarkedToken, type Token, Tokenizer, type Tokens } from 'marked';
 
 export interface SourceLine {
-  /** From 1. */
+  /** The line number, starting at 1. */
   number: number;
   text: string;
   /** The line is in a fenced code block or an HTML comment. */

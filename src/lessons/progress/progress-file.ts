@@ -56,7 +56,7 @@ export interface Student {
   /** When each lesson with a passed task was begun, which identifies the author of a file without an ID. */
   startTimes: number[];
   saved: string;
-  /** By the lesson's id; only lessons that were begun. */
+  /** The student's results, by the lesson's id; only lessons that were begun. */
   results: Record<string, Result>;
   /** Practice exams, newest first: "CKAD paper week-3: 71%". */
   exams?: string[];

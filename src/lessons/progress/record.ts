@@ -29,7 +29,7 @@ export interface RecordHost {
 }
 
 export class LessonRecord {
-  /** As of opening the lesson, plus this tab's changes. */
+  /** The progress when the lesson was opened, plus this tab's changes. */
   progress: Progress;
   state: LessonState;
   readonly #id: string;

@@ -41,7 +41,7 @@ export interface LessonSummary {
   isIntroduction?: boolean;
   /** Each step's name in URLs, and its index in stored progress. */
   steps?: readonly { name: string; stored: number }[];
-  /** With plain text, and the index of their step. */
+  /** The lesson's questions, with plain text, and the index of their step. */
   questions?: readonly (QuestionKey & Pick<Question, 'kind' | 'ask' | 'choices'> & { step: number })[];
 }
 

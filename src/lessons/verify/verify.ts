@@ -31,7 +31,7 @@ export interface VerifyOptions {
 const taskWaits = 240;
 const startWaits = 6;
 const wrongWaits = 16;
-/** As long as "Show me" waits. */
+/** The number of waits for a task in real time, which lasts as long as "Show me" waits. */
 const realTimeTaskWaits = 480;
 
 /** A solution must not teach what fails on a real cluster. Events about objects that it has replaced do not count. */

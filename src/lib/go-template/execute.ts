@@ -237,7 +237,7 @@ function* schedule(task: Task): Generator<Promise<Value>, Value, Value> {
   return value;
 }
 
-/** For an executor without `pause` or asynchronous functions. */
+/** Runs a task synchronously, for an executor without `pause` or asynchronous functions. */
 export const runSync = (task: Task<string>) => schedule(task).next().value as string;
 
 export async function runAsync(task: Task<string>): Promise<string> {

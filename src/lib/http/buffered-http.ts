@@ -160,7 +160,7 @@ export class BufferedRequest {
     return typeof this.#given === 'string' ? this.#given : undefined;
   }
 
-  /** As the Request that handlers take. */
+  /** This object, typed as the Request that handlers take. */
   get asRequest(): Request {
     return this as unknown as Request;
   }

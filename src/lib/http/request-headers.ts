@@ -23,7 +23,7 @@ export class RequestHeaders {
     return new RequestHeaders(values);
   }
 
-  /** As the Headers that a request has. */
+  /** This object, typed as the Headers that a request has. */
   get asHeaders(): Headers {
     return this as unknown as Headers;
   }

@@ -23,7 +23,7 @@ export class StreamedRequest {
     this.signal = signal;
   }
 
-  /** As the Request that handlers take. */
+  /** This object, typed as the Request that handlers take. */
   get asRequest(): Request {
     return this as unknown as Request;
   }

@@ -2,7 +2,7 @@
 
 import type { EmulatorParts } from './emulator.ts';
 
-/** To the emulator. */
+/** A message to the emulator. */
 export type EmulatorRequest =
   | { type: 'start'; parts: EmulatorParts; console: boolean }
   | { type: 'run' }
@@ -12,7 +12,7 @@ export type EmulatorRequest =
   | { type: 'unpack'; call: number; name: string; archive: Uint8Array<ArrayBuffer> }
   | { type: 'destroy' };
 
-/** From the emulator. */
+/** A message from the emulator. */
 export type EmulatorReport =
   | { type: 'started' }
   | { type: 'failed'; message: string }

@@ -45,7 +45,7 @@ class Cursor {
   }
 }
 
-/** As an unsigned LEB128. */
+/** Encodes a number as an unsigned LEB128. */
 export const leb128 = (value: number): number[] =>
   value < 128 ? [value] : [(value & 127) | 128, ...leb128(value >>> 7)];
 

@@ -21,7 +21,7 @@ export interface Suggestion {
 }
 
 interface Cursor {
-  /** With the marker. */
+  /** The file, with the marker at the cursor. */
   file: ManifestFile;
   /** The word to replace. */
   place: Place;

@@ -19,7 +19,7 @@ export interface Overlay {
 export interface Kustomizations {
   /** The name and text of each file that was read. */
   inputs: [string, string | undefined][];
-  /** By file name. */
+  /** The overlays that apply to each file, by file name. */
   overlays: Map<string, Overlay[]>;
   patches: Set<string>;
   /** `keys` is undefined if an env file cannot be read. */

@@ -85,7 +85,7 @@ export class Resolver {
     return getOrInsert(this.#loaded, kind, () => this.#cluster(kind) !== undefined);
   }
 
-  /** In all namespaces. */
+  /** The entries of a kind, in all namespaces. */
   ofKind(kind: string): Entry[] {
     return getOrInsert(this.#byKind, kind, () => {
       const inFiles = this.#inFiles.get(kind) ?? [];

@@ -38,7 +38,7 @@ interface UsageWarning {
   warning: Warning;
 }
 
-/** For envsubst, kustomize vars or a template engine. */
+/** Whether the text has a placeholder for envsubst, kustomize vars or a template engine. */
 const isPlaceholder = (text: string) => /[$<{]/.test(text);
 
 /** Whether it refers to something in the same object. */

@@ -66,7 +66,7 @@ export interface KindRules {
   implies?(root: Field): NameReference[];
 }
 
-/** By qualified kind. */
+/** The reference rules, by qualified kind. */
 export type Rules = Readonly<Record<string, KindRules>>;
 
 export const clusterScoped = { namespace: '' };

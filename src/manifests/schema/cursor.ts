@@ -11,7 +11,7 @@ import type { FieldPath } from '../manifest.ts';
 const maxDocumentLength = 64 * 1024;
 
 export interface Field {
-  /** Of the document, or of the item of a List, which `path` starts from. */
+  /** The apiVersion of the document or List item that `path` starts from. */
   apiVersion: unknown;
   kind: unknown;
   path: FieldPath;

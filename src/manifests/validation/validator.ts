@@ -15,7 +15,7 @@ import { asWarning, type Verdict, verdictOn } from './verdict.ts';
 interface Input {
   file: ManifestFile;
   project: readonly ManifestFile[];
-  /** For objects that name none. */
+  /** The default namespace, for objects that name none. */
   namespace: string;
   /** The file belongs to `kubectl edit`. */
   isEdit: boolean;

@@ -15,7 +15,7 @@ export interface Locked extends PackageJson {
   optional?: boolean;
 }
 
-/** By path: "node_modules/a/node_modules/b". */
+/** The locked packages, by path: "node_modules/a/node_modules/b". */
 export type LockedTree = Map<string, Locked>;
 
 /** In version 1, `dependencies` nests packages and `requires` has the ranges. */

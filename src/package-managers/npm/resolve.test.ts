@@ -56,7 +56,7 @@ async function npm(command: string, project: object | string, releases: Releases
   return { outcome, text, files, status: response.status };
 }
 
-/** As "a@1.0.0 a/lib@2.0.0:dev". */
+/** Summarizes a lock file as "a@1.0.0 a/lib@2.0.0:dev". */
 function layoutOf(lockFile = ''): string {
   const packages = Object.entries<Record<string, unknown>>(JSON.parse(lockFile).packages).filter(([path]) => path);
   const flagsOf = (entry: Record<string, unknown>) =>

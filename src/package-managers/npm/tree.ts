@@ -135,7 +135,7 @@ export class Package {
   }
 }
 
-/** Of `packages` and their dependencies, those that nothing else needs. Only dependencies that `counts` selects count. */
+/** Finds which of `packages` and their dependencies nothing else needs. `counts` selects the dependencies to follow. */
 export function exclusiveTo(packages: Iterable<Package>, counts: (dependency: Dependency) => boolean): Set<Package> {
   const targets = ({ dependencies }: Package) =>
     [...dependencies.values()].filter(counts).flatMap(({ to }) => to ?? []);

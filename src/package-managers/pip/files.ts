@@ -2,7 +2,7 @@
 
 import { packageOrigins, packageRefusal } from '../../lib/http/package-registries.ts';
 
-/** As in PEP 691. */
+/** A file in a package index, as in PEP 691. */
 export interface PythonFile {
   filename: string;
   url: string;

@@ -23,7 +23,7 @@ export interface NetworkPolicyOptions {
   token: string;
   nodeName: string;
   os: NodeOs;
-  /** Of its informers. */
+  /** The longest retry delay of the informers. */
   maxBackoffMs?: number | undefined;
 }
 

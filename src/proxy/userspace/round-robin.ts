@@ -9,7 +9,7 @@ export class RoundRobin {
   /** 0 disables session affinity. */
   affinitySeconds = 0;
   readonly #clock: Clock;
-  /** By client IP, least recently seen first. */
+  /** The session affinity entries, by client IP, least recently seen first. */
   readonly #affinity = new Map<string, { address: string; seen: number }>();
   #nextIndex = 0;
 

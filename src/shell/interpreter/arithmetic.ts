@@ -14,7 +14,7 @@ function power(base: bigint, exponent: bigint): bigint {
   return exponent % 2n === 0n ? evenPart : wrap(evenPart * base);
 }
 
-/** From the lowest precedence to the highest. */
+/** The operators, from the lowest precedence to the highest. */
 const levels: Record<string, Operation>[] = [
   { '||': (a, b) => Boolean(a || b) },
   { '&&': (a, b) => Boolean(a && b) },

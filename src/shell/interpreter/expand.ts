@@ -132,7 +132,7 @@ export async function arithmetic(text: string, by: Expander): Promise<bigint> {
   return evaluate(withoutDoubleQuotes, by.state);
 }
 
-/** In order, because a part may change a variable. */
+/** Expands the parts in order, because a part may change a variable. */
 async function expandParts(parts: readonly WordPart[], by: Expander, quoted: boolean): Promise<Piece[]> {
   const all: Piece[] = [];
   let length = 0;

@@ -11,7 +11,7 @@ export interface Piece {
   /** Whether it is subject to field splitting. */
   split?: boolean;
   next?: boolean;
-  /** From $* or ${a[*]}, which an assignment joins with IFS. */
+  /** Whether the piece comes from $* or ${a[*]}, which an assignment joins with IFS. */
   isJoined?: boolean;
 }
 

@@ -1,6 +1,6 @@
 // The options of `set` and `shopt` that the interpreter implements.
 
-/** With their letters, in the order of `$-`. */
+/** The options of `set`, with their letters, in the order of `$-`. */
 export const setOptions = {
   allexport: 'a',
   errexit: 'e',

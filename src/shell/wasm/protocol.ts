@@ -16,7 +16,7 @@ export const O = {
 
 export const AT = { FDCWD: -100, SYMLINK_NOFOLLOW: 0x100, REMOVEDIR: 0x200, SYMLINK_FOLLOW: 0x400, EMPTY_PATH: 0x1000 };
 export const SIG = { INT: 2, KILL: 9, SEGV: 11, PIPE: 13 };
-/** As in d_type, and in the top bits of st_mode. */
+/** The file type codes, as in d_type, and in the top bits of st_mode. */
 export const fileTypes = { pipe: 1, device: 2, directory: 4, file: 8, symlink: 10 };
 
 export class SystemError extends Error {

@@ -22,7 +22,7 @@ import { Slots } from './slots.ts';
 import { startProgram } from './threads.ts';
 import { timeZoneFor } from './time-zone.ts';
 
-/** By shell, so that one simulation does not influence the next. */
+/** The usage and slots of each shell. They are separate so that one simulation does not influence the next. */
 const shells = new WeakMap<object, { usage: Usage; slots: Slots }>();
 
 /**

@@ -10,7 +10,7 @@ import { knativeServing } from './knative-serving/addon.ts';
 import type { LinkSteps } from './link-steps.ts';
 
 export interface UiAddon<Id extends ViewId = never> {
-  /** For the menu. */
+  /** The add-on's title in the menu. */
   title: string;
   /** A view of the cluster pane. Remote clusters do not have it. */
   view?: {
@@ -32,7 +32,7 @@ export interface UiAddon<Id extends ViewId = never> {
   kindLabels?: Readonly<Record<string, string>>;
   /** The reason of a false condition that is not a failure. */
   idleReason?: string;
-  /** For the glossary. */
+  /** The terms that the add-on adds to the glossary. */
   terms?: Readonly<Record<string, string>>;
   /** For links that have objects of this `apiVersion`. They do not wait for pods with the `transientPodLabel`. */
   linkSteps?: { apiVersion: string; transientPodLabel: string; load(): Promise<LinkSteps> };

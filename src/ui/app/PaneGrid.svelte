@@ -48,7 +48,7 @@
   const limitSide = (pixels: number) => clamp(pixels, layout.inLesson ? 320 : 280, width * 0.6);
   const sideWidth = $derived(limitSide(layout.inLesson ? layout.lessonWidth * lessonScale : layout.left * width));
   const replaying = $derived(connection.past?.frame !== undefined);
-  /** With a pixel for rounding. */
+  /** The divider's height, including a pixel for rounding. */
   const dividerHeight = 2;
   const defaultViewHeight = 460;
   let rewindHeight = $state(0);

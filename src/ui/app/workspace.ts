@@ -30,7 +30,7 @@ import { Traffic } from '../state/traffic.svelte.ts';
 
 interface WorkspaceOptions {
   kubectl: () => Promise<KubectlModule>;
-  /** By default, the samples in memory. */
+  /** The editor's files. Default: the samples, in memory. */
   files?: EditorFiles;
   /** Uses a textarea instead of Monaco. */
   plainEditor?: boolean;

@@ -4,7 +4,7 @@ export interface Chip {
   /** "Deployment default/web". */
   key: string;
   kind: string;
-  /** As kubectl abbreviates the kind: "deploy". */
+  /** The kind, as kubectl abbreviates it: "deploy". */
   short: string;
   namespace: string | undefined;
   name: string;

@@ -12,7 +12,7 @@ const importFailure = /dynamically imported module|Importing a module script fai
 /** File names. WebKit does not report one, which is recorded as ''. */
 export const loadFailures = new SvelteSet<string>();
 
-/** By file name, if the host still fails to send the file. */
+/** Why each file failed to load, by file name, if the host still fails to send the file. */
 export const loadFailureCauses = new SvelteMap<string, string>();
 
 let hasUnsavedEdits = async () => false;

@@ -117,7 +117,7 @@ const plain: readonly FaultScenario[] = [
   },
 ];
 
-/** For hosts that can do more than kill and cut. */
+/** The scenarios for hosts that can do more than kill processes and partition the network. */
 const fine: readonly FaultScenario[] = [
   {
     title: 'Frozen etcd leader',

@@ -17,7 +17,7 @@
     /** Without scripts. */
     html: string;
     url?: URL;
-    /** With them, if it has any and they can run. */
+    /** The HTML with its scripts, if it has any and they can run. */
     scripted?: string | undefined;
   }
 

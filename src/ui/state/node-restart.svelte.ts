@@ -22,7 +22,7 @@ export class NodeRestart {
     this.#lists = lists;
   }
 
-  /** In progress, in a cluster that existed before. */
+  /** Whether a restart is in progress in a cluster that existed before. */
   get isConfirmed(): boolean {
     return this.inProgress && this.#lists.nodes.loaded;
   }

@@ -11,7 +11,7 @@ import { maxHistory } from './line-editor.ts';
 const sandboxHistoryKey = 'history';
 const historyKey = 'shell-history';
 const aliasesKey = 'shell-aliases';
-/** Of a stored history, in characters. localStorage is small, and a pasted script is one entry. */
+/** The size limit of a stored history, in characters. localStorage is small, and a pasted script is one entry. */
 const maxHistoryLength = 200_000;
 
 const isApart = () => !getsLearnerProfile(currentSandbox);

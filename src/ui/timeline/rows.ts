@@ -18,7 +18,7 @@ import { isYours, type TraceEvent } from '../../trace/event.ts';
 import { type BackgroundKind, backgroundKindOf } from './describe.ts';
 
 export interface ActionRow extends Action {
-  /** Of its first event. */
+  /** The sequence number of the action's first event. */
   seq: number;
   /** The newest are last. */
   events: TraceEvent[];

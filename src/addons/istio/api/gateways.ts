@@ -12,7 +12,7 @@ const withoutNamespace = (host: string) => host.slice(host.indexOf('/') + 1).toL
 
 export const serverHosts = ({ hosts }: GatewayServer): string[] => [...new Set(hosts.map(withoutNamespace))];
 
-/** Of each pair of overlapping patterns, the narrower one. */
+/** Returns the narrower host pattern of each pair that overlaps. */
 export function intersectHosts(left: readonly string[], right: readonly string[]): string[] {
   const narrower = new Set<string>();
   for (const a of left) {

@@ -100,7 +100,7 @@ export type IstioGateway = IstioObject<{
 
 export interface WorkloadEntrySpec {
   address?: string;
-  /** By the name of the ServiceEntry's port. */
+  /** The workload's port numbers, by the name of the ServiceEntry's port. */
   ports?: Record<string, number>;
   labels?: Record<string, string>;
   serviceAccount?: string;

@@ -9,7 +9,7 @@ interface MutualTls {
 export type PeerAuthentication = IstioObject<{
   selector?: PolicyTarget['selector'];
   mtls?: MutualTls;
-  /** By the workload's port, not the Service's. */
+  /** The mTLS settings, by the workload's port, not the Service's. */
   portLevelMtls?: Record<string, MutualTls>;
 }>;
 

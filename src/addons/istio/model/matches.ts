@@ -42,7 +42,7 @@ export function stringMatch({ exact, prefix = '', regex }: IstioStringMatch): St
 const namedMatches = (matches: Record<string, IstioStringMatch | undefined> = {}): NamedMatch[] =>
   Object.entries(matches).flatMap(([name, match]) => (match ? { name, ...stringMatch(match) } : []));
 
-/** Of the pseudo-headers "@request.auth.claims.a.b" and "@request.auth.claims[a][b]". */
+/** Parses the claim path of the pseudo-headers "@request.auth.claims.a.b" and "@request.auth.claims[a][b]". */
 function claimPath(header: string): string[] | undefined {
   const [, dotted, bracketed] = /^@request\.auth\.claims(?:\.(.+)|\[(.+)\])$/i.exec(header) ?? [];
   return dotted?.split('.') ?? bracketed?.split('][');

@@ -66,7 +66,7 @@ function restrict(addresses: AddressedChain['addresses'], subnets: string[]): st
   );
 }
 
-/** Of several chains for the same address and server names, the first wins. */
+/** Groups a port's chains into listeners. If several have the same address and server names, the first wins. */
 function listenersOf(port: number, chains: AddressedChain[]): MeshListener[] {
   const byAddress = new Map<string | undefined, FilterChain[]>();
   for (const { addresses, ...chain } of chains)

@@ -27,7 +27,7 @@ import { type Snapshot, sourceOf } from './snapshot.ts';
 export const hostsOf = (virtualService: VirtualService): string[] =>
   (virtualService.spec?.hosts ?? []).map((host) => resolveHost(host.toLowerCase(), virtualService));
 
-/** As "namespace/name" or "mesh". */
+/** The gateways that a VirtualService applies to, each as "namespace/name" or "mesh". */
 function gatewaysOf(virtualService: VirtualService): string[] {
   const { gateways } = virtualService.spec ?? {};
   return (gateways?.length ? gateways : [meshGateway]).map((gateway) => resolveGateway(gateway, virtualService));

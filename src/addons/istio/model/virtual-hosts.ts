@@ -74,7 +74,7 @@ function catchAll(scope: ProxyScope): VirtualHost {
   return { name: route.name, domains: ['*'], routes: [route] };
 }
 
-/** For all services that may carry HTTP on one port. */
+/** Builds the virtual hosts for all services that may carry HTTP on one port. */
 export function virtualHostsOf(
   scope: ProxyScope,
   port: number,

@@ -20,7 +20,7 @@ export type Direction = 'inbound' | 'outbound' | 'gateway';
  * listener is tried.
  */
 export interface MeshListener {
-  /** As in Istio: "10.96.0.10_53", "0.0.0.0_80", "virtualOutbound". */
+  /** The listener's name, as in Istio: "10.96.0.10_53", "0.0.0.0_80", "virtualOutbound". */
   name: string;
   direction: Direction;
   /** An IP address or a CIDR. Absent: any. */

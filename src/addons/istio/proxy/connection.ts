@@ -20,7 +20,7 @@ import { type Inspector, Socket } from './socket.ts';
 import { proxyTcp } from './tcp-proxy.ts';
 import { meshAlpn, terminateTls, verifySubjectAltNames } from './transport.ts';
 
-/** For protocol detection and the TLS handshake. */
+/** The timeout for protocol detection and the TLS handshake. */
 const setupTimeout = 300_000;
 /** A client that leaves sooner without sending anything is taken for a health check, and is not recorded. */
 const silenceThreshold = 1000;

@@ -6,7 +6,7 @@ import type { Downstream, ProxyContext } from './hooks.ts';
 
 const reportInterval = 10 * 60_000;
 const maxDestinations = 8;
-/** By the address that the client dialled. */
+/** When each proxy may next report HTTP/1.0, by the address that the client dialled. */
 const nextReports = new WeakMap<ProxyContext, Map<string, number>>();
 
 export function reportHttp10(proxy: ProxyContext, { direction, destination: { ip, port } }: Downstream): void {

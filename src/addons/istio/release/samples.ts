@@ -8,7 +8,7 @@ interface App {
   targetPort?: number;
   /** Default: the name. */
   account?: string;
-  /** By version. The Deployment of the version '' has no suffix. */
+  /** The app's containers, by version. The Deployment of the version '' has no suffix. */
   containers: Record<string, Partial<Container>>;
 }
 
@@ -58,7 +58,7 @@ const bookinfo = Object.entries({ productpage: ['v1'], details: ['v1'], ratings:
 const client = (name: string) =>
   app({ name, port: 80, containers: { '': { image: 'curlimages/curl', command: ['sleep', 'infinity'] } } });
 
-/** By path under samples/. */
+/** The objects of each sample manifest, by path under samples/. */
 export const samples: Record<string, object[]> = {
   'bookinfo/platform/kube/bookinfo.yaml': bookinfo.flatMap(([name, versions]) =>
     app({

@@ -78,7 +78,7 @@ export class WorkloadCertificate {
     }
   }
 
-  /** In the format of Envoy's /certs, with the addition of `pem`. */
+  /** Describes the certificate in the format of Envoy's /certs, with the addition of `pem`. */
   describe() {
     const details = (pem: string) => {
       const { serialNumber, uris, notBefore, notAfter } = inspectCertificate(pem);

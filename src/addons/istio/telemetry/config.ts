@@ -23,7 +23,7 @@ interface SideConfig {
 export interface TelemetryConfig {
   workload: PeerWorkload;
   principal: string;
-  /** For outbound traffic and gateways. */
+  /** The telemetry settings for outbound traffic and gateways. */
   client: SideConfig;
   server: SideConfig;
 }

@@ -6,7 +6,7 @@ export const systemNamespace = 'knative-serving';
 export const gatewayNamespace = 'kourier-system';
 export const ingressClass = 'kourier.ingress.networking.knative.dev';
 export const clusterDomain = 'svc.cluster.local';
-/** As in Knative's quickstart. */
+/** The same default domain as in Knative's quickstart. */
 export const defaultDomain = '127.0.0.1.sslip.io';
 
 export const labelKeys = {

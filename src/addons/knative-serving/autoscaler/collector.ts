@@ -10,7 +10,7 @@ import type { Stat } from '../queue/protocol.ts';
 
 /** Reports from an overloaded node can be many seconds late. */
 const reportLifetimeMs = 15_000;
-/** For pods whose requests all come through the activator. */
+/** The scrape interval for pods whose requests all come through the activator. */
 const slowScrapeIntervalMs = 10_000;
 const maxActivators = 100;
 

@@ -22,7 +22,7 @@ export interface ScaleTarget {
   pa: PodAutoscaler;
   sks: ServerlessService | undefined;
   settings: AutoscalingSettings;
-  /** Of the Deployment's spec. */
+  /** The replica count in the Deployment's spec. */
   replicas: number;
   /** IP addresses. */
   readyPods: string[];

@@ -9,7 +9,7 @@ export const isTraceHeader = (name: string): boolean =>
     name,
   );
 
-/** As Go serializes them: sorted and capitalized. */
+/** The headers as Go serializes them: sorted and capitalized. */
 export function asGoHeaders(headers: HttpHeaders): Record<string, string[]> {
   const names = [...headers].map(([name]) => name);
   const capitalize = (name: string) => name.replace(/(^|-)[a-z]/g, (start) => start.toUpperCase());

@@ -41,7 +41,7 @@ const goods = [
   { name: 'Mooring line', price: 19, stock: 40, rating: 4.1 },
 ];
 
-/** By "METHOD /path". */
+/** Request handlers, by "METHOD /path". */
 export type Routes = Record<string, (context: Context) => Data | Promise<Data>>;
 
 export const services: Record<string, Routes> = {

@@ -18,7 +18,7 @@ function label({ service, version, error }: Outcome): string {
   return parts.join(' ');
 }
 
-/** For example "frontend v1 -> catalog v2 -> inventory v1". */
+/** Formats a chain of calls, for example "frontend v1 -> catalog v2 -> inventory v1". */
 const chain = (outcome: Outcome): string =>
   [label(outcome), outcome.calls?.map(chain).join(', ')].filter(Boolean).join(' -> ');
 

@@ -39,7 +39,7 @@ function checkSecretRef(errors: FieldErrorList, ref: { name?: string } | undefin
   if (ref && !ref.name) errors.push(required(at.child('secretRef', 'name')));
 }
 
-/** In upstream's validation order. */
+/** The check for each volume source, in upstream's validation order. */
 const checks: { [K in Source]-?: Check<K> } = {
   emptyDir(errors, at, { sizeLimit }) {
     if (sizeLimit !== undefined && compareQuantity(sizeLimit, 0) < 0)

@@ -39,9 +39,9 @@ const brief = (errors: FieldErrorList): string[] =>
 
 export const createErrors = (part: Part): string[] => brief(validateCreate('Pod', podOf(part), true));
 export const specErrors = (spec: object): string[] => createErrors({ spec });
-/** With one container, which has the given overrides. */
+/** The validation errors of a pod with one container, which has the given overrides. */
 export const containerErrors = (more: object): string[] => specErrors({ containers: [{ ...container, ...more }] });
-/** With one volume `v`. */
+/** The validation errors of a pod with one volume `v`. */
 export const volumeErrors = (source: object): string[] => specErrors({ volumes: [{ name: 'v', ...source }] });
 
 export const updateErrors = (old: Part, now: Part): string[] =>

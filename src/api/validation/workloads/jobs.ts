@@ -55,7 +55,7 @@ export function validateJobSpec(errors: FieldErrorList, spec: JobSpec, at: Field
     errors.push(invalid(where, restart, 'only "Never" is supported when podFailurePolicy is specified'));
 }
 
-/** As upstream's errors show it: its internal type. */
+/** The success policy as upstream's errors show it: its internal type. */
 const shownSuccessPolicy = ({ successPolicy }: JobSpec) => ({
   Rules:
     successPolicy?.rules?.map(({ succeededIndexes, succeededCount }) => ({

@@ -22,7 +22,7 @@ interface GivenFlag {
 
 /** The NAME of --NAME or --NAME=VALUE. */
 const longFlagName = /(?<=^--)[^=]+/;
-/** Of Go's valid booleans, those that mean true. */
+/** Matches the true values among the strings that Go accepts as booleans. */
 const trueValue = /^[1t]/i;
 
 function specsOf(component: Component): FlagSpec[] {

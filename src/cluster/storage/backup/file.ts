@@ -20,7 +20,7 @@ export interface SavedSandbox {
   /** Digests of its work. `objects` is empty if etcd could not be read. */
   version: { data: string; objects: string };
   file: Blob;
-  /** Of `file`. */
+  /** The digest of `file`. */
   digest: string;
 }
 
@@ -31,7 +31,7 @@ export interface Backup {
   /** That site's origin, which its key does not include. */
   origin?: string;
   courseTitle?: string;
-  /** By `LearnerKind`. */
+  /** The learner's data, by `LearnerKind`. */
   learner: Record<string, unknown>;
   /** The current one first. */
   sandboxes: SavedSandbox[];

@@ -35,7 +35,7 @@ function settingsData(kind: LearnerKind, accepts = isMissing): LearnerData {
   };
 }
 
-/** In the order of merging: progress refers to imported lessons. */
+/** The kinds of learner data, in the order of merging: progress refers to imported lessons. */
 export const learnerData: Record<LearnerKind, { label: string; data: LearnerData }> = {
   importedLessons: { label: 'imported lessons', data: importedLessonsData },
   progress: { label: 'lesson progress', data: progressData },

@@ -37,7 +37,7 @@ interface RestoreOptions extends TransferOptions {
   isForeign?: boolean;
 }
 
-/** From IDs in the file to IDs in this browser. */
+/** A map from IDs in the file to IDs in this browser. */
 type Ids = Map<string, string>;
 
 async function contentOf({ file }: SavedSandbox): Promise<SandboxContent> {

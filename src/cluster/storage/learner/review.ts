@@ -19,7 +19,7 @@ export interface ReviewResult {
   time: number;
 }
 
-/** By item. */
+/** The learner's review results, by item. */
 export type ReviewResults = Record<string, ReviewResult>;
 
 /** Followed by a `lessonKey`. */

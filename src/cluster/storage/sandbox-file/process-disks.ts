@@ -12,7 +12,7 @@ import { withDisksPaused } from '../../../env/worker/disk-pause.ts';
 import { readDiskImage, writeDiskImage } from '../../../env/worker/indexeddb-image.ts';
 import { diskOf, imageDiskOf } from '../names.ts';
 
-/** By process name. */
+/** Disk images, by process name. */
 export type ProcessDisks = Map<string, DiskImage>;
 
 /** Volumes are in subfolders. */

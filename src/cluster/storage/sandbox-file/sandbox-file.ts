@@ -37,7 +37,7 @@ export interface SandboxContent {
   now: number;
   /** The page's settings, by key. */
   kept: Record<string, string>;
-  /** From format 11. */
+  /** The disks of the processes, stored since format 11. */
   processDisks?: ProcessDisks;
   /** An etcd backup, from which the members are created. It is there only if their disks are not. */
   store?: string;

@@ -12,7 +12,7 @@ import { type ClusterConfig, faultTargets } from '../../config/config.ts';
 export interface FaultState {
   killed: string[];
   cuts: Cut[];
-  /** By process. */
+  /** The injected faults, by process. */
   troubles?: Record<string, ProcessFaults>;
   router?: RouterFaults;
 }

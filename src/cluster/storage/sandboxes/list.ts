@@ -134,7 +134,7 @@ const ofTab = (name: string) => findSandbox(attempt(() => sessionStorage.getItem
 /** Whether this tab has shown a sandbox of a slot. */
 export const hasShown = (slot: string): boolean => ofTab(slot) !== undefined;
 
-/** As of this page's load. */
+/** The most recently opened sandbox, as of this page's load. */
 export const lastOpenedSandbox: Sandbox | undefined = listSandboxes()[0];
 
 /** What the URL without ?cluster= shows: never an isolated sandbox. Undefined if it would start a new one. */

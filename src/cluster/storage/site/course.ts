@@ -18,7 +18,7 @@ export const showsOtherSite = siteKey !== ownSiteKey;
 /** `url` is that of its JSON file. Another site's work opens without the course, which would add its files to it. */
 export const siteCourse = meta && !showsOtherSite ? { url: new URL(meta.content, document.baseURI).href } : undefined;
 
-/** As index.html has it, before the page changes it. */
+/** The course's title as index.html has it, before the page changes it. */
 export const courseTitle = siteCourse && document.title;
 
 /** Begins the keys and database names that a sandbox's ID does not make unique. Always '' in a worker. */

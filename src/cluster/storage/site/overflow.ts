@@ -12,7 +12,7 @@ import { readProgress } from '../learner/progress-record.ts';
 import { sitePrefix } from './course.ts';
 
 interface Held {
-  /** In localStorage. */
+  /** The item's key in localStorage. */
   name: string;
   value: string;
   /** What localStorage had when it refused `value`. */

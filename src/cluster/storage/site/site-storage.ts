@@ -30,7 +30,7 @@ export const siteStorage = {
     localStorage.removeItem(storedName(key));
     release(storedName(key));
   },
-  /** For a value that `setItem` had no room for: see overflow.ts. */
+  /** Holds a value that `setItem` had no room for: see overflow.ts. */
   holdItem: (key: string, value: string) => hold(storedName(key), value),
 };
 

@@ -49,7 +49,7 @@ function describeDigests(containers: { pod: Pod; digest: string }[]): string {
   return parts.join('; ');
 }
 
-/** For a container that runs what the registry has. */
+/** Detects an image that was rebuilt but not pushed, for a container that runs what the registry has. */
 async function unpushed(reader: ClusterReader, pod: Pod, container: string, image: string): Promise<Finding[]> {
   const local = await localImage(reader, pod, image);
   const running = local && (await inspectContainer(reader, pod, container))?.image;

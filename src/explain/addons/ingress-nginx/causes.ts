@@ -65,7 +65,7 @@ export async function diagnose(request: Recorded, { reader, ingresses, ingress, 
   return forwardedCause(reader, request, ingress);
 }
 
-/** For a response that the application sent. */
+/** Explains a response that the application sent. */
 function forwardedCause(reader: ClusterReader, request: Recorded, ingress: Ingress) {
   const { status, upstream, host, path, sentPath = path } = request;
   if (dropsPath(ingress, host, path)) {
@@ -92,7 +92,7 @@ function forwardedCause(reader: ClusterReader, request: Recorded, ingress: Ingre
   });
 }
 
-/** For a failure in nginx itself. */
+/** Explains a failure in nginx itself. */
 async function controllerCause(reader: ClusterReader, request: Recorded, ingress: Ingress, error: string) {
   const { status, upstream, host, path } = request;
   const options = optionsOf(ingress);

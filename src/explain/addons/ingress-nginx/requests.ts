@@ -23,7 +23,7 @@ const accessLine =
 const errorLine = /\[(?:error|crit)\] \S+ \*\d+ (?<message>.*?), client: /;
 const rejectionLine =
   /^(?<year>\d+)\/(?<month>\d+)\/(?<day>\d+) (?<clock>\S+) .* handshake rejected .*client: (?<client>[^,]+)/;
-/** For comparisons with a time in whole seconds. */
+/** The margin for comparisons with a time in whole seconds. */
 const toleranceMs = 2000;
 
 /** The named groups of `accessLine`. */

@@ -43,7 +43,7 @@ export function virtualServiceFor(
 export interface RouteDestination {
   /** Its field in the VirtualService. */
   path: string;
-  /** As written. `hostname` is fully qualified. */
+  /** The host as written in the route. `hostname` is the fully qualified form. */
   host: string;
   hostname: string;
   subset?: string;

@@ -23,7 +23,7 @@ function cniError(node: Node): string | undefined {
 /** A node without a pod CIDR has the same condition, even with the add-on. */
 export const lacksPodNetwork = (node: Node): boolean => Boolean(node.spec?.podCIDR && cniError(node));
 
-/** For a node that has waited too long for its pod CIDR. */
+/** Explains a node that has waited too long for its pod CIDR. */
 export function explainMissingCidr(reader: ClusterReader, { metadata, spec }: Node): Explanation | undefined {
   if (spec?.podCIDR || elapsedSince(Date.parse(metadata.creationTimestamp ?? ''), reader.instant) < nodeSetupMs) {
     return undefined;

@@ -7,7 +7,7 @@ export interface Build {
   imageId: string;
   /** Builds it again, from any directory. Undefined if it may contain a credential. */
   command: string | undefined;
-  /** By absolute path. */
+  /** The files' contents, by absolute path. */
   files: Map<string, Uint8Array>;
   read(path: string): Promise<Uint8Array | undefined>;
 }

@@ -90,7 +90,7 @@ export async function unsetRead(
   return { text: `${lead} ${text}`, fix };
 }
 
-/** For a log line that reports a variable as unset. */
+/** Explains a log line that reports a variable as unset. */
 export async function missingVariable(
   reader: ClusterReader,
   pod: Pod,

@@ -24,7 +24,7 @@ const exitCodes: Record<number, string> = {
   143: 'SIGTERM',
 };
 
-/** Of curl and of `timeout`. */
+/** The exit codes with which curl and `timeout` report a timeout. */
 const timeoutCodes = [28, 124];
 
 const gunicornBootFailure = /Worker failed to boot|App failed to load/;

@@ -194,7 +194,7 @@ async function permissionCause(reader: ClusterReader, access: FailedAccess, uid:
   );
 }
 
-/** For a container that runs as root, or whose user is unknown. */
+/** Explains a permission error in a container that runs as root, or whose user is unknown. */
 function rootPermissionCause({ pod, spec, line }: FailedAccess): Finding {
   const show = showPod(pod);
   const dropped = spec.securityContext?.capabilities?.drop;

@@ -28,7 +28,7 @@ const missingModule = /^ModuleNotFoundError|^Error.*: Cannot find (?:module|pack
 const ipAndPort = /\b(?<address>localhost|\d+(?:\.\d+){3})\b(?:(?::|(?:" \(\S+\))?\W+port[ =])(?<port>\d+))?/;
 const hostAndPort = /\b(?<address>[a-z][\w.-]*)(?::| port )(?<port>\d+)/;
 
-/** From nginx's own resolver, which applies no search domains. */
+/** Matches an error from nginx's own resolver, which applies no search domains. */
 const literalLookupError = /(\S+) could not be resolved \(\d+: /;
 const lookupErrors = [
   literalLookupError,

@@ -129,7 +129,7 @@ interface FileSearch {
   siblings: string[];
 }
 
-/** For a file of the right name in another directory. */
+/** Reports a file of the right name in another directory. */
 function foundElsewhere(
   spec: Container,
   { wanted, directory, expected, visible, candidates }: FileSearch,

@@ -44,7 +44,7 @@ export async function probeFailure(
   };
 }
 
-/** In the container's current or previous run. */
+/** Whether the container exceeded its emulation allowance in its current or previous run. */
 async function exceededAllowance(reader: ClusterReader, pod: Pod, { name }: Container): Promise<boolean> {
   const { containerStatuses = [], initContainerStatuses = [] } = pod.status ?? {};
   const { lastState } = [...containerStatuses, ...initContainerStatuses].find((each) => each.name === name) ?? {};

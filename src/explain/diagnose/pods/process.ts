@@ -10,7 +10,7 @@ const interactive = /^(?:\S*entrypoint\.sh )?(?:\S*\/)?(?:(?:ba)?sh|python3?|nod
 const daemonizing =
   /(?<![&>])&(?=\s*$)|(?<=gunicorn\b.* )(?:-D|--daemon)\b|--daemonize yes|\b(?:pm2|forever|service \S+|apache2?ctl(?: -k)?) start\b(?!.*--no-daemon)|(?<=^|[ /])nginx$/;
 
-/** For a container that exits successfully and is restarted. */
+/** Explains a container that exits successfully and is restarted. */
 export async function completed(reader: ClusterReader, pod: Pod, spec: Container): Promise<Finding> {
   const { argv = argvOf(spec), imageArgv = [] } = (await inspectContainer(reader, pod, spec.name)) ?? {};
   const line = argv.join(' ').trim();
@@ -57,7 +57,7 @@ export async function completed(reader: ClusterReader, pod: Pod, spec: Container
   );
 }
 
-/** For a container that depends on the exit code of nslookup. */
+/** The finding for a container that depends on the exit code of nslookup. */
 export function lookupSucceeds(spec: Container, lines: readonly string[]): Finding | undefined {
   const name = lines.map((line) => /^Name:\s+(\S+\.cluster\.local)/.exec(line)?.[1]).findLast(Boolean);
   const command = argvOf(spec).join(' ');

@@ -79,7 +79,7 @@ async function blockedUser(reader: ClusterReader, mounts: readonly DataMount[]):
   return [];
 }
 
-/** For a pod, a workload or a PVC. */
+/** Notes on where the data of a pod, a workload or a PVC is stored. */
 export async function dataPlacement(reader: ClusterReader, { kind, object, pods }: Subject): Promise<Note[]> {
   if (kind === 'PersistentVolumeClaim') {
     const mounts = await claimMounts(reader, object.metadata.namespace, object.metadata.name);

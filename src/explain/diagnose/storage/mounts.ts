@@ -9,7 +9,7 @@ export interface DataMount {
   pod: Pod;
   container: string;
   volume: Volume;
-  /** In the container. */
+  /** The mount path in the container. */
   path: string;
   /** Identifies the directory across the cluster. */
   location: string;

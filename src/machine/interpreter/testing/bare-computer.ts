@@ -45,7 +45,7 @@ export interface Start {
   /** Surrounded by breakpoints or, with `keepsCode`, by the previous run's code. */
   program: Uint8Array;
   keepsCode?: boolean;
-  /** For the pages of `data`. */
+  /** The initial contents of the pages of `data`. */
   memory?: Uint8Array;
 }
 

@@ -62,7 +62,7 @@ export function editPodSpec(spec: RevisionSpec, flags: Flags): void {
   editProbes(container, flags);
 }
 
-/** Of several containers, only the one that receives requests declares a port. */
+/** The container that receives requests. If there are several containers, it alone declares a port. */
 export const servingContainer = ({ containers }: RevisionSpec): Container =>
   containers.find(({ ports }) => ports?.length) ?? containers[0]!;
 

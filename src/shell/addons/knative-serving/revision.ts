@@ -16,7 +16,7 @@ const serviceOf = ({ metadata }: Revision) => metadata.labels?.[labelKeys.servic
 export const generationOf = ({ metadata }: Revision) => metadata.labels?.[labelKeys.configurationGeneration];
 export const serviceSelector = (name: string) => `${labelKeys.service}=${name}`;
 
-/** By namespace and Service, newest first. */
+/** Sorts Revisions by namespace and Service, newest first. */
 export function sortRevisions(items: Revision[]): Revision[] {
   const group = (item: Revision) => `${item.metadata.namespace} ${serviceOf(item)}`;
   return items.toSorted(

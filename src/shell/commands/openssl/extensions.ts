@@ -4,7 +4,7 @@ import '../../../lib/reflect-metadata.ts';
 import * as x509 from '@peculiar/x509';
 
 type Section = Map<string, string>;
-/** By name; '' holds the lines before the first section. */
+/** The sections of a configuration file, by name; '' holds the lines before the first section. */
 export type Config = Map<string, Section>;
 
 export function parseConfig(text: string): Config {

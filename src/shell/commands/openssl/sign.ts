@@ -8,7 +8,7 @@ import { sameBytes } from '../../../lib/encoding/bytes.ts';
 export interface Template {
   subject: string | x509.Name;
   publicKey: CryptoKey | x509.PublicKey;
-  /** Of several with the same type, the last is used. */
+  /** The certificate's extensions. If several have the same type, the last is used. */
   extensions: x509.Extension[];
 }
 

@@ -24,7 +24,7 @@ export interface Lens {
 export interface ExtensionHost {
   readonly editor: monaco.editor.IStandaloneCodeEditor;
   readonly features: Features;
-  /** For work that grows with the file or the project. */
+  /** The scheduler for work that grows with the file or the project. */
   readonly scheduler: Scheduler;
   /** Reactive: the open file, parsed once typing pauses. Undefined unless it is a manifest within the size limits. */
   readonly open: ManifestFile | undefined;

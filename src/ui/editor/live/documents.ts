@@ -5,7 +5,7 @@ import type { Manifest, ManifestFile } from '../../../manifests/manifest.ts';
 import { isToolConfig } from '../../../manifests/validation/kinds.ts';
 
 export interface Document extends Manifest {
-  /** From 1. */
+  /** The document's position in its file, starting at 1. */
   number: number;
   /** The separator above it, 0 at the top of the file, or its own first line if it is an item of a List. */
   lensLine: number;

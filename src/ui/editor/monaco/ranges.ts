@@ -24,7 +24,7 @@ export interface LineEdit {
   added: number;
 }
 
-/** In the order in which they apply. */
+/** The line edits of a change event, in the order in which they apply. */
 export function lineEdits({ changes }: monaco.editor.IModelContentChangedEvent): LineEdit[] {
   return changes.map(({ range: { startLineNumber: line, endLineNumber: endLine }, text }) => ({
     line,

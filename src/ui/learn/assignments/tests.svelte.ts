@@ -22,7 +22,7 @@ export class AssignmentTests {
   stages = $state.raw<readonly StageInfo[]>([]);
   /** `total` is 0 while a replay is being recorded. */
   running = $state.raw<{ stage: string; done: number; total: number }>();
-  /** By stage. */
+  /** The test outcomes, by stage. */
   outcomes = $state.raw<Readonly<Record<string, Outcome | undefined>>>({});
   /** Why the last action has no result. */
   problem = $state('');

@@ -16,7 +16,7 @@ interface Setting {
 export class Repairs implements RepairStore {
   /** The ID of the task that is being repaired, or ''. */
   running = $state('');
-  /** By task ID. */
+  /** The errors of failed repairs, by task ID. */
   errors = $state<Record<string, string>>({});
   /** Resolves when the running repair ends. */
   finished = Promise.resolve();
@@ -57,7 +57,7 @@ export class Repairs implements RepairStore {
     this.finished = run();
   }
 
-  /** For the result. */
+  /** The notes about repairs to include in the exam's result. */
   notes(tasks: readonly ExamTask[]): string[] {
     return tasks.flatMap(({ template }, index) => {
       const repair = this.get(template.id);

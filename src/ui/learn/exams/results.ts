@@ -22,7 +22,7 @@ export function listResults(): ListedResult[] {
   return listed.sort((a, b) => b.result.ended - a.result.ended);
 }
 
-/** By ID. "EXAM.TASK" also names a practice task's latest result. */
+/** Loads a result by ID. "EXAM.TASK" also names a practice task's latest result. */
 export function loadResult(name: string): ExamResult | undefined {
   const all = listResults();
   const byId = all.find(({ id }) => id === name);

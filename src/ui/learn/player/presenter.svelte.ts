@@ -8,7 +8,7 @@ import { attempt } from '../../../lib/errors.ts';
 import type { LessonSession } from '../session/session.svelte.ts';
 import Notes from './PresenterNotes.svelte';
 
-/** In sessionStorage, from one page of this tab to the next. */
+/** The sessionStorage key that carries presenter mode from one page of this tab to the next. */
 const presentingKey = 'drydock-presenting';
 
 export class Presenter {

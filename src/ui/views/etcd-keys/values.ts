@@ -94,5 +94,5 @@ export function valueChanges(before: string, after: string): FieldChange[] {
   return [{ path: `from byte ${start}`, before: part(before), after: part(after) }];
 }
 
-/** In hexadecimal, as etcdctl prints it. */
+/** Formats a lease ID in hexadecimal, as etcdctl prints it. */
 export const formatLeaseId = (id: string): string => BigInt(id).toString(16).padStart(16, '0');

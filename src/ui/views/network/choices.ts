@@ -3,7 +3,7 @@
 import type { Pod, Service } from '../../../api/generated/types.ts';
 
 interface Destination {
-  /** As `trace` takes it. */
+  /** The address, in the form that `trace` accepts. */
   address: string;
   label: string;
 }

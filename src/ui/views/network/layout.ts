@@ -21,7 +21,7 @@ export interface PathLayout {
   height: number;
   racks: (Frame & { outline: Point[] })[];
   nodes: Frame[];
-  /** In the order of the hops. */
+  /** The boxes, in the order of the hops. */
   boxes: Box[];
   /** Each leads from a box to the next one. */
   wires: { from: Box; points: Point[] }[];

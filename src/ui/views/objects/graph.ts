@@ -17,7 +17,7 @@ import { podOwnerKinds } from './summary.ts';
 import { type GraphEdge, type GraphNode, idOf, type ObjectGraph, type Objects } from './types.ts';
 import { valuesAt } from './values-at.ts';
 
-/** Of several edges between two nodes, the one whose state comes last is kept. */
+/** Edge states in increasing precedence. If several edges join two nodes, the one with the highest is kept. */
 const precedence: readonly GraphEdge['state'][] = ['reserved', 'idle', 'ok', 'broken'];
 
 function templateOf({ owner, objects }: GraphNode): PodTemplateSpec | undefined {

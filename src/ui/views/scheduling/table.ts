@@ -20,7 +20,7 @@ export interface Row {
   nodes: string[];
   count: number;
   result: 'chosen' | 'tied' | 'feasible' | 'rejected' | 'not evaluated';
-  /** In the order of the table's `filters`. */
+  /** The filter verdicts, in the order of the table's `filters`. */
   verdicts: Verdict[];
   score?: { total: number; terms: Term[] };
   /** Why there is no score. */

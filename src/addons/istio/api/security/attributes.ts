@@ -6,7 +6,7 @@ import { isObject } from '../../../../lib/is-object.ts';
 export type Claims = Record<string, unknown>;
 
 export interface Attributes {
-  /** From the client's verified certificate, without "spiffe://". */
+  /** The client's identity, from its verified certificate, without "spiffe://". */
   principal?: string;
   sourceIp: string;
   /** The original client according to X-Forwarded-For. Default: `sourceIp`. */

@@ -21,7 +21,7 @@ import { gatewayPodSpec } from '../../inject/containers.ts';
 export const managedBy = 'istiod';
 const serviceTypeAnnotation = 'networking.istio.io/service-type';
 
-/** By the key in the parameters' ConfigMap. */
+/** The kind that each patch applies to, by the key in the parameters' ConfigMap. */
 const patchTypes = { serviceAccount: 'ServiceAccount', deployment: 'Deployment', service: 'Service' };
 
 type Patches = Record<string, unknown>;

@@ -133,7 +133,7 @@ function serverChains(scope: ProxyScope, server: Server): GatewayChain[] {
   return [{ ...termination, ...httpChain(routesName, number, virtualHostsOf(scope, [server], number)) }];
 }
 
-/** For the servers that share one of the proxy's ports. */
+/** Builds the filter chains for the servers that share one of the proxy's ports. */
 export function istioGatewayChains(scope: ProxyScope, port: number, servers: Server[]): GatewayChain[] {
   const [first] = servers;
   if (first?.routeKind !== 'http' || first.encrypted) return servers.flatMap((server) => serverChains(scope, server));

@@ -9,14 +9,14 @@ import { formatLatency, reporterLabel } from './labels.ts';
 export interface Trace {
   id: string;
   root: MeshRecord;
-  /** By start time. */
+  /** The spans, sorted by start time. */
   spans: MeshRecord[];
 }
 
 interface WaterfallRow {
   record: MeshRecord;
   depth: number;
-  /** From the start of the trace. */
+  /** The time since the start of the trace. */
   offset: number;
   /** The parts of the span that no child covers. */
   exclusive: { start: number; duration: number }[];
