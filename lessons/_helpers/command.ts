@@ -5,6 +5,7 @@ import type { Container, CoreV1Event, Pod } from '../../src/api/generated/types.
 import type { CommandFiles } from '../../src/cri/hollow/commands/context.ts';
 import { simulate, waitsForInput } from '../../src/cri/hollow/commands/simulate.ts';
 import { unknownProgramReasons } from '../../src/cri/hollow/unknown-programs.ts';
+import { seededRandom } from '../../src/env/random.ts';
 import { argvOf, isShell } from '../../src/explain/diagnose/pods/command-line.ts';
 import { expand } from '../../src/kubelet/containers/expansion.ts';
 import type { Look } from '../../src/lessons/check.ts';
@@ -24,6 +25,7 @@ const writableFiles: CommandFiles = {
   resolve: (path) => path,
   read: () => undefined,
   canWrite: () => true,
+  mayWrite: () => true,
   mayMatch: () => false,
   canMakeDirectory: (path) => path.startsWith('/'),
 };
@@ -64,7 +66,14 @@ export function effectsOf(container: Container) {
   const envs = Object.fromEntries(env.map(({ name, value = '' }) => [name, value]));
   const words = argvOf(container).map((word) => expand(word, (name) => envs[name]));
   const argv = words.length > 0 ? words : ['sh'];
-  const run = simulate(argv, { envs, hostname: '', isBusyBox: true, now: () => 0, files: writableFiles });
+  const run = simulate(argv, {
+    envs,
+    hostname: '',
+    isBusyBox: true,
+    now: () => 0,
+    random: seededRandom(0),
+    files: writableFiles,
+  });
   const writes: { file: string; content: string }[] = [];
   if (stdin && waitsForInput(argv)) return { writes, exits: false };
 

@@ -67,6 +67,13 @@ describe('writes of a simulated command', () => {
       { restartPolicy: 'Never', activeDeadlineSeconds: 60, volumes: [{ name: 'data', emptyDir: {} }] },
     );
 
+  test('succeed in directories that the image may have', async () => {
+    const { world } = await sharedWorld();
+    await world.create(pods, writer('assumed', 'echo $RANDOM > /app/f; echo $PATH > $HOME/f; sync /app/f $PWD'));
+    const pod = await world.until('assumed', (each) => each.status?.phase === 'Succeeded');
+    expect(status(pod)?.state?.terminated?.exitCode).toBe(0);
+  });
+
   test('reach the volume through the working directory and new directories', async () => {
     const { world } = await sharedWorld();
     await world.create(pods, writer('tee', 'mkdir -p a/b/; echo 7 | tee a/f /tmp/f /f; exit $(cat /readonly/a/f)'));

@@ -28,6 +28,7 @@ const directoriesByImage = new Map([
   ['httpd', ['/usr/local/apache2/htdocs']],
 ]);
 const worldWritableDirectories = ['/tmp', '/var/tmp'];
+const rootOnlyDirectories = ['/bin', '/etc', '/root', '/usr/bin'];
 /** Directories that matter only to wildcards. */
 const systemDirectories = ['/boot', '/lib', '/lib64', '/media', '/proc', '/sbin', '/sys'];
 
@@ -80,6 +81,19 @@ export class ContainerFiles implements CommandFiles {
     if (dirname(path) === '/dev/shm') return true;
     if (readonlyRootfs || isWithin(path, '/dev')) return false;
     return runAsUser === 0 || worldWritableDirectories.includes(dirname(path));
+  }
+
+  mayWrite(path: string): boolean {
+    if (path.endsWith('/') || this.isDirectory(path) || this.isFile(dirname(path))) return false;
+    const mount = resolveMount(this.config.mounts, path);
+    // Only a hostPath can have directories that the node does not know.
+    if (mount) return !mount.readonly && this.read(path) === undefined;
+
+    const { privileged, readonlyRootfs, runAsUser = 0 } = this.config.securityContext;
+    if (isWithin(path, '/proc/sys') || isWithin(path, '/sys')) return privileged;
+    if (isWithin(path, '/proc') || isWithin(path, '/dev')) return true;
+    if (readonlyRootfs) return false;
+    return runAsUser === 0 || !rootOnlyDirectories.includes(dirname(path));
   }
 
   canMakeDirectory(path: string): boolean {

@@ -1,5 +1,7 @@
 // Defines what a simulated command can observe, the effects that it can have, and how it is declined.
 
+import type { Random } from '../../../env/random.ts';
+
 /** A container's files. Every `path` but that of `resolve` is already resolved. */
 export interface CommandFiles {
   /** Applies the working directory, and normalizes the path. */
@@ -8,6 +10,8 @@ export interface CommandFiles {
   read(path: string): string | null | undefined;
   /** Whether opening the file for writing is known to succeed. */
   canWrite(path: string): boolean;
+  /** Whether a write that is not known to succeed could do so, depending on the image or the host. */
+  mayWrite(path: string): boolean;
   /** Whether `mkdir -p` is known to succeed. */
   canMakeDirectory(path: string): boolean;
   /** Whether a wildcard pattern could match a file. */
@@ -20,12 +24,23 @@ export interface CommandContext {
   /** Whether the image's `sh` is known to be that of BusyBox. */
   isBusyBox: boolean;
   files: CommandFiles;
+  runAsUser?: number | undefined;
+  workingDir?: string;
+  random: Random;
   /** Cluster ms. */
   now(): number;
 }
 
+/** The context of a command that has started. */
+export interface RunContext extends CommandContext {
+  /** Cluster ms. */
+  startedAt: number;
+  /** Reports an approximation. The text completes "a hollow node ...". */
+  notice(text: string): void;
+}
+
 /** The context of a command, with the settings of the shell that runs it. */
-export interface Scope extends CommandContext {
+export interface Scope extends RunContext {
   /** False if the container's command is run directly. */
   hasShell: boolean;
   /** Whether the shell could be dash, whose `echo` always interprets backslashes and has no -e. */

@@ -1,24 +1,14 @@
 // Expands the variables and command substitutions in a word, and splits the result into fields.
 
-import { type CommandContext, type Scope, Unsupported } from './context.ts';
+import { type Scope, Unsupported } from './context.ts';
 import type { Expansion, Step, Word } from './subset.ts';
+import { expandVariable } from './variables.ts';
 
 /** Runs a command substitution, and returns its output. */
 export type Substitute = (steps: Step[]) => string;
 
-/** Variables that get a value from the image, the runtime or the shell if the pod gives them none. */
-const implicitVariable =
-  /^(PATH|HOME|PWD|SHELL|SHLVL|TERM|IFS|PS[1-4]|OPTIND|PPID|E?UID|S?RANDOM|SECONDS|LINENO|EPOCH\w+|BASH\w*|(OS|HOST|MACH)TYPE|_)$/;
 const fieldSeparator = /[ \t\n]+/;
 const wildcard = /[*?]|\[.+\]/;
-
-/** Undefined if the variable is not set. */
-export function lookUpVariable(name: string, { envs, hostname }: CommandContext): string | undefined {
-  if (Object.hasOwn(envs, name)) return envs[name];
-  if (name === 'HOSTNAME') return hostname;
-  if (implicitVariable.test(name)) throw new Unsupported(`the variable $${name}`);
-  return undefined;
-}
 
 export function expandWord(word: Word, scope: Scope, substitute: Substitute): string[] {
   const fields: string[] = [];
@@ -54,7 +44,5 @@ export function expandWord(word: Word, scope: Scope, substitute: Substitute): st
 
 function evaluate(part: Expansion, scope: Scope, substitute: Substitute): string {
   if ('substitution' in part) return substitute(part.substitution).replace(/\n+$/, '');
-  const value = lookUpVariable(part.variable, scope);
-  if (value === undefined && scope.nounset) throw new Unsupported(`the unset variable $${part.variable} with "sh -u"`);
-  return value ?? '';
+  return expandVariable(part.variable, scope);
 }

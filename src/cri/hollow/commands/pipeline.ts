@@ -1,6 +1,7 @@
 // Works out the effects of one pipeline, with its redirections. None is applied until all are known, so a declined
 // pipeline changes nothing.
 
+import { dirname } from '../../../files/path.ts';
 import { type CommandFiles, type Effect, type FileWrite, type Scope, type Stream, Unsupported } from './context.ts';
 import { expandWord } from './expand.ts';
 import { findProgram, type Outcome } from './programs.ts';
@@ -28,6 +29,7 @@ export class PipelinePlan {
     const files: CommandFiles = {
       resolve: (path) => scope.files.resolve(path),
       canWrite: (path) => scope.files.canWrite(path),
+      mayWrite: (path) => scope.files.mayWrite(path),
       canMakeDirectory: (path) => scope.files.canMakeDirectory(path),
       mayMatch: (pattern) => scope.files.mayMatch(pattern),
       read: (path) => {
@@ -59,6 +61,7 @@ export class PipelinePlan {
       }
       const program = findProgram(name ?? 'true', this.scope);
       const result = program({
+        name,
         args,
         stdin,
         scope: this.scope,
@@ -96,7 +99,7 @@ export class PipelinePlan {
       }
       const [path, ...extra] = this.expand(redirect.target);
       if (!path || extra.length > 0) throw new Unsupported('an ambiguous redirection');
-      sinks[redirect.stream] = this.open(path, redirect.append, sinks);
+      sinks[redirect.stream] = this.open(path, redirect.append, sinks, { mayAssume: true });
     }
     return sinks;
   }
@@ -110,7 +113,7 @@ export class PipelinePlan {
   }
 
   /** Opening creates or truncates a file, even if nothing is written. File offsets are not simulated. */
-  private open(path: string, append: boolean, sinks: Sinks): Sink {
+  private open(path: string, append: boolean, sinks: Sinks, { mayAssume = false } = {}): Sink {
     if (path === '/dev/null') return { write() {} };
     if (path === '/dev/stdout' || path === '/dev/stderr') {
       const sink = path === '/dev/stdout' ? sinks.stdout : sinks.stderr;
@@ -119,8 +122,12 @@ export class PipelinePlan {
     }
 
     const file = this.scope.files.resolve(path);
-    if (!this.scope.files.canWrite(file))
-      throw new Unsupported(`writing to "${path}", whose directory may be missing or read-only`);
+    if (!this.scope.files.canWrite(file)) {
+      if (!mayAssume || !this.scope.files.mayWrite(file)) {
+        throw new Unsupported(`writing to "${path}", whose directory may be missing or read-only`);
+      }
+      this.scope.notice(`assumes that the directory "${dirname(file)}" exists and is writable`);
+    }
     if (this.filesWritten.has(file)) throw new Unsupported(`opening "${path}" twice`);
     this.filesWritten.add(file);
 

@@ -1,9 +1,13 @@
 // The programs and shell builtins that hollow nodes simulate. Each declines the arguments that it does not know.
 
 import { type Effect, type Scope, type Stream, Unsupported } from './context.ts';
-import { lookUpVariable } from './expand.ts';
+import { dateOutput } from './date.ts';
+import { echoOutput } from './echo.ts';
+import { lookUpEnvironment } from './variables.ts';
 
 interface Invocation {
+  /** The command as it was written, if there is one. */
+  name: string | undefined;
   args: string[];
   scope: Scope;
   /** The output of the previous command in a pipeline. */
@@ -95,27 +99,15 @@ function trap({ args: [action, ...signals] }: Invocation): Result {
 
 const escapes: Record<string, string> = { '\\n': '\n', '\\t': '\t', '\\\\': '\\', '%%': '%' };
 
-function decodeEscape(name: string, sequence: string): string {
+function decodePrintfEscape(sequence: string): string {
   const text = escapes[sequence];
-  if (text === undefined) throw new Unsupported(`"${sequence}" in "${name}"`);
+  if (text === undefined) throw new Unsupported(`"${sequence}" in "printf"`);
   return text;
 }
 
-const echoOption = /^-[neE]+$/;
-
-function echo({ args, scope, print }: Invocation): Result {
-  const words = [...args];
-  let options = '';
-  while (echoOption.test(words[0] ?? '')) options += words.shift();
-  let text = words.join(' ');
-
-  const isPortable = (options === '' || options === '-n') && !text.includes('\\');
-  if (scope.mayBeDash && !isPortable)
-    throw new Unsupported('"echo" with options or backslashes, on which shells differ');
-  if (options.includes('E')) throw new Unsupported('"echo -E"');
-
-  if (options.includes('e')) text = text.replace(/\\.?/gs, (sequence) => decodeEscape('echo', sequence));
-  print('stdout', options.includes('n') ? text : `${text}\n`);
+function echo({ name, args, scope, print }: Invocation): Result {
+  const isBuiltin = name === 'echo';
+  print('stdout', echoOutput(args, { ...scope, mayBeDash: scope.mayBeDash && isBuiltin }));
   return success;
 }
 
@@ -126,7 +118,7 @@ function printf({ args: [format, ...values], print }: Invocation): Result {
   declineOptions('printf', [format]);
   const text = format.replace(printfDirective, (directive) => {
     if (directive === '%s') return values.shift() ?? '';
-    return decodeEscape('printf', directive);
+    return decodePrintfEscape(directive);
   });
   if (values.length > 0) throw new Unsupported('"printf" with more arguments than its format takes');
   print('stdout', text);
@@ -197,9 +189,21 @@ function sleep({ args, print }: Invocation): Result {
   return { status: 0, effects: [{ sleepMilliseconds: seconds * 1000 }] };
 }
 
-function sync({ args }: Invocation): Result {
-  declineArguments('sync', args);
-  return success;
+const syncOption = /^(-[df]|--data|--file-system|--)$/;
+
+function sync({ args, scope, print }: Invocation): Result {
+  const paths = args.filter((arg) => !syncOption.test(arg));
+  declineOptions('sync', paths);
+  let status = 0;
+  for (const path of paths) {
+    const content = scope.files.read(scope.files.resolve(path));
+    if (content === undefined) scope.notice(`assumes that "sync" finds "${path}"`);
+    if (content === null) {
+      print('stderr', `sync: can't open '${path}': No such file or directory\n`);
+      status = 1;
+    }
+  }
+  return { status };
 }
 
 function hostname({ args, scope, print }: Invocation): Result {
@@ -210,11 +214,7 @@ function hostname({ args, scope, print }: Invocation): Result {
 
 function date({ args, scope, print }: Invocation): Result {
   declineArguments('date', args);
-  const zone = lookUpVariable('TZ', scope);
-  if (zone && zone !== 'UTC') throw new Unsupported(`"date" in the time zone ${zone}`);
-  const [weekday, day = '', month, year, time] = new Date(scope.now()).toUTCString().replace(',', '').split(' ');
-  const paddedDay = day.replace(/^0/, ' ');
-  print('stdout', `${weekday} ${month} ${paddedDay} ${time} UTC ${year}\n`);
+  print('stdout', dateOutput(scope));
   return success;
 }
 
@@ -230,7 +230,7 @@ function printenv(invocation: Invocation): Result {
   if (name === undefined) return env(invocation);
   declineOptions('printenv', [name]);
   declineArguments('printenv', extra);
-  const value = lookUpVariable(name, invocation.scope);
+  const value = lookUpEnvironment(name, invocation.scope);
   if (value === undefined) return failure;
   invocation.print('stdout', `${value}\n`);
   return success;

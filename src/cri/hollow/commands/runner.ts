@@ -53,6 +53,9 @@ export class CommandRunner {
       hostname: this.parts.hostnameOf(container),
       isBusyBox: busyBoxImage.test(config.image),
       files: new ContainerFiles(files, config, images.shortName(config.image)),
+      runAsUser: config.securityContext.runAsUser,
+      workingDir: config.workingDir,
+      random: env.random,
       now: () => env.clock.now(),
     };
   }

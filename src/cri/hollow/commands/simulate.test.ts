@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { seededRandom } from '../../../env/random.ts';
 import type { CommandContext } from './context.ts';
 import { simulate } from './simulate.ts';
 
@@ -6,6 +7,7 @@ const context: CommandContext = {
   envs: { NAME: 'web', EMPTY: '', SPACED: ' a  b ', STAR: '*' },
   hostname: 'pod-1',
   isBusyBox: true,
+  random: seededRandom(1),
   now: () => Date.UTC(2026, 0, 2, 3, 4, 5),
   files: {
     resolve: (path) => path,
@@ -15,13 +17,18 @@ const context: CommandContext = {
     },
     mayMatch: (pattern) => pattern === '*',
     canWrite: (path) => /^\/(data|tmp)\//.test(path),
+    mayWrite: (path) => /^\/(app|root)\//.test(path),
     canMakeDirectory: (path) => path.startsWith('/data/'),
   },
 };
 
 /** Summarizes the command's output, effects and exit code ("runs" if it keeps running). */
 function run(...argv: string[]): string {
-  const simulation = simulate(argv, context);
+  return runWith({}, argv);
+}
+
+function runWith(overrides: Partial<CommandContext>, argv: string[]): string {
+  const simulation = simulate(argv, { ...context, ...overrides });
   let out = '';
   for (let i = 0; i < 20; i++) {
     const step = simulation.next();
@@ -109,6 +116,10 @@ test.each([
   ['echo `echo a` $(echo ")"; echo b >&2)', '!b| a )| => 0'],
   ['echo -e "a\\nb"', 'a|b| => 0'],
   ['echo $constructor', '| => 0'],
+  ['echo -e "\\0303\\0251\\cb"; echo -E "a\\n"', 'é a\\n| => 0'],
+  ['sync -f /data/f', '=> 0'],
+  ['sync /etc/app/none 2>/dev/null', '=> 1'],
+  ['printenv RANDOM', '=> 1'],
   ['sleep .01', 'sleep(0.01) => 0'],
 ])('matches a real shell: %j', (script, wanted) => {
   expect(sh(script)).toBe(wanted);
@@ -140,8 +151,9 @@ test.each([
   ['X=1 echo', 'assignment'],
   ['while false; do echo x; done', 'condition'],
   ['(echo a)', 'subshell'],
-  ['echo $HOME', '$HOME'],
-  ['echo ~', 'tilde'],
+  ['echo a | tee /app/f', 'writing to "/app/f"'],
+  ['date +%s', '"date"'],
+  ['echo ~nobody', 'tilde'],
   ['echo $STAR', 'wildcard'],
   ['exit soon', '"soon"'],
   ['$(false)', 'command substitution'],
@@ -149,4 +161,38 @@ test.each([
 ])('declines %j before any effect, naming %s', (script, construct) => {
   const { value } = simulate(['sh', '-c', script], context).next();
   expect(value).toEqual({ ok: false, construct: expect.stringContaining(construct) });
+});
+
+test.each([
+  ['echo $HOME; echo ~/a ~/"b"', '$HOME', '/root| /root/a /root/b|'],
+  ['echo $(printenv HOME 2>&1) > /data/f 2>&1', '$HOME', '/data/f=/root'],
+  [': $PATH 2>/dev/null; echo a', '$PATH', 'a|'],
+  ['echo a$RANDOM', '$RANDOM', 'a|'],
+  ['echo a$NGINX_VERSION', '$NGINX_VERSION', 'a|'],
+  ['echo -e "a\\nb"; /bin/echo "a\\n"', '"echo"', '-e a|b| a\\n|'],
+  ['sync /tmp/f && echo a', '"/tmp/f"', 'a|'],
+  ['echo a > /app/f 2>&1', '"/app"', '/app/f=a'],
+])('approximates %j with one notice about %s', (script, subject, wanted) => {
+  const [notice, ...output] = runWith({ isBusyBox: false }, ['sh', '-euc', script]).split('| ');
+  expect(notice).toMatch(/^!sh: a hollow node /);
+  expect(notice).toContain(subject);
+  expect(output.join('| ')).toBe(`${wanted} => 0`);
+});
+
+test('$RANDOM follows the seed, also in a substitution with -e', () => {
+  const draw = (seed: number) => runWith({ random: seededRandom(seed) }, ['sh', '-ec', 'echo $RANDOM $(echo $RANDOM)']);
+  expect(draw(1)).toMatch(/^\d{1,5} \d{1,5}\| => 0$/);
+  expect(draw(1)).toBe(draw(1));
+  expect(draw(1)).not.toBe(draw(2));
+});
+
+test.each([
+  { zone: 'JST-9', isBusyBox: true, time: '12:04:05 JST', hasNotice: false },
+  { zone: 'Asia/Kolkata', isBusyBox: true, time: '03:04:05 UTC', hasNotice: true },
+  { zone: 'Asia/Kolkata', isBusyBox: false, time: '08:34:05 +0530', hasNotice: true },
+  { zone: 'Moon/Base', isBusyBox: false, time: '03:04:05 UTC', hasNotice: true },
+])('date in $zone prints $time', ({ zone, isBusyBox, time, hasNotice }) => {
+  const output = runWith({ envs: { TZ: zone }, isBusyBox }, ['date']);
+  expect(output).toContain(`Fri Jan  2 ${time} 2026| => 0`);
+  expect(output.includes(`TZ=${zone}`)).toBe(hasNotice);
 });

@@ -1,9 +1,10 @@
 // Simulates a container's command on a hollow node, which runs no processes. It covers what tutorials use to print,
 // wait or exit: the programs in programs.ts, and `sh -c` with the syntax in subset.ts.
-// Invariant: it stops at the first thing that it cannot simulate, and names it.
+// Invariant: it stops at the first thing that it cannot simulate, and names it. Each approximation gets a notice.
 
+import { basename } from '../../../files/path.ts';
 import { deepEqual } from '../../../lib/deep-equal.ts';
-import { type CommandContext, type Effect, type Scope, type Stream, Unsupported } from './context.ts';
+import { type CommandContext, type Effect, type RunContext, type Scope, type Stream, Unsupported } from './context.ts';
 import { PipelinePlan } from './pipeline.ts';
 import type { Outcome } from './programs.ts';
 import { type Command, type EndlessLoop, type Step, stepsOfScript } from './subset.ts';
@@ -22,6 +23,26 @@ const knownShellOptions = /^-[aceflux]+$/;
 export const waitsForInput = (argv: readonly string[]): boolean => argv.length === 1 && shellPath.test(argv[0] ?? '');
 
 export function* simulate(argv: readonly string[], context: CommandContext): Simulation {
+  const program = basename(argv[0] ?? '');
+  const reported = new Set<string>();
+  const pending: Effect[] = [];
+  const notice = (text: string) => {
+    if (reported.has(text)) return;
+    reported.add(text);
+    pending.push({ write: `${program}: a hollow node ${text}\n`, stream: 'stderr' });
+  };
+
+  // Notices are emitted here, outside the script, so that it cannot redirect or capture them.
+  const simulation = runCommand(argv, { ...context, startedAt: context.now(), notice });
+  for (;;) {
+    const step = simulation.next();
+    yield* pending.splice(0);
+    if (step.done) return step.value;
+    yield step.value;
+  }
+}
+
+function* runCommand(argv: readonly string[], context: RunContext): Simulation {
   const shell = shellPath.exec(argv[0] ?? '')?.groups?.['name'];
   try {
     const { status } = yield* shell ? runShell(shell, argv.slice(1), context) : runProgram(argv, context);
@@ -32,13 +53,13 @@ export function* simulate(argv: readonly string[], context: CommandContext): Sim
   }
 }
 
-function runProgram(argv: readonly string[], context: CommandContext): Run {
+function runProgram(argv: readonly string[], context: RunContext): Run {
   const command = { words: argv.map((text) => [{ text }]), redirects: [] };
   const scope = { ...context, hasShell: false, mayBeDash: false, isBash: false, errexit: false, nounset: false };
   return runPipeline([command], scope, 0);
 }
 
-function* runShell(shell: string, args: string[], context: CommandContext): Run {
+function* runShell(shell: string, args: string[], context: RunContext): Run {
   // A shell whose stdin is empty exits at once.
   if (args.length === 0) return { status: 0 };
 
@@ -46,7 +67,7 @@ function* runShell(shell: string, args: string[], context: CommandContext): Run 
   if (!options.includes('c') || operand === undefined) throw new Unsupported(`"${shell}" without -c and a script`);
   const steps = stepsOfScript(operand);
   // Shells format the trace differently, and it does not affect the script's result.
-  if (options.includes('x')) yield { write: `${shell}: a hollow node omits the trace of -x\n`, stream: 'stderr' };
+  if (options.includes('x')) context.notice('omits the trace of -x');
   return yield* runSteps(steps, {
     ...context,
     hasShell: true,
@@ -108,9 +129,18 @@ function* runPipeline(commands: Command[], scope: Scope, lastStatus: number): Ru
 /** A command substitution inherits -e in some shells only, so its output must not depend on that. */
 function substitute(steps: Step[], scope: Scope): Record<Stream, string> {
   const now = scope.now();
-  const frozen = { ...scope, now: () => now };
+  const draws: number[] = [];
+  const record = () => {
+    const draw = scope.random.next();
+    draws.push(draw);
+    return draw;
+  };
+  const frozen = { ...scope, now: () => now, random: { next: record } };
   const output = capture(steps, frozen);
-  if (scope.errexit && !deepEqual(output, capture(steps, { ...frozen, errexit: false }))) {
+
+  // The second run must see the same time and random numbers.
+  const replay = { ...frozen, errexit: false, random: { next: () => draws.shift() ?? 0 } };
+  if (scope.errexit && !deepEqual(output, capture(steps, replay))) {
     throw new Unsupported('a failure inside a command substitution with "sh -e"');
   }
   return output;

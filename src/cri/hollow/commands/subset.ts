@@ -59,6 +59,7 @@ const constructNames: Partial<Record<ast.SyntaxNode['type'], string>> = {
 
 /** No user's name starts with a digit, so a word such as ~5s is plain text. */
 const homeDirectory = /^~(?![1-9])/;
+const ownHomeDirectory = /^~(\/|$)/;
 const variableName = /^[A-Za-z_]\w*$/;
 
 const unsupported = ({ type }: ast.SyntaxNode) => new Unsupported(constructNames[type] ?? type);
@@ -139,9 +140,12 @@ function toStream(descriptor: string): Stream {
 
 function toWord(node: ast.CommandArgument): Word {
   if (node.type !== 'Word') throw unsupported(node);
-  if (homeDirectory.test(node.text)) throw new Unsupported('tilde expansion');
-  if (!node.parts) return [{ text: node.value }];
-  return node.parts.flatMap((part) => toParts(part, false));
+  const word: Word = node.parts?.flatMap((part) => toParts(part, false)) ?? [{ text: node.value }];
+  if (!homeDirectory.test(node.text)) return word;
+
+  const [first, ...rest] = word;
+  if (!ownHomeDirectory.test(node.text) || !first || !('text' in first)) throw new Unsupported('tilde expansion');
+  return [{ variable: 'HOME', quoted: true }, { text: first.text.slice('~'.length) }, ...rest];
 }
 
 function toParts(part: ast.WordPart, quoted: boolean): Word {
