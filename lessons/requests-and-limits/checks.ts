@@ -4,11 +4,15 @@ import { type Check, isReady } from '../../src/lessons/check.ts';
 import { podNamed, podsOf } from '../_helpers/queries.ts';
 
 /** In millicores. */
-const cpuRequest = ({ spec }: Pod): number =>
-  (spec.resources?.requests?.['cpu'] ? [spec] : spec.containers).reduce(
-    (sum, { resources }) => sum + quantityMilliValue(resources?.requests?.['cpu'] ?? '0'),
-    0,
-  );
+const maxEncoderRequest = 100;
+
+/** In millicores. A pod-level request replaces the sum of the containers' requests. */
+function cpuRequest({ spec }: Pod): number {
+  const podLevel = spec.resources?.requests?.['cpu'];
+  if (podLevel) return quantityMilliValue(podLevel);
+  const requests = spec.containers.map(({ resources }) => resources?.requests?.['cpu'] ?? '0');
+  return requests.reduce((sum, request) => sum + quantityMilliValue(request), 0);
+}
 
 const lacksCpu = ({ status }: Pod): boolean =>
   status?.conditions?.some(({ type, message }) => type === 'PodScheduled' && message?.includes('Insufficient cpu')) ??
@@ -22,7 +26,7 @@ export const checks: Record<string, Check> = {
     if (!(await look.get('/apis/apps/v1/namespaces/default/deployments/encoder')))
       return 'There is no Deployment named encoder. Apply resources-encoder.yaml.';
     const pods = await podsOf(look, 'encoder');
-    const oversized = pods.find((pod) => cpuRequest(pod) > 100);
+    const oversized = pods.find((pod) => cpuRequest(pod) > maxEncoderRequest);
     if (oversized) return `At least one encoder pod still requests ${cpuRequest(oversized)}m.`;
     const ready = pods.filter(isReady).length;
     return ready >= 4 || `${ready} of 4 encoder pods are ready.`;

@@ -9,9 +9,10 @@ import type { Kubeconfig, KubeconfigStore } from './kubeconfig.ts';
 import { parseDocuments } from './resource/documents.ts';
 
 type Fields = { [name: string]: Json };
-const lists = { clusters: 'cluster', contexts: 'context', users: 'user' } as const;
-type List = keyof typeof lists;
-const listNames = Object.keys(lists) as List[];
+/** In a file, an entry of each list has its settings under this key. */
+const settingsKeys = { clusters: 'cluster', contexts: 'context', users: 'user' } as const;
+type List = keyof typeof settingsKeys;
+const listNames = Object.keys(settingsKeys) as List[];
 
 const sorted = (fields: object): Fields =>
   Object.fromEntries(
@@ -25,7 +26,7 @@ export function kubeconfigAsFile(value: Kubeconfig, show: (list: List, settings:
   const entries = (list: List) =>
     value[list].length === 0
       ? null
-      : value[list].map(({ name, ...settings }) => ({ [lists[list]]: show(list, sorted(settings)), name }));
+      : value[list].map(({ name, ...settings }) => ({ [settingsKeys[list]]: show(list, sorted(settings)), name }));
   return {
     apiVersion: 'v1',
     clusters: entries('clusters'),
@@ -41,7 +42,10 @@ function read(text: string, path: string): Kubeconfig {
   if (typeof file !== 'object' || Array.isArray(file))
     throw new CliError(`error loading config file ${JSON.stringify(path)}: it is not a kubeconfig`);
   const entries = (list: List) =>
-    ((file[list] ?? []) as Fields[]).map((each) => ({ ...(each[lists[list]] as Fields), name: String(each['name']) }));
+    ((file[list] ?? []) as Fields[]).map((each) => ({
+      ...(each[settingsKeys[list]] as Fields),
+      name: String(each['name']),
+    }));
   const defaults = { cluster: '', user: '' };
   return {
     clusters: entries('clusters').map((each) => ({ server: '', ...each })),
@@ -51,56 +55,79 @@ function read(text: string, path: string): Kubeconfig {
   };
 }
 
-/** Opens the files of a list like KUBECONFIG's; `save` writes those that were changed. */
-export async function openKubeconfig(
-  list: string,
-  files: KubectlFiles,
-  pageStore: KubeconfigStore,
-): Promise<{ store: KubeconfigStore; save(): Promise<void> }> {
-  const sources: { path: string; value: Kubeconfig; before: string; exists: boolean }[] = [];
-  for (const path of list.split(':').filter(Boolean)) {
-    const content = await files.read(path);
-    if (content === undefined && path.endsWith('/.kube/config')) {
-      sources.push({ path: '', value: pageStore.value, before: '', exists: true });
-      continue;
-    }
-    const text = content instanceof Uint8Array ? new TextDecoder().decode(content) : (content ?? '');
-    const value = read(text, path);
-    sources.push({ path, value, before: JSON.stringify(value), exists: content !== undefined });
-  }
-  const defaultSource = sources.find((each) => each.exists) ?? sources.at(-1);
-  if (!defaultSource) return { store: pageStore, save: async () => {} };
+interface Source {
+  /** Undefined for the page's kubeconfig. */
+  path: string | undefined;
+  value: Kubeconfig;
+  /** `value` as JSON, at the time it was read. */
+  original: string;
+  exists: boolean;
+}
+
+async function readSource(path: string, files: KubectlFiles, pageStore: KubeconfigStore): Promise<Source> {
+  const content = await files.read(path);
+  if (content === undefined && path.endsWith('/.kube/config'))
+    return { path: undefined, value: pageStore.value, original: '', exists: true };
+  const text = content instanceof Uint8Array ? new TextDecoder().decode(content) : (content ?? '');
+  const value = read(text, path);
+  return { path, value, original: JSON.stringify(value), exists: content !== undefined };
+}
+
+/** The result shares its entries with the sources, so that editing an entry edits its source. */
+function merge(sources: readonly Source[]): Kubeconfig {
   const merged = { currentContext: sources.map((each) => each.value.currentContext).find(Boolean) ?? '' } as Kubeconfig;
-  const current = merged.currentContext;
   for (const name of listNames) {
     const first = new Map<string, object>();
     for (const { value } of sources)
       for (const each of value[name]) if (!first.has(each.name)) first.set(each.name, each);
     Object.assign(merged, { [name]: [...first.values()] });
   }
-  const seen = new Set(listNames.flatMap<object>((name) => merged[name]));
-  let touched = false;
-  const save = async () => {
-    if (!touched) return;
-    for (const name of listNames) {
-      const now: object[] = merged[name];
-      for (const { value } of sources) {
-        const entries: object[] = value[name];
-        Object.assign(value, { [name]: entries.filter((each) => !seen.has(each) || now.includes(each)) });
-      }
-      const entries: object[] = defaultSource.value[name];
-      entries.push(...now.filter((each) => !seen.has(each)));
+  return merged;
+}
+
+/** Opens the files of `pathList`, which has the syntax of KUBECONFIG. `save` writes those that were changed. */
+export async function openKubeconfig(
+  pathList: string,
+  files: KubectlFiles,
+  pageStore: KubeconfigStore,
+): Promise<{ store: KubeconfigStore; save(): Promise<void> }> {
+  const sources: Source[] = [];
+  for (const path of pathList.split(':').filter(Boolean)) sources.push(await readSource(path, files, pageStore));
+  const defaultSource = sources.find((each) => each.exists) ?? sources.at(-1);
+  if (!defaultSource) return { store: pageStore, save: async () => {} };
+
+  const merged = merge(sources);
+  const originalContext = merged.currentContext;
+  const originalEntries = new Set(listNames.flatMap<object>((name) => merged[name]));
+
+  /** Removes deleted entries from their sources, and gives new ones to the default source. */
+  const syncEntries = (name: List) => {
+    const current: object[] = merged[name];
+    const isDeleted = (entry: object) => originalEntries.has(entry) && !current.includes(entry);
+    for (const { value } of sources) {
+      const entries: object[] = value[name];
+      Object.assign(value, { [name]: entries.filter((entry) => !isDeleted(entry)) });
     }
-    if (merged.currentContext !== current)
-      (sources.find((each) => each.value.currentContext) ?? defaultSource).value.currentContext = merged.currentContext;
-    for (const { path, value, before } of sources) {
-      if (path === '') pageStore.changed?.(value);
-      else if (JSON.stringify(value) !== before)
+    const defaultEntries: object[] = defaultSource.value[name];
+    defaultEntries.push(...current.filter((entry) => !originalEntries.has(entry)));
+  };
+
+  let isChanged = false;
+  const changed = () => {
+    isChanged = true;
+  };
+  const save = async () => {
+    if (!isChanged) return;
+    for (const name of listNames) syncEntries(name);
+    if (merged.currentContext !== originalContext) {
+      const contextSource = sources.find((each) => each.value.currentContext) ?? defaultSource;
+      contextSource.value.currentContext = merged.currentContext;
+    }
+    for (const { path, value, original } of sources) {
+      if (path === undefined) pageStore.changed?.(value);
+      else if (JSON.stringify(value) !== original)
         await files.write?.(path, toYaml(kubeconfigAsFile(value)), { mode: 0o600 });
     }
-  };
-  const changed = () => {
-    touched = true;
   };
   return { store: { value: merged, changed, ...(defaultSource.path ? { place: defaultSource.path } : {}) }, save };
 }

@@ -16,6 +16,7 @@ import {
 import { PlainError } from '../command/errors.ts';
 import type { KubectlIo } from '../kubectl/io.ts';
 import { toBytes } from '../lib/encoding/bytes.ts';
+import type { Result } from '../lib/result.ts';
 import { type CommandContext, noticesFile, type ShellIo } from './command.ts';
 import { Input } from './interpreter/streams.ts';
 
@@ -98,17 +99,15 @@ async function download(
   return installer.isFallback ? fallingBack(substitute) : ((await substitute()) ?? responseOf(undefined, 0));
 }
 
-type InstallResult = { ok: true } | { ok: false; problem: string };
-
-async function install(installer: Installer, run: CommandContext): Promise<InstallResult> {
+async function install(installer: Installer, run: CommandContext): Promise<Result<void>> {
   const { name, script, unavailable } = installer;
   await notify(describeInstaller(installer), run);
-  if (unavailable) return { ok: false, problem: `${name} cannot be installed in this cluster` };
-  if (!script) return { ok: true };
+  if (unavailable) return { ok: false, error: `${name} cannot be installed in this cluster` };
+  if (!script) return { ok: true, value: undefined };
   const code = await run.words(['/bin/bash', '-ec', script], { ...run, input: Input.empty() });
-  if (code === 0) return { ok: true };
+  if (code === 0) return { ok: true, value: undefined };
   await notify(`${name}: The replacement failed with exit code ${code}.`, run);
-  return { ok: false, problem: `${name} could not be installed` };
+  return { ok: false, error: `${name} could not be installed` };
 }
 
 const substituteObjects =
@@ -126,7 +125,7 @@ const substituteObjects =
     for (const installer of installers) {
       if (installs) {
         const result = await install(installer, run);
-        if (!result.ok) problems.push(result.problem);
+        if (!result.ok) problems.push(result.error);
         continue;
       }
       const removal =
@@ -152,7 +151,7 @@ export const withInstallers = (args: string[], run: CommandContext): ShellIo => 
     const installer = installerAt(url, run);
     if (!installer?.charts) return undefined;
     const result = await install(installer, run);
-    if (!result.ok) throw new Error(result.problem);
+    if (!result.ok) throw new Error(result.error);
     if (installer.chartFiles) return installer.chartFiles;
     await notify(
       'The Helm release of a replaced chart has no objects. Its values have no effect, and helm uninstall leaves the replacement.',

@@ -16,6 +16,7 @@ import {
   YAMLMap,
   YAMLSeq,
 } from 'yaml';
+import { pushTo } from '../lib/maps.ts';
 import type { Effect } from './expression.ts';
 import { childOf, toJson } from './json.ts';
 import { dependsOnQuotes, type Notations, numeralTags } from './notation.ts';
@@ -208,20 +209,15 @@ function locate(source: Source, path: Path) {
 
 /** Adds the node at `path` to `style.copies`, with the parts of it that a merge or concatenation copies. */
 export function addCopies(source: Source, path: Path, style: YamlStyle): void {
-  function push(id: string, node: Node | Pair): void {
-    const nodes = style.copies.get(id);
-    if (nodes) nodes.push(node);
-    else style.copies.set(id, [node]);
-  }
   function add(node: unknown, value: unknown, isWhole: boolean): void {
-    if (isWhole && isNode(node) && !dependsOnQuotes(value)) push(toJson(value), node);
+    if (isWhole && isNode(node) && !dependsOnQuotes(value)) pushTo(style.copies, toJson(value), node);
     if (isSeq(node)) {
       for (const [i, item] of node.items.entries()) add(item, childOf(value, i), true);
     }
     if (!isMap(node) || node.items.some(isMergeKey)) return;
     for (const pair of node.items) {
       const child = childOf(value, keyOf(pair));
-      if (!dependsOnQuotes(child)) push(entryId(keyOf(pair), child), pair);
+      if (!dependsOnQuotes(child)) pushTo(style.copies, entryId(keyOf(pair), child), pair);
       add(pair.value, child, false);
     }
   }

@@ -69,12 +69,14 @@ export class KubernetesRecords {
   ): Promise<DnsResponse | undefined> {
     const { services } = this.#objects;
     const labels = name.replace(/\.svc$/, '').split('.');
-    const [service = '', last = ''] = labels.slice(-2);
-    if (!services.get(last, service)) {
-      const endsWithService = services.list().some(({ metadata }) => metadata.name === last);
-      if (!endsWithService) return undefined;
+    const [secondLast = '', last = ''] = labels.slice(-2);
+    const endsWithNamespace = Boolean(services.get(last, secondLast));
+    if (!endsWithNamespace) {
+      // The name can only be `pod.service`, in the client's namespace.
+      const serviceName = last;
+      if (!services.list().some(({ metadata }) => metadata.name === serviceName)) return undefined;
       const namespace = await clientNamespace();
-      if (!namespace || !services.get(namespace, last)) return undefined;
+      if (!namespace || !services.get(namespace, serviceName)) return undefined;
       labels.push(namespace);
     }
     const found = this.answer({ name: `${labels.join('.')}.svc.${this.#options.zone}`, type });

@@ -4,6 +4,7 @@
 // Invariants: operation ids, actions, kinds and parameters are upstream's; parameters common to all operations are
 // declared on the path.
 
+import { compareStrings } from '../../lib/compare-strings.ts';
 import type { Resource } from '../resources.ts';
 
 export type JsonSchema = Record<string, unknown>;
@@ -360,10 +361,7 @@ export function pathsOf(resource: PathResource, nameOf: NameOf): Record<string, 
   return out;
 }
 
-function byName(a: Parameter, b: Parameter): number {
-  if (a.name === b.name) return 0;
-  return a.name < b.name ? -1 : 1;
-}
+const byName = (a: Parameter, b: Parameter) => compareStrings(a.name, b.name);
 
 /** Resources whose DELETE returns the object (rest.MayReturnFullObjectDeleter). */
 const returnsDeleted = new Set([

@@ -3,6 +3,7 @@
 //
 // A selector is a list of requirements, all of which must hold; the empty list selects everything.
 
+import { compareStrings } from '../../lib/compare-strings.ts';
 import { type FieldErrorList, FieldPath, invalid, notSupported, renderErrors } from '../field-error.ts';
 import type { LabelSelector } from '../generated/types.ts';
 import { isQualifiedName, isValidLabelValue } from '../names.ts';
@@ -217,10 +218,7 @@ class Parser {
   }
 }
 
-function byKey(a: Requirement, b: Requirement): number {
-  if (a.key < b.key) return -1;
-  return a.key > b.key ? 1 : 0;
-}
+const byKey = (a: Requirement, b: Requirement) => compareStrings(a.key, b.key);
 
 /** Parses `app=web,tier in (a,b),!old`. Throws a SelectorError. */
 export function parseSelector(text: string): Selector {

@@ -14,6 +14,7 @@ import { validateLabelSelector } from '../../api/validation/index.ts';
 import type { Rule } from './matching.ts';
 
 const operations = ['*', 'CONNECT', 'CREATE', 'DELETE', 'UPDATE'];
+const scopes = ['*', 'Cluster', 'Namespaced'];
 
 export function oneOf(
   errors: FieldErrorList,
@@ -26,37 +27,48 @@ export function oneOf(
 }
 
 export function validateRules(errors: FieldErrorList, rules: readonly Rule[] | undefined, at: FieldPath): void {
-  for (const [i, rule] of (rules ?? []).entries()) {
-    const here = at.index(i);
-    const names = rule.resourceNames ?? [];
-    for (const [j, name] of names.entries()) {
-      for (const wrong of isValidPathSegmentName(name))
-        errors.push(invalid(here.child('resourceNames').index(j), name, wrong));
-      if (names.indexOf(name) < j) errors.push(duplicate(here.child('resourceNames').index(j), name));
-    }
-    const list = (name: 'operations' | 'apiGroups' | 'apiVersions' | 'resources', what: string) => {
-      const values = rule[name] ?? [];
-      if (values.length === 0) errors.push(required(here.child(name)));
-      if (name !== 'resources' && values.length > 1 && values.includes('*'))
-        errors.push(invalid(here.child(name), values, `if '*' is present, must not specify other ${what}`));
-      return values;
-    };
-    for (const [j, operation] of list('operations', 'operations').entries())
-      if (!operations.includes(operation))
-        errors.push(notSupported(here.child('operations').index(j), operation, operations));
-    list('apiGroups', 'API groups');
-    for (const [j, version] of list('apiVersions', 'API versions').entries())
-      if (version === '') errors.push(required(here.child('apiVersions').index(j)));
-    validateResources(errors, list('resources', 'resources'), here.child('resources'));
-    if (rule.scope !== undefined && !['*', 'Cluster', 'Namespaced'].includes(rule.scope))
-      errors.push(notSupported(here.child('scope'), rule.scope, ['*', 'Cluster', 'Namespaced']));
+  for (const [i, rule] of (rules ?? []).entries()) validateRule(errors, rule, at.index(i));
+}
+
+function validateRule(errors: FieldErrorList, rule: Rule, at: FieldPath): void {
+  validateResourceNames(errors, rule.resourceNames ?? [], at.child('resourceNames'));
+
+  validateWildcardList(errors, rule.operations ?? [], at.child('operations'), 'operations');
+  for (const [i, operation] of (rule.operations ?? []).entries()) {
+    if (!operations.includes(operation))
+      errors.push(notSupported(at.child('operations').index(i), operation, operations));
+  }
+
+  validateWildcardList(errors, rule.apiGroups ?? [], at.child('apiGroups'), 'API groups');
+
+  validateWildcardList(errors, rule.apiVersions ?? [], at.child('apiVersions'), 'API versions');
+  for (const [i, version] of (rule.apiVersions ?? []).entries()) {
+    if (version === '') errors.push(required(at.child('apiVersions').index(i)));
+  }
+
+  validateResources(errors, rule.resources ?? [], at.child('resources'));
+  if (rule.scope !== undefined) oneOf(errors, at.child('scope'), rule.scope, scopes);
+}
+
+function validateResourceNames(errors: FieldErrorList, names: readonly string[], at: FieldPath): void {
+  for (const [i, name] of names.entries()) {
+    for (const problem of isValidPathSegmentName(name)) errors.push(invalid(at.index(i), name, problem));
+    if (names.indexOf(name) < i) errors.push(duplicate(at.index(i), name));
   }
 }
 
+/** The list must not be empty, and "*" must be its only value. */
+function validateWildcardList(errors: FieldErrorList, values: readonly string[], at: FieldPath, noun: string): void {
+  if (values.length === 0) errors.push(required(at));
+  if (values.length > 1 && values.includes('*'))
+    errors.push(invalid(at, values, `if '*' is present, must not specify other ${noun}`));
+}
+
 function validateResources(errors: FieldErrorList, resources: readonly string[], at: FieldPath): void {
+  if (resources.length === 0) errors.push(required(at));
   const seen = new Set<string>();
-  // As upstream, only the last entry without a subresource determines this flag.
-  let plain = false;
+  // As upstream, only the last entry without a subresource counts.
+  let hasNamedResource = false;
   for (const [i, text] of resources.entries()) {
     if (text === '') {
       errors.push(required(at.index(i)));
@@ -64,7 +76,7 @@ function validateResources(errors: FieldErrorList, resources: readonly string[],
     }
     const slash = text.indexOf('/');
     if (slash < 0) {
-      plain = text !== '*';
+      hasNamedResource = text !== '*';
       continue;
     }
     const [resource, sub] = [text.slice(0, slash), text.slice(slash + 1)];
@@ -75,11 +87,11 @@ function validateResources(errors: FieldErrorList, resources: readonly string[],
   }
   if (resources.length > 1 && resources.includes('*/*'))
     errors.push(invalid(at, resources, "if '*/*' is present, must not specify other resources"));
-  if (resources.includes('*') && plain)
+  if (resources.includes('*') && hasNamedResource)
     errors.push(invalid(at, resources, "if '*' is present, must not specify other resources without subresources"));
 }
 
-export function selectors(
+export function validateSelectors(
   errors: FieldErrorList,
   { namespaceSelector, objectSelector }: { namespaceSelector?: LabelSelector; objectSelector?: LabelSelector },
   at: FieldPath,

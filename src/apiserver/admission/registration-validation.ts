@@ -33,7 +33,7 @@ import type { KubeObject } from '../object.ts';
 import type { ResourceInfo } from '../registry/resource.ts';
 import type { Strategy } from '../registry/strategy.ts';
 import { compileExpression } from './expressions.ts';
-import { oneOf, selectors, validateMatch, validateRules } from './match-validation.ts';
+import { oneOf, validateMatch, validateRules, validateSelectors } from './match-validation.ts';
 import { expressionOf } from './policies/mutating.ts';
 import { validateWebhookClient } from './webhook-client-validation.ts';
 
@@ -119,7 +119,7 @@ function validateWebhooks(object: KubeObject, before?: KubeObject): FieldErrorLi
     const seconds = webhook.timeoutSeconds;
     if (seconds !== undefined && (seconds > 30 || seconds < 1))
       errors.push(invalid(at.child('timeoutSeconds'), seconds, 'the timeout value must be between 1 and 30 seconds'));
-    selectors(errors, webhook, at);
+    validateSelectors(errors, webhook, at);
     if (kind === 'MutatingWebhookConfiguration')
       oneOf(
         errors,

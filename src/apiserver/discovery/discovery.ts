@@ -1,6 +1,7 @@
 // API discovery, both legacy (one document per group version) and aggregated (apidiscovery.k8s.io/v2).
 
 import { withCrypto } from '../../env/crypto.ts';
+import { compareStrings } from '../../lib/compare-strings.ts';
 import { getOrInsert } from '../../lib/maps.ts';
 import type { Catalog } from '../registry/catalog.ts';
 import { apiVersionOf, type ResourceInfo } from '../registry/resource.ts';
@@ -60,10 +61,7 @@ function groups({ catalog, remoteApis }: Sources): GroupVersions[] {
   // CRD groups have equal priority and are sorted by name, which decides how kubectl resolves an ambiguous name.
   const rank = ({ custom, group }: ResourceInfo) => (custom ? group : '');
   const local = [...catalog.all()].map(({ resource }) => resource);
-  local.sort((a, b) => {
-    if (rank(a) === rank(b)) return 0;
-    return rank(a) < rank(b) ? -1 : 1;
-  });
+  local.sort((a, b) => compareStrings(rank(a), rank(b)));
   for (const resource of local) add(resource.group, resource.version, [resource]);
   for (const { group, version, resources } of remoteApis) {
     add(

@@ -6,6 +6,9 @@ import { transform } from 'sucrase';
 import { messageOf } from '../../lib/errors.ts';
 
 export const memoryMiB = 128;
+const initialMemoryMiB = 16;
+/** A WebAssembly page is 64 KiB. */
+const pagesPerMiB = 16;
 
 /** A defect of the program itself, as opposed to a violated property. */
 export class ProgramError extends Error {
@@ -32,9 +35,12 @@ let loaded: Promise<QuickJSWASMModule> | undefined;
 
 /** QuickJS's own memory limit does not count allocation sizes in WebAssembly, so the instance's memory is the limit. */
 export function loadEngine(): Promise<QuickJSWASMModule> {
-  loaded ??= newQuickJSWASMModuleFromVariant(
-    newVariant(variant, { wasmMemory: new WebAssembly.Memory({ initial: 256, maximum: memoryMiB * 16 }) }),
-  ).catch((error: unknown) => {
+  if (loaded) return loaded;
+  const wasmMemory = new WebAssembly.Memory({
+    initial: initialMemoryMiB * pagesPerMiB,
+    maximum: memoryMiB * pagesPerMiB,
+  });
+  loaded = newQuickJSWASMModuleFromVariant(newVariant(variant, { wasmMemory })).catch((error: unknown) => {
     discardEngine();
     throw error;
   });

@@ -14,11 +14,14 @@ export type Session = Terminal & { cluster: Cluster };
 
 /** In ms. A lesson may start with pods that never become ready. */
 const settleTimeout = 30_000;
+const listTimeout = 5000;
+const maxDescribedPods = 3;
+const simulationSeed = 1;
 
 /** Empty if the lesson has paused or broken the control plane. */
 export function listPods({ cluster, clock }: Session): Promise<Pod[]> {
   const listing = lookAt(cluster).list<Pod>('/api/v1/pods');
-  return Promise.race([listing.catch(() => []), sleep(clock, 5000).then(() => [])]);
+  return Promise.race([listing.catch(() => []), sleep(clock, listTimeout).then(() => [])]);
 }
 
 const isUnready = (pod: Pod) => !isReady(pod) && !pod.metadata.deletionTimestamp && pod.status?.phase !== 'Succeeded';
@@ -32,7 +35,7 @@ export async function waitForPods(session: Session): Promise<void> {
 
 /** A task that does not pass is usually waiting for one of these. */
 export async function describeUnreadyPods(session: Session): Promise<string[]> {
-  const pods = (await listPods(session)).filter(isUnready).slice(0, 3);
+  const pods = (await listPods(session)).filter(isUnready).slice(0, maxDescribedPods);
   return pods.map(({ metadata, status }) => {
     const containers = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
     const state = containers.find(({ ready }) => !ready)?.state;
@@ -52,16 +55,18 @@ export async function onCluster(job: Job, config: ClusterConfig, work: (session:
       ...terminal,
       cluster,
       courseCharts: job.course?.charts.length ? charts : undefined,
-      // As in the page, a command waits for controllers to react to the previous one, unless they are paused.
+      // kubectl records its writes here, and the next command waits for the controllers to react to them, as in the
+      // page. Paused controllers would never react.
       get recentWrites() {
         return cluster.conductor.state.paused ? undefined : recentWrites;
       },
     });
   };
   if (job.nodes === 'hollow') {
+    // Most lessons use the default configuration, so they start from a copy of one bootstrapped cluster.
     const bootstrapped = config === defaultClusterConfig ? config : undefined;
     return onReadyCluster(
-      1,
+      simulationSeed,
       (cluster) => start(cluster, terminalFor(cluster, cluster.simulation)),
       bootstrapped,
       config,

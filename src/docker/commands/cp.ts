@@ -1,4 +1,4 @@
-// docker cp. The node does the copying, with the terminal's files mounted for it alone.
+// docker cp. The node does the copying. The terminal's files are mounted there for the duration of the command.
 
 import { bool } from '../../command/flags.ts';
 import { randomHex } from '../../env/random.ts';
@@ -8,7 +8,10 @@ import { type DockerCommand, relay } from '../client.ts';
 
 const containerPath = /^(?<container>[^/.:][^:]*):(?<path>.*)$/s;
 
-/** A local path with a colon must begin with "/" or ".". The path keeps a final "/" or "/.", which has a meaning. */
+/**
+ * A local path with a colon must begin with "/" or ".". The path is not normalized: a final "/" requires a directory,
+ * and a final "/." copies the directory's contents.
+ */
 function parseOperand(operand: string, folder: string) {
   const { container = '', path = operand } = containerPath.exec(operand)?.groups ?? {};
   if (operand === '-') throw new Error('tar streams are not supported here: use "docker exec" with tar');
@@ -30,12 +33,14 @@ export const cp: DockerCommand = {
     if (!from.container && !to.container) throw new Error('must specify at least one container source');
 
     const container = await daemon.call('container', from.container || to.container);
+    // The container's path may be inside a bind mount.
     await serveBindMounts(context, container);
-    const terminal = io.node ? undefined : `copy-${randomHex(systemRandom, 8)}`;
-    if (terminal) await serveFiles(context, container, terminal, '/');
+    // In an ssh session, local paths are the node's own and need no mount.
+    const mountKey = io.node ? undefined : `copy-${randomHex(systemRandom, 8)}`;
+    if (mountKey) await serveFiles(context, container, mountKey, '/');
 
     const options = { from: from.path, to: to.path, inward: !from.container, follow: flags.bool('follow-link') };
-    const code = await relay(io, await daemon.open('copy', container.status.id, { ...options, terminal }));
+    const code = await relay(io, await daemon.open('copy', container.status.id, { ...options, terminal: mountKey }));
     await io.files.sync();
     return code;
   },

@@ -73,24 +73,53 @@ async function loadInterrupted(disks: Iterable<Disk>, state: State): Promise<boo
   return false;
 }
 
-/** Only one cluster's logs can be merged: the largest of those last active, without the members it forced out. */
-async function disksOfCluster(disks: MemberDisks) {
-  const all = [];
+interface StoredMember {
+  disk: Disk;
+  /** Undefined if it is unreadable. */
+  identity: Identity | undefined;
+  /** Whether it was started with --force-new-cluster. */
+  isForced: boolean;
+  /** The date, in ms, at which it last had a leader. 0 if unknown. */
+  activeAt: number;
+}
+
+/** Leaves out the members that know they were removed. */
+async function readMembers(disks: MemberDisks): Promise<StoredMember[]> {
+  const members: StoredMember[] = [];
   for (const [name, disk] of disks) {
     const storage = new Storage(disk);
-    const [identity, isForced] = [await storage.readIdentity(name).catch(() => undefined), await disk.get(forcedBlob)];
-    const active = Number(new TextDecoder().decode(await disk.get(activeBlob))) || 0;
-    if (!(await storage.isRemoved())) all.push({ disk, identity, isForced, active });
+    const identity = await storage.readIdentity(name).catch(() => undefined);
+    const isForced = Boolean(await disk.get(forcedBlob));
+    const activeAt = Number(new TextDecoder().decode(await disk.get(activeBlob))) || 0;
+    if (!(await storage.isRemoved())) members.push({ disk, identity, isForced, activeAt });
   }
-  const latest = all.filter(({ identity }) => identity).sort((a, b) => b.active - a.active);
-  const recent = all.filter(({ active }) => !active || active >= (latest[0]?.active ?? 0) - 2 * activeInterval);
+  return members;
+}
+
+/** The cluster with the most members, counting only those that were active until about `lastActiveAt`. */
+function largestClusterId(members: readonly StoredMember[], lastActiveAt: number): string | undefined {
+  // Members record the date periodically, so those that stopped together have slightly different ones.
+  const cutoff = lastActiveAt - 2 * activeInterval;
+  const recent = members.filter(({ activeAt }) => activeAt === 0 || activeAt >= cutoff);
   const ids = recent.flatMap(({ identity }) => identity?.clusterId ?? []);
   const sizeOf = (id: string) => ids.filter((each) => each === id).length;
-  const [largest] = ids.toSorted((a, b) => sizeOf(b) - sizeOf(a));
-  const found = all.filter(({ identity }) => !identity || identity.clusterId === largest);
-  const [forced, state] = [latest.find((each) => each.isForced && found.includes(each)), new State()];
-  if (forced && found.length > 1) await loadSalvaged([forced], state);
-  return found.filter((each) => each === forced || !state.attributes.get(each.identity?.id ?? '')?.removed);
+  return ids.toSorted((a, b) => sizeOf(b) - sizeOf(a))[0];
+}
+
+/** Chooses the disks to recover from. They may belong to several clusters, whose logs must not be merged. */
+async function disksOfCluster(disks: MemberDisks): Promise<StoredMember[]> {
+  const all = await readMembers(disks);
+  const newestFirst = all.filter(({ identity }) => identity).sort((a, b) => b.activeAt - a.activeAt);
+  const clusterId = largestClusterId(all, newestFirst[0]?.activeAt ?? 0);
+  const members = all.filter(({ identity }) => !identity || identity.clusterId === clusterId);
+
+  const forced = newestFirst.find((each) => each.isForced && members.includes(each));
+  if (!forced || members.length === 1) return members;
+  // --force-new-cluster keeps the cluster's ID. Only the forced member's log shows which members it removed.
+  const state = new State();
+  await loadSalvaged([forced], state);
+  const wasRemoved = ({ identity }: StoredMember) => state.attributes.get(identity?.id ?? '')?.removed;
+  return members.filter((each) => each === forced || !wasRemoved(each));
 }
 
 /** Resolves with the commands that are readable but cannot be applied. */
@@ -110,9 +139,11 @@ async function loadSalvaged(
   }
   if (newest) loadSnapshot(state, newest.head, newest.chunks);
   const { entries, unreachable } = salvageLog(logs, newest ?? { index: 0, term: 0 });
+  // The local time determines only when leases expire, which is not stored.
+  const now = 0;
   for (const entry of entries) {
     if (entry.kind === EntryKind.ConfChange) state.reconfigure(readConfChange(entry).change);
-    for (const command of commandsOf([entry])) state.apply(command, 0);
+    for (const command of commandsOf([entry])) state.apply(command, now);
   }
   return commandsOf(unreachable);
 }
@@ -130,13 +161,17 @@ async function readableRecords(disk: Disk): Promise<readonly LogRecord[]> {
   }
 }
 
+/** An entry's data is a request ID, a space and the command as JSON. */
 const commandsOf = (entries: readonly Entry[]): Command[] =>
   entries
     .filter(({ kind, data }) => kind === EntryKind.Normal && data !== '')
     .map(({ data }) => JSON.parse(data.slice(data.indexOf(' ') + 1)));
 
-const keysOf = ({ put, deleteRange, txn }: Command): string[] =>
-  txn ? keysOfTxn(txn) : [(put ?? deleteRange)?.key ?? []].flat();
+function keysOf({ put, deleteRange, txn }: Command): string[] {
+  if (txn) return keysOfTxn(txn);
+  const key = (put ?? deleteRange)?.key;
+  return key === undefined ? [] : [key];
+}
 
 const keysOfTxn = ({ success = [], failure = [] }: TxnRequest): string[] =>
   [...success, ...failure].flatMap(({ requestPut, requestDeleteRange, requestTxn }) =>

@@ -28,16 +28,19 @@ interface Watch {
 /** `args` are byte strings. */
 function parseWatch({ io, args, dashAt, flags }: Context): Watch {
   const keys = dashAt < 0 ? args : args.slice(0, dashAt);
-  const fromEnv = ['KEY', 'RANGE_END'].flatMap((name) => io.env[`ETCDCTL_WATCH_${name}`] || []).map(utf8ToBytes);
+  const { ETCDCTL_WATCH_KEY = '', ETCDCTL_WATCH_RANGE_END = '' } = io.env;
+  const fromEnv = [ETCDCTL_WATCH_KEY, ETCDCTL_WATCH_RANGE_END].filter(Boolean).map(utf8ToBytes);
   if (keys.length > 0 && fromEnv.length > 0)
     throw badArgs('bad number of arguments (found conflicting environment key)');
   const [key, rangeEnd] = [...keys, ...fromEnv];
   if (key === undefined) throw badArgs('bad number of arguments');
   const prefix = flags.bool('prefix');
   if (prefix && rangeEnd !== undefined) throw badArgs('`range_end` and `--prefix` are mutually exclusive');
+  // The empty prefix matches every key, and the lowest key is a zero byte.
+  const range = prefix ? { key: key || '\0', rangeEnd: prefixRangeEnd(key) } : { key, rangeEnd: rangeEnd ?? '' };
   return {
     request: {
-      ...(prefix ? { key: key || '\0', rangeEnd: prefixRangeEnd(key) } : { key, rangeEnd: rangeEnd ?? '' }),
+      ...range,
       startRevision: flags.int('rev'),
       prevKv: flags.bool('prev-kv'),
       progressNotify: flags.bool('progress-notify'),
@@ -84,7 +87,8 @@ function follow({ io, client, printer }: Context, { request, command }: Watch): 
       request.startRevision = (events.at(-1)?.kv?.modRevision ?? revision) + 1;
       if (events.length === 0) await printer.text(`progress notify: ${revision}`);
       await printer.print(resultOf(response, printer));
-      for (const { type = 'PUT', kv } of command.length > 0 ? events : []) {
+      if (command.length === 0) continue;
+      for (const { type = 'PUT', kv } of events) {
         const code = await io.exec(command, {
           ETCD_WATCH_REVISION: String(revision),
           ETCD_WATCH_EVENT_TYPE: quote(type),

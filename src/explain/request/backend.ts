@@ -29,10 +29,10 @@ export const fromFinding = (found: Finding | undefined, about?: ObjectKey): Caus
 
 /** The last Service or pod that the request is known to have been sent to. */
 export async function backendOf({ reader, exchange, proxied, caller }: Context): Promise<ObjectKey | undefined> {
-  const routed = proxied.findLast(({ service }) => service)?.service;
-  if (caller && isLoopback(exchange.target.address)) return routed ?? keyOf(caller);
+  const chosenByProxy = proxied.findLast(({ service }) => service)?.service;
+  if (chosenByProxy) return chosenByProxy;
+  if (caller && isLoopback(exchange.target.address)) return keyOf(caller);
   const service = caller && (await serviceAt(reader, caller, exchange.target.address));
-  if (routed) return routed;
   if (service) return keyOf(service);
   const { kind = '', namespace, name } = exchange.peer ?? {};
   return name ? { kind, namespace, name } : undefined;
@@ -44,7 +44,7 @@ export async function podsBehind(reader: ClusterReader, key: ObjectKey | undefin
   return object?.kind === 'Pod' ? [object as Pod] : [];
 }
 
-/** Continues with the object's own diagnosis. Its recorded failures are left out, because they are other requests'. */
+/** The object's own diagnosis. Its recorded failures belong to other requests, so they are left out. */
 export async function diagnosisOf(reader: ClusterReader, key: ObjectKey | undefined) {
   const why = key && (await explain(reader, key, { warnings: false }));
   if (!why || why.state === 'ok') return undefined;
@@ -58,17 +58,19 @@ export async function diagnosisOf(reader: ClusterReader, key: ObjectKey | undefi
 }
 
 async function closedPort({ reader, exchange: { peer } }: Context): Promise<Cause | undefined> {
-  const pod = peer?.kind === 'Pod' && peer.port ? await find<Pod>(reader, peer) : undefined;
-  const closed = pod && (await checkPort(reader, pod, peer?.port ?? 0, 'TCP'));
-  if (!pod || closed?.state !== 'closed') return undefined;
+  if (peer?.kind !== 'Pod' || !peer.port) return undefined;
+  const pod = await find<Pod>(reader, peer);
+  if (!pod) return undefined;
+  const port = await checkPort(reader, pod, peer.port, 'TCP');
+  if (port?.state !== 'closed') return undefined;
   return {
-    sentence: `The pod ${pod.metadata.name} ${closed.text}.`,
-    fix: { text: closed.advice ?? "Use the program's own port.", command: listSocketsCommand(pod) },
+    sentence: `The pod ${pod.metadata.name} ${port.text}.`,
+    fix: { text: port.advice ?? "Use the program's own port.", command: listSocketsCommand(pod) },
     about: keyOf(pod),
   };
 }
 
-/** What the objects' configuration says about the connection, whether or not it was made. */
+/** A fault in the objects' configuration that prevents the connection. It needs no connection attempt. */
 export async function connectionFault(context: Context): Promise<Cause | undefined> {
   const { reader, exchange, caller } = context;
   const backend = await backendOf(context);

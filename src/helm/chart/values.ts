@@ -39,22 +39,35 @@ export function withPrevious(values: Dict, previous: Dict): Dict {
 /** The result shares nothing with the arguments, because templates may change it. */
 export function coalesce(chart: Pick<Chart, 'values' | 'subcharts'>, given: Dict): Dict {
   const values = withDefaults(given, chart.values);
+  // `withDefaults` keeps a given null whose default is null too.
   for (const [key, value] of values) if (value === null && chart.values.has(key)) values.delete(key);
   // Nulls under a subchart's key must survive until its own defaults are applied.
-  const merged = mergeMaps(chart.values, given);
+  const withNulls = mergeMaps(chart.values, given);
   for (const subchart of chart.subcharts) {
     const { name } = subchart.metadata;
-    const own = merged.get(name) ?? new Map();
+    const own = withNulls.get(name) ?? new Map();
     if (!(own instanceof Map)) throw new Error(`type mismatch on ${name}: the values of a subchart must be a map`);
-    values.set(name, coalesce(subchart, mergeMaps(own, new Map([['global', asDict(values.get('global'))]]))));
+    const globals: Dict = new Map([['global', asDict(values.get('global'))]]);
+    values.set(name, coalesce(subchart, mergeMaps(own, globals)));
   }
   return deepCopy(values);
 }
 
+/** The first condition with a boolean value decides. Otherwise one true tag enables it, and one false tag disables it. */
 function isEnabled({ condition = '', tags = [] }: Dependency, values: Dict, tagValues: Dict): boolean {
-  const conditions = condition.split(',').map((path) => valueAt(values, path.trim()));
+  for (const path of condition.split(',')) {
+    const value = valueAt(values, path.trim());
+    if (typeof value === 'boolean') return value;
+  }
   const states = tags.map((tag) => tagValues.get(tag));
-  return conditions.find((each) => typeof each === 'boolean') ?? (states.includes(true) || !states.includes(false));
+  if (states.includes(true)) return true;
+  return !states.includes(false);
+}
+
+/** "a.b" gives {a: {b: table}}. */
+function nestUnder(path: string, table: Dict): Dict {
+  const keys = path.split('.').filter(Boolean);
+  return keys.reduceRight<Dict>((inner, key) => new Map([[key, inner]]), table);
 }
 
 /** The parent's own values take precedence over imported ones. */
@@ -64,12 +77,7 @@ function importValues(chart: Chart): Dict {
     for (const each of imports) {
       const { child, parent } = typeof each === 'string' ? { child: `exports.${each}`, parent: '.' } : each;
       const table = valueAt(coalesce(chart, new Map()).get(name), child);
-      const keys = parent.split('.').filter(Boolean);
-      if (table instanceof Map)
-        values = mergeMaps(
-          keys.reduceRight<Dict>((inner, key) => new Map([[key, inner]]), table),
-          values,
-        );
+      if (table instanceof Map) values = mergeMaps(nestUnder(parent, table), values);
     }
   }
   return values;

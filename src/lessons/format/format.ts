@@ -7,7 +7,7 @@ import type { KillercodaScenario } from '../killercoda/scenario.ts';
 import { type FrontMatter, parseFrontMatter } from './front-matter.ts';
 import { LessonError } from './lesson-error.ts';
 import { type SourceLine, sourceLines } from './source-lines.ts';
-import { additionOf, parseStep, type Section, type Step } from './step-text.ts';
+import { addedIn, parseStep, type Section, type Step } from './step-text.ts';
 
 export type { PathName } from './front-matter.ts';
 export type { Question, Step } from './step-text.ts';
@@ -63,7 +63,7 @@ export function outline(source: string): { yaml: string; intro: SourceLine[]; se
         line: number,
         first: line,
         lines: [],
-        ...additionOf(line),
+        ...addedIn(line),
       });
     if (isStep || isTitle) skipUntil = number + heading.lines;
     if (number >= skipUntil) (sections.at(-1)?.lines ?? intro).push(line);

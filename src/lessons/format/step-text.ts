@@ -7,12 +7,12 @@ import { type Condition, parseCondition } from '../checks/condition.ts';
 import { LessonError } from './lesson-error.ts';
 import { type SourceLine, withoutComment } from './source-lines.ts';
 
-interface Addition {
+interface AddedIn {
   /** The revision of the lesson that added it, unless that is the first. */
   revision?: number;
 }
 
-interface Task extends Addition {
+interface Task extends AddedIn {
   id: string;
   /** Inline Markdown. */
   title: string;
@@ -26,7 +26,7 @@ interface Task extends Addition {
   points?: number;
 }
 
-export interface Question extends Addition {
+export interface Question extends AddedIn {
   kind: 'predict' | 'quiz';
   ask: string;
   choices: { text: string; right: boolean }[];
@@ -36,7 +36,7 @@ export interface Question extends Addition {
 
 type Block = { text: string } | { question: Question };
 
-export interface Step extends Addition {
+export interface Step extends AddedIn {
   title: string;
   /** Replaces the title in URLs. */
   name?: string | undefined;
@@ -66,7 +66,7 @@ const quoteMarker = /^ {0,3}> ?/;
 /** At the end of a line, where only a step's name comment may follow it. */
 const revisionComment = /<!--\s*added in revision (?<revision>\d+)\s*-->\s*(?:<!--\s*name:[^<>]*-->\s*)?$/i;
 
-export function additionOf({ text }: SourceLine): Addition {
+export function addedIn({ text }: SourceLine): AddedIn {
   const revision = Number(revisionComment.exec(text)?.groups?.['revision'] ?? 1);
   return revision > 1 ? { revision } : {};
 }
@@ -113,7 +113,10 @@ function readItem(lines: readonly SourceLine[], start: number): { item: string; 
   return { item, end };
 }
 
-/** Reads what follows a question's heading. Choices are inline, so code blocks in them are returned separately. */
+/**
+ * Reads what follows a question's heading. Choices are inline, so code blocks in them are returned separately.
+ * `length` is the number of lines that belong to the question.
+ */
 export function readChoices(lines: readonly SourceLine[]) {
   const choices: Question['choices'] = [];
   const answer: string[] = [];
@@ -124,14 +127,22 @@ export function readChoices(lines: readonly SourceLine[]) {
   };
   let length = 0;
   for (const [index, line] of lines.entries()) {
-    if (!line.text.trim() || (line.literal === 'comment' && choiceFollows(index))) continue;
+    const isBlank = !line.text.trim();
+    const isCommentBeforeChoice = line.literal === 'comment' && choiceFollows(index);
+    if (isBlank || isCommentBeforeChoice) continue;
+
     const [, mark, text] = choiceItem.exec(line.item ?? '') ?? [];
-    const last = choices.at(-1);
-    if (mark && text) choices.push({ text: text.trim(), right: /x/i.test(mark) });
-    else if (!line.literal && quoteMarker.test(line.text)) answer.push(line.text.replace(quoteMarker, ''));
-    else if (!last || !isIndented(line) || isTask(line.item ?? '')) break;
-    else if (line.literal === 'code') code.push(line.text);
-    else last.text += ` ${line.text.trim()}`;
+    if (mark && text) {
+      choices.push({ text: text.trim(), right: /x/i.test(mark) });
+    } else if (!line.literal && quoteMarker.test(line.text)) {
+      answer.push(line.text.replace(quoteMarker, ''));
+    } else {
+      const lastChoice = choices.at(-1);
+      const continuesChoice = isIndented(line) && !isTask(line.item ?? '');
+      if (!lastChoice || !continuesChoice) break;
+      if (line.literal === 'code') code.push(line.text);
+      else lastChoice.text += ` ${line.text.trim()}`;
+    }
     length = index + 1;
   }
   return { choices, answer: answer.join('\n').trim(), code, length };
@@ -149,7 +160,7 @@ function choicesProblem(choices: Question['choices']): string | undefined {
 function addToTasks(tasks: Task[], line: SourceLine, item: string): boolean {
   const { id, title } = taskItem.exec(item)?.groups ?? {};
   if (id && title) {
-    tasks.push({ id, title, line: line.number, conditions: [], hints: [], ...additionOf(line) });
+    tasks.push({ id, title, line: line.number, conditions: [], hints: [], ...addedIn(line) });
     return true;
   }
 
@@ -172,12 +183,12 @@ export function parseStep({ first: _, lines, ...heading }: Section): Step {
     const text = pending.splice(0).join('\n').trim();
     if (text) blocks.push({ text });
   };
-  let target = pending;
-  let next = 0;
+  let isInNotes = false;
+  let firstUnread = 0;
   for (const [index, line] of lines.entries()) {
-    if (index < next) continue;
+    if (index < firstUnread) continue;
     const subheading = line.heading?.depth === 3 ? line.heading.text : undefined;
-    if (subheading !== undefined) target = pending;
+    if (subheading !== undefined) isInNotes = false;
     const [, kind, ask] = questionHeading.exec(subheading ?? '') ?? [];
     if (kind && ask) {
       const { choices, answer, code, length } = readChoices(lines.slice(index + 1));
@@ -185,17 +196,18 @@ export function parseStep({ first: _, lines, ...heading }: Section): Step {
       if (problem) throw new LessonError('lesson.md', line.number, problem);
       flushText();
       blocks.push({
-        question: { kind: /quiz/i.test(kind) ? 'quiz' : 'predict', ask, choices, answer, ...additionOf(line) },
+        question: { kind: /quiz/i.test(kind) ? 'quiz' : 'predict', ask, choices, answer, ...addedIn(line) },
       });
       pending.push(...code);
-      next = index + 1 + length;
+      firstUnread = index + 1 + length;
     } else if (notesHeading.test(subheading ?? '')) {
-      target = notes;
+      isInNotes = true;
       notes.push('\n');
     } else {
       const { item, end } = readItem(lines, index);
-      if (addToTasks(tasks, line, item)) next = end;
-      else target.push(line.text);
+      if (addToTasks(tasks, line, item)) firstUnread = end;
+      else if (isInNotes) notes.push(line.text);
+      else pending.push(line.text);
     }
   }
   flushText();

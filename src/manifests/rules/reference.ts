@@ -48,7 +48,7 @@ export interface SelectorReference extends Common {
   own?: boolean;
 }
 
-/** Refers to parts of the objects that pass a test or, without one, of the referring object. */
+/** Refers to parts of the objects that match `where`. Without `where`, they are parts of the referring object. */
 interface PartReference extends Common {
   by: 'part';
   where?(target: Field): boolean;
@@ -62,7 +62,7 @@ export interface KindRules {
   podTemplate?: string;
   /** Matches the keys of the labels that controllers add to its pods. */
   addedLabels?: RegExp;
-  /** The objects that can be referred to because it exists, usually because its controller creates them. */
+  /** Objects that exist whenever this one does, usually because its controller creates them. */
   implies?(root: Field): NameReference[];
 }
 
@@ -87,10 +87,12 @@ export const partsAt = (root: Field, path: string, noun: string, definedIn: Part
 
 /** A `{name, namespace}` object, whose `kind` and `group`, `apiGroup` or `apiVersion` override `defaultKind`. */
 export function byObject(ref: Field, defaultKind: string, options?: Partial<NameReference>): NameReference {
-  const [kind = '', ...defaultGroup] = defaultKind.split('.');
-  const group = ref.all('group|apiGroup')[0]?.text ?? defaultGroup.join('.');
-  const type = { apiVersion: ref.get('apiVersion').text || `${group}/`, kind: ref.get('kind').text || kind };
-  return byName(ref.get('name'), qualifiedKind(type), {
+  const [kindName = '', ...groupLabels] = defaultKind.split('.');
+  const kind = ref.get('kind').text || kindName;
+  const group = ref.all('group|apiGroup')[0]?.text ?? groupLabels.join('.');
+  // `qualifiedKind` reads only the group, so the version may be missing.
+  const apiVersion = ref.get('apiVersion').text || `${group}/`;
+  return byName(ref.get('name'), qualifiedKind({ apiVersion, kind }), {
     namespace: ref.get('namespace').text || undefined,
     ...options,
   });
@@ -99,40 +101,45 @@ export function byObject(ref: Field, defaultKind: string, options?: Partial<Name
 export const labelsIn = (map: Field): Record<string, string> =>
   Object.fromEntries(map.children.map(({ key, text }) => [key, text]));
 
-/** The keys of a map, as values. */
-const keysIn = (map: Field): Field[] => map.children.map(({ key, path }) => new Field(key, path, true));
+/** The key of a map's entry, as a value. */
+function keyOf({ key, path }: Field): Field {
+  const isKey = true;
+  return new Field(key, path, isKey);
+}
 
-function selectorReference(field: Field, kind: string, labels: Field, expressions: Field[]): SelectorReference {
-  const terms = [
-    ...labels.children.map((label) => ({ key: new Field(label.key, label.path, true), values: [label] })),
-    ...expressions.map((each) => ({ key: each.get('key'), values: each.all('values') })),
-  ];
-  const reference: SelectorReference = { by: 'selector', field, kind, terms, selector: undefined };
-  if (!isObject(field.value) || !isObject(labels.value ?? {})) return reference;
-  if (labels.children.some(({ value }) => typeof value === 'object')) return reference;
+/** Undefined if the selector is invalid. */
+function parseSelector(field: Field, labels: Field, expressions: Field[]): Selector | undefined {
+  if (!isObject(field.value) || !isObject(labels.value ?? {})) return undefined;
+  if (labels.children.some(({ value }) => typeof value === 'object')) return undefined;
   const matchExpressions = expressions.map((each) => ({
     key: each.get('key').text,
     operator: each.get('operator').text,
     values: each.all('values').map(({ text }) => text),
   }));
   try {
-    const selector = labelSelectorAsSelector({ matchLabels: labelsIn(labels), matchExpressions } as LabelSelector);
-    return { ...reference, selector };
+    return labelSelectorAsSelector({ matchLabels: labelsIn(labels), matchExpressions } as LabelSelector);
   } catch {
-    return reference;
+    return undefined;
   }
+}
+
+function selectorReference(field: Field, kind: string, labels: Field, expressions: Field[]): SelectorReference {
+  const terms = [
+    ...labels.children.map((label) => ({ key: keyOf(label), values: [label] })),
+    ...expressions.map((each) => ({ key: each.get('key'), values: each.all('values') })),
+  ];
+  return { by: 'selector', field, kind, terms, selector: parseSelector(field, labels, expressions) };
 }
 
 /** LabelSelector objects. */
 export const selectorsAt = (root: Field, path: string, kind: string, options?: Partial<SelectorReference>) =>
-  root.all(path).map(
-    (field): SelectorReference => ({
-      ...selectorReference(field, kind, field.get('matchLabels'), field.all('matchExpressions')),
-      // With an unknown field, it would appear to select everything.
-      ...(field.children.some(({ key }) => !/^match(Labels|Expressions)$/.test(key)) && { selector: undefined }),
-      ...options,
-    }),
-  );
+  root.all(path).map((field): SelectorReference => {
+    const reference = selectorReference(field, kind, field.get('matchLabels'), field.all('matchExpressions'));
+    // With an unknown field, it would appear to select everything.
+    const hasUnknownField = field.children.some(({ key }) => key !== 'matchLabels' && key !== 'matchExpressions');
+    if (hasUnknownField) reference.selector = undefined;
+    return { ...reference, ...options };
+  });
 
 /** Selectors that are plain maps of labels. An empty one counts as absent. */
 export const labelMapsAt = (root: Field, path: string, kind: string, options?: Partial<SelectorReference>) =>
@@ -142,12 +149,16 @@ export const labelMapsAt = (root: Field, path: string, kind: string, options?: P
     .map((field): SelectorReference => ({ ...selectorReference(field, kind, field, []), ...options }));
 
 /** The keys of a ConfigMap or Secret. */
-export const dataKeys = (target: Field): Field[] => target.all('data|binaryData|stringData').flatMap(keysIn);
+export const dataKeys = (target: Field): Field[] =>
+  target.all('data|binaryData|stringData').flatMap(({ children }) => children.map(keyOf));
 
 export const servicePortsAt = (root: Field, path: string, by: 'name' | 'port' = 'port'): Part[] =>
   partsAt(root, path, 'port', (service) =>
     service.get('spec.externalName').text ? undefined : service.all(`spec.ports.${by}`),
   );
 
-export const lacksPart = (target: Field, { field, definedIn }: Part): boolean =>
-  field.text !== '' && definedIn(target)?.some(({ text }) => text === field.text) === false;
+export function lacksPart(target: Field, { field, definedIn }: Part): boolean {
+  if (field.text === '') return false;
+  const defined = definedIn(target);
+  return defined !== undefined && !defined.some(({ text }) => text === field.text);
+}

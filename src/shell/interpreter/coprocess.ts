@@ -32,7 +32,7 @@ export function startCoprocess(
   const { pid } = startJob(run, 'coproc', (signal) =>
     inSubshell(statements, { ...inner, signal }).finally(() => {
       fromCoprocess.close();
-      toCoprocess.leave();
+      toCoprocess.closeReader();
     }),
   );
   inputs.set(reads, fromCoprocess.input);

@@ -208,7 +208,7 @@ async function runStages(
     const own = input;
     const before = previous;
     if (last && run.state.options.lastpipe)
-      return runCommand(command, { ...run, input }).finally(() => before?.leave());
+      return runCommand(command, { ...run, input }).finally(() => before?.closeReader());
     const stage: CommandContext = { ...run, state: run.state.fork(), input: own, outputs, signal };
     if (pipe) {
       input = pipe.input;
@@ -222,7 +222,7 @@ async function runStages(
       })
       .finally(() => {
         pipe?.close();
-        before?.leave();
+        before?.closeReader();
       });
   });
   return await Promise.all(running);

@@ -173,7 +173,7 @@ export class Pipe {
   #unread = new BufferLimit();
   #overflowed = false;
   #closed = false;
-  #left = false;
+  #readerClosed = false;
   readonly input: Input;
 
   constructor(broken: () => void) {
@@ -194,7 +194,7 @@ export class Pipe {
 
   write(data: string | Uint8Array): void | Promise<void> {
     this.#overflowed ||= this.#unread.exceeded;
-    if (this.#left || this.#overflowed) {
+    if (this.#readerClosed || this.#overflowed) {
       this.#broken();
       return;
     }
@@ -214,9 +214,8 @@ export class Pipe {
     this.#wake?.();
   }
 
-  /** Closes the read end. */
-  leave(): void {
-    this.#left = true;
+  closeReader(): void {
+    this.#readerClosed = true;
     this.#taken?.();
   }
 }

@@ -7,12 +7,14 @@
 
   let { replay, error }: { replay: Replay; error: string } = $props();
   const scene = $derived(replay.scene);
+  /** The shown scene lags `replay.at` while the next one loads. An error is about the requested scene. */
+  const shownIndex = $derived(scene && !error ? replay.scenes.indexOf(scene) : replay.at);
   let card: HTMLElement | undefined = $state();
   let play: HTMLElement | undefined = $state();
 
   $effect(() => {
     void replay.at;
-    // at either end the button that led there loses the focus, and the card its keys
+    // A step button is disabled at the first or last scene. The focus must stay in the card for its keys to work.
     if (document.activeElement?.matches(':disabled')) play?.focus();
   });
 
@@ -24,7 +26,7 @@
    * Interacting with the card or the view takes control of an automatic replay; interacting with anything else stops
    * it.
    */
-  function touched({ target }: Event) {
+  function onInteraction({ target }: Event) {
     if (!replay.automatic) return;
     if (target instanceof Element && (card?.contains(target) || target.closest('[data-pane="picture"]')))
       replay.automatic = false;
@@ -42,7 +44,7 @@
 </script>
 
 <!-- On click, not on pointerdown: ending the replay moves the bottom panel. -->
-<svelte:window onclickcapture={touched} onkeydowncapture={touched} />
+<svelte:window onclickcapture={onInteraction} onkeydowncapture={onInteraction} />
 
 <!-- svelte-ignore a11y_no_noninteractive_element_interactions -->
 <section class="sized hstack" aria-label="Replay" onkeydown={key} bind:this={card}>
@@ -52,7 +54,7 @@
   </p>
   <div>
     <p class="when">
-      <span>Replay: {(scene && !error ? replay.scenes.indexOf(scene) : replay.at) + 1} of {replay.scenes.length}</span>
+      <span>Replay: {shownIndex + 1} of {replay.scenes.length}</span>
       {#if scene}<span>{clockTime(scene.time)}, revision {scene.revision}</span>{/if}
     </p>
     <div class="controls">

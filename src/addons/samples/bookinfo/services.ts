@@ -46,6 +46,8 @@ export function serviceCaller(host: ContainerHost) {
     const value = reply.status === 200 ? parseJson<Messages[Service]>(reply.text) : undefined;
     const summary = `GET ${url.href}: ${describeReply(reply)}`;
     if (!value) host.log(summary);
-    return { status: value || reply.status > 200 ? reply.status : 500, value, summary };
+    // A call that got no response, or an unusable body, counts as a server error.
+    const failedWithoutErrorStatus = !value && reply.status <= 200;
+    return { status: failedWithoutErrorStatus ? 500 : reply.status, value, summary };
   };
 }

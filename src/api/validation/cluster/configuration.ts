@@ -5,6 +5,7 @@ import { isObject } from '../../../lib/is-object.ts';
 import { type FieldErrorList, FieldPath, forbidden, invalid, path, required, tooLong } from '../../field-error.ts';
 import type { ConfigMap, Secret } from '../../generated/types.ts';
 import { isConfigMapKey } from '../../names.ts';
+import { jsonType } from '../../serializer/decode.ts';
 import { JsonSyntaxError, parseJson } from '../../serializer/json-text.ts';
 import { check, immutable, metadataPath } from '../common.ts';
 
@@ -91,10 +92,7 @@ function checkJson(errors: FieldErrorList, at: FieldPath, base64: string): void 
     const bytes = Uint8Array.from(atob(base64), (char) => char.charCodeAt(0));
     const { value } = parseJson(new TextDecoder().decode(bytes));
     if (value === null || isObject(value)) return;
-    let kind: string = typeof value;
-    if (Array.isArray(value)) kind = 'array';
-    if (typeof value === 'boolean') kind = 'bool';
-    refuse(`json: cannot unmarshal ${kind} into Go value of type map[string]interface {}`);
+    refuse(`json: cannot unmarshal ${jsonType(value)} into Go value of type map[string]interface {}`);
   } catch (error) {
     if (!(error instanceof JsonSyntaxError)) throw error;
     refuse(error.message);

@@ -4,6 +4,7 @@
 import type { Namespace, ObjectMeta, Pod, PodSpec } from '../../../api/generated/types.ts';
 import { newForbidden, newInvalid } from '../../../api/status.ts';
 import { deepEqual } from '../../../lib/deep-equal.ts';
+import { pushTo } from '../../../lib/maps.ts';
 import type { Catalog } from '../../registry/catalog.ts';
 import { templatePath, workloadResources } from '../../strategies/pod-warnings.ts';
 import type { AdmissionAttributes, AdmissionPlugin } from '../admission.ts';
@@ -79,10 +80,7 @@ function existingPodWarnings({ catalog, configuration }: Environment, namespace:
   for (const { metadata, spec } of all.slice(0, maxPods)) {
     const reasons = violations(standard.level, standard.version, metadata, spec).map(({ reason }) => reason);
     if (reasons.length === 0) continue;
-    const key = reasons.join(', ');
-    const names = podsByReasons.get(key) ?? [];
-    names.push(metadata.name);
-    podsByReasons.set(key, names);
+    pushTo(podsByReasons, reasons.join(', '), metadata.name);
   }
   const out: string[] = [];
   if (all.length > maxPods)

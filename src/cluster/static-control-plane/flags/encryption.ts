@@ -46,7 +46,8 @@ export async function encryptionSettings(startup: Startup): Promise<EncryptionSe
   const reloads = flags.bool(`${flag}-automatic-reload`);
   const text = file ? await host.read(file) : undefined;
 
-  // The reload flag without a file is recorded as an empty configuration, since earlier releases accepted that too.
+  // Earlier releases accepted these flags, even the reload flag alone, and ignored them. A cluster that was stored with
+  // them must still start, so the key ring records that configuration and ignores it until it changes.
   const recorded = reloads && !file ? '' : text;
   if (await keyRing.ignores('Encryption', recorded)) {
     const warning = `--${flag} was set in a release that ignored it. To enable it, change its file`;

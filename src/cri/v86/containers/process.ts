@@ -39,7 +39,8 @@ const detachDelayMs = 2000;
  * end of the client's input detaches it.
  */
 export function asAttachment(stream: AgentStream, clock: Clock, stdinStaysOpen: boolean): Process {
-  let [sent, detached] = [false, false];
+  let sent = false;
+  let detached = false;
   const exited = stream.result.then(
     () => 0,
     () => (detached ? 0 : 137),
@@ -54,8 +55,10 @@ export function asAttachment(stream: AgentStream, clock: Clock, stdinStaysOpen: 
       sent ||= bytes.length > 0;
       return stream.write(bytes);
     },
-    // A script without input waits for the container's output, as with `kubectl debug -it POD -- ps`.
-    close: () => void (sent && clock.after(detachDelayMs, detach)),
+    // Only a client that sent input detaches. Others wait for the output, as with `kubectl debug -it POD -- ps`.
+    close() {
+      if (sent) clock.after(detachDelayMs, detach);
+    },
   });
   return { ...asProcess(stream), stdin, exited };
 }
@@ -70,8 +73,8 @@ export function dialError(error: unknown, host: string, port: number): string {
   const messages: Record<number, string> = {
     [errno.ECONNREFUSED]: 'connect: connection refused',
     [errno.EHOSTUNREACH]: 'connect: no route to host',
-    101: 'connect: network is unreachable',
-    104: 'read: connection reset by peer',
+    [errno.ENETUNREACH]: 'connect: network is unreachable',
+    [errno.ECONNRESET]: 'read: connection reset by peer',
     [errno.ETIMEDOUT]: 'i/o timeout',
   };
   const known = error instanceof AgentError ? messages[error.errno] : undefined;
@@ -111,6 +114,8 @@ export async function tcpProbe(agent: Agent, probe: TcpProbe): Promise<ProbeOutc
 }
 
 const newline = 10;
+const logLinePrefix = /^(?<timestamp>\S+) (?<stream>stdout|stderr) (?<tag>[FP]) /;
+const maxPrefixBytes = 64;
 
 /** Parses a CRI log file. A line marked P is partial and has no newline. Malformed lines are skipped. */
 export async function* logLines(source: ReadableStream<Uint8Array>): AsyncGenerator<LogLine> {
@@ -136,11 +141,9 @@ export async function* logLines(source: ReadableStream<Uint8Array>): AsyncGenera
 
 /** `line` ends with its newline: "<time> stdout F text\n". */
 function parseLogLine(line: Uint8Array): LogLine | undefined {
-  const head = /^(\S+) (stdout|stderr) ([FP]) /.exec(new TextDecoder().decode(line.subarray(0, 64)));
-  if (!head) return undefined;
-  return {
-    timestamp: head[1] as string,
-    stream: head[2] as 'stdout' | 'stderr',
-    content: line.slice(head[0].length, head[3] === 'P' ? line.length - 1 : line.length),
-  };
+  const prefix = logLinePrefix.exec(new TextDecoder().decode(line.subarray(0, maxPrefixBytes)));
+  if (!prefix?.groups) return undefined;
+  const { timestamp = '', stream, tag } = prefix.groups;
+  const end = tag === 'P' ? line.length - 1 : line.length;
+  return { timestamp, stream: stream as LogLine['stream'], content: line.slice(prefix[0].length, end) };
 }

@@ -3,7 +3,7 @@
 import { solutionHeading } from '../../exams/task.ts';
 import { type LessonWarning, type Rule, textWarning } from '../lesson-warning.ts';
 import type { SourceLine } from '../source-lines.ts';
-import { additionOf, notesHeading } from '../step-text.ts';
+import { addedIn, notesHeading } from '../step-text.ts';
 import { intendedName } from './typo.ts';
 
 const vocabulary = 'for the teacher instructor presenter teaching notes solution answer model key terms'.split(' ');
@@ -58,7 +58,7 @@ export function* headingNearMisses(
       yield warning('key-terms-heading', 'the search does not find these terms: write "### Key terms"');
     }
 
-    if (revisionMarkerLike.test(text) && !additionOf(line).revision) {
+    if (revisionMarkerLike.test(text) && !addedIn(line).revision) {
       yield warning(
         'ignored-revision-marker',
         'this marker is ignored: end the line with "<!-- added in revision NUMBER -->"',

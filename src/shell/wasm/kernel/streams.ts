@@ -21,13 +21,17 @@ function statAs(type: 'pipe' | 'device', ino = nextInode()): () => Attributes {
   return () => ({ type, ino, size: 0, mode: 0o666, mtime: 0, nlink: 1 });
 }
 
-function seekable({ size, position, seek, stats }: NonNullable<Input['file']>): Pick<OpenFile, 'stat' | 'seek'> {
-  // Above the inode numbers of stored files.
-  const ino = stats?.ino || 2 ** 53 - nextInode();
+/** Counts down from the largest safe integer, so that it never collides with the inode of a stored file. */
+const nextUnstoredFileInode = () => 2 ** 53 - nextInode();
+
+/** The operations of an input that was redirected from a file. */
+function seekable(file: NonNullable<Input['file']>): Pick<OpenFile, 'stat' | 'seek'> {
+  const { size, stats, position, seek: moveTo } = file;
+  const ino = stats?.ino || nextUnstoredFileInode();
   return {
     stat: () => ({ type: 'file', mode: 0o644, mtime: 0, nlink: 1, ...stats, ino, size }),
     seek(offset, whence) {
-      seek(seekTarget(offset, whence, position(), size));
+      moveTo(seekTarget(offset, whence, position(), size));
       return position();
     },
   };
@@ -59,7 +63,11 @@ function redirectedFile(output: Output, stats: Attributes): OpenFile {
     flags: O.WRONLY,
     output,
     stat: () => ({ ...stats, size }),
-    seek: (offset, whence) => (seekTarget(offset, whence, size, size) === size ? size : fail('ESPIPE')),
+    seek(offset, whence) {
+      const position = size;
+      if (seekTarget(offset, whence, position, size) !== position) fail('ESPIPE');
+      return position;
+    },
     truncate(length) {
       if (length !== 0 && length !== size) fail('EINVAL');
     },
@@ -94,7 +102,7 @@ export function shellOutput(output: Output, { io }: CommandContext): OpenFile {
 export function openPipe(): [reader: OpenFile, writer: OpenFile] {
   const pipe = new Pipe(() => fail('EPIPE'));
   return [
-    { ...shellInput(pipe.input), close: () => pipe.leave() },
+    { ...shellInput(pipe.input), close: () => pipe.closeReader() },
     {
       flags: O.WRONLY,
       stat: statAs('pipe'),

@@ -17,18 +17,27 @@ const sequences: Record<string, string> = {
   Backspace: '\x7f',
 };
 
+/** An escape sequence such as "\x1b[3~", or one character. */
+const firstToken = /^(?:\x1b\[[\d;]*[A-Z~]|.)/su;
+/** Ctrl with a letter sends the low five bits of that letter: 1 for "a". */
+const controlBits = 0b11111;
+const codeBeforeA = 'a'.charCodeAt(0) - 1;
+
 /** The first key in `data`, and how many characters encode it. */
 export function decodeKey(data: string): { key: string; ctrlKey?: boolean; length: number } {
-  const [token] = /^(?:\x1b\[[\d;]*[A-Z~]|.)/su.exec(data)!;
+  const [token] = firstToken.exec(data)!;
   const { length } = token;
-  const named = Object.keys(sequences).find((key) => sequences[key] === token.replace('\n', '\r'));
-  if (named || token.startsWith('\x1b')) return { key: named ?? 'Unidentified', length };
-  return token < ' '
-    ? { key: String.fromCharCode(token.charCodeAt(0) + 96), ctrlKey: true, length }
-    : { key: token, length };
+  if (token === '\n') return { key: 'Enter', length };
+  const named = Object.keys(sequences).find((key) => sequences[key] === token);
+  if (named) return { key: named, length };
+  if (token.startsWith('\x1b')) return { key: 'Unidentified', length };
+  const code = token.charCodeAt(0);
+  const isControlCharacter = code <= controlBits;
+  if (isControlCharacter) return { key: String.fromCharCode(codeBeforeA + code), ctrlKey: true, length };
+  return { key: token, length };
 }
 
 export function encodeKey({ key, ctrlKey }: KeyboardEvent): string {
   if ([...key].length > 1) return sequences[key] ?? '';
-  return ctrlKey ? String.fromCharCode(key.charCodeAt(0) & 31) : key;
+  return ctrlKey ? String.fromCharCode(key.charCodeAt(0) & controlBits) : key;
 }

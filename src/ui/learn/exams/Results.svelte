@@ -41,6 +41,12 @@
       ...imported.lessons,
     ]),
   );
+
+  /** An imported lesson, whose ID starts with "~", takes precedence over the course's lesson of the same name. */
+  function lessonToRevisit({ revisit }: TaskResult, all: Awaited<typeof lessons>) {
+    const imported = all.find(({ id }) => id === `~${revisit}`);
+    return imported ?? all.find(({ id }) => id === currentId(revisit));
+  }
 </script>
 
 {#snippet review(task: TaskResult)}
@@ -68,8 +74,7 @@
     </details>
   {/if}
   {#await lessons then all}
-    {@const lesson =
-      all.find(({ id }) => id === `~${task.revisit}`) ?? all.find(({ id }) => id === currentId(task.revisit))}
+    {@const lesson = lessonToRevisit(task, all)}
     {#if lesson}
       <p>
         Lesson to revisit: <button type="button" class="link-btn" onclick={() => session.open(lesson.id)}>

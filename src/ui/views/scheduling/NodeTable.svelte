@@ -7,11 +7,16 @@
   let { table, feasible }: { table: Table; feasible: string } = $props();
   const { selection } = useFeatures();
   const symbols: Record<Verdict, string> = { passed: '✓', rejected: '✕', 'not run': '○', skipped: '–' };
+  /** Where a plugin's name may wrap: before a dot or a capital, except after "Resources" or a leading "Inter" or "Pod". */
+  const wordBreak = /(?<!^Inter|Resources|^Pod)(?=[A-Z.])/;
+  /** In pixels. The side columns hold the node's name and its result. */
+  const sideColumnsWidth = 310;
+  const pluginColumnWidth = 62;
 
   let width = $state(900);
   let showAll = $state(false);
   const buttons: HTMLElement[] = $state([]);
-  /** The row whose sum is shown. */
+  /** The index of the row that is selected or has the focus. */
   let active = $derived(
     Math.max(
       0,
@@ -19,21 +24,22 @@
     ),
   );
   const activeRow = $derived(table.rows[active]);
+  /** The row whose sum of scores is shown. */
   const summed = $derived(activeRow?.score ? activeRow : table.rows[0]);
 
   const filters = $derived(
     table.filters.map((filter, index) => ({
       ...filter,
       index,
-      idle: table.rows.every(({ verdicts }) => verdicts[index] === 'not run'),
+      neverRan: table.rows.every(({ verdicts }) => verdicts[index] === 'not run'),
     })),
   );
   // After a rejection at PreFilter, no plugin was skipped and none ran.
-  const noneRan = $derived(table.rows.every(({ preFilter }) => preFilter));
-  const hidden = $derived(filters.filter(({ skipped, idle }) => skipped || (noneRan && idle)));
+  const allRejectedAtPreFilter = $derived(table.rows.every(({ preFilter }) => preFilter));
+  const hidden = $derived(filters.filter(({ skipped, neverRan }) => skipped || (allRejectedAtPreFilter && neverRan)));
   const columns = $derived(showAll ? filters : filters.filter((filter) => !hidden.includes(filter)));
   /** In a narrow pane, the verdicts get a line of their own. */
-  const stacked = $derived(width < 310 + 62 * columns.length);
+  const stacked = $derived(width < sideColumnsWidth + pluginColumnWidth * columns.length);
   const scale = $derived(Math.max(...table.rows.map(({ score }) => score?.total ?? 0)));
 
   function onkeydown(event: KeyboardEvent) {
@@ -82,7 +88,7 @@
           {#if !stacked}<th scope="col" class="side"><b>Filters</b>, in order →</th>{/if}
           {#each columns as column (column.name)}
             <th scope="col" class="plugin">
-              {#each column.name.split(/(?<!^Inter|Resources|^Pod)(?=[A-Z.])/) as word}{word}<wbr />{/each}
+              {#each column.name.split(wordBreak) as word}{word}<wbr />{/each}
             </th>
           {/each}
           {#if !stacked}
