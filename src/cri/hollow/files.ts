@@ -38,7 +38,12 @@ export class HollowFiles {
 
   isDirectory(path: string): boolean {
     if (this.directories.has(path) || this.host.isDirectory(path)) return true;
-    return [...this.directories, ...this.files.keys()].some((each) => each.startsWith(`${path}/`));
+    return this.paths().some((each) => each.startsWith(`${path}/`));
+  }
+
+  /** The files and directories of the simulated volumes. */
+  paths(): string[] {
+    return [...this.directories, ...this.files.keys()];
   }
 
   /** Creates a directory and its parents at a container path. */

@@ -1,7 +1,7 @@
 // The file system as a simulated command sees it: the container's volumes, and a few directories that its image is
 // known to have.
 
-import { dirname, joinPath } from '../../../files/path.ts';
+import { cleanPath, dirname, joinPath } from '../../../files/path.ts';
 import { isWithin } from '../../node-files.ts';
 import type { ContainerConfig } from '../../runtime.ts';
 import { type HollowFiles, resolveMount } from '../files.ts';
@@ -39,6 +39,13 @@ function looseMatcher(pattern: string): RegExp {
   const simplified = pattern.replaceAll('\\', '').replace(bracketExpression, '?');
   const source = simplified.replace(/[^\w*]/g, '.').replace(/\*+/g, '.*');
   return new RegExp(`^${source}$`);
+}
+
+/** The names of a directory's entries, given paths that may lie at any depth below it. */
+function entriesIn(directory: string, paths: readonly string[]): string[] {
+  const prefix = directory.replace(/\/?$/, '/');
+  const below = paths.filter((path) => path.startsWith(prefix));
+  return below.map((path) => path.slice(prefix.length).split('/')[0] ?? '');
 }
 
 export class ContainerFiles implements CommandFiles {
@@ -103,23 +110,28 @@ export class ContainerFiles implements CommandFiles {
     return resolveMount(this.config.mounts, path)?.readonly === false;
   }
 
-  /** Only the entries of the root directory are known, so this compares the first component. */
+  /** Few directories are known, so this compares only the pattern's first component. */
   mayMatch(pattern: string): boolean {
-    const topLevelName = (path: string) => path.split('/')[1] ?? '';
-    const name = topLevelName(this.resolve(pattern));
+    const directory = pattern.startsWith('/') ? '/' : this.resolve('.');
+    const name = cleanPath(pattern).split('/').find(Boolean) ?? '';
     if (name.startsWith('.')) return true;
-
     const matcher = looseMatcher(name);
-    const mountPoints = this.config.mounts.map(({ containerPath }) => containerPath);
-    const known = [...this.imageDirectories, ...systemDirectories, ...mountPoints];
-    return known.some((path) => matcher.test(topLevelName(path)));
+    return this.knownEntries(directory).some((entry) => matcher.test(entry));
+  }
+
+  private knownEntries(directory: string): string[] {
+    const { mounts } = this.config;
+    const mountPoints = mounts.map(({ containerPath }) => containerPath);
+    const inImage = entriesIn(directory, [...this.imageDirectories, ...systemDirectories, ...mountPoints]);
+    const mount = resolveMount(mounts, directory);
+    return mount ? [...inImage, ...entriesIn(mount.hostPath, this.files.paths())] : inImage;
   }
 
   private isFile(path: string): boolean {
     return Boolean(this.files.readMounted(this.config.mounts, path));
   }
 
-  private isDirectory(path: string): boolean {
+  isDirectory(path: string): boolean {
     if (this.isFile(path)) return false;
     const { mounts } = this.config;
     if (mounts.some(({ containerPath }) => isWithin(containerPath, path))) return true;

@@ -14,8 +14,9 @@ export interface CommandFiles {
   mayWrite(path: string): boolean;
   /** Whether `mkdir -p` is known to succeed. */
   canMakeDirectory(path: string): boolean;
-  /** Whether a wildcard pattern could match a file. */
+  /** Whether a wildcard pattern could match a known file or directory. */
   mayMatch(pattern: string): boolean;
+  isDirectory(path: string): boolean;
 }
 
 export interface CommandContext {

@@ -1,5 +1,6 @@
 // The programs and shell builtins that hollow nodes simulate. Each declines the arguments that it does not know.
 
+import { basename, joinPath } from '../../../files/path.ts';
 import { type Effect, type Scope, type Stream, Unsupported } from './context.ts';
 import { dateOutput } from './date.ts';
 import { echoOutput } from './echo.ts';
@@ -49,11 +50,13 @@ const programs = new Map<string, Program>(
 const shellBuiltins = new Map<string, Program>(Object.entries({ exit, trap, ':': () => success }));
 const binDirectory = /^(\/usr)?\/bin\//;
 
-export function findProgram(name: string, { hasShell }: Scope): Program {
+export function findProgram(name: string, { hasShell, notice }: Scope): Program {
   const builtin = shellBuiltins.get(name);
   if (builtin && !hasShell) return missingExecutable(name);
-  const program = builtin ?? programs.get(name.replace(binDirectory, ''));
+  const program = builtin ?? programs.get(basename(name));
   if (!program) throw new Unsupported(`the command "${name}"`);
+  const isElsewhere = name.replace(binDirectory, '').includes('/');
+  if (isElsewhere) notice(`assumes that "${name}" is the standard "${basename(name)}"`);
   return program;
 }
 
@@ -76,23 +79,35 @@ function declineOptions(name: string, args: string[]): void {
   declineArguments(name, options);
 }
 
+/** Shells differ on numbers that may overflow. */
+const maxExitCodeLength = 9;
+
 function exit({ args, lastStatus, scope, print }: Invocation): Result {
   const [code = String(lastStatus), ...extra] = args;
   declineArguments('exit', extra);
-  if (!/^-?\d{1,9}$/.test(code)) throw new Unsupported(`"exit" with the argument "${code}"`);
-  if (code.startsWith('-') && !scope.isBash) {
+  const isNumber = /^-?\d+$/.test(code);
+  if (isNumber && code.length > maxExitCodeLength) throw new Unsupported(`"exit" with the argument "${code}"`);
+  if (!isNumber || (code.startsWith('-') && !scope.isBash)) {
     print('stderr', `sh: exit: line 0: Illegal number: ${code}\n`);
     return { status: 2, exits: true };
   }
   return { status: Number(code) & 0xff, exits: true };
 }
 
-const commonSignal = /^((SIG)?(TERM|INT|HUP|QUIT|KILL|ABRT|ALRM|STOP|TSTP|PIPE|USR[12])|EXIT|[12]?\d)$/;
+const signalNames =
+  `ABRT ALRM BUS CHLD CONT FPE HUP ILL INT IO KILL PIPE PROF PWR QUIT SEGV STOP SYS TERM TRAP TSTP TTIN TTOU
+  URG USR1 USR2 VTALRM WINCH XCPU XFSZ`.split(/\s+/);
+const lastSignalNumber = 64;
+
+function isSignal(text: string): boolean {
+  if (/^\d+$/.test(text)) return Number(text) <= lastSignalNumber;
+  return text === 'EXIT' || signalNames.includes(text.replace(/^SIG/, ''));
+}
 
 function trap({ args: [action, ...signals] }: Invocation): Result {
   const ignoresTerm = action === '' && signals.some((signal) => signal.endsWith('TERM'));
   if (!ignoresTerm) throw new Unsupported('a "trap" other than one that ignores TERM');
-  const unknown = signals.filter((signal) => !commonSignal.test(signal));
+  const unknown = signals.filter((signal) => !isSignal(signal));
   declineArguments('trap', unknown);
   return { status: 0, effects: [{ ignoreTerm: true }] };
 }
@@ -130,7 +145,13 @@ function cat({ args, scope: { files }, print }: Invocation): Result {
   declineOptions('cat', args);
   let status = 0;
   for (const path of args) {
-    const content = files.read(files.resolve(path));
+    const resolved = files.resolve(path);
+    if (files.isDirectory(joinPath('/', resolved))) {
+      print('stderr', 'cat: read error: Is a directory\n');
+      status = 1;
+      continue;
+    }
+    const content = files.read(resolved);
     if (content === undefined) throw new Unsupported(`reading "${path}"`);
     if (content === null) {
       print('stderr', `cat: can't open '${path}': No such file or directory\n`);
@@ -165,7 +186,7 @@ function mkdir({ args: [option, ...paths], scope: { files } }: Invocation): Resu
 const duration = /^(?<amount>\d*\.?\d+)(?<unit>[smhd])?$/;
 const secondsPerUnit: Record<string, number> = { s: 1, m: 60, h: 3600, d: 86_400 };
 /** Options and notations for numbers that only some versions of sleep accept. */
-const unportableDuration = /^([-+\s]|0x|inf|nan|[\d.]+e[-+\d]|\d+\.[smhd]?$)/i;
+const unportableDuration = /^(-[-a-z]|[+\s]|0x|inf|nan|[\d.]+e[-+\d]|\d+\.[smhd]?$)/i;
 
 function sleep({ args, print }: Invocation): Result {
   if (args.length === 0) {

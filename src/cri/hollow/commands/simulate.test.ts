@@ -15,6 +15,7 @@ const context: CommandContext = {
       if (path === '/etc/app/key' || path === '/data/f') return 'value\n';
       return path.startsWith('/etc/app/') ? null : undefined;
     },
+    isDirectory: (path) => path === '/data',
     mayMatch: (pattern) => pattern === '*',
     canWrite: (path) => /^\/(data|tmp)\//.test(path),
     mayWrite: (path) => /^\/(app|root)\//.test(path),
@@ -63,6 +64,9 @@ test.each([
   [['bash', '-c', 'exit -1'], '=> 255'],
   [['sh', '-exc', 'echo a; false'], '!sh: a hollow node omits the trace of -x| a| => 1'],
   [['sh'], '=> 0'],
+  [['bash', '-imp', '-c', 'echo a'], 'a| => 0'],
+  [['sh', '-vc', 'echo a'], '!sh: a hollow node omits the input lines that -v prints| a| => 0'],
+  [['sleep', '-1'], "!sleep: invalid number '-1'| => 1"],
   [['sh', '-c', '-e', '--', 'exit 3', '-x'], '=> 3'],
   [['sh', '-n', '-c', 'exit 3'], '=> runs'],
   [['sh', '-ec', 'false ||\n echo a\nfalse &&\n echo b\necho c'], 'a| c| => 0'],
@@ -109,7 +113,10 @@ test.each([
   ['echo a 2>&1 >&2', 'a| => 0'],
   ['exit -1; echo a', '!sh: exit: line 0: Illegal number: -1| => 2'],
   ["trap '' TERM KILL EXIT 2", 'trap => 0'],
-  ['echo takes ~5s', 'takes ~5s| => 0'],
+  ["trap '' SIGTERM SIGCHLD WINCH", 'trap => 0'],
+  ['exit soon; echo a', '!sh: exit: line 0: Illegal number: soon| => 2'],
+  ['cat /data/ /data/f', '!cat: read error: Is a directory| value| => 1'],
+  ['echo takes ~5s or ~0.5s', 'takes ~5s or ~0.5s| => 0'],
   ['echo $(echo "ready?")', 'ready?| => 0'],
   ['false; exit', '=> 1'],
   [`echo x\${SPACED}y $EMPTY "$SPACED"`, 'x a b y  a  b | => 0'],
@@ -155,9 +162,8 @@ test.each([
   ['date +%s', '"date"'],
   ['echo ~nobody', 'tilde'],
   ['echo $STAR', 'wildcard'],
-  ['exit soon', '"soon"'],
   ['$(false)', 'command substitution'],
-  ['/app/bin/echo', 'the command "/app/bin/echo"'],
+  ['/app/bin/server', 'the command "/app/bin/server"'],
 ])('declines %j before any effect, naming %s', (script, construct) => {
   const { value } = simulate(['sh', '-c', script], context).next();
   expect(value).toEqual({ ok: false, construct: expect.stringContaining(construct) });
@@ -170,6 +176,7 @@ test.each([
   ['echo a$RANDOM', '$RANDOM', 'a|'],
   ['echo a$NGINX_VERSION', '$NGINX_VERSION', 'a|'],
   ['echo -e "a\\nb"; /bin/echo "a\\n"', '"echo"', '-e a|b| a\\n|'],
+  ['/usr/local/bin/echo a', '"/usr/local/bin/echo"', 'a|'],
   ['sync /tmp/f && echo a', '"/tmp/f"', 'a|'],
   ['echo a > /app/f 2>&1', '"/app"', '/app/f=a'],
 ])('approximates %j with one notice about %s', (script, subject, wanted) => {

@@ -16,8 +16,8 @@ export type Simulation = Generator<Effect, SimulationResult>;
 type Run = Generator<Effect, Outcome>;
 
 const shellPath = /(^|\/)(?<name>sh|ash|bash|dash)$/;
-/** Of these, -a, -f and -l make no difference to the simulated subset. */
-const knownShellOptions = /^-[aceflux]+$/;
+/** Of these, -a, -f, -i, -l, -m and -p make no difference to the simulated subset. */
+const knownShellOptions = /^-[acefilmpuvx]+$/;
 
 /** Whether the command is a bare shell, which waits for stdin. */
 export const waitsForInput = (argv: readonly string[]): boolean => argv.length === 1 && shellPath.test(argv[0] ?? '');
@@ -68,6 +68,7 @@ function* runShell(shell: string, args: string[], context: RunContext): Run {
   const steps = stepsOfScript(operand);
   // Shells format the trace differently, and it does not affect the script's result.
   if (options.includes('x')) context.notice('omits the trace of -x');
+  if (options.includes('v')) context.notice('omits the input lines that -v prints');
   return yield* runSteps(steps, {
     ...context,
     hasShell: true,

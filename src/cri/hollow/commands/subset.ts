@@ -58,7 +58,7 @@ const constructNames: Partial<Record<ast.SyntaxNode['type'], string>> = {
 };
 
 /** No user's name starts with a digit, so a word such as ~5s is plain text. */
-const homeDirectory = /^~(?![1-9])/;
+const homeDirectory = /^~(?!\d)/;
 const ownHomeDirectory = /^~(\/|$)/;
 const variableName = /^[A-Za-z_]\w*$/;
 
