@@ -13,7 +13,7 @@ import type { PackageHost } from './host.ts';
 import { PackageMirror, respondWith } from './mirror/mirror.ts';
 import { Upstream } from './mirror/upstream.ts';
 import { NpmRegistry } from './npm/registry.ts';
-import { type Bundle, PythonIndex } from './pip/package-index.ts';
+import { type Bundle, PythonIndex } from './pip-index/package-index.ts';
 
 export type PackageServer = ReturnType<typeof createPackageServer>;
 

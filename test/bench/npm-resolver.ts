@@ -22,7 +22,7 @@ import { PackageMirror } from '../../src/package-managers/mirror/mirror.ts';
 import { limits, Upstream } from '../../src/package-managers/mirror/upstream.ts';
 import { NpmRegistry } from '../../src/package-managers/npm/registry.ts';
 import { runtime } from '../../src/package-managers/npm/versions.ts';
-import { PythonIndex } from '../../src/package-managers/pip/package-index.ts';
+import { PythonIndex } from '../../src/package-managers/pip-index/package-index.ts';
 
 const [folder, ...extra] = process.argv.slice(2);
 if (!folder) throw new Error('usage: npm run bench -- npm-resolver FOLDER [ARGUMENT...]');

@@ -12,7 +12,7 @@ import { fileEntry, readEntries } from '../../image-store/file-tree.ts';
 import { outboundFetchVia } from '../../image-store/outbound-fetch.ts';
 import { toBytes } from '../../lib/encoding/bytes.ts';
 import { Upstream } from '../mirror/upstream.ts';
-import { PythonIndex } from '../pip/package-index.ts';
+import { PythonIndex } from '../pip-index/package-index.ts';
 import { publishDebian, type TestPackage, trustTestKey } from '../testing/debian.ts';
 import { startRegistry, type TestRegistry } from '../testing/registry.ts';
 import { DebianArchive } from './archive.ts';

@@ -4,7 +4,7 @@ import type { Bytes } from '../../image-store/file-tree.ts';
 import { toBytes } from '../../lib/encoding/bytes.ts';
 import { setNewest } from '../../lib/set-newest.ts';
 import { type NpmRegistry, npmName, parseTarballPath } from '../npm/registry.ts';
-import { type PythonIndex, simpleJson } from '../pip/package-index.ts';
+import { type PythonIndex, simpleJson } from '../pip-index/package-index.ts';
 import { type Client, MirrorError } from './upstream.ts';
 
 // No npm package starts with an underscore.

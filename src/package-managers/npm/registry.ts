@@ -6,7 +6,7 @@ import maxSatisfying from 'semver/ranges/max-satisfying.js';
 import type { Bytes } from '../../image-store/file-tree.ts';
 import { packageRegistries } from '../../lib/http/package-registries.ts';
 import { type Client, MirrorError, type Upstream } from '../mirror/upstream.ts';
-import type { Bundle } from '../pip/package-index.ts';
+import type { Bundle } from '../pip-index/package-index.ts';
 import { hasInstallScript, type PackageJson } from './invocation.ts';
 import { type Hashes, matchesHash, readTarball } from './tarball.ts';
 

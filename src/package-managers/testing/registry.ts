@@ -10,8 +10,8 @@ import { type Entry, fileEntry, packEntries } from '../../image-store/file-tree.
 import { toBytes } from '../../lib/encoding/bytes.ts';
 import { pushTo } from '../../lib/maps.ts';
 import type { PackageJson } from '../npm/invocation.ts';
-import { normalizeName } from '../pip/files.ts';
-import { simpleJson } from '../pip/package-index.ts';
+import { normalizeName } from '../pip-index/files.ts';
+import { simpleJson } from '../pip-index/package-index.ts';
 
 export type TestRegistry = Awaited<ReturnType<typeof startRegistry>>;
 

@@ -13,7 +13,7 @@ import { messageOf } from '../../../lib/errors.ts';
 import { PackageCache } from '../../../package-managers/mirror/cache.ts';
 import { npmName, tarballUrl } from '../../../package-managers/npm/registry.ts';
 import { readTarball } from '../../../package-managers/npm/tarball.ts';
-import { normalizeName } from '../../../package-managers/pip/files.ts';
+import { normalizeName } from '../../../package-managers/pip-index/files.ts';
 import { type BuilderOptions, buildImage } from './builder.ts';
 import { cachedImage, type ImageContent } from './cache.ts';
 import { downloadDebs } from './debian-packages.ts';
