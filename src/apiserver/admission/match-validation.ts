@@ -57,7 +57,7 @@ function validateResourceNames(errors: FieldErrorList, names: readonly string[],
   }
 }
 
-/** The list must not be empty, and "*" must be its only value. */
+/** The list must not be empty, and "*" must not be combined with other values. */
 function validateWildcardList(errors: FieldErrorList, values: readonly string[], at: FieldPath, noun: string): void {
   if (values.length === 0) errors.push(required(at));
   if (values.length > 1 && values.includes('*'))

@@ -75,7 +75,7 @@ async function loadInterrupted(disks: Iterable<Disk>, state: State): Promise<boo
 
 interface StoredMember {
   disk: Disk;
-  /** Undefined if it is unreadable. */
+  /** Undefined if it is missing or unreadable. */
   identity: Identity | undefined;
   /** Whether it was started with --force-new-cluster. */
   isForced: boolean;
@@ -96,7 +96,7 @@ async function readMembers(disks: MemberDisks): Promise<StoredMember[]> {
   return members;
 }
 
-/** The cluster with the most members, counting only those that were active until about `lastActiveAt`. */
+/** The cluster with the most members, not counting those known to have stopped well before `lastActiveAt`. */
 function largestClusterId(members: readonly StoredMember[], lastActiveAt: number): string | undefined {
   // Members record the date periodically, so those that stopped together have slightly different ones.
   const cutoff = lastActiveAt - 2 * activeInterval;

@@ -62,7 +62,7 @@ export interface KindRules {
   podTemplate?: string;
   /** Matches the keys of the labels that controllers add to its pods. */
   addedLabels?: RegExp;
-  /** Objects that exist whenever this one does, usually because its controller creates them. */
+  /** Objects that count as existing along with this one, usually because its controller creates them. */
   implies?(root: Field): NameReference[];
 }
 
