@@ -21,9 +21,11 @@ export const emulatedCondition = 'drydock.dev/Emulated';
 export const emulatedMessage = (containers: string[]): string =>
   `containers that run under QEMU: [${containers.join(' ')}]`;
 
+const bracketedNames = /\[(?<names>.+)\]/;
+
 export function emulatedContainers({ status }: Pod): string[] {
   const message = status?.conditions?.find(({ type }) => type === emulatedCondition)?.message ?? '';
-  return /\[(.+)\]/.exec(message)?.[1]?.split(' ') ?? [];
+  return bracketedNames.exec(message)?.groups?.names?.split(' ') ?? [];
 }
 
 /** How much longer a program takes to start on a Linux node than on real hardware, at the slow end. */
@@ -36,15 +38,17 @@ export const emulationAllowanceMs = 180_000;
 /** The most containers that are assumed to share a node's CPU throughout their starts. */
 const maxSharing = 4;
 
-/** The longest slow start, because a node that has died leaves the condition True. */
+/** The longest slow start, in ms. It needs a limit because a node that has died leaves the condition True. */
 const maxDuration = (pod: Pod): number =>
   emulationAllowanceMs * (emulatedContainers(pod).length > 0 ? amd64Slowdown : 1) * maxSharing;
 
-/** For a caller that waits until this is false, which it eventually is whatever happens to the node. */
-export const awaitsSlowStart = (pod: Pod, now: Instant): boolean =>
-  isStartingSlowly(pod) &&
-  !pod.metadata.deletionTimestamp &&
-  !(elapsedSince(Date.parse(slowStartOf(pod)?.lastProbeTime ?? ''), now) > maxDuration(pod));
+/** Whether to keep waiting for the pod's slow start. This eventually becomes false, even if the node dies. */
+export function awaitsSlowStart(pod: Pod, now: Instant): boolean {
+  if (!isStartingSlowly(pod) || pod.metadata.deletionTimestamp) return false;
+  const began = Date.parse(slowStartOf(pod)?.lastProbeTime ?? '');
+  const isOverdue = elapsedSince(began, now) > maxDuration(pod);
+  return !isOverdue;
+}
 
 /**
  * The ms by which to extend a deadline that has run from `since` until `now`: the time in that period in which any of
@@ -57,7 +61,9 @@ export function slowStartDelay(pods: Iterable<Pod>, since: number, now: Instant)
     const { status, lastProbeTime, lastTransitionTime } = slowStartOf(pod) ?? {};
     if (!lastProbeTime || !lastTransitionTime) return [];
     const began = timeOf(Date.parse(lastProbeTime));
-    const ended = Math.min(began + maxDuration(pod), status === 'True' ? 0 : timeOf(Date.parse(lastTransitionTime)));
+    const isOngoing = status === 'True';
+    const reportedEnd = isOngoing ? 0 : timeOf(Date.parse(lastTransitionTime));
+    const ended = Math.min(began + maxDuration(pod), reportedEnd);
     return { began, ended };
   });
   let delay = 0;

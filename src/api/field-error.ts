@@ -81,7 +81,7 @@ const valueless = new Set<FieldErrorType>([
 /** A sentinel that omits the value from the message. */
 export const omitValue: unique symbol = Symbol('omitted');
 
-const items = (n: number, word: string) => `${n} ${word}${n === 1 ? '' : 's'}`;
+const countOf = (n: number, word: string) => `${n} ${word}${n === 1 ? '' : 's'}`;
 
 export const invalid = (at: FieldPath, value: unknown, detail: string): FieldError => ({
   type: 'FieldValueInvalid',
@@ -126,13 +126,13 @@ export const notSupported = (at: FieldPath, value: unknown, valid: readonly stri
 export const tooLong = (at: FieldPath, maxLength: number): FieldError => ({
   type: 'FieldValueTooLong',
   field: at.toString(),
-  detail: maxLength >= 0 ? `may not be more than ${items(maxLength, 'byte')}` : 'value is too long',
+  detail: maxLength >= 0 ? `may not be more than ${countOf(maxLength, 'byte')}` : 'value is too long',
 });
 export const tooMany = (at: FieldPath, actual: number, max: number): FieldError => ({
   type: 'FieldValueTooMany',
   field: at.toString(),
   value: actual,
-  detail: max >= 0 ? `must have at most ${items(max, 'item')}` : 'has too many items',
+  detail: max >= 0 ? `must have at most ${countOf(max, 'item')}` : 'has too many items',
 });
 export const internalError = (at: FieldPath, message: string): FieldError => ({
   type: 'InternalError',
@@ -162,7 +162,7 @@ export function renderErrors(errors: FieldErrorList): string {
 function renderValue(value: unknown): string {
   if (value === undefined || value === null) return 'null';
   if (typeof value === 'object') return goJson(value);
-  // Go's uint64
+  // A bigint stands for Go's uint64, which upstream prints in hexadecimal.
   if (typeof value === 'bigint') return `0x${value.toString(16)}`;
   return typeof value === 'string' ? JSON.stringify(value) : String(value);
 }

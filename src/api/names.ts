@@ -5,6 +5,10 @@
 
 import { parseIp } from './util/ip.ts';
 
+const maxLabelLength = 63;
+const maxSubdomainLength = 253;
+const maxPortNameLength = 15;
+
 const maxLength = (n: number) => `must be no more than ${n} characters`;
 /** The wording of upstream's newer label key and value checks. */
 const maxBytes = (n: number) => `must be no more than ${n} bytes`;
@@ -31,6 +35,8 @@ const searchDomain = `${searchPart}(\\.${searchPart})*`;
 const qualifiedPattern = whole(qualified);
 const configMapKeyPattern = whole('[-._a-zA-Z0-9]+');
 const headerPattern = whole('[-A-Za-z0-9]+');
+const printableExceptEquals = /^[\x20-\x3c\x3e-\x7e]+$/;
+const prefixLengthPattern = /^(0|[1-9]\d{0,2})$/;
 
 export type NameCheck = (value: string) => string[];
 
@@ -45,7 +51,7 @@ function nameCheck(max: number, pattern: string, message: string, examples: stri
 }
 
 export function isDns1123Label(value: string): string[] {
-  const errors = value.length > 63 ? [maxLength(63)] : [];
+  const errors = value.length > maxLabelLength ? [maxLength(maxLabelLength)] : [];
   if (!label1123Pattern.test(value)) {
     errors.push(
       subdomain1123Pattern.test(value)
@@ -64,24 +70,24 @@ export function isDns1123Label(value: string): string[] {
 const subdomainMessage =
   "a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '-' or '.', and must start and end with an alphanumeric character";
 
-export const isDns1123Subdomain = nameCheck(253, subdomain1123, subdomainMessage, ['example.com']);
+export const isDns1123Subdomain = nameCheck(maxSubdomainLength, subdomain1123, subdomainMessage, ['example.com']);
 
 export const isDns1123SubdomainWithUnderscore = nameCheck(
-  253,
+  maxSubdomainLength,
   searchDomain,
   "a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '_', '-' or '.', and must start and end with an alphanumeric character",
   ['example.com'],
 );
 
 export const isDns1035Label = nameCheck(
-  63,
+  maxLabelLength,
   label1035,
   "a DNS-1035 label must consist of lower case alphanumeric characters or '-', start with an alphabetic character, and end with an alphanumeric character",
   ['my-name', 'abc-123'],
 );
 
 export const isWildcardDns1123Subdomain = nameCheck(
-  253,
+  maxSubdomainLength,
   `\\*\\.${subdomain1123}`,
   "a wildcard DNS-1123 subdomain must start with '*.', followed by a valid DNS subdomain, which must consist of lower case alphanumeric characters, '-' or '.' and end with an alphanumeric character",
   ['*.example.com'],
@@ -109,7 +115,7 @@ export function isQualifiedName(value: string): string[] {
     ];
   }
   if (name === '') errors.push('name part must be non-empty');
-  else if (name.length > 63) errors.push(`name part ${maxBytes(63)}`);
+  else if (name.length > maxLabelLength) errors.push(`name part ${maxBytes(maxLabelLength)}`);
   if (!qualifiedPattern.test(name))
     errors.push(
       `name part ${regexError(
@@ -124,7 +130,7 @@ export function isQualifiedName(value: string): string[] {
 }
 
 export const isValidLabelValue = nameCheck(
-  63,
+  maxLabelLength,
   labelValue,
   "a valid label must be an empty string or consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character",
   ['MyValue', 'my_value', '12345'],
@@ -137,7 +143,7 @@ export const isInRange = (value: number, low: number, high: number): string[] =>
 
 export function isValidPortName(port: string): string[] {
   const errors: string[] = [];
-  if (port.length > 15) errors.push(maxLength(15));
+  if (port.length > maxPortNameLength) errors.push(maxLength(maxPortNameLength));
   if (!/^[-a-z0-9]+$/.test(port)) errors.push('must contain only alpha-numeric characters (a-z, 0-9), and hyphens (-)');
   if (!/[a-z]/.test(port)) errors.push('must contain at least one letter (a-z)');
   if (port.includes('--')) errors.push('must not contain consecutive hyphens');
@@ -164,13 +170,13 @@ export const isHttpHeaderName = (value: string): string[] =>
 /** Environment variable names as the API accepts them since 1.34: printable ASCII without "=". */
 export function isEnvVarName(value: string): string[] {
   if (value === '') return ['environment variable name must be non-empty'];
-  return /^[\x20-\x3c\x3e-\x7e]+$/.test(value)
+  return printableExceptEquals.test(value)
     ? []
     : ["a valid environment variable name must consist only of printable ASCII characters other than '='"];
 }
 
 export function isConfigMapKey(value: string): string[] {
-  const errors = value.length > 253 ? [maxLength(253)] : [];
+  const errors = value.length > maxSubdomainLength ? [maxLength(maxSubdomainLength)] : [];
   if (!configMapKeyPattern.test(value))
     errors.push(
       regexError(
@@ -187,7 +193,7 @@ export function isConfigMapKey(value: string): string[] {
   return errors;
 }
 
-// IPv4 in dotted decimal without leading zeros; IPv6 in any RFC 4291 form.
+/** The 32-bit value of an address in dotted decimal. Undefined if it is malformed or has leading zeros. */
 export function parseIpv4(value: string): number | undefined {
   const match = /^(\d{1,3})\.(\d{1,3})\.(\d{1,3})\.(\d{1,3})$/.exec(value);
   if (!match) return undefined;
@@ -207,7 +213,7 @@ export const isIp = (value: string): boolean => parseIpv4(value) !== undefined |
 export function parseCidr(value: string): { address: string; bits: number; family: 4 | 6 } | undefined {
   const slash = value.lastIndexOf('/');
   const bitsText = value.slice(slash + 1);
-  if (slash < 0 || !/^(0|[1-9]\d{0,2})$/.test(bitsText)) return undefined;
+  if (slash < 0 || !prefixLengthPattern.test(bitsText)) return undefined;
   const address = value.slice(0, slash);
   const bits = Number(bitsText);
   if (parseIpv4(address) !== undefined) return bits <= 32 ? { address, bits, family: 4 } : undefined;

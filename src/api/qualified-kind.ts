@@ -1,7 +1,10 @@
 // Names a kind unambiguously. A custom resource may have the kind of a built-in one, so its group is appended, as
 // kubectl accepts it: "Service", but "Service.serving.knative.dev".
 
-/** A pattern keeps the table of resources out of the page's initial bundle. */
+/**
+ * Matches groups such as "apps", "storage.k8s.io" and "flowcontrol.apiserver.k8s.io". Using a pattern keeps the table
+ * of resources out of the page's initial bundle.
+ */
 const builtInGroup = /^(\w+|(\w+|rbac\.authorization|\w+\.apiserver)\.k8s\.io)$/;
 
 export function qualifiedKind({
@@ -12,7 +15,9 @@ export function qualifiedKind({
   kind?: string | undefined;
 }): string {
   const group = apiVersion.split('/').at(-2);
-  return !group || kind.includes('.') || builtInGroup.test(group) ? kind : `${kind}.${group}`;
+  const isQualified = kind.includes('.');
+  if (!group || isQualified || builtInGroup.test(group)) return kind;
+  return `${kind}.${group}`;
 }
 
 /** The group is empty for a built-in kind. */

@@ -22,6 +22,11 @@ const suffixError = "unable to parse quantity's suffix";
 
 const decimalSuffixes = ['n', 'u', 'm', '', 'k', 'M', 'G', 'T', 'P', 'E'];
 const binarySuffixes = ['', 'Ki', 'Mi', 'Gi', 'Ti', 'Pi', 'Ei'];
+/** The decimal places of a billionth. */
+const nanoDigits = 9;
+/** Powers of ten, counted in billionths, that are far above the cap and far below one billionth. */
+const overflowMagnitude = 60;
+const underflowMagnitude = -40;
 const nanosPerUnit = 1_000_000_000n;
 const maxNanos = ((1n << 63n) - 1n) * nanosPerUnit;
 const nanosPerMilli = 1_000_000n;
@@ -32,7 +37,7 @@ const exponentSuffix = /^[eE][-+]?[0-9]+$/;
 const fineSuffix = /([un]|e-\d+)$/;
 
 /** The power of ten of an index into `decimalSuffixes`. */
-const exponentAt = (index: number) => index * 3 - 9;
+const exponentAt = (index: number) => index * 3 - nanoDigits;
 
 /** A suffix scales the number by `multiplier` * 10^`exponent`. */
 interface Scale {
@@ -54,11 +59,11 @@ function parseSuffix(suffix: string): Scale {
 function toNanos(whole: string, fraction: string, { multiplier, exponent }: Scale): bigint {
   const digits = (whole + fraction).replace(/^0+/, '');
   if (digits === '') return 0n;
-  const power = exponent - fraction.length + 9;
+  const power = exponent - fraction.length + nanoDigits;
   // Values far beyond the cap or below a billionth return early, to keep the arithmetic small.
   const magnitude = digits.length + power;
-  if (magnitude > 60) return maxNanos;
-  if (magnitude < -40) return 1n;
+  if (magnitude > overflowMagnitude) return maxNanos;
+  if (magnitude < underflowMagnitude) return 1n;
   const amount = BigInt(digits) * multiplier;
   if (power >= 0) return amount * 10n ** BigInt(power);
   return divideAwayFromZero(amount, 10n ** BigInt(-power));

@@ -21,11 +21,11 @@ export interface GroupKind {
 export const qualifiedResource = (r: GroupResource): string => (r.group ? `${r.resource}.${r.group}` : r.resource);
 const qualifiedKind = (k: GroupKind): string => (k.group ? `${k.kind}.${k.group}` : k.kind);
 
+const escapedControlCharacter = /\\u00([01][0-9a-f])/g;
+
 /** Go's %q of a string: double quotes with escapes. */
 export function quote(text: string): string {
-  return JSON.stringify(text)
-    .replace(/\\u00([01][0-9a-f])/g, '\\x$1')
-    .replaceAll('\u007f', '\\x7f');
+  return JSON.stringify(text).replace(escapedControlCharacter, '\\x$1').replaceAll('\u007f', '\\x7f');
 }
 
 export class ApiError extends Error {
@@ -201,12 +201,15 @@ export function newGenericServerResponse(code: number, body: string): ApiError {
       'the server was unable to return a response in the time allotted, but may still be processing the request',
     ],
   };
-  const [reason, message] = known[code] ?? [
-    code >= 500 ? 'InternalError' : '',
-    code >= 500
-      ? `an error on the server (${quote(body || 'unknown')}) has prevented the request from succeeding`
-      : `the server responded with the status code ${code} but did not return more information`,
+  const unknownServerError: [string, string] = [
+    'InternalError',
+    `an error on the server (${quote(body || 'unknown')}) has prevented the request from succeeding`,
   ];
+  const unknownCode: [string, string] = [
+    '',
+    `the server responded with the status code ${code} but did not return more information`,
+  ];
+  const [reason, message] = known[code] ?? (code >= 500 ? unknownServerError : unknownCode);
   return failure(
     code,
     reason,

@@ -39,10 +39,11 @@ export const parseTime = memoize((text): number | undefined => {
 });
 
 /** metav1.Time as JSON writes it: whole seconds, UTC. */
-export const formatTime = (milliseconds: number): string => `${new Date(milliseconds).toISOString().slice(0, 19)}Z`;
+export const formatTime = (milliseconds: number): string =>
+  `${new Date(milliseconds).toISOString().slice(0, 'YYYY-MM-DDThh:mm:ss'.length)}Z`;
 /** metav1.MicroTime as JSON writes it: six decimals, UTC. */
 export const formatMicroTime = (milliseconds: number): string =>
-  `${new Date(milliseconds).toISOString().slice(0, 23)}000Z`;
+  `${new Date(milliseconds).toISOString().slice(0, 'YYYY-MM-DDThh:mm:ss.sss'.length)}000Z`;
 
 /** The error Go's time.Parse gives for an invalid RFC 3339 time, as decoders report it. */
 export function parseTimeError(text: string): string {
@@ -91,11 +92,14 @@ export function humanDuration(milliseconds: number): string {
   if (hours < 48) return `${hours}h`;
   const days = Math.floor(hours / 24);
   if (days < 8) return pair(days, 'd', hours % 24, 'h');
-  if (days < 730) return `${days}d`;
+  if (days < 2 * 365) return `${days}d`;
   const years = Math.floor(days / 365);
   if (years < 8) return pair(years, 'y', days % 365, 'd');
   return `${years}y`;
 }
+
+const secondsPerDay = 86_400;
+const secondsPerYear = 365 * secondsPerDay;
 
 /** A coarser age with one unit: 45s, 3m, 5h, 2d, 3y (duration.ShortHumanDuration). */
 export function shortHumanDuration(milliseconds: number): string {
@@ -104,9 +108,9 @@ export function shortHumanDuration(milliseconds: number): string {
   if (seconds < 0) return '0s';
   if (seconds < 60) return `${seconds}s`;
   if (seconds < 3600) return `${Math.floor(seconds / 60)}m`;
-  if (seconds < 86_400) return `${Math.floor(seconds / 3600)}h`;
-  if (seconds < 31_536_000) return `${Math.floor(seconds / 86_400)}d`;
-  return `${Math.floor(seconds / 31_536_000)}y`;
+  if (seconds < secondsPerDay) return `${Math.floor(seconds / 3600)}h`;
+  if (seconds < secondsPerYear) return `${Math.floor(seconds / secondsPerDay)}d`;
+  return `${Math.floor(seconds / secondsPerYear)}y`;
 }
 
 /** How long ago an API time was, as AGE columns print it; "<unknown>" when it is absent or zero. */

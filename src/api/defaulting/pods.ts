@@ -30,9 +30,12 @@ export function imageTag(image: string): string | undefined {
   return digest === undefined ? 'latest' : undefined;
 }
 
-/** An image with an invalid name has no tag. */
+/** An optional registry and path, then a lower-case name that ends at the tag, the digest or the end. */
+const validImageName = /^(\S*\/)?[a-z\d][a-z\d._-]*([:@]|$)/;
+
+/** An image with an invalid name counts as having no "latest" tag. */
 const pullPolicyOf = (image = ''): string =>
-  imageTag(image) === 'latest' && /^(\S*\/)?[a-z\d][a-z\d._-]*([:@]|$)/.test(image) ? 'Always' : 'IfNotPresent';
+  imageTag(image) === 'latest' && validImageName.test(image) ? 'Always' : 'IfNotPresent';
 
 function defaultHttpGet(action: HTTPGetAction | undefined): void {
   if (!action) return;
@@ -106,7 +109,7 @@ function defaultPodSpec(spec: PodSpec): void {
   spec.securityContext ??= {};
   spec.terminationGracePeriodSeconds ??= 30;
   spec.schedulerName ||= 'default-scheduler';
-  // The deprecated name mirrors the other.
+  // serviceAccount is a deprecated alias of serviceAccountName, so both get the same value.
   spec.serviceAccountName ||= spec.serviceAccount;
   if (spec.serviceAccountName) spec.serviceAccount = spec.serviceAccountName;
   else {
@@ -127,24 +130,28 @@ const isPodLevel = (name: string): boolean => name === 'cpu' || name === 'memory
 
 /** Missing pod-level resources default to the containers' total, or to the limit. */
 function defaultPodLevelResources({ metadata, spec }: Pod): void {
-  const own = spec.resources ?? {};
-  const limits = { ...own.limits };
-  const requests = { ...own.requests };
+  const podResources = spec.resources ?? {};
+  const limits = { ...podResources.limits };
+  const requests = { ...podResources.requests };
   if (Object.keys(limits).length + Object.keys(requests).length === 0) return;
-  const { resources: _, overhead: __, ...rest } = spec;
-  const add = (to: Record<string, string>, field: 'limits' | 'requests', test: (name: string) => boolean) => {
-    for (const [name, amount] of podAmounts({ metadata, spec: rest } as Pod, field))
+  const { resources: _, overhead: __, ...containersOnly } = spec;
+  const addContainerTotals = (
+    to: Record<string, string>,
+    field: 'limits' | 'requests',
+    test: (name: string) => boolean,
+  ) => {
+    for (const [name, amount] of podAmounts({ metadata, spec: containersOnly } as Pod, field))
       if (test(name) && !Object.hasOwn(to, name)) to[name] = formatQuantity(amount);
   };
-  add(limits, 'limits', (name) => isHugePages(name) && !Object.hasOwn(requests, name));
+  addContainerTotals(limits, 'limits', (name) => isHugePages(name) && !Object.hasOwn(requests, name));
   if (Object.keys(limits).length === 0) return;
-  own.limits = limits;
-  add(requests, 'requests', (name) => isPodLevel(name) && !isHugePages(name));
+  podResources.limits = limits;
+  addContainerTotals(requests, 'requests', (name) => isPodLevel(name) && !isHugePages(name));
   for (const [name, limit] of Object.entries(limits)) if (isPodLevel(name)) requests[name] ??= limit;
-  if (Object.keys(requests).length > 0) own.requests = requests;
+  if (Object.keys(requests).length > 0) podResources.requests = requests;
 }
 
-/** A pod: its spec, requests that follow from limits, and service links. */
+/** Adds the defaults that pods have and templates lack, such as requests that are copied from limits. */
 export function defaultPod(pod: Pod): void {
   const { spec, status } = pod;
   // The singular field wins, as older clients know only that one.

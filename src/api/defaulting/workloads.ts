@@ -16,6 +16,9 @@ import type {
 } from '../generated/types.ts';
 import { defaultPodTemplate } from './pods.ts';
 
+const defaultBackoffLimit = 6;
+const maxInt32 = 2 ** 31 - 1;
+
 export function defaultDeployment({ spec }: Deployment): void {
   spec.replicas ??= 1;
   spec.strategy ??= {};
@@ -48,7 +51,7 @@ export function defaultReplicationController(controller: ReplicationController):
 }
 
 export function defaultDaemonSet({ metadata, spec }: DaemonSet): void {
-  // A field in the original DaemonSet API, and now an annotation.
+  // The template generation was a field in the original DaemonSet API, and is now an annotation.
   metadata.annotations = { 'deprecated.daemonset.template.generation': '0', ...metadata.annotations };
   spec.updateStrategy ??= {};
   const strategy = spec.updateStrategy;
@@ -104,7 +107,7 @@ export function defaultJob(job: Job): void {
   const { spec, metadata } = job;
   if (spec.completions === undefined && spec.parallelism === undefined) spec.completions = 1;
   spec.parallelism ??= 1;
-  spec.backoffLimit ??= spec.backoffLimitPerIndex === undefined ? 6 : 2147483647;
+  spec.backoffLimit ??= spec.backoffLimitPerIndex === undefined ? defaultBackoffLimit : maxInt32;
   const labels = spec.template?.metadata?.labels;
   if (labels && Object.keys(labels).length > 0 && Object.keys(metadata.labels ?? {}).length === 0)
     metadata.labels = labels;

@@ -13,10 +13,11 @@ const specialPrefixes: Record<string, string> = {
   'events.events.k8s.io': 'events',
 };
 
-/** The key prefix of a built-in resource, or with `custom` of a CustomResourceDefinition's. */
+/** The key prefix of a resource. `custom` is true if a CustomResourceDefinition defines it. */
 export function storagePrefixOf(group: string, resource: string, custom: boolean): string {
   if (custom) return `/registry/${group}/${resource}/`;
-  return `/registry/${specialPrefixes[group === '' ? resource : `${resource}.${group}`] ?? resource}/`;
+  const qualifiedName = group === '' ? resource : `${resource}.${group}`;
+  return `/registry/${specialPrefixes[qualifiedName] ?? resource}/`;
 }
 
 /**

@@ -19,6 +19,8 @@ export function wrapCookies(response: Headers): void {
   response.delete('set-cookie');
 }
 
+const validHeaderValue = /^[\t -~\x80-\xff]*$/;
+
 /** Omits invalid header values. */
 export const unwrap = (from: Headers): [string, string][] =>
-  [...new URLSearchParams(from.get(visitorHeader) ?? '')].filter(([, value]) => /^[\t -~\x80-\xff]*$/.test(value));
+  [...new URLSearchParams(from.get(visitorHeader) ?? '')].filter(([, value]) => validHeaderValue.test(value));

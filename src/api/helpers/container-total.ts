@@ -27,13 +27,21 @@ export function containerTotal<T>(
     for (const [name, amount] of other) if (exceeds(amount, to.get(name))) to.set(name, amount);
     return to;
   };
-  const [total, sidecars, peak] = [new Map<string, T>(), new Map<string, T>(), new Map<string, T>()];
+  const total = new Map<string, T>();
+  const sidecars = new Map<string, T>();
+  const initPeak = new Map<string, T>();
   for (const container of containers) addAll(total, amountsOf(container));
   for (const container of initContainers) {
     const amounts = amountsOf(container);
     const isSidecar = container.restartPolicy === 'Always';
-    if (isSidecar) addAll(total, amounts);
-    maxAll(peak, isSidecar ? addAll(sidecars, amounts) : addAll(amounts, sidecars));
+    if (isSidecar) {
+      addAll(total, amounts);
+      addAll(sidecars, amounts);
+      maxAll(initPeak, sidecars);
+    } else {
+      const withSidecars = addAll(amounts, sidecars);
+      maxAll(initPeak, withSidecars);
+    }
   }
-  return maxAll(total, peak);
+  return maxAll(total, initPeak);
 }

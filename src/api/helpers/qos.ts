@@ -18,16 +18,18 @@ function hasPodLevelResources({ resources }: PodSpec): boolean {
 export function qosClass(spec: PodSpec): 'Guaranteed' | 'Burstable' | 'BestEffort' {
   let hasResources = false;
   let guaranteed = true;
-  const parts =
+  const resourceHolders =
     spec?.resources && hasPodLevelResources(spec)
       ? [spec]
       : [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])];
-  for (const { resources } of parts) {
+  for (const { resources } of resourceHolders) {
     for (const name of qosResources) {
       const request = positive(resources?.requests?.[name]);
       const limit = positive(resources?.limits?.[name]);
       if (request !== undefined || limit !== undefined) hasResources = true;
-      if (limit === undefined || (request !== undefined && compareQuantity(request, limit) !== 0)) guaranteed = false;
+      const limitMatchesRequest =
+        limit !== undefined && (request === undefined || compareQuantity(request, limit) === 0);
+      if (!limitMatchesRequest) guaranteed = false;
     }
   }
   if (!hasResources) return 'BestEffort';

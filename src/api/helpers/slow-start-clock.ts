@@ -1,4 +1,4 @@
-// Timeouts of clients that wait for pods, which do not run while emulation slows those pods' start
+// Timeouts for clients that wait for pods. They are paused while emulation slows the start of those pods
 // (docs/learning/time.md).
 
 import { abortable } from '../../lib/async/abortable.ts';
@@ -12,8 +12,8 @@ const listTimeoutMs = 3000;
 const minExtensionMs = 1000;
 
 /**
- * A clock whose timers, when due, call `listPods` and are extended by the time that those spent starting slowly. If the
- * call fails, the timer fires.
+ * A clock whose timers, when due, call `listPods` and are extended by the time that the pods spent starting slowly. If
+ * the call fails, the timer fires.
  */
 export function slowStartClock(
   clock: Clock,

@@ -45,8 +45,9 @@ export async function compareElsewhere(
   for (const apiVersion of foreign) {
     const version = versions(apiVersion);
     if (!version) continue;
-    const [old, now] = [await version.convert(before), await version.convert(after)];
-    out.set(apiVersion, compare(viewFor(version), withoutOwners(old), withoutOwners(now)));
+    const convertedBefore = await version.convert(before);
+    const convertedAfter = await version.convert(after);
+    out.set(apiVersion, compare(viewFor(version), withoutOwners(convertedBefore), withoutOwners(convertedAfter)));
   }
   return out;
 }
@@ -64,7 +65,7 @@ export async function applyAcrossVersions<T extends ManagedObject>(
   versions: Versions,
 ): Promise<T> {
   if (config.metadata?.managedFields !== undefined) throw newBadRequest('metadata.managedFields must be nil');
-  const seen = (apiVersion: string): VersionView | undefined => {
+  const versionView = (apiVersion: string): VersionView | undefined => {
     const version = versions(apiVersion);
     return version && { view: viewFor(version), to: (object) => version.convert(object as ManagedObject) };
   };
@@ -73,11 +74,11 @@ export async function applyAcrossVersions<T extends ManagedObject>(
   const applied = strip(fieldsOf(view, config), write);
   const merged = merge(view, base, config) as object;
   const owners = reconciled(readOwners(live.metadata), { ...write, versions }).filter(({ entry }) =>
-    seen(entry.apiVersion ?? ''),
+    versionView(entry.apiVersion ?? ''),
   );
   const mine = owners.find(({ entry }) => isOwner(entry, write, 'Apply', config.apiVersion));
   const others = owners.filter((owner) => owner !== mine);
-  const result = mine ? await prune(merged, mine, others, applied, config.apiVersion, seen) : merged;
+  const result = mine ? await prune(merged, mine, others, applied, config.apiVersion, versionView) : merged;
 
   const foreign = [...new Set(others.map(({ entry }) => entry.apiVersion ?? ''))].filter(
     (apiVersion) => apiVersion !== config.apiVersion,
@@ -85,7 +86,7 @@ export async function applyAcrossVersions<T extends ManagedObject>(
   const differences = await compareElsewhere(base as T, result as T, foreign, versions);
   differences.set(config.apiVersion, compare(view, base, result));
   const conflicts: Conflict[] = [];
-  const left = others.map((owner) => {
+  const remainingOwners = others.map((owner) => {
     const { added, modified, removed } = differences.get(owner.entry.apiVersion ?? '') as Comparison;
     const fields = owner.fields.intersection(strip(modified.union(added), write));
     if (!fields.empty) conflicts.push({ owner, fields });
@@ -95,7 +96,11 @@ export async function applyAcrossVersions<T extends ManagedObject>(
   const unchanged =
     mine?.fields.equals(applied) && mine.entry.apiVersion === config.apiVersion && deepEqual(base, result);
   const entry = unchanged && mine ? mine.entry : entryFor(write, 'Apply', config.apiVersion);
-  return syncLastApplied(writeOwners(result as T, [...left, { entry, fields: applied }]), config, write.manager);
+  return syncLastApplied(
+    writeOwners(result as T, [...remainingOwners, { entry, fields: applied }]),
+    config,
+    write.manager,
+  );
 }
 
 /**
@@ -108,27 +113,32 @@ async function prune(
   others: readonly Owner[],
   applied: FieldSet,
   apiVersion: string,
-  seen: (apiVersion: string) => VersionView | undefined,
+  versionView: (apiVersion: string) => VersionView | undefined,
 ): Promise<object> {
-  const last = mine.entry.apiVersion ?? '';
-  const owned = (version: string): FieldSet =>
-    others
-      .filter(({ entry }) => entry.apiVersion === version)
-      .reduce((set, { fields }) => set.union(fields), version === apiVersion ? applied.union(unowned) : unowned);
-  const rest = new Set([...others.map(({ entry }) => entry.apiVersion ?? ''), apiVersion]);
-  rest.delete(last);
-  const first = seen(last) as VersionView;
-  const unpruned = await first.to(merged);
-  let pruned = remove(first.view, unpruned, mine.fields, owned(last)) as object;
-  for (const version of rest) {
-    const { view, to } = seen(version) as VersionView;
-    const [whole, part] = [await to(merged), await to(pruned)];
-    const retained = fieldsOf(view, part).union(owned(version));
-    pruned = remove(view, whole, fieldsOf(view, whole).difference(retained), retained) as object;
+  const previousVersion = mine.entry.apiVersion ?? '';
+  const fieldsToKeep = (version: string): FieldSet => {
+    const initial = version === apiVersion ? applied.union(unowned) : unowned;
+    const owners = others.filter(({ entry }) => entry.apiVersion === version);
+    return owners.reduce((set, { fields }) => set.union(fields), initial);
+  };
+  const otherVersions = new Set([...others.map(({ entry }) => entry.apiVersion ?? ''), apiVersion]);
+  otherVersions.delete(previousVersion);
+  const previous = versionView(previousVersion) as VersionView;
+  const unpruned = await previous.to(merged);
+  let pruned = remove(previous.view, unpruned, mine.fields, fieldsToKeep(previousVersion)) as object;
+  for (const version of otherVersions) {
+    const { view, to } = versionView(version) as VersionView;
+    const unprunedInVersion = await to(merged);
+    const prunedInVersion = await to(pruned);
+    const retained = fieldsOf(view, prunedInVersion).union(fieldsToKeep(version));
+    const dropped = fieldsOf(view, unprunedInVersion).difference(retained);
+    pruned = remove(view, unprunedInVersion, dropped, retained) as object;
   }
   // Fields without an owner, such as defaults, stay as long as their parent does.
-  if (rest.size > 0)
-    pruned = remove(first.view, unpruned, mine.fields, fieldsOf(first.view, await first.to(pruned))) as object;
-  const own = seen(apiVersion);
-  return own ? own.to(pruned) : pruned;
+  if (otherVersions.size > 0) {
+    const retained = fieldsOf(previous.view, await previous.to(pruned));
+    pruned = remove(previous.view, unpruned, mine.fields, retained) as object;
+  }
+  const appliedVersion = versionView(apiVersion);
+  return appliedVersion ? appliedVersion.to(pruned) : pruned;
 }

@@ -121,7 +121,8 @@ export class FieldSet {
     const children = entries
       .filter(([key]) => key !== '.')
       .map(([key, child]): [string, FieldSet] => [key, FieldSet.fromJson(child, false)]);
-    return new FieldSet(!root && (children.length === 0 || entries.some(([key]) => key === '.')), new Map(children));
+    const isMember = !root && (children.length === 0 || entries.some(([key]) => key === '.'));
+    return new FieldSet(isMember, new Map(children));
   }
 }
 
@@ -134,7 +135,7 @@ function hasMembers(value: object): boolean {
 export function formatFieldPath(path: readonly string[]): string {
   return path
     .map((key) => {
-      const body = key.slice(2);
+      const body = key.slice('f:'.length);
       if (key.startsWith('f:')) return `.${body}`;
       if (key.startsWith('v:')) return `[=${body}]`;
       if (key.startsWith('i:')) return `[${body}]`;

@@ -78,11 +78,11 @@ export const unowned: FieldSet = FieldSet.of(false, [
 export function strip(set: FieldSet, { resetFields = [] }: Write): FieldSet {
   const children = new Map<string, FieldSet>();
   for (const [key, child] of set.children) {
-    if (key === 'f:apiVersion' || key === 'f:kind' || resetFields.includes(key.slice(2))) continue;
+    if (key === 'f:apiVersion' || key === 'f:kind' || resetFields.includes(key.slice('f:'.length))) continue;
     if (key !== 'f:metadata') children.set(key, child);
     else if (child.children.size > 0) {
       const retained = [...child.children].filter(
-        ([name]) => !strippedMetadata.has(name) && !resetFields.includes(`metadata.${name.slice(2)}`),
+        ([name]) => !strippedMetadata.has(name) && !resetFields.includes(`metadata.${name.slice('f:'.length)}`),
       );
       if (retained.length > 0) children.set(key, new FieldSet(false, new Map(retained)));
     }
@@ -147,11 +147,15 @@ export function updateManagedFields<T extends ManagedObject>(
       continue;
     }
     const { apiVersion = object.apiVersion } = owner.entry;
-    const seen = apiVersion === object.apiVersion || !write.elsewhere ? difference : write.elsewhere.get(apiVersion);
-    if (!seen) continue;
-    const taken = seen === difference ? mine : strip(seen.modified.union(seen.added), write);
-    const gone = seen === difference ? removed : strip(seen.removed, write);
-    owners.push({ ...owner, fields: owner.fields.difference(taken).difference(gone) });
+    if (apiVersion === object.apiVersion || !write.elsewhere) {
+      owners.push({ ...owner, fields: owner.fields.difference(mine).difference(removed) });
+      continue;
+    }
+    const inOwnersVersion = write.elsewhere.get(apiVersion);
+    if (!inOwnersVersion) continue;
+    const changedThere = strip(inOwnersVersion.modified.union(inOwnersVersion.added), write);
+    const removedThere = strip(inOwnersVersion.removed, write);
+    owners.push({ ...owner, fields: owner.fields.difference(changedThere).difference(removedThere) });
   }
   if (!found && !mine.empty) owners.push({ entry: entryFor(write, 'Update', object.apiVersion), fields: mine });
   return writeOwners(object, foldOldUpdates(owners));
@@ -192,15 +196,15 @@ export function applyConfiguration<T extends ManagedObject>(config: T, live: T |
   if (live) refuseConflicts(conflicts, view, live, write);
   const keep = others.reduce((set, owner) => set.union(owner.fields), applied.union(unowned));
   let result = (mine ? remove(view, merged, mine.fields, keep) : merged) as T;
-  // As upstream, an object that is left with only empty lists goes too. Only custom objects keep such lists.
+  // As upstream, an object left with only empty lists is removed too. Only custom objects keep such lists.
   if (mine && write.schema) result = remove(view, merged, mine.fields, fieldsOf(view, result)) as T;
   const unchanged =
     mine?.fields.equals(applied) && mine.entry.apiVersion === config.apiVersion && base && deepEqual(base, result);
   const entry = unchanged && mine ? mine.entry : entryFor(write, 'Apply', config.apiVersion);
   // Fields that this apply removed lose their owners.
-  const gone = base ? strip(compare(view, base, result).removed, write) : FieldSet.none;
-  const left = others.map((owner) => ({ ...owner, fields: owner.fields.difference(gone) }));
-  return syncLastApplied(writeOwners(result, [...left, { entry, fields: applied }]), config, write.manager);
+  const removed = base ? strip(compare(view, base, result).removed, write) : FieldSet.none;
+  const remainingOwners = others.map((owner) => ({ ...owner, fields: owner.fields.difference(removed) }));
+  return syncLastApplied(writeOwners(result, [...remainingOwners, { entry, fields: applied }]), config, write.manager);
 }
 
 /** Throws a 409, unless the apply is forced or takes over fields from kubectl's client-side apply. */
@@ -224,7 +228,8 @@ export interface Conflict {
 }
 
 function describeManager({ entry }: Owner): string {
-  const manager = `${quote(entry.manager ?? '')}${entry.subresource ? ` with subresource ${quote(entry.subresource)}` : ''}`;
+  const subresource = entry.subresource ? ` with subresource ${quote(entry.subresource)}` : '';
+  const manager = `${quote(entry.manager ?? '')}${subresource}`;
   if (entry.operation !== 'Update') return manager;
   return `${manager} using ${entry.apiVersion}`;
 }

@@ -13,7 +13,8 @@ const kubectl = 'kubectl';
 
 /** The fields that are unchanged since the last client-side apply. */
 export function lastAppliedCovers(view: View, live: ManagedObject, manager: string): FieldSet {
-  const text = manager === kubectl && live.metadata.annotations?.[annotation];
+  if (manager !== kubectl) return FieldSet.none;
+  const text = live.metadata.annotations?.[annotation];
   if (!text) return FieldSet.none;
   const applied: unknown = attempt(() => JSON.parse(text));
   if (applied === undefined) return FieldSet.none;
@@ -28,19 +29,19 @@ export function syncLastApplied<T extends ManagedObject>(result: T, config: Mana
   if (manager !== kubectl || !annotations?.[annotation]) return result;
   const { [annotation]: _own, ...others } = config.metadata.annotations ?? {};
   const metadata = { ...config.metadata, ...(config.metadata.annotations && { annotations: others }) };
-  const text = `${JSON.stringify(sorted({ ...config, metadata }))}\n`;
+  const text = `${JSON.stringify(withSortedKeys({ ...config, metadata }))}\n`;
   return {
     ...result,
     metadata: { ...result.metadata, annotations: { ...annotations, [annotation]: text } },
   };
 }
 
-function sorted(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(sorted);
+function withSortedKeys(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(withSortedKeys);
   if (!isObject(value)) return value;
   return Object.fromEntries(
     Object.keys(value)
       .sort()
-      .map((key) => [key, sorted(value[key])]),
+      .map((key) => [key, withSortedKeys(value[key])]),
   );
 }

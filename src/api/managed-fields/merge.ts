@@ -21,15 +21,18 @@ import {
 export function merge(view: View, live: unknown, config: unknown): unknown {
   if (live === undefined || live === null) return cloneJson(config);
   if (config === null && emptyLike(view, live)) return live;
-  const [liveItems, configItems] = [itemsOf(view, live), itemsOf(view, config)];
+  const liveItems = itemsOf(view, live);
+  const configItems = itemsOf(view, config);
   if (liveItems && configItems) {
     for (const [key, item] of configItems) configItems.set(key, merge(itemView(view), liveItems.get(key), item));
     return interleave(view, live as unknown[], liveItems, configItems);
   }
   if (!isGranular(view, live) || !isGranular(view, config)) return cloneJson(config);
   const out: Record<string, unknown> = { ...live };
-  for (const name of Object.keys(config))
-    setOwn(out, name, merge(childView(view, name), Object.hasOwn(live, name) ? live[name] : undefined, config[name]));
+  for (const name of Object.keys(config)) {
+    const liveValue = Object.hasOwn(live, name) ? live[name] : undefined;
+    setOwn(out, name, merge(childView(view, name), liveValue, config[name]));
+  }
   return out;
 }
 
@@ -53,7 +56,10 @@ function interleave(view: View, live: unknown[], liveItems: Items, applied: Item
   const placed = live.flatMap((item) => {
     const key = itemKey(view, item) as string;
     if (!applied.has(key)) return [item];
-    return runs[next]?.key === key ? runs[next++]?.items : [];
+    const run = runs[next];
+    if (run?.key !== key) return [];
+    next++;
+    return run.items;
   });
   return [...placed, ...runs.slice(next).flatMap(({ items }) => items), ...pending].flat();
 }
@@ -67,9 +73,11 @@ export function remove(view: View, value: unknown, last: FieldSet, keep: FieldSe
     const mine = last.children.get(key);
     if (!mine) return member;
     const retained = keep.children.get(key) ?? FieldSet.none;
-    if (declared ? !retained.empty : !mine.self || retained.self) return remove(child, member, mine, retained);
+    const isKept = declared ? !retained.empty : !mine.self || retained.self;
+    if (isKept) return remove(child, member, mine, retained);
     // An empty list is not a field, so it is never removed for its own sake.
-    return declared && !deepEqual(member, {}) && fieldsOf(child, member).empty ? member : undefined;
+    const holdsOnlyEmptyLists = declared && !deepEqual(member, {}) && fieldsOf(child, member).empty;
+    return holdsOnlyEmptyLists ? member : undefined;
   };
   if (itemsOf(view, value)) {
     const items = (value as unknown[])

@@ -55,14 +55,14 @@ const isReset = (entries: readonly ManagedFieldsEntry[] | undefined): boolean =>
 /** A write's initial owners: those in the request if they are valid, or else the live object's. */
 export function givenOwners(object: ManagedObject, old: ManagedObject | undefined, subresource = ''): Owner[] {
   const stored = old?.metadata.managedFields ?? [];
-  const live = () =>
+  const storedOwners = () =>
     managedFieldsProblem(stored) === undefined
       ? stored.map((entry) => ({ entry, fields: FieldSet.fromWritten(entry.fieldsV1) }))
       : [];
-  if (subresource !== '') return live();
+  if (subresource !== '') return storedOwners();
   const { managedFields } = object.metadata;
   if (isReset(managedFields)) return [];
-  if (!managedFields || managedFieldsProblem(managedFields) !== undefined) return live();
+  if (!managedFields || managedFieldsProblem(managedFields) !== undefined) return storedOwners();
   return readOwners(object.metadata);
 }
 
@@ -106,20 +106,20 @@ export function writeOwners<T extends ManagedObject>(object: T, owners: readonly
 export function foldOldUpdates(owners: readonly Owner[]): readonly Owner[] {
   const updates = owners.filter(({ entry, fields }) => entry.operation === 'Update' && !fields.empty);
   if (updates.length <= maxUpdateManagers) return owners;
-  const gone = new Set<Owner>();
-  const first = new Map<string, Owner>();
-  const joined = new Map<string, Owner>();
-  let left = updates.length;
+  const folded = new Set<Owner>();
+  const oldestByVersion = new Map<string, Owner>();
+  const mergedByVersion = new Map<string, Owner>();
+  let managerCount = updates.length;
   updates.sort((a, b) => byText(a.entry.time, b.entry.time) || byText(a.entry.manager, b.entry.manager));
   for (const owner of updates) {
-    if (left <= maxUpdateManagers) break;
+    if (managerCount <= maxUpdateManagers) break;
     const { apiVersion = '', time } = owner.entry;
-    const before = joined.get(apiVersion) ?? first.get(apiVersion);
+    const before = mergedByVersion.get(apiVersion) ?? oldestByVersion.get(apiVersion);
     if (!before) {
-      first.set(apiVersion, owner);
+      oldestByVersion.set(apiVersion, owner);
       continue;
     }
-    gone.add(before).add(owner);
+    folded.add(before).add(owner);
     const entry: ManagedFieldsEntry = {
       manager: oldUpdates,
       operation: 'Update',
@@ -127,10 +127,10 @@ export function foldOldUpdates(owners: readonly Owner[]): readonly Owner[] {
       ...(time && { time }),
       fieldsType: 'FieldsV1',
     };
-    joined.set(apiVersion, { entry, fields: before.fields.union(owner.fields) });
-    left--;
+    mergedByVersion.set(apiVersion, { entry, fields: before.fields.union(owner.fields) });
+    managerCount--;
   }
-  return [...owners.filter((owner) => !gone.has(owner)), ...joined.values()];
+  return [...owners.filter((owner) => !folded.has(owner)), ...mergedByVersion.values()];
 }
 
 export const withoutOwners = (object: object): object => {

@@ -63,14 +63,15 @@ export function typeErrors(view: View, value: unknown): string[] {
   const walk = (at: View, given: unknown, inherited = false): void => {
     if (given === null || given === undefined) return;
     // Here, unlike in pruning, x-kubernetes-preserve-unknown-fields also covers nested schemas.
-    const open = at.schema !== undefined && (inherited || Boolean(at.schema['x-kubernetes-preserve-unknown-fields']));
+    const allowsUnknown =
+      at.schema !== undefined && (inherited || Boolean(at.schema['x-kubernetes-preserve-unknown-fields']));
     switch (expected(at)) {
       case 'map':
-        if (isObject(given)) walkMap(at, given, open);
+        if (isObject(given)) walkMap(at, given, allowsUnknown);
         else fail(`expected map, got &{${goMap(given)}}`);
         break;
       case 'list':
-        if (Array.isArray(given)) walkList(at, given, open);
+        if (Array.isArray(given)) walkList(at, given, allowsUnknown);
         else fail(`expected list, got &{${goMap(given)}}`);
         break;
       case 'numeric':
@@ -87,15 +88,15 @@ export function typeErrors(view: View, value: unknown): string[] {
         break;
     }
   };
-  const walkMap = (at: View, given: Record<string, unknown>, open: boolean): void => {
+  const walkMap = (at: View, given: Record<string, unknown>, allowsUnknown: boolean): void => {
     for (const name of Object.keys(given)) {
       within(`f:${name}`, () => {
-        if (open || declares(at, name)) walk(childView(at, name), given[name], open);
+        if (allowsUnknown || declares(at, name)) walk(childView(at, name), given[name], allowsUnknown);
         else fail('field not declared in schema');
       });
     }
   };
-  const walkList = (at: View, given: unknown[], open: boolean): void => {
+  const walkList = (at: View, given: unknown[], allowsUnknown: boolean): void => {
     const { listType } = at.field ?? {};
     const associative = listType === 'map' || listType === 'set';
     const seen = new Set<string>();
@@ -110,7 +111,7 @@ export function typeErrors(view: View, value: unknown): string[] {
         if (seen.has(key)) fail(`duplicate entries for key ${formatFieldPath([key])}`);
         seen.add(key);
       }
-      within(key, () => walk(itemView(at), item, open));
+      within(key, () => walk(itemView(at), item, allowsUnknown));
     }
   };
   walk(view, value);

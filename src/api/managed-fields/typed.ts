@@ -47,7 +47,7 @@ export const viewOf = (type: string): View => {
   return schema ? { type: schema } : {};
 };
 
-/** A shape belongs to one field, or to one list or map. */
+/** Views can be cached by shape, because each shape belongs to only one field, list or map. */
 const views = new Map<Shape, View>();
 
 function viewOfShape(shape: Shape, field?: FieldSchema): View {
@@ -131,7 +131,10 @@ function keyDefault(field: FieldSchema | undefined): unknown {
   return field.default ?? (field.shape.scalar === 'string' ? '' : 0);
 }
 
-/** An empty list or object if `value` has separately owned members, else null: what null means next to `value`. */
+/**
+ * What a null stands for when it is merged or compared with `value`: an empty list or object if `value` has separately
+ * owned members, else null.
+ */
 export function emptyLike(view: View, value: unknown): object | null {
   if (isGranular(view, value)) return Object.keys(value).length > 0 ? {} : null;
   return itemsOf(view, value)?.size ? [] : null;
@@ -167,7 +170,7 @@ export function withAtomicFields(view: View, fields: FieldSet): FieldSet {
   if (view.field?.listType === 'atomic') return FieldSet.leaf;
   const children = [...fields.children].map(([key, child]): [string, FieldSet] => [
     key,
-    withAtomicFields(key.startsWith('f:') ? childView(view, key.slice(2)) : itemView(view), child),
+    withAtomicFields(key.startsWith('f:') ? childView(view, key.slice('f:'.length)) : itemView(view), child),
   ]);
   return FieldSet.of(fields.self, children);
 }
@@ -191,7 +194,7 @@ function allOf(view: View, value: unknown): FieldSet {
   return new FieldSet(true, children);
 }
 
-const same: Comparison = { added: FieldSet.none, modified: FieldSet.none, removed: FieldSet.none };
+const noDifference: Comparison = { added: FieldSet.none, modified: FieldSet.none, removed: FieldSet.none };
 
 /** Builds a comparison member by member. */
 class ComparisonBuilder {
@@ -209,7 +212,7 @@ class ComparisonBuilder {
 
   /** Adds the comparison of a member that exists on both sides. */
   putAll(key: string, comparison: Comparison): void {
-    if (comparison === same) return;
+    if (comparison === noDifference) return;
     this.put('added', key, comparison.added);
     this.put('modified', key, comparison.modified);
     this.put('removed', key, comparison.removed);
@@ -217,29 +220,29 @@ class ComparisonBuilder {
 
   get comparison(): Comparison {
     const { added, modified, removed } = this.#children;
-    if (!added && !modified && !removed) return same;
+    if (!added && !modified && !removed) return noDifference;
     const set = (children: Map<string, FieldSet> | undefined) =>
       children ? new FieldSet(false, children) : FieldSet.none;
     return { added: set(added), modified: set(modified), removed: set(removed) };
   }
 }
 
-/** How `now` differs from `old`. */
-export function compare(view: View, old: unknown, now: unknown): Comparison {
-  if (old === now) return same;
-  if (old === null || now === null) {
-    const empty = emptyLike(view, old ?? now);
-    if (empty) return compare(view, old ?? empty, now ?? empty);
+/** How `current` differs from `old`. */
+export function compare(view: View, old: unknown, current: unknown): Comparison {
+  if (old === current) return noDifference;
+  if (old === null || current === null) {
+    const empty = emptyLike(view, old ?? current);
+    if (empty) return compare(view, old ?? empty, current ?? empty);
   }
-  if (isGranular(view, old) && isGranular(view, now)) return compareObjects(view, old, now);
-  if (deepEqual(old, now)) return same;
+  if (isGranular(view, old) && isGranular(view, current)) return compareObjects(view, old, current);
+  if (deepEqual(old, current)) return noDifference;
   const before = itemsOf(view, old);
-  const after = before && itemsOf(view, now);
+  const after = before && itemsOf(view, current);
   if (!before || !after) {
     // A field without a fixed type may turn from an object into a scalar, or back.
     const members = (value: unknown) =>
       isObject(value) ? new FieldSet(false, allOf(view, value).children) : FieldSet.none;
-    return { added: members(now), modified: FieldSet.leaf, removed: members(old) };
+    return { added: members(current), modified: FieldSet.leaf, removed: members(old) };
   }
   const child = itemView(view);
   const out = new ComparisonBuilder();
@@ -256,15 +259,15 @@ export function compare(view: View, old: unknown, now: unknown): Comparison {
   return out.comparison;
 }
 
-function compareObjects(view: View, old: Record<string, unknown>, now: Record<string, unknown>): Comparison {
+function compareObjects(view: View, old: Record<string, unknown>, current: Record<string, unknown>): Comparison {
   const out = new ComparisonBuilder();
-  for (const name of Object.keys(now)) {
-    const value = now[name];
+  for (const name of Object.keys(current)) {
+    const value = current[name];
     if (!Object.hasOwn(old, name)) out.put('added', fieldKey(name), newlyAdded(childView(view, name), value));
     else if (old[name] !== value) out.putAll(fieldKey(name), compare(childView(view, name), old[name], value));
   }
   for (const name of Object.keys(old)) {
-    if (!Object.hasOwn(now, name)) out.put('removed', fieldKey(name), allOf(childView(view, name), old[name]));
+    if (!Object.hasOwn(current, name)) out.put('removed', fieldKey(name), allOf(childView(view, name), old[name]));
   }
   return out.comparison;
 }

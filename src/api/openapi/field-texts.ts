@@ -42,11 +42,11 @@ const texts: Readonly<Record<string, string>> = {
   'JobSpec.template': "The template from which the Job's pods are created.",
 };
 
-const capitals = /([a-z0-9])(?=[A-Z])/g;
+const camelCaseWordEnd = /([a-z0-9])(?=[A-Z])/g;
 
 /** The description of a field, by its parent's Go type name. Undefined if its type's description suffices. */
 export function fieldText(goName: string, field: string): string | undefined {
-  const owner = goName.replace(capitals, '$1 ');
+  const owner = goName.replace(camelCaseWordEnd, '$1 ');
   if (field === 'spec') return `The desired state of the ${owner}.`;
   if (field === 'status') return `The last observed state of the ${owner}. It is written by the system.`;
   return texts[`${goName}.${field}`] ?? texts[field];

@@ -100,9 +100,9 @@ const logOptions = [
 ];
 
 const title = (text: string) => text.slice(0, 1).toUpperCase() + text.slice(1).toLowerCase();
+const wordStart = /(?:^|[^a-zA-Z0-9_]+)([a-zA-Z0-9_])/g;
 /** "rbac.authorization" -> "RbacAuthorization" */
-const identifier = (text: string) =>
-  text.replace(/(?:^|[^a-zA-Z0-9_]+)([a-zA-Z0-9_])/g, (_, first) => first.toUpperCase());
+const identifier = (text: string) => text.replace(wordStart, (_, first) => first.toUpperCase());
 
 type Verb =
   | 'read'
@@ -223,7 +223,7 @@ export function pathsOf(resource: PathResource, nameOf: NameOf): Record<string, 
   const collection = `${inNamespace}/${plural}`;
   const scope = namespaced ? [inPath('namespace', 'The namespace of the objects.')] : [];
   const objectParameters = [...scope, inPath('name', `The name of the ${kind}.`)];
-  const own = { group, version, kind };
+  const ownGvk = { group, version, kind };
   const noun = `${namespaced ? 'Namespaced' : ''}${kind}`;
   const list = (id: string): OperationSpec => ({
     verb: 'list',
@@ -231,7 +231,7 @@ export function pathsOf(resource: PathResource, nameOf: NameOf): Record<string, 
     summary: `Lists objects of kind ${kind}, or watches them.`,
     parameters: [...listing, ...watching],
     responseType: `${kind}List`,
-    gvk: own,
+    gvk: ownGvk,
   });
   const watchOf = (verb: 'watch' | 'watchlist', id: string): OperationSpec => ({
     ...list(id),
@@ -240,7 +240,7 @@ export function pathsOf(resource: PathResource, nameOf: NameOf): Record<string, 
     parameters: [pretty, ...listing, ...watching],
     responseType: 'WatchEvent',
   });
-  const rest: Record<string, Omit<OperationSpec, 'gvk' | 'id'>> = {
+  const operationsByVerb: Record<string, Omit<OperationSpec, 'gvk' | 'id'>> = {
     create: {
       verb: 'create',
       summary: `Creates a new ${kind}.`,
@@ -282,7 +282,9 @@ export function pathsOf(resource: PathResource, nameOf: NameOf): Record<string, 
     names
       .filter((name) => verbs.includes(name))
       .map((name) =>
-        name === 'list' ? list(noun) : { ...(rest[name] as Omit<OperationSpec, 'gvk' | 'id'>), id: noun, gvk: own },
+        name === 'list'
+          ? list(noun)
+          : { ...(operationsByVerb[name] as Omit<OperationSpec, 'gvk' | 'id'>), id: noun, gvk: ownGvk },
       );
 
   addSpecs(root + collection, [...scope, pretty], served('list', 'create', 'deletecollection'));
@@ -303,17 +305,18 @@ export function pathsOf(resource: PathResource, nameOf: NameOf): Record<string, 
       kind: subresource.kind,
     };
     const id = `${noun}${title(name)}`;
-    const of = `${name} of one ${kind}`;
+    const subject = `${name} of one ${kind}`;
     const queryParameters = options[subresource.kind];
     if (queryParameters) {
-      const calls = name === 'proxy' ? ['get', 'put', 'post', 'delete', 'options', 'head', 'patch'] : ['get', 'post'];
+      const httpMethods =
+        name === 'proxy' ? ['get', 'put', 'post', 'delete', 'options', 'head', 'patch'] : ['get', 'post'];
       const connect = (suffix: string): [string, JsonSchema][] =>
-        calls.map((method) => [
+        httpMethods.map((method) => [
           method,
           operation({
             verb: 'connect',
             id: `${title(method)}${id}${suffix}`,
-            summary: `Connects to ${of}.`,
+            summary: `Connects to ${subject}.`,
             parameters: [],
             responseType: 'string',
             gvk,
@@ -335,22 +338,40 @@ export function pathsOf(resource: PathResource, nameOf: NameOf): Record<string, 
         'get',
         {
           verb: 'read',
-          summary: `Reads ${of}.`,
+          summary: `Reads ${subject}.`,
           parameters: name === 'log' ? logOptions : [],
           responseType: name === 'log' ? 'string' : object,
         },
       ],
       [
         'update',
-        { verb: 'replace', summary: `Replaces ${of}.`, parameters: writing, responseType: object, requestType: object },
+        {
+          verb: 'replace',
+          summary: `Replaces ${subject}.`,
+          parameters: writing,
+          responseType: object,
+          requestType: object,
+        },
       ],
       [
         'create',
-        { verb: 'create', summary: `Makes ${of}.`, parameters: writing, responseType: object, requestType: object },
+        {
+          verb: 'create',
+          summary: `Makes ${subject}.`,
+          parameters: writing,
+          responseType: object,
+          requestType: object,
+        },
       ],
       [
         'patch',
-        { verb: 'patch', summary: `Patches ${of}.`, parameters: patching, responseType: object, requestType: 'Patch' },
+        {
+          verb: 'patch',
+          summary: `Patches ${subject}.`,
+          parameters: patching,
+          responseType: object,
+          requestType: 'Patch',
+        },
       ],
     ];
     const found = specsByVerb

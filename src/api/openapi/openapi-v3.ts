@@ -100,16 +100,16 @@ class Builder {
   }
   private property(type: TypeSchema, field: FieldSchema): JsonSchema {
     const texts = this.descriptions[type.name];
-    const named = elementShape(field.shape).kind === 'object';
-    const description = texts?.[field.name] ?? (texts && named ? fieldText(type.goName, field.name) : undefined);
+    const referencesType = elementShape(field.shape).kind === 'object';
+    const description =
+      texts?.[field.name] ?? (texts && referencesType ? fieldText(type.goName, field.name) : undefined);
     const schema: JsonSchema = { ...(description ? { description } : {}), ...this.shape(field.shape) };
     if (field.default !== undefined) schema['default'] = field.default;
     else if (field.shape.kind === 'object' && !field.pointer) schema['default'] = {};
     if (field.enum && field.shape.kind === 'scalar') schema['enum'] = field.enum;
     if (field.listType) {
-      schema[
-        field.shape.kind === 'map' || field.shape.kind === 'object' ? 'x-kubernetes-map-type' : 'x-kubernetes-list-type'
-      ] = field.listType;
+      const isMap = field.shape.kind === 'map' || field.shape.kind === 'object';
+      schema[isMap ? 'x-kubernetes-map-type' : 'x-kubernetes-list-type'] = field.listType;
       if (field.mapKeys.length > 0) schema['x-kubernetes-list-map-keys'] = field.mapKeys;
     }
     if (field.patchStrategies.length > 0) schema['x-kubernetes-patch-strategy'] = field.patchStrategies.join(',');
@@ -123,6 +123,7 @@ class Builder {
     if (this.schemas[full]) return full;
     const schema: JsonSchema = {};
     this.schemas[full] = schema;
+    // The empty key holds the description of the type itself.
     const description = this.descriptions[name]?.[''];
     if (description) schema['description'] = description;
     schema['type'] = 'object';

@@ -53,14 +53,21 @@ export function cloneJson<T>(value: T): T {
 
 type Container = Record<string, unknown> | unknown[];
 
+const integerPattern = /^[-+]?\d+$/;
+
 /** The index that `key` names among `count` positions, counted from the end if negative; undefined if there is none. */
 function arrayIndex(key: string, count: number): number | undefined {
-  const index = /^[-+]?\d+$/.test(key) ? Number(key) : count;
-  return index < -count || index >= count ? undefined : (index + count) % count;
+  if (!integerPattern.test(key)) return undefined;
+  const index = Number(key);
+  if (index < -count || index >= count) return undefined;
+  return (index + count) % count;
 }
 
 function child(at: unknown, key: string): unknown {
-  if (Array.isArray(at)) return at[arrayIndex(key, at.length) ?? at.length];
+  if (Array.isArray(at)) {
+    const index = arrayIndex(key, at.length);
+    return index === undefined ? undefined : at[index];
+  }
   return isObject(at) && Object.hasOwn(at, key) ? at[key] : undefined;
 }
 
@@ -95,7 +102,7 @@ class Patcher {
     return Array.isArray(parent) ? parent[this.index(key, parent.length)] : (child(parent, key) ?? null);
   }
   private index(key: string, count: number): number {
-    if (!/^[-+]?\d+$/.test(key)) throw new PatchError(`strconv.Atoi: parsing ${JSON.stringify(key)}: invalid syntax`);
+    if (!integerPattern.test(key)) throw new PatchError(`strconv.Atoi: parsing ${JSON.stringify(key)}: invalid syntax`);
     const index = arrayIndex(key, count);
     if (index === undefined) throw new PatchError(`Unable to access invalid index: ${key}: invalid index referenced`);
     return index;

@@ -175,8 +175,8 @@ const sameKey = (a: unknown, b: unknown, key: string): boolean =>
   isObject(a) && isObject(b) && String(a[key]) === String(b[key]);
 
 /**
- * Elements that `order` names come in that order; each of the others goes before the first of them that followed it in
- * `before`.
+ * Elements that `order` names come in that order; every other element goes before the first named element that
+ * followed it in `before`.
  */
 function orderElements(merged: unknown[], order: unknown[], before: unknown[], key: string | undefined): unknown[] {
   const same = (a: unknown, b: unknown) => (key ? sameKey(a, b, key) : deepEqual(a, b));

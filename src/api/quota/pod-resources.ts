@@ -31,13 +31,13 @@ function containerAmounts(
   container: Container,
   status: ContainerStatus | undefined,
   field: Field,
-  refused: boolean,
+  isResizeInfeasible: boolean,
 ): Amounts {
-  const wanted = read(container.resources?.[field]);
-  const given = status?.resources;
-  if (!given) return wanted;
-  const out = refused ? new Map<string, Quantity>() : wanted;
-  raiseTo(out, read(given[field]));
+  const desired = read(container.resources?.[field]);
+  const actual = status?.resources;
+  if (!actual) return desired;
+  const out = isResizeInfeasible ? new Map<string, Quantity>() : desired;
+  raiseTo(out, read(actual[field]));
   if (field === 'requests') raiseTo(out, read(status.allocatedResources));
   return out;
 }
@@ -47,13 +47,14 @@ function containerAmounts(
  * override this. Overhead is added to requests, and to limits that are set.
  */
 export function podAmounts({ spec, status }: Pick<Pod, 'spec' | 'status'>, field: Field): Amounts {
-  const refused = (status?.conditions ?? []).some(
+  const isResizeInfeasible = (status?.conditions ?? []).some(
     ({ type, reason }) => type === 'PodResizePending' && reason === 'Infeasible',
   );
   const statuses = new Map(
     [...(status?.containerStatuses ?? []), ...(status?.initContainerStatuses ?? [])].map((each) => [each.name, each]),
   );
-  const amounts = (container: Container) => containerAmounts(container, statuses.get(container.name), field, refused);
+  const amounts = (container: Container) =>
+    containerAmounts(container, statuses.get(container.name), field, isResizeInfeasible);
   const total = containerTotal<Quantity>(spec, amounts, { add: addQuantity, exceeds });
   for (const [name, quantity] of read(spec.resources?.[field])) total.set(name, quantity);
   for (const [name, quantity] of read(spec.overhead))

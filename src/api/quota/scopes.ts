@@ -28,7 +28,7 @@ export function inScope(quota: ResourceQuota, { group, resource }: GroupResource
   return false;
 }
 
-/** A label selector's requirement over a label that may have any of `names`, or none. */
+/** Evaluates the requirement as a label selector would, for a label whose values are `names`. Empty means unset. */
 function selects({ operator, values = [] }: Requirement, names: readonly string[]): boolean {
   switch (operator) {
     case 'In':
@@ -42,7 +42,7 @@ function selects({ operator, values = [] }: Requirement, names: readonly string[
   }
 }
 
-const given = (names: readonly (string | undefined)[]): string[] =>
+const nonEmpty = (names: readonly (string | undefined)[]): string[] =>
   names.filter((name): name is string => name !== undefined && name !== '');
 
 export const isTerminating = ({ spec }: Pod): boolean => (spec.activeDeadlineSeconds ?? -1) >= 0;
@@ -62,7 +62,7 @@ function podMatches(requirement: Requirement, pod: Pod): boolean {
     case 'CrossNamespacePodAffinity':
       return crossesNamespaces(spec);
     case 'PriorityClass':
-      return selects(requirement, given([spec.priorityClassName]));
+      return selects(requirement, nonEmpty([spec.priorityClassName]));
     default:
       return false;
   }
@@ -70,17 +70,19 @@ function podMatches(requirement: Requirement, pod: Pod): boolean {
 
 /** Whether a pod's affinity refers to other namespaces. */
 function crossesNamespaces({ affinity }: Pod['spec']): boolean {
-  return [affinity?.podAffinity, affinity?.podAntiAffinity].some((each) =>
-    [
-      ...(each?.requiredDuringSchedulingIgnoredDuringExecution ?? []),
-      ...(each?.preferredDuringSchedulingIgnoredDuringExecution ?? []).map(({ podAffinityTerm }) => podAffinityTerm),
-    ].some(({ namespaces, namespaceSelector }) => (namespaces?.length ?? 0) > 0 || namespaceSelector !== undefined),
+  const terms = [affinity?.podAffinity, affinity?.podAntiAffinity].flatMap((rules) => {
+    const required = rules?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
+    const preferred = rules?.preferredDuringSchedulingIgnoredDuringExecution ?? [];
+    return [...required, ...preferred.map(({ podAffinityTerm }) => podAffinityTerm)];
+  });
+  return terms.some(
+    ({ namespaces, namespaceSelector }) => (namespaces?.length ?? 0) > 0 || namespaceSelector !== undefined,
   );
 }
 
 function claimMatches(requirement: Requirement, { spec, status }: PersistentVolumeClaim): boolean {
   if (requirement.scopeName !== 'VolumeAttributesClass') return false;
-  const names = given([
+  const names = nonEmpty([
     spec?.volumeAttributesClassName,
     status?.currentVolumeAttributesClassName,
     status?.modifyVolumeStatus?.targetVolumeAttributesClassName,

@@ -15,8 +15,9 @@ const one = quantityOf(1);
 const zero = quantityOf(0);
 const core = (resource: string): GroupResource => ({ group: '', resource });
 
-// Legacy object count names, which predate count/<plural>.<group>, and the resources that each kind consumes.
-const plainNames: Record<string, string> = {
+// Maps names in a quota's `hard` to the core resource that they count. The object counts among them predate the
+// count/<plural>.<group> syntax.
+const countedResourceByName: Record<string, string> = {
   pods: 'pods',
   cpu: 'pods',
   memory: 'pods',
@@ -41,8 +42,7 @@ const storageClassName = /\.storageclass\.storage\.k8s\.io\/(persistentvolumecla
 
 const deviceClassSuffix = '.deviceclass.resource.k8s.io/devices';
 const deviceClaims: GroupResource = { group: 'resource.k8s.io', resource: 'resourceclaims' };
-/** The maximum number of devices per claim. */
-const allDevices = 32;
+const maxDevicesPerClaim = 32;
 
 // Kinds that are never counted: those that are not stored, and events.
 const uncounted = new Set(['bindings', 'componentstatuses', 'events', 'events.events.k8s.io']);
@@ -59,7 +59,7 @@ export function countedKind(name: string): GroupResource | undefined {
     const kind = { group: group.join('.'), resource };
     return resource === '' || uncounted.has(countName(kind).slice('count/'.length)) ? undefined : kind;
   }
-  if (Object.hasOwn(plainNames, name)) return core(plainNames[name] as string);
+  if (Object.hasOwn(countedResourceByName, name)) return core(countedResourceByName[name] as string);
   if (storageClassName.test(name)) return core('persistentvolumeclaims');
   if (name.endsWith(deviceClassSuffix)) return deviceClaims;
   if (/^(requests\.)?hugepages-/.test(name)) return core('pods');
@@ -89,7 +89,7 @@ export function usageOf(kind: GroupResource, object: object, now: number): Usage
       claimUsage(usage, object as PersistentVolumeClaim);
       break;
     default:
-      if (plainNames[kind.resource] === kind.resource) usage.set(kind.resource, one);
+      if (countedResourceByName[kind.resource] === kind.resource) usage.set(kind.resource, one);
   }
   return usage;
 }
@@ -106,23 +106,23 @@ function podUsage(usage: Usage, pod: Pod, now: number): void {
   if (!usesResources(pod, now)) return;
   usage.set('pods', one);
   for (const [name, quantity] of podAmounts(pod, 'requests')) {
-    const isCompute = plainNames[name] === 'pods' && name !== 'pods';
+    const isCompute = countedResourceByName[name] === 'pods' && name !== 'pods';
     const isHugePages = name.startsWith('hugepages-');
     if (isCompute || isHugePages) usage.set(name, quantity);
     if (isCompute || isHugePages || isExtended(name)) usage.set(`requests.${name}`, quantity);
   }
   for (const [name, quantity] of podAmounts(pod, 'limits'))
-    if (plainNames[`limits.${name}`] === 'pods') usage.set(`limits.${name}`, quantity);
+    if (countedResourceByName[`limits.${name}`] === 'pods') usage.set(`limits.${name}`, quantity);
 }
 
 function serviceUsage(usage: Usage, { spec }: Service): void {
   const ports = spec?.ports ?? [];
-  const balanced = spec?.type === 'LoadBalancer';
-  const explicit = balanced && spec.allocateLoadBalancerNodePorts === false;
-  const opened = explicit ? ports.filter(({ nodePort }) => nodePort) : ports;
+  const isLoadBalancer = spec?.type === 'LoadBalancer';
+  const onlyExplicitNodePorts = isLoadBalancer && spec.allocateLoadBalancerNodePorts === false;
+  const nodePorts = onlyExplicitNodePorts ? ports.filter(({ nodePort }) => nodePort) : ports;
   usage.set('services', one);
-  usage.set('services.nodeports', balanced || spec?.type === 'NodePort' ? quantityOf(opened.length) : zero);
-  usage.set('services.loadbalancers', balanced ? one : zero);
+  usage.set('services.nodeports', isLoadBalancer || spec?.type === 'NodePort' ? quantityOf(nodePorts.length) : zero);
+  usage.set('services.loadbalancers', isLoadBalancer ? one : zero);
 }
 
 function claimUsage(usage: Usage, { metadata, spec, status }: PersistentVolumeClaim): void {
@@ -144,7 +144,7 @@ function deviceUsage(usage: Usage, { spec }: ResourceV1ResourceClaim): void {
   for (const { exactly, firstAvailable = [] } of spec.devices?.requests ?? []) {
     const maxByClass = new Map<string, number>();
     for (const { deviceClassName, allocationMode, count = 1 } of exactly ? [exactly] : firstAvailable) {
-      const devices = allocationMode === 'All' ? allDevices : count;
+      const devices = allocationMode === 'All' ? maxDevicesPerClaim : count;
       maxByClass.set(deviceClassName, Math.max(devices, maxByClass.get(deviceClassName) ?? 0));
     }
     for (const [name, devices] of maxByClass) addTo(usage, `${name}${deviceClassSuffix}`, quantityOf(devices));
@@ -195,15 +195,10 @@ export function unspecifiedResources({ spec }: Pod, names: readonly string[]): s
     .flatMap((key) => {
       const field = key.startsWith('limits.') ? 'limits' : 'requests';
       const name = key.replace(/^(requests|limits)\./, '');
-      const silent = containers.filter(({ resources }) => resources?.[field]?.[name] === undefined);
-      return silent.length > 0
-        ? [
-            `${key} for: ${silent
-              .map((each) => each.name)
-              .sort()
-              .join(',')}`,
-          ]
-        : [];
+      const omitting = containers.filter(({ resources }) => resources?.[field]?.[name] === undefined);
+      if (omitting.length === 0) return [];
+      const containerNames = omitting.map((container) => container.name).sort();
+      return [`${key} for: ${containerNames.join(',')}`];
     })
     .join('; ');
 }

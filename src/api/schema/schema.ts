@@ -63,6 +63,7 @@ export interface TypeSchema {
   readonly byName: ReadonlyMap<string, FieldSchema>;
 }
 
+/** A FieldSchema with abbreviated keys, as generated/schema.ts stores it. `findType` expands them. */
 interface RawField {
   n: string;
   t: string;
@@ -174,7 +175,7 @@ export function findType(name: string): TypeSchema | undefined {
   return out;
 }
 
-/** Unions that the models spell as plain objects but the wire as several JSON types. */
+/** Some fields are objects in the OpenAPI models but accept several JSON types, so they get the shape `any`. */
 function fixedShape(type: string, field: RawField): Shape {
   if (
     type === 'JSONSchemaProps' &&
@@ -196,6 +197,8 @@ export const typeNames = (): string[] => Object.keys(load().types);
 /** The innermost shape under lists and maps. */
 export function elementShape(shape: Shape): Shape {
   let at = shape;
-  while (at.kind === 'list' || at.kind === 'map') at = at.kind === 'list' ? at.items : at.values;
+  while (at.kind === 'list' || at.kind === 'map') {
+    at = at.kind === 'list' ? at.items : at.values;
+  }
   return at;
 }

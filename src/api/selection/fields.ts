@@ -117,7 +117,9 @@ const metadataFields = byPath('metadata.name', 'metadata.namespace');
 
 /** How to read a field that a selector on this resource may name, or undefined for any other field. */
 export function fieldReader(qualifiedResource: string, field: string): FieldReader | undefined {
-  return [metadataFields, extraFields[qualifiedResource] ?? {}].find((fields) => Object.hasOwn(fields, field))?.[field];
+  if (Object.hasOwn(metadataFields, field)) return metadataFields[field];
+  const extra = extraFields[qualifiedResource] ?? {};
+  return Object.hasOwn(extra, field) ? extra[field] : undefined;
 }
 
 interface Selected {
@@ -131,7 +133,8 @@ interface Selected {
 export function fieldLabelError({ name, namespaced, custom }: Selected, field: string): string | undefined {
   const quoted = JSON.stringify(field);
   // Without a label conversion function, even the fields that a kind's storage provides are rejected.
-  if (!custom && (!extraFields[name] || name === 'replicasets.apps'))
+  const lacksConversion = !custom && (!extraFields[name] || name === 'replicasets.apps');
+  if (lacksConversion)
     return Object.hasOwn(metadataFields, field)
       ? undefined
       : `${quoted} is not a known field selector: only "metadata.name", "metadata.namespace"`;

@@ -98,12 +98,12 @@ type Token = {
 const symbolPattern = /^(==|!=|[!(),=<>])$/;
 
 function* tokens(text: string): Generator<Token> {
-  const pattern = /\s*(==|!=|[!(),=<>]|[^\s!(),=<>]+)/y;
+  const symbolOrWord = /\s*(==|!=|[!(),=<>]|[^\s!(),=<>]+)/y;
   let at = 0;
   while (text.slice(at).trim() !== '') {
-    pattern.lastIndex = at;
-    const found = pattern.exec(text)?.[1] as string;
-    at = pattern.lastIndex;
+    symbolOrWord.lastIndex = at;
+    const found = symbolOrWord.exec(text)?.[1] as string;
+    at = symbolOrWord.lastIndex;
     if (symbolPattern.test(found)) yield { kind: found as Token['kind'], text: found };
     else if (found === 'in' || found === 'notin') yield { kind: found, text: found };
     else yield { kind: 'identifier', text: found };

@@ -89,6 +89,7 @@ class Decoder {
   readonly unknown: string[] = [];
   private readonly path: (string | number)[] = [];
   private failure: DecodeError | undefined;
+  /** The Go name of the struct whose field is being decoded, for error messages. */
   private owner = '';
 
   /** Go keeps the first error and continues. */
@@ -251,7 +252,7 @@ class Decoder {
       return undefined;
     }
     // A time such as "2026-01-02T03:04:05Z" is already canonical.
-    if (scalar === 'time') return given.length === 20 ? given : formatTime(at);
+    if (scalar === 'time') return given.length === canonicalTimeLength ? given : formatTime(at);
     const fraction = /\.(\d+)/.exec(given)?.[1];
     if (!fraction) return formatMicroTime(at);
     // `at` has only milliseconds, so the microseconds come from the text.
@@ -262,6 +263,8 @@ class Decoder {
 
 const quantityFormatError =
   "quantities must match the regular expression '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'";
+
+const canonicalTimeLength = '2026-01-02T03:04:05Z'.length;
 
 const withoutLineBreaks = (text: string) => text.replace(/[\r\n]/g, '');
 const leadingBase64Digits = /^[A-Za-z0-9+/\r\n]*/;
@@ -330,7 +333,8 @@ export function writeLists(type: string, object: Record<string, unknown>, emptie
     const value = object[name];
     if (shape.kind === 'list' && always) {
       // The status may be shared with the stored object, which is already normalized and must not be mutated.
-      if (value === undefined || (emptied && (value as unknown[] | null)?.length === 0)) object[name] = null;
+      const isEmptied = emptied && (value as unknown[] | null)?.length === 0;
+      if (value === undefined || isEmptied) object[name] = null;
     } else if (shape.kind === 'object' && isObject(value)) {
       const hasOptionalList = shape.type === 'LimitRangeSpec' || shape.type === 'CSINodeSpec';
       if (name === 'status' || hasOptionalList) writeLists(shape.type, value, emptied);

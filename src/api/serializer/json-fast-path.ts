@@ -20,6 +20,7 @@ export function tryFastParse(text: string): unknown {
 function keysIn(text: string): number {
   let count = 0;
   for (let at = text.indexOf('"'); at >= 0; at = text.indexOf('"', at + 1)) {
+    // Moves to the closing quote.
     do at = text.indexOf('"', at + 1);
     while (isEscaped(text, at));
     let next = at + 1;
@@ -29,7 +30,11 @@ function keysIn(text: string): number {
   return count;
 }
 
-const isSpace = (code: number) => code === 32 || code === 10 || code === 13 || code === 9;
+const space = 32;
+const lineFeed = 10;
+const carriageReturn = 13;
+const tab = 9;
+const isSpace = (code: number) => code === space || code === lineFeed || code === carriageReturn || code === tab;
 
 /** Whether an odd number of backslashes precedes the character. */
 function isEscaped(text: string, at: number): boolean {

@@ -7,6 +7,8 @@ import { isObject } from '../../lib/is-object.ts';
 import { quote } from '../status.ts';
 import { formatJsonPath } from './json-text.ts';
 
+const fieldErrorPattern = /^(?<problem>unknown|duplicate) field (?<field>".*")$/;
+
 /** Sorts `errors` by their fields' order in `value`. Errors without a field come first. */
 export function inTextOrder(value: unknown, errors: readonly string[]): string[] {
   if (errors.length < 2) return [...errors];
@@ -14,9 +16,10 @@ export function inTextOrder(value: unknown, errors: readonly string[]): string[]
   const duplicate = new Set<string>();
   const out: string[] = [];
   for (const error of new Set(errors)) {
-    const [, what, field] = /^(unknown|duplicate) field (".*")$/.exec(error) ?? [];
+    const { problem, field } = fieldErrorPattern.exec(error)?.groups ?? {};
     if (field === undefined) out.push(error);
-    else (what === 'unknown' ? unknown : duplicate).add(field);
+    else if (problem === 'unknown') unknown.add(field);
+    else duplicate.add(field);
   }
   const path: (string | number)[] = [];
   const walk = (at: unknown): void => {

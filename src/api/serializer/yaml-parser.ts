@@ -45,7 +45,8 @@ function* parseTokens(lexemes: Iterable<string>): Generator<CST.Token> {
     }
     // The stack also holds the document and the current scalar.
     if (parser.stack.length > maxDepth + 2) throw tooDeep(parser.offset - 1);
-    if ((lexeme === '[' || lexeme === '{' || lexeme === ',') && ++flowItems > maxFlowItems)
+    if (lexeme === '[' || lexeme === '{' || lexeme === ',') flowItems++;
+    if (flowItems > maxFlowItems)
       throw limitError(parser.offset - 1, `exceeded max size of ${maxFlowItems} items in brackets`);
     if (++count > maxTokens)
       throw limitError(parser.offset - 1, `exceeded max size of ${maxTokens} tokens per document`);
@@ -60,6 +61,7 @@ interface Extent {
 
 /** Throws if the document is cyclic, too deep or too large once its aliases are expanded. */
 function checkExpansion(document: Document, budget: { nodes: number }): void {
+  // An anchor is 'open' while its own node is being measured, so an alias to it is a cycle.
   const anchors = new Map<string, Extent | 'open'>();
   const measure = (node: unknown): Extent => {
     const extent = { depth: 0, nodes: 1 };

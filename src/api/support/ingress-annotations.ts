@@ -28,6 +28,12 @@ const count = /^\d{1,9}$/;
 const word = /^[\w.-]+$/;
 const path = /^\/[\w./~%#?=&-]*$/;
 const url = /^https?:\/\/[^\s"\\]+$/;
+const redirectCode = /^30[12378]$/;
+const nameWithOptionalNamespace = /^([a-z0-9-]+\/)?[a-z0-9.-]+$/;
+/** Any text except "off", which disables authentication in nginx, and without "$", which starts a variable. */
+const realm = /^(?!off$)[^$]*$/;
+/** "*", or an origin such as "https://*.example.com:8443". */
+const corsOrigin = /^(\*|[a-z]+:\/\/(\*\.)?[\w.-]+(:\d+)?)$/;
 const words = listOf((item) => /^[\w*-]+$/.test(item));
 const addresses = listOf((item) => isIp(item) || parseCidr(item) !== undefined);
 
@@ -38,7 +44,7 @@ const known = {
   'force-ssl-redirect': flag,
   'app-root': path,
   'permanent-redirect': url,
-  'permanent-redirect-code': /^30[12378]$/,
+  'permanent-redirect-code': redirectCode,
   'temporal-redirect': url,
   canary: flag,
   'canary-weight': count,
@@ -55,9 +61,9 @@ const known = {
   'session-cookie-expires': count,
   'upstream-hash-by': /^[\w${}.-]+$/,
   'auth-type': /^basic$/,
-  'auth-secret': /^([a-z0-9-]+\/)?[a-z0-9.-]+$/,
+  'auth-secret': nameWithOptionalNamespace,
   'auth-secret-type': /^auth-(file|map)$/,
-  'auth-realm': /^(?!off$)[^$]*$/,
+  'auth-realm': realm,
   'whitelist-source-range': addresses,
   'allowlist-source-range': addresses,
   'denylist-source-range': addresses,
@@ -66,7 +72,7 @@ const known = {
   'limit-burst-multiplier': /^[1-9]\d{0,3}$/,
   'limit-connections': /^\d{1,4}$/,
   'enable-cors': flag,
-  'cors-allow-origin': listOf((item) => /^(\*|[a-z]+:\/\/(\*\.)?[\w.-]+(:\d+)?)$/.test(item)),
+  'cors-allow-origin': listOf((item) => corsOrigin.test(item)),
   'cors-allow-methods': words,
   'cors-allow-headers': words,
   'cors-expose-headers': words,

@@ -1,4 +1,5 @@
 // Tables of storage, configuration, access and extension kinds.
+// `columns` in columns.ts explains the marks after column names, such as * and #.
 
 import type {
   APIService,
@@ -181,7 +182,8 @@ export const resourceQuotaColumns = columns<ResourceQuota>('Name|Request|Limit|A
   const limit: string[] = [];
   for (const name of sorted(Object.keys(q.status?.hard ?? {}))) {
     const text = `${name}: ${q.status?.used?.[name] ?? '0'}/${q.status?.hard?.[name]}`;
-    (name.startsWith('limits.') ? limit : request).push(text);
+    if (name.startsWith('limits.')) limit.push(text);
+    else request.push(text);
   }
   return [q.metadata.name, request.join(', '), limit.join(', '), age(q, now)];
 });
@@ -276,11 +278,9 @@ export const policyBindingColumns = columns<ValidatingAdmissionPolicyBinding>(
   'Name|PolicyName|ParamRef|Age',
   (b, now) => {
     const ref = b.spec.paramRef;
-    const text = ref?.name
-      ? `${ref.namespace || '*'}/${ref.name}`
-      : ref?.selector
-        ? printSelector(ref.selector)
-        : unset;
+    let text = unset;
+    if (ref?.name) text = `${ref.namespace || '*'}/${ref.name}`;
+    else if (ref?.selector) text = printSelector(ref.selector);
     return [b.metadata.name, b.spec.policyName ?? '', text, age(b, now)];
   },
 );
@@ -328,7 +328,8 @@ export const apiServiceColumns = columns<APIService>('Name|Service|Available|Age
 
 export const componentStatusColumns = columns<ComponentStatus>('Name|Status|Message|Error', (c) => {
   const healthy = c.conditions?.find((condition) => condition.type === 'Healthy');
-  const status = healthy ? (healthy.status === 'True' ? 'Healthy' : 'Unhealthy') : 'Unknown';
+  let status = 'Unknown';
+  if (healthy) status = healthy.status === 'True' ? 'Healthy' : 'Unhealthy';
   return [c.metadata?.name ?? '', status, healthy?.message ?? '', healthy?.error ?? ''];
 });
 

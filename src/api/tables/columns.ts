@@ -46,18 +46,23 @@ const types = [
 ] as const;
 
 /**
- * "Name|Ready|Restarts#|IP*": names separated by "|"; * marks a wide column, # the type integer, ? boolean, @ date, !
- * the format "name", which the column Name has anyway unless it is marked ~. Types follow upstream, which declares some
- * numeric columns as strings.
+ * `spec` lists the column names, as in "Name|Ready|Restarts#|IP*". Marks may follow a name:
+ * - `*`: the column is shown only with -o wide;
+ * - `#`, `?`, `@`: its type is integer, boolean or date, instead of string;
+ * - `!`: its format is "name", which is the default for the column Name;
+ * - `~`: the column Name does not have that format.
+ *
+ * Types follow upstream, which declares some numeric columns as strings.
  */
 export function columns<T>(spec: string, cells: (object: T, now: number) => Cell[]): Columns {
   const definitions = spec.split('|').map((part): ColumnDefinition => {
     const name = part.replace(/[*#?@!~]+$/, '');
     const marks = part.slice(name.length);
+    const hasNameFormat = marks.includes('!') || (name === 'Name' && !marks.includes('~'));
     return {
       name,
       type: types.find(([mark]) => marks.includes(mark))?.[1] ?? 'string',
-      format: marks.includes('!') || (name === 'Name' && !marks.includes('~')) ? 'name' : '',
+      format: hasNameFormat ? 'name' : '',
       description: '',
       priority: marks.includes('*') ? 1 : 0,
     };
@@ -84,7 +89,9 @@ export function firstFew(items: readonly string[], max = 3): string {
   return items.length > max ? `${shown} + ${items.length - max} more...` : shown;
 }
 
-export const boolCell = (value: boolean | undefined): string =>
-  value === undefined ? unset : value ? 'True' : 'False';
+export function boolCell(value: boolean | undefined): string {
+  if (value === undefined) return unset;
+  return value ? 'True' : 'False';
+}
 
 export const sorted = (names: Iterable<string>): string[] => [...names].sort();

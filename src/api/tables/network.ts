@@ -1,4 +1,5 @@
 // Tables of services, endpoints, ingresses, nodes and events.
+// `columns` in columns.ts explains the marks after column names, such as * and #.
 
 import type {
   CoreV1Event,
@@ -84,16 +85,18 @@ export const endpointSliceColumns = columns<EndpointSlice>('Name|AddressType|Por
   ];
 });
 
+const maxHostsShown = 3;
+
 /** The first three hosts. The "more" count includes all later rules, with or without a host. */
 function hostsCell(hosts: readonly string[]): string {
   const list: string[] = [];
   let more = false;
   for (const host of hosts) {
-    if (list.length === 3) more = true;
+    if (list.length === maxHostsShown) more = true;
     else if (host) list.push(host);
   }
   if (list.length === 0) return '*';
-  return list.join(',') + (more ? ` + ${hosts.length - 3} more...` : '');
+  return list.join(',') + (more ? ` + ${hosts.length - maxHostsShown} more...` : '');
 }
 
 export const ingressColumns = columns<Ingress>('Name|Class|Hosts|Address|Ports|Age', (ingress, now) => [

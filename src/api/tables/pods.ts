@@ -1,6 +1,6 @@
 // The Pod table: ready containers, status, and restarts with the time of the last.
 
-import type { ContainerStatus, Pod } from '../generated/types.ts';
+import type { ContainerStateTerminated, ContainerStatus, Pod } from '../generated/types.ts';
 import { humanDuration, parseTime } from '../time.ts';
 import { age, type Columns, columns, none, type RowCondition } from './columns.ts';
 
@@ -19,8 +19,15 @@ const finishedAt = (status: ContainerStatus): number | undefined => {
   return time ? parseTime(time) : undefined;
 };
 
-const latest = (a: number | undefined, b: number | undefined): number | undefined =>
-  a === undefined || (b !== undefined && b > a) ? b : a;
+function latest(a: number | undefined, b: number | undefined): number | undefined {
+  if (a === undefined || b === undefined) return a ?? b;
+  return Math.max(a, b);
+}
+
+function terminationReason({ reason, signal, exitCode }: ContainerStateTerminated): string {
+  if (reason) return reason;
+  return signal ? `Signal:${signal}` : `ExitCode:${exitCode}`;
+}
 
 /** What kubectl get pods prints for a pod (printPod). */
 export function summarizePod(pod: Pod): PodSummary {
@@ -53,10 +60,8 @@ export function summarizePod(pod: Pod): PodSummary {
       if (container.ready) ready++;
       continue;
     }
-    if (terminated) {
-      if (terminated.reason) reason = `Init:${terminated.reason}`;
-      else reason = terminated.signal ? `Init:Signal:${terminated.signal}` : `Init:ExitCode:${terminated.exitCode}`;
-    } else if (waiting?.reason && waiting.reason !== 'PodInitializing') reason = `Init:${waiting.reason}`;
+    if (terminated) reason = `Init:${terminationReason(terminated)}`;
+    else if (waiting?.reason && waiting.reason !== 'PodInitializing') reason = `Init:${waiting.reason}`;
     else reason = `Init:${i}/${initContainers.length}`;
     initializing = true;
     break;
@@ -71,9 +76,7 @@ export function summarizePod(pod: Pod): PodSummary {
       lastRestart = latest(lastRestart, finishedAt(container));
       const { terminated, waiting } = container.state ?? {};
       if (waiting?.reason) reason = waiting.reason;
-      else if (terminated?.reason) reason = terminated.reason;
-      else if (terminated)
-        reason = terminated.signal ? `Signal:${terminated.signal}` : `ExitCode:${terminated.exitCode}`;
+      else if (terminated) reason = terminationReason(terminated);
       else if (container.ready && container.state?.running) {
         running = true;
         ready++;

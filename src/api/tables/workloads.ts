@@ -1,4 +1,5 @@
 // Tables of workload controllers, autoscalers and budgets.
+// `columns` in columns.ts explains the marks after column names, such as * and #.
 
 import type {
   ControllerRevision,
@@ -21,14 +22,14 @@ import { formatLabels } from '../selection/labels.ts';
 import { humanDuration, parseTime, translateTimestampSince } from '../time.ts';
 import { age, boolCell, columns, containerCells, none, selectorCell, unset } from './columns.ts';
 
-const number = (value: number | undefined): number => value ?? 0;
+const orZero = (value: number | undefined): number => value ?? 0;
 const wide = 'Containers*|Images*|Selector*';
 
 export const deploymentColumns = columns<Deployment>(`Name|Ready|Up-to-date|Available|Age|${wide}`, (d, now) => [
   d.metadata.name,
-  `${number(d.status?.readyReplicas)}/${number(d.spec.replicas)}`,
-  number(d.status?.updatedReplicas),
-  number(d.status?.availableReplicas),
+  `${orZero(d.status?.readyReplicas)}/${orZero(d.spec.replicas)}`,
+  orZero(d.status?.updatedReplicas),
+  orZero(d.status?.availableReplicas),
   age(d, now),
   ...containerCells(d.spec.template?.spec?.containers),
   selectorCell(d.spec.selector),
@@ -36,9 +37,9 @@ export const deploymentColumns = columns<Deployment>(`Name|Ready|Up-to-date|Avai
 
 export const replicaSetColumns = columns<ReplicaSet>(`Name|Desired#|Current#|Ready#|Age|${wide}`, (r, now) => [
   r.metadata.name,
-  number(r.spec.replicas),
-  number(r.status?.replicas),
-  number(r.status?.readyReplicas),
+  orZero(r.spec.replicas),
+  orZero(r.status?.replicas),
+  orZero(r.status?.readyReplicas),
   age(r, now),
   ...containerCells(r.spec.template?.spec?.containers),
   selectorCell(r.spec.selector),
@@ -48,9 +49,9 @@ export const replicationControllerColumns = columns<ReplicationController>(
   `Name|Desired#|Current#|Ready#|Age|${wide}`,
   (r, now) => [
     r.metadata.name,
-    number(r.spec.replicas),
-    number(r.status?.replicas),
-    number(r.status?.readyReplicas),
+    orZero(r.spec.replicas),
+    orZero(r.status?.replicas),
+    orZero(r.status?.readyReplicas),
     age(r, now),
     ...containerCells(r.spec.template?.spec?.containers),
     formatLabels(r.spec.selector),
@@ -59,7 +60,7 @@ export const replicationControllerColumns = columns<ReplicationController>(
 
 export const statefulSetColumns = columns<StatefulSet>('Name|Ready|Age|Containers*|Images*', (s, now) => [
   s.metadata.name,
-  `${number(s.status?.readyReplicas)}/${number(s.spec.replicas)}`,
+  `${orZero(s.status?.readyReplicas)}/${orZero(s.spec.replicas)}`,
   age(s, now),
   ...containerCells(s.spec.template?.spec?.containers),
 ]);
@@ -68,11 +69,11 @@ export const daemonSetColumns = columns<DaemonSet>(
   `Name|Desired#|Current#|Ready#|Up-to-date#|Available#|Node Selector|Age|${wide}`,
   (d, now) => [
     d.metadata.name,
-    number(d.status?.desiredNumberScheduled),
-    number(d.status?.currentNumberScheduled),
-    number(d.status?.numberReady),
-    number(d.status?.updatedNumberScheduled),
-    number(d.status?.numberAvailable),
+    orZero(d.status?.desiredNumberScheduled),
+    orZero(d.status?.currentNumberScheduled),
+    orZero(d.status?.numberReady),
+    orZero(d.status?.updatedNumberScheduled),
+    orZero(d.status?.numberAvailable),
     formatLabels(d.spec.template?.spec?.nodeSelector),
     age(d, now),
     ...containerCells(d.spec.template?.spec?.containers),
@@ -90,9 +91,9 @@ function jobStatus(job: Job): string {
 }
 
 function jobCompletions(job: Job): string {
-  const succeeded = number(job.status?.succeeded);
+  const succeeded = orZero(job.status?.succeeded);
   if (job.spec.completions !== undefined) return `${succeeded}/${job.spec.completions}`;
-  const parallelism = number(job.spec.parallelism);
+  const parallelism = orZero(job.spec.parallelism);
   return parallelism > 1 ? `${succeeded}/1 of ${parallelism}` : `${succeeded}/1`;
 }
 
@@ -136,23 +137,26 @@ function metricCell(spec: V2MetricSpec, status: V2MetricStatus | undefined): str
     const current = (status?.resource ?? status?.containerResource)?.current;
     if (source.target.averageValue !== undefined)
       return `${source.name}: ${current?.averageValue ?? unknown}/${source.target.averageValue}`;
-    const now = current?.averageUtilization === undefined ? unknown : `${current.averageUtilization}%`;
+    const utilization = current?.averageUtilization === undefined ? unknown : `${current.averageUtilization}%`;
     const target = source.target.averageUtilization === undefined ? '<auto>' : `${source.target.averageUtilization}%`;
-    return `${source.name}: ${now}/${target}`;
+    return `${source.name}: ${utilization}/${target}`;
   }
   if (spec.pods) return `${status?.pods?.current.averageValue ?? unknown}/${spec.pods.target.averageValue ?? ''}`;
-  const outside = spec.external ?? spec.object;
-  if (!outside) return '<unknown type>';
+  const externalOrObject = spec.external ?? spec.object;
+  if (!externalOrObject) return '<unknown type>';
   const current = (status?.external ?? status?.object)?.current;
-  return outside.target.averageValue !== undefined
-    ? `${current?.averageValue ?? unknown}/${outside.target.averageValue} (avg)`
-    : `${current?.value ?? unknown}/${outside.target.value ?? ''}`;
+  return externalOrObject.target.averageValue !== undefined
+    ? `${current?.averageValue ?? unknown}/${externalOrObject.target.averageValue} (avg)`
+    : `${current?.value ?? unknown}/${externalOrObject.target.value ?? ''}`;
 }
+
+const maxMetricsShown = 2;
 
 function metricsCell(specs: readonly V2MetricSpec[], statuses: readonly V2MetricStatus[]): string {
   if (specs.length === 0) return none;
-  const shown = specs.slice(0, 2).map((spec, i) => metricCell(spec, statuses[i]));
-  return specs.length > 2 ? `${shown.join(', ')} + ${specs.length - 2} more...` : shown.join(', ');
+  const shown = specs.slice(0, maxMetricsShown).map((spec, i) => metricCell(spec, statuses[i]));
+  const hidden = specs.length - shown.length;
+  return hidden > 0 ? `${shown.join(', ')} + ${hidden} more...` : shown.join(', ');
 }
 
 export const autoscalerColumns = columns<V2HorizontalPodAutoscaler>(
@@ -163,7 +167,7 @@ export const autoscalerColumns = columns<V2HorizontalPodAutoscaler>(
     metricsCell(h.spec.metrics ?? [], h.status?.currentMetrics ?? []),
     h.spec.minReplicas === undefined ? unset : String(h.spec.minReplicas),
     h.spec.maxReplicas,
-    number(h.status?.currentReplicas),
+    orZero(h.status?.currentReplicas),
     age(h, now),
   ],
 );
@@ -173,13 +177,14 @@ export const autoscalerV1Columns = columns<HorizontalPodAutoscaler>(
   (h, now) => {
     const target = h.spec.targetCPUUtilizationPercentage;
     const current = h.status?.currentCPUUtilizationPercentage;
+    const utilization = current === undefined ? '<unknown>' : `${current}%`;
     return [
       h.metadata.name,
       `${h.spec.scaleTargetRef.kind}/${h.spec.scaleTargetRef.name}`,
-      target === undefined ? none : `cpu: ${current === undefined ? '<unknown>' : `${current}%`}/${target}%`,
+      target === undefined ? none : `cpu: ${utilization}/${target}%`,
       h.spec.minReplicas === undefined ? unset : String(h.spec.minReplicas),
       h.spec.maxReplicas,
-      number(h.status?.currentReplicas),
+      orZero(h.status?.currentReplicas),
       age(h, now),
     ];
   },
@@ -191,7 +196,7 @@ export const disruptionBudgetColumns = columns<PodDisruptionBudget>(
     p.metadata.name,
     String(p.spec?.minAvailable ?? 'N/A'),
     String(p.spec?.maxUnavailable ?? 'N/A'),
-    number(p.status?.disruptionsAllowed),
+    orZero(p.status?.disruptionsAllowed),
     age(p, now),
   ],
 );
@@ -210,7 +215,7 @@ export const controllerRevisionColumns = columns<ControllerRevision>('Name|Contr
 
 export const scaleColumns = columns<Scale>('Name~|Desired#|Available#|Age', (s, now) => [
   s.metadata.name,
-  number(s.spec?.replicas),
-  number(s.status?.replicas),
+  orZero(s.spec?.replicas),
+  orZero(s.status?.replicas),
   age(s, now),
 ]);

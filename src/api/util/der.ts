@@ -26,20 +26,29 @@ export function pemBytes(pem: string, label: string): Uint8Array | undefined {
   }
 }
 
-/** The TLV element at `at`. Throws a DerError if it is truncated. */
+const longFormFlag = 0x80;
+const maxLengthBytes = 4;
+
+/** The tag-length-value element at `at`. Throws a DerError if it is truncated. */
 export function derElement(bytes: Uint8Array, at: number): DerElement {
   const broken = () => new DerError('malformed DER');
   const tag = bytes[at];
   let length = bytes[at + 1];
   if (tag === undefined || length === undefined) throw broken();
   let start = at + 2;
-  if (length >= 0x80) {
-    const size = length & 0x7f;
-    if (size === 0 || size > 4) throw broken();
+  if (length >= longFormFlag) {
+    // In the long form, the other bits are the number of bytes that hold the length.
+    const size = length - longFormFlag;
+    if (size === 0 || size > maxLengthBytes) throw broken();
     length = 0;
-    for (const end = start + size; start < end; start++) length = length * 256 + (bytes[start] ?? Number.NaN);
+    for (let i = 0; i < size; i++) {
+      const byte = bytes[start + i];
+      if (byte === undefined) throw broken();
+      length = length * 256 + byte;
+    }
+    start += size;
   }
-  if (!(start + length <= bytes.length)) throw broken();
+  if (start + length > bytes.length) throw broken();
   return { tag, start, end: start + length };
 }
 

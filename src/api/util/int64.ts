@@ -1,7 +1,9 @@
 /** Parses a decimal int64 exactly (strconv.ParseInt). Undefined if the text is malformed or out of range. */
 export function parseInt64(text = ''): bigint | undefined {
-  const value = /^[+-]?\d+$/.test(text) ? BigInt(text) : undefined;
-  return value === BigInt.asIntN(64, value ?? 0n) ? value : undefined;
+  if (!/^[+-]?\d+$/.test(text)) return undefined;
+  const value = BigInt(text);
+  const fits = value === BigInt.asIntN(64, value);
+  return fits ? value : undefined;
 }
 
 /** Whether a parsed JSON number can have been an int64, whose extremes round to ±2^63. */

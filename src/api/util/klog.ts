@@ -5,6 +5,9 @@ import { formatMicroTime } from '../time.ts';
 
 /** `source` is the file and line that log the message upstream. */
 export function klog(clock: Clock, severity: 'I' | 'W' | 'E' | 'F', source: string, message: string): string {
-  const time = formatMicroTime(clock.now()).slice(5, -1).replace('-', '').replace('T', ' ');
-  return `${severity}${time}       1 ${source}] ${message}`;
+  // "2026-01-02T03:04:05.678000Z" becomes "0102 03:04:05.678000".
+  const withoutYearAndZone = formatMicroTime(clock.now()).slice('YYYY-'.length, -'Z'.length);
+  const time = withoutYearAndZone.replace('-', '').replace('T', ' ');
+  const paddedPid = '      1';
+  return `${severity}${time} ${paddedPid} ${source}] ${message}`;
 }

@@ -197,7 +197,7 @@ export function validateMeta(metadata: ObjectMeta, type: string, namespaced: boo
   const errors: FieldErrorList = [];
   const nameCheck = nameChecks[type] ?? isDns1123Subdomain;
   if (metadata.generateName) {
-    // A generated suffix follows: a trailing dash is fine.
+    // A trailing dash is valid, because a generated suffix will follow it. It is replaced by a letter for the check.
     const prefix = metadata.generateName.endsWith('-')
       ? `${metadata.generateName.slice(0, -1)}a`
       : metadata.generateName;
@@ -273,6 +273,8 @@ export function validateLabelSelector(
   }
 }
 
+const httpPathPattern = /^[A-Za-z0-9/\-._~%!$&'()*+,;=:]+$/;
+
 /** A domain, a slash, a path (IsDomainPrefixedPath): "acme.io/foo". */
 export function domainPrefixedPath(errors: FieldErrorList, at: FieldPath, value: string): void {
   if (value === '') {
@@ -287,7 +289,7 @@ export function domainPrefixedPath(errors: FieldErrorList, at: FieldPath, value:
     return;
   }
   for (const message of isDns1123Subdomain(host)) errors.push(invalid(at, host, message));
-  if (!/^[A-Za-z0-9/\-._~%!$&'()*+,;=:]+$/.test(rest))
+  if (!httpPathPattern.test(rest))
     errors.push(invalid(at, rest, regexError('Invalid path', "[A-Za-z0-9/\\-._~%!$&'()*+,;=:]+")));
 }
 

@@ -43,6 +43,7 @@ export function isIpAddressName(name: string): string[] {
   return errors.map(({ detail }) => detail);
 }
 
+/** Returns whether the CIDR block is accepted. */
 export function checkCidr(errors: FieldErrorList, at: FieldPath, value: string, old?: readonly string[]): boolean {
   const cidr = parseCidrBlock(value);
   if (old?.includes(value)) return true;
@@ -67,12 +68,14 @@ function isLoopback(ip: Ip): boolean {
   return isIpv6Address(ip) ? formatIp(ip) === '::1' : ip.bytes[0] === 127;
 }
 
+/** In fe80::/10 or 169.254.0.0/16. */
 function isLinkLocalUnicast(ip: Ip): boolean {
   const [first, second = 0] = ip.bytes;
   if (isIpv6Address(ip)) return first === 0xfe && (second & 0xc0) === 0x80;
   return first === 169 && second === 254;
 }
 
+/** An IPv6 multicast address whose scope is 2 (link-local), or an address in 224.0.0.0/24. */
 function isLinkLocalMulticast(ip: Ip): boolean {
   const [first, second = 0, third] = ip.bytes;
   if (isIpv6Address(ip)) return first === 0xff && (second & 0x0f) === 2;

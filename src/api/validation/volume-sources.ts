@@ -18,6 +18,12 @@ import type {
 import { isDns1123Label, isDns1123Subdomain, isInRange } from '../names.ts';
 import { check, oneOf } from './common.ts';
 
+const maxPartition = 255;
+const maxLun = 255;
+const maxTenantLength = 64;
+const maxIscsiNameLength = 64;
+const maxDriverNameLength = 63;
+
 /** One error for each of the fields that is empty. */
 export function requireFields<T extends object>(
   errors: FieldErrorList,
@@ -64,7 +70,7 @@ export function checkHostPath(errors: FieldErrorList, at: FieldPath, { path, typ
 }
 
 function checkPartition(errors: FieldErrorList, at: FieldPath, partition = 0): void {
-  if (partition < 0 || partition > 255)
+  if (partition < 0 || partition > maxPartition)
     errors.push(invalid(at.child('partition'), partition, 'must be between 1 and 255, inclusive'));
 }
 
@@ -90,7 +96,7 @@ const registryMessage = 'must be a host:port pair or multiple pairs separated by
 export function checkQuobyte(errors: FieldErrorList, at: FieldPath, source: QuobyteVolumeSource): void {
   const { registry = '', tenant = '' } = source;
   if (registry === '') errors.push(required(at.child('registry'), registryMessage));
-  else if (tenant.length >= 65)
+  else if (tenant.length > maxTenantLength)
     errors.push(required(at.child('tenant'), 'must be a UUID and may not exceed a length of 64 characters'));
   else
     for (const pair of registry.split(','))
@@ -107,7 +113,7 @@ export function checkFlocker(errors: FieldErrorList, at: FieldPath, source: Floc
 }
 
 function checkLun(errors: FieldErrorList, at: FieldPath, lun: number): void {
-  for (const message of isInRange(lun, 0, 255)) errors.push(invalid(at.child('lun'), lun, message));
+  for (const message of isInRange(lun, 0, maxLun)) errors.push(invalid(at.child('lun'), lun, message));
 }
 
 export function checkFibreChannel(errors: FieldErrorList, at: FieldPath, source: FCVolumeSource): void {
@@ -128,9 +134,9 @@ const qualifiedNames: Record<string, RegExp> = {
   naa: /^naa.[A-Za-z0-9]{32}$/,
 };
 
-function checkQualifiedName(errors: FieldErrorList, at: FieldPath, name: string, unknown: string): void {
+function checkQualifiedName(errors: FieldErrorList, at: FieldPath, name: string, unknownPrefixMessage: string): void {
   const pattern = qualifiedNames[name.slice(0, 3)];
-  if (!pattern) errors.push(invalid(at, name, unknown));
+  if (!pattern) errors.push(invalid(at, name, unknownPrefixMessage));
   else if (!pattern.test(name)) errors.push(invalid(at, name, 'must be valid format'));
 }
 
@@ -141,11 +147,15 @@ export function checkIscsi(
   source: ISCSIVolumeSource | ISCSIPersistentVolumeSource,
   volumeName?: string,
 ): void {
-  const unknown =
+  const unknownPrefixMessage =
     volumeName === undefined ? 'must be valid format starting with iqn, eui, or naa' : 'must be valid format';
   const { targetPortal = '', iqn, lun = 0, initiatorName, secretRef } = source;
   requireFields(errors, at, source, 'targetPortal');
-  if (volumeName !== undefined && initiatorName !== undefined && `${volumeName}:${targetPortal}`.length > 64)
+  if (
+    volumeName !== undefined &&
+    initiatorName !== undefined &&
+    `${volumeName}:${targetPortal}`.length > maxIscsiNameLength
+  )
     errors.push(
       invalid(
         at.child('targetportal'),
@@ -154,11 +164,12 @@ export function checkIscsi(
       ),
     );
   if (!iqn) errors.push(required(at.child('iqn')));
-  else checkQualifiedName(errors, at.child('iqn'), iqn, unknown);
+  else checkQualifiedName(errors, at.child('iqn'), iqn, unknownPrefixMessage);
   checkLun(errors, at, lun);
   if ((source.chapAuthDiscovery || source.chapAuthSession) && !secretRef) errors.push(required(at.child('secretRef')));
   if (volumeName !== undefined && secretRef) requireFields(errors, at.child('secretRef'), secretRef, 'name');
-  if (initiatorName !== undefined) checkQualifiedName(errors, at.child('initiatorname'), initiatorName, unknown);
+  if (initiatorName !== undefined)
+    checkQualifiedName(errors, at.child('initiatorname'), initiatorName, unknownPrefixMessage);
 }
 
 export function checkFlex(
@@ -198,9 +209,9 @@ export function checkStorageOs(
   if (volumeNamespace) check(errors, at.child('volumeNamespace'), volumeNamespace, isDns1123Label);
 }
 
-/** ValidateCSIDriverName */
+/** Validates the name of a CSI driver (ValidateCSIDriverName). */
 export function checkDriverName(errors: FieldErrorList, at: FieldPath, name = ''): void {
   if (name === '') errors.push(required(at));
-  if (name.length > 63) errors.push(tooLong(at, 63));
+  if (name.length > maxDriverNameLength) errors.push(tooLong(at, maxDriverNameLength));
   for (const message of isDns1123Subdomain(name.toLowerCase())) errors.push(invalid(at, name, message));
 }

@@ -190,6 +190,9 @@ export class Evaluation {
   }
 }
 
+/** The empty kind of CONNECT makes the request's `options` null. */
+const optionsKinds = { CREATE: 'CreateOptions', UPDATE: 'UpdateOptions', DELETE: 'DeleteOptions', CONNECT: '' };
+
 /** The request of an AdmissionReview, without uid, object and oldObject. */
 export function admissionRequest(attributes: AdmissionAttributes, { resource: matched }: Matched) {
   const { resource, subresource, operation, name, namespace, user, dryRun, context } = attributes;
@@ -200,8 +203,8 @@ export function admissionRequest(attributes: AdmissionAttributes, { resource: ma
     kind: sub?.kind ?? kind,
   });
   const resourceOf = ({ group, version, resource: plural }: typeof resource) => ({ group, version, resource: plural });
-  const options = { CREATE: 'CreateOptions', UPDATE: 'UpdateOptions', DELETE: 'DeleteOptions', CONNECT: '' }[operation];
-  const patch = context.info.verb === 'patch' && operation !== 'DELETE';
+  const optionsKind = optionsKinds[operation];
+  const isPatch = context.info.verb === 'patch' && operation !== 'DELETE';
   const query = context.url.searchParams;
   const fieldManager = query.get('fieldManager');
   const fieldValidation = query.get('fieldValidation');
@@ -222,9 +225,9 @@ export function admissionRequest(attributes: AdmissionAttributes, { resource: ma
       ...(Object.keys(user.extra).length > 0 && { extra: user.extra }),
     },
     dryRun,
-    options: options
+    options: optionsKind
       ? {
-          kind: patch ? 'PatchOptions' : options,
+          kind: isPatch ? 'PatchOptions' : optionsKind,
           apiVersion: 'meta.k8s.io/v1',
           ...(dryRun && { dryRun: ['All'] }),
           ...(fieldManager && { fieldManager }),

@@ -47,13 +47,14 @@ function ruleMatches(
   { operation, subresource, name }: AdmissionAttributes,
   resource: ResourceInfo,
 ): boolean {
-  const cluster = !resource.namespaced;
+  const isClusterScoped = !resource.namespaced;
+  const scopeMatches = rule.scope === undefined || rule.scope === '*' || (rule.scope === 'Cluster') === isClusterScoped;
   return (
     has(rule.operations, operation) &&
     has(rule.apiGroups, resource.group) &&
     has(rule.apiVersions, resource.version) &&
     resourceMatches(rule.resources, resource.resource, subresource) &&
-    (rule.scope === undefined || rule.scope === '*' || (rule.scope === 'Cluster') === cluster) &&
+    scopeMatches &&
     (!rule.resourceNames?.length || rule.resourceNames.includes(name))
   );
 }
@@ -72,7 +73,7 @@ export async function convert(
   return to.fromStorage?.(stored) ?? stored;
 }
 
-/** The labels for a namespaceSelector. Undefined, which always matches, for cluster-scoped kinds but Namespace. */
+/** The labels for a namespaceSelector. Undefined for cluster-scoped kinds except Namespace: they always match. */
 async function namespaceLabels(
   catalog: Catalog,
   { resource, subresource, namespace, object, old, name, context }: AdmissionAttributes,
@@ -105,10 +106,11 @@ const selects = (selector: LabelSelector | undefined, labels: Record<string, str
 const isEmpty = (selector: LabelSelector | undefined) =>
   !selector || (!selector.matchExpressions?.length && Object.keys(selector.matchLabels ?? {}).length === 0);
 
+const admissionResources = /^(validating|mutating)(webhookconfigurations|admissionpolicies|admissionpolicybindings)$/;
+
 /** Webhook configurations, policies and bindings are exempt from webhooks and policies. */
 export const isExempt = ({ resource }: AdmissionAttributes): boolean =>
-  resource.group === 'admissionregistration.k8s.io' &&
-  /^(validating|mutating)(webhookconfigurations|admissionpolicies|admissionpolicybindings)$/.test(resource.resource);
+  resource.group === 'admissionregistration.k8s.io' && admissionResources.test(resource.resource);
 
 // Components depend on these, so a policy that denied them could break the cluster (kubeapiserver/admission/exclusion).
 const reviews = new Set([
@@ -131,7 +133,7 @@ export async function match(
   attributes: AdmissionAttributes,
 ): Promise<Matched | undefined> {
   const { resource, object, old } = attributes;
-  const here = (rules: readonly Rule[]): ResourceInfo | undefined => {
+  const matchingResource = (rules: readonly Rule[]): ResourceInfo | undefined => {
     if (rules.some((rule) => ruleMatches(rule, attributes, resource))) return resource;
     if (criteria.matchPolicy !== 'Equivalent') return undefined;
     for (const { resource: other } of catalog.all())
@@ -143,8 +145,8 @@ export async function match(
         return other;
     return undefined;
   };
-  if (here(criteria.exclude)) return undefined;
-  const matched = criteria.rules.length === 0 ? resource : here(criteria.rules);
+  if (matchingResource(criteria.exclude)) return undefined;
+  const matched = criteria.rules.length === 0 ? resource : matchingResource(criteria.rules);
   if (!matched) return undefined;
   if (!isEmpty(criteria.namespaceSelector)) {
     const labels = await namespaceLabels(catalog, attributes);
@@ -156,6 +158,9 @@ export async function match(
     );
     if (!either) return undefined;
   }
-  const [now, before] = await Promise.all([convert(object, resource, matched), convert(old, resource, matched)]);
-  return { resource: matched, object: now, old: before };
+  const [convertedObject, convertedOld] = await Promise.all([
+    convert(object, resource, matched),
+    convert(old, resource, matched),
+  ]);
+  return { resource: matched, object: convertedObject, old: convertedOld };
 }

@@ -37,27 +37,32 @@ import { oneOf, validateMatch, validateRules, validateSelectors } from './match-
 import { expressionOf } from './policies/mutating.ts';
 import { validateWebhookClient } from './webhook-client-validation.ts';
 
-const spec = path('spec');
+const specPath = path('spec');
+const maxMatchConditions = 64;
+const maxTimeoutSeconds = 30;
+const celIdentifier = /^[_a-zA-Z][_a-zA-Z0-9]*$/;
+
 function validateConditions(
   errors: FieldErrorList,
   conditions: readonly MatchCondition[] | undefined,
   scope: Scope,
   at: FieldPath,
 ): void {
-  if ((conditions?.length ?? 0) > 64) errors.push(tooMany(at, conditions?.length ?? 0, 64));
+  if ((conditions?.length ?? 0) > maxMatchConditions)
+    errors.push(tooMany(at, conditions?.length ?? 0, maxMatchConditions));
   const names = new Set<string>();
   for (const [i, { name, expression }] of (conditions ?? []).entries()) {
     const here = at.index(i);
     if (expression.trim() === '') errors.push(required(here.child('expression')));
-    else expressionError(errors, expression.trim(), scope, ['bool'], here.child('expression'));
+    else checkExpression(errors, expression.trim(), scope, ['bool'], here.child('expression'));
     if (name === '') errors.push(required(here.child('name')));
-    else for (const wrong of isQualifiedName(name)) errors.push(invalid(here.child('name'), name, wrong));
+    else for (const problem of isQualifiedName(name)) errors.push(invalid(here.child('name'), name, problem));
     if (name !== '' && names.has(name)) errors.push(duplicate(here.child('name'), name));
     names.add(name);
   }
 }
 
-function expressionError(
+function checkExpression(
   errors: FieldErrorList,
   text: string,
   scope: Scope,
@@ -68,12 +73,15 @@ function expressionError(
   if (!compiled.ok) errors.push(invalid(at, text, compiled.error));
 }
 
-const conditionScope = (params: boolean): Scope => ({ params, authorizer: true, variables: new Map() });
+const conditionScope = ({ params }: { params: boolean }): Scope => ({ params, authorizer: true, variables: new Map() });
 
-function fullName(errors: FieldErrorList, at: FieldPath, name: string): void {
-  if (!name) return void errors.push(required(at));
-  const wrong = isDns1123Subdomain(name);
-  if (wrong.length > 0) errors.push(invalid(at, name, wrong.join(',')));
+function checkWebhookName(errors: FieldErrorList, at: FieldPath, name: string): void {
+  if (!name) {
+    errors.push(required(at));
+    return;
+  }
+  const problems = isDns1123Subdomain(name);
+  if (problems.length > 0) errors.push(invalid(at, name, problems.join(',')));
   else if (name.split('.').length < 3)
     errors.push(invalid(at, name, 'should be a domain with at least three segments separated by dots'));
 }
@@ -103,21 +111,21 @@ function tolerated(now: Configuration, old: Configuration | undefined) {
 function validateWebhooks(object: KubeObject, before?: KubeObject): FieldErrorList {
   const configuration = object as unknown as Configuration;
   const { webhooks = [], kind } = configuration;
-  const fine = tolerated(configuration, before as unknown as Configuration | undefined);
+  const tolerate = tolerated(configuration, before as unknown as Configuration | undefined);
   const errors: FieldErrorList = [];
   const names = new Set<string>();
   for (const [i, webhook] of webhooks.entries()) {
     const at = path('webhooks').index(i);
-    fullName(errors, at.child('name'), webhook.name);
+    checkWebhookName(errors, at.child('name'), webhook.name);
     validateRules(errors, webhook.rules, at.child('rules'));
     oneOf(errors, at.child('failurePolicy'), webhook.failurePolicy ?? 'Fail', ['Fail', 'Ignore']);
     oneOf(errors, at.child('matchPolicy'), webhook.matchPolicy ?? 'Exact', ['Equivalent', 'Exact']);
-    const effects = fine.effects ? ['None', 'NoneOnDryRun', 'Some', 'Unknown'] : noEffects;
+    const effects = tolerate.effects ? ['None', 'NoneOnDryRun', 'Some', 'Unknown'] : noEffects;
     if (!webhook.sideEffects)
       errors.push(required(at.child('sideEffects'), `must specify one of ${effects.join(', ')}`));
     else oneOf(errors, at.child('sideEffects'), webhook.sideEffects, effects);
     const seconds = webhook.timeoutSeconds;
-    if (seconds !== undefined && (seconds > 30 || seconds < 1))
+    if (seconds !== undefined && (seconds > maxTimeoutSeconds || seconds < 1))
       errors.push(invalid(at.child('timeoutSeconds'), seconds, 'the timeout value must be between 1 and 30 seconds'));
     validateSelectors(errors, webhook, at);
     if (kind === 'MutatingWebhookConfiguration')
@@ -128,21 +136,41 @@ function validateWebhooks(object: KubeObject, before?: KubeObject): FieldErrorLi
         ['IfNeeded', 'Never'],
       );
     errors.push(...validateWebhookClient(webhook.clientConfig, at.child('clientConfig')));
-    if (!fine.conditions)
-      validateConditions(errors, webhook.matchConditions, conditionScope(false), at.child('matchConditions'));
-    reviewVersions(errors, webhook.admissionReviewVersions ?? [], at.child('admissionReviewVersions'), fine.versions);
-    if (webhook.name && names.has(webhook.name) && !fine.names) errors.push(duplicate(at.child('name'), webhook.name));
+    if (!tolerate.conditions)
+      validateConditions(
+        errors,
+        webhook.matchConditions,
+        conditionScope({ params: false }),
+        at.child('matchConditions'),
+      );
+    checkReviewVersions(
+      errors,
+      webhook.admissionReviewVersions ?? [],
+      at.child('admissionReviewVersions'),
+      tolerate.versions,
+    );
+    if (webhook.name && names.has(webhook.name) && !tolerate.names)
+      errors.push(duplicate(at.child('name'), webhook.name));
     names.add(webhook.name);
   }
   return errors;
 }
 
-function reviewVersions(errors: FieldErrorList, versions: readonly string[], at: FieldPath, any: boolean): void {
-  if (versions.length === 0) return void errors.push(required(at, 'must specify one of v1, v1beta1'));
+function checkReviewVersions(
+  errors: FieldErrorList,
+  versions: readonly string[],
+  at: FieldPath,
+  allowUnknown: boolean,
+): void {
+  if (versions.length === 0) {
+    errors.push(required(at, 'must specify one of v1, v1beta1'));
+    return;
+  }
   for (const [i, version] of versions.entries())
     if (versions.indexOf(version) < i) errors.push(invalid(at.index(i), version, 'duplicate version'));
-    else for (const wrong of isDns1035Label(version)) errors.push(invalid(at.index(i), version, wrong));
-  if (!any && !knownVersion(versions)) errors.push(invalid(at, versions, 'must include at least one of v1, v1beta1'));
+    else for (const problem of isDns1035Label(version)) errors.push(invalid(at.index(i), version, problem));
+  if (!allowUnknown && !knownVersion(versions))
+    errors.push(invalid(at, versions, 'must include at least one of v1, v1beta1'));
 }
 
 type PolicySpec = Pick<
@@ -162,41 +190,48 @@ function validateParamKind(errors: FieldErrorList, { apiVersion = '', kind = '' 
   else if (parts.length > 2) errors.push(invalid(where, apiVersion, `unexpected GroupVersion string: ${apiVersion}`));
   else {
     const [version = '', group = ''] = [...parts].reverse();
-    const wrongGroup = group === '' ? [] : isDns1123Subdomain(group);
-    if (wrongGroup.length > 0) errors.push(invalid(where, group, wrongGroup.join(',')));
-    const wrong = isDns1035Label(version);
+    const groupProblems = group === '' ? [] : isDns1123Subdomain(group);
+    if (groupProblems.length > 0) errors.push(invalid(where, group, groupProblems.join(',')));
+    const problems = isDns1035Label(version);
     if (version === '') errors.push(invalid(where, apiVersion, 'version must be specified'));
-    else if (wrong.length > 0) errors.push(invalid(where, version, wrong.join(',')));
+    else if (problems.length > 0) errors.push(invalid(where, version, problems.join(',')));
   }
-  const wrong = isDns1035Label(kind.toLowerCase());
+  const problems = isDns1035Label(kind.toLowerCase());
   if (kind === '') errors.push(required(at.child('kind')));
-  else if (wrong.length > 0)
-    errors.push(invalid(at.child('kind'), kind, `may have mixed case, but should otherwise match: ${wrong.join(',')}`));
+  else if (problems.length > 0)
+    errors.push(
+      invalid(at.child('kind'), kind, `may have mixed case, but should otherwise match: ${problems.join(',')}`),
+    );
 }
 
 /** Validates the fields common to both policy kinds. Returns the scope for the remaining expressions. */
-function validatePolicySpec(errors: FieldErrorList, it: PolicySpec, mutation: boolean, old?: PolicySpec): Scope {
-  oneOf(errors, spec.child('failurePolicy'), it.failurePolicy, ['Fail', 'Ignore']);
-  if (it.paramKind) validateParamKind(errors, it.paramKind, spec.child('paramKind'));
-  const at = spec.child('matchConstraints');
-  if (!it.matchConstraints) errors.push(required(at));
+function validatePolicySpec(
+  errors: FieldErrorList,
+  spec: PolicySpec,
+  { mutation }: { mutation: boolean },
+  old?: PolicySpec,
+): Scope {
+  oneOf(errors, specPath.child('failurePolicy'), spec.failurePolicy, ['Fail', 'Ignore']);
+  if (spec.paramKind) validateParamKind(errors, spec.paramKind, specPath.child('paramKind'));
+  const at = specPath.child('matchConstraints');
+  if (!spec.matchConstraints) errors.push(required(at));
   else {
-    validateMatch(errors, it.matchConstraints, at);
-    if (!it.matchConstraints.resourceRules?.length) errors.push(required(at.child('resourceRules')));
+    validateMatch(errors, spec.matchConstraints, at);
+    if (!spec.matchConstraints.resourceRules?.length) errors.push(required(at.child('resourceRules')));
   }
-  const params = it.paramKind !== undefined;
+  const params = spec.paramKind !== undefined;
   const sameConditions =
     old &&
-    deepEqual(old.paramKind ?? null, it.paramKind ?? null) &&
-    deepEqual(old.matchConditions ?? [], it.matchConditions ?? []);
+    deepEqual(old.paramKind ?? null, spec.paramKind ?? null) &&
+    deepEqual(old.matchConditions ?? [], spec.matchConditions ?? []);
   if (!sameConditions)
-    validateConditions(errors, it.matchConditions, conditionScope(params), spec.child('matchConditions'));
+    validateConditions(errors, spec.matchConditions, conditionScope({ params }), specPath.child('matchConditions'));
   const variables = new Map<string, { kind: 'dyn' }>();
   const scope: Scope = { params, authorizer: true, variables: variables as Scope['variables'], mutation };
-  for (const [i, { name, expression }] of (it.variables ?? []).entries()) {
-    const here = spec.child('variables').index(i);
+  for (const [i, { name, expression }] of (spec.variables ?? []).entries()) {
+    const here = specPath.child('variables').index(i);
     if (!name?.trim()) errors.push(required(here.child('name'), 'name is not specified'));
-    else if (!/^[_a-zA-Z][_a-zA-Z0-9]*$/.test(name) || reserved.includes(name))
+    else if (!celIdentifier.test(name) || reserved.includes(name))
       errors.push(invalid(here.child('name'), name, 'name is not a valid CEL identifier'));
     if (!expression?.trim()) {
       errors.push(required(here.child('expression'), 'expression is not specified'));
@@ -213,32 +248,37 @@ const maxAnnotations = 20;
 const maxAnnotationText = 5 * 1024;
 
 function validateValidatingPolicy(object: KubeObject, old?: KubeObject): FieldErrorList {
-  const { spec: it, metadata } = object as unknown as ValidatingAdmissionPolicy;
+  const { spec, metadata } = object as unknown as ValidatingAdmissionPolicy;
   const errors: FieldErrorList = [];
-  const scope = validatePolicySpec(errors, it, false, (old as unknown as ValidatingAdmissionPolicy | undefined)?.spec);
-  const { validations = [], auditAnnotations = [] } = it;
+  const scope = validatePolicySpec(
+    errors,
+    spec,
+    { mutation: false },
+    (old as unknown as ValidatingAdmissionPolicy | undefined)?.spec,
+  );
+  const { validations = [], auditAnnotations = [] } = spec;
   if (validations.length === 0 && auditAnnotations.length === 0)
     for (const name of ['validations', 'auditAnnotations'])
-      errors.push(required(spec.child(name), 'validations or auditAnnotations must contain at least one item'));
+      errors.push(required(specPath.child(name), 'validations or auditAnnotations must contain at least one item'));
   for (const [i, validation] of validations.entries())
-    validateValidation(errors, validation, scope, spec.child('validations').index(i));
+    validateValidation(errors, validation, scope, specPath.child('validations').index(i));
   if (auditAnnotations.length > maxAnnotations)
     errors.push(
       invalid(
-        spec.child('auditAnnotations'),
+        specPath.child('auditAnnotations'),
         auditAnnotations.map(({ key, valueExpression }) => ({ Key: key, ValueExpression: valueExpression })),
         `must not have more than ${maxAnnotations} auditAnnotations`,
       ),
     );
   const keys = new Set<string>();
   for (const [i, { key, valueExpression }] of auditAnnotations.entries()) {
-    const at = spec.child('auditAnnotations').index(i);
-    for (const wrong of isQualifiedName(`${metadata.name}/${key}`))
-      errors.push(invalid(at.child('key'), `${metadata.name}/${key}`, wrong));
+    const at = specPath.child('auditAnnotations').index(i);
+    for (const problem of isQualifiedName(`${metadata.name}/${key}`))
+      errors.push(invalid(at.child('key'), `${metadata.name}/${key}`, problem));
     if (!valueExpression.trim()) errors.push(required(at.child('valueExpression'), 'valueExpression is not specified'));
     else if (valueExpression.trim().length > maxAnnotationText)
       errors.push(required(at.child('valueExpression'), `must not exceed ${maxAnnotationText} bytes in length`));
-    else expressionError(errors, valueExpression, scope, ['string', 'null'], at.child('valueExpression'));
+    else checkExpression(errors, valueExpression, scope, ['string', 'null'], at.child('valueExpression'));
     if (keys.has(key)) errors.push(duplicate(at.child('key'), key));
     keys.add(key);
   }
@@ -248,11 +288,11 @@ function validateValidatingPolicy(object: KubeObject, old?: KubeObject): FieldEr
 function validateValidation(errors: FieldErrorList, validation: Validation, scope: Scope, at: FieldPath): void {
   const { expression, message = '', messageExpression = '', reason } = validation;
   if (expression.trim() === '') errors.push(required(at.child('expression'), 'expression is not specified'));
-  else expressionError(errors, expression, scope, ['bool'], at.child('expression'));
+  else checkExpression(errors, expression, scope, ['bool'], at.child('expression'));
   if (messageExpression !== '' && messageExpression.trim() === '')
     errors.push(invalid(at.child('messageExpression'), messageExpression, 'must be non-empty if specified'));
   else if (messageExpression !== '')
-    expressionError(
+    checkExpression(
       errors,
       messageExpression,
       { ...scope, authorizer: false },
@@ -268,20 +308,26 @@ function validateValidation(errors: FieldErrorList, validation: Validation, scop
 }
 
 function validateMutatingPolicy(object: KubeObject, old?: KubeObject): FieldErrorList {
-  const it = (object as unknown as MutatingAdmissionPolicy).spec ?? {};
+  const spec = (object as unknown as MutatingAdmissionPolicy).spec ?? {};
   const errors: FieldErrorList = [];
-  const scope = validatePolicySpec(errors, it, true, (old as unknown as MutatingAdmissionPolicy | undefined)?.spec);
-  oneOf(errors, spec.child('reinvocationPolicy'), it.reinvocationPolicy, ['IfNeeded', 'Never']);
-  if (!it.mutations?.length) errors.push(required(spec.child('mutations'), 'mutations must contain at least one item'));
-  for (const [i, mutation] of (it.mutations ?? []).entries()) {
-    const at = spec.child('mutations').index(i);
+  const scope = validatePolicySpec(
+    errors,
+    spec,
+    { mutation: true },
+    (old as unknown as MutatingAdmissionPolicy | undefined)?.spec,
+  );
+  oneOf(errors, specPath.child('reinvocationPolicy'), spec.reinvocationPolicy, ['IfNeeded', 'Never']);
+  if (!spec.mutations?.length)
+    errors.push(required(specPath.child('mutations'), 'mutations must contain at least one item'));
+  for (const [i, mutation] of (spec.mutations ?? []).entries()) {
+    const at = specPath.child('mutations').index(i);
     oneOf(errors, at.child('patchType'), mutation.patchType, ['ApplyConfiguration', 'JSONPatch']);
     const field = mutation.patchType === 'JSONPatch' ? 'jsonPatch' : 'applyConfiguration';
     const [text, type] = expressionOf(mutation);
     if (!mutation[field])
       errors.push(required(at.child(field), `must be specified when patchType is ${mutation.patchType}`));
     else if (text.trim() === '') errors.push(required(at.child(field, 'expression'), 'expression is not specified'));
-    else expressionError(errors, text, scope, [type], at.child(field, 'expression'));
+    else checkExpression(errors, text, scope, [type], at.child(field, 'expression'));
   }
   return errors;
 }
@@ -290,7 +336,7 @@ function validateParamRef(errors: FieldErrorList, ref: ParamRef, at: FieldPath):
   const { name, selector, parameterNotFoundAction: action } = ref;
   const both = 'name and selector are mutually exclusive';
   if (name) {
-    for (const wrong of isValidPathSegmentName(name)) errors.push(invalid(at.child('name'), name, wrong));
+    for (const problem of isValidPathSegmentName(name)) errors.push(invalid(at.child('name'), name, problem));
     if (selector) errors.push(forbidden(at.child('name'), both));
   }
   if (selector) {
@@ -303,17 +349,17 @@ function validateParamRef(errors: FieldErrorList, ref: ParamRef, at: FieldPath):
 }
 
 function validateBinding(object: KubeObject): FieldErrorList {
-  const { spec: it } = object as unknown as ValidatingAdmissionPolicyBinding | MutatingAdmissionPolicyBinding;
+  const { spec } = object as unknown as ValidatingAdmissionPolicyBinding | MutatingAdmissionPolicyBinding;
   const errors: FieldErrorList = [];
-  if (!it?.policyName) errors.push(required(spec.child('policyName')));
+  if (!spec?.policyName) errors.push(required(specPath.child('policyName')));
   else
-    for (const wrong of isDns1123Subdomain(it.policyName))
-      errors.push(invalid(spec.child('policyName'), it.policyName, wrong));
-  if (it?.paramRef) validateParamRef(errors, it.paramRef, spec.child('paramRef'));
-  if (it?.matchResources) validateMatch(errors, it.matchResources, spec.child('matchResources'));
+    for (const problem of isDns1123Subdomain(spec.policyName))
+      errors.push(invalid(specPath.child('policyName'), spec.policyName, problem));
+  if (spec?.paramRef) validateParamRef(errors, spec.paramRef, specPath.child('paramRef'));
+  if (spec?.matchResources) validateMatch(errors, spec.matchResources, specPath.child('matchResources'));
   if (object.kind !== 'ValidatingAdmissionPolicyBinding') return errors;
   const { validationActions: actions = [] } = (object as unknown as ValidatingAdmissionPolicyBinding).spec ?? {};
-  const at = spec.child('validationActions');
+  const at = specPath.child('validationActions');
   for (const [i, action] of actions.entries()) {
     if (!['Audit', 'Deny', 'Warn'].includes(action))
       errors.push(notSupported(at.index(i), action, ['Audit', 'Deny', 'Warn']));

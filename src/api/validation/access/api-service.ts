@@ -5,6 +5,9 @@ import type { APIService } from '../../generated/types.ts';
 import { isDns1035Label, isDns1123Subdomain, isValidPortNum } from '../../names.ts';
 import { check, metadataPath, specPath, statusPath } from '../common.ts';
 
+const maxGroupPriority = 20_000;
+const maxVersionPriority = 1000;
+
 export function validateApiService({ metadata, spec }: APIService): FieldErrorList {
   const errors: FieldErrorList = [];
   const { group = '', version = '', groupPriorityMinimum, versionPriority, caBundle = '', service } = spec ?? {};
@@ -21,12 +24,12 @@ export function validateApiService({ metadata, spec }: APIService): FieldErrorLi
     errors.push(required(specPath.child('group'), 'only v1 may have an empty group and it better be legacy kube'));
   if (group !== '') check(errors, specPath.child('group'), group, isDns1123Subdomain);
   check(errors, specPath.child('version'), version, isDns1035Label);
-  const within = (field: string, value: number | undefined, max: number) => {
+  const checkPriority = (field: string, value: number | undefined, max: number) => {
     if (value === undefined || value <= 0 || value > max)
       errors.push(invalid(specPath.child(field), value ?? 0, `must be positive and less than ${max}`));
   };
-  within('groupPriorityMinimum', groupPriorityMinimum, 20_000);
-  within('versionPriority', versionPriority, 1000);
+  checkPriority('groupPriorityMinimum', groupPriorityMinimum, maxGroupPriority);
+  checkPriority('versionPriority', versionPriority, maxVersionPriority);
   const insecure = specPath.child('insecureSkipTLSVerify');
   if (!service) {
     if (caBundle !== '')

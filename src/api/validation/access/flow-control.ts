@@ -29,12 +29,12 @@ const maxEntropyBits = 60;
 export function validateFlowSchema({ metadata, spec }: FlowSchema): FieldErrorList {
   const errors: FieldErrorList = [];
   const { matchingPrecedence = 0, distinguisherMethod, priorityLevelConfiguration, rules = [] } = spec ?? {};
-  const precedence = (why: string) =>
+  const invalidPrecedence = (why: string) =>
     errors.push(invalid(specPath.child('matchingPrecedence'), matchingPrecedence, why));
-  if (matchingPrecedence <= 0) precedence('must be a positive value');
-  if (matchingPrecedence > maxPrecedence) precedence(`must not be greater than ${maxPrecedence}`);
+  if (matchingPrecedence <= 0) invalidPrecedence('must be a positive value');
+  if (matchingPrecedence > maxPrecedence) invalidPrecedence(`must not be greater than ${maxPrecedence}`);
   if (matchingPrecedence === 1 && metadata?.name !== 'exempt')
-    precedence("only the schema named 'exempt' may have matchingPrecedence 1");
+    invalidPrecedence("only the schema named 'exempt' may have matchingPrecedence 1");
   if (distinguisherMethod && !['ByNamespace', 'ByUser'].includes(distinguisherMethod.type))
     errors.push(
       notSupported(specPath.child('distinguisherMethod', 'type'), distinguisherMethod, ['ByNamespace', 'ByUser']),
@@ -64,31 +64,38 @@ const fieldOf: Record<string, 'user' | 'group' | 'serviceAccount'> = {
 };
 
 function subjectErrors(subject: FlowcontrolV1Subject, at: FieldPath): FieldErrorList {
-  const own = fieldOf[subject.kind];
-  if (!own) return [notSupported(at.child('kind'), subject.kind, ['Group', 'ServiceAccount', 'User'])];
+  const kindField = fieldOf[subject.kind];
+  if (!kindField) return [notSupported(at.child('kind'), subject.kind, ['Group', 'ServiceAccount', 'User'])];
   const errors: FieldErrorList = [];
-  const it = subject[own] as { name?: string; namespace?: string } | undefined;
-  if (!it) errors.push(required(at.child(own), `${own} is required when subject kind is '${subject.kind}'`));
+  const details = subject[kindField] as { name?: string; namespace?: string } | undefined;
+  if (!details)
+    errors.push(required(at.child(kindField), `${kindField} is required when subject kind is '${subject.kind}'`));
   else {
-    const name = at.child(own, 'name');
-    if (!it.name) errors.push(required(name));
-    else if (own === 'serviceAccount' && it.name !== '*') check(errors, name, it.name, isDns1123Subdomain);
-    const namespace = at.child(own, 'namespace');
-    if (own === 'serviceAccount' && !it.namespace)
+    const name = at.child(kindField, 'name');
+    if (!details.name) errors.push(required(name));
+    else if (kindField === 'serviceAccount' && details.name !== '*')
+      check(errors, name, details.name, isDns1123Subdomain);
+    const namespace = at.child(kindField, 'namespace');
+    if (kindField === 'serviceAccount' && !details.namespace)
       errors.push(required(namespace, 'must specify namespace for service account'));
-    else if (it.namespace) check(errors, namespace, it.namespace, isDns1123Label);
+    else if (details.namespace) check(errors, namespace, details.namespace, isDns1123Label);
   }
   for (const [kind, field] of Object.entries(fieldOf))
-    if (field !== own && subject[field])
+    if (field !== kindField && subject[field])
       errors.push(forbidden(at.child(field), `${field} is forbidden when subject kind is not '${kind}'`));
   return errors;
 }
 
 /** The list must not be empty, and * must be its only item if present. */
-function listErrors(list: readonly string[] | undefined, at: FieldPath, empty: string, others: string): FieldErrorList {
-  if (!list?.length) return [required(at, empty)];
+function listErrors(
+  list: readonly string[] | undefined,
+  at: FieldPath,
+  emptyMessage: string,
+  pluralNoun: string,
+): FieldErrorList {
+  if (!list?.length) return [required(at, emptyMessage)];
   if (list.length > 1 && list.includes('*'))
-    return [invalid(at, list, `if '*' is present, must not specify other ${others}`)];
+    return [invalid(at, list, `if '*' is present, must not specify other ${pluralNoun}`)];
   return [];
 }
 
@@ -153,9 +160,9 @@ function pathError(url: string): string | undefined {
   if (!url.startsWith('/')) return 'must start with slash';
   if (url.includes(' ')) return 'must not contain white-space';
   if (url.includes('//')) return 'must not contain double slash';
-  return /\*./.test(url) || (url.includes('*') && !url.endsWith('/*'))
-    ? 'wildcard can only do suffix matching'
-    : undefined;
+  const hasInnerWildcard = /\*./.test(url);
+  const hasPartialWildcard = url.includes('*') && !url.endsWith('/*');
+  return hasInnerWildcard || hasPartialWildcard ? 'wildcard can only do suffix matching' : undefined;
 }
 
 export function validatePriorityLevel({ metadata, spec }: PriorityLevelConfiguration): FieldErrorList {
@@ -163,7 +170,7 @@ export function validatePriorityLevel({ metadata, spec }: PriorityLevelConfigura
   const { type = '', limited, exempt } = spec ?? {};
   if ((metadata?.name === 'exempt') !== (type === 'Exempt'))
     errors.push(invalid(specPath.child('type'), type, "type must be 'Exempt' if and only if name is 'exempt'"));
-  const shares = (at: FieldPath, value: number | undefined, lendable: number | undefined) => {
+  const checkShares = (at: FieldPath, value: number | undefined, lendable: number | undefined) => {
     if (value !== undefined && value < 0)
       errors.push(invalid(at.child('nominalConcurrencyShares'), value, 'must be a non-negative integer'));
     if (lendable !== undefined && (lendable < 0 || lendable > 100))
@@ -171,13 +178,13 @@ export function validatePriorityLevel({ metadata, spec }: PriorityLevelConfigura
   };
   if (type === 'Exempt') {
     if (limited) errors.push(forbidden(specPath.child('limited'), 'must be nil if the type is not Limited'));
-    if (exempt) shares(specPath.child('exempt'), exempt.nominalConcurrencyShares, exempt.lendablePercent);
+    if (exempt) checkShares(specPath.child('exempt'), exempt.nominalConcurrencyShares, exempt.lendablePercent);
   } else if (type === 'Limited') {
     const at = specPath.child('limited');
     if (exempt) errors.push(forbidden(specPath.child('exempt'), 'must be nil if the type is Limited'));
     if (!limited) errors.push(required(at, 'must not be empty when type is Limited'));
     else {
-      shares(at, limited.nominalConcurrencyShares, limited.lendablePercent);
+      checkShares(at, limited.nominalConcurrencyShares, limited.lendablePercent);
       errors.push(...responseErrors(limited.limitResponse, at.child('limitResponse')));
       const { borrowingLimitPercent: borrowing } = limited;
       if (borrowing !== undefined && borrowing < 0)

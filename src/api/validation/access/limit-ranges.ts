@@ -11,8 +11,6 @@ const standardTypes = ['Pod', 'Container', 'PersistentVolumeClaim'];
 /** Amounts of this size or more are compared in whole units. */
 const maxMilliValue = Number((1n << 63n) - 1n) / 1000;
 
-type Amounts = Record<string, string> | undefined;
-
 export function validateLimitRange({ spec }: LimitRange): FieldErrorList {
   const errors: FieldErrorList = [];
   const seen = new Set<string>();
@@ -39,29 +37,30 @@ function validateType(errors: FieldErrorList, type: string, at: FieldPath): void
 function validateNames(errors: FieldErrorList, limit: LimitRangeItem, at: FieldPath): void {
   const { type } = limit;
   const test = type === 'Pod' || type === 'Container' ? checkContainerResource : checkStandard;
-  const names = (field: 'max' | 'min' | 'default' | 'defaultRequest' | 'maxLimitRequestRatio') => {
+  const checkNames = (field: 'max' | 'min' | 'default' | 'defaultRequest' | 'maxLimitRequestRatio') => {
     for (const name of Object.keys(limit[field] ?? {})) test(errors, at.child(field).key(name), name);
   };
-  names('max');
-  names('min');
+  checkNames('max');
+  checkNames('min');
   for (const field of ['default', 'defaultRequest'] as const)
-    if (type !== 'Pod') names(field);
+    if (type !== 'Pod') checkNames(field);
     else if (Object.keys(limit[field] ?? {}).length > 0)
       errors.push(forbidden(at.child(field), "may not be specified when `type` is 'Pod'"));
   if (type === 'PersistentVolumeClaim' && limit.min?.['storage'] === undefined && limit.max?.['storage'] === undefined)
     errors.push(
       required(at.child('limits'), 'either minimum or maximum storage value is required, but neither was provided'),
     );
-  names('maxLimitRequestRatio');
+  checkNames('maxLimitRequestRatio');
 }
 
 function validateAmounts(errors: FieldErrorList, limit: LimitRangeItem, name: string, at: FieldPath): void {
-  const of = (list: Amounts): string | undefined => list?.[name];
-  const [min, max, ratio] = [of(limit.min), of(limit.max), of(limit.maxLimitRequestRatio)];
+  const min = limit.min?.[name];
+  const max = limit.max?.[name];
+  const ratio = limit.maxLimitRequestRatio?.[name];
   const forPods = limit.type === 'Pod';
-  const defaultLimit = forPods ? undefined : of(limit.default);
-  const request = forPods ? undefined : of(limit.defaultRequest);
-  const order = (
+  const defaultLimit = forPods ? undefined : limit.default?.[name];
+  const request = forPods ? undefined : limit.defaultRequest?.[name];
+  const checkOrder = (
     low: string | undefined,
     lowName: string,
     high: string | undefined,
@@ -74,19 +73,20 @@ function validateAmounts(errors: FieldErrorList, limit: LimitRangeItem, name: st
         invalid(at.child(field).key(name), shown, `${lowName} value ${low} is greater than ${highName} value ${high}`),
       );
   };
-  order(min, 'min', max, 'max', 'min', min);
-  order(min, 'min', request, 'default request', 'defaultRequest', request);
-  order(request, 'default request', max, 'max', 'defaultRequest', request);
-  order(request, 'default request', defaultLimit, 'default limit', 'defaultRequest', request);
-  order(min, 'min', defaultLimit, 'default', 'default', min);
-  order(defaultLimit, 'default', max, 'max', 'default', max);
+  checkOrder(min, 'min', max, 'max', 'min', min);
+  checkOrder(min, 'min', request, 'default request', 'defaultRequest', request);
+  checkOrder(request, 'default request', max, 'max', 'defaultRequest', request);
+  checkOrder(request, 'default request', defaultLimit, 'default limit', 'defaultRequest', request);
+  checkOrder(min, 'min', defaultLimit, 'default', 'default', min);
+  checkOrder(defaultLimit, 'default', max, 'max', 'default', max);
   const ratioPath = at.child('maxLimitRequestRatio').key(name);
   if (ratio !== undefined && compareQuantity(ratio, '1') < 0)
     errors.push(invalid(ratioPath, ratio, `ratio ${ratio} is less than 1`));
   if (ratio !== undefined && min !== undefined && max !== undefined) {
     const maxRatio = ratioOf(max, min);
     const exact = [ratio, min, max].every((amount) => quantityValue(amount) < maxMilliValue);
-    if ((exact ? quantityMilliValue(ratio) / 1000 : quantityValue(ratio)) > maxRatio)
+    const ratioValue = exact ? quantityMilliValue(ratio) / 1000 : quantityValue(ratio);
+    if (ratioValue > maxRatio)
       errors.push(invalid(ratioPath, ratio, `ratio ${ratio} is greater than max/min = ${maxRatio.toFixed(6)}`));
   }
   if (

@@ -24,16 +24,16 @@ function validateRule(errors: FieldErrorList, rule: PolicyRule, at: FieldPath, n
     errors.push(required(at.child('resources'), 'resource rules must supply at least one resource'));
 }
 
-function validateRules(role: Role | ClusterRole, namespaced: boolean): FieldErrorList {
+function validateRules(role: Role | ClusterRole, { namespaced }: { namespaced: boolean }): FieldErrorList {
   const errors: FieldErrorList = [];
   for (const [i, rule] of (role.rules ?? []).entries()) validateRule(errors, rule, path('rules').index(i), namespaced);
   return errors;
 }
 
-export const validateRole = (role: Role): FieldErrorList => validateRules(role, true);
+export const validateRole = (role: Role): FieldErrorList => validateRules(role, { namespaced: true });
 
 export function validateClusterRole(role: ClusterRole): FieldErrorList {
-  const errors = validateRules(role, false);
+  const errors = validateRules(role, { namespaced: false });
   const at = path('aggregationRule', 'clusterRoleSelectors');
   if (!role.aggregationRule) return errors;
   const selectors = role.aggregationRule.clusterRoleSelectors ?? [];
@@ -60,7 +60,11 @@ function validateSubject(errors: FieldErrorList, subject: RbacV1Subject, at: Fie
   } else errors.push(notSupported(at.child('kind'), kind ?? '', ['ServiceAccount', 'User', 'Group']));
 }
 
-function validateBinding(binding: RoleBinding, kinds: readonly string[], namespaced: boolean): FieldErrorList {
+function validateBinding(
+  binding: RoleBinding,
+  kinds: readonly string[],
+  { namespaced }: { namespaced: boolean },
+): FieldErrorList {
   const errors: FieldErrorList = [];
   const at = path('roleRef');
   const { apiGroup = '', kind = '', name = '' } = binding.roleRef ?? {};
@@ -74,9 +78,9 @@ function validateBinding(binding: RoleBinding, kinds: readonly string[], namespa
 }
 
 export const validateRoleBinding = (binding: RoleBinding): FieldErrorList =>
-  validateBinding(binding, ['Role', 'ClusterRole'], true);
+  validateBinding(binding, ['Role', 'ClusterRole'], { namespaced: true });
 export const validateClusterRoleBinding = (binding: RoleBinding): FieldErrorList =>
-  validateBinding(binding, ['ClusterRole'], false);
+  validateBinding(binding, ['ClusterRole'], { namespaced: false });
 
 export function validateRoleBindingUpdate({ roleRef }: RoleBinding, old: RoleBinding): FieldErrorList {
   if (semanticEqual(roleRef, old.roleRef)) return [];

@@ -52,11 +52,11 @@ function checkDataSources(
   { dataSource, dataSourceRef }: PersistentVolumeClaimSpec,
   old: PersistentVolumeClaimSpec | undefined,
 ): void {
-  const anyGroup = old?.dataSource?.apiGroup !== undefined || old?.dataSourceRef?.apiGroup !== undefined;
-  if (dataSource) checkDataSource(errors, at.child('dataSource'), dataSource, anyGroup);
+  const skipGroupCheck = old?.dataSource?.apiGroup !== undefined || old?.dataSourceRef?.apiGroup !== undefined;
+  if (dataSource) checkDataSource(errors, at.child('dataSource'), dataSource, skipGroupCheck);
   if (!dataSourceRef) return;
   const where = at.child('dataSourceRef');
-  checkDataSource(errors, where, dataSourceRef, anyGroup);
+  checkDataSource(errors, where, dataSourceRef, skipGroupCheck);
   if (dataSourceRef.namespace) {
     check(errors, where.child('namespace'), dataSourceRef.namespace, isDns1123Label);
     if (dataSource) errors.push(invalid(at, {}, 'may not be specified when dataSourceRef.namespace is specified'));
@@ -74,14 +74,14 @@ function checkDataSource(
   errors: FieldErrorList,
   at: FieldPath,
   { name, kind = '', apiGroup }: TypedObjectReference,
-  anyGroup: boolean,
+  skipGroupCheck: boolean,
 ): void {
   if (!name) errors.push(required(at.child('name')));
   if (!kind) errors.push(required(at.child('kind')));
   if (!apiGroup) {
     if (kind !== 'PersistentVolumeClaim')
       errors.push(invalid(at, kind, "must be 'PersistentVolumeClaim' when referencing the default apiGroup"));
-  } else if (!anyGroup) {
+  } else if (!skipGroupCheck) {
     check(errors, at.child('apiGroup'), apiGroup, isDns1123Subdomain);
   }
 }
@@ -95,17 +95,18 @@ export function validateClaimUpdate(claim: PersistentVolumeClaim, old: Persisten
   checkClaimSpec(errors, specPath, claim.spec, old.spec);
   checkFrozenSpec(errors, claim, old);
   const size = claim.spec.resources?.requests?.['storage'] ?? '0';
-  if (compareQuantity(size, old.spec.resources?.requests?.['storage'] ?? '0') < 0)
-    if (compareQuantity(size, old.status?.capacity?.['storage'] ?? '0') <= 0)
-      errors.push(forbidden(sizePath, 'field can not be less than status.capacity'));
+  const shrinks = compareQuantity(size, old.spec.resources?.requests?.['storage'] ?? '0') < 0;
+  if (shrinks && compareQuantity(size, old.status?.capacity?.['storage'] ?? '0') <= 0)
+    errors.push(forbidden(sizePath, 'field can not be less than status.capacity'));
   immutable(errors, path('volumeMode'), claim.spec.volumeMode, old.spec.volumeMode);
-  const now = claim.spec.volumeAttributesClassName;
+  const attributesClass = claim.spec.volumeAttributesClassName;
+  const removesClass = !attributesClass && attributesClass !== old.spec.volumeAttributesClassName;
   // A class may be removed only as long as none has been applied to the volume.
-  if (!now && now !== old.spec.volumeAttributesClassName && old.status?.currentVolumeAttributesClassName !== undefined)
+  if (removesClass && old.status?.currentVolumeAttributesClassName !== undefined)
     errors.push(
       forbidden(
         attributesPath,
-        `update to ${now === '' ? 'empty string' : 'nil'} is forbidden when status.currentVolumeAttributesClassName is not nil`,
+        `update to ${attributesClass === '' ? 'empty string' : 'nil'} is forbidden when status.currentVolumeAttributesClassName is not nil`,
       ),
     );
   return errors;
@@ -116,33 +117,32 @@ export function validateClaimUpdate(claim: PersistentVolumeClaim, old: Persisten
  * changing a bound PVC's size and attributes class.
  */
 function checkFrozenSpec(errors: FieldErrorList, claim: PersistentVolumeClaim, old: PersistentVolumeClaim): void {
-  const now: Record<string, unknown> = { ...claim.spec };
+  const after: Record<string, unknown> = { ...claim.spec };
   const before: Record<string, unknown> = { ...old.spec };
   if (!old.spec.volumeName) {
-    delete now['volumeName'];
+    delete after['volumeName'];
     delete before['volumeName'];
   }
-  const annotated = old.metadata?.annotations?.[classAnnotation];
+  const oldAnnotation = old.metadata?.annotations?.[classAnnotation];
   const annotation = claim.metadata?.annotations?.[classAnnotation];
   const name = claim.spec.storageClassName;
-  const unset = old.spec.storageClassName === undefined && name !== undefined;
-  const fromAnnotation = unset && annotated === name && (annotation === undefined || annotation === annotated);
-  if (!fromAnnotation && (annotation ?? '') !== (annotated ?? ''))
+  const setsClassFirstTime = old.spec.storageClassName === undefined && name !== undefined;
+  const fromAnnotation =
+    setsClassFirstTime && oldAnnotation === name && (annotation === undefined || annotation === oldAnnotation);
+  if (!fromAnnotation && (annotation ?? '') !== (oldAnnotation ?? ''))
     errors.push(invalid(metadataPath.child('annotations', classAnnotation), annotation ?? '', immutableMessage));
-  if (unset && (annotated === undefined || annotated === name)) delete now['storageClassName'];
+  if (setsClassFirstTime && (oldAnnotation === undefined || oldAnnotation === name)) delete after['storageClassName'];
   const bound = claim.status?.phase === 'Bound';
   if (bound) {
     const requests = { ...claim.spec.resources?.requests };
     const storage = old.spec.resources?.requests?.['storage'];
     if (storage === undefined) delete requests['storage'];
     else requests['storage'] = storage;
-    now['resources'] = { ...claim.spec.resources, requests };
-  }
-  if (bound) {
-    delete now['volumeAttributesClassName'];
+    after['resources'] = { ...claim.spec.resources, requests };
+    delete after['volumeAttributesClassName'];
     delete before['volumeAttributesClassName'];
   }
-  if (!semanticEqual(now, before))
+  if (!semanticEqual(after, before))
     errors.push(
       forbidden(
         specPath,
@@ -163,7 +163,7 @@ export function validateClaimStatusUpdate({ spec, status }: PersistentVolumeClai
   const errors: FieldErrorList = [];
   if ((spec.accessModes ?? []).length === 0) errors.push(required(path('Spec', 'accessModes')));
   for (const [name, quantity] of Object.entries(status?.capacity ?? {}))
-    checkBasic(errors, path('status', 'capacity').key(name), quantity);
+    checkNonNegative(errors, path('status', 'capacity').key(name), quantity);
   const states = path('status', 'allocatedResourceStatuses');
   for (const [name, state] of Object.entries(status?.allocatedResourceStatuses ?? {})) {
     checkResourceKey(errors, states, name);
@@ -172,19 +172,20 @@ export function validateClaimStatusUpdate({ spec, status }: PersistentVolumeClai
   const allocated = path('status', 'allocatedResources');
   for (const [name, quantity] of Object.entries(status?.allocatedResources ?? {})) {
     if (!checkResourceKey(errors, allocated, name)) continue;
-    if (checkBasic(errors, allocated.key(name), quantity))
+    if (checkNonNegative(errors, allocated.key(name), quantity))
       checkQuantityOf(errors, allocated.key(name), 'storage', quantity);
   }
   return errors;
 }
 
-function checkBasic(errors: FieldErrorList, at: FieldPath, quantity: string): boolean {
+/** Returns whether the quantity is valid. */
+function checkNonNegative(errors: FieldErrorList, at: FieldPath, quantity: string): boolean {
   const value = quantityValue(quantity);
   if (value < 0) errors.push(invalid(at, value, 'must be a valid resource quantity'));
   return value >= 0;
 }
 
-/** Storage is a PVC's only native resource. */
+/** Storage is a PVC's only native resource. Returns whether the name is valid. */
 function checkResourceKey(errors: FieldErrorList, at: FieldPath, name: string): boolean {
   const before = errors.length;
   check(errors, at, name, isQualifiedName);

@@ -62,7 +62,11 @@ function checkProvisioner(errors: FieldErrorList, at: FieldPath, name = ''): voi
 
 const limits = { parameters: 512, size: 256 * 1024 };
 
-function checkClassParameters(errors: FieldErrorList, parameters: Record<string, string> = {}, needed = false): void {
+function checkClassParameters(
+  errors: FieldErrorList,
+  parameters: Record<string, string> = {},
+  { isRequired = false } = {},
+): void {
   const at = path('parameters');
   const entries = Object.entries(parameters);
   if (entries.length > limits.parameters) {
@@ -72,7 +76,7 @@ function checkClassParameters(errors: FieldErrorList, parameters: Record<string,
   if (Object.hasOwn(parameters, '')) errors.push(invalid(at, '', 'field can not be empty.'));
   const size = entries.reduce((sum, [key, value]) => sum + key.length + value.length, 0);
   if (size > limits.size) errors.push(tooLong(at, limits.size));
-  if (needed && entries.length === 0) errors.push(required(at, 'must contain at least one key/value pair'));
+  if (isRequired && entries.length === 0) errors.push(required(at, 'must contain at least one key/value pair'));
 }
 
 export function validateStorageClass(object: StorageClass): FieldErrorList {
@@ -98,12 +102,14 @@ function checkTopologies(errors: FieldErrorList, topologies: readonly TopologySe
       check(errors, at.child('key'), key, isQualifiedName);
       unique(errors, keys, at.child('key'), key);
     }
-    const same = JSON.stringify(
-      matchLabelExpressions.map(({ key, values }) => [key, [...(values ?? [])].sort()].join('\n')).sort(),
-    );
+    const expressions = matchLabelExpressions.map(({ key, values }) => {
+      const sortedValues = [...(values ?? [])].sort();
+      return [key, sortedValues].join('\n');
+    });
+    const identity = JSON.stringify(expressions.sort());
     // Upstream reports an empty term as a duplicate, too.
-    if (seen.has(same) || matchLabelExpressions.length === 0) errors.push(duplicate(list, ''));
-    seen.add(same);
+    if (seen.has(identity) || matchLabelExpressions.length === 0) errors.push(duplicate(list, ''));
+    seen.add(identity);
   }
 }
 
@@ -119,7 +125,7 @@ export function validateStorageClassUpdate(object: StorageClass, old: StorageCla
 export function validateAttributesClass({ driverName, parameters }: VolumeAttributesClass): FieldErrorList {
   const errors: FieldErrorList = [];
   checkProvisioner(errors, path('driverName'), driverName);
-  checkClassParameters(errors, parameters, true);
+  checkClassParameters(errors, parameters, { isRequired: true });
   return errors;
 }
 

@@ -19,6 +19,9 @@ import { checkSelector } from './selectors.ts';
 import { checkInlineVolume } from './volumes.ts';
 
 const maxNodeId = 256;
+const minTokenSeconds = 600;
+const maxTokenSeconds = 2 ** 32;
+const minUpdatePeriodSeconds = 10;
 const lifecycleModes = ['Persistent', 'Ephemeral'];
 const fsGroupPolicies = ['File', 'None', 'ReadWriteOnceWithFSType'];
 
@@ -35,9 +38,9 @@ export function validateCsiDriver({ spec }: CSIDriver): FieldErrorList {
     audiences.add(audience);
     if (expirationSeconds === undefined) continue;
     const seconds = at.child('expirationSeconds');
-    if (expirationSeconds < 600)
+    if (expirationSeconds < minTokenSeconds)
       errors.push(invalid(seconds, expirationSeconds, 'may not specify a duration less than 10 minutes'));
-    if (expirationSeconds > 2 ** 32)
+    if (expirationSeconds > maxTokenSeconds)
       errors.push(invalid(seconds, expirationSeconds, 'may not specify a duration larger than 2^32 seconds'));
   }
   const modes = specPath.child('volumeLifecycleModes');
@@ -52,7 +55,7 @@ export function validateCsiDriver({ spec }: CSIDriver): FieldErrorList {
       ),
     );
   const period = spec.nodeAllocatableUpdatePeriodSeconds;
-  if (period !== undefined && period < 10)
+  if (period !== undefined && period < minUpdatePeriodSeconds)
     errors.push(
       invalid(
         specPath.child('nodeAllocatableUpdatePeriodSeconds'),

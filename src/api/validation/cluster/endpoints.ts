@@ -81,8 +81,8 @@ function validateSlice(slice: EndpointSlice, old: EndpointSlice | undefined): Fi
   requiredOneOf(errors, path('addressType'), slice.addressType, ['FQDN', 'IPv4', 'IPv6']);
   const endpointErrors: FieldErrorList = [];
   checkEndpoints(endpointErrors, slice);
-  if (endpointErrors.length > 0 && !(old && deepEqual(slice.endpoints ?? [], old.endpoints ?? [])))
-    errors.push(...endpointErrors);
+  const isUnchanged = () => old !== undefined && deepEqual(slice.endpoints ?? [], old.endpoints ?? []);
+  if (endpointErrors.length > 0 && !isUnchanged()) errors.push(...endpointErrors);
   checkSlicePorts(errors, slice.ports ?? []);
   return errors;
 }
@@ -125,7 +125,7 @@ function checkTopology(errors: FieldErrorList, at: FieldPath, topology: Record<s
   if (zone in topology) errors.push(internalError(at.key(zone), 'reserved key was not removed in conversion'));
 }
 
-/** IsFullyQualifiedDomainName */
+/** The value must be a fully qualified domain name (IsFullyQualifiedDomainName). */
 function checkDomainName(errors: FieldErrorList, at: FieldPath, value: string): void {
   const name = value.replace(/\.$/, '');
   const messages = isDns1123Subdomain(name);

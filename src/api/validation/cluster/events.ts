@@ -12,25 +12,31 @@ const limits = { reportingInstance: 128, action: 128, reason: 128, message: 1024
 export function validateCoreEvent(event: CoreV1Event): FieldErrorList {
   const errors: FieldErrorList = [];
   const namespace = event.metadata.namespace ?? '';
-  const about = event.involvedObject?.namespace ?? '';
-  const mismatch = invalid(path('involvedObject', 'namespace'), about, 'does not match event.namespace');
+  const objectNamespace = event.involvedObject?.namespace ?? '';
+  const mismatch = invalid(path('involvedObject', 'namespace'), objectNamespace, 'does not match event.namespace');
   if (!event.eventTime) {
-    if (about === '' ? namespace !== '' && namespace !== 'default' : namespace !== about) errors.push(mismatch);
+    const allowedNamespaces = objectNamespace === '' ? ['', 'default'] : [objectNamespace];
+    if (!allowedNamespaces.includes(namespace)) errors.push(mismatch);
   } else {
-    if (about === '' && namespace !== 'default' && namespace !== 'kube-system') errors.push(mismatch);
+    if (objectNamespace === '' && namespace !== 'default' && namespace !== 'kube-system') errors.push(mismatch);
     const reporter = event.reportingComponent ?? '';
     if (reporter === '') errors.push(required(path('reportingController')));
     check(errors, path('reportingController'), reporter, isQualifiedName);
     for (const field of ['reportingInstance', 'action', 'reason'] as const)
-      checkText(errors, field, event[field] ?? '', true);
-    checkText(errors, 'message', event.message ?? '', false);
+      checkText(errors, field, event[field] ?? '', { isRequired: true });
+    checkText(errors, 'message', event.message ?? '', { isRequired: false });
   }
   check(errors, path('namespace'), namespace, isDns1123Subdomain);
   return errors;
 }
 
-function checkText(errors: FieldErrorList, field: keyof typeof limits, text: string, needed: boolean): void {
-  if (needed && text === '') errors.push(required(path(field)));
+function checkText(
+  errors: FieldErrorList,
+  field: keyof typeof limits,
+  text: string,
+  { isRequired }: { isRequired: boolean },
+): void {
+  if (isRequired && text === '') errors.push(required(path(field)));
   if (text.length > limits[field])
     errors.push(invalid(path(field), '', `can have at most ${limits[field]} characters`));
 }
@@ -56,7 +62,7 @@ export function validateStrictEvent(event: CoreV1Event): FieldErrorList {
   return errors;
 }
 
-const frozen: readonly [keyof CoreV1Event, string?][] = [
+const immutableFields: readonly [field: keyof CoreV1Event, nameInErrors?: string][] = [
   ['involvedObject'],
   ['reason'],
   ['message'],
@@ -78,6 +84,6 @@ export function validateStrictEventUpdate(event: CoreV1Event, old: CoreV1Event):
   validateFinalizers(finalizerErrors, event.metadata.finalizers, metadataPath.child('finalizers'));
   const errors = finalizerErrors.map(tolerate);
   if (!semanticEqual(event.series, old.series)) checkSeries(errors, event);
-  for (const [field, name = field] of frozen) immutable(errors, path(name), event[field], old[field]);
+  for (const [field, name = field] of immutableFields) immutable(errors, path(name), event[field], old[field]);
   return errors;
 }

@@ -107,17 +107,17 @@ function checkPath(
     return;
   }
   const where = at.child('path');
-  const absolute = () => {
+  const checkAbsolute = () => {
     if (!text.startsWith('/')) errors.push(invalid(where, text, 'must be an absolute path'));
   };
   if (pathType === 'Exact' || pathType === 'Prefix') {
-    absolute();
+    checkAbsolute();
     for (const part of forbiddenSequences)
       if (text.includes(part)) errors.push(invalid(where, text, `must not contain '${part}'`));
     for (const end of forbiddenEnds)
       if (text.endsWith(end)) errors.push(invalid(where, text, `cannot end with '${end}'`));
   } else if (pathType === 'ImplementationSpecific') {
-    if (text !== '') absolute();
+    if (text !== '') checkAbsolute();
   } else {
     errors.push(notSupported(at.child('pathType'), pathType, pathTypes));
   }

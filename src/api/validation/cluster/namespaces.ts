@@ -24,13 +24,12 @@ export function validateNamespace({ spec }: Namespace): FieldErrorList {
 
 export function validateNamespaceStatusUpdate({ metadata, status }: Namespace): FieldErrorList {
   const phase = status?.phase ?? '';
-  if (!metadata?.deletionTimestamp)
-    return phase === 'Active'
-      ? []
-      : [invalid(phasePath, phase, "may only be 'Active' if `deletionTimestamp` is empty")];
-  return phase === 'Terminating'
-    ? []
-    : [invalid(phasePath, phase, "may only be 'Terminating' if `deletionTimestamp` is not empty")];
+  const isDeleted = Boolean(metadata?.deletionTimestamp);
+  if (!isDeleted && phase !== 'Active')
+    return [invalid(phasePath, phase, "may only be 'Active' if `deletionTimestamp` is empty")];
+  if (isDeleted && phase !== 'Terminating')
+    return [invalid(phasePath, phase, "may only be 'Terminating' if `deletionTimestamp` is not empty")];
+  return [];
 }
 
 export function validateNamespaceFinalize({ spec }: Namespace): FieldErrorList {

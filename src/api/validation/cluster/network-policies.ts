@@ -16,6 +16,7 @@ const directions = [
 /** The old policy's CIDRs and selectors, which are tolerated even if invalid. */
 interface Tolerated {
   cidrs: readonly string[];
+  /** The old policy. If its podSelector is invalid, invalid label values are tolerated in all selectors. */
   selector?: NetworkPolicy;
 }
 
@@ -66,7 +67,7 @@ function checkPort(errors: FieldErrorList, at: FieldPath, { protocol, port, endP
   if (typeof port === 'number') {
     for (const message of isValidPortNum(port)) errors.push(invalid(at.child('port'), port, message));
     if (endPort === undefined) return;
-    // upstream shows the port here
+    // Upstream's error shows the value of `port`, not of `endPort`.
     if (endPort < port) errors.push(invalid(end, port, 'must be greater than or equal to `port`'));
     for (const message of isValidPortNum(endPort)) errors.push(invalid(end, endPort, message));
   } else if (port !== undefined) {

@@ -18,9 +18,9 @@ export const countedResources: readonly string[] = [
   'services.loadbalancers',
 ];
 
-const billion = 1_000_000_000n;
+const nanosPerUnit = 1_000_000_000n;
 
-/** Without a prefix, or one of Kubernetes' own. */
+/** Whether the name has no domain prefix, or a kubernetes.io one. */
 export const isNativeResource = (name: string): boolean => !name.includes('/') || name.includes('kubernetes.io/');
 
 /** A third-party resource, such as "example.com/gpu". */
@@ -30,6 +30,6 @@ export const isExtendedResource = (name: string): boolean =>
 export function checkQuantityOf(errors: FieldErrorList, at: FieldPath, resource: string, quantity: string): void {
   const { nanos } = parseQuantity(quantity);
   if (nanos < 0n) errors.push(invalid(at, quantity, nonNegativeMessage));
-  if (nanos % billion !== 0n && (countedResources.includes(resource) || isExtendedResource(resource)))
+  if (nanos % nanosPerUnit !== 0n && (countedResources.includes(resource) || isExtendedResource(resource)))
     errors.push(invalid(at, quantity, 'must be an integer'));
 }

@@ -16,5 +16,7 @@ export function checkSelector(
   if (found.length === 0) return;
   const before: FieldErrorList = [];
   validateLabelSelector(before, old, at);
-  errors.push(...(before.length === 0 ? found : found.filter(({ field }) => !field.includes('.values['))));
+  const wasValid = before.length === 0;
+  const reported = wasValid ? found : found.filter(({ field }) => !field.includes('.values['));
+  errors.push(...reported);
 }

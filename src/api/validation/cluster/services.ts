@@ -19,9 +19,10 @@ import { checkExternalTraffic, checkTrafficPolicies, needsHealthCheck } from './
 const portsPath = specPath.child('ports');
 const classPath = specPath.child('loadBalancerClass');
 const onlyForLoadBalancer = "may only be used when `type` is 'LoadBalancer'";
-const hints = 'service.kubernetes.io/topology-aware-hints';
-const mode = 'service.kubernetes.io/topology-mode';
+const hintsAnnotation = 'service.kubernetes.io/topology-aware-hints';
+const modeAnnotation = 'service.kubernetes.io/topology-mode';
 const sourceRanges = 'service.beta.kubernetes.io/load-balancer-source-ranges';
+const maxAffinitySeconds = 86_400;
 
 export const validateService = (service: Service): FieldErrorList => validate(service, undefined);
 
@@ -29,12 +30,14 @@ function validate(service: Service, old: Service | undefined): FieldErrorList {
   const errors: FieldErrorList = [];
   const { spec } = service;
   const annotations = service.metadata?.annotations;
-  if (annotations?.[mode] !== undefined && (annotations[hints] ?? annotations[mode]) !== annotations[mode])
+  const mode = annotations?.[modeAnnotation];
+  const hints = annotations?.[hintsAnnotation] ?? mode;
+  if (mode !== undefined && hints !== mode)
     errors.push(
       invalid(
-        metadataPath.child('annotations').key(mode),
-        annotations[mode],
-        `must match annotations[${hints}] when both are specified`,
+        metadataPath.child('annotations').key(modeAnnotation),
+        mode,
+        `must match annotations[${hintsAnnotation}] when both are specified`,
       ),
     );
   if ((spec.ports ?? []).length === 0 && !isHeadless(service) && spec.type !== 'ExternalName')
@@ -138,7 +141,7 @@ function checkAffinity(errors: FieldErrorList, { spec }: Service): void {
   if (!config) errors.push(required(at, needed));
   else if (!config.clientIP) errors.push(required(at.child('clientIP'), needed));
   else if (timeout === undefined) errors.push(required(at.child('clientIP', 'timeoutSeconds'), needed));
-  else if (timeout <= 0 || timeout > 86_400)
+  else if (timeout <= 0 || timeout > maxAffinitySeconds)
     errors.push(invalid(at.child('clientIP', 'timeoutSeconds'), timeout, 'must be greater than 0 and less than 86400'));
 }
 
@@ -147,15 +150,18 @@ function checkSourceRanges(errors: FieldErrorList, service: Service, old: Servic
   const annotation = service.metadata?.annotations?.[sourceRanges];
   if (ranges.length === 0 && annotation === undefined) return;
   const inSpec = ranges.length > 0;
-  // the capital letter is upstream's
+  // Upstream capitalizes the field name in this error.
   const at = inSpec ? specPath.child('LoadBalancerSourceRanges') : metadataPath.child('annotations').key(sourceRanges);
   if (service.spec.type !== 'LoadBalancer') errors.push(forbidden(at, onlyForLoadBalancer));
-  const list = (text: string | undefined) => (text?.trim() ? text.split(',') : []).map((each) => each.trim());
-  const before = inSpec
-    ? (old?.spec.loadBalancerSourceRanges ?? []).map((each) => each.trim())
-    : list(old?.metadata?.annotations?.[sourceRanges]);
-  for (const [i, range] of (inSpec ? ranges.map((each) => each.trim()) : list(annotation)).entries())
-    checkCidr(errors, inSpec ? at.index(i) : at, range, before);
+  const trimAll = (list: readonly string[]) => list.map((each) => each.trim());
+  const parseAnnotation = (text: string | undefined) => (text?.trim() ? trimAll(text.split(',')) : []);
+  if (inSpec) {
+    const oldRanges = trimAll(old?.spec.loadBalancerSourceRanges ?? []);
+    for (const [i, range] of trimAll(ranges).entries()) checkCidr(errors, at.index(i), range, oldRanges);
+  } else {
+    const oldRanges = parseAnnotation(old?.metadata?.annotations?.[sourceRanges]);
+    for (const range of parseAnnotation(annotation)) checkCidr(errors, at, range, oldRanges);
+  }
 }
 
 function checkClass(errors: FieldErrorList, { spec }: Service): void {

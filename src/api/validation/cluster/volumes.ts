@@ -162,17 +162,17 @@ const stableLabels: Readonly<Record<string, string>> = {
 };
 
 /** Equal, except for beta labels replaced by their stable names. */
-function sameAffinity(now: VolumeNodeAffinity | undefined, old: VolumeNodeAffinity): boolean {
-  const follow = (list: NodeSelectorRequirement[] | undefined, other: NodeSelectorRequirement[] | undefined) =>
+function sameAffinity(updated: VolumeNodeAffinity | undefined, old: VolumeNodeAffinity): boolean {
+  const withStableKeys = (list: NodeSelectorRequirement[] | undefined, other: NodeSelectorRequirement[] | undefined) =>
     list?.map((each, i) => {
       const key = other?.[i]?.key;
       return key !== undefined && stableLabels[each.key] === key ? { ...each, key } : each;
     });
   const terms = old.required?.nodeSelectorTerms?.map((term, i) => {
-    const after = now?.required?.nodeSelectorTerms?.[i];
-    const matchExpressions = follow(term.matchExpressions, after?.matchExpressions);
+    const after = updated?.required?.nodeSelectorTerms?.[i];
+    const matchExpressions = withStableKeys(term.matchExpressions, after?.matchExpressions);
     return matchExpressions ? { ...term, matchExpressions } : term;
   });
   const renamed = old.required && terms ? { ...old, required: { ...old.required, nodeSelectorTerms: terms } } : old;
-  return semanticEqual(now, renamed);
+  return semanticEqual(updated, renamed);
 }

@@ -18,12 +18,12 @@ export function checkCapacity(
   errors: FieldErrorList,
   at: FieldPath,
   { value, requestPolicy }: DeviceCapacity,
-  shared: boolean,
+  allowsMultipleAllocations: boolean,
 ): void {
   if (!requestPolicy) return;
   const where = at.child('requestPolicy');
   const { validValues = [], validRange } = requestPolicy;
-  if (!shared) {
+  if (!allowsMultipleAllocations) {
     errors.push(forbidden(where, 'allowMultipleAllocations must be true'));
   } else if (validValues.length > 0 && validRange) {
     errors.push(

@@ -52,12 +52,11 @@ export function validateResourceClaimStatus(
   common.checkSet(errors, statusPath.child('devices'), devices, Number.POSITIVE_INFINITY, device, idOf);
 
   const before = old.status?.reservedFor ?? [];
+  const isNewConsumer = (consumer: ResourceClaimConsumerReference) =>
+    !before.some((previous) => semanticEqual(consumer, previous));
   if (reservedFor.length > 0 && !allocation)
     errors.push(forbidden(reservedPath, 'may not be specified when `allocated` is not set'));
-  else if (
-    metadata.deletionTimestamp &&
-    reservedFor.some((each) => !before.some((previous) => semanticEqual(each, previous)))
-  )
+  else if (metadata.deletionTimestamp && reservedFor.some(isNewConsumer))
     errors.push(
       forbidden(
         reservedPath,
@@ -87,7 +86,9 @@ function checkAllocation(
   common.checkList(errors, where.child('results'), results, maxResults, (_, each, result) =>
     checkResult(errors, each, result, names),
   );
-  common.checkList(errors, where.child('config'), config, 2 * common.maxConfig, (_, each, item) => {
+  // The configuration comes from both the claim and its classes.
+  const maxAllocationConfig = 2 * common.maxConfig;
+  common.checkList(errors, where.child('config'), config, maxAllocationConfig, (_, each, item) => {
     const sources = ['FromClaim', 'FromClass'];
     if (!item.source) errors.push(required(each.child('source')));
     else if (!sources.includes(item.source)) errors.push(notSupported(each.child('source'), item.source, sources));
@@ -149,7 +150,8 @@ function checkInterfaceAddress(errors: FieldErrorList, at: FieldPath, value: str
   const block = parseCidrBlock(value);
   if (!block) {
     const message = 'must be a valid address in CIDR form, (e.g. 10.9.8.7/24 or 2001:db8::1/64)';
-    return void errors.push(invalid(at, value, message));
+    errors.push(invalid(at, value, message));
+    return;
   }
   const canonical = `${formatIp(block.ip)}/${block.bits}`;
   if (canonical !== value) errors.push(invalid(at, value, `must be in canonical form (${JSON.stringify(canonical)})`));

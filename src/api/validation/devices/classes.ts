@@ -13,10 +13,11 @@ export const validateDeviceClassUpdate = (object: DeviceClass, old: DeviceClass)
 function validate({ spec }: DeviceClass, old?: DeviceClass): FieldErrorList {
   const errors: FieldErrorList = [];
   const { selectors, config, extendedResourceName } = spec ?? {};
-  const as = (field: 'selectors' | 'config') => old !== undefined && semanticEqual(spec?.[field], old.spec?.[field]);
-  common.checkSelectors(errors, specPath.child('selectors'), selectors, as('selectors'));
+  const isUnchanged = (field: 'selectors' | 'config') =>
+    old !== undefined && semanticEqual(spec?.[field], old.spec?.[field]);
+  common.checkSelectors(errors, specPath.child('selectors'), selectors, isUnchanged('selectors'));
   common.checkList(errors, specPath.child('config'), config, common.maxConfig, (_, at, { opaque }) =>
-    common.checkOpaque(errors, at.child('opaque'), opaque, as('config')),
+    common.checkOpaque(errors, at.child('opaque'), opaque, isUnchanged('config')),
   );
   if (extendedResourceName !== undefined && !isExtendedResource(extendedResourceName))
     errors.push(

@@ -36,7 +36,7 @@ export const taintEffects = ['NoExecute', 'NoSchedule', 'None'];
 
 type CheckItem<T> = (errors: FieldErrorList, at: FieldPath, item: T) => void;
 
-/** Checks every item, unless there are too many. */
+/** Checks every item, unless there are too many, in which case it returns false. */
 export function checkList<T>(
   errors: FieldErrorList,
   at: FieldPath,
@@ -80,22 +80,26 @@ export const checkCounterName = label;
 export const checkLabelKey: CheckItem<string> = (errors, at, name) => check(errors, at, name, isQualifiedName);
 
 export function checkPoolName(errors: FieldErrorList, at: FieldPath, name = ''): void {
-  if (name === '') return void errors.push(required(at));
+  if (name === '') {
+    errors.push(required(at));
+    return;
+  }
   if (name.length > maxPoolName) errors.push(tooLong(at, maxPoolName));
   for (const part of name.split('/')) check(errors, at, part, isDns1123Subdomain);
 }
 
 const hex = '[0-9a-fA-F]';
 const anyUuid = new RegExp(`^(urn:uuid:)?${hex}{8}-${hex}{4}-${hex}{4}-${hex}{4}-${hex}{12}$|^${hex}{32}$`);
+const canonicalUuidLength = 36;
+/** The lengths without dashes, in canonical form, in braces, and with the prefix "urn:uuid:". */
+const uuidLengths = [32, canonicalUuidLength, 38, 45];
 
 export function checkUuid(errors: FieldErrorList, at: FieldPath, uid: string): void {
   const bare = uid.startsWith('{') && uid.endsWith('}') ? uid.slice(1, -1) : uid;
   if (!anyUuid.test(bare)) {
-    const problem = [32, 36, 38, 45].includes(uid.length)
-      ? 'invalid UUID format'
-      : `invalid UUID length: ${uid.length}`;
+    const problem = uuidLengths.includes(uid.length) ? 'invalid UUID format' : `invalid UUID length: ${uid.length}`;
     errors.push(invalid(at, uid, `error validating uid: ${problem}`));
-  } else if (uid.length !== 36 || uid !== uid.toLowerCase())
+  } else if (uid.length !== canonicalUuidLength || uid !== uid.toLowerCase())
     errors.push(
       invalid(
         at,
@@ -160,7 +164,10 @@ export function checkOpaque(
   opaque: OpaqueDeviceConfiguration | undefined,
   stored = false,
 ): void {
-  if (!opaque) return void errors.push(required(at));
+  if (!opaque) {
+    errors.push(required(at));
+    return;
+  }
   checkDriverName(errors, at.child('driver'), opaque.driver);
   checkRawObject(errors, at.child('parameters'), opaque.parameters, stored ? Number.POSITIVE_INFINITY : maxParameters);
 }

@@ -21,6 +21,7 @@ const maxTaints = 16;
 const maxConsumptions = 2;
 const maxCounters = 32;
 const maxValue = 64;
+/** A domain, a slash and an identifier. */
 const maxKey = 63 + 1 + 32;
 
 /** `unchanged`: the parts that an update does not change, which are not revalidated. */
@@ -40,9 +41,11 @@ export function checkDevice(
     common.checkAttributeName(errors, at.child('attributes'), key);
     checkAttribute(errors, at.child('attributes').key(shortened(key)), attribute);
   }
-  for (const [key, value] of unchanged.capacity ? [] : Object.entries(capacity)) {
-    common.checkAttributeName(errors, at.child('capacity'), key);
-    checkCapacity(errors, at.child('capacity').key(shortened(key)), value, device.allowMultipleAllocations === true);
+  if (!unchanged.capacity) {
+    for (const [key, value] of Object.entries(capacity)) {
+      common.checkAttributeName(errors, at.child('capacity'), key);
+      checkCapacity(errors, at.child('capacity').key(shortened(key)), value, device.allowMultipleAllocations === true);
+    }
   }
   if (!unchanged.taints) common.checkList(errors, at.child('taints'), device.taints, maxTaints, checkTaint);
   const consumed = at.child('consumesCounters');
@@ -60,8 +63,13 @@ export function checkDevice(
 }
 
 /** Truncates long keys in the middle. */
-const shortened = (key: string) =>
-  key.length <= maxKey ? key : `${key.slice(0, (maxKey - 2) >> 1)}...${key.slice(key.length - ((maxKey - 3) >> 1))}`;
+function shortened(key: string): string {
+  if (key.length <= maxKey) return key;
+  const available = maxKey - '...'.length;
+  const head = key.slice(0, Math.ceil(available / 2));
+  const tail = key.slice(-Math.floor(available / 2));
+  return `${head}...${tail}`;
+}
 
 const number = '(0|[1-9]\\d*)';
 const preRelease = '(0|[1-9]\\d*|\\d*[a-zA-Z-][0-9a-zA-Z-]*)';

@@ -47,11 +47,18 @@ function checkRequest(errors: FieldErrorList, at: FieldPath, { name, exactly, fi
   else if (exactly && alternatives) errors.push(invalid(at, null, `${oneOf}, but multiple fields are set`));
   else if (exactly) checkRequestFields(errors, at.child('exactly'), exactly);
   else {
-    const sub = (_: FieldErrorList, where: FieldPath, request: DeviceSubRequest) => {
+    const checkSubRequest = (_: FieldErrorList, where: FieldPath, request: DeviceSubRequest) => {
       common.checkRequestName(errors, where.child('name'), request.name);
       checkRequestFields(errors, where, request);
     };
-    common.checkSet(errors, at.child('firstAvailable'), firstAvailable, maxAlternatives, sub, (each) => each.name);
+    common.checkSet(
+      errors,
+      at.child('firstAvailable'),
+      firstAvailable,
+      maxAlternatives,
+      checkSubRequest,
+      (each) => each.name,
+    );
   }
 }
 
@@ -107,7 +114,10 @@ export function checkRequestRef(errors: FieldErrorList, at: FieldPath, name: str
     "must be the name of a request in the claim or the name of a request and a subrequest separated by '/'",
   );
   const [request = '', alternative, ...more] = name.split('/');
-  if (more.length > 0) return void errors.push(unknown);
+  if (more.length > 0) {
+    errors.push(unknown);
+    return;
+  }
   common.checkRequestName(errors, at, request);
   if (alternative !== undefined) common.checkRequestName(errors, at, alternative);
   const alternatives = names.get(request);

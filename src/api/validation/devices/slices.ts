@@ -37,16 +37,16 @@ function validateSpec(spec: ResourceSliceSpec, old?: ResourceSliceSpec): FieldEr
   const { devices, sharedCounters, perDeviceNodeSelection } = spec;
   if (sharedCounters && devices)
     errors.push(invalid(specPath, '', 'only one of `sharedCounters` or `devices` is allowed'));
-  const advanced = (devices ?? []).some((each) => each.taints?.length || each.consumesCounters?.length);
-  const device = (_: FieldErrorList, at: FieldPath, each: Device) => {
+  const usesTaintsOrCounters = (devices ?? []).some((each) => each.taints?.length || each.consumesCounters?.length);
+  const checkItem = (_: FieldErrorList, at: FieldPath, each: Device) => {
     const before = old?.devices?.find((previous) => previous.name === each.name);
     checkDevice(errors, at, each, perDeviceNodeSelection === true, {
       capacity: before !== undefined && semanticEqual(each.capacity, before.capacity),
       taints: before !== undefined && semanticEqual(each.taints, before.taints),
     });
   };
-  const limit = advanced ? maxAdvancedDevices : maxDevices;
-  common.checkSet(errors, specPath.child('devices'), devices, limit, device, (each) => each.name);
+  const limit = usesTaintsOrCounters ? maxAdvancedDevices : maxDevices;
+  common.checkSet(errors, specPath.child('devices'), devices, limit, checkItem, (each) => each.name);
   const counters = specPath.child('sharedCounters');
   common.checkSet(errors, counters, sharedCounters, maxCounterSets, checkCounterSet, (each) => each.name);
   return errors;

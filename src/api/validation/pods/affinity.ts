@@ -7,12 +7,14 @@ import { check, validateLabelSelector } from '../common.ts';
 import { checkNodeSelector, checkNodeSelectorTerm } from '../node-selector.ts';
 import { hadViolation, type PodOptions } from './options.ts';
 
-const hard = 'requiredDuringSchedulingIgnoredDuringExecution';
-const soft = 'preferredDuringSchedulingIgnoredDuringExecution';
+const requiredField = 'requiredDuringSchedulingIgnoredDuringExecution';
+const preferredField = 'preferredDuringSchedulingIgnoredDuringExecution';
 const podKinds = ['podAffinity', 'podAntiAffinity'] as const;
+/** The argument that makes node selector checks tolerate invalid label values. */
+const anyLabelValue = true;
 
 function hasInvalidNodeValue({ affinity }: PodSpec): boolean {
-  const terms = affinity?.nodeAffinity?.[hard]?.nodeSelectorTerms ?? [];
+  const terms = affinity?.nodeAffinity?.[requiredField]?.nodeSelectorTerms ?? [];
   return terms.some(({ matchExpressions = [] }) =>
     matchExpressions.some(({ values = [] }) => values.some((value) => isValidLabelValue(value).length > 0)),
   );
@@ -22,8 +24,8 @@ function hasBadPodSelector({ affinity }: PodSpec, at: FieldPath): boolean {
   const errors: FieldErrorList = [];
   for (const kind of podKinds) {
     const terms = [
-      ...(affinity?.[kind]?.[hard] ?? []),
-      ...(affinity?.[kind]?.[soft] ?? []).map((t) => t.podAffinityTerm),
+      ...(affinity?.[kind]?.[requiredField] ?? []),
+      ...(affinity?.[kind]?.[preferredField] ?? []).map((t) => t.podAffinityTerm),
     ];
     for (const { labelSelector, namespaceSelector } of terms) {
       validateLabelSelector(errors, labelSelector, at);
@@ -45,8 +47,9 @@ function checkKeys(
 }
 
 /**
- * Keys whose values are taken from the pod's own labels. The server has merged them into the selector by now, so a key
- * that appears twice was in the selector before; upstream names the term, not the list of keys.
+ * Validates matchLabelKeys and mismatchLabelKeys, whose values come from the pod's own labels. The server has already
+ * merged these keys into the selector, so a key that appears there twice was also in the original selector. Upstream
+ * reports that error with the path of the term.
  */
 export function validateLabelKeys(
   errors: FieldErrorList,
@@ -90,24 +93,24 @@ function checkWeight(errors: FieldErrorList, weight: number, at: FieldPath): voi
 
 export function validateAffinity(errors: FieldErrorList, affinity: Affinity, at: FieldPath, options: PodOptions): void {
   const node = affinity.nodeAffinity;
-  const must = node?.[hard];
-  if (must) {
+  const selector = node?.[requiredField];
+  if (selector) {
     const found: FieldErrorList = [];
-    checkNodeSelector(found, at.child('nodeAffinity', hard), must);
+    checkNodeSelector(found, at.child('nodeAffinity', requiredField), selector);
     if (found.length > 0 && hadViolation(options, hasInvalidNodeValue))
-      checkNodeSelector(errors, at.child('nodeAffinity', hard), must, true);
+      checkNodeSelector(errors, at.child('nodeAffinity', requiredField), selector, anyLabelValue);
     else errors.push(...found);
   }
-  for (const [i, { weight = 0, preference }] of (node?.[soft] ?? []).entries()) {
-    const where = at.child('nodeAffinity', soft).index(i);
+  for (const [i, { weight = 0, preference }] of (node?.[preferredField] ?? []).entries()) {
+    const where = at.child('nodeAffinity', preferredField).index(i);
     checkWeight(errors, weight, where);
-    checkNodeSelectorTerm(errors, where.child('preference'), preference, true);
+    checkNodeSelectorTerm(errors, where.child('preference'), preference, anyLabelValue);
   }
   for (const kind of podKinds) {
-    for (const [i, term] of (affinity[kind]?.[hard] ?? []).entries())
-      validatePodTerm(errors, term, at.child(kind, hard).index(i), options);
-    for (const [i, { weight = 0, podAffinityTerm }] of (affinity[kind]?.[soft] ?? []).entries()) {
-      const where = at.child(kind, soft).index(i);
+    for (const [i, term] of (affinity[kind]?.[requiredField] ?? []).entries())
+      validatePodTerm(errors, term, at.child(kind, requiredField).index(i), options);
+    for (const [i, { weight = 0, podAffinityTerm }] of (affinity[kind]?.[preferredField] ?? []).entries()) {
+      const where = at.child(kind, preferredField).index(i);
       checkWeight(errors, weight, where);
       validatePodTerm(errors, podAffinityTerm, where.child('podAffinityTerm'), options);
     }

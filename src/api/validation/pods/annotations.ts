@@ -82,8 +82,9 @@ export function validateAnnotationChanges(
 ): void {
   if (!annotations && !old) return;
   for (const key of new Set([...Object.keys(old ?? {}), ...Object.keys(annotations ?? {})])) {
-    const name = key === mirrorAnnotation ? 'mirror pod annotation' : 'AppArmor annotations';
-    if (name === 'AppArmor annotations' && !key.startsWith(containerAppArmor)) continue;
+    const isMirror = key === mirrorAnnotation;
+    if (!isMirror && !key.startsWith(containerAppArmor)) continue;
+    const name = isMirror ? 'mirror pod annotation' : 'AppArmor annotations';
     const before = old?.[key];
     if (before === annotations?.[key]) continue;
     const what = before === undefined ? 'add' : 'remove or update';
@@ -91,7 +92,7 @@ export function validateAnnotationChanges(
   }
 }
 
-/** How a security profile's field and annotation differ, if at all: in 'type' or 'profile'. */
+/** The field of a security profile that differs from its annotation, if any. */
 function disagreement(
   { type, localhostProfile }: SeccompProfile | AppArmorProfile,
   annotation: string,
@@ -113,7 +114,7 @@ export function validateProfilesMatch(
 ): void {
   if (!annotations) return;
   const compare = (
-    word: string,
+    mechanism: string,
     profile: SeccompProfile | AppArmorProfile | undefined,
     key: string,
     where: () => FieldPath,
@@ -126,7 +127,7 @@ export function validateProfilesMatch(
       errors.push(
         forbidden(
           where().child(field),
-          `${word} ${field === 'type' ? 'type' : 'profile'} in annotation and field must match`,
+          `${mechanism} ${field === 'type' ? 'type' : 'profile'} in annotation and field must match`,
         ),
       );
   };

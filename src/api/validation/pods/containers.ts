@@ -139,7 +139,7 @@ const ephemeralFields = new Set([
   ...['terminationMessagePath', 'terminationMessagePolicy', 'imagePullPolicy', 'securityContext'],
   ...['stdin', 'stdinOnce', 'tty', 'targetContainerName'],
 ]);
-const cannot = 'cannot be set for an Ephemeral Container';
+const notForEphemeral = 'cannot be set for an Ephemeral Container';
 
 const isEmpty = (value: unknown): boolean =>
   value === undefined ||
@@ -164,11 +164,12 @@ export function validateEphemeralContainers(
     if (names.has(name)) errors.push(duplicate(where.child('name'), name));
     names.add(name);
     if (target && !others.has(target)) errors.push(notFound(where.child('targetContainerName'), target));
-    for (const [field, value] of Object.entries(container))
-      if (!ephemeralFields.has(field) && !(field === 'resources' ? isEmpty(value) : value === undefined))
-        errors.push(forbidden(where.child(field), cannot));
+    for (const [field, value] of Object.entries(container)) {
+      const isUnset = field === 'resources' ? isEmpty(value) : value === undefined;
+      if (!ephemeralFields.has(field) && !isUnset) errors.push(forbidden(where.child(field), notForEphemeral));
+    }
     for (const [j, mount] of (volumeMounts ?? []).entries())
       for (const field of ['subPath', 'subPathExpr'] as const)
-        if (mount[field]) errors.push(forbidden(where.child('volumeMounts').index(j).child(field), cannot));
+        if (mount[field]) errors.push(forbidden(where.child('volumeMounts').index(j).child(field), notForEphemeral));
   }
 }

@@ -26,7 +26,8 @@ const podFields = [
   'status.podIP',
   'status.podIPs',
 ];
-const subscripted = /^(.+?)\['(.*)'\]$/s;
+/** Matches a path such as metadata.labels['app']. */
+const subscripted = /^(?<path>.+?)\['(?<key>.*)'\]$/s;
 
 export function validateFieldSelector(
   errors: FieldErrorList,
@@ -39,7 +40,7 @@ export function validateFieldSelector(
   else {
     const unconvertible = (why: string) =>
       errors.push(invalid(at.child('fieldPath'), fieldPath, `error converting fieldPath: ${why}`));
-    const [, path, key = ''] = subscripted.exec(fieldPath) ?? [];
+    const { path, key = '' } = subscripted.exec(fieldPath)?.groups ?? {};
     const field = fieldPath === 'spec.host' ? 'spec.nodeName' : fieldPath;
     if (apiVersion !== 'v1') unconvertible(`unsupported pod version: ${apiVersion}`);
     else if (path === 'metadata.annotations') check(errors, at, key.toLowerCase(), isQualifiedName);

@@ -26,6 +26,7 @@ const variableFields = [
 function validateSource(errors: FieldErrorList, { value, valueFrom }: EnvVar, at: FieldPath): void {
   if (!valueFrom) return;
   const { fieldRef, resourceFieldRef, configMapKeyRef, secretKeyRef, fileKeyRef } = valueFrom;
+  const inVolume = false;
   let count = 0;
   const source = <T>(from: T | undefined, validate: (from: T) => void) => {
     if (from === undefined) return;
@@ -33,7 +34,7 @@ function validateSource(errors: FieldErrorList, { value, valueFrom }: EnvVar, at
     validate(from);
   };
   source(fieldRef, (from) => validateFieldSelector(errors, from, at.child('fieldRef'), variableFields));
-  source(resourceFieldRef, (from) => validateResourceSelector(errors, from, at.child('resourceFieldRef'), false));
+  source(resourceFieldRef, (from) => validateResourceSelector(errors, from, at.child('resourceFieldRef'), inVolume));
   source(configMapKeyRef, (from) => validateKeySelector(errors, from, at.child('configMapKeyRef')));
   source(secretKeyRef, (from) => validateKeySelector(errors, from, at.child('secretKeyRef')));
   source(fileKeyRef, (from) => validateFileKey(errors, from, at.child('fileKeyRef')));
@@ -70,11 +71,13 @@ export function validateEnvFrom(errors: FieldErrorList, sources: readonly EnvFro
       if (!ref) continue;
       count++;
       const name = where.child(field, 'name');
-      if (!ref.name) errors.push(required(name));
+      if (!ref.name) {
+        errors.push(required(name));
+        continue;
+      }
       // Upstream lets these end in a dash, as if a suffix were to follow.
-      else
-        for (const message of isDns1123Subdomain(ref.name.endsWith('-') ? `${ref.name.slice(0, -1)}a` : ref.name))
-          errors.push(invalid(name, ref.name, message));
+      const withoutFinalDash = ref.name.endsWith('-') ? `${ref.name.slice(0, -1)}a` : ref.name;
+      for (const message of isDns1123Subdomain(withoutFinalDash)) errors.push(invalid(name, ref.name, message));
     }
     if (count === 0) errors.push(invalid(at, '', 'must specify one of: `configMapRef` or `secretRef`'));
     else if (count > 1) errors.push(invalid(at, '', 'may not have more than one field specified at a time'));

@@ -71,7 +71,8 @@ function print(shape: Shape, value: unknown): unknown {
   const out: Record<string, unknown> = {};
   for (const [name, { json, empty, shape: inner }] of Object.entries(shape)) {
     const fieldValue = (value as Record<string, unknown>)[json];
-    out[name] = fieldValue === undefined ? empty : inner ? print(inner, fieldValue) : fieldValue;
+    if (fieldValue === undefined) out[name] = empty;
+    else out[name] = inner ? print(inner, fieldValue) : fieldValue;
   }
   return out;
 }

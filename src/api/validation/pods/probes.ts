@@ -26,21 +26,21 @@ type Handler = Pick<Probe, 'exec' | 'httpGet' | 'tcpSocket' | 'grpc'> & Pick<Lif
 /** `grace` is the pod's termination grace period in seconds. */
 function validateHandler(errors: FieldErrorList, handler: Handler, at: FieldPath, grace: number | undefined): void {
   let count = 0;
-  const one = (name: keyof Handler, validate: (where: FieldPath) => void) => {
+  const checkType = (name: keyof Handler, validate: (where: FieldPath) => void) => {
     if (count > 0) errors.push(forbidden(at.child(name), 'may not specify more than 1 handler type'));
     else validate(at.child(name));
     count++;
   };
   const { exec, httpGet, tcpSocket, grpc, sleep } = handler;
   if (exec)
-    one('exec', (where) => {
+    checkType('exec', (where) => {
       if ((exec.command ?? []).length === 0) errors.push(required(where.child('command')));
     });
-  if (httpGet) one('httpGet', (where) => validateHttpGet(errors, httpGet, where));
-  if (tcpSocket) one('tcpSocket', (where) => validatePort(errors, tcpSocket.port, where.child('port')));
-  if (grpc) one('grpc', (where) => validatePort(errors, grpc.port ?? 0, where.child('port')));
+  if (httpGet) checkType('httpGet', (where) => validateHttpGet(errors, httpGet, where));
+  if (tcpSocket) checkType('tcpSocket', (where) => validatePort(errors, tcpSocket.port, where.child('port')));
+  if (grpc) checkType('grpc', (where) => validatePort(errors, grpc.port ?? 0, where.child('port')));
   if (sleep)
-    one('sleep', (where) => {
+    checkType('sleep', (where) => {
       const { seconds = 0 } = sleep;
       if (grace !== undefined && (seconds < 0 || seconds > grace))
         errors.push(
@@ -62,9 +62,9 @@ function validateProbe(errors: FieldErrorList, probe: Probe, at: FieldPath, grac
   const { exec, httpGet, tcpSocket, grpc } = probe;
   validateHandler(errors, { exec, httpGet, tcpSocket, grpc } as Handler, at, grace);
   for (const name of counts) if ((probe[name] ?? 0) < 0) nonNegative(errors, at.child(name), probe[name]);
-  const own = probe.terminationGracePeriodSeconds;
-  if (own !== undefined && own <= 0)
-    errors.push(invalid(at.child('terminationGracePeriodSeconds'), own, 'must be greater than 0'));
+  const probeGrace = probe.terminationGracePeriodSeconds;
+  if (probeGrace !== undefined && probeGrace <= 0)
+    errors.push(invalid(at.child('terminationGracePeriodSeconds'), probeGrace, 'must be greater than 0'));
 }
 
 const linuxSignals = [
@@ -111,19 +111,21 @@ export function validateHooks(
 ): void {
   const { lifecycle, livenessProbe, readinessProbe, startupProbe } = container;
   if (lifecycle) validateLifecycle(errors, lifecycle, at.child('lifecycle'), grace, os);
-  const once = (name: 'livenessProbe' | 'startupProbe', probe: Probe | undefined) => {
+  const checkSingleSuccessProbe = (name: 'livenessProbe' | 'startupProbe', probe: Probe | undefined) => {
     if (!probe) return;
     validateProbe(errors, probe, at.child(name), grace);
     if (probe.successThreshold !== 1)
       errors.push(invalid(at.child(name, 'successThreshold'), probe.successThreshold ?? 0, 'must be 1'));
   };
-  once('livenessProbe', livenessProbe);
+  checkSingleSuccessProbe('livenessProbe', livenessProbe);
   if (readinessProbe) {
     const where = at.child('readinessProbe');
     validateProbe(errors, readinessProbe, where, grace);
-    const own = readinessProbe.terminationGracePeriodSeconds;
-    if (own !== undefined)
-      errors.push(invalid(where.child('terminationGracePeriodSeconds'), own, 'must not be set for readinessProbes'));
+    const probeGrace = readinessProbe.terminationGracePeriodSeconds;
+    if (probeGrace !== undefined)
+      errors.push(
+        invalid(where.child('terminationGracePeriodSeconds'), probeGrace, 'must not be set for readinessProbes'),
+      );
   }
-  once('startupProbe', startupProbe);
+  checkSingleSuccessProbe('startupProbe', startupProbe);
 }

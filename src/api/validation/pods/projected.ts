@@ -39,9 +39,10 @@ export function validateDownwardFile(errors: FieldErrorList, file: DownwardAPIVo
     validateFieldSelector(errors, file.fieldRef, at.child('fieldRef'), volumeFields);
     if (file.resourceFieldRef)
       errors.push(invalid(at, 'resource', 'fieldRef and resourceFieldRef can not be specified simultaneously'));
-  } else if (file.resourceFieldRef)
-    validateResourceSelector(errors, file.resourceFieldRef, at.child('resourceFieldRef'), true);
-  else errors.push(required(at, 'one of fieldRef and resourceFieldRef is required'));
+  } else if (file.resourceFieldRef) {
+    const inVolume = true;
+    validateResourceSelector(errors, file.resourceFieldRef, at.child('resourceFieldRef'), inVolume);
+  } else errors.push(required(at, 'one of fieldRef and resourceFieldRef is required'));
   checkFileMode(errors, at.child('mode'), file.mode);
 }
 
@@ -76,12 +77,14 @@ function hasInvalidTokenPath(projected: ProjectedVolumeSource | undefined): bool
   });
 }
 
+const signerPrefix = /^[^:]*:[^:]*:$/;
+
 /** A signer's trust bundle names start with the signer name, with its slash replaced by a colon. */
 function trustBundleNameErrors(name: string): string[] {
   const last = name.lastIndexOf(':');
   if (last < 0) return isDns1123Subdomain(name);
   const start = name.slice(0, last + 1);
-  if (!/^[^:]*:[^:]*:$/.test(start)) return isDns1123Subdomain(name);
+  if (!signerPrefix.test(start)) return isDns1123Subdomain(name);
   return isDns1123Subdomain(name.slice(start.length));
 }
 
@@ -116,6 +119,9 @@ function validateTrustBundle(
 
 const keyTypes = ['RSA3072', 'RSA4096', 'ECDSAP256', 'ECDSAP384', 'ECDSAP521', 'ED25519'];
 const day = 24 * 60 * 60;
+const minCertificateSeconds = 3600;
+const maxKubernetesCertificateSeconds = day;
+const maxCertificateSeconds = 91 * day;
 
 function validateCertificate(
   errors: FieldErrorList,
@@ -133,9 +139,11 @@ function validateCertificate(
   }
   if (!keyTypes.includes(keyType)) errors.push(notSupported(at.child('keyType'), keyType, keyTypes));
   if (seconds !== undefined) {
-    const maxSeconds = signerName.split('/')[0] === 'kubernetes.io' ? day : 91 * day;
+    const maxSeconds =
+      signerName.split('/')[0] === 'kubernetes.io' ? maxKubernetesCertificateSeconds : maxCertificateSeconds;
     const where = at.child('maxExpirationSeconds');
-    if (seconds < 3600) errors.push(invalid(where, seconds, 'if provided, maxExpirationSeconds must be >= 3600'));
+    if (seconds < minCertificateSeconds)
+      errors.push(invalid(where, seconds, 'if provided, maxExpirationSeconds must be >= 3600'));
     if (seconds > maxSeconds)
       errors.push(invalid(where, seconds, `if provided, maxExpirationSeconds must be <= ${maxSeconds}`));
   }

@@ -6,9 +6,9 @@ import { isQualifiedName } from '../../names.ts';
 import { type Quantity, tryParseQuantity } from '../../quantity.ts';
 import { countedResources, isExtendedResource, isNativeResource } from '../cluster/resource-names.ts';
 
-const one = 1_000_000_000n;
+const nanosPerUnit = 1_000_000_000n;
 const containerResources = ['cpu', 'memory', 'ephemeral-storage'];
-/** Object count resources that are specific to quotas, and the prefixed ones. */
+/** The other standard resource names, which quotas use. */
 const quotaResources = [
   'requests.cpu',
   'requests.memory',
@@ -28,9 +28,9 @@ export const isOvercommitAllowed = (name: string): boolean => isNativeResource(n
 /** Whether the quantity is a multiple of the page size in the resource name. */
 export function isWholePages(name: string, quantity: Quantity): boolean {
   const page = tryParseQuantity(name.slice('hugepages-'.length));
-  if (!page || page.nanos <= 0n || page.nanos % one !== 0n) return false;
-  const whole = (quantity.nanos + one - 1n) / one;
-  return whole % (page.nanos / one) === 0n;
+  if (!page || page.nanos <= 0n || page.nanos % nanosPerUnit !== 0n) return false;
+  const whole = (quantity.nanos + nanosPerUnit - 1n) / nanosPerUnit;
+  return whole % (page.nanos / nanosPerUnit) === 0n;
 }
 
 /** Whether the name is well-formed and, without a prefix, one that Kubernetes knows. */

@@ -34,8 +34,8 @@ import {
 
 type CheckName = typeof checkContainerResource;
 
-const milli = 1_000_000n;
-const one = 1_000_000_000n;
+const nanosPerMilli = 1_000_000n;
+const nanosPerUnit = 1_000_000_000n;
 
 function hasPartialPages(spec: PodSpec): boolean {
   return [...(spec.initContainers ?? []), ...(spec.containers ?? [])].some(({ resources }) =>
@@ -49,8 +49,9 @@ function hasPartialPages(spec: PodSpec): boolean {
 function checkAmount(errors: FieldErrorList, at: FieldPath, name: string, quantity: Quantity): void {
   if (quantity.nanos < 0n) errors.push(invalid(at, formatQuantity(quantity), nonNegativeMessage));
   // Rounds up to thousandths before checking for an integer.
-  if (isExtendedResource(name) && (((quantity.nanos + milli - 1n) / milli) * milli) % one !== 0n)
-    errors.push(invalid(at, formatQuantity(quantity), 'must be an integer'));
+  const millis = (quantity.nanos + nanosPerMilli - 1n) / nanosPerMilli;
+  const isInteger = (millis * nanosPerMilli) % nanosPerUnit === 0n;
+  if (isExtendedResource(name) && !isInteger) errors.push(invalid(at, formatQuantity(quantity), 'must be an integer'));
 }
 
 /** A request must not exceed its limit, and must equal it if the resource cannot be overcommitted. */
@@ -61,13 +62,13 @@ function checkLimit(
   request: string,
   limit: string | undefined,
 ): void {
-  const shared = isOvercommitAllowed(name);
+  const canOvercommit = isOvercommitAllowed(name);
   if (limit === undefined) {
-    if (!shared) errors.push(required(at.child('limits'), 'Limit must be set for non overcommitable resources'));
+    if (!canOvercommit) errors.push(required(at.child('limits'), 'Limit must be set for non overcommitable resources'));
     return;
   }
   const difference = compareQuantity(request, limit);
-  if (difference !== 0 && !shared)
+  if (difference !== 0 && !canOvercommit)
     errors.push(invalid(at.child('requests'), request, `must be equal to ${name} limit of ${limit}`));
   else if (difference > 0)
     errors.push(invalid(at.child('requests'), request, `must be less than or equal to ${name} limit of ${limit}`));

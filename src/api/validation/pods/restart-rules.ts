@@ -48,8 +48,10 @@ export function shouldRestart(container: Container, spec: PodSpec, exitCode: num
   for (const { exitCodes } of container.restartPolicyRules ?? []) {
     if (!exitCodes) continue;
     const listed = (exitCodes.values ?? []).includes(exitCode);
-    if (exitCodes.operator === 'In' ? listed : exitCodes.operator === 'NotIn' && !listed) return true;
+    if (exitCodes.operator === 'In' && listed) return true;
+    if (exitCodes.operator === 'NotIn' && !listed) return true;
   }
   const policy = container.restartPolicy ?? spec.restartPolicy;
-  return policy === 'Never' ? false : policy === 'OnFailure' ? exitCode !== 0 : true;
+  if (policy === 'OnFailure') return exitCode !== 0;
+  return policy !== 'Never';
 }

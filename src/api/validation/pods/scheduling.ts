@@ -95,10 +95,11 @@ export function validateSpread(
     if (maxSkew <= 0) errors.push(invalid(where.child('maxSkew'), maxSkew, positive));
     if (topologyKey === '') errors.push(required(where.child('topologyKey'), 'can not be empty'));
     if (!actions.includes(action)) errors.push(notSupported(where.child('whenUnsatisfiable'), action, actions));
-    const again = constraints
+    const isRepeatedLater = constraints
       .slice(i + 1)
       .some((other) => other.topologyKey === topologyKey && other.whenUnsatisfiable === action);
-    if (again) errors.push(duplicate(where.child('{topologyKey, whenUnsatisfiable}'), `{${topologyKey}, ${action}}`));
+    if (isRepeatedLater)
+      errors.push(duplicate(where.child('{topologyKey, whenUnsatisfiable}'), `{${topologyKey}, ${action}}`));
     if (minDomains !== undefined) {
       if (minDomains <= 0) errors.push(invalid(where.child('minDomains'), minDomains, positive));
       if (action !== 'DoNotSchedule')

@@ -61,8 +61,13 @@ function validateAppArmorProfile(errors: FieldErrorList, profile: AppArmorProfil
 // Classifies sysctls by kernel namespace. Upstream leaves the allowlist check to the kubelet.
 const ipcSysctls = /^(kernel[./](shm|msg|sem)|fs[./]mqueue[./])/;
 const netSysctls = /^net[./]/;
-const hostSysctl = (name: string, { hostNetwork, hostIPC }: PodSpec): string | undefined =>
-  hostNetwork && netSysctls.test(name) ? 'hostNetwork' : hostIPC && ipcSysctls.test(name) ? 'hostIPC' : undefined;
+
+/** The pod field through which this sysctl would affect the host, if any. */
+function hostSysctl(name: string, { hostNetwork, hostIPC }: PodSpec): string | undefined {
+  if (hostNetwork && netSysctls.test(name)) return 'hostNetwork';
+  if (hostIPC && ipcSysctls.test(name)) return 'hostIPC';
+  return undefined;
+}
 
 function validateSysctls(errors: FieldErrorList, spec: PodSpec, at: FieldPath, options: PodOptions): void {
   const seen = new Set<string>();
@@ -74,11 +79,11 @@ function validateSysctls(errors: FieldErrorList, spec: PodSpec, at: FieldPath, o
         invalid(where, name, `must have at most ${maxSysctlName} characters and match regex ${sysctlPattern}`),
       );
     else if (seen.has(name)) errors.push(duplicate(where, name));
-    const shared = hostSysctl(name, spec);
+    const hostField = hostSysctl(name, spec);
     const hasViolation = (old: PodSpec) =>
       (old.securityContext?.sysctls ?? []).some((each) => hostSysctl(each.name, old) !== undefined);
-    if (shared && !hadViolation(options, hasViolation))
-      errors.push(invalid(where, name, `may not be specified when '${shared}' is true`));
+    if (hostField && !hadViolation(options, hasViolation))
+      errors.push(invalid(where, name, `may not be specified when '${hostField}' is true`));
     seen.add(name);
   }
 }

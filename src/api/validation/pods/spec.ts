@@ -39,7 +39,7 @@ import { validateHostProcess, validateOs } from './windows.ts';
 
 const maxInt32 = 2147483647;
 
-/** Returns the names. */
+/** Validates the pod's resource claims, and returns their names. */
 function validateClaims(
   errors: FieldErrorList,
   claims: readonly PodResourceClaim[],
@@ -109,12 +109,12 @@ function validateFileVolumes(errors: FieldErrorList, spec: PodSpec, at: FieldPat
 }
 
 function validateNames(errors: FieldErrorList, spec: PodSpec, at: FieldPath): void {
-  const name = (field: keyof PodSpec & string, test: NameCheck) => {
+  const checkName = (field: keyof PodSpec & string, test: NameCheck) => {
     const value = spec[field];
     if (typeof value === 'string' && value !== '')
       for (const message of test(value)) errors.push(invalid(at.child(field), value, message));
   };
-  name('serviceAccountName', isDns1123Subdomain);
+  checkName('serviceAccountName', isDns1123Subdomain);
   const { serviceAccount = '', serviceAccountName = '', activeDeadlineSeconds: deadline } = spec;
   if (serviceAccount !== serviceAccountName)
     errors.push(
@@ -124,29 +124,29 @@ function validateNames(errors: FieldErrorList, spec: PodSpec, at: FieldPath): vo
         `must be the same as serviceAccountName: ${JSON.stringify(serviceAccountName)}`,
       ),
     );
-  name('nodeName', isDns1123Subdomain);
+  checkName('nodeName', isDns1123Subdomain);
   if (deadline !== undefined)
     for (const message of isInRange(deadline, 1, maxInt32))
       errors.push(invalid(at.child('activeDeadlineSeconds'), deadline, message));
-  name('hostname', isDns1123Label);
-  name('subdomain', isDns1123Label);
+  checkName('hostname', isDns1123Label);
+  checkName('subdomain', isDns1123Label);
 }
 
 export function validatePodSpec(errors: FieldErrorList, spec: PodSpec, at: FieldPath, options: PodOptions = {}): void {
   const { containers = [], initContainers, ephemeralContainers, volumes, resourceClaims } = spec;
   if (spec.terminationGracePeriodSeconds === undefined)
     errors.push(required(at.child('terminationGracePeriodSeconds')));
-  const around: PodContext = {
+  const podContext: PodContext = {
     spec,
     volumes: validateVolumes(errors, volumes ?? [], at.child('volumes'), options),
     claims: validateClaims(errors, resourceClaims ?? [], at.child('resourceClaims'), options),
     options,
   };
-  validateContainers(errors, containers, at.child('containers'), around);
-  if (initContainers) validateInitContainers(errors, initContainers, at.child('initContainers'), around);
+  validateContainers(errors, containers, at.child('containers'), podContext);
+  if (initContainers) validateInitContainers(errors, initContainers, at.child('initContainers'), podContext);
   if (ephemeralContainers)
-    validateEphemeralContainers(errors, ephemeralContainers, at.child('ephemeralContainers'), around);
-  if (spec.resources) validatePodResources(errors, spec, at.child('resources'), around.claims, options);
+    validateEphemeralContainers(errors, ephemeralContainers, at.child('ephemeralContainers'), podContext);
+  if (spec.resources) validatePodResources(errors, spec, at.child('resources'), podContext.claims, options);
   validateHostNetwork(errors, spec, at, options);
   requiredOneOf(errors, at.child('restartPolicy'), spec.restartPolicy, ['Always', 'OnFailure', 'Never']);
   validateDnsPolicy(errors, spec.dnsPolicy, at.child('dnsPolicy'));
@@ -180,7 +180,7 @@ export function validatePodSpec(errors: FieldErrorList, spec: PodSpec, at: Field
         ? required(at.child('preemptionPolicy'))
         : notSupported(at.child('preemptionPolicy'), preemptionPolicy, ['PreemptLowerPriority', 'Never']),
     );
-  if (overhead) validateResources(errors, { limits: overhead }, at.child('overhead'), around.claims, options);
+  if (overhead) validateResources(errors, { limits: overhead }, at.child('overhead'), podContext.claims, options);
   validateOs(errors, spec, at);
   validateFileVolumes(errors, spec, at);
 }

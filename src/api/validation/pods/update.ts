@@ -19,6 +19,8 @@ import { validateWholePod } from './pods.ts';
 const mutableFields =
   '`spec.containers[*].image`,`spec.initContainers[*].image`,`spec.activeDeadlineSeconds`,`spec.tolerations` (only additions to existing tolerations),`spec.terminationGracePeriodSeconds` (allow it to be set to 1 if it was previously negative)';
 
+const maxInt32 = 2147483647;
+
 const same = (a: unknown, b: unknown): boolean => deepEqual(a ?? null, b ?? null);
 
 const isObjectOrArray = (value: unknown): value is Record<string, unknown> =>
@@ -68,7 +70,7 @@ function checkDeadline(errors: FieldErrorList, now: number | undefined, old: num
     if (old !== undefined) errors.push(invalid(at, null, 'must not update from a positive integer to nil value'));
     return true;
   }
-  const [message] = isInRange(now, 0, 2147483647);
+  const [message] = isInRange(now, 0, maxInt32);
   if (message) {
     errors.push(invalid(at, now, message));
     return false;
@@ -113,7 +115,7 @@ function checkGates(
 function onlyAdds(now: NodeSelectorTerm, old: NodeSelectorTerm): boolean {
   const lists = ['matchExpressions', 'matchFields'] as const;
   const length = (term: NodeSelectorTerm) => lists.reduce((sum, list) => sum + (term[list] ?? []).length, 0);
-  // An empty term selects nothing: a requirement would widen it.
+  // An empty term selects no nodes, so adding a requirement would widen it.
   if (length(old) === 0 && length(now) > 0) return false;
   return lists.every((list) => {
     const before = old[list] ?? [];

@@ -109,7 +109,7 @@ const checks: { [K in Source]-?: Check<K> } = {
 const order = Object.keys(checks) as Source[];
 
 /** Upstream's irregular field names in errors: for a surplus source, and for an invalid one. */
-const tooMany: Partial<Record<Source, string>> = { cephfs: 'cephFS', downwardAPI: 'downwarAPI' };
+const surplusSourceNames: Partial<Record<Source, string>> = { cephfs: 'cephFS', downwardAPI: 'downwarAPI' };
 const invalidSourceNames: Partial<Record<Source, string>> = { gcePersistentDisk: 'persistentDisk' };
 
 const maxIscsiName = 64;
@@ -121,7 +121,7 @@ function validateSource(errors: FieldErrorList, volume: Volume, at: FieldPath, o
     if (given === undefined) continue;
     count++;
     if (count > 1) {
-      errors.push(forbidden(at.child(tooMany[source] ?? source), 'may not specify more than 1 volume type'));
+      errors.push(forbidden(at.child(surplusSourceNames[source] ?? source), 'may not specify more than 1 volume type'));
       continue;
     }
     (checks[source] as Check<Source>)(errors, at.child(invalidSourceNames[source] ?? source), given, options);
@@ -149,7 +149,7 @@ export function validateVolumes(
   at: FieldPath,
   options: PodOptions,
 ): Map<string, Volume> {
-  const good = new Map<string, Volume>();
+  const validVolumes = new Map<string, Volume>();
   const pod = options.metadata?.name;
   for (const [i, volume] of volumes.entries()) {
     const where = at.index(i);
@@ -158,8 +158,8 @@ export function validateVolumes(
     const { name = '', persistentVolumeClaim: claim } = volume;
     if (name === '') errors.push(required(where.child('name')));
     else for (const message of isDns1123Label(name)) errors.push(invalid(where.child('name'), name, message));
-    if (good.has(name)) errors.push(duplicate(where.child('name'), name));
-    if (errors.length === before) good.set(name, volume);
+    if (validVolumes.has(name)) errors.push(duplicate(where.child('name'), name));
+    if (errors.length === before) validVolumes.set(name, volume);
     const generatesClaim = (other: Volume) => other.ephemeral && claim?.claimName === `${pod}-${other.name}`;
     if (claim && pod && volumes.some(generatesClaim))
       errors.push(
@@ -170,5 +170,5 @@ export function validateVolumes(
         ),
       );
   }
-  return good;
+  return validVolumes;
 }

@@ -53,13 +53,13 @@ export function validateWindowsOptions(
     for (const message of userNameErrors(user)) errors.push(invalid(at.child('runAsUserName'), user, message));
 }
 
-/** HostProcess containers: all or none, and on the host's network. */
+/** If any container is a HostProcess container, all must be, and the pod must use the host network. */
 export function validateHostProcess(errors: FieldErrorList, spec: PodSpec, at: FieldPath): void {
   const podHostProcess = spec.securityContext?.windowsOptions?.hostProcess;
-  let all = 0;
-  let hosts = 0;
+  let containerCount = 0;
+  let hostProcessCount = 0;
   visitContainers(spec, at, (container, where) => {
-    all++;
+    containerCount++;
     const own = container.securityContext?.windowsOptions?.hostProcess;
     if (podHostProcess !== undefined && own !== undefined && podHostProcess !== own)
       errors.push(
@@ -69,10 +69,10 @@ export function validateHostProcess(errors: FieldErrorList, spec: PodSpec, at: F
           `pod hostProcess value must be identical if both are specified, was ${podHostProcess}`,
         ),
       );
-    if (own ?? podHostProcess) hosts++;
+    if (own ?? podHostProcess) hostProcessCount++;
   });
-  if (hosts === 0) return;
-  if (hosts !== all)
+  if (hostProcessCount === 0) return;
+  if (hostProcessCount !== containerCount)
     errors.push(
       invalid(at, '', 'If pod contains any hostProcess containers then all containers must be HostProcess containers'),
     );
@@ -109,28 +109,29 @@ const linuxContainerContext = [
 ] as const;
 
 function validateWindows(errors: FieldErrorList, spec: PodSpec, at: FieldPath): void {
-  const no = (where: FieldPath) => errors.push(forbidden(where, 'cannot be set for a windows pod'));
+  const forbid = (where: FieldPath) => errors.push(forbidden(where, 'cannot be set for a windows pod'));
   const { securityContext: context } = spec;
   for (const name of linuxContext)
     if (context?.[name] !== undefined && (name !== 'sysctls' || (context.sysctls ?? []).length > 0))
-      no(at.child('securityContext', name));
-  if (spec.hostUsers !== undefined) no(at.child('hostUsers'));
-  if (spec.hostPID) no(at.child('hostPID'));
-  if (spec.hostIPC) no(at.child('hostIPC'));
-  if (spec.shareProcessNamespace !== undefined) no(at.child('shareProcessNamespace'));
+      forbid(at.child('securityContext', name));
+  if (spec.hostUsers !== undefined) forbid(at.child('hostUsers'));
+  if (spec.hostPID) forbid(at.child('hostPID'));
+  if (spec.hostIPC) forbid(at.child('hostIPC'));
+  if (spec.shareProcessNamespace !== undefined) forbid(at.child('shareProcessNamespace'));
   visitContainers(spec, at, ({ securityContext: own }, where) => {
-    for (const name of linuxContainerContext) if (own?.[name] !== undefined) no(where().child('securityContext', name));
+    for (const name of linuxContainerContext)
+      if (own?.[name] !== undefined) forbid(where().child('securityContext', name));
   });
 }
 
 function validateLinux(errors: FieldErrorList, spec: PodSpec, at: FieldPath): void {
-  const no = (where: FieldPath) =>
+  const forbid = (where: FieldPath) =>
     errors.push(
       forbidden(where.child('securityContext', 'windowsOptions'), 'windows options cannot be set for a linux pod'),
     );
-  if (spec.securityContext?.windowsOptions) no(at);
+  if (spec.securityContext?.windowsOptions) forbid(at);
   visitContainers(spec, at, (container, where) => {
-    if (container.securityContext?.windowsOptions) no(where());
+    if (container.securityContext?.windowsOptions) forbid(where());
   });
 }
 

@@ -83,7 +83,7 @@ function validateSource(
   const target: V2MetricTarget = metric[field]?.target ?? { type: '' };
   const where = at.child('target');
   const { value, averageValue, averageUtilization } = target;
-  const rates = () => {
+  const checkUtilizationOrValue = () => {
     if (averageUtilization === undefined && averageValue === undefined)
       errors.push(
         required(where.child('averageUtilization'), 'must set either a target raw value or a target utilization'),
@@ -125,7 +125,7 @@ function validateSource(
     case 'resource':
       if (!resource?.name) errors.push(required(at.child('name'), 'must specify a resource name'));
       validateTarget(errors, target, where);
-      rates();
+      checkUtilizationOrValue();
       return;
     case 'containerResource':
       if (!containerResource?.name) errors.push(required(at.child('name'), 'must specify a resource name'));
@@ -133,7 +133,7 @@ function validateSource(
       if (!containerResource?.container) errors.push(required(at.child('container'), 'must specify a container'));
       else check(errors, at.child('container'), containerResource.container, isDns1123Label);
       validateTarget(errors, target, where);
-      rates();
+      checkUtilizationOrValue();
   }
 }
 

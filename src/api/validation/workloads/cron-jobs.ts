@@ -12,7 +12,10 @@ const maxName = 52;
 
 function validateSchedule(errors: FieldErrorList, { schedule, timeZone }: CronJobSpec, old?: CronJobSpec): void {
   const at = specPath.child('schedule');
-  if (!schedule) return void errors.push(required(at));
+  if (!schedule) {
+    errors.push(required(at));
+    return;
+  }
   const problem = cronScheduleError(schedule);
   if (problem) errors.push(invalid(at, schedule, problem));
   if (!schedule.includes('TZ')) return;

@@ -59,13 +59,14 @@ export function parseCron(schedule: string, timeZone = 'UTC'): CronSchedule {
   if (fields.length !== 5)
     throw new CronError(`expected exactly 5 fields, found ${fields.length}: [${fields.join(' ')}]`);
   const [minute = '', hour = '', dayOfMonth = '', month = '', dayOfWeek = ''] = fields;
+  const isLocalZone = zone === '' || zone === 'Local';
   return {
     minute: parseField(minute, 0, 59),
     hour: parseField(hour, 0, 23),
     dayOfMonth: parseField(dayOfMonth, 1, 31),
     month: parseField(month, 1, 12, months),
     dayOfWeek: parseField(dayOfWeek, 0, 6, weekdays),
-    timeZone: zone === '' || zone === 'Local' ? 'UTC' : (zone ?? timeZone),
+    timeZone: isLocalZone ? 'UTC' : (zone ?? timeZone),
   };
 }
 

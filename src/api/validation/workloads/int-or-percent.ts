@@ -25,5 +25,8 @@ export const shownRollingUpdate = (
 /** The integer or percentage value, or 0 if it is neither. */
 export function numberOf(value: IntOrString | undefined): number {
   if (typeof value === 'number') return value;
-  return parsePercent(value ?? '') ?? (/^[+-]?\d+$/.test(value ?? '') ? Number(value) : 0);
+  const text = value ?? '';
+  const isInteger = /^[+-]?\d+$/.test(text);
+  if (isInteger) return Number(text);
+  return parsePercent(text) ?? 0;
 }

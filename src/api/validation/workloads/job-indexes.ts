@@ -34,9 +34,10 @@ function parseInterval(text: string, completions: number): Interval {
 
 /** How many indexes the text names. Throws an IndexesError unless they are in order and below `completions`. */
 export function countIndexes(text: string, completions: number): number {
+  if (text === '') return 0;
   let total = 0;
   let previous: number | undefined;
-  for (const part of text === '' ? [] : text.split(',')) {
+  for (const part of text.split(',')) {
     const { first, last } = parseInterval(part, completions);
     if (previous !== undefined && previous >= first)
       throw new IndexesError(`non-increasing order, previous: ${previous}, current: ${first}`);
@@ -58,7 +59,7 @@ export function indexesProblem(text: string, completions: number): string | unde
 }
 
 /** The parsable intervals. Format validation reports the others. */
-const readable = (text: string, completions: number): Interval[] =>
+const parsableIntervals = (text: string, completions: number): Interval[] =>
   text.split(',').flatMap((part) => {
     return attempt(() => [parseInterval(part, completions)]) ?? [];
   });
@@ -66,8 +67,8 @@ const readable = (text: string, completions: number): Interval[] =>
 /** The first index that is in both sets, or undefined. */
 export function firstCommonIndex(a: string, b: string, completions: number): number | undefined {
   if (a === '' || b === '') return undefined;
-  const left = readable(a, completions);
-  const right = readable(b, completions);
+  const left = parsableIntervals(a, completions);
+  const right = parsableIntervals(b, completions);
   for (let i = 0, j = 0; i < left.length && j < right.length; ) {
     const one = left[i] as Interval;
     const other = right[j] as Interval;

@@ -139,13 +139,13 @@ function validateSuccessRule(
   }
   if (count === undefined) return;
   const where = at.child('succeededCount');
-  const max = (maximum: number, what: string) => {
+  const checkAtMost = (maximum: number, what: string) => {
     if (count > maximum)
       errors.push(invalid(where, count, `must be less than or equal to ${maximum} (the number of ${what})`));
   };
   nonNegative(errors, where, count);
-  max(completions, 'specified completions');
-  if (indexes !== undefined) max(total, 'indexes in the specified succeededIndexes field');
+  checkAtMost(completions, 'specified completions');
+  if (indexes !== undefined) checkAtMost(total, 'indexes in the specified succeededIndexes field');
 }
 
 export function validateReplacementPolicy(errors: FieldErrorList, spec: JobSpec, at: FieldPath): void {

@@ -68,29 +68,29 @@ const rejectConditions = (errors: FieldErrorList, why: string) =>
 /** Validates terminal conditions and the completion time. */
 function validateEnd(errors: FieldErrorList, now: StatusView, before: StatusView): void {
   const { startTime, completionTime } = now.status;
-  const completes = now.complete !== before.complete;
-  const fails = now.failed !== before.failed;
+  const completeChanged = now.complete !== before.complete;
+  const failedChanged = now.failed !== before.failed;
   const failureTargetChanged = now.failureTarget !== before.failureTarget;
-  const ends = completionTime !== before.status.completionTime;
-  const starts = startTime !== before.status.startTime;
+  const completionTimeChanged = completionTime !== before.status.completionTime;
+  const startTimeChanged = startTime !== before.status.startTime;
   const at = statusPath.child('completionTime');
-  if ((completes || fails) && now.complete && now.failed)
+  if ((completeChanged || failedChanged) && now.complete && now.failed)
     rejectConditions(errors, 'Complete=True and Failed=true conditions');
-  if ((completes || failureTargetChanged) && now.complete && now.failureTarget)
+  if ((completeChanged || failureTargetChanged) && now.complete && now.failureTarget)
     rejectConditions(errors, 'Complete=True and FailureTarget=true conditions');
-  if (completes || ends) {
+  if (completeChanged || completionTimeChanged) {
     if (completionTime !== undefined && !now.complete)
       errors.push(invalid(at, completionTime, 'cannot set completionTime when there is no Complete=True condition'));
     if (completionTime === undefined && now.complete)
       errors.push(required(at, 'completionTime is required for Complete jobs'));
   }
-  if ((starts || ends) && startTime !== undefined && completionTime !== undefined)
+  if ((startTimeChanged || completionTimeChanged) && startTime !== undefined && completionTime !== undefined)
     if (Date.parse(completionTime) < Date.parse(startTime))
       errors.push(invalid(at, completionTime, 'completionTime cannot be set before startTime'));
-  if ((fails || failureTargetChanged) && now.failed && !now.failureTarget)
+  if ((failedChanged || failureTargetChanged) && now.failed && !now.failureTarget)
     rejectConditions(errors, 'Failed=True condition without the FailureTarget=true condition');
   const successCriteriaChanged = now.successCriteriaMet !== before.successCriteriaMet;
-  if ((completes || successCriteriaChanged) && now.complete && !now.successCriteriaMet)
+  if ((completeChanged || successCriteriaChanged) && now.complete && !now.successCriteriaMet)
     rejectConditions(errors, 'Complete=True condition without the SuccessCriteriaMet=true condition');
 }
 
@@ -103,8 +103,8 @@ function validateFinished(errors: FieldErrorList, now: StatusView, before: Statu
   if ((changed || startTime !== before.status.startTime) && startTime === undefined)
     errors.push(required(statusPath.child('startTime'), 'startTime is required for finished job'));
   const { failed = [], succeeded = [] } = uncounted ?? {};
-  const moved = changed || !semanticEqual(uncounted, before.status.uncountedTerminatedPods);
-  if (moved && failed.length + succeeded.length > 0)
+  const mustCheckUncounted = changed || !semanticEqual(uncounted, before.status.uncountedTerminatedPods);
+  if (mustCheckUncounted && failed.length + succeeded.length > 0)
     errors.push(
       invalid(
         statusPath.child('uncountedTerminatedPods'),
@@ -116,26 +116,26 @@ function validateFinished(errors: FieldErrorList, now: StatusView, before: Statu
 
 function validateIndexes(errors: FieldErrorList, { spec }: Job, status: JobStatus, before: JobStatus): void {
   const { completedIndexes: completed = '', failedIndexes: failed } = status;
-  const moreCompleted = completed !== (before.completedIndexes ?? '');
-  const moreFailed = failed !== before.failedIndexes;
+  const completedChanged = completed !== (before.completedIndexes ?? '');
+  const failedChanged = failed !== before.failedIndexes;
   const { completions, backoffLimitPerIndex, completionMode } = spec;
   const completedAt = statusPath.child('completedIndexes');
   const failedAt = statusPath.child('failedIndexes');
-  if (moreCompleted && completions !== undefined) {
+  if (completedChanged && completions !== undefined) {
     const problem = indexesProblem(completed, completions);
     if (problem) errors.push(invalid(completedAt, completed, `error parsing completedIndexes: ${problem}`));
   }
-  if (moreFailed && completions !== undefined && backoffLimitPerIndex !== undefined && failed !== undefined) {
+  if (failedChanged && completions !== undefined && backoffLimitPerIndex !== undefined && failed !== undefined) {
     const problem = indexesProblem(failed, completions);
     if (problem) errors.push(invalid(failedAt, failed, `error parsing failedIndexes: ${problem}`));
   }
-  if (moreCompleted && completed !== '' && completionMode !== 'Indexed')
+  if (completedChanged && completed !== '' && completionMode !== 'Indexed')
     errors.push(
       invalid(completedAt, completed, 'cannot set non-empty completedIndexes when non-indexed completion mode'),
     );
-  if (moreFailed && backoffLimitPerIndex === undefined && failed !== undefined)
+  if (failedChanged && backoffLimitPerIndex === undefined && failed !== undefined)
     errors.push(invalid(failedAt, failed, 'cannot set non-null failedIndexes when backoffLimitPerIndex is null'));
-  if ((moreFailed || moreCompleted) && completions !== undefined && failed !== undefined) {
+  if ((failedChanged || completedChanged) && completions !== undefined && failed !== undefined) {
     const common = firstCommonIndex(completed, failed, completions);
     if (common !== undefined)
       errors.push(invalid(failedAt, failed, `failedIndexes and completedIndexes overlap at index: ${common}`));

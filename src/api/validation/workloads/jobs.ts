@@ -12,7 +12,7 @@ import { parsedSelector, selectsTemplate, templatePath } from './pod-template.ts
 const maxParallelism = 100_000;
 const maxFailedIndexes = 100_000;
 const manyCompletions = 100_000;
-const limitForMany = 10_000;
+const limitWithManyCompletions = 10_000;
 const maxManagedBy = 63;
 
 const counts = [
@@ -75,38 +75,38 @@ function validateCompletionMode(errors: FieldErrorList, spec: JobSpec, at: Field
     if (failed !== undefined) errors.push(invalid(at.child('maxFailedIndexes'), failed, needsIndexed));
   }
   if (mode !== 'Indexed') return;
-  const tooHigh = (field: 'parallelism' | 'maxFailedIndexes', max: number, why = '') => {
+  const checkAtMost = (field: 'parallelism' | 'maxFailedIndexes', max: number, why = '') => {
     const value = spec[field];
     if (value !== undefined && value > max)
       errors.push(invalid(at.child(field), value, `must be less than or equal to ${max}${why}`));
   };
   if (completions === undefined) errors.push(required(at.child('completions'), 'when completion mode is Indexed'));
-  if (parallelism !== undefined) tooHigh('parallelism', maxParallelism, ' when completion mode is Indexed');
+  if (parallelism !== undefined) checkAtMost('parallelism', maxParallelism, ' when completion mode is Indexed');
   if (completions !== undefined && failed !== undefined && failed > completions)
     errors.push(invalid(at.child('maxFailedIndexes'), failed, 'must be less than or equal to completions'));
-  tooHigh('maxFailedIndexes', maxFailedIndexes);
+  checkAtMost('maxFailedIndexes', maxFailedIndexes);
   if ((completions ?? 0) <= manyCompletions || backoffLimitPerIndex === undefined) return;
   if (failed === undefined)
     errors.push(
       required(at.child('maxFailedIndexes'), `must be specified when completions is above ${manyCompletions}`),
     );
   const why = ` when completions are above ${manyCompletions} and used with backoff limit per index`;
-  tooHigh('parallelism', limitForMany, why);
-  tooHigh('maxFailedIndexes', limitForMany, why);
+  checkAtMost('parallelism', limitWithManyCompletions, why);
+  checkAtMost('maxFailedIndexes', limitWithManyCompletions, why);
 }
 
 const uidLabel = 'batch.kubernetes.io/controller-uid';
 const nameLabel = 'batch.kubernetes.io/job-name';
 
 /** A generated selector must match the generated template labels. */
-function validateGeneratedSelector(errors: FieldErrorList, { spec, metadata }: Job, prefixed: boolean): void {
+function validateGeneratedSelector(errors: FieldErrorList, { spec, metadata }: Job, hasPrefixedLabels: boolean): void {
   if (spec.manualSelector || !spec.selector) return;
   const { uid = '', name = '' } = metadata;
   if (uid === '') errors.push(required(metadataPath.child('uid')));
   const expected: Record<string, string> = {
     'controller-uid': uid,
     'job-name': name,
-    ...(prefixed && { [uidLabel]: uid, [nameLabel]: name }),
+    ...(hasPrefixedLabels && { [uidLabel]: uid, [nameLabel]: name }),
   };
   const labels = spec.template?.metadata?.labels;
   for (const [key, value] of Object.entries(expected)) {
@@ -120,33 +120,33 @@ function validateGeneratedSelector(errors: FieldErrorList, { spec, metadata }: J
     errors.push(invalid(specPath.child('selector'), spec.selector, '`selector` not auto-generated'));
 }
 
-function validate(job: Job, prefixed: boolean): FieldErrorList {
+function validate(job: Job, { hasPrefixedLabels }: { hasPrefixedLabels: boolean }): FieldErrorList {
   const { spec, metadata } = job;
   const errors: FieldErrorList = [];
-  validateGeneratedSelector(errors, job, prefixed);
+  validateGeneratedSelector(errors, job, hasPrefixedLabels);
   validateJobSpec(errors, spec, specPath);
   if (!spec.selector) errors.push(required(specPath.child('selector')));
   const selector = parsedSelector(errors, spec.selector);
   if (selector) selectsTemplate(errors, selector, spec.template);
   if (spec.completionMode === 'Indexed' && (spec.completions ?? 0) > 0) {
-    const longest = `${metadata.name}-${(spec.completions ?? 1) - 1}`;
-    if (isDns1123Label(longest).length > 0)
+    const longestHostname = `${metadata.name}-${(spec.completions ?? 1) - 1}`;
+    if (isDns1123Label(longestHostname).length > 0)
       errors.push(
         invalid(
           metadataPath.child('name'),
           metadata.name,
-          `will not able to create pod with invalid DNS label: ${longest}`,
+          `will not able to create pod with invalid DNS label: ${longestHostname}`,
         ),
       );
   }
   return errors;
 }
 
-export const validateJob = (job: Job): FieldErrorList => validate(job, true);
+export const validateJob = (job: Job): FieldErrorList => validate(job, { hasPrefixedLabels: true });
 
 export function validateJobUpdate(job: Job, old: Job): FieldErrorList {
   const labels = old.spec.template?.metadata?.labels ?? {};
-  const errors = validate(job, nameLabel in labels && uidLabel in labels);
+  const errors = validate(job, { hasPrefixedLabels: nameLabel in labels && uidLabel in labels });
   const { spec } = job;
   validateCompletions(errors, spec, old.spec);
   immutable(errors, specPath.child('selector'), spec.selector, old.spec.selector);
@@ -177,8 +177,8 @@ function validateCompletions(errors: FieldErrorList, spec: JobSpec, old: JobSpec
  * suspended and has no pods.
  */
 function allowedTemplate(template: PodTemplateSpec, { spec, status }: Job): PodTemplateSpec {
-  const held = spec.suspend && (status?.startTime === undefined || (status.active ?? 0) === 0);
-  if (!held || semanticEqual(template, spec.template)) return spec.template;
+  const isSuspendedWithoutPods = spec.suspend && (status?.startTime === undefined || (status.active ?? 0) === 0);
+  if (!isSuspendedWithoutPods || semanticEqual(template, spec.template)) return spec.template;
   const { spec: pod, metadata } = template;
   const before = spec.template;
   const allowed: Record<string, unknown> = { ...before.spec };

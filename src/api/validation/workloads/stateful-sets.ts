@@ -84,7 +84,7 @@ function validateSpec(spec: StatefulSetSpec, checked: Checked): FieldErrorList {
   if (selector) {
     if (selector.length > 0) selectsTemplate(errors, selector, spec.template);
     const template = withClaims(spec.template, spec.volumeClaimTemplates);
-    if (checked.template) validatePodTemplate(errors, unnamed(template), templatePath);
+    if (checked.template) validatePodTemplate(errors, withoutHostname(template), templatePath);
   }
   if (checked.fixed) errors.push(...claimErrors(spec));
   runsForEver(errors, spec.template, 'StatefulSet');
@@ -92,7 +92,7 @@ function validateSpec(spec: StatefulSetSpec, checked: Checked): FieldErrorList {
 }
 
 /** Removes hostname and subdomain, which the controller overrides in each pod. */
-function unnamed(template: PodTemplateSpec | undefined): PodTemplateSpec | undefined {
+function withoutHostname(template: PodTemplateSpec | undefined): PodTemplateSpec | undefined {
   if (!template?.spec) return template;
   const { hostname: _, subdomain: __, ...spec } = template.spec;
   return { ...template, spec };

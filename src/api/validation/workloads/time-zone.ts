@@ -1,6 +1,6 @@
 // Time zone names that Go's time.LoadLocation accepts: exact IANA names.
 
-const pattern = /^[A-Za-z.\-_0-9+]{1,14}$/;
+const validPart = /^[A-Za-z.\-_0-9+]{1,14}$/;
 
 /** The parts of IANA names that are not capitalized words, by their lower-case form. */
 const irregularParts = new Map(
@@ -38,7 +38,7 @@ export function timeZoneErrors(name: string): string[] {
   if (name === '') return ['timeZone must be nil or non-empty string'];
   const unknown = `unknown time zone ${name}`;
   for (const part of name.split('/'))
-    if (part === '.' || part === '..' || part.startsWith('-') || !pattern.test(part)) return [unknown];
+    if (part === '.' || part === '..' || part.startsWith('-') || !validPart.test(part)) return [unknown];
   const errors: string[] = [];
   if (name.toLowerCase() === 'local')
     errors.push('timeZone must be an explicit time zone as defined in https://www.iana.org/time-zones');

@@ -11,15 +11,18 @@ import type { AdmissionAttributes, AdmissionPlugin } from '../admission.ts';
 
 const group = 'certificates.k8s.io';
 
-function isUpdate({ operation, resource, subresource }: AdmissionAttributes, of: string): boolean {
+function isUpdate({ operation, resource, subresource }: AdmissionAttributes, wantedSubresource: string): boolean {
   const { group: requestGroup, resource: plural } = resource;
   return (
-    operation === 'UPDATE' && requestGroup === group && plural === 'certificatesigningrequests' && subresource === of
+    operation === 'UPDATE' &&
+    requestGroup === group &&
+    plural === 'certificatesigningrequests' &&
+    subresource === wantedSubresource
   );
 }
 
 /** Authorizes the verb for the signer, then for its domain's wildcard. Throws Forbidden. */
-function demand(authorizer: Authorizer, attributes: AdmissionAttributes, verb: 'approve' | 'sign'): void {
+function requirePermission(authorizer: Authorizer, attributes: AdmissionAttributes, verb: 'approve' | 'sign'): void {
   const { user, resource, name, old } = attributes;
   const { signerName } = (old as unknown as CertificateSigningRequest).spec;
   const common = { user, verb, isResource: true, namespace: '', group, version: '*', subresource: '', path: '' };
@@ -36,7 +39,7 @@ function demand(authorizer: Authorizer, attributes: AdmissionAttributes, verb: '
 export const certificateApproval = (authorizer: () => Authorizer): AdmissionPlugin => ({
   name: 'CertificateApproval',
   validate(attributes) {
-    if (isUpdate(attributes, 'approval')) demand(authorizer(), attributes, 'approve');
+    if (isUpdate(attributes, 'approval')) requirePermission(authorizer(), attributes, 'approve');
   },
 });
 
@@ -47,13 +50,13 @@ export const certificateSigning = (authorizer: () => Authorizer): AdmissionPlugi
     const now = (attributes.object as unknown as CertificateSigningRequest).status;
     const before = (attributes.old as unknown as CertificateSigningRequest).status;
     if (now?.certificate === before?.certificate && deepEqual(now?.conditions ?? [], before?.conditions ?? [])) return;
-    demand(authorizer(), attributes, 'sign');
+    requirePermission(authorizer(), attributes, 'sign');
   },
 });
 
 const clientSigner = 'kubernetes.io/kube-apiserver-client';
 const masters = 'system:masters';
-/** 2.5.4.10, organizationName */
+/** The object identifier 2.5.4.10, DER-encoded, in hexadecimal. */
 const organizationName = '55040a';
 
 /** The organizations in the subject of a PEM certificate request (RFC 2986, 4.1). Throws a DerError. */

@@ -30,7 +30,8 @@ export function escalationCheck(rbac: RbacAuthorizer, authorizer: () => Authoriz
     const missing = uncovered(rbac.rulesFor(user, where), wanted);
     if (missing.length === 0) return;
     const rules = [...new Set(compacted(missing).map(compactRule))].sort().join('\n');
-    const who = `user ${JSON.stringify(user.name)} (groups=[${user.groups.map((text) => JSON.stringify(text)).join(' ')}])`;
+    const groups = user.groups.map((text) => JSON.stringify(text)).join(' ');
+    const who = `user ${JSON.stringify(user.name)} (groups=[${groups}])`;
     const unknown = rbac.missingFor(user, where);
     const unresolved = unknown.length > 0 ? `; resolution errors: [${aggregate(unknown)}]` : '';
     throw newForbidden(
@@ -52,6 +53,7 @@ export function escalationCheck(rbac: RbacAuthorizer, authorizer: () => Authoriz
         if (before && deepEqual(rules, before.rules ?? []) && deepEqual(aggregationRule, before.aggregationRule))
           return;
         if (may(attributes, 'escalate', resource.resource, name)) return;
+        // An aggregated role can gain any rule, so writing one requires all permissions.
         const all: PolicyRule[] = aggregationRule
           ? [
               { verbs: ['*'], apiGroups: ['*'], resources: ['*'] },

@@ -29,7 +29,7 @@ export function limitRanger(catalog: Catalog): AdmissionPlugin {
     if (group !== '') return false;
     if (resource === 'pods')
       return (operation === 'CREATE' && subresource === '') || (operation === 'UPDATE' && subresource === 'resize');
-    return resource === 'persistentvolumeclaims' && subresource === '' && /^(CREATE|UPDATE)$/.test(operation);
+    return resource === 'persistentvolumeclaims' && subresource === '' && ['CREATE', 'UPDATE'].includes(operation);
   };
   return {
     name: 'LimitRanger',
@@ -41,8 +41,9 @@ export function limitRanger(catalog: Catalog): AdmissionPlugin {
       const notes: string[] = [];
       for (const item of await items(attributes)) {
         if (item.type !== 'Container') continue;
-        for (const container of pod.spec?.containers ?? []) notes.push(...fill(container, item, 'container'));
-        for (const container of pod.spec?.initContainers ?? []) notes.push(...fill(container, item, 'init container'));
+        for (const container of pod.spec?.containers ?? []) notes.push(...applyDefaults(container, item, 'container'));
+        for (const container of pod.spec?.initContainers ?? [])
+          notes.push(...applyDefaults(container, item, 'init container'));
       }
       if (notes.length > 0)
         pod.metadata.annotations = {
@@ -74,7 +75,11 @@ export function limitRanger(catalog: Catalog): AdmissionPlugin {
 }
 
 /** Applies default requests and limits. Returns descriptions of them for the pod's annotation. */
-function fill(container: Container, { default: limits, defaultRequest }: LimitRangeItem, what: string): string[] {
+function applyDefaults(
+  container: Container,
+  { default: limits, defaultRequest }: LimitRangeItem,
+  what: string,
+): string[] {
   const own: ResourceRequirements = { ...container.resources };
   const notes: string[] = [];
   // API defaulting has already copied the container's own limits to its missing requests.
@@ -90,41 +95,43 @@ function fill(container: Container, { default: limits, defaultRequest }: LimitRa
   return notes;
 }
 
-const text = (quantity: string): string => formatQuantity(parseQuantity(quantity));
+const canonical = (quantity: string): string => formatQuantity(parseQuantity(quantity));
 
 /** Reports at most one violation per resource, checking the request first. */
 function minimum(item: LimitRangeItem, requests: Quantities, limits: Quantities): string[] {
   return Object.entries(item.min ?? {}).flatMap(([name, min]) => {
-    const start = `minimum ${name} usage per ${item.type} is ${text(min)}`;
-    const [request, limit] = [requests[name], limits[name]];
+    const start = `minimum ${name} usage per ${item.type} is ${canonical(min)}`;
+    const request = requests[name];
+    const limit = limits[name];
     if (request === undefined) return [`${start}.  No request is specified`];
-    if (compareQuantity(request, min) < 0) return [`${start}, but request is ${text(request)}`];
-    return limit !== undefined && compareQuantity(limit, min) < 0 ? [`${start}, but limit is ${text(limit)}`] : [];
+    if (compareQuantity(request, min) < 0) return [`${start}, but request is ${canonical(request)}`];
+    return limit !== undefined && compareQuantity(limit, min) < 0 ? [`${start}, but limit is ${canonical(limit)}`] : [];
   });
 }
 
 /** Reports at most one violation per resource, checking the limit first. */
 function maximum(item: LimitRangeItem, requests: Quantities, limits: Quantities): string[] {
   return Object.entries(item.max ?? {}).flatMap(([name, max]) => {
-    const start = `maximum ${name} usage per ${item.type} is ${text(max)}`;
-    const [request, limit] = [requests[name], limits[name]];
+    const start = `maximum ${name} usage per ${item.type} is ${canonical(max)}`;
+    const request = requests[name];
+    const limit = limits[name];
     if (limit === undefined) return [`${start}.  No limit is specified`];
-    if (compareQuantity(limit, max) > 0) return [`${start}, but limit is ${text(limit)}`];
+    if (compareQuantity(limit, max) > 0) return [`${start}, but limit is ${canonical(limit)}`];
     return request !== undefined && compareQuantity(request, max) > 0
-      ? [`${start}, but request is ${text(request)}`]
+      ? [`${start}, but request is ${canonical(request)}`]
       : [];
   });
 }
 
 /** For a PVC, only requests are checked. */
 function claimBounds(item: LimitRangeItem, requests: Quantities): string[] {
-  const most = Object.entries(item.max ?? {}).flatMap(([name, max]) => {
-    const start = `maximum ${name} usage per ${item.type} is ${text(max)}`;
+  const aboveMaximum = Object.entries(item.max ?? {}).flatMap(([name, max]) => {
+    const start = `maximum ${name} usage per ${item.type} is ${canonical(max)}`;
     const request = requests[name];
     if (request === undefined) return [`${start}.  No request is specified`];
-    return compareQuantity(request, max) > 0 ? [`${start}, but request is ${text(request)}`] : [];
+    return compareQuantity(request, max) > 0 ? [`${start}, but request is ${canonical(request)}`] : [];
   });
-  return [...minimum(item, requests, {}), ...most];
+  return [...minimum(item, requests, {}), ...aboveMaximum];
 }
 
 function bounds(item: LimitRangeItem, { requests = {}, limits = {} }: ResourceRequirements): string[] {
@@ -133,7 +140,7 @@ function bounds(item: LimitRangeItem, { requests = {}, limits = {} }: ResourceRe
   for (const [name, ratio] of Object.entries(item.maxLimitRequestRatio ?? {})) {
     const request = requests[name];
     const limit = limits[name];
-    const start = `${name} max limit to request ratio per ${what} is ${text(ratio)}`;
+    const start = `${name} max limit to request ratio per ${what} is ${canonical(ratio)}`;
     if (request === undefined || quantityMilliValue(request) === 0) {
       out.push(`${start}, but no request is specified or request is 0`);
       continue;

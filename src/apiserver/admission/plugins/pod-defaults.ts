@@ -10,6 +10,7 @@ import type {
   Toleration,
 } from '../../../api/generated/types.ts';
 import { newForbidden, newInternalError } from '../../../api/status.ts';
+import { compareStrings } from '../../../lib/compare-strings.ts';
 import type { KubeObject } from '../../object.ts';
 import type { Catalog } from '../../registry/catalog.ts';
 import { type AdmissionAttributes, type AdmissionPlugin, calledIn } from '../admission.ts';
@@ -20,6 +21,7 @@ const isPodCreate = (attributes: AdmissionAttributes) => attributes.operation ==
 
 const notReady = 'node.kubernetes.io/not-ready';
 const unreachable = 'node.kubernetes.io/unreachable';
+const defaultSeconds = 300;
 
 /** By default, pods tolerate an unreachable or not-ready node for five minutes. */
 export const defaultTolerationSeconds: AdmissionPlugin = {
@@ -30,10 +32,11 @@ export const defaultTolerationSeconds: AdmissionPlugin = {
     if (!spec) return undefined;
     const tolerations: Toleration[] = [...(spec.tolerations ?? [])];
     for (const key of [notReady, unreachable]) {
-      const has = tolerations.some(
+      const isTolerated = tolerations.some(
         (each) => (each.key === key || !each.key) && (each.effect === 'NoExecute' || !each.effect),
       );
-      if (!has) tolerations.push({ key, operator: 'Exists', effect: 'NoExecute', tolerationSeconds: 300 });
+      if (!isTolerated)
+        tolerations.push({ key, operator: 'Exists', effect: 'NoExecute', tolerationSeconds: defaultSeconds });
     }
     spec.tolerations = tolerations;
     return attributes.object;
@@ -67,7 +70,7 @@ export function priority(catalog: Catalog): AdmissionPlugin {
     },
     async mutate(attributes) {
       if (isPod(attributes) && attributes.object && attributes.old) {
-        // A replacement from the original manifest lacks what this plugin added.
+        // An update made from the original manifest lacks the fields that this plugin set at creation.
         const { spec } = attributes.object as unknown as Pod;
         const before = (attributes.old as unknown as Pod).spec;
         if (before.priority !== undefined) spec.priority ??= before.priority;
@@ -85,9 +88,9 @@ export function priority(catalog: Catalog): AdmissionPlugin {
       if (spec.priorityClassName) {
         const found = await classes.lookUp('', spec.priorityClassName, attributes.context);
         if (!found) throw refuse(`no PriorityClass with name ${spec.priorityClassName} was found`);
-        const it = found.object as unknown as PriorityClass;
-        value = it.value ?? 0;
-        policy = it.preemptionPolicy ?? policy;
+        const priorityClass = found.object as unknown as PriorityClass;
+        value = priorityClass.value ?? 0;
+        policy = priorityClass.preemptionPolicy ?? policy;
       } else {
         const chosen = await defaultClassOf();
         if (chosen) {
@@ -195,5 +198,5 @@ async function newestDefault<T extends { metadata: KubeObject['metadata'] }>(
 /** Orders by creationTimestamp, oldest first. Timestamps have a resolution of one second. */
 function byAge({ creationTimestamp: a = '' }: KubeObject['metadata'], b: KubeObject['metadata']): number {
   const other = b.creationTimestamp ?? '';
-  return a === other ? 0 : a < other ? -1 : 1;
+  return compareStrings(a, other);
 }

@@ -41,7 +41,7 @@ const containerList = (list: readonly Container[]) => labeledList('container', n
 const uses = (list: readonly unknown[]) => (list.length === 1 ? 'uses' : 'use');
 const distinct = (values: readonly string[]) => [...new Set(values)].sort();
 
-/** "pod and containers "a", "b"", or undefined when neither. */
+/** Names what sets a forbidden value, as in `pod and containers "a", "b"`. Undefined if nothing does. */
 function setters(pod: boolean, bad: readonly Container[]): string | undefined {
   const parts: string[] = [];
   if (pod) parts.push('pod');
@@ -49,10 +49,11 @@ function setters(pod: boolean, bad: readonly Container[]): string | undefined {
   return parts.length > 0 ? parts.join(' and ') : undefined;
 }
 
+// Some checks exempt these pods, starting with the given minor version of the policy.
 const isWindowsPod = ({ spec, minor }: Pod) => minor >= 25 && spec.os?.name === 'windows';
 const usesUserNamespace = ({ spec, minor }: Pod) => minor >= 35 && spec.hostUsers === false;
 
-const capabilities = new Set(
+const baselineCapabilities = new Set(
   'AUDIT_WRITE CHOWN DAC_OVERRIDE FOWNER FSETID KILL MKNOD NET_BIND_SERVICE SETFCAP SETGID SETPCAP SETUID SYS_CHROOT'.split(
     ' ',
   ),
@@ -141,7 +142,7 @@ const baseline: Check[] = [
     since: 0,
     check({ containers }) {
       const extra = ({ securityContext }: Container) =>
-        (securityContext?.capabilities?.add ?? []).filter((name) => !capabilities.has(name));
+        (securityContext?.capabilities?.add ?? []).filter((name) => !baselineCapabilities.has(name));
       const bad = containers.filter((container) => extra(container).length > 0);
       if (bad.length === 0) return undefined;
       return {
@@ -294,13 +295,13 @@ const restricted: Check[] = [
       if (isWindowsPod(pod)) return undefined;
       const extra = ({ securityContext }: Container) =>
         (securityContext?.capabilities?.add ?? []).filter((name) => name !== 'NET_BIND_SERVICE');
-      const violating = pod.containers.filter(
+      const notDroppingAll = pod.containers.filter(
         ({ securityContext }) => !securityContext?.capabilities?.drop?.includes('ALL'),
       );
       const added = pod.containers.filter((container) => extra(container).length > 0);
       const parts: string[] = [];
-      if (violating.length > 0)
-        parts.push(`${containerList(violating)} must set securityContext.capabilities.drop=["ALL"]`);
+      if (notDroppingAll.length > 0)
+        parts.push(`${containerList(notDroppingAll)} must set securityContext.capabilities.drop=["ALL"]`);
       if (added.length > 0) {
         const forbidden = distinct(added.flatMap(extra));
         parts.push(`${containerList(added)} must not include ${quoted(forbidden)} in securityContext.capabilities.add`);

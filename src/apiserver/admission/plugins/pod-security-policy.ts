@@ -22,9 +22,9 @@ export interface PodSecurityConfiguration {
   exemptions: { usernames: readonly string[]; namespaces: readonly string[]; runtimeClasses: readonly string[] };
 }
 
-const anything: Standard = { level: 'privileged', version: 'latest' };
+const unrestricted: Standard = { level: 'privileged', version: 'latest' };
 export const defaultConfiguration: PodSecurityConfiguration = {
-  defaults: { enforce: anything, audit: anything, warn: anything },
+  defaults: { enforce: unrestricted, audit: unrestricted, warn: unrestricted },
   exemptions: { usernames: [], namespaces: [], runtimeClasses: [] },
 };
 
@@ -34,7 +34,8 @@ const strictness = ({ level }: Standard): number => levels.indexOf(level);
 export const stricter = (a: Standard, b: Standard): boolean => strictness(a) > strictness(b);
 export const isPrivileged = (policy: Policy): boolean => modes.every((mode) => policy[mode].level === 'privileged');
 
-const isVersion = (text: string): boolean => text === 'latest' || /^v1\.([0-9]|[1-9][0-9]*)$/.test(text);
+const minorVersionPattern = /^v1\.([0-9]|[1-9][0-9]*)$/;
+const isVersion = (text: string): boolean => text === 'latest' || minorVersionPattern.test(text);
 const levelProblem = `must be one of ${levels.join(', ')}`;
 const versionProblem = 'must be "latest" or "v1.x"';
 
@@ -58,8 +59,11 @@ export function policyOf(
   // Without a warn label, the warn level is raised to an explicit, stricter enforce level.
   const explicit = levels.includes(labels[`${labelPrefix}enforce`] ?? '');
   if (labels[`${labelPrefix}warn`] === undefined && explicit && stricter(policy.enforce, policy.warn)) {
-    const own = labels[`${labelPrefix}warn-version`] !== undefined;
-    policy.warn = { level: policy.enforce.level, version: own ? policy.warn.version : policy.enforce.version };
+    const hasWarnVersion = labels[`${labelPrefix}warn-version`] !== undefined;
+    policy.warn = {
+      level: policy.enforce.level,
+      version: hasWarnVersion ? policy.warn.version : policy.enforce.version,
+    };
   }
   return { policy, errors };
 }
@@ -97,8 +101,8 @@ export function configurationOf({ defaults = {}, exemptions = {} }: PodSecurityD
 } {
   const errors: FieldErrorList = [];
   const standard = (mode: Mode): Standard => {
-    const level = defaults[mode] || anything.level;
-    const version = defaults[`${mode}-version`] || anything.version;
+    const level = defaults[mode] || unrestricted.level;
+    const version = defaults[`${mode}-version`] || unrestricted.version;
     if (!levels.includes(level)) errors.push(invalid(path('defaults', mode), level, levelProblem));
     if (!isVersion(version)) errors.push(invalid(path('defaults', `${mode}-version`), version, versionProblem));
     return { level: level as Level, version };

@@ -57,16 +57,16 @@ async function validateNamespace(environment: Environment, attributes: Admission
   const before = old && policyOf(old.metadata.labels ?? {}, defaults);
   if (errors.length > 0 && !(before && deepEqual(before.errors, errors)))
     throw newInvalid(resource.groupKind, metadata.name, errors);
-  const now = policy.enforce;
-  const was = before?.policy.enforce;
-  if (was && now.level === 'privileged') return;
-  if (was && now.version === was.version && !stricter(now, was)) return;
+  const newEnforce = policy.enforce;
+  const oldEnforce = before?.policy.enforce;
+  if (oldEnforce && newEnforce.level === 'privileged') return;
+  if (oldEnforce && newEnforce.version === oldEnforce.version && !stricter(newEnforce, oldEnforce)) return;
 
   if (exemptions.namespaces.includes(metadata.name)) {
     const warning = exemptionWarning(metadata.name, labels, policy, defaults);
     if (warning) context.warnings.add(warning);
-  } else if (was) {
-    for (const warning of existingPodWarnings(environment, metadata.name, now)) context.warnings.add(warning);
+  } else if (oldEnforce) {
+    for (const warning of existingPodWarnings(environment, metadata.name, newEnforce)) context.warnings.add(warning);
   }
 }
 
@@ -171,7 +171,7 @@ async function validatePod(environment: Environment, attributes: AdmissionAttrib
   if (exemptByRuntimeClass(environment, attributes, spec)) return;
   annotateEnforcement();
   const failures = violations(enforce.level, enforce.version, metadata, spec);
-  auditAndWarn(attributes, policy, metadata, spec, failures.length === 0);
+  auditAndWarn(attributes, policy, metadata, spec, { isAdmitted: failures.length === 0 });
   if (failures.length > 0) {
     throw newForbidden(
       resource.groupResource,
@@ -192,7 +192,7 @@ async function validateTemplate(
   for (const field of where) at = (at as Record<string, unknown> | undefined)?.[field];
   const { metadata = {}, spec } = (at ?? {}) as { metadata?: Partial<ObjectMeta>; spec?: PodSpec };
   if (spec && !exemptByRuntimeClass(environment, attributes, spec))
-    auditAndWarn(attributes, policy, metadata, spec, true);
+    auditAndWarn(attributes, policy, metadata, spec, { isAdmitted: true });
 }
 
 /** Adds the audit annotation and, unless the pod is being rejected, the warning. */
@@ -201,7 +201,7 @@ function auditAndWarn(
   { audit, warn }: Policy,
   metadata: Partial<ObjectMeta>,
   spec: PodSpec,
-  warning: boolean,
+  { isAdmitted }: { isAdmitted: boolean },
 ): void {
   const text = (standard: Standard): string | undefined => {
     const failures = violations(standard.level, standard.version, metadata, spec);
@@ -210,6 +210,6 @@ function auditAndWarn(
   };
   const auditViolations = text(audit);
   if (auditViolations) context.annotations?.set(`${labelPrefix}audit-violations`, auditViolations);
-  const warningText = warning ? text(warn) : undefined;
+  const warningText = isAdmitted ? text(warn) : undefined;
   if (warningText) context.warnings.add(warningText);
 }

@@ -42,12 +42,12 @@ export function resourceQuota(catalog: Catalog): AdmissionPlugin {
       const applicable: [ResourceQuota, Usage][] = [];
       for (const entry of await quotas.lookUpAll(namespace, context)) {
         const quota = entry.object as unknown as ResourceQuota;
-        const delta = request(attributes, object, quota);
+        const delta = requestedUsage(attributes, object, quota);
         if (delta && delta.size > 0) applicable.push([quota, delta]);
       }
       // Check all quotas first, so that none is charged if another rejects the request.
       if (applicable.length > 1 || context.background)
-        for (const [quota, delta] of applicable) charged(attributes, quota, delta);
+        for (const [quota, delta] of applicable) usedAfterRequest(attributes, quota, delta);
       if (context.background) return;
       for (const [quota, delta] of applicable) await charge(catalog, attributes, quota, delta);
     },
@@ -58,7 +58,7 @@ const refusal = (attributes: AdmissionAttributes, why: string): ApiError =>
   newForbidden(attributes.resource.groupResource, calledIn(attributes), why);
 
 /** The usage a request adds, or undefined if the quota does not apply. Throws Forbidden if usage is unknown. */
-function request(attributes: AdmissionAttributes, object: KubeObject, quota: ResourceQuota): Usage | undefined {
+function requestedUsage(attributes: AdmissionAttributes, object: KubeObject, quota: ResourceQuota): Usage | undefined {
   const { resource, operation, old, context } = attributes;
   const names = namesOf(resource, Object.keys(quota.status?.hard ?? {}));
   if (names.length === 0 || !inScope(quota, resource, object)) return undefined;
@@ -79,7 +79,7 @@ function request(attributes: AdmissionAttributes, object: KubeObject, quota: Res
 }
 
 /** The quota's usage including the request. Throws Forbidden if that exceeds a hard limit. */
-function charged(attributes: AdmissionAttributes, { metadata, status }: ResourceQuota, delta: Usage) {
+function usedAfterRequest(attributes: AdmissionAttributes, { metadata, status }: ResourceQuota, delta: Usage) {
   const hard = status?.hard ?? {};
   const used = { ...status?.used };
   const over: string[] = [];
@@ -123,8 +123,8 @@ async function charge(
       ownStatusWrite(context),
       async (current) => {
         const copy = current.copy();
-        const it = copy as unknown as ResourceQuota;
-        it.status = { ...it.status, used: charged(attributes, it, delta) };
+        const updated = copy as unknown as ResourceQuota;
+        updated.status = { ...updated.status, used: usedAfterRequest(attributes, updated, delta) };
         delete copy.metadata.resourceVersion;
         trackWrite(registry.resource, copy, current.object, writer);
         return copy;

@@ -9,6 +9,10 @@ import { type AdmissionAttributes, type AdmissionPlugin, calledIn } from '../adm
 
 const mountPath = '/var/run/secrets/kubernetes.io/serviceaccount';
 const volumePrefix = 'kube-api-access-';
+const defaultAccountAttempts = 10;
+const retryDelayMs = 100;
+const retryJitterMs = 100;
+const tokenExpirationSeconds = 3607;
 
 export function serviceAccount(catalog: Catalog): AdmissionPlugin {
   /** For a pod creation, returns the pod and a factory for Forbidden errors. */
@@ -28,8 +32,9 @@ export function serviceAccount(catalog: Catalog): AdmissionPlugin {
     const name = pod.spec.serviceAccountName as string;
     const { env, background } = context;
     // The controller creates the default account shortly after the namespace, so it is worth waiting for.
-    for (let attempt = 0; attempt < (name === 'default' ? 10 : 1); attempt++) {
-      if (attempt > 0) await sleep(env.clock, 100 + randomInt(env.random, 100));
+    const maxAttempts = name === 'default' ? defaultAccountAttempts : 1;
+    for (let attempt = 0; attempt < maxAttempts; attempt++) {
+      if (attempt > 0) await sleep(env.clock, retryDelayMs + randomInt(env.random, retryJitterMs));
       const found = await catalog.registry('', 'serviceaccounts').lookUp(namespace, name, context);
       if (found) return found.object as unknown as ServiceAccount;
       if (background && name === 'default') return { metadata: { name, namespace } } as ServiceAccount;
@@ -42,28 +47,31 @@ export function serviceAccount(catalog: Catalog): AdmissionPlugin {
     name: 'ServiceAccount',
     resources: ['pods'],
     async mutate(attributes) {
-      const it = podCreation(attributes);
-      if (!it) return undefined;
-      const { pod } = it;
-      if (isMirror(pod)) return checkMirror(it);
+      const creation = podCreation(attributes);
+      if (!creation) return undefined;
+      const { pod } = creation;
+      if (isMirror(pod)) return checkMirror(creation);
       const { spec } = pod;
       if (!spec.serviceAccountName) spec.serviceAccountName = spec.serviceAccount || 'default';
       spec.serviceAccount = spec.serviceAccountName;
-      const account = await accountOf(it, attributes);
-      const wants = spec.automountServiceAccountToken ?? account.automountServiceAccountToken ?? true;
-      if (wants) mountToken(pod, `${volumePrefix}${randomNameSuffix(attributes.context.env.random)}`);
+      const account = await accountOf(creation, attributes);
+      const automounts = spec.automountServiceAccountToken ?? account.automountServiceAccountToken ?? true;
+      if (automounts) mountToken(pod, `${volumePrefix}${randomNameSuffix(attributes.context.env.random)}`);
       if (!spec.imagePullSecrets?.length && account.imagePullSecrets?.length)
         spec.imagePullSecrets = account.imagePullSecrets.map((reference) => ({ ...reference }));
       return attributes.object;
     },
     async validate(attributes) {
-      const it = podCreation(attributes);
-      if (!it) return;
-      if (isMirror(it.pod)) return void checkMirror(it);
+      const creation = podCreation(attributes);
+      if (!creation) return;
+      if (isMirror(creation.pod)) {
+        checkMirror(creation);
+        return;
+      }
       const { namespace } = attributes;
-      if (!it.pod.spec.serviceAccountName)
-        throw it.refuse(`no service account specified for pod ${namespace}/${it.pod.metadata.name}`);
-      await accountOf(it, attributes);
+      if (!creation.pod.spec.serviceAccountName)
+        throw creation.refuse(`no service account specified for pod ${namespace}/${creation.pod.metadata.name}`);
+      await accountOf(creation, attributes);
     },
   };
 }
@@ -84,27 +92,25 @@ function checkMirror({ pod, refuse }: { pod: Pod; refuse(why: string): Error }):
 function namesSecret(spec: Pod['spec']): boolean {
   if (spec.imagePullSecrets?.length) return true;
   const containers = [...spec.containers, ...(spec.initContainers ?? [])];
-  if (
-    containers.some(
-      ({ env, envFrom }) => env?.some((e) => e.valueFrom?.secretKeyRef) || envFrom?.some((e) => e.secretRef),
-    )
-  )
-    return true;
+  const usedInEnv = containers.some(
+    ({ env, envFrom }) =>
+      env?.some(({ valueFrom }) => valueFrom?.secretKeyRef) || envFrom?.some(({ secretRef }) => secretRef),
+  );
+  if (usedInEnv) return true;
+  const hasSecretRef = (source: unknown) =>
+    typeof source === 'object' && source !== null && ('secretRef' in source || 'nodePublishSecretRef' in source);
   return (spec.volumes ?? []).some(
     ({ secret, projected, ...others }) =>
       secret !== undefined ||
       projected?.sources?.some((source) => source.secret) ||
-      Object.values(others).some(
-        (source) =>
-          typeof source === 'object' && source !== null && ('secretRef' in source || 'nodePublishSecretRef' in source),
-      ),
+      Object.values(others).some(hasSecretRef),
   );
 }
 
-/** `fresh` names a new token volume. An existing one is reused for containers added before reinvocation. */
-function mountToken({ spec }: Pod, fresh: string): void {
+/** Mounts the token in each container. If the pod has a token volume, as on reinvocation, that one is reused. */
+function mountToken({ spec }: Pod, newVolumeName: string): void {
   const known = spec.volumes?.find((volume) => volume.name.startsWith(volumePrefix));
-  const name = known?.name ?? fresh;
+  const name = known?.name ?? newVolumeName;
   let used = false;
   for (const container of [...(spec.initContainers ?? []), ...(spec.containers ?? [])]) {
     if (container.volumeMounts?.some((mount) => mount.mountPath === mountPath)) continue;
@@ -115,9 +121,9 @@ function mountToken({ spec }: Pod, fresh: string): void {
   const volume: Volume = {
     name,
     projected: {
-      defaultMode: 420,
+      defaultMode: 0o644,
       sources: [
-        { serviceAccountToken: { expirationSeconds: 3607, path: 'token' } },
+        { serviceAccountToken: { expirationSeconds: tokenExpirationSeconds, path: 'token' } },
         { configMap: { name: 'kube-root-ca.crt', items: [{ key: 'ca.crt', path: 'ca.crt' }] } },
         {
           downwardAPI: {

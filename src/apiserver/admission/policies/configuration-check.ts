@@ -74,14 +74,15 @@ interface Found {
   atomic: string[];
 }
 
-/** `at` identifies list items by index, `named` by their list keys. */
+/** `at` and `named` are both the value's path: `at` identifies list items by index, `named` by their list keys. */
 function walk(node: Node, value: unknown, at: string, named: string, found: Found): void {
   if (Array.isArray(value)) {
     if (node.kind !== 'list') return;
     if (node.atomic) found.atomic.push(at);
     for (const [i, item] of value.entries()) {
       const keys = node.keys.map((key) => `${key}=${JSON.stringify((item as Record<string, unknown> | null)?.[key])}`);
-      walk(node.items, item, `${at}[${i}]`, `${named}[${keys.length > 0 ? keys.join(',') : i}]`, found);
+      const subscript = keys.length > 0 ? keys.join(',') : i;
+      walk(node.items, item, `${at}[${i}]`, `${named}[${subscript}]`, found);
     }
     return;
   }

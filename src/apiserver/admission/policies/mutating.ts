@@ -41,11 +41,14 @@ function compilePolicy(policy: MutatingAdmissionPolicy): CompiledPolicy {
   const known = compiled.get(policy);
   if (known) return known;
   const { spec } = policy;
-  const { scope, variables } = preparedVariables(spec ?? {}, true);
-  const plain = { ...scope, variables: new Map() };
+  const isMutation = true;
+  const { scope, variables } = preparedVariables(spec ?? {}, isMutation);
+  const scopeWithoutVariables = { ...scope, variables: new Map() };
   const compiledPolicy: CompiledPolicy = {
     variables,
-    conditions: (spec?.matchConditions ?? []).map(({ expression }) => prepare(expression, plain, ['bool'])),
+    conditions: (spec?.matchConditions ?? []).map(({ expression }) =>
+      prepare(expression, scopeWithoutVariables, ['bool']),
+    ),
     mutations: (spec?.mutations ?? []).map((mutation) => {
       const [text, type] = expressionOf(mutation);
       return { patchType: mutation.patchType, expression: prepare(text, scope, [type]) };
@@ -109,17 +112,17 @@ async function apply(
     for (const param of params) {
       const key = `${policy.metadata.name} ${binding.metadata.name} ${param?.metadata.namespace ?? ''}/${param?.metadata.name ?? ''}`;
       if (calls?.skips(key)) continue;
-      let now: Matched = { ...matched, object: await convert(object, resource, matched.resource) };
-      const inputs = { attributes, matched: now, params: param, namespace, authorizer };
+      let current: Matched = { ...matched, object: await convert(object, resource, matched.resource) };
+      const inputs = { attributes, matched: current, params: param, namespace, authorizer };
       if (!conditionsHold(new Evaluation(inputs, variables, matchConditionsBudget), conditions, failClosed)) continue;
-      const began = object;
+      const beforeMutations = object;
       for (const { patchType, expression } of mutations) {
-        const outcome = new Evaluation({ ...inputs, matched: now }, variables, runtimeBudget).run(expression);
+        const outcome = new Evaluation({ ...inputs, matched: current }, variables, runtimeBudget).run(expression);
         if ('error' in outcome) throw new CelError(outcome.error);
-        now = { ...now, object: mutated(now, patchType, outcome.value) };
+        current = { ...current, object: mutated(current, patchType, outcome.value) };
       }
-      object = (await convert(now.object, matched.resource, resource)) as KubeObject;
-      calls?.called(key, policy.spec?.reinvocationPolicy === 'IfNeeded', !deepEqual(began, object));
+      object = (await convert(current.object, matched.resource, resource)) as KubeObject;
+      calls?.called(key, policy.spec?.reinvocationPolicy === 'IfNeeded', !deepEqual(beforeMutations, object));
     }
     return object;
   } catch (error) {
@@ -137,19 +140,19 @@ function mutated({ resource, object }: Matched, patchType: string, value: Value)
       return toJson(operation);
     });
     const patch = JSON.stringify(operations);
-    if (!passes(object as KubeObject, JSON.parse(patch))) return object as KubeObject;
+    if (!passesTestOperations(object as KubeObject, JSON.parse(patch))) return object as KubeObject;
     return patchObject(resource, patchTypes.json, object as KubeObject, patch, 'Ignore', new Set());
   }
   const fields = toJson(value) as KubeObject;
   // A subresource body has its own schema.
-  const own = object?.kind === resource.kind;
-  const problem = configurationProblem(own ? resource : { type: object?.kind ?? '' }, fields);
+  const isMainResource = object?.kind === resource.kind;
+  const problem = configurationProblem(isMainResource ? resource : { type: object?.kind ?? '' }, fields);
   if (problem) throw new CelError(problem);
   return applyFields(resource, object as KubeObject, fields);
 }
 
 /** False if a test operation fails, which skips the whole patch. Throws a CelError for other patch errors. */
-function passes(object: KubeObject, operations: unknown): boolean {
+function passesTestOperations(object: KubeObject, operations: unknown): boolean {
   try {
     applyJsonPatch(object, parseJsonPatch(operations));
     return true;

@@ -67,8 +67,8 @@ export async function paramsOf(
   const { resource, registry } = served;
   if (!resource.namespaced && ref.namespace)
     throw new ConfigurationError('paramRef.namespace must not be provided for a cluster-scoped `paramKind`');
-  const within = ref.namespace || namespace;
-  if (resource.namespaced && !within)
+  const paramNamespace = ref.namespace || namespace;
+  if (resource.namespaced && !paramNamespace)
     throw new ConfigurationError(
       'cannot use namespaced paramRef in policy binding that matches cluster-scoped resources',
     );
@@ -77,11 +77,11 @@ export async function paramsOf(
   const collection = registry.store.cache.collection(resource.storagePrefix);
   let found: KubeObject[] = [];
   if (ref.name) {
-    const entry = collection.entries.get(registry.key(within, ref.name));
+    const entry = collection.entries.get(registry.key(paramNamespace, ref.name));
     if (entry) found = await read([entry]);
   } else if (ref.selector) {
     const selector = labelSelectorAsSelector(ref.selector);
-    const all = await read(collection.list(registry.prefixOf(within)));
+    const all = await read(collection.list(registry.prefixOf(paramNamespace)));
     found = all.filter(({ metadata }) => selectorMatches(selector, metadata.labels));
   } else throw new ConfigurationError('one of name or selector must be provided');
   if (found.length === 0 && ref.parameterNotFoundAction === 'Deny')

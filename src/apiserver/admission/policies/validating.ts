@@ -16,6 +16,9 @@ import { conditionsHold, Evaluation, type Inputs, type Prepared, prepare } from 
 import { isBeyondPolicies, type Matched, match, namespaceOf } from '../matching.ts';
 import { criteriaOf, listCached, paramsOf, preparedVariables, refusal } from './policy.ts';
 
+const maxMessageLength = 5 * 1024;
+const maxAnnotationLength = 10 * 1024;
+
 interface CompiledPolicy {
   variables: ReadonlyMap<string, Prepared>;
   conditions: Prepared[];
@@ -30,15 +33,17 @@ function compilePolicy(policy: ValidatingAdmissionPolicy): CompiledPolicy {
   if (known) return known;
   const { spec } = policy;
   const { scope, variables } = preparedVariables(spec);
-  const plain = { ...scope, variables: new Map() };
+  const scopeWithoutVariables = { ...scope, variables: new Map() };
   const compiledPolicy: CompiledPolicy = {
     variables,
-    conditions: (spec.matchConditions ?? []).map(({ expression }) => prepare(expression, plain, ['bool'])),
-    validations: (spec.validations ?? []).map((its) => ({
-      its,
-      expression: prepare(its.expression, scope, ['bool']),
-      message: its.messageExpression
-        ? prepare(its.messageExpression, { ...scope, authorizer: false }, ['string'])
+    conditions: (spec.matchConditions ?? []).map(({ expression }) =>
+      prepare(expression, scopeWithoutVariables, ['bool']),
+    ),
+    validations: (spec.validations ?? []).map((validation) => ({
+      its: validation,
+      expression: prepare(validation.expression, scope, ['bool']),
+      message: validation.messageExpression
+        ? prepare(validation.messageExpression, { ...scope, authorizer: false }, ['string'])
         : undefined,
     })),
     annotations: (spec.auditAnnotations ?? []).map(({ key, valueExpression }) => ({
@@ -59,7 +64,7 @@ interface Decision {
 /** The result of a messageExpression, if it is a non-empty single line within the length limit. */
 function usable(value: Value | undefined): string | undefined {
   const text = typeof value === 'string' ? value.trim() : '';
-  return text === '' || text.includes('\n') || text.length > 5 * 1024 ? undefined : text;
+  return text === '' || text.includes('\n') || text.length > maxMessageLength ? undefined : text;
 }
 
 function evaluate(
@@ -77,15 +82,15 @@ function evaluate(
   }
   const evaluation = new Evaluation(inputs, variables, runtimeBudget);
   const out: Decision[] = [];
-  for (const [index, { its, expression, message }] of validations.entries()) {
+  for (const [index, { its: validation, expression, message }] of validations.entries()) {
     const outcome = evaluation.run(expression);
     if ('error' in outcome) out.push(...failed(outcome.error, index));
     else if (outcome.value !== true) {
       const evaluated = message && evaluation.run(message);
-      const text =
-        (evaluated && 'value' in evaluated ? usable(evaluated.value) : undefined) ??
-        ((its.message ?? '').trim() || `failed expression: ${its.expression.trim()}`);
-      out.push({ message: text, reason: its.reason ?? 'Invalid', index });
+      const dynamicMessage = evaluated && 'value' in evaluated ? usable(evaluated.value) : undefined;
+      const staticMessage = (validation.message ?? '').trim() || `failed expression: ${validation.expression.trim()}`;
+      const text = dynamicMessage ?? staticMessage;
+      out.push({ message: text, reason: validation.reason ?? 'Invalid', index });
     }
   }
   for (const { key, value } of wanted) {
@@ -93,7 +98,7 @@ function evaluate(
     if ('error' in outcome) out.push(...failed(outcome.error));
     else if (typeof outcome.value === 'string' && outcome.value.trim() !== '') {
       const values = annotations.get(key) ?? new Set();
-      annotations.set(key, values.add(outcome.value.trim().slice(0, 10 * 1024)));
+      annotations.set(key, values.add(outcome.value.trim().slice(0, maxAnnotationLength)));
     }
   }
   return out;
@@ -169,7 +174,8 @@ function act(
   decisions: readonly Decision[],
 ): Decision | undefined {
   const actions = binding.spec.validationActions ?? [];
-  const names = [policy.metadata.name, binding.metadata.name] as const;
+  const policyName = policy.metadata.name;
+  const bindingName = binding.metadata.name;
   let denied: Decision | undefined;
   for (const decision of decisions) {
     const { message, index } = decision;
@@ -183,13 +189,13 @@ function act(
       context.warnings.add(
         binding.metadata.annotations?.[plainWarningsAnnotation]
           ? message
-          : `Validation failed for ValidatingAdmissionPolicy '${names[0]}' with binding '${names[1]}': ${message}`,
+          : `Validation failed for ValidatingAdmissionPolicy '${policyName}' with binding '${bindingName}': ${message}`,
       );
     if (actions.includes('Audit'))
       context.annotations?.set(
         'validation.policy.admission.k8s.io/validation_failure',
         JSON.stringify([
-          { message, policy: names[0], binding: names[1], expressionIndex: index, validationActions: actions },
+          { message, policy: policyName, binding: bindingName, expressionIndex: index, validationActions: actions },
         ]),
       );
   }
