@@ -6,7 +6,7 @@ import { every } from '../env/clock.ts';
 import type { Env } from '../env/env.ts';
 
 const tokenPath = '/var/run/secrets/kubernetes.io/serviceaccount/token';
-const renewEvery = 60_000;
+const rereadIntervalMs = 60_000;
 
 export async function podClient(
   env: Env,
@@ -15,7 +15,7 @@ export async function podClient(
   userAgent: string,
 ): Promise<RestClient> {
   let token = await host.read(tokenPath);
-  const stop = every(env.clock, renewEvery, () => {
+  const stop = every(env.clock, rereadIntervalMs, () => {
     void host.read(tokenPath).then((fresh) => {
       token = fresh ?? token;
     });

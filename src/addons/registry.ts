@@ -27,7 +27,7 @@ export const addons: readonly Addon[] = [
   amd64Emulation,
 ];
 
-/** Those that users can enable and disable. */
+/** The add-ons that users can enable and disable. */
 export const listedAddons = addons.filter(({ internal }) => !internal);
 
 /** Finds an add-on by name or alias. Throws an error that lists the choices. */
@@ -42,6 +42,7 @@ export function findAddon(name: string): Addon {
 /** The named add-ons and their dependencies, in the order of installation. */
 export function withDependencies(names: readonly string[]): Addon[] {
   const needed = new Set(names);
+  // The loop also visits the names that it adds, so indirect dependencies are included.
   for (const name of needed)
     for (const other of addons.find((each) => each.name === name)?.dependencies ?? []) needed.add(other);
   return addons.filter(({ name }) => needed.has(name));

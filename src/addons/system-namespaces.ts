@@ -1,5 +1,5 @@
 // The namespaces that the page hides by default, to keep the user's own objects in view.
-// They are not in the registry's entries, because the first paint needs them and must not load those.
+// They are not in the registry's entries, because the first paint needs them and must not load the registry.
 
 export const addonNamespaces: readonly string[] = [
   'gateway-system',

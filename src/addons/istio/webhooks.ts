@@ -22,7 +22,8 @@ export function serveIstioWebhooks({ host, informers, log, beforeReady }: AddonC
   beforeReady(() =>
     serveWebhooks(host, istiodPorts.webhooks, {
       '/inject'({ object, namespace }) {
-        const [pod, values] = [object as Pod, currentValues()];
+        const pod = object as Pod;
+        const values = currentValues();
         const podName = namespacedKey(namespace, pod.metadata.name || `${pod.metadata.generateName}*****`);
         const reason = skipReason(pod, values);
         log(

@@ -29,6 +29,8 @@ export async function customResources(
   return (await Promise.all(lists)).flat();
 }
 
+const maxListedObjects = 5;
+
 /** Disabling an add-on would delete custom resources that the user created. */
 export class ResourcesInUse extends Error {
   readonly objects: readonly string[];
@@ -36,8 +38,8 @@ export class ResourcesInUse extends Error {
   readonly intro: string;
 
   constructor({ name }: Addon, objects: readonly string[]) {
-    const more = objects.length > 5 ? ` and ${objects.length - 5} more` : '';
-    const intro = `disabling ${name} would delete ${objects.slice(0, 5).join(', ')}${more}. To do that, run:`;
+    const more = objects.length > maxListedObjects ? ` and ${objects.length - maxListedObjects} more` : '';
+    const intro = `disabling ${name} would delete ${objects.slice(0, maxListedObjects).join(', ')}${more}. To do that, run:`;
     super(`${intro} addons disable ${name} --delete-resources`);
     this.intro = intro;
     this.objects = objects;
@@ -48,10 +50,10 @@ export class ResourcesInUse extends Error {
 export async function requireUnused(client: RestClient, addon: Addon, manifests: readonly Manifest[]): Promise<void> {
   const isDerived = ({ metadata }: Manifest) =>
     metadata.ownerReferences?.some(({ apiVersion }) => addon.kinds?.[apiVersion.split('/')[0] ?? '']);
-  const users = (await customResources(client, manifests))
+  const userObjects = (await customResources(client, manifests))
     .map(([, object]) => object)
     .filter(
       (object) => !isInstalled(addon, manifests, object) && !isDerived(object) && !object.metadata.deletionTimestamp,
     );
-  if (users.length > 0) throw new ResourcesInUse(addon, users.map(displayName));
+  if (userObjects.length > 0) throw new ResourcesInUse(addon, userObjects.map(displayName));
 }

@@ -23,7 +23,7 @@ const recordOf = (manifest: Manifest & { spec?: unknown }) =>
   isCrd(manifest) ? { ...manifest, spec: hashOf(manifest.spec) } : manifest;
 
 /**
- * Resolves with the `previous` of the next call.
+ * Resolves with the manifests to record, which the next call takes as `previous`.
  * @param repair also recreate deleted objects, and scale Deployments up from zero
  * @param overwrite with `repair`, also revert edits, except those of CRDs
  */
@@ -39,16 +39,16 @@ export async function install(
   if ((addon.kinds || addon.podNetwork || addon.needsLinux) && previous.length === 0)
     await requireNoOtherInstallation(client, addon, desired);
   const remaining = new Map(previous.map((manifest) => [displayName(manifest), manifest]));
-  let pending: Manifest[] = [];
+  let pendingCrds: Manifest[] = [];
   for (const manifest of desired) {
     const base = remaining.get(displayName(manifest));
     remaining.delete(displayName(manifest));
     const isOutdated = base !== undefined && !semanticEqual(base, recordOf(manifest));
     if (base && !isOutdated && !repair) continue;
     // Controllers and custom resources need their CRDs.
-    if (!isCrd(manifest) && pending.length > 0) {
-      for (const crd of pending) await requireEstablished(client, crd);
-      pending = [];
+    if (!isCrd(manifest) && pendingCrds.length > 0) {
+      for (const crd of pendingCrds) await requireEstablished(client, crd);
+      pendingCrds = [];
     }
     let live = await getLive(client, manifest);
     if (base && !repair && (!live || live.metadata.deletionTimestamp)) continue;
@@ -61,7 +61,7 @@ export async function install(
     live ??= await client.create(resourceOf(manifest), manifest);
     if (isCrd(manifest)) {
       await releaseOwnership(client, live);
-      pending.push(manifest);
+      pendingCrds.push(manifest);
     }
     if (repair && manifest.kind === 'Deployment' && belongsTo(addon, live) && (live as Deployment).spec.replicas === 0)
       await client.patch(deployments, live.metadata, mergePatch, {

@@ -7,14 +7,15 @@ import { ignoreNotFound } from '../../client/rest/errors.ts';
 import type { Addon, Manifest } from '../addon.ts';
 import { belongsTo, getLive } from './objects.ts';
 
-/** Who installed the add-on, unless nobody or the add-on manager did. */
+/** Who installed the add-on. Undefined if it is not installed, or if the add-on manager installed it. */
 export async function otherInstaller(
   client: RestClient,
   addon: Addon,
 ): Promise<'earlier release' | 'user' | undefined> {
   const role = addon.markerRole && (await client.get(clusterRoles, { name: addon.markerRole }).catch(ignoreNotFound));
   if (!role || belongsTo(addon, role)) return undefined;
-  // Editing the rules takes their ownership, but upstream's manifests and charts also label the role.
+  // A user who edits the rules becomes their field manager, so a role without labels also counts as ours: upstream's
+  // manifests and charts label the role.
   const isOurs = !role.metadata.labels || role.metadata.managedFields?.some(({ manager }) => manager === managerName);
   return isOurs ? 'earlier release' : 'user';
 }

@@ -44,7 +44,7 @@ interface Options {
   networking: ManifestContext;
   /** The machines were bare at first. */
   bare?: boolean | undefined;
-  /** These four apply to add-ons that have no state in the cluster yet. */
+  /** `defaults`, `enabled`, `disabled` and `values` apply to add-ons that have no state in the cluster yet. */
   defaults: boolean;
   enabled?: readonly string[] | undefined;
   disabled?: readonly string[] | undefined;
@@ -55,6 +55,9 @@ interface Options {
 const initialKey = 'initial add-ons';
 /** Transient errors are reported as failures after this many in a row, which take about 10 s. */
 const maxQuietRetries = 11;
+const installPollMs = 500;
+const removalPollMs = 2000;
+const failureRetryMs = 30_000;
 
 /** Runs until the signal aborts. Only one may run at a time. */
 export async function runAddonManager(env: Env, options: Options, signal: AbortSignal): Promise<void> {
@@ -80,9 +83,13 @@ export async function runAddonManager(env: Env, options: Options, signal: AbortS
   async function reconcile(key: string, { trace, plan }: ReconcileContext): Promise<ReconcileResult | undefined> {
     const client = clientFor(trace);
     const addon = addons.find(({ name }) => name === key);
-    if (!addon) return void (await requestStates(client, (state) => initialRequests(client, state, options, demanded)));
+    if (!addon) {
+      await requestStates(client, (state) => initialRequests(client, state, options, demanded));
+      return;
+    }
     const state = await readState(client);
-    const [spec, status] = [addonSpecOf(state, key), addonStatusOf(state, key)];
+    const spec = addonSpecOf(state, key);
+    const status = addonStatusOf(state, key);
     if (!state || !spec) return;
     const isNew = status.completedGeneration !== spec.generation;
     if (!isNew && spec.state === 'disabled') return;
@@ -116,12 +123,12 @@ export async function runAddonManager(env: Env, options: Options, signal: AbortS
     } catch (error) {
       if (error instanceof Waiting) {
         await report({ waiting: error.message });
-        return { requeueAfterMs: spec.state === 'disabled' ? 2000 : 500 };
+        return { requeueAfterMs: spec.state === 'disabled' ? removalPollMs : installPollMs };
       }
-      const mayPass = isTransient(error) || isConflict(error) || isAlreadyExists(error);
-      if (mayPass && queue.numRequeues(key) < maxQuietRetries) throw error;
+      const isRetryable = isTransient(error) || isConflict(error) || isAlreadyExists(error);
+      if (isRetryable && queue.numRequeues(key) < maxQuietRetries) throw error;
       await report({ error: messageOf(error) });
-      return { requeueAfterMs: 30_000 };
+      return { requeueAfterMs: failureRetryMs };
     }
   }
 
@@ -131,8 +138,8 @@ export async function runAddonManager(env: Env, options: Options, signal: AbortS
   informers
     .of(configMaps, { namespace: addonStateKey.namespace, fieldSelector: `metadata.name=${addonStateKey.name}` })
     .addHandler({ onAdd: (state) => onChange(undefined, state), onUpdate: onChange });
-  for (const addon of options.defaults ? addons : [])
-    if (addon.onDemand)
+  for (const addon of addons)
+    if (options.defaults && addon.onDemand)
       informers.of(addon.onDemand.trigger).addHandler({
         onAdd(object) {
           demanded.add(addon);
@@ -189,5 +196,7 @@ async function sync(
   if (missing && isNew) throw new Waiting(`add-on ${missing}`);
   const manifests = spec.state === 'on-demand' ? all.filter(({ kind }) => addon.onDemand?.kinds.includes(kind)) : all;
   // Internal add-ons cannot be enabled by hand, so they are repaired at every start.
-  return install(client, addon, manifests, objects ?? [], isNew || addon.internal === true, isNew && spec.overwrite);
+  const repair = isNew || addon.internal === true;
+  const overwrite = isNew && spec.overwrite;
+  return install(client, addon, manifests, objects ?? [], repair, overwrite);
 }

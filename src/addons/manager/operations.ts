@@ -104,10 +104,13 @@ export async function disableAddons(
     const requests: Requests = {};
     for (const addon of all) {
       const { name } = addon;
-      const [spec, status] = [addonSpecOf(state, name), addonStatusOf(state, name)];
+      const spec = addonSpecOf(state, name);
+      const status = addonStatusOf(state, name);
       const isDisabled = spec?.state === 'disabled' && status.completedGeneration === spec.generation;
-      // Its PVCs may be left. Custom resources that exist by now belong to another installation.
-      if (!spec || (isDisabled && !(deleteResources && !addon.kinds))) continue;
+      // A disabled add-on may have left PVCs to delete. If it has kinds, it is not disabled again, because custom
+      // resources that exist by now belong to another installation.
+      const deletesLeftovers = deleteResources && !addon.kinds;
+      if (!spec || (isDisabled && !deletesLeftovers)) continue;
       const dependent = listedAddons.find(
         (other) =>
           other.dependencies?.includes(name) &&
@@ -140,8 +143,9 @@ export async function waitForAddons(
   { now, sleep, timeoutMs = 300_000, onProgress }: WaitOptions,
 ): Promise<void> {
   const deadline = now() + timeoutMs;
-  for (const addon of all)
-    for (let last: AddonReport | undefined; ; await sleep()) {
+  for (const addon of all) {
+    let last: AddonReport | undefined;
+    for (;;) {
       const report = await readState(client)
         .then((state) => reportOf(client, state, addon))
         .catch((error): AddonReport => {
@@ -158,10 +162,14 @@ export async function waitForAddons(
       if (status !== last?.status || report.message !== last.message) onProgress?.(report);
       if (goals.includes(status)) break;
       last = report;
-      if (now() < deadline) continue;
+      if (now() < deadline) {
+        await sleep();
+        continue;
+      }
       const next = blocker
         ? `. For the cause, run: why ${blocker.kind.toLowerCase()}/${blocker.metadata.name} -n ${blocker.metadata.namespace}`
         : '';
       throw new Error(`add-on ${addon.name} timed out. ${message}${next}`);
     }
+  }
 }

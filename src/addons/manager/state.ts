@@ -8,6 +8,8 @@ import type { RestClient } from '../../client/rest/rest-client.ts';
 
 export type Requests = Record<string, Omit<AddonSpec, 'generation'>>;
 
+const maxAttempts = 20;
+
 export const readState = (client: RestClient): Promise<ConfigMap | undefined> =>
   client.get(configMaps, addonStateKey).catch(ignoreNotFound);
 
@@ -30,7 +32,7 @@ export async function requestStates(
         : client.create(configMaps, { metadata: addonStateKey, data }));
       return;
     } catch (error) {
-      if (attempt === 20 || !(isConflict(error) || isAlreadyExists(error))) throw error;
+      if (attempt === maxAttempts || !(isConflict(error) || isAlreadyExists(error))) throw error;
     }
   }
 }

@@ -20,15 +20,18 @@ export async function uninstall(
   const ordered = inInstallOrder(manifests)
     .filter(({ kind }) => deleteResources || kind !== 'PersistentVolumeClaim')
     .reverse();
-  const last = ordered.filter((manifest) => isCrd(manifest) || manifest.kind === 'Namespace');
-  for (const manifest of ordered) if (!last.includes(manifest)) await deleteOwn(client, addon, manifest);
+  const deletedLast = ordered.filter((manifest) => isCrd(manifest) || manifest.kind === 'Namespace');
+  for (const manifest of ordered) if (!deletedLast.includes(manifest)) await deleteOwn(client, addon, manifest);
   await deleteCustomResources(client, addon, manifests);
   let terminating: Manifest | undefined;
-  for (const manifest of last) {
+  for (const manifest of deletedLast) {
     const live = await getLive(client, manifest);
     if (!live || !belongsTo(addon, live)) continue;
     if (!live.metadata.deletionTimestamp) {
-      if (isCrd(live) ? isReplaced(live) : await hasUserObjects(client, addon, ordered, live.metadata.name)) continue;
+      const userNeedsIt = isCrd(live)
+        ? isReplaced(live)
+        : await hasUserObjects(client, addon, ordered, live.metadata.name);
+      if (userNeedsIt) continue;
       await deleteOwn(client, addon, manifest);
     }
     terminating = manifest;
@@ -63,7 +66,7 @@ async function hasUserObjects(
   manifests: readonly Manifest[],
   namespace: string,
 ): Promise<boolean> {
-  const isUsers = (object: KubernetesObject) =>
+  const belongsToUser = (object: KubernetesObject) =>
     !isInstalled(addon, manifests, object) &&
     !object.metadata.ownerReferences?.length &&
     !inEveryNamespace.includes(`${object.kind} ${object.metadata.name}`);
@@ -71,7 +74,7 @@ async function hasUserObjects(
     if (!of.namespaced || !of.verbs.includes('delete') || ['events', 'leases', 'endpoints'].includes(of.resource))
       continue;
     const list = await client.list(of, namespace, { metadataOnly: true }).catch(ignoreNotFound);
-    if (list?.items.some(isUsers)) return true;
+    if (list?.items.some(belongsToUser)) return true;
   }
   return false;
 }

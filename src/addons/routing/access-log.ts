@@ -122,6 +122,7 @@ const operators: Record<string, Operator> = {
   TRACE_ID: ({ traceId }) => traceId,
 };
 
+/** "%%", or "%NAME(ARGUMENT):LENGTH%" with optional argument and length. It captures those three parts. */
 const command = /%%|%([A-Z][A-Z\d_]*)(?:\(([^()]*)\))?(?::(\d+))?%/g;
 const singleCommand = new RegExp(`^(?:${command.source})$`);
 const maxValueLength = 2048;
@@ -144,6 +145,8 @@ export function accessLogLine(entry: LogEntry, format: LogFormat = defaultTextFo
   return JSON.stringify(format, (_, field: unknown) => {
     if (typeof field !== 'string') return field;
     const single = singleCommand.exec(field);
-    return single ? (evaluate(entry, single[1], single[2], single[3]) ?? null) : substitute(field, entry);
+    if (!single) return substitute(field, entry);
+    const [, name, argument, length] = single;
+    return evaluate(entry, name, argument, length) ?? null;
   });
 }

@@ -17,7 +17,8 @@ import type { ProxyConfig } from './model.ts';
 import { configPort } from './proxy-container.ts';
 
 /** A proxy that does not poll again within this time counts as disconnected. */
-const repollTimeout = 10_000;
+const repollTimeoutMs = 10_000;
+const maxRequestBytes = 64 * 1024;
 
 interface Identity {
   username: string;
@@ -89,7 +90,7 @@ export class ProxyConfigServer<Config = ProxyConfig> {
   async handle(request: ServerRequest): Promise<HttpResponse> {
     if (request.method !== 'POST' || pathOf(request) !== configPath) return textResponse(404, 'not found\n');
     const { username, pod } = await this.authenticate(request);
-    const { name, version, error } = (await readJson<Partial<ConfigRequest> | null>(request, 64 * 1024)) ?? {};
+    const { name, version, error } = (await readJson<Partial<ConfigRequest> | null>(request, maxRequestBytes)) ?? {};
     if (typeof name !== 'string') throw new HttpError(400, 'name is required');
     const subscriber: Subscriber = { username, pod, name, version, error: error && String(error) };
     const key = `${username}/${pod}`;
@@ -101,7 +102,7 @@ export class ProxyConfigServer<Config = ProxyConfig> {
         if (this.#subscribers.get(key) === subscriber) this.#setSubscriber(key, undefined);
       };
       if (request.signal.aborted) expire();
-      else subscriber.cancelExpiry = this.#host.clock.after(repollTimeout, expire);
+      else subscriber.cancelExpiry = this.#host.clock.after(repollTimeoutMs, expire);
     }
   }
 

@@ -34,7 +34,7 @@ export function hashKeyOf(
   return { hashKey, setCookie };
 }
 
-/** A CRC is linear, so without this some endpoints would get more keys than others. */
+/** The mixing steps of MurmurHash3. A CRC is linear, so without them some endpoints would get more keys than others. */
 function scramble(value: number): number {
   const mixed = Math.imul(value ^ (value >>> 16), 0x85ebca6b);
   return Math.imul(mixed ^ (mixed >>> 13), 0xc2b2ae35) >>> 0;

@@ -10,10 +10,14 @@ import { configPort } from './proxy-container.ts';
 
 const defaultTokenPath = '/var/run/secrets/kubernetes.io/serviceaccount/token';
 const maxResponseBytes = 32 * 2 ** 20;
+const connectTimeoutMs = 3000;
+/** Longer than a long poll. */
+const requestTimeoutMs = pollDuration + 10_000;
+const gzipSizeFieldBytes = 4;
 
 export interface ControllerClient {
   server: string;
-  /** Undefined for 204. Rejects unless the status is that or 200. */
+  /** Resolves with undefined for status 204. Rejects for any status other than 200 and 204. */
   post<T>(path: string, body: unknown): Promise<T | undefined>;
 }
 
@@ -25,7 +29,8 @@ interface Options {
 
 /** The output is limited to the size in the gzip trailer. */
 function decompress(bytes: Uint8Array): Uint8Array {
-  const size = new DataView(bytes.buffer, bytes.byteOffset).getUint32(bytes.length - 4, true);
+  const littleEndian = true;
+  const size = new DataView(bytes.buffer, bytes.byteOffset).getUint32(bytes.length - gzipSizeFieldBytes, littleEndian);
   if (size > maxResponseBytes) throw new Error(`the body is larger than ${maxResponseBytes} bytes`);
   return gunzipSync(bytes, { out: new Uint8Array(size) });
 }
@@ -54,12 +59,12 @@ export function controllerClient(
 
   async function post<T>(target: string, body: unknown): Promise<T | undefined> {
     if (stale) await refresh();
-    const { signal, cancel } = timeoutSignal(host.clock, pollDuration + 10_000, host.signal);
+    const { signal, cancel } = timeoutSignal(host.clock, requestTimeoutMs, host.signal);
     try {
       const headers = { host: server, authorization: `Bearer ${token ?? ''}` };
       const response = await client.request(
         { ip: ip!, port },
-        { method: 'POST', target, headers, body: JSON.stringify(body), signal, connectTimeout: 3000 },
+        { method: 'POST', target, headers, body: JSON.stringify(body), signal, connectTimeout: connectTimeoutMs },
       );
       if (response.status === 204) return undefined;
       if (response.status !== 200) throw new Error(`${response.status} ${(await readText(response)).trim()}`);

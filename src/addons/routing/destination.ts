@@ -22,7 +22,8 @@ export function pickBackend(random: Random, backends: readonly Backend[], record
 export function recordCluster(record: RequestRecord, { name, service, source, tls }: UpstreamCluster): void {
   record.service = service;
   if (source?.kind === 'DestinationRule') {
-    const subset = name.split('|')[2];
+    // Istio's cluster names have the form "direction|port|subset|host".
+    const [, , subset] = name.split('|');
     const message = subset ? `The subset ${subset} selects the endpoints.` : 'A DestinationRule applies to this host.';
     record.decisions.push({ type: 'destination', source, message });
   }

@@ -103,7 +103,8 @@ export class ProxyEngine {
 
   publish(record: RequestRecord): void {
     this.#options.onRecord?.(record);
-    if (this.records.push(record) > maxRecords) this.records.shift();
+    this.records.push(record);
+    if (this.records.length > maxRecords) this.records.shift();
   }
 
   async handle(listener: Listener, request: ServerRequest, context: RequestContext): Promise<HttpResponse> {
@@ -125,6 +126,7 @@ export class ProxyEngine {
       (outcome) => this.#end(exchange, outcome),
       (chunk) => exchange.countBytes('bytesSent', chunk),
     );
+    // Status 0 is the local reply for a client that has disconnected.
     if (response.status === 0) request.signal.throwIfAborted();
     return observed;
   }

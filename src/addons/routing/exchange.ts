@@ -10,6 +10,8 @@ import type { Backend, Listener, Route } from './model.ts';
 import type { RequestRecord, ResponseFlag } from './request-record.ts';
 import { selectRoute } from './route-table.ts';
 
+const defaultIdleTimeoutMs = 300_000;
+
 /** Runs after route selection. It may change the request or the response, respond itself or throw a LocalReply. */
 export type ProxyFilter = (exchange: Exchange, next: () => Promise<HttpResponse>) => Promise<HttpResponse>;
 
@@ -56,7 +58,8 @@ export class Exchange {
     try {
       this.route = selectRoute(this.listener, this.request, this);
     } catch (error) {
-      [this.route, this.routeError] = [undefined, error];
+      this.route = undefined;
+      this.routeError = error;
     }
     this.record.route = this.route?.source;
     this.record.routeName = this.route?.name;
@@ -67,7 +70,7 @@ export class Exchange {
     this.#lastActivity = monotonic(this.#clock);
   }
 
-  startTimeouts({ source, timeout, idleTimeout = 300_000 }: Route): void {
+  startTimeouts({ source, timeout, idleTimeout = defaultIdleTimeoutMs }: Route): void {
     const expire = (body: string, details: string, flag: ResponseFlag) =>
       this.#aborted.abort(new LocalReply(504, body, details, flag));
     const checkIdle = () => {

@@ -9,7 +9,7 @@ import type { ProxyEngine } from './engine.ts';
 import type { Listener, ProxyConfig } from './model.ts';
 import { misdirectedRequestFilter, serverNameOf, terminateTls } from './tls-termination.ts';
 
-const drainTimeout = 600_000;
+const drainTimeoutMs = 600_000;
 
 interface ActiveListener {
   config: Listener;
@@ -76,7 +76,7 @@ export class ListenerManager {
   #remove({ config, server }: ActiveListener): void {
     this.#byPort.delete(config.port);
     if (!server) return;
-    const cancel = this.#host.clock.after(drainTimeout, () => server.close());
+    const cancel = this.#host.clock.after(drainTimeoutMs, () => server.close());
     const drained = server.drain().then(() => {
       cancel();
       this.#drains.delete(drained);

@@ -157,7 +157,7 @@ export interface Redirect {
   host?: string;
   /** Defaults to the well-known port of `scheme` if that is set, otherwise to the listener's external port. */
   port?: number;
-  /** Envoy's default in place of that: the port in `host` if that is set, otherwise the one in the Host header. */
+  /** Uses Envoy's default for `port` instead: the port in `host` if that is set, or else that of the Host header. */
   keepPort?: boolean;
   path?: PathRewrite;
 }
@@ -175,7 +175,7 @@ export interface Backend {
 export interface Mirror {
   cluster: string;
   source?: RouteSource;
-  /** The percentage of requests to mirror, from 0 to 100, the default. */
+  /** The percentage of requests to mirror, from 0 to 100. Default: 100. */
   percent?: number;
 }
 

@@ -7,7 +7,7 @@ import type { Counters } from './counters.ts';
 import type { Endpoint, OutlierDetection, UpstreamCluster } from './model.ts';
 import type { Decision } from './request-record.ts';
 
-const maxEjectionTime = 300_000;
+const maxEjectionTimeMs = 300_000;
 
 /** A `local` result is a failed connection or a timeout, with the status that the proxy gives it. */
 interface AttemptResult {
@@ -91,7 +91,7 @@ export class OutlierDetector {
     decisions.push({ type: 'outlier-detection', source: policy.source, message });
   }
 
-  /** Returns the outcome in words. */
+  /** Ejects the endpoint if the policy allows it. Returns the end of the decision's message. */
   #eject(policy: OutlierDetection, health: Health, stat: string): string {
     const count = (name: string) => this.#counters.add(`outlier_detection.ejections_${name}`);
     const { baseEjectionTime, maxEjectionPercent } = policy;
@@ -104,8 +104,9 @@ export class OutlierDetector {
     count('enforced_total');
     const now = monotonic(this.#clock);
     const interval = Math.max(policy.interval, 1);
-    health.multiplier = Math.max(health.multiplier - Math.floor((now - health.ejectedUntil) / interval), 0) + 1;
-    const duration = Math.min(baseEjectionTime * health.multiplier, Math.max(baseEjectionTime, maxEjectionTime));
+    const healthyIntervals = Math.floor((now - health.ejectedUntil) / interval);
+    health.multiplier = Math.max(health.multiplier - healthyIntervals, 0) + 1;
+    const duration = Math.min(baseEjectionTime * health.multiplier, Math.max(baseEjectionTime, maxEjectionTimeMs));
     health.ejectedUntil = Math.ceil((now + duration) / interval) * interval;
     return `and was ejected for ${duration / 1000}s`;
   }

@@ -15,7 +15,7 @@ import { adminPort, readinessPort } from './proxy-container.ts';
 import { markOutdated, requestsResponse } from './recent-requests.ts';
 
 /** Connections keep arriving after SIGTERM, until every kube-proxy has removed the pod. */
-const shutdownDelay = 3000;
+const shutdownDelayMs = 3000;
 
 export const runProxy: Program = async (env, host) => {
   const { CONFIG_SERVER: server, CONFIG_NAME: name } = host.env;
@@ -32,7 +32,7 @@ export const runProxy: Program = async (env, host) => {
   });
   host.onTerminate(async () => {
     terminating = true;
-    if (current) await sleep(host.clock, shutdownDelay);
+    if (current) await sleep(host.clock, shutdownDelayMs);
     await listeners.drain();
   });
   void watchProxyConfig(host, controllerClient(host, server), name, (update) =>

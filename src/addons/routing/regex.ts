@@ -12,17 +12,21 @@ const maxProgramSize = 2048;
 const maxEstimatedSize = 50_000;
 const maxStepsPerRequest = 1_000_000;
 const maxPathLength = 60 * 1024;
+/** RE2 rejects nested repetitions beyond this. */
+const maxRepetitionFactor = 1000;
+/** "{min}" or "{min,max}". It captures the end of a group or quotation before it, if any, and both counts. */
+const countedRepetition = /(\)|\\E)?\{(\d+),?(\d*)\}/g;
+const groupReference = /\\(\d)/;
 
 /** An overestimate of the expansion of counted repetitions. Compiling a huge program only to measure it is slow. */
 function estimateSize(pattern: string): number {
   let size = pattern.length;
   let factor = 1;
-  for (const [, group, min, max] of pattern.matchAll(/(\)|\\E)?\{(\d+),?(\d*)\}/g)) {
+  for (const [, group, min, max] of pattern.matchAll(countedRepetition)) {
     if (group) factor *= Number(max || min) || 1;
     else size += Number(max || min);
   }
-  // RE2 rejects nested repetitions beyond 1,000.
-  return size * Math.min(factor, 1000);
+  return size * Math.min(factor, maxRepetitionFactor);
 }
 
 function compile(pattern: string): Result<RE2JS> {
@@ -83,8 +87,10 @@ export function replaceRegex(rewrite: { pattern: string; value: string }, path: 
     if (!matcher.find()) return result + path.slice(end);
     if (matcher.end() === end) continue;
     result += path.slice(end, matcher.start());
-    for (const [index, part] of rewrite.value.split(/\\(\d)/).entries()) {
-      result += index % 2 ? group(Number(part)) : part;
+    for (const [index, part] of rewrite.value.split(groupReference).entries()) {
+      // The parts alternate between literal text and group numbers.
+      const isGroupNumber = index % 2 === 1;
+      result += isGroupNumber ? group(Number(part)) : part;
       if (result.length > maxPathLength) throw new LocalReply(414, 'the rewritten path is too long', 'path_too_long');
     }
     end = matcher.end();

@@ -15,11 +15,14 @@ import { tlsModeOf, type Upstream, type UpstreamConnection } from './upstream.ts
 
 export const loopDetected = 508;
 const maxRetries = 100;
+const defaultBackoffMs = 25;
+const maxBackoffFactor = 10;
 
 type Outcome = HttpResponse | LocalReply;
 type UpstreamRequest = HttpRequest & { hashKey?: string };
 
 function isRetriable({ on }: RetryPolicy, outcome: Outcome): boolean {
+  // Without a response, every named condition applies, except that connect-failure needs a failed connection.
   if (outcome instanceof LocalReply)
     return on.some((condition) =>
       condition === 'connect-failure' ? outcome.flag === 'UF' : typeof condition === 'string',
@@ -62,7 +65,8 @@ async function sendOnce(
     duration: 0,
     tls: tlsModeOf(upstream.config, endpoint),
   };
-  const retried = attempts.push(attempt) > 1;
+  attempts.push(attempt);
+  const retried = attempts.length > 1;
   if (direction && direction !== 'inbound') request.headers.set('x-envoy-attempt-count', String(attempts.length));
   record.transportFailure = undefined;
 
@@ -129,7 +133,7 @@ export async function sendWithRetries(
     if (!release) break;
     if (!(outcome instanceof LocalReply)) discard(outcome);
     try {
-      const ceiling = (policy.backoff ?? 25) * Math.min(2 ** retry - 1, 10);
+      const ceiling = (policy.backoff ?? defaultBackoffMs) * Math.min(2 ** retry - 1, maxBackoffFactor);
       await sleep(clock, Math.floor(random.next() * ceiling), exchange.signal);
       outcome = await sendOnce(clock, exchange, upstream, request);
     } finally {

@@ -48,16 +48,17 @@ function claimValues({ claims }: MatchContext, path: string[]): unknown[] {
 function matchesRequest(match: RouteMatch, request: HttpRequest, context: MatchContext): boolean {
   const { method, headers = [], withoutHeaders = [], query = [], claims = [] } = match;
   const hasHeader = (header: NamedMatch) => matchesString(header, headerOf(request, header.name, context), request);
+  const matchesClaim = (claim: (typeof claims)[number]) => {
+    const found = claimValues(context, claim.path).some((value) => matchesString(claim, value, request));
+    return claim.invert ? !found : found;
+  };
   return (
     (!method || method === request.method) &&
     matchesPath(match, request) &&
     headers.every(hasHeader) &&
     !withoutHeaders.some(hasHeader) &&
     query.every((parameter) => matchesString(parameter, queryOf(request).get(parameter.name), request)) &&
-    claims.every(
-      (claim) =>
-        claimValues(context, claim.path).some((value) => matchesString(claim, value, request)) === !claim.invert,
-    )
+    claims.every(matchesClaim)
   );
 }
 
@@ -79,7 +80,10 @@ export function selectByDomain<T extends { domains: string[] }>(
       const domain = pattern.toLowerCase();
       if (domain === hostname) return entry;
       if (!domain.startsWith('*') || domain.length <= bestLength) continue;
-      if (hostname.slice(1).endsWith(domain.slice(1))) [best, bestLength] = [entry, domain.length];
+      // The wildcard stands for at least one character.
+      if (!hostname.slice(1).endsWith(domain.slice(1))) continue;
+      best = entry;
+      bestLength = domain.length;
     }
   return best;
 }

@@ -17,7 +17,9 @@ import type { Upstream } from './upstream.ts';
 
 /** A larger request body is streamed: it is not mirrored, and only a failed connection is retried. */
 const maxBufferedBody = 2 ** 20;
-const defaultMirrorTimeout = 15_000;
+const defaultMirrorTimeoutMs = 15_000;
+const maxMirrorResponseBytes = 64 * 1024;
+const maxRecordedPathLength = 1024;
 
 /** Counts the gateways that a request has passed. Routes cannot change it, and sidecars remove it. */
 const hopsHeader = 'x-drydock-hops';
@@ -74,7 +76,7 @@ async function forward(context: RouterContext, exchange: Exchange, route: Route)
   if (exchange.inSidecar) headers.delete(hopsHeader);
   else headers.set(hopsHeader, String(hops + 1));
   const target = rewriteTarget(request, route.match?.path, route.rewrite?.path);
-  if (route.rewrite?.path) record.rewrittenPath = target.slice(0, 1024);
+  if (route.rewrite?.path) record.rewrittenPath = target.slice(0, maxRecordedPathLength);
 
   const candidates = hops < maxMirrorHops && !headers.has('upgrade') ? (route.mirrors ?? []) : [];
   const mirrors = candidates.filter(({ percent = 100 }) => context.random.next() * 100 < percent);
@@ -109,11 +111,11 @@ async function mirror(
   if (upstream.breaker.overflows('rq', [])) return record(`The request was not mirrored: ${cluster} is overloaded.`);
   record(`The request was mirrored to ${cluster}, whose response is ignored.`);
   const release = upstream.breaker.take('rq');
-  const { signal, cancel } = timeoutSignal(context.clock, exchange.route?.timeout || defaultMirrorTimeout);
+  const { signal, cancel } = timeoutSignal(context.clock, exchange.route?.timeout || defaultMirrorTimeoutMs);
   // Reading the response keeps the connection reusable. A mirror's failure never affects the client.
   await upstream
     .send(endpoint, { ...request, signal }, [])
-    .then((response) => readBytes(response, 64 * 1024))
+    .then((response) => readBytes(response, maxMirrorResponseBytes))
     .catch(() => {});
   cancel();
   release();

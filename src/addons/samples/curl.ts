@@ -17,11 +17,24 @@ import { formatHead } from './shared/headers.ts';
 
 const specs = flagList(`s|silent S|show-error f|fail i|include I|head v|verbose
   X|request= H|header= d|data= o|output= D|dump-header= w|write-out= m|max-time=`);
-/** Stands in for no timeout. */
-const day = 86_400_000;
+/** One day. It also applies if no timeout is given. */
+const maxTimeoutMs = 86_400_000;
 const variableOrEscape = /%\w*\{[\w-]+\}|\\[nt]/g;
 /** Splits a header into its name and value. */
 const atFirstColon = /:\s*(.*)/s;
+
+const exitCodes = {
+  unsupportedProtocol: 1,
+  failedInit: 2,
+  couldNotResolveHost: 6,
+  couldNotConnect: 7,
+  partialFile: 18,
+  httpReturnedError: 22,
+  operationTimedOut: 28,
+  badFunctionArgument: 43,
+  gotNothing: 52,
+  receiveError: 56,
+};
 
 export const runCurl: Program = async (_, host) => exitAfter(host, curl(host, host.command.slice(1)));
 
@@ -38,7 +51,7 @@ async function curl(host: ContainerHost, args: string[]): Promise<number> {
     options = parseOptions(args);
   } catch (error) {
     host.log(`curl: ${messageOf(error)}`);
-    return 2;
+    return exitCodes.failedInit;
   }
   let code = 0;
   for (const url of options.urls) code = await transfer(host, url, options);
@@ -80,7 +93,7 @@ function parseOptions(args: string[]) {
   return {
     urls,
     request: { method, headers, body },
-    timeout: Math.min(seconds * 1000 || day, day),
+    timeout: Math.min(seconds * 1000 || maxTimeoutMs, maxTimeoutMs),
     printsBody,
     printsHead: last('dump-header') === '-' || (printsBody && (flags.changed('head') || flags.changed('include'))),
     printsErrors: !flags.changed('silent') || flags.changed('show-error'),
@@ -121,7 +134,7 @@ async function transfer(host: ContainerHost, url: URL, options: Options): Promis
     if (options.printsHead) await print(host, 'stdout', formatHead(response));
     if (options.fail && status >= 400) {
       discard(response);
-      failure = { exitCode: 22, message: `The requested URL returned error: ${status}` };
+      failure = { exitCode: exitCodes.httpReturnedError, message: `The requested URL returned error: ${status}` };
     } else if (isStream(response.body)) {
       await forEachChunk(response.body, write);
     } else {
@@ -129,11 +142,14 @@ async function transfer(host: ContainerHost, url: URL, options: Options): Promis
     }
   } catch (error) {
     if (signal.aborted) {
-      failure = { exitCode: 28, message: `Operation timed out after ${options.timeout} milliseconds` };
+      failure = {
+        exitCode: exitCodes.operationTimedOut,
+        message: `Operation timed out after ${options.timeout} milliseconds`,
+      };
     } else if (wasReset) {
-      failure = { exitCode: 56, message: 'Recv failure: Connection reset by peer' };
+      failure = { exitCode: exitCodes.receiveError, message: 'Recv failure: Connection reset by peer' };
     } else if (status) {
-      failure = { exitCode: 18, message: 'transfer closed with outstanding read data remaining' };
+      failure = { exitCode: exitCodes.partialFile, message: 'transfer closed with outstanding read data remaining' };
     } else {
       failure = requestFailure(error, url);
     }
@@ -160,12 +176,14 @@ async function transfer(host: ContainerHost, url: URL, options: Options): Promis
 }
 
 function requestFailure(error: unknown, { hostname, port }: URL): Failure {
-  if (error instanceof ResetError) return { exitCode: 52, message: 'Empty reply from server' };
-  if (error instanceof ProtocolError) return { exitCode: 1, message: 'Received HTTP/0.9 when not allowed' };
-  if (!(error instanceof ConnectError)) return { exitCode: 43, message: messageOf(error) };
-  if (error.message.startsWith('lookup ')) return { exitCode: 6, message: `Could not resolve host: ${hostname}` };
+  if (error instanceof ResetError) return { exitCode: exitCodes.gotNothing, message: 'Empty reply from server' };
+  if (error instanceof ProtocolError)
+    return { exitCode: exitCodes.unsupportedProtocol, message: 'Received HTTP/0.9 when not allowed' };
+  if (!(error instanceof ConnectError)) return { exitCode: exitCodes.badFunctionArgument, message: messageOf(error) };
+  if (error.message.startsWith('lookup '))
+    return { exitCode: exitCodes.couldNotResolveHost, message: `Could not resolve host: ${hostname}` };
   return {
-    exitCode: error.timedOut ? 28 : 7,
+    exitCode: error.timedOut ? exitCodes.operationTimedOut : exitCodes.couldNotConnect,
     message: `Failed to connect to ${hostname} port ${port || 80}: ${error.message}`,
   };
 }

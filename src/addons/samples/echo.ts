@@ -9,6 +9,10 @@ import { type ServerRequest, serveHttp } from '../../lib/http/server.ts';
 import type { Program } from '../addon.ts';
 import { asGoHeaders } from './shared/headers.ts';
 
+const statusPath = /^\/status\/(?<status>\d{3})$/;
+/** Splits a header into its name and value. */
+const atFirstColon = /:\s*(.*)/;
+
 export const runEcho: Program = async (_, host) => {
   for (const name of ['GRPC_ECHO_SERVER', 'TLS_SERVER_CERT', 'H2C_PORT'])
     if (host.env[name]) host.log(`Warning: ${name} is ignored: Drydock's echo-basic serves only plain HTTP/1.1`);
@@ -17,8 +21,10 @@ export const runEcho: Program = async (_, host) => {
   await serveHttp(host, Number(port), (request) => {
     const path = pathOf(request);
     if (path === '/health') return textResponse(200, 'OK');
-    if (path.startsWith('/status/'))
-      return textResponse(Number(/^\/status\/(\d{3})$/.exec(request.target)?.[1] ?? 400));
+    if (path.startsWith('/status/')) {
+      const { status = '400' } = statusPath.exec(request.target)?.groups ?? {};
+      return textResponse(Number(status));
+    }
     return echo(host, port, request);
   });
 };
@@ -50,7 +56,7 @@ async function echo(host: ContainerHost, httpPort: string, request: ServerReques
 function responseHeaders(request: HttpHeaders): HttpHeaders {
   const headers = new HttpHeaders();
   for (const field of request.get('x-echo-set-header')?.split(',') ?? []) {
-    const [name, value = ''] = field.trim().split(/:\s*(.*)/);
+    const [name, value = ''] = field.trim().split(atFirstColon);
     if (name) headers.set(name, [...headers.getAll(name), value].join(','));
   }
   headers.set('content-type', 'application/json');

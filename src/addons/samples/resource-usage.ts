@@ -7,7 +7,7 @@ import { onAbort } from '../../lib/async/on-abort.ts';
 /** Shorter computations are batched, because each `consume` call costs several milliseconds itself. */
 const minCpuMilliseconds = 20;
 /** Like a garbage-collected runtime, the heap returns memory only after it has been unused for a while. */
-const heapRetention = 60_000;
+const heapRetentionMs = 60_000;
 
 interface Segment {
   start: number;
@@ -55,7 +55,7 @@ export class ResourceUsage {
     const used = this.#heap.filter(({ start }) => start < bytes);
     for (const segment of used) {
       segment.cancelExpiry?.();
-      segment.cancelExpiry = this.#host.clock.after(heapRetention, () => this.#freeFrom(segment));
+      segment.cancelExpiry = this.#host.clock.after(heapRetentionMs, () => this.#freeFrom(segment));
     }
     await Promise.all(used.map(({ allocated }) => allocated));
   }

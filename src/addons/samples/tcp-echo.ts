@@ -4,6 +4,7 @@ import { concat, toBytes } from '../../lib/encoding/bytes.ts';
 import type { Program } from '../addon.ts';
 
 const maxLineLength = 2 ** 20;
+const maxLoggedBytes = 1024;
 const lineFeed = 10;
 
 export const runTcpEcho: Program = async (_, host) => {
@@ -27,7 +28,7 @@ function prefixLines(prefix: string, log: (line: string) => void) {
     transform(chunk, output) {
       pending = concat([pending, chunk]);
       for (let end = pending.indexOf(lineFeed); end >= 0; end = pending.indexOf(lineFeed)) {
-        log(`request: ${new TextDecoder().decode(pending.subarray(0, Math.min(end, 1024)))}`);
+        log(`request: ${new TextDecoder().decode(pending.subarray(0, Math.min(end, maxLoggedBytes)))}`);
         output.enqueue(concat([toBytes(`${prefix} `), pending.subarray(0, end + 1)]));
         pending = pending.subarray(end + 1);
       }

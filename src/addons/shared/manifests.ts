@@ -109,5 +109,5 @@ export function componentManifests(component: Component): Manifest[] {
   ];
 }
 
-/** kubeadm lists it too. */
+/** The image of the CoreDNS add-on, which kubeadm's list of images also includes. */
 export const coreDnsImage = 'registry.k8s.io/coredns/coredns:v1.12.1';

@@ -37,13 +37,13 @@ export async function ensureOwned<T extends KubernetesObject>(
 ): Promise<T> {
   const { namespace = '', name = '', labels } = desired.metadata;
   const specOf = (object: object) => (object as { spec?: Record<string, unknown> }).spec;
-  const preserving = (from: object): Draft<T> =>
-    preserve.length === 0
-      ? desired
-      : {
-          ...desired,
-          spec: { ...specOf(desired), ...Object.fromEntries(preserve.map((key) => [key, specOf(from)?.[key]])) },
-        };
+  /** `desired`, with the preserved fields taken from `source`. */
+  function preserving(source: object): Draft<T> {
+    if (preserve.length === 0) return desired;
+    const preserved = Object.fromEntries(preserve.map((key) => [key, specOf(source)?.[key]]));
+    return { ...desired, spec: { ...specOf(desired), ...preserved } };
+  }
+  // An empty source keeps the values of the preserved fields out of the hash.
   const hash = hashOf(preserving({}));
   const annotations = { ...desired.metadata.annotations, [hashAnnotation]: hash };
   const subject = referenceTo(owner);

@@ -74,7 +74,9 @@ export const ownerKey =
   (of: Resource) =>
   ({ metadata }: KubernetesObject): string[] => {
     const owner = getControllerOf(metadata);
-    if (owner?.kind !== of.kind || (owner.apiVersion.split('/').at(-2) ?? '') !== of.group) return [];
+    if (owner?.kind !== of.kind) return [];
+    const ownerGroup = owner.apiVersion.split('/').at(-2) ?? '';
+    if (ownerGroup !== of.group) return [];
     return [namespacedKey(of.namespaced ? metadata.namespace : undefined, owner.name)];
   };
 

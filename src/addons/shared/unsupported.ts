@@ -21,7 +21,9 @@ export interface Unsupported {
 function isSet(parent: string, [step, ...rest]: string[], values: Unsupported['values']): string {
   if (step === undefined) return values ? `${parent} in ${JSON.stringify(values)}` : 'true';
   const key = JSON.stringify(step.replace('[]', ''));
-  const [child, item] = [`${parent}[${key}]`, `item${rest.length}`];
+  const child = `${parent}[${key}]`;
+  // Each nesting level needs its own variable name.
+  const item = `item${rest.length}`;
   const inner = step.endsWith('[]')
     ? `${child}.exists(${item}, ${isSet(item, rest, values)})`
     : isSet(child, rest, values);

@@ -24,6 +24,8 @@ export interface AdmissionRequest<T = KubernetesObject> {
   oldObject?: T | null;
 }
 
+const maxReviewBytes = 8 * 2 ** 20;
+
 type Decision = { object?: object; warnings?: string[] } | undefined;
 
 /** Denies a request by throwing. */
@@ -61,7 +63,7 @@ export const serveWebhooks = (host: ContainerHost, port: number, handlers: Reado
   serveHttp(host, port, async (http) => {
     const handler = new Map(Object.entries(handlers)).get(pathOf(http));
     if (!handler) return textResponse(404, '404 page not found');
-    const request = (await readJson<{ request?: AdmissionRequest } | null>(http, 8 * 2 ** 20))?.request;
+    const request = (await readJson<{ request?: AdmissionRequest } | null>(http, maxReviewBytes))?.request;
     if (!request) return textResponse(400, 'expected an AdmissionReview');
     const response = { uid: request.uid, ...(await decide(handler, request)) };
     return jsonResponse(200, { apiVersion: 'admission.k8s.io/v1', kind: 'AdmissionReview', response });

@@ -67,8 +67,10 @@ const namespaceType = fields(
 const patchType = fields('JSONPatch', text('op'), text('path'), text('from'), ['value', dynType]);
 
 /** The types that mutations construct: JSONPatch, Object and its nested types. */
-const mutationStructs = (name: string): Type | undefined =>
-  name === 'JSONPatch' ? patchType : name === 'Object' || name.startsWith('Object.') ? opaque(name) : undefined;
+function mutationStructs(name: string): Type | undefined {
+  if (name === 'JSONPatch') return patchType;
+  return name === 'Object' || name.startsWith('Object.') ? opaque(name) : undefined;
+}
 
 export interface Scope {
   params: boolean;

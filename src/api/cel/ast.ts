@@ -11,6 +11,7 @@ export type FoldKind =
   | 'transformMap'
   | 'transformMapEntry';
 
+/** `at` is the offset in the source that errors point to. */
 export type Expr =
   | {
       readonly kind: 'literal';
@@ -24,6 +25,7 @@ export type Expr =
       readonly at: number;
       readonly operand: Expr;
       readonly field: string;
+      /** A presence test: has(a.b). */
       readonly test: boolean;
       readonly optional: boolean;
     }

@@ -67,14 +67,18 @@ export interface Checked {
   references: ReadonlySet<string>;
 }
 
+/** Substitutes the bound type parameters, and dyn for those that are still free. */
+function finalType(type: Type, bindings: Bindings): Type {
+  const freeAsDyn = true;
+  return substitute(type, bindings, freeAsDyn);
+}
+
 /** Throws a CompileError with every issue found. */
 export function check(source: string, expr: Expr, environment: Environment): Checked {
   const checker = new Checker(environment);
   const type = checker.type(expr);
   const { bindings, calls, references } = checker;
-  const types = new Map(
-    [...checker.types].map(([part, candidateResult]) => [part, substitute(candidateResult, bindings, true)]),
-  );
+  const types = new Map([...checker.types].map(([part, partType]) => [part, finalType(partType, bindings)]));
   const issues =
     checker.issues.length > 0 ? checker.issues : literalIssues(expr, types, environment.strictLiterals ?? false);
   if (issues.length > 0)
@@ -82,7 +86,7 @@ export function check(source: string, expr: Expr, environment: Environment): Che
       source,
       issues.sort((a, b) => a.at - b.at),
     );
-  return { source, expr, type: substitute(type, bindings, true), types, calls, references };
+  return { source, expr, type: finalType(type, bindings), types, calls, references };
 }
 
 class Checker {
@@ -116,7 +120,7 @@ class Checker {
   }
 
   #show(type: Type): string {
-    return formatType(substitute(type, this.bindings, true));
+    return formatType(finalType(type, this.bindings));
   }
 
   #variable(name: string): Type | undefined {
@@ -204,14 +208,15 @@ class Checker {
 
   #call(expr: Extract<Expr, { kind: 'call' }>): Type {
     const { name, target, args } = expr;
-    if (!target) return this.#resolve(expr, name, false, args);
-    const space = qualifiedName(target);
-    const full = `${space}.${name}`;
-    return space !== undefined &&
-      this.#environment.functions.has(full) &&
-      !this.#variable(space.split('.')[0] as string)
-      ? this.#resolve(expr, full, false, args)
-      : this.#resolve(expr, name, true, [target, ...args]);
+    if (!target) return this.#resolve(expr, name, args, { member: false });
+    const namespace = qualifiedName(target);
+    const fullName = `${namespace}.${name}`;
+    const isNamespaced =
+      namespace !== undefined &&
+      this.#environment.functions.has(fullName) &&
+      !this.#variable(namespace.split('.')[0] as string);
+    if (isNamespaced) return this.#resolve(expr, fullName, args, { member: false });
+    return this.#resolve(expr, name, [target, ...args], { member: true });
   }
 
   /** An operand of && or ||. */
@@ -235,7 +240,7 @@ class Checker {
     return { args: args.map((each) => substitute(each, names)), result: substitute(result, names) };
   }
 
-  #resolve(call: Expr, name: string, member: boolean, args: readonly Expr[]): Type {
+  #resolve(call: Expr, name: string, args: readonly Expr[], { member }: { member: boolean }): Type {
     const { at } = call;
     const types = args.map((arg) => this.type(arg));
     const matching: Overload[] = [];
@@ -275,7 +280,7 @@ class Checker {
     return isMoreGeneral(type, joined) ? type : joined;
   }
 
-  #free(): Type {
+  #newTypeParameter(): Type {
     return { kind: 'param', name: `_var${this.#fresh++}` };
   }
 
@@ -292,7 +297,7 @@ class Checker {
   #list({ items }: Extract<Expr, { kind: 'list' }>): Type {
     let elem: Type | undefined;
     for (const { value, optional } of items) elem = this.#join(elem, this.#element(value, optional));
-    return listOf(elem ?? this.#free());
+    return listOf(elem ?? this.#newTypeParameter());
   }
 
   #map({ entries }: Extract<Expr, { kind: 'map' }>): Type {
@@ -302,7 +307,7 @@ class Checker {
       key = this.#join(key, this.type(entry.key));
       value = this.#join(value, this.#element(entry.value, entry.optional));
     }
-    return mapOf(key ?? this.#free(), value ?? this.#free());
+    return mapOf(key ?? this.#newTypeParameter(), value ?? this.#newTypeParameter());
   }
 
   #struct({ at, type: name, fields }: Extract<Expr, { kind: 'struct' }>): Type {
@@ -325,10 +330,10 @@ class Checker {
   #fold(fold: Fold): Type {
     const range = substitute(this.type(fold.range), this.bindings);
     const { vars, body, filter, at } = fold;
-    const two = vars.length === 2;
+    const hasTwoVariables = vars.length === 2;
     let first: Type = dynType;
     let second: Type = dynType;
-    if (range.kind === 'list') [first, second] = two ? [intType, range.elem] : [range.elem, dynType];
+    if (range.kind === 'list') [first, second] = hasTwoVariables ? [intType, range.elem] : [range.elem, dynType];
     else if (range.kind === 'map') [first, second] = [range.key, range.value];
     else if (range.kind !== 'dyn' && range.kind !== 'param')
       this.#issue(

@@ -6,6 +6,10 @@ const perPattern = 0.25;
 export const listCost = 10;
 export const mapCost = 30;
 export const structCost = 40;
+const authorizationCheckCost = 350_000;
+/** The pattern length that is assumed for a named format. */
+const formatPatternSize = 128;
+const maxIpBytes = 16;
 
 export const scan = (size: number, factor = 1) => Math.ceil(size * factor * traversal);
 export const product = (a: number, b: number) => (a === 0 || b === 0 ? 0 : a * b);
@@ -34,8 +38,8 @@ const traversalCounts: Record<string, number> = {
 };
 
 /**
- * `sizes` and `kinds` (of types) are those of all arguments, the receiver first. `textItems`: one is declared as a list
- * of strings or bytes.
+ * `sizes` and `kinds` (of types) are those of all arguments, the receiver first. `textItems` is true if an argument
+ * is declared as a list of strings or bytes.
  */
 export function callCost(name: string, sizes: readonly number[], kinds: readonly string[], textItems = false): number {
   const [firstSize = 1, secondSize = 1] = sizes;
@@ -44,7 +48,7 @@ export function callCost(name: string, sizes: readonly number[], kinds: readonly
   if (factor !== undefined && Object.hasOwn(traversalCounts, name)) return scan(firstSize, factor);
   switch (name) {
     case 'check':
-      return 350_000;
+      return authorizationCheckCost;
     case 'fieldSelector':
     case 'labelSelector':
       return listCost + scan(secondSize) + Math.ceil(Math.ceil(secondSize * 0.5) * (listCost + structCost));
@@ -60,13 +64,13 @@ export function callCost(name: string, sizes: readonly number[], kinds: readonly
     case 'matches':
       return patternCost(firstSize, secondSize);
     case 'validate':
-      return patternCost(secondSize, 128);
+      return patternCost(secondSize, formatPatternSize);
     case 'contains':
       return product(scan(firstSize), scan(secondSize));
     case 'containsIP':
-      return scan(32) + (isText[1] ? scan(secondSize) : 0);
+      return scan(2 * maxIpBytes) + (isText[1] ? scan(secondSize) : 0);
     case 'containsCIDR':
-      return scan(32) + scan(16) + 1 + (isText[1] ? scan(secondSize) : 0);
+      return scan(2 * maxIpBytes) + scan(maxIpBytes) + 1 + (isText[1] ? scan(secondSize) : 0);
     case 'ip':
     case 'bytes':
       return kinds[0] === 'string' ? scan(firstSize) : 1;

@@ -34,6 +34,11 @@ interface Operand extends Estimate {
 
 type Scope = ReadonlyMap<string, Omit<Estimate, 'cost'>>;
 
+const maxBytesPerCharacter = 4;
+const namedFormatSize = 64;
+/** What validating against a named format costs for each unit of scanning the text. */
+const formatPatternCost = 32;
+
 const exactly = (size: number): Size => ({ min: size, max: size });
 const upTo = (max: number): Size => ({ min: 0, max });
 const unknown = upTo(Infinity);
@@ -196,9 +201,12 @@ class Estimator {
       case 'findAll':
         return { cost, size: upTo(a.size.max) };
       case 'string':
-        return { cost, size: kind === 'bytes' ? { ...a.size, min: Math.floor(a.size.min / 4) } : undefined };
+        return {
+          cost,
+          size: kind === 'bytes' ? { ...a.size, min: Math.floor(a.size.min / maxBytesPerCharacter) } : undefined,
+        };
       case 'bytes':
-        return { cost, size: kind === 'string' ? { ...a.size, max: a.size.max * 4 } : undefined };
+        return { cost, size: kind === 'string' ? { ...a.size, max: a.size.max * maxBytesPerCharacter } : undefined };
       case 'strings.quote':
         return { cost, size: { min: a.size.min + 2, max: a.size.max * 2 + 2 } };
       case 'split': {
@@ -223,7 +231,7 @@ class Estimator {
       case 'matches':
         return { cost: member ? cost : 1 };
       case 'validate':
-        return { cost: scan(b.size.max) * 32 };
+        return { cost: scan(b.size.max) * formatPatternCost };
       case 'lists.range':
         return newList(bound(a, Infinity));
       case 'slice': {
@@ -256,7 +264,8 @@ class Estimator {
     const body = this.operand(expr.body, scope);
     const step = body.cost + (expr.filter ? this.operand(expr.filter, scope).cost : 0);
     const { size } = range;
-    const loop = (once: number, each: number) => range.cost + once + product(size.max, each + step);
+    const loop = (fixedCost: number, costPerElement: number) =>
+      range.cost + fixedCost + product(size.max, costPerElement + step);
     switch (expr.fold) {
       case 'all':
         return { cost: loop(1, 3) };
@@ -283,7 +292,7 @@ class Estimator {
 function libraryEquality({ type }: Operand, other: Operand): number | undefined {
   if (type.kind !== 'opaque' || other.type.kind !== 'opaque' || type.params.length > 0) return undefined;
   if (type.name === 'kubernetes.URL' && other.size !== unknown) return scan(other.size.max);
-  return type.name === 'kubernetes.NamedFormat' ? scan(64) : 1;
+  return type.name === 'kubernetes.NamedFormat' ? scan(namedFormatSize) : 1;
 }
 
 function replacedSize(text: Size, from: Size, to: Size): Size {

@@ -115,6 +115,7 @@ class Compiler {
         const body = this.compile(expr.body, [...scope, { name: expr.name, slot }]);
         return (frame) => {
           charge(frame, listCost);
+          // The value is computed on first use, and then replaces this function.
           frame.slots[slot] = () => {
             const result = value(frame);
             frame.slots[slot] = result;
@@ -235,10 +236,10 @@ class Compiler {
       };
     }
     const { functions } = this.#environment;
-    const space = target && qualifiedName(target);
-    const full = `${space}.${name}`;
+    const namespace = target && qualifiedName(target);
+    const full = `${namespace}.${name}`;
     const namespaced =
-      space !== undefined && functions.has(full) && !this.#declared(space.split('.')[0] as string, scope);
+      namespace !== undefined && functions.has(full) && !this.#declared(namespace.split('.')[0] as string, scope);
     const key = namespaced ? full : name;
     const all = target && !namespaced ? [target, ...args] : args;
     const member = target !== undefined && !namespaced;
@@ -256,7 +257,8 @@ class Compiler {
     };
   }
 
-  #logical(decides: boolean, expr: Extract<Expr, { kind: 'call' }>, scope: Scope): Step {
+  /** An operand with `decidingValue`, which is true for || and false for &&, determines the result. */
+  #logical(decidingValue: boolean, expr: Extract<Expr, { kind: 'call' }>, scope: Scope): Step {
     const [left, right] = expr.args.map((arg) => this.compile(arg, scope)) as [Step, Step];
     const attempt = (step: Step, frame: Frame): boolean | CelError => {
       try {
@@ -269,15 +271,16 @@ class Compiler {
     };
     return (frame) => {
       const first = attempt(left, frame);
-      if (first === decides) return decides;
+      if (first === decidingValue) return decidingValue;
       const second = attempt(right, frame);
-      if (second === decides) return decides;
+      if (second === decidingValue) return decidingValue;
       if (first instanceof CelError) throw first;
       if (second instanceof CelError) throw second;
-      return !decides;
+      return !decidingValue;
     };
   }
 
+  /** The charges are the costs of the accumulator expressions that cel-go expands each macro to. */
   #fold(expr: Fold, scope: Scope): Step {
     const range = this.compile(expr.range, scope);
     const slots = expr.vars.map((name) => ({ name, slot: this.#slots++ }));
@@ -314,14 +317,14 @@ class Compiler {
       return value;
     };
     if (kind === 'all' || kind === 'exists') {
-      const decides = kind === 'exists';
+      const decidingValue = kind === 'exists';
       return (frame) => {
         let failure: CelError | undefined;
         let decided = false;
         iterate(frame, () => {
-          charge(frame, decides ? 4 : 3);
+          charge(frame, decidingValue ? 4 : 3);
           try {
-            if (truth(frame, body) === decides) decided = true;
+            if (truth(frame, body) === decidingValue) decided = true;
           } catch (error) {
             if (!(error instanceof CelError) || error instanceof CostExceeded) throw error;
             failure ??= error;
@@ -329,9 +332,9 @@ class Compiler {
           return !decided;
         });
         charge(frame, 1);
-        if (decided) return decides;
+        if (decided) return decidingValue;
         if (failure) throw failure;
-        return !decides;
+        return !decidingValue;
       };
     }
     if (kind === 'existsOne')
@@ -368,7 +371,7 @@ class Compiler {
         if (kind === 'filter') {
           const item = frame.slots[first] as Value;
           const keep = truth(frame, body);
-          charge(frame, keep ? 13 : 1);
+          charge(frame, keep ? listCost + 3 : 1);
           if (keep) out.push(item);
           return true;
         }
@@ -376,7 +379,7 @@ class Compiler {
           charge(frame, 1);
           return true;
         }
-        charge(frame, 12);
+        charge(frame, listCost + 2);
         out.push(body(frame));
         return true;
       });

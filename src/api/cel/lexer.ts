@@ -31,6 +31,7 @@ export class CompileError extends Error {
   }
 }
 
+const maxAscii = 127;
 const fullWidthDot = '\uff0e';
 const fullWidthCaret = '\uff3e';
 
@@ -40,7 +41,7 @@ function showIssue(source: string, { at, message, suffix = '' }: Issue): string 
   const column = [...(before[line - 1] ?? '')].length;
   const text = (source.split('\n')[line - 1] ?? '').replaceAll('\t', ' ');
   const characters = [...text];
-  const wide = (character: string | undefined) => character !== undefined && character.codePointAt(0)! > 127;
+  const wide = (character: string | undefined) => character !== undefined && character.codePointAt(0)! > maxAscii;
   const dots = characters.slice(0, column).map((character) => (wide(character) ? fullWidthDot : '.'));
   const caret = wide(characters[column]) ? fullWidthCaret : '^';
   const pointer = dots.join('') + caret;

@@ -8,12 +8,15 @@ const reserved = new Set(
 );
 const expectedStart =
   "{'[', '{', '(', '.', '-', '!', 'true', 'false', 'null', NUM_FLOAT, NUM_INT, NUM_UINT, STRING, BYTES, IDENTIFIER}";
-const binary: readonly (readonly string[])[] = [
+/** By precedence, lowest first. */
+const binaryOperators: readonly (readonly string[])[] = [
   ['==', '!=', '<', '<=', '>', '>=', 'in'],
   ['+', '-'],
   ['*', '/', '%'],
 ];
 const maxDepth = 250;
+const int64Limit = 1n << 63n;
+const uint64Limit = 1n << 64n;
 
 /** Throws a CompileError. */
 export function parse(source: string): Expr {
@@ -54,7 +57,7 @@ class Parser {
   #take(text: string): Token | undefined {
     return this.#is(text) ? this.#next() : undefined;
   }
-  #want(text: string): Token {
+  #expect(text: string): Token {
     const token = this.#take(text);
     if (token) return token;
     const { text: got, at } = this.#peek();
@@ -68,7 +71,7 @@ class Parser {
     let out = condition;
     if (question) {
       const yes = this.#or();
-      this.#want(':');
+      this.#expect(':');
       const no = this.#expr();
       out = { kind: 'call', at: question.at, name: '_?_:_', args: [condition, yes, no] };
     }
@@ -88,7 +91,7 @@ class Parser {
   }
 
   #binary(level: number): Expr {
-    const names = binary[level];
+    const names = binaryOperators[level];
     if (!names) return this.#unary();
     let left = this.#binary(level + 1);
     for (;;) {
@@ -109,7 +112,7 @@ class Parser {
       if (token.text === '-' && count === 1 && (following.kind === 'int' || following.kind === 'double')) {
         this.#next();
         const value = following.value as bigint | number;
-        if (typeof value === 'bigint' && value > 1n << 63n) this.#fail(token.at, 'invalid int literal');
+        if (typeof value === 'bigint' && value > int64Limit) this.#fail(token.at, 'invalid int literal');
         return this.#members({ kind: 'literal', at: token.at, value: -value });
       }
       const operand = this.#member();
@@ -140,7 +143,7 @@ class Parser {
       if (!bracket) return left;
       const optional = this.#take('?') !== undefined;
       const index = this.#expr();
-      this.#want(']');
+      this.#expect(']');
       left = { kind: 'call', at: bracket.at, name: optional ? '_[?_]' : '_[_]', args: [left, index] };
     }
   }
@@ -156,7 +159,7 @@ class Parser {
     if (this.#take(close)) return out;
     do out.push(this.#expr());
     while (this.#take(','));
-    this.#want(close);
+    this.#expect(close);
     return out;
   }
 
@@ -165,10 +168,10 @@ class Parser {
     const { kind, at, value } = token;
     switch (kind) {
       case 'int':
-        if ((value as bigint) >= 1n << 63n) this.#fail(at, 'invalid int literal');
+        if ((value as bigint) >= int64Limit) this.#fail(at, 'invalid int literal');
         return { kind: 'literal', at, value: value as bigint };
       case 'uint':
-        if ((value as bigint) >= 1n << 64n) this.#fail(at, 'invalid uint literal');
+        if ((value as bigint) >= uint64Limit) this.#fail(at, 'invalid uint literal');
         return { kind: 'literal', at, value: value as bigint, unsigned: true };
       case 'double':
         return { kind: 'literal', at, value: value as number };
@@ -181,7 +184,7 @@ class Parser {
       case 'op':
         if (token.text === '(') {
           const inner = this.#expr();
-          this.#want(')');
+          this.#expect(')');
           return inner;
         }
         if (token.text === '[') return this.#list(at);
@@ -227,15 +230,15 @@ class Parser {
       elements.push(element(this.#take('?') !== undefined));
       if (!this.#take(',')) break;
     }
-    this.#want(close);
+    this.#expect(close);
     return elements;
   }
 
   #struct(type: string): Expr {
-    const { at } = this.#want('{');
+    const { at } = this.#expect('{');
     const field = (optional: boolean) => ({
       name: this.#fieldName(),
-      at: this.#want(':').at,
+      at: this.#expect(':').at,
       value: this.#expr(),
       optional,
     });
@@ -247,7 +250,12 @@ class Parser {
   }
 
   #map(at: number): Expr {
-    const entry = (optional: boolean) => ({ key: this.#expr(), at: this.#want(':').at, value: this.#expr(), optional });
+    const entry = (optional: boolean) => ({
+      key: this.#expr(),
+      at: this.#expect(':').at,
+      value: this.#expr(),
+      optional,
+    });
     return { kind: 'map', at, entries: this.#elements('}', entry) };
   }
 
@@ -267,12 +275,12 @@ class Parser {
       if (first.kind !== 'ident') return this.#fail(first.at, `${name}() variable name must be a simple identifier`);
       return optionalMap(target, first.name, second, at, name === 'optFlatMap');
     }
-    const fold = (kind: FoldKind, count: 1 | 2, body: Expr, filter?: Expr): Fold => ({
+    const fold = (kind: FoldKind, variableCount: 1 | 2, body: Expr, filter?: Expr): Fold => ({
       kind: 'fold',
       at,
       fold: kind,
       range: target,
-      vars: count === 1 ? [this.#variable(first)] : [this.#variable(first), this.#variable(second)],
+      vars: variableCount === 1 ? [this.#variable(first)] : [this.#variable(first), this.#variable(second)],
       body,
       ...(filter && { filter }),
     });
@@ -319,7 +327,7 @@ class Parser {
   }
 }
 
-/** target.hasValue() ? optional.of(body) : optional.none(), the value bound to the name. */
+/** Expands to `target.hasValue() ? optional.of(body) : optional.none()`, with `name` bound to the target's value. */
 function optionalMap(target: Expr, name: string, body: Expr, at: number, flat: boolean): Expr {
   const holder = '@target';
   const held: Expr = { kind: 'ident', at, name: holder };

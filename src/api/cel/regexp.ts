@@ -3,6 +3,7 @@
 
 import { RE2JS } from 're2js';
 
+const maxCacheSize = 1000;
 const cache = new Map<string, RE2JS>();
 
 class RegexpError extends Error {}
@@ -19,7 +20,7 @@ export function compileRegexp(pattern: string): RE2JS {
     const { message } = error as Error;
     throw new RegexpError(message.endsWith('`') ? message : `${message}: \`\``);
   }
-  if (cache.size > 1000) cache.clear();
+  if (cache.size > maxCacheSize) cache.clear();
   cache.set(pattern, compiled);
   return compiled;
 }
@@ -41,10 +42,11 @@ export const matches = (pattern: string, text: string): boolean => compileRegexp
 export function findMatches(pattern: string, text: string, limit = Number.POSITIVE_INFINITY): string[] {
   const matcher = compileRegexp(pattern).matcher(text);
   const out: string[] = [];
-  for (let end = -1; out.length < limit && matcher.find(); ) {
+  let previousEnd: number | undefined;
+  while (out.length < limit && matcher.find()) {
     const match = matcher.group() ?? '';
-    if (match !== '' || matcher.start() !== end) out.push(match);
-    end = matcher.end();
+    if (match !== '' || matcher.start() !== previousEnd) out.push(match);
+    previousEnd = matcher.end();
   }
   return out;
 }

@@ -27,6 +27,12 @@ const maxRequestSize: number = 3 * 1024 * 1024;
 /** What remains inside a pair of quotes or brackets. */
 const maxContentSize = maxRequestSize - 2;
 const maxBytesPerCharacter = 4;
+/** The quotes, colon and comma around a property in JSON. */
+const propertyOverhead = 4;
+/** The minimum that a map entry adds to the size of its value, as upstream assumes. */
+const mapEntryOverhead = 6;
+/** Upstream's bounds on the size of these formats in JSON, including the quotes. */
+const jsonSizes = { minDuration: 3, maxDuration: 32, date: 12, minDateTime: 21, maxDateTime: 32 };
 
 const reserved = new Set(
   'true false null in as break const continue else for function if import let loop package namespace return var void while'.split(
@@ -63,7 +69,7 @@ export const propertyOf = ({ properties }: JSONSchemaProps, key: string): JSONSc
 export const valuesOf = (schema: JSONSchemaProps): JSONSchemaProps | undefined =>
   isSchema(schema.additionalProperties) ? schema.additionalProperties : undefined;
 
-/** Objects at the root and embedded ones always have these. */
+/** Adds kind, apiVersion and metadata, which root objects and embedded resources always have. */
 function withObjectMeta(schema: JSONSchemaProps): JSONSchemaProps {
   const { kind, apiVersion, metadata } = schema.properties ?? {};
   const { name, generateName } = metadata?.properties ?? {};
@@ -113,7 +119,7 @@ export function schemaType(given: JSONSchemaProps, root: boolean, name = 'selfTy
     case 'string':
       return stringOf(schema);
     case 'boolean':
-      return { type: boolType, minSize: 4 };
+      return { type: boolType, minSize: 'true'.length };
     case 'number':
       return { type: doubleType, minSize: 1 };
     case 'integer':
@@ -128,7 +134,7 @@ function objectOf(schema: JSONSchemaProps, name: string): SchemaType | undefined
   if (values) {
     const inner = schemaType(values, false, `${name}.@elem`);
     if (!inner) return undefined;
-    const max = schema.maxProperties ?? Math.floor(maxContentSize / (inner.minSize + 6));
+    const max = schema.maxProperties ?? Math.floor(maxContentSize / (inner.minSize + mapEntryOverhead));
     return { type: mapOf(stringType, inner.type, Math.max(0, max)), minSize: 2 };
   }
   const fields: [string, Type][] = [];
@@ -139,7 +145,7 @@ function objectOf(schema: JSONSchemaProps, name: string): SchemaType | undefined
     if (!inner) continue;
     if (field !== undefined) fields.push([field, inner.type]);
     if (schema.required?.includes(property) && propertySchema.default === undefined) {
-      minSize += property.length + inner.minSize + 4;
+      minSize += property.length + inner.minSize + propertyOverhead;
     }
   }
   return { type: objectType(name, fields), minSize };
@@ -151,11 +157,11 @@ function stringOf(schema: JSONSchemaProps): SchemaType {
     case 'byte':
       return { type: sized(bytesType, maxLength ?? maxContentSize), minSize: 2 };
     case 'duration':
-      return { type: sized(durationType, 32), minSize: 3 };
+      return { type: sized(durationType, jsonSizes.maxDuration), minSize: jsonSizes.minDuration };
     case 'date':
-      return { type: sized(timestampType, 12), minSize: 12 };
+      return { type: sized(timestampType, jsonSizes.date), minSize: jsonSizes.date };
     case 'date-time':
-      return { type: sized(timestampType, 32), minSize: 21 };
+      return { type: sized(timestampType, jsonSizes.maxDateTime), minSize: jsonSizes.minDateTime };
     default:
       return { type: sized(stringType, maxStringSize(schema)), minSize: 2 };
   }

@@ -165,6 +165,8 @@ export function isAssignable(to: Type, from: Type, bindings: Bindings): boolean 
   }
 }
 
+const containerType = /^(?<container>list|map|optional)\((?<parameters>.*)\)$/;
+
 const named: Record<string, Type> = {
   int: intType,
   uint: uintType,
@@ -183,11 +185,11 @@ const named: Record<string, Type> = {
  * letter is a parameter.
  */
 function parseType(text: string): Type {
-  const call = /^(list|map|optional)\((.*)\)$/.exec(text);
-  if (call) {
-    const inner = splitTop(call[2] as string).map(parseType);
-    if (call[1] === 'list') return listOf(inner[0] as Type);
-    if (call[1] === 'optional') return optionalOf(inner[0] as Type);
+  const { container, parameters = '' } = containerType.exec(text)?.groups ?? {};
+  if (container) {
+    const inner = splitAtTopLevelCommas(parameters).map(parseType);
+    if (container === 'list') return listOf(inner[0] as Type);
+    if (container === 'optional') return optionalOf(inner[0] as Type);
     return mapOf(inner[0] as Type, inner[1] as Type);
   }
   if (/^[A-Z]$/.test(text)) return { kind: 'param', name: text };
@@ -195,7 +197,7 @@ function parseType(text: string): Type {
   return named[text] ?? opaque(text);
 }
 
-function splitTop(text: string): string[] {
+function splitAtTopLevelCommas(text: string): string[] {
   const out: string[] = [];
   let depth = 0;
   let start = 0;
@@ -227,7 +229,7 @@ export function parseSignature(text: string): Signature {
     if (text[close] === '(') depth++;
     else if (text[close] === ')' && --depth === 0) break;
   }
-  const args = splitTop(text.slice(open + 1, close)).map(parseType);
+  const args = splitAtTopLevelCommas(text.slice(open + 1, close)).map(parseType);
   const member = open > 0;
   if (member) args.unshift(parseType(text.slice(0, open - 1)));
   return { member, args, result: parseType(text.slice(close + 1)) };

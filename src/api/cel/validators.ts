@@ -17,8 +17,10 @@ const stringOf = (expr: Expr | undefined) =>
 export function literalIssues(expr: Expr, types: Types, strict: boolean, inFormat = false): Issue[] {
   const isFormat = expr.kind === 'call' && expr.name === 'format';
   const issues = childrenOf(expr).flatMap((child) => literalIssues(child, types, strict, inFormat || isFormat));
-  if (expr.kind === 'call')
-    return [...issues, ...(isFormat && strict ? formatIssues(expr, types) : argumentIssues(expr))];
+  if (expr.kind === 'call') {
+    const callIssues = isFormat && strict ? formatIssues(expr, types) : argumentIssues(expr);
+    return [...issues, ...callIssues];
+  }
   if (inFormat) return issues;
   if (expr.kind === 'list') return [...issues, ...mixedTypes(expr.items, types, strict).slice(0, 1)];
   if (expr.kind !== 'map') return issues;

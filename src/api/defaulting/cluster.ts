@@ -43,8 +43,8 @@ export function defaultService(service: Service): void {
     if (port.targetPort === undefined || port.targetPort === 0 || port.targetPort === '') port.targetPort = port.port;
   }
   const external = spec.type === 'NodePort' || spec.type === 'LoadBalancer';
-  if ((external || (spec.type === 'ClusterIP' && (spec.externalIPs ?? []).length > 0)) && !spec.externalTrafficPolicy)
-    spec.externalTrafficPolicy = 'Cluster';
+  const hasExternalIps = spec.type === 'ClusterIP' && (spec.externalIPs ?? []).length > 0;
+  if (external || hasExternalIps) spec.externalTrafficPolicy ||= 'Cluster';
   if (external || spec.type === 'ClusterIP') spec.internalTrafficPolicy ??= 'Cluster';
   if (spec.type === 'LoadBalancer') {
     spec.allocateLoadBalancerNodePorts ??= true;
@@ -173,7 +173,7 @@ export function defaultWebhooks(config: ValidatingWebhookConfiguration | Mutatin
     webhook.namespaceSelector ??= {};
     webhook.objectSelector ??= {};
     webhook.timeoutSeconds ??= 10;
-    if (config.kind === 'MutatingWebhookConfiguration' && 'reinvocationPolicy' in webhook === false)
+    if (config.kind === 'MutatingWebhookConfiguration' && !('reinvocationPolicy' in webhook))
       Object.assign(webhook, { reinvocationPolicy: 'Never' });
     if (webhook.clientConfig?.service) webhook.clientConfig.service.port ??= 443;
     for (const rule of webhook.rules ?? []) rule.scope ??= '*';

@@ -42,13 +42,15 @@ export function stringMatch({ exact, prefix = '', regex }: IstioStringMatch): St
 const namedMatches = (matches: Record<string, IstioStringMatch | undefined> = {}): NamedMatch[] =>
   Object.entries(matches).flatMap(([name, match]) => (match ? { name, ...stringMatch(match) } : []));
 
+const claimHeader = /^@request\.auth\.claims(?:\.(?<dotted>.+)|\[(?<bracketed>.+)\])$/i;
+
 /** Parses the claim path of the pseudo-headers "@request.auth.claims.a.b" and "@request.auth.claims[a][b]". */
 function claimPath(header: string): string[] | undefined {
-  const [, dotted, bracketed] = /^@request\.auth\.claims(?:\.(.+)|\[(.+)\])$/i.exec(header) ?? [];
+  const { dotted, bracketed } = claimHeader.exec(header)?.groups ?? {};
   return dotted?.split('.') ?? bracketed?.split('][');
 }
 
-const claimMatches = (matches: NamedMatch[], invert: boolean) =>
+const claimMatches = (matches: NamedMatch[], { invert }: { invert: boolean }) =>
   matches.flatMap(({ name, ...match }) => {
     const path = claimPath(name);
     return path ? { ...match, path, invert } : [];
@@ -66,6 +68,6 @@ export function routeMatch(match: HttpMatchRequest): RouteMatch {
     headers: nonEmpty(required.filter(({ name }) => !claimPath(name))),
     withoutHeaders: nonEmpty(forbidden.filter(({ name }) => !claimPath(name))),
     query: nonEmpty(namedMatches(match.queryParams)),
-    claims: nonEmpty([...claimMatches(required, false), ...claimMatches(forbidden, true)]),
+    claims: nonEmpty([...claimMatches(required, { invert: false }), ...claimMatches(forbidden, { invert: true })]),
   };
 }

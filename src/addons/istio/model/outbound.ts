@@ -59,11 +59,11 @@ function restrict(addresses: AddressedChain['addresses'], subnets: string[]): st
     const [a, b] = [inner, outer].map((text) => parseCidrBlock(text.includes('/') ? text : `${text}/32`));
     return a && b && a.bits >= b.bits && cidrContains(b, a.ip);
   };
-  return addresses.flatMap((address) =>
-    subnets.flatMap((subnet) =>
-      !address || within(subnet, address) ? subnet : within(address, subnet) ? address : [],
-    ),
-  );
+  const intersection = (address: string | undefined, subnet: string): string[] => {
+    if (!address || within(subnet, address)) return [subnet];
+    return within(address, subnet) ? [address] : [];
+  };
+  return addresses.flatMap((address) => subnets.flatMap((subnet) => intersection(address, subnet)));
 }
 
 /** Groups a port's chains into listeners. If several have the same address and server names, the first wins. */
@@ -93,7 +93,8 @@ function portConfig(scope: ProxyScope, port: number, services: MeshService[], un
     const name = `${service.hostname}:${port}`;
     return { name, virtualHosts: [{ name, domains: ['*'], routes: serviceRoutes(scope, service, virtualServices) }] };
   });
-  if (services.some(isHttp) || byAddress.length < detected.length) {
+  const detectsOnAnyAddress = byAddress.length < detected.length;
+  if (services.some(isHttp) || detectsOnAnyAddress) {
     const name = String(port);
     routes.push({
       name,

@@ -42,7 +42,7 @@ export interface MeshService {
   external: boolean;
   exportTo?: string[];
   subjectAltNames?: string[];
-  /** The ready ones. */
+  /** Only the ready endpoints. */
   instances: Instance[];
   /** Selects pods in its namespace, ready or not. */
   selector: Labels;
@@ -111,14 +111,8 @@ function entryInstances(
     if (!address || address.startsWith('unix:')) return [];
     const tlsMode = labels[istioLabels.tlsMode];
     const endpoint = { ip: address, port: ports?.[portName] ?? port };
-    return [
-      instanceOf(
-        snapshot,
-        endpoint,
-        { namespace, labels, serviceAccount },
-        tlsMode ? tlsMode === 'istio' : serviceAccount !== '',
-      ),
-    ];
+    const hasSidecar = tlsMode ? tlsMode === 'istio' : serviceAccount !== '';
+    return [instanceOf(snapshot, endpoint, { namespace, labels, serviceAccount }, hasSidecar)];
   };
   if (!workloadSelector)
     return endpoints.length === 0 && resolution?.startsWith('DNS')
@@ -139,7 +133,7 @@ function entryInstances(
   ];
 }
 
-/** Every proxy gets each endpoint once per host and port. */
+/** Limits hosts × ports × addresses of a ServiceEntry, because every proxy gets each endpoint per host and port. */
 const maxEntrySize = 2000;
 
 function fromServiceEntry(snapshot: Snapshot, entry: ServiceEntry): MeshService[] {
@@ -185,7 +179,7 @@ function resolveAliases(services: readonly Service[]): Map<string, string> {
       direct.set(serviceHostname(service), service.spec.externalName?.replace(/\.$/, '') ?? '');
   const resolved = new Map<string, string>();
   for (let [alias, target] of direct) {
-    // The limit ends cycles.
+    // The hop limit stops the loop if aliases form a cycle.
     for (let hops = 0; direct.has(target) && hops < direct.size; hops++) target = direct.get(target)!;
     resolved.set(alias, target);
   }

@@ -29,6 +29,12 @@ const retryConditions = new Map<string, RetryPolicy['on'][number]>([
   ['retriable-4xx', 409],
 ]);
 
+/** An entry of `retryOn` is a status code or a name. Unsupported names yield nothing. */
+function parseRetryCondition(condition: string): RetryPolicy['on'] {
+  const parsed = Number(condition) || retryConditions.get(condition);
+  return parsed ? [parsed] : [];
+}
+
 /** Istio retries failed connections twice unless told otherwise, and disables Envoy's idle timeout. */
 export function retriesAndTimeouts({ snapshot }: ProxyScope, { retries, timeout }: HttpRoute = {}): Partial<Route> {
   const policy: HttpRetry = retries ?? snapshot.mesh.defaultHttpRetryPolicy ?? { attempts: 2 };
@@ -40,21 +46,27 @@ export function retriesAndTimeouts({ snapshot }: ProxyScope, { retries, timeout 
     perTryTimeout: milliseconds(policy.perTryTimeout),
     retry: {
       retries: policy.attempts,
-      on: conditions.flatMap((condition) => Number(condition) || retryConditions.get(condition) || []),
+      on: conditions.flatMap(parseRetryCondition),
       backoff: milliseconds(policy.backoff),
       reusePreviousHosts: policy.retryIgnorePreviousHosts === false || undefined,
     },
   };
 }
 
+const pseudoOrHostHeader = /^(:|host$)/i;
+const authorityHeader = /^(host|:authority)$/i;
+
 /** Of the pseudo-headers, only the request's authority can be changed, and only by replacing it. */
-function headerChanges(operations: HeaderOperations | undefined, isRequest: boolean): HeaderChanges | undefined {
+function headerChanges(
+  operations: HeaderOperations | undefined,
+  side: 'request' | 'response',
+): HeaderChanges | undefined {
   if (!operations) return undefined;
-  const isOrdinary = (name: string) => !/^(:|host$)/i.test(name);
+  const isOrdinary = (name: string) => !pseudoOrHostHeader.test(name);
   const fields = (values: Record<string, string> = {}) =>
     Object.entries(values).map(([name, value]) => ({ name, value }));
   const [set, add] = [fields(operations.set), fields(operations.add)];
-  const authority = isRequest && [...set, ...add].find(({ name }) => /^(host|:authority)$/i.test(name));
+  const authority = side === 'request' && [...set, ...add].find(({ name }) => authorityHeader.test(name));
   return {
     set: set.filter(({ name }) => isOrdinary(name)).concat(authority ? { ...authority, name: 'host' } : []),
     add: add.filter(({ name }) => isOrdinary(name)),
@@ -63,8 +75,8 @@ function headerChanges(operations: HeaderOperations | undefined, isRequest: bool
 }
 
 const headersOf = ({ headers }: Pick<HttpRoute, 'headers'>) => ({
-  requestHeaders: headerChanges(headers?.request, true),
-  responseHeaders: headerChanges(headers?.response, false),
+  requestHeaders: headerChanges(headers?.request, 'request'),
+  responseHeaders: headerChanges(headers?.response, 'response'),
 });
 
 /** A single destination gets all traffic whatever its weight. */
@@ -87,7 +99,8 @@ function backendsOf(
 function mirrorsOf(scope: ProxyScope, { route, origin }: HttpRule, port: number): Mirror[] | undefined {
   const percentage = route.mirrorPercentage ?? { value: route.mirrorPercent ?? route.mirror_percent ?? 100 };
   const { owner, source } = origin(route.mirror ? 'mirror' : 'mirrors');
-  return (route.mirror ? [{ destination: route.mirror, percentage }] : route.mirrors)?.map((mirror, index) => ({
+  const mirrors = route.mirror ? [{ destination: route.mirror, percentage }] : route.mirrors;
+  return mirrors?.map((mirror, index) => ({
     cluster: scope.clusterFor(mirror.destination, owner, port),
     source: route.mirror ? source : { ...source, fieldPath: `${source.fieldPath}[${index}]` },
     percent: mirror.percentage ? (mirror.percentage.value ?? 0) : 100,
@@ -108,10 +121,10 @@ function faultOf({ route: { fault }, origin }: HttpRule): Fault | undefined {
 
 function corsOf({ corsPolicy }: HttpRoute): CorsPolicy | undefined {
   if (!corsPolicy) return undefined;
-  const { allowOrigin = [], allowOrigins, maxAge = '', unmatchedPreflights, ...same } = corsPolicy;
+  const { allowOrigin = [], allowOrigins, maxAge = '', unmatchedPreflights, ...unchangedFields } = corsPolicy;
   const age = parseDuration(maxAge);
   return {
-    ...same,
+    ...unchangedFields,
     // Envoy allows every origin if a matcher accepts the literal "*".
     allowOrigins: (allowOrigins ?? allowOrigin.map((exact) => ({ exact })))
       .map(stringMatch)

@@ -42,7 +42,7 @@ export class ProxyScope {
   readonly pod: Pod;
   readonly workload: Workload;
   readonly isGateway: boolean;
-  /** Those exported to the proxy's namespace, one per host and port. */
+  /** The services that are exported to the proxy's namespace, one per host and port. */
   readonly services: MeshService[];
   readonly #sidecar: Sidecar | undefined;
   readonly #destinations = new Set<string>();
@@ -94,7 +94,10 @@ export class ProxyScope {
     return this.services.filter((service) => this.imports(service) || this.#destinations.has(service.hostname));
   }
 
-  /** Those bound to a gateway ("namespace/name" or "mesh"). Private ones take precedence, then older ones. */
+  /**
+   * The VirtualServices bound to a gateway ("namespace/name" or "mesh"). Those that are not exported to all namespaces
+   * come first, and then older ones.
+   */
   virtualServices(gateway: string, port: number): VirtualService[] {
     const { virtualServices, mesh } = this.snapshot;
     const exported = (each: VirtualService, to: string) => isExportedTo(each, to, mesh.defaultVirtualServiceExportTo);

@@ -61,7 +61,9 @@ function unregisteredHosts(
 ): VirtualHost[] {
   const hosts = hostsOf(virtualService);
   const domains = hosts.filter((host) => !services.some(({ hostname }) => hostCovers(host, hostname)));
-  if (domains.length === 0 || (port !== 80 && domains.length === hosts.length)) return [];
+  const hasRegisteredHost = domains.length < hosts.length;
+  const servesPort = port === 80 || hasRegisteredHost;
+  if (domains.length === 0 || !servesPort) return [];
   const routes = httpRoutes(scope, virtualService, { gateway: meshGateway, port });
   return routes.length > 0 ? [{ name: `${domains[0]}:${port}`, domains, routes }] : [];
 }

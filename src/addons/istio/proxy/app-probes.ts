@@ -13,6 +13,9 @@ import type { ProxyContext } from './hooks.ts';
 import { Socket } from './socket.ts';
 import { inboundSource } from './transport.ts';
 
+const maxBodyBytes = 10 * 1024;
+const outsideVisibleAscii = /[^\x21-\x7e]+/g;
+
 interface HttpGet {
   path?: string;
   port: number;
@@ -43,10 +46,12 @@ export function appProbeHandler({ env, host }: ProxyContext): HttpHandler {
     }
     headers.set('connection', 'close');
     const client = new HttpClient({ clock: host.clock, dial: scheme === 'HTTPS' ? dialTls : dial });
-    const target = path.replace(/^\/?/, '/').replace(/[^\x21-\x7e]+/g, encodeURI);
+    const absolutePath = path.startsWith('/') ? path : `/${path}`;
+    const target = absolutePath.replace(outsideVisibleAscii, encodeURI);
     const response = await client.request({ ip: host.pod.ip, port }, { target, headers, signal });
-    await readBytes(response, 10 * 1024).catch(() => {}); // only the status counts
-    return textResponse(response.status >= 300 && response.status < 400 ? 200 : response.status);
+    await readBytes(response, maxBodyBytes).catch(() => {}); // only the status counts
+    const isRedirect = response.status >= 300 && response.status < 400;
+    return textResponse(isRedirect ? 200 : response.status);
   }
 
   return async (request) => {

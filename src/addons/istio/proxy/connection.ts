@@ -21,9 +21,9 @@ import { proxyTcp } from './tcp-proxy.ts';
 import { meshAlpn, terminateTls, verifySubjectAltNames } from './transport.ts';
 
 /** The timeout for protocol detection and the TLS handshake. */
-const setupTimeout = 300_000;
+const setupTimeoutMs = 300_000;
 /** A client that leaves sooner without sending anything is taken for a health check, and is not recorded. */
-const silenceThreshold = 1000;
+const silenceThresholdMs = 1000;
 const noFilterChain = (): Partial<RequestRecord> => ({ flags: ['NR'], details: 'filter_chain_not_found' });
 
 /** Thrown to end a connection with a record. */
@@ -59,7 +59,7 @@ export class DownstreamConnection {
 
   /** Resolves when the connection has ended. Never rejects. */
   async serve(): Promise<void> {
-    const cancelTimeout = this.#proxy.host.clock.after(setupTimeout, () => this.reset());
+    const cancelTimeout = this.#proxy.host.clock.after(setupTimeoutMs, () => this.reset());
     try {
       this.#refuseCapturePorts();
       await (this.#downstream.direction === 'inbound' ? this.#secureInbound() : this.#secureByFilterChain());
@@ -68,8 +68,8 @@ export class DownstreamConnection {
       // The configuration may have changed while the client was silent.
       if (!this.#transportAllowed()) return this.reset();
       const { http } = this.#chain();
-      const tcp =
-        this.#chains().find((chain) => chain.tcp)?.tcp ?? (http && this.#proxy.table.unconditionalRoute(http));
+      const configuredTcp = this.#chains().find((chain) => chain.tcp)?.tcp;
+      const tcp = configuredTcp ?? (http && this.#proxy.table.unconditionalRoute(http));
       if (tcp && protocol !== 'http') await this.#serveTcp(tcp, protocol);
       else if (http) await this.#serveHttp(http);
       else this.reset();
@@ -108,7 +108,9 @@ export class DownstreamConnection {
   }
 
   #chains(): FilterChain[] {
-    return this.#proxy.table.chains(this.#downstream, this.#hello && (this.#hello.serverName ?? ''));
+    // The table expects '' for TLS without SNI, and undefined for plain text.
+    const serverName = this.#hello ? (this.#hello.serverName ?? '') : undefined;
+    return this.#proxy.table.chains(this.#downstream, serverName);
   }
 
   #chain(): FilterChain {
@@ -133,7 +135,7 @@ export class DownstreamConnection {
     try {
       return await this.#socket.inspect(inspector);
     } catch (error) {
-      if (this.#elapsed() < silenceThreshold || this.#chains()[0]?.protocol === 'http') throw error;
+      if (this.#elapsed() < silenceThresholdMs || this.#chains()[0]?.protocol === 'http') throw error;
       const message = `The connection ended while the proxy waited for the client's first bytes to detect ${subject}. A server-first protocol needs a port declared as TCP, and either mutual TLS or the mode DISABLE.`;
       throw new Refusal({ type: 'protocol', message }, { flags: ['DC'] });
     }
@@ -226,7 +228,8 @@ export class DownstreamConnection {
 
   async #serveTcp(config: TcpProxy, protocol: 'tcp' | 'http2'): Promise<void> {
     const record = this.#newRecord();
-    [this.#protocol, this.#tcpRecord] = [protocol, record];
+    this.#protocol = protocol;
+    this.#tcpRecord = record;
     const message = 'Drydock proxies HTTP/2 and gRPC as TCP, so HTTP routes, retries and rate limits do not apply.';
     if (protocol === 'http2') record.decisions.push({ type: 'protocol', message });
     this.#proxy.inFlight++;
@@ -264,7 +267,8 @@ export class DownstreamConnection {
       if (request.version === 'HTTP/1.0' && this.#chains()[0]?.protocol === 'http') reportHttp10(proxy, peer);
       const listener = proxy.table.httpListener(peer, http ?? initial);
       const response = await proxy.engine.handle(listener, request, { peer, scheme, filters });
-      const outdated = !http || (peer.direction === 'inbound' && peer.tls && this.#inboundMode().mode === 'DISABLE');
+      const mtlsWasDisabled = peer.direction === 'inbound' && peer.tls && this.#inboundMode().mode === 'DISABLE';
+      const outdated = !http || mtlsWasDisabled;
       if (outdated || proxy.state === 'DRAINING') response.headers.set('connection', 'close');
       return response;
     };

@@ -15,7 +15,10 @@ export interface ProxyContext {
   env: Env;
   host: ContainerHost;
   type: 'sidecar' | 'router';
-  /** POSTs JSON to istiod over pooled TLS, with the pod's token. Undefined for 204; rejects unless that or 200. */
+  /**
+   * POSTs JSON to istiod over pooled TLS, with the pod's token. Resolves with undefined for status 204, and rejects
+   * for any status other than 200 and 204.
+   */
   callIstiod<T>(path: string, body: unknown): Promise<T | undefined>;
   /** Increments a counter of the admin port's /stats. */
   count(name: string): void;
@@ -41,13 +44,13 @@ export type MeshFilter = (
 interface MtlsOptions {
   alpn: string[];
   signal?: AbortSignal;
-  /** These two are for clients. */
+  /** Only `connectMtls` uses `serverName` and `subjectAltNames`. */
   serverName?: string;
   subjectAltNames?: string[];
 }
 
 export interface ProxySecurity<Config> {
-  /** Resolves with the first workload certificate. The proxy is not ready before. */
+  /** Resolves with the first workload certificate. The proxy is not ready until then. */
   ready: Promise<void>;
   /** Called before any traffic, and on each change. */
   configure(config: Config): void;

@@ -4,7 +4,8 @@ import { getOrInsert } from '../../../lib/maps.ts';
 import { http10Path } from '../api/names.ts';
 import type { Downstream, ProxyContext } from './hooks.ts';
 
-const reportInterval = 10 * 60_000;
+const reportIntervalMs = 10 * 60_000;
+const retryDelayMs = 10_000;
 const maxDestinations = 8;
 /** When each proxy may next report HTTP/1.0, by the address that the client dialled. */
 const nextReports = new WeakMap<ProxyContext, Map<string, number>>();
@@ -17,6 +18,6 @@ export function reportHttp10(proxy: ProxyContext, { direction, destination: { ip
   for (const [address, time] of next) if (time <= now) next.delete(address);
   const destination = `${ip}:${port}`;
   if (next.has(destination) || next.size >= maxDestinations) return;
-  next.set(destination, now + reportInterval);
-  proxy.callIstiod(http10Path, { direction, destination }).catch(() => next.set(destination, now + 10_000));
+  next.set(destination, now + reportIntervalMs);
+  proxy.callIstiod(http10Path, { direction, destination }).catch(() => next.set(destination, now + retryDelayMs));
 }

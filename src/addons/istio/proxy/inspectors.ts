@@ -6,6 +6,16 @@ import { type Inspector, needMore } from './socket.ts';
 const maxRequestLine = 8192;
 const maxHelloRecords = 8;
 const handshakeRecord = 22;
+const tlsMajorVersion = 3;
+const clientHelloMessage = 1;
+/** A handshake message starts with its type (1 byte) and its length (3 bytes). */
+const handshakeHeaderBytes = 4;
+const versionAndRandomBytes = 34;
+const maxServerNameBytes = 255;
+const lineFeed = 10;
+/** Enough for the longest method and the space after it. */
+const methodPrefixBytes = 16;
+const http1RequestLine = /^(?!CONNECT )[A-Z-]+ [^ ]+ HTTP\/1\.[01]\r?$/;
 const extensionTypes = { serverName: 0, alpn: 16 };
 const methods =
   'GET HEAD POST PUT DELETE OPTIONS TRACE PATCH PURGE COPY MOVE LOCK UNLOCK MKCOL PROPFIND PROPPATCH REPORT SEARCH PRI'.split(
@@ -13,11 +23,12 @@ const methods =
   );
 
 export const inspectHttp: Inspector<'http' | 'http2'> = (bytes) => {
-  const end = bytes.indexOf(10);
-  const line = byteString(bytes.subarray(0, end < 0 ? 16 : end));
+  const end = bytes.indexOf(lineFeed);
+  const line = byteString(bytes.subarray(0, end < 0 ? methodPrefixBytes : end));
   if (line === 'PRI * HTTP/2.0\r') return 'http2';
-  if (end >= 0) return /^(?!CONNECT )[A-Z-]+ [^ ]+ HTTP\/1\.[01]\r?$/.test(line) ? 'http' : undefined;
-  if (!methods.some((method) => `${method} `.startsWith(line.slice(0, method.length + 1)))) return undefined;
+  if (end >= 0) return http1RequestLine.test(line) ? 'http' : undefined;
+  const mayStartWith = (method: string) => `${method} `.startsWith(line.slice(0, method.length + 1));
+  if (!methods.some(mayStartWith)) return undefined;
   return bytes.length < maxRequestLine ? needMore : 'http';
 };
 
@@ -54,17 +65,22 @@ class Cursor {
 function parseHello(body: Cursor): ClientHello | undefined {
   const hello: ClientHello = { alpn: [] };
   try {
-    // The version and random; then the session ID, cipher suites and compression methods.
-    body.take(34);
-    for (const lengthSize of [1, 2, 1]) body.vector(lengthSize);
-    for (const extensions = body.vector(2); extensions.rest.length > 0; ) {
-      const [type, data] = [extensions.integer(2), extensions.vector(2)];
+    body.take(versionAndRandomBytes);
+    body.vector(1); // session ID
+    body.vector(2); // cipher suites
+    body.vector(1); // compression methods
+    const extensions = body.vector(2);
+    while (extensions.rest.length > 0) {
+      const type = extensions.integer(2);
+      const data = extensions.vector(2);
       if (type === extensionTypes.serverName) {
-        data.take(3);
-        hello.serverName = byteString(data.vector(2).rest.subarray(0, 255)).toLowerCase();
+        data.take(3); // the length of the list and the type of its first name
+        hello.serverName = byteString(data.vector(2).rest.subarray(0, maxServerNameBytes)).toLowerCase();
       }
-      if (type === extensionTypes.alpn)
-        for (const list = data.vector(2); list.rest.length > 0; ) hello.alpn.push(byteString(list.vector(1).rest));
+      if (type === extensionTypes.alpn) {
+        const protocols = data.vector(2);
+        while (protocols.rest.length > 0) hello.alpn.push(byteString(protocols.vector(1).rest));
+      }
     }
     return hello;
   } catch {
@@ -76,13 +92,16 @@ export const inspectTls: Inspector<ClientHello> = (bytes) => {
   const records = new Cursor(bytes);
   const fragments: Uint8Array[] = [];
   try {
-    while (fragments.length < maxHelloRecords && records.integer(1) === handshakeRecord && records.integer(1) === 3) {
-      records.take(1);
+    while (fragments.length < maxHelloRecords) {
+      if (records.integer(1) !== handshakeRecord) break;
+      if (records.integer(1) !== tlsMajorVersion) break;
+      records.take(1); // minor version
       fragments.push(records.vector(2).rest);
       const message = new Cursor(concat(fragments));
-      if (message.rest.length < 4) continue;
-      if (message.integer(1) !== 1) break;
-      if (message.integer(3) <= message.rest.length) return parseHello(message);
+      if (message.rest.length < handshakeHeaderBytes) continue;
+      if (message.integer(1) !== clientHelloMessage) break;
+      const bodyLength = message.integer(3);
+      if (bodyLength <= message.rest.length) return parseHello(message);
     }
     return undefined;
   } catch {

@@ -9,7 +9,7 @@ import { startProxy } from './proxy.ts';
 import { istiodClient } from './transport.ts';
 
 /** The first probe runs when the program resolves. Waiting briefly for readiness saves a probe period. */
-const startupWait = 2000;
+const startupWaitMs = 2000;
 
 export const runIstioProxy: Program = async (env, host) => {
   const istiod = istiodClient(env, host);
@@ -26,7 +26,7 @@ export const runIstioProxy: Program = async (env, host) => {
   const security = createProxySecurity(context);
   const apply = await startProxy(context, security, createProxyTelemetry(context));
   await new Promise<void>((resolve, reject) => {
-    host.clock.after(startupWait, resolve);
+    host.clock.after(startupWaitMs, resolve);
     const onUpdate: typeof apply = (update) => apply(update).finally(resolve);
     // In sequence, so that both requests share one TLS handshake and one TokenReview.
     security.ready.then(() => watchProxyConfig(host, istiod, `${host.pod.name}.${host.namespace}`, onUpdate), reject);

@@ -28,7 +28,9 @@ import { countResponse, prometheusStats } from './stats.ts';
 import { meshConnector } from './transport.ts';
 
 /** Connections keep arriving at a gateway after SIGTERM, until every kube-proxy has removed the pod. */
-const gatewayShutdownDelay = 3000;
+const gatewayShutdownDelayMs = 3000;
+const defaultDrainDurationMs = 5000;
+const drainPollMs = 50;
 
 const claimRoutingFilter: MeshFilter = (exchange, next) => {
   if (exchange.claims) exchange.selectRoute();
@@ -128,15 +130,17 @@ async function serveStatusPorts(proxy: ProxyRuntime, logger: ProxyLogger): Promi
 /** Unlike Istio's agent, it does not wait out the drain duration once nothing is in flight. */
 async function drain(proxy: ProxyRuntime): Promise<void> {
   const { clock, env } = proxy.host;
-  const duration = parseDuration(String(JSON.parse(env.PROXY_CONFIG || '{}').terminationDrainDuration)) ?? 5000;
+  const { terminationDrainDuration } = JSON.parse(env.PROXY_CONFIG || '{}');
+  const duration = parseDuration(String(terminationDrainDuration)) ?? defaultDrainDurationMs;
   const deadline = monotonic(clock) + duration;
   proxy.state = 'DRAINING';
   if (proxy.type === 'router' && proxy.current?.config.listeners.length)
-    await sleep(clock, Math.min(gatewayShutdownDelay, duration));
+    await sleep(clock, Math.min(gatewayShutdownDelayMs, duration));
   // An ordinary container gets SIGTERM together with the application, which may still need the network.
   if (env.ENABLE_NATIVE_SIDECARS === 'false') await sleep(clock, duration);
-  while (proxy.inFlight > 0 && monotonic(clock) < deadline && !proxy.host.signal.aborted) await sleep(clock, 50);
+  while (proxy.inFlight > 0 && monotonic(clock) < deadline && !proxy.host.signal.aborted)
+    await sleep(clock, drainPollMs);
   // The last response may still be on its way to the socket.
-  await sleep(clock, 50);
+  await sleep(clock, drainPollMs);
   await proxy.telemetry.flush();
 }

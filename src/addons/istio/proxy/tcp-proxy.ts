@@ -17,7 +17,8 @@ import type { Downstream } from './hooks.ts';
 import type { ProxyRuntime } from './runtime.ts';
 import { Socket } from './socket.ts';
 
-const defaultIdleTimeout = 3_600_000;
+const defaultIdleTimeoutMs = 3_600_000;
+const defaultConnectTimeoutMs = 10_000;
 /** TCP has no hop count. Beyond this many connections to a cluster, a gateway refuses those that come from itself. */
 const maxLoopedConnections = 32;
 
@@ -57,10 +58,11 @@ export async function proxyTcp(
   const release = upstream.breaker.takeConnection(formatAddress(endpoint));
   try {
     const server = await connect(host.clock, upstream, endpoint, session);
+    // Outlier detection works with HTTP status codes, so the result of connecting is reported as one.
     upstream.outliers.report(endpoint, server ? { status: 200 } : { status: 503, local: true }, record.decisions);
     if (!server) return refuse('UF', 'URX');
     telemetry.onConnection?.(record);
-    await relay(host.clock, session, server, upstream.config.pool?.tcpIdleTimeout ?? defaultIdleTimeout);
+    await relay(host.clock, session, server, upstream.config.pool?.tcpIdleTimeout ?? defaultIdleTimeoutMs);
   } finally {
     release();
   }
@@ -75,7 +77,7 @@ async function connect(
   const attempt: Attempt = { endpoint, offset: 0, duration: 0, tls: tlsModeOf(upstream.config, endpoint) };
   record.attempts.push(attempt);
   const start = monotonic(clock);
-  const { signal, cancel } = timeoutSignal(clock, upstream.config.connectTimeout ?? 10_000);
+  const { signal, cancel } = timeoutSignal(clock, upstream.config.connectTimeout ?? defaultConnectTimeoutMs);
   const connecting = upstream.connect(endpoint, protocol, signal);
   try {
     const connection = await abortable(connecting, signal);

@@ -32,10 +32,11 @@ const readKeyPair = async (host: ContainerHost, tls: ServerTls | UpstreamTls) =>
   key: await readPem(host, tls.privateKey, 'private key'),
 });
 
+/** Returns the connection if its peer has one of the expected names. Otherwise resets it and throws. */
 export function verifySubjectAltNames(connection: TlsConnection, expected: string[] = []): TlsConnection {
   const { uris = [], dnsNames = [] } = connection.peer ?? {};
-  const has = (name: string) =>
-    uris.includes(name) || dnsNames.includes(name) || dnsNames.includes(name.replace(/^[\w-]+\./, '*.'));
+  const wildcardOf = (name: string) => name.replace(/^[\w-]+\./, '*.');
+  const has = (name: string) => uris.includes(name) || dnsNames.includes(name) || dnsNames.includes(wildcardOf(name));
   if (expected.length === 0 || expected.some(has)) return connection;
   resetDuplex(connection);
   throw new Error(`the certificate has none of the subject alternative names ${expected.join(', ')}`);

@@ -34,7 +34,7 @@ echo "istioctl is in ${binDirectory}"
 `;
 }
 
-/** `addons` are the manifests in samples/addons. Other rows of the table decide what applying them does. */
+/** `addons` are the manifests in samples/addons. Each is a placeholder that another installer handles. */
 export function releaseFiles(release: string, addons: string[]): Record<string, string> {
   const files: Record<string, string> = {};
   function add(path: string, text = ''): void {

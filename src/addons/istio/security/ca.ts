@@ -14,6 +14,7 @@ import { createRoot, inspectCertificate, signCsr } from './pki.ts';
 
 const day = 86_400_000;
 const lifetimes = { min: 60_000, default: day, max: 90 * day };
+const serviceAccountUser = /^system:serviceaccount:(?<namespace>[^:/]+):(?<account>[^:/]+)$/;
 
 export interface Authority extends KeyPair {
   root: string;
@@ -39,14 +40,14 @@ export async function loadAuthority(context: AddonContext, trustDomain: string):
   const find = (name: string) =>
     client.get(secrets, { namespace, name }).catch((error) => (isNotFound(error) ? undefined : Promise.reject(error)));
   const name = 'istio-ca-secret';
-  const [plugged, stored] = await Promise.all([find('cacerts'), find(name)]);
-  const secret = plugged ?? stored;
+  const [provided, stored] = await Promise.all([find('cacerts'), find(name)]);
+  const secret = provided ?? stored;
   const now = env.clock.now();
   if (secret) {
     const authority = authorityIn(secret);
     // A saved cluster may resume at any time, even an earlier one.
     if (!isNotYetValid(authority.notBefore, validationDates(env.clock)) && now < authority.notAfter) return authority;
-    if (plugged) throw new Error('the certificate in Secret cacerts has expired or is not yet valid');
+    if (provided) throw new Error('the certificate in Secret cacerts has expired or is not yet valid');
   }
   const { cert, key } = await createRoot(trustDomain, now);
   const data = { 'ca-cert.pem': btoa(cert), 'ca-key.pem': btoa(key), 'root-cert.pem': btoa(cert) };
@@ -68,7 +69,7 @@ export async function issueWorkloadCertificate(
   { csr, lifetime = lifetimes.default }: Partial<CertificateRequest>,
   { username, trustDomain, now }: { username: string; trustDomain: string; now: number },
 ): Promise<CertificateResponse> {
-  const [, namespace, account] = /^system:serviceaccount:([^:/]+):([^:/]+)$/.exec(username) ?? [];
+  const { namespace, account } = serviceAccountUser.exec(username)?.groups ?? {};
   if (!account) throw new HttpError(403, `${username} is not a ServiceAccount`);
   if (typeof lifetime !== 'number' || lifetime < lifetimes.min || lifetime > lifetimes.max)
     throw new HttpError(400, 'the requested TTL must be between 1 minute and 90 days');

@@ -22,21 +22,20 @@ type Peer = NonNullable<TlsConnection['peer']>;
 /** Computed once per connection. */
 const descriptions = new WeakMap<Peer, string>();
 
-const quoteIfNeeded = (value: string) => (/[,;="\x00-\x20]/.test(value) ? JSON.stringify(value) : value);
+const needsQuoting = /[,;="\x00-\x20]/;
+const attributeSeparator = /(?<!\\), /;
+
+const quoteIfNeeded = (value: string) => (needsQuoting.test(value) ? JSON.stringify(value) : value);
 
 async function describePeer(peer: Peer, by: string | undefined, withCertificate: boolean): Promise<string> {
   const hash = await withCrypto((subtle) => subtle.digest('SHA-256', peer.der.slice()));
+  // RFC 2253 lists the attributes in reverse.
+  const subject = peer.subject.split(attributeSeparator).reverse().join(',');
   const fields = [
     by && `By=${by}`,
     `Hash=${hexOf(new Uint8Array(hash))}`,
     withCertificate && `Cert="${encodeURIComponent(certificatePem(peer.der))}"`,
-    // RFC 2253 lists the attributes in reverse.
-    `Subject=${JSON.stringify(
-      peer.subject
-        .split(/(?<!\\), /)
-        .reverse()
-        .join(','),
-    )}`,
+    `Subject=${JSON.stringify(subject)}`,
     `URI=${quoteIfNeeded(peer.uris[0] ?? '')}`,
     ...peer.dnsNames.map((name) => `DNS=${quoteIfNeeded(name)}`),
   ];
@@ -54,8 +53,9 @@ export async function forwardClientCertificate(
   const peer = tls?.peer?.verified ? tls.peer : undefined;
   if (mode === 'ALWAYS_FORWARD_ONLY' || (peer && mode === 'FORWARD_ONLY')) return;
   if (!peer || mode === 'SANITIZE') return headers.delete(clientCertHeader);
-  const description =
-    descriptions.get(peer) ?? (await describePeer(peer, peerIdentity && ownIdentity, direction === 'gateway'));
+  const by = peerIdentity && ownIdentity;
+  const withCertificate = direction === 'gateway';
+  const description = descriptions.get(peer) ?? (await describePeer(peer, by, withCertificate));
   descriptions.set(peer, description);
   const previous = mode === 'APPEND_FORWARD' ? headers.getAll(clientCertHeader) : [];
   headers.set(clientCertHeader, [...previous, description].join(','));
@@ -67,6 +67,7 @@ export function originalClientIp(
   { direction }: Downstream,
   { numTrustedProxies = 0 }: GatewayTopology,
 ): string | undefined {
-  const entry = headers.tokens('x-forwarded-for').at(direction === 'gateway' ? -1 - numTrustedProxies : -1);
+  const trustedHops = direction === 'gateway' ? numTrustedProxies : 0;
+  const entry = headers.tokens('x-forwarded-for').at(-1 - trustedHops);
   return entry && parseIp(entry) ? entry : undefined;
 }

@@ -17,9 +17,11 @@ import { publishRootCertificate } from './root-publisher.ts';
 
 export { certificatePath } from './ca-protocol.ts';
 
+const maxRequestBytes = 16 * 1024;
+
 interface Options {
   mesh(): MeshConfig;
-  /** The result of `configFor` has changed, although no object has. */
+  /** Called when the result of `configFor` changes without a change to any object. */
   onChange(): void;
 }
 
@@ -53,7 +55,7 @@ export function startIstiodSecurity(context: AddonContext, { mesh, onChange }: O
       acceptTls(connection, { now: env.clock.now(), keyPair, signal }),
     /** `username` is that of the caller's reviewed token. */
     async signCertificate(request: HttpRequest, username: string): Promise<HttpResponse> {
-      const body = await readJson<Partial<CertificateRequest> | null>(request, 16 * 1024);
+      const body = await readJson<Partial<CertificateRequest> | null>(request, maxRequestBytes);
       const caller = { username, trustDomain: mesh().trustDomain, now: env.clock.now() };
       return jsonResponse(200, await issueWorkloadCertificate(authority, body ?? {}, caller));
     },

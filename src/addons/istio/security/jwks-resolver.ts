@@ -12,8 +12,10 @@ import type { AddonContext } from '../../shared/run-controllers.ts';
 import { jwksAdvice, keysUrlOf } from '../api/security/compile.ts';
 import type { JwtProvider } from '../api/security/config.ts';
 
-const refreshInterval = 20 * 60_000;
-const maxRetryDelay = 30_000;
+const refreshIntervalMs = 20 * 60_000;
+const defaultFetchTimeoutMs = 5000;
+const baseRetryDelayMs = 500;
+const maxRetryDelayMs = 30_000;
 const maxBytes = 256 * 1024;
 
 type Context = Pick<AddonContext, 'env' | 'host' | 'log'>;
@@ -55,12 +57,14 @@ export class JwksResolver {
       if (host.signal.aborted) return;
       if (next.error && failures === 0) log('error', next.error);
       failures = next.error ? failures + 1 : 0;
-      if (next.jwks ? next.jwks !== current.jwks : !current.jwks && next.error !== current.error) {
+      const hasNewKeys = next.jwks && next.jwks !== current.jwks;
+      const hasNewErrorWithoutKeys = !next.jwks && !current.jwks && next.error !== current.error;
+      if (hasNewKeys || hasNewErrorWithoutKeys) {
         current = next;
         this.#byUrl.set(url, current);
         this.#onChange();
       }
-      const delay = failures > 0 ? Math.min(500 * 2 ** failures, maxRetryDelay) : refreshInterval;
+      const delay = failures > 0 ? Math.min(baseRetryDelayMs * 2 ** failures, maxRetryDelayMs) : refreshIntervalMs;
       await sleep(env.clock, delay, host.signal).catch(() => {});
     } while (!host.signal.aborted && this.#isUsed(url));
     this.#byUrl.delete(url);
@@ -68,7 +72,7 @@ export class JwksResolver {
 
   async #fetchKeys(url: string, { jwksUri, timeout = '' }: JwtProvider): Promise<Keys> {
     const { host } = this.#context;
-    const { signal, cancel } = timeoutSignal(host.clock, parseDuration(timeout) || 5000, host.signal);
+    const { signal, cancel } = timeoutSignal(host.clock, parseDuration(timeout) || defaultFetchTimeoutMs, host.signal);
     try {
       const location = jwksUri || (await this.#getField(url, 'jwks_uri', signal));
       return { jwks: JSON.stringify({ keys: await this.#getField(String(location), 'keys', signal) }) };

@@ -30,6 +30,9 @@ interface FoundToken {
   remove?(): void;
 }
 
+/** Values from the client are cut to this length before a response or a record repeats them. */
+const maxEchoedLength = 256;
+
 const defaultLocations: Partial<JwtProvider> = {
   fromHeaders: [{ name: 'authorization', prefix: 'Bearer ' }],
   fromParams: ['access_token'],
@@ -102,7 +105,7 @@ function splitListClaims(claims: Claims, { spaceDelimitedClaims = [] }: JwtProvi
 function rejection({ headers, target }: HttpRequest, { status = 401, error }: JwtFailure): HttpResponse {
   const scheme = headers.get('x-forwarded-proto') ?? 'http';
   const host = headers.get('host') ?? '';
-  const url = `${scheme}://${host}${target.slice(0, 256)}`;
+  const url = `${scheme}://${host}${target.slice(0, maxEchoedLength)}`;
   const challenge = `Bearer realm=${JSON.stringify(url)}, error="invalid_token"`;
   return textResponse(status, error, { 'www-authenticate': challenge, 'content-type': 'text/plain' });
 }
@@ -115,14 +118,16 @@ export async function authenticateRequest(
 ): Promise<HttpResponse | undefined> {
   const { request, record } = exchange;
   const { headers } = request;
-  function decide(message: string, provider = providers[0], rejected = false): void {
+  function decide(message: string, provider = providers[0], { rejected = false } = {}): void {
     record.decisions.push({ type: 'jwt', message, source: provider?.source, rejected });
   }
 
   const found = providers.flatMap((provider) => [...findTokens(request, provider)]);
   // The application trusts these headers, so a client must not be able to set them.
   for (const name of providers.flatMap(outputHeadersOf)) headers.delete(name);
-  if (request.method === 'OPTIONS' && headers.get('origin') && headers.get('access-control-request-method')) {
+  const isPreflight =
+    request.method === 'OPTIONS' && headers.get('origin') && headers.get('access-control-request-method');
+  if (isPreflight) {
     decide('CORS preflight requests are not authenticated.');
     return undefined;
   }
@@ -143,14 +148,14 @@ export async function authenticateRequest(
     const { provider } = result;
     if ('error' in result) {
       const cause = result.cause ? `: ${result.cause}` : '';
-      decide(`The JWT in the ${location} was rejected with "${result.error}"${cause}.`, provider, true);
+      decide(`The JWT in the ${location} was rejected with "${result.error}"${cause}.`, provider, { rejected: true });
       record.details = `jwt_authn_access_denied{${result.error.replaceAll(' ', '_')}}`;
       return rejection(request, result);
     }
     const { claims } = result;
     const principal =
       claims.iss && claims.sub
-        ? `${claims.iss}/${claims.sub}`.slice(0, 256)
+        ? `${claims.iss}/${claims.sub}`.slice(0, maxEchoedLength)
         : 'empty, because "iss" or "sub" is missing';
     decide(`The JWT in the ${location} is valid. The request principal is ${principal}.`, provider);
     if (!provider.forwardOriginalToken) remove?.();

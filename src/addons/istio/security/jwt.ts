@@ -9,6 +9,8 @@ import type { Result } from '../../../lib/result.ts';
 import type { JwtProvider } from '../api/security/config.ts';
 
 const clockSkewSeconds = 60;
+const maxQuotedLength = 200;
+const schemeOrTrailingSlash = /^https?:\/\/|\/$/g;
 const keyTypes = [
   { algorithms: /^[RP]S(256|384|512)$/, kty: 'RSA' },
   { algorithms: /^ES(256|384|512)$/, kty: 'EC' },
@@ -35,7 +37,7 @@ interface Jwt {
   claims: JWTPayload;
 }
 
-const quote = (value: unknown) => JSON.stringify(value)?.slice(0, 200) ?? 'not set';
+const quote = (value: unknown) => JSON.stringify(value)?.slice(0, maxQuotedLength) ?? 'not set';
 const audiencesOf = ({ aud = [] }: JWTPayload) => [aud].flat();
 
 const malformed = (error: string): Result<Jwt> => ({ ok: false, error });
@@ -81,7 +83,7 @@ function checkClaims(
   if (exp !== undefined && exp < seconds - clockSkewSeconds) {
     return { error: 'Jwt is expired', cause: `it expired ${seconds - exp} s ago on the cluster's clock` };
   }
-  const normalize = (audience: string) => audience.replace(/^https?:\/\/|\/$/g, '');
+  const normalize = (audience: string) => audience.replace(schemeOrTrailingSlash, '');
   const actual = audiencesOf(claims).map(normalize);
   if (audiences.length === 0 || audiences.some((audience) => actual.includes(normalize(audience)))) return undefined;
   const cause = `its audience is ${quote(claims.aud)}, and the rule accepts ${quote(audiences)}`;

@@ -8,10 +8,16 @@ import type { KeyPair } from '../../../lib/tls/index.ts';
 
 const ecdsa = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
 const day = 86_400_000;
-const clockSkew = 120_000;
+const clockSkewMs = 120_000;
+const rootLifetimeMs = 3650 * day;
+
+// Names for the positional boolean arguments of WebCrypto and @peculiar/x509.
+const extractable = true;
+const critical = true;
+const isCa = true;
 
 const toPem = (der: ArrayBuffer, tag: string) => `${x509.PemConverter.encode(der, tag)}\n`;
-const generateKeys = () => crypto.subtle.generateKey(ecdsa, true, ['sign', 'verify']);
+const generateKeys = () => crypto.subtle.generateKey(ecdsa, extractable, ['sign', 'verify']);
 const exportKey = async (key: CryptoKey) => toPem(await crypto.subtle.exportKey('pkcs8', key), 'PRIVATE KEY');
 
 /** Describes the first certificate of a chain. Times are in milliseconds. */
@@ -33,13 +39,13 @@ export const createRoot = (organization: string, now: number): Promise<KeyPair> 
     const keys = await generateKeys();
     const { rawData } = await x509.X509CertificateGenerator.createSelfSigned({
       name: [{ O: [organization] }],
-      notBefore: new Date(now - clockSkew),
-      notAfter: new Date(now + 3650 * day),
+      notBefore: new Date(now - clockSkewMs),
+      notAfter: new Date(now + rootLifetimeMs),
       signingAlgorithm: ecdsa,
       keys,
       extensions: [
-        new x509.BasicConstraintsExtension(true, undefined, true),
-        new x509.KeyUsagesExtension(x509.KeyUsageFlags.keyCertSign, true),
+        new x509.BasicConstraintsExtension(isCa, undefined, critical),
+        new x509.KeyUsagesExtension(x509.KeyUsageFlags.keyCertSign, critical),
         await x509.SubjectKeyIdentifierExtension.create(keys.publicKey),
       ],
     });
@@ -64,19 +70,21 @@ export const signCsr = (ca: KeyPair, csr: string, names: string[], now: number, 
     const keyId = issuer.getExtension(x509.SubjectKeyIdentifierExtension)?.keyId;
     const { rawData } = await x509.X509CertificateGenerator.create({
       issuer: issuer.subjectName,
-      notBefore: new Date(now - clockSkew),
+      notBefore: new Date(now - clockSkewMs),
       notAfter: new Date(now + lifetime),
       publicKey: request.publicKey,
-      signingKey: await subtle.importKey('pkcs8', x509.PemConverter.decodeFirst(ca.key), algorithm, false, ['sign']),
+      signingKey: await subtle.importKey('pkcs8', x509.PemConverter.decodeFirst(ca.key), algorithm, !extractable, [
+        'sign',
+      ]),
       signingAlgorithm: algorithm,
       extensions: [
-        new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature, true),
+        new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature, critical),
         new x509.ExtendedKeyUsageExtension([x509.ExtendedKeyUsage.serverAuth, x509.ExtendedKeyUsage.clientAuth]),
-        new x509.BasicConstraintsExtension(false, undefined, true),
+        new x509.BasicConstraintsExtension(!isCa, undefined, critical),
         ...(keyId ? [new x509.AuthorityKeyIdentifierExtension(keyId)] : []),
         new x509.SubjectAlternativeNameExtension(
           names.map<x509.JsonGeneralName>((value) => ({ type: value.includes('://') ? 'url' : 'dns', value })),
-          true,
+          critical,
         ),
       ],
     });

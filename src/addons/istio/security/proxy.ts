@@ -16,18 +16,21 @@ import { authenticateRequest } from './jwt-filter.ts';
 import { authorizeConnection, authorizeRequest } from './rbac.ts';
 import { WorkloadCertificate } from './workload-certificate.ts';
 
+const fragmentOrNulInPath = /#|^[^?]*%00/;
+const encodedSlashOrBackslash = /%2f|%5c/gi;
+
 /** Adds to the engine's BASE normalization, so that policies, routes and the application all see the same path. */
 function normalizePath(exchange: Exchange, { normalization }: SecurityConfig['pathNormalization'] = {}): void {
   const { request } = exchange;
   const original = request.target;
   // The record has the path as it was sent, before ".." could remove a segment.
-  if ([original, exchange.record.path].some((target) => /#|^[^?]*%00/.test(target)))
+  if ([original, exchange.record.path].some((target) => fragmentOrNulInPath.test(target)))
     throw new LocalReply(400, '', 'path_normalization_failed');
   if (!normalization?.endsWith('MERGE_SLASHES')) return;
   const replaceWithSlash = (pattern: RegExp) => {
     request.target = pathOf(request).replace(pattern, '/') + request.target.slice(pathOf(request).length);
   };
-  if (normalization === 'DECODE_AND_MERGE_SLASHES') replaceWithSlash(/%2f|%5c/gi);
+  if (normalization === 'DECODE_AND_MERGE_SLASHES') replaceWithSlash(encodedSlashOrBackslash);
   request.target = normalizeTarget(request);
   replaceWithSlash(/\/{2,}/g);
   if (request.target !== original) exchange.selectRoute();
@@ -68,7 +71,7 @@ export function createProxySecurity(context: ProxyContext): ProxySecurity<Securi
     await forwardClientCertificate(headers, downstream, certificate.current?.identity, topology);
     const isOutbound = downstream.direction === 'outbound';
     if (isOutbound && config.outboundAuthorization.length === 0) return next();
-    // One version for both steps, even if it changes while a token is verified.
+    // Authentication and authorization use the same configuration, even if it changes while a token is verified.
     const policies = config;
     if (!isOutbound && policies.jwtProviders.length > 0) {
       const rejection = await authenticateRequest(exchange, policies.jwtProviders, validationDates(env.clock));

@@ -11,6 +11,10 @@ import type { ProxyContext } from '../proxy/hooks.ts';
 import { type CertificateRequest, type CertificateResponse, certificatePath } from './ca-protocol.ts';
 import { createCsr, inspectCertificate } from './pki.ts';
 
+const baseRetryDelayMs = 250;
+const maxRetryDelayMs = 5000;
+const dayMs = 86_400_000;
+
 interface Credentials extends KeyPair {
   root: string;
   /** The SPIFFE ID. */
@@ -53,8 +57,10 @@ export class WorkloadCertificate {
     const lifetime = parseDuration(host.env.SECRET_TTL ?? '');
     let pending: { csr: string; key: string } | undefined;
     let lastError: string | undefined;
-    for (let failures = 0; !host.signal.aborted; ) {
-      let delay = Math.min(250 * 2 ** failures++, 5000);
+    let failures = 0;
+    while (!host.signal.aborted) {
+      let delay = Math.min(baseRetryDelayMs * 2 ** failures, maxRetryDelayMs);
+      failures++;
       try {
         pending ??= await createCsr();
         const request: CertificateRequest = { csr: pending.csr, lifetime };
@@ -63,8 +69,13 @@ export class WorkloadCertificate {
         const { uris, notAfter } = inspectCertificate(response.chain);
         this.current = { cert: response.chain, key: pending.key, root: response.root, identity: uris[0] ?? '' };
         log('info', `generated new workload certificate for ${uris[0]}, valid until ${rfc3339(notAfter)}`);
-        [pending, lastError] = [undefined, undefined];
-        if (!this.#isOutdated()) [delay, failures] = [Math.max(delay, (notAfter - env.clock.now()) / 2), 0];
+        pending = undefined;
+        lastError = undefined;
+        if (!this.#isOutdated()) {
+          const halfRemainingLifetime = (notAfter - env.clock.now()) / 2;
+          delay = Math.max(delay, halfRemainingLifetime);
+          failures = 0;
+        }
         onIssued();
       } catch (error) {
         if (!host.signal.aborted && messageOf(error) !== lastError)
@@ -82,7 +93,7 @@ export class WorkloadCertificate {
   describe() {
     const details = (pem: string) => {
       const { serialNumber, uris, notBefore, notAfter } = inspectCertificate(pem);
-      const days = Math.floor((notAfter - this.#context.env.clock.now()) / 86_400_000);
+      const days = Math.floor((notAfter - this.#context.env.clock.now()) / dayMs);
       return {
         path: '<inline>',
         serial_number: serialNumber,

@@ -1,4 +1,4 @@
-// Writes a proxy's access logs. Each write is a trip into the emulator, so lines that follow closely are batched.
+// Writes a proxy's access logs. Each write is a call into the emulator, so lines that follow closely are batched.
 
 import type { ContainerHost } from '../../../cri/hosted-container.ts';
 import { loadModule } from '../../../env/load-module.ts';
@@ -6,7 +6,7 @@ import { messageOf } from '../../../lib/errors.ts';
 import { accessLogLine, type LogEntry } from '../../routing/access-log.ts';
 import type { AccessLogConfig } from './config.ts';
 
-const flushInterval = 200;
+const flushIntervalMs = 200;
 const maxPendingLines = 100;
 
 type Filter = (entry: LogEntry) => boolean;
@@ -27,7 +27,8 @@ export class AccessLogger {
       this.#filters.set(config, filter);
       if (!(await filter)(entry)) return;
     }
-    if (this.#pending.push(accessLogLine(entry, config.format)) >= maxPendingLines) this.flush();
+    this.#pending.push(accessLogLine(entry, config.format));
+    if (this.#pending.length >= maxPendingLines) this.flush();
     if (!this.#batching) this.#tick();
   }
 
@@ -38,7 +39,7 @@ export class AccessLogger {
   #tick(): void {
     this.#batching = this.#pending.length > 0;
     this.flush();
-    if (this.#batching) this.#host.clock.after(flushInterval, () => this.#tick());
+    if (this.#batching) this.#host.clock.after(flushIntervalMs, () => this.#tick());
   }
 
   async #compile(expression: string): Promise<Filter> {

@@ -71,7 +71,8 @@ function accessLogsFor(mesh: MeshConfig, specs: readonly Spec[], mode: Mode): Ac
   if (!providers.some((name) => settings.has(name)))
     return isContainerLog(mesh.accessLogFile) ? [{ format: meshFormat(mesh) }] : [];
   return providers.flatMap((name) => {
-    const [entry, log] = [settings.get(name), providerLog(mesh, name)];
+    const entry = settings.get(name);
+    const log = providerLog(mesh, name);
     return entry && log && !entry.disabled ? { ...log, filter: entry.filter?.expression } : [];
   });
 }
@@ -98,9 +99,13 @@ export function telemetryConfigFor(
   const isTargeted = ({ spec }: Telemetry) =>
     Boolean(Object.keys(spec?.selector?.matchLabels ?? {}).length || spec?.targetRef || spec?.targetRefs?.length);
   const applicable = telemetries.filter((each) => policyApplies(each, workload, mesh.rootNamespace));
-  const level = (within: string, targeted: boolean) =>
+  const level = (within: string, { targeted }: { targeted: boolean }) =>
     applicable.find((each) => each.metadata.namespace === within && isTargeted(each) === targeted)?.spec ?? {};
-  const specs = [level(mesh.rootNamespace, false), level(namespace, false), level(namespace, true)];
+  const specs = [
+    level(mesh.rootNamespace, { targeted: false }),
+    level(namespace, { targeted: false }),
+    level(namespace, { targeted: true }),
+  ];
   const side = (mode: Mode) => ({
     accessLogs: accessLogsFor(mesh, specs, mode),
     sampling: samplingFor(mesh, specs, mode),

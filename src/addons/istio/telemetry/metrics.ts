@@ -4,8 +4,9 @@ import { formatFamily, formatLabels, Histogram } from '../../../lib/exposition.t
 import { getOrInsert } from '../../../lib/maps.ts';
 import { endsOf, isTcp, type MeshRecord, sideOf, type TrafficEnd } from '../api/records.ts';
 
-/** For each metric. Further label sets share one series, so that sums stay correct. */
+/** The limit for each metric. Further label sets share one series, so that sums stay correct. */
 const maxSeries = 200;
+const maxLabelValueLength = 253;
 const overflowLabels = formatLabels({ overflow: 'true' });
 
 /** Envoy's default buckets. */
@@ -29,7 +30,9 @@ function labelsOf(record: MeshRecord, principal: string): string {
   const { source, destination } = endsOf(record);
   const inbound = sideOf(record) === 'server';
   const peer = inbound ? record.downstream.peerIdentity : record.attempts.at(-1)?.peerIdentity;
+  // The proxy's own principal is reported only if the peer has one too, which means mutual TLS.
   const own = peer && principal;
+  const inboundSecurity = peer ? 'mutual_tls' : 'none';
   const labels = {
     reporter: inbound ? 'destination' : 'source',
     ...workloadLabels('source', source, inbound ? peer : own),
@@ -41,9 +44,12 @@ function labelsOf(record: MeshRecord, principal: string): string {
     request_protocol: isTcp(record) ? 'tcp' : 'http',
     ...(!isTcp(record) && { response_code: String(record.status) }),
     response_flags: record.flags.join(',') || '-',
-    connection_security_policy: inbound ? (peer ? 'mutual_tls' : 'none') : 'unknown',
+    connection_security_policy: inbound ? inboundSecurity : 'unknown',
   };
-  const bounded = Object.entries(labels).map(([name, value]) => [name, (value || 'unknown').slice(0, 253)]);
+  const bounded = Object.entries(labels).map(([name, value]) => [
+    name,
+    (value || 'unknown').slice(0, maxLabelValueLength),
+  ]);
   return formatLabels(Object.fromEntries(bounded));
 }
 

@@ -63,6 +63,7 @@ export function startSpan(headers: HttpHeaders, spanId: string, sampling: number
 
 /** Istio's header, with an encoding of our own. It labels telemetry, and is never used for authorization. */
 const metadataHeader = 'x-envoy-peer-metadata';
+/** The seven fields that `setCaller` joins with "~". */
 const metadataPattern = /^[\w.-]{0,253}(?:~[\w.-]{0,253}){6}$/;
 
 type Caller = NonNullable<MeshRecord['caller']>;

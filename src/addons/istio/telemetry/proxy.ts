@@ -57,7 +57,10 @@ export function createProxyTelemetry({
       return response;
     },
 
-    onConnection: (record) => recorder.add(countOpen(record), true),
+    onConnection(record) {
+      const isNew = true;
+      recorder.add(countOpen(record), isNew);
+    },
 
     onRecord(record) {
       const previous = connections.get(record);

@@ -1,5 +1,5 @@
 // A proxy's recent records and traffic counts. The counts are separate, so they stay exact when records are evicted.
-// Watchers have a cursor but no queue: a slow one skips records, and without any nothing is sent.
+// Watchers have a cursor but no queue: a slow watcher skips records. Without watchers, nothing is sent.
 
 import { type Clock, sleep } from '../../../env/clock.ts';
 import type { Env } from '../../../env/env.ts';
@@ -20,7 +20,7 @@ import {
 
 const maxRecords = 200;
 const maxSeries = 100;
-const reportInterval = 1000;
+const reportIntervalMs = 1000;
 
 export class Recorder {
   readonly #env: Pick<Env, 'clock' | 'random'>;
@@ -60,7 +60,8 @@ export class Recorder {
     let bucket = series.buckets.at(-1);
     if (bucket?.time !== time) {
       bucket = { time, count: 0, errors: 0, mtls: 0, durations: {} };
-      if (series.buckets.push(bucket) > maxBuckets) series.buckets.shift();
+      series.buckets.push(bucket);
+      if (series.buckets.length > maxBuckets) series.buckets.shift();
     }
     this.#changed.set(bucket, this.#revision);
     if (!record.open && hasFailed(record)) bucket.errors++;
@@ -87,7 +88,7 @@ export class Recorder {
     let wake = () => {};
     const cancelled = new AbortController();
     const pull = async (controller: ReadableStreamDefaultController<Uint8Array>) => {
-      if (cursor !== undefined) await sleep(clock, reportInterval, cancelled.signal);
+      if (cursor !== undefined) await sleep(clock, reportIntervalMs, cancelled.signal);
       if (cursor === this.#revision)
         await new Promise<void>((resolve) => {
           wake = resolve;

@@ -3,7 +3,7 @@
 import { isDns1123Label, isIp, isQualifiedName, isValidLabelValue, parseCidr } from '../../../api/names.ts';
 import { quote } from '../../../api/status.ts';
 
-/** A string is an error. */
+/** Yields each error as a string, and each warning as an object. */
 export type Findings = Generator<string | { warning: string }>;
 
 export const isLabel = (name: string): boolean => isDns1123Label(name.toLowerCase()).length === 0;
@@ -11,7 +11,11 @@ export const isEmpty = (value: object): boolean => Object.keys(value).length ===
 
 export function duplicates<T>(items: readonly T[]): T[] {
   const seen = new Set<T>();
-  return items.filter((item) => seen.has(item) || !seen.add(item));
+  return items.filter((item) => {
+    const isRepeated = seen.has(item);
+    seen.add(item);
+    return isRepeated;
+  });
 }
 
 export function* checkPort(port = 0): Findings {
@@ -26,7 +30,8 @@ export function* checkPercent(value = 0): Findings {
 export function* checkHost(host: string): Findings {
   if (isIp(host)) return;
   const labels = host.replace(/\.$/, '').split('.');
-  const invalid = labels.find((label, index) => !isLabel(index === 0 ? label.replace(/^\*/, 'x') : label));
+  const withoutWildcard = (label: string) => label.replace(/^\*/, 'x');
+  const invalid = labels.find((label, index) => !isLabel(index === 0 ? withoutWildcard(label) : label));
   if (!host) yield 'empty domain name not allowed';
   else if (host.length > 255) yield `domain name ${quote(host)} too long (max 255)`;
   else if (invalid !== undefined) yield `domain name ${quote(host)} invalid (label ${quote(invalid)} invalid)`;
@@ -57,9 +62,12 @@ export function* checkSelector(selector?: Partial<Record<'labels' | 'matchLabels
   }
 }
 
+/** The own namespace, all namespaces, and none. */
+const specialNamespace = /^[.*~]$/;
+
 export function* checkExportTo(exportTo: readonly string[] = []): Findings {
   for (const entry of duplicates(exportTo)) yield `duplicate entries in exportTo for entry ${entry}`;
-  if (exportTo.some((entry) => !/^[.*~]$/.test(entry) && !isLabel(entry)))
+  if (exportTo.some((entry) => !specialNamespace.test(entry) && !isLabel(entry)))
     yield 'only .,*, or a valid DNS 1123 label is allowed as exportTo entry';
   if (exportTo.includes('*') && new Set(exportTo).size > 1)
     yield 'cannot have both public (*) and non-public exportTo values for a resource';

@@ -8,11 +8,14 @@ import { ignoredFields, localRateLimitsOf, parseLocalRateLimit, protoField } fro
 import { sourceOf } from '../model/snapshot.ts';
 import type { Findings } from './common.ts';
 
+/** The fields of a patch value that are read: `name`, and those that start with "typed". */
+const supportedField = /^(name$|typed)/;
+
 export function* checkEnvoyFilter(filter: EnvoyFilter): Findings {
-  const closed = unenforceableChecks(filter).map(({ fieldPath }) => fieldPath);
+  const unenforceablePaths = unenforceableChecks(filter).map(({ fieldPath }) => fieldPath);
   for (const [index, patch] of (filter.spec?.configPatches ?? []).entries()) {
     const path = `spec.configPatches[${index}]`;
-    if (closed.includes(path)) continue;
+    if (unenforceablePaths.includes(path)) continue;
     const limits = localRateLimitsOf(patch);
     if (limits.length === 0) {
       yield {
@@ -22,7 +25,7 @@ export function* checkEnvoyFilter(filter: EnvoyFilter): Findings {
     }
     const ignored = [
       ...(protoField(patch, 'match.proxy') ? ['match.proxy'] : []),
-      ...Object.keys(patch.patch?.value ?? {}).filter((field) => !/^(name$|typed)/.test(field)),
+      ...Object.keys(patch.patch?.value ?? {}).filter((field) => !supportedField.test(field)),
       ...limits.flatMap(({ message }) => ignoredFields(message)),
     ];
     if (ignored.length > 0)

@@ -35,6 +35,8 @@ const headerName = /^:?[\w!#$%&'*+.^`|~-]+$/;
 const authorityHeader = /^(host|:authority)$/i;
 const envoyVariable = /%[A-Z_]{3,}[%(]/;
 const statusCode = /^[1-5]\d\d$/;
+const corsMethod = /^(\*|GET|HEAD|POST|PUT|PATCH|DELETE|CONNECT|OPTIONS|TRACE)$/;
+const maxDirectResponseLength = 2 ** 20;
 
 function* checkRegex(pattern: string, where: string): Findings {
   if (!pattern) {
@@ -210,7 +212,7 @@ function* checkCors(cors: NonNullable<HttpRoute['corsPolicy']>): Findings {
   for (const origin of allowOrigins) yield* checkStringMatch(origin, 'corsPolicy.allowOrigins');
   for (const name of [...allowHeaders, ...exposeHeaders]) yield* checkHeaderName(name);
   for (const method of allowMethods) {
-    if (!/^(\*|GET|HEAD|POST|PUT|PATCH|DELETE|CONNECT|OPTIONS|TRACE)$/.test(method)) {
+    if (!corsMethod.test(method)) {
       yield `${quote(method)} is not a supported HTTP method`;
     }
   }
@@ -225,7 +227,7 @@ export function* checkHttpRoute(rule: HttpRoute): Findings {
   yield* checkMirrors(rule);
   if (rule.redirect) yield* checkRedirect(rule.redirect);
   yield* checkStatus(rule.directResponse?.status);
-  if (Object.values(rule.directResponse?.body ?? {}).some((body) => body.length > 2 ** 20)) {
+  if (Object.values(rule.directResponse?.body ?? {}).some((body) => body.length > maxDirectResponseLength)) {
     yield 'large direct_responses may impact control plane performance, must be less than 1MB';
   }
   if (rule.retries) yield* checkRetries(rule.retries);

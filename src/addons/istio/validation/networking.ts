@@ -27,6 +27,16 @@ import {
   isLabel,
 } from './common.ts';
 
+/** For `split`: yields the parts before and after the first slash. */
+const firstSlash = /\/(.*)/s;
+/** The own namespace, all namespaces, and none. */
+const specialNamespace = /^[.*~]$/;
+const partialWildcard = /^\*[^.]/;
+/** A prefix length other than that of a single IPv4 or IPv6 address. */
+const rangePrefixLength = /\/(?!32$|128$)/;
+
+const camelCaseToWords = (name: string) => name.replace(/[A-Z]/g, ' $&').toLowerCase();
+
 function* checkClientTls({
   mode,
   credentialName,
@@ -44,8 +54,7 @@ function* checkClientTls({
 function* checkSettings({ connectionPool, outlierDetection: outlier, tls }: TrafficSettings): Findings {
   if (connectionPool && isEmpty(connectionPool)) yield 'connection pool must have at least one field';
   for (const [field, value] of Object.entries({ ...connectionPool?.http, ...connectionPool?.tcp }))
-    if (typeof value === 'number' && value < 0)
-      yield `${field.replace(/[A-Z]/g, ' $&').toLowerCase()} must be non-negative`;
+    if (typeof value === 'number' && value < 0) yield `${camelCaseToWords(field)} must be non-negative`;
   if (outlier?.consecutiveErrors)
     yield {
       warning:
@@ -84,9 +93,10 @@ export function* checkDestinationRule({ spec }: DestinationRule): Findings {
 /** "namespace/host". A Gateway may omit the namespace. */
 function* checkScopedHost(entry: string, kind: 'gateway' | 'sidecar'): Findings {
   if (kind === 'sidecar' && !entry.includes('/')) return yield 'host must be of form namespace/dnsName';
-  const [namespace = '', host = ''] = entry.includes('/') ? entry.split(/\/(.*)/s) : ['*', entry];
-  if (!/^[.*~]$/.test(namespace) && !isLabel(namespace)) yield `invalid namespace value ${quote(namespace)} in ${kind}`;
-  if (/^\*[^.]/.test(host)) yield `partial wildcard ${quote(host)} not allowed`;
+  const [namespace = '', host = ''] = entry.includes('/') ? entry.split(firstSlash) : ['*', entry];
+  if (!specialNamespace.test(namespace) && !isLabel(namespace))
+    yield `invalid namespace value ${quote(namespace)} in ${kind}`;
+  if (partialWildcard.test(host)) yield `partial wildcard ${quote(host)} not allowed`;
   yield* checkHost(host);
 }
 
@@ -143,18 +153,18 @@ export function* checkServiceEntry({ spec }: ServiceEntry): Findings {
     if (protocol && parseProtocol(protocol) === 'auto') yield `unsupported protocol: ${protocol}`;
   }
   if (resolution.startsWith('DNS')) {
-    if (addresses.some((address) => /\/(?!32$|128$)/.test(address)))
+    if (addresses.some((address) => rangePrefixLength.test(address)))
       yield 'CIDR addresses are allowed only for NONE/STATIC resolution types';
     if (endpoints.length === 0 && hosts.some((host) => host.startsWith('*')))
       yield `hosts must be FQDN if no endpoints are provided for resolution mode ${resolution}`;
   }
-  for (const { address = '', ports: own = {} } of endpoints) {
+  for (const { address = '', ports: endpointPorts = {} } of endpoints) {
     if (!address) yield 'address is required';
     else if (resolution !== 'STATIC') yield* checkHost(address);
     else if (address.startsWith('unix://'))
       yield { warning: `endpoint ${quote(address)} is ignored: the proxy does not connect to Unix sockets` };
     else if (!isIp(address)) yield `endpoint address ${quote(address)} is not a valid IP address`;
-    for (const [name, number] of Object.entries(own))
+    for (const [name, number] of Object.entries(endpointPorts))
       if (!ports.some((port) => port.name === name))
         yield `endpoint port ${number} is not defined by the service entry`;
   }

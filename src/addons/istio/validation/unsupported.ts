@@ -87,8 +87,9 @@ const unsupportedFields: Partial<Record<Kind, Row[]>> = {
 };
 
 function* walk(value: unknown, path: string, rows: readonly Row[]): Generator<string> {
-  const plain = path.replace(/\[\d+\]/g, '');
-  const forms = typeof value === 'object' ? [path, plain] : [path, plain, `${plain}=${value}`];
+  const withoutIndexes = path.replace(/\[\d+\]/g, '');
+  const forms =
+    typeof value === 'object' ? [path, withoutIndexes] : [path, withoutIndexes, `${withoutIndexes}=${value}`];
   const row = rows.find(([fields]) =>
     fields.split(' ').some((field) => forms.some((form) => `.${form}`.endsWith(`.${field}`))),
   );
@@ -100,7 +101,8 @@ function* walk(value: unknown, path: string, rows: readonly Row[]): Generator<st
 }
 
 export function unsupportedWarnings(kind: Kind, object: IstioObject<unknown>): string[] {
-  const [reason, rows] = [unsupportedKinds[kind], unsupportedFields[kind]];
+  const reason = unsupportedKinds[kind];
+  const rows = unsupportedFields[kind];
   if (reason) return unenforceableChecks(object).length > 0 ? [] : [`${kind} is ${notActedOn}: ${reason}`];
   return rows ? [...walk(object.spec, 'spec', rows)] : [];
 }

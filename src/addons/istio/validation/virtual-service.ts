@@ -5,9 +5,12 @@ import { hostCovers, hostsOverlap, type L4Route, meshGateway, type VirtualServic
 import { checkExportTo, checkHost, checkLabels, checkPort, checkSubnet, type Findings, isLabel } from './common.ts';
 import { checkDestinations, checkHttpRoute } from './http-route.ts';
 
+/** For `split`: yields the parts before and after the first slash. */
+const firstSlash = /\/(.*)/s;
+
 function* checkGateways(gateways: readonly string[] = []): Findings {
   for (const gateway of gateways) {
-    const [namespace = '', name] = gateway.split(/\/(.*)/s);
+    const [namespace = '', name] = gateway.split(firstSlash);
     if (name === undefined) yield* checkHost(gateway);
     else if (!namespace || !name) yield 'config namespace and gateway name cannot be empty';
     else if (namespace !== '.' && !isLabel(namespace)) yield `invalid value for namespace: ${quote(namespace)}`;

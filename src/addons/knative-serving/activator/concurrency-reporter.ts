@@ -17,7 +17,7 @@ interface ReporterOptions {
   send(revision: string, stat: Stat): Promise<void>;
 }
 
-/** Returns a function that counts a request for a Revision, until the function that it returns is called. */
+/** Returns a function to call when a request for a Revision starts. Call its result when the request ends. */
 export function concurrencyReporter({ clusterClock, trafficClock, signal, send }: ReporterOptions) {
   const active = new Map<string, RequestStats>();
 

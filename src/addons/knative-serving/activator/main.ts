@@ -32,6 +32,7 @@ const quietPeriodMs = 5000;
 const reportTimeoutMs = 15_000;
 /** The gateway may learn of a new Revision before this pod does. */
 const cacheWaitMs = 2000;
+const cachePollMs = 100;
 
 /** Sends to every autoscaler replica, since any of them may be the leader. */
 function statSender({ host, informers, log }: AddonContext, client: HttpClient) {
@@ -100,8 +101,10 @@ export const runActivator: Program = (env, host, apiServer) =>
       const key = `${headers.get(namespaceHeader) ?? hostNamespace}/${name}`;
       const routed = headers.has(revisionHeader);
       drainer.recordRequest();
-      for (let waited = 0; routed && !all.has(key) && waited < cacheWaitMs; waited += 100)
-        await sleep(clock, 100, signal);
+      if (routed) {
+        for (let waited = 0; !all.has(key) && waited < cacheWaitMs; waited += cachePollMs)
+          await sleep(clock, cachePollMs, signal);
+      }
       const backends = all.get(key);
       if (!backends)
         return textResponse(404, `Error getting active endpoint: revision.serving.knative.dev "${name}" not found\n`);

@@ -42,14 +42,15 @@ export class RevisionBackends {
 
   update(privateEndpoints: Endpoints | undefined, publicEndpoints: Endpoints | undefined): void {
     const previous = this.#backends;
-    const entry =
-      (ready: boolean) =>
-      (ip: string): [string, Backend] => {
-        const known = previous.get(ip);
-        return [ip, known?.ready === ready ? known : { ready, healthy: ready }];
-      };
+    const entryFor = (ip: string, backend: Backend): [string, Backend] => {
+      const known = previous.get(ip);
+      return [ip, known?.ready === backend.ready ? known : backend];
+    };
     const notReady = queueProxyKnowsReadiness(this.revision) ? ipsOf(privateEndpoints, 'notReadyAddresses') : [];
-    this.#backends = new Map([...notReady.map(entry(false)), ...ipsOf(privateEndpoints).map(entry(true))]);
+    this.#backends = new Map([
+      ...notReady.map((ip) => entryFor(ip, { ready: false, healthy: false })),
+      ...ipsOf(privateEndpoints).map((ip) => entryFor(ip, { ready: true, healthy: true })),
+    ]);
     this.#activators = ipsOf(publicEndpoints);
     this.#publish();
     this.#startProbes();

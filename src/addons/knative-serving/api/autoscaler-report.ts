@@ -54,7 +54,7 @@ export interface AutoscalerReport {
   /** The configured load per pod, and the part of it that the autoscaler aims for. */
   capacity: number;
   target: number;
-  /** Why the desired pods differ from that result: "max-scale is 3". */
+  /** Why the desired pods differ from the result of `arithmetic`: "max-scale is 3". */
   adjustment?: string;
   /** Absent at zero pods. */
   blocker?: ScaleDownBlocker;

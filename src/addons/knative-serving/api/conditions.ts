@@ -19,7 +19,7 @@ export const isReady = (object: KnativeObject) => isObserved(object) && conditio
 export const isFailed = (object: KnativeObject) => isObserved(object) && conditionOf(object)?.status === 'False';
 
 /**
- * The object's next conditions, sorted by type. Unless `dependents` includes Ready, it copies the first False
+ * The object's next conditions, sorted by type. Unless `dependents` includes Ready, Ready copies the first False
  * dependent, or else the first Unknown one. A condition that has not changed keeps its transition time.
  */
 export function nextConditions(

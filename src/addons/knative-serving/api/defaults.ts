@@ -13,9 +13,11 @@ export const probeNames = ['livenessProbe', 'readinessProbe', 'startupProbe'] as
 
 const isWritable = (volume: Volume) => volume.emptyDir || volume.persistentVolumeClaim || volume.hostPath;
 
+/** A single unnamed container is named `prefix` if that is free. All others get "prefix-N". */
 function nameContainers(containers: Container[], prefix: string, taken: Set<string>): void {
   let index = 0;
   for (const container of containers.filter(({ name }) => !name)) {
+    // An empty name makes the loop choose a numbered one.
     let name = containers.length > 1 ? '' : prefix;
     while (!name || taken.has(name)) name = `${prefix}-${index++}`;
     container.name = name;

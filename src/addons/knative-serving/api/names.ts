@@ -41,11 +41,13 @@ export const annotationKeys = {
 export const revisionHeader = 'Knative-Serving-Revision';
 export const namespaceHeader = 'Knative-Serving-Namespace';
 
+const maxNameLength = 63;
+
 /** `parent + suffix`. If that exceeds 63 characters, a hash replaces the end of the parent's name. */
 export function childName(parent: string, suffix: string): string {
-  if (parent.length + suffix.length <= 63) return parent + suffix;
+  if (parent.length + suffix.length <= maxNameLength) return parent + suffix;
   const hash = crc32(new TextEncoder().encode(parent)).toString(16).padStart(8, '0');
-  return parent.slice(0, 63 - hash.length - suffix.length) + hash + suffix;
+  return parent.slice(0, maxNameLength - hash.length - suffix.length) + hash + suffix;
 }
 
 export const deploymentName = (revision: string) => childName(revision, '-deployment');

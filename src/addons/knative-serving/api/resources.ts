@@ -16,7 +16,7 @@ import type {
 
 const groupVersion =
   (group: string, version: string) =>
-  <T extends KubernetesObject>(resource: string, kind: string, namespaced = true): Resource<T> => ({
+  <T extends KubernetesObject>(resource: string, kind: string, { namespaced = true } = {}): Resource<T> => ({
     group,
     version,
     resource,
@@ -38,4 +38,6 @@ export const podAutoscalers = autoscaling<PodAutoscaler>('podautoscalers', 'PodA
 export const metrics = autoscaling<Metric>('metrics', 'Metric');
 export const serverlessServices = networking<ServerlessService>('serverlessservices', 'ServerlessService');
 export const knativeIngresses = networking<KnativeIngress>('ingresses', 'Ingress');
-export const clusterDomainClaims = networking<ClusterDomainClaim>('clusterdomainclaims', 'ClusterDomainClaim', false);
+export const clusterDomainClaims = networking<ClusterDomainClaim>('clusterdomainclaims', 'ClusterDomainClaim', {
+  namespaced: false,
+});

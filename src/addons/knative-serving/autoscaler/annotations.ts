@@ -23,6 +23,10 @@ interface AnnotationError {
 
 const prefix = 'autoscaling.knative.dev/';
 const maxInt32 = 2 ** 31 - 1;
+const minPanicThresholdPercentage = 110;
+const maxPanicThresholdPercentage = 1000;
+const defaultRpsUtilizationPercentage = 70;
+const unlimitedBurstCapacity = -1;
 const exponentialAlgorithms = ['weighted-exponential', 'weightedExponential'];
 
 /** Finds an annotation by its name ("min-scale") or its older camel-case name ("minScale"). */
@@ -40,7 +44,8 @@ export function validateAutoscalingAnnotations(annotations: Annotations, config:
     return undefined;
   };
   const invalid = (name: string) => fail(`invalid value: ${text(name)}`, name);
-  const number = (name: string, parse: typeof parseDecimal, min = -Infinity, max = Infinity) => {
+  /** Records an error unless the annotation is absent or in range. Returns its value only if it is valid. */
+  const checkNumber = (name: string, parse: typeof parseDecimal, min = -Infinity, max = Infinity) => {
     const given = text(name);
     if (given === undefined) return undefined;
     const value = parse(given);
@@ -52,38 +57,38 @@ export function validateAutoscalingAnnotations(annotations: Annotations, config:
   const scaler = text('class') ?? config.class;
   if (text('class')?.endsWith('.knative.dev') && scaler !== kpaClass && scaler !== hpaClass) invalid('class');
 
-  const min = number('min-scale', parseInteger, 0, maxInt32) ?? 0;
-  const max = number('max-scale', parseInteger, 0, maxInt32);
+  const min = checkNumber('min-scale', parseInteger, 0, maxInt32) ?? 0;
+  const max = checkNumber('max-scale', parseInteger, 0, maxInt32);
   if (max && max < min) fail(`max-scale=${max} is less than min-scale=${min}`, 'max-scale', 'min-scale');
   const limit = config.maxScaleLimit;
   if (limit && max === 0) fail(`max-scale=0 (unlimited), must be less than ${limit}`, 'max-scale');
   if (limit && max && max > limit) fail(`expected 1 <= ${max} <= ${limit}`, 'max-scale');
-  const activation = number('activation-scale', parseInteger);
+  const activation = checkNumber('activation-scale', parseInteger);
   if (activation !== undefined) {
     const setting = `activation-scale=${activation}`;
     if (min > activation) fail(`min-scale=${min} is greater than ${setting}`, 'activation-scale');
     else if (max && max < activation) fail(`max-scale=${max} is less than ${setting}`, 'activation-scale');
     else if (activation < 2) fail(`${setting} must be greater than 1`, 'activation-scale');
   }
-  const initial = number('initial-scale', parseInteger) ?? 1;
+  const initial = checkNumber('initial-scale', parseInteger) ?? 1;
   if (initial < (config.allowZeroInitialScale ? 0 : 1)) {
     const suffix = initial < 0 ? ' must be greater than 0' : '=0 not allowed by cluster';
     errors.push({ message: `invalid value: ${initial}`, paths: [find(annotations, 'initial-scale').key + suffix] });
   }
 
-  number('panic-window-percentage', parseDecimal, 1, 100);
-  number('panic-threshold-percentage', parseDecimal, 110, 1000);
-  number('target-utilization-percentage', parseDecimal, 1, 100);
-  const target = number('target', parseDecimal);
+  checkNumber('panic-window-percentage', parseDecimal, 1, 100);
+  checkNumber('panic-threshold-percentage', parseDecimal, minPanicThresholdPercentage, maxPanicThresholdPercentage);
+  checkNumber('target-utilization-percentage', parseDecimal, 1, 100);
+  const target = checkNumber('target', parseDecimal);
   if (target !== undefined && target < minTarget) {
     fail(`target ${text('target')} should be at least ${minTarget}`, 'target');
   }
-  const burst = number('target-burst-capacity', parseDecimal) ?? 0;
-  if (burst < 0 && burst !== -1) invalid('target-burst-capacity');
+  const burst = checkNumber('target-burst-capacity', parseDecimal) ?? 0;
+  if (burst < 0 && burst !== unlimitedBurstCapacity) invalid('target-burst-capacity');
 
-  number('scale-to-zero-pod-retention-period', parseDuration, 0, maxWindowMs);
+  checkNumber('scale-to-zero-pod-retention-period', parseDuration, 0, maxWindowMs);
   for (const [name, shortest] of Object.entries({ window: minWindowMs, 'scale-down-delay': 0 })) {
-    const durationMs = number(name, parseDuration, shortest, maxWindowMs) ?? 0;
+    const durationMs = checkNumber(name, parseDuration, shortest, maxWindowMs) ?? 0;
     if (durationMs % 1000 !== 0) fail('must be specified with at most second precision', name);
   }
 
@@ -113,11 +118,13 @@ export function autoscalingSettings(annotations: Annotations, config: Autoscaler
   let capacity = explicitTarget ?? config.concurrencyTarget;
   if (metric === 'rps') capacity = explicitTarget ?? config.rpsTarget;
   else if (containerConcurrency > 0) capacity = Math.min(containerConcurrency, explicitTarget ?? Infinity);
-  const defaultUtilization = metric === 'rps' ? 70 : config.concurrencyTargetPercentage;
+  const defaultUtilization = metric === 'rps' ? defaultRpsUtilizationPercentage : config.concurrencyTargetPercentage;
   const utilization = number('target-utilization-percentage', parseDecimal, 1) ?? defaultUtilization;
   const stableWindowMs = Math.min(maxWindowMs, explicitWindowMs ?? config.stableWindowMs);
   const panicPercentage = number('panic-window-percentage', parseDecimal, 1) ?? config.panicWindowPercentage;
   const panicWindowSeconds = Math.round((stableWindowMs * panicPercentage) / (100 * 1000));
+  const panicThresholdPercentage =
+    number('panic-threshold-percentage', parseDecimal, minPanicThresholdPercentage) ?? config.panicThresholdPercentage;
   return {
     class: scaler,
     metric,
@@ -130,8 +137,9 @@ export function autoscalingSettings(annotations: Annotations, config: Autoscaler
     exponential: exponentialAlgorithms.includes(text('metric-aggregation-algorithm') ?? ''),
     stableWindowMs,
     panicWindowMs: Math.max(1, panicWindowSeconds) * 1000,
-    panicThreshold: (number('panic-threshold-percentage', parseDecimal, 110) ?? config.panicThresholdPercentage) / 100,
-    targetBurstCapacity: number('target-burst-capacity', parseDecimal, -1) ?? config.targetBurstCapacity,
+    panicThreshold: panicThresholdPercentage / 100,
+    targetBurstCapacity:
+      number('target-burst-capacity', parseDecimal, unlimitedBurstCapacity) ?? config.targetBurstCapacity,
     minScale: number('min-scale', parseInteger) ?? config.minScale,
     /** 0 is unlimited. */
     maxScale: number('max-scale', parseInteger) ?? config.maxScale,

@@ -21,6 +21,13 @@ export interface CollectorOptions {
   scrape(ip: string): Promise<Stat>;
 }
 
+interface ActivatorSource {
+  stat: Stat;
+  /** The latest report with traffic that no sample has counted yet. It takes precedence over `stat` once. */
+  unread?: Stat;
+  expired(): boolean;
+}
+
 interface PodSource {
   stat?: Stat;
   error?: string;
@@ -30,7 +37,7 @@ interface PodSource {
 
 export class Collector {
   readonly #options: CollectorOptions;
-  readonly #activators = new Map<string, { stat: Stat; unread?: Stat; expired(): boolean }>();
+  readonly #activators = new Map<string, ActivatorSource>();
   #pods = new Map<string, PodSource>();
 
   constructor(options: CollectorOptions) {
@@ -86,6 +93,7 @@ export class Collector {
     }
     const scraped = [...this.#pods.values()].flatMap(({ stat }) => stat ?? []);
     for (const stat of scraped) add(stat, this.#pods.size / scraped.length);
-    return this.#pods.size > 0 && scraped.length === 0 && total.concurrency === 0 ? undefined : total;
+    const noPodScraped = this.#pods.size > 0 && scraped.length === 0;
+    return noPodScraped && total.concurrency === 0 ? undefined : total;
   }
 }

@@ -20,6 +20,9 @@ export interface Decision {
   blocker?: ScaleDownBlocker;
 }
 
+/** Rounds up, ignoring floating-point noise such as 3.0000000000000004. */
+const roundUp = (value: number) => Math.ceil(Number(value.toPrecision(12)));
+
 export class Decider {
   readonly #load = new TimeWindow();
   readonly #decisions = new TimeWindow();
@@ -36,7 +39,7 @@ export class Decider {
     if (stable === undefined) return undefined;
     const panic = this.#load.average(now, settings.panicWindowMs, exponential) ?? stable;
     const ready = Math.max(1, readyPods);
-    const podsFor = (load: number) => Math.ceil(Number((load / target).toPrecision(12)));
+    const podsFor = (load: number) => roundUp(load / target);
 
     if (podsFor(panic) / ready >= settings.panicThreshold)
       this.#panic = { until: now + stableWindowMs, pods: this.#panic?.pods ?? 0 };
@@ -87,7 +90,7 @@ export class Decider {
 
 function formatArithmetic(load: number, { metric, target }: AutoscalingSettings, pods: number): string {
   // Rounded up, so that a load just above a multiple of the target does not appear to need one pod less.
-  const shown = Math.ceil(Number((load * 100).toPrecision(12))) / 100;
+  const shown = roundUp(load * 100) / 100;
   const requests = shown === 1 ? 'request' : 'requests';
   const unit = metric === 'rps' ? `${requests} per second` : `concurrent ${requests}`;
   return `${shown} ${unit} / target ${Number(target.toFixed(4))} = ${pods} ${pods === 1 ? 'pod' : 'pods'}`;

@@ -12,6 +12,8 @@ import { type BaseReconciler, childMetadata } from './base-reconciler.ts';
 import { hpaClass } from './config.ts';
 import { isInitialized, isReachable, type ScaleTarget } from './scale-plan.ts';
 
+const maxInt32 = 2 ** 31 - 1;
+
 /** The target is a percentage of the request for CPU, MiB for memory, and a value per pod for any other metric. */
 function metricSpec(name: string, target: number): V2MetricSpec {
   if (name === 'cpu')
@@ -29,10 +31,11 @@ function metricSpec(name: string, target: number): V2MetricSpec {
 function hpaSpec({ pa, settings }: ScaleTarget) {
   const { explicitTarget, explicitWindowMs } = settings;
   const rules = explicitWindowMs && { stabilizationWindowSeconds: explicitWindowMs / 1000 };
+  const minScale = isReachable(pa) ? settings.minScale : 0;
   return {
     scaleTargetRef: pa.spec.scaleTargetRef,
-    minReplicas: (isReachable(pa) && settings.minScale) || 1,
-    maxReplicas: settings.maxScale || 2 ** 31 - 1,
+    minReplicas: minScale || 1,
+    maxReplicas: settings.maxScale || maxInt32,
     ...(explicitTarget && { metrics: [metricSpec(settings.metric, Math.ceil(explicitTarget))] }),
     ...(rules && { behavior: { scaleUp: rules, scaleDown: rules } }),
   } satisfies V2HorizontalPodAutoscalerSpec;
@@ -44,7 +47,7 @@ export function addHpaController({ client, informers }: AddonContext, base: Base
   base
     .controller('hpa-autoscaler-controller', hpaClass, async (key, target, context) => {
       if (!target) {
-        // After a change of class, it would compete with the KPA.
+        // After a change of class, a leftover HorizontalPodAutoscaler would compete with the KPA.
         const hpa = informer.lister.getByKey(key);
         if (!hpa || !owners(hpa).includes(key)) return;
         await context.plan({

@@ -19,6 +19,8 @@ import type { ScaleTarget } from './scale-plan.ts';
 
 const scrapeTimeoutMs = 10_000;
 const minActivators = 2;
+const maxInt32 = 2 ** 31 - 1;
+const nanosecondsPerMs = 1e6;
 
 /** Returns the live scalers by "namespace/revision". */
 export function addKpaController(
@@ -66,8 +68,8 @@ export function addKpaController(
     const metric = await ensureOwned(client, context, pa, metricInformer, {
       metadata: childMetadata(pa),
       spec: {
-        stableWindow: settings.stableWindowMs * 1e6,
-        panicWindow: settings.panicWindowMs * 1e6,
+        stableWindow: settings.stableWindowMs * nanosecondsPerMs,
+        panicWindow: settings.panicWindowMs * nanosecondsPerMs,
         scrapeTarget: settings.targetBurstCapacity < 0 ? '' : privateServiceName(pa.metadata.name),
       },
     });
@@ -97,10 +99,8 @@ export function addKpaController(
       });
     }
     const capacity = readyPods.length * settings.capacity + Math.max(0, settings.targetBurstCapacity);
-    const numActivators = Math.min(
-      2 ** 31 - 1,
-      Math.max(minActivators, Math.ceil(capacity / settings.activatorCapacity)),
-    );
+    const neededActivators = Math.ceil(capacity / settings.activatorCapacity);
+    const numActivators = Math.min(maxInt32, Math.max(minActivators, neededActivators));
     await base.ensureServerlessService(context, target, { mode: plan.mode, numActivators });
     await base.updateStatus(context, target, plan);
     await ensureMetric(context, target, scaler.collector.error);

@@ -13,6 +13,10 @@ import { Decider, type Decision } from './decider.ts';
 import { isReachable, planScale, type ScalePlan, type ScaleTarget } from './scale-plan.ts';
 
 const historyLength = 300;
+const sampleIntervalMs = 1000;
+const samplesPerDecision = 2;
+/** The request rate that is recorded while requests are in flight but none has arrived. */
+const minActiveRps = 0.001;
 
 interface ScalerOptions extends CollectorOptions {
   enqueue(): void;
@@ -50,7 +54,7 @@ export class RevisionScaler {
     return plan;
   }
 
-  /** Takes an activator's report. A request for a Revision that should have no pods triggers a decision at once. */
+  /** Takes an activator's report. If the last decision was for no pods, traffic triggers a new one at once. */
   receive(activator: string, stat: Stat): void {
     this.collector.report(activator, stat);
     if (stat.concurrency > 0 && !this.decision?.pods) this.#start();
@@ -84,21 +88,23 @@ export class RevisionScaler {
     let ticks = 0;
     const tick = () => {
       this.#sample();
-      if (ticks++ % 2 === 0) this.#decide();
+      if (ticks++ % samplesPerDecision === 0) this.#decide();
     };
-    this.#cancelTicks = every(this.#options.clusterClock, 1000, tick);
+    this.#cancelTicks = every(this.#options.clusterClock, sampleIntervalMs, tick);
     tick();
   }
 
   #sample(): void {
     const { sks, settings, readyPods } = this.#target;
     const behindActivator = conditionOf(sks, 'ActivatorEndpointsPopulated')?.status === 'True';
-    this.collector.scrape(behindActivator && settings.targetBurstCapacity < 0 ? [] : readyPods, behindActivator);
+    const alwaysBehindActivator = behindActivator && settings.targetBurstCapacity < 0;
+    this.collector.scrape(alwaysBehindActivator ? [] : readyPods, behindActivator);
     const stat = this.collector.sample();
     this.#inFlight = stat?.concurrency ?? 0;
     if (!stat) return;
     // A request that is still waiting needs a pod, even if it arrived before the window began.
-    const load = settings.metric === 'rps' ? stat.rps || Math.min(stat.concurrency, 0.001) : stat.concurrency;
+    const rps = stat.rps || Math.min(stat.concurrency, minActiveRps);
+    const load = settings.metric === 'rps' ? rps : stat.concurrency;
     this.#decider.record(monotonic(this.#options.clusterClock), load, settings);
   }
 

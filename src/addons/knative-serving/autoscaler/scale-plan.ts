@@ -70,8 +70,8 @@ export function planScale(
   let { pods: desired = 0, blocker, adjustment } = decision ?? {};
   const atLeast = (minimum: number, reason: ScaleDownBlocker['reason'], message: string, until?: number) => {
     // On a tie, a permanent rule is a better explanation than one that is about to end.
-    if (minimum > desired || (minimum > 0 && minimum === desired && reason === 'MinScale'))
-      blocker = { reason, message, until };
+    const winsTie = minimum > 0 && minimum === desired && reason === 'MinScale';
+    if (minimum > desired || winsTie) blocker = { reason, message, until };
     if (minimum <= desired) return;
     desired = minimum;
     adjustment = message;
@@ -109,7 +109,8 @@ export function planScale(
   const minReady = Math.min(maxScale || Infinity, Math.max(minScale, isInitialized(pa) ? 1 : initialScale));
   const enoughPods = readyPods.length >= minReady;
   const keepsMode = !decision && sks;
-  const proxy = keepsMode ? sks.spec.mode === 'Proxy' : (decision?.excessBurstCapacity ?? -1) < 0;
+  const lacksBurstCapacity = !decision || decision.excessBurstCapacity < 0;
+  const proxy = keepsMode ? sks.spec.mode === 'Proxy' : lacksBurstCapacity;
   return {
     desired,
     replicas: desired === 0 && blocker ? replicas : desired,
@@ -135,11 +136,8 @@ function activeState(desired: number, enoughPods: boolean, timedOut: boolean): S
 function lastPodBlocker({ pa, sks, settings }: ScaleTarget, now: Instant): ScaleDownBlocker | undefined {
   const { retentionPeriodMs, gracePeriodMs } = settings;
   const active = conditionOf(pa, 'Active');
-  const retainUntil = dateAfter(
-    active?.status === 'False' ? transitionOf(active, now) : now.date,
-    retentionPeriodMs,
-    now,
-  );
+  const inactiveSince = active?.status === 'False' ? transitionOf(active, now) : now.date;
+  const retainUntil = dateAfter(inactiveSince, retentionPeriodMs, now);
   if (isReachable(pa) && now.date < retainUntil) {
     const message = `scale-to-zero-pod-retention-period is ${formatDuration(retentionPeriodMs)}`;
     return { reason: 'RetentionPeriod', message, until: retainUntil };

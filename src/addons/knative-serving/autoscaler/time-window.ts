@@ -1,5 +1,9 @@
 // A sliding window with one value per second. Upstream: pkg/autoscaler/aggregation.
 
+/** In an exponential average, the weight that remains for a value that is one window old. */
+const weightAfterWindow = 0.0001;
+const maxDecayPerSecond = 0.8;
+
 export class TimeWindow {
   #buckets: { second: number; value: number }[] = [];
 
@@ -13,8 +17,9 @@ export class TimeWindow {
 
   /** Seconds without a value do not count as zero. Undefined if there is no value at all. */
   average(now: number, windowMs: number, exponential = false): number | undefined {
-    const decay = exponential ? Math.min(0.8, 0.0001 ** (1000 / windowMs)) : 1;
-    let [sum, weights] = [0, 0];
+    const decay = exponential ? Math.min(maxDecayPerSecond, weightAfterWindow ** (1000 / windowMs)) : 1;
+    let sum = 0;
+    let weights = 0;
     for (const { value } of this.#recent(now, windowMs)) {
       sum = sum * decay + value;
       weights = weights * decay + 1;

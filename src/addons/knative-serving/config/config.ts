@@ -27,7 +27,8 @@ function requireAtMost<T>(values: T, low: keyof T & string, high: keyof T & stri
 /** Each key is a domain, and its value may select Routes by label. Sorted by precedence: most specific first. */
 function parseDomains({ _example, ...data }: Data) {
   // Knative's instructions add a domain to an empty ConfigMap, so the preinstalled one must lose ties.
-  const rank = (name: string) => (name === defaultDomain ? '~' : name);
+  const sortsLast = '~';
+  const rank = (name: string) => (name === defaultDomain ? sortsLast : name);
   return Object.entries(data)
     .map(([name, text]) => {
       const [problem] = isDns1123Subdomain(name);
@@ -75,7 +76,9 @@ const defaultConfig = () =>
 /** The section of the configuration that a ConfigMap sets, if any. Throws if its data is invalid. */
 export function parseConfigMap({ metadata, data = {} }: ConfigMap): Partial<Config> {
   const found = Object.entries(parsers).find(([section]) => metadata.name === `config-${section}`);
-  return found ? { [found[0]]: found[1](data) } : {};
+  if (!found) return {};
+  const [section, parse] = found;
+  return { [section]: parse(data) };
 }
 
 /** Returns a configuration that is updated in place. */

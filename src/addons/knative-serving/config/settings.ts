@@ -45,7 +45,9 @@ const orDisabled = ({ fallback, parse }: Setting<number>) =>
 /** A template must yield a valid name when each of its fields is one. */
 const template = (check: (name: string) => string[], ...fields: string[]) =>
   setting((value) => {
-    const [problem] = check(expandTemplate(value, Object.fromEntries(fields.map((field) => [field, 'a'])), () => 'a'));
+    const sampleName = 'a';
+    const sampleFields = Object.fromEntries(fields.map((field) => [field, sampleName]));
+    const [problem] = check(expandTemplate(value, sampleFields, () => sampleName));
     return problem ? reject(problem) : value;
   });
 const containerName = template(isDns1123Label, 'Name', 'Namespace');

@@ -36,7 +36,8 @@ function conditionsOf(ingress: KnativeIngress, problem: State | undefined, appli
   const waiting = pending('Uninitialized', 'Waiting for load balancer to be ready');
   if (problem?.status === 'False') return { NetworkConfigured: problem, LoadBalancerReady: waiting };
   // Endpoints change as Revisions scale, which must not make a ready Ingress unready.
-  const LoadBalancerReady = isReady(ingress) ? satisfied : (problem ?? (applied ? satisfied : waiting));
+  const current = problem ?? (applied ? satisfied : waiting);
+  const LoadBalancerReady = isReady(ingress) ? satisfied : current;
   return { NetworkConfigured: satisfied, LoadBalancerReady };
 }
 
@@ -70,10 +71,8 @@ export const runKourier: Program = (env, host, apiServer) =>
         keyPair(namespace, name) {
           const secret = secretInformer.lister.get(namespace, name);
           if (!secret) return { ok: false, error: 'not found' };
-          const [certificate, privateKey] = [
-            atob(secret.data?.['tls.crt'] ?? ''),
-            atob(secret.data?.['tls.key'] ?? ''),
-          ];
+          const certificate = atob(secret.data?.['tls.crt'] ?? '');
+          const privateKey = atob(secret.data?.['tls.key'] ?? '');
           const error = tls?.keyPairError({ cert: certificate, key: privateKey });
           if (error !== undefined) return { ok: false, error };
           return { ok: true, value: { certificate, privateKey } };

@@ -43,6 +43,7 @@ export function translate({ ingresses, services, slicesOf, keyPair }: Inputs) {
   const hosts: Record<keyof typeof gateway.ports, VirtualHost[]> = { http: [], https: [], internal: [] };
   const tls: TlsHost[] = [];
 
+  /** Marks its hosts as served and returns true, unless another Ingress already serves one of them. */
   function claimHosts(ingress: KnativeIngress): boolean {
     const taken = hostsOf(ingress).find((host) => served.has(host));
     if (taken)
@@ -67,13 +68,12 @@ export function translate({ ingresses, services, slicesOf, keyPair }: Inputs) {
       endpoints: service && port ? serviceEndpoints(slicesOf(service), port) : [],
       maxRequests: 10_000,
     };
-    if (
+    // A DomainMapping's requests enter the gateway again, with the Route's cluster-local host.
+    const reentersGateway =
       service?.spec?.externalName === gateway.internalHost &&
       served.has(rewriteHost) &&
-      !hostsOf(ingress).includes(rewriteHost)
-    )
-      // A DomainMapping's requests enter the gateway again, with the Route's cluster-local host.
-      cluster.endpoints = [{ ip: '127.0.0.1', port: gateway.ports.internal }];
+      !hostsOf(ingress).includes(rewriteHost);
+    if (reentersGateway) cluster.endpoints = [{ ip: '127.0.0.1', port: gateway.ports.internal }];
     if (percent && !cluster.endpoints.length)
       report(pending('Uninitialized', `Waiting for endpoints of Service "${serviceName}" on port ${servicePort}`));
     clusters.set(name, cluster);
@@ -118,9 +118,9 @@ export function translate({ ingresses, services, slicesOf, keyPair }: Inputs) {
     });
   }
 
-  for (const ingress of ingresses
-    .toSorted((a, b) => (creationOrder(a) < creationOrder(b) ? -1 : 1))
-    .filter(claimHosts)) {
+  const oldestFirst = ingresses.toSorted((a, b) => (creationOrder(a) < creationOrder(b) ? -1 : 1));
+  const accepted = oldestFirst.filter(claimHosts);
+  for (const ingress of accepted) {
     const secured = addCertificates(ingress);
     for (const [i, { hosts: domains = [], visibility, http }] of (ingress.spec?.rules ?? []).entries()) {
       const routes = (http?.paths ?? []).map((path, j) => routeOf(ingress, path, `spec.rules[${i}].http.paths[${j}]`));

@@ -15,10 +15,10 @@ const scalars: Partial<Record<Scalar, Schema>> = {
 };
 
 /** Objects behind a feature flag are `opaque`, which keeps the CRDs small. The webhook checks their types. */
-function schemaOf(shape: Shape, opaque = false): Schema {
+function schemaOf(shape: Shape, { opaque = false } = {}): Schema {
   if (shape.kind === 'scalar') return scalars[shape.scalar] ?? schema.string();
-  if (shape.kind === 'list') return schema.array(schemaOf(shape.items, opaque));
-  if (shape.kind === 'map') return schema.map(schemaOf(shape.values, opaque));
+  if (shape.kind === 'list') return schema.array(schemaOf(shape.items, { opaque }));
+  if (shape.kind === 'map') return schema.map(schemaOf(shape.values, { opaque }));
   return shape.kind === 'any' || opaque ? schema.anyObject() : schema.object(fieldsOf(shape.type));
 }
 
@@ -27,7 +27,8 @@ function fieldsOf(type: string): Record<string, Schema> {
   for (const { name, shape } of findType(type)?.fields ?? []) {
     const rule = fieldMask[type] ? fieldMask[type][name] : true;
     if (rule === true) fields[name] = schemaOf(shape);
-    else if (rule) fields[name] = schema.extend(schemaOf(shape, true), `Requires ${rule} in config-features.`);
+    else if (rule)
+      fields[name] = schema.extend(schemaOf(shape, { opaque: true }), `Requires ${rule} in config-features.`);
   }
   return fields;
 }

@@ -3,6 +3,8 @@
 import type { Container, Lifecycle, Probe } from '../../../api/generated/types.ts';
 import { drainPath, probeHeader, queueAdminPort, queueMetricsPort, servingPort } from './protocol.ts';
 
+const defaultTimeoutSeconds = 300;
+
 interface QueueProxyOptions {
   image: string;
   namespace: string;
@@ -31,7 +33,7 @@ export function queueProxyContainer(options: QueueProxyOptions): Container {
     SERVING_REVISION: options.revision,
     USER_PORT: options.userPort,
     CONTAINER_CONCURRENCY: options.containerConcurrency ?? 0,
-    REVISION_TIMEOUT_SECONDS: options.timeoutSeconds ?? 300,
+    REVISION_TIMEOUT_SECONDS: options.timeoutSeconds ?? defaultTimeoutSeconds,
     REVISION_RESPONSE_START_TIMEOUT_SECONDS: options.responseStartTimeoutSeconds ?? 0,
     REVISION_IDLE_TIMEOUT_SECONDS: options.idleTimeoutSeconds ?? 0,
     // The kubelet expands $(NAME) in values.

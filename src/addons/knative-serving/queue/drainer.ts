@@ -20,7 +20,10 @@ export class Drainer {
   /** Resolves once no request has arrived for `quietMs`, counted from this call at the earliest. */
   async drain(quietMs: number, signal: AbortSignal): Promise<void> {
     this.draining = true;
-    for (let left = quietMs; left >= 1; left = this.#lastRequest + quietMs - monotonic(this.#clock))
-      await sleep(this.#clock, left, signal);
+    let remainingMs = quietMs;
+    while (remainingMs >= 1) {
+      await sleep(this.#clock, remainingMs, signal);
+      remainingMs = this.#lastRequest + quietMs - monotonic(this.#clock);
+    }
   }
 }

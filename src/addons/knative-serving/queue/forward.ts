@@ -8,6 +8,8 @@ import { onResponseEnd } from '../../../lib/http/body.ts';
 import { HttpError, type HttpResponse, textResponse } from '../../../lib/http/message.ts';
 import type { RevisionSpec } from '../api/types.ts';
 
+const defaultTimeoutSeconds = 300;
+
 interface ForwardOptions {
   clock: Clock;
   /** Aborts when the client disconnects. */
@@ -35,7 +37,11 @@ export async function forward(
   const abort = (reason: unknown) => controller.abort(reason);
   const startTimer = (seconds: number) => clock.after(seconds * 1000, () => abort(new HttpError(504, timeoutMessage)));
   let cancelTimer = startTimer(
-    Math.min(timeoutSeconds || 300, responseStartTimeoutSeconds || Infinity, idleTimeoutSeconds || Infinity),
+    Math.min(
+      timeoutSeconds || defaultTimeoutSeconds,
+      responseStartTimeoutSeconds || Infinity,
+      idleTimeoutSeconds || Infinity,
+    ),
   );
   const cleanups = [() => cancelTimer(), onAbort(signal, () => abort(signal.reason))];
   const finish = () => {

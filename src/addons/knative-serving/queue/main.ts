@@ -27,6 +27,8 @@ import { RequestStats } from './request-stats.ts';
 const quietPeriodMs = 30_000;
 /** How long the user container's preStop hook waits for this container's SIGTERM. */
 const sigtermWaitMs = 3000;
+/** The queue holds this many requests for each one that may run at a time. */
+const queueDepthFactor = 10;
 
 export async function runQueueProxy(env: Env, host: ContainerHost): Promise<void> {
   const { clock } = host;
@@ -40,7 +42,7 @@ export async function runQueueProxy(env: Env, host: ContainerHost): Promise<void
   };
   const limit = setting('CONTAINER_CONCURRENCY') || Infinity;
   let active = 0;
-  const breaker = new Breaker(10 * limit, () => (active < limit ? ++active : undefined));
+  const breaker = new Breaker(queueDepthFactor * limit, () => (active < limit ? ++active : undefined));
   const direct = new RequestStats(clock);
   const proxied = new RequestStats(clock);
   const drainer = new Drainer(env.clock);

@@ -44,7 +44,8 @@ export function readinessProber(host: ContainerHost, probe: Probe, userPort: num
       }
       const headers = new HttpHeaders({ 'user-agent': 'kube-probe/1.36', accept: '*/*' });
       for (const { name, value } of httpGet.httpHeaders ?? []) headers.set(name, value);
-      const target = (httpGet.path ?? '').replace(/^\/?/, '/');
+      const path = httpGet.path ?? '';
+      const target = path.startsWith('/') ? path : `/${path}`;
       const response = await client.request(address, { target, headers, signal });
       discard(response);
       return response.status < 400
@@ -59,7 +60,8 @@ export function readinessProber(host: ContainerHost, probe: Probe, userPort: num
 
   async function probeAggressively(): Promise<string | undefined> {
     const start = monotonic(clock);
-    for (let successes = 0; ; ) {
+    let successes = 0;
+    for (;;) {
       const failure = await probeOnce();
       successes = failure ? 0 : successes + 1;
       if (successes >= (probe.successThreshold || 1)) return undefined;

@@ -4,6 +4,8 @@ import type { Clock } from '../../../env/clock.ts';
 import { monotonic } from '../../../lib/async/date-steps.ts';
 import type { Stat } from './protocol.ts';
 
+const minActiveConcurrency = 0.001;
+
 export class RequestStats {
   readonly #clock: Clock;
   #inFlight = 0;
@@ -32,7 +34,7 @@ export class RequestStats {
     const average = elapsed > 0 ? this.#requestMs / elapsed : this.#inFlight;
     const stat = {
       // A request that is too short for the clock's resolution must still prevent scaling to zero.
-      concurrency: Math.max(average, this.#requests > 0 ? 0.001 : 0),
+      concurrency: Math.max(average, this.#requests > 0 ? minActiveConcurrency : 0),
       rps: (this.#requests * 1000) / (elapsed || 1000),
     };
     this.#requests = this.#requestMs = 0;

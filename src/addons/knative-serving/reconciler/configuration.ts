@@ -10,6 +10,8 @@ import { configurations, revisions } from '../api/resources.ts';
 import type { Configuration, Revision } from '../api/types.ts';
 import { addReconciler, generationOf, isRejection, labelKey, type ServingContext } from './reconciler.ts';
 
+const creationRetryMs = 10_000;
+
 function makeRevision(configuration: Configuration, now: number): Revision {
   const { name, namespace, uid = '', generation, labels = {}, annotations = {} } = configuration.metadata;
   const { metadata = {}, spec } = configuration.spec.template;
@@ -69,7 +71,7 @@ export function addConfigurationController(serving: ServingContext): void {
         await setStatus({
           dependents: { Ready: failed('RevisionFailed', `Revision creation failed with message: ${message}.`) },
         });
-        return { requeueAfterMs: 10_000 };
+        return { requeueAfterMs: creationRetryMs };
       }
 
       let latest = informer.lister.get(namespace, name);
@@ -88,10 +90,9 @@ export function addConfigurationController(serving: ServingContext): void {
         recorder.event(configuration, 'Normal', 'Created', `Created Revision "${name}"`, { trace });
       }
       const isOwned = ({ metadata }: Revision) => isControlledBy(metadata, configuration);
-      if (
-        !isOwned(latest) ||
-        (generationOf(latest) !== generationOf(desired) && !semanticEqual(latest.spec, desired.spec))
-      )
+      const conflicts = (existing: Revision) =>
+        generationOf(existing) !== generationOf(desired) && !semanticEqual(existing.spec, desired.spec);
+      if (!isOwned(latest) || conflicts(latest))
         return creationFailed(`revisions.serving.knative.dev "${name}" already exists`);
 
       const previous = configuration.status?.latestReadyRevisionName;

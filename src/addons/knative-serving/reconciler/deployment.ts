@@ -13,6 +13,8 @@ import { type Config, withDefaultResources } from '../config/config.ts';
 import { queueProxyContainer, userContainerLifecycle } from '../queue/container.ts';
 import { childMetadata } from './reconciler.ts';
 
+const defaultUserPort = 8080;
+
 export function revisionChildMetadata(revision: Revision, annotations?: Record<string, string>): ObjectMeta {
   const { name, uid = '', labels } = revision.metadata;
   return childMetadata(
@@ -37,7 +39,7 @@ function makePodSpec(revision: Revision, { deployment }: Config): PodSpec {
     structuredClone(revision.spec);
   const main = servingContainer(pod);
   if (!main) throw new Error('exactly one container must have a port');
-  const userPort = main.ports?.[0]?.containerPort || 8080;
+  const userPort = main.ports?.[0]?.containerPort || defaultUserPort;
   main.ports = [{ name: 'user-port', containerPort: userPort }];
   addEnv(main, { PORT: String(userPort) });
   for (const probe of probeNames.map((field) => main[field])) {

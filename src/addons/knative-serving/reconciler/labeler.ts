@@ -3,8 +3,8 @@
 
 import { type KubernetesObject, keyOf, referenceTo } from '../../../client/index.ts';
 import { rfc3339 } from '../../../env/clock.ts';
-import { annotationKeys, labelKeys } from '../api/names.ts';
 import { configurations, revisions, routes } from '../api/resources.ts';
+import { annotationKeys, labelKeys } from '../api/routeNames.ts';
 import type { Revision } from '../api/types.ts';
 import { addReconciler, generationOf, type ServingContext } from './reconciler.ts';
 
@@ -23,7 +23,7 @@ export function addLabeler(serving: ServingContext): void {
       generationOf(revision) < (configuration?.metadata.generation ?? 0) &&
       name !== latestCreatedRevisionName &&
       name !== latestReadyRevisionName;
-    const names = routeInformer.lister
+    const routeNames = routeInformer.lister
       .list(namespace)
       .filter(({ spec, status }) =>
         [...(spec.traffic ?? []), ...(status?.traffic ?? [])].some(
@@ -35,8 +35,9 @@ export function addLabeler(serving: ServingContext): void {
       .join(',');
     const current = labels[labelKeys.routingState];
     const unrouted = current === 'pending' && !superseded ? 'pending' : 'reserve';
-    const state = names ? 'active' : unrouted;
-    return state === current && names === (annotations[annotationKeys.routes] ?? '') ? undefined : { state, names };
+    const state = routeNames ? 'active' : unrouted;
+    const isUnchanged = state === current && routeNames === (annotations[annotationKeys.routes] ?? '');
+    return isUnchanged ? undefined : { state, routeNames };
   }
 
   const outdated = ({ metadata }: KubernetesObject) =>
@@ -45,16 +46,16 @@ export function addLabeler(serving: ServingContext): void {
   addReconciler(serving, 'labeler-controller', revisions, async (revision, { plan, trace }) => {
     const change = changeOf(revision);
     if (!change) return;
-    const { state, names } = change;
+    const { state, routeNames } = change;
     await plan({
       subject: referenceTo(revision),
-      saw: { routes: names || 'none' },
+      saw: { routes: routeNames || 'none' },
       intent: { type: 'setRoutingState', state },
     });
     const metadata = {
       labels: { [labelKeys.routingState]: state },
       annotations: {
-        [annotationKeys.routes]: names || null,
+        [annotationKeys.routes]: routeNames || null,
         [annotationKeys.routingStateModified]: rfc3339(env.clock.now()),
       },
     };

@@ -7,6 +7,9 @@ import { labelKeys } from '../api/names.ts';
 import { revisions } from '../api/resources.ts';
 import type { ServingContext } from './reconciler.ts';
 
+/** Matches the name in a field path such as "spec.containers{app}". */
+const containerInFieldPath = /\{(?<container>.*)\}/;
+
 function needsResolving(image: string, skipped: string): boolean {
   const parsed = parseImageReference(image);
   if ('error' in parsed || parsed.digest) return false;
@@ -16,7 +19,7 @@ function needsResolving(image: string, skipped: string): boolean {
 
 export function addLocalImageController({ informers, config, controller, recorder }: ServingContext): void {
   const revisionInformer = informers.of(revisions);
-  // The revision controller adds its index.
+  // The revision controller adds the index 'revision' to this informer.
   const podInformer = informers.of(pods, { labelSelector: labelKeys.revisionUid });
   const eventInformer = informers.of(events, { fieldSelector: `reason=${localImageReason}` });
   /** The names of the containers with a local image, by Revision. They outlast the pods and their Events. */
@@ -34,7 +37,8 @@ export function addLocalImageController({ informers, config, controller, recorde
     // A Revision is immutable, so one that no Route uses has already been replaced.
     const isReplaced = revision.metadata.labels?.[labelKeys.routingState] === 'reserve';
     const ownPods = podInformer.lister.byIndex('revision', revision.metadata.uid ?? '');
-    for (const object of isReplaced ? [] : [revision, ...ownPods])
+    const objectsToWarn = isReplaced ? [] : [revision, ...ownPods];
+    for (const object of objectsToWarn)
       for (const { image } of unresolvable)
         recorder.event(
           object,
@@ -47,7 +51,8 @@ export function addLocalImageController({ informers, config, controller, recorde
     const revision = podInformer.lister.get(namespace, name)?.metadata.labels?.[labelKeys.revision];
     if (!revision) return [];
     const key = namespacedKey(namespace, revision);
-    localContainers.set(key, new Set(localContainers.get(key)).add(/\{(.*)\}/.exec(fieldPath)?.[1] ?? ''));
+    const { container = '' } = containerInFieldPath.exec(fieldPath)?.groups ?? {};
+    localContainers.set(key, new Set(localContainers.get(key)).add(container));
     return [key];
   });
 }

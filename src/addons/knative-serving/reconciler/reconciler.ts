@@ -30,6 +30,9 @@ import type { Config } from '../config/config.ts';
 
 export type ServingContext = AddonContext & { config: Config };
 
+const staleCacheRetryMs = 1000;
+const childErrorRetryMs = 10_000;
+
 /** Keys that describe one object, and are not copied to its children. */
 const ownKeys = [
   'kubectl.kubernetes.io/last-applied-configuration',
@@ -115,7 +118,7 @@ interface ChildOptions {
   /** Keeps labels and annotations that others have added. */
   merge?: boolean;
   preserve?: string[];
-  /** Ends the plan, after "update Ingress hello". */
+  /** The text that follows "update Ingress hello" in the description of the plan. */
   purpose?: string;
 }
 
@@ -201,11 +204,11 @@ export function addReconciler<T extends KnativeObject>(
         return await reconcile(object, run);
       } catch (error) {
         // The cache is behind.
-        if (isNotFound(error) || isAlreadyExists(error)) return { requeueAfterMs: 1000 };
+        if (isNotFound(error) || isAlreadyExists(error)) return { requeueAfterMs: staleCacheRetryMs };
         if (!isConflict(error)) addon.recorder.event(object, 'Warning', 'InternalError', messageOf(error));
         if (!(error instanceof ChildError)) throw error;
         await run.setStatus({ dependents: error.conditions });
-        return { requeueAfterMs: 10_000 };
+        return { requeueAfterMs: childErrorRetryMs };
       }
     })
     .watch(informer)

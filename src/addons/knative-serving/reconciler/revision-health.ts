@@ -13,12 +13,12 @@ function containerFailure(pods: Pod[], initialized: boolean): State | undefined 
     const { reason = '', message } = state?.waiting ?? {};
     if (['ErrImagePull', 'ImagePullBackOff', 'ErrImageNeverPull'].includes(reason))
       return failed('ContainerMissing', `Unable to fetch image "${image}": ${message}`);
-    const exit = name !== 'queue-proxy' && (!initialized || reason === 'CrashLoopBackOff') && lastState?.terminated;
-    if (exit)
-      return failed(
-        `ExitCode${exit.exitCode}`,
-        `Container failed with: ${exit.message || (exit.exitCode ? exit.reason : 'container exited with no error')}`,
-      );
+    const exitIsFailure = name !== 'queue-proxy' && (!initialized || reason === 'CrashLoopBackOff');
+    const exit = lastState?.terminated;
+    if (exitIsFailure && exit) {
+      const fallback = exit.exitCode ? exit.reason : 'container exited with no error';
+      return failed(`ExitCode${exit.exitCode}`, `Container failed with: ${exit.message || fallback}`);
+    }
   }
   return undefined;
 }

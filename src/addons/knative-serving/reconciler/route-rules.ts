@@ -19,7 +19,7 @@ interface Address {
   url: string;
 }
 
-/** The visibility label counts on the Route, and on the placeholder Service of a single tag. */
+/** The visibility label is read from the Route, and from the placeholder Service of a single tag. */
 export function addressOf(
   { metadata }: Route,
   tag: string | undefined,
@@ -57,16 +57,16 @@ export function rulesOf(
   namespace: string,
   { features }: Config,
 ): IngressRule[] {
-  const splits = (tag?: string) =>
-    splitsOf(
-      tag ? targets.filter((target) => target.tag === tag).map((target) => ({ ...target, percent: 100 })) : targets,
-      namespace,
-    );
+  function splits(tag?: string): IngressSplit[] {
+    if (!tag) return splitsOf(targets, namespace);
+    const tagged = targets.filter((target) => target.tag === tag).map((target) => ({ ...target, percent: 100 }));
+    return splitsOf(tagged, namespace);
+  }
 
   /** @param reachable the tags that a header may select */
-  function pathsOf(own: string | undefined, reachable: Address[]): IngressPath[] {
-    if (!features['tag-header-based-routing']) return [{ splits: splits(own) }];
-    if (own) return [{ splits: splits(own), appendHeaders: { [tagHeader]: own } }];
+  function pathsOf(ownTag: string | undefined, reachable: Address[]): IngressPath[] {
+    if (!features['tag-header-based-routing']) return [{ splits: splits(ownTag) }];
+    if (ownTag) return [{ splits: splits(ownTag), appendHeaders: { [tagHeader]: ownTag } }];
     return [
       ...reachable.flatMap(({ tag }) => (tag ? { headers: { [tagHeader]: { exact: tag } }, splits: splits(tag) } : [])),
       { splits: splits(), appendHeaders: { 'Knative-Serving-Default-Route': 'true' } },

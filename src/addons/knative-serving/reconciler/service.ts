@@ -26,10 +26,9 @@ export function addServiceController(serving: ServingContext): void {
     const ConfigurationsReady = readinessOf(configuration, outOfDate('Configuration'));
     // A name chosen by the user may belong to a different Revision, which must not receive the traffic.
     const chosenName = template.metadata?.name;
-    if (
-      chosenName &&
-      (!isObserved(configuration) || (isFailed(configuration) && latestCreatedRevisionName !== chosenName))
-    )
+    const nameMayBeTaken =
+      !isObserved(configuration) || (isFailed(configuration) && latestCreatedRevisionName !== chosenName);
+    if (chosenName && nameMayBeTaken)
       return setStatus({ fields: latest, dependents: { ConfigurationsReady, RoutesReady: outOfDate('Route') } });
 
     const targets = traffic.map((target) => (target.revisionName ? target : { ...target, configurationName: name }));

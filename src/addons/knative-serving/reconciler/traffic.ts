@@ -27,7 +27,7 @@ export function resolveTraffic(
 
   function latest(name: string): string | State {
     const configuration = configurations.get(namespace, name);
-    // A Service creates its Configuration first, so that one is only missing from the cache.
+    // A Service creates its Configuration first, so a Service's own can be missing only from the cache.
     if (!configuration && route.metadata.labels?.[labelKeys.service] !== name) return notFound('Configuration', name);
     const ready = configuration?.status?.latestReadyRevisionName;
     if (ready) return pinned(ready);

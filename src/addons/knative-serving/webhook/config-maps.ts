@@ -13,7 +13,8 @@ export function validateConfigMap(configMap: ConfigMap, old: ConfigMap | undefin
   const { network, domain } = parseConfigMap(configMap);
   const { _example: example, ...data } = configMap.data ?? {};
   const warnings = [...checkIngressClass(network?.['ingress-class'])];
-  if (example && example !== (old?.data?.['_example'] ?? example))
+  const oldExample = old?.data?.['_example'] ?? example;
+  if (example && example !== oldExample)
     warnings.push('"_example" has no effect; to change a setting, add its key directly under "data"');
   if (domain) {
     const [used, ...others] = domain.filter((entry) => !entry.selector.length && entry.name !== defaultDomain);

@@ -48,9 +48,11 @@ export function setDefaults(object: KnativeObject, old: KnativeObject | undefine
 
   const { creator, lastModifier } = annotationKeys;
   const previous = old?.metadata.annotations;
+  const existingCreator = old && (metadata.annotations?.[creator] ?? previous?.[creator]);
+  const retainedModifier = deepEqual(spec, old?.spec) ? previous?.[lastModifier] : undefined;
   metadata.annotations = {
     ...metadata.annotations,
-    [creator]: (old && (metadata.annotations?.[creator] ?? previous?.[creator])) || user,
-    [lastModifier]: (deepEqual(spec, old?.spec) && previous?.[lastModifier]) || user,
+    [creator]: existingCreator || user,
+    [lastModifier]: retainedModifier || user,
   };
 }

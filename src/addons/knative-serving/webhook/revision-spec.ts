@@ -37,11 +37,17 @@ function* maskedFields(value: unknown, shape: Shape, path: string, features: Fea
   if (shape.kind !== 'object' || !isObject(value)) return;
   const mask = fieldMask[shape.type];
   for (const field of findType(shape.type)?.fields ?? []) {
-    const [child, at] = [value[field.name], `${path}.${field.name}`];
-    if (!child || (field.shape.kind !== 'object' && typeof child === 'object' && !Object.keys(child).length)) continue;
+    const child = value[field.name];
+    const at = `${path}.${field.name}`;
+    if (!child) continue;
+    const isEmptyListOrMap = field.shape.kind !== 'object' && typeof child === 'object' && !Object.keys(child).length;
+    if (isEmptyListOrMap) continue;
     const rule = mask ? mask[field.name] : true;
     if (rule === true || (rule && features[rule])) yield* maskedFields(child, field.shape, at, features);
-    else yield* [disallowed(at), ...(rule ? [featureHint(at, rule)] : [])];
+    else {
+      yield disallowed(at);
+      if (rule) yield featureHint(at, rule);
+    }
   }
 }
 
@@ -112,7 +118,8 @@ function* validateContainer(container: Container, spec: RevisionSpec, path: stri
     yield* exactlyOne(source, ['configMapRef', 'secretRef'], `${path}.envFrom`);
   if (port && isServing) yield* validatePort(port, `${path}.ports`);
   for (const field of probeNames) {
-    const [probe, at] = [container[field], `${path}.${field}`];
+    const probe = container[field];
+    const at = `${path}.${field}`;
     if (!probe) continue;
     if (spec.initContainers?.includes(container)) yield fieldError('field not allowed in an init container', at);
     else if (isServing || features['multi-container-probing']) yield* validateProbe(probe, port?.name || 'http', at);

@@ -67,7 +67,8 @@ function* validateRevisionAnnotations(
     yield { ...error, paths: error.paths.map((key) => (key ? `${path}.${key}` : path)) };
   const text = annotations[annotationKeys.progressDeadline];
   if (!text) return;
-  const [deadline, at] = [parseDuration(text), `${path}.${annotationKeys.progressDeadline}`];
+  const deadline = parseDuration(text);
+  const at = `${path}.${annotationKeys.progressDeadline}`;
   if (deadline === undefined) yield invalidValue(text, at);
   else if (deadline % 1000) yield fieldError(`progress-deadline=${text} is not at second precision`, at);
   else if (deadline <= 0) yield fieldError(`progress-deadline=${text} must be positive`, at);
@@ -85,7 +86,8 @@ function* validateTemplate(object: Configuration, old: Configuration | undefined
   if (metadata.labels?.[labelKeys.visibility] && !object.metadata.labels?.[labelKeys.visibility])
     yield `the label ${labelKeys.visibility} has no effect on a template; put it under metadata.labels`;
   if (!metadata.name) return;
-  const [prefix, at] = [`${object.metadata.name}-`, 'spec.template.metadata.name'];
+  const prefix = `${object.metadata.name}-`;
+  const at = 'spec.template.metadata.name';
   yield* validateName(metadata.name, at);
   if (!metadata.name.startsWith(prefix)) yield invalidValue(`"${metadata.name}" must have prefix "${prefix}"`, at);
   if (metadata.name === old?.spec.template.metadata?.name)
@@ -100,7 +102,9 @@ function* validateTraffic({ kind, spec: { traffic = [] } }: Route): Findings {
   const tags = new Map<string, string>();
   for (const [target, at] of indexed(traffic, 'spec.traffic')) {
     const { tag, revisionName = '', latestRevision } = target;
-    if (latestRevision === !!revisionName)
+    const isPinned = Boolean(revisionName);
+    // Exactly one of the two must be set.
+    if (latestRevision === isPinned)
       yield fieldError(
         `may not set revisionName "${revisionName}" when latestRevision is ${latestRevision}`,
         `${at}.latestRevision`,

@@ -68,8 +68,12 @@ const findCondition = ({ status }: WithConditions, type: string) =>
 const condition = (type: string) => (object: WithConditions) =>
   conditionRows('condition', findCondition(object, type)?.status);
 
-const unitOf = (resource: string) =>
-  resource === 'cpu' ? 'core' : /^(memory$|ephemeral-storage$|hugepages-)/.test(resource) ? 'byte' : 'integer';
+const measuredInBytes = /^(memory$|ephemeral-storage$|hugepages-)/;
+
+function unitOf(resource: string): string {
+  if (resource === 'cpu') return 'core';
+  return measuredInBytes.test(resource) ? 'byte' : 'integer';
+}
 
 const resourceRows = (amounts: Record<string, string | number> = {}, labels?: Labels): Row[] =>
   Object.entries(amounts).map(([resource, amount]) => [

@@ -10,6 +10,8 @@ import type { Program } from '../../addon.ts';
 import { type Messages, port, type Review, serviceCaller } from './services.ts';
 
 const maxRatedProducts = 1000;
+const maxRatingBytes = 4096;
+const delayedVersionMs = 7000;
 
 const details = {
   author: 'Anonymous',
@@ -53,9 +55,9 @@ export const reviewsProgram =
     const { ENABLE_RATINGS, STAR_COLOR: color = starColor ?? 'black', CLUSTER_NAME: clustername = 'null' } = host.env;
     const showsRatings = ENABLE_RATINGS ? ENABLE_RATINGS.toLowerCase() === 'true' : starColor !== undefined;
     // The fault injection task depends on v2 waiting longer than productpage does.
-    const timeout = color === 'black' ? 10_000 : 2500;
+    const timeoutMs = color === 'black' ? 10_000 : 2500;
     return serve(host, 'reviews', async (id, { headers }) => {
-      const result = showsRatings ? await call('ratings', String(id), headers, timeout) : undefined;
+      const result = showsRatings ? await call('ratings', String(id), headers, timeoutMs) : undefined;
       const withRating = (review: Review): Review => {
         const stars = result?.value?.ratings?.[review.reviewer];
         const rating = stars === undefined ? { error: 'Ratings service is currently unavailable' } : { stars, color };
@@ -74,10 +76,10 @@ export const runRatings: Program = (env, host) => {
   return serve(host, 'ratings', async (id, request) => {
     if (request.method === 'POST') {
       if (id >= maxRatedProducts) return jsonResponse(404, { error: 'no such product' });
-      posted.set(id, await readJson(request, 4096));
+      posted.set(id, await readJson(request, maxRatingBytes));
     } else if (randomInt(env.random, 2) === 0) {
       if (version === 'v-faulty') return jsonResponse(503, { error: 'Service unavailable' });
-      if (version === 'v-delayed') await sleep(host.clock, 7000, request.signal);
+      if (version === 'v-delayed') await sleep(host.clock, delayedVersionMs, request.signal);
     }
     return jsonResponse(200, { id, ratings: posted.get(id) ?? { Reviewer1: 5, Reviewer2: 4 } });
   });

@@ -14,7 +14,8 @@ import type { Program } from '../../addon.ts';
 import { indexPage, product, productPage, unavailable } from './pages.ts';
 import { type Messages, port, serviceCaller } from './services.ts';
 
-const timeout = 3000;
+const timeoutMs = 3000;
+const maxFormBytes = 4096;
 const productPath = /^\/api\/v1\/products\/(?<id>\w+)(?:\/(?<service>reviews|ratings))?$/;
 const sessionCookie = /(?:^|[;,] *)(?<cookie>session=[^;,]*)/;
 const controlCharacters = /\p{Cc}/gu;
@@ -25,8 +26,8 @@ export const runProductPage: Program = async (_, host) => {
 
   /** Retries a failed call to reviews once, as upstream does. Istio's "Request Timeouts" task relies on that. */
   async function get<Service extends keyof Messages>(service: Service, id: string, headers: HttpHeaders) {
-    const result = await call(service, id, headers, timeout);
-    if (!result.value && service === 'reviews') return call(service, id, headers, timeout);
+    const result = await call(service, id, headers, timeoutMs);
+    if (!result.value && service === 'reviews') return call(service, id, headers, timeoutMs);
     return result;
   }
 
@@ -67,7 +68,7 @@ function userOf(headers: HttpHeaders): string {
 
 async function signIn(request: ServerRequest): Promise<HttpResponse> {
   if (request.method !== 'POST') return textResponse(405, 'Method Not Allowed\n', { allow: 'POST' });
-  const form = new URLSearchParams(await readText(request, 4096));
+  const form = new URLSearchParams(await readText(request, maxFormBytes));
   return redirectWithSession(encodeURIComponent(form.get('username') ?? queryOf(request).get('username') ?? ''));
 }
 

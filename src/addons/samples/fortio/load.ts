@@ -55,7 +55,9 @@ export async function generateLoad(host: ContainerHost, options: Options, interr
   if (initialError && !options.allowInitialErrors)
     throw new Error(`Aborting because of a failed warmup call (see -allow-initial-errors): ${initialError}`);
 
-  const [times, headerSizes, totalSizes] = [new Histogram(), new Counter(), new Counter()];
+  const times = new Histogram();
+  const headerSizes = new Counter();
+  const totalSizes = new Counter();
   const codes = new Map<number, number>();
   async function measure(client: UrlClient) {
     const sent = monotonic(clock);
@@ -68,7 +70,8 @@ export async function generateLoad(host: ContainerHost, options: Options, interr
     return code !== socketError;
   }
   // Within a hollow node a request can take no time at all, and an unpaced thread would never yield.
-  const interval = Math.max(1, qps && (1000 * connections) / qps);
+  const minIntervalMs = 1;
+  const interval = qps ? Math.max(minIntervalMs, (1000 * connections) / qps) : minIntervalMs;
   const start = monotonic(clock);
   await Promise.all(
     clients.map((client, thread) => {

@@ -15,7 +15,7 @@ import { pickWeighted } from '../shared/weighted.ts';
 import { fetchOnce, generateLoad } from './load.ts';
 import { parseOptions, usage } from './options.ts';
 
-const maxEchoDelay = 1500;
+const maxEchoDelayMs = 1500;
 
 export const runFortio: Program = async ({ random }, host) => {
   const [, subcommand = host.print ? 'help' : 'server', ...args] = host.command;
@@ -48,7 +48,7 @@ async function serveEcho(host: ContainerHost, random: Random, args: string[]): P
     const choose = (name: string) => pickWeighted(random, queryOf(request).get(name) ?? '', 100) ?? '';
     const body = await readBytes(request);
     const delay = parseDuration(choose('delay')) ?? 0;
-    if (delay > 0) await sleep(host.clock, Math.min(delay, maxEchoDelay), request.signal);
+    if (delay > 0) await sleep(host.clock, Math.min(delay, maxEchoDelayMs), request.signal);
     const status = choose('status') || '200';
     return { ...textResponse(/^[2-5]\d\d$/.test(status) ? Number(status) : 400), body };
   });

@@ -7,6 +7,8 @@ import { HttpHeaders } from '../../../lib/http/message.ts';
 import { parseHttpUrl } from '../shared/client.ts';
 
 const maxConnections = 256;
+const defaultTimeoutMs = 3000;
+const headerField = /^(?<name>[\w-]+):\s*(?<value>.*)$/;
 
 export const usage = `Drydock's implementation of fortio, for plain HTTP/1.1.
 
@@ -42,7 +44,7 @@ export function parseOptions(args: readonly string[]) {
   if (contentType) headers.set('content-type', contentType);
   if (text('keepalive') && !isOn('keepalive')) headers.set('connection', 'close');
   for (const header of all('H')) {
-    const [, name, value = ''] = /^([\w-]+):\s*(.*)$/.exec(header) ?? [];
+    const { name, value = '' } = headerField.exec(header)?.groups ?? {};
     if (!name) throw new UsageError(`invalid extra header '${header}', expecting Key: Value`);
     headers.set(name, value);
   }
@@ -53,7 +55,7 @@ export function parseOptions(args: readonly string[]) {
     calls,
     duration: calls ? 0 : Math.max(0, number('t', '5s', parseDuration)),
     qps: Math.max(0, number('qps', '8', parseNumber)),
-    timeout: Math.max(0, number('timeout', '0', parseDuration)) || 3000,
+    timeout: Math.max(0, number('timeout', '0', parseDuration)) || defaultTimeoutMs,
     percentiles,
     curl: isOn('curl'),
     allowInitialErrors: isOn('allow-initial-errors'),

@@ -7,13 +7,15 @@ import { type Random, randomInt, randomUuid } from '../../../env/random.ts';
 import { readText } from '../../../lib/http/body.ts';
 import { type HttpResponse, pathOf, queryOf, textResponse } from '../../../lib/http/message.ts';
 import type { ServerRequest } from '../../../lib/http/server.ts';
+import { pushTo } from '../../../lib/maps.ts';
 import { parseJson } from '../shared/client.ts';
 import { asGoHeaders } from '../shared/headers.ts';
 import { html, pageResponse } from '../shared/html.ts';
 import { pickWeighted } from '../shared/weighted.ts';
 
-const maxDelay = 10_000;
+const maxDelayMs = 10_000;
 const maxBytes = 100 * 1024;
+const maxRequestBytes = 2 ** 20;
 const methodPaths = ['get', 'post', 'put', 'patch', 'delete', 'head'];
 const index = `Endpoints: /get /post /put /patch /delete /head /anything /headers /ip /user-agent /hostname /uuid /html
 /status/CODE /status/CODE:WEIGHT,CODE:WEIGHT /delay/SECONDS /redirect/TIMES /bytes/COUNT /response-headers?NAME=VALUE
@@ -33,7 +35,7 @@ export async function respond(
   const { method, headers, target } = request;
   const isGo = implementation === 'go';
   const [, endpoint = '', argument = ''] = pathOf(request).split('/');
-  const data = await readText(request, 2 ** 20);
+  const data = await readText(request, maxRequestBytes);
   const origin = headers.get('x-forwarded-for')?.split(',')[0] ?? request.info.source.ip;
   const json = (value: object) =>
     textResponse(200, `${JSON.stringify(value, null, 2)}\n`, {
@@ -42,7 +44,7 @@ export async function respond(
   const invalid = (what: string) => textResponse(400, `Invalid ${what}\n`);
   const parameters = (all: URLSearchParams) => {
     const grouped = new Map<string, string[]>();
-    for (const [name, value] of all) if (!grouped.get(name)?.push(value)) grouped.set(name, [value]);
+    for (const [name, value] of all) pushTo(grouped, name, value);
     return Object.fromEntries(
       [...grouped].map(([name, values]) => [name, isGo || values.length > 1 ? values : values[0]]),
     );
@@ -82,9 +84,9 @@ export async function respond(
       return /^[2-5]\d\d$/.test(status) ? statusResponse(Number(status)) : invalid('status code');
     }
     case 'delay': {
-      const delay = parseDuration(argument) ?? parseDuration(`${argument}s`) ?? -1;
-      if (delay < 0) return invalid('duration');
-      await sleep(host.clock, Math.min(delay, maxDelay), request.signal);
+      const delay = parseDuration(argument) ?? parseDuration(`${argument}s`);
+      if (delay === undefined || delay < 0) return invalid('duration');
+      await sleep(host.clock, Math.min(delay, maxDelayMs), request.signal);
       return echo();
     }
     case 'redirect':

@@ -9,8 +9,9 @@ import { type ClientRequest, HttpClient } from '../../../lib/http/client.ts';
 import { HttpHeaders, type HttpResponse } from '../../../lib/http/message.ts';
 import type { Duplex } from '../../../lib/socket.ts';
 
-/** A lookup takes several trips into an emulated node. */
-const dnsCacheTime = 5000;
+/** A lookup takes several calls into an emulated node. */
+const dnsCacheTimeMs = 5000;
+const maxDescribedLength = 300;
 
 type Request = Omit<ClientRequest, 'target'>;
 
@@ -70,7 +71,7 @@ export class UrlClient {
     const cached = this.#addresses.get(name);
     if (cached && now < cached.expires) return cached.ip;
     const [ip = ''] = await this.#host.resolve(name);
-    this.#addresses.set(name, { ip, expires: now + dnsCacheTime });
+    this.#addresses.set(name, { ip, expires: now + dnsCacheTimeMs });
     return ip;
   }
 }
@@ -82,4 +83,4 @@ export function parseJson<T>(text: string): T | undefined {
 
 /** One line, such as "403 RBAC: access denied". */
 export const describeReply = ({ status, text }: Reply): string =>
-  `${status || ''} ${text.slice(0, 300).replace(/\s+/g, ' ')}`.trim();
+  `${status || ''} ${text.slice(0, maxDescribedLength).replace(/\s+/g, ' ')}`.trim();

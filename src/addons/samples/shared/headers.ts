@@ -3,11 +3,11 @@
 import type { HttpHeaders, HttpResponse } from '../../../lib/http/message.ts';
 import { statusText } from '../../../lib/http/status-text.ts';
 
+const traceHeader =
+  /^(x-request-id|traceparent|tracestate|b3|x-b3-\w+|x-ot-span-context|x-cloud-trace-context|x-datadog-.+|sw8)$/;
+
 /** An application must copy these to its outgoing requests, or the mesh cannot join their spans into one trace. */
-export const isTraceHeader = (name: string): boolean =>
-  /^(x-request-id|traceparent|tracestate|b3|x-b3-\w+|x-ot-span-context|x-cloud-trace-context|x-datadog-.+|sw8)$/.test(
-    name,
-  );
+export const isTraceHeader = (name: string): boolean => traceHeader.test(name);
 
 /** The headers as Go serializes them: sorted and capitalized. */
 export function asGoHeaders(headers: HttpHeaders): Record<string, string[]> {

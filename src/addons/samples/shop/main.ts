@@ -24,6 +24,7 @@ interface Shop {
   client: UrlClient;
 }
 
+const rateResolution = 1e6;
 const requestsTotal = { name: 'http_requests_total', type: 'counter', help: 'Requests by status code.' } as const;
 
 export const runShop: Program = async ({ random }, host) => {
@@ -34,7 +35,7 @@ export const runShop: Program = async ({ random }, host) => {
   const routes = Object.hasOwn(services, service) && services[service];
   if (!routes) throw new Error(`the argument must be one of: ${Object.keys(services).join(', ')}, loadgenerator`);
   const { port, version } = settings;
-  // By the labels of http_requests_total.
+  // Response counts, keyed by the formatted labels of http_requests_total.
   const responses = new Map([[formatLabels({ code: '200' }), 0]]);
   const server = await serveHttp(host, port, async (request) => {
     if (pathOf(request) === '/healthz') return textResponse(200, 'ok\n');
@@ -52,7 +53,7 @@ export const runShop: Program = async ({ random }, host) => {
 async function handle(shop: Shop, routes: Routes, request: ServerRequest): Promise<Omit<Outcome, 'service'>> {
   const { host, random, settings } = shop;
   const { version, latency, errorStatus } = settings;
-  const happens = (rate: number) => randomInt(random, 1e6) < rate * 1e6;
+  const happens = (rate: number) => randomInt(random, rateResolution) < rate * rateResolution;
   await readBytes(request);
   const route = routes[`${request.method === 'HEAD' ? 'GET' : request.method} ${pathOf(request)}`];
   if (!route) return { status: 404, error: `404 try ${Object.keys(routes).join(' or ')}` };

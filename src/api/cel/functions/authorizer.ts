@@ -64,40 +64,40 @@ class Decision extends OpaqueValue {
   }
 }
 
-const space = 'kubernetes.authorization.';
-const more = (field: keyof AuthorizationQuestion) => (check: ResourceCheck, value: string) =>
+const typePrefix = 'kubernetes.authorization.';
+const withField = (field: keyof AuthorizationQuestion) => (check: ResourceCheck, value: string) =>
   new ResourceCheck(check.authorize, { ...check.part, [field]: value });
 const decide = ({ authorize, part }: Builder, verb: string) => new Decision(authorize({ ...part, verb }));
 
 export const authorizerFunctions: Declaration[] = [
   [
     'path',
-    `${space}Authorizer.(string)${space}PathCheck`,
+    `${typePrefix}Authorizer.(string)${typePrefix}PathCheck`,
     ({ authorize, part }: AuthorizerValue, path: string) => new PathCheck(authorize, { ...part, path }),
   ],
   [
     'group',
-    `${space}Authorizer.(string)${space}GroupCheck`,
+    `${typePrefix}Authorizer.(string)${typePrefix}GroupCheck`,
     ({ authorize, part }: AuthorizerValue, group: string) => new GroupCheck(authorize, { ...part, group }),
   ],
   [
     'serviceAccount',
-    `${space}Authorizer.(string,string)${space}Authorizer`,
+    `${typePrefix}Authorizer.(string,string)${typePrefix}Authorizer`,
     ({ authorize, part }: AuthorizerValue, namespace: string, name: string) =>
       new AuthorizerValue(authorize, { ...part, serviceAccount: { namespace, name } }),
   ],
   [
     'resource',
-    `${space}GroupCheck.(string)${space}ResourceCheck`,
+    `${typePrefix}GroupCheck.(string)${typePrefix}ResourceCheck`,
     ({ authorize, part }: GroupCheck, resource: string) => new ResourceCheck(authorize, { ...part, resource }),
   ],
   ...(['subresource', 'namespace', 'name', 'fieldSelector', 'labelSelector'] as const).map(
-    (field): Declaration => [field, `${space}ResourceCheck.(string)${space}ResourceCheck`, more(field)],
+    (field): Declaration => [field, `${typePrefix}ResourceCheck.(string)${typePrefix}ResourceCheck`, withField(field)],
   ),
-  ['check', `${space}PathCheck.(string)${space}Decision`, decide],
-  ['check', `${space}ResourceCheck.(string)${space}Decision`, decide],
-  ['allowed', `${space}Decision.()bool`, ({ answer }: Decision) => answer.allowed],
-  ['reason', `${space}Decision.()string`, ({ answer }: Decision) => answer.reason],
-  ['errored', `${space}Decision.()bool`, () => false],
-  ['error', `${space}Decision.()string`, () => ''],
+  ['check', `${typePrefix}PathCheck.(string)${typePrefix}Decision`, decide],
+  ['check', `${typePrefix}ResourceCheck.(string)${typePrefix}Decision`, decide],
+  ['allowed', `${typePrefix}Decision.()bool`, ({ answer }: Decision) => answer.allowed],
+  ['reason', `${typePrefix}Decision.()string`, ({ answer }: Decision) => answer.reason],
+  ['errored', `${typePrefix}Decision.()bool`, () => false],
+  ['error', `${typePrefix}Decision.()string`, () => ''],
 ];

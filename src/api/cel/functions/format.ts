@@ -31,8 +31,10 @@ const clauses: Record<string, { accepted: RegExp; error: string }> = {
   x: { accepted: /^(u?int|string|bytes)$/, error: 'only integers, byte buffers, and strings can be formatted as hex' },
 };
 
+/** Captures the precision, if any, and the verb. */
 const clausePattern = /%(?:\.(\d+))?(.?)/gs;
 const oneDigitExponent = /e(?<sign>[+-])(?<digit>\d)$/;
+const defaultPrecision = 6;
 
 /** An argument of the wrong type for its clause. */
 export class FormatArgumentError extends CelError {}
@@ -57,7 +59,7 @@ export function replaceClauses(
     if (type !== 'dyn' && !accepted.test(type)) {
       throw new FormatArgumentError(`error during formatting: ${error}, was given ${type}`);
     }
-    const rendered = render(index, verb, Number(precision ?? 6));
+    const rendered = render(index, verb, Number(precision ?? defaultPrecision));
     index++;
     return rendered;
   });
@@ -89,7 +91,7 @@ function asString(value: Value): string {
 /** Elements of lists and maps are printed as CEL source. */
 function asLiteral(value: Value): string {
   const text = asString(value);
-  if (typeof value === 'number') return Number.isFinite(value) ? value.toFixed(6) : quote(text);
+  if (typeof value === 'number') return Number.isFinite(value) ? value.toFixed(defaultPrecision) : quote(text);
   if (value instanceof Uint8Array) return `b${quote(text)}`;
   if (value instanceof Timestamp) return `timestamp("${text}")`;
   if (value instanceof Duration) return `duration("${text}")`;

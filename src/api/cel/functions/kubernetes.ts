@@ -150,6 +150,7 @@ function compareSemver(a: Semver, b: Semver): bigint {
     const y = b.numbers[i] as bigint;
     if (x !== y) return x < y ? -1n : 1n;
   }
+  // A version without a pre-release is greater than one with it.
   if (a.pre.length === 0 || b.pre.length === 0) return BigInt(Math.sign(b.pre.length - a.pre.length));
   for (let i = 0; i < Math.max(a.pre.length, b.pre.length); i++) {
     const x = a.pre[i];

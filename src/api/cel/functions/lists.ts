@@ -50,8 +50,10 @@ function sortByKeys(list: Value[], keys: Value[]): Value[] {
   return order.map((i) => list[i] as Value);
 }
 
+const maxRangeLength = 1_000_000n;
+
 function numbers(count: bigint): Value[] {
-  if (count > 1_000_000n) throw new CelError('range is too long');
+  if (count > maxRangeLength) throw new CelError('range is too long');
   return Array.from({ length: Number(count) }, (_, i) => BigInt(i));
 }
 

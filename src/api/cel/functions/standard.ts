@@ -23,15 +23,15 @@ import {
   type Value,
 } from '../values.ts';
 
-const max = (1n << 63n) - 1n;
-const min = -(1n << 63n);
+const maxInt = (1n << 63n) - 1n;
+const minInt = -(1n << 63n);
 const maxUint = (1n << 64n) - 1n;
 const nanosPerMillisecond = 1_000_000n;
 const utcOffset = /^(?<sign>[+-]?)(?<hours>\d{2}):(?<minutes>\d{2})$/;
 const oneDigitExponent = /e(?<sign>[+-])(?<digit>\d)$/;
 
 function int(value: bigint): bigint {
-  if (value > max || value < min) throw new CelError('integer overflow');
+  if (value > maxInt || value < minInt) throw new CelError('integer overflow');
   return value;
 }
 
@@ -55,11 +55,12 @@ function parseInteger(text: string, type: 'int' | 'uint'): bigint {
   const pattern = type === 'int' ? /^[+-]?\d+$/ : /^\d+$/;
   if (!pattern.test(text)) throw notConvertible(type);
   const value = BigInt(text);
-  const limit = type === 'int' ? max : maxUint;
-  if (value < min || value > limit) throw notConvertible(type);
+  const limit = type === 'int' ? maxInt : maxUint;
+  if (value < minInt || value > limit) throw notConvertible(type);
   return value;
 }
 
+/** In a list of type set or map, an item of `b` replaces the item of `a` with the same identity. */
 function add(a: Value[], b: Value[]): Value[] {
   if (!(a instanceof AssociativeList)) return [...a, ...b];
   const { identity } = a;
@@ -154,7 +155,9 @@ const zoned = (time: Timestamp, zone: string): Date => {
   }
 };
 
-const dayOfYear = (date: Date) => Math.floor((date.getTime() - Date.UTC(date.getUTCFullYear(), 0, 1)) / 86_400_000);
+const millisecondsPerDay = 86_400_000;
+const dayOfYear = (date: Date) =>
+  Math.floor((date.getTime() - Date.UTC(date.getUTCFullYear(), 0, 1)) / millisecondsPerDay);
 const clockParts: [string, (date: Date) => number][] = [
   ['getFullYear', (date) => date.getUTCFullYear()],
   ['getMonth', (date) => date.getUTCMonth()],
@@ -225,6 +228,7 @@ export const standard: Declaration[] = [
   ...comparisons('_<=_', (order) => order <= 0),
   ...comparisons('_>_', (order) => order > 0),
   ...comparisons('_>=_', (order) => order >= 0),
+  // These three serve only the type checker. The interpreter evaluates them itself, to short-circuit.
   ['_&&_', '(bool,bool)bool', () => false],
   ['_||_', '(bool,bool)bool', () => false],
   ['_?_:_', '(bool,A,A)A', () => false],

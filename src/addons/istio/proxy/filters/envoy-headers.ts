@@ -2,6 +2,7 @@
 
 import type { MeshFilter } from '../hooks.ts';
 
+const wholeMilliseconds = /^\d{1,9}$/;
 const privateAddress = /^(10|127|192\.168|172\.(1[6-9]|2\d|3[01]))\./;
 
 /** A gateway replaces the client's own claims about its origin, before any policy reads them. */
@@ -18,7 +19,7 @@ export const routerHeadersFilter: MeshFilter = async (exchange, next, { directio
   const { headers, target } = exchange.request;
   const override = headers.get('x-envoy-upstream-rq-timeout-ms') ?? '';
   headers.delete('x-envoy-upstream-rq-timeout-ms');
-  if (direction === 'outbound' && exchange.route && /^\d{1,9}$/.test(override)) {
+  if (direction === 'outbound' && exchange.route && wholeMilliseconds.test(override)) {
     exchange.route = { ...exchange.route, timeout: Number(override) };
     const message = `The header x-envoy-upstream-rq-timeout-ms set the timeout to ${override}ms.`;
     exchange.record.decisions.push({ type: 'timeout', message });
