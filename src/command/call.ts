@@ -26,7 +26,7 @@ export function findCall<Command extends Omit<CommandNode, 'commands'> & { comma
     /** The first operand. In a group, it is an unknown subcommand. */
     operand: args[firstWord(args, flags.specs())],
     help: () => helpText(command, path, globals),
-    /** `rejectUnsupported` may throw a better error for an unknown flag. `fail` words any other. */
+    /** `rejectUnsupported` may throw a better error for an unknown flag. `fail` creates every other error. */
     parse(rejectUnsupported?: (flag: string) => void, fail = (message: string) => new Error(message)) {
       try {
         return flags.parse(args, command);

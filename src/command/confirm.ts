@@ -1,5 +1,7 @@
 // Reads the response to a yes-or-no prompt.
 
+const yesOnFirstLine = /^y(es)?\s*(\n|$)/i;
+
 export async function readConfirmation(io: { stdin?: ReadableStream<Uint8Array> | undefined }): Promise<boolean> {
   const reader = io.stdin?.getReader();
   let answer = '';
@@ -9,5 +11,5 @@ export async function readConfirmation(io: { stdin?: ReadableStream<Uint8Array> 
     answer += new TextDecoder().decode(value);
   }
   reader?.releaseLock();
-  return /^y(es)?\s*(\n|$)/i.test(answer.trim());
+  return yesOnFirstLine.test(answer.trim());
 }

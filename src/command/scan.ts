@@ -16,7 +16,7 @@ export interface Syntax {
 
 type Problem = 'unknown' | 'missing' | 'malformed';
 
-/** Its message is that of pflag or Go's flag package. Other tools word their own from the fields. */
+/** Its message is that of pflag or Go's flag package. Other tools build their own message from the fields. */
 export class FlagError extends CliError {
   readonly problem: Problem;
   /** The flag's name, with its dashes, without its value. */
@@ -37,6 +37,12 @@ type Token = { at: number } & (
   | { type: 'error'; error: FlagError; spec?: FlagSpec }
 );
 
+/** -NAME or --NAME, with an optional =VALUE. */
+const longFlag = /^--?(?<name>[^-=][^=]*)(?:=(?<inline>.*))?$/s;
+
+/** A lone dash is an operand. */
+const isFlagWord = (word: string) => word.startsWith('-') && word.length > 1;
+
 /** Continues after an error, treating an unknown flag as one without a value. */
 export function* scan(words: readonly string[], specs: readonly FlagSpec[], syntax: Syntax = {}): Generator<Token> {
   const { style = 'pflag', passesArguments = false } = syntax;
@@ -56,7 +62,7 @@ export function* scan(words: readonly string[], specs: readonly FlagSpec[], synt
   }
 
   function long(word: string): Token {
-    const [, name, inline] = /^--?([^-=][^=]*)(?:=(.*))?$/s.exec(word) ?? [];
+    const { name, inline } = longFlag.exec(word)?.groups ?? {};
     if (!name) return failure('malformed', word, `bad flag syntax: ${word}`);
     const flag = style === 'go' ? `-${name}` : `--${name}`;
     const spec = specs.find((each) => each.name === name);
@@ -66,7 +72,9 @@ export function* scan(words: readonly string[], specs: readonly FlagSpec[], synt
 
   function* letters(word: string): Generator<Token> {
     for (let i = 1; i < word.length; i++) {
-      const [flag, shown, rest] = [`-${word[i]}`, `'${word[i]}' in ${word}`, word.slice(i + 1)];
+      const flag = `-${word[i]}`;
+      const shown = `'${word[i]}' in ${word}`;
+      const rest = word.slice(i + 1);
       const spec = specs.find(({ short }) => short === word[i]);
       if (!spec) {
         yield failure('unknown', flag, `unknown shorthand flag: ${shown}`);
@@ -78,13 +86,15 @@ export function* scan(words: readonly string[], specs: readonly FlagSpec[], synt
     }
   }
 
-  for (let ended = false; at < words.length; at = next) {
+  let flagsEnded = false;
+  while (next < words.length) {
+    at = next;
     const word = words[next++]!;
-    if (ended || !/^-./s.test(word)) {
-      ended ||= passesArguments;
+    if (flagsEnded || !isFlagWord(word)) {
+      flagsEnded ||= passesArguments;
       yield { type: 'operand', at, value: word };
     } else if (word === '--') {
-      ended = true;
+      flagsEnded = true;
       yield { type: 'end', at };
     } else if (style === 'go' || word.startsWith('--')) yield long(word);
     else yield* letters(word);

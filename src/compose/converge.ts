@@ -15,6 +15,10 @@ import { progress, warn } from './output.ts';
 import { containersOf } from './project.ts';
 import { ensureResources } from './resources.ts';
 
+/** The arguments of the daemon's `remove` call. */
+const force = true;
+const withVolumes = true;
+
 const numberOf = (container: ContainerRecord) => Number(labelOf(container, 'container-number'));
 
 /** An orphan is a container of a service that the files no longer have. */
@@ -52,7 +56,7 @@ async function inheritVolumes(context: Context, old: ContainerRecord, options: C
   // container still holds them. For an empty name, the daemon generates one.
   const name = options.name === old.name ? '' : options.name;
   const trial = await createContainer(context, { ...options, name });
-  await context.daemon.call('remove', trial.status.id, true, true);
+  await context.daemon.call('remove', trial.status.id, force, withVolumes);
 }
 
 /** Covers the service's own labels, but not those that Compose adds. */
@@ -80,7 +84,7 @@ async function convergeReplica(
     }
     await inheritVolumes(context, old, options);
     await stopAll(context, { project, containers: [old] });
-    await context.daemon.call('remove', old.status.id, true);
+    await context.daemon.call('remove', old.status.id, force);
   }
 
   options.labels = { ...options.labels, [label('config-hash')]: hash };

@@ -62,9 +62,10 @@ export async function stopAll(context: Context, group: Group): Promise<void> {
 
 export async function removeAll(context: Context, group: Group): Promise<void> {
   await stopAll(context, group);
+  const force = true;
   const withVolumes = context.flags.bool('volumes');
   for (const { name, status, options } of group.containers) {
-    if (!options.autoRemove) await context.daemon.call('remove', status.id, true, withVolumes);
+    if (!options.autoRemove) await context.daemon.call('remove', status.id, force, withVolumes);
     progress(context, `Container ${name}`, 'Removed');
   }
 }

@@ -11,6 +11,9 @@ import { type ControllerManagerConfig, defaultConfig } from './config.ts';
 import { controllers, enabledControllers } from './registry.ts';
 import type { ControllerContext } from './shared/context.ts';
 
+/** After this time, a resource that cannot be listed blocks only the controllers that need it, as upstream. */
+const cacheSyncTimeoutMs = 30_000;
+
 export interface ControllerManagerOptions extends ComponentOptions, Partial<ControllerManagerConfig> {
   /** Called when a reconcile, list or watch fails. */
   onError?: (where: string, error: unknown) => void;
@@ -46,10 +49,13 @@ export async function startControllerManager(env: Env, options: ControllerManage
     };
     const loops = enabled.map((name) => informers.track(() => controllers[name]!(context)));
     informers.start(signal);
-    // After 30 s, a resource that cannot be listed blocks only the controllers that need it, as upstream.
-    await Promise.race([informers.waitForCacheSync(signal), sleep(env.clock, 30_000, signal).catch(() => {})]);
-    const run = async ([loop, needed]: (typeof loops)[number], own: AbortSignal) =>
-      (await informers.waitForCacheSync(own, needed)) && loop.run(own);
+    await Promise.race([
+      informers.waitForCacheSync(signal),
+      sleep(env.clock, cacheSyncTimeoutMs, signal).catch(() => {}),
+    ]);
+    const run = async ([loop, needed]: (typeof loops)[number], own: AbortSignal) => {
+      if (await informers.waitForCacheSync(own, needed)) await loop.run(own);
+    };
     await Promise.all(loops.map((loop) => run(loop, AbortSignal.any([signal]))));
   }
 

@@ -9,6 +9,10 @@ import { manifestsDir } from '../../kubeadm/files/layout.ts';
 import { bufferedResponse } from '../../lib/http/buffered-http.ts';
 import { type ClusterConfig, controlPlaneNodes, nodeOfProcess } from '../config/config.ts';
 
+const clientPort = 2379;
+/** The scheme and host of a URL such as http://etcd-1:2380. */
+const memberOrigin = /^http:\/\/(?<process>etcd-\d+)(?=:)/;
+
 export const isLocalhost = (host: string): boolean => ['localhost', '127.0.0.1', '::1', '0.0.0.0'].includes(host);
 
 /** The member at `host`, as seen from the node `from`. */
@@ -74,7 +78,7 @@ export const withNodeAddresses =
     if (!path.startsWith('/v3/cluster/member/') || !response.ok) return response;
     const list: MemberChangeResponse = JSON.parse(await response.text());
     const translate = (url: string) =>
-      url.replace(/^http:\/\/(etcd-\d+)(?=:)/, (origin, process: string) => {
+      url.replace(memberOrigin, (origin, process: string) => {
         const node = nodeOfProcess(config, process);
         return node ? `https://${node.ip}` : origin;
       });
@@ -96,9 +100,9 @@ export const dialFromNode =
   (env: Env, config: ClusterConfig, files: NodeFiles): EtcdctlIo['dial'] =>
   async (host, port) => {
     const target = memberAt(config, host, env.name);
-    if (!target || port !== 2379) return undefined;
+    if (!target || port !== clientPort) return undefined;
     const fetch = withNodeAddresses(config, (path, init) =>
-      env.network.fetch(`http://${target.member}:2379${path}`, init),
+      env.network.fetch(`http://${target.member}:${clientPort}${path}`, init),
     );
     if (target.node === env.name) return etcdListener(files, target.address, fetch);
     const listener = await etcdListener(files, '127.0.0.1', fetch);

@@ -9,17 +9,17 @@ import { controlPlaneLabels } from '../../kubeadm/files/objects.ts';
 
 const mergePatch = 'application/merge-patch+json';
 const embeddedCa = /(?<=authority-data: )\S+/;
-const backoff = { initial: 100, factor: 1.2, max: 250 };
+const backoff = { initialMs: 100, factor: 1.2, maxMs: 250 };
 
 async function retryForever(clock: Clock, request: () => Promise<unknown>): Promise<void> {
-  let delay = backoff.initial;
+  let delay = backoff.initialMs;
   while (true) {
     try {
       await request();
       return;
     } catch {
       await sleep(clock, delay);
-      delay = Math.min(delay * backoff.factor, backoff.max);
+      delay = Math.min(delay * backoff.factor, backoff.maxMs);
     }
   }
 }

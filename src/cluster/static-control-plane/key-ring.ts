@@ -20,7 +20,7 @@ interface Stored {
   /** The settings that an earlier release had accepted and ignored, or null. Missing until the API server first starts. */
   ignoredEncryption?: string | null;
   ignoredAudit?: string | null;
-  /** After the next boot, what the configuration cannot read is rewritten. */
+  /** Requests that the objects which the configured keys cannot decrypt are rewritten after the next boot. */
   recover?: boolean;
 }
 
@@ -28,7 +28,7 @@ export class KeyRing {
   readonly #env: Env;
   readonly #config: ClusterConfig;
   #stored: Stored | undefined;
-  /** Only for a request from before this boot: until then, other nodes may still encrypt. */
+  /** Whether a recovery was requested before this boot. A newer one waits, since other nodes may still encrypt. */
   #recovers = false;
 
   constructor(env: Env, config: ClusterConfig) {
@@ -50,13 +50,17 @@ export class KeyRing {
     this.#stored = next;
   }
 
-  /** Whether `text` dates from a release that ignored it. It may be invalid, or unable to read the plain data. */
+  /**
+   * Whether the configuration file `text` is unchanged since a release that ignored it. Such a file stays ignored,
+   * because it may be invalid, or may have no provider for the unencrypted data.
+   */
   async ignores(feature: 'Encryption' | 'Audit', text: string | undefined): Promise<boolean> {
     const field = `ignored${feature}` as const;
     const previous = this.#stored?.[field];
     const isFirstStart = previous === undefined;
     const isUnchanged = previous === text;
-    const ignored = isFirstStart || isUnchanged ? (text ?? null) : null;
+    const isFromEarlierRelease = isFirstStart || isUnchanged;
+    const ignored = isFromEarlierRelease ? (text ?? null) : null;
     // A full disk must not stop an API server that needs no new key.
     await this.#update({ [field]: ignored }).catch(() => {});
     return ignored !== null;
@@ -86,7 +90,7 @@ export class KeyRing {
     return settings;
   }
 
-  /** Rewrites what only the retained keys can read, so that `rules` can. */
+  /** Rewrites the objects that only the retained keys can decrypt, so that they are readable under `rules`. */
   async recover(rules: Rule[], signal: AbortSignal): Promise<void> {
     const retained = this.#stored?.keys ?? [];
     if (retained.length === 0) return;

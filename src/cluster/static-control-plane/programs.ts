@@ -35,8 +35,11 @@ interface Context {
   files(): NodeFiles;
 }
 
-/** A leader cannot release its Lease while the API server is down. */
-const drainTimeout = 2000;
+/** Draining needs a timeout, because a leader cannot release its Lease while the API server is down. */
+const drainTimeoutMs = 2000;
+
+const newIdLength = 16;
+const maxIdLength = 64;
 
 const imageVersion = /:(?<version>v1\.\d+\.\d+)/;
 
@@ -113,7 +116,7 @@ async function run(context: Context, component: Component, host: ContainerHost):
   onAbort(host.signal, () => void supervisor.kill(id));
   host.onTerminate(async () => {
     log('info', 'Received SIGTERM, shutting down');
-    await Promise.race([supervisor.drain(id), sleep(env.clock, drainTimeout)]);
+    await Promise.race([supervisor.drain(id), sleep(env.clock, drainTimeoutMs)]);
   });
 
   while (true) {
@@ -164,11 +167,11 @@ async function serve(
 async function readDataDirectory({ env, files }: Context, host: ContainerHost, path: string): Promise<DataDirectory> {
   const segments = path.split('/').filter((segment) => segment && segment !== '.');
   const directory = host.nodePath?.(`/${segments.join('/')}`);
-  const newId = randomHex(env.random, 16);
+  const newId = randomHex(env.random, newIdLength);
   if (!directory) return { id: newId };
   const pathOf = (file: string) => `${directory}/${file}`.replace(/\/+/g, '/');
   const read = async (file: string) => new TextDecoder().decode(await files().read(pathOf(file)));
-  const id = (await read(idFile)).trim().slice(0, 64);
+  const id = (await read(idFile)).trim().slice(0, maxIdLength);
   if (!id) await files().write(pathOf(idFile), `${newId}\n`, 0o600);
   return { id: id || newId, snapshot: (await read('member/snap/db')) || undefined };
 }

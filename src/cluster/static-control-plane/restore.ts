@@ -11,12 +11,12 @@ type Restorable = Required<
   Pick<Cluster, 'clock' | 'config' | 'conductor' | 'faults' | 'processes' | 'fetchNode' | 'inspect'>
 >;
 
-const timeout = 180_000;
-const pollInterval = 100;
+const timeoutMs = 180_000;
+const pollIntervalMs = 100;
 const builtByUser =
   'You built it with kubeadm, so it has no original configuration. To rewrite its manifests, run kubeadm init phase control-plane all with the flags or --config that you gave to init.';
 /** How long etcd's members get to form a cluster of all control-plane nodes by themselves. */
-const settleTimeout = 20_000;
+const settleTimeoutMs = 20_000;
 
 /** A kubelet restarts its static pods, but nothing restarts a node or repairs damaged data. */
 const cannotStart = ({ role, state, damage }: ProcessStatus) =>
@@ -95,14 +95,15 @@ class Restore {
     // A node that Drydock set up responds with null.
     const installed: (Component[] | null)[] = responses.map((text) => JSON.parse(text));
     const isRebuilt = installed.map((components) => components !== null && components.length > 0);
-    if (isRebuilt.includes(true) && !installed.includes(null)) throw new Error(builtByUser);
+    const hasOriginalNode = installed.includes(null);
+    if (isRebuilt.includes(true) && !hasOriginalNode) throw new Error(builtByUser);
     this.#members = this.#members.filter((_, i) => !isRebuilt[i] || installed[i]?.includes('etcd'));
     this.#nodes = this.#nodes.filter((_, i) => !isRebuilt[i]);
   }
 
   /** Makes every node a voter. If the membership was changed, the most up-to-date member first removes the others. */
   async #restoreMembers(): Promise<void> {
-    const found = await this.#inspectEtcd(settleTimeout);
+    const found = await this.#inspectEtcd(settleTimeoutMs);
     // Even with the right membership, a member that missed a snapshot restore is in another cluster.
     const outsiders = this.#members.filter((member) => !found.some(({ name }) => name === member));
     const changed = this.#hasLeaderOfAll(found) ? outsiders : this.#members;
@@ -117,7 +118,7 @@ class Restore {
     }
     await this.#reboot(changed.map(nodeOf));
 
-    const restored = await this.#inspectEtcd(timeout);
+    const restored = await this.#inspectEtcd(timeoutMs);
     if (!this.#hasLeaderOfAll(restored)) throw new Error("etcd's members did not form a cluster");
     // At boot, a node may have decrypted the data of a cluster that has now been discarded.
     for (const node of this.#nodes) await this.#post(node, '/kubeadm/decrypt');
@@ -135,11 +136,12 @@ class Restore {
         if (state === 'running' || state === 'failed') unstarted.delete(name);
       }
       if (!this.#cluster.clock.paused) {
-        waited += pollInterval;
-        if (unstarted.size === 0) waitedSinceStart += pollInterval;
+        waited += pollIntervalMs;
+        if (unstarted.size === 0) waitedSinceStart += pollIntervalMs;
       }
-      if (waitedSinceStart >= maxWait || waited >= timeout || this.#formsOneCluster(joined)) break;
-      await sleep(this.#clock, pollInterval);
+      const hasTimedOut = waitedSinceStart >= maxWait || waited >= timeoutMs;
+      if (hasTimedOut || this.#formsOneCluster(joined)) break;
+      await sleep(this.#clock, pollIntervalMs);
     }
 
     for (const status of this.#statuses(this.#members)) {
@@ -177,10 +179,10 @@ class Restore {
     while (true) {
       const down = this.#notRunning(names);
       if (down.length === 0) return;
-      const failed = waited > timeout ? down[0] : down.find(cannotStart);
+      const failed = waited > timeoutMs ? down[0] : down.find(cannotStart);
       if (failed) throw notStarted(failed);
-      await sleep(this.#clock, pollInterval);
-      if (!this.#cluster.clock.paused) waited += pollInterval;
+      await sleep(this.#clock, pollIntervalMs);
+      if (!this.#cluster.clock.paused) waited += pollIntervalMs;
     }
   }
 

@@ -9,6 +9,9 @@ import { activeBlob, activeInterval } from '../../etcd/server/storage.ts';
 import { toBytes } from '../../lib/encoding/bytes.ts';
 import { type DataDirectory, openDataDirectory, rejoinPrefix } from './data-directory.ts';
 
+const leaderPollMs = 200;
+const activityPollMs = 1000;
+
 export async function startInDirectory(
   start: typeof startEtcdMember,
   env: Env,
@@ -29,7 +32,8 @@ export async function startInDirectory(
   if (directory.id.startsWith(rejoinPrefix)) memberConfig.initialCluster = { members, state: 'rejoin' };
   const member = await start({ ...env, disk: data.disk }, memberConfig);
 
-  const cancel = every(env.clock, 200, () => {
+  // Marks the data as working once the member knows a leader.
+  const cancel = every(env.clock, leaderPollMs, () => {
     if (!member.server.replica?.raft.leader) return;
     cancel();
     const { id, initial = [] } = member.server.identity ?? {};
@@ -40,7 +44,7 @@ export async function startInDirectory(
 
   // Records when the data was last in use. This polls, because the date can jump.
   let markedAt = 0;
-  every(env.clock, 1000, () => {
+  every(env.clock, activityPollMs, () => {
     const { halted, replica } = member.server;
     if (halted || !replica?.raft.leader) return;
     // A blank directory may be a mistyped path, and must not displace real data.

@@ -180,8 +180,9 @@ export class Supervisor {
   }
 
   /**
-   * When a quorum has other data, the same revisions mean other things. The Kubernetes documentation recommends
-   * restarting the components after a restore; here it happens before they can write from their stale caches.
+   * When a quorum of members starts on other data, cached revisions no longer refer to the same objects.
+   * The Kubernetes documentation recommends restarting the components after a restore; here it happens before they can
+   * write from their stale caches.
    */
   #noteDataDirectory(member: string, id: string): void {
     const members = this.#cluster

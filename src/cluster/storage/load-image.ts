@@ -9,6 +9,10 @@ import { platformUse, supersededNotice } from '../../image-store/platform.ts';
 import { imageDiskOf } from './names.ts';
 import { currentSandbox } from './sandboxes/list.ts';
 
+const archiveExtension = /\.(?:tar|tgz|tar\.(?:gz|zst))$/;
+const dockerHubPrefix = /^docker\.io\/(library\/)?/;
+const outerHyphens = /^-|-$/g;
+
 const imageDisk = imageDiskOf(currentSandbox.id);
 
 /** Names of the images that were loaded: "docker.io/library/shop:1". */
@@ -28,19 +32,21 @@ export async function loadImage(
   const { loadImageArchive, checkArchiveSize } = await import('../../image-store/image-archive.ts');
   checkArchiveSize(file.size);
   const name = file.name
-    .replace(/\.(?:tar|tgz|tar\.(?:gz|zst))$/, '')
+    .replace(archiveExtension, '')
     .toLowerCase()
     .replace(/[^a-z0-9]+/g, '-');
   const cache = new BlobCache(openDisk(imageDisk));
   const bytes = new Uint8Array(await file.arrayBuffer());
-  const names = await loadImageArchive(bytes, name.replace(/^-|-$/g, '') || 'image', cache);
+  const names = await loadImageArchive(bytes, name.replace(outerHyphens, '') || 'image', cache);
   const bundled = new BundledRegistry(fetchAsset);
   const usable: string[] = [];
   const superseded: string[] = [];
   let isAmd64 = false;
   for (const image of (await cache.loaded()).filter((each) => names.includes(each.name))) {
     const use = await platformUse(image, cache.source(), bundled);
-    (use === 'superseded' ? superseded : usable).push(image.name.replace(/^docker\.io\/(library\/)?/, ''));
+    const shortName = image.name.replace(dockerHubPrefix, '');
+    if (use === 'superseded') superseded.push(shortName);
+    else usable.push(shortName);
     isAmd64 ||= use !== 'native';
   }
   const lines = superseded.map(supersededNotice);

@@ -4,6 +4,7 @@
 import type { NodeFiles } from '../../cri/node-files.ts';
 
 const programs = ['containerd', 'crictl', 'kubeadm', 'kubectl', 'kubelet'];
+const executeBits = 0o111;
 const searchPath = ['/usr/local/sbin', '/usr/local/bin', '/usr/sbin', '/usr/bin'];
 
 const scriptOf = (program: string) => `#!/bin/sh
@@ -15,7 +16,7 @@ export async function installExecutables(files: NodeFiles): Promise<void> {
   for (const program of programs) await files.write(`/usr/bin/${program}`, scriptOf(program), 0o755);
 }
 
-/** Resolves a command name or an absolute path to a file. */
+/** Resolves a command name or an absolute path to a file. /bin counts as /usr/bin. */
 export async function findExecutable(files: NodeFiles, word: string) {
   const paths = word.includes('/') ? [word.replace(/^\/bin\//, '/usr/bin/')] : searchPath.map((it) => `${it}/${word}`);
   for (const path of paths) {
@@ -29,7 +30,7 @@ export async function findExecutable(files: NodeFiles, word: string) {
 export async function execError(files: NodeFiles, word: string, program: string): Promise<string | undefined> {
   const file = await findExecutable(files, word);
   if (!file) return 'No such file or directory';
-  if (file.type !== 'file' || !(file.mode & 0o111)) return 'Permission denied';
+  if (file.type !== 'file' || !(file.mode & executeBits)) return 'Permission denied';
   const script = scriptOf(program);
   const matches = file.size === script.length && new TextDecoder().decode(await files.read(file.path)) === script;
   return matches ? undefined : `Exec format error (in Drydock, this unit can run only ${program})`;

@@ -17,11 +17,13 @@ export interface JournalEntry {
 
 export const journalCapacity = 2000;
 const maxMessageLength = 2048;
+const infoPriority = 6;
+const systemdPid = 1;
 
 export class Journal {
   readonly entries: JournalEntry[] = [];
   capacity = journalCapacity;
-  /** That of the newest entry. */
+  /** The cursor of the newest entry. */
   cursor = 0;
   readonly #clock: Clock;
 
@@ -29,7 +31,7 @@ export class Journal {
     this.#clock = clock;
   }
 
-  write(unit: string, pid: number, text: string, priority = 6): void {
+  write(unit: string, pid: number, text: string, priority = infoPriority): void {
     const message = text.slice(0, maxMessageLength);
     this.cursor++;
     this.entries.push({ cursor: this.cursor, time: this.#clock.now(), unit, pid, priority, message });
@@ -49,7 +51,7 @@ export class Journal {
   }
 }
 
-export const identifierOf = ({ pid, unit }: JournalEntry): string => (pid === 1 ? 'systemd' : unit);
+export const identifierOf = ({ pid, unit }: JournalEntry): string => (pid === systemdPid ? 'systemd' : unit);
 
 /** journalctl's default format. */
 export function formatEntry(entry: JournalEntry, host: string, timestamp?: string): string {

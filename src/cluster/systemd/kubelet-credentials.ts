@@ -31,6 +31,12 @@ interface Credentials {
   token: string;
 }
 
+const bootstrapTimeoutMs = 10_000;
+const portCount = 65_536;
+/** [SCHEME://]HOST[:PORT] */
+const serverAddress = /^(?:(?<scheme>\w+):\/\/)?(?<hostname>[^:/]*)(?::(?<port>[^/]*))?/;
+const ipv4Address = /^[\d.]+$/;
+
 export async function writeClientCertificate({ files, env }: ServiceHost, authority: Authority): Promise<void> {
   const pair = await withCrypto(() => authority.issueClient(`system:node:${env.name}`, ['system:nodes']));
   await files.write(clientCertificateFile, pair.certificate + pair.key, 0o600);
@@ -86,7 +92,8 @@ async function readKubeconfig(files: NodeFiles, path: string): Promise<Credentia
     return readTextFile(files, file).catch(wrapError(`invalid configuration: unable to read ${key} ${file}`));
   };
   const context = find('context', config['current-context']);
-  const [cluster, user] = [find('cluster', context['cluster']), find('user', context['user'])];
+  const cluster = find('cluster', context['cluster']);
+  const user = find('user', context['user']);
   if (!cluster['server']) throw new Error(`invalid configuration: no server found for cluster "${context['cluster']}"`);
   return {
     server: `${cluster['server']}`,
@@ -97,7 +104,7 @@ async function readKubeconfig(files: NodeFiles, path: string): Promise<Credentia
 }
 
 async function checkBootstrapToken(host: ServiceHost, authority: Authority, credentials: Credentials): Promise<void> {
-  const { signal, cancel } = timeoutSignal(host.env.clock, 10_000);
+  const { signal, cancel } = timeoutSignal(host.env.clock, bootstrapTimeoutMs);
   const fetch = transport(host, authority, credentials);
   const response = await fetch(`${apiServerUrl}/apis/authentication.k8s.io/v1/selfsubjectreviews`, {
     method: 'POST',
@@ -116,7 +123,8 @@ function transport(host: ServiceHost, authority: Authority, credentials: Credent
   if (!problem) return (input, init) => host.env.network.fetch(input, init);
   return async (input, { method = 'GET' } = {}) => {
     const url = credentials.server + `${input}`.slice(apiServerUrl.length);
-    throw new TypeError(`${method.charAt(0)}${method.slice(1).toLowerCase()} "${url}": ${problem}`);
+    const capitalizedMethod = method.charAt(0) + method.slice(1).toLowerCase();
+    throw new TypeError(`${capitalizedMethod} "${url}": ${problem}`);
   };
 }
 
@@ -125,14 +133,15 @@ function connectionProblem(
   authority: Authority,
   { server, hosts, ca }: Credentials,
 ): string | undefined {
-  const [, scheme, written = '', port = '443'] = /^(?:(\w+):\/\/)?([^:/]*)(?::([^/]*))?/.exec(server) ?? [];
-  const name = lookUpHost(hosts, written) ?? written;
+  const { scheme, hostname = '', port = '443' } = serverAddress.exec(server)?.groups ?? {};
+  const name = lookUpHost(hosts, hostname) ?? hostname;
   const nodes = controlPlaneNodes(plan.config);
   const isLoopback = name === 'localhost' || name === '127.0.0.1';
   const node = nodes.find((each) => [each.name, each.ip].includes(isLoopback ? env.name : name));
   const ip = isLoopback ? '127.0.0.1' : (node?.ip ?? name);
-  if (!(Number(port) < 65_536)) return `dial tcp: address ${port}: invalid port`;
-  if (!/^[\d.]+$/.test(ip)) return `dial tcp: lookup ${name}: no such host`;
+  const isValidPort = Number(port) < portCount;
+  if (!isValidPort) return `dial tcp: address ${port}: invalid port`;
+  if (!ipv4Address.test(ip)) return `dial tcp: lookup ${name}: no such host`;
   if ((!node && ip !== advertiseAddress.address) || Number(port) !== advertiseAddress.port)
     return `dial tcp ${ip}:${port}: connect: connection refused`;
   if (scheme === 'http') return 'Client sent an HTTP request to an HTTPS server.';

@@ -64,7 +64,7 @@ export class ServiceManager {
     // The machine needs its name and IP address even if the kubelet does not start.
     else await new NodeNetwork(host.options.os, host.options, () => {}).configureHost();
     if (!running && !(await host.files.read(host.markerFile))) await manager.#writeDefaults({ bare: true });
-    await manager.#rotateCertificates(running !== undefined);
+    await manager.#rotateCertificates({ force: running !== undefined });
     const paths = await manager.#reload();
     for (const unit of manager.#units) {
       const process = running?.[unit.name];
@@ -84,7 +84,8 @@ export class ServiceManager {
   }
 
   async handle(request: Request): Promise<Response> {
-    return bufferedResponse(JSON.stringify((await this.#route(new URL(request.url))) ?? null), { headers: {} });
+    const result = await this.#route(new URL(request.url));
+    return bufferedResponse(JSON.stringify(result ?? null), { headers: {} });
   }
 
   async #restore(): Promise<void> {
@@ -92,7 +93,7 @@ export class ServiceManager {
       for (const { name } of this.#units)
         for (const suffix of ['service', 'service.d']) await this.#host.files.remove(`${directory}/${name}.${suffix}`);
     await this.#writeDefaults();
-    await this.#rotateCertificates(true);
+    await this.#rotateCertificates({ force: true });
     await this.#reload();
     for (const unit of this.#units) await unit.start({ restart: true });
   }
@@ -169,10 +170,12 @@ export class ServiceManager {
   }
 
   /** Renews existing certificates well before they expire, and when a sandbox is opened under another CA. */
-  async #rotateCertificates(force: boolean): Promise<void> {
+  async #rotateCertificates({ force }: { force: boolean }): Promise<void> {
     const { env, files, markerFile } = this.#host;
     const { certificate } = this.#authority;
-    const generation = `${crc32(toBytes(certificate))} ${Math.floor(env.clock.now() / rotationPeriodMs)}\n`;
+    const period = Math.floor(env.clock.now() / rotationPeriodMs);
+    // The marker file records the CA and the rotation period of the current certificates.
+    const generation = `${crc32(toBytes(certificate))} ${period}\n`;
     if (!force && new TextDecoder().decode(await files.read(markerFile)) === generation) return;
     if (force || (await files.read(caFile))) await files.write(caFile, certificate, 0o644);
     if (force || (await files.read(clientCertificateFile))) await writeClientCertificate(this.#host, this.#authority);

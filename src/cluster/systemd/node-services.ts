@@ -44,17 +44,21 @@ interface NodeServices extends Running {
 const markerFile = '/var/lib/systemd/provisioned';
 /** The units run outside the guest, so their PIDs are above its pid_max. */
 const firstPid = 40_000;
+/** With more nodes than this, each keeps only a short journal. */
 const largeCluster = 100;
+const largeClusterJournalCapacity = 10;
+const kubeletPort = 10250;
+const proxyHealthPort = 10256;
 
 export async function startNodeServices(env: Env, plan: ClusterPlan, options: KubeletOptions): Promise<NodeServices> {
   const { files } = options.os;
   if (!files) return { ...(await startKubelet(env, options)), routes: {}, async prepareFiles() {} };
   const port = openKubeletPort(env, options);
   const host = createHost(env, plan, { ...options, serve: port.serve }, files);
-  const direct =
-    plan.config.kubeadm?.bare || (await files.read(markerFile))
-      ? undefined
-      : { containerd: host.startRuntime(host.nextPid()), kubelet: await host.startKubelet(host.nextPid()) };
+  const bootsFromFiles = plan.config.kubeadm?.bare || (await files.read(markerFile));
+  const direct = bootsFromFiles
+    ? undefined
+    : { containerd: host.startRuntime(host.nextPid()), kubelet: await host.startKubelet(host.nextPid()) };
   let opening: Promise<ServiceManager> | undefined;
   const manager = () => {
     opening ??= loadModule(() => import('./manager.ts'))
@@ -72,11 +76,11 @@ export async function startNodeServices(env: Env, plan: ClusterPlan, options: Ku
       units: async (request) => (await manager()).handle(request),
       runtime: wire,
       os: wire,
-      'proxy-synced': ({ signal }) => env.network.fetch(`http://${env.name}:10256/synced`, { signal }),
+      'proxy-synced': ({ signal }) => env.network.fetch(`http://${env.name}:${proxyHealthPort}/synced`, { signal }),
       async health({ url }) {
         const isKubelet = url.endsWith('/kubelet');
         if (isKubelet && !port.isServed()) throw new Error('the kubelet is not running');
-        return env.network.fetch(`http://${env.name}:${isKubelet ? 10250 : 10256}/healthz`);
+        return env.network.fetch(`http://${env.name}:${isKubelet ? kubeletPort : proxyHealthPort}/healthz`);
       },
     },
     prepareFiles: () =>
@@ -86,7 +90,8 @@ export async function startNodeServices(env: Env, plan: ClusterPlan, options: Ku
       ), // systemctl reports the error
     async stop() {
       port.close();
-      await ((await opening?.catch(() => undefined)) ?? direct?.kubelet)?.stop();
+      const opened = await opening?.catch(() => undefined);
+      await (opened ?? direct?.kubelet)?.stop();
     },
   };
 }
@@ -98,7 +103,7 @@ function openKubeletPort(
 ): Closable & Pick<Network, 'serve'> & { isServed(): boolean } {
   const stopped = stoppedKubeletHandler(options, options.nodeIp);
   let current = stopped;
-  const port = env.network.serve(`${options.nodeName}:10250`, (request) => current(request));
+  const port = env.network.serve(`${options.nodeName}:${kubeletPort}`, (request) => current(request));
   return {
     close: () => port.close(),
     isServed: () => current !== stopped,
@@ -123,7 +128,7 @@ function createHost(env: Env, plan: ClusterPlan, options: KubeletOptions, files:
   const journal = new Journal(env.clock);
   const socket = new RuntimeSocket(options.runtime);
   const isLarge = plan.config.nodes.length > largeCluster;
-  if (isLarge) journal.capacity = 10;
+  if (isLarge) journal.capacity = largeClusterJournalCapacity;
   let lastPid = firstPid;
   return {
     env,

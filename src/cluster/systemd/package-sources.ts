@@ -13,7 +13,8 @@ const sourceLine = /^\s*deb\s+(?:\[.*?\]\s+)?(?<url>\S+?)\/?\s/gm;
 
 /** `minor` is undefined for a repository that Drydock does not have. */
 export async function readSources(files: NodeFiles) {
-  const lists = (await files.list('/etc/apt', 2)).filter(({ path }) => path.endsWith('.list'));
+  const depth = 2;
+  const lists = (await files.list('/etc/apt', depth)).filter(({ path }) => path.endsWith('.list'));
   const texts = await Promise.all(lists.map(async ({ path }) => new TextDecoder().decode(await files.read(path))));
   const urls = Array.from(texts.join('\n').matchAll(sourceLine), (match) => match.groups?.['url']);
   return urls.map((url) => ({

@@ -22,13 +22,16 @@ const supportedKeys = new Map([
 
 /** The closing quote may be missing. */
 const quotedValue = /^(?<quote>["'])(?<text>.*?)(?:\k<quote>|$)/;
+const sectionHeader = /^\[.*\]$/;
+const commentLine = /^\s*[#;]/;
 const bareVariable = /^\$\w+$/;
 const bracedVariable = /\$\{(\w+)\}/g;
 const wordWithQuotes = /(?:"[^"]*"|'[^']*'|\S)+/g;
 const quotedPart = /"[^"]*"|'[^']*'/g;
 
 export async function listUnitPaths(files: NodeFiles): Promise<string[]> {
-  const entries = await Promise.all(unitDirectories.map((directory) => files.list(directory, 2)));
+  const depth = 2;
+  const entries = await Promise.all(unitDirectories.map((directory) => files.list(directory, depth)));
   return entries
     .flat()
     .filter(({ type }) => type === 'file')
@@ -54,7 +57,7 @@ export function parseUnit(sources: UnitFile[], warn: (message: string) => void):
     for (const { number, line } of logicalLines(text)) {
       const [key, value] = splitAssignment(line);
       const at = `${path}:${number}`;
-      if (/^\[.*\]$/.test(line)) section = line.slice(1, -1);
+      if (sectionHeader.test(line)) section = line.slice(1, -1);
       else if (!section) warn(`${at}: Assignment outside of section. Ignoring.`);
       else if (!key) warn(`${at}: Missing '=', ignoring line.`);
       else if (!supportedKeys.get(section)?.includes(key))
@@ -88,7 +91,7 @@ export async function commandLine(files: NodeFiles, settings: Map<string, string
 function* logicalLines(text: string): Generator<{ number: number; line: string }> {
   let pending = '';
   for (const [index, raw] of `${text}\n`.split(/\r\n?|\n/).entries()) {
-    if (/^\s*[#;]/.test(raw)) continue;
+    if (commentLine.test(raw)) continue;
     const line = (pending + raw).trim();
     pending = line.endsWith('\\') ? `${line.slice(0, -1)} ` : '';
     if (line && !pending) yield { number: index + 1, line };

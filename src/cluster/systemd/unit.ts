@@ -26,6 +26,11 @@ export interface UnitState {
 
 const loadErrors = { 'not-found': 'not found', masked: 'is masked', 'bad-setting': 'has a bad unit file setting' };
 const minRestartMs = 1000;
+const systemdPid = 1;
+const syslogPriority = { error: 3, warning: 4, notice: 5 };
+
+/** Converts a systemd time span to Go's syntax: a number without a unit means seconds, and "min" becomes "m". */
+const toGoDuration = (span: string) => span.replace(/\d$/, '$&s').replace('min', 'm');
 
 export class Unit {
   readonly name: string;
@@ -54,7 +59,9 @@ export class Unit {
 
   load(sources: UnitFile[]): void {
     this.sources = sources;
-    this.settings = parseUnit(sources, (message) => this.#host.journal.write(this.name, 1, message, 4));
+    this.settings = parseUnit(sources, (message) =>
+      this.#host.journal.write(this.name, systemdPid, message, syslogPriority.warning),
+    );
     const commands = this.settings.get('ExecStart')?.length;
     if (!sources[0]?.text) this.state.load = sources[0] ? 'masked' : 'not-found';
     else if (commands === 1) this.state.load = 'loaded';
@@ -63,7 +70,7 @@ export class Unit {
       const problem = commands
         ? 'more than one ExecStart= setting, which is only allowed for Type=oneshot services'
         : 'no ExecStart=, ExecStop=, or SuccessAction=';
-      this.#log(`Service has ${problem}. Refusing.`, 3);
+      this.#log(`Service has ${problem}. Refusing.`, syslogPriority.error);
     }
   }
 
@@ -102,27 +109,27 @@ export class Unit {
     this.#cancelRestart?.();
     const argv = await commandLine(this.#host.files, this.settings).catch(() => undefined);
     if (!argv) {
-      this.#log('Failed to load environment files: No such file or directory', 3);
+      this.#log('Failed to load environment files: No such file or directory', syslogPriority.error);
       return this.#fail('resources');
     }
     const [executable = '', ...args] = argv;
     const pid = this.#host.nextPid();
     this.#announce('Started');
     const error = await execError(this.#host.files, executable, this.name);
-    if (error) this.#log(`Failed at step EXEC spawning ${executable}: ${error}`, 3);
+    if (error) this.#log(`Failed at step EXEC spawning ${executable}: ${error}`, syslogPriority.error);
     else this.#process = await this.#program(pid, args);
     if (this.#process) return this.#update({ sub: 'running', result: 'success', exitStatus: '0/SUCCESS', pid, argv });
     this.#update({ pid, argv, exitStatus: error ? '203/EXEC' : '1/FAILURE' });
-    this.#log(`Main process exited, code=exited, status=${this.state.exitStatus}`, 5);
+    this.#log(`Main process exited, code=exited, status=${this.state.exitStatus}`, syslogPriority.notice);
     this.#fail('exit-code');
   }
 
   #fail(result: UnitState['result']): void {
-    this.#log(`Failed with result '${result}'.`, 4);
-    const restarts = /^(always|on-failure)$/.test(this.#setting('Restart'));
+    this.#log(`Failed with result '${result}'.`, syslogPriority.warning);
+    const restarts = ['always', 'on-failure'].includes(this.#setting('Restart'));
     this.#update({ sub: restarts ? 'auto-restart' : 'failed', result });
     if (!restarts) return;
-    const delay = parseDuration(this.#setting('RestartSec').replace(/\d$/, '$&s').replace('min', 'm')) ?? 0;
+    const delay = parseDuration(toGoDuration(this.#setting('RestartSec'))) ?? 0;
     this.#cancelRestart = this.#host.env.clock.after(Math.max(minRestartMs, delay), () => {
       void this.#jobs.run(async () => {
         if (this.state.sub !== 'auto-restart') return;
@@ -154,10 +161,14 @@ export class Unit {
   }
 
   #announce(verb: string, end = '.'): void {
-    this.#host.journal.write(this.name, 1, `${verb} ${this.name}.service - ${this.#setting('Description')}${end}`);
+    this.#host.journal.write(
+      this.name,
+      systemdPid,
+      `${verb} ${this.name}.service - ${this.#setting('Description')}${end}`,
+    );
   }
 
   #log(message: string, priority?: number): void {
-    this.#host.journal.write(this.name, 1, `${this.name}.service: ${message}`, priority);
+    this.#host.journal.write(this.name, systemdPid, `${this.name}.service: ${message}`, priority);
   }
 }

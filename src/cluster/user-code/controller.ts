@@ -32,10 +32,10 @@ export interface ControllerDependencies {
 }
 
 /** Polling interval for a kind that is not served yet. */
-const kindTimeoutMs = 2000;
-/** An object that is reconciled this often within `busySpan` ms is throttled. */
+const kindPollMs = 2000;
+/** An object that is reconciled this often within `busySpanMs` is throttled. */
 const maxReconciles = 20;
-const busySpan = 5000;
+const busySpanMs = 5000;
 const throttleMs = 1000;
 
 /** Waits until the cluster serves a kind, and returns its resource. */
@@ -45,14 +45,15 @@ async function waitForKind(
   { env, print }: ControllerDependencies,
   signal: AbortSignal,
 ): Promise<DiscoveredResource> {
-  for (let warned = false; ; ) {
+  let warned = false;
+  while (true) {
     try {
       return await kinds.of(kind);
     } catch (error) {
       if (signal.aborted) throw error;
       if (!warned) print(`Waiting: ${messageOf(error)}`);
       warned = true;
-      await sleep(env.clock, kindTimeoutMs, signal);
+      await sleep(env.clock, kindPollMs, signal);
     }
   }
 }
@@ -83,11 +84,11 @@ export async function runController(
   const queue = new WorkQueue({ clock: env.clock });
   const watched = await waitForKind(kinds, options.watches, parts, signal);
   const informer = informers.of(watched);
-  const enqueueTimes = new Map<string, number[]>();
+  const reconcileTimes = new Map<string, number[]>();
   let warned = false;
   const add = (key: string, cause: Cause) => {
-    const [oldest = 0] = enqueueTimes.get(key)?.slice(-maxReconciles, 1 - maxReconciles) ?? [];
-    if (monotonic(env.clock) - oldest > busySpan) return queue.add(key, cause);
+    const oldest = reconcileTimes.get(key)?.at(-maxReconciles) ?? 0;
+    if (monotonic(env.clock) - oldest > busySpanMs) return queue.add(key, cause);
     if (!warned)
       print(
         `${name}: ${key}: each reconcile makes a change that triggers another. Write only when the current state differs from the desired state.`,
@@ -104,14 +105,14 @@ export async function runController(
     return informers.of(of).lister.list();
   };
   for (const kind of options.owns ?? []) {
-    const owner = (object: KubernetesObject) => {
+    const enqueueOwner = (object: KubernetesObject) => {
       const controller = getControllerOf(object.metadata);
       if (controller?.kind !== watched.kind) return;
       add(namespacedKey(watched.namespaced ? object.metadata.namespace : '', controller.name), causeOf(object));
     };
     const owned = await waitForKind(kinds, kind, parts, signal);
     cachedKinds.push(owned);
-    informers.of(owned).addHandler({ onAnyEvent: owner });
+    informers.of(owned).addHandler({ onAnyEvent: enqueueOwner });
   }
   informers.start(signal);
   if (!(await informers.waitForCacheSync(signal))) return;
@@ -123,7 +124,7 @@ export async function runController(
     queue,
     onError: errorPrinter(name, queue, print),
     async reconcile(key, work) {
-      enqueueTimes.set(key, [...(enqueueTimes.get(key) ?? []), monotonic(env.clock)].slice(-maxReconciles));
+      reconcileTimes.set(key, [...(reconcileTimes.get(key) ?? []), monotonic(env.clock)].slice(-maxReconciles));
       const place = splitKey(key);
       const cached = informer.lister.getByKey(key);
       const about = cached ?? { kind: watched.kind, metadata: { name: place.name, namespace: place.namespace } };

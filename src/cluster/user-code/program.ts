@@ -43,11 +43,12 @@ export interface ProgramOptions {
   fetchForCall?: (() => Fetch) | undefined;
 }
 
-/** A DNS label: it names a Lease and stands in events. */
-const isName = (name: unknown) => typeof name === 'string' && /^[a-z0-9]([-a-z0-9.]{0,61}[a-z0-9])?$/.test(name);
+/** A DNS name of up to 63 characters, because it names a Lease and appears in events. */
+const validName = /^[a-z0-9]([-a-z0-9.]{0,61}[a-z0-9])?$/;
+const isName = (name: unknown) => typeof name === 'string' && validName.test(name);
 
-/** Throws a user-facing error for an invalid registration. */
-function check(registration: Registration): string {
+/** The name of a registration. Throws a user-facing error if the registration is invalid. */
+function validatedName(registration: Registration): string {
   const what = 'controller' in registration ? 'controller' : 'scheduler';
   const options = 'controller' in registration ? registration.controller : registration.scheduler;
   if (!isName(options?.name))
@@ -70,7 +71,7 @@ export function startProgram(
 ): Running {
   if (registrations.length === 0)
     throw new Error('the file starts nothing: call controller({...}) or scheduler({...}) in it');
-  const names = registrations.map(check);
+  const names = registrations.map(validatedName);
   const stopping = new AbortController();
   const { signal } = stopping;
   const running = registrations.map((registration, i) => {
@@ -92,7 +93,7 @@ export function startProgram(
         client,
         namespace: 'kube-system',
         name,
-        // one file runs once: after a reload it takes up its own Lease
+        // A file has only one instance. With a fixed identity, it takes over its own Lease after a reload.
         identity: env.name,
         onStartedLeading: run,
         onNewLeader: (leader) => {

@@ -131,6 +131,7 @@ export async function runScheduler(
         .sort(([, a], [, b]) => b - a)
         .map(([node, total]) => ({ node, total, parts: { 'score()': total } }));
       const [best] = ranked;
+      const bestIndex = 0;
       const totals = ranked.map(({ total }) => total);
       const cycle: CycleRecord = {
         profile: name,
@@ -141,7 +142,7 @@ export async function runScheduler(
         ...listRejections(rejections),
         ...(best && {
           chosen: best.node,
-          ...listScores(totals, 0, (i) => ranked[i]!),
+          ...listScores(totals, bestIndex, (i) => ranked[i]!),
         }),
       };
       const subject = referenceTo(pod);

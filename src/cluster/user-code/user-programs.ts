@@ -50,8 +50,9 @@ export class WorkerPrograms implements UserPrograms {
 
   run(name: string, javascript: string): void {
     this.stop(name);
-    const begin = `import ${JSON.stringify(new URL(libraryUrl, location.href).href)};\nconst exports = {}, module = { exports };\n`;
-    const module = URL.createObjectURL(new Blob([begin, javascript], { type: 'text/javascript' }));
+    const library = new URL(libraryUrl, location.href).href;
+    const prelude = `import ${JSON.stringify(library)};\nconst exports = {}, module = { exports };\n`;
+    const module = URL.createObjectURL(new Blob([prelude, javascript], { type: 'text/javascript' }));
     const worker = new Worker(module, { type: 'module', name });
     const entry: Entry = { program: { name, state: 'starting', lines: [] }, worker, cancel: () => {} };
     this.#entries.set(name, entry);
@@ -90,10 +91,10 @@ export class WorkerPrograms implements UserPrograms {
   /** Pings the worker periodically to detect code that never returns. */
   #watch(entry: Entry, remote: Comlink.Remote<UserCodeWorker>): void {
     const { clock } = this.#parts;
-    const late = clock.after(timeoutMs, () => this.#change(entry, { state: 'hung' }));
-    entry.cancel = late;
+    const cancelTimeout = clock.after(timeoutMs, () => this.#change(entry, { state: 'hung' }));
+    entry.cancel = cancelTimeout;
     void remote.ping().then(() => {
-      late();
+      cancelTimeout();
       if (!entry.worker) return;
       if (entry.program.state === 'hung') this.#change(entry, { state: 'running' });
       entry.cancel = clock.after(timeoutMs, () => this.#watch(entry, remote));

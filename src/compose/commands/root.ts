@@ -83,10 +83,12 @@ async function dispatch(words: string[], io: DockerIo, podman: boolean): Promise
   return code ?? 0;
 }
 
+const interruptedExitCode = 130;
+
 /** Resolves with the exit code. */
 export function runCompose(words: string[], io: DockerIo, podman = false): Promise<number> {
   return dispatch(words, io, podman).catch((error) => {
-    if (io.signal?.aborted) return 130;
+    if (io.signal?.aborted) return interruptedExitCode;
     io.stderr(placeText(error) + errorText(error, podman));
     return 1;
   });

@@ -65,7 +65,8 @@ function oneOffOptions(context: Context, project: Project, key: string, command:
   const service = project.model.services[key]!;
   service.environment = { ...service.environment, ...assignments(flags.list('env'), io.environment()) };
 
-  const defaults = containerOptions(project, key, 1);
+  const replica = 1;
+  const defaults = containerOptions(project, key, replica);
   const suffix = fnv1a64(String(io.clock.now())).toString(16).slice(-nameSuffixLength);
   const options: ContainerOptions = {
     ...defaults,

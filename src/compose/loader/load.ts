@@ -205,7 +205,8 @@ class Loader {
       countSize: (characters) => this.reporter.countSize(characters),
       onUnset: (name) => {
         const message = `The "${name}" variable is not set. Defaulting to a blank string.`;
-        this.reporter.warn(message, path, true);
+        const isUnset = true;
+        this.reporter.warn(message, path, isUnset);
       },
     };
   }

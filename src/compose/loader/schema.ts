@@ -38,8 +38,10 @@ const command: Rule<string[] | undefined> = (value, scope) => {
   return splitCommand(text(value, scope), scope);
 };
 
+const urlOrGitAddress = /^(\w+:\/\/|git@)/;
+
 const buildContext: Rule<string> = (value, scope) => {
-  const isRemote = /^(\w+:\/\/|git@)/.test(String(value));
+  const isRemote = urlOrGitAddress.test(String(value));
   return isRemote ? String(value) : hostPath(value, scope);
 };
 

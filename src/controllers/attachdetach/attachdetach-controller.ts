@@ -36,7 +36,7 @@ const name = 'persistentvolume-attach-detach-controller';
 const podsByClaim = 'pods by claim';
 const byVolume = 'attachments by volume';
 const byNode = 'attachments by node';
-const maxWaitForUnmount = 360_000;
+const maxWaitForUnmountMs = 6 * 60_000;
 const outOfService = 'node.kubernetes.io/out-of-service';
 
 export const initAttachDetachController: InitController = ({ env, client, informers, recorder, controller }) => {
@@ -101,9 +101,9 @@ export const initAttachDetachController: InitController = ({ env, client, inform
   };
   nodeInformer.addHandler({
     onUpdate(old, node) {
-      const facts = ({ spec, status }: Node) =>
+      const relevantFields = ({ spec, status }: Node) =>
         JSON.stringify([spec?.taints, status?.volumesInUse, status?.volumesAttached]);
-      if (facts(old) !== facts(node)) onNode(node);
+      if (relevantFields(old) !== relevantFields(node)) onNode(node);
     },
     onDelete: onNode,
   });
@@ -172,14 +172,15 @@ export const initAttachDetachController: InitController = ({ env, client, inform
   ): Promise<number | undefined> {
     const { nodeName } = attachment.spec;
     const node = nodeInformer.lister.getByKey(nodeName);
-    const unique = attachableName(volume) ?? '';
+    const uniqueName = attachableName(volume) ?? '';
     const now = monotonic(env.clock);
     const since = unwantedSince.get(attachment.metadata.name) ?? now;
     unwantedSince.set(attachment.metadata.name, since);
-    if (node?.status?.volumesInUse?.includes(unique) && !node.spec?.taints?.some(({ key }) => key === outOfService)) {
-      const left = since + maxWaitForUnmount - now;
+    const isOutOfService = node?.spec?.taints?.some(({ key }) => key === outOfService);
+    if (node?.status?.volumesInUse?.includes(uniqueName) && !isOutOfService) {
+      const left = since + maxWaitForUnmountMs - now;
       if (left > 0) return left;
-      if (isReady(node)) return maxWaitForUnmount;
+      if (isReady(node)) return maxWaitForUnmountMs;
     }
     await context.plan({ subject: referenceTo(volume), intent: { type: 'detach', node: nodeName } });
     const { name: attachmentName, uid } = attachment.metadata;
@@ -214,6 +215,7 @@ export const initAttachDetachController: InitController = ({ env, client, inform
       .sort();
   }
 
+  /** Sets node.status.volumesAttached, and returns the names that it did not have before. */
   async function writeAttached(node: Node, names: readonly string[], context: ReconcileContext): Promise<string[]> {
     const known = (node.status?.volumesAttached ?? []).map((volume) => volume.name);
     if (JSON.stringify([...known].sort()) === JSON.stringify(names)) return [];
@@ -226,10 +228,10 @@ export const initAttachDetachController: InitController = ({ env, client, inform
 
   async function syncNode(node: Node, context: ReconcileContext): Promise<void> {
     const { name: nodeName } = node.metadata;
-    const fresh = await writeAttached(node, attachedTo(nodeName), context);
+    const newlyAttached = await writeAttached(node, attachedTo(nodeName), context);
     for (const { spec } of attachmentInformer.lister.byIndex(byNode, nodeName)) {
       const volume = volumeInformer.lister.getByKey(spec.source.persistentVolumeName ?? '');
-      if (!volume || !fresh.includes(attachableName(volume) ?? '')) continue;
+      if (!volume || !newlyAttached.includes(attachableName(volume) ?? '')) continue;
       const message = `AttachVolume.Attach succeeded for volume "${volume.metadata.name}" `;
       for (const pod of usersOf(volume))
         if (pod.spec.nodeName === nodeName)

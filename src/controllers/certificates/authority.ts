@@ -9,7 +9,22 @@ import { base64OfBytes, bytesOfBase64 } from '../../lib/encoding/base64.ts';
 import type { CertificateSigner, RequestedCertificate } from './signer-policy.ts';
 
 const algorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
-const year = 365 * 86_400_000;
+const hourMs = 3_600_000;
+const yearMs = 365 * 24 * hourMs;
+const caLifetimeMs = 10 * yearMs;
+/** Issued certificates are backdated to tolerate clock skew, as upstream does. */
+const backdateMs = 5 * 60_000;
+const subjectAltNameOid = '2.5.29.17';
+const pemLine = /.{1,64}/g;
+const pemArmorOrSpace = /-----[^-]+-----|\s/g;
+/** The characters that must be escaped in a distinguished name. */
+const specialInName = /[\\,+"<>;=#]/g;
+
+// The boolean arguments of Web Crypto and of the extensions' constructors.
+const extractable = true;
+const critical = true;
+
+const basicConstraints = ({ isCa }: { isCa: boolean }) => new x509.BasicConstraintsExtension(isCa, undefined, critical);
 
 export interface KeyPairPem {
   certificate: string;
@@ -37,15 +52,15 @@ export interface Authority extends KeyPairPem {
 
 async function keyPem(keys: CryptoKeyPair): Promise<string> {
   const base64 = base64OfBytes(new Uint8Array(await crypto.subtle.exportKey('pkcs8', keys.privateKey)));
-  return `-----BEGIN PRIVATE KEY-----\n${(base64.match(/.{1,64}/g) ?? []).join('\n')}\n-----END PRIVATE KEY-----\n`;
+  return `-----BEGIN PRIVATE KEY-----\n${(base64.match(pemLine) ?? []).join('\n')}\n-----END PRIVATE KEY-----\n`;
 }
 
-const makeKeys = () => crypto.subtle.generateKey(algorithm, true, ['sign', 'verify']);
+const makeKeys = () => crypto.subtle.generateKey(algorithm, extractable, ['sign', 'verify']);
 const serial = () => `1${randomHex(systemRandom, 15)}`;
-const escapeName = (text: string) => text.replace(/[\\,+"<>;=#]/g, '\\$&');
+const escapeName = (text: string) => text.replace(specialInName, '\\$&');
 
 function alternativeNames(csr: x509.Pkcs10CertificateRequest): x509.SubjectAlternativeNameExtension | undefined {
-  const found = csr.getExtension('2.5.29.17');
+  const found = csr.getExtension(subjectAltNameOid);
   return found ? new x509.SubjectAlternativeNameExtension(found.rawData) : undefined;
 }
 
@@ -63,7 +78,7 @@ function requested(csr: x509.Pkcs10CertificateRequest): RequestedCertificate {
   };
 }
 
-const at = (names: string[], addresses: string[]) =>
+const altNamesExtension = (names: string[], addresses: string[]) =>
   new x509.SubjectAlternativeNameExtension([
     ...names.map((value) => ({ type: 'dns' as const, value })),
     ...addresses.map((value) => ({ type: 'ip' as const, value })),
@@ -75,15 +90,15 @@ export async function selfSigned(now: number, name: string, names: string[], add
   const certificate = await x509.X509CertificateGenerator.createSelfSigned({
     serialNumber: serial(),
     name: `CN=${escapeName(name)}`,
-    notBefore: new Date(now - 3_600_000),
-    notAfter: new Date(now + year),
+    notBefore: new Date(now - hourMs),
+    notAfter: new Date(now + yearMs),
     signingAlgorithm: algorithm,
     keys,
     extensions: [
-      new x509.BasicConstraintsExtension(false, undefined, true),
-      new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature, true),
+      basicConstraints({ isCa: false }),
+      new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature, critical),
       new x509.ExtendedKeyUsageExtension([x509.ExtendedKeyUsage.serverAuth]),
-      at(names, addresses),
+      altNamesExtension(names, addresses),
     ],
   });
   return { certificate: `${certificate.toString('pem')}\n`, key: await keyPem(keys) };
@@ -95,21 +110,21 @@ export async function openAuthority(now: number, saved?: KeyPairPem, name = 'kub
   let ca: x509.X509Certificate;
   if (saved) {
     ca = new x509.X509Certificate(saved.certificate);
-    const der = bytesOfBase64(saved.key.replace(/-----[^-]+-----|\s/g, ''));
-    const privateKey = await crypto.subtle.importKey('pkcs8', der, algorithm, true, ['sign']);
+    const der = bytesOfBase64(saved.key.replace(pemArmorOrSpace, ''));
+    const privateKey = await crypto.subtle.importKey('pkcs8', der, algorithm, extractable, ['sign']);
     keys = { privateKey, publicKey: await ca.publicKey.export(algorithm, ['verify']) };
   } else {
     keys = await makeKeys();
     ca = await x509.X509CertificateGenerator.createSelfSigned({
       serialNumber: serial(),
       name: `CN=${name}`,
-      notBefore: new Date(now - 3_600_000),
-      notAfter: new Date(now + 10 * year),
+      notBefore: new Date(now - hourMs),
+      notAfter: new Date(now + caLifetimeMs),
       signingAlgorithm: algorithm,
       keys,
       extensions: [
-        new x509.BasicConstraintsExtension(true, undefined, true),
-        new x509.KeyUsagesExtension(x509.KeyUsageFlags.keyCertSign | x509.KeyUsageFlags.digitalSignature, true),
+        basicConstraints({ isCa: true }),
+        new x509.KeyUsagesExtension(x509.KeyUsageFlags.keyCertSign | x509.KeyUsageFlags.digitalSignature, critical),
         await x509.SubjectKeyIdentifierExtension.create(keys.publicKey),
       ],
     });
@@ -126,15 +141,14 @@ export async function openAuthority(now: number, saved?: KeyPairPem, name = 'kub
       serialNumber: serial(),
       subject,
       issuer: ca.subject,
-      // Backdated to tolerate clock skew, as upstream does.
-      notBefore: new Date(from - 300_000),
+      notBefore: new Date(from - backdateMs),
       notAfter: new Date(until),
       signingKey: keys.privateKey,
       signingAlgorithm: algorithm,
       publicKey,
       extensions: [
-        new x509.BasicConstraintsExtension(false, undefined, true),
-        new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature | x509.KeyUsageFlags.keyEncipherment, true),
+        basicConstraints({ isCa: false }),
+        new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature | x509.KeyUsageFlags.keyEncipherment, critical),
         new x509.ExtendedKeyUsageExtension(usages),
         await x509.AuthorityKeyIdentifierExtension.create(keys.publicKey),
         ...extra,
@@ -147,9 +161,9 @@ export async function openAuthority(now: number, saved?: KeyPairPem, name = 'kub
     const own = await makeKeys();
     const subject = [...organizations.map((each) => `O=${escapeName(each)}`), `CN=${escapeName(commonName)}`].join(',');
     const usages = profile.usages.map((usage) => x509.ExtendedKeyUsage[usage]);
-    const extra = dnsNames.length + ipAddresses.length > 0 ? [at(dnsNames, ipAddresses)] : [];
+    const extra = dnsNames.length + ipAddresses.length > 0 ? [altNamesExtension(dnsNames, ipAddresses)] : [];
     return {
-      certificate: await issue(subject, own.publicKey, usages, now + years * year, extra),
+      certificate: await issue(subject, own.publicKey, usages, now + years * yearMs, extra),
       key: await keyPem(own),
     };
   };
@@ -165,13 +179,11 @@ export async function openAuthority(now: number, saved?: KeyPairPem, name = 'kub
       async sign(request, usages, from, seconds) {
         const csr = new x509.Pkcs10CertificateRequest(request);
         if (!(await csr.verify())) throw new Error('the signature of the certificate request is invalid');
-        const extended = usages.flatMap((usage) =>
-          usage === 'client auth'
-            ? [x509.ExtendedKeyUsage.clientAuth]
-            : usage === 'server auth'
-              ? [x509.ExtendedKeyUsage.serverAuth]
-              : [],
-        );
+        const extended: string[] = [];
+        for (const usage of usages) {
+          if (usage === 'client auth') extended.push(x509.ExtendedKeyUsage.clientAuth);
+          if (usage === 'server auth') extended.push(x509.ExtendedKeyUsage.serverAuth);
+        }
         const names = alternativeNames(csr);
         return issue(csr.subject, csr.publicKey, extended, from + seconds * 1000, names ? [names] : [], from);
       },

@@ -16,12 +16,17 @@ interface CertifiedUser {
   fingerprint: string;
 }
 
-const signed = new TextEncoder().encode('I have the key of this certificate');
+const signedMessage = new TextEncoder().encode('I have the key of this certificate');
 const algorithmOf = ({ publicKey }: x509.X509Certificate) => ({ ...publicKey.algorithm, hash: 'SHA-256' });
 
-async function holds(certificate: x509.X509Certificate, signature: BufferSource): Promise<boolean> {
+async function isSignedBy(certificate: x509.X509Certificate, signature: BufferSource): Promise<boolean> {
   const algorithm = algorithmOf(certificate);
-  return crypto.subtle.verify(algorithm, await certificate.publicKey.export(algorithm, ['verify']), signature, signed);
+  return crypto.subtle.verify(
+    algorithm,
+    await certificate.publicKey.export(algorithm, ['verify']),
+    signature,
+    signedMessage,
+  );
 }
 
 /** Builds the token from a PEM certificate and key. Rejects with the error messages of Go's crypto/tls. */
@@ -39,8 +44,8 @@ async function prove(certificatePem: string, keyPem: string): Promise<string> {
     throw new Error(`tls: the key must be in PKCS #8 ("BEGIN PRIVATE KEY"), and this one is "BEGIN ${type}"`);
   const algorithm = algorithmOf(certificate);
   const key = await crypto.subtle.importKey('pkcs8', rawData, algorithm, false, ['sign']).catch(() => undefined);
-  const signature = key && (await crypto.subtle.sign(algorithm, key, signed));
-  if (!signature || !(await holds(certificate, signature)))
+  const signature = key && (await crypto.subtle.sign(algorithm, key, signedMessage));
+  if (!signature || !(await isSignedBy(certificate, signature)))
     throw new Error('tls: private key does not match public key');
   return ['x509', ...[certificate.rawData, signature].map((part) => base64OfBytes(new Uint8Array(part)))].join('.');
 }
@@ -58,16 +63,17 @@ async function verify(
   hasKey = false,
 ): Promise<CertifiedUser | undefined> {
   try {
-    const [, shown = '', signature = ''] = token.split('.');
-    const certificate = new x509.X509Certificate(bytesOfBase64(shown));
+    const [, encodedCertificate = '', signature = ''] = token.split('.');
+    const certificate = new x509.X509Certificate(bytesOfBase64(encodedCertificate));
     const { publicKey } = new x509.X509Certificate(authorityPem);
     const usages = certificate.getExtension(x509.ExtendedKeyUsageExtension)?.usages;
     const user = certificate.subjectName.getField('CN').at(-1);
-    if (!user || usages?.includes(x509.ExtendedKeyUsage.clientAuth) === false) return undefined;
+    const allowsClientAuth = !usages || usages.includes(x509.ExtendedKeyUsage.clientAuth);
+    if (!user || !allowsClientAuth) return undefined;
     if (isNotYetValid(certificate.notBefore.getTime(), dates) || dates.now > certificate.notAfter.getTime())
       return undefined;
     if (!(await certificate.verify({ publicKey, signatureOnly: true }))) return undefined;
-    if (!hasKey && !(await holds(certificate, bytesOfBase64(signature)))) return undefined;
+    if (!hasKey && !(await isSignedBy(certificate, bytesOfBase64(signature)))) return undefined;
     const fingerprint = hexOf(new Uint8Array(await certificate.getThumbprint('SHA-256')));
     return { user, groups: certificate.subjectName.getField('O'), fingerprint };
   } catch {

@@ -17,10 +17,10 @@ import { type CertificateSigner, signers } from './signer-policy.ts';
 
 const name = 'certificatesigningrequest-signing-controller';
 /** --cluster-signing-duration */
-const longest = 365 * 86_400;
-const shortest = 600;
+const maxDurationSeconds = 365 * 86_400;
+const minDurationSeconds = 600;
 
-function waiting(request: CertificateSigningRequest): boolean {
+function awaitsSigning(request: CertificateSigningRequest): boolean {
   if (!Object.hasOwn(signers, request.spec.signerName) || request.status?.certificate) return false;
   return has(request, 'Approved') && !has(request, 'Denied') && !has(request, 'Failed');
 }
@@ -32,13 +32,13 @@ export const initCsrSigningController: InitController = ({ env, client, informer
   const queue = new WorkQueue({ clock: env.clock });
   const informer = informers.of(requests);
   const enqueue = (request: CertificateSigningRequest) => {
-    if (waiting(request)) queue.addObject(request);
+    if (awaitsSigning(request)) queue.addObject(request);
   };
   informer.addHandler({ onAddOrUpdate: enqueue });
 
   async function reconcile(key: string, context: ReconcileContext): Promise<ReconcileResult> {
     const request = informer.lister.getByKey(key);
-    if (!request || !waiting(request)) return {};
+    if (!request || !awaitsSigning(request)) return {};
     const { spec } = request;
     const usages = spec.usages ?? [];
     const text = atob(spec.request);
@@ -59,7 +59,10 @@ export const initCsrSigningController: InitController = ({ env, client, informer
       const failed = { type: 'Failed', status: 'True', reason: 'SignerValidationFailure', message: problem };
       status.conditions = [...(status.conditions ?? []), { ...failed, lastUpdateTime: now }];
     } else {
-      const seconds = Math.min(longest, Math.max(shortest, spec.expirationSeconds ?? longest));
+      const seconds = Math.min(
+        maxDurationSeconds,
+        Math.max(minDurationSeconds, spec.expirationSeconds ?? maxDurationSeconds),
+      );
       const certificate = await signer.sign(text, usages, env.clock.now(), seconds);
       status.certificate = btoa(certificate);
     }

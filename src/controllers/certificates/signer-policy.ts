@@ -41,7 +41,7 @@ function usageProblem(
   return extra ? `usages contain ${JSON.stringify(extra)}, which this signer does not grant` : undefined;
 }
 
-const namesNobody = (request: RequestedCertificate) =>
+const hasNoAltNames = (request: RequestedCertificate) =>
   request.dnsNames.length + request.ipAddresses.length + request.emailAddresses.length + request.uris.length === 0;
 
 /** Validators by signer name; each returns the reason for rejection, if any. Unlisted signers are external. */
@@ -51,7 +51,7 @@ export const signers: Readonly<
   'kubernetes.io/kube-apiserver-client': (_request, usages) => usageProblem(usages, clientUsages, allowedClient),
   'kubernetes.io/kube-apiserver-client-kubelet': (request, usages) =>
     nodeProblem(request) ??
-    (namesNobody(request) ? undefined : 'DNS, IP, email and URI names are not allowed') ??
+    (hasNoAltNames(request) ? undefined : 'DNS, IP, email and URI names are not allowed') ??
     usageProblem(usages, ['digital signature', 'client auth'], allowedClient),
   'kubernetes.io/kubelet-serving': (request, usages) => {
     const node = nodeProblem(request);

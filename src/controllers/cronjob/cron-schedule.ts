@@ -3,21 +3,24 @@
 
 import { type CalendarSchedule, type CronSchedule, weekdays } from '../../api/validation/workloads/cron-schedule.ts';
 
+const minuteMs = 60_000;
+/** Five years. */
+const searchLimitMs = 5 * 366 * 86_400_000;
+
 /** The first scheduled time after `after` (cluster ms), or undefined if there is none within 5 years. */
 export function nextTime(schedule: CronSchedule, after: number): number | undefined {
   if ('everyMs' in schedule) return Math.floor(after / 1000) * 1000 + schedule.everyMs;
   // A lone comma is a valid field that matches nothing.
   if (schedule.minute.allowed.size === 0) return undefined;
   const local = localClock(schedule.timeZone);
-  const minute = 60_000;
-  let at = Math.floor(after / minute) * minute + minute;
-  const end = after + 5 * 366 * 86_400_000;
+  let at = Math.floor(after / minuteMs) * minuteMs + minuteMs;
+  const end = after + searchLimitMs;
   while (at <= end) {
     const time = local(at);
     const today = schedule.month.allowed.has(time.month) && dayMatches(schedule, time);
     // Advance hour by hour, so that a daylight saving change cannot cause a match to be skipped.
-    if (!today || !schedule.hour.allowed.has(time.hour)) at += (60 - time.minute) * minute;
-    else if (!schedule.minute.allowed.has(time.minute)) at += minute;
+    if (!today || !schedule.hour.allowed.has(time.hour)) at += (60 - time.minute) * minuteMs;
+    else if (!schedule.minute.allowed.has(time.minute)) at += minuteMs;
     else return at;
   }
   return undefined;
@@ -34,7 +37,8 @@ interface LocalTime {
 function dayMatches({ dayOfMonth, dayOfWeek }: CalendarSchedule, { day, weekday }: LocalTime): boolean {
   const byDate = dayOfMonth.allowed.has(day);
   const byWeekday = dayOfWeek.allowed.has(weekday);
-  return dayOfMonth.any || dayOfWeek.any ? byDate && byWeekday : byDate || byWeekday;
+  if (dayOfMonth.any || dayOfWeek.any) return byDate && byWeekday;
+  return byDate || byWeekday;
 }
 
 function localClock(timeZone: string): (at: number) => LocalTime {

@@ -35,10 +35,15 @@ const jobsByOwner = 'controllerUid';
 const scheduledAnnotation = 'batch.kubernetes.io/cronjob-scheduled-timestamp';
 // More missed runs than this suggest clock skew.
 const manyMissed = 100;
+/** Beyond `manyMissed`, only the last three days are searched for the latest due time. */
+const catchUpMs = 3 * 86_400_000;
+const maxCountedMissed = 10_000;
 /** When the date steps forward past a run, the run starts at once only if it was due within this many ms. */
 const justDueMs = 10_000;
 /** Time for the API servers' clocks to step too, so that no Job is dated before its scheduled time. */
 const afterStepMs = 1000;
+/** Added to the wait for the next run, so that the timer does not fire just before it is due. */
+const timerMarginMs = 100;
 
 export const initCronJobController: InitController = ({
   env,
@@ -103,13 +108,14 @@ export const initCronJobController: InitController = ({
       return undefined;
     }
     const { due, missed, next } = dueTime(cron, schedule, now);
-    const untilNext = next === undefined ? undefined : next - now + 100;
+    const untilNext = next === undefined ? undefined : next - now + timerMarginMs;
     if (missed > manyMissed) {
       const message = 'too many missed start times. Set or decrease .spec.startingDeadlineSeconds or check clock skew';
       recorder.event(cron, 'Warning', 'TooManyMissedTimes', message, { trace });
     }
     if (due === undefined) return untilNext;
-    const jobName = `${cron.metadata.name}-${Math.floor(due / 60_000)}`;
+    const dueMinute = Math.floor(due / 60_000);
+    const jobName = `${cron.metadata.name}-${dueMinute}`;
     const { namespace } = cron.metadata;
     const active = cron.status?.active ?? [];
     if (own.some((job) => job.metadata.name === jobName) || active.some((each) => each.name === jobName))
@@ -248,7 +254,7 @@ export const initCronJobController: InitController = ({
       if (!schedule) continue;
       const { due = -Infinity, next } = dueTime(cron, schedule, now);
       if (now - due < justDueMs) queue.addAfter(keyOf(cron), afterStepMs);
-      else if (next !== undefined) queue.addAfter(keyOf(cron), next - now + 100);
+      else if (next !== undefined) queue.addAfter(keyOf(cron), next - now + timerMarginMs);
     }
   }
 
@@ -282,8 +288,8 @@ function dueTime(cron: CronJob, schedule: CronSchedule, now: number): Due {
     due = at;
     missed++;
     // Far behind: skip ahead instead of counting every missed time.
-    if (missed === manyMissed + 1) at = Math.max(at, now - 3 * 86_400_000);
-    if (missed > 10_000) break;
+    if (missed === manyMissed + 1) at = Math.max(at, now - catchUpMs);
+    if (missed > maxCountedMissed) break;
   }
   return due === undefined ? { missed, next } : { due, missed, next };
 }

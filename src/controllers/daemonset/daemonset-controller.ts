@@ -42,6 +42,8 @@ import { nextUpdate } from './rolling-update.ts';
 
 const name = 'daemonset-controller';
 const burstReplicas = 250;
+const initialBackoffMs = 1000;
+const maxBackoffMs = 15 * 60_000;
 const selectorOf = ({ spec }: DaemonSet) => labelSelectorAsSelector(spec.selector);
 
 export const initDaemonSetController: InitController = (controllerContext) => {
@@ -50,7 +52,7 @@ export const initDaemonSetController: InitController = (controllerContext) => {
   const writes = new OwnWrites();
   const expectations = new Expectations(env.clock);
   // Delays replacing a failed pod, which avoids a hot loop with a kubelet that rejects it.
-  const backoff = new ItemBackoff(env.clock, 1000, 15 * 60_000);
+  const backoff = new ItemBackoff(env.clock, initialBackoffMs, maxBackoffMs);
   const recorder = controllerContext.recorder(name);
   const sets = informers.of(daemonSets);
   const podInformer = informers.of(pods);
@@ -128,9 +130,10 @@ export const initDaemonSetController: InitController = (controllerContext) => {
     }
     if (failure !== undefined) throw failure;
     // Add a second, because condition timestamps have one-second resolution.
+    const paddedWait = wait === undefined ? undefined : wait + 1000;
     return {
       lookedAt: allNodes.length,
-      requeueAfterMs: soonest([wait === undefined ? undefined : wait + 1000, expectations.expiresIn(set)]),
+      requeueAfterMs: soonest([paddedWait, expectations.expiresIn(set)]),
     };
   }
 

@@ -87,10 +87,10 @@ function surplus({ set, hash, now }: View, running: readonly Pod[]): Pod[] {
   const fresh = running.filter((pod) => isUpdated(set, pod, hash));
   const old = running.filter((pod) => !isUpdated(set, pod, hash));
   const out = [...fresh.slice(1), ...old.slice(1)];
-  const [newest, oldest] = [fresh[0], old[0]];
-  if (newest && oldest && (!isPodReady(oldest) || isPodAvailable(newest, set.spec.minReadySeconds ?? 0, now))) {
-    out.push(oldest);
-  }
+  const [newPod] = fresh;
+  const [oldPod] = old;
+  if (!newPod || !oldPod) return out;
+  if (!isPodReady(oldPod) || isPodAvailable(newPod, set.spec.minReadySeconds ?? 0, now)) out.push(oldPod);
   return out;
 }
 

@@ -12,8 +12,9 @@ import type { Changes, View } from './placement.ts';
 /** maxSurge and maxUnavailable as node counts. Never both 0, which would block the update. */
 function limitsOf({ spec }: DaemonSet, nodes: number): { surge: number; unavailable: number } {
   const { maxSurge = 0, maxUnavailable = 1 } = spec.updateStrategy?.rollingUpdate ?? {};
-  const surge = scaledValue(maxSurge, nodes, true);
-  const unavailable = scaledValue(maxUnavailable, nodes, true);
+  const roundUp = true;
+  const surge = scaledValue(maxSurge, nodes, roundUp);
+  const unavailable = scaledValue(maxUnavailable, nodes, roundUp);
   return { surge, unavailable: nodes > 0 && surge === 0 && unavailable === 0 ? 1 : unavailable };
 }
 
@@ -50,9 +51,12 @@ function replace(states: OnNode[], maxUnavailable: number, available: (pod: Pod)
   const broken: Pod[] = [];
   const healthy: Pod[] = [];
   for (const { fresh, old, crowded } of states) {
-    if (crowded || Boolean(fresh) === Boolean(old)) missing++;
+    const pod = fresh ?? old;
+    const hasSeveralPods = crowded || Boolean(fresh && old);
+    if (!pod || hasSeveralPods) missing++;
     else if (fresh) missing += available(fresh) ? 0 : 1;
-    else if (old) (available(old) ? healthy : broken).push(old);
+    else if (available(pod)) healthy.push(pod);
+    else broken.push(pod);
   }
   return { create: [], remove: [...broken, ...healthy.slice(0, Math.max(0, maxUnavailable - missing))] };
 }
@@ -63,10 +67,15 @@ function surgeOnto(states: OnNode[], maxSurge: number, available: (pod: Pod) => 
   const broken: string[] = [];
   const healthy: string[] = [];
   for (const { node, fresh, old, crowded } of states) {
-    if (crowded) surging++;
-    else if (old && !fresh) (available(old) ? healthy : broken).push(node);
-    else if (old && fresh && available(fresh)) remove.push(old);
-    else if (old) surging++;
+    if (crowded) {
+      surging++;
+      continue;
+    }
+    if (!old) continue;
+    if (fresh && available(fresh)) remove.push(old);
+    else if (fresh) surging++;
+    else if (available(old)) healthy.push(node);
+    else broken.push(node);
   }
   return { create: [...broken, ...healthy.slice(0, Math.max(0, maxSurge - surging))], remove };
 }

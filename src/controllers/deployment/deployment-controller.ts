@@ -155,7 +155,8 @@ async function syncDeployment(sync: DeploymentSync): Promise<number | undefined>
   await notePause(sync);
   const { paused } = sync.deployment.spec;
   if (paused || isScalingEvent(sync)) {
-    const revisions = await syncRevisions(sync, false);
+    const createIfMissing = false;
+    const revisions = await syncRevisions(sync, createIfMissing);
     await scaleDeployment(sync, revisions);
     if (paused) await cleanupHistory(sync, revisions.old);
     await syncStatusOnly(sync, revisions.newOne);
@@ -170,9 +171,9 @@ async function notePause(sync: DeploymentSync): Promise<void> {
   if (!hasProgressDeadline(deployment)) return;
   const condition = progressingCondition(deployment.status);
   if (condition?.reason === 'ProgressDeadlineExceeded') return;
-  const hasCondition = condition?.reason === 'DeploymentPaused';
+  const wasPaused = condition?.reason === 'DeploymentPaused';
   const paused = deployment.spec.paused ?? false;
-  if (paused === hasCondition) return;
+  if (paused === wasPaused) return;
   const [reason, message] = paused
     ? (['DeploymentPaused', 'Deployment is paused'] as const)
     : (['DeploymentResumed', 'Deployment is resumed'] as const);

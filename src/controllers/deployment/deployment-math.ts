@@ -18,6 +18,12 @@ export const annotations = {
 
 export const podTemplateHashLabel = 'pod-template-hash';
 
+/** The largest int32. As progressDeadlineSeconds, it means that there is no deadline. */
+const noDeadline = 2147483647;
+// The last argument of scaledValue.
+const roundUp = true;
+const roundDown = false;
+
 export function wantedReplicas(of: { spec?: { replicas?: number } }): number {
   return of.spec?.replicas ?? 1;
 }
@@ -30,8 +36,8 @@ export function isRollingUpdate(deployment: Deployment): boolean {
 function resolveFenceposts(deployment: Deployment): { surge: number; unavailable: number } {
   const { maxSurge = '25%', maxUnavailable = '25%' } = deployment.spec.strategy?.rollingUpdate ?? {};
   const replicas = wantedReplicas(deployment);
-  const surge = scaledValue(maxSurge, replicas, true);
-  const unavailable = scaledValue(maxUnavailable, replicas, false);
+  const surge = scaledValue(maxSurge, replicas, roundUp);
+  const unavailable = scaledValue(maxUnavailable, replicas, roundDown);
   return { surge, unavailable: surge === 0 && unavailable === 0 ? 1 : unavailable };
 }
 
@@ -72,8 +78,8 @@ function withoutHash(template: PodTemplateSpec | undefined): unknown {
 
 /** Oldest first; ties by name. */
 export function byCreation(a: ReplicaSet, b: ReplicaSet): number {
-  const [x, y] = [a, b].map((each) => parseTime(each.metadata.creationTimestamp ?? '') ?? 0) as [number, number];
-  return x - y || (a.metadata.name < b.metadata.name ? -1 : 1);
+  const createdAt = ({ metadata }: ReplicaSet) => parseTime(metadata.creationTimestamp ?? '') ?? 0;
+  return createdAt(a) - createdAt(b) || (a.metadata.name < b.metadata.name ? -1 : 1);
 }
 
 /** The oldest ReplicaSet whose template matches the Deployment's. */
@@ -117,7 +123,7 @@ export function deploymentProgressing(deployment: Deployment, next: DeploymentSt
 
 export function hasProgressDeadline(deployment: Deployment): boolean {
   const deadline = deployment.spec.progressDeadlineSeconds;
-  return deadline !== undefined && deadline !== 2147483647;
+  return deadline !== undefined && deadline !== noDeadline;
 }
 
 /** The ms until the deadline if the last progress was at `since`. It does not run while a pod is starting slowly. */

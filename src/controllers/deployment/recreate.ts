@@ -9,12 +9,16 @@ import { cleanupHistory, syncRevisions } from './revisions.ts';
 import { syncRolloutStatus } from './rollout-status.ts';
 import { scaleReplicaSet } from './scaling.ts';
 
+// The `create` argument of syncRevisions.
+const findOnly = false;
+const createIfMissing = true;
+
 export async function rolloutRecreate(sync: DeploymentSync): Promise<number | undefined> {
-  let { newOne, old } = await syncRevisions(sync, false);
+  let { newOne, old } = await syncRevisions(sync, findOnly);
   let scaled = false;
   for (const each of activeReplicaSets(old)) scaled = (await scaleReplicaSet(sync, each, 0)) || scaled;
   if (scaled || oldPodsRunning(sync, newOne, old)) return syncRolloutStatus(sync, newOne);
-  if (!newOne) ({ newOne, old } = await syncRevisions(sync, true));
+  if (!newOne) ({ newOne, old } = await syncRevisions(sync, createIfMissing));
   if (!newOne) return undefined;
   await scaleReplicaSet(sync, newOne, wantedReplicas(sync.deployment));
   if (deploymentComplete(sync.deployment, sync.deployment.status ?? {})) await cleanupHistory(sync, old);

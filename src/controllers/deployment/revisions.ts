@@ -44,18 +44,21 @@ const ownAnnotations = new Set<string>([
   ...Object.values(annotations),
 ]);
 const maxHistoryLength = 2000;
+/** The largest int32. As revisionHistoryLimit, it means that all revisions are kept. */
+const unlimitedHistory = 2147483647;
 
 /** Finds the new and old ReplicaSets, creates the new one if `create` is set, and updates revision annotations. */
 export async function syncRevisions(sync: DeploymentSync, create: boolean): Promise<Revisions> {
   const existing = findNewReplicaSet(sync.deployment, sync.replicaSets);
   const old = sync.replicaSets.filter((each) => each.metadata.uid !== existing?.metadata.uid).sort(byCreation);
-  const revision = String(revisionOf(old.toSorted(byRevision).at(-1)) + 1n);
+  const latestOld = old.toSorted(byRevision).at(-1);
+  const revision = String(revisionOf(latestOld) + 1n);
   if (existing) return { newOne: await refresh(sync, existing, revision), old };
   return { newOne: create ? await createNew(sync, old, revision) : undefined, old };
 }
 
 async function refresh(sync: DeploymentSync, existing: ReplicaSet, revision: string): Promise<ReplicaSet> {
-  const wanted = replicaSetAnnotations(sync, existing, revision, true);
+  const wanted = replicaSetAnnotations(sync, existing, revision, { exists: true });
   const minReadySeconds = sync.deployment.spec.minReadySeconds ?? 0;
   if (!sameAnnotations(existing, wanted) || (existing.spec?.minReadySeconds ?? 0) !== minReadySeconds) {
     const changed = structuredClone(existing);
@@ -103,7 +106,7 @@ async function createNew(sync: DeploymentSync, old: ReplicaSet[], revision: stri
   };
   const size = newReplicaSetSize(deployment, [...old, draft as ReplicaSet], draft as ReplicaSet);
   draft.spec!.replicas = size;
-  draft.metadata.annotations = replicaSetAnnotations(sync, draft as ReplicaSet, revision, false);
+  draft.metadata.annotations = replicaSetAnnotations(sync, draft as ReplicaSet, revision, { exists: false });
   await sync.plan(
     { type: 'createReplicaSet', name: String(draft.metadata.name), replicas: size },
     { replicaSets: old.length, revision },
@@ -179,7 +182,7 @@ function replicaSetAnnotations(
   sync: DeploymentSync,
   replicaSet: ReplicaSet,
   revision: string,
-  exists: boolean,
+  { exists }: { exists: boolean },
 ): Record<string, string> {
   const { deployment } = sync;
   const out = { ...replicaSet.metadata.annotations };
@@ -211,7 +214,7 @@ function sameAnnotations(replicaSet: ReplicaSet, wanted: Record<string, string>)
 /** Deletes the oldest scaled-down ReplicaSets beyond revisionHistoryLimit. */
 export async function cleanupHistory(sync: DeploymentSync, old: readonly ReplicaSet[]): Promise<void> {
   const limit = sync.deployment.spec.revisionHistoryLimit;
-  if (limit === undefined || limit === 2147483647) return;
+  if (limit === undefined || limit === unlimitedHistory) return;
   const alive = old.filter((each) => !each.metadata.deletionTimestamp);
   const excess = alive.length - limit;
   if (excess <= 0) return;

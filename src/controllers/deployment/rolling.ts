@@ -19,7 +19,8 @@ import { syncRolloutStatus } from './rollout-status.ts';
 import { scaleReplicaSet } from './scaling.ts';
 
 export async function rolloutRolling(sync: DeploymentSync): Promise<number | undefined> {
-  const { newOne, old } = await syncRevisions(sync, true);
+  const createIfMissing = true;
+  const { newOne, old } = await syncRevisions(sync, createIfMissing);
   if (!newOne) return undefined;
   const moved = (await growNew(sync, newOne)) || (await shrinkOld(sync, newOne, old));
   if (!moved && deploymentComplete(sync.deployment, sync.deployment.status ?? {})) await cleanupHistory(sync, old);
@@ -61,7 +62,7 @@ async function removeUnhealthy(sync: DeploymentSync, old: ReplicaSet[], maxClean
     if (current === 0 || unhealthy <= 0) continue;
     const count = Math.min(maxCleanup - removed, unhealthy);
     await scaleReplicaSet(sync, each, current - count);
-    old[index] = sync.replicaSets.find((now) => now.metadata.uid === each.metadata.uid) ?? each;
+    old[index] = sync.replicaSets.find((latest) => latest.metadata.uid === each.metadata.uid) ?? each;
     removed += count;
   }
   return removed;

@@ -24,6 +24,9 @@ import {
 } from './deployment-math.ts';
 import type { DeploymentSync } from './deployment-sync.ts';
 
+/** Added to the wait, so that the deadline has passed when it is checked. */
+const deadlineMarginMs = 1000;
+
 /** Updates the status if it changed. Returns the ms until the progress deadline must be checked, if one applies. */
 export async function syncRolloutStatus(
   sync: DeploymentSync,
@@ -91,25 +94,15 @@ function calculateDeploymentStatus(sync: DeploymentSync, newOne: ReplicaSet | un
     conditions: [...(deployment.status?.conditions ?? [])],
   };
   const enough = available >= wantedReplicas(deployment) - maxUnavailable(deployment);
-  setDeploymentCondition(
-    status,
-    enough
-      ? newCondition(
-          'Available',
-          'True',
-          'MinimumReplicasAvailable',
-          'Deployment has minimum availability.',
-          sync.now(),
-        )
-      : newCondition(
-          'Available',
-          'False',
-          'MinimumReplicasUnavailable',
-          'Deployment does not have minimum availability.',
-          sync.now(),
-        ),
-  );
+  setDeploymentCondition(status, availableCondition(enough, sync.now()));
   return status;
+}
+
+function availableCondition(isAvailable: boolean, now: string): DeploymentCondition {
+  if (isAvailable)
+    return newCondition('Available', 'True', 'MinimumReplicasAvailable', 'Deployment has minimum availability.', now);
+  const message = 'Deployment does not have minimum availability.';
+  return newCondition('Available', 'False', 'MinimumReplicasUnavailable', message, now);
 }
 
 /** ReplicaFailure of the new ReplicaSet, or of any other. */
@@ -139,7 +132,8 @@ function untilDeadline(sync: DeploymentSync, status: DeploymentStatus): number |
     return undefined;
   const since = parseTime(condition.lastUpdateTime ?? '');
   if (since === undefined) return undefined;
-  return Math.max(0, untilProgressDeadline(deployment, podsOf(sync), since, instantOf(sync.env.clock))) + 1000;
+  const remainingMs = untilProgressDeadline(deployment, podsOf(sync), since, instantOf(sync.env.clock));
+  return Math.max(0, remainingMs) + deadlineMarginMs;
 }
 
 const podsOf = ({ podsByReplicaSet }: DeploymentSync) => [...podsByReplicaSet.values()].flat();

@@ -84,6 +84,7 @@ export async function scaleDeployment(sync: DeploymentSync, { newOne, old }: Rev
     sizes.set(each, wantedReplicas(each) + share);
     added += share;
   }
+  // The largest ReplicaSet absorbs the rounding error.
   const [largest] = active;
   if (largest && toAdd !== 0) sizes.set(largest, Math.max(0, sizes.get(largest)! + toAdd - added));
   for (const [each, size] of sizes) await scaleReplicaSet(sync, each, size);

@@ -75,7 +75,10 @@ export const initDeviceTaintEvictionController: InitController = ({ env, client,
   function timeLeft(pod: Pod): number | undefined {
     const now = instantOf(clock);
     // Negative for a taint whose timeAdded is in the future.
-    const elapsed = ({ timeAdded = '' }: DeviceTaint) => now.date - dateAfter(parseTime(timeAdded) ?? now.date, 0, now);
+    const elapsed = ({ timeAdded = '' }: DeviceTaint) => {
+      const addedAt = parseTime(timeAdded) ?? now.date;
+      return now.date - dateAfter(addedAt, 0, now);
+    };
     const times = (pod.spec.resourceClaims ?? []).flatMap((entry) => {
       const claim = claims.lister.get(pod.metadata.namespace, usedClaim(pod, entry)?.name ?? '');
       if (!claim || !isReservedFor(claim, pod)) return [];

@@ -32,6 +32,10 @@ import { SourceError, sourceOf } from './sources.ts';
 
 const name = 'disk-driver-controller';
 const attacherFinalizer = 'external-attacher/disk-csi-drydock-dev';
+const refusedClaimRetryMs = 5 * 60_000;
+const dataSourceRetryMs = 5000;
+const stillAttachedRetryMs = 15_000;
+const installRetryMs = 1000;
 
 export const initDiskDriverController: InitController = ({
   env,
@@ -80,16 +84,16 @@ export const initDiskDriverController: InitController = ({
     const recorder = recorderOf(storageClass.provisioner);
     const draft = volumeFor(claim, storageClass);
     const what = `External provisioner is provisioning volume for claim "${keyOf(claim)}"`;
-    const why = refusal(claim, storageClass);
+    const refusalReason = refusal(claim, storageClass);
     await context.plan({
       subject: referenceTo(claim),
-      intent: why ? { type: 'failProvisioning' } : { type: 'create', kind: 'PersistentVolume', name: volume },
+      intent: refusalReason ? { type: 'failProvisioning' } : { type: 'create', kind: 'PersistentVolume', name: volume },
     });
     recorder.event(claim, 'Normal', 'Provisioning', what, { trace });
-    if (why) {
-      const message = `failed to provision volume with StorageClass "${storageClass.metadata.name}": ${why}`;
+    if (refusalReason) {
+      const message = `failed to provision volume with StorageClass "${storageClass.metadata.name}": ${refusalReason}`;
       recorder.event(claim, 'Warning', 'ProvisioningFailed', message, { trace });
-      return { requeueAfterMs: 300_000 };
+      return { requeueAfterMs: refusedClaimRetryMs };
     }
     try {
       const source = await sourceOf(client, claim, storageClass.provisioner, {
@@ -101,7 +105,7 @@ export const initDiskDriverController: InitController = ({
       if (!(error instanceof SourceError)) throw error;
       const message = `failed to provision volume with StorageClass "${storageClass.metadata.name}": ${error.message}`;
       recorder.event(claim, 'Warning', 'ProvisioningFailed', message, { trace });
-      return { requeueAfterMs: 5000 };
+      return { requeueAfterMs: dataSourceRetryMs };
     }
     try {
       await client.create(persistentVolumes, draft, { trace });
@@ -122,16 +126,16 @@ export const initDiskDriverController: InitController = ({
     if (!isDisposable(volume)) {
       // The user is deleting only the PV object; the disk is retained.
       const retained = metadata.deletionTimestamp && (spec.persistentVolumeReclaimPolicy !== 'Delete' || !claimRef);
-      if (retained) await letGo(volume, context);
+      if (retained) await removeFinalizer(volume, context);
       return {};
     }
-    const holder = attachmentInformer.lister
+    const attachment = attachmentInformer.lister
       .list()
       .find(({ spec: of }) => of.source.persistentVolumeName === metadata.name);
-    if (holder) {
-      const message = `persistentvolume ${metadata.name} is still attached to node ${holder.spec.nodeName}`;
+    if (attachment) {
+      const message = `persistentvolume ${metadata.name} is still attached to node ${attachment.spec.nodeName}`;
       recorders.disk.event(volume, 'Warning', 'VolumeFailedDelete', message, { trace: context.trace });
-      return { requeueAfterMs: 15_000 };
+      return { requeueAfterMs: stillAttachedRetryMs };
     }
     await context.plan({
       subject: referenceTo(volume),
@@ -146,11 +150,11 @@ export const initDiskDriverController: InitController = ({
         { preconditions: { uid: metadata.uid } },
         { trace: context.trace },
       );
-    else await letGo(volume, context);
+    else await removeFinalizer(volume, context);
     return {};
   }
 
-  async function letGo(volume: PersistentVolume, { trace }: ReconcileContext): Promise<void> {
+  async function removeFinalizer(volume: PersistentVolume, { trace }: ReconcileContext): Promise<void> {
     const finalizers = volume.metadata.finalizers ?? [];
     if (!finalizers.includes(provisionerFinalizer)) return;
     const rest = finalizers.filter((finalizer) => finalizer !== provisionerFinalizer);
@@ -165,15 +169,15 @@ export const initDiskDriverController: InitController = ({
   async function syncAttachment(attachment: VolumeAttachment, { trace }: ReconcileContext): Promise<ReconcileResult> {
     const { metadata, status } = attachment;
     const finalizers = metadata.finalizers ?? [];
-    const held = finalizers.includes(attacherFinalizer);
+    const hasFinalizer = finalizers.includes(attacherFinalizer);
     if (metadata.deletionTimestamp) {
-      if (!held) return {};
+      if (!hasFinalizer) return {};
       const rest = finalizers.filter((finalizer) => finalizer !== attacherFinalizer);
       await client.update(volumeAttachments, { ...attachment, metadata: { ...metadata, finalizers: rest } }, { trace });
       return {};
     }
     let current = attachment;
-    if (!held)
+    if (!hasFinalizer)
       current = await client.update(
         volumeAttachments,
         { ...attachment, metadata: { ...metadata, finalizers: [...finalizers, attacherFinalizer] } },
@@ -206,7 +210,7 @@ export const initDiskDriverController: InitController = ({
           return await installDrivers(client);
         } catch (error) {
           onError(name)('install', error);
-          await sleep(env.clock, 1000, signal).catch(() => {});
+          await sleep(env.clock, installRetryMs, signal).catch(() => {});
         }
       }
     },

@@ -15,9 +15,9 @@ import {
 } from '../../client/index.ts';
 
 export const provisionerFinalizer = 'external-provisioner.volume.kubernetes.io/finalizer';
-const largest = '16Ti';
+const maxSize = '16Ti';
 /** The minimum size of an ext4 file system. */
-const smallest = '4Mi';
+const minSize = '4Mi';
 const csiModes: Record<string, string> = {
   ReadWriteMany: 'MULTI_NODE_MULTI_WRITER',
   ReadOnlyMany: 'MULTI_NODE_READER_ONLY',
@@ -61,8 +61,8 @@ export function refusal(
     } else if (!name.startsWith('csi.storage.k8s.io/'))
       return `rpc error: code = InvalidArgument desc = Invalid parameter key ${name} for CreateVolume`;
   }
-  if (compareQuantity(requestedStorage(claim), largest) > 0)
-    return `rpc error: code = OutOfRange desc = the maximum volume size is ${largest}`;
+  if (compareQuantity(requestedStorage(claim), maxSize) > 0)
+    return `rpc error: code = OutOfRange desc = the maximum volume size is ${maxSize}`;
   return undefined;
 }
 
@@ -79,7 +79,7 @@ export function volumeFor(claim: PersistentVolumeClaim, storageClass: StorageCla
       finalizers: [provisionerFinalizer],
     },
     spec: {
-      capacity: { storage: compareQuantity(wanted, smallest) < 0 ? smallest : wanted },
+      capacity: { storage: compareQuantity(wanted, minSize) < 0 ? minSize : wanted },
       accessModes: claim.spec.accessModes ?? [],
       volumeMode: claim.spec.volumeMode ?? 'Filesystem',
       persistentVolumeReclaimPolicy: storageClass.reclaimPolicy ?? 'Delete',

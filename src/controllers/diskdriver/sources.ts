@@ -45,20 +45,20 @@ export async function sourceOf(
     if (volume.spec.csi?.driver !== driver) throw failed(`the volume of PVC ${name} was not provisioned by ${driver}`);
     if (volume.spec.volumeMode !== (claim.spec.volumeMode ?? 'Filesystem'))
       throw failed(`the source PVC and destination PVCs must have the same volume mode for cloning`);
-    const least = volume.spec.capacity?.['storage'] ?? '0';
-    if (compareQuantity(size, least) < 0)
+    const sourceSize = volume.spec.capacity?.['storage'] ?? '0';
+    if (compareQuantity(size, sourceSize) < 0)
       throw failed(
-        `error, new PVC request must be greater than or equal in size to the specified PVC data source, requested ${size} but source is ${least}`,
+        `error, new PVC request must be greater than or equal in size to the specified PVC data source, requested ${size} but source is ${sourceSize}`,
       );
     return diskNameOf(volume);
   }
   if (kind === 'VolumeSnapshot' && apiGroup === snapshotGroup) {
-    const lost = (error: unknown) => {
+    const rethrowNotFound = (error: unknown) => {
       if (isNotFound(error))
         throw failed(`error getting snapshot ${name} from api server: ${(error as Error).message}`);
       throw error;
     };
-    const { status } = await client.get(volumeSnapshots, { namespace, name }).catch(lost);
+    const { status } = await client.get(volumeSnapshots, { namespace, name }).catch(rethrowNotFound);
     if (!status?.readyToUse || !status.boundVolumeSnapshotContentName) throw failed(`snapshot ${name} is not Ready`);
     if (compareQuantity(size, status.restoreSize ?? '0') < 0)
       throw failed(
@@ -66,7 +66,7 @@ export async function sourceOf(
       );
     const content = await client
       .get(volumeSnapshotContents, { name: status.boundVolumeSnapshotContentName })
-      .catch(lost);
+      .catch(rethrowNotFound);
     if (content.spec.driver !== driver) throw failed(`snapshot ${name} belongs to the driver ${content.spec.driver}`);
     return content.status?.snapshotHandle;
   }

@@ -19,9 +19,10 @@ export const needsScale = ({ spec }: PodDisruptionBudget): boolean =>
   spec?.maxUnavailable !== undefined || typeof spec?.minAvailable === 'string';
 
 export function desiredHealthy({ spec }: PodDisruptionBudget, expected: number): number {
+  const roundUp = true;
   if (spec?.maxUnavailable !== undefined)
-    return Math.max(0, expected - scaledValue(spec.maxUnavailable, expected, true));
-  return spec?.minAvailable === undefined ? 0 : scaledValue(spec.minAvailable, expected, true);
+    return Math.max(0, expected - scaledValue(spec.maxUnavailable, expected, roundUp));
+  return spec?.minAvailable === undefined ? 0 : scaledValue(spec.minAvailable, expected, roundUp);
 }
 
 export interface Disrupted {

@@ -125,6 +125,7 @@ export const initDisruptionController: InitController = (controllerContext) => {
       await client.updateStatus(podDisruptionBudgets, { ...budget, status }, { trace });
     }
     const { recheckMs } = disrupted;
+    // A pod is overdue only once its timeout is exceeded, hence the extra millisecond.
     return { lookedAt: selected.length, requeueAfterMs: recheckMs === undefined ? undefined : recheckMs + 1 };
   }
 

@@ -122,24 +122,28 @@ function desiredObject(
 
 /** Pods with the same ports share a subset. */
 function desiredSubsets(service: Service, pods: readonly Pod[]): { subsets: EndpointSubset[]; truncated: boolean } {
-  const evenNotReady = service.spec?.publishNotReadyAddresses === true;
+  const publishNotReady = service.spec?.publishNotReadyAddresses === true;
   const groups = new Map<
     string,
     { ports: CoreV1EndpointPort[]; ready: EndpointAddress[]; notReady: EndpointAddress[] }
   >();
   let left = maxAddresses;
   let truncated = false;
-  for (const pod of [...pods].sort((a, b) => Number(isPodReady(b)) - Number(isPodReady(a)))) {
-    if (!belongsInEndpoints(pod, evenNotReady)) continue;
+  const readyFirst = [...pods].sort((a, b) => Number(isPodReady(b)) - Number(isPodReady(a)));
+  for (const pod of readyFirst) {
+    if (!belongsInEndpoints(pod, publishNotReady)) continue;
     const ports = portsOf(service, pod);
     if (ports.length === 0 && (service.spec?.ports?.length ?? 0) > 0) continue;
-    if (left-- <= 0) {
+    if (left <= 0) {
       truncated = true;
       break;
     }
+    left--;
     const key = JSON.stringify(ports);
     const group = getOrInsert(groups, key, () => ({ ports, ready: [], notReady: [] }));
-    (evenNotReady || isPodReady(pod) ? group.ready : group.notReady).push(addressOf(service, pod));
+    const address = addressOf(service, pod);
+    if (publishNotReady || isPodReady(pod)) group.ready.push(address);
+    else group.notReady.push(address);
   }
   const byIp = (a: EndpointAddress, b: EndpointAddress) => (a.ip < b.ip ? -1 : 1);
   const subsets = [...groups]

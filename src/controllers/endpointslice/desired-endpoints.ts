@@ -28,8 +28,9 @@ export function desiredEndpoints(
   addressType: AddressType,
 ): Map<string, PortGroup> {
   const groups = new Map<string, PortGroup>();
+  const includeTerminating = true;
   for (const pod of pods) {
-    if (!belongsInEndpoints(pod, true)) continue;
+    if (!belongsInEndpoints(pod, includeTerminating)) continue;
     const addresses = addressesOf(pod, addressType);
     if (addresses.length === 0) continue;
     const ports = portsOf(service, pod);

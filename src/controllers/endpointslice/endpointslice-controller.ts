@@ -92,6 +92,7 @@ export const initEndpointSliceController: InitController = (controllerContext) =
       const slices = existing.filter((slice) => slice.addressType === type);
       const desired = desiredEndpoints(service, members, (name) => nodeInformer.lister.getByKey(name), type);
       addHints(service, type, slices, desired, context);
+      // A Service without endpoints gets an empty placeholder slice, which has no ports.
       if (desired.size === 0) desired.set('', { ports: [], endpoints: [] });
       await reconcileType(service, type, slices, desired, triggerTime, context);
     }
@@ -146,8 +147,8 @@ export const initEndpointSliceController: InitController = (controllerContext) =
         update.push(...diff.update.map(({ slice, endpoints }) => ({ ...slice, endpoints })));
       }
       for (const slice of current) {
-        const touched = [...update, ...surplus].some((each) => each.metadata.name === slice.metadata.name);
-        if (!touched && !semanticEqual(slice.metadata.labels, labels)) update.push(slice);
+        const isAlreadyPlanned = [...update, ...surplus].some((each) => each.metadata.name === slice.metadata.name);
+        if (!isAlreadyPlanned && !semanticEqual(slice.metadata.labels, labels)) update.push(slice);
       }
     }
     // An old slice can be reused for new ports instead of deleting one and making another.

@@ -36,6 +36,7 @@ export function topologyOf(node: Node) {
   return {
     zone: labels['topology.kubernetes.io/zone'],
     cpu: node.status?.allocatable?.['cpu'],
+    /** Whether the node's CPU counts towards its zone's capacity. */
     counts: isReady(node) && isWorker,
   };
 }
@@ -51,24 +52,29 @@ export function hintByCapacity(all: readonly Endpoint[], nodes: readonly Node[])
     cpus.set(zone, (cpus.get(zone) ?? 0) + milli);
   }
   if (cpus.size < 2) return 'Nodes only ready in one zone';
-  const counts = `(${endpoints.length} endpoints, ${cpus.size} zones)`;
-  if (endpoints.length < cpus.size) return `Insufficient number of endpoints ${counts}`;
+  const sizes = `(${endpoints.length} endpoints, ${cpus.size} zones)`;
+  if (endpoints.length < cpus.size) return `Insufficient number of endpoints ${sizes}`;
   const total = [...cpus.values()].reduce((sum, each) => sum + each);
   const zones = [...cpus].sort().map(([name, cpu]) => {
     const share = (endpoints.length * cpu) / total;
-    return { name, share, places: Math.ceil(share / overload) };
+    return { name, share, slots: Math.ceil(share / overload) };
   });
-  let spare = zones.reduce((left, { places }) => left - places, endpoints.length);
+  let spare = zones.reduce((left, { slots }) => left - slots, endpoints.length);
   if (spare < 0)
-    return `Unable to allocate minimum required endpoints to each zone without exceeding overload threshold ${counts}`;
+    return `Unable to allocate minimum required endpoints to each zone without exceeding overload threshold ${sizes}`;
   if (endpoints.some(({ zone }) => !zone)) return 'One or more endpoints do not have a zone specified';
-  for (; spare > 0; spare--) zones.reduce((a, b) => (b.share - b.places > a.share - a.places ? b : a)).places++;
+  const deficit = ({ share, slots }: { share: number; slots: number }) => share - slots;
+  for (; spare > 0; spare--) {
+    const neediest = zones.reduce((a, b) => (deficit(b) > deficit(a) ? b : a));
+    neediest.slots++;
+  }
 
-  for (const atHome of [true, false])
+  // The first pass assigns endpoints to their own zones, and the second assigns the rest to any zone with free slots.
+  for (const ownZoneOnly of [true, false])
     for (const endpoint of endpoints.filter(({ hints }) => !hints)) {
-      const zone = zones.find(({ name, places }) => places > 0 && (!atHome || name === endpoint.zone));
+      const zone = zones.find(({ name, slots }) => slots > 0 && (!ownZoneOnly || name === endpoint.zone));
       if (!zone) continue;
-      zone.places--;
+      zone.slots--;
       endpoint.hints = { forZones: [{ name: zone.name }] };
     }
   return undefined;

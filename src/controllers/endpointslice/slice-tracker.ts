@@ -53,10 +53,13 @@ export function trackSlices({ client, informers }: ControllerContext, queue: Wor
 
   /** Whether the cache has yet to reflect one of this controller's creations, updates or deletions. */
   function isStale(service: string, cached: readonly EndpointSlice[]): boolean {
-    const seen = new Map(cached.map((slice) => [slice.metadata.uid ?? '', slice.metadata.generation ?? 0]));
+    const cachedGenerations = new Map(
+      cached.map((slice) => [slice.metadata.uid ?? '', slice.metadata.generation ?? 0]),
+    );
     return [...(byService.get(service) ?? [])].some(([uid, generation]) => {
-      const current = seen.get(uid);
-      return generation === deletionExpected ? current !== undefined : current === undefined || current < generation;
+      const current = cachedGenerations.get(uid);
+      if (generation === deletionExpected) return current !== undefined;
+      return current === undefined || current < generation;
     });
   }
 

@@ -19,8 +19,8 @@ export function mirroredEndpoints({ subsets = [] }: Endpoints, type: AddressType
   for (const { addresses = [], notReadyAddresses = [], ports = [] } of subsets) {
     const ofType = ({ ip }: EndpointAddress) => ip.includes(':') === (type === 'IPv6');
     const endpoints = [
-      ...addresses.filter(ofType).map((address) => endpointOf(address, true)),
-      ...notReadyAddresses.filter(ofType).map((address) => endpointOf(address, false)),
+      ...addresses.filter(ofType).map((address) => endpointOf(address, { ready: true })),
+      ...notReadyAddresses.filter(ofType).map((address) => endpointOf(address, { ready: false })),
     ];
     if (endpoints.length === 0) continue;
     const key = portsText(ports);
@@ -35,7 +35,7 @@ export function mirroredEndpoints({ subsets = [] }: Endpoints, type: AddressType
   return groups;
 }
 
-function endpointOf({ ip, hostname, nodeName, targetRef }: EndpointAddress, ready: boolean): Endpoint {
+function endpointOf({ ip, hostname, nodeName, targetRef }: EndpointAddress, { ready }: { ready: boolean }): Endpoint {
   return {
     addresses: [ip],
     conditions: { ready },

@@ -48,7 +48,9 @@ export class Collector {
     const waiting: OwnerReference[] = [];
     for (const owner of owners) {
       const state = await this.#ownerState(node, owner, context);
-      ({ solid, dangling, waiting })[state].push(owner);
+      if (state === 'solid') solid.push(owner);
+      else if (state === 'dangling') dangling.push(owner);
+      else waiting.push(owner);
     }
     if (solid.length > 0) {
       if (solid.length === owners.length) return 'done';
@@ -110,7 +112,7 @@ export class Collector {
     return 'done';
   }
 
-  /** "waiting": the owner is in foreground deletion, waiting for its dependents. */
+  /** "solid": the owner exists. "dangling": it is gone. "waiting": it is in foreground deletion. */
   async #ownerState(
     node: GraphNode,
     owner: OwnerReference,

@@ -21,6 +21,9 @@ import { Collector } from './collector.ts';
 import { type Consequences, OwnershipGraph } from './graph.ts';
 import { Monitors } from './monitors.ts';
 
+const virtualNodeRetryMs = 5000;
+const syncPollMs = 100;
+
 export const initGarbageCollector: InitController = ({
   env,
   client,
@@ -69,7 +72,7 @@ export const initGarbageCollector: InitController = ({
       }
     }
     // A virtual node whose object exists will eventually be observed by its informer. Requeue until then.
-    return outcome === 'done' && node.virtual ? { requeueAfterMs: 5000 } : {};
+    return outcome === 'done' && node.virtual ? { requeueAfterMs: virtualNodeRetryMs } : {};
   }
 
   async function attemptToOrphan(uid: string, context: ReconcileContext): Promise<ReconcileResult> {
@@ -90,7 +93,7 @@ export const initGarbageCollector: InitController = ({
   return {
     async run(signal) {
       const watching = monitors.run(signal, (error) => report('discovery', error));
-      while (!monitors.hasSynced() && !signal.aborted) await sleep(env.clock, 100, signal).catch(() => {});
+      while (!monitors.hasSynced() && !signal.aborted) await sleep(env.clock, syncPollMs, signal).catch(() => {});
       await Promise.all([watching, deleter.run(signal), orphaner.run(signal)]);
     },
   };

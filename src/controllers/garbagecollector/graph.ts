@@ -53,8 +53,17 @@ export class OwnershipGraph {
     let node = this.#nodes.get(uid);
     if (!node) {
       node = {
-        ...{ uid, resource, apiVersion, kind, namespace, name, owners: [], dependents: new Set() },
-        ...{ virtual: false, beingDeleted: false, deletingDependents: false },
+        uid,
+        resource,
+        apiVersion,
+        kind,
+        namespace,
+        name,
+        owners: [],
+        dependents: new Set(),
+        virtual: false,
+        beingDeleted: false,
+        deletingDependents: false,
       };
       this.#nodes.set(uid, node);
     } else if (node.virtual) {
@@ -85,11 +94,11 @@ export class OwnershipGraph {
     const node = this.#nodes.get(uid);
     if (!node) return found;
     this.#nodes.delete(uid);
-    for (const { uid: owner } of node.owners) {
-      const of = this.#nodes.get(owner);
-      of?.dependents.delete(node);
-      if (of?.deletingDependents) found.attemptToDelete.add(of);
-      if (of?.virtual && of.dependents.size === 0) this.#nodes.delete(owner);
+    for (const { uid: ownerUid } of node.owners) {
+      const owner = this.#nodes.get(ownerUid);
+      owner?.dependents.delete(node);
+      if (owner?.deletingDependents) found.attemptToDelete.add(owner);
+      if (owner?.virtual && owner.dependents.size === 0) this.#nodes.delete(ownerUid);
     }
     for (const dependent of node.dependents) found.attemptToDelete.add(dependent);
     return found;
@@ -100,10 +109,10 @@ export class OwnershipGraph {
     const after = new Map(owners.map((owner) => [owner.uid, owner]));
     node.owners = owners;
     for (const [uid, old] of before) {
-      const now = after.get(uid);
-      const unblocked = old.blockOwnerDeletion && !now?.blockOwnerDeletion;
+      const current = after.get(uid);
+      const unblocked = old.blockOwnerDeletion && !current?.blockOwnerDeletion;
       const owner = this.#nodes.get(uid);
-      if (!now) {
+      if (!current) {
         owner?.dependents.delete(node);
         // It may have lost its last owner, or the owner no longer exists.
         if (owners.length > 0) found.attemptToDelete.add(node);
@@ -115,9 +124,17 @@ export class OwnershipGraph {
       let owner = this.#nodes.get(uid);
       if (!owner) {
         owner = {
-          ...{ uid, resource: undefined, apiVersion: reference.apiVersion, kind: reference.kind, name: reference.name },
-          ...{ namespace: node.namespace, owners: [], dependents: new Set() },
-          ...{ virtual: true, beingDeleted: false, deletingDependents: false },
+          uid,
+          resource: undefined,
+          apiVersion: reference.apiVersion,
+          kind: reference.kind,
+          name: reference.name,
+          namespace: node.namespace,
+          owners: [],
+          dependents: new Set(),
+          virtual: true,
+          beingDeleted: false,
+          deletingDependents: false,
         };
         this.#nodes.set(uid, owner);
         // Queue the virtual owner to check whether it exists.

@@ -18,6 +18,8 @@ import { sleep } from '../../env/clock.ts';
 import type { Env } from '../../env/env.ts';
 
 const rediscoverMs = 30_000;
+const firstDiscoveryRetryMs = 1000;
+const metadataOnly = true;
 // Events are numerous and have no owners or dependents (--ignored-resources).
 const ignored = new Set(['events', 'events.events.k8s.io']);
 
@@ -55,16 +57,16 @@ export class Monitors {
   /** Follows discovery until the signal aborts. */
   async run(signal: AbortSignal, onError: (error: unknown) => void): Promise<void> {
     while (!signal.aborted) {
-      let again = rediscoverMs;
+      let delayMs = rediscoverMs;
       try {
         const { resources } = await discoverResources(this.#client, { signal });
         this.#follow(resources, signal);
       } catch (error) {
         if (signal.aborted) break;
         onError(error);
-        again = this.resources.length === 0 ? 1000 : rediscoverMs;
+        delayMs = this.resources.length === 0 ? firstDiscoveryRetryMs : rediscoverMs;
       }
-      await sleep(this.#env.clock, again, signal).catch(() => {});
+      await sleep(this.#env.clock, delayMs, signal).catch(() => {});
     }
     for (const { stop } of this.#monitors.values()) stop();
   }
@@ -84,7 +86,7 @@ export class Monitors {
     }
     for (const [id, resource] of wanted) {
       if (!this.#monitors.has(id))
-        this.#monitors.set(id, this.#informers.follow(resource, this.#handler(resource), true, signal));
+        this.#monitors.set(id, this.#informers.follow(resource, this.#handler(resource), metadataOnly, signal));
     }
   }
 }

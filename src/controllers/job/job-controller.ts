@@ -106,36 +106,36 @@ export const initJobController: InitController = (manager) => {
     const startTime = cached.status?.startTime ?? (suspended ? undefined : rfc3339(now));
     const job: Job = { ...cached, status: { ...cached.status, ...(startTime ? { startTime } : {}) } };
     // Capture both before reading the pods, so that the pods read include everything observed.
-    const ready = expectations.satisfied(job);
-    const known = released.known();
-    const pods = (await claimPods(cached, context)).map(known);
+    const expectationsMet = expectations.satisfied(job);
+    const applyReleases = released.known();
+    const pods = (await claimPods(cached, context)).map(applyReleases);
     const survey = surveyOf(job, pods);
     backoff.note(job, pods);
 
     let verdict = verdictOf(job, survey, instant);
-    let resumed: JobStatus = {};
+    let suspensionStatus: JobStatus = {};
     let { deleted, error, requeueAfterMs } = podManager.nothing;
     if (verdict) {
       ({ deleted, error } = await podManager.end(job, survey.active, verdict, context));
       // Pods that could not be deleted, or are not in the cache yet, would go uncounted.
-      if (error !== undefined || !ready) verdict = undefined;
+      if (error !== undefined || !expectationsMet) verdict = undefined;
     } else {
-      const managed = ready && !job.metadata.deletionTimestamp;
+      const managed = expectationsMet && !job.metadata.deletionTimestamp;
       if (managed) ({ deleted, error, requeueAfterMs } = await podManager.manage(job, survey, context));
       const { completions } = job.spec ?? {};
       const enough = completions === undefined ? survey.succeeded > 0 : survey.succeeded >= completions;
       if (enough && survey.active.length === deleted.length) verdict = completed;
-      else if (managed) resumed = noteSuspension(job, now);
+      else if (managed) suspensionStatus = noteSuspension(job, now);
     }
 
     // A create request that got no response may still have succeeded.
     if (isTransient(error)) currentPods.doubt(job);
 
     const tracked = track(job, survey, verdict);
-    const status: JobStatus = { ...tracked.status, ...resumed };
-    const still = survey.active.filter((pod) => !deleted.includes(pod));
-    status.active = still.length;
-    status.ready = still.filter(isPodReady).length;
+    const status: JobStatus = { ...tracked.status, ...suspensionStatus };
+    const stillActive = survey.active.filter((pod) => !deleted.includes(pod));
+    status.active = stillActive.length;
+    status.ready = stillActive.filter(isPodReady).length;
     status.terminating = pods.filter(isPodTerminating).length + deleted.length;
     let final: JobCondition | undefined;
     if (verdict) {

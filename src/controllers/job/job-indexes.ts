@@ -39,7 +39,8 @@ export function parseIndexes(text: string | undefined, completions = Number.POSI
 export function formatIndexes(indexes: Iterable<number>): string {
   const sorted = [...indexes].sort((a, b) => a - b);
   const parts: string[] = [];
-  for (let i = 0; i < sorted.length; ) {
+  let i = 0;
+  while (i < sorted.length) {
     let end = i;
     while (sorted[end + 1] === (sorted[end] as number) + 1) end++;
     const separator = end === i + 1 ? ',' : '-';

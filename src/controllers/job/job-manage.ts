@@ -57,7 +57,7 @@ export function newPodManager({ env, client, recorder, expectations, backoff }: 
     job: Job,
     pods: readonly Pod[],
     context: ReconcileContext,
-    uncounted: boolean,
+    { uncounted }: { uncounted: boolean },
   ): Promise<Managed> {
     const control = { client, recorder, trace: context.trace };
     const results = await Promise.allSettled(
@@ -87,13 +87,13 @@ export function newPodManager({ env, client, recorder, expectations, backoff }: 
       reads: ['Pod'],
       writes: podDeletions(active),
     });
-    return remove(job, active, context, false);
+    return remove(job, active, context, { uncounted: false });
   }
 
   /** Deletes excess pods, which count as neither succeeded nor failed. */
   async function reduce(job: Job, victims: readonly Pod[], context: ReconcileContext): Promise<Managed> {
     expectations.expectDeletions(job, victims.map(keyOf));
-    const result = await remove(job, victims, context, true);
+    const result = await remove(job, victims, context, { uncounted: true });
     for (const pod of victims) if (!result.deleted.includes(pod)) expectations.deletionObserved(keyOf(job), keyOf(pod));
     return result;
   }
@@ -115,14 +115,15 @@ export function newPodManager({ env, client, recorder, expectations, backoff }: 
       });
       return reduce(job, victims, context);
     }
-    const leaving = replacesFailedOnly(job) ? pods.filter(isPodTerminating) : [];
-    const missing = wanted - active.length - leaving.length;
+    const terminating = replacesFailedOnly(job) ? pods.filter(isPodTerminating) : [];
+    const missing = wanted - active.length - terminating.length;
     if (missing <= 0) return nothing;
     const waitMs = hasLimitPerIndex(job) ? 0 : backoff.remaining(job, now);
     if (waitMs > 0) return { deleted: [], requeueAfterMs: waitMs };
+    // One element per pod to create. The pods of a Job that is not Indexed have no index.
     let indexes: (number | undefined)[] = Array.from({ length: missing }, () => undefined);
     if (isIndexed(job)) {
-      const free = freeIndexes(job, survey, leaving, missing);
+      const free = freeIndexes(job, survey, terminating, missing);
       const waits = free.map((index) => waitOf(survey.awaiting.get(index), now));
       indexes = free.filter((_, i) => (waits[i] as number) <= 0);
       if (indexes.length === 0)
@@ -160,7 +161,8 @@ function wantedPods({ spec }: Job, { active, succeeded }: Survey): number {
 
 /** At least `count` pods to delete, starting with those whose index is duplicated or out of range. */
 function superfluous(job: Job, active: readonly Pod[], count: number, now: number): Pod[] {
-  const sorted = [...active].sort((a, b) => comparePods(a, b, () => 0, now));
+  const equalRank = () => 0;
+  const sorted = [...active].sort((a, b) => comparePods(a, b, equalRank, now));
   const out: Pod[] = [];
   if (isIndexed(job)) {
     const seenIndexes = new Set<number>();
@@ -178,9 +180,9 @@ function superfluous(job: Job, active: readonly Pod[], count: number, now: numbe
 }
 
 /** The lowest indexes that are not succeeded, failed or in progress. */
-function freeIndexes(job: Job, survey: Survey, leaving: readonly Pod[], count: number): number[] {
+function freeIndexes(job: Job, survey: Survey, terminating: readonly Pod[], count: number): number[] {
   const { active, succeededIndexes, failedIndexes } = survey;
-  const taken = new Set([...active, ...leaving].map(indexOf));
+  const taken = new Set([...active, ...terminating].map(indexOf));
   const free: number[] = [];
   for (let index = 0; index < (job.spec?.completions ?? 0) && free.length < count; index++)
     if (!taken.has(index) && !succeededIndexes.has(index) && !failedIndexes?.has(index)) free.push(index);
@@ -193,7 +195,8 @@ const maxPrefix = 58;
 function podOf(job: Job, index: number | undefined, { awaiting }: Survey): Draft<Pod> {
   const owner = newControllerRef(job, jobs);
   const { name } = job.metadata;
-  const prefix = index === undefined ? name : `${name.slice(0, maxPrefix - `-${index}-`.length)}-${index}`;
+  const maxNameLength = maxPrefix - `-${index}-`.length;
+  const prefix = index === undefined ? name : `${name.slice(0, maxNameLength)}-${index}`;
   const pod = podFromTemplate(job.spec?.template ?? {}, prefix, owner);
   const identity = {
     'batch.kubernetes.io/controller-uid': job.metadata.uid ?? '',

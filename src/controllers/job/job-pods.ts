@@ -5,6 +5,8 @@ import type { Job, Pod } from '../../api/generated/types.ts';
 import { parseTime } from '../../api/time.ts';
 
 export const trackingFinalizer = 'batch.kubernetes.io/job-tracking';
+const initialBackoffMs = 10_000;
+const maxBackoffMs = 10 * 60_000;
 
 export function hasTrackingFinalizer(pod: Pod): boolean {
   return pod.metadata.finalizers?.includes(trackingFinalizer) ?? false;
@@ -35,36 +37,33 @@ export function finishedAt({ metadata, status }: Pod): number {
 
 /** The backoff after consecutive failures: 10 s, 20 s, 40 s, ... up to 10 minutes. */
 export function backoffMs(failures: number): number {
-  return failures === 0 ? 0 : Math.min(600_000, 10_000 * 2 ** (failures - 1));
+  return failures === 0 ? 0 : Math.min(maxBackoffMs, initialBackoffMs * 2 ** (failures - 1));
 }
 
 export type FailureAction = 'FailJob' | 'FailIndex' | 'Ignore' | 'Count';
 
 /** The pod failure policy's action for a failed pod (Count if no rule matches), and the message for FailJob. */
 export function failureAction(job: Job, pod: Pod): { action: FailureAction; message: string } {
-  for (const [i, { action, onExitCodes, onPodConditions = [] }] of (
-    job.spec?.podFailurePolicy?.rules ?? []
-  ).entries()) {
-    const of = `${pod.metadata.namespace}/${pod.metadata.name}`;
+  const rules = job.spec?.podFailurePolicy?.rules ?? [];
+  for (const [i, { action, onExitCodes, onPodConditions = [] }] of rules.entries()) {
+    const podKey = `${pod.metadata.namespace}/${pod.metadata.name}`;
     const matched = (text: string) => ({
       action: action as FailureAction,
       message: `${text} matching ${action} rule at index ${i}`,
     });
     if (onExitCodes) {
       const { containerName, operator, values } = onExitCodes;
-      for (const { name, state } of [
-        ...(pod.status?.containerStatuses ?? []),
-        ...(pod.status?.initContainerStatuses ?? []),
-      ]) {
+      const statuses = [...(pod.status?.containerStatuses ?? []), ...(pod.status?.initContainerStatuses ?? [])];
+      for (const { name, state } of statuses) {
         const code = state?.terminated?.exitCode ?? 0;
         if (code === 0 || (containerName && containerName !== name)) continue;
-        if (values.includes(code) === (operator === 'In'))
-          return matched(`Container ${name} for pod ${of} failed with exit code ${code}`);
+        const matches = operator === 'In' ? values.includes(code) : !values.includes(code);
+        if (matches) return matched(`Container ${name} for pod ${podKey} failed with exit code ${code}`);
       }
     }
     for (const { type, status = 'True' } of onPodConditions)
       if (pod.status?.conditions?.some((condition) => condition.type === type && condition.status === status))
-        return matched(`Pod ${of} has condition ${type}`);
+        return matched(`Pod ${podKey} has condition ${type}`);
   }
   return { action: 'Count', message: '' };
 }

@@ -26,9 +26,9 @@ export function track(job: Job, survey: Survey, verdict: Verdict | undefined): T
   const old = job.status ?? {};
   const tracked = survey.pods.filter(hasTrackingFinalizer);
   const pending = new Set(tracked.map((pod) => pod.metadata.uid));
-  const { succeeded: s = [], failed: f = [] } = old.uncountedTerminatedPods ?? {};
-  const succeeded = s.filter((uid) => pending.has(uid));
-  const failed = f.filter((uid) => pending.has(uid));
+  const { succeeded: oldSucceeded = [], failed: oldFailed = [] } = old.uncountedTerminatedPods ?? {};
+  const succeeded = oldSucceeded.filter((uid) => pending.has(uid));
+  const failed = oldFailed.filter((uid) => pending.has(uid));
   const completed = parseIndexes(old.completedIndexes, job.spec?.completions);
   const release: Pod[] = [];
   for (const pod of tracked) {
@@ -37,8 +37,10 @@ export function track(job: Job, survey: Survey, verdict: Verdict | undefined): T
     const index = validIndex(job, pod);
     const hasFailed = isFailed(job, pod);
     const hasSucceeded = pod.status?.phase === 'Succeeded';
-    const awaited = index !== undefined && survey.awaiting.get(index) === pod;
-    if (!job.metadata.deletionTimestamp && !verdict && !hasSucceeded && (!hasFailed || awaited)) continue;
+    const awaitsReplacement = index !== undefined && survey.awaiting.get(index) === pod;
+    const isJobEnding = Boolean(job.metadata.deletionTimestamp || verdict);
+    const isPodDone = hasSucceeded || (hasFailed && !awaitsReplacement);
+    if (!isJobEnding && !isPodDone) continue;
     release.push(pod);
     if (failed.includes(uid)) continue;
     if (hasSucceeded) {
@@ -50,10 +52,11 @@ export function track(job: Job, survey: Survey, verdict: Verdict | undefined): T
       if ((!isIndexed(job) || index !== undefined) && failureCounts(job, pod)) failed.push(uid);
     }
   }
+  const countReleased = (uids: readonly string[]) => uids.filter((uid) => !pending.has(uid)).length;
   const status: JobStatus = {
     ...old,
-    succeeded: isIndexed(job) ? completed.size : (old.succeeded ?? 0) + s.filter((uid) => !pending.has(uid)).length,
-    failed: (old.failed ?? 0) + f.filter((uid) => !pending.has(uid)).length,
+    succeeded: isIndexed(job) ? completed.size : (old.succeeded ?? 0) + countReleased(oldSucceeded),
+    failed: (old.failed ?? 0) + countReleased(oldFailed),
     uncountedTerminatedPods: {
       ...(succeeded.length > 0 ? { succeeded } : {}),
       ...(failed.length > 0 ? { failed } : {}),

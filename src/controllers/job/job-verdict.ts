@@ -18,6 +18,8 @@ export interface Verdict {
   message: string;
 }
 
+const defaultBackoffLimit = 6;
+
 const failure = (reason: string, message: string): Verdict => ({ type: 'FailureTarget', reason, message });
 
 export const completed: Verdict = {
@@ -42,7 +44,7 @@ function failureOf(job: Job, survey: Survey, now: Instant): Verdict | undefined 
     const { action, message } = failureAction(job, pod);
     if (action === 'FailJob') return failure('PodFailurePolicy', message);
   }
-  const { backoffLimit = 6, completions = 0, maxFailedIndexes } = job.spec ?? {};
+  const { backoffLimit = defaultBackoffLimit, completions = 0, maxFailedIndexes } = job.spec ?? {};
   if (failed > backoffLimit || restartedTooOften(job, pods))
     return failure('BackoffLimitExceeded', 'Job has reached the specified backoff limit');
   if ((untilDeadline(job, pods, now) ?? Number.POSITIVE_INFINITY) <= 0)
@@ -64,7 +66,7 @@ function restartedTooOften({ spec }: Job, pods: readonly Pod[]): boolean {
     for (const { restartCount } of [...(status.initContainerStatuses ?? []), ...(status.containerStatuses ?? [])])
       restarts += restartCount ?? 0;
   }
-  const limit = spec.backoffLimit ?? 6;
+  const limit = spec.backoffLimit ?? defaultBackoffLimit;
   return limit === 0 ? restarts > 0 : restarts >= limit;
 }
 
@@ -78,10 +80,10 @@ export function untilDeadline({ spec, status }: Job, pods: readonly Pod[], now: 
 function successByPolicy({ spec }: Job, { succeededIndexes }: Survey): Verdict | undefined {
   if (succeededIndexes.size === 0) return undefined;
   for (const [i, { succeededIndexes: wanted, succeededCount }] of (spec?.successPolicy?.rules ?? []).entries()) {
-    const of = wanted === undefined ? succeededIndexes : parseIndexes(wanted, spec?.completions);
-    const reached = [...of].filter((index) => succeededIndexes.has(index)).length;
-    const enough = succeededCount ?? (wanted === undefined ? Number.POSITIVE_INFINITY : of.size);
-    if (reached > 0 && reached >= enough)
+    const candidates = wanted === undefined ? succeededIndexes : parseIndexes(wanted, spec?.completions);
+    const reached = [...candidates].filter((index) => succeededIndexes.has(index)).length;
+    const required = succeededCount ?? (wanted === undefined ? Number.POSITIVE_INFINITY : candidates.size);
+    if (reached > 0 && reached >= required)
       return { type: 'SuccessCriteriaMet', reason: 'SuccessPolicy', message: `Matched rules at index ${i}` };
   }
   return undefined;

@@ -14,12 +14,12 @@ export class ReleasedPods {
 
   constructor(client: RestClient, informer: SharedInformer<Pod>) {
     this.#client = client;
-    const seen = (pod: Pod) => this.#uids.delete(pod.metadata.uid ?? '');
+    const forget = (pod: Pod) => this.#uids.delete(pod.metadata.uid ?? '');
     informer.addHandler({
       onUpdate: (_, pod) => {
-        if (!hasTrackingFinalizer(pod)) seen(pod);
+        if (!hasTrackingFinalizer(pod)) forget(pod);
       },
-      onDelete: seen,
+      onDelete: forget,
     });
   }
 

@@ -8,6 +8,7 @@ export type Action = 'create' | 'delete';
 export const rootDirectory = '/opt/local-path-provisioner';
 
 const namespace = 'kube-system';
+const helperName = /^helper-pod-(?:create|delete)-(?<volume>pvc-.+)/;
 
 /** Any user may write to a volume, since fsGroup does not apply to hostPath. */
 const commands = { create: ['mkdir', '-m', '0777', '-p'], delete: ['rm', '-rf'] };
@@ -16,7 +17,7 @@ export const helperKey = (action: Action, volume: string) => ({ namespace, name:
 
 /** The name of the PV that a helper pod works for. */
 export const volumeOfHelper = ({ metadata }: Pod): string | undefined =>
-  metadata.namespace === namespace ? /^helper-pod-(?:create|delete)-(pvc-.+)/.exec(metadata.name)?.[1] : undefined;
+  metadata.namespace === namespace ? helperName.exec(metadata.name)?.groups?.['volume'] : undefined;
 
 export function helperPod(action: Action, volume: string, nodeName: string, path: string): Draft<Pod> {
   return {

@@ -31,7 +31,9 @@ import { type Action, helperKey, helperPod, rootDirectory, volumeOfHelper } from
 
 const nodeAnnotation = 'local.path.provisioner/selected-node';
 const hostnameLabel = 'kubernetes.io/hostname';
-const retry: ReconcileResult = { requeueAfterMs: 15_000 };
+const maxFileNameLength = 255;
+const retryMs = 15_000;
+const retry: ReconcileResult = { requeueAfterMs: retryMs };
 
 const isLocalPath = (name: string | undefined) => name === localPathProvisioner;
 
@@ -117,7 +119,7 @@ export const initLocalPathController: InitController = ({ env, client, informers
       await client.create(pods, draft, { trace: context.trace }).catch(ignoreAlreadyExists);
     } else if (pod.status?.phase === 'Failed') {
       const age = env.clock.now() - Date.parse(pod.metadata.creationTimestamp ?? '');
-      if (age > 15_000) await removeHelper(action, volume, context);
+      if (age > retryMs) await removeHelper(action, volume, context);
     }
     return pod?.status?.phase;
   }
@@ -146,7 +148,8 @@ export const initLocalPathController: InitController = ({ env, client, informers
       const message = `External provisioner is provisioning volume for claim "${keyOf(claim)}"`;
       events.event(claim, 'Normal', 'Provisioning', message, { trace });
     }
-    const path = `${rootDirectory}/${`${volume}_${namespace}_${name}`.slice(0, 255)}`;
+    const directory = `${volume}_${namespace}_${name}`.slice(0, maxFileNameLength);
+    const path = `${rootDirectory}/${directory}`;
     const phase = await runHelper('create', volume, node, path, context);
     if (phase === 'Failed')
       return fail(`failed to create volume ${volume}: ${helperKey('create', volume).name} failed`);

@@ -14,7 +14,7 @@ export interface DeletionReport {
   finalizers: Map<string, number>;
 }
 
-const fine: [type: string, reason: string, message: string][] = [
+const successConditions: [type: string, reason: string, message: string][] = [
   ['NamespaceDeletionDiscoveryFailure', 'ResourcesDiscovered', 'All resources successfully discovered'],
   ['NamespaceDeletionGroupVersionParsingFailure', 'ParsedGroupVersions', 'All legacy kube types successfully parsed'],
   [
@@ -55,7 +55,7 @@ export function deletionConditions(
     note('NamespaceFinalizersRemaining', 'SomeFinalizersRemain', message);
   }
   let out = [...(conditions ?? [])];
-  for (const [type, reason, message] of fine) {
+  for (const [type, reason, message] of successConditions) {
     const found = failures.get(type);
     out = setCondition(out, { type, status: found ? 'True' : 'False', ...(found ?? { reason, message }) }, now);
   }

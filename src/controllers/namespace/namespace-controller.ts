@@ -28,6 +28,7 @@ import { type DeletionReport, deletionConditions } from './namespace-conditions.
 const ownFinalizer = 'kubernetes';
 // Gives other components time to observe that the namespace is terminating (namespaceDeletionGracePeriod).
 const gracePeriodMs = 5000;
+const minWaitMs = 1000;
 const maxWaitMs = 15_000;
 
 export const initNamespaceController: InitController = ({ env, client, informers, config, controller }) => {
@@ -100,7 +101,7 @@ export const initNamespaceController: InitController = ({ env, client, informers
       remaining: new Map(),
       finalizers: new Map(),
     };
-    let waitMs = 1000;
+    let waitMs = minWaitMs;
     const { resources, failed } = await discoverResources(client, { trace });
     report.discoveryErrors.push(...failed);
     // Pods are deleted first, so that the policies, ConfigMaps and Secrets they use outlive them (KEP-5080).
@@ -117,7 +118,8 @@ export const initNamespaceController: InitController = ({ env, client, informers
           for (const finalizer of metadata.finalizers ?? []) {
             report.finalizers.set(finalizer, (report.finalizers.get(finalizer) ?? 0) + 1);
           }
-          if (resource.resource === 'pods') waitMs = Math.max(waitMs, (metadata.deletionGracePeriodSeconds ?? 0) * 500);
+          const podGraceMs = (metadata.deletionGracePeriodSeconds ?? 0) * 1000;
+          if (resource.resource === 'pods') waitMs = Math.max(waitMs, podGraceMs / 2);
         }
       } catch (error) {
         if (!isNotFound(error)) report.contentErrors.push(`${groupResource(resource)}: ${messageOf(error)}`);

@@ -17,6 +17,9 @@ interface Heartbeat {
   at: number;
 }
 
+const statusFingerprint = ({ status }: Node): string =>
+  (status?.conditions ?? []).map((each) => `${each.type}${each.status}${each.lastHeartbeatTime}`).join();
+
 export class NodeHealth {
   readonly #heartbeats = new Map<string, Heartbeat>();
 
@@ -24,9 +27,7 @@ export class NodeHealth {
   observe(node: Node, lease: Lease | undefined, clock: DateSource): number {
     const now = monotonic(clock);
     const { name } = node.metadata;
-    const status = (node.status?.conditions ?? [])
-      .map((each) => `${each.type}${each.status}${each.lastHeartbeatTime}`)
-      .join();
+    const status = statusFingerprint(node);
     const renewTime = lease?.spec.renewTime ?? '';
     const before = this.#heartbeats.get(name);
     if (!before) {
@@ -47,9 +48,7 @@ export class NodeHealth {
   wrote(node: Node): void {
     const heartbeat = this.#heartbeats.get(node.metadata.name);
     if (!heartbeat) return;
-    heartbeat.status = (node.status?.conditions ?? [])
-      .map((each) => `${each.type}${each.status}${each.lastHeartbeatTime}`)
-      .join();
+    heartbeat.status = statusFingerprint(node);
   }
 
   forget(name: string): void {
@@ -57,7 +56,7 @@ export class NodeHealth {
   }
 }
 
-/** Sets the kubelet-reported conditions to Unknown. Returns the same array if they already are. */
+/** Sets the kubelet-reported conditions to Unknown. Those that already are keep their object identity. */
 export function silentConditions(node: Node, now: string): NodeCondition[] {
   const conditions = node.status?.conditions ?? [];
   const changed = conditions.map((condition) =>

@@ -112,9 +112,12 @@ export const initNodeLifecycleController: InitController = (controllerContext) =
     const now = rfc3339(env.clock.now());
     const old = node.spec?.taints ?? [];
     let taints = withNoScheduleTaints(node, now);
-    const evicting = zones.allAreGone ? 'True' : ready;
-    const withNoExecute = withNoExecuteTaints({ ...node, spec: { ...node.spec, taints } }, evicting, now);
-    if (withNoExecute.length <= taints.length || zones.takeTurn(node, monotonic(env.clock))) taints = withNoExecute;
+    // While no node is ready, every node is treated as ready, so that no pods are evicted.
+    const effectiveReady = zones.allAreGone ? 'True' : ready;
+    const withNoExecute = withNoExecuteTaints({ ...node, spec: { ...node.spec, taints } }, effectiveReady, now);
+    // Only adding a NoExecute taint is rate-limited.
+    const addsTaint = withNoExecute.length > taints.length;
+    if (!addsTaint || zones.takeTurn(node, monotonic(env.clock))) taints = withNoExecute;
     if (sameTaints(old, taints)) return;
     await context.plan({
       subject: referenceTo(node),

@@ -59,7 +59,8 @@ export class Zones {
     if (this.allAreGone) return false;
     const key = zoneOf(node);
     const interval = intervalOf(this.#zones.get(key) ?? { ready: 0, notReady: 0 });
-    if (now < (this.#lastEviction.get(key) ?? Number.NEGATIVE_INFINITY) + interval) return false;
+    const lastEviction = this.#lastEviction.get(key) ?? Number.NEGATIVE_INFINITY;
+    if (now < lastEviction + interval) return false;
     this.#lastEviction.set(key, now);
     return true;
   }

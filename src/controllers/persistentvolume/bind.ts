@@ -11,39 +11,32 @@ const { bindCompleted, boundByController } = volumeAnnotations;
 export async function bind(store: BinderStore, volume: PersistentVolume, claim: PersistentVolumeClaim): Promise<void> {
   const { namespace = '', name } = claim.metadata;
   const intent = { type: 'bindVolume', volume: volume.metadata.name, namespace, claim: name } as const;
-  let bound =
-    isBoundTo(volume, claim) && volume.spec.claimRef?.uid
-      ? volume
-      : await store.updateVolume(withClaim(volume, claim), intent);
+  const isVolumeBound = isBoundTo(volume, claim) && volume.spec.claimRef?.uid;
+  let bound = isVolumeBound ? volume : await store.updateVolume(withClaim(volume, claim), intent);
   bound = await store.setVolumePhase(bound, 'Bound');
-  const { metadata, spec } = claim;
-  const complete = spec.volumeName === bound.metadata.name && hasAnnotation(claim, bindCompleted);
-  const next = complete
-    ? claim
-    : await store.updateClaim(
-        {
-          ...claim,
-          spec: { ...spec, volumeName: bound.metadata.name },
-          metadata: {
-            ...metadata,
-            annotations: {
-              ...metadata.annotations,
-              [bindCompleted]: 'yes',
-              // A binding that the user specified is never undone.
-              ...(spec.volumeName ? {} : { [boundByController]: 'yes' }),
-            },
-          },
-        },
-        intent,
-      );
+
+  const isClaimBound = claim.spec.volumeName === bound.metadata.name && hasAnnotation(claim, bindCompleted);
+  const next = isClaimBound ? claim : await store.updateClaim(withVolume(claim, bound), intent);
   await store.setClaimPhase(next, 'Bound', bound);
+}
+
+/** The PVC with volumeName set, annotated as completely bound. */
+function withVolume(claim: PersistentVolumeClaim, volume: PersistentVolume): PersistentVolumeClaim {
+  const { metadata, spec } = claim;
+  const annotations = {
+    ...metadata.annotations,
+    [bindCompleted]: 'yes',
+    // A binding that the user specified is never undone.
+    ...(spec.volumeName ? {} : { [boundByController]: 'yes' }),
+  };
+  return { ...claim, spec: { ...spec, volumeName: volume.metadata.name }, metadata: { ...metadata, annotations } };
 }
 
 /** The PV with claimRef set, annotated as bound by the controller unless it was pre-bound. */
 function withClaim(volume: PersistentVolume, claim: PersistentVolumeClaim): PersistentVolume {
   const { namespace, name, uid, resourceVersion } = claim.metadata;
-  const chosen = volume.spec.claimRef !== undefined && isBoundTo(volume, claim);
-  const annotations = { ...volume.metadata.annotations, ...(chosen ? {} : { [boundByController]: 'yes' }) };
+  const isPreBound = volume.spec.claimRef !== undefined && isBoundTo(volume, claim);
+  const annotations = { ...volume.metadata.annotations, ...(isPreBound ? {} : { [boundByController]: 'yes' }) };
   return {
     ...volume,
     metadata: { ...volume.metadata, ...(Object.keys(annotations).length > 0 && { annotations }) },

@@ -79,6 +79,7 @@ export const initPersistentVolumeBinder: InitController = ({ env, client, inform
       if (claimRef) enqueueClaim(namespacedKey(claimRef.namespace, claimRef.name ?? ''), causeOf(volume));
     },
   });
+  // A PVC without a class ('') is affected too, because the class may be the new default.
   const onClass = (object: Parameters<typeof causeOf>[0]) =>
     enqueuePending(causeOf(object), (claim) => ['', object.metadata.name].includes(classOf(claim)));
   classInformer.addHandler({ onAddOrUpdate: onClass });

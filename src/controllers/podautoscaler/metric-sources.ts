@@ -58,7 +58,7 @@ function tolerancesOf({ spec }: V2HorizontalPodAutoscaler): Tolerances {
 }
 
 /** Memory is formatted in binary units, as metrics-server does. */
-const amount = (milli: number, resource?: string) =>
+const formatAmount = (milli: number, resource?: string) =>
   formatQuantity(milliQuantityOf(milli, resource === 'memory' ? 'BinarySI' : 'DecimalSI'));
 
 const failed = (reason: string, about: string) => (error: unknown) => {
@@ -126,7 +126,7 @@ async function ofResource(
         quantityMilliValue(wanted.averageValue),
         tolerances,
       );
-      return { replicas, name: kind, status: statusOf({ averageValue: amount(average, resource) }) };
+      return { replicas, name: kind, status: statusOf({ averageValue: formatAmount(average, resource) }) };
     }
     const { replicas, average, utilization } = byUtilization(
       measured,
@@ -138,7 +138,7 @@ async function ofResource(
     return {
       replicas,
       name: `${kind} utilization (percentage of request)`,
-      status: statusOf({ averageUtilization: utilization, averageValue: amount(average, resource) }),
+      status: statusOf({ averageUtilization: utilization, averageValue: formatAmount(average, resource) }),
     };
   } catch (error) {
     throw new Error(`failed to get ${resource} utilization: ${messageOf(error)}`);
@@ -155,7 +155,7 @@ async function ofPods(
     .catch(wrapError(`unable to get metric ${metric.name}`));
   const wanted = quantityMilliValue(target.averageValue ?? '0');
   const { replicas, average } = byAverage({ pods, metrics, now }, specReplicas, wanted, tolerancesOf(hpa));
-  const status: V2MetricStatus = { type: 'Pods', pods: { metric, current: { averageValue: amount(average) } } };
+  const status: V2MetricStatus = { type: 'Pods', pods: { metric, current: { averageValue: formatAmount(average) } } };
   return { replicas, name: `pods metric ${metric.name}`, status };
 }
 
@@ -176,7 +176,7 @@ async function ofObject(
     type: 'Object',
     object: { metric, describedObject, current },
   });
-  return shared(hpa, specReplicas, statusReplicas, pods, value, target, name, statusOf);
+  return ofSingleValue(hpa, specReplicas, statusReplicas, pods, value, target, name, statusOf);
 }
 
 async function ofExternal(
@@ -191,11 +191,11 @@ async function ofExternal(
     .catch(wrapError(`unable to get external metric ${namespace}/${metric.name}/${selector}`));
   const name = `external metric ${metric.name}(${selector})`;
   const statusOf = (current: object): V2MetricStatus => ({ type: 'External', external: { metric, current } });
-  return shared(hpa, specReplicas, statusReplicas, pods, value, target, name, statusOf);
+  return ofSingleValue(hpa, specReplicas, statusReplicas, pods, value, target, name, statusOf);
 }
 
 /** Handles a metric with one value for all pods, against a Value or AverageValue target. */
-function shared(
+function ofSingleValue(
   hpa: V2HorizontalPodAutoscaler,
   specReplicas: number,
   statusReplicas: number,
@@ -209,8 +209,8 @@ function shared(
   if (target.averageValue !== undefined) {
     const wanted = quantityMilliValue(target.averageValue);
     const { replicas, average } = byValuePerPod(statusReplicas, value, wanted, tolerances);
-    return { replicas, name, status: statusOf({ averageValue: amount(average) }) };
+    return { replicas, name, status: statusOf({ averageValue: formatAmount(average) }) };
   }
   const replicas = byValue(pods, specReplicas, value, quantityMilliValue(target.value ?? '0'), tolerances);
-  return { replicas, name, status: statusOf({ value: amount(value) }) };
+  return { replicas, name, status: statusOf({ value: formatAmount(value) }) };
 }

@@ -5,12 +5,15 @@ import { checkListenAddress, isLoopback, nodeAt, parseUrl, readCa, readKeyPair }
 import { FatalError, quote } from './command-line.ts';
 import { defined, type Settings, type Startup } from './settings.ts';
 
+const httpScheme = /^https?:\/\//;
+const trailingPort = /:\d+$/;
+
 function listenUrls(startup: Startup, flag: string): URL[] {
   return startup.flags.list(flag).map((text) => {
     const invalid = (problem: string) =>
       new FatalError(`invalid value ${quote(text)} for flag -${flag}: ${problem}: ${text}`);
-    if (!/^https?:\/\//.test(text)) throw invalid('URL scheme must be http, https, unix, or unixs');
-    if (!/:\d+$/.test(text)) throw invalid('URL address does not have the form "host:port"');
+    if (!httpScheme.test(text)) throw invalid('URL scheme must be http, https, unix, or unixs');
+    if (!trailingPort.test(text)) throw invalid('URL address does not have the form "host:port"');
     const url = parseUrl(text);
     checkListenAddress(startup, url.hostname, url.port);
     return url;

@@ -42,7 +42,9 @@ const authorizationModes = ['AlwaysAllow', 'AlwaysDeny', 'ABAC', 'Webhook', 'RBA
 const portRange = /^(?<first>\d+)(?:-(?<last>\d+)|\+(?<offset>\d+))?$/;
 
 const etcdDialAttempts = 4;
-const etcdRetryInterval = 5000;
+const etcdRetryIntervalMs = 5000;
+const etcdClientPort = 2379;
+const defaultSecurePort = 6443;
 
 function pluginNames(flags: CommandLine, flag: string): string[] {
   const names = flags.list(flag);
@@ -124,7 +126,7 @@ async function checkServiceAccountKeys(startup: Startup): Promise<void> {
   await readFlagFile(startup, 'service-account-key-file');
 }
 
-/** The nodes of the members that it can connect to. With none, it retries for 20 s and exits, as upstream does. */
+/** The nodes of the reachable etcd members. With none, the API server retries for 20 s and exits, as upstream does. */
 async function etcdNodes(startup: Startup): Promise<string[]> {
   const { flags, host, clock, pki } = startup;
   const urls = flags.list('etcd-servers').map(parseUrl);
@@ -134,7 +136,7 @@ async function etcdNodes(startup: Startup): Promise<string[]> {
   const proof = await readKeyPair(startup, 'etcd-certfile', 'etcd-keyfile');
   const isTrusted = proof && (await userOfProof(proof, etcdCa, validationDates(clock)));
   const errorOf = (url: URL) => {
-    const dial = dialError(url, nodeAt(startup, url) !== undefined, 2379);
+    const dial = dialError(url, nodeAt(startup, url) !== undefined, etcdClientPort);
     if (dial) return `transport: Error while dialing: ${dial}`;
     if (url.protocol !== 'https:') return 'error reading server preface: EOF';
     if (!trustsServer) return `transport: authentication handshake failed: ${unknownAuthority}`;
@@ -148,7 +150,7 @@ async function etcdNodes(startup: Startup): Promise<string[]> {
       host.log(klog(clock, 'W', 'logging.go', message));
     }
     if (reachable.length > 0) return reachable;
-    await sleep(clock, etcdRetryInterval, host.signal);
+    await sleep(clock, etcdRetryIntervalMs, host.signal);
   }
   throw new FatalError(
     klog(clock, 'F', 'instance.go', 'Error creating leases: error creating storage factory: context deadline exceeded'),
@@ -184,7 +186,7 @@ export async function apiServerSettings(startup: Startup): Promise<Settings['kub
     audit,
   });
   await checkServiceAccountKeys(startup);
-  const health = await readServing(startup, 6443);
+  const health = await readServing(startup, defaultSecurePort);
   await readKeyPair(startup, 'kubelet-client-certificate', 'kubelet-client-key');
   await readKeyPair(startup, 'proxy-client-cert-file', 'proxy-client-key-file');
   for (const flag of unusedFiles) {

@@ -34,6 +34,9 @@ function keyOf(name: string): string {
   return regularName.replace(/-controller$/, '').replaceAll('-', '');
 }
 
+const defaultSecurePort = 10257;
+/** A shorter period would keep the browser busy. */
+const minPeriodMs = 1000;
 const kubeadmControllers = '*,bootstrapsigner,tokencleaner';
 const leadingIpv4Cidr = /^[\d.]+\/\d+/;
 
@@ -58,13 +61,13 @@ async function controllerNames({ flags }: Startup): Promise<string[] | undefined
 
 export async function controllerManagerSettings(startup: Startup): Promise<Settings['kube-controller-manager']> {
   const { flags } = startup;
-  /** A shorter period would keep the browser busy. */
   const period = (flag: string) => {
     const milliseconds = flags.duration(flag);
-    if (milliseconds !== undefined && milliseconds < 1000) throw new Error(`--${flag} must be at least 1s in Drydock`);
+    if (milliseconds !== undefined && milliseconds < minPeriodMs)
+      throw new Error(`--${flag} must be at least 1s in Drydock`);
     return milliseconds;
   };
-  const health = await readServing(startup, 10257);
+  const health = await readServing(startup, defaultSecurePort);
   await readKeyPair(startup, 'cluster-signing-cert-file', 'cluster-signing-key-file');
   await readFlagFile(
     startup,

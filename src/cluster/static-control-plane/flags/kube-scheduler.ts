@@ -6,6 +6,8 @@ import { readFlagFile, readServing } from './checks.ts';
 import { readCredentials } from './kubeconfig.ts';
 import { defined, type Settings, type Startup } from './settings.ts';
 
+const defaultSecurePort = 10259;
+
 interface ConnectionFields {
   clientConnection?: { kubeconfig?: string };
   leaderElection?: { leaderElect?: boolean };
@@ -26,7 +28,7 @@ export async function schedulerSettings(startup: Startup): Promise<Settings['kub
   // As upstream, --config makes it ignore --kubeconfig.
   const kubeconfig = file ? file.clientConnection?.kubeconfig : flags.string('kubeconfig');
   return {
-    health: await readServing(startup, 10259),
+    health: await readServing(startup, defaultSecurePort),
     options: defined({
       configuration: file?.configuration,
       leaderElect: flags.bool('leader-elect') ?? file?.leaderElection?.leaderElect,

@@ -17,7 +17,7 @@ type Fields = Record<string, unknown>;
 
 const noConfiguration =
   'invalid configuration: no configuration has been provided, try setting KUBERNETES_MASTER environment variable';
-const retryInterval = 5000;
+const retryIntervalMs = 5000;
 
 /** A kubeconfig, with the cluster and user of its current context. */
 export function parseKubeconfig(text: string, path: string): Record<'document' | 'cluster' | 'user', Fields> {
@@ -56,7 +56,7 @@ async function retryForever({ host, clock }: Startup, component: string, server:
   const message = `error retrieving resource lock kube-system/${component}: Get "${lease}": ${error}`;
   while (true) {
     host.log(klog(clock, 'E', 'leaderelection.go', message));
-    await sleep(clock, retryInterval, host.signal);
+    await sleep(clock, retryIntervalMs, host.signal);
   }
 }
 

@@ -25,9 +25,9 @@ async function save(entry: Sandbox, spool: Spool, options: TransferOptions): Pro
   warnIfArriving(content, options);
   const all = Object.entries(await settingsOf(entry.id));
   const settings = Object.fromEntries(all.filter(([key]) => storeOfSetting(key).backup === 'private'));
-  const size = (content.entries ?? []).reduce((sum, each) => sum + (each.content?.length ?? 0), bytes.size);
+  const filesSize = (content.entries ?? []).reduce((sum, each) => sum + (each.content?.length ?? 0), 0);
   const clusterSize = sizeOfDisks(content.processDisks) + (content.store?.length ?? 0);
-  const file = await spool(() => streamSandbox(content, bytes, options), size + clusterSize);
+  const file = await spool(() => streamSandbox(content, bytes, options), bytes.size + filesSize + clusterSize);
   return { entry, settings, version, file, digest: await digestOfBlob(file, options.signal) };
 }
 
@@ -60,7 +60,7 @@ export async function createBackup(options: TransferOptions = {}): Promise<{ fil
     }
   };
   await migrateSetAside().catch(omit('the sandbox that an earlier release set aside'));
-  // First, because exporting migrates older data, which can change the sandboxes.
+  // The learner's data comes first, because exporting it migrates older data, which can change the sandboxes.
   for (const [kind, { label, data }] of Object.entries(learnerData)) {
     checkKeys();
     backup.learner[kind] = await data.export().catch(omit(`your ${label}`));

@@ -14,7 +14,8 @@ import { nodeBlobsOf } from '../sandbox-file/process-disks.ts';
 import { type SandboxContent, sizeOfData } from '../sandbox-file/sandbox-file.ts';
 import { storeOfSetting } from '../stores.ts';
 
-const sliceSize = 4 << 20;
+const sliceSize = 4 * 1024 * 1024;
+const mtimeField = /"mtime":[\d.]+/;
 
 const digestOfLines = (lines: string[]) => digestOf(new TextEncoder().encode(lines.join('\n')));
 const digestOfSet = (items: unknown[]) => digestOfLines(items.map(canonicalJson).sort());
@@ -34,25 +35,31 @@ export async function digestOfData(content: SandboxContent, bytes: Blob, signal?
   const { kept, processDisks = new Map(), entries = [] } = content;
   const { disks = [], images = [] } = content.data ?? {};
   const files = [];
-  for (const { path, mode, target, content: file } of entries)
-    if (!standardDirectories.includes(path)) files.push([path, mode, target, file && (await digestOf(file.slice()))]);
+  for (const { path, mode, target, content: file } of entries) {
+    if (standardDirectories.includes(path)) continue;
+    const digest = file && (await digestOf(file.slice()));
+    files.push([path, mode, target, digest]);
+  }
   return digestOfSet([
     ...files,
     ...Object.entries(kept).filter(([key]) => !storeOfSetting(key).volatile),
     ...images.map(({ name, descriptor }) => [name, descriptor.digest]),
     // Rewriting a node file with the same content is no change.
     ...Object.entries(nodeBlobsOf(processDisks)).flatMap(([node, blobs]) =>
-      Object.entries(blobs).map(([name, json]) => [node, name, json.replace(/"mtime":[\d.]+/, '')]),
+      Object.entries(blobs).map(([name, json]) => [node, name, json.replace(mtimeField, '')]),
     ),
     disks,
     await digestOfBlob(bytes.slice(0, sizeOfData({ disks })), signal),
   ]);
 }
 
+/** The etcd keys that change even in an idle cluster. */
 const transientKey =
   /^(compact_rev_key$|history_notes$|\/registry\/(events|masterleases|leases\/kube-(system|node-lease))\/)/;
+/** Matches LABEL=VALUE on the Endpoints and EndpointSlices that a controller derives from a Service. */
 const derivedLabel = /^endpoints(lice)?\.kubernetes\.io\/managed-by=endpoint(slice)?-controller/;
 
+/** An object without its status and bookkeeping. Null for a derived object, and the text itself for other values. */
 function desiredStateOf(value: string): unknown {
   const { status: _status, metadata, ...rest } = attempt(() => JSON.parse(value)) ?? {};
   if (!metadata) return value;
@@ -65,7 +72,8 @@ function desiredStateOf(value: string): unknown {
 function digestOfState({ store }: State, desiredStates: Map<string, string>): Promise<string> {
   const latest = new Map<string, Version>();
   store.versions('', store.currentRevision, store.compactRevision, (each) => void latest.set(each.key, each));
-  const objects = [...latest.values()].filter(({ key, version }) => version > 0 && !transientKey.test(key));
+  const exists = ({ version }: Version) => version > 0;
+  const objects = [...latest.values()].filter((each) => exists(each) && !transientKey.test(each.key));
   const lineOf = ({ key, value }: Version) =>
     getOrInsert(desiredStates, `${key} ${value}`, () => canonicalJson([key, desiredStateOf(value)]));
   return digestOfLines(objects.map(lineOf).sort());

@@ -12,6 +12,9 @@ import { isBackup, magic } from './magic.ts';
 
 const format = 1;
 const maxHeaderSize = 256;
+const maxCourseTitleLength = 200;
+/** In ms since the epoch. Just below the latest time that a Date can hold. */
+const maxTime = 8e15;
 
 export interface SavedSandbox {
   entry: Sandbox;
@@ -48,7 +51,7 @@ export async function packBackup({ sandboxes, ...rest }: Backup): Promise<Blob> 
   return new Blob([header, manifest, ...sandboxes.map(({ file }) => file)], { type: 'application/octet-stream' });
 }
 
-const isTime = (value: unknown): value is number => typeof value === 'number' && value >= 0 && value < 8e15;
+const isTime = (value: unknown): value is number => typeof value === 'number' && value >= 0 && value < maxTime;
 const textOf = (value: unknown) => (typeof value === 'string' && value ? value : undefined);
 
 /** Drops the disposable mark: the learner restores a sandbox in order to have it. */
@@ -63,9 +66,9 @@ function readEntry(entry: unknown): Sandbox {
   const source = textOf(fields['source']);
   const previous = textOf(fields['previous']);
 
-  // Slots and IDs are looked up together, so such a slot would hide another sandbox.
-  const isId = slot === firstId || [idPrefix, 'separate-'].some((prefix) => slot?.startsWith(prefix));
-  if (!id || !title || !isTime(created) || !isTime(opened) || isId) throw damagedBackupError();
+  // Slots and IDs are looked up together, so a slot that looks like an ID would hide another sandbox.
+  const slotLooksLikeId = slot === firstId || [idPrefix, 'separate-'].some((prefix) => slot?.startsWith(prefix));
+  if (!id || !title || !isTime(created) || !isTime(opened) || slotLooksLikeId) throw damagedBackupError();
 
   let isolated: boolean | undefined;
   if (fields['isolated'] || slot || owner || loginNode) isolated = true;
@@ -107,7 +110,7 @@ export async function openBackup(file: Blob): Promise<Backup> {
     created,
     ...(typeof site === 'string' && { site }),
     ...(typeof origin === 'string' && { origin }),
-    ...(typeof courseTitle === 'string' && { courseTitle: courseTitle.slice(0, 200) }),
+    ...(typeof courseTitle === 'string' && { courseTitle: courseTitle.slice(0, maxCourseTitleLength) }),
     learner,
     sandboxes: saved,
     warnings: warnings.filter((each) => textOf(each) !== undefined),

@@ -44,9 +44,9 @@ export function originOf(backup: Backup, lessonsHere?: readonly string[]) {
     isSomeoneElses: names.length > 0 && own.length > 0 && !names.some(isOwn),
     /** The folders of the course's own lessons that have progress, unless it is known to be this course. */
     foreignLessons,
-    /** Those whose names this course uses too. */
+    /** The foreign lessons whose folder names this course uses too. */
     namesakes: foreignLessons.filter((name) => lessonsHere?.includes(ownIdPrefix + name) ?? true),
-    /** Otherwise it is most likely this course, at an earlier address or release. */
+    /** If false, the backup is most likely from this course, at an earlier address or release. */
     isOtherCourse: (backup.site ?? siteKey) !== siteKey,
   };
 }

@@ -58,7 +58,8 @@ async function findUnchanged(
   for (const sandbox of listSandboxes()) {
     if (sandbox.created !== entry.created || [...ids.values()].includes(sandbox.id)) continue;
     // One that cannot be compared counts as changed, so the backup's version is added beside it.
-    const own = (await snapshotOf(sandbox, signal ? { signal } : {}, inFile).catch(() => undefined))?.version;
+    const snapshot = await snapshotOf(sandbox, signal ? { signal } : {}, inFile).catch(() => undefined);
+    const own = snapshot?.version;
     if (own?.data === version.data && (!version.objects || own.objects === version.objects)) return sandbox;
   }
   return undefined;
@@ -67,10 +68,13 @@ async function findUnchanged(
 function detailsOf({ entry, version }: SavedSandbox): Omit<Sandbox, 'id'> {
   const listed = listSandboxes();
   const isTaken = listed.some(({ title }) => title === entry.title);
-  const suffix = version.objects ? (isTaken ? ' (restored)' : '') : ' (without objects)';
+  let suffix = '';
+  if (!version.objects) suffix = ' (without objects)';
+  else if (isTaken) suffix = ' (restored)';
   // A slot means its most recently opened sandbox, so a tie must go to the one that is here.
   const isTie = listed.some(({ opened }) => opened === entry.opened);
-  return { ...entry, title: entry.title + suffix, opened: entry.opened - Number(isTie), previous: undefined };
+  const opened = isTie ? entry.opened - 1 : entry.opened;
+  return { ...entry, title: entry.title + suffix, opened, previous: undefined };
 }
 
 async function write(
@@ -125,7 +129,8 @@ async function mergeLearnerData(
   for (const [kind, { label, data }] of Object.entries(learnerData)) {
     if (learner[kind] === undefined) continue;
     try {
-      if (await data.merge(learner[kind], (id) => ids.get(id), lessons).catch(rethrowNoSpace)) merged.push(label);
+      const addedCount = await data.merge(learner[kind], (id) => ids.get(id), lessons).catch(rethrowNoSpace);
+      if (addedCount) merged.push(label);
     } catch (error) {
       onWarning?.(`Your ${label} could not be fully restored: ${messageOf(error)}.`);
     }

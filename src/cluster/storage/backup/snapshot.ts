@@ -60,6 +60,7 @@ export async function snapshotOf(sandbox: Sandbox, options: TransferOptions, les
     return readLocked(sandbox, options, readState);
   }).catch(async (error) => {
     if (isLocked) throw error;
+    // The lock was not granted, so another tab runs the sandbox.
     if (!(await hasPausableDisks(diskOf(sandbox.id)))) return readLocked(sandbox, options, () => withoutObjects(error));
     options.onWarning?.(
       'It is open in another tab, so the backup may lack the last two seconds of writes to its files.',

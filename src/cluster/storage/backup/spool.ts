@@ -9,18 +9,21 @@ const folderName = 'backup';
 /** Real ms. A page cannot tell when the browser has finished downloading a file. */
 const retention = 10 * 60_000;
 /** Bytes that stay free for running clusters. */
-const reserve = 128 << 20;
-const writeSize = 2 << 20;
+const reserve = 128 * 1024 * 1024;
+const writeSize = 2 * 1024 * 1024;
 const lockName = 'drydock-backup';
 
-const openFolder = async (create = false) =>
+const openFolder = async ({ create = false } = {}) =>
   (await navigator.storage.getDirectory()).getDirectoryHandle(folderName, { create });
 
 /** Removes the files once no backup has written one for a while. */
 export async function removeOldSpools(): Promise<void> {
   const remove = async () => {
-    for await (const file of (await openFolder()).values())
-      if (wallNow() - (await (file as FileSystemFileHandle).getFile()).lastModified < retention) return;
+    const folder = await openFolder();
+    for await (const handle of folder.values()) {
+      const age = wallNow() - (await (handle as FileSystemFileHandle).getFile()).lastModified;
+      if (age < retention) return;
+    }
     await (await navigator.storage.getDirectory()).removeEntry(folderName, { recursive: true });
   };
   // What cannot be removed now is tried again at the next page load.
@@ -55,7 +58,8 @@ export async function withSpool<T>(work: (spool: Spool) => Promise<T>): Promise<
     const { quota = 0, usage = 0 } = await navigator.storage.estimate();
     if (quota - usage < size + reserve) throw new RangeError('storage is short');
     const name = randomUuid(systemRandom);
-    const file = await (await openFolder(true)).getFileHandle(name, { create: true });
+    const folder = await openFolder({ create: true });
+    const file = await folder.getFileHandle(name, { create: true });
     names.push(name);
     const writable = await file.createWritable();
     await open().pipeThrough(batchWrites()).pipeTo(writable);

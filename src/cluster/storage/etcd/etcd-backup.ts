@@ -12,11 +12,16 @@ import type { EtcdAccess } from './migrate-etcd.ts';
 /** The contents of each node's own disk, by node name and blob. */
 type NodeBlobs = Record<string, Record<string, string>>;
 
+/** A blob on the node of an etcd member. */
+const nodeBlob = (config: ClusterConfig, nodes: NodeBlobs | undefined, member: string, blob: string) =>
+  nodes?.[nodeOfProcess(config, member)?.name ?? '']?.[blob];
+
 /** The built-in members, whether or not an external etcd is in use, except those that kubeadm has not set up. */
 const memberNames = (config: ClusterConfig, nodes: NodeBlobs = {}): string[] =>
   processes(withoutExternalHosts(config)).flatMap(({ name, role }) => {
-    const installed = parseInstalled(config, nodes[nodeOfProcess(config, name)?.name ?? '']?.[installedBlob]);
-    return role === 'etcd' && installed?.includes(role) !== false ? [name] : [];
+    const installed = parseInstalled(config, nodeBlob(config, nodes, name, installedBlob));
+    const isSetUp = installed === undefined || installed.includes('etcd');
+    return role === 'etcd' && isSetUp ? [name] : [];
   });
 
 const runningMembers = (cluster: WorkerCluster) =>
@@ -51,8 +56,10 @@ export async function backupAtRevision(cluster: WorkerCluster, revision: number)
   const response = await cluster.ask(`http://${member}:2379/v3/maintenance/snapshot`, { method: 'POST' });
   if (!response.ok || !response.body) throw new Error(`${member} did not return a snapshot: ${response.status}`);
   let backup = '';
-  for await (const line of linesOf(response.body))
-    backup += atob((JSON.parse(line) as { result?: { blob: string } }).result?.blob ?? '');
+  for await (const line of linesOf(response.body)) {
+    const { result } = JSON.parse(line) as { result?: { blob: string } };
+    backup += atob(result?.blob ?? '');
+  }
   return backupAt(backup, revision);
 }
 
@@ -72,7 +79,7 @@ export async function restoreMembers(
   const { markRemoved, membersIn, restoreBackup } = await import('../../../etcd/server/backup.ts');
   const all = memberNames(config, nodes).map((name) => ({ name, client: `${name}:2379` }));
   // A machine that keeps its files may have no static pod to run etcd. Any other gets the original manifest.
-  const keepsFiles = (name: string) => nodes?.[nodeOfProcess(config, name)?.name ?? '']?.[filesBlob];
+  const keepsFiles = (name: string) => nodeBlob(config, nodes, name, filesBlob);
   const members = all.filter((each) => !keepsFiles(each.name) || membersIn(backup, all).includes(each));
   for (const member of all)
     if (members.includes(member)) await restoreBackup(openDisk(member.name), backup, { name: member.name, members });

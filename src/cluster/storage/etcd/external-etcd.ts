@@ -19,9 +19,13 @@ const returning = 'returning';
 const backupDisk = ({ config: { name } }: WorkerCluster) =>
   openIndexedDbDisk(name === firstId ? asideDisk : `${dataOf(name)}etcd-backup`);
 
-/** Set for the ownership marker of an etcd that was abandoned with its objects. */
+/** The key that is set if the etcd with this ownership marker was abandoned with its objects. */
 const leftBehind = (marker: string) => scopedKey(`${externalEtcdKey}/left/${marker}`);
 
+/**
+ * Moves the objects to the external etcd at `endpoints`, or without them back to the built-in members. If the target
+ * already holds objects of another sandbox, or abandoned ones, `takeUp` decides whether to use those instead.
+ */
 export async function moveEtcd(
   cluster: WorkerCluster,
   endpoints?: readonly string[],
@@ -32,15 +36,17 @@ export async function moveEtcd(
   const server = localServer();
   if (!server) throw new Error('an external etcd requires the local server: start drydock and open its URL');
   if (endpoints && config.etcd) throw new Error('the objects are already in an external etcd: move them back first');
-  const sandbox = `${server.cluster}/${config.name === firstId ? (siteStorage.getItem(volumeSetKey) ?? '') : config.name}`;
+
+  const localName = config.name === firstId ? (siteStorage.getItem(volumeSetKey) ?? '') : config.name;
+  const sandbox = `${server.cluster}/${localName}`;
   const holder = `${sandbox}#${randomUuid(systemRandom).slice(0, 8)}`;
   const target = endpoints && (await openTarget(server, endpoints, holder));
-  const isOther = target?.holds && sandboxOf(target.holds) !== sandbox;
-  if (target && (isOther || siteStorage.getItem(leftBehind(target.holds)) !== null)) {
+  const holdsOtherSandbox = target?.holds && sandboxOf(target.holds) !== sandbox;
+  if (target && (holdsOtherSandbox || siteStorage.getItem(leftBehind(target.holds)) !== null)) {
     try {
-      if (!takeUp(isOther ? 'another' : 'left behind'))
+      if (!takeUp(holdsOtherSandbox ? 'another' : 'left behind'))
         throw new Error(
-          isOther
+          holdsOtherSandbox
             ? foreignDataMessage(target.endpoints)
             : 'that etcd still holds objects from before you disconnected it: use another, or empty that one (etcdctl del --prefix /registry/)',
         );
@@ -55,14 +61,16 @@ export async function moveEtcd(
     for (const mark of [holder, target.holds]) siteStorage.removeItem(leftBehind(mark));
     return;
   }
-  const [servers, stores] = [upProcesses(cluster, 'kube-apiserver'), upProcesses(cluster, 'etcd')];
+
+  const servers = upProcesses(cluster, 'kube-apiserver');
+  const members = upProcesses(cluster, 'etcd');
   // Stop all writes.
   for (const name of servers) faults.kill(name);
   try {
     if (target) await target.fill(etcdAccessOf(cluster));
     else if (config.etcd) {
       const store = await backupOfExternal(cluster);
-      for (const name of stores) faults.kill(name);
+      for (const name of members) faults.kill(name);
       await rebuildMembers(cluster, store);
     }
     if (target) await backupDisk(cluster).delete(returning);
@@ -71,7 +79,7 @@ export async function moveEtcd(
       throw new Error('the API server was started during the migration: move the objects again');
     useEtcd(target && { external: { endpoints: target.endpoints }, holder });
   } catch (error) {
-    for (const name of [...stores, ...servers]) faults.start(name);
+    for (const name of [...members, ...servers]) faults.start(name);
     throw error;
   } finally {
     target?.close();

@@ -32,7 +32,9 @@ interface Content {
 /** The API server's other keys describe the etcd instance itself. */
 const objects = { key: '/registry/', rangeEnd: prefixRangeEnd('/registry/') };
 const retentionSamplesKey = 'history_notes';
-const page = 500;
+const pageSize = 500;
+/** The lease ID of a key that has no lease. */
+const noLease = '0';
 
 /** The owner marker during a migration. */
 const arriving = (holder: string) => `${holder}#arrives`;
@@ -60,14 +62,15 @@ async function read(store: EtcdAccess, at?: number): Promise<Content> {
     let { key } = objects;
     let revision = at;
     for (;;) {
-      const response = await client.range({ ...objects, key, limit: page, ...(revision ? { revision } : {}) });
+      const response = await client.range({ ...objects, key, limit: pageSize, ...(revision ? { revision } : {}) });
       revision ??= response.revision;
       kvs.push(...response.kvs);
       if (!response.more) break;
+      // The next page starts at the smallest key after the last one.
       key = `${response.kvs.at(-1)?.key}\0`;
     }
     for (const ID of new Set(kvs.map(({ lease }) => lease))) {
-      if (ID === '0') continue;
+      if (ID === noLease) continue;
       const lease = await calls.call<LeaseTimeToLiveResponse>('/v3/lease/timetolive', { ID }, { retry: true });
       const { TTL: left = 0, grantedTTL: granted = left } = lease;
       if (left > 0) leases.set(ID, { granted, left });
@@ -75,7 +78,7 @@ async function read(store: EtcdAccess, at?: number): Promise<Content> {
     return revision;
   });
   // Keys attached to an expired lease are gone.
-  return { revision, leases, kvs: kvs.filter(({ lease }) => lease === '0' || leases.has(lease)) };
+  return { revision, leases, kvs: kvs.filter(({ lease }) => lease === noLease || leases.has(lease)) };
 }
 
 /** A backup for restoreBackup, of the current or a given revision. Rejects if that revision was compacted. */
@@ -134,10 +137,13 @@ async function check(target: EtcdAccess, holder: string): Promise<{ revision: nu
   }
   if (clusters.size > 1) throw new Error(`${target.endpoints.join(' and ')} are not members of the same etcd cluster`);
   return withClient(target, async (client) => {
-    const [held, mark] = [await client.range({ ...objects, limit: 1 }), await client.range({ key: holderKey })];
-    const { value = '', modRevision = 0 } = mark.kvs[0] ?? {};
-    const holds = held.kvs.length === 0 || value.endsWith(arriving('')) ? '' : value;
-    if (held.kvs.length > 0 && !holds && sandboxOf(value) !== sandboxOf(holder))
+    const firstObject = await client.range({ ...objects, limit: 1 });
+    const marker = await client.range({ key: holderKey });
+    const { value = '', modRevision = 0 } = marker.kvs[0] ?? {};
+    const hasObjects = firstObject.kvs.length > 0;
+    const isIncomplete = value.endsWith(arriving(''));
+    const holds = hasObjects && !isIncomplete ? value : '';
+    if (hasObjects && !holds && sandboxOf(value) !== sandboxOf(holder))
       throw new Error(foreignDataMessage(target.endpoints));
     return { revision: modRevision, holds };
   });
@@ -156,26 +162,31 @@ async function writeIf(client: EtcdClient, compare: Compare, ...success: Op[]): 
   if (!succeeded) throw new Error('another sandbox was moved to that etcd meanwhile');
 }
 
-async function write(client: EtcdClient, { kvs, leases }: Content, holder: string, seen: number): Promise<void> {
-  const when = (compare: Compare, ...success: Op[]) => writeIf(client, compare, ...success);
-  const emptied: Op[] = [
+async function write(
+  client: EtcdClient,
+  { kvs, leases }: Content,
+  holder: string,
+  markerRevision: number,
+): Promise<void> {
+  const writeWhen = (compare: Compare, ...success: Op[]) => writeIf(client, compare, ...success);
+  const deleteAll: Op[] = [
     { type: 'delete', ...objects },
     { type: 'delete', key: retentionSamplesKey },
   ];
-  await when(markedAt(seen), mark(arriving(holder)), ...emptied);
+  await writeWhen(markedAt(markerRevision), mark(arriving(holder)), ...deleteAll);
   const isOurs: Compare = { target: 'value', key: holderKey, result: 'equal', value: arriving(holder) };
   const granted = new Map<string, string>();
   for (const { key, value, lease } of kvs.toSorted((a, b) => a.modRevision - b.modRevision)) {
     const old = leases.get(lease);
     if (old && !granted.has(lease)) granted.set(lease, (await client.leaseGrant(old.left)).id);
     const own = granted.get(lease);
-    await when(isOurs, { type: 'put', key, value, ...(own ? { lease: own } : {}) }).catch((error) => {
+    await writeWhen(isOurs, { type: 'put', key, value, ...(own ? { lease: own } : {}) }).catch((error) => {
       // The lease expired during the migration, along with its keys.
       if (!own || !(error instanceof EtcdError) || error.code !== grpc.notFound) throw error;
     });
   }
   const { count } = await client.range({ ...objects, countOnly: true });
-  const unleased = kvs.filter(({ lease }) => lease === '0').length;
+  const unleased = kvs.filter(({ lease }) => lease === noLease).length;
   if (count < unleased) throw new Error(`only ${count} of ${unleased} objects were migrated`);
-  await when(isOurs, mark(holder));
+  await writeWhen(isOurs, mark(holder));
 }

@@ -40,5 +40,8 @@ export async function planPageRecovery(cluster: Cluster, diskOf: (member: string
       throw error;
     }
   };
-  return { ...(await run('plan')), apply: async () => void (await run('apply')), cancel };
+  const apply = async () => {
+    await run('apply');
+  };
+  return { ...(await run('plan')), apply, cancel };
 }

@@ -13,6 +13,8 @@ export const textPrefix = 'drydock/file/';
 export const binaryPrefix = 'drydock/file-binary/';
 /** In bytes. Leaves room below PATH_MAX for the label of a renamed file. */
 const maxPathSize = 4000;
+/** How many of its last characters a path that is too long keeps, as a file name. */
+const shortenedLength = 200;
 
 /** A value that is not a JSON string is taken literally. */
 function parseText(value: string): string {
@@ -41,7 +43,7 @@ export function filesInSettings(settings: Record<string, string>): NamedFile[] {
   });
 }
 
-/** Those of a backup or a recipe. */
+/** The files of a backup or a recipe. */
 export const namedFilesOf = (
   content: { kept: Record<string, string> } | { files: Record<string, string> },
 ): NamedFile[] =>
@@ -51,16 +53,19 @@ export const namedFilesOf = (
 
 function validPath(name: string): string {
   const path = absolute(name.replaceAll('\0', '_'), home);
-  if (toBytes(path).length > maxPathSize) return pathOf(path.slice(-200).replaceAll('/', '_'));
-  return path === '/' || `${home}/`.startsWith(`${path}/`) ? pathOf('unnamed') : path;
+  if (toBytes(path).length > maxPathSize) return pathOf(path.slice(-shortenedLength).replaceAll('/', '_'));
+  const isHomeOrAncestor = path === '/' || `${home}/`.startsWith(`${path}/`);
+  return isHomeOrAncestor ? pathOf('unnamed') : path;
 }
 
 function addFile(tree: FileTree, wanted: string, content: Uint8Array): string {
-  const path = divertPath(wanted, 'recovered', (candidate, isLast) => {
+  const isTaken = (candidate: string, isLast: boolean) => {
     const type = tree.lstat(candidate)?.type;
     if (!type) return false;
-    return isLast ? type !== 'file' || !sameBytes(tree.readFile(candidate), content) : type !== 'directory';
-  });
+    if (!isLast) return type !== 'directory';
+    return type !== 'file' || !sameBytes(tree.readFile(candidate), content);
+  };
+  const path = divertPath(wanted, 'recovered', isTaken);
   if (!tree.lstat(path)) tree.writeFile(path, content, { parents: true });
   return path;
 }

@@ -25,8 +25,9 @@ function removeMigrated(id: string, settings: Record<string, string>): void {
   for (const name of new Set(names)) {
     // The text goes first: without its bytes, it would be migrated again as a different file.
     const keys = [textPrefix + name, binaryPrefix + name];
-    if (keys.every((key) => siteStorage.getItem(scopedKey(key, id)) === (settings[key] ?? null)))
-      for (const key of keys) siteStorage.removeItem(scopedKey(key, id));
+    const isUnchanged = keys.every((key) => siteStorage.getItem(scopedKey(key, id)) === (settings[key] ?? null));
+    if (!isUnchanged) continue;
+    for (const key of keys) siteStorage.removeItem(scopedKey(key, id));
   }
   // Without this key, an earlier release would create its sample files again.
   const order = scopedKey('drydock/files', id);

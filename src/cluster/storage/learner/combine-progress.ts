@@ -1,4 +1,4 @@
-// Merges two records of a lesson. Clocks differ between computers, so no law depends on time.
+// Merges two records of a lesson. Clocks differ between computers, so none of these rules depends on time.
 //
 // 1. Merging a record again, or a record with itself, changes nothing.
 // 2. No pass is removed, none changes whether "Show me" solved it, and a finished lesson stays finished.
@@ -26,9 +26,11 @@ function combineAnswers(own: Answers, other: Answers): Answers {
     otherAnswers: own.otherAnswers,
   });
   for (const [question, latest] of Object.entries(other.answers)) {
-    const [ownLatest, first] = [entry(own.answers, question), entry(other.firstAnswers, question)];
+    const ownLatest = entry(own.answers, question);
+    const first = entry(other.firstAnswers, question);
     // The other record continues this one if it has retried the only answer here.
-    if (ownLatest === undefined || (deepEqual(first, ownLatest) && !Object.hasOwn(own.firstAnswers, question))) {
+    const otherContinues = deepEqual(first, ownLatest) && !Object.hasOwn(own.firstAnswers, question);
+    if (ownLatest === undefined || otherContinues) {
       merged.answers[question] = latest;
       if (first !== undefined) merged.firstAnswers[question] = first;
     }
@@ -46,8 +48,9 @@ export function combineProgress(own: Progress, other: Progress): Progress {
   const addedTexts = Object.entries(other.submitted).filter(([task]) => added.includes(task));
   // A record has no revision until its first pass.
   const revisions = [own, other].filter(({ passed }) => passed.length > 0).map(({ revision }) => revision);
+  const isOtherAhead = isNew || other.passed.length > own.passed.length;
   return {
-    ...(isNew || other.passed.length > own.passed.length ? other : own),
+    ...(isOtherAhead ? other : own),
     ...combineAnswers(own, other),
     started: own.started || other.started,
     revision: revisions.length > 0 ? Math.min(...revisions) : own.revision,

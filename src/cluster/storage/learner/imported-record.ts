@@ -54,7 +54,7 @@ export function readRecords(offered: unknown): ImportedLesson[] {
 
 const parseIndex = (root: string, texts: Texts): unknown => attempt(() => JSON.parse(texts[`${root}index.json`] ?? ''));
 
-/** Also works for a lesson that has errors. Empty if there is none. */
+/** Also works for a lesson that has errors. Empty if the lesson has no title. */
 export function titleOf({ root, texts }: ImportedLesson): string {
   const markdown = texts[`${root}lesson.md`] ?? '';
   const lessonTitle = titleLine.exec(markdown)?.groups?.['title'];
@@ -114,7 +114,8 @@ export function splitLessons(texts: Texts, source = '', address = ''): ImportedL
   });
 }
 
-const withoutNumber = (source: string) => source.replace(/ \(version \d+\)$/, '');
+const versionSuffix = / \(version \d+\)$/;
+const withoutNumber = (source: string) => source.replace(versionSuffix, '');
 
 /** The lessons with this base ID from the source, then from its numbered copies. */
 export function versionsOf(list: List, { id, source }: Pick<ImportedLesson, 'id' | 'source'>): ImportedLesson[] {

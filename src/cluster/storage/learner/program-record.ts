@@ -51,24 +51,27 @@ export function makeCurrent(record: ProgramRecord, version: Version, how: Versio
 
 /** Records a working copy that may have changed while its assignment was not open. */
 export function recordCopy(record: ProgramRecord, key: string, copy: Version): void {
-  const [seen, digest] = [record.copies[key], digestOf(copy.source)];
-  if (seen === digest) return;
+  const lastDigest = record.copies[key];
+  const digest = digestOf(copy.source);
+  if (lastDigest === digest) return;
   record.copies[key] = digest;
   const current = currentVersion(record, copy.lesson);
   // An unknown copy may be someone else's, and an outdated one lacks later work.
-  if (current && seen === digestOf(current.source) && copy.saved >= current.saved) makeCurrent(record, copy);
+  const continuesCurrent = current && lastDigest === digestOf(current.source) && copy.saved >= current.saved;
+  if (continuesCurrent) makeCurrent(record, copy);
   else addVersion(record, copy);
 }
 
 /** Records the working copy that the learner is editing. */
 export function recordEdit(record: ProgramRecord, key: string, copy: Version): void {
-  const [seen, digest] = [record.copies[key], digestOf(copy.source)];
-  if (seen === digest) return;
+  const lastDigest = record.copies[key];
+  const digest = digestOf(copy.source);
+  if (lastDigest === digest) return;
   record.copies[key] = digest;
   const current = currentVersion(record, copy.lesson);
   const isNew = !findVersion(record, copy);
-  if (isNew && current?.current === 'edited' && seen === digestOf(current.source))
-    record.versions = record.versions.filter((each) => each !== current);
+  const continuesEdit = current?.current === 'edited' && lastDigest === digestOf(current.source);
+  if (isNew && continuesEdit) record.versions = record.versions.filter((each) => each !== current);
   makeCurrent(record, copy, isNew ? 'edited' : 'chosen');
 }
 

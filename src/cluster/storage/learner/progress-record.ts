@@ -41,11 +41,11 @@ export interface Attempt {
 }
 
 export interface LessonState {
-  /** That of the sandbox that was created for the lesson. Unlike the list entry's, it stays in a sandbox file. */
+  /** The owner of the sandbox that was created for the lesson. Unlike the list entry's, it stays in a sandbox file. */
   owner: string | undefined;
   /** The start state has been applied. */
   started: boolean;
-  /** Until then, the part of the start state that was begun last. */
+  /** While the start state is being applied, the part of it that was begun last. */
   startPart: number | undefined;
   /** The tasks that passed in this sandbox. */
   passed: string[];

@@ -1,7 +1,7 @@
 // Upgrades the learner's progress, and moves it between this browser and a sandbox file or backup.
 //
 // Invariant: a merge only adds, one key at a time, so an interrupted merge loses nothing and can be repeated.
-// combine-progress.ts states the laws for one lesson.
+// combine-progress.ts states the rules for one lesson.
 
 import { deepEqual } from '../../../lib/deep-equal.ts';
 import { attempt, messageOf } from '../../../lib/errors.ts';
@@ -68,12 +68,9 @@ function entriesIn(settings: Settings): Entry[] {
       }));
     if (!key.startsWith(progressPrefix)) return [];
     const [id = '', ...rest] = key.slice(progressPrefix.length).split('/');
-    return {
-      key,
-      id,
-      source: rest.length === 0 && typeof name === 'string' ? name : rest.join('/'),
-      stored: parse(text),
-    };
+    // A key without a source belongs to the collection that was open in an earlier release.
+    const source = rest.length === 0 && typeof name === 'string' ? name : rest.join('/');
+    return { key, id, source, stored: parse(text) };
   });
   return entries.filter(({ stored }) => isObject(stored));
 }
@@ -114,7 +111,7 @@ function upgradeRecords(): void {
     const sandbox = isLegacy ? moveStateToSandbox(entry) : progress.sandbox;
     if (entry.key !== progressKeyOf(entry)) {
       addProgress(entry, sandbox);
-      // an archive holds several entries
+      // An archive holds several entries, so its key is removed after the last one.
       if (entries[at + 1]?.key !== entry.key) siteStorage.removeItem(entry.key);
     } else if (isLegacy) write(entry.key, { ...progress, sandbox });
   }
@@ -149,7 +146,7 @@ export function removeProgress(lesson: Lesson): void {
     const key = scopedKey(stateKeyOf(lesson), sandbox.id);
     const isItsOwn = sandbox.owner && siteStorage.getItem(key) !== null;
     siteStorage.removeItem(key);
-    // or a lesson with the same folder name would be set up over this one's work
+    // With the old owner, a lesson with the same folder name would be set up over this one's work.
     if (isItsOwn) writeEntry({ ...sandbox, owner: removedLessonOwner });
   }
 }
@@ -190,6 +187,7 @@ export const closeLessonIn = (sandboxId: string): void =>
 const titlesOf = (lessons: readonly ImportedLesson[]): Settings =>
   Object.fromEntries(lessons.toReversed().map((each) => [progressKeyOf(each), titleOf(each)]));
 
+/** Gives an entry from a file the source under which its lesson is stored in this browser. */
 function relocate(entry: Entry, titles: Readonly<Record<string, unknown>>, own: readonly ImportedLesson[]): Entry {
   return { ...entry, source: storedSource(own, entry, titles[progressKeyOf(entry)]) };
 }
@@ -206,18 +204,20 @@ function mergePath(settings: Settings): void {
 export async function mergeProgress(stored: Settings, sandboxId: string, { lessonsOnly = false } = {}): Promise<void> {
   upgradeRecords();
   const merge = (entry: Entry, target = entry) => {
-    const state = readLessonState(isLegacyProgress(entry.stored) ? entry.stored : parse(stored[stateKeyOf(entry)]));
+    const isLegacy = isLegacyProgress(entry.stored);
+    const state = readLessonState(isLegacy ? entry.stored : parse(stored[stateKeyOf(entry)]));
     const key = scopedKey(stateKeyOf(target), sandboxId);
-    if ((state.started || isLegacyProgress(entry.stored)) && siteStorage.getItem(key) === null) write(key, state);
+    if ((state.started || isLegacy) && siteStorage.getItem(key) === null) write(key, state);
     if (!lessonsOnly) addProgress(target, state.started ? sandboxId : '');
   };
   const entries = entriesIn(stored);
-  // before the lessons, which are large and may not fit
+  // Progress in bundled lessons is stored before the imported lessons, which are large and may not fit.
   for (const entry of entries) if (!entry.id.startsWith('~')) merge(entry);
   if (!lessonsOnly) mergePath(stored);
   const lessons = lessonsIn(stored);
   await importedLessonsData.merge(lessons, () => undefined);
-  const [titles, own] = [titlesOf(lessons), await listImportedLessons()];
+  const titles = titlesOf(lessons);
+  const own = await listImportedLessons();
   for (const entry of entries) if (entry.id.startsWith('~')) merge(entry, relocate(entry, titles, own));
 }
 
@@ -233,8 +233,12 @@ export const progressData: LearnerData = {
     const own = await listImportedLessons();
     upgradeRecords();
     mergePath(settings);
-    return entriesIn(settings).filter((entry) =>
-      addProgress(relocate(entry, fieldsOf(titles), own), sandboxIds(readProgress(entry.stored).sandbox) ?? ''),
-    ).length;
+    let changed = 0;
+    for (const entry of entriesIn(settings)) {
+      const local = relocate(entry, fieldsOf(titles), own);
+      const sandbox = sandboxIds(readProgress(entry.stored).sandbox) ?? '';
+      if (addProgress(local, sandbox)) changed++;
+    }
+    return changed;
   },
 };

@@ -48,7 +48,7 @@ export function storeReviewResult(lesson: string, item: string, result: ReviewRe
   writeSetting(reviewPrefix + lesson, JSON.stringify(recordOf({ ...reviewResults(lesson), [item]: result })));
 }
 
-/** Between equally many reviews, a miss counts. */
+/** Of two results with equally many reviews, the one with fewer recalls wins, so that a miss is not lost. */
 function supersedes(a: ReviewResult, b: ReviewResult): boolean {
   if (a.reviews !== b.reviews) return a.reviews > b.reviews;
   if (a.recalls !== b.recalls) return a.recalls < b.recalls;

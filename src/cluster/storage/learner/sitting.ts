@@ -11,8 +11,9 @@ import { lessonStatesIn } from './progress-record.ts';
 const sittingSetting = 'drydock/exam-sitting';
 
 /**
- * Undefined unless its set-up had finished. `paper` is '' if the file names none. A file can claim no other owner,
- * because that would stand for the learner's consent to run a lesson's or paper's set-up scripts.
+ * The exam sitting in a file. Undefined unless its set-up had finished. `paper` is '' if the file names none.
+ * A file can claim no other owner, because that would stand for the learner's consent to run a
+ * lesson's or paper's set-up scripts.
  */
 export function sittingIn(content: SandboxContent | SandboxRecipe): { paper: string; isMarked: boolean } | undefined {
   if (!('kept' in content)) return undefined;

@@ -1,4 +1,5 @@
-// Reads a whole sandbox from its disks, whether it is running or stopped. See process-disks.ts for the law of copies.
+// Reads a whole sandbox from its disks, whether it is running or stopped.
+// See process-disks.ts for what a copy guarantees.
 
 import { timeoutSignal } from '../../../env/clock.ts';
 import { hasDatabase } from '../../../env/indexeddb-connection.ts';
@@ -47,7 +48,7 @@ export async function flushRunning(): Promise<void> {
 }
 
 export async function readSettings(id: string, { onWarning }: TransferOptions = {}) {
-  // First, because it upgrades old progress records, which adds settings.
+  // Progress is read first, because that upgrades old progress records, which adds settings.
   const progress = await progressSettings(onWarning);
   const all = await settingsOf(id, (key) => {
     if (isPortable(key)) onWarning?.(`The setting ${key} is not in the file: the browser has lost it.`);
@@ -65,7 +66,7 @@ export async function withFiles({ id }: Sandbox, content: SandboxContent, { onWa
     if (error)
       onWarning?.('File storage is full or unavailable, so files that the editor does not list may be missing.');
     const withTree = add(exportEntries(tree));
-    // a fork has no disks, and is of a time before some of these versions
+    // A fork (which has no disks) gets no trash, because it shows a time before some of those versions existed.
     const trash = content.processDisks ? await tree.trash.export() : [];
     return trash.length > 0 ? { ...withTree, trash } : withTree;
   });
@@ -95,12 +96,13 @@ export async function readLocked(sandbox: Sandbox, options: TransferOptions, rea
   const { all, kept } = await readSettings(id, options);
   if (cluster) await flushNodes(cluster, options);
   options.signal?.throwIfAborted();
-  // Before the volumes, so that every volume and snapshot that the objects refer to exists.
+  // The objects are read before the volumes, so that every volume and snapshot that the objects refer to exists.
   const state = await readState(sandbox, all);
   warnOfLostBlobs(state.processDisks, options);
   options.signal?.throwIfAborted();
   const data = await exportData(id, volumesOf(id, all[volumeSetKey]), options);
-  const now = cluster?.clock.now() ?? wallNow() + (Number(all[`drydock/clock/${id}`]) || 0);
+  const clockOffset = Number(all[`drydock/clock/${id}`]) || 0;
+  const now = cluster?.clock.now() ?? wallNow() + clockOffset;
   return { content: await withFiles(sandbox, { now, kept, data: data.index, ...state }, options), data };
 }
 

@@ -10,6 +10,8 @@ import { isObject } from '../../../lib/is-object.ts';
 import { addNamedFiles, type NamedFile } from '../files/legacy-files.ts';
 import { DamagedSandboxError, damagedSandboxError, isSize } from './sandbox-recipe.ts';
 
+const maxShownPathLength = 200;
+
 /** A file has a `size`, a symbolic link a `target`, and a folder neither. */
 interface IndexEntry {
   name: string;
@@ -77,6 +79,8 @@ export function checkFiles(entries: readonly FileEntry[], named: readonly NamedF
   } catch (error) {
     if (!(error instanceof FileError)) throw error;
     if (error.code === 'ENOSPC') throw new Error('this sandbox has too many files and folders');
-    throw new DamagedSandboxError(`this sandbox is damaged: ${error.path.slice(0, 200)}: ${error.message}`);
+    throw new DamagedSandboxError(
+      `this sandbox is damaged: ${error.path.slice(0, maxShownPathLength)}: ${error.message}`,
+    );
   }
 }

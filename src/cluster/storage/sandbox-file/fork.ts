@@ -15,10 +15,8 @@ import { packSandbox, type SandboxContent } from './sandbox-file.ts';
 export async function exportAt(cluster: WorkerCluster, moment: { revision: number; time: number }): Promise<Blob> {
   const { config } = cluster;
   const nodes = config.kubeadm && nodeBlobsOf(await readNodeDisks(config.name));
-  if (
-    config.kubeadm &&
-    controlPlaneNodes(config).every(({ name }) => parseInstalled(config, nodes?.[name]?.[installedBlob]))
-  )
+  const isSetUpByUser = (node: string) => parseInstalled(config, nodes?.[node]?.[installedBlob]) !== undefined;
+  if (config.kubeadm && controlPlaneNodes(config).every(({ name }) => isSetUpByUser(name)))
     throw new Error(
       'a fork has no node files, which a cluster that you built with kubeadm needs. Duplicate the sandbox instead',
     );

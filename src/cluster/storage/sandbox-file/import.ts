@@ -97,10 +97,14 @@ export function createSandbox({ config, settings, ...details }: NewSandbox): Pro
   );
 }
 
+/** A relative path that does not start with a dot. */
+const visibleYamlFile = /^[^./].*\.ya?ml$/;
+const kindLine = /^kind:/m;
+
 /** The manifest that is nearest to the home directory. */
 const firstManifest = (files: SandboxRecipe['files']) =>
   Object.keys(files)
-    .filter((name) => /^[^./].*\.ya?ml$/.test(name) && /^kind:/m.test(files[name]!))
+    .filter((name) => visibleYamlFile.test(name) && kindLine.test(files[name]!))
     .sort((a, b) => a.split('/').length - b.split('/').length)[0];
 
 /** The page runs `arriving` when the cluster is up (src/ui/share). */
@@ -127,7 +131,9 @@ export async function writeContent(sandbox: Sandbox, content: SandboxContent | S
     ...Object.fromEntries(settings.filter(([key]) => !isLegacyFileKey(key))),
   });
   if (!('kept' in content)) return;
-  await storeSettings(id, asSettings({ [`clock/${id}`]: Math.max(0, Math.round(content.now - wallNow())) }));
+
+  const clockOffset = Math.max(0, Math.round(content.now - wallNow()));
+  await storeSettings(id, asSettings({ [`clock/${id}`]: clockOffset }));
   const config = storedConfig((key) => content.kept[key] ?? null);
   const openDisk = (process: string) => openIndexedDbDisk(diskOf(id, process));
   if (content.processDisks) await writeProcessDisks(id, content.processDisks);
@@ -165,7 +171,8 @@ export async function importSandbox(
   if (forkOf) keepSandbox(forkOf.id);
   const parent = forkOf ?? (currentSandbox.isolated ? homeSandbox() : currentSandbox);
   const ownSize = 'kept' in content ? sizeOfDisks(content.processDisks) + sizeOfData(data ?? {}) : 0;
-  await checkSpace(ownSize + (parent ? await sizeOfInherited(parent.id, data) : 0));
+  const inheritedSize = parent ? await sizeOfInherited(parent.id, data) : 0;
+  await checkSpace(ownSize + inheritedSize);
   const paper = sittingIn(content)?.paper;
   const details = {
     title,

@@ -40,7 +40,8 @@ export class PiecePool {
 
   /** `add` for a record of etcd's WAL, whose first two lines differ between members that have the same entries. */
   addRecord(bytes: Uint8Array): number[] {
-    const headerSize = bytes.indexOf(newline, bytes.indexOf(newline) + 1) + 1;
+    const secondLineStart = bytes.indexOf(newline) + 1;
+    const headerSize = bytes.indexOf(newline, secondLineStart) + 1;
     return [...this.add(bytes.subarray(0, headerSize)), ...this.add(bytes.subarray(headerSize))];
   }
 

@@ -1,6 +1,6 @@
 // Copies the disks of a sandbox's processes: every data directory of every etcd member, and the nodes' files.
 //
-// The law of copies: whatever can be read or recovered in a sandbox can be in its file, duplicate or backup. So nothing
+// Guarantee: whatever can be read or recovered in a sandbox can be in its file, duplicate or backup. So nothing
 // here interprets a disk or chooses among disks, and a copy starts exactly as its original would after a reload. Member
 // and cluster IDs stay the same, which is safe because the processes of two sandboxes never share a network.
 //

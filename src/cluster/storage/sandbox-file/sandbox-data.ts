@@ -133,7 +133,7 @@ async function writeData(
       await disk.close();
     }
   }
-  // Not by way of the cache's eviction, which could make room for one of these blobs by deleting another.
+  // This bypasses the cache, whose eviction could make room for one of these blobs by deleting another.
   const blobs = openIndexedDbDisk(imageDiskOf(id));
   for (const { digest, size } of index.blobs) {
     await blobs.put(digest, await verifyDigest(await take(size), digest));

@@ -74,8 +74,9 @@ const format = 11;
 /** The longest string that V8 can hold. */
 const maxJsonSize = 2 ** 29;
 /** Larger than the chunks of Blob.stream(), each of which can take seconds on a busy machine. */
-const sliceSize = 512 << 10;
+const sliceSize = 512 * 1024;
 
+/** The oldest format that can hold the content. Each test is for a feature that its format introduced. */
 function formatOf(content: SandboxContent | SandboxRecipe): number {
   if ('kept' in content && content.processDisks) return 11;
   const config = 'kept' in content ? storedConfig((key) => content.kept[key] ?? null) : content.config;
@@ -91,7 +92,8 @@ function formatOf(content: SandboxContent | SandboxRecipe): number {
   if (config.addonValues) return 6;
   if (config.addons || config.disabledAddons) return 5;
   if ('kept' in content) return content.data || content.staticPods ? 4 : 1;
-  return content.actions || content.faults.troubles || content.seed !== undefined ? 3 : 2;
+  if (content.actions || content.faults.troubles || content.seed !== undefined) return 3;
+  return 2;
 }
 
 const sizeOf = (part: Blob | Uint8Array) => ('size' in part ? part.size : part.length);
@@ -182,6 +184,7 @@ async function openFile<T>(file: Blob, read: (opened: OpenedFile) => Promise<T>)
     if (typeof fields['format'] !== 'number' || fields['format'] > format)
       throw new Error('a newer version of Drydock saved this sandbox: open it there');
     const hasDisks = fields['format'] >= 11 && 'processDisks' in fields;
+    // Up to format 4, the number itself tells a cluster's state (1 and 4) from a recipe (2 and 3).
     const hasState = fields['format'] >= 5 ? hasDisks || 'store' in fields : [1, 4].includes(fields['format']);
     const hasTree = fields['format'] === 8 || (fields['format'] > 8 && 'tree' in fields);
     const entries = hasTree ? await readFiles(fields['tree'], take) : [];

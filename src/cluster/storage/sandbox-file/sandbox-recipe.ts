@@ -105,12 +105,12 @@ function readAction(action: unknown, names: ReadonlySet<string>): Action {
   };
 }
 
-const day = 86_400_000;
+const dayMs = 86_400_000;
 const validators: Readonly<Record<string, (value: unknown) => boolean>> = {
   frozen: (value) => typeof value === 'boolean',
   diskFull: (value) => typeof value === 'boolean',
-  delay: (value) => isUpTo(value, day),
-  skew: (value) => isUpTo(value, day),
+  delay: (value) => isUpTo(value, dayMs),
+  skew: (value) => isUpTo(value, dayMs),
   loss: (value) => isUpTo(value, 1),
 } satisfies Record<keyof ProcessFaults, (value: unknown) => boolean>;
 
@@ -128,7 +128,8 @@ function readFaults(faults: unknown, names: ReadonlySet<string>): FaultState {
   const known = (name: unknown): name is string => typeof name === 'string' && names.has(name);
   const isCut = (cut: unknown): cut is Cut =>
     isObject(cut) && [cut['a'], cut['b']].every((end) => end === '*' || known(end));
-  if (!killed.every(known) || !cuts.every(isCut) || !Object.keys(troubles).every(known) || (router && !known('router')))
+  const hasUnknownTarget = !Object.keys(troubles).every(known) || (router && !known('router'));
+  if (!killed.every(known) || !cuts.every(isCut) || hasUnknownTarget)
     throw new Error('this sandbox injects faults into processes that its cluster does not have');
 
   const state: FaultState = { killed, cuts: cuts.map(({ a, b }) => ({ a, b })) };

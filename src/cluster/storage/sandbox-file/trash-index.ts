@@ -6,6 +6,8 @@ import type { TrashEntry } from '../../../files/trash-view.ts';
 import { isObject } from '../../../lib/is-object.ts';
 import { damagedSandboxError, isSize } from './sandbox-recipe.ts';
 
+const permissionBits = 0o7777;
+
 type IndexEntry = Omit<TrashItem, 'id'>;
 
 export const trashIndexOf = (entries: readonly TrashEntry[]): IndexEntry[] =>
@@ -26,6 +28,6 @@ export async function readTrash(index: unknown, take: (size: number) => Promise<
   if (index.length > trashLimits.items || bytes > trashLimits.bytes) throw damagedSandboxError();
   const entries: TrashEntry[] = [];
   for (const { path, size, mode, time, reason } of index)
-    entries.push({ path, mode: mode & 0o7777, time, reason, content: await take(size) });
+    entries.push({ path, mode: mode & permissionBits, time, reason, content: await take(size) });
   return entries;
 }

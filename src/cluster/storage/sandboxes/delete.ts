@@ -41,8 +41,8 @@ export async function deleteSandbox(id: string): Promise<void> {
 export async function erase(id: string): Promise<void> {
   await deleteCommitRecord(id);
   const aside = id === firstId ? await readSetAside().catch(() => 'unreadable' as const) : undefined;
-  // An unreadable file may be readable later, so every volume that could be its own stays, and so does the setting
-  // that tells them apart if this is repeated.
+  // An unreadable set-aside file may be readable later, so every volume that could belong to it stays. The setting that
+  // tells the volume sets apart stays too, in case this is repeated.
   const isUnreadable = aside === 'unreadable';
   let spared: string[] = [];
   if (isUnreadable) spared = await otherVolumes();

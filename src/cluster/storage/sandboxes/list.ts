@@ -62,7 +62,8 @@ function readEntry(key: string): Sandbox | undefined {
   if (typeof name !== 'string') return undefined;
   // The mark names the title, so that a rename clears it even in a tab of a release that does not know the mark.
   if (disposableAs && disposableAs === entry.title) entry.disposable = true;
-  return { ...defaults(name), ...entry, ...(name !== key && { slot: key, isolated: true }) };
+  const isSlotOfFormat1 = name !== key;
+  return { ...defaults(name), ...entry, ...(isSlotOfFormat1 && { slot: key, isolated: true }) };
 }
 
 /** Dispatches "change" when this tab writes an entry. Other tabs get a storage event. */
@@ -97,6 +98,7 @@ export function listSandboxes(): Sandbox[] {
     if (entry && (entry.id === key || !hasEntry(entry.id))) all.push(entry);
   }
   const hasSetting = (name: string) => keysUnder(scopedKey(settingPrefix + name, initialId)).length > 0;
+  // The first sandbox exists without an entry if it has settings.
   if (!hasEntry(initialId) && ['file', 'config', 'seed', 'election'].some(hasSetting)) all.push(defaults(initialId));
   return all.sort((a, b) => b.opened - a.opened);
 }
@@ -158,6 +160,7 @@ function findRequested(): Sandbox | undefined {
   return { ...defaults(newSandboxId()), slot: requested, title: presets[requested].title, isolated: true };
 }
 
+/** The sandbox that the URL names, if there is one. */
 const named = requested ? (ofTab(requested) ?? findRequested()) : undefined;
 /** `redirectTo` has overruled the URL. */
 let isRedirected = false;

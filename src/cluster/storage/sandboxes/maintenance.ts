@@ -16,10 +16,13 @@ async function freeLocalStorage(): Promise<void> {
   for (const { id } of listSandboxes()) {
     if (id === currentSandbox.id) continue;
     const filePrefix = scopedKey('drydock/file/', id);
-    if (keys.some((key) => key.startsWith(filePrefix)))
+    if (keys.some((key) => key.startsWith(filePrefix))) {
+      // Opening the files migrates them.
       await ifIdle(id, async () => findSandbox(id) && withSandboxFiles({ id }, () => {}));
+      continue;
+    }
     // A tab that runs storage format 1 could not read the archive.
-    else if (id.startsWith(idPrefix) && Object.keys(largeSettings(id, keys)).length > 0)
+    if (id.startsWith(idPrefix) && Object.keys(largeSettings(id, keys)).length > 0)
       await ifIdle(id, async () => findSandbox(id) && storeSettings(id, largeSettings(id)));
   }
 }

@@ -30,7 +30,7 @@ import { checkSpace, rethrowNoSpace } from './space.ts';
 const migratedKey = 'drydock-migrated';
 /** Real ms until the old copy may go. Browsers write localStorage, and so the new entry, to disk with a delay. */
 const retention = 60_000;
-const comparedAtOnce = 4 << 20;
+const sliceSize = 4 * 1024 * 1024;
 
 /** Can be repeated at any time. Rejects, and keeps the old copy, if the new one cannot be stored. */
 export async function migrateSetAside(): Promise<void> {
@@ -47,19 +47,20 @@ async function migrate(): Promise<void> {
     if (wallNow() - Number(time) < retention) return;
     return running.has(firstId) ? deleteOldCopy(bytes) : ifIdle(firstId, () => deleteOldCopy(bytes));
   }
-  const { id } =
-    listSandboxes().find((each) => each.source === source) ??
-    (await addSandbox({ title: 'Previous sandbox', source }, async (sandbox) => {
-      const volumes = await exportVolumes(aside.volumes);
-      const images = sizeOfData(content.data ?? {}) + (await sizeOfInherited(firstId, content.data));
-      await checkSpace(volumes.bytes.size + images);
-      await writeContent(sandbox, content);
-      await copyData(volumes, sandbox.id, {});
-      // The file holds only the images that its successor replaced.
-      if (content.data) await importData(new Blob([bytes]), content.data, sandbox.id, {});
-      await inherit(firstId, sandbox.id);
-      if (!(await matches(sandbox, content, volumes))) throw new Error('the previous sandbox was not copied correctly');
-    }));
+
+  const fill = async (sandbox: Sandbox) => {
+    const volumes = await exportVolumes(aside.volumes);
+    const imagesSize = sizeOfData(content.data ?? {}) + (await sizeOfInherited(firstId, content.data));
+    await checkSpace(volumes.bytes.size + imagesSize);
+    await writeContent(sandbox, content);
+    await copyData(volumes, sandbox.id, {});
+    // The file holds only the images that its successor replaced.
+    if (content.data) await importData(new Blob([bytes]), content.data, sandbox.id, {});
+    await inherit(firstId, sandbox.id);
+    if (!(await matches(sandbox, content, volumes))) throw new Error('the previous sandbox was not copied correctly');
+  };
+  const existing = listSandboxes().find((each) => each.source === source);
+  const { id } = existing ?? (await addSandbox({ title: 'Previous sandbox', source }, fill));
   await mergeProgress(content.kept, id);
   const first = findSandbox(firstId);
   if (first) writeEntry({ ...first, previous: id });
@@ -69,8 +70,8 @@ async function migrate(): Promise<void> {
 async function matches(sandbox: Sandbox, original: SandboxContent, volumes: ExportedData): Promise<boolean> {
   const { digestOfObjects } = await import('../backup/digest.ts');
   const { content, data } = await readLocked(sandbox, {});
-  for (let at = 0; at < volumes.bytes.size; at += comparedAtOnce) {
-    const end = Math.min(at + comparedAtOnce, volumes.bytes.size);
+  for (let at = 0; at < volumes.bytes.size; at += sliceSize) {
+    const end = Math.min(at + sliceSize, volumes.bytes.size);
     const slice = async ({ bytes }: ExportedData) => new Uint8Array(await bytes.slice(at, end).arrayBuffer());
     if (!sameBytes(await slice(volumes), await slice(data))) return false;
   }

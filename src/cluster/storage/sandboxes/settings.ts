@@ -10,8 +10,11 @@ import { currentSandbox, keysUnder, scopedKey, unscopedKey } from './list.ts';
 export type Settings = Record<string, string>;
 
 const placeholder = '@';
+const maxLength = 1024;
 /** Even an inline setting has a limit, because it may come from a file. */
-const isLarge = (key: string, value: string) => value.length > (storeOfSetting(key).inline ? 32_768 : 1024);
+const maxInlineLength = 32_768;
+const isLarge = (key: string, value: string) =>
+  value.length > (storeOfSetting(key).inline ? maxInlineLength : maxLength);
 /** The current sandbox's settings at the last `loadSettings`. */
 let loaded: Settings = {};
 

@@ -14,12 +14,15 @@ import { databasesOf } from '../stores.ts';
 import { scopedKey } from './list.ts';
 import { settingKeys } from './settings.ts';
 
+/** Matches the name of a volume's database, whose records are chunks. */
+const volumeDatabase = /\/disks[^/]*\//;
+
 export class NoSpaceError extends Error {
   override readonly name = 'NoSpaceError';
   /** Bytes, if known. */
   readonly needed: number | undefined;
   readonly free: number | undefined;
-  /** If so, free disk space does not help. */
+  /** Whether it is localStorage that is full. Free disk space does not help then. */
   readonly isLocalStorage: boolean;
 
   constructor(sizes?: { needed: number; free: number }, cause?: LocalStorageFullError) {
@@ -38,7 +41,9 @@ export class NoSpaceError extends Error {
 export function rethrowNoSpace(error: unknown): never {
   if (error instanceof LocalStorageFullError) throw new NoSpaceError(undefined, error);
   const isFull = hasErrorName(error, ['QuotaExceededError', 'FullDiskError']);
-  throw isFull || (error instanceof FileError && error.code === 'ENOSPC') ? new NoSpaceError() : error;
+  const isFileSystemFull = error instanceof FileError && error.code === 'ENOSPC';
+  if (isFull || isFileSystemFull) throw new NoSpaceError();
+  throw error;
 }
 
 export async function checkSpace(needed: number): Promise<void> {
@@ -52,8 +57,11 @@ export async function sizeOfSandbox(id: string): Promise<number> {
   const isOwn = (disk: string) => databasesOf(id).some((prefix) => disk.startsWith(prefix));
   let size = sizeOf(settingKeys(id).map((key) => siteStorage.getItem(scopedKey(key, id))));
   size += await sizeOfJournals(journalFolder, isOwn);
-  for (const { name = '' } of await indexedDB.databases())
-    if (isOwn(name)) size += await (name === filesDatabaseOf(id) ? sizeOfFileTree : sizeOfDatabase)(name);
+  for (const { name = '' } of await indexedDB.databases()) {
+    if (!isOwn(name)) continue;
+    const measure = name === filesDatabaseOf(id) ? sizeOfFileTree : sizeOfDatabase;
+    size += await measure(name);
+  }
   return size;
 }
 
@@ -75,7 +83,7 @@ async function sizeOfDatabase(name: string): Promise<number> {
   let size = 0;
   try {
     for (const store of database.objectStoreNames) {
-      if (/\/disks[^/]*\//.test(name)) size += (await database.count(store)) * chunkSize;
+      if (volumeDatabase.test(name)) size += (await database.count(store)) * chunkSize;
       else for await (const { value } of database.transaction(store).store) size += sizeOf(value);
     }
   } finally {

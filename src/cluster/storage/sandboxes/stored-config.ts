@@ -39,7 +39,8 @@ export interface StoredSeed {
 export function storedSeed(read: (key: string) => string | null): StoredSeed | undefined {
   try {
     const stored = JSON.parse(read(seedKey) ?? '');
-    return stored.seed === stored.seed >>> 0 ? stored : undefined;
+    const isUint32 = stored.seed === stored.seed >>> 0;
+    return isUint32 ? stored : undefined;
   } catch {
     return undefined;
   }

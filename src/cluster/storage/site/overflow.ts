@@ -36,8 +36,11 @@ let queue = Promise.resolve();
 /** Dispatches "change" when `overflowState` may have changed, and "storage" with each `key` that another tab changed. */
 export const overflowEvents = new EventTarget();
 
-export const overflowState = (): OverflowState =>
-  held.size === 0 ? 'empty' : hasFailed && [...changes.values()].some(Boolean) ? 'unsaved' : 'stored';
+export function overflowState(): OverflowState {
+  if (held.size === 0) return 'empty';
+  const hasUnwrittenValue = [...changes.values()].some((entry) => entry !== undefined);
+  return hasFailed && hasUnwrittenValue ? 'unsaved' : 'stored';
+}
 
 export const heldNames = (): string[] => [...held.keys()];
 
@@ -73,7 +76,10 @@ async function writeChanges(): Promise<void> {
   if (written.length === 0) return;
   await database.write((connection) => {
     const { store, done } = connection.transaction('overflow', 'readwrite', { durability: 'strict' });
-    for (const [name, entry] of written) (entry ? store.put(entry) : store.delete(name)).catch(() => {});
+    for (const [name, entry] of written) {
+      const request = entry ? store.put(entry) : store.delete(name);
+      request.catch(() => {});
+    }
     return done;
   });
   for (const [name, entry] of written) if (changes.get(name) === entry) changes.delete(name);
@@ -87,8 +93,8 @@ async function sync(): Promise<void> {
   const stored = await database.readAll().catch(() => [...held.values()]);
   const before = new Map(held);
   held.clear();
-  for (const [name, entry] of new Map([...stored.map((each) => [each.name, each] as const), ...changes]))
-    if (entry) held.set(name, entry);
+  const latest = new Map([...stored.map((each) => [each.name, each] as const), ...changes]);
+  for (const [name, entry] of latest) if (entry) held.set(name, entry);
   for (const key of new Set([...before.keys(), ...held.keys()]))
     if (before.get(key)?.value !== held.get(key)?.value)
       overflowEvents.dispatchEvent(Object.assign(new Event('storage'), { key }));
