@@ -18,6 +18,10 @@ const components = {
 
 type Component = keyof typeof components;
 
+const optionOrConfigFile = /^(-|\S+\.conf\b)/;
+/** The keys of labels that Kubernetes adds to a pod. */
+const systemLabel = /^controller-revision-hash$|kubernetes\.io\//;
+
 /** A check that passes unless an assertion about the objects in a namespace fails. */
 export const goal =
   (assertions: (look: Look) => Promise<unknown>, ns = 'default'): Check =>
@@ -26,7 +30,7 @@ export const goal =
 
 export const labelsOf = (component: string) => ({ app: 'bookshop', component });
 
-/** With any tag or digest, from any registry. */
+/** Whether a container runs the image, with any tag or digest and from any registry. */
 export const hasImage = ({ image = '' }: Container, repository: string): boolean =>
   image.split('/').at(-1)?.split(/[:@]/)[0] === repository;
 
@@ -62,7 +66,7 @@ export function serverOf(kind: string, name: Component, spec: { selector: LabelS
   // The images' entrypoints pass arguments that begin with an option or a configuration file to the server.
   const line = commandLine(container);
   must(
-    !line || line.includes(image) || /^(-|\S+\.conf\b)/.test(line),
+    !line || line.includes(image) || optionOrConfigFile.test(line),
     `The container ${container.name} runs "${line}" instead of ${image}.`,
   );
   return container;
@@ -82,8 +86,8 @@ export async function deployed(look: Look, name: Component, replicas?: number) {
 export async function exposes(look: Look, name: Component, pods: readonly Pod[], service: string = name) {
   const found = await read(look, 'Service', service);
   const { 'pod-template-hash': _, ...labels } = pods[0]?.metadata.labels ?? {};
-  const lasting = Object.entries(labels).filter(([key]) => !/^controller-revision-hash$|kubernetes\.io\//.test(key));
-  await selectsNewPods(look, service, Object.fromEntries(lasting));
+  const templateLabels = Object.entries(labels).filter(([key]) => !systemLabel.test(key));
+  await selectsNewPods(look, service, Object.fromEntries(templateLabels));
   selectsComponent(`The Service ${service}`, { matchLabels: found.spec.selector }, name);
   await selectsOnly(look, service, pods);
   await forwards(look, service, components[name].port, components[name].port);

@@ -12,6 +12,13 @@ import { isReady, type Look } from '../../src/lessons/check.ts';
 import { all, locate, must, read, requiresLabel, rolledOut, same, templateOf } from './criteria.ts';
 import { running } from './queries.ts';
 
+/** A snapshot's last line ends with its checksum. */
+const snapshotTrailer = /"check":\d+\}\n$/;
+const maxTrailerLength = 30;
+const dataDirFlag = /--data-dir[= ](\S+)/g;
+/** Such as "/2026-01-31T120000Z". */
+const timestampedDirectory = /\/[\d-]{10}T\d{6}Z$/;
+
 interface ClusterKinds {
   Node: api.Node;
   PersistentVolume: api.PersistentVolume;
@@ -32,7 +39,7 @@ export async function nodeFile(look: Look, node: string, path: string): Promise<
 /** The text of a complete etcd snapshot on the control-plane node. */
 export async function snapshotAt(look: Look, path: string): Promise<string> {
   const text = await nodeFile(look, 'controlplane', path);
-  must(/"check":\d+\}\n$/.test(text.slice(-30)), `${path} is not a complete etcd snapshot.`);
+  must(snapshotTrailer.test(text.slice(-maxTrailerLength)), `${path} is not a complete etcd snapshot.`);
   return text;
 }
 
@@ -42,16 +49,18 @@ export async function etcdDataDirectory(look: Look): Promise<string> {
     await nodeFile(look, 'controlplane', '/etc/kubernetes/manifests/etcd.yaml'),
   ) as api.Pod;
   const { command = [], args = [] } = spec.containers[0]!;
-  const flag = [...[...command, ...args].join(' ').matchAll(/--data-dir[= ](\S+)/g)].at(-1)?.[1] ?? '';
-  const { volume, inVolume } = locate(spec, spec.containers[0]!, flag);
-  must(volume.hostPath, `etcd's --data-dir=${flag} is not on a hostPath volume.`);
+  const commandLine = [...command, ...args].join(' ');
+  const lastFlag = [...commandLine.matchAll(dataDirFlag)].at(-1);
+  const dataDir = lastFlag?.[1] ?? '';
+  const { volume, inVolume } = locate(spec, spec.containers[0]!, dataDir);
+  must(volume.hostPath, `etcd's --data-dir=${dataDir} is not on a hostPath volume.`);
   return cleanPath(`${volume.hostPath.path}/${inVolume}`);
 }
 
 /** A file in /etc/kubernetes as it was before each "Restore control plane", oldest first. '' if it was missing. */
 export async function beforeRestores(look: Look, name: string): Promise<string[]> {
   const { files } = connectNode(look.cluster, 'controlplane');
-  const backups = (await files.list('/etc/kubernetes/backup')).filter(({ path }) => /\/[\d-]{10}T\d{6}Z$/.test(path));
+  const backups = (await files.list('/etc/kubernetes/backup')).filter(({ path }) => timestampedDirectory.test(path));
   return Promise.all(backups.map(async ({ path }) => new TextDecoder().decode(await files.read(`${path}/${name}`))));
 }
 
@@ -72,7 +81,7 @@ export async function nodeIsReady(look: Look, name: string | undefined): Promise
     must(unit.sub === 'running', `The unit ${unit.name} is not running on ${name}.`);
 }
 
-/** As the leader has them. `process` is empty for a member that has never started. */
+/** The members that etcd's leader lists. `process` is empty for a member that has never started. */
 export async function etcdMembers(look: Look) {
   for (const name of running(look, 'etcd')) {
     const api = etcdApi(look.cluster, name);

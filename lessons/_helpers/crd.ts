@@ -4,6 +4,9 @@ import { backgroundHeader } from '../../src/api/endpoints/background.ts';
 import type { Look } from '../../src/lessons/check.ts';
 import { must } from './criteria.ts';
 
+/** The status with which the API server rejects an invalid object. */
+const unprocessableEntity = 422;
+
 type Spec = Record<string, string | number | undefined>;
 
 interface Collection {
@@ -21,7 +24,10 @@ async function dryRun(look: Look, { apiVersion, kind, plural, namespace }: Colle
     body: JSON.stringify({ apiVersion, kind, metadata: { generateName: 'check-' }, spec }),
   });
   const text = await response.text();
-  must(response.ok || response.status === 422, `Creating a ${kind} in ${namespace} returns ${response.status}.`);
+  must(
+    response.ok || response.status === unprocessableEntity,
+    `Creating a ${kind} in ${namespace} returns ${response.status}.`,
+  );
   return response.ok ? (JSON.parse(text) as { spec?: Spec }) : undefined;
 }
 

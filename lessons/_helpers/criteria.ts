@@ -145,8 +145,9 @@ export async function read<K extends keyof Kinds>(look: Look, kind: K, name: str
 }
 
 /**
- * The set-up lists the UIDs in the namespace's annotation `original-uids`. That of an earlier release may not have, and
- * a recreated namespace lacks it. Then an object of start/ must still have the field manager that applied it.
+ * Asserts that an object is the one that the set-up created. The set-up lists the UIDs in the namespace's annotation
+ * `original-uids`. The annotation can be missing if an earlier release did the set-up, or if the namespace was
+ * recreated. In that case, an object from start/ must still have the field manager that applied it.
  */
 export async function notRecreated(look: Look, kind: string, metadata: api.ObjectMeta): Promise<void> {
   const { name, uid = '', managedFields = [] } = metadata;
@@ -268,8 +269,8 @@ export const keyIn = (kind: string, name: string | undefined, key: string | unde
   `the key ${key} of the ${kind} ${name}`;
 
 /**
- * The key of a ConfigMap or Secret that appears as a file, by `items`, `subPath` or a projected volume too.
- * `owner` names the object that has the key, in case several are projected whole.
+ * Finds the key of a ConfigMap or Secret that a container sees as a file. It follows `items`, `subPath` and projected
+ * volumes. If a volume projects several objects, the one named `owner` is tried first.
  */
 export function fileAt(
   pod: api.PodSpec,
@@ -326,7 +327,7 @@ export async function sourceOf(look: Look, container: api.Container, variable: s
   return reference.kind === 'Pod' ? 'the pod spec' : keyIn(reference.kind, reference.name, reference.key);
 }
 
-/** In a pod, a request defaults to the limit. A template does not show that. */
+/** A container's effective requests. A missing request defaults to the limit in a pod, but stays unset in a template. */
 export const requestsOf = ({ resources }: api.Container) => ({ ...resources?.limits, ...resources?.requests });
 
 export const literalOf = ({ env }: api.Container, variable: string): string | undefined =>

@@ -8,7 +8,10 @@ import { memoize } from '../../src/lib/memoize.ts';
 /** No required schedule runs more than three times a day. */
 const maxRuns = 4 * 366;
 
-/** Equal for schedules that are only written differently. A leap year has every date, and both seasons of a zone. */
+/**
+ * The times at which a schedule runs in 2028, as text that is equal for equivalent schedules. That leap year has every
+ * date, and both standard and daylight saving time. The key is the schedule, then optionally a newline and a time zone.
+ */
 const runsInYear = memoize((key) => {
   const [text = '', timeZone] = key.split('\n');
   const schedule = parseCron(text, timeZone);

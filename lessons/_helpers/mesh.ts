@@ -17,7 +17,7 @@ type SidecarConfig = MeshProxyConfig<SecurityConfig, TelemetryConfig>;
 
 const shopPort = 8080;
 
-/** Throws if there is none, which fails the check with that message. */
+/** An application's ready pods with a sidecar. Throws if there is none, which fails the check with that message. */
 async function meshPodsOf(look: Look, app: string, namespace: string): Promise<[Pod, ...Pod[]]> {
   const [first, ...others] = (await podsOf(look, app, namespace)).filter((pod) => isReady(pod) && proxyTypeOf(pod));
   if (!first) throw new Error(`${app} has no ready pod with a sidecar yet.`);

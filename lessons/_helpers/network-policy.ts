@@ -32,6 +32,7 @@ function findExample(required: Constraint[], excluded: Constraint[][] = []): Exa
     if (possible.length === 0) return undefined;
     example.set(variable, possible[0]);
   }
+  // A list that contradicts `required` is violated already. For the others, try violating each constraint in turn.
   const [first, ...rest] = excluded.filter((each) => findExample([...required, ...each]));
   if (!first) return example;
   for (const [index, constraint] of first.entries()) {
@@ -95,8 +96,9 @@ function portConstraints({ protocol = 'TCP', port, endPort }: api.NetworkPolicyP
 }
 
 /**
- * The labels of the existing namespaces by name, and of a future namespace for each selector that one could match.
- * That one has no label of an existing namespace: labelling a namespace is a valid way to identify it.
+ * The labels of each namespace to consider: the existing ones by name, and a hypothetical one for each selector that a
+ * future namespace could match. A hypothetical namespace shares no label with an existing one, because labelling a
+ * namespace is a valid way to identify it.
  */
 function possibleNamespaces(existing: readonly api.Namespace[], peers: readonly api.NetworkPolicyPeer[]) {
   const found = new Map(existing.map(({ metadata }) => [metadata.name ?? '', metadata.labels]));

@@ -21,10 +21,10 @@ export async function selectsOnly(look: Look, service: string | undefined, pods:
   const list = (names: (string | undefined)[]) => [...new Set(names)].sort().join(', ') || 'none';
   const wanted = list(pods.map(({ metadata }) => metadata.name));
   if (found.length === 0 && pods.length > 0) {
-    const names = pods.flatMap(({ spec }) =>
+    const portNames = pods.flatMap(({ spec }) =>
       spec.containers.flatMap(({ ports = [] }) => ports.map(({ name }) => name)),
     );
-    const unknown = ports.find(({ targetPort }) => typeof targetPort === 'string' && !names.includes(targetPort));
+    const unknown = ports.find(({ targetPort }) => typeof targetPort === 'string' && !portNames.includes(targetPort));
     must(
       !unknown,
       `The Service ${service} has the targetPort ${unknown?.targetPort}, but its pods have no port of that name. Use the port's number, or name the port in the container.`,
@@ -62,7 +62,8 @@ export async function forwards(look: Look, service: string | undefined, port: Po
   const { ports = [] } = (await read(look, 'Service', service)).spec;
   const entry = ports.find((each) => each.port === Number(port) && each.protocol === 'TCP');
   const found = ports.map((each) => `${each.port}/${each.protocol}`).join(', ');
-  must(entry, `The Service ${service} has no port ${port}/TCP.${found && ` Found: ${found}.`}`);
+  const hint = found ? ` Found: ${found}.` : '';
+  must(entry, `The Service ${service} has no port ${port}/TCP.${hint}`);
   const resolved = (await endpointSlices(look, service))
     .flatMap((slice) => slice.ports ?? [])
     .find(({ name }) => (name ?? '') === (entry.name ?? ''));

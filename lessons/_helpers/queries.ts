@@ -95,10 +95,10 @@ export const all =
     return true;
   };
 
-/** Unlike `hasOnlyHollowNodes`, this holds while a node is off. */
+/** Whether the cluster has hollow nodes. Unlike `hasOnlyHollowNodes`, this is also true while a node is off. */
 export const isHollow = (look: Look) => look.cluster.processes().some(({ runtime }) => runtime === 'hollow');
 
-/** Passes if all nodes are hollow. */
+/** Wraps a check that needs Linux nodes. If all nodes are hollow, it passes without running. */
 export const onLinux =
   (check: Check): Check =>
   async (look) =>

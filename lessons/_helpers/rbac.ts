@@ -56,7 +56,7 @@ const resolve = (roles: Role[], bindings: RoleBinding[]): Binding[] =>
     };
   });
 
-/** Not read from the cluster, where a candidate can edit them. */
+/** The default roles and bindings. They are not read from the cluster, where a candidate can edit them. */
 const builtIn = defaultRoles();
 const defaults = resolve(
   [...builtIn.clusterroles, ...builtIn.roles],
@@ -92,6 +92,8 @@ function worksInNamespace({ apiGroups: [group] = [], resources: [resource] = [] 
   );
 }
 
+const maxListedPermissions = 3;
+
 /** Lists the first few single-permission rules, as "get deployments.apps". */
 function summarize(permissions: api.PolicyRule[]): string {
   const texts = permissions.map(
@@ -100,7 +102,8 @@ function summarize(permissions: api.PolicyRule[]): string {
       return `${verbs} ${target}${resourceNames ? ` named ${resourceNames}` : ''}`.replace('* *.*', 'do everything');
     },
   );
-  return texts.slice(0, 3).join(', ') + (texts.length > 3 ? ' and more' : '');
+  const listed = texts.slice(0, maxListedPermissions).join(', ');
+  return texts.length > maxListedPermissions ? `${listed} and more` : listed;
 }
 
 export function grantsAtLeast(bindings: Binding[], user: User, { namespace, rules }: Grant): void {
@@ -136,7 +139,9 @@ export function grantsToNoOther(bindings: Binding[], ns: string, user: User, gro
   for (const { title, subjects, rules, role } of bindings.filter(belongs)) {
     const other = subjects.find((key) => key !== `User ${user.name}` && key !== `Group ${group}`);
     must(!other || rules.length === 0, `The ${title} grants permissions to the ${other}.`);
-    for (const target of role?.namespace ? [] : ['view', 'edit', 'admin'])
+    // Only ClusterRoles can be aggregated.
+    if (role?.namespace) continue;
+    for (const target of ['view', 'edit', 'admin'])
       must(
         role?.labels?.[`rbac.authorization.k8s.io/aggregate-to-${target}`] !== 'true',
         `The ClusterRole ${role?.name} is aggregated into ${target}, whose users get its permissions too.`,

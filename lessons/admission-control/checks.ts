@@ -13,7 +13,10 @@ const deployments = (namespace: string) => `/apis/apps/v1/namespaces/${namespace
 const invoices = `${deployments('billing')}/invoices`;
 const invoicesMissing = 'There is no Deployment invoices in billing. Press Reset to restore it.';
 
-/** A dry run, which accepts any way of writing a policy. Resolves with the error message if it is rejected. */
+/**
+ * Sends a request as a dry run, and resolves with the error message if it is rejected. The checks test a policy's
+ * effect in this way, so that any way of writing it passes.
+ */
 async function rejection(look: Look, method: 'POST' | 'PATCH', path: string, body: object) {
   const type = method === 'PATCH' ? 'application/merge-patch+json' : 'application/json';
   const headers = { 'content-type': type, [backgroundHeader]: '[]' };
@@ -22,7 +25,8 @@ async function rejection(look: Look, method: 'POST' | 'PATCH', path: string, bod
   return response.ok ? undefined : message;
 }
 
-function create(look: Look, namespace: string, replicas: number, labels: Record<string, string>) {
+/** Resolves with the error message if a new Deployment would be rejected. */
+function creationError(look: Look, namespace: string, replicas: number, labels: Record<string, string>) {
   const pod = { app: 'policy-test' };
   const template = { metadata: { labels: pod }, spec: { containers: [{ name: 'nginx', image: 'nginx' }] } };
   return rejection(look, 'POST', deployments(namespace), {
@@ -49,9 +53,10 @@ const owned = { owner: 'finance' };
 
 export const checks: Record<string, Check> = {
   denied: all(isEnforced('require-owner'), async (look) => {
-    if (!(await create(look, 'billing', 1, {}))) return 'A Deployment without an owner is still admitted in billing.';
-    const outside = await create(look, 'default', 1, {});
-    return !outside || `A Deployment in default is rejected too: ${outside}`;
+    if (!(await creationError(look, 'billing', 1, {})))
+      return 'A Deployment without an owner is still admitted in billing.';
+    const errorInDefault = await creationError(look, 'default', 1, {});
+    return !errorInDefault || `A Deployment in default is rejected too: ${errorInDefault}`;
   }),
 
   updated: async (look) => {
@@ -65,16 +70,16 @@ export const checks: Record<string, Check> = {
   limited: all(isEnforced('replica-limit'), async (look) => {
     if (!(await look.get(invoices))) return invoicesMissing;
     for (const replicas of [1, 3]) {
-      const error = await create(look, 'billing', replicas, owned);
+      const error = await creationError(look, 'billing', replicas, owned);
       if (error) return `A Deployment with replicas: ${replicas} in billing is rejected: ${error}`;
     }
     for (const replicas of [4, 10])
-      if (!(await create(look, 'billing', replicas, owned)))
+      if (!(await creationError(look, 'billing', replicas, owned)))
         return `A new Deployment with ${replicas} replicas is admitted in billing. Check the rule and the expression.`;
     if (!(await rejection(look, 'PATCH', invoices, { metadata: { labels: owned }, spec: { replicas: 4 } })))
       return "Updating invoices to 4 replicas is admitted. Check the rule's operations.";
-    const outside = await create(look, 'default', 4, owned);
-    return !outside || `A Deployment in default is rejected too: ${outside}`;
+    const errorInDefault = await creationError(look, 'default', 4, owned);
+    return !errorInDefault || `A Deployment in default is rejected too: ${errorInDefault}`;
   }),
 
   outage: async (look) => {

@@ -3,6 +3,9 @@ import { type Check, isReady, type Look } from '../../src/lessons/check.ts';
 import { criterion, must, same } from '../_helpers/criteria.ts';
 import { podsOf } from '../_helpers/queries.ts';
 
+/** The CPU request in autoscaling-gallery.yaml. */
+const galleryRequestMillicores = 40;
+
 const hpaNamed = (look: Look, name: string) =>
   look.get<V2HorizontalPodAutoscaler>(`/apis/autoscaling/v2/namespaces/default/horizontalpodautoscalers/${name}`);
 
@@ -78,7 +81,10 @@ export const checks: Record<string, Check> = {
     const perContainer = hpa.spec.metrics?.find(({ containerResource }) => containerResource?.name === 'cpu');
     const percent = (targetOf(hpa, 'cpu') ?? perContainer?.containerResource?.target)?.averageUtilization;
     must(percent, 'The HPA has no CPU target of the type Utilization.');
-    must(percent === 75, `${percent}% of the container's request is ${(percent * 40) / 100}m, not 30m.`);
+    must(
+      percent === 75,
+      `${percent}% of the container's request is ${(percent * galleryRequestMillicores) / 100}m, not 30m.`,
+    );
     same('The stabilization window for scaling down', behavior?.scaleDown?.stabilizationWindowSeconds, 600);
     const ready = (await podsOf(look, 'gallery')).filter(isReady).length;
     must(ready >= 2, `${ready} of 2 gallery pods are ready. Apply autoscaling-gallery.yaml, and wait for the HPA.`);

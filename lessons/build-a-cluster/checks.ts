@@ -7,7 +7,9 @@ import { attempt } from '../../src/lib/errors.ts';
 import { subnetOf } from '../../src/network/subnet.ts';
 import { running } from '../_helpers/queries.ts';
 
-const pods = '10.244.0.0/16';
+const podSubnet = '10.244.0.0/16';
+const nodeSubnet = '172.18.0.0/16';
+const loadBalancerEndpoint = /^172\.18\.0\.1(:6443)?$/;
 const privateRanges = ['10.0.0.0/8', '172.16.0.0/12', '192.168.0.0/16'];
 
 const read = async (look: Look, path: string) =>
@@ -25,13 +27,13 @@ export const checks: Record<string, Check> = {
       ?.map(({ value }) => value as Partial<ClusterConfiguration> | null)
       .find((value) => value?.kind === 'ClusterConfiguration' && value.apiVersion);
     if (!configuration) return 'There is no valid ClusterConfiguration in /root/kubeadm.yaml on controlplane.';
-    if (!/^172\.18\.0\.1(:6443)?$/.test(configuration.controlPlaneEndpoint ?? ''))
+    if (!loadBalancerEndpoint.test(configuration.controlPlaneEndpoint ?? ''))
       return 'controlPlaneEndpoint must be an address that still works when this machine is down.';
-    if (configuration.networking?.podSubnet !== pods) return 'podSubnet is not the range that Flannel expects.';
+    if (configuration.networking?.podSubnet !== podSubnet) return 'podSubnet is not the range that Flannel expects.';
     const services = String(configuration.networking.serviceSubnet);
     const bits = parseCidrBlock(services)?.bits ?? 0;
     if (bits < 12 || bits > 28) return 'serviceSubnet must be a CIDR with a prefix length from 12 to 28.';
-    const conflict = [pods, '172.18.0.0/16'].find((range) => overlaps(services, range));
+    const conflict = [podSubnet, nodeSubnet].find((range) => overlaps(services, range));
     if (conflict) return `serviceSubnet overlaps ${conflict}.`;
     return privateRanges.some((range) => overlaps(services, range)) || 'serviceSubnet is not a private range.';
   },

@@ -2,6 +2,9 @@ import type { Deployment, Pod } from '../../src/api/generated/types.ts';
 import { DaemonClient } from '../../src/docker/client.ts';
 import { type Check, hasOnlyHollowNodes, labelled } from '../../src/lessons/check.ts';
 
+/** Whether `findImage` resolves names as Podman does. */
+const asPodman = true;
+
 /** A correct answer counts only once the images exist, unless the cluster cannot build any. */
 const built =
   (...images: string[]): Check =>
@@ -9,7 +12,8 @@ const built =
     if (hasOnlyHollowNodes(cluster)) return true;
     const engine = new DaemonClient({ cluster });
     for (const image of images)
-      if (!(await engine.call('findImage', image, true))) return `There is no image ${image} yet. Run docker build.`;
+      if (!(await engine.call('findImage', image, asPodman)))
+        return `There is no image ${image} yet. Run docker build.`;
     return true;
   };
 
@@ -25,7 +29,7 @@ const runs =
       return 'The rollout to two ready replicas has not finished. If it is stuck, run: why deployment/storefront';
     if (hasOnlyHollowNodes(look.cluster)) return true;
     const name = version ? `storefront:${version}` : 'localhost:5000/storefront:stable';
-    const image = await new DaemonClient({ cluster: look.cluster }).call('findImage', name, true);
+    const image = await new DaemonClient({ cluster: look.cluster }).call('findImage', name, asPodman);
     const pushed = image?.repoDigests.filter((each) => each.startsWith('localhost:5000/storefront@')) ?? [];
     if (pushed.length === 0) return `You have not pushed ${name} to the repository localhost:5000/storefront yet.`;
     const isCurrent = ({ status }: Pod) => pushed.includes(status?.containerStatuses?.[0]?.imageID ?? '');

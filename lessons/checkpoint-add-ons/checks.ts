@@ -23,8 +23,9 @@ async function listenerOn(look: Look, port: number, protocol: string) {
   for (const { name, hostname = 'every host', allowedRoutes } of gateway.spec.listeners) {
     must(hostname === host, `The listener ${name} accepts requests for ${hostname}.`);
     const { from = 'Same', selector } = allowedRoutes?.namespaces ?? {};
+    const selectsOnlyOwn = from === 'Selector' && matches(selector, own) && !podOutside(selector, { matchLabels: own });
     must(
-      from === 'Same' || (from === 'Selector' && matches(selector, own) && !podOutside(selector, { matchLabels: own })),
+      from === 'Same' || selectsOnlyOwn,
       `The listener ${name} can admit routes from other namespaces than ${namespace}.`,
     );
   }
@@ -32,8 +33,10 @@ async function listenerOn(look: Look, port: number, protocol: string) {
   must(listener, `The Gateway does not accept ${protocol} on port ${port}.`);
   const status = gateway.status?.listeners?.find(({ name }) => name === listener.name);
   must(status, `No controller of the class ${gateway.spec.gatewayClassName} has processed the listener.`);
-  for (const { type, status: holds, reason, message } of status.conditions)
-    must(holds === 'True' || !['Accepted', 'ResolvedRefs', 'Programmed'].includes(type), `${reason}: ${message}`);
+  for (const condition of status.conditions) {
+    if (!['Accepted', 'ResolvedRefs', 'Programmed'].includes(condition.type)) continue;
+    must(condition.status === 'True', `${condition.reason}: ${condition.message}`);
+  }
   must(has(gateway, 'Programmed'), 'The Gateway is not programmed yet.');
   return listener;
 }

@@ -28,15 +28,11 @@ async function stayedUp(look: Look, component: string, afterSeq: number): Promis
   const created = firstWrites(look, component, 'create', afterSeq);
   const deleted = firstWrites(look, component, 'delete', afterSeq);
   for (const [name, { seq, time }] of deleted) {
-    // The readiness of a pod that is gone is unknown.
-    const others = [
-      ...ready.filter((pod) => readySince(pod) <= time).map(({ metadata }) => metadata.name ?? ''),
-      ...[...deleted].flatMap(([other, later]) => (later.seq > seq ? [other] : [])),
-    ];
-    must(
-      others.some((other) => (created.get(other)?.seq ?? 0) < seq),
-      `${component} had no ready pod after ${name} was removed.`,
-    );
+    const readyThen = ready.filter((pod) => readySince(pod) <= time).map(({ metadata }) => metadata.name ?? '');
+    // The readiness of a pod that is gone is unknown, so one that was deleted later counts as ready.
+    const deletedLater = [...deleted].filter(([, deletion]) => deletion.seq > seq).map(([other]) => other);
+    const existedThen = (other: string) => (created.get(other)?.seq ?? 0) < seq;
+    must([...readyThen, ...deletedLater].some(existedThen), `${component} had no ready pod after ${name} was removed.`);
   }
 }
 

@@ -19,6 +19,9 @@ const group = 'bookshop.example';
 const books = `/apis/${group}/v1/namespaces/${namespace}/books`;
 const indexer = accountUser(namespace, 'indexer');
 
+/** A disconnected leader keeps working for its renewal interval of 2 s, and then its renew deadline of 20 s. */
+const maxDisconnectedSeconds = 2 + 20;
+
 const valid = { title: 'Emma', stock: 3, price: 900 };
 const validSpecs = [valid, { title: 'V', stock: 0 }, { ...valid, price: 1 }, { title: '1984', stock: 1e6, price: 1e6 }];
 const invalidSpecs = {
@@ -33,6 +36,12 @@ const invalidSpecs = {
   'a price of 9.99': { ...valid, price: 9.99 },
   'text as its price': { ...valid, price: 'low' },
 };
+
+/** The names of the spec's fields in an entry of managedFields. The key "." stands for the spec itself. */
+function specFieldsIn(fieldsV1: unknown): string[] {
+  const keys = Object.keys((fieldsV1 as { 'f:spec'?: object } | undefined)?.['f:spec'] ?? {});
+  return keys.filter((key) => key !== '.').map((key) => key.slice('f:'.length));
+}
 
 async function mobyDick(look: Look): Promise<Book> {
   const book = await look.get<Book>(`${books}/moby-dick`);
@@ -79,7 +88,7 @@ export const checks: Record<string, Check> = {
 
   book: goal(async (look) => {
     const stock = (await mobyDick(look)).spec?.stock;
-    // The next task changes it, perhaps before this check has run.
+    // The next task changes the stock to 7, perhaps before this check has run.
     if (stock !== 7) same('The stock', stock, 10);
   }),
 
@@ -88,9 +97,7 @@ export const checks: Record<string, Check> = {
     const owners = (metadata.managedFields ?? []).map(({ manager, operation, fieldsV1 }) => ({
       manager,
       operation,
-      fields: Object.keys((fieldsV1 as { 'f:spec'?: object } | undefined)?.['f:spec'] ?? {})
-        .filter((key) => key !== '.')
-        .map((key) => key.slice('f:'.length)),
+      fields: specFieldsIn(fieldsV1),
     }));
     same('The stock', spec?.stock, 7);
     same('The price', spec?.price, 1200);
@@ -112,7 +119,10 @@ export const checks: Record<string, Check> = {
     const { holderIdentity, leaseDurationSeconds: seconds } = lease.spec ?? {};
     must(!holderIdentity, `The Lease is held by ${holderIdentity}.`);
     must(seconds, 'The Lease has no duration.');
-    must(seconds > 22, `The Lease expires after ${seconds} s, when a disconnected leader may still be working.`);
+    must(
+      seconds > maxDisconnectedSeconds,
+      `The Lease expires after ${seconds} s, when a disconnected leader may still be working.`,
+    );
     must(seconds <= 30, `The Lease lasts ${seconds} s.`);
   }),
 

@@ -9,6 +9,8 @@ import { nameLabel, policyDifference } from '../_helpers/network-policy.ts';
 import { isHollow, requestService } from '../_helpers/queries.ts';
 import { hasIngressClass, ingressSends } from '../_helpers/routes.ts';
 
+const portOption = /--port\s+(?<port>\d+)/;
+const redisPort = '6379';
 const host = 'bookshop.example';
 const storefrontPods = { podSelector: { matchLabels: labelsOf('storefront') } };
 
@@ -18,8 +20,8 @@ async function isInternal(look: Look, name: 'catalog' | 'cart', replicas?: numbe
   must(type === 'ClusterIP', `The Service ${name} has the type ${type}.`);
   must(!externalIPs?.length, `The Service ${name} has an external IP address.`);
   must(clusterIP !== 'None', `The Service ${name} has no virtual IP address.`);
-  const [, port = '6379'] = /--port\s+(\d+)/.exec(commandLine(container)) ?? [];
-  must(port === '6379', `The container ${container.name} listens on port ${port}.`);
+  const port = portOption.exec(commandLine(container))?.groups?.port ?? redisPort;
+  must(port === redisPort, `The container ${container.name} listens on port ${port}.`);
   staysUp(look, pods, container.name);
 }
 
@@ -34,8 +36,11 @@ async function admitsOnly(look: Look, name: 'catalog' | 'cart', port: number, fr
   );
   const { container, pods } = await deployed(look, name);
   const policies: NetworkPolicy[] = structuredClone(await all(look, 'NetworkPolicy'));
-  for (const each of policies.flatMap((policy) => policy.spec.ingress ?? []).flatMap(({ ports = [] }) => ports))
+  // Replace named ports with the container's port numbers.
+  const rulePorts = policies.flatMap((policy) => policy.spec.ingress ?? []).flatMap(({ ports = [] }) => ports);
+  for (const each of rulePorts) {
     if (each.port) each.port = portNumber(container, each.port) ?? each.port;
+  }
   const difference = policyDifference({
     policy: policies.find(({ metadata }) => metadata.name === name)!,
     policies,
@@ -59,7 +64,9 @@ export const checks: Record<string, Check> = {
     // nginx is also the default class.
     if (spec.ingressClassName ?? annotations['kubernetes.io/ingress.class'])
       await hasIngressClass(look, 'bookshop', 'nginx');
-    const other = (spec.rules?.length ? spec.rules : [{ host: '' }]).find((rule) => rule.host !== host);
+    // An Ingress without rules serves every host.
+    const rules = spec.rules?.length ? spec.rules : [{ host: '' }];
+    const other = rules.find((rule) => rule.host !== host);
     must(!other, `The Ingress bookshop serves ${other?.host || 'every host'}.`);
     must(!annotations['nginx.ingress.kubernetes.io/rewrite-target'], 'The Ingress bookshop rewrites paths.');
     await ingressSends(look, 'bookshop', host, '/api', { below: 'catalog:80', others: 'storefront:80' });

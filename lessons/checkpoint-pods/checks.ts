@@ -10,6 +10,12 @@ import { isHollow, logOf } from '../_helpers/queries.ts';
 const site = '/usr/share/nginx/html';
 const greeting = 'Welcome to the bookshop';
 
+const loopKeyword = /\b(while|until|for|watch)\b/;
+const timeOfDay = /\d:\d/;
+const wgetToStdout = /\bwget\b.*O ?-/s;
+/** The home page on port 80 of the pod itself, whose host may also be given as a variable. */
+const ownHomePage = /[\s/"'](localhost|127\.0\.0\.1|catalog-test|\$[\w(){}]+)(:80)?(\/|\/index\.html)?(["'\s;]|$)/;
+
 const isSidecar = ({ restartPolicy }: Container) => restartPolicy === 'Always';
 
 /** The BusyBox container that names a file in its command, and its writes to the file that nginx serves. */
@@ -25,15 +31,17 @@ function writerOf(pod: PodSpec, nginx: Container, name: string, candidates: Cont
   isWellSplit(writer);
   const { writes: all, exits } = effectsOf(writer);
   const writes = all.filter(({ file }) => file.split('/').at(-1) === name);
-  must(exits === undefined || writes.length > 0, `"${commandLine(writer)}" does not write ${name}.`);
+  // Whether the interpreter could simulate the whole command.
+  const isKnown = exits !== undefined;
+  must(!isKnown || writes.length > 0, `"${commandLine(writer)}" does not write ${name}.`);
   const file = writes.at(-1)?.file;
   // The interpreter stops at cp or mv, which may put the file into the volume.
-  const isCopied = exits === undefined && /\b(cp|mv)\b/.test(commandLine(writer));
+  const isCopied = !isKnown && /\b(cp|mv)\b/.test(commandLine(writer));
   if (file && !isCopied) {
     const path = cleanPath(file.startsWith('/') ? file : `${writer.workingDir ?? ''}/${file}`);
     sharedVolume(pod, writer, path, nginx, `${site}/${name}`);
   }
-  return { writer, writes, isKnown: exits !== undefined };
+  return { writer, writes, isKnown };
 }
 
 /** The template is judged before the rollout, which a mistake in it would stall. */
@@ -83,10 +91,13 @@ export const checks: Record<string, Check> = {
     const line = commandLine(writer);
     must(/\bdate\b/.test(line), `The container ${writer.name} does not run date.`);
     must(
-      isKnown ? writes.length > 1 : /\b(while|until|for|watch)\b/.test(line),
+      isKnown ? writes.length > 1 : loopKeyword.test(line),
       `The container ${writer.name} writes stock.txt only once.`,
     );
-    must(!isKnown || writes.some(({ content }) => /\d:\d/.test(content)), 'stock.txt does not get the output of date.');
+    must(
+      !isKnown || writes.some(({ content }) => timeOfDay.test(content)),
+      'stock.txt does not get the output of date.',
+    );
     const { pods } = await deployed(look, 'storefront', 2);
     staysUp(look, pods, writer.name);
     await serves(look, pods, '/', greeting);
@@ -115,15 +126,14 @@ export const checks: Record<string, Check> = {
     );
     const line = commandLine(busybox);
     const words = argvOf(busybox);
-    const ifRequest = (succeeds: boolean) =>
-      effectsOf({ ...busybox, command: words.map((word) => word.replace(/\bwget\b/g, `${succeeds}`)), args: [] });
-    must(/\bwget\b.*O ?-/s.test(line), `"${line}" does not print a page with wget.`);
+    const withWgetAs = (program: 'true' | 'false') =>
+      effectsOf({ ...busybox, command: words.map((word) => word.replace(/\bwget\b/g, program)), args: [] });
+    must(wgetToStdout.test(line), `"${line}" does not print a page with wget.`);
     isWellSplit(busybox);
-    must(ifRequest(false).code !== 0, `"${line}" succeeds even if the request fails.`);
-    must(ifRequest(true).exits !== false, `"${line}" does not finish.`);
+    must(withWgetAs('false').code !== 0, `"${line}" succeeds even if the request fails.`);
+    must(withWgetAs('true').exits !== false, `"${line}" does not finish.`);
     if (isHollow(look)) {
-      const ownServer = /[\s/"'](localhost|127\.0\.0\.1|catalog-test|\$[\w(){}]+)(:80)?(\/|\/index\.html)?(["'\s;]|$)/;
-      must(ownServer.test(line), `"${line}" does not request the home page of the pod's own server.`);
+      must(ownHomePage.test(line), `"${line}" does not request the home page of the pod's own server.`);
       return;
     }
     must(pod.status?.phase === 'Succeeded', `The pod catalog-test is ${pod.status?.phase}.`);

@@ -8,7 +8,7 @@ import { count } from '../_helpers/queries.ts';
 
 type Labels = Record<string, string>;
 
-/** Of a running pod, whose requests have their defaults. A pod-level amount takes precedence. */
+/** A request or limit of a running pod, whose requests have their defaults. A pod-level amount takes precedence. */
 const amountOf = ({ resources, containers }: PodSpec, kind: 'requests' | 'limits', name: string) =>
   resources?.[kind]?.[name] ?? containers.map((each) => each.resources?.[kind]?.[name]).find(Boolean);
 
@@ -18,9 +18,12 @@ function selectorOf({ labelSelector, matchLabelKeys = [] }: PodAffinityTerm, lab
   return { ...labelSelector, matchLabels: { ...labelSelector?.matchLabels, ...Object.fromEntries(own) } };
 }
 
-const coversNamespace = ({ namespaces = [], namespaceSelector }: PodAffinityTerm) =>
-  namespaces.includes('default') ||
-  (namespaceSelector ? matches(namespaceSelector, { 'kubernetes.io/metadata.name': 'default' }) : !namespaces.length);
+/** Whether a rule counts the pods in the namespace default. One that names no namespace counts those in its own. */
+function coversNamespace({ namespaces = [], namespaceSelector }: PodAffinityTerm): boolean {
+  if (namespaces.includes('default')) return true;
+  if (namespaceSelector) return matches(namespaceSelector, { 'kubernetes.io/metadata.name': 'default' });
+  return namespaces.length === 0;
+}
 
 export const checks: Record<string, Check> = {
   storefront: goal(async (look) => {

@@ -34,8 +34,9 @@ export const checks: Record<string, Check> = {
       'pod-security.kubernetes.io/enforce-version': version = 'latest',
     } = found.metadata.labels ?? {};
     must(level === 'restricted', `The namespace admits pods at the level ${level}.`);
-    const objections = (at: string) => violations(level, at, {}, { containers: [{ name: 'app' }] }).length;
-    must(objections(version) === objections('latest'), `The namespace applies the weaker rules of ${version}.`);
+    // A version with weaker rules finds fewer violations in a pod without any security settings.
+    const violationCount = (at: string) => violations(level, at, {}, { containers: [{ name: 'app' }] }).length;
+    must(violationCount(version) === violationCount('latest'), `The namespace applies the weaker rules of ${version}.`);
   }),
 
   quota: goal(async (look) => {
@@ -51,7 +52,8 @@ export const checks: Record<string, Check> = {
       );
     for (const { what, keys, wanted } of caps) {
       const amounts = entries.flatMap(([key, amount]) => (keys.includes(key) ? [amount] : []));
-      sameQuantity(`The cap on ${what}`, amounts.sort(compareQuantity)[0], wanted);
+      const [lowest] = amounts.sort(compareQuantity);
+      sameQuantity(`The cap on ${what}`, lowest, wanted);
     }
   }, namespace),
 
@@ -65,7 +67,10 @@ export const checks: Record<string, Check> = {
     }
     for (const [name, wanted] of Object.entries({ cpu: '25m', memory: '32Mi' })) {
       const amounts = containers.flatMap(({ defaultRequest }) => defaultRequest?.[name] ?? []);
-      for (const amount of [amounts[0], ...amounts]) sameQuantity(`The ${name} reserved by default`, amount, wanted);
+      const what = `The ${name} reserved by default`;
+      // At least one LimitRange must set the default, and all that do must agree.
+      sameQuantity(what, amounts[0], wanted);
+      for (const amount of amounts) sameQuantity(what, amount, wanted);
       for (const { min } of items)
         must(
           compareQuantity(min?.[name] ?? 0, wanted) <= 0,

@@ -24,13 +24,17 @@ async function storefront(look: Look) {
   return { pod, container, page };
 }
 
-const reference = /^\$\((\w+)\)$/;
+/** `$(NAME)`, which the kubelet expands. */
+const kubeletReference = /^\$\((?<name>\w+)\)$/;
+/** `$NAME` or `${NAME}`, optionally in double quotes. */
+const shellReference = /^(?<quote>"?)\$\{?(?<name>\w+)\}?\k<quote>$/;
+const quotedText = /^(?<quote>["'])(?<text>.*)\k<quote>$/;
 
 /** Where a variable comes from, also if its value is `$(NAME)` of an earlier one. */
 function originOf(look: Look, container: Container, variable: string): ReturnType<typeof referenceOf> {
   const { env = [] } = container;
   const at = env.findLastIndex(({ name }) => name === variable);
-  const earlier = reference.exec(env[at]?.value ?? '')?.[1];
+  const earlier = kubeletReference.exec(env[at]?.value ?? '')?.groups?.name;
   return earlier
     ? originOf(look, { ...container, env: env.slice(0, at) }, earlier)
     : referenceOf(look, container, variable);
@@ -42,8 +46,10 @@ function passwordVariable(container: Container): string | undefined {
   // Redis also accepts an option and its value in one argument.
   const words = (script ?? commandLine(container)).split(/[\s;]+/);
   const value = words[words.indexOf('--requirepass') + 1] ?? '';
-  if (script === undefined) return reference.exec(value)?.[1];
-  return reference.exec(value.replace(/^(["'])(.*)\1$/, '$2'))?.[1] ?? /^("?)\$\{?(\w+)\}?\1$/.exec(value)?.[2];
+  if (script === undefined) return kubeletReference.exec(value)?.groups?.name;
+  const unquoted = value.replace(quotedText, '$<text>');
+  const reference = kubeletReference.exec(unquoted) ?? shellReference.exec(value);
+  return reference?.groups?.name;
 }
 
 /** Asserts that a variable has the password from the Secret, and that the password is nowhere in plain view. */

@@ -12,12 +12,18 @@ import { all, locate, must, read, same, sameImage } from '../_helpers/criteria.t
 import { runsAt } from '../_helpers/cron-schedule.ts';
 import { count, has, logOf } from '../_helpers/queries.ts';
 
+const roundUp = true;
+const roundDown = false;
+const platformLabel = /\.io\/(os|arch)$/;
+
 function keepsCapacity(subject: string, { strategy, replicas = 1 }: Deployment['spec']): void {
   must(strategy?.type === 'RollingUpdate', `${subject} stop all pods before starting new ones.`);
   const { maxSurge = 0, maxUnavailable = 0 } = strategy.rollingUpdate ?? {};
-  const surge = scaledValue(maxSurge, replicas, true);
+  const surge = scaledValue(maxSurge, replicas, roundUp);
+  let unavailable = scaledValue(maxUnavailable, replicas, roundDown);
   // If both round to zero, the controller allows one unavailable pod.
-  const fewest = replicas - (scaledValue(maxUnavailable, replicas, false) || (surge === 0 ? 1 : 0));
+  if (surge === 0 && unavailable === 0) unavailable = 1;
+  const fewest = replicas - unavailable;
   must(fewest >= 4, `${subject} allow only ${count(fewest, 'pod')} to be available.`);
   must(replicas + surge <= 5, `${subject} allow ${replicas + surge} pods at once.`);
 }
@@ -133,12 +139,10 @@ export const checks: Record<string, Check> = {
 
     must(!pod.nodeName, `The agent runs only on ${pod.nodeName}.`);
     const nodes = await look.list<Node>('/api/v1/nodes');
-    const platform = Object.entries(nodes[0]?.metadata.labels ?? {}).filter(([key]) => /\.io\/(os|arch)$/.test(key));
+    const platform = Object.entries(nodes[0]?.metadata.labels ?? {}).filter(([key]) => platformLabel.test(key));
     const labels = { ...Object.fromEntries(platform), 'kubernetes.io/hostname': 'new' };
-    for (const node of [
-      ...nodes,
-      { metadata: { name: 'a node that joins later', labels } as Node['metadata'] } as Node,
-    ])
+    const futureNode = { metadata: { name: 'a node that joins later', labels } as Node['metadata'] } as Node;
+    for (const node of [...nodes, futureNode])
       must(requiredNodeAffinityMatches({ spec: pod }, node), `The agent does not run on ${node.metadata.name}.`);
 
     const { observedGeneration, desiredNumberScheduled = 0, updatedNumberScheduled = 0 } = set.status ?? {};

@@ -2,6 +2,8 @@ import type { Deployment, Node } from '../../src/api/generated/types.ts';
 import { type Check, isReady, type Look } from '../../src/lessons/check.ts';
 import { podNamed, running, wasKilled } from '../_helpers/queries.ts';
 
+const versionAnswer = /^v?(?<version>\d+\.\d+\S*)$/i;
+
 const deployment = (look: Look) => look.get<Deployment>('/apis/apps/v1/namespaces/default/deployments/hello-app');
 
 /** A hint, unless all instances of the component are stopped. */
@@ -19,8 +21,9 @@ function restartHint(look: Look, role: string): string | undefined {
 
 export const checks: Record<string, Check> = {
   version: async (look) => {
-    const [, version] = /^v?(\d+\.\d+\S*)$/i.exec(look.answer ?? '') ?? [];
+    const version = versionAnswer.exec(look.answer ?? '')?.groups?.version;
     const nodes = await look.list<Node>('/api/v1/nodes');
+    // The trailing dots let "1.36" match v1.36.0, but keep "1.3" from matching it.
     return (
       nodes.some(({ status }) => `${status?.nodeInfo?.kubeletVersion}.`.startsWith(`v${version}.`)) ||
       'Read the VERSION column of kubectl get nodes.'

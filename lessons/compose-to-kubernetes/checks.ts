@@ -5,6 +5,8 @@ import { DaemonClient } from '../../src/docker/client.ts';
 import { type Check, isReady, type Look, ownWrites } from '../../src/lessons/check.ts';
 import { all, forwards, isHollow, onLinux, podsOf, running } from '../_helpers/queries.ts';
 
+/** The name of the Compose service web, or of its container. */
+const webName = /^(visits-)?web(-1)?$/i;
 const inDefault = '/api/v1/namespaces/default';
 const readyPods = async (look: Look, app: string) => (await podsOf(look, app)).filter(isReady);
 const downNodes = async (look: Look) =>
@@ -24,7 +26,7 @@ const isComposed = (service: string) =>
       `Compose is not running ${service}. Run: docker compose -f visits/compose.yaml up -d`,
   );
 
-const counts: Check = async (look) => {
+const countsVisits: Check = async (look) => {
   if (isHollow(look)) return true;
   const response = await look.fetch(`${inDefault}/services/web:8080/proxy/`);
   const text = (await response.text()).trim();
@@ -46,8 +48,7 @@ export const checks: Record<string, Check> = {
 
   'not-replaced': all(
     async ({ answer = '' }) =>
-      /^(visits-)?web(-1)?$/i.test(answer) ||
-      'A restart policy restarts a container that exits. Which one was removed?',
+      webName.test(answer) || 'A restart policy restarts a container that exits. Which one was removed?',
     onLinux(
       async (look) =>
         !!(await composeContainer(look, 'db'))?.restartCount ||
@@ -73,12 +74,13 @@ export const checks: Record<string, Check> = {
     if (!container) return 'There is no Deployment named web.';
     if (!/(^|\/)visits:/.test(container.image ?? '')) return 'Use the image that Compose built, visits:1.0.';
     const variable = container.env?.findLast(({ name }) => name === 'REDIS_HOST');
-    // a value from a ConfigMap or Secret is judged by the response
-    if (variable ? variable.valueFrom : container.envFrom?.length) return true;
+    // A value from a ConfigMap or Secret is judged by the response.
+    const mayBeReferenced = variable ? variable.valueFrom : container.envFrom?.length;
+    if (mayBeReferenced) return true;
     return /^db(\.|$)/.test(variable?.value ?? '') || 'Set REDIS_HOST to the name of the Service db.';
   }, hasTwoReplicas),
 
-  published: all(forwards('web', 8080, 80), counts),
+  published: all(forwards('web', 8080, 80), countsVisits),
 
   replaced: all(
     async (look) => ownWrites(look, { kind: 'Pod', namespace: 'default' }) > 0 || 'Delete a pod of web.',
@@ -109,5 +111,5 @@ export const checks: Record<string, Check> = {
     return down.some(isOutOfService)
       ? 'The new db pod is not ready yet. If that lasts, run: why deployment/db'
       : `${down[0]?.metadata.name} has no out-of-service taint.`;
-  }, counts),
+  }, countsVisits),
 };

@@ -14,22 +14,28 @@ async function loggedMessages(look: Look): Promise<{ env: string; file: string }
   if (!pod) return undefined;
   const lines = (await logOf(look, pod.metadata.name ?? '')).trim().split('\n');
   const last = (prefix: string) => lines.findLast((line) => line.startsWith(prefix))?.slice(prefix.length);
-  const [env, file] = [last('env: '), last('file: ')];
+  const env = last('env: ');
+  const file = last('file: ');
   return env !== undefined && file !== undefined ? { env, file } : undefined;
 }
 
-/** The keys of the Secret that a pod mounts, by file path. */
+/** The keys of the Secret that a pod mounts, by file path, or 'all' if it mounts the whole Secret. */
 function mountedKeys(pod: Pod): Record<string, string> | 'all' {
   const keys: Record<string, string> = {};
   for (const { name, mountPath, subPath } of pod.spec.containers.flatMap((each) => each.volumeMounts ?? [])) {
     const secret = pod.spec.volumes?.find((volume) => volume.name === name)?.secret;
     if (secret?.secretName !== 'smtp-credentials') continue;
     const target = mountPath.replace(/\/$/, '');
-    const items = secret.items ?? (subPath === undefined ? undefined : [{ key: subPath, path: subPath }]);
-    if (!items) return 'all';
-    for (const { key, path } of items)
-      if (subPath === undefined) keys[`${target}/${path}`] = key;
-      else if (subPath === path) keys[target] = key;
+    if (subPath === undefined) {
+      if (!secret.items) return 'all';
+      for (const { key, path } of secret.items) keys[`${target}/${path}`] = key;
+      continue;
+    }
+    // Without items, each key is a file of the same name.
+    const items = secret.items ?? [{ key: subPath, path: subPath }];
+    for (const { key, path } of items) {
+      if (path === subPath) keys[target] = key;
+    }
   }
   return keys;
 }

@@ -3,6 +3,11 @@ import { parseQuantity } from '../../src/api/quantity.ts';
 import { type Check, isReady } from '../../src/lessons/check.ts';
 import { podNamed } from '../_helpers/queries.ts';
 
+/** "c", a mode such as "c---------", or words such as "a character device". */
+const characterDevice = /^(c[-rwx]*$|(a )?char)/i;
+const separatorsAndUnit = /[\s,]|bytes$/gi;
+const nanosPerUnit = 1_000_000_000n;
+
 export const checks: Record<string, Check> = {
   kernel: async (look) => {
     const pod = await podNamed(look, 'demo');
@@ -16,13 +21,13 @@ export const checks: Record<string, Check> = {
   },
 
   mark: async ({ answer = '' }) =>
-    /^(c[-rwx]*$|(a )?char)/i.test(answer) || 'Run ls -l upper and read the first character of the line for old.txt.',
+    characterDevice.test(answer) || 'Run ls -l upper and read the first character of the line for old.txt.',
 
   limit: async (look) => {
     const limit = (await podNamed(look, 'demo'))?.spec.containers[0]?.resources?.limits?.['memory'];
     if (limit === undefined) return 'There is no pod named demo with a memory limit. Press Reset to restore it.';
-    const bytes = String(parseQuantity(limit).nanos / 1_000_000_000n);
-    return look.answer?.replace(/[\s,]|bytes$/gi, '') === bytes || `That is not the number of bytes in ${limit}.`;
+    const bytes = String(parseQuantity(limit).nanos / nanosPerUnit);
+    return look.answer?.replace(separatorsAndUnit, '') === bytes || `That is not the number of bytes in ${limit}.`;
   },
 
   together: async (look) => {

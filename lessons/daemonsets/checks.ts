@@ -17,10 +17,9 @@ function deletedAfterCordon({ trace, began }: Look): boolean {
     const { user, verb } = detail ?? {};
     return user === 'kubernetes-admin' && subject ? [{ name: subject.name, verb }] : [];
   });
-  const cordon = writes.findIndex(({ name }) => name === 'node-2');
-  return (
-    cordon >= 0 && writes.slice(cordon).some(({ name, verb }) => verb === 'delete' && name.startsWith('log-agent-'))
-  );
+  const cordonIndex = writes.findIndex(({ name }) => name === 'node-2');
+  if (cordonIndex === -1) return false;
+  return writes.slice(cordonIndex).some(({ name, verb }) => verb === 'delete' && name.startsWith('log-agent-'));
 }
 
 export const checks: Record<string, Check> = {

@@ -16,7 +16,10 @@ function leaderWasReplaced(look: Look): boolean {
   return kill !== undefined && look.trace.events({ gates: ['raft'], afterSeq: kill.seq }).some(isElected);
 }
 
-/** A partition that has been dropped from the trace is older than any write that is still in it. */
+/**
+ * Whether a ConfigMap was written after a member was isolated. If the trace no longer has the partition, it is older
+ * than every write that the trace still has.
+ */
 function writtenDuringPartition(look: Look, name: string, isolated: string): boolean {
   const partition = look.trace
     .events({ gates: ['process'], component: isolated })

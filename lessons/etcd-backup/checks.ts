@@ -4,6 +4,10 @@ import { connectNode } from '../../src/cluster/node-client.ts';
 import type { Check, Look } from '../../src/lessons/check.ts';
 import { running } from '../_helpers/queries.ts';
 
+/** A snapshot's last line ends with its checksum. */
+const snapshotTrailer = /"check":\d+\}\n$/;
+const maxTrailerLength = 30;
+
 const backup = '/opt/etcd-backup.db';
 const files = (look: Look) => connectNode(look.cluster, 'controlplane').files;
 const snapshot = async (look: Look) => new TextDecoder().decode(await files(look).read(backup));
@@ -17,7 +21,8 @@ export const checks: Record<string, Check> = {
   saved: async (look) => {
     const text = await snapshot(look);
     if (!text) return `There is no ${backup} on controlplane. Run etcdctl after ssh controlplane.`;
-    return /"check":\d+\}\n$/.test(text.slice(-30)) || `${backup} is not a complete snapshot. Save it again.`;
+    const isComplete = snapshotTrailer.test(text.slice(-maxTrailerLength));
+    return isComplete || `${backup} is not a complete snapshot. Save it again.`;
   },
 
   lost: async (look) => {

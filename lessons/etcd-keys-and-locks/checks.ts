@@ -1,7 +1,7 @@
 import { etcdApi, prefixRangeEnd } from '../../src/cluster/etcd-api.ts';
 import type { Check, Look } from '../../src/lessons/check.ts';
 
-/** A key, or the first one under a prefix that ends with a slash. */
+/** Reads a key, or the first one under a prefix that ends with a slash. Revision 0 means the latest. */
 async function read({ cluster }: Look, key: string, revision = 0) {
   const request = { key, revision, rangeEnd: key.endsWith('/') ? prefixRangeEnd(key) : '', limit: 1 };
   const members = cluster.processes().filter(({ role, state }) => role === 'etcd' && state === 'running');
@@ -37,7 +37,8 @@ export const checks: Record<string, Check> = {
   registered: async (look) => {
     const kv = await read(look, server);
     if (!kv) return `The key ${server} does not exist. If the lease has expired, grant another.`;
-    return (kv.lease ?? '0') !== '0' || 'The key has no lease. Put it again with --lease.';
+    const hasLease = (kv.lease ?? '0') !== '0';
+    return hasLease || 'The key has no lease. Put it again with --lease.';
   },
 
   expired: async (look) => {

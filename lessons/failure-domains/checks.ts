@@ -8,9 +8,8 @@ const nodes = (look: Look) => look.list<Node>('/api/v1/nodes');
 /** The zones in which the application has a ready pod. */
 async function zonesOf(look: Look, app: string): Promise<string[]> {
   const used = (await podsOf(look, app)).filter(isReady).map(({ spec }) => spec.nodeName);
-  const zones = (await nodes(look)).flatMap(({ metadata }) =>
-    used.includes(metadata.name) ? (metadata.labels?.[zoneLabel] ?? []) : [],
-  );
+  const usedNodes = (await nodes(look)).filter(({ metadata }) => used.includes(metadata.name));
+  const zones = usedNodes.flatMap(({ metadata }) => metadata.labels?.[zoneLabel] ?? []);
   return [...new Set(zones)];
 }
 

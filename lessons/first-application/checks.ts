@@ -32,7 +32,9 @@ const serves =
     if (!deployment.status?.readyReplicas) return starting;
     const verdict = await forwards(name, 80, 80)(look);
     if (verdict !== true) return verdict;
-    return isHollow(look) || (await look.fetch(`${services}/${name}:${port.name ?? 80}/proxy/`)).ok || starting;
+    if (isHollow(look)) return true;
+    const response = await look.fetch(`${services}/${name}:${port.name ?? 80}/proxy/`);
+    return response.ok || starting;
   };
 
 const hasDeletedPod = (look: Look) =>

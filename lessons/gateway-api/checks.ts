@@ -14,7 +14,9 @@ async function routesAll(look: Look, ...expectations: Expectation[]): Promise<Ve
 
 function percentOf({ backendRefs = [] }: HTTPRouteRule, backend: string): number {
   const sum = (refs: typeof backendRefs) => refs.reduce((total, { weight }) => total + weight, 0);
-  return Math.round((100 * sum(backendRefs.filter(({ name }) => name === backend))) / (sum(backendRefs) || 1));
+  const backendWeight = sum(backendRefs.filter(({ name }) => name === backend));
+  const totalWeight = sum(backendRefs) || 1;
+  return Math.round((100 * backendWeight) / totalWeight);
 }
 
 const homepage: Expectation = ['http://shop.example/', 'homepage'];
@@ -26,16 +28,18 @@ export const checks: Record<string, Check> = {
   split: async (look) => {
     const routes = await look.list<HTTPRoute>(gatewayApiPath('httproutes'));
     const rules = routes.flatMap(({ spec }) => (spec.hostnames?.includes('shop.example') ? spec.rules : []));
-    const ordersRule = (header: string) =>
+    /** The rule that matches /orders with exactly this header, or with none. */
+    const ordersRule = (header = '') =>
       rules.find(({ matches }) =>
         matches.some(
           ({ path, headers = [] }) =>
             /^\/orders\/?$/.test(path.value) && headers.map(({ name }) => name.toLowerCase()).join() === header,
         ),
       );
-    const general = ordersRule('');
+    const general = ordersRule();
     if (!general) return 'No rule matches /orders without a header.';
-    const [v1, v2] = [percentOf(general, 'orders-v1'), percentOf(general, 'orders-v2')];
+    const v1 = percentOf(general, 'orders-v1');
+    const v2 = percentOf(general, 'orders-v2');
     if (v1 !== 80 || v2 !== 20) return `The rule for /orders sends ${v1}% to orders-v1 and ${v2}% to orders-v2.`;
     const beta = ordersRule('x-channel');
     if (!beta) return 'No rule has both the path /orders and the header x-channel in one item of matches.';

@@ -5,9 +5,10 @@ import { all, eventsOf, podNamed } from '../_helpers/queries.ts';
 
 async function podOf(look: Look, name: string): Promise<Pod> {
   const pod = await podNamed(look, name);
-  if (!pod)
-    throw new Error(`There is no pod named ${name}.${name === 'bookkeeper' ? '' : ' Press Reset to restore it.'}`);
-  return pod;
+  if (pod) return pod;
+  // The learner creates bookkeeper, so Reset does not restore it.
+  const advice = name === 'bookkeeper' ? '' : ' Press Reset to restore it.';
+  throw new Error(`There is no pod named ${name}.${advice}`);
 }
 
 const pendingResize = ({ status }: Pod) => status?.conditions?.find(({ type }) => type === 'PodResizePending');

@@ -5,6 +5,7 @@ import type {
   LabelSelector,
   Namespace,
   NetworkPolicy,
+  NetworkPolicyPeer,
   NetworkPolicyPort,
   Pod,
 } from '../../src/api/generated/types.ts';
@@ -24,11 +25,13 @@ async function backendFor(look: Look, path: string, host = 'store.example'): Pro
         ? [...paths, { path: '/', pathType: 'Prefix', backend: spec.defaultBackend }]
         : paths;
     });
-  // only the most specific host that has rules applies
-  const paths = [host, host.replace(/^[^.]+/, '*'), ''].map(pathsFor).find((each) => each.length > 0) ?? [];
+  // Only the most specific host that has rules applies. '' stands for the rules without a host.
+  const wildcard = host.replace(/^[^.]+/, '*');
+  const paths = [host, wildcard, ''].map(pathsFor).find((each) => each.length > 0) ?? [];
   const matching = paths.filter(({ path: pattern = '/', pathType }) => {
     const prefix = pattern.replace(/\/+$/, '');
-    return path === pattern || (pathType !== 'Exact' && (path === prefix || path.startsWith(`${prefix}/`)));
+    if (path === pattern) return true;
+    return pathType !== 'Exact' && (path === prefix || path.startsWith(`${prefix}/`));
   });
   const [longest] = matching.sort((a, b) => (b.path ?? '').length - (a.path ?? '').length);
   const service = longest?.backend.service;
@@ -60,20 +63,17 @@ async function canConnect(look: Look, from: Peer, to: Peer): Promise<boolean> {
   );
   if (policies.length === 0) return true;
   const namespace = await look.get<Namespace>(`/api/v1/namespaces/${from.namespace}`);
+  const selectsSource = ({ podSelector, namespaceSelector, ipBlock }: NetworkPolicyPeer) => {
+    if (ipBlock) return false;
+    const inNamespace = namespaceSelector
+      ? selects(namespaceSelector, namespace?.metadata.labels)
+      : from.namespace === to.namespace;
+    return inNamespace && selects(podSelector, from.labels);
+  };
   return policies
     .flatMap(({ spec }) => spec?.ingress ?? [])
     .filter(({ ports = [] }) => ports.length === 0 || ports.some(allowsHttp))
-    .some(
-      ({ from: peers = [] }) =>
-        peers.length === 0 ||
-        peers.some(({ podSelector, namespaceSelector, ipBlock }) => {
-          if (ipBlock) return false;
-          const inNamespace = namespaceSelector
-            ? selects(namespaceSelector, namespace?.metadata.labels)
-            : from.namespace === to.namespace;
-          return inNamespace && selects(podSelector, from.labels);
-        }),
-    );
+    .some(({ from: peers = [] }) => peers.length === 0 || peers.some(selectsSource));
 }
 
 async function accessToPayments(look: Look) {

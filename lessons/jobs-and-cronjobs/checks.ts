@@ -6,15 +6,24 @@ import { runsAt } from '../_helpers/cron-schedule.ts';
 import { count, has } from '../_helpers/queries.ts';
 import { asserting } from '../_helpers/troubleshooting.ts';
 
+const minuteMs = 60_000;
+const defaultBackoffLimit = 6;
+
 const jobs = '/apis/batch/v1/namespaces/default/jobs';
 const job = (look: Look, name: string) => look.get<Job>(`${jobs}/${name}`);
 const cronJob = (look: Look) => look.get<CronJob>('/apis/batch/v1/namespaces/default/cronjobs/cleanup');
 
 function isEveryMinute(text: string): boolean {
   const schedule = parseCron(text);
-  if ('everyMs' in schedule) return schedule.everyMs === 60_000;
+  if ('everyMs' in schedule) return schedule.everyMs === minuteMs;
   const { minute, hour, dayOfMonth, month, dayOfWeek } = schedule;
-  return [minute, hour, dayOfMonth, month, dayOfWeek].map(({ allowed }) => allowed.size).join() === '60,24,31,12,7';
+  return (
+    minute.allowed.size === 60 &&
+    hour.allowed.size === 24 &&
+    dayOfMonth.allowed.size === 31 &&
+    month.allowed.size === 12 &&
+    dayOfWeek.allowed.size === 7
+  );
 }
 
 /** The CronJob's Jobs, by how they were created. */
@@ -41,7 +50,7 @@ export const checks: Record<string, Check> = {
     if (has(found, 'Complete'))
       return 'The Job succeeded. Recreate it with a command that fails, or press Reset to restore the file.';
     if (has(found, 'Failed')) return true;
-    const limit = found.spec?.backoffLimit ?? 6;
+    const limit = found.spec?.backoffLimit ?? defaultBackoffLimit;
     return `${count(found.status?.failed ?? 0, 'pod')} failed so far. The Job fails after ${limit + 1}.`;
   },
 
@@ -92,7 +101,7 @@ export const checks: Record<string, Check> = {
     must(!spec.suspend, 'db-backup is suspended, so it starts no Jobs.');
     must(spec.concurrencyPolicy !== 'Replace', 'The policy Replace deletes a backup that is still running.');
     must(spec.concurrencyPolicy === 'Forbid', 'The concurrency policy Allow lets two backups run at once.');
-    const { backoffLimit = 6, template } = spec.jobTemplate.spec!;
+    const { backoffLimit = defaultBackoffLimit, template } = spec.jobTemplate.spec!;
     must(backoffLimit === 2, `The Job's backoffLimit is ${backoffLimit}. It counts only the retries.`);
     const container = template.spec!.containers[0]!;
     must(container.image?.includes('busybox'), `The container's image is ${container.image}, not busybox.`);

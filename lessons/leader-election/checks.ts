@@ -6,6 +6,7 @@ import { running } from '../_helpers/queries.ts';
 /** Removes the unique suffix from an identity such as "kube-scheduler-1_5f3a". */
 const processOf = (identity = '') => identity.replace(/_.*/, '');
 
+/** The process that holds a component's Lease, or '' if it is free. */
 async function leaderOf(look: Look, component: string): Promise<string> {
   const lease = await look.get<Lease>(`/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/${component}`);
   return processOf(lease?.spec?.holderIdentity);
@@ -24,9 +25,11 @@ const isDisconnected = (look: Look, process: string) =>
 export const checks: Record<string, Check> = {
   holder: async (look) => {
     const leader = await leaderOf(look, 'kube-controller-manager');
-    // the cluster view shortens the name to "manager-1"
+    const answer = processOf(look.answer).toLowerCase();
+    // The cluster view shortens the name to "manager-1".
+    const namesLeader = leader === answer || leader.endsWith(`-${answer}`);
     return (
-      (leader !== '' && `-${leader}`.endsWith(`-${processOf(look.answer).toLowerCase()}`)) ||
+      (leader !== '' && namesLeader) ||
       `"${look.answer}" does not hold the Lease kube-controller-manager. Read its holderIdentity.`
     );
   },

@@ -3,6 +3,12 @@ import type { Check } from '../../src/lessons/check.ts';
 import { proxyConfigOf, recordsOf, routeFor } from '../_helpers/mesh.ts';
 
 const namespace = 'shop-resilience';
+const catalogPods = 2;
+const msPerSecond = 1000;
+
+/** Envoy's response flags. */
+const upstreamOverflow = 'UO';
+const rateLimited = 'RL';
 
 const recorded =
   (app: string, matches: (record: MeshRecord) => boolean, hint: string): Check =>
@@ -14,7 +20,7 @@ export const checks: Record<string, Check> = {
     const timeout = routeFor(await proxyConfigOf(look, 'fortio', namespace), 'payments')?.timeout;
     if (!timeout)
       return "The route to payments has no timeout. Check the VirtualService's namespace and hosts, and that timeout is beside route.";
-    return timeout === 2000 || `The timeout is ${timeout / 1000}s, not 2s.`;
+    return timeout === 2 * msPerSecond || `The timeout is ${timeout / msPerSecond}s, not 2s.`;
   },
 
   retried: recorded(
@@ -31,13 +37,13 @@ export const checks: Record<string, Check> = {
 
   overflow: recorded(
     'fortio',
-    ({ flags }) => flags.includes('UO'),
+    ({ flags }) => flags.includes(upstreamOverflow),
     'No request of fortio has overflowed. Apply the rule, then send more than three at the same time.',
   ),
 
   limited: recorded(
     'catalog',
-    ({ flags }) => flags.includes('RL'),
+    ({ flags }) => flags.includes(rateLimited),
     'The sidecar of catalog has not rejected a request. Apply the EnvoyFilter, then send more than five.',
   ),
 
@@ -47,8 +53,10 @@ export const checks: Record<string, Check> = {
     const limit = inbound?.filterChains[0]?.http?.rateLimit;
     if (limit?.enabledPercent !== 100 || limit.enforcedPercent !== 100)
       return 'catalog does not enforce a rate limit on all requests.';
-    const rate = (2 * 1000 * Math.min(limit.tokensPerFill, limit.maxTokens)) / limit.fillInterval;
+    const tokensPerFill = Math.min(limit.tokensPerFill, limit.maxTokens);
+    const rate = (catalogPods * msPerSecond * tokensPerFill) / limit.fillInterval;
     if (rate !== 10) return `The two pods accept ${Number(rate.toPrecision(3))} requests per second, not 10.`;
-    return limit.maxTokens === 20 || `The two pods accept a burst of ${2 * limit.maxTokens}, not 40.`;
+    const burst = catalogPods * limit.maxTokens;
+    return burst === 40 || `The two pods accept a burst of ${burst}, not 40.`;
   },
 };

@@ -10,6 +10,14 @@ const alertName = 'CatalogHighErrorRate';
 const catalog = `namespace="${namespace}",app="catalog"`;
 const notLoaded = `Prometheus has no rule ${alertName}. If you have patched the ConfigMap, wait a few seconds, then run: why configmap/prometheus -n monitoring`;
 
+/** A call of rate, irate or increase on a selector with labels. */
+const rateCall = /\b(?:i?rate|increase)\([^({]*\{[^}]*\}[^)]*\)/g;
+const codeMatcher = /\bcode(=~|!~|!=|=)("[^"]*")/g;
+const rateOfRequests = /\bi?rate\s*\(\s*(http_requests_total|\{)/;
+const sumByCode = /\bsum\b.*\bby\s*\(\s*code\s*\)/i;
+const divisionByRequests = /\/.*http_requests_total/s;
+const divisionOfSums = /\bsum\b.*\/.*\bsum\b/s;
+
 interface Rule {
   name: string;
   query: string;
@@ -51,19 +59,21 @@ function selectsCode(operator: string, value: string, code: string): boolean {
 
 /** Rewrites a query, as Prometheus prints it, to give what it would if half of the requests failed with 503. */
 const withHalfFailing = (expression: string) =>
-  expression.replace(/\b(?:i?rate|increase)\([^({]*\{[^}]*\}[^)]*\)/g, (rate) => {
+  expression.replace(rateCall, (rate) => {
     let codes = ['200', '503'];
-    const all = rate.replace(/\bcode(=~|!~|!=|=)("[^"]*")/g, (_, operator: string, quoted: string) => {
+    const rateOfAllCodes = rate.replace(codeMatcher, (_, operator: string, quoted: string) => {
       codes = codes.filter((code) => selectsCode(operator, JSON.parse(quoted) as string, code));
       return 'code!=""';
     });
-    return `(${codes.length / 2} * ${all})`;
+    // Each of the two codes accounts for half of the requests.
+    const selectedShare = codes.length / 2;
+    return `(${selectedShare} * ${rateOfAllCodes})`;
   });
 
 const isAnnotated = (object: Pod | Service | Deployment | undefined) =>
   object?.metadata.annotations?.['prometheus.io/scrape'] === 'true';
 
-const isBad = (spec: Pod['spec'] | undefined) =>
+const hasErrorRate = (spec: Pod['spec'] | undefined) =>
   spec?.containers.some(({ env }) => env?.some(({ name, value }) => name === 'ERROR_RATE' && Number(value) > 0));
 
 export const checks: Record<string, Check> = {
@@ -82,11 +92,11 @@ export const checks: Record<string, Check> = {
   async 'by-code'(look) {
     const answer = look.answer ?? '';
     const result = hasOnlyHollowNodes(look.cluster) ? undefined : await query(look, answer);
-    if (!/\bi?rate\s*\(\s*(http_requests_total|\{)/.test(answer))
-      return 'Requests per second need the rate of http_requests_total.';
+    if (!rateOfRequests.test(answer)) return 'Requests per second need the rate of http_requests_total.';
     const byCode = 'The result must have one series per status code, with code as its only label.';
-    if (!result) return /\bsum\b.*\bby\s*\(\s*code\s*\)/i.test(answer) || byCode;
-    const [actual, expected] = [total(result), await rateOf(look, catalog)];
+    if (!result) return sumByCode.test(answer) || byCode;
+    const actual = total(result);
+    const expected = await rateOf(look, catalog);
     if (!expected) return 'Prometheus needs two scrapes of the catalog for a rate. Wait a little.';
     if (result.length === 0) return 'The query returns no series. Check its labels, and use a range of at least 1m.';
     if (result.some(({ metric }) => Object.keys(metric).join() !== 'code')) return byCode;
@@ -100,14 +110,13 @@ export const checks: Record<string, Check> = {
   async loaded(look) {
     if (hasOnlyHollowNodes(look.cluster)) return true;
     const { query: expression, duration, state } = await alertRule(look);
-    if (!/\/.*http_requests_total/s.test(expression))
-      return 'The loaded rule does not divide by the rate of all requests.';
+    if (!divisionByRequests.test(expression)) return 'The loaded rule does not divide by the rate of all requests.';
     if (!/[<>]/.test(expression)) return 'The loaded rule has no comparison, so any error would raise the alert.';
     if (!duration) return 'The loaded rule has no for, so it would never be pending.';
     if (!(await rateOf(look, catalog))) return 'Prometheus needs two scrapes of the catalog for a rate. Wait a little.';
     const alerts = await query(look, withHalfFailing(expression));
     if (alerts.length === 0)
-      return /\bsum\b.*\/.*\bsum\b/s.test(expression)
+      return divisionOfSums.test(expression)
         ? 'The loaded rule would not fire even if half of the requests failed. Check its selectors and its threshold, and that both sums keep the same labels.'
         : 'The loaded rule can never fire: a division pairs only series with the same labels. Put sum(...) around both sides.';
     if (alerts.some(({ metric }) => 'code' in metric))
@@ -116,7 +125,7 @@ export const checks: Record<string, Check> = {
   },
 
   async firing(look) {
-    if (!(await podsOf(look, 'catalog', namespace)).some((pod) => isReady(pod) && isBad(pod.spec)))
+    if (!(await podsOf(look, 'catalog', namespace)).some((pod) => isReady(pod) && hasErrorRate(pod.spec)))
       return 'No ready catalog pod has ERROR_RATE set yet.';
     if (hasOnlyHollowNodes(look.cluster)) return true;
     const { state, duration } = await alertRule(look);
@@ -130,11 +139,13 @@ export const checks: Record<string, Check> = {
 
   async resolved(look) {
     const revisions = await labelled<ReplicaSet>(look, `${apps}/replicasets`, { app: 'catalog' });
-    if (!revisions.some(({ spec }) => isBad(spec?.template?.spec))) return 'The bad version has not been rolled out.';
-    if (isBad((await look.get<Deployment>(`${apps}/deployments/catalog`))?.spec.template.spec))
+    if (!revisions.some(({ spec }) => hasErrorRate(spec?.template?.spec)))
+      return 'The bad version has not been rolled out.';
+    if (hasErrorRate((await look.get<Deployment>(`${apps}/deployments/catalog`))?.spec.template.spec))
       return 'The pod template of catalog still has ERROR_RATE.';
     const pods = await podsOf(look, 'catalog', namespace);
-    if (!pods.some(isReady) || pods.some(({ spec }) => isBad(spec))) return 'The good pods have not taken over yet.';
+    if (!pods.some(isReady) || pods.some(({ spec }) => hasErrorRate(spec)))
+      return 'The good pods have not taken over yet.';
     if (hasOnlyHollowNodes(look.cluster)) return true;
     const { state } = await alertRule(look);
     if (state !== 'inactive') return `The alert is still ${state}, until the errors have left the range of its query.`;

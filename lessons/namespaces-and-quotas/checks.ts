@@ -5,17 +5,20 @@ import { count } from '../_helpers/queries.ts';
 
 const teamC = '/api/v1/namespaces/team-c';
 
-/** In thousandths. Infinity if none is set. */
+const computeKey = /^(?:(?<side>requests|limits)\.)?(?<resource>cpu|memory)$/;
+
+/** The lowest of the quantities, in thousandths of their unit. Infinity if none is set. */
 const lowest = (quantities: (string | undefined)[]) =>
   Math.min(...quantities.flatMap((each) => (each === undefined ? [] : quantityMilliValue(each))));
 
 /** How many single-container pods without resources one entry of a quota admits. None if it needs a missing default. */
 function podsAdmitted(key: string, amount: string, ranges: LimitRangeItem[]): number {
   if (key === 'pods' || key === 'count/pods') return quantityValue(amount);
-  const [, side, resource] = /^(?:(requests|limits)\.)?(cpu|memory)$/.exec(key) ?? [];
+  const { side, resource } = computeKey.exec(key)?.groups ?? {};
   if (!resource) return Number.POSITIVE_INFINITY;
-  const each = lowest(ranges.map((range) => range[side === 'limits' ? 'default' : 'defaultRequest']?.[resource]));
-  return Math.floor(quantityMilliValue(amount) / each);
+  const field = side === 'limits' ? 'default' : 'defaultRequest';
+  const perPod = lowest(ranges.map((range) => range[field]?.[resource]));
+  return Math.floor(quantityMilliValue(amount) / perPod);
 }
 
 export const checks: Record<string, Check> = {

@@ -3,6 +3,8 @@ import { labelSelectorAsSelector, selectorMatches } from '../../src/api/selectio
 import { type Check, isReady, type Look } from '../../src/lessons/check.ts';
 import { podsOf } from '../_helpers/queries.ts';
 
+const maxTolerationSeconds = 30;
+
 const isDown = (look: Look) =>
   look.cluster.processes().some(({ name, state }) => name === 'node-2' && state === 'killed');
 const isNodeReady = async (look: Look) => isReady(await look.get<Node>('/api/v1/nodes/node-2'));
@@ -50,8 +52,10 @@ export const checks: Record<string, Check> = {
       return toleration ? (toleration.tolerationSeconds ?? Number.POSITIVE_INFINITY) : 0;
     });
     const longest = Math.max(0, ...timeouts);
-    if (longest > 30)
-      return `A sessions pod tolerates an unreachable node ${Number.isFinite(longest) ? `for ${longest} seconds` : 'indefinitely'}.`;
+    if (longest > maxTolerationSeconds) {
+      const duration = Number.isFinite(longest) ? `for ${longest} seconds` : 'indefinitely';
+      return `A sessions pod tolerates an unreachable node ${duration}.`;
+    }
     return pods.length >= 2 || `${pods.length} of 2 pods are ready.`;
   },
 

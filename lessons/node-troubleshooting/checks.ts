@@ -4,6 +4,8 @@ import type { UnitStatus } from '../../src/cluster/systemd/manager.ts';
 import { type Check, isReady, type Look } from '../../src/lessons/check.ts';
 import { podNamed, podsOf } from '../_helpers/queries.ts';
 
+const minIdPrefixLength = 4;
+
 const isRunning = ({ cluster }: Look, process: string) =>
   cluster.processes().some(({ name, state }) => name === process && state === 'running');
 
@@ -14,7 +16,7 @@ export const checks: Record<string, Check> = {
   'container-id': async ({ cluster, answer = '' }) => {
     const containers = await connectNode(cluster, 'node01').runtime.listContainers();
     const frontends = containers.filter(({ metadata }) => metadata.name === 'frontend');
-    if (answer.length >= 4 && frontends.some(({ id }) => id.startsWith(answer))) return true;
+    if (answer.length >= minIdPrefixLength && frontends.some(({ id }) => id.startsWith(answer))) return true;
     return frontends.some(({ podSandboxId }) => podSandboxId.startsWith(answer))
       ? 'That is the ID of its pod sandbox. Use the column CONTAINER.'
       : 'Copy the column CONTAINER from the row whose NAME is frontend.';
@@ -48,7 +50,8 @@ export const checks: Record<string, Check> = {
     const pod = await podNamed(look, 'diagnostics-node01');
     if (!pod?.metadata.ownerReferences?.some(({ kind }) => kind === 'Node')) {
       if (await podNamed(look, 'diagnostics-controlplane')) return 'The manifest is on controlplane, not on node01.';
-      return pod || (await podNamed(look, 'diagnostics'))
+      const ordinaryPod = pod ?? (await podNamed(look, 'diagnostics'));
+      return ordinaryPod
         ? 'That pod was created through the API server. Delete it, and put its manifest on node01.'
         : 'The kubelet of node01 reports no static pod named diagnostics in the namespace default.';
     }

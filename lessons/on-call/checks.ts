@@ -18,10 +18,11 @@ async function isHealthy(look: Look, name: string, replicas: number): Promise<bo
   if (updatedReplicas !== total || readyReplicas < replicas) return false;
   same(`The number of replicas of ${name}`, deployment?.spec.replicas, replicas);
   const ready = (await podsOf(look, name, namespace)).filter(isReady).length;
-  return ready >= replicas && (name !== 'booking' || (await readyEndpoints(look, 'booking')) >= replicas);
+  if (ready < replicas) return false;
+  return name !== 'booking' || (await readyEndpoints(look, 'booking')) >= replicas;
 }
 
-/** The notes in the table. They are checked last, because their messages would give away the faults. */
+/** Asserts the notes in the lesson's table. They are checked last, because their messages would give away the faults. */
 async function meetsNotes(look: Look): Promise<void> {
   await selectsDeployments(look, 'booking', 'booking');
   await forwards(look, 'booking', 80, 80);

@@ -8,9 +8,16 @@ import { all, forwards, logOf, onLinux, podsOf } from '../_helpers/queries.ts';
 const inDefault = '/api/v1/namespaces/default';
 const notDeployed = 'There is no Deployment named counter. Apply counter-app.yaml.';
 
+const counterImage = /(?:^|\/)counter:(?<tag>[\w.-]+)/;
+const redisServiceName = /^redis(\.default(\.svc(\.cluster\.local\.?)?)?)?$/;
+const requirementsFile = /^(\S*\/)?requirements(\.txt)?$/i;
+const loopbackAddress = /^(http:\/\/)?127\.0\.0\.1(:5000)?\/?$/;
+/** Whether `findImage` resolves names as Podman does. */
+const asPodman = true;
+
 const deploymentOf = (look: Look) => look.get<Deployment>('/apis/apps/v1/namespaces/default/deployments/counter');
 const containerOf = async (look: Look) => (await deploymentOf(look))?.spec?.template.spec?.containers[0];
-const tagOf = (image = '') => /(?:^|\/)counter:([\w.-]+)/.exec(image)?.[1];
+const tagOf = (image = '') => counterImage.exec(image)?.groups?.tag;
 const flaskLog = (look: Look, pod: Pod) => (pod.status?.phase === 'Running' ? logOf(look, pod.metadata.name) : '');
 
 const responds = (path: string, expected: RegExp, advice: string) =>
@@ -39,11 +46,12 @@ async function rolledOut(look: Look): Promise<Verdict> {
 async function namesRedis(look: Look): Promise<Verdict> {
   const container = await containerOf(look);
   const variable = container?.env?.findLast(({ name }) => name === 'REDIS_HOST');
-  // a value from a ConfigMap or Secret is judged by the response
-  if (variable ? variable.valueFrom : container?.envFrom?.length) return true;
+  // A value from a ConfigMap or Secret is judged by the response.
+  const mayBeReferenced = variable ? variable.valueFrom : container?.envFrom?.length;
+  if (mayBeReferenced) return true;
   if (!variable) return 'The pod template of counter does not set REDIS_HOST.';
   return (
-    /^redis(\.default(\.svc(\.cluster\.local\.?)?)?)?$/.test(variable.value ?? '') ||
+    redisServiceName.test(variable.value ?? '') ||
     `REDIS_HOST is "${variable.value ?? ''}". Use the name of Redis's Service, without a port.`
   );
 }
@@ -52,17 +60,15 @@ const connected = all(namesRedis, rolledOut, responds('/visits', /\d/, 'Check RE
 
 export const checks: Record<string, Check> = {
   built: all(
-    async ({ answer = '' }) =>
-      /^(\S*\/)?requirements(\.txt)?$/i.test(answer) || 'Name the one file that is copied before pip runs.',
+    async ({ answer = '' }) => requirementsFile.test(answer) || 'Name the one file that is copied before pip runs.',
     onLinux(async ({ cluster }) => {
-      const image = await new DaemonClient({ cluster }).call('findImage', 'counter:1.0', true);
+      const image = await new DaemonClient({ cluster }).call('findImage', 'counter:1.0', asPodman);
       return !!image || 'There is no image counter:1.0 yet. Run docker build, and wait for it to finish.';
     }),
   ),
 
   address: all(
-    async ({ answer = '' }) =>
-      /^(http:\/\/)?127\.0\.0\.1(:5000)?\/?$/.test(answer) || 'Enter the IP address that Flask prints in its log.',
+    async ({ answer = '' }) => loopbackAddress.test(answer) || 'Enter the IP address that Flask prints in its log.',
     async (look) => !!(await deploymentOf(look)) || notDeployed,
     onLinux(async (look) => {
       for (const pod of await podsOf(look, 'counter'))

@@ -28,7 +28,8 @@ export const checks: Record<string, Check> = {
   gateway: withPods((answer, client) => {
     const { podIP = '' } = client.status ?? {};
     if (answer === podIP) return `${podIP} is the pod's own IP address.`;
-    return answer === podIP.replace(/\d+$/, '1') || `Enter the address after "default via" in the pod's routing table.`;
+    const gateway = podIP.replace(/\d+$/, '1');
+    return answer === gateway || `Enter the address after "default via" in the pod's routing table.`;
   }),
 
   second: withPods((answer, client, server) => {

@@ -19,11 +19,23 @@ import {
   valuesUsedBy,
 } from './observe.ts';
 
+const baseImage = /^(docker\.io\/)?(library\/)?(python|node|php|perl|busybox|nginx)([:@]|$)/;
+const printableAscii = /^[ -~]+$/;
+const configSeparator = /[\n=:"']/;
+
+const minuteMs = 60_000;
+/** How long a pod can still serve after its replacement is ready. */
+const gracePeriodMs = 30_000;
+/** How long the application must keep serving after the broken release has started. */
+const minContainedMs = 20_000;
+const minCheckedEntries = 5;
+/** A response through a proxy counts as the application's if this many of its first characters match. */
+const comparedPrefixLength = 4;
+
 const isBroken = ({ spec }: Pod) => spec.containers.some(({ command }) => command?.[0] === 'sleep');
 const hasProbe = ({ spec }: Pod) => spec.containers.some((each) => each.readinessProbe ?? each.startupProbe);
 const ownerOf = ({ metadata }: Pod) => metadata.ownerReferences?.[0]?.uid;
-const isBaseImage = (image = '') =>
-  /^(docker\.io\/)?(library\/)?(python|node|php|perl|busybox|nginx)([:@]|$)/.test(image);
+const isBaseImage = (image = '') => baseImage.test(image);
 const readySince = ({ status }: Pod) =>
   Date.parse(status?.conditions?.find(({ type }) => type === 'Ready')?.lastTransitionTime ?? '');
 /** Creation timestamps are whole seconds. */
@@ -31,7 +43,7 @@ const isNewerThan = (time: number) => (pod: Pod) => createdAt(pod) > time - 1000
 
 /** The response to `GET /entries` with the token, or why there is none. */
 async function entries(look: Look, app: Pod[]): Promise<{ text: string } | string> {
-  const tokens = (await valuesUsedBy(look, app, 'secrets')).filter((token) => /^[ -~]+$/.test(token));
+  const tokens = (await valuesUsedBy(look, app, 'secrets')).filter((token) => printableAscii.test(token));
   const statuses = new Set<number>();
   for (const token of tokens) {
     const response = await request(look, '/entries', { 'x-token': token });
@@ -41,17 +53,19 @@ async function entries(look: Look, app: Pod[]): Promise<{ text: string } | strin
   return `GET /entries returns ${[...statuses].join(' or ') || 'nothing'} with the values of your Secret as X-Token.`;
 }
 
-/** Whether the entries acknowledged in the minute before a time are listed: all that `pods` served, and at least five. */
+/**
+ * Whether the application still lists the entries that it acknowledged in the minute before a time. It must list all
+ * that only `pods` can have served, and the last few in any case.
+ */
 async function keptEntries(look: Look, app: Pod[], before: number, pods: Pod[]) {
   const end = { ...instantOf(look.cluster.clock), date: before };
-  const posts = (await usersLog(look, dateBefore(60_000, end))).filter(
+  const posts = (await usersLog(look, dateBefore(minuteMs, end))).filter(
     (each) => each.method === 'POST' && each.time <= before,
   );
-  // the pods that they replaced can serve for a grace period
-  const replaced = dateAfter(Math.max(...pods.map(readySince)), 30_000, end);
+  const predecessorsGoneAt = dateAfter(Math.max(...pods.map(readySince)), gracePeriodMs, end);
   const stored = posts
     .filter(({ ok }) => ok)
-    .filter(({ time }, index, all) => time > replaced || index >= all.length - 5);
+    .filter(({ time }, index, all) => time > predecessorsGoneAt || index >= all.length - minCheckedEntries);
   if (stored.length === 0)
     return `No entry was acknowledged in the minute before. The last attempt: ${posts.at(-1)?.text ?? 'none'}`;
   const listed = await entries(look, app);
@@ -77,7 +91,7 @@ export const checks: Record<string, Check> = {
     if (status !== 200) return `GET / on port 80 of the Service returns ${status}: ${text.slice(0, 120)}`;
     if (text.includes('\n')) return 'GET / returns more than one line.';
     // a value can be a configuration file, of which the greeting is a part
-    const parts = greetings.flatMap((value) => value.split(/[\n=:"']/)).map((part) => part.trim());
+    const parts = greetings.flatMap((value) => value.split(configSeparator)).map((part) => part.trim());
     return (
       parts.some((part) => part.length > 1 && text.includes(part)) ||
       `GET / returns "${text.slice(0, 60)}", which contains no value of your ConfigMap.`
@@ -113,7 +127,7 @@ export const checks: Record<string, Check> = {
         "No rule for http://guestbook.example/ names a port of the application's Service."
       );
     }
-    const expected = await request(look, '/');
+    const expectedPrefix = (await request(look, '/')).text.slice(0, comparedPrefixLength);
     let found = 'no proxy has a Service yet';
     for (const proxy of await look.list<Service>('/api/v1/services')) {
       if (proxy.spec?.type !== 'LoadBalancer' || proxy.metadata.name === 'guestbook') continue;
@@ -123,7 +137,7 @@ export const checks: Record<string, Check> = {
         { [visitorHeader]: wrap([['host', 'guestbook.example']]) },
         proxy,
       );
-      if (status === 200 && text.slice(0, 4) === expected.text.slice(0, 4)) return true;
+      if (status === 200 && text.slice(0, comparedPrefixLength) === expectedPrefix) return true;
       found = `${proxy.metadata.name} returns ${status}`;
     }
     return `http://guestbook.example/ does not reach the application: ${found}.`;
@@ -144,7 +158,7 @@ export const checks: Record<string, Check> = {
         return 'The strategy Recreate stops all old pods before it starts new ones.';
       return hasProbe(pod) || 'The new pods received requests before they listened: they have no readiness probe.';
     }
-    const responses = (await usersLog(look, began - 60_000)).filter(({ method, ok }) => method === 'GET' && ok);
+    const responses = (await usersLog(look, began - minuteMs)).filter(({ method, ok }) => method === 'GET' && ok);
     const before = responses.findLast(({ time }) => time < began)?.text;
     if (before === undefined) return 'No new version was rolled out yet, or the previous one was not serving.';
     if (before === responses.at(-1)?.text) return `GET / still returns "${before.slice(0, 60)}".`;
@@ -162,9 +176,8 @@ export const checks: Record<string, Check> = {
     const ready = started.find(isReady);
     if (ready && !isHollow(look))
       return `${ready.metadata.name} is Ready although it does not listen. ${verdict === true ? '' : verdict}`;
-    return verdict === true
-      ? elapsedSince(began, instantOf(look.cluster.clock)) >= 20_000 || 'No request has failed so far.'
-      : verdict;
+    if (verdict !== true) return verdict;
+    return elapsedSince(began, instantOf(look.cluster.clock)) >= minContainedMs || 'No request has failed so far.';
   },
 
   drained: async (look) => {

@@ -5,6 +5,10 @@ import type { Ingress, Pod, Service } from '../../src/api/generated/types.ts';
 import { isReady, type Look, type Verdict } from '../../src/lessons/check.ts';
 import { count, has, requestService } from '../_helpers/queries.ts';
 
+const usersLogLine = /^(?<time>\S+) (?<method>\w+) \S+ (?<result>ok|failed): ?(?<text>.*)/gm;
+/** The number of requests that must have succeeded before `keptServing` passes. */
+const minRequests = 10;
+
 export const inDefault = (resource: string): string => `/api/v1/namespaces/default/${resource}`;
 export const createdAt = (pod: Pod): number => Date.parse(pod.metadata.creationTimestamp ?? '');
 
@@ -35,8 +39,11 @@ export async function databasesAt(look: Look, time: number): Promise<Pod[]> {
 export async function valuesUsedBy(look: Look, pods: Pod[], resource: 'configmaps' | 'secrets'): Promise<string[]> {
   const specs = JSON.stringify(pods.map(({ spec }) => spec));
   const field = resource === 'secrets' ? 'secret' : 'configMap';
-  const references = specs.matchAll(new RegExp(`"${field}(?:Ref|KeyRef)?":\\{.*?"(?:name|secretName)":"(.*?)"`, 'g'));
-  const names = [...references].map(([, name]) => name).filter((name) => name !== 'kube-root-ca.crt');
+  // Matches the name in a volume, in envFrom and in valueFrom.
+  const reference = new RegExp(`"${field}(?:Ref|KeyRef)?":\\{.*?"(?:name|secretName)":"(?<name>.*?)"`, 'g');
+  const names = [...specs.matchAll(reference)]
+    .map(({ groups }) => groups?.name)
+    .filter((name) => name !== 'kube-root-ca.crt');
   const all = await look.list<{ metadata: { name: string }; data?: Record<string, string> }>(inDefault(resource));
   return all
     .filter(({ metadata }) => names.includes(metadata.name))
@@ -48,28 +55,35 @@ export async function valuesUsedBy(look: Look, pods: Pod[], resource: 'configmap
 export const request = (look: Look, path: string, headers: Record<string, string> = {}, service?: Service) =>
   requestService(look, service?.metadata ?? { name: 'guestbook' }, path, headers);
 
+const isRoot = (path = '/') => !/^\/\w/.test(path);
+
+/** The names and ports of the Services to which an Ingress sends the path / of a host. */
+function ingressBackends({ spec }: Ingress, host: string) {
+  const rules = (spec?.rules ?? []).filter((rule) => rule.host === host);
+  return rules.flatMap(({ http }) => {
+    const backend = http?.paths.find(({ path }) => isRoot(path))?.backend ?? spec?.defaultBackend;
+    if (!backend?.service) return [];
+    const { name, port } = backend.service;
+    return [{ name, port: port?.number ?? port?.name }];
+  });
+}
+
+/** The backends to which an HTTPRoute sends the path / of a host, if a parent has accepted the route. */
+function httpRouteBackends(route: HTTPRoute, host: string) {
+  const { hostnames, rules } = route.spec;
+  if (hostnames && !hostnames.includes(host)) return [];
+  if (!route.status?.parents.some((status) => has({ status }, 'Accepted'))) return [];
+  const rootRules = rules.filter(({ matches }) => matches.some(({ path }) => isRoot(path.value)));
+  return rootRules.flatMap(({ backendRefs = [] }) => backendRefs);
+}
+
 /** The Services with a port to which an Ingress or an accepted HTTPRoute sends the path / of a host. */
 export async function routedServices(look: Look, host: string): Promise<Service[]> {
-  const isRoot = (path = '/') => !/^\/\w/.test(path);
   const ingresses = await look.list<Ingress>('/apis/networking.k8s.io/v1/namespaces/default/ingresses');
   const routes = await look.list<HTTPRoute>('/apis/gateway.networking.k8s.io/v1/httproutes');
   const backends = [
-    ...ingresses.flatMap(({ spec }) =>
-      (spec?.rules ?? [])
-        .filter((rule) => rule.host === host)
-        .flatMap(
-          ({ http }) => (http?.paths.find(({ path }) => isRoot(path))?.backend ?? spec?.defaultBackend)?.service ?? [],
-        )
-        .map(({ name, port }) => ({ name, port: port?.number ?? port?.name })),
-    ),
-    ...routes
-      .filter(
-        (route) =>
-          (route.spec.hostnames ?? [host]).includes(host) &&
-          route.status?.parents.some((status) => has({ status }, 'Accepted')),
-      )
-      .flatMap(({ spec }) => spec.rules.filter(({ matches }) => matches.some(({ path }) => isRoot(path.value))))
-      .flatMap(({ backendRefs = [] }) => backendRefs),
+    ...ingresses.flatMap((ingress) => ingressBackends(ingress, host)),
+    ...routes.flatMap((route) => httpRouteBackends(route, host)),
   ];
   return (await look.list<Service>(inDefault('services'))).filter(({ metadata, spec }) =>
     backends.some(
@@ -95,8 +109,10 @@ export async function usersLog(look: Look, since: number): Promise<Logged[]> {
   for (const { metadata, spec } of await look.list<Pod>(pods)) {
     if (!up.includes(spec.nodeName ?? '')) continue;
     const log = await (await look.fetch(`${pods}/${metadata.name}/log?${query}`)).text();
-    for (const [, time = '', method = '', result, text = ''] of log.matchAll(/^(\S+) (\w+) \S+ (ok|failed): ?(.*)/gm))
+    for (const line of log.matchAll(usersLogLine)) {
+      const { time = '', method = '', result, text = '' } = line.groups ?? {};
       logged.push({ time: Date.parse(time), method, ok: result === 'ok', text });
+    }
   }
   return logged.sort((a, b) => a.time - b.time);
 }
@@ -106,7 +122,8 @@ export async function keptServing(look: Look, since: number, during: string): Pr
   const requests = (await usersLog(look, since)).filter(({ method }) => method === 'GET');
   const failed = requests.filter(({ ok }) => !ok);
   const [first] = failed;
-  if (!first) return requests.length >= 10 || `The users have sent only ${count(requests.length, 'request')} so far.`;
+  if (!first)
+    return requests.length >= minRequests || `The users have sent only ${count(requests.length, 'request')} so far.`;
   const seconds = Math.round((first.time - since) / 1000);
   return `${failed.length} of ${requests.length} requests for / failed since ${during} began, the first after ${seconds} s: ${first.text}`;
 }

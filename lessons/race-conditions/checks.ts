@@ -2,6 +2,9 @@ import type { ConfigMap, ResourceQuota, Secret } from '../../src/api/generated/t
 import { type Check, type Look, labelled } from '../../src/lessons/check.ts';
 import { count } from '../_helpers/queries.ts';
 
+/** The number of times that one run of race-increment.sh increments the counter. */
+const incrementsPerRun = 10;
+
 const configMaps = '/api/v1/namespaces/default/configmaps';
 const valueIn = (configMap: ConfigMap | undefined) => Number(configMap?.data?.['value'] ?? 0);
 const counterValue = async (look: Look) => valueIn(await look.get<ConfigMap>(`${configMaps}/counter`));
@@ -20,7 +23,7 @@ export const checks: Record<string, Check> = {
   'lost-ships': async (look) => {
     const writes = successfulWrites(look, 'patch');
     const value = await counterValue(look);
-    if (writes < 11) return 'Run two instances of race-increment.sh concurrently.';
+    if (writes <= incrementsPerRun) return 'Run two instances of race-increment.sh concurrently.';
     return (
       value < writes ||
       `No increment was lost: the counter is ${value} after ${writes} writes. Run both instances concurrently.`

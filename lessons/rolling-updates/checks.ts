@@ -2,6 +2,9 @@ import type { Deployment, Pod, ReplicaSet } from '../../src/api/generated/types.
 import { type Check, isReady, type Look, labelled, ownWrites } from '../../src/lessons/check.ts';
 import { count, podNamed } from '../_helpers/queries.ts';
 
+const startFailure = /ImagePull|CrashLoop|InvalidImage/;
+const defaultGraceSeconds = 30;
+
 const shop = '/apis/apps/v1/namespaces/default/deployments/shop';
 
 async function pods(look: Look): Promise<{ all: Pod[]; ready: Pod[] }> {
@@ -44,9 +47,7 @@ export const checks: Record<string, Check> = {
     const cannotStart = all.some(
       ({ spec, status }) =>
         !spec.nodeName ||
-        status?.containerStatuses?.some(({ state }) =>
-          /ImagePull|CrashLoop|InvalidImage/.test(state?.waiting?.reason ?? ''),
-        ),
+        status?.containerStatuses?.some(({ state }) => startFailure.test(state?.waiting?.reason ?? '')),
     );
     if (!stuck || waiting === 0 || !cannotStart) return 'No rollout is stalled. Set an image that does not exist.';
     return ready.length >= 3 ? true : `Only ${ready.length} of 4 pods are ready.`;
@@ -61,9 +62,8 @@ export const checks: Record<string, Check> = {
     const revision = Number(annotations?.['deployment.kubernetes.io/revision'] ?? 0);
     // a recreated Deployment starts again at revision 1
     const writes = ownWrites(look, { kind: 'Deployment', namespace: 'default', name: 'shop' });
-    return ready.length === 4 && (revision >= 4 || writes >= 3)
-      ? true
-      : 'Start a failing rollout first, then roll it back.';
+    const hasRolledBack = revision >= 4 || writes >= 3;
+    return (ready.length === 4 && hasRolledBack) || 'Start a failing rollout first, then roll it back.';
   },
 
   'never-fewer': async (look) => {
@@ -88,18 +88,20 @@ export const checks: Record<string, Check> = {
     const deployment = await look.get<Deployment>(shop);
     const hook = hookOf(deployment);
     if (!hook) return 'The container nginx has no preStop hook.';
-    const grace = deployment?.spec?.template.spec?.terminationGracePeriodSeconds ?? 30;
+    const grace = deployment?.spec?.template.spec?.terminationGracePeriodSeconds ?? defaultGraceSeconds;
     if (grace <= (hook.sleep?.seconds ?? 1))
       return `The grace period of ${count(grace, 'second')} cuts the hook short. Raise terminationGracePeriodSeconds.`;
     if (!isReady(await podNamed(look, 'client'))) return 'The pod client is not running. Apply client.yaml.';
     const { sets, isComplete } = await rollout(look);
     if (!isComplete) return 'The rollout has not finished yet.';
     if (!hookOf(sets[1])) return 'The pods that the last rollout stopped had no hook. Restart the Deployment again.';
-    // the previous rollout's last pod may still have been stopping when this one started
-    const began = (await pods(look)).ready.map(
+    // The log is read from the start of the first new container, because the previous rollout's last pod may still
+    // have been stopping when this rollout began.
+    const startTimes = (await pods(look)).ready.map(
       ({ status }) => status?.containerStatuses?.[0]?.state?.running?.startedAt,
     );
-    const log = await look.fetch(`/api/v1/namespaces/default/pods/client/log?sinceTime=${began.sort()[0]}`);
+    const [firstStart] = startTimes.sort();
+    const log = await look.fetch(`/api/v1/namespaces/default/pods/client/log?sinceTime=${firstStart}`);
     const text = await log.text();
     if (!log.ok) return 'The log of client is unavailable.';
     const failed = text.match(/^request failed/gm)?.length ?? 0;

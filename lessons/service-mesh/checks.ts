@@ -3,6 +3,7 @@ import { hasSidecars, proxyConfigOf, routeFor } from '../_helpers/mesh.ts';
 import { logOf, podsOf } from '../_helpers/queries.ts';
 
 const namespace = 'shop-routing';
+const recentLogLines = 20;
 
 /** Whether frontend's proxy sends this percentage of a user's requests to catalog v2. */
 async function sendsToV2(look: Look, expected: number, user?: string): Promise<Verdict> {
@@ -16,8 +17,8 @@ async function sendsToV2(look: Look, expected: number, user?: string): Promise<V
     const endpoints = config.clusters.find(({ name }) => name === cluster)?.endpoints;
     if (!endpoints) return 'The route names a subset that no DestinationRule defines.';
     if (endpoints.length === 0) return 'The route names a subset with no pods. Compare its labels with theirs.';
-    share +=
-      (weight / total) * (endpoints.filter(({ workload }) => workload?.version === 'v2').length / endpoints.length);
+    const v2Endpoints = endpoints.filter(({ workload }) => workload?.version === 'v2');
+    share += (weight / total) * (v2Endpoints.length / endpoints.length);
   }
   const actual = Math.round(100 * share);
   return actual === expected || `v2 receives ${actual}% of the requests${user ? ` of ${user}` : ''}, not ${expected}%.`;
@@ -29,7 +30,7 @@ export const checks: Record<string, Check> = {
     if (!version) return 'Enter v1 or v2.';
     const [pod] = await podsOf(look, 'loadgenerator', namespace);
     const log = pod ? await logOf(look, pod.metadata.name, 'loadgenerator', namespace) : '';
-    const latest = log.split('\n').slice(-20);
+    const latest = log.split('\n').slice(-recentLogLines);
     return (
       latest.some((line) => line.includes(`catalog v${version}`)) ||
       'Read the version after "catalog" in the last lines of the log.'

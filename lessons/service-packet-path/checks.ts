@@ -3,6 +3,10 @@ import { type Check, isReady, type Look } from '../../src/lessons/check.ts';
 import { modeIn, type ProxyMode } from '../../src/proxy/backend.ts';
 import { count, podNamed, podsOf } from '../_helpers/queries.ts';
 
+const optionalDomainAndPort = /(\.default(\.svc(\.cluster\.local\.?)?)?)?(:80)?$/;
+/** As a decimal, a fraction or a percentage. */
+const oneQuarter = /^(0?[.,]250*|1 ?\/ ?4|25 ?%)$/;
+
 const clusterIp = async (look: Look) =>
   (await look.get<Service>('/api/v1/namespaces/default/services/api'))?.spec?.clusterIP;
 
@@ -16,9 +20,7 @@ const hasMode =
 
 /** The pod's UPSTREAM, without a port or the domain of the default namespace. */
 const upstreamOf = ({ spec }: Pod) =>
-  spec.containers[0]?.env
-    ?.find(({ name }) => name === 'UPSTREAM')
-    ?.value?.replace(/(\.default(\.svc(\.cluster\.local\.?)?)?)?(:80)?$/, '');
+  spec.containers[0]?.env?.find(({ name }) => name === 'UPSTREAM')?.value?.replace(optionalDomainAndPort, '');
 
 const createdAt = ({ metadata }: Pod) => Date.parse(metadata.creationTimestamp ?? '');
 const readyAt = ({ status }: Pod) =>
@@ -43,7 +45,7 @@ export const checks: Record<string, Check> = {
   iptables: hasMode('iptables'),
 
   probability: async ({ answer = '' }) =>
-    /^(0?[.,]250*|1 ?\/ ?4|25 ?%)$/.test(answer) ||
+    oneQuarter.test(answer) ||
     'Each pod must get a fifth of all connections, but the second endpoint gets only those that the first passed over.',
 
   frontend: async (look) => {

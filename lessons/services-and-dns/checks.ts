@@ -2,6 +2,9 @@ import type { Service } from '../../src/api/generated/types.ts';
 import { type Check, isReady, type Look, type Verdict } from '../../src/lessons/check.ts';
 import { count, podNamed, readyEndpoints } from '../_helpers/queries.ts';
 
+const schemeOrTrailingSlash = /^http:\/\/|\/$/g;
+const authServiceName = /^auth\.identity(\.svc(\.cluster\.local\.?)?)?$/;
+
 const serviceNamed = (look: Look, name: string) => look.get<Service>(`/api/v1/namespaces/default/services/${name}`);
 
 async function hasThreeEndpoints(look: Look, { metadata: { name = '' }, spec }: Service): Promise<Verdict> {
@@ -22,8 +25,8 @@ export const checks: Record<string, Check> = {
   },
 
   'clock-name': async ({ answer = '' }) => {
-    const name = answer.toLowerCase().replace(/^http:\/\/|\/$/g, '');
-    if (/^auth\.identity(\.svc(\.cluster\.local\.?)?)?$/.test(name)) return true;
+    const name = answer.toLowerCase().replace(schemeOrTrailingSlash, '');
+    if (authServiceName.test(name)) return true;
     return name.includes('.')
       ? `${name} is not a DNS name of that Service. Start with the Service's name, then its namespace.`
       : `The resolver expands this to ${name}.default.svc.cluster.local, but the Service is in another namespace.`;

@@ -6,6 +6,8 @@ import { count, eventsOf, podNamed, podsOf } from '../_helpers/queries.ts';
 const statefulSet = (look: Look) => look.get<StatefulSet>('/apis/apps/v1/namespaces/default/statefulsets/kv');
 const noStatefulSet = 'There is no StatefulSet named kv. Apply statefulset-kv.yaml.';
 const podNames = ['kv-0', 'kv-1', 'kv-2'];
+const serviceDnsName = /^kv(\.|$)/;
+const thirdPodDnsName = /^kv-2\.kv(\.default(\.svc(\.cluster\.local\.?)?)?)?$/;
 const newImage = 'busybox:1.37';
 const isUpdated = (pod: Pod | undefined) => pod?.spec.containers[0]?.image === newImage;
 
@@ -44,9 +46,9 @@ export const checks: Record<string, Check> = {
 
   third: async (look) => {
     const name = (look.answer ?? '').toLowerCase();
-    if (/^kv(\.|$)/.test(name))
+    if (serviceDnsName.test(name))
       return "The Service's name resolves to all ready replicas. Put the pod's name before it.";
-    if (!/^kv-2\.kv(\.default(\.svc(\.cluster\.local\.?)?)?)?$/.test(name))
+    if (!thirdPodDnsName.test(name))
       return `${name} is not a DNS name of kv-2. Start with the pod's name, then the Service's name.`;
     const ready = await allReady(look);
     return ready === true || `The name is correct. ${ready}`;

@@ -6,10 +6,16 @@ import { podNamed, running, wasKilled } from '../_helpers/queries.ts';
 const configMaps = '/api/v1/namespaces/default/configmaps';
 const release = (look: Look) => look.get<ConfigMap>(`${configMaps}/release`);
 
+const stageCount = 3;
+const maxHistoryReads = 12;
+const kindPrefixOrQuote = /^configmaps?\/|"/gi;
+
 /** The last three stages, newest first. They come from etcd's history, which survives a page reload. */
 async function recentStages(look: Look): Promise<string[]> {
   const stages: string[] = [];
-  for (let version = await release(look), reads = 0; version && stages.length < 3 && reads < 12; reads++) {
+  let version = await release(look);
+  for (let reads = 0; reads < maxHistoryReads; reads++) {
+    if (!version || stages.length >= stageCount) break;
     const stage = version.data?.['stage'] ?? '';
     if (stage !== stages.at(-1)) stages.push(stage);
     const previous = Number(version.metadata.resourceVersion) - 1;
@@ -46,7 +52,7 @@ export const checks: Record<string, Check> = {
       .map(({ subject }) => subject?.name)
       .filter((name) => name?.startsWith('lock-'));
     if (names.length === 0) return 'Run watch-lock.sh first.';
-    const answer = look.answer?.replace(/^configmaps?\/|"/gi, '');
+    const answer = look.answer?.replace(kindPrefixOrQuote, '');
     return names.includes(answer) || `The script did not create "${answer}". Look for a DELETED event in the watch.`;
   },
 

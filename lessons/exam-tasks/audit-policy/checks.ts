@@ -30,6 +30,11 @@ function* requests(rules: AuditRule[], ns: string, target: { group: string; reso
   }
 }
 
+function expectedLevel({ isSecret, isWriteToTarget }: { isSecret: boolean; isWriteToTarget: boolean }): string {
+  if (isSecret) return 'Metadata';
+  return isWriteToTarget ? 'RequestResponse' : 'None';
+}
+
 export const checks = {
   policy: criterion(async (look, { ns = '', 'target.group': group = '', 'target.resource': resource = '' }) => {
     const policy = await parsePolicy(await nodeFile(look, 'controlplane', policyFile), () => {}).catch(messageOf);
@@ -41,8 +46,9 @@ export const checks = {
     for (const info of requests(policy.rules, ns, { group, resource })) {
       const isTarget = info.group === group && info.resource === resource && info.namespace === ns;
       const isSecret = info.group === '' && info.resource === 'secrets';
-      const wanted = isSecret ? 'Metadata' : isTarget && writes.includes(info.verb) ? 'RequestResponse' : 'None';
-      const what = `${info.verb} ${info.resource || info.path}${info.namespace && ` in ${info.namespace}`}`;
+      const wanted = expectedLevel({ isSecret, isWriteToTarget: isTarget && writes.includes(info.verb) });
+      const scope = info.namespace && ` in ${info.namespace}`;
+      const what = `${info.verb} ${info.resource || info.path}${scope}`;
       for (const each of [user('anyone'), ...users]) {
         const { level, omitStages = [] } = ruleFor(policy, info, each);
         must(level === wanted, `The level of "${what}" is ${level}; expected ${wanted}.`);
@@ -57,7 +63,8 @@ export const checks = {
     const manifest = await nodeFile(look, 'controlplane', '/etc/kubernetes/manifests/kube-apiserver.yaml');
     const { spec } = parseYamlValue(manifest) as Pod;
     const container = spec.containers[0]!;
-    const flags = new CommandLine('kube-apiserver', [...(container.command ?? []), ...(container.args ?? [])].slice(1));
+    const [, ...args] = [...(container.command ?? []), ...(container.args ?? [])];
+    const flags = new CommandLine('kube-apiserver', args);
     for (const [flag, wanted] of Object.entries({ 'policy-file': policyFile, 'log-path': `/opt/${ns}/audit.log` })) {
       const path = flags.string(`audit-${flag}`);
       must(path, `The API server has no --audit-${flag}.`);

@@ -14,7 +14,10 @@ type Kubeconfig = { 'current-context'?: string } & Partial<
   Record<`${Entry}s`, ({ name: string } & Record<Entry, Fields>)[]>
 >;
 
-/** Paths are relative to the kubeconfig. */
+const msPerSecond = 1000;
+const minTokenMinutes = 3 * 60;
+
+/** Reads a file that the kubeconfig names. A relative path starts at the kubeconfig's directory. */
 const referenced = (look: Look, path: string) =>
   nodeFile(look, 'controlplane', new URL(path, `file:///opt/${look.values.ns}/`).pathname);
 
@@ -54,15 +57,16 @@ export const checks = {
     );
     const { status } = await review<TokenReview>(look, 'authentication.k8s.io/v1', 'TokenReview', { token });
     // A token from a Secret does not expire.
-    const { sub, iat = 0, exp = Number.POSITIVE_INFINITY } = attempt(() => decodeJwt(token)) ?? {};
+    const { sub, iat: issuedAt = 0, exp: expiresAt = Number.POSITIVE_INFINITY } = attempt(() => decodeJwt(token)) ?? {};
     // If the tab was closed, the paper can be marked after a correct token has expired.
     const { creationTimestamp = '' } = (await read(look, 'ServiceAccount', account)).metadata;
-    const hasExpired = iat * 1000 >= Date.parse(creationTimestamp) && exp * 1000 <= look.cluster.clock.now();
+    const isForCurrentAccount = issuedAt * msPerSecond >= Date.parse(creationTimestamp);
+    const hasExpired = isForCurrentAccount && expiresAt * msPerSecond <= look.cluster.clock.now();
     must(status?.authenticated || hasExpired, 'The API server rejects the token.');
     const user = accountUser(ns, account);
     same("The token's user", status?.user?.username || sub, user.name);
-    const minutes = Math.floor((exp - iat) / 60);
-    must(minutes >= 180, `The token was issued for ${minutes} minutes; expected at least three hours.`);
+    const minutes = Math.floor((expiresAt - issuedAt) / 60);
+    must(minutes >= minTokenMinutes, `The token was issued for ${minutes} minutes; expected at least three hours.`);
     grantsAtLeast(await readBindings(look), user, { namespace: ns, rules: allow(['list'], 'pods') });
   }),
   namespace: criterion(async (look, { ns }) =>

@@ -2,9 +2,15 @@ import { DaemonClient } from '../../../src/docker/client.ts';
 import type { Check, Look } from '../../../src/lessons/check.ts';
 import { criterion, must, same, saved } from '../../_helpers/criteria.ts';
 
+/** Whether `findImage` resolves names as Podman does. */
+const asPodman = true;
+/** Where a tar header has the text "ustar". */
+const tarMagicOffset = 257;
+const shortIdLength = 12;
+
 async function built({ cluster, values }: Look) {
   const name = `${values.ns}/${values.app}:${values.version}`;
-  const image = await new DaemonClient({ cluster }).call('findImage', name, true);
+  const image = await new DaemonClient({ cluster }).call('findImage', name, asPodman);
   must(image, `There is no image ${name}.`);
   return image;
 }
@@ -25,7 +31,10 @@ export const checks: Record<string, Check> = {
   archive: criterion(async (look, { app }) => {
     const digest = (await built(look)).id.replace('sha256:', '');
     const archive = await saved(look, `${app}.tar`);
-    must(archive.startsWith('ustar', 257), `${app}.tar is not an uncompressed tar archive.`);
-    must(archive.includes(digest), `${app}.tar is not an archive of the image with the ID ${digest.slice(0, 12)}.`);
+    must(archive.startsWith('ustar', tarMagicOffset), `${app}.tar is not an uncompressed tar archive.`);
+    must(
+      archive.includes(digest),
+      `${app}.tar is not an archive of the image with the ID ${digest.slice(0, shortIdLength)}.`,
+    );
   }),
 };

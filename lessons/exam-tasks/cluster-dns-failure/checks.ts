@@ -4,10 +4,11 @@ import { all, criterion, must, read, rolledOut, same, saved } from '../../_helpe
 import { selectsOnly } from '../../_helpers/network.ts';
 
 const domain = 'cluster.local';
+const nslookupAnswer = /Name:\s*(?<name>\S+?)\.?\s+Address[ \d]*:\s*(?<address>\S+)/g;
 
 const inKubeSystem = (look: Look): Look => ({ ...look, values: { ns: 'kube-system' } });
 
-/** The nameserver that kubelets give to pods by default. */
+/** The nameserver that kubelets give to pods by default: address 10 of the Service subnet. */
 const nameserver = ({ cluster }: Look) => cluster.config.networking.serviceSubnet.replace(/\d+\/\d+$/, '10');
 
 async function clientIsUnchanged(look: Look): Promise<void> {
@@ -36,7 +37,7 @@ export const checks = {
   }),
   zone: criterion(async (look) => {
     const blocks = parseCorefile((await read(inKubeSystem(look), 'ConfigMap', 'coredns')).data?.Corefile ?? '');
-    // The most specific server block gets the query.
+    // The most specific server block gets the query. '' is the root zone.
     const [block] = [domain, 'local', ''].flatMap((zone) => blocks.filter(({ zones }) => zones.includes(zone)));
     const plugin = block?.plugins.find(({ name }) => name === 'kubernetes');
     must(block && plugin, `No server block with the kubernetes plugin gets the queries for ${domain}.`);
@@ -47,9 +48,9 @@ export const checks = {
     await clientIsUnchanged(look);
     const { clusterIP = '' } = (await read(look, 'Service', app)).spec;
     const name = `${app}.${ns}.svc.${domain}`;
-    const answers = [...(await saved(look, 'lookup.txt')).matchAll(/Name:\s*(\S+?)\.?\s+Address[ \d]*:\s*(\S+)/g)];
+    const answers = [...(await saved(look, 'lookup.txt')).matchAll(nslookupAnswer)];
     must(
-      answers.some((answer) => answer[1] === name && answer[2] === clusterIP),
+      answers.some(({ groups }) => groups?.name === name && groups.address === clusterIP),
       `lookup.txt has no answer from nslookup with the name ${name} and the address ${clusterIP}.`,
     );
   }),

@@ -1,16 +1,21 @@
 import { beforeRestores, componentsRun } from '../../_helpers/control-plane.ts';
 import { criterion, must, rolledOut, saved, templateOf } from '../../_helpers/criteria.ts';
 
-const bare = (name = '') => name.toLowerCase().replace(/^\S*\/|kube|-controlplane$|\.yaml$|[\s-]/g, '');
+/** A directory, "kube", the node's name, the file extension, spaces and hyphens. */
+const optionalParts = /^\S*\/|kube|-controlplane$|\.yaml$|[\s-]/g;
+
+/** Reduces the name of a component, of its pod or of its manifest to a common form, such as "scheduler". */
+const normalize = (name = '') => name.toLowerCase().replace(optionalParts, '');
 
 export const checks = {
   named: criterion(async (look, { 'fault.component': component }) => {
     const text = await saved(look, 'component.txt');
-    must(bare(text) === bare(component), `component.txt names ${text}; expected ${component}.`);
+    must(normalize(text) === normalize(component), `component.txt names ${text}; expected ${component}.`);
   }),
   repaired: criterion(
     async (look, { 'fault.component': component, 'fault.good': good = '', 'fault.bad': bad = '' }) => {
       componentsRun(look);
+      // If the control plane was restored, the manifest must have been correct before the first restore.
       const [manifest = good] = await beforeRestores(look, `manifests/${component}.yaml`);
       must(manifest.includes(good) && !manifest.includes(bad), `${component} was repaired by Restore control plane.`);
     },

@@ -3,6 +3,9 @@ import type { Look } from '../../../src/lessons/check.ts';
 import { criterion, must, notRecreated, same, saved } from '../../_helpers/criteria.ts';
 import { sameFields } from '../../_helpers/unchanged.ts';
 
+/** kubectl prints the kind before the name, or other columns after it, which end with a timestamp. */
+const kindOrOtherColumns = /^[\w.]+\/| .*\dZ$/g;
+
 interface Plan {
   metadata: ObjectMeta;
   spec: { suspend?: boolean; retention?: { maxCopies?: number } };
@@ -17,8 +20,7 @@ async function plan(look: Look, name: string): Promise<Plan> {
 
 export const checks = {
   name: criterion(async (look, { ns, 'type.plural': plural }) => {
-    // kubectl prints the kind before the name, or other columns after it.
-    const name = (await saved(look, 'crd.txt')).replace(/^[\w.]+\/| .*\dZ$/g, '');
+    const name = (await saved(look, 'crd.txt')).replace(kindOrOtherColumns, '');
     same('The text of crd.txt', name, `${plural}.${ns}.example.com`);
   }),
   created: criterion(async (look, { days }) => {

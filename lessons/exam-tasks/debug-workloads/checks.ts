@@ -14,9 +14,15 @@ import {
 } from '../../_helpers/criteria.ts';
 import { givenContainer, sameProgram, unchanged } from '../../_helpers/unchanged.ts';
 
+/** Such as "deployment.apps/". */
+const kindPrefix = /^deploy[a-z.]*\//i;
+
+/** Matches a namespace in the first column of a table, or as the value of a field named namespace. */
+const mentionOf = (namespace: string) => new RegExp(`(^|namespace"?: +"?)${namespace}("|\\s|$)`, 'im');
+
 export const checks: Record<string, Check> = {
   named: criterion(async (look, { 'names.broken': broken }) => {
-    same('The text of broken.txt', (await saved(look, 'broken.txt')).replace(/^deploy[a-z.]*\//i, ''), broken);
+    same('The text of broken.txt', (await saved(look, 'broken.txt')).replace(kindPrefix, ''), broken);
   }),
   events: criterion(async (look, { 'names.broken': broken }) => {
     const text = await saved(look, 'warnings.txt');
@@ -27,8 +33,7 @@ export const checks: Record<string, Check> = {
     must(!/\bNormal\b/.test(text), 'warnings.txt also has Events of the type Normal.');
     for (const { metadata } of await look.list<Namespace>('/api/v1/namespaces'))
       must(
-        metadata.name === look.values.ns ||
-          !new RegExp(`(^|namespace"?: +"?)${metadata.name}("|\\s|$)`, 'im').test(text),
+        metadata.name === look.values.ns || !mentionOf(metadata.name).test(text),
         `warnings.txt also has Events of the namespace ${metadata.name}.`,
       );
   }),

@@ -5,11 +5,13 @@ import { criterion, must, templateOf } from '../../_helpers/criteria.ts';
 
 export const checks = {
   node: criterion(async (look, { ns, node2 }) => {
-    for (const { metadata, spec } of await look.list<Node>('/api/v1/nodes'))
-      for (const { key, effect } of spec?.taints?.filter((each) => each.key === `example.com/${ns}`) ?? []) {
+    for (const { metadata, spec } of await look.list<Node>('/api/v1/nodes')) {
+      const taints = spec?.taints?.filter((each) => each.key === `example.com/${ns}`) ?? [];
+      for (const { key, effect } of taints) {
         must(metadata.name === node2, `${metadata.name} also has the taint ${key}.`);
         must(effect !== 'NoExecute', `The taint ${key}:NoExecute evicts running pods.`);
       }
+    }
   }),
   toleration: criterion(async (look, { ns, app, pool }) => {
     const { tolerations = [] } = (await templateOf(look, app)).pod;

@@ -12,6 +12,10 @@ import { criterion, locate, must, same } from '../../_helpers/criteria.ts';
 const file = '/etc/kubernetes/enc/enc.yaml';
 const secrets = '/registry/secrets/';
 
+/** Rules name resources as RESOURCE.GROUP, and the core group is empty. */
+const secretsResource = 'secrets.';
+const withoutCoreGroup = (resource: string) => resource.replace(/^(\w+)\.$/, '$1');
+
 /** The keys for Secrets in the file that the API server's manifest names. */
 async function configuredKeys(look: Look) {
   const manifest = await nodeFile(look, 'controlplane', '/etc/kubernetes/manifests/kube-apiserver.yaml');
@@ -25,9 +29,9 @@ async function configuredKeys(look: Look) {
   const text = await nodeFile(look, 'controlplane', file);
   const rules = attempt(() => readEncryptionConfiguration(text, file));
   must(rules, `${file} is not a valid EncryptionConfiguration.`);
-  const other = rules.find(({ resource, keys }) => resource !== 'secrets.' && keys[0] !== 'identity');
-  must(!other, `The configuration also encrypts ${other?.resource.replace(/^(\w+)\.$/, '$1')}.`);
-  const keys = rules.flatMap(({ resource, keys }) => (resource === 'secrets.' ? keys : []));
+  const other = rules.find(({ resource, keys }) => resource !== secretsResource && keys[0] !== 'identity');
+  must(!other, `The configuration also encrypts ${other && withoutCoreGroup(other.resource)}.`);
+  const keys = rules.flatMap(({ resource, keys }) => (resource === secretsResource ? keys : []));
   must(keys.length > 0, 'The configuration has no providers for Secrets.');
   return keys;
 }

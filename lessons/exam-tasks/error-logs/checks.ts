@@ -2,10 +2,13 @@ import type { Pod } from '../../../src/api/generated/types.ts';
 import { criterion, given, must, original, same, saved } from '../../_helpers/criteria.ts';
 import { sameFields } from '../../_helpers/unchanged.ts';
 
+/** The number of requests that the pod in start/pod.yaml logs. */
+const loggedRequests = 120;
+
 export const checks = {
   errors: criterion(async (look, { every }) => {
     const lines = (await saved(look, 'errors.log')).split(/\s*\n/);
-    same('The number of lines in errors.log', lines.length, Math.floor(120 / Number(every)));
+    same('The number of lines in errors.log', lines.length, Math.floor(loggedRequests / Number(every)));
     for (const [index, line] of lines.entries()) {
       const wanted = `ERROR request=${(index + 1) * Number(every)} database timeout`;
       must(line.endsWith(wanted), `Line ${index + 1} of errors.log is "${line}"; expected "${wanted}".`);

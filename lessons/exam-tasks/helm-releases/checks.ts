@@ -21,7 +21,9 @@ import { filesUnchanged, sameFields } from '../../_helpers/unchanged.ts';
 async function deployed(look: Look, name = ''): Promise<Release> {
   const [secret] = await all(look, 'Secret', { matchLabels: { owner: 'helm', name, status: 'deployed' } });
   must(secret?.data?.release, `There is no deployed release named ${name} in the namespace ${look.values.ns}.`);
-  return JSON.parse(new TextDecoder().decode(gunzipSync(bytesOfBase64(atob(secret.data.release)))));
+  // Helm encodes the gzipped JSON in base64, and the Secret encodes that again.
+  const gzipped = bytesOfBase64(atob(secret.data.release));
+  return JSON.parse(new TextDecoder().decode(gunzipSync(gzipped)));
 }
 
 /** The values in files/site/values.yaml, by path. */
@@ -32,14 +34,15 @@ async function released(look: Look, name: string | undefined, overrides: Partial
   const { chart, config, manifest } = await deployed(look, name);
   for (const [path, wanted] of Object.entries({ ...defaults, ...overrides })) {
     const [own, inherited] = [config, chart.values].map((values) => at(values, ...path.split('.'))?.toString());
-    same(`In the release ${name}, the value ${path}`, path in overrides ? own : (own ?? inherited), wanted);
+    // An override must be set in the release itself. Other values may come from the chart.
+    const found = path in overrides ? own : (own ?? inherited);
+    same(`In the release ${name}, the value ${path}`, found, wanted);
   }
   const templates = chart.templates.map(({ data }) => textOfBase64(data).trim());
   const initial = taskFiles(look, 'files/site/templates/').map(({ text }) => text.trim());
   must(deepEqual(templates, initial), `The release ${name} uses a chart with other templates.`);
-  const [live, rendered] = [await read(look, 'Deployment', name), ...objectsIn(manifest, 'Deployment')].map(
-    ({ spec }) => ({ replicas: spec.replicas, ...spec.template.spec }),
-  );
+  const versions = [await read(look, 'Deployment', name), ...objectsIn(manifest, 'Deployment')];
+  const [live, rendered] = versions.map(({ spec }) => ({ replicas: spec.replicas, ...spec.template.spec }));
   sameFields(`The Deployment ${name} differs from its release`, live, rendered);
 }
 

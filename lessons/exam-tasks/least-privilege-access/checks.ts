@@ -22,18 +22,20 @@ export const checks = {
     await haveTokens(look, await rolledOut(look, app));
   }),
   namespaced: criterion(async (look, { ns = '', app, ...values }) => {
-    const [bindings, account] = [await readBindings(look), accountUser(ns, app)];
+    const bindings = await readBindings(look);
+    const account = accountUser(ns, app);
     const required = { namespace: ns, rules: local(values) };
     grantsAtMost(bindings, account, required, { rules: global(values) });
     grantsAtLeast(bindings, account, required);
-    const own = bindings.filter(({ namespace }) => namespace);
-    grantsToNoOther(own, ns, account);
-    clusterNamesBeginWith(own, account, ns);
+    const roleBindings = bindings.filter(({ namespace }) => namespace);
+    grantsToNoOther(roleBindings, ns, account);
+    clusterNamesBeginWith(roleBindings, account, ns);
   }),
   'cluster-wide': criterion(async (look, { ns = '', app, ...values }) => {
     const bindings = (await readBindings(look)).filter(({ namespace }) => !namespace);
-    const [account, required] = [accountUser(ns, app), { rules: global(values) }];
-    // Granting the local rules everywhere costs the other criterion.
+    const account = accountUser(ns, app);
+    const required = { rules: global(values) };
+    // Granting the local rules cluster-wide is allowed here, because it already fails the criterion `namespaced`.
     grantsAtMost(bindings, account, required, { rules: local(values) });
     grantsAtLeast(bindings, account, required);
     grantsToNoOther(bindings, ns, account);

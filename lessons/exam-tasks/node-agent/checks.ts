@@ -5,6 +5,8 @@ import { cleanPath } from '../../../src/files/path.ts';
 import type { Look } from '../../../src/lessons/check.ts';
 import { criterion, locate, mountsReadOnly, must, read, runs, same, sameImage } from '../../_helpers/criteria.ts';
 
+const platformLabel = /kubernetes\.io\/(os|arch)$/;
+
 const template = async (look: Look) => (await read(look, 'DaemonSet', look.values.app)).spec!.template.spec!;
 
 export const checks = {
@@ -22,9 +24,7 @@ export const checks = {
     );
     must(!spec.nodeName, `The pod template sets nodeName to ${spec.nodeName}.`);
     const nodes = await look.list<Node>('/api/v1/nodes');
-    const platform = Object.entries(nodes[0]?.metadata.labels ?? {}).filter(([key]) =>
-      /kubernetes\.io\/(os|arch)$/.test(key),
-    );
+    const platform = Object.entries(nodes[0]?.metadata.labels ?? {}).filter(([key]) => platformLabel.test(key));
     const labels = { ...Object.fromEntries(platform), 'kubernetes.io/hostname': 'new' };
     const added = { metadata: { name: 'nodes that are added later', labels } as Node['metadata'] } as Node;
     for (const node of [...nodes, added]) {

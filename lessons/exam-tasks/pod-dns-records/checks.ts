@@ -3,7 +3,7 @@ import { all, criterion, must, rolledOut, same, saved, templateOf } from '../../
 import { forwards, selectsNewPods, selectsOnly } from '../../_helpers/network.ts';
 import { unchanged } from '../../_helpers/unchanged.ts';
 
-const relative = (name: string) => name.toLowerCase().replace(/\.$/, '');
+const normalizeName = (name: string) => name.toLowerCase().replace(/\.$/, '');
 
 export const checks = {
   service: criterion(async (look, { app = '', suffix }) => {
@@ -16,21 +16,20 @@ export const checks = {
   name: criterion(async (look, { ns, app, ordinal, suffix }) =>
     same(
       'The name',
-      relative(await saved(look, 'name.txt')),
+      normalizeName(await saved(look, 'name.txt')),
       `${app}-${ordinal}.${app}-${suffix}.${ns}.svc.cluster.local`,
     ),
   ),
   resolver: criterion(async (look, { ns, ndots, domain = '' }) => {
     const { dnsConfig = {}, dnsPolicy, hostNetwork } = (await templateOf(look, 'client')).pod;
-    const searches = dnsConfig.searches?.map(relative) ?? [];
+    const searches = dnsConfig.searches?.map(normalizeName) ?? [];
     must(searches.includes(domain), `dnsConfig.searches is ${JSON.stringify(searches)}, without ${domain}.`);
     const domains = [domain, `${ns}.svc.cluster.local`, 'svc.cluster.local', 'cluster.local'];
     const dns = await look.get<Service>('/api/v1/namespaces/kube-system/services/kube-dns');
-    const extra = [
-      ...searches.filter((each) => !domains.includes(each)),
-      ...(dnsConfig.nameservers ?? []).filter((each) => each !== dns?.spec.clusterIP),
-      ...(dnsConfig.options ?? []).flatMap(({ name, value }) => (name === 'ndots' && value === ndots ? [] : [name])),
-    ];
+    const extraSearches = searches.filter((each) => !domains.includes(each));
+    const extraServers = (dnsConfig.nameservers ?? []).filter((each) => each !== dns?.spec.clusterIP);
+    const extraOptions = (dnsConfig.options ?? []).filter(({ name, value }) => name !== 'ndots' || value !== ndots);
+    const extra = [...extraSearches, ...extraServers, ...extraOptions.map(({ name }) => name)];
     must(extra.length === 0, `dnsConfig also adds ${extra.join(', ')}.`);
     must(!hostNetwork || dnsPolicy !== 'ClusterFirst', "With hostNetwork, the pods get the node's DNS settings.");
     await rolledOut(look, 'client');

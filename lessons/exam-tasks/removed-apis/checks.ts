@@ -8,7 +8,10 @@ const versions = { Deployment: 'apps/v1', CronJob: 'batch/v1', PodDisruptionBudg
 type Kind = keyof typeof versions;
 type Converted = Deployment | CronJob | PodDisruptionBudget;
 
-/** The defaults of a Deployment's other fields depend on its version, and either is accepted. */
+/**
+ * The fields to compare. Of a Deployment, these are only the replicas and the pod spec: the defaults of its other
+ * fields depend on the API version, and those of either version are accepted.
+ */
 const behaviour = ({ metadata: { name }, spec }: Converted) => ({
   name,
   spec: spec && 'template' in spec ? { replicas: spec.replicas, template: { spec: spec.template.spec } } : spec,

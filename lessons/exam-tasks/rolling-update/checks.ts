@@ -14,6 +14,7 @@ import {
 export const checks: Record<string, Check> = {
   strategy: criterion(async (look, { app, surge }) => {
     const { strategy, replicas = 1 } = (await read(look, 'Deployment', app)).spec;
+    // A string is a percentage of the replicas.
     const pods = (bound: string | number = 0) =>
       typeof bound === 'string' ? (Number.parseInt(bound, 10) * replicas) / 100 : bound;
     same('The strategy', strategy?.type, 'RollingUpdate');

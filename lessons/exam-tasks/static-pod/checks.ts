@@ -21,7 +21,8 @@ export const checks = {
     for (const { path } of await files.list('/etc/kubernetes/manifests')) {
       const text = new TextDecoder().decode(await files.read(path)).replace(/#.*/g, '');
       const definesPod = text.includes('legacy') && (text.includes(`namespace: ${ns}`) || path.includes(ns));
-      must(path.includes('/.') || !definesPod, `${path} on controlplane still defines the pod.`);
+      const isHidden = path.includes('/.');
+      must(isHidden || !definesPod, `${path} on controlplane still defines the pod.`);
     }
     for (const { metadata } of await all(look, 'Pod'))
       must(!metadata.name?.startsWith('legacy'), `The pod ${metadata.name} still exists.`);

@@ -15,6 +15,7 @@ export const checks = {
       labels: metadata.labels,
       nodeAffinity: spec?.nodeAffinity,
       mountOptions: spec?.mountOptions,
+      // Without this annotation, the claimRef was set by hand.
       claimRef: !metadata.annotations?.['pv.kubernetes.io/bound-by-controller'],
     };
     for (const [field, isSet] of Object.entries(added)) must(!isSet, `The volume's field ${field} was changed.`);

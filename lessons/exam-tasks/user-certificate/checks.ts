@@ -42,7 +42,8 @@ export const checks = {
     same('The validity in hours', Math.round((notAfter.getTime() - notBefore.getTime()) / hour), Number(days) * 24);
   }),
   access: criterion(async (look, { ns = '', user = '', resource }) => {
-    const [bindings, group] = [await readBindings(look), `${ns}-developers`];
+    const bindings = await readBindings(look);
+    const group = `${ns}-developers`;
     const colleague = { name: user, groups: [group] };
     const required = { namespace: ns, rules: allow(['get', 'list'], resource) };
     grantsAtMost(bindings, colleague, required);
