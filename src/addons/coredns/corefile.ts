@@ -53,11 +53,14 @@ export function parseCorefile(text: string): ServerBlock[] {
   return blocks;
 }
 
+const quotedOrBareWord = /"(?<quoted>(?:[^"\\]|\\.)*)"|(?<bare>[^\s"]+)/g;
+
 function wordsOf(line: string): string[] {
   const words: string[] = [];
-  for (const [, quoted, plain] of line.matchAll(/"((?:[^"\\]|\\.)*)"|([^\s"]+)/g)) {
-    if (plain?.startsWith('#')) break;
-    words.push(quoted ?? plain ?? '');
+  for (const match of line.matchAll(quotedOrBareWord)) {
+    const { quoted, bare } = match.groups ?? {};
+    if (bare?.startsWith('#')) break;
+    words.push(quoted ?? bare ?? '');
   }
   return words;
 }

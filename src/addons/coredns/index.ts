@@ -6,6 +6,7 @@
 // only after the initial list (earlier queries wait for it during the first five seconds); without such a block the API
 // server is not contacted.
 
+import { isPodTerminal } from '../../api/helpers/phase.ts';
 import { endpointSlices, InformerFactory, namespaces, pods, services } from '../../client/index.ts';
 import type { ContainerHost, DatagramPort } from '../../cri/hosted-container.ts';
 import { every, sleep } from '../../env/clock.ts';
@@ -19,8 +20,10 @@ import { serverOf } from './plugins.ts';
 import { serveTcp } from './tcp.ts';
 import { Upstreams } from './upstreams.ts';
 
-const reloadEvery = 15_000;
-const startupTimeout = 5000;
+const reloadIntervalMs = 15_000;
+const startupTimeoutMs = 5000;
+const maxPodLookups = 10;
+const podLookupDelayMs = 200;
 
 const notYet: DnsResponse = {
   code: 'SERVFAIL',
@@ -66,13 +69,13 @@ export async function startCoreDns(env: Env, host: DnsHost | ContainerHost, apiS
   };
   const namespaceAt = async (address: string) => {
     // A container may query before its kubelet has reported the pod IP.
-    for (let tries = 0; tries < 10; tries++) {
+    for (let tries = 0; tries < maxPodLookups; tries++) {
       const found = await client
         .list(pods, undefined, { fieldSelector: `status.podIP=${address}` })
         .catch(() => undefined); // without the API server, the client's namespace is unknown
-      const pod = found?.items.find(({ status }) => status?.phase !== 'Succeeded' && status?.phase !== 'Failed');
+      const pod = found?.items.find((each) => !isPodTerminal(each));
       if (pod || !found) return pod?.metadata.namespace;
-      await sleep(env.clock, 200);
+      await sleep(env.clock, podLookupDelayMs);
     }
     return undefined;
   };
@@ -87,7 +90,7 @@ export async function startCoreDns(env: Env, host: DnsHost | ContainerHost, apiS
     const listing = informers.waitForCacheSync(signal).then((synced) => {
       listed = synced;
     });
-    starting = Promise.race([listing, sleep(env.clock, startupTimeout, signal).catch(() => {})]);
+    starting = Promise.race([listing, sleep(env.clock, startupTimeoutMs, signal).catch(() => {})]);
   };
   const onceListed = (answer: Server['answer']) => async (question: Question) => {
     await starting;
@@ -120,7 +123,7 @@ export async function startCoreDns(env: Env, host: DnsHost | ContainerHost, apiS
   await load();
   if (text === undefined)
     host.log(`[ERROR] loading Corefile: open ${corefilePath}: no such file or directory; every query is refused`);
-  const stop = every(env.clock, reloadEvery, () => void load());
+  const stop = every(env.clock, reloadIntervalMs, () => void load());
   signal.addEventListener('abort', stop, { once: true });
   // Only diagnoses read the lookups, so DNS works without that port.
   const record = 'pod' in host ? await serveLookups(env.clock, host).catch(() => undefined) : undefined;
@@ -157,8 +160,13 @@ export async function startCoreDns(env: Env, host: DnsHost | ContainerHost, apiS
 export async function answer(servers: readonly Server[], question: Question): Promise<DnsResponse> {
   const fits = (zone: string) => zone === '' || question.name === zone || question.name.endsWith(`.${zone}`);
   let best: Server | undefined;
-  let length = -1;
-  for (const server of servers)
-    for (const zone of server.zones) if (fits(zone) && zone.length > length) [best, length] = [server, zone.length];
+  let bestLength = -1;
+  for (const server of servers) {
+    for (const zone of server.zones) {
+      if (!fits(zone) || zone.length <= bestLength) continue;
+      best = server;
+      bestLength = zone.length;
+    }
+  }
   return best ? best.answer(question) : { code: 'REFUSED', answers: [] };
 }

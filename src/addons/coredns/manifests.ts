@@ -94,7 +94,7 @@ export const manifests = ({
 }: ManifestContext & { tolerations?: Toleration[] }): Manifest[] => [
   ...serviceAccountManifests(namespace, 'coredns', rules, 'system:coredns'),
   manifest(configMaps, { metadata: { name: 'coredns', namespace }, data: { Corefile: corefile(dnsDomain) } }),
-  // Kubelets write this address into pods' resolv.conf.
+  // Kubelets write this address, number 10 of the Service subnet, into pods' resolv.conf.
   manifest(services, service(serviceSubnet.replace(/\d+\/\d+$/, '10'))),
   manifest(deployments, deployment(tolerations)),
 ];

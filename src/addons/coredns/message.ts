@@ -44,6 +44,10 @@ export interface Query {
 }
 
 const maxMessageSize = 65_535;
+/** Every client accepts UDP messages of this size. With EDNS, it can announce a larger one. */
+const minUdpSize = 512;
+const maxUdpSize = 4096;
+const negativeTtlSeconds = 30;
 
 /** Undefined if the message is not a query, in which case it gets no response. */
 export function readQuery(bytes: Uint8Array, over: 'udp' | 'tcp' = 'udp'): Query | undefined {
@@ -52,10 +56,11 @@ export function readQuery(bytes: Uint8Array, over: 'udp' | 'tcp' = 'udp'): Query
   const [question] = packet.questions ?? [];
   if (packet.type !== 'query' || !question) return undefined;
   const option = packet.additionals?.find(({ type }) => type === 'OPT') as { udpPayloadSize?: number } | undefined;
+  const udpSize = Math.min(maxUdpSize, Math.max(minUdpSize, option?.udpPayloadSize ?? minUdpSize));
   return {
     packet,
     question: { name: question.name.toLowerCase().replace(/\.$/, ''), type: question.type },
-    room: over === 'tcp' ? maxMessageSize : Math.min(4096, Math.max(512, option?.udpPayloadSize ?? 512)),
+    room: over === 'tcp' ? maxMessageSize : udpSize,
     extended: option !== undefined,
   };
 }
@@ -67,7 +72,13 @@ export function writeAnswer(query: Query, response: DnsResponse): Uint8Array {
   const additionals: Answer[] = [];
   if (response.words) additionals.push({ type: 'TXT', name: query.question.name, ttl: 0, data: response.words });
   if (query.extended)
-    additionals.push({ type: 'OPT', name: '.', udpPayloadSize: 4096, flags: 0, options: [] } as unknown as Answer);
+    additionals.push({
+      type: 'OPT',
+      name: '.',
+      udpPayloadSize: maxUdpSize,
+      flags: 0,
+      options: [],
+    } as unknown as Answer);
   const recursionDesired = (packet.flags ?? 0) & RECURSION_DESIRED;
   const flags =
     recursionDesired | RECURSION_AVAILABLE | codes[response.code] | (response.zone ? AUTHORITATIVE_ANSWER : 0);
@@ -76,7 +87,7 @@ export function writeAnswer(query: Query, response: DnsResponse): Uint8Array {
     id: packet.id,
     questions: packet.questions,
     answers: [...response.answers],
-    authorities: empty && response.zone ? [authorityOf(response.zone, 30)] : [],
+    authorities: empty && response.zone ? [authorityOf(response.zone, negativeTtlSeconds)] : [],
     additionals,
   };
   const bytes = encode({ ...whole, flags });

@@ -4,6 +4,9 @@ import { StreamReader } from '../../lib/async/stream-reader.ts';
 import { concat } from '../../lib/encoding/bytes.ts';
 import type { Duplex } from '../../lib/socket.ts';
 
+/** The length prefix is a big-endian 16-bit number. */
+const prefixBytes = 2;
+
 /** Serves until the client closes. `respond` returns undefined for an invalid query, which closes the connection. */
 export async function serveTcp(
   { readable, writable }: Duplex,
@@ -13,11 +16,15 @@ export async function serveTcp(
   const reader = new StreamReader(readable);
   try {
     for (;;) {
-      const length = await reader.take(2);
-      const query = length && (await reader.take(new DataView(length.buffer).getUint16(0)));
-      const answer = query && (await respond(query));
+      const prefix = await reader.take(prefixBytes);
+      if (!prefix) return;
+      const query = await reader.take(new DataView(prefix.buffer).getUint16(0));
+      if (!query) return;
+      const answer = await respond(query);
       if (!answer) return;
-      await writer.write(concat([Uint8Array.of(answer.length >> 8, answer.length & 255), answer]));
+      const answerPrefix = new Uint8Array(prefixBytes);
+      new DataView(answerPrefix.buffer).setUint16(0, answer.length);
+      await writer.write(concat([answerPrefix, answer]));
     }
   } finally {
     reader.cancel();

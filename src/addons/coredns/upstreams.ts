@@ -8,6 +8,8 @@ import type { DnsResponse, Question } from './message.ts';
 
 const timeoutMs = 2000;
 const headerBytes = 12;
+/** A query's ID has 16 bits. */
+const idCount = 2 ** 16;
 /** The QR bit of the header's flags. */
 const responseFlag = 0x8000;
 
@@ -25,7 +27,7 @@ export class Upstreams {
   /** `server`: "10.0.0.5" or "10.0.0.5:5353". Undefined if it does not answer. */
   exchange(server: string, { name, type }: Question): Promise<DnsResponse | undefined> {
     const [address = '', port] = server.split(':');
-    const id = randomInt(this.#env.random, 65536);
+    const id = randomInt(this.#env.random, idCount);
     const key = `${address} ${id}`;
     const payload = encode({
       type: 'query',

@@ -23,6 +23,9 @@ import { deviceOf, type Log, PeerRoutes } from './routes.ts';
 const subnetFile = '/run/flannel/subnet.env';
 const interfaceMtu = 1500;
 const routeCheckMs = 10_000;
+const podCidrPollMs = 1000;
+/** The flags of upstream's manifest. They describe what this daemon always does. */
+const standardFlag = /^--?(ip-masq|kube-subnet-mgr)(=true)?$/;
 /** How long the container's start waits for the first routes, so that a rolling update goes node by node. */
 const maxStartMs = 10_000;
 
@@ -66,7 +69,7 @@ async function run(env: Env, host: ContainerHost, client: RestClient, log: Log):
   // Upstream exits instead, and waits in CrashLoopBackOff.
   while (!ownNode()?.spec?.podCIDR) {
     log('W', 'kube.go', `node "${name}" pod cidr not assigned`);
-    await sleep(env.clock, 1000, signal);
+    await sleep(env.clock, podCidrPollMs, signal);
   }
   const lease = withErrorContext('Error registering network: failed to acquire lease', () =>
     acquireLease(env, config, ownNode() as Node),
@@ -86,7 +89,8 @@ async function run(env: Env, host: ContainerHost, client: RestClient, log: Log):
     return informer.lister.list().flatMap((node) => {
       const other = node.metadata.name;
       try {
-        return (other !== name && leaseOf(node)) || [];
+        if (other === name) return [];
+        return leaseOf(node) ?? [];
       } catch (error) {
         if (reported.get(other) !== messageOf(error))
           log('E', 'kube.go', `Error turning node "${other}" to lease: ${messageOf(error)}`);
@@ -136,10 +140,13 @@ async function readConfig(host: ContainerHost, log: Log): Promise<NetConf> {
   const text = await host.read(path);
   if (text === undefined) throw new Error(`failed to read net conf: open ${path}: no such file or directory`);
   const config = withErrorContext('error parsing subnet config', () => parseNetConf(text));
-  const flags = host.command.slice(1).filter((flag) => !/^--?(ip-masq|kube-subnet-mgr)(=true)?$/.test(flag));
+  const flags = host.command.slice(1).filter((flag) => !standardFlag.test(flag));
   for (const each of [...flags, ...config.ignored]) log('W', 'main.go', `${each} has no effect in Drydock`);
   return config;
 }
+
+/** The first byte, 7a, marks a locally administered unicast address. */
+const randomMac = (env: Env) => `7a${randomHex(env.random, 10).replace(/../g, ':$&')}`;
 
 function acquireLease(env: Env, { network, backend, vni }: NetConf, node: Node): Lease {
   const { name } = node.metadata;
@@ -152,12 +159,15 @@ function acquireLease(env: Env, { network, backend, vni }: NetConf, node: Node):
   if (!publicIp) throw new Error(`node "${name}" has no InternalIP`);
   if (backend !== 'vxlan') return { subnet, publicIp, backend };
   // With the same address as before a reboot, the other nodes' entries stay valid even if their daemons are down.
-  const VtepMAC = attempt(() => leaseOf(node))?.vtep?.VtepMAC ?? `7a${randomHex(env.random, 10).replace(/../g, ':$&')}`;
+  const VtepMAC = attempt(() => leaseOf(node))?.vtep?.VtepMAC ?? randomMac(env);
   return { subnet, publicIp, backend, vtep: { VNI: vni, VtepMAC } };
 }
 
+/** "10.244.1.1/24" for "10.244.1.0/24". */
+const firstHostOf = (subnet: string) => subnet.replace(/\d+(?=\/)/, (lastOctet) => String(Number(lastOctet) + 1));
+
 const subnetEnv = ({ network }: NetConf, { subnet }: Lease, mtu: number) => `FLANNEL_NETWORK=${network}
-FLANNEL_SUBNET=${subnet.replace(/\d+(?=\/)/, (last) => String(Number(last) + 1))}
+FLANNEL_SUBNET=${firstHostOf(subnet)}
 FLANNEL_MTU=${mtu}
 FLANNEL_IPMASQ=true
 `;

@@ -13,6 +13,7 @@ export interface Lease {
 }
 
 const prefix = 'flannel.alpha.coreos.com/';
+const macAddress = /^[\da-f]{2}(:[\da-f]{2}){5}$/;
 
 export const annotationsOf = ({ backend, vtep, publicIp }: Lease): Record<string, string> => ({
   [`${prefix}backend-data`]: JSON.stringify(vtep ?? null),
@@ -31,6 +32,6 @@ export function leaseOf({ metadata, spec }: Node): Lease | undefined {
   if (parseIpv4(lease.publicIp) === undefined) throw malformed('public-ip');
   if (lease.backend !== 'vxlan') return lease;
   const { VNI, VtepMAC } = attempt(() => JSON.parse(read('backend-data'))) ?? {};
-  if (typeof VtepMAC !== 'string' || !/^[\da-f]{2}(:[\da-f]{2}){5}$/.test(VtepMAC)) throw malformed('backend-data');
+  if (typeof VtepMAC !== 'string' || !macAddress.test(VtepMAC)) throw malformed('backend-data');
   return { ...lease, vtep: { VNI: Number(VNI), VtepMAC } };
 }

@@ -46,12 +46,12 @@ export class PeerRoutes {
   async start(leases: readonly Lease[]): Promise<void> {
     await this.#kernel.setVxlanDevice(devicePrefix, this.#device);
     for (const route of await this.#kernel.routes()) {
-      const isPeers = route.via && containsCidr(this.#config.network, route.destination);
-      if (
-        isPeers &&
-        !leases.some(({ subnet, backend }) => subnet === route.destination && backend === this.#config.backend)
-      )
-        await this.#kernel.deleteRoute(route);
+      const isPeerRoute = route.via && containsCidr(this.#config.network, route.destination);
+      if (!isPeerRoute) continue;
+      const hasLease = leases.some(
+        ({ subnet, backend }) => subnet === route.destination && backend === this.#config.backend,
+      );
+      if (!hasLease) await this.#kernel.deleteRoute(route);
     }
   }
 
@@ -66,11 +66,10 @@ export class PeerRoutes {
       if (route) await this.#kernel.deleteRoute(route);
       this.#peers.delete(subnet);
     }
-    const missing = [...this.#peers.values()].flatMap(({ route }) =>
-      route && !table.some(({ destination, via }) => destination === route.destination && via === route.via)
-        ? route
-        : [],
-    );
+    const isInKernel = (route: NodeRoute) =>
+      table.some(({ destination, via }) => destination === route.destination && via === route.via);
+    const expected = [...this.#peers.values()].flatMap(({ route }) => route ?? []);
+    const missing = expected.filter((route) => !isInKernel(route));
     if (missing.some(({ tunnel }) => tunnel)) await this.#kernel.setVxlanDevice(devicePrefix, this.#device);
     for (const route of missing)
       await this.#kernel.replaceRoute(route).then(

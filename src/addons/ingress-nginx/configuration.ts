@@ -24,8 +24,11 @@ export class Configuration {
   readonly #host: Pick<ContainerHost, 'write' | 'log'>;
   readonly #nginx: Pick<Nginx, 'take'>;
   readonly #render: Render;
+  /** The contents of the Ingresses and certificates that nginx has accepted. */
   readonly #accepted = new Set<string>();
+  /** The input of the last completed update, as JSON. */
   #wanted = '';
+  /** The contents of the Ingresses that nginx has rejected. */
   #refused: readonly string[] = [];
 
   constructor(host: Pick<ContainerHost, 'write' | 'log'>, nginx: Pick<Nginx, 'take'>, render: Render) {
@@ -44,7 +47,7 @@ export class Configuration {
     const wanted = JSON.stringify([this.#render(ingresses, certificates), certificates]);
     if (wanted === this.#wanted) return;
     for (const { secret, pem } of certificates) await this.#host.write(certificatePath(secret), pem);
-    // Detecting a rejection takes seconds, which should not delay the others.
+    // Detecting a rejection takes seconds, so the Ingresses that were not rejected before are loaded first.
     const others = ingresses.filter((one) => !this.isLeftOut(one));
     if (others.length < ingresses.length) await this.#nginx.take(this.#render(others, certificates));
     if (await this.#nginx.take(this.#render(ingresses, certificates))) {

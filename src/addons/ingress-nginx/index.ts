@@ -24,8 +24,8 @@ import { Nginx } from './nginx.ts';
 import { passwordsOf, sitesOf } from './routes.ts';
 
 const controllerName = 'k8s.io/ingress-nginx';
-const settle = 300;
-const retryAfter = 3000;
+const debounceMs = 300;
+const retryDelayMs = 3000;
 const decode = (text: string | undefined) => (text ? atob(text) : '');
 
 export async function startIngressNginx(env: Env, host: ContainerHost, apiServer: string): Promise<void> {
@@ -56,8 +56,9 @@ export async function startIngressNginx(env: Env, host: ContainerHost, apiServer
     return nginxConfig(sites, new Set(certificates.map(({ secret }) => secret)));
   });
 
-  /** nginx reads these files at each request, as an unprivileged user. */
+  /** The content of each password file, by path. */
   const written = new Map<string, string>();
+  /** nginx reads these files at each request, as an unprivileged user. */
   async function writePasswords(ingress: Ingress): Promise<void> {
     const path = passwordsPath(`${ingress.metadata.namespace}/${ingress.metadata.name}`);
     const passwords = passwordsOf(ingress, all.secrets.lister.list());
@@ -86,23 +87,23 @@ export async function startIngressNginx(env: Env, host: ContainerHost, apiServer
       for (const one of own) await publishAddress(client, one, configuration.isLeftOut(one) ? [] : ips);
   }
 
-  // One sync at a time; what changes meanwhile is seen by the next.
+  // Only one sync runs at a time. A change during a sync schedules another.
   let due = false;
   let busy = false;
   const changed = () => {
     if (due || signal.aborted) return;
     due = true;
-    if (!busy) env.clock.after(settle, run);
+    if (!busy) env.clock.after(debounceMs, run);
   };
   async function run(): Promise<void> {
     busy = true;
     due = false;
-    let pause = settle;
+    let pause = debounceMs;
     await sync().catch((error) => {
       if (signal.aborted) return;
       host.log(`E: ${messageOf(error)}`);
       due = true;
-      pause = retryAfter;
+      pause = retryDelayMs;
     });
     busy = false;
     if (due && !signal.aborted) env.clock.after(pause, run);

@@ -9,14 +9,16 @@ export const toHttps = 'if ($asked_by = http) { return 308 https://$host$request
 
 const canServe = ({ endpoints, named }: Backend) => endpoints.length > 0 || named !== undefined;
 const maxRate = 1e6;
+/** Percentages in `split_clients` have two decimals. */
+const minSplitPercent = 0.01;
 const safeCookiePath = /^[\w/.~-]+$/;
 
 export function locationBody(route: Route, declared: Declarations): string[] {
   const { path, rewrite, options } = route;
   if (route.shut) return ['return 503;'];
-  const moved = options['temporal-redirect'] ?? options['permanent-redirect'];
+  const redirectUrl = options['temporal-redirect'] ?? options['permanent-redirect'];
   const code = options['temporal-redirect'] ? 302 : (options['permanent-redirect-code'] ?? 301);
-  if (moved) return [`return ${code} ${quoted(moved)};`];
+  if (redirectUrl) return [`return ${code} ${quoted(redirectUrl)};`];
   if (!canServe(route)) return ['return 503;'];
 
   const { key, setCookie } = affinity(route, declared);
@@ -125,10 +127,10 @@ function affinity({ path, kind, options }: Route, declared: Declarations): { key
   const scope = options['session-cookie-path'] ?? defaultScope;
   const maxAge = age ? `; Max-Age=${age}` : '';
   const cookie = `${name}=$request_id; Path=${scope}${maxAge}; HttpOnly`;
-  const has = cookieNamed(name, '(?<session>[^;]+)');
+  const sessionCookie = cookieNamed(name, '(?<session>[^;]+)');
   return {
-    key: declared.map('$http_cookie', [[has, '$session']], '$request_id'),
-    setCookie: declared.map('$http_cookie', [[has, '']], cookie),
+    key: declared.map('$http_cookie', [[sessionCookie, '$session']], '$request_id'),
+    setCookie: declared.map('$http_cookie', [[sessionCookie, '']], cookie),
   };
 }
 
@@ -153,7 +155,7 @@ function destination(route: Route, key: string | undefined, declared: Declaratio
   const splitClients = (name: string) =>
     block(`split_clients "lot $request_id" $${name}`, [`${share.toFixed(2)}% yes;`, '* no;']);
   let chosen = primary;
-  if (share >= 0.01) {
+  if (share >= minSplitPercent) {
     const variable = declared.name('lot', splitClients);
     chosen = declared.map(`$${variable}`, [['yes', canary]], primary);
   }

@@ -7,41 +7,42 @@
 import type { ContainerHost } from '../../cri/hosted-container.ts';
 import { type Clock, sleep } from '../../env/clock.ts';
 
-const hangUp = 1;
+const sighup = 1;
 // Before its first reload, nginx may not handle signals yet.
 const attempts = { first: 6, later: 2 };
 const maxPolls = 8;
-const pollInterval = 300;
-const closed = 'events {} http { server { listen 80; return 503; } }';
+const pollIntervalMs = 300;
+/** Always valid, so loading it shows whether nginx handles reloads yet. */
+const placeholderConfig = 'events {} http { server { listen 80; return 503; } }';
 
 export class Nginx {
   readonly #clock: Clock;
   readonly #host: ContainerHost;
-  readonly #run: number;
+  readonly #startedAt: number;
   #generation = 0;
   #hasResponded = false;
 
   constructor(clock: Clock, host: ContainerHost) {
     this.#clock = clock;
     this.#host = host;
-    this.#run = clock.now();
+    this.#startedAt = clock.now();
   }
 
   /** Resolves with false if nginx rejects the configuration. It then logs why and keeps the previous one. */
   async take(config: string): Promise<boolean> {
-    this.#hasResponded ||= await this.#reload(closed, attempts.first);
+    this.#hasResponded ||= await this.#reload(placeholderConfig, attempts.first);
     return this.#hasResponded && this.#reload(config, attempts.later);
   }
 
-  async #reload(config: string, max: number): Promise<boolean> {
+  async #reload(config: string, maxAttempts: number): Promise<boolean> {
     this.#generation += 1;
-    const pidFile = `/tmp/nginx-${this.#run}-${this.#generation}.pid`;
-    for (let attempt = 0; attempt < max; attempt++) {
+    const pidFile = `/tmp/nginx-${this.#startedAt}-${this.#generation}.pid`;
+    for (let attempt = 0; attempt < maxAttempts; attempt++) {
       await this.#host.write('/tmp/nginx.conf', `pid ${pidFile};\n${config}`);
-      this.#host.kill(hangUp);
+      this.#host.kill(sighup);
       for (let poll = 0; poll < maxPolls; poll++) {
         if ((await this.#host.read(pidFile)) !== undefined) return true;
-        await sleep(this.#clock, pollInterval, this.#host.signal);
+        await sleep(this.#clock, pollIntervalMs, this.#host.signal);
       }
     }
     return false;

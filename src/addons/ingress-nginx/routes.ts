@@ -82,7 +82,7 @@ function addIngress(ingress: Ingress, sites: Map<string, Site>, objects: Ingress
   const { options, deniedBy } = readIngressAnnotations(metadata.annotations);
   const lacksPasswords = options['auth-type'] && !passwordsOf(ingress, objects.secrets ?? []);
   const shut = Boolean(deniedBy || lacksPasswords);
-  const to = (backend: IngressBackend | undefined) => ({
+  const routeTo = (backend: IngressBackend | undefined) => ({
     ...backendOf(ingress, backend, objects),
     ingress: `${metadata.namespace}/${metadata.name}`,
     service: backend?.service?.name ?? '',
@@ -100,7 +100,7 @@ function addIngress(ingress: Ingress, sites: Map<string, Site>, objects: Ingress
       const rewrites = rewrite !== undefined && rewrite !== path;
       const kind = routeKind(pathType, options['use-regex'] === 'true' || rewrites);
       if (site.routes.some((route) => route.path === path && route.kind === kind)) continue;
-      site.routes.push({ path, kind, ...to(backend), ...(rewrites ? { rewrite } : {}) });
+      site.routes.push({ path, kind, ...routeTo(backend), ...(rewrites ? { rewrite } : {}) });
     }
   }
 
@@ -109,7 +109,7 @@ function addIngress(ingress: Ingress, sites: Map<string, Site>, objects: Ingress
     for (const host of new Set(hosts)) {
       const site = siteOf(host);
       if (!site.routes.some(({ path, kind }) => path === '/' && kind === 'Prefix')) {
-        site.routes.push({ path: '/', kind: 'Prefix', ...to(spec.defaultBackend) });
+        site.routes.push({ path: '/', kind: 'Prefix', ...routeTo(spec.defaultBackend) });
       }
     }
   }
@@ -166,8 +166,8 @@ function backendOf(
   { services, slices }: IngressObjects,
 ): Backend {
   const { name, port: wanted } = backend?.service ?? {};
-  const serviceOf = (space?: string, called?: string) =>
-    services.find(({ metadata }) => metadata.namespace === space && metadata.name === called);
+  const serviceOf = (serviceNamespace?: string, serviceName?: string) =>
+    services.find(({ metadata }) => metadata.namespace === serviceNamespace && metadata.name === serviceName);
   const service = serviceOf(namespace, name);
   const port = service?.spec?.ports?.find((each) =>
     wanted?.name ? each.name === wanted.name : each.port === wanted?.number,

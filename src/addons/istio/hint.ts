@@ -4,6 +4,7 @@ import type { HintContext } from '../addon.ts';
 
 const missingSample =
   /the path "(?:\.\/)?(samples\/(?:bookinfo|httpbin|curl|sleep|helloworld|tcp-echo)(?:\/.*?)?)" does not exist/;
+const missingGateway = /gateways\.gateway\.networking\.k8s\.io "[^"]+" not found/;
 const release = 'https://raw.githubusercontent.com/istio/istio/release-1.30';
 
 export async function hint({ args, error, installs, realCluster, isEnabled }: HintContext) {
@@ -15,7 +16,7 @@ export async function hint({ args, error, installs, realCluster, isEnabled }: Hi
   if (realCluster) return undefined;
   if (installs && args.some((arg) => /\bsamples\/addons\b/.test(arg)))
     return "Istio's Kiali, Grafana and Jaeger do not run here, and Prometheus is an add-on: addons enable prometheus. For the built-in service graph and traces, run: istioctl dashboard kiali";
-  if (/gateways\.gateway\.networking\.k8s\.io "[^"]+" not found/.test(error) && (await isEnabled()))
+  if (missingGateway.test(error) && (await isEnabled()))
     return "This looked for Gateway API's Gateway. For Istio's, use the short name gw: kubectl get gw";
   return undefined;
 }

@@ -15,6 +15,9 @@ const charts = (...names: string[]) =>
   repositories.flatMap((repository) => names.map((name) => `${repository}/${name}`));
 
 const dashboards = ['kiali', 'grafana', 'jaeger', 'loki'];
+/** The download scripts, and the Linux archives of a release or of istioctl. */
+const releaseUrls =
+  /^(istio\.io\/downloadIstio(ctl)?|git\.io\/getLatestIstio|github\.com\/istio\/istio\/(.*\/release\/downloadIstio\w+\.sh|releases\/download\/[^/]+\/istio(ctl)?-[^/]+-linux[^/]*\.tar\.gz))$/;
 const archiveName = /\/(?<name>istio|istioctl)-(?<release>[^/]+)-linux[^/]*$/;
 const istioctlScriptName = /ctl(\.sh)?$/i;
 
@@ -22,7 +25,7 @@ export const installers: Installer[] = [
   {
     name: 'The Istio release',
     effect: `Its directory gets Drydock's own istioctl, profiles and main samples. They install a mesh that is compatible with Istio ${version}, whichever version was requested, and has no Envoy or ambient mode.`,
-    urls: /^(istio\.io\/downloadIstio(ctl)?|git\.io\/getLatestIstio|github\.com\/istio\/istio\/(.*\/release\/downloadIstio\w+\.sh|releases\/download\/[^/]+\/istio(ctl)?-[^/]+-linux[^/]*\.tar\.gz))$/,
+    urls: releaseUrls,
     download(url) {
       const { name, release = '' } = archiveName.exec(url)?.groups ?? {};
       if (!name) return downloadScript(istioctlScriptName.test(url));

@@ -20,7 +20,10 @@ export function addClassController({ env, client, informers, controller }: Addon
 
     const { finalizers = [], deletionTimestamp } = gatewayClass.metadata;
     const inUse = gatewayInformer.lister.list().some(({ spec }) => spec.gatewayClassName === name);
-    if (inUse === finalizers.includes(classFinalizer) || (inUse && deletionTimestamp)) return;
+    const hasFinalizer = finalizers.includes(classFinalizer);
+    if (hasFinalizer === inUse) return;
+    // A finalizer cannot be added to an object that is being deleted.
+    if (inUse && deletionTimestamp) return;
     await context.plan({ subject: referenceTo(gatewayClass), intent: { type: 'setClassFinalizer', inUse } });
     const next = inUse ? [...finalizers, classFinalizer] : finalizers.filter((each) => each !== classFinalizer);
     await client.update(

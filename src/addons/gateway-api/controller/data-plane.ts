@@ -33,7 +33,8 @@ export async function startDataPlane(
 
   async function publish(context: ReconcileContext, resolved: ResolvedGateway, config: ProxyConfig): Promise<void> {
     const { gateway } = resolved;
-    const [key, name] = [keyOf(gateway), proxyName(gateway)];
+    const key = keyOf(gateway);
+    const name = proxyName(gateway);
     if (semanticEqual(published.get(key), { name, config })) return;
     const listeners = servedListeners(resolved);
     const routes = [...new Set(listeners.flatMap((each) => each.routes.map(keyOf)))];

@@ -80,7 +80,8 @@ export function newProvisioner(
   }
 
   async function ensure(context: ReconcileContext, gateway: Gateway, listeners: Listener[]): Promise<ProxyState> {
-    const ports = listeners.filter((each) => listeners.find(({ port }) => port === each.port) === each);
+    const isFirstOnPort = (listener: Listener) => listeners.find(({ port }) => port === listener.port) === listener;
+    const ports = listeners.filter(isFirstOnPort);
     const manual = manualService?.(gateway);
     if (manual) {
       await remove(context, gateway);
@@ -98,18 +99,11 @@ export function newProvisioner(
     // An existing proxy is kept without listeners, so that a temporary mistake does not cost the Gateway its address.
     if (ports.length === 0) return { addresses: [] };
     await ensureOwned(client, context, gateway, accountInformer, serviceAccount);
-    await ensureOwned(
-      client,
-      context,
-      gateway,
-      deploymentInformer,
-      deployment,
-      deployment.spec.replicas === undefined ? ['replicas'] : [],
-    );
-    return addressState(
-      gateway,
-      await ensureOwned(client, context, gateway, serviceInformer, service, fixedServiceType ? [] : ['type']),
-    );
+    const preservedInDeployment = deployment.spec.replicas === undefined ? ['replicas'] : [];
+    await ensureOwned(client, context, gateway, deploymentInformer, deployment, preservedInDeployment);
+    const preservedInService = fixedServiceType ? [] : ['type'];
+    const liveService = await ensureOwned(client, context, gateway, serviceInformer, service, preservedInService);
+    return addressState(gateway, liveService);
   }
 
   return {

@@ -10,17 +10,22 @@ import { componentName, proxyImage, systemNamespace, version } from '../names.ts
 
 export const managedByLabel = 'app.kubernetes.io/managed-by';
 
-const shortened = (name: string) => `${name.replaceAll('.', '-').slice(0, 54)}-${hashOf(name)}`;
-const labelValue = (name: string) => (name.length > 63 ? shortened(name) : name);
+const maxLabelLength = 63;
+/** Leaves room for a hyphen and the hash. */
+const shortenedPrefixLength = 54;
+const validServiceName = /^[a-z][-a-z0-9]{0,62}$/;
+
+const shortened = (name: string) => `${name.replaceAll('.', '-').slice(0, shortenedPrefixLength)}-${hashOf(name)}`;
+const labelValue = (name: string) => (name.length > maxLabelLength ? shortened(name) : name);
 
 /** GATEWAY-CLASS, as the specification recommends, unless that is not a valid name for a Service. */
 export function proxyName({ metadata, spec }: Gateway): string {
   const name = `${metadata.name}-${spec.gatewayClassName}`;
-  return /^[a-z][-a-z0-9]{0,62}$/.test(name) ? name : shortened(`gateway-${name}`);
+  return validServiceName.test(name) ? name : shortened(`gateway-${name}`);
 }
 
 export const requestedAddresses = ({ spec }: Gateway): string[] =>
-  (spec.addresses ?? []).flatMap(({ type, value }) => (type === 'IPAddress' && value) || []);
+  (spec.addresses ?? []).flatMap(({ type, value }) => (type === 'IPAddress' && value ? [value] : []));
 
 export const proxySelector = ({ metadata, spec }: Gateway): Record<string, string> => ({
   [`${group}/gateway-name`]: labelValue(metadata.name),

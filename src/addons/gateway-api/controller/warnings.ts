@@ -10,11 +10,9 @@ function classWarnings(
   { metadata, spec: { gatewayClassName: name } }: Gateway,
   found: GatewayClass | undefined,
 ): string[] {
-  if (
-    found?.spec.controllerName === controllerName ||
-    findCondition(found?.status?.conditions, 'Accepted')?.status === 'True'
-  )
-    return [];
+  const isOurs = found?.spec.controllerName === controllerName;
+  const isAccepted = findCondition(found?.status?.conditions, 'Accepted')?.status === 'True';
+  if (isOurs || isAccepted) return [];
   const problem = found ? `has not been accepted by its controller, ${found.spec.controllerName}` : 'does not exist';
   const advice =
     name === istioClass.name

@@ -92,7 +92,9 @@ const sameOptional = (field: string) =>
 
 /** Several references to one object must name different sections. */
 export function distinctSections(role: 'parent' | 'target'): Rule[] {
-  const same = `a.name == b.name && a.kind == b.kind && a.group == b.group${role === 'parent' ? ` && ${sameOptional('__namespace__')}` : ''}`;
+  // CEL escapes the field name `namespace`, which is a reserved word.
+  const sameNamespace = role === 'parent' ? ` && ${sameOptional('__namespace__')}` : '';
+  const same = `a.name == b.name && a.kind == b.kind && a.group == b.group${sameNamespace}`;
   const when = `when ${role}Refs includes 2 or more references to the same ${role}`;
   return [
     [

@@ -17,6 +17,8 @@ const annotations = {
   [`${group}/channel`]: 'standard',
 };
 
+/** The priority of a column that kubectl shows only with `-o wide`. */
+const wideOnly = 1;
 const age: Column = ['Age', '.metadata.creationTimestamp', 'date'];
 const hostnames: Column = ['Hostnames', '.spec.hostnames'];
 const condition = (type: string): Column => [type, `.status.conditions[?(@.type=="${type}")].status`];
@@ -41,7 +43,7 @@ export const crdManifests = (): Manifest[] => [
       ['Controller', '.spec.controllerName'],
       condition('Accepted'),
       age,
-      ['Description', '.spec.description', 'string', 1],
+      ['Description', '.spec.description', 'string', wideOnly],
     ],
     ['gc'],
   ),

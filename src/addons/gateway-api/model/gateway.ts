@@ -51,12 +51,9 @@ function listenerRejection(snapshot: ProxySnapshot, gateway: Gateway, listener: 
     return { reason: 'UnsupportedProtocol', message: `Protocol ${protocol} is not supported, only HTTP and HTTPS` };
   if (snapshot.reservedPorts.includes(port))
     return { reason: 'PortUnavailable', message: `Port ${port} is reserved by the proxy` };
+  const validatesClients = clientValidationOf(gateway, listener) || listener.tls?.options?.[istioTlsModeOption];
   // Fail closed: serving the listener would admit clients that the Gateway is meant to reject.
-  if (
-    protocol === 'HTTPS' &&
-    !snapshot.clientCa &&
-    (clientValidationOf(gateway, listener) || listener.tls?.options?.[istioTlsModeOption])
-  )
+  if (protocol === 'HTTPS' && validatesClients && !snapshot.clientCa)
     return {
       reason: 'UnsupportedValue',
       message: 'Client certificate validation is not supported',

@@ -44,11 +44,11 @@ function translateMatch({ path, method, headers = [], queryParams = [] }: HTTPRo
   };
 }
 
-const translatePath = (path: PathModifier | undefined): PathRewrite | undefined =>
-  path &&
-  (path.replacePrefixMatch === undefined
-    ? { type: 'full', value: path.replaceFullPath || '/' }
-    : { type: 'prefix', value: path.replacePrefixMatch });
+function translatePath(path: PathModifier | undefined): PathRewrite | undefined {
+  if (!path) return undefined;
+  if (path.replacePrefixMatch !== undefined) return { type: 'prefix', value: path.replacePrefixMatch };
+  return { type: 'full', value: path.replaceFullPath || '/' };
+}
 
 function translateCors({ allowOrigins = [], maxAge, ...rest }: NonNullable<HTTPRouteFilter['cors']>): CorsPolicy {
   const patterns = allowOrigins.map((origin) => origin.replaceAll('.', '[.]').replace('*', '.+'));
@@ -110,6 +110,7 @@ function translateAction(
 /** The specification leaves the rank of regular expressions open. This is Envoy Gateway's. */
 const pathRank = ['segmentPrefix', 'regex', 'exact'];
 
+/** The criteria that rank matches. The first one that differs decides, and the higher value wins. */
 const precedence: ((match: RouteMatch) => number)[] = [
   ({ path }) => pathRank.indexOf(path?.type ?? ''),
   ({ path }) => path?.value.replace(/\/$/, '').length ?? 0,

@@ -8,6 +8,10 @@ import { isProblem, type Problem, type Snapshot } from './snapshot.ts';
 const backendFilterTypes = ['RequestHeaderModifier', 'ResponseHeaderModifier', 'ExtensionRef'];
 const ruleFilterTypes = [...backendFilterTypes, 'RequestRedirect', 'URLRewrite', 'RequestMirror', 'CORS'];
 
+const controlCharacterExceptTab = /(?!\t)\p{Cc}/u;
+/** A slash, followed by printable ASCII without spaces. */
+const encodedPath = /^\/[!-~]*$/;
+
 const backendFiltersOf = ({ backendRefs = [] }: HTTPRouteRule) => backendRefs.flatMap(({ filters }) => filters ?? []);
 const filtersOf = (rule: HTTPRouteRule) => [...(rule.filters ?? []), ...backendFiltersOf(rule)];
 
@@ -21,11 +25,11 @@ export const backendRefsOf = (route: HTTPRoute): BackendReference[] =>
 function filterError(filter: HTTPRouteFilter): string | undefined {
   if (!ruleFilterTypes.includes(filter.type)) return `the filter ${filter.type} is not supported`;
   const { set = [], add = [] } = filter.requestHeaderModifier ?? filter.responseHeaderModifier ?? {};
-  const header = [...set, ...add].find(({ value }) => /(?!\t)\p{Cc}/u.test(value));
+  const header = [...set, ...add].find(({ value }) => controlCharacterExceptTab.test(value));
   if (header) return `the value of header ${header.name} contains a control character`;
   const modifier = (filter.urlRewrite ?? filter.requestRedirect)?.path;
   const path = modifier?.replaceFullPath ?? modifier?.replacePrefixMatch;
-  if (path && !/^\/[!-~]*$/.test(path)) return `the path ${JSON.stringify(path)} must start with / and be URL-encoded`;
+  if (path && !encodedPath.test(path)) return `the path ${JSON.stringify(path)} must start with / and be URL-encoded`;
   return undefined;
 }
 

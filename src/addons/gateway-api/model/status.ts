@@ -136,7 +136,9 @@ export function routeParents(
   const { controllerName } = snapshot;
   const current = route.status?.parents ?? [];
   const dropped = droppedRules(route);
-  const own = decisions.map(({ parentRef, rejected = hasValidRule(route) ? undefined : dropped }) => {
+  const own = decisions.map((decision) => {
+    const { parentRef } = decision;
+    const rejected = decision.rejected ?? (hasValidRule(route) ? undefined : dropped);
     const previous = current.find(
       (each) => each.controllerName === controllerName && semanticEqual(each.parentRef, parentRef),
     );
@@ -148,6 +150,11 @@ export function routeParents(
     ]);
     return { parentRef, controllerName, conditions };
   });
-  const replaced = current.flatMap((each) => (each.controllerName === controllerName ? (own.shift() ?? []) : each));
-  return [...replaced, ...own];
+  // The new entries take the places of this controller's previous ones, and any that remain are appended.
+  const parents: RouteParentStatus[] = [];
+  for (const previous of current) {
+    const entry = previous.controllerName === controllerName ? own.shift() : previous;
+    if (entry) parents.push(entry);
+  }
+  return [...parents, ...own];
 }

@@ -26,6 +26,7 @@ export function mostSpecific<T>(items: readonly T[], host: string, patternsOf: (
     return hostCovers(pattern, host) ? pattern.length : 0;
   }
   const scores = items.map((item) => Math.max(0, ...patternsOf(item).map(score)));
+  // A score of 0 means no match, so it must never be the best.
   const best = Math.max(1, ...scores);
   return items.filter((_, index) => scores[index] === best);
 }
@@ -67,12 +68,11 @@ export function destinationRulesFor(
   );
   const within = (namespace: string) => visible.filter(({ metadata }) => metadata.namespace === namespace);
   // For a client in the root namespace, such as a gateway, mesh-wide rules still come last.
-  const local = within(client.namespace).filter(
-    ({ spec }) =>
-      client.namespace !== rootNamespace ||
-      spec?.workloadSelector ||
-      (spec?.exportTo?.length === 1 && spec.exportTo[0] !== '*'),
-  );
+  const isMeshWide = ({ spec }: DestinationRule) => {
+    const hasOneTarget = spec?.exportTo?.length === 1 && spec.exportTo[0] !== '*';
+    return !spec?.workloadSelector && !hasOneTarget;
+  };
+  const local = within(client.namespace).filter((rule) => client.namespace !== rootNamespace || !isMeshWide(rule));
   for (const candidates of [local, within(service.namespace), within(rootNamespace)]) {
     const found = mostSpecific(candidates, service.hostname, (rule) => [resolveHost(rule.spec?.host ?? '', rule)]);
     const rank = ({ spec }: DestinationRule) => (spec?.workloadSelector ? 0 : 1);

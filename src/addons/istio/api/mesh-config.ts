@@ -63,7 +63,10 @@ const template: MeshConfig = {
   extensionProviders: [{ name: '' }],
 };
 
-const typeOf = (value: unknown) => (Array.isArray(value) ? 'list' : value === null ? 'null' : typeof value);
+function typeOf(value: unknown): string {
+  if (Array.isArray(value)) return 'list';
+  return value === null ? 'null' : typeof value;
+}
 
 function checkTypes(value: unknown, expected: unknown, path: string): void {
   if (typeOf(value) !== typeOf(expected))
@@ -76,7 +79,8 @@ function checkTypes(value: unknown, expected: unknown, path: string): void {
 
 /** Applies the defaults. Throws an Error that names the invalid field. */
 export function parseMeshConfig(yaml = ''): MeshConfig {
-  const withoutNulls = applyMergePatch({}, (yaml.trim() ? parseYamlValue(yaml) : undefined) ?? {});
+  const parsed = yaml.trim() ? parseYamlValue(yaml) : undefined;
+  const withoutNulls = applyMergePatch({}, parsed ?? {});
   checkTypes(withoutNulls, template, 'meshConfig');
   const mesh = applyMergePatch(defaultMeshConfig, withoutNulls) as MeshConfig;
   if (!['ALLOW_ANY', 'REGISTRY_ONLY'].includes(mesh.outboundTrafficPolicy.mode ?? ''))

@@ -7,6 +7,10 @@ import type { RequestRecord } from '../../routing/request-record.ts';
 import { type ApiFetch, type PodName, proxyAdmin } from './admin.ts';
 import { istioLabels } from './names.ts';
 
+/** A CronJob appends the scheduled time, in minutes, to the names of its Jobs. */
+const cronJobSuffix = /-\d{8,10}$/;
+const maxHostnameLength = 253;
+
 /** `app` and `version` are Istio's canonical service and revision. */
 export interface PeerWorkload {
   namespace: string;
@@ -20,7 +24,7 @@ export function peerWorkloadOf({ metadata }: Pod): PeerWorkload {
   const owner = getControllerOf(metadata);
   let name = owner?.name ?? metadata.name;
   if (owner?.kind === 'ReplicaSet') name = name.replace(`-${labels['pod-template-hash']}`, '');
-  else if (owner?.kind === 'Job') name = name.replace(/-\d{8,10}$/, '');
+  else if (owner?.kind === 'Job') name = name.replace(cronJobSuffix, '');
   return {
     namespace,
     name,
@@ -62,6 +66,7 @@ export type TrafficEnd =
   /** A client that sent no metadata. */
   | { type: 'address'; ip: string };
 
+/** In milliseconds. */
 export const bucketDuration = 2000;
 export const maxBuckets = 151;
 
@@ -124,7 +129,8 @@ function upstreamOf({ attempts, service, authority, downstream }: MeshRecord): T
     return workloadEnd({ namespace: pod.split('/')[0]!, name, app, version });
   }
   if (service) return { type: 'service', namespace: service.namespace, name: service.name };
-  return { type: 'host', name: withoutPort(authority || downstream.serverName || downstream.local).slice(0, 253) };
+  const host = withoutPort(authority || downstream.serverName || downstream.local);
+  return { type: 'host', name: host.slice(0, maxHostnameLength) };
 }
 
 /** A gateway's record has both sides: it is the server of one connection and the client of the next. */

@@ -24,7 +24,9 @@ const inGroup =
     namespaced: true,
   });
 
-const [networking, security, extensions] = [inGroup('networking'), inGroup('security'), inGroup('extensions')];
+const networking = inGroup('networking');
+const security = inGroup('security');
+const extensions = inGroup('extensions');
 
 export const istioResources = {
   virtualServices: networking<VirtualService>('virtualservices', 'VirtualService'),

@@ -8,10 +8,12 @@ import { type CaptureOption, captureFlags, parsePort, parsePorts, parseRanges } 
 
 export const proxyUser = 1337;
 
+const ignoredFlag = /^--(log_|native-nftables)/;
+
 function parseFlags(args: readonly string[]): Map<string, string> {
   const known = ['-p', '-z', '-u', '-m', ...Object.values(captureFlags)];
   const flags = new Flags(known.flatMap((flag) => flagList(`${flag.slice(1)}=`)));
-  const [operand] = flags.parse(args.filter((arg) => !/^--(log_|native-nftables)/.test(arg))).args;
+  const [operand] = flags.parse(args.filter((arg) => !ignoredFlag.test(arg))).args;
   if (operand !== undefined) throw new Error(`unknown flag: ${operand}`);
   return new Map(flags.given.map(([name, value]) => [`-${name}`, value]));
 }
@@ -25,7 +27,8 @@ export function captureRules(args: readonly string[]): RedirectRules {
   const outbound = parsePort(flags.get('-p') ?? `${proxyPorts.outbound}`);
   const inbound = parsePort(flags.get('-z') ?? `${proxyPorts.inbound}`);
   const uid = Number(flags.get('-u') ?? proxyUser);
-  const [ports, ranges] = [list('includeInboundPorts'), list('includeIPRanges')];
+  const ports = list('includeInboundPorts');
+  const ranges = list('includeIPRanges');
   return {
     table: 'istio-proxy-nat',
     prerouting: [

@@ -59,6 +59,23 @@ function parseObject(text: string): Record<string, unknown> {
 const parseNamed = <T>(text: string) =>
   Object.entries<object>(JSON.parse(text)).map(([name, item]) => ({ name, ...item }) as T);
 
+/** Excludes the statsInclusion annotations, since the proxy keeps all its statistics anyway. */
+const sidecarAnnotation = /\bsidecar\.istio\.io\/(?!statsInclusion)/;
+
+/** The paths of the fields in a ProxyConfig that have no effect, to a depth of two. */
+function ignoredConfigFields(config: Record<string, unknown>): string[] {
+  const ignored: string[] = [];
+  for (const [field, value] of Object.entries(config)) {
+    if (isObject(value)) {
+      const children = Object.keys(value).filter((child) => !isProxySetting(field, child));
+      ignored.push(...children.map((child) => `${field}.${child}`));
+    } else if (!isProxySetting(field)) {
+      ignored.push(field);
+    }
+  }
+  return ignored;
+}
+
 export type ProxySettings = ReturnType<typeof proxySettings>;
 
 /** Throws if an annotation is invalid. */
@@ -101,13 +118,8 @@ export function proxySettings(annotations: Readonly<Record<string, string>>, mes
     capture,
   };
   const ignored = [
-    ...Object.keys(annotations).filter(
-      (name) => /\bsidecar\.istio\.io\/(?!statsInclusion)/.test(name) && !used.has(name),
-    ),
-    ...Object.entries(config)
-      .flatMap(([field, value]) => (isObject(value) ? Object.keys(value).map((child) => [field, child]) : [[field]]))
-      .filter(([field = '', child]) => !isProxySetting(field, child))
-      .map((path) => `proxy.istio.io/config: ${path.join('.')}`),
+    ...Object.keys(annotations).filter((name) => sidecarAnnotation.test(name) && !used.has(name)),
+    ...ignoredConfigFields(config).map((path) => `proxy.istio.io/config: ${path}`),
   ];
   return {
     ...settings,

@@ -26,6 +26,11 @@ interface Options {
 
 export const ignoredNamespaces = ['kube-system', 'kube-public', 'kube-node-lease', 'local-path-storage'];
 
+/** A CronJob appends the scheduled time, in minutes, to the names of its Jobs. */
+const cronJobSuffix = /-\d{8,10}$/;
+const maxLabelLength = 63;
+
+const toLabelValue = (name: string) => name.slice(0, maxLabelLength).replace(/[-.]+$/, '');
 const allContainers = (spec?: PodSpec) => [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])];
 const names = (items: readonly { name: string }[]) => items.map(({ name }) => name);
 const without = <T extends { name: string }>(items: T[] | undefined, others: readonly T[]) =>
@@ -48,7 +53,7 @@ export function skipReason({ metadata, spec }: Injectable, values = defaultInjec
 function workloadNameOf({ name, generateName = '', ownerReferences, labels }: Metadata): string {
   const owner = ownerReferences?.find(({ controller }) => controller);
   if (owner?.kind === 'ReplicaSet') return owner.name.replace(`-${labels?.['pod-template-hash']}`, '');
-  if (owner?.kind === 'Job') return owner.name.replace(/-\d{8,10}$/, '');
+  if (owner?.kind === 'Job') return owner.name.replace(cronJobSuffix, '');
   return owner?.name ?? (name || generateName.replace(/-$/, ''));
 }
 
@@ -87,8 +92,7 @@ function addContainers(spec: PodSpec, proxy: Container, settings: ProxySettings,
 }
 
 const canonicalLabels = ({ labels }: Metadata, workloadName: string) => ({
-  [istioLabels.canonicalName]:
-    labels?.['app.kubernetes.io/name'] ?? labels?.app ?? workloadName.slice(0, 63).replace(/[-.]+$/, ''),
+  [istioLabels.canonicalName]: labels?.['app.kubernetes.io/name'] ?? labels?.app ?? toLabelValue(workloadName),
   [istioLabels.canonicalRevision]: labels?.['app.kubernetes.io/version'] ?? labels?.version ?? 'latest',
 });
 

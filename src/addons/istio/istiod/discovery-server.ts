@@ -14,12 +14,23 @@ import type { MeshProxyConfig } from '../proxy/config.ts';
 
 const proxyId = ({ metadata }: Pod) => `${metadata.name}.${metadata.namespace}`;
 
+/** A ServiceAccount's user name is system:serviceaccount:NAMESPACE:NAME. */
+const namespaceOf = (username: string) => username.split(':')[2];
+
+const maxRequestBytes = 64 * 1024;
+const tokenAudiences = ['istio-ca'];
+
+function statusOf(synced: boolean, error: string | undefined): SyncStatus['status'] {
+  if (synced) return 'SYNCED';
+  return error ? 'ERROR' : 'STALE';
+}
+
 export class DiscoveryServer extends ProxyConfigServer<MeshProxyConfig> {
   readonly #clock: Clock;
   readonly #pushed = new Map<string, { pod: Pod; config: MeshProxyConfig; pushedAt: number }>();
 
   constructor({ host, client }: Pick<AddonContext, 'host' | 'client'>) {
-    super(host, client, () => {}, ['istio-ca']);
+    super(host, client, () => {}, tokenAudiences);
     this.#clock = host.clock;
   }
 
@@ -30,7 +41,7 @@ export class DiscoveryServer extends ProxyConfigServer<MeshProxyConfig> {
   /** The pod of the proxy that sent a request. */
   async podOf(request: ServerRequest): Promise<Pod | undefined> {
     const { username, pod } = await this.authenticate(request);
-    return this.#pushed.get(`${pod}.${username.split(':')[2]}`)?.pod;
+    return this.#pushed.get(`${pod}.${namespaceOf(username)}`)?.pod;
   }
 
   push(pod: Pod, config: MeshProxyConfig): void {
@@ -51,8 +62,8 @@ export class DiscoveryServer extends ProxyConfigServer<MeshProxyConfig> {
 
   override async handle(request: ServerRequest): Promise<HttpResponse> {
     const { username, pod } = await this.authenticate(request);
-    const own = `${pod}.${username.split(':')[2]}`;
-    const body = await readJson<Partial<ConfigRequest> | null>(request, 64 * 1024);
+    const own = `${pod}.${namespaceOf(username)}`;
+    const body = await readJson<Partial<ConfigRequest> | null>(request, maxRequestBytes);
     if (body?.name !== own) throw new HttpError(403, `this token may read only the configuration of ${own}`);
     return super.handle({ ...request, body: JSON.stringify(body) });
   }
@@ -63,7 +74,7 @@ export class DiscoveryServer extends ProxyConfigServer<MeshProxyConfig> {
         ({ synced, error }): SyncStatus => ({
           proxy,
           type: proxyTypeOf(pod)!,
-          status: synced ? 'SYNCED' : error ? 'ERROR' : 'STALE',
+          status: statusOf(synced, error),
           error,
           pushedAt,
         }),

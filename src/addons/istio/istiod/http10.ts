@@ -7,15 +7,18 @@ import { HttpError, type HttpResponse, textResponse } from '../../../lib/http/me
 import type { ServerRequest } from '../../../lib/http/server.ts';
 import type { AddonContext } from '../../shared/run-controllers.ts';
 
+const maxBodyBytes = 1024;
+const ipAndPort = /^[\d.]+:\d+$/;
+
 export async function warnOfHttp10(
   { recorder }: AddonContext,
   pod: Pod | undefined,
   request: ServerRequest,
 ): Promise<HttpResponse> {
   if (!pod) throw new HttpError(404, 'the pod has no configuration');
-  const body = await readJson<{ direction?: string; destination?: string } | null>(request, 1024);
+  const body = await readJson<{ direction?: string; destination?: string } | null>(request, maxBodyBytes);
   // By this address, the diagnosis of a Service finds the Events of its callers.
-  const to = /^[\d.]+:\d+$/.test(`${body?.destination}`) ? ` to ${body?.destination}` : '';
+  const to = ipAndPort.test(`${body?.destination}`) ? ` to ${body?.destination}` : '';
   const what =
     body?.direction === 'outbound'
       ? `This pod sent an HTTP/1.0 request${to}`

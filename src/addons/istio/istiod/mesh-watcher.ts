@@ -23,7 +23,8 @@ export function watchMeshConfig({ informers, host: { namespace }, recorder, log 
     try {
       mesh = parseMeshConfig(configMap?.data?.[meshConfigMap.key]);
     } catch (error) {
-      const message = `invalid mesh config, using ${mesh === defaultMeshConfig ? 'the defaults' : 'the last valid one'}: ${messageOf(error)}`;
+      const fallback = mesh === defaultMeshConfig ? 'the defaults' : 'the last valid one';
+      const message = `invalid mesh config, using ${fallback}: ${messageOf(error)}`;
       log('error', message);
       if (configMap) recorder.event(configMap, 'Warning', 'InvalidMeshConfig', message);
     }

@@ -1,6 +1,7 @@
 // Recomputes the configuration of every proxy when an input changes, and pushes those that differ.
 
 import type { Pod } from '../../../api/generated/types.ts';
+import { isPodTerminal } from '../../../api/helpers/phase.ts';
 import { isReady } from '../../../api/helpers/readiness.ts';
 import { semanticEqual } from '../../../client/equality.ts';
 import {
@@ -36,8 +37,7 @@ interface Options {
 /** Any object can affect any proxy, so the queue has one key. */
 const key = 'mesh';
 
-const needsConfig = (pod: Pod) =>
-  proxyTypeOf(pod) !== undefined && pod.status?.phase !== 'Succeeded' && pod.status?.phase !== 'Failed';
+const needsConfig = (pod: Pod) => proxyTypeOf(pod) !== undefined && !isPodTerminal(pod);
 
 /** Logs each problem once per version of its object, and records it as an Event. */
 function problemReporter({ log, recorder }: AddonContext): Snapshot['report'] {

@@ -32,7 +32,8 @@ function policyFor(
 ): Policy {
   const index = policy.portLevelSettings?.findIndex((each) => each.port?.number === port) ?? -1;
   const portLevel = policy.portLevelSettings?.[index];
-  const parent = sourceOf(rule, `${path}.trafficPolicy${portLevel ? `.portLevelSettings[${index}]` : ''}`);
+  const portLevelPath = portLevel ? `.portLevelSettings[${index}]` : '';
+  const parent = sourceOf(rule, `${path}.trafficPolicy${portLevelPath}`);
   const own = (['loadBalancer', 'connectionPool', 'outlierDetection', 'tls'] as const).flatMap((field) => {
     const value = (portLevel ?? policy)[field];
     return value ? [[field, { ...value, rule, source: childOf(parent, field) }]] : [];
@@ -156,6 +157,12 @@ const describeService = ({ hostname, namespace, source }: MeshService) => ({
   namespace,
 });
 
+function usesOriginalDestination(scope: ProxyScope, service: MeshService, { loadBalancer }: Policy): boolean {
+  // At a gateway, the original destination is the gateway itself.
+  if (scope.isGateway) return false;
+  return service.passthrough || loadBalancer?.simple === 'PASSTHROUGH';
+}
+
 export function outboundClusters(scope: ProxyScope, service: MeshService): UpstreamCluster[] {
   const cluster = (
     source: RouteSource,
@@ -165,9 +172,7 @@ export function outboundClusters(scope: ProxyScope, service: MeshService): Upstr
     name: outboundClusterName(service.port, service.hostname, subset?.name),
     source,
     service: describeService(service),
-    // At a gateway, the original destination is the gateway itself.
-    originalDestination:
-      (!scope.isGateway && (service.passthrough || policy.loadBalancer?.simple === 'PASSTHROUGH')) || undefined,
+    originalDestination: usesOriginalDestination(scope, service, policy) || undefined,
     endpoints: service.instances
       .filter(({ workload }) => hasLabels(workload?.labels, subset?.labels))
       .map(({ endpoint }) => endpoint),

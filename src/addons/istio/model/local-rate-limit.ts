@@ -7,6 +7,9 @@ import type { HeaderChanges, RateLimit, RouteSource } from '../../routing/model.
 import type { EnvoyConfigPatch } from '../api/index.ts';
 import { milliseconds } from './snapshot.ts';
 
+const tooManyRequests = 429;
+const minFillIntervalMs = 50;
+
 const camelCase = (name: string) => name.replace(/_(.)/g, (_, letter) => letter.toUpperCase());
 
 /** Reads a path such as "token_bucket.max_tokens". Protobuf's JSON form also allows names in camel case. */
@@ -25,12 +28,13 @@ function unpackLocalRateLimit(typed: unknown): unknown {
 
 /** The filter configurations in a patch, by filter name. */
 function filterConfigs({ applyTo, patch: { operation = '', value } = {} }: EnvoyConfigPatch): [unknown, unknown][] {
-  if (applyTo === 'HTTP_FILTER')
-    return /^(INSERT_|ADD)/.test(operation) ? [[protoField(value, 'name'), protoField(value, 'typed_config')]] : [];
+  if (applyTo === 'HTTP_FILTER') {
+    const addsFilter = /^(INSERT_|ADD)/.test(operation);
+    return addsFilter ? [[protoField(value, 'name'), protoField(value, 'typed_config')]] : [];
+  }
+  const mergesIntoRoutes = (applyTo === 'HTTP_ROUTE' || applyTo === 'VIRTUAL_HOST') && operation === 'MERGE';
   const configs = protoField(value, 'typed_per_filter_config');
-  return (applyTo === 'HTTP_ROUTE' || applyTo === 'VIRTUAL_HOST') && operation === 'MERGE' && isObject(configs)
-    ? Object.entries(configs)
-    : [];
+  return mergesIntoRoutes && isObject(configs) ? Object.entries(configs) : [];
 }
 
 export const localRateLimitsOf = (patch: EnvoyConfigPatch): { filterName: unknown; message: unknown }[] =>
@@ -54,7 +58,11 @@ export const ignoredFields = (message: unknown): string[] =>
     value && !implementedFields.includes(camelCase(name)) ? name : [],
   );
 
-function integer(message: unknown, path: string, minimum: number, byDefault: number): number {
+function integer(
+  message: unknown,
+  path: string,
+  { minimum, byDefault }: { minimum: number; byDefault: number },
+): number {
   const value = Number(protoField(message, path) ?? byDefault);
   if (!Number.isInteger(value) || value < minimum) throw new Error(`${path} must be an integer of at least ${minimum}`);
   return value;
@@ -65,7 +73,9 @@ function percent(message: unknown, field: string): number {
   const denominators = ['HUNDRED', 'TEN_THOUSAND', 'MILLION'];
   const exponent = denominators.indexOf(String(protoField(message, `${field}.default_value.denominator`) ?? 'HUNDRED'));
   if (exponent < 0) throw new Error(`${field}.default_value.denominator must be one of ${denominators.join(', ')}`);
-  return Math.min(100, integer(message, `${field}.default_value.numerator`, 0, 0) / 100 ** exponent);
+  const numerator = integer(message, `${field}.default_value.numerator`, { minimum: 0, byDefault: 0 });
+  // Each denominator is 100 times the previous one.
+  return Math.min(100, numerator / 100 ** exponent);
 }
 
 function responseHeaders(message: unknown): HeaderChanges {
@@ -85,24 +95,25 @@ function responseHeaders(message: unknown): HeaderChanges {
 
 /** A number or a name such as "ServiceUnavailable". Envoy uses 429 in place of a status below 400. */
 function statusOf(message: unknown): number {
-  const code = protoField(message, 'status.code') ?? 429;
+  const code = protoField(message, 'status.code') ?? tooManyRequests;
   for (let status = 400; status < 600; status++)
     if (code === status || code === statusText(status).replaceAll(' ', '')) return status;
-  return 429;
+  return tooManyRequests;
 }
 
 /** Undefined without a token bucket. Throws an Error that names an invalid field. */
 export function parseLocalRateLimit(message: unknown, source: RouteSource): RateLimit | undefined {
   if (!protoField(message, 'token_bucket')) return undefined;
   const fillInterval = milliseconds(String(protoField(message, 'token_bucket.fill_interval'))) ?? 0;
-  if (fillInterval < 50) throw new Error('token_bucket.fill_interval must be a duration of at least 0.05s');
+  if (fillInterval < minFillIntervalMs)
+    throw new Error('token_bucket.fill_interval must be a duration of at least 0.05s');
   const statPrefix = protoField(message, 'stat_prefix');
   if (typeof statPrefix !== 'string' || !statPrefix) throw new Error('stat_prefix is required');
   return {
     source,
     statPrefix,
-    maxTokens: integer(message, 'token_bucket.max_tokens', 0, 0),
-    tokensPerFill: integer(message, 'token_bucket.tokens_per_fill', 1, 1),
+    maxTokens: integer(message, 'token_bucket.max_tokens', { minimum: 0, byDefault: 0 }),
+    tokensPerFill: integer(message, 'token_bucket.tokens_per_fill', { minimum: 1, byDefault: 1 }),
     fillInterval,
     enabledPercent: percent(message, 'filter_enabled'),
     enforcedPercent: percent(message, 'filter_enforced'),

@@ -115,7 +115,7 @@ const address = (read: Attribute['read']): Attribute => ({
   },
 });
 
-/** The groups of `parts` in the principal, joined with "/". */
+/** An attribute of the principal, DOMAIN/ns/NAMESPACE/sa/ACCOUNT: the groups that `parts` captures, joined with "/". */
 const identity = (parts: RegExp, matches: Attribute['matches']): Attribute => ({
   needs: 'mtls',
   read: ({ principal }) => principal?.match(parts)?.slice(1).join('/'),
@@ -167,10 +167,14 @@ const attributes = new Map(
   }),
 );
 
+const headerKey = /^request\.headers\[(?<name>[^\]]+)\]$/;
+/** A nested claim is written as `[outer][inner]`. */
+const claimKey = /^request\.auth\.claims\[(?<path>.+)\]$/;
+
 /** Undefined for an unknown key. */
 export function attributeOf(key: string): Attribute | undefined {
-  const headerName = /^request\.headers\[([^\]]+)\]$/.exec(key)?.[1];
+  const headerName = headerKey.exec(key)?.groups?.name;
   if (headerName) return header(headerName.toLowerCase());
-  const claimPath = /^request\.auth\.claims\[(.+)\]$/.exec(key)?.[1];
+  const claimPath = claimKey.exec(key)?.groups?.path;
   return claimPath ? claim(claimPath.split('][')) : attributes.get(key);
 }

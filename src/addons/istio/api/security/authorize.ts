@@ -50,17 +50,17 @@ function mismatch({ action }: Policy, rule: Rule, request: Attributes): Conditio
     if (evaluationError(condition, request)) return false;
     const { key, values, negated } = condition;
     const attribute = attributeOf(key);
-    return (
-      valuesOf(key, request).some((value) => values.some((pattern) => attribute?.matches(pattern, value, request))) ===
-      negated
-    );
+    const isListed = (value: string) => values.some((pattern) => attribute?.matches(pattern, value, request));
+    const hasListedValue = valuesOf(key, request).some(isListed);
+    return negated ? hasListedValue : !hasListedValue;
   };
-  const inAll = (alternatives: Condition[][]) => {
+  /** A failed condition of the first alternative, if every alternative has one. */
+  const failureOfAll = (alternatives: Condition[][]) => {
     const failed = alternatives.map((conditions) => conditions.find(fails));
     return failed.every(Boolean) ? failed[0] : undefined;
   };
   const unevaluable = action === 'ALLOW' ? firstUnevaluable(rule, request) : undefined;
-  return unevaluable ?? inAll(rule.from) ?? inAll(rule.to) ?? rule.when.find(fails);
+  return unevaluable ?? failureOfAll(rule.from) ?? failureOfAll(rule.to) ?? rule.when.find(fails);
 }
 
 function describeMismatch({ key, values, negated }: Condition, request: Attributes): string {

@@ -15,6 +15,9 @@ import { extensionWarnings } from './extensions.ts';
 
 const targetFields = ['selector', 'targetRef', 'targetRefs'];
 
+/** The texts that Go's strconv.ParseBool reads as true. */
+const goTrue = /^(1|t|T|true|True|TRUE)$/;
+
 const conditionKeys: Record<'source' | 'operation', Record<string, string>> = {
   source: {
     principals: 'source.principal',
@@ -101,7 +104,9 @@ function expandValue(
   if (key === 'source.serviceAccount' && !value.includes('/')) return [`${namespace}/${value}`];
   if (key === 'source.trustDomain' && trustDomains.includes(value)) return trustDomains;
   const [domain = '', ...rest] = value.split('/');
-  if (key === 'source.principal' && rest.length === 4 && [...trustDomains, 'cluster.local'].includes(domain))
+  // A full principal is DOMAIN/ns/NAMESPACE/sa/ACCOUNT.
+  const isFullPrincipal = key === 'source.principal' && rest.length === 4;
+  if (isFullPrincipal && [...trustDomains, 'cluster.local'].includes(domain))
     return trustDomains.map((alias) => [alias, ...rest].join('/'));
   return [value];
 }
@@ -109,7 +114,7 @@ function expandValue(
 export function compileAuthorizationPolicy(object: AuthorizationPolicy, trustDomains: readonly string[]): Policy {
   const { spec, metadata } = object;
   const source = policySource('AuthorizationPolicy', object, 'spec');
-  const dryRun = /^(1|t|T|true|True|TRUE)$/.test(metadata.annotations?.['istio.io/dry-run'] ?? '');
+  const dryRun = goTrue.test(metadata.annotations?.['istio.io/dry-run'] ?? '');
   const [unknown] = unknownFields(spec, 'spec', [...targetFields, 'action', 'provider', 'rules']);
   if (unknown)
     return { source, dryRun, action: 'DENY', error: unknownFieldError(unknown), rules: [compileRule({}, unknown)] };
@@ -132,6 +137,7 @@ export const jwksAdvice = `Serve the key set from a Service over http://, or put
 
 export function compileRequestAuthentication(object: RequestAuthentication): JwtProvider[] {
   const unknownInSpec = unknownFields(object.spec, 'spec', [...targetFields, 'jwtRules']);
+  // Without jwtRules, an empty rule carries the error about an unknown field.
   const rules: JwtRule[] = object.spec?.jwtRules ?? (unknownInSpec.length > 0 ? [{}] : []);
   return rules.map((rule, index) => {
     const source = policySource('RequestAuthentication', object, `spec.jwtRules[${index}]`);

@@ -21,9 +21,12 @@ interface Check {
 /** Matches a filter's current or deprecated name, or the type of its configuration. */
 const securityFilter = /\benvoy\.(?:[\w.]{1,40}\.)?(ext_authz|rbac|jwt_authn|oauth2|basic_auth|api_key_auth)\b/;
 
+/** The fields that name a filter or its type, in JSON. */
+const nameOrTypeField = /"(name|@type|type_url|typeUrl)":"[^"]*"/g;
+
 /** A patch can nest filters, as in a whole listener. Access log formats and Lua code may only mention one. */
 function findSecurityFilter(value: unknown): string | undefined {
-  const names = JSON.stringify(value ?? {}).match(/"(name|@type|type_url|typeUrl)":"[^"]*"/g);
+  const names = JSON.stringify(value ?? {}).match(nameOrTypeField);
   return names?.join().match(securityFilter)?.[1];
 }
 

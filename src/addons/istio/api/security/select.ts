@@ -77,7 +77,7 @@ function settingOf(policy: PeerAuthentication, port?: string): MtlsSetting | und
 
 /** The narrowest level that sets a mode wins: port, workload, namespace, mesh. Each uses only its oldest policy. */
 function composeMtls(policies: readonly PeerAuthentication[], { namespace, labels }: Target, rootNamespace: string) {
-  const oldest = (inNamespace: string, withSelector: boolean) =>
+  const oldest = (inNamespace: string, { withSelector }: { withSelector: boolean }) =>
     oldestFirst(
       policies.filter(({ metadata, spec }) => {
         const selector = spec?.selector?.matchLabels ?? {};
@@ -85,11 +85,13 @@ function composeMtls(policies: readonly PeerAuthentication[], { namespace, label
         return metadata.namespace === inNamespace && hasSelector === withSelector && hasLabels(labels, selector);
       }),
     )[0];
-  const own = namespace === rootNamespace ? undefined : oldest(namespace, true);
-  const levels = [own, oldest(namespace, false), oldest(rootNamespace, false)];
+  const own = namespace === rootNamespace ? undefined : oldest(namespace, { withSelector: true });
+  const levels = [own, oldest(namespace, { withSelector: false }), oldest(rootNamespace, { withSelector: false })];
   const mtls: MtlsSetting = levels.map((policy) => policy && settingOf(policy)).find(Boolean) ?? { mode: 'PERMISSIVE' };
   const portMtls: SecurityConfig['portMtls'] = {};
-  if (own) for (const port in own.spec?.portLevelMtls) portMtls[port] = settingOf(own, port) ?? mtls;
+  if (own) {
+    for (const port in own.spec?.portLevelMtls) portMtls[port] = settingOf(own, port) ?? mtls;
+  }
   return { mtls, portMtls };
 }
 

@@ -16,7 +16,7 @@ import { type Gateway, gatewayClasses, gateways, httpRoutes, referenceGrants } f
 import { watchSnapshot } from '../../../gateway-api/controller/cache.ts';
 import { addGatewayController } from '../../../gateway-api/controller/gateway-controller.ts';
 import { addRouteController } from '../../../gateway-api/controller/route-controller.ts';
-import { isProblem, type ProxySnapshot } from '../../../gateway-api/model/snapshot.ts';
+import { isProblem, type Problem, type ProxySnapshot } from '../../../gateway-api/model/snapshot.ts';
 import { classConditions, gatewayDecisions } from '../../../gateway-api/model/status.ts';
 import { istioClass } from '../../../gateway-api/names.ts';
 import { manifest } from '../../../shared/manifests.ts';
@@ -31,7 +31,9 @@ import { managedBy, proxyObjects, readParameters } from './proxy-objects.ts';
 
 function addClassController({ env, client, informers, controller }: AddonContext): void {
   const { name, controllerName } = istioClass;
-  const [classInformer, gatewayInformer] = [informers.of(gatewayClasses), informers.of(gateways)];
+  const classInformer = informers.of(gatewayClasses);
+  const gatewayInformer = informers.of(gateways);
+  const isInUse = () => gatewayInformer.lister.list().some(({ spec }) => spec.gatewayClassName === name);
   let hasExisted = false;
   controller('gatewayclass-controller', async (key, context) => {
     const found = classInformer.lister.getByKey(key);
@@ -41,7 +43,7 @@ function addClassController({ env, client, informers, controller }: AddonContext
       });
     if (key !== name) return;
     // Recreating an unused class would keep the gateway-api add-on from being removed.
-    if (!found && (!hasExisted || gatewayInformer.lister.list().some(({ spec }) => spec.gatewayClassName === name))) {
+    if (!found && (!hasExisted || isInUse())) {
       const desired = {
         metadata: { name, labels: { [addonLabel]: 'istio' } },
         spec: { controllerName, description: 'The default Istio GatewayClass' },
@@ -66,6 +68,11 @@ export function addGatewayApiControllers(context: AddonContext, mesh: () => Mesh
   const { lister } = informers.of(configMaps);
   const parametersOf = (gateway: Gateway) => readParameters(lister.list(), gateway);
 
+  function parametersProblem(gateway: Gateway): Problem | undefined {
+    const parameters = parametersOf(gateway);
+    return isProblem(parameters) ? parameters : undefined;
+  }
+
   function snapshot(): ProxySnapshot {
     const objects = takeSnapshot();
     return {
@@ -73,10 +80,11 @@ export function addGatewayApiControllers(context: AddonContext, mesh: () => Mesh
       reservedPorts,
       keyPairError,
       clientCa: (gateway, listener) => clientCa(objects, lister.list(), gateway, listener),
-      infrastructureProblem: (gateway) => addressProblem(gateway) ?? [parametersOf(gateway)].find(isProblem),
+      infrastructureProblem: (gateway) => addressProblem(gateway) ?? parametersProblem(gateway),
     };
   }
 
+  /** The keys of the Gateways that may refer to a ConfigMap or Secret. */
   const configurable = () =>
     informers
       .of(gateways)

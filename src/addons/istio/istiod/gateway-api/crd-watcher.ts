@@ -85,11 +85,13 @@ export function watchGatewayApi(
   }
 
   function sync(crd: KubernetesObject): void {
-    if (isInstalled() === (running !== undefined)) return;
+    const isRunning = running !== undefined;
+    if (isInstalled() === isRunning) return;
     if (running) {
       context.log('info', 'The Gateway API CRDs were removed: stopping their controllers');
       running.abort();
-      running = takeSnapshot = undefined;
+      running = undefined;
+      takeSnapshot = undefined;
       onChange(crd);
     } else {
       running = new AbortController();

@@ -21,6 +21,10 @@ import { gatewayPodSpec } from '../../inject/containers.ts';
 export const managedBy = 'istiod';
 const serviceTypeAnnotation = 'networking.istio.io/service-type';
 
+const kubectlKey = /^(kubectl|applyset)\.kubernetes\.io\//;
+/** A listener's name may have dots and more than 63 characters, but that of a Service's port may not. */
+const validPortName = /^[^.]{1,63}$/;
+
 /** The kind that each patch applies to, by the key in the parameters' ConfigMap. */
 const patchTypes = { serviceAccount: 'ServiceAccount', deployment: 'Deployment', service: 'Service' };
 
@@ -56,14 +60,10 @@ export function readParameters(
 
 /** Changing the Service's type or applying the Gateway again must not restart the proxy. */
 const inheritable = (values: Record<string, string> = {}) =>
-  Object.fromEntries(
-    Object.entries(values).filter(
-      ([key]) => key !== serviceTypeAnnotation && !/^(kubectl|applyset)\.kubernetes\.io\//.test(key),
-    ),
-  );
+  Object.fromEntries(Object.entries(values).filter(([key]) => key !== serviceTypeAnnotation && !kubectlKey.test(key)));
 
 const servicePort = ({ name, port, protocol }: Listener) => ({
-  name: /^[^.]{1,63}$/.test(name) && name !== 'status-port' ? name : `port-${port}`,
+  name: validPortName.test(name) && name !== 'status-port' ? name : `port-${port}`,
   port,
   appProtocol: protocol.toLowerCase(),
 });
@@ -75,7 +75,9 @@ export function proxyObjects(
   patches: Patches,
 ): ProxyObjects {
   const inherited = { ...gateway.metadata, ...gateway.spec.infrastructure };
-  const [name, selector] = [proxyName(gateway), proxySelector(gateway)];
+  const name = proxyName(gateway);
+  const selector = proxySelector(gateway);
+  const allAnnotations = { ...gateway.metadata.annotations, ...inherited.annotations };
   const identity = { name, namespace: gateway.metadata.namespace };
   const required = {
     ...selector,
@@ -121,7 +123,7 @@ export function proxyObjects(
     service: patched('service', {
       metadata,
       spec: {
-        type: { ...gateway.metadata.annotations, ...inherited.annotations }[serviceTypeAnnotation] ?? 'LoadBalancer',
+        type: allAnnotations[serviceTypeAnnotation] ?? 'LoadBalancer',
         selector,
         loadBalancerIP: requestedAddresses(gateway)[0],
         ports: [{ name: 'status-port', port: proxyPorts.health, appProtocol: 'tcp' }, ...listeners.map(servicePort)],

@@ -41,6 +41,9 @@ function isServedBy({ workload, snapshot }: ProxyScope, gateway: Gateway): boole
 
 type GatewayListener = ResolvedListener & { gateway: Gateway };
 
+/** The HTTP status for a request whose host belongs to another listener than its connection does. */
+const misdirectedRequest = 421;
+
 function portChains(scope: ProxyScope, snapshot: Snapshot, port: number, listeners: GatewayListener[]): GatewayChain[] {
   const hostsOf = (listener: GatewayListener) =>
     virtualHosts(listener, listeners, (routes) => meshRoutes(scope, snapshot, routes)).map((host) => ({
@@ -54,7 +57,10 @@ function portChains(scope: ProxyScope, snapshot: Snapshot, port: number, listene
     const source = sourceOf(gateway, `spec.listeners[${gateway.spec.listeners.indexOf(spec)}]`);
     const misdirected = listeners
       .filter((other) => other !== listener)
-      .map((other) => ({ domains: [hostnameOf(other)], routes: [{ source, directResponse: { status: 421 } }] }));
+      .map((other) => ({
+        domains: [hostnameOf(other)],
+        routes: [{ source, directResponse: { status: misdirectedRequest } }],
+      }));
     const name = `https.${spec.port}.${spec.name}.${source.name}.${source.namespace}`;
     return {
       ...httpChain(name, spec.port, [...hostsOf(listener), ...misdirected]),
@@ -76,8 +82,10 @@ export function gatewayApiChains(scope: ProxyScope): Map<number, GatewayChain[]>
   if (!snapshot) return new Map();
   const byPort = new Map<number, GatewayListener[]>();
   for (const gateway of oldestFirst(snapshot.gateways)) {
-    const resolved = isServedBy(scope, gateway) && resolveGateway(snapshot, gateway);
-    for (const listener of resolved ? servedListeners(resolved) : []) {
+    if (!isServedBy(scope, gateway)) continue;
+    const resolved = resolveGateway(snapshot, gateway);
+    if (!resolved) continue;
+    for (const listener of servedListeners(resolved)) {
       const { name, protocol, hostname } = listener.spec;
       const port = targetPortOf(scope, listener.spec.port);
       const others = byPort.get(port) ?? [];

@@ -20,7 +20,9 @@ export const meshRoutes = (scope: ProxyScope, snapshot: Snapshot, routes: readon
     scope.clusterFor({ host: service.metadata.name, port: { number: port } }, service, port),
   ).map((route) => {
     const { namespace, name, fieldPath } = route.source;
-    return { name: `${namespace}.${name}.${/\d+/.exec(fieldPath)}`, ...retriesAndTimeouts(scope), ...route };
+    // The path has the form spec.rules[RULE].matches[MATCH].
+    const ruleIndex = /\d+/.exec(fieldPath);
+    return { name: `${namespace}.${name}.${ruleIndex}`, ...retriesAndTimeouts(scope), ...route };
   });
 
 const serviceParents = ({ spec }: HTTPRoute) => (spec.parentRefs ?? []).filter(isServiceRef);

@@ -16,6 +16,8 @@ export interface Server {
   encrypted: boolean;
 }
 
+const maxPort = 65_535;
+
 export const reservedPorts: readonly number[] = [
   proxyPorts.admin,
   proxyPorts.status,
@@ -33,9 +35,8 @@ export function targetPortOf({ snapshot, pod, workload }: ProxyScope, port: numb
     .flatMap(({ spec }) => spec.ports ?? [])
     .find((each) => each.port === port && each.protocol !== 'UDP')?.targetPort;
   if (typeof target !== 'string') return target ?? port;
-  return (
-    pod.spec.containers.flatMap(({ ports }) => ports ?? []).find(({ name }) => name === target)?.containerPort ?? port
-  );
+  const containerPorts = pod.spec.containers.flatMap(({ ports }) => ports ?? []);
+  return containerPorts.find(({ name }) => name === target)?.containerPort ?? port;
 }
 
 /** Servers can share a port only if the Host header or SNI tells them apart. */
@@ -68,10 +69,10 @@ export function serversByPort(scope: ProxyScope, usedPorts: readonly number[]): 
     for (const server of servers) {
       const port = targetPortOf(scope, server.spec.port.number);
       const others = byPort.get(port) ?? [];
-      const problem =
-        port < 1 || port > 65_535 || reservedPorts.includes(port) || usedPorts.includes(port)
-          ? `port ${port} is not available in pod ${keyOf(scope.pod)}`
-          : others.map((other) => conflict(server, other)).find(Boolean);
+      const isUnavailable = port < 1 || port > maxPort || reservedPorts.includes(port) || usedPorts.includes(port);
+      const problem = isUnavailable
+        ? `port ${port} is not available in pod ${keyOf(scope.pod)}`
+        : others.map((other) => conflict(server, other)).find(Boolean);
       if (problem) snapshot.report(gateway, `${server.source.fieldPath} is ignored: ${problem}`);
       else byPort.set(port, [...others, server]);
     }
