@@ -327,7 +327,7 @@ export async function sourceOf(look: Look, container: api.Container, variable: s
   return reference.kind === 'Pod' ? 'the pod spec' : keyIn(reference.kind, reference.name, reference.key);
 }
 
-/** A container's effective requests. A missing request defaults to the limit in a pod, but stays unset in a template. */
+/** The effective requests. A missing request defaults to the limit in a pod, but stays unset in a template. */
 export const requestsOf = ({ resources }: api.Container) => ({ ...resources?.limits, ...resources?.requests });
 
 export const literalOf = ({ env }: api.Container, variable: string): string | undefined =>

@@ -22,7 +22,7 @@ async function isHealthy(look: Look, name: string, replicas: number): Promise<bo
   return name !== 'booking' || (await readyEndpoints(look, 'booking')) >= replicas;
 }
 
-/** Asserts the notes in the lesson's table. They are checked last, because their messages would give away the faults. */
+/** Asserts the notes in the lesson's table. They come last, because their messages would give away the faults. */
 async function meetsNotes(look: Look): Promise<void> {
   await selectsDeployments(look, 'booking', 'booking');
   await forwards(look, 'booking', 80, 80);
