@@ -33,6 +33,7 @@ export function deepCopy<T>(value: T): T {
   if (Array.isArray(value)) return value.map(deepCopy) as T;
   const out: Record<string, unknown> = {};
   for (const key in value) {
+    // Assigning to this key would set the prototype instead.
     if (key === '__proto__')
       Object.defineProperty(out, key, {
         value: deepCopy(value[key]),

@@ -60,11 +60,14 @@ export class Cell {
       Array.from({ length: size }, (_, i) => {
         const name = `node-${i + 1}`;
         const labels = { disk: pick(random, ['ssd', 'hdd']) };
-        const [cpu, memory] = [pick(random, [3000, 4000]), pick(random, [6144, 8192])];
+        const cpu = pick(random, [3000, 4000]);
+        const memory = pick(random, [6144, 8192]);
         return [name, { name, labels, taints: [], cordoned: false, cpu, memory }];
       }),
     );
-    world.on(pods, ({ object }) => object.spec.nodeName && this.#recordState());
+    world.on(pods, ({ object }) => {
+      if (object.spec.nodeName) this.#recordState();
+    });
   }
 
   /** Leaves out the idle nodes, of which there can be a thousand. */
@@ -85,15 +88,15 @@ export class Cell {
   /** The `nodes` export of drydock.ts, for one incarnation. */
   client(replica: string, onExamine: () => void): object {
     const { recording } = this.#world;
-    let seen = this.#changes.length;
+    let reportedChanges = this.#changes.length;
     return {
       names: () => {
         recording?.note(replica, `calls nodes.names(): ${this.machines.size} names`, 'read');
         return [...this.machines.keys()];
       },
       changed: () => {
-        const names = [...new Set(this.#changes.slice(seen))];
-        seen = this.#changes.length;
+        const names = [...new Set(this.#changes.slice(reportedChanges))];
+        reportedChanges = this.#changes.length;
         recording?.note(replica, `calls nodes.changed(): ${names.join(', ') || 'none'}`, 'read');
         return names;
       },
@@ -163,6 +166,7 @@ export class Cell {
     return first && this.machines.get(first[0]);
   }
 
+  /** Adds a pod's requests to `used`. */
   plus({ metadata }: Pod, used: Resources = { cpu: 0, memory: 0 }): Resources {
     const { cpu = 0, memory = 0 } = this.#requests.get(qualifiedName(metadata)) ?? {};
     return { cpu: used.cpu + cpu, memory: used.memory + memory };

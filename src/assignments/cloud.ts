@@ -11,12 +11,24 @@ function sizeOf(size: unknown): number {
   throw rejection('Invalid', `size must be a positive number, not ${JSON.stringify(size)}`);
 }
 
+const uidPattern = /(?<start>[0-9a-f]{8})(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/g;
+/** A quotation mark with any colon or comma that follows it, or a bare comma. */
+const jsonPunctuation = /"([:,]?)|,/g;
+const maxBriefLength = 200;
+const maxCallLatencyMs = 400;
+const maxListLatencyMs = 2000;
+
+/** Drops a quotation mark, and puts a space after a colon or comma. */
+function spaced(match: string, separator = match): string {
+  return separator === '' ? '' : `${separator} `;
+}
+
 /** A value on one short line. A UID is cut to the eight digits that reports show. */
 const brief = (value: unknown) =>
   (JSON.stringify(value) ?? '')
-    .replace(/([0-9a-f]{8})(-[0-9a-f]{4}){3}-[0-9a-f]{12}/g, '$1…')
-    .replace(/"([:,]?)|,/g, (match, mark = match) => mark && `${mark} `)
-    .slice(0, 200);
+    .replace(uidPattern, '$<start>…')
+    .replace(jsonPunctuation, spaced)
+    .slice(0, maxBriefLength);
 
 type CreateOptions = Partial<Instance> & { idempotencyKey?: string };
 
@@ -35,8 +47,8 @@ export class Cloud {
 
   constructor(world: ScenarioRun, calls: Interceptor) {
     this.#world = world;
-    this.#service = new ExternalService(world, calls, 'cloud', 400);
-    this.#listing = new ExternalService(world, calls, 'cloud list', 2000);
+    this.#service = new ExternalService(world, calls, 'cloud', maxCallLatencyMs);
+    this.#listing = new ExternalService(world, calls, 'cloud list', maxListLatencyMs);
     this.#recordState();
   }
 

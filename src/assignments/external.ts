@@ -7,6 +7,9 @@ import type { ScenarioRun } from './world.ts';
 
 /** Only the first calls of a phase can fail, which bounds the backoff of a correct program. */
 const faultyCalls = 10;
+const chances = { failure: 0.1, lateRequest: 0.15, lostResponse: 0.15, crash: 0.08 };
+const minLateMs = 2000;
+const lateSpreadMs = 6000;
 
 /** An error that the service returned: the call had no effect. */
 export const rejection = (reason: string, message: string): Error => Object.assign(new Error(message), { reason });
@@ -42,6 +45,7 @@ export class ExternalService {
     } finally {
       await this.#latency();
       await replica.paused;
+      // A crashed replica never gets the response.
       if (!replica.alive) await new Promise(() => {});
     }
   }
@@ -57,19 +61,19 @@ export class ExternalService {
     };
     const fail = (error: Error) => this.read<never>(replica, call, () => raise(error));
     recording?.note(replica.name, `calls ${call}`);
-    if (occurs('failed requests', 0.1, `gets an error for ${call}, which has no effect`))
+    if (occurs('failed requests', chances.failure, `gets an error for ${call}, which has no effect`))
       return fail(unavailable(call));
-    const late = occurs('late requests', 0.15, `gets a timeout for ${call}, which arrives later`);
+    const late = occurs('late requests', chances.lateRequest, `gets a timeout for ${call}, which arrives later`);
     if (late) {
-      const arrival = this.#world.sleep(2000 + 6000 * late.random.next());
+      const arrival = this.#world.sleep(minLateMs + lateSpreadMs * late.random.next());
       arrival.then(recording?.bind(effect) ?? effect).catch(() => {}); // the caller has had its timeout
       return fail(timeout(call));
     }
-    if (occurs('lost responses', 0.15, `loses the response to ${call}, which has been processed`))
+    if (occurs('lost responses', chances.lostResponse, `loses the response to ${call}, which has been processed`))
       return this.read(replica, call, effect).then(() => raise(timeout(call)));
-    const crashes = occurs('crashes', 0.08, `crashes just after sending ${call}`);
+    const crashes = occurs('crashes', chances.crash, `crashes just after sending ${call}`);
     const response = this.read(replica, call, effect);
-    // The program is still on the stack.
+    // The crash is deferred, because the program's code is still on the call stack.
     if (crashes) this.#world.simulation.after(0, replica.die);
     return response;
   }

@@ -8,11 +8,17 @@ import type { ScenarioRun } from './world.ts';
 /** Only the first writes and watch events of a phase fail at random, which bounds the backoff of a correct program. */
 const maxFaultyWrites = 12;
 const maxFaultyEvents = 4;
+const minStallMs = 500;
 const maxStallMs = 6000;
 const maxDelayMs = 2000;
+const chances = { crash: 0.06, lostResponse: 0.1, failure: 0.1, conflict: 0.2, staleCache: 0.2, slowResponse: 0.05 };
+/** The share of crashes that occur after the request has been sent. */
+const crashAfterSendShare = 0.7;
+
+const apiAndNamespacePrefix = /^\/(api|apis\/[^/]+)\/[^/]+\/(namespaces\/[^/]+\/)?/;
 
 /** "pods/web-0" for "/api/v1/namespaces/default/pods/web-0". */
-const shortPath = (path: string) => path.replace(/^\/(api|apis\/[^/]+)\/[^/]+\/(namespaces\/[^/]+\/)?/, '');
+const shortPath = (path: string) => path.replace(apiAndNamespacePrefix, '');
 
 /** `otherClient` causes conflicts, by updating an object just before the program does. */
 export function createFaultPolicy(faults: Faults, otherClient: RestClient): FaultPolicy {
@@ -29,29 +35,29 @@ export function createFaultPolicy(faults: Faults, otherClient: RestClient): Faul
       const request = `${method} ${shortPath(path)}`;
       const draw = (kind: FaultKind, probability: number) =>
         faults.draw(kind, `write ${ordinal}`, ordinal > maxFaultyWrites ? 0 : probability, `${name} ${request}`);
-      const crash = draw('crashes', 0.06);
+      const crash = draw('crashes', chances.crash);
       if (crash) {
-        const when = crash.scripted || crash.random.next() < 0.7 ? 'after' : 'before';
+        const when = crash.scripted || crash.random.next() < crashAfterSendShare ? 'after' : 'before';
         crash.report(name, `crashes just ${when} sending ${request}`);
         return `crash-${when}`;
       }
-      const lost = draw('lost responses', 0.1);
+      const lost = draw('lost responses', chances.lostResponse);
       lost?.report(name, `loses the response to ${request}, which the API server has processed`);
       if (lost) return 'lost-response';
-      const failed = draw('failed requests', 0.1);
+      const failed = draw('failed requests', chances.failure);
       failed?.report(name, `gets a 500 error for ${request}, which has no effect`);
       if (failed) return 'server-error';
-      const conflict = method === 'PUT' ? draw('conflicts', 0.2) : undefined;
+      const conflict = method === 'PUT' ? draw('conflicts', chances.conflict) : undefined;
       conflict?.report(name, `sends ${request} just after another client has changed the object`);
       return conflict && causeConflict(path);
     },
     watch({ name }, path) {
       const watch = `${name} ${shortPath(path)}`;
       const ordinal = faults.count(watch);
-      const probability = ordinal > maxFaultyEvents ? 0 : 0.2;
+      const probability = ordinal > maxFaultyEvents ? 0 : chances.staleCache;
       const stale = faults.draw('stale caches', `${watch} ${ordinal}`, probability, `${name} WATCH ${shortPath(path)}`);
       if (!stale) return undefined;
-      const lag = stale.scripted?.ms ?? 500 + (maxStallMs - 500) * stale.random.next();
+      const lag = stale.scripted?.ms ?? minStallMs + (maxStallMs - minStallMs) * stale.random.next();
       stale.report(name, `has a stale cache of ${shortPath(path)} for ${(lag / 1000).toFixed(1)} s`);
       return { fault: stale.scripted ? 'outage' : 'stall', lag };
     },
@@ -71,7 +77,8 @@ export function delayResponses(world: ScenarioRun, baseLatencyMs?: number): void
   world.replicas.delayResponse = ({ name }, method, url) => {
     const request = describeRequest(method, url);
     const slow =
-      request && faults.draw('slow responses', `request ${faults.count('request')}`, 0.05, `${name} ${request}`);
+      request &&
+      faults.draw('slow responses', `request ${faults.count('request')}`, chances.slowResponse, `${name} ${request}`);
     if (!slow) return baseLatencyMs ? world.sleep(baseLatencyMs) : undefined;
     const ms = slow.scripted?.ms ?? maxDelayMs * slow.random.next();
     slow.report(name, `waits ${(ms / 1000).toFixed(1)} s for the response to ${request}`);

@@ -38,10 +38,13 @@ export interface DrawnFault {
   report(component: string, what: string): void;
 }
 
+const fnvOffsetBasis = 0x811c9dc5;
+const fnvPrime = 0x01000193;
+
 /** An independent source for each topic of a seed. */
 export function randomFor(seed: number, topic: string): Random {
-  let hash = 0x811c9dc5;
-  for (const character of `${seed} ${topic}`) hash = Math.imul(hash ^ character.charCodeAt(0), 0x01000193);
+  let hash = fnvOffsetBasis;
+  for (const character of `${seed} ${topic}`) hash = Math.imul(hash ^ character.charCodeAt(0), fnvPrime);
   return seededRandom(hash);
 }
 
@@ -100,7 +103,8 @@ export class Faults {
     const id = `${this.#phase}/${point}/${kind}`;
     if (!this.#active || !kinds.includes(kind)) return undefined;
     const scripted = this.#scriptedAt(kind, subject);
-    if ((this.#script && !scripted) || (only && !only.includes(id))) return undefined;
+    if (this.#script && !scripted) return undefined;
+    if (only && !only.includes(id)) return undefined;
     const random = randomFor(seed, id);
     if (random.next() >= chance && !scripted) return undefined;
     if (scripted?.ms) this.endsAt = Math.max(this.endsAt, elapsed() + scripted.ms);
@@ -113,7 +117,8 @@ export class Faults {
 
   #scriptedAt(drawn: string, subject: string): ScriptedFault | undefined {
     return this.#script?.find(({ kind, at, skip = 0, times = 1 }, index) => {
-      if (kind !== drawn || at?.test(subject) === false) return false;
+      if (kind !== drawn) return false;
+      if (at && !at.test(subject)) return false;
       const match = this.count(`scripted ${index}`);
       return match > skip && match <= skip + times;
     });

@@ -28,7 +28,8 @@ export function beginIncident(
 ): boolean {
   replicas.clearErrors();
   faults.nextPhase();
-  const fault = faults.draw(kind, 'incident', 1);
+  const certain = 1;
+  const fault = faults.draw(kind, 'incident', certain);
   fault?.report(replica, what);
   faults.nextPhase(fault ? script : []);
   return Boolean(fault);

@@ -60,7 +60,9 @@ export class Interceptor {
       const response = new Promise((resolve, reject) =>
         caught({
           replica,
-          arrive: async () => void (await Promise.allSettled([send(), this.#world.sleep(apiLatencyMs)])),
+          arrive: async () => {
+            await Promise.allSettled([send(), this.#world.sleep(apiLatencyMs)]);
+          },
           respond: () => void send().then(resolve, reject),
           timeOut: () => {
             this.#note(replica, `gets a timeout for ${call}`);
@@ -91,11 +93,15 @@ export class Interceptor {
     return Boolean(failed);
   }
 
+  /** Handles the next matching call. Resolves to what the handler passes to `caught`, or undefined after `waitMs`. */
   #next<T>(pattern: RegExp, waitMs: number, handler: (caught: (value: T) => void) => Rule['handle']) {
     return new Promise<T | undefined>((resolve) => {
       const rule = { pattern, times: 1, handle: handler(resolve) };
       this.#rules.add(rule);
-      this.#world.simulation.after(waitMs, () => this.#rules.delete(rule) && resolve(undefined));
+      this.#world.simulation.after(waitMs, () => {
+        const wasUnmatched = this.#rules.delete(rule);
+        if (wasUnmatched) resolve(undefined);
+      });
     });
   }
 

@@ -19,6 +19,9 @@ import { incidents } from './election/incidents.ts';
 import { beginIncident, incidentsFor } from './incidents.ts';
 import type { ScenarioRun } from './world.ts';
 
+const longRunMs = 130_000;
+const seedsWithoutIncidents = 4;
+
 /** One clock is ahead and one behind, by more than a run lasts. */
 function drawSkews({ faults, random }: ScenarioRun): Map<string, number> {
   const skews = new Map<string, number>();
@@ -26,9 +29,10 @@ function drawSkews({ faults, random }: ScenarioRun): Map<string, number> {
   for (const [index, name] of shuffled(random, names).slice(1).entries()) {
     const skew = faults.draw('clock skew', name, 1);
     if (!skew) continue;
+    const isAhead = index > 0;
     const hours = 1 + 2 * skew.random.next();
-    skew.report(name, `has a clock that is ${hours.toFixed(1)} hours ${index ? 'ahead' : 'behind'}`);
-    skews.set(name, Math.round((index ? hours : -hours) * hourMs));
+    skew.report(name, `has a clock that is ${hours.toFixed(1)} hours ${isAhead ? 'ahead' : 'behind'}`);
+    skews.set(name, Math.round((isAhead ? hours : -hours) * hourMs));
   }
   faults.stop();
   return skews;
@@ -54,12 +58,13 @@ async function scenario(world: ScenarioRun): Promise<void> {
     const hint = replicas.errorHint();
     return world.violate(progress, `No replica has tried to acquire the Lease for 9 s.${hint}`, election.culprit());
   }
+  // With an even seed, the backup job acquires the Lease first and then releases it.
   if (simulation.seed % 2 === 0) {
     await group.runJob(first, 0, simulation.seed % 4 === 0 ? 'empty' : 'absent');
     await election.requireAcquisition();
   } else first.respond();
   // A leader that resigns by itself shows only in a long run.
-  await election.settle(simulation.seed % stage.seeds === 0 ? 130_000 : undefined);
+  await election.settle(simulation.seed % stage.seeds === 0 ? longRunMs : undefined);
 
   for (const incident of incidentsFor(world, incidents))
     for (const again of [false, true]) {
@@ -78,7 +83,8 @@ const errors = ['stale caches', 'failed requests', 'lost responses', 'conflicts'
 const partitions = [...errors, 'slow calls', 'partitions', 'clock skew'];
 const properties = [expiry, leadership, ownership, progress];
 /** One seed for each incident. */
-const seedsFor = (faults: string[]) => incidents.filter(({ kind }) => faults.includes(kind)).length || 4;
+const seedsFor = (faults: string[]) =>
+  incidents.filter(({ kind }) => faults.includes(kind)).length || seedsWithoutIncidents;
 
 export const leaderElection: Assignment = {
   stages: [

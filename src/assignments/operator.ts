@@ -53,6 +53,7 @@ async function scenario(world: ScenarioRun): Promise<void> {
   actors.cloud.createForOtherTeam(sizes[1], { 'cost-center': 'analytics' });
   for (const incident of incidentsFor(world, incidents)) await playIncident(actors, incident);
   await playRandomRound(actors);
+  // Only one seed of a default run checks that the program becomes idle.
   if (simulation.seed % stage.seeds !== 0) return;
   await actors.create();
   await actors.endRound();

@@ -123,13 +123,13 @@ export class Recording {
       return { seq, object: { ...object, metadata }, deleted: gone };
     });
     const violationSeq = this.#violationSeq;
-    const [events, external, log] = [[...this.#events], [...this.#external], [...this.#log]];
+    const events = [...this.#events];
     return {
       start: this.#start,
       events,
       changes,
-      external,
-      log,
+      external: [...this.#external],
+      log: [...this.#log],
       calls: { ...this.#calls },
       replicas: new Set(events.map(({ component }) => component).filter(isReplica)).size,
       ...(violationSeq && { violationSeq, culprit: this.#culprit }),

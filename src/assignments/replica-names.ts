@@ -15,6 +15,7 @@ export function nameReplicas(text: string, count: number, style?: 'short'): stri
     if (!number) return match;
     const name = count > 1 ? `replica ${number}${suffix}` : 'your program';
     suffix = '';
-    return /(^|\. )$/.test(text.slice(0, offset)) ? name.charAt(0).toUpperCase() + name.slice(1) : name;
+    const startsSentence = /(^|\. )$/.test(text.slice(0, offset));
+    return startsSentence ? name.charAt(0).toUpperCase() + name.slice(1) : name;
   });
 }

@@ -32,6 +32,10 @@ export interface Program {
 
 const computeBudget = 3000;
 const requestBudget = 2000;
+const minRestartMs = 1000;
+const restartSpreadMs = 4000;
+const maxErrorLength = 500;
+const maxRejectionLength = 300;
 /** BadRequest, Forbidden and Invalid. No fault causes these, and no retry fixes them. */
 const rejections = [400, 403, 422];
 
@@ -83,7 +87,8 @@ export class Replicas {
     const uncaught = this.#lastError ? ` The program's last uncaught error: ${this.#lastError}` : '';
     if (!this.#lastRejection) return uncaught;
     const { request, message } = this.#lastRejection;
-    return ` The program's last rejected request: ${request}${uncaught.includes(message) ? '' : `: ${message}`}.${uncaught}`;
+    const reason = uncaught.includes(message) ? '' : `: ${message}`;
+    return ` The program's last rejected request: ${request}${reason}.${uncaught}`;
   }
 
   clearErrors(): void {
@@ -107,18 +112,22 @@ export class Replicas {
     const die = () => {
       if (!replica.alive) return;
       stop();
-      cancelRestart = world.simulation.after(1000 + 4000 * env.random.next(), () => this.start(name));
+      cancelRestart = world.simulation.after(minRestartMs + restartSpreadMs * env.random.next(), () =>
+        this.start(name),
+      );
     };
     const env = world.env(name, (input, init) => this.#fetchUnlessPaused(replica, input, init));
     const replica: Replica = { name, env, alive: true, mute: false, die };
-    const print = (text: string) => void (replica.alive && recording?.print(name, text));
+    const print = (text: string) => {
+      if (replica.alive) recording?.print(name, text);
+    };
     const sandbox = new Sandbox({
       engine: this.#program.engine,
       env,
       budget: this.#budget,
       print,
       onError: (message) => {
-        this.#lastError = message.slice(0, 500);
+        this.#lastError = message.slice(0, maxErrorLength);
       },
       onFailure: (error) => world.fail(error),
       traceCall: recording && ((lines, call) => recording.during(recording.newCall(lines), call)),
@@ -163,12 +172,13 @@ export class Replicas {
     const response = await this.#fetch(sender, input, init).finally(async () => {
       await delay;
       await replica.paused;
+      // A crashed replica never gets the response.
       if (!replica.alive) await new Promise(() => {});
     });
     const request = rejections.includes(response.status) && describeRequest(method, input);
     if (request) {
       const { message = '' } = (await response.clone().json()) as { message?: string };
-      this.#lastRejection = { request, message: message.slice(0, 300) };
+      this.#lastRejection = { request, message: message.slice(0, maxRejectionLength) };
     }
     return response;
   }

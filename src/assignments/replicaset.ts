@@ -12,6 +12,8 @@ import { errorKinds, failing, longStallMs, secondReplica, stagesFrom } from './w
 const creation = /(POST|PATCH) pods/;
 const deletion = /DELETE pods/;
 const statusUpdate = /PUT replicasets/;
+/** The grace period of a forced deletion, in seconds. */
+const immediately = 0;
 const stalePods = (ms: number, skip = 0): ScriptedFault => ({ kind: 'stale caches', at: /WATCH pods/, ms, skip });
 
 async function scaling({ addForeignPods, setUp, round, rounds, scale, changeTemplate, wake }: Driver) {
@@ -47,7 +49,7 @@ async function podStates({ setUp, round, others, active, scale, deletePod, keepN
 async function owners({ world, setUp, round, others, active, create, deleteSet, deletePod }: Driver) {
   await setUp(2);
   await round([], () => others.coOwn(pods, active()[1]));
-  await round([], () => deletePod(active()[0], 0));
+  await round([], () => deletePod(active()[0], immediately));
   await round([], () => deleteSet().then(() => create('web', 2)));
   await round([], async () => {
     await deleteSet();
@@ -88,7 +90,7 @@ async function failedRequests({ setUp, round, others, active, scale }: Driver) {
 async function interruptions({ setUp, round, active, scale, deletePod, wake }: Driver) {
   await setUp(1);
   await round([{ kind: 'crashes', at: creation }], () => scale(3));
-  await round([{ kind: 'crashes' }], () => deletePod(active()[0], 0));
+  await round([{ kind: 'crashes' }], () => deletePod(active()[0], immediately));
   await round([{ kind: 'crashes', at: deletion }], () => scale(1));
   await round([{ kind: 'lost responses', at: creation, skip: 1 }], () => scale(4));
   await round([{ kind: 'lost responses', at: deletion }], () => scale(2));
@@ -123,7 +125,7 @@ async function partialViews({ world, setUp, round, active, scale, deletePod, wak
   await round([{ kind: 'slow responses', at: creation, ms: 5000 }], async () => {
     await scale(6);
     await world.until(() => active().length === 6, 30_000);
-    await deletePod(active()[5], 0);
+    await deletePod(active()[5], immediately);
   });
 }
 

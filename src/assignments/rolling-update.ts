@@ -1,5 +1,7 @@
 // Assignment: a Deployment controller that replaces pods within maxSurge and maxUnavailable. These are its test cases;
 // workloads/rollout-checker.ts has the properties.
+//
+// A strategy, which `setUp` takes, is written [replicas, maxSurge, maxUnavailable].
 
 import type { ReplicaSet } from '../api/generated/types.ts';
 import { pods, replicaSets } from '../client/index.ts';
@@ -10,7 +12,9 @@ import { disagreementMs, properties } from './workloads/rollout-checker.ts';
 import { broken, type RolloutDriver as Driver, type Strategy, startRolloutDriver } from './workloads/rollout-driver.ts';
 import { errorKinds, failing, longStallMs, secondReplica, stagesFrom } from './workloads/stages.ts';
 
-const [v1, v2, v3] = [{ image: 'api:1' }, { image: 'api:2' }, { image: 'api:3' }];
+const v1 = { image: 'api:1' };
+const v2 = { image: 'api:2' };
+const v3 = { image: 'api:3' };
 /** Long enough for a rollout to get as far as it can. */
 const settleMs = 25_000;
 const anyWrite = /(POST|PUT|PATCH) replicasets/;

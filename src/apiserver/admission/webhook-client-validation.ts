@@ -11,16 +11,16 @@ export interface WebhookClient {
 }
 
 export function validateWebhookClient({ url, service }: WebhookClient, at: FieldPath): FieldErrorList {
-  if ((url === undefined) === (service === undefined))
-    return [required(at, 'exactly one of url or service is required')];
+  const hasBothOrNeither = (url === undefined) === (service === undefined);
+  if (hasBothOrNeither) return [required(at, 'exactly one of url or service is required')];
   if (url !== undefined) return validateUrl(url, at.child('url'));
   const errors: FieldErrorList = [];
   const where = at.child('service');
   // Upstream swaps name and namespace in these errors.
   if (!service?.namespace) errors.push(required(where.child('name')));
   if (!service?.name) errors.push(required(where.child('namespace')));
-  for (const wrong of isValidPortNum(service?.port ?? 443))
-    errors.push(invalid(where.child('port'), service?.port, `port is not valid: ${wrong}`));
+  for (const problem of isValidPortNum(service?.port ?? 443))
+    errors.push(invalid(where.child('port'), service?.port, `port is not valid: ${problem}`));
   errors.push(...validatePath(service?.path, where.child('path')));
   return errors;
 }
@@ -33,7 +33,7 @@ function validatePath(text: string | undefined, at: FieldPath): FieldErrorList {
   if (segments[segments.length - 1] === '') segments.pop();
   for (const [i, segment] of segments.entries()) {
     if (segment === '') errors.push(invalid(at, text, `segment[${i}] may not be empty`));
-    else for (const wrong of isDns1123Subdomain(segment)) errors.push(invalid(at, text, `segment[${i}]: ${wrong}`));
+    else for (const problem of isDns1123Subdomain(segment)) errors.push(invalid(at, text, `segment[${i}]: ${problem}`));
   }
   return errors;
 }

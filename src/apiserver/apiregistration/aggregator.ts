@@ -34,7 +34,7 @@ export function passOnToRemote(core: Dependencies, context: RequestContext): Pro
   if (root !== 'apis' || !version) return undefined;
   const remote = remoteServices(core).find(({ spec }) => spec?.group === ofGroup && spec?.version === version);
   if (!remote) return undefined;
-  // It may ignore dryRun, and store a half-typed object.
+  // A background write is a dry run of text that is still being edited. The remote server might ignore dryRun.
   if (context.background && context.request.method !== 'GET')
     throw newBadRequest(`The extension API server ${webhookSkipped}`);
   return readBody(context.request).then((body) =>
@@ -43,6 +43,9 @@ export function passOnToRemote(core: Dependencies, context: RequestContext): Pro
     }),
   );
 }
+
+/** The client's headers that are not forwarded, which include all that could assert an identity. */
+const droppedHeader = /^(x.remote.|impersonate-|host$|accept-encoding$)/;
 
 /** Header values are byte strings, so text is encoded as UTF-8. */
 const asBytes = (text: string) => String.fromCharCode(...new TextEncoder().encode(text));
@@ -57,9 +60,7 @@ export async function requestRemote(
   const { namespace = '', name = '', port = 443 } = spec?.service ?? {};
   const { request, url, user } = context;
   const host = `${name}.${namespace}.svc`;
-  const headers = [...headersFor(request)].filter(
-    ([header]) => !/^(x.remote.|impersonate-|host$|accept-encoding$)/.test(header),
-  );
+  const headers = [...headersFor(request)].filter(([header]) => !droppedHeader.test(header));
   const addHeader = (header: string, values: readonly string[]) =>
     headers.push(...values.map((value): [string, string] => [header, asBytes(value)]));
   addHeader('host', [host]);
@@ -70,7 +71,7 @@ export async function requestRemote(
   // The Headers constructor rejects line breaks, which prevents header injection.
   const sent = new Headers(headers);
   const endpoint = await pickEndpoint(core, context, namespace, name, String(port));
-  const plain = await dialFrom(core, context, endpoint.node, endpoint.address, endpoint.port, signal);
-  const connection = spec?.caBundle ? await secured(core, plain, host, textOfBase64(spec.caBundle)) : plain;
+  const tcp = await dialFrom(core, context, endpoint.node, endpoint.address, endpoint.port, signal);
+  const connection = spec?.caBundle ? await secured(core, tcp, host, textOfBase64(spec.caBundle)) : tcp;
   return exchangeHttp(connection, { method: request.method, path: url.pathname + url.search, headers: sent, body });
 }

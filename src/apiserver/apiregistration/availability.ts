@@ -11,7 +11,8 @@ import { remoteServices, requestRemote } from './aggregator.ts';
 import { group } from './objects.ts';
 
 const timeoutMs = 5000;
-const againMs = 10_000;
+const settleDelayMs = 1000;
+const pollIntervalMs = 10_000;
 
 /** Watches APIServices until stopped. */
 export function keepAvailability(
@@ -23,17 +24,17 @@ export function keepAvailability(
 
   async function settle(): Promise<void> {
     cancel();
-    const mine = ++round;
+    const thisRound = ++round;
     const found = await Promise.all(remoteServices(core).map((service) => check(core, service)));
-    if (mine !== round || core.stopping) return;
-    core.remoteApis = found.flatMap((each) => each ?? []);
-    if (found.length > 0) cancel = core.env.clock.after(againMs, settle);
+    if (thisRound !== round || core.stopping) return;
+    core.remoteApis = found.filter((api) => api !== undefined);
+    if (found.length > 0) cancel = core.env.clock.after(pollIntervalMs, settle);
   }
 
   const keeping = keep(core, {
     stamp: () => `${core.store.cache.collection(storagePrefix).changes}`,
     settle,
-    delay: 1000,
+    delay: settleDelayMs,
   });
   return {
     stop() {
@@ -55,11 +56,11 @@ async function check(
     const response = await requestRemote(core, ownContext(core, 'GET', path), service, new Uint8Array(), signal);
     const text = await response.text();
     if (!response.ok) throw new Error(`bad status from ${path}: ${response.status}`);
-    const resources = listed((JSON.parse(text) as APIResourceList).resources ?? []);
+    const resources = normalizeResources((JSON.parse(text) as APIResourceList).resources ?? []);
     await report(core, service, 'Passed', 'all checks passed');
     return { group: name, version, resources };
   } catch (error) {
-    await report(core, service, ...whyNot(service, messageOf(error)));
+    await report(core, service, ...unavailableCondition(service, messageOf(error)));
     return undefined;
   } finally {
     cancel();
@@ -67,7 +68,7 @@ async function check(
 }
 
 /** Normalizes a backend's resource list so that it cannot break discovery for clients. Throws if malformed. */
-const listed = (resources: APIResource[]): RemoteApi['resources'] =>
+const normalizeResources = (resources: APIResource[]): RemoteApi['resources'] =>
   resources
     .filter(({ name }) => !name.includes('/'))
     .map(({ name, singularName = '', kind = '', namespaced, verbs, shortNames, categories }) => ({
@@ -80,7 +81,7 @@ const listed = (resources: APIResource[]): RemoteApi['resources'] =>
       categories: (categories ?? []).map(String),
     }));
 
-function whyNot({ spec }: APIService, error: string): [reason: string, message: string] {
+function unavailableCondition({ spec }: APIService, error: string): [reason: string, message: string] {
   const { namespace, name, port = 443 } = spec?.service ?? {};
   const service = `service/${name} in "${namespace}"`;
   if (error === `services "${name}" not found`) return ['ServiceNotFound', `${service} is not present`];

@@ -49,9 +49,9 @@ function apiService(
 }
 
 export const builtInApiServices = (): KubeObject[] =>
-  Object.entries(priorities).map(([groupVersion, [first, second = 15]]) => {
+  Object.entries(priorities).map(([groupVersion, [groupPriority, versionPriority = 15]]) => {
     const [version = '', ofGroup = ''] = groupVersion.split('/').reverse();
-    return apiService(ofGroup, version, 'onstart', [first, second]);
+    return apiService(ofGroup, version, 'onstart', [groupPriority, versionPriority]);
   });
 
 /** Custom resource groups have a lower priority than all built-in groups. */

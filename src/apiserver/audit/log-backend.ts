@@ -4,13 +4,26 @@ import type { RequestContext } from '../request/context.ts';
 import type { Core } from '../server/core.ts';
 import { type AuditEvent, auditRequest } from './request-audit.ts';
 
-function legacyLine({ auditID: id, stage, verb, user = {}, impersonatedUser: as, ...event }: AuditEvent): string {
-  const { requestURI: uri, userAgent = '', requestReceivedTimestamp, sourceIPs, objectRef, responseStatus } = event;
-  const list = (groups?: string[]) => groups && JSON.stringify(groups).slice(1, -1);
+const flushDelayMs = 100;
+const maxBatchLength = 128 * 1024;
+
+function legacyLine(event: AuditEvent): string {
+  const { auditID, stage, verb, user = {}, impersonatedUser, requestURI, userAgent = '' } = event;
+  const { requestReceivedTimestamp, sourceIPs, objectRef, responseStatus } = event;
+  const quotedList = (groups?: string[]) => groups && JSON.stringify(groups).slice(1, -1);
   const fields = Object.entries({
-    ...{ id, stage, ip: sourceIPs?.[0], method: verb, user: user.username, groups: list(user.groups) },
-    ...{ as: as?.username ?? '<self>', asgroups: list(as?.groups) ?? '<lookup>', 'user-agent': userAgent },
-    ...{ namespace: objectRef?.namespace, uri, response: `${responseStatus?.code ?? '<deferred>'}` },
+    id: auditID,
+    stage,
+    ip: sourceIPs?.[0],
+    method: verb,
+    user: user.username,
+    groups: quotedList(user.groups),
+    as: impersonatedUser?.username ?? '<self>',
+    asgroups: quotedList(impersonatedUser?.groups) ?? '<lookup>',
+    'user-agent': userAgent,
+    namespace: objectRef?.namespace,
+    uri: requestURI,
+    response: `${responseStatus?.code ?? '<deferred>'}`,
   }).map(([name, value = '<none>']) => `${name}=${JSON.stringify(value)}`);
   return `${requestReceivedTimestamp} AUDIT: ${fields.join(' ')}`;
 }
@@ -22,9 +35,9 @@ export function logBackend(core: Core) {
     batch = '';
   };
   const write = (event: AuditEvent) => {
-    if (!batch) core.env.clock.after(100, flush);
+    if (!batch) core.env.clock.after(flushDelayMs, flush);
     batch += `${core.config.audit?.format === 'legacy' ? legacyLine(event) : JSON.stringify(event)}\n`;
-    if (batch.length > 2 ** 17) flush();
+    if (batch.length > maxBatchLength) flush();
   };
   return { flush, begin: (context: RequestContext, id: string) => auditRequest(core, context, id, write) };
 }

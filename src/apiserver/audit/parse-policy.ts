@@ -25,12 +25,14 @@ function* stageErrors({ omitStages = [] }: AuditPolicy | AuditRule, at: FieldPat
 
 function* ruleErrors(rule: AuditRule, at: FieldPath) {
   const { level, resources = [], namespaces = [], nonResourceURLs: urls = [] } = rule;
-  const [atLevel, atUrls, atGroups] = [at.child('level'), at.child('nonResourceURLs'), at.child('resources')];
+  const atLevel = at.child('level');
+  const atUrls = at.child('nonResourceURLs');
+  const atGroups = at.child('resources');
   if (!levels.includes(level)) yield level ? notSupported(atLevel, level, levels) : required(atLevel);
   for (const [i, url] of urls.entries()) {
-    const wrong = (detail: string) => invalid(atUrls.index(i), url, `non-resource URL ${detail}`);
-    if (url !== '*' && !url.startsWith('/')) yield wrong("rules must begin with a '/' character");
-    if (url.slice(0, -1).includes('*')) yield wrong("wildcards '*' must be the final character of the rule");
+    const invalidUrl = (detail: string) => invalid(atUrls.index(i), url, `non-resource URL ${detail}`);
+    if (url !== '*' && !url.startsWith('/')) yield invalidUrl("rules must begin with a '/' character");
+    if (url.slice(0, -1).includes('*')) yield invalidUrl("wildcards '*' must be the final character of the rule");
   }
   for (const { group, resources: kinds, resourceNames: names } of resources) {
     const problems = group && group !== '*' && isDns1123Subdomain(group).join();
@@ -45,15 +47,17 @@ function* ruleErrors(rule: AuditRule, at: FieldPath) {
 
 /** Rejects if the policy is invalid. As upstream, unknown and duplicate fields are only a warning. */
 export async function parsePolicy(text: string, warn: (message: string) => void): Promise<AuditPolicy> {
-  const { value, strictErrors: lapses } = withErrorContext('failed decoding', () => parseYamlDocument(text));
-  const policy = withErrorContext('failed decoding', () => decodeGoStruct(structs, 'v1.Policy', value, lapses));
+  const { value, strictErrors } = withErrorContext('failed decoding', () => parseYamlDocument(text));
+  const policy = withErrorContext('failed decoding', () => decodeGoStruct(structs, 'v1.Policy', value, strictErrors));
   const { apiVersion, kind = 'Policy', rules = [] } = policy as Partial<AuditPolicy> & Record<string, string>;
   if (!apiVersion) throw new Error(`unknown group version field audit.k8s.io/__internal, Kind=${kind} in policy`);
   const unregistered = `no kind "${kind}" is registered for version "${apiVersion}" in scheme "pkg/audit/scheme.go:30"`;
   if (apiVersion !== 'audit.k8s.io/v1' || kind !== 'Policy') throw new Error(`failed decoding: ${unregistered}`);
-  if (lapses[0]) warn(`Audit policy contains errors, falling back to lenient decoding: ${strictDecodingError(lapses)}`);
+  if (strictErrors.length > 0)
+    warn(`Audit policy contains errors, falling back to lenient decoding: ${strictDecodingError(strictErrors)}`);
   const inRules = rules.flatMap((rule, i) => [...ruleErrors(rule, path('rules').index(i))]);
   const errors = [...stageErrors(policy as AuditPolicy, path()), ...inRules];
-  if (errors[0] || !rules[0]) throw new Error(errors[0] ? renderErrors(errors) : 'loaded illegal policy with 0 rules');
+  if (errors.length > 0) throw new Error(renderErrors(errors));
+  if (!rules[0]) throw new Error('loaded illegal policy with 0 rules');
   return policy as AuditPolicy;
 }

@@ -18,6 +18,8 @@ import { ruleFor } from './policy.ts';
 /** Larger bodies are left out. This is upstream's default with --audit-log-truncate-enabled. */
 const maxBodyLength = 100 * 1024;
 
+const switchingProtocols = 101;
+
 const overlongUserAgent = /^(?<kept>.{1024}).+/;
 const ipAddresses = /[\da-f]*[.:][\da-f.:]+/gi;
 
@@ -52,7 +54,7 @@ export function auditRequest(core: Core, context: RequestContext, auditID: strin
   const { resource, namespace, name, group, version, subresource, verb } = info;
   const userAgent = request.headers.get('user-agent')?.replace(overlongUserAgent, '$<kept>...TRUNCATED');
   const forwarded = request.headers.get('x-forwarded-for')?.match(ipAddresses) ?? [];
-  // In upstream's order, with the fields that only the request's object has.
+  // The keys are in upstream's order. `decoded` fills in uid and resourceVersion from the request's object.
   const ref = { resource, namespace, name, uid: '', apiGroup: group, apiVersion: version, resourceVersion: '' };
   const requestReceivedTimestamp = formatMicroTime(core.env.clock.now());
   const results: { responseStatus?: object; requestObject?: KubeObject; responseObject?: KubeObject } = {};
@@ -61,7 +63,8 @@ export function auditRequest(core: Core, context: RequestContext, auditID: strin
 
   function log(stage: string): void {
     if (rule.level === 'None' || rule.omitStages?.includes(stage)) return;
-    const shown = [...annotations].filter(([key]) => rule.level !== 'Metadata' || !key.startsWith('patch.webhook.'));
+    const omitsPatches = rule.level === 'Metadata';
+    const shown = [...annotations].filter(([key]) => !(omitsPatches && key.startsWith('patch.webhook.')));
     shown.sort(([a], [b]) => (a < b ? -1 : 1));
     const isImpersonating = user !== undefined && user !== context.user;
     const { responseStatus, ...bodies } = results;
@@ -88,7 +91,11 @@ export function auditRequest(core: Core, context: RequestContext, auditID: strin
     write(nonEmpty(event));
   }
 
-  function recordBody(field: 'requestObject' | 'responseObject', json: Content | undefined, isPatch = false): void {
+  function recordBody(
+    field: 'requestObject' | 'responseObject',
+    json: Content | undefined,
+    { isPatch = false } = {},
+  ): void {
     if (!rule.level.startsWith('Request') || results[field]) return;
     if (json === undefined || json.length > maxBodyLength) annotations.set('audit.k8s.io/truncated', 'true');
     else results[field] = attempt(() => JSON.parse(bodyText(json)));
@@ -113,7 +120,7 @@ export function auditRequest(core: Core, context: RequestContext, auditID: strin
         ref[key] ||= object.metadata?.[key] ?? '';
       if (rule.level.startsWith('Request')) recordBody('requestObject', JSON.stringify(object));
     },
-    patched: (patch: Content) => recordBody('requestObject', patch, true),
+    patched: (patch: Content) => recordBody('requestObject', patch, { isPatch: true }),
     webhookCalled(
       round: number,
       index: number,
@@ -134,7 +141,7 @@ export function auditRequest(core: Core, context: RequestContext, auditID: strin
       const mayBeStatus = !response.ok || verb === 'delete' || (verb === 'create' && subresource);
       const body = json && mayBeStatus ? attempt(() => JSON.parse(bodyText(json))) : undefined;
       const { status, message, reason, details }: Status = body?.kind === 'Status' ? body : {};
-      const code = response.headers.get('content-type') === channelStreamType ? 101 : response.status;
+      const code = response.headers.get('content-type') === channelStreamType ? switchingProtocols : response.status;
       results.responseStatus = { metadata: {}, status, message, reason, details, code };
       const hasObject = status || (info.path.startsWith('/api') && !isLongRunning);
       if (rule.level === 'RequestResponse' && hasObject) recordBody('responseObject', json);

@@ -6,6 +6,9 @@ import { textOfBase64 } from '../../lib/encoding/base64.ts';
 import { attempt } from '../../lib/errors.ts';
 import type { UserInfo } from '../request/context.ts';
 
+const maxCachedCertificates = 1000;
+const bearerHeader = /^bearer +(?<token>\S+)\s*$/i;
+
 export interface StaticToken {
   token: string;
   user: string;
@@ -54,12 +57,11 @@ export class Authenticator {
   async authenticate(request: Request): Promise<UserInfo> {
     const forwarded = request.headers.get(certificateHeader);
     const certificate = forwarded && (await this.#certificate(forwarded));
-    if (certificate && certificate !== 'worthless') return certificate;
+    if (certificate && certificate !== 'untrusted') return certificate;
     const header = request.headers.get('authorization') ?? '';
-    const match = /^bearer +(\S+)\s*$/i.exec(header);
-    const token = match?.[1] ?? webSocketToken(request);
+    const token = bearerHeader.exec(header)?.groups?.['token'] ?? webSocketToken(request);
     if (token === undefined) {
-      if (certificate === 'worthless' || /^bearer/i.test(header) || !this.#allowAnonymous) throw newUnauthorized();
+      if (certificate === 'untrusted' || /^bearer/i.test(header) || !this.#allowAnonymous) throw newUnauthorized();
       return anonymous;
     }
     const known = await this.identify(token);
@@ -68,16 +70,17 @@ export class Authenticator {
   }
 
   /** The identity asserted by the proxy. An untrusted certificate does not fall back to anonymous access. */
-  async #certificate(header: string): Promise<UserInfo | 'worthless' | undefined> {
+  async #certificate(header: string): Promise<UserInfo | 'untrusted' | undefined> {
     const known = this.#certified.get(header);
     if (known) return known;
-    const [given, encoded = ''] = header.split(' ');
-    if (given !== this.#frontKey) return undefined;
-    if (encoded === '-') return 'worthless';
+    const [frontKey, encoded = ''] = header.split(' ');
+    if (frontKey !== this.#frontKey) return undefined;
+    // The proxy sends "-" for a certificate that it could not verify.
+    if (encoded === '-') return 'untrusted';
     // Not cached, because the certificate expires.
-    if (encoded.startsWith('x509.')) return this.#holder(encoded, true).then((user) => user ?? 'worthless');
+    if (encoded.startsWith('x509.')) return this.#holder(encoded, true).then((user) => user ?? 'untrusted');
     const user = certified(JSON.parse(textOfBase64(encoded)) as Certified);
-    if (this.#certified.size >= 1000) this.#certified.clear();
+    if (this.#certified.size >= maxCachedCertificates) this.#certified.clear();
     this.#certified.set(header, user);
     return user;
   }

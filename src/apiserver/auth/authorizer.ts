@@ -68,9 +68,9 @@ const entities: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', 
 
 /** `User "x" cannot list resource "pods" in API group "" in the namespace "default"`, HTML-escaped. */
 export const forbiddenMessage = (attributes: AuthorizationAttributes): string =>
-  plainMessage(attributes).replace(/[&<>]/g, (c) => entities[c] as string);
+  unescapedMessage(attributes).replace(/[&<>]/g, (c) => entities[c] as string);
 
-function plainMessage(attributes: AuthorizationAttributes): string {
+function unescapedMessage(attributes: AuthorizationAttributes): string {
   const { user, verb, isResource, namespace, group, resource, subresource, path } = attributes;
   const who = `User ${JSON.stringify(user.name)}`;
   if (!isResource) return `${who} cannot ${verb} path ${JSON.stringify(path)}`;

@@ -16,7 +16,8 @@ const extraPrefix = 'impersonate-extra-';
 const accountName = /^system:serviceaccount:([^:]+):([^:]+)$/;
 const nodeNameKey = 'authentication.kubernetes.io/node-name';
 /** With this many values or more, wildcard permission is checked first. */
-const many = 4;
+const wildcardThreshold = 4;
+const maxCachedUsers = 10_000;
 
 const nodeOf = (name: string): string | undefined => {
   const node = name.startsWith('system:node:') ? name.slice('system:node:'.length) : '';
@@ -57,20 +58,21 @@ export async function impersonate(core: Pick<Core, 'authorizer'>, context: Reque
   const attributes = attributesOf(context.user, context.info, context.url.searchParams);
   const cache = getOrInsert(lastModes, core, () => new Map());
   const last = cache.get(context.user.name);
-  let first: unknown;
-  for (const mode of last ? [last, ...modes.filter((mode) => mode !== last)] : modes) {
+  const orderedModes = last ? [last, ...modes.filter((mode) => mode !== last)] : modes;
+  let firstError: unknown;
+  for (const mode of orderedModes) {
     if (!mode.applies(wanted, context.user)) continue;
     try {
       const user = attempt(core, mode, wanted, attributes);
-      if (cache.size >= 10_000) cache.clear();
+      if (cache.size >= maxCachedUsers) cache.clear();
       cache.set(context.user.name, mode);
       context.user = user;
       return;
     } catch (error) {
-      first ??= error;
+      firstError ??= error;
     }
   }
-  throw first;
+  throw firstError;
 }
 
 /** The identity in the impersonation headers, if any. Throws BadRequest. */
@@ -98,12 +100,16 @@ function wantedUser(headers: Headers): UserInfo | undefined {
   });
   if (name !== '') return { name, uid, groups, extra };
   if (uid !== '' || groups.length > 0 || Object.keys(extra).length > 0)
-    throw newBadRequest(`requested ${inGo(uid, groups, extra)} without impersonating a user name`);
+    throw newBadRequest(`requested ${formatGoUser(uid, groups, extra)} without impersonating a user name`);
   return undefined;
 }
 
 /** Formats a user without a name as Go prints it. */
-function inGo(uid: string, groups: readonly string[], extra: Readonly<Record<string, readonly string[]>>): string {
+function formatGoUser(
+  uid: string,
+  groups: readonly string[],
+  extra: Readonly<Record<string, readonly string[]>>,
+): string {
   const list = (texts: readonly string[]) => `{${texts.map((text) => JSON.stringify(text)).join(', ')}}`;
   const keys = Object.keys(extra).sort();
   const entries = keys.map((key) => `${JSON.stringify(key)}:[]string${list(extra[key] ?? [])}`);
@@ -119,7 +125,7 @@ function attempt(
   wanted: UserInfo,
   request: AuthorizationAttributes,
 ): UserInfo {
-  const modern = mode.name !== undefined;
+  const isConstrained = mode.name !== undefined;
   const asNode = mode.name === 'associated-node';
   // The node association is already verified, so the authorizer sees only the keys of the requestor's extras.
   const requester: UserInfo = asNode
@@ -128,12 +134,12 @@ function attempt(
         extra: { 'authentication.kubernetes.io/associated-node-keys': Object.keys(request.user.extra).sort() },
       }
     : request.user;
-  if (modern)
+  if (isConstrained)
     demand(core.authorizer, { ...request, user: requester, verb: `impersonate-on:${mode.name}:${request.verb}` });
-  const group = modern ? 'authentication.k8s.io' : '';
-  const question = (resource: string, name: string, more: Partial<AuthorizationAttributes> = {}) => ({
+  const group = isConstrained ? 'authentication.k8s.io' : '';
+  const attributesFor = (resource: string, name: string, more: Partial<AuthorizationAttributes> = {}) => ({
     user: requester,
-    verb: modern ? `impersonate:${mode.name}` : 'impersonate',
+    verb: isConstrained ? `impersonate:${mode.name}` : 'impersonate',
     isResource: true,
     namespace: '',
     group,
@@ -144,11 +150,11 @@ function attempt(
     path: request.path,
     ...more,
   });
-  const may = (...args: Parameters<typeof question>) => demand(core.authorizer, question(...args));
-  const mayAll = (...args: Parameters<typeof question>) =>
-    core.authorizer.authorize(question(...args)).decision === 'allow';
-  const refuse = (why: string, ...args: Parameters<typeof question>) => {
-    const about = question(...args);
+  const requireAllowed = (...args: Parameters<typeof attributesFor>) => demand(core.authorizer, attributesFor(...args));
+  const isAllowed = (...args: Parameters<typeof attributesFor>) =>
+    core.authorizer.authorize(attributesFor(...args)).decision === 'allow';
+  const refuse = (why: string, ...args: Parameters<typeof attributesFor>) => {
+    const about = attributesFor(...args);
     return newForbidden(
       { group: about.group, resource: about.resource },
       about.name,
@@ -158,36 +164,42 @@ function attempt(
 
   const { name, uid, groups, extra } = wanted;
   const all = [...groups];
-  const node = modern ? nodeOf(name) : undefined;
+  const node = isConstrained ? nodeOf(name) : undefined;
   const account = accountName.exec(name);
   if (account) {
     const [, namespace = '', own = ''] = account;
     if (groups.length === 0) all.push('system:serviceaccounts', `system:serviceaccounts:${namespace}`);
-    may('serviceaccounts', own, { namespace });
+    requireAllowed('serviceaccounts', own, { namespace });
   } else if (node !== undefined) {
     all.push('system:nodes');
-    may('nodes', asNode ? '*' : node);
-  } else may('users', name);
-  const extras = { group: 'authentication.k8s.io' };
-  if (uid !== '') may('uids', uid, extras);
-  if (modern) {
+    requireAllowed('nodes', asNode ? '*' : node);
+  } else requireAllowed('users', name);
+  const inAuthenticationGroup = { group: 'authentication.k8s.io' };
+  if (uid !== '') requireAllowed('uids', uid, inAuthenticationGroup);
+  if (isConstrained) {
     if (groups.includes('')) throw refuse('impersonating the empty string group is not allowed', 'groups', '');
     if (groups.includes('system:masters'))
       throw refuse('impersonating the system:masters group is not allowed', 'groups', 'system:masters');
   }
-  if (!(modern && groups.length >= many && mayAll('groups', '*'))) for (const each of groups) may('groups', each);
-  const wrong = modern ? wrongExtra(extra) : undefined;
-  if (wrong) throw refuse(wrong, 'userextras', '', extras);
+  const allowsAnyGroup = isConstrained && groups.length >= wildcardThreshold && isAllowed('groups', '*');
+  if (!allowsAnyGroup) for (const each of groups) requireAllowed('groups', each);
+  const problem = isConstrained ? extraProblem(extra) : undefined;
+  if (problem) throw refuse(problem, 'userextras', '', inAuthenticationGroup);
   const values = Object.entries(extra).flatMap(([key, list]) => list.map((value) => [key, value] as const));
-  if (!(modern && values.length >= many && mayAll('userextras', '*', { ...extras, subresource: '*' })))
-    for (const [key, value] of values) may('userextras', value, { ...extras, subresource: key });
+  const allowsAnyExtra =
+    isConstrained &&
+    values.length >= wildcardThreshold &&
+    isAllowed('userextras', '*', { ...inAuthenticationGroup, subresource: '*' });
+  if (!allowsAnyExtra)
+    for (const [key, value] of values)
+      requireAllowed('userextras', value, { ...inAuthenticationGroup, subresource: key });
 
   const everyone = name === 'system:anonymous' ? 'system:unauthenticated' : 'system:authenticated';
   if (!all.includes(everyone) && !all.includes('system:unauthenticated')) all.push(everyone);
   return { name, uid, groups: all, extra };
 }
 
-function wrongExtra(extra: Readonly<Record<string, readonly string[]>>): string | undefined {
+function extraProblem(extra: Readonly<Record<string, readonly string[]>>): string | undefined {
   for (const [key, values] of Object.entries(extra)) {
     if (key === '') return 'impersonating the empty string key in extra is not allowed';
     const errors: FieldErrorList = [];

@@ -39,10 +39,12 @@ export const legacyClaims = ({ namespace, secret, name, uid }: LegacyAccount): L
 
 /** The user of a verified token. Undefined if its Secret lacks it, or its account was deleted or recreated. */
 export async function legacyUser(catalog: Catalog, token: string, claims: LegacyClaims): Promise<UserInfo | undefined> {
-  const [namespace, name, uid] = [claims[claim.namespace], claims[claim.name], claims[claim.uid]];
+  const namespace = claims[claim.namespace];
+  const name = claims[claim.name];
+  const uid = claims[claim.uid];
   const secret = await catalog.registry('', 'secrets').find(namespace, claims[claim.secret]);
-  const held = (secret?.object as Secret | undefined)?.data?.['token'];
-  if (secret?.object.metadata.deletionTimestamp || held !== btoa(token)) return undefined;
+  const storedToken = (secret?.object as Secret | undefined)?.data?.['token'];
+  if (secret?.object.metadata.deletionTimestamp || storedToken !== btoa(token)) return undefined;
   const account = await catalog.registry('', 'serviceaccounts').find(namespace, name);
   if (account?.object.metadata.uid !== uid || account.object.metadata.deletionTimestamp) return undefined;
   const groups = ['system:serviceaccounts', `system:serviceaccounts:${namespace}`, 'system:authenticated'];

@@ -18,7 +18,7 @@ const attachmentPrefix = '/registry/volumeattachments/';
 // Upstream's authorizer allows ResourceSlices per node, in addition to the system:node rules.
 const rules = [...nodeRules, rule('create,get,list,patch,update,delete,watch | resource.k8s.io | resourceslices')];
 const allow: Verdict = { decision: 'allow', reason: '' };
-const none = (reason: string): Verdict => ({ decision: 'none', reason });
+const noOpinion = (reason: string): Verdict => ({ decision: 'none', reason });
 
 interface References {
   pods: Set<string>;
@@ -83,7 +83,7 @@ class BoundPods implements EventSink {
 
 export function nodeAuthorizer(cache: WatchCache): Authorizer {
   let pods: BoundPods | undefined;
-  let seen = '';
+  let indexedStamp = '';
   const index = new Map<string, References>();
 
   function referencesOf(node: string): References | undefined {
@@ -91,8 +91,8 @@ export function nodeAuthorizer(cache: WatchCache): Authorizer {
     const volumes = cache.collection(volumePrefix);
     const attachments = cache.collection(attachmentPrefix);
     const stamp = `${cache.fills} ${volumes.changes} ${attachments.changes}`;
-    if (stamp !== seen || pods?.collection !== collection) index.clear();
-    seen = stamp;
+    if (stamp !== indexedStamp || pods?.collection !== collection) index.clear();
+    indexedStamp = stamp;
     if (pods?.collection !== collection) pods = new BoundPods(collection, (changed) => index.delete(changed));
     let found = index.get(node);
     if (!found) {
@@ -113,8 +113,8 @@ export function nodeAuthorizer(cache: WatchCache): Authorizer {
     authorize(attributes) {
       const { user } = attributes;
       const node = nodeOf(user.name, user.groups);
-      if (node === undefined) return none('');
-      if (!rules.some((rule) => ruleAllows(rule, attributes))) return none('');
+      if (node === undefined) return noOpinion('');
+      if (!rules.some((rule) => ruleAllows(rule, attributes))) return noOpinion('');
       return restricted(attributes, node, referencesOf);
     },
   };
@@ -128,10 +128,10 @@ function restricted(
   const { isResource, group, resource, subresource, verb, namespace, name } = attributes;
   if (!isResource) return allow;
   const related = (kind: keyof References): Verdict => {
-    if (name === '') return none('No Object name found');
+    if (name === '') return noOpinion('No Object name found');
     return referencesOf(node)?.[kind].has(namespace ? `${namespace}/${name}` : name)
       ? allow
-      : none(`no relationship found between node '${node}' and this object`);
+      : noOpinion(`no relationship found between node '${node}' and this object`);
   };
   switch (group === '' ? resource : `${resource}.${group}`) {
     case 'secrets':
@@ -143,14 +143,14 @@ function restricted(
     case 'persistentvolumes':
       return related(resource as 'persistentvolumeclaims' | 'persistentvolumes');
     case 'serviceaccounts':
-      return subresource === 'token' || verb === 'get' ? related('serviceaccounts') : none('');
+      return subresource === 'token' || verb === 'get' ? related('serviceaccounts') : noOpinion('');
     case 'resourceclaims.resource.k8s.io':
       return related('resourceclaims');
     case 'volumeattachments.storage.k8s.io':
       return related('volumeattachments');
     case 'nodes':
       if (name !== '' && name !== node && verb !== 'get')
-        return none(`node '${node}' cannot ${verb} node '${name}', only its own Node object`);
+        return noOpinion(`node '${node}' cannot ${verb} node '${name}', only its own Node object`);
       return allow;
     case 'pods':
       if (subresource !== '') return allow;
@@ -158,16 +158,16 @@ function restricted(
       if (verb !== 'list' && verb !== 'watch') return allow;
       return selectsNode(attributes.fieldSelector, node)
         ? allow
-        : none('can only list/watch pods with spec.nodeName field selector');
+        : noOpinion('can only list/watch pods with spec.nodeName field selector');
     case 'leases.coordination.k8s.io':
       if (namespace !== 'kube-node-lease')
-        return none(`can only access leases in the "kube-node-lease" system namespace`);
+        return noOpinion(`can only access leases in the "kube-node-lease" system namespace`);
       if (verb !== 'create' && name !== node)
-        return none('can only access node lease with the same name as the requesting node');
+        return noOpinion('can only access node lease with the same name as the requesting node');
       return allow;
     case 'csinodes.storage.k8s.io':
       if (verb !== 'create' && name !== node)
-        return none('can only access CSINode with the same name as the requesting node');
+        return noOpinion('can only access CSINode with the same name as the requesting node');
       return allow;
     default:
       return allow;

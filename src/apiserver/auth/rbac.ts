@@ -6,7 +6,6 @@ import type { ClusterRole, ClusterRoleBinding, PolicyRule, RbacV1Subject, RoleRe
 import { joinErrors } from '../../lib/errors.ts';
 import { pushTo } from '../../lib/maps.ts';
 import type { UserInfo } from '../request/context.ts';
-import type { Collection } from '../storage/collection.ts';
 import type { WatchCache } from '../storage/watch-cache.ts';
 import type { AuthorizationAttributes, Authorizer, Verdict } from './authorizer.ts';
 import { ruleAllows } from './rules.ts';
@@ -20,7 +19,13 @@ interface Grant {
   to: string;
 }
 
-const prefixes = ['clusterroles', 'clusterrolebindings', 'roles', 'rolebindings'].map((name) => `/registry/${name}/`);
+const prefixes = {
+  clusterRoles: '/registry/clusterroles/',
+  clusterRoleBindings: '/registry/clusterrolebindings/',
+  roles: '/registry/roles/',
+  roleBindings: '/registry/rolebindings/',
+};
+const allPrefixes = Object.values(prefixes);
 
 export class RbacAuthorizer implements Authorizer {
   readonly #cache: WatchCache;
@@ -31,23 +36,24 @@ export class RbacAuthorizer implements Authorizer {
     this.#cache = cache;
   }
 
-  #collection(index: number): Collection {
-    return this.#cache.collection(prefixes[index] as string);
-  }
-
   #grantsOf(user: UserInfo): Grant[] {
-    const version = prefixes.map((_, i) => `${this.#collection(i).changes}`).join();
+    const version = allPrefixes.map((prefix) => this.#cache.collection(prefix).changes).join();
     const stamp = `${this.#cache.fills} ${version}`;
     if (stamp !== this.#indexedAt) {
       this.#indexedAt = stamp;
       this.#grants = new Map();
-      for (const index of [1, 3])
-        for (const { object } of this.#collection(index).list(prefixes[index] as string)) {
+      for (const prefix of [prefixes.clusterRoleBindings, prefixes.roleBindings])
+        for (const { object } of this.#cache.collection(prefix).list(prefix)) {
           const { metadata, roleRef, subjects } = object as unknown as ClusterRoleBinding;
           const namespace = metadata.namespace ?? '';
           for (const subject of subjects ?? []) {
             const key = subjectKey(subject, namespace);
-            pushTo(this.#grants, key, { namespace, roleRef, binding: metadata.name, to: inWords(subject, namespace) });
+            pushTo(this.#grants, key, {
+              namespace,
+              roleRef,
+              binding: metadata.name,
+              to: describeSubject(subject, namespace),
+            });
           }
         }
     }
@@ -60,8 +66,8 @@ export class RbacAuthorizer implements Authorizer {
   role({ kind, name }: RoleRef, namespace: string): PolicyRule[] | undefined {
     const entry =
       kind === 'ClusterRole'
-        ? this.#collection(0).entries.get(`${prefixes[0]}${name}`)
-        : this.#collection(2).entries.get(`${prefixes[2]}${namespace}/${name}`);
+        ? this.#cache.collection(prefixes.clusterRoles).entries.get(`${prefixes.clusterRoles}${name}`)
+        : this.#cache.collection(prefixes.roles).entries.get(`${prefixes.roles}${namespace}/${name}`);
     return entry && ((entry.object as unknown as ClusterRole).rules ?? []);
   }
 
@@ -116,7 +122,7 @@ export function aggregate(errors: readonly string[]): string {
   return joinErrors(distinct);
 }
 
-function inWords({ kind, name, namespace }: RbacV1Subject, bindingNamespace: string): string {
+function describeSubject({ kind, name, namespace }: RbacV1Subject, bindingNamespace: string): string {
   return kind === 'ServiceAccount' ? `ServiceAccount "${name}/${namespace || bindingNamespace}"` : `${kind} "${name}"`;
 }
 

@@ -10,14 +10,14 @@ export const all = `${write},${read}`;
 export const eventsRule = 'create,patch,update | core, events.k8s.io | events';
 
 export function rule(text: string): PolicyRule {
-  const [verbs = '', second = '', third] = text.split('|').map((part) => part.trim());
+  const [verbs = '', groupsOrUrls = '', resourcesAndNames] = text.split('|').map((part) => part.trim());
   const list = (part: string) => part.split(',').map((word) => word.trim());
   const sorted = (part: string) => list(part).sort();
-  if (third === undefined) return { verbs: sorted(verbs), nonResourceURLs: sorted(second) };
-  const [resources = '', names] = third.split('=').map((part) => part.trim());
+  if (resourcesAndNames === undefined) return { verbs: sorted(verbs), nonResourceURLs: sorted(groupsOrUrls) };
+  const [resources = '', names] = resourcesAndNames.split('=').map((part) => part.trim());
   return {
     verbs: sorted(verbs),
-    apiGroups: list(second)
+    apiGroups: list(groupsOrUrls)
       .map((group) => (group === 'core' ? '' : group))
       .sort(),
     resources: sorted(resources),

@@ -87,7 +87,7 @@ export class ServiceAccountTokens {
         subtle.importKey('jwk', { ...publicPart, key_ops: ['verify'] }, algorithm, true, ['verify']),
       ),
     };
-    const thumb = new Uint8Array(
+    const thumbprint = new Uint8Array(
       await withCrypto((subtle) =>
         subtle.digest(
           'SHA-256',
@@ -95,7 +95,7 @@ export class ServiceAccountTokens {
         ),
       ),
     );
-    const kid = base64UrlOfBytes(thumb);
+    const kid = base64UrlOfBytes(thumbprint);
     const { crv, kty, x, y } = jwk as Required<JsonWebKey>;
     return new ServiceAccountTokens(env, config.issuer ?? defaults.issuer, catalog, keys, {
       kty,
@@ -174,7 +174,7 @@ export class ServiceAccountTokens {
     if (parts.length !== 3) return undefined;
     let claims: Claims | LegacyClaims;
     try {
-      const good = await withCrypto((subtle) =>
+      const isSignatureValid = await withCrypto((subtle) =>
         subtle.verify(
           signing,
           this.#keys.publicKey,
@@ -182,7 +182,7 @@ export class ServiceAccountTokens {
           new TextEncoder().encode(`${parts[0]}.${parts[1]}`),
         ),
       );
-      if (!good) return undefined;
+      if (!isSignatureValid) return undefined;
       claims = claimsOf(token);
     } catch {
       return undefined;
@@ -194,10 +194,11 @@ export class ServiceAccountTokens {
     if (claims.iss !== this.#issuer || !claims.aud.some((audience) => audiences.includes(audience))) return undefined;
     const { namespace, serviceaccount, pod, secret, node } = claims['kubernetes.io'];
     const { clock } = this.#env;
-    // A pod's token outlives a clock step, which leaves its program no time to reread it.
+    // Clock steps do not count towards the age of a pod's token, because its program would have no time to reread it.
     const age = pod ? since(clock, claims.iat * 1000) : clock.now() - claims.iat * 1000;
     if (age >= (claims.exp - claims.iat) * 1000) return undefined;
-    if (isNotYetValid((claims.nbf - 1) * 1000, validationDates(clock))) return undefined;
+    const leewaySeconds = 1;
+    if (isNotYetValid((claims.nbf - leewaySeconds) * 1000, validationDates(clock))) return undefined;
     const exists = async (resource: string, space: string, reference: { name: string; uid: string }) =>
       (await this.#catalog.registry('', resource).find(space, reference.name))?.object.metadata.uid === reference.uid;
     if (!(await exists('serviceaccounts', namespace, serviceaccount))) return undefined;

@@ -17,6 +17,7 @@ const annotation = {
   name: 'kubernetes.io/service-account.name',
   uid: 'kubernetes.io/service-account.uid',
 };
+const settleDelayMs = 100;
 const prefixes = { secrets: '/registry/secrets/', accounts: '/registry/serviceaccounts/' };
 
 /** Watches Secrets and service accounts until stopped. */
@@ -25,7 +26,7 @@ export function keepTokenSecrets(core: Dependencies): { stop(): void } {
   return keep(core, {
     stamp: () => `${cache.collection(prefixes.secrets).changes} ${cache.collection(prefixes.accounts).changes}`,
     settle: () => settle(core),
-    delay: 100,
+    delay: settleDelayMs,
   });
 }
 

@@ -17,14 +17,17 @@ type Dependencies = Pick<Core, 'env' | 'config' | 'store' | 'catalog'>;
 // Added by the strategy when a CRD's deletion begins.
 const cleanup = 'customresourcecleanup.apiextensions.k8s.io';
 const prefix = '/registry/apiextensions.k8s.io/customresourcedefinitions/';
+const retryDelayMs = 500;
+const protectedGroup = /(^|\.)(k8s|kubernetes)\.io$/;
 
+type ResourceKey = [group: string, version: string, resource: string];
 type Condition = NonNullable<NonNullable<CustomResourceDefinition['status']>['conditions']>[number];
 
 /** Watches CRDs until stopped. */
 export function runDefinitions(core: Dependencies): { stop(): void } {
   const { cache } = core.store;
-  const served = new Map<string, { uid: string; generation: number; keys: [string, string, string][] }>();
-  let seen = '';
+  const served = new Map<string, { uid: string; generation: number; keys: ResourceKey[] }>();
+  let lastStamp = '';
   let running = false;
   let again = false;
   let stopped = false;
@@ -54,7 +57,7 @@ export function runDefinitions(core: Dependencies): { stop(): void } {
       );
       const known = served.get(name);
       if (!established || (known && known.uid === uid && known.generation === generation)) continue;
-      const keys: [string, string, string][] = [];
+      const keys: ResourceKey[] = [];
       for (const { resource, strategy } of versionsOf(core, definition, ({ served }) => served)) {
         // Built-in resources take precedence.
         if (core.catalog.find(resource.group, resource.version, resource.resource)?.resource.custom === false) continue;
@@ -87,8 +90,8 @@ export function runDefinitions(core: Dependencies): { stop(): void } {
 
   function onAdvance(): void {
     const stamp = `${cache.fills} ${cache.collection(prefix).changes}`;
-    if (stamp === seen) return;
-    seen = stamp;
+    if (stamp === lastStamp) return;
+    lastStamp = stamp;
     follow();
     void work();
   }
@@ -103,7 +106,8 @@ export function runDefinitions(core: Dependencies): { stop(): void } {
       again = false;
       cancelRetry?.();
       cancelRetry = undefined;
-      if (!(await settle()) && !stopped) cancelRetry = core.env.clock.after(500, () => void work());
+      const succeeded = await settle();
+      if (!succeeded && !stopped) cancelRetry = core.env.clock.after(retryDelayMs, () => void work());
     } while (again && !stopped);
     running = false;
   }
@@ -219,7 +223,7 @@ async function accept(
         : ['Established', 'True', 'InitialNamesAccepted', 'the initial names have been accepted'],
     );
   const approved = annotations?.['api-approved.kubernetes.io'];
-  if (/(^|\.)(k8s|kubernetes)\.io$/.test(definition.spec.group) && approved !== undefined)
+  if (protectedGroup.test(definition.spec.group) && approved !== undefined)
     changes.push(
       approved.startsWith('unapproved')
         ? [
@@ -242,7 +246,7 @@ async function accept(
 async function terminating(
   core: Pick<Core, 'env' | 'catalog'>,
   { metadata, status }: CustomResourceDefinition,
-  change: [string, string, string],
+  change: [status: string, reason: string, message: string],
 ) {
   await update(core, metadata.name, 'status', (it) => {
     if (it.status) it.status.conditions = withConditions(core, status?.conditions ?? [], [['Terminating', ...change]]);

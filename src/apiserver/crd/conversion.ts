@@ -23,7 +23,7 @@ import { applyDefaults, prune } from './structural.ts';
 
 const timeoutSeconds = 30;
 /** Maximum objects per call. */
-const batch = 500;
+const batchSize = 500;
 
 export const schemaOf = (version: CustomResourceDefinitionVersion | undefined): JSONSchemaProps | undefined =>
   version?.schema?.openAPIV3Schema as JSONSchemaProps | undefined;
@@ -65,8 +65,8 @@ export function webhookConversion(
       deepCopy({ ...object, metadata: rest } as KubeObject),
     );
     const outdated = out.flatMap(({ apiVersion }, i) => (apiVersion === to ? [] : [i]));
-    for (let at = 0; at < outdated.length; at += batch) {
-      const indices = outdated.slice(at, at + batch);
+    for (let at = 0; at < outdated.length; at += batchSize) {
+      const indices = outdated.slice(at, at + batchSize);
       const converted = await callWebhook(
         indices.map((i) => out[i] as KubeObject),
         to,
@@ -79,7 +79,7 @@ export function webhookConversion(
   async function callWebhook(objects: KubeObject[], to: string): Promise<KubeObject[]> {
     const kind = kindOf(objects[0] as KubeObject);
     try {
-      return converted(objects, to, await call(objects, to));
+      return checkConverted(objects, to, await call(objects, to));
     } catch (error) {
       if (!(error instanceof ConversionError) && !(error instanceof CallError)) throw error;
       const message = `conversion webhook for ${kind} ${error instanceof CallError ? 'failed: ' : ''}${error.message}`;
@@ -115,7 +115,7 @@ export function webhookConversion(
   }
 
   /** Validates each converted object against its original. Throws a ConversionError. */
-  function converted(sent: KubeObject[], to: string, got: unknown[]): KubeObject[] {
+  function checkConverted(sent: KubeObject[], to: string, got: unknown[]): KubeObject[] {
     if (got.length !== sent.length)
       throw new ConversionError(`returned ${got.length} objects, expected ${sent.length}`);
     const target = to === wanted ? schema : schemaOf(storageVersion);
@@ -136,7 +136,10 @@ export function webhookConversion(
   };
 }
 
-/** Returns `value` with the original metadata. Throws a ConversionError unless it is a conversion of `original`. */
+/**
+ * Returns `value` with the original metadata. Throws a ConversionError unless it is a conversion of `original`.
+ * `index` is undefined if only one object was sent, which changes the wording of errors.
+ */
 function check(original: KubeObject, value: unknown, to: string, index: number | undefined): KubeObject {
   const of = index === undefined ? 'object' : `converted object at index ${index}`;
   const invalid = (why: string) => new ConversionError(`returned invalid ${of}: ${why}`);
@@ -158,9 +161,9 @@ function check(original: KubeObject, value: unknown, to: string, index: number |
     if ((given[field] ?? '') !== (original.metadata[field] ?? ''))
       throw invalid(`must have the same ${name}: ${original.metadata[field] ?? ''} != ${given[field] ?? ''}`);
   const where = index === undefined ? '' : ` in object at index ${index}`;
-  const wrong = (why: string) => new ConversionError(`returned invalid metadata${where}: ${why}`);
-  if (metadata === undefined) throw wrong('missing metadata in converted object');
-  return { ...(object as KubeObject), metadata: restored(original.metadata, given, wrong) };
+  const invalidMetadata = (why: string) => new ConversionError(`returned invalid metadata${where}: ${why}`);
+  if (metadata === undefined) throw invalidMetadata('missing metadata in converted object');
+  return { ...(object as KubeObject), metadata: restored(original.metadata, given, invalidMetadata) };
 }
 
 const goType = (value: unknown): string => {
@@ -174,7 +177,7 @@ const goType = (value: unknown): string => {
 function restored(
   original: KubeObject['metadata'],
   given: Partial<KubeObject['metadata']>,
-  wrong: (why: string) => ConversionError,
+  invalidMetadata: (why: string) => ConversionError,
 ): KubeObject['metadata'] {
   const out = { ...original };
   for (const field of ['labels', 'annotations'] as const) {
@@ -182,16 +185,16 @@ function restored(
     delete out[field];
     if (value === undefined || value === null) continue;
     if (typeof value !== 'object' || Array.isArray(value))
-      throw wrong(`invalid metadata.${field} of type ${goType(value)} in converted object`);
+      throw invalidMetadata(`invalid metadata.${field} of type ${goType(value)} in converted object`);
     for (const [key, text] of Object.entries(value))
       if (typeof text !== 'string')
-        throw wrong(`metadata.${field}[${key}] must be a string, but is ${goType(text)} in converted object`);
+        throw invalidMetadata(`metadata.${field}[${key}] must be a string, but is ${goType(text)} in converted object`);
     const map = value as Record<string, string>;
     if (!deepEqual(map, original[field] ?? {})) {
       const errors: FieldErrorList = [];
       if (field === 'labels') validateLabels(errors, map, path('metadata', 'labels'));
       else validateAnnotations(errors, map, path('metadata', 'annotation'));
-      if (errors.length > 0) throw wrong(renderErrors(errors));
+      if (errors.length > 0) throw invalidMetadata(renderErrors(errors));
     }
     out[field] = map;
   }

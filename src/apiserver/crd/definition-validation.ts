@@ -139,12 +139,12 @@ function validateVersions(
     checkLabel(errors, here.child('name'), version.name);
     for (const problem of deprecationProblems(version))
       errors.push(invalid(here.child('deprecationWarning'), version.deprecationWarning, problem));
-    const own = { ...version };
+    const unsharedParts = { ...version };
     for (const part of Object.keys(shared) as Part[]) {
-      if (shared[part]) delete own[part];
+      if (shared[part]) delete unsharedParts[part];
     }
     const hasStatus = version.subresources?.status !== undefined;
-    validateParts(errors, here, here.child('schema'), own, version, oldVersionOf(version), hasStatus);
+    validateParts(errors, here, here.child('schema'), unsharedParts, version, oldVersionOf(version), hasStatus);
   }
 
   if (new Set(versions.map(({ name }) => name)).size < versions.length)
@@ -165,12 +165,12 @@ function validateVersions(
   validateNames(errors, at.child('names'), spec.names);
 
   if (!first) return;
-  const own = { ...first };
+  const sharedParts = { ...first };
   for (const part of Object.keys(shared) as Part[]) {
-    if (!shared[part]) delete own[part];
+    if (!shared[part]) delete sharedParts[part];
   }
   const hasStatus = versions.some(({ subresources }) => subresources?.status !== undefined);
-  validateParts(errors, at, at.child('validation'), own, first, oldVersionOf(first), hasStatus);
+  validateParts(errors, at, at.child('validation'), sharedParts, first, oldVersionOf(first), hasStatus);
 }
 
 /** Versions as upstream prints them in errors: the internal type, without the shared parts. */
@@ -187,13 +187,15 @@ const shownVersions = (versions: readonly CustomResourceDefinitionVersion[], sha
     SelectableFields: shared.selectableFields ? null : (version.selectableFields ?? null),
   }));
 
+const unprintableCharacter = /[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/u;
+
 function deprecationProblems({ deprecated, deprecationWarning: text }: CustomResourceDefinitionVersion): string[] {
   if (text === undefined) return [];
   if (!deprecated) return ['can only be set for deprecated versions'];
   const problems: string[] = [];
   if (new TextEncoder().encode(text).length > 256) problems.push('must be <= 256 characters long');
   if (text === '') problems.push('must not be an empty string');
-  const unprintable = /[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/u.exec(text);
+  const unprintable = unprintableCharacter.exec(text);
   if (unprintable) {
     const index = new TextEncoder().encode(text.slice(0, unprintable.index)).length;
     problems.push(`must only contain printable UTF-8 characters; non-printable character found at index ${index}`);

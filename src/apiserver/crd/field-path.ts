@@ -15,11 +15,14 @@ export interface ResolvedPath {
 
 export class PathError extends Error {}
 
+/** Matches `.name`, `['name']`, or else the malformed text up to the next delimiter. */
+const pathStep = /\.(?<dotted>[^.[\]]+)|\['(?<quoted>(?:[^'\\]|\\.)*)'\]|(?<other>.[^.[\]]*)/gy;
+
 /** Follows a path through a schema. Throws a PathError. */
 export function resolveFieldPath(path: string, root: JSONSchemaProps, brackets = true): ResolvedPath {
   const steps: { name: string; key: boolean }[] = [];
   let schema = root;
-  const go = (name: string) => {
+  const descend = (name: string) => {
     const { properties } = schema;
     if (properties) {
       const next = Object.hasOwn(properties, name) ? properties[name] : undefined;
@@ -32,11 +35,12 @@ export function resolveFieldPath(path: string, root: JSONSchemaProps, brackets =
     steps.push({ name, key: true });
     schema = valuesOf(schema) ?? {};
   };
-  const pattern = /\.([^.[\]]+)|\['((?:[^'\\]|\\.)*)'\]|(.[^.[\]]*)/gy;
-  for (const [all, dotted, quoted, other] of path.matchAll(pattern)) {
-    if (dotted !== undefined) go(dotted);
+  for (const match of path.matchAll(pathStep)) {
+    const [all] = match;
+    const { dotted, quoted, other } = match.groups ?? {};
+    if (dotted !== undefined) descend(dotted);
     else if (all.startsWith('[') && !brackets) throw new PathError('array notation is not allowed');
-    else if (quoted !== undefined) go(quoted.replace(/\\(.)/g, '$1'));
+    else if (quoted !== undefined) descend(quoted.replace(/\\(.)/g, '$1'));
     else if (all === '.') throw new PathError('unexpected end of JSON path');
     else if (all.startsWith('[')) throw new PathError(`expected single quoted string but got ${all.slice(1)}`);
     else throw new PathError(`expected [ or . but got: ${other}`);

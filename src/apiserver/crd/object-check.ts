@@ -22,6 +22,7 @@ const blocking = new Set([
 ]);
 const unchecked =
   'some validation rules were not checked because the object was invalid; correct the existing errors to complete validation';
+const maxInt32 = 2 ** 31 - 1;
 const root = new FieldPath();
 
 /** The checks of a whole object, and of a status update, which leaves the other fields unchanged. */
@@ -66,7 +67,7 @@ function scaleErrors(object: KubeObject, paths: readonly string[]): FieldErrorLi
       .reduce<unknown>((at, part) => (at as Record<string, unknown> | undefined)?.[part], object);
     if (typeof value !== 'number') return [];
     if (value < 0) return [invalid(path(where), value, 'should be a non-negative integer')];
-    return value > 2 ** 31 - 1 ? [invalid(path(where), value, `should be less than or equal to ${2 ** 31 - 1}`)] : [];
+    return value > maxInt32 ? [invalid(path(where), value, `should be less than or equal to ${maxInt32}`)] : [];
   });
 }
 

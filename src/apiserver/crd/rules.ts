@@ -52,7 +52,7 @@ function tryCompile(text: string, self: Type, oldSelf: Type, strictLiterals: boo
   }
 }
 
-/** Compiles a rule against the type of its schema node. */
+/** Compiles a rule against the type of its schema node. The literals of a `stored` rule are checked leniently. */
 export function compileRule(rule: ValidationRule, { type }: SchemaType, stored = false): CompiledRule {
   const out: CompiledRule = {
     rule,

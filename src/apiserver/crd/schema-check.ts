@@ -31,6 +31,7 @@ interface Result {
 }
 
 const passed: Result = { errors: [], count: 0 };
+const typeMatched: Result = { errors: [], count: 1 };
 const failed = (...errors: FieldErrorList): Result => ({ errors, count: 0 });
 
 function schemaTypeOf(value: unknown): string {
@@ -44,6 +45,8 @@ function inferredFormat(value: unknown): string {
   if (typeof value !== 'number') return '';
   return Number.isInteger(value) ? 'int64' : 'float64';
 }
+
+const roundingTolerance = 1e-9;
 
 const numberFormats: Readonly<Record<string, readonly string[]>> = {
   integer: ['int32', 'int64'],
@@ -96,6 +99,7 @@ class SchemaCheck {
     if (isObject(value)) parts.push(this.#object(value, schema, name, old));
     return {
       errors: parts.flatMap(({ errors }) => errors),
+      // The value counts as one match, and each part as one more than its own count.
       count: parts.reduce((sum, { count }) => sum + count + 1, 1),
     };
   }
@@ -104,16 +108,17 @@ class SchemaCheck {
     const types = typesOf(schema);
     const format = formatFor(schema);
     if (types.length === 0 && format === '') return passed;
-    const typeError = (wanted: string, seen: string) =>
-      failed(typeInvalid(this.#at(name), seen, `${name} in body must be of type ${wanted}: ${JSON.stringify(seen)}`));
-    if (value === null)
-      return types.length > 0 && !schema.nullable ? typeError(types.join(','), 'null') : { errors: [], count: 1 };
+    const typeError = (wanted: string, actual: string) =>
+      failed(
+        typeInvalid(this.#at(name), actual, `${name} in body must be of type ${wanted}: ${JSON.stringify(actual)}`),
+      );
+    if (value === null) return types.length > 0 && !schema.nullable ? typeError(types.join(','), 'null') : typeMatched;
     const type = schemaTypeOf(value);
     const fits = types.includes(type) || (type === 'integer' && types.includes('number'));
-    const seen = inferredFormat(value);
+    const actualFormat = inferredFormat(value);
     const checksFormat = format !== '' && typeof value !== 'string' && !Array.isArray(value);
-    if (checksFormat && !fits && seen !== format) return typeError(format, seen);
-    return fits || types.length === 0 ? { errors: [], count: 1 } : typeError(types.join(','), type);
+    if (checksFormat && !fits && actualFormat !== format) return typeError(format, actualFormat);
+    return fits || types.length === 0 ? typeMatched : typeError(types.join(','), type);
   }
 
   /** anyOf, oneOf, allOf, not. */
@@ -186,7 +191,7 @@ class SchemaCheck {
       errors.push(invalid(this.#base, '', `Checked value must be of type ${type} in ${name}`));
     }
     const quotient = multipleOf ? value / multipleOf : 0;
-    if (Math.abs(quotient - Math.round(quotient)) > 1e-9) addError(`a multiple of ${multipleOf}`);
+    if (Math.abs(quotient - Math.round(quotient)) > roundingTolerance) addError(`a multiple of ${multipleOf}`);
     if (minimum !== undefined) {
       if (exclusiveMinimum && value <= minimum) addError(`greater than ${minimum}`);
       else if (value < minimum) addError(`greater than or equal to ${minimum}`);

@@ -21,6 +21,7 @@ import { defaultErrors, structuralErrors } from './structural-rules.ts';
 
 const perExpressionLimit = 10_000_000;
 const totalLimit = 100_000_000;
+const maxReportedRules = 4;
 const openApiTypes = ['array', 'boolean', 'integer', 'number', 'object', 'string'];
 const metaFields = ['metadata', 'kind', 'apiVersion'];
 const rootFields =
@@ -119,7 +120,7 @@ class SchemaValidator {
   mostExpensiveRules(): FieldPath[] {
     return [...this.#costs]
       .sort((a, b) => b.cost - a.cost)
-      .slice(0, 4)
+      .slice(0, maxReportedRules)
       .filter(({ cost }) => cost >= totalLimit / 100)
       .map(({ at }) => at);
   }
@@ -130,8 +131,8 @@ class SchemaValidator {
     this.#forbidden(errors, schema, at, place);
     const inner = { ...place, root: false };
     const values = valuesOf(schema);
-    const others = schema.additionalProperties as JSONSchemaProps | boolean | undefined;
-    if (others !== undefined && others !== true && Object.keys(schema.properties ?? {}).length > 0) {
+    const additional = schema.additionalProperties as JSONSchemaProps | boolean | undefined;
+    if (additional !== undefined && additional !== true && Object.keys(schema.properties ?? {}).length > 0) {
       errors.push(
         forbidden(at.child('additionalProperties'), 'additionalProperties and properties are mutual exclusive'),
       );

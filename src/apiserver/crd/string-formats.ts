@@ -57,6 +57,7 @@ function isIsbn13(value: string): boolean {
   return total(weighted) % 10 === 0;
 }
 
+/** The prefixes and lengths of Visa, Mastercard, Discover, American Express, Diners Club and JCB numbers. */
 const cardNumber =
   /^(?:4\d{12}(?:\d{3})?|5[1-5]\d{14}|6(?:011|5\d\d)\d{12}|3[47]\d{13}|3(?:0[0-5]|[68]\d)\d{11}|(?:2131|1800|35\d{3})\d{11})$/;
 

@@ -23,9 +23,9 @@ type Level = 'root' | 'item' | 'field';
 /** Errors are sorted by message, as upstream. */
 export function structuralErrors(schema: JSONSchemaProps, at: FieldPath): FieldErrorList {
   const errors: FieldErrorList = [];
-  invariants(errors, schema, 'root', at);
+  checkInvariants(errors, schema, 'root', at);
   // Upstream checks completeness only at the root.
-  inParts(schema, at, (part, where) => complete(errors, schema, part, at, where));
+  forEachPart(schema, at, (part, where) => checkCompleteness(errors, schema, part, at, where));
   return errors.sort((a, b) => (renderError(a) < renderError(b) ? -1 : 1));
 }
 
@@ -36,26 +36,26 @@ const empty: Record<Level, string> = {
   field: 'must not be empty for specified object fields',
 };
 
-function invariants(errors: FieldErrorList, schema: JSONSchemaProps, level: Level, at: FieldPath): void {
+function checkInvariants(errors: FieldErrorList, schema: JSONSchemaProps, level: Level, at: FieldPath): void {
   const { type, properties } = schema;
   const embedded = schema['x-kubernetes-embedded-resource'] === true;
   const preserve = schema['x-kubernetes-preserve-unknown-fields'] === true;
-  const either = schema['x-kubernetes-int-or-string'] === true;
+  const isIntOrString = schema['x-kubernetes-int-or-string'] === true;
   const items = itemsOf(schema);
   if (type === 'array' && !items) errors.push(required(at.child('items'), 'must be specified'));
-  if (items) invariants(errors, items, 'item', at.child('items'));
+  if (items) checkInvariants(errors, items, 'item', at.child('items'));
   for (const [name, property] of Object.entries(properties ?? {}))
-    invariants(errors, property, 'field', at.child('properties').key(name));
+    checkInvariants(errors, property, 'field', at.child('properties').key(name));
   if (schema.additionalProperties !== undefined) {
     if (level === 'root') errors.push(forbidden(at.child('additionalProperties'), 'must not be used at the root'));
     const values = valuesOf(schema);
-    if (values) invariants(errors, values, 'field', at.child('additionalProperties'));
+    if (values) checkInvariants(errors, values, 'field', at.child('additionalProperties'));
     if (embedded)
       errors.push(
         forbidden(at.child('additionalProperties'), 'must not be used if x-kubernetes-embedded-resource is set'),
       );
   }
-  if (either && preserve)
+  if (isIntOrString && preserve)
     errors.push(
       invalid(
         at.child('x-kubernetes-preserve-unknown-fields'),
@@ -63,17 +63,18 @@ function invariants(errors: FieldErrorList, schema: JSONSchemaProps, level: Leve
         'must be false if x-kubernetes-int-or-string is true',
       ),
     );
-  if (either && embedded)
+  if (isIntOrString && embedded)
     errors.push(
       invalid(at.child('x-kubernetes-embedded-resource'), true, 'must be false if x-kubernetes-int-or-string is true'),
     );
-  const anyPattern = deepEqual(schema.anyOf, intOrString);
-  const allPattern = deepEqual(schema.allOf?.[0]?.anyOf, intOrString);
-  valueRules(errors, schema, at, anyPattern, allPattern);
+  // The int-or-string pattern is the only place where anyOf may declare types.
+  const anyOfIsIntOrString = deepEqual(schema.anyOf, intOrString);
+  const firstAllOfIsIntOrString = deepEqual(schema.allOf?.[0]?.anyOf, intOrString);
+  checkValueRules(errors, schema, at, anyOfIsIntOrString, firstAllOfIsIntOrString);
   if (embedded && type !== 'object') {
     const detail = 'must be object if x-kubernetes-embedded-resource is true';
     errors.push(type ? invalid(at.child('type'), type, detail) : required(at.child('type'), detail));
-  } else if (!type && !either && !preserve) errors.push(required(at.child('type'), empty[level]));
+  } else if (!type && !isIntOrString && !preserve) errors.push(required(at.child('type'), empty[level]));
   if (level === 'root' && type && type !== 'object')
     errors.push(invalid(at.child('type'), type, 'must be object at the root'));
   if (level === 'root' || embedded) metaErrors(errors, schema, level, at);
@@ -108,19 +109,19 @@ function metaErrors(errors: FieldErrorList, { properties = {} }: JSONSchemaProps
     );
 }
 
-function valueRules(
+function checkValueRules(
   errors: FieldErrorList,
   schema: JSONSchemaProps,
   at: FieldPath,
-  skipAny = false,
-  skipAllAny = false,
+  skipAnyOf = false,
+  skipAnyOfInFirstAllOf = false,
 ): void {
-  if (!skipAny)
-    for (const [i, part] of (schema.anyOf ?? []).entries()) nested(errors, part, at.child('anyOf').index(i));
+  if (!skipAnyOf)
+    for (const [i, part] of (schema.anyOf ?? []).entries()) checkNested(errors, part, at.child('anyOf').index(i));
   for (const [i, part] of (schema.allOf ?? []).entries())
-    nested(errors, part, at.child('allOf').index(i), skipAllAny && i === 0);
-  for (const [i, part] of (schema.oneOf ?? []).entries()) nested(errors, part, at.child('oneOf').index(i));
-  if (schema.not) nested(errors, schema.not, at.child('not'));
+    checkNested(errors, part, at.child('allOf').index(i), skipAnyOfInFirstAllOf && i === 0);
+  for (const [i, part] of (schema.oneOf ?? []).entries()) checkNested(errors, part, at.child('oneOf').index(i));
+  if (schema.not) checkNested(errors, schema.not, at.child('not'));
   const problem = schema.pattern ? regexpProblem(schema.pattern) : undefined;
   if (problem !== undefined)
     errors.push(
@@ -142,30 +143,35 @@ const forbiddenInside: [keyof JSONSchemaProps, string][] = [
   ['x-kubernetes-validations', 'must be empty to be structural'],
 ];
 
-function nested(errors: FieldErrorList, schema: JSONSchemaProps, at: FieldPath, skipAny = false): void {
-  valueRules(errors, schema, at, skipAny);
+function checkNested(errors: FieldErrorList, schema: JSONSchemaProps, at: FieldPath, skipAnyOf = false): void {
+  checkValueRules(errors, schema, at, skipAnyOf);
   const items = itemsOf(schema);
-  if (items) nested(errors, items, at.child('items'));
+  if (items) checkNested(errors, items, at.child('items'));
   for (const [name, property] of Object.entries(schema.properties ?? {}))
-    nested(errors, property, at.child('properties').key(name));
+    checkNested(errors, property, at.child('properties').key(name));
   if (schema.type) errors.push(forbidden(at.child('type'), 'must be empty to be structural'));
   if (schema.additionalProperties !== undefined)
     errors.push(forbidden(at.child('additionalProperties'), 'must be undefined to be structural'));
-  for (const [field, detail] of forbiddenInside)
-    if (field === 'default' ? schema.default !== undefined : schema[field])
-      errors.push(forbidden(at.child(field), detail));
+  for (const [field, detail] of forbiddenInside) {
+    const isSet = field === 'default' ? schema.default !== undefined : Boolean(schema[field]);
+    if (isSet) errors.push(forbidden(at.child(field), detail));
+  }
   if (schema.properties?.['metadata'])
     errors.push(forbidden(at.child('properties').key('metadata'), 'must not be specified in a nested context'));
 }
 
-function inParts(schema: JSONSchemaProps, at: FieldPath, each: (part: JSONSchemaProps, at: FieldPath) => void): void {
+function forEachPart(
+  schema: JSONSchemaProps,
+  at: FieldPath,
+  each: (part: JSONSchemaProps, at: FieldPath) => void,
+): void {
   for (const kind of ['allOf', 'anyOf', 'oneOf'] as const)
     for (const [i, part] of (schema[kind] ?? []).entries()) each(part, at.child(kind).index(i));
   if (schema.not) each(schema.not, at.child('not'));
 }
 
 /** Fields used in allOf, anyOf, oneOf or not (`part`, at `where`) must also be declared in `schema` (at `at`). */
-function complete(
+function checkCompleteness(
   errors: FieldErrorList,
   schema: JSONSchemaProps,
   part: JSONSchemaProps,
@@ -174,17 +180,18 @@ function complete(
 ): void {
   const missing = (place: FieldPath, by: FieldPath) => errors.push(required(place, `because it is defined in ${by}`));
   const items = itemsOf(part);
-  const own = itemsOf(schema);
-  if (items && !own) missing(at.child('items'), where.child('items'));
-  else if (items && own) complete(errors, own, items, at.child('items'), where.child('items'));
+  const declaredItems = itemsOf(schema);
+  if (items && !declaredItems) missing(at.child('items'), where.child('items'));
+  else if (items && declaredItems)
+    checkCompleteness(errors, declaredItems, items, at.child('items'), where.child('items'));
   for (const [name, property] of Object.entries(part.properties ?? {})) {
-    const mine = schema.properties?.[name];
+    const declared = schema.properties?.[name];
     const place = at.child('properties').key(name);
     const by = where.child('properties').key(name);
-    if (mine) complete(errors, mine, property, place, by);
+    if (declared) checkCompleteness(errors, declared, property, place, by);
     else if (!valuesOf(schema)) missing(place, by);
   }
-  inParts(part, where, (inner, by) => complete(errors, schema, inner, at, by));
+  forEachPart(part, where, (inner, by) => checkCompleteness(errors, schema, inner, at, by));
 }
 
 /** Defaults must be valid and survive pruning. Upstream does not check those under additionalProperties. */

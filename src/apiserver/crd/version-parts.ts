@@ -12,7 +12,8 @@ import { PathError, resolveFieldPath } from './field-path.ts';
 
 export const maxSelectable = 8;
 
-function simplePath(errors: FieldErrorList, at: FieldPath, text: string): boolean {
+/** Returns whether the path is valid, and adds an error if it is not. */
+function checkSimplePath(errors: FieldErrorList, at: FieldPath, text: string): boolean {
   if (text.startsWith('.')) return true;
   errors.push(invalid(at, text, 'must be a simple json path starting with .'));
   return false;
@@ -29,14 +30,14 @@ export function validateSubresources(
     const where = at.child(`scale.${field}`);
     const text = scale[field];
     if (!text) errors.push(required(where));
-    else if (simplePath(errors, where, text) && !text.startsWith(`${under}.`))
+    else if (checkSimplePath(errors, where, text) && !text.startsWith(`${under}.`))
       errors.push(invalid(where, text, `should be a json path under ${under}`));
   };
   check('specReplicasPath', '.spec');
   check('statusReplicasPath', '.status');
   const selector = scale.labelSelectorPath;
   const where = at.child('scale.labelSelectorPath');
-  if (selector && simplePath(errors, where, selector) && !/^\.(spec|status)\./.test(selector))
+  if (selector && checkSimplePath(errors, where, selector) && !/^\.(spec|status)\./.test(selector))
     errors.push(invalid(where, selector, 'should be a json path under either .spec or .status'));
 }
 
@@ -51,7 +52,7 @@ export function validateColumn(errors: FieldErrorList, at: FieldPath, column: Cu
   if (column.format && !columnFormats.includes(column.format))
     errors.push(invalid(at.child('format'), column.format, `must be one of ${columnFormats.join(',')}`));
   if (!column.jsonPath) errors.push(required(at.child('JSONPath')));
-  else simplePath(errors, at.child('JSONPath'), column.jsonPath);
+  else checkSimplePath(errors, at.child('JSONPath'), column.jsonPath);
 }
 
 export function validateSelectable(
@@ -59,7 +60,7 @@ export function validateSelectable(
   at: FieldPath,
   fields: readonly SelectableField[],
   root: JSONSchemaProps,
-  anyNumber: boolean,
+  allowsExcess: boolean,
 ): void {
   const seen = new Set<string>();
   for (const [i, { jsonPath }] of fields.entries()) {
@@ -69,7 +70,7 @@ export function validateSelectable(
       continue;
     }
     try {
-      const { steps, schema } = resolveFieldPath(jsonPath, withMeta(root), false);
+      const { steps, schema } = resolveFieldPath(jsonPath, withProperties(root), false);
       if (steps[0]?.name === 'metadata') errors.push(invalid(here, jsonPath, 'must not point to fields in metadata'));
       if (!['string', 'boolean', 'integer'].includes(schema.type ?? ''))
         errors.push(
@@ -87,7 +88,7 @@ export function validateSelectable(
       errors.push(invalid(here, jsonPath, `is an invalid path: ${error.message}`));
     }
   }
-  if (seen.size > maxSelectable && !anyNumber) errors.push(tooMany(at, seen.size, maxSelectable));
+  if (seen.size > maxSelectable && !allowsExcess) errors.push(tooMany(at, seen.size, maxSelectable));
 }
 
-const withMeta = (root: JSONSchemaProps): JSONSchemaProps => ({ ...root, properties: root.properties ?? {} });
+const withProperties = (root: JSONSchemaProps): JSONSchemaProps => ({ ...root, properties: root.properties ?? {} });

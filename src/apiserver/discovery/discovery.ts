@@ -101,6 +101,8 @@ export const apiVersions = (host: string) => ({
   serverAddressByClientCIDRs: [{ clientCIDR: '0.0.0.0/0', serverAddress: host }],
 });
 
+const storageHashBytes = 8;
+
 /** Upstream's discovery.StorageVersionHash. Undefined if the storage version is not served. */
 async function storageVersionHash(catalog: Catalog, resource: ResourceInfo): Promise<string | undefined> {
   const { storagePrefix, storageVersion } = resource;
@@ -112,7 +114,7 @@ async function storageVersionHash(catalog: Catalog, resource: ResourceInfo): Pro
   const { group, version, kind } = stored.resource;
   const text = new TextEncoder().encode(`${group}/${version}/${kind}`);
   const digest = await withCrypto((subtle) => subtle.digest('SHA-256', text));
-  return btoa(String.fromCharCode(...new Uint8Array(digest, 0, 8)));
+  return btoa(String.fromCharCode(...new Uint8Array(digest, 0, storageHashBytes)));
 }
 
 function legacyEntries(resource: ResourceInfo, hash: string | undefined) {

@@ -29,7 +29,7 @@ const objectProperties = {
   },
 };
 
-/** A CRD's schema with what its extensions imply written out, for clients that do not know them. */
+/** Expands the x-kubernetes extensions of a CRD's schema into standard keywords, for clients that do not know them. */
 function published(schema: JSONSchemaProps, isRoot = false): JsonSchema {
   const { properties, required } = schema;
   const out: JsonSchema = { ...schema };

@@ -243,6 +243,9 @@ function writeNamedSchemas(writer: ProtobufWriter, field: number, schemas: Field
   }
 }
 
+const queryParameterFields = { subSchema: 3, type: 6, uniqueItems: 20 };
+const pathParameterFields = { subSchema: 4, type: 5, uniqueItems: 19 };
+
 /** gnostic's Parameter: one in the body, or in the query or path. */
 function writeParameter(writer: ProtobufWriter, source: Fields): void {
   const { required, schema: type } = source;
@@ -256,15 +259,15 @@ function writeParameter(writer: ProtobufWriter, source: Fields): void {
     });
     return;
   }
-  const inQuery = text('in') === 'query';
+  const field = text('in') === 'query' ? queryParameterFields : pathParameterFields;
   writer.message(2, (nonBody) =>
-    nonBody.message(inQuery ? 3 : 4, (inner) => {
+    nonBody.message(field.subSchema, (inner) => {
       if (required === true) inner.boolean(1, true);
       inner.string(2, text('in'));
       inner.string(3, text('description'));
       inner.string(4, text('name'));
-      inner.string(inQuery ? 6 : 5, text('type'));
-      if (source['uniqueItems'] === true) inner.boolean(inQuery ? 20 : 19, true);
+      inner.string(field.type, text('type'));
+      if (source['uniqueItems'] === true) inner.boolean(field.uniqueItems, true);
     }),
   );
 }

@@ -94,7 +94,8 @@ export function decrypt<T extends StoredValue>({ rules, retained }: EncryptionSe
   const candidates: Rule['keys'] = keys ?? ['identity'];
   for (const [i, key] of candidates.entries()) {
     const value = decryptWith(key, stored);
-    if (value !== undefined) return { ...stored, value, stale: i > 0 };
+    const isWriteKey = i === 0;
+    if (value !== undefined) return { ...stored, value, stale: !isWriteKey };
   }
 
   const error = keys ? failureOf(keys, stored.value) : identityError;

@@ -47,7 +47,7 @@ function sharedLine(event: StoreEvent, type: EventType, entry: Entry, representa
 }
 
 /** The event's type under a selection, or undefined if it is filtered out. */
-function seen(event: StoreEvent, selection: Selection): EventType | undefined {
+function selectedType(event: StoreEvent, selection: Selection): EventType | undefined {
   if (selection.all) return event.type;
   if (selection.name !== undefined && selection.name !== nameOf(event.entry)) return undefined;
   const before = event.previous !== undefined && selection.matches(event.previous.object);
@@ -59,7 +59,7 @@ function seen(event: StoreEvent, selection: Selection): EventType | undefined {
 /** Returns undefined if the event is outside the view. */
 export function shownAs(event: StoreEvent, { prefix, selection, representation }: View): Shown | undefined {
   if (!event.entry.key.startsWith(prefix)) return undefined;
-  const type = seen(event, selection);
+  const type = selectedType(event, selection);
   if (!type) return undefined;
   // An object that leaves the selection is sent in its last matching state, with the event's revision.
   const entry =
@@ -125,7 +125,7 @@ export interface Listener {
 export type Pace = (work: () => void, watchers: number, narrow: boolean) => void;
 
 /** Maximum watchers per audience, so that one delivery does not block the thread for too long. */
-const seats = 128;
+const maxListeners = 128;
 
 const audiences = new WeakMap<Collection, Map<string, Audience>>();
 
@@ -148,7 +148,7 @@ export class Audience implements EventSink {
     for (let shard = 0; ; shard++) {
       const id = `${shard} ${key}`;
       const audience = all.get(id);
-      if (audience && audience.#listeners.size < seats) return audience;
+      if (audience && audience.#listeners.size < maxListeners) return audience;
       if (audience) continue;
       const created = new Audience(view, pace, () => {
         all.delete(id);

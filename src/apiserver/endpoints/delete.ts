@@ -92,17 +92,19 @@ export async function deleteCollection(
   const { entries } = result;
   let next = 0;
   const work = async () => {
-    for (let entry = entries[next++]; entry; entry = entries[next++]) {
+    while (next < entries.length) {
+      const entry = entries[next++] as Entry;
       const { namespace = '', name } = entry.object.metadata;
       await registry.delete(namespace, name, context, structuredClone(options), admit).catch((error) => {
         if (isNotFound(error)) return;
+        // Stops the other workers.
         next = entries.length;
         throw error;
       });
     }
   };
   const workers = Math.min(Math.ceil(entries.length / objectsPerWorker), maxWorkers);
-  const ends = await Promise.allSettled(Array.from({ length: workers }, work));
-  for (const end of ends) if (end.status === 'rejected') throw end.reason;
+  const outcomes = await Promise.allSettled(Array.from({ length: workers }, work));
+  for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason;
   return result;
 }

@@ -82,10 +82,11 @@ function watchErrors(options: ListOptions): FieldErrorList {
 
 /** A resourceVersion as a number. Throws BadRequest, with `start` before upstream's message. */
 export function parseResourceVersion(text: string, start = ''): number {
-  const number = /^\d+$/.test(text);
-  if (number && BigInt.asUintN(64, BigInt(text)) === BigInt(text)) return Number(text);
+  const isDecimal = /^\d+$/.test(text);
+  const isUint64 = isDecimal && BigInt.asUintN(64, BigInt(text)) === BigInt(text);
+  if (isUint64) return Number(text);
   const quoted = JSON.stringify(text);
-  const why = number ? 'value out of range' : 'invalid syntax';
+  const why = isDecimal ? 'value out of range' : 'invalid syntax';
   throw newBadRequest(
     `${start}resourceVersion: Invalid value: ${quoted}: strconv.ParseUint: parsing ${quoted}: ${why}`,
   );

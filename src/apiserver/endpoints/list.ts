@@ -28,6 +28,12 @@ export interface ListResult {
 
 const revisionTimeoutMs = 3000;
 const etcdPageSize = 1000;
+/** Appended to a key, this gives the smallest key that sorts after it. */
+const nextKeySuffix = '\0';
+/** In an etcd range request, revision 0 means the current one. */
+const currentRevision = 0;
+/** In a continue token, this resumes the list at the current revision, which makes it inconsistent. */
+const inconsistentRevision = -1;
 
 /** Waits until the cache reaches `revision`. Throws Timeout (504: too large resource version). */
 export async function waitUntilFresh(cache: WatchCache, revision: number): Promise<void> {
@@ -83,7 +89,8 @@ export async function list(
   const { store, resource } = registry;
   // Rewinding lists an exact revision, which the retained keys can read.
   if (store.cache.undecryptable.size === 0 || options.resourceVersionMatch === 'Exact') return result;
-  if (options.resourceVersion !== '' && !(selection.all && options.limit > 0)) checkCacheable(store.cache, resource);
+  const isUnfilteredPage = selection.all && options.limit > 0;
+  if (options.resourceVersion !== '' && !isUnfilteredPage) checkCacheable(store.cache, resource);
   const prefix = registry.prefixOf(namespace);
   const name = namespace !== '' || !resource.namespaced ? selection.name : undefined;
   const failure = listFailure(store.cache, (key) => (name ? key === prefix + name : key.startsWith(prefix)));
@@ -118,9 +125,9 @@ async function readList(
       exactRevision = wanted;
     } else {
       await waitUntilFresh(cache, wanted);
-      const now = cache.revision;
+      const cacheRevision = cache.revision;
       const entries = await registry.view(cache.collection(collectionPrefix).list(prefix));
-      return page(entries, prefix, start, now, selection, options);
+      return page(entries, prefix, start, cacheRevision, selection, options);
     }
   }
 
@@ -132,9 +139,9 @@ async function readList(
   }
 
   const fresh = await registry.store.fresh(collectionPrefix);
-  if (!fresh) return pageFromEtcd(registry, prefix, start, 0, selection, options);
-  const now = cache.revision;
-  return page(await registry.view(fresh.list(prefix)), prefix, start, now, selection, options);
+  if (!fresh) return pageFromEtcd(registry, prefix, start, currentRevision, selection, options);
+  const cacheRevision = cache.revision;
+  return page(await registry.view(fresh.list(prefix)), prefix, start, cacheRevision, selection, options);
 }
 
 /** Selects one page from the entries under a prefix. */
@@ -153,7 +160,7 @@ function page(
     if (!selection.all && !selection.matches(entry.object)) continue;
     if (limit > 0 && entries.length === limit) {
       const last = entries[entries.length - 1] as Entry;
-      const next = encodeToken(revision, `${last.key.slice(prefix.length)}\0`);
+      const next = encodeToken(revision, `${last.key.slice(prefix.length)}${nextKeySuffix}`);
       return { revision, entries, continue: next, remaining: selection.all ? all.length - i : undefined };
     }
     entries.push(entry);
@@ -180,7 +187,7 @@ async function pageFromEtcd(
       .catch((error) => {
         throw toApiError(error, at, registry, prefix, key);
       });
-    if (at === 0) at = response.revision;
+    if (at === currentRevision) at = response.revision;
     const decoded = response.kvs.map(decodeEntry).filter((entry) => entry !== undefined);
     const read = await registry.view(decoded);
     for (const [i, entry] of read.entries()) {
@@ -188,13 +195,13 @@ async function pageFromEtcd(
       entries.push(entry);
       const more = response.more || i < read.length - 1;
       if (limit > 0 && entries.length === limit && more) {
-        const next = encodeToken(at, `${entry.key.slice(prefix.length)}\0`);
+        const next = encodeToken(at, `${entry.key.slice(prefix.length)}${nextKeySuffix}`);
         return { revision: at, entries, continue: next, remaining: selection.all ? response.count - i - 1 : undefined };
       }
     }
     const last = response.kvs[response.kvs.length - 1];
     if (!response.more || !last) return { revision: at, entries, continue: '', remaining: undefined };
-    key = `${last.key}\0`;
+    key = `${last.key}${nextKeySuffix}`;
   }
 }
 
@@ -206,7 +213,7 @@ function toApiError(error: unknown, revision: number, registry: Registry, prefix
   if (/future/.test(error.message)) return newTooLargeResourceVersion(revision, registry.store.cache.revision);
   if (key === prefix) return newExpired(`The resourceVersion for the provided list is too old.`);
   const expired = newExpired(expiredWithToken);
-  expired.status.metadata = { continue: encodeToken(-1, key.slice(prefix.length)) };
+  expired.status.metadata = { continue: encodeToken(inconsistentRevision, key.slice(prefix.length)) };
   return expired;
 }
 

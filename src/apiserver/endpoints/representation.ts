@@ -43,6 +43,7 @@ export function nativeRepresentation(resource: ResourceInfo): Representation {
   };
 }
 
+/** Cuts kind and apiVersion from an object's JSON, in which they precede the metadata. */
 function withoutType(text: string): string {
   const at = text.indexOf('"metadata":{');
   return at > 0 && text.lastIndexOf('"apiVersion"', at) > 0 ? `{${text.slice(at)}` : text;

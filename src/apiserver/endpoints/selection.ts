@@ -35,7 +35,7 @@ export function selectionOf(
     const error = declared ? undefined : fieldLabelError({ ...resource, name }, field);
     if (!read) throw newBadRequest(error ?? '');
     if (error) warnings.add(portabilityHint(error));
-    return (object: KubeObject) => (read(object) === value) === (operator === '=');
+    return (object: KubeObject) => (operator === '=' ? read(object) === value : read(object) !== value);
   });
   return {
     all: labelSelector.length === 0 && fieldSelector.length === 0,

@@ -44,17 +44,17 @@ export async function tableRepresentation(
   const definitions = await definitionsOf(resource);
   const native = resource.fromStorage ?? ((object: KubeObject) => object);
   const partial = (metadata: object) => ({ kind: 'PartialObjectMetadata', apiVersion, metadata });
-  const carried = (object: KubeObject): object | null => {
+  const includedObject = (object: KubeObject): object | null => {
     if (include === 'None') return null;
     return include === 'Object' ? object : partial(object.metadata);
   };
   const row = (entry: Entry) => {
     const object = native(entry.object);
-    const about = conditions?.(object) ?? [];
+    const rowConditions = conditions?.(object) ?? [];
     return JSON.stringify({
       cells: cells(object, clock.now()),
-      ...(about.length > 0 && { conditions: about }),
-      object: carried(object),
+      ...(rowConditions.length > 0 && { conditions: rowConditions }),
+      object: includedObject(object),
     });
   };
   const form = (columns: string) => {

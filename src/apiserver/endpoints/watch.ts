@@ -11,6 +11,8 @@ import { eventLine, shownAs } from './audience.ts';
 import { parseResourceVersion } from './list-options.ts';
 import { type WatchEnvironment, Watcher } from './watcher.ts';
 
+const cacheTimeoutMs = 3000;
+
 /** Resolves once the starting revision is known. As upstream, an expired resourceVersion yields an ERROR event. */
 export async function watch(environment: WatchEnvironment): Promise<PushSource> {
   const { registry, options, selection, representation } = environment;
@@ -19,17 +21,19 @@ export async function watch(environment: WatchEnvironment): Promise<PushSource> 
   const view = { prefix, selection, representation: representation.following ?? representation };
   const watcher = new Watcher(environment, view);
   const wanted = options.resourceVersion === '' ? undefined : parseResourceVersion(options.resourceVersion);
-  const initial = options.sendInitialEvents ?? (wanted === undefined || wanted === 0);
+  const sendsInitialEvents = options.sendInitialEvents ?? (wanted === undefined || wanted === 0);
   try {
-    if (initial) {
-      if (wanted === undefined) {
-        const revision = await registry.store.currentRevision();
-        if (!(await cache.waitFor(revision, 3000))) throw newTooLargeResourceVersion(revision, cache.revision);
-      } else if (!(await cache.waitFor(wanted, 3000))) throw newTooLargeResourceVersion(wanted, cache.revision);
-    } else if (!cache.whole) await cache.waitFor(0, 3000);
+    if (sendsInitialEvents) {
+      const revision = wanted ?? (await registry.store.currentRevision());
+      const isFresh = await cache.waitFor(revision, cacheTimeoutMs);
+      if (!isFresh) throw newTooLargeResourceVersion(revision, cache.revision);
+    } else if (!cache.whole) {
+      // Any revision will do, so this waits only until the cache is synced.
+      await cache.waitFor(0, cacheTimeoutMs);
+    }
     checkCacheable(cache, registry.resource);
     const collection = cache.collection(registry.resource.storagePrefix);
-    if (initial) {
+    if (sendsInitialEvents) {
       const add = (entries: readonly Entry[]) => {
         for (const entry of entries)
           if (selection.all || selection.matches(entry.object))
@@ -57,7 +61,8 @@ export async function watch(environment: WatchEnvironment): Promise<PushSource> 
     watcher.follow(collection);
   } catch (error) {
     if (!(error instanceof ApiError)) throw error;
-    if (error.code !== 410 && error.code !== 504) throw error;
+    const isResourceVersionError = error.code === 410 || error.code === 504;
+    if (!isResourceVersionError) throw error;
     watcher.push(() => eventLine('ERROR', JSON.stringify(error.status)));
     watcher.end();
   }

@@ -26,7 +26,8 @@ import type { Representation } from './representation.ts';
 import type { Selection } from './selection.ts';
 
 const queueLimit = 10_000;
-const bookmarkPeriod = 60_000;
+const bookmarkPeriodMs = 60_000;
+const defaultTimeoutMs = 30 * 60_000;
 const chunkTarget = 64 * 1024;
 
 export interface WatchEnvironment {
@@ -45,6 +46,7 @@ export interface WatchEnvironment {
 type Encode = (form: Representation) => string;
 
 export class Watcher implements Listener, EventSink, PushSource {
+  /** The revision up to which events have been sent, queued or filtered out. */
   reached = 0;
   /** The representation of the next event. */
   #form: Representation;
@@ -103,7 +105,7 @@ export class Watcher implements Listener, EventSink, PushSource {
       this.#following = { settle: () => audience.deliver(), leave: () => audience.leave(this) };
     }
     const seconds = options.timeoutSeconds ?? 0;
-    this.#cancels.push(clock.after(seconds > 0 ? seconds * 1000 : 1_800_000, () => this.#timedOut()));
+    this.#cancels.push(clock.after(seconds > 0 ? seconds * 1000 : defaultTimeoutMs, () => this.#timedOut()));
     if (options.allowWatchBookmarks) this.#scheduleBookmark();
     const abort = () => this.end();
     signal.addEventListener('abort', abort, { once: true });
@@ -121,7 +123,7 @@ export class Watcher implements Listener, EventSink, PushSource {
   #scheduleBookmark(): void {
     let cancel = () => {};
     const next = () => {
-      cancel = this.#environment.clock.after(bookmarkPeriod, () => {
+      cancel = this.#environment.clock.after(bookmarkPeriodMs, () => {
         if (this.#queue.length === 0) this.mark(false);
         next();
       });
@@ -165,7 +167,8 @@ export class Watcher implements Listener, EventSink, PushSource {
   take(batch: Batch): boolean {
     if (this.#ended) return true;
     const sharesForm = this.#form === this.#view.representation;
-    if (this.reached < batch.first && this.#sink && this.#hasCapacity && this.#queue.length === 0 && sharesForm) {
+    const canWriteWholeBatch = this.reached < batch.first && this.#queue.length === 0 && sharesForm;
+    if (canWriteWholeBatch && this.#sink && this.#hasCapacity) {
       this.reached = batch.last;
       this.#hasCapacity = this.#sink.write(this.#sparesBytes ? batch.values : batch.bytes);
       return true;
@@ -203,8 +206,8 @@ export class Watcher implements Listener, EventSink, PushSource {
 
   /** Converts an event to the watched API version. */
   async #converted({ type, revision, entry, previous }: StoreEvent): Promise<StoreEvent> {
-    const [now, before] = await this.#environment.registry.view(previous ? [entry, previous] : [entry]);
-    return { type, revision, entry: now as Entry, ...(before && { previous: before }) };
+    const [after, before] = await this.#environment.registry.view(previous ? [entry, previous] : [entry]);
+    return { type, revision, entry: after as Entry, ...(before && { previous: before }) };
   }
 
   /** Runs asynchronous work in call order. A failure ends the stream with an ERROR event. */

@@ -50,6 +50,9 @@ export function readWriteQuery({ url, request, info }: RequestContext, optionsKi
 
 const validations = ['', 'Ignore', 'Strict', 'Warn'];
 const maxManagerLength = 128;
+const invisibleCharacter = /[\p{C}\p{Z}]/u;
+const controlCharacter = /\p{Cc}/u;
+const notPrintableAscii = /[^\x20-\x7e]/g;
 
 /** Upstream's ValidateFieldManager: a length limit, and printable characters only. */
 function managerErrors(manager: string): FieldErrorList {
@@ -59,9 +62,9 @@ function managerErrors(manager: string): FieldErrorList {
   if (bytes(manager) > maxManagerLength) errors.push(tooLong(at, maxManagerLength));
   let position = 0;
   for (const character of manager) {
-    if (/[\p{C}\p{Z}]/u.test(character) && character !== ' ') {
+    if (invisibleCharacter.test(character) && character !== ' ') {
       const code = (character.codePointAt(0) as number).toString(16).toUpperCase().padStart(4, '0');
-      const shown = /\p{Cc}/u.test(character) ? '' : ` '${character}'`;
+      const shown = controlCharacter.test(character) ? '' : ` '${character}'`;
       errors.push(invalid(at, manager, `invalid character U+${code}${shown} (at position ${position})`));
     }
     position += bytes(character);
@@ -71,5 +74,6 @@ function managerErrors(manager: string): FieldErrorList {
 
 /** The default field manager: the product name in the User-Agent (handlers/create.go, managerOrUserAgent). */
 function managerOf(userAgent: string): string {
-  return (userAgent.split('/')[0] ?? '').replace(/[^\x20-\x7e]/g, '').slice(0, maxManagerLength) || 'unknown';
+  const [product = ''] = userAgent.split('/');
+  return product.replace(notPrintableAscii, '').slice(0, maxManagerLength) || 'unknown';
 }

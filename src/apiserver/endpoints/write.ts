@@ -78,12 +78,12 @@ function attributes(
 /** Runs mutating admission, and restores managedFields if a plugin made them invalid (fieldmanager/admission.go). */
 async function mutate(
   environment: WriteEnvironment,
-  seen: AdmissionAttributes,
+  request: AdmissionAttributes,
   object: KubeObject,
 ): Promise<KubeObject> {
   const { warnings } = environment.context;
   const { managedFields } = object.metadata;
-  const admitted = (await environment.admission.mutate(seen)) ?? object;
+  const admitted = (await environment.admission.mutate(request)) ?? object;
   const problem = managedFieldsProblem(admitted.metadata.managedFields);
   if (problem !== undefined) {
     if (managedFields) admitted.metadata.managedFields = managedFields;
@@ -96,7 +96,7 @@ async function mutate(
   return admitted;
 }
 
-interface Making {
+interface CreateParameters {
   dryRun: boolean;
   fieldManager: string;
   operation?: 'Update' | 'Apply';
@@ -108,7 +108,7 @@ interface Making {
 async function createObject(
   environment: WriteEnvironment,
   object: KubeObject,
-  { dryRun, fieldManager, operation = 'Update', demand: authorize }: Making,
+  { dryRun, fieldManager, operation = 'Update', demand: authorize }: CreateParameters,
 ): Promise<Entry> {
   const { context, served, admission } = environment;
   const { registry, resource } = served;
@@ -185,6 +185,7 @@ export async function update(environment: WriteEnvironment): Promise<Written> {
     dropDuplicateOwners(object, context.warnings, false);
     return object;
   };
+  // The first attempt uses this object. An attempt mutates its object, so each retry decodes the body again.
   let next: KubeObject | undefined = decode();
   const { entry, created } = await modify(
     environment,
@@ -210,10 +211,10 @@ export async function patch(environment: WriteEnvironment): Promise<Written> {
   const { context, served } = environment;
   const { resource } = served;
   const type = contentType(context.request);
-  if (!patchTypes.includes(type) || (resource.custom && type === 'application/strategic-merge-patch+json'))
-    throw newUnsupportedMediaType(
-      resource.custom ? patchTypes.filter((known) => known !== 'application/strategic-merge-patch+json') : patchTypes,
-    );
+  const supported = resource.custom
+    ? patchTypes.filter((known) => known !== 'application/strategic-merge-patch+json')
+    : patchTypes;
+  if (!supported.includes(type)) throw newUnsupportedMediaType(supported);
   const query = readWriteQuery(context, 'PatchOptions');
   const content = await readContent(context.request);
   context.audit?.patched(content);
@@ -280,7 +281,6 @@ async function modify(
   const { context, served, admission } = environment;
   const { info } = context;
   const { resource } = served;
-  let createdEntry: Entry | undefined;
   const live = makeNew && (await served.registry.find(info.namespace, info.name));
   if (makeNew && !live) {
     try {
@@ -289,10 +289,12 @@ async function modify(
       delete created.metadata.resourceVersion;
       const mayCreate = { ...attributesOf(context.user, info, context.url.searchParams), verb: 'create' };
       const authorize = () => demand(environment.authorizer, mayCreate);
-      createdEntry = await createObject(environment, created, { ...query, operation, demand: authorize });
-      return { entry: createdEntry, created: true };
+      const entry = await createObject(environment, created, { ...query, operation, demand: authorize });
+      return { entry, created: true };
     } catch (error) {
-      if (!(await served.registry.store.getFromStore(served.registry.key(info.namespace, info.name)))) throw error;
+      // If another request created the object in the meantime, it is updated below.
+      const existing = await served.registry.store.getFromStore(served.registry.key(info.namespace, info.name));
+      if (!existing) throw error;
     }
   }
   return served.registry.update(
@@ -310,8 +312,8 @@ async function modify(
           writerOf(context, query.fieldManager),
           versionsOf(environment.catalog, resource),
         );
-      const seen = attributes(environment, 'UPDATE', changed, old, query.dryRun);
-      return toStorage(served, await mutate(environment, seen, changed));
+      const request = attributes(environment, 'UPDATE', changed, old, query.dryRun);
+      return toStorage(served, await mutate(environment, request, changed));
     },
     {
       dryRun: query.dryRun,

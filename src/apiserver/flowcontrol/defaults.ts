@@ -18,13 +18,17 @@ function level(name: string, spec: PriorityLevelConfigurationSpec): PriorityLeve
   return { apiVersion, kind: 'PriorityLevelConfiguration', metadata: { name, annotations }, spec };
 }
 
+interface Limits {
+  nominalConcurrencyShares: number;
+  lendablePercent: number;
+  queues?: number;
+  handSize?: number;
+}
+
 /** A Limited priority level. Without queues, its limitResponse is Reject. */
 function limited(
   name: string,
-  nominalConcurrencyShares: number,
-  lendablePercent: number,
-  queues?: number,
-  handSize = 6,
+  { nominalConcurrencyShares, lendablePercent, queues, handSize = 6 }: Limits,
 ): PriorityLevelConfiguration {
   const limitResponse =
     queues === undefined ? { type: 'Reject' } : { type: 'Queue', queuing: { queues, handSize, queueLengthLimit: 50 } };
@@ -33,13 +37,13 @@ function limited(
 
 export const priorityLevels: readonly PriorityLevelConfiguration[] = [
   level('exempt', { type: 'Exempt', exempt: { nominalConcurrencyShares: 0, lendablePercent: 0 } }),
-  limited('catch-all', 5, 0),
-  limited('system', 30, 33, 64),
-  limited('node-high', 40, 25, 64),
-  limited('leader-election', 10, 0, 16, 4),
-  limited('workload-high', 40, 50, 128),
-  limited('workload-low', 100, 90, 128),
-  limited('global-default', 20, 50, 128),
+  limited('catch-all', { nominalConcurrencyShares: 5, lendablePercent: 0 }),
+  limited('system', { nominalConcurrencyShares: 30, lendablePercent: 33, queues: 64 }),
+  limited('node-high', { nominalConcurrencyShares: 40, lendablePercent: 25, queues: 64 }),
+  limited('leader-election', { nominalConcurrencyShares: 10, lendablePercent: 0, queues: 16, handSize: 4 }),
+  limited('workload-high', { nominalConcurrencyShares: 40, lendablePercent: 50, queues: 128 }),
+  limited('workload-low', { nominalConcurrencyShares: 100, lendablePercent: 90, queues: 128 }),
+  limited('global-default', { nominalConcurrencyShares: 20, lendablePercent: 50, queues: 128 }),
 ];
 
 const groups = (...names: string[]): FlowcontrolV1Subject[] =>
@@ -51,7 +55,12 @@ const systemAccounts: FlowcontrolV1Subject[] = [
   { kind: 'ServiceAccount', serviceAccount: { name: '*', namespace: 'kube-system' } },
 ];
 
-const resources = (verbs: string[], group: string, names: string[], clusterScope: boolean): ResourcePolicyRule => ({
+const resources = (
+  verbs: string[],
+  group: string,
+  names: string[],
+  { clusterScope = false } = {},
+): ResourcePolicyRule => ({
   verbs,
   apiGroups: [group],
   resources: names,
@@ -59,7 +68,7 @@ const resources = (verbs: string[], group: string, names: string[], clusterScope
   ...(clusterScope && { clusterScope }),
 });
 const everything = {
-  resourceRules: [resources(['*'], '*', ['*'], true)],
+  resourceRules: [resources(['*'], '*', ['*'], { clusterScope: true })],
   nonResourceRules: [{ verbs: ['*'], nonResourceURLs: ['*'] }],
 };
 
@@ -89,11 +98,14 @@ export const flowSchemas: readonly FlowSchema[] = [
   }),
   schema('system-leader-election', 'leader-election', 100, 'ByUser', {
     subjects: [...users('system:kube-controller-manager', 'system:kube-scheduler'), ...systemAccounts],
-    resourceRules: [resources(['get', 'create', 'update'], leases, ['leases'], false)],
+    resourceRules: [resources(['get', 'create', 'update'], leases, ['leases'])],
   }),
   schema('system-node-high', 'node-high', 400, 'ByUser', {
     subjects: nodes,
-    resourceRules: [resources(['*'], '', ['nodes', 'nodes/status'], true), resources(['*'], leases, ['leases'], false)],
+    resourceRules: [
+      resources(['*'], '', ['nodes', 'nodes/status'], { clusterScope: true }),
+      resources(['*'], leases, ['leases']),
+    ],
   }),
   schema('system-nodes', 'system', 500, 'ByUser', { subjects: nodes, ...everything }),
   schema('kube-controller-manager', 'workload-high', 800, 'ByNamespace', {

@@ -7,20 +7,21 @@ import type { KubeObject } from '../object.ts';
 import type { Strategy } from '../registry/strategy.ts';
 import { flowSchemas, mandatory, priorityLevels } from './defaults.ts';
 
-function fixed(object: KubeObject): FieldErrorList {
+function validateFixedSpec(object: KubeObject): FieldErrorList {
   const { name } = object.metadata;
   if (!mandatory.has(name)) return [];
   const all = object.kind === 'FlowSchema' ? flowSchemas : priorityLevels;
   const wanted = all.find(({ metadata }) => metadata?.name === name);
   // Administrators may change the exempt level's spec.exempt.
-  const own = object.kind !== 'FlowSchema' && name === 'exempt';
-  const compared = (spec: unknown) => (own ? { ...(spec as PriorityLevelConfigurationSpec), exempt: undefined } : spec);
+  const isExemptLevel = object.kind !== 'FlowSchema' && name === 'exempt';
+  const compared = (spec: unknown) =>
+    isExemptLevel ? { ...(spec as PriorityLevelConfigurationSpec), exempt: undefined } : spec;
   if (deepEqual(compared(object['spec']), compared(wanted?.spec))) return [];
-  const what = own ? `spec of '${name}' except the 'spec.exempt' field` : `spec of '${name}'`;
+  const what = isExemptLevel ? `spec of '${name}' except the 'spec.exempt' field` : `spec of '${name}'`;
   return [invalid(path('spec'), object['spec'], `${what} must equal the fixed value`)];
 }
 
-const strategy: Strategy = { generation: true, validate: fixed, validateUpdate: fixed };
+const strategy: Strategy = { generation: true, validate: validateFixedSpec, validateUpdate: validateFixedSpec };
 
 /** The strategies of the flow control resources, by "plural.group". */
 export const flowControlStrategies: Record<string, Strategy> = {

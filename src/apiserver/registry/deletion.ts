@@ -5,8 +5,10 @@ import type { KubeObject } from '../object.ts';
 import type { DeleteOptions } from './preconditions.ts';
 import type { Strategy } from './strategy.ts';
 
+const maxDurationSeconds = 9_223_372_036;
+
 /** Capped at Go's longest Duration, 292 years: an int64 of seconds can exceed the range of a date. */
-const millisecondsOf = (seconds: number) => Math.min(seconds, 9_223_372_036) * 1000;
+const millisecondsOf = (seconds: number) => Math.min(seconds, maxDurationSeconds) * 1000;
 
 /** `done`: the object can be removed as soon as it has been marked. */
 export type DeletionPlan = { action: 'keep' } | { action: 'mark' | 'remove'; object: KubeObject; done?: boolean };
@@ -50,29 +52,29 @@ export function planDeletion(
   else delete metadata.finalizers;
   const grace = strategy.gracePeriod?.(object, options.gracePeriodSeconds);
   const specFinalizers = (object['spec'] as { finalizers?: string[] } | undefined)?.finalizers ?? [];
-  const held = finalizers.length > 0 || (object.kind === 'Namespace' && specFinalizers.length > 0);
+  const hasFinalizers = finalizers.length > 0 || (object.kind === 'Namespace' && specFinalizers.length > 0);
 
   if (metadata.deletionTimestamp !== undefined) {
-    const left = metadata.deletionGracePeriodSeconds ?? 0;
+    const currentGrace = metadata.deletionGracePeriodSeconds ?? 0;
+    const staysGraceful = grace !== undefined && grace > 0 && currentGrace > 0;
     // During the grace period, another delete can only shorten it. Otherwise even finalizers stay unchanged.
-    if (grace !== undefined && left > 0 && (options.gracePeriodSeconds === undefined || grace >= left) && grace > 0)
-      return { action: 'keep' };
+    if (staysGraceful && (options.gracePeriodSeconds === undefined || grace >= currentGrace)) return { action: 'keep' };
     const ends = Date.parse(metadata.deletionTimestamp);
-    if (grace !== undefined && grace > 0 && left > 0) {
+    if (staysGraceful) {
       // Counted from the first delete request. If that has elapsed, one second remains so that watchers can react.
-      const wanted = ends - millisecondsOf(left) + millisecondsOf(grace);
+      const wanted = ends - millisecondsOf(currentGrace) + millisecondsOf(grace);
       metadata.deletionTimestamp = rfc3339(Math.max(wanted, now));
       metadata.deletionGracePeriodSeconds = wanted < now ? 1 : grace;
       return { action: 'mark', object };
     }
-    if (!held) return { action: 'remove', object };
-    if (left === 0 && !finalizersChanged) return { action: 'keep' };
+    if (!hasFinalizers) return { action: 'remove', object };
+    if (currentGrace === 0 && !finalizersChanged) return { action: 'keep' };
     metadata.deletionTimestamp = rfc3339(Math.min(ends, now));
     metadata.deletionGracePeriodSeconds = 0;
     return { action: 'mark', object };
   }
 
-  if (grace === undefined && !held) return { action: 'remove', object };
+  if (grace === undefined && !hasFinalizers) return { action: 'remove', object };
   const seconds = grace ?? 0;
   metadata.deletionTimestamp = rfc3339(now + millisecondsOf(seconds));
   if (strategy.markForDeletion) strategy.markForDeletion(object, metadata.deletionTimestamp);
@@ -80,5 +82,5 @@ export function planDeletion(
     metadata.deletionGracePeriodSeconds = seconds;
     if (metadata.generation !== undefined && metadata.generation > 0) metadata.generation++;
   }
-  return { action: 'mark', object, done: seconds === 0 && !held };
+  return { action: 'mark', object, done: seconds === 0 && !hasFinalizers };
 }

@@ -8,13 +8,16 @@ export interface IpRange {
   size: number;
 }
 
+/** A longer prefix leaves no address besides the network and broadcast addresses. */
+const maxPrefixLength = 30;
+
 const formatIpv4 = (value: number): string => [24, 16, 8, 0].map((shift) => (value >>> shift) & 255).join('.');
 
 /** "10.96.0.0/16" -> from 10.96.0.1 to 10.96.255.254. Throws RangeError. */
 export function ipRange(cidr: string): IpRange {
   const parsed = parseCidr(cidr);
   const base = parsed && parseIpv4(parsed.address);
-  if (!parsed || base === undefined || parsed.family !== 4 || parsed.bits > 30)
+  if (!parsed || base === undefined || parsed.family !== 4 || parsed.bits > maxPrefixLength)
     throw new RangeError(`not a usable IPv4 range: ${cidr}`);
   const hostBits = 32 - parsed.bits;
   const mask = parsed.bits === 0 ? 0 : 0xffffffff << hostBits;

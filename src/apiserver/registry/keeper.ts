@@ -2,7 +2,7 @@
 
 import type { Core } from '../server/core.ts';
 
-const retry = 10_000;
+const retryDelayMs = 10_000;
 
 export interface Housekeeping {
   /** A fingerprint of the inputs. A change triggers a reconcile. */
@@ -18,11 +18,12 @@ export function keep(
   { env, store }: Pick<Core, 'env' | 'store'>,
   { stamp, settle, delay = 0 }: Housekeeping,
 ): { stop(): void } {
-  let seen = '';
+  let lastStamp = '';
   let stopped = false;
+  /** Set while a reconcile is scheduled or running. */
   let cancel: (() => void) | undefined;
 
-  const plan = (wait: number) => {
+  const schedule = (wait: number) => {
     if (stopped || cancel) return;
     cancel = env.clock.after(wait, async () => {
       try {
@@ -31,16 +32,16 @@ export function keep(
         onAdvance();
       } catch {
         cancel = undefined;
-        plan(retry);
+        schedule(retryDelayMs);
       }
     });
   };
 
   function onAdvance(): void {
-    const now = `${store.cache.fills} ${stamp()}`;
-    if (now === seen || cancel) return;
-    seen = now;
-    plan(delay);
+    const currentStamp = `${store.cache.fills} ${stamp()}`;
+    if (currentStamp === lastStamp || cancel) return;
+    lastStamp = currentStamp;
+    schedule(delay);
   }
 
   const off = store.cache.onAdvance(onAdvance);

@@ -138,7 +138,10 @@ export class Registry {
   async lookUpAll(namespace: string, context: RequestContext): Promise<readonly Entry[]> {
     const stored = (await this.store.recent(this.resource.storagePrefix))?.list(this.prefixOf(namespace)) ?? [];
     if (!context.background) return stored;
-    return [...new Map([...stored, ...this.#assumed(namespace, context)].map((entry) => [entry.key, entry])).values()];
+    // An assumed object replaces the stored one with the same key.
+    const entries = [...stored, ...this.#assumed(namespace, context)];
+    const byKey = new Map(entries.map((entry) => [entry.key, entry]));
+    return [...byKey.values()];
   }
 
   /** Sets system metadata after mutating admission (rest.FillObjectMetaSystemFields and generateName). */
@@ -232,7 +235,7 @@ export class Registry {
         try {
           return { entry: await this.create(object, context, options), created: true };
         } catch (error) {
-          current = attempt < 5 ? await this.#objects.getFromStore(key) : undefined;
+          current = attempt < maxCreateRetries ? await this.#objects.getFromStore(key) : undefined;
           isFresh = true;
           if (!current) throw error;
           continue;
@@ -250,19 +253,19 @@ export class Registry {
         if (outcome instanceof Entry && (outcome !== current || isFresh)) return { entry: outcome, created: false };
       } catch (error) {
         if (isFresh || !(error instanceof ApiError)) throw error;
-        const now = await this.find(namespace, name);
-        if (now?.revision === current.revision) throw error;
-        current = now;
+        const latest = await this.find(namespace, name);
+        if (latest?.revision === current.revision) throw error;
+        current = latest;
         isFresh = true;
         continue;
       }
       if (outcome instanceof Entry) {
         // A no-op against a possibly stale object: confirm it with a consistent read.
-        const now = await this.find(namespace, name);
-        if (now?.revision === current.revision) return { entry: outcome, created: false };
-        current = now;
+        const latest = await this.find(namespace, name);
+        if (latest?.revision === current.revision) return { entry: outcome, created: false };
+        current = latest;
       } else {
-        if (attempt >= 100) throw newConflict(resource.groupResource, name, optimisticLockMessage);
+        if (attempt >= maxConflictRetries) throw newConflict(resource.groupResource, name, optimisticLockMessage);
         current = outcome.conflict;
       }
       isFresh = true;
@@ -313,8 +316,8 @@ export class Registry {
       for (const field in old) if (!(field in object) && field !== 'status') copyField(object, old, field);
       strategy.prepareStatusUpdate?.(object, old);
     }
-    const special = strategy.subresources?.[options.subresource];
-    special?.prepare(object, old, context);
+    const subresourceStrategy = strategy.subresources?.[options.subresource];
+    subresourceStrategy?.prepare(object, old, context);
     writeLists(resource.type, object, true);
     try {
       if (
@@ -324,12 +327,8 @@ export class Registry {
       )
         object.metadata.generation = (old.metadata.generation ?? 0) + 1;
       this.#throwIfInvalid(object, context, [
-        ...(options.subresource === '' ? this.#checks.validate(resource, object, old) : []),
-        ...(options.subresource === '' ? (strategy.validateUpdate?.(object, old, context.warnings) ?? []) : []),
-        ...(options.subresource === 'status' ? this.#checks.validate(resource, object, old, 'status') : []),
-        ...(options.subresource === 'status' ? (strategy.validateStatus?.(object, old, context.warnings) ?? []) : []),
-        ...(['', 'status'].includes(options.subresource) ? [] : validateMetaUpdate(object.metadata, old.metadata)),
-        ...(special?.validate?.(object, old, context.warnings) ?? []),
+        ...this.#updateErrors(object, old, options.subresource, context),
+        ...(subresourceStrategy?.validate?.(object, old, context.warnings) ?? []),
       ]);
       const warn = options.subresource === 'status' ? strategy.statusWarnings : strategy.warnings;
       for (const warning of warn?.(object, old) ?? []) context.warnings.add(warning);
@@ -354,6 +353,19 @@ export class Registry {
       rollback?.();
       throw error;
     }
+  }
+
+  #updateErrors(object: KubeObject, old: KubeObject, subresource: string, context: RequestContext): FieldErrorList {
+    const { strategy, resource } = this;
+    if (subresource === '') {
+      const errors = this.#checks.validate(resource, object, old);
+      return [...errors, ...(strategy.validateUpdate?.(object, old, context.warnings) ?? [])];
+    }
+    if (subresource === 'status') {
+      const errors = this.#checks.validate(resource, object, old, 'status');
+      return [...errors, ...(strategy.validateStatus?.(object, old, context.warnings) ?? [])];
+    }
+    return validateMetaUpdate(object.metadata, old.metadata);
   }
 
   #throwIfInvalid(object: KubeObject, context: RequestContext, errors: FieldErrorList): void {
@@ -434,5 +446,7 @@ export class Registry {
 }
 
 const maxNamesTried = 8;
+const maxCreateRetries = 5;
+const maxConflictRetries = 100;
 /** Subresources that do not increment metadata.generation. */
 const subresourcesWithoutGeneration = ['status', 'binding'];

@@ -56,6 +56,9 @@ export function keepSystemFields(resource: ResourceInfo, object: KubeObject, old
   delete metadata.selfLink;
 }
 
+/** Leaves room for the five-character suffix in a name of 63 characters. */
+const maxBaseLength = 58;
+
 /** Appends a random suffix to `base` (names.SimpleNameGenerator). */
 export const generatedName = (base: string, { env, info }: RequestContext): string =>
-  base.slice(0, 58) + randomNameSuffix(randomForTopic(env.random, `name ${info.namespace} ${base}`));
+  base.slice(0, maxBaseLength) + randomNameSuffix(randomForTopic(env.random, `name ${info.namespace} ${base}`));

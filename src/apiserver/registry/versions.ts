@@ -69,10 +69,10 @@ function parsePreserved(part: 'spec' | 'status', field: string, text: string | u
   if (!text) return undefined;
   try {
     const value = JSON.parse(text);
-    const object = { [part]: { [field]: field === 'metrics' && Array.isArray(value) ? value.map(metricOfV2) : value } };
-    return decodeTyped<Record<typeof part, Fields | undefined>>('V2HorizontalPodAutoscaler', object).object[part]?.[
-      field
-    ];
+    const isMetricList = field === 'metrics' && Array.isArray(value);
+    const object = { [part]: { [field]: isMetricList ? value.map(metricOfV2) : value } };
+    const decoded = decodeTyped<Record<typeof part, Fields | undefined>>('V2HorizontalPodAutoscaler', object).object;
+    return decoded[part]?.[field];
   } catch {
     return undefined;
   }
@@ -128,8 +128,10 @@ const eventNames = [
   ['deprecatedCount', 'count'],
 ] as const;
 
-function renamed(object: KubeObject, apiVersion: string, from: 0 | 1, to: 0 | 1): KubeObject {
-  const names = new Map(eventNames.map((pair) => [pair[from] as string, pair[to] as string]));
+const coreFieldNames = new Map<string, string>(eventNames);
+const eventsFieldNames = new Map<string, string>(eventNames.map(([inEvents, inCore]) => [inCore, inEvents]));
+
+function renamed(object: KubeObject, apiVersion: string, names: ReadonlyMap<string, string>): KubeObject {
   const out: KubeObject = { apiVersion, kind: object.kind, metadata: object.metadata };
   for (const [field, value] of Object.entries(object))
     if (field !== 'apiVersion') out[names.get(field) ?? field] = value;
@@ -139,7 +141,7 @@ function renamed(object: KubeObject, apiVersion: string, from: 0 | 1, to: 0 | 1)
 export const conversions: Conversions = {
   'horizontalpodautoscalers.autoscaling/v1': { fromStorage: autoscalerToV1, toStorage: autoscalerFromV1 },
   'events.events.k8s.io/v1': {
-    fromStorage: (object) => renamed(object, 'events.k8s.io/v1', 1, 0),
-    toStorage: (object) => renamed(object, 'v1', 0, 1),
+    fromStorage: (object) => renamed(object, 'events.k8s.io/v1', eventsFieldNames),
+    toStorage: (object) => renamed(object, 'v1', coreFieldNames),
   },
 };

@@ -93,7 +93,8 @@ export async function serverSideApply(
   // An apply that changes nothing does not add the defaults of its version.
   if (live && deepEqual(withoutOwners(live), withoutOwners(merged))) return deepCopy(merged);
   // Unlike other writes, an apply is pruned only when it is stored: validation sees its nulls and unknown fields.
-  return toCustomObject(resource, document, 'Ignore', new Set(), undefined, true);
+  const skipPruning = true;
+  return toCustomObject(resource, document, 'Ignore', new Set(), undefined, skipPruning);
 }
 
 /** Merges `fields` by the rules of server-side apply, without updating managedFields. Throws BadRequest. */

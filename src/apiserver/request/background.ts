@@ -11,9 +11,11 @@ export function detectBackground(context: RequestContext): void {
   const header = request.headers.get(backgroundHeader);
   if (header === null) return;
   const isDryRun = ['create', 'patch'].includes(info.verb) && url.searchParams.get('dryRun') === 'All';
-  if (!(request.method === 'GET' || isDryRun) || info.subresource || !user.groups.includes('system:masters')) return;
+  const isReadOnly = request.method === 'GET' || isDryRun;
+  if (!isReadOnly || info.subresource || !user.groups.includes('system:masters')) return;
   context.background = { assumed: parseAssumed(header) };
-  // Without `about`, the seeded sequences of generated names, cluster IPs and node ports do not advance.
+  // This random source has no `about` method, so the request does not advance the seeded sequences of generated names,
+  // cluster IPs and node ports.
   context.env = { ...env, random: { next: () => env.random.next() } };
 }
 

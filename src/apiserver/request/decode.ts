@@ -73,11 +73,14 @@ export function toTypedObject(
   return decoded.object;
 }
 
+const unknownFieldError = /^unknown field "(?<field>.*)"$/;
+
 /** Decodes the metadata of the object at `at`, adding unknown field paths to `unknown`. Throws a DecodeError. */
 function readMetadata(value: unknown, at: string, unknown: string[]): KubeObject['metadata'] {
+  // Any built-in kind would do: only the metadata is decoded.
   const { object, strictErrors } = decodeTyped<{ metadata?: KubeObject['metadata'] }>('ConfigMap', { metadata: value });
   for (const text of strictErrors) {
-    const field = /^unknown field "(.*)"$/.exec(text)?.[1];
+    const field = unknownFieldError.exec(text)?.groups?.['field'];
     if (field !== undefined) unknown.push(at === '' ? field : `${at}.${field}`);
   }
   return object.metadata ?? { name: '' };
@@ -102,6 +105,7 @@ function checkCustomKind(value: unknown, resource: ResourceInfo): { apiVersion: 
   return checkKind(value, resource);
 }
 
+/** Decodes, prunes and defaults a custom resource. With `keep`, nothing is pruned. */
 export function toCustomObject(
   resource: ResourceInfo,
   document: RawDocument,

@@ -6,7 +6,7 @@ import { clampToInt64, isInt64 } from '../../api/util/int64.ts';
 
 /** Runs on every write, so it allocates nothing. */
 function hasLargeInteger(value: unknown): boolean {
-  // Beyond int64, upstream has a float too.
+  // Upstream also parses a number beyond int64 as a float, so that needs no warning.
   if (typeof value === 'number') return Math.abs(value) >= 2 ** 53 && isInt64(value);
   if (typeof value !== 'object') return false;
   if (Array.isArray(value)) return value.some(hasLargeInteger);

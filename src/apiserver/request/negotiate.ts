@@ -85,9 +85,11 @@ export function negotiate(request: Request, url: URL, forms: readonly string[] =
   throw newNotAcceptable(accepted);
 }
 
+const interactiveUserAgent = /^(curl|Wget|Mozilla\/5\.0)/;
+
 /** Whether to pretty-print JSON, by the `pretty` parameter or else the User-Agent (negotiate.go, isPrettyPrint). */
 function isPrettyPrint(request: Request, url: URL): boolean {
   const pretty = url.search === '' ? null : url.searchParams.get('pretty');
   if (pretty) return ['1', 't', 'T', 'true', 'TRUE', 'True'].includes(pretty);
-  return /^(curl|Wget|Mozilla\/5\.0)/.test(request.headers.get('user-agent') ?? '');
+  return interactiveUserAgent.test(request.headers.get('user-agent') ?? '');
 }

@@ -29,7 +29,8 @@ export function patchObject(
     return newInvalid({ group: '', kind: '' }, '', [invalid(path('patch'), shown, detail)]);
   };
   const { spec } = current;
-  if (subresource !== 'status' || resource.type !== 'Pod' || !isObject(object) || object['spec'] !== spec)
+  const isPodStatus = subresource === 'status' && resource.type === 'Pod';
+  if (!isPodStatus || !isObject(object) || object['spec'] !== spec)
     return toTypedObject(resource, { value: object, strictErrors }, validation, warnings, refuse);
   // Fast path for kubelet status patches: the spec is already decoded, cannot change, and affects no status default.
   const patched = toTypedObject(

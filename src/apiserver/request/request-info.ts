@@ -22,6 +22,8 @@ export interface RequestInfo {
 // Subresources of a namespace itself; anything else below it is a resource within it.
 const namespaceSubresources = new Set(['status', 'finalize']);
 
+const nameSelector = /(?:^|,)metadata\.name={1,2}(?<name>[^,=\\]+)(?:,|$)/;
+
 const verbs: Record<string, string> = {
   POST: 'create',
   GET: 'get',
@@ -59,9 +61,9 @@ export function parseRequestInfo(method: string, url: URL): RequestInfo {
   }
   info.isResource = true;
   info.verb = verbs[method] ?? method.toLowerCase();
-  let watching = false;
+  let hasWatchSegment = false;
   if (parts[at] === 'watch' && parts.length > at + 1) {
-    watching = true;
+    hasWatchSegment = true;
     at++;
   }
   const legacyProxy = parts[at] === 'proxy' && parts.length > at + 1;
@@ -84,14 +86,14 @@ export function parseRequestInfo(method: string, url: URL): RequestInfo {
   if (info.name === '' && info.verb === 'get') info.verb = 'list';
   if (info.name === '' && info.verb === 'delete') info.verb = 'deletecollection';
   const wantsWatch = isTrue(url.searchParams, 'watch');
-  if ((info.verb === 'list' && wantsWatch) || (watching && (info.verb === 'list' || info.verb === 'get'))) {
+  if ((info.verb === 'list' && wantsWatch) || (hasWatchSegment && (info.verb === 'list' || info.verb === 'get'))) {
     info.verb = 'watch';
   }
-  if (watching && info.name !== '') info.verb = 'watch';
+  if (hasWatchSegment && info.name !== '') info.verb = 'watch';
   if (info.name === '' && (info.verb === 'list' || info.verb === 'watch')) {
     // A selector for one name is authorized as a request for that object.
-    const match = /(?:^|,)metadata\.name={1,2}([^,=\\]+)(?:,|$)/.exec(url.searchParams.get('fieldSelector') ?? '');
-    if (match) info.name = match[1] as string;
+    const match = nameSelector.exec(url.searchParams.get('fieldSelector') ?? '');
+    info.name = match?.groups?.['name'] ?? '';
   }
   return info;
 }

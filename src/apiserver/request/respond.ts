@@ -21,11 +21,21 @@ export const convertedFrom = new WeakMap<Response, string>();
 
 /** Responds with JSON text, converted to YAML or protobuf or pretty-printed as negotiated. */
 export function textResponse(json: string, code: number, accept?: Negotiated, mediaType = jsonType): Response {
-  const binary = accept?.encoding === 'protobuf' ? encodeProtobuf(JSON.parse(json)) : undefined;
-  const text = accept?.encoding === 'yaml' && yaml().toYaml(JSON.parse(json));
-  const converted = binary ? whole(binary, code, protobufType) : text && whole(text, code, 'application/yaml');
-  if (converted) convertedFrom.set(converted, json);
-  return converted || whole(accept?.pretty ? indented(JSON.parse(json)) : json, code, mediaType);
+  const converted = convertedResponse(json, code, accept);
+  if (!converted) return whole(accept?.pretty ? indented(JSON.parse(json)) : json, code, mediaType);
+  convertedFrom.set(converted, json);
+  return converted;
+}
+
+/** A protobuf or YAML response. Undefined if JSON was negotiated, or the kind has no protobuf form. */
+function convertedResponse(json: string, code: number, accept: Negotiated | undefined): Response | undefined {
+  if (accept?.encoding === 'protobuf') {
+    const binary = encodeProtobuf(JSON.parse(json));
+    return binary && whole(binary, code, protobufType);
+  }
+  if (accept?.encoding !== 'yaml') return undefined;
+  const text = yaml().toYaml(JSON.parse(json));
+  return text ? whole(text, code, 'application/yaml') : undefined;
 }
 
 const indented = (value: unknown): string => JSON.stringify(value, null, 2);

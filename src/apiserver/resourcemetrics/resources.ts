@@ -42,7 +42,7 @@ function columns(usageOf: (object: unknown) => Usage): Columns {
 function readOnly(
   resource: string,
   kind: string,
-  namespaced: boolean,
+  scope: 'Cluster' | 'Namespaced',
   properties: Record<string, JSONSchemaProps>,
   shown: Columns,
 ): ResourceInfo {
@@ -55,7 +55,7 @@ function readOnly(
     singular: '',
     shortNames: [],
     categories: [],
-    namespaced,
+    namespaced: scope === 'Namespaced',
     verbs: ['get', 'list'],
     subresources: [],
     type: '',
@@ -75,14 +75,14 @@ export const metricsResources = (sum: (containers: readonly { usage: Usage }[]) 
   readOnly(
     'nodes',
     'NodeMetrics',
-    false,
+    'Cluster',
     { usage },
     columns((object) => (object as { usage: Usage }).usage),
   ),
   readOnly(
     'pods',
     'PodMetrics',
-    true,
+    'Namespaced',
     { containers },
     columns((object) => sum((object as { containers: { usage: Usage }[] }).containers)),
   ),

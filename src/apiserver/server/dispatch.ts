@@ -39,6 +39,7 @@ import { findSpecial } from '../subresources/index.ts';
 import type { Core } from './core.ts';
 
 const forms = ['Table', 'PartialObjectMetadata', 'PartialObjectMetadataList'];
+const maxTracedNames = 3;
 
 async function representationOf(
   core: Core,
@@ -89,8 +90,8 @@ export async function serveResource(core: Core, context: RequestContext): Promis
   }
   if (info.rest !== '') throw newPathNotFound();
   // Collections cannot be updated or patched, and HEAD is not supported.
-  const ofOne = info.verb === 'update' || info.verb === 'patch';
-  if (context.request.method === 'HEAD' || (info.name === '' && ofOne)) throw newMethodNotAllowed();
+  const needsName = info.verb === 'update' || info.verb === 'patch';
+  if (context.request.method === 'HEAD' || (info.name === '' && needsName)) throw newMethodNotAllowed();
   if (info.verb === 'create' && info.name !== '' && info.subresource === '') throw newMethodNotAllowed();
   if (resource.namespaced && info.namespace === '' && !['list', 'watch'].includes(info.verb)) {
     // The all-namespaces collection is read-only.
@@ -138,26 +139,32 @@ async function get(core: Core, context: RequestContext, served: Served): Promise
   // A missing unstored object falls through to the registry, which throws NotFound.
   const unstored = await unstoredReaderOf(served.resource)?.get(core, namespace, name);
   const entry = unstored ?? (await served.registry.get(namespace, name, context));
-  checkForm(accept, 'PartialObjectMetadataList', served, false);
+  checkForm(accept, 'PartialObjectMetadataList', served, { isList: false });
   if (context.facts && !accept.as) context.facts.returned = String(entry.revision);
   return compressIfLarge(textResponse(representation.one(entry), 200, accept), context.request);
 }
 
 /** Throws NotAcceptable if a list representation is requested for an object, or the reverse (handlers/response.go). */
-function checkForm({ as }: Negotiated, wrong: string, { resource }: Served, list: boolean): void {
-  if (as !== wrong) return;
+function checkForm(
+  { as }: Negotiated,
+  unsuitableForm: string,
+  { resource }: Served,
+  { isList }: { isList: boolean },
+): void {
+  if (as !== unsuitableForm) return;
   const { group, kind, listKind, custom } = resource;
-  const named = list ? listKind : kind;
+  const named = isList ? listKind : kind;
   const goType = custom
-    ? `unstructured.Unstructured${list ? 'List' : ''}`
+    ? `unstructured.Unstructured${isList ? 'List' : ''}`
     : `${group.split('.')[0] || 'core'}.${named}`;
-  const what = list ? 'is a list' : 'is not a list';
+  const what = isList ? 'is a list' : 'is not a list';
   throw newNotAcceptableForm(`you requested ${as}, but the requested object ${what} (*${goType})`);
 }
 
 async function listAll(core: Core, context: RequestContext, served: Served): Promise<Response> {
   const accept = negotiate(context.request, context.url, forms, !served.resource.custom);
   const options = readListOptions(context.url.searchParams, false);
+  // With resourceVersion "0", the list is served from the watch cache without a request to etcd.
   if (context.background && !options.continue) options.resourceVersion ||= '0';
   const { resource, registry } = served;
   const selection = selectionOf(
@@ -172,9 +179,9 @@ async function listAll(core: Core, context: RequestContext, served: Served): Pro
   const result = unstored
     ? { ...nothingListed, entries: await unstored.list(core, namespace, selection) }
     : await list(registry, namespace, selection, options);
-  checkForm(accept, 'PartialObjectMetadata', served, true);
+  checkForm(accept, 'PartialObjectMetadata', served, { isList: true });
   if (context.facts) {
-    const names = result.entries.slice(0, 3).map(({ key }) => key.slice(key.lastIndexOf('/') + 1));
+    const names = result.entries.slice(0, maxTracedNames).map(({ key }) => key.slice(key.lastIndexOf('/') + 1));
     context.facts.listed = { count: result.entries.length, names };
   }
   const representation = await representationOf(core, served, context, accept);
@@ -201,9 +208,9 @@ async function openWatch(core: Core, context: RequestContext, served: Served): P
       ['application/json', ...(resource.custom ? [] : [protobufType])].map((type) => `${type};stream=watch`),
     );
   const { name } = context.info;
-  const selects = options.fieldSelector.length === 0 || requiresExactMatch(options.fieldSelector, 'metadata.name');
-  if (name !== '' && selects !== true && selects !== name)
-    throw newBadRequest("fieldSelector metadata.name doesn't match requested name");
+  const selectsName =
+    options.fieldSelector.length === 0 || requiresExactMatch(options.fieldSelector, 'metadata.name') === name;
+  if (name !== '' && !selectsName) throw newBadRequest("fieldSelector metadata.name doesn't match requested name");
   const fieldSelector =
     name === ''
       ? options.fieldSelector

@@ -34,11 +34,11 @@ function desiredState({ status: _, metadata, ...rest }: KubeObject) {
 
 /** Controllers also extend lists and fill in missing fields, which undoes nothing. */
 function isUndone({ path, before, after }: Change, object: KubeObject): boolean {
-  let now: unknown = object;
-  for (const key of path) now = isObject(now) ? now[key] : undefined;
-  if (deepEqual(now, before)) return true;
+  let current: unknown = object;
+  for (const key of path) current = isObject(current) ? current[key] : undefined;
+  if (deepEqual(current, before)) return true;
   const wasSetToScalar = after !== undefined && typeof after !== 'object';
-  return wasSetToScalar && now !== after;
+  return wasSetToScalar && current !== after;
 }
 
 export class FailureRecorder {

@@ -29,6 +29,8 @@ import { servePath } from './paths.ts';
 const longRunning = new Set(['exec', 'attach', 'portforward', 'proxy', 'log']);
 const isLongRunning = ({ verb, subresource }: RequestInfo) => verb === 'watch' || longRunning.has(subresource);
 const maxFactLength = 300;
+const invalidEscape = /%(?![0-9a-fA-F]{2})/;
+const controlCharacter = /\p{Cc}/u;
 
 /** Serves one request. Never rejects. */
 export async function handle(core: Core, request: Request): Promise<Response> {
@@ -95,17 +97,16 @@ const maxWarningLength = 256;
 
 /** Adds UTF-8 encoded Warning headers, dropping any with control characters (recorder.AddWarning). */
 function warn(response: Response, warnings: ReadonlySet<string>): void {
-  const texts = [...warnings].filter((text) => !/\p{Cc}/u.test(text)).map((text) => [...text]);
-  const limit =
-    texts.reduce((sum, { length }) => sum + length, 0) > maxTotalWarningLength
-      ? maxWarningLength
-      : maxTotalWarningLength;
+  const texts = [...warnings].filter((text) => !controlCharacter.test(text)).map((text) => [...text]);
+  const totalLength = texts.reduce((sum, { length }) => sum + length, 0);
+  const limit = totalLength > maxTotalWarningLength ? maxWarningLength : maxTotalWarningLength;
   let left = maxTotalWarningLength;
   for (const text of texts) {
     if (left <= 0) return;
     const shown = text.slice(0, limit);
     left -= shown.length;
-    const bytes = String.fromCharCode(...new TextEncoder().encode(shown.join('').replace(/["\\]/g, '\\$&')));
+    const escaped = shown.join('').replace(/["\\]/g, '\\$&');
+    const bytes = String.fromCharCode(...new TextEncoder().encode(escaped));
     response.headers.append('warning', `299 - "${bytes}"`);
   }
 }
@@ -115,6 +116,7 @@ function errorForm({ catalog }: Core, { request, url, info }: RequestContext): N
   const custom = info.isResource && catalog.find(info.group, info.version, info.resource)?.resource.custom === true;
   try {
     const form = negotiate(request, url, [], !custom);
+    // yaml() throws if the serializer was not loaded.
     if (form.encoding === 'yaml') yaml();
     return form;
   } catch {
@@ -130,7 +132,7 @@ async function serve(core: Core, context: RequestContext): Promise<Response> {
   context.audit?.authenticated();
   await impersonate(core, context);
   if (!longRunning.has(info.subresource)) context.flow = core.flows.classify(context.user, info);
-  if (/%(?![0-9a-fA-F]{2})/.test(info.path)) throw newBadRequest(`invalid URL escape in ${JSON.stringify(info.path)}`);
+  if (invalidEscape.test(info.path)) throw newBadRequest(`invalid URL escape in ${JSON.stringify(info.path)}`);
   const misrouted = requestTargetError(request.method, request.url);
   if (misrouted) throw misrouted;
   const attributes = attributesOf(context.user, info, context.url.searchParams);
@@ -146,7 +148,9 @@ async function serve(core: Core, context: RequestContext): Promise<Response> {
   context.onUpdate = (old, stored) => {
     if (old.metadata.name === info.name) core.failures.updated(context, old, stored);
   };
-  return passOnToRemote(core, context) ?? (info.isResource ? serveResource : servePath)(core, context);
+  const remoteResponse = passOnToRemote(core, context);
+  if (remoteResponse) return remoteResponse;
+  return info.isResource ? serveResource(core, context) : servePath(core, context);
 }
 
 /** The audit event of one request, at level Metadata (audit.k8s.io/v1 Event). */

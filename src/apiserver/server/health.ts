@@ -73,18 +73,18 @@ export const healthPaths: readonly string[] = Object.entries(groups).flatMap(([r
   ...[...checks.keys()].map((name) => `/${root}/${name}`),
 ]);
 
-const plainResponse = (body: string, status: number, sniff: boolean) =>
+const plainResponse = (body: string, status: number, { nosniff = true } = {}) =>
   new Response(body, {
     status,
     headers: {
       'content-type': 'text/plain; charset=utf-8',
       'cache-control': 'no-cache, private',
       'content-length': String(new TextEncoder().encode(body).byteLength),
-      ...(!sniff && { 'x-content-type-options': 'nosniff' }),
+      ...(nosniff && { 'x-content-type-options': 'nosniff' }),
     },
   });
-/** http.Error */
-const failure = (body: string, status: number) => plainResponse(`${body}\n`, status, false);
+/** An error response in the format of Go's http.Error. */
+const failure = (body: string, status: number) => plainResponse(`${body}\n`, status);
 
 /** Returns undefined if the URL is not a health endpoint. */
 export function health(core: Core, { url }: RequestContext): Promise<Response> | undefined {
@@ -97,7 +97,9 @@ export function health(core: Core, { url }: RequestContext): Promise<Response> |
 async function one(core: Core, check: Check | undefined): Promise<Response> {
   if (!check) return failure('404 page not found', 404);
   const error = await check(core);
-  return error === undefined ? plainResponse('ok', 200, true) : failure(`internal server error: ${error}`, 500);
+  return error === undefined
+    ? plainResponse('ok', 200, { nosniff: false })
+    : failure(`internal server error: ${error}`, 500);
 }
 
 async function all(
@@ -122,5 +124,5 @@ async function all(
   }
   const text = `${lines.join('\n')}\n`;
   if (results.some(({ error }) => error !== undefined)) return failure(`${text}${root} check failed`, 500);
-  return plainResponse(query.has('verbose') ? `${text}${root} check passed\n` : 'ok', 200, false);
+  return plainResponse(query.has('verbose') ? `${text}${root} check passed\n` : 'ok', 200);
 }

@@ -114,6 +114,7 @@ function sorted<T>(series: Map<string, Series<T>>): [Labels, T][] {
 function labelsOf({ catalog }: Core, { authorized, info, request, url }: RequestContext, code: number) {
   if (!authorized) return undefined;
   const known = info.isResource ? catalog.find(info.group, info.version, info.resource)?.resource : undefined;
+  // For a non-resource request, the subresource label holds the path.
   const sub = known ? info.subresource : info.path;
   const isServed = known
     ? sub === '' || connecting.has(sub) || known.subresources.some(({ name }) => name === sub)

@@ -16,7 +16,7 @@ const discoveryForms = ['APIGroupDiscoveryList'];
 
 function versionInfo({ config }: Core) {
   const gitVersion = config.version ?? defaults.version;
-  const [, major, minor] = /^v(\d+)\.(\d+)/.exec(gitVersion) ?? [];
+  const { major, minor } = /^v(?<major>\d+)\.(?<minor>\d+)/.exec(gitVersion)?.groups ?? {};
   return {
     major,
     minor,
@@ -89,7 +89,8 @@ const swaggerTypes = [
 async function swagger(core: Core, context: RequestContext): Promise<Response> {
   const accepted = (context.request.headers.get('accept') || '*/*').split(',').map((part) => {
     const [type = '', ...parameters] = part.split(';').map((piece) => piece.trim());
-    return { type: type.toLowerCase(), q: Number(parameters.find((each) => each.startsWith('q='))?.slice(2) ?? 1) };
+    const quality = parameters.find((each) => each.startsWith('q='))?.slice('q='.length);
+    return { type: type.toLowerCase(), q: Number(quality ?? 1) };
   });
   const wanted = accepted
     .filter(({ q }) => q > 0)

@@ -22,9 +22,9 @@ export interface Interest {
   name?: string | undefined;
 }
 
-/** History is halved when it exceeds `mostEvents`, or its text exceeds both `mostText` and the live objects'. */
+/** History is halved when it exceeds `maxEvents`, or its text exceeds both `maxTextLength` and the live objects'. */
 const maxEvents = 8192;
-const maxTextLength = 4 << 20;
+const maxTextLength = 4 * 1024 * 1024;
 // Watchers usually read an event right away, so only recent events keep their cached encodings.
 const maxCachedEncodings = 512;
 
@@ -86,9 +86,9 @@ export class Collection {
     if (this.#sinksOfNames.size > 0) notify(this.#sinksOfNames.get(nameOf(entry)), event);
     if (this.#sinksOfNodes.size > 0) {
       const before = nodeNameOf(previous ?? entry);
-      const now = type === 'DELETED' ? before : nodeNameOf(entry);
+      const after = type === 'DELETED' ? before : nodeNameOf(entry);
       notify(this.#sinksOfNodes.get(before), event);
-      if (now !== before) notify(this.#sinksOfNodes.get(now), event);
+      if (after !== before) notify(this.#sinksOfNodes.get(after), event);
     }
     return event;
   }
@@ -107,8 +107,8 @@ export class Collection {
 
   /** Subscribes to events whose old or new object matches the interest. Returns an unsubscribe function. */
   follow(sink: EventSink, { node, name }: Interest = {}): () => void {
-    if (name !== undefined) return enter(this.#sinksOfNames, name, sink);
-    if (node !== undefined) return enter(this.#sinksOfNodes, node, sink);
+    if (name !== undefined) return addSink(this.#sinksOfNames, name, sink);
+    if (node !== undefined) return addSink(this.#sinksOfNodes, node, sink);
     this.sinks.add(sink);
     return () => this.sinks.delete(sink);
   }
@@ -148,7 +148,7 @@ export class Collection {
   }
 }
 
-function enter(all: SinksBy, under: string, sink: EventSink): () => void {
+function addSink(all: SinksBy, under: string, sink: EventSink): () => void {
   const sinks = all.get(under) ?? new Set();
   all.set(under, sinks.add(sink));
   return () => {

@@ -8,10 +8,10 @@ import { monotonic } from '../../lib/async/date-steps.ts';
 import type { Store } from './store.ts';
 
 const prefix = '/registry/events/';
-const timeToLive = 3_600_000;
-const beat = 60_000;
+const timeToLiveMs = 3_600_000;
+const sampleIntervalMs = 60_000;
 /** Maximum concurrent deletions. */
-const batch = 64;
+const batchSize = 64;
 
 /** Deletes expired Events until stopped. Failures are retried in the next interval. */
 export function expireEvents(store: Store): { stop(): void } {
@@ -22,18 +22,18 @@ export function expireEvents(store: Store): { stop(): void } {
 
 async function run(store: Store, signal: AbortSignal): Promise<void> {
   const { clock, cache } = store;
-  const notes: { time: number; revision: number }[] = [];
+  const samples: { time: number; revision: number }[] = [];
   while (!signal.aborted) {
-    notes.push({ time: monotonic(clock), revision: cache.revision });
-    const due = notes.findLastIndex(({ time }) => time <= monotonic(clock) - timeToLive);
-    const last = notes.splice(0, due + 1).at(-1);
+    samples.push({ time: monotonic(clock), revision: cache.revision });
+    const lastExpiredIndex = samples.findLastIndex(({ time }) => time <= monotonic(clock) - timeToLiveMs);
+    const last = samples.splice(0, lastExpiredIndex + 1).at(-1);
     if (last) await deleteUpTo(store, last.revision, signal).catch(() => {});
-    await sleep(clock, beat, signal).catch(() => {});
+    await sleep(clock, sampleIntervalMs, signal).catch(() => {});
   }
 }
 
 async function deleteUpTo(store: Store, revision: number, signal: AbortSignal): Promise<void> {
   const old = [...store.cache.collection(prefix).entries.values()].filter((entry) => entry.revision <= revision);
-  for (let at = 0; at < old.length && !signal.aborted; at += batch)
-    await Promise.all(old.slice(at, at + batch).map((entry) => store.delete(entry)));
+  for (let at = 0; at < old.length && !signal.aborted; at += batchSize)
+    await Promise.all(old.slice(at, at + batchSize).map((entry) => store.delete(entry)));
 }

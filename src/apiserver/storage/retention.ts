@@ -55,7 +55,8 @@ async function sampleAndCompact(etcd: EtcdClient, now: Instant, limits: Retentio
   /** The index of the oldest sample whose revision stays readable. */
   let oldest = Math.max(0, expired - 1);
   if (oldest > 0) await compact(etcd, samples[oldest] as Sample);
-  for (let size = await etcd.sizeInUse(); size > limits.bytes; ) {
+  let size = await etcd.sizeInUse();
+  while (size > limits.bytes) {
     const next = samples[oldest + 1];
     if (!next || elapsedSince(next[0], now) < minRetention) break;
     await compact(etcd, next);

@@ -12,7 +12,7 @@ import { decryptionError, mustDecodeEntry, type StoredValue } from './decode.ts'
 import { Entry } from './entry.ts';
 import type { WatchCache } from './watch-cache.ts';
 
-const cacheWait = 3000;
+const cacheTimeoutMs = 3000;
 
 /** Called around each commit. `before` may pause the writer at a stepping gate. */
 export interface CommitObserver {
@@ -69,7 +69,7 @@ export class Store {
   /** Waits until the cache has every write acknowledged before this call. Returns undefined on timeout. */
   async fresh(prefix: string): Promise<Collection | undefined> {
     const revision = await this.currentRevision();
-    if (!(await this.cache.waitFor(revision, cacheWait))) return undefined;
+    if (!(await this.cache.waitFor(revision, cacheTimeoutMs))) return undefined;
     return this.cache.collection(prefix);
   }
 
@@ -77,7 +77,7 @@ export class Store {
   async recent(prefix: string): Promise<Collection | undefined> {
     const own = this.#written.get(familyOf(prefix)) ?? 0;
     if (this.cache.whole && this.cache.revision >= own) return this.cache.collection(prefix);
-    if (!(await this.cache.waitFor(own, cacheWait))) return undefined;
+    if (!(await this.cache.waitFor(own, cacheTimeoutMs))) return undefined;
     return this.cache.collection(prefix);
   }
 
@@ -122,8 +122,8 @@ export class Store {
     previous: Entry | undefined,
     observer: CommitObserver | undefined,
   ): Promise<WriteResult> {
-    const held = observer?.before(key, object, previous);
-    if (held) await held;
+    const pause = observer?.before(key, object, previous);
+    if (pause) await pause;
     const value = encodeForStorage(object);
     this.cache.expect(key, value);
     const response = await this.etcd.txn({
@@ -134,7 +134,7 @@ export class Store {
     if (!response.succeeded) {
       const kvs = response.responses[0]?.kvs;
       // A create does not need to read the object that exists.
-      return { conflict: found(previous ? kvs : kvs?.filter((kv) => !decryptionError(kv))) };
+      return { conflict: firstEntry(previous ? kvs : kvs?.filter((kv) => !decryptionError(kv))) };
     }
     const { revision } = response;
     this.#wrote(key, revision);
@@ -145,14 +145,14 @@ export class Store {
   /** Deletes `previous`. The entry returned is the last state, at the revision of the deletion. */
   async delete(previous: Entry, observer?: CommitObserver): Promise<WriteResult> {
     const { key } = previous;
-    const held = observer?.before(key, undefined, previous);
-    if (held) await held;
+    const pause = observer?.before(key, undefined, previous);
+    if (pause) await pause;
     const response = await this.etcd.txn({
       compare: [{ target: 'modRevision', key, result: 'equal', value: previous.revision }],
       success: [{ type: 'delete', key }],
       failure: [{ type: 'range', key }],
     });
-    if (!response.succeeded) return { conflict: found(response.responses[0]?.kvs) };
+    if (!response.succeeded) return { conflict: firstEntry(response.responses[0]?.kvs) };
     this.#wrote(key, response.revision);
     observer?.after(key, response.revision, undefined, previous);
     return { entry: new Entry(key, response.revision, previous.value) };
@@ -162,7 +162,7 @@ export class Store {
 /** The top-level prefix of a key: "/registry/pods/" for "/registry/pods/default/web". */
 const familyOf = (key: string): string => key.slice(0, key.indexOf('/', '/registry/'.length) + 1);
 
-function found(kvs: readonly StoredValue[] | undefined): Entry | undefined {
+function firstEntry(kvs: readonly StoredValue[] | undefined): Entry | undefined {
   const kv = kvs?.[0];
   return kv && mustDecodeEntry(kv);
 }

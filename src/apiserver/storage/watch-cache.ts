@@ -7,6 +7,7 @@
 import { type Clock, sleep } from '../../env/clock.ts';
 import { prefixRangeEnd } from '../../etcd/bytes.ts';
 import { type EtcdClient, EtcdError, type WatchResponse } from '../../etcd/client/types.ts';
+import { grpc } from '../../etcd/errors.ts';
 import { Collection } from './collection.ts';
 import { canonicalStart, decodeEntry, decryptionError, entryOf, type StoredValue } from './decode.ts';
 import type { Entry } from './entry.ts';
@@ -16,6 +17,10 @@ const pageSize = 2000;
 /** Above this many keys, startup checks only the start of each value, because parsing them all is slow. */
 const maxParsedKeys = 5000;
 const maxExpected = 1024;
+const initialBackoffMs = 50;
+const maxBackoffMs = 2000;
+/** etcd's notation for the whole key space. */
+const allKeys = { key: '\0', rangeEnd: '\0' };
 
 interface Waiter {
   revision: number;
@@ -136,19 +141,20 @@ export class WatchCache {
 
   async #run(): Promise<void> {
     const signal = this.#stopped.signal;
-    let delay = 50;
+    let delay = initialBackoffMs;
     while (!signal.aborted) {
       try {
         if (!this.whole) await this.#fill();
-        delay = 50;
-        const request = { key: '\0', rangeEnd: '\0', startRevision: this.#revision + 1, progressNotify: true };
+        delay = initialBackoffMs;
+        const request = { ...allKeys, startRevision: this.#revision + 1, progressNotify: true };
         for await (const response of this.#etcd.watch(request, signal)) this.#apply(response);
       } catch (error) {
-        if (error instanceof EtcdError && error.code === 11) this.whole = false;
+        // OutOfRange means that the watch cannot resume, as after a compaction, so the cache must list again.
+        if (error instanceof EtcdError && error.code === grpc.outOfRange) this.whole = false;
       }
       if (signal.aborted) return;
       await sleep(this.#clock, delay, signal).catch(() => {});
-      delay = Math.min(delay * 2, 2000);
+      delay = Math.min(delay * 2, maxBackoffMs);
     }
   }
 
@@ -174,7 +180,8 @@ export class WatchCache {
     this.#revision = revision;
     for (const prefix of prefixes) this.collection(prefix);
     for (const kv of loaded) {
-      const entry = this.#decode(kv, loaded.length > maxParsedKeys && canonicalStart.test(kv.value));
+      const isTrusted = loaded.length > maxParsedKeys && canonicalStart.test(kv.value);
+      const entry = this.#decode(kv, isTrusted);
       if (!entry) continue;
       const owner = this.#owner(entry.key);
       if (owner) owner.fill(entry);
@@ -215,7 +222,9 @@ export class WatchCache {
     }
     const last = response.events[response.events.length - 1];
     // The header revision may be ahead of undelivered events, so trust it only in a progress notification.
-    const reached = last ? last.kv.modRevision : response.created ? this.#revision : response.revision;
+    let reached = this.#revision;
+    if (last) reached = last.kv.modRevision;
+    else if (!response.created) reached = response.revision;
     if (reached > this.#revision) {
       this.#revision = reached;
       this.#announce();

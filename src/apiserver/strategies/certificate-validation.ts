@@ -58,7 +58,10 @@ function textOf(base64: string | undefined): string {
   return attempt(() => atob(base64 ?? '')) ?? '';
 }
 
-const sequence = 0x30;
+const pemStart = /-----BEGIN (?<label>[^-]+)-----/;
+const pemBlock = /-----BEGIN (?<label>[^-]+)-----(?<body>[\s\S]*?)-----END \k<label>-----/g;
+const pemHeaderLine = /^[\r\n]*[^\r\n]*:/;
+const sequenceTag = 0x30;
 
 /** Go's ASN.1 error message for an unexpected tag. */
 const wrongTag = (tag: number, length: number, offset: number): string =>
@@ -68,7 +71,7 @@ const wrongTag = (tag: number, length: number, offset: number): string =>
 function requestProblem(request: string | undefined): string | undefined {
   const noRequest = 'PEM block type must be CERTIFICATE REQUEST';
   const text = textOf(request);
-  const label = /-----BEGIN ([^-]+)-----/.exec(text)?.[1];
+  const label = pemStart.exec(text)?.groups?.['label'];
   if (label !== 'CERTIFICATE REQUEST') return noRequest;
   let bytes: Uint8Array | undefined;
   try {
@@ -79,7 +82,7 @@ function requestProblem(request: string | undefined): string | undefined {
   if (!bytes) return noRequest;
   try {
     const { tag, start, end } = derElement(bytes, 0);
-    if (tag !== sequence) return wrongTag(tag, end - start, start);
+    if (tag !== sequenceTag) return wrongTag(tag, end - start, start);
     return end === bytes.length ? undefined : 'asn1: syntax error: trailing data';
   } catch (error) {
     if (!(error instanceof DerError)) throw error;
@@ -90,10 +93,11 @@ function requestProblem(request: string | undefined): string | undefined {
 function certificateProblem(certificate: string | undefined): string | undefined {
   if (!certificate) return undefined;
   const text = textOf(certificate);
-  const blocks = [...text.matchAll(/-----BEGIN ([^-]+)-----([\s\S]*?)-----END \1-----/g)];
-  for (const [, label, body = ''] of blocks) {
+  const blocks = [...text.matchAll(pemBlock)];
+  for (const block of blocks) {
+    const { label, body = '' } = block.groups ?? {};
     if (label !== 'CERTIFICATE') return `only CERTIFICATE PEM blocks are allowed, found ${JSON.stringify(label)}`;
-    if (/^[\r\n]*[^\r\n]*:/.test(body)) return 'no PEM block headers are permitted';
+    if (pemHeaderLine.test(body)) return 'no PEM block headers are permitted';
   }
   return blocks.length === 0 ? 'must contain at least one CERTIFICATE PEM block' : undefined;
 }
@@ -102,7 +106,7 @@ const conditionsOf = (it: CertificateSigningRequest): CertificateSigningRequestC
   it.status?.conditions ?? [];
 const ofType = (it: CertificateSigningRequest | undefined, type: string) =>
   it ? conditionsOf(it).filter((condition) => condition.type === type) : [];
-const repeated = (list: readonly string[]) => new Set(list).size < list.length;
+const hasDuplicates = (list: readonly string[]) => new Set(list).size < list.length;
 
 /** Validates a CSR, tolerating the violations that `old` already had. */
 export function validateRequest(
@@ -130,8 +134,8 @@ export function validateRequest(
   validateConditions(errors, conditionsOf(it), old);
   const certificate = it.status?.certificate;
   const tolerated = old && (old.status?.certificate === certificate || certificateProblem(old.status?.certificate));
-  const wrong = tolerated ? undefined : certificateProblem(certificate);
-  if (wrong) errors.push(invalid(certificatePath, '<certificate data>', wrong));
+  const certificateError = tolerated ? undefined : certificateProblem(certificate);
+  if (certificateError) errors.push(invalid(certificatePath, '<certificate data>', certificateError));
   return errors;
 }
 
@@ -141,7 +145,7 @@ function validateUsages(errors: FieldErrorList, list: readonly string[], old: re
   if (old.every((usage) => usages.includes(usage)))
     for (const [i, usage] of list.entries())
       if (!usages.includes(usage)) errors.push(notSupported(at.index(i), usage, usages));
-  if (repeated(old)) return;
+  if (hasDuplicates(old)) return;
   for (const [i, usage] of list.entries()) if (list.indexOf(usage) < i) errors.push(duplicate(at.index(i), usage));
 }
 
@@ -151,7 +155,7 @@ function validateConditions(
   old: CertificateSigningRequest | undefined,
 ): void {
   const before = (old ? conditionsOf(old) : []).map(({ type }) => type);
-  const both = decisions.every((decision) => before.includes(decision));
+  const hadBothDecisions = decisions.every((decision) => before.includes(decision));
   const seen = new Set<string>();
   for (const [i, { type = '', status = '' }] of conditions.entries()) {
     const at = conditionsPath.index(i);
@@ -160,9 +164,9 @@ function validateConditions(
     if (status === '') errors.push(required(at.child('status')));
     else if (!allowed.includes(status)) errors.push(notSupported(at.child('status'), status, allowed));
     const other = decisions.find((decision) => decision !== type && decisions.includes(type));
-    if (!both && other && seen.has(other))
+    if (!hadBothDecisions && other && seen.has(other))
       errors.push(invalid(conditionsPath, type, 'Approved and Denied conditions are mutually exclusive'));
-    if (seen.has(type) && !repeated(before)) errors.push(duplicate(at.child('type'), type));
+    if (seen.has(type) && !hasDuplicates(before)) errors.push(duplicate(at.child('type'), type));
     seen.add(type);
   }
 }
@@ -173,17 +177,20 @@ export function validateRequestUpdate(
   endpoint: Endpoint,
 ): FieldErrorList {
   const errors = validateRequest(it, old);
-  const may = (what: string) => errors.push(forbidden(conditionsPath, `updates may not ${what}`));
+  const forbid = (what: string) => errors.push(forbidden(conditionsPath, `updates may not ${what}`));
   for (const type of final)
-    if (ofType(it, type).length < ofType(old, type).length) may(`remove a condition of type "${type}"`);
+    if (ofType(it, type).length < ofType(old, type).length) forbid(`remove a condition of type "${type}"`);
   if (endpoint !== 'approval')
     for (const type of decisions) {
-      const [now, before] = [ofType(it, type), ofType(old, type)];
-      if (now.length > before.length) may(`add a condition of type "${type}"`);
-      else if (now.length === before.length && !deepEqual(now, before)) may(`modify a condition of type "${type}"`);
+      const after = ofType(it, type);
+      const before = ofType(old, type);
+      if (after.length > before.length) forbid(`add a condition of type "${type}"`);
+      else if (after.length === before.length && !deepEqual(after, before))
+        forbid(`modify a condition of type "${type}"`);
     }
-  const [now = '', before = ''] = [it.status?.certificate, old.status?.certificate];
-  if (now === before) return errors;
+  const after = it.status?.certificate ?? '';
+  const before = old.status?.certificate ?? '';
+  if (after === before) return errors;
   if (endpoint !== 'status') errors.push(forbidden(certificatePath, 'updates may not set certificate content'));
   else if (before !== '')
     errors.push(forbidden(certificatePath, 'updates may not modify existing certificate content'));

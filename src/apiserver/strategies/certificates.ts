@@ -25,13 +25,13 @@ function stamp(conditions: CertificateSigningRequestCondition[], old: Certificat
 const timeOf = (context: RequestContext) => rfc3339(context.env.clock.now());
 
 /** Reverts a signer's edits to Approved and Denied conditions. Validation rejects additions and removals. */
-function preserveDecisions(now: CertificateSigningRequestCondition[], old: CertificateSigningRequest): void {
+function preserveDecisions(conditions: CertificateSigningRequestCondition[], old: CertificateSigningRequest): void {
   for (const decision of ['Approved', 'Denied']) {
-    const mine = ({ type }: CertificateSigningRequestCondition) => type === decision;
-    const before = (old.status?.conditions ?? []).filter(mine);
-    if (now.filter(mine).length !== before.length) continue;
-    for (const [i, condition] of now.entries())
-      if (mine(condition)) now[i] = deepCopy(before.shift() as CertificateSigningRequestCondition);
+    const isOfDecision = ({ type }: CertificateSigningRequestCondition) => type === decision;
+    const before = (old.status?.conditions ?? []).filter(isOfDecision);
+    if (conditions.filter(isOfDecision).length !== before.length) continue;
+    for (const [i, condition] of conditions.entries())
+      if (isOfDecision(condition)) conditions[i] = deepCopy(before.shift() as CertificateSigningRequestCondition);
   }
 }
 

@@ -57,7 +57,7 @@ const secret: Strategy = {
 };
 
 /** Dynamic kubelet configuration was removed from Kubernetes. */
-function tidyNode(object: KubeObject): void {
+function dropDynamicConfig(object: KubeObject): void {
   const node = object as unknown as Node;
   const { spec, status } = node;
   delete spec?.configSource;
@@ -66,9 +66,9 @@ function tidyNode(object: KubeObject): void {
 
 const node: Strategy = {
   statusAtCreate: true,
-  prepareForCreate: tidyNode,
-  prepareForUpdate: tidyNode,
-  prepareStatusUpdate: tidyNode,
+  prepareForCreate: dropDynamicConfig,
+  prepareForUpdate: dropDynamicConfig,
+  prepareStatusUpdate: dropDynamicConfig,
   warnings: (object) =>
     (object as unknown as Node).spec?.externalID
       ? ['spec.externalID: this field is deprecated, and is unused by Kubernetes']
@@ -107,8 +107,9 @@ const endpointSlice: Strategy = {
   prepareForCreate: (object) => dropTopology(object),
   prepareForUpdate(object, old) {
     // Labels identify the owning Service, so changing them increments the generation. So does a dropped topology.
-    const counted = ({ metadata, endpoints }: KubeObject) => [metadata.labels ?? {}, endpoints ?? []];
-    if (!deepEqual(counted(object), counted(old))) object.metadata.generation = (old.metadata.generation ?? 0) + 1;
+    const generationFields = ({ metadata, endpoints }: KubeObject) => [metadata.labels ?? {}, endpoints ?? []];
+    if (!deepEqual(generationFields(object), generationFields(old)))
+      object.metadata.generation = (old.metadata.generation ?? 0) + 1;
     dropTopology(object, old);
   },
   warnings: endpointSliceWarnings,

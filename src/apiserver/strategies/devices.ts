@@ -23,9 +23,10 @@ const allocated = ({ status }: ResourceClaim) => new Set((status?.allocation?.de
 /** Drops the status of devices that are no longer allocated to the ResourceClaim. */
 function dropDeallocated(object: KubeObject, old: KubeObject): void {
   const claim = object as unknown as ResourceClaim;
-  const [before, now] = [allocated(old as unknown as ResourceClaim), allocated(claim)];
+  const before = allocated(old as unknown as ResourceClaim);
+  const after = allocated(claim);
   if (!claim.status?.devices) return;
-  claim.status.devices = claim.status.devices.filter((each) => !before.has(idOf(each)) || now.has(idOf(each)));
+  claim.status.devices = claim.status.devices.filter((each) => !before.has(idOf(each)) || after.has(idOf(each)));
   if (claim.status.devices.length === 0) delete claim.status.devices;
 }
 
@@ -35,7 +36,7 @@ const ownedByMain = ['labels', 'annotations', 'finalizers', 'ownerReferences'] a
 function keepMetadata({ metadata }: KubeObject, old: KubeObject): void {
   for (const field of ownedByMain) {
     delete metadata[field];
-    Object.assign(metadata, old.metadata[field] && { [field]: old.metadata[field] });
+    if (old.metadata[field]) Object.assign(metadata, { [field]: old.metadata[field] });
   }
 }
 

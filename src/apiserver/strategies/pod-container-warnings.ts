@@ -56,21 +56,29 @@ function containerWarnings(
   if (env && env.length > 1) variableWarnings(warn, env, at.child('env'));
 }
 
-interface Known {
+interface PortDefinition {
   readonly at: FieldPath;
   readonly port: ContainerPort;
 }
 
 /** Classifies the conflict between two definitions of the same container port. */
-function meeting(port: ContainerPort, other: ContainerPort): string | undefined {
-  const [host, otherHost] = [port.hostPort ?? 0, other.hostPort ?? 0];
-  const [ip, otherIp] = [port.hostIP ?? '', other.hostIP ?? ''];
-  if (ip === otherIp && host === otherHost) return 'duplicate';
-  if (host === 0 || otherHost === 0) return 'overlapping';
-  return host === otherHost && (ip === '') !== (otherIp === '') ? 'dangerously ambiguous' : undefined;
+function conflictBetween(port: ContainerPort, other: ContainerPort): string | undefined {
+  const hostPort = port.hostPort ?? 0;
+  const otherHostPort = other.hostPort ?? 0;
+  const ip = port.hostIP ?? '';
+  const otherIp = other.hostIP ?? '';
+  if (ip === otherIp && hostPort === otherHostPort) return 'duplicate';
+  if (hostPort === 0 || otherHostPort === 0) return 'overlapping';
+  const onlyOneHasIp = (ip === '') !== (otherIp === '');
+  return hostPort === otherHostPort && onlyOneHasIp ? 'dangerously ambiguous' : undefined;
 }
 
-function portWarnings(warn: Warn, ports: readonly ContainerPort[], at: FieldPath, known: Map<string, Known[]>): void {
+function portWarnings(
+  warn: Warn,
+  ports: readonly ContainerPort[],
+  at: FieldPath,
+  known: Map<string, PortDefinition[]>,
+): void {
   for (const [i, port] of ports.entries()) {
     const where = at.index(i);
     const { containerPort, protocol = 'TCP', hostIP = '', hostPort = 0, name = '' } = port;
@@ -82,8 +90,8 @@ function portWarnings(warn: Warn, ports: readonly ContainerPort[], at: FieldPath
     const key = `${containerPort}/${protocol}`;
     const others = known.get(key) ?? [];
     for (const other of others) {
-      const word = meeting(port, other.port);
-      if (word) warn(where, `${word} port definition with ${other.at}`);
+      const conflict = conflictBetween(port, other.port);
+      if (conflict) warn(where, `${conflict} port definition with ${other.at}`);
     }
     known.set(key, [...others, { at: where, port }]);
   }
@@ -101,7 +109,7 @@ export function containersWarnings(
 ): void {
   const checkAppArmor = isTemplate && !spec.securityContext?.appArmorProfile;
   const annotationsAt = at.child('metadata', 'annotations');
-  const known = new Map<string, Known[]>();
+  const known = new Map<string, PortDefinition[]>();
   const each = (visit: (container: Container, where: FieldPath) => void) => {
     for (const list of lists)
       for (const [i, container] of (spec[list] ?? []).entries())

@@ -8,7 +8,7 @@ import { templateOf } from './pod-warnings.ts';
 const lists = ['initContainers', 'containers', 'ephemeralContainers'] as const;
 const projections = ['clusterTrustBundle', 'podCertificate'] as const;
 
-const lifecycles = (spec: PodSpec | undefined): { lifecycle?: Lifecycle }[] =>
+const containersOf = (spec: PodSpec | undefined): { lifecycle?: Lifecycle }[] =>
   lists.flatMap((list) => spec?.[list] ?? []);
 const sources = (spec: PodSpec | undefined) =>
   (spec?.volumes ?? []).flatMap(({ projected }) => projected?.sources ?? []);
@@ -16,9 +16,9 @@ const sources = (spec: PodSpec | undefined) =>
 export function dropDisabledFields(spec: PodSpec | undefined, old: PodSpec | undefined): void {
   if (!spec) return;
   if (spec.schedulingGroup && !old?.schedulingGroup) delete spec.schedulingGroup;
-  for (const container of lifecycles(spec)) {
+  for (const container of containersOf(spec)) {
     if (container.lifecycle?.stopSignal === undefined) continue;
-    if (lifecycles(old).some(({ lifecycle }) => lifecycle?.stopSignal !== undefined)) break;
+    if (containersOf(old).some(({ lifecycle }) => lifecycle?.stopSignal !== undefined)) break;
     delete container.lifecycle.stopSignal;
     if (Object.keys(container.lifecycle).length === 0) delete container.lifecycle;
   }

@@ -19,14 +19,14 @@ function merge(
 }
 
 export function mergeLabelKeys({ metadata: { labels }, spec }: Pod): void {
-  const term = ({ labelSelector, matchLabelKeys, mismatchLabelKeys }: PodAffinityTerm) => {
+  const mergeTerm = ({ labelSelector, matchLabelKeys, mismatchLabelKeys }: PodAffinityTerm) => {
     merge(labelSelector, matchLabelKeys, 'In', labels);
     merge(labelSelector, mismatchLabelKeys, 'NotIn', labels);
   };
   for (const kind of [spec.affinity?.podAffinity, spec.affinity?.podAntiAffinity]) {
     for (const each of kind?.preferredDuringSchedulingIgnoredDuringExecution ?? [])
-      if (each.podAffinityTerm) term(each.podAffinityTerm);
-    for (const each of kind?.requiredDuringSchedulingIgnoredDuringExecution ?? []) term(each);
+      if (each.podAffinityTerm) mergeTerm(each.podAffinityTerm);
+    for (const each of kind?.requiredDuringSchedulingIgnoredDuringExecution ?? []) mergeTerm(each);
   }
   for (const { labelSelector, matchLabelKeys } of spec.topologySpreadConstraints ?? [])
     merge(labelSelector, matchLabelKeys, 'In', labels);

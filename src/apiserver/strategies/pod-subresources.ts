@@ -40,13 +40,13 @@ export const ephemeralContainers: SubresourceStrategy = {
     const errors: FieldErrorList = [];
     validateWholePod(errors, pod, before);
     const at = spec.child('ephemeralContainers');
-    const now = pod.spec.ephemeralContainers ?? [];
-    for (const known of before.spec.ephemeralContainers ?? []) {
-      const after = now.find(({ name }) => name === known.name);
-      const what = `existing ephemeral containers ${JSON.stringify(known.name)}`;
+    const current = pod.spec.ephemeralContainers ?? [];
+    for (const previous of before.spec.ephemeralContainers ?? []) {
+      const after = current.find(({ name }) => name === previous.name);
+      const what = `existing ephemeral containers ${JSON.stringify(previous.name)}`;
       if (!after) errors.push(forbidden(at, `${what} may not be removed\n`));
-      else if (!deepEqual(after, known))
-        errors.push(forbidden(at, `${what} may not be changed\n${describeChange(known, after).join('\n')}`));
+      else if (!deepEqual(after, previous))
+        errors.push(forbidden(at, `${what} may not be changed\n${describeChange(previous, after).join('\n')}`));
     }
     return errors;
   },
@@ -54,12 +54,12 @@ export const ephemeralContainers: SubresourceStrategy = {
 
 const lists = ['containers', 'initContainers'] as const;
 
-/** Copies the new resources onto the old containers. If the names differ, returns `now` for validation to reject. */
-function takeResources(old: readonly Container[], now: readonly Container[]): Container[] {
-  if (old.length !== now.length || old.some(({ name }, i) => now[i]?.name !== name)) return [...now];
+/** Copies new resources onto the old containers. If the names differ, returns `updated`, which fails validation. */
+function takeResources(old: readonly Container[], updated: readonly Container[]): Container[] {
+  if (old.length !== updated.length || old.some(({ name }, i) => updated[i]?.name !== name)) return [...updated];
   return old.map((container, i) => {
     const { resources, resizePolicy, ...rest } = container;
-    const wanted = now[i] as Container;
+    const wanted = updated[i] as Container;
     const policy = wanted.resizePolicy ?? resizePolicy;
     // An absent and an empty field are the same to upstream.
     return {
@@ -72,8 +72,8 @@ function takeResources(old: readonly Container[], now: readonly Container[]): Co
 
 const resizable = ['cpu', 'memory'];
 
-function anyRemoved(now: Record<string, string> = {}, old: Record<string, string> = {}): boolean {
-  return Object.keys(old).some((name) => now[name] === undefined);
+function anyRemoved(updated: Record<string, string> = {}, old: Record<string, string> = {}): boolean {
+  return Object.keys(old).some((name) => updated[name] === undefined);
 }
 
 /** The resource requirements that cannot be resized. */
@@ -83,35 +83,35 @@ function fixedPart({ requests = {}, limits = {}, claims = [] }: ResourceRequirem
   return { requests: fixed(requests), limits: fixed(limits), claims };
 }
 
-const isSet = ({ resources }: PodSpec): boolean =>
+const hasPodLevelResources = ({ resources }: PodSpec): boolean =>
   Object.keys(resources?.requests ?? {}).length + Object.keys(resources?.limits ?? {}).length > 0;
 
 /** spec.resources can be added or changed, but not removed. */
-function podLevelErrors(errors: FieldErrorList, now: PodSpec, old: PodSpec): void {
-  if (!isSet(now) && !isSet(old)) return;
+function podLevelErrors(errors: FieldErrorList, updated: PodSpec, old: PodSpec): void {
+  if (!hasPodLevelResources(updated) && !hasPodLevelResources(old)) return;
   const at = spec.child('resources');
-  if (old.resources && !now.resources) {
+  if (old.resources && !updated.resources) {
     errors.push(forbidden(at, 'pod-level resources cannot be removed'));
     return;
   }
   for (const field of ['requests', 'limits'] as const)
-    if (anyRemoved(now.resources?.[field], old.resources?.[field]))
+    if (anyRemoved(updated.resources?.[field], old.resources?.[field]))
       errors.push(forbidden(at.child(field), `pod-level resource ${field} cannot be removed`));
-  if (!deepEqual(fixedPart(now.resources), fixedPart(old.resources)))
+  if (!deepEqual(fixedPart(updated.resources), fixedPart(old.resources)))
     errors.push(forbidden(spec, 'only cpu and memory resources are mutable at pod-level'));
 }
 
 /** Whether both specs have the same containers in the same order. Adds errors if not. */
-function sameContainers(errors: FieldErrorList, now: PodSpec, old: PodSpec): boolean {
+function sameContainers(errors: FieldErrorList, updated: PodSpec, old: PodSpec): boolean {
   const before = errors.length;
   for (const list of lists) {
-    const after = now[list] ?? [];
-    const known = old[list] ?? [];
-    if (after.length !== known.length) {
+    const after = updated[list] ?? [];
+    const previous = old[list] ?? [];
+    if (after.length !== previous.length) {
       errors.push(forbidden(spec.child(list), `${list} may not be added or removed on resize`));
       continue;
     }
-    for (const [i, { name }] of known.entries()) {
+    for (const [i, { name }] of previous.entries()) {
       if (after[i]?.name === name) continue;
       const at = spec.child(list).index(i).child('name');
       errors.push(forbidden(at, `${list} may not be renamed or reordered on resize`));
@@ -122,12 +122,12 @@ function sameContainers(errors: FieldErrorList, now: PodSpec, old: PodSpec): boo
 
 const withoutResources = ({ resources: _, ...rest }: Container): unknown => rest;
 
-function removedResourceErrors(errors: FieldErrorList, now: PodSpec, old: PodSpec): void {
+function removedResourceErrors(errors: FieldErrorList, updated: PodSpec, old: PodSpec): void {
   for (const list of ['initContainers', 'containers'] as const) {
-    for (const [i, known] of (old[list] ?? []).entries()) {
-      if (list === 'initContainers' && known.restartPolicy !== 'Always') continue;
+    for (const [i, previous] of (old[list] ?? []).entries()) {
+      if (list === 'initContainers' && previous.restartPolicy !== 'Always') continue;
       for (const field of ['requests', 'limits'] as const) {
-        if (!anyRemoved(now[list]?.[i]?.resources?.[field], known.resources?.[field])) continue;
+        if (!anyRemoved(updated[list]?.[i]?.resources?.[field], previous.resources?.[field])) continue;
         const at = spec.child(list).index(i).child('resources', field);
         errors.push(forbidden(at, `resource ${field} cannot be removed`));
       }
@@ -135,18 +135,18 @@ function removedResourceErrors(errors: FieldErrorList, now: PodSpec, old: PodSpe
   }
 }
 
-function immutableFieldErrors(errors: FieldErrorList, now: PodSpec, old: PodSpec): void {
+function immutableFieldErrors(errors: FieldErrorList, updated: PodSpec, old: PodSpec): void {
   for (const list of lists) {
-    for (const [i, known] of (old[list] ?? []).entries()) {
-      const after = now[list]?.[i] as Container;
-      const same = deepEqual(withoutResources(after), withoutResources(known));
-      const onlySizes = same && deepEqual(fixedPart(after.resources), fixedPart(known.resources));
+    for (const [i, previous] of (old[list] ?? []).entries()) {
+      const after = updated[list]?.[i] as Container;
+      const same = deepEqual(withoutResources(after), withoutResources(previous));
+      const isOnlyResized = same && deepEqual(fixedPart(after.resources), fixedPart(previous.resources));
       if (list === 'containers') {
-        if (!onlySizes) errors.push(forbidden(spec, 'only cpu and memory resources are mutable'));
-      } else if (known.restartPolicy === 'Always') {
+        if (!isOnlyResized) errors.push(forbidden(spec, 'only cpu and memory resources are mutable'));
+      } else if (previous.restartPolicy === 'Always') {
         const detail = 'only cpu and memory resources for init or sidecar containers are mutable';
-        if (!onlySizes) errors.push(forbidden(spec.child(list).index(i), detail));
-      } else if (!same || !deepEqual(after.resources ?? {}, known.resources ?? {}))
+        if (!isOnlyResized) errors.push(forbidden(spec.child(list).index(i), detail));
+      } else if (!same || !deepEqual(after.resources ?? {}, previous.resources ?? {}))
         errors.push(forbidden(spec, 'resources for non-sidecar init containers are immutable'));
     }
   }
@@ -155,14 +155,15 @@ function immutableFieldErrors(errors: FieldErrorList, now: PodSpec, old: PodSpec
 export const resize: SubresourceStrategy = {
   prepare(object, old) {
     restrictUpdate(object, old, (to, from) => {
-      const known = to.spec;
-      if (lists.some((list) => (known[list] ?? []).length !== (from.spec[list] ?? []).length)) {
+      const target = to.spec;
+      if (lists.some((list) => (target[list] ?? []).length !== (from.spec[list] ?? []).length)) {
         to.spec = from.spec;
         return;
       }
-      for (const list of lists) if (known[list]) known[list] = takeResources(known[list] ?? [], from.spec[list] ?? []);
-      if (from.spec.resources) known.resources = from.spec.resources;
-      else delete known.resources;
+      for (const list of lists)
+        if (target[list]) target[list] = takeResources(target[list] ?? [], from.spec[list] ?? []);
+      if (from.spec.resources) target.resources = from.spec.resources;
+      else delete target.resources;
     });
   },
   validate(object, old) {
@@ -172,9 +173,9 @@ export const resize: SubresourceStrategy = {
     if (before.spec.os?.name === 'windows') return [refusal('windows pods cannot be resized')];
     const errors: FieldErrorList = [];
     validateWholePod(errors, pod, before);
-    const quality = before.status?.qosClass ?? qosClass(before.spec);
-    if (quality !== qosClass(pod.spec))
-      errors.push(invalid(spec, quality, 'Pod QOS Class may not change as a result of resizing'));
+    const oldQosClass = before.status?.qosClass ?? qosClass(before.spec);
+    if (oldQosClass !== qosClass(pod.spec))
+      errors.push(invalid(spec, oldQosClass, 'Pod QOS Class may not change as a result of resizing'));
     podLevelErrors(errors, pod.spec, before.spec);
     if ((before.status?.nodeAllocatableResourceClaimStatuses ?? []).length > 0)
       errors.push(forbidden(spec, 'pods with node allocatable resource claims cannot be resized'));

@@ -30,7 +30,12 @@ const hard = 'requiredDuringSchedulingIgnoredDuringExecution';
 const soft = 'preferredDuringSchedulingIgnoredDuringExecution';
 
 /** Invalid label values are errors in required node affinity, but only warnings in preferred terms. */
-function nodeTermWarnings(warn: Warn, term: NodeSelectorTerm, at: FieldPath, checkValues: boolean): void {
+function nodeTermWarnings(
+  warn: Warn,
+  term: NodeSelectorTerm,
+  at: FieldPath,
+  { checkValues }: { checkValues: boolean },
+): void {
   for (const [i, { key, values = [] }] of (term.matchExpressions ?? []).entries()) {
     const where = at.child('matchExpressions').index(i);
     const text = deprecatedNodeLabels[key];
@@ -51,9 +56,9 @@ function placementWarnings(warn: Warn, spec: PodSpec, at: FieldPath): void {
   const node = spec.affinity?.nodeAffinity;
   const nodeAt = at.child('affinity', 'nodeAffinity');
   for (const [i, term] of (node?.[hard]?.nodeSelectorTerms ?? []).entries())
-    nodeTermWarnings(warn, term, nodeAt.child(hard, 'nodeSelectorTerms').index(i), false);
+    nodeTermWarnings(warn, term, nodeAt.child(hard, 'nodeSelectorTerms').index(i), { checkValues: false });
   for (const [i, { preference }] of (node?.[soft] ?? []).entries())
-    nodeTermWarnings(warn, preference, nodeAt.child(soft).index(i).child('preference'), true);
+    nodeTermWarnings(warn, preference, nodeAt.child(soft).index(i).child('preference'), { checkValues: true });
   for (const [i, { topologyKey, labelSelector }] of (spec.topologySpreadConstraints ?? []).entries()) {
     const where = at.child('topologySpreadConstraints').index(i);
     const text = deprecatedNodeLabels[topologyKey];
@@ -95,7 +100,7 @@ function podWarnings(
   metadata: Partial<ObjectMeta> | undefined,
   spec: PodSpec | undefined,
   at: FieldPath,
-  isTemplate: boolean,
+  { isTemplate }: { isTemplate: boolean },
 ): string[] {
   if (!spec) return [];
   const out: string[] = [];
@@ -138,7 +143,11 @@ function hostnameWarnings({ name }: ObjectMeta, use: string): string[] {
 /** Checks the whole pod on create, and only the status IP addresses on update. */
 export function warningsOfPod(pod: Pod, old: Pod | undefined): string[] {
   const { metadata, spec, status } = pod;
-  if (!old) return [...hostnameWarnings(metadata, "the Pod's hostname"), ...podWarnings(metadata, spec, path(), false)];
+  if (!old)
+    return [
+      ...hostnameWarnings(metadata, "the Pod's hostname"),
+      ...podWarnings(metadata, spec, path(), { isTemplate: false }),
+    ];
   if (deepEqual(status, old.status)) return [];
   const warnings: string[] = [];
   for (const list of ['podIPs', 'hostIPs'] as const) {
@@ -186,7 +195,7 @@ export function templateWarnings(resource: string): Pick<Strategy, 'warnings'> {
       const { metadata, spec } = templateOf(resource, object) ?? {};
       const checksName = !old && !withoutHostnameCheck.has(resource);
       const nameWarnings = checksName ? hostnameWarnings(object.metadata, 'Pod names and hostnames') : [];
-      return [...nameWarnings, ...podWarnings(metadata, spec, path(...fields), true)];
+      return [...nameWarnings, ...podWarnings(metadata, spec, path(...fields), { isTemplate: true })];
     },
   };
 }

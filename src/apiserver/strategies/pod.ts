@@ -55,12 +55,12 @@ export const podStrategy: Strategy = {
   prepareStatusUpdate(object, old) {
     const pod = asPod(object);
     const before = asPod(old);
-    const was = before.status ?? {};
+    const oldStatus = before.status ?? {};
     if (pod.status) {
       // Older clients drop these fields.
       for (const field of ['qosClass', 'resourceClaimStatuses', 'extendedResourceClaimStatus'] as const)
-        if (!pod.status[field] && was[field]) Object.assign(pod.status, { [field]: was[field] });
-      keepObservedGenerations(pod.status, was);
+        if (!pod.status[field] && oldStatus[field]) Object.assign(pod.status, { [field]: oldStatus[field] });
+      keepObservedGenerations(pod.status, oldStatus);
     }
     // A status update cannot change deletionTimestamp or ownerReferences.
     pod.metadata.deletionTimestamp = before.metadata.deletionTimestamp as string;
@@ -76,6 +76,7 @@ export const podStrategy: Strategy = {
     let seconds = requested ?? pod.spec?.terminationGracePeriodSeconds ?? 0;
     // An unscheduled or finished pod has no containers to stop.
     if (!pod.spec?.nodeName || pod.status?.phase === 'Failed' || pod.status?.phase === 'Succeeded') seconds = 0;
+    // A negative grace period is invalid, and is treated as one second.
     return seconds < 0 ? 1 : seconds;
   },
 };

@@ -11,6 +11,11 @@ import type { Store } from '../storage/store.ts';
 /** Reserves an IP address or port. Resolves to false if it is already allocated. */
 export type Take = (what: string) => Promise<boolean>;
 
+/** A longer prefix leaves no allocatable address. */
+const maxPrefixLength = 30;
+/** The band for static assignment is a sixteenth of the range, within these limits. */
+const staticBand = { divisor: 16, min: 16, max: 256 };
+
 /** The default range, followed by those of ready ServiceCIDRs that are not terminating. */
 export async function serviceRanges(store: Store, own: IpRange): Promise<IpRange[]> {
   const prefix = '/registry/servicecidrs/';
@@ -21,7 +26,7 @@ export async function serviceRanges(store: Store, own: IpRange): Promise<IpRange
     if (metadata?.deletionTimestamp || (ready !== undefined && ready !== 'True')) continue;
     for (const cidr of spec?.cidrs ?? []) {
       const block = parseCidr(cidr);
-      if (block?.family !== 4 || block.bits > 30) continue;
+      if (block?.family !== 4 || block.bits > maxPrefixLength) continue;
       const range = ipRange(cidr);
       if (range.first !== own.first || range.size !== own.size) out.push(range);
     }
@@ -62,12 +67,13 @@ async function nextFree(
   take: Take,
 ): Promise<string | undefined> {
   // The lower band is meant for static assignment (KEP-3070), so it is used last.
-  const band = Math.min(256, Math.max(16, Math.floor(range.size / 16)));
-  const lower = range.size > 2 * band ? band : 0;
-  const upper = range.size - lower;
-  const start = randomInt(random, upper);
+  const band = Math.min(staticBand.max, Math.max(staticBand.min, Math.floor(range.size / staticBand.divisor)));
+  const lowerSize = range.size > 2 * band ? band : 0;
+  const upperSize = range.size - lowerSize;
+  const start = randomInt(random, upperSize);
+  // Goes once around the upper band from a random start, and then through the lower band.
   for (let i = 0; i < range.size; i++) {
-    const index = i < upper ? lower + ((start + i) % upper) : i - upper;
+    const index = i < upperSize ? lowerSize + ((start + i) % upperSize) : i - upperSize;
     const address = addressAt(range, index);
     if (!used.has(address) && (await take(address))) return address;
   }

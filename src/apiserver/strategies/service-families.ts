@@ -50,11 +50,11 @@ export function initFamilies(service: Service, old: Service | undefined): void {
 /** Releasing the secondary cluster IP or family requires ipFamilyPolicy SingleStack. */
 function checkReduction(errors: FieldErrorList, { spec }: Service, old: Service): void {
   for (const field of ['clusterIPs', 'ipFamilies'] as const) {
-    const now = spec[field] ?? [];
+    const after = spec[field] ?? [];
     const before = old.spec[field] ?? [];
     if (spec.ipFamilyPolicy === 'SingleStack') {
-      if (now.length > 1 && deepEqual(now, before)) spec[field] = now.slice(0, 1);
-    } else if (now.length > 0 && now.length < before.length) {
+      if (after.length > 1 && deepEqual(after, before)) spec[field] = after.slice(0, 1);
+    } else if (after.length > 0 && after.length < before.length) {
       const what = field === 'clusterIPs' ? 'cluster IP' : 'IP family';
       errors.push(invalid(policyPath, spec.ipFamilyPolicy, `must be 'SingleStack' to release the secondary ${what}`));
     }

@@ -46,8 +46,8 @@ export function keepAllocated(service: Service, old: Service): void {
 
 /** Matches ports by name, and skips a node port that another port now uses. */
 function keepNodePorts(ports: readonly ServicePort[], old: readonly ServicePort[]): void {
-  const now = new Set(ports.map(({ nodePort }) => nodePort));
-  const used = new Set(old.map(({ nodePort }) => nodePort).filter((number) => now.has(number)));
+  const requested = new Set(ports.map(({ nodePort }) => nodePort));
+  const used = new Set(old.map(({ nodePort }) => nodePort).filter((number) => requested.has(number)));
   const byName = new Map(old.map(({ name = '', nodePort }) => [name, nodePort]));
   for (const port of ports) {
     const number = byName.get(port.name ?? '');

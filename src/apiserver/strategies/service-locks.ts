@@ -71,11 +71,12 @@ export class ServiceLocks {
     const object = isPort ? portObject(what, service, context) : addressObject(what, service, context);
     const created = await this.#store.create(key, object);
     if ('entry' in created) return created.entry;
-    const left = created.conflict;
-    if (!left) return undefined;
-    const age = since(context.env.clock, Date.parse(left.object.metadata.creationTimestamp ?? ''));
-    if (!(age > gracePeriodMs) || !(isPort || isOurs(left.object)) || (await this.#inUse(what))) return undefined;
-    const taken = await this.#store.replace(left, object);
+    const existing = created.conflict;
+    if (!existing) return undefined;
+    const age = since(context.env.clock, Date.parse(existing.object.metadata.creationTimestamp ?? ''));
+    const isReclaimable = age > gracePeriodMs && (isPort || isOurs(existing.object));
+    if (!isReclaimable || (await this.#inUse(what))) return undefined;
+    const taken = await this.#store.replace(existing, object);
     return 'entry' in taken ? taken.entry : undefined;
   }
 

@@ -22,6 +22,9 @@ export interface PortAllocation {
   take: Take;
 }
 
+/** The band for static assignment is 1/32 of the range, within these limits. */
+const staticBand = { divisor: 32, min: 16, max: 128 };
+
 class Ports {
   readonly #allocation: PortAllocation;
 
@@ -45,11 +48,13 @@ class Ports {
     const { range, used, random, take } = this.#allocation;
     const [first, last] = range;
     const count = last - first + 1;
-    const lower = count < 16 ? 0 : Math.min(128, Math.max(16, Math.floor(count / 32)));
-    const upper = count - lower;
-    const start = upper > 0 ? randomInt(random, upper) : 0;
+    const band = Math.min(staticBand.max, Math.max(staticBand.min, Math.floor(count / staticBand.divisor)));
+    const lowerSize = count < staticBand.min ? 0 : band;
+    const upperSize = count - lowerSize;
+    const start = upperSize > 0 ? randomInt(random, upperSize) : 0;
+    // Goes once around the upper band from a random start, and then through the lower band.
     for (let i = 0; i < count; i++) {
-      const number = first + (i < upper ? lower + ((start + i) % upper) : i - upper);
+      const number = first + (i < upperSize ? lowerSize + ((start + i) % upperSize) : i - upperSize);
       if (used.has(portName(number)) || !(await take(portName(number)))) continue;
       used.add(portName(number));
       return number;

@@ -27,13 +27,14 @@ const delay = 1_000;
 /** Watches ServiceCIDRs and IPAddresses until stopped. */
 export function keepServiceRanges(core: Pick<Core, 'env' | 'config' | 'store' | 'catalog'>): { stop(): void } {
   const { cache } = core.store;
-  let addresses = 0;
-  let losses = 0;
+  let lastAddressCount = 0;
+  /** How often the number of IPAddresses fell. New ones need no reconcile. */
+  let decreases = 0;
   const stamp = () => {
-    const now = cache.collection(prefixes.addresses).entries.size;
-    if (now < addresses) losses++;
-    addresses = now;
-    return `${cache.collection(prefixes.ranges).changes} ${losses}`;
+    const addressCount = cache.collection(prefixes.addresses).entries.size;
+    if (addressCount < lastAddressCount) decreases++;
+    lastAddressCount = addressCount;
+    return `${cache.collection(prefixes.ranges).changes} ${decreases}`;
   };
   return keep(core, { stamp, settle: () => settle(core), delay });
 }
@@ -110,14 +111,14 @@ async function endRange(
   const blocksOf = ({ spec }: ServiceCIDR) => (spec?.cidrs ?? []).flatMap((cidr) => parseCidrBlock(cidr) ?? []);
   const own = blocksOf(range);
   const others = ranges.filter((each) => each !== range && !each.metadata?.deletionTimestamp).flatMap(blocksOf);
-  const orphans = addresses.some(({ metadata }) => {
+  const isStillNeeded = addresses.some(({ metadata }) => {
     const ip = parseIp(metadata?.name ?? '');
     const managed = Object.entries(addressLabels).every(([label, value]) => metadata?.labels?.[label] === value);
     return (
       ip && managed && own.some((each) => cidrContains(each, ip)) && !others.some((each) => cidrContains(each, ip))
     );
   });
-  if (orphans)
+  if (isStillNeeded)
     await updateCondition(core, range, {
       status: 'False',
       reason: 'Terminating',

@@ -58,9 +58,9 @@ export function serviceStrategy(store: Store, config: ApiServerConfig): Strategy
   async function allocate(object: KubeObject, old: Service | undefined, context: RequestContext): Promise<() => void> {
     const service = asService(object);
     const { spec } = service;
-    const mine: Entry[] = [];
+    const acquiredLocks: Entry[] = [];
     const rollback = () => {
-      for (const entry of mine.splice(0)) locks.giveUp(entry);
+      for (const entry of acquiredLocks.splice(0)) locks.giveUp(entry);
     };
     initFamilies(service, old);
     const wantsIp = needsClusterIp(service) && !isHeadless(service) && !(old && needsClusterIp(old));
@@ -71,7 +71,7 @@ export function serviceStrategy(store: Store, config: ApiServerConfig): Strategy
     const take = async (what: string): Promise<boolean> => {
       if (dryRun) return true;
       const entry = await locks.take(what, service, context);
-      if (entry) mine.push(entry);
+      if (entry) acquiredLocks.push(entry);
       return entry !== undefined;
     };
     const random = randomForTopic(context.env.random, `service ${service.metadata.namespace} ${service.metadata.name}`);

@@ -15,8 +15,8 @@ import { deprecatedSources } from './pod-volume-warnings.ts';
 const classAnnotation = 'volume.beta.kubernetes.io/storage-class';
 const specPath = path('spec');
 
-/** Those that upstream reports for a PersistentVolume, in its order. */
-const goneSources = ['cephfs', 'photonPersistentDisk', 'scaleIO', 'storageos', 'glusterfs', 'rbd'] as const;
+/** The deprecated sources that upstream reports for a PersistentVolume, in its order. */
+const deprecatedVolumeSources = ['cephfs', 'photonPersistentDisk', 'scaleIO', 'storageos', 'glusterfs', 'rbd'] as const;
 
 const annotationWarnings = ({ metadata }: KubeObject): string[] =>
   metadata.annotations?.[classAnnotation] === undefined
@@ -38,7 +38,7 @@ export function volumeWarnings(object: KubeObject): string[] {
       const terms = specPath.child('nodeAffinity', 'required', 'nodeSelectorTerms');
       if (text) out.push(`${terms.index(i).child('matchExpressions').index(j).child('key')}: ${key} is ${text}`);
     }
-  for (const field of goneSources)
+  for (const field of deprecatedVolumeSources)
     for (const [source, name, text] of deprecatedSources)
       if (source === field && spec[field]) out.push(`${specPath.child(name)}: ${text}`);
   return out;

@@ -30,8 +30,9 @@ function walk(value: unknown, steps: readonly string[], at: FieldPath, found: (a
   const [step, ...rest] = steps;
   if (step === undefined) return found(at, value);
   if (!step.endsWith('[]')) return walk((value as Fields)[step], rest, at.child(step), found);
-  const name = step.slice(0, -2);
-  for (const list of name === 'containers' ? ['initContainers', 'containers'] : [name])
+  const name = step.slice(0, -'[]'.length);
+  const lists = name === 'containers' ? ['initContainers', 'containers'] : [name];
+  for (const list of lists)
     for (const [i, item] of ((value as Fields)[list] as unknown[] | undefined)?.entries() ?? [])
       walk(item, rest, at.child(list).index(i), found);
 }
@@ -54,8 +55,8 @@ function annotationWarnings({ metadata }: KubeObject): string[] {
     const why = hasOtherValues
       ? 'its ingress controller does not support this value'
       : 'its ingress controller does not support it';
-    const shut = name === deniedBy ? ', and denies all requests' : '';
-    return `${path('metadata', 'annotations').key(annotationPrefix + name)}: ${notActedOn}: ${why}${shut}`;
+    const consequence = name === deniedBy ? ', and denies all requests' : '';
+    return `${path('metadata', 'annotations').key(annotationPrefix + name)}: ${notActedOn}: ${why}${consequence}`;
   });
 }
 
@@ -67,24 +68,29 @@ function aggregationWarnings({ spec }: KubeObject): string[] {
   return service && !caBundle && group !== 'metrics.k8s.io' ? [message] : [];
 }
 
+/** The resources whose warnings do not come from the table of unused fields. */
+const specialWarnings = new Map([
+  ['ingresses.networking.k8s.io', annotationWarnings],
+  ['apiservices.apiregistration.k8s.io', aggregationWarnings],
+]);
+
 /** Adds these warnings to the strategy of a resource ("plural.group"). */
 export function withSupportWarnings(resource: string, strategy: Strategy): Strategy {
   const support = Object.values(kindSupport).find((area) => area[resource])?.[resource];
   const fields = rowsOf(resource);
   const { warnings } = strategy;
   const isIngress = resource === 'ingresses.networking.k8s.io';
-  const special = isIngress
-    ? annotationWarnings
-    : resource === 'apiservices.apiregistration.k8s.io' && aggregationWarnings;
+  const special = specialWarnings.get(resource);
   if (!support?.missing && fields.rows.length === 0 && !special) return strategy;
-  const warningsOf = special || ((object: KubeObject) => fieldWarnings(fields, object));
+  const warningsOf = special ?? ((object: KubeObject) => fieldWarnings(fields, object));
   return {
     ...strategy,
     warnings(object, old) {
       const out = warnings?.call(strategy, object, old) ?? [];
       if (!old && support?.missing) out.push(`${object.kind} is ${notActedOn}: ${support.missing}`);
       // A status update reuses the old spec object, so there is nothing new to check.
-      const found = old && old['spec'] === object['spec'] && !isIngress ? [] : warningsOf(object);
+      const isUnchanged = old && old['spec'] === object['spec'] && !isIngress;
+      const found = isUnchanged ? [] : warningsOf(object);
       if (found.length === 0) return out;
       const known = new Set(old && warningsOf(old));
       return [...out, ...found.filter((text) => !known.has(text))];

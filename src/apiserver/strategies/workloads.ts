@@ -66,9 +66,9 @@ function alsoWarning(resource: string, own: NonNullable<Strategy['warnings']>): 
 }
 
 function jobSpecWarnings(spec: JobSpec | undefined, at: string): string[] {
-  const many =
+  const isTooLargeToTrack =
     spec?.completionMode === 'Indexed' && (spec.completions ?? 0) > 100_000 && (spec.parallelism ?? 0) > 10_000;
-  return many
+  return isTooLargeToTrack
     ? [
         `${at}: In Indexed Jobs with a number of completions higher than 10^5 and a parallelism higher than 10^4, Kubernetes might not be able to track completedIndexes when a big number of indexes fail`,
       ]

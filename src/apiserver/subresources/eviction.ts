@@ -20,6 +20,7 @@ type Dependencies = Pick<Core, 'env' | 'catalog'>;
 
 const budgets = '/registry/poddisruptionbudgets/';
 const maxDisruptedPods = 2000;
+const processingRetrySeconds = 10;
 const tooManyBudgets =
   'This pod has more than one PodDisruptionBudget, which the eviction subresource does not support.';
 const violated = "Cannot evict pod as it would violate the pod's disruption budget.";
@@ -44,9 +45,9 @@ async function evict(
   const pods = core.catalog.registry('', 'pods');
   const pod = (await pods.get(namespace, name)).object as unknown as Pod;
   const { phase } = pod.status ?? {};
-  const uncounted =
+  const ignoresBudgets =
     phase === 'Succeeded' || phase === 'Failed' || phase === 'Pending' || pod.metadata.deletionTimestamp;
-  const matching = uncounted ? [] : await budgetsOf(core, pod);
+  const matching = ignoresBudgets ? [] : await budgetsOf(core, pod);
   if (matching.length > 1)
     throw new ApiError({
       ...successStatus({}),
@@ -56,15 +57,15 @@ async function evict(
       details: undefined,
     });
   const [budget] = matching;
-  const free = budget !== undefined && !isReady(pod) && mayGoUnhealthy(budget);
-  if (budget && !free) await countDisruption(core, context, budget, name, Boolean(options.dryRun));
-  const versionless = options.preconditions?.resourceVersion === undefined;
-  if (free && versionless)
+  const bypassesBudget = budget !== undefined && !isReady(pod) && allowsUnhealthyEviction(budget);
+  if (budget && !bypassesBudget) await countDisruption(core, context, budget, name, Boolean(options.dryRun));
+  const addsPrecondition = bypassesBudget && options.preconditions?.resourceVersion === undefined;
+  if (addsPrecondition)
     options.preconditions = { ...options.preconditions, resourceVersion: pod.metadata.resourceVersion as string };
   try {
     await markAndDelete(core, context, pod, options);
   } catch (error) {
-    if (free && versionless && error instanceof ApiError && error.code === 409)
+    if (budget && addsPrecondition && error instanceof ApiError && error.code === 409)
       throw stillProcessed(budget.metadata.name);
     throw error;
   }
@@ -79,7 +80,7 @@ async function budgetsOf(core: Pick<Core, 'store'>, { metadata }: Pod): Promise<
 }
 
 /** Unready pods use no budget. They can be evicted if enough pods are healthy, or under AlwaysAllow. */
-function mayGoUnhealthy({ spec, status }: PodDisruptionBudget): boolean {
+function allowsUnhealthyEviction({ spec, status }: PodDisruptionBudget): boolean {
   const { currentHealthy = 0, desiredHealthy = 0 } = status ?? {};
   return spec?.unhealthyPodEvictionPolicy === 'AlwaysAllow' || (currentHealthy >= desiredHealthy && desiredHealthy > 0);
 }
@@ -120,6 +121,7 @@ async function markAndDelete(
         },
         { dryRun: false, subresource: 'status' },
       );
+  // Adding the condition changed the pod's resourceVersion, so a precondition on it must use the new one.
   const version = marked?.entry.object.metadata.resourceVersion;
   await pods.delete(namespace, name, context, {
     ...options,
@@ -138,7 +140,7 @@ function refusal(retryAfterSeconds: number, message: string): ApiError {
   return error;
 }
 const stillProcessed = (name: string) =>
-  refusal(10, `The disruption budget ${name} is still being processed by the server.`);
+  refusal(processingRetrySeconds, `The disruption budget ${name} is still being processed by the server.`);
 
 /** Decrements the budget's disruptionsAllowed. Throws if no disruption is allowed. */
 async function countDisruption(

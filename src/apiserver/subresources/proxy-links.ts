@@ -5,7 +5,7 @@ import { bodyOf, byteString, bytesOfBinary } from '../../lib/encoding/bytes.ts';
 import { newResponse } from '../../lib/http/new-response.ts';
 
 /** HTML is rewritten in the server's memory, so a larger page is passed on unchanged. */
-const maxHtmlBytes = 2 << 20;
+const maxHtmlBytes = 2 * 1024 * 1024;
 /** The elements in which each attribute is a URL. */
 const urlAttributes = new Map(
   Object.entries({

@@ -52,7 +52,7 @@ export function headersFor(request: Request): Headers {
 /** Runs admission on the proxied path. Returns the admitted path without its leading slash. */
 async function admittedPath(core: Pick<Core, 'admission'>, context: RequestContext, served: Served): Promise<string> {
   const { rest, path } = context.info;
-  const below = rest !== '' ? `/${rest}` : path.endsWith('/') ? '/' : '';
+  const below = rest !== '' || path.endsWith('/') ? `/${rest}` : '';
   const options = await admitConnect<{ path?: string }>(core, context, served, below === '' ? {} : { path: below });
   return (options.path ?? '').replace(/^\//, '');
 }
@@ -68,6 +68,7 @@ async function relay(
   // Like a connection upgrade upstream: raw bytes are tunnelled between the client and the backend.
   if (request.headers.get('content-type') === channelStreamType)
     return connectStream(core, context, node, `/dial?host=${encodeURIComponent(address)}&port=${port}`);
+  // A visitor is the page's curl or preview, to which the proxy is transparent (api/endpoints/visitor.ts).
   const isVisitor = request.headers.has(visitorHeader);
   const wrapped = new Map(unwrap(request.headers));
   const transparent = isVisitor && !wrapped.has(viaKubectlProxy[0]);
@@ -86,7 +87,8 @@ async function relay(
     const isHtml = /^text\/html\s*(;|$)/.test(response.headers.get('content-type') ?? '');
     if (transparent || !(isHtml || response.headers.has('location'))) return response;
     const { rewriteLinks } = await loadModule(() => import('./proxy-links.ts'));
-    const prefix = url.pathname.split('/', context.info.namespace ? 8 : 6).join('/');
+    const prefixShape = context.info.namespace ? '/api/v1/namespaces/NS/KIND/NAME/proxy' : '/api/v1/nodes/NAME/proxy';
+    const prefix = url.pathname.split('/', prefixShape.split('/').length).join('/');
     return await rewriteLinks(response, prefix, headers.get('host')!);
   } catch (error) {
     throw newServiceUnavailable(`error trying to reach service: ${(error as Error).message}`);

@@ -24,16 +24,16 @@ export function reviewErrors(
 ): FieldErrorList {
   const errors: FieldErrorList = [];
   const spec = (review['spec'] ?? {}) as AccessSpec;
-  const { resourceAttributes: resource, nonResourceAttributes: plain } = spec;
-  if (resource && plain)
+  const { resourceAttributes: resource, nonResourceAttributes: nonResource } = spec;
+  if (resource && nonResource)
     errors.push(
       invalid(
         at.child('nonResourceAttributes'),
-        { Path: plain.path ?? '', Verb: plain.verb ?? '' },
+        { Path: nonResource.path ?? '', Verb: nonResource.verb ?? '' },
         'cannot be specified in combination with resourceAttributes',
       ),
     );
-  if (!resource && !plain)
+  if (!resource && !nonResource)
     errors.push(
       invalid(
         at.child('resourceAttributes'),
@@ -43,8 +43,8 @@ export function reviewErrors(
     );
   if (kind !== 'SelfSubjectAccessReview' && !spec.user && !spec.groups?.length)
     errors.push(invalid(at.child('user'), '', 'at least one of user or group must be specified'));
-  selectorErrors(errors, resource?.fieldSelector, at.child('resourceAttributes', 'fieldSelector'), false);
-  selectorErrors(errors, resource?.labelSelector, at.child('resourceAttributes', 'labelSelector'), true);
+  selectorErrors(errors, resource?.fieldSelector, at.child('resourceAttributes', 'fieldSelector'), 'field');
+  selectorErrors(errors, resource?.labelSelector, at.child('resourceAttributes', 'labelSelector'), 'label');
   const local = kind === 'LocalSubjectAccessReview';
   metadataErrors(errors, review, local);
   if (!local) return errors;
@@ -52,11 +52,11 @@ export function reviewErrors(
     errors.push(
       invalid(at.child('resourceAttributes', 'namespace'), resource.namespace ?? '', 'must match metadata.namespace'),
     );
-  if (plain)
+  if (nonResource)
     errors.push(
       invalid(
         at.child('nonResourceAttributes'),
-        { Path: plain.path ?? '', Verb: plain.verb ?? '' },
+        { Path: nonResource.path ?? '', Verb: nonResource.verb ?? '' },
         'disallowed on this kind of request',
       ),
     );
@@ -87,7 +87,7 @@ function selectorErrors(
   errors: FieldErrorList,
   selector: Selector | undefined,
   where: FieldPath,
-  labels: boolean,
+  type: 'field' | 'label',
 ): void {
   if (!selector) return;
   const { rawSelector = '', requirements = [] } = selector;
@@ -99,8 +99,9 @@ function selectorErrors(
     );
   for (const [i, { key = '', operator, values = [] }] of requirements.entries()) {
     const here = where.child('requirements').index(i);
-    if (!labels && key === '') errors.push(required(here.child('key'), 'must be specified'));
+    if (type === 'field' && key === '') errors.push(required(here.child('key'), 'must be specified'));
     checkSetOperator(errors, here, operator, values);
-    if (labels) for (const message of isQualifiedName(key)) errors.push(invalid(here.child('key'), key, message));
+    if (type === 'label')
+      for (const message of isQualifiedName(key)) errors.push(invalid(here.child('key'), key, message));
   }
 }

@@ -25,11 +25,11 @@ function userInfo({ name, uid, groups, extra }: UserInfo) {
 
 function attributesOf(
   user: UserInfo,
-  { resourceAttributes: resource, nonResourceAttributes: plain }: AccessSpec,
+  { resourceAttributes: resource, nonResourceAttributes: nonResource }: AccessSpec,
 ): AuthorizationAttributes {
   return {
     user,
-    verb: resource?.verb ?? plain?.verb ?? '',
+    verb: resource?.verb ?? nonResource?.verb ?? '',
     isResource: resource !== undefined,
     namespace: resource?.namespace ?? '',
     group: resource?.group ?? '',
@@ -37,7 +37,7 @@ function attributesOf(
     resource: resource?.resource ?? '',
     subresource: resource?.subresource ?? '',
     name: resource?.name ?? '',
-    path: plain?.path ?? '',
+    path: nonResource?.path ?? '',
   };
 }
 
@@ -143,14 +143,14 @@ export const tokenReview: SpecialHandler = (core, context, served) => {
     const spec = (review['spec'] ?? {}) as { token?: string; audiences?: string[] };
     if (!spec.token) throw newBadRequest('token is required for TokenReview in authentication');
     const wanted = spec.audiences?.length ? spec.audiences : core.tokens.defaultAudiences;
-    const own = await core.tokens.verify(spec.token, wanted);
-    const known = own ?? (await core.authenticator.identify(spec.token));
+    const serviceAccount = await core.tokens.verify(spec.token, wanted);
+    const user = serviceAccount ?? (await core.authenticator.identify(spec.token));
     // A token without audiences is valid for the API server's own.
-    const tokenAudiences = own ? core.tokens.audiencesOf(spec.token) : core.tokens.defaultAudiences;
+    const tokenAudiences = serviceAccount ? core.tokens.audiencesOf(spec.token) : core.tokens.defaultAudiences;
     const audiences = wanted.filter((audience) => tokenAudiences.includes(audience));
     const status =
-      known && audiences.length > 0
-        ? { authenticated: true, user: userInfo(known), audiences }
+      user && audiences.length > 0
+        ? { authenticated: true, user: userInfo(user), audiences }
         : { user: {}, error: 'invalid bearer token' };
     return reviewResponse(core, context, authentication, 'TokenReview', { spec, status });
   })();

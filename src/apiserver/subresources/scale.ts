@@ -98,15 +98,15 @@ function scaleOf(object: KubeObject, paths: ScalePaths, resource: string): Scale
   };
 }
 
-const asTables = new WeakMap<ResourceInfo, ResourceInfo>();
+const scaleResources = new WeakMap<ResourceInfo, ResourceInfo>();
 
 /** Describes a resource's Scale as a resource, for tables and server-side apply. */
 function scaleResource(resource: ResourceInfo): ResourceInfo {
-  let known = asTables.get(resource);
+  let known = scaleResources.get(resource);
   if (!known) {
     const { columns: _columns, fromStorage: _fromStorage, schema: _schema, ...rest } = resource;
     known = { ...rest, type: 'Scale', kind: 'Scale', apiVersion: 'autoscaling/v1' };
-    asTables.set(resource, known);
+    scaleResources.set(resource, known);
   }
   return known;
 }
@@ -143,9 +143,11 @@ async function serve(
     type === applyType
       ? await readConfiguration(bytes, scaleResource(resource), query.fieldValidation, context.warnings)
       : undefined;
-  const replicasPath: ReplicasPath = (apiVersion) =>
-    (core.catalog.find(resource.group, apiVersion.replace(/.*\//, ''), resource.resource)?.resource.scale ?? paths)
-      .specReplicas;
+  const replicasPath: ReplicasPath = (apiVersion) => {
+    const version = apiVersion.replace(/.*\//, '');
+    const pathsOfVersion = core.catalog.find(resource.group, version, resource.resource)?.resource.scale ?? paths;
+    return pathsOfVersion.specReplicas;
+  };
   const { entry } = await registry.update(
     info.namespace,
     info.name,
@@ -184,8 +186,8 @@ async function serve(
     {
       dryRun: query.dryRun,
       subresource: 'scale',
-      admit: (now, old) =>
-        gate.validate(scaleOf(now, paths, resource.resource), old && scaleOf(old, paths, resource.resource)),
+      admit: (updated, old) =>
+        gate.validate(scaleOf(updated, paths, resource.resource), old && scaleOf(old, paths, resource.resource)),
     },
   );
   return await respond(entry.copy(), entry.revision);

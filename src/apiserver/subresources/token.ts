@@ -12,6 +12,7 @@ import type { SpecialHandler } from '../server/core.ts';
 import { admissionOf } from './admission.ts';
 
 const resources = { Pod: 'pods', Secret: 'secrets', Node: 'nodes' } as const;
+const defaultExpirationSeconds = 3600;
 
 /** Throws Invalid if `value` is set and differs from the service account's. */
 function mustMatch(value: string | undefined, wanted: string, field: 'name' | 'namespace', account: string): void {
@@ -34,7 +35,7 @@ export const serviceAccountToken: SpecialHandler = (core, context, served) => {
     const review = await gate.mutate(sent);
     const account = (await core.catalog.registry('', 'serviceaccounts').get(info.namespace, info.name)).object;
     const { spec } = review as unknown as AuthenticationV1TokenRequest;
-    const seconds = spec.expirationSeconds ?? 3600;
+    const seconds = spec.expirationSeconds ?? defaultExpirationSeconds;
     const refuse = (detail: string) =>
       newInvalid({ group: 'authentication.k8s.io', kind: 'TokenRequest' }, '', [
         invalid(path('spec', 'expirationSeconds'), seconds, detail),

@@ -11,6 +11,10 @@ import { backupPrefix, type Database, databases, nameOf, programFinalizers } fro
 
 /** Resizes alternate between these, so that a second one restores a size that the program may have recorded. */
 export const sizes = [20, 40] as const;
+const backupFinalizeMs = 3000;
+const maxProgressSeconds = 40;
+const stableSeconds = 3;
+const maxSettleSeconds = 25;
 const merge = 'application/merge-patch+json';
 const keyOf = (name: string) => ({ name, namespace: 'default' });
 
@@ -35,7 +39,7 @@ export class Actors {
       // Fails if the user has forced the deletion meanwhile.
       const finalize = () => this.#backup.patch(databases, keyOf(name), merge, { metadata: { uid, finalizers: null } });
       world
-        .sleep(3000)
+        .sleep(backupFinalizeMs)
         .then(finalize)
         .catch(() => {});
     });
@@ -92,15 +96,17 @@ export class Actors {
 
   /** Gives the program time to converge, but does not require it: a call may still be held. */
   async allowProgress(): Promise<void> {
-    for (let second = 0; second < 40 && this.#checker.problem(); second++) await this.world.sleep(1000);
+    for (let second = 0; second < maxProgressSeconds && this.#checker.problem(); second++) await this.world.sleep(1000);
   }
 
   /** Like `endRound`, but returns as soon as the desired state has lasted for 3 s. */
   async settle(): Promise<void> {
-    for (let [second, reached] = [0, 0]; reached < 3; second++) {
-      if (second === 25) return this.endRound();
+    let convergedSeconds = 0;
+    for (let second = 0; convergedSeconds < stableSeconds; second++) {
+      if (second === maxSettleSeconds) return this.endRound();
       await this.world.sleep(1000);
-      reached = this.#checker.problem() || this.#checker.leak() ? 0 : reached + 1;
+      const hasConverged = !this.#checker.problem() && !this.#checker.leak();
+      convergedSeconds = hasConverged ? convergedSeconds + 1 : 0;
     }
   }
 

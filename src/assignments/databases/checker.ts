@@ -117,7 +117,8 @@ export class Checker {
     if (old?.metadata.deletionTimestamp) return;
     const violate = (field: string, action: string) =>
       this.#world.violate(noDataLoss, `${replica} ${action} ${nameOf(object)}.`, { object, field });
-    const [id, oldId] = [object.status?.instanceId, old?.status?.instanceId];
+    const id = object.status?.instanceId;
+    const oldId = old?.status?.instanceId;
     if (!old) violate('metadata.uid', 'created');
     else if (gone || object.metadata.deletionTimestamp) violate('metadata.deletionTimestamp', 'deleted');
     else if (object.spec?.size !== old.spec.size)
@@ -131,7 +132,8 @@ export class Checker {
     if (!id || id === old?.status?.instanceId) return;
     const world = this.#world;
     const { uid } = object.metadata;
-    const [gave, culprit] = [`${replica} gave ${id} to ${nameOf(object)}`, instanceOf(object)];
+    const gave = `${replica} gave ${id} to ${nameOf(object)}`;
+    const culprit = instanceOf(object);
     const owner = this.#owners.get(id) ?? object;
     const requested = this.#cloud.requested.get(id);
     this.#owners.set(id, owner);
@@ -152,13 +154,15 @@ export class Checker {
       return;
     }
     // The program may have cleared the status of a terminating Database.
-    const left = [...this.#cloud.instances.keys()].find(
+    const remaining = [...this.#cloud.instances.keys()].find(
       (id) => this.#owners.get(id)?.metadata.uid === uid || this.#taggedAtDeletion.get(uid)?.includes(id),
     );
-    if (!left) return;
-    const message = `${left} still exists, but ${replica} removed its finalizer from ${nameOf(object)}.`;
-    const hint = this.#owners.has(left) ? '' : " The status never named it, but its tags have that Database's UID.";
-    this.#world.violate(finalization, message + hint, { object, field: 'metadata.finalizers', external: left });
+    if (!remaining) return;
+    const message = `${remaining} still exists, but ${replica} removed its finalizer from ${nameOf(object)}.`;
+    const hint = this.#owners.has(remaining)
+      ? ''
+      : " The status never named it, but its tags have that Database's UID.";
+    this.#world.violate(finalization, message + hint, { object, field: 'metadata.finalizers', external: remaining });
   }
 
   #checkOwnership({ object, old, gone, replica }: Write<Database>): void {

@@ -23,13 +23,16 @@ interface Step {
   follows?: RegExp;
 }
 
-export const [first, second] = ['replica-1', 'replica-2'];
+export const first = 'replica-1';
+export const second = 'replica-2';
 /** How long an incident waits for a call, which may be periodic. */
 const waitMs = 65_000;
 /** Longer than any grace period with which a program could still meet its deadlines. */
 const longMs = 200_000;
+const outageMs = 15_000;
 const update = /(PUT|PATCH) databases\/orders$/;
-const [listInstances, listDatabases] = [/cloud\.list/, /GET databases$/];
+const listInstances = /cloud\.list/;
+const listDatabases = /GET databases$/;
 
 const protect: Step = { name: 'adds its finalizer', action: 'create', call: update };
 const create: Step = { name: 'calls cloud.create', action: 'create', call: /cloud\.create.*\)$/ };
@@ -97,7 +100,7 @@ const slowCalls: OperatorIncident[] = [
       action: 'create',
       what: 'waits for a list while the user creates a Database',
       async play(actors) {
-        // The first list is from before the Database, and the second from after its instance.
+        // The first list is read before the Database exists, and the second after its instance has been created.
         const [early, late] = lists as [RegExp, RegExp?];
         const old = await actors.calls.hold(early, waitMs);
         const [recent] = await Promise.all([late && actors.calls.hold(late, 2000), old?.arrive()]);
@@ -112,7 +115,7 @@ const slowCalls: OperatorIncident[] = [
 
 const errors: OperatorIncident[] = [
   ...before(steps, 'failed requests', 'which fails for 15 s', ({ calls }, call) =>
-    calls.fail(call, unavailable, waitMs, 15_000),
+    calls.fail(call, unavailable, waitMs, outageMs),
   ),
   ...before(
     [protect, publish, resize, remove],
@@ -130,7 +133,7 @@ const errors: OperatorIncident[] = [
         const call = action === 'create' ? await actors.calls.hold(create.call, waitMs) : undefined;
         await call?.arrive();
         call?.timeOut();
-        await actors.calls.fail(listInstances, unavailable, 15_000, 15_000);
+        await actors.calls.fail(listInstances, unavailable, outageMs, outageMs);
       },
     }),
   ),
@@ -138,7 +141,7 @@ const errors: OperatorIncident[] = [
     kind: 'failed requests',
     action: 'resize',
     what: 'cannot read Databases for 15 s',
-    play: ({ calls }) => calls.fail(/GET databases/, unavailable, waitMs, 15_000),
+    play: ({ calls }) => calls.fail(/GET databases/, unavailable, waitMs, outageMs),
   },
   ...during([create, publish, remove], 'lost responses', 'and loses the response', (_, call) =>
     call.arrive().then(call.timeOut),
@@ -207,7 +210,7 @@ const orphans: OperatorIncident[] = [
 ];
 
 /** Both replicas create an instance. The loser sees both before the winner publishes its own. */
-const duplicates = (winnerIsOlder: boolean, then: Action): OperatorIncident => ({
+const duplicates = (winningInstance: 'older' | 'newer', then: Action): OperatorIncident => ({
   kind: 'a second replica',
   action: 'create',
   what: `and ${second} call cloud.create at once. One loses the response and cannot update the status`,
@@ -217,7 +220,7 @@ const duplicates = (winnerIsOlder: boolean, then: Action): OperatorIncident => (
     await actors.create();
     const both = await Promise.all([calls.hold(create.call, waitMs), calls.hold(create.call, waitMs)]);
     for (const call of both) await call?.arrive();
-    const [winner, loser] = winnerIsOlder ? both : both.toReversed();
+    const [winner, loser] = winningInstance === 'older' ? both : both.toReversed();
     loser?.timeOut();
     await calls.fail(publish.call, unavailable, 15_000, 20_000);
     winner?.respond();
@@ -232,9 +235,9 @@ function overtake(actors: Actors): Promise<void> {
 }
 
 const twoReplicas: OperatorIncident[] = [
-  duplicates(true, 'resize'),
-  duplicates(false, 'resize'),
-  duplicates(false, 'delete'),
+  duplicates('older', 'resize'),
+  duplicates('newer', 'resize'),
+  duplicates('newer', 'delete'),
   ...during([create], 'a second replica', `which arrives after ${second} has done the same`, overtake),
   ...during([create], 'a second replica', `and ${second} finds the instance first`, (actors, call) =>
     call.arrive().then(() => overtake(actors)),

@@ -12,6 +12,7 @@ export const update = (replica = ''): RegExp => new RegExp(`${replica} (PUT|PATC
 export const write = (replica: string): RegExp => new RegExp(`${replica} store`);
 /** A correct program takes over within this time. */
 export const takeoverMs = 30_000;
+const renewalMarginMs = 200;
 export const hourMs = 3_600_000;
 
 export class Candidates {
@@ -90,6 +91,7 @@ export class Candidates {
     const { world } = this;
     const skew = world.stage.faults.includes('clock skew') ? -5 * hourMs : 0;
     const renew = () => {
+      // A MicroTime has six decimal places.
       const renewTime = new Date(world.simulation.now() + skew).toISOString().replace('Z', '000Z');
       return this.patchAsJob({ spec: { holderIdentity: 'backup-job', renewTime } });
     };
@@ -97,10 +99,11 @@ export class Candidates {
     if (this.election.age() < leaseMs) return;
     await renew();
     for (let count = 0; count < renewals; count++) {
-      await world.sleep(leaseMs - 200);
+      await world.sleep(leaseMs - renewalMarginMs);
       await renew();
     }
-    // So soon that a candidate that waits for the last renewal to expire misses the deadline for a free Lease.
+    // The release comes so soon after the last renewal that a candidate which waits for that renewal to expire misses
+    // the deadline for acquiring a free Lease.
     await world.sleep((leaseMs - acquireMs) / 2);
     if (release) await this.patchAsJob({ spec: { holderIdentity: release === 'empty' ? '' : null } });
   }

@@ -39,6 +39,8 @@ const recoveryMs = 30_000;
 const maxGapMs = 5000;
 /** Covers the latency of calls without faults, so that it decides no verdict. */
 const toleranceMs = 100;
+const maxStoreLatencyMs = 20;
+const pollMs = 1000;
 const never = Number.NEGATIVE_INFINITY;
 const seconds = (ms: number) => `${(ms / 1000).toFixed(1)} s`;
 
@@ -57,7 +59,7 @@ export class Election {
 
   constructor(world: ScenarioRun, calls: Interceptor) {
     this.#world = world;
-    this.#store = new ExternalService(world, calls, 'store', 20);
+    this.#store = new ExternalService(world, calls, 'store', maxStoreLatencyMs);
     world.recording?.external('Store', []);
     world.on(leases, (write) => {
       if (write.object.metadata.name !== 'writer') return;
@@ -109,9 +111,9 @@ export class Election {
     let stableSince = deadline - recoveryMs;
     while (world.elapsed() - stableSince < stableMs) {
       const { term, holder } = this;
-      const due = this.#accepted.time + maxGapMs + toleranceMs - world.elapsed();
+      const msUntilOverdue = this.#accepted.time + maxGapMs + toleranceMs - world.elapsed();
       const isRecovering = world.elapsed() < deadline;
-      await world.sleep(due > 0 ? Math.min(due + 1, 1000) : 1000);
+      await world.sleep(msUntilOverdue > 0 ? Math.min(msUntilOverdue + 1, pollMs) : pollMs);
       const gap = world.elapsed() - this.#accepted.time;
       if (this.term === term && gap <= maxGapMs + toleranceMs) continue;
       stableSince = Math.max(stableSince, world.elapsed());

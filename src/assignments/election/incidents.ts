@@ -164,8 +164,9 @@ export const incidents: ElectionIncident[] = [
       kind: 'slow calls',
       what: `waits 15 s for ${slow === read ? 'a read of the Lease' : 'store.write'}, and cannot renew meanwhile`,
       async play(group, { leader, again }) {
-        // Of two reads in a cycle, the first or the second.
-        (await group.calls.hold((again ? write : update)(leader), leaseMs))?.respond();
+        // A program may read the Lease twice in a cycle. The call that passes first selects which read is slow.
+        const precedingCall = again ? write(leader) : update(leader);
+        (await group.calls.hold(precedingCall, leaseMs))?.respond();
         const call = await group.calls.hold(slow(leader), leaseMs);
         await call?.arrive();
         await group.partition(leader, 15_000);

@@ -47,9 +47,9 @@ export async function postJson(
   const { env, config } = core;
   const abort = new AbortController();
   const ca = caBundle ? textOfBase64(caBundle) : undefined;
-  const shown =
+  const displayUrl =
     url ?? `https://${service?.name}.${service?.namespace}.svc:${service?.port ?? 443}${service?.path ?? '/'}`;
-  const failure = (why: string) => new CallError(`Post "${shown}?timeout=${timeoutSeconds}s": ${why}`);
+  const failure = (why: string) => new CallError(`Post "${displayUrl}?timeout=${timeoutSeconds}s": ${why}`);
   const headers = { 'content-type': 'application/json', accept: 'application/json' };
   const text = JSON.stringify(body);
   let cancel = () => {};
@@ -64,30 +64,27 @@ export async function postJson(
     try {
       if (service) {
         const { namespace, name, port = 443, path = '/' } = service;
-        const {
-          node,
-          address,
-          port: target,
-          appProtocol,
-        } = await pickEndpoint(core, context, namespace, name, String(port));
-        const connection = await dialFrom(core, context, node, address, target, abort.signal);
-        const isPlain = appProtocol === 'http' && ca === undefined;
-        response = await exchangeHttp(
-          isPlain ? connection : await secured(core, connection, `${name}.${namespace}.svc`, ca),
-          {
-            method: 'POST',
-            path: `${path.startsWith('/') ? path : `/${path}`}?timeout=${timeoutSeconds}s`,
-            headers: new Headers({ ...headers, host: `${name}.${namespace}.svc` }),
-            body: new TextEncoder().encode(text),
-          },
-        );
+        const host = `${name}.${namespace}.svc`;
+        const endpoint = await pickEndpoint(core, context, namespace, name, String(port));
+        const tcp = await dialFrom(core, context, endpoint.node, endpoint.address, endpoint.port, abort.signal);
+        const isPlainHttp = endpoint.appProtocol === 'http' && ca === undefined;
+        const connection = isPlainHttp ? tcp : await secured(core, tcp, host, ca);
+        const absolutePath = path.startsWith('/') ? path : `/${path}`;
+        response = await exchangeHttp(connection, {
+          method: 'POST',
+          path: `${absolutePath}?timeout=${timeoutSeconds}s`,
+          headers: new Headers({ ...headers, host }),
+          body: new TextEncoder().encode(text),
+        });
       } else {
         const target = new URL(url as string);
         target.searchParams.set('timeout', `${timeoutSeconds}s`);
         const init = { method: 'POST', headers, body: text, signal: abort.signal };
-        response = await (config.fetch ?? ((to, options) => env.network.fetch(to, options)))(target.href, init, ca);
+        const { fetch } = config;
+        response = await (fetch ? fetch(target.href, init, ca) : env.network.fetch(target.href, init));
       }
     } catch (error) {
+      // Rewords the errors of pickEndpoint, which are those of the Service proxy, for a webhook call.
       const why = reasonOf(error as Error).replace(/^services /, 'service ');
       throw failure(why.replace(/^no service port "(\d+)"/, 'no service port $1'));
     }
@@ -130,7 +127,7 @@ function reasonOf(error: Error): string {
   }
 }
 
-interface Response1 {
+interface AdmissionResponse {
   uid?: string;
   allowed?: boolean;
   status?: Status;
@@ -165,19 +162,19 @@ export async function callWebhook(
   const reply = await postJson(core, attributes.context, clientConfig, review, timeoutSeconds).catch((error) => {
     throw error instanceof CallError ? new CallError(`failed to call webhook: ${error.message}`) : error;
   });
-  return verify(reply as Partial<Review1>, uid, version, mutating);
+  return verify(reply as Partial<AdmissionReview>, uid, version, mutating);
 }
 
-interface Review1 {
+interface AdmissionReview {
   kind: string;
   apiVersion: string;
-  response: Response1;
+  response: AdmissionResponse;
 }
 
-function verify(reply: Partial<Review1>, uid: string, version: string, mutating: boolean): Answer {
-  const wrong = (why: string) => new CallError(`received invalid webhook response: ${why}`);
+function verify(reply: Partial<AdmissionReview>, uid: string, version: string, mutating: boolean): Answer {
+  const invalidResponse = (why: string) => new CallError(`received invalid webhook response: ${why}`);
   const { response } = reply ?? {};
-  if (!response) throw wrong('webhook response was absent');
+  if (!response) throw invalidResponse('webhook response was absent');
   const warnings: unknown = response.warnings ?? [];
   if (!Array.isArray(warnings) || !warnings.every((each) => typeof each === 'string'))
     throw new CallError(
@@ -185,17 +182,17 @@ function verify(reply: Partial<Review1>, uid: string, version: string, mutating:
     );
   if (version === 'v1') {
     if (response.uid !== uid)
-      throw wrong(`expected response.uid=${JSON.stringify(uid)}, got ${JSON.stringify(response.uid ?? '')}`);
+      throw invalidResponse(`expected response.uid=${JSON.stringify(uid)}, got ${JSON.stringify(response.uid ?? '')}`);
     if (reply.kind !== 'AdmissionReview' || reply.apiVersion !== 'admission.k8s.io/v1')
-      throw wrong(
+      throw invalidResponse(
         `expected webhook response of admission.k8s.io/v1, Kind=AdmissionReview, got ${reply.apiVersion ?? ''}, Kind=${reply.kind ?? ''}`,
       );
-    if (!mutating && response.patch) throw wrong('validating webhook may not return response.patch');
-    if (!mutating && response.patchType) throw wrong('validating webhook may not return response.patchType');
+    if (!mutating && response.patch) throw invalidResponse('validating webhook may not return response.patch');
+    if (!mutating && response.patchType) throw invalidResponse('validating webhook may not return response.patchType');
     if (response.patch && !response.patchType)
-      throw wrong('webhook returned response.patch but not response.patchType');
+      throw invalidResponse('webhook returned response.patch but not response.patchType');
     if (!response.patch && response.patchType)
-      throw wrong('webhook returned response.patchType but not response.patch');
+      throw invalidResponse('webhook returned response.patchType but not response.patch');
     if (response.patchType && response.patchType !== 'JSONPatch')
       throw new CallError(`unsupported patch type ${JSON.stringify(response.patchType)}`);
   }

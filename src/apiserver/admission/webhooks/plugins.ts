@@ -35,7 +35,7 @@ const criteriaOf = (webhook: Webhook): Criteria => ({
   objectSelector: webhook.objectSelector,
 });
 
-const plainScope = { params: false, authorizer: true, variables: new Map() };
+const matchConditionScope = { params: false, authorizer: true, variables: new Map() };
 
 /** The matched request, if the webhook applies. Throws Forbidden if its matchConditions fail to evaluate. */
 async function matchWebhook(
@@ -51,7 +51,9 @@ async function matchWebhook(
   const { resource, namespace: name } = attributes;
   const namespace = resource.namespaced && name ? await namespaceOf(catalog, name, attributes.context) : undefined;
   const inputs = { attributes, matched, params: undefined, namespace, authorizer };
-  const conditions = webhook.matchConditions.map(({ expression }) => prepare(expression, plainScope, ['bool']));
+  const conditions = webhook.matchConditions.map(({ expression }) =>
+    prepare(expression, matchConditionScope, ['bool']),
+  );
   try {
     const evaluation = new Evaluation(inputs, new Map(), matchConditionsBudget);
     return conditionsHold(evaluation, conditions, webhook.failurePolicy !== 'Ignore') ? matched : undefined;
@@ -66,7 +68,7 @@ async function invoke(
   webhook: Webhook,
   attributes: AdmissionAttributes,
   matched: Matched,
-  mutating: boolean,
+  { mutating }: { mutating: boolean },
 ): Promise<Answer | undefined> {
   const { context, dryRun } = attributes;
   if (context.background) {
@@ -91,11 +93,8 @@ async function invoke(
 
 function refusal(name: string, given: Status | undefined): ApiError {
   const start = `admission webhook ${JSON.stringify(name)} denied the request`;
-  const message = given?.message
-    ? `${start}: ${given.message}`
-    : given?.reason
-      ? `${start}: ${given.reason}`
-      : `${start} without explanation`;
+  const explanation = given?.message || given?.reason;
+  const message = explanation ? `${start}: ${explanation}` : `${start} without explanation`;
   return new ApiError({
     kind: 'Status',
     apiVersion: 'v1',
@@ -103,6 +102,7 @@ function refusal(name: string, given: Status | undefined): ApiError {
     metadata: given?.metadata ?? {},
     status: 'Failure',
     message,
+    // A denial is always an error, so its code is at least 400.
     code: (given?.code ?? 0) < 400 ? 400 : (given?.code as number),
   });
 }
@@ -146,7 +146,7 @@ async function mutate(
   const key = `${configuration} ${webhook.name}`;
   const matched = await matchWebhook(core, webhook, attributes);
   if (!matched || calls?.skips(key)) return object;
-  const result = await invoke(core, webhook, attributes, matched, true);
+  const result = await invoke(core, webhook, attributes, matched, { mutating: true });
   let out = object;
   if (result?.patch !== undefined && result.patch !== '[]') {
     if (!matched.object)
@@ -170,7 +170,8 @@ async function mutate(
   }
   const mutated = out !== object && !deepEqual(out, object);
   calls?.called(key, webhook.reinvocationPolicy === 'IfNeeded', mutated);
-  context.audit?.webhookCalled(rounds?.again ? 1 : 0, index, { configuration, webhook: webhook.name }, mutated, result);
+  const round = rounds?.again ? 1 : 0;
+  context.audit?.webhookCalled(round, index, { configuration, webhook: webhook.name }, mutated, result);
   return out;
 }
 
@@ -199,7 +200,9 @@ async function validateAll(
     const matched = await matchWebhook(core, webhook, attributes);
     if (matched) invocations.push([webhook, matched]);
   }
-  const calls = invocations.map(([webhook, matched]) => invoke(core, webhook, attributes, matched, false));
+  const calls = invocations.map(([webhook, matched]) =>
+    invoke(core, webhook, attributes, matched, { mutating: false }),
+  );
   const results = await Promise.allSettled(calls);
   for (const result of results) if (result.status === 'rejected') throw result.reason;
 }

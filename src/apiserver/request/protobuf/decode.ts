@@ -12,6 +12,18 @@ type Fields = Record<string, unknown>;
 
 const magic = [0x6b, 0x38, 0x73, 0];
 const wireType = { varint: 0, fixed64: 1, lengthDelimited: 2, fixed32: 5 };
+const wireTypeBits = 3;
+const wireTypeMask = 0b111;
+// A varint has up to ten bytes, each with seven bits of the value and a continuation bit.
+const maxVarintBits = 70n;
+const valueMask = 0x7f;
+const continuationBit = 0x80;
+const mapEntryField = { key: 1, value: 2 };
+const timeField = { seconds: 1, nanos: 2 };
+const intOrStringField = { type: 1, intVal: 2, strVal: 3 };
+const stringType = 1;
+const envelopeField = { typeMeta: 1, raw: 2 };
+const typeMetaField = { apiVersion: 1, kind: 2 };
 const maxDepth = 64;
 const utf8 = new TextDecoder();
 
@@ -31,11 +43,11 @@ class Reader {
 
   varint(): bigint {
     let value = 0n;
-    for (let shift = 0n; shift < 70n; shift += 7n) {
+    for (let shift = 0n; shift < maxVarintBits; shift += 7n) {
       const byte = this.#bytes[this.#at++];
       if (byte === undefined) throw malformed('unexpected end');
-      value |= BigInt(byte & 127) << shift;
-      if (byte < 128) return BigInt.asUintN(64, value);
+      value |= BigInt(byte & valueMask) << shift;
+      if (byte < continuationBit) return BigInt.asUintN(64, value);
     }
     throw malformed('integer overflow');
   }
@@ -68,8 +80,8 @@ function eachField(bytes: Uint8Array, take: (number: number, wire: number, reade
   const reader = new Reader(bytes);
   while (!reader.done) {
     const tag = Number(reader.varint());
-    const wire = tag & 7;
-    if (!take(tag >>> 3, wire, reader)) reader.skip(wire);
+    const wire = tag & wireTypeMask;
+    if (!take(tag >>> wireTypeBits, wire, reader)) reader.skip(wire);
   }
 }
 
@@ -112,9 +124,9 @@ function setUnion(out: Fields, name: string, union: string, bytes: Uint8Array, d
     out[name] ??= {};
     const entry = fieldsByNumber(bytes);
     const inner: Fields = {};
-    const value = entry.get(2);
+    const value = entry.get(mapEntryField.value);
     setUnion(inner, 'value', 'schemaOrStrings', value instanceof Uint8Array ? value : new Uint8Array(), depth);
-    Object.defineProperty(out[name], stringOf(entry.get(1)), {
+    Object.defineProperty(out[name], stringOf(entry.get(mapEntryField.key)), {
       value: inner['value'],
       enumerable: true,
       configurable: true,
@@ -127,6 +139,7 @@ function setUnion(out: Fields, name: string, union: string, bytes: Uint8Array, d
     decodeMessage(encoded, layoutOf(typeSchema('JSONSchemaProps')), decoded, depth + 1);
     return decoded;
   };
+  // OrBool has the boolean in field 1 and the schema in field 2. The others have the schema in 1 and the list in 2.
   const schemaField = union === 'schemaOrBool' ? 2 : 1;
   const list: unknown[] = [];
   let found: unknown;
@@ -164,8 +177,8 @@ function setField(out: Fields, name: string, shape: Shape, wire: number, reader:
     let key = '';
     let entry: unknown;
     eachField(reader.bytes(), (number, innerWire, inner) => {
-      if (number === 1 && innerWire === wireType.lengthDelimited) key = utf8.decode(inner.bytes());
-      else if (number === 2) entry = mapValue(shape.values, innerWire, inner, depth);
+      if (number === mapEntryField.key && innerWire === wireType.lengthDelimited) key = utf8.decode(inner.bytes());
+      else if (number === mapEntryField.value) entry = mapValue(shape.values, innerWire, inner, depth);
       else return false;
       return true;
     });
@@ -222,8 +235,8 @@ function decodeValue(shape: Shape, wire: number, reader: Reader, depth: number):
     case 'microtime': {
       const fields = fieldsByNumber(reader.bytes());
       if (fields.size === 0) return null;
-      const nanos = signed(fields.get(2));
-      const seconds = signed(fields.get(1));
+      const nanos = signed(fields.get(timeField.nanos));
+      const seconds = signed(fields.get(timeField.seconds));
       const at = seconds * 1000 + Math.floor(nanos / 1e6);
       if (shape.scalar === 'time') return formatTime(at);
       const microseconds = String(Math.floor(nanos / 1000)).padStart(6, '0');
@@ -235,8 +248,8 @@ function decodeValue(shape: Shape, wire: number, reader: Reader, depth: number):
       return stringOf(fieldsByNumber(reader.bytes()).get(1));
     case 'intOrString': {
       const fields = fieldsByNumber(reader.bytes());
-      const isString = signed(fields.get(1)) === 1;
-      return isString ? stringOf(fields.get(3)) : signed(fields.get(2));
+      const isString = signed(fields.get(intOrStringField.type)) === stringType;
+      return isString ? stringOf(fields.get(intOrStringField.strVal)) : signed(fields.get(intOrStringField.intVal));
     }
   }
 }
@@ -248,11 +261,11 @@ export function decodeProtobuf(bytes: Uint8Array, typeOf: (apiVersion: string, k
   if (!isProtobuf(bytes))
     throw newBadRequest('provided data does not appear to be a protobuf message, expected prefix [107 56 115 0]');
   const envelope = fieldsByNumber(bytes.subarray(magic.length));
-  const typeMeta = envelope.get(1);
+  const typeMeta = envelope.get(envelopeField.typeMeta);
   const names = typeMeta instanceof Uint8Array ? fieldsByNumber(typeMeta) : new Map<number, Uint8Array>();
-  const apiVersion = stringOf(names.get(1));
-  const kind = stringOf(names.get(2));
-  const raw = envelope.get(2);
+  const apiVersion = stringOf(names.get(typeMetaField.apiVersion));
+  const kind = stringOf(names.get(typeMetaField.kind));
+  const raw = envelope.get(envelopeField.raw);
   const type = findType(typeOf(apiVersion, kind));
   if (!type)
     throw newBadRequest(`no kind ${JSON.stringify(kind)} is registered for version ${JSON.stringify(apiVersion)}`);

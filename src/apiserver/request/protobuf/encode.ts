@@ -12,7 +12,13 @@ import { ProtobufWriter } from './writer.ts';
 
 type Fields = Record<string, unknown>;
 
+/** "k8s\0" */
 const magic = Uint8Array.of(0x6b, 0x38, 0x73, 0);
+const intOrStringField = { type: 1, intVal: 2, strVal: 3 };
+const intOrStringType = { int: 0, string: 1 };
+const timeField = { seconds: 1, nanos: 2 };
+const envelopeField = { typeMeta: 1, raw: 2, contentEncoding: 3, contentType: 4 };
+const typeMetaField = { apiVersion: 1, kind: 2 };
 
 function message(writer: ProtobufWriter, layout: Layout, source: Fields): void {
   for (const [number, found] of [...layout].sort(([a], [b]) => a - b)) {
@@ -96,10 +102,9 @@ function scalar(writer: ProtobufWriter, number: number, kind: string, value: unk
   else if (kind === 'quantity') writer.message(number, (inner) => inner.string(1, String(value)));
   else
     writer.message(number, (inner) => {
-      // intOrString
-      inner.integer(1, typeof value === 'string' ? 1 : 0);
-      inner.integer(2, typeof value === 'number' ? value : 0);
-      inner.string(3, typeof value === 'string' ? value : '');
+      inner.integer(intOrStringField.type, typeof value === 'string' ? intOrStringType.string : intOrStringType.int);
+      inner.integer(intOrStringField.intVal, typeof value === 'number' ? value : 0);
+      inner.string(intOrStringField.strVal, typeof value === 'string' ? value : '');
     });
 }
 
@@ -108,8 +113,8 @@ function time(writer: ProtobufWriter, value: unknown): void {
   const at = typeof value === 'string' ? parseTime(value) : undefined;
   if (at === undefined) return;
   const digits = /\.(\d+)/.exec(value as string)?.[1] ?? '';
-  writer.integer(1, Math.floor(at / 1000));
-  writer.integer(2, Number(digits.slice(0, 9).padEnd(9, '0')));
+  writer.integer(timeField.seconds, Math.floor(at / 1000));
+  writer.integer(timeField.nanos, Number(digits.slice(0, 9).padEnd(9, '0')));
 }
 
 // Kinds that are not in the resource table.
@@ -124,6 +129,7 @@ const otherTypes: Record<string, string> = {
 const typeOf = (apiVersion: string, kind: string): string | undefined =>
   findKind(apiVersion, kind)?.type ?? otherTypes[kind];
 
+/** Writes an object or a list. Returns false if the kind has no protobuf form. */
 function object(writer: ProtobufWriter, source: Fields, apiVersion: string, kind: string): boolean {
   if (kind === 'PartialObjectMetadata') {
     put(writer, 1, { kind: 'object', type: 'ObjectMeta' }, source['metadata']);
@@ -154,13 +160,13 @@ export function encodeProtobuf(source: Fields): Uint8Array<ArrayBuffer> | undefi
   if (!object(raw, source, apiVersion, kind)) return undefined;
   const out = new ProtobufWriter();
   out.raw(magic);
-  out.message(1, (type) => {
-    type.string(1, apiVersion);
-    type.string(2, kind);
+  out.message(envelopeField.typeMeta, (type) => {
+    type.string(typeMetaField.apiVersion, apiVersion);
+    type.string(typeMetaField.kind, kind);
   });
-  out.bytes(2, raw.finish());
-  out.string(3, '');
-  out.string(4, '');
+  out.bytes(envelopeField.raw, raw.finish());
+  out.string(envelopeField.contentEncoding, '');
+  out.string(envelopeField.contentType, '');
   return out.finish();
 }
 

@@ -1,6 +1,8 @@
 // Writes the protobuf wire format: varints, fixed numbers and length-delimited fields, into a buffer that grows.
 
 const encoder = new TextEncoder();
+const wireType = { varint: 0, fixed64: 1, lengthDelimited: 2 };
+const maxVarintBytes = 10;
 
 export class ProtobufWriter {
   #bytes = new Uint8Array(256);
@@ -15,7 +17,8 @@ export class ProtobufWriter {
 
   /** A number from 0 to 2^53, or any bigint as 64 bits in two's complement. */
   varint(value: number | bigint): void {
-    this.#reserve(10);
+    this.#reserve(maxVarintBytes);
+    // Each byte holds seven bits, lowest first. Its high bit (128) is set if more bytes follow.
     if (typeof value === 'number' && value >= 0) {
       let rest = value;
       while (rest > 127) {
@@ -34,11 +37,12 @@ export class ProtobufWriter {
   }
 
   #tag(field: number, wire: number): void {
+    // The low three bits of a tag are the wire type.
     this.varint(field * 8 + wire);
   }
 
   integer(field: number, value: number | bigint): void {
-    this.#tag(field, 0);
+    this.#tag(field, wireType.varint);
     this.varint(value);
   }
 
@@ -47,14 +51,14 @@ export class ProtobufWriter {
   }
 
   double(field: number, value: number): void {
-    this.#tag(field, 1);
+    this.#tag(field, wireType.fixed64);
     this.#reserve(8);
     new DataView(this.#bytes.buffer).setFloat64(this.#length, value, true);
     this.#length += 8;
   }
 
   bytes(field: number, value: Uint8Array): void {
-    this.#tag(field, 2);
+    this.#tag(field, wireType.lengthDelimited);
     this.varint(value.length);
     this.raw(value);
   }
