@@ -12,7 +12,14 @@ const deadlineMs = 120_000;
 /** Longer than a restart or a random stall lasts. */
 const quietMs = 20_000;
 const idleMs = 100_000;
-const [firstReplica, secondReplica] = ['replica-1', 'replica-2'];
+const maxIdlePeriods = 3;
+/** The pause between the start of a round and the user's first action. */
+const startPauseMs = 500;
+const pollMs = 5000;
+const crashProbability = 0.2;
+const secondReplicaProbability = 0.5;
+const firstReplica = 'replica-1';
+const secondReplica = 'replica-2';
 
 export const quiescence = liveness(
   'quiescence',
@@ -48,13 +55,13 @@ export class Rounds {
     this.#firstFault = faults.injected.length;
     replicas.clearErrors();
     faults.nextPhase(script === 'random' ? undefined : script);
-    const crash = faults.draw('crashes', 'start', 0.2);
+    const crash = faults.draw('crashes', 'start', crashProbability);
     crash?.report(firstReplica, 'crashes');
     if (crash) replicas.get(firstReplica)?.die();
-    const second = faults.draw('a second replica', 'start', 0.5);
+    const second = faults.draw('a second replica', 'start', secondReplicaProbability);
     second?.report(secondReplica, `becomes active beside ${firstReplica}`);
     if (second) replicas.start(secondReplica);
-    await this.#world.sleep(500);
+    await this.#world.sleep(startPauseMs);
   }
 
   /**
@@ -70,14 +77,14 @@ export class Rounds {
     const isQuiet = () => world.elapsed() - Math.max(quietSince, this.#lastWrite.time) >= quietMs;
     while (!isQuiet() || problem()) {
       const waited = world.elapsed() - quietSince;
-      const found = waited >= deadlineMs && problem();
-      if (found) {
-        const { message, ...culprit } = found;
+      const overdueProblem = waited >= deadlineMs ? problem() : undefined;
+      if (overdueProblem) {
+        const { message, ...culprit } = overdueProblem;
         const hint = world.replicas.errorHint();
         return world.violate(property, `After ${deadlineMs / 1000} s without faults, ${message}.${hint}`, culprit);
       }
       if (waited > deadlineMs + quietMs) return this.#violateQuiescence();
-      await world.sleep(5000);
+      await world.sleep(pollMs);
     }
     world.replicas.stop(secondReplica);
   }
@@ -87,7 +94,7 @@ export class Rounds {
    * has nothing to do. A late cleanup is tolerated.
    */
   async idle(wake: () => Promise<unknown>): Promise<void> {
-    for (let period = 0; period < 3; period++) {
+    for (let period = 0; period < maxIdlePeriods; period++) {
       const before = this.#lastWrite;
       await wake();
       await this.#world.sleep(idleMs);

@@ -17,7 +17,7 @@ export interface Outcome {
 
 const maxRunMs = 3_600_000;
 
-/** With `only`, no other faults occur. Rejects only for a defect of the scenario or the engine. */
+/** `only` lists the IDs of the faults that may occur. Rejects only for a defect of the scenario or the engine. */
 export async function runSeed(
   stage: Stage,
   code: string,
@@ -40,9 +40,11 @@ export async function runSeed(
         world.error ??= error;
       },
     );
-    if (!(await simulation.runUntil(() => done || Boolean(world.failure ?? world.error), maxRunMs)))
-      throw new Error(`the scenario of stage ${stage.id} did not end (seed ${seed})`);
+    const hasEnded = () => done || Boolean(world.failure ?? world.error);
+    const endedInTime = await simulation.runUntil(hasEnded, maxRunMs);
+    if (!endedInTime) throw new Error(`the scenario of stage ${stage.id} did not end (seed ${seed})`);
     if (!world.failure && world.error) throw world.error;
+    // Runs what is still due at this instant, such as the recording of a violation.
     await simulation.run(0);
     const faults = world.faults.injected.map(({ id, time, description }) => ({
       id,

@@ -19,16 +19,22 @@ function stageOf({ assignment, stage }: Submission): Stage {
   return found;
 }
 
-const reasonOf = ({ failure }: Outcome) =>
-  failure && ('id' in failure.reason ? failure.reason.id : failure.reason.kind);
+/** The ID of the violated property, or the kind of program error. Undefined if the run passed. */
+function reasonOf({ failure }: Outcome) {
+  if (!failure) return undefined;
+  return 'id' in failure.reason ? failure.reason.id : failure.reason.kind;
+}
 
 /** Delta debugging: removes ever smaller groups of faults, until removing any single one changes the verdict. */
 async function reduce(failed: Outcome, rerun: (only: string[]) => Promise<Outcome>): Promise<Outcome> {
   let best = failed;
-  for (let size = best.faults.length; size > 0; ) {
+  let size = best.faults.length;
+  while (size > 0) {
     const before = best;
-    for (let start = 0; start < best.faults.length; ) {
-      const outcome = await rerun(best.faults.toSpliced(start, size).map(({ id }) => id));
+    let start = 0;
+    while (start < best.faults.length) {
+      const remaining = best.faults.toSpliced(start, size);
+      const outcome = await rerun(remaining.map(({ id }) => id));
       if (reasonOf(outcome) === reasonOf(failed)) best = outcome;
       else start += size;
     }
@@ -69,7 +75,9 @@ async function test(
   // A seed that plays a directed case may have no score.
   const scores = (stage.scores ?? []).flatMap((score) => {
     const values = passed.flatMap((outcome) => outcome.scores.get(score.name) ?? []);
-    return values.length > 0 ? { ...score, value: values.reduce((sum, value) => sum + value) / values.length } : [];
+    if (values.length === 0) return [];
+    const mean = values.reduce((sum, value) => sum + value) / values.length;
+    return { ...score, value: mean };
   });
   return { seedsPassed: passed.length, ...(scores.length > 0 && { scores }) };
 }

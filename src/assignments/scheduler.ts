@@ -53,9 +53,9 @@ function stage(id: string, title: string, { nodes, limit, large, small = [], fau
       const index = world.caseIndex(cases.length);
       const isLarge = index < large.length;
       const cell = new Cell(world, isLarge ? nodes : fewNodes);
-      let most = 0;
+      let maxExamined = 0;
       const onExamine = (count: number) => {
-        most = Math.max(most, count);
+        maxExamined = Math.max(maxExamined, count);
         if (!isLarge || !limit || count <= limit) return;
         const bound = world.mirror.all(pods).filter(({ spec }) => spec.nodeName).length;
         const message = `The program made examination ${count} when ${bound} pods were bound.`;
@@ -70,7 +70,7 @@ function stage(id: string, title: string, { nodes, limit, large, small = [], fau
       checkSafety(world, cell);
       const play = cases[index];
       await play?.(new Driver(world, cell));
-      if (play === plainWaves || play === gpuWaves) world.scores.set('Nodes examined', most / podCount);
+      if (play === plainWaves || play === gpuWaves) world.scores.set('Nodes examined', maxExamined / podCount);
     },
   };
 }

@@ -35,6 +35,8 @@ export interface ScenarioRunOptions {
   recording: Recording | undefined;
 }
 
+const minLatencyMs = 0.01;
+
 export class ScenarioRun {
   readonly simulation: Simulation;
   readonly stage: Stage;
@@ -92,7 +94,9 @@ export class ScenarioRun {
 
   /** Which of `count` cases this seed plays. Seed 1 plays the first, and any `count` consecutive seeds play them all. */
   caseIndex(count: number): number {
-    return (((this.simulation.seed - 1) % count) + count) % count;
+    const remainder = (this.simulation.seed - 1) % count;
+    // The remainder is negative for a seed below 1.
+    return (remainder + count) % count;
   }
 
   sleep(ms: number): Promise<void> {
@@ -132,12 +136,9 @@ export class ScenarioRun {
   }
 
   fail({ kind, line, message }: ProgramError): void {
-    this.#failWith(
-      { kind, ...(line && { line }) },
-      message,
-      undefined,
-      line ? this.recording?.newCall([line]) : undefined,
-    );
+    const reason = { kind, ...(line && { line }) };
+    const call = line ? this.recording?.newCall([line]) : undefined;
+    this.#failWith(reason, message, undefined, call);
   }
 
   /** A client without faults. */
@@ -187,7 +188,8 @@ export class ScenarioRun {
   }
 
   async #handle(request: Request, sender?: Sender): Promise<Response> {
-    do await this.sleep(0.01 + this.#latency.next());
+    // Waits for an instant that no other request has used.
+    do await this.sleep(minLatencyMs + this.#latency.next());
     while (this.#lastRequest.time === this.simulation.now());
     this.#lastRequest = { time: this.simulation.now(), replica: sender?.name };
     this.recording?.serve(sender?.call);

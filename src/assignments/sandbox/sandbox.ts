@@ -51,8 +51,18 @@ const bugs = ['TypeError', 'ReferenceError', 'RangeError', 'SyntaxError', 'Inter
 const exhausted =
   'The program used up its computing budget. Look for a loop that does not end, or a reconcile or timer that repeats without a pause.';
 
+/** The guest's `install` is the first entry of its function table. */
+const installFunction = 0;
+/** An encoded message with no fields and no functions. */
+const emptyReply = '[{},[]]';
+const jobsPerBatch = 50;
+const maxErrorLength = 1000;
+
+// Costs are in units of the budget.
 const jobCost = 0.005;
-const costOf = (message: string) => 0.1 + message.length / 40_000;
+const messageCost = 0.1;
+const charactersPerUnit = 40_000;
+const costOf = (message: string) => messageCost + message.length / charactersPerUnit;
 
 /**
  * Sorts keys, so that equal values give equal JSON, as from a real API server. Omits `managedFields`, which would be
@@ -70,7 +80,7 @@ function failureOf({ name = 'Error', message = '', stack }: Thrown): ProgramErro
     return new ProgramError('memory', 'The call stack overflowed. Look for recursion that does not end.', line);
   if (name === 'InternalError' && /out of memory|too long/.test(message))
     return new ProgramError('memory', `The program needed more than ${memoryMiB} MiB of memory.`, line);
-  return new ProgramError('exception', `${name}: ${message}`.slice(0, 1000), line);
+  return new ProgramError('exception', `${name}: ${message}`.slice(0, maxErrorLength), line);
 }
 
 function thrownOf(error: unknown): Thrown {
@@ -120,7 +130,9 @@ export class Sandbox {
         }
       });
     };
-    this.#call(0, [{ library, print, after, now: () => env.clock.now(), random: () => env.random.next() }]);
+    this.#call(installFunction, [
+      { library, print, after, now: () => env.clock.now(), random: () => env.random.next() },
+    ]);
     this.#enter(() => {
       const parsed = this.#context.evalCode(code, fileName, { type: 'global', compileOnly: true });
       if (parsed.error) {
@@ -157,6 +169,7 @@ export class Sandbox {
 
   #charge(units: number): void {
     this.#options.budget.left -= units;
+    // `#fail` supplies the message.
     if (this.#options.budget.left < 0) throw new ProgramError('endless loop', '');
   }
 
@@ -174,7 +187,7 @@ export class Sandbox {
     try {
       const result = work();
       while (this.#depth === 1 && this.#state === 'running' && runtime.hasPendingJob()) {
-        const jobs = runtime.executePendingJobs(50);
+        const jobs = runtime.executePendingJobs(jobsPerBatch);
         if (jobs.error) this.#unwrap({ error: jobs.error });
         else this.#charge(jobs.value * jobCost);
       }
@@ -187,7 +200,7 @@ export class Sandbox {
     }
   }
 
-  /** The message, and the places of its functions. */
+  /** Encodes a message together with the paths of its functions. Kubernetes objects are not searched for functions. */
   #encode(message: Message): string {
     const references: [fn: number, key: string, path: string[]][] = [];
     const find = (parent: object, path: string[]) => {
@@ -250,7 +263,7 @@ export class Sandbox {
       if (message.settles !== undefined) {
         this.#promises.get(message.settles)?.(message);
         this.#promises.delete(message.settles);
-        return '[{},[]]';
+        return emptyReply;
       }
       const call = () => {
         const target = this.#functions[Number(message.fn)];

@@ -23,7 +23,7 @@ export class Driver {
     this.world = world;
     this.cell = cell;
     this.#rounds = new Rounds(world);
-    // The last and the first node come first, since an incomplete search misses them.
+    // `node` returns the last and the first node before the others, since an incomplete search misses those two.
     const all = [...cell.machines.values()];
     this.#unassigned = [...all.slice(-1), ...all.slice(0, 1), ...shuffled(world.random, all.slice(1, -1))];
   }
@@ -41,7 +41,7 @@ export class Driver {
       this.cell.update(machine, i % 2 ? { cordoned: true } : { taints: ['reserved'] });
   }
 
-  /** Acts, and requires every pod that fits to be bound. The first round starts the program. */
+  /** Runs `act`, and requires every pod that fits to be bound. The first round starts the program. */
   async round(act?: () => unknown, faults: Script = []): Promise<void> {
     const { world, cell } = this;
     if (!world.replicas.get('replica-1')) world.replicas.start();
@@ -52,7 +52,8 @@ export class Driver {
 
   /** Keeps a round's faults active for a program that retries slowly. */
   async untilScheduled(): Promise<void> {
-    await this.world.until(() => !problemOf(this.world, this.cell), 120_000);
+    const timeoutMs = 120_000;
+    await this.world.until(() => !problemOf(this.world, this.cell), timeoutMs);
   }
 
   /** With a grace period, a bound pod stays Terminating until it is deleted again. */

@@ -58,15 +58,16 @@ export const exactFit: Case = async (driver) => {
   });
 
   // The wait outlasts a limited number of retries, and takes the work queue's backoff beyond the deadline.
-  await driver.deletePod('db', 340);
+  const gracePeriodSeconds = 340;
+  await driver.deletePod('db', gracePeriodSeconds);
   await driver.round(async () => {
     await cell.createPod('next', quarter);
-    await world.sleep(340_000);
+    await world.sleep(gracePeriodSeconds * 1000);
     await driver.deletePod('db');
   });
 };
 
-/** Three pods of one name fill a node. The last is neither the first nor the last of them in a list. */
+/** Three pods with the same name fill a node. A list, which is sorted by namespace, has the newest in the middle. */
 export const sameNames: Case = async (driver) => {
   const { world, cell } = driver;
   driver.node({ cpu: 3000 });
@@ -94,7 +95,7 @@ export const backlog: Case = async (driver) => {
   await driver.round();
 };
 
-/** Each field of a node keeps a pod off it and then admits the pod, first while it is idle and then while in use. */
+/** Each field of a node keeps a pod off it and then admits the pod, first on an idle node and then on one in use. */
 export const nodeChanges: Case = async (driver) => {
   const { cell } = driver;
   const obstacles = [{ cordoned: true }, { taints: ['maintenance'] }, { labels: { pool: 'spare' } }];

@@ -3,10 +3,10 @@
 import type { ScriptedFault } from '../faults.ts';
 import type { Case, Driver } from './driver.ts';
 
-/** Any node has room for exactly one. */
+/** Any node has room for exactly one pod of this size. */
 const large = { cpu: 2500, memory: 1024 };
 const inZone = (zone: string) => ({ ...large, nodeSelector: { zone } });
-const at = /binding/;
+const binding = /binding/;
 /** Far longer than a program can sleep per pod and still meet the deadline. */
 const stall: ScriptedFault = { kind: 'stale caches', at: /WATCH pods/, ms: 330_000 };
 
@@ -33,7 +33,7 @@ function whileBindingsFail(driver: Driver, name: string, zone: string, resolve?:
     await cell.createPod(name, inZone(zone));
     await world.sleep(20_000);
     await resolve?.();
-  }, [{ kind: 'failed requests', at, times: Number.POSITIVE_INFINITY }]);
+  }, [{ kind: 'failed requests', at: binding, times: Number.POSITIVE_INFINITY }]);
 }
 
 const failedBindings: Case = async (driver) => {
@@ -43,7 +43,7 @@ const failedBindings: Case = async (driver) => {
   // The reservation of a deleted pod must neither remain nor pass to a new pod of the same name.
   await whileBindingsFail(driver, 'db-0', 'west', async () => {
     world.faults.nextPhase([
-      { kind: 'failed requests', at },
+      { kind: 'failed requests', at: binding },
       { ...stall, ms: 5000 },
     ]);
     await driver.deletePod('db-0');
@@ -80,9 +80,9 @@ const finishedPods: Case = async (driver) => {
 
 export const reservationCases: Case[] = [
   contention(stall),
-  contention(stall, { kind: 'lost responses', at }),
-  contention({ ...stall, ms: 90_000 }, { kind: 'slow responses', at, ms: 45_000 }),
-  contention({ kind: 'crashes', at }),
+  contention(stall, { kind: 'lost responses', at: binding }),
+  contention({ ...stall, ms: 90_000 }, { kind: 'slow responses', at: binding, ms: 45_000 }),
+  contention({ kind: 'crashes', at: binding }),
   failedBindings,
   boundElsewhere,
   finishedPods,

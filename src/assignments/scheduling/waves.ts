@@ -8,8 +8,14 @@ import type { Case, Driver } from './driver.ts';
 
 export const podCount = 30;
 const firstWave = 18;
+const podsPerGroup = 6;
+/** The pause after each pod is drawn from these. */
+const pausesMs = [1, 1, 300];
 
-/** Only the order varies by seed, so that the packing target is equally hard in every run. */
+/**
+ * Combines four CPU requests (1000m down to 250m) with four memory requests (256 to 2048 MiB). Every third pod needs an
+ * SSD. Only the order varies by seed, so that the packing target is equally hard in every run.
+ */
 const workload: PodOptions[] = Array.from({ length: podCount }, (_, i) => ({
   cpu: 1000 - 250 * (i % 4),
   memory: 256 * 2 ** (Math.floor(i / 4) % 4),
@@ -19,9 +25,9 @@ const workload: PodOptions[] = Array.from({ length: podCount }, (_, i) => ({
 async function createWave({ world, cell }: Driver, wave: PodOptions[], beforeGroup?: () => void): Promise<void> {
   const existing = world.mirror.all(pods).length;
   for (const [i, options] of shuffled(world.random, wave).entries()) {
-    if (i % 6 === 0) beforeGroup?.();
+    if (i % podsPerGroup === 0) beforeGroup?.();
     await cell.createPod(`pod-${existing + i + 1}`, options);
-    await world.sleep(pick(world.random, [1, 1, 300]));
+    await world.sleep(pick(world.random, pausesMs));
   }
 }
 
@@ -52,7 +58,8 @@ export const gpuWaves: Case = async (driver) => {
   );
   await driver.round(async () => {
     const bound = shuffled(world.random, world.mirror.all(pods)).filter(({ spec }) => spec.nodeName);
-    for (const { metadata } of bound.slice(0, 4)) await driver.deletePod(metadata.name);
+    const podsToDelete = 4;
+    for (const { metadata } of bound.slice(0, podsToDelete)) await driver.deletePod(metadata.name);
     if (spare) cell.update(spare, { cordoned: false });
   }, 'random');
 };

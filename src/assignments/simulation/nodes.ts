@@ -40,17 +40,20 @@ export interface PodBehaviour {
 }
 
 const merge = 'application/merge-patch+json';
+const maxSchedulingMs = 200;
+const maxTerminationMs = 3000;
+const maxUnmountMs = 20_000;
 
-/** The node whose name the pod's affinity asks for: a daemon's. */
+/** The node that the pod's affinity requires by name, as that of a DaemonSet's pod does. */
 const requiredNode = ({ spec }: Pod) =>
   spec.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms[0]?.matchFields?.[0]
     ?.values?.[0];
 
 export function playNodes(stage: Cluster, { succeeds, startMs = 3000, hold }: PodBehaviour): void {
   const { client, scheduler = client, mirror, random, wait, until, simulation } = stage;
-  /** The disks of each pod that has or waits for some, by its uid. */
+  /** The disks that each pod has mounted or is waiting to mount, by pod UID. */
   const mounted = new Map<string, { node: string; disks: string[] }>();
-  let addresses = 1;
+  let lastHostNumber = 1;
 
   const current = ({ metadata }: Pod) => {
     const pod = mirror.get(pods, metadata.name);
@@ -61,7 +64,7 @@ export function playNodes(stage: Cluster, { succeeds, startMs = 3000, hold }: Po
     client.patch(pods, metadata, merge, { metadata: { uid: metadata.uid }, status }, { subresource: 'status' });
   const readiness = (status: string) => [{ type: 'Ready', status, lastTransitionTime: rfc3339(simulation.now()) }];
 
-  /** Undefined for a claim that is not bound yet. */
+  /** The pod's disks, with an undefined entry for each PVC that is not bound yet. */
   const disksOf = ({ spec }: Pod) =>
     (spec.volumes ?? []).flatMap(({ persistentVolumeClaim }) => {
       if (!persistentVolumeClaim) return [];
@@ -71,7 +74,8 @@ export function playNodes(stage: Cluster, { succeeds, startMs = 3000, hold }: Po
     });
 
   function reportDisks(name: string): Promise<unknown> {
-    const volumesInUse = [...new Set([...mounted.values()].flatMap(({ node, disks }) => (node === name ? disks : [])))];
+    const mountsOnNode = [...mounted.values()].filter(({ node }) => node === name);
+    const volumesInUse = [...new Set(mountsOnNode.flatMap(({ disks }) => disks))];
     return client.patch(nodes, { name }, merge, { status: { volumesInUse } }, { subresource: 'status' });
   }
 
@@ -86,7 +90,7 @@ export function playNodes(stage: Cluster, { succeeds, startMs = 3000, hold }: Po
   }
 
   async function run(pod: Pod): Promise<void> {
-    await (hold?.(pod) ?? wait(200));
+    await (hold?.(pod) ?? wait(maxSchedulingMs));
     await until(() => !isWanted(pod) || !disksOf(pod).includes(undefined));
     const node = requiredNode(pod) ?? pick(random, mirror.all(nodes)).metadata.name;
     if (!isWanted(pod) || !mirror.get(nodes, node)) return;
@@ -96,14 +100,14 @@ export function playNodes(stage: Cluster, { succeeds, startMs = 3000, hold }: Po
     await mount(pod, node);
     await wait(startMs);
     if (!isWanted(pod) || current(pod)?.status?.phase === 'Failed' || !mirror.get(nodes, node)) return;
-    const podIP = `10.244.0.${++addresses}`;
+    const podIP = `10.244.0.${++lastHostNumber}`;
     if (pod.spec.restartPolicy === 'Always')
       await report(pod, { phase: 'Running', podIP, conditions: readiness(succeeds(pod) ? 'True' : 'False') });
     else await report(pod, { phase: succeeds(pod) ? 'Succeeded' : 'Failed', conditions: readiness('False') });
   }
 
   async function end(pod: Pod): Promise<void> {
-    await wait(3000);
+    await wait(maxTerminationMs);
     const { metadata, spec, status } = current(pod) ?? {};
     if (!metadata || !mirror.get(nodes, spec?.nodeName ?? '')) return;
     if (metadata.finalizers && status?.phase === 'Pending') await report(pod, { phase: 'Failed' });
@@ -113,13 +117,16 @@ export function playNodes(stage: Cluster, { succeeds, startMs = 3000, hold }: Po
   async function unmount({ metadata: { uid = '' } }: Pod): Promise<void> {
     const { node } = mounted.get(uid) ?? {};
     if (node === undefined) return;
-    await wait(20_000);
+    await wait(maxUnmountMs);
     mounted.delete(uid);
     await reportDisks(node);
   }
 
-  const begin = (work: Promise<void>) =>
-    void work.catch((error) => isNotFound(error) || isConflict(error) || stage.violation(`a node failed: ${error}`));
+  function begin(work: Promise<void>): void {
+    work.catch((error) => {
+      if (!isNotFound(error) && !isConflict(error)) stage.violation(`a node failed: ${error}`);
+    });
+  }
   mirror.on(pods, (pod, old, gone) => {
     if (gone) begin(unmount(pod));
     else if (!old) begin(run(pod));

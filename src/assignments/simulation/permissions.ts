@@ -4,7 +4,7 @@
 import { parseRequestInfo } from '../../apiserver/request/request-info.ts';
 import { bufferedResponse } from '../../lib/http/buffered-http.ts';
 
-/** For the program's own state. No property depends on them, except on the Lease of the leader election. */
+/** For the program's own state. The only one of these objects that a property depends on is the leader's Lease. */
 const alwaysWritable = ['configmaps', 'events', 'leases', 'secrets'];
 
 /** The 403 response for a request that the role does not allow. `writable` has entries such as "pods/status". */
@@ -19,7 +19,8 @@ export function forbid(
   const target = subresource ? `${resource}/${subresource}` : resource;
   const allowed = [...writable, ...alwaysWritable];
   if (namespaces.includes(namespace) && allowed.includes(target)) return undefined;
-  const message = `the program cannot ${verb} ${target}${namespace && ` in the namespace ${namespace}`}: it may write only ${allowed.join(', ')} in the namespace ${namespaces.join(' or ')}`;
+  const where = namespace ? ` in the namespace ${namespace}` : '';
+  const message = `the program cannot ${verb} ${target}${where}: it may write only ${allowed.join(', ')} in the namespace ${namespaces.join(' or ')}`;
   const status = { kind: 'Status', apiVersion: 'v1', status: 'Failure', code: 403, reason: 'Forbidden', message };
   return bufferedResponse(JSON.stringify(status), { status: 403, headers: { 'content-type': 'application/json' } });
 }

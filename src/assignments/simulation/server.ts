@@ -75,17 +75,20 @@ export class Mirror {
     const name = qualifiedName(metadata);
     const objects = this.#objects.get(kind) ?? new Map<string, KubernetesObject>();
     this.#objects.set(kind, objects);
-    if (gone) this.#byKey.delete(key);
-    else this.#byKey.set(key, object);
-    if (gone) objects.delete(name);
-    else objects.set(name, object);
+    if (gone) {
+      this.#byKey.delete(key);
+      objects.delete(name);
+    } else {
+      this.#byKey.set(key, object);
+      objects.set(name, object);
+    }
     for (const listener of this.#listeners) listener({ object, old, gone, revision: modRevision });
   }
 }
 
 export interface Server {
   handle: Handler;
-  /** The administrator's, on a wire that never fails. */
+  /** The administrator's client, which has no injected faults. */
   client: RestClient;
   mirror: Mirror;
   stop(): Promise<void>;
@@ -123,9 +126,11 @@ async function startOnce(): Promise<KeyValue[]> {
   await client.request('POST', '/api/v1/namespaces/default/serviceaccounts', {
     body: { metadata: { name: 'default' } },
   });
-  await simulation.run(5000);
+  const bootstrapMs = 5000;
+  await simulation.run(bootstrapMs);
   await server.stop();
-  return (await etcd.range({ key: '\0', rangeEnd: '\0' })).kvs;
+  const allKeys = { key: '\0', rangeEnd: '\0' };
+  return (await etcd.range(allKeys)).kvs;
 }
 
 export async function startServer(simulation: Simulation, trace?: Trace): Promise<Server> {
@@ -134,7 +139,9 @@ export async function startServer(simulation: Simulation, trace?: Trace): Promis
   const { etcd, server, client } = await start(simulation, content, trace);
   const mirror = new Mirror();
   const stopped = new AbortController();
-  mirror.follow(etcd, content.length + 2, stopped.signal).catch((error) => {
+  // An empty store is at revision 1, and each bootstrap object has added one.
+  const firstNewRevision = content.length + 2;
+  mirror.follow(etcd, firstNewRevision, stopped.signal).catch((error) => {
     if (!stopped.signal.aborted) throw error;
   });
   const stop = () => {

@@ -34,6 +34,14 @@ export interface Incarnation {
   die(): void;
 }
 
+const requestLatencyMs = 1;
+const maxResponseLatencyMs = 3;
+const watchLatencyMs = 2;
+const maxWriteDelayMs = 4000;
+/** The longest time that a client takes to notice that a response was lost. */
+const maxLossDetectionMs = 3000;
+const minDeliveryGapMs = 1e-3;
+
 const never = () => new Promise<never>(() => {});
 const statusOf = (code: number, reason: string) =>
   JSON.stringify({ kind: 'Status', apiVersion: 'v1', status: 'Failure', code, reason, message: 'injected fault' });
@@ -60,14 +68,14 @@ export class Wire {
     const path = url.slice(url.indexOf('/api')).replace(/\?.*/, '');
     // Events are best effort, and no controller reads them.
     if (path.includes('/events')) return respond(201, '{}');
-    await this.#wait(1);
+    await this.#wait(requestLatencyMs);
     if (!incarnation.alive) return never();
     const send = () => this.#handle(requestOf(url, init), incarnation);
     if (path.includes('/leases') && incarnation.mute) return respond(503, statusOf(503, 'ServiceUnavailable'));
     const response = await (method === 'GET' ? send() : this.#write(incarnation, method, path, send));
     const source = pushSourceOf(response);
     // The watch event of a write may arrive before its response.
-    await this.#wait(3 * this.#random.next());
+    await this.#wait(maxResponseLatencyMs * this.#random.next());
     if (source) return new Response(this.#watch(incarnation, path, source));
     return incarnation.alive ? response : never();
   }
@@ -88,10 +96,11 @@ export class Wire {
     if (fault === 'server-error') return respond(500, statusOf(500, 'InternalError'));
     if (fault === 'conflict') return respond(409, statusOf(409, 'Conflict'));
     if (fault === 'delay')
-      return this.#wait(4000 * this.#random.next()).then(() => (incarnation.alive ? send() : never()));
+      return this.#wait(maxWriteDelayMs * this.#random.next()).then(() => (incarnation.alive ? send() : never()));
+    // The remaining fault is 'lost-response': the write is applied, but the client gets an error.
     await send();
     const failsAtOnce = this.#random.next() < 0.5;
-    await this.#wait(failsAtOnce ? 1 : 3000 * this.#random.next());
+    await this.#wait(failsAtOnce ? 1 : maxLossDetectionMs * this.#random.next());
     if (!incarnation.alive) return never();
     throw connectionLostError();
   }
@@ -104,7 +113,7 @@ export class Wire {
     const later = (lag: number, work: () => void) => {
       const now = this.#simulation.now();
       // Each delivery is due strictly after the previous one, which keeps the events in order.
-      due = Math.max(due + 1e-3, now + lag);
+      due = Math.max(due + minDeliveryGapMs, now + lag);
       this.#simulation.after(due - now, () => {
         if (hasReader && incarnation.alive) work();
       });
@@ -118,7 +127,7 @@ export class Wire {
         const write = (piece: Uint8Array) => {
           if (!incarnation.alive) close();
           if (!open) return true;
-          const { fault, lag = 2 } = this.#faults?.watch(incarnation, path) ?? {};
+          const { fault, lag = watchLatencyMs } = this.#faults?.watch(incarnation, path) ?? {};
           if (fault === 'outage') this.#outages.push({ incarnation, path, until: this.#simulation.now() + lag });
           if (fault === 'break' || fault === 'expire') close();
           if (fault === 'break') later(lag, () => reader.error(new TypeError('connection lost')));
@@ -126,7 +135,7 @@ export class Wire {
           if (fault === 'repeat' && valuesOf(piece)?.length === 1) later(lag, () => reader.enqueue(piece));
           return true;
         };
-        source.start({ write, end: () => later(2, () => reader.close()) });
+        source.start({ write, end: () => later(watchLatencyMs, () => reader.close()) });
       },
       cancel: () => {
         hasReader = false;

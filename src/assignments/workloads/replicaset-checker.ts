@@ -4,6 +4,7 @@ import type { Pod, PodTemplateSpec, ReplicaSet } from '../../api/generated/types
 import { getControllerOf, isControlledBy, pods, replicaSets } from '../../client/index.ts';
 import { isPodActive, isPodReady } from '../../controllers/shared/pods.ts';
 import { deepEqual } from '../../lib/deep-equal.ts';
+import { pluralize } from '../../lib/pluralize.ts';
 import { liveness, safety } from '../assignment.ts';
 import { type Problem, quiescence, type Rounds } from '../rounds.ts';
 import type { ScenarioRun, Write } from '../world.ts';
@@ -31,7 +32,7 @@ export const activePods = ({ mirror }: ScenarioRun, set: ReplicaSet) =>
   mirror.all(pods).filter((pod) => isControlledBy(pod.metadata, set) && isPodActive(pod));
 
 const desired = (set: ReplicaSet | undefined) => set?.spec?.replicas ?? 0;
-const counted = (count: number) => `${count} active ${count === 1 ? 'pod' : 'pods'}`;
+const counted = (count: number) => pluralize(count, 'active pod');
 const deactivates = ({ object, old, gone }: Write<Pod>) => old && isPodActive(old) && (gone || !isPodActive(object));
 
 /** What an existing pod must keep: its spec, and its own values of the labels that the template sets. */

@@ -26,7 +26,14 @@ export async function startReplicaSetDriver(world: ScenarioRun) {
   const checker = new ReplicaSetChecker(world, rounds);
   const others = new OtherControllers(world, ownership);
   let unschedulable = 0;
-  await world.runPods({ succeeds: () => true, hold: () => (unschedulable-- > 0 ? new Promise(() => {}) : undefined) });
+  await world.runPods({
+    succeeds: () => true,
+    hold() {
+      const staysPending = unschedulable > 0;
+      unschedulable--;
+      return staysPending ? new Promise(() => {}) : undefined;
+    },
+  });
   world.replicas.writable = ['pods', 'replicasets', 'replicasets/status'];
   world.replicas.start();
 
@@ -46,7 +53,12 @@ export async function startReplicaSetDriver(world: ScenarioRun) {
   }
 
   return {
-    ...{ world, rounds, others, round, create, web },
+    world,
+    rounds,
+    others,
+    round,
+    create,
+    web,
     /** The first round, which creates both ReplicaSets. */
     setUp: (replicas: number, script: Script = []) =>
       round(script, async () => {

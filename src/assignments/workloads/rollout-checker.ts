@@ -33,7 +33,7 @@ export const properties = [revisions, surge, availability, completion, quiescenc
 export const disagreementMs = 10_000;
 
 const desired = (object: ReplicaSet | Deployment | undefined) => object?.spec?.replicas ?? 0;
-const reported = (set: ReplicaSet | undefined) => set?.status?.availableReplicas ?? 0;
+const reportedAvailable = (set: ReplicaSet | undefined) => set?.status?.availableReplicas ?? 0;
 const hasTemplate = (set: ReplicaSet, template: PodTemplateSpec | undefined) =>
   !differenceFrom(template, set.spec?.template);
 
@@ -77,13 +77,13 @@ export class RolloutChecker {
         return { object: deployment, field: 'spec.template', message };
       }
       const wanted = (set: ReplicaSet) => (set === current ? desired(deployment) : 0);
-      const wrong = sets.filter((set) => desired(set) !== wanted(set) || this.#available(set) !== wanted(set));
-      const states = wrong.map((set) => {
+      const unconverged = sets.filter((set) => desired(set) !== wanted(set) || this.#available(set) !== wanted(set));
+      const states = unconverged.map((set) => {
         const age = set === current ? 'current' : 'old';
         const counts = `spec.replicas ${desired(set)} and ${this.#available(set)} available`;
         return `the ${age} ReplicaSet ${set.metadata.name} has ${counts} instead of ${wanted(set)}`;
       });
-      if (wrong.length > 0) return { object: wrong[0], field: 'spec.replicas', message: states.join('; ') };
+      if (unconverged.length > 0) return { object: unconverged[0], field: 'spec.replicas', message: states.join('; ') };
     }
     return undefined;
   }
@@ -106,7 +106,11 @@ export class RolloutChecker {
       });
     if (deepEqual(object.spec?.template, old?.spec?.template)) return;
     const templates = [...(this.#histories.get(uid)?.templates ?? []), object.spec?.template];
-    this.#histories.set(uid, { templates, changedAt: this.#world.elapsed(), trusted: reported(this.current(object)) });
+    this.#histories.set(uid, {
+      templates,
+      changedAt: this.#world.elapsed(),
+      trusted: reportedAvailable(this.current(object)),
+    });
   }
 
   #onReplicaSet(write: Write<ReplicaSet>): void {
@@ -115,7 +119,7 @@ export class RolloutChecker {
       .all(deployments)
       .find((each) => isControlledBy(set.metadata, each) && isControlledBy(old.metadata, each));
     const history = this.#histories.get(owner?.metadata.uid);
-    if (owner && history) history.trusted = Math.max(history.trusted, reported(this.current(owner)));
+    if (owner && history) history.trusted = Math.max(history.trusted, reportedAvailable(this.current(owner)));
     if (!replica) return;
 
     const verb = gone ? 'deleted' : 'wrote';
@@ -141,24 +145,30 @@ export class RolloutChecker {
     const from = desired(old);
     const to = gone ? 0 : desired(set);
     const replicas = desired(owner);
-    const most = replicas + maxSurge(owner);
-    const least = replicas - maxUnavailable(owner);
+    const maxTotal = replicas + maxSurge(owner);
+    const minAvailable = replicas - maxUnavailable(owner);
     const cause = (bound: 'maxSurge' | 'maxUnavailable') =>
       `(replicas ${replicas}, ${bound} ${owner.spec?.strategy?.rollingUpdate?.[bound]}), after ${replica} scaled ReplicaSet ${set.metadata.name} from ${from} to ${to}.`;
     const culprit = { object: set, field: 'spec.replicas' };
     const sets = this.#setsOf(owner);
     const total = sets.reduce((sum, each) => sum + desired(each), 0);
-    if (to > from && total > most) {
-      const message = `${total} pods are requested, but the maximum is ${most} ${cause('maxSurge')}`;
+    if (to > from && total > maxTotal) {
+      const message = `${total} pods are requested, but the maximum is ${maxTotal} ${cause('maxSurge')}`;
       this.#world.violate(surge, message, culprit);
     }
 
     const current = this.current(owner);
+    // The program may have relied on a status that counted more available pods than there are (see `History.trusted`).
     const allowance = current && current !== set ? Math.max(0, trusted - this.#available(current)) : 0;
     const available = sets.reduce((sum, each) => sum + this.#available(each), 0);
-    if (old && to < this.#available(old) && available + allowance < least) {
+    const removesAvailablePod = old !== undefined && to < this.#available(old);
+    if (removesAvailablePod && available + allowance < minAvailable) {
       const left = `${available} ${available === 1 ? 'pod is' : 'pods are'} available`;
-      this.#world.violate(availability, `${left}, but the minimum is ${least} ${cause('maxUnavailable')}`, culprit);
+      this.#world.violate(
+        availability,
+        `${left}, but the minimum is ${minAvailable} ${cause('maxUnavailable')}`,
+        culprit,
+      );
     }
   }
 }

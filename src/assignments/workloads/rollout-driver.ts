@@ -45,13 +45,16 @@ function runReplicaSetController(world: ScenarioRun, lag: () => number): void {
     write: () => undefined,
     watch: (_, path) => (path.endsWith('/replicasets') ? { fault: 'stall', lag: lag() } : undefined),
   });
-  const life = { name: 'kube-controller-manager-1', alive: true, mute: false, die() {} };
-  const fetch = (input: string, init?: RequestInit) => wire.fetch(life, input, init);
-  const env = world.env(life.name, fetch);
+  const incarnation = { name: 'kube-controller-manager-1', alive: true, mute: false, die() {} };
+  const fetch = (input: string, init?: RequestInit) => wire.fetch(incarnation, input, init);
+  const env = world.env(incarnation.name, fetch);
   const client = new RestClient({ fetch, server: url, token: managerToken, userAgent: 'kube-controller-manager' });
   const informers = new InformerFactory(env, client);
   const controller = initReplicaSetController({
-    ...{ env, client, informers, config: defaultConfig },
+    env,
+    client,
+    informers,
+    config: defaultConfig,
     recorder: (component) => newEventRecorder(env, client, { component }),
     controller: (name, options) => newController({ ...options, env, name }),
     onError: () => () => {},
@@ -78,7 +81,7 @@ export async function startRolloutDriver(world: ScenarioRun) {
   const rounds = new Rounds(world);
   const checker = new RolloutChecker(world, rounds);
   const others = new OtherControllers(world, revisions);
-  /** By image: how many more pods are scheduled at once, and what the others wait for. */
+  /** By image: how many more pods are scheduled without delay, and what the others wait for. */
   const holds = new Map<string | undefined, { free: number; until: Promise<void> }>();
   let lagMs = 2;
   await world.runPods({
@@ -86,7 +89,10 @@ export async function startRolloutDriver(world: ScenarioRun) {
     succeeds: ({ spec }) => spec.containers[0]?.image !== broken.image,
     hold({ spec }) {
       const hold = holds.get(spec.containers[0]?.image);
-      return hold && hold.free-- <= 0 ? hold.until : undefined;
+      if (!hold) return undefined;
+      const mustWait = hold.free <= 0;
+      hold.free--;
+      return mustWait ? hold.until : undefined;
     },
   });
   runReplicaSetController(world, () => lagMs);
@@ -115,7 +121,12 @@ export async function startRolloutDriver(world: ScenarioRun) {
   }
 
   return {
-    ...{ world, rounds, others, round, create, update },
+    world,
+    rounds,
+    others,
+    round,
+    create,
+    update,
     /** The first round, which creates the Deployment. */
     setUp: (strategy: Strategy, script: Script = []) => round(script, () => create(strategy)),
     current: () => checker.current(deployment()),

@@ -21,6 +21,7 @@ interface Addition<Driver> {
 /** Longer than the liveness deadline, so a program that sleeps through it fails the other rounds. */
 export const longStallMs = 200_000;
 
+/** Failed requests, lost responses, conflicts, crashes and slow responses. */
 export const errorKinds = [...faultKinds.slice(0, 4), 'slow responses'] as const;
 export const secondReplica: ScriptedFault = { kind: 'a second replica' };
 /** Outlasts a short retry loop, and the reconciles that other events cause. */
@@ -44,6 +45,8 @@ export function stagesFrom<Driver>(
       await play(await start(world));
     }
     // The budget lets a program poll once a second.
-    return { id, title, properties, faults, seeds: cases.length, budget: index < 2 ? 2 : 3, scenario };
+    const isEarlyStage = index < 2;
+    const budget = isEarlyStage ? 2 : 3;
+    return { id, title, properties, faults, seeds: cases.length, budget, scenario };
   });
 }

@@ -33,21 +33,22 @@ export type SubmitResult = 'accepted' | 'rate limited' | 'full' | 'banned' | 'in
 
 /** In characters. Solving every task of 90 lessons with "Show me" takes about half of it. */
 export const maxRowLength = 64_000;
+const maxMergedRowLength = 2 * maxRowLength;
 const maxRows = 400;
 /** A room full of students may share one address. */
 const maxRowsPerAddress = 80;
 /** Minimum ms between updates of a row. */
 const minUpdateInterval = 1000;
 
-const idOf = (key: string): string => createHash('sha256').update(key).digest('base64url').slice(0, 16);
+const idLength = 16;
+const idOf = (key: string): string => createHash('sha256').update(key).digest('base64url').slice(0, idLength);
 
 /** Undefined unless the text is a progress file. */
 export function parseReport(text: string): { lessons: object } | undefined {
   try {
     const report = JSON.parse(text);
-    return report.drydock === 'progress'
-      ? { ...report, lessons: isObject(report.lessons) ? report.lessons : {} }
-      : undefined;
+    if (report.drydock !== 'progress') return undefined;
+    return { ...report, lessons: isObject(report.lessons) ? report.lessons : {} };
   } catch {
     return undefined;
   }
@@ -57,7 +58,7 @@ export function parseReport(text: string): { lessons: object } | undefined {
 function withEarlierLessons(text: string, earlier: string): string {
   const report = parseReport(text);
   const merged = JSON.stringify({ ...report, lessons: { ...parseReport(earlier)?.lessons, ...report?.lessons } });
-  return merged.length > 2 * maxRowLength ? text : merged;
+  return merged.length > maxMergedRowLength ? text : merged;
 }
 
 export class Board {
@@ -85,8 +86,8 @@ export class Board {
     if (known && Math.abs(updatedAt - known.updatedAt) < minUpdateInterval) return 'rate limited';
     if (text.length > maxRowLength || !parseReport(text)) return 'invalid';
     if (!known) {
-      const neighbours = [...this.#rows.values()].filter((row) => row.from === from).length;
-      if (this.#rows.size >= maxRows || neighbours >= maxRowsPerAddress) return 'full';
+      const rowsFromAddress = [...this.#rows.values()].filter((row) => row.from === from).length;
+      if (this.#rows.size >= maxRows || rowsFromAddress >= maxRowsPerAddress) return 'full';
     }
     const row = { id, text: known ? withEarlierLessons(text, known.text) : text, updatedAt };
     this.#rows.set(id, { ...row, from });

@@ -36,16 +36,24 @@ const errorResponses: Record<Exclude<SubmitResult, 'accepted'>, [status: number,
 const respond = (status: number, text: string) => new Response(`${text}\n`, { status });
 /** Heartbeat interval in ms. */
 const heartbeatInterval = 10_000;
+const maxBodyBytes = 4 * maxRowLength;
+const minKeyLength = 16;
+const bearerToken = /^Bearer (?<token>.+)$/;
 
 export function classRoute({ code, board: secret, clock, store, links }: ClassOptions): Route {
   const board = new Board(clock, store);
 
   async function submit(request: Request): Promise<Response> {
-    const sent: unknown = await limitRequestBody(request, 4 * maxRowLength)
+    const sent: unknown = await limitRequestBody(request, maxBodyBytes)
       .json()
       .catch(() => undefined);
     const { code: given, key, progress } = (sent ?? {}) as Record<string, unknown>;
-    if (typeof given !== 'string' || typeof key !== 'string' || typeof progress !== 'string' || key.length < 16)
+    if (
+      typeof given !== 'string' ||
+      typeof key !== 'string' ||
+      typeof progress !== 'string' ||
+      key.length < minKeyLength
+    )
       return respond(400, 'send {code, key, progress}');
     if (!sameSecret(given, code)) return respond(403, 'this class is over, or its link is wrong');
     const result = board.put(key, progress, (request as { ip?: string }).ip ?? '');
@@ -56,7 +64,8 @@ export function classRoute({ code, board: secret, clock, store, links }: ClassOp
     const { pathname, searchParams } = new URL(request.url);
     if (pathname !== '/class') return undefined;
     if (request.method === 'POST') return submit(request);
-    const given = /^Bearer (.+)$/.exec(request.headers.get('authorization') ?? '')?.[1] ?? '';
+    const authorization = request.headers.get('authorization') ?? '';
+    const given = bearerToken.exec(authorization)?.groups?.['token'] ?? '';
     if (!sameSecret(given, secret)) return respond(403, 'open the board URL that drydock class prints in its terminal');
     if (request.method === 'GET')
       return new Response(streamBoard(board, clock, links()), { headers: { 'cache-control': 'no-store' } });

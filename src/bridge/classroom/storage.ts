@@ -16,6 +16,7 @@ import type { ClassSecrets } from './routes.ts';
 
 const format = 1;
 const secretsFile = 'class.json';
+const rowFileName = /^(?<id>[\w-]{16})\.json$/;
 
 /** No ambiguous characters, because people read the code aloud and type it. */
 const letters = 'abcdefghjkmnpqrstuvwxyz23456789';
@@ -91,7 +92,7 @@ export function openClass(
   for (const file of [join(directory, secretsFile), current]) write(file, secrets);
 
   const rows = namesIn(directory).flatMap((name) => {
-    const id = /^([\w-]{16})\.json$/.exec(name)?.[1];
+    const id = rowFileName.exec(name)?.groups?.['id'];
     if (!id) return [];
     const row = readRow(join(directory, name), id);
     if (!row) quarantine(join(directory, name), 'The row returns when its student next opens the page.');

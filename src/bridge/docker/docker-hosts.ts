@@ -51,6 +51,8 @@ const disconnectGracePeriod = 1000;
 
 /** The limit on a WebSocket close reason. */
 const maxCloseReasonBytes = 123;
+/** A WebSocket close code. */
+const goingAway = 1001;
 
 /** Serves one node until its page disconnects. */
 export function serveDockerHost(webSocket: WebSocket, options: DockerHostsOptions): void {
@@ -58,7 +60,7 @@ export function serveDockerHost(webSocket: WebSocket, options: DockerHostsOption
   let gateway: Promise<Gateway> | undefined;
   let agent: AgentConnection | undefined;
   let calls: Handler = async () => textResponse(400, 'POST /open must be the first request');
-  let page: ReadableStreamDefaultController<Uint8Array> | undefined;
+  let framesToPage: ReadableStreamDefaultController<Uint8Array> | undefined;
 
   const open = async (wanted: OpenDockerHost): Promise<Response> => {
     const { engine, nodeName, address, port, certificate, key } = wanted;
@@ -71,14 +73,14 @@ export function serveDockerHost(webSocket: WebSocket, options: DockerHostsOption
     if (gateway || agent) return textResponse(409, 'this connection already serves a node');
     const cluster = `${options.cluster}-${wanted.cluster}`;
     if (isAgent(engine)) {
-      const line = await connectToAgent(options.agents ?? '', engine, options.apiServer, clock);
+      const connection = await connectToAgent(options.agents ?? '', engine, options.apiServer, clock);
       if (webSocket.readyState !== webSocket.OPEN) {
-        line.close();
+        connection.close();
         throw new Error('the page disconnected');
       }
-      agent = line;
-      void line.closed.then(() =>
-        webSocket.close(1001, `the agent at ${engine} disconnected`.slice(0, maxCloseReasonBytes)),
+      agent = connection;
+      void connection.closed.then(() =>
+        webSocket.close(goingAway, `the agent at ${engine} disconnected`.slice(0, maxCloseReasonBytes)),
       );
       return agent.link.fetch('http://docker/open', {
         method: 'POST',
@@ -93,10 +95,10 @@ export function serveDockerHost(webSocket: WebSocket, options: DockerHostsOption
       nodeName,
       cluster,
       log: options.log(nodeName),
-      // the cluster's own DNS is reached as from any node
+      // This node serves no DNS: its pods reach the cluster's DNS like those of any other node.
       services: { dns: () => {}, apiServer: { address, port, take: (connection) => joinGateway(connection, own) } },
       onFrames(frames) {
-        if (page && (page.desiredSize ?? 0) > 0) page.enqueue(packFrames(frames));
+        if (framesToPage && (framesToPage.desiredSize ?? 0) > 0) framesToPage.enqueue(packFrames(frames));
       },
     });
     await node.claim();
@@ -108,9 +110,9 @@ export function serveDockerHost(webSocket: WebSocket, options: DockerHostsOption
     void readFrames(request.body as ReadableStream<Uint8Array>, (frames) => node?.receiveFrames(frames));
     const strategy = new ByteLengthQueuingStrategy({ highWaterMark: maxQueuedBytes });
     const start = (controller: ReadableStreamDefaultController<Uint8Array>) => {
-      page = controller;
+      framesToPage = controller;
     };
-    return new Response(new ReadableStream({ start, cancel: () => (page = undefined) }, strategy));
+    return new Response(new ReadableStream({ start, cancel: () => (framesToPage = undefined) }, strategy));
   };
 
   const link = new SocketLink(webSocket as unknown as Socket);
@@ -120,17 +122,20 @@ export function serveDockerHost(webSocket: WebSocket, options: DockerHostsOption
       if (pathname === '/open') return await open(await request.json());
       if (agent) return await forward(request, agent);
       if (pathname === '/ethernet') return ethernet(request);
-      if (pathname === '/clear') await node?.clear();
-      return await (pathname === '/clear' ? textResponse(200, 'cleared') : calls(request));
+      if (pathname === '/clear') {
+        await node?.clear();
+        return textResponse(200, 'cleared');
+      }
+      return await calls(request);
     } catch (error) {
       return textResponse(500, error instanceof Error ? error.message : String(error));
     }
   });
   webSocket.on('close', () => {
-    page = undefined;
+    framesToPage = undefined;
     agent?.close();
     options.clock.after(disconnectGracePeriod, () => node?.close());
-    // it may still be opening
+    // The gateway may still be opening.
     gateway?.then((opened) => opened.close()).catch(() => {});
   });
 }
@@ -139,7 +144,7 @@ export function serveDockerHost(webSocket: WebSocket, options: DockerHostsOption
 const forward = ({ url, method, headers, body, signal }: Request, { link }: AgentConnection): Promise<Response> =>
   link.fetch(url, { method, headers, body, signal });
 
-/** Each chunk is a batch. */
+/** Each chunk of the body is one batch of Ethernet frames. */
 async function readFrames(body: ReadableStream<Uint8Array>, take: (frames: Uint8Array[]) => void): Promise<void> {
   try {
     for await (const batch of body) take(unpackFrames(batch));

@@ -91,7 +91,8 @@ export async function openLocalDockerMachine(
     proxy: { configured: false, serviceCidr: defaults.serviceCidr },
     async stop() {
       ethernet?.close();
-      if (cluster || !node.held()) node.close();
+      const isPersistent = cluster !== '';
+      if (isPersistent || !node.held()) node.close();
       else await node.clear().catch(() => {}); // An unreachable engine cannot be cleaned up.
     },
   };

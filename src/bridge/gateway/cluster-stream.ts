@@ -24,10 +24,11 @@ export interface Upgrade {
   clock: Clock;
 }
 
+const streamSubresource = /\/(?<kind>exec|attach|portforward)(?:\?|$)/;
+
 /** The kind of stream requested, or undefined if the request cannot be upgraded. */
 export function streamKind(target: string): 'exec' | 'attach' | 'portforward' | undefined {
-  const last = /\/(exec|attach|portforward)(\?|$)/.exec(target);
-  return last?.[1] as ReturnType<typeof streamKind>;
+  return streamSubresource.exec(target)?.groups?.['kind'] as ReturnType<typeof streamKind>;
 }
 
 export interface ClusterStream {

@@ -44,7 +44,8 @@ export interface Gateway {
 }
 
 // As in kube-apiserver, smaller responses are not compressed.
-const compressFrom = 128 * 1024;
+const minCompressedBytes = 128 * 1024;
+const maxBodyBytes = 4 * 1024 * 1024;
 
 /** Resolves when listening. */
 export async function openHttpsGateway(options: GatewayOptions): Promise<Gateway> {
@@ -66,7 +67,7 @@ export async function openHttpsGateway(options: GatewayOptions): Promise<Gateway
   );
   server.requestTimeout = 0;
   server.headersTimeout = 60_000;
-  const breakUpgraded = serveUpgrades(server, {
+  const closeUpgraded = serveUpgrades(server, {
     handler,
     clock: options.clock,
     headersOf: (message) => toHeaders(message, options),
@@ -80,13 +81,13 @@ export async function openHttpsGateway(options: GatewayOptions): Promise<Gateway
     port: (server.address() as AddressInfo).port,
     disconnect() {
       server.closeAllConnections();
-      breakUpgraded();
+      closeUpgraded();
     },
     close: () =>
       new Promise((resolve) => {
         server.close(() => resolve());
         server.closeAllConnections();
-        breakUpgraded();
+        closeUpgraded();
       }),
   };
 }
@@ -118,6 +119,7 @@ function encodedSubject(socket: TLSSocket): string {
   const { subject, fingerprint256 = '' } = socket.getPeerCertificate() ?? {};
   if (!subject) return '';
   if (!socket.authorized) return '-';
+  // Node gives a repeated attribute as an array.
   const user = [subject.CN].flat().at(-1);
   const identity = {
     user,
@@ -151,7 +153,7 @@ async function exchange(options: GatewayOptions, message: IncomingMessage, out: 
     request = new BufferedRequest(absolute(message.url ?? '/'), {
       method,
       headers: new RequestHeaders(fields).asHeaders,
-      content: hasBody(method, fields, message) ? await readAll(message) : nothing,
+      content: hasBody(method, fields, message) ? await readAll(message) : emptyBody,
     });
   } catch {
     out.writeHead(400, { 'content-type': 'text/plain' }).end('400 Bad Request');
@@ -180,7 +182,7 @@ async function exchange(options: GatewayOptions, message: IncomingMessage, out: 
   } else await send(response, headers, message, out);
 }
 
-const nothing = new Uint8Array();
+const emptyBody = new Uint8Array();
 
 /** Resolves a request target against the handler's own origin. Throws if it is invalid. */
 function absolute(target: string): string {
@@ -202,7 +204,7 @@ async function readAll(message: IncomingMessage): Promise<Uint8Array<ArrayBuffer
   await new Promise<void>((resolve, reject) => {
     message.on('data', (chunk: Buffer) => {
       size += chunk.length;
-      if (size <= 4 * 1024 * 1024) chunks.push(chunk);
+      if (size <= maxBodyBytes) chunks.push(chunk);
     });
     message.on('end', resolve);
     message.on('error', reject);
@@ -219,7 +221,7 @@ function sendBuffered(
   out: ServerResponse,
 ): void {
   let body = content;
-  if (body.length >= compressFrom && /\bgzip\b/.test(String(message.headers['accept-encoding'] ?? ''))) {
+  if (body.length >= minCompressedBytes && /\bgzip\b/.test(String(message.headers['accept-encoding'] ?? ''))) {
     body = gzipSync(body, { level: 1 });
     headers['content-encoding'] = 'gzip';
     headers['vary'] = 'Accept-Encoding';

@@ -20,7 +20,9 @@ interface Forwarded {
   fail(message: string): void;
 }
 
-const pairTimeout = 30_000;
+const pairTimeoutMs = 30_000;
+/** A WebSocket close code. */
+const normalClosure = 1000;
 
 /** Forwards one connection to its end. Never rejects. */
 async function forward(
@@ -69,38 +71,40 @@ async function receive(
 
 /** Serves "portforward.k8s.io": pairs of SPDY streams, directly or through a WebSocket. Resolves when it closes. */
 export async function servePortForward(upgrade: Upgrade, socket: Duplex): Promise<void> {
-  const pairs = new Map<string, { data?: SpdyStream; error?: SpdyStream; expire: () => void }>();
+  const pairs = new Map<string, { data?: SpdyStream; error?: SpdyStream; cancelTimeout: () => void }>();
   const connection = new SpdyConnection(socket, (stream) => {
     const { headers } = stream;
     const port = portOf(headers.get('port'));
     const type = headers.get('streamtype');
     if (port === undefined || (type !== 'data' && type !== 'error')) return false;
     // Old clients send no request ID. They open the error stream and then the data stream.
-    const requestId = headers.get('requestid') ?? String(type === 'error' ? stream.id : stream.id - 2);
+    // A client's stream IDs are odd, so consecutive ones differ by 2.
+    const errorStreamId = type === 'error' ? stream.id : stream.id - 2;
+    const requestId = headers.get('requestid') ?? String(errorStreamId);
     let pair = pairs.get(requestId);
     if (!pair) {
-      const expire = upgrade.clock.after(pairTimeout, () => {
+      const cancelTimeout = upgrade.clock.after(pairTimeoutMs, () => {
         const { error, data } = pairs.get(requestId) ?? {};
         pairs.delete(requestId);
         void error?.write(Buffer.from(`timed out waiting for streams of request ${requestId}`));
         error?.end();
         data?.end();
       });
-      pair = { expire };
+      pair = { cancelTimeout };
       pairs.set(requestId, pair);
     }
     if (pair[type]) return false;
     pair[type] = stream;
     const { data, error } = pair;
     if (data && error) {
-      pair.expire();
+      pair.cancelTimeout();
       pairs.delete(requestId);
       void forwardPair(upgrade, port, data, error, connection.gone);
     }
     return true;
   });
   await connection.run();
-  for (const { expire } of pairs.values()) expire();
+  for (const { cancelTimeout } of pairs.values()) cancelTimeout();
 }
 
 async function forwardPair(
@@ -139,8 +143,9 @@ export async function serveChannelPorts(upgrade: Upgrade, webSocket: WebSocket, 
   const inputs: ByteQueue[] = [];
   webSocket.on('message', (message) => {
     const bytes = message as Buffer;
-    const channel = bytes[0] ?? 1;
-    if (channel % 2 === 0) void inputs[channel / 2]?.write(bytes.subarray(1));
+    const channel = bytes[0];
+    // Data channels are even, and error channels are odd.
+    if (channel !== undefined && channel % 2 === 0) void inputs[channel / 2]?.write(bytes.subarray(1));
   });
   webSocket.on('close', () => disconnected.abort());
   webSocket.on('error', () => webSocket.terminate());
@@ -149,12 +154,14 @@ export async function serveChannelPorts(upgrade: Upgrade, webSocket: WebSocket, 
   const connections = ports.map((port, i) => {
     const queue = new ByteQueue();
     inputs.push(queue);
-    const begin = Uint8Array.of(port & 255, port >> 8);
-    for (const channel of [2 * i, 2 * i + 1]) void send(channel, begin);
-    const output = (bytes: Uint8Array) => send(2 * i, bytes);
-    const fail = (message: string) => void send(2 * i + 1, Buffer.from(message));
+    const dataChannel = 2 * i;
+    const errorChannel = dataChannel + 1;
+    const portBytes = Uint8Array.of(port & 0xff, port >> 8);
+    for (const channel of [dataChannel, errorChannel]) void send(channel, portBytes);
+    const output = (bytes: Uint8Array) => send(dataChannel, bytes);
+    const fail = (message: string) => void send(errorChannel, Buffer.from(message));
     return forward(upgrade, { port, input: queue.readable, output, fail }, disconnected.signal);
   });
   await Promise.all(connections);
-  webSocket.close(1000);
+  webSocket.close(normalClosure);
 }

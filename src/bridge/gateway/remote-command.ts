@@ -8,7 +8,10 @@ import { channels } from '../../lib/http/channel-stream.ts';
 import { type ClusterStream, closeChannel, drain, errorPayload, type Upgrade } from './cluster-stream.ts';
 import { SpdyConnection, type SpdyStream } from './spdy/connection.ts';
 
-const streamsTimeout = 30_000;
+const streamsTimeoutMs = 30_000;
+/** Limits the buffered text of a terminal size that is not complete yet. */
+const maxPartialSizeLength = 1000;
+const flatJsonObject = /\{[^{}]*\}/g;
 
 /** Supported protocol versions, in order of preference. */
 export const commandProtocols = ['v4.channel.k8s.io', 'v3.channel.k8s.io', 'v2.channel.k8s.io', 'channel.k8s.io'];
@@ -46,7 +49,7 @@ export async function serveCommand(
     if (streams.size === wanted.size) complete();
     return true;
   });
-  const cancel = upgrade.clock.after(streamsTimeout, () => connection.close());
+  const cancel = upgrade.clock.after(streamsTimeoutMs, () => connection.close());
   connection.gone.addEventListener('abort', () => {
     abort();
     complete();
@@ -73,8 +76,8 @@ function receive(streams: Map<string, SpdyStream>, command: ClusterStream): void
   let text = '';
   const sizes = async (chunk: Uint8Array) => {
     text += new TextDecoder().decode(chunk);
-    for (const [size] of text.matchAll(/\{[^{}]*\}/g)) await command.send(channels.resize, size);
-    text = text.slice(text.lastIndexOf('}') + 1).slice(-1000);
+    for (const [size] of text.matchAll(flatJsonObject)) await command.send(channels.resize, size);
+    text = text.slice(text.lastIndexOf('}') + 1).slice(-maxPartialSizeLength);
   };
   void drain(resize.input, sizes);
 }

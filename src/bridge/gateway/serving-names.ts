@@ -20,14 +20,15 @@ const ownNames = [
 /** A machine's network interfaces and host name. Default: this machine's. */
 type Machine = [interfaces?: Record<string, NetworkInterfaceInfo[] | undefined>, name?: string];
 
-const anywhere = new Set(['0.0.0.0', '::']);
+const kubernetesServiceIp = '10.96.0.1';
+const wildcardAddresses = new Set(['0.0.0.0', '::']);
 
-/** The names and IP addresses of a server that listens there. For 0.0.0.0 or ::, all those of this machine. */
+/** The names and IP addresses of a server on `bindAddress`. For 0.0.0.0 or ::, all those of this machine. */
 export function hostNamesFor(
   bindAddress: string,
   ...[interfaces = networkInterfaces(), name = hostname()]: Machine
 ): Pick<ServingNames, 'names' | 'addresses'> {
-  if (anywhere.has(bindAddress)) {
+  if (wildcardAddresses.has(bindAddress)) {
     const all = Object.values(interfaces).flatMap((each) => each ?? []);
     // Skips IPv6 link-local addresses, which are valid on one link only.
     const addresses = all.map(({ address }) => address).filter((address) => !/^fe80:/i.test(address));
@@ -36,12 +37,16 @@ export function hostNamesFor(
   return isIP(bindAddress) ? { names: [], addresses: [bindAddress] } : { names: [bindAddress], addresses: [] };
 }
 
+function urlHostOf(bindAddress: string): string {
+  if (wildcardAddresses.has(bindAddress)) return '127.0.0.1';
+  return isIP(bindAddress) === 6 ? `[${bindAddress}]` : bindAddress;
+}
+
 export function servingNames(bindAddress: string, ...machine: Machine): ServingNames {
   const { names, addresses } = hostNamesFor(bindAddress, ...machine);
-  const host = anywhere.has(bindAddress) ? '127.0.0.1' : isIP(bindAddress) === 6 ? `[${bindAddress}]` : bindAddress;
   return {
     names: [...new Set([...ownNames, ...names])],
-    addresses: [...new Set(['127.0.0.1', '10.96.0.1', ...addresses])],
-    host,
+    addresses: [...new Set(['127.0.0.1', kubernetesServiceIp, ...addresses])],
+    host: urlHostOf(bindAddress),
   };
 }

@@ -38,17 +38,17 @@ function negotiate(headers: Headers, supported: string[]): string | Response {
     .split(',')
     .map((name) => name.trim())
     .filter((name) => name !== '');
-  if (offered.length === 0) return plain(400, 'unable to upgrade: X-Stream-Protocol-Version is required');
+  if (offered.length === 0) return plainTextResponse(400, 'unable to upgrade: X-Stream-Protocol-Version is required');
   // As upstream, the client's preference wins.
   const chosen = offered.find((name) => supported.includes(name));
   if (chosen) return chosen;
   const why = `client supports [${offered.join(' ')}], server accepts [${supported.join(' ')}]`;
-  const refusal = plain(403, `unable to upgrade: unable to negotiate protocol: ${why}`);
+  const refusal = plainTextResponse(403, `unable to upgrade: unable to negotiate protocol: ${why}`);
   for (const name of supported) refusal.headers.append('x-accepted-stream-protocol-versions', name);
   return refusal;
 }
 
-const plain = (status: number, text: string): Response =>
+const plainTextResponse = (status: number, text: string): Response =>
   new Response(`${text}\n`, { status, headers: { 'content-type': 'text/plain; charset=utf-8' } });
 
 function switchProtocols({ socket }: Upgrade, protocol: string): void {

@@ -1,19 +1,21 @@
 // Batches writes to watchers: at the end of the event loop turn, or later under load. With a thousand watchers, the
 // fixed cost of a socket write dominates.
 // Invariants: rounds run in order, with time for requests in between; the pause after a round equals its duration, up
-// to `maxPause`. Watches on one node or name have a separate queue, so that kubelets cannot delay controllers.
+// to `maxPauseMs`. Watches on one node or name have a separate queue, so that kubelets cannot delay controllers.
 
 import type { Clock } from '../../env/clock.ts';
 
-/** ms. */
-const maxPause = 8;
+const maxPauseMs = 8;
+/** A shorter pause is skipped. */
+const minPauseMs = 0.5;
 /** A single task may exceed this. */
 const maxWatchersPerRound = 128;
 
-/** `clock` must run in real time. */
+/** `clock` must run in real time. A `narrow` watch is one on a single node or name. */
 export function createPacer(clock: Clock): (work: () => void, watchers: number, narrow: boolean) => void {
-  const [ofNarrow, ofOthers] = [new Pacer(clock), new Pacer(clock)];
-  return (work, watchers, narrow) => (narrow ? ofNarrow : ofOthers).pace(work, watchers);
+  const narrowPacer = new Pacer(clock);
+  const broadPacer = new Pacer(clock);
+  return (work, watchers, narrow) => (narrow ? narrowPacer : broadPacer).pace(work, watchers);
 }
 
 export class Pacer {
@@ -30,16 +32,20 @@ export class Pacer {
 
   /** Schedules `work`, which writes to the given number of watchers. */
   readonly pace = (work: () => void, watchers: number): void => {
-    const last = this.#running && this.#rounds.length === 1 ? undefined : this.#rounds.at(-1);
+    const lastIsRunning = this.#running && this.#rounds.length === 1;
+    const last = lastIsRunning ? undefined : this.#rounds.at(-1);
     if (last && last.watchers + watchers <= maxWatchersPerRound) {
       last.works.push(work);
       last.watchers += watchers;
-    } else if (this.#rounds.push({ works: [work], watchers }) === 1) this.#schedule();
+      return;
+    }
+    this.#rounds.push({ works: [work], watchers });
+    if (this.#rounds.length === 1) this.#schedule();
   };
 
   #schedule(): void {
     const pause = this.#pauseEnd - this.#clock.now();
-    if (pause > 0.5) this.#clock.after(pause, () => this.#round());
+    if (pause > minPauseMs) this.#clock.after(pause, () => this.#round());
     else setImmediate(() => this.#round());
   }
 
@@ -50,7 +56,7 @@ export class Pacer {
     // Responses are flushed to their sockets after this tick, and that is most of the work.
     process.nextTick(() => {
       const ended = this.#clock.now();
-      this.#pauseEnd = ended + Math.min(ended - began, maxPause);
+      this.#pauseEnd = ended + Math.min(ended - began, maxPauseMs);
       this.#running = false;
       this.#rounds.shift();
       if (this.#rounds.length > 0) this.#schedule();

@@ -21,6 +21,8 @@ import {
 import { requestedPorts, serveChannelPorts, servePortForward } from './port-forward.ts';
 import { portForwardProtocol } from './spdy-gateway.ts';
 
+/** A WebSocket close code. */
+const normalClosure = 1000;
 const newest = 'v5.channel.k8s.io';
 const channelProtocols = ['v4.channel.k8s.io', 'channel.k8s.io'];
 const tunnel = `SPDY/3.1+${portForwardProtocol}`;
@@ -95,7 +97,7 @@ async function pump({ frames }: ClusterStream, webSocket: WebSocket): Promise<vo
       const content = channel === channels.error ? errorPayload(protocol, payload) : payload;
       webSocket.send(Buffer.concat([Uint8Array.of(channel), content]));
     }
-    webSocket.close(1000);
+    webSocket.close(normalClosure);
   } catch {
     webSocket.terminate();
   }

@@ -8,6 +8,8 @@ import { type WebSocket, WebSocketServer } from 'ws';
 import { linesOf } from '../../lib/async/lines.ts';
 import { failure, refuse, type Upgrade } from './cluster-stream.ts';
 
+/** A WebSocket close code. */
+const normalClosure = 1000;
 const base64 = 'base64.binary.k8s.io';
 const readerProtocols = ['binary.k8s.io', base64];
 
@@ -36,20 +38,20 @@ export async function serveReader(message: IncomingMessage, upgrade: Upgrade): P
   const webSocket = await new Promise<WebSocket>((resolve) => server.handleUpgrade(message, socket, head, resolve));
   webSocket.on('error', () => webSocket.terminate());
   try {
-    if (isWatch) for await (const line of linesOf(body)) await print(webSocket, line);
+    if (isWatch) for await (const line of linesOf(body)) await send(webSocket, line);
     else {
       const wrap = (chunk: Uint8Array) =>
         webSocket.protocol === base64 ? Buffer.from(chunk).toString('base64') : chunk;
       // upstream begins with an empty message
-      await print(webSocket, wrap(new Uint8Array()));
-      for await (const chunk of body) await print(webSocket, wrap(chunk));
+      await send(webSocket, wrap(new Uint8Array()));
+      for await (const chunk of body) await send(webSocket, wrap(chunk));
     }
-    webSocket.close(1000);
+    webSocket.close(normalClosure);
   } catch {
     webSocket.terminate();
   }
 }
 
 /** Resolves when the message is sent or the client has disconnected. */
-const print = (webSocket: WebSocket, content: string | Uint8Array): Promise<void> =>
+const send = (webSocket: WebSocket, content: string | Uint8Array): Promise<void> =>
   new Promise((resolve) => webSocket.send(content, () => resolve()));

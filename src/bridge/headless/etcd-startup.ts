@@ -76,6 +76,7 @@ async function tryStart<Member>(
     return { ...each, refused };
   });
   try {
+    // Even if one member fails, all others must be in `toHalt` before the error is thrown.
     await Promise.allSettled(starting);
     const all = await Promise.all(starting);
     // The others start without a member that was removed.
@@ -84,9 +85,13 @@ async function tryStart<Member>(
         error instanceof NotMemberError ? warn(`${names[i]}: ${error.message}`) : Promise.reject(error),
       ),
     );
-    const outcomes = Promise.all(all.map(({ joined, refused }, i) => Promise.race([joined, refused, failures[i]])));
-    const failure = new Promise<never>((_, reject) => void Promise.all(failures).catch(reject));
-    const problems = (await Promise.race([outcomes, failure])).filter((problem) => typeof problem === 'string');
+    const allOutcomes = Promise.all(all.map(({ joined, refused }, i) => Promise.race([joined, refused, failures[i]])));
+    const firstFailure = new Promise<never>((_, reject) => {
+      Promise.all(failures).catch(reject);
+    });
+    const outcomes = await Promise.race([allOutcomes, firstFailure]);
+    // A string is the problem of a member that refused to start.
+    const problems = outcomes.filter((outcome) => typeof outcome === 'string');
     if (problems.length > 0) return { problems };
     toHalt.length = 0;
     return { members: all.map(({ member }) => member) };

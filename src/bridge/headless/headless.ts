@@ -51,6 +51,7 @@ export interface Headless extends Cluster {
 }
 
 const apiServerName = 'kube-apiserver-1';
+const defaultCompactionIntervalMs = 300_000;
 
 /** Resolves when every process is running. If one fails to start, stops the others and rejects. */
 export async function startHeadless(options: ServeOptions): Promise<Headless> {
@@ -87,7 +88,8 @@ export async function startHeadless(options: ServeOptions): Promise<Headless> {
     const signing = { rootCa: caBundle, certificateSigner: authority.signer };
     cluster.starters['kube-controller-manager'] = controllerManagerProcess({ leaderElect, ...manager, ...signing });
     cluster.starters['kube-scheduler'] = schedulerProcess({ leaderElect, configuration });
-    cluster.starters.node = headlessNode(options, caBundle, { host: host.replace(/[[\]]/g, ''), port }, clock);
+    const hostWithoutBrackets = host.replace(/[[\]]/g, '');
+    cluster.starters.node = headlessNode(options, caBundle, { host: hostWithoutBrackets, port }, clock);
     for (const { name } of cluster.processes()) await cluster.launch(name);
     return Object.assign(cluster, pki, { url, port, kubeconfig: text, caBundle, handle, disconnect, stop });
   } catch (error) {
@@ -101,15 +103,16 @@ const disksIn = (dataDir: string | undefined) => (name: string) =>
 
 async function openStorage(cluster: InProcessCluster, { dataDir, hollowNodes, recover }: ServeOptions) {
   const durable = dataDir !== undefined;
-  const expected = durable && existsSync(join(dataDir, 'etcd-1'));
+  const wasUsedBefore = durable && existsSync(join(dataDir, 'etcd-1'));
   const members = cluster.config.controlPlane.etcd;
   if (durable && members > 0) checkMemberCount(dataDir, members);
   const { quotaBytes } = tuningFor(hollowNodes);
-  // etcd first: a user who passes --recover for pki.json must already have seen what it does to the objects
+  // etcd is opened first, so that a user who is told to pass --recover for pki.json has already seen what that flag
+  // would do to the objects.
   const connectEtcd =
     members > 0 ? await startLocalEtcd(cluster, disksIn(dataDir), { durable, quotaBytes, recover }) : undefined;
   const pki = durable
-    ? openPkiFile(join(dataDir, 'pki.json'), wallNow(), { recover, expected })
+    ? openPkiFile(join(dataDir, 'pki.json'), wallNow(), { recover, expected: wasUsedBefore })
     : generatePki(wallNow());
   return { connectEtcd, ...(await pki) };
 }
@@ -140,7 +143,7 @@ async function serveApi(
       frontKey,
       authorizationMode: options.authorizationMode,
       ...(options.admissionConfigFile && { admission: readAdmissionFile(options.admissionConfigFile) }),
-      compactionInterval: options.compactionInterval ?? 300_000,
+      compactionInterval: options.compactionInterval ?? defaultCompactionIntervalMs,
       fetch: fetchWithCa,
       secure: secureConnection,
       pace: createPacer(clock),

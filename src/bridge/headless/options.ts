@@ -88,10 +88,15 @@ export function parseTokenFile(text: string): { token: string; user: string; uid
   });
 }
 
+/** A quoted or an unquoted cell, and the comma or the end of the line after it. */
+const csvCell = /\s*(?:"(?<quoted>(?:[^"]|"")*)"|(?<unquoted>[^,]*))\s*(?:,|$)/gy;
+
 /** Parses one CSV line. A quote inside a quoted field is doubled. */
 function cellsOf(line: string): string[] {
-  const cells = line.trimEnd().matchAll(/\s*(?:"((?:[^"]|"")*)"|([^,]*))\s*(?:,|$)/gy);
-  const out = [...cells].map(([, quoted, plain = '']) => quoted?.replaceAll('""', '"') ?? plain);
+  const cells = [...line.trimEnd().matchAll(csvCell)].map(({ groups }) => {
+    const { quoted, unquoted = '' } = groups ?? {};
+    return quoted?.replaceAll('""', '"') ?? unquoted;
+  });
   // Drop the extra match at the end of the line, unless it follows a comma.
-  return line.trimEnd().endsWith(',') ? out : out.slice(0, -1);
+  return line.trimEnd().endsWith(',') ? cells : cells.slice(0, -1);
 }

@@ -49,7 +49,7 @@ export async function openPkiFile(
 
 async function parse(text: string, now: number): Promise<Pki> {
   const { value } = unsealJson<KeyPairPem & { adminToken: string }>(text, ['certificate', 'key', 'adminToken']);
-  // older files have no checksum
+  // Older files have no checksum, so the certificate and the key are verified as well.
   const certificate = new X509Certificate(value.certificate);
   if (!certificate.verify(certificate.publicKey)) throw new Error("the certificate's signature is invalid");
   if (!certificate.checkPrivateKey(createPrivateKey(value.key)))

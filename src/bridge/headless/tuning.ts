@@ -11,9 +11,15 @@ export interface Tuning {
   kubelet: Pick<KubeletOptions, 'configMapAndSecretChangeDetectionStrategy' | 'syncFrequencyMs'>;
 }
 
+/** With more nodes, kubelets get ConfigMaps and Secrets instead of watching them. */
+const maxWatchingNodes = 100;
+const maxUntunedNodes = 2000;
+
 export function tuningFor(hollowNodes: number): Tuning {
-  const kubelet = { configMapAndSecretChangeDetectionStrategy: hollowNodes > 100 ? 'Get' : 'Watch' } as const;
-  if (hollowNodes <= 2000) return { leaderElect: true, kubelet };
+  const kubelet: Tuning['kubelet'] = {
+    configMapAndSecretChangeDetectionStrategy: hollowNodes > maxWatchingNodes ? 'Get' : 'Watch',
+  };
+  if (hollowNodes <= maxUntunedNodes) return { leaderElect: true, kubelet };
   return {
     // etcd's recommended maximum.
     quotaBytes: 8 * 2 ** 30,

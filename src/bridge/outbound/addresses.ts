@@ -20,7 +20,7 @@ for (const [network, prefix] of [
   ['198.51.100.0', 24],
   ['203.0.113.0', 24],
   ['224.0.0.0', 3],
-  ['168.63.129.16', 32],
+  ['168.63.129.16', 32], // Azure's platform services
 ] as const)
   blocked.addSubnet(network, prefix, 'ipv4');
 

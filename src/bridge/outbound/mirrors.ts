@@ -16,23 +16,26 @@ export interface Mirror {
 }
 
 const maxTokenBytes = 1 << 20;
-const pull = /^\/v2\/(.+)\/(?:manifests|blobs)\/[^/]+$/;
+const pullPath = /^\/v2\/(?<repository>.+)\/(?:manifests|blobs)\/[^/]+$/;
+const mirrorSpec = /^(?:(?<registry>[\w.-]+(?::\d+)?)=)?(?<address>https?:\/\/[^?#@]+)$/i;
+/** A final "/v2" and trailing slashes. */
+const apiSuffix = /(\/v2)?\/*$/;
 
 /** Reads "URL", a mirror of Docker Hub, or "REGISTRY=URL". Undefined if it is neither. */
 export function readMirror(text: string): Mirror | undefined {
-  const [, registry = 'docker.io', address = ''] = /^(?:([\w.-]+(?::\d+)?)=)?(https?:\/\/[^?#@]+)$/i.exec(text) ?? [];
+  const { registry = 'docker.io', address = '' } = mirrorSpec.exec(text)?.groups ?? {};
   if (!URL.canParse(address)) return undefined;
-  return { registry: registry.toLowerCase(), url: new URL(address).href.replace(/(\/v2)?\/*$/, '') };
+  return { registry: registry.toLowerCase(), url: new URL(address).href.replace(apiSuffix, '') };
 }
 
 /** Like createOutboundFetch, but fetches image content from the first mirror that has it. */
 export function createMirroredFetch(options: OutboundOptions, mirrors: readonly Mirror[]): OutboundFetch {
   const direct = createOutboundFetch(options);
-  const named = mirrors.map(({ url }) => new URL(url).host);
+  const mirrorHosts = mirrors.map(({ url }) => new URL(url).host);
   const mirrored = createOutboundFetch({
     ...options,
     refusal: () => undefined,
-    allow: [...(options.allow ?? []), ...named],
+    allow: [...(options.allow ?? []), ...mirrorHosts],
   });
 
   /** Retries with an anonymous token if the mirror requires one. */
@@ -55,7 +58,7 @@ export function createMirroredFetch(options: OutboundOptions, mirrors: readonly 
   return async (text, headers, maxBytes, signal) => {
     const { host = '', pathname = '' } = URL.canParse(text) ? new URL(text) : {};
     const registry = host === 'registry-1.docker.io' ? 'docker.io' : host;
-    const repository = headers.has('authorization') ? undefined : pull.exec(pathname)?.[1];
+    const repository = headers.has('authorization') ? undefined : pullPath.exec(pathname)?.groups?.['repository'];
     if (repository === undefined) return direct(text, headers, maxBytes, signal);
     const failures: string[] = [];
     for (const { url } of mirrors.filter((mirror) => mirror.registry === registry)) {

@@ -10,14 +10,22 @@ export type Nat64Prefix = readonly number[];
 export const discoveryName = 'ipv4only.arpa';
 const discoveryAddresses = ['192.0.0.170', '192.0.0.171'];
 
-const bytesOf = (address: string) => (address.includes(':') && parseIp(address)?.bytes) || [];
+/** The bytes of an IPv6 address. Empty for any other text. */
+function bytesOf(address: string) {
+  if (!address.includes(':')) return [];
+  return parseIp(address)?.bytes ?? [];
+}
+
+/** The lengths that RFC 6052 allows, in bytes. */
 const prefixLengths = [12, 8, 7, 6, 5, 4];
 const wellKnownPrefix = bytesOf('64:ff9b::').slice(0, 12);
 
-/** Byte 8 is reserved. */
+/** An embedded IPv4 address skips the byte at this index. */
+const reservedByte = 8;
+
 const ipv4At = (bytes: readonly number[], offset: number) =>
   bytes
-    .filter((_, i) => i >= offset && i !== 8)
+    .filter((_, i) => i >= offset && i !== reservedByte)
     .slice(0, 4)
     .join('.');
 

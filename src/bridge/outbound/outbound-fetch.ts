@@ -57,6 +57,7 @@ const maxRedirects = 5;
 const proxiedLookupTimeout = 2000;
 /** ms for which NAT64 prefixes are cached: a laptop changes networks. */
 const nat64Lifetime = 10_000;
+/** A single label, or a name under a domain that is used on private networks. */
 const localName = /^[^.]*\.?$|\.(?:localhost|localdomain|local|internal|intranet|lan|home|corp|arpa)\.?$/;
 
 const resolveName = async (name: string) => (await systemLookup(name, { all: true })).map(({ address }) => address);
@@ -111,15 +112,15 @@ export function createOutboundFetch({
     const name = hostnameOf(url);
     const proxy = await proxyOf(url);
     if (isAllowed(url)) return { hosts: proxy ? [name] : await resolve(url), proxy };
-    // proxies filter by name, and on some networks only they can resolve public names
-    const byName = proxy && url.protocol === 'https:' && !url.port && !localName.test(name);
-    const addresses = byName
+    // The proxy gets the name if that is safe: proxies filter by name, and on some networks only they can resolve it.
+    const passesName = proxy && url.protocol === 'https:' && !url.port && !localName.test(name);
+    const addresses = passesName
       ? await Promise.race([resolve(url).catch(() => []), sleep(clock, proxiedLookupTimeout).then(() => [])])
       : await resolve(url);
     const prefixes = addresses.some(isIPv6) ? await nat64Prefixes() : [];
     if (!addresses.every((address) => isPublicAddress(address, prefixes)))
       throw new OutboundError(`${url.host} is not a public address: ${advice(url)}`, 'refused');
-    return { hosts: byName ? [name] : addresses, proxy };
+    return { hosts: passesName ? [name] : addresses, proxy };
   }
 
   return async (text, given, maxBytes, signal) => {
@@ -132,7 +133,7 @@ export function createOutboundFetch({
       const destination = await destinationOf(url);
       const limit = new AbortController();
       let cancel = clock.after(timeout, () => limit.abort());
-      const alive = () => {
+      const resetTimeout = () => {
         cancel();
         cancel = clock.after(timeout, () => limit.abort());
       };
@@ -149,7 +150,7 @@ export function createOutboundFetch({
       }
       const location = response.headers.get('location');
       if (!redirects.has(response.status) || location === null) {
-        return limited(response, maxBytes, alive, () => cancel());
+        return limited(response, maxBytes, resetTimeout, () => cancel());
       }
       cancel();
       await response.body?.cancel();
@@ -163,10 +164,10 @@ export function createOutboundFetch({
 }
 
 /** Wraps a response so that its body fails beyond `maxBytes`. */
-function limited(response: Response, maxBytes: number, alive: () => void, ended: () => void): Response {
+function limited(response: Response, maxBytes: number, onData: () => void, onEnd: () => void): Response {
   const tooLarge = () => new OutboundError(`the response exceeds the limit of ${maxBytes} bytes`, 'refused');
   if (Number(response.headers.get('content-length') ?? 0) > maxBytes) {
-    ended();
+    onEnd();
     void response.body?.cancel();
     throw tooLarge();
   }
@@ -174,13 +175,13 @@ function limited(response: Response, maxBytes: number, alive: () => void, ended:
   const count = new TransformStream<Uint8Array, Uint8Array>({
     transform(chunk, controller) {
       sum += chunk.length;
-      alive();
+      onData();
       if (sum > maxBytes) controller.error(tooLarge());
       else controller.enqueue(chunk);
     },
-    flush: ended,
+    flush: onEnd,
   });
   const { status, statusText, headers } = response;
-  if (!response.body) ended();
+  if (!response.body) onEnd();
   return newResponse(response.body?.pipeThrough(count) ?? null, { status, statusText, headers });
 }

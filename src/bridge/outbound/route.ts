@@ -33,6 +33,10 @@ export function outboundRoute({ mirrors = [], ...options }: OutboundRouteOptions
   const advice = () => 'a scenario may use only public addresses';
   const restricted = createMirroredFetch({ ...options, allow: [], refusal: egressRefusal, advice }, mirrors);
   const packages = createPackageFetch(options, mirrors);
+  const fetchFor = (query: URLSearchParams) => {
+    if (query.has('restricted')) return restricted;
+    return query.has('packages') ? packages : unrestricted;
+  };
   return async (request) => {
     const requestUrl = new URL(request.url);
     if (requestUrl.pathname !== '/fetch') return undefined;
@@ -44,20 +48,19 @@ export function outboundRoute({ mirrors = [], ...options }: OutboundRouteOptions
       if (value !== null) headers.set(name, value);
     }
     try {
-      const scope = requestUrl.searchParams;
-      const get = scope.has('restricted') ? restricted : scope.has('packages') ? packages : unrestricted;
+      const get = fetchFor(requestUrl.searchParams);
       const response = await get(url, headers, maxBytes, request.signal);
-      const back = new Headers({ 'x-drydock-fetch': 'answered', 'cache-control': 'no-store' });
+      const forwarded = new Headers({ 'x-drydock-fetch': 'answered', 'cache-control': 'no-store' });
       for (const name of responseHeaders) {
         const value = response.headers.get(name);
-        if (value !== null) back.set(name, value);
+        if (value !== null) forwarded.set(name, value);
       }
       // Must never render as a page of this server's origin.
-      back.set('content-security-policy', 'sandbox');
+      forwarded.set('content-security-policy', 'sandbox');
       const challenge = response.headers.get('www-authenticate');
-      if (challenge !== null) back.set('x-authenticate', challenge);
+      if (challenge !== null) forwarded.set('x-authenticate', challenge);
       const { status, statusText } = response;
-      return newResponse(response.body, { status, statusText, headers: back });
+      return newResponse(response.body, { status, statusText, headers: forwarded });
     } catch (error) {
       if (!(error instanceof OutboundError)) throw error;
       return errorResponse(error.how === 'failed' ? 502 : 403, error.how, error.message);

@@ -38,7 +38,7 @@ export async function fetchWithCa(url: string, init: RequestInit, ca?: string): 
   });
 }
 
-const isAddress = (name: string) => /^[\d.]+$|:/.test(name);
+const isAddress = (name: string) => /^[\d.]+$/.test(name) || name.includes(':');
 
 const optionsOf = ({ serverName, ca }: TlsTrust) => ({
   // An IP address is not sent by SNI, but is still verified against the certificate.

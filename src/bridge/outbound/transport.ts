@@ -70,7 +70,8 @@ export function createTransport(clock: Clock, dial: Dial = dialTcp, ca?: string)
     const secure = connectTls({ socket, host, ca, servername: isIP(host) ? undefined : host }).on('error', () => {});
     await once(secure, 'secureConnect', { signal }).catch((error: NodeJS.ErrnoException) => {
       socket.destroy();
-      if (!/SELF_SIGNED|ISSUER_CERT|LEAF_SIGNATURE/.test(error.code ?? '')) throw error;
+      const isUnknownCa = /SELF_SIGNED|ISSUER_CERT|LEAF_SIGNATURE/.test(error.code ?? '');
+      if (!isUnknownCa) throw error;
       throw new Error(`${error.message}: to trust a private CA, set NODE_EXTRA_CA_CERTS to its certificate file`);
     });
     return secure;
@@ -98,7 +99,7 @@ export function createTransport(clock: Clock, dial: Dial = dialTcp, ca?: string)
     const socket = await connectTo(url, proxy ? tunnel(proxy) : dial, hosts, signal);
     const headers = { ...Object.fromEntries(given), host: url.host };
     return new Promise((resolve, reject) => {
-      // the socket is already encrypted where it has to be
+      // For https, the socket is already a TLS socket, so the request itself is always plain HTTP.
       const options = { protocol: 'http:', headers, signal, createConnection: () => socket };
       request(url, options, (message) => resolve(responseOf(message)))
         .on('error', reject)

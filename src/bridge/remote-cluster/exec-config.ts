@@ -15,6 +15,9 @@ export interface ExecConfig {
 
 type Fields = Record<string, unknown>;
 
+const supportedApiVersion = /^client\.authentication\.k8s\.io\/v1(beta1)?$/;
+const stdinFd = 0;
+
 function clusterInfo(cluster: Fields, ca: string | undefined): Fields {
   const extensions = [cluster['extensions']].flat().filter(isObject);
   return {
@@ -33,12 +36,11 @@ export function readExecConfig(exec: unknown, folder: string, cluster: Fields, c
   const args = fields['args'] ?? [];
   const env = fields['env'] ?? [];
   if (typeof command !== 'string' || !command) throw new Error('exec plugin: command must be specified');
-  if (!/^client\.authentication\.k8s\.io\/v1(beta1)?$/.test(String(apiVersion)))
-    throw new Error(`exec plugin: invalid apiVersion "${apiVersion}"`);
+  if (!supportedApiVersion.test(String(apiVersion))) throw new Error(`exec plugin: invalid apiVersion "${apiVersion}"`);
   if (!Array.isArray(args)) throw new Error('exec plugin: args must be a list');
   if (!Array.isArray(env) || !env.every((each) => each?.name))
     throw new Error('exec plugin: env must be a list of names and values');
-  const interactive = interactiveMode !== 'Never' && isatty(0);
+  const interactive = interactiveMode !== 'Never' && isatty(stdinFd);
   if (interactiveMode === 'Always' && !interactive)
     throw new Error('exec plugin cannot support interactive mode: standard input is not a terminal');
   const spec = { interactive, cluster: provideClusterInfo ? clusterInfo(cluster, ca) : undefined };

@@ -29,6 +29,7 @@ export class ExecPlugin {
   #auth: ExecAuth | undefined;
   #child: ChildProcess | undefined;
   #result: Promise<Credentials> | undefined;
+  /** Callers share `#result` until this time: while the plugin runs, and for `retryMs` after a failure. */
   #sharedUntil = 0;
   #current: Credentials | undefined;
 
@@ -70,7 +71,7 @@ export class ExecPlugin {
     const credentials: Credentials = {};
     await this.#auth.applyAuthentication({ name: 'user', exec: this.#config }, credentials);
     const { headers, cert, key } = credentials;
-    if (!cert !== !key) throw new Error('it returned only a certificate or a key, not both');
+    if (Boolean(cert) !== Boolean(key)) throw new Error('it returned only a certificate or a key, not both');
     if (!headers && !cert) throw new Error("it didn't return a token or cert/key pair");
     if (cert !== this.#current?.cert)
       withErrorContext('its certificate and key cannot be used', () => createSecureContext({ cert, key }));

@@ -40,6 +40,9 @@ export function headersFor(
   if (given.has('authorization')) return headers;
   Object.assign(headers, credentials.headers);
   if (!given.has('impersonate-user'))
-    for (const [name, value] of access.impersonation) headers[name] = [...[headers[name] ?? []].flat(), value];
+    for (const [name, value] of access.impersonation) {
+      const earlier = headers[name] ?? [];
+      headers[name] = [earlier, value].flat();
+    }
   return headers;
 }

@@ -2,8 +2,8 @@
 //
 // Invariant: a request with its own token is sent without those credentials.
 
-import { type Agent, request as askPlainly, Agent as PlainAgent } from 'node:http';
-import { request as askSecurely, Agent as SecureAgent } from 'node:https';
+import { type Agent, Agent as HttpAgent, request as httpRequest } from 'node:http';
+import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
 import type { Clock } from '../../env/clock.ts';
 import type { Handler } from '../../env/network.ts';
 import { channelStreamType } from '../../lib/http/channel-stream.ts';
@@ -33,14 +33,14 @@ export function openRequests(access: ClusterAccess, clock: Clock): ClusterReques
   const secure = access.server.protocol === 'https:';
   // An agent pools connections and TLS sessions by client certificate, so identities never share one.
   const agent: Agent = secure
-    ? new SecureAgent({ keepAlive: true, minVersion: 'TLSv1.2', ...access.trust })
-    : new PlainAgent({ keepAlive: true });
+    ? new HttpsAgent({ keepAlive: true, minVersion: 'TLSv1.2', ...access.trust })
+    : new HttpAgent({ keepAlive: true });
 
   const send = async (request: Request, credentials: Credentials): Promise<Response> => {
     const { url, init } = await toFetchArguments(request);
     const body = init.body as Uint8Array | undefined;
     return new Promise((resolve, reject) => {
-      const outgoing = (secure ? askSecurely : askPlainly)(targetOf(access, url), {
+      const outgoing = (secure ? httpsRequest : httpRequest)(targetOf(access, url), {
         ...credentials,
         method: request.method,
         headers: {

@@ -36,12 +36,12 @@ export async function openBridgedSite({
   remote,
   docker,
   etcd,
-  ...where
+  ...siteOptions
 }: BridgedSiteOptions): Promise<BridgedSite> {
   const clock = new ScaledClock();
   let bridge: PageEndpoint | undefined;
   const site = await openSite({
-    ...where,
+    ...siteOptions,
     routes: [async (request) => bridge?.route(request), ...routes(outside)],
     upgrade: (message, socket, head) => (bridge ? bridge.upgrade(message, socket, head) : socket.destroy()),
   });
@@ -59,7 +59,7 @@ export async function openBridgedSite({
       clock,
       print,
       docker: {
-        // read at each connection: `drydock pair` adds to them
+        // This is read at each connection, because `drydock pair` may add agents while the server runs.
         get sockets() {
           return [...new Set([...(docker ?? []), ...pairedAgents(agentsFile())])];
         },

@@ -12,6 +12,7 @@ export const secret = () => randomBytes(24).toString('base64url');
 const digest = (text: string) => createHash('sha256').update(text).digest('hex');
 /** The oldest browsers are evicted beyond this. */
 const maxBrowsers = 20;
+const maxMessageBytes = 2 ** 28;
 /** Time allowed for a page to authenticate. */
 const timeoutMs = 5000;
 /** A WebSocket close code. Must match src/cluster/browser/local-server.ts. */
@@ -38,7 +39,7 @@ export class BrowserAuth {
   readonly #clock: Clock;
   readonly #persist: (browsers: readonly string[]) => void;
   readonly #refusal: number;
-  readonly #sockets = new WebSocketServer({ noServer: true, maxPayload: 2 ** 28 });
+  readonly #sockets = new WebSocketServer({ noServer: true, maxPayload: maxMessageBytes });
   #browsers: readonly string[];
   #invitation = secret();
 

@@ -21,12 +21,12 @@ export interface EtcdServersOptions {
   certificate?: ClusterAccess['certificate'];
 }
 
-const calls = /^\/(version|health|v3\/(kv|lease)\/\w+|v3\/watch|v3\/maintenance\/status)$/;
+const allowedPaths = /^\/(version|health|v3\/(kv|lease)\/\w+|v3\/watch|v3\/maintenance\/status)$/;
 const minVersion = { major: 3, minor: 4 };
 const serverVersion = /"etcdserver":\s*"(?<full>(?<major>\d+)\.(?<minor>\d+)[^"]*)"/;
 
-const isLoopback = ({ protocol, hostname }: URL) =>
-  /^https?:$/.test(protocol) && /^(localhost|127(\.\d+){3}|\[::1\])$/.test(hostname);
+const loopbackHost = /^(localhost|127(\.\d+){3}|\[::1\])$/;
+const isLoopback = ({ protocol, hostname }: URL) => /^https?:$/.test(protocol) && loopbackHost.test(hostname);
 
 /** Parses the flags, which match kube-apiserver's. Errors name the flag. */
 export function etcdServers(flags: {
@@ -107,7 +107,7 @@ export function serveEtcds(
         403,
         `the local server is not allowed to connect to ${origin}: start it with --etcd-servers=${origin}`,
       );
-    if (!calls.test(pathname)) return textResponse(403, `the local server does not forward ${pathname}`);
+    if (!allowedPaths.test(pathname)) return textResponse(403, `the local server does not forward ${pathname}`);
     const requests = requestsTo(url);
     const refusal = await checkVersion(origin, requests, request.signal);
     if (refusal) return refusal;

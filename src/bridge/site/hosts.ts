@@ -7,6 +7,8 @@ import { isIP, isIPv6 } from 'node:net';
 
 const hostHeader = /^(?:\[(?<ipv6>[\da-f:.]+)\]|(?<name>[\w.-]+))(?::\d+)?$/i;
 const loopbackName = /^(?:.+\.)?localhost$|^127\.[\d.]+$|^::1$/i;
+/** 127.0.0.0/8, also as an IPv4-mapped IPv6 address, or ::1. */
+const loopbackAddress = /^(::ffff:)?127\.|^::1$/;
 
 /** The name or IP address in a Host header, without port and brackets. Undefined if it is invalid. */
 function nameIn(header: string): string | undefined {
@@ -43,5 +45,5 @@ export function isCrossSite(headers: Headers): boolean {
 
 /** Whether a socket's remote address is this machine. */
 export function isThisMachine(address = ''): boolean {
-  return /^(::ffff:)?127\.|^::1$/.test(address);
+  return loopbackAddress.test(address);
 }

@@ -56,6 +56,9 @@ const replaced = 4409;
 const fromPod = 'x-drydock-from-pod';
 /** The user disconnected kubectl, so that browser must be authorized again. */
 const revoked = 4410;
+/** A standard WebSocket close code. */
+const policyViolation = 1008;
+const channelPath = /\/bridge\/(?<channel>docker|etcd)$/;
 
 export async function openKubectlBridge(options: KubectlBridgeOptions): Promise<PageEndpoint> {
   const { clock, print, site } = options;
@@ -90,7 +93,7 @@ export async function openKubectlBridge(options: KubectlBridgeOptions): Promise<
     }
   };
 
-  /** The page does not list pods among the user's external clients. */
+  /** Forwards a pod's request, marked so that the page does not list the pod among the user's external clients. */
   const forPods = async (request: Request): Promise<Response> => {
     const { url, init } = await toFetchArguments(request);
     const headers = new Headers(init.headers);
@@ -106,12 +109,13 @@ export async function openKubectlBridge(options: KubectlBridgeOptions): Promise<
     const { certificate, key } = await keys.authority.issueServer(names, addresses);
     const open = (port: number) =>
       openHttpsGateway({ host: loopback, port, certificate, key, clock, handler: forward });
+    // Prefers the last run's port, and falls back to any free one.
     const opened = await open(keys.port).catch(() => open(0));
     keys.port = opened.port;
     return opened;
   };
 
-  const introduce = async () => {
+  const addKubectlContext = async () => {
     gateway ??= serve();
     const { port } = await gateway;
     const { context: name, kubeconfig } = options;
@@ -134,7 +138,7 @@ export async function openKubectlBridge(options: KubectlBridgeOptions): Promise<
     socket.on('close', () => {
       if (tab === own) tab = undefined;
     });
-    introduce().catch((error) => print(`kubectl cannot be served: ${messageOf(error)}`));
+    addKubectlContext().catch((error) => print(`kubectl cannot be served: ${messageOf(error)}`));
   };
 
   const invitation = () => `${site}#bridge=${admission.invitation}`;
@@ -144,7 +148,7 @@ export async function openKubectlBridge(options: KubectlBridgeOptions): Promise<
     upgrade(message, socket, head) {
       const { docker, context: cluster } = options;
       admission.upgrade(message, socket, head, (webSocket, key) => {
-        const [, channel] = /\/bridge\/(docker|etcd)$/.exec(message.url ?? '') ?? [];
+        const channel = channelPath.exec(message.url ?? '')?.groups?.['channel'];
         if (channel) {
           connections.set(webSocket, key);
           webSocket.on('close', () => connections.delete(webSocket));
@@ -152,14 +156,14 @@ export async function openKubectlBridge(options: KubectlBridgeOptions): Promise<
           if (channel === 'etcd') serveEtcds(webSocket, options.etcd ?? { servers: [] }, clock);
           else if (docker?.sockets.length)
             serveDockerHost(webSocket, { ...docker, cluster, clock, apiServer: forPods });
-          else webSocket.close(1008, 'the server was started without --docker, and no agent was paired');
+          else webSocket.close(policyViolation, 'the server was started without --docker, and no agent was paired');
           return;
         }
         webSocket.on('close', (code) => {
           if (code !== revoked) return;
           admission.forget(key);
-          for (const [line, connectionKey] of connections)
-            if (connectionKey === key) line.close(1008, 'the page was disconnected');
+          for (const [connection, connectionKey] of connections)
+            if (connectionKey === key) connection.close(policyViolation, 'the page was disconnected');
           print(`The page was disconnected from kubectl. To reconnect, open ${invitation()}`);
         });
         webSocket.send(JSON.stringify({ docker: docker?.sockets ?? [] }));
@@ -168,7 +172,8 @@ export async function openKubectlBridge(options: KubectlBridgeOptions): Promise<
     },
     async close() {
       admission.close();
-      await (await gateway?.catch(() => undefined))?.close();
+      const opened = await gateway?.catch(() => undefined);
+      await opened?.close();
     },
   };
 }

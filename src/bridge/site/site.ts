@@ -16,7 +16,7 @@ import type { OutboundRouteOptions } from '../outbound/route.ts';
 import { isAllowedHost, isCrossSite, isLoopback, isThisMachine } from './hosts.ts';
 import { serveHttpOrHttps } from './http-or-https.ts';
 import { type Overlay, overlayResponse } from './overlay.ts';
-import { routes as ours, type Route } from './routes.ts';
+import { routes as defaultRoutes, type Route } from './routes.ts';
 
 export interface SiteOptions {
   /** The built site. */
@@ -49,7 +49,7 @@ export interface Site {
 const immutableAsset = /^\/assets\/.+-[\w-]{8}\.\w+$/;
 const manualPage = /^\/docs\/(?<route>[\w-]+(?:\/[\w-]+)?)\/?$/;
 
-const plain = (status: number, text: string): Response =>
+const plainTextResponse = (status: number, text: string): Response =>
   new Response(`${text}\n`, { status, headers: { 'content-type': 'text/plain; charset=utf-8' } });
 
 /**
@@ -64,7 +64,7 @@ export async function openSite({
   port,
   others = 0,
   outside,
-  routes = ours(outside),
+  routes = defaultRoutes(outside),
   upgrade,
 }: SiteOptions): Promise<Site> {
   const files = staticMiddleware({ dir: directory });
@@ -78,7 +78,7 @@ export async function openSite({
       }
       return await fileFor(request);
     } catch (error) {
-      return plain(500, messageOf(error));
+      return plainTextResponse(500, messageOf(error));
     }
   });
   async function fileFor(request: Parameters<typeof files>[0]): Promise<Response> {
@@ -86,13 +86,12 @@ export async function openSite({
     // The manual's relative URLs need the slash, and its pages are hash routes.
     const location = pathname.replace(/^\/docs$/, '/docs/').replace(manualPage, '/docs/#/$<route>');
     if (location !== pathname) return new Response(null, { status: 307, headers: { location } });
-    const response =
-      (overlay && (await overlayResponse(overlay, request))) ??
-      (await files(request, () =>
-        request.method === 'GET' || request.method === 'HEAD'
-          ? plain(404, 'not found')
-          : plain(405, 'only GET and HEAD are allowed'),
-      ));
+    const noFile = () =>
+      request.method === 'GET' || request.method === 'HEAD'
+        ? plainTextResponse(404, 'not found')
+        : plainTextResponse(405, 'only GET and HEAD are allowed');
+    const fromOverlay = overlay && (await overlayResponse(overlay, request));
+    const response = fromOverlay ?? (await files(request, noFile));
     const cached = response.ok && immutableAsset.test(pathname);
     response.headers.set('cache-control', cached ? 'max-age=31536000, immutable' : 'no-cache');
     response.headers.set('x-content-type-options', 'nosniff');
@@ -100,17 +99,18 @@ export async function openSite({
     return response;
   }
   const names = [host, hostname(), `${hostname()}.local`];
-  const ours: RequestListener = (message, out) => {
+  const serveIfAllowed: RequestListener = (message, out) => {
     if (isAllowedHost(message.headers.host, names)) handler(message, out);
     else out.writeHead(403, { 'content-type': 'text/plain' }).end('this host name is not allowed\n');
   };
   const toHttps: RequestListener = (message, out) => {
     const { host: hostHeader } = message.headers;
-    if (isLoopback(hostHeader) || !isAllowedHost(hostHeader, names)) ours(message, out);
+    if (isLoopback(hostHeader) || !isAllowedHost(hostHeader, names)) serveIfAllowed(message, out);
     else out.writeHead(307, { location: `https://${hostHeader}${message.url}` }).end();
   };
-  const http = createServer(certificate ? toHttps : ours);
-  const https = certificate && createHttpsServer({ cert: certificate.certificate, key: certificate.key }, ours);
+  const http = createServer(certificate ? toHttps : serveIfAllowed);
+  const https =
+    certificate && createHttpsServer({ cert: certificate.certificate, key: certificate.key }, serveIfAllowed);
   for (const each of [http, https]) {
     if (!each) continue;
     // Watches can last indefinitely.
@@ -119,8 +119,8 @@ export async function openSite({
       // Node attaches no error listener to this socket, and an unhandled error would end the process.
       socket.on('error', () => socket.destroy());
       const { host: hostHeader, origin = '' } = message.headers;
-      const own = URL.canParse(origin) && new URL(origin).host === hostHeader;
-      if (upgrade && own && isAllowedHost(hostHeader, names) && isThisMachine(message.socket.remoteAddress))
+      const isSameOrigin = URL.canParse(origin) && new URL(origin).host === hostHeader;
+      if (upgrade && isSameOrigin && isAllowedHost(hostHeader, names) && isThisMachine(message.socket.remoteAddress))
         upgrade(message, socket, head);
       else socket.end('HTTP/1.1 403 Forbidden\r\nConnection: close\r\n\r\n');
     });
@@ -132,11 +132,11 @@ export async function openSite({
     socket.once('close', () => connections.delete(socket));
   });
   await listen(server, host, port, others);
-  const taken = (server.address() as AddressInfo).port;
+  const boundPort = (server.address() as AddressInfo).port;
   const everywhere = host === '0.0.0.0' || host === '::';
   return {
-    url: urlOf(everywhere ? 'localhost' : host, taken, certificate !== undefined && !everywhere),
-    port: taken,
+    url: urlOf(everywhere ? 'localhost' : host, boundPort, certificate !== undefined && !everywhere),
+    port: boundPort,
     close: () =>
       new Promise((resolve) => {
         server.close(() => resolve());

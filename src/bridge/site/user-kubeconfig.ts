@@ -51,8 +51,12 @@ function entryOf(document: Document, kind: string, name: string): YAMLMap {
   const list = `${kind}s`;
   if (!isSeq(document.get(list))) document.set(list, document.createNode([]));
   const { items } = document.get(list) as YAMLSeq;
-  const found = items.findIndex((each) => isMap(each) && each.get('name') === name);
-  const path = [list, found < 0 ? items.push(document.createNode({ name })) - 1 : found, kind];
+  let index = items.findIndex((each) => isMap(each) && each.get('name') === name);
+  if (index < 0) {
+    index = items.length;
+    items.push(document.createNode({ name }));
+  }
+  const path = [list, index, kind];
   if (!isMap(document.getIn(path))) document.setIn(path, document.createNode({}));
   return document.getIn(path) as YAMLMap;
 }
@@ -70,7 +74,7 @@ export function withContext(text: string, { name, server, caBundle, token }: Con
   cluster.set('certificate-authority-data', Buffer.from(caBundle).toString('base64'));
   const user = entryOf(document, 'user', name);
   user.set('token', token);
-  // kubectl rejects these beside the fields above, or prefers them
+  // kubectl either rejects these fields in combination with those above, or uses them instead.
   for (const field of ['certificate-authority', 'insecure-skip-tls-verify']) cluster.delete(field);
   for (const field of ['tokenFile', 'username', 'password']) user.delete(field);
   const context = entryOf(document, 'context', name);

@@ -39,6 +39,7 @@ export interface RunningAgent {
 }
 
 const maxProofLength = 100;
+const maxMessageBytes = 2 ** 28;
 
 /** Resolves when listening. Rejects with the system error if the port or address is unavailable. */
 export async function openAgentServer(options: AgentOptions): Promise<RunningAgent> {
@@ -47,11 +48,12 @@ export async function openAgentServer(options: AgentOptions): Promise<RunningAge
   const fingerprint = new X509Certificate(own.certificate).fingerprint256;
   const code = newCode();
   let codeIsValid = true;
-  const sockets = new WebSocketServer({ noServer: true, maxPayload: 2 ** 28 });
+  const sockets = new WebSocketServer({ noServer: true, maxPayload: maxMessageBytes });
   /** Links to pages' API servers, by local server fingerprint. All links of one server lead to the same page. */
   const apis = new Map<string, HttpClientLink[]>();
   const apisOf = (client: string) => (apis.get(client) ?? []).filter(({ closed }) => !closed);
 
+  /** The fingerprint of the client's certificate, or '' if it presented none. */
   const clientOf = (message: IncomingMessage) =>
     (message.socket as TLSSocket).getPeerCertificate().fingerprint256 ?? '';
 

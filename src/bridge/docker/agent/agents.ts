@@ -19,8 +19,10 @@ import { sameSecret } from '../../site/browser-auth.ts';
 import { closeOnMissedHeartbeat } from './heartbeat.ts';
 import { type KnownPeers, proofOf, readKnownPeers, writeKnownPeers } from './pairing.ts';
 
+const scheme = 'tls://';
+
 /** Whether a --docker value names an agent, such as "tls://192.168.1.7:4174". */
-export const isAgent = (address: string): boolean => address.startsWith('tls://');
+export const isAgent = (address: string): boolean => address.startsWith(scheme);
 
 export const defaultAgentPort = 4174;
 
@@ -31,7 +33,8 @@ export const agentsFile = (): string => join(stateDirectory(), 'agents.json');
 export function agentAddress(given: string): string {
   const url = URL.canParse(given) && isAgent(given) ? given : `tls://${given}`;
   const { hostname, port, pathname } = URL.canParse(url) ? new URL(url) : { hostname: '', port: '', pathname: '' };
-  if (hostname === '' || !/^\/?$/.test(pathname))
+  const hasPath = pathname !== '' && pathname !== '/';
+  if (hostname === '' || hasPath)
     throw new Error(`${JSON.stringify(given)} is not a valid agent address, such as 192.168.1.7`);
   return `tls://${hostname}:${port || defaultAgentPort}`;
 }
@@ -50,10 +53,11 @@ export function pairedAgents(file: string): string[] {
 }
 
 export const unpairedAgentMessage = (address: string): string =>
-  `the agent at ${address} is not paired: run drydock pair ${address.slice(6)}`;
+  `the agent at ${address} is not paired: run drydock pair ${address.slice(scheme.length)}`;
 
 /** Connection timeout. */
 const timeoutMs = 10_000;
+const maxMessageBytes = 2 ** 28;
 
 const pemOf = (der: Buffer) => new X509Certificate(der).toString();
 
@@ -137,7 +141,7 @@ function connect(own: KnownPeers<Known>, address: string, endpoint: 'api' | 'hos
     // The agent is identified by its certificate, not by a host name.
     checkServerIdentity: (() => undefined) as never,
     handshakeTimeout: timeoutMs,
-    maxPayload: 2 ** 28,
+    maxPayload: maxMessageBytes,
   });
   return new Promise((resolve, reject) => {
     socket.once('open', () => resolve(socket));
@@ -145,14 +149,15 @@ function connect(own: KnownPeers<Known>, address: string, endpoint: 'api' | 'hos
     socket.once('unexpected-response', (_, { statusCode }) => {
       fail(
         statusCode === 403
-          ? `it is no longer paired with this machine: run drydock pair ${address.slice(6)}`
+          ? `it is no longer paired with this machine: run drydock pair ${address.slice(scheme.length)}`
           : `Unexpected server response: ${statusCode}`,
       );
       socket.terminate();
     });
     socket.on('error', (error) => {
       const { code = '' } = error as NodeJS.ErrnoException;
-      fail(/CERT|SIGNATURE/.test(code) ? 'its certificate differs from that of the paired agent' : messageOf(error));
+      const isCertificateError = /CERT|SIGNATURE/.test(code);
+      fail(isCertificateError ? 'its certificate differs from that of the paired agent' : messageOf(error));
     });
   });
 }

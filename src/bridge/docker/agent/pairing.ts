@@ -23,8 +23,10 @@ export function proofOf(
   code: string,
   certificates: { agent: string; server: string },
 ): string {
-  const plain = code.toLowerCase().replace(/[^a-z0-9]/g, '');
-  return createHmac('sha256', plain).update(`${who} ${certificates.agent} ${certificates.server}`).digest('base64url');
+  const normalizedCode = code.toLowerCase().replace(/[^a-z0-9]/g, '');
+  return createHmac('sha256', normalizedCode)
+    .update(`${who} ${certificates.agent} ${certificates.server}`)
+    .digest('base64url');
 }
 
 /** One side's certificate and paired peers, stored in a private file. */

@@ -20,7 +20,11 @@ import {
 import { HeaderDecoder, HeaderEncoder, type SpdyHeaders } from './headers.ts';
 
 const nothing = new Uint8Array();
-const protocolError = 1;
+const noFlags = 0;
+const goAwayStatus = { ok: 0, protocolError: 1 };
+const streamIdMask = 0x7fffffff;
+/** Where the header block starts in the payload of these frames. */
+const headerBlockOffsets = { synStream: 10, headers: 4 };
 
 export interface SpdyStream {
   readonly id: number;
@@ -70,7 +74,7 @@ class ServedStream implements SpdyStream {
     if (!this.#remoteOpen) return;
     if (payload.length > 0) {
       await this.#inbound.write(payload);
-      void this.#send(controlFrame(types.windowUpdate, 0, this.id, payload.length));
+      void this.#send(controlFrame(types.windowUpdate, noFlags, this.id, payload.length));
     }
     if (!last) return;
     this.#remoteOpen = false;
@@ -123,7 +127,7 @@ export class SpdyConnection {
         }
     } catch {
       // A malformed frame, or a broken connection, on which this write is ignored.
-      this.#goAway(protocolError);
+      this.#goAway(goAwayStatus.protocolError);
     } finally {
       this.#tearDown();
     }
@@ -133,12 +137,12 @@ export class SpdyConnection {
   close(): void {
     if (this.#closing) return;
     this.#closing = true;
-    this.#goAway(0);
+    this.#goAway(goAwayStatus.ok);
     this.#tearDown();
   }
 
   #goAway(status: number): void {
-    void this.#send(controlFrame(types.goAway, 0, this.#lastId, status));
+    void this.#send(controlFrame(types.goAway, noFlags, this.#lastId, status));
   }
 
   #tearDown(): void {
@@ -169,20 +173,20 @@ export class SpdyConnection {
   }
 
   #reset(id: number, status: number): void {
-    void this.#send(controlFrame(types.rstStream, 0, id, status));
+    void this.#send(controlFrame(types.rstStream, noFlags, id, status));
   }
 
   /** Returns false if the client ends the connection. Throws for a malformed frame. */
   async #control({ type, flags, payload }: ControlFrame): Promise<boolean> {
     const view = new DataView(payload.buffer, payload.byteOffset, payload.byteLength);
-    const id = () => view.getUint32(0) & 0x7fffffff;
+    const id = () => view.getUint32(0) & streamIdMask;
     switch (type) {
       case types.synStream:
-        await this.#open(id(), flags, payload.subarray(10));
+        await this.#open(id(), flags, payload.subarray(headerBlockOffsets.synStream));
         return true;
       case types.headers:
         // Unused, but later blocks depend on the decompressor's state.
-        await this.#decoder.decode(payload.subarray(4));
+        await this.#decoder.decode(payload.subarray(headerBlockOffsets.headers));
         await this.#streams.get(id())?.take(nothing, (flags & fin) !== 0);
         return true;
       case types.rstStream:
@@ -191,7 +195,7 @@ export class SpdyConnection {
         return true;
       case types.ping:
         // Client pings have odd IDs. Even ones would be replies to ours.
-        if (view.getUint32(0) % 2 === 1) await this.#send(controlFrame(types.ping, 0, view.getUint32(0)));
+        if (view.getUint32(0) % 2 === 1) await this.#send(controlFrame(types.ping, noFlags, view.getUint32(0)));
         return true;
       case types.goAway:
         // The client opens no more streams, but open ones continue.
@@ -213,7 +217,7 @@ export class SpdyConnection {
       this.#reset(id, resets.refusedStream);
       return;
     }
-    await this.#send(controlFrame(types.synReply, 0, id, this.#encoder.encode(new Map())));
+    await this.#send(controlFrame(types.synReply, noFlags, id, this.#encoder.encode(new Map())));
     if ((flags & fin) !== 0) await stream.take(nothing, true);
   }
 }

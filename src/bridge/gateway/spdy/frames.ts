@@ -5,6 +5,10 @@
 import { uint32 } from './headers.ts';
 
 const version = 3;
+const headerBytes = 8;
+/** The first 16 bits of a control frame are this bit and the version. */
+const controlBit = 0x8000;
+const versionMask = 0x7fff;
 const maxPayloadBytes = 0xffffff;
 
 export const types = {
@@ -38,22 +42,23 @@ export interface DataFrame {
   payload: Uint8Array;
 }
 
+/** `first` is the first 32-bit word. The second holds 8 bits of flags and 24 bits of length. */
 function frame(first: number, flags: number, payload: Uint8Array): Uint8Array {
-  const bytes = new Uint8Array(8 + payload.length);
+  const bytes = new Uint8Array(headerBytes + payload.length);
   const view = new DataView(bytes.buffer);
   view.setUint32(0, first);
   view.setUint32(4, flags * 2 ** 24 + payload.length);
-  bytes.set(payload, 8);
+  bytes.set(payload, headerBytes);
   return bytes;
 }
 
 /** Builds a control frame from byte arrays and 32-bit integers. */
 export function controlFrame(type: number, flags: number, ...parts: (number | Uint8Array)[]): Uint8Array {
   const payload = Buffer.concat(parts.map((part) => (typeof part === 'number' ? uint32(part) : part)));
-  return frame((0x8000 + version) * 2 ** 16 + type, flags, payload);
+  return frame((controlBit + version) * 2 ** 16 + type, flags, payload);
 }
 
-/** Splits a payload into frames of at most the maximum size. */
+/** Splits a payload into frames of at most the maximum size. An empty payload gives one empty frame. */
 export function* dataFrames(id: number, payload: Uint8Array, flags = 0): Generator<Uint8Array> {
   for (let at = 0; at < payload.length || at === 0; at += maxPayloadBytes) {
     const last = at + maxPayloadBytes >= payload.length;
@@ -66,7 +71,7 @@ export class FrameReader {
   #chunks: Uint8Array[] = [];
   #size = 0;
   /** Bytes required for the current frame. */
-  #needed = 8;
+  #needed = headerBytes;
 
   /** Returns the frames that this chunk completes. Throws a TypeError for a control frame of another SPDY version. */
   *push(chunk: Uint8Array): Generator<ControlFrame | DataFrame> {
@@ -76,19 +81,20 @@ export class FrameReader {
       const bytes = this.#chunks.length === 1 ? (this.#chunks[0] as Uint8Array) : Buffer.concat(this.#chunks);
       this.#chunks = [bytes];
       const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-      const end = 8 + (view.getUint32(4) & maxPayloadBytes);
+      const end = headerBytes + (view.getUint32(4) & maxPayloadBytes);
       this.#needed = end;
       if (this.#size < end) return;
       const rest = bytes.subarray(end);
       this.#chunks = [rest];
       this.#size = rest.length;
-      this.#needed = 8;
+      this.#needed = headerBytes;
       const first = view.getUint32(0);
       const flags = view.getUint8(4);
-      const payload = bytes.subarray(8, end);
-      if (first >>> 31 === 0) yield { control: false, id: first, flags, payload };
+      const payload = bytes.subarray(headerBytes, end);
+      const isControl = first >>> 31 === 1;
+      if (!isControl) yield { control: false, id: first, flags, payload };
       else {
-        if (((first >>> 16) & 0x7fff) !== version) throw new TypeError('not version 3 of SPDY');
+        if (((first >>> 16) & versionMask) !== version) throw new TypeError('not version 3 of SPDY');
         yield { control: true, type: first & 0xffff, flags, payload };
       }
     }

@@ -1,7 +1,7 @@
 // SPDY/3 header blocks: length-prefixed names and values in one zlib stream per direction, flushed after each block.
 //
 // Invariants: blocks are decoded in order, since each may refer to earlier ones; names are lower case; a block that
-// decompresses to more than `limit` bytes is rejected.
+// decompresses to more than `maxBlockBytes` bytes is rejected.
 
 import { constants, createInflate } from 'node:zlib';
 import { dictionaryAdler32, headerDictionary } from './dictionary.ts';
@@ -9,7 +9,7 @@ import { dictionaryAdler32, headerDictionary } from './dictionary.ts';
 /** Lower-case names; several values of one name are joined with ", ". */
 export type SpdyHeaders = ReadonlyMap<string, string>;
 
-const limit = 64 * 1024;
+const maxBlockBytes = 64 * 1024;
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 
@@ -23,7 +23,7 @@ export class HeaderDecoder {
   constructor() {
     this.#inflate.on('data', (chunk: Buffer) => {
       this.#size += chunk.length;
-      if (this.#size > limit) this.#fail(new TypeError('a header block is too large'));
+      if (this.#size > maxBlockBytes) this.#fail(new TypeError('a header block is too large'));
       else this.#unpacked.push(chunk);
     });
     this.#inflate.on('error', (error) => this.#fail(error));
@@ -55,23 +55,23 @@ export class HeaderDecoder {
 function parse(bytes: Uint8Array): SpdyHeaders {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   let at = 0;
-  const number = () => {
+  const readUint32 = () => {
     if (at + 4 > bytes.length) throw new TypeError('a header block ends early');
     at += 4;
     return view.getUint32(at - 4);
   };
-  const text = () => {
-    const length = number();
+  const readText = () => {
+    const length = readUint32();
     if (length > bytes.length - at) throw new TypeError('a header block ends early');
     at += length;
     return decoder.decode(bytes.subarray(at - length, at));
   };
   const headers = new Map<string, string>();
-  for (let left = number(); left > 0; left--) {
-    const name = text();
+  for (let left = readUint32(); left > 0; left--) {
+    const name = readText();
     if (name === '' || name !== name.toLowerCase() || headers.has(name))
       throw new TypeError(`malformed header name ${JSON.stringify(name)}`);
-    headers.set(name, text().split('\0').join(', '));
+    headers.set(name, readText().split('\0').join(', '));
   }
   return headers;
 }
@@ -92,7 +92,7 @@ export class HeaderEncoder {
     ];
     const length = content.reduce((sum, { byteLength }) => sum + byteLength, 0);
     if (length > 0xffff) throw new RangeError('too many headers');
-    // a stored deflate block: its three header bits fill a byte, since the block before ended on one
+    // The header of a stored deflate block: three zero bits padded to a byte, then the length and its complement.
     const stored = Uint8Array.of(0, length & 255, length >> 8, ~length & 255, (~length >> 8) & 255);
     // A sync flush, which Go's zlib waits for.
     const flush = Uint8Array.of(0, 0, 0, 0xff, 0xff);
