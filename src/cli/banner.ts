@@ -8,25 +8,25 @@ import { type Site, urlOf } from '../bridge/site/site.ts';
 
 /** The server's addresses that are easiest to type. */
 function displayHosts({ names, addresses }: ReturnType<typeof hostNamesFor>): string[] {
-  const outside = addresses.filter((address) => !isLoopback(address));
-  const short = outside.filter((address) => isIPv4(address));
-  const found = short.length > 0 ? short : outside;
+  const external = addresses.filter((address) => !isLoopback(address));
+  const ipv4 = external.filter((address) => isIPv4(address));
+  const found = ipv4.length > 0 ? ipv4 : external;
   return found.length > 0 ? found : names;
 }
 
 /** The page's URLs for other machines. */
-export const addressesOf = (host: string, site: Site, reached = hostNamesFor(host)): string[] =>
-  displayHosts(reached).map((name) => urlOf(name, site.port, true));
+export const addressesOf = (host: string, site: Site, hostNames = hostNamesFor(host)): string[] =>
+  displayHosts(hostNames).map((name) => urlOf(name, site.port, true));
 
 /** `link` is appended to each URL. */
 export function banner(
   host: string,
   site: Site,
   certificate: PageCertificate,
-  reached = hostNamesFor(host),
+  hostNames = hostNamesFor(host),
   link = '',
 ): string {
-  const urls = addressesOf(host, site, reached).map((url) => url + link);
+  const urls = addressesOf(host, site, hostNames).map((url) => url + link);
   const here = urls.includes(site.url + link) ? [] : [`${site.url}${link} on this machine`];
   return [
     `Drydock is at ${[...urls, ...here].join('\n              ')}`,

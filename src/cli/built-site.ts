@@ -11,6 +11,9 @@ export function builtSite(): string {
   throw new Error('the page is not built yet: npm run build');
 }
 
+/** The content hash before a file's extension. */
+const assetHash = /-[\w-]{8}(?=\.\w+$)/;
+
 let assets: string[] | undefined;
 
 /**
@@ -20,7 +23,8 @@ let assets: string[] | undefined;
 export function siteAsset(name: string): URL {
   const folder = join(builtSite(), 'assets');
   assets ??= readdirSync(folder);
-  return pathToFileURL(join(folder, assets.find((each) => each.replace(/-[\w-]{8}(?=\.\w+$)/, '') === name) ?? name));
+  const hashedName = assets.find((each) => each.replace(assetHash, '') === name);
+  return pathToFileURL(join(folder, hashedName ?? name));
 }
 
 export function warnIfNoNodeImage(site: string): void {

@@ -20,6 +20,8 @@ import { courseSite } from './course/site.ts';
 import type { SiteFiles } from './course/site-files.ts';
 import { outboundFlags, readOutboundFlags } from './outbound-flags.ts';
 
+const maxTimeoutSeconds = 86_400;
+
 function readFlags(args: string[]) {
   const { values, positionals } = parseArgs({
     args,
@@ -39,7 +41,7 @@ function readFlags(args: string[]) {
   if (!['auto', 'hollow', 'linux'].includes(values.nodes))
     throw new Error(`--nodes must be auto, hollow or linux, not ${JSON.stringify(values.nodes)}`);
   const timeout = Number(values.timeout);
-  if (!/^[1-9]\d*$/.test(values.timeout) || timeout > 86_400)
+  if (!/^[1-9]\d*$/.test(values.timeout) || timeout > maxTimeoutSeconds)
     throw new Error(`--timeout must be a whole number from 1 to 86400, not ${JSON.stringify(values.timeout)}`);
   const release = values['strict-as-of'];
   const strictAsOf = release && parseRelease(release);
@@ -55,9 +57,11 @@ async function runFolders(target: Target, charts: SiteFiles, flags: Flags, repor
   const buildSite = async () => {
     if (!source) return charts;
     const warn = (warning: Warning) => report.warn(warning);
-    building ??= courseSite(source, { ...flags, site, print: (line) => report.print(line) }, warn).catch(
-      (error) => void report.error(messageOf(error)),
-    );
+    const options = { ...flags, site, print: (line: string) => report.print(line) };
+    building ??= courseSite(source, options, warn).catch((error) => {
+      report.error(messageOf(error));
+      return undefined;
+    });
     return building;
   };
   // An image that no lesson uses must also build.
@@ -81,12 +85,13 @@ async function runFolders(target: Target, charts: SiteFiles, flags: Flags, repor
       };
       return runInThread(entry, job, flags.timeout, ({ file, line }) => report.progress(`${join(name, file)}:${line}`));
     };
-    let need = flags.nodes === 'linux' ? 'of --nodes=linux' : linuxNeedOfFiles(own);
-    if (!need || flags.nodes === 'hollow') {
+    // Why it needs Linux nodes, as the rest of a sentence after "because".
+    let linuxNeed = flags.nodes === 'linux' ? 'of --nodes=linux' : linuxNeedOfFiles(own);
+    if (!linuxNeed || flags.nodes === 'hollow') {
       const result = await run('hollow', charts);
-      need ??= result.linuxNeed;
-      if (!need || flags.nodes === 'hollow') {
-        report.result(name, own, 'hollow', { ...result, linuxNeed: need });
+      linuxNeed ??= result.linuxNeed;
+      if (!linuxNeed || flags.nodes === 'hollow') {
+        report.result(name, own, 'hollow', { ...result, linuxNeed });
         continue;
       }
     }
@@ -94,7 +99,7 @@ async function runFolders(target: Target, charts: SiteFiles, flags: Flags, repor
       throw new Error(
         `${name} needs Linux nodes, and this copy has no node image: npm run image, or use --nodes=hollow`,
       );
-    report.print(`${name}: using Linux nodes, because ${need}`);
+    report.print(`${name}: using Linux nodes, because ${linuxNeed}`);
     const files = await buildSite();
     if (files) report.result(name, own, 'linux', await run('linux', files));
     else report.verdict(name, 'unverified', 'the course could not be built');
@@ -106,8 +111,11 @@ export async function checkCourse(args: string[], workerEntry: URL): Promise<voi
   const target = readTarget(flags.directory, builtSite());
   const { site, source, problems } = target;
   await checkFiles(target);
-  const charts = await (source &&
-    courseCharts(source, source.course.charts).catch((error) => void problems.errors.push(messageOf(error))));
+  const packaging = source && courseCharts(source, source.course.charts);
+  const charts = await packaging?.catch((error) => {
+    problems.errors.push(messageOf(error));
+    return undefined;
+  });
   const courseRelease = source?.course.strictAsOf ?? firstRelease;
   const report = new Report(flags.strictAsOf ?? (flags.strict ? courseRelease : undefined));
   const print = (line: string) => report.print(line);

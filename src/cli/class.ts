@@ -58,14 +58,19 @@ export async function serveClass(args: string[]): Promise<void> {
   const urls = certificate ? addressesOf(host, site) : [site.url];
   links = urls.map((url) => url + link);
   const board = `${site.url}?board#${stored.board}`;
+  const heading = certificate ? banner(host, site, certificate, undefined, link) : `Drydock is at ${site.url}${link}`;
+  const internetAccess = outside.offline
+    ? ''
+    : ', and fetch images and manifests from the internet through this computer (disable with --offline)';
+  const reachability = isLoopback(host) ? 'reachable only from this machine' : 'reachable by anyone on your network';
   console.log(`
-${certificate ? banner(host, site, certificate, undefined, link) : `Drydock is at ${site.url}${link}`}
+${heading}
 
-That is the link for your students. Anyone who opens it can send you their name and lesson progress${outside.offline ? '' : ', and fetch images and manifests from the internet through this computer (disable with --offline)'}.
+That is the link for your students. Anyone who opens it can send you their name and lesson progress${internetAccess}.
 Your private progress board: ${board}
 Names and progress are stored in ${stored.directory} until you run drydock class --erase.
 
-The server listens at ${host}, port ${site.port}${isLoopback(host) ? ': reachable only from this machine' : ': reachable by anyone on your network'}. Ctrl-C stops it; --new starts another class.
+The server listens at ${host}, port ${site.port}: ${reachability}. Ctrl-C stops it; --new starts another class.
 `);
   const warning = recordAddresses('class', urls);
   if (warning) console.log(warning);

@@ -16,16 +16,20 @@ const reasons: Record<string, string> = {
   ENOENT: 'no such file or directory',
 };
 
+const maxPidFileAttempts = 3;
+
 /** Converts a file system error to a message for the user. */
 export function fileError(what: string, error: unknown): StartError {
   const code = error instanceof Error && 'code' in error ? String(error.code) : '';
-  return new StartError(`${what}: ${reasons[code] ?? (error instanceof Error ? error.message : String(error))}`);
+  const message = error instanceof Error ? error.message : String(error);
+  return new StartError(`${what}: ${reasons[code] ?? message}`);
 }
 
 /** Whether the process is alive and appears to be etcd, since PIDs are reused. */
 async function isEtcdProcess(pid: number): Promise<boolean> {
   if (!(pid > 0) || pid === process.pid) return false;
   try {
+    // Signal 0 only checks that the process exists.
     process.kill(pid, 0);
   } catch (error) {
     // EPERM means that it is alive and belongs to another user.
@@ -44,14 +48,14 @@ export async function takeDataDir(directory: string, names: readonly string[]): 
   try {
     await mkdir(directory, { recursive: true });
     for (let attempt = 1; ; attempt++) {
-      const file = await open(pidFile, 'wx').catch((error: unknown) => error);
-      if (!(file instanceof Error)) {
-        const handle = file as Awaited<ReturnType<typeof open>>;
+      const fileOrError = await open(pidFile, 'wx').catch((error: unknown) => error);
+      if (!(fileOrError instanceof Error)) {
+        const handle = fileOrError as Awaited<ReturnType<typeof open>>;
         await handle.writeFile(`${process.pid}\n`);
         await handle.close();
         break;
       }
-      if (!('code' in file) || file.code !== 'EEXIST' || attempt > 2) throw file;
+      if (!('code' in fileOrError) || fileOrError.code !== 'EEXIST' || attempt >= maxPidFileAttempts) throw fileOrError;
       const pid = Number(await readFile(pidFile, 'utf8').catch(() => '')); // its owner may have just removed it
       if (await isEtcdProcess(pid)) throw new StartError(`--data-dir=${directory} is in use by process ${pid}`);
       await rm(pidFile, { force: true });

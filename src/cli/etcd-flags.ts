@@ -21,6 +21,7 @@ export class StartError extends Error {}
 export class UsageError extends StartError {}
 
 const maxMembers = 9;
+const maxPort = 65_535;
 
 function parseInteger(name: string, text: string, from: number, to: number): number {
   const value = /^\d{1,6}$/.test(text) ? Number(text) : Number.NaN;
@@ -45,8 +46,8 @@ export function readFlags(args: string[]): EtcdFlags {
     throw new UsageError(error instanceof Error ? error.message.split('. ')[0] : String(error));
   }
   const members = parseInteger('members', values.members, 1, maxMembers);
-  const clientPort = parseInteger('client-port', values['client-port'], 0, 65_535);
-  if (clientPort + members - 1 > 65_535)
+  const clientPort = parseInteger('client-port', values['client-port'], 0, maxPort);
+  if (clientPort + members - 1 > maxPort)
     throw new UsageError(`--client-port=${clientPort} leaves no ports for ${members} members`);
   for (const name of ['data-dir', 'restore'] as const)
     if (values[name] === '') throw new UsageError(`--${name} needs a value`);

@@ -54,8 +54,11 @@ export async function startHeadlessEtcd(
     const up = new Promise<RunningEtcdMember[]>((resolve) => {
       ready = resolve;
     });
-    for (let i = 0; i < count; i++)
-      servers.push(await listen(port === 0 ? 0 : port + i, async () => (await up)[i] as RunningEtcdMember));
+    for (let i = 0; i < count; i++) {
+      const memberPort = port === 0 ? 0 : port + i;
+      const member = async () => (await up)[i] as RunningEtcdMember;
+      servers.push(await listen(memberPort, member));
+    }
     const network = new LocalNetwork();
     const memory = createMemoryDisks();
     const disks = new Map(
@@ -80,8 +83,8 @@ export async function startHeadlessEtcd(
   } catch (error) {
     await stop();
     if (error instanceof DamagedDataError) throw new StartError(error.message);
-    const ofFiles = directory !== undefined && error instanceof Error && 'syscall' in error && 'path' in error;
-    throw ofFiles ? fileError(`--data-dir=${directory}`, error) : error;
+    const isFileError = directory !== undefined && error instanceof Error && 'syscall' in error && 'path' in error;
+    throw isFileError ? fileError(`--data-dir=${directory}`, error) : error;
   }
 }
 

@@ -6,6 +6,7 @@ import { parseArgs } from 'node:util';
 import { realNow } from '../env/scaled-clock.ts';
 import { lessonsOf } from '../lessons/courses/format.ts';
 import { attempt } from '../lib/errors.ts';
+import { pluralize } from '../lib/pluralize.ts';
 import { parseReportUrl, reportUrlProblem } from '../lib/report-url.ts';
 import { builtSite, warnIfNoNodeImage } from './built-site.ts';
 import { isInside, listFiles, resolveInside } from './course/folder.ts';
@@ -81,10 +82,10 @@ export async function exportTo(directory: string, options: ExportOptions): Promi
   if (!read) checkHasNoCourse(target, previousPage);
   const files: SiteFiles = new Map([['.nojekyll', new Uint8Array()]]);
   for (const [path, file] of listFiles(site, '.', () => false)) files.set(path, { file });
-  const adapted = read
-    ? await courseSite({ ...read, course: { ...read.course, reportUrl } }, options)
-    : reportUrl && plainPageFiles(site, reportUrl);
-  for (const [path, source] of adapted || []) files.set(path, source);
+  let adapted: SiteFiles = new Map();
+  if (read) adapted = await courseSite({ ...read, course: { ...read.course, reportUrl } }, options);
+  else if (reportUrl) adapted = plainPageFiles(site, reportUrl);
+  for (const [path, source] of adapted) files.set(path, source);
   const warnings = read ? updateWarnings(target, read) : [];
   const previousUrl = reportUrlOfPage(previousPage);
   if (previousUrl && !reportUrl)
@@ -96,7 +97,7 @@ export async function exportTo(directory: string, options: ExportOptions): Promi
   print(`The ${read ? 'course' : 'page'} is in ${resolve(directory)}: any static host can serve it.`);
   if (kept > 0)
     print(
-      `Kept ${kept} ${kept === 1 ? 'file' : 'files'} of the last ${retentionDays} days' exports for open tabs. To withdraw content, add --prune.`,
+      `Kept ${pluralize(kept, 'file')} of the last ${retentionDays} days' exports for open tabs. To withdraw content, add --prune.`,
     );
   if (read) print("Anyone who can open the site can read its solutions, exam tasks and teacher's notes.");
   print(

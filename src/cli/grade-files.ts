@@ -16,19 +16,17 @@ interface FoundFile extends FileContent {
 function* walk(path: string, location: Buffer, known?: Stats): Generator<FoundFile> {
   try {
     const stats = known ?? lstatSync(location);
-    if (stats.isFile())
-      yield {
-        path,
-        location,
-        size: stats.size,
-        arrayBuffer: async () => new Uint8Array(await readFile(location)).buffer,
-      };
-    else if (stats.isDirectory()) {
+    if (stats.isFile()) {
+      const arrayBuffer = async () => new Uint8Array(await readFile(location)).buffer;
+      yield { path, location, size: stats.size, arrayBuffer };
+    } else if (stats.isDirectory()) {
       for (const name of readdirSync(location, 'buffer').sort(Buffer.compare))
         if (!isIgnored(`${name}`))
           yield* walk(join(path, `${name}`), Buffer.concat([location, Buffer.from(sep), name]));
+    } else {
       // A student's link could point to somebody else's solution.
-    } else throw new Error('It is a symbolic link or a special file, and was not read.');
+      throw new Error('It is a symbolic link or a special file, and was not read.');
+    }
   } catch (error) {
     yield { path, location, size: 0, arrayBuffer: () => Promise.reject(error) };
   }

@@ -46,7 +46,9 @@ export const formats = new Map([
 ]);
 
 /** 1 is left for errors of the command, because Node also exits with it after a crash. */
+const exitCodes = { passed: 0, stageFailed: 2, notGraded: 3 };
+
 export function exitCodeOf(entries: readonly Entry[]): number {
-  if (entries.some(({ problem }) => problem)) return 3;
-  return entries.every(hasPassed) ? 0 : 2;
+  if (entries.some(({ problem }) => problem)) return exitCodes.notGraded;
+  return entries.every(hasPassed) ? exitCodes.passed : exitCodes.stageFailed;
 }

@@ -8,7 +8,7 @@ import { loadEngine } from '../assignments/sandbox/engine.ts';
 export async function exposeRunner(): Promise<void> {
   // A broken installation must stop the command, instead of failing every student's stages.
   await loadEngine();
-  // These do not end a Web Worker, and verdicts must equal the page's.
+  // Unhandled rejections do not end a Web Worker, and verdicts must equal the page's.
   process.on('unhandledRejection', () => {});
   Comlink.expose(createRunner({ reduceFaults: false }), workerData);
 }

@@ -13,6 +13,11 @@ import { findFiles } from './grade-files.ts';
 import { exitCodeOf, formats } from './grade-report.ts';
 import { threadHost } from './grade-threads.ts';
 
+const maxJobs = 64;
+const maxDefaultJobs = 4;
+const maxTimeoutSeconds = 86_400;
+const clearLine = '\r\x1b[K';
+
 const ids = [...assignments.keys()];
 const stagesOf = (id: string) => assignments.get(id)?.stages.map((stage) => stage.id) ?? [];
 
@@ -51,8 +56,8 @@ function readFlags(args: string[]) {
     stages,
     format: formats.get(output)!,
     firstSeed: integer('first-seed', 0, maxSeed) ?? randomFirstSeed(systemRandom),
-    jobs: integer('jobs', 1, 64) ?? Math.min(availableParallelism(), 4),
-    timeout: integer('timeout', 1, 86_400),
+    jobs: integer('jobs', 1, maxJobs) ?? Math.min(availableParallelism(), maxDefaultJobs),
+    timeout: integer('timeout', 1, maxTimeoutSeconds),
   };
 }
 
@@ -74,7 +79,7 @@ export async function gradeFiles(args: string[], workerEntry: URL): Promise<void
   const results = files.map((): Entry[] => []);
   const queue = files.entries();
   const { isTTY } = process.stderr;
-  const replaceLine = (text: string) => isTTY && process.stderr.write(`\r\x1b[K${text}`);
+  const replaceLine = (text: string) => isTTY && process.stderr.write(clearLine + text);
   async function work(): Promise<void> {
     for (const [index, file] of queue) {
       const progress = `Grading file ${index + 1} of ${files.length}`;

@@ -7,10 +7,14 @@ import { withErrorContext } from '../lib/errors.ts';
 import { exampleCourse } from './course/example.ts';
 import { quotePath } from './quote.ts';
 
-/** Starts with a letter, so that YAML reads it as a string. */
+/** Starts with a letter, so that YAML reads it as a string, and has at most 63 characters. */
+const courseId = /[a-z].{0,61}[a-z\d]/;
+const combiningMark = /\p{M}/gu;
+
 function idFor(directory: string): string {
-  const name = basename(resolve(directory)).normalize('NFKD').toLowerCase().replace(/\p{M}/gu, '');
-  return /[a-z].{0,61}[a-z\d]/.exec(name.replace(/[^a-z\d]+/g, '-'))?.[0] ?? 'course';
+  const name = basename(resolve(directory)).normalize('NFKD').toLowerCase().replace(combiningMark, '');
+  const slug = name.replace(/[^a-z\d]+/g, '-');
+  return courseId.exec(slug)?.[0] ?? 'course';
 }
 
 export function initCourse(args: string[]): void {

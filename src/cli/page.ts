@@ -53,7 +53,8 @@ export function readPageFlags(args: string[]) {
   if (values.docker && values.kubeconfig !== undefined) throw new Error('--docker cannot be used with --kubeconfig');
   if (values['etcd-servers'] !== undefined && values.kubeconfig !== undefined)
     throw new Error('--etcd-servers cannot be used with --kubeconfig');
-  const docker = values.docker && dockerSockets(values.docker, true);
+  const allowsAgents = true;
+  const docker = values.docker && dockerSockets(values.docker, allowsAgents);
   const outside = readOutboundFlags(values);
   return { ...values, course: expandHome(values.course), port, outside, docker, etcd: etcdServers(values) };
 }
@@ -95,11 +96,13 @@ export async function openPage(options: PageOptions): Promise<BridgedSite> {
   return site;
 }
 
+const versionTimeoutMs = 10_000;
+
 /** Describes the remote cluster and whether it responds. */
 async function describeRemote({ access, write }: NonNullable<PageOptions['remote']>): Promise<string> {
   const clock = new ScaledClock();
   const requests = openRequests(access, clock);
-  const { signal, cancel } = timeoutSignal(clock, 10_000);
+  const { signal, cancel } = timeoutSignal(clock, versionTimeoutMs);
   const status = await requests
     .handle(new Request('http://cluster/version', { signal }))
     .then(async (response) => {
@@ -128,7 +131,7 @@ export async function servePageFrom(directory: string, flags: PageFlags, others 
     flags.kubeconfig === undefined
       ? undefined
       : { access: readAccess(flags.kubeconfig, flags.context), write: flags.write };
-  // A login can take longer than the first request may.
+  // Logs in now, because that can take longer than the timeout of the first request.
   await remote?.access.plugin?.credentials();
   const overlay = await courseOverlay(directory, flags);
   const { url, invitation } = await openPage({ directory, overlay, host, port, others, outside, remote, docker, etcd });

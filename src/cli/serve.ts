@@ -42,6 +42,8 @@ export async function serve(args: string[]): Promise<void> {
   if (docker) process.stdout.write(`Docker commands are logged to ${docker.log}\n`);
 }
 
+const addonPollMs = 250;
+
 /** Waits for the add-ons. After a failure the cluster keeps running, so that the cause can be fixed. */
 function reportAddons(cluster: Headless, names: string[]): Promise<unknown> {
   return waitForAddons(
@@ -50,7 +52,7 @@ function reportAddons(cluster: Headless, names: string[]): Promise<unknown> {
     ['Ready'],
     {
       now: () => monotonic(cluster.clock),
-      sleep: () => sleep(250),
+      sleep: () => sleep(addonPollMs),
       timeoutMs: 120_000,
       onProgress({ addon, message }) {
         if (message) process.stderr.write(`${addon.name}: ${message}\n`);

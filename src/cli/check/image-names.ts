@@ -32,6 +32,9 @@ const builtName =
 /** An image in `kubectl set image`, in JSON or in a YAML flow mapping. */
 const otherUse = /(?:\bset image \S+ \S+=|[{,]\s*"?image"?: *)["']?([a-z\d][\w./:@-]*)(?=["'\s,}]|$)/gm;
 
+/** A registry under .invalid, or the tag does-not-exist. */
+const deliberatelyMissing = /^[^/]*\.invalid\/|:does-not-exist$/;
+
 export function* missingImages({ lesson, files }: Contents, originOf: ImageOrigin): Generator<LessonWarning> {
   const known = new Set([fullName('scratch')]);
   for (const text of files.values()) {
@@ -43,7 +46,7 @@ export function* missingImages({ lesson, files }: Contents, originOf: ImageOrigi
     for (const match of [...text.matchAll(imagePattern), ...text.matchAll(otherUse)]) {
       const name = match[1] ?? '';
       const image = mappedImage(lesson.cluster?.imageMap, name) ?? name;
-      const isMeantToFail = /^[^/]*\.invalid\/|:does-not-exist$/.test(image);
+      const isMeantToFail = deliberatelyMissing.test(image);
       if (isMeantToFail || known.has(fullName(image)) || originOf(image)) continue;
       const end = match.index + match[0].length;
       const line = text.slice(0, end).split('\n').length;

@@ -6,8 +6,9 @@ import { actionsIn, contentsOf } from './contents.ts';
 import type { ImageOrigin } from './image-names.ts';
 import type { Own } from './job.ts';
 
+/** A `linux` action, a kubectl command that needs real containers, or a program that needs a Linux node. */
 const linuxCommand =
-  /^linux\b|\bkubectl\b[^|;&]*?\s(exec|logs|attach|cp|debug|port-forward|top|--raw)(?![\w-])|(?<![\w./=-])(docker|podman|ssh|curl|wget|addons)(?=\s)/;
+  /^linux\b|\bkubectl\b[^|;&]*?\s(?<kubectlWord>exec|logs|attach|cp|debug|port-forward|top|--raw)(?![\w-])|(?<![\w./=-])(docker|podman|ssh|curl|wget|addons)(?=\s)/;
 /** A simulated cluster has neither the default add-ons nor real load. */
 const linuxTopic = /\b(coredns|kube-dns|ingress(es)?|LoadBalancer|HorizontalPodAutoscalers?|hpa)\b/i;
 
@@ -25,7 +26,7 @@ export function linuxNeedOfFiles(own: Own): string | undefined {
       }
     for (const { file, line, text } of actionsIn(contents)) {
       const match = linuxCommand.exec(text) ?? linuxTopic.exec(text);
-      if (match) return `${file}:${line} uses "${match[1] ?? match[0]}"`;
+      if (match) return `${file}:${line} uses "${match.groups?.['kubectlWord'] ?? match[0]}"`;
     }
   }
   return undefined;
@@ -33,6 +34,7 @@ export function linuxNeedOfFiles(own: Own): string | undefined {
 
 /** These need no configuration, and either keep running or are a shell. */
 const simpleImage = /(^|\/)(nginx|httpd|redis|pause|busybox|alpine|debian|ubuntu)(:[^/]+)?$/;
+/** A trivial command without expansions, pipes or redirections, a part of a `while true` loop, or nothing. */
 const simpleStatement = /^\s*((do )?(sleep|echo|true|false|exit)( [^$`|&<>(]*)?|while true|done|)\s*$/;
 const linuxFields = ['livenessProbe', 'readinessProbe', 'startupProbe', 'lifecycle', 'securityContext'] as const;
 /** Below 20 MB, even a simple image may run out of memory. */

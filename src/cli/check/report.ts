@@ -2,10 +2,12 @@
 
 import { join } from 'node:path';
 import { isRuleOf, newestRelease, releaseOf } from '../../lessons/format/lesson-warning.ts';
+import { pluralize } from '../../lib/pluralize.ts';
 import { printable, type Warning } from '../course/problems.ts';
 import { type Finding, type Nodes, type Own, type Result, solutionFile } from './job.ts';
 
 const maxOutput = 2000;
+const exitCodes = { passed: 0, errors: 2, strictFailure: 3 };
 const scriptPath = /(steps|^(ways|wrong)\/.+)\.txt$/;
 const optionalLocation = /^(?<location>.*?:\d+: )?/;
 const clearLine = '\r\x1b[K';
@@ -94,16 +96,16 @@ export class Report {
   /** Prints the summary, and returns the exit code. */
   finish(): number {
     const { passed, failed, unverified, error, warning, newerWarning, advisory } = this.#counts;
-    const count = (number: number, noun: string) => `${number} ${noun}${number === 1 ? '' : 's'}`;
     const ran =
       passed + failed + unverified > 0 ? `${passed} passed, ${failed} failed, ${unverified} unverified; ` : '';
     if (newerWarning > 0)
       this.print(
-        `--strict ignores ${count(newerWarning, 'warning')} newer than ${this.#strictAsOf}. To opt in, write "strictAsOf: ${newestRelease}" in course.yaml, or add --strict-as-of=${newestRelease}.`,
+        `--strict ignores ${pluralize(newerWarning, 'warning')} newer than ${this.#strictAsOf}. To opt in, write "strictAsOf: ${newestRelease}" in course.yaml, or add --strict-as-of=${newestRelease}.`,
       );
-    this.print(`${ran}${count(error, 'error')}, ${count(warning + newerWarning + advisory, 'warning')}`);
-    if (error > 0) return 2;
+    this.print(`${ran}${pluralize(error, 'error')}, ${pluralize(warning + newerWarning + advisory, 'warning')}`);
+    if (error > 0) return exitCodes.errors;
     const isStrict = this.#strictAsOf !== undefined;
-    return isStrict && warning + unverified > 0 ? 3 : 0;
+    const failsStrictCheck = isStrict && warning + unverified > 0;
+    return failsStrictCheck ? exitCodes.strictFailure : exitCodes.passed;
   }
 }

@@ -113,7 +113,8 @@ function lessonFinder({ site, source }: Target): FindLesson {
 }
 
 function* unknownLessons(own: Own, { source, isWholeCourse }: Target, find: FindLesson): Generator<LessonWarning> {
-  // Without a course, a name may mean another lesson of the import. Reading a whole course has checked `after`.
+  // Without a course, a name may refer to a lesson that is imported together with this one. For a whole course,
+  // `readCourse` has already checked the lessons' `after`.
   if (!source || (isWholeCourse && 'lesson' in own)) return;
   const key = 'lesson' in own ? 'after' : 'revisit';
   const names = 'lesson' in own ? own.lesson.after : [own.template.revisit];
@@ -162,7 +163,8 @@ export async function checkFiles(target: Target): Promise<void> {
     const problems = target.problems.under(own.path);
     problems.addWarnings(...unknownLessons(own, target, findLesson));
     if ('lesson' in own) {
-      problems.addErrors(...planScenarios(own.lesson, checksOf(own.lesson), false).errors);
+      const isBundled = false;
+      problems.addErrors(...planScenarios(own.lesson, checksOf(own.lesson), isBundled).errors);
       problems.addWarnings(...starterFilesInSolution(own, target), ...unusedCleanupScripts(own));
     }
     for (const contents of contentsOf(own)) {

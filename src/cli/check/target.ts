@@ -22,7 +22,8 @@ export interface Target {
   problems: Problems;
 }
 
-const parsed = (read: CourseFolder | undefined) => read?.course && { ...read, course: read.course };
+/** Undefined unless course.yaml could be parsed. */
+const ifParsed = (read: CourseFolder | undefined) => read?.course && { ...read, course: read.course };
 
 function enclosingCourse(folder: string): string | undefined {
   if (attempt(() => findInside(folder, 'course.yaml'))) return folder;
@@ -32,11 +33,12 @@ function enclosingCourse(folder: string): string | undefined {
 function readOneFolder(given: string, site: string): Target {
   const folder = realpathSync.native(given);
   const root = enclosingCourse(folder);
-  const directory = root ? (isAbsolute(given) ? root : relative('.', root) || '.') : given;
+  let directory = given;
+  if (root) directory = isAbsolute(given) ? root : relative('.', root) || '.';
   const path = root ? normalizePath(relative(root, folder)) : '.';
   const problems = new Problems(directory);
   const read = root ? readCourse(directory, site) : undefined;
-  const source = parsed(read);
+  const source = ifParsed(read);
   // Mistakes in other lessons do not affect this one.
   if (read) problems.errors.push(...read.errors.filter((each) => each.startsWith(`${read.file}:`)));
   const entries = source ? [...lessonsOf(source.course), ...(source.course.examTasks ?? [])] : [];
@@ -59,5 +61,5 @@ export function readTarget(directory: string, site: string): Target {
   problems.errors.push(...read.errors);
   problems.warnings.push(...read.warnings);
   const folders = [...read.lessons, ...read.examTasks];
-  return { site, directory, source: parsed(read), isWholeCourse: true, folders, problems };
+  return { site, directory, source: ifParsed(read), isWholeCourse: true, folders, problems };
 }

@@ -1,4 +1,4 @@
-// Reports the tells in each lesson's questions, and those that only the whole course shows.
+// Reports tells: patterns that let a student guess a quiz's answers. It examines each lesson, then the whole course.
 
 import { join } from 'node:path';
 import { questionsOf } from '../../lessons/format/step-text.ts';

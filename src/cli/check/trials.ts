@@ -21,14 +21,19 @@ export interface Trial {
   config: ClusterConfig;
   /** Students can finish the lesson even if this fails. */
   isOptional?: boolean;
-  /** Tells it from the other runs of the same script. */
+  /** Distinguishes it from the other runs of the same script. */
   note?: string;
   run(session: Session, events: Pick<VerifyOptions, 'onAction' | 'onSolved'>): Promise<void>;
 }
 
+const pollMs = 500;
+/** How long an exam task is left untouched before its solution runs. */
+const idleSeconds = { linux: 30, hollow: 90 };
+
 function lessonTrials(lesson: Lesson, { course, nodes, starterFiles }: Job): Trial[] {
   const checks = checksOf(lesson);
-  const { scenarios } = planScenarios(lesson, checks, false);
+  const isBundled = false;
+  const { scenarios } = planScenarios(lesson, checks, isBundled);
   return scenarios
     .filter(({ kind }) => nodes === 'hollow' || kind !== 'show me')
     .map((scenario) => ({
@@ -38,7 +43,7 @@ function lessonTrials(lesson: Lesson, { course, nodes, starterFiles }: Job): Tri
         runScenario({ lesson, checks }, scenario, session.cluster, {
           ...events,
           commands: commandsFor(session, (files) => directoryOf(files, files === lesson.start ? {} : starterFiles)),
-          wait: () => sleep(session.clock, 500),
+          wait: () => sleep(session.clock, pollMs),
           ...(nodes === 'linux' && { realTime: { settle: () => waitForPods(session) } }),
         }),
     }));
@@ -52,7 +57,7 @@ function taskTrials(template: TaskTemplate, { course, nodes }: Job): Trial[] {
       .join(', ')}`,
     run: (session, events) => {
       const host = { ...createHost(session.cluster, session.clock, session), ...events };
-      return verifyScript(task, script, host, nodes === 'linux' ? 30 : 90);
+      return verifyScript(task, script, host, idleSeconds[nodes]);
     },
   });
   const possible = examNames.filter((exam) => template.domains[exam]);

@@ -13,6 +13,8 @@ import type { Finding, Job, Message, Own, Position } from './job.ts';
 import { linuxNeedOfPod } from './linux-needs.ts';
 import { planTrials, type Trial } from './trials.ts';
 
+const inspectionIntervalMs = 1000;
+
 const send = (message: Message) => parentPort?.postMessage(message);
 
 /** An error without a position is blamed on the manifest that it names, or else on the latest action. */
@@ -46,7 +48,7 @@ async function runTrial(trial: Trial, job: Job, inspectPods?: (session: Session)
   onAction(position);
   try {
     await onCluster(job, trial.config, async (session) => {
-      const stopInspecting = every(session.clock, 1000, () => void inspectPods?.(session));
+      const stopInspecting = every(session.clock, inspectionIntervalMs, () => void inspectPods?.(session));
       try {
         await trial.run(session, { onAction, onSolved });
       } catch (error) {
@@ -65,7 +67,7 @@ async function runTrial(trial: Trial, job: Job, inspectPods?: (session: Session)
 }
 
 export async function runJob(job: Job): Promise<void> {
-  // These do not end the page's workers either. Stopping a cluster rejects its pending requests.
+  // Unhandled rejections do not end the page's workers either. Stopping a cluster rejects its pending requests.
   process.on('unhandledRejection', () => {});
   if (job.nodes === 'linux') dilateThisThread();
   const originOf = await loadImageOrigin(job.site, job.course);

@@ -31,6 +31,12 @@ function helmIo(files = new Map<string, string>()): HelmIo {
   return io as HelmIo;
 }
 
+/** Matches every version, including pre-releases. */
+const anyVersion = '>=0.0.0-0';
+/** A fixed time keeps archives reproducible. */
+const modificationTime = 0;
+
+/** Corrects the case of the file and folder names that Helm looks for. */
 const standardName = (name: string) =>
   name
     .replace(/^chart\.yaml$/i, 'Chart.yaml')
@@ -41,7 +47,8 @@ async function loadChart(folder: string, path: string): Promise<Chart> {
   if (statSync(source).isFile()) return loadArchive(helmIo(), readFileSync(source));
   const files = listFiles(folder, path, (name) => name !== '.helmignore' && isUnpublished(name));
   if (files.size === 0) throw new Error('the folder is empty');
-  return loadPath(helmIo(new Map([...files].map(([name, file]) => [standardName(name), file]))), '.');
+  const byStandardName = new Map([...files].map(([name, file]) => [standardName(name), file]));
+  return loadPath(helmIo(byStandardName), '.');
 }
 
 export async function courseCharts({ folder, file }: CourseFolder, charts: Course['charts']): Promise<SiteFiles> {
@@ -51,7 +58,7 @@ export async function courseCharts({ folder, file }: CourseFolder, charts: Cours
     const { metadata, files } = requireDependencies(await loadChart(folder, path));
     if (index.has(chartId(metadata))) throw new Error(`the course already has the chart ${chartId(metadata)}`);
     const published = [...files].filter(([name]) => !name.split('/').some(isUnpublished));
-    const archive = await pack(metadata.name, new Map(published), 0);
+    const archive = await pack(metadata.name, new Map(published), modificationTime);
     checkSize('its archive', archive);
     // Helm's limits apply only when a student unpacks it.
     await loadArchive(helmIo(), archive);
@@ -61,6 +68,7 @@ export async function courseCharts({ folder, file }: CourseFolder, charts: Cours
   }
   for (const { path, line } of charts) await add(path).catch(wrapError(`${file}:${line}: ${path}`));
   if (index.size === 0) return site;
-  const entries = Object.fromEntries(groupBy(matchingVersions([...index.values()], '>=0.0.0-0'), ({ name }) => name));
+  const versions = matchingVersions([...index.values()], anyVersion);
+  const entries = Object.fromEntries(groupBy(versions, ({ name }) => name));
   return site.set('course/charts/index.yaml', Buffer.from(toYaml(asJson({ apiVersion: 'v1', entries }))));
 }

@@ -15,11 +15,13 @@ export function isInside(folder: string, path: string): boolean {
 export const normalizePath = (path: string): string =>
   posix.normalize(path.normalize().replaceAll('\\', '/')).replace(/(?<=.)\/$/, '');
 
+const clutterName =
+  /^(\.DS_Store|\._.*|__MACOSX|Icon\r|Thumbs\.db|desktop\.ini|\.git.*|node_modules|__pycache__|#.*#|\.#.*|~\$.*|.*(~|\.(bak|orig|sw[op])|:Zone\.Identifier))$/i;
+/** Starts with "..", a slash or a drive letter. */
+const outsidePath = /^(\.\.(\/|$)|\/|[a-z]:\/)/i;
+
 /** Created by an operating system, an editor or a package manager. */
-export const isClutter = (path: string): boolean =>
-  /^(\.DS_Store|\._.*|__MACOSX|Icon\r|Thumbs\.db|desktop\.ini|\.git.*|node_modules|__pycache__|#.*#|\.#.*|~\$.*|.*(~|\.(bak|orig|sw[op])|:Zone\.Identifier))$/i.test(
-    posix.basename(path),
-  );
+export const isClutter = (path: string): boolean => clutterName.test(posix.basename(path));
 
 export const isUnpublished = (path: string): boolean => posix.basename(path).startsWith('.') || isClutter(path);
 
@@ -42,7 +44,7 @@ function findEntry(directory: string, name: string): string | undefined {
 /** The real path of `path` in `folder`, or undefined if it does not exist. Throws if it leaves the folder. */
 export function findInside(folder: string, path: string): string | undefined {
   const normalized = normalizePath(path);
-  if (/^(\.\.(\/|$)|\/|[a-z]:\/)/i.test(normalized)) throw new Error(`${path} is outside the course folder`);
+  if (outsidePath.test(normalized)) throw new Error(`${path} is outside the course folder`);
   const root = realpathSync.native(folder);
   let found = root;
   for (const name of normalized.split('/')) {

@@ -28,10 +28,14 @@ async function imageOf(
 ): Promise<CourseImage> {
   if ('manifest' in content) return content;
   const digests = bases.map((base) => site.digestOf(base) ?? base);
-  const image = await cachedImage(site, [content.dockerfile, await packEntries(content.entries), ...digests], () => {
+  const inputs = [content.dockerfile, await packEntries(content.entries), ...digests];
+  const build = () => {
     print(`Building ${entry.name} from ${entry.path}`);
     return buildImage(content, { site, outside, print });
-  }).catch((error) => Promise.reject(imageProblem(entry, messageOf(error))));
+  };
+  const image = await cachedImage(site, inputs, build).catch((error) =>
+    Promise.reject(imageProblem(entry, messageOf(error))),
+  );
   warnIfEmulated(entry, image, problems);
   return image;
 }

@@ -19,6 +19,8 @@ import { onAbort } from '../../lib/async/on-abort.ts';
 import { fileServer } from '../../machine/file-server/address.ts';
 import { startFileServer } from '../../machine/file-server/server.ts';
 
+const pollMs = 250;
+
 type NodeOptions = Parameters<typeof linuxMachine>[3];
 
 /**
@@ -60,7 +62,7 @@ export async function openTerminal(cluster: InProcessCluster): Promise<Terminal>
     async rest() {
       const failed = cluster.processes().find(({ role, state }) => role === 'node' && state === 'failed');
       if (failed) throw new Error(`${failed.name} could not start: ${failed.message}`);
-      await sleep(dilatedClock, 250);
+      await sleep(dilatedClock, pollMs);
     },
   });
   const timers = { after: dilatedClock.after.bind(dilatedClock), timerNow: () => dilatedClock.now() };

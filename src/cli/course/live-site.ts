@@ -58,7 +58,8 @@ export async function liveCourse(directory: string, options: CourseSiteOptions):
         void refreshes.run(refresh).then(cancel).then(resolve);
       });
     const isHashed = /[\da-f]{16}/.test(path);
-    const source = (isHashed ? versions.find((files) => files.has(path)) : versions[0])?.get(path);
+    const version = isHashed ? versions.find((files) => files.has(path)) : versions[0];
+    const source = version?.get(path);
     return source && contentOf(source);
   };
 }

@@ -22,10 +22,12 @@ interface OwnFolder {
 export type OwnLesson = OwnFolder & { lesson: Lesson };
 export type OwnTask = OwnFolder & { template: TaskTemplate };
 
-const selectFiles = (names: string[]) =>
-  lessonFiles(['lesson.md', ...names])
-    .get('')
-    ?.slice(1) ?? [];
+/** Those of `names` that are part of a lesson. */
+function selectFiles(names: string[]): string[] {
+  // `lessonFiles` recognizes a lesson's folder by its lesson.md, so one is added first and dropped afterwards.
+  const inRootFolder = lessonFiles(['lesson.md', ...names]).get('') ?? [];
+  return inRootFolder.slice(1);
+}
 
 /** Whether a file is part of a lesson, or a directory can hold such a file. */
 const mayBeUsed = (name: string) => selectFiles([name.toLowerCase(), `${name.toLowerCase()}/file`]).length > 0;
@@ -55,7 +57,8 @@ function readFiles(folder: string, path: string, problems: Problems): Map<string
   };
   for (const name of selectFiles([...found.keys()])) add(name, found.get(name)!);
   for (const name of diagramFiles({ 'lesson.md': files.get('lesson.md')! })) {
-    const file = !name.split('/').some(isUnpublished) && findInside(folder, `${path}/${name}`);
+    if (name.split('/').some(isUnpublished)) continue;
+    const file = findInside(folder, `${path}/${name}`);
     if (file) add(name, file);
   }
   return files;
@@ -79,7 +82,8 @@ export function readOwnFolder(
       return { id, path, files, template };
     }
     const lesson = readFolder(id, files);
-    problems.addErrors(...errorsOf(lesson, false));
+    const hasCode = false;
+    problems.addErrors(...errorsOf(lesson, hasCode));
     problems.addWarnings(...warningsOf(files));
     return { id, path, files, lesson };
   });

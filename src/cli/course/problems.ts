@@ -6,8 +6,10 @@ import { LessonWarning, type Rule } from '../../lessons/format/lesson-warning.ts
 import { messageOf } from '../../lib/errors.ts';
 import { isClutter, isUnpublished, readText } from './folder.ts';
 
+const controlExceptNewline = /(?!\n)\p{Cc}/gu;
+
 /** Files and their names must not send escape sequences to the terminal. */
-export const printable = (text: string): string => text.replace(/(?!\n)\p{Cc}/gu, '\ufffd');
+export const printable = (text: string): string => text.replace(controlExceptNewline, '\ufffd');
 
 /** `directory` is that of the file's name, as the user wrote it. */
 export const formatProblem = (directory: string, { file, line, problem }: LessonError): string =>

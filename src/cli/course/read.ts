@@ -47,7 +47,8 @@ function readStarterFile(name: string, file: string): Uint8Array {
   checkSize(name, { file });
   const bytes = readFileSync(file);
   const { text, encoding, binary } = decodeText(bytes);
-  return binary || encoding === 'windows-1252' || text.startsWith('%PDF') ? bytes : Buffer.from(text);
+  const keepsBytes = binary || encoding === 'windows-1252' || text.startsWith('%PDF');
+  return keepsBytes ? bytes : Buffer.from(text);
 }
 
 function readContents(result: CourseFolder, course: Course, problems: Problems): void {

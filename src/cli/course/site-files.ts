@@ -40,6 +40,7 @@ export const maxFileBytes = 25 * 2 ** 20;
 export function checkSize(name: string, source: SiteFile): void {
   const size = sizeOf(source);
   if (size <= maxFileBytes) return;
+  // Rounded up to one decimal place.
   const mebibytes = Math.ceil((10 * size) / 2 ** 20) / 10;
   throw new Error(`${name} has ${mebibytes} MiB, and some static hosts accept at most 25 MiB per file`);
 }

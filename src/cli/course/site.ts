@@ -35,12 +35,12 @@ export function readValidCourse(directory: string, { site, print }: CourseSiteOp
   );
 }
 
+/** Only `drydock check` runs the scripts in these folders. */
+const checkOnlyPath = /^(ways|wrong)\//;
+
 const publishedTexts = (folders: readonly (OwnLesson | OwnTask)[]) =>
   Object.fromEntries(
-    folders.map(({ id, files }) => [
-      id,
-      Object.fromEntries([...files].filter(([name]) => !/^(ways|wrong)\//.test(name))),
-    ]),
+    folders.map(({ id, files }) => [id, Object.fromEntries([...files].filter(([name]) => !checkOnlyPath.test(name)))]),
   );
 
 /** Rejects if a chart or an image cannot be built. */

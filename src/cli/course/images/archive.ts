@@ -11,7 +11,8 @@ import { type ImageContent, readImage } from './cache.ts';
 export async function importArchive(archive: Bytes, name: string): Promise<ImageContent> {
   const { images, blobs } = await readImageArchive(archive, repositoryOf(name), verifyImage);
   const named = images.filter((image) => image.name === name);
-  const [digest, ...others] = new Set((named.length > 0 ? named : images).map((image) => image.descriptor.digest));
+  const candidates = named.length > 0 ? named : images;
+  const [digest, ...others] = new Set(candidates.map((image) => image.descriptor.digest));
   if (!digest || others.length > 0) {
     const names = images.map((image) => familiarName(image.name)).join(', ');
     throw new Error(`the archive has several images (${names}): use one of their names, or save only one`);

@@ -35,6 +35,7 @@ export interface BuilderOptions {
 }
 
 const nodeName = 'builder';
+const failurePrefix = 'ERROR: failed to solve: ';
 /** Requests to it are function calls. */
 const origin = 'http://builder.invalid/';
 
@@ -59,15 +60,15 @@ async function runBuild(dockerd: Handler, { dockerfile, entries }: BuildContext,
   const failure: string[] = [];
   const log = async () => {
     for await (const line of createInterface(Readable.from(chunksOf(build.stderr))))
-      if (failure.length > 0 || line.startsWith('ERROR: failed to solve: ')) failure.push(line);
+      if (failure.length > 0 || line.startsWith(failurePrefix)) failure.push(line);
       else if (line) print(`  ${line}`);
   };
   const [id] = await Promise.all([new Response(build.stdout).text(), send(), log()]);
   if ((await build.exited) === 0) return id;
-  throw new Error(failure.join('\n').replace('ERROR: failed to solve: ', '') || 'the build was interrupted');
+  throw new Error(failure.join('\n').replace(failurePrefix, '') || 'the build was interrupted');
 }
 
-/** Fetches as the page does through the local server. */
+/** Fetches as the page does through the local server. A `scope` of false does not restrict the hosts. */
 export function outboundFetch(outside: OutboundRouteOptions, scope: false | 'packages') {
   const route = outboundRoute(outside);
   return outboundFetchVia(origin, scope, async (url, init) => (await route(new Request(url, init))) as Response);
@@ -106,9 +107,12 @@ export async function buildImage(context: BuildContext, options: BuilderOptions)
     const podCidr = '10.244.0.0/24';
     await os.configureNetwork({ nodeName, nodeIp: '172.18.0.2', podCidr, clusterCidr: podCidr, routes: [] });
     const id = await runBuild(dockerd, context, options.print);
-    const { manifest } = decodeValue(await (await post(dockerd, 'findImage', [id, false])).text()) as ImageRecord;
+    const isPodman = false;
+    const found = await post(dockerd, 'findImage', [id, isPodman]);
+    const { manifest } = decodeValue(await found.text()) as ImageRecord;
     const image = await readImage(manifest.digest, new BlobCache(blobs).source().blob);
-    await post(dockerd, 'pruneImages', [true]);
+    const pruneAll = true;
+    await post(dockerd, 'pruneImages', [pruneAll]);
     return image;
   } finally {
     await node?.machine.stop();

@@ -45,10 +45,11 @@ async function store(site: SiteImages, { config, layers }: ImageContent): Promis
       for (const { name, start, end } of blobParts(blob)) write(blobFile(name), bytes.subarray(start, end));
     return blob;
   };
-  const storeLayer = async (layer: Bytes) =>
-    isZstd(layer)
-      ? storeBlob(layer, `${mediaTypes.layer}+zstd`)
-      : storeBlob(isGzip(layer) ? layer : await promisify(gzip)(layer), `${mediaTypes.layer}+gzip`);
+  const storeLayer = async (layer: Bytes) => {
+    if (isZstd(layer)) return storeBlob(layer, `${mediaTypes.layer}+zstd`);
+    const gzipped = isGzip(layer) ? layer : await promisify(gzip)(layer);
+    return storeBlob(gzipped, `${mediaTypes.layer}+gzip`);
+  };
   const manifest = manifestOf(storeBlob(config, mediaTypes.config), await Promise.all(layers.map(storeLayer)));
   return storeBlob(manifest, mediaTypes.manifest);
 }

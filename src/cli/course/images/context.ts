@@ -14,12 +14,18 @@ export interface BuildContext {
 /** `COPY . .` would publish these, and their changes would rebuild the image. */
 const ignoredByDefault = ['.git', '.DS_Store', '._*', 'Thumbs.db', 'desktop.ini'].map((name) => `**/${name}`);
 
+const headLength = 256;
+const shebangWithCrlf = /^#!.*\r\n/;
+const shebangOrElfMagic = /^(#!|\x7fELF)/;
+const ownerExecuteBit = 0o100;
+
 /** Scripts run even if they were saved on Windows, with CRLF and without a mode. */
 function entryOf(name: string, data: Buffer, mode: number): Entry {
-  const start = data.toString('latin1', 0, 256);
-  const hasCrlf = /^#!.*\r\n/.test(start) && !data.includes(0);
+  const start = data.toString('latin1', 0, headLength);
+  const hasCrlf = shebangWithCrlf.test(start) && !data.includes(0);
   const content = hasCrlf ? Buffer.from(data.toString('latin1').replaceAll('\r\n', '\n'), 'latin1') : data;
-  return fileEntry(name, content, mode & 0o100 || /^(#!|\x7fELF)/.test(start) ? 0o755 : 0o644);
+  const isExecutable = (mode & ownerExecuteBit) !== 0 || shebangOrElfMagic.test(start);
+  return fileEntry(name, content, isExecutable ? 0o755 : 0o644);
 }
 
 /** A link within the context stays a link. One to elsewhere in the course is replaced by its target. */

@@ -17,8 +17,9 @@ export async function downloadDebs(specs: string[], { outside, print }: BuilderO
   try {
     const archive = new DebianArchive(new Upstream(clock, { fetch: outboundFetch(outside, 'packages') }));
     const { index, download } = await archive.open({ signal: stop.signal, note() {} });
-    // Each on its own, since students may install any of them.
-    const groups = specs.map((spec) => resolve(index, [readPackage(spec, false)]).map((name) => index.get(name)));
+    const isAlpine = false;
+    // Each package is resolved separately, since students may install any one of them.
+    const groups = specs.map((spec) => resolve(index, [readPackage(spec, isAlpine)]).map((name) => index.get(name)));
     for (const group of groups) checkSizes(group);
     const stanzas = [...new Set(groups.flat())];
     const debs = stanzas.map(async (each) => fileEntry(field(each, 'Filename'), await download(each)));

@@ -69,6 +69,9 @@ async function collectTarballs([lockFile]: Entry[], downloads: PackageCache): Pr
   return files;
 }
 
+/** The build tag in the file names of the bundled wheels. */
+const bundledWheelTag = '-1debian-';
+
 const tools: Record<keyof Packages, Tool> = {
   python: {
     pattern: /^([a-z\d][\w.-]*) *(\[[\w ,.-]*\])? *([<>=!~][\w .*+,<>=!~-]+)?$/i,
@@ -79,7 +82,7 @@ const tools: Record<keyof Packages, Tool> = {
       // A source distribution is built here, so students need none of its build dependencies.
       command: ['pip', 'wheel'],
       output: '*.whl',
-      collect: async (wheels) => wheels.filter(({ header }) => !header.name.includes('-1debian-')),
+      collect: async (wheels) => wheels.filter(({ header }) => !header.name.includes(bundledWheelTag)),
     }),
   },
   npm: {
