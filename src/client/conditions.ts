@@ -17,7 +17,7 @@ export function findCondition<C extends ConditionLike>(
 
 /**
  * Adds `condition`, or replaces the one of its type. `now` (RFC 3339) becomes the transition time if the status
- * changed. Returns the same list if status, reason and message are unchanged.
+ * changed. Returns an equal list if status, reason and message are unchanged.
  */
 export function setCondition<C extends ConditionLike>(conditions: readonly C[] = [], condition: C, now: string): C[] {
   const old = findCondition(conditions, condition.type);

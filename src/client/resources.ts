@@ -101,9 +101,12 @@ export function withKind<T extends KubernetesObject>(of: Resource<T>, object: T)
   return { ...object, apiVersion: apiVersionOf(of), kind: of.kind };
 }
 
+/** A value for the `namespaced` parameter. */
+const clusterScoped = false;
+
 export const pods = resource<Pod>('v1', 'Pod');
-export const nodes = resource<Node>('v1', 'Node', false);
-export const namespaces = resource<Namespace>('v1', 'Namespace', false);
+export const nodes = resource<Node>('v1', 'Node', clusterScoped);
+export const namespaces = resource<Namespace>('v1', 'Namespace', clusterScoped);
 export const services = resource<Service>('v1', 'Service');
 export const endpoints = resource<Endpoints>('v1', 'Endpoints');
 export const configMaps = resource<ConfigMap>('v1', 'ConfigMap');
@@ -114,18 +117,18 @@ export const events = resource<CoreV1Event>('v1', 'Event');
 export const seriesEvents = resource<EventsV1Event>('events.k8s.io/v1', 'Event');
 export const resourceQuotas = resource<ResourceQuota>('v1', 'ResourceQuota');
 export const replicationControllers = resource<ReplicationController>('v1', 'ReplicationController');
-export const persistentVolumes = resource<PersistentVolume>('v1', 'PersistentVolume', false);
+export const persistentVolumes = resource<PersistentVolume>('v1', 'PersistentVolume', clusterScoped);
 export const persistentVolumeClaims = resource<PersistentVolumeClaim>('v1', 'PersistentVolumeClaim');
 export const networkPolicies = resource<NetworkPolicy>('networking.k8s.io/v1', 'NetworkPolicy');
 export const ingresses = resource<Ingress>('networking.k8s.io/v1', 'Ingress');
-export const ingressClasses = resource<IngressClass>('networking.k8s.io/v1', 'IngressClass', false);
+export const ingressClasses = resource<IngressClass>('networking.k8s.io/v1', 'IngressClass', clusterScoped);
 export const roles = resource<Role>('rbac.authorization.k8s.io/v1', 'Role');
 export const roleBindings = resource<RoleBinding>('rbac.authorization.k8s.io/v1', 'RoleBinding');
-export const clusterRoles = resource<ClusterRole>('rbac.authorization.k8s.io/v1', 'ClusterRole', false);
+export const clusterRoles = resource<ClusterRole>('rbac.authorization.k8s.io/v1', 'ClusterRole', clusterScoped);
 export const clusterRoleBindings = resource<ClusterRoleBinding>(
   'rbac.authorization.k8s.io/v1',
   'ClusterRoleBinding',
-  false,
+  clusterScoped,
 );
 export const deployments = resource<Deployment>('apps/v1', 'Deployment');
 export const replicaSets = resource<ReplicaSet>('apps/v1', 'ReplicaSet');
@@ -144,23 +147,23 @@ export const horizontalPodAutoscalers = resource<V2HorizontalPodAutoscaler>(
 export const validatingAdmissionPolicies = resource<ValidatingAdmissionPolicy>(
   'admissionregistration.k8s.io/v1',
   'ValidatingAdmissionPolicy',
-  false,
+  clusterScoped,
 );
-export const storageClasses = resource<StorageClass>('storage.k8s.io/v1', 'StorageClass', false);
-export const volumeAttachments = resource<VolumeAttachment>('storage.k8s.io/v1', 'VolumeAttachment', false);
-export const csiDrivers = resource<CSIDriver>('storage.k8s.io/v1', 'CSIDriver', false);
-export const csiNodes = resource<CSINode>('storage.k8s.io/v1', 'CSINode', false);
-export const deviceClasses = resource<DeviceClass>('resource.k8s.io/v1', 'DeviceClass', false);
-export const resourceSlices = resource<ResourceSlice>('resource.k8s.io/v1', 'ResourceSlice', false);
+export const storageClasses = resource<StorageClass>('storage.k8s.io/v1', 'StorageClass', clusterScoped);
+export const volumeAttachments = resource<VolumeAttachment>('storage.k8s.io/v1', 'VolumeAttachment', clusterScoped);
+export const csiDrivers = resource<CSIDriver>('storage.k8s.io/v1', 'CSIDriver', clusterScoped);
+export const csiNodes = resource<CSINode>('storage.k8s.io/v1', 'CSINode', clusterScoped);
+export const deviceClasses = resource<DeviceClass>('resource.k8s.io/v1', 'DeviceClass', clusterScoped);
+export const resourceSlices = resource<ResourceSlice>('resource.k8s.io/v1', 'ResourceSlice', clusterScoped);
 export const resourceClaims = resource<ResourceV1ResourceClaim>('resource.k8s.io/v1', 'ResourceClaim');
 export const resourceClaimTemplates = resource<ResourceClaimTemplate>('resource.k8s.io/v1', 'ResourceClaimTemplate');
 export const storageVersionMigrations = resource<V1beta1StorageVersionMigration>(
   'storagemigration.k8s.io/v1beta1',
   'StorageVersionMigration',
-  false,
+  clusterScoped,
 );
 export const customResourceDefinitions = resource<CustomResourceDefinition>(
   'apiextensions.k8s.io/v1',
   'CustomResourceDefinition',
-  false,
+  clusterScoped,
 );

@@ -61,8 +61,11 @@ export abstract class BaseCluster<Instance> {
     this.partitions = new Partitions(
       [...this.entries.keys(), fileServer],
       (a, b, cut) => this.applyCut(a, b, cut),
-      (end) =>
-        [end, ...nodesInRack(plan.config, end)].flatMap((node) => [node, ...processesOn(plan.config, node)]).slice(1),
+      (nodeOrRack) => {
+        const withStaticPods = (node: string) => [node, ...processesOn(plan.config, node)];
+        const rackMembers = nodesInRack(plan.config, nodeOrRack).flatMap(withStaticPods);
+        return [...processesOn(plan.config, nodeOrRack), ...rackMembers];
+      },
     );
     if (plan.config.kubeadm)
       this.restoreControlPlane = async () => {
@@ -174,6 +177,7 @@ export abstract class BaseCluster<Instance> {
     const frozen = servers.filter((name) => this.processFaults.get(name)?.frozen);
     this.partitions.withdraw(frozen.length < servers.length ? frozen : []);
     const isolated = servers.filter((name) => this.partitions.isolates(name, servers));
+    // Uses the first list that leaves at least one server.
     const avoided = [isolated, frozen].find(({ length }) => length < servers.length) ?? [];
     for (const name of servers) this.applyCut(this.outside.name, name, avoided.includes(name));
   }
@@ -234,7 +238,8 @@ export abstract class BaseCluster<Instance> {
   }
 
   #setCut(a: string, b: string, cut: boolean): void {
-    if (!this.partitions.set(a, b, cut)) return;
+    const hasChanged = this.partitions.set(a, b, cut);
+    if (!hasChanged) return;
     this.#publishUnderlay();
     this.#balance();
     this.#record(a, { type: cut ? 'cut' : 'reconnected', peer: b });

@@ -5,6 +5,8 @@ import type { TerminalSession } from './cluster.ts';
 
 type Fetch = (url: string, init?: RequestInit) => Promise<Response>;
 
+const connectionLostExitCode = 255;
+
 /** Opens a session. Rejects with the server's message unless the response is a channel stream. */
 export async function openChannelSession(fetch: Fetch, url: string): Promise<TerminalSession> {
   const { readable, writable } = new TransformStream<Uint8Array, Uint8Array>();
@@ -37,7 +39,7 @@ export async function openChannelSession(fetch: Fetch, url: string): Promise<Ter
       }
       output.close();
     } catch {
-      code = 255;
+      code = connectionLostExitCode;
       output.close();
     }
     exit(code);

@@ -13,14 +13,19 @@ import type { ClusterClock } from './cluster.ts';
 
 /** The highest fast-forward rate. On an idle machine, Lease renewals and node heartbeats keep up with it. */
 const fastestForward = 40;
+/** The rate at which a fast-forward starts if it is paced by round trips. */
+const initialForwardRate = fastestForward / 4;
+/** The most by which one round trip can multiply the rate. */
+const maxRateGrowth = 1.5;
 /** Cluster ms allowed for a round trip to etcd: well below the 10 s in which a leader must renew its Lease. */
 const roundTripBudget = 1000;
 /** Cluster ms between two round trips. */
 const paceInterval = 2000;
 /** Dilated ms between two comparisons with the real date. */
 const syncInterval = 1000;
+/** The smallest date step, in ms. */
 const minStep = 500;
-/** More than any slowdown withholds in one interval. */
+/** Losing more ms than this in one interval means that the computer slept: no slowdown withholds so much. */
 const minSleep = 15_000;
 
 export interface AdjustableClockOptions {
@@ -131,7 +136,8 @@ export class AdjustableClock implements ClusterClock {
     const now = { wall: wallNow(), dilated: dilatedClock.now() };
     this.#counted = now;
     if (this.#paused) return;
-    const withheld = now.wall - last.wall - (this.#hidden ? 0 : now.dilated - last.dilated);
+    const runningTime = this.#hidden ? 0 : now.dilated - last.dilated;
+    const withheld = now.wall - last.wall - runningTime;
     this.#withheld += withheld;
     this.#wasSuspended ||= this.#hidden || withheld > minSleep;
   }
@@ -163,7 +169,7 @@ export class AdjustableClock implements ClusterClock {
         resolve();
       };
       this.#fastForward = { target, done: finish };
-      this.#forwardRate = this.#options.roundTrip ? fastestForward / 4 : fastestForward;
+      this.#forwardRate = this.#options.roundTrip ? initialForwardRate : fastestForward;
       this.#apply();
       void this.#pace(target);
     });
@@ -189,7 +195,7 @@ export class AdjustableClock implements ClusterClock {
       await roundTrip().catch(() => {}); // only its duration matters
       cancel();
       const wanted = roundTripBudget / Math.max(1, dilatedClock.now() - began);
-      this.#setForwardRate(Math.min(wanted, this.#forwardRate * 1.5));
+      this.#setForwardRate(Math.min(wanted, this.#forwardRate * maxRateGrowth));
       await new Promise<void>((resolve) => this.#clock.after(paceInterval, resolve));
     }
   }

@@ -1,4 +1,4 @@
-// Reads a list of cuts. Apart from partitions.ts, because the first paint needs it.
+// Reads a list of cuts. It is separate from partitions.ts, because the first paint needs it.
 
 import type { Cut } from './cluster.ts';
 

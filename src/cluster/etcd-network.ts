@@ -6,6 +6,8 @@ import type { Cluster, ProcessStatus } from './cluster.ts';
 import { connectNode } from './node-client.ts';
 import { etcdListener, isLocalhost, memberAt, withNodeAddresses } from './static-control-plane/etcd-listener.ts';
 
+const clientPort = 2379;
+
 /**
  * The terminal reaches members by name and without TLS, as the views do. kubeadm-style nodes must use their IP
  * addresses.
@@ -25,9 +27,9 @@ export function etcdNetwork(
   const voterRank = ({ name, membership }: ProcessStatus) => (!membership || membership.voters.includes(name) ? 0 : 1);
   const preferred = () => members().sort((a, b) => voterRank(a) - voterRank(b) || cuts(a.name) - cuts(b.name));
   return {
-    endpoints: isDirect ? preferred().map(({ name }) => `${name}:2379`) : undefined,
+    endpoints: isDirect ? preferred().map(({ name }) => `${name}:${clientPort}`) : undefined,
     async dial(host, port) {
-      if (port !== 2379) return undefined;
+      if (port !== clientPort) return undefined;
       if (isDirect) {
         const running = preferred().filter(({ state }) => state === 'running');
         const member = running.find(({ name }) => name === host || isLocalhost(host));

@@ -20,6 +20,9 @@ export interface Selection {
   fieldSelector?: string;
 }
 
+const informerId = (resource: Resource, { namespace = '', labelSelector = '', fieldSelector = '' }: Selection) =>
+  [groupResource(resource), resource.version, namespace, labelSelector, fieldSelector].join(' ');
+
 export class InformerFactory {
   readonly #env: Env;
   readonly #client: RestClient;
@@ -27,6 +30,7 @@ export class InformerFactory {
   // Each value is a SharedInformer of the type its key's Resource names.
   readonly #informers = new Map<string, unknown>();
   readonly #running = new Set<string>();
+  /** Collects informer IDs while `track` runs. */
   #requested: string[] | undefined;
 
   constructor(env: Env, client: RestClient, options: InformerFactoryOptions = {}) {
@@ -38,7 +42,7 @@ export class InformerFactory {
   /** The process's informer for a resource; not yet running if it is new. */
   of<T extends KubernetesObject>(resource: Resource<T>, selection: Selection = {}): SharedInformer<T> {
     const { namespace = '', labelSelector = '', fieldSelector = '' } = selection;
-    const id = [groupResource(resource), resource.version, namespace, labelSelector, fieldSelector].join(' ');
+    const id = informerId(resource, selection);
     this.#requested?.push(id);
     const known = this.#informers.get(id) as SharedInformer<T> | undefined;
     if (known) return known;
@@ -70,7 +74,7 @@ export class InformerFactory {
 
   /** The running informer for all of a resource, if this process has one. */
   find(resource: Resource): SharedInformer<KubernetesObject> | undefined {
-    const id = [groupResource(resource), resource.version, '', '', ''].join(' ');
+    const id = informerId(resource, {});
     return this.#informers.get(id) as SharedInformer<KubernetesObject> | undefined;
   }
 

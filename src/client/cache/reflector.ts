@@ -50,6 +50,7 @@ export class Reflector<T extends KubernetesObject> {
   readonly #options: ReflectorOptions<T>;
   readonly #backoff: Backoff;
   #resourceVersion = '';
+  /** The resourceVersion of the next list: '0' accepts any cached state, and '' requires the latest. */
   #listAsOf: string | undefined = '0';
   #storageGeneration: string | null = null;
 
@@ -86,7 +87,7 @@ export class Reflector<T extends KubernetesObject> {
     }
   }
 
-  /** Whether the next round starts with a list, and as of which revision. */
+  /** Whether the next round starts with a list. Also resets `#listAsOf` if the server cannot serve that revision. */
   #mustRelist(error: ApiError, listed: boolean): boolean {
     if (isExpired(error) || isTooLargeResourceVersion(error)) {
       this.#listAsOf = '';

@@ -84,8 +84,13 @@ export class SharedInformer<T extends KubernetesObject> {
 
   /** Registers a handler and immediately delivers the cached objects as adds. Returns a function that removes it. */
   addHandler(callbacks: EventHandler<T>, options: HandlerOptions = {}): () => void {
-    const { onAnyEvent: onDelete, onAddOrUpdate: onAdd = onDelete } = callbacks;
-    const handler: EventHandler<T> = { onAdd, onUpdate: (_, object) => onAdd?.(object), onDelete, ...callbacks };
+    const { onAnyEvent, onAddOrUpdate = onAnyEvent } = callbacks;
+    const handler: EventHandler<T> = {
+      onAdd: onAddOrUpdate,
+      onUpdate: (_, object) => onAddOrUpdate?.(object),
+      onDelete: onAnyEvent,
+      ...callbacks,
+    };
     const entry = { handler, options };
     this.#handlers.add(entry);
     for (const object of this.#indexer.list()) deliver(() => handler.onAdd?.(object));

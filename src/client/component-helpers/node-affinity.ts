@@ -28,6 +28,8 @@ export function requiredNodeAffinityMatches(pod: Pick<Pod, 'spec'>, node: Node):
   return required === undefined || nodeSelectorMatches(required, node);
 }
 
+const integer = /^[+-]?[0-9]+$/;
+
 function requirementHolds({ operator, values = [] }: NodeSelectorRequirement, value: string | undefined): boolean {
   switch (operator) {
     case 'In':
@@ -40,8 +42,9 @@ function requirementHolds({ operator, values = [] }: NodeSelectorRequirement, va
       return value === undefined;
     case 'Gt':
     case 'Lt': {
-      const [actual, bound] = [value ?? '', values[0] ?? ''];
-      if (!/^[+-]?[0-9]+$/.test(actual) || !/^[+-]?[0-9]+$/.test(bound)) return false;
+      const actual = value ?? '';
+      const bound = values[0] ?? '';
+      if (!integer.test(actual) || !integer.test(bound)) return false;
       return operator === 'Gt' ? BigInt(actual) > BigInt(bound) : BigInt(actual) < BigInt(bound);
     }
     default:

@@ -12,9 +12,11 @@ export function tolerates(toleration: Toleration, taint: Taint): boolean {
   const value = taint.value ?? '';
   if (operator === 'Equal') return (toleration.value ?? '') === value;
   // Comparison of numbers (KEP-5471).
-  const [bound, actual] = [parseInt64(toleration.value), parseInt64(value)];
+  const bound = parseInt64(toleration.value);
+  const actual = parseInt64(value);
   if (bound === undefined || actual === undefined) return false;
-  return operator === 'Lt' ? actual < bound : operator === 'Gt' && actual > bound;
+  if (operator === 'Lt') return actual < bound;
+  return operator === 'Gt' && actual > bound;
 }
 
 /** The first taint with one of `effects` that no toleration covers. */

@@ -50,22 +50,22 @@ export interface VolumeSnapshotClass extends KubernetesObject {
   parameters?: Record<string, string>;
 }
 
-const of = { group: snapshotGroup, version: 'v1' };
+const groupVersion = { group: snapshotGroup, version: 'v1' };
 
 export const volumeSnapshots: Resource<VolumeSnapshot> = {
-  ...of,
+  ...groupVersion,
   resource: 'volumesnapshots',
   kind: 'VolumeSnapshot',
   namespaced: true,
 };
 export const volumeSnapshotContents: Resource<VolumeSnapshotContent> = {
-  ...of,
+  ...groupVersion,
   resource: 'volumesnapshotcontents',
   kind: 'VolumeSnapshotContent',
   namespaced: false,
 };
 export const volumeSnapshotClasses: Resource<VolumeSnapshotClass> = {
-  ...of,
+  ...groupVersion,
   resource: 'volumesnapshotclasses',
   kind: 'VolumeSnapshotClass',
   namespaced: false,

@@ -106,18 +106,19 @@ export function findMatchingVolume(
     if (attributesOf(volume) !== attributesOf(claim)) continue;
     const size = spec.capacity?.['storage'] ?? '0';
     if (compareQuantity(size, wanted) < 0) continue;
-    const reached = node === undefined || volumeReaches(volume, node);
+    const isAccessible = node === undefined || volumeReaches(volume, node);
     if (spec.claimRef) {
-      if (!reached) return undefined;
+      if (!isAccessible) return undefined;
       return volume;
     }
-    if (!reached || (node === undefined && delayed) || status?.phase !== 'Available') continue;
+    if (!isAccessible || (node === undefined && delayed) || status?.phase !== 'Available') continue;
     if (classOf(volume) !== wantedClass || (selector && !selectorMatches(selector, metadata.labels))) continue;
     if (!best || isCloser(volume, best)) best = volume;
   }
   return best;
 }
 
+/** Whether `a` has fewer access modes than `b`, or as many and a smaller capacity. */
 function isCloser(a: PersistentVolume, b: PersistentVolume): boolean {
   const modes = (a.spec.accessModes?.length ?? 0) - (b.spec.accessModes?.length ?? 0);
   return (

@@ -41,7 +41,7 @@ export async function claimObjects<Owner extends KubernetesObject, Dependent ext
     }
     if (owner.metadata.deletionTimestamp || candidate.metadata.deletionTimestamp || !matches(candidate)) continue;
     if (owner.metadata.namespace && owner.metadata.namespace !== candidate.metadata.namespace) continue;
-    checked ??= mayAdopt(options);
+    checked ??= checkMayAdopt(options);
     await checked;
     const adopted = await adopt(options, candidate);
     if (adopted) claimed.push(adopted);
@@ -49,7 +49,7 @@ export async function claimObjects<Owner extends KubernetesObject, Dependent ext
   return claimed;
 }
 
-async function mayAdopt<O extends KubernetesObject, D extends KubernetesObject>(
+async function checkMayAdopt<O extends KubernetesObject, D extends KubernetesObject>(
   options: ClaimOptions<O, D>,
 ): Promise<void> {
   const { client, owner, ownerResource, trace } = options;
@@ -72,8 +72,8 @@ async function adopt<O extends KubernetesObject, D extends KubernetesObject>(
   const { client, owner, ownerResource, dependentResource, finalizer, trace } = options;
   const ownerReferences = [...(dependent.metadata.ownerReferences ?? []), newControllerRef(owner, ownerResource)];
   const { uid, resourceVersion, finalizers = [] } = dependent.metadata;
-  const held = finalizer === undefined ? {} : { finalizers: [...new Set([...finalizers, finalizer])] };
-  const patch = { metadata: { uid, resourceVersion, ownerReferences, ...held } };
+  const withFinalizer = finalizer === undefined ? {} : { finalizers: [...new Set([...finalizers, finalizer])] };
+  const patch = { metadata: { uid, resourceVersion, ownerReferences, ...withFinalizer } };
   return await client
     .patch(dependentResource, dependent.metadata, 'application/merge-patch+json', patch, { trace })
     .catch(ignoreNotFound);
@@ -84,10 +84,15 @@ async function release<O extends KubernetesObject, D extends KubernetesObject>(
   dependent: D,
 ): Promise<void> {
   const { client, owner, dependentResource, finalizer, trace } = options;
-  const left = (dependent.metadata.ownerReferences ?? []).filter((reference) => reference.uid !== owner.metadata.uid);
+  const remaining = (dependent.metadata.ownerReferences ?? []).filter(
+    (reference) => reference.uid !== owner.metadata.uid,
+  );
   const { uid, resourceVersion, finalizers = [] } = dependent.metadata;
-  const free = finalizer === undefined ? {} : { finalizers: finalizers.filter((each) => each !== finalizer) };
-  const patch = { metadata: { uid, resourceVersion, ownerReferences: left.length > 0 ? left : null, ...free } };
+  const withoutFinalizer =
+    finalizer === undefined ? {} : { finalizers: finalizers.filter((each) => each !== finalizer) };
+  const patch = {
+    metadata: { uid, resourceVersion, ownerReferences: remaining.length > 0 ? remaining : null, ...withoutFinalizer },
+  };
   try {
     await client.patch(dependentResource, dependent.metadata, 'application/merge-patch+json', patch, { trace });
   } catch (error) {

@@ -47,7 +47,9 @@ export interface ReconcileResult {
 /** Reconciling fewer objects than this costs less than processing the triggering event. */
 const manyObjects = 50;
 const maxCooldownMs = 1000;
-const cooldownAfter = (objects = 0) => (objects < manyObjects ? 0 : Math.min(objects / 2, maxCooldownMs));
+const cooldownMsPerObject = 0.5;
+const cooldownAfter = (objects = 0) =>
+  objects < manyObjects ? 0 : Math.min(objects * cooldownMsPerObject, maxCooldownMs);
 
 // biome-ignore lint/suspicious/noConfusingVoidType: a reconcile that has nothing to say just returns
 export type Reconcile = (key: string, context: ReconcileContext) => Promise<ReconcileResult | void>;
@@ -80,12 +82,12 @@ export function newController(options: ControllerOptions): Controller {
     for (;;) {
       const item = await queue.get();
       if (!item || signal.aborted) return;
-      let reconciledAt: number | undefined;
+      let examinedObjects: number | undefined;
       try {
-        reconciledAt = await attempt(item.key, item.causes, signal);
+        examinedObjects = await attempt(item.key, item.causes, signal);
       } finally {
         // A traced cluster may be stepped with its clock paused, so a delay would never end.
-        queue.done(item.key, env.trace.wants('dequeue') ? 0 : cooldownAfter(reconciledAt));
+        queue.done(item.key, env.trace.wants('dequeue') ? 0 : cooldownAfter(examinedObjects));
       }
     }
   }
@@ -93,7 +95,8 @@ export function newController(options: ControllerOptions): Controller {
   /** Resolves with the number of objects examined, if known. */
   async function attempt(key: string, causes: Cause[], signal: AbortSignal): Promise<number | undefined> {
     const trace = env.trace.span();
-    const [queued, failures] = [queue.length, queue.numRequeues(key)];
+    const queued = queue.length;
+    const failures = queue.numRequeues(key);
     const taken = { controller: name, key, ...(queued > 0 && { queued }), ...(failures > 0 && { failures }) };
     const held = env.trace.gate({ gate: 'dequeue', context: trace, causes, detail: taken });
     if (held) await held;

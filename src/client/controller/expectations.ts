@@ -67,7 +67,9 @@ export class Expectations {
 
   /** The requeue delay in ms for a waiting owner. An object created and deleted between watches produces no event. */
   expiresIn(owner: KubernetesObject): number | undefined {
-    const setAt = this.satisfied(owner) ? undefined : this.#byKey.get(keyOf(owner))?.setAt;
+    if (this.satisfied(owner)) return undefined;
+    const setAt = this.#byKey.get(keyOf(owner))?.setAt;
+    // The extra millisecond puts the requeue after the expiry.
     return setAt === undefined ? undefined : setAt + expireAfterMs + 1 - monotonic(this.#clock);
   }
 

@@ -81,8 +81,10 @@ class LeaderElector {
         this.#record('startLeading', 'the lease was free, had run out or was still its own');
         return true;
       }
-      const [wait, left] = [jittered(env.random, retryPeriodMs, jitterFactor), this.#heldFor()];
-      await sleep(env.clock, left > 0 ? Math.min(wait, Math.ceil(left)) : wait, signal).catch(() => {});
+      const retryMs = jittered(env.random, retryPeriodMs, jitterFactor);
+      const untilExpiryMs = this.#heldFor();
+      const waitMs = untilExpiryMs > 0 ? Math.min(retryMs, Math.ceil(untilExpiryMs)) : retryMs;
+      await sleep(env.clock, waitMs, signal).catch(() => {});
     }
     return false;
   }
@@ -92,7 +94,8 @@ class LeaderElector {
     const { env, identity, leaseDurationMs } = this.#options;
     const { holderIdentity, leaseDurationSeconds } = this.#observed?.spec ?? {};
     if (!holderIdentity || holderIdentity === identity) return 0;
-    return this.#observedAt + (leaseDurationSeconds ?? leaseDurationMs / 1000) * 1000 - monotonic(env.clock);
+    const durationSeconds = leaseDurationSeconds ?? leaseDurationMs / 1000;
+    return this.#observedAt + durationSeconds * 1000 - monotonic(env.clock);
   }
 
   /** Renews until the renew deadline passes, another holder is observed or the signal aborts. */

@@ -40,6 +40,7 @@ const maxQueued = 1000;
 const finishMs = 6 * 60_000;
 const refreshMs = 30 * 60_000;
 const maxNote = 1024;
+const ellipsis = ' ...';
 
 /** Maintains its series until the signal aborts. `controller` is what `kubectl describe` shows under From. */
 export function newSeriesRecorder(
@@ -86,7 +87,9 @@ export function newSeriesRecorder(
       const { series, eventTime } = cached.event;
       const isFinished = Date.parse(series?.lastObservedTime ?? eventTime) < now - finishMs;
       if (isFinished) known.delete(key);
-      if (series && series.count > cached.count && (isFinished || cached.at < now - refreshMs)) write(cached);
+      const hasUnwrittenRepeats = series && series.count > cached.count;
+      const isRefreshDue = cached.at < now - refreshMs;
+      if (hasUnwrittenRepeats && (isFinished || isRefreshDue)) write(cached);
     }
   });
   signal.addEventListener('abort', cancel, { once: true });
@@ -97,7 +100,9 @@ export function newSeriesRecorder(
       const about = {
         regarding: referTo(regarding),
         ...(related && { related: referTo(related) }),
-        ...{ type, reason, action },
+        type,
+        reason,
+        action,
       };
       const key = JSON.stringify(about);
       const cached = known.get(key);
@@ -115,7 +120,7 @@ export function newSeriesRecorder(
         kind: 'Event',
         metadata: { name: `${name}.${stamp.toString(16)}`, namespace: namespace || 'default' },
         ...about,
-        note: note.length > maxNote ? `${note.slice(0, maxNote - 4)} ...` : note,
+        note: note.length > maxNote ? note.slice(0, maxNote - ellipsis.length) + ellipsis : note,
         eventTime: formatMicroTime(now),
         reportingController: controller,
         reportingInstance: `${controller}-${env.name}`,

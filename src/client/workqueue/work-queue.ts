@@ -23,6 +23,8 @@ export interface WorkQueueOptions {
 }
 
 const maxCauses = 32;
+/** Dequeued keys are dropped from the array once they exceed this number and fill more than half of it. */
+const compactionThreshold = 1024;
 
 export class WorkQueue {
   readonly #clock: Clock;
@@ -129,7 +131,7 @@ export class WorkQueue {
     const key = this.#order[this.#head];
     if (key === undefined) return undefined;
     this.#head++;
-    if (this.#head > 1024 && this.#head * 2 > this.#order.length) {
+    if (this.#head > compactionThreshold && this.#head * 2 > this.#order.length) {
       this.#order.splice(0, this.#head);
       this.#head = 0;
     }

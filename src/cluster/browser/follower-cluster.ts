@@ -22,6 +22,7 @@ import { channelName, readOnlyMessage, type SharedState } from './share-cluster.
 /** Timeout for the leader tab's responses. */
 const timeoutMs = 5000;
 const handOverTimeoutMs = 10_000;
+const retryDelayMs = 100;
 
 export class FollowerCluster implements Cluster {
   readonly config: ClusterConfig;
@@ -69,7 +70,12 @@ export class FollowerCluster implements Cluster {
         onStep: () => () => {},
         realDate: wallNow,
       },
-      now: () => time().now + (time().paused ? 0 : ((real.now() - time().at) * time().rate) / time().slowdown),
+      now() {
+        const { now, at, rate, paused, slowdown } = time();
+        if (paused) return now;
+        const realElapsed = real.now() - at;
+        return now + (realElapsed * rate) / slowdown;
+      },
       get rate() {
         return time().rate;
       },
@@ -116,7 +122,7 @@ export class FollowerCluster implements Cluster {
       } catch {
         // The leader tab closed, or this one is no longer visible.
       }
-      await sleep(this.#real, 100);
+      await sleep(this.#real, retryDelayMs);
     }
   }
 
@@ -149,7 +155,8 @@ export class FollowerCluster implements Cluster {
   async debugRaft(member: string, request: RaftRequest): Promise<RaftStatus | undefined> {
     const query = new URLSearchParams({ member, summarize: String(request.summarize ?? '') });
     const response = await this.fetch(`/drydock/raft?${query}`);
-    return (response.ok && ((await response.json()) as RaftStatus | null)) || undefined;
+    if (!response.ok) return undefined;
+    return ((await response.json()) as RaftStatus | null) || undefined;
   }
 
   async inspect(process: string): Promise<Json | undefined> {
@@ -195,7 +202,7 @@ export class FollowerCluster implements Cluster {
       link.close();
       // Callers that await a link keep waiting.
       if (connected) this.#link = this.#unconnected();
-      if (!this.#stopped) await sleep(this.#real, 100);
+      if (!this.#stopped) await sleep(this.#real, retryDelayMs);
     }
   }
 

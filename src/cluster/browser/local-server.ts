@@ -11,19 +11,19 @@ export const unknownRemoteKey = 4404;
 /** A key in this browser's storage. */
 export function storedKey(name: string) {
   /** In-memory fallback for when storage rejects the write. */
-  let unkept: string | null = null;
+  let unstoredKey: string | null = null;
   return {
     read(): string | null {
-      return attempt(() => unkept ?? localStorage.getItem(name)) ?? null;
+      return attempt(() => unstoredKey ?? localStorage.getItem(name)) ?? null;
     },
     write(key: string | undefined): void {
-      unkept = null;
+      unstoredKey = null;
       try {
         if (key === undefined) localStorage.removeItem(name);
         else localStorage.setItem(name, key);
       } catch {
         // storage is blocked or full: the key lasts as long as the page
-        unkept = key ?? null;
+        unstoredKey = key ?? null;
       }
     },
   };

@@ -47,7 +47,7 @@ export function nodePoolOf(cluster: Changeable, keep: (config: ClusterConfig) =>
     return workers.length >= limits.nodes ? `The limit is ${limits.nodes} nodes` : whyNotIn(rack);
   }
 
-  function demand(change: 'add' | 'remove', rack?: string): void {
+  function checkAllowed(change: 'add' | 'remove', rack?: string): void {
     const why = whyNot(change, rack);
     if (why) throw new Error(why);
   }
@@ -55,7 +55,7 @@ export function nodePoolOf(cluster: Changeable, keep: (config: ClusterConfig) =>
   return {
     whyNot,
     add({ resources, rack = racksWithCapacity()[0] } = {}) {
-      demand('add', rack);
+      checkAllowed('add', rack);
       const errors: string[] = [];
       const offered = readResources(resources, 'resources', errors);
       if (errors.length > 0) throw new Error(errors.join('; '));
@@ -64,10 +64,10 @@ export function nodePoolOf(cluster: Changeable, keep: (config: ClusterConfig) =>
       return last();
     },
     async remove() {
-      demand('remove');
+      checkAllowed('remove');
       const name = last();
       leaving = name;
-      // first, or its kubelet would register again
+      // The node is killed before its Node is deleted, or its kubelet would register it again.
       cluster.faults.kill(name);
       try {
         const response = await cluster.fetch(apiPath`/api/v1/nodes/${name}`, { method: 'DELETE' });

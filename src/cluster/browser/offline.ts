@@ -39,7 +39,7 @@ export async function registerServiceWorker(cluster: Cluster, base: string, node
 async function register(url: string): Promise<ServiceWorkerRegistration> {
   const attempt = async () => {
     const registration = await navigator.serviceWorker.register(url);
-    // browsers look for a newer one when they like, and not while the old one has work
+    // Browsers check for a newer service worker at times of their own choosing, and not while the old one is busy.
     if (registration.active) await registration.update();
     return registration;
   };
@@ -59,12 +59,13 @@ async function isInstalled({ installing }: ServiceWorkerRegistration): Promise<b
 }
 
 /**
- * Plain sites share a cache, in which earlier releases also delete the files of other sites, so a course has its own.
- * `former` has this site's files if it has replaced one of the other kind.
+ * Sites without a course share one cache. A course has its own, because earlier releases delete other sites' files from
+ * the shared one. `former` is the other cache, which has this site's files if the site has gained or lost a course.
  */
 function cacheNames(base: string): { own: string; former: string } {
-  const [plain, course] = ['drydock nodes', `drydock nodes ${base}`];
-  return ownSiteKey ? { own: course, former: plain } : { own: plain, former: course };
+  const shared = 'drydock nodes';
+  const course = `drydock nodes ${base}`;
+  return ownSiteKey ? { own: course, former: shared } : { own: shared, former: course };
 }
 
 /** Deletes this site's files, which are directly in node/ and images/. Deeper ones belong to a site below it. */
@@ -85,11 +86,12 @@ async function keepNodeImage(base: string, installed: Promise<boolean>): Promise
   const { own, former } = cacheNames(base);
   const cache = await caches.open(own);
   const address = (path: string) => new URL(path, base).href;
-  const [manifest, index] = ['node/manifest.json', 'images/index.json'].map(address) as [string, string];
+  const manifestUrl = address('node/manifest.json');
+  const indexUrl = address('images/index.json');
   const fetchFile = fetchFrom(base);
-  const described = await downloadManifest(fetchFile);
-  if (!described) throw new Error('the site has no node image');
-  const { files } = described;
+  const manifest = await downloadManifest(fetchFile);
+  if (!manifest) throw new Error('the site has no node image');
+  const { files } = manifest;
   const wanted = Object.values(files).map((file) => address(fileOf(file)));
   const total = Object.values(files).reduce((sum, { size }) => sum + size, 0);
   let done = 0;
@@ -106,9 +108,9 @@ async function keepNodeImage(base: string, installed: Promise<boolean>): Promise
   reportDownload({ node: 1 });
   // the previous release may be unable to read this image
   if (!(await installed)) return;
-  const images = await downloadCurrentJson(index).catch(wrapError('images/index.json'));
-  await cache.put(manifest, Response.json(described));
-  await cache.put(index, Response.json(images));
-  await evict(own, base, [manifest, index, ...wanted]);
+  const images = await downloadCurrentJson(indexUrl).catch(wrapError('images/index.json'));
+  await cache.put(manifestUrl, Response.json(manifest));
+  await cache.put(indexUrl, Response.json(images));
+  await evict(own, base, [manifestUrl, indexUrl, ...wanted]);
   await evict(former, base);
 }

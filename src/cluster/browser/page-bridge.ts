@@ -26,12 +26,13 @@ const ownKey = storedKey(keyName);
 /** Identifies this browser's cluster to Docker Engines and external etcds. */
 const ownCluster = storedKey('drydock/docker/cluster');
 /** WebSocket close codes, sent by the server or this page. */
-const codes = { unknownKey, replaced: 4409, cutOff: 4410 };
+const codes = { normal: 1000, unknownKey, replaced: 4409, cutOff: 4410 };
 /** How long a client counts as active after a request, in ms. */
-const presence = 600_000;
+const clientIdleTimeout = 600_000;
 /** On requests of pods on Docker hosts. */
 const fromPod = 'x-drydock-from-pod';
-const maxBackoff = 30_000;
+const minBackoffMs = 1000;
+const maxBackoffMs = 30_000;
 /** Interval between retries of unreachable hosts, in ms. */
 const retryInterval = 30_000;
 
@@ -91,7 +92,7 @@ export class PageBridge implements ClusterBridge {
   readonly #change: BridgedCluster;
   readonly #ending = new AbortController();
   #socket: WebSocket | undefined;
-  #leaves: Cancel = () => {};
+  #cancelIdleTimeout: Cancel = () => {};
   #backoff = 0;
   /** Only the last node can be removed, so none may be added meanwhile. */
   #removing = false;
@@ -107,13 +108,13 @@ export class PageBridge implements ClusterBridge {
     addEventListener('storage', (event) => (event as StorageEvent).key === keyName && newKey(), { signal });
     signal.addEventListener(
       'abort',
-      every(clock, retryInterval, () => this.open && this.#wake()),
+      every(clock, retryInterval, () => this.open && this.#retryExternal()),
     );
     if (isLessonSandbox(currentSandbox)) void this.#connectUnlessInUse();
     else this.#connect();
   }
 
-  /** Pods on Docker hosts reach their API server over the connection, so a look at a lesson must not take it. */
+  /** Pods on Docker hosts reach their API server over the connection, so opening a lesson must not take it over. */
   async #connectUnlessInUse(): Promise<void> {
     this.replaced = ownKey.read() !== null && (await runsDockerHostsElsewhere());
     this.#connect();
@@ -182,18 +183,20 @@ export class PageBridge implements ClusterBridge {
   }
 
   /** Retries unreachable Docker hosts and the external etcd. */
-  #wake(): void {
+  #retryExternal(): void {
     const { config } = this.#cluster;
     const hosts = workerNodes(config).filter(({ runtime }) => runtime === 'docker');
-    for (const { name, role, state } of this.#cluster.processes())
-      if (state === 'failed' && ((config.etcd && role === 'etcd') || hosts.some((host) => host.name === name)))
-        this.#change.retry(name);
+    for (const { name, role, state } of this.#cluster.processes()) {
+      const isExternalEtcd = config.etcd && role === 'etcd';
+      const isDockerHost = hosts.some((host) => host.name === name);
+      if (state === 'failed' && (isExternalEtcd || isDockerHost)) this.#change.retry(name);
+    }
   }
 
   end(): void {
     this.#ending.abort();
-    this.#leaves();
-    this.#socket?.close(1000);
+    this.#cancelIdleTimeout();
+    this.#socket?.close(codes.normal);
   }
 
   #connect(): void {
@@ -201,18 +204,18 @@ export class PageBridge implements ClusterBridge {
     if (this.#socket || this.replaced || key === null || this.#ending.signal.aborted) return;
     const socket = connectToServer(key);
     this.#socket = socket;
-    const over = ({ code }: { code: number }) => this.#closed(code);
-    socket.onclose = over;
+    const onClose = ({ code }: { code: number }) => this.#closed(code);
+    socket.onclose = onClose;
     // The server's only text message accepts the key and lists the allowed Docker Engines. Requests follow.
     socket.onmessage = ({ data }) => {
       const link = new SocketLink(socket as unknown as ConstructorParameters<typeof SocketLink>[0]);
       new HttpServerLink(link, (request) => this.#handleRequest(request));
-      socket.addEventListener('close', over);
+      socket.addEventListener('close', onClose);
       this.#backoff = 0;
       this.open = true;
       this.#engines = (JSON.parse(data) as { docker: string[] }).docker;
       this.#notify();
-      this.#wake();
+      this.#retryExternal();
     };
   }
 
@@ -225,7 +228,7 @@ export class PageBridge implements ClusterBridge {
     if (code === codes.unknownKey) ownKey.write(undefined);
     if (this.replaced || this.#ending.signal.aborted) return;
     // The server may be restarting, or gone permanently.
-    this.#backoff = Math.min(maxBackoff, this.#backoff * 2 + 1000);
+    this.#backoff = Math.min(maxBackoffMs, this.#backoff * 2 + minBackoffMs);
     sleep(this.#clock, this.#backoff, this.#ending.signal).then(
       () => this.#connect(),
       () => {},
@@ -253,8 +256,8 @@ export class PageBridge implements ClusterBridge {
   #note(program: string): void {
     const before = this.#visitors.get(program);
     this.#visitors.set(program, { program, requests: (before?.requests ?? 0) + 1, last: this.#clock.now() });
-    this.#leaves();
-    this.#leaves = this.#clock.after(presence, () => {
+    this.#cancelIdleTimeout();
+    this.#cancelIdleTimeout = this.#clock.after(clientIdleTimeout, () => {
       this.#visitors.clear();
       this.#change.used(false);
       this.#notify();

@@ -37,7 +37,7 @@ import { startWorkerCluster, type WorkerCluster } from './worker-cluster.ts';
 export { acceptInvitations } from './page-bridge.ts';
 
 /** Rendering this many trace events produces enough garbage to be worth a collection. */
-const wastefulEvents = 500;
+const eventsPerGc = 500;
 
 export interface PageClusterOptions {
   config?: ClusterConfig;
@@ -104,7 +104,7 @@ async function follow(
 async function run(options: PageClusterOptions, lock: ClusterLock): Promise<Cluster> {
   try {
     if (unlistedIds().includes(currentSandbox.id)) throw new Error('This sandbox was deleted. Reload the page.');
-    // Another tab may have archived some before this one got the lock.
+    // Another tab may have archived some settings before this one got the lock.
     await loadSettings();
   } catch (error) {
     lock.release();
@@ -148,9 +148,9 @@ async function run(options: PageClusterOptions, lock: ClusterLock): Promise<Clus
   const ending = new AbortController();
   const { signal } = ending;
   let watchers = 0;
-  let visited = false;
-  const updateVisibility = () => cluster.clock.setHidden(document.hidden && watchers === 0 && !visited);
-  const keepHosts = () => {
+  let hasExternalClients = false;
+  const updateVisibility = () => cluster.clock.setHidden(document.hidden && watchers === 0 && !hasExternalClients);
+  const storeDockerHosts = () => {
     const engines = cluster.config.nodes.flatMap(({ engine }) => (engine ? [engine] : []));
     writeSetting(dockerHostsKey, JSON.stringify(engines));
   };
@@ -159,17 +159,17 @@ async function run(options: PageClusterOptions, lock: ClusterLock): Promise<Clus
     : new PageBridge(cluster, new ScaledClock(), {
         frontKey: cluster.frontKey,
         used(inUse) {
-          visited = inUse;
+          hasExternalClients = inUse;
           updateVisibility();
         },
         retry: (process) => cluster.retry(process),
         addNode(node) {
           cluster.addNode(node);
-          keepHosts();
+          storeDockerHosts();
         },
         removeNode() {
           cluster.removeNode();
-          keepHosts();
+          storeDockerHosts();
         },
       });
   if (bridge) cluster.bridge = bridge;
@@ -197,9 +197,11 @@ async function run(options: PageClusterOptions, lock: ClusterLock): Promise<Clus
   document.addEventListener('visibilitychange', updateVisibility, { signal });
   updateVisibility();
   void maintainSandboxes();
-  const noteWork = collectGarbageAfterWork(wastefulEvents);
+  const noteWork = collectGarbageAfterWork(eventsPerGc);
   cluster.trace.subscribe((events) => noteWork(events.length));
-  const nodeImage = image ? Promise.resolve() : wantsLinux ? adoptImageWhenBuilt(cluster, options.base) : undefined;
+  let nodeImage: Promise<void> | undefined;
+  if (image) nodeImage = Promise.resolve();
+  else if (wantsLinux) nodeImage = adoptImageWhenBuilt(cluster, options.base);
   if (import.meta.env.PROD)
     void import('./offline.ts').then(({ registerServiceWorker }) =>
       registerServiceWorker(cluster, options.base, nodeImage),
@@ -207,7 +209,7 @@ async function run(options: PageClusterOptions, lock: ClusterLock): Promise<Clus
   return cluster;
 }
 
-/** The sandbox's seed, at its first start. */
+/** Marks the sandbox's seed as used. Returns it only at the sandbox's first start. */
 function unusedSeed(): number | undefined {
   const stored: StoredSeed = storedSeed(readSetting) ?? { seed: randomInt(systemRandom, 2 ** 32) };
   writeSetting(seedKey, JSON.stringify({ ...stored, used: true }));

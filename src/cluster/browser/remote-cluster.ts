@@ -14,10 +14,11 @@ import { type ClusterConfig, defaultClusterConfig } from '../config/config.ts';
 import { connectToServer, redeemInvitation, storedKey, unknownRemoteKey } from './local-server.ts';
 
 const ownKey = storedKey('drydock/window');
-const notLetIn =
+const unauthorizedMessage =
   'This browser is not authorized, or drydock has restarted. Open the URL that drydock --kubeconfig=FILE prints in its terminal.';
-const gone = 'the local drydock server is not responding: is it still running?';
-const maxBackoff = 5000;
+const serverDownMessage = 'the local drydock server is not responding: is it still running?';
+const minBackoffMs = 500;
+const maxBackoffMs = 5000;
 
 /** The cluster information that the server sends on accepting a page. */
 interface Welcome extends RemoteClusterInfo {
@@ -35,7 +36,8 @@ interface Connection {
 function connect(key: string): Promise<Connection> {
   return new Promise((resolve, reject) => {
     const socket = connectToServer(key);
-    socket.onclose = ({ code }) => reject(new Error(code === unknownRemoteKey ? notLetIn : gone));
+    socket.onclose = ({ code }) =>
+      reject(new Error(code === unknownRemoteKey ? unauthorizedMessage : serverDownMessage));
     socket.onmessage = ({ data }) => {
       const welcome = JSON.parse(String(data)) as Welcome;
       const link = new HttpClientLink(new SocketLink(socket as unknown as ConstructorParameters<typeof SocketLink>[0]));
@@ -54,7 +56,7 @@ export async function startRemoteCluster(): Promise<Cluster> {
   // Opening a new invitation in the same tab changes only the URL fragment.
   addEventListener('hashchange', () => void invited().then((key) => key !== undefined && location.reload()));
   const key = (await invited()) ?? ownKey.read();
-  if (key === null) throw new Error(notLetIn);
+  if (key === null) throw new Error(unauthorizedMessage);
   return new WindowCluster(await connect(key), key, new ScaledClock());
 }
 
@@ -78,13 +80,13 @@ class WindowCluster implements Cluster {
     setRouter: refuse,
     router: {},
   };
-  readonly #watch: Clock;
+  readonly #wallClock: Clock;
   readonly #key: string;
   #link: HttpClientLink | undefined;
-  #processFaults = gone;
+  #disconnectReason = serverDownMessage;
   #stopped = false;
 
-  constructor(connection: Connection, key: string, watch: Clock) {
+  constructor(connection: Connection, key: string, wallClock: Clock) {
     const { write, ...real } = connection.welcome;
     this.real = real;
     this.readOnly = !write;
@@ -95,7 +97,7 @@ class WindowCluster implements Cluster {
       controlPlane: { etcd: 0, apiServers: 0, controllerManagers: 0, schedulers: 0 },
     };
     this.clock = {
-      now: () => watch.now(),
+      now: () => wallClock.now(),
       rate: 1,
       paused: false,
       behind: 0,
@@ -104,7 +106,7 @@ class WindowCluster implements Cluster {
       fastForward: async () => refuse(),
       subscribe: () => () => {},
     };
-    this.#watch = watch;
+    this.#wallClock = wallClock;
     this.#key = key;
     void this.#hold(connection);
   }
@@ -112,7 +114,7 @@ class WindowCluster implements Cluster {
   fetch(path: string, init: RequestInit = {}): Promise<Response> {
     return this.#link
       ? this.#link.fetch(`http://cluster${path}`, init)
-      : Promise.reject(new TypeError(this.#processFaults));
+      : Promise.reject(new TypeError(this.#disconnectReason));
   }
 
   processes(): readonly [] {
@@ -143,16 +145,18 @@ class WindowCluster implements Cluster {
   /** Uses a connection until it ends, and then the next one. */
   async #hold(first: Connection): Promise<void> {
     let connection: Connection | undefined = first;
-    for (let rest = 500; !this.#stopped; rest = Math.min(maxBackoff, rest * 2)) {
+    let backoffMs = minBackoffMs;
+    while (!this.#stopped) {
       if (connection) {
-        rest = 500;
+        backoffMs = minBackoffMs;
         this.#link = connection.link;
         await connection.ended;
         this.#link = undefined;
       }
-      await sleep(this.#watch, rest);
+      await sleep(this.#wallClock, backoffMs);
+      backoffMs = Math.min(maxBackoffMs, backoffMs * 2);
       connection = await connect(this.#key).catch((error: Error) => {
-        this.#processFaults = error.message;
+        this.#disconnectReason = error.message;
         return undefined;
       });
     }

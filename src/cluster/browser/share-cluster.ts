@@ -70,13 +70,16 @@ export function shareCluster(cluster: Cluster, { watched, handOver }: Sharing): 
   });
 }
 
+/** How many trace events a new follower gets. */
+const maxInitialEvents = 2000;
+
 function watchState(cluster: Cluster, emit: (state: SharedState) => void): () => void {
   const { clock } = cluster;
   const time = () => {
     const { rate, paused, behind, slowdown, slowedAt } = clock;
     return { now: clock.now(), clock: { rate, paused, behind, slowdown, slowedAt } };
   };
-  emit({ events: cluster.trace.events({}, 2000), ...time(), steps: clock.timeSync?.steps });
+  emit({ events: cluster.trace.events({}, maxInitialEvents), ...time(), steps: clock.timeSync?.steps });
   const ends = [
     cluster.onProcesses((processes) => emit({ processes })),
     cluster.trace.subscribe((events) => emit({ events, ...time() })),

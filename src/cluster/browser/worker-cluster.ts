@@ -36,7 +36,7 @@ import type { WorkerProcess } from './worker-process.ts';
 interface Instance {
   worker: Worker;
   remote: Comlink.Remote<WorkerProcess>;
-  /** Taken from `remote` once: each taking makes a proxy, which Comlink keeps track of. */
+  /** Read from `remote` once, because each property access creates a proxy that Comlink keeps track of. */
   inspect: WorkerProcess['inspect'];
   debugRaft: WorkerProcess['debugRaft'];
   /** The thread of a node's emulator. */
@@ -46,6 +46,7 @@ interface Instance {
 const apiServerHost = new URL(apiServerUrl).host;
 /** The longest that nodes wait with `controlPlaneFirst`, in dilated ms. */
 const maxNodeDelay = 3000;
+const gracefulStopTimeoutMs = 2000;
 
 /** Starts every process of a cluster at once; they find each other. */
 export function startWorkerCluster(config: ClusterConfig, options: WorkerClusterOptions = {}): WorkerCluster {
@@ -102,7 +103,9 @@ export class WorkerCluster extends BaseCluster<Instance> implements Cluster {
       this.plan,
     );
     this.fetch = (path, init) => {
-      if (!['GET', 'HEAD'].includes(init?.method ?? 'GET') && !/[?&]dryRun=All/.test(path)) this.onWrite();
+      const isRead = ['GET', 'HEAD'].includes(init?.method ?? 'GET');
+      const isDryRun = /[?&]dryRun=All/.test(path);
+      if (!isRead && !isDryRun) this.onWrite();
       return fetch(path, init);
     };
     this.fetchEtcd = fetchEtcd;
@@ -172,13 +175,8 @@ export class WorkerCluster extends BaseCluster<Instance> implements Cluster {
     this.#switchboard.setTrouble(name, {});
     for (const { a, b } of [...this.partitions.cuts]) if (a === name || b === name) this.partitions.set(a, b, false);
     const { nodes } = this.config;
-    this.plan.config = {
-      ...this.config,
-      nodes: nodes.toSpliced(
-        nodes.findLastIndex(({ role }) => role === 'worker'),
-        1,
-      ),
-    };
+    const lastWorker = nodes.findLastIndex(({ role }) => role === 'worker');
+    this.plan.config = { ...this.config, nodes: nodes.toSpliced(lastWorker, 1) };
     this.notify();
   }
 
@@ -194,17 +192,19 @@ export class WorkerCluster extends BaseCluster<Instance> implements Cluster {
 
   /** Restarts a failed process. Its status stays 'failed' until it reports progress. */
   retry(name: string): void {
-    if (this.entries.get(name)?.status.state === 'failed') this.start(name, true);
+    const quietly = true;
+    if (this.entries.get(name)?.status.state === 'failed') this.start(name, quietly);
   }
 
   /** Restarts as Linux nodes those that started hollow because the image was missing. */
   adoptAssets(assets: string): void {
     this.plan.assets = assets;
     for (const { status } of this.entries.values()) {
-      // they install what only Linux nodes have use for, as DNS
-      const installs = !this.config.kubeadm && status.role === 'kube-controller-manager' && status.state !== 'killed';
+      // Controller managers restart too, because they install the add-ons that need Linux nodes, such as DNS.
+      const installsAddons =
+        !this.config.kubeadm && status.role === 'kube-controller-manager' && status.state !== 'killed';
       const isHollow = status.role === 'node' && (status.runtime === 'hollow' || status.state === 'starting');
-      if (!installs && !isHollow) continue;
+      if (!installsAddons && !isHollow) continue;
       this.faults.kill(status.name);
       // The new process replaces its predecessor and keeps the Lease.
       this.#started.delete(status.name);
@@ -229,7 +229,7 @@ export class WorkerCluster extends BaseCluster<Instance> implements Cluster {
     const stops = [...this.entries.values()].map(async ({ instance, status }) => {
       if (status.state === 'running') await instance?.remote.stop().catch(() => {}); // halted below anyway
     });
-    const timeout = new Promise<void>((resolve) => this.clock.clock.after(2000, resolve));
+    const timeout = new Promise<void>((resolve) => this.clock.clock.after(gracefulStopTimeoutMs, resolve));
     await Promise.race([Promise.all(stops), timeout]);
     this.halt();
   }
@@ -272,9 +272,9 @@ export class WorkerCluster extends BaseCluster<Instance> implements Cluster {
     const workerInit = {
       ...this.#workerInit(name),
       processFaults: this.processFaults.get(name) ?? {},
-      // two API servers must not draw the same names; whichever scheduler leads decides alike
+      // Only a process's first start is seeded, because a restart would repeat generated names.
       ...(this.#seed !== undefined && !this.#started.has(name) && { seed: processSeed(this.#seed, name, role) }),
-      // elections of the store are about real disks and wires: they do not speed up
+      // etcd's election timeouts depend on real disk and network latency, so its clock is never sped up.
       ...(entry.status.role === 'etcd' ? { maxRate: 1 } : {}),
     };
     const progress = Comlink.proxy<Progress>((message, damage, report) => {
@@ -304,8 +304,8 @@ export class WorkerCluster extends BaseCluster<Instance> implements Cluster {
       if (role === 'node') await this.#nodesTurn;
       const supervisor = await this.supervisorFor(entry);
       const pki = entry.status.role === 'etcd' ? undefined : await this.#pki;
-      const isOutside = entry.status.role === 'node' || (entry.status.role === 'etcd' && this.config.etcd);
-      const localServer = isOutside ? this.#localServer?.() : undefined;
+      const mayUseLocalServer = entry.status.role === 'node' || (entry.status.role === 'etcd' && this.config.etcd);
+      const localServer = mayUseLocalServer ? this.#localServer?.() : undefined;
       const plan = {
         ...this.plan,
         launch,
@@ -356,7 +356,7 @@ export class WorkerCluster extends BaseCluster<Instance> implements Cluster {
     });
   }
 
-  /** Puts a process on the network and in the hands of the conductor; returns its line. */
+  /** Attaches a process to the network and to the conductor, and returns its control port. */
   #attach(name: string): MessagePort {
     const control = this.#switchboard.attach(name);
     this.conductor.attach(name, {

@@ -156,9 +156,12 @@ export interface WorkerNode extends NodeConfig, HollowNodesConfig {
   ip: string;
 }
 
+/** Nodes' addresses start this far into their subnet. */
+const firstNodeOffset = 2;
+
 function nodeIp(index: number): string {
-  const host = index + 2;
-  return `172.18.${host >> 8}.${host & 255}`;
+  const host = index + firstNodeOffset;
+  return `172.18.${Math.floor(host / 256)}.${host % 256}`;
 }
 
 const twoDigits = (number: number) => String(number).padStart(2, '0');
@@ -174,7 +177,7 @@ function placement({ racks }: ClusterConfig, node: NodeConfig, earlier: () => No
   if (!rack) return {};
   const index = earlier().filter((other) => other.rack === rack.name).length;
   return {
-    ip: addressText(subnetOf(rack.subnet).first + 2 + index),
+    ip: addressText(subnetOf(rack.subnet).first + firstNodeOffset + index),
     labels: { ...node.labels, [zoneLabel]: rack.zone },
   };
 }

@@ -2,6 +2,7 @@
 
 export type Fields = Record<string, unknown>;
 
+/** `known` lists the allowed keys. Undefined allows any key. */
 export function object(value: unknown, path: string, known: readonly string[] | undefined, errors: string[]): Fields {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) {
     errors.push(`${path || 'configuration'}: Invalid value: ${show(value)}: must be an object`);

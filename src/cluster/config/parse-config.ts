@@ -18,6 +18,10 @@ import { type Fields, object, oneOf, show, whole } from './fields.ts';
 import { nodeMemory, readResources } from './node-resources.ts';
 import { readRacks } from './parse-racks.ts';
 
+const clusterName = /^[a-z0-9]([-a-z0-9]{0,30}[a-z0-9])?$/;
+/** With a prefix length of 12 to 24. */
+const ipv4Cidr = /^(\d{1,3}\.){3}\d{1,3}\/(1[2-9]|2[0-4])$/;
+
 export type ParsedConfig = { config: ClusterConfig } | { errors: string[] };
 
 /**
@@ -65,7 +69,7 @@ function readConfig(value: unknown, errors: string[]): ClusterConfig {
     );
   }
   const name = fields['name'] ?? defaultClusterConfig.name;
-  if (typeof name !== 'string' || !/^[a-z0-9]([-a-z0-9]{0,30}[a-z0-9])?$/.test(name)) {
+  if (typeof name !== 'string' || !clusterName.test(name)) {
     errors.push(
       `name: Invalid value: ${show(name)}: must be 1 to 32 lower case letters, digits or '-', beginning and ending with a letter or digit`,
     );
@@ -190,7 +194,7 @@ function readNetworking(value: unknown, hasRacks: boolean, errors: string[]): Cl
   );
   const subnet = (key: 'podSubnet' | 'serviceSubnet') => {
     const given = fields[key] ?? defaults[key];
-    if (typeof given === 'string' && /^(\d{1,3}\.){3}\d{1,3}\/(1[2-9]|2[0-4])$/.test(given))
+    if (typeof given === 'string' && ipv4Cidr.test(given))
       if (given.split(/[./]/).every((part) => Number(part) <= 255)) return given;
     errors.push(
       `networking.${key}: Invalid value: ${show(given)}: must be an IPv4 network with a prefix of 12 to 24, such as ${defaults[key]}`,
@@ -221,7 +225,8 @@ function readAddons(
     errors.push(`${key}: Invalid value: ${show(list)}: must be a list`);
     return [];
   };
-  const [addons, disabledAddons] = [read('addons'), read('disabledAddons')];
+  const addons = read('addons');
+  const disabledAddons = read('disabledAddons');
   for (const { name } of withDependencies(addons))
     if (disabledAddons.includes(name)) errors.push(`disabledAddons: Invalid value: "${name}": addons requires it`);
   const values = Object.entries(object(fields['addonValues'] ?? {}, 'addonValues', addons, errors)).map(

@@ -13,10 +13,13 @@ export interface ClusterPki {
   kubeadm?: Record<'etcd' | 'frontProxy' | 'serviceAccount', KeyPairPem>;
 }
 
+/** The first IP address is that of the `kubernetes` Service: the subnet's address with a last byte of 1. */
 export const apiServerNames = ({ serviceSubnet }: { serviceSubnet: string }) => ({
   dnsNames: ['kubernetes', 'kubernetes.default', 'kubernetes.default.svc', 'kubernetes.default.svc.cluster.local'],
   ipAddresses: [serviceSubnet.replace(/\d+\/\d+$/, '1'), advertiseAddress.address],
 });
+
+const validityYears = 10;
 
 /** The certificates last as long as the CA, because nothing renews them. `now`: cluster ms. */
 export async function makePki(config: ClusterConfig, now: number): Promise<ClusterPki> {
@@ -25,7 +28,11 @@ export async function makePki(config: ClusterConfig, now: number): Promise<Clust
   const selfSigned = async (name: string) => pairOf(await openAuthority(now, undefined, name));
   const authority = await openAuthority(now);
   const { dnsNames, ipAddresses } = apiServerNames(config.networking);
-  const apiServer = await authority.issueServer([...dnsNames, 'localhost'], [...ipAddresses, '127.0.0.1'], 10);
+  const apiServer = await authority.issueServer(
+    [...dnsNames, 'localhost'],
+    [...ipAddresses, '127.0.0.1'],
+    validityYears,
+  );
   const kubeadm = config.kubeadm && {
     etcd: await selfSigned('etcd-ca'),
     frontProxy: await selfSigned('front-proxy-ca'),

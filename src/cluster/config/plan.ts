@@ -55,8 +55,9 @@ export interface LocalServer {
   cluster: string;
 }
 
-/** Nodes that may be added to a cluster that runs. */
+/** How many extra node credentials are generated, for nodes that are added while the cluster runs. */
 const spareNodes = 16;
+const tokenLength = 40;
 
 export const adminUser = 'kubernetes-admin';
 /** The user that installs add-ons. */
@@ -67,7 +68,7 @@ export const apiServerUrl = 'http://kube-apiserver:6443';
 
 /** Generates tokens for every component and the administrator, with upstream's users and groups. */
 export function makeCredentials(config: ClusterConfig, random: Random): Credential[] {
-  const credential = (user: string, ...groups: string[]) => ({ token: randomHex(random, 40), user, groups });
+  const credential = (user: string, ...groups: string[]) => ({ token: randomHex(random, tokenLength), user, groups });
   return [
     credential(adminUser, 'system:masters'),
     credential('system:kube-controller-manager'),

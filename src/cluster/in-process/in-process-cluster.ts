@@ -122,8 +122,10 @@ export class InProcessCluster extends BaseCluster<Instance> implements Cluster {
         this.#pki ??= withCrypto(() => makePki(this.config, this.clock.now()));
         this.plan.pki = await this.#pki;
       }
-      const log: ProcessHost['log'] =
-        launch && ((kind, message) => void (entry.instance === instance && this.log(name, kind, message)));
+      const logIfCurrent: ProcessHost['log'] = (kind, message) => {
+        if (entry.instance === instance) this.log(name, kind, message);
+      };
+      const log = launch && logIfCurrent;
       const plan = launch ? { ...this.plan, launch } : this.plan;
       instance.process = await this.starters[entry.status.role](env, plan, progress, { killed, supervisor, log });
     } catch (error) {

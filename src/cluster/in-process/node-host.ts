@@ -31,7 +31,8 @@ export function createNodeHost(events: HostEvents, openDisk: OpenDisk, tracing =
     timers: clock.clock,
     outside: network.for('outside'),
     up(name, role) {
-      const own = new ScaledClock(clock.setting, role === 'etcd' ? 1 : undefined, dilatedClock);
+      const maxRate = role === 'etcd' ? 1 : undefined;
+      const own = new ScaledClock(clock.setting, maxRate, dilatedClock);
       const kill = new AbortController();
       alive.set(name, { clock: own, faults: {}, kill });
       const disk = withDiskFullFault(openDisk(name), () => alive.get(name)?.faults.diskFull === true);
@@ -41,8 +42,12 @@ export function createNodeHost(events: HostEvents, openDisk: OpenDisk, tracing =
         blocks,
         disk: fence.guard(disk, kill.signal),
         sink: {
-          append: (record) => kill.signal.aborted || events.trace(record),
-          arrived: (id, record) => kill.signal.aborted || events.arrived(name, id, record),
+          append: (record) => {
+            if (!kill.signal.aborted) events.trace(record);
+          },
+          arrived: (id, record) => {
+            if (!kill.signal.aborted) events.arrived(name, id, record);
+          },
         },
       });
       return { env: tracing ? env : { ...env, trace: silentTrace() }, trace: env.trace, killed: kill.signal };

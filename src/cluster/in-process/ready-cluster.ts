@@ -8,6 +8,9 @@ import { type SimulatedCluster, startSimulatedCluster } from './in-process-clust
 
 /** In virtual ms. */
 const timeout = 60 * 60_000;
+const pollMs = 500;
+const addonInstallationMs = 30_000;
+const leaderElectionMs = 5000;
 
 async function listNodes(cluster: SimulatedCluster): Promise<Node[]> {
   const response = await cluster.fetch('/api/v1/nodes');
@@ -21,7 +24,7 @@ async function nodesReady(cluster: SimulatedCluster): Promise<void> {
     const nodes = await listNodes(cluster).catch(() => []);
     const expected = cluster.processes().filter(({ role }) => role === 'node').length;
     if (nodes.length > 0 && nodes.length === expected && nodes.every(isReady)) return;
-    await new Promise<void>((resolve) => cluster.simulation.after(500, resolve));
+    await new Promise<void>((resolve) => cluster.simulation.after(pollMs, resolve));
   }
 }
 
@@ -40,9 +43,8 @@ async function bootstrap(config: ClusterConfig): Promise<Bootstrapped> {
   const { simulation } = cluster;
   try {
     await simulation.finish(nodesReady(cluster), timeout);
-    // until the add-ons are installed
-    await simulation.run(30_000);
-    // otherwise the next leaders would wait for these leases to expire
+    await simulation.run(addonInstallationMs);
+    // Deletes the Leases, or the next leaders would wait for them to expire.
     for (const { name, role } of cluster.processes())
       if (role === 'kube-controller-manager' || role === 'kube-scheduler') cluster.faults.kill(name);
     const leases = '/apis/coordination.k8s.io/v1/namespaces/kube-system/leases';
@@ -77,8 +79,7 @@ export async function onReadyCluster(
   });
   try {
     await cluster.simulation.finish(nodesReady(cluster), timeout);
-    // until leaders are elected
-    if (before) await cluster.simulation.run(5000);
+    if (before) await cluster.simulation.run(leaderElectionMs);
     await cluster.simulation.finish(work(cluster), timeout);
   } finally {
     await cluster.stop();

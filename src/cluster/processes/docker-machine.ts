@@ -52,6 +52,9 @@ const openingOf = ({ engine }: WorkerNode, nodeName: string, { pki }: ClusterPla
   ...pki?.apiServer,
 });
 
+const broadcastMac = [0xff, 0xff, 0xff, 0xff, 0xff, 0xff];
+const experimentalEtherType = [0x88, 0xb5];
+
 const macBytes = (ip: string) =>
   macAddress(ip)
     .split(':')
@@ -79,8 +82,8 @@ export async function openDockerMachine(env: Env, plan: ClusterPlan, node: Worke
     for await (const batch of chunksOf(body as ReadableStream<Uint8Array>)) ethernet.send(unpackFrames(batch));
   };
   carry().catch(() => {}); // the link to the host broke
-  // nodes that started before this one learn of it; the type is one for private use
-  ethernet.send([Uint8Array.of(...Array(6).fill(255), ...macBytes(node.ip), 0x88, 0xb5)]);
+  // An empty broadcast frame announces this node to those that started before it.
+  ethernet.send([Uint8Array.of(...broadcastMac, ...macBytes(node.ip), ...experimentalEtherType)]);
   return {
     kind: 'docker',
     ...remoteNode({ fetch, clock: new ScaledClock(), clusterClock: env.clock }),

@@ -39,22 +39,20 @@ export const etcdProcess =
       onMembership: (membership, at) => progress('', undefined, { membership, ...at }),
       ...settings?.etcd?.options,
     };
+    const loadStarter = () => loadModule(() => import('../static-control-plane/start-etcd.ts'));
     const member = dataDirectory
-      ? await (await loadModule(() => import('../static-control-plane/start-etcd.ts'))).startInDirectory(
-          start,
-          env,
-          config,
-          dataDirectory,
-        )
+      ? await (await loadStarter()).startInDirectory(start, env, config, dataDirectory)
       : await start(env, config);
     onKill(host, member.faults.kill);
-    // it stays in the state 'starting', and rejoins whenever a quorum appears
+    // A damaged member stays in the state 'starting' until there is a quorum that it can rejoin.
     if (isDamaged) await Promise.race([member.joined, member.failed]);
     return {
       inspect: () => ({ ...member.inspect() }) as unknown as Json,
       debugRaft: async (request) => (await member.raftDebugger()).handle(request),
       // Resuming releases held messages even if the Raft view fails to.
-      setPaused: (paused) => void (paused || member.server.peers.hold(false, false)),
+      setPaused: (paused) => {
+        if (!paused) member.server.peers.hold(false, false);
+      },
       failed: new Promise((resolve) =>
         member.failed.then((error) =>
           // A static pod's container exits and is restarted.

@@ -15,7 +15,7 @@ import { openServerConnection } from './server-connection.ts';
 /** The key of the ownership marker. */
 export const holderKey = 'drydock_holder';
 /** Retry interval while etcd is unreachable, in ms. */
-const pause = 2000;
+const retryIntervalMs = 2000;
 
 export const startExternalEtcd: StartProcess = async (env, plan, progress) => {
   const { external, holder } = plan.config.etcd as ExternalEtcd;
@@ -29,30 +29,30 @@ export const startExternalEtcd: StartProcess = async (env, plan, progress) => {
     link.fetch(endpoint + path, { method: 'POST', body: JSON.stringify(body), signal });
 
   /** The revision at which it was last seen to hold this sandbox. */
-  let seen = 0;
+  let verifiedRevision = 0;
   /** Returns etcd's error, or '' if it holds this sandbox. Rejects if it does not hold it. */
   const checkOwner = async (): Promise<string> => {
     const response = await post('/v3/kv/range', { key: btoa(holderKey) }).catch(async () =>
       Promise.reject(await closed),
     );
-    const problem = await response.text();
-    if (response.status >= 500) return problem || `${endpoint} returned status ${response.status}`;
-    if (!response.ok) throw new Error(`${endpoint} rejected the request: ${problem}`);
-    const { header, kvs = [] } = JSON.parse(problem) as { header: { revision: string }; kvs?: { value: string }[] };
-    seen = Number(header.revision);
+    const body = await response.text();
+    if (response.status >= 500) return body || `${endpoint} returned status ${response.status}`;
+    if (!response.ok) throw new Error(`${endpoint} rejected the request: ${body}`);
+    const { header, kvs = [] } = JSON.parse(body) as { header: { revision: string }; kvs?: { value: string }[] };
+    verifiedRevision = Number(header.revision);
     if (kvs[0] && atob(kvs[0].value) === holder) return '';
     throw new Error(`${endpoint} does not hold this sandbox any more`);
   };
 
-  /** Why requests are not being forwarded. */
+  /** Why requests are not being forwarded, or '' while they are. */
   let outage = '';
-  const wait = async (): Promise<void> => {
+  const waitUntilAvailable = async (): Promise<void> => {
     for (;;) {
       const problem = await checkOwner();
       if (problem === '') break;
       outage = problem;
       progress(problem);
-      await sleep(env.clock, pause);
+      await sleep(env.clock, retryIntervalMs);
     }
     if (outage) progress('');
     outage = '';
@@ -66,7 +66,7 @@ export const startExternalEtcd: StartProcess = async (env, plan, progress) => {
   const suspend = (why: string): void => {
     if (outage) return;
     outage = why;
-    wait().catch(fail);
+    waitUntilAvailable().catch(fail);
   };
   let watching = new AbortController();
   /** Watches the marker, since another page may adopt the data at any time. If the watch ends, it is checked again. */
@@ -74,7 +74,7 @@ export const startExternalEtcd: StartProcess = async (env, plan, progress) => {
     watching.abort();
     const own = new AbortController();
     watching = own;
-    const create_request = { key: btoa(holderKey), start_revision: String(seen + 1) };
+    const create_request = { key: btoa(holderKey), start_revision: String(verifiedRevision + 1) };
     let hasChanged = false;
     try {
       const { body } = await post('/v3/watch', { create_request }, own.signal);
@@ -85,10 +85,10 @@ export const startExternalEtcd: StartProcess = async (env, plan, progress) => {
     } catch {
       // etcd became unreachable.
     }
-    if (!hasChanged) await sleep(env.clock, pause, own.signal);
+    if (!hasChanged) await sleep(env.clock, retryIntervalMs, own.signal);
     if (!own.signal.aborted) suspend(`the data in ${endpoint} may have changed`);
   };
-  await wait();
+  await waitUntilAvailable();
 
   let compactRevision = 0;
   const server = env.network.serve(`${env.name}:2379`, async (request) => {
@@ -113,7 +113,7 @@ export const startExternalEtcd: StartProcess = async (env, plan, progress) => {
   return {
     failed: Promise.race([closed, lost]),
     async inspect(): Promise<Json> {
-      const { signal, cancel } = timeoutSignal(env.clock, pause);
+      const { signal, cancel } = timeoutSignal(env.clock, retryIntervalMs);
       const response = await post('/v3/maintenance/status', {}, signal).finally(cancel);
       if (!response.ok) return { endpoint, says: await response.text() };
       const { header, leader, raftTerm, raftIndex, version, dbSize } = await response.json();

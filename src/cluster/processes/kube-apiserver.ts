@@ -28,10 +28,11 @@ export const apiServerProcess =
       endpoints: [...members].map((name) => `http://${name}:2379`),
       fetch: env.network.fetch,
     };
-    // of each component the one that stands beside this server, as on a control-plane node
+    // The replica of a component that has this server's number, as on a control-plane node, or else the first.
     const colocated = (role: ProcessRole) =>
       named(role).find((name) => name.endsWith(env.name.replace('kube-apiserver', ''))) ?? `${role}-1`;
-    const random = settings ? { next: () => 0 } : env.random; // picks the first endpoint to try
+    // The client picks its initial endpoint with `random`. A static pod's server always starts with the first one.
+    const random = settings ? { next: () => 0 } : env.random;
     let etcd = createEtcdClient({ endpoints, fetch, clock: env.clock, random });
     if (settings?.encryption) {
       const { encryptingClient } = await loadModule(() => import('../../apiserver/encryption/client.ts'));

@@ -20,15 +20,18 @@ import { emulationSetting } from './emulation-setting.ts';
 import { hollowMachine, type Machine, type MachineConfig, nodeProcess } from './node.ts';
 import { staticPodOnly } from './process.ts';
 
+const certificateValidityYears = 10;
+const announceIntervalMs = 10_000;
+
 export const startLinuxNode = nodeProcess(async (env, plan, node, progress, { openEmulator }) => {
   if (node.runtime === 'docker') return (await import('./docker-machine.ts')).openDockerMachine(env, plan, node);
   if (plan.assets === undefined || node.runtime === 'hollow') return hollowMachine(env, plan, node);
-  // its thread starts while the image is fetched
-  const computer = openEmulator?.();
+  // The emulator's thread starts while the image is fetched.
+  const emulatorPort = openEmulator?.();
   return linuxMachine(env, plan, node, {
     assets: plan.assets,
     progress,
-    ...(computer ? { createEmulator: remoteEmulator(() => computer), deferPages: true } : {}),
+    ...(emulatorPort ? { createEmulator: remoteEmulator(() => emulatorPort), deferPages: true } : {}),
     blobs: openIndexedDbDisk(imageDiskOf(plan.config.name)),
     bundledBlobs: openIndexedDbDisk((plan.sitePrefix ?? '') + layerDisk),
     packages: {
@@ -74,7 +77,7 @@ export async function linuxMachine(
     if (!spec || ipAddresses.includes(spec.clusterIP)) return pki.apiServer;
     const { openAuthority } = await import('../../controllers/certificates/authority.ts');
     const authority = await openAuthority(env.clock.now(), pki.authority);
-    return authority.issueServer(dnsNames, [...ipAddresses, spec.clusterIP], 10);
+    return authority.issueServer(dnsNames, [...ipAddresses, spec.clusterIP], certificateValidityYears);
   }
   const { pki } = plan;
   const { runtime, os, machine, ethernet, internals, capture } = await createV86Node(env, {
@@ -95,8 +98,8 @@ export async function linuxMachine(
     ...(node.memory ? { memory: node.memory } : {}),
   });
   ethernet.announce();
-  // a peer may have been cut off, or still starting
-  const endAnnouncing = every(env.clock, 10_000, () => ethernet.announce());
+  // The announcement is repeated, because a peer may have been cut off or still starting.
+  const endAnnouncing = every(env.clock, announceIntervalMs, () => ethernet.announce());
   return {
     runtime,
     os,

@@ -27,8 +27,10 @@ export function serveNodeConsole(
   return env.network.serve(`${env.name}:22`, async (request) => {
     const url = new URL(request.url);
     const [, route = '', call] = url.pathname.split('/');
-    if (request.method === 'POST' && route === 'sync')
-      return new Response(null, { status: !isPaused() && (await os.run(['sync'])).exitCode === 0 ? 204 : 503 });
+    if (request.method === 'POST' && route === 'sync') {
+      const isSynced = !isPaused() && (await os.run(['sync'])).exitCode === 0;
+      return new Response(null, { status: isSynced ? 204 : 503 });
+    }
     if (request.headers.get(consoleTokenHeader) !== tokenOf(plan, adminUser)) return failure(403, 'Permission denied');
     if (/^(shell|exec|files)$/.test(route)) await prepareFiles();
     if (route === 'shell' && request.body) return serveShell(os, request, request.body);
@@ -74,7 +76,7 @@ async function serveShell(os: NodeOs, request: Request, input: ReadableStream<Ui
         }
       }
     } catch {
-      // the page went away: so does the shell
+      // The page disconnected.
     }
     shell.kill();
   };

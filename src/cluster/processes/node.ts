@@ -42,6 +42,8 @@ export interface Machine {
 /** `programs` are hosted on this node only. */
 export type MachineConfig = WorkerNode & { programs?: Programs };
 
+const kubeadmMaxBackoffMs = 2000;
+
 /** A node process that runs on the machine returned by `openMachine`. */
 export function nodeProcess(
   openMachine: (
@@ -76,7 +78,12 @@ export function nodeProcess(
     const { runtime, os } = machine;
     if (controlPlane) await controlPlane.prepare(os);
     // Upstream's network agents are pods that start after `kubeadm init`. These wait for it, so they must retry often.
-    const agent = { server: apiServerUrl, nodeName: node.name, os, maxBackoffMs: plan.config.kubeadm && 2000 };
+    const agent = {
+      server: apiServerUrl,
+      nodeName: node.name,
+      os,
+      maxBackoffMs: plan.config.kubeadm && kubeadmMaxBackoffMs,
+    };
     const proxy =
       machine.proxy === false
         ? undefined
@@ -104,7 +111,7 @@ export function nodeProcess(
       ...(machine.kind === 'docker' ? {} : { imageMap: plan.config.imageMap }),
       ...machine.kubelet,
     });
-    // rules for packets need packets
+    // NetworkPolicies are packet filters, so their agent runs only on Linux nodes.
     const policies =
       machine.kind === 'linux' ? startNetworkPolicies(env, { ...agent, token: tokenOf(plan, policyUser) }) : undefined;
     let isPaused = false;

@@ -169,7 +169,8 @@ export class ControlPlaneNode {
       const text = decode(await files.read(path));
       if (Object.keys(componentImages).some((name) => text?.includes(`component: ${name}\n`))) await moveAside(path);
     }
-    await this.#writeFiles(true, moveAside);
+    const writesAll = true;
+    await this.#writeFiles(writesAll, moveAside);
     // Otherwise, a component that starts before the reboot would write the record again.
     this.#installed = Promise.resolve(undefined);
     for (const blob of [objectsBlob, installedBlob]) await this.#env.disk.delete(blob);
