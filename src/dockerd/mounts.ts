@@ -39,9 +39,10 @@ export class ContainerMounts {
   /** The terminal's connections, by the index of their mount, or by the key of a copy. */
   private readonly links = new Map<string, { mounted: Promise<void>; closed: AbortController }>();
   private readonly runReleases: Release[] = [];
+  /** Whether the container's files have been copied into its volumes, which is done only once. */
   private isFilled = false;
 
-  /** `directory` is the container's own on the node. */
+  /** `directory` is the container's directory on the node, which holds the mount points. */
   constructor(node: MountNode, mounts: MountOptions[] | undefined, directory: string) {
     this.node = node;
     this.mounts = mounts ?? [];
@@ -141,14 +142,15 @@ export class ContainerMounts {
     this.links.get(key)?.closed.abort();
   }
 
-  /** Makes the sources available on the node, and adds to `releases` what undoes that. */
+  /** Makes the sources available on the node, and adds the functions that release them to `releases`. */
   private async open(container: Container, releases: Release[]): Promise<void> {
     await Promise.all([...this.links.values()].map(({ mounted }) => mounted));
     for (const { source = '' } of this.mounts.filter(({ type }) => type === 'volume')) {
       releases.push(await this.node.volumes.mount(source));
       await this.node.agent.batch(['mkdir', `${volumeDirectory(source)}/_data`, '755']);
     }
-    const unfilled = this.runtimeMounts(({ type, noCopy }) => type === 'volume' && !noCopy && !this.isFilled);
+    const needsFilling = ({ type, noCopy }: MountOptions) => type === 'volume' && !noCopy && !this.isFilled;
+    const unfilled = this.runtimeMounts(needsFilling);
     if (unfilled.length > 0) await this.run(fillCommand(container, unfilled));
     this.isFilled = true;
   }

@@ -15,16 +15,29 @@ import { addressesOf, resolverAddress, serveNames } from './embedded-dns.ts';
 
 export const defaultGateway = '172.17.0.1';
 const defaultSubnet = '172.17.0.0/16';
-/** Docker's default pools, without 172.18.0.0/16, which the nodes use. */
+/**
+ * Docker's default pools, without 172.18.0.0/16, which the nodes use: 172.19.0.0/16 to 172.31.0.0/16, and then
+ * 192.168.0.0/20 to 192.168.240.0/20.
+ */
 const subnets = [
   ...Array.from({ length: 13 }, (_, i) => `172.${19 + i}.0.0/16`),
   ...Array.from({ length: 16 }, (_, i) => `192.168.${16 * i}.0/20`),
 ];
 
+/** A subnet's first address is its gateway. */
+const firstContainerHostNumber = 2;
+const bridgeMtu = '1500';
+const bridgeMacPrefix = '02:44';
+
+const validNetworkName = /^[a-zA-Z0-9][\w.-]{0,127}$/;
+/** The CIDR at the start of each line that `ip route` prints. */
+const routeDestinations = /^[\d.]+\/\d+/gm;
+
 /** A documentation address (RFC 5737): a lookup is rejected and recorded like any other egress. */
 export const dns = { servers: ['192.0.2.53'], searches: [], options: ['timeout:1', 'attempts:1'] };
 
 const bridgeOf = ({ name, id }: NetworkRecord) => (name === 'bridge' ? 'docker0' : `br-${shortId(id)}`);
+/** Appends the network's prefix length to an address: 172.19.0.2/16. */
 const withPrefix = (ip: string, { subnet }: NetworkRecord) => subnet.replace(/.*\//, `${ip}/`);
 
 function overlap(first: string, second: string): boolean {
@@ -95,13 +108,13 @@ export class DockerdNetworks {
     if (isPredefined(name) || name === 'default') {
       throw new Error(`operation is not permitted on predefined ${name} network`);
     }
-    if (!/^[a-zA-Z0-9][\w.-]{0,127}$/.test(name)) {
+    if (!validNetworkName.test(name)) {
       throw new Error(`invalid network name (${name}), only [a-zA-Z0-9][a-zA-Z0-9_.-] are allowed`);
     }
     if (this.all.some((each) => each.name === name)) throw new Error(`network with name ${name} already exists`);
 
     const { stdout } = await this.agent.run({ command: ['/bin/ip', '-4', 'route'] });
-    const routes = new TextDecoder().decode(stdout).match(/^[\d.]+\/\d+/gm) ?? [];
+    const routes = new TextDecoder().decode(stdout).match(routeDestinations) ?? [];
     const subnet = subnets.find((each) => !routes.some((route) => overlap(route, each)));
     if (!subnet) throw new Error('all predefined address pools have been fully subnetted');
     return this.addBridge({ ...this.describe(name, 'bridge', subnet), labels });
@@ -240,7 +253,7 @@ export class DockerdNetworks {
 
   private freeAddress({ name, gateway }: NetworkRecord): string {
     const used = [...this.members.keys()].map((record) => endpointOf(record, name)?.ip);
-    return firstFree(2, (n) => gateway.replace(/1$/, String(n)), used);
+    return firstFree(firstContainerHostNumber, (n) => gateway.replace(/1$/, String(n)), used);
   }
 
   private describe(name: string, driver: NetworkRecord['driver'], subnet = ''): NetworkRecord {
@@ -253,7 +266,7 @@ export class DockerdNetworks {
   private async addBridge(network: NetworkRecord): Promise<NetworkRecord> {
     const bridge = bridgeOf(network);
     await this.agent.batch([
-      ...['bridge', bridge, '1500', 'mac', bridge, macAddress(network.gateway, '02:44')],
+      ...['bridge', bridge, bridgeMtu, 'mac', bridge, macAddress(network.gateway, bridgeMacPrefix)],
       ...['address', bridge, withPrefix(network.gateway, network), 'link-up', bridge],
     ]);
     this.all.push(network);

@@ -60,6 +60,7 @@ async function build(daemon: Daemon, io: TaskIo): Promise<void> {
   const { input, stderr, signal } = io;
   const { env, images } = daemon;
   const request = await input(checkArchiveSize);
+  // The input is one line of JSON with the options, followed by the build context as an archive.
   const newline = request.indexOf(lineFeed);
   const options: BuildOptions = JSON.parse(new TextDecoder().decode(request.subarray(0, newline)));
   const { tags: names, output, quiet } = options;

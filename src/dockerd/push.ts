@@ -42,14 +42,15 @@ export async function login(registries: Registries, host: string, credentials: C
 
 const discard = (response: Response) => response.body?.cancel();
 
-/** Docker's wording for a registry's refusal, which the client words as containerd does. */
+const unexpectedStatusPrefix = /^unexpected status from \w+ request to \S+: /;
+const failedRequestPrefix = /^.*?failed to do request: /;
+
+/** Translates an error of the registry client, which uses containerd's wording, into Docker's wording. */
 function dockerMessage(error: unknown): string {
   const message = messageOf(error);
   if (message.includes('no basic auth credentials')) return 'no basic auth credentials';
   if (/401 Unauthorized|access denied/.test(message)) return 'unauthorized: authentication required';
-  return message
-    .replace(/^unexpected status from \w+ request to \S+: /, 'received unexpected HTTP status: ')
-    .replace(/^.*?failed to do request: /, '');
+  return message.replace(unexpectedStatusPrefix, 'received unexpected HTTP status: ').replace(failedRequestPrefix, '');
 }
 
 /** Rewords the error of a pull from a registry on localhost. Other errors end with advice, and are kept. */
@@ -63,7 +64,10 @@ export function pullFailure(name: string, error: unknown): unknown {
   return new Error(`Error response from daemon: ${reason}`);
 }
 
-/** Built layers are stored as plain archives. The media type of a loaded layer may not be true. */
+/**
+ * Compresses a layer unless it is compressed already. Built layers are stored uncompressed, and the media type of a
+ * loaded layer may be wrong, so the format is detected from the bytes.
+ */
 async function compressed(bytes: Bytes): Promise<{ bytes: Bytes; mediaType: string }> {
   if (isZstd(bytes)) return { bytes, mediaType: `${mediaTypes.layer}+zstd` };
   const mediaType = `${mediaTypes.layer}+gzip`;

@@ -14,7 +14,7 @@ export interface TaskIo {
   signal: AbortSignal;
 }
 
-const chunkSize = 256 << 10;
+const chunkBytes = 256 * 1024;
 
 /** Copies each chunk, because posting a view to a worker would clone its whole buffer. */
 export async function writeChunks(
@@ -22,7 +22,7 @@ export async function writeChunks(
   data: string | Uint8Array,
 ): Promise<void> {
   const bytes = toBytes(data);
-  for (let at = 0; at < bytes.length; at += chunkSize) await writer.write(bytes.slice(at, at + chunkSize));
+  for (let at = 0; at < bytes.length; at += chunkBytes) await writer.write(bytes.slice(at, at + chunkBytes));
 }
 
 /** If `work` rejects, the process prints the message and exits with 1. */

@@ -16,9 +16,10 @@ type StoredVolume = VolumeRecord & { id: string };
 const listDisk = 'docker-volumes';
 /** The list's disk starts with the length of its JSON, as a little-endian integer. */
 const headerSize = 4;
-const maxListSize = 1 << 20;
-const capacity = 4 * 2 ** 30;
-const isValidName = (name: unknown) => typeof name === 'string' && /^[a-zA-Z0-9][\w.-]{1,254}$/.test(name);
+const maxListBytes = 2 ** 20;
+const volumeCapacityBytes = 4 * 2 ** 30;
+const volumeNamePattern = /^[a-zA-Z0-9][\w.-]{1,254}$/;
+const isValidName = (name: unknown) => typeof name === 'string' && volumeNamePattern.test(name);
 const diskOf = ({ id }: StoredVolume) => `docker-volume-${id}`;
 
 function parseList(bytes: Uint8Array): StoredVolume[] {
@@ -64,18 +65,18 @@ export class DockerdVolumes {
     return this.withList(async (volumes, save) => {
       const volume = volumes.find((each) => each.name === name);
       if (!volume) throw new Error(`get ${name}: no such volume`);
-      // The data goes first, which makes room for the list if storage is full.
+      // The data is deleted first, which makes room for the list if storage is full.
       await this.env.blocks.delete(diskOf(volume));
       await save(volumes.filter((each) => each !== volume));
     });
   }
 
-  /** Mounts the volume at its `volumeDirectory`, until the result is called. */
+  /** Mounts the volume at its `volumeDirectory`, until the returned function is called. */
   async mount(name: string): Promise<() => Promise<void>> {
     const disk = diskOf(await this.create(name));
     const userCount = () => this.users.get(disk) ?? 0;
     await this.changes.run(async () => {
-      await this.os.stageDisk({ name: disk, bytes: capacity, block: false, path: volumeDirectory(name) });
+      await this.os.stageDisk({ name: disk, bytes: volumeCapacityBytes, block: false, path: volumeDirectory(name) });
       this.users.set(disk, userCount() + 1);
     });
 
@@ -92,18 +93,18 @@ export class DockerdVolumes {
       const device = await this.env.blocks.open(listDisk);
       const save = async (volumes: StoredVolume[]) => {
         const list = encodeJson({ format: 1, volumes });
-        if (list.length > maxListSize) throw new Error('there are too many volumes or labels: remove some');
+        if (list.length > maxListBytes) throw new Error('there are too many volumes or labels: remove some');
         await device.write(0, concat([wordBytes([list.length]), list]));
         await device.flush();
       };
 
       try {
         const header = await device.read(0, headerSize);
-        const size = Math.min(new DataView(header.buffer).getUint32(0, true), maxListSize);
+        const size = Math.min(new DataView(header.buffer).getUint32(0, true), maxListBytes);
         const volumes = size > 0 ? parseList(await device.read(headerSize, size)) : [];
         return await work(volumes, save);
       } finally {
-        await device.close().catch(() => {}); // a change has been flushed or reported
+        await device.close().catch(() => {}); // `save` has already flushed any change, or thrown
       }
     });
   }

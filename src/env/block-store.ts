@@ -46,6 +46,12 @@ const maxDirtyChunks = 1024;
 /** How many written chunks are cached. A file system repeatedly changes parts of the same few. */
 const maxCachedChunks = 512;
 
+/**
+ * Applies part of a change to one chunk. `copyChunk` returns a writable copy of the chunk, and `at` is the offset in
+ * it. `from` and `to` are offsets in the change. Returns the new chunk, or undefined if it is all zeros.
+ */
+type ChunkChange = (copyChunk: () => Uint8Array, at: number, from: number, to: number) => Uint8Array | undefined;
+
 /** A device backed by chunks. Writes are buffered until they are flushed. */
 export class ChunkedDevice implements BlockDevice {
   readonly #chunks: Chunks;
@@ -78,16 +84,16 @@ export class ChunkedDevice implements BlockDevice {
   }
 
   write(offset: number, data: Uint8Array): Promise<void> {
-    return this.#change(offset, data.length, (piece, at, from, to) => {
-      const chunk = piece();
+    return this.#change(offset, data.length, (copyChunk, at, from, to) => {
+      const chunk = copyChunk();
       chunk.set(data.subarray(from, to), at);
       return chunk;
     });
   }
 
   discard(offset: number, length: number): Promise<void> {
-    return this.#change(offset, length, (piece, at, from, to) =>
-      to - from === chunkSize ? undefined : piece().fill(0, at, at + to - from),
+    return this.#change(offset, length, (copyChunk, at, from, to) =>
+      to - from === chunkSize ? undefined : copyChunk().fill(0, at, at + to - from),
     );
   }
 
@@ -104,15 +110,8 @@ export class ChunkedDevice implements BlockDevice {
     }
   }
 
-  /**
-   * For each affected chunk, `apply` gets a way to copy it, the offset in it and its part of the change, and returns
-   * the new chunk.
-   */
-  #change(
-    offset: number,
-    length: number,
-    apply: (piece: () => Uint8Array, at: number, from: number, to: number) => Uint8Array | undefined,
-  ): Promise<void> {
+  /** Calls `apply` for each chunk that the range overlaps, and marks the results as dirty. */
+  #change(offset: number, length: number, apply: ChunkChange): Promise<void> {
     return this.#writes.run(async () => {
       const [first, last] = span(offset, length);
       // Fully overwritten chunks need not be read.
@@ -125,8 +124,8 @@ export class ChunkedDevice implements BlockDevice {
       for (let number = first; number <= last; number++) {
         const from = Math.max(0, number * chunkSize - offset);
         const to = Math.min(length, (number + 1) * chunkSize - offset);
-        const piece = () => known.get(number)?.slice() ?? new Uint8Array(chunkSize);
-        const chunk = apply(piece, offset + from - number * chunkSize, from, to);
+        const copyChunk = () => known.get(number)?.slice() ?? new Uint8Array(chunkSize);
+        const chunk = apply(copyChunk, offset + from - number * chunkSize, from, to);
         this.#dirty.set(number, chunk && !isEmpty(chunk) ? chunk : undefined);
       }
       if (this.#dirty.size > maxDirtyChunks) await this.#commit();
@@ -136,21 +135,21 @@ export class ChunkedDevice implements BlockDevice {
   async #get(offset: number, length: number): Promise<Map<number, Uint8Array>> {
     const [first, last] = span(offset, length);
     const found = new Map<number, Uint8Array>();
-    const all = await this.#stored;
-    const stored: number[] = [];
-    const take = (number: number) => {
+    const stored = await this.#stored;
+    const toRead: number[] = [];
+    const findInMemory = (number: number) => {
       for (const layer of [this.#dirty, this.#committing, this.#cache]) {
         if (!layer.has(number)) continue;
         const chunk = layer.get(number);
         if (chunk) found.set(number, chunk);
         return;
       }
-      if (all.has(number)) stored.push(number);
+      if (stored.has(number)) toRead.push(number);
     };
-    for (let number = first; number <= last; number++) take(number);
-    if (stored.length === 0) return found;
-    const wanted = new Set(stored);
-    const read = await this.#chunks.read(stored[0] as number, stored.at(-1) as number);
+    for (let number = first; number <= last; number++) findInMemory(number);
+    if (toRead.length === 0) return found;
+    const wanted = new Set(toRead);
+    const read = await this.#chunks.read(toRead[0] as number, toRead.at(-1) as number);
     for (const [number, chunk] of read) if (wanted.has(number)) found.set(number, chunk);
     return found;
   }

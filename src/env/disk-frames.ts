@@ -6,6 +6,10 @@
 import { checksum, isIntact } from '../lib/encoding/checksum.ts';
 import type { LogRecord } from './disk.ts';
 
+/** Offsets in a frame. The checksum covers everything from the kind on. */
+const checksumOffset = 4;
+const kindOffset = 8;
+const indexOffset = 9;
 const headSize = 17;
 /** The smallest unit that a disk writes atomically. */
 const sectorSize = 512;
@@ -19,10 +23,10 @@ export function frameOf({ kind, index, data }: Frame): Uint8Array {
   const frame = new Uint8Array(headSize + data.length);
   const view = new DataView(frame.buffer);
   view.setUint32(0, data.length);
-  view.setUint8(8, kind);
-  view.setFloat64(9, index);
+  view.setUint8(kindOffset, kind);
+  view.setFloat64(indexOffset, index);
   frame.set(data, headSize);
-  view.setUint32(4, checksum(frame.subarray(8)));
+  view.setUint32(checksumOffset, checksum(frame.subarray(kindOffset)));
   return frame;
 }
 
@@ -52,8 +56,8 @@ export function readFrames(bytes: Uint8Array): FrameScan {
       continue;
     }
     frames.push({
-      kind: view.getUint8(at + 8),
-      index: view.getFloat64(at + 9),
+      kind: view.getUint8(at + kindOffset),
+      index: view.getFloat64(at + indexOffset),
       data: bytes.subarray(at + headSize, end),
     });
     lastGood = at;
@@ -65,22 +69,24 @@ export function readFrames(bytes: Uint8Array): FrameScan {
 
 function hasHeader(view: DataView, at: number): boolean {
   if (at + headSize > view.byteLength) return false;
-  const [kind, index] = [view.getUint8(at + 8), view.getFloat64(at + 9)];
-  return kind <= kinds.dropFrom && Number.isSafeInteger(index) && index >= (kind === kinds.record ? 1 : 0);
+  const kind = view.getUint8(at + kindOffset);
+  const index = view.getFloat64(at + indexOffset);
+  const minIndex = kind === kinds.record ? 1 : 0;
+  return kind <= kinds.dropFrom && Number.isSafeInteger(index) && index >= minIndex;
 }
 
 /** The end of the frame at `at`, or undefined if it is incomplete or corrupt. */
 function frameEnd(view: DataView, at: number): number | undefined {
   const end = at + headSize + view.getUint32(at);
   if (end > view.byteLength) return undefined;
-  const checked = new Uint8Array(view.buffer, view.byteOffset + at + 8, end - at - 8);
-  return isIntact(checked, view.getUint32(at + 4)) ? end : undefined;
+  const checked = new Uint8Array(view.buffer, view.byteOffset + at + kindOffset, end - at - kindOffset);
+  return isIntact(checked, view.getUint32(at + checksumOffset)) ? end : undefined;
 }
 
 /** An interrupted append leaves a frame that is too short or has unwritten sectors. It never changes a byte. */
 function classifyTail(bytes: Uint8Array, view: DataView, at: number): FrameScan['rest'] {
   if (at + headSize > bytes.length) return 'torn';
-  const onlyLengthIsWrong = isIntact(bytes.subarray(at + 8), view.getUint32(at + 4));
+  const onlyLengthIsWrong = isIntact(bytes.subarray(at + kindOffset), view.getUint32(at + checksumOffset));
   if (onlyLengthIsWrong) return 'damaged';
   const end = at + headSize + view.getUint32(at);
   if (end === bytes.length) return hasUnwrittenSector(bytes, at) ? 'torn' : 'damaged';
@@ -90,7 +96,10 @@ function classifyTail(bytes: Uint8Array, view: DataView, at: number): FrameScan[
 
 function hasUnwrittenSector(bytes: Uint8Array, at: number): boolean {
   // a sector that ends within the length field may hold only its leading zeros
-  for (let end = Math.ceil((at + 4) / sectorSize) * sectorSize; end - sectorSize < bytes.length; end += sectorSize)
-    if (bytes.subarray(Math.max(at, end - sectorSize), end).every((byte) => byte === 0)) return true;
+  const firstSectorEnd = Math.ceil((at + checksumOffset) / sectorSize) * sectorSize;
+  for (let start = firstSectorEnd - sectorSize; start < bytes.length; start += sectorSize) {
+    const sector = bytes.subarray(Math.max(at, start), start + sectorSize);
+    if (sector.every((byte) => byte === 0)) return true;
+  }
   return false;
 }

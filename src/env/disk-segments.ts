@@ -77,6 +77,7 @@ function problemOf({ end, rest }: FrameScan, size: number, isLast: boolean, mark
   // Appends are sequential, so only the last frame can be torn.
   if (rest === 'damaged' || (rest !== 'none' && !isLast)) return damaged;
   if (!mark) return rest === 'ambiguous' ? damaged : undefined;
+  // Everything up to the watermark was durable, so it must be intact.
   if (size >= mark.end) return end < mark.end ? damaged : undefined;
   return end < mark.start ? `truncated at offset ${end}, expected ${mark.end} bytes` : undefined;
 }
@@ -101,34 +102,44 @@ class SegmentedLog implements Log {
   }
 
   async open(): Promise<void> {
-    const numbers = (await this.folder.list())
-      .filter((file) => file.startsWith(`${this.name}.`) && /^\d+$/.test(file.slice(this.name.length + 1)))
-      .map((file) => Number(file.slice(this.name.length + 1)))
-      .sort((a, b) => a - b);
+    const numbers = this.segmentNumbers(await this.folder.list());
     const mark = this.watermark?.read();
     const last = numbers.at(-1) ?? 0;
-    let damage: [segment: number, problem: string] | undefined;
+    let damage: { segment: number; problem: string } | undefined;
     let tail: Uint8Array = new Uint8Array();
     for (const number of numbers) {
-      const due = (this.segments.at(-1)?.number ?? number - 1) + 1;
-      if (number !== due) damage ??= [due, 'the file is missing'];
+      const previous = this.segments.at(-1);
+      const expected = previous ? previous.number + 1 : number;
+      if (number !== expected) damage ??= { segment: expected, problem: 'the file is missing' };
       const segment = await this.begin(number);
       const bytes = await (this.file as SegmentFile).readAll();
       const scan = readFrames(bytes);
       this.replay(scan.frames, segment);
-      const problem = problemOf(scan, bytes.length, number === last, mark?.segment === number ? mark : undefined);
-      if (problem) damage ??= [number, problem];
+      const markInSegment = mark?.segment === number ? mark : undefined;
+      const problem = problemOf(scan, bytes.length, number === last, markInSegment);
+      if (problem) damage ??= { segment: number, problem };
       tail = bytes.subarray(scan.end);
     }
-    if (mark && mark.segment > last) damage ??= [mark.segment, 'the file is missing'];
-    if (damage) throw new CorruptLogError(this.locate(damage[0]), damage[1], this.takeRecords());
+    if (mark && mark.segment > last) damage ??= { segment: mark.segment, problem: 'the file is missing' };
+    if (damage) throw new CorruptLogError(this.locate(damage.segment), damage.problem, this.takeRecords());
     if (last === 0) await this.begin(1);
     const size = (this.file as SegmentFile).size() - tail.length;
     if (mark?.segment === last && size < mark.end) this.watermark?.write({ segment: last, start: size, end: size });
-    if (tail.length > 0) await this.cut(last, size, tail);
+    if (tail.length > 0) await this.moveTornTail(last, size, tail);
   }
 
-  private async cut(segment: number, size: number, tail: Uint8Array): Promise<void> {
+  /** The numbers of this log's segments among `files`, in ascending order. */
+  private segmentNumbers(files: string[]): number[] {
+    const prefix = `${this.name}.`;
+    return files
+      .filter((file) => file.startsWith(prefix))
+      .map((file) => file.slice(prefix.length))
+      .filter((suffix) => /^\d+$/.test(suffix))
+      .map(Number)
+      .sort((a, b) => a - b);
+  }
+
+  private async moveTornTail(segment: number, size: number, tail: Uint8Array): Promise<void> {
     const torn = await this.folder.open(`${this.name}.torn`);
     try {
       await torn.append(tail);
@@ -170,6 +181,7 @@ class SegmentedLog implements Log {
   async read(): Promise<LogRecord[]> {
     await this.work.ended();
     if (this.records.length > 0 || this.next === 1) return this.takeRecords();
+    // The records found on open have been released, so scan the files again.
     this.segments = [];
     await this.file?.close();
     this.file = undefined;
@@ -197,7 +209,7 @@ class SegmentedLog implements Log {
   dropBefore(first: number): Promise<void> {
     this.records = [];
     return this.work.run(async () => {
-      await this.mark(kinds.dropBefore, first);
+      await this.writeMarker(kinds.dropBefore, first);
       while (this.segments.length > 1 && (this.segments[0] as Segment).last < first)
         await this.folder.remove((this.segments.shift() as Segment).name);
     });
@@ -205,7 +217,7 @@ class SegmentedLog implements Log {
 
   dropFrom(first: number): Promise<void> {
     this.records = [];
-    return this.work.run(() => this.mark(kinds.dropFrom, first));
+    return this.work.run(() => this.writeMarker(kinds.dropFrom, first));
   }
 
   close(): void {
@@ -216,7 +228,7 @@ class SegmentedLog implements Log {
     });
   }
 
-  private async mark(kind: number, index: number): Promise<void> {
+  private async writeMarker(kind: number, index: number): Promise<void> {
     const next = new Uint8Array(8);
     new DataView(next.buffer).setFloat64(0, this.next);
     await this.write(kind, index, next);

@@ -19,10 +19,12 @@ const maxRetryAfterMs = 15_000;
 /** Undefined if the failure is final. */
 function retryDelay(error: unknown, retries: number): number | undefined {
   const response = error instanceof DownloadError ? error.response : undefined;
+  // Only an overloaded host is worth waiting for. Any other failure is retried once, immediately.
   if (!response || !isTransient(response.status)) return retries === 0 ? 0 : undefined;
   const backoff = backoffMs[retries];
-  const retryAfter = 1000 * Number(response.headers.get('retry-after') ?? Number.NaN);
-  return backoff && (Number.isNaN(retryAfter) ? backoff : Math.min(retryAfter, maxRetryAfterMs));
+  if (backoff === undefined) return undefined;
+  const retryAfterMs = 1000 * Number(response.headers.get('retry-after') ?? Number.NaN);
+  return Number.isNaN(retryAfterMs) ? backoff : Math.min(retryAfterMs, maxRetryAfterMs);
 }
 
 /**

@@ -19,10 +19,12 @@ export class DownloadError extends Error {
 
 export const isTransient = (status: number): boolean => status === 408 || status === 429 || status >= 500;
 
+const htmlStart = /^\s*<(!doctype|!--|\?xml|html|head|body|meta|title|script|h1|div|p)/i;
+
 /** Many hosts respond to a missing file with a page and status 200. Others label every unknown type as HTML. */
 async function isWebPage(response: Response): Promise<boolean> {
   if (!response.headers.get('content-type')?.includes('html')) return false;
-  return /^\s*<(!doctype|!--|\?xml|html|head|body|meta|title|script|h1|div|p)/i.test(await response.clone().text());
+  return htmlStart.test(await response.clone().text());
 }
 
 export const isFile = async (response: Response): Promise<boolean> => response.ok && !(await isWebPage(response));

@@ -14,6 +14,8 @@ const maxInterval = 120_000;
  * Minimum real ms between work and collection. Jitter of up to the same again keeps threads from collecting together.
  */
 const delay = 10_000;
+/** Real ms before a collection that `collectGarbageSoon` requests. */
+const shortDelay = 1000;
 
 /**
  * Bytes to allocate. About three times the live heap is needed, which cannot be measured, so this grows until it works.
@@ -43,7 +45,7 @@ export function collectGarbage(): void {
 
 /** Delayed, because a collection that starts during the work treats its garbage as live. */
 export function collectGarbageSoon(): void {
-  setTimeout(collectGarbage, 1000);
+  setTimeout(collectGarbage, shortDelay);
 }
 
 /**
@@ -53,18 +55,23 @@ export function collectGarbageSoon(): void {
 export function collectGarbageAfterWork(enough: number): (work: number) => void {
   let done = enough;
   let countedAt: number | undefined;
-  let isDue = false;
+  let isScheduled = false;
   let collectedAt = realNow();
   const collect = () => {
-    [done, isDue, collectedAt] = [0, false, realNow()];
+    done = 0;
+    isScheduled = false;
+    collectedAt = realNow();
     collectGarbage();
   };
   return (work) => {
     const now = realNow();
-    done = Math.max(0, done - (enough * (now - (countedAt ?? now))) / decay) + work;
+    const elapsed = now - (countedAt ?? now);
+    const decayed = (enough * elapsed) / decay;
+    done = Math.max(0, done - decayed) + work;
     countedAt = now;
-    if (isDue || (done < enough && now - collectedAt < maxInterval)) return;
-    isDue = true;
+    const canWait = done < enough && now - collectedAt < maxInterval;
+    if (isScheduled || canWait) return;
+    isScheduled = true;
     setTimeout(collect, delay * (1 + Math.random()));
   };
 }

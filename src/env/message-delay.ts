@@ -32,8 +32,11 @@ export class MessageDelay {
 
   #release(): void {
     this.#cancel?.();
-    const due = () => (this.#held[0]?.at ?? Number.POSITIVE_INFINITY) + this.#delay - dilatedClock.now();
-    while (due() <= 0) this.#held.shift()?.pass();
-    if (Number.isFinite(due())) this.#cancel = dilatedClock.after(due(), () => this.#release());
+    const msUntilNext = () => {
+      const oldest = this.#held[0];
+      return oldest ? oldest.at + this.#delay - dilatedClock.now() : Number.POSITIVE_INFINITY;
+    };
+    while (msUntilNext() <= 0) this.#held.shift()?.pass();
+    if (Number.isFinite(msUntilNext())) this.#cancel = dilatedClock.after(msUntilNext(), () => this.#release());
   }
 }

@@ -18,5 +18,6 @@ export interface ProcessFaults {
 
 /** Makes a process's clock follow the cluster's setting, frozen or skewed as its faults require. */
 export function setFaultyClock(clock: ScaledClock, setting: ClockSetting, { frozen, skew = 0 }: ProcessFaults): void {
-  clock.set({ ...setting, ...(frozen ? { cluster: monotonic(clock), rate: 0 } : { cluster: setting.cluster + skew }) });
+  if (frozen) clock.set({ ...setting, cluster: monotonic(clock), rate: 0 });
+  else clock.set({ ...setting, cluster: setting.cluster + skew });
 }

@@ -25,6 +25,9 @@ export interface TraceSink {
 /** High-volume gates, which are recorded only on demand. */
 const onDemand: ReadonlySet<Gate> = new Set<Gate>(['raft send']);
 
+const traceIdDigits = 32;
+const spanIdDigits = 16;
+
 export class ProcessTrace implements Trace {
   readonly #name: string;
   readonly #clock: Clock;
@@ -43,7 +46,8 @@ export class ProcessTrace implements Trace {
   }
 
   span(parent?: TraceContext): TraceContext {
-    return { traceId: parent?.traceId ?? randomHex(this.#random, 32), spanId: randomHex(this.#random, 16) };
+    const traceId = parent?.traceId ?? randomHex(this.#random, traceIdDigits);
+    return { traceId, spanId: randomHex(this.#random, spanIdDigits) };
   }
 
   record(record: TraceRecord): void {

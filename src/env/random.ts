@@ -15,13 +15,13 @@ export function randomInt(random: Random, bound: number): number {
   return Math.floor(random.next() * bound);
 }
 
+const hexDigitsPerDraw = 7;
+const valuesPerDraw = 0x10000000; // 16 ** hexDigitsPerDraw
+
 /** `length` lower-case hexadecimal digits. */
 export function randomHex(random: Random, length: number): string {
   let out = '';
-  while (out.length < length)
-    out += Math.floor(random.next() * 0x10000000)
-      .toString(16)
-      .padStart(7, '0');
+  while (out.length < length) out += randomInt(random, valuesPerDraw).toString(16).padStart(hexDigitsPerDraw, '0');
   return out.slice(0, length);
 }
 
@@ -56,7 +56,9 @@ export function seededRandom(seed: number): Random {
     c = ((c << 21) | (c >>> 11)) + sum;
     return (sum >>> 0) / 0x100000000;
   };
-  for (let i = 0; i < 15; i++) next();
+  // The first outputs are discarded, so that similar seeds give unrelated sequences.
+  const warmUpRounds = 15;
+  for (let i = 0; i < warmUpRounds; i++) next();
   return { next };
 }
 

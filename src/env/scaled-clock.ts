@@ -15,7 +15,7 @@ export interface ClockSetting {
   rate: number;
   /** The clock stops when its base clock reaches this time. */
   until?: number;
-  /** How the date has been stepped. `cluster` does not include them. */
+  /** How the date has been stepped. `cluster` does not include these steps. */
   steps?: readonly DateStep[];
 }
 
@@ -34,6 +34,9 @@ export const realClock: Clock = {
     return () => clearTimeout(timer);
   },
 };
+
+/** The longest delay that setTimeout accepts. */
+const maxTimeoutMs = 0x7fffffff;
 
 export class ScaledClock implements Clock {
   readonly timeSync: TimeSync;
@@ -93,7 +96,7 @@ export class ScaledClock implements Clock {
     const before = this.#skipped;
     this.#setting = setting;
     this.#skipped = skippedMs(setting.steps);
-    // As timers, the listeners wait while the clock is paused.
+    // The listeners are scheduled as timers, so that they do not run while the clock is paused.
     if (this.#skipped > before) for (const listener of this.#stepListeners) this.after(0, listener);
     this.#arm();
   }
@@ -105,9 +108,11 @@ export class ScaledClock implements Clock {
     const rate = Math.min(this.#setting.rate, this.#maxRate);
     if (due === undefined || rate <= 0) return;
     const { until } = this.#setting;
+    // The clock stops before this timer is due. The next setting arms it again.
     if (until !== undefined && due > Math.max(this.#latest, this.#timeAt(until))) return;
     // Rounded up: hosts truncate fractions, and a timer that fires early must be set again.
-    const wait = Math.min(Math.max(0, Math.ceil((due - this.#monotonic()) / rate)), 0x7fffffff);
+    const remaining = Math.ceil((due - this.#monotonic()) / rate);
+    const wait = Math.min(Math.max(0, remaining), maxTimeoutMs);
     this.#disarm = this.#base.after(wait, () => this.#fire());
   }
 

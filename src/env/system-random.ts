@@ -16,6 +16,7 @@ export const systemRandom: Random = {
     // Erase values once they are used.
     pool[used++] = 0;
     pool[used++] = 0;
-    return ((high >>> 5) * 0x4000000 + (low >>> 6)) / 0x20000000000000;
+    // 27 bits of `high` and 26 bits of `low` make the 53 bits of a float's significand.
+    return ((high >>> 5) * 2 ** 26 + (low >>> 6)) / 2 ** 53;
   },
 };

@@ -9,6 +9,8 @@ interface Timer {
   callback: (() => void) | undefined;
 }
 
+const maxCancelledWithoutSweep = 64;
+
 export class TimerHeap {
   #timers: Timer[] = [];
   #seq = 0;
@@ -29,7 +31,7 @@ export class TimerHeap {
       timer.callback = undefined;
       this.#cancelled++;
       // Every request leaves a cancelled timeout, so compact the heap occasionally.
-      if (this.#cancelled > 64 && this.#cancelled > this.#timers.length / 2) this.#sweep();
+      if (this.#cancelled > maxCancelledWithoutSweep && this.#cancelled > this.#timers.length / 2) this.#sweep();
     };
   }
 

@@ -94,10 +94,13 @@ export function formatTraceparent(context: TraceContext): string {
   return `00-${context.traceId}-${context.spanId}-01`;
 }
 
+/** version-traceId-spanId-flags */
+const traceparentFormat = /^[0-9a-f]{2}-(?<traceId>[0-9a-f]{32})-(?<spanId>[0-9a-f]{16})-[0-9a-f]{2}$/;
+
 /** The context in a `traceparent` header, or undefined if it is absent or malformed. */
 export function parseTraceparent(header: string | null | undefined): TraceContext | undefined {
-  const match = /^[0-9a-f]{2}-([0-9a-f]{32})-([0-9a-f]{16})-[0-9a-f]{2}$/.exec(header ?? '');
-  return match ? { traceId: match[1] as string, spanId: match[2] as string } : undefined;
+  const { traceId, spanId } = traceparentFormat.exec(header ?? '')?.groups ?? {};
+  return traceId && spanId ? { traceId, spanId } : undefined;
 }
 
 /** A trace that discards its records. Spans are numbered, so runs are reproducible. */

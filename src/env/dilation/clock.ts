@@ -32,7 +32,7 @@ export class DilatedClock implements Clock {
     return realNow() > (this.#setting?.until ?? Number.POSITIVE_INFINITY);
   }
 
-  /** The first setting may take it back, from real time. */
+  /** The clock shows real time until the first setting, which may therefore move it backwards. */
   set(setting: ClockSetting): void {
     this.#setting = setting;
     if (this.#clock) this.#clock.set(setting);

@@ -12,6 +12,8 @@ const sampleMs = 5;
 const minSteps = 4;
 /** A coarser clock, as with Firefox's resistFingerprinting, hides the gaps. */
 const maxResolutionMs = 2;
+/** A gap counts as preemption if it exceeds two clock steps by more than this. */
+const preemptionMarginMs = 1;
 
 /** Returns a function that blocks for a few ms of CPU time. Its result is undefined if `now` is too coarse. */
 export function createCpuSampler(now: () => number): () => CpuSample | undefined {
@@ -20,13 +22,17 @@ export function createCpuSampler(now: () => number): () => CpuSample | undefined
   return () => {
     if (isTooCoarse()) return undefined;
     const sample = { running: 0, preempted: 0 };
-    for (let last = now(), steps = 0; steps < minSteps || sample.running < sampleMs; ) {
+    let last = now();
+    let steps = 0;
+    while (steps < minSteps || sample.running < sampleMs) {
       const step = now() - last;
       if (step <= 0) continue;
       last += step;
       steps++;
       resolution = Math.min(resolution ?? step, step);
-      sample[step > 1 + 2 * resolution ? 'preempted' : 'running'] += step;
+      const longestRunningStep = preemptionMarginMs + 2 * resolution;
+      if (step > longestRunningStep) sample.preempted += step;
+      else sample.running += step;
     }
     return isTooCoarse() ? undefined : sample;
   };

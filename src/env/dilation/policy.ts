@@ -29,7 +29,8 @@ export class SlowdownPolicy {
   /** The factor for the time from `now` on, in steps of 0.1. */
   slowdownAt(now: number): number {
     this.#samples = this.#samples.filter(({ at }) => at > now - windowMs);
-    const recovering = this.#latest.slowdown / recoveryPerSecond ** ((now - this.#latest.at) / 1000);
+    const elapsedSeconds = (now - this.#latest.at) / 1000;
+    const recovering = this.#latest.slowdown / recoveryPerSecond ** elapsedSeconds;
     const wanted = Math.min(maxSlowdown, Math.max(this.#needed(), recovering));
     this.#latest = { slowdown: wanted < minSlowdown ? 1 : wanted, at: now };
     return Math.round(this.#latest.slowdown * 10) / 10;
@@ -42,6 +43,7 @@ export class SlowdownPolicy {
     const share = total('running') / (total('running') + total('preempted'));
     // Emulators that compete only with each other are no reason to slow down: their pods may compute forever.
     const emulators = new Set(samples.flatMap(({ emulator }) => emulator ?? [])).size;
-    return (targetShare * Math.min(1, this.#cores / emulators)) / share;
+    const attainableShare = emulators === 0 ? 1 : Math.min(1, this.#cores / emulators);
+    return (targetShare * attainableShare) / share;
   }
 }

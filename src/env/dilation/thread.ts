@@ -19,14 +19,16 @@ let busyMs = 0;
 /** Returns the handler for ticks. It must get the first one before anything in this thread reads dilated time. */
 export function followTicks(onSample: (sample: CpuSample) => void): (tick: Tick) => void {
   report = onSample;
-  // Ticks that queued up during the thread's start, or during a sample, say nothing new.
+  // Ticks that queued up during the thread's start or during a sample are expected to be late, so they are ignored.
   let listeningSince = realNow();
   return ({ drift, ...setting }) => {
+    // Converts the tick's times from the sender's monotonic clock to that of this thread.
     const difference = realNow() - Date.now() - drift;
     const shift = Math.abs(difference) > driftToleranceMs ? difference : 0;
     const real = setting.real + shift;
     dilatedClock.set({ ...setting, real, ...(setting.until && { until: setting.until + shift }) });
     if (real < listeningSince || realNow() - real < lateTickMs) return;
+    // A late tick shows that the thread is busy, so take a sample now.
     noteBusy(busyMsPerSample);
     listeningSince = realNow();
   };

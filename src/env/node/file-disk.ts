@@ -17,7 +17,10 @@ export function quarantinePath(path: string): string {
   for (let n = 1; ; n++) if (!existsSync(`${path}.damaged-${n}`)) return `${path}.damaged-${n}`;
 }
 
-const missing = (error: unknown) => error instanceof Error && 'code' in error && error.code === 'ENOENT';
+/** Marks a blob that is being written, and is renamed once it is complete. */
+const temporarySuffix = '~';
+
+const isNotFound = (error: unknown) => error instanceof Error && 'code' in error && error.code === 'ENOENT';
 
 class FileDisk implements Disk {
   private readonly directory: string;
@@ -34,7 +37,7 @@ class FileDisk implements Disk {
     try {
       return await readFile(join(await this.folder('blob'), encodeURIComponent(name)));
     } catch (error) {
-      if (missing(error)) return undefined;
+      if (isNotFound(error)) return undefined;
       throw error;
     }
   }
@@ -42,14 +45,14 @@ class FileDisk implements Disk {
   async put(name: string, value: Uint8Array): Promise<void> {
     const folder = await this.folder('blob');
     const path = join(folder, encodeURIComponent(name));
-    const file = await open(`${path}~`, 'w');
+    const file = await open(path + temporarySuffix, 'w');
     try {
       await file.writeFile(value);
       await file.sync();
     } finally {
       await file.close();
     }
-    await rename(`${path}~`, path);
+    await rename(path + temporarySuffix, path);
     await syncFolder(folder);
   }
 
@@ -62,7 +65,7 @@ class FileDisk implements Disk {
   async list(): Promise<string[]> {
     const names = await readdir(await this.folder('blob'));
     return names
-      .filter((name) => !name.endsWith('~'))
+      .filter((name) => !name.endsWith(temporarySuffix))
       .map(decodeURIComponent)
       .sort();
   }

@@ -85,9 +85,9 @@ export class LocalNetwork {
       return this.#fetch(from, url, { ...parts, ...init });
     }
     const url = String(input);
-    const target = [...(this.#servers.get(hostOf(url)) ?? [])].find(
-      ([{ name }]) => this.#cuts.size === 0 || !this.#cuts.has(`${from.name}|${name}`),
-    );
+    const isReachable = ({ name }: Peer) => this.#cuts.size === 0 || !this.#cuts.has(`${from.name}|${name}`);
+    const servers = [...(this.#servers.get(hostOf(url)) ?? [])];
+    const target = servers.find(([peer]) => isReachable(peer));
     if (!target || from.down) throw connectionError(url);
     const [to, handler] = target;
 
@@ -115,7 +115,8 @@ export class LocalNetwork {
         await transit(to, from);
         return response;
       };
-      (from.delay || to.delay ? delayed() : handler(request)).then(
+      const responding = from.delay || to.delay ? delayed() : handler(request);
+      responding.then(
         (response) => {
           if (isBuffered(response) || response.body === null || response.headers.has('content-length')) {
             finished();
@@ -161,7 +162,11 @@ export class LocalNetwork {
 
 /** Adds an entry to `table` until it is closed or the peer goes down. */
 function register<Key, Value>(peer: Peer, table: Map<Key, Value>, key: Key, value: Value): Closable {
-  const listener: Closable = { close: () => peer.listeners.delete(listener) && table.delete(key) };
+  const listener: Closable = {
+    close() {
+      if (peer.listeners.delete(listener)) table.delete(key);
+    },
+  };
   if (peer.down) return listener;
   table.set(key, value);
   peer.listeners.add(listener);
@@ -247,6 +252,7 @@ function guarded(
 const hostOfOrigin = memoize(addressOf);
 
 function hostOf(url: string): string {
-  const path = url.indexOf('/', url.indexOf('//') + 2);
-  return hostOfOrigin(path < 0 ? url : url.slice(0, path));
+  const hostStart = url.indexOf('//') + '//'.length;
+  const pathStart = url.indexOf('/', hostStart);
+  return hostOfOrigin(pathStart < 0 ? url : url.slice(0, pathStart));
 }

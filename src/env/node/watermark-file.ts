@@ -7,6 +7,11 @@ import type { Watermark, WatermarkFile } from '../disk-segments.ts';
 /** ms between writes: one for every append would slow the log's flushes. The first is immediate. */
 const interval = 100;
 
+/** The frame's data is the watermark's start and end, each a uint32. Its index is the segment's number. */
+const dataSize = 8;
+const startOffset = 0;
+const endOffset = 4;
+
 export function openWatermarkFile(path: string): WatermarkFile {
   let file: number | undefined = openSync(path, constants.O_WRONLY | constants.O_CREAT);
   let pending: Watermark | undefined;
@@ -15,9 +20,9 @@ export function openWatermarkFile(path: string): WatermarkFile {
     clearTimeout(timer);
     timer = undefined;
     if (!pending || file === undefined) return;
-    const data = Buffer.alloc(8);
-    data.writeUInt32BE(pending.start, 0);
-    data.writeUInt32BE(pending.end, 4);
+    const data = Buffer.alloc(dataSize);
+    data.writeUInt32BE(pending.start, startOffset);
+    data.writeUInt32BE(pending.end, endOffset);
     const frame = frameOf({ kind: kinds.record, index: pending.segment, data });
     pending = undefined;
     timer = setTimeout(writePending, interval).unref();
@@ -30,9 +35,9 @@ export function openWatermarkFile(path: string): WatermarkFile {
   return {
     read() {
       const [frame] = readFrames(readFileSync(path)).frames;
-      if (frame?.data.length !== 8) return undefined;
+      if (frame?.data.length !== dataSize) return undefined;
       const data = Buffer.from(frame.data);
-      return { segment: frame.index, start: data.readUInt32BE(0), end: data.readUInt32BE(4) };
+      return { segment: frame.index, start: data.readUInt32BE(startOffset), end: data.readUInt32BE(endOffset) };
     },
     write(watermark) {
       pending = watermark;

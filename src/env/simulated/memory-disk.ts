@@ -92,22 +92,21 @@ class MemoryDisk implements Disk {
 
   async openLog(name: string): Promise<Log> {
     const log = getOrInsert(this.state.logs, name, () => ({ records: [], next: 1 }));
-    const it = log;
     return {
-      read: async () => [...it.records],
+      read: async () => [...log.records],
       append: async (data) => {
         const copy = data.slice();
-        const index = it.next++;
-        await this.write(() => it.records.push({ index, data: copy }));
+        const index = log.next++;
+        await this.write(() => log.records.push({ index, data: copy }));
         return index;
       },
       dropBefore: (first) =>
         this.write(() => {
-          it.records = it.records.filter((record) => record.index >= first);
+          log.records = log.records.filter((record) => record.index >= first);
         }),
       dropFrom: (first) =>
         this.write(() => {
-          it.records = it.records.filter((record) => record.index < first);
+          log.records = log.records.filter((record) => record.index < first);
         }),
       close: () => {},
     };

@@ -29,6 +29,8 @@ interface Host {
 
 /** A stalled connection is reset after this many ms. */
 const resetAfter = 15_000;
+/** A reordered message is held back by this multiple of the network delay, so that later ones overtake it. */
+const reorderDelayFactor = 5;
 
 export class SimulatedNetwork {
   readonly #time: Time;
@@ -118,9 +120,10 @@ export class SimulatedNetwork {
     const address = addressOf(url);
     const existing = client.clients.get(address);
     if (existing && !existing.closed) return existing.fetch(url, init);
-    await sleep(this.#time, this.delay() * 2, init.signal ?? undefined);
-    const again = client.clients.get(address);
-    if (again && !again.closed) return again.fetch(url, init);
+    const handshakeRoundTrip = this.delay() * 2;
+    await sleep(this.#time, handshakeRoundTrip, init.signal ?? undefined);
+    const openedMeanwhile = client.clients.get(address);
+    if (openedMeanwhile && !openedMeanwhile.closed) return openedMeanwhile.fetch(url, init);
     const servers = [...this.#hosts.values()].filter((host) => host.servers.has(address));
     const server = servers.find((host) => !this.isCut(client.name, host.name));
     if (!client.alive || !server) {
@@ -159,9 +162,9 @@ export class SimulatedNetwork {
       if (loss > 0 && this.#random.next() < loss) return;
       const copies = duplicate > 0 && this.#random.next() < duplicate ? 2 : 1;
       for (let i = 0; i < copies; i++) {
-        const overtakes = reorder > 0 && this.#random.next() < reorder;
-        let arrival = this.#time.now() + this.delay() + (overtakes ? this.delay() * 5 : 0);
-        if (!overtakes) {
+        const isReordered = reorder > 0 && this.#random.next() < reorder;
+        let arrival = this.#time.now() + this.delay() + (isReordered ? this.delay() * reorderDelayFactor : 0);
+        if (!isReordered) {
           arrival = Math.max(arrival, lastArrival);
           lastArrival = arrival;
         }

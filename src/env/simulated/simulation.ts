@@ -122,7 +122,7 @@ export class Simulation {
         }),
     };
     // Each process has its own source, so that an extra draw in one does not affect the others.
-    const random = seededRandom(Math.floor(this.random.next() * 0x100000000));
+    const random = seededRandom(Math.floor(this.random.next() * 2 ** 32));
     process.trace = new ProcessTrace(name, clock, random, {
       append: (record) => this.#options.onTrace?.(record),
       arrived: (localId, record) => {
@@ -130,6 +130,7 @@ export class Simulation {
         else process.trace.release(localId);
       },
     });
+    const simulation = this;
     const disk = this.#options.disk;
     process.env = {
       name,
@@ -137,12 +138,11 @@ export class Simulation {
       random,
       network: this.network.up(name),
       get disk() {
-        return disk ? disk(name, self) : noDisk();
+        return disk ? disk(name, simulation) : noDisk();
       },
       blocks: this.#blocks,
       trace: process.trace,
     };
-    const self = this;
     this.#processes.set(name, process);
     return process.env;
   }

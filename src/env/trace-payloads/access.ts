@@ -19,9 +19,11 @@ export type Access = {
   writes?: PlannedWrite[];
 };
 
-/** Names up to five pods and otherwise counts them, which bounds the record. */
+const maxNamedPods = 5;
+
+/** Names a few pods and only counts more than that, which bounds the record. */
 export const podDeletions = (pods: readonly { metadata: { name: string } }[]): PlannedWrite[] =>
-  pods.length > 5
+  pods.length > maxNamedPods
     ? [{ verb: 'delete', kind: 'Pod', count: pods.length }]
     : pods.map(({ metadata }) => ({ verb: 'delete', kind: 'Pod', name: metadata.name }));
 

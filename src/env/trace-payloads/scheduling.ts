@@ -112,7 +112,7 @@ export function listScores(
 ): Pick<CycleRecord, 'scores' | 'moreScores' | 'tied'> {
   const order = totals.map((_, i) => i).sort((a, b) => totals[b]! - totals[a]!);
   const listed = order.slice(0, maxListed);
-  // If it is missing, all of the listed nodes are tied with it.
+  // The chosen node can be missing only if all listed nodes are tied with it, so it may replace the last one.
   if (!listed.includes(chosen)) listed[maxListed - 1] = chosen;
   const scores = listed.map(scoreAt);
   const tied = totals.filter((total) => total === totals[chosen]).length;

@@ -53,6 +53,7 @@ class Reconnecting {
   #reopen(): void {
     this.#connection.close();
     this.#connection = new Connection<Schema>(this.#name, (_database, _old, _new, tx) => {
+      // An upgrade means that the database was deleted. Aborting it keeps the disk from being recreated.
       this.#closed = true;
       tx.done.catch(() => {});
       tx.abort();
@@ -91,10 +92,12 @@ export function openIndexedDbBlocks(prefix: string): BlockStore {
             const tx = current.transaction('chunks', 'readwrite', { durability: 'strict' });
             const { done } = tx;
             done.catch(() => {});
-            const newest = tx.store.get(fencingTokenKey);
-            for (const [key, chunk] of changes)
-              (chunk ? tx.store.put(chunk, key) : tx.store.delete(key)).catch(() => {});
-            if ((await newest) !== token) {
+            const storedToken = tx.store.get(fencingTokenKey);
+            for (const [key, chunk] of changes) {
+              if (chunk) tx.store.put(chunk, key).catch(() => {});
+              else tx.store.delete(key).catch(() => {});
+            }
+            if ((await storedToken) !== token) {
               tx.abort();
               throw new Error(`disk ${disk} was opened by another process`);
             }
@@ -136,12 +139,15 @@ async function exportChunks(database: Database): Promise<{ extents: Extent[]; by
   done.catch(() => {});
   const keys = await store.getAllKeys(IDBKeyRange.lowerBound(0));
   const parts: Blob[] = [];
-  for (let i = 0; i < keys.length; i += copyBatchSize)
-    parts.push(new Blob((await store.getAll(IDBKeyRange.lowerBound(keys[i]), copyBatchSize)) as BlobPart[]));
+  for (let i = 0; i < keys.length; i += copyBatchSize) {
+    const batch = await store.getAll(IDBKeyRange.lowerBound(keys[i]), copyBatchSize);
+    parts.push(new Blob(batch as BlobPart[]));
+  }
   const extents: Extent[] = [];
   for (const key of keys) {
     const last = extents.at(-1);
-    if (last && last[0] + last[1] === key * chunkSize) last[1] += chunkSize;
+    const continuesLast = last !== undefined && last[0] + last[1] === key * chunkSize;
+    if (continuesLast) last[1] += chunkSize;
     else extents.push([key * chunkSize, chunkSize]);
   }
   return { extents, bytes: new Blob(parts) };
@@ -163,6 +169,7 @@ async function copyChunks(source: Database, target: Database): Promise<void> {
       store.getAllKeys(range, copyBatchSize),
       store.getAll(range, copyBatchSize),
     ]);
+    // These requests only keep the read transaction active until the previous batch is written.
     while (!writing.ended) await store.getKey(next);
     await writing.done;
     if (keys.length === 0) return;

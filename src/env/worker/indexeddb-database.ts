@@ -24,16 +24,20 @@ interface Schema extends DBSchema {
 type Database = IDBPDatabase<Schema>;
 export const strict = { durability: 'strict' } as const;
 
+const checksumSize = 4;
+
+/** Prepends a checksum. */
 export function seal(data: Uint8Array): Uint8Array {
-  const out = new Uint8Array(4 + data.length);
+  const out = new Uint8Array(checksumSize + data.length);
   new DataView(out.buffer).setUint32(0, checksum(data));
-  out.set(data, 4);
+  out.set(data, checksumSize);
   return out;
 }
 
+/** Removes the checksum. Undefined if the value is missing or damaged. */
 export function unseal(sealed: unknown): Uint8Array | undefined {
-  if (!(sealed instanceof Uint8Array) || sealed.length < 4) return undefined;
-  const data = sealed.subarray(4);
+  if (!(sealed instanceof Uint8Array) || sealed.length < checksumSize) return undefined;
+  const data = sealed.subarray(checksumSize);
   const sum = new DataView(sealed.buffer, sealed.byteOffset).getUint32(0);
   return isIntact(data, sum) ? data : undefined;
 }
@@ -47,7 +51,9 @@ export function ignoreUnreadable(error: unknown): undefined {
 export class Reconnecting {
   readonly #name: string;
   #connection: Connection<Schema> | undefined;
+  /** Whether any work has succeeded, which proves that the database existed. */
   #known = false;
+  /** Whether the database had to be created again after that. */
   #lost = false;
 
   constructor(name: string) {

@@ -112,9 +112,9 @@ class IndexedDbDisk implements Disk {
     while (taken.has(`${damagedPrefix}${this.name}/${n}`)) n++;
     const copy = new IndexedDbDisk(`${damagedPrefix}${this.name}/${n}`, this.journals);
     // Journal IDs have array keys, which sort after the names of logs.
-    const numbers = await this.connection.use((database) => database.getAll('next', IDBKeyRange.lowerBound([])));
+    const journalIds = await this.connection.use((database) => database.getAll('next', IDBKeyRange.lowerBound([])));
     // Journals come first, so that an attempt that cannot list them leaves no copy of the database.
-    for (const file of await journalsOf(this.journals, this.name, numbers))
+    for (const file of await journalsOf(this.journals, this.name, journalIds))
       await copy.put(`journals/${file}`, await readWholeFile(this.journals, file));
     for (const store of stores) await this.copyStore(store, copy);
     await this.clear(keep);
@@ -140,6 +140,7 @@ class IndexedDbDisk implements Disk {
   }
 
   private async clear(keep?: string): Promise<void> {
+    const evenIfLost = true;
     await this.connection.use(async (database) => {
       const retained = keep === undefined ? undefined : await database.get('blobs', keep);
       const tx = database.transaction(stores, 'readwrite', strict);
@@ -152,7 +153,7 @@ class IndexedDbDisk implements Disk {
           .put(retained, keep)
           .catch(() => {});
       await tx.done;
-    }, true);
+    }, evenIfLost);
     this.connection.acceptEmpty();
   }
 }

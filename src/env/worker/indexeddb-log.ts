@@ -23,9 +23,11 @@ export function packRows(records: readonly Uint8Array[]): Uint8Array[][] {
   return rows;
 }
 
-/** The records still include their checksums. */
+/** Splits a row into its records, which still include their checksums. An unreadable row yields one damaged record. */
 function recordsOf([, last]: [string, number], row: Uint8Array | Uint8Array[] = new Uint8Array()): LogRecord[] {
-  return [row].flat().map((data, at, { length }) => ({ index: last - length + 1 + at, data }));
+  const records = [row].flat();
+  const first = last - records.length + 1;
+  return records.map((data, at) => ({ index: first + at, data }));
 }
 
 export class IndexedDbLog implements BackingLog {
@@ -45,7 +47,8 @@ export class IndexedDbLog implements BackingLog {
       const all = IDBKeyRange.bound([this.name, 0], [this.name, Infinity]);
       const cursor = await database.transaction('records').store.openKeyCursor(all, 'prev');
       const storedNext = (await database.get('next', this.name)) ?? 1;
-      return Math.max(storedNext, cursor ? (cursor.key[1] as number) + 1 : 1);
+      const lastIndex = cursor ? (cursor.key[1] as number) : 0;
+      return Math.max(storedNext, lastIndex + 1);
     });
   }
 
@@ -74,6 +77,7 @@ export class IndexedDbLog implements BackingLog {
         database.getAllKeys('records', range, readBatch),
         database.getAll('records', range, readBatch).catch(ignoreUnreadable),
       ]);
+      // One unreadable row fails the whole batch, in which case the rows are read one by one.
       const rows =
         batch ?? (await Promise.all(keys.map((key) => database.get('records', key).catch(ignoreUnreadable))));
       return keys.map((key, at) => recordsOf(key, rows[at]));
@@ -117,7 +121,8 @@ export class IndexedDbLog implements BackingLog {
     return this.connection.use(async (database) => {
       const tx = database.transaction('next', 'readwrite', strict);
       const key: [string, 'journal'] = [this.name, 'journal'];
-      (number === undefined ? tx.store.delete(key) : tx.store.put(number, key)).catch(() => {});
+      if (number === undefined) tx.store.delete(key).catch(() => {});
+      else tx.store.put(number, key).catch(() => {});
       await tx.done;
     });
   }
@@ -131,8 +136,10 @@ export class IndexedDbLog implements BackingLog {
   }
 
   private drop(side: 'before' | 'from', first: number): Promise<void> {
+    const excludeLower = false;
+    const excludeUpper = true;
     const keys = {
-      before: IDBKeyRange.bound([this.name, 0], [this.name, first], false, true),
+      before: IDBKeyRange.bound([this.name, 0], [this.name, first], excludeLower, excludeUpper),
       from: IDBKeyRange.bound([this.name, first], [this.name, Infinity]),
     };
     const isRetained = ({ index }: LogRecord) => (side === 'before' ? index >= first : index < first);
@@ -143,7 +150,8 @@ export class IndexedDbLog implements BackingLog {
       // Only this row can straddle the boundary.
       const boundary = await store.openCursor(keys.from);
       const rest = boundary ? recordsOf(boundary.key, boundary.value).filter(isRetained) : [];
-      const [row, last] = [rest.map(({ data }) => data), rest.at(-1)];
+      const row = rest.map(({ data }) => data);
+      const last = rest.at(-1);
       store.delete(keys[side]).catch(() => {});
       if (last) store.put(row, [this.name, last.index]).catch(() => {});
       tx.objectStore('next')

@@ -29,24 +29,26 @@ export interface BackingLog extends Log {
 /** Journal limits. A larger record is written directly to the backing log. */
 const limits = { records: 128, bytes: 512 << 10, bytesOfRecord: 32 << 10 };
 
+const journalIdRange = 2 ** 48;
+
 /**
  * Opens `backing` with a journal, or without if it has none and none can be created. Rejects if its journal is
  * unreadable.
  */
 export async function withJournal(backing: BackingLog, folder: SegmentFolder, disk: string): Promise<Log> {
-  const known = await backing.journal();
-  const number = known ?? randomInt(systemRandom, 2 ** 48);
+  const storedId = await backing.journal();
+  const number = storedId ?? randomInt(systemRandom, journalIdRange);
   const { name, location, fileExists } = journalFile(folder, disk, backing.name, number);
-  if (known === undefined) await removeJournals(folder, (of, log) => of === disk && log === backing.name);
+  if (storedId === undefined) await removeJournals(folder, (owner, log) => owner === disk && log === backing.name);
   else if (!(await fileExists())) throw new CorruptLogError(location, 'the file is missing', await readableOf(backing));
   const file = await folder.open(name).catch((error: unknown) => {
-    if (known !== undefined) throw error;
+    if (storedId !== undefined) throw error;
   });
   try {
     // Must follow opening the file: a terminated worker may write for as long as it holds it.
     await backing.findEnd();
     if (!file) return backing;
-    if (known === undefined) await backing.setJournalId(number);
+    if (storedId === undefined) await backing.setJournalId(number);
     const log = new JournaledLog(backing, file, fileExists);
     await log.recover(location);
     return log;
@@ -106,9 +108,10 @@ function readableOf(backing: BackingLog): Promise<readonly LogRecord[]> {
 export async function journalsOf(folder: SegmentFolder, disk: string, numbers: number[]): Promise<string[]> {
   // A browser without OPFS cannot list the folder, and has no journals.
   if (numbers.length === 0) return [];
-  return (await folder.list()).filter(
-    (name) => name.startsWith(`${encodeURIComponent(disk)} `) && numbers.includes(Number(name.split(' ')[2])),
-  );
+  return (await folder.list()).filter((name) => {
+    const [encodedDisk, _log, number] = name.split(' ');
+    return encodedDisk === encodeURIComponent(disk) && numbers.includes(Number(number));
+  });
 }
 
 /** The bytes in the journals of some disks. One that cannot be read counts as empty. */
@@ -116,7 +119,9 @@ export async function sizeOfJournals(folder: SegmentFolder, includes: (disk: str
   let size = 0;
   for (const name of await folder.list().catch(() => [])) {
     const [disk = ''] = name.split(' ').map(decodeURIComponent);
-    if (includes(disk)) size += (await folder.peek?.(name).catch(() => undefined))?.length ?? 0;
+    if (!includes(disk)) continue;
+    const bytes = await folder.peek?.(name).catch(() => undefined);
+    size += bytes?.length ?? 0;
   }
   return size;
 }

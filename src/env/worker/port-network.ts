@@ -174,25 +174,25 @@ class PortChannel implements Channel {
   onmessage: ((from: string, message: unknown) => void) | undefined;
   readonly #request: (peer: string) => void;
   readonly #forget: () => void;
-  readonly #loses: (peer: string) => boolean;
+  readonly #isLost: (peer: string) => boolean;
   readonly #delays: MessageDelays;
   readonly #peers = new Map<string, PeerPort>();
 
-  /** `loses`: whether a message to or from a process is lost on its way. */
+  /** `isLost`: whether a message to or from a process is lost on its way. */
   constructor(
     request: (peer: string) => void,
     forget: () => void,
-    loses: (peer: string) => boolean,
+    isLost: (peer: string) => boolean,
     delays: MessageDelays,
   ) {
     this.#request = request;
     this.#forget = forget;
-    this.#loses = loses;
+    this.#isLost = isLost;
     this.#delays = delays;
   }
 
   send(to: string, message: unknown): void {
-    if (this.#loses(to)) return;
+    if (this.#isLost(to)) return;
     let peer = this.#peers.get(to);
     if (!peer) {
       peer = { outbox: [], scheduled: false };
@@ -212,7 +212,7 @@ class PortChannel implements Channel {
     peer.former = peer.port;
     peer.port = port;
     port.onmessage = (event: MessageEvent<unknown[]>) => {
-      const messages = event.data.filter(() => !this.#loses(name));
+      const messages = event.data.filter(() => !this.#isLost(name));
       if (messages.length === 0) return;
       this.#delays.in.through(() => {
         for (const message of messages) this.onmessage?.(name, message);

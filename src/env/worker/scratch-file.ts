@@ -22,7 +22,7 @@ export function inScratchFile(delay: number): OffloadBytes {
     return (from, to) => {
       if (place instanceof Uint8Array) return place.subarray(from, to);
       const part = new Uint8Array(to - from);
-      // Not `<`: Chromium's private windows do not report a short read for a deleted file.
+      // Any other count is a failure: for a deleted file, Chromium's private windows do not return a smaller one.
       if (place.read(part, { at: from }) !== part.length) throw new Error("the browser has cleared this site's files");
       return part;
     };

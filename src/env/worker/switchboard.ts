@@ -70,7 +70,9 @@ export class Switchboard {
   expect(address: string): void {
     const dials: (() => void)[] = [];
     this.#expected.set(address, dials);
-    dilatedClock.after(startTimeout, () => this.#expected.get(address) === dials && this.stopExpecting(address));
+    dilatedClock.after(startTimeout, () => {
+      if (this.#expected.get(address) === dials) this.stopExpecting(address);
+    });
   }
 
   /** Calls `start` once, at the next connection to an address, which then waits as after `expect`. */
@@ -182,7 +184,10 @@ export class Switchboard {
     this.#onDemand.get(address)?.();
     const waiting = this.#expected.get(address);
     if (waiting) {
-      waiting.push(() => this.#processes.get(from) === post && this.#dial(from, dial, address));
+      waiting.push(() => {
+        const isSameProcess = this.#processes.get(from) === post;
+        if (isSameProcess) this.#dial(from, dial, address);
+      });
       return;
     }
     const server = (this.#addresses.get(address) ?? []).find((name) => !this.#cuts.has(pairKey(from, name)));

@@ -4,7 +4,7 @@ import { memoize } from '../../lib/memoize.ts';
 import type { StampedRecord } from '../process-trace.ts';
 
 /** Batching delays in real ms. */
-const batchDelays = { news: 30, progress: 3000 };
+const batchDelays = { default: 30, progress: 3000 };
 const largestBatch = 500;
 
 /** An etcd member's applied index, which is recorded after every write and is never a cause. */
@@ -23,8 +23,9 @@ export function batchTrace(send: (records: StampedRecord[]) => void) {
   }
 
   function append(record: StampedRecord): void {
-    const wait = isProgress(record) ? batchDelays.progress : batchDelays.news;
-    if (pending.push(record) >= largestBatch) flush();
+    const wait = isProgress(record) ? batchDelays.progress : batchDelays.default;
+    pending.push(record);
+    if (pending.length >= largestBatch) flush();
     else if (!scheduled || wait < scheduled.wait) {
       clearTimeout(scheduled?.timer);
       scheduled = { wait, timer: setTimeout(flush, wait) };
@@ -37,8 +38,8 @@ export function batchTrace(send: (records: StampedRecord[]) => void) {
 const intern = memoize((text) => text);
 
 /** Deduplicates the strings of a received batch in place, because the page keeps tens of thousands of records. */
-export function internStrings(arrived: object, depth = 5): void {
-  const parts = arrived as Record<string, unknown>;
+export function internStrings(received: object, depth = 5): void {
+  const parts = received as Record<string, unknown>;
   for (const key in parts) {
     const part = parts[key];
     if (typeof part === 'string') parts[key] = intern(part);

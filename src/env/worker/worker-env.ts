@@ -30,11 +30,11 @@ export function createWorkerEnv(workerInit: WorkerInit, control: MessagePort, op
   let setting = workerInit.clock;
   let processFaults: ProcessFaults = {};
   const setClock = () => setFaultyClock(clock, setting, processFaults);
-  const applyFaults = (what: ProcessFaults) => {
-    processFaults = what;
+  const applyFaults = (faults: ProcessFaults) => {
+    processFaults = faults;
     setClock();
-    network.setDelay(what.frozen ? Number.POSITIVE_INFINITY : (what.delay ?? 0));
-    network.loss = what.loss ?? 0;
+    network.setDelay(faults.frozen ? Number.POSITIVE_INFINITY : (faults.delay ?? 0));
+    network.loss = faults.loss ?? 0;
   };
   if (workerInit.processFaults) applyFaults(workerInit.processFaults);
 
