@@ -10,9 +10,10 @@ const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 /** Encoding a long string into this buffer detects non-ASCII several times faster than a regular expression. */
 const scratch = new Uint8Array(1 << 16);
+const minLengthForEncoding = 200;
 
 function isAscii(text: string): boolean {
-  if (text.length < 200 || text.length > scratch.length) return asciiOnly.test(text);
+  if (text.length < minLengthForEncoding || text.length > scratch.length) return asciiOnly.test(text);
   const { read, written } = encoder.encodeInto(text, scratch);
   return read === text.length && written === text.length;
 }
@@ -22,8 +23,8 @@ export function encodeParts(parts: readonly string[], offset = 0): Uint8Array<Ar
   let characters = 0;
   for (const part of parts) characters += part.length;
   // Assume ASCII first, then the worst case of three bytes per code unit.
-  for (let width = 1; ; width += 2) {
-    const bytes = encodeInto(parts, offset, offset + width * characters);
+  for (let bytesPerUnit = 1; ; bytesPerUnit += 2) {
+    const bytes = encodeInto(parts, offset, offset + bytesPerUnit * characters);
     if (bytes) return bytes;
   }
 }

@@ -86,10 +86,13 @@ export class NotMemberError extends Error {
   }
 }
 
+/** gRPC codes that members never use in an error. */
+const otherCodes = { ok: 0, permissionDenied: 7, unauthenticated: 16 } as const;
+
 /** HTTP status for a gRPC code, as etcd 3.4's gateway maps them. */
 export function httpStatus(code: number): number {
   switch (code) {
-    case 0:
+    case otherCodes.ok:
       return 200;
     case grpc.canceled:
       return 408;
@@ -103,9 +106,9 @@ export function httpStatus(code: number): number {
     case grpc.alreadyExists:
     case grpc.aborted:
       return 409;
-    case 7:
+    case otherCodes.permissionDenied:
       return 403;
-    case 16:
+    case otherCodes.unauthenticated:
       return 401;
     case grpc.resourceExhausted:
       return 429;

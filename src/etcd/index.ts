@@ -46,8 +46,11 @@ export interface RunningEtcdMember extends Running {
   };
 }
 
+const electionTicks = 10;
+const defaultTickMs = 100;
+
 /** The minimum election timeout, in ms. */
-const electionTimeout = ({ tick = 100 }: EtcdMemberConfig) => 10 * tick;
+const electionTimeout = ({ tick = defaultTickMs }: EtcdMemberConfig) => electionTicks * tick;
 
 /** Whether a follower is active or, since CheckQuorum clears that flag, has the whole log. */
 function keepsUp(raft: Raft, id: string): boolean {

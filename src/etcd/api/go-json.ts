@@ -13,12 +13,15 @@ export class GoNumber {
   }
 }
 
+/** Every integer of up to 15 digits is exact as a float. */
+const safeInteger = /^-?\d{1,15}$/;
+
 /** Returns the first JSON value and its end, or a syntax error. Numbers other than safe integers are GoNumbers. */
 export function scanJson(text: string): { value: unknown; end: number } | { complaint: string } {
   const scanner = new JsonScanner(text, {
     quote: quoted,
     unexpectedEnd: 'unexpected EOF',
-    number: (literal) => (/^-?\d{1,15}$/.test(literal) ? Number(literal) : new GoNumber(literal)),
+    number: (literal) => (safeInteger.test(literal) ? Number(literal) : new GoNumber(literal)),
   });
   try {
     const value = scanner.value();
@@ -44,6 +47,7 @@ function quoted(char: string): string {
   const code = new TextEncoder().encode(char)[0] ?? 0;
   const known = escapes[char];
   if (known !== undefined) return `'${known}'`;
-  if (code < 0x20 || code === 0x7f) return `'\\x${code.toString(16).padStart(2, '0')}'`;
+  const isControl = code < 0x20 || code === 0x7f;
+  if (isControl) return `'\\x${code.toString(16).padStart(2, '0')}'`;
   return `'${String.fromCharCode(code)}'`;
 }

@@ -22,7 +22,7 @@ export const batchable: { [path in Path]?: 'read' | 'write' } = {
 };
 
 const byteString = /^[\x00-\xff]*$/;
-const whole = /^-?\d{1,20}$/;
+const decimalInteger = /^-?\d{1,20}$/;
 
 function fits(type: Field['type'], value: unknown): boolean {
   if (typeof type === 'object') {
@@ -38,7 +38,7 @@ function fits(type: Field['type'], value: unknown): boolean {
       return typeof value === 'boolean';
     case 'id':
     case 'uid':
-      return typeof value === 'string' && whole.test(value);
+      return typeof value === 'string' && decimalInteger.test(value);
     case 'int64':
     case 'uint32':
       return Number.isSafeInteger(value);
@@ -50,9 +50,10 @@ function isPlain(type: Message, value: unknown): boolean {
   for (const [name, inner] of Object.entries(value)) {
     const field = type.byName.get(name);
     if (!field || field.name !== name) return false;
-    if (!field.repeated) {
-      if (!fits(field.type, inner)) return false;
-    } else if (!Array.isArray(inner) || !inner.every((item) => fits(field.type, item))) return false;
+    const isValid = field.repeated
+      ? Array.isArray(inner) && inner.every((item) => fits(field.type, item))
+      : fits(field.type, inner);
+    if (!isValid) return false;
   }
   return true;
 }
@@ -82,6 +83,7 @@ export function isPackedRange(text: string): boolean {
 export function writeRange(response: RangeResponse): string | Uint8Array<ArrayBuffer> {
   const { kvs = [], ...rest } = response;
   if (kvs.length < packFrom) return JSON.stringify(response);
+  // The first part is a placeholder for the header, which depends on the rows.
   const parts = [''];
   let characters = 0;
   const rows = kvs.map((kv): Row => {
@@ -93,7 +95,8 @@ export function writeRange(response: RangeResponse): string | Uint8Array<ArrayBu
   const head = JSON.stringify({ ...rest, rows });
   parts[0] = `${marks.any}${head.length}\n${head}`;
   const bytes = encodeParts(parts);
-  if (bytes.length === characters + parts[0].length) bytes[0] = marks.ascii.charCodeAt(0);
+  const isAscii = bytes.length === characters + parts[0].length;
+  if (isAscii) bytes[0] = marks.ascii.charCodeAt(0);
   return bytes;
 }
 

@@ -3,15 +3,21 @@
 
 import type { Field, Message } from './schema.ts';
 
+/** Each byte of a varint holds seven bits. */
+const varintBase = 128;
+/** A negative number is encoded with all 64 bits. */
+const negativeVarintSize = 10;
+const tagSize = 1;
+
 /** The size of a non-negative integer as a varint. */
 export function varintSize(value: number): number {
   let size = 1;
-  for (let rest = value; rest >= 128; rest = Math.floor(rest / 128)) size++;
+  for (let rest = value; rest >= varintBase; rest = Math.floor(rest / varintBase)) size++;
   return size;
 }
 
 function numberSize(value: number): number {
-  return value < 0 ? 10 : varintSize(value);
+  return value < 0 ? negativeVarintSize : varintSize(value);
 }
 
 /** The size of a value without its tag. */
@@ -50,8 +56,8 @@ export function protoSize(type: Message, data: Record<string, unknown>): number 
   for (const field of type.fields) {
     const value = data[field.name];
     if (isZero(field, value)) continue;
-    if (!field.repeated) size += 1 + valueSize(field.type, value);
-    else for (const item of value as unknown[]) size += 1 + valueSize(field.type, item);
+    if (!field.repeated) size += tagSize + valueSize(field.type, value);
+    else for (const item of value as unknown[]) size += tagSize + valueSize(field.type, item);
   }
   return size;
 }

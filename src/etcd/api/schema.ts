@@ -154,9 +154,12 @@ function integer(value: unknown, type: keyof typeof bounds): string {
   return whole.toString();
 }
 
+/** A JSON integer of up to 15 digits, which is exact as a float. */
+const safeJsonInteger = /^-?(?:0|[1-9]\d{0,14})$/;
+
 /** The gateway parses the content of a quoted number as JSON. */
 function numberIn(text: string): unknown {
-  if (/^-?(?:0|[1-9]\d{0,14})$/.test(text)) return Number(text);
+  if (safeJsonInteger.test(text)) return Number(text);
   const found = scanJson(text);
   if ('complaint' in found)
     throw invalid(found.complaint === 'unexpected EOF' ? 'unexpected end of JSON input' : found.complaint);
@@ -203,10 +206,12 @@ function invalidBase64Offset(text: string): number {
     at++;
     skipBreaks();
   }
-  if (at === text.length) return at - (digits % 4);
-  if (text[at] !== '=' || digits % 4 < 2) return at;
+  // Base64 comes in groups of four digits. A last group of three needs "=" as padding, and one of two needs "==".
+  const lastGroupDigits = digits % 4;
+  if (at === text.length) return at - lastGroupDigits;
+  if (text[at] !== '=' || lastGroupDigits < 2) return at;
   at++;
-  if (digits % 4 === 3) return at;
+  if (lastGroupDigits === 3) return at;
   skipBreaks();
   if (at === text.length) return at;
   return text[at] === '=' ? at + 1 : at - 1;

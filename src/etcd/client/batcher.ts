@@ -1,7 +1,7 @@
 // Client-side group commit: once enough HTTP requests to an endpoint are in flight, further calls form the next batch.
 // This amortizes the request overhead, and lets the member append the calls to its log together.
 //
-// Invariant: a call is delayed by at most `maxWait`, so a slow request blocks no others.
+// Invariant: a call is delayed by at most `maxWaitMs`, so a slow request blocks no others.
 
 import type { Cancel, Clock } from '../../env/clock.ts';
 
@@ -18,8 +18,7 @@ interface Waiting {
 }
 
 const maxInFlight = 2;
-/** ms */
-const maxWait = 5;
+const maxWaitMs = 5;
 const maxCalls = 512;
 /** The maximum batch size, in characters. */
 const maxText = 1 << 20;
@@ -30,7 +29,7 @@ export class Batcher {
   private queue: Waiting[] = [];
   private inFlight = 0;
   private scheduled = false;
-  private timer: Cancel | undefined;
+  private cancelTimer: Cancel | undefined;
 
   constructor(clock: Clock, exchange: (body: string) => Promise<BatchResponse[]>) {
     this.clock = clock;
@@ -54,24 +53,31 @@ export class Batcher {
     if (this.queue.length === 0) return;
     if (this.inFlight < maxInFlight) this.send();
     else
-      this.timer ??= this.clock.after(maxWait, () => {
-        this.timer = undefined;
+      this.cancelTimer ??= this.clock.after(maxWaitMs, () => {
+        this.cancelTimer = undefined;
         this.send();
         this.flush();
       });
   }
 
-  private send(): void {
-    let count = 0;
-    for (let size = 0; count < this.queue.length && count < maxCalls; count++) {
-      size += (this.queue[count] as Waiting).text.length;
-      if (size > maxText && count > 0) break;
+  /** How many queued calls fit in one batch. The first is taken whatever its length. */
+  private nextBatchSize(): number {
+    const limit = Math.min(this.queue.length, maxCalls);
+    let characters = 0;
+    for (let count = 0; count < limit; count++) {
+      characters += (this.queue[count] as Waiting).text.length;
+      if (characters > maxText && count > 0) return count;
     }
+    return limit;
+  }
+
+  private send(): void {
+    const count = this.nextBatchSize();
     if (count === 0) return;
     const batch = this.queue.splice(0, count);
     if (this.queue.length === 0) {
-      this.timer?.();
-      this.timer = undefined;
+      this.cancelTimer?.();
+      this.cancelTimer = undefined;
     }
     this.inFlight++;
     this.exchange(`[${batch.map(({ text }) => text).join(',')}]`)

@@ -37,7 +37,7 @@ interface Waiting {
 
 /** The maximum of buffered watch responses. Beyond it, the watcher catches up from MVCC history. */
 const maxWaiting = 256;
-const never = new AbortController().signal;
+const neverAborted = new AbortController().signal;
 
 class DirectTransport implements Transport {
   private readonly config: DirectClientConfig;
@@ -54,7 +54,8 @@ class DirectTransport implements Transport {
         return (await (signal ? abortable(pending, signal) : pending)) as T;
       } catch (error) {
         signal?.throwIfAborted();
-        if (!(error instanceof EtcdError) || !isCutOff(error) || !retry || attempt >= rounds) throw error;
+        const isRetriable = error instanceof EtcdError && isCutOff(error) && retry;
+        if (!isRetriable || attempt >= rounds) throw error;
         await sleep(this.config.clock, pause, signal);
       }
     }
@@ -71,7 +72,7 @@ class DirectTransport implements Transport {
     const member = this.config.member().backend;
     for (const { path, request, resolve, reject } of this.waiting.splice(0)) {
       const call = calls[path];
-      if (call) call(member, request as never, never).then(resolve, reject);
+      if (call) call(member, request as never, neverAborted).then(resolve, reject);
       else reject(new EtcdError(grpc.unimplemented, 'Method not allowed'));
     }
   }
@@ -112,9 +113,9 @@ class DirectTransport implements Transport {
       session.handle({ createRequest });
       while (!signal.aborted) {
         if (waiting.length > 0) {
-          const some = waiting;
+          const batch = waiting;
           waiting = [];
-          yield* some;
+          yield* batch;
           session.ready();
         } else if (failure !== undefined) throw failure;
         else await new Promise<void>((resolve) => (wake = resolve));

@@ -62,8 +62,8 @@ export class TransportedClient implements EtcdClient {
       success: request.success.map(toOp),
     };
     if (request.failure) body.failure = request.failure.map(toOp);
-    const reads = [...request.success, ...(request.failure ?? [])].every((op) => op.type === 'range');
-    const response = await this.transport.call<wire.TxnResponse>('/v3/kv/txn', body, { retry: reads, signal });
+    const isReadOnly = [...request.success, ...(request.failure ?? [])].every((op) => op.type === 'range');
+    const response = await this.transport.call<wire.TxnResponse>('/v3/kv/txn', body, { retry: isReadOnly, signal });
     return {
       revision: response.header?.revision ?? 0,
       succeeded: response.succeeded ?? false,
@@ -167,7 +167,8 @@ function toRange(request: RangeRequest): wire.RangeRequest {
 const results = { equal: 'EQUAL', greater: 'GREATER', less: 'LESS', notEqual: 'NOT_EQUAL' } as const;
 
 function toCompare(compare: Compare): wire.Compare {
-  const [key, result] = [utf8ToBytes(compare.key), results[compare.result]];
+  const key = utf8ToBytes(compare.key);
+  const result = results[compare.result];
   switch (compare.target) {
     case 'version':
       return { key, result, target: 'VERSION', version: compare.value };

@@ -72,17 +72,18 @@ export class HttpTransport implements Transport {
     for (let attempt = 1; ; attempt++) {
       const endpoint = this.endpoint();
       try {
-        const kind = endpoint.plain && !('rangeEnd' in request) ? batchable[path as Path] : undefined;
+        const isSingleKey = !('rangeEnd' in request);
+        const kind = endpoint.plain && isSingleKey ? batchable[path as Path] : undefined;
         if (kind) return (await this.batched(endpoint.batchers[kind], path, request, options.signal)) as T;
         const response = await endpoint.alive.during(this.send(endpoint, path, request, options.signal));
         return readResponse(path, response, await endpoint.alive.during(response.text())) as T;
       } catch (error) {
         options.signal?.throwIfAborted();
-        const elsewhere = !(error instanceof EtcdError) || isCutOff(error);
-        if (elsewhere) this.leave(endpoint);
+        const shouldFailOver = !(error instanceof EtcdError) || isCutOff(error);
+        if (shouldFailOver) this.failOverFrom(endpoint);
         // A learner refuses a write without proposing it.
-        const again = options.retry || messageOf(error) === etcdError('notSupportedForLearner').message;
-        if (!elsewhere || !again || attempt >= attempts) throw error;
+        const isSafeToRetry = options.retry || messageOf(error) === etcdError('notSupportedForLearner').message;
+        if (!shouldFailOver || !isSafeToRetry || attempt >= attempts) throw error;
         if (attempt % this.endpoints.length === 0) await sleep(this.clock, pause, options.signal);
       }
     }
@@ -96,6 +97,7 @@ export class HttpTransport implements Transport {
     try {
       const response = await endpoint.alive.during(this.send(endpoint, path, request, signal));
       if (!response.ok || !response.body) {
+        // This throws the error that the response holds.
         readResponse(path, response, await response.text());
         return;
       }
@@ -113,7 +115,7 @@ export class HttpTransport implements Transport {
       }
     } catch (error) {
       if (signal.aborted) return;
-      if (!(error instanceof EtcdError) || isCutOff(error)) this.leave(endpoint);
+      if (!(error instanceof EtcdError) || isCutOff(error)) this.failOverFrom(endpoint);
       throw error;
     } finally {
       signal.removeEventListener('abort', onAbort);
@@ -126,7 +128,7 @@ export class HttpTransport implements Transport {
   }
 
   /** Fails over to the next endpoint, unless another call already has. */
-  private leave(endpoint: Endpoint): void {
+  private failOverFrom(endpoint: Endpoint): void {
     endpoint.plain = false;
     if (this.endpoint() === endpoint) this.current = (this.current + 1) % this.endpoints.length;
   }

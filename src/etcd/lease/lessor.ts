@@ -70,8 +70,10 @@ export class Lessor {
   /** On becoming leader: restarts each lease with its remaining TTL, plus `extend` ms to cover the election. */
   promote(now: number, extend: number): void {
     this.primary = true;
-    for (const lease of this.leases.values())
-      lease.expiry = now + (lease.remainingTtl > 0 ? lease.remainingTtl : lease.ttl) * 1000 + extend;
+    for (const lease of this.leases.values()) {
+      const seconds = lease.remainingTtl > 0 ? lease.remainingTtl : lease.ttl;
+      lease.expiry = now + seconds * 1000 + extend;
+    }
   }
 
   demote(): void {

@@ -6,7 +6,7 @@
 import { ownCopy } from '../bytes.ts';
 import type { Version } from './store.ts';
 
-const seam = '","';
+const fieldSeparator = '","';
 /** Folding saves nothing below this average fragment length. */
 const shortestPiece = 16;
 /** The intern table is cleared at this many characters, so that unused fragments can be garbage collected. */
@@ -32,7 +32,7 @@ export class FoldedVersion implements Version {
   }
 
   get value(): string {
-    return this.#pieces.join(seam);
+    return this.#pieces.join(fieldSeparator);
   }
 }
 
@@ -40,7 +40,7 @@ export class FoldedVersion implements Version {
 export function createFolder(): (version: Version) => Version {
   const known = new Map<string, string>();
   let characters = 0;
-  const once = (piece: string) => {
+  const intern = (piece: string) => {
     let interned = known.get(piece);
     if (interned === undefined) {
       // A substring would retain its parent string.
@@ -55,8 +55,8 @@ export function createFolder(): (version: Version) => Version {
       known.clear();
       characters = 0;
     }
-    const pieces = version.value.split(seam);
-    const pays = pieces.length > 1 && pieces.length * shortestPiece <= version.value.length;
-    return pays ? new FoldedVersion(version, pieces.map(once)) : version;
+    const pieces = version.value.split(fieldSeparator);
+    const savesMemory = pieces.length > 1 && pieces.length * shortestPiece <= version.value.length;
+    return savesMemory ? new FoldedVersion(version, pieces.map(intern)) : version;
   };
 }

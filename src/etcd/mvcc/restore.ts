@@ -43,6 +43,7 @@ export function sortEvents(versions: readonly Version[], first: number, range: n
     const at = starts[version.modRevision - first] as number;
     starts[version.modRevision - first] = at + 1;
     events[at] = version;
+    // The versions within one revision still have to be sorted by `sub`.
     if (version.sub > 0) ordered = false;
   }
   return ordered ? events : events.sort(byRevision);

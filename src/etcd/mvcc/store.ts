@@ -60,11 +60,13 @@ export class Store {
   private readonly index = new KeyIndex<Entry>();
   private sub = 0;
   private readonly pins = new Set<object>();
+  /** The revision of a compaction whose versions have not been removed yet, or -1. */
   private sweepTo = -1;
   /** Each key's latest compacted tombstone, needed to mask its versions in older snapshot segments. */
   private readonly tombstones = new Map<string, Version>();
   /** Values up to revision `upTo` are substrings of snapshot chunks. Tracks their total and discarded bytes. */
   private borrowed = { upTo: 0, bytes: 0, gone: 0 };
+  /** The number of changes in the current write transaction. */
   private changes = 0;
   private readonly folder = createFolder();
   /** The number of `events` that `fold` has processed. */
@@ -148,7 +150,7 @@ export class Store {
       entry = { key, versions: [version] };
       this.index.insert(entry);
     }
-    this.note(version);
+    this.recordChange(version);
     return { revision, previous };
   }
 
@@ -166,12 +168,12 @@ export class Store {
         lease: '0',
       };
       this.index.get(kv.key)?.versions.push(tombstone);
-      this.note(tombstone);
+      this.recordChange(tombstone);
     }
     return { revision: this.changes > 0 ? this.currentRevision + 1 : this.currentRevision, deleted: kvs };
   }
 
-  private note(version: Version): void {
+  private recordChange(version: Version): void {
     this.changes++;
     this.events.push(version);
     this.sizeInUse += cost(version);
@@ -204,7 +206,8 @@ export class Store {
 
   /** Folds superseded versions, `limit` at a time, except the `newest`. Reads and reported sizes are unaffected. */
   fold(newest: number, limit: number): void {
-    for (const end = Math.min(this.events.length - newest, this.folded + limit); this.folded < end; this.folded++) {
+    const end = Math.min(this.events.length - newest, this.folded + limit);
+    for (; this.folded < end; this.folded++) {
       const version = this.events[this.folded] as Version;
       const versions = this.index.get(version.key)?.versions ?? [];
       const at = versions.lastIndexOf(version, countUpTo(versions, version.modRevision) - 1);
@@ -214,7 +217,7 @@ export class Store {
       this.events[this.folded] = folded;
       if (version.modRevision <= this.borrowed.upTo) this.borrowed.gone += cost(version);
     }
-    if (this.borrowed.gone * 2 > this.borrowed.bytes) this.own();
+    this.freeChunksIfMostlyGarbage();
   }
 
   defragment(): void {
@@ -312,21 +315,22 @@ export class Store {
     if (upTo < 0) return;
     this.sweepTo = -1;
     const cut = this.eventsFrom(upTo + 1);
-    const touched = new Set<string>();
-    for (let i = 0; i < cut; i++) touched.add((this.events[i] as Version).key);
+    const changedKeys = new Set<string>();
+    for (let i = 0; i < cut; i++) changedKeys.add((this.events[i] as Version).key);
     this.events = this.events.slice(cut);
     this.folded = Math.max(0, this.folded - cut);
-    for (const key of touched) {
+    for (const key of changedKeys) {
       const entry = this.index.get(key);
       if (!entry) continue;
       this.sizeInUse -= this.cutVersions(entry, upTo);
       if (entry.versions.length === 0) this.index.delete(key);
     }
-    if (this.borrowed.gone * 2 > this.borrowed.bytes) this.own();
+    this.freeChunksIfMostlyGarbage();
   }
 
   /** Copies values out of their snapshot chunks, to free those once half of their content is garbage. */
-  private own(): void {
+  private freeChunksIfMostlyGarbage(): void {
+    if (this.borrowed.gone * 2 <= this.borrowed.bytes) return;
     const { upTo } = this.borrowed;
     this.borrowed = { upTo: 0, bytes: 0, gone: 0 };
     this.index.scan('', undefined, ({ versions }) => {

@@ -89,7 +89,7 @@ export class WatchHub {
         for (const watcher of this.byKey.get(event.key) ?? []) match(watcher, event);
         for (const watcher of this.ranges) if (inRange(watcher, event.key)) match(watcher, event);
       }
-      for (const [watcher, list] of matches) this.hand(watcher, list);
+      for (const [watcher, list] of matches) this.deliverOrUnsync(watcher, list);
     }
     this.sync();
   }
@@ -113,7 +113,7 @@ export class WatchHub {
     this.sync();
   }
 
-  private hand(watcher: Watcher, versions: Version[]): void {
+  private deliverOrUnsync(watcher: Watcher, versions: Version[]): void {
     if (!watcher.sink.hasRoom) {
       watcher.synced = false;
       watcher.next = (versions[0] as Version).modRevision;
@@ -127,8 +127,10 @@ export class WatchHub {
     const last = versions[versions.length - 1] as Version;
     watcher.next = last.modRevision + 1;
     const events: Event[] = [];
-    for (const version of versions)
-      if (!(version.version === 0 ? watcher.noDelete : watcher.noPut)) events.push(this.toEvent(watcher, version));
+    for (const version of versions) {
+      const isFilteredOut = version.version === 0 ? watcher.noDelete : watcher.noPut;
+      if (!isFilteredOut) events.push(this.toEvent(watcher, version));
+    }
     if (events.length > 0) watcher.sink.events(events, last.modRevision);
   }
 

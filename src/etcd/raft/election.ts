@@ -15,8 +15,8 @@ export function hup(raft: Raft, how: 'preVote' | 'transfer'): void {
 
 /** Requests votes. 'preVote' does not increase the term; 'transfer' gets votes even if the leader is alive. */
 export function campaign(raft: Raft, how: 'preVote' | 'vote' | 'transfer'): void {
-  const pre = how === 'preVote';
-  if (pre) {
+  const isPreVote = how === 'preVote';
+  if (isPreVote) {
     raft.votes = new Map();
     raft.role = 'preCandidate';
     raft.leader = '';
@@ -28,26 +28,28 @@ export function campaign(raft: Raft, how: 'preVote' | 'vote' | 'transfer'): void
     raft.role = 'candidate';
     raft.vote = raft.id;
   }
-  const term = pre ? raft.term + 1 : raft.term;
+  const term = isPreVote ? raft.term + 1 : raft.term;
   const { log } = raft;
   for (const id of allVoters(raft.conf)) {
     if (id === raft.id) {
       // The candidate's own vote counts only once it is persisted.
-      raft.sendAfterSave({ type: pre ? 'preVoteResp' : 'voteResp', to: id, term });
+      raft.sendAfterSave({ type: isPreVote ? 'preVoteResp' : 'voteResp', to: id, term });
       continue;
     }
     const m = { to: id, term, index: log.lastIndex, logTerm: log.lastTerm };
     if (how === 'transfer') raft.send({ type: 'vote', ...m, context: 'transfer' });
-    else raft.send({ type: pre ? 'preVote' : 'vote', ...m });
+    else raft.send({ type: isPreVote ? 'preVote' : 'vote', ...m });
   }
 }
 
 /** Grants one vote per term, or any number of pre-votes, to candidates whose log is at least as up to date. */
 export function handleVoteRequest(raft: Raft, m: Message): void {
-  const free =
-    raft.vote === m.from || (raft.vote === '' && raft.leader === '') || (m.type === 'preVote' && m.term > raft.term);
+  const isRepeat = raft.vote === m.from;
+  const hasNoVoteOrLeader = raft.vote === '' && raft.leader === '';
+  const isPreVoteForLaterTerm = m.type === 'preVote' && m.term > raft.term;
+  const canVote = isRepeat || hasNoVoteOrLeader || isPreVoteForLaterTerm;
   const type = m.type === 'vote' ? 'voteResp' : 'preVoteResp';
-  if (free && raft.log.isUpToDate(m.index ?? 0, m.logTerm ?? 0)) {
+  if (canVote && raft.log.isUpToDate(m.index ?? 0, m.logTerm ?? 0)) {
     raft.sendAfterSave({ type, to: m.from, term: m.term });
     if (m.type === 'vote') {
       raft.electionElapsed = 0;

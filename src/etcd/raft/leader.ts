@@ -33,7 +33,7 @@ function appendEntries(raft: Raft, entries: Entry[]): void {
 }
 
 function broadcastAppend(raft: Raft): void {
-  for (const id of raft.progress.keys()) if (id !== raft.id) sendAppend(raft, id, true);
+  for (const id of raft.progress.keys()) if (id !== raft.id) sendAppend(raft, id, 'evenIfEmpty');
 }
 
 export function broadcastHeartbeat(raft: Raft, context = raft.pendingReads.at(-1)?.context): void {
@@ -47,7 +47,7 @@ export function broadcastHeartbeat(raft: Raft, context = raft.pendingReads.at(-1
 }
 
 /** Sends a follower its next entries, or a snapshot if they are compacted. Returns whether a message was sent. */
-function sendAppend(raft: Raft, to: string, evenIfEmpty: boolean): boolean {
+function sendAppend(raft: Raft, to: string, when: 'evenIfEmpty' | 'onlyWithEntries'): boolean {
   const progress = raft.progress.get(to);
   if (!progress || progress.paused) return false;
   const { log } = raft;
@@ -62,7 +62,7 @@ function sendAppend(raft: Raft, to: string, evenIfEmpty: boolean): boolean {
     return true;
   }
   const entries = log.slice(progress.next, log.lastIndex, raft.config.maxAppendBytes);
-  if (entries.length === 0 && !evenIfEmpty) return false;
+  if (entries.length === 0 && when === 'onlyWithEntries') return false;
   raft.send({ type: 'app', to, index: before, logTerm, entries, commit: log.committed });
   const last = entries[entries.length - 1];
   if (last) {
@@ -72,6 +72,12 @@ function sendAppend(raft: Raft, to: string, evenIfEmpty: boolean): boolean {
     } else progress.probeSent = true;
   }
   return true;
+}
+
+/** Sends appends until the follower has been sent every entry, or flow control pauses it. */
+function sendPendingAppends(raft: Raft, to: string): void {
+  let wasSent = true;
+  while (wasSent) wasSent = sendAppend(raft, to, 'onlyWithEntries');
 }
 
 /** Runs every election timeout. The leader steps down unless a quorum was active. */
@@ -130,7 +136,9 @@ function propose(raft: Raft, proposed: Entry[]): boolean {
     }
     const change = JSON.parse(entry.data) as ConfChange;
     const joint = raft.conf.votersOutgoing.length > 0;
-    const refused = raft.pendingConfIndex > raft.log.applied || (change.transition === 'leave') !== joint;
+    const isAnotherPending = raft.pendingConfIndex > raft.log.applied;
+    const isValidTransition = joint ? change.transition === 'leave' : change.transition !== 'leave';
+    const refused = isAnotherPending || !isValidTransition;
     // Only one configuration change may be pending. Any other becomes a no-op entry.
     if (refused) entries.push({ ...entry, kind: EntryKind.Normal, data: '' });
     else {
@@ -153,7 +161,7 @@ function handleAppendResponse(raft: Raft, m: Message): void {
     const hint = m.logTerm ? log.findConflictByTerm(m.hint ?? 0, m.logTerm).index : (m.hint ?? 0);
     if (!progress.decrease(index, hint)) return;
     if (progress.state === 'replicate') progress.become('probe');
-    sendAppend(raft, m.from, true);
+    sendAppend(raft, m.from, 'evenIfEmpty');
     return;
   }
   if (index > raft.log.lastIndex) return;
@@ -166,8 +174,8 @@ function handleAppendResponse(raft: Raft, m: Message): void {
     for (const read of raft.earlyReads.splice(0)) readIndex(raft, read);
     broadcastAppend(raft);
     if (!needsHeartbeat(raft)) raft.heartbeatElapsed = 0;
-  } else if (wasPaused && m.from !== raft.id) sendAppend(raft, m.from, true);
-  if (m.from !== raft.id) while (sendAppend(raft, m.from, false));
+  } else if (wasPaused && m.from !== raft.id) sendAppend(raft, m.from, 'evenIfEmpty');
+  if (m.from !== raft.id) sendPendingAppends(raft, m.from);
   if (m.from === raft.transferee && progress.match === raft.log.lastIndex) sendTimeoutNow(raft, m.from);
 }
 
@@ -193,7 +201,7 @@ function handleHeartbeatResponse(raft: Raft, m: Message): void {
     progress.stale = 0;
     progress.become('probe');
   }
-  if (progress.match < raft.log.lastIndex || progress.state === 'probe') sendAppend(raft, m.from, true);
+  if (progress.match < raft.log.lastIndex || progress.state === 'probe') sendAppend(raft, m.from, 'evenIfEmpty');
   if (m.context) confirmReads(raft, m.from, m.context);
 }
 
@@ -250,7 +258,7 @@ function transfer(raft: Raft, m: Message): void {
   raft.transferee = to;
   raft.electionElapsed = 0;
   if (progress.match === raft.log.lastIndex) sendTimeoutNow(raft, to);
-  else sendAppend(raft, to, true);
+  else sendAppend(raft, to, 'evenIfEmpty');
 }
 
 function sendTimeoutNow(raft: Raft, to: string): void {

@@ -6,7 +6,7 @@ import type { ConfState, Id } from './types.ts';
 function majorityIndex(voters: readonly Id[], indexOf: (id: Id) => number): number {
   if (voters.length === 0) return Infinity;
   const sorted = voters.map(indexOf).sort((a, b) => b - a);
-  return sorted[voters.length >> 1] as number;
+  return sorted[Math.floor(voters.length / 2)] as number;
 }
 
 export function committedIndex(conf: ConfState, indexOf: (id: Id) => number): number {
@@ -24,17 +24,17 @@ function majorityVote(voters: readonly Id[], voteOf: (id: Id) => boolean | undef
     if (vote === undefined) missing++;
     else if (vote) yes++;
   }
-  const need = (voters.length >> 1) + 1;
+  const need = Math.floor(voters.length / 2) + 1;
   if (yes >= need) return 'won';
   return yes + missing >= need ? 'pending' : 'lost';
 }
 
 /** Won if both sets won, lost if one lost. */
 export function voteResult(conf: ConfState, voteOf: (id: Id) => boolean | undefined): VoteResult {
-  const one = majorityVote(conf.voters, voteOf);
-  const two = majorityVote(conf.votersOutgoing, voteOf);
-  if (one === two) return one;
-  if (one === 'lost' || two === 'lost') return 'lost';
+  const incoming = majorityVote(conf.voters, voteOf);
+  const outgoing = majorityVote(conf.votersOutgoing, voteOf);
+  if (incoming === outgoing) return incoming;
+  if (incoming === 'lost' || outgoing === 'lost') return 'lost';
   return 'pending';
 }
 
@@ -79,17 +79,19 @@ export function changeConf(
   if (joint) throw new RangeError('the configuration is joint already');
   const voters = new Set(conf.voters);
   const learners = new Set(conf.learners);
-  const next = new Set<Id>();
+  const learnersNext = new Set<Id>();
   const outgoing = change.transition === 'joint' ? conf.voters : [];
   for (const { type, id } of change.changes) {
-    next.delete(id);
+    learnersNext.delete(id);
     if (type === 'addVoter') {
       learners.delete(id);
       voters.add(id);
     } else {
       voters.delete(id);
       learners.delete(id);
-      if (type === 'addLearner') (outgoing.includes(id) ? next : learners).add(id);
+      if (type !== 'addLearner') continue;
+      if (outgoing.includes(id)) learnersNext.add(id);
+      else learners.add(id);
     }
   }
   if (voters.size === 0) throw new RangeError('removed all voters');
@@ -100,7 +102,7 @@ export function changeConf(
     voters: [...voters].sort(),
     votersOutgoing: [...outgoing],
     learners: [...learners].sort(),
-    learnersNext: [...next].sort(),
+    learnersNext: [...learnersNext].sort(),
     autoLeave: change.transition === 'joint',
   };
 }

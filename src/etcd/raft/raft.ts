@@ -163,9 +163,9 @@ export class Raft {
   get slack(): number {
     const { heartbeatTicks } = this.config;
     if (this.role === 'leader') return Math.max(1, heartbeatTicks - this.heartbeatElapsed);
-    return this.leader === ''
-      ? 1
-      : Math.max(1, Math.min(heartbeatTicks + 1, this.electionTimeout - this.electionElapsed));
+    if (this.leader === '') return 1;
+    const untilElection = this.electionTimeout - this.electionElapsed;
+    return Math.max(1, Math.min(heartbeatTicks + 1, untilElection));
   }
 
   /** Starts an election immediately. PreVote keeps it from disrupting an existing leader. */
@@ -191,13 +191,15 @@ export class Raft {
   /** Processes one message. Returns false if a request was dropped because no leader can accept it. */
   step(m: Message): boolean {
     const isVote = m.type === 'vote' || m.type === 'preVote';
-    if (isVote && this.keepsVote && m.context !== 'transfer' && m.term >= this.term) return true;
+    const isOrdinaryVote = isVote && m.context !== 'transfer';
+    if (isOrdinaryVote && this.keepsVote && m.term >= this.term) return true;
     if (m.term > this.term) {
-      if (isVote && m.context !== 'transfer' && this.leader !== '' && this.electionElapsed < this.config.electionTicks)
-        return true; // The leader appears healthy, so the candidate was probably partitioned.
-      if (m.type === 'preVote' || (m.type === 'preVoteResp' && !m.reject)) {
-        // Pre-votes carry a future term, which the receiver must not adopt.
-      } else {
+      // If the leader appears healthy, the candidate was probably partitioned.
+      const hasHealthyLeader = this.leader !== '' && this.electionElapsed < this.config.electionTicks;
+      if (isOrdinaryVote && hasHealthyLeader) return true;
+      // Pre-votes carry a future term, which the receiver must not adopt.
+      const hasFutureTerm = m.type === 'preVote' || (m.type === 'preVoteResp' && !m.reject);
+      if (!hasFutureTerm) {
         const fromLeader = m.type === 'app' || m.type === 'heartbeat' || m.type === 'snap';
         this.becomeFollower(m.term, fromLeader ? m.from : '');
       }
@@ -258,8 +260,8 @@ export class Raft {
   }
 
   private countVote(m: Message): void {
-    const wanted = this.role === 'preCandidate' ? 'preVoteResp' : this.role === 'candidate' ? 'voteResp' : '';
-    if (m.type !== wanted) return;
+    const expectingRole = m.type === 'preVoteResp' ? 'preCandidate' : 'candidate';
+    if (this.role !== expectingRole) return;
     const result = this.recordVote(m.from, !m.reject);
     if (result === 'won') {
       if (this.role === 'preCandidate') campaign(this, 'vote');
@@ -355,8 +357,8 @@ export class Raft {
     if (save) this.durableCommit = this.savedState.commit;
     const unsaved = save ? this.takeUnsaved() : undefined;
     const { log } = this;
-    const unbacked = this.unbackedConf();
-    const upTo = unbacked > 0 ? unbacked - 1 : log.committed;
+    const unsavedConfIndex = this.firstUnsavedConfIndex();
+    const upTo = unsavedConfIndex > 0 ? unsavedConfIndex - 1 : log.committed;
     // The host must receive a pending snapshot before the entries that follow it.
     const hold = this.unsavedSnapshot !== undefined || log.applied === upTo;
     const committed = hold ? [] : log.slice(log.applied + 1, upTo);
@@ -366,14 +368,14 @@ export class Raft {
 
   /** Whether ready(true) would return state to persist or `afterSave` messages. */
   get hasUnsaved(): boolean {
-    return this.afterSave.length > 0 || this.hasNews;
+    return this.afterSave.length > 0 || this.needsWrite;
   }
 
   /**
    * The index of the first committed configuration change beyond the persisted commit index, or 0. If it were applied
    * now, a crash would revert members to the old configuration, which may never have a quorum again.
    */
-  private unbackedConf(): number {
+  private firstUnsavedConfIndex(): number {
     const { log } = this;
     for (let index = Math.max(log.applied, this.durableCommit) + 1; index <= log.committed; index++)
       if (log.entries[index - log.offset - 1]?.kind === EntryKind.ConfChange) return index;
@@ -381,20 +383,20 @@ export class Raft {
   }
 
   /** Whether a disk write is needed. The commit index can be relearned, so it counts only for a conf change. */
-  private get hasNews(): boolean {
+  private get needsWrite(): boolean {
     return (
       this.log.handedOver < this.log.lastIndex ||
       this.unsavedSnapshot !== undefined ||
       this.term !== this.savedState.term ||
       this.vote !== this.savedState.vote ||
-      this.unbackedConf() > this.savedState.commit
+      this.firstUnsavedConfIndex() > this.savedState.commit
     );
   }
 
   private takeUnsaved(): Unsaved | undefined {
     if (!this.hasUnsaved) return undefined;
     const { log, hardState } = this;
-    const saved = !this.hasNews;
+    const saved = !this.needsWrite;
     const unsaved: Unsaved = {
       hardState,
       entries: log.slice(log.handedOver + 1, log.lastIndex),

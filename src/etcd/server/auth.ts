@@ -13,28 +13,28 @@ const refused =
   };
 
 /** Validates the name, then fails as unsupported. */
-const added =
-  (nameless: ErrorName): AuthCall =>
+const refusedAdd =
+  (emptyNameError: ErrorName): AuthCall =>
   async (_, { name }) => {
-    throw etcdError(name ? 'usersNotSupported' : nameless);
+    throw etcdError(name ? 'usersNotSupported' : emptyNameError);
   };
 
-const nothing: AuthCall = async (backend) => ({ header: backend.header() });
+const emptyResponse: AuthCall = async (backend) => ({ header: backend.header() });
 
 export const authCalls: Record<string, AuthCall> = {
   '/v3/auth/enable': refused('rootUserNotExist'),
-  '/v3/auth/disable': nothing,
+  '/v3/auth/disable': emptyResponse,
   '/v3/auth/authenticate': refused('authNotEnabled'),
-  '/v3/auth/user/add': added('userEmpty'),
+  '/v3/auth/user/add': refusedAdd('userEmpty'),
   '/v3/auth/user/get': refused('userNotFound'),
-  '/v3/auth/user/list': nothing,
+  '/v3/auth/user/list': emptyResponse,
   '/v3/auth/user/delete': refused('userNotFound'),
   '/v3/auth/user/changepw': refused('userNotFound'),
   '/v3/auth/user/grant': refused('userNotFound'),
   '/v3/auth/user/revoke': refused('userNotFound'),
-  '/v3/auth/role/add': added('roleEmpty'),
+  '/v3/auth/role/add': refusedAdd('roleEmpty'),
   '/v3/auth/role/get': refused('roleNotFound'),
-  '/v3/auth/role/list': nothing,
+  '/v3/auth/role/list': emptyResponse,
   '/v3/auth/role/delete': refused('roleNotFound'),
   '/v3/auth/role/grant': refused('roleNotFound'),
   '/v3/auth/role/revoke': refused('roleNotFound'),

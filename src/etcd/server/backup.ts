@@ -14,7 +14,8 @@ import { piecesAt, piecesOf, type StateHead, type StateSnapshot } from './snapsh
 import { Storage } from './storage.ts';
 
 const encoder = new TextEncoder();
-const add = (check: number, line: string) => (Math.imul(check, 31) ^ crc32(encoder.encode(line))) >>> 0;
+/** Extends a running checksum by one line. */
+const addToChecksum = (check: number, line: string) => (Math.imul(check, 31) ^ crc32(encoder.encode(line))) >>> 0;
 
 /** Yields the newline-terminated lines of a backup. */
 export function* writeBackup({ head, chunks, release }: Omit<StateSnapshot, 'parts'>): Generator<string> {
@@ -22,7 +23,7 @@ export function* writeBackup({ head, chunks, release }: Omit<StateSnapshot, 'par
     let check = 0;
     let pieces = 0;
     const seal = (line: string) => {
-      check = add(check, line);
+      check = addToChecksum(check, line);
       return `${line}\n`;
     };
     yield seal(JSON.stringify(head));
@@ -41,9 +42,9 @@ export function readBackup(text: string): { head: StateHead; chunks: string[] } 
   const lines = text.trimEnd().split('\n');
   const end = lines.pop() ?? '';
   let check = 0;
-  for (const line of lines) check = add(check, line);
-  const whole = JSON.stringify({ pieces: lines.length - 1, check });
-  if (lines.length === 0 || end !== whole) throw new RangeError('the snapshot is damaged or incomplete');
+  for (const line of lines) check = addToChecksum(check, line);
+  const expectedEnd = JSON.stringify({ pieces: lines.length - 1, check });
+  if (lines.length === 0 || end !== expectedEnd) throw new RangeError('the snapshot is damaged or incomplete');
   return {
     head: JSON.parse(lines[0] as string) as StateHead,
     chunks: lines.slice(1).map((line) => JSON.parse(line) as string),
@@ -58,7 +59,10 @@ export function membersIn<T extends { name: string }>(text: string, processes: r
   return members.length > 0 ? members : [...processes];
 }
 
-/** For a process that is not a member of a restored cluster. With empty disks, such processes would found another. */
+/**
+ * Marks the disk of a process that is not a member of a restored cluster. With empty disks, such processes would
+ * bootstrap a second cluster.
+ */
 export const markRemoved = (disk: Disk) => new Storage(disk).markRemoved();
 
 /** Rewinds a backup to an earlier revision. Throws RangeError if it is corrupt or lacks that revision. */
@@ -125,7 +129,8 @@ export async function writeMember(
   const storage = new Storage(disk);
   const initialIdentity = foundingIdentity(config.name, config.members, {});
   // A new cluster ID keeps members of the original cluster from communicating with this one.
-  const clusterId = hashId(`${initialIdentity.clusterId}/restored/${text.slice(-64)}`);
+  const tailWithChecksum = text.slice(-64);
+  const clusterId = hashId(`${initialIdentity.clusterId}/restored/${tailWithChecksum}`);
   const initial = initialIdentity.initial.map((member) => ({ ...member, id: hashId(`${clusterId}/${member.name}`) }));
   const id = hashId(`${clusterId}/${config.name}`);
   const conf = confOf(initial.map((member) => member.id));

@@ -23,7 +23,9 @@ const sessionTtl = 60;
 
 async function sessionLease(backend: Backend, lease: string | undefined): Promise<string> {
   if (lease && lease !== '0') return lease;
-  const ID = BigInt(`0x${Math.floor(backend.random.next() * 2 ** 52).toString(16)}1`).toString();
+  const randomDigits = Math.floor(backend.random.next() * 2 ** 52).toString(16);
+  // The final 1 keeps the ID from being 0, which means no lease.
+  const ID = BigInt(`0x${randomDigits}1`).toString();
   await backend.propose({ leaseGrant: { ID, TTL: sessionTtl } });
   return ID;
 }
@@ -222,15 +224,15 @@ export async function* observe(
   const onAbort = () => wake();
   signal.addEventListener('abort', onAbort);
   try {
-    let shown = '';
+    let lastYielded: string | undefined;
     while (!signal.aborted) {
       const changed = new Promise<void>((resolve) => {
         wake = resolve;
       });
       const kv = currentLeader(backend, name);
-      const state = kv ? `${kv.key} ${kv.modRevision}` : shown;
-      if (kv && state !== shown) {
-        shown = state;
+      const state = kv && `${kv.key} ${kv.modRevision}`;
+      if (kv && state !== lastYielded) {
+        lastYielded = state;
         const current = backend.state.store.get(kv.key);
         yield { header: backend.header(), kv: current ? toKeyValue(current) : kv };
         continue;

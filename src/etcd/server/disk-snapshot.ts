@@ -44,6 +44,7 @@ const decoder = new TextDecoder();
 const nameOf = (index: number) => `snapshot/${String(index).padStart(16, '0')}`;
 const manifestName = /^snapshot\/\d{16}$/;
 const piecesOf = ({ name, pieces }: Segment) => Array.from({ length: pieces }, (_, n) => `${name}/${n}`);
+const checksumSize = 4;
 /** Chunks read concurrently. */
 const readAhead = 8;
 
@@ -86,10 +87,13 @@ export class DiskSnapshot {
     const names = this.segments.flatMap(piecesOf);
     const chunks = new Array<string>(names.length);
     let next = 0;
-    const readOn = async () => {
-      for (let at = next++; at < names.length; at = next++) chunks[at] = await this.read(names[at] as string);
+    const readRemaining = async () => {
+      while (next < names.length) {
+        const at = next++;
+        chunks[at] = await this.read(names[at] as string);
+      }
     };
-    await Promise.all(Array.from({ length: readAhead }, readOn));
+    await Promise.all(Array.from({ length: readAhead }, readRemaining));
     return { ...point, chunks };
   }
 
@@ -111,47 +115,49 @@ export class DiskSnapshot {
     const { replaced } = this;
     const sizes = this.segments.map(({ bytes }) => bytes);
     const retained = this.segments.slice(0, segmentsToKeep(sizes, incoming, inUse));
-    const isVoid = () => this.replaced !== replaced;
-    const segment = await this.writeSegment(point, parts(retained.at(-1)?.to ?? 0), isVoid);
-    if (isVoid()) return false;
-    await this.finish(point, segment.pieces > 0 ? [...retained, segment] : retained, isVoid);
-    return !isVoid();
+    const isCancelled = () => this.replaced !== replaced;
+    const segment = await this.writeSegment(point, parts(retained.at(-1)?.to ?? 0), isCancelled);
+    if (isCancelled()) return false;
+    await this.finish(point, segment.pieces > 0 ? [...retained, segment] : retained, isCancelled);
+    return !isCancelled();
   }
 
   /** Writes a full snapshot, such as one from the leader or a backup. */
   async replace(point: SnapshotPoint, chunks: readonly string[]): Promise<void> {
     this.replaced++;
     const pieces = chunks.map((chunk) => [chunk]);
-    await this.finish(point, [await this.writeSegment(point, pieces, () => false)], () => false);
+    const isCancelled = () => false;
+    const segment = await this.writeSegment(point, pieces, isCancelled);
+    await this.finish(point, [segment], isCancelled);
   }
 
   private async writeSegment(
     { index, head }: SnapshotPoint,
     parts: Iterable<readonly string[]>,
-    isVoid: () => boolean,
+    isCancelled: () => boolean,
   ): Promise<Segment> {
     const segment: Segment = { name: nameOf(index), pieces: 0, bytes: 0, to: head.currentRevision };
     for (const piece of parts) {
       segment.bytes += await this.put(`${segment.name}/${segment.pieces++}`, piece);
-      if (isVoid()) break;
+      if (isCancelled()) break;
     }
     return segment;
   }
 
   /** Writes the manifest and deletes unreferenced blobs. */
-  private async finish(point: SnapshotPoint, segments: Segment[], isVoid: () => boolean): Promise<void> {
+  private async finish(point: SnapshotPoint, segments: Segment[], isCancelled: () => boolean): Promise<void> {
     const { index, term, conf, head } = point;
     const name = nameOf(index);
     await this.put(name, [JSON.stringify({ index, term, conf, head, segments } satisfies Manifest)]);
-    if (isVoid()) return;
+    if (isCancelled()) return;
     this.index = index;
     this.segments = segments;
     const used = new Set([name, ...segments.flatMap(piecesOf)]);
     const stale = (await this.disk.list()).filter((old) => old.startsWith('snapshot/') && !used.has(old));
-    // Delete manifests first, so that none refers to missing chunks.
+    // Delete manifests, whose names are shorter, first, so that none refers to missing chunks.
     stale.sort((a, b) => a.length - b.length);
     for (const old of stale) {
-      if (isVoid()) return;
+      if (isCancelled()) return;
       await this.disk.delete(old);
     }
   }
@@ -160,8 +166,8 @@ export class DiskSnapshot {
     const sealed = await this.disk.get(name);
     const location = locate(this.disk, 'blob', name);
     if (!sealed) throw new CorruptLogError(location, 'missing or unreadable');
-    if (sealed.length < 4) throw new CorruptLogError(location, `truncated at offset ${sealed.length}`);
-    const data = sealed.subarray(4);
+    if (sealed.length < checksumSize) throw new CorruptLogError(location, `truncated at offset ${sealed.length}`);
+    const data = sealed.subarray(checksumSize);
     const sum = new DataView(sealed.buffer, sealed.byteOffset).getUint32(0);
     if (!isIntact(data, sum))
       throw new CorruptLogError(location, `checksum mismatch between offsets 0 and ${sealed.length}`);
@@ -170,8 +176,8 @@ export class DiskSnapshot {
 
   /** Writes the concatenated parts with a checksum. Resolves with the blob's size. */
   private async put(name: string, parts: readonly string[]): Promise<number> {
-    const sealed = encodeParts(parts, 4);
-    new DataView(sealed.buffer).setUint32(0, checksum(sealed.subarray(4)));
+    const sealed = encodeParts(parts, checksumSize);
+    new DataView(sealed.buffer).setUint32(0, checksum(sealed.subarray(checksumSize)));
     await this.disk.put(name, sealed);
     return sealed.length;
   }

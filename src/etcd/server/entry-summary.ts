@@ -20,6 +20,8 @@ export interface EntrySummary {
   object?: ObjectReference;
 }
 
+const maxValueLength = 24;
+
 /** A transaction is summarized by the first write that it makes if its conditions hold. */
 export function summarizeEntry(entry: Entry, { store, attributes }: State): EntrySummary {
   const { index, term, kind, data } = entry;
@@ -33,15 +35,17 @@ export function summarizeEntry(entry: Entry, { store, attributes }: State): Entr
   const key = (put ?? command.deleteRange ?? write?.requestDeleteRange)?.key;
   if (key === undefined) {
     const [name = 'command'] = Object.keys(command);
-    return { index, term, operation: name.replace(/[A-Z]/g, ' $&').toLowerCase() };
+    const spacedName = name.replace(/[A-Z]/g, (capital) => ` ${capital}`);
+    return { index, term, operation: spacedName.toLowerCase() };
   }
   const summary = { index, term, operation: put ? 'put' : 'delete', key: bytesToUtf8(key) };
+  // A delete has no value, so look up the version whose revision the transaction compares.
   const compared = command.txn?.compare?.[0]?.modRevision ?? 0;
   const writtenOrDeleted = put ?? store.before(key, compared + 1);
   const value = bytesToUtf8(writtenOrDeleted?.value ?? '');
   const object = key.startsWith('/registry/') ? objectIn(value) : undefined;
   if (object) return { ...summary, object };
-  return put ? { ...summary, value: value.slice(0, 24) } : summary;
+  return put ? { ...summary, value: value.slice(0, maxValueLength) } : summary;
 }
 
 function summarizeChange(entry: Entry, attributes: State['attributes']): { operation: string; key: string } {

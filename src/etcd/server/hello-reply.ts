@@ -13,8 +13,10 @@ export function describeCluster(member: EtcdMember, identity: Identity, from: st
   if (asker) standing = members.length;
   else if (member.wasRemoved(from)) standing = 'removed';
 
-  // A claimed ID may have voted. Reusing it is safe only if every commit needed this member too.
-  const isFree = voters.length === 2 || !member.state.attributes.get(asker?.ID ?? '')?.begun;
+  // A claimed ID may have voted. Reusing it is safe only with two voters, where every commit needed this
+  // member too.
+  const isClaimed = Boolean(member.state.attributes.get(asker?.ID ?? '')?.begun);
+  const isFree = voters.length === 2 || !isClaimed;
   return {
     name,
     identity,

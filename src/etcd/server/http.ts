@@ -30,11 +30,11 @@ export function createHandler(backend: Backend): Handler {
   return async (request) => {
     const { pathname } = new URL(request.url);
     // Preflight requests succeed without CORS headers, so other origins cannot read responses.
-    if (request.method === 'OPTIONS') return whole('', undefined);
+    if (request.method === 'OPTIONS') return buffered('', undefined);
     const path = aliases[pathname] ?? pathname.replace(/^\/v3beta\//, '/v3/');
     if (path === batchPath && request.method === 'POST') return batch(backend, request);
     const method = Object.hasOwn(methods, path) ? methods[path as Path] : undefined;
-    if (!method) return other(backend, pathname, request.method);
+    if (!method) return serveOtherPath(backend, pathname, request.method);
     if (request.method !== 'POST') return plainText('Method Not Allowed', 405, request.method);
     return serve(backend, request, path as Path, method);
   };
@@ -52,7 +52,7 @@ async function serve(backend: Backend, request: Request, path: Path, method: Met
     const call = calls[path];
     if (!call) throw new EtcdError(grpc.unimplemented, 'Method not allowed');
     const response = await call(backend, message as never, request.signal);
-    return whole(codec.writeResponse(response as Data), codec.type);
+    return buffered(codec.writeResponse(response as Data), codec.type);
   } catch (error) {
     return failure(error);
   }
@@ -100,19 +100,19 @@ async function readMessages(request: Request, codec: Codec): Promise<AsyncIterab
 const encoder = new TextEncoder();
 
 /** A buffered response has a Content-Length and crosses a MessagePort in one message. */
-const whole = (content: string | Uint8Array<ArrayBuffer>, type: string | undefined, status = 200) =>
+const buffered = (content: string | Uint8Array<ArrayBuffer>, type: string | undefined, status = 200) =>
   bufferedResponse(content, { status, headers: type === undefined ? {} : { 'content-type': type } });
 
 const textType = 'text/plain; charset=utf-8';
 
 const plainText = (text: string, status: number, method: string) =>
-  whole(method === 'HEAD' ? '' : `${text}\n`, textType, status);
+  buffered(method === 'HEAD' ? '' : `${text}\n`, textType, status);
 
 /** The error body of grpc-gateway. */
 function failure(error: unknown): Response {
   const known = error instanceof EtcdError ? error : new EtcdError(grpc.unknown, String(error));
   const body = JSON.stringify({ error: known.message, message: known.message, code: known.code });
-  return whole(body, 'application/json', httpStatus(known.code));
+  return buffered(body, 'application/json', httpStatus(known.code));
 }
 
 interface Codec {
@@ -151,32 +151,31 @@ async function batch(backend: Backend, request: Request): Promise<Response> {
         const [path, message] = Array.isArray(item) ? (item as unknown[]) : [];
         const call = typeof path === 'string' && Object.hasOwn(batchable, path) ? calls[path] : undefined;
         if (!call) throw new EtcdError(grpc.unimplemented, 'Method not allowed');
-        const checked = readPlain(
-          (methods as Record<string, Method>)[path as string]?.request as Method['request'],
-          message,
-        );
+        const checked = readPlain(methods[path as Path].request, message);
         return `{"ok":${JSON.stringify(await call(backend, checked as never, request.signal))}}`;
       } catch (error) {
         const { code, message } = error instanceof EtcdError ? error : { code: grpc.unknown, message: String(error) };
         return JSON.stringify({ code, message });
       }
     });
-    return whole(`[${(await Promise.all(responses)).join(',')}]`, plainType);
+    return buffered(`[${(await Promise.all(responses)).join(',')}]`, plainType);
   } catch (error) {
     return failure(error);
   }
 }
 
 /** Handles /version, /health and unknown paths. */
-function other(backend: Backend, path: string, method: string): Response {
-  const json = (body: unknown, type: string, status = 200) => whole(JSON.stringify(body), type, status);
+function serveOtherPath(backend: Backend, path: string, method: string): Response {
+  const json = (body: unknown, type: string, status = 200) => buffered(JSON.stringify(body), type, status);
   if (path === '/version' || path === '/health') {
     if (method !== 'GET') return plainText('Method Not Allowed', 405, method);
     if (path === '/version') return json({ etcdserver: '3.4.23', etcdcluster: '3.4.0' }, 'application/json');
-    const healthy = (backend.status().leader ?? '0') !== '0' && backend.state.alarms.size === 0;
+    const hasLeader = (backend.status().leader ?? '0') !== '0';
+    const healthy = hasLeader && backend.state.alarms.size === 0;
     return json({ health: healthy ? 'true' : 'false' }, textType, healthy ? 200 : 503);
   }
-  return plainText(/^\/v3(beta)?\//.test(path) ? 'Not Found' : '404 page not found', 404, method);
+  const isGatewayPath = /^\/v3(beta)?\//.test(path);
+  return plainText(isGatewayPath ? 'Not Found' : '404 page not found', 404, method);
 }
 
 function line(codec: Codec, message: Data): Uint8Array {
@@ -273,7 +272,7 @@ async function keepAlive(backend: Backend, request: Request, codec: Codec): Prom
     first = await responses.next();
   } catch (error) {
     const code = error instanceof EtcdError ? error.code : grpc.unknown;
-    return whole(errorLine(error), codec.type, httpStatus(code));
+    return buffered(errorLine(error), codec.type, httpStatus(code));
   }
   const all = async function* (): AsyncGenerator<Data> {
     if (first.done) return;

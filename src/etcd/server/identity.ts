@@ -99,7 +99,7 @@ export function decide(
   replies: ReadonlyMap<string, HelloReply>,
   timedOut: boolean,
 ): 'found' | 'ask' | { join: string; cluster: Identity } {
-  let empty = 1;
+  let empty = 1; // this member
   let hasData = own.damaged;
   for (const { name, identity, voters, damaged } of replies.values()) {
     if (!damaged && (!identity || identity.saw[own.name] === own.incarnation)) empty++;
@@ -112,8 +112,8 @@ export function decide(
 }
 
 /**
- * The ID of an added voter without which the running voters have no quorum, so that it cannot claim the ID through the
- * log. As in etcd, it takes the ID on their word.
+ * The ID that `member add` assigned to this process, if the running voters are one short of a quorum without it. It
+ * then cannot claim the ID through the log, so, as in etcd, it uses the ID that they all report.
  */
 export function missingVoter(
   own: string,
@@ -122,13 +122,14 @@ export function missingVoter(
 ): string | undefined {
   if (!voters.includes(own)) return undefined;
   const ids = voters.filter((name) => replies.get(name)?.identity).map((name) => replies.get(name)?.announced);
-  return ids.length === voters.length >> 1 && new Set(ids).size === 1 ? ids[0] : undefined;
+  const isOneShortOfQuorum = ids.length === Math.floor(voters.length / 2);
+  const allAgree = new Set(ids).size === 1;
+  return isOneShortOfQuorum && allAgree ? ids[0] : undefined;
 }
 
 /** Whether too few voters have their data to admit a member. `replies`: those of all other members. */
 export function isQuorumLost(replies: ReadonlyMap<string, HelloReply>): boolean {
   const isIntact = (name: string) => replies.get(name)?.identity !== undefined;
-  return [...replies.values()].every(
-    ({ identity, voters }) => !identity || (voters && 2 * voters.filter(isIntact).length <= voters.length),
-  );
+  const lacksQuorum = (voters: string[]) => 2 * voters.filter(isIntact).length <= voters.length;
+  return [...replies.values()].every(({ identity, voters }) => !identity || (voters && lacksQuorum(voters)));
 }

@@ -55,6 +55,14 @@ export function membershipOf({ backend }: EtcdMember): Membership {
   };
 }
 
+const maxPreviewLength = 120;
+
+/** The start of an entry's command, without the request ID that precedes it. */
+function commandPreview(data: string): string {
+  const start = data.indexOf(' ') + 1;
+  return data.slice(start, start + maxPreviewLength);
+}
+
 /** The member as it is now, with its last `entries` log entries. */
 export function inspect(member: EtcdMember, entries = 20): MemberInspection {
   const raft = member.replica?.raft;
@@ -76,7 +84,7 @@ export function inspect(member: EtcdMember, entries = 20): MemberInspection {
     log: (raft?.log.entries.slice(-entries) ?? []).map(({ term, index, data }) => ({
       term,
       index,
-      text: data.slice(data.indexOf(' ') + 1, data.indexOf(' ') + 121),
+      text: commandPreview(data),
     })),
     peers: [...(raft?.progress ?? [])]
       .filter(([id]) => id !== raft?.id)

@@ -36,19 +36,20 @@ export async function findIdentity(
   const { name, members, initialCluster } = member.config;
   const { members: founders = members, state = 'new', error } = initialCluster ?? {};
   if (error && disk === 'empty') throw new Error(error);
-  const mayFound = disk === 'empty' && state === 'new';
+  const mayBootstrap = disk === 'empty' && state === 'new';
   const isSubset = founders.length < members.length;
   // Founders ignore other machines, which may belong to another cluster.
-  const peers = (mayFound ? founders : members).map((each) => each.name).filter((other) => other !== name);
+  const peers = (mayBootstrap ? founders : members).map((each) => each.name).filter((other) => other !== name);
   const startTime = monotonic(member.clock);
   let firstJoin: number | undefined;
   while (!member.halted) {
     const timedOut = monotonic(member.clock) - startTime > helloTimeoutMs;
-    const decision = decide({ name, incarnation, damaged: !mayFound }, founders, replies, timedOut);
+    const decision = decide({ name, incarnation, damaged: !mayBootstrap }, founders, replies, timedOut);
     if (decision === 'found') {
       const saw: Record<string, string> = {};
       for (const reply of replies.values()) if (reply.incarnation) saw[reply.name] = reply.incarnation;
-      return foundingIdentity(name, founders, saw, isSubset && founders.length === 1 ? incarnation : '');
+      const clusterToken = isSubset && founders.length === 1 ? incarnation : '';
+      return foundingIdentity(name, founders, saw, clusterToken);
     }
     const reply = decision === 'ask' ? undefined : replies.get(decision.join);
     if (reply) checkStanding(member, reply, disk);
@@ -67,7 +68,8 @@ export async function findIdentity(
     if (joining && missing) return announcedIdentity(joining, missing);
 
     const isRefused = allReplied && firstJoin !== undefined && monotonic(member.clock) - firstJoin > joinTimeout;
-    const hadData = reply ? typeof reply.standing === 'number' && !reply.announced : mayFound;
+    const isKnownMember = typeof reply?.standing === 'number';
+    const hadData = reply ? isKnownMember && !reply.announced : mayBootstrap;
     if ((isLost || isRefused) && (disk === 'damaged' || hadData)) noQuorum();
     if (joining && !isLost) {
       firstJoin = allReplied ? (firstJoin ?? monotonic(member.clock)) : undefined;
@@ -75,7 +77,7 @@ export async function findIdentity(
       if (identity) return identity;
       replies.delete(reply.name);
     }
-    for (const other of peers) member.peers.sendHello(other, mayFound ? incarnation : undefined);
+    for (const other of peers) member.peers.sendHello(other, mayBootstrap ? incarnation : undefined);
     await new Promise<void>((resolve) => member.clock.after(helloInterval, resolve));
   }
   return undefined;

@@ -13,6 +13,14 @@ import { sharesAddress } from './state.ts';
 
 type Args = { [key: string]: Json };
 
+/** The fraction of the committed log that a learner must have before it can be promoted. */
+const minLearnerProgress = 0.9;
+const transferPollMs = 20;
+
+const schemeAndUser = /^\w+:\/\/(?:[^@]*@)?/;
+const queryAndFragment = /[?#].*/g;
+const defaultPeerPort = /:2380$/;
+
 /** Handles a local or remote call. Followers reject leader-only methods with notLeader. */
 export async function handleCall(member: EtcdMember, method: string, json: Json): Promise<Json> {
   const args = json as Args;
@@ -97,7 +105,8 @@ async function changeMember(member: EtcdMember, replica: Replica, change: Reques
   const learner = members.find(({ ID }) => ID === change.ID);
   if (!learner) throw etcdError('memberNotFound');
   const match = change.ID === replica.raft.id ? Infinity : (replica.raft.progress.get(change.ID)?.match ?? 0);
-  if (match < replica.raft.log.committed * 0.9 || !hasStarted(learner)) throw etcdError('learnerNotReady');
+  if (match < replica.raft.log.committed * minLearnerProgress || !hasStarted(learner))
+    throw etcdError('learnerNotReady');
   if (!conf.learners.includes(change.ID)) throw etcdError('memberNotLearner');
   await commit(replica, { changes: [{ type: 'addVoter', id: change.ID }], transition: 'simple' });
   return null;
@@ -105,7 +114,7 @@ async function changeMember(member: EtcdMember, replica: Replica, change: Reques
 
 /** The process that would listen on URLs validated by readPeerUrls. On another port, none ever does. */
 function processAt({ config }: EtcdMember, [url = '']: string[]): string {
-  const host = url.replace(/^\w+:\/\/(?:[^@]*@)?|[?#].*/g, '').replace(/:2380$/, '');
+  const host = url.replace(schemeAndUser, '').replace(queryAndFragment, '').replace(defaultPeerPort, '');
   return config.members.find(({ hosts }) => hosts?.includes(host))?.name ?? host;
 }
 
@@ -114,7 +123,7 @@ const votersOf = (replica: Replica, members: Member[]) =>
 
 const quorumOf = (voterCount: number) => Math.floor(voterCount / 2) + 1;
 
-/** Whether started voters remain a quorum after an addition. One may always add a second, to restore a cluster. */
+/** Whether started voters remain a quorum after an addition. A second voter may always be added, for a restore. */
 function readyToAdd(voters: Member[]): boolean {
   const startedCount = voters.filter(hasStarted).length;
   return (voters.length === 1 && startedCount === 1) || startedCount >= quorumOf(voters.length + 1);
@@ -141,8 +150,8 @@ interface JoiningMember {
 }
 
 /**
- * Admits a joining member. If `member add` assigned it an ID, returns that ID, to one process only. Otherwise it has lost its
- * disk: atomically replaces its old ID with the new one, and returns null.
+ * Admits a joining member. If `member add` assigned it an ID, returns that ID, to one process only. Otherwise it has
+ * lost its disk: atomically replaces its old ID with the new one, and returns null.
  */
 async function replace(member: EtcdMember, replica: Replica, joining: JoiningMember): Promise<Json> {
   const known = member.backend.members();
@@ -191,7 +200,7 @@ async function moveLeader(member: EtcdMember, replica: Replica, target: string):
   const deadline = monotonic(member.clock) + member.timeout;
   while (raft.leader !== target) {
     if (monotonic(member.clock) > deadline) throw etcdError('timeoutLeaderTransfer');
-    await new Promise<void>((resolve) => member.clock.after(20, resolve));
+    await new Promise<void>((resolve) => member.clock.after(transferPollMs, resolve));
   }
   return null;
 }

@@ -15,6 +15,14 @@ import { handleCall, requestChange } from './leader-calls.ts';
 import type { EtcdMember } from './member.ts';
 import { takeSnapshot } from './snapshot.ts';
 
+const defaultProgressNotifyIntervalMs = 600_000;
+const defaultQuotaBytes = 2 * 1024 ** 3;
+const leaderCallTimeoutMs = 1000;
+
+const retriableErrors = ['notLeader', 'leaderChanged', 'timeout', 'deadlineExceeded'] as const;
+const isRetriable = (error: unknown) =>
+  error instanceof EtcdError && retriableErrors.some((name) => error.message === etcdError(name).message);
+
 export class MemberBackend implements Backend {
   readonly clock: Backend['clock'];
   readonly random: Backend['random'];
@@ -31,7 +39,7 @@ export class MemberBackend implements Backend {
     this.state = member.state;
     this.hub = member.hub;
     this.streams = member.streams;
-    this.progressNotifyInterval = member.config.progressNotifyInterval ?? 600_000;
+    this.progressNotifyInterval = member.config.progressNotifyInterval ?? defaultProgressNotifyIntervalMs;
   }
 
   header(revision?: number): ResponseHeader {
@@ -67,11 +75,10 @@ export class MemberBackend implements Backend {
       try {
         if (leader === this.member.config.name && raft.role === 'leader')
           return await handleCall(this.member, method, args);
-        if (leader !== undefined && leader !== '') return await this.member.peers.call(leader, method, args, 1000);
+        if (leader !== undefined && leader !== '')
+          return await this.member.peers.call(leader, method, args, leaderCallTimeoutMs);
       } catch (error) {
-        const again = ['notLeader', 'leaderChanged', 'timeout', 'deadlineExceeded'] as const;
-        if (!(error instanceof EtcdError) || !again.some((name) => error.message === etcdError(name).message))
-          throw error;
+        if (!isRetriable(error)) throw error;
       }
       if (monotonic(this.clock) >= deadline || this.member.halted) throw etcdError('timeout');
       await new Promise<void>((resolve) => this.clock.after(this.member.tick / 2, resolve));
@@ -128,7 +135,7 @@ export class MemberBackend implements Backend {
   }
 
   overQuota(bytes: number): boolean {
-    return this.state.store.size + bytes > (this.member.config.quotaBytes ?? 2 * 1024 ** 3);
+    return this.state.store.size + bytes > (this.member.config.quotaBytes ?? defaultQuotaBytes);
   }
 
   async raiseAlarm(alarm: AlarmMember): Promise<void> {

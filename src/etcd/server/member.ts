@@ -42,6 +42,14 @@ const leaseTicks = 5;
 const maxEarlyTries = 8;
 /** How many recent versions stay unfolded, and how many are folded per batch. */
 const folding = { newest: 1000, most: 200 };
+const defaultTickMs = 100;
+const defaultMaxClockRatio = 1.5;
+const defaultSnapshotBytes = 16 << 20;
+/** As in etcd, a request times out after this long plus two election timeouts. */
+const baseRequestTimeoutMs = 5000;
+/** The delays of early campaigns, in ticks: `min` plus a random part of `jitter`. */
+const firstCampaignDelay = { min: 0.2, jitter: 2 };
+const nextCampaignDelay = { min: 2, jitter: 3 };
 
 export class EtcdMember {
   readonly clock: Env['clock'];
@@ -79,10 +87,12 @@ export class EtcdMember {
   private readonly heardAt = new Map<string, number>();
   private isLeaving = false;
   private damage: Damage | undefined;
-  private shown = '';
+  /** The role, term and leader that were last traced. */
+  private tracedRole = '';
+  /** The JSON of what was last passed to `onMembership`. */
   private reported = '';
   /** The local clock: its reading at cluster time `since`, and its rate. */
-  private own = { shown: 0, since: 0, rate: 1 };
+  private localClock = { reading: 0, since: 0, rate: 1 };
   private lostLeaderTicks = 0;
 
   constructor(env: Env, config: EtcdMemberConfig) {
@@ -90,8 +100,8 @@ export class EtcdMember {
     this.config = config;
     this.clock = env.clock;
     this.random = env.random;
-    this.tick = config.tick ?? 100;
-    this.timeout = 5000 + 2 * electionTicks * this.tick;
+    this.tick = config.tick ?? defaultTickMs;
+    this.timeout = baseRequestTimeoutMs + 2 * electionTicks * this.tick;
     this.incarnation = randomHex(env.random, 12);
     this.backend = new MemberBackend(this);
     this.storage = new Storage(env.disk);
@@ -116,7 +126,9 @@ export class EtcdMember {
         if (this.replica?.raft.log.matches(index, term)) this.replica.raft.log.commitTo(index);
       },
       isRemoved: (id) => this.isRemoved(id),
-      removed: (id) => id === this.identity?.id && this.leave(),
+      removed: (id) => {
+        if (id === this.identity?.id) this.leave();
+      },
       hello: (from, incarnation) => this.hello(from, incarnation),
       helloReply: (reply) => void this.replies.set(reply.name, reply),
       call: (method, args) => handleCall(this, method, args),
@@ -132,7 +144,7 @@ export class EtcdMember {
       loaded = await this.storage.load(this.identity);
       if (this.storage.tornTail) this.config.onTornTail?.(this.storage.tornTail);
       if (this.identity && this.config.forceNewCluster) await this.storage.forceNewCluster(this.identity.id, loaded);
-      // A sandbox file leaves only the mark, which must not outlast the next `member add`.
+      // A sandbox file restores only the removal mark of a former member. Clear it when the member is added again.
       if (!this.identity && this.config.initialCluster?.state === 'existing') await this.storage.markRemoved(false);
       if (await this.storage.isRemoved()) disk = 'removed';
       else if (this.identity) return this.run(loaded);
@@ -144,7 +156,7 @@ export class EtcdMember {
     if (disk === 'removed' && this.config.initialCluster) return this.fail(new NotMemberError());
     this.identity = undefined;
     this.diskState = disk;
-    const finding = this.findPlace(disk, loaded);
+    const finding = this.bootstrapOrJoin(disk, loaded);
     // A single member has no peers to wait for.
     if (disk === 'empty' && this.config.members.length === 1) await finding;
     else finding.catch((error: unknown) => this.fail(error));
@@ -156,7 +168,8 @@ export class EtcdMember {
     if (!this.diskState) return undefined;
     const { state = 'new', members } = this.config.initialCluster ?? {};
     // A hello also counts as a reply, so that both peers record each other as empty.
-    if (members?.some((each) => each.name === from) ?? true)
+    const isInitialMember = members?.some((each) => each.name === from) ?? true;
+    if (isInitialMember)
       this.replies.set(from, incarnation ? { name: from, incarnation } : { name: from, damaged: true });
     return this.diskState === 'empty' && state === 'new'
       ? { name, incarnation: this.incarnation }
@@ -164,7 +177,7 @@ export class EtcdMember {
   }
 
   /** Bootstraps or joins a cluster. */
-  private async findPlace(disk: DiskState, found: Loaded | undefined): Promise<void> {
+  private async bootstrapOrJoin(disk: DiskState, found: Loaded | undefined): Promise<void> {
     const problem = this.damage?.problem ?? 'its data is missing';
     const identity = await findIdentity(this, this.incarnation, this.replies, {
       disk,
@@ -174,7 +187,7 @@ export class EtcdMember {
     // a quorum has committed the replacement, so the cluster holds every acknowledged write without this disk
     const movedTo = disk === 'damaged' ? await this.storage.setAside() : undefined;
     if (disk === 'removed') await this.storage.wipe();
-    const loaded = (disk === 'empty' && found) || (await this.storage.load());
+    const loaded = disk === 'empty' && found ? found : await this.storage.load();
     this.identity = identity;
     await this.storage.writeIdentity(identity);
     if (this.damage) this.report({ state: 'rejoined', problem, ...(movedTo && { movedTo }) });
@@ -203,7 +216,7 @@ export class EtcdMember {
       electionTicks,
       heartbeatTicks: this.config.heartbeatTicks ?? 1,
       readMode: this.config.readMode ?? 'safe',
-      lease: ((electionTicks - 1) * this.tick) / (this.config.maxClockRatio ?? 1.5),
+      lease: ((electionTicks - 1) * this.tick) / (this.config.maxClockRatio ?? defaultMaxClockRatio),
       snapshot: () => ({ ...this.appliedPoint(), data: takeSnapshot(this.state) }),
     });
     const replica: Replica = new Replica(
@@ -221,7 +234,9 @@ export class EtcdMember {
               return this.rewriteStorage(error);
             })
             .then(
-              () => !this.stopped && done(),
+              () => {
+                if (!this.stopped) done();
+              },
               (error: unknown) => this.fail(error),
             );
         },
@@ -233,13 +248,14 @@ export class EtcdMember {
     );
     this.replica = replica;
     this.ticker = this.startTicker(replica);
+    // The first slot is reserved for the timer of `campaignEarly`.
     this.cancels = [() => {}];
     const { corruptCheckInterval = 0 } = this.config;
     if (corruptCheckInterval > 0) this.cancels.push(checkRegularly(this, corruptCheckInterval));
     if (identity.initial.length === 1) raft.campaign();
     replica.drain();
-    // Only after log replay, which outlasts the jitter and would make all members campaign at once.
-    if (identity.initial.length > 1 || raft.role === 'follower') this.standSoon(replica);
+    // Start the timer only after log replay, which outlasts the jitter and would make all members campaign at once.
+    if (identity.initial.length > 1 || raft.role === 'follower') this.campaignEarly(replica);
     if (!identity.initial.some(({ id }) => id === identity.id)) void finishJoining(this, raft, identity);
     this.resolveUp(replica);
   }
@@ -259,7 +275,7 @@ export class EtcdMember {
     return new Ticker(
       {
         now: () => this.now(),
-        after: (milliseconds, callback) => this.clock.after(milliseconds / this.own.rate, callback),
+        after: (milliseconds, callback) => this.clock.after(milliseconds / this.localClock.rate, callback),
         slack: () => replica.raft.slack,
         tick,
       },
@@ -271,19 +287,21 @@ export class EtcdMember {
    * Campaigns early, so that members that start together need not wait for an election timeout. PreVote makes this
    * harmless if there is a leader. A member that sees another candidate's new term skips an attempt.
    */
-  private standSoon({ raft }: Replica): void {
+  private campaignEarly({ raft }: Replica): void {
+    const delayMs = ({ min, jitter }: { min: number; jitter: number }) =>
+      (min + jitter * this.random.next()) * this.tick;
     let tries = 0;
     let { term } = raft;
     const campaign = () => {
       if (this.stopped || raft.leader !== '' || raft.role === 'leader' || tries++ === maxEarlyTries) return;
-      this.cancels[0] = this.clock.after((2 + 3 * this.random.next()) * this.tick, campaign);
+      this.cancels[0] = this.clock.after(delayMs(nextCampaignDelay), campaign);
       const isNewTerm = raft.term !== term && raft.vote !== raft.id;
       term = raft.term;
       if (isNewTerm || this.peers.paused || raft.role === 'candidate') return;
       raft.campaign();
       this.replica?.drain();
     };
-    this.cancels[0] = this.clock.after((0.2 + 2 * this.random.next()) * this.tick, campaign);
+    this.cancels[0] = this.clock.after(delayMs(firstCampaignDelay), campaign);
   }
 
   /** The index, term and configuration of the applied state. */
@@ -340,16 +358,17 @@ export class EtcdMember {
     const { raft } = replica;
     this.leases.roleChanged(raft.role === 'leader', electionTicks * this.tick);
     const { trace } = this.env;
-    const now = `${raft.role} ${raft.term} ${raft.leader}`;
-    if (now !== this.shown || trace.wants('raft')) {
+    const role = `${raft.role} ${raft.term} ${raft.leader}`;
+    if (role !== this.tracedRole || trace.wants('raft')) {
       trace.record({
         gate: 'raft',
-        ...(now === this.shown ? {} : { intents: [{ type: 'changeRole', role: raft.role, term: raft.term }] }),
+        ...(role === this.tracedRole ? {} : { intents: [{ type: 'changeRole', role: raft.role, term: raft.term }] }),
         detail: this.brief(raft),
       });
-      this.shown = now;
+      this.tracedRole = role;
     }
-    const [membership, isLeader] = [membershipOf(this), raft.role === 'leader'];
+    const membership = membershipOf(this);
+    const isLeader = raft.role === 'leader';
     const reported = JSON.stringify([membership, isLeader]);
     if (reported !== this.reported) this.config.onMembership?.(membership, { index: replica.applied, isLeader });
     this.reported = reported;
@@ -374,7 +393,7 @@ export class EtcdMember {
     compactLog(raft);
     const { storage } = this;
     const { store } = this.state;
-    const limit = Math.max(this.config.snapshotBytes ?? 16 << 20, store.sizeInUse / 4);
+    const limit = Math.max(this.config.snapshotBytes ?? defaultSnapshotBytes, store.sizeInUse / 4);
     if (storage.bytesSinceSnapshot < limit || storage.busy) return;
     // A leader's snapshot is pending: its configuration is installed, but its state is not.
     if (log.termAt(this.appliedPoint().index) === undefined) return;
@@ -382,8 +401,10 @@ export class EtcdMember {
     storage
       .saveOwnSnapshot(this.appliedPoint(), snapshot, store.sizeInUse)
       .then((oldest) => store.forgetBuried(oldest))
-      // The next WAL write handles a deleted disk.
-      .catch((error: unknown) => error instanceof LostDiskError || this.fail(error))
+      .catch((error: unknown) => {
+        // The next WAL write handles a deleted disk.
+        if (!(error instanceof LostDiskError)) this.fail(error);
+      })
       .finally(() => snapshot.release());
   }
 
@@ -419,13 +440,13 @@ export class EtcdMember {
 
   /** Cluster time by this member's clock. */
   now(): number {
-    const { shown, since, rate } = this.own;
-    return shown + (monotonic(this.clock) - since) * rate;
+    const { reading, since, rate } = this.localClock;
+    return reading + (monotonic(this.clock) - since) * rate;
   }
 
   /** How fast this member's clock runs compared with the cluster's. */
   setClockRate(rate: number): void {
-    this.own = { shown: this.now(), since: monotonic(this.clock), rate };
+    this.localClock = { reading: this.now(), since: monotonic(this.clock), rate };
   }
 
   /** The replica, as soon as there is one; rejects with timeout. */

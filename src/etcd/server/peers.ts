@@ -9,7 +9,7 @@ import type { Random } from '../../env/random.ts';
 import type { Trace } from '../../env/trace.ts';
 import type { RaftMessageSummary } from '../../env/trace-payloads/payloads.ts';
 import { EtcdError } from '../client/types.ts';
-import { etcdError } from '../errors.ts';
+import { etcdError, grpc } from '../errors.ts';
 import type { Raft } from '../raft/raft.ts';
 import type { Message } from '../raft/types.ts';
 import { packEntries, unpackEntries } from '../wal/records.ts';
@@ -63,6 +63,11 @@ const maxHeld = 256;
 
 const confirmsRead = ({ type, context }: Message) => type !== 'vote' && context !== undefined;
 
+function fateUnder(fault: LinkFault | undefined): 'dropped' | 'delayed' | 'sent' {
+  if (fault?.drop === 1) return 'dropped';
+  return fault?.delay ? 'delayed' : 'sent';
+}
+
 export class Peers {
   /** Faults by peer name. */
   readonly faults = new Map<string, LinkFault>();
@@ -77,6 +82,7 @@ export class Peers {
   private readonly channel: Channel;
   private readonly env: { clock: Clock; random: Random; trace: Trace; name: string };
   private readonly host: PeersHost;
+  /** By peer: the last message that is still gated or being built. Later ones wait for it. */
   private readonly tails = new Map<string, Promise<void>>();
   /** Sender names by Raft ID. A new member has no other way to address peers that joined after bootstrap. */
   private readonly namesById = new Map<string, string>();
@@ -138,7 +144,10 @@ export class Peers {
 
   private postOrHold(to: string, message: Message, wire: Wire): void {
     if (!this.held || (confirmsRead(message) && !this.holdsReads)) this.post(to, wire);
-    else if (this.held.push({ id: this.nextHeld++, to, message, wire }) > maxHeld) this.held.shift();
+    else {
+      this.held.push({ id: this.nextHeld++, to, message, wire });
+      if (this.held.length > maxHeld) this.held.shift();
+    }
   }
 
   private gate(to: string, m: Message): Promise<void> | undefined {
@@ -150,7 +159,7 @@ export class Peers {
         ...summary(m),
         from: this.env.name,
         to,
-        fate: fault?.drop === 1 ? 'dropped' : fault?.delay ? 'delayed' : 'sent',
+        fate: fateUnder(fault),
       },
     });
   }
@@ -165,7 +174,8 @@ export class Peers {
    * learn that the removal of its leader is committed.
    */
   ping(to: string, { id, log }: Raft): void {
-    const [commit, term] = [log.committed, log.termAt(log.committed) ?? 0];
+    const commit = log.committed;
+    const term = log.termAt(commit) ?? 0;
     this.post(to, { k: 'ping', id, cluster: this.host.clusterId(), commit, term });
   }
 
@@ -246,7 +256,8 @@ export class Peers {
         this.host.call(wire.method, wire.args).then(
           (result) => this.post(from, { k: 'answer', id: wire.id, result }),
           (error: unknown) => {
-            const { code, message } = error instanceof EtcdError ? error : { code: 2, message: String(error) };
+            const { code, message } =
+              error instanceof EtcdError ? error : { code: grpc.unknown, message: String(error) };
             this.post(from, { k: 'answer', id: wire.id, error: { code, message } });
           },
         );

@@ -107,7 +107,8 @@ export class RaftDebugger {
     const { state, peers, config, tick, ticker } = this.#member;
     const { log } = raft;
     const nameOf = (id: string) => state.attributes.get(id)?.name ?? id;
-    const replaced = log.lastIndex - (log.replaced?.last ?? 0) < replacedLifetime ? log.replaced : undefined;
+    const entriesSinceReplaced = log.lastIndex - (log.replaced?.last ?? 0);
+    const replaced = entriesSinceReplaced < replacedLifetime ? log.replaced : undefined;
     const leads = raft.role === 'leader';
     const timeout = leads ? raft.config.electionTicks : raft.electionTimeout;
     const heartbeat = leads ? raft.config.heartbeatTicks - raft.heartbeatElapsed : Infinity;

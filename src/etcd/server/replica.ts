@@ -92,11 +92,13 @@ export class Replica {
   /** Proposals not yet in the log. */
   private queue: Proposal[] = [];
   private readonly pending = new Map<string, Pending>();
+  /** The IDs of the forwarded proposals accepted in `term`, in two generations, so that the older can be dropped. */
   private taken = { term: 0, newer: new Set<string>(), older: new Set<string>() };
   private waitingReads: PendingRead[] = [];
   private readonly requestedReads = new Map<string, PendingRead[]>();
   private confirmedReads: { index: number; reads: PendingRead[] }[] = [];
-  private shown = '';
+  /** The role, term and leader that the host was last notified of. */
+  private notifiedRole = '';
   /** The state machine's applied index. `raft.log.applied` runs ahead of it while a batch or snapshot is pending. */
   applied: number;
 
@@ -203,10 +205,10 @@ export class Replica {
     const error = etcdError('stopped');
     for (const pending of this.pending.values()) pending.done({ error });
     this.pending.clear();
-    for (const read of this.allReads()) read.done(error);
+    for (const read of this.takeAllReads()) read.done(error);
   }
 
-  private allReads(): PendingRead[] {
+  private takeAllReads(): PendingRead[] {
     const reads = [
       ...this.waitingReads,
       ...[...this.requestedReads.values()].flat(),
@@ -230,7 +232,8 @@ export class Replica {
   /** Runs the Ready loop until no work is left. */
   drain(): void {
     this.raft.time = this.host.now();
-    for (let busy = true; busy && !this.stopped; ) {
+    let busy = true;
+    while (busy && !this.stopped) {
       this.flushProposals();
       this.flushReads();
       const { messages, unsaved, committed, reads } = this.raft.ready(!this.writing);
@@ -256,9 +259,10 @@ export class Replica {
       if (term !== undefined && (raft.role !== 'leader' || raft.term !== term)) this.refuse(id);
     while (this.queue.length > 0) {
       const kind = (this.queue[0] as { kind: EntryKind }).kind;
+      // Commands are batched. A configuration change is proposed alone.
+      const limit = kind === EntryKind.Normal ? maxBatch : 1;
       let end = 1;
-      while (kind === EntryKind.Normal && end < this.queue.length && end < maxBatch && this.queue[end]?.kind === kind)
-        end++;
+      while (end < limit && this.queue[end]?.kind === kind) end++;
       const batch = this.queue.slice(0, end).map((item) => item.data);
       if (!this.raft.propose(batch, kind)) return;
       this.queue.splice(0, end);
@@ -295,7 +299,7 @@ export class Replica {
   private write(unsaved: Unsaved): void {
     if (unsaved.saved) {
       // No write is in progress here, so all earlier state is durable.
-      this.promise(unsaved);
+      this.sendAfterSave(unsaved);
       return;
     }
     this.writing = true;
@@ -303,12 +307,12 @@ export class Replica {
     this.host.save(unsaved, () => {
       this.writing = false;
       if (this.stopped) return;
-      this.promise(unsaved);
+      this.sendAfterSave(unsaved);
       this.drain();
     });
   }
 
-  private promise({ afterSave }: Unsaved): void {
+  private sendAfterSave({ afterSave }: Unsaved): void {
     for (const message of afterSave) {
       if (message.to === this.raft.id) this.raft.step(message);
       else this.host.send(message);
@@ -369,9 +373,9 @@ export class Replica {
 
   /** Notifies the host when the role, term or leader changes, and retries in-flight ReadIndex requests. */
   private noticeLeader(): void {
-    const now = `${this.raft.role} ${this.raft.term} ${this.raft.leader}`;
-    if (now === this.shown) return;
-    this.shown = now;
+    const role = `${this.raft.role} ${this.raft.term} ${this.raft.leader}`;
+    if (role === this.notifiedRole) return;
+    this.notifiedRole = role;
     if (this.requestedReads.size > 0) {
       this.waitingReads = [...[...this.requestedReads.values()].flat(), ...this.waitingReads];
       this.requestedReads.clear();
@@ -388,19 +392,21 @@ export class Replica {
       this.pending.delete(id);
       const before = this.queue.length;
       this.queue = this.queue.filter((proposal) => proposal.id !== id);
-      pending.done({ error: etcdError(this.queue.length < before ? 'deadlineExceeded' : 'timeout') });
+      const wasStillQueued = this.queue.length < before;
+      pending.done({ error: etcdError(wasStillQueued ? 'deadlineExceeded' : 'timeout') });
     }
-    const overdue = (read: PendingRead) => {
+    const failIfOverdue = (read: PendingRead) => {
       if (read.deadline > now) return false;
       read.done(etcdError('timeout'));
       return true;
     };
-    this.waitingReads = this.waitingReads.filter((read) => !overdue(read));
+    this.waitingReads = this.waitingReads.filter((read) => !failIfOverdue(read));
     for (const [context, reads] of this.requestedReads) {
-      const left = reads.filter((read) => !overdue(read));
+      const left = reads.filter((read) => !failIfOverdue(read));
       if (left.length > 0) this.requestedReads.set(context, left);
       else this.requestedReads.delete(context);
     }
-    for (const confirmed of this.confirmedReads) confirmed.reads = confirmed.reads.filter((read) => !overdue(read));
+    for (const confirmed of this.confirmedReads)
+      confirmed.reads = confirmed.reads.filter((read) => !failIfOverdue(read));
   }
 }

@@ -18,6 +18,7 @@ import type {
   PutRequest,
   RangeRequest,
   RangeResponse,
+  RequestOp,
   ResponseHeader,
   TxnRequest,
 } from '../api/types.ts';
@@ -69,12 +70,13 @@ async function doDeleteRange(backend: Backend, request: DeleteRangeRequest): Pro
   return complete(backend, await backend.propose({ deleteRange: request }));
 }
 
+function opCost({ requestPut, requestTxn }: RequestOp): number {
+  if (requestPut) return putCost(requestPut);
+  return requestTxn ? txnCost(requestTxn) : 0;
+}
+
 function txnCost(request: TxnRequest): number {
-  const branch = (ops: TxnRequest['success'] = []) =>
-    ops.reduce(
-      (sum, op) => sum + (op.requestPut ? putCost(op.requestPut) : op.requestTxn ? txnCost(op.requestTxn) : 0),
-      0,
-    );
+  const branch = (ops: RequestOp[] = []) => ops.reduce((sum, op) => sum + opCost(op), 0);
   return Math.max(branch(request.success), branch(request.failure));
 }
 
@@ -122,8 +124,8 @@ export async function byLeader<T>(backend: Backend, requested: Promise<T>): Prom
   try {
     return await requested;
   } catch (error) {
-    const late = error instanceof EtcdError && error.message === etcdError('timeout').message;
-    throw late && nobodyLeads(backend) ? etcdError('noLeader') : error;
+    const timedOut = error instanceof EtcdError && error.message === etcdError('timeout').message;
+    throw timedOut && nobodyLeads(backend) ? etcdError('noLeader') : error;
   }
 }
 
@@ -137,7 +139,8 @@ async function doTimeToLive(backend: Backend, request: LeaseTimeToLiveRequest): 
 }
 
 async function doLeases(backend: Backend): Promise<RpcResponse> {
-  const byExpiry = backend.state.lessor.list().sort((a, b) => (a.expiry < b.expiry ? -1 : Number(a.expiry > b.expiry)));
+  // On a follower every expiry is Infinity, which cannot be subtracted from itself.
+  const byExpiry = backend.state.lessor.list().sort((a, b) => (a.expiry === b.expiry ? 0 : a.expiry - b.expiry));
   const leases = byExpiry.map((lease) => ({ ID: lease.id }));
   return complete(backend, { header: {}, leases });
 }
@@ -191,7 +194,7 @@ async function doMoveLeader(backend: Backend, request: { targetID?: string }): P
   return {};
 }
 
-/** Kubernetes uses neither locks nor elections. */
+/** Loaded on demand, because Kubernetes uses neither locks nor elections. */
 export const loadConcurrency = () => loadModule(() => import('./concurrency.ts'));
 
 /** etcd's lock and election services use an internal client, so their errors lose the gRPC code. */

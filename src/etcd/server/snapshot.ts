@@ -43,6 +43,8 @@ type OldRow = [key: string, value: string, create: number, mod: number, sub: num
 
 /** Characters of keys and values per chunk. */
 const chunkSize = 2 << 20;
+/** An estimate of the characters that a version's numbers and lease add. */
+const rowOverhead = 40;
 
 /** Captures the state as it is now. */
 export function takeSnapshot(state: State): StateSnapshot {
@@ -106,7 +108,7 @@ class Piece {
 
   add(v: Version): void {
     this.last = v.key;
-    this.size += v.key.length + v.value.length + 40;
+    this.size += v.key.length + v.value.length + rowOverhead;
     const [keys, lengths, creates, mods, subs, versions, leases] = this.columns;
     keys.push(v.key);
     lengths.push(v.value.length);
@@ -208,9 +210,8 @@ function readOldPiece(text: string, out: Version[]): void {
   }
   const lineEnd = text.indexOf('\n');
   let at = lineEnd + 1 + Number(text.slice(1, lineEnd));
-  for (const [key, length, createRevision, modRevision, sub, version, lease] of JSON.parse(
-    text.slice(lineEnd + 1, at),
-  ) as Row[]) {
+  const rows = JSON.parse(text.slice(lineEnd + 1, at)) as Row[];
+  for (const [key, length, createRevision, modRevision, sub, version, lease] of rows) {
     out.push({ key, value: text.slice(at, at + length), createRevision, modRevision, sub, version, lease });
     at += length;
   }

@@ -23,6 +23,9 @@ export interface MemberAttributes {
   removed?: boolean;
 }
 
+const fnvOffsetBasis = 0x811c9dc5;
+const fnvPrime = 0x01000193;
+
 export class State {
   readonly store = new Store();
   readonly lessor = new Lessor();
@@ -62,7 +65,7 @@ export class State {
       return put(store, lessor, command.put);
     }
     if (command.txn) {
-      if (this.has('NOSPACE') && command.txn && writes(command.txn)) throw etcdError('noSpace');
+      if (this.has('NOSPACE') && writes(command.txn)) throw etcdError('noSpace');
       return txn(store, lessor, command.txn);
     }
     if (command.deleteRange) return deleteRange(store, lessor, command.deleteRange);
@@ -77,25 +80,28 @@ export class State {
       return { header: { revision: store.currentRevision } };
     }
     if (command.alarm) return this.alarm(command.alarm);
-    if (command.memberAttributes) {
-      const { ID, ...published } = command.memberAttributes;
-      const known = this.attributes.get(ID);
-      // Only one process may claim the ID of a member that was added.
-      if (!published.begun || !(known?.begun || known?.clientURLs.length))
-        this.attributes.set(ID, { ...known, ...published });
-      else if (known.begun !== published.begun) throw etcdError('memberExists');
-    }
-    if (command.memberUpdate) {
-      const { ID, peerURLs, name } = command.memberUpdate;
-      const known = this.attributes.get(ID);
-      if (!known || known.removed) throw etcdError('memberNotFound');
-      const renamed = name && known.clientURLs.length === 0 ? { name } : undefined;
-      for (const [id, other] of this.attributes)
-        if (id !== ID && !other.removed && sharesAddress(other, peerURLs, renamed?.name))
-          throw etcdError('peerUrlExists');
-      this.attributes.set(ID, { ...known, ...renamed, peerURLs });
-    }
+    if (command.memberAttributes) this.publishAttributes(command.memberAttributes);
+    if (command.memberUpdate) this.updateMember(command.memberUpdate);
     return { header: { revision: store.currentRevision } };
+  }
+
+  private publishAttributes({ ID, ...published }: NonNullable<Command['memberAttributes']>): void {
+    const known = this.attributes.get(ID);
+    // Only one process may claim the ID of a member that was added.
+    const isClaim = Boolean(published.begun);
+    const isTaken = Boolean(known?.begun || known?.clientURLs.length);
+    if (!isClaim || !isTaken) this.attributes.set(ID, { ...known, ...published });
+    else if (known?.begun !== published.begun) throw etcdError('memberExists');
+  }
+
+  private updateMember({ ID, peerURLs, name }: NonNullable<Command['memberUpdate']>): void {
+    const known = this.attributes.get(ID);
+    if (!known || known.removed) throw etcdError('memberNotFound');
+    const renamed = name && known.clientURLs.length === 0 ? { name } : undefined;
+    for (const [id, other] of this.attributes)
+      if (id !== ID && !other.removed && sharesAddress(other, peerURLs, renamed?.name))
+        throw etcdError('peerUrlExists');
+    this.attributes.set(ID, { ...known, ...renamed, peerURLs });
   }
 
   private grant(request: { ID: string; TTL: number }, now: number): LeaseGrantResponse {
@@ -152,9 +158,9 @@ export class State {
     const upTo = revision > 0 ? revision : this.store.currentRevision;
     if (upTo > this.store.currentRevision) throw etcdError('futureRevision');
     if (upTo < this.store.compactRevision) throw etcdError('compacted');
-    let hash = 0x811c9dc5;
+    let hash = fnvOffsetBasis;
     const mix = (text: string) => {
-      for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193);
+      for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), fnvPrime);
     };
     this.store.versions('', upTo, this.store.compactRevision, (version) => {
       mix(version.key);

@@ -170,12 +170,13 @@ export class Storage {
 
   /**
    * Commits the whole log, followed by an entry that makes `id` the only member. etcd discards the entries after its
-   * commit index, but the one stored here lags acknowledgements.
+   * commit index, but the commit index stored here may be behind writes that were already acknowledged.
    */
   async forceNewCluster(id: string, loaded: Loaded): Promise<void> {
     const { log } = loaded;
     const change: ConfChange = { changes: [{ type: 'addVoter', id }], transition: 'force' };
-    const [term, index] = [loaded.hardState.term + 1, log.lastIndex + 1];
+    const term = loaded.hardState.term + 1;
+    const index = log.lastIndex + 1;
     const entries: Entry[] = [{ term, index, kind: EntryKind.ConfChange, data: JSON.stringify(change) }];
     const hardState = { term, vote: id, commit: index };
     await this.save({ hardState, entries, snapshot: undefined, saved: false, afterSave: [] });

@@ -34,21 +34,23 @@ export function range(store: Store, request: RangeRequest): RangeResponse {
   const requested = request.sortOrder ?? 'NONE';
   // As in etcd, an implicit order sorts after the limited read, and an unknown order does not sort.
   const order = requested === 'NONE' && target !== 'KEY' ? 'ASCEND' : requested;
-  const bounds = [
+  const hasRevisionFilter = [
     request.minModRevision,
     request.maxModRevision,
     request.minCreateRevision,
     request.maxCreateRevision,
   ].some((bound) => bound);
   const limit = Math.max(0, request.limit ?? 0);
-  const wholeRange = requested !== 'NONE' || bounds;
+  const wholeRange = requested !== 'NONE' || hasRevisionFilter;
+  // One more key than the limit shows whether there are more. The store reads without a limit if it is 0.
+  const readLimit = wholeRange || limit === 0 ? 0 : limit + 1;
   const read = store.read(request.key ?? '', rangeEndOf(request), {
     revision: request.revision,
-    limit: wholeRange || limit === 0 ? 0 : limit + 1,
+    limit: readLimit,
     countOnly: request.countOnly,
   });
   let kvs = read.kvs;
-  if (bounds) {
+  if (hasRevisionFilter) {
     const within = (value: number, low = 0, high = 0) => (!low || value >= low) && (!high || value <= high);
     kvs = kvs.filter(
       (kv) =>
@@ -62,7 +64,8 @@ export function range(store: Store, request: RangeRequest): RangeResponse {
     kvs = [...kvs].sort((a, b) => {
       const x = by(a);
       const y = by(b);
-      return x < y ? -sign : x > y ? sign : 0;
+      if (x < y) return -sign;
+      return x > y ? sign : 0;
     });
   }
   const response: RangeResponse = { header: { revision: read.revision } };

@@ -107,14 +107,21 @@ function checkOverlap(ops: RequestOp[]): { puts: Set<string>; deletes: Interval[
 
 const covered = (intervals: Interval[], key: string) => intervals.some(({ from, end }) => key >= from && key < end);
 
-const peerUrl = /^(https?|unixs?)(:\/\/(?:[^/?#@]*@)?(?:\[[0-9a-f:.]*\]|[^\s:/?#@%^`{|}\\[\]]*):\d*(?:[?#].*)?)$/i;
+const userInfo = /(?:[^/?#@]*@)?/.source;
+const ipv6Host = /\[[0-9a-f:.]*\]/.source;
+const otherHost = /[^\s:/?#@%^`{|}\\[\]]*/.source;
+const queryOrFragment = /(?:[?#].*)?/.source;
+const peerUrl = new RegExp(
+  `^(?<scheme>https?|unixs?)(?<rest>://${userInfo}(?:${ipv6Host}|${otherHost}):\\d*${queryOrFragment})$`,
+  'i',
+);
 
 /** Normalizes and sorts peer URLs. Throws memberBadUrls unless each is scheme://host:[port], with no path. */
 export function readPeerUrls(urls: readonly string[] | undefined): string[] {
   if (!urls || urls.length === 0) throw etcdError('memberBadUrls');
   return urls
     .map((url) => {
-      const [, scheme, rest] = peerUrl.exec(url.trim()) ?? [];
+      const { scheme, rest } = peerUrl.exec(url.trim())?.groups ?? {};
       if (!scheme) throw etcdError('memberBadUrls');
       return scheme.toLowerCase() + rest;
     })

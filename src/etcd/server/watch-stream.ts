@@ -8,6 +8,10 @@ import { etcdError } from '../errors.ts';
 import type { Watcher } from '../mvcc/watch-hub.ts';
 import type { Backend } from './backend.ts';
 
+/** The watch ID of a response that concerns no existing watch. */
+const noWatchId = '-1';
+const smallestKey = '\0';
+
 interface Open {
   watcher: Watcher;
   id: string;
@@ -66,7 +70,7 @@ export class WatchSession {
     } else if (this.open.has(id)) {
       this.output.write({
         header: this.header(),
-        watchId: '-1',
+        watchId: noWatchId,
         created: true,
         canceled: true,
         cancelReason: 'mvcc: duplicate watch ID provided on the WatchStream',
@@ -77,7 +81,13 @@ export class WatchSession {
     const end = request.rangeEnd || undefined;
     if (end !== undefined && end !== '\0' && end <= key) {
       const reason = 'mvcc: watcher range is empty';
-      this.output.write({ header: this.header(), watchId: '-1', created: true, canceled: true, cancelReason: reason });
+      this.output.write({
+        header: this.header(),
+        watchId: noWatchId,
+        created: true,
+        canceled: true,
+        cancelReason: reason,
+      });
       return;
     }
     this.output.write({ header: this.header(), watchId: id, created: true });
@@ -86,7 +96,7 @@ export class WatchSession {
     const session = this;
     const watcher = backend.hub.add(
       {
-        key: key === '' && end !== undefined ? '\0' : key || '\0',
+        key: key || smallestKey,
         end,
         startRevision: request.startRevision ?? 0,
         prevKv: request.prevKv === true,
@@ -124,7 +134,7 @@ export class WatchSession {
   /** Sends a progress notification if every watcher of the stream is synced. */
   private progress(): void {
     for (const { watcher } of this.open.values()) if (!watcher.synced) return;
-    this.output.write({ header: this.header(), watchId: '-1' });
+    this.output.write({ header: this.header(), watchId: noWatchId });
   }
 
   private tick(): void {

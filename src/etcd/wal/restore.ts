@@ -16,8 +16,9 @@ export function restoreLog(
   const first = entries[0]?.index ?? snapshot.index + 1;
   if (reset.index > snapshot.index || first > snapshot.index + 1) return undefined;
   const at = snapshot.index - first;
-  const follows = at < 0 || at >= entries.length || entries[at]?.term === snapshot.term;
-  const rest = follows ? entries.slice(at + 1) : [];
+  const entryAtSnapshot = entries[at];
+  const conflicts = entryAtSnapshot !== undefined && entryAtSnapshot.term !== snapshot.term;
+  const rest = conflicts ? [] : entries.slice(at + 1);
   if (hardState.commit > snapshot.index + rest.length) return undefined;
   return { hardState, log: new RaftLog(snapshot.index, snapshot.term, rest, hardState.commit) };
 }

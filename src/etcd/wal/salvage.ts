@@ -51,7 +51,8 @@ function linksOf(logs: readonly (readonly LogRecord[])[]): Link[] {
     for (const [at, { index, data }] of log.entries()) {
       const { entries, reset } = decodeRecord(data);
       // a lost record may have replaced earlier entries with another leader's
-      if (reset || (logs.length > 1 && log[at - 1]?.index !== index - 1)) terms.clear();
+      const followsGap = log[at - 1]?.index !== index - 1;
+      if (reset || (logs.length > 1 && followsGap)) terms.clear();
       if (reset) terms.set(reset.index, reset.term);
       for (const entry of entries) {
         links.set(keyOf(entry), {
