@@ -16,7 +16,8 @@ import { handshakeError, loadCredentials } from './tls.ts';
 const transient =
   /^(context deadline exceeded|etcdserver: (no leader|leader changed|server stopped|request timed out))/;
 const endpointPattern = /^(?:(?<scheme>https?):\/\/)?\[?(?<host>[^/\]]*)\]?:(?<port>\d+)\/?$/;
-const retryDelay = 500;
+const retryDelayMs = 500;
+const badConnectionExitCode = 2;
 const deadlineExceeded = () => new CliError('context deadline exceeded');
 
 type Attempt = { fetch: MemberFetch } | { error: string; permanent?: true };
@@ -43,14 +44,14 @@ export class Client {
 
   async connect(signal = this.#io.signal): Promise<{ endpoint: string; fetch: MemberFetch }> {
     const { endpoints } = this;
-    if (endpoints.length === 0) throw new CliError('etcdclient: no available endpoints', 2);
+    if (endpoints.length === 0) throw new CliError('etcdclient: no available endpoints', badConnectionExitCode);
     const deadline = timeoutSignal(this.#io.clock, this.#flags.duration('command-timeout'), signal);
     const errors = new Map<string, Extract<Attempt, { error: string }>>();
     try {
       while (!this.#connection) {
         const endpoint = endpoints[this.#next % endpoints.length]!;
         this.#next++;
-        if (errors.has(endpoint)) await sleep(this.#io.clock, retryDelay, signal);
+        if (errors.has(endpoint)) await sleep(this.#io.clock, retryDelayMs, signal);
         const attempt = await this.#dial(endpoint, signal);
         signal.throwIfAborted();
         if ('fetch' in attempt) {
@@ -58,7 +59,8 @@ export class Client {
           break;
         }
         errors.set(endpoint, attempt);
-        if (!deadline.signal.aborted && !endpoints.every((each) => errors.get(each)?.permanent)) continue;
+        const allFailedPermanently = endpoints.every((each) => errors.get(each)?.permanent);
+        if (!deadline.signal.aborted && !allFailedPermanently) continue;
         for (const [target, { error }] of errors) log(this.#io, 'warn', 'connection failed', { target, error });
         throw deadlineExceeded();
       }
@@ -78,7 +80,7 @@ export class Client {
         if ((error instanceof EtcdError || error instanceof CliError) && !transient.test(error.message)) throw error;
         signal.throwIfAborted();
         this.#connection = undefined;
-        await sleep(this.#io.clock, retryDelay, signal);
+        await sleep(this.#io.clock, retryDelayMs, signal);
       }
     }
   }

@@ -12,18 +12,21 @@ import { runEtcdctl, versionText } from './run.ts';
 const unsupported = () =>
   badFeature("in Drydock, etcd's container runs only a single etcdctl or etcdutl command: use ssh on its node");
 
+const assignment = /^\w+=/;
+const trailingSlashExceptRoot = /(?<=.)\/$/;
+
 /** Unwraps `sh -c "NAME=VALUE etcdctl ..."` and `env NAME=VALUE etcdctl ...`. */
 function parseCommand({ command, env: inherited }: ContainerHost) {
   const env = { ...inherited };
-  const words =
-    command[1] === '-c' && executableName(command).endsWith('sh')
-      ? tokenize(command[2]?.trim() ?? '', (name) => env[name] ?? '').map((token) => {
-          if ('operator' in token) throw unsupported();
-          return token.word;
-        })
-      : [...command];
+  const wordsOf = (script: string) =>
+    tokenize(script.trim(), (name) => env[name] ?? '').map((token) => {
+      if ('operator' in token) throw unsupported();
+      return token.word;
+    });
+  const isShellScript = command[1] === '-c' && executableName(command).endsWith('sh');
+  const words = isShellScript ? wordsOf(command[2] ?? '') : [...command];
   if (executableName(words) === 'env') words.shift();
-  while (/^\w+=/.test(words[0] ?? '')) {
+  while (assignment.test(words[0] ?? '')) {
     const [name = '', ...value] = words.shift()!.split('=');
     env[name] = value.join('=');
   }
@@ -40,7 +43,7 @@ function containerFiles(host: ContainerHost, node: NodeFiles): EtcdctlIo['files'
       if (part === '..') parts.pop();
       else if (part && part !== '.') parts.push(part);
     const path = `/${parts.join('/')}`;
-    return { path, onNode: host.nodePath?.(path)?.replace(/(.)\/$/, '$1') };
+    return { path, onNode: host.nodePath?.(path)?.replace(trailingSlashExceptRoot, '') };
   };
   return {
     async read(name) {

@@ -46,8 +46,11 @@ export class Printer {
   }
 
   /** The lines of a key and its value in the simple format. */
-  readonly pair = (kv: KeyValue | undefined): string[] =>
-    kv ? [kv.key, kv.value ?? ''].map((bytes) => (this.#hex ? bytes.replace(/./gs, escapeByte) : bytes)) : [];
+  readonly pair = (kv: KeyValue | undefined): string[] => {
+    if (!kv) return [];
+    const lines = [kv.key, kv.value ?? ''];
+    return this.#hex ? lines.map((bytes) => bytes.replace(/./gs, escapeByte)) : lines;
+  };
 
   async #write(lines: string[]): Promise<void> {
     if (lines.length > 0) await this.#io.stdout(bytesOfBinary(`${lines.join('\n')}\n`));
@@ -113,16 +116,20 @@ const namedEscapes = new Map([
   ['\\', '\\\\'],
 ]);
 
+/** A UTF-8 sequence of two, three or four bytes, any other byte that is not printable ASCII, a quote or a backslash. */
+const sequenceToCheck = /[\xc2-\xdf][\x80-\xbf]|[\xe0-\xef][\x80-\xbf]{2}|[\xf0-\xf4][\x80-\xbf]{3}|[^ -~]|["\\]/g;
+/** Unicode's control and separator categories. */
+const unprintable = /[\p{C}\p{Z}]/u;
+
 /** Go's %q of a byte string. */
 export function quoteBytes(bytes = ''): string {
-  const special = /[\xc2-\xdf][\x80-\xbf]|[\xe0-\xef][\x80-\xbf]{2}|[\xf0-\xf4][\x80-\xbf]{3}|[^ -~]|["\\]/g;
-  const escaped = bytes.replace(special, (sequence) => {
+  const escaped = bytes.replace(sequenceToCheck, (sequence) => {
     const named = namedEscapes.get(sequence);
     if (named) return named;
     const character = bytesToUtf8(sequence);
     if (sequence.length === 1 || utf8ToBytes(character) !== sequence) return sequence.replace(/./gs, escapeByte);
     const code = character.codePointAt(0)!;
-    if (!/[\p{C}\p{Z}]/u.test(character)) return sequence;
+    if (!unprintable.test(character)) return sequence;
     return code > 0xffff ? `\\U${hex(code, 8)}` : `\\u${hex(code, 4)}`;
   });
   return `"${escaped}"`;
@@ -148,9 +155,10 @@ export function kvFields(kv: KeyValue | undefined, prefix = ''): string[] {
 
 /** "20 kB", "1.5 MB" */
 export function humanBytes(bytes = 0): string {
-  const power = Math.min(3, Math.floor((String(bytes).length - 1) / 3));
+  const units = ['B', 'kB', 'MB', 'GB'];
+  const digitsPerUnit = 3;
+  const power = Math.min(units.length - 1, Math.floor((String(bytes).length - 1) / digitsPerUnit));
   const value = Math.round((bytes / 1000 ** power) * 10) / 10;
   const decimals = power > 0 && value < 10 ? 1 : 0;
-  const units = ['B', 'kB', 'MB', 'GB'];
   return `${value.toFixed(decimals)} ${units[power]}`;
 }

@@ -123,11 +123,13 @@ function helpText(program: Program, path: string, commands: Command[], globals: 
   return alignTabs(`${parts.join('\n\n')}\n`, tableTabs).trimEnd();
 }
 
+const nonFlagVariables = ['ETCDCTL_API', 'ETCDCTL_WATCH_KEY', 'ETCDCTL_WATCH_RANGE_END'];
+
 function applyEnvironment(io: EtcdctlIo, flags: Flags, globals: FlagSpec[]): void {
   const { ETCDCTL_API: api } = io.env;
   if (api && api !== '3') throw new Error(`unsupported API version ${api}: set ETCDCTL_API=3 or unset it`);
   for (const [variable, value] of Object.entries(io.env)) {
-    if (!value || !/^ETCDCTL_(?!(API|WATCH_KEY|WATCH_RANGE_END)$)/.test(variable)) continue;
+    if (!value || !variable.startsWith('ETCDCTL_') || nonFlagVariables.includes(variable)) continue;
     const spec = globals.find(({ name }) => variable === `ETCDCTL_${name.toUpperCase().replaceAll('-', '_')}`);
     if (!spec) log(io, 'warn', 'unrecognized environment variable', { 'environment-variable': variable });
     else if (!flags.changed(spec.name)) flags.set(spec, value);
@@ -186,6 +188,9 @@ async function dispatch(program: Program, words: string[], io: EtcdctlIo): Promi
   });
 }
 
+/** 128 plus the number of SIGINT, as a shell reports it. */
+const interruptedExitCode = 130;
+
 /** Resolves with the exit code. */
 export async function runEtcdctl(program: Program, words: readonly string[], io: EtcdctlIo): Promise<number> {
   // Ends watches and lease renewals with the command.
@@ -196,7 +201,7 @@ export async function runEtcdctl(program: Program, words: readonly string[], io:
     await dispatch(program, args, { ...io, signal: ended.signal });
     return 0;
   } catch (error) {
-    if (io.signal.aborted) return 130;
+    if (io.signal.aborted) return interruptedExitCode;
     const message = messageOf(error);
     if (message) {
       io.onError?.(error);

@@ -23,11 +23,15 @@ export async function loadCredentials(flags: Flags, io: EtcdctlIo): Promise<Cred
     if (content === undefined) throw badArgs(`open ${path}: no such file or directory`);
     return content;
   };
-  if (!flags.string('cert') !== !flags.string('key'))
+  const hasCert = Boolean(flags.string('cert'));
+  const hasKey = Boolean(flags.string('key'));
+  if (hasCert !== hasKey)
     throw badArgs(
       `KeyFile and CertFile must both be present[key: ${flags.string('key')}, cert: ${flags.string('cert')}]`,
     );
-  const [cert, key, ca] = [await read('cert'), await read('key'), await read('cacert')];
+  const cert = await read('cert');
+  const key = await read('key');
+  const ca = await read('cacert');
   const keyPair = cert === undefined || key === undefined ? undefined : { cert, key };
   const problem = keyPair && (await loadTls()).keyPairError(keyPair);
   if (problem) throw badArgs(`tls: ${problem}`);

@@ -14,7 +14,10 @@ export const alarmCommands: Command[] = [
   {
     name: 'alarm list',
     short: 'List the active alarms',
-    run: async ({ client, printer }) => printer.print(alarmResult((await client.api.alarm({ action: 'GET' })).alarms)),
+    async run({ client, printer }) {
+      const { alarms } = await client.api.alarm({ action: 'GET' });
+      await printer.print(alarmResult(alarms));
+    },
   },
   {
     name: 'alarm disarm',

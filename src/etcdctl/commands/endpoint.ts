@@ -12,13 +12,13 @@ import { loadCredentials } from '../tls.ts';
 
 const clusterFlag = bool('cluster', "Use the client URLs of all the cluster's members");
 
-/** Calls all endpoints at once, and reports those that fail as `failure` words it. */
+/** Calls all endpoints at once, and prints an error for each that fails. `failure` describes the failed action. */
 async function callEach<T>(
   { io, flags, client }: Context,
   call: (api: MemberApi) => Promise<T>,
   failure = (endpoint: string) => `get the status of endpoint ${endpoint}`,
 ) {
-  // A bad flag is not the failure of an endpoint.
+  // Validate the TLS flags first, so that a bad one is not reported as the failure of each endpoint.
   await loadCredentials(flags, io);
   const members = flags.bool('cluster') ? (await client.api.members({})).members : undefined;
   const endpoints = members?.flatMap(({ clientURLs = [] }) => clientURLs) ?? client.endpoints;
@@ -98,7 +98,8 @@ const health: Command = {
     const { results } = await callEach(context, async (api) => {
       const start = now();
       const error = await api.range({ key: 'health' }).then(() => undefined, messageOf);
-      return { health: error === undefined, took: `${+(now() - start).toFixed(3)}ms`, error };
+      const elapsedMs = Number((now() - start).toFixed(3));
+      return { health: error === undefined, took: `${elapsedMs}ms`, error };
     });
     await printer.print({
       simple: () =>

@@ -8,14 +8,20 @@ import { type Command, inputChunks, onlyArgument, parseInteger } from '../comman
 import { badArgs, badFeature } from '../errors.ts';
 import { fieldLines, headerFields, jsonOf, kvFields, type Printer } from '../printer.ts';
 
+/** The position of each value is its number in the API's enum. */
+const sortOrders = ['', 'ASCEND', 'DESCEND'];
+const sortTargets = ['KEY', 'VERSION', 'CREATE', 'MODIFY', 'VALUE'];
+
 function keyRange(command: string, [key, rangeEnd]: string[], flags: Flags) {
   if (key === undefined)
     throw badArgs(`${command} command needs one argument as key and an optional argument as range_end`);
-  const [prefix, fromKey] = [flags.bool('prefix'), flags.bool('from-key')];
+  const prefix = flags.bool('prefix');
+  const fromKey = flags.bool('from-key');
   if (prefix && fromKey) throw badArgs('`--prefix` and `--from-key` cannot be set at the same time, choose one');
   if (!prefix && !fromKey) return { key, rangeEnd: rangeEnd ?? '' };
   if (rangeEnd !== undefined)
     throw badArgs('too many arguments, only accept one argument when `--prefix` or `--from-key` is set');
+  // As a key, '\0' is the smallest one. As a range end, it means that the range has no end.
   return { key: key || '\0', rangeEnd: prefix ? prefixRangeEnd(key) : '\0' };
 }
 
@@ -23,11 +29,9 @@ export function getRequest(args: string[], flags: Flags): wire.RangeRequest {
   const range = keyRange('get', args, flags);
   const consistency = flags.string('consistency');
   if (consistency !== 'l' && consistency !== 's') throw badFeature(`unknown consistency flag ${quote(consistency)}`);
-  const sortOrder = ['', 'ASCEND', 'DESCEND'].indexOf(flags.string('order').toUpperCase());
+  const sortOrder = sortOrders.indexOf(flags.string('order').toUpperCase());
   if (sortOrder < 0) throw badFeature(`bad sort order ${flags.string('order')}`);
-  const sortTarget = ['KEY', 'VERSION', 'CREATE', 'MODIFY', 'VALUE'].indexOf(
-    flags.string('sort-by').toUpperCase() || 'KEY',
-  );
+  const sortTarget = sortTargets.indexOf(flags.string('sort-by').toUpperCase() || 'KEY');
   if (sortTarget < 0) throw badFeature(`bad sort target ${flags.string('sort-by')}`);
   return {
     ...range,
@@ -143,7 +147,8 @@ export const put: Command = {
       for await (const chunk of inputChunks(io)) value += chunk;
       if (value) words.push(value);
     }
-    await printer.print(putResult(await client.api.put(putRequest(words, flags)), printer));
+    const response = await client.api.put(putRequest(words, flags));
+    await printer.print(putResult(response, printer));
     if (args[0]?.startsWith('/registry/'))
       io.hint?.(
         "This write bypassed the API server's validation. If the value is not a valid object, remove it with etcdctl del.",
@@ -157,7 +162,9 @@ export const del: Command = {
   short: 'Delete a key or a range of keys',
   flags: [prefixFlag, fromKeyFlag, prevKvFlag],
   async run({ args, flags, client, printer }) {
-    await printer.print(delResult(await client.api.deleteRange(delRequest(args.map(utf8ToBytes), flags)), printer));
+    const request = delRequest(args.map(utf8ToBytes), flags);
+    const response = await client.api.deleteRange(request);
+    await printer.print(delResult(response, printer));
   },
 };
 
@@ -167,7 +174,8 @@ export const compaction: Command = {
   short: 'Discard the history before a revision',
   flags: [bool('physical', 'Wait until the old revisions are removed')],
   async run({ args, flags, client, printer }) {
-    const revision = Number(parseInteger(onlyArgument(args, 'compaction command needs 1 argument'), 'decimal', Error));
+    const argument = onlyArgument(args, 'compaction command needs 1 argument');
+    const revision = Number(parseInteger(argument, 'decimal', (cause) => new Error(cause)));
     await client.api.compact({ revision, physical: flags.bool('physical') });
     await printer.text(`compacted revision ${revision}`);
   },

@@ -10,6 +10,12 @@ import { type Command, type Context, onlyArgument, parseInteger } from '../comma
 import { badArgs, badConnection } from '../errors.ts';
 import { fieldLines, headerFields, hex, jsonOf, quoteBytes, type Result } from '../printer.ts';
 
+/** Timers overflow at 2^31 ms. */
+const maxSleepMs = 2 ** 30;
+const leaseIdDigits = 16;
+
+const formatLeaseId = (id: string) => hex(id, leaseIdDigits);
+
 const leaseId = (args: string[], message: string) =>
   parseInteger(onlyArgument(args, message), 'hex', (cause) =>
     badArgs(`bad lease ID arg (${cause}), expecting ID in Hex`),
@@ -42,8 +48,7 @@ export async function keepAlive(
     const { TTL = 0 } = response;
     if (TTL <= 0) return;
     await onRenewal?.(response);
-    // Timers overflow at 2^31 ms.
-    await sleep(io.clock, Math.min((TTL * 1000) / 3, 2 ** 30), io.signal);
+    await sleep(io.clock, Math.min((TTL * 1000) / 3, maxSleepMs), io.signal);
   }
 }
 
@@ -57,7 +62,7 @@ export const leaseCommands: Command[] = [
       const request = { TTL: Number(parseInteger(ttl, 'decimal', (cause) => badArgs(`bad TTL (${cause})`))) };
       const response = await client.api.grant(request).catch(failedTo('grant'));
       const { ID = '0', TTL } = response;
-      const line = `lease ${hex(ID, 16)} granted with TTL(${TTL}s)`;
+      const line = `lease ${formatLeaseId(ID)} granted with TTL(${TTL}s)`;
       await printer.print(resultOf(response, [line], { ID: BigInt(ID), TTL, Error: '' }, fieldLines({ ID, TTL })));
     },
   },
@@ -69,7 +74,7 @@ export const leaseCommands: Command[] = [
       const ID = leaseId(args, 'lease revoke command needs 1 argument');
       const response = await client.api.revoke({ ID }).catch(failedTo('revoke'));
       await printer.print({
-        simple: () => [`lease ${hex(ID, 16)} revoked`],
+        simple: () => [`lease ${formatLeaseId(ID)} revoked`],
         json: () => jsonOf('/v3/lease/revoke', response),
         fields: () => headerFields(response),
       });
@@ -96,7 +101,7 @@ export const leaseCommands: Command[] = [
         ...fieldLines({ ID, TTL, GrantedTTL: grantedTTL }),
         ...keys.flatMap((key) => fieldLines({ Key: quoteBytes(key) })),
       ];
-      await printer.print(resultOf(response, [`lease ${hex(ID, 16)} ${state}`], json, fields));
+      await printer.print(resultOf(response, [`lease ${formatLeaseId(ID)} ${state}`], json, fields));
     },
   },
   {
@@ -105,7 +110,7 @@ export const leaseCommands: Command[] = [
     async run({ client, printer }) {
       const response = await client.api.leases({});
       const ids = response.leases?.map(({ ID = '0' }) => ID) ?? [];
-      const lines = [`found ${ids.length} leases`, ...ids.map((id) => hex(id, 16))];
+      const lines = [`found ${ids.length} leases`, ...ids.map((id) => formatLeaseId(id))];
       const fields = ids.flatMap((ID) => fieldLines({ ID }));
       await printer.print(resultOf(response, lines, { leases: ids.map((id) => ({ id: BigInt(id) })) }, fields));
     },
@@ -120,12 +125,12 @@ export const leaseCommands: Command[] = [
       const ID = leaseId(args, 'lease keep-alive command needs lease ID as argument');
       const print = ({ TTL = 0, ...response }: LeaseKeepAliveResponse) => {
         if (TTL <= 0) throw badConnection(etcdError('leaseNotFound').message);
-        const line = `lease ${hex(ID, 16)} keepalived with TTL(${TTL})`;
+        const line = `lease ${formatLeaseId(ID)} keepalived with TTL(${TTL})`;
         return printer.print(resultOf(response, [line], { ID: BigInt(ID), TTL }, fieldLines({ ID, TTL })));
       };
       if (flags.bool('once')) return print(await renew(client, ID));
       await keepAlive(context, ID, print);
-      if (printer.format === 'simple') await printer.text(`lease ${hex(ID, 16)} expired or revoked.`);
+      if (printer.format === 'simple') await printer.text(`lease ${formatLeaseId(ID)} expired or revoked.`);
     },
   },
 ];

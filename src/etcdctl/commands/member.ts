@@ -9,14 +9,18 @@ import { badArgs } from '../errors.ts';
 import { fieldLines, headerFields, hex, jsonOf, quoteBytes } from '../printer.ts';
 
 const peerUrls = text('peer-urls', "The member's peer URLs, separated by commas");
-const padded = (id: string | undefined) => hex(id).padStart(16);
+const idDigits = 16;
+const padded = (id: string | undefined) => hex(id).padStart(idDigits);
+
+const supportedScheme = /^(http|unix)s?:/i;
+const hostAndPort = /:\/\/.*:\d*(\/|$)/;
 
 function peerUrlsOf({ flags }: Context): string[] {
   if (!flags.string('peer-urls')) throw badArgs('member peer urls not provided');
   const urls = flags.string('peer-urls').split(',');
   for (const url of urls) {
-    if (!/^(http|unix)s?:/i.test(url)) throw new Error(`URL scheme must be http, https, unix, or unixs: ${url}`);
-    if (!/:\/\/.*:\d*(\/|$)/.test(url)) throw new Error(`URL address does not have the form "host:port": ${url}`);
+    if (!supportedScheme.test(url)) throw new Error(`URL scheme must be http, https, unix, or unixs: ${url}`);
+    if (!hostAndPort.test(url)) throw new Error(`URL address does not have the form "host:port": ${url}`);
   }
   return urls;
 }

@@ -34,9 +34,8 @@ function verify(file: string) {
 async function open(io: EtcdctlIo, path: string, operation: 'stat' | 'open') {
   const content = await io.files.read(path);
   if (content !== undefined) return verify(content);
-  throw new Error(
-    `${operation} ${path}: ${(await io.files.list(path)) ? 'is a directory' : 'no such file or directory'}`,
-  );
+  const isDirectory = await io.files.list(path);
+  throw new Error(`${operation} ${path}: ${isDirectory ? 'is a directory' : 'no such file or directory'}`);
 }
 
 export const save: Command = {
@@ -49,7 +48,8 @@ export const save: Command = {
       throw interrupted(
         `snapshot must be requested to one selected node, not multiple [${client.endpoints.join(' ')}]`,
       );
-    if (!(await io.files.list(path.replace(/[^/]*$/, '') || '.')))
+    const directory = path.slice(0, path.lastIndexOf('/') + 1) || '.';
+    if (!(await io.files.list(directory)))
       throw interrupted(`could not open ${path}.part (open ${path}.part: no such file or directory)`);
     if (await io.files.list(path)) throw interrupted(`could not rename ${path}.part to ${path} (is a directory)`);
     const { endpoint } = await client.connect();
@@ -72,7 +72,9 @@ export const status: Command = {
   async run({ io, args, printer }) {
     const path = onlyArgument(args, 'snapshot status requires exactly one argument');
     const { head, totalKey, bytes } = await open(io, path, 'stat');
-    const [hash, revision, totalSize] = [crc32(bytes) >>> 0, head.currentRevision, bytes.length];
+    const hash = crc32(bytes) >>> 0;
+    const revision = head.currentRevision;
+    const totalSize = bytes.length;
     await printer.print({
       table: {
         columns: ['HASH', 'REVISION', 'TOTAL KEYS', 'TOTAL SIZE'],
@@ -93,12 +95,9 @@ function checkMembership(flags: Flags): void {
   if (own.length === 0) throw new Error(`couldn't find local name ${quote(name)} in the initial cluster configuration`);
   const advertised = flags.string('initial-advertise-peer-urls');
   const resolve = (urls: string) => urls.replaceAll('//localhost:', '//127.0.0.1:');
-  const missing = own.find(
-    (member) =>
-      !resolve(advertised)
-        .split(',')
-        .includes(resolve(member.slice(name.length + 1))),
-  );
+  const advertisedUrls = resolve(advertised).split(',');
+  const urlOf = (member: string) => resolve(member.slice(`${name}=`.length));
+  const missing = own.find((member) => !advertisedUrls.includes(urlOf(member)));
   if (missing)
     throw new Error(`--initial-cluster has ${missing} but missing from --initial-advertise-peer-urls=${advertised}`);
 }
@@ -106,28 +105,30 @@ function checkMembership(flags: Flags): void {
 /** Drydock keeps the members whatever the flags say. Real etcd takes them from the flags. */
 function membershipWarning({ membership }: EtcdctlIo, flags: Flags, backup: string): string | undefined {
   const { members: nodes = [], local } = membership ?? {};
-  const members = membersIn(
-    backup,
-    nodes.map((node, i) => ({ node, name: `etcd-${i + 1}` })),
-  ).map(({ node }) => node);
+  const processes = nodes.map((node, i) => ({ node, name: `etcd-${i + 1}` }));
+  const members = membersIn(backup, processes).map(({ node }) => node);
   const own = members.find(({ name }) => name === local);
   if (!own || members.length < 2) return undefined;
   const peerUrl = ({ ip }: typeof own) => `https://${ip}:2380`;
-  const given = new Map(
+  const namesByUrl = new Map(
     flags
       .string('initial-cluster')
       .split(',')
       .map((each) => each.split('=').reverse() as [string, string]),
   );
-  const nameAt = (member: typeof own) => given.get(peerUrl(member)) ?? given.get(`https://${member.name}:2380`);
-  if (given.size === members.length && members.every(nameAt) && nameAt(own) === flags.string('name')) return undefined;
+  const nameAt = (member: typeof own) =>
+    namesByUrl.get(peerUrl(member)) ?? namesByUrl.get(`https://${member.name}:2380`);
+  if (namesByUrl.size === members.length && members.every(nameAt) && nameAt(own) === flags.string('name'))
+    return undefined;
   const outcome =
-    given.size === 1
+    namesByUrl.size === 1
       ? `Real etcd restores this member as a cluster of its own, so ${members.length} nodes become ${members.length} separate clusters whose data diverges.`
       : 'These flags do not match the control plane nodes, so with real etcd this member could not join its peers.';
   const cluster = members.map((member) => `${member.name}=${peerUrl(member)}`).join();
   return `${outcome} Restore with --name=${own.name} --initial-advertise-peer-urls=${peerUrl(own)} --initial-cluster=${cluster}`;
 }
+
+const maxRevisionBump = 2 ** 48;
 
 const ignoredFlags = {
   'initial-cluster-token': 'the cluster ID is derived from the snapshot',
@@ -155,14 +156,15 @@ export const restore: Command = {
   async run({ io, args, flags }) {
     const path = onlyArgument(args, 'snapshot restore requires exactly one argument');
     const bump = flags.int('bump-revision');
-    if (bump < 0 || bump > 2 ** 48) throw badArgs(`--bump-revision must be between 0 and ${2 ** 48}`);
-    if (bump > 0 !== flags.bool('mark-compacted'))
+    if (bump < 0 || bump > maxRevisionBump) throw badArgs(`--bump-revision must be between 0 and ${maxRevisionBump}`);
+    const isBumped = bump > 0;
+    if (isBumped !== flags.bool('mark-compacted'))
       throw badArgs('--mark-compacted and --bump-revision must be used together');
     checkMembership(flags);
     const directory = flags.string('data-dir') || `${flags.string('name')}.etcd`;
     const entries = await io.files.list(directory);
-    if (entries ? entries.length > 0 : (await io.files.read(directory)) !== undefined)
-      throw new Error(`data-dir ${quote(directory)} not empty or could not be read`);
+    const isFile = !entries && (await io.files.read(directory)) !== undefined;
+    if (isFile || entries?.length) throw new Error(`data-dir ${quote(directory)} not empty or could not be read`);
     for (const [name, reason] of Object.entries(ignoredFlags))
       if (flags.changed(name)) log(io, 'warn', `--${name} has no effect in Drydock`, { reason });
     const { head, chunks } = await open(io, path, 'open');
@@ -170,7 +172,7 @@ export const restore: Command = {
     const details = { path, 'data-dir': directory, 'snap-dir': snapDirectory };
     log(io, 'info', 'restoring snapshot', details);
     head.currentRevision += bump;
-    if (bump > 0) head.compactRevision = head.currentRevision;
+    if (isBumped) head.compactRevision = head.currentRevision;
     const lines = writeBackup({
       head,
       *chunks() {

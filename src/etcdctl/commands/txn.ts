@@ -7,6 +7,7 @@ import { badArgs, invalidInput } from '../errors.ts';
 import { fieldLines, headerFields, jsonOf, type Printer } from '../printer.ts';
 import { del, delRequest, delResult, get, getRequest, getResult, put, putRequest, putResult } from './kv.ts';
 
+/** Such as `mod("key") = "1"`. The key and the literal are double-quoted strings with backslash escapes. */
 const comparison = /^(?<target>\w+)\((?<key>"(?:[^"\\]|\\.)*")\) +(?<operator>\S+) +(?<literal>"(?:[^"\\]|\\.)*")/;
 /** The comparison operators, in the order of etcd's CompareResult enum. */
 const operators = ['=', '>', '<', '!='];

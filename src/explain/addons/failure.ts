@@ -1,4 +1,4 @@
-// Reports an add-on that could not be installed or removed, which nobody may be waiting for in a terminal.
+// Reports an add-on that could not be installed or removed. There may be no terminal command to show that error.
 
 import { addons } from '../../addons/registry.ts';
 import { addonStatusOf } from '../../api/addon-state.ts';

@@ -47,25 +47,31 @@ async function loopCause({ reader, request }: Failure): Promise<Cause | undefine
 
   for (const [index, parent] of route.spec.parentRefs?.entries() ?? []) {
     const gateway = parentGateway(gateways, route, parent);
-    const secure = gateway && selectedListeners(gateway, parent).find(({ protocol }) => protocol === 'HTTPS');
-    const plain = gateway?.spec.listeners.find(({ protocol }) => protocol === 'HTTP');
-    if (!secure || !plain) continue;
+    const httpsListener = gateway && selectedListeners(gateway, parent).find(({ protocol }) => protocol === 'HTTPS');
+    const httpListener = gateway?.spec.listeners.find(({ protocol }) => protocol === 'HTTP');
+    if (!httpsListener || !httpListener) continue;
 
     const about = request.route;
     const verb = parent.sectionName ? 'is' : 'has no sectionName, so it is also';
-    const text = `That is a redirect loop: the HTTPRoute ${request.route.name} ${verb} attached to the HTTPS listener ${code(secure.name)}, and redirects HTTPS requests too.`;
+    const text = `That is a redirect loop: the HTTPRoute ${request.route.name} ${verb} attached to the HTTPS listener ${code(httpsListener.name)}, and redirects HTTPS requests too.`;
     const forwards = route.spec.rules?.some(({ backendRefs }) => backendRefs?.length);
     if (forwards) {
-      return { ...finding(text, `Move the redirect to a route of its own, with sectionName ${plain.name}.`), about };
+      return {
+        ...finding(text, `Move the redirect to a route of its own, with sectionName ${httpListener.name}.`),
+        about,
+      };
     }
 
     const { port: _, ...reference } = parent;
     const command = jsonPatchCommand(`httproute ${argsOf(route)}`, {
       op: 'replace',
       path: `/spec/parentRefs/${index}`,
-      value: { ...reference, sectionName: plain.name },
+      value: { ...reference, sectionName: httpListener.name },
     });
-    return { ...finding(text, `Attach it only to the listener ${plain.name}, with sectionName.`, command), about };
+    return {
+      ...finding(text, `Attach it only to the listener ${httpListener.name}, with sectionName.`, command),
+      about,
+    };
   }
   return undefined;
 }
@@ -78,7 +84,8 @@ export function isGatewayOf(request: Recorded, { kind, object }: Subject): boole
       request.proxyLabels?.[`${group}/gateway-name`] === object.metadata.name
     );
   }
-  if (kind !== qualified('HTTPRoute') || !(request.loops || request.flags.includes('NR'))) return false;
+  const matchedNoRoute = request.flags.includes('NR');
+  if (kind !== qualified('HTTPRoute') || !(request.loops || matchedNoRoute)) return false;
   return hasHost(object as HTTPRoute, request);
 }
 
@@ -91,7 +98,9 @@ export const gatewayRequests: RequestSource = {
     }
     const proxyOf = ({ spec }: Pod) => spec.containers.find(({ image }) => image?.startsWith(proxyImage));
     const pods = (await reader.list<Pod>('Pod')).filter(proxyOf);
-    const container = (pods[0] && proxyOf(pods[0])?.name) ?? '';
+    const [first] = pods;
+    const proxy = first && proxyOf(first);
+    const container = proxy?.name ?? '';
     return readProxies(reader, { pods, container, adminPort, cause: gatewayCause });
   },
 };

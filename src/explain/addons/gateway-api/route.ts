@@ -89,7 +89,7 @@ function attachmentFix(reason: string, gateway: Gateway, route: HTTPRoute, paren
   }
 
   const { matchLabels, matchExpressions } = selector ?? {};
-  // The API server maintains the label with the namespace's name.
+  // The label with the namespace's name cannot be set by a command, because the API server maintains it.
   if (!matchLabels || matchExpressions?.length || matchLabels['kubernetes.io/metadata.name']) {
     return {
       text: 'Make the listener’s selector match the route’s namespace.',
@@ -126,7 +126,7 @@ async function missingBackend(
   const namespace = namespaceOf(reference, route);
   const fact = `It routes to the Service ${code(name)}, which does not exist in the namespace ${namespace}.`;
   const services = (await reader.list('Service')).map(({ metadata }) => metadata);
-  const elsewhere = services.filter((each) => each.name === name).flatMap((each) => each.namespace || []);
+  const elsewhere = services.filter((each) => each.name === name && each.namespace).map((each) => each.namespace!);
   if (!elsewhere[0]) {
     const names = services.filter((each) => each.namespace === namespace).map((each) => each.name);
     const similar = closestMatch(name, names);
@@ -275,10 +275,11 @@ export async function explainRoute(reader: ClusterReader, route: HTTPRoute): Pro
     if (why) return why;
   }
 
-  const empty = rules.findIndex(
-    ({ backendRefs, filters }) =>
-      !backendRefs?.some(({ weight }) => weight > 0) && !filters?.some(({ requestRedirect }) => requestRedirect),
-  );
+  const empty = rules.findIndex(({ backendRefs, filters }) => {
+    const forwards = backendRefs?.some(({ weight }) => weight > 0);
+    const redirects = filters?.some(({ requestRedirect }) => requestRedirect);
+    return !forwards && !redirects;
+  });
   if (empty >= 0) {
     return {
       state: 'ok',

@@ -10,7 +10,8 @@ import { restartPods, setImageCommand } from '../../diagnose/workloads/pod-repla
 import { code, type Finding, finding, formatList } from '../../explanation.ts';
 import type { AddonDiagnoses } from '../registry.ts';
 
-const short = (digest: string) => digest.slice(0, 'sha256:'.length + 12);
+const shortDigestDigits = 12;
+const short = (digest: string) => digest.slice(0, 'sha256:'.length + shortDigestDigits);
 
 /** Undefined if the registry is down or requires a login. */
 async function digestInRegistry(reader: ClusterReader, image: string): Promise<string | undefined> {

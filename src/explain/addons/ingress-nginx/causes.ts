@@ -26,11 +26,13 @@ function noRule(ingresses: readonly Ingress[], { host }: Recorded): Cause {
     return finding(`No rule has that host.${knownHosts}`, 'Use the host name of a rule in the URL or the Host header.');
   }
 
-  const literal = paths.some(({ path = '', ingress }) => {
+  const hasLiteralRegexSyntax = paths.some(({ path = '', ingress }) => {
     const options = optionsOf(ingress);
     return /[*(]/.test(path) && options['rewrite-target'] === undefined && options['use-regex'] !== 'true';
   });
-  const literalNote = literal ? ' Without the annotation use-regex, `*` and `(` are literal characters.' : '';
+  const literalNote = hasLiteralRegexSyntax
+    ? ' Without the annotation use-regex, `*` and `(` are literal characters.'
+    : '';
   const described = paths.map((each) => `${code(each.path ?? '/')} (${each.pathType})`);
   const allRewrite = paths.every(({ ingress }) => optionsOf(ingress)['rewrite-target'] !== undefined);
   const advice = allRewrite
@@ -57,6 +59,7 @@ function causeIn(ingress: Ingress, text: string, advice: string, setting?: strin
 const usesTls = (ingress: Ingress) => optionsOf(ingress)['backend-protocol']?.toUpperCase() === 'HTTPS';
 
 const httpsPort = /:8?443$/;
+const defaultReadTimeoutSeconds = 60;
 
 export async function diagnose(request: Recorded, { reader, ingresses, ingress, error = '' }: Context) {
   if (request.loops) return redirectLoop(request);
@@ -96,28 +99,38 @@ function forwardedCause(reader: ClusterReader, request: Recorded, ingress: Ingre
 async function controllerCause(reader: ClusterReader, request: Recorded, ingress: Ingress, error: string) {
   const { status, upstream, host, path } = request;
   const options = optionsOf(ingress);
-  const own = (text: string, advice: string, setting?: string): Cause => causeIn(ingress, text, advice, setting);
+  const ingressCause = (text: string, advice: string, setting?: string): Cause =>
+    causeIn(ingress, text, advice, setting);
 
   if (status === 413) {
     const bytes = Number(/(?<size>\d+) bytes/.exec(error)?.groups?.size ?? 0);
     const megabytes = Math.ceil(bytes / 2 ** 20);
-    return own(
+    return ingressCause(
       `The body exceeds the controller's limit of ${options['proxy-body-size'] ?? '1m'}.`,
       'Raise the annotation proxy-body-size.',
       megabytes > 0 ? `proxy-body-size=${megabytes + 1}m` : undefined,
     );
   }
   if (status === 401) {
-    return own('The annotation auth-type requires a user and password.', 'Send credentials from its auth-secret.');
+    return ingressCause(
+      'The annotation auth-type requires a user and password.',
+      'Send credentials from its auth-secret.',
+    );
   }
   if (status === 403) {
-    return own(`The Ingress's source ranges exclude the client's address, ${request.client}.`, 'Allow that address.');
+    return ingressCause(
+      `The Ingress's source ranges exclude the client's address, ${request.client}.`,
+      'Allow that address.',
+    );
   }
   if (error.startsWith('limiting')) {
-    return own("The Ingress's rate or connection limit was reached.", 'Send fewer requests, or raise the limit.');
+    return ingressCause(
+      "The Ingress's rate or connection limit was reached.",
+      'Send fewer requests, or raise the limit.',
+    );
   }
   if (usesTls(ingress) && error.includes('SSL')) {
-    return own(
+    return ingressCause(
       `The annotation backend-protocol is HTTPS, but the TLS handshake with ${upstream} failed.`,
       'Remove the annotation if the backend serves plain HTTP.',
       'backend-protocol-',
@@ -133,8 +146,8 @@ async function controllerCause(reader: ClusterReader, request: Recorded, ingress
     );
   }
   if (status === 504 && error.includes('while reading')) {
-    return own(
-      `${upstream} did not respond within the read timeout of ${options['proxy-read-timeout'] ?? 60} s.`,
+    return ingressCause(
+      `${upstream} did not respond within the read timeout of ${options['proxy-read-timeout'] ?? defaultReadTimeoutSeconds} s.`,
       `Raise the annotation ${annotation('proxy-read-timeout')}, or make the application respond sooner.`,
     );
   }

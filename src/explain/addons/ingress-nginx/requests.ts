@@ -18,6 +18,10 @@ export async function controllerOf(reader: ClusterReader, ingress?: Ingress): Pr
   );
 }
 
+/**
+ * CLIENT "METHOD PATH PROTOCOL" STATUS HOST UPSTREAMS [ROUTE] END DURATION SCHEME://HOST, and then four quoted
+ * fields: the path sent upstream, the time until its response headers, the Location header and the request ID.
+ */
 const accessLine =
   /^(?<client>\S+) "(?<method>\w+) (?<path>\S+)[^"]*" (?<status>\d+) \S+ (?<upstreams>.+?) \[(?<route>\S*)\] (?<end>[\d.]+) (?<duration>[\d.]+) (?<scheme>\w+):\/\/(?<host>\S+) "(?<sentPath>[^"]*)" "(?<headerTime>[^"]*)" "(?<location>[^"]*)" "(?<requestId>[^"]*)"$/;
 const errorLine = /\[(?:error|crit)\] \S+ \*\d+ (?<message>.*?), client: /;
@@ -35,7 +39,7 @@ const present = (field = '-') => (field === '-' || field === '' ? undefined : fi
 const ofLastAttempt = (field: string | undefined) => present(field?.split(', ').at(-1));
 const startMsOf = ({ end, duration }: AccessFields) => (Number(end) - Number(duration)) * 1000;
 
-/** Managers' times are in whole seconds, and a node's clock may lead. */
+/** The tolerance is needed because times in managedFields are whole seconds, and a node's clock may be ahead. */
 const writtenSince = ({ metadata }: KubeObject, time: number): boolean =>
   (metadata.managedFields ?? []).some(
     (entry) => !entry.subresource && Date.parse(entry.time ?? '') > time - toleranceMs,
@@ -49,10 +53,10 @@ function rejectedHandshake(
 ): Omit<Recorded, 'proxy'> | undefined {
   const { year, month, day, clock, client } = rejectionLine.exec(lines[index]!)?.groups ?? {};
   if (!client) return undefined;
-  const second = Date.parse(`${year}-${month}-${day}T${clock}Z`);
+  const loggedAtMs = Date.parse(`${year}-${month}-${day}T${clock}Z`);
   // With -k, the terminal's curl goes on to send its request, as it would with upstream's default certificate.
   const next = accessLine.exec(lines[index + 1] ?? '')?.groups;
-  if (next?.scheme === 'https' && startMsOf(next) < second + toleranceMs) return undefined;
+  if (next?.scheme === 'https' && startMsOf(next) < loggedAtMs + toleranceMs) return undefined;
 
   // The line has no milliseconds, but it follows the previous request.
   const previousLine = lines.slice(0, index).findLast((line) => accessLine.test(line)) ?? '';
@@ -69,7 +73,7 @@ function rejectedHandshake(
     status: 0,
     flags: [],
     role: 'ingress controller',
-    time: Math.max(second, Math.round(previousEnd * 1000) + 1),
+    time: Math.max(loggedAtMs, Math.round(previousEnd * 1000) + 1),
     failedBy: 'proxy',
     handshake: true,
     involves: [],
@@ -93,9 +97,14 @@ interface ControllerLog {
   slices: readonly KubeObject[];
 }
 
+const errorLinesBefore = 3;
+const errorLinesAfter = 1;
+
 /** The last error around an access line that quotes the same request. */
 function errorNear(lines: string[], index: number, requestLine: string): string | undefined {
-  const nearby = lines.slice(Math.max(0, index - 3), index + 2).filter((line) => line.includes(requestLine));
+  const nearby = lines
+    .slice(Math.max(0, index - errorLinesBefore), index + errorLinesAfter + 1)
+    .filter((line) => line.includes(requestLine));
   return nearby.flatMap((line) => errorLine.exec(line)?.groups?.message ?? []).at(-1);
 }
 

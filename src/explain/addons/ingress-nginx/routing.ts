@@ -33,15 +33,17 @@ export function badExpression({ metadata, spec }: Ingress): Explanation | undefi
   return undefined;
 }
 
-/** "host path" of each rule. */
-const routesOf = ({ spec }: Ingress): string[] =>
-  spec?.rules?.length
-    ? spec.rules.flatMap(({ host = '', http }) => (http?.paths ?? []).map(({ path = '/' }) => `${host} ${path}`))
-    : [' /'];
+/** "host path" of each rule. An Ingress without rules counts as the path "/" without a host. */
+function routesOf({ spec }: Ingress): string[] {
+  if (!spec?.rules?.length) return [' /'];
+  return spec.rules.flatMap(({ host = '', http }) => (http?.paths ?? []).map(({ path = '/' }) => `${host} ${path}`));
+}
 
+/** Without `key`, the Secret is an auth-map, whose keys are the user names. */
 function passwordCommand(secret: string, exists: boolean, key: string | undefined): string {
-  const field = key ?? 'ann';
-  const value = key ? 'ann:{PLAIN}secret' : '{PLAIN}secret';
+  const exampleUser = 'ann';
+  const field = key ?? exampleUser;
+  const value = key ? `${exampleUser}:{PLAIN}secret` : '{PLAIN}secret';
   return exists
     ? `kubectl patch secret ${secret} -p '${JSON.stringify({ stringData: { [field]: value } })}'`
     : `kubectl create secret generic ${secret} --from-literal='${field}=${value}'`;

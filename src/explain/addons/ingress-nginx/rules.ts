@@ -23,8 +23,10 @@ export function dropsPath(ingress: Ingress | undefined, host: string, path: stri
   if (!ingress) return false;
   const target = optionsOf(ingress)['rewrite-target'];
   if (target === undefined || target.includes('$')) return false;
-  const plain = (text = '') => text.replace(trailingSlashAndQuery, '');
-  return pathsFor(ingress, withoutPort(host)).every((each) => plain(each.path) !== plain(path) && each.path !== target);
+  const normalize = (text = '') => text.replace(trailingSlashAndQuery, '');
+  return pathsFor(ingress, withoutPort(host)).every(
+    (each) => normalize(each.path) !== normalize(path) && each.path !== target,
+  );
 }
 
 export function likelyRule(ingresses: readonly Ingress[], host: string, path: string) {

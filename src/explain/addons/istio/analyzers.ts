@@ -29,10 +29,10 @@ function* checkValidity({ istioObjects, meshError }: Snapshot): Messages {
   if (meshError) yield invalid(meshSettings, meshError);
   for (const object of istioObjects) {
     const { errors, warnings } = validate(object);
-    const closed = securityWarnings(object);
+    const failClosedWarnings = securityWarnings(object);
     for (const error of errors) yield invalid(object, error);
     for (const warning of warnings) {
-      if (closed.includes(warning)) {
+      if (failClosedWarnings.includes(warning)) {
         yield {
           type: 'RuleFailsClosed',
           object,

@@ -34,18 +34,18 @@ export async function* checkCallers(snapshot: Snapshot): AsyncGenerator<Message>
     (pod) => pod.status?.phase === 'Running' && !proxyTypeOf(pod) && !isSystemNamespace(pod.metadata.namespace),
   );
   for (const pod of callers.slice(0, maxCallers)) {
-    const seen = new Set<string>();
+    const reported = new Set<string>();
     const calls = [...(await dialled(reader, pod)), ...urlsIn(pod)];
     for (const call of calls) {
       const service = await serviceAt(reader, pod, call.address);
       const port = service?.spec.ports?.find((each) => each.port === call.port);
       if (!service || !port) continue;
       const why = await checkServiceConnection(reader, pod, withPort(service, port));
-      if (!why?.fix || !why.about || seen.has(why.sentence)) continue;
+      if (!why?.fix || !why.about || reported.has(why.sentence)) continue;
       // A policy that merely depends on the request has nothing to do with the sidecar.
       if (why.state === 'ok' && why.about.kind.startsWith('AuthorizationPolicy')) continue;
 
-      seen.add(why.sentence);
+      reported.add(why.sentence);
       yield {
         type: 'CallerWithoutSidecar',
         object: pod,

@@ -29,6 +29,8 @@ interface Target {
   explicit?: { rule: DestinationRule; mode: string };
 }
 
+const maxReasons = 2;
+
 const objectOf = (source: PolicySource) => ({ ...source, metadata: source });
 const warning = (sentence: string): Explanation => ({ state: 'ok', warning: true, sentence });
 
@@ -73,7 +75,8 @@ function checkAuthorization(
 
   const policies = securityConfigFor(snapshot, workloadOf(pod)).authorization.filter(({ dryRun }) => !dryRun);
   // A denial in the best case affects every request. One in the worst case affects only some.
-  for (const best of [true, false]) {
+  for (const scenario of ['best', 'worst']) {
+    const best = scenario === 'best';
     const assumed = policies.map((policy) => assume(policy, varies, best));
     const { allowed, reasons } = authorize(assumed, request);
     const source = reasons[0]?.source;
@@ -89,7 +92,7 @@ function checkAuthorization(
       };
     }
     const cause = reasons
-      .slice(0, 2)
+      .slice(0, maxReasons)
       .map(({ message }) => message)
       .join(' ');
     return { state: 'stuck', sentence: `The mesh rejects traffic ${route}. ${cause}`, ...details };
@@ -121,8 +124,9 @@ function checkTarget(snapshot: Snapshot, caller: Pod, target: Target): Explanati
   const { name } = caller.metadata;
   const server = serverTls(snapshot, pod, port);
   const isGateway = proxyTypeOf(pod) === 'router';
+  const acceptsMutual = accepts(server, true);
   const automatic =
-    snapshot.mesh.enableAutoMtls && pod.metadata.labels?.[istioLabels.tlsMode] === 'istio' && accepts(server, true);
+    snapshot.mesh.enableAutoMtls && pod.metadata.labels?.[istioLabels.tlsMode] === 'istio' && acceptsMutual;
   const mutual = explicit ? explicit.mode === 'ISTIO_MUTUAL' : Boolean(proxyTypeOf(caller) && servicePort && automatic);
   if (isGateway || accepts(server, mutual)) {
     const denial = server || isGateway ? checkAuthorization(snapshot, caller, target, mutual) : undefined;

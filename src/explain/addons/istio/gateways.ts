@@ -64,7 +64,8 @@ export function* checkGatewayBindings({ virtualServices, gateways }: Snapshot): 
       if (name === meshGateway) continue;
       const gateway = gateways.find((each) => fullName(each) === name);
       if (!gateway) {
-        const similar = gateways.find(({ metadata }) => closestMatch(name.split('/')[1] ?? '', [metadata.name]));
+        const [, shortName = ''] = name.split('/');
+        const similar = gateways.find(({ metadata }) => closestMatch(shortName, [metadata.name]));
         yield {
           ...notFound(object, 'gateway', reference),
           text: `It binds to the Istio Gateway ${name}, which does not exist.`,

@@ -107,8 +107,8 @@ async function warnings(reader: ClusterReader, object: KubeObject): Promise<Find
 
   const snapshot = await readSnapshot(reader);
   const pods = await podsOf(reader, object);
-  const sample = pods.find((pod) => !proxyTypeOf(pod));
-  const keys = sample ? [key, keyOf({ ...sample, kind: 'Pod' })] : [key];
+  const podWithoutProxy = pods.find((pod) => !proxyTypeOf(pod));
+  const keys = podWithoutProxy ? [key, keyOf({ ...podWithoutProxy, kind: 'Pod' })] : [key];
   const callers = isConfig
     ? snapshot.pods
     : snapshot.pods.filter((pod) => keys.some((each) => sameKey(each, keyOf(pod))));

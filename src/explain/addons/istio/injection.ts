@@ -57,9 +57,10 @@ export function* checkInjection(snapshot: Snapshot): Messages {
       },
     };
   }
-  // A pod without a UID comes from a file, and is injected when it is created.
   for (const object of snapshot.pods) {
-    if (object.metadata.uid && !proxyTypeOf(object) && requestsInjection(snapshot, object) && !skipReason(object)) {
+    // A pod without a UID comes from a file, and is injected when it is created.
+    const existsInCluster = Boolean(object.metadata.uid);
+    if (existsInCluster && !proxyTypeOf(object) && requestsInjection(snapshot, object) && !skipReason(object)) {
       yield {
         type: 'PodMissingProxy',
         object,

@@ -45,6 +45,7 @@ export function* checkSelectors(snapshot: Snapshot): Messages {
     const policy = { metadata: object.metadata, spec: { selector: { matchLabels } } };
     const hasSelector = Object.keys(matchLabels).length > 0;
     const pods = podsUnder(snapshot, policy);
+    // A pod without a UID comes from a file, so it has not been through injection yet.
     const outside = pods.filter((pod) => pod.metadata.uid && !proxyTypeOf(pod));
     const isNamespaceOutsideMesh = namespace !== mesh.rootNamespace && outside.length === pods.length;
     if (hasSelector && !workloads.some((workload) => policyApplies(policy, workload, mesh.rootNamespace))) {

@@ -132,11 +132,12 @@ async function meshCause(failure: Failure): Promise<Cause | undefined> {
   const { service, port } = (await dialledPort(failure)) ?? {};
   const host = withoutPort(request.host);
   const blocked = record.routeName === 'block_all' || record.cluster === 'BlackHoleCluster';
-  const unknown = blocked || record.cluster === 'PassthroughCluster';
+  const isUnknownHost = blocked || record.cluster === 'PassthroughCluster';
   if (service && port && record.details === 'http1.codec_error' && servicePortProtocol(port) === 'http') {
     return wronglyDeclaredAsHttp(service, port);
   }
-  if (service && unknown && (blocked || server?.flags.length || record.flags.length)) {
+  const hasResponseFlags = Boolean(server?.flags.length || record.flags.length);
+  if (service && isUnknownHost && (blocked || hasResponseFlags)) {
     return unrecognizedService(failure, service, blocked);
   }
   if (blocked && !record.decisions.some(({ rejected }) => rejected)) {
@@ -146,7 +147,7 @@ async function meshCause(failure: Failure): Promise<Cause | undefined> {
       'Add a ServiceEntry for the host.',
     );
   }
-  if (unknown && record.flags.includes('UF')) {
+  if (isUnknownHost && record.flags.includes('UF')) {
     return finding(
       `${code(host)} is not in the service registry, so the sidecar dialled ${request.upstream} directly (PassthroughCluster), which failed: ${record.transportFailure}.`,
       'Check the address and port that the client uses.',
@@ -184,7 +185,10 @@ function involves(request: Recorded, subject: Subject): boolean {
   return isGatewayOf(request, subject);
 }
 
-/** An ALLOW policy that matches nothing shows in its denials, but a DENY policy leaves no trace. */
+/**
+ * Reports a DENY policy that has matched no request. An ALLOW policy that matches nothing causes denials, which are
+ * recorded, but such a DENY policy leaves no trace.
+ */
 function unmatched(requests: readonly Recorded[], { kind, object, pods }: Subject): string | undefined {
   const { spec, metadata } = object as AuthorizationPolicy;
   if (kind !== 'AuthorizationPolicy.security.istio.io' || spec?.action !== 'DENY') return undefined;
@@ -193,18 +197,18 @@ function unmatched(requests: readonly Recorded[], { kind, object, pods }: Subjec
     if (role === 'client sidecar' || proxy.namespace !== metadata.namespace) return false;
     return spec.selector ? pods.some((pod) => pod.metadata.name === proxy.pod) : !spec.targetRef && !spec.targetRefs;
   };
-  const seen = requests
+  const sinceEdit = requests
     .flatMap((each) => (each.server ? [each, each.server] : each))
     .filter((each) => isSelected(each) && each.time > lastEdit(object));
-  const last = seen.at(-1);
+  const last = sinceEdit.at(-1);
   const key = { ...keyOf(object), kind };
-  const mayHaveMatched = seen.some(
+  const mayHaveMatched = sinceEdit.some(
     ({ involves, failedBy }) => failedBy === 'proxy' || involves.some((each) => sameKey(each, key)),
   );
   if (!last || mayHaveMatched) return undefined;
 
   const latest = last.method ? code(`${last.method} ${pathOf(last)}`) : 'a TCP connection';
-  return `Its rules matched none of the last ${pluralize(seen.length, 'request')} to its pods; the latest was ${latest} from ${last.client}. All conditions of a rule must hold, and a value without \`*\` must match exactly.`;
+  return `Its rules matched none of the last ${pluralize(sinceEdit.length, 'request')} to its pods; the latest was ${latest} from ${last.client}. All conditions of a rule must hold, and a value without \`*\` must match exactly.`;
 }
 
 /** The kinds that a request can involve even if they have no pods. */

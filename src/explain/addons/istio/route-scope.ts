@@ -27,15 +27,14 @@ export function* checkRouteScope(snapshot: Snapshot): Messages {
     }
 
     if (gateways.length === 0 || gateways.includes(meshGateway)) continue;
-    const inMesh = (host: string) =>
-      snapshot.virtualServices.some(
-        (other) =>
-          (other.spec?.gateways ?? [meshGateway]).includes(meshGateway) &&
-          other.spec?.hosts?.some((each) => resolveHost(each, other) === host),
-      );
+    const hasMeshRoutes = (host: string) =>
+      snapshot.virtualServices.some((other) => {
+        const isBoundToMesh = (other.spec?.gateways ?? [meshGateway]).includes(meshGateway);
+        return isBoundToMesh && other.spec?.hosts?.some((each) => resolveHost(each, other) === host);
+      });
     const host = hosts
       .map((each) => resolveHost(each, object))
-      .find((each) => serviceNamed(snapshot, each) && !inMesh(each));
+      .find((each) => serviceNamed(snapshot, each) && !hasMeshRoutes(each));
     if (host) {
       yield {
         type: 'RoutesNotBoundToMesh',

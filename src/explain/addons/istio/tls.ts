@@ -27,10 +27,10 @@ export function serverTls({ peerAuthentications, mesh }: Snapshot, pod: Pod, por
     const value = pod.metadata.annotations?.[`traffic.sidecar.istio.io/${annotation}`];
     return value?.split(',').some((each) => ['*', `${port}`].includes(each.trim()));
   };
-  const captured =
-    lists('includeInboundPorts') !== false &&
-    !lists('excludeInboundPorts') &&
-    !Object.values<number>(proxyPorts).includes(port);
+  const isIncluded = lists('includeInboundPorts') ?? true;
+  const isExcluded = lists('excludeInboundPorts') ?? false;
+  const isProxyPort = Object.values<number>(proxyPorts).includes(port);
+  const captured = isIncluded && !isExcluded && !isProxyPort;
   return proxyTypeOf(pod) === 'sidecar' && captured
     ? mtlsFor(peerAuthentications, workloadOf(pod), port, mesh.rootNamespace)
     : undefined;

@@ -25,16 +25,18 @@ export async function explainQueueProxy(reader: ClusterReader, pod: Pod): Promis
   const { listeners } = (await reader.inspect(pod)) ?? {};
   const tcpListeners = listeners?.filter(({ protocol }) => protocol === 'TCP') ?? [];
   const tcpPorts = new Set(tcpListeners.map((each) => each.port));
-  const open = [...tcpPorts].filter((each) => !sidecar.ports?.some(({ containerPort }) => containerPort === each));
+  const appPorts = [...tcpPorts].filter((each) => !sidecar.ports?.some(({ containerPort }) => containerPort === each));
 
   const waiting = `Its queue-proxy is waiting for the application on port ${port}`;
   const state = ageAfterSlowStart(pod, running.startedAt, reader.instant) < startupMs ? 'waiting' : 'stuck';
-  if (open.length > 0 && !open.includes(port)) {
-    const service = open.length === 1 ? metadata.labels[labelKeys.service] : undefined;
+  if (appPorts.length > 0 && !appPorts.includes(port)) {
+    const service = appPorts.length === 1 ? metadata.labels[labelKeys.service] : undefined;
     const why = stuck(
-      `${waiting}, but the application listens on ${formatList(open.map(String))}.`,
+      `${waiting}, but the application listens on ${formatList(appPorts.map(String))}.`,
       'Set containerPort to that port, or make the application listen on $PORT.',
-      service ? `kn service update ${service}${namespaceFlag(metadata.namespace)} --port ${open[0]}` : editCommand(pod),
+      service
+        ? `kn service update ${service}${namespaceFlag(metadata.namespace)} --port ${appPorts[0]}`
+        : editCommand(pod),
     );
     return { ...why, state };
   }
@@ -42,7 +44,7 @@ export async function explainQueueProxy(reader: ClusterReader, pod: Pod): Promis
 
   const lastLine = (await reader.logTail(pod, sidecarName))?.at(-1);
   const logged = lastLine ? `, and last logged ${code(lastLine)}` : '';
-  const detail = listeners && open.length === 0 ? ', but the application has no listening socket' : logged;
+  const detail = listeners && appPorts.length === 0 ? ', but the application has no listening socket' : logged;
   return stuck(
     `${waiting}${detail}.`,
     'The container must serve HTTP on that port, and pass its readinessProbe if it has one.',

@@ -90,17 +90,17 @@ async function knativeCause({ reader, request, record }: Failure): Promise<Cause
   };
 }
 
-const hasRoute = /^(Service|Route|DomainMapping|Configuration)\.serving/;
+const kindWithRoute = /^(Service|Route|DomainMapping|Configuration)\.serving/;
 
 /** The gateway's routes are Knative Ingresses, which have the name of their owner. */
 const isRouteOf = (route: ObjectKey, { kind, object: { metadata } }: Subject) =>
-  hasRoute.test(kind) && route.namespace === metadata.namespace && route.name === metadata.name;
+  kindWithRoute.test(kind) && route.namespace === metadata.namespace && route.name === metadata.name;
 
 function involves(request: Recorded, subject: Subject): boolean {
   const { kind, object, pods } = subject;
   const { namespace, name } = object.metadata;
   const { route, service } = request;
-  if (hasRoute.test(kind)) return route ? isRouteOf(route, subject) : hasHost(request, object.metadata);
+  if (kindWithRoute.test(kind)) return route ? isRouteOf(route, subject) : hasHost(request, object.metadata);
   // The activator may be the endpoint, so pods are matched through their Revision.
   const names = [object, ...pods].map(({ metadata }) => metadata.labels?.[labelKeys.revision]);
   if (kind === kindOf(revisions)) names.push(name);

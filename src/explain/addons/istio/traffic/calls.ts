@@ -21,21 +21,21 @@ export interface Call {
 }
 
 /** How far the clocks of two nodes may differ. */
-const clockTolerance = 20;
-const maxConnectDelay = 2000;
+const clockToleranceMs = 20;
+const maxConnectDelayMs = 2000;
 const statusOrClass = /^[1-5](xx|\d\d)$/;
 
 export const podOf = ({ reporter }: MeshRecord): string => `${reporter.namespace}/${reporter.pod}`;
 
 const startsDuring = ({ startTime }: MeshRecord, start: number, duration: number): boolean =>
-  startTime >= start - clockTolerance && startTime <= start + duration + clockTolerance;
+  startTime >= start - clockToleranceMs && startTime <= start + duration + clockToleranceMs;
 
 /** A TCP connection carries no ID, so its two ends are paired only if address and time leave one candidate. */
 function connectionAtServer(client: MeshRecord, records: readonly MeshRecord[]): MeshRecord[] {
   const attempt = client.attempts.at(-1);
   if (!attempt || attempt.status) return [];
   const ip = withoutPort(client.direction === 'gateway' ? client.downstream.local : client.downstream.remote);
-  const duration = client.open ? maxConnectDelay : Math.min(client.duration - attempt.offset, maxConnectDelay);
+  const duration = client.open ? maxConnectDelayMs : Math.min(client.duration - attempt.offset, maxConnectDelayMs);
   const candidates = records.filter(
     (each) =>
       each.direction === 'inbound' &&

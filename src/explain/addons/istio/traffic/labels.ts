@@ -42,7 +42,7 @@ export function nodeResolver(pods: readonly Pod[]): NodeResolver {
       return { id: `service:${namespace}/${name}`, kind: 'service', name, namespace };
     }
     const pod = byAddress.get(end.type === 'host' ? end.name : end.ip);
-    // A younger pod has only reused the address.
+    // A pod that was created after the traffic has only reused the address.
     if (pod && Date.parse(pod.metadata.creationTimestamp ?? '') <= time) return workloadNode(peerWorkloadOf(pod), pod);
     if (end.type === 'host') return { id: `host:${end.name}`, kind: 'host', name: end.name };
     return { id: 'unknown', kind: 'unknown', name: 'unknown' };

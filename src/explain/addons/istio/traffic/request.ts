@@ -29,6 +29,10 @@ interface RequestExplanation {
 
 const maxHops = 20;
 
+const delayInjected = 'DI';
+const retriesExhausted = 'URX';
+const clientDisconnected = 'DC';
+
 const flagMeanings: Record<ResponseFlag, string> = {
   NR: 'no route or filter chain matched',
   NC: 'the route names a host or subset that is not defined',
@@ -110,7 +114,7 @@ const decisionStep = ({ type, message, rejected, source }: Decision): Step => ({
 const flagStep = (flag: ResponseFlag): Step => ({
   label: 'Flag',
   text: `${code(flag)}: ${flagMeanings[flag]}.`,
-  failed: flag !== 'DI',
+  failed: flag !== delayInjected,
 });
 
 function stepsOf(record: MeshRecord): Step[] {
@@ -146,8 +150,8 @@ function summarize(path: readonly MeshRecord[]): string {
     if (rejection) return `${proxyOf(record)} ${outcomeOf(record)}. ${sentence(rejection.message)}`;
   }
   for (const record of path) {
-    const flag = record.flags.find((each) => each !== 'DI' && each !== 'URX');
-    if (flag === 'DC') {
+    const flag = record.flags.find((each) => each !== delayInjected && each !== retriesExhausted);
+    if (flag === clientDisconnected) {
       return `The client disconnected after ${formatLatency(record.duration)}, before the response was complete.`;
     }
     if (flag) {
@@ -161,7 +165,7 @@ function summarize(path: readonly MeshRecord[]): string {
   const responder = last.direction === 'inbound' ? `The application in ${reporterLabel(last)}` : 'The endpoint';
   const retries = path.reduce((total, { attempts }) => total + Math.max(attempts.length - 1, 0), 0);
   const delays: string[] = [];
-  if (path.some(({ flags }) => flags.includes('DI'))) delays.push('an injected delay');
+  if (path.some(({ flags }) => flags.includes(delayInjected))) delays.push('an injected delay');
   if (retries > 0) delays.push(pluralize(retries, 'retry', 'retries'));
   const after = delays.length > 0 ? `, after ${delays.join(' and ')}` : '';
   return `${responder} responded with ${first.status}${after}.`;
@@ -171,6 +175,7 @@ const roles = { outbound: 'client sidecar', inbound: 'server sidecar', gateway: 
 
 /** `selected` may be the record of any proxy on the request's path. */
 export function explainRequest(selected: MeshRecord, records: readonly MeshRecord[]): RequestExplanation {
+  // Follow the callers back to the first proxy that has a record.
   let first = selected;
   for (let depth = 0; depth < maxHops; depth++) {
     first = records.find(({ id }) => id === first.caller?.recordId) ?? first;

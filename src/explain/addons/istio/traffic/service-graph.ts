@@ -7,7 +7,7 @@ import { groupBy } from '../../../../lib/group-by.ts';
 import { formatShare, type GraphNode, type NodeResolver } from './labels.ts';
 
 /** An edge stays for this long after its last request, so that the layout does not change with every lull. */
-const idleRetention = 600_000;
+const idleRetentionMs = 600_000;
 
 export interface GraphEdge {
   id: string;
@@ -50,7 +50,7 @@ export function serviceGraph(
   const start = Math.ceil((end - range) / bucketDuration) * bucketDuration;
   const series = traffic.flatMap((each) => {
     const last = each.buckets.findLast(({ time }) => time <= end);
-    if (!last || last.time < end - idleRetention) return [];
+    if (!last || last.time < end - idleRetentionMs) return [];
     return {
       ...each,
       source: resolve(each.source, last.time + bucketDuration),

@@ -92,7 +92,8 @@ const sentWhileHandling = (sent: MeshRecord, handled: MeshRecord) =>
 const propagationAdvice = 'An application must copy `traceparent` or the `x-b3-*` headers to its own requests.';
 
 /**
- * Evidence that a trace is incomplete. Overlap in time does not prove that two requests are related, and they say so.
+ * Evidence that a trace is incomplete. Overlap in time does not prove that two requests are related, so a note that
+ * rests on it is worded as a possibility.
  */
 export function traceNotes({ spans, root }: Trace, records: readonly MeshRecord[]): TraceNote[] {
   const notes: TraceNote[] = [];
