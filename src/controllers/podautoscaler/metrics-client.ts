@@ -31,7 +31,7 @@ interface MetricValue {
 }
 
 const defaultWindowMs = 60_000;
-const unserved = 'the server could not find the requested resource';
+const notServedMessage = 'the server could not find the requested resource';
 
 export class MetricsClient {
   readonly #client: RestClient;
@@ -105,9 +105,9 @@ export class MetricsClient {
   ): Promise<number> {
     const base = await this.#customApi(trace);
     const { resources } = await discoverResources(this.#client, { trace });
-    const of = resourceForKind(resources, apiVersion, kind);
-    if (!of) throw new Error(`unable to fetch metrics from custom metrics API: no matches for kind "${kind}"`);
-    const where = kind === 'Namespace' ? `${namespace}/metrics` : `${namespace}/${groupResource(of)}/${name}`;
+    const resource = resourceForKind(resources, apiVersion, kind);
+    if (!resource) throw new Error(`unable to fetch metrics from custom metrics API: no matches for kind "${kind}"`);
+    const where = kind === 'Namespace' ? `${namespace}/metrics` : `${namespace}/${groupResource(resource)}/${name}`;
     const query = { metricLabelSelector: formatSelector(metricSelector) };
     const path = `${base}/namespaces/${where}/${metric}`;
     const list = await this.#get<{ items: MetricValue[] }>('custom', metric, path, query, trace);
@@ -163,7 +163,7 @@ export class MetricsClient {
       return await this.#client.request<T>('GET', path, { query, trace });
     } catch (error) {
       // For an API that is not served, upstream's client appends the verb and resource.
-      const suffix = messageOf(error) === unserved ? ` (get ${resource})` : '';
+      const suffix = messageOf(error) === notServedMessage ? ` (get ${resource})` : '';
       throw new Error(`unable to fetch metrics from ${api} metrics API: ${messageOf(error)}${suffix}`);
     }
   }

@@ -41,7 +41,7 @@ import { ScalingHistory, type Verdict } from './scaling-rules.ts';
 const name = 'horizontal-pod-autoscaler-controller';
 
 /** Aborts a reconcile whose failure is already recorded in the status. */
-class GivenUp extends Error {}
+class ReconcileAborted extends Error {}
 
 export const initPodAutoscalerController: InitController = (controllerContext) => {
   const { env, client, informers, config } = controllerContext;
@@ -54,9 +54,9 @@ export const initPodAutoscalerController: InitController = (controllerContext) =
   /** Every target's selector, to detect HPAs that select the same pods. */
   const selectors = new Map<string, string>();
 
-  const later = (hpa: V2HorizontalPodAutoscaler) => queue.addAfter(keyOf(hpa), config.hpaSyncPeriodMs);
+  const enqueueAfterSyncPeriod = (hpa: V2HorizontalPodAutoscaler) => queue.addAfter(keyOf(hpa), config.hpaSyncPeriodMs);
   autoscalers.addHandler({
-    onAddOrUpdate: later,
+    onAddOrUpdate: enqueueAfterSyncPeriod,
     onDelete(hpa) {
       histories.delete(keyOf(hpa));
       selectors.delete(keyOf(hpa));
@@ -66,17 +66,17 @@ export const initPodAutoscalerController: InitController = (controllerContext) =
   async function reconcile(key: string, context: ReconcileContext): Promise<ReconcileResult> {
     const cached = autoscalers.lister.getByKey(key);
     if (!cached) return {};
-    const reconciliation = new Look(cached, context);
+    const reconciliation = new Reconciliation(cached, context);
     try {
       await reconciliation.run();
     } catch (error) {
-      if (!(error instanceof GivenUp)) controllerContext.onError(name)(key, error);
+      if (!(error instanceof ReconcileAborted)) controllerContext.onError(name)(key, error);
     }
     return { requeueAfterMs: config.hpaSyncPeriodMs };
   }
 
   /** One reconcile of an HPA. */
-  class Look {
+  class Reconciliation {
     readonly #hpa: V2HorizontalPodAutoscaler;
     readonly #context: ReconcileContext;
     readonly #key: string;
@@ -93,9 +93,9 @@ export const initPodAutoscalerController: InitController = (controllerContext) =
 
     async run(): Promise<void> {
       const { spec } = this.#hpa;
-      const { of, scale } = await this.#scale();
+      const { resource, scale } = await this.#getScale();
       const current = scale.spec?.replicas ?? 0;
-      this.#set('AbleToScale', true, {
+      this.#setCondition('AbleToScale', true, {
         reason: 'SucceededGetScale',
         message: "the HPA controller was able to get the target's current scale",
       });
@@ -104,9 +104,10 @@ export const initPodAutoscalerController: InitController = (controllerContext) =
       const min = spec.minReplicas ?? 1;
       if (current === 0 && min !== 0) {
         const message = 'scaling is disabled since the replica count of the target is zero';
-        this.#set('ScalingActive', false, { reason: 'ScalingDisabled', message });
-        return this.#write(current, 0);
+        this.#setCondition('ScalingActive', false, { reason: 'ScalingDisabled', message });
+        return this.#writeStatus(current, 0);
       }
+      // A replica count outside the bounds is corrected without consulting the metrics.
       let desired = Math.min(Math.max(current, min), spec.maxReplicas);
       let why =
         current > spec.maxReplicas
@@ -120,31 +121,32 @@ export const initPodAutoscalerController: InitController = (controllerContext) =
         why = highest.replicas > current ? `${highest.name} above target` : 'All metrics below target';
         const range = { current, min, max: spec.maxReplicas };
         const limited = history.limit(spec, highest.replicas, range, this.#monotonic);
-        this.#set('AbleToScale', true, limited.able);
-        this.#set('ScalingLimited', limited.isLimited, limited.limit);
+        this.#setCondition('AbleToScale', true, limited.able);
+        this.#setCondition('ScalingLimited', limited.isLimited, limited.limit);
         desired = limited.replicas;
       }
-      if (desired === current) return this.#write(current, current, status);
-      await this.#rescale(of, scale, desired, why, status);
+      if (desired === current) return this.#writeStatus(current, current, status);
+      await this.#rescale(resource, scale, desired, why, status);
       history.scaled(current, desired, this.#monotonic);
-      return this.#write(current, desired, status, true);
+      return this.#writeStatus(current, desired, status, { rescaled: true });
     }
 
-    async #scale(): Promise<{ of: Resource; scale: Scale }> {
+    async #getScale(): Promise<{ resource: Resource; scale: Scale }> {
       const { apiVersion = '', kind, name: target } = this.#hpa.spec.scaleTargetRef;
       const { trace } = this.#context;
       try {
         // Skip discovery for the common kinds.
-        const of =
+        const resource =
           resourceForKind<Resource>([deployments, statefulSets, replicaSets], apiVersion, kind) ??
           resourceForKind((await discoverResources(client, { trace })).resources, apiVersion, kind);
-        if (!of) throw new Error(`no matches for kind "${kind}" in group "${apiVersion.split('/').at(-2) ?? ''}"`);
-        const path = client.path(of, this.#hpa.metadata.namespace, target, 'scale');
-        return { of, scale: await client.request<Scale>('GET', path, { trace }) };
+        const group = apiVersion.split('/').at(-2) ?? '';
+        if (!resource) throw new Error(`no matches for kind "${kind}" in group "${group}"`);
+        const path = client.path(resource, this.#hpa.metadata.namespace, target, 'scale');
+        return { resource, scale: await client.request<Scale>('GET', path, { trace }) };
       } catch (error) {
         this.#warn('FailedGetScale', messageOf(error));
         const message = `the HPA controller was unable to get the target's current scale: ${messageOf(error)}`;
-        this.#set('AbleToScale', false, { reason: 'FailedGetScale', message });
+        this.#setCondition('AbleToScale', false, { reason: 'FailedGetScale', message });
         return this.#giveUp();
       }
     }
@@ -166,14 +168,14 @@ export const initPodAutoscalerController: InitController = (controllerContext) =
       const highest = Math.max(...proposals.map(({ replicas }) => replicas));
       if (first && (proposals.length === 0 || highest < current)) {
         const message = `the HPA was unable to compute the replica count: ${first.message}`;
-        this.#set('ScalingActive', false, { reason: first.reason, message });
+        this.#setCondition('ScalingActive', false, { reason: first.reason, message });
         const all = `invalid metrics (${errors.length} invalid out of ${specs.length})`;
         const text = `${all}, first error is: failed to get ${first.about}: ${first.message}`;
         return this.#giveUp(current, statuses, 'FailedComputeMetricsReplicas', text);
       }
       const best = proposals.find(({ replicas }) => replicas === highest)!;
       const message = `the HPA was able to successfully calculate a replica count from ${best.name}`;
-      this.#set('ScalingActive', true, { reason: 'ValidMetricFound', message });
+      this.#setCondition('ScalingActive', true, { reason: 'ValidMetricFound', message });
       return { proposals, statuses };
     }
 
@@ -183,7 +185,7 @@ export const initPodAutoscalerController: InitController = (controllerContext) =
       if (selector === '') {
         this.#warn('SelectorRequired', 'selector is required');
         const message = "the HPA target's scale is missing a selector";
-        this.#set('ScalingActive', false, { reason: 'InvalidSelector', message });
+        this.#setCondition('ScalingActive', false, { reason: 'InvalidSelector', message });
         return this.#giveUp(current, [], 'FailedComputeMetricsReplicas', 'selector is required');
       }
       selectors.set(this.#key, selector);
@@ -191,16 +193,17 @@ export const initPodAutoscalerController: InitController = (controllerContext) =
       const selected = podInformer.lister
         .list(namespace)
         .filter(({ metadata }) => selectorMatches(parsed, metadata.labels));
+      const selectsSamePods = (other: string) =>
+        selected.some(({ metadata }) => selectorMatches(parseSelector(other), metadata.labels));
+      // The list includes this HPA.
       const conflicting = [...selectors].filter(
-        ([key, text]) =>
-          key.startsWith(`${namespace}/`) &&
-          (key === this.#key || selected.some(({ metadata }) => selectorMatches(parseSelector(text), metadata.labels))),
+        ([key, text]) => key.startsWith(`${namespace}/`) && (key === this.#key || selectsSamePods(text)),
       );
       if (conflicting.length > 1) {
         const named = conflicting.map(([key]) => key).sort();
         const message = `pods by selector ${selector} are controlled by multiple HPAs: [${named.join(' ')}]`;
         this.#warn('AmbiguousSelector', message);
-        this.#set('ScalingActive', false, { reason: 'AmbiguousSelector', message });
+        this.#setCondition('ScalingActive', false, { reason: 'AmbiguousSelector', message });
         return this.#giveUp(current, [], 'FailedComputeMetricsReplicas', message);
       }
       return {
@@ -215,7 +218,7 @@ export const initPodAutoscalerController: InitController = (controllerContext) =
     }
 
     async #rescale(
-      of: Resource,
+      resource: Resource,
       scale: Scale,
       desired: number,
       why: string,
@@ -227,7 +230,7 @@ export const initPodAutoscalerController: InitController = (controllerContext) =
       await this.#context.plan({
         subject: referenceTo(this.#hpa),
         saw: { replicas: current, why },
-        intent: { type: 'scale', kind: of.kind, name: target, replicas: desired },
+        intent: { type: 'scale', kind: resource.kind, name: target, replicas: desired },
         writes: [
           {
             verb: 'update',
@@ -241,15 +244,15 @@ export const initPodAutoscalerController: InitController = (controllerContext) =
       });
       try {
         const body = { ...scale, spec: { ...scale.spec, replicas: desired } };
-        await client.request('PUT', client.path(of, namespace, target, 'scale'), { body, trace });
+        await client.request('PUT', client.path(resource, namespace, target, 'scale'), { body, trace });
       } catch (error) {
         this.#warn('FailedRescale', `New size: ${desired}; reason: ${why}; error: ${messageOf(error)}`);
         const message = `the HPA controller was unable to update the target scale: ${messageOf(error)}`;
-        this.#set('AbleToScale', false, { reason: 'FailedUpdateScale', message });
+        this.#setCondition('AbleToScale', false, { reason: 'FailedUpdateScale', message });
         return this.#giveUp(current, metricStatus);
       }
       const message = `the HPA controller was able to update the target scale to ${desired}`;
-      this.#set('AbleToScale', true, { reason: 'SucceededRescale', message });
+      this.#setCondition('AbleToScale', true, { reason: 'SucceededRescale', message });
       const text = `New size: ${desired}; reason: ${why}`;
       recorder.event(this.#hpa, 'Normal', 'SuccessfulRescale', text, { trace });
     }
@@ -258,7 +261,7 @@ export const initPodAutoscalerController: InitController = (controllerContext) =
       recorder.event(this.#hpa, 'Warning', reason, message, { trace: this.#context.trace });
     }
 
-    #set(type: string, holds: boolean, { reason, message }: Verdict): void {
+    #setCondition(type: string, holds: boolean, { reason, message }: Verdict): void {
       const old = findCondition(this.#conditions, type);
       const status = holds ? 'True' : 'False';
       const lastTransitionTime = old?.status === status ? old.lastTransitionTime : rfc3339(this.#now);
@@ -276,16 +279,16 @@ export const initPodAutoscalerController: InitController = (controllerContext) =
       message?: string,
     ): Promise<never> {
       const { currentReplicas = 0, desiredReplicas = 0, currentMetrics } = this.#hpa.status ?? {};
-      await this.#write(current ?? currentReplicas, desiredReplicas, metricStatus ?? currentMetrics ?? []);
+      await this.#writeStatus(current ?? currentReplicas, desiredReplicas, metricStatus ?? currentMetrics ?? []);
       if (reason && message) this.#warn(reason, message);
-      throw new GivenUp(message);
+      throw new ReconcileAborted(message);
     }
 
-    async #write(
+    async #writeStatus(
       currentReplicas: number,
       desiredReplicas: number,
       currentMetrics: V2MetricStatus[] = [],
-      rescaled = false,
+      { rescaled = false } = {},
     ): Promise<void> {
       const before = this.#hpa.status;
       const lastScaleTime = rescaled ? rfc3339(this.#now) : before?.lastScaleTime;

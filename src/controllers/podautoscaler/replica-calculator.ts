@@ -36,7 +36,7 @@ export interface Proposal {
   utilization?: number;
 }
 
-const within = (ratio: number, { up, down }: Tolerances) => ratio >= 1 - down && ratio <= 1 + up;
+const withinTolerance = (ratio: number, { up, down }: Tolerances) => ratio >= 1 - down && ratio <= 1 + up;
 
 interface Groups {
   ready: number;
@@ -45,7 +45,7 @@ interface Groups {
   usable: Map<string, number>;
 }
 
-function group({ pods, metrics, resource, now }: Measured): Groups {
+function groupPods({ pods, metrics, resource, now }: Measured): Groups {
   const out: Groups = { ready: 0, unready: [], missing: [], usable: new Map() };
   for (const [name, { value }] of metrics) out.usable.set(name, value);
   for (const pod of pods) {
@@ -69,49 +69,52 @@ function isWarmingUp(pod: Pod, metric: PodMetric, now: number): boolean {
   if (!condition || start === undefined) return true;
   const since = parseTime(condition.lastTransitionTime ?? '') ?? 0;
   const unready = condition.status === 'False';
-  if (start + cpuInitializationMs > now) return unready || metric.at < since + metric.windowMs;
-  return unready && start + initialReadinessDelayMs > since;
+  const isInitializing = start + cpuInitializationMs > now;
+  const sampledBeforeReady = metric.at < since + metric.windowMs;
+  if (isInitializing) return unready || sampledBeforeReady;
+  const wasNeverReady = unready && start + initialReadinessDelayMs > since;
+  return wasNeverReady;
 }
 
 /**
  * The replica count that brings average usage to the target.
  * @param ratioOf the ratio of the given usage to the target
- * @param full the usage assumed for a pod without metrics when scaling down: its target or its request
+ * @param fallbackUsage the usage assumed for a pod without metrics when scaling down: its target or its request
  */
 function propose(
   measured: Measured,
   current: number,
   tolerances: Tolerances,
-  ratioOf: (use: ReadonlyMap<string, number>) => number,
-  full: (pod: string) => number,
+  ratioOf: (usage: ReadonlyMap<string, number>) => number,
+  fallbackUsage: (pod: string) => number,
 ): number {
   if (measured.pods.length === 0) throw new Error('no pods returned by selector while calculating replica count');
-  const { ready, unready, missing, usable } = group(measured);
+  const { ready, unready, missing, usable } = groupPods(measured);
   if (usable.size === 0) throw new Error('did not receive metrics for targeted pods (pods might be unready)');
   const ratio = ratioOf(usable);
   const scalesUpWithUnready = unready.length > 0 && ratio > 1;
   if (!scalesUpWithUnready && missing.length === 0)
-    return within(ratio, tolerances) ? current : Math.ceil(ratio * ready);
+    return withinTolerance(ratio, tolerances) ? current : Math.ceil(ratio * ready);
 
   const assumed = new Map(usable);
   for (const pod of missing) {
-    if (ratio < 1) assumed.set(pod, full(pod));
+    if (ratio < 1) assumed.set(pod, fallbackUsage(pod));
     else if (ratio > 1) assumed.set(pod, 0);
   }
   if (scalesUpWithUnready) {
     for (const pod of unready) assumed.set(pod, 0);
   }
 
-  const next = ratioOf(assumed);
-  const reversesDirection = (ratio < 1 && next > 1) || (ratio > 1 && next < 1);
-  if (within(next, tolerances) || reversesDirection) return current;
-  const replicas = Math.ceil(next * assumed.size);
-  const contradictsRatio = (next < 1 && replicas > current) || (next > 1 && replicas < current);
+  const assumedRatio = ratioOf(assumed);
+  const reversesDirection = (ratio < 1 && assumedRatio > 1) || (ratio > 1 && assumedRatio < 1);
+  if (withinTolerance(assumedRatio, tolerances) || reversesDirection) return current;
+  const replicas = Math.ceil(assumedRatio * assumed.size);
+  const contradictsRatio = (assumedRatio < 1 && replicas > current) || (assumedRatio > 1 && replicas < current);
   return contradictsRatio ? current : replicas;
 }
 
-const total = (use: ReadonlyMap<string, number>) => [...use.values()].reduce((sum, value) => sum + value, 0);
-const averageOf = (use: ReadonlyMap<string, number>) => Math.trunc(total(use) / use.size);
+const total = (usage: ReadonlyMap<string, number>) => [...usage.values()].reduce((sum, value) => sum + value, 0);
+const averageOf = (usage: ReadonlyMap<string, number>) => Math.trunc(total(usage) / usage.size);
 
 /** Proposes a replica count for a target in percent of the pods' requests. */
 export function byUtilization(
@@ -124,24 +127,24 @@ export function byUtilization(
   const requests = new Map(
     measured.pods.map((pod) => [pod.metadata.name, requestOf(pod, container, measured.resource)]),
   );
-  const utilizationOf = (use: ReadonlyMap<string, number>) => {
-    const known = [...use].filter(([pod]) => requests.has(pod));
+  const utilizationOf = (usage: ReadonlyMap<string, number>) => {
+    const known = [...usage].filter(([pod]) => requests.has(pod));
     const requested = known.reduce((sum, [pod]) => sum + requests.get(pod)!, 0);
     if (requested === 0) throw new Error('no metrics returned matched known pods');
     const used = known.reduce((sum, [, value]) => sum + value, 0);
     return Math.trunc((used * 100) / requested);
   };
-  const ratioOf = (use: ReadonlyMap<string, number>) => utilizationOf(use) / target;
+  const ratioOf = (usage: ReadonlyMap<string, number>) => utilizationOf(usage) / target;
   const replicas = propose(measured, current, tolerances, ratioOf, (pod) => requests.get(pod) ?? 0);
-  const { usable } = group(measured);
+  const { usable } = groupPods(measured);
   return { replicas, average: averageOf(usable), utilization: utilizationOf(usable) };
 }
 
 /** Proposes a replica count for a target as an average over pods. */
 export function byAverage(measured: Measured, current: number, target: number, tolerances: Tolerances): Proposal {
-  const ratioOf = (use: ReadonlyMap<string, number>) => averageOf(use) / target;
+  const ratioOf = (usage: ReadonlyMap<string, number>) => averageOf(usage) / target;
   const replicas = propose(measured, current, tolerances, ratioOf, () => target);
-  return { replicas, average: averageOf(group(measured).usable) };
+  return { replicas, average: averageOf(groupPods(measured).usable) };
 }
 
 /** For a Value target: one value for all pods, assumed to fall as replicas are added. */
@@ -154,7 +157,7 @@ export function byValue(
 ): number {
   const ratio = value / target;
   if (current === 0) return Math.ceil(ratio);
-  if (within(ratio, tolerances)) return current;
+  if (withinTolerance(ratio, tolerances)) return current;
   if (pods.length === 0) {
     throw new Error('unable to calculate ready pods: no pods returned by selector while calculating replica count');
   }
@@ -166,15 +169,15 @@ export function byValue(
 export function byValuePerPod(replicas: number, value: number, target: number, tolerances: Tolerances): Proposal {
   const ratio = value / (target * replicas);
   return {
-    replicas: within(ratio, tolerances) ? replicas : Math.ceil(value / target),
+    replicas: withinTolerance(ratio, tolerances) ? replicas : Math.ceil(value / target),
     average: replicas === 0 ? 0 : Math.ceil(value / replicas),
   };
 }
 
 /** The pod's total request, including sidecars. Throws if a container has no request. */
 function requestOf(pod: Pod, container: string | undefined, resource: string): number {
-  const whole = pod.spec.resources?.requests?.[resource];
-  if (!container && whole !== undefined) return quantityMilliValue(whole);
+  const podLevel = pod.spec.resources?.requests?.[resource];
+  if (!container && podLevel !== undefined) return quantityMilliValue(podLevel);
   const sidecars = (pod.spec.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === 'Always');
   let sum = 0;
   for (const { name, resources } of [...pod.spec.containers, ...sidecars]) {

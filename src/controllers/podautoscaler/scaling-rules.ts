@@ -28,6 +28,7 @@ type Bounded = Pick<Limited, 'replicas' | 'limit'>;
 
 interface Sample {
   at: number;
+  /** The recommended count or, for a scale event, the number of replicas added or removed. */
   replicas: number;
 }
 
@@ -92,10 +93,11 @@ export class ScalingHistory {
     const recent = (seconds: number) => this.#recommendations.filter(({ at }) => at > now - seconds * 1000);
     const lowest = Math.min(desired, ...recent(upSeconds).map(({ replicas }) => replicas));
     const highest = Math.max(desired, ...recent(downSeconds).map(({ replicas }) => replicas));
+    // Without spec.behavior, there is only the scale-down window.
     const stable = behavior ? Math.min(Math.max(range.current, lowest), highest) : highest;
     this.#recommendations = [...recent(Math.max(upSeconds, downSeconds)), { at: now, replicas: desired }];
-    const held = behavior && desired >= range.current ? stabilizedUp : stabilizedDown;
-    const able = stable === desired ? ready : held;
+    const stabilizedVerdict = behavior && desired >= range.current ? stabilizedUp : stabilizedDown;
+    const able = stable === desired ? ready : stabilizedVerdict;
     const { replicas, limit } = behavior ? this.#byRules(stable, range, up, down, now) : byDefault(stable, range);
     return { replicas, able, limit, isLimited: replicas !== stable };
   }
@@ -119,8 +121,7 @@ export class ScalingHistory {
     return { replicas: desired, limit: inRange };
   }
 
-  /** Replicas at the start of a policy's period. */
-  #before(current: number, periodSeconds: number, now: number): number {
+  #replicasAtPeriodStart(current: number, periodSeconds: number, now: number): number {
     const periodStart = now - periodSeconds * 1000;
     const sum = (samples: readonly Sample[]) =>
       samples.filter(({ at }) => at > periodStart).reduce((total, { replicas }) => total + replicas, 0);
@@ -130,7 +131,7 @@ export class ScalingHistory {
   #fastestUp(current: number, rules: V2HPAScalingRules | undefined, now: number): number {
     if (rules?.selectPolicy === 'Disabled') return current;
     const allowed = (rules?.policies ?? []).map(({ type, value, periodSeconds }) => {
-      const before = this.#before(current, periodSeconds, now);
+      const before = this.#replicasAtPeriodStart(current, periodSeconds, now);
       // Rounded up, or a small set would never grow.
       return type === 'Pods' ? before + value : Math.ceil(before * (1 + value / 100));
     });
@@ -140,9 +141,10 @@ export class ScalingHistory {
   #fastestDown(current: number, rules: V2HPAScalingRules | undefined, now: number): number {
     if (rules?.selectPolicy === 'Disabled') return current;
     const allowed = (rules?.policies ?? []).map(({ type, value, periodSeconds }) => {
-      const before = this.#before(current, periodSeconds, now);
+      const before = this.#replicasAtPeriodStart(current, periodSeconds, now);
       return type === 'Pods' ? before - value : Math.trunc(before * (1 - value / 100));
     });
+    // Min selects the smallest change, which leaves the most replicas.
     return rules?.selectPolicy === 'Min' ? Math.max(...allowed) : Math.min(...allowed);
   }
 }

@@ -26,6 +26,12 @@ const isOutOfService = (node: Node | undefined): boolean =>
   findCondition(node?.status?.conditions, 'Ready')?.status !== 'True' &&
   !!node?.spec?.taints?.some(({ key }) => key === 'node.kubernetes.io/out-of-service');
 
+function evictedThenOldest(a: Pod, b: Pod): number {
+  const isEvicted = (pod: Pod) => pod.status?.reason === 'Evicted';
+  if (isEvicted(a) !== isEvicted(b)) return isEvicted(a) ? -1 : 1;
+  return (a.metadata.creationTimestamp ?? '') < (b.metadata.creationTimestamp ?? '') ? -1 : 1;
+}
+
 export const initPodGcController: InitController = ({ env, client, informers, config, onError }) => {
   const podInformer = informers.of(pods);
   const nodeInformer = informers.of(nodes);
@@ -36,13 +42,7 @@ export const initPodGcController: InitController = ({ env, client, informers, co
 
   async function collect(): Promise<void> {
     const all = podInformer.lister.list();
-    const ended = all
-      .filter((pod) => isPodTerminal(pod) && !pod.metadata.deletionTimestamp)
-      .sort(
-        (a, b) =>
-          Number(b.status?.reason === 'Evicted') - Number(a.status?.reason === 'Evicted') ||
-          ((a.metadata.creationTimestamp ?? '') < (b.metadata.creationTimestamp ?? '') ? -1 : 1),
-      );
+    const ended = all.filter((pod) => isPodTerminal(pod) && !pod.metadata.deletionTimestamp).sort(evictedThenOldest);
     const excess = ended.length - config.terminatedPodGcThreshold;
     if (config.terminatedPodGcThreshold > 0 && excess > 0)
       for (const pod of ended.slice(0, excess)) await attempt(pod, remove(pod, 'TooManyTerminatedPods'));
@@ -67,10 +67,11 @@ export const initPodGcController: InitController = ({ env, client, informers, co
 
   async function nodesGone(all: readonly Pod[]): Promise<string[]> {
     const now = monotonic(env.clock);
-    const named = new Set(all.flatMap((pod) => (pod.spec.nodeName ? [pod.spec.nodeName] : [])));
-    for (const name of missing.keys()) if (!named.has(name) || nodeInformer.lister.getByKey(name)) missing.delete(name);
+    const nodesInUse = new Set(all.flatMap((pod) => (pod.spec.nodeName ? [pod.spec.nodeName] : [])));
+    for (const name of missing.keys())
+      if (!nodesInUse.has(name) || nodeInformer.lister.getByKey(name)) missing.delete(name);
     const gone: string[] = [];
-    for (const name of named) {
+    for (const name of nodesInUse) {
       if (nodeInformer.lister.getByKey(name)) continue;
       const since = missing.get(name) ?? now;
       missing.set(name, since);
@@ -106,14 +107,14 @@ export const initPodGcController: InitController = ({ env, client, informers, co
 
   async function remove(pod: Pod, reason: DeleteReason): Promise<void> {
     const trace = env.trace.span();
-    const held = env.trace.gate({
+    const paused = env.trace.gate({
       gate: 'reconcile',
       context: trace,
       subject: referenceTo(pod),
       causes: [{ reason: 'timer' }],
       intents: [{ type: 'delete', kind: 'Pod', name: keyOf(pod), reason }],
     });
-    if (held) await held;
+    if (paused) await paused;
     const options = { gracePeriodSeconds: 0, preconditions: { uid: pod.metadata.uid } };
     await client.delete(pods, pod.metadata, options, { trace }).catch(ignoreNotFound);
   }

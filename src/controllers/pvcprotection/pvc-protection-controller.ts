@@ -28,15 +28,15 @@ export const initPvcProtectionController: InitController = ({ env, client, infor
   const enqueue = (claim: PersistentVolumeClaim) => {
     if (awaitsRelease(claim, pvcFinalizer) || lacksProtection(claim, pvcFinalizer)) queue.addObject(claim);
   };
-  const freed = (pod: Pod) => {
+  const enqueueClaimsOf = (pod: Pod) => {
     for (const key of claimsOf(pod)) queue.add(key, causeOf(pod));
   };
   claimInformer.addHandler({ onAddOrUpdate: enqueue });
   podInformer.addHandler({
     onUpdate: (_, pod) => {
-      if (isPodTerminal(pod) || isShutDown(pod)) freed(pod);
+      if (isPodTerminal(pod) || isShutDown(pod)) enqueueClaimsOf(pod);
     },
-    onDelete: freed,
+    onDelete: enqueueClaimsOf,
   });
 
   async function isUsed(claim: PersistentVolumeClaim): Promise<boolean> {
@@ -64,14 +64,14 @@ const claimsOf = ({ metadata, spec }: Pod): string[] =>
 
 function podUsesClaim(pod: Pod, { metadata }: PersistentVolumeClaim): boolean {
   if (!pod.spec.nodeName) return false;
-  return (pod.spec.volumes ?? []).some(
-    ({ name: volume, persistentVolumeClaim, ephemeral }) =>
-      persistentVolumeClaim?.claimName === metadata.name ||
-      (ephemeral !== undefined &&
-        !isShutDown(pod) &&
-        `${pod.metadata.name}-${volume}` === metadata.name &&
-        (metadata.ownerReferences ?? []).some(({ controller, uid }) => controller && uid === pod.metadata.uid)),
+  const isControlledByPod = (metadata.ownerReferences ?? []).some(
+    ({ controller, uid }) => controller && uid === pod.metadata.uid,
   );
+  return (pod.spec.volumes ?? []).some(({ name: volume, persistentVolumeClaim, ephemeral }) => {
+    if (persistentVolumeClaim?.claimName === metadata.name) return true;
+    const isEphemeralClaim = ephemeral !== undefined && `${pod.metadata.name}-${volume}` === metadata.name;
+    return isEphemeralClaim && isControlledByPod && !isShutDown(pod);
+  });
 }
 
 /** Whether the kubelet has finished terminating the pod, or it was force-deleted. */

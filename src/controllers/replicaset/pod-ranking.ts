@@ -7,6 +7,7 @@ import { parseTime } from '../../api/time.ts';
 import { isPodActive, isPodReady, maxRestarts, readySince } from '../shared/pods.ts';
 
 const deletionCostAnnotation = 'controller.kubernetes.io/pod-deletion-cost';
+const integerSyntax = /^-?[0-9]+$/;
 
 /** Picks `count` pods to delete. `related` (the candidates and their siblings) gives the pod count per node. */
 export function podsToDelete(candidates: readonly Pod[], related: readonly Pod[], count: number, now: number): Pod[] {
@@ -46,7 +47,7 @@ function phaseOrder(pod: Pod): number {
 
 function deletionCost(pod: Pod): number {
   const text = pod.metadata.annotations?.[deletionCostAnnotation] ?? '0';
-  return /^-?[0-9]+$/.test(text) ? Number(text) : 0;
+  return integerSyntax.test(text) ? Number(text) : 0;
 }
 
 function compareAges(a: Pod, b: Pod, timeOf: (pod: Pod) => number | undefined, now: number): number {

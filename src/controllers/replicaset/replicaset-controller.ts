@@ -36,6 +36,8 @@ import { type ReplicaOwner, type ReplicaOwnerKind, replicaSetKind } from './repl
 import { calculateStatus, statusEqual } from './replica-status.ts';
 
 const burstReplicas = 500;
+/** Added to waits for minReadySeconds, because condition timestamps have one-second resolution. */
+const timestampResolutionMs = 1000;
 
 export const initReplicaSetController: InitController = (context) => initReplicaController(context, replicaSetKind);
 
@@ -75,14 +77,13 @@ export function initReplicaController<T extends ReplicaOwner>(
     onUpdate(old, pod) {
       const owner = ownerOf(pod);
       if (pod.metadata.deletionTimestamp) podGone(pod);
-      const before = ownerOf(old);
-      if (before && before.metadata.uid !== owner?.metadata.uid) queue.add(keyOf(before), causeOf(pod));
+      const oldOwner = ownerOf(old);
+      if (oldOwner && oldOwner.metadata.uid !== owner?.metadata.uid) queue.add(keyOf(oldOwner), causeOf(pod));
       if (owner) {
         queue.add(keyOf(owner), causeOf(pod));
         const minReadySeconds = owner.spec?.minReadySeconds ?? 0;
-        // Add a second, because condition timestamps have one-second resolution.
         if (!isPodReady(old) && isPodReady(pod) && minReadySeconds > 0)
-          queue.addAfter(keyOf(owner), minReadySeconds * 1000 + 1000);
+          queue.addAfter(keyOf(owner), minReadySeconds * 1000 + timestampResolutionMs);
       } else if (!getControllerOf(pod.metadata)) enqueueMatching(pod);
     },
     onDelete: podGone,
@@ -147,7 +148,7 @@ export function initReplicaController<T extends ReplicaOwner>(
     return {
       lookedAt: claimed.length,
       requeueAfterMs: soonest([
-        wait === undefined ? undefined : wait + 1000,
+        wait === undefined ? undefined : wait + timestampResolutionMs,
         expectations.expiresIn(owner),
         currentPods.recheckIn(owner),
       ]),

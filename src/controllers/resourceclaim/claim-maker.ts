@@ -27,15 +27,16 @@ import { isPodActive } from '../shared/pods.ts';
 const name = 'resourceclaim-controller';
 /** Which entry of spec.resourceClaims a claim was made for. */
 const entryAnnotation = 'resource.kubernetes.io/pod-claim-name';
+const maxPrefixLength = 57;
 const byOwner = 'resource claims by owner';
 const byClaim = 'pods by resource claim';
 const byTemplate = 'pods by resource claim template';
 
 /** The generateName prefix. If it is too long, both names are truncated proportionally. */
 function prefixOf(pod: string, entry: string): string {
-  const [whole, longest] = [`${pod}-${entry}-`, 57];
-  if (whole.length <= longest) return whole;
-  const part = (text: string) => text.slice(0, Math.floor((text.length * longest) / whole.length));
+  const whole = `${pod}-${entry}-`;
+  if (whole.length <= maxPrefixLength) return whole;
+  const part = (text: string) => text.slice(0, Math.floor((text.length * maxPrefixLength) / whole.length));
   return `${part(pod)}-${part(entry)}`;
 }
 
@@ -67,11 +68,13 @@ export const initClaimMaker: InitController = ({ env, client, informers, recorde
   const claimOf = (pod: Pod, entry: PodResourceClaim): ResourceV1ResourceClaim | undefined => {
     const used = usedClaim(pod, entry);
     const claim = used?.name === undefined ? undefined : claims.get(pod.metadata.namespace, used.name);
-    return claim && used?.generated && !isControlledBy(claim.metadata, pod) ? undefined : claim;
+    const isNotOwnedByPod = claim && used?.generated && !isControlledBy(claim.metadata, pod);
+    return isNotOwnedByPod ? undefined : claim;
   };
   const lacksClaim = (pod: Pod, entry: PodResourceClaim) => {
     const used = usedClaim(pod, entry);
-    if (!entry.resourceClaimTemplateName || (used && used.name === undefined)) return false;
+    const needsNoClaim = used && used.name === undefined;
+    if (!entry.resourceClaimTemplateName || needsNoClaim) return false;
     return claimOf(pod, entry) === undefined;
   };
   /** Whether a scheduled pod is missing from an allocated claim's reservedFor. */
@@ -122,15 +125,15 @@ export const initClaimMaker: InitController = ({ env, client, informers, recorde
 
   async function make(pod: Pod, entry: PodResourceClaim, context: ReconcileContext): Promise<string> {
     const { namespace } = pod.metadata;
-    const wanted = entry.resourceClaimTemplateName ?? '';
-    const template = templateInformer.lister.get(namespace, wanted);
+    const templateName = entry.resourceClaimTemplateName ?? '';
+    const template = templateInformer.lister.get(namespace, templateName);
     if (!template) {
-      const quoted = JSON.stringify(wanted);
+      const quoted = JSON.stringify(templateName);
       throw new Error(`resource claim template ${quoted}: resourceclaimtemplate.resource.k8s.io ${quoted} not found`);
     }
     await context.plan({
       subject: referenceTo(pod),
-      intent: { type: 'create', kind: 'ResourceClaim', purpose: `from ${wanted}` },
+      intent: { type: 'create', kind: 'ResourceClaim', purpose: `from ${templateName}` },
     });
     const { annotations, labels } = template.spec.metadata ?? {};
     const metadata = {

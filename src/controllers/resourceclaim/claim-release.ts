@@ -40,6 +40,7 @@ export const initClaimRelease: InitController = ({ env, client, informers, contr
   /** Whether the claim was generated for a pod that no longer needs it. */
   const isLeftOver = ({ metadata }: ResourceV1ResourceClaim) => {
     const owner = getControllerOf(metadata);
+    // A cache miss does not prove that the pod is gone.
     return owner?.kind === 'Pod' && uses(metadata.namespace, owner) === false;
   };
   const enqueue = (claim: ResourceV1ResourceClaim) => {
@@ -47,19 +48,19 @@ export const initClaimRelease: InitController = ({ env, client, informers, contr
     const stale = claim.status?.reservedFor?.some((consumer) => !uses(namespace, consumer));
     if (stale || awaitsRelease(claim, claimFinalizer) || isLeftOver(claim)) queue.addObject(claim);
   };
-  const freed = (pod: Pod) => {
+  const enqueueClaimsOf = (pod: Pod) => {
     for (const entry of pod.spec.resourceClaims ?? []) {
       const claim = usedClaim(pod, entry)?.name;
       if (claim !== undefined) queue.add(`${pod.metadata.namespace}/${claim}`, causeOf(pod));
     }
-    const { resourceClaimName: own } = pod.status?.extendedResourceClaimStatus ?? {};
-    if (own) queue.add(`${pod.metadata.namespace}/${own}`, causeOf(pod));
+    const { resourceClaimName: extendedResourceClaim } = pod.status?.extendedResourceClaimStatus ?? {};
+    if (extendedResourceClaim) queue.add(`${pod.metadata.namespace}/${extendedResourceClaim}`, causeOf(pod));
   };
-  const freedIfDone = (pod: Pod) => {
-    if (isDone(pod)) freed(pod);
+  const enqueueClaimsIfDone = (pod: Pod) => {
+    if (isDone(pod)) enqueueClaimsOf(pod);
   };
   claimInformer.addHandler({ onAddOrUpdate: enqueue });
-  informers.of(pods).addHandler({ onAddOrUpdate: freedIfDone, onDelete: freed });
+  informers.of(pods).addHandler({ onAddOrUpdate: enqueueClaimsIfDone, onDelete: enqueueClaimsOf });
 
   async function isUsedBy(namespace: string | undefined, consumer: ResourceClaimConsumerReference): Promise<boolean> {
     if (consumer.apiGroup || consumer.resource !== 'pods')
@@ -81,17 +82,21 @@ export const initClaimRelease: InitController = ({ env, client, informers, contr
     const { trace } = context;
     const { namespace } = claim.metadata;
     const { reservedFor = [], allocation, ...status } = claim.status ?? {};
-    const left: ResourceClaimConsumerReference[] = [];
-    for (const consumer of reservedFor) if (await isUsedBy(namespace, consumer)) left.push(consumer);
-    const leaving = awaitsRelease(claim, claimFinalizer);
-    if (left.length < reservedFor.length || (left.length === 0 && allocation && leaving)) {
-      const type = left.length > 0 ? 'unreserveClaim' : 'deallocateClaim';
-      await context.plan({ subject: referenceTo(claim), saw: { reservedFor: left.length }, intent: { type } });
-      const next = left.length > 0 ? { ...status, ...(allocation && { allocation }), reservedFor: left } : status;
+    const remaining: ResourceClaimConsumerReference[] = [];
+    for (const consumer of reservedFor) if (await isUsedBy(namespace, consumer)) remaining.push(consumer);
+    const isTerminating = awaitsRelease(claim, claimFinalizer);
+    const lostConsumers = remaining.length < reservedFor.length;
+    const allocationBlocksDeletion = remaining.length === 0 && allocation && isTerminating;
+    if (lostConsumers || allocationBlocksDeletion) {
+      const type = remaining.length > 0 ? 'unreserveClaim' : 'deallocateClaim';
+      await context.plan({ subject: referenceTo(claim), saw: { reservedFor: remaining.length }, intent: { type } });
+      const next =
+        remaining.length > 0 ? { ...status, ...(allocation && { allocation }), reservedFor: remaining } : status;
       claim = await client.updateStatus(resourceClaims, { ...claim, status: next }, { trace });
     }
-    if (left.length > 0) return {};
-    if (hasFinalizer(claim, claimFinalizer) && !claim.status?.allocation && (leaving || reservedFor.length > 0)) {
+    if (remaining.length > 0) return {};
+    const wasReserved = reservedFor.length > 0;
+    if (hasFinalizer(claim, claimFinalizer) && !claim.status?.allocation && (isTerminating || wasReserved)) {
       const finalizers = claim.metadata.finalizers?.filter((each) => each !== claimFinalizer) ?? [];
       claim = await client.update(resourceClaims, { ...claim, metadata: { ...claim.metadata, finalizers } }, { trace });
     }

@@ -35,7 +35,7 @@ interface Watched {
   stop(): void;
 }
 
-/** Whether more than the number of a kind's objects may be counted. */
+/** Whether a quota can limit the contents of this kind's objects (such as CPU requests), as well as their number. */
 export const isMeasured = (of: GroupResource): boolean => measured.some((each) => idOf(each) === idOf(of));
 
 export const idOf = ({ group, resource }: GroupResource): string => `${resource}.${group}`;
@@ -95,8 +95,8 @@ export class CountedResources {
   async rediscover(signal: AbortSignal): Promise<void> {
     await this.#discover({ signal });
     for (const [id, { apiVersion }] of [...this.#watched]) {
-      const now = this.#served.find((each) => idOf(each) === id);
-      if (!now || apiVersionOf(now) !== apiVersion) this.#drop(id);
+      const served = this.#served.find((each) => idOf(each) === id);
+      if (!served || apiVersionOf(served) !== apiVersion) this.#drop(id);
     }
   }
 
@@ -117,7 +117,8 @@ export class CountedResources {
   }
 
   #watch(resource: Resource, signal: AbortSignal): Watched {
-    const followed = this.#informers.follow(resource, this.#handler(resource), !isMeasured(resource), signal);
+    const metadataOnly = !isMeasured(resource);
+    const followed = this.#informers.follow(resource, this.#handler(resource), metadataOnly, signal);
     return { apiVersion: apiVersionOf(resource), ...followed };
   }
 

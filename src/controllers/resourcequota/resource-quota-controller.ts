@@ -26,7 +26,7 @@ import {
 } from '../../client/index.ts';
 import { sleep } from '../../env/clock.ts';
 import type { Cause } from '../../env/trace.ts';
-import type { InitController } from '../shared/context.ts';
+import { type InitController, together } from '../shared/context.ts';
 import { CountedResources, idOf, isMeasured } from './counted-resources.ts';
 
 const name = 'resourcequota-controller';
@@ -55,9 +55,9 @@ export const initResourceQuotaController: InitController = ({ env, client, infor
   const counted = new CountedResources(env, client, informers, handlerFor);
   const report = onError(name);
   /** Quotas whose usage may be lowered. For the others, the cache may lag behind a recent admission charge. */
-  const relieved = new Set<string>();
+  const mayLowerUsage = new Set<string>();
   const recount = (quota: ResourceQuota, cause: Cause) => {
-    relieved.add(keyOf(quota));
+    mayLowerUsage.add(keyOf(quota));
     queue.add(keyOf(quota), cause);
   };
 
@@ -70,7 +70,7 @@ export const initResourceQuotaController: InitController = ({ env, client, infor
         else if (!semanticEqual(old.spec?.hard, quota.spec?.hard)) recount(quota, causeOf(quota));
       },
       onDelete(quota) {
-        relieved.delete(keyOf(quota));
+        mayLowerUsage.delete(keyOf(quota));
         queue.addObject(quota);
       },
     },
@@ -78,7 +78,7 @@ export const initResourceQuotaController: InitController = ({ env, client, infor
   );
 
   /** Enqueues the quotas in the object's namespace that limit its kind. */
-  function enqueue(kind: GroupResource, object: KubernetesObject, isCreated = false): void {
+  function enqueue(kind: GroupResource, object: KubernetesObject, { isCreated = false } = {}): void {
     for (const quota of quotaInformer.lister.list(object.metadata.namespace)) {
       if (namesOf(kind, hardNames(quota)).length === 0) continue;
       if (isCreated) queue.addAfter(keyOf(quota), settleMs, causeOf(object));
@@ -88,7 +88,7 @@ export const initResourceQuotaController: InitController = ({ env, client, infor
 
   function handlerFor(of: Resource): EventHandler<KubernetesObject> {
     return {
-      onAdd: (object) => enqueue(of, object, true),
+      onAdd: (object) => enqueue(of, object, { isCreated: true }),
       onUpdate(old, object) {
         if (!isMeasured(of)) return;
         const now = env.clock.now();
@@ -104,12 +104,12 @@ export const initResourceQuotaController: InitController = ({ env, client, infor
     const wanted = new Set(quotaInformer.lister.list().flatMap((each) => [...kindsOf(each).keys()]));
     counted.keep(wanted);
     if (!quota || quota.metadata.deletionTimestamp) return {};
-    const mayFall = relieved.delete(key);
+    const mayFall = mayLowerUsage.delete(key);
     try {
       await sync(quota, mayFall, context);
     } catch (error) {
       if (isNotFound(error)) return {};
-      if (mayFall) relieved.add(key);
+      if (mayFall) mayLowerUsage.add(key);
       throw error;
     }
     return {};
@@ -153,23 +153,23 @@ export const initResourceQuotaController: InitController = ({ env, client, infor
   async function followDiscovery(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       await sleep(env.clock, discoveryMs, signal).catch(() => {});
-      const byCount = quotaInformer.lister
+      const objectCountQuotas = quotaInformer.lister
         .list()
-        .filter((quota) => hardNames(quota).some((each) => /^count\//.test(each)));
-      if (signal.aborted || byCount.length === 0) continue;
+        .filter((quota) => hardNames(quota).some((each) => each.startsWith('count/')));
+      if (signal.aborted || objectCountQuotas.length === 0) continue;
       try {
         await counted.rediscover(signal);
       } catch (error) {
         if (!signal.aborted) report('discovery', error);
         continue;
       }
-      for (const quota of byCount)
+      for (const quota of objectCountQuotas)
         if (hardNames(quota).some((each) => quota.status?.used?.[each] === undefined)) queue.add(keyOf(quota));
     }
   }
 
   const controller = newController({ env, name, queue, reconcile, workers: config.workers, onError: report });
-  return { run: async (signal) => void (await Promise.all([controller.run(signal), followDiscovery(signal)])) };
+  return together(controller, { run: followDiscovery });
 };
 
 /** Whether an update can move an object into a quota's scopes or out of them. */

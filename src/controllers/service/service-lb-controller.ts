@@ -10,19 +10,23 @@ import type { InitController } from '../shared/context.ts';
 const name = 'service-lb-controller';
 /** The end of the node subnet 172.18.0.0/16; node addresses come from its start. */
 const range = { prefix: '172.18.255.', first: 1, last: 254 };
+const noAddressRetryMs = 60_000;
 
-const isBalanced = ({ metadata, spec }: Service): boolean =>
+const wantsLoadBalancer = ({ metadata, spec }: Service): boolean =>
   spec?.type === 'LoadBalancer' && !metadata.deletionTimestamp;
 
 /** Whether another controller manages the load balancer and its status. */
-const isOthers = ({ spec }: Service): boolean => spec?.type === 'LoadBalancer' && !!spec.loadBalancerClass;
+const isManagedElsewhere = ({ spec }: Service): boolean => spec?.type === 'LoadBalancer' && !!spec.loadBalancerClass;
 
 const addressesOf = ({ status }: Service): string[] =>
   (status?.loadBalancer?.ingress ?? []).flatMap(({ ip }) => (ip ? [ip] : []));
 
 /** Whether an IP address needs to be assigned or removed. */
-const isWrong = (service: Service): boolean =>
-  !isOthers(service) && isBalanced(service) !== addressesOf(service).length > 0;
+function needsSync(service: Service): boolean {
+  if (isManagedElsewhere(service)) return false;
+  const hasAddress = addressesOf(service).length > 0;
+  return wantsLoadBalancer(service) !== hasAddress;
+}
 
 export const initServiceLbController: InitController = ({ env, client, informers, recorder, controller }) => {
   const queue = new WorkQueue({ clock: env.clock });
@@ -32,8 +36,8 @@ export const initServiceLbController: InitController = ({ env, client, informers
   const taken = new Map<string, string>();
   const enqueue = (service: Service) => {
     // The API server clears the status itself when the type changes.
-    if (!isBalanced(service)) taken.delete(keyOf(service));
-    if (isWrong(service)) queue.addObject(service);
+    if (!wantsLoadBalancer(service)) taken.delete(keyOf(service));
+    if (needsSync(service)) queue.addObject(service);
   };
   informer.addHandler({
     onAddOrUpdate: enqueue,
@@ -54,8 +58,8 @@ export const initServiceLbController: InitController = ({ env, client, informers
 
   async function reconcile(key: string, context: ReconcileContext): Promise<ReconcileResult> {
     const service = informer.lister.getByKey(key);
-    if (!service || !isWrong(service)) return {};
-    if (!isBalanced(service)) {
+    if (!service || !needsSync(service)) return {};
+    if (!wantsLoadBalancer(service)) {
       taken.delete(key);
       await client.updateStatus(services, { ...service, status: { ...service.status, loadBalancer: {} } }, context);
       return {};
@@ -65,7 +69,7 @@ export const initServiceLbController: InitController = ({ env, client, informers
       const what = service.spec?.loadBalancerIP ?? `${range.prefix}0/24`;
       const message = `Error syncing load balancer: failed to ensure load balancer: no free address in ${what}`;
       events.event(service, 'Warning', 'SyncLoadBalancerFailed', message);
-      return { requeueAfterMs: 60_000 };
+      return { requeueAfterMs: noAddressRetryMs };
     }
     taken.set(key, ip);
     events.event(service, 'Normal', 'EnsuringLoadBalancer', 'Ensuring load balancer');

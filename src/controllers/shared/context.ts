@@ -30,5 +30,9 @@ export type InitController = (context: ControllerContext) => Runnable;
 
 /** Runs several controllers as one. */
 export function together(...parts: Runnable[]): Runnable {
-  return { run: async (signal) => void (await Promise.all(parts.map((part) => part.run(signal)))) };
+  return {
+    async run(signal) {
+      await Promise.all(parts.map((part) => part.run(signal)));
+    },
+  };
 }

@@ -8,7 +8,8 @@ import { type KubernetesObject, keyOf, pods, type RestClient, type SharedInforme
 import type { TraceContext } from '../../env/trace.ts';
 import { podsToClaim } from './owned-pods.ts';
 
-const unknown = Number.POSITIVE_INFINITY;
+/** No cache ever reaches this resourceVersion, so it forces a live list, whose resourceVersion then replaces it. */
+const unknownRevision = Number.POSITIVE_INFINITY;
 const recheckMs = 5000;
 
 export class CurrentPods {
@@ -27,9 +28,9 @@ export class CurrentPods {
     owner: KubernetesObject,
     write: Promise<T>,
   ): Promise<void> {
-    let revision = unknown;
+    let revision = unknownRevision;
     try {
-      revision = Number((await write).metadata?.resourceVersion ?? unknown);
+      revision = Number((await write).metadata?.resourceVersion ?? unknownRevision);
     } finally {
       this.#needed.set(keyOf(owner), Math.max(revision, this.#needed.get(keyOf(owner)) ?? 0));
     }
@@ -37,7 +38,7 @@ export class CurrentPods {
 
   /** Marks the cache as possibly stale for this owner. */
   doubt(owner: KubernetesObject): void {
-    this.#needed.set(keyOf(owner), unknown);
+    this.#needed.set(keyOf(owner), unknownRevision);
   }
 
   /** A requeue delay (ms) while the cache is stale: it emits no delete event for a pod that it never held. */
@@ -63,7 +64,7 @@ export class CurrentPods {
     }
     const labelSelector = formatSelector(selector);
     const { metadata, items } = await this.#client.list(pods, owner.metadata.namespace, { labelSelector, trace });
-    if (needed === unknown) this.#needed.set(keyOf(owner), Number(metadata.resourceVersion));
+    if (needed === unknownRevision) this.#needed.set(keyOf(owner), Number(metadata.resourceVersion));
     return items;
   }
 }

@@ -39,7 +39,8 @@ export async function keepProtection<T extends KubernetesObject>(
 ): Promise<void> {
   const { finalizers = [] } = object.metadata;
   const missing = lacksProtection(object, finalizer);
-  if (!missing && !(awaitsRelease(object, finalizer) && !(await isUsed()))) return;
+  const canRelease = awaitsRelease(object, finalizer) && !(await isUsed());
+  if (!missing && !canRelease) return;
   const next = missing ? [...finalizers, finalizer] : finalizers.filter((each) => each !== finalizer);
   await context.plan({ subject: referenceTo(object), intent: { type: missing ? 'protect' : 'unprotect' } });
   await client.update(resource, withFinalizers(object, next), { trace: context.trace }).catch(ignoreNotFound);

@@ -34,21 +34,21 @@ export function parseStructs(text: string): Structs {
   return structs;
 }
 
-let known: Structs | undefined;
+let defaultStructs: Structs | undefined;
 
 export function printTemplate(template: unknown, structs?: Structs): string {
-  known ??= parseStructs(goStructs);
-  return new Printer(structs ?? known).print('PodTemplateSpec', template, true);
+  defaultStructs ??= parseStructs(goStructs);
+  return new Printer(structs ?? defaultStructs).print('PodTemplateSpec', template, true);
 }
 
-const plain = /^(string|bool|u?int\d*|float64)$/;
+const primitiveType = /^(string|bool|u?int\d*|float64)$/;
 const zeroTime = '{Time:(time.Time){wall:(uint64)0 ext:(int64)0 loc:(*time.Location)<nil>}}';
 const resourceList = 'map[ResourceName]resource.Quantity';
 
 /** The type as reflection names it. */
 function goName(type: string): string {
   const { prefix = '', rest = '' } = typeSyntax.exec(type)?.groups ?? {};
-  if (plain.test(rest) || rest.startsWith('map[')) return prefix + rest;
+  if (primitiveType.test(rest) || rest.startsWith('map[')) return prefix + rest;
   return prefix + (rest.includes('.') ? rest.replace(/^meta\./, 'v1.') : `v1.${rest}`);
 }
 
@@ -59,6 +59,7 @@ class Printer {
     this.#structs = structs;
   }
 
+  /** @param typed whether to prefix the value with its type in parentheses */
   print(type: string, value: unknown, typed: boolean): string {
     const absent = value === undefined || value === null;
     const head = typed ? `(${goName(type)})` : '';
@@ -83,9 +84,9 @@ class Printer {
     if (type === 'intstr.IntOrString') return head + intOrString(value);
     const fields = this.#structs.get(type);
     if (fields) {
-      const of = (value ?? {}) as Fields;
+      const members = (value ?? {}) as Fields;
       const shown = fields.map(({ name, json, type: inner }) => {
-        const member = json === '' ? of : of[json];
+        const member = json === '' ? members : members[json];
         return `${name}:${this.print(inner, member, true)}`;
       });
       return `${head}{${shown.join(' ')}}`;
@@ -101,6 +102,8 @@ const intOrString = (value: unknown): string =>
     ? `{Type:(intstr.Type)1 IntVal:(int32)0 StrVal:(string)${value}}`
     : `{Type:(intstr.Type)0 IntVal:(int32)${Number(value ?? 0)} StrVal:(string)}`;
 
+const binarySuffix = /^(?<letter>[KMGTPE])i$/;
+const exponentSuffix = /^[eE](?<exponent>[+-]?\d+)$/;
 const decimalSuffixes: Record<string, number> = { n: -9, u: -6, m: -3, '': 0, k: 3, M: 6, G: 9, T: 12, P: 15, E: 18 };
 
 /** Prints the result of Go's ParseQuantity, for up to 18 digits. */
@@ -109,10 +112,11 @@ function quantity(text: string): string {
   let value = BigInt(`${whole}${fraction}` || '0');
   let scale = -fraction.length;
   let format = 'DecimalSI';
-  const binary = /^([KMGTPE])i$/.exec(suffix)?.[1];
-  const exponent = /^[eE]([+-]?\d+)$/.exec(suffix)?.[1];
+  const binary = binarySuffix.exec(suffix)?.groups?.['letter'];
+  const exponent = exponentSuffix.exec(suffix)?.groups?.['exponent'];
   if (binary) {
-    value <<= BigInt(10 * ('KMGTPE'.indexOf(binary) + 1));
+    const power = 'KMGTPE'.indexOf(binary) + 1;
+    value *= 1024n ** BigInt(power);
     format = 'BinarySI';
   } else if (exponent) {
     scale += Number(exponent);

@@ -5,13 +5,15 @@
 import { printTemplate } from './go-printed.ts';
 
 const alphanumerics = 'bcdfghjklmnpqrstvwxz2456789';
-const offset = 0x811c9dc5;
-const prime = 0x01000193;
+const fnvOffsetBasis = 0x811c9dc5;
+const fnvPrime = 0x01000193;
+const littleEndian = true;
+const escapedByGoJson = /[<>&\u2028\u2029]/g;
 
 /** FNV-1a, 32 bits. */
-export function fnv1a(bytes: Uint8Array, seed = offset): number {
+export function fnv1a(bytes: Uint8Array, seed = fnvOffsetBasis): number {
   let hash = seed;
-  for (const byte of bytes) hash = Math.imul(hash ^ byte, prime);
+  for (const byte of bytes) hash = Math.imul(hash ^ byte, fnvPrime);
   return hash >>> 0;
 }
 
@@ -24,7 +26,7 @@ export function computeHash(template: unknown, collisionCount?: number): string 
   let hash = fnv1a(new TextEncoder().encode(printTemplate(template)));
   if (collisionCount !== undefined) {
     const bytes = new Uint8Array(8);
-    new DataView(bytes.buffer).setUint32(0, collisionCount, true);
+    new DataView(bytes.buffer).setUint32(0, collisionCount, littleEndian);
     hash = fnv1a(bytes, hash);
   }
   return safeEncode(String(hash));
@@ -33,10 +35,10 @@ export function computeHash(template: unknown, collisionCount?: number): string 
 /** Hashes a StatefulSet revision's data (keys already sorted) as Go-encoded JSON, with 32-bit FNV-1. */
 export function hashRevisionData(data: unknown, collisionCount: number): string {
   const text = JSON.stringify(data).replace(
-    /[<>&\u2028\u2029]/g,
+    escapedByGoJson,
     (c) => `\\u${c.charCodeAt(0).toString(16).padStart(4, '0')}`,
   );
-  let hash = offset;
-  for (const byte of new TextEncoder().encode(text + collisionCount)) hash = Math.imul(hash, prime) ^ byte;
+  let hash = fnvOffsetBasis;
+  for (const byte of new TextEncoder().encode(text + collisionCount)) hash = Math.imul(hash, fnvPrime) ^ byte;
   return safeEncode(String(hash >>> 0));
 }

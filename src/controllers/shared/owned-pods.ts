@@ -37,14 +37,14 @@ export function ownedPodHandler<T extends KubernetesObject>(
   selectorOf?: (owner: T) => Selector,
 ): EventHandler<Pod> {
   const ownerOf = (pod: Pod) => resolveController(owners, pod);
-  const orphan = (pod: Pod) => {
+  const enqueueAdopters = (pod: Pod) => {
     if (!selectorOf || pod.metadata.deletionTimestamp || getControllerOf(pod.metadata)) return;
     for (const owner of owners.lister.list(pod.metadata.namespace)) {
       const selector = selectorOf(owner);
       if (selector.length > 0 && selectorMatches(selector, pod.metadata.labels)) queue.add(keyOf(owner), causeOf(pod));
     }
   };
-  const gone = (pod: Pod) => {
+  const onPodGone = (pod: Pod) => {
     const owner = ownerOf(pod);
     if (!owner) return;
     expectations?.deletionObserved(keyOf(owner), keyOf(pod));
@@ -53,20 +53,20 @@ export function ownedPodHandler<T extends KubernetesObject>(
   return {
     onAdd(pod) {
       const owner = ownerOf(pod);
-      if (!owner) return orphan(pod);
+      if (!owner) return enqueueAdopters(pod);
       if (pod.metadata.deletionTimestamp) expectations?.deletionObserved(keyOf(owner), keyOf(pod));
       else expectations?.creationObserved(keyOf(owner));
       queue.add(keyOf(owner), causeOf(pod));
     },
     onUpdate(old, pod) {
       const owner = ownerOf(pod);
-      const before = ownerOf(old);
-      if (before && before.metadata.uid !== owner?.metadata.uid) queue.add(keyOf(before), causeOf(pod));
-      if (pod.metadata.deletionTimestamp) gone(pod);
+      const oldOwner = ownerOf(old);
+      if (oldOwner && oldOwner.metadata.uid !== owner?.metadata.uid) queue.add(keyOf(oldOwner), causeOf(pod));
+      if (pod.metadata.deletionTimestamp) onPodGone(pod);
       else if (owner) queue.add(keyOf(owner), causeOf(pod));
-      else orphan(pod);
+      else enqueueAdopters(pod);
     },
-    onDelete: gone,
+    onDelete: onPodGone,
   };
 }
 

@@ -34,7 +34,7 @@ interface Versioned extends KubernetesObject {
 type RevisionData = { spec: { template: PodTemplateSpec & { $patch?: 'replace' } } };
 
 export function revisionData(template: PodTemplateSpec): RevisionData {
-  return sorted({ spec: { template: { ...template, $patch: 'replace' } } }) as RevisionData;
+  return withSortedKeys({ spec: { template: { ...template, $patch: 'replace' } } }) as RevisionData;
 }
 
 export function templateOf(revision: ControllerRevision): PodTemplateSpec {
@@ -52,8 +52,8 @@ export const nextRevision = ({ revision }: Pick<ControllerRevision, 'revision'> 
 
 /** Oldest first: by number, then by age and name. */
 function byRevision(a: ControllerRevision, b: ControllerRevision): number {
-  const [x, y] = [a, b].map(({ metadata }) => parseTime(metadata.creationTimestamp ?? '') ?? 0) as [number, number];
-  return a.revision - b.revision || x - y || (a.metadata.name < b.metadata.name ? -1 : 1);
+  const createdAt = ({ metadata }: ControllerRevision) => parseTime(metadata.creationTimestamp ?? '') ?? 0;
+  return a.revision - b.revision || createdAt(a) - createdAt(b) || (a.metadata.name < b.metadata.name ? -1 : 1);
 }
 
 /** The revisions of an owner in their order, after adopting and releasing. */
@@ -86,9 +86,10 @@ export function ownedRevisionHandler<T extends Versioned>(
   return { onUpdate: (_, revision) => enqueueOwner(revision), onDelete: enqueueOwner };
 }
 
-function sorted(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(sorted);
+function withSortedKeys(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(withSortedKeys);
   if (typeof value !== 'object' || value === null) return value;
   const members = Object.entries(value).filter(([, member]) => member !== undefined);
-  return Object.fromEntries(members.sort(([a], [b]) => (a < b ? -1 : 1)).map(([key, member]) => [key, sorted(member)]));
+  members.sort(([a], [b]) => (a < b ? -1 : 1));
+  return Object.fromEntries(members.map(([key, member]) => [key, withSortedKeys(member)]));
 }

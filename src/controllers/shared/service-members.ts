@@ -17,9 +17,9 @@ export function selectsPod(service: Service, pod: Pod): boolean {
 
 /** Puts the Services of changed pods on a queue. */
 export function podMembershipHandler(services: Lister<Service>, queue: WorkQueue): EventHandler<Pod> {
-  const enqueue = (of: readonly Pod[], pod: Pod) => {
+  const enqueue = (versions: readonly Pod[], pod: Pod) => {
     for (const service of services.list(pod.metadata.namespace)) {
-      if (of.some((each) => selectsPod(service, each))) queue.add(keyOf(service), causeOf(pod));
+      if (versions.some((each) => selectsPod(service, each))) queue.add(keyOf(service), causeOf(pod));
     }
   };
   return {

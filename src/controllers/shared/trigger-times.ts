@@ -7,6 +7,7 @@ import { keyOf } from '../../client/index.ts';
 const annotation = 'endpoints.kubernetes.io/last-change-trigger-time';
 
 interface Seen {
+  /** The Service's creationTimestamp. */
   service: string;
   /** The time of each pod's last readiness transition, by pod name. */
   pods: Map<string, string>;
@@ -28,7 +29,9 @@ export class TriggerTimes {
       if (at > (before?.pods.get(metadata.name) ?? '')) changed.push(at);
     }
     this.#seen.set(keyOf(service), { service: created, pods });
-    return before ? changed.sort()[0] : created || undefined;
+    if (!before) return created || undefined;
+    // RFC 3339 timestamps sort chronologically as text.
+    return changed.sort()[0];
   }
 
   forget(key: string): void {

@@ -6,13 +6,17 @@ import type { PersistentVolumeClaim, Pod, StatefulSet } from '../../api/generate
 export const podNameLabel = 'statefulset.kubernetes.io/pod-name';
 export const podIndexLabel = 'apps.kubernetes.io/pod-index';
 
+/** Up to ten digits, without leading zeros. */
+const ordinalSyntax = /^(0|[1-9][0-9]{0,9})$/;
+const maxInt32 = 2 ** 31 - 1;
+
 /** The pod's ordinal, or undefined if its name is not <set>-<ordinal>. */
 export function ordinalOf(set: StatefulSet, pod: Pod): number | undefined {
   const { name } = pod.metadata;
   const digits = name.slice(set.metadata.name.length + 1);
-  if (!name.startsWith(`${set.metadata.name}-`) || !/^(0|[1-9][0-9]{0,9})$/.test(digits)) return undefined;
+  if (!name.startsWith(`${set.metadata.name}-`) || !ordinalSyntax.test(digits)) return undefined;
   const ordinal = Number(digits);
-  return ordinal < 2 ** 31 ? ordinal : undefined;
+  return ordinal <= maxInt32 ? ordinal : undefined;
 }
 
 export const podName = (set: StatefulSet, ordinal: number): string => `${set.metadata.name}-${ordinal}`;
@@ -27,7 +31,7 @@ export function inRange(set: StatefulSet, ordinal: number): boolean {
   return ordinal >= start && ordinal < start + wantedReplicas(set);
 }
 
-/** "data-web-0" */
+/** The name of the PVC for a template and an ordinal, such as "data-web-0". */
 export const claimName = (set: StatefulSet, template: PersistentVolumeClaim, ordinal: number): string =>
   `${template.metadata.name}-${podName(set, ordinal)}`;
 

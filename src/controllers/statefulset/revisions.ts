@@ -18,6 +18,7 @@ import { isRevisionOf, nextRevision, revisionData } from '../shared/revision-his
 import { revisionOf } from './stateful-pod.ts';
 
 const hashLabel = 'controller.kubernetes.io/hash';
+const defaultRevisionHistoryLimit = 10;
 
 export interface Revisions {
   current: ControllerRevision;
@@ -36,15 +37,17 @@ export async function syncRevisions(
   const { currentRevision, collisionCount = 0 } = set.status ?? {};
   const newest = all.at(-1);
   const number = nextRevision(newest);
-  const equal = all.filter((each) => isRevisionOf(each, set.spec.template)).at(-1);
-  const known = all.find(({ metadata }) => metadata.name === currentRevision);
-  if (equal) {
+  const matching = all.filter((each) => isRevisionOf(each, set.spec.template)).at(-1);
+  const current = all.find(({ metadata }) => metadata.name === currentRevision);
+  if (matching) {
     const update =
-      equal === newest ? equal : await client.update(controllerRevisions, { ...equal, revision: number }, { trace });
-    return { current: known ?? update, update, collisionCount };
+      matching === newest
+        ? matching
+        : await client.update(controllerRevisions, { ...matching, revision: number }, { trace });
+    return { current: current ?? update, update, collisionCount };
   }
   const created = await create(client, set, number, collisionCount, context);
-  return { current: known ?? created.update, ...created };
+  return { current: current ?? created.update, ...created };
 }
 
 async function create(
@@ -89,12 +92,12 @@ export async function truncateHistory(
   set: StatefulSet,
   all: readonly ControllerRevision[],
   { current, update }: Revisions,
-  ofSet: readonly Pod[],
+  setPods: readonly Pod[],
   { trace }: ReconcileContext,
 ): Promise<void> {
-  const limit = set.spec.revisionHistoryLimit ?? 10;
+  const limit = set.spec.revisionHistoryLimit ?? defaultRevisionHistoryLimit;
   if (limit < 0) return;
-  const live = new Set([current.metadata.name, update.metadata.name, ...ofSet.map(revisionOf)]);
+  const live = new Set([current.metadata.name, update.metadata.name, ...setPods.map(revisionOf)]);
   const history = all.filter(({ metadata }) => !live.has(metadata.name));
   for (const revision of history.slice(0, Math.max(0, history.length - limit))) {
     await client.delete(controllerRevisions, revision.metadata, {}, { trace }).catch(ignoreNotFound);

@@ -82,13 +82,16 @@ export class StatefulSetSync {
   }
 
   async run(): Promise<void> {
-    if (!(await this.#forAll(this.#replicas, (member) => this.#keep(member)))) return;
+    if (!(await this.#forAll(this.#replicas, (member) => this.#ensureReplica(member)))) return;
     for (const { pod, ordinal } of this.#condemned) await applyRetentionPolicy(this.#control, this.#set, pod, ordinal);
-    if (!(await this.#forAll(this.#condemned, (member) => this.#scaleAway(member)))) return;
+    if (!(await this.#forAll(this.#condemned, (member) => this.#removeCondemned(member)))) return;
     if (this.#set.spec.updateStrategy?.type === 'OnDelete') return;
     const maxUnavailable = this.#set.spec.updateStrategy?.rollingUpdate?.maxUnavailable;
     if (maxUnavailable === undefined) await this.#updateOne();
-    else await this.#updateSome(Math.max(1, scaledValue(maxUnavailable, this.#replicas.length, true)));
+    else {
+      const roundUp = true;
+      await this.#updateSome(Math.max(1, scaledValue(maxUnavailable, this.#replicas.length, roundUp)));
+    }
   }
 
   /** Runs `step` in order until one returns false, or on all members if Parallel. Returns whether to continue. */
@@ -97,7 +100,9 @@ export class StatefulSetSync {
       for (const member of members) if (!(await step(member))) return false;
       return true;
     }
-    const { error } = await slowStartBatch(members.length, async (index) => void (await step(members[index]!)));
+    const { error } = await slowStartBatch(members.length, async (index) => {
+      await step(members[index]!);
+    });
     if (error !== undefined) throw error;
     return true;
   }
@@ -111,7 +116,7 @@ export class StatefulSetSync {
   }
 
   /** Ensures that a desired pod exists with the right identity. Returns whether later ordinals may proceed. */
-  async #keep(member: Member): Promise<boolean> {
+  async #ensureReplica(member: Member): Promise<boolean> {
     const { ordinal, pod } = member;
     if (!pod) {
       if (!hasStaleClaim(this.#control, this.#set, ordinal)) await this.#create(ordinal);
@@ -129,12 +134,14 @@ export class StatefulSetSync {
     return true;
   }
 
-  async #scaleAway(member: Required<Member>): Promise<boolean> {
+  async #removeCondemned(member: Required<Member>): Promise<boolean> {
     const { pod } = member;
     if (pod.metadata.deletionTimestamp) return !this.#ordered;
     // An unavailable pod may be deleted if it is the first unavailable one, as there is nothing else to wait for.
-    const unavailable = [...this.#replicas, ...this.#condemned.toReversed()].find((each) => !this.#isAvailable(each));
-    if (this.#ordered && !this.#isAvailable(member) && member !== unavailable) return false;
+    const firstUnavailable = [...this.#replicas, ...this.#condemned.toReversed()].find(
+      (each) => !this.#isAvailable(each),
+    );
+    if (this.#ordered && !this.#isAvailable(member) && member !== firstUnavailable) return false;
     await this.#delete(pod, 'surplus');
     return false;
   }
@@ -162,7 +169,7 @@ export class StatefulSetSync {
     for (const { pod } of batch) await this.#delete(pod!, 'outdated');
   }
 
-  /** Highest first, down to the partition. */
+  /** The replicas that a rolling update may replace: from the highest ordinal down to the partition. */
   #updatable(): Member[] {
     return this.#replicas.slice(this.#set.spec.updateStrategy?.rollingUpdate?.partition ?? 0).reverse();
   }
@@ -178,18 +185,18 @@ export class StatefulSetSync {
     const set = this.#set;
     const name = podName(set, ordinal);
     const { current } = this.#revisions;
-    const old = this.#replicas.filter(
+    const atCurrentRevision = this.#replicas.filter(
       ({ pod }) => pod && !pod.metadata.deletionTimestamp && revisionOf(pod) === current.metadata.name,
     );
     await this.#plan('create', name, { inTurn: this.#ordered && ordinal > startOrdinal(set) });
     try {
       await createMissingClaims(this.#control, set, ordinal);
-      const revision = revisionFor(set, this.#revisions, ordinal, old.length);
+      const revision = revisionFor(set, this.#revisions, ordinal, atCurrentRevision.length);
       await this.#control.currentPods.after(
         set,
         client.create(podResource, newStatefulPod(set, revision, ordinal), { trace }),
       );
-      this.#note('create', name);
+      this.#recordSuccess('create', name);
     } catch (error) {
       if (isAlreadyExists(error)) throw error;
       if (hasStatusCause(error, 'NamespaceTerminating')) return;
@@ -208,7 +215,7 @@ export class StatefulSetSync {
         this.#set,
         client.delete(podResource, pod.metadata, { preconditions: { uid } }, { trace }),
       );
-      this.#note('delete', name);
+      this.#recordSuccess('delete', name);
     } catch (error) {
       if (isNotFound(error)) return;
       const message = `delete Pod ${name} in StatefulSet ${this.#set.metadata.name} failed error: ${messageOf(error)}`;
@@ -221,15 +228,15 @@ export class StatefulSetSync {
   async #repairIdentity(pod: Pod, ordinal: number): Promise<void> {
     const { client, recorder, trace } = this.#control;
     const { name } = pod.metadata;
-    const stored = storageMatches(this.#set, pod, ordinal);
-    if (stored && identityMatches(pod, ordinal)) return;
+    const hasRightVolumes = storageMatches(this.#set, pod, ordinal);
+    if (hasRightVolumes && identityMatches(pod, ordinal)) return;
     await this.#plan('update', name);
     const labels = { ...pod.metadata.labels, [podNameLabel]: name, [podIndexLabel]: String(ordinal) };
-    const spec = stored ? pod.spec : withClaims(this.#set, pod.spec, ordinal);
+    const spec = hasRightVolumes ? pod.spec : withClaims(this.#set, pod.spec, ordinal);
     try {
-      if (!stored) await createMissingClaims(this.#control, this.#set, ordinal);
+      if (!hasRightVolumes) await createMissingClaims(this.#control, this.#set, ordinal);
       await client.update(podResource, { ...pod, metadata: { ...pod.metadata, labels }, spec }, { trace });
-      this.#note('update', name);
+      this.#recordSuccess('update', name);
     } catch (error) {
       const message = `update Pod ${name} in StatefulSet ${this.#set.metadata.name} failed error: ${messageOf(error)}`;
       recorder.event(this.#set, 'Warning', 'FailedUpdate', message, { trace });
@@ -237,7 +244,7 @@ export class StatefulSetSync {
     }
   }
 
-  #note(verb: 'create' | 'delete' | 'update', pod: string): void {
+  #recordSuccess(verb: 'create' | 'delete' | 'update', pod: string): void {
     const { recorder, trace } = this.#control;
     const reason = `Successful${verb[0]!.toUpperCase()}${verb.slice(1)}`;
     const message = `${verb} Pod ${pod} in StatefulSet ${this.#set.metadata.name} successful`;

@@ -32,6 +32,11 @@ const name = 'storage-version-migrator-controller';
 const pageSize = 500;
 /** How long to wait for a resource to appear in discovery; its CRD may have been part of the same apply. */
 const discoveryMs = 60_000;
+const discoveryRetryMs = 5000;
+/** The delay before another pass, if the CRD changed during this one. */
+const restartDelayMs = 1000;
+/** Bad Request, Forbidden, Method Not Allowed, Content Too Large and Unprocessable Content. */
+const nonRetryableCodes = [400, 403, 405, 413, 422];
 
 const reasons = {
   Running: 'StorageVersionMigrationInProgress',
@@ -43,7 +48,7 @@ const isOver = ({ status }: Migration) =>
   ['Succeeded', 'Failed'].some((type) => findCondition(status?.conditions, type)?.status === 'True');
 
 /** Whether the error is not retryable. */
-const isFinal = (error: unknown) => error instanceof ApiError && [400, 403, 405, 413, 422].includes(error.code);
+const isFinal = (error: unknown) => error instanceof ApiError && nonRetryableCodes.includes(error.code);
 
 export const initStorageVersionMigrator: InitController = ({ env, client, informers, config, controller }) => {
   const queue = new WorkQueue({ clock: env.clock });
@@ -61,12 +66,19 @@ export const initStorageVersionMigrator: InitController = ({ env, client, inform
   ): Promise<Migration> {
     const now = rfc3339(env.clock.now());
     const set = (conditions: Condition[] | undefined, type: keyof typeof reasons) => {
-      const own = type === state;
-      const condition = { type, status: own ? 'True' : 'False', reason: reasons[type], message: own ? message : '' };
+      const isCurrent = type === state;
+      const condition = {
+        type,
+        status: isCurrent ? 'True' : 'False',
+        reason: reasons[type],
+        message: isCurrent ? message : '',
+      };
       return setCondition(conditions, { ...condition, lastTransitionTime: now }, now);
     };
     const old = migration.status;
-    const conditions = set(findCondition(old?.conditions, 'Running') ? set(old?.conditions, 'Running') : [], state);
+    // An existing Running condition is kept, and becomes False when the migration ends.
+    const withRunning = findCondition(old?.conditions, 'Running') ? set(old?.conditions, 'Running') : [];
+    const conditions = set(withRunning, state);
     const status = { ...(resourceVersion && { resourceVersion }), ...old, conditions };
     if (JSON.stringify(status) === JSON.stringify(old)) return migration;
     return client.updateStatus(storageVersionMigrations, { ...migration, status }, { trace });
@@ -78,9 +90,9 @@ export const initStorageVersionMigrator: InitController = ({ env, client, inform
       const options = { trace, metadataOnly: true, limit: pageSize, ...(next && { continue: next }) };
       const { items, metadata } = await client.list(resource, '', options);
       for (const { metadata: object } of items) {
-        const same = { metadata: { resourceVersion: object.resourceVersion } };
+        const noOpPatch = { metadata: { resourceVersion: object.resourceVersion } };
         // A concurrent update or deletion makes migrating the object unnecessary.
-        await client.patch(resource, object, 'application/merge-patch+json', same, { trace }).catch((error) => {
+        await client.patch(resource, object, 'application/merge-patch+json', noOpPatch, { trace }).catch((error) => {
           if (!isConflict(error) && !isNotFound(error)) throw error;
         });
       }
@@ -107,7 +119,7 @@ export const initStorageVersionMigrator: InitController = ({ env, client, inform
     const { resources } = await discoverResources(client, { trace });
     const resource = resources.find((each) => each.group === group && each.resource === plural);
     if (!resource && since(env.clock, Date.parse(migration.metadata.creationTimestamp ?? '')) < discoveryMs)
-      return { requeueAfterMs: 5000 };
+      return { requeueAfterMs: discoveryRetryMs };
     if (!resource || !['list', 'patch', 'update'].every((verb) => resource.verbs.includes(verb))) {
       const message = resource
         ? `resource "${wanted}" does not support discovery operations: list, patch, update`
@@ -131,7 +143,7 @@ export const initStorageVersionMigrator: InitController = ({ env, client, inform
       throw error;
     }
     const after = before && (await definitionOf(resource, trace));
-    if (after && after.metadata.generation !== before?.metadata.generation) return { requeueAfterMs: 1000 };
+    if (after && after.metadata.generation !== before?.metadata.generation) return { requeueAfterMs: restartDelayMs };
     if (after?.status?.storedVersions && after.status.storedVersions.length > 1) {
       const storedVersions = after.spec.versions.filter(({ storage }) => storage).map((version) => version.name);
       await client.updateStatus(

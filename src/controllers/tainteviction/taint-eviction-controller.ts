@@ -67,19 +67,16 @@ export const initTaintEvictionController: InitController = (controllerContext) =
     const now = env.clock.now();
     const plan = planned.get(key);
     const isPlanned = plan !== undefined && plan.uid === pod.metadata.uid;
-    const seen = new Map(
-      taints.map((taint) => [textOf(taint), (isPlanned ? plan.seen.get(textOf(taint)) : undefined) ?? now]),
-    );
-    const wait = untilEviction(
-      taints,
-      (taint) => secondsOnNode(pod.spec.tolerations, taint),
-      (taint) => {
-        const added = parseTime(taint.timeAdded ?? '');
-        // A pod scheduled onto an already tainted node gets its full tolerationSeconds.
-        const start = added === undefined ? (seen.get(textOf(taint)) ?? now) : Math.max(added, arrivalOf(pod));
-        return since(env.clock, start);
-      },
-    );
+    const seenBefore = isPlanned ? plan.seen : undefined;
+    const seen = new Map(taints.map((taint) => [textOf(taint), seenBefore?.get(textOf(taint)) ?? now]));
+    const toleratedSeconds = (taint: Taint) => secondsOnNode(pod.spec.tolerations, taint);
+    const elapsedMs = (taint: Taint) => {
+      const added = parseTime(taint.timeAdded ?? '');
+      // A pod scheduled onto an already tainted node gets its full tolerationSeconds.
+      const start = added === undefined ? (seen.get(textOf(taint)) ?? now) : Math.max(added, arrivalOf(pod));
+      return since(env.clock, start);
+    };
+    const wait = untilEviction(taints, toleratedSeconds, elapsedMs);
     if (wait === undefined) {
       planned.delete(key);
       if (isPlanned) {

@@ -18,12 +18,12 @@ const name = 'ttl-controller';
 const annotation = 'node.alpha.kubernetes.io/ttl';
 
 /** Node count ranges and their TTLs. */
-const steps: readonly [min: number, max: number, seconds: number][] = [
-  [0, 100, 0],
-  [90, 500, 15],
-  [450, 1000, 30],
-  [900, 2000, 60],
-  [1800, Number.POSITIVE_INFINITY, 300],
+const steps: readonly { min: number; max: number; seconds: number }[] = [
+  { min: 0, max: 100, seconds: 0 },
+  { min: 90, max: 500, seconds: 15 },
+  { min: 450, max: 1000, seconds: 30 },
+  { min: 900, max: 2000, seconds: 60 },
+  { min: 1800, max: Number.POSITIVE_INFINITY, seconds: 300 },
 ];
 
 export const initTtlController: InitController = ({ env, client, informers, config, controller }) => {
@@ -32,20 +32,20 @@ export const initTtlController: InitController = ({ env, client, informers, conf
   let count = 0;
   let step = 0;
 
-  const wanted = () => String(steps[step]?.[2]);
+  const wanted = () => String(steps[step]?.seconds);
   const onNode = (node: Node) => {
     if (node.metadata.annotations?.[annotation] !== wanted()) queue.addObject(node);
   };
   informer.addHandler({
     onAdd(node) {
       count++;
-      if (count > (steps[step]?.[1] ?? 0)) step++;
+      if (count > (steps[step]?.max ?? 0)) step++;
       onNode(node);
     },
     onUpdate: (_, node) => onNode(node),
     onDelete() {
       count--;
-      if (count < (steps[step]?.[0] ?? 0)) step--;
+      if (count < (steps[step]?.min ?? 0)) step--;
     },
   });
 

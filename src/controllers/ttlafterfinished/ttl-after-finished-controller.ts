@@ -34,7 +34,8 @@ export const initTtlAfterFinishedController: InitController = ({ env, client, in
       // A live read, because the TTL may have been extended.
       const job = await client.get(jobs, splitKey(key), { trace: context.trace });
       const left = timeLeft(job, instantOf(env.clock));
-      if (left === undefined || left > 0) return left === undefined ? {} : { requeueAfterMs: left };
+      if (left === undefined) return {};
+      if (left > 0) return { requeueAfterMs: left };
       await context.plan({
         subject: referenceTo(job),
         intent: { type: 'delete', kind: 'Job', name: key, reason: 'TTLExpired' },

@@ -20,7 +20,8 @@ type Schema = JSONSchemaProps & {
 };
 type Schemas = Record<string, Schema>;
 
-const anything: JSONSchemaProps = { 'x-kubernetes-int-or-string': true };
+/** CEL gives an int-or-string schema the dynamic type. */
+const dynamicSchema: JSONSchemaProps = { 'x-kubernetes-int-or-string': true };
 
 /** Undefined where the server has no schema of the kind. */
 export async function typeOfKind(
@@ -35,20 +36,23 @@ export async function typeOfKind(
   const schemas = document?.components.schemas ?? {};
   const isKind = (each: GroupVersionKind) => each.group === group && each.version === version && each.kind === kind;
   const found = Object.values(schemas).find((schema) => schema['x-kubernetes-group-version-kind']?.some(isKind));
-  return found && schemaType(resolved(found, schemas, []), false, kind)?.type;
+  const isRoot = false;
+  return found && schemaType(resolved(found, schemas, []), isRoot, kind)?.type;
 }
 
 /** Inlines every $ref. */
-function resolved(schema: Schema, schemas: Schemas, within: readonly string[]): JSONSchemaProps {
+function resolved(schema: Schema, schemas: Schemas, enclosingRefs: readonly string[]): JSONSchemaProps {
   const reference = schema.$ref ?? schema.allOf?.[0]?.$ref;
   if (reference) {
     const name = reference.slice(reference.lastIndexOf('/') + 1);
     const target = schemas[name];
-    return !target || within.includes(name) ? anything : resolved(target, schemas, [...within, name]);
+    return !target || enclosingRefs.includes(name)
+      ? dynamicSchema
+      : resolved(target, schemas, [...enclosingRefs, name]);
   }
-  const inner = (each: unknown) => resolved(each as Schema, schemas, within);
+  const inner = (each: unknown) => resolved(each as Schema, schemas, enclosingRefs);
   const { properties, items, additionalProperties } = schema;
-  if (!schema.type) return anything;
+  if (!schema.type) return dynamicSchema;
   return {
     ...schema,
     ...(properties && {

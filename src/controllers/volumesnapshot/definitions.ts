@@ -26,7 +26,7 @@ const object = (properties: Record<string, Schema>, required: string[] = [], mor
   ...more,
 });
 const rule = (expression: string, message: string) => ({ rule: expression, message });
-const fixed = (schema: Schema, name: string): Schema => ({
+const immutable = (schema: Schema, name: string): Schema => ({
   ...schema,
   'x-kubernetes-validations': [rule('self == oldSelf', `${name} is immutable`)],
 });
@@ -44,7 +44,7 @@ function definition(
   shortNames: string[],
   columns: Column[],
   schema: Schema,
-  status = true,
+  { hasStatus = true } = {},
 ): Draft<CustomResourceDefinition> {
   const { group, version, resource: plural, kind } = of;
   return {
@@ -83,7 +83,7 @@ function definition(
               },
             },
           },
-          ...(status && { subresources: { status: {} } }),
+          ...(hasStatus && { subresources: { status: {} } }),
         },
       ],
     },
@@ -109,7 +109,7 @@ const classes = definition(
     ['deletionPolicy', 'driver'],
     { description: 'Configures how snapshots are created, as a StorageClass does for volumes.' },
   ),
-  false,
+  { hasStatus: false },
 );
 
 const contents = definition(
@@ -132,8 +132,8 @@ const contents = definition(
           driver: text('The CSI driver that manages the snapshot.'),
           source: object(
             {
-              volumeHandle: fixed(text('The CSI ID of the source volume.'), 'volumeHandle'),
-              snapshotHandle: fixed(text('The CSI ID of an existing snapshot.'), 'snapshotHandle'),
+              volumeHandle: immutable(text('The CSI ID of the source volume.'), 'volumeHandle'),
+              snapshotHandle: immutable(text('The CSI ID of an existing snapshot.'), 'snapshotHandle'),
             },
             [],
             {
@@ -145,7 +145,7 @@ const contents = definition(
               ],
             },
           ),
-          sourceVolumeMode: fixed(text('The mode of the source volume: Filesystem or Block.'), 'sourceVolumeMode'),
+          sourceVolumeMode: immutable(text('The mode of the source volume: Filesystem or Block.'), 'sourceVolumeMode'),
           volumeSnapshotClassName: text('The VolumeSnapshotClass used to create it.'),
           volumeSnapshotRef: object(
             {
@@ -194,11 +194,14 @@ const snapshots = definition(
         {
           source: object(
             {
-              persistentVolumeClaimName: fixed(
+              persistentVolumeClaimName: immutable(
                 text('The source PersistentVolumeClaim, in the same namespace.'),
                 'persistentVolumeClaimName',
               ),
-              volumeSnapshotContentName: fixed(text('An existing VolumeSnapshotContent.'), 'volumeSnapshotContentName'),
+              volumeSnapshotContentName: immutable(
+                text('An existing VolumeSnapshotContent.'),
+                'volumeSnapshotContentName',
+              ),
             },
             [],
             {

@@ -32,24 +32,26 @@ import { syncSnapshot } from './sync-snapshot.ts';
 
 const name = 'snapshot-controller';
 /** An initial delay, to avoid competing with cluster startup. */
-const settledMs = 4000;
+const startDelayMs = 4000;
+const installRetryMs = 2000;
+const establishedPollMs = 200;
 
 export const initSnapshotController: InitController = ({ env, client, informers, recorder, onError, controller }) => {
   const claims = informers.of(persistentVolumeClaims);
   const volumes = informers.of(persistentVolumes);
   return {
     async run(signal) {
-      await sleep(env.clock, settledMs, signal).catch(() => {});
+      await sleep(env.clock, startDelayMs, signal).catch(() => {});
       while (!signal.aborted) {
         try {
           await install(client, env.clock, signal);
           break;
         } catch (error) {
           if (!signal.aborted) onError(name)('install', error);
-          await sleep(env.clock, 2000, signal).catch(() => {});
+          await sleep(env.clock, installRetryMs, signal).catch(() => {});
         }
       }
-      const own = new InformerFactory(env, client, {
+      const ownInformers = new InformerFactory(env, client, {
         onError: ({ resource }, error) => onError(name)(resource, error),
       });
       const store: SnapshotStore = {
@@ -58,9 +60,9 @@ export const initSnapshotController: InitController = ({ env, client, informers,
         recorder: recorder(name),
         claims: claims.lister,
         volumes: volumes.lister,
-        snapshots: own.of(volumeSnapshots).lister,
-        contents: own.of(volumeSnapshotContents).lister,
-        classes: own.of(volumeSnapshotClasses).lister,
+        snapshots: ownInformers.of(volumeSnapshots).lister,
+        contents: ownInformers.of(volumeSnapshotContents).lister,
+        classes: ownInformers.of(volumeSnapshotClasses).lister,
       };
       const queue = new WorkQueue({ clock: env.clock });
       const onSnapshot = (snapshot: VolumeSnapshot) => {
@@ -73,8 +75,8 @@ export const initSnapshotController: InitController = ({ env, client, informers,
         const { namespace, name: owner } = content.spec.volumeSnapshotRef;
         queue.add(`snapshot ${namespace}/${owner}`, causeOf(content));
       };
-      own.of(volumeSnapshots).addHandler({ onAddOrUpdate: onSnapshot });
-      own.of(volumeSnapshotContents).addHandler({ onAnyEvent: onContent });
+      ownInformers.of(volumeSnapshots).addHandler({ onAddOrUpdate: onSnapshot });
+      ownInformers.of(volumeSnapshotContents).addHandler({ onAnyEvent: onContent });
 
       async function reconcile(key: string, context: ReconcileContext): Promise<ReconcileResult> {
         const [kind, id = ''] = key.split(' ');
@@ -88,8 +90,8 @@ export const initSnapshotController: InitController = ({ env, client, informers,
         }
         return {};
       }
-      own.start(signal);
-      if (!(await own.waitForCacheSync(signal))) return;
+      ownInformers.start(signal);
+      if (!(await ownInformers.waitForCacheSync(signal))) return;
       await controller(name, { queue, reconcile, workers: 2 }).run(signal);
     },
   };
@@ -105,7 +107,7 @@ async function install(client: RestClient, clock: Clock, signal: AbortSignal): P
     for (;;) {
       const { status } = await client.get(customResourceDefinitions, { name: metadata.name ?? '' });
       if (status?.conditions?.some(({ type, status: value }) => type === 'Established' && value === 'True')) break;
-      await sleep(clock, 200, signal);
+      await sleep(clock, establishedPollMs, signal);
     }
   }
   await client.create(volumeSnapshotClasses, defaultClass).catch(ignoreAlreadyExists);

@@ -16,7 +16,9 @@ import { sleep } from '../../env/clock.ts';
 import { type SnapshotStore, withFinalizers } from './store.ts';
 import { contentProtection } from './sync-snapshot.ts';
 
-const writtenOutMs = 3000;
+const flushWaitMs = 3000;
+const unknownDriverRetryMs = 300_000;
+const nanosecondsPerMs = 1e6;
 
 const handleOf = ({ metadata, spec }: VolumeSnapshotContent) =>
   spec.source.snapshotHandle ?? `snapshot-${metadata.uid}`;
@@ -34,7 +36,7 @@ export async function syncContent(
   if (spec.driver !== diskDriver) {
     const message = `no driver ${spec.driver} runs in this cluster: ${diskDriver} does`;
     recorder.event(content, 'Warning', 'SnapshotCreationFailed', message, { trace });
-    return { requeueAfterMs: 300_000 };
+    return { requeueAfterMs: unknownDriverRetryMs };
   }
   const handle = handleOf(content);
   const { volumeHandle } = spec.source;
@@ -46,7 +48,7 @@ export async function syncContent(
   let restoreSize: number | undefined;
   if (volumeHandle) {
     restoreSize = quantityValue(volume?.spec.capacity?.['storage'] ?? '0');
-    await sleep(env.clock, writtenOutMs, signal);
+    await sleep(env.clock, flushWaitMs, signal);
     await env.blocks.copy(volumeHandle, handle);
   }
   await client.updateStatus(
@@ -54,7 +56,7 @@ export async function syncContent(
     {
       ...content,
       status: {
-        creationTime: Math.floor(env.clock.now()) * 1e6,
+        creationTime: Math.floor(env.clock.now()) * nanosecondsPerMs,
         readyToUse: true,
         snapshotHandle: handle,
         ...(restoreSize !== undefined && { restoreSize }),

@@ -21,9 +21,11 @@ import { type SnapshotStore, withFinalizers } from './store.ts';
 const domain = 'snapshot.storage.kubernetes.io';
 const protections = [`${domain}/volumesnapshot-as-source-protection`, `${domain}/volumesnapshot-bound-protection`];
 export const contentProtection = `${domain}/volumesnapshotcontent-bound-protection`;
+const blockedRetryMs = 15_000;
+const nanosecondsPerMs = 1e6;
 
 /** A blocking error, reported in an Event and in the status. */
-class Obstacle extends Error {
+class BlockingError extends Error {
   readonly reason: string;
   constructor(reason: string, message: string) {
     super(message);
@@ -47,33 +49,37 @@ export async function syncSnapshot(
   const { client, recorder, env } = store;
   const { trace } = context;
   if (snapshot.metadata.deletionTimestamp) return release(store, snapshot, context);
-  const held = await withFinalizers(client, volumeSnapshots, snapshot, { add: protections }, trace);
+  const protectedSnapshot = await withFinalizers(client, volumeSnapshots, snapshot, { add: protections }, trace);
   try {
-    const content = store.contents.getByKey(contentNameOf(held));
-    if (content) return await follow(store, held, content, context);
-    if (held.spec.source.volumeSnapshotContentName)
-      throw new Obstacle('SnapshotContentMissing', 'VolumeSnapshotContent is missing');
-    await createContent(store, held, context);
+    const content = store.contents.getByKey(contentNameOf(protectedSnapshot));
+    if (content) return await bindAndCopyStatus(store, protectedSnapshot, content, context);
+    if (protectedSnapshot.spec.source.volumeSnapshotContentName)
+      throw new BlockingError('SnapshotContentMissing', 'VolumeSnapshotContent is missing');
+    await createContent(store, protectedSnapshot, context);
     return {};
   } catch (error) {
-    if (!(error instanceof Obstacle)) throw error;
+    if (!(error instanceof BlockingError)) throw error;
     const { message, reason } = error;
-    if (held.status?.error?.message !== message) {
-      const status = { ...held.status, readyToUse: false, error: { message, time: rfc3339(env.clock.now()) } };
-      await client.updateStatus(volumeSnapshots, { ...held, status }, { trace });
-      recorder.event(held, 'Warning', reason, message, { trace });
+    if (protectedSnapshot.status?.error?.message !== message) {
+      const status = {
+        ...protectedSnapshot.status,
+        readyToUse: false,
+        error: { message, time: rfc3339(env.clock.now()) },
+      };
+      await client.updateStatus(volumeSnapshots, { ...protectedSnapshot, status }, { trace });
+      recorder.event(protectedSnapshot, 'Warning', reason, message, { trace });
     }
-    return { requeueAfterMs: 15_000 };
+    return { requeueAfterMs: blockedRetryMs };
   }
 }
 
 function classFor({ classes }: SnapshotStore, { spec }: VolumeSnapshot, driver: string): VolumeSnapshotClass {
   const failed = (why: string) =>
-    new Obstacle('SetDefaultSnapshotClassFailed', `Failed to set default snapshot class with error ${why}`);
+    new BlockingError('SetDefaultSnapshotClassFailed', `Failed to set default snapshot class with error ${why}`);
   if (spec.volumeSnapshotClassName) {
     const named = classes.getByKey(spec.volumeSnapshotClassName);
     if (named) return named;
-    throw new Obstacle(
+    throw new BlockingError(
       'SnapshotContentCreationFailed',
       `Failed to create snapshot content with error failed to get input parameters to create snapshot: "volumesnapshotclass.snapshot.storage.k8s.io \\"${spec.volumeSnapshotClassName}\\" not found"`,
     );
@@ -95,7 +101,7 @@ async function createContent(
   const { client, recorder, claims, volumes } = store;
   const { namespace = '', name, uid, resourceVersion } = snapshot.metadata;
   const failed = (why: string) =>
-    new Obstacle('SnapshotContentCreationFailed', `Failed to create snapshot content with error ${why}`);
+    new BlockingError('SnapshotContentCreationFailed', `Failed to create snapshot content with error ${why}`);
   const claimName = snapshot.spec.source.persistentVolumeClaimName ?? '';
   const claim = claims.getByKey(namespacedKey(namespace, claimName));
   if (!claim)
@@ -147,14 +153,14 @@ async function createContent(
 }
 
 /** Completes the two-way binding and copies the content's status to the snapshot. */
-async function follow(
+async function bindAndCopyStatus(
   { client, recorder }: SnapshotStore,
   snapshot: VolumeSnapshot,
   content: VolumeSnapshotContent,
   { trace }: ReconcileContext,
 ): Promise<ReconcileResult> {
   if (!belongsTo(content, snapshot))
-    throw new Obstacle('SnapshotContentMisbound', 'VolumeSnapshotContent is bound to a different snapshot');
+    throw new BlockingError('SnapshotContentMisbound', 'VolumeSnapshotContent is bound to a different snapshot');
   if (!content.spec.volumeSnapshotRef.uid) {
     const volumeSnapshotRef = { ...content.spec.volumeSnapshotRef, uid: snapshot.metadata.uid };
     await client.update(
@@ -175,7 +181,7 @@ async function follow(
   const status: VolumeSnapshot['status'] = {
     boundVolumeSnapshotContentName: content.metadata.name,
     readyToUse,
-    ...(creationTime !== undefined && { creationTime: rfc3339(creationTime / 1e6) }),
+    ...(creationTime !== undefined && { creationTime: rfc3339(creationTime / nanosecondsPerMs) }),
     ...(restoreSize !== undefined && { restoreSize: formatQuantity(quantityOf(restoreSize, 'BinarySI')) }),
     ...(error && { error }),
   };
