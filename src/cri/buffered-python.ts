@@ -6,5 +6,6 @@ export const unbufferAdvice = 'Add ENV PYTHONUNBUFFERED=1 to the Dockerfile, or 
 
 export function describeBuffering({ isLogEmpty, print }: BufferedPython): string {
   const missing = print ? `the output of print() at ${print}` : 'any output of print()';
-  return `Python buffers standard output in a container, so ${missing} waits until the buffer is full.${isLogEmpty ? ' The log is still empty.' : ''}`;
+  const emptyLogNote = isLogEmpty ? ' The log is still empty.' : '';
+  return `Python buffers standard output in a container, so ${missing} waits until the buffer is full.${emptyLogNote}`;
 }

@@ -2,6 +2,7 @@
 
 import type { ContainerConfig, PodSandboxConfig } from './runtime.ts';
 
+/** In kernel order: the index is the capability's bit. */
 const names =
   'CHOWN DAC_OVERRIDE DAC_READ_SEARCH FOWNER FSETID KILL SETGID SETUID SETPCAP LINUX_IMMUTABLE NET_BIND_SERVICE NET_BROADCAST NET_ADMIN NET_RAW IPC_LOCK IPC_OWNER SYS_MODULE SYS_RAWIO SYS_CHROOT SYS_PTRACE SYS_PACCT SYS_ADMIN SYS_BOOT SYS_NICE SYS_RESOURCE SYS_TIME SYS_TTY_CONFIG MKNOD LEASE AUDIT_WRITE AUDIT_CONTROL SETFCAP MAC_OVERRIDE MAC_ADMIN SYSLOG WAKE_ALARM BLOCK_SUSPEND AUDIT_READ PERFMON BPF CHECKPOINT_RESTORE'.split(
     ' ',
@@ -14,8 +15,8 @@ const defaults =
   );
 
 /**
- * The capabilities of a container, in kernel order, without "CAP_". "ALL" in add or drop means all of them; drops come
- * after adds.
+ * The capabilities of a container, in kernel order, without "CAP_". "ALL" in add or drop means all of them. A
+ * capability that is added by name is kept even if it is also dropped.
  */
 export function containerCapabilities(add: string[], drop: string[], privileged: boolean): string[] {
   if (privileged) return [...names];

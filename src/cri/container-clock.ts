@@ -9,7 +9,7 @@ export interface ContainerTimes {
   now: number;
   /** The time that the container would not have spent on real hardware. */
   emulation: number;
-  /** The same for the node's own processes, which carry probes. It has an arbitrary origin. */
+  /** The emulation time of the node's own processes, which carry probes. Only differences are meaningful. */
   nodeEmulation: number;
   /** The time that counts towards `emulationAllowanceMs`. */
   computing: number;

@@ -20,7 +20,7 @@ export type DirectoryListener = (files: ReadonlyMap<string, Uint8Array>) => void
 const blobPrefix = 'file-v1:';
 /** Earlier releases stored only this directory, as a JSON object of texts by file name. */
 const legacyBlob = '/etc/kubernetes/manifests';
-const volatile = /^\/(tmp|run|var\/log)\//;
+const volatilePath = /^\/(tmp|run|var\/log)\//;
 const maxEntries = 5000;
 const smallLogBytes = 64 * 1024;
 const logBlockBytes = 256 * 1024;
@@ -67,7 +67,7 @@ export class FileStore implements NodeFiles {
     if (isDurable) await this.#persist(created);
   }
 
-  /** For a log. Beyond 64 KiB it is persisted only every 256 KiB, because that stores the whole file. */
+  /** Appends to a log. Beyond 64 KiB it is persisted only every 256 KiB, because each write stores the whole file. */
   append(path: string, bytes: Uint8Array): Promise<void> {
     const old = this.peek(path) ?? new Uint8Array();
     const fillsBlock = (old.length % logBlockBytes) + bytes.length >= logBlockBytes;
@@ -146,7 +146,7 @@ export class FileStore implements NodeFiles {
   #persist(paths: string[]): Promise<void> {
     const { disk } = this.#env;
     return this.#writes.run(async () => {
-      for (const path of paths.filter((each) => !volatile.test(each))) {
+      for (const path of paths.filter((each) => !volatilePath.test(each))) {
         const entry = this.#entries.get(path);
         if (entry) {
           const content = entry.content && base64OfBytes(entry.content);

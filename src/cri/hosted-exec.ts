@@ -11,12 +11,17 @@ const lineFeed = 10;
 const carriageReturn = 13;
 const etcdTool = /\betcd[cu]tl\b/;
 const bufferSize = 256 * 1024;
+/** A process that a signal kills exits with this code plus the signal's number. */
+const signalExitBase = 128;
+const SIGINT = 2;
+const SIGKILL = 9;
 
 /** "fortio" for `/usr/bin/fortio load`. */
 export const executableName = ([path = '']: readonly string[]): string => path.slice(path.lastIndexOf('/') + 1);
 
 /**
- * The hosted program for an exec. That of etcd also provides its tools, which guides often wrap in `sh -c` or `env`.
+ * The name of the hosted program for an exec. The etcd program also provides etcdctl and etcdutl, which guides often
+ * wrap in `sh -c` or `env`.
  */
 export function execProgramName(command: readonly string[]): string {
   const name = executableName(command);
@@ -28,6 +33,7 @@ export function execProgramName(command: readonly string[]): string {
 export function execHosted(program: HostedContainers[string], container: ContainerHost, options: ExecOptions): Process {
   const ended = new AbortController();
   const { signal } = ended;
+  // The abort reason is the exit code.
   const exit = (code: number) => ended.abort(code);
   const pipes = { stdout: pipe(signal), stderr: pipe(signal) };
   const stdin = options.stdin && !options.tty ? pipe(signal) : undefined;
@@ -41,11 +47,11 @@ export function execHosted(program: HostedContainers[string], container: Contain
     exit,
     print,
     ...(stdin && { stdin: stdin.readable }),
-    kill: (number) => exit(128 + number),
+    kill: (number) => exit(signalExitBase + number),
     log: (line) => void print('stderr', `${line}\n`),
     onTerminate: (drain) => void drains.push(drain),
   };
-  const unsubscribe = onAbort(container.signal, () => exit(137));
+  const unsubscribe = onAbort(container.signal, () => exit(signalExitBase + SIGKILL));
   onAbort(signal, unsubscribe);
   const run = async () => program(host);
   run().catch((error) => {
@@ -57,7 +63,7 @@ export function execHosted(program: HostedContainers[string], container: Contain
       write(bytes) {
         if (options.tty && bytes.includes(interruptKey)) {
           const draining = drains.splice(0).map((drain) => drain());
-          void Promise.allSettled(draining).then(() => exit(130));
+          void Promise.allSettled(draining).then(() => exit(signalExitBase + SIGINT));
         }
         return stdin?.write(bytes);
       },
@@ -66,7 +72,7 @@ export function execHosted(program: HostedContainers[string], container: Contain
     stdout: pipes.stdout.readable,
     stderr: pipes.stderr.readable,
     resize: () => {},
-    kill: () => exit(137),
+    kill: () => exit(signalExitBase + SIGKILL),
     exited: new Promise((resolve) => onAbort(signal, () => resolve(signal.reason))),
   };
 }

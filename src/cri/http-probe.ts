@@ -12,6 +12,8 @@ export interface ProbeResponse {
   location?: string | undefined;
 }
 
+const notVisibleAscii = /[^!-~]+/g;
+
 export const redirects = new Set([301, 302, 303, 307, 308]);
 export const maxRedirects = 10;
 export const probeNotTls = 'http: server gave HTTP response to HTTPS client';
@@ -59,16 +61,16 @@ export const resolveLocation = (location: string, from: string): URL | undefined
 
 /** The request's bytes. Host and User-Agent may be overridden by the probe's own headers, as upstream allows. */
 export function encodeProbe({ host, port, path, headers }: HttpProbe): Uint8Array {
-  const own = new Set(headers.map(({ name }) => name.toLowerCase()));
+  const overridden = new Set(headers.map(({ name }) => name.toLowerCase()));
   const defaults = { Host: `${host}:${port}`, 'User-Agent': 'kube-probe/1.36', Accept: '*/*' };
-  return serializeHead(requestLine('GET', path.replace(/[^!-~]+/g, encodeURI)), [
-    ...Object.entries(defaults).filter(([name]) => !own.has(name.toLowerCase())),
+  return serializeHead(requestLine('GET', path.replace(notVisibleAscii, encodeURI)), [
+    ...Object.entries(defaults).filter(([name]) => !overridden.has(name.toLowerCase())),
     ...headers.map(({ name, value }) => [name, fieldValue(value.trim())] as const),
     ['Connection', 'close'],
   ]);
 }
 
-/** Reads the header fields only of a redirect. */
+/** Reads the status line and, only for a redirect, the headers. */
 export async function readProbeResponse(stream: ReadableStream<Uint8Array>): Promise<ProbeResponse> {
   const reader = new ByteReader(stream, 'response');
   const { status: code } = await readStatusLine(reader);

@@ -2,6 +2,8 @@
 
 import { formatImageReference, imageRepository, parseImageReference } from './image-reference.ts';
 
+const tagOrDigest = /:[^/]*$/;
+
 /** The replacement for each image. A key without a tag or digest matches the whole repository. */
 export type ImageMap = Readonly<Record<string, string>>;
 
@@ -13,7 +15,7 @@ export function mappedImage(map: ImageMap | undefined, image: string): string | 
   for (const [key, replacement] of Object.entries(map)) {
     const parsed = parseImageReference(key);
     if ('error' in parsed || imageRepository(parsed) !== imageRepository(wanted)) continue;
-    if (!/:[^/]*$/.test(key)) byRepository = replacement;
+    if (!tagOrDigest.test(key)) byRepository = replacement;
     else if (formatImageReference(parsed) === formatImageReference(wanted)) return replacement;
   }
   return byRepository;

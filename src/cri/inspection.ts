@@ -76,7 +76,7 @@ export interface PodInspection {
   time: number;
   /** Undefined while no container is running. */
   listeners?: SocketAddress[] | undefined;
-  /** As they were when the kubelet last stopped a container, as it does after a failed liveness probe. */
+  /** The listeners when the kubelet last stopped a container, for example after a failed liveness probe. */
   listenersAtStop?: SocketAddress[] | undefined;
   /** Added by the kubelet: the latest for each port, oldest first. */
   dials?: KubeletDial[] | undefined;
@@ -104,7 +104,7 @@ export interface ContainerStorage {
   written: { path: string; afterMs: number }[];
   /** The files that its processes have open for writing, on volumes or not. */
   open: string[];
-  /** That of its main process. */
+  /** The working directory of its main process. */
   workingDirectory?: string | undefined;
   /** Its writable mounts that contain no files. */
   emptyMounts: string[];
@@ -122,21 +122,23 @@ export interface SourceLine {
 export const fileAccess =
   /(?:\bopen|\.read(?:_text|_bytes)?|readFile(?:Sync)?|createReadStream|send_?[fF]ile|send_from_directory|\.static|\bwatch\w*)\(/;
 
+const loopbackMention = /localhost|127\.0/;
+/** `^\w+=$` is a line of an env file whose value has been removed. */
+const notableCode =
+  /^\w+=$|environ|getenv|process\.env|localhost|127\.0\.0\.1|(?:Flask|FastAPI|\.run|\.listen|serve)\(/;
+const commentLine = /^\s*(?:#|\/\/)/;
+const maxLineLength = 400;
+
 /** The lines of a program that read a variable or file, name the loopback address, or create or start a server. */
 export const notableLines = (path: string, source: string): SourceLine[] =>
-  source
-    .split('\n')
+  source.split('\n').flatMap((line, i) => {
     // An env file may hold passwords, and its other values do not matter.
-    .map((text) => (path.endsWith('.env') && !/localhost|127\.0/.test(text) ? text.replace(/=.*/, '=') : text))
-    .flatMap((text, i) =>
-      (fileAccess.test(text) ||
-        /^\w+=$|environ|getenv|process\.env|localhost|127\.0\.0\.1|(?:Flask|FastAPI|\.run|\.listen|serve)\(/.test(
-          text,
-        )) &&
-      !/^\s*(?:#|\/\/)/.test(text)
-        ? { path, number: i + 1, text: text.trim().slice(0, 400), nested: /^\s/.test(text) }
-        : [],
-    );
+    const hidesValue = path.endsWith('.env') && !loopbackMention.test(line);
+    const text = hidesValue ? line.replace(/=.*/, '=') : line;
+    const isNotable = fileAccess.test(text) || notableCode.test(text);
+    if (!isNotable || commentLine.test(text)) return [];
+    return [{ path, number: i + 1, text: text.trim().slice(0, maxLineLength), nested: /^\s/.test(text) }];
+  });
 
 /** Left out of ImageFiles. */
 export const systemDirectories = [
@@ -147,7 +149,7 @@ export const systemDirectories = [
 
 /** The files and directories of a container's image, including those that a volume hides. */
 export interface ImageFiles {
-  /** The container's. */
+  /** The container's name. */
   name: string;
   paths: string[];
   /** False if `paths` is truncated. */
@@ -163,6 +165,6 @@ export interface PodInspector {
   localImages(): Promise<LocalImage[]>;
   /** Newest first. Loopback traffic and hostNetwork pods are not recorded. */
   connectionAttempts(podSandboxId: string): Promise<ConnectionAttempt[]>;
-  /** Those of all pods of the node, including deleted ones. */
+  /** The connection attempts of all pods of the node, including deleted ones. */
   nodeConnectionAttempts(): Promise<NodeConnectionAttempt[]>;
 }

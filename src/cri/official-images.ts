@@ -8,6 +8,10 @@ export const postgresData = `${postgresHome}/data`;
 /** Names the official image that an image was built from, whose VOLUME it would have inherited. */
 export const baseImageLabel = 'dev.drydock.base';
 
+const libraryRepository = /\/library\/(?<name>[^/]+)$/;
+/** From this major version on, the VOLUME of postgres is its home directory. */
+const postgresHomeVolumeSince = 18;
+
 const volumes = new Map([
   ['mariadb', '/var/lib/mysql'],
   ['mongo', '/data/db'],
@@ -22,9 +26,10 @@ const volumes = new Map([
 export function officialImage(reference: string): { name: string; major: number; volume: string } | undefined {
   const parsed = parseImageReference(reference);
   if ('error' in parsed) return undefined;
-  const name = /\/library\/([^/]+)$/.exec(imageRepository(parsed))?.[1] ?? '';
+  const name = libraryRepository.exec(imageRepository(parsed))?.groups?.['name'] ?? '';
   // A tag such as "alpine" is the newest version. A bare digest has no known version.
   const major = parsed.tag ? Number(/^\d+/.exec(parsed.tag)?.[0] ?? Infinity) : Number.NaN;
-  const volume = name === 'postgres' && !(major < 18) ? postgresHome : volumes.get(name);
+  const isRecentOrUnknown = Number.isNaN(major) || major >= postgresHomeVolumeSince;
+  const volume = name === 'postgres' && isRecentOrUnknown ? postgresHome : volumes.get(name);
   return volume ? { name, major, volume } : undefined;
 }

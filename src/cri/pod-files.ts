@@ -2,6 +2,8 @@
 
 import type { PodSandboxConfig } from './runtime.ts';
 
+const ipv4Syntax = /^\d+(\.\d+){3}$/;
+
 /** /etc/hosts as kubelet writes it. A host-network pod gets a copy of the node's file, `nodeHosts`. */
 export function hostsFile(config: PodSandboxConfig, ip: string, nodeHosts?: Uint8Array): string {
   const names = config.fqdn ? [config.fqdn, config.fqdn.split('.')[0]] : [config.hostname];
@@ -30,7 +32,7 @@ export function lookUpHost(hosts: string, name: string): string | undefined {
     .replace(/#.*/g, '')
     .split('\n')
     .map((line) => line.trim().split(/\s+/));
-  return entries.find(([address = '', ...names]) => /^\d+(\.\d+){3}$/.test(address) && names.includes(name))?.[0];
+  return entries.find(([address = '', ...names]) => ipv4Syntax.test(address) && names.includes(name))?.[0];
 }
 
 /** /etc/resolv.conf with the pod's DNS settings. */

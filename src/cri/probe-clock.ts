@@ -40,7 +40,9 @@ export class ProbeClock {
     if (this.#wasAbandoned) await this.#untilIdle();
     const deadline = new AbortController();
     const finished = new AbortController();
-    const expire = () => finished.signal.aborted || deadline.abort();
+    const expire = () => {
+      if (!finished.signal.aborted) deadline.abort();
+    };
     this.#sleep(timeoutMs, finished.signal).then(expire, expire);
     try {
       return await probe(deadline.signal);
@@ -53,7 +55,9 @@ export class ProbeClock {
     await sleep(this.#clock.node, firstCheckMs, signal);
     let last = await this.#read();
     const began = last.now;
-    for (let remaining = milliseconds - firstCheckMs, excused = 0; remaining > toleranceMs; ) {
+    let remaining = milliseconds - firstCheckMs;
+    let excused = 0;
+    while (remaining > toleranceMs) {
       await sleep(this.#clock.node, Math.max(remaining, Math.min(excused, busyCheckMs)), signal);
       const times = await this.#read();
       const elapsed = times.now - last.now;
@@ -64,9 +68,13 @@ export class ProbeClock {
     this.#wasAbandoned = !signal.aborted && milliseconds < (last.now - began) * maxIdleShare;
   }
 
-  /** A server finishes a request that timed out. Natively that is long before the next, so they do not pile up. */
+  /**
+   * Waits while the container is still working on a probe that timed out. On real hardware it would finish long before
+   * the next probe, so requests would not pile up.
+   */
   async #untilIdle(): Promise<void> {
-    for (let last = await this.#read(); this.#wasAbandoned; ) {
+    let last = await this.#read();
+    while (this.#wasAbandoned) {
       await sleep(this.#clock.node, busyCheckMs);
       const times = await this.#read();
       const elapsed = times.now - last.now;
@@ -110,6 +118,7 @@ export class ProbeClock {
     }
   }
 
+  /** The part of `elapsed` that is due to emulation and does not count as container time. */
   #excused(emulation: number, elapsed: number): number {
     return this.#isExceeded ? 0 : Math.min(Math.max(0, emulation), elapsed);
   }

@@ -11,8 +11,9 @@ export interface RedirectRule {
   sources?: readonly string[];
   destinations?: readonly string[];
   ports?: readonly number[];
-  /** These three are for `output` only: the connection stays within the pod; the owner of its socket. */
+  /** For `output` only: matches connections that stay within the pod. */
   loopback?: true;
+  /** For `output` only, like `gid`: matches the owner of the socket. */
   uid?: number;
   gid?: number;
   /** Without it, the connection is not redirected. */
@@ -33,6 +34,9 @@ export interface SocketOwner {
   gid?: number | undefined;
 }
 
+const portBits = 16;
+const idBits = 32;
+
 function invalid(value: unknown): never {
   throw new Error(`invalid value in a redirect rule: ${JSON.stringify(value)}`);
 }
@@ -49,7 +53,7 @@ function formatSet(items: (string | number)[]) {
 }
 
 const formatCidrs = (cidrs: readonly string[]) => formatSet(cidrs.map((cidr) => formatCidr(checkedCidr(cidr))));
-const formatPorts = (ports: readonly number[]) => formatSet(ports.map((port) => checkedUint(port, 16)));
+const formatPorts = (ports: readonly number[]) => formatSet(ports.map((port) => checkedUint(port, portBits)));
 
 const safeComment = /^[\w ,.-]{1,128}$/;
 const safeTableName = /^[a-z][a-z-]*$/;
@@ -58,14 +62,14 @@ function formatRule({ comment, sources, destinations, ports, loopback, uid, gid,
   if ([sources, destinations, ports].some((list) => list?.length === 0)) return [];
   const parts: string[] = [];
   if (loopback) parts.push('oifname "lo"');
-  if (uid !== undefined) parts.push(`meta skuid ${checkedUint(uid, 32)}`);
-  if (gid !== undefined) parts.push(`meta skgid ${checkedUint(gid, 32)}`);
+  if (uid !== undefined) parts.push(`meta skuid ${checkedUint(uid, idBits)}`);
+  if (gid !== undefined) parts.push(`meta skgid ${checkedUint(gid, idBits)}`);
   if (sources) parts.push(`ip saddr ${formatCidrs(sources)}`);
   if (destinations) parts.push(`ip daddr ${formatCidrs(destinations)}`);
   if (ports) parts.push(`tcp dport ${formatPorts(ports)}`);
   else if (toPort !== undefined) parts.push('meta l4proto tcp');
 
-  const verdict = toPort === undefined ? 'return' : `redirect to :${checkedUint(toPort, 16)}`;
+  const verdict = toPort === undefined ? 'return' : `redirect to :${checkedUint(toPort, portBits)}`;
   parts.push('counter', verdict, `comment "${checkedText(comment, safeComment)}"`);
   return [`    ${parts.join(' ')}`];
 }

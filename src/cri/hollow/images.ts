@@ -20,6 +20,8 @@ const nonexistent = /^[^/]*\.invalid\/|:does-not-exist$/;
 
 /** Images whose default command is a shell, which exits without stdin. */
 const shellImages = /\/(busybox|alpine|debian|ubuntu|bash)$/;
+const tagSuffix = /:[\w.-]+$/;
+const sha256HexDigits = 64;
 
 export class HollowImages {
   private readonly known: HollowImage[] | undefined;
@@ -81,13 +83,14 @@ export class HollowImages {
     return this.known?.find((image) => {
       const parsed = parseImageReference(image.name);
       if ('error' in parsed) return false;
-      const everyTag = !/:[\w.-]+$/.test(image.name) && !image.name.includes('@');
+      const everyTag = !tagSuffix.test(image.name) && !image.name.includes('@');
       return everyTag ? imageRepository(parsed) === repository : formatImageReference(parsed) === name;
     });
   }
 
   private lookup(name: string, repository: string): Image | undefined {
-    if (this.known ? !this.match(name, repository) : nonexistent.test(name)) return undefined;
+    const exists = this.known ? this.match(name, repository) !== undefined : !nonexistent.test(name);
+    if (!exists) return undefined;
     return getOrInsert(this.seen, name, () => describeImage(name, repository));
   }
 
@@ -107,10 +110,13 @@ export class HollowImages {
   }
 }
 
+/** A 32-bit polynomial string hash. */
+const hashCode = (text: string) => [...text].reduce((sum, c) => (Math.imul(sum, 31) + c.charCodeAt(0)) | 0, 7);
+
 /** The image has no content, so its digest is derived from its name. */
 function describeImage(name: string, repository: string): Image {
-  const random = seededRandom([...name].reduce((sum, c) => (Math.imul(sum, 31) + c.charCodeAt(0)) | 0, 7));
-  const digest = randomHex(random, 64);
+  const random = seededRandom(hashCode(name));
+  const digest = randomHex(random, sha256HexDigits);
   const hasDigest = name.includes('@');
   return {
     id: `sha256:${digest}`,

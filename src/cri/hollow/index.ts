@@ -14,6 +14,8 @@ import { HollowRuntime } from './runtime.ts';
 import { tunnelHost } from './tunnel-host.ts';
 import type { UnknownProgramPolicy } from './unknown-programs.ts';
 
+const gibibyte = 2 ** 30;
+
 export interface HollowNodeOptions {
   /** The images that can be pulled; others get a registry's error. Default: every well-formed reference. */
   images?: (string | HollowImage)[];
@@ -45,8 +47,8 @@ export function createHollowNode(env: Env, options: HollowNodeOptions = {}): Hol
   );
   const os = new HollowOs(env, runtime, files, {
     cpu: 4,
-    memoryBytes: 8 * 2 ** 30,
-    ephemeralStorageBytes: 100 * 2 ** 30,
+    memoryBytes: 8 * gibibyte,
+    ephemeralStorageBytes: 100 * gibibyte,
     ...options.capacity,
   });
   const { hosting } = runtime;

@@ -9,6 +9,14 @@ import type { LogLine, LogOptions } from '../runtime.ts';
 const maxLines = 2000;
 const maxLineBytes = 16 * 1024;
 const empty = new Uint8Array();
+const newline = 0x0a;
+
+/** The length of the first line, or of the first part of a long line. Undefined if neither is complete. */
+function firstRecordLength(bytes: Uint8Array): number | undefined {
+  const newlineAt = bytes.subarray(0, maxLineBytes + 1).indexOf(newline);
+  if (newlineAt !== -1) return newlineAt + 1;
+  return bytes.length > maxLineBytes ? maxLineBytes : undefined;
+}
 
 export class ContainerLog {
   private lines: { at: number; line: LogLine }[] = [];
@@ -22,8 +30,8 @@ export class ContainerLog {
   append(at: number, stream: LogLine['stream'], text: string): void {
     let rest = concat([this.unfinished[stream], toBytes(text)]);
     for (;;) {
-      const end = rest.subarray(0, maxLineBytes + 1).indexOf(0x0a) + 1 || (rest.length > maxLineBytes && maxLineBytes);
-      if (!end) break;
+      const end = firstRecordLength(rest);
+      if (end === undefined) break;
       this.add(at, stream, rest.slice(0, end));
       rest = rest.subarray(end);
     }
@@ -40,8 +48,10 @@ export class ContainerLog {
   }
 
   private add(at: number, stream: LogLine['stream'], content: Uint8Array): void {
+    // Pads the milliseconds to nanoseconds.
     const timestamp = `${new Date(at).toISOString().slice(0, 23)}000000Z`;
-    if (this.lines.push({ at, line: { timestamp, stream, content } }) <= maxLines) return;
+    this.lines.push({ at, line: { timestamp, stream, content } });
+    if (this.lines.length <= maxLines) return;
     this.lines.shift();
     this.dropped++;
   }

@@ -21,6 +21,8 @@ export interface HollowCapacity {
 }
 
 const localAddress = /^(localhost|127(\.\d+){3}|0\.0\.0\.0|::1?)$/;
+const idHexDigits = 32;
+const cannotExecuteExitCode = 126;
 
 export class HollowOs implements node.NodeOs {
   private readonly env: Env;
@@ -42,12 +44,12 @@ export class HollowOs implements node.NodeOs {
     this.files = files.host;
     this.capacity = capacity;
     this.hostname = env.name;
-    this.machineId = randomHex(env.random, 32);
-    this.bootId = randomHex(env.random, 32);
+    this.machineId = randomHex(env.random, idHexDigits);
+    this.bootId = randomHex(env.random, idHexDigits);
   }
 
   reboot(): void {
-    this.bootId = randomHex(this.env.random, 32);
+    this.bootId = randomHex(this.env.random, idHexDigits);
     this.nftables = '';
   }
 
@@ -114,8 +116,9 @@ export class HollowOs implements node.NodeOs {
 
   async hostPath(path: string, type: string): Promise<string> {
     const found = await this.files.stat(cleanPath(path));
-    // As on Linux, "file/" names nothing.
-    if (found?.type === type.toLowerCase() && !(type === 'File' && path.endsWith('/'))) return path;
+    // As on Linux, a path with a trailing slash cannot refer to a file.
+    const isFileWithSlash = type === 'File' && path.endsWith('/');
+    if (found?.type === type.toLowerCase() && !isFileWithSlash) return path;
     if (!found && type === 'DirectoryOrCreate') await this.files.mkdir(cleanPath(path));
     if (type === '' || type === 'DirectoryOrCreate' || type === 'FileOrCreate') return path;
     throw new RuntimeError('FailedPrecondition', `hostPath type check failed: ${path} is not a ${hostPathNoun(type)}`);
@@ -142,7 +145,8 @@ export class HollowOs implements node.NodeOs {
 
   async dial(host: string, port: number): Promise<Duplex> {
     const { hosting } = this.runtime;
-    if (!hosting || (!hosting.loaded && this.runtime.simulatesAt(host, false)))
+    const isNodeAddress = false;
+    if (!hosting || (!hosting.loaded && this.runtime.simulatesAt(host, isNodeAddress)))
       throw new RuntimeError('Unavailable', `dial tcp ${host}:${port}: ${noTrafficNotice}`);
     const { network } = await hosting.load();
     return network.dial(network.node, host, port);
@@ -152,7 +156,7 @@ export class HollowOs implements node.NodeOs {
     return {
       stdout: new Uint8Array(),
       stderr: new TextEncoder().encode(`cannot run "${command.join(' ')}" on ${this.hostname}: ${hollowNotice}\n`),
-      exitCode: 126,
+      exitCode: cannotExecuteExitCode,
     };
   }
 

@@ -23,6 +23,12 @@ import { ContainerLog } from './log.ts';
 import { cannotRun, finishedProcess, noTrafficNotice, noticeAbout } from './process.ts';
 import type { UnknownProgramPolicy } from './unknown-programs.ts';
 
+const SIGKILL = 9;
+const SIGTERM = 15;
+const killedExitCode = 128 + SIGKILL;
+const rebootExitCode = 255;
+const idHexDigits = 64;
+
 export class HollowRuntime implements cri.ContainerRuntime, Sandboxes {
   readonly hosting: Hosting | undefined;
   private readonly env: Env;
@@ -68,7 +74,7 @@ export class HollowRuntime implements cri.ContainerRuntime, Sandboxes {
 
   /** Kills the hosted containers, when the node stops. */
   stopHosted(): void {
-    for (const container of this.containers.values()) if (container.program) this.end(container, 137, 9);
+    for (const container of this.containers.values()) if (container.program) this.kill(container);
   }
 
   simulatesAt(ip: string, isNodeAddress: boolean): boolean {
@@ -82,7 +88,7 @@ export class HollowRuntime implements cri.ContainerRuntime, Sandboxes {
   /** Simulates a reboot: all processes exit, but their records remain. */
   reboot(): void {
     for (const container of this.containers.values())
-      if (container.status.state === 'running') this.end(container, 255);
+      if (container.status.state === 'running') this.end(container, rebootExitCode);
     for (const sandbox of this.sandboxes.values()) this.stopSandboxRecord(sandbox);
   }
 
@@ -93,7 +99,7 @@ export class HollowRuntime implements cri.ContainerRuntime, Sandboxes {
   async runPodSandbox(config: cri.PodSandboxConfig): Promise<string> {
     if (!this.pool && !config.hostNetwork)
       throw new RuntimeError('Unavailable', 'container runtime network not ready: cni plugin not initialized');
-    const id = randomHex(this.env.random, 64);
+    const id = randomHex(this.env.random, idHexDigits);
     this.sandboxes.set(id, {
       config,
       status: {
@@ -113,7 +119,7 @@ export class HollowRuntime implements cri.ContainerRuntime, Sandboxes {
     const sandbox = this.sandboxes.get(podSandboxId);
     if (!sandbox) return;
     for (const container of this.inSandbox(podSandboxId))
-      if (container.status.state === 'running') this.end(container, 137, 9);
+      if (container.status.state === 'running') this.kill(container);
     this.stopSandboxRecord(sandbox);
   }
 
@@ -142,7 +148,7 @@ export class HollowRuntime implements cri.ContainerRuntime, Sandboxes {
           `failed to reserve container name "${name}_${attempt}": name is reserved for "${other.status.id}"`,
         );
     }
-    const id = randomHex(this.env.random, 64);
+    const id = randomHex(this.env.random, idHexDigits);
     this.containers.set(id, {
       config,
       log: new ContainerLog(),
@@ -189,15 +195,20 @@ export class HollowRuntime implements cri.ContainerRuntime, Sandboxes {
     const container = this.containers.get(containerId);
     if (!container || container.status.state === 'exited') return;
     if (container.status.state === 'created') {
-      this.end(container, 137, 9);
+      this.kill(container);
       return;
     }
-    if (!(container.ignoresTerm || container.terminate) || timeoutSeconds <= 0) {
-      this.end(container, timeoutSeconds <= 0 ? 137 : 0, timeoutSeconds <= 0 ? 9 : undefined);
+    if (timeoutSeconds <= 0) {
+      this.kill(container);
+      return;
+    }
+    const exitsAtOnce = !container.ignoresTerm && !container.terminate;
+    if (exitsAtOnce) {
+      this.end(container, 0);
       return;
     }
     await new Promise<void>((resolve) => {
-      const cancel = this.env.clock.after(timeoutSeconds * 1000, () => this.end(container, 137, 9));
+      const cancel = this.env.clock.after(timeoutSeconds * 1000, () => this.kill(container));
       container.onExit.push(() => {
         cancel();
         resolve();
@@ -209,7 +220,7 @@ export class HollowRuntime implements cri.ContainerRuntime, Sandboxes {
   async removeContainer(containerId: string): Promise<void> {
     const container = this.containers.get(containerId);
     if (!container) return;
-    if (container.status.state === 'running') this.end(container, 137, 9);
+    if (container.status.state === 'running') this.kill(container);
     container.log.close(this.env.clock.now());
     this.containers.delete(containerId);
     this.publish('deleted', container);
@@ -327,7 +338,7 @@ export class HollowRuntime implements cri.ContainerRuntime, Sandboxes {
       const sandbox = this.sandboxes.get(container.status.podSandboxId);
       if (!hosted || !sandbox || signal.aborted) return;
       const host = hosted.containerHost({ sandbox, config: container.config, signal, log, exit, fail });
-      container.terminate = () => host.kill(15);
+      container.terminate = () => host.kill(SIGTERM);
       await program(host);
     };
     return new Promise((resolve) => {
@@ -347,6 +358,10 @@ export class HollowRuntime implements cri.ContainerRuntime, Sandboxes {
     const unused = { log() {}, exit() {}, fail() {} };
     container.execHost = hosted.containerHost({ sandbox, config: container.config, signal: exited.signal, ...unused });
     return container.execHost;
+  }
+
+  private kill(container: Container): void {
+    this.end(container, killedExitCode, SIGKILL);
   }
 
   private end(container: Container, exitCode: number, signal?: number): void {

@@ -30,6 +30,8 @@ import type { LocalRegistries, NodeAccess } from './network/local-registry.ts';
 import { V86Os } from './os.ts';
 import { V86Runtime } from './runtime.ts';
 
+const minMemoryMiB = 32;
+
 export interface V86NodeOptions {
   /** Absolute URL of the folder with node/ and images/, or a function that fetches from it. */
   assets: string | FetchFile;
@@ -196,6 +198,8 @@ async function unlessCached(url: string): Promise<string | undefined> {
 }
 
 function checkMemory({ manifest }: NodeImage, wanted: number | undefined): void {
-  if (wanted !== undefined && (wanted < 32 || wanted > manifest.memoryMiB))
-    throw new Error(`memory: ${wanted} MiB: this node image has ${manifest.memoryMiB} MiB, and pods need at least 32`);
+  if (wanted !== undefined && (wanted < minMemoryMiB || wanted > manifest.memoryMiB))
+    throw new Error(
+      `memory: ${wanted} MiB: this node image has ${manifest.memoryMiB} MiB, and pods need at least ${minMemoryMiB}`,
+    );
 }

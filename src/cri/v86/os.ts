@@ -47,6 +47,16 @@ const nodeEnvironment = [
   'USER=root',
   'ENV=/etc/profile',
 ];
+const mebibyte = 2 ** 20;
+const gibibyte = 2 ** 30;
+const machineIdHexDigits = 32;
+const entropyHexDigits = 64;
+const defaultPrefixLength = 16;
+const bridgeMtu = '1500';
+const bridgeMacPrefix = '02:43';
+const dfRow = /^\S+\s+(?<capacity>\d+)\s+\d+\s+(?<available>\d+)\s/gm;
+/** /proc/loadavg has "RUNNABLE/TOTAL". */
+const totalTasks = /\/(?<count>\d+)/;
 const decoder = new TextDecoder();
 
 /** A locally administered MAC address derived from the IPv4 address, as in Docker. */
@@ -80,7 +90,8 @@ export class V86Os implements NodeOs {
     this.uplink = uplink;
     this.podSandboxes = podSandboxes;
     // Stable across boots, although the root file system is not persisted.
-    this.machineId = randomHex(seededRandom(crc32(new TextEncoder().encode(env.name))), 32);
+    const nameHash = crc32(new TextEncoder().encode(env.name));
+    this.machineId = randomHex(seededRandom(nameHash), machineIdHexDigits);
     this.bootId = randomUuid(env.random);
     this.clock = machine.clock;
     this.disks = new NodeDisks(machine, env);
@@ -93,9 +104,9 @@ export class V86Os implements NodeOs {
     const kibibytes = Number(/MemTotal:\s+(\d+)/.exec(decoder.decode(meminfo))?.[1] ?? 0);
     return {
       cpu: 1,
-      memoryBytes: Math.min(kibibytes * 1024, (this.memory ?? Number.POSITIVE_INFINITY) * 2 ** 20),
+      memoryBytes: Math.min(kibibytes * 1024, (this.memory ?? Number.POSITIVE_INFINITY) * mebibyte),
       // Thin-provisioned, so that usual requests can be scheduled. Eviction follows the real space: see disk().
-      ephemeralStorageBytes: 20 * 2 ** 30,
+      ephemeralStorageBytes: 20 * gibibyte,
       kernelVersion: this.machine.manifest.kernelVersion,
       osImage: this.machine.manifest.osImage,
       architecture: '386',
@@ -126,14 +137,15 @@ export class V86Os implements NodeOs {
     const [file] = await this.machine.agent.read(['/proc/meminfo']);
     const bytes = (name: string) =>
       Number(new RegExp(`${name}:\\s+(\\d+)`).exec(decoder.decode(file))?.[1] ?? 0) * 1024;
-    const [smallest, stored] = [bytes('MemTotal') / 2, bytes('Shmem')];
+    const smallest = bytes('MemTotal') / 2;
+    const stored = bytes('Shmem');
     const estimate = { capacityBytes: smallest, availableBytes: smallest - stored };
     if (stored < smallest / 2) return estimate;
     const { stdout } = await this.run(['df', '-k', '/', '/run']);
-    const lines = decoder.decode(stdout).matchAll(/^\S+\s+(\d+)\s+\d+\s+(\d+)\s/gm);
-    const systems = [...lines].map(([, capacity, available]) => ({
-      capacityBytes: Number(capacity) * 1024,
-      availableBytes: Number(available) * 1024,
+    const lines = decoder.decode(stdout).matchAll(dfRow);
+    const systems = [...lines].map(({ groups }) => ({
+      capacityBytes: Number(groups?.['capacity']) * 1024,
+      availableBytes: Number(groups?.['available']) * 1024,
     }));
     const share = (each: typeof estimate) => each.availableBytes / each.capacityBytes;
     return systems.sort((a, b) => share(a) - share(b))[0] ?? estimate;
@@ -145,43 +157,31 @@ export class V86Os implements NodeOs {
       '/proc/sys/kernel/threads-max',
       '/proc/loadavg',
     ]);
-    const [numbers, threads, load = ''] = files.map((file) => decoder.decode(file));
-    const capacity = Math.min(Number(numbers), Number(threads));
-    return { capacity, available: Math.max(0, capacity - Number(/\/(\d+)/.exec(load)?.[1] ?? 0)) };
+    const [pidMax, threadsMax, load = ''] = files.map((file) => decoder.decode(file));
+    const capacity = Math.min(Number(pidMax), Number(threadsMax));
+    const used = Number(totalTasks.exec(load)?.groups?.['count'] ?? 0);
+    return { capacity, available: Math.max(0, capacity - used) };
   }
 
   async configureNetwork(config: NodeNetworkConfig): Promise<void> {
     const previous = this.network;
     const steps: (string | Uint8Array)[] = ['hostname', config.nodeName];
     if (!previous) {
-      const seed = new TextEncoder().encode(randomHex(this.env.random, 64));
-      steps.push(
-        'clock',
-        String(Math.floor(this.env.clock.now())),
-        'entropy',
-        seed,
-        'mac',
-        'eth0',
-        macAddress(config.nodeIp),
-      );
+      const seed = new TextEncoder().encode(randomHex(this.env.random, entropyHexDigits));
+      steps.push('clock', String(Math.floor(this.env.clock.now())));
+      steps.push('entropy', seed);
+      steps.push('mac', 'eth0', macAddress(config.nodeIp));
       steps.push('file', '/etc/machine-id', '444', `${this.machineId}\n`);
       steps.push('file', '/etc/localtime', '644', utcZone);
       // A log collector mounts these, and may be the node's first pod.
       steps.push('mkdir', '/var/log/pods', '755', 'mkdir', '/var/log/containers', '755');
-      steps.push(
-        'address',
-        'eth0',
-        `${config.nodeIp}/${this.uplink?.prefix ?? 16}`,
-        'link-up',
-        'eth0',
-        'bridge',
-        bridge,
-        '1500',
-      );
+      steps.push('address', 'eth0', `${config.nodeIp}/${this.uplink?.prefix ?? defaultPrefixLength}`);
+      steps.push('link-up', 'eth0');
+      steps.push('bridge', bridge, bridgeMtu);
       // A bridge without a fixed MAC uses the lowest of its ports. Deleting that pod would leave the others with a
       // stale ARP entry for their gateway.
-      steps.push('mac', bridge, macAddress(config.nodeIp, '02:43'));
-      if (this.memory) steps.push('file', '/sys/fs/cgroup/kubepods/memory.max', '644', String(this.memory * 2 ** 20));
+      steps.push('mac', bridge, macAddress(config.nodeIp, bridgeMacPrefix));
+      if (this.memory) steps.push('file', '/sys/fs/cgroup/kubepods/memory.max', '644', String(this.memory * mebibyte));
       // Service addresses need a route before netfilter can rewrite them
       steps.push('route', '0.0.0.0/0', this.uplink?.gateway ?? 'eth0');
     }

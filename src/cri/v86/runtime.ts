@@ -31,11 +31,14 @@ import { containerPortabilityWarnings } from './containers/portability.ts';
 import { asAttachment, asDuplex, asProcess, dialError, logLines } from './containers/process.ts';
 import { connectionAttempts, nodeConnectionAttempts } from './network/connection-attempts.ts';
 
+const inBackground = true;
+
 const { RuntimeError } = cri;
 const decoder = new TextDecoder();
 
 /** The capacity in bytes for unpacked images, which are held in the page's memory. */
 const imageCapacity = 2 * 2 ** 30;
+const noGracePeriod = 0;
 
 export class V86Runtime implements cri.ContainerRuntime, PodInspector {
   private readonly env: Env;
@@ -77,7 +80,9 @@ export class V86Runtime implements cri.ContainerRuntime, PodInspector {
     const podSandbox = this.podSandboxes.get(podSandboxId);
     if (!podSandbox) return;
     const ready = podSandbox.status.state === 'ready';
-    await Promise.all(this.containers.of(podSandbox).map((container) => this.containers.stop(container, 0)));
+    await Promise.all(
+      this.containers.of(podSandbox).map((container) => this.containers.stop(container, noGracePeriod)),
+    );
     await this.podSandboxes.stop(podSandbox);
     if (ready)
       this.stream.publish({
@@ -139,7 +144,7 @@ export class V86Runtime implements cri.ContainerRuntime, PodInspector {
     const listeners = container.stream && readListeners(this.agent, container).catch(() => undefined);
     await this.containers.stop(container, timeoutSeconds);
     const found = await listeners;
-    // An instance that is stopped before it listens says less than an earlier one that did.
+    // A container that was stopped before it listened must not overwrite the listeners of an earlier attempt.
     if (found && (found.length > 0 || !container.podSandbox.listenersAtStop))
       container.podSandbox.listenersAtStop = found;
   }
@@ -178,7 +183,8 @@ export class V86Runtime implements cri.ContainerRuntime, PodInspector {
     deadline?: AbortSignal,
   ): Promise<cri.ExecResult> {
     const container = this.containers.findRunning(containerId);
-    const request = this.containers.execRequest(container, command, false);
+    const tty = false;
+    const request = this.containers.execRequest(container, command, tty);
     try {
       const done = await this.agent.run({ ...request, timeout: timeoutSeconds * 1000, deadline });
       if (done.timedOut)
@@ -207,9 +213,10 @@ export class V86Runtime implements cri.ContainerRuntime, PodInspector {
 
   async attach(containerId: string, options: { stdin: boolean; tty: boolean }): Promise<cri.Process> {
     const { config } = this.containers.findRunning(containerId);
-    const stream = this.agent.open(['attach', 'id', containerId, 'stdin', options.stdin ? '1' : '0'], true);
+    const stream = this.agent.open(['attach', 'id', containerId, 'stdin', options.stdin ? '1' : '0'], inBackground);
     await started(stream, []);
-    return asAttachment(stream, this.env.clock, options.stdin && !config.stdinOnce);
+    const stdinStaysOpen = options.stdin && !config.stdinOnce;
+    return asAttachment(stream, this.env.clock, stdinStaysOpen);
   }
 
   async portForward(podSandboxId: string, port: number): Promise<Duplex> {
@@ -237,8 +244,10 @@ export class V86Runtime implements cri.ContainerRuntime, PodInspector {
 
   inspectFiles(podSandboxId: string): Promise<ImageFiles[]> {
     const podSandbox = this.podSandboxes.get(podSandboxId);
-    const own = latestAttempts(podSandbox ? this.containers.of(podSandbox) : []).filter(({ image }) => !image.bundled);
-    return Promise.all(own.map((container) => inspectFiles(this.agent, container)));
+    const unbundled = latestAttempts(podSandbox ? this.containers.of(podSandbox) : []).filter(
+      ({ image }) => !image.bundled,
+    );
+    return Promise.all(unbundled.map((container) => inspectFiles(this.agent, container)));
   }
 
   localImages(): Promise<LocalImage[]> {
@@ -279,7 +288,7 @@ export class V86Runtime implements cri.ContainerRuntime, PodInspector {
       items.push('follow', '1');
     }
     if (options.tailLines !== undefined) items.push('tail', String(options.tailLines));
-    const log = this.agent.open(items, true);
+    const log = this.agent.open(items, inBackground);
     const abort = () => log.close();
     options.signal?.addEventListener('abort', abort, { once: true });
     const since = options.sinceTime === undefined ? '' : new Date(options.sinceTime).toISOString();

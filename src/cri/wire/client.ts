@@ -42,7 +42,7 @@ export function remoteNode({ fetch, clock, clusterClock, unavailable }: RemoteNo
   };
   const callsOf = (path: string, names: readonly string[]): object =>
     Object.fromEntries(names.map((name) => [name, (...args: unknown[]) => call(`${path}/${name}`, args)]));
-  async function* list<T>(response: Promise<Response>, signal?: AbortSignal): AsyncGenerator<T> {
+  async function* readItems<T>(response: Promise<Response>, signal?: AbortSignal): AsyncGenerator<T> {
     try {
       const { body } = await response;
       for await (const line of linesOf(body as ReadableStream<Uint8Array>)) {
@@ -55,10 +55,10 @@ export function remoteNode({ fetch, clock, clusterClock, unavailable }: RemoteNo
     }
   }
   /** Sends the request immediately, not on the first read. */
-  const begin = <T>(path: string, args: unknown[], signal?: AbortSignal): AsyncGenerator<T> => {
+  const streamCall = <T>(path: string, args: unknown[], signal?: AbortSignal): AsyncGenerator<T> => {
     const response = request(path, { body: encodeValue(args), ...(signal ? { signal } : {}) });
     response.catch(() => {});
-    return list<T>(response, signal);
+    return readItems<T>(response, signal);
   };
   const connect = async (path: string, args: unknown[]): Promise<Duplex> => {
     const { readable, writable } = pipe();
@@ -71,7 +71,7 @@ export function remoteNode({ fetch, clock, clusterClock, unavailable }: RemoteNo
     return remoteProcess(writable, readable);
   };
 
-  // Unlike the machine's clock, its date includes the time that the computer slept.
+  // Unlike `clock.now()`, the real date includes the time that the computer slept.
   const offset = () => clusterClock.now() - (clock.timeSync?.realDate() ?? clock.now());
   const timestamps = new Map<number, number>();
   const toClusterTime = (timestamp: number): number => {
@@ -100,13 +100,14 @@ export function remoteNode({ fetch, clock, clusterClock, unavailable }: RemoteNo
     exec: (...args) => start('/runtime/exec', args),
     attach: (...args) => start('/runtime/attach', args),
     portForward: (...args) => connect('/runtime/portForward', args),
-    events: (signal) => begin('/runtime/events', [], signal),
+    events: (signal) => streamCall('/runtime/events', [], signal),
     logs: (id, { signal, sinceTime, ...options }) => {
       const since = sinceTime === undefined ? {} : { sinceTime: sinceTime - offset() };
-      return begin('/runtime/logs', [id, { ...options, ...since }], signal);
+      return streamCall('/runtime/logs', [id, { ...options, ...since }], signal);
     },
     async pullImage(image, { progress, ...options } = {}) {
-      for await (const message of begin<string | [string]>('/runtime/pullImage', [image, options])) {
+      for await (const message of streamCall<string | [string]>('/runtime/pullImage', [image, options])) {
+        // Progress messages are strings. The last item is the image's ID, in an array.
         if (typeof message !== 'string') return message[0];
         progress?.(message);
       }

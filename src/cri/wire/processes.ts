@@ -10,7 +10,7 @@ export { chunksOf };
 const queuingStrategy = () => new ByteLengthQueuingStrategy({ highWaterMark: 1024 * 1024 });
 /** A byte pipe with backpressure. */
 export const pipe = () => new TransformStream<Uint8Array, Uint8Array>({}, queuingStrategy(), queuingStrategy());
-const killed = 137;
+const killedExitCode = 137;
 
 /** The server side: consumes the client's frames and returns the output frames. */
 export function serveProcess(process: Process, input: ReadableStream<Uint8Array>): ReadableStream<Uint8Array> {
@@ -21,6 +21,7 @@ export function serveProcess(process: Process, input: ReadableStream<Uint8Array>
     for await (const { channel, payload } of decodeFrames(input)) {
       if (channel === channels.stdin) await stdin.write(payload);
       else if (channel === channels.resize) process.resize(...(JSON.parse(text(payload)) as [number, number]));
+      // The remaining frames are close frames, whose payload is the channel to close.
       else if (payload[0] === channels.stdin) await stdin.close();
       else process.kill();
     }
@@ -44,13 +45,14 @@ export function remoteProcess(input: WritableStream<Uint8Array>, output: Readabl
   const out = input.getWriter();
   // async, because Node.js 20 throws synchronously for a write after close
   const send = async (channel: number, payload: Uint8Array | string) => out.write(encodeFrame(channel, payload));
-  const [stdout, stderr] = [pipe(), pipe()];
+  const stdout = pipe();
+  const stderr = pipe();
   const writers = new Map([
     [channels.stdout, stdout.writable.getWriter()],
     [channels.stderr, stderr.writable.getWriter()],
   ] as [number, WritableStreamDefaultWriter<Uint8Array>][]);
   const receive = async (): Promise<number> => {
-    let code = killed;
+    let code = killedExitCode;
     try {
       for await (const { channel, payload } of decodeFrames(output)) {
         if (channel === channels.error) code = Number(text(payload));

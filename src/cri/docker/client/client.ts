@@ -22,7 +22,7 @@ export class DockerApiError extends Error {
 
 export interface RequestOptions {
   query?: Readonly<Record<string, string | number | boolean | undefined>>;
-  /** Sent as JSON; bytes as they are. */
+  /** A Uint8Array is sent unchanged, and anything else as JSON. */
   body?: unknown;
   headers?: Readonly<Record<string, string>>;
   signal?: AbortSignal;
@@ -32,6 +32,9 @@ export interface RequestOptions {
 
 /** The newest supported minor API version. An older engine's own version is used instead. */
 const newestVersion = 47;
+const defaultTimeoutMs = 60_000;
+/** An empty or dot segment, or an unescaped "?" or "#", would address something other than the named object. */
+const unsafePath = /[?#]|(\/|%2F)\.{0,2}(\/|%2F|$)/i;
 
 /** Receives each command before it is sent. Throwing prevents the command. */
 export type CommandLog = (command: string) => void;
@@ -75,9 +78,8 @@ export class DockerClient {
     });
   }
 
-  /** An empty or dot segment, or an unescaped "?" or "#", would address something other than the named object. */
   private async versioned(path: string): Promise<string> {
-    if (/[?#]|(\/|%2F)\.{0,2}(\/|%2F|$)/i.test(path)) throw new DockerApiError(404, `invalid name or ID in ${path}`);
+    if (unsafePath.test(path)) throw new DockerApiError(404, `invalid name or ID in ${path}`);
     return `${await this.prefix()}${path}`;
   }
 
@@ -107,7 +109,7 @@ export class DockerClient {
   }
 
   private begin(method: string, path: string, call: RequestOptions, failed: (error: Error) => void): ClientRequest {
-    const { query = {}, body, headers = {}, signal, timeout = 60_000 } = call;
+    const { query = {}, body, headers = {}, signal, timeout = defaultTimeoutMs } = call;
     const parameters = Object.entries(query).flatMap(([key, value]) =>
       value === undefined ? [] : [[key, String(value)]],
     );

@@ -5,6 +5,10 @@ import type { Socket } from 'node:net';
 import { PassThrough, Readable } from 'node:stream';
 import { drained } from '../../../lib/async/drained.ts';
 
+const headerBytes = 8;
+const lengthOffset = 4;
+const stderrStream = 2;
+
 export interface OutputFrame {
   stream: 'stdout' | 'stderr';
   bytes: Uint8Array;
@@ -17,12 +21,15 @@ export async function* outputFrames(source: AsyncIterable<Buffer>): AsyncGenerat
   for await (const chunk of source) {
     parts.push(chunk);
     size += chunk.length;
-    if (size < 8) continue;
+    if (size < headerBytes) continue;
     let rest = parts.length === 1 ? chunk : Buffer.concat(parts, size);
-    while (rest.length >= 8) {
-      const end = 8 + rest.readUInt32BE(4);
+    while (rest.length >= headerBytes) {
+      const end = headerBytes + rest.readUInt32BE(lengthOffset);
       if (rest.length < end) break;
-      yield { stream: rest[0] === 2 ? 'stderr' : 'stdout', bytes: plainBytes(rest.subarray(8, end)) };
+      yield {
+        stream: rest[0] === stderrStream ? 'stderr' : 'stdout',
+        bytes: plainBytes(rest.subarray(headerBytes, end)),
+      };
       rest = rest.subarray(end);
     }
     parts = rest.length > 0 ? [rest] : [];
@@ -30,7 +37,7 @@ export async function* outputFrames(source: AsyncIterable<Buffer>): AsyncGenerat
   }
 }
 
-/** A copy: `slice` of Node's buffers shares memory with others. */
+/** Copies the bytes into a plain Uint8Array, because `slice` on a Node Buffer shares memory instead of copying. */
 const plainBytes = (buffer: Buffer) => new Uint8Array(buffer);
 
 /** Both outputs of a process; `ended` resolves when the engine has closed the connection. */
@@ -39,7 +46,7 @@ export function splitOutput(socket: Socket, tty: boolean) {
   for (const output of Object.values(outputs)) output.on('error', () => {});
   const pump = async () => {
     try {
-      for await (const { stream, bytes } of tty ? plain(socket) : outputFrames(socket)) {
+      for await (const { stream, bytes } of tty ? ttyFrames(socket) : outputFrames(socket)) {
         const output = outputs[stream];
         if (!output.destroyed && !output.write(bytes)) await drained(output);
       }
@@ -54,7 +61,7 @@ export function splitOutput(socket: Socket, tty: boolean) {
 
 const bufferOptions = { highWaterMark: 256 * 1024 };
 
-async function* plain(source: AsyncIterable<Buffer>): AsyncGenerator<OutputFrame> {
+async function* ttyFrames(source: AsyncIterable<Buffer>): AsyncGenerator<OutputFrame> {
   for await (const bytes of source) yield { stream: 'stdout', bytes: plainBytes(bytes) };
 }
 

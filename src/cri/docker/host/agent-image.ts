@@ -15,7 +15,7 @@ const imageIds = new WeakMap<DockerClient, Promise<string>>();
 export function ensureAgentImage(docker: DockerClient): Promise<string> {
   let id = imageIds.get(docker);
   if (!id) {
-    id = find(docker);
+    id = findOrImport(docker);
     id.catch(() => imageIds.delete(docker));
     imageIds.set(docker, id);
   }
@@ -38,7 +38,7 @@ export async function agentImage(
   return { program, tag, name: `${repository}:${tag}` };
 }
 
-async function find(docker: DockerClient): Promise<string> {
+async function findOrImport(docker: DockerClient): Promise<string> {
   const { program, tag, name } = await agentImage(docker);
   const inspect = () => docker.json<{ Id: string }>('GET', `/images/${name}/json`);
   try {

@@ -40,7 +40,7 @@ export async function openAgent(docker: DockerClient, containerId: string): Prom
   return { agent, ended: pump(socket, agent), close: () => void socket.destroy() };
 }
 
-/** agent/agent.c: u16 length, bytes. */
+/** Frames the bytes as agent/agent.c expects: a little-endian u16 length, then the bytes. */
 function message(bytes: Uint8Array): Uint8Array {
   const out = new Uint8Array(2 + bytes.length);
   new DataView(out.buffer).setUint16(0, bytes.length, true);

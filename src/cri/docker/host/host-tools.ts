@@ -21,7 +21,7 @@ export function runOnHost(node: NodeContainer, command: string[]): Promise<strin
   return outputOf(startOnHost(node, { command, tty: false, stdin: false }), command[0] ?? '');
 }
 
-/** The same for a subcommand in agent/pod-network.c. */
+/** Runs a subcommand of the agent (agent/pod-network.c). Resolves and rejects as `runOnHost` does. */
 export function runAgent(
   { agent, hostPid }: NodeContainer,
   subcommand: 'pod-link' | 'pod-routes' | 'nftables',

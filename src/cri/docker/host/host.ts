@@ -17,6 +17,13 @@ import { ensureAgentImage } from './agent-image.ts';
 import { type AgentSession, openAgent } from './agent-session.ts';
 import { inRange, type NodeNames, networkRequest, nodeRequest, volumeRequest } from './node-requests.ts';
 
+const claimAttempts = 50;
+const claimRetryMs = 100;
+const reconnectDelayMs = 1000;
+const removalAttempts = 5;
+const parentPidLine = /^PPid:\s+(?<pid>\d+)/m;
+const lastTwoOctets = /\.\d+\.\d+$/;
+
 type Labels = Record<string, string> | null;
 
 interface Inspected {
@@ -116,8 +123,8 @@ export class DockerHost {
         return await this.refuseSecondKubelet(found);
       } catch (error) {
         // The agent of a process that has just exited lingers briefly.
-        if (attempts === 50) throw error;
-        await sleep(this.clock, 100);
+        if (attempts === claimAttempts) throw error;
+        await sleep(this.clock, claimRetryMs);
       }
     }
   }
@@ -137,7 +144,7 @@ export class DockerHost {
     });
     const same = found.some(({ IPAM }) => IPAM.Config?.[0]?.Subnet === config.podCidr);
     if (!same) {
-      // pods cannot move to another range
+      // Existing pods cannot move to another CIDR, so they are removed with the old network.
       if (found.length > 0) await this.clear();
       await this.docker.json('POST', '/networks/create', {
         body: networkRequest(this.names, config.podCidr),
@@ -167,8 +174,8 @@ export class DockerHost {
   get ranges(): string[] {
     if (!this.network || !this.ethernet) return [];
     const { clusterCidr, nodeIp, podCidr } = this.network;
-    const nodes = nodeIp.replace(/\.\d+\.\d+$/, '.0.0/16');
-    return inRange(podCidr, nodeIp) ? [clusterCidr] : [clusterCidr, nodes];
+    const nodeSubnet = nodeIp.replace(lastTwoOctets, '.0.0/16');
+    return inRange(podCidr, nodeIp) ? [clusterCidr] : [clusterCidr, nodeSubnet];
   }
 
   /** The path under which the node's container finds a file of the host. */
@@ -219,7 +226,8 @@ export class DockerHost {
     const { State, NetworkSettings } = (await this.inspect(id)) as Inspected;
     if (this.services) await openNodeServices(session, this.services);
     const [status] = await session.agent.read([`/proc/${State.Pid}/status`]);
-    const hostPid = Number(/^PPid:\s+(\d+)/m.exec(new TextDecoder().decode(status))?.[1] ?? 1) || 1;
+    const parentPid = parentPidLine.exec(new TextDecoder().decode(status))?.groups?.['pid'];
+    const hostPid = Number(parentPid) || 1;
     const { IPAddress: ip = '', Gateway: gateway = '', NetworkID = '' } = NetworkSettings.Networks[this.name] ?? {};
     const { podCidr = '' } = this.network ?? {};
     const pods = { bridge: `br-${NetworkID.slice(0, 12)}`, gateway, podCidr };
@@ -232,7 +240,7 @@ export class DockerHost {
     this.running = undefined;
     this.current = undefined;
     while (this.session === ended) {
-      await sleep(this.clock, 1000);
+      await sleep(this.clock, reconnectDelayMs);
       if (this.session === ended) await this.node().catch(() => {});
     }
   }
@@ -291,7 +299,7 @@ export class DockerHost {
     this.network = undefined;
     this.endSession();
     // Repeat, because containers may still have been in creation when the node was closed.
-    for (let attempts = 0; attempts < 5; attempts++) {
+    for (let attempts = 0; attempts < removalAttempts; attempts++) {
       const query = { all: true, filters };
       const containers = await docker.json<{ Id: string }[]>('GET', '/containers/json', { query });
       if (containers.length === 0) break;

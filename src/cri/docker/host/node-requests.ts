@@ -3,6 +3,10 @@
 import type { NodeNetworkConfig } from '../../node-os.ts';
 import { clusterLabel, labelsOf } from '../client/labels.ts';
 
+/** Positions in the pod CIDR. */
+const gatewayOffset = 1;
+const nodeOffset = 2;
+
 export interface NodeNames {
   nodeName: string;
   /** Name of the node's network, volume and container. */
@@ -19,7 +23,7 @@ export const networkRequest = ({ name, nodeName }: NodeNames, podCidr: string) =
   Driver: 'bridge',
   CheckDuplicate: true,
   Labels: labelsOf(nodeName, 'node'),
-  IPAM: { Config: [{ Subnet: podCidr, IPRange: lowerHalf(podCidr), Gateway: addressIn(podCidr, 1) }] },
+  IPAM: { Config: [{ Subnet: podCidr, IPRange: lowerHalf(podCidr), Gateway: addressIn(podCidr, gatewayOffset) }] },
 });
 
 /** The node's container. */
@@ -43,7 +47,7 @@ export const nodeRequest = ({ name, nodeName, cluster }: NodeNames, image: strin
 });
 
 const addressOf = ({ podCidr, nodeIp }: NodeNetworkConfig) =>
-  inRange(podCidr, nodeIp) ? nodeIp : addressIn(podCidr, 2);
+  inRange(podCidr, nodeIp) ? nodeIp : addressIn(podCidr, nodeOffset);
 
 /** The engine allocates from this half; pod-network.ts allocates from the other. */
 function lowerHalf(cidr: string): string {
@@ -53,7 +57,8 @@ function lowerHalf(cidr: string): string {
 
 /** The pod IPs: the upper half of the CIDR, without the broadcast address. */
 export function podAddresses(cidr: string): string[] {
-  const half = 2 ** (31 - Number(cidr.split('/')[1]));
+  const prefixLength = Number(cidr.split('/')[1]);
+  const half = 2 ** (32 - prefixLength) / 2;
   return Array.from({ length: half - 1 }, (_, i) => addressIn(cidr, half + i));
 }
 
@@ -70,5 +75,5 @@ export function inRange(cidr: string, ip: string): boolean {
   const [base = '', length = '32'] = cidr.split('/');
   const size = 2 ** (32 - Number(length));
   const offset = toNumber(ip) - toNumber(base);
-  return offset > 1 && offset < size - 1;
+  return offset > gatewayOffset && offset < size - 1;
 }

@@ -35,6 +35,7 @@ interface DockerInfo {
 }
 
 const architectures: Readonly<Record<string, string>> = { x86_64: 'amd64', aarch64: 'arm64' };
+const dfSizeColumn = /\n\S+\s+(?<kibibytes>\d+)/;
 
 export class DockerOs implements NodeOs {
   readonly clock: Clock;
@@ -67,7 +68,7 @@ export class DockerOs implements NodeOs {
     const node = this.host.current;
     if (!node) return 0;
     const output = await runOnHost(node, ['df', '-Pk', await this.host.directory()]);
-    return Number(/\n\S+\s+(\d+)/.exec(output)?.[1] ?? 0) * 1024;
+    return Number(dfSizeColumn.exec(output)?.groups?.['kibibytes'] ?? 0) * 1024;
   }
 
   configureNetwork(config: NodeNetworkConfig): Promise<void> {
@@ -82,6 +83,7 @@ export class DockerOs implements NodeOs {
     const node = await this.host.node();
     const kind = medium === 'Memory' ? 'memory' : 'volumes';
     const path = `${await this.host.directory()}/pods/${podUid}/${kind}/${volume}`;
+    // With the setgid bit, new files inherit the directory's group.
     const mode = gid === undefined ? '777' : '2777';
     const nodePath = this.host.pathInNode(node, path);
     const exists = await node.agent.batch(['exists', nodePath, 'd']).then(
@@ -150,7 +152,7 @@ export class DockerOs implements NodeOs {
     return Promise.reject(this.noDisks());
   }
 
-  /** None is ever staged here. */
+  /** Does nothing, because a Docker host never stages a disk. */
   async unstageDisk(): Promise<void> {}
 
   growDisk(): Promise<void> {

@@ -14,7 +14,7 @@ interface Info {
   NCPU: number;
 }
 
-/** Lines of text. Rejects if the engine cannot be reached. */
+/** Returns the plan as lines of text. Rejects if the engine cannot be reached. */
 export async function planOf(
   { socketPath, nodeName, cluster = '' }: Omit<DockerNodeOptions, 'log' | 'services'>,
   network: NodeNetworkConfig,

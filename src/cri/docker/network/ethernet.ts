@@ -17,6 +17,7 @@ import type { AgentSession } from '../host/agent-session.ts';
 const device = 'cluster0';
 /** Frames are dropped once this many bytes are queued for the engine. */
 const maxQueuedBytes = 4 * 1024 * 1024;
+const lengthPrefixBytes = 4;
 
 export class HostEthernet {
   private readonly docker: DockerClient;
@@ -87,7 +88,8 @@ export class HostEthernet {
         }
         const batch = rest.length > 0 ? concat([rest, bytes]) : bytes;
         const frames = unpackFrames(batch);
-        rest = batch.subarray(frames.reduce((sum, { length }) => sum + 4 + length, 0));
+        rest = batch.subarray(frames.reduce((sum, { length }) => sum + lengthPrefixBytes + length, 0));
+        // An empty frame signals that the device is ready.
         if (frames[0]?.length === 0) {
           frames.shift();
           onReady();

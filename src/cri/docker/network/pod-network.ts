@@ -49,7 +49,9 @@ export class PodNetwork {
       return;
     }
     const { ip } = sandboxStatus(sandbox);
-    const link = [`dd${sandbox.Id.slice(0, 12)}`, node.bridge, macAddress(ip), `${ip}/${node.podCidr.split('/')[1]}`];
+    const interfaceName = `dd${sandbox.Id.slice(0, 12)}`;
+    const prefixLength = node.podCidr.split('/')[1];
+    const link = [interfaceName, node.bridge, macAddress(ip), `${ip}/${prefixLength}`];
     await runAgent(node, 'pod-link', [Pid, ...link, '0.0.0.0/0', node.gateway, ...routes]);
   }
 }

@@ -11,6 +11,9 @@ import { Ruleset } from '../nftables/ruleset.ts';
 import { type Command, formatCommand, parseScript } from '../nftables/script.ts';
 import { type DockerContainers, sandboxConfigOf } from '../runtime/containers.ts';
 
+/** The agent prints one such line for each process whose transaction failed. */
+const errorLine = /^(?<pid>\d+) (?<sequence>\d+) (?<error>.*)$/gm;
+
 export class PodRules {
   private readonly host: DockerHost;
   private readonly containers: DockerContainers;
@@ -72,7 +75,8 @@ export class PodRules {
     const errors = new Map<number, string>();
     if (pids.length === 0 || commands.length === 0) return errors;
     const output = await runAgent(await this.host.node(), 'nftables', pids, compile(commands));
-    for (const [, pid, sequence, error = ''] of output.matchAll(/^(\d+) (\d+) (.*)$/gm)) {
+    for (const { groups } of output.matchAll(errorLine)) {
+      const { pid, sequence, error = '' } = groups ?? {};
       const command = commands[Number(sequence) - 1];
       errors.set(Number(pid), command ? `the host's kernel rejected "${formatCommand(command)}": ${error}` : error);
     }

@@ -49,7 +49,7 @@ function ruleMessages({ table, name: chain, body }: Command, nextSetId: () => nu
   const { statements = body, comment } = commentedRule.exec(body)?.groups ?? {};
   const messages: Message[] = [];
   const expressions = compileRule(statements, ({ declaration, elements }) => {
-    // The kernel fills in the number.
+    // The kernel replaces %d with a free number.
     const set = '__set%d';
     const setId = nextSetId();
     messages.push(message('add', 'set', { ...declaration, table, name: set, id: setId }));

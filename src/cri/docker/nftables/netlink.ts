@@ -32,7 +32,7 @@ const structures = {
 
 export type Attributes = Buffer[];
 type Structure = keyof typeof structures;
-/** A number has 32 bits. */
+/** A number is encoded as a big-endian u32. */
 type Value = string | number | Buffer | Attributes;
 export type Fields<S extends Structure> = Partial<Record<(typeof structures)[S][number], Value>>;
 
@@ -42,8 +42,10 @@ export interface Message {
   body: Attributes;
 }
 
-/** NFT_MSG_NEW*. The matching NFT_MSG_DEL* is 2 higher. */
+/** NFT_MSG_NEW*. */
 const messageTypes = { table: 0, chain: 3, rule: 6, set: 9, elements: 12 };
+/** The distance from an NFT_MSG_NEW* to the matching NFT_MSG_DEL*. */
+const deleteOffset = 2;
 const NFNL_SUBSYS_NFTABLES = 10;
 const NFNL_MSG_BATCH_BEGIN = 16;
 const NFNL_MSG_BATCH_END = 17;
@@ -51,7 +53,12 @@ const NLM_F_REQUEST = 0x1;
 const NLM_F_CREATE = 0x400;
 const NLM_F_APPEND = 0x800;
 const NLA_F_NESTED = 0x8000;
+const NFTA_LIST_ELEM = 1;
 export const NFPROTO_IPV4 = 2;
+
+/** A message starts with struct nlmsghdr and struct nfgenmsg. */
+const headerBytes = 20;
+const headerOffsets = { length: 0, type: 4, flags: 6, sequence: 8, family: 16, resourceId: 18 };
 
 export function bigEndian(value: number, length = 4): Buffer {
   const bytes = Buffer.alloc(8);
@@ -62,7 +69,7 @@ export function bigEndian(value: number, length = 4): Buffer {
 export const hostEndian = (value: number, length = 4): Buffer => bigEndian(value, length).reverse();
 
 /** Pads to a multiple of 4 bytes. */
-export const aligned = (bytes: Buffer): Buffer => Buffer.concat([bytes], (bytes.length + 3) & ~3);
+export const aligned = (bytes: Buffer): Buffer => Buffer.concat([bytes], Math.ceil(bytes.length / 4) * 4);
 
 function attribute(type: number, value: Value): Buffer {
   if (typeof value === 'string') return attribute(type, Buffer.from(`${value}\0`));
@@ -81,7 +88,7 @@ export function encode<S extends Structure>(structure: S, fields: Fields<S>): At
   });
 }
 
-export const list = (items: Attributes[]): Attributes => items.map((item) => attribute(1, item));
+export const list = (items: Attributes[]): Attributes => items.map((item) => attribute(NFTA_LIST_ELEM, item));
 
 export const expression = <S extends Structure>(name: S, fields: Fields<S>): Attributes =>
   encode('expression', { name, data: encode(name, fields) });
@@ -91,7 +98,7 @@ export function message<S extends keyof typeof messageTypes>(
   kind: S,
   fields: Fields<S>,
 ): Message {
-  const type = (NFNL_SUBSYS_NFTABLES << 8) + messageTypes[kind] + (verb === 'add' ? 0 : 2);
+  const type = (NFNL_SUBSYS_NFTABLES << 8) + messageTypes[kind] + (verb === 'add' ? 0 : deleteOffset);
   return { type, flags: verb === 'add' ? NLM_F_CREATE | NLM_F_APPEND : 0, body: encode(kind, fields) };
 }
 
@@ -100,14 +107,13 @@ export function message<S extends keyof typeof messageTypes>(
  */
 export function batch(groups: Message[][]): Buffer {
   const frame = ({ type, flags, body }: Message, sequence: number) => {
-    // struct nlmsghdr and struct nfgenmsg, then the attributes
-    const bytes = Buffer.concat([Buffer.alloc(20), ...body]);
-    bytes.writeUInt32LE(bytes.length);
-    bytes.writeUInt16LE(type, 4);
-    bytes.writeUInt16LE(NLM_F_REQUEST | flags, 6);
-    bytes.writeUInt32LE(sequence, 8);
-    bytes.writeUInt8(NFPROTO_IPV4, 16);
-    bytes.writeUInt16BE(NFNL_SUBSYS_NFTABLES, 18);
+    const bytes = Buffer.concat([Buffer.alloc(headerBytes), ...body]);
+    bytes.writeUInt32LE(bytes.length, headerOffsets.length);
+    bytes.writeUInt16LE(type, headerOffsets.type);
+    bytes.writeUInt16LE(NLM_F_REQUEST | flags, headerOffsets.flags);
+    bytes.writeUInt32LE(sequence, headerOffsets.sequence);
+    bytes.writeUInt8(NFPROTO_IPV4, headerOffsets.family);
+    bytes.writeUInt16BE(NFNL_SUBSYS_NFTABLES, headerOffsets.resourceId);
     return bytes;
   };
   const marker = (type: number) => frame({ type, flags: 0, body: [] }, 0);

@@ -27,8 +27,9 @@ const NF_NAT_RANGE_PROTO_RANDOM_FULLY = 0x10;
 const NFT_REJECT_ICMP_UNREACH = 0;
 const ICMP_PORT_UNREACH = 3;
 
-// every statement works in the first register
-const [source, destination] = [NFT_REG32_00, NFT_REG32_00];
+// Every statement reads and writes the first register.
+const source = NFT_REG32_00;
+const destination = NFT_REG32_00;
 
 const selectors: Record<string, ['payload' | 'meta', Fields<'payload' | 'meta'>]> = {
   'ip saddr': ['payload', { base: NFT_PAYLOAD_NETWORK_HEADER, offset: 12, length: 4 }],
@@ -44,9 +45,10 @@ function load(selector: string, index = 0): Attributes {
   return expression(name, { ...fields, destination: destination + index });
 }
 
-const compare = (value: Buffer, negated = false) =>
+const compare = (value: Buffer, { negated = false } = {}) =>
   expression('cmp', { source, operator: Number(negated), data: data(value) });
 const equals = (selector: string, value: string) => [load(selector), compare(literal(value))];
+/** Computes (register & mask) ^ xor. */
 const bitwise = (mask: Buffer, xor = hostEndian(0)) =>
   expression('bitwise', { source, destination, length: 4, mask: data(mask), xor: data(xor) });
 
@@ -62,7 +64,8 @@ const statements: Record<string, (groups: [string, string, string], define: Defi
   ],
   '(ip [sd]addr)( !=)? (\\S+/\\d+)': ([selector, negated, cidr]) => {
     const { start, end } = range(cidr);
-    return [load(selector), bitwise(bigEndian(2 ** 32 - (end - start))), compare(bigEndian(start), Boolean(negated))];
+    const netmask = 2 ** 32 - (end - start);
+    return [load(selector), bitwise(bigEndian(netmask)), compare(bigEndian(start), { negated: Boolean(negated) })];
   },
   '(ip [sd]addr|meta l4proto) (\\S+)': ([selector, value]) => equals(selector, value),
   '(tcp|udp|sctp) dport (\\d+)': ([protocol, port]) => [
@@ -72,7 +75,7 @@ const statements: Record<string, (groups: [string, string, string], define: Defi
   'ct state new': () => [
     expression('ct', { destination, key: NFT_CT_STATE }),
     bitwise(hostEndian(CT_STATE_NEW)),
-    compare(hostEndian(0), true),
+    compare(hostEndian(0), { negated: true }),
   ],
   'fib saddr type local': () => [
     expression('fib', { destination, result: NFT_FIB_RESULT_ADDRTYPE, flags: NFTA_FIB_F_SADDR }),

@@ -43,6 +43,7 @@ export class Ruleset {
   replay(): Command[] {
     return [...this.tables].flatMap(([table, collections]) => {
       const add: Command = { verb: 'add', kind: 'table', table, name: '', body: '' };
+      // Deleting a missing table is an error, so the table is added first.
       const removal: Command[] = [add, { ...add, verb: 'delete' }];
       if (!collections) return removal;
       const contents = [...collections.values()].flatMap(({ declaration, members }) => [

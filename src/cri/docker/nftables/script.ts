@@ -4,7 +4,7 @@ import { RuntimeError } from '../../runtime.ts';
 
 export interface Command {
   verb: 'add' | 'delete' | 'flush';
-  /** A map is a set. */
+  /** nftables maps have the kind 'set' too. */
   kind: 'table' | 'chain' | 'set' | 'element' | 'rule';
   table: string;
   /** The chain or set; empty for a table. */

@@ -7,6 +7,7 @@ import { unsupported } from './script.ts';
 const protocols: Record<string, number> = { tcp: 6, udp: 17, sctp: 132 };
 const verdicts: Record<string, number> = { drop: 0, accept: 1, jump: -3, goto: -4, return: -5 };
 const NFT_SET_ELEM_INTERVAL_END = 1;
+const elementSyntax = /^(?<key>.*?)(?: comment "(?<comment>[^"]*)")?(?: : (?<value>.*))?$/;
 
 export const data = (value: Buffer): Attributes => encode('data', { value });
 
@@ -40,7 +41,7 @@ export const userData = (value: Buffer): Buffer => Buffer.concat([Buffer.of(0, v
 export const commentData = (comment?: string) => (comment ? userData(Buffer.from(`${comment}\0`)) : undefined);
 
 export function parseElement(text: string) {
-  const [, key = '', comment, value] = /^(.*?)(?: comment "([^"]*)")?(?: : (.*))?$/.exec(text) ?? unsupported(text);
+  const { key = '', comment, value } = elementSyntax.exec(text)?.groups ?? unsupported(text);
   return { key, comment, value };
 }
 
@@ -63,6 +64,7 @@ export function intervals(cidrs: string[]): Attributes[] {
     if (start > last) bounds.push(start, end);
     else bounds[bounds.length - 1] = Math.max(last, end);
   }
+  // Starts and ends alternate. An interval that reaches the last address has no end element.
   return bounds
     .filter((bound) => bound < 2 ** 32)
     .map((bound, i) =>

@@ -5,6 +5,8 @@ import { addressLabel, configLabel, labelsOf, sandboxLabel } from '../client/lab
 
 /** Logs are read through the engine, and rotated as the kubelet would. */
 const logs = { Type: 'json-file', Config: { 'max-size': '10m', 'max-file': '2' } };
+const unlimitedQuota = -1;
+const defaultCpuPeriodMicroseconds = 100_000;
 
 /** dockershim's naming: users recognize it, and it makes the engine reject duplicates. */
 export const containerName = (name: string, pod: PodSandboxConfig['metadata'], attempt: number): string =>
@@ -16,8 +18,8 @@ export function resourceLimits(resources: LinuxContainerResources): Record<strin
   const limits: Record<string, number> = {};
   if (cpuShares !== undefined) limits['CpuShares'] = cpuShares;
   if (cpuQuota !== undefined) {
-    limits['CpuQuota'] = cpuQuota > 0 ? cpuQuota : -1;
-    limits['CpuPeriod'] = cpuPeriod ?? 100_000;
+    limits['CpuQuota'] = cpuQuota > 0 ? cpuQuota : unlimitedQuota;
+    limits['CpuPeriod'] = cpuPeriod ?? defaultCpuPeriodMicroseconds;
   }
   if (memoryLimitInBytes) {
     limits['Memory'] = memoryLimitInBytes;
@@ -94,8 +96,8 @@ function userOf({ runAsUser, runAsGroup }: ContainerConfig['securityContext']): 
 export function containerRequest(config: ContainerConfig, context: ContainerContext) {
   const { securityContext: security, resources, mounts } = config;
   const { sandboxId, sandbox, nodeName, files } = context;
-  const taken = new Set(mounts.map(({ containerPath }) => containerPath));
-  const own = ['hosts', 'hostname', 'resolv.conf'].filter((name) => !taken.has(`/etc/${name}`));
+  const mountedPaths = new Set(mounts.map(({ containerPath }) => containerPath));
+  const podFiles = ['hosts', 'hostname', 'resolv.conf'].filter((name) => !mountedPaths.has(`/etc/${name}`));
   const user = userOf(security);
   return {
     Image: config.image,
@@ -126,7 +128,7 @@ export function containerRequest(config: ContainerConfig, context: ContainerCont
       IpcMode: `container:${sandboxId}`,
       PidMode: pidMode(config, context),
       Mounts: [
-        ...own.map((name) => ({ Type: 'bind', Source: `${files}/${name}`, Target: `/etc/${name}` })),
+        ...podFiles.map((name) => ({ Type: 'bind', Source: `${files}/${name}`, Target: `/etc/${name}` })),
         ...mounts
           .filter(({ device }) => !device)
           .map(({ hostPath, containerPath, readonly, propagation }) => ({

@@ -11,6 +11,8 @@ import {
 import { DockerApiError, type DockerClient } from '../client/client.ts';
 import { addressLabel, configLabel, kindLabel, nodeLabel, sandboxLabel } from '../client/labels.ts';
 
+const startErrorExitCode = 128;
+
 interface Listed {
   Id: string;
   State: string;
@@ -125,13 +127,13 @@ export class DockerContainers {
       startedAt,
       // The engine records the start asynchronously, possibly after the exit.
       finishedAt: ended ? Math.max(startedAt, timeOf(State.FinishedAt)) : 0,
-      ...(failed ? { exitCode: 128, reason: 'StartError', message: State.Error } : exitOf(State)),
+      ...(failed ? { exitCode: startErrorExitCode, reason: 'StartError', message: State.Error } : exitOf(State)),
       imageRef: await this.imageRef(container.Image),
       pid: State.Running ? State.Pid : 0,
     };
   }
 
-  /** Undefined if it ended meanwhile. */
+  /** Undefined if the container has exited in the meantime. */
   async stats({ Id, Config }: Inspected): Promise<ContainerStats | undefined> {
     const query = { stream: false, 'one-shot': true };
     const { cpu_stats: cpu, memory_stats: memory } = await this.docker
@@ -139,13 +141,13 @@ export class DockerContainers {
       .catch(() => ({}) as DockerStats);
     if (!cpu || memory?.usage === undefined) return undefined;
     // The field names of cgroup v1 and v2.
-    const idle = memory.stats?.['total_inactive_file'] ?? memory.stats?.['inactive_file'] ?? 0;
+    const inactiveFileBytes = memory.stats?.['total_inactive_file'] ?? memory.stats?.['inactive_file'] ?? 0;
     const cfs = cpu.throttling_data;
     return {
       containerId: Id,
       podUid: podUidOf(Config.Labels),
       cpuUsageNanos: cpu.cpu_usage.total_usage,
-      memoryWorkingSetBytes: Math.max(0, memory.usage - idle),
+      memoryWorkingSetBytes: Math.max(0, memory.usage - inactiveFileBytes),
       throttling: cfs && {
         periods: cfs.periods,
         throttledPeriods: cfs.throttled_periods,

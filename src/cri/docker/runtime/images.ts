@@ -14,7 +14,7 @@ interface InspectedImage {
   Config?: { User?: string } | null;
 }
 
-const missing = /not found|manifest unknown|does not exist|pull access denied|no such image|name unknown/i;
+const notFoundMessage = /not found|manifest unknown|does not exist|pull access denied|no such image|name unknown/i;
 
 export class DockerImages {
   private readonly docker: DockerClient;
@@ -28,10 +28,12 @@ export class DockerImages {
     if ('error' in reference)
       throw new RuntimeError('InvalidArgument', `failed to parse image reference "${name}": ${reference.error}`);
     const present = await this.status(name);
-    // as with images imported into the page, no registry is asked for one that was built, loaded or tagged locally
+    // An image that was built, loaded or tagged locally has no digest in its repository. Like an image imported into
+    // the page, it is not pulled.
     if (present && !present.repoDigests.some((each) => repositoryOf(each) === repositoryOf(name))) return present.id;
     const full = formatImageReference(reference);
     let failure: unknown;
+    // The last attempt is anonymous.
     for (const each of [...credentials, undefined])
       try {
         await this.fetch(full, each, progress);
@@ -45,7 +47,7 @@ export class DockerImages {
     const message = messageOf(failure);
     const hint = present ? '; the host has an image of this name, which imagePullPolicy: IfNotPresent would use' : '';
     throw new RuntimeError(
-      missing.test(message) ? 'NotFound' : 'Unavailable',
+      notFoundMessage.test(message) ? 'NotFound' : 'Unavailable',
       `failed to pull and unpack image "${full}": ${message}${hint}`,
     );
   }

@@ -28,8 +28,8 @@ export async function* followToEnd(
   options: LogOptions,
 ): AsyncGenerator<LogLine> {
   let last: LogLine | undefined;
-  /** How often the last record has come. The parts of a long line share a timestamp, and can be identical. */
-  let seen = 0;
+  /** How many times the last record was read. The parts of a long line share a timestamp, and can be identical. */
+  let repeats = 0;
   /** The newest line of each stream, with a count for the hash of each part. */
   const newest: Record<string, { timestamp: string; parts: Map<string, number> }> = {};
   for await (const line of read(options)) {
@@ -37,15 +37,16 @@ export async function* followToEnd(
     if (newest[stream]?.timestamp !== timestamp) newest[stream] = { timestamp, parts: new Map() };
     const { parts } = newest[stream];
     const hash = createHash('sha256').update(content).digest('base64');
-    seen = (parts.get(hash) ?? 0) + 1;
-    parts.set(hash, seen);
+    repeats = (parts.get(hash) ?? 0) + 1;
+    parts.set(hash, repeats);
     last = line;
     yield line;
   }
   try {
+    // Skips what was already yielded: everything up to the last record and its repeats.
     for await (const line of read(last ? { sinceTime: Date.parse(last.timestamp) } : { ...options, follow: false }))
-      if (seen === 0) yield line;
-      else if (isDeepStrictEqual(line, last)) seen--;
+      if (repeats === 0) yield line;
+      else if (isDeepStrictEqual(line, last)) repeats--;
   } catch {
     // the container has been removed, or the engine has stopped
   }

@@ -15,7 +15,10 @@ interface ExecState {
   Pid: number;
 }
 
-const killed = 137;
+const killedExitCode = 137;
+const SIGKILL = '9';
+const maxStartPollMs = 50;
+const maxExitPollMs = 200;
 
 export class DockerProcesses {
   private readonly docker: DockerClient;
@@ -59,7 +62,7 @@ export class DockerProcesses {
           .catch(() => {}) // the process dies with its engine anyway
           .finally(() => socket.destroy());
       },
-      exited: output.ended.then(async () => (wasKilled ? killed : await this.exitCode(Id, socket))),
+      exited: output.ended.then(async () => (wasKilled ? killedExitCode : await this.exitCode(Id, socket))),
     };
   }
 
@@ -94,19 +97,19 @@ export class DockerProcesses {
       stderr: output.stderr,
       resize: (columns, rows) => void this.resize(`/containers/${containerId}`, columns, rows),
       kill: () => void socket.destroy(),
-      // as in containerd, whatever the container's exit code
+      // As in containerd, an attach exits with 0 regardless of the container's exit code.
       exited: output.ended.then(() => 0),
     };
   }
 
   private async resize(path: string, columns: number, rows: number): Promise<void> {
-    // it may have ended meanwhile
+    // The process may have exited in the meantime.
     await this.docker.json('POST', `${path}/resize`, { query: { w: columns, h: rows } }).catch(() => {});
   }
 
   private async kill(pid: number): Promise<void> {
     const { agent } = await this.host.node();
-    await agent.batch(['kill', String(pid), '9']);
+    await agent.batch(['kill', String(pid), SIGKILL]);
   }
 
   private state(id: string): Promise<ExecState> {
@@ -115,7 +118,7 @@ export class DockerProcesses {
 
   /** The state once the process runs, or has ended, or could not be started. */
   private async waitForStart(id: string): Promise<ExecState> {
-    for (let wait = 1; ; wait = Math.min(50, wait * 2)) {
+    for (let wait = 1; ; wait = Math.min(maxStartPollMs, wait * 2)) {
       const state = await this.state(id);
       if (state.Pid > 0 || state.ExitCode !== null) return state;
       await sleep(this.clock, wait);
@@ -125,7 +128,7 @@ export class DockerProcesses {
   /** The engine closes the connection a moment before it knows the code. */
   private async exitCode(id: string, socket: Socket): Promise<number> {
     socket.destroy();
-    for (let wait = 1; ; wait = Math.min(200, wait * 2)) {
+    for (let wait = 1; ; wait = Math.min(maxExitPollMs, wait * 2)) {
       const { Running, ExitCode } = await this.state(id);
       if (!Running && ExitCode !== null) return ExitCode;
       await sleep(this.clock, wait);

@@ -22,6 +22,10 @@ import { SandboxSetup } from './sandbox-setup.ts';
 
 const { RuntimeError } = cri;
 
+const maxConcurrentCalls = 4;
+/** A stop timeout that kills the container at once. */
+const noGracePeriod = 0;
+
 export class DockerRuntime implements cri.ContainerRuntime {
   private readonly host: DockerHost;
   private readonly docker: DockerClient;
@@ -30,7 +34,7 @@ export class DockerRuntime implements cri.ContainerRuntime {
   private readonly processes: DockerProcesses;
   private readonly network: PodNetwork;
   private readonly setup: SandboxSetup;
-  private readonly semaphore = new PrioritySemaphore(4);
+  private readonly semaphore = new PrioritySemaphore(maxConcurrentCalls);
 
   constructor(clock: Clock, host: DockerHost, containers: DockerContainers, rules: PodRules) {
     this.host = host;
@@ -50,8 +54,8 @@ export class DockerRuntime implements cri.ContainerRuntime {
   async runPodSandbox(config: cri.PodSandboxConfig): Promise<string> {
     const node = await this.host.node();
     const { metadata } = config;
-    const own = async () => (needsEngineNetwork(config) ? this.host.name : { ip: await this.network.address() });
-    const network = config.hostNetwork ? `container:${node.id}` : await own();
+    const podNetwork = async () => (needsEngineNetwork(config) ? this.host.name : { ip: await this.network.address() });
+    const network = config.hostNetwork ? `container:${node.id}` : await podNetwork();
     const body = sandboxRequest(config, await this.host.image(), this.host.nodeName, network);
     let id = '';
     try {
@@ -75,8 +79,8 @@ export class DockerRuntime implements cri.ContainerRuntime {
   async stopPodSandbox(podSandboxId: string): Promise<void> {
     const sandbox = await this.containers.find(podSandboxId);
     if (!sandbox) return;
-    await Promise.all((await this.containers.of(podSandboxId)).map((id) => this.stopContainer(id, 0)));
-    await this.end(sandbox, 0);
+    await Promise.all((await this.containers.of(podSandboxId)).map((id) => this.stopContainer(id, noGracePeriod)));
+    await this.end(sandbox, noGracePeriod);
   }
 
   async removePodSandbox(podSandboxId: string): Promise<void> {

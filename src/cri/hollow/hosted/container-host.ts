@@ -27,6 +27,10 @@ export interface HostedContainer {
 }
 
 const signals = { interrupt: 2, kill: 9, terminate: 15 };
+/** A process that a signal kills exits with this code plus the signal's number. */
+const signalExitBase = 128;
+/** Linux keeps only the low byte of an exit code. */
+const exitCodeMask = 0xff;
 
 export function containerHost(
   env: Env,
@@ -61,10 +65,10 @@ export function containerHost(
     clock: env.clock,
     signal,
     log,
-    exit: (code) => exit(code & 255),
+    exit: (code) => exit(code & exitCodeMask),
     onTerminate: (drain) => void drains.push(drain),
     kill(number) {
-      if (number === signals.kill) return exit(128 + number, number);
+      if (number === signals.kill) return exit(signalExitBase + number, number);
       if (terminating || (number !== signals.terminate && number !== signals.interrupt)) return;
       terminating = true;
       Promise.all(drains.map(async (drain) => drain())).then(() => exit(0), fail);
@@ -84,10 +88,10 @@ export function containerHost(
         }
       };
       const close = netns.listenTcp(port, accept, options.address);
-      const unfollow = onAbort(signal, close);
+      const unsubscribe = onAbort(signal, close);
       if (options.signal)
         onAbort(options.signal, () => {
-          unfollow();
+          unsubscribe();
           close();
         });
     },
@@ -125,8 +129,11 @@ export function containerHost(
 
 async function resolve(name: string, hosts: string, searches: string[], network: PodNetwork): Promise<string[]> {
   if (parseIpv4(name) !== undefined) return [name];
-  for (const [ip = '', ...names] of hosts.split('\n').map((line) => line.replace(/#.*/, '').trim().split(/\s+/)))
+  for (const line of hosts.split('\n')) {
+    const withoutComment = line.replace(/#.*/, '');
+    const [ip = '', ...names] = withoutComment.trim().split(/\s+/);
     if (names.includes(name) && parseIpv4(ip) !== undefined) return [ip];
+  }
   const candidates = name.endsWith('.')
     ? [name.slice(0, -1)]
     : [...searches.map((domain) => `${name}.${domain}`), name];

@@ -36,10 +36,13 @@ export class NetworkNamespace {
   /** Returns a function that closes the listener. */
   listenTcp(port: number, accept: Accept, address = anyAddress): () => void {
     const listeners = this.#tcp.get(port) ?? new Map<string, Accept>();
-    if (address === anyAddress ? listeners.size > 0 : listeners.has(address) || listeners.has(anyAddress))
+    const isInUse = address === anyAddress ? listeners.size > 0 : listeners.has(address) || listeners.has(anyAddress);
+    if (isInUse)
       throw new Error(`listen tcp ${address === anyAddress ? '' : address}:${port}: bind: address already in use`);
     this.#tcp.set(port, listeners.set(address, accept));
-    return () => listeners.get(address) === accept && listeners.delete(address);
+    return () => {
+      if (listeners.get(address) === accept) listeners.delete(address);
+    };
   }
 
   /** The client's end of a new connection, or undefined if nothing listens. `to` is its destination after redirects. */

@@ -15,7 +15,7 @@ import { NetworkNamespace } from './network-namespace.ts';
 import type { Socket } from './socket.ts';
 import { noRoute, openTunnel, sendDatagram, serveTunnel } from './tunnel.ts';
 
-const connectTimeout = 30_000;
+const connectTimeoutMs = 30_000;
 const refused = 'connect: connection refused';
 const isLoopback = (ip: string) => ip.startsWith('127.');
 const isWithin = (namespace: NetworkNamespace, ip: string) => isLoopback(ip) || ip === namespace.ip;
@@ -115,17 +115,20 @@ export class PodNetwork {
     const { ip, port } = info.destination;
     const local = this.#local(from, ip);
     if (local && (local !== this.node || local.wasBound(port))) return info.destination;
-    for (const { config, status } of local ? this.#sandboxes.readySandboxes() : []) {
+    const hostPortCandidates = local ? this.#sandboxes.readySandboxes() : [];
+    for (const { config, status } of hostPortCandidates) {
       const mapping = config.portMappings?.find((each) => each.protocol === 'TCP' && each.hostPort === port);
       if (mapping && status.ip) return { ip: status.ip, port: mapping.containerPort };
     }
     // No Service is at a loopback address, and waiting for the routes needs an API server.
     if (isLoopback(ip)) return info.destination;
     const endpoint = (await this.#clusterRoutes(signal)).endpointFor(info);
+    // Null means a Service without endpoints, and undefined that the destination is not a Service.
     if (endpoint === null) throw new Error(refused);
     return endpoint ?? info.destination;
   }
 
+  /** The network namespace on this node that has the IP address, as seen from `from`. */
   #local(from: NetworkNamespace, ip: string): NetworkNamespace | undefined {
     if (isLoopback(ip)) return from;
     if (ip === this.node.ip) return this.node;
@@ -146,17 +149,17 @@ export class PodNetwork {
   /** Starts watching the cluster on first use, so a node whose pods only accept connections watches nothing. */
   #clusterRoutes(signal: AbortSignal): Promise<ClusterRoutes> {
     return new Promise((resolve, reject) => {
-      const unfollow = onAbort(signal, () => reject(signal.reason));
+      const unsubscribe = onAbort(signal, () => reject(signal.reason));
       this.#routes ??= this.#options.watchRoutes().catch((error) => {
         this.#routes = undefined;
         throw error;
       });
-      this.#routes.finally(unfollow).then(resolve, reject);
+      this.#routes.finally(unsubscribe).then(resolve, reject);
     });
   }
 
   async #withTimeout<T>(work: (signal: AbortSignal) => Promise<T>, parentSignal?: AbortSignal): Promise<T> {
-    const { signal, cancel } = timeoutSignal(this.#env.clock, connectTimeout, parentSignal);
+    const { signal, cancel } = timeoutSignal(this.#env.clock, connectTimeoutMs, parentSignal);
     try {
       return await work(signal);
     } catch (error) {

@@ -24,10 +24,10 @@ export async function openTunnel(
 ): Promise<Socket> {
   const outgoing = new ByteQueue();
   const attempt = new AbortController();
-  const unfollow = onAbort(signal, () => attempt.abort(signal.reason));
+  const unsubscribe = onAbort(signal, () => attempt.abort(signal.reason));
   const init = { method: 'POST', body: outgoing.readable, duplex: 'half', signal: attempt.signal };
   const response = await network.fetch(urlOf(node, 'tcp', info), init).catch(() => undefined);
-  unfollow();
+  unsubscribe();
   if (!response?.ok || !response.body) {
     outgoing.close();
     throw new Error(response ? await response.text() : noRoute);

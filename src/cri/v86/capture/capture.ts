@@ -23,11 +23,19 @@ export interface CaptureHost {
 }
 
 const maxLines = 8000;
-const maxConntrackBytes = 2 << 20;
+const maxConntrackBytes = 2 * 2 ** 20;
 const udpHeaderBytes = 8;
 const markerHeader = /udp dport (?<port>\d+) udp length (?<length>\d+)/;
-const tracedDestination = (line: string) => / packet: .*? ip daddr ([\d.]+)/.exec(line)?.[1];
-const conntrackDestination = (line: string) => / dst=(\S+)/.exec(line)?.[1] ?? '';
+const anyPort = 0;
+const markerRetryMs = 100;
+const uptimeResolutionSeconds = 0.01;
+const tracedPacket = / packet: .*? ip daddr (?<ip>[\d.]+)/;
+const conntrackEntry = / dst=(?<ip>\S+)/;
+const routeGetLine = /^(?:local )?(?<ip>[\d.]+) .* cache/;
+/** A line of `ip neigh` or `bridge fdb`. */
+const neighbourLine = / (lladdr|dst) |(FAILED|INCOMPLETE)$/;
+const tracedDestination = (line: string) => tracedPacket.exec(line)?.groups?.['ip'];
+const conntrackDestination = (line: string) => conntrackEntry.exec(line)?.groups?.['ip'] ?? '';
 export const toolEnvironment = ['PATH=/usr/sbin:/usr/bin:/sbin:/bin'];
 
 export const outputLines = (output?: Uint8Array): string[] =>
@@ -72,14 +80,14 @@ export class Capture {
       ethernet.tap((frame) => this.#recorder.record(frame, env.clock.now())),
     );
     void this.#monitor();
-    this.#markerPort = await openDatagrams(machine.agent, 0, this.signal);
+    this.#markerPort = await openDatagrams(machine.agent, anyPort, this.signal);
     await this.#waitForMarker();
     await applyNftables(machine.agent, enablingRules(this.#filter.port));
   }
 
   async collect(): Promise<NodeObservations> {
     const { total, idle } = await this.#readUptime();
-    const elapsed = Math.max(0.01, total - this.#collectedAt.total);
+    const elapsed = Math.max(uptimeResolutionSeconds, total - this.#collectedAt.total);
     const load = 1 - (idle - this.#collectedAt.idle) / elapsed;
     await this.#waitForMarker();
     const trace = [...this.#lines];
@@ -132,12 +140,12 @@ export class Capture {
     }
   }
 
-  /** Events are printed in order, so everything before the marker has then been read. */
+  /** Sends a marker datagram until it appears in the trace. Events are in order, so all earlier ones are then read. */
   async #waitForMarker(): Promise<void> {
     const length = ++this.#lastMarker;
     while (!this.#markers.has(length)) {
       this.#markerPort?.send({ address: markerIp, port: this.#filter.port, payload: new Uint8Array(length) });
-      await sleep(this.#host.machine.clock, 100, this.signal);
+      await sleep(this.#host.machine.clock, markerRetryMs, this.signal);
     }
   }
 
@@ -159,10 +167,10 @@ export class Capture {
     const lines = await this.#run('sh', '-c', script, `${batch}neigh`);
     const routes: Record<string, string> = {};
     for (const [i, line] of lines.entries()) {
-      const destination = /^(?:local )?([\d.]+) .* cache/.exec(line)?.[1];
+      const destination = routeGetLine.exec(line)?.groups?.['ip'];
       if (destination) routes[destination] = lines[i + 1] ?? '';
     }
-    return { routes, neighbours: lines.filter((line) => / (lladdr|dst) |(FAILED|INCOMPLETE)$/.test(line)) };
+    return { routes, neighbours: lines.filter((line) => neighbourLine.test(line)) };
   }
 
   async #readHeaders(): Promise<Uint8Array[]> {

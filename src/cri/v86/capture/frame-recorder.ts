@@ -4,8 +4,8 @@ import { decodeFrame, flowOf, ipOf, portOf, tcpFlags } from '../../../network/pa
 import type { TappedFrame } from '../../../network/switch.ts';
 import { type CapturedFrame, type CaptureFilter, portsPerCapture } from './protocol.ts';
 
-/** For the capture's ports, and again for connections from a node's address. */
-const maxBytes = 1 << 20;
+/** This limit applies separately to the capture's own ports and to connections from a node's address. */
+const maxBytes = 2 ** 20;
 
 export class FrameRecorder {
   readonly frames: CapturedFrame[] = [];

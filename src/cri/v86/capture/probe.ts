@@ -20,6 +20,7 @@ import { type CaptureFilter, type Lookup, type ProbeResult, portsPerCapture, typ
 
 /** In seconds. The kernel gives up on ARP after three, and an emulated server's TLS handshake is slow. */
 const timeouts = { lookup: 4, connect: 4, response: 6, tlsResponse: 20, close: 2 };
+const effectivelyForeverSeconds = 3600;
 const maxBodyBytes = 64 * 1024;
 const excerptBytes = 1024;
 /**
@@ -36,7 +37,7 @@ interface Probe extends CaptureHost {
 }
 
 /** Begins a stage that should end within this time. */
-type Allow = (seconds: number) => void;
+type StartStage = (seconds: number) => void;
 
 /** Waits until the connection ends, or is overdue and `seconds` have passed. A failed connection is a result. */
 export type ProbeWait = (seconds: number) => Promise<ProbeResult>;
@@ -47,12 +48,12 @@ export function startProbe(probe: Probe, target: Target): ProbeWait {
   const ended = new AbortController();
   const began = clock.now();
   let deadline = began + timeouts.lookup * 1000;
-  const allow: Allow = (seconds) => {
+  const startStage: StartStage = (seconds) => {
     deadline = clock.now() + seconds * 1000;
   };
   async function run() {
-    [result.address] = await resolve(probe, target.host, result.lookups, allow);
-    await connect(probe, target, result, allow);
+    [result.address] = await resolve(probe, target.host, result.lookups, startStage);
+    await connect(probe, target, result, startStage);
   }
   run()
     .catch((error) => {
@@ -80,7 +81,7 @@ async function resolve(
   { env, machine, filter, directory, signal }: Probe,
   name: string,
   lookups: Lookup[],
-  allow: Allow,
+  startStage: StartStage,
 ) {
   const files = await machine.agent.read([`${directory}/hosts`, `${directory}/resolv.conf`]);
   const [hosts = '', resolvConf = ''] = files.map((file) => new TextDecoder().decode(file));
@@ -89,10 +90,11 @@ async function resolve(
   const hasFallback = (resolvConf.match(/^nameserver/gm)?.length ?? 0) > 1;
 
   async function openPort(closed: AbortSignal): Promise<DatagramPort> {
+    // DNS queries take turns on the capture's ports after the first.
     const port = filter.port + 1 + (lookups.length % (portsPerCapture - 1));
     const lookup: Lookup = { name, client: `${filter.podIp}:${port}`, server: '', addresses: [] };
     lookups.push(lookup);
-    allow(timeouts.lookup * (hasFallback ? 2 : 1));
+    startStage(timeouts.lookup * (hasFallback ? 2 : 1));
     const socket = await openDatagrams(machine.agent, port, closed, ['netns', `${directory}/net`]);
     async function* received() {
       for await (const datagram of socket.received) {
@@ -113,7 +115,7 @@ async function resolve(
     };
   }
 
-  const options = `\noptions timeout:${hasFallback ? timeouts.lookup : 3600} attempts:1`;
+  const options = `\noptions timeout:${hasFallback ? timeouts.lookup : effectivelyForeverSeconds} attempts:1`;
   const resolver = { clock: machine.clock, random: env.random, signal, openPort };
   return resolveName({ ...resolver, files: { hosts, resolvConf: resolvConf + options } }, name);
 }
@@ -123,9 +125,9 @@ async function connect(
   { env, machine, filter, directory, signal }: Probe,
   target: Target,
   result: ProbeResult,
-  allow: Allow,
+  startStage: StartStage,
 ) {
-  allow(timeouts.connect);
+  startStage(timeouts.connect);
   const nc = ['nsenter', `-n${directory}/net`, 'nc', '-nvv', '-p', filter.port, result.address, target.port].map(
     String,
   );
@@ -137,17 +139,17 @@ async function connect(
   });
   try {
     await process.started;
-    allow(timeouts.connect);
+    startStage(timeouts.connect);
     const { value: message = 'nc failed' } = await abortable(linesOf(process.stderr).next(), signal);
     if (!message.endsWith(' open')) throw new Error(message.replace(/^.*: /, ''));
     result.connected = true;
     const socket = asDuplex(process);
-    allow(target.http?.tls ? timeouts.tlsResponse : timeouts.response);
+    startStage(target.http?.tls ? timeouts.tlsResponse : timeouts.response);
     if (target.http) await abortable(get(socket, target, validationDates(env.clock), result), signal);
     else void drain(socket.readable);
     // The server closes in turn, which shows that a proxy in between has reached it.
     process.end();
-    allow(timeouts.response);
+    startStage(timeouts.response);
     const closing = timeoutSignal(machine.clock, timeouts.close * 1000, signal);
     await abortable(process.result, closing.signal).catch(() => {});
     closing.cancel();

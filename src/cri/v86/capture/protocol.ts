@@ -5,7 +5,7 @@ import type { Routing } from '../../../network/switch.ts';
 
 /** A capture owns this many consecutive source ports: the first for its connection, the others for DNS queries. */
 export const portsPerCapture = 64;
-/** Followed by the capture's first port. */
+/** The prefix of a capture's nftables table, whose name ends in the capture's first port. */
 export const captureTable = 'drydock-trace-';
 
 export interface CaptureFilter {
@@ -24,9 +24,9 @@ export interface Target {
 }
 
 export interface HttpOptions {
-  /** They replace the client's own. */
+  /** These replace the client's default headers of the same name. */
   headers?: [name: string, value: string][];
-  /** For TLS, if it is not the target's host. */
+  /** The TLS server name (SNI), if it differs from the target's host. */
   serverName?: string;
   /** Verifies the server's certificate, against these PEM certificates if there are any. */
   verify?: { ca?: string | undefined } | undefined;

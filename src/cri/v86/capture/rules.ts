@@ -11,7 +11,13 @@ export const traceLimits = { own: 96, others: 160 };
 export const markerIp = '127.0.84.1';
 
 const families = ['ip', 'bridge'];
+const vxlanPort = 8472;
+/** Hook priorities. */
+const beforeAllChains = -500;
+const afterAllChains = 500;
+/** The raw fields are the transport header's two ports and the TCP flags. */
 const packetKey = 'ip saddr . ip daddr . @th,0,32 . ip length . @th,104,8';
+/** A counter, then the first 40 bytes of the packet in three parts. */
 const headerKey = 'numgen inc mod 65536 . @nh,0,128 . @nh,128,128 . @nh,256,64';
 /** A listed `headerKey`. nft omits the leading zeros of each part. */
 const headerElement = /(?<sequence>\d+) \. 0x(?<first>\w+) \. 0x(?<second>\w+) \. 0x(?<third>\w+)/g;
@@ -31,17 +37,17 @@ export function captureRules({ port, podIp, nodeIps }: CaptureFilter): string {
   if (invalid !== undefined || !Number.isInteger(port)) throw new Error(`invalid capture filter: ${invalid ?? port}`);
   const ports = `${port}-${port + portsPerCapture - 1}`;
   const nodes = `{ ${[...new Set(nodeIps)].join(', ')} }`;
-  const once = (name: keyof typeof traceLimits) => `
+  const traceOnce = (name: keyof typeof traceLimits) => `
   set ${name} { typeof ${packetKey}; flags dynamic; size ${traceLimits[name]}; }
   chain ${name} { ${packetKey} != @${name} add @${name} { ${packetKey} } meta nftrace set 1; }`;
-  const selection = `${once('own')}${once('others')}
+  const selection = `${traceOnce('own')}${traceOnce('others')}
   set protocols { type inet_proto; }
   chain select {
     ip protocol != @protocols return
     tcp flags & (syn | rst | psh) == 0 ip length <= 100 return
     ip saddr ${podIp} th sport ${ports} goto own
     ip daddr ${podIp} th dport ${ports} goto own
-    ip saddr ${nodes} ip daddr ${nodes} udp dport 8472 return
+    ip saddr ${nodes} ip daddr ${nodes} udp dport ${vxlanPort} return
     ip saddr ${nodes} goto others
     ip daddr ${nodes} goto others
   }`;
@@ -54,17 +60,17 @@ export function captureRules({ port, podIp, nodeIps }: CaptureFilter): string {
   const traceMarker = `ip daddr ${markerIp} udp dport ${port} meta nftrace set 1 drop`;
   return `${removalRules(port)}
 table bridge ${captureTable}${port} {${selection}
-  ${chain('bridge-in', 'prerouting', -500, 'meta protocol ip jump select')}
-  ${chain('bridge-out', 'postrouting', 500)}
+  ${chain('bridge-in', 'prerouting', beforeAllChains, 'meta protocol ip jump select')}
+  ${chain('bridge-out', 'postrouting', afterAllChains)}
 }
 table ip ${captureTable}${port} {${selection}
   set headers { typeof ${headerKey}; flags dynamic; size 512; }
   chain record { add @headers { ${headerKey} }; }
-  ${chain('received', 'prerouting', -500, ...record, 'meta iifkind "bridge" accept', 'jump select')}
-  ${chain('routing', 'prerouting', 500)}
-  ${chain('delivered', 'input', 500)}
-  ${chain('created', 'output', -500, traceMarker, 'jump select')}
-  ${chain('sent', 'postrouting', 500, ...record)}
+  ${chain('received', 'prerouting', beforeAllChains, ...record, 'meta iifkind "bridge" accept', 'jump select')}
+  ${chain('routing', 'prerouting', afterAllChains)}
+  ${chain('delivered', 'input', afterAllChains)}
+  ${chain('created', 'output', beforeAllChains, traceMarker, 'jump select')}
+  ${chain('sent', 'postrouting', afterAllChains, ...record)}
 }
 `;
 }

@@ -22,13 +22,17 @@ interface Session {
 export function captureServer(host: CaptureHost, sandboxes: PodSandboxes): Handler {
   const sessions = new Map<number, Session>();
 
-  /** Also renews the capture's lifetime. */
-  function running(filter: CaptureFilter): Session {
+  /** Ignores errors: there is no caller to report them to, and stopping fails if the machine has stopped. */
+  function stopQuietly(filter: CaptureFilter): void {
+    calls.stop(filter).catch(() => {});
+  }
+
+  /** Returns the running session and restarts its expiry timer. */
+  function renew(filter: CaptureFilter): Session {
     const session = sessions.get(filter.port);
     if (!session) throw new Error(`the capture on ${host.env.name} ended early`);
     session.cancelExpiry?.();
-    // This and the next `stop` have no caller to report to, and fail if the machine has stopped.
-    session.cancelExpiry = host.machine.clock.after(lifetimeMs, () => void calls.stop(filter).catch(() => {}));
+    session.cancelExpiry = host.machine.clock.after(lifetimeMs, () => stopQuietly(filter));
     return session;
   }
 
@@ -36,14 +40,14 @@ export function captureServer(host: CaptureHost, sandboxes: PodSandboxes): Handl
     async start(filter) {
       if (sessions.has(filter.port)) throw new Error(`another capture on ${host.env.name} uses port ${filter.port}`);
       sessions.set(filter.port, { capture: new Capture(host, filter) });
-      const { capture } = running(filter);
-      onAbort(capture.signal, () => void calls.stop(filter).catch(() => {}));
+      const { capture } = renew(filter);
+      onAbort(capture.signal, () => stopQuietly(filter));
       await capture.start();
     },
     async probe(filter, podUid, target) {
       const sandbox = sandboxes.list().find(({ status }) => status.metadata.uid === podUid && status.state === 'ready');
       if (!sandbox) throw new Error(`the pod has no network namespace on ${host.env.name}`);
-      const session = running(filter);
+      const session = renew(filter);
       session.wait = startProbe(
         { ...host, filter, directory: sandbox.directory, signal: session.capture.signal },
         target,
@@ -51,11 +55,11 @@ export function captureServer(host: CaptureHost, sandboxes: PodSandboxes): Handl
       return session.wait(0);
     },
     async extend(filter, seconds) {
-      const { wait } = running(filter);
+      const { wait } = renew(filter);
       if (!wait) throw new Error(`the capture on ${host.env.name} has made no connection`);
       return wait(seconds);
     },
-    collect: (filter) => running(filter).capture.collect(),
+    collect: (filter) => renew(filter).capture.collect(),
     async stop({ port }) {
       const session = sessions.get(port);
       sessions.delete(port);

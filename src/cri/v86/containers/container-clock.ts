@@ -15,7 +15,8 @@ const pollMs = 1000;
 /** Intervals last 1 to 10 s, so this covers the ten minutes that diagnoses look back. */
 const maxIntervals = 600;
 const minBurstShare = 0.2;
-const defaultPeriod = 100_000;
+const defaultPeriodMicroseconds = 100_000;
+const maxQuotaMicroseconds = 2 ** 31;
 const decoder = new TextDecoder();
 
 export interface ClockHost extends HostingNode {
@@ -25,17 +26,21 @@ export interface ClockHost extends HostingNode {
   onChange(): void;
 }
 
-const milliseconds = (pattern: RegExp, text = '') => Number(pattern.exec(text)?.[1] ?? 0) / 1000;
+const usageField = /usage_usec (?<microseconds>\d+)/;
+const throttledField = /throttled_usec (?<microseconds>\d+)/;
+const fullStallField = /^full .*total=(?<microseconds>\d+)/m;
+
+const milliseconds = (pattern: RegExp, text = '') => Number(pattern.exec(text)?.groups?.['microseconds'] ?? 0) / 1000;
 /** "full" is the time in which the cgroup had work but ran none, so it does not overlap its CPU time. */
-const stalled = (pressure?: string) => milliseconds(/^full .*total=(\d+)/m, pressure);
+const stalled = (pressure?: string) => milliseconds(fullStallField, pressure);
 
 const coresOf = ({ cpuQuota, cpuPeriod }: PodBounds = {}) =>
-  cpuQuota && cpuQuota > 0 ? cpuQuota / (cpuPeriod || defaultPeriod) : Number.POSITIVE_INFINITY;
+  cpuQuota && cpuQuota > 0 ? cpuQuota / (cpuPeriod || defaultPeriodMicroseconds) : Number.POSITIVE_INFINITY;
 
 /** Agent steps that set a cgroup's CPU limit, if it has one, to a multiple of its bounds. */
 function scaleLimit(cgroup: string, bounds: PodBounds | undefined, factor: number): string[] {
   if (!bounds?.cpuQuota || bounds.cpuQuota < 0) return [];
-  const limit = `${Math.min(bounds.cpuQuota * factor, 2 ** 31)} ${bounds.cpuPeriod || defaultPeriod}`;
+  const limit = `${Math.min(bounds.cpuQuota * factor, maxQuotaMicroseconds)} ${bounds.cpuPeriod || defaultPeriodMicroseconds}`;
   return ['file', `/sys/fs/cgroup${cgroup}/cpu.max`, '644', limit];
 }
 
@@ -86,7 +91,7 @@ export class V86ContainerClock implements ContainerClock {
     };
   }
 
-  /** Leaves out of the cumulative `cpu` time, in ms, what the container used above its limit while that was lifted. */
+  /** Returns the cumulative `cpu` time (ms) minus what the container used above its limit while that was lifted. */
   meter(cpu: number): number {
     const last = this.#metered;
     const now = this.node.now();
@@ -102,8 +107,8 @@ export class V86ContainerClock implements ContainerClock {
     const now = this.node.now();
     const date = this.#host.env.clock.now();
     if (!stat || now - last.now < pollMs) return;
-    const busy = milliseconds(/usage_usec (\d+)/, stat) + stalled(pressure);
-    const throttled = milliseconds(/throttled_usec (\d+)/, stat);
+    const busy = milliseconds(usageField, stat) + stalled(pressure);
+    const throttled = milliseconds(throttledField, stat);
     this.#recorded = { now, date, busy, throttled };
     const share = (used: number) => Math.round((100 * used) / (now - last.now)) / 100;
     this.history.push({
@@ -124,13 +129,13 @@ export class V86ContainerClock implements ContainerClock {
   }
 
   async #sample(): Promise<ContainerTimes & Usage> {
-    const own = ['cpu.stat', 'cpu.pressure', 'io.pressure', 'memory.current'];
-    const paths = [...own.map((name) => `${this.#container.cgroup}/${name}`), '/node/cpu.stat'];
+    const cgroupFiles = ['cpu.stat', 'cpu.pressure', 'io.pressure', 'memory.current'];
+    const paths = [...cgroupFiles.map((name) => `${this.#container.cgroup}/${name}`), '/node/cpu.stat'];
     const files = await this.#host.agent.read(paths.map((path) => `/sys/fs/cgroup${path}`));
     const [stat, cpuPressure, ioPressure, memory, nodeStat] = files.map((file) => decoder.decode(file));
-    const cpu = milliseconds(/usage_usec (\d+)/, stat);
+    const cpu = milliseconds(usageField, stat);
     const waiting = stalled(cpuPressure) + stalled(ioPressure);
-    const throttled = milliseconds(/throttled_usec (\d+)/, stat);
+    const throttled = milliseconds(throttledField, stat);
     const underLimit = cpu / Math.min(1, this.#cores());
     const native = (underLimit + Math.max(0, waiting - throttled)) / (emulationSlowdown * this.#scale);
     if (stat) this.meter(cpu);
@@ -142,7 +147,7 @@ export class V86ContainerClock implements ContainerClock {
       computing: (cpu + throttled) / this.#scale,
       memoryBytes: Number(memory),
       emulation: cpu + waiting - native,
-      nodeEmulation: milliseconds(/usage_usec (\d+)/, nodeStat) * (1 - 1 / emulationSlowdown),
+      nodeEmulation: milliseconds(usageField, nodeStat) * (1 - 1 / emulationSlowdown),
     };
   }
 

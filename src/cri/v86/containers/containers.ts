@@ -30,6 +30,23 @@ import { defaultSeccomp } from './seccomp.ts';
 import { signalNumber, waitForSignalHandler } from './signal-handlers.ts';
 import { type ContainerUser, containerEnvironment, containerSpec } from './spec.ts';
 
+const SIGKILL = 9;
+const killedExitCode = 128 + SIGKILL;
+const startErrorExitCode = 128;
+const idHexDigits = 64;
+const maxSeccompProfileBytes = 2 ** 20;
+/** What remains of a 255-byte file name after "-ID.log". */
+const maxLogPrefixLength = 255 - idHexDigits - '-.log'.length;
+const noGracePeriod = 0;
+const leadingTimestamp = /^\d{4}-\d\d-\d\dT\S+ /;
+const leadingTag = /^\[\S+\]\s*/;
+
+interface Exit {
+  exitCode: number;
+  signal?: number;
+  outOfMemory?: boolean;
+}
+
 export interface Container {
   status: ContainerStatus;
   config: ContainerConfig;
@@ -69,10 +86,10 @@ export function userOf({ securityContext }: ContainerConfig, own: { uid: number;
 export const logsOf = ({ config: { metadata } }: PodSandboxRecord): string =>
   `/var/log/pods/${metadata.namespace}_${metadata.name}_${metadata.uid}`;
 
-/** The symlink to a container's log, for log collectors. File names are limited to 255 bytes. */
+/** The symlink to a container's log, for log collectors. */
 function linkToLog({ podSandbox, status }: Container): string {
   const { name, namespace } = podSandbox.config.metadata;
-  const prefix = `${name}_${namespace}_${status.metadata.name}`.slice(0, 186);
+  const prefix = `${name}_${namespace}_${status.metadata.name}`.slice(0, maxLogPrefixLength);
   return `/var/log/containers/${prefix}-${status.id}.log`;
 }
 
@@ -143,9 +160,11 @@ export class Containers {
     if (!seccomp || privileged) return undefined;
     if (seccomp.type === 'RuntimeDefault')
       return defaultSeccomp(
-        containerCapabilities(security.addCapabilities, security.dropCapabilities, false).map((name) => `CAP_${name}`),
+        containerCapabilities(security.addCapabilities, security.dropCapabilities, privileged).map(
+          (name) => `CAP_${name}`,
+        ),
       );
-    const [profile] = await this.agent.read([seccomp.path], 1 << 20);
+    const [profile] = await this.agent.read([seccomp.path], maxSeccompProfileBytes);
     const refuse = (why: string) =>
       new RuntimeError(
         'Internal',
@@ -189,7 +208,7 @@ export class Containers {
       runAsUser === undefined ? image : { ...image, config: { ...image.config, User: String(runAsUser) } };
     const user = userOf(config, await imageUser(this.agent, imageWithUser));
 
-    const id = randomHex(this.env.random, 64);
+    const id = randomHex(this.env.random, idHexDigits);
     const bundle = `/run/containers/${id}`;
     const cgroup = `${podSandbox.config.cgroupParent}/${id}`;
     const logs = `${logsOf(podSandbox)}/${config.metadata.name}`;
@@ -270,7 +289,7 @@ export class Containers {
     if (config.tty) items.push('tty', '1');
     if (config.stdin) items.push('stdin', '1');
     if (config.stdinOnce) items.push('once', '1');
-    // the guest's clock stamps the log lines: keep it with the cluster's, which may have been fast-forwarded
+    // Log timestamps come from the guest's clock, so sync it with the cluster's, which may have been fast-forwarded.
     setGuestDate(this.agent, this.env.clock);
     const stream = this.agent.open([...items, ...container.launch.splice(0)], 'started');
     try {
@@ -280,7 +299,7 @@ export class Containers {
       status.state = 'exited';
       status.startedAt = this.env.clock.now();
       status.finishedAt = status.startedAt;
-      status.exitCode = 128;
+      status.exitCode = startErrorExitCode;
       status.reason = 'StartError';
       status.message = `failed to create containerd task: failed to create shim task: OCI runtime create failed: ${crunMessage(messageOf(error))}: unknown`;
       throw new RuntimeError('Internal', status.message);
@@ -298,19 +317,23 @@ export class Containers {
     container.ended = stream.result.then(
       (end) =>
         container.programExitCode !== undefined
-          ? this.exited(container, container.programExitCode, 0, false)
-          : this.exited(container, exitCodeOf(end), Number(end.get('signal') ?? 0), end.get('oom') === '1'),
-      () => this.exited(container, 137, 9, false),
+          ? this.exited(container, { exitCode: container.programExitCode })
+          : this.exited(container, {
+              exitCode: exitCodeOf(end),
+              signal: Number(end.get('signal') ?? 0),
+              outOfMemory: end.get('oom') === '1',
+            }),
+      () => this.exited(container, { exitCode: killedExitCode, signal: SIGKILL }),
     );
   }
 
-  private exited(container: Container, exitCode: number, signal: number, outOfMemory: boolean): void {
+  private exited(container: Container, { exitCode, signal = 0, outOfMemory = false }: Exit): void {
     const { status } = container;
     status.state = 'exited';
     status.finishedAt = Math.max(this.env.clock.now(), status.startedAt);
     status.exitCode = exitCode;
     if (signal > 0) status.signal = signal;
-    if (outOfMemory && exitCode === 137 && !container.killed) status.reason = 'OOMKilled';
+    if (outOfMemory && exitCode === killedExitCode && !container.killed) status.reason = 'OOMKilled';
     else status.reason = exitCode === 0 ? 'Completed' : 'Error';
     status.pid = 0;
     delete container.stream;
@@ -327,7 +350,7 @@ export class Containers {
     if (container.status.state === 'created') {
       container.status.state = 'exited';
       container.status.finishedAt = this.env.clock.now();
-      container.status.exitCode = 137;
+      container.status.exitCode = killedExitCode;
       container.status.reason = 'Error';
     }
     const { stream, ended } = container;
@@ -338,7 +361,8 @@ export class Containers {
       const end = monotonic(clock) + timeoutSeconds * 1000;
       if (container.terminate) container.terminate();
       else {
-        await waitForSignalHandler({ agent: this.agent, clock }, container.status, signal, timeoutSeconds * 500);
+        const halfGracePeriodMs = (timeoutSeconds * 1000) / 2;
+        await waitForSignalHandler({ agent: this.agent, clock }, container.status, signal, halfGracePeriodMs);
         container.stream?.control('signal', 'number', String(signal));
       }
       let cancel = () => {};
@@ -356,7 +380,7 @@ export class Containers {
   }
 
   async remove(container: Container): Promise<void> {
-    await this.stop(container, 0);
+    await this.stop(container, noGracePeriod);
     const { status, bundle, cgroup, log } = container;
     if (!this.all.delete(status.id)) return;
     await this.agent.batch([
@@ -405,6 +429,6 @@ export class Containers {
 /** crun's error message without its timestamp. */
 function crunMessage(text: string): string {
   const last = text.split('\n').filter(Boolean).at(-1) ?? text;
-  const message = last.replace(/^\d{4}-\d\d-\d\dT\S+ /, '').replace(/^\[\S+\]\s*/, '');
+  const message = last.replace(leadingTimestamp, '').replace(leadingTag, '');
   return `crun create failed: ${message}`;
 }

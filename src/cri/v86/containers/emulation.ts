@@ -39,7 +39,10 @@ export class Amd64Emulation {
     return true;
   }
 
-  /** The same for an amd64 program that was copied into a 386 image. Without emulation, it fails as on a real node. */
+  /**
+   * Whether the command is an amd64 program in a 386 image and the emulator is ready for it. Without emulation, the
+   * program fails as on a real node.
+   */
   async prepareCommand(container: Container): Promise<boolean> {
     // Bundled images are spared the lookup until a start has failed, as it does for an amd64 program on a volume.
     if (container.image.bundled && container.config.metadata.attempt === 0) return false;

@@ -18,11 +18,16 @@ import type { Container } from './containers.ts';
 import { namesHostedProgram, placeholder } from './hosted-images.ts';
 import { containerCommand, containerEnvironment } from './spec.ts';
 
+const inBackground = true;
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 
 /** Each `consume` call is a process in the guest, and holds one of the agent's descriptors while it works. */
 const maxConsumers = 200;
+const anyPort = 0;
+/** Linux keeps only the low byte of an exit code. */
+const exitCodeMask = 0xff;
+const atFirstEquals = /=(.*)/s;
 
 export interface HostingNode {
   env: Env;
@@ -86,7 +91,7 @@ function containerHost({ env, agent, clock }: HostingNode, container: Container)
     container: config.metadata.name,
     image: config.image,
     command: containerCommand(config, image.config),
-    env: Object.fromEntries(variables.map((variable) => variable.split(/=(.*)/s))),
+    env: Object.fromEntries(variables.map((variable) => variable.split(atFirstEquals))),
     clock: { now: () => epoch + clock.now() + skippedMs(timeSync?.steps), after: clock.after, timeSync },
     signal,
     onTerminate(drain) {
@@ -101,7 +106,7 @@ function containerHost({ env, agent, clock }: HostingNode, container: Container)
     },
     exit(code) {
       if (signal.aborted || container.killed) return;
-      container.programExitCode = code & 0xff;
+      container.programExitCode = code & exitCodeMask;
       ended.abort();
       container.stream?.control('kill');
     },
@@ -109,7 +114,7 @@ function containerHost({ env, agent, clock }: HostingNode, container: Container)
     listen: (port) => openDatagrams(agent, port, signal, socketKeys),
     async resolve(hostname) {
       const { resolveName } = await import('../network/resolver.ts');
-      const openPort = (until: AbortSignal) => openDatagrams(agent, 0, until, socketKeys);
+      const openPort = (until: AbortSignal) => openDatagrams(agent, anyPort, until, socketKeys);
       return resolveName({ clock, random: env.random, signal, files: await resolverFiles(), openPort }, hostname);
     },
     async redirect(rules) {
@@ -125,7 +130,7 @@ function containerHost({ env, agent, clock }: HostingNode, container: Container)
       if (consumers >= maxConsumers) throw new Error('fork: resource temporarily unavailable');
       consumers++;
       const amounts = ['cpu', String(Math.ceil(cpuMilliseconds * 1000)), 'bytes', String(Math.ceil(memoryBytes))];
-      const stream = agent.open(['consume', 'cgroup', container.cgroup, ...amounts], true);
+      const stream = agent.open(['consume', 'cgroup', container.cgroup, ...amounts], inBackground);
       const subscriptions = [signal, until].map((each) => onAbort(each, () => stream.close()));
       stream.result.catch(() => {
         consumers--;
@@ -142,17 +147,9 @@ function containerHost({ env, agent, clock }: HostingNode, container: Container)
       const { uid, gid } = container.user;
       const directory = file.slice(0, file.lastIndexOf('/'));
       await agent.batch([
-        'mkdir',
-        directory,
-        '755',
-        'file',
-        file,
-        mode.toString(8),
-        content,
-        'chown',
-        file,
-        `${uid}`,
-        `${gid}`,
+        ...['mkdir', directory, '755'],
+        ...['file', file, mode.toString(8), content],
+        ...['chown', file, `${uid}`, `${gid}`],
       ]);
     },
     appender(path) {
@@ -160,7 +157,8 @@ function containerHost({ env, agent, clock }: HostingNode, container: Container)
       // One process for all writes, because starting one costs the emulator far more than a write.
       const script = 'umask 77; /bin/busybox mkdir -p "$(/bin/busybox dirname "$0")"; exec /bin/busybox cat >> "$0"';
       const stream = agent.exec({ command: ['/bin/sh', '-c', script, nodePathOf(container, path)], stdin: true });
-      void stream.result.catch(() => {}).then(onAbort(signal, () => stream.end()));
+      const unsubscribe = onAbort(signal, () => stream.end());
+      void stream.result.catch(() => {}).then(unsubscribe);
       void new Response(stream.stderr).text().catch(messageOf).then(host.log);
       return (bytes) => stream.write(bytes);
     },
@@ -176,10 +174,13 @@ function containerHost({ env, agent, clock }: HostingNode, container: Container)
   return host;
 }
 
+/** Leaves "/" unchanged. */
+const withoutTrailingSlashes = (path: string) => path.replace(/(.)\/+$/, '$1');
+
 /** Maps a container path to a node path, through the innermost mount or the container's root file system. */
 export function nodePathOf({ config, bundle }: Container, path: string): string {
   const mount = config.mounts
-    .map((each) => ({ ...each, containerPath: each.containerPath.replace(/(.)\/+$/, '$1') }))
+    .map((each) => ({ ...each, containerPath: withoutTrailingSlashes(each.containerPath) }))
     .filter(({ containerPath }) => path === containerPath || path.startsWith(`${containerPath}/`))
     .sort((a, b) => b.containerPath.length - a.containerPath.length)[0];
   return mount ? mount.hostPath + path.slice(mount.containerPath.length) : `${bundle}/rootfs${path}`;

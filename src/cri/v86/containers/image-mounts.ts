@@ -21,15 +21,12 @@ export async function mountImages(agent: Agent, images: ImageStore, bundle: stri
     }
     const image = await images.get(source.reference);
     if (!image) throw new RuntimeError('NotFound', `failed to resolve image "${source.reference}": not found`);
+    const mountPoint = mountPointOf(bundle, index);
     // An overlay without an upper directory needs at least two lower ones.
-    const [mountPoint, empty] = [mountPointOf(bundle, index), `${bundle}/empty`];
+    const empty = `${bundle}/empty`;
     await agent.batch([
-      'mkdir',
-      mountPoint,
-      '755',
-      'mkdir',
-      empty,
-      '755',
+      ...['mkdir', mountPoint, '755'],
+      ...['mkdir', empty, '755'],
       ...mountOverlay(mountPoint, [...image.layers, empty]),
     ]);
     mounts.push({ ...mount, hostPath: source.subPath ? await resolveSubPath(agent, mountPoint, source) : mountPoint });

@@ -7,6 +7,7 @@ import type { Container } from './containers.ts';
 
 const maxEntries = 2000;
 const maxSources = 40;
+const maxSourceBytes = 32_768;
 const timeoutMs = 5000;
 
 const packages = /\/(?:node_modules|site-packages)\//;
@@ -29,18 +30,19 @@ export async function inspectFiles(agent: Agent, { bundle, config }: Container):
     .decode(stdout)
     .split('\n')
     .filter((entry) => entry.length > 1)
-    .map((entry) => entry.replace(/^(?:\.\/)?/, '/'));
+    .map((entry) => `/${entry.replace(/^\.\//, '')}`);
   const regularFiles = entries.filter((path, i) => path === entries[i - 1]);
   const sources = regularFiles
     .filter((path) => sourceFile.test(path) && !packages.test(path) && !auxiliaryFile.test(path))
     .slice(0, maxSources);
   const contents = await agent.read(
     sources.map((path) => `${bundle}/rootfs${path}`),
-    32_768,
+    maxSourceBytes,
   );
   return {
     name: config.metadata.name,
     paths: [...new Set(entries)],
+    // The first line of the output, ".", is not among the entries.
     complete: !timedOut && entries.length > 0 && entries.length < maxEntries - 1,
     lines: sources.flatMap((path, i) => notableLines(path, new TextDecoder().decode(contents[i]))),
   };

@@ -28,6 +28,7 @@ done`;
 
 const bundleConfigLine = /^file (?<modified>\d+) \.\.\/config\.json$/m;
 const writtenFileLine = /^file (?<modified>\d+) \.(?<path>\/.*)$/gm;
+const workingDirectoryLine = / \/proc\/\d+\/cwd -> (?<path>.*)/;
 /** The mode of a link in /proc/PID/fd is the descriptor's access mode. */
 const writableDescriptorLine = /^l.w.*? \d+ -> (?<path>\/(?!dev\/|proc\/|sys\/).*)(?<! \(deleted\))$/gm;
 
@@ -60,7 +61,7 @@ export async function inspectStorage(
     name: config.metadata.name,
     written,
     open: [...new Set(openPaths)].slice(0, maxFiles),
-    workingDirectory: / \/proc\/\d+\/cwd -> (.*)/.exec(output)?.[1],
+    workingDirectory: workingDirectoryLine.exec(output)?.groups?.path,
     emptyMounts: mounts
       .filter(({ hostPath }) => output.includes(`empty ${hostPath}\n`))
       .map((each) => each.containerPath),

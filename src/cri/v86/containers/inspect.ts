@@ -15,6 +15,14 @@ const socketTables = ['tcp', 'tcp6', 'udp', 'udp6'];
 /** By ELF e_machine. */
 const architectures: Record<number, string> = { 3: '386', 40: 'arm', 62: 'amd64', 183: 'arm64' };
 const elfMachineOffset = 18;
+const maxSocketTableBytes = 16_384;
+const maxCmdlineBytes = 256;
+const executableHeadBytes = 256;
+const maxNamedProcesses = 5;
+/** The kernel's TCP_LISTEN, and TCP_CLOSE, which is the state of an unconnected UDP socket. */
+const socketStates = { listen: '0A', unconnected: '07' };
+const cpuPeriodLines = /nr_periods (?<total>\d+)\nnr_throttled (?<throttled>\d+)/;
+const redundantSeparators = /\/(\.?\/)+/g;
 const socketRow = /^ *\d+: (?<address>\w+):(?<port>\w+) \S+ (?<state>\w\w) /gm;
 const ipv4MappedPrefix = /^0{16}FFFF0000/;
 const shebang = /^#![ \t]*(?<interpreter>[^\r\n]*)(?<cr>\r)?/;
@@ -53,7 +61,7 @@ export async function readListeners(agent: Agent, { status }: Container): Promis
   // Listening sockets come first in a TCP table, so truncating a long one loses none.
   const tables = await agent.read(
     socketTables.map((name) => `/proc/${status.pid}/net/${name}`),
-    16_384,
+    maxSocketTableBytes,
   );
   if (!tables.every(Boolean)) return undefined;
   return socketTables.flatMap((name, i) => parseListeners(name.slice(0, 3).toUpperCase(), decoder.decode(tables[i])));
@@ -61,7 +69,7 @@ export async function readListeners(agent: Agent, { status }: Container): Promis
 
 /** Parses /proc/net/{tcp,udp}[6], where an address is printed as little-endian 32-bit words. */
 function parseListeners(protocol: string, table: string): SocketAddress[] {
-  const listening = protocol === 'TCP' ? '0A' : '07';
+  const listening = protocol === 'TCP' ? socketStates.listen : socketStates.unconnected;
   const listeners: SocketAddress[] = [];
   for (const row of table.matchAll(socketRow)) {
     const { address = '', port = '', state } = row.groups ?? {};
@@ -88,7 +96,7 @@ async function readResolver(agent: Agent, { config, podSandbox }: Container) {
 async function readCpuPeriods(agent: Agent, { cgroup, clock }: Container): Promise<ContainerInspection['cpuPeriods']> {
   const [file, pressure] = await agent.read(['stat', 'pressure'].map((name) => `/sys/fs/cgroup${cgroup}/cpu.${name}`));
   clock?.record(decoder.decode(file), decoder.decode(pressure));
-  const [, total, throttled] = /nr_periods (\d+)\nnr_throttled (\d+)/.exec(decoder.decode(file)) ?? [];
+  const { total, throttled } = cpuPeriodLines.exec(decoder.decode(file))?.groups ?? {};
   return total ? { total: Number(total), throttled: Number(throttled) } : undefined;
 }
 
@@ -99,10 +107,10 @@ async function readIgnoresStop(agent: Agent, { cgroup, config, image, status: { 
   if (!wouldIgnoreSignal(decoder.decode(status), stopSignal)) return undefined;
 
   const cgroupPids = decoder.decode(members).match(/\d+/g) ?? [];
-  const pids = [...new Set([String(pid), ...cgroupPids])].slice(0, 5);
+  const pids = [...new Set([String(pid), ...cgroupPids])].slice(0, maxNamedProcesses);
   const commands = await agent.read(
     pids.map((each) => `/proc/${each}/cmdline`),
-    256,
+    maxCmdlineBytes,
   );
   return commands.map((command) => programName.exec(decoder.decode(command))?.[0]).filter((name) => name !== undefined);
 }
@@ -137,10 +145,10 @@ export async function findExecutable(agent: Agent, container: Container): Promis
     : searchPath.slice('PATH='.length).split(':');
   const paths = commandName.startsWith('/')
     ? [commandName]
-    : directories.map((each) => `${each}/${commandName}`.replace(/\/(\.?\/)+/g, '/'));
+    : directories.map((each) => `${each}/${commandName}`.replace(redundantSeparators, '/'));
   const heads = await agent.read(
     paths.map((path) => nodePathOf(container, path)),
-    256,
+    executableHeadBytes,
   );
   const index = heads.findIndex(Boolean);
   return index < 0 ? undefined : classify(paths[index]!, heads[index]!);

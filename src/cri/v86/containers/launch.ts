@@ -17,8 +17,18 @@ const mountFlags: Record<string, number> = {
   strictatime: 1 << 24,
 };
 
+const minShares = 2;
+const maxShares = 262_144;
+const minWeight = 1;
+const maxWeight = 10_000;
+const defaultPeriodMicroseconds = 100_000;
+const devDirectory = /^\/+dev\/*$/;
+
 /** The conversion that runtimes use between cgroup v1 shares and v2 weight. */
-const weightOf = (shares: number) => Math.floor(1 + ((Math.max(shares, 2) - 2) * 9999) / 262142);
+function weightOf(shares: number): number {
+  const sharesAboveMinimum = Math.max(shares, minShares) - minShares;
+  return Math.floor(minWeight + (sharesAboveMinimum * (maxWeight - minWeight)) / (maxShares - minShares));
+}
 
 /** The files of a cgroup that these limits are written to, with their content. */
 export function cgroupFiles(resources: LinuxContainerResources): [name: string, value: string][] {
@@ -26,17 +36,19 @@ export function cgroupFiles(resources: LinuxContainerResources): [name: string, 
   const files: [string, string][] = [];
   if (memory !== undefined) files.push(['memory.max', memory > 0 ? String(memory) : 'max']);
   if (cpuShares !== undefined) files.push(['cpu.weight', String(weightOf(cpuShares))]);
-  if (cpuQuota !== undefined) files.push(['cpu.max', `${cpuQuota > 0 ? cpuQuota : 'max'} ${cpuPeriod || 100_000}`]);
+  if (cpuQuota !== undefined)
+    files.push(['cpu.max', `${cpuQuota > 0 ? cpuQuota : 'max'} ${cpuPeriod || defaultPeriodMicroseconds}`]);
   return files;
 }
 
 /**
- * No terminal, device, privilege, propagation of mounts, or processes shared with others; nothing mounted over /dev.
+ * Whether the container is unprivileged and has no terminal, devices, mount propagation, shared PID namespace or mount
+ * over /dev.
  */
 function isOrdinary({ process, linux, mounts }: ContainerSpec): boolean {
   const hasOwnProcesses = linux.namespaces.some(({ type, path }) => type === 'pid' && !path);
   const isSpecial = process.terminal || linux.rootfsPropagation || linux.devices.length > 0;
-  const coversDev = mounts.some(({ type, destination }) => type === 'bind' && /^\/+dev\/*$/.test(destination));
+  const coversDev = mounts.some(({ type, destination }) => type === 'bind' && devDirectory.test(destination));
   return hasOwnProcesses && !isSpecial && !coversDev && !linux.resources.devices.some(({ allow }) => allow);
 }
 
@@ -52,6 +64,7 @@ export function launchKeys(spec: ContainerSpec): string[] {
   if (!isOrdinary(spec) || spec.process.args.length === 0) return [];
   const { process, linux, root, mounts } = spec;
   const denied = linux.seccomp ? denyRules(linux.seccomp, process.capabilities.bounding) : [];
+  // The agent supports only the default seccomp profile.
   if (!denied) return [];
   const { cpu, memory, unified } = linux.resources;
   const limits = cgroupFiles({

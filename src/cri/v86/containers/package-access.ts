@@ -22,6 +22,7 @@ const mirror = { address: '192.0.2.100', port: '10300' };
 const toolsFolder = 'tools';
 const toolsDirectory = `${sharedRoot}/${toolsFolder}`;
 const runDirectory = '/run/packages';
+const devDirectory = /^\/+dev\/*$/;
 
 export class PackageAccess {
   readonly #host: PackageNode;
@@ -36,7 +37,7 @@ export class PackageAccess {
   /** What a container mounts besides `mounts`. Mount points in /dev leave no trace in a built layer. */
   async mountsFor(image: ImageConfig, mounts: readonly Mount[]): Promise<Mount[]> {
     const tool = image.Labels?.[label];
-    if (!tool || mounts.some(({ containerPath }) => /^\/+dev\/*$/.test(containerPath))) return [];
+    if (!tool || mounts.some(({ containerPath }) => devDirectory.test(containerPath))) return [];
     this.#control ??= this.#openControl().catch((error) => {
       this.#control = undefined;
       throw error;
@@ -49,7 +50,10 @@ export class PackageAccess {
     return [{ containerPath: '/dev/drydock/tools', hostPath: toolsDirectory, readonly: true }, run];
   }
 
-  /** Other images need it only once apt-get has installed pip, so most nodes never get its address. */
+  /**
+   * Opens the package mirror on demand. Images that use apt need it only after apt-get has installed pip, so most nodes
+   * never get its address.
+   */
   openMirror(): Promise<void> {
     this.#mirror ??= this.#host.machine.agent
       .batch(['address', 'lo', `${mirror.address}/32`])

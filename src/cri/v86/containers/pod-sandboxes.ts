@@ -14,6 +14,12 @@ import { HostPorts } from '../network/host-ports.ts';
 
 export const bridge = 'cni0';
 
+const idHexDigits = 64;
+const defaultMtu = 1500;
+const defaultPeriodMicroseconds = 100_000;
+const SIGKILL = '9';
+const lastOctetAndPrefix = /\d+\/\d+$/;
+
 /**
  * The kernel caches /proc and /sys dentries of deleted pods, 3.5 KiB each, until memory runs low. They are dropped
  * after this many removals.
@@ -59,7 +65,7 @@ export class PodSandboxes {
 
   /** The node's first pod address: the pods' gateway. */
   gateway(): string {
-    return (this.network?.podCidr ?? '0.0.0.0/0').replace(/\d+\/\d+$/, '1');
+    return (this.network?.podCidr ?? '0.0.0.0/0').replace(lastOctetAndPrefix, '1');
   }
 
   get(id: string): PodSandboxRecord | undefined {
@@ -77,7 +83,7 @@ export class PodSandboxes {
         'Unavailable',
         'failed to setup network for sandbox: cni plugin not initialized: the node has no pod CIDR',
       );
-    const id = randomHex(this.env.random, 64);
+    const id = randomHex(this.env.random, idHexDigits);
     const directory = `/run/sandboxes/${id}`;
     const ip = config.hostNetwork || !pool ? '' : pool.allocate();
     const hostname = config.hostNetwork ? network.nodeName : config.hostname;
@@ -87,16 +93,11 @@ export class PodSandboxes {
       if (config.hostNetwork) namespaces.push('hostnetwork', '1');
       else
         namespaces.push(
-          'ip',
-          `${ip}/${prefix}`,
-          'gateway',
-          this.gateway(),
-          'link',
-          `veth${id.slice(0, 8)}`,
-          'bridge',
-          this.bridge,
-          'mtu',
-          String(config.mtu ?? 1500),
+          ...['ip', `${ip}/${prefix}`],
+          ...['gateway', this.gateway()],
+          ...['link', `veth${id.slice(0, 8)}`],
+          ...['bridge', this.bridge],
+          ...['mtu', String(config.mtu ?? defaultMtu)],
         );
       if (config.shareProcessNamespace) namespaces.push('sharepid', '1');
       for (const [key, value] of Object.entries(config.sysctls))
@@ -105,22 +106,11 @@ export class PodSandboxes {
       const [created] = await Promise.all([
         this.agent.open(['sandbox', ...namespaces]).result,
         this.agent.batch([
-          'mkdir',
-          `${directory}/shm`,
-          '1777',
+          ...['mkdir', `${directory}/shm`, '1777'],
           ...['mount', 'shm', `${directory}/shm`, 'tmpfs', 'mode=1777,size=65536k'],
-          'file',
-          `${directory}/hostname`,
-          '644',
-          `${hostname}\n`,
-          'file',
-          `${directory}/hosts`,
-          '644',
-          hostsFile(config, ip, nodeHosts),
-          'file',
-          `${directory}/resolv.conf`,
-          '644',
-          resolvConf(config),
+          ...['file', `${directory}/hostname`, '644', `${hostname}\n`],
+          ...['file', `${directory}/hosts`, '644', hostsFile(config, ip, nodeHosts)],
+          ...['file', `${directory}/resolv.conf`, '644', resolvConf(config)],
           ...cgroupSteps(config),
         ]),
       ]);
@@ -167,7 +157,7 @@ export class PodSandboxes {
   }
 
   private async releaseNetwork(podSandbox: PodSandboxRecord): Promise<void> {
-    const steps = podSandbox.pausePid > 0 ? ['kill', String(podSandbox.pausePid), '9'] : [];
+    const steps = podSandbox.pausePid > 0 ? ['kill', String(podSandbox.pausePid), SIGKILL] : [];
     await this.agent.batch([...steps, ...teardown(podSandbox.directory)]);
     await this.ports.remove(podSandbox.status.id);
     if (podSandbox.status.ip) this.pool?.release(podSandbox.status.ip);
@@ -194,7 +184,7 @@ const teardown = (directory: string) =>
 /** Agent steps that create the pod's cgroup and set its limits. */
 function cgroupSteps({ cgroupParent, resources }: PodSandboxConfig): string[] {
   if (!resources) return [];
-  const { cpuQuota, cpuPeriod = 100_000, memoryLimitInBytes, pids } = resources;
+  const { cpuQuota, cpuPeriod = defaultPeriodMicroseconds, memoryLimitInBytes, pids } = resources;
   const files = {
     'cpu.max': cpuQuota && `${cpuQuota} ${cpuPeriod}`,
     'memory.max': memoryLimitInBytes,

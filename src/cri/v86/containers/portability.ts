@@ -7,6 +7,10 @@ import type { Container } from './containers.ts';
 import { nodePathOf } from './hosted-containers.ts';
 import { containerCommand, containerEnvironment } from './spec.ts';
 
+const redundantSeparators = /\/(\.?\/)+/g;
+const withinRun = /^\/run(\/|$)/;
+const varBeforeRun = /^\/var(?=\/run(\/|$))/;
+
 /** The first four bytes of each file: '' for a directory, and undefined for a missing file. */
 const readMagicBytes = async (agent: Agent, paths: string[]) =>
   (await agent.read(paths, 4)).map((bytes) => bytes && String.fromCharCode(...bytes));
@@ -15,29 +19,24 @@ async function missingShebangs(agent: Agent, container: Container, otherPrograms
   const { config, image } = container;
   const cwd = config.workingDir || image.config.WorkingDir || '/';
   const path = containerEnvironment(config, image.config, '').find((each) => each.startsWith('PATH=')) ?? '';
-  const candidates = (program: string) =>
-    (program.includes('/')
-      ? [program]
-      : path
-          .slice('PATH='.length)
-          .split(':')
-          .map((each) => `${each}/${program}`)
-    )
-      .map((file) => (file.startsWith('/') ? file : `${cwd}/${file}`).replace(/\/(\.?\/)+/g, '/'))
-      .map((file) => nodePathOf(container, file));
+  const directories = path.slice('PATH='.length).split(':');
+  const candidates = (program: string) => {
+    const files = program.includes('/') ? [program] : directories.map((each) => `${each}/${program}`);
+    const absolute = files.map((file) => (file.startsWith('/') ? file : `${cwd}/${file}`));
+    return absolute.map((file) => nodePathOf(container, file.replace(redundantSeparators, '/')));
+  };
   const programs = new Set([...containerCommand(config, image.config).slice(0, 1), ...otherPrograms]);
   const found = await Promise.all(
     [...programs].map(async (program) => {
       const magic = (await readMagicBytes(agent, candidates(program))).find(Boolean);
-      return !magic || magic === '\x7fELF' || magic.startsWith('#!')
-        ? []
-        : `The script ${program} has no shebang. On a real cluster, running it as a command, probe or hook fails with "exec format error". Make #!/bin/sh its first line.`;
+      if (!magic || magic === '\x7fELF' || magic.startsWith('#!')) return [];
+      return `The script ${program} has no shebang. On a real cluster, running it as a command, probe or hook fails with "exec format error". Make #!/bin/sh its first line.`;
     }),
   );
   return found.flat();
 }
 
-/** Whether /var/run is a link to /run, in which case its parent is a root directory. */
+/** Whether /var/run is a link to /run, in which case /var/run/.. is the root and so contains var. */
 async function isVarRunSymlink(agent: Agent, { bundle, image }: Container): Promise<boolean> {
   // The bundled busybox has the link, but the original does not.
   if (image.repository.endsWith('/busybox')) return false;
@@ -48,9 +47,9 @@ async function readOnlyMountPoints(agent: Agent, container: Container): Promise<
   const mounts = container.config.mounts.filter(({ device }) => !device);
   const normalizedPath = ({ containerPath }: Mount) => containerPath.replace(/\/+/g, '/').replace(/\/$/, '');
   const isLinked =
-    mounts.some((mount) => /^\/run(\/|$)/.test(normalizedPath(mount))) && (await isVarRunSymlink(agent, container));
+    mounts.some((mount) => withinRun.test(normalizedPath(mount))) && (await isVarRunSymlink(agent, container));
   const resolvedPath = (mount: Mount) =>
-    isLinked ? normalizedPath(mount).replace(/^\/var(?=\/run(\/|$))/, '') : normalizedPath(mount);
+    isLinked ? normalizedPath(mount).replace(varBeforeRun, '') : normalizedPath(mount);
   const nested = mounts.flatMap((inner) => {
     const [outer] = mounts
       .filter((each) => resolvedPath(each) && resolvedPath(inner).startsWith(`${resolvedPath(each)}/`))
@@ -75,8 +74,9 @@ async function readOnlyMountPoints(agent: Agent, container: Container): Promise<
 
 async function rootOwnedVolumes(agent: Agent, container: Container): Promise<string[]> {
   const { image, user, bundle } = container;
+  if (user.uid === 0) return [];
   const messages: string[] = [];
-  for (const volume of user.uid === 0 ? [] : imageVolumes(image.config)) {
+  for (const volume of imageVolumes(image.config)) {
     if (nodePathOf(container, volume) !== `${bundle}/rootfs${volume}`) continue;
     const found = await readMagicBytes(
       agent,

@@ -8,10 +8,12 @@ const decoder = new TextDecoder();
 const maxProcesses = 16;
 /** A process that computes for longer than this is no longer importing its modules. */
 const startupSeconds = 120;
-/** Earlier lines come from a shell that then executed Python. */
+/** Log lines from this soon after the process started come from a shell that then executed Python. */
 const shellSeconds = 2;
 const timeoutMs = 3000;
 const ticksPerSecond = 100;
+/** Positions in /proc/PID/stat, counted from after the command's name. */
+const statField = { state: 0, startTime: 19 };
 
 const pythonProgram = /(?:^|\/)python[\d.]*$/;
 const unbufferedVariable = /(?:^|\0)PYTHONUNBUFFERED=(?!0?\0)/;
@@ -86,8 +88,8 @@ export async function findBufferedPython(agent: Agent, container: Container): Pr
   const { stat, uptime, now, size, log = '', found = '' } = scriptOutput.exec(decoder.decode(stdout))?.groups ?? {};
   if (!stat) return undefined;
   const fields = stat.split(' ');
-  const isSleeping = fields[0] === 'S';
-  const startTicks = Number(fields[19]);
+  const isSleeping = fields[statField.state] === 'S';
+  const startTicks = Number(fields[statField.startTime]);
   const age = Number(uptime) - startTicks / ticksPerSecond;
   if (!isSleeping && age < startupSeconds) return undefined;
 

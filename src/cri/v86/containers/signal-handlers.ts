@@ -9,6 +9,9 @@ import type { Agent } from '../../../machine/agent.ts';
 /** A process that has no handler at this age (ms) is assumed never to install one. */
 const startupMs = 8000;
 const pollIntervalMs = 250;
+const SIGKILL = 9;
+const SIGTERM = 15;
+const pidOneInNamespace = /^NSpid:.*\s1$/m;
 
 const signals: Record<string, number> = {
   HUP: 1,
@@ -28,8 +31,8 @@ const signals: Record<string, number> = {
 
 /** Converts "SIGQUIT", "QUIT" or "3" to a number. Defaults to SIGTERM. */
 export function signalNumber(name: string | undefined): number {
-  const plain = (name ?? '').toUpperCase().replace(/^SIG/, '');
-  return signals[plain] ?? (Number(plain) || 15);
+  const shortName = (name ?? '').toUpperCase().replace(/^SIG/, '');
+  return signals[shortName] ?? (Number(shortName) || SIGTERM);
 }
 
 /**
@@ -41,7 +44,7 @@ export function wouldIgnoreSignal(status: string, signal: number): boolean {
     const bits = new RegExp(`^${mask}:\\s+(\\w+)$`, 'm').exec(status)?.[1] ?? '0';
     return ((BigInt(`0x${bits}`) >> BigInt(signal - 1)) & 1n) === 1n;
   };
-  return /^NSpid:.*\s1$/m.test(status) && signal !== 9 && !has('SigCgt') && !has('SigBlk');
+  return pidOneInNamespace.test(status) && signal !== SIGKILL && !has('SigCgt') && !has('SigBlk');
 }
 
 /** Resolves when the process can receive the signal, has exited or is past startup, and after `timeoutMs` regardless. */
@@ -51,12 +54,10 @@ export async function waitForSignalHandler(
   signal: number,
   timeoutMs: number,
 ): Promise<void> {
-  for (
-    const end = monotonic(clock) + Math.min(startupMs - since(clock, startedAt), timeoutMs);
-    monotonic(clock) < end;
-    await sleep(clock, pollIntervalMs)
-  ) {
+  const end = monotonic(clock) + Math.min(startupMs - since(clock, startedAt), timeoutMs);
+  while (monotonic(clock) < end) {
     const [status] = await agent.read([`/proc/${pid}/status`]).catch(() => []); // the machine has stopped
     if (!status || !wouldIgnoreSignal(new TextDecoder().decode(status), signal)) return;
+    await sleep(clock, pollIntervalMs);
   }
 }

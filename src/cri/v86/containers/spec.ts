@@ -98,12 +98,13 @@ export function containerSpec(input: SpecInput) {
     security.privileged,
   ).map((name) => `CAP_${name}`);
   const mounted = new Set(config.mounts.map((mount) => mount.containerPath));
-  const own = ['hosts', 'hostname', 'resolv.conf']
+  const podFileMounts = ['hosts', 'hostname', 'resolv.conf']
     .filter((name) => !mounted.has(`/etc/${name}`))
     .map((name) =>
       bind({ containerPath: `/etc/${name}`, hostPath: `${podSandbox}/${name}`, readonly: security.readonlyRootfs }),
     );
-  const locked = security.privileged ? [] : ['ro'];
+  const readOnlyUnlessPrivileged = security.privileged ? [] : ['ro'];
+  const pidNamespace = input.pausePid > 0 ? { type: 'pid', path: `/proc/${input.pausePid}/ns/pid` } : { type: 'pid' };
   return {
     ociVersion: '1.0.2',
     process: {
@@ -142,15 +143,15 @@ export function containerSpec(input: SpecInput) {
         destination: '/sys',
         type: 'sysfs',
         source: 'sysfs',
-        options: ['nosuid', 'noexec', 'nodev', ...locked],
+        options: ['nosuid', 'noexec', 'nodev', ...readOnlyUnlessPrivileged],
       },
       {
         destination: '/sys/fs/cgroup',
         type: 'cgroup',
         source: 'cgroup',
-        options: ['nosuid', 'noexec', 'nodev', 'relatime', ...locked],
+        options: ['nosuid', 'noexec', 'nodev', 'relatime', ...readOnlyUnlessPrivileged],
       },
-      ...own,
+      ...podFileMounts,
       // Nested mounts come after their parents.
       ...config.mounts
         .filter(({ device }) => !device)
@@ -166,9 +167,7 @@ export function containerSpec(input: SpecInput) {
         ...device,
       })),
       namespaces: [
-        ...(config.processesOf === 'node'
-          ? []
-          : [input.pausePid > 0 ? { type: 'pid', path: `/proc/${input.pausePid}/ns/pid` } : { type: 'pid' }]),
+        ...(config.processesOf === 'node' ? [] : [pidNamespace]),
         { type: 'mount' },
         { type: 'cgroup' },
         ...(input.hostIpc ? [] : [{ type: 'ipc', path: `${podSandbox}/ipc` }]),

@@ -17,7 +17,10 @@ export interface Usage {
   memoryBytes: number;
 }
 
-/** `undecided`: it may yet turn out to be starting. `resting`: it is not, unless a probe is or will be waiting. */
+/**
+ * `undecided`: the container may yet turn out to be starting. `resting`: it is not starting, but can start again while
+ * a probe awaits it. `exhausted`: it has used up the emulation allowance.
+ */
 export type Phase = 'undecided' | 'starting' | 'resting' | 'exhausted';
 
 const minGrowthBytes = 2 ** 20;
@@ -65,13 +68,15 @@ export class StartPhase {
       if (isAwaited || this.phase !== 'resting') this.loadingMs = Math.min(usage.computing, maxLoadingMs);
     }
 
+    const isStillLoading = hasGrown && this.phase !== 'resting';
+    const hasIdled = usage.now - this.#busyAt >= settleMs;
+    const hasStoppedGrowing = !isAwaited && usage.cpu - this.#cpuAtGrowth >= settleMs;
     if (usage.computing - this.loadingMs >= emulationAllowanceMs) this.#end('exhausted');
-    else if (isBusy && (isAwaited || (hasGrown && this.phase !== 'resting'))) {
+    else if (isBusy && (isAwaited || isStillLoading)) {
       this.phase = 'starting';
       const { cpu, busy, now } = this.#before;
       if (usage.cpu - cpu >= slowStartCpuMs || usage.busy - busy >= slowStartBusyMs) this.slowSince = now;
-    } else if (usage.now - this.#busyAt >= settleMs || (!isAwaited && usage.cpu - this.#cpuAtGrowth >= settleMs))
-      this.#end('resting');
+    } else if (hasIdled || hasStoppedGrowing) this.#end('resting');
   }
 
   /** Starts a new interval, when a probe begins to await a container that has not been observed for a while. */

@@ -90,7 +90,8 @@ export async function openApiGateway(
 async function prepare(env: Env, agent: Agent, images: ImageStore, options: ApiGatewayOptions): Promise<void> {
   const layers = await images.bundledLayers(image);
   const { certificate, key } = await options.keyPair();
-  const [upper, work] = [`${directory}/upper`, `${directory}/work`];
+  const upper = `${directory}/upper`;
+  const work = `${directory}/work`;
   await agent.batch([
     ...['umount', root],
     ...[root, upper, work].flatMap((path) => ['mkdir', path, '755']),

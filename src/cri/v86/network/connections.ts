@@ -5,6 +5,10 @@ import type { Agent } from '../../../machine/agent.ts';
 import type { AgentStream } from '../../../machine/agent-stream.ts';
 import { asDuplex } from '../containers/process.ts';
 
+const inBackground = true;
+const socketNumberBytes = 4;
+const littleEndian = true;
+
 /**
  * `where`: keys of the agent's "listen". Resolves once the port is open, until `signal` aborts; rejects if it is taken.
  */
@@ -25,7 +29,7 @@ export function acceptStreams(
   take: (stream: AgentStream, info: ConnectionInfo) => void,
 ): Promise<void> {
   return listenOn(agent, where, signal, async (socket) => {
-    const stream = agent.open(['accepted', 'socket', String(socket)], true);
+    const stream = agent.open(['accepted', 'socket', String(socket)], inBackground);
     const fields = await stream.started.catch(() => undefined); // the client has gone already
     if (fields)
       take(stream, {
@@ -51,21 +55,23 @@ async function listenOn(
   agent: Agent,
   where: readonly string[],
   signal: AbortSignal,
-  socket: (number: number) => void,
+  onSocket: (number: number) => void,
 ): Promise<void> {
-  const stream = agent.open(['listen', ...where], true);
+  const stream = agent.open(['listen', ...where], inBackground);
   stream.batchCredit = true;
   await stream.started;
   const close = () => stream.close();
   if (signal.aborted) close();
   else signal.addEventListener('abort', close, { once: true });
   void (async () => {
-    for (const reader = stream.stdout.getReader(); ; ) {
+    const reader = stream.stdout.getReader();
+    for (;;) {
       const { done, value } = await reader.read();
       if (done) return;
       const view = new DataView(value.buffer, value.byteOffset, value.length);
-      // the agent sends each number in one piece
-      for (let at = 0; at + 4 <= value.length; at += 4) socket(view.getUint32(at, true));
+      // The agent never splits a socket's number across chunks.
+      for (let at = 0; at + socketNumberBytes <= value.length; at += socketNumberBytes)
+        onSocket(view.getUint32(at, littleEndian));
     }
   })();
 }

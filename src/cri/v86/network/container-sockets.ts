@@ -10,6 +10,9 @@ import type { ContainerHost } from '../../hosted-container.ts';
 import { dialError } from '../containers/process.ts';
 import { acceptStreams } from './connections.ts';
 
+const inBackground = true;
+const maxPort = 65535;
+
 /** `socketKeys` name the namespace and the owner for the agent. All sockets close when `ended` aborts. */
 export function containerSockets(
   agent: Agent,
@@ -35,7 +38,7 @@ export function containerSockets(
       signal?.throwIfAborted();
       checkPort(port);
       const from = source ? ['source', source] : [];
-      const stream = agent.open(['tcp', 'host', ip, 'port', String(port), ...from, ...socketKeys], true);
+      const stream = agent.open(['tcp', 'host', ip, 'port', String(port), ...from, ...socketKeys], inBackground);
       const socket = asSocket(stream, ended);
       const unsubscribe = signal && onAbort(signal, () => stream.close());
       const failure = await stream.started.then(
@@ -51,7 +54,7 @@ export function containerSockets(
 }
 
 function checkPort(port: number): void {
-  if (!Number.isInteger(port) || port < 0 || port > 65535) throw new Error(`address ${port}: invalid port`);
+  if (!Number.isInteger(port) || port < 0 || port > maxPort) throw new Error(`address ${port}: invalid port`);
 }
 
 function asSocket(stream: AgentStream, ended: AbortSignal): Duplex {

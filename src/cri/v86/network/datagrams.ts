@@ -4,7 +4,12 @@ import { concat } from '../../../lib/encoding/bytes.ts';
 import type { Agent } from '../../../machine/agent.ts';
 import type { Datagram, DatagramPort } from '../../hosted-container.ts';
 
-const head = 8;
+const inBackground = true;
+const littleEndian = true;
+/** A record is the payload's length (little-endian u16), an IPv4 address, a port (big-endian u16) and the payload. */
+const headerBytes = 8;
+const addressOffset = 2;
+const portOffset = 6;
 
 /** Opens a port until `signal` aborts; rejects if it is taken. `where`: further keys of the agent's "datagrams". */
 export async function openDatagrams(
@@ -13,7 +18,7 @@ export async function openDatagrams(
   signal: AbortSignal,
   where: readonly string[] = [],
 ): Promise<DatagramPort> {
-  const stream = agent.open(['datagrams', 'port', String(port), ...where], true);
+  const stream = agent.open(['datagrams', 'port', String(port), ...where], inBackground);
   stream.batchCredit = true;
   await stream.started;
   const close = () => stream.close();
@@ -26,12 +31,12 @@ export async function openDatagrams(
 }
 
 function encode({ address, port, payload }: Datagram): Uint8Array {
-  const record = new Uint8Array(head + payload.length);
+  const record = new Uint8Array(headerBytes + payload.length);
   const view = new DataView(record.buffer);
-  view.setUint16(0, payload.length, true);
-  record.set(address.split('.').map(Number), 2);
-  view.setUint16(6, port);
-  record.set(payload, head);
+  view.setUint16(0, payload.length, littleEndian);
+  record.set(address.split('.').map(Number), addressOffset);
+  view.setUint16(portOffset, port);
+  record.set(payload, headerBytes);
   return record;
 }
 
@@ -44,11 +49,16 @@ async function* receive(stream: ReadableStream<Uint8Array>): AsyncGenerator<Data
     const bytes = concat([rest, value]);
     const view = new DataView(bytes.buffer);
     let at = 0;
-    while (bytes.length - at >= head && bytes.length - at >= head + view.getUint16(at, true)) {
-      const length = view.getUint16(at, true);
-      const address = bytes.subarray(at + 2, at + 6).join('.');
-      yield { address, port: view.getUint16(at + 6), payload: bytes.slice(at + head, at + head + length) };
-      at += head + length;
+    while (bytes.length - at >= headerBytes) {
+      const length = view.getUint16(at, littleEndian);
+      if (bytes.length - at < headerBytes + length) break;
+      const address = bytes.subarray(at + addressOffset, at + portOffset).join('.');
+      yield {
+        address,
+        port: view.getUint16(at + portOffset),
+        payload: bytes.slice(at + headerBytes, at + headerBytes + length),
+      };
+      at += headerBytes + length;
     }
     rest = bytes.slice(at);
   }

@@ -6,6 +6,9 @@ import type { Agent } from '../../../machine/agent.ts';
 import type { PortMapping } from '../../runtime.ts';
 import { applyNftables } from './nftables.ts';
 
+/** nftables hook priorities. The standard dstnat is -100. */
+const priorities = { beforeDstnat: -110, filter: 0, srcnat: 100 };
+
 interface Mapped extends PortMapping {
   ip: string;
 }
@@ -70,13 +73,15 @@ export function hostPortRules(mapped: readonly Mapped[]): string {
     ...body.map((rule) => `    ${rule}`),
     '  }',
   ];
-  const local = 'fib daddr type != local return';
+  const skipNonLocal = 'fib daddr type != local return';
   const table = [
     'table ip host-ports {',
-    ...chain('prerouting', 'nat', -110, [local, 'ip daddr 127.0.0.0/8 return', ...rules]),
-    ...chain('output', 'nat', -110, [local, ...rules]),
-    ...chain('postrouting', 'nat', 100, masquerade),
-    ...chain('input', 'filter', 0, ['iifname != "lo" ip daddr 127.0.0.0/8 ct state != { established, related } drop']),
+    ...chain('prerouting', 'nat', priorities.beforeDstnat, [skipNonLocal, 'ip daddr 127.0.0.0/8 return', ...rules]),
+    ...chain('output', 'nat', priorities.beforeDstnat, [skipNonLocal, ...rules]),
+    ...chain('postrouting', 'nat', priorities.srcnat, masquerade),
+    ...chain('input', 'filter', priorities.filter, [
+      'iifname != "lo" ip daddr 127.0.0.0/8 ct state != { established, related } drop',
+    ]),
     '}',
   ];
   return ['table ip host-ports', 'delete table ip host-ports', ...(mapped.length === 0 ? [] : table), ''].join('\n');

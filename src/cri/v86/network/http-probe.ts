@@ -17,6 +17,10 @@ import {
 import type { HttpProbe, ProbeOutcome } from '../../node-os.ts';
 import { dialError, openProbe } from '../containers/process.ts';
 
+const statusLine = /^\s*HTTP\/1\.[01] (?<status>\d{3})/;
+const locationLine = /^\s*location:\s*(?<location>\S+)/i;
+const tlsAlert = /alert code \d+\): (?<description>.*)/;
+
 export const httpProbe = (agent: Agent, probe: HttpProbe): Promise<ProbeOutcome> =>
   followProbe(probe, (request) => (request.scheme === 'https' ? requestHttps : requestHttp)(agent, request));
 
@@ -24,8 +28,8 @@ export const httpProbe = (agent: Agent, probe: HttpProbe): Promise<ProbeOutcome>
 function readHeads(text: string): ProbeResponse[] {
   const heads: ProbeResponse[] = [];
   for (const line of text.split(/\r?\n/)) {
-    const status = /^\s*HTTP\/1\.[01] (\d{3})/.exec(line)?.[1];
-    const location = /^\s*location:\s*(\S+)/i.exec(line)?.[1];
+    const status = statusLine.exec(line)?.groups?.['status'];
+    const location = locationLine.exec(line)?.groups?.['location'];
     const last = heads.at(-1);
     if (status) heads.push({ code: Number(status) });
     else if (location && last) last.location ??= location;
@@ -89,7 +93,7 @@ export function wgetError(output: string, host: string, port: number): string {
   if (/connection refused/i.test(output)) return `dial tcp ${host}:${port}: connect: connection refused`;
   if (/no route to host/i.test(output)) return `dial tcp ${host}:${port}: connect: no route to host`;
   if (/bad TLS record/i.test(output)) return probeNotTls;
-  const alert = /alert code \d+\): (.*)/.exec(output)?.[1];
+  const alert = tlsAlert.exec(output)?.groups?.['description'];
   if (alert) return `remote error: tls: ${alert}`;
   const lastLine = output.trim().split('\n').at(-1) ?? '';
   return lastLine.replace(/^wget: /, '') || 'EOF';

@@ -21,6 +21,7 @@ export interface NodeAccess {
 /** Milliseconds. */
 const timeouts = { lookup: 5000, request: 60_000, transfer: 600_000 };
 const refusalRetries = 4;
+const refusalRetryMs = 500;
 
 export class LocalRegistries {
   readonly #agent: Agent;
@@ -52,7 +53,7 @@ export class LocalRegistries {
           return await fetch(...request);
         } catch (error) {
           if (retries === 0 || !messageOf(error).endsWith('connection refused')) throw error;
-          await sleep(this.#clock, 500);
+          await sleep(this.#clock, refusalRetryMs);
         }
     };
   }
@@ -63,7 +64,7 @@ export class LocalRegistries {
       const response = await this.#node.fetchApi(`/api/v1/services?labelSelector=${localhostLabel}`, signal);
       this.#services = (await response.json()).items ?? this.#services;
     } catch {
-      // the last list stays
+      // Fall back to the last list.
     } finally {
       cancel();
     }
@@ -72,8 +73,8 @@ export class LocalRegistries {
 
   #fetcher(ip: string, port: number, timeout?: number): RegistryFetch {
     return async (url, headers, { method = 'GET', body = new Uint8Array(), signal } = {}) => {
-      const { host, hostname, port: named, pathname, search } = new URL(url);
-      if (localhostPortOf(`${hostname}:${named || 80}`) !== port)
+      const { host, hostname, port: urlPort, pathname, search } = new URL(url);
+      if (localhostPortOf(`${hostname}:${urlPort || 80}`) !== port)
         throw new Error(`the registry at localhost:${port} may not refer to ${host}`);
       signal?.throwIfAborted();
       const isTransfer = pathname.includes('/blobs/') && method !== 'HEAD';

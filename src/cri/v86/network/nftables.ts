@@ -19,6 +19,7 @@ export async function applyNftables(agent: Agent, script: string): Promise<void>
     return runWithInput(agent, ['nft', '-f', '-'], script);
   }
   const reply = new TextDecoder().decode(await output);
+  // The reply is a status digit, followed by the error message if there is one.
   if (reply !== '0') throw new RuntimeError('InvalidArgument', `nft: ${reply.slice(1).trim() || 'it has ended'}`);
 }
 

@@ -6,6 +6,14 @@ import type { Env } from '../../../env/env.ts';
 import { randomInt } from '../../../env/random.ts';
 import type { DatagramPort } from '../../hosted-container.ts';
 
+const defaultTimeoutSeconds = 5;
+const defaultAttempts = 2;
+const maxAttempts = 5;
+const maxNameLength = 253;
+const labelSyntax = /^[\w-]{1,63}$/;
+const queryIdCount = 2 ** 16;
+const dnsPort = 53;
+
 interface Resolver {
   clock: Clock;
   random: Env['random'];
@@ -35,8 +43,8 @@ export async function resolveName(resolver: Resolver, name: string): Promise<str
   const searched = name.endsWith('.') ? [] : setting('search').map((domain) => `${bare}.${domain.replace(/\.$/, '')}`);
   const hasEnoughDots = bare.split('.').length > Number(options.ndots ?? 1);
   const candidates = hasEnoughDots ? [bare, ...searched] : [...searched, bare];
-  const timeoutMs = (Number(options.timeout) || 5) * 1000;
-  const attempts = Math.min(Number(options.attempts) || 2, 5);
+  const timeoutMs = (Number(options.timeout) || defaultTimeoutSeconds) * 1000;
+  const attempts = Math.min(Number(options.attempts) || defaultAttempts, maxAttempts);
   const servers = Array.from({ length: attempts }, () => setting('nameserver')).flat();
   let problem = 'no such host';
   for (const candidate of candidates.filter(isDomainName)) {
@@ -57,7 +65,7 @@ export async function resolveName(resolver: Resolver, name: string): Promise<str
 }
 
 const isDomainName = (name: string) =>
-  name.length <= 253 && name.split('.').every((label) => /^[\w-]{1,63}$/.test(label));
+  name.length <= maxNameLength && name.split('.').every((label) => labelSyntax.test(label));
 
 /** Resolves with undefined on a timeout. */
 async function query({ clock, random, signal, openPort }: Resolver, server: string, name: string, timeout: number) {
@@ -66,9 +74,9 @@ async function query({ clock, random, signal, openPort }: Resolver, server: stri
   const finished = new AbortController();
   try {
     const port = await openPort(AbortSignal.any([deadline.signal, finished.signal]));
-    const id = randomInt(random, 65536);
+    const id = randomInt(random, queryIdCount);
     const payload = encode({ type: 'query', id, flags: RECURSION_DESIRED, questions: [{ name, type: 'A' }] });
-    port.send({ address: server, port: 53, payload });
+    port.send({ address: server, port: dnsPort, payload });
     for await (const datagram of port.received) {
       const response = datagram.address === server ? decode(datagram.payload) : undefined;
       if (response?.id === id) return response;

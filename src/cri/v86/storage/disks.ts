@@ -28,9 +28,16 @@ export const sharedMountOptions = [
   'cache=mmap',
   'locktimeout=1',
 ];
-/** The offset of the ext4 superblock's magic number, which is followed by its error state. */
-const magicAt = 1024 + 56;
+/** The ext4 superblock: its offset on the disk, and the offsets of its little-endian fields. */
+const superblockAt = 1024;
+const superblockField = { blockCount: 4, logBlockSize: 24, magic: 56 };
+const superblockSizeFieldsBytes = 32;
+const littleEndian = true;
+const magicBytes = [0x53, 0xef];
+/** A bit of the state field, which follows the magic number. */
 const foundErrors = 2;
+const minBlockBytes = 1024;
+const mebibyte = 2 ** 20;
 /**
  * Metadata checksums take over a third of the time to write many small files, because the emulated CPU computes them
  * bytewise, and the backing store does not corrupt data. Group descriptor checksums stay: they are cheap, and let mkfs
@@ -38,7 +45,7 @@ const foundErrors = 2;
  */
 const features = '^metadata_csum,uninit_bg';
 /** Below this a file system is given small blocks, or it would have no room for its journal. */
-const smallDisk = 64 << 20;
+const smallDisk = 64 * mebibyte;
 const nbdMajor = 43;
 const minorsPerDisk = 32;
 
@@ -150,8 +157,9 @@ export class NodeDisks {
    * disk has grown. The kernel replays the journal.
    */
   async #prepare(device: BlockDevice, path: string, bytes: number): Promise<boolean> {
-    const head = await device.read(magicAt, 4);
-    if (head[0] !== 0x53 || head[1] !== 0xef) {
+    const head = await device.read(superblockAt + superblockField.magic, 4);
+    const isFormatted = magicBytes.every((byte, i) => head[i] === byte);
+    if (!isFormatted) {
       const blocks = bytes < smallDisk ? [] : ['-b', '4096'];
       // A new disk is already zeroed.
       await this.#run(
@@ -171,10 +179,12 @@ export class NodeDisks {
       );
       return true;
     }
-    if ((head[2] ?? 0) & foundErrors) await this.#run('e2fsck', '-p', path);
-    const size = new DataView((await device.read(1024, 32)).buffer);
-    const known = size.getUint32(4, true) * (1024 << size.getUint32(24, true));
-    if (bytes - known >= 1 << 20) {
+    const state = head[magicBytes.length] ?? 0;
+    if (state & foundErrors) await this.#run('e2fsck', '-p', path);
+    const superblock = new DataView((await device.read(superblockAt, superblockSizeFieldsBytes)).buffer);
+    const blockBytes = minBlockBytes << superblock.getUint32(superblockField.logBlockSize, littleEndian);
+    const fileSystemBytes = superblock.getUint32(superblockField.blockCount, littleEndian) * blockBytes;
+    if (bytes - fileSystemBytes >= mebibyte) {
       await this.#run('e2fsck', '-f', '-p', path);
       await this.#run('resize2fs', path);
     }

@@ -13,9 +13,9 @@ import type { Machine } from '../../../machine/machine.ts';
 import { RuntimeError } from '../../runtime.ts';
 import { acceptStreams } from '../network/connections.ts';
 
-const retryDelay = 500;
+const retryDelayMs = 500;
 /** Well within the server's lease time. */
-const renewalPeriod = 5000;
+const renewalPeriodMs = 5000;
 
 export interface FileServerLink {
   /** The path to mount with trans=unix. */
@@ -49,11 +49,15 @@ export async function linkFileServer(env: Env, machine: Machine, disk: string, b
       if (!request) return;
       const attempt = () => send('POST', `${mountId}-${count}`, request).catch(() => undefined);
       let reply = await attempt();
-      for (; !reply && !stream.ended; reply = await attempt()) await sleep(env.clock, retryDelay, closed.signal);
+      while (!reply && !stream.ended) {
+        await sleep(env.clock, retryDelayMs, closed.signal);
+        reply = await attempt();
+      }
       if (reply) await stream.write(reply);
     }
   }
 
+  // A POST without a 9P request opens the volume or renews its lease.
   await send('POST');
   let isConnected = false;
   // The guest's disk agent keeps running while the main agent is blocked on this volume.
@@ -61,7 +65,7 @@ export async function linkFileServer(env: Env, machine: Machine, disk: string, b
     if (isConnected) return stream.close();
     isConnected = true;
     // A failed renewal is repeated in the next period.
-    const endRenewal = every(env.clock, renewalPeriod, () => void send('POST').catch(() => {}));
+    const endRenewal = every(env.clock, renewalPeriodMs, () => void send('POST').catch(() => {}));
     onAbort(closed.signal, () => {
       endRenewal();
       stream.close();

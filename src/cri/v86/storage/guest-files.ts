@@ -23,11 +23,23 @@ const excluded = [
   '/var/run',
 ];
 const statCommand = ['/bin/busybox', 'stat', '-L', '-c', '%f %s %Y %i %z|%n'];
+/** The output of `statCommand`. The mode is in hexadecimal. */
+const statLine = /^(?<mode>\w+) (?<size>\d+) (?<seconds>\d+) (?<inode>\d+) [^|]*\|(?<path>.+)$/gm;
+const S_IFMT = 0o170000;
+const S_IFDIR = 0o040000;
+const permissionBits = 0o7777;
 const anyDepth = 64;
+const readBlockBytes = 2 ** 16;
+const largeFileBytes = 2 ** 20;
+/** A larger file is streamed instead of being sent in a batch. */
+const maxBatchFileBytes = 2 ** 15;
+const inBackground = true;
+/** /root, a systemd unit tree, or one entry of /etc, /var/lib, /var or /usr/local/bin. */
+const mirroredTree = /^\/(root|(usr\/)?lib\/systemd|(etc|var\/lib|var(?!\/lib$)|usr\/local\/bin)\/[^/]+)(?=\/|$)/;
+const podDataTree = /^\/var\/lib\/(?!kubelet$)[\w.-]+$/;
 
 /** The tree that is mirrored once `path` has been written through NodeFiles. */
-const rootOf = (path: string) =>
-  /^\/(root|(usr\/)?lib\/systemd|(etc|var\/lib|var(?!\/lib$)|usr\/local\/bin)\/[^/]+)(?=\/|$)/.exec(path)?.[0];
+const rootOf = (path: string) => mirroredTree.exec(path)?.[0];
 
 /** `version` changes whenever the file does. */
 type GuestFile = FileInfo & { inode: string; version: string };
@@ -78,17 +90,17 @@ export class GuestFiles implements NodeFiles {
   async prepareMount(path: string): Promise<void> {
     await this.ready(path);
     const root = rootOf(path);
-    if (root && /^\/var\/lib\/(?!kubelet$)[\w.-]+$/.test(root) && !this.#roots.has(root)) this.#podData.add(root);
+    if (root && podDataTree.test(root) && !this.#roots.has(root)) this.#podData.add(root);
   }
 
   async read(path: string): Promise<Uint8Array | undefined> {
     await this.ready(path);
     if (!(await this.#exists(path, 'f'))) return undefined;
     // The agent allocates the limit, so the common case starts small.
-    const [head] = await this.#agent.read([path], 2 ** 16);
-    if (!head || head.length < 2 ** 16) return head;
+    const [head] = await this.#agent.read([path], readBlockBytes);
+    if (!head || head.length < readBlockBytes) return head;
     // BusyBox's `head -c` copies byte by byte.
-    const blocks = maxFileBytes / 2 ** 16 + 1;
+    const blocks = maxFileBytes / readBlockBytes + 1;
     const { stdout } = await this.#agent.run({
       command: ['/bin/busybox', 'dd', `if=${path}`, 'bs=64k', `count=${blocks}`],
     });
@@ -102,7 +114,7 @@ export class GuestFiles implements NodeFiles {
       await this.#writeGuest(path, toBytes(content), bits);
       if (!this.#track(path)) return;
       // Spares the next scan from reading a large file back.
-      const [written] = content.length > 2 ** 20 ? await this.#query([...statCommand, path]) : [];
+      const [written] = content.length > largeFileBytes ? await this.#query([...statCommand, path]) : [];
       await this.#store.write(path, content, bits);
       if (written) this.#versions.set(path, written.version);
     });
@@ -141,7 +153,10 @@ export class GuestFiles implements NodeFiles {
     this.#roots.add(path);
     const watch = { path, stream: this.#inotify(path) };
     this.#watches.add(watch);
-    signal.addEventListener('abort', () => this.#watches.delete(watch) && watch.stream.close(), { once: true });
+    const stopWatching = () => {
+      if (this.#watches.delete(watch)) watch.stream.close();
+    };
+    signal.addEventListener('abort', stopWatching, { once: true });
     await watch.stream.started;
     if (mayHaveUnknownFiles) await this.sync();
     await this.#store.watch(path, signal, changed);
@@ -162,7 +177,8 @@ export class GuestFiles implements NodeFiles {
     const podData = [...this.#podData].filter((root) => !this.#roots.has(root));
     const prune = [...excluded, ...podData].map((path) => `-path ${path} -prune -o`).join(' ');
     const stat = statCommand.map((word) => `'${word}'`).join(' ');
-    // "/" comes last, to show that the listing is complete: a scan that was killed must not delete anything.
+    // "/" is printed last, to show that the listing is complete: a scan that was killed must not delete anything.
+    // `#query` sorts it to the front.
     const script = `/bin/busybox find ${defaultRoots} "$@" -xdev ${prune} -exec ${stat} {} +; [ $? -le 1 ] && ${stat} /`;
     const [top, ...files] = await this.#query(['/bin/sh', '-c', script, 'sh', ...this.#roots]);
     if (top?.path !== '/' || files.length === 0) return;
@@ -189,12 +205,14 @@ export class GuestFiles implements NodeFiles {
     if (size > maxFileBytes) throw new Error(`${path}: File too large`);
     const content = await this.read(path);
     const stored = this.#store.peek(path);
-    if (!content || (stored && sameBytes(stored, content) && (await this.#store.stat(path))?.mode === mode)) return;
+    if (!content) return;
+    const isUnchanged = stored && sameBytes(stored, content) && (await this.#store.stat(path))?.mode === mode;
+    if (isUnchanged) return;
     await this.#store.write(path, content, mode);
   }
 
   #inotify(path: string): AgentStream {
-    const stream = this.#agent.open(['changes', 'path', path], true);
+    const stream = this.#agent.open(['changes', 'path', path], inBackground);
     // Fails when the watch is closed or the machine stops.
     stream.stdout.pipeTo(new WritableStream({ write: () => void this.sync() })).catch(() => {});
     return stream;
@@ -225,7 +243,7 @@ export class GuestFiles implements NodeFiles {
   }
 
   async #writeGuest(path: string, content: Uint8Array, mode: number): Promise<void> {
-    const isSmall = content.length <= 2 ** 15;
+    const isSmall = content.length <= maxBatchFileBytes;
     await this.#agent.batch(['mkdir', dirname(path), '755', 'file', path, mode.toString(8), isSmall ? content : '']);
     if (!isSmall) await this.#agent.write(path, mode, streamOf(content));
   }
@@ -240,12 +258,22 @@ export class GuestFiles implements NodeFiles {
   /** Runs a command that prints in the format of `statCommand`. */
   async #query(command: string[]): Promise<GuestFile[]> {
     const { stdout } = await this.#agent.run({ command });
-    const lines = new TextDecoder().decode(stdout).matchAll(/^(\w+) (\d+) (\d+) (\d+) [^|]*\|(.+)$/gm);
+    const lines = new TextDecoder().decode(stdout).matchAll(statLine);
     return [...lines]
-      .map(([version, hex = '', size, seconds, inode = '', path = '']): GuestFile => {
-        const bits = Number.parseInt(hex, 16);
-        const type = (bits & 0o170000) === 0o040000 ? 'directory' : 'file';
-        return { path, type, size: Number(size), mode: bits & 0o7777, mtime: Number(seconds) * 1000, inode, version };
+      .map((line): GuestFile => {
+        const [version] = line;
+        const { mode = '', size, seconds, inode = '', path = '' } = line.groups ?? {};
+        const bits = Number.parseInt(mode, 16);
+        const type = (bits & S_IFMT) === S_IFDIR ? 'directory' : 'file';
+        return {
+          path,
+          type,
+          size: Number(size),
+          mode: bits & permissionBits,
+          mtime: Number(seconds) * 1000,
+          inode,
+          version,
+        };
       })
       .sort(byPath);
   }

@@ -8,7 +8,7 @@ import { messageOf } from '../../../lib/errors.ts';
 import type { Machine } from '../../../machine/machine.ts';
 import type { NodeDisks } from './disks.ts';
 
-const bytes = 4 * 2 ** 30;
+const diskBytes = 4 * 2 ** 30;
 const mountPoint = '/var/lib/node-disk';
 /** Always on the disk. */
 const defaultDirectories = ['data', 'home', 'mnt', 'opt', 'srv'];
@@ -21,7 +21,7 @@ const mountAll = `cd ${mountPoint} && mkdir -p ${defaultDirectories.join(' ')} &
   [ "$d" = lost+found ] && continue
   if [ -d "$d" ]; then mkdir -p "/$d"; else : >> "/$d"; fi && mount -o bind "${mountPoint}/$d" "/$d" || exit 1
 done`;
-/** $1: the name. A link, a socket or a device stays where it is. */
+/** Copies the top-level entry $1 to the disk and mounts it back. A link, a socket or a device stays where it is. */
 const adopt = `[ ! -L "/$1" ] && { [ -d "/$1" ] || [ -f "/$1" ]; } || exit 0
 mkdir -p ${mountPoint} && cp -a "/$1" ${mountPoint}/ && mount -o bind "${mountPoint}/$1" "/$1"`;
 
@@ -55,7 +55,7 @@ export class PersistentDirectories {
   async keep(path: string, prepare: () => Promise<void>): Promise<void> {
     const [, top = ''] = path.split('/');
     if (isSystemPath(path)) return prepare();
-    // Also for "/", which includes them all: the mounts would hide earlier writes.
+    // Mount first, even for "/", which contains all the directories: a later mount would hide what was written before.
     await this.ready();
     if (top === '' || this.#persisted.has(top)) return prepare();
     // Serialized, because the mount would hide files created during a move.
@@ -67,7 +67,7 @@ export class PersistentDirectories {
   }
 
   async #mount(): Promise<void> {
-    await this.#disks.stage({ name: this.#name, bytes, block: false, path: mountPoint });
+    await this.#disks.stage({ name: this.#name, bytes: diskBytes, block: false, path: mountPoint });
     await this.#shell(mountAll);
     const { stdout } = await this.#machine.agent.run({ command: ['/bin/ls', mountPoint] });
     for (const name of new TextDecoder().decode(stdout).split('\n')) this.#persisted.add(name);

@@ -29,7 +29,8 @@ export async function atomicWrite(agent: Agent, path: string, files: VolumeFile[
   const volumes = getOrInsert(written, agent, () => new Map());
   const old = volumes.get(path);
   const serial = Number(old?.directory.split('.').at(-1) ?? 0) + 1;
-  const stamp = new Date(now).toISOString().slice(0, 19).replaceAll('-', '_').replace('T', '_').replaceAll(':', '_');
+  const isoSeconds = new Date(now).toISOString().slice(0, 'YYYY-MM-DDThh:mm:ss'.length);
+  const stamp = isoSeconds.replace(/[-T:]/g, '_');
   const directory = `..${stamp}.${serial}`;
   const steps: (string | Uint8Array)[] = ['mkdir', `${path}/${directory}`, '755'];
   for (const file of files) {
