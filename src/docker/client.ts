@@ -26,14 +26,14 @@ export interface Context {
 
 export interface DockerCommand extends CommandNode {
   commands?: DockerCommand[];
-  /** The least and the most arguments. Default: none. */
+  /** The minimum and maximum number of arguments. Without a maximum there is no limit. Default: no arguments. */
   arity?: [number, number?];
   action?(context: Context): Promise<number | undefined>;
 }
 
 export class DaemonError extends Error {}
 
-/** In an ssh session its node, otherwise the first Linux node that is running. Never a Docker host. */
+/** The node of the ssh session if there is one, or else the first running Linux node. Never a Docker host. */
 function daemonNode({ node, cluster }: Pick<DockerIo, 'node' | 'cluster'>): NodeClient {
   const refuse = (reason: string) => new Error(`Cannot connect to the container engine: ${reason}`);
   if (!cluster?.fetchNode) throw refuse('it needs the Linux nodes of a cluster that runs in this tab');
@@ -161,11 +161,13 @@ export async function getImage({ daemon, podman }: Context, reference: string): 
   );
 }
 
+const registryPrefix = /^([^/]*[.:][^/]*|localhost)\//;
+
 /** The full name for a new tag. Podman puts names without a registry in localhost/. */
 export function newName({ podman }: Context, text: string): string {
   const name = fullName(text);
   if (name.includes('@')) throw new Error('refusing to create a tag with a digest reference');
-  const hasRegistry = /^([^/]*[.:][^/]*|localhost)\//.test(text);
+  const hasRegistry = registryPrefix.test(text);
   return podman && !hasRegistry ? fullName(`localhost/${text}`) : name;
 }
 

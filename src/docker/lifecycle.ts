@@ -7,6 +7,8 @@ import { prepareMounts, serveBindMounts } from './bind-mounts.ts';
 import { type Context, DaemonClient, DaemonError, getImage, relay } from './client.ts';
 import { pullImage } from './commands/transfer.ts';
 
+const interruptGraceSeconds = 1;
+
 /** Pulls the image if it is missing. */
 export async function createContainer(context: Context, options: ContainerOptions): Promise<ContainerRecord> {
   const { daemon, io, podman } = context;
@@ -35,7 +37,9 @@ function forwardPorts({ io }: Context, { status: { id }, options }: ContainerRec
       if (io.ports?.get(host) === port) io.ports.delete(host);
     }
   };
-  if (ports.length > 0) new DaemonClient({ ...io, signal: undefined }).call('wait', id, true).then(close, close);
+  const untilFinalExit = true;
+  if (ports.length > 0)
+    new DaemonClient({ ...io, signal: undefined }).call('wait', id, untilFinalExit).then(close, close);
 }
 
 /** Runs `start`, and connects the container to the terminal for as long as it runs. */
@@ -67,7 +71,7 @@ export async function startAttached(context: Context, container: ContainerRecord
     return code;
   } catch (error) {
     // Ctrl-C returns to the prompt at once, so a process that ignores the signal must not stay behind.
-    new DaemonClient({ ...io, signal: undefined }).call('stop', status.id, 1).catch(() => {});
+    new DaemonClient({ ...io, signal: undefined }).call('stop', status.id, interruptGraceSeconds).catch(() => {});
     throw error;
   }
 }

@@ -5,6 +5,9 @@ import { bool } from '../command/flags.ts';
 import { manualUrl } from '../lib/manual.ts';
 import type { Context } from './client.ts';
 
+const loginRequired = /no basic auth credentials|^unauthorized|: unauthorized/m;
+const volumeMayBeFull = /no space left|status: 500/;
+
 export const tlsVerifyFlag = bool('tls-verify', 'No effect: registries on localhost use plain HTTP (podman)');
 
 export const publicRegistryError = (action: string, advice: string, example: string): Error =>
@@ -14,9 +17,9 @@ export const publicRegistryError = (action: string, advice: string, example: str
 
 /** `host` is on localhost, and `error` is what the daemon reported. */
 export async function hintAfter({ io, podman }: Context, host: string, error: string): Promise<void> {
-  if (/no basic auth credentials|^unauthorized|: unauthorized/m.test(error)) {
+  if (loginRequired.test(error)) {
     io.hint?.(`The registry requires a login: ${podman ? 'podman' : 'docker'} login ${host}`);
-  } else if (/no space left|status: 500/.test(error)) {
+  } else if (volumeMayBeFull.test(error)) {
     io.hint?.(`The registry's volume may be full. See ${manualUrl('docker/building-images.md#storage')}`);
   } else if (/dial tcp/.test(error)) {
     const services = await io.listServices().catch(() => []);

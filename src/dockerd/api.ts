@@ -62,7 +62,7 @@ export interface MountOptions {
 export interface CopyOptions {
   from: string;
   to: string;
-  /** Into the container. */
+  /** Whether the copy goes into the container. */
   inward: boolean;
   follow: boolean;
   /** The key of the mount that serves the terminal's files for this copy. None: the other path is the node's. */
@@ -149,7 +149,7 @@ export interface DockerdCalls {
   tag(reference: string, name: string): Promise<void>;
   /** Rejects unless the registry accepts the credentials. */
   login(host: string, credentials: Credentials): Promise<void>;
-  /** These two resolve with the lines to print. */
+  /** Resolves with the lines to print, as the next two methods do. */
   removeImage(reference: string, force: boolean): Promise<string[]>;
   /** No lines unless the name is that of a damaged or incomplete image. */
   removeUnusableImage(reference: string, podman: boolean): Promise<string[]>;
@@ -192,9 +192,12 @@ export interface DockerdProcesses {
   logs(reference: string, options: { follow: boolean; timestamps: boolean; tailLines?: number }): Promise<Process>;
 }
 
+const tagAndDigest = /(:[\w.-]+)?(@.*)?$/;
+const shortIdLength = 12;
+
 export const familiarName = (name: string): string => name.replace(/^docker\.io\/(library\/)?/, '');
 
-export const repositoryOf = (name: string): string => name.replace(/(:[\w.-]+)?(@.*)?$/, '');
+export const repositoryOf = (name: string): string => name.replace(tagAndDigest, '');
 
 /** The registry host of a full name. */
 export const hostOf = (name: string): string => name.replace(/\/.*/, '');
@@ -222,4 +225,4 @@ export const usesVolume = ({ options: { mounts = [] } }: ContainerRecord, name: 
 /** Where the node mounts a volume's disk. */
 export const volumeDirectory = (name: string): string => `/var/lib/docker/volumes/${name}`;
 
-export const shortId = (id: string): string => id.replace('sha256:', '').slice(0, 12);
+export const shortId = (id: string): string => id.replace('sha256:', '').slice(0, shortIdLength);

@@ -28,7 +28,7 @@ interface StepHost {
 }
 
 /** Includes the files that the step writes, because the node's disk is in memory. */
-const memory = 384 * 2 ** 20;
+const memoryMiB = 384;
 /** npm prints nothing until it is done, which can take minutes. */
 const progressIntervalMs = 20_000;
 /** The runtime creates these mount points. */
@@ -89,7 +89,7 @@ export async function runStep(host: StepHost, step: RunStep): Promise<Entry[]> {
   await packages.openMirror();
   const container = await containers.create(
     image,
-    { image: '', entrypoint: command, env, hostname: 'buildkitsandbox', memory },
+    { image: '', entrypoint: command, env, hostname: 'buildkitsandbox', memory: memoryMiB * 2 ** 20 },
     mounts,
   );
   const { status, bundle, podSandbox } = container.runtime;
@@ -98,7 +98,8 @@ export async function runStep(host: StepHost, step: RunStep): Promise<Entry[]> {
   const stopProgress = every(host.env.clock, progressIntervalMs, () => output.reportIfSilent());
   let unsubscribe = () => {};
   try {
-    const process = await containers.start(container, true);
+    const attach = true;
+    const process = await containers.start(container, attach);
     unsubscribe = onAbort(signal, () => process.kill());
     await Promise.all([output.relay(process.stdout), output.relay(process.stderr)]);
     signal.throwIfAborted();
@@ -109,7 +110,7 @@ export async function runStep(host: StepHost, step: RunStep): Promise<Entry[]> {
     const quoted = JSON.stringify(command.join(' '));
     const causes = [`process ${quoted} did not complete successfully: exit code: ${status.exitCode}`];
     if (status.reason === 'OOMKilled') {
-      causes.push(`A step may use ${memory / 2 ** 20} MiB of memory, including the files that it writes.`);
+      causes.push(`A step may use ${memoryMiB} MiB of memory, including the files that it writes.`);
     } else if (output.hints.size > 0) {
       causes.push(...output.hints);
     } else if (await attemptedEgress(containers.agent, podSandbox.status.ip)) {

@@ -58,6 +58,9 @@ interface ContainerNode extends MountNode {
 }
 
 const maxContainers = 100;
+const idHexDigits = 64;
+const noGracePeriod = 0;
+const inBackground = true;
 /** Docker's restart delay doubles, and starts over after a run that lasted `resetAfter`. In ms. */
 const backoff = { first: 100, max: 60_000, resetAfter: 10_000 };
 
@@ -115,7 +118,7 @@ export class DockerdContainers {
       if (hostNetwork) options.ports = [];
       else assignPorts(options, config, others);
 
-      const uid = randomHex(env.random, 64);
+      const uid = randomHex(env.random, idHexDigits);
       const directory = `/run/docker/${uid}`;
       const storage = new ContainerMounts(this.node, options.mounts, directory);
       const release = await store.lease(`sha256:${uid}`, image.layers, { ...image.document, config }, source);
@@ -171,7 +174,7 @@ export class DockerdContainers {
     const open = () => {
       if (!attach) return undefined;
       const request = ['attach', 'id', status.id, 'stdin', options.stdin ? '1' : '0'];
-      return asProcess(this.agent.open(request, true));
+      return asProcess(this.agent.open(request, inBackground));
     };
 
     return this.changes.run(async () => {
@@ -189,7 +192,8 @@ export class DockerdContainers {
         await container.storage.beginRun(container.runtime);
         record.restartCount = 0;
         container.halt = new AbortController();
-        // The attach request directly follows the start request, and takes effect while crun is still setting up.
+        // Without launch keys, crun starts the container. The attach request directly follows the start request, and
+        // takes effect while crun is still setting up.
         if (attach) container.runtime.launch = [];
         const process = await this.launch(container, open);
         container.exited = this.supervise(container, container.halt.signal).then(finish);
@@ -266,7 +270,7 @@ export class DockerdContainers {
   async kill(reference: string, signal: string): Promise<void> {
     const number = parseSignal(signal);
     const container = this.find(reference);
-    if (container.record.restarting) return this.stop(container, 0);
+    if (container.record.restarting) return this.stop(container, noGracePeriod);
     const { stream } = this.findRunning(reference);
     const stopSignal = signalNumber(container.record.config.StopSignal);
     if (number === sigkill || number === stopSignal) container.halt?.abort();

@@ -9,6 +9,7 @@ import { type ContainerRecord, endpointOf, isPredefined, shortId } from './api.t
 
 /** Must be assigned to lo: the socket is bound to all addresses, and would otherwise reply from 127.0.0.1. */
 export const resolverAddress = '127.0.0.11';
+const dnsPort = 53;
 const nxdomain = 3;
 const ttlSeconds = 600;
 
@@ -53,7 +54,7 @@ export async function serveNames(
     return encode({ type: 'response', id, flags, questions, answers });
   };
 
-  const port = await openDatagrams(agent, 53, signal, ['netns', netns]);
+  const port = await openDatagrams(agent, dnsPort, signal, ['netns', netns]);
   const serve = async () => {
     for await (const datagram of port.received) {
       try {

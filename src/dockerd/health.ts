@@ -15,12 +15,13 @@ interface HealthHost {
   exec(command: string[], timeoutSeconds: number, deadline: AbortSignal): Promise<ExecResult>;
 }
 
-/** The least ms before a failure that came too early is tried again. */
+/** The minimum delay before a check that failed too early is retried. */
 const minRetryMs = 1000;
 const maxOutputBytes = 4096;
 const maxLogEntries = 5;
+const nanosecondsPerMs = 1e6;
 
-const toMs = (nanoseconds?: number) => (nanoseconds ?? 0) / 1e6;
+const toMs = (nanoseconds?: number) => (nanoseconds ?? 0) / nanosecondsPerMs;
 
 /** Applies Docker's defaults, and converts durations to ms. */
 function settingsOf(check: HealthConfig) {

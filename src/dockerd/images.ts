@@ -105,6 +105,7 @@ export class DockerdImages implements BuildImages {
       return { ...image, matched, note: pulled?.note };
     }
 
+    // "@sha256:...", or empty if the name has no digest.
     const digestSuffix = name.replace(/^[^@]*/, '');
     const repoDigest = repositoryOf(name) + digestSuffix;
     const idPrefix = reference.startsWith('sha256:') ? reference : `sha256:${reference}`;
@@ -225,7 +226,7 @@ export class DockerdImages implements BuildImages {
       state.images = [];
       for (const entry of entries) {
         if (!stored.has(entry.descriptor.digest) || names.includes(entry.name)) continue;
-        // a saved and loaded image has the same ID but another manifest
+        // Compare IDs, because an image that was saved and loaded has the same ID but a different manifest.
         const manifest = await this.blobs.source().manifest(entry.descriptor.digest).catch(ignoreDamage);
         if (!isLast || manifest?.config.digest !== image.id) state.images.push(entry);
       }

@@ -71,11 +71,11 @@ async function readContext(context: Context, directory: string, dockerfile = '')
   return entries;
 }
 
-/** Manifests and notes often lie next to the code, and `COPY . .` takes them along. */
+/** Manifests and notes often lie next to the code, and `COPY . .` copies them too. */
 const notSource = /\.(?:ya?ml|md|sh|log|tar|out)$|(?:^|\/)(?:\.git|node_modules)\//;
 
 /** A COPY or ADD from the build context. The group has every operand but the destination. */
-const copyInstruction = /^\s*(?:COPY|ADD)\s+(?!.*--from)(.*)\s\S+\s*$/gim;
+const copyInstruction = /^\s*(?:COPY|ADD)\s+(?!.*--from)(?<operands>.*)\s\S+\s*$/gim;
 const currentDirectory = /(?<=^|\s)\.\/?(?=\s|$)/g;
 /** An operand in the shell form or the JSON form. */
 const copyOperand = /[^\s[\]",]+/g;
@@ -84,7 +84,8 @@ const credential = /^\w*(?:pass|secret|token|key|auth|cred)|:\/\/.*@/i;
 
 function copiedPatterns(dockerfile: string): string[] {
   const patterns: string[] = [];
-  for (const [, operands = ''] of dockerfile.matchAll(copyInstruction)) {
+  for (const { groups } of dockerfile.matchAll(copyInstruction)) {
+    const operands = groups?.['operands'] ?? '';
     for (const [operand] of operands.replace(currentDirectory, '*').matchAll(copyOperand)) patterns.push(operand);
   }
   return patterns;
@@ -166,6 +167,8 @@ async function readInputs(context: Context, directory: string) {
   return { dockerfile, entries };
 }
 
+const remoteContext = /^(\w+:\/\/|git@)/;
+
 export const build: DockerCommand = {
   use: 'build PATH|-',
   short: 'Build an image from a Dockerfile',
@@ -190,7 +193,7 @@ export const build: DockerCommand = {
   async action(context) {
     const { io, flags, daemon, podman } = context;
     const [directory = '.'] = context.args;
-    if (/^(\w+:\/\/|git@)/.test(directory)) {
+    if (remoteContext.test(directory)) {
       throw new Error('a remote build context needs the internet: drop its folder on the editor instead');
     }
     checkPlatform(context);

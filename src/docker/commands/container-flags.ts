@@ -49,6 +49,7 @@ export const createFlags = [
 ];
 
 const maxPort = 65535;
+const nanosecondsPerMs = 1e6;
 /** [[IP:][HOST]:]CONTAINER[/tcp] */
 const publishedPort = /^(?:(?:(?:127\.0\.0\.1|0\.0\.0\.0):)?(?<host>\d*):)?(?<container>\d+)(?:\/tcp)?$/;
 const exposedPort = /^(?<port>\d+)(?<protocol>\/tcp|\/udp)?$/;
@@ -89,7 +90,7 @@ function healthOptions({ flags }: Context): HealthConfig {
   for (const [name, value] of given) {
     if (name !== 'health-cmd' && value.startsWith('-')) throw new Error(`--${name} cannot be negative`);
   }
-  const nanoseconds = (name: string) => Math.round(flags.duration(`health-${name}`) * 1e6);
+  const nanoseconds = (name: string) => Math.round(flags.duration(`health-${name}`) * nanosecondsPerMs);
   return {
     Test: flags.string('health-cmd') ? ['CMD-SHELL', flags.string('health-cmd')] : [],
     Interval: nanoseconds('interval'),

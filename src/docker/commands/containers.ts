@@ -46,6 +46,7 @@ function statusText(context: Context, { status, restarting, health }: ContainerR
   return health.status === 'starting' ? `${uptime} (health: starting)` : `${uptime} (${health.status})`;
 }
 
+const commandWidth = 20;
 const headers = {
   ID: 'CONTAINER ID',
   Image: 'IMAGE',
@@ -63,7 +64,7 @@ const headers = {
 export const containerRow = (context: Context, container: ContainerRecord) => ({
   ID: displayId(context, container.status.id),
   Image: container.options.image,
-  Command: JSON.stringify(truncated(context, commandOf(container).join(' '), 20)),
+  Command: JSON.stringify(truncated(context, commandOf(container).join(' '), commandWidth)),
   RunningFor: `${timeSince(context, container.status.createdAt)} ago`,
   CreatedAt: new Date(container.status.createdAt).toISOString(),
   Status: statusText(context, container),

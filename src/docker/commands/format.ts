@@ -27,7 +27,8 @@ const functions = {
 
 export function formatter(template: string): (value: object) => string {
   if (template === 'json') return (value) => JSON.stringify(value);
-  const render = compileTemplate(template, true, functions);
+  const strict = true;
+  const render = compileTemplate(template, strict, functions);
   return (value) => render(JSON.parse(JSON.stringify(value)) as Json);
 }
 

@@ -24,7 +24,7 @@ export const sizeOf = ({ layers }: ImageRecord): number => layers.reduce((sum, {
 
 /**
  * An untagged image, or a name in a registry on localhost, has no digest unless it was pushed or pulled.
- * Pods find other images by that of their manifest.
+ * Any other image shows the digest of its manifest, by which pods can find it.
  */
 export function digestOf(image: Pick<ImageRecord, 'repoDigests' | 'manifest'> & { name: string }): string {
   const { name, repoDigests, manifest } = image;
@@ -50,6 +50,7 @@ function matchesReference({ name }: { name: string }, pattern: string): boolean 
   return spellings.some((spelling) => matches(spelling) || matches(repositoryOf(spelling)));
 }
 
+const createdByWidth = 45;
 const createdHeaders = { CreatedSince: 'CREATED', CreatedAt: 'CREATED AT' };
 const created = (context: Context, time = '') => ({
   CreatedSince: time ? `${timeSince(context, Date.parse(time))} ago` : 'N/A',
@@ -107,7 +108,7 @@ export const history: DockerCommand = {
     const rows = (document.history ?? []).map((step, index, { length }) => ({
       ID: index === length - 1 ? displayId(context, id) : '<missing>',
       ...created(context, step.created),
-      CreatedBy: truncated(context, step.created_by ?? '', 45),
+      CreatedBy: truncated(context, step.created_by ?? '', createdByWidth),
       Size: humanSize(step.empty_layer ? 0 : (layers.shift()?.size ?? 0)),
       Comment: step.comment ?? '',
     }));

@@ -11,6 +11,7 @@ import { describeNetwork } from './networks.ts';
 import { describeVolume } from './volumes.ts';
 
 const objectTypes = ['container', 'image', 'network', 'volume'];
+const nanoCpusPerCpu = 1e9;
 
 const timestamp = (time: number) => (time ? new Date(time).toISOString() : '0001-01-01T00:00:00Z');
 const emptyConfig = {
@@ -95,7 +96,7 @@ function describeContainer(container: ContainerRecord) {
       ExtraHosts: options.extraHosts,
       RestartPolicy: { Name: options.restart?.policy ?? 'no', MaximumRetryCount: options.restart?.maxRetries ?? 0 },
       Memory: options.memory,
-      NanoCpus: Math.round((options.cpus ?? 0) * 1e9),
+      NanoCpus: Math.round((options.cpus ?? 0) * nanoCpusPerCpu),
       PortBindings: bindings(options.ports),
       ReadonlyRootfs: options.readOnly,
     },

@@ -40,7 +40,7 @@ const serverHost = (server: string) => server.replace(/^https?:\/\//, '').replac
 
 const credentialPair = /^(?<username>[^:]*):(?<password>.*)$/s;
 
-/** Only those of registries on localhost. A malformed file gives a warning, as in Docker. */
+/** Reads the stored logins for registries on localhost. A malformed file gives a warning, as in Docker. */
 export async function readLogins(context: Context): Promise<Logins> {
   const config = await readConfig(context).catch((error) => context.io.stderr(`WARNING: ${messageOf(error)}\n`));
   const logins: Logins = {};
@@ -78,7 +78,8 @@ async function readCredentials(context: Context, host: string) {
     }
     username ||= (await promptLine(io, 'Username: ')).trim();
     if (!username) throw new Error('Non-null Username Required');
-    password ||= await promptLine(io, 'Password: ', true);
+    const hidden = true;
+    password ||= await promptLine(io, 'Password: ', hidden);
   }
   if (!password) throw new Error('Password Required');
   return { username, password };

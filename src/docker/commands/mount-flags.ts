@@ -21,6 +21,9 @@ const keyAliases = new Map([
 ]);
 const knownKeys = 'type source target readonly volume-nocopy tmpfs-size tmpfs-mode consistency'.split(' ');
 
+/** Whether a source is a path and not a volume's name. */
+const isPath = (source: string) => /^[./]/.test(source);
+
 function parseVolume(text: string, folder: string): MountOptions {
   const parts = text.split(':');
   const [source = '', target = '', mode = 'rw'] = parts.length === 1 ? ['', text] : parts;
@@ -29,7 +32,7 @@ function parseVolume(text: string, folder: string): MountOptions {
   const modes = mode.split(',');
   if (modes.some((each) => !volumeModes.includes(each))) throw new Error(`invalid mode: ${mode}`);
   const options = { target, readOnly: modes.includes('ro') };
-  if (/^[./]/.test(source)) return { type: 'bind', source: absolute(source, folder), ...options };
+  if (isPath(source)) return { type: 'bind', source: absolute(source, folder), ...options };
   return { type: 'volume', source, noCopy: modes.includes('nocopy'), ...options };
 }
 
@@ -60,7 +63,7 @@ function parseMount(text: string, folder: string): MountOptions {
     return { type, tmpfs: settings.join(','), ...options };
   }
   if (type !== 'bind') throw invalid(`mount type unknown: ${type}`);
-  if (!/^[./]/.test(source)) throw invalid(`invalid mount path: '${source}' mount path must be absolute`);
+  if (!isPath(source)) throw invalid(`invalid mount path: '${source}' mount path must be absolute`);
   return { type, source: absolute(source, folder), mustExist: true, ...options };
 }
 

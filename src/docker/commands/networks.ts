@@ -68,16 +68,18 @@ export const networkCommands: DockerCommand[] = [
     short: 'Connect a container to a network',
     arity: [2, 2],
     flags: [strings('alias', 'Add a name for the container on this network')],
-    action: async ({ daemon, flags, args: [network = '', container = ''] }) =>
-      void (await daemon.call('connectNetwork', network, container, flags.list('alias'))),
+    async action({ daemon, flags, args: [network = '', container = ''] }) {
+      await daemon.call('connectNetwork', network, container, flags.list('alias'));
+    },
   },
   {
     use: 'disconnect NETWORK CONTAINER',
     short: 'Disconnect a container from a network',
     arity: [2, 2],
     flags: [bool('force', 'Has no effect here', { short: 'f' })],
-    action: async ({ daemon, args: [network = '', container = ''] }) =>
-      void (await daemon.call('disconnectNetwork', network, container)),
+    async action({ daemon, args: [network = '', container = ''] }) {
+      await daemon.call('disconnectNetwork', network, container);
+    },
   },
 ];
 
@@ -103,9 +105,8 @@ export async function describeNetwork({ daemon }: Context, reference: string) {
 /** Resolves with the lines to print. */
 export async function pruneNetworks({ daemon }: Context): Promise<string[]> {
   const used = (await daemon.call('containers')).filter(isActive).flatMap(({ networks }) => Object.keys(networks));
-  const names = (await daemon.call('networks')).flatMap(({ name }) =>
-    isPredefined(name) || used.includes(name) ? [] : name,
-  );
+  const networks = await daemon.call('networks');
+  const names = networks.map(({ name }) => name).filter((name) => !isPredefined(name) && !used.includes(name));
   for (const name of names) await daemon.call('removeNetwork', name);
   return names.length > 0 ? ['Deleted Networks:', ...names, ''] : [];
 }

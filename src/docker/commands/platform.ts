@@ -3,6 +3,8 @@
 import { text } from '../../command/flags.ts';
 import type { Context } from '../client.ts';
 
+const nativePlatform = /^(linux\/)?i?386$/;
+
 export const platformFlag = text(
   'platform',
   'No effect: linux/386 is used, or linux/amd64 under emulation if there is no such build',
@@ -10,7 +12,7 @@ export const platformFlag = text(
 
 export function checkPlatform({ flags, io }: Context): void {
   const platform = flags.string('platform');
-  if (!/^((linux\/)?i?386)?$/.test(platform)) {
+  if (platform !== '' && !nativePlatform.test(platform)) {
     io.stderr(`WARNING: --platform=${platform} has no effect: the nodes are linux/386\n`);
   }
 }

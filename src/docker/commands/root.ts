@@ -18,6 +18,9 @@ import { volumeCommands } from './volumes.ts';
 
 export type Program = 'docker' | 'podman';
 
+const interruptedExitCode = 130;
+const podmanErrorExitCode = 125;
+
 const renamed = (command: DockerCommand, name: string, ...aliases: string[]): DockerCommand => ({
   ...command,
   use: command.use.replace(/^\S+/, name),
@@ -143,8 +146,8 @@ export async function runDocker(root: DockerCommand, words: string[], io: Docker
   try {
     return await dispatch(root, wantsVersion ? ['version'] : words, io);
   } catch (error) {
-    if (io.signal?.aborted) return 130;
+    if (io.signal?.aborted) return interruptedExitCode;
     io.stderr(errorText(error, podman));
-    return podman ? 125 : 1;
+    return podman ? podmanErrorExitCode : 1;
   }
 }

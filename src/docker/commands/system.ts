@@ -53,12 +53,16 @@ const pruners = {
   async 'stopped containers'({ daemon }: Context) {
     const containers = await daemon.call('containers');
     const ids = containers.filter((container) => !isActive(container)).map(({ status }) => status.id);
-    for (const id of ids) await daemon.call('remove', id, false);
+    const force = false;
+    for (const id of ids) await daemon.call('remove', id, force);
     return ids;
   },
   'unused networks': pruneNetworks,
   'unused volumes': (context: Context) => pruneVolumes(context, context.flags.bool('all')),
-  'unused anonymous volumes': (context: Context) => pruneVolumes(context, false),
+  'unused anonymous volumes': (context: Context) => {
+    const includeNamed = false;
+    return pruneVolumes(context, includeNamed);
+  },
   'dangling images': ({ daemon, flags }: Context) => daemon.call('pruneImages', flags.bool('all')),
   'build cache': async ({ daemon }: Context) => [
     `Reclaimed build cache: ${humanSize(await daemon.call('pruneCache'))}`,

@@ -33,7 +33,8 @@ export async function pullImage(context: Context, name: string, print: Print): P
 
 async function rejectPublicPush({ daemon }: Context, id: string, name: string): Promise<never> {
   // Podman can push under a name that the image does not have.
-  const hasName = (await daemon.call('findImage', name, false))?.id === id;
+  const usePodmanNames = false;
+  const hasName = (await daemon.call('findImage', name, usePodmanNames))?.id === id;
   const source = hasName ? familiarName(name) : shortId(id);
   const advice = hasName
     ? `Pods in this cluster can already use ${source}, so you can skip the push.`

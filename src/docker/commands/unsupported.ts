@@ -2,6 +2,7 @@
 
 import { manualUrl } from '../../lib/manual.ts';
 
+/** Each key lists the subcommands and flags that share a reason, separated by spaces. */
 const reasons: Record<string, string> = {
   'search manifest': `the bundled images are listed at ${manualUrl('reference/images.md')}`,
   '--volumes-from': 'mount a named volume in each container with -v',
