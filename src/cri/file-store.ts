@@ -38,7 +38,7 @@ export class FileStore implements NodeFiles {
     this.#env = env;
   }
 
-  /** Must have resolved before `peek`, `isDirectory` or `put` is called. */
+  /** Must have resolved before `peek`, `paths`, `isDirectory` or `put` is called. */
   load(): Promise<void> {
     this.#loaded ??= this.#load();
     return this.#loaded;
@@ -46,6 +46,10 @@ export class FileStore implements NodeFiles {
 
   peek(path: string): Uint8Array | undefined {
     return this.#entries.get(path)?.content;
+  }
+
+  paths(): string[] {
+    return [...this.#entries.keys()];
   }
 
   isDirectory(path: string): boolean {

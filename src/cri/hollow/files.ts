@@ -10,6 +10,8 @@ import type { Mount } from '../runtime.ts';
 /** Volumes that start empty, so their contents are fully known, unlike those of a hostPath. */
 const simulatedVolumes = /^\/(var\/lib\/kubelet\/pods|disks)\//;
 
+export const isSimulatedVolume = (hostPath: string): boolean => simulatedVolumes.test(hostPath);
+
 export class HollowFiles {
   private readonly files = new Map<string, Uint8Array>();
   /** Directories that commands have created in the simulated volumes. */

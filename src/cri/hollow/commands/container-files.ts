@@ -4,7 +4,7 @@
 import { cleanPath, dirname, joinPath } from '../../../files/path.ts';
 import { isWithin } from '../../node-files.ts';
 import type { ContainerConfig } from '../../runtime.ts';
-import { type HollowFiles, resolveMount } from '../files.ts';
+import { type HollowFiles, isSimulatedVolume, resolveMount } from '../files.ts';
 import { type CommandFiles, Unsupported } from './context.ts';
 
 const commonDirectories = ['/bin', '/dev/shm', '/etc', '/home', '/root', '/tmp', '/usr/bin', '/var/spool'];
@@ -32,6 +32,8 @@ const rootOnlyDirectories = ['/bin', '/etc', '/root', '/usr/bin'];
 /** Directories that matter only to wildcards. */
 const systemDirectories = ['/boot', '/lib', '/lib64', '/media', '/proc', '/sbin', '/sys'];
 
+/** Patterns that could match "." or "..", which every directory has. */
+const mayMatchDotEntry = /^\.(\.\**$|[*?[])/;
 const bracketExpression = /\[[!^]?.(\[:\w+:\]|[^\]])*\]+/g;
 
 /** Matches at least the names that a wildcard pattern does: brackets and punctuation stand for any character. */
@@ -114,7 +116,7 @@ export class ContainerFiles implements CommandFiles {
   mayMatch(pattern: string): boolean {
     const directory = pattern.startsWith('/') ? '/' : this.resolve('.');
     const name = cleanPath(pattern).split('/').find(Boolean) ?? '';
-    if (name.startsWith('.')) return true;
+    if (mayMatchDotEntry.test(name)) return true;
     const matcher = looseMatcher(name);
     return this.knownEntries(directory).some((entry) => matcher.test(entry));
   }
@@ -124,14 +126,22 @@ export class ContainerFiles implements CommandFiles {
     const mountPoints = mounts.map(({ containerPath }) => containerPath);
     const inImage = entriesIn(directory, [...this.imageDirectories, ...systemDirectories, ...mountPoints]);
     const mount = resolveMount(mounts, directory);
-    return mount ? [...inImage, ...entriesIn(mount.hostPath, this.files.paths())] : inImage;
+    if (!mount) return inImage;
+    return [...inImage, ...entriesIn(mount.hostPath, [...this.files.paths(), ...this.files.host.paths()])];
   }
 
   private isFile(path: string): boolean {
     return Boolean(this.files.readMounted(this.config.mounts, path));
   }
 
-  isDirectory(path: string): boolean {
+  isKnownDirectory(path: string): boolean {
+    const mount = resolveMount(this.config.mounts, path);
+    // The mount point of a hostPath, such as /etc/localtime, may be a file.
+    if (mount && !isSimulatedVolume(mount.hostPath)) return this.files.isDirectory(mount.hostPath);
+    return this.isDirectory(path);
+  }
+
+  private isDirectory(path: string): boolean {
     if (this.isFile(path)) return false;
     const { mounts } = this.config;
     if (mounts.some(({ containerPath }) => isWithin(containerPath, path))) return true;

@@ -16,7 +16,7 @@ export interface CommandFiles {
   canMakeDirectory(path: string): boolean;
   /** Whether a wildcard pattern could match a known file or directory. */
   mayMatch(pattern: string): boolean;
-  isDirectory(path: string): boolean;
+  isKnownDirectory(path: string): boolean;
 }
 
 export interface CommandContext {
@@ -49,6 +49,8 @@ export interface Scope extends RunContext {
   isBash: boolean;
   errexit: boolean;
   nounset: boolean;
+  /** `sh -f`: wildcards are plain text. */
+  noglob?: boolean;
 }
 
 export type Stream = 'stdout' | 'stderr';

@@ -36,7 +36,7 @@ export function expandWord(word: Word, scope: Scope, substitute: Substitute): st
   }
 
   // A pattern that matches no file stays as it is, as in a question or a URL.
-  if (hasWildcard && fields.some((field) => wildcard.test(field) && scope.files.mayMatch(field))) {
+  if (hasWildcard && !scope.noglob && fields.some((field) => wildcard.test(field) && scope.files.mayMatch(field))) {
     throw new Unsupported('a wildcard in an unquoted expansion');
   }
   return fields;

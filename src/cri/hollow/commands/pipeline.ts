@@ -32,7 +32,7 @@ export class PipelinePlan {
       mayWrite: (path) => scope.files.mayWrite(path),
       canMakeDirectory: (path) => scope.files.canMakeDirectory(path),
       mayMatch: (pattern) => scope.files.mayMatch(pattern),
-      isDirectory: (path) => scope.files.isDirectory(path),
+      isKnownDirectory: (path) => scope.files.isKnownDirectory(path),
       read: (path) => {
         this.filesRead.add(path);
         return scope.files.read(path);

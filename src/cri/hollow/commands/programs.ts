@@ -1,6 +1,6 @@
 // The programs and shell builtins that hollow nodes simulate. Each declines the arguments that it does not know.
 
-import { basename, joinPath } from '../../../files/path.ts';
+import { joinPath } from '../../../files/path.ts';
 import { type Effect, type Scope, type Stream, Unsupported } from './context.ts';
 import { dateOutput } from './date.ts';
 import { echoOutput } from './echo.ts';
@@ -48,15 +48,17 @@ const programs = new Map<string, Program>(
   }),
 );
 const shellBuiltins = new Map<string, Program>(Object.entries({ exit, trap, ':': () => success }));
-const binDirectory = /^(\/usr)?\/bin\//;
+const standardBinDirectory = /^(\/usr)?\/bin\//;
+const anyBinDirectory = /^.*\/bin\//;
 
 export function findProgram(name: string, { hasShell, notice }: Scope): Program {
   const builtin = shellBuiltins.get(name);
   if (builtin && !hasShell) return missingExecutable(name);
-  const program = builtin ?? programs.get(basename(name));
+  const programName = name.replace(anyBinDirectory, '');
+  const program = builtin ?? programs.get(programName);
   if (!program) throw new Unsupported(`the command "${name}"`);
-  const isElsewhere = name.replace(binDirectory, '').includes('/');
-  if (isElsewhere) notice(`assumes that "${name}" is the standard "${basename(name)}"`);
+  const isElsewhere = name.replace(standardBinDirectory, '') !== programName;
+  if (isElsewhere) notice(`assumes that "${name}" is the standard "${programName}"`);
   return program;
 }
 
@@ -81,11 +83,14 @@ function declineOptions(name: string, args: string[]): void {
 
 /** Shells differ on numbers that may overflow. */
 const maxExitCodeLength = 9;
+const strictInteger = /^-?\d+$/;
+const lenientInteger = /^\s*[-+]?\d+\s*$/;
 
 function exit({ args, lastStatus, scope, print }: Invocation): Result {
   const [code = String(lastStatus), ...extra] = args;
   declineArguments('exit', extra);
-  const isNumber = /^-?\d+$/.test(code);
+  const numberSyntax = scope.isBash || scope.mayBeDash ? lenientInteger : strictInteger;
+  const isNumber = numberSyntax.test(code);
   if (isNumber && code.length > maxExitCodeLength) throw new Unsupported(`"exit" with the argument "${code}"`);
   if (!isNumber || (code.startsWith('-') && !scope.isBash)) {
     print('stderr', `sh: exit: line 0: Illegal number: ${code}\n`);
@@ -95,13 +100,14 @@ function exit({ args, lastStatus, scope, print }: Invocation): Result {
 }
 
 const signalNames =
-  `ABRT ALRM BUS CHLD CONT FPE HUP ILL INT IO KILL PIPE PROF PWR QUIT SEGV STOP SYS TERM TRAP TSTP TTIN TTOU
+  `ABRT ALRM BUS CHLD CONT FPE HUP ILL INT IO KILL PIPE PROF PWR QUIT SEGV STKFLT STOP SYS TERM TRAP TSTP TTIN TTOU
   URG USR1 USR2 VTALRM WINCH XCPU XFSZ`.split(/\s+/);
 const lastSignalNumber = 64;
 
 function isSignal(text: string): boolean {
   if (/^\d+$/.test(text)) return Number(text) <= lastSignalNumber;
-  return text === 'EXIT' || signalNames.includes(text.replace(/^SIG/, ''));
+  const name = text.toUpperCase();
+  return name === 'EXIT' || name === 'ERR' || signalNames.includes(name.replace(/^SIG/, ''));
 }
 
 function trap({ args: [action, ...signals] }: Invocation): Result {
@@ -146,7 +152,7 @@ function cat({ args, scope: { files }, print }: Invocation): Result {
   let status = 0;
   for (const path of args) {
     const resolved = files.resolve(path);
-    if (files.isDirectory(joinPath('/', resolved))) {
+    if (files.isKnownDirectory(joinPath('/', resolved))) {
       print('stderr', 'cat: read error: Is a directory\n');
       status = 1;
       continue;

@@ -15,7 +15,7 @@ const context: CommandContext = {
       if (path === '/etc/app/key' || path === '/data/f') return 'value\n';
       return path.startsWith('/etc/app/') ? null : undefined;
     },
-    isDirectory: (path) => path === '/data',
+    isKnownDirectory: (path) => path === '/data',
     mayMatch: (pattern) => pattern === '*',
     canWrite: (path) => /^\/(data|tmp)\//.test(path),
     mayWrite: (path) => /^\/(app|root)\//.test(path),
@@ -66,6 +66,9 @@ test.each([
   [['sh'], '=> 0'],
   [['bash', '-imp', '-c', 'echo a'], 'a| => 0'],
   [['sh', '-vc', 'echo a'], '!sh: a hollow node omits the input lines that -v prints| a| => 0'],
+  [['sh', '-fc', 'echo $STAR'], '*| => 0'],
+  [['bash', '-c', 'exit +3'], '=> 3'],
+  [['/app/hostname'], '=> runs'],
   [['sleep', '-1'], "!sleep: invalid number '-1'| => 1"],
   [['sh', '-c', '-e', '--', 'exit 3', '-x'], '=> 3'],
   [['sh', '-n', '-c', 'exit 3'], '=> runs'],
@@ -113,7 +116,7 @@ test.each([
   ['echo a 2>&1 >&2', 'a| => 0'],
   ['exit -1; echo a', '!sh: exit: line 0: Illegal number: -1| => 2'],
   ["trap '' TERM KILL EXIT 2", 'trap => 0'],
-  ["trap '' SIGTERM SIGCHLD WINCH", 'trap => 0'],
+  ["trap '' SIGTERM SIGCHLD WINCH int ERR", 'trap => 0'],
   ['exit soon; echo a', '!sh: exit: line 0: Illegal number: soon| => 2'],
   ['cat /data/ /data/f', '!cat: read error: Is a directory| value| => 1'],
   ['echo takes ~5s or ~0.5s', 'takes ~5s or ~0.5s| => 0'],

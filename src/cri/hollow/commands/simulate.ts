@@ -16,8 +16,8 @@ export type Simulation = Generator<Effect, SimulationResult>;
 type Run = Generator<Effect, Outcome>;
 
 const shellPath = /(^|\/)(?<name>sh|ash|bash|dash)$/;
-/** Of these, -a, -f, -i, -l, -m and -p make no difference to the simulated subset. */
-const knownShellOptions = /^-[acefilmpuvx]+$/;
+/** Only -c, -e, -f and -u are simulated. The others are ignored, because they rarely affect a script's result. */
+const knownShellOptions = /^-[acefhilmpsuvx]+$/;
 
 /** Whether the command is a bare shell, which waits for stdin. */
 export const waitsForInput = (argv: readonly string[]): boolean => argv.length === 1 && shellPath.test(argv[0] ?? '');
@@ -76,6 +76,7 @@ function* runShell(shell: string, args: string[], context: RunContext): Run {
     isBash: shell === 'bash',
     errexit: options.includes('e'),
     nounset: options.includes('u'),
+    noglob: options.includes('f'),
   });
 }
 
