@@ -84,7 +84,8 @@ async function readText(path: string, { files }: KubectlIo, errorPrefix = ''): P
 /** A page has no TLS handshake to present a certificate in, so it is sent as a token, signed with its key. */
 async function certificateProof(user: KubeconfigUser, io: KubectlIo): Promise<string> {
   const read = async (setting: string, label: string): Promise<string> => {
-    const [data, path] = [user[`${setting}-data`], user[setting]];
+    const data = user[`${setting}-data`];
+    const path = user[setting];
     if (data) return textOfBase64(String(data));
     if (!path)
       throw new Error(

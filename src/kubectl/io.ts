@@ -80,7 +80,7 @@ export interface EditOptions {
 }
 
 export interface KubectlIo {
-  /** On a node: the version of its package. */
+  /** Only on a node: the installed version of a program's package. */
   installedVersion?(name: 'kubectl' | 'kubeadm' | 'kubelet'): Promise<string>;
   /** Throws if a kubeconfig's server is known to be unreachable. `fetch` itself ignores that URL. */
   checkServer?(server: string): void;

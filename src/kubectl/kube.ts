@@ -9,6 +9,9 @@ import { contextOf, type KubeconfigStore, type KubeconfigUser } from './kubeconf
 import { ApiClient } from './rest/client.ts';
 import { Discovery } from './rest/discovery.ts';
 
+const plainSeconds = /^\d+(\.\d+)?$/;
+const keyAndValue = /^(?<key>[^=]+)=(?<value>.*)$/;
+
 export const globalFlags: FlagSpec[] = [
   text('as', 'User to impersonate for the operation.'),
   strings('as-group', 'Group to impersonate for the operation; may be repeated.'),
@@ -61,6 +64,26 @@ export const ignoredGlobalFlags: Record<string, string> = {
 const contextNotFound = (name: string) =>
   new PlainError(`Error in configuration: context was not found for specified context: ${name}`);
 
+/** A flag takes precedence over the same setting in the user's kubeconfig entry. */
+function impersonationHeaders(flags: Flags, entry: KubeconfigUser | undefined): Record<string, string> {
+  const headers: Record<string, string> = {};
+  for (const [header, flag, setting] of [
+    ['Impersonate-User', flags.string('as'), entry?.['as']],
+    ['Impersonate-Uid', flags.string('as-uid'), entry?.['as-uid']],
+    ['Impersonate-Group', flags.list('as-group').join(', '), entry?.['as-groups']],
+  ] as const) {
+    const value = flag || [setting ?? []].flat().join(', ');
+    if (value) headers[header] = value;
+  }
+  for (const extra of flags.list('as-user-extra')) {
+    const { key, value } = keyAndValue.exec(extra)?.groups ?? {};
+    if (!key) throw new CliError(`invalid --as-user-extra ${JSON.stringify(extra)}: expected key=value`);
+    const header = `Impersonate-Extra-${encodeURIComponent(key)}`;
+    headers[header] = [headers[header] ?? [], value].flat().join(', ');
+  }
+  return headers;
+}
+
 export class Kube {
   readonly io: KubectlIo;
   /** The page's kubeconfig, or the files that were named instead. */
@@ -83,36 +106,24 @@ export class Kube {
     const context = contextOf(config, wanted);
     if (!context && wanted) throw contextNotFound(wanted);
     const timeout = flags.string('request-timeout');
-    if (timeout && !/^\d+(\.\d+)?$/.test(timeout) && (parseDuration(timeout) ?? -1) < 0) {
+    const isValidTimeout = !timeout || plainSeconds.test(timeout) || (parseDuration(timeout) ?? -1) >= 0;
+    if (!isValidTimeout) {
       throw new CliError(
         'Invalid timeout value. Timeout must be a single integer in seconds, or an integer followed by a corresponding time unit (e.g. 1s | 2m | 3h)',
       );
     }
-    const named = (flag: string) => (globalFlags.includes(flags.spec(flag)!) ? flags.string(flag) : '');
-    const name = named('user') || context?.user;
+    // Empty if the command has its own flag of that name, such as --user of `create rolebinding`.
+    const globalFlag = (flag: string) => (globalFlags.includes(flags.spec(flag)!) ? flags.string(flag) : '');
+    const name = globalFlag('user') || context?.user;
     const entry = config.value.users.find((each) => each.name === name);
-    if (named('user') && !entry) throw new CliError(`auth info ${JSON.stringify(name)} does not exist`);
-    const cluster = named('cluster');
+    if (globalFlag('user') && !entry) throw new CliError(`auth info ${JSON.stringify(name)} does not exist`);
+    const cluster = globalFlag('cluster');
     if (cluster && !config.value.clusters.some((each) => each.name === cluster))
       throw new CliError(`no server found for cluster ${JSON.stringify(cluster)}`);
-    const headers: Record<string, string> = {};
-    for (const [header, flag, setting] of [
-      ['Impersonate-User', flags.string('as'), entry?.['as']],
-      ['Impersonate-Uid', flags.string('as-uid'), entry?.['as-uid']],
-      ['Impersonate-Group', flags.list('as-group').join(', '), entry?.['as-groups']],
-    ] as const) {
-      const value = flag || [setting ?? []].flat().join(', ');
-      if (value) headers[header] = value;
-    }
-    for (const extra of flags.list('as-user-extra')) {
-      const [, key, value] = /^([^=]+)=(.*)$/.exec(extra) ?? [];
-      if (!key) throw new CliError(`invalid --as-user-extra ${JSON.stringify(extra)}: expected key=value`);
-      const header = `Impersonate-Extra-${encodeURIComponent(key)}`;
-      headers[header] = [headers[header] ?? [], value].flat().join(', ');
-    }
+    const headers = impersonationHeaders(flags, entry);
     const overrides = ['token', 'client-certificate', 'client-key', 'username', 'password']
-      .filter(named)
-      .map((flag) => [flag, named(flag)]);
+      .filter(globalFlag)
+      .map((flag) => [flag, globalFlag(flag)]);
     const user: KubeconfigUser | undefined =
       overrides.length > 0
         ? { name: name ?? '', ...Object.fromEntries(overrides) }
@@ -129,10 +140,10 @@ export class Kube {
       return { ...headers, Authorization: await authorization };
     };
     const server = config.value.clusters.find((each) => each.name === (cluster || context?.cluster))?.server ?? '';
-    if (named('server') && named('server') !== server)
+    if (globalFlag('server') && globalFlag('server') !== server)
       io.stderr('Warning: --server is ignored: this terminal reaches only its own cluster\n');
-    const limit = /^[\d.]+$/.test(timeout) ? Number(timeout) * 1000 : (parseDuration(timeout) ?? 0);
-    this.client = new ApiClient(io, this.credentials, server, limit, Number(named('v')));
+    const timeoutMs = /^[\d.]+$/.test(timeout) ? Number(timeout) * 1000 : (parseDuration(timeout) ?? 0);
+    this.client = new ApiClient(io, this.credentials, server, timeoutMs, Number(globalFlag('v')));
     this.discovery = new Discovery(this.client, io);
     const given = flags.has('namespace') ? flags.string('namespace') : '';
     this.namespaceGiven = given !== '';

@@ -2,9 +2,11 @@
 
 import { builtinCommand } from './commands/registry.ts';
 
+const flagOrPath = /^-|\//;
+
 /** Longest name first: `kubectl a b-c` tries kubectl-a-b_c, and then kubectl-a. */
 export async function pluginCandidates(words: string[]): Promise<{ name: string; args: string[] }[]> {
-  const end = words.findIndex((word) => /^-|\//.test(word));
+  const end = words.findIndex((word) => flagOrPath.test(word));
   const path = end < 0 ? words : words.slice(0, end);
   if (await builtinCommand(path)) return [];
   const parts = path.map((word) => word.replaceAll('-', '_'));

@@ -2,7 +2,7 @@
 // certificate right after approving it. Ours starts at once, so it first waits for the first reconcile of what was just
 // written.
 //
-// Invariant: no command waits longer than `reactionTimeout` after the write, so a stopped controller blocks nothing.
+// Invariant: no command waits longer than `reactionTimeoutMs` after the write, so a stopped controller blocks nothing.
 
 import { apiPath } from '../api/paths.ts';
 import { sleep, timeoutSignal } from '../env/clock.ts';
@@ -11,6 +11,8 @@ import type { KubectlIo } from './io.ts';
 import { at, type KubeObject } from './object.ts';
 import { pathOf, type Resource } from './rest/discovery.ts';
 
+const builtInGroup = /^\w*(\.k8s\.io)?$/;
+
 export interface RecentWrite {
   resource: Resource;
   /** The server's response to the write: the object, or its subresource. */
@@ -18,8 +20,8 @@ export interface RecentWrite {
   time: number;
 }
 
-const reactionTimeout = 3000;
-const pollInterval = 20;
+const reactionTimeoutMs = 3000;
+const pollIntervalMs = 20;
 /** Controllers work in order, so the last writes of a large manifest stand for the earlier ones. */
 const maxWrites = 20;
 
@@ -68,15 +70,16 @@ const reconciled: Record<string, (object: KubeObject, get: Get) => unknown> = {
 };
 
 export function recordWrite({ recentWrites, clock }: KubectlIo, resource: Resource, object: KubeObject): void {
-  const isBuiltIn = /^\w*(\.k8s\.io)?$/.test(resource.group);
+  const isBuiltIn = builtInGroup.test(resource.group);
   if (!recentWrites || !isBuiltIn || !reconciled[resource.kind] || at(object, 'metadata', 'deletionTimestamp')) return;
-  if (recentWrites.push({ resource, object, time: monotonic(clock) }) > maxWrites) recentWrites.shift();
+  recentWrites.push({ resource, object, time: monotonic(clock) });
+  if (recentWrites.length > maxWrites) recentWrites.shift();
 }
 
 /** Never rejects: if the API server fails, the command that follows reports it. */
 export async function waitForControllers(io: KubectlIo): Promise<void> {
   const writes = io.recentWrites ?? [];
-  // They stay listed meanwhile, because the commands of a pipeline start together.
+  // Each write stays in the list while it is awaited, because the commands of a pipeline start together.
   await Promise.all(
     writes.map(async (write) => {
       await waitFor(write, io).catch(() => {});
@@ -86,7 +89,7 @@ export async function waitForControllers(io: KubectlIo): Promise<void> {
 }
 
 async function waitFor({ resource, object, time }: RecentWrite, io: KubectlIo): Promise<void> {
-  const remaining = time + reactionTimeout - monotonic(io.clock);
+  const remaining = time + reactionTimeoutMs - monotonic(io.clock);
   if (remaining <= 0) return;
   const timeout = timeoutSignal(io.clock, remaining);
   const signal = io.signal ? AbortSignal.any([io.signal, timeout.signal]) : timeout.signal;
@@ -98,8 +101,9 @@ async function waitFor({ resource, object, time }: RecentWrite, io: KubectlIo): 
   try {
     const path = pathOf(resource, object.metadata.namespace ?? '', object.metadata.name);
     let current = object.kind === resource.kind ? object : await get(path);
-    for (let polls = 0; current && !signal.aborted && !(await reconciled[resource.kind]?.(current, get)); polls++) {
-      if (polls > 0) await sleep(io.clock, polls * pollInterval, signal);
+    for (let polls = 0; current && !signal.aborted; polls++) {
+      if (await reconciled[resource.kind]?.(current, get)) break;
+      if (polls > 0) await sleep(io.clock, polls * pollIntervalMs, signal);
       current = await get(path);
     }
   } finally {

@@ -14,6 +14,8 @@ import { globalFlags, Kube } from './kube.ts';
 import { waitForControllers } from './recent-writes.ts';
 import { forgetManifests, manifestsRead, withStdinFile } from './resource/files.ts';
 
+const interruptedExitCode = 130;
+
 /**
  * Runs one command. `args` are the words after "kubectl" (a string is split as a shell would; a leading "kubectl" or
  * "k" is dropped). Output goes to `io`; the result is the exit code (130 after Ctrl-C). Never throws for a failed
@@ -30,7 +32,7 @@ export async function runKubectl(args: string | string[], terminal: KubectlIo): 
     await suggestAddons(words, '', io);
     return exitCode;
   } catch (error) {
-    if (io.signal?.aborted) return 130;
+    if (io.signal?.aborted) return interruptedExitCode;
     const { text, exitCode } = renderError(error);
     if (exitCode === 0 && !text) return 0;
     io.stderr(text);
@@ -65,20 +67,20 @@ async function commandIndex(words: string[]): Promise<number> {
   return firstWord(words, globalFlags);
 }
 
+function isUnknownFlag(word: string): boolean {
+  if (!word.startsWith('-') || word === '-h' || word === '--help') return false;
+  return !globalFlags.some(
+    (flag) => word.startsWith(`--${flag.name}`) || (flag.short && word.startsWith(`-${flag.short}`)),
+  );
+}
+
 async function dispatch(words: string[], io: KubectlIo): Promise<number> {
   const print = (text: string) => io.stdout(text);
   const at = await commandIndex(words);
   const name = at < 0 ? undefined : words[at]!;
   if (name === undefined || name === 'help') {
     const topic = name === 'help' ? words.slice(at + 1) : [];
-    const unknown = words.find(
-      (word) =>
-        word.startsWith('-') &&
-        !/^(-h|--help)$/.test(word) &&
-        !globalFlags.some(
-          (flag) => word.startsWith(`--${flag.name}`) || (flag.short && word.startsWith(`-${flag.short}`)),
-        ),
-    );
+    const unknown = words.find(isUnknownFlag);
     if (topic.length > 0) return await dispatch([...topic, '--help'], io);
     if (unknown && name === undefined)
       throw new CliError(`unknown flag: ${unknown.split('=')[0]}\nSee 'kubectl --help' for usage.`);
@@ -91,7 +93,7 @@ async function dispatch(words: string[], io: KubectlIo): Promise<number> {
   }
   const entry = entryOf(name);
   if (!entry) {
-    const maybe = suggestions(
+    const similarNames = suggestions(
       name,
       registry.map((each) => each.name),
     );
@@ -100,13 +102,9 @@ async function dispatch(words: string[], io: KubectlIo): Promise<number> {
       io.hint?.(`"${name}" is not a kubectl command. Check its spelling, and that each flag before it has a value.`);
       return 1;
     }
-    const hint =
-      maybe.length > 0 ? `\n\nDid you mean this?\n${maybe.map((each) => `\t${each}`).join('\n')}` : ` for "kubectl"`;
-    throw new CliError(
-      maybe.length > 0
-        ? `unknown command ${JSON.stringify(name)} for "kubectl"${hint}\n`
-        : `unknown command ${JSON.stringify(name)} for "kubectl"`,
-    );
+    const message = `unknown command ${JSON.stringify(name)} for "kubectl"`;
+    if (similarNames.length === 0) throw new CliError(message);
+    throw new CliError(`${message}\n\nDid you mean this?\n${similarNames.map((each) => `\t${each}`).join('\n')}\n`);
   }
   const command = await loadModule(() => entry.load());
   await waitForControllers(io);
@@ -119,8 +117,8 @@ async function dispatch(words: string[], io: KubectlIo): Promise<number> {
       const list = given || io.kubeconfig;
       if (!list) return new Kube(io, flags);
       // `config` creates the file, and the page's kubeconfig is not in the file system.
-      const exists = entry.name === 'config' || given.endsWith('/.kube/config');
-      if (given && !exists && (await io.files.read(given)) === undefined)
+      const mayBeAbsent = entry.name === 'config' || given.endsWith('/.kube/config');
+      if (given && !mayBeAbsent && (await io.files.read(given)) === undefined)
         throw new CliError(`stat ${given}: no such file or directory`);
       const opened = await (await import('./kubeconfig-file.ts')).openKubeconfig(list, io.files, io.config);
       save = opened.save;

@@ -19,6 +19,9 @@ import { kubeletHandler } from './server/server.ts';
 import { StaticPods } from './static/static-pods.ts';
 import { UsageMeter } from './stats/usage.ts';
 
+const maxReportedImages = 50;
+const relistRetryMs = 1000;
+
 export type { KubeletOptions } from './config.ts';
 
 /** How long node info is cached (machine ms), since fetching it costs a round trip. */
@@ -47,8 +50,8 @@ export async function startKubelet(env: Env, options: KubeletOptions): Promise<R
   const informers = new InformerFactory(env, client);
   const podInformer = informers.of(pods, { fieldSelector: `spec.nodeName=${nodeName}` });
   const serviceInformer = informers.of(services);
-  const routes = !options.disableDefaultCNI && runtimeName !== 'hollow';
-  const nodeInformer = informers.of(nodes, routes ? {} : { fieldSelector: `metadata.name=${nodeName}` });
+  const managesRoutes = !options.disableDefaultCNI && runtimeName !== 'hollow';
+  const nodeInformer = informers.of(nodes, managesRoutes ? {} : { fieldSelector: `metadata.name=${nodeName}` });
 
   const network = new NodeNetwork(os, options, () => {
     void nodeStatus.update();
@@ -116,7 +119,7 @@ export async function startKubelet(env: Env, options: KubeletOptions): Promise<R
       info,
       runtimeVersion: `${runtimeName}://${runtimeVersion}`,
       images: images
-        .slice(0, 50)
+        .slice(0, maxReportedImages)
         .map((image) => ({ names: [...image.repoDigests, ...image.repoTags], sizeBytes: image.size })),
       problems,
       pressures: eviction.pressures(),
@@ -180,7 +183,7 @@ export async function startKubelet(env: Env, options: KubeletOptions): Promise<R
         await kubelet.cache.relist();
         break;
       } catch {
-        await sleep(env.clock, 1000, signal).catch(() => {});
+        await sleep(env.clock, relistRetryMs, signal).catch(() => {});
       }
     }
     void kubelet.cache.run(signal);

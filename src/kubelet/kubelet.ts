@@ -11,6 +11,7 @@ import { causeOf, referenceTo } from '../client/cache/keys.ts';
 import type { EventRecorder } from '../client/record/event-recorder.ts';
 import type { RestClient } from '../client/rest/rest-client.ts';
 import type { NodeInfo } from '../cri/node-os.ts';
+import { rfc3339 } from '../env/clock.ts';
 import type { Env } from '../env/env.ts';
 import { monotonic } from '../lib/async/date-steps.ts';
 import { messageOf } from '../lib/errors.ts';
@@ -41,6 +42,9 @@ import { StatusReporter } from './status/reporter.ts';
 import { AttachWaits } from './volumes/attach-waits.ts';
 import { ClaimVolumes, VolumeWait } from './volumes/claims.ts';
 import { VolumeManager } from './volumes/manager.ts';
+
+const defaultSyncFrequencyMs = 60_000;
+const retryMs = 10_000;
 
 export interface KubeletParts {
   env: Env;
@@ -89,7 +93,7 @@ export class Kubelet implements PodSyncer {
       causeOf: (containerId) => this.service.lastCall(containerId),
       onHealth: (error) => this.onRuntimeHealth(error),
     });
-    this.workers = new PodWorkers(env, this, options.syncFrequencyMs ?? 60_000);
+    this.workers = new PodWorkers(env, this, options.syncFrequencyMs ?? defaultSyncFrequencyMs);
     this.statuses = new StatusManager({
       env,
       client,
@@ -262,8 +266,9 @@ export class Kubelet implements PodSyncer {
   async syncPod(request: SyncRequest): Promise<SyncOutcome> {
     const { env, recorder } = this.parts;
     const uid = request.uid;
-    const recordResize = (pod: Pod, update: ResizeUpdate | undefined) =>
-      update && recorder.event(pod, update.type, update.reason, update.message);
+    const recordResize = (pod: Pod, update: ResizeUpdate | undefined) => {
+      if (update) recorder.event(pod, update.type, update.reason, update.message);
+    };
     const update = await this.allocations.allocate(request.pod as Pod, {
       node: this.parts.node(),
       others: () => this.admitted(uid),
@@ -284,7 +289,8 @@ export class Kubelet implements PodSyncer {
     }
     const runtimePod = this.cache.get(uid);
     if (hasRunningContainer(runtimePod)) this.probes.addPod(pod);
-    const status = await this.reporter.makeStatus(pod, runtimePod, false);
+    const terminal = false;
+    const status = await this.reporter.makeStatus(pod, runtimePod, terminal);
     this.reporter.setStatus(pod, status, context);
     if (status.phase === 'Succeeded' || status.phase === 'Failed') return { terminal: true };
 
@@ -314,12 +320,12 @@ export class Kubelet implements PodSyncer {
     if (result.acted || result.failed) {
       const fresh = await this.cache.fresh(uid);
       this.probes.trigger(uid);
-      this.reporter.setStatus(pod, await this.reporter.makeStatus(pod, fresh, false), context);
+      this.reporter.setStatus(pod, await this.reporter.makeStatus(pod, fresh, terminal), context);
     }
     const waits = [result.retryAfter, deadline, refreshAt === undefined ? undefined : refreshAt - env.clock.now()];
-    if (result.failed && result.retryAfter === undefined) waits.push(10_000);
+    if (result.failed && result.retryAfter === undefined) waits.push(retryMs);
     const problem = this.allocations.problem(uid);
-    if (problem && problem.reason !== 'Infeasible') waits.push(10_000);
+    if (problem && problem.reason !== 'Infeasible') waits.push(retryMs);
     const next = waits.filter((wait) => wait !== undefined);
     return {
       terminal: false,
@@ -346,7 +352,7 @@ export class Kubelet implements PodSyncer {
   private waitForVolumes(pod: Pod): SyncOutcome {
     const warning = this.waits.wait(pod, monotonic(this.parts.env.clock));
     if (warning) this.parts.recorder.event(pod, 'Warning', 'FailedMount', warning);
-    return { terminal: false, requeueAfterMs: 10_000, postponed: true };
+    return { terminal: false, requeueAfterMs: retryMs, postponed: true };
   }
 
   syncTerminatingPod(request: SyncRequest): Promise<void> {
@@ -357,7 +363,8 @@ export class Kubelet implements PodSyncer {
     const { uid, pod, kill } = request;
     const runtimePod = this.cache.get(uid);
     if (pod) {
-      const status = await this.reporter.makeStatus(pod, runtimePod, true);
+      const terminal = true;
+      const status = await this.reporter.makeStatus(pod, runtimePod, terminal);
       this.statuses.set(pod, kill ? endedBy(kill, status, this.parts.env.clock.now()) : status);
     }
     this.waits.end(uid);
@@ -420,7 +427,7 @@ export class Kubelet implements PodSyncer {
   }
 
   private startTime(pod: Pod): string {
-    return pod.status?.startTime ?? `${new Date(this.parts.env.clock.now()).toISOString().slice(0, 19)}Z`;
+    return pod.status?.startTime ?? rfc3339(this.parts.env.clock.now());
   }
 
   /** `podIp` comes from a sandbox that may be newer than the pod's status. */

@@ -14,6 +14,9 @@ import { fileFlags, filenamesOf, selectorFlag, targetsOfFiles } from '../resourc
 import { applyManagerOf, createObject, fieldManagerFlag, patchObject, patchTypes } from '../resource/helper.ts';
 import { pathOf, type Resource } from '../rest/discovery.ts';
 
+/** Bounds the random number that ends the name of a temporary directory. */
+const randomSuffixLimit = 2 ** 32;
+
 export const command: Command = {
   use: 'diff -f FILENAME',
   short: 'Diff the live version against a would-be applied version',
@@ -46,52 +49,52 @@ async function compare(context: CommandContext): Promise<number> {
   const { targets, errors } = await targetsOfFiles(kube, filenames, flags.bool('recursive'), flags.string('selector'));
 
   throwAll(errors);
-  const folder = (name: string) => `/tmp/${name}-${Math.floor(systemRandom.next() * 4294967296)}`;
-  const [live, merged] = [folder('LIVE'), folder('MERGED')];
+  const folder = (name: string) => `/tmp/${name}-${Math.floor(systemRandom.next() * randomSuffixLimit)}`;
+  const liveFolder = folder('LIVE');
+  const mergedFolder = folder('MERGED');
   const time = new Date(kube.io.clock.now()).toISOString().replace('T', ' ').replace('Z', '000000 +0000');
   const differences: [file: string, text: string][] = [];
   const show = { managedFields: flags.bool('show-managed-fields'), secrets: flags.bool('show-secrets') };
   const compareOne = (
     resource: Resource,
     namespace: string,
-    now: KubeObject | undefined,
-    then: KubeObject | undefined,
+    live: KubeObject | undefined,
+    merged: KubeObject | undefined,
   ) => {
-    const name = (then ?? now)?.metadata.name ?? '';
-    const file = [resource.group, resource.version, resource.kind, namespace, name]
-      .filter((part, i) => part !== '' || i > 2)
-      .join('.');
+    const name = (merged ?? live)?.metadata.name ?? '';
+    const type = [resource.group, resource.version, resource.kind].filter((part) => part !== '');
+    const file = [...type, namespace, name].join('.');
     const text = unifiedDiff(
-      diffSide('before', now, then, show),
-      diffSide('after', then, now, show),
-      `${live}/${file}\t${time}`,
-      `${merged}/${file}\t${time}`,
+      diffSide('before', live, merged, show),
+      diffSide('after', merged, live, show),
+      `${liveFolder}/${file}\t${time}`,
+      `${mergedFolder}/${file}\t${time}`,
     );
     if (text === '') return;
-    differences.push([file, `diff -u -N ${live}/${file} ${merged}/${file}\n${text}`]);
+    differences.push([file, `diff -u -N ${liveFolder}/${file} ${mergedFolder}/${file}\n${text}`]);
   };
   const applied: KubeObject[] = [];
   for (const target of targets) {
     const { resource, namespace, object } = target;
     const name = object.metadata.name ?? '';
-    const now = await kube.client.json<KubeObject>(pathOf(resource, namespace, name)).catch((error: unknown) => {
+    const live = await kube.client.json<KubeObject>(pathOf(resource, namespace, name)).catch((error: unknown) => {
       if (isNotFound(error)) return undefined;
       throw error;
     });
     const options = { dryRun: 'server' as const, fieldManager: applyManagerOf(flags) };
-    let then: KubeObject;
+    let merged: KubeObject;
     if (flags.bool('server-side'))
-      then = await patchObject(kube, { resource, namespace, name }, patchTypes.apply, object, {
+      merged = await patchObject(kube, { resource, namespace, name }, patchTypes.apply, object, {
         ...options,
         force: flags.bool('force-conflicts'),
       });
-    else if (!now) then = await createObject(kube, resource, namespace, object, options);
+    else if (!live) merged = await createObject(kube, resource, namespace, object, options);
     else {
-      const patch = await patchFor(kube, target, now, { annotate: false });
-      then = patch ? await patchObject(kube, { resource, namespace, name }, patch.type, patch.body, options) : now;
+      const patch = await patchFor(kube, target, live, { annotate: false });
+      merged = patch ? await patchObject(kube, { resource, namespace, name }, patch.type, patch.body, options) : live;
     }
-    if (now) applied.push(now);
-    compareOne(resource, namespace, now, then);
+    if (live) applied.push(live);
+    compareOne(resource, namespace, live, merged);
   }
   if (flags.bool('prune')) {
     const namespaces = targets.filter(({ resource }) => resource.namespaced).map(({ namespace }) => namespace);

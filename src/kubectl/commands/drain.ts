@@ -1,6 +1,7 @@
 // kubectl cordon, uncordon and drain: takes a node out of service, its pods evicted within their disruption budgets.
 
 import type { Pod } from '../../api/generated/types.ts';
+import { isPodTerminal } from '../../api/helpers/phase.ts';
 import { apiPath } from '../../api/paths.ts';
 import { formatDuration } from '../../api/time.ts';
 import { CliError, PlainError } from '../../command/errors.ts';
@@ -14,6 +15,9 @@ import { type DryRun, dryRunFlag, dryRunOf, dryRunSuffix } from '../print/printe
 import { fetchInfos, type Info, listAll, selectorFlag } from '../resource/builder.ts';
 import { patchObject, patchTypes } from '../resource/helper.ts';
 import { deadline } from '../resource/watching.ts';
+
+const evictionRetryMs = 5000;
+const deletionPollMs = 1000;
 
 async function nodesOf({ kube, flags, args, usage }: CommandContext, verb: string): Promise<Info[]> {
   const selector = flags.string('selector').trim();
@@ -63,16 +67,16 @@ const cordonLike = (verb: 'cordon' | 'uncordon', short: string): Command => ({
 export const cordon = cordonLike('cordon', 'Mark node as unschedulable');
 export const uncordon = cordonLike('uncordon', 'Mark node as schedulable');
 
-const mirror = 'kubernetes.io/config.mirror';
+const mirrorAnnotation = 'kubernetes.io/config.mirror';
 
-interface Sorted {
+interface ClassifiedPods {
   evict: Pod[];
   warnings: string[];
   errors: string[];
 }
 
 /** Classifies pods as evictable, skipped with a warning, or blocking the drain. */
-async function classifyPods({ kube, flags }: CommandContext, pods: Pod[]): Promise<Sorted> {
+async function classifyPods({ kube, flags }: CommandContext, pods: Pod[]): Promise<ClassifiedPods> {
   const daemons: string[] = [];
   const local: string[] = [];
   const unmanaged: string[] = [];
@@ -81,16 +85,16 @@ async function classifyPods({ kube, flags }: CommandContext, pods: Pod[]): Promi
   for (const pod of pods) {
     const id = `${pod.metadata.namespace}/${pod.metadata.name}`;
     const owner = pod.metadata.ownerReferences?.find((each) => each.controller);
-    const done = pod.status?.phase === 'Succeeded' || pod.status?.phase === 'Failed';
-    if (pod.metadata.annotations?.[mirror] !== undefined) continue;
-    const leaving = kube.io.clock.now() - Date.parse(pod.metadata.deletionTimestamp ?? '');
-    if (skipWaitSeconds > 0 && leaving > skipWaitSeconds * 1000) continue;
+    const done = isPodTerminal(pod);
+    if (pod.metadata.annotations?.[mirrorAnnotation] !== undefined) continue;
+    const terminatingMs = kube.io.clock.now() - Date.parse(pod.metadata.deletionTimestamp ?? '');
+    if (skipWaitSeconds > 0 && terminatingMs > skipWaitSeconds * 1000) continue;
     if (owner?.kind === 'DaemonSet' && !done) {
-      const alive = await kube.client
+      const ownerExists = await kube.client
         .json(apiPath`/apis/apps/v1/namespaces/${pod.metadata.namespace}/daemonsets/${owner.name}`)
         .then(() => true)
         .catch((error: unknown) => !isNotFound(error));
-      if (alive) {
+      if (ownerExists) {
         daemons.push(id);
         continue;
       }
@@ -106,9 +110,7 @@ async function classifyPods({ kube, flags }: CommandContext, pods: Pod[]): Promi
     evict.push(pod);
   }
   const forced = evict.filter(
-    (pod) =>
-      !pod.metadata.ownerReferences?.some((each) => each.controller) &&
-      !['Succeeded', 'Failed'].includes(pod.status?.phase ?? ''),
+    (pod) => !pod.metadata.ownerReferences?.some((each) => each.controller) && !isPodTerminal(pod),
   );
   const errors: string[] = [];
   if (unmanaged.length > 0)
@@ -136,8 +138,10 @@ async function evictPod(context: CommandContext, pod: Pod, dryRun: DryRun, signa
     ...(grace >= 0 && { gracePeriodSeconds: grace }),
     ...(dryRun === 'server' && { dryRun: ['All'] }),
   };
-  const [quoted, where] = [JSON.stringify(name), JSON.stringify(namespace)];
-  const failure = (reason: string) => new CliError(`error when evicting pods/${quoted} -n ${where}: ${reason}`);
+  const quotedName = JSON.stringify(name);
+  const quotedNamespace = JSON.stringify(namespace);
+  const failure = (reason: string) =>
+    new CliError(`error when evicting pods/${quotedName} -n ${quotedNamespace}: ${reason}`);
   const pause = (milliseconds: number) =>
     sleep(kube.io.clock, milliseconds, signal).catch(() => kube.signal?.throwIfAborted());
   for (;;) {
@@ -163,24 +167,27 @@ async function evictPod(context: CommandContext, pod: Pod, dryRun: DryRun, signa
       const isTerminating = error.status.details?.causes?.some(({ reason }) => reason === 'NamespaceTerminating');
       if (isTerminating && pod.metadata.deletionTimestamp) break;
       if (!isTerminating && error.reason !== 'TooManyRequests') throw failure(error.message);
-      const which = isTerminating ? `pod ${quoted} from terminating namespace ${where}` : `pods/${quoted} -n ${where}`;
+      const which = isTerminating
+        ? `pod ${quotedName} from terminating namespace ${quotedNamespace}`
+        : `pods/${quotedName} -n ${quotedNamespace}`;
       kube.err(`error when evicting ${which} (will retry after 5s): ${error.message}\n`);
-      await pause(5000);
+      await pause(evictionRetryMs);
     }
   }
   if (dryRun === 'server') return;
+  // Wait until the pod is gone, or replaced by another of the same name.
   for (;;) {
     try {
-      const now = await kube.client.json(path);
-      if (now.metadata.uid !== uid) break;
+      const current = await kube.client.json(path);
+      if (current.metadata.uid !== uid) break;
     } catch (error) {
       if (!isNotFound(error)) throw error;
       break;
     }
-    await pause(1000);
+    await pause(deletionPollMs);
     if (signal.aborted)
       throw new CliError(
-        `error when waiting for pod ${quoted} in namespace ${where} to terminate: context deadline exceeded`,
+        `error when waiting for pod ${quotedName} in namespace ${quotedNamespace} to terminate: context deadline exceeded`,
       );
   }
   kube.out(`pod/${name} ${flags.bool('disable-eviction') ? 'deleted' : 'evicted'}\n`);

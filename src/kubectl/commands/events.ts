@@ -12,6 +12,8 @@ import { asJson, type KubeObject, type ListObject } from '../object.ts';
 import { machineFormat, outputOf, printFlags, withoutManagedFields } from '../print/printer.ts';
 import { allNamespacesFlag } from '../resource/builder.ts';
 
+const interruptedExitCode = 130;
+
 function eventRow(event: CoreV1Event, now: number, withNamespace: boolean): string {
   const firstSeen = since(event.firstTimestamp || event.eventTime, now);
   const cells = [
@@ -46,8 +48,8 @@ export const command: Command = {
   ],
   async run({ kube, flags, args, usage }) {
     if (args.length > 0) throw usage(`unexpected arguments: [${args.join(' ')}]`);
-    const everywhere = flags.bool('all-namespaces');
-    const path = everywhere ? '/api/v1/events' : apiPath`/api/v1/namespaces/${kube.namespace}/events`;
+    const allNamespaces = flags.bool('all-namespaces');
+    const path = allNamespaces ? '/api/v1/events' : apiPath`/api/v1/namespaces/${kube.namespace}/events`;
     let fieldSelector = '';
     const subject = flags.string('for');
     if (subject) {
@@ -74,7 +76,7 @@ export const command: Command = {
 
     const events = found.filter(wanted).sort(byLastSeen);
     if (events.length === 0 && !flags.bool('watch')) {
-      kube.err(everywhere ? 'No events found.\n' : `No events found in ${kube.namespace} namespace.\n`);
+      kube.err(allNamespaces ? 'No events found.\n' : `No events found in ${kube.namespace} namespace.\n`);
       return 0;
     }
     const watch = async (format: (event: CoreV1Event) => string) => {
@@ -83,7 +85,7 @@ export const command: Command = {
       for await (const { type, object } of kube.client.watch<CoreV1Event>(path, { query })) {
         if (type !== 'DELETED' && type !== 'BOOKMARK' && wanted(object)) kube.out(format(object));
       }
-      return kube.signal?.aborted ? 130 : 0;
+      return kube.signal?.aborted ? interruptedExitCode : 0;
     };
     if (outputOf(flags).format !== '') {
       const render = (await machineFormat(kube, flags))!;
@@ -96,9 +98,9 @@ export const command: Command = {
     }
 
     const widths: number[] = [];
-    const row = (event: CoreV1Event) => eventRow(event, kube.io.clock.now(), everywhere);
+    const row = (event: CoreV1Event) => eventRow(event, kube.io.clock.now(), allNamespaces);
     const lines = events.map(row);
-    if (!flags.bool('no-headers')) lines.unshift(headerRow(everywhere));
+    if (!flags.bool('no-headers')) lines.unshift(headerRow(allNamespaces));
     kube.out(alignTabs(`${lines.join('\n')}\n`, tableTabs, widths));
     return await watch((event) => alignTabs(`${row(event)}\n`, tableTabs, widths));
   },

@@ -45,7 +45,7 @@ function containerOf({ kube, flags }: CommandContext, pod: Pod): string {
   return wanted;
 }
 
-async function join(
+async function runSession(
   context: CommandContext,
   pod: Pod,
   subresource: 'exec' | 'attach',
@@ -67,10 +67,10 @@ async function join(
   if (subresource === 'attach') {
     // Attaching cannot change whether the process has a TTY.
     const all = [...pod.spec.containers, ...(pod.spec.initContainers ?? []), ...(pod.spec.ephemeralContainers ?? [])];
-    const has = all.find((each) => each.name === container)?.tty === true;
-    if (tty && !has && !flags.bool('quiet'))
+    const containerHasTty = all.find((each) => each.name === container)?.tty === true;
+    if (tty && !containerHasTty && !flags.bool('quiet'))
       kube.err(`error: Unable to use a TTY - container ${container} did not allocate one\n`);
-    tty = has && stdin !== undefined;
+    tty = containerHasTty && stdin !== undefined;
   }
   if (tty && (!kube.io.tty || !stdin)) {
     kube.err('Unable to use a TTY - input is not a terminal or the right kind of file\n');
@@ -85,13 +85,8 @@ async function join(
     tty,
   });
   if (code !== 0 && subresource === 'exec') throw new PlainError(`command terminated with exit code ${code}`, code);
-  if (
-    subresource === 'attach' &&
-    flags.bool('stdin') &&
-    tty &&
-    pod.spec.restartPolicy === 'Always' &&
-    !flags.bool('quiet')
-  ) {
+  const isResumable = subresource === 'attach' && flags.bool('stdin') && tty && pod.spec.restartPolicy === 'Always';
+  if (isResumable && !flags.bool('quiet')) {
     kube.err(
       `Session ended, resume using '${context.path} ${name} -c ${container} -i -t' command when the pod is running\n`,
     );
@@ -108,7 +103,8 @@ export const exec: Command = {
     const { args, dashAt, flags } = context;
     const fromFile = flags.changed('filename');
     if (!args[0] && !fromFile) throw new CliError('pod, type/name or --filename must be specified');
-    const command = dashAt >= 0 ? args.slice(dashAt) : args.slice(fromFile ? 0 : 1);
+    const podArgumentCount = fromFile ? 0 : 1;
+    const command = args.slice(dashAt >= 0 ? dashAt : podArgumentCount);
     if (dashAt < 0 && command.length > 0) {
       throw new CliError(
         "exec [POD] [COMMAND] is not supported anymore. Use exec [POD] -- [COMMAND] instead\nSee 'kubectl exec -h' for help and examples",
@@ -116,7 +112,7 @@ export const exec: Command = {
     }
     if (dashAt === 0 && !fromFile) throw new CliError('pod, type/name or --filename must be specified');
     if (command.length === 0) throw new CliError('you must specify at least one command for the container');
-    return await join(context, await podOf(context, args[0]), 'exec', command);
+    return await runSession(context, await podOf(context, args[0]), 'exec', command);
   },
 };
 
@@ -136,6 +132,6 @@ export const attach: Command = {
       throw context.usage(
         `expected POD, TYPE/NAME, or TYPE NAME, (at most 2 arguments) saw ${context.args.length}: [${context.args.join(' ')}]`,
       );
-    return await join(context, await podOf(context, context.args[0]), 'attach', []);
+    return await runSession(context, await podOf(context, context.args[0]), 'attach', []);
   },
 };

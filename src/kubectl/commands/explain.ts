@@ -50,15 +50,15 @@ export function wrap(textToWrap: string, width: number, indent: string): string 
 /** The type as explain shows it: <string>, <[]Container>, <map[string]string>. */
 export function typeText(node: SchemaNode): string {
   const { schema, typeName } = node;
-  if (schema.type === 'array') return `[]${inner(node.items())}`;
-  if (node.values() !== undefined) return `map[string]${inner(node.values())}`;
+  if (schema.type === 'array') return `[]${elementTypeText(node.items())}`;
+  if (node.values() !== undefined) return `map[string]${elementTypeText(node.values())}`;
   if (schema.properties) return typeName ?? 'Object';
   if (schema.type === 'object') return typeName || 'Object';
   if (typeName && !schema.type) return typeName;
   return schema.type ?? (schema['x-kubernetes-int-or-string'] ? 'IntOrString' : 'Object');
 }
 
-const inner = (node: SchemaNode | undefined): string => (node ? typeText(node) : 'Object');
+const elementTypeText = (node: SchemaNode | undefined): string => (node ? typeText(node) : 'Object');
 
 /** The node whose fields are listed for `node`: the items of lists, the values of maps. */
 function contentOf(node: SchemaNode): SchemaNode {
@@ -85,7 +85,7 @@ function descriptionText(node: SchemaNode): string {
   return `DESCRIPTION:\n${wrapped.join('\n')}\n${end}`;
 }
 
-function fieldLines(node: SchemaNode, recursive: boolean, level: number, seen: Set<string>): string[] {
+function fieldLines(node: SchemaNode, recursive: boolean, level: number, ancestorTypes: Set<string>): string[] {
   const content = contentOf(node);
   const pad = '  '.repeat(level);
   const names = Object.keys(content.schema.properties ?? {}).sort();
@@ -99,11 +99,10 @@ function fieldLines(node: SchemaNode, recursive: boolean, level: number, seen: S
       const description = field.description() || '<no description>';
       return [...lines, wrap(description, descriptionWidth, `${pad}  `), ''];
     }
-    const under = contentOf(field);
-    const type = under.typeName ?? '';
+    const type = contentOf(field).typeName ?? '';
     // Only named types can be recursive. The objects in a CRD's schema have no name.
-    if (type && seen.has(type)) return lines;
-    return [...lines, ...fieldLines(field, true, level + 1, new Set([...seen, type]))];
+    if (type && ancestorTypes.has(type)) return lines;
+    return [...lines, ...fieldLines(field, true, level + 1, new Set([...ancestorTypes, type]))];
   });
 }
 

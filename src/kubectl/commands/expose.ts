@@ -12,6 +12,8 @@ import { fieldManagerFlag } from '../resource/helper.ts';
 import { parseLabels } from '../resource/label-text.ts';
 import { createGenerated, overridden, overrideFlags } from './create.ts';
 
+const integerSyntax = /^[-+]?\d+$/;
+
 type Labels = { [key: string]: string };
 
 function selectorLabels(info: Info): Labels {
@@ -103,20 +105,24 @@ export const command: Command = {
       const given = flags.string('selector');
       const selector = given ? parseLabels(given) : selectorLabels(info);
       const target = flags.string('target-port');
-      const own = containerPorts(info);
-      const odd = flags
+      const declaredPorts = containerPorts(info);
+      const invalidPort = flags
         .string('port')
         .split(',')
-        .find((each) => each !== '' && !/^[-+]?\d+$/.test(each));
-      if (odd !== undefined) throw new CliError(`strconv.Atoi: parsing ${JSON.stringify(odd)}: invalid syntax`);
-      const listed = flags.string('port') ? flags.string('port').split(',').map(Number) : own.map((each) => each.port);
+        .find((each) => each !== '' && !integerSyntax.test(each));
+      if (invalidPort !== undefined)
+        throw new CliError(`strconv.Atoi: parsing ${JSON.stringify(invalidPort)}: invalid syntax`);
+      const portNumbers = flags.string('port')
+        ? flags.string('port').split(',').map(Number)
+        : declaredPorts.map((each) => each.port);
       const headless = flags.string('cluster-ip') === 'None';
-      if (listed.length === 0 && !headless) throw new CliError("couldn't find port via --port flag or introspection");
+      if (portNumbers.length === 0 && !headless)
+        throw new CliError("couldn't find port via --port flag or introspection");
       const protocol = flags.string('protocol');
-      const ports = listed.map((port, i) => ({
-        ...(listed.length > 1 ? { name: `port-${i + 1}` } : {}),
+      const ports = portNumbers.map((port, i) => ({
+        ...(portNumbers.length > 1 ? { name: `port-${i + 1}` } : {}),
         port,
-        protocol: protocol || own.find((each) => each.port === port)?.protocol || 'TCP',
+        protocol: protocol || declaredPorts.find((each) => each.port === port)?.protocol || 'TCP',
         targetPort: target ? numberOrName(target) : port,
       }));
       const labelText = flags.string('labels');
@@ -139,7 +145,8 @@ export const command: Command = {
         },
         status: { loadBalancer: {} },
       };
-      await createGenerated(context, overridden(service, flags), true, 'exposed');
+      const namespaced = true;
+      await createGenerated(context, overridden(service, flags), namespaced, 'exposed');
     }
     return 0;
   },

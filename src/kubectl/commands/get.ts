@@ -29,12 +29,17 @@ import { readText } from '../resource/files.ts';
 import { tableAccept, type WatchEvent } from '../rest/client.ts';
 import { collectionPathOf, nameOf, pathOf, type Resource } from '../rest/discovery.ts';
 
-const allowed = [
+const urlScheme = /^\w+:/;
+
+const allowedFormats = [
   'custom-columns',
   'custom-columns-file',
-  ...templateFormats.slice(0, 2),
+  'go-template',
+  'go-template-file',
   'json',
-  ...templateFormats.slice(2, 5),
+  'jsonpath',
+  'jsonpath-as-json',
+  'jsonpath-file',
   'kyaml',
   'name',
   'template',
@@ -47,10 +52,11 @@ async function asTable(context: CommandContext, target: Target, watching = false
   const { kube, flags } = context;
   const accept = flags.bool('server-print') ? tableAccept : 'application/json';
   const toTable = (response: Table | KubeObject | ListObject) => tableOf(response, kube.io.clock.now());
+  const needsObjects = flags.string('sort-by') !== '' || flags.changed('label-columns');
   const query = {
     labelSelector: flags.string('selector'),
     fieldSelector: target.name === undefined ? flags.string('field-selector') : undefined,
-    includeObject: flags.string('sort-by') || context.flags.changed('label-columns') ? 'Object' : undefined,
+    includeObject: needsObjects ? 'Object' : undefined,
   };
   if (target.name !== undefined && !watching) {
     const path = pathOf(target.resource, target.namespace, target.name, flags.string('subresource'));
@@ -103,14 +109,15 @@ function tableOf(response: Table | KubeObject | ListObject, now: number): Table 
   };
 }
 
+/** Such as "deployment.apps": an object's printed name, without the slash and the name itself. */
 const kindPrefix = (resource: Resource): string => nameOf(resource, '').slice(0, -1);
 
-function printerFor(context: CommandContext, resource: Resource, several: boolean): TablePrinter {
+function printerFor(context: CommandContext, resource: Resource, hasSeveralKinds: boolean): TablePrinter {
   const { flags } = context;
   return new TablePrinter({
     wide: outputOf(flags).format === 'wide',
     withNamespace: flags.bool('all-namespaces') && resource.namespaced,
-    kind: flags.bool('show-kind') || several ? kindPrefix(resource) : undefined,
+    kind: flags.bool('show-kind') || hasSeveralKinds ? kindPrefix(resource) : undefined,
     noHeaders: flags.bool('no-headers'),
     labelColumns: flags.list('label-columns'),
     showLabels: flags.bool('show-labels'),
@@ -131,12 +138,12 @@ async function printTables(context: CommandContext, targets: Target[], hasFileEr
       if (!(flags.bool('ignore-not-found') && isNotFound(error))) errors.push(await readError(kube, target, error));
     }
   }
-  const several = new Set(groups.map((group) => kindPrefix(group.resource))).size > 1;
-  const filled = groups.filter((group) => group.table.rows.length > 0);
+  const hasSeveralKinds = new Set(groups.map((group) => kindPrefix(group.resource))).size > 1;
+  const nonEmptyGroups = groups.filter((group) => group.table.rows.length > 0);
   if (flags.string('sort-by')) {
     // With several targets, upstream looks for the field in the Tables themselves.
-    if (targets.length > 1 && filled.length > 0) throw new CliError(noField(flags.string('sort-by')));
-    for (const { table } of filled)
+    if (targets.length > 1 && nonEmptyGroups.length > 0) throw new CliError(noField(flags.string('sort-by')));
+    for (const { table } of nonEmptyGroups)
       table.rows = sortByPath(
         table.rows,
         flags.string('sort-by'),
@@ -146,12 +153,12 @@ async function printTables(context: CommandContext, targets: Target[], hasFileEr
         },
       );
   }
-  filled.forEach(({ resource, table }, i) => {
-    kube.out(printerFor(context, resource, several).print(table));
-    if (i < filled.length - 1 && !flags.bool('no-headers')) kube.out('\n');
+  nonEmptyGroups.forEach(({ resource, table }, i) => {
+    kube.out(printerFor(context, resource, hasSeveralKinds).print(table));
+    if (i < nonEmptyGroups.length - 1 && !flags.bool('no-headers')) kube.out('\n');
   });
   const quiet = hasFileErrors || flags.bool('ignore-not-found');
-  if (filled.length === 0 && errors.length === 0 && !quiet) {
+  if (nonEmptyGroups.length === 0 && errors.length === 0 && !quiet) {
     const everywhere = flags.bool('all-namespaces') || !targets.some((target) => target.resource.namespaced);
     kube.err(everywhere ? 'No resources found\n' : `No resources found in ${kube.namespace} namespace.\n`);
   }
@@ -190,7 +197,7 @@ async function printObjects(context: CommandContext, targets: Target[]): Promise
     kube.out(columnsText(await columnsOf(context), objects.map(asJson), !flags.bool('no-headers')));
     return errors;
   }
-  const render = (await machineFormat(kube, flags, allowed))!;
+  const render = (await machineFormat(kube, flags, allowedFormats))!;
   if (format === 'name') kube.out(objects.map((object) => render(asJson(object))).join(''));
   else if (single) kube.out(render(asJson(objects[0])));
   else
@@ -200,13 +207,11 @@ async function printObjects(context: CommandContext, targets: Target[]): Promise
 
 async function columnsOf({ kube, flags }: CommandContext) {
   const { format, argument } = outputOf(flags);
-  return format === 'custom-columns'
-    ? parseColumns(argument)
-    : parseColumnsFile(
-        await readText(kube.io, argument).catch((error: unknown) => {
-          throw new CliError(`error reading template ${argument}, ${messageOf(error)}`);
-        }),
-      );
+  if (format === 'custom-columns') return parseColumns(argument);
+  const template = await readText(kube.io, argument).catch((error: unknown) => {
+    throw new CliError(`error reading template ${argument}, ${messageOf(error)}`);
+  });
+  return parseColumnsFile(template);
 }
 
 async function watchTargets(context: CommandContext, targets: Target[]): Promise<void> {
@@ -219,43 +224,41 @@ async function watchTargets(context: CommandContext, targets: Target[]): Promise
     );
   const target = targets[0]!;
   const { format } = outputOf(flags);
-  const human = format === '' || format === 'wide';
+  const isTable = format === '' || format === 'wide';
   const withEvents = flags.bool('output-watch-events');
   const path = collectionPathOf(target.resource, target.namespace);
   const fieldSelector = target.name === undefined ? flags.string('field-selector') : `metadata.name=${target.name}`;
   const query = { labelSelector: flags.string('selector'), fieldSelector };
-  const accept = human && flags.bool('server-print') ? tableAccept : 'application/json';
+  const accept = isTable && flags.bool('server-print') ? tableAccept : 'application/json';
   const toTable = (response: Table | KubeObject | ListObject) => tableOf(response, kube.io.clock.now());
   const printer = printerFor(context, target.resource, false);
   const columns = format.startsWith('custom-columns') ? await columnsOf(context) : undefined;
-  const render = human || columns ? undefined : (await machineFormat(kube, flags, allowed))!;
-  let printed = 0;
+  const render = isTable || columns ? undefined : (await machineFormat(kube, flags, allowedFormats))!;
+  let isFirst = true;
 
   const show = (object: Table | KubeObject, type: string) => {
-    if (human) {
-      kube.out(
-        printer.print(
-          toTable(object as Table),
-          withEvents ? { header: 'EVENT', cell: type.padEnd('MODIFIED'.length) } : undefined,
-        ),
-      );
+    if (isTable) {
+      const eventColumn = withEvents ? { header: 'EVENT', cell: type.padEnd('MODIFIED'.length) } : undefined;
+      kube.out(printer.print(toTable(object as Table), eventColumn));
       return;
     }
     const clean = withoutManagedFields(object as KubeObject, flags);
     const value: Json = withEvents ? { type, object: asJson(clean) } : asJson(clean);
-    if (columns) kube.out(columnsText(columns, [value], printed++ === 0 && !flags.bool('no-headers')));
+    if (columns) kube.out(columnsText(columns, [value], isFirst && !flags.bool('no-headers')));
     else {
-      if (format === 'yaml' && printed++ > 0) kube.out('---\n');
+      if (format === 'yaml' && !isFirst) kube.out('---\n');
       kube.out(render!(value));
       if (/^(jsonpath|go-template|template)/.test(format)) kube.out('\n');
     }
+    isFirst = false;
   };
 
+  // Throws if the named object does not exist.
   if (target.name !== undefined) await kube.client.json(pathOf(target.resource, target.namespace, target.name));
   const first = await kube.client.json<Table | ListObject>(path, { accept, query });
   let resourceVersion = first.metadata?.resourceVersion ?? '';
   if (!flags.bool('watch-only')) {
-    if (human) {
+    if (isTable) {
       const table = toTable(first as Table);
       if (table.rows.length > 0) show(table as Table, 'ADDED');
     } else
@@ -270,23 +273,23 @@ async function watchTargets(context: CommandContext, targets: Target[]): Promise
       accept,
       query: { ...query, resourceVersion, allowWatchBookmarks: true },
     });
-    let any = false;
+    let receivedEvent = false;
     for await (const event of events as AsyncGenerator<WatchEvent<Table | KubeObject>>) {
-      any = true;
+      receivedEvent = true;
       const object = event.object as Table & KubeObject;
       resourceVersion =
         object.metadata?.resourceVersion || object.rows?.[0]?.object?.metadata.resourceVersion || resourceVersion;
       if (event.type === 'BOOKMARK') continue;
       show(event.object, event.type);
     }
-    if (!any || kube.client.timeout > 0) break;
+    if (!receivedEvent || kube.client.timeout > 0) break;
   }
 }
 
 async function printRaw(context: CommandContext): Promise<number> {
   const path = context.flags.string('raw');
   if (context.flags.string('output')) throw new CliError('--raw and --output are mutually exclusive');
-  if (!path.startsWith('/') && !/^\w+:/.test(path))
+  if (!path.startsWith('/') && !urlScheme.test(path))
     throw new CliError(`--raw must be a valid URL path: parse ${JSON.stringify(path)}: invalid URI for request`);
   context.kube.out(await context.kube.client.text(path));
   return 0;
@@ -343,8 +346,8 @@ export const command: Command = {
       fieldSelector: flags.string('field-selector'),
       allNamespaces: flags.bool('all-namespaces'),
     });
-    const human = format === '' || format === 'wide';
-    if (!human && !format.startsWith('custom-columns')) await machineFormat(kube, flags, allowed);
+    const isTable = format === '' || format === 'wide';
+    if (!isTable && !format.startsWith('custom-columns')) await machineFormat(kube, flags, allowedFormats);
     if (flags.bool('watch') || flags.bool('watch-only')) {
       for (const name of ['sort-by', 'subresource'])
         if (flags.string(name))
@@ -353,9 +356,11 @@ export const command: Command = {
       return 0;
     }
     const hasFileErrors = filenames.length > 0 && errors.length > 0;
-    errors.push(...(human ? await printTables(context, targets, hasFileErrors) : await printObjects(context, targets)));
+    errors.push(
+      ...(isTable ? await printTables(context, targets, hasFileErrors) : await printObjects(context, targets)),
+    );
     // Upstream nests these in a second aggregate, so even a single one has no "error:" prefix.
-    if (human && hasFileErrors) throw new AggregateCliError(errors);
+    if (isTable && hasFileErrors) throw new AggregateCliError(errors);
     throwAll(errors);
     return 0;
   },

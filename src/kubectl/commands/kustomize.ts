@@ -1,4 +1,4 @@
-// kubectl kustomize: prints what a kustomization builds. `-k` of other commands takes the same.
+// kubectl kustomize: prints what a kustomization builds. The `-k` flag of other commands runs the same build.
 
 import { CliError } from '../../command/errors.ts';
 import { array, bool, text } from '../../command/flags.ts';
@@ -40,10 +40,11 @@ export const command: Command = {
       if (values.includes(flags.string(name))) return flags.string(name);
       throw new CliError(`illegal flag value --${name} ${flags.string(name)}; legal values: [${values.join(' ')}]`);
     };
+    const restrictor = choice('load-restrictor', 'LoadRestrictionsRootOnly', 'LoadRestrictionsNone');
+    const reorder = choice('reorder', 'legacy', 'none');
     const objects = await buildKustomization(kube.io, args[0] ?? '.', {
-      rootOnly:
-        choice('load-restrictor', 'LoadRestrictionsRootOnly', 'LoadRestrictionsNone') !== 'LoadRestrictionsNone',
-      order: choice('reorder', 'legacy', 'none') === 'none' ? 'fifo' : 'legacy',
+      rootOnly: restrictor !== 'LoadRestrictionsNone',
+      order: reorder === 'none' ? 'fifo' : 'legacy',
     });
     const printed = objects.map((object) => toYaml(asJson(object))).join('---\n');
     const { files } = kube.io;

@@ -19,7 +19,7 @@ import {
 } from '../resource/builder.ts';
 import { fieldManagerFlag, patchObject, patchTypes } from '../resource/helper.ts';
 
-type Which = 'label' | 'annotation';
+type PairKind = 'label' | 'annotation';
 
 const assignment = /^[^=]+=/;
 const removalOfPrefixedKey = /^[^=]+\/[^=]+-$/;
@@ -32,37 +32,37 @@ function isChange(arg: string): boolean {
 /** Splits "pods web a=b c-" into targets and changes. */
 function splitArguments(
   args: string[],
-  which: Which,
+  pairKind: PairKind,
 ): { targets: string[]; set: { [key: string]: string }; remove: string[] } {
   const first = args.findIndex((arg) => arg.includes('=') || arg.endsWith('-'));
   const targets = first < 0 ? args : args.slice(0, first);
   const set: { [key: string]: string } = {};
   const remove: string[] = [];
   for (const arg of first < 0 ? [] : args.slice(first)) {
-    if (!isChange(arg)) throw new CliError(`all resources must be specified before ${which} changes: ${arg}`);
+    if (!isChange(arg)) throw new CliError(`all resources must be specified before ${pairKind} changes: ${arg}`);
     const at = arg.indexOf('=');
     if (at > 0) set[arg.slice(0, at)] = arg.slice(at + 1);
     else remove.push(arg.slice(0, -1));
   }
   const both = remove.filter((key) => key in set);
-  if (both.length > 0) throw new CliError(`can not both modify and remove a ${which} in the same command`);
+  if (both.length > 0) throw new CliError(`can not both modify and remove a ${pairKind} in the same command`);
   return { targets, set, remove };
 }
 
 function checkLabels(set: { [key: string]: string }): void {
   for (const [key, value] of Object.entries(set)) {
-    const wrong = isValidLabelValue(value);
-    if (wrong.length > 0)
-      throw new CliError(`invalid label value: ${JSON.stringify(`${key}=${value}`)}: ${wrong.join(';')}`);
+    const problems = isValidLabelValue(value);
+    if (problems.length > 0)
+      throw new CliError(`invalid label value: ${JSON.stringify(`${key}=${value}`)}: ${problems.join(';')}`);
   }
 }
 
-function refuseOverwrites(which: Which, current: Record<string, string>, set: Record<string, string>): void {
+function refuseOverwrites(pairKind: PairKind, current: Record<string, string>, set: Record<string, string>): void {
   const conflicts = Object.keys(set)
     .filter((key) => key in current && current[key] !== set[key])
     .map((key) => `'${key}' already has a value (${current[key]})`);
   if (conflicts.length === 0) return;
-  if (which === 'annotation') {
+  if (pairKind === 'annotation') {
     throw new CliError(`--overwrite is false but found the following declared annotation(s): ${conflicts[0]}`);
   }
   throw new CliError(conflicts.map((conflict) => `${conflict}, and --overwrite is false`).join('; '));
@@ -72,17 +72,17 @@ function listValues({ kube }: CommandContext, values: Record<string, string>): v
   for (const key of Object.keys(values).sort()) kube.out(`${key}=${values[key]}\n`);
 }
 
-async function run(context: CommandContext, which: Which): Promise<number> {
+async function run(context: CommandContext, pairKind: PairKind): Promise<number> {
   const { kube, flags, args } = context;
-  const field = which === 'label' ? 'labels' : 'annotations';
-  const { targets, set, remove } = splitArguments(args, which);
+  const field = pairKind === 'label' ? 'labels' : 'annotations';
+  const { targets, set, remove } = splitArguments(args, pairKind);
   const filenames = filenamesOf(flags);
   if (targets.length === 0 && filenames.length === 0)
     throw new CliError('one or more resources must be specified as <resource> <name> or <resource>/<name>');
   const listing = flags.bool('list');
   const hasChanges = Object.keys(set).length > 0 || remove.length > 0;
-  if (!hasChanges && !listing) throw new CliError(`at least one ${which} update is required`);
-  if (which === 'label') checkLabels(set);
+  if (!hasChanges && !listing) throw new CliError(`at least one ${pairKind} update is required`);
+  if (pairKind === 'label') checkLabels(set);
   if (flags.bool('all') && flags.string('selector'))
     throw new CliError('cannot set --all and --selector at the same time');
   const local = flags.bool('local');
@@ -113,9 +113,9 @@ async function run(context: CommandContext, which: Which): Promise<number> {
       const before = info.object;
       const after = clone(before);
       const values: { [key: string]: string } = { ...after.metadata[field] };
-      if (!flags.bool('overwrite')) refuseOverwrites(which, values, set);
+      if (!flags.bool('overwrite')) refuseOverwrites(pairKind, values, set);
       for (const key of remove) {
-        if (which === 'label' && !(key in values)) kube.out(`${which} ${JSON.stringify(key)} not found.\n`);
+        if (pairKind === 'label' && !(key in values)) kube.out(`${pairKind} ${JSON.stringify(key)} not found.\n`);
         delete values[key];
       }
       const previous = JSON.stringify(before.metadata[field] ?? {});
@@ -124,7 +124,7 @@ async function run(context: CommandContext, which: Which): Promise<number> {
       const version = flags.string('resource-version');
       const patch = twoWayMergePatch(asJson(before) as never, asJson(after) as never);
       const unchanged = JSON.stringify(values) === previous;
-      const operation = operationOf(which, unchanged, set, remove, before);
+      const operation = operationOf(pairKind, unchanged, set, remove, before);
       let shown: KubeObject = after;
       if (dryRun !== 'client' && Object.keys(patch).length > 0) {
         if (version) (patch as { metadata: { resourceVersion?: string } }).metadata.resourceVersion = version;
@@ -143,26 +143,32 @@ async function run(context: CommandContext, which: Which): Promise<number> {
   return 0;
 }
 
-function operationOf(which: Which, unchanged: boolean, set: object, remove: string[], before: KubeObject): string {
-  if (which === 'annotation') return 'annotated';
+function operationOf(
+  pairKind: PairKind,
+  unchanged: boolean,
+  set: object,
+  remove: string[],
+  before: KubeObject,
+): string {
+  if (pairKind === 'annotation') return 'annotated';
   if (unchanged) return 'not labeled';
   const removed = remove.some((key) => key in (before.metadata.labels ?? {}));
   if (!removed) return 'labeled';
   return Object.keys(set).length === 0 ? 'unlabeled' : 'modified';
 }
 
-const shared = (which: Which) => [
+const sharedFlags = (pairKind: PairKind) => [
   ...fileFlags('update'),
   localFlag,
   ...printFlags,
   dryRunFlag,
-  fieldManagerFlag(`kubectl-${which === 'label' ? 'label' : 'annotate'}`),
+  fieldManagerFlag(`kubectl-${pairKind === 'label' ? 'label' : 'annotate'}`),
   selectorFlag,
   fieldSelectorFlag,
   allNamespacesFlag,
   bool('all', 'Select all objects of the type in the namespace.'),
-  bool('list', `Display the ${which}s.`),
-  bool('overwrite', `Allow ${which}s to be overwritten.`),
+  bool('list', `Display the ${pairKind}s.`),
+  bool('overwrite', `Allow ${pairKind}s to be overwritten.`),
   text('resource-version', 'Update only if the object has this resourceVersion.'),
 ];
 
@@ -171,7 +177,7 @@ export const label: Command = {
   use: 'label [--overwrite] (-f FILENAME | TYPE NAME) KEY_1=VAL_1 ... KEY_N=VAL_N [--resource-version=version]',
   short: 'Update the labels on a resource',
   arguments: 'resource',
-  flags: shared('label'),
+  flags: sharedFlags('label'),
   run: (context) => run(context, 'label'),
 };
 
@@ -180,6 +186,6 @@ export const annotate: Command = {
   use: 'annotate [--overwrite] (-f FILENAME | TYPE NAME) KEY_1=VAL_1 ... KEY_N=VAL_N [--resource-version=version]',
   short: 'Update the annotations on a resource',
   arguments: 'resource',
-  flags: shared('annotation'),
+  flags: sharedFlags('annotation'),
   run: (context) => run(context, 'annotation'),
 };

@@ -14,6 +14,11 @@ import { fetchInfos, listAll, selectorFlag } from '../resource/builder.ts';
 import { defaultContainer, podsOfWorkload } from '../resource/pods.ts';
 import { chunksOf } from '../rest/client.ts';
 
+const defaultTailWithSelector = 10;
+const allLines = -1;
+
+const interruptedExitCode = 130;
+
 const newline = 0x0a;
 const rfc3339Time = /^\d{4}-\d\d-\d\dT[\d:.]+(Z|[-+]\d\d:\d\d)$/;
 
@@ -75,7 +80,7 @@ async function streamsOf({ kube, flags, args, usage }: CommandContext): Promise<
 }
 
 function queryOf(flags: CommandContext['flags'], selecting: boolean) {
-  const defaultTail = selecting ? 10 : -1;
+  const defaultTail = selecting ? defaultTailWithSelector : allLines;
   const tail = flags.changed('tail') ? flags.int('tail') : defaultTail;
   const since = flags.duration('since');
   return {
@@ -160,7 +165,7 @@ export const command: Command = {
         `parsing time ${JSON.stringify(since)} as "2006-01-02T15:04:05Z07:00": cannot parse ${JSON.stringify(since)} as "2006"`,
       );
     }
-    if (flags.int('tail') < -1) throw new CliError('--tail must be greater than or equal to -1');
+    if (flags.int('tail') < allLines) throw new CliError('--tail must be greater than or equal to -1');
     const streams = await streamsOf(context);
     if (flags.bool('follow') && streams.length > flags.int('max-log-requests')) {
       throw new CliError(
@@ -169,7 +174,7 @@ export const command: Command = {
     }
     const prefixed = flags.bool('prefix') || (flags.bool('all-pods') && !flags.changed('prefix'));
     const query = queryOf(flags, selecting);
-    const work = async (stream: Stream) => {
+    const printStream = async (stream: Stream) => {
       try {
         await copy(kube, stream, query, prefixed ? `[pod/${stream.pod.metadata.name}/${stream.container}] ` : '');
       } catch (error) {
@@ -183,12 +188,12 @@ export const command: Command = {
     };
     if (query.follow) {
       const following = new AbortController();
-      const copying = Promise.all(streams.map(work)).finally(() => following.abort());
+      const copying = Promise.all(streams.map(printStream)).finally(() => following.abort());
       await Promise.all([copying, hint(following.signal)]);
     } else {
-      for (const stream of streams) await work(stream);
+      for (const stream of streams) await printStream(stream);
       await hint();
     }
-    return kube.signal?.aborted ? 130 : 0;
+    return kube.signal?.aborted ? interruptedExitCode : 0;
   },
 };

@@ -16,6 +16,8 @@ import { fetchInfos, fileFlags, filenamesOf, localFlag, subresourceFlag } from '
 import { readText } from '../resource/files.ts';
 import { fieldManagerFlag, patchObject, patchTypes } from '../resource/helper.ts';
 
+const jsonObjectStart = /^\s*\{/;
+
 export const command: Command = {
   use: 'patch (-f FILENAME | TYPE NAME) [-p PATCH|--patch-file FILE]',
   short: 'Update fields of a resource',
@@ -37,16 +39,17 @@ export const command: Command = {
     const type = { strategic: patchTypes.strategic, merge: patchTypes.merge, json: patchTypes.json }[typeName];
     if (!type)
       throw new CliError(`--type must be one of [json merge strategic], not ${JSON.stringify(flags.string('type'))}`);
-    const written = flags.string('patch-file')
+    const patchText = flags.string('patch-file')
       ? await readText(kube.io, flags.string('patch-file'))
       : flags.string('patch');
-    if (written === '') throw new CliError('must specify --patch or --patch-file containing the contents of the patch');
+    if (patchText === '')
+      throw new CliError('must specify --patch or --patch-file containing the contents of the patch');
     let body: unknown;
     try {
       // JSON is sent verbatim, so the server reports its errors.
-      body = /^\s*\{/.test(written) ? written : parseYamlValue(written, goYamlOptions);
+      body = jsonObjectStart.test(patchText) ? patchText : parseYamlValue(patchText, goYamlOptions);
     } catch (error) {
-      throw new CliError(`unable to parse ${JSON.stringify(written)}: ${messageOf(error)}`);
+      throw new CliError(`unable to parse ${JSON.stringify(patchText)}: ${messageOf(error)}`);
     }
     const local = flags.bool('local');
     const dryRun = local ? 'client' : dryRunOf(kube, flags);

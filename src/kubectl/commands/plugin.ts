@@ -6,6 +6,9 @@ import { basename, joinPath } from '../../files/path.ts';
 import type { Command } from '../cli/command.ts';
 import type { KubectlIo } from '../io.ts';
 
+/** Excludes kubectl-convert, because convert is built in. */
+const pluginFileName = /^kubectl-(?!convert$)[^/]*$/;
+
 /** Passed in by the registry, which imports this file. */
 type BuiltinCommand = (words: string[]) => Promise<string | undefined>;
 
@@ -17,8 +20,7 @@ async function findPlugins(io: KubectlIo): Promise<string[]> {
       io.stderr(
         `Unable to read directory "${directory}" from your PATH: open ${directory}: no such file or directory. Skipping...\n`,
       );
-    // convert is built in.
-    for (const name of names ?? []) if (/^kubectl-(?!convert$)[^/]*$/.test(name)) paths.push(joinPath(directory, name));
+    for (const name of names ?? []) if (pluginFileName.test(name)) paths.push(joinPath(directory, name));
   }
   return paths;
 }
@@ -30,11 +32,12 @@ async function warningsFor(path: string, plugins: string[], { files }: KubectlIo
   const words = name.split('-').slice(1);
   // Like upstream, this also reports the plugins of create, although they run.
   const builtin = (await builtinCommand(words)) ?? (await builtinCommand(words.slice(0, 1)));
-  return [
-    mode & 0o111 ? [] : `${path} identified as a kubectl plugin, but it is not executable`,
-    first === path ? [] : `${path} is overshadowed by a similarly named plugin: ${first}`,
-    builtin ? `${name} overwrites existing command: "kubectl ${builtin}"` : [],
-  ].flat();
+  const warnings: string[] = [];
+  const isExecutable = (mode & 0o111) !== 0;
+  if (!isExecutable) warnings.push(`${path} identified as a kubectl plugin, but it is not executable`);
+  if (first !== path) warnings.push(`${path} is overshadowed by a similarly named plugin: ${first}`);
+  if (builtin) warnings.push(`${name} overwrites existing command: "kubectl ${builtin}"`);
+  return warnings;
 }
 
 const list = (builtinCommand: BuiltinCommand): Command => ({

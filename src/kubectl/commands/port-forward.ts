@@ -2,6 +2,7 @@
 // terminal's curl.
 
 import type { Container, Pod } from '../../api/generated/types.ts';
+import { isPodTerminal } from '../../api/helpers/phase.ts';
 import { apiPath } from '../../api/paths.ts';
 import { CliError } from '../../command/errors.ts';
 import { duration, strings } from '../../command/flags.ts';
@@ -12,6 +13,11 @@ import { at } from '../object.ts';
 import { fetchInfos } from '../resource/builder.ts';
 import { podsOfWorkload } from '../resource/pods.ts';
 import { toStatusError } from '../rest/client.ts';
+
+const firstAutomaticPort = 40_000;
+
+/** Four dotted numbers, or anything with a colon, which is taken for IPv6. */
+const looksLikeIp = /^\d+(\.\d+){3}$|:/;
 
 interface ServicePort {
   name?: string;
@@ -27,7 +33,7 @@ function containerPort(pod: Pod, name: string): number {
 }
 
 const freePort = (ports: ReadonlyMap<number, unknown>): number => {
-  let port = 40_000;
+  let port = firstAutomaticPort;
   while (ports.has(port)) port++;
   return port;
 };
@@ -49,12 +55,12 @@ async function authorize(kube: Kube, { metadata: { namespace, name } }: Pod): Pr
   await response.body?.cancel();
 }
 
-/** A pod of the same name, as in a StatefulSet, is another pod. A failed request proves nothing. */
+/** Whether the pod has ended, or was deleted or replaced. Error responses other than 404 count as not gone. */
 async function isGone(kube: Kube, { metadata: { namespace, name, uid } }: Pod): Promise<boolean> {
   const response = await kube.client.send(apiPath`/api/v1/namespaces/${namespace}/pods/${name}`, { method: 'GET' });
   const current = (await response.json()) as Pod;
   if (!response.ok) return response.status === 404;
-  return current.metadata.uid !== uid || /^(?:Succeeded|Failed)$/.test(current.status?.phase ?? '');
+  return current.metadata.uid !== uid || isPodTerminal(current);
 }
 
 export const command: Command = {
@@ -86,7 +92,7 @@ export const command: Command = {
       );
     await authorize(kube, pod);
     const addresses = flags.list('address').flatMap((each) => (each === 'localhost' ? ['127.0.0.1', '::1'] : each));
-    const invalid = addresses.find((each) => !/^\d+(\.\d+){3}$|:/.test(each));
+    const invalid = addresses.find((each) => !looksLikeIp.test(each));
     if (invalid !== undefined) throw new CliError(`${invalid} is not a valid IP`);
     const { ports } = kube.io;
     const opened: number[] = [];
@@ -106,42 +112,42 @@ export const command: Command = {
         if (!found) throw new CliError(`Service ${info.name} does not have a service port ${remote}`);
         port = found.targetPort ?? found.port;
       }
-      const number = typeof port === 'number' ? port : containerPort(pod, port);
+      const podPort = typeof port === 'number' ? port : containerPort(pod, port);
       if (ports) {
-        const wanted = Number(local) || freePort(ports);
-        if (ports.has(wanted))
+        const localPort = Number(local) || freePort(ports);
+        if (ports.has(localPort))
           throw new CliError(
-            `unable to listen on any of the requested ports: [{${wanted} ${number}}]: address already in use`,
+            `unable to listen on any of the requested ports: [{${localPort} ${podPort}}]: address already in use`,
           );
-        ports.set(wanted, {
+        ports.set(localPort, {
           kind: 'pod',
           namespace: pod.metadata.namespace ?? '',
           pod: pod.metadata.name,
-          port: number,
+          port: podPort,
           addresses,
           accept,
         });
-        opened.push(wanted);
+        opened.push(localPort);
         for (const each of addresses)
-          kube.out(`Forwarding from ${each.includes(':') ? `[${each}]` : each}:${wanted} -> ${number}\n`);
+          kube.out(`Forwarding from ${each.includes(':') ? `[${each}]` : each}:${localPort} -> ${podPort}\n`);
         // A background job must not take the focus from the terminal.
         const quietly = kube.io.tty === undefined;
-        const target = { namespace: pod.metadata.namespace ?? '', pod: pod.metadata.name, port: number };
+        const target = { namespace: pod.metadata.namespace ?? '', pod: pod.metadata.name, port: podPort };
         await kube.io.preview?.({ ...target, quietly });
-        if (quietly && kube.io.preview) kube.io.hint?.(`Open the Preview tab to browse port ${wanted}.`);
+        if (quietly && kube.io.preview) kube.io.hint?.(`Open the Preview tab to browse port ${localPort}.`);
         continue;
       }
       const where = await kube.io.preview?.({
         namespace: pod.metadata.namespace ?? '',
         pod: pod.metadata.name,
-        port: number,
+        port: podPort,
       });
       if (!kube.io.preview) {
         throw new CliError(
-          `cannot listen on localhost:${local}: a page has no ports of its own. Port ${number} of pod ${pod.metadata.name} can be opened in the browser preview`,
+          `cannot listen on localhost:${local}: a page has no ports of its own. Port ${podPort} of pod ${pod.metadata.name} can be opened in the browser preview`,
         );
       }
-      kube.out(`Forwarding from ${where ?? 'the browser preview'} -> ${number}\n`);
+      kube.out(`Forwarding from ${where ?? 'the browser preview'} -> ${podPort}\n`);
     }
     // In a terminal, keep the ports open until interrupted.
     if (ports) {

@@ -5,6 +5,10 @@ import { CliError } from '../../command/errors.ts';
 import { bool, duration, int, text } from '../../command/flags.ts';
 import type { Command } from '../cli/command.ts';
 
+const firstAutomaticPort = 40_000;
+
+const interruptedExitCode = 130;
+
 const noSocket = 'the port exists only in this page';
 const noFilter = 'this proxy forwards every request';
 const onlyApi = 'this proxy serves only the API, at /';
@@ -56,7 +60,10 @@ export const command: Command = {
       );
     const credentials = await kube.credentials();
     let port = flags.int('port');
-    if (port === 0) for (port = 40_000; ports.has(port); port++);
+    if (port === 0) {
+      port = firstAutomaticPort;
+      while (ports.has(port)) port++;
+    }
     if (ports.has(port)) throw new CliError(`listen tcp 127.0.0.1:${port}: bind: address already in use`);
     ports.set(port, { kind: 'api', credentials });
     kube.out(`Starting to serve on 127.0.0.1:${port}\n`);
@@ -68,6 +75,6 @@ export const command: Command = {
       signal?.addEventListener('abort', () => resolve(), { once: true });
     });
     ports.delete(port);
-    return 130;
+    return interruptedExitCode;
   },
 };

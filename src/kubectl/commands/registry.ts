@@ -206,7 +206,8 @@ export const entryOf = (name: string) => registry.find((each) => each.name === n
 /** The built-in command that `words` begin with. Only `create` accepts plugins as subcommands. */
 export async function builtinCommand([name = '', subcommand]: string[]): Promise<string | undefined> {
   const entry = entryOf(name);
-  if (entry?.name !== 'create' || !subcommand) return /^(help|options)$/.test(name) ? name : entry?.name;
+  if (name === 'help' || name === 'options') return name;
+  if (entry?.name !== 'create' || !subcommand) return entry?.name;
   const { commands = [] } = await loadModule(entry.load);
   const exists = commands.some(({ use, aliases = [] }) => [use.split(' ')[0], ...aliases].includes(subcommand));
   return exists ? `create ${subcommand}` : undefined;

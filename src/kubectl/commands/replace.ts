@@ -24,7 +24,7 @@ import {
 import { watchObject } from '../resource/watching.ts';
 import { pathOf } from '../rest/discovery.ts';
 
-const defaultDeletionTimeout = 300_000;
+const defaultDeletionTimeoutMs = 300_000;
 
 /**
  * Custom resources and some other kinds reject an update without a resourceVersion, so the live one is filled in.
@@ -80,8 +80,8 @@ export const command: Command = {
       try {
         const name = object.metadata.name ?? '';
         if (name === '') throw new CliError('resource name may not be empty');
-        const keep = flags.bool('save-config') || object.metadata.annotations?.[lastApplied] !== undefined;
-        const body = keep ? modifiedConfiguration(object).object : object;
+        const savesConfig = flags.bool('save-config') || object.metadata.annotations?.[lastApplied] !== undefined;
+        const body = savesConfig ? modifiedConfiguration(object).object : object;
         const options = {
           dryRun,
           fieldManager: flags.string('field-manager'),
@@ -95,7 +95,7 @@ export const command: Command = {
             const location = resource.namespaced ? ` from ${namespace} namespace` : '';
             kube.out(`${resource.kind.toLowerCase()}${group} ${JSON.stringify(name)} deleted${location}\n`);
 
-            const timer = timeoutSignal(kube.io.clock, flags.duration('timeout') || defaultDeletionTimeout);
+            const timer = timeoutSignal(kube.io.clock, flags.duration('timeout') || defaultDeletionTimeoutMs);
             const signal = kube.signal ? AbortSignal.any([kube.signal, timer.signal]) : timer.signal;
             for await (const event of watchObject(kube, { resource, namespace, name }, signal))
               if (!event.object) break;

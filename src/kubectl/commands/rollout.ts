@@ -20,6 +20,8 @@ import {
 import { statusOf } from '../resource/rollout-status.ts';
 import { deadline, watchObject } from '../resource/watching.ts';
 
+const interruptedExitCode = 130;
+
 const shared: FlagSpec[] = [...fileFlags('roll out'), selectorFlag];
 
 async function targetsOf({ kube, flags, args }: CommandContext): Promise<Info[]> {
@@ -36,8 +38,8 @@ async function targetsOf({ kube, flags, args }: CommandContext): Promise<Info[]>
   return infos;
 }
 
-/** Patches every target with what `patch` gives. */
-async function patching(
+/** Sends each target the strategic merge patch that `patch` returns for it. */
+async function patchTargets(
   context: CommandContext,
   operation: string,
   patch: (info: Info) => { [key: string]: unknown },
@@ -66,7 +68,7 @@ const pauseLike = (verb: 'pause' | 'resume', short: string): Command => ({
   arguments: 'workload',
   flags: [...shared, ...printFlags, fieldManagerFlag('kubectl-rollout')],
   run: (context) =>
-    patching(context, verb === 'pause' ? 'paused' : 'resumed', (info) => {
+    patchTargets(context, verb === 'pause' ? 'paused' : 'resumed', (info) => {
       if (info.object.kind !== 'Deployment')
         throw new CliError(`${label(info)} ${verb === 'pause' ? 'pausing' : 'resuming'} is not supported`);
       const paused = at(info.object, 'spec', 'paused') === true;
@@ -82,7 +84,7 @@ const restart: Command = {
   arguments: 'workload',
   flags: [...shared, ...printFlags, fieldManagerFlag('kubectl-rollout')],
   run: (context) =>
-    patching(context, 'restarted', (info) => {
+    patchTargets(context, 'restarted', (info) => {
       if (!['Deployment', 'DaemonSet', 'StatefulSet'].includes(info.object.kind))
         throw new CliError(`${label(info)} restarting is not supported`);
       if (at(info.object, 'spec', 'paused') === true)
@@ -124,7 +126,7 @@ const status: Command = {
         timer.cancel();
       }
       if (!done && flags.bool('watch')) {
-        if (kube.signal?.aborted) return 130;
+        if (kube.signal?.aborted) return interruptedExitCode;
         throw new CliError('timed out waiting for the condition');
       }
     }
@@ -181,7 +183,8 @@ const undo: Command = {
       if (!['Deployment', 'DaemonSet', 'StatefulSet'].includes(info.resource.kind))
         throw new CliError(`no rollbacker has been implemented for ${JSON.stringify(info.resource.kind)}`);
       const revisions = await revisionsOf(kube, info);
-      const target = wanted > 0 ? revisions.find((each) => each.number === wanted) : revisions.at(-2);
+      const previous = revisions.at(-2);
+      const target = wanted > 0 ? revisions.find((each) => each.number === wanted) : previous;
       if (!target) {
         if (wanted > 0) throw new CliError(`unable to find specified revision ${wanted} in history`);
         if (info.resource.kind !== 'Deployment') throw new CliError('no last revision to roll back to');
@@ -200,8 +203,8 @@ const undo: Command = {
         );
       const template = templateOf(target.object);
       if (JSON.stringify(template) === JSON.stringify(templateOf(info.object))) {
-        const kind = { kind: info.object.kind, apiVersion: info.object.apiVersion, metadata: info.object.metadata };
-        print(kind, `skipped rollback (current template already matches revision ${target.number})`);
+        const identity = { kind: info.object.kind, apiVersion: info.object.apiVersion, metadata: info.object.metadata };
+        print(identity, `skipped rollback (current template already matches revision ${target.number})`);
         continue;
       }
 

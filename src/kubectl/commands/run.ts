@@ -19,6 +19,10 @@ import { parseLabels } from '../resource/label-text.ts';
 import { deadline, watchObject } from '../resource/watching.ts';
 import { createGenerated, overridden, overrideFlags, submitGenerated } from './create.ts';
 
+const exitCodeTimeoutMs = 60_000;
+
+const integerSyntax = /^[-+]?\d+$/;
+
 function podOf({ flags, args }: CommandContext): KubeObject {
   const name = args[0]!;
   const words = args.slice(1);
@@ -29,7 +33,7 @@ function podOf({ flags, args }: CommandContext): KubeObject {
   });
   const stdin = flags.bool('stdin');
   const port = flags.string('port');
-  if (port && !/^[-+]?\d+$/.test(port))
+  if (port && !integerSyntax.test(port))
     throw new CliError(`strconv.Atoi: parsing ${JSON.stringify(port)}: invalid syntax`);
   const pull = flags.string('image-pull-policy');
   const annotations = Object.fromEntries(
@@ -39,13 +43,14 @@ function podOf({ flags, args }: CommandContext): KubeObject {
       return [each.slice(0, at), each.slice(at + 1)];
     }),
   );
+  const wordsField = flags.bool('command') ? 'command' : 'args';
   const container = {
     name,
     image: flags.string('image'),
     resources: {},
     ...(env.length > 0 ? { env } : {}),
     ...(port ? { ports: [{ containerPort: Number(port) }] } : {}),
-    ...(words.length > 0 ? (flags.bool('command') ? { command: words } : { args: words }) : {}),
+    ...(words.length > 0 ? { [wordsField]: words } : {}),
     ...(pull ? { imagePullPolicy: pull } : {}),
     ...(stdin ? { stdin: true, stdinOnce: !flags.bool('leave-stdin-open') } : {}),
     ...(flags.bool('tty') ? { tty: true } : {}),
@@ -71,7 +76,9 @@ const isRunning = ({ status }: Pod): boolean =>
 /** Watches the pod until it is running or its container has terminated at least once. */
 async function waitForStart({ kube, flags }: CommandContext, name: string): Promise<Pod> {
   const resource = await kube.discovery.find('pods');
-  const timer = deadline(kube, Math.max(flags.duration('pod-running-timeout'), 1), () => [
+  // At least 1 ms, because `deadline` takes 0 to mean no timeout.
+  const timeoutMs = Math.max(flags.duration('pod-running-timeout'), 1);
+  const timer = deadline(kube, timeoutMs, () => [
     { apiVersion: 'v1', kind: 'Pod', metadata: { namespace: kube.namespace, name } },
   ]);
   try {
@@ -90,7 +97,7 @@ async function waitForStart({ kube, flags }: CommandContext, name: string): Prom
 
 async function exitCode({ kube }: CommandContext, name: string): Promise<number> {
   const resource = await kube.discovery.find('pods');
-  const timer = timeoutSignal(kube.io.clock, 60_000);
+  const timer = timeoutSignal(kube.io.clock, exitCodeTimeoutMs);
   try {
     for await (const { object } of watchObject(kube, { resource, namespace: kube.namespace, name }, timer.signal)) {
       const pod = object as unknown as Pod | undefined;
@@ -119,6 +126,26 @@ async function attachTo(context: CommandContext, pod: Pod): Promise<number> {
     return 0;
   }
   return await exitCode(context, name);
+}
+
+/** Deletes the pod, and its Service if any, for --rm. */
+async function deleteCreated({ kube, flags }: CommandContext, name: string): Promise<void> {
+  const deletion = {
+    method: 'DELETE',
+    body: deletionOf(flags),
+    // A signal that never aborts, so that the deletion is also sent after Ctrl-C.
+    signal: new AbortController().signal,
+  };
+  for (const kind of flags.bool('expose') ? ['pod', 'service'] : ['pod']) {
+    const what = `${kind} ${JSON.stringify(name)}`;
+    try {
+      await kube.client.json(apiPath`/api/v1/namespaces/${kube.namespace}/${`${kind}s`}/${name}`, deletion);
+      if (!flags.bool('quiet')) kube.out(`${what} deleted from ${kube.namespace} namespace\n`);
+    } catch (error) {
+      // The exit code stays the container's.
+      if (!isNotFound(error)) kube.err(`warning: ${what} was not deleted: ${messageOf(error)}\n`);
+    }
+  }
 }
 
 const noFiles = 'run generates its pod; use kubectl apply for manifests';
@@ -187,8 +214,9 @@ export const command: Command = {
     if (flags.bool('rm') && !attach) throw usage('--rm should only be used for attached containers');
     const pod = podOf(context);
     const name = pod.metadata.name ?? '';
+    const namespaced = true;
     // The pod is created first, so that a rejected one leaves no Service behind.
-    const printPod = await submitGenerated(context, pod, true);
+    const printPod = await submitGenerated(context, pod, namespaced);
     if (flags.bool('expose')) {
       const port = Number(flags.string('port'));
       const service = {
@@ -198,8 +226,8 @@ export const command: Command = {
         spec: { ports: [{ port, protocol: 'TCP', targetPort: port }], selector: pod.metadata.labels ?? {} },
         status: { loadBalancer: {} },
       };
-      await createGenerated(context, service, true);
-      // upstream ends one document and begins the next
+      await createGenerated(context, service, namespaced);
+      // Upstream prints two separators between the Service and the pod.
       if (outputOf(flags).format === 'yaml') kube.out('---\n---\n');
     }
     if (!attach) {
@@ -210,23 +238,7 @@ export const command: Command = {
     try {
       code = await attachTo(context, await waitForStart(context, name));
     } finally {
-      if (flags.bool('rm')) {
-        const deletion = {
-          method: 'DELETE',
-          body: deletionOf(flags),
-          signal: new AbortController().signal,
-        };
-        for (const kind of flags.bool('expose') ? ['pod', 'service'] : ['pod']) {
-          const what = `${kind} ${JSON.stringify(name)}`;
-          try {
-            await kube.client.json(apiPath`/api/v1/namespaces/${kube.namespace}/${`${kind}s`}/${name}`, deletion);
-            if (!flags.bool('quiet')) kube.out(`${what} deleted from ${kube.namespace} namespace\n`);
-          } catch (error) {
-            // The exit code stays the container's.
-            if (!isNotFound(error)) kube.err(`warning: ${what} was not deleted: ${messageOf(error)}\n`);
-          }
-        }
-      }
+      if (flags.bool('rm')) await deleteCreated(context, name);
     }
     if (code !== 0) throw new PlainError('', code);
     return 0;

@@ -17,7 +17,7 @@ import { pathOf } from '../rest/discovery.ts';
 async function untilScaled(kube: Kube, info: Info, milliseconds: number): Promise<void> {
   if (milliseconds === 0) return;
   const until = deadline(kube, Math.max(1, milliseconds));
-  const wanted = Number(at(await kube.client.json<KubeObject>(scaleOf(info)), 'spec', 'replicas') ?? 0);
+  const wanted = Number(at(await kube.client.json<KubeObject>(scalePathOf(info)), 'spec', 'replicas') ?? 0);
   try {
     for await (const { object } of watchObject(kube, info, until.signal))
       if (!object || Number(at(object, 'status', 'replicas') ?? 0) === wanted) return;
@@ -27,7 +27,7 @@ async function untilScaled(kube: Kube, info: Info, milliseconds: number): Promis
   if (until.expired()) throw new CliError(`timed out waiting for ${JSON.stringify(info.name)} to be synced`);
 }
 
-const scaleOf = ({ resource, namespace, name }: Info): string => pathOf(resource, namespace, name, 'scale');
+const scalePathOf = ({ resource, namespace, name }: Info): string => pathOf(resource, namespace, name, 'scale');
 
 export const command: Command = {
   use: 'scale [--resource-version=version] [--current-replicas=count] --replicas=COUNT (-f FILENAME | TYPE NAME)',
@@ -63,16 +63,17 @@ export const command: Command = {
     if (infos.length === 0) {
       throw new CliError(`no objects passed to scale ${errors.map(messageOf).join(', ')}`.trimEnd());
     }
+    // The first error ends the loop.
     for (const info of infos) {
-      // Stops at the first error.
       const { resource } = info;
       if (dryRun !== 'client') {
         const current = flags.int('current-replicas');
-        const scalePath = scaleOf(info);
+        const scalePath = scalePathOf(info);
         if (current >= 0 || flags.string('resource-version')) {
           const scale = await kube.client.json<KubeObject>(scalePath);
-          const now = Number(at(scale, 'spec', 'replicas') ?? 0);
-          if (current >= 0 && now !== current) throw new CliError(`Expected replicas to be ${current}, was ${now}`);
+          const actual = Number(at(scale, 'spec', 'replicas') ?? 0);
+          if (current >= 0 && actual !== current)
+            throw new CliError(`Expected replicas to be ${current}, was ${actual}`);
           const version = flags.string('resource-version');
           if (version && scale.metadata.resourceVersion !== version) {
             throw new CliError(`Expected resource version to be ${version}, was ${scale.metadata.resourceVersion}`);
@@ -93,7 +94,8 @@ export const command: Command = {
         );
         if (flags.changed('timeout') && dryRun === 'none') await untilScaled(kube, info, flags.duration('timeout'));
       }
-      if (['', 'apps'].includes(resource.group)) put(info.object, ['spec', 'replicas'], replicas);
+      const isBuiltInWorkload = ['', 'apps'].includes(resource.group);
+      if (isBuiltInWorkload) put(info.object, ['spec', 'replicas'], replicas);
       print(info.object, 'scaled');
     }
     throwAll(errors);

@@ -30,6 +30,10 @@ import { fieldManagerFlag, patchObject, patchTypes } from '../resource/helper.ts
 import { parseLabelSelector } from '../resource/label-text.ts';
 import { nameOf } from '../rest/discovery.ts';
 
+const envRemoval = /^[A-Za-z_]\w*-$/;
+
+const envAssignment = /^[\w.-]+=/;
+
 const shared: FlagSpec[] = [
   ...fileFlags('update'),
   localFlag,
@@ -94,6 +98,11 @@ async function update(
     requireName: true,
     local,
   });
+  const rethrowWithSubject = (error: unknown): never => {
+    const subcommand = context.path.split(' ').at(-1)!;
+    const what = patchSubjects[subcommand];
+    throw what && error instanceof StatusError ? new CliError(`failed to patch ${what} ${error.message}`) : error;
+  };
   for (const info of infos) {
     try {
       const after = clone(info.object);
@@ -104,18 +113,12 @@ async function update(
         ? twoWayStrategicPatch(before, asJson(after) as never, schema)
         : twoWayMergePatch(before, asJson(after) as never);
       if (Object.keys(patch).length === 0) continue;
+      const patchType = schema ? patchTypes.strategic : patchTypes.merge;
+      const options = { dryRun, fieldManager: flags.string('field-manager') };
       const shown =
         dryRun === 'client'
           ? after
-          : await patchObject(kube, info, schema ? patchTypes.strategic : patchTypes.merge, patch, {
-              dryRun,
-              fieldManager: flags.string('field-manager'),
-            }).catch((error: unknown) => {
-              const what = patchSubjects[context.path.split(' ').at(-1)!];
-              throw what && error instanceof StatusError
-                ? new CliError(`failed to patch ${what} ${error.message}`)
-                : error;
-            });
+          : await patchObject(kube, info, patchType, patch, options).catch(rethrowWithSubject);
       print(shown, operation);
     } catch (error) {
       errors.push(error);
@@ -125,7 +128,11 @@ async function update(
   return 0;
 }
 
-const isPair = (arg: string) => /^[^/=]*[^/=-][^=]*=/.test(arg) || /^\*?[\w.-]*=/.test(arg);
+/** KEY=, where KEY begins with something other than "/", not counting any leading dashes. */
+const generalAssignment = /^[^/=]*[^/=-][^=]*=/;
+/** NAME= or *=, where NAME may also be empty or consist of dashes. */
+const containerAssignment = /^\*?[\w.-]*=/;
+const isPair = (arg: string) => generalAssignment.test(arg) || containerAssignment.test(arg);
 
 const image: Command = {
   use: 'image (-f FILENAME | TYPE NAME) CONTAINER_NAME_1=CONTAINER_IMAGE_1 ... CONTAINER_NAME_N=CONTAINER_IMAGE_N',
@@ -165,7 +172,7 @@ const image: Command = {
   },
 };
 
-function chosen(spec: ReturnType<typeof podSpec>, pattern: string): Container[] {
+function matchingContainers(spec: ReturnType<typeof podSpec>, pattern: string): Container[] {
   return [...spec.containers, ...(spec.initContainers ?? [])].filter((each) => matchesGlob(pattern, each.name));
 }
 
@@ -189,15 +196,15 @@ const env: Command = {
   ],
   async run(context) {
     const { kube, flags, args } = context;
-    const first = args.findIndex((arg) => arg === '-' || /^[\w.-]+=/.test(arg) || /^[A-Za-z_]\w*-$/.test(arg));
+    const first = args.findIndex((arg) => arg === '-' || envAssignment.test(arg) || envRemoval.test(arg));
     const targets = first < 0 ? args : args.slice(0, first);
-    const typed = first < 0 ? [] : args.slice(first);
+    const changeArgs = first < 0 ? [] : args.slice(first);
     const isChange = (each: string) => each.includes('=') || each.endsWith('-');
-    if (!typed.every(isChange))
+    if (!changeArgs.every(isChange))
       throw new CliError(`all resources must be specified before environment changes: ${args.join(' ')}`);
     const unknown = flags.list('env').find((each) => !isChange(each));
     if (unknown !== undefined) throw new CliError(`unknown environment variable: ${unknown}`);
-    const given = [...typed, ...flags.list('env')];
+    const given = [...changeArgs, ...flags.list('env')];
     const lines = given.includes('-') ? (await readText(kube.io, '-')).split(/\r?\n/) : [];
     const piped = lines.map((line) => line.replace(/#.*/, '')).filter((line) => line.includes('='));
     const changes = given.flatMap((each) => (each === '-' ? piped : each));
@@ -230,7 +237,7 @@ const env: Command = {
     }
     return await update(context, targets, 'env updated', async (object, info) => {
       const spec = podSpec(object);
-      const containers = chosen(spec, flags.string('containers'));
+      const containers = matchingContainers(spec, flags.string('containers'));
       if (containers.length === 0) {
         kube.err(
           `warning: ${object.kind}/${info.name} does not have any containers matching ${JSON.stringify(flags.string('containers'))}\n`,
@@ -252,7 +259,8 @@ const env: Command = {
         if (flags.bool('list')) {
           kube.out(`# ${info.resource.kind} ${info.name}, container ${container.name}\n`);
           for (const each of list) {
-            const value = each.valueFrom && flags.bool('resolve') ? await resolved(kube, info, each) : each.value;
+            const value =
+              each.valueFrom && flags.bool('resolve') ? await resolveReference(kube, info, each) : each.value;
             kube.out(
               each.valueFrom && value === undefined
                 ? `# ${each.name} from ${describeSource(each)}\n`
@@ -266,7 +274,11 @@ const env: Command = {
 };
 
 /** The value behind a reference to a ConfigMap, a Secret or a field of the object. */
-async function resolved(kube: Kube, { namespace, object }: Info, { valueFrom }: EnvVar): Promise<string | undefined> {
+async function resolveReference(
+  kube: Kube,
+  { namespace, object }: Info,
+  { valueFrom }: EnvVar,
+): Promise<string | undefined> {
   const read = async (kind: string, { name = '', key }: { name?: string; key: string }) =>
     at(await kube.client.json(apiPath`/api/v1/namespaces/${namespace || kube.namespace}/${kind}/${name}`), 'data', key);
   if (valueFrom?.configMapKeyRef) return String((await read('configmaps', valueFrom.configMapKeyRef)) ?? '');
@@ -305,7 +317,7 @@ const resources: Command = {
       throw new CliError('you must specify an update to requests or limits (in the form of --requests/--limits)');
     const amounts = { limits: amountsOf(flags.string('limits')), requests: amountsOf(flags.string('requests')) };
     return await update(context, args, 'resource requirements updated', (object) => {
-      const containers = chosen(podSpec(object), flags.string('containers'));
+      const containers = matchingContainers(podSpec(object), flags.string('containers'));
       if (containers.length === 0) throw new CliError(`unable to find container named ${flags.string('containers')}`);
       for (const container of containers) {
         const requirements = { ...container.resources };
@@ -332,9 +344,9 @@ const selector: Command = {
   records: true,
   async run(context) {
     const expressions = context.args.at(-1) ?? '';
-    const targets = filenamesOf(context.flags).length > 0 ? 0 : 1;
+    const minTargetArgs = filenamesOf(context.flags).length > 0 ? 0 : 1;
     if (context.args.length === 0) throw new CliError('one selector is required');
-    if (context.args.length <= targets) throw new CliError('a selector must be specified');
+    if (context.args.length <= minTargetArgs) throw new CliError('a selector must be specified');
     const { matchLabels = {}, matchExpressions = [] } = parseLabelSelector(expressions);
     const version = context.flags.string('resource-version');
     return await update(context, context.args.slice(0, -1), 'selector updated', (object) => {
@@ -394,16 +406,13 @@ const subject: Command = {
     if (added.length === 0) throw new CliError('you must specify at least one value of user, group or serviceaccount');
     return await update(context, context.args, 'subjects updated', (object) => {
       const subjects = (object['subjects'] ?? []) as { kind: string; name: string; namespace?: string }[];
-      const fresh = added.filter(
-        (each) =>
-          !subjects.some(
-            (old) =>
-              old.kind === each.kind &&
-              old.name === each.name &&
-              (old.namespace ?? '') === ('namespace' in each ? each.namespace : ''),
-          ),
-      );
-      object['subjects'] = [...subjects, ...fresh];
+      const isBound = (candidate: (typeof added)[number]) => {
+        const namespace = 'namespace' in candidate ? candidate.namespace : '';
+        return subjects.some(
+          (old) => old.kind === candidate.kind && old.name === candidate.name && (old.namespace ?? '') === namespace,
+        );
+      };
+      object['subjects'] = [...subjects, ...added.filter((each) => !isBound(each))];
     });
   },
 };

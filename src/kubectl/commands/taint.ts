@@ -12,10 +12,16 @@ import { dryRunFlag, dryRunOf, printFlags, resultPrinter } from '../print/printe
 import { fetchInfos, selectorFlag } from '../resource/builder.ts';
 import { fieldManagerFlag, fieldValidation, patchObject, patchTypes, validateFlag } from '../resource/helper.ts';
 
+const nodePrefix = /^nodes?\//;
+
+const taintPunctuation = /[=:]|-$/;
+
+const nodeTarget = /^(nodes?|no)(\/.*)?$/;
+
 const effects = ['NoSchedule', 'PreferNoSchedule', 'NoExecute'];
 const taintSyntax = /^(?<key>[^=:]+)(?:=(?<value>[^:]*))?(?::(?<effect>.*))?$/;
 
-const isTaintSpec = (arg: string) => /[=:]|-$/.test(arg) && !/^nodes?\//.test(arg);
+const isTaintSpec = (arg: string) => taintPunctuation.test(arg) && !nodePrefix.test(arg);
 
 function notFoundMessage({ key, effect }: Taint): string {
   const name = effect ? `${key}:${effect}` : key;
@@ -39,10 +45,10 @@ function parse(spec: string): { taint: Taint; remove: boolean } {
     const details = problems.length > 0 ? `, ${problems.join('; ')}` : '';
     throw new CliError(`invalid taint spec: ${spec}${details}`);
   }
-  const wrong = isQualifiedName(key);
-  if (wrong.length > 0) throw new CliError(`invalid taint spec: ${spec}, ${wrong.join('; ')}`);
-  const wrongValue = isValidLabelValue(value ?? '');
-  if (wrongValue.length > 0) throw new CliError(`invalid taint spec: ${spec}, ${wrongValue.join('; ')}`);
+  const keyProblems = isQualifiedName(key);
+  if (keyProblems.length > 0) throw new CliError(`invalid taint spec: ${spec}, ${keyProblems.join('; ')}`);
+  const valueProblems = isValidLabelValue(value ?? '');
+  if (valueProblems.length > 0) throw new CliError(`invalid taint spec: ${spec}, ${valueProblems.join('; ')}`);
   if (effect && !effects.includes(effect))
     throw new CliError(`invalid taint effect: ${effect}, unsupported taint effect`);
   return { taint: { key, ...(value ? { value } : {}), effect } as Taint, remove };
@@ -67,7 +73,7 @@ export const command: Command = {
     const specs = first < 0 ? [] : args.slice(first);
     if (targets.length === 0) throw new CliError('one or more resources must be specified as <resource> <name>');
     if (specs.length === 0) throw new CliError('at least one taint update is required');
-    if (!/^(nodes?|no)(\/.*)?$/.test(targets[0]!))
+    if (!nodeTarget.test(targets[0]!))
       throw new CliError(`invalid resource type ${targets[0]}, only node types are supported`);
     if (targets[0]!.includes('/'))
       kube.err(`Warning: real kubectl refuses ${targets[0]} here; write "${targets[0]!.replace('/', ' ')}"\n`);
@@ -78,12 +84,12 @@ export const command: Command = {
       throw usage(messageOf(error));
     }
     const add = changes.filter((each) => !each.remove).map((each) => each.taint);
-    const twice = add.find(
+    const duplicate = add.find(
       (taint, i) => add.findIndex((one) => one.key === taint.key && one.effect === taint.effect) < i,
     );
-    if (twice) {
+    if (duplicate) {
       throw usage(
-        `duplicated taints with the same key and effect: {${twice.key} ${twice.value ?? ''} ${twice.effect} <nil>}`,
+        `duplicated taints with the same key and effect: {${duplicate.key} ${duplicate.value ?? ''} ${duplicate.effect} <nil>}`,
       );
     }
     const remove = changes.filter((each) => each.remove).map((each) => each.taint);
@@ -99,19 +105,21 @@ export const command: Command = {
     for (const info of infos) {
       try {
         const before = (at(info.object, 'spec', 'taints') ?? []) as unknown as Taint[];
-        const same = (a: Taint, b: Taint) => a.key === b.key && (a.effect === b.effect || b.effect === '');
-        const taken = add.filter((taint) => before.some((each) => same(each, taint)));
-        if (taken.length > 0 && !flags.bool('overwrite')) {
-          const keys = taken.map((taint) => taint.key).join(', ');
+        // A given taint without an effect matches every effect of its key.
+        const matches = (existing: Taint, given: Taint) =>
+          existing.key === given.key && (existing.effect === given.effect || given.effect === '');
+        const conflicting = add.filter((taint) => before.some((each) => matches(each, taint)));
+        if (conflicting.length > 0 && !flags.bool('overwrite')) {
+          const keys = conflicting.map((taint) => taint.key).join(', ');
           throw new CliError(
             `node ${info.name} already has ${keys} taint(s) with same effect(s) and --overwrite is false`,
           );
         }
-        const missing = remove.filter((taint) => !before.some((each) => same(each, taint)));
+        const missing = remove.filter((taint) => !before.some((each) => matches(each, taint)));
         if (missing.length > 0) throw new CliError(missing.map(notFoundMessage).join(', '));
 
         const retained = before.filter(
-          (each) => !add.some((taint) => same(each, taint)) && !remove.some((taint) => same(each, taint)),
+          (each) => !add.some((taint) => matches(each, taint)) && !remove.some((taint) => matches(each, taint)),
         );
         const taints = [...add, ...retained];
         const operation = flags.bool('overwrite') ? 'modified' : operationOf(add, remove);

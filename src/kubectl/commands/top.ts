@@ -32,11 +32,11 @@ async function metrics<T>({ kube, flags }: CommandContext, path: string): Promis
   return await kube.client.json<T>(`/apis/metrics.k8s.io/v1beta1${path}`, { query });
 }
 
-const milli = (cpu: string) => quantityMilliValue(cpu);
-const mebi = (memory: string | Quantity) => Math.trunc(quantityValue(memory) / 1024 ** 2);
+const millicores = (cpu: string) => quantityMilliValue(cpu);
+const mebibytes = (memory: string | Quantity) => Math.trunc(quantityValue(memory) / 1024 ** 2);
 const usageCells = (cpu: string | Quantity, memory: string | Quantity) => [
   `${quantityMilliValue(cpu)}m`,
-  `${mebi(memory)}Mi`,
+  `${mebibytes(memory)}Mi`,
 ];
 
 /** Every cell ends with a tab, so that the last column is padded too. */
@@ -45,7 +45,7 @@ function formatTable(lines: string[]): string {
   return alignTabs(`${table}\n`, tableTabs);
 }
 
-function order(flags: CommandContext['flags']): string {
+function sortKeyOf(flags: CommandContext['flags']): string {
   const by = flags.string('sort-by');
   if (!['', 'cpu', 'memory'].includes(by)) throw new CliError('--sort-by accepts only cpu or memory');
   return by;
@@ -75,35 +75,35 @@ const node: Command = {
   ignoredFlags,
   async run(context) {
     const { kube, flags, args } = context;
-    const key = order(flags);
+    const key = sortKeyOf(flags);
     const found = args[0]
       ? [await metrics<NodeMetrics>(context, apiPath`/nodes/${args[0]}`)]
       : (await metrics<{ items: NodeMetrics[] }>(context, '/nodes')).items;
     if (found.length === 0) throw new CliError('metrics not available yet');
     const nodes = (await kube.client.json<{ items: Node[] }>('/api/v1/nodes')).items;
     found.sort((a, b) => {
-      if (key === 'cpu') return milli(b.usage.cpu) - milli(a.usage.cpu);
-      if (key === 'memory') return mebi(b.usage.memory) - mebi(a.usage.memory);
+      if (key === 'cpu') return millicores(b.usage.cpu) - millicores(a.usage.cpu);
+      if (key === 'memory') return mebibytes(b.usage.memory) - mebibytes(a.usage.memory);
       return a.metadata.name < b.metadata.name ? -1 : 1;
     });
 
     const lines = flags.bool('no-headers') ? [] : ['NAME\tCPU(cores)\tCPU(%)\tMEMORY(bytes)\tMEMORY(%)'];
     for (const { metadata, usage } of found) {
       const status = nodes.find((each) => each.metadata.name === metadata.name)?.status;
-      const whole = (flags.bool('show-capacity') ? status?.capacity : status?.allocatable) as
+      const available = (flags.bool('show-capacity') ? status?.capacity : status?.allocatable) as
         | { cpu?: string; memory?: string }
         | undefined;
       const share = (part: number, all: number) => (all > 0 ? `${Math.trunc((part / all) * 100)}%` : '<unknown>');
-      const cpu = share(milli(usage.cpu), milli(whole?.cpu ?? '0'));
-      const memory = share(quantityValue(usage.memory), quantityValue(whole?.memory ?? '0'));
-      lines.push(`${metadata.name}\t${milli(usage.cpu)}m\t${cpu}\t${mebi(usage.memory)}Mi\t${memory}`);
+      const cpu = share(millicores(usage.cpu), millicores(available?.cpu ?? '0'));
+      const memory = share(quantityValue(usage.memory), quantityValue(available?.memory ?? '0'));
+      lines.push(`${metadata.name}\t${millicores(usage.cpu)}m\t${cpu}\t${mebibytes(usage.memory)}Mi\t${memory}`);
     }
     kube.out(formatTable(lines));
     return 0;
   },
 };
 
-const metricsDelay = 120_000;
+const metricsDelayMs = 120_000;
 
 /** Throws if there are pods whose metrics are overdue or not available yet. */
 async function checkPods({ kube, flags }: CommandContext, path: string): Promise<void> {
@@ -111,7 +111,7 @@ async function checkPods({ kube, flags }: CommandContext, path: string): Promise
   const { items } = await kube.client.json<{ items: Pod[] }>(path, { query });
   for (const { metadata } of items) {
     const age = kube.io.clock.now() - Date.parse(metadata.creationTimestamp ?? '');
-    if (age > metricsDelay) {
+    if (age > metricsDelayMs) {
       const minutes = Math.floor(age / 60_000);
       const seconds = Math.floor(age / 1000) % 60;
       throw new CliError(
@@ -140,15 +140,15 @@ const pod: Command = {
   ignoredFlags,
   async run(context) {
     const { kube, flags, args } = context;
-    const key = order(flags);
-    const everywhere = flags.bool('all-namespaces');
-    const base = everywhere ? '/pods' : apiPath`/namespaces/${kube.namespace}/pods`;
+    const key = sortKeyOf(flags);
+    const allNamespaces = flags.bool('all-namespaces');
+    const base = allNamespaces ? '/pods' : apiPath`/namespaces/${kube.namespace}/pods`;
     const found = args[0]
       ? [await metrics<PodMetrics>(context, base + apiPath`/${args[0]}`)]
       : (await metrics<{ items: PodMetrics[] }>(context, base)).items;
     if (found.length === 0) {
       await checkPods(context, `/api/v1${base}`);
-      kube.err(everywhere ? 'No resources found\n' : `No resources found in ${kube.namespace} namespace.\n`);
+      kube.err(allNamespaces ? 'No resources found\n' : `No resources found in ${kube.namespace} namespace.\n`);
       return 0;
     }
     const total = (each: PodMetrics, name: 'cpu' | 'memory') =>
@@ -163,11 +163,11 @@ const pod: Command = {
 
     const byContainer = flags.bool('containers');
     const nameColumns = byContainer ? ['POD', 'NAME'] : ['NAME'];
-    if (everywhere) nameColumns.unshift('NAMESPACE');
+    if (allNamespaces) nameColumns.unshift('NAMESPACE');
     const rows: string[][] = [];
     if (!flags.bool('no-headers')) rows.push([...nameColumns, 'CPU(cores)', 'MEMORY(bytes)']);
     for (const each of found) {
-      const names = everywhere ? [each.metadata.namespace, each.metadata.name] : [each.metadata.name];
+      const names = allNamespaces ? [each.metadata.namespace, each.metadata.name] : [each.metadata.name];
       if (byContainer) {
         for (const { name, usage } of each.containers) {
           rows.push([...names, name, ...usageCells(usage.cpu, usage.memory)]);

@@ -22,6 +22,14 @@ import {
 } from '../resource/builder.ts';
 import { deadline, watchObject } from '../resource/watching.ts';
 
+const oneWeekMs = 7 * 24 * 3_600_000;
+/** jsonpath=EXPRESSION or jsonpath=EXPRESSION=VALUE. The expression may be quoted. */
+const jsonPathGoal = /^jsonpath=(?:'|")?(?<expression>\{.*\}|[^=]+?)(?:'|")?(?:=(?<value>.*))?$/s;
+const outerQuotes = /^['"]|['"]$/g;
+const quotedValue = /^(['"])(?<content>.*)\1$/s;
+
+const interruptedExitCode = 130;
+
 interface Goal {
   /** Wait for objects that do not exist yet. */
   creation?: boolean;
@@ -52,13 +60,14 @@ function parseGoal(spec: string): Goal {
     };
   }
   if (spec.startsWith('jsonpath=')) {
-    const match = /^jsonpath=(?:'|")?(\{.*\}|[^=]+?)(?:'|")?(?:=(.*))?$/s.exec(spec);
-    if (!match)
+    const parts = jsonPathGoal.exec(spec)?.groups;
+    if (!parts)
       throw new CliError(
         "jsonpath wait format must be --for=jsonpath='{.status.readyReplicas}'=3 or --for=jsonpath='{.status.readyReplicas}'",
       );
-    const path = relaxed(match[1]!.replace(/^['"]|['"]$/g, ''));
-    const wanted = match[2]?.replace(/^(['"])(.*)\1$/s, '$2');
+    const { expression = '', value } = parts;
+    const path = relaxed(expression.replace(outerQuotes, ''));
+    const wanted = value?.replace(quotedValue, '$<content>');
     return {
       deletion: false,
       met(object) {
@@ -101,8 +110,8 @@ export const command: Command = {
     if (spec.length === 0) throw new CliError('unrecognized condition: ""');
     const goals = spec.map(parseGoal);
     const print = await resultPrinter(kube, flags);
-    let limit = flags.duration('timeout');
-    if (limit < 0) limit = 168 * 3_600_000;
+    let timeoutMs = flags.duration('timeout');
+    if (timeoutMs < 0) timeoutMs = oneWeekMs;
     const options = {
       args,
       filenames: filenamesOf(flags),
@@ -115,7 +124,7 @@ export const command: Command = {
       fromFiles: flags.bool('local'),
       ignoreNotFound: goals.every((goal) => goal.deletion),
     };
-    if (goals.some((goal) => goal.creation)) await waitForCreation(kube, options, limit);
+    if (goals.some((goal) => goal.creation)) await waitForCreation(kube, options, timeoutMs);
     const { infos, errors } = await fetchInfos(kube, options);
     throwAll(errors);
     if (infos.length === 0) {
@@ -123,13 +132,14 @@ export const command: Command = {
       throw new CliError('no matching resources found');
     }
     const pending = new Set(infos.map(({ object }) => object));
-    const timer = deadline(kube, limit, goals.some((goal) => goal.deletion) ? undefined : () => [...pending]);
+    const awaitsDeletion = goals.some((goal) => goal.deletion);
+    const timer = deadline(kube, timeoutMs, awaitsDeletion ? undefined : () => [...pending]);
     const failed: unknown[] = [];
     try {
       for (const info of infos) {
         let last: KubeObject | undefined = info.object;
         let met = goals.every((goal) => goal.met(info.object));
-        if (!met && limit > 0) {
+        if (!met && timeoutMs > 0) {
           for await (const { object } of watchObject(kube, info, timer.signal)) {
             if (object) last = object;
             const replaced = object && object.metadata.uid !== info.object.metadata.uid;
@@ -144,17 +154,18 @@ export const command: Command = {
     } finally {
       timer.cancel();
     }
-    if (kube.signal?.aborted) return 130;
+    if (kube.signal?.aborted) return interruptedExitCode;
     throwAll(failed);
     return 0;
   },
 };
 
 /** Waits until every object that was named exists. */
-async function waitForCreation(kube: Kube, options: BuildOptions, limit: number): Promise<void> {
+async function waitForCreation(kube: Kube, options: BuildOptions, timeoutMs: number): Promise<void> {
   const { targets, errors } = await resolveTargets(kube, options);
   throwAll(errors);
-  const timer = deadline(kube, Math.max(limit, 1));
+  // At least 1 ms, because `deadline` takes 0 to mean no timeout.
+  const timer = deadline(kube, Math.max(timeoutMs, 1));
   try {
     for (const { resource, namespace, name } of targets) {
       if (name === undefined) continue;

@@ -7,31 +7,31 @@ import type { Flags } from '../../command/flags.ts';
 
 export const profileNames = ['legacy', 'general', 'baseline', 'netadmin', 'restricted', 'sysadmin'];
 
-const fixed = ['name', 'command', 'image', 'lifecycle', 'volumeDevices'];
+const unmodifiableFields = ['name', 'command', 'image', 'lifecycle', 'volumeDevices'];
 
 /** The container with the fields of a --custom file in it. */
 export function customized(container: Container, custom: Partial<Container>): Container {
-  if (fixed.some((field) => field in custom))
+  if (unmodifiableFields.some((field) => field in custom))
     throw new CliError('name, command, image, lifecycle and volume devices are not modifiable via custom profile');
   const pod = (each: object) => ({ spec: { containers: [each] } });
   const merged = applyStrategicMergePatch('Pod', pod(container), pod({ ...custom, name: container.name }));
   return (merged as unknown as Pod).spec.containers[0]!;
 }
 
-/** Where the container goes. */
+/** Where the debugging container runs: in the pod itself, in a copy of it, or in a new pod on a node. */
 export type Style = 'ephemeral' | 'copy' | 'node';
 
-const allow = (container: Container, ...add: string[]) => {
+const addCapabilities = (container: Container, ...add: string[]) => {
   const capabilities: Capabilities = { ...container.securityContext?.capabilities, add };
   container.securityContext = { ...container.securityContext, capabilities };
 };
 
-function mountNode({ spec }: Pod, container: Container): void {
+function mountNodeRoot({ spec }: Pod, container: Container): void {
   spec.volumes = [...(spec.volumes ?? []), { name: 'host-root', hostPath: { path: '/' } }];
   container.volumeMounts = [...(container.volumeMounts ?? []), { name: 'host-root', mountPath: '/host' }];
 }
 
-const joinNode = ({ spec }: Pod) => Object.assign(spec, { hostNetwork: true, hostPID: true, hostIPC: true });
+const shareNodeNamespaces = ({ spec }: Pod) => Object.assign(spec, { hostNetwork: true, hostPID: true, hostIPC: true });
 
 const restricted: SecurityContext = {
   allowPrivilegeEscalation: false,
@@ -62,19 +62,19 @@ export function applyProfile(profile: string, style: Style, pod: Pod, container:
     case 'legacy':
     case 'general':
       if (node) {
-        mountNode(pod, container);
-        joinNode(pod);
-      } else if (profile === 'general') allow(container, 'SYS_PTRACE');
+        mountNodeRoot(pod, container);
+        shareNodeNamespaces(pod);
+      } else if (profile === 'general') addCapabilities(container, 'SYS_PTRACE');
       break;
     case 'netadmin':
-      allow(container, 'NET_ADMIN', 'NET_RAW');
-      if (node) joinNode(pod);
+      addCapabilities(container, 'NET_ADMIN', 'NET_RAW');
+      if (node) shareNodeNamespaces(pod);
       break;
     case 'sysadmin':
       container.securityContext = { ...container.securityContext, privileged: true };
       if (node) {
-        mountNode(pod, container);
-        joinNode(pod);
+        mountNodeRoot(pod, container);
+        shareNodeNamespaces(pod);
       }
       break;
     case 'restricted':

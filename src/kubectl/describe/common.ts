@@ -7,7 +7,9 @@ import { compareStrings } from '../../lib/compare-strings.ts';
 import type { KubeObject, Metadata } from '../object.ts';
 import { capital, type DescribeContext, type DescribeWriter, since } from './writer.ts';
 
-const hidden = new Set(['kubectl.kubernetes.io/last-applied-configuration']);
+const pageSize = 500;
+
+const hiddenAnnotations = new Set(['kubectl.kubernetes.io/last-applied-configuration']);
 const maxAnnotationLength = 140;
 const maxLineLength = maxAnnotationLength - 2;
 
@@ -42,14 +44,14 @@ export function writeAnnotations(
   level = 0,
 ): void {
   const keys = Object.keys(annotations ?? {})
-    .filter((key) => !hidden.has(key))
+    .filter((key) => !hiddenAnnotations.has(key))
     .sort();
   w.write(level, 'Annotations:\t');
   if (keys.length === 0) w.write(0, '<none>\n');
   keys.forEach((key, i) => {
     if (i > 0) w.write(level, '\t');
     const value = annotations![key]!.replace(/\n$/, '');
-    if (value.length + key.length + 2 > maxAnnotationLength || value.includes('\n')) {
+    if (value.length + key.length + ': '.length > maxAnnotationLength || value.includes('\n')) {
       w.write(0, `${key}:\n`);
       for (const line of value.split('\n')) {
         const shown = line.length > maxLineLength ? `${line.slice(0, maxLineLength)}...` : line;
@@ -92,7 +94,7 @@ export async function writeEvents(
   const path = namespace ? apiPath`/api/v1/namespaces/${namespace}/events` : '/api/v1/events';
   let events: CoreV1Event[] = [];
   try {
-    const query = { fieldSelector: terms.join(','), limit: 500 };
+    const query = { fieldSelector: terms.join(','), limit: pageSize };
     const list = await kube.client.json<{ items: CoreV1Event[] }>(path, { query });
     events = list.items ?? [];
   } catch {

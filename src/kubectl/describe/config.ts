@@ -36,7 +36,7 @@ const accessModes: Record<string, string> = {
 const modesText = (modes: string[] | undefined): string =>
   [...new Set(modes ?? [])].map((mode) => accessModes[mode] ?? mode).join(',');
 
-const base64Length = (text: string): number => Math.floor((text.replace(/=+$/, '').length * 3) / 4);
+const decodedByteLength = (text: string): number => Math.floor((text.replace(/=+$/, '').length * 3) / 4);
 
 function pairsText(pairs: Record<string, string> | undefined): string {
   const entries = Object.entries(pairs ?? {}).sort();
@@ -59,7 +59,7 @@ async function listOrEmpty<T>(
   return list?.items ?? [];
 }
 
-function head(on: DescribeContext, object: KubeObject, namespaced: boolean): void {
+function writeMetadata(on: DescribeContext, object: KubeObject, { namespaced }: { namespaced: boolean }): void {
   writeHead(on.w, object.metadata, namespaced);
   writeLabels(on.w, 'Labels', object.metadata.labels);
   writeAnnotations(on.w, object.metadata.annotations);
@@ -68,12 +68,12 @@ function head(on: DescribeContext, object: KubeObject, namespaced: boolean): voi
 export async function describeConfigMap(on: DescribeContext, object: KubeObject): Promise<void> {
   const { w } = on;
   const map = object as unknown as ConfigMap;
-  head(on, object, true);
+  writeMetadata(on, object, { namespaced: true });
   w.write(0, '\nData\n====\n');
   for (const key of Object.keys(map.data ?? {}).sort()) w.write(0, `${key}:\n----\n${map.data![key]}\n\n`);
   w.write(0, '\nBinaryData\n====\n');
   for (const key of Object.keys(map.binaryData ?? {}).sort())
-    w.write(0, `${key}: ${base64Length(map.binaryData![key]!)} bytes\n`);
+    w.write(0, `${key}: ${decodedByteLength(map.binaryData![key]!)} bytes\n`);
   w.write(0, '\n');
   await writeEvents(on, object);
 }
@@ -81,7 +81,7 @@ export async function describeConfigMap(on: DescribeContext, object: KubeObject)
 export async function describeSecret(on: DescribeContext, object: KubeObject): Promise<void> {
   const { w } = on;
   const secret = object as unknown as Secret;
-  head(on, object, true);
+  writeMetadata(on, object, { namespaced: true });
   w.write(0, `\nType:\t${secret.type ?? ''}\n`);
   w.write(0, '\nData\n====\n');
   for (const key of Object.keys(secret.data ?? {}).sort()) {
@@ -89,7 +89,7 @@ export async function describeSecret(on: DescribeContext, object: KubeObject): P
     const shown =
       key === 'token' && secret.type === 'kubernetes.io/service-account-token'
         ? atob(value)
-        : `${base64Length(value)} bytes`;
+        : `${decodedByteLength(value)} bytes`;
     w.write(0, `${key}:\t${shown}\n`);
   }
 }
@@ -97,7 +97,7 @@ export async function describeSecret(on: DescribeContext, object: KubeObject): P
 export async function describeServiceAccount(on: DescribeContext, object: KubeObject): Promise<void> {
   const { w } = on;
   const account = object as unknown as ServiceAccount;
-  head(on, object, true);
+  writeMetadata(on, object, { namespaced: true });
   const secrets = await listOrEmpty<Secret>(on, object.metadata.namespace, 'secrets');
   const tokens = secrets.filter(
     (each) =>
@@ -203,7 +203,7 @@ export async function describePersistentVolume(on: DescribeContext, object: Kube
   const { w, now } = on;
   const volume = object as unknown as PersistentVolume;
   const { spec } = volume;
-  head(on, object, false);
+  writeMetadata(on, object, { namespaced: false });
   w.write(0, `Finalizers:\t[${(object.metadata.finalizers ?? []).join(' ')}]\n`);
   w.write(0, `StorageClass:\t${spec.storageClassName ?? ''}\n`);
   w.write(0, `Status:\t${storageStatus(volume, now)}\n`);

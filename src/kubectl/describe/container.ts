@@ -14,6 +14,9 @@ import type {
 import { compareQuantity } from '../../api/quantity.ts';
 import { capital, type DescribeWriter, longTime } from './writer.ts';
 
+/** Such as metadata.labels['app']. */
+const metadataMapEntry = /^metadata\.(?<map>\w+)\['(?<key>.*)'\]$/;
+
 export function writeContainers(
   w: DescribeWriter,
   label: string,
@@ -146,7 +149,7 @@ function writeProbes(w: DescribeWriter, container: Container): void {
 
 function fieldValue(pod: Pod | undefined, path: string): string {
   if (!pod) return '';
-  const { map, key = '' } = /^metadata\.(?<map>\w+)\['(?<key>.*)'\]$/.exec(path)?.groups ?? {};
+  const { map, key = '' } = metadataMapEntry.exec(path)?.groups ?? {};
   if (map === 'labels' || map === 'annotations') return pod.metadata[map]?.[key] ?? '';
   const values: Record<string, string | undefined> = {
     'metadata.name': pod.metadata.name,

@@ -15,6 +15,8 @@ import { labelsText } from '../print/table.ts';
 import { writeAnnotations, writeEvents, writeHead, writeLabels, writeLabelsAndAnnotations } from './common.ts';
 import type { DescribeContext } from './writer.ts';
 
+const maxShownEndpoints = 3;
+
 async function slicesOf(
   { kube }: Pick<DescribeContext, 'kube'>,
   namespace: string,
@@ -43,8 +45,9 @@ function endpointsText(slices: EndpointSlice[], portName: string): string {
       }
     }
   }
-  const shown = addresses.slice(0, 3).join(',');
-  return addresses.length > 3 ? `${shown} + ${addresses.length - 3} more...` : shown;
+  const shown = addresses.slice(0, maxShownEndpoints).join(',');
+  const omitted = addresses.length - maxShownEndpoints;
+  return omitted > 0 ? `${shown} + ${omitted} more...` : shown;
 }
 
 export async function describeService(on: DescribeContext, object: KubeObject): Promise<void> {
@@ -210,7 +213,8 @@ export async function describeIngress(on: DescribeContext, object: KubeObject): 
 export async function describeIngressClass(on: DescribeContext, object: KubeObject): Promise<void> {
   const { w } = on;
   const { controller, parameters } = (object as unknown as IngressClass).spec ?? {};
-  writeHead(w, object.metadata, false);
+  const namespaced = false;
+  writeHead(w, object.metadata, namespaced);
   writeLabelsAndAnnotations(w, object.metadata);
   w.write(0, `Controller:\t${controller ?? ''}\n`);
   if (parameters) {

@@ -8,6 +8,8 @@ import type { KubeObject } from '../object.ts';
 import { writeEvents, writeLabelsAndAnnotations, writeList } from './common.ts';
 import { type DescribeContext, longTime, since } from './writer.ts';
 
+const pageSize = 500;
+
 function writeAmounts(on: DescribeContext, title: string, amounts: { [name: string]: string } | undefined): void {
   if (!amounts) return;
   on.w.write(0, `${title}:\n`);
@@ -50,9 +52,9 @@ async function writePods(on: DescribeContext, node: Node, pods: Pod[]): Promise<
   w.write(1, '--------\t--------\t------\n');
   for (const name of ['cpu', 'memory', 'ephemeral-storage'])
     w.write(1, `${name}\t${show(name, requests)}\t${show(name, limits)}\n`);
-  const standard = /^(cpu|memory|ephemeral-storage|pods|storage)$/;
+  const standardResource = /^(cpu|memory|ephemeral-storage|pods|storage)$/;
   for (const name of Object.keys(allocatable).sort()) {
-    if (standard.test(name)) continue;
+    if (standardResource.test(name)) continue;
     w.write(1, `${name}\t${formatQuantity(requests.get(name) ?? zero)}\t${formatQuantity(limits.get(name) ?? zero)}\n`);
   }
 }
@@ -131,7 +133,8 @@ export async function describeNode(on: DescribeContext, object: KubeObject): Pro
   if (spec.podCIDRs?.length) w.write(0, `PodCIDRs:\t${spec.podCIDRs.join(',')}\n`);
   if (spec.providerID) w.write(0, `ProviderID:\t${spec.providerID}\n`);
   const fieldSelector = `spec.nodeName=${metadata.name},status.phase!=Succeeded,status.phase!=Failed`;
-  const pods = await kube.client.json<{ items: Pod[] }>('/api/v1/pods', { query: { fieldSelector, limit: 500 } });
+  const pods = await kube.client.json<{ items: Pod[] }>('/api/v1/pods', { query: { fieldSelector, limit: pageSize } });
   await writePods(on, node, pods.items ?? []);
-  await writeEvents(on, object, true);
+  const anyUid = true;
+  await writeEvents(on, object, anyUid);
 }

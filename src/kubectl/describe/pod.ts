@@ -54,17 +54,18 @@ export async function describePod(on: DescribeContext, object: KubeObject): Prom
     w.write(0, 'Resources:\n');
     writeResources(w, spec.resources, 1);
   }
+  const inTemplate = false;
   if (spec.initContainers?.length) {
-    writeContainers(w, 'Init Containers', spec.initContainers, status.initContainerStatuses ?? [], false, pod);
+    writeContainers(w, 'Init Containers', spec.initContainers, status.initContainerStatuses ?? [], inTemplate, pod);
   }
-  writeContainers(w, 'Containers', spec.containers, status.containerStatuses ?? [], false, pod);
+  writeContainers(w, 'Containers', spec.containers, status.containerStatuses ?? [], inTemplate, pod);
   if (spec.ephemeralContainers?.length) {
     writeContainers(
       w,
       'Ephemeral Containers',
       spec.ephemeralContainers,
       status.ephemeralContainerStatuses ?? [],
-      false,
+      inTemplate,
       pod,
     );
   }
@@ -79,7 +80,7 @@ export async function describePod(on: DescribeContext, object: KubeObject): Prom
     w.write(0, 'Conditions:\n  Type\tStatus\n');
     for (const condition of status.conditions) w.write(1, `${condition.type} \t${condition.status} \n`);
   }
-  writeVolumes(w, spec.volumes, false);
+  writeVolumes(w, spec.volumes, inTemplate);
   w.write(0, `QoS Class:\t${status.qosClass ?? qosOf(pod)}\n`);
   writeLabels(w, 'Node-Selectors', spec.nodeSelector);
   writeTolerations(w, 'Tolerations', spec.tolerations);
@@ -113,6 +114,7 @@ function tolerationText(toleration: Toleration): string {
 }
 
 function writeTolerations(w: DescribeWriter, title: string, tolerations: Toleration[] | undefined): void {
+  // The NUL separator makes this sort by key first, and then by operator.
   const keyOf = (each: Toleration) => `${each.key ?? ''}\u0000${each.operator ?? ''}`;
   const sorted = (tolerations ?? []).toSorted((a, b) => compareStrings(keyOf(a), keyOf(b)));
   writeList(w, title, sorted.map(tolerationText));
@@ -144,9 +146,10 @@ export function writePodTemplate(w: DescribeWriter, template: PodTemplateSpec | 
   }
   if (!spec) return;
   if (spec.serviceAccountName) w.write(0, `  Service Account:\t${spec.serviceAccountName}\n`);
-  if (spec.initContainers?.length) writeContainers(w, 'Init Containers', spec.initContainers, undefined, true);
-  writeContainers(w, 'Containers', spec.containers, undefined, true);
-  writeVolumes(w, spec.volumes, true);
+  const inTemplate = true;
+  if (spec.initContainers?.length) writeContainers(w, 'Init Containers', spec.initContainers, undefined, inTemplate);
+  writeContainers(w, 'Containers', spec.containers, undefined, inTemplate);
+  writeVolumes(w, spec.volumes, inTemplate);
   writeSpread(w, '  ', spec.topologySpreadConstraints);
   if (spec.priorityClassName) w.write(0, `  Priority Class Name:\t${spec.priorityClassName}\n`);
   writeLabels(w, '  Node-Selectors', spec.nodeSelector);

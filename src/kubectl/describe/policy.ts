@@ -17,32 +17,37 @@ type Current = NonNullable<NonNullable<V2HorizontalPodAutoscaler['status']>['cur
 function writeMetric(w: DescribeWriter, metric: Metric, current: Current | undefined): void {
   const resource = metric.resource;
   if (metric.type === 'Resource' && resource) {
-    const now = current?.resource?.current;
+    const observed = current?.resource?.current;
     if (resource.target.averageValue !== undefined) {
       w.write(
         1,
-        `resource ${resource.name} on pods:\t${now?.averageValue ?? '<unknown>'} / ${resource.target.averageValue}\n`,
+        `resource ${resource.name} on pods:\t${observed?.averageValue ?? '<unknown>'} / ${resource.target.averageValue}\n`,
       );
       return;
     }
     const used =
-      now?.averageUtilization === undefined ? '<unknown>' : `${now.averageUtilization}% (${now.averageValue ?? ''})`;
+      observed?.averageUtilization === undefined
+        ? '<unknown>'
+        : `${observed.averageUtilization}% (${observed.averageValue ?? ''})`;
     const wanted =
       resource.target.averageUtilization === undefined ? '<auto>' : `${resource.target.averageUtilization}%`;
     w.write(1, `resource ${resource.name} on pods  (as a percentage of request):\t${used} / ${wanted}\n`);
   } else if (metric.type === 'Pods' && metric.pods) {
-    const now = current?.pods?.current.averageValue ?? '<unknown>';
+    const observed = current?.pods?.current.averageValue ?? '<unknown>';
     w.write(
       1,
-      `${JSON.stringify(metric.pods.metric.name)} on pods:\t${now} / ${metric.pods.target.averageValue ?? ''}\n`,
+      `${JSON.stringify(metric.pods.metric.name)} on pods:\t${observed} / ${metric.pods.target.averageValue ?? ''}\n`,
     );
   } else if (metric.type === 'External' && metric.external) {
     const { target } = metric.external;
-    const now = current?.external?.current;
+    const observed = current?.external?.current;
     const name = JSON.stringify(metric.external.metric.name);
     if (target.averageValue !== undefined)
-      w.write(1, `${name} (target average value):\t${now?.averageValue ?? '<unknown>'} / ${target.averageValue}\n`);
-    else w.write(1, `${name} (target value):\t${now?.value ?? '<unknown>'} / ${target.value ?? ''}\n`);
+      w.write(
+        1,
+        `${name} (target average value):\t${observed?.averageValue ?? '<unknown>'} / ${target.averageValue}\n`,
+      );
+    else w.write(1, `${name} (target value):\t${observed?.value ?? '<unknown>'} / ${target.value ?? ''}\n`);
   } else w.write(1, `<unknown metric type ${JSON.stringify(metric.type)}>\n`);
 }
 
@@ -71,7 +76,7 @@ export async function describeAutoscaler(on: DescribeContext, object: KubeObject
   await writeEvents(on, object);
 }
 
-const selectorOr = (selector: Parameters<typeof formatLabelSelector>[0]): string =>
+const selectorOrNone = (selector: Parameters<typeof formatLabelSelector>[0]): string =>
   formatLabelSelector(selector) || '<none>';
 
 function writePeers(
@@ -90,10 +95,10 @@ function writePeers(
   for (const peer of peers) {
     w.write(2, `${word}:\n`);
     if (peer.podSelector && peer.namespaceSelector) {
-      w.write(3, `NamespaceSelector: ${selectorOr(peer.namespaceSelector)}\n`);
-      w.write(3, `PodSelector: ${selectorOr(peer.podSelector)}\n`);
-    } else if (peer.podSelector) w.write(3, `PodSelector: ${selectorOr(peer.podSelector)}\n`);
-    else if (peer.namespaceSelector) w.write(3, `NamespaceSelector: ${selectorOr(peer.namespaceSelector)}\n`);
+      w.write(3, `NamespaceSelector: ${selectorOrNone(peer.namespaceSelector)}\n`);
+      w.write(3, `PodSelector: ${selectorOrNone(peer.podSelector)}\n`);
+    } else if (peer.podSelector) w.write(3, `PodSelector: ${selectorOrNone(peer.podSelector)}\n`);
+    else if (peer.namespaceSelector) w.write(3, `NamespaceSelector: ${selectorOrNone(peer.namespaceSelector)}\n`);
     else if (peer.ipBlock) {
       w.write(3, 'IPBlock:\n');
       w.write(4, `CIDR: ${peer.ipBlock.cidr}\n`);
@@ -111,12 +116,15 @@ export async function describeNetworkPolicy({ w }: DescribeContext, object: Kube
   const types = spec?.policyTypes ?? [];
   w.write(0, 'Spec:\n');
   const selector = formatLabelSelector(spec?.podSelector);
-  const everything = !selector || selector === '<none>';
+  const selectsAllPods = !selector || selector === '<none>';
   w.write(
     1,
-    `PodSelector: ${everything ? '    <none> (Allowing the specific traffic to all pods in this namespace)' : `    ${selector}`}\n`,
+    `PodSelector: ${selectsAllPods ? '    <none> (Allowing the specific traffic to all pods in this namespace)' : `    ${selector}`}\n`,
   );
-  const part = (type: 'Ingress' | 'Egress', rules: { ports?: NetworkPolicyPort[]; peers: NetworkPolicyPeer[] }[]) => {
+  const writeDirection = (
+    type: 'Ingress' | 'Egress',
+    rules: { ports?: NetworkPolicyPort[]; peers: NetworkPolicyPeer[] }[],
+  ) => {
     if (!types.includes(type)) {
       w.write(1, `Not affecting ${type.toLowerCase()} traffic\n`);
       return;
@@ -128,11 +136,11 @@ export async function describeNetworkPolicy({ w }: DescribeContext, object: Kube
       if (i < rules.length - 1) w.write(2, '----------\n');
     }
   };
-  part(
+  writeDirection(
     'Ingress',
     (spec?.ingress ?? []).map((rule) => ({ ...(rule.ports ? { ports: rule.ports } : {}), peers: rule.from ?? [] })),
   );
-  part(
+  writeDirection(
     'Egress',
     (spec?.egress ?? []).map((rule) => ({ ...(rule.ports ? { ports: rule.ports } : {}), peers: rule.to ?? [] })),
   );

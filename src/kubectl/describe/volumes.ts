@@ -3,6 +3,8 @@
 import type { Volume } from '../../api/generated/types.ts';
 import type { DescribeWriter } from './writer.ts';
 
+const defaultTokenExpirationSeconds = 3600;
+
 type Line = [string, string | number | boolean | undefined];
 
 /** The description and displayed fields of a volume type. */
@@ -95,7 +97,10 @@ function writeProjected(w: DescribeWriter, volume: Volume): void {
       w.write(2, `ConfigMapName:\t${source.configMap.name ?? ''}\n`);
       w.write(2, `Optional:\t${source.configMap.optional ?? false}\n`);
     } else if (source.serviceAccountToken) {
-      w.write(2, `TokenExpirationSeconds:\t${source.serviceAccountToken.expirationSeconds ?? 3600}\n`);
+      w.write(
+        2,
+        `TokenExpirationSeconds:\t${source.serviceAccountToken.expirationSeconds ?? defaultTokenExpirationSeconds}\n`,
+      );
     }
   }
 }

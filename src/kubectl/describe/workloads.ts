@@ -137,8 +137,8 @@ export async function describeReplicaSet(on: DescribeContext, object: KubeObject
   const { w } = on;
   const set = object as unknown as ReplicaSet & ReplicationController;
   const { metadata, spec } = set;
-  const legacy = object.kind === 'ReplicationController';
-  const selector = legacy
+  const isReplicationController = object.kind === 'ReplicationController';
+  const selector = isReplicationController
     ? Object.entries(set.spec.selector ?? {})
         .map(([key, value]) => `${key}=${String(value)}`)
         .join(',')

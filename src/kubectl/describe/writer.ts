@@ -5,25 +5,25 @@ import { alignTabs, describeTabs } from '../../command/tabwriter.ts';
 import type { Kube } from '../kube.ts';
 
 export class DescribeWriter {
-  #done = '';
-  #open = '';
+  #aligned = '';
+  #currentBlock = '';
 
   /** Writes text at an indentation level, without adding a newline. */
   write(level: number, text: string): void {
-    this.#open += '  '.repeat(level) + text;
+    this.#currentBlock += '  '.repeat(level) + text;
   }
   /** Ends the block. Later text is aligned separately. */
   flush(): void {
-    this.#done += alignTabs(this.#open, describeTabs);
-    this.#open = '';
+    this.#aligned += alignTabs(this.#currentBlock, describeTabs);
+    this.#currentBlock = '';
   }
   /** The output so far, with the current block unaligned. */
   raw(): string {
-    return this.#done + this.#open;
+    return this.#aligned + this.#currentBlock;
   }
   text(): string {
     this.flush();
-    return this.#done;
+    return this.#aligned;
   }
 }
 
@@ -37,18 +37,18 @@ export interface DescribeContext {
 
 const days = ['Sun', 'Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat'];
 const months = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
-const two = (value: number) => String(value).padStart(2, '0');
+const twoDigits = (value: number) => String(value).padStart(2, '0');
 
-/** "Sat, 21 Nov 2026 09:30:00 +0000"; the zero time for nothing. */
+/** "Sat, 21 Nov 2026 09:30:00 +0000"; Go's zero time if `time` is unset. */
 export function longTime(time: string | undefined | null): string {
   if (!time) return 'Mon, 01 Jan 0001 00:00:00 +0000';
   const date = new Date(time);
-  const day = `${days[date.getUTCDay()]}, ${two(date.getUTCDate())} ${months[date.getUTCMonth()]} ${date.getUTCFullYear()}`;
-  return `${day} ${two(date.getUTCHours())}:${two(date.getUTCMinutes())}:${two(date.getUTCSeconds())} +0000`;
+  const day = `${days[date.getUTCDay()]}, ${twoDigits(date.getUTCDate())} ${months[date.getUTCMonth()]} ${date.getUTCFullYear()}`;
+  return `${day} ${twoDigits(date.getUTCHours())}:${twoDigits(date.getUTCMinutes())}:${twoDigits(date.getUTCSeconds())} +0000`;
 }
 
 export const since = (time: string | undefined | null, now: number): string =>
   translateTimestampSince(time ?? undefined, now);
 
-/** "True", "False": how Go prints a condition's value that is a bool. */
+/** Formats a boolean as "True" or "False". */
 export const capital = (value: boolean | undefined): string => (value ? 'True' : 'False');

@@ -15,6 +15,9 @@ import { toJson } from '../print/json.ts';
 import { parseDocuments } from '../resource/documents.ts';
 import { groupResource, type Resource } from '../rest/discovery.ts';
 
+/** Bounds the random number in the name of a saved copy. */
+const randomSuffixLimit = 1e9;
+
 export interface Subject {
   resource: Resource;
   name: string;
@@ -48,7 +51,7 @@ const withoutComments = (text: string): string =>
     .join('\n')
     .trim();
 
-const listed = (objects: KubeObject[]) =>
+const objectOrList = (objects: KubeObject[]) =>
   asJson(objects.length === 1 ? objects[0] : { apiVersion: 'v1', items: objects, kind: 'List', metadata: {} });
 
 function objectsOf(text: string, name: string): KubeObject[] {
@@ -64,12 +67,12 @@ const commented = (text: string): string => text.trimEnd().replaceAll('\n', '\n#
 function formatFailure(
   { resource, name }: Subject,
   error: unknown,
-): { reason: string; stderr: string; again: boolean } {
+): { reason: string; stderr: string; canReopen: boolean } {
   const what = `${groupResource(resource)} ${JSON.stringify(name)}`;
   if (isNotFound(error))
-    return { reason: '', stderr: `error: ${what} could not be found on the server\n`, again: false };
+    return { reason: '', stderr: `error: ${what} could not be found on the server\n`, canReopen: false };
   if (error instanceof StatusError && error.reason !== 'Invalid')
-    return { reason: '', stderr: `error: ${what} could not be patched: ${error.message}\n`, again: false };
+    return { reason: '', stderr: `error: ${what} could not be patched: ${error.message}\n`, canReopen: false };
   const causes = error instanceof StatusError ? (error.status.details?.causes ?? []) : [];
   const lines =
     causes.length > 0
@@ -78,7 +81,7 @@ function formatFailure(
   return {
     reason: `# ${what} was not valid:\n${lines.map((line) => `# * ${commented(line)}\n`).join('')}#\n`,
     stderr: `error: ${what} is invalid\n`,
-    again: true,
+    canReopen: true,
   };
 }
 
@@ -93,10 +96,10 @@ export async function runEditSession<S extends Subject>(
   const [only] = subjects;
   const what = subjects.length === 1 && only ? `${only.resource.kind.toLowerCase()}-${only.name}` : 'several';
   const name = `kubectl-edit-${what}.${json ? 'json' : 'yaml'}`;
-  const original = listed(subjects.map(({ object }) => object));
+  const original = objectOrList(subjects.map(({ object }) => object));
   const before = json ? toJson(original) : toYaml(original);
   const keepCopy = async (text: string): Promise<string> => {
-    const path = `/tmp/kubectl-edit-${Math.floor(systemRandom.next() * 1e9)}.${json ? 'json' : 'yaml'}`;
+    const path = `/tmp/kubectl-edit-${Math.floor(systemRandom.next() * randomSuffixLimit)}.${json ? 'json' : 'yaml'}`;
     await files.write?.(path, `${text}\n`);
     return path;
   };
@@ -132,7 +135,7 @@ export async function runEditSession<S extends Subject>(
       kube.err(stderr);
       continue;
     }
-    let lost = false;
+    let hasFatalError = false;
     for (const object of edited) {
       const subject = subjects.find(
         (each) =>
@@ -153,13 +156,13 @@ export async function runEditSession<S extends Subject>(
         await session.take(subject, object);
         subject.object = object;
       } catch (error) {
-        const { reason, stderr, again } = formatFailure(subject, error);
+        const { reason, stderr, canReopen } = formatFailure(subject, error);
         kube.err(stderr);
         reasons += reason;
-        lost ||= !again;
+        hasFatalError ||= !canReopen;
       }
     }
-    if (lost) {
+    if (hasFatalError) {
       kube.err(`You can run \`kubectl replace -f ${await keepCopy(text)}\` to try this update again.\n`);
       return 1;
     }

@@ -8,6 +8,11 @@ import type { KubectlIo } from '../io.ts';
 import type { KubeObject } from '../object.ts';
 import { userObjects } from './objects.ts';
 
+/** Removing this from an apiVersion leaves the API group. */
+const versionSuffix = /\/?[^/]*$/;
+
+const kubeletLabel = /^(beta\.)?kubernetes\.io\/(arch|os|hostname)$/;
+
 export interface Changes {
   apply: KubeObject[];
   /** Only their identifying fields. */
@@ -47,9 +52,7 @@ export async function stateOf(
 function userSettingsOf({ metadata, spec }: Node, zone: string | undefined): KubeObject[] {
   const labels = Object.entries(metadata.labels ?? {}).filter(
     ([key, value]) =>
-      !/^(beta\.)?kubernetes\.io\/(arch|os|hostname)$/.test(key) &&
-      key !== hollowNodeLabel &&
-      !(key === 'topology.kubernetes.io/zone' && value === zone),
+      !kubeletLabel.test(key) && key !== hollowNodeLabel && !(key === 'topology.kubernetes.io/zone' && value === zone),
   );
   const taints = (spec?.taints ?? [])
     .filter(({ key }) => !key.startsWith('node.kubernetes.io/') || key.endsWith('/out-of-service'))
@@ -66,15 +69,20 @@ function userSettingsOf({ metadata, spec }: Node, zone: string | undefined): Kub
 }
 
 const idOf = ({ apiVersion, kind, metadata }: KubeObject): string =>
-  `${apiVersion.replace(/\/?[^/]*$/, '')} ${kind} ${metadata.namespace ?? ''} ${metadata.name}`;
+  `${apiVersion.replace(versionSuffix, '')} ${kind} ${metadata.namespace ?? ''} ${metadata.name}`;
 
-const named = ({ apiVersion = 'v1', kind, namespace, name }: Partial<ObjectReference> & { kind: string }) => ({
+const objectFromReference = ({
+  apiVersion = 'v1',
+  kind,
+  namespace,
+  name,
+}: Partial<ObjectReference> & { kind: string }) => ({
   apiVersion,
   kind,
   metadata: { ...(name && { name }), ...(namespace && { namespace }) },
 });
 const nameOnly = ({ apiVersion, kind, metadata }: KubeObject): KubeObject =>
-  named({ apiVersion, kind, ...(metadata as Partial<ObjectReference>) });
+  objectFromReference({ apiVersion, kind, ...(metadata as Partial<ObjectReference>) });
 
 /** Diffs successive cluster states. */
 export class StateDiffer {
@@ -87,13 +95,13 @@ export class StateDiffer {
   /** The changes since the previous state, which is initially empty. */
   to(state: readonly KubeObject[], known: Known = { created: [], deleted: [] }): Changes {
     const after = new Map(state.map((object) => [idOf(object), object]));
-    const created = new Set(known.created.map((each) => idOf(named(each))));
+    const created = new Set(known.created.map((each) => idOf(objectFromReference(each))));
     const isChanged = ([id, object]: [string, KubeObject]) =>
       created.has(id) || JSON.stringify(object) !== JSON.stringify(this.#before.get(id));
     const apply = [...after].filter(isChanged).map(([, object]) => object);
     for (const id of created) this.#deleted.delete(id);
     const remove = new Map<string, KubeObject>();
-    const deleted = new Set([...this.#deleted, ...known.deleted.map((each) => idOf(named(each)))]);
+    const deleted = new Set([...this.#deleted, ...known.deleted.map((each) => idOf(objectFromReference(each)))]);
     for (const [id, object] of this.#before) {
       if (after.has(id)) continue;
       // A state includes an add-on's object only while it is edited, or is the namespace of a user's object.
@@ -108,7 +116,7 @@ export class StateDiffer {
       if (object.kind !== 'Node' && (finalizers || !this.#deleted.has(id))) remove.set(id, nameOnly(object));
       this.#deleted.delete(id);
     }
-    for (const object of known.deleted.map(named).filter(({ kind }) => kind !== 'Node')) {
+    for (const object of known.deleted.map(objectFromReference).filter(({ kind }) => kind !== 'Node')) {
       remove.set(idOf(object), object);
       if (after.has(idOf(object))) this.#deleted.add(idOf(object));
     }

@@ -47,8 +47,8 @@ export function stripDefaults(object: KubeObject): void {
     }
     return copy;
   };
-  const whole = withDefaults();
-  if (whole === undefined) return;
+  const fullyDefaulted = withDefaults();
+  if (fullyDefaulted === undefined) return;
   const strip = (value: unknown): void => {
     if (typeof value !== 'object' || value === null) return;
     if (Array.isArray(value)) {
@@ -60,7 +60,7 @@ export function stripDefaults(object: KubeObject): void {
     for (const name of Object.keys(fields).sort()) {
       const original = fields[name];
       delete fields[name];
-      if (deepEqual(withDefaults(), whole)) continue;
+      if (deepEqual(withDefaults(), fullyDefaulted)) continue;
       fields[name] = original;
       if (!opaqueFields.has(name)) strip(original);
     }

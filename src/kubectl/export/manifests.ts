@@ -8,6 +8,8 @@ import type { KubectlIo } from '../io.ts';
 import { at, type KubeObject } from '../object.ts';
 import { textOf, userObjects } from './objects.ts';
 
+const platformLabel = /^kubernetes\.io\/(os|arch)$/;
+
 export interface ExportedManifests {
   /** Empty if there are no user objects. */
   text: string;
@@ -88,8 +90,7 @@ function* needsOfPods(name: string, spec: Loose | undefined, loaded: readonly st
   if (scheduler && scheduler !== 'default-scheduler')
     yield `the scheduler ${scheduler} for ${name}: it runs in Drydock only. Without it, remove schedulerName`;
   for (const [label, value] of Object.entries((spec?.['nodeSelector'] ?? {}) as Loose)) {
-    if (!/^kubernetes\.io\/(os|arch)$/.test(label))
-      yield `a node for ${name}: kubectl label node NAME ${label}=${value} --overwrite`;
+    if (!platformLabel.test(label)) yield `a node for ${name}: kubectl label node NAME ${label}=${value} --overwrite`;
   }
 }
 

@@ -12,11 +12,15 @@ import { asJson, type KubeObject } from '../object.ts';
 import { listAll } from '../resource/builder.ts';
 import { stripDefaults } from './defaults.ts';
 
+const defaultTolerationSeconds = 300;
+
+const defaultToleratedTaint = /^node\.kubernetes\.io\/(not-ready|unreachable)$/;
+
 const excludedResources =
   /^(events|endpoints|endpointslices|leases|controllerrevisions|bindings|nodes|csinodes|apiservices|componentstatuses|certificatesigningrequests|flowschemas|prioritylevelconfigurations|ipaddresses|servicecidrs|volumeattachments|resourceslices|storageversionmigrations|podmetrics|nodemetrics)$/;
 
 /** Kinds that other objects depend on. */
-const first = [
+const earlyKinds = [
   'Namespace',
   'CustomResourceDefinition',
   'StorageClass',
@@ -35,18 +39,21 @@ const first = [
   'Service',
 ];
 /** Admission configuration goes last, after the Services that it calls. */
-const last = /^(Validating|Mutating)(WebhookConfiguration|AdmissionPolicy|AdmissionPolicyBinding)$/;
+const lateKind = /^(Validating|Mutating)(WebhookConfiguration|AdmissionPolicy|AdmissionPolicyBinding)$/;
 
 function rank({ kind }: KubeObject): number {
-  if (first.includes(kind)) return first.indexOf(kind);
-  return last.test(kind) ? first.length + 1 : first.length;
+  if (earlyKinds.includes(kind)) return earlyKinds.indexOf(kind);
+  return lateKind.test(kind) ? earlyKinds.length + 1 : earlyKinds.length;
 }
 
-/** The add-on manager installs DNS and, with the first Ingress, its controller. Other clusters have their own. */
-const component =
+/**
+ * The field managers of system components. The add-on manager is one: it installs DNS and the ingress controller, and
+ * other clusters have their own.
+ */
+const componentManager =
   /^(kube-(apiserver|controller-manager|scheduler|proxy)|kubelet|kubeadm|addon-manager|clusterrole-aggregation-controller)$/;
 const isComponent = (manager: string) =>
-  component.test(manager) || addons.some(({ fieldManagers }) => fieldManagers?.includes(manager));
+  componentManager.test(manager) || addons.some(({ fieldManagers }) => fieldManagers?.includes(manager));
 
 /** Whether only system components have written the object. */
 function isSystemManaged({ metadata }: KubeObject): boolean {
@@ -130,7 +137,7 @@ function withoutJobLabels(metadata: Loose | undefined): void {
 }
 
 const isDefaultToleration = ({ key, tolerationSeconds }: Loose) =>
-  /^node\.kubernetes\.io\/(not-ready|unreachable)$/.test(String(key)) && tolerationSeconds === 300;
+  defaultToleratedTaint.test(String(key)) && tolerationSeconds === defaultTolerationSeconds;
 
 const isTokenVolume = ({ name }: Loose) => String(name).startsWith('kube-api-access-');
 
@@ -209,12 +216,12 @@ const isDefaultClass = ({ kind, metadata }: KubeObject): boolean =>
  * PVCs of the default StorageClass use the target cluster's default, unless an exported PersistentVolume has that
  * class.
  */
-function withoutDefaultClass(objects: readonly KubeObject[], byDefault: ReadonlySet<string>): void {
+function withoutDefaultClass(objects: readonly KubeObject[], defaultClasses: ReadonlySet<string>): void {
   const volumes = objects.filter(({ kind }) => kind === 'PersistentVolume');
   const volumeClasses = new Set(volumes.map(({ spec }) => spec?.['storageClassName']));
   for (const { kind, spec } of objects) {
     const name = spec?.['storageClassName'] as string;
-    if (kind === 'PersistentVolumeClaim' && byDefault.has(name) && !volumeClasses.has(name))
+    if (kind === 'PersistentVolumeClaim' && defaultClasses.has(name) && !volumeClasses.has(name))
       delete spec?.['storageClassName'];
   }
 }
@@ -237,8 +244,9 @@ export async function userObjects(io: KubectlIo, changes = false): Promise<KubeO
   const isUserObject = (object: KubeObject): boolean => {
     const { ownerReferences = [], managedFields, namespace = '' } = object.metadata;
     // An object with only a name has no field manager, so it is attributed to its namespace's creator.
-    const bare = managedFields === undefined && namespace !== 'default' && systemCreatedNamespaces.has(namespace);
-    if (ownerReferences.length > 0 || bare || isSystemManaged(object)) return false;
+    const belongsToSystemNamespace =
+      managedFields === undefined && namespace !== 'default' && systemCreatedNamespaces.has(namespace);
+    if (ownerReferences.length > 0 || belongsToSystemNamespace || isSystemManaged(object)) return false;
     if (isBootstrapObject(object)) return changes && isUserModified(object);
     return true;
   };
@@ -247,8 +255,8 @@ export async function userObjects(io: KubectlIo, changes = false): Promise<KubeO
   const isNeededNamespace = (object: KubeObject) =>
     isNamespace(object) && needed.has(nameOf(object)) && !isBootstrapObject(object);
   const objects = all.filter((object) => isUserObject(object) || isNeededNamespace(object)).map(clean);
-  const byDefault = new Set(all.filter(isDefaultClass).map(nameOf));
-  withoutDefaultClass(objects, byDefault);
+  const defaultClasses = new Set(all.filter(isDefaultClass).map(nameOf));
+  withoutDefaultClass(objects, defaultClasses);
   return objects.sort((a, b) => rank(a) - rank(b));
 }
 

@@ -6,6 +6,10 @@ import type { Command, CommandEntry } from '../cli/command.ts';
 import { globalFlags, ignoredGlobalFlags } from '../kube.ts';
 import { examples } from './examples.ts';
 
+const minRootNameWidth = 13;
+const minSubcommandNameWidth = 11;
+const columnGap = 3;
+
 const flagsHelp = (flags: FlagSpec[], ignored: Record<string, string> = {}): string =>
   flags
     .filter((spec) => !spec.deprecated)
@@ -21,7 +25,7 @@ export const optionsHelp = (): string =>
 export function rootHelp(groups: string[], registry: CommandEntry[]): string {
   const sections = groups.map((group) => {
     const entries = registry.filter((each) => each.group === group);
-    const width = Math.max(13, ...entries.map((each) => each.name.length)) + 3;
+    const width = Math.max(minRootNameWidth, ...entries.map((each) => each.name.length)) + columnGap;
     const lines = entries.map((each) => `  ${each.name.padEnd(width)}${each.short}`);
     return `${group}\n${lines.join('\n')}`;
   });
@@ -56,7 +60,8 @@ export function helpText(command: Command, path: string): string {
   const uses = Object.entries(ownExamples).map(([purpose, line]) => `  # ${purpose}\n  ${line}`);
   if (uses.length > 0) parts.push(`Examples:\n${uses.join('\n\n')}`);
   if (command.commands) {
-    const width = Math.max(11, ...command.commands.map((each) => nameOfCommand(each).length)) + 3;
+    const width =
+      Math.max(minSubcommandNameWidth, ...command.commands.map((each) => nameOfCommand(each).length)) + columnGap;
     const lines = command.commands.map((each) => `  ${nameOfCommand(each).padEnd(width)}${each.short}`);
     parts.push(`Available Commands:\n${lines.join('\n')}`);
   }

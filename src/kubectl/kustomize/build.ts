@@ -26,7 +26,7 @@ import { type BoundVar, bindVar, resolveVars } from './vars.ts';
 /** Bounds bases that include each other repeatedly, or through symbolic links. */
 const maxLayers = 2000;
 
-/** What a kustomization passes to its overlay. A component works on that of its parent. */
+/** What a kustomization passes to its overlay. A component modifies its parent's accumulator instead. */
 interface Accumulator {
   items: Item[];
   vars: BoundVar[];
@@ -75,7 +75,8 @@ async function transform({ items, fields }: Accumulator, loader: Loader, given: 
   addAffixes(items, { prefix: given.namePrefix }, fields.namePrefix);
   addAffixes(items, { suffix: given.nameSuffix }, fields.nameSuffix);
   for (const { pairs, includeSelectors, includeTemplates, fields: own = [] } of given.labels ?? []) {
-    const included = includeSelectors ? fields.commonLabels : includeTemplates ? fields.templateLabels : [];
+    const templateFields = includeTemplates ? fields.templateLabels : [];
+    const included = includeSelectors ? fields.commonLabels : templateFields;
     addPairs(items, pairs, [{ path: 'metadata/labels', create: true }, ...included, ...own]);
   }
   addPairs(items, given.commonLabels, fields.commonLabels);
@@ -122,10 +123,10 @@ function finish({ object }: Item): KubeObject[] {
   ];
 }
 
-const hasLargeInteger = (value: unknown): boolean =>
-  typeof value === 'object'
-    ? Object.values(value ?? {}).some(hasLargeInteger)
-    : Number.isInteger(value) && !Number.isSafeInteger(value);
+function hasLargeInteger(value: unknown): boolean {
+  if (typeof value === 'object') return Object.values(value ?? {}).some(hasLargeInteger);
+  return Number.isInteger(value) && !Number.isSafeInteger(value);
+}
 
 /** The objects of a directory or GitHub URL, in the order in which they are applied. */
 export async function buildKustomization(

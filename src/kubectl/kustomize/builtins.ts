@@ -24,6 +24,7 @@ import { addAffixes, addPairs, setImage, setNamespace, setReplicas } from './tra
 
 type Plugin<Config = KubeObject> = (items: Item[], config: Config, loader: Loader) => void | Promise<void>;
 
+/** Makes a plugin that decodes its configuration with the schema `fields`, and then calls `run`. */
 const plugin =
   <const Fields extends object>(fields: Fields, run: Plugin<Decoded<Fields> & Pick<KubeObject, 'metadata'>>): Plugin =>
   (items, config, loader) =>

@@ -10,9 +10,16 @@ import type { KubeObject } from '../object.ts';
 import { yamlMessage } from '../resource/documents.ts';
 import { recordStyles } from './styles.ts';
 
+const dateOnly = /^\d{4}-\d\d-\d\d$/;
+
 type Warn = (message: string) => void;
 
-function readEach(text: string, source: string, uniqueKeys: boolean, read: (document: Document) => unknown): unknown[] {
+function readEach(
+  text: string,
+  source: string,
+  { uniqueKeys }: { uniqueKeys: boolean },
+  read: (document: Document) => unknown,
+): unknown[] {
   try {
     return parseAllDocuments(text, { ...goYamlOptions, uniqueKeys })
       .map((document) => {
@@ -27,7 +34,7 @@ function readEach(text: string, source: string, uniqueKeys: boolean, read: (docu
 
 /** The first document. A numeric `newTag` that loses no digit is accepted with a warning. */
 export const readConfig = (text: string, source: string, warn: Warn): unknown =>
-  readEach(text, source, false, (document) => {
+  readEach(text, source, { uniqueKeys: false }, (document) => {
     visit(document, {
       Pair(_, { key, value }) {
         if (String(key) !== 'newTag' || !isScalar(value) || typeof value.value !== 'number') return;
@@ -41,14 +48,13 @@ export const readConfig = (text: string, source: string, warn: Warn): unknown =>
 
 /** Annotations are read as text, except for the null with which a patch deletes one. */
 export const readValues = (text: string, source: string, { isPatch = false } = {}): unknown[] =>
-  readEach(text, source, true, (document) => {
+  readEach(text, source, { uniqueKeys: true }, (document) => {
     visit(document, {
       Scalar(_, node) {
         const { type, tag, value, source = '' } = node;
         if (type !== 'PLAIN' || tag) return;
         if (typeof value === 'boolean' && !/^(true|false)$/i.test(source)) node.value = source;
-        else if (/^\d{4}-\d\d-\d\d$/.test(source) && !Number.isNaN(Date.parse(source)))
-          node.value = `${source}T00:00:00Z`;
+        else if (dateOnly.test(source) && !Number.isNaN(Date.parse(source))) node.value = `${source}T00:00:00Z`;
       },
     });
     const annotations = document.getIn(['metadata', 'annotations']);

@@ -6,8 +6,11 @@ import { hasKind, idOf, idText } from './item.ts';
 import type { Container, Place } from './paths.ts';
 import type { Configuration, FieldSpec } from './schema.ts';
 
+const unescapedSlash = /(?<!\\)\//;
+
 /**
- * Each selected field once. Paths go through lists, and `create` adds missing parents except those written `name[]`.
+ * Returns the fields that `specs` select, without duplicates. A path applies to every item of a list on its way.
+ * `create` adds missing parents, except those written `name[]`.
  */
 export function fieldsOf(object: KubeObject, specs: FieldSpec[] = []): Place[] {
   const id = idOf(object);
@@ -19,8 +22,11 @@ export function fieldsOf(object: KubeObject, specs: FieldSpec[] = []): Place[] {
         const [step = '', ...rest] = steps;
         const key = step.replace(/\[\]$/, '').replaceAll('\\/', '/');
         const holder = value as Container;
-        if (!key || (key in holder && !Object.hasOwn(holder, key))) throw new Error(`invalid field path '${path}'`);
-        if ((holder[key] ?? null) === null && (!create || step.endsWith('[]'))) return;
+        const isInherited = key in holder && !Object.hasOwn(holder, key);
+        if (!key || isInherited) throw new Error(`invalid field path '${path}'`);
+        const isMissing = holder[key] === undefined || holder[key] === null;
+        const mayCreate = create && !step.endsWith('[]');
+        if (isMissing && !mayCreate) return;
         if (rest.length > 0) {
           holder[key] ??= {};
           walk(holder[key], rest);
@@ -28,12 +34,12 @@ export function fieldsOf(object: KubeObject, specs: FieldSpec[] = []): Place[] {
       } else if (value !== null)
         throw new Error(`considering field '${path}' of object ${idText(id)}: expected sequence or mapping node`);
     };
-    walk(object, path.replace(/^\//, '').split(/(?<!\\)\//));
+    walk(object, path.replace(/^\//, '').split(unescapedSlash));
   }
   return places;
 }
 
-/** `kinds` is a space-separated list of KIND or KIND.GROUP. */
+/** `kinds` is a space-separated list of KIND or KIND.GROUP. An empty string selects every kind. */
 const at = (kinds: string, ...paths: string[]): FieldSpec[] =>
   kinds.split(' ').flatMap((name) => {
     const [kind, ...group] = name.split('.');

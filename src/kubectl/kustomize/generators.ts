@@ -8,6 +8,11 @@ import { findItem, type Item, idOf, idText, itemOf } from './item.ts';
 import type { Loader } from './loader.ts';
 import type { GeneratorArgs } from './schema.ts';
 
+const quotedValue = /^(['"])(?<content>.*)\1$/s;
+
+/** A line that starts with a key: it is not blank or a comment. */
+const envEntry = /^\s*[^\s#=]/;
+
 function splitPair(text: string): [string, string?] {
   const at = text.indexOf('=');
   return at < 0 ? [text] : [text.slice(0, at), text.slice(at + 1)];
@@ -21,11 +26,11 @@ async function readData(loader: Loader, { name, env, envs = [], literals = [], f
   };
   for (const file of env ? [...envs, env] : envs)
     for (const line of (await loader.text(file)).split(/\r?\n/))
-      if (/^\s*[^\s#=]/.test(line)) add(...splitPair(line.trimStart()));
+      if (envEntry.test(line)) add(...splitPair(line.trimStart()));
   for (const literal of literals) {
     const [key, value] = splitPair(literal);
     if (!key || value === undefined) throw new Error(`invalid literal source ${literal}, expected key=value`);
-    add(key, value.replace(/^(['"])(.*)\1$/s, '$2'));
+    add(key, value.replace(quotedValue, '$<content>'));
   }
   for (const source of files) {
     const [key, path] = splitPair(source);
@@ -64,10 +69,8 @@ export async function generate(
   const head = { apiVersion: 'v1', kind, metadata: { name, ...(namespace && { namespace }) } };
   const updates = behavior === 'merge' || behavior === 'replace';
   const existing = findItem(items, idOf(head), updates ? loader.warn : undefined);
-  if (updates !== Boolean(existing))
-    throw new Error(
-      `id ${idText(idOf(head))} ${updates ? 'does not exist; cannot merge or replace' : 'exists; behavior must be merge or replace'}`,
-    );
+  if (updates && !existing) throw new Error(`id ${idText(idOf(head))} does not exist; cannot merge or replace`);
+  if (!updates && existing) throw new Error(`id ${idText(idOf(head))} exists; behavior must be merge or replace`);
 
   const found = await readData(loader, args);
   const { data, binaryData } =

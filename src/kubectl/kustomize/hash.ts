@@ -7,6 +7,8 @@ import { hexOf } from '../../lib/encoding/bytes.ts';
 import { asJson, type KubeObject } from '../object.ts';
 import { toCompactJson } from '../print/json.ts';
 
+const hashLength = 10;
+
 const letters: Record<string, string> = { '0': 'g', '1': 'h', '3': 'k', a: 'm', e: 't' };
 
 async function hash(content: { [key: string]: Json }): Promise<string> {
@@ -14,7 +16,7 @@ async function hash(content: { [key: string]: Json }): Promise<string> {
   const digest = await withCrypto((subtle) => subtle.digest('SHA-256', bytes));
   const hex = hexOf(new Uint8Array(digest));
   // Replaces vowels and the digits that resemble them, to avoid accidental words.
-  return [...hex.slice(0, 10)].map((digit) => letters[digit] ?? digit).join('');
+  return [...hex.slice(0, hashLength)].map((digit) => letters[digit] ?? digit).join('');
 }
 
 /** The suffix of --append-hash. */

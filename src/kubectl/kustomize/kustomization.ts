@@ -25,18 +25,22 @@ export async function findKustomization(read: (name: string) => Promise<unknown>
 export async function readKustomization(loader: Loader, expectedKind?: string): Promise<Kustomization> {
   const { root, warn } = loader;
   const name = await findKustomization(loader.find);
-  if (!name)
+  if (!name) {
+    const hint = root.startsWith('https://')
+      ? '. Use https://github.com/OWNER/NAME/PATH?ref=BRANCH, for a public repository'
+      : '';
     throw new Error(
-      `unable to find one of 'kustomization.yaml', 'kustomization.yml' or 'Kustomization' in directory '${root}'${root.startsWith('https://') ? '. Use https://github.com/OWNER/NAME/PATH?ref=BRANCH, for a public repository' : ''}`,
+      `unable to find one of 'kustomization.yaml', 'kustomization.yml' or 'Kustomization' in directory '${root}'${hint}`,
     );
+  }
   const path = `${root}/${name}`;
   const value = readConfig(await loader.text(name), path, warn);
   if (value === undefined) throw new Error('kustomization.yaml is empty');
   const given = withErrorContext('invalid Kustomization', () => decode(kustomization, value));
-  const refused = given.openapi?.['path'] ? 'openapi' : unsupported.find((key) => given[key]?.length);
-  if (refused)
+  const unsupportedField = given.openapi?.['path'] ? 'openapi' : unsupported.find((key) => given[key]?.length);
+  if (unsupportedField)
     throw new Error(
-      `${path}: \`${refused}\` is not supported by this kustomize; see ${manualUrl('reference/differences.md#kustomize')}`,
+      `${path}: \`${unsupportedField}\` is not supported by this kustomize; see ${manualUrl('reference/differences.md#kustomize')}`,
     );
   if (given.buildMetadata?.length) warn("'buildMetadata' is not supported: its labels and annotations are not added.");
   for (const [key, successor] of deprecated)

@@ -10,14 +10,20 @@ import { messageOf } from '../../lib/errors.ts';
 import { gitHubRateLimit, parseGitHubRemote, rawContentUrl } from '../../lib/http/github.ts';
 import type { KubectlIo } from '../io.ts';
 
+const remoteAddress = /^(\w+:\/\/|git[@:])/;
+
+const fileDownloadPath = /^\/(raw|releases\/(latest\/)?download)\//;
+
+const absoluteOrParentPath = /^(\/|\.\.(\/|$))/;
+
 const maxDownloads = 1000;
 
-const isOutside = (path: string) => /^(\/|\.\.(\/|$))/.test(path);
+const isOutside = (path: string) => absoluteOrParentPath.test(path);
 
 /** Accepts github.com/OWNER/NAME[/PATH][?ref=REF]. */
 function parseRepository(url: string): { base: string; path: string } | undefined {
   const { owner, name, path = '', query } = parseGitHubRemote(url) ?? {};
-  if (!owner || !name || /^\/(raw|releases\/(latest\/)?download)\//.test(path)) return undefined;
+  if (!owner || !name || fileDownloadPath.test(path)) return undefined;
   const parameters = new URLSearchParams(query);
   const ref = parameters.get('ref') || parameters.get('version') || 'HEAD';
   return { base: rawContentUrl(owner, name, ref.split('/').map(encodeURIComponent)), path: joinPath('.', `.${path}`) };
@@ -62,13 +68,14 @@ export interface Loader {
 export function createLoader(io: KubectlIo, rootOnly: boolean): Loader {
   const download = downloader(io);
   const warn = (message: string) => io.stderr(`# Warning: ${message}\n`);
+  // `base` is the URL of the repository's raw files. It is empty for a local directory.
   const open = (folder: string, base = ''): Loader => {
     const locate = (name: string) => {
       const path = joinPath(folder, name);
       if (base && isOutside(path)) throw new Error(`security; '${path}' is outside the repository ${base}`);
       return base ? base + path.split('/').map(encodeURIComponent).join('/') : path;
     };
-    const missing = (name: string) =>
+    const notFoundMessage = (name: string) =>
       base || name.includes('://')
         ? `'${name}' was not found${base && ` in ${loader.root}`}`
         : `evalsymlink failure on '${name}' : lstat ${locate(name)}: no such file or directory`;
@@ -89,7 +96,7 @@ export function createLoader(io: KubectlIo, rootOnly: boolean): Loader {
       },
       async bytes(name) {
         const content = await loader.find(name);
-        if (!content) throw new Error(missing(name));
+        if (!content) throw new Error(notFoundMessage(name));
         return content;
       },
       text: async (name) => decodeText(await loader.bytes(name)).text,
@@ -98,11 +105,11 @@ export function createLoader(io: KubectlIo, rootOnly: boolean): Loader {
         if (await loader.list(name)) return open(joinPath(folder, name));
         const repository = parseRepository(name);
         if (repository) return open(repository.path, repository.base);
-        if (/^(\w+:\/\/|git[@:])/.test(name))
+        if (remoteAddress.test(name))
           throw new Error(
             `no kustomization can be read from '${name}': remote bases must be public repositories on github.com`,
           );
-        if (!base) throw new Error(`must build at directory: not a valid directory: ${missing(name)}`);
+        if (!base) throw new Error(`must build at directory: not a valid directory: ${notFoundMessage(name)}`);
         return open(joinPath(folder, name), base);
       },
     };

@@ -40,17 +40,17 @@ function mergeList(
   if (strategy === 'replace') return structuredClone(changes);
   const { patchMergeKey, mapKeys, shape } = field;
   if (!patchMergeKey) return [...new Set([...changes, ...original])];
-  const keyed = (item: unknown) => {
+  const requireMergeKey = (item: unknown) => {
     if (isObject(item) && item[patchMergeKey] !== undefined) return item;
     throw new Error(`an item of '${field.name}' does not contain declared merge key: ${patchMergeKey}`);
   };
   const otherKeys = mapKeys.filter((key) => key !== patchMergeKey);
-  const existing = original.map(keyed);
+  const existing = original.map(requireMergeKey);
   // With a composite key in use, such as port and protocol, only new items go first.
-  const inPlace = [...existing, ...changes.map(keyed)].some((item) => otherKeys.some((key) => key in item));
+  const inPlace = [...existing, ...changes.map(requireMergeKey)].some((item) => otherKeys.some((key) => key in item));
   const first: unknown[] = [];
   const rest: unknown[] = [...existing];
-  for (const change of changes.map(keyed)) {
+  for (const change of changes.map(requireMergeKey)) {
     const index = existing.findIndex((item) => agreeOnKeys(item, change, [patchMergeKey, ...otherKeys]));
     const item = existing[index];
     const merged = merge(item, change, context, shape.items);
@@ -58,8 +58,8 @@ function mergeList(
     if (!item) continue;
     rest[index] = inPlace ? merged : undefined;
     const ignored = `real kustomize ignores the patch of '${item[patchMergeKey]}' in '${field.name}'`;
-    const partial = otherKeys.find((key) => item[key] !== change[key]);
-    if (partial) context.warn(`${ignored}: set '${partial}' in both the patch and the resource.`);
+    const mismatchedKey = otherKeys.find((key) => item[key] !== change[key]);
+    if (mismatchedKey) context.warn(`${ignored}: set '${mismatchedKey}' in both the patch and the resource.`);
     else if (strategyOf(change) === 'replace') context.warn(`${ignored}: use a JSON patch to replace one item.`);
   }
   // Deleted and moved items have left undefined in their place.

@@ -30,7 +30,7 @@ const early = [
 ];
 const late = ['MutatingWebhookConfiguration', 'ValidatingWebhookConfiguration'];
 
-/** An empty group or namespace sorts last. */
+/** An empty group, version or namespace sorts last, because "~" follows all letters and digits. */
 function sortKey(object: KubeObject): string {
   const { group, version, kind, namespace, name } = idOf(object);
   return `${group || '~G'}_${version || '~V'}_${kind}\0${namespace || '~X'}|${name}`;

@@ -11,6 +11,11 @@ import type { Loader } from './loader.ts';
 import { dropEmptyFields, type MergeContext, merge } from './merge.ts';
 import type { Patch, Selector } from './schema.ts';
 
+/** Several lines, or a JSON object. */
+const inlinePatch = /\n|^\s*\{/;
+
+const rootOrListItemPath = /(^|\/[-\d]+)$/;
+
 const matches = (pattern: string | undefined, ...texts: string[]) =>
   !pattern || texts.some((text) => new RegExp(`^(?:${pattern})$`).test(text));
 
@@ -30,8 +35,8 @@ function patchJson(item: Item, operations: unknown): void {
   // Upstream keeps its own state in annotations, so the map always exists.
   item.object.metadata.annotations ??= {};
   for (const operation of parseJsonPatch(operations)) {
-    // Its `replace` also adds a missing key to a mapping.
-    const adds = operation.op === 'replace' && !/(^|\/[-\d]+)$/.test(operation.path);
+    // Upstream's `replace` also adds a missing key to a mapping.
+    const adds = operation.op === 'replace' && !rootOrListItemPath.test(operation.path);
     try {
       item.object = applyJsonPatch(item.object, [adds ? { ...operation, op: 'add' } : operation]);
     } catch {
@@ -64,12 +69,12 @@ function patchStrategic(
 }
 
 /** An entry of `patchesStrategicMerge` is a file name or the patch itself. */
-export const fileOrInline = (entry: string): Patch => (/\n|^\s*\{/.test(entry) ? { patch: entry } : { path: entry });
+export const fileOrInline = (entry: string): Patch => (inlinePatch.test(entry) ? { patch: entry } : { path: entry });
 
 /** Objects that the patch deletes are removed from `items`. */
 export async function applyPatch(items: Item[], loader: Loader, patch: Patch): Promise<void> {
   const { path, target } = patch;
-  if (!path === !patch.patch) throw new Error('must specify exactly one of patch and path');
+  if (Boolean(path) === Boolean(patch.patch)) throw new Error('must specify exactly one of patch and path');
   const source = path || 'patch';
   const text = path ? await loader.text(path) : patch.patch!.trim();
   const values = readValues(text, source, { isPatch: true }).flatMap(flattenList);
@@ -92,7 +97,8 @@ export async function applyPatch(items: Item[], loader: Loader, patch: Patch): P
     if (isObject(value) && target && !(kind && name))
       loader.warn(`${source}: real kustomize refuses a patch without kind and metadata.name.`);
     const { labels, annotations } = (value as Partial<KubeObject>).metadata ?? {};
-    if (target && [labels, annotations].some((pairs) => Object.values<unknown>(pairs ?? {}).includes(null)))
+    const hasNullPair = [labels, annotations].some((pairs) => Object.values<unknown>(pairs ?? {}).includes(null));
+    if (target && hasNullPair)
       loader.warn(
         `${source}: with a target, real kustomize writes a null label or annotation as text. To delete it, omit the target.`,
       );

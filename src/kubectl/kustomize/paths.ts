@@ -5,6 +5,8 @@ import { matches } from '../../api/cel/regexp.ts';
 import { CliError } from '../../command/errors.ts';
 import type { Json } from '../../env/env.ts';
 
+const regExpMetacharacter = /[\\^$.*+?()[\]{}|]/g;
+
 /** An object or a list, by its keys. */
 export type Container = { [key: string | number]: Json | undefined };
 
@@ -24,8 +26,8 @@ const patternOfSelector = /(?<=^\[[^=]*=).*(?=\]$)/;
 export function splitPath(path: string): string[] {
   const parts = path.match(pathPart) ?? [];
   return parts.map((part) => {
-    const plain = part.replace(/\\(.)/g, '$1');
-    return bracketedKey.test(plain) ? plain.slice(1, -1) : plain;
+    const unescaped = part.replace(/\\(.)/g, '$1');
+    return bracketedKey.test(unescaped) ? unescaped.slice(1, -1) : unescaped;
   });
 }
 
@@ -45,7 +47,7 @@ function itemMatches(item: unknown, field: string, pattern: string): boolean {
 }
 
 /** The fields that a path selects. With `create`, adds missing parents. Throws for a missing list element. */
-export function placesAt(value: Container, path: readonly string[], create = false, refused = ''): Place[] {
+export function placesAt(value: Container, path: readonly string[], create = false, errorPrefix = ''): Place[] {
   const [part = '', ...rest] = path;
   const at = (key: string | number): Place[] => {
     if (!Object.hasOwn(value, key)) {
@@ -56,23 +58,23 @@ export function placesAt(value: Container, path: readonly string[], create = fal
     }
     if (rest.length === 0) return [{ holder: value, key }];
     const next = value[key];
-    return isContainer(next) ? placesAt(next as Container, rest, create, refused) : [];
+    return isContainer(next) ? placesAt(next as Container, rest, create, errorPrefix) : [];
   };
 
   if (!Array.isArray(value) && create && itemSelector.test(part))
-    throw new CliError(`${refused}: wrong node kind: expected SequenceNode but got MappingNode`);
+    throw new CliError(`${errorPrefix}: wrong node kind: expected SequenceNode but got MappingNode`);
   if (!Array.isArray(value)) return part === '*' ? Object.keys(value).flatMap(at) : at(part);
   if (part === '*') return value.flatMap((_, i) => at(i));
   if (part === '-') return at(create ? value.length : value.length - 1);
   if (/^\d+$/.test(part)) {
     const index = Number(part);
     if (index > value.length || (index === value.length && !create))
-      throw new CliError(`${refused}: index ${index} specified but only ${value.length} elements found`);
+      throw new CliError(`${errorPrefix}: index ${index} specified but only ${value.length} elements found`);
     return at(index);
   }
 
   const wanted = itemSelector.exec(part)?.groups;
-  if (!wanted) throw new CliError(`${refused}: wrong node kind: expected MappingNode but got SequenceNode`);
+  if (!wanted) throw new CliError(`${errorPrefix}: wrong node kind: expected MappingNode but got SequenceNode`);
   const { field = '', pattern = '' } = wanted;
   const found = [...value.keys()].filter((index) => itemMatches(value[index], field, pattern));
   if (found.length === 0 && create) {
@@ -84,10 +86,10 @@ export function placesAt(value: Container, path: readonly string[], create = fal
 
 /** The value at a source path, in which `[name=web]` is an exact match and not a pattern. */
 export function valueAt(object: object, path: string): Json | undefined {
-  const literal = (text: string) => `^${text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')}$`;
+  const literal = (text: string) => `^${text.replace(regExpMetacharacter, '\\$&')}$`;
   const parts = splitPath(path).map((part) => part.replace(patternOfSelector, literal));
-  const refused = 'error looking up replacement source';
-  const [place, other] = placesAt(object as Container, parts, false, refused);
-  if (other && parts.includes('*')) throw new CliError(`${refused}: wildcard is not supported in PathGetter`);
+  const errorPrefix = 'error looking up replacement source';
+  const [place, other] = placesAt(object as Container, parts, false, errorPrefix);
+  if (other && parts.includes('*')) throw new CliError(`${errorPrefix}: wildcard is not supported in PathGetter`);
   return place?.holder[place.key];
 }

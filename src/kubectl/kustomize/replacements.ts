@@ -10,6 +10,10 @@ import type { Loader } from './loader.ts';
 import { type Container, type Place, placesAt, splitPath, valueAt } from './paths.ts';
 import { decode, type FieldOptions, type Replacement, replacement, type Selector } from './schema.ts';
 
+const labelOrAnnotationPath = /^metadata\.(labels|annotations)\b/;
+
+const singleToken = /^[-+.\w]+$/;
+
 const isSelected = (item: Item, selector: Selector) => hasId(item, selector) && hasMetadata(item, selector);
 
 function isRejected(item: Item, { labelSelector, annotationSelector, ...id }: Selector): boolean {
@@ -18,8 +22,8 @@ function isRejected(item: Item, { labelSelector, annotationSelector, ...id }: Se
 }
 
 /** Parses a string as an unquoted YAML scalar. */
-function plain(value: Json): Json {
-  if (typeof value !== 'string' || !/^[-+.\w]+$/.test(value)) return value;
+function parsePlainScalar(value: Json): Json {
+  if (typeof value !== 'string' || !singleToken.test(value)) return value;
   const [read] = readValues(value, 'value') as Json[];
   return read ?? value;
 }
@@ -28,9 +32,9 @@ function plain(value: Json): Json {
 function coerce(value: Json, before: Json | undefined, isText: boolean): Json {
   if (typeof value === 'object' || typeof before === 'object') return clone(value);
   if (isText) return String(value);
-  if (before === undefined) return plain(value);
+  if (before === undefined) return parsePlainScalar(value);
   if (typeof before === 'string') return String(value);
-  const read = plain(value);
+  const read = parsePlainScalar(value);
   if (typeof read !== typeof before)
     throw new CliError(`yaml: cannot decode !!str \`${value}\` as a !!${typeof before === 'boolean' ? 'bool' : 'int'}`);
   return read;
@@ -81,10 +85,10 @@ function replace(items: readonly Item[], { source, sourceValue: given, targets }
     for (const item of items) {
       if (!isSelected(item, select) || reject.some((each) => isRejected(item, each))) continue;
       for (const path of fieldPaths) {
-        const refused = `unable to find ${options.create ? 'or create ' : ''}field ${JSON.stringify(path)} in replacement target`;
-        const places = placesAt(item.object as unknown as Container, splitPath(path), options.create, refused);
-        if (places.length === 0) throw new CliError(refused);
-        const isText = /^metadata\.(labels|annotations)\b/.test(path);
+        const notFoundMessage = `unable to find ${options.create ? 'or create ' : ''}field ${JSON.stringify(path)} in replacement target`;
+        const places = placesAt(item.object as unknown as Container, splitPath(path), options.create, notFoundMessage);
+        if (places.length === 0) throw new CliError(notFoundMessage);
+        const isText = labelOrAnnotationPath.test(path);
         for (const place of places) write(place, value, isText, options);
       }
     }

@@ -26,17 +26,17 @@ export function setNamespace(
   for (const item of items) {
     const { object } = item;
     saveId(item);
-    const own = specs.filter(
+    const applicableSpecs = specs.filter(
       ({ path }) =>
         path !== 'metadata/namespace' &&
         path !== 'subjects' &&
         (path !== 'metadata/name' || object.apiVersion === 'v1'),
     );
-    if (namespaceOf(idOf(object))) own.push({ path: 'metadata/namespace', create: true });
+    if (namespaceOf(idOf(object))) applicableSpecs.push({ path: 'metadata/namespace', create: true });
     const subjects = /^(Cluster)?RoleBinding$/.test(object.kind)
       ? fieldsOf(object, [{ path: 'subjects[]/namespace', create: true }])
       : [];
-    const places = [...fieldsOf(object, own), ...subjects.filter(({ holder }) => isMoved(holder))];
+    const places = [...fieldsOf(object, applicableSpecs), ...subjects.filter(({ holder }) => isMoved(holder))];
     for (const { holder, key } of places) if (!unsetOnly || !holder[key]) holder[key] = namespace;
   }
   checkUnique(items);
@@ -110,6 +110,7 @@ export function setImage(items: Item[], { warn }: Loader, image: Image = {}, spe
   // Upstream changes each container, and then each field of `specs` again.
   if (image.tagSuffix && !image.newTag && !image.digest && specs.length > 0)
     warn(`real kustomize adds the tagSuffix '${image.tagSuffix}' twice in most workloads: use newTag.`);
+  // Matches the image name, with or without a tag and a digest.
   const pattern = new RegExp(`^${image.name ?? ''}(:[\\w.{}-]*)?(@sha256:[\\w.{}-]*)?$`);
   for (const { object } of items) {
     if (object.kind === 'CustomResourceDefinition') continue;

@@ -9,6 +9,10 @@ import { hasId, type Item } from './item.ts';
 import { placesAt, valueAt } from './paths.ts';
 import type { FieldSpec, Var } from './schema.ts';
 
+const listIndex = /\[(?<index>\d+)\]/g;
+/** A text that is one $(NAME) and nothing else. The value that replaces it keeps its type. */
+const soleReference = /^\$\((?<name>[^()]+)\)$/;
+
 /** A var and its object, resolved before that object was renamed. */
 export interface BoundVar {
   name: string;
@@ -36,7 +40,7 @@ export function resolveVars(items: readonly Item[], vars: readonly BoundVar[], s
   for (const { name, text, item, path } of vars) {
     if (values.has(name)) throw new CliError(`var '${name}' already encountered`);
     if (!item) throw new CliError(`var '${text}' cannot be mapped to a field in the set of known resources`);
-    const value = valueAt(item.object, path.replace(/\[(\d+)\]/g, '.$1'));
+    const value = valueAt(item.object, path.replace(listIndex, '.$<index>'));
     if (value === undefined) throw new CliError(`field specified in var '${name}' not found in corresponding resource`);
     values.set(name, value);
   }
@@ -47,18 +51,18 @@ export function resolveVars(items: readonly Item[], vars: readonly BoundVar[], s
     const value = values.get(name);
     return value === undefined ? undefined : String(value);
   };
-  const inserted = (text: string): Json => {
-    const only = /^\$\(([^()]+)\)$/.exec(text)?.[1] ?? '';
-    const value = values.get(only);
+  const substitute = (text: string): Json => {
+    const soleName = soleReference.exec(text)?.groups?.['name'] ?? '';
+    const value = values.get(soleName);
     if (value === undefined) return expand(text, lookup);
-    unused.delete(only);
+    unused.delete(soleName);
     return value;
   };
   for (const { object } of items)
     for (const field of fieldsOf(object, specs))
       for (const { holder, key } of [field, ...placesAt(field.holder, [String(field.key), '*'])]) {
         const text = holder[key];
-        if (typeof text === 'string' && text.includes('$')) holder[key] = inserted(text);
+        if (typeof text === 'string' && text.includes('$')) holder[key] = substitute(text);
       }
   return [...unused];
 }

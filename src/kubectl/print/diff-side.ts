@@ -12,7 +12,9 @@ export function diffSide(
   const copy = clone(object);
   if (!show.managedFields) delete copy.metadata.managedFields;
   if (!show.secrets && copy.kind === 'Secret')
-    for (const [key, value] of Object.entries(copy['data'] ?? {}))
-      put(copy, ['data', key], (at(other, 'data', key) ?? value) === value ? '***' : `*** (${side})`);
+    for (const [key, value] of Object.entries(copy['data'] ?? {})) {
+      const otherValue = at(other, 'data', key) ?? value;
+      put(copy, ['data', key], otherValue === value ? '***' : `*** (${side})`);
+    }
   return toYaml(asJson(copy));
 }

@@ -8,6 +8,17 @@ import { formatGoFloat } from '../../lib/encoding/go-float.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { toCompactJson } from './json.ts';
 
+const comparisonOperator = /^(?:==|!=|<=|>=|<|>)/;
+
+/** An expression whose braces and leading dot are optional. */
+const shortExpression = /^\{?\.?(?<fields>[^{}]+)\}?$/;
+
+const fieldNameEnd = /[.[\s]/;
+
+const afterFirstWord = /[\s.,[\]$@].*/s;
+
+const rangeKeyword = /^range([\s.[$@]|$)/;
+
 type Step =
   | { kind: 'field'; name: string }
   | { kind: 'index'; from: number | undefined; to: number | undefined; step: number; single: boolean }
@@ -77,7 +88,7 @@ function parseFilter(inner: string): Step {
       continue;
     }
     if (char === '"' || char === "'") quote = char;
-    const operator = /^(==|!=|<=|>=|<|>)/.exec(inner.slice(i))?.[1];
+    const operator = comparisonOperator.exec(inner.slice(i))?.[0];
     if (operator) {
       return {
         kind: 'filter',
@@ -122,12 +133,13 @@ function parsePath(text: string): Path {
       at = end + 1;
     } else if (text.startsWith('..', at)) {
       path.steps.push({ kind: 'recursive' });
+      // Before a field name, the second dot is left to start that field.
       at += text[at + 2] === '[' ? 2 : 1;
     } else if (char === '.') {
       at++;
       if (at >= text.length || text[at] === '[') continue;
       let name = '';
-      while (at < text.length && !/[.[\s]/.test(text[at]!)) {
+      while (at < text.length && !fieldNameEnd.test(text[at]!)) {
         if (text[at] === '\\') at++;
         name += text[at] ?? '';
         at++;
@@ -163,13 +175,13 @@ function parseTemplate(template: string): Node[] {
 /** Parses the text inside one pair of braces. */
 function parseAction(action: string): Node[] {
   if (action === 'end') return [{ kind: 'end' }];
-  if (/^range([\s.[$@]|$)/.test(action)) {
+  if (rangeKeyword.test(action)) {
     const path = parsePath(action.slice('range'.length).trim());
     return [{ kind: 'range', path, body: [] }];
   }
   if (quotedText.test(action)) return [{ kind: 'text', value: unquote(action) }];
   if (/^[a-z_]/i.test(action)) {
-    const firstWord = action.replace(/[\s.,[\]$@].*/s, '');
+    const firstWord = action.replace(afterFirstWord, '');
     return [{ kind: 'identifier', name: firstWord }];
   }
   return splitExpressions(action).map((part): Node => {
@@ -336,14 +348,14 @@ export function findPath(path: string, value: Json): Json[] {
  */
 export function relaxed(path: string): string {
   if (path === '') return path;
-  const match = /^\{?\.?([^{}]+)\}?$/.exec(path);
+  const match = shortExpression.exec(path);
   if (!match) {
     if (/^\{.*\}$/.test(path)) return path;
     throw new CliError(
       `unexpected path string, expected a 'name1.name2' or '.name1.name2' or '{name1.name2}' or '{.name1.name2}'`,
     );
   }
-  return `{.${match[1]}}`;
+  return `{.${match.groups?.['fields']}}`;
 }
 
 function parsed(template: string): Node[] {

@@ -17,6 +17,11 @@ import { compileJsonPath } from './jsonpath.ts';
 import { toKyaml } from './kyaml.ts';
 import { toTypedJson } from './typed-order.ts';
 
+/** Includes "unchanged", the value of a bare --dry-run. */
+const trueSpelling = /^(unchanged|1|t|T|true|True|TRUE)$/;
+
+const falseSpelling = /^(0|f|F|false|False|FALSE)$/;
+
 export const templateFormats = [
   'go-template',
   'go-template-file',
@@ -62,8 +67,8 @@ const warned = new WeakSet<Flags>();
 export function dryRunOf(kube: Kube, flags: Flags): DryRun {
   const value = flags.string('dry-run');
   if (value === 'none' || value === 'client' || value === 'server') return value;
-  const isFalse = /^(0|f|F|false|False|FALSE)$/.test(value);
-  if (!isFalse && !/^(unchanged|1|t|T|true|True|TRUE)$/.test(value))
+  const isFalse = falseSpelling.test(value);
+  if (!isFalse && !trueSpelling.test(value))
     throw new CliError(`Invalid dry-run value (${value}). Must be "none", "server", or "client".`);
   const strategy = isFalse ? 'none' : 'client';
   if (!warned.has(flags)) {
@@ -133,7 +138,7 @@ export async function machineFormat(
     case 'jsonpath':
     case 'jsonpath-file': {
       const template = format === 'jsonpath' ? requiredArgument() : await readText(kube.io, requiredArgument());
-      return guarded('jsonpath', template, compileJsonPath(template, strict));
+      return withDebugInfo('jsonpath', template, compileJsonPath(template, strict));
     }
     case 'jsonpath-as-json': {
       const render = compileJsonPathValues(requiredArgument());
@@ -141,10 +146,10 @@ export async function machineFormat(
     }
     case 'go-template':
     case 'template':
-      return guarded('template', requiredArgument(), compileTemplate(argument, strict));
+      return withDebugInfo('template', requiredArgument(), compileTemplate(argument, strict));
     default: {
       const template = await readText(kube.io, requiredArgument());
-      return guarded('template', template, compileTemplate(template, strict));
+      return withDebugInfo('template', template, compileTemplate(template, strict));
     }
   }
 }
@@ -158,7 +163,7 @@ function toGoSyntax(value: Json): string {
   return `map[string]interface {}{${fields.join(', ')}}`;
 }
 
-function guarded(kind: string, template: string, render: (value: Json) => string): (value: Json) => string {
+function withDebugInfo(kind: string, template: string, render: (value: Json) => string): (value: Json) => string {
   return (value) => {
     try {
       return render(value);
@@ -177,6 +182,7 @@ function guarded(kind: string, template: string, render: (value: Json) => string
 function compileJsonPathValues(template: string): (value: Json) => Json {
   const match = /^\{(.*)\}$/s.exec(template.trim());
   if (!match) throw new CliError(`unexpected path string ${template}`);
+  // Each result is printed with a NUL after it, at which the output is split again.
   const wrapped = compileJsonPath(`{range ${match[1]}}{@}\u0000{end}`);
   return (value) =>
     wrapped(value)

@@ -37,11 +37,11 @@ export function labelsText(labels: { [key: string]: string } | undefined): strin
   return keys.length === 0 ? '<none>' : keys.map((key) => `${key}=${labels![key]}`).join(',');
 }
 
-const usable = (table: Table, options: TableOptions): number[] =>
+const visibleColumns = (table: Table, options: TableOptions): number[] =>
   table.columnDefinitions.flatMap((column, i) => (options.wide || !column.priority ? [i] : []));
 
 function headerLine(table: Table, options: TableOptions): string {
-  const names = usable(table, options).map((i) => table.columnDefinitions[i]!.name.toUpperCase());
+  const names = visibleColumns(table, options).map((i) => table.columnDefinitions[i]!.name.toUpperCase());
   if (options.withNamespace) names.unshift('NAMESPACE');
   for (const label of options.labelColumns) names.push(label.slice(label.lastIndexOf('/') + 1).toUpperCase());
   if (options.showLabels) names.push('LABELS');
@@ -49,10 +49,10 @@ function headerLine(table: Table, options: TableOptions): string {
 }
 
 function rowLine(table: Table, row: Table['rows'][number], options: TableOptions): string {
-  const named = table.columnDefinitions.findIndex((column) => column.format === 'name');
-  const cells = usable(table, options).map((i) => {
+  const nameColumn = table.columnDefinitions.findIndex((column) => column.format === 'name');
+  const cells = visibleColumns(table, options).map((i) => {
     const text = cellText(row.cells[i]);
-    return i === named && options.kind ? `${options.kind}/${text}` : text;
+    return i === nameColumn && options.kind ? `${options.kind}/${text}` : text;
   });
   const metadata = row.object?.metadata;
   if (options.withNamespace) cells.unshift(metadata?.namespace ?? '');
@@ -65,7 +65,7 @@ function rowLine(table: Table, row: Table['rows'][number], options: TableOptions
 export class TablePrinter {
   readonly #options: TableOptions;
   readonly #widths: number[] = [];
-  #headed = false;
+  #hasPrinted = false;
   #columns: Table['columnDefinitions'] | undefined;
 
   constructor(options: TableOptions) {
@@ -77,10 +77,10 @@ export class TablePrinter {
     if (table.columnDefinitions?.length) this.#columns = table.columnDefinitions;
     const full = { ...table, columnDefinitions: this.#columns ?? [] };
     const lines: string[] = [];
-    if (!this.#headed && !this.#options.noHeaders && full.columnDefinitions.length > 0) {
+    if (!this.#hasPrinted && !this.#options.noHeaders && full.columnDefinitions.length > 0) {
       lines.push((lead ? `${lead.header}\t` : '') + headerLine(full, this.#options));
     }
-    this.#headed = true;
+    this.#hasPrinted = true;
     for (const row of table.rows ?? []) lines.push((lead ? `${lead.cell}\t` : '') + rowLine(full, row, this.#options));
     return lines.length === 0 ? '' : alignTabs(`${lines.join('\n')}\n`, tableTabs, this.#widths);
   }

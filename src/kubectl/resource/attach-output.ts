@@ -2,6 +2,8 @@
 
 import { concat } from '../../lib/encoding/bytes.ts';
 
+const maxOverlapBytes = 65_536;
+
 type Print = (data: Uint8Array) => void;
 
 export class AttachOutput {
@@ -20,10 +22,10 @@ export class AttachOutput {
     const buffered = this.#buffered ?? [];
     this.#buffered = undefined;
     if (log.length > 0) print(log);
-    let known = overlap(log, concat(buffered.map(({ data }) => data)));
+    let alreadyPrinted = overlap(log, concat(buffered.map(({ data }) => data)));
     for (const { data, print: printHeld } of buffered) {
-      const rest = data.subarray(Math.min(known, data.length));
-      known = Math.max(0, known - data.length);
+      const rest = data.subarray(Math.min(alreadyPrinted, data.length));
+      alreadyPrinted = Math.max(0, alreadyPrinted - data.length);
       if (rest.length > 0) printHeld(rest);
     }
   }
@@ -31,7 +33,7 @@ export class AttachOutput {
 
 /** The length of the longest suffix of `log` that is a prefix of `after`. */
 function overlap(log: Uint8Array, after: Uint8Array): number {
-  for (let length = Math.min(log.length, after.length, 65_536); length > 0; length--) {
+  for (let length = Math.min(log.length, after.length, maxOverlapBytes); length > 0; length--) {
     const start = log.length - length;
     let i = 0;
     while (i < length && log[start + i] === after[i]) i++;

@@ -58,7 +58,7 @@ export async function join({ kube, flags }: CommandContext, place: Place): Promi
     await log;
   } catch (error) {
     if (kube.signal?.aborted) throw error;
-    // it may have ended since it was seen running
+    // The container may have exited since it was seen running.
     kube.err(`warning: couldn't attach to pod/${pod}, falling back to streaming logs: ${messageOf(error)}\n`);
     await printLog(kube, place);
   }

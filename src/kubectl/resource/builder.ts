@@ -11,6 +11,8 @@ import { groupVersion, type KubeObject, type ListObject } from '../object.ts';
 import { apiVersionOf, collectionPathOf, pathOf, type Resource } from '../rest/discovery.ts';
 import { kustomized, readObjects } from './files.ts';
 
+const defaultChunkSize = 500;
+
 /** One object, or a whole collection when `name` is undefined. */
 export interface Target {
   resource: Resource;
@@ -182,8 +184,8 @@ export async function resolveTargets(
   const selecting = Boolean(options.selector?.trim() || options.fieldSelector?.trim());
 
   if (args.some((arg) => arg.includes('/'))) {
-    const plain = args.find((arg) => !arg.includes('/'));
-    if (plain !== undefined) {
+    const argWithoutSlash = args.find((arg) => !arg.includes('/'));
+    if (argWithoutSlash !== undefined) {
       throw new CliError(
         `there is no need to specify a resource type as a separate argument when passing arguments in resource/name form (e.g. 'kubectl get resource/<resource_name>' instead of 'kubectl get resource resource/<resource_name>'`,
       );
@@ -248,7 +250,8 @@ export async function listAll(
         query: {
           labelSelector: query.selector,
           fieldSelector: query.fieldSelector,
-          limit: (query.chunkSize ?? 500) || undefined,
+          // A chunk size of 0 turns paging off.
+          limit: (query.chunkSize ?? defaultChunkSize) || undefined,
           continue: next,
         },
       }),

@@ -44,19 +44,19 @@ export async function readDataSources(
 ): Promise<Map<string, Uint8Array>> {
   const found = new Map<string, Uint8Array>();
   const add = (key: string, bytes: Uint8Array) => {
-    const wrong = isConfigMapKey(key);
-    if (wrong.length > 0)
-      throw new CliError(`${JSON.stringify(key)} is not a valid key name for a ConfigMap: ${wrong.join(',')}`);
+    const problems = isConfigMapKey(key);
+    if (problems.length > 0)
+      throw new CliError(`${JSON.stringify(key)} is not a valid key name for a ConfigMap: ${problems.join(',')}`);
     if (found.has(key))
       throw new CliError(`cannot add key ${JSON.stringify(key)}, another key by that name already exists${owner}`);
     found.set(key, bytes);
   };
   for (const source of sources.files) {
     const { key, file } = parseFileSource(source);
-    const plain = file.replace(/^\.\//, '').replace(/\/+$/, '');
-    const content = await io.files.read(plain);
+    const path = file.replace(/^\.\//, '').replace(/\/+$/, '');
+    const content = await io.files.read(path);
     if (content !== undefined) {
-      const baseName = plain.slice(plain.lastIndexOf('/') + 1);
+      const baseName = path.slice(path.lastIndexOf('/') + 1);
       add(key ?? baseName, toBytes(content));
       continue;
     }

@@ -9,15 +9,17 @@ import { CliError } from '../../command/errors.ts';
 import type { Json } from '../../env/env.ts';
 import { messageOf } from '../../lib/errors.ts';
 
+const keyColon = /:(\s|$)/;
+
 /** Translates a parser error to go-yaml's message, if it has an equivalent. */
 export function yamlMessage(error: YAMLError, text: string): string {
   if (error.code === 'RESOURCE_EXHAUSTION' || error.message.startsWith('unknown anchor'))
     return `yaml: ${error.message}`;
   // An over-indented key continues the previous line's value, and go-yaml fails at its colon.
-  const colon = error.code === 'BLOCK_AS_IMPLICIT_KEY' ? text.slice(error.pos[0]).search(/:(\s|$)/) : 0;
+  const colon = error.code === 'BLOCK_AS_IMPLICIT_KEY' ? text.slice(error.pos[0]).search(keyColon) : 0;
   const offset = error.pos[0] + Math.max(colon, 0);
   const line = text.slice(0, offset).split('\n').length;
-  const words: Record<string, string> = {
+  const goMessages: Record<string, string> = {
     BLOCK_AS_IMPLICIT_KEY: 'mapping values are not allowed in this context',
     TAB_AS_INDENT: 'found character that cannot start any token',
     BAD_INDENT: 'did not find expected key',
@@ -28,7 +30,7 @@ export function yamlMessage(error: YAMLError, text: string): string {
     MULTILINE_IMPLICIT_KEY: "could not find expected ':'",
   };
   if (error.message === falseIndentMessage) return `yaml: line ${line}: ${error.message}`;
-  const problem = words[error.code] ?? error.message.split('\n')[0]!.replace(/ at line.*/, '');
+  const problem = goMessages[error.code] ?? error.message.split('\n')[0]!.replace(/ at line.*/, '');
   if (line === 1) return `yaml: ${problem}`;
   // go-yaml counts lines from 1 in scanner errors, and from 0 in parser errors.
   const isScannerError = /BLOCK_AS_IMPLICIT_KEY|TAB_AS_INDENT|MISSING_CHAR|MULTILINE_IMPLICIT_KEY/.test(error.code);

@@ -12,6 +12,12 @@ import { asJson, type KubeObject, type ListObject } from '../object.ts';
 import { sortKeys } from '../print/json.ts';
 import { parseDocuments } from './documents.ts';
 
+const globCharacter = /[*?[]/;
+
+const jsonObjectStart = /^\s*\{\s*"/;
+
+const currentDirectory = /^\.\/*$/;
+
 /** Prefixes a directory name to select its kustomization's output. */
 export const kustomized = 'kustomize:';
 
@@ -70,21 +76,24 @@ async function readUrl(io: KubectlIo, address: string): Promise<string> {
   return decode(await readLimited(response.body ?? undefined));
 }
 
-async function expand(io: KubectlIo, name: string, recursive: boolean, globs = true): Promise<SourceText[]> {
+async function expand(io: KubectlIo, name: string, recursive: boolean, { globs = true } = {}): Promise<SourceText[]> {
   if (name === '-') return [{ source: 'STDIN', text: await readStdin(io) }];
   if (/^https?:\/\//.test(name)) return [{ source: name, text: await readUrl(io, name) }];
-  const plain = name.replace(/^\.\//, '').replace(/\/+$/, '');
-  const content = await io.files.read(plain);
+  const normalized = name.replace(/^\.\//, '').replace(/\/+$/, '');
+  const content = await io.files.read(normalized);
   if (content !== undefined) return [{ source: name, text: decode(content) }];
   const names = await io.files.list(name, { recursive });
   if (!names) {
-    const matches =
-      globs && /[*?[]/.test(name) ? await (await loadModule(() => import('./glob.ts'))).expandGlob(io.files, name) : [];
+    let matches: string[] = [];
+    if (globs && globCharacter.test(name)) {
+      const { expandGlob } = await loadModule(() => import('./glob.ts'));
+      matches = await expandGlob(io.files, name);
+    }
     if (matches.length > 0)
-      return (await Promise.all(matches.map((path) => expand(io, path, recursive, false)))).flat();
+      return (await Promise.all(matches.map((path) => expand(io, path, recursive, { globs: false })))).flat();
     throw new CliError(`the path ${JSON.stringify(name)} does not exist`);
   }
-  const prefix = /^\.\/*$/.test(name) ? '' : `${plain}/`;
+  const prefix = currentDirectory.test(name) ? '' : `${normalized}/`;
   const inside = names.filter((file) => /\.(json|yaml|yml)$/.test(file)).map((file) => prefix + file);
   if (inside.length === 0) {
     throw new CliError(`error reading [${name}]: recognized file extensions are [.json .yaml .yml]`);
@@ -96,9 +105,11 @@ async function expand(io: KubectlIo, name: string, recursive: boolean, globs = t
 
 /** Splits concatenated JSON objects, as jq prints them. Any other text is returned whole. */
 function splitJsonStream(text: string): string[] {
-  if (!/^\s*\{\s*"/.test(text)) return [text];
+  if (!jsonObjectStart.test(text)) return [text];
   const parts: string[] = [];
-  let [start, depth, inString] = [0, 0, false];
+  let start = 0;
+  let depth = 0;
+  let inString = false;
   for (let i = 0; i < text.length; i++) {
     const char = text[i]!;
     if (depth === 0 && !/[\s{]/.test(char)) return [text];

@@ -3,10 +3,16 @@
 import { matchesGlob } from '../../lib/glob.ts';
 import type { KubectlFiles } from '../io.ts';
 
+const parentAndLastSegment = /^(?<parent>.*\/)?(?<pattern>[^/]+)\/*$/s;
+
+const globCharacter = /[*?[]/;
+
 /** The existing paths that match, sorted. */
 export async function expandGlob(files: KubectlFiles, glob: string): Promise<string[]> {
-  const [, parent = '', pattern = ''] = /^(.*\/)?([^/]+)\/*$/s.exec(glob) ?? [];
-  const directories = /[*?[]/.test(parent) ? (await expandGlob(files, parent)).map((path) => `${path}/`) : [parent];
+  const { parent = '', pattern = '' } = parentAndLastSegment.exec(glob)?.groups ?? {};
+  const directories = globCharacter.test(parent)
+    ? (await expandGlob(files, parent)).map((path) => `${path}/`)
+    : [parent];
   const matches: string[] = [];
   for (const directory of directories)
     for (const entry of (await files.list(directory || '.')) ?? []) {

@@ -71,7 +71,7 @@ const writeQuery = (options: WriteOptions): Query => ({
 type Annotated = { metadata?: { annotations?: { [key: string]: unknown } } };
 
 /** Adds the change-cause annotation, if any, to an object or merge patch. */
-function recorded({ changeCause: cause }: Kube, body: unknown): unknown {
+function withChangeCause({ changeCause: cause }: Kube, body: unknown): unknown {
   if (cause === undefined) return body;
   const { metadata = {}, ...rest } = body as Annotated;
   return { ...rest, metadata: { ...metadata, annotations: { ...metadata.annotations, [changeCause]: cause } } };
@@ -101,7 +101,7 @@ export async function createObject(
   const body = metadata?.resourceVersion ? { ...rest, metadata: { ...metadata, resourceVersion: undefined } } : object;
   return await write(kube, resource, collectionPathOf(resource, namespace), {
     method: 'POST',
-    body: recorded(kube, body),
+    body: withChangeCause(kube, body),
     query: writeQuery(options),
   });
 }
@@ -113,14 +113,15 @@ export async function patchObject(
   body: unknown,
   options: WriteOptions & { force?: boolean } = {},
 ): Promise<KubeObject> {
-  const whole = type !== patchTypes.json && !options.subresource;
+  const canCarryChangeCause = type !== patchTypes.json && !options.subresource;
   const patched = await write(kube, at.resource, pathOf(at.resource, at.namespace, at.name, options.subresource), {
     method: 'PATCH',
-    body: whole ? recorded(kube, body) : body,
+    body: canCarryChangeCause ? withChangeCause(kube, body) : body,
     contentType: type,
     query: { ...writeQuery(options), force: options.force ? 'true' : undefined },
   });
-  if (whole || kube.changeCause === undefined) return patched;
+  if (canCarryChangeCause || kube.changeCause === undefined) return patched;
+  // The change cause goes into a second, otherwise empty patch.
   const { subresource: _, force: __, ...rest } = options;
   return await patchObject(kube, at, patchTypes.merge, {}, rest);
 }
@@ -128,7 +129,7 @@ export async function patchObject(
 export async function replaceObject(kube: Kube, at: At, object: unknown, options: WriteOptions): Promise<KubeObject> {
   return await write(kube, at.resource, pathOf(at.resource, at.namespace, at.name, options.subresource), {
     method: 'PUT',
-    body: options.subresource ? object : recorded(kube, object),
+    body: options.subresource ? object : withChangeCause(kube, object),
     query: writeQuery(options),
   });
 }

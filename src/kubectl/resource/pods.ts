@@ -21,7 +21,7 @@ function selectorOf(info: Info): string {
   throw new CliError(`cannot find pods of ${resource.kind.toLowerCase()}/${info.name}: it has no selector`);
 }
 
-const pollInterval = 500;
+const pollIntervalMs = 500;
 
 /** Which pods come first, in order of importance. */
 const preferences: ((pod: Pod) => boolean)[] = [
@@ -44,8 +44,8 @@ export async function podsOfWorkload(kube: Kube, info: Info, timeout = 0): Promi
   const resource = await kube.discovery.find('pods');
   const list = await listAll(kube, resource, info.namespace, { selector: selectorOf(info) });
   if (list.items.length === 0 && timeout > 0) {
-    await sleep(kube.io.clock, Math.min(timeout, pollInterval), kube.signal);
-    return podsOfWorkload(kube, info, timeout - pollInterval);
+    await sleep(kube.io.clock, Math.min(timeout, pollIntervalMs), kube.signal);
+    return podsOfWorkload(kube, info, timeout - pollIntervalMs);
   }
   return (list.items as unknown as Pod[]).sort(byPreference);
 }

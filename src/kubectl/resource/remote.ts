@@ -6,6 +6,8 @@ import { type Status, StatusError } from '../cli/errors.ts';
 import type { Kube } from '../kube.ts';
 import { withQuery } from '../rest/client.ts';
 
+const maxQueuedFrames = 64;
+
 /** Upstream's notice on attach. */
 export const attachNotice = `All commands and output from this session will be recorded in container logs, including credentials and sensitive information passed through the command prompt.
 If you don't see a command prompt, try pressing enter.
@@ -27,16 +29,17 @@ export async function runRemote(kube: Kube, options: RemoteOptions): Promise<num
   const { io } = kube;
   const { readable, writable } = new TransformStream<Uint8Array, Uint8Array>(
     undefined,
-    { highWaterMark: 64 },
-    { highWaterMark: 64 },
+    { highWaterMark: maxQueuedFrames },
+    { highWaterMark: maxQueuedFrames },
   );
   const writer = writable.getWriter();
   const send = (channel: number, payload: Uint8Array | string) =>
     writer.write(encodeFrame(channel, payload)).catch(() => {});
   const stopped = new AbortController();
   const tty = options.tty ? io.tty : undefined;
-  // a raw terminal sends Ctrl-C to the command; otherwise it ends the request
-  const signal = tty ? stopped.signal : io.signal ? AbortSignal.any([io.signal, stopped.signal]) : stopped.signal;
+  // A raw terminal sends Ctrl-C to the command. Otherwise Ctrl-C ends the request.
+  const interrupt = tty ? undefined : io.signal;
+  const signal = interrupt ? AbortSignal.any([interrupt, stopped.signal]) : stopped.signal;
   const cleanup: (() => void)[] = [];
   if (tty) {
     tty.setRaw?.(true);

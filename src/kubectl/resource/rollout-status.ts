@@ -9,18 +9,18 @@ const number = (object: KubeObject, ...path: string[]): number => Number(at(obje
 /** The line to print (newline at its end) and whether the rollout is complete. Throws when it has failed. */
 export function statusOf(object: KubeObject, revision = 0n): { message: string; complete: boolean } {
   const { name = '', generation = 0 } = object.metadata;
-  const seen = number(object, 'status', 'observedGeneration') >= generation;
+  const isObserved = number(object, 'status', 'observedGeneration') >= generation;
   const waiting = (message: string) => ({ message, complete: false });
   const done = (message: string) => ({ message, complete: true });
-  const label = JSON.stringify(name);
+  const quotedName = JSON.stringify(name);
   if (object.kind === 'Deployment') {
-    const own = revisionOf(object);
-    if (revision > 0 && own !== revision)
-      throw new CliError(`desired revision (${revision}) is different from the running revision (${own})`);
-    if (!seen) return waiting('Waiting for deployment spec update to be observed...\n');
+    const runningRevision = revisionOf(object);
+    if (revision > 0 && runningRevision !== revision)
+      throw new CliError(`desired revision (${revision}) is different from the running revision (${runningRevision})`);
+    if (!isObserved) return waiting('Waiting for deployment spec update to be observed...\n');
     const conditions = (at(object, 'status', 'conditions') ?? []) as { type: string; reason?: string }[];
     if (conditions.some((each) => each.type === 'Progressing' && each.reason === 'ProgressDeadlineExceeded')) {
-      throw new CliError(`deployment ${label} exceeded its progress deadline`);
+      throw new CliError(`deployment ${quotedName} exceeded its progress deadline`);
     }
     const wanted = number(object, 'spec', 'replicas');
     const updated = number(object, 'status', 'updatedReplicas');
@@ -28,39 +28,39 @@ export function statusOf(object: KubeObject, revision = 0n): { message: string; 
     const available = number(object, 'status', 'availableReplicas');
     if (updated < wanted)
       return waiting(
-        `Waiting for deployment ${label} rollout to finish: ${updated} out of ${wanted} new replicas have been updated...\n`,
+        `Waiting for deployment ${quotedName} rollout to finish: ${updated} out of ${wanted} new replicas have been updated...\n`,
       );
     if (total > updated)
       return waiting(
-        `Waiting for deployment ${label} rollout to finish: ${total - updated} old replicas are pending termination...\n`,
+        `Waiting for deployment ${quotedName} rollout to finish: ${total - updated} old replicas are pending termination...\n`,
       );
     if (available < updated)
       return waiting(
-        `Waiting for deployment ${label} rollout to finish: ${available} of ${updated} updated replicas are available...\n`,
+        `Waiting for deployment ${quotedName} rollout to finish: ${available} of ${updated} updated replicas are available...\n`,
       );
-    return done(`deployment ${label} successfully rolled out\n`);
+    return done(`deployment ${quotedName} successfully rolled out\n`);
   }
   if (object.kind === 'DaemonSet') {
     if (at(object, 'spec', 'updateStrategy', 'type') !== 'RollingUpdate')
       throw new CliError('rollout status is only available for RollingUpdate strategy type');
-    if (!seen) return waiting('Waiting for daemon set spec update to be observed...\n');
+    if (!isObserved) return waiting('Waiting for daemon set spec update to be observed...\n');
     const wanted = number(object, 'status', 'desiredNumberScheduled');
     const updated = number(object, 'status', 'updatedNumberScheduled');
     const available = number(object, 'status', 'numberAvailable');
     if (updated < wanted)
       return waiting(
-        `Waiting for daemon set ${label} rollout to finish: ${updated} out of ${wanted} new pods have been updated...\n`,
+        `Waiting for daemon set ${quotedName} rollout to finish: ${updated} out of ${wanted} new pods have been updated...\n`,
       );
     if (available < wanted)
       return waiting(
-        `Waiting for daemon set ${label} rollout to finish: ${available} of ${wanted} updated pods are available...\n`,
+        `Waiting for daemon set ${quotedName} rollout to finish: ${available} of ${wanted} updated pods are available...\n`,
       );
-    return done(`daemon set ${label} successfully rolled out\n`);
+    return done(`daemon set ${quotedName} successfully rolled out\n`);
   }
   if (object.kind === 'StatefulSet') {
     if (at(object, 'spec', 'updateStrategy', 'type') !== 'RollingUpdate')
       throw new CliError('rollout status is only available for RollingUpdate strategy type');
-    if (number(object, 'status', 'observedGeneration') === 0 || !seen)
+    if (number(object, 'status', 'observedGeneration') === 0 || !isObserved)
       return waiting('Waiting for statefulset spec update to be observed...\n');
     const wanted = number(object, 'spec', 'replicas');
     const ready = number(object, 'status', 'readyReplicas');

@@ -17,8 +17,9 @@ function isPodOf({ metadata: { name, labels = {} } }: Pod, object: KubeObject): 
   if (object.apiVersion.includes('.')) return Object.values(labels).includes(object.metadata.name ?? '');
   const selector = at(object, 'spec', 'selector') as LabelSelector | undefined;
   if (!selector) return false;
-  const full = object.apiVersion === 'v1' ? { matchLabels: selector as Record<string, string> } : selector;
-  return selectorMatches(labelSelectorAsSelector(full), labels);
+  // Services and ReplicationControllers have a plain map of labels as their selector.
+  const labelSelector = object.apiVersion === 'v1' ? { matchLabels: selector as Record<string, string> } : selector;
+  return selectorMatches(labelSelectorAsSelector(labelSelector), labels);
 }
 
 /** The clock for a timeout on `awaited`, the objects that are outstanding when it expires. */

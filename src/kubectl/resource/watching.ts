@@ -7,6 +7,8 @@ import type { KubeObject, ListObject } from '../object.ts';
 import { apiVersionOf, collectionPathOf, type Resource } from '../rest/discovery.ts';
 import { clockAwaiting } from './slow-start.ts';
 
+const retryDelayMs = 200;
+
 export interface ObjectEvent {
   object: KubeObject | undefined;
 }
@@ -19,23 +21,23 @@ export async function* watchObject(
 ): AsyncGenerator<ObjectEvent> {
   const path = collectionPathOf(at.resource, at.namespace);
   const fieldSelector = `metadata.name=${at.name}`;
-  const kinded = (object: KubeObject | undefined): KubeObject | undefined =>
+  const withKind = (object: KubeObject | undefined): KubeObject | undefined =>
     object && { ...object, apiVersion: apiVersionOf(at.resource), kind: at.resource.kind };
   while (!signal.aborted) {
     try {
       const list = await kube.client.json<ListObject>(path, { query: { fieldSelector }, signal });
-      yield { object: kinded(list.items[0]) };
+      yield { object: withKind(list.items[0]) };
       const resourceVersion = list.metadata?.resourceVersion;
       const query = { fieldSelector, resourceVersion, allowWatchBookmarks: true };
       for await (const event of kube.client.watch(path, { query, signal })) {
         if (event.type === 'BOOKMARK') continue;
-        yield { object: event.type === 'DELETED' ? undefined : kinded(event.object) };
+        yield { object: event.type === 'DELETED' ? undefined : withKind(event.object) };
       }
     } catch (error) {
       if (signal.aborted) return;
       if (error instanceof StatusError && !['Expired', 'Gone'].includes(error.reason)) throw error;
     }
-    await sleep(kube.io.clock, 200, signal).catch(() => {});
+    await sleep(kube.io.clock, retryDelayMs, signal).catch(() => {});
   }
 }
 

@@ -8,6 +8,10 @@ import { type Status, StatusError } from '../cli/errors.ts';
 import type { KubectlIo } from '../io.ts';
 import type { KubeObject } from '../object.ts';
 
+const minLoggingVerbosity = 6;
+/** One warning of a Warning header: the code 299, an agent, and a quoted text. */
+const warningEntry = /299 \S+ "(?<text>(?:\\.|[^"\\])*)"/g;
+
 export type Query = Record<string, string | number | boolean | string[] | undefined>;
 
 export interface RequestOptions {
@@ -93,14 +97,11 @@ export class ApiClient {
     if (init.body !== undefined) {
       (init.headers as Record<string, string>)['Content-Type'] = options.contentType ?? 'application/json';
     }
-    const transport =
-      this.#verbosity < 6
-        ? this.#io
-        : (await loadModule(() => import('./request-log.ts'))).loggingTransport(
-            this.#io,
-            this.#server,
-            this.#verbosity,
-          );
+    let transport: Pick<KubectlIo, 'fetch'> = this.#io;
+    if (this.#verbosity >= minLoggingVerbosity) {
+      const { loggingTransport } = await loadModule(() => import('./request-log.ts'));
+      transport = loggingTransport(this.#io, this.#server, this.#verbosity);
+    }
     let response: Response;
     try {
       response = await transport.fetch(withQuery(path, options.query), init);
@@ -112,8 +113,8 @@ export class ApiClient {
       );
     }
     const warning = fromBytes(response.headers.get('warning') ?? '');
-    for (const match of warning.matchAll(/299 \S+ "((?:\\.|[^"\\])*)"/g)) {
-      const message = match[1]!.replace(/\\(.)/g, '$1');
+    for (const match of warning.matchAll(warningEntry)) {
+      const message = match.groups!['text']!.replace(/\\(.)/g, '$1');
       if (this.#warned.has(message)) continue;
       this.#warned.add(message);
       this.#io.stderr(`Warning: ${message}\n`);
@@ -149,9 +150,13 @@ export class ApiClient {
   }
 
   #limited(options: RequestOptions): { signal: AbortSignal; expired(): boolean; cancel(): void } {
-    const { signal: late, cancel } = timeoutSignal(this.#io.clock, this.timeout);
+    const { signal: timer, cancel } = timeoutSignal(this.#io.clock, this.timeout);
     const callerSignal = options.signal ?? this.#io.signal;
-    return { signal: callerSignal ? AbortSignal.any([callerSignal, late]) : late, expired: () => late.aborted, cancel };
+    return {
+      signal: callerSignal ? AbortSignal.any([callerSignal, timer]) : timer,
+      expired: () => timer.aborted,
+      cancel,
+    };
   }
 
   /**

@@ -140,12 +140,12 @@ export class Discovery {
    * Throws "the server doesn't have a resource type" otherwise.
    */
   async find(argument: string): Promise<Resource> {
-    for (const again of [false, true]) {
-      if (again) this.invalidate();
+    for (const isRetry of [false, true]) {
+      if (isRetry) this.invalidate();
       const known = await this.resources();
       const found = match(known, argument);
       if (!found) continue;
-      const mayBeStale = !again && !this.#isFresh && isCustom(found);
+      const mayBeStale = !isRetry && !this.#isFresh && isCustom(found);
       if (mayBeStale) continue;
       this.#warnOfOthers(known, found, argument);
       return found;
@@ -166,8 +166,8 @@ export class Discovery {
 
   /** The resource that serves a kind of an API version, if any. */
   async forKind(group: string, version: string, kind: string): Promise<Resource | undefined> {
-    for (const again of [false, true]) {
-      if (again) this.invalidate();
+    for (const isRetry of [false, true]) {
+      if (isRetry) this.invalidate();
       const found = (await this.resources()).find(
         (each) =>
           each.group === group && each.version === version && [each.kind, each.kind.toLowerCase()].includes(kind),

@@ -5,8 +5,15 @@ import { monotonic } from '../../lib/async/date-steps.ts';
 import { statusText } from '../../lib/http/status-text.ts';
 import type { KubectlIo } from '../io.ts';
 
+/** The verbosity at which each detail starts to be logged. */
+const levels = { url: 6, requestHeaders: 7, bodies: 8, responseHeaders: 8, curl: 9 };
+
+const streamingPath =
+  /[?&]watch=|\/v\w+\/watch\/|\/(pods|services|nodes)\/[^/]+\/(log|exec|attach|portforward|proxy)\b/;
+
 type Fields = Record<string, string | number>;
 
+/** How many characters of a body are logged, by verbosity. Higher levels log all of it. */
 const bodyLimits: Record<number, number> = { 8: 1024, 9: 10_240 };
 
 function formatValue(value: string | number): string {
@@ -38,15 +45,15 @@ export function loggingTransport(io: KubectlIo, server: string, verbosity: numbe
     async fetch(path, init = {}) {
       const target = { verb: init.method ?? 'GET', url: server + path };
       const headers = headerLines(Object.entries(init.headers ?? {}));
-      if (verbosity >= 8 && !(init.body instanceof ReadableStream))
+      if (verbosity >= levels.bodies && !(init.body instanceof ReadableStream))
         logBody('Request Body', await new Response(init.body).text());
       const options = headers.map((line) => `-H ${JSON.stringify(line)}`).join(' ');
       const curlCommand = `curl -v -X${target.verb}  ${options} '${target.url}'\n`;
-      if (verbosity >= 7)
+      if (verbosity >= levels.requestHeaders)
         log(
           'round_trippers.go:527',
           'Request',
-          verbosity >= 9 ? { curlCommand } : { ...target, headers: `${headers.join('\n')}\n` },
+          verbosity >= levels.curl ? { curlCommand } : { ...target, headers: `${headers.join('\n')}\n` },
         );
       const start = now();
       let response: Response | undefined;
@@ -54,9 +61,9 @@ export function loggingTransport(io: KubectlIo, server: string, verbosity: numbe
         response = await io.fetch(path, init);
       } finally {
         log('round_trippers.go:632', 'Response', {
-          ...((verbosity === 6 || verbosity >= 9) && target),
+          ...((verbosity === levels.url || verbosity >= levels.curl) && target),
           status: response ? `${response.status} ${statusText(response.status)}` : '',
-          ...(verbosity >= 8 && {
+          ...(verbosity >= levels.responseHeaders && {
             headers: headerLines(response?.headers ?? [])
               .map((line) => `${line}\n`)
               .join(''),
@@ -65,10 +72,8 @@ export function loggingTransport(io: KubectlIo, server: string, verbosity: numbe
         });
       }
       // Reading a stream here would withhold it from the command until it ends.
-      const isStream =
-        response.ok &&
-        /[?&]watch=|\/v\w+\/watch\/|\/(pods|services|nodes)\/[^/]+\/(log|exec|attach|portforward|proxy)\b/.test(path);
-      if (verbosity >= 8 && !isStream) logBody('Response Body', await response.clone().text());
+      const isStream = response.ok && streamingPath.test(path);
+      if (verbosity >= levels.bodies && !isStream) logBody('Response Body', await response.clone().text());
       return response;
     },
   };

@@ -7,6 +7,9 @@ import * as names from '../pods/runtime-pod.ts';
 import { expand } from './expansion.ts';
 import { cgroupParent, linuxResources, podBounds } from './resources.ts';
 
+const maxLabelLength = 63;
+const maxFqdnLength = 64;
+
 export interface ClusterDns {
   /** "10.96.0.10". */
   servers: string[];
@@ -42,31 +45,29 @@ export function sandboxConfig(pod: Pod, attempt: number, dns: ClusterDns): PodSa
 /** Throws if setHostnameAsFQDN is set and the FQDN is too long for a hostname. */
 function podNames({ metadata, spec }: Pod, domain: string): Pick<PodSandboxConfig, 'hostname' | 'fqdn'> {
   if (spec?.hostnameOverride) return { hostname: spec.hostnameOverride };
-  const own = spec?.hostname ?? metadata.name.slice(0, 63).replace(/[-.]+$/, '');
-  if (!spec?.subdomain) return { hostname: own };
-  const whole = `${own}.${spec.subdomain}.${metadata.namespace}.svc.${domain}`;
-  if (spec.setHostnameAsFQDN && whole.length > 64)
+  const shortName = spec?.hostname ?? metadata.name.slice(0, maxLabelLength).replace(/[-.]+$/, '');
+  if (!spec?.subdomain) return { hostname: shortName };
+  const fqdn = `${shortName}.${spec.subdomain}.${metadata.namespace}.svc.${domain}`;
+  if (spec.setHostnameAsFQDN && fqdn.length > maxFqdnLength)
     throw new Error(
-      `failed to construct FQDN from pod hostname and cluster domain, FQDN ${whole} is too long (64 characters is the max, ${whole.length} characters requested)`,
+      `failed to construct FQDN from pod hostname and cluster domain, FQDN ${fqdn} is too long (64 characters is the max, ${fqdn.length} characters requested)`,
     );
-  return { hostname: spec.setHostnameAsFQDN ? whole : own, fqdn: whole };
+  return { hostname: spec.setHostnameAsFQDN ? fqdn : shortName, fqdn };
 }
 
 function portMappings({ spec }: Pod): PortMapping[] {
-  return [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])].flatMap(({ ports = [] }) =>
-    ports.flatMap(({ protocol = 'TCP', containerPort, hostPort, hostIP }) =>
-      hostPort
-        ? [
-            {
-              protocol: protocol as PortMapping['protocol'],
-              containerPort,
-              hostPort,
-              ...(hostIP ? { hostIp: hostIP } : {}),
-            },
-          ]
-        : [],
-    ),
-  );
+  const containers = [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])];
+  const mappings: PortMapping[] = [];
+  for (const { protocol = 'TCP', containerPort, hostPort, hostIP } of containers.flatMap(({ ports = [] }) => ports)) {
+    if (!hostPort) continue;
+    mappings.push({
+      protocol: protocol as PortMapping['protocol'],
+      containerPort,
+      hostPort,
+      ...(hostIP ? { hostIp: hostIP } : {}),
+    });
+  }
+  return mappings;
 }
 
 /** Upstream's GetPodDNS: by dnsPolicy, then dnsConfig on top. */
@@ -156,11 +157,7 @@ export function containerConfig(inputs: ContainerConfigInputs): ContainerConfig 
     stdin: container.stdin ?? false,
     stdinOnce: container.stdinOnce ?? false,
     tty: container.tty ?? false,
-    ...(inputs.targetId
-      ? { processesOf: { containerId: inputs.targetId } }
-      : pod.spec?.hostPID
-        ? { processesOf: 'node' as const }
-        : {}),
+    ...pidNamespaceOf(inputs),
     resources: linuxResources(pod, container, inputs.nodeMemoryBytes),
     ...(stopSignal ? { stopSignal } : {}),
     securityContext: {
@@ -175,6 +172,11 @@ export function containerConfig(inputs: ContainerConfigInputs): ContainerConfig 
       ...(seccomp ? { seccomp } : {}),
     },
   };
+}
+
+function pidNamespaceOf({ pod, targetId }: ContainerConfigInputs): Pick<ContainerConfig, 'processesOf'> {
+  if (targetId) return { processesOf: { containerId: targetId } };
+  return pod.spec?.hostPID ? { processesOf: 'node' } : {};
 }
 
 /** --seccomp-profile-root */

@@ -67,13 +67,10 @@ async function valueFrom(
   if (source.fieldRef) return fieldValue(inputs, source.fieldRef.fieldPath);
   if (source.resourceFieldRef) {
     const { containerName } = source.resourceFieldRef;
-    const of = containerName
-      ? [...(pod.spec?.containers ?? []), ...(pod.spec?.initContainers ?? [])].find(
-          (other) => other.name === containerName,
-        )
-      : container;
-    if (!of) throw new Error(`container ${containerName} not found`);
-    return resourceValue(source.resourceFieldRef, of, inputs.node);
+    const candidates = [...(pod.spec?.containers ?? []), ...(pod.spec?.initContainers ?? [])];
+    const referenced = containerName ? candidates.find((other) => other.name === containerName) : container;
+    if (!referenced) throw new Error(`container ${containerName} not found`);
+    return resourceValue(source.resourceFieldRef, referenced, inputs.node);
   }
   if (source.configMapKeyRef) {
     const { name = '', key, optional } = source.configMapKeyRef;
@@ -121,11 +118,11 @@ async function allKeys(
 /** WEB_SERVICE_HOST, WEB_SERVICE_PORT and Docker link variables, for Services with a cluster IP. */
 export function serviceVariables(services: Service[], namespace: string, links: boolean): Map<string, string> {
   const out = new Map<string, string>();
-  const master = services.find(
+  const apiService = services.find(
     (service) => service.metadata.namespace === 'default' && service.metadata.name === 'kubernetes',
   );
   const chosen = links ? services.filter((service) => service.metadata.namespace === namespace) : [];
-  const sorted = [...chosen.filter((service) => service !== master), ...(master ? [master] : [])];
+  const sorted = [...chosen.filter((service) => service !== apiService), ...(apiService ? [apiService] : [])];
   sorted.sort((a, b) => (a.metadata.name < b.metadata.name ? -1 : 1));
   for (const service of sorted) {
     const { clusterIP = '', ports = [] } = service.spec ?? {};

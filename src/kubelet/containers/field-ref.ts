@@ -3,6 +3,9 @@
 import type { Container, Pod, PodStatus, ResourceFieldSelector } from '../../api/generated/types.ts';
 import { parseQuantity, quantityMilliValue, quantityValue } from '../../api/quantity.ts';
 
+/** Such as metadata.labels['app']. */
+const metadataMapEntry = /^metadata\.(?<map>\w+)\['(?<key>.*)'\]$/;
+
 export interface FieldContext {
   pod: Pod;
   /** The kubelet's local status, which may be newer than the API server's. */
@@ -14,7 +17,7 @@ export interface FieldContext {
 /** "metadata.name", "metadata.labels['app']", "status.podIP"... Throws on a path that is not supported. */
 export function fieldValue(context: FieldContext, path: string): string {
   const { pod, status, nodeName, nodeIp } = context;
-  const { map, key = '' } = /^metadata\.(?<map>\w+)\['(?<key>.*)'\]$/.exec(path)?.groups ?? {};
+  const { map, key = '' } = metadataMapEntry.exec(path)?.groups ?? {};
   if (map === 'labels' || map === 'annotations') return pod.metadata[map]?.[key] ?? '';
   switch (path) {
     case 'metadata.name':

@@ -15,16 +15,16 @@ export interface ImageCollectorOptions {
   signal: AbortSignal;
 }
 
-const period = 300_000;
-const minAge = 120_000;
+const periodMs = 300_000;
+const minAgeMs = 120_000;
 /** Disk usage that triggers collection (imageGCHighThresholdPercent), and the target usage. */
-const high = 85;
-const low = 80;
+const highPercent = 85;
+const lowPercent = 80;
 
 export class ImageCollector {
   readonly #options: ImageCollectorOptions;
   /** By image id: when it was last in use, or first seen. */
-  readonly #used = new Map<string, number>();
+  readonly #lastUsed = new Map<string, number>();
 
   constructor(options: ImageCollectorOptions) {
     this.#options = options;
@@ -32,7 +32,7 @@ export class ImageCollector {
 
   start(onError: (error: unknown) => void): void {
     const { clock, signal } = this.#options;
-    const cancel = every(clock, period, () => void this.collect().catch(onError));
+    const cancel = every(clock, periodMs, () => void this.collect().catch(onError));
     signal.addEventListener('abort', cancel, { once: true });
   }
 
@@ -41,13 +41,13 @@ export class ImageCollector {
     const now = monotonic(clock);
     const unused = await this.#unused(now);
     const { usedBytes, capacityBytes } = await runtime.imageFsInfo();
-    if (usedBytes * 100 < capacityBytes * high) return;
-    const goal = (capacityBytes * low) / 100;
+    if (usedBytes * 100 < capacityBytes * highPercent) return;
+    const goal = (capacityBytes * lowPercent) / 100;
     let left = usedBytes;
     for (const id of unused) {
       if (left <= goal) return;
       await runtime.removeImage(id);
-      this.#used.delete(id);
+      this.#lastUsed.delete(id);
       left = (await runtime.imageFsInfo()).usedBytes;
     }
     if (left > goal)
@@ -65,13 +65,13 @@ export class ImageCollector {
     const [images, containers] = await Promise.all([runtime.listImages(), runtime.listContainers()]);
     const inUse = new Set(containers.flatMap(({ imageRef, mountedImageRefs = [] }) => [imageRef, ...mountedImageRefs]));
     const existing = new Set(images.map(({ id }) => id));
-    for (const id of this.#used.keys()) if (!existing.has(id)) this.#used.delete(id);
+    for (const id of this.#lastUsed.keys()) if (!existing.has(id)) this.#lastUsed.delete(id);
     const free: string[] = [];
     for (const { id, repoDigests } of images) {
       const busy = inUse.has(id) || repoDigests.some((digest) => inUse.has(digest));
-      if (busy || !this.#used.has(id)) this.#used.set(id, now);
-      else if (now - (this.#used.get(id) ?? now) >= minAge) free.push(id);
+      if (busy || !this.#lastUsed.has(id)) this.#lastUsed.set(id, now);
+      else if (now - (this.#lastUsed.get(id) ?? now) >= minAgeMs) free.push(id);
     }
-    return free.sort((a, b) => (this.#used.get(a) ?? 0) - (this.#used.get(b) ?? 0));
+    return free.sort((a, b) => (this.#lastUsed.get(a) ?? 0) - (this.#lastUsed.get(b) ?? 0));
   }
 }

@@ -14,6 +14,9 @@ import { messageOf } from '../../lib/errors.ts';
 import { goDuration } from './backoff.ts';
 import { type ContainerEvents, StartError } from './start-error.ts';
 
+/** Stands for a pull without credentials. */
+const anonymous = '';
+
 /** Delay in ms from a failed pull to the next pod sync, which reports ImagePullBackOff. */
 const backOffShownAfter = 3000;
 
@@ -23,7 +26,7 @@ const progressWait = { first: 1500, factor: 1.5 };
 export interface ImageCalls {
   pullImage(image: string, progress: (message: string) => void): Promise<string>;
   imageStatus(image: string): Promise<{ id: string; size: number; insteadOf?: string; local?: boolean } | undefined>;
-  /** Those that `pullImage` uses. */
+  /** The credentials that `pullImage` uses for this image. */
   credentials?(image: string): Promise<Credentials[]>;
 }
 
@@ -45,7 +48,7 @@ export class ImageManager {
   private readonly lastErrors = new Map<string, string>();
   private readonly pulls = new Serial();
   /**
-   * The credentials that each image was pulled with, by repository and ID; '' is none. As with upstream's
+   * The credentials that each image was pulled with, by repository and ID. As with upstream's
    * KubeletEnsureSecretPulledImages, a pod with others must pull it again. Only for registries on localhost, and
    * not for images that were built or loaded here.
    */
@@ -77,10 +80,11 @@ export class ImageManager {
     }
     const policy = wanted.imagePullPolicy ?? (parsed.tag === 'latest' ? 'Always' : 'IfNotPresent');
     const recordKey = (id: string) => `${imageRepository(parsed)} ${id}`;
-    const isVerified = localhostPortOf(image) !== undefined;
-    const credentials = ((isVerified && (await calls.credentials?.(image))) || []).map((each) => JSON.stringify(each));
+    const tracksCredentials = localhostPortOf(image) !== undefined;
+    const offered = tracksCredentials ? await calls.credentials?.(image) : undefined;
+    const credentials = (offered ?? []).map((each) => JSON.stringify(each));
     const record = present && !present.local && this.pulledWith.get(recordKey(present.id));
-    const isAccessible = !record || ['', ...credentials].some((each) => record.has(each));
+    const isAccessible = !record || [anonymous, ...credentials].some((each) => record.has(each));
     if (present && isAccessible && policy !== 'Always') {
       events(
         'Normal',
@@ -97,9 +101,16 @@ export class ImageManager {
     }
     const backoffKey = `${pod.metadata.uid}_${image}`;
     const wait = this.backoff.remainingSinceUpdate(backoffKey);
-    const shown = this.backoff.sinceUpdate(backoffKey);
-    if (wait > 0 && shown < backOffShownAfter)
-      throw new StartError('ErrImagePull', this.lastErrors.get(backoffKey) ?? '', backOffShownAfter - shown, true);
+    const sinceFailure = this.backoff.sinceUpdate(backoffKey);
+    if (wait > 0 && sinceFailure < backOffShownAfter) {
+      const repeated = true;
+      throw new StartError(
+        'ErrImagePull',
+        this.lastErrors.get(backoffKey) ?? '',
+        backOffShownAfter - sinceFailure,
+        repeated,
+      );
+    }
     if (wait > 0) {
       const message = `Back-off pulling image "${image}"`;
       events('Normal', 'BackOff', message);
@@ -111,10 +122,12 @@ export class ImageManager {
     let began = requestedAt;
     const pull = this.pulls.run(() => {
       began = monotonic(this.clock);
-      let [reportedAt, wait] = [began, progressWait.first];
+      let reportedAt = began;
+      let wait = progressWait.first;
       return calls.pullImage(image, (message) => {
         if (monotonic(this.clock) < reportedAt + wait) return;
-        [reportedAt, wait] = [monotonic(this.clock), wait * progressWait.factor];
+        reportedAt = monotonic(this.clock);
+        wait *= progressWait.factor;
         events('Normal', 'Pulling', `Pulling image "${image}": ${message}`);
       });
     });
@@ -130,11 +143,11 @@ export class ImageManager {
     const ended = monotonic(this.clock);
     // The pull has succeeded, even if its details cannot be read.
     const pulled = await calls.imageStatus(image).catch(() => undefined);
-    if (pulled && isVerified && !pulled.local) {
+    if (pulled && tracksCredentials && !pulled.local) {
       const earlier = this.pulledWith.get(recordKey(pulled.id)) ?? [];
       this.pulledWith.set(
         recordKey(pulled.id),
-        new Set([...earlier, ...(credentials.length > 0 ? credentials : [''])]),
+        new Set([...earlier, ...(credentials.length > 0 ? credentials : [anonymous])]),
       );
     }
     events(

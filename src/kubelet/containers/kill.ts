@@ -36,14 +36,15 @@ export interface KillOptions {
   predecessors?: Promise<unknown>;
 }
 
-const minimumGrace = 2;
-/** Seconds. The proxies never sync while the EndpointSlice controller is down. */
-const proxySyncTimeout = 10;
+const defaultGraceSeconds = 30;
+const minimumGraceSeconds = 2;
+/** Limits the wait for the proxies, which never sync while the EndpointSlice controller is down. */
+const proxySyncTimeoutSeconds = 10;
 
 /** The seconds of `grace` that are left after a step that started at `began`. */
 function remainingGrace(clock: Clock, grace: number, began: number): number {
   const elapsed = Math.floor((monotonic(clock) - began) / 1000);
-  return Math.max(minimumGrace, grace - elapsed);
+  return Math.max(minimumGraceSeconds, grace - elapsed);
 }
 
 export async function killContainer(
@@ -63,7 +64,7 @@ export async function killContainer(
   const handler = preStopOf(container, status);
   const clock = killer.hooks.os.clock ?? killer.hooks.env.clock;
   const isRunning = status.state === 'running';
-  const canDrain = isRunning && !options.predecessors && grace > minimumGrace;
+  const canDrain = isRunning && !options.predecessors && grace > minimumGraceSeconds;
   if (handler && grace > 0 && isRunning) {
     const began = monotonic(clock);
     try {
@@ -78,7 +79,7 @@ export async function killContainer(
   } else if (canDrain && pod && mayBeServed(pod) && killer.waitForProxies) {
     const began = monotonic(clock);
     const waiting = new AbortController();
-    const timeout = Math.min(proxySyncTimeout, grace - minimumGrace);
+    const timeout = Math.min(proxySyncTimeoutSeconds, grace - minimumGraceSeconds);
     await within(clock, timeout * 1000, killer.waitForProxies(pod, waiting.signal));
     waiting.abort();
     grace = remainingGrace(clock, grace, began);
@@ -122,7 +123,7 @@ function graceOf(
   if (pod?.metadata.deletionGracePeriodSeconds) return pod.metadata.deletionGracePeriodSeconds;
   const probe = failedProbe(container, reason);
   if (probe?.terminationGracePeriodSeconds !== undefined) return probe.terminationGracePeriodSeconds;
-  return pod ? gracePeriodOf(pod) : Number(status.annotations[gracePeriodAnnotation] ?? 30);
+  return pod ? gracePeriodOf(pod) : Number(status.annotations[gracePeriodAnnotation] ?? defaultGraceSeconds);
 }
 
 function preStopOf(container: Container | undefined, status: ContainerStatus): LifecycleHandler | undefined {

@@ -5,6 +5,10 @@ import { parseImageReference } from '../../cri/image-reference.ts';
 import type { Credentials } from '../../cri/runtime.ts';
 import { textOfBase64 } from '../../lib/encoding/base64.ts';
 
+const apiVersionSuffix = /\/v[12]\/?$/;
+
+const dockerHubAlias = /^(?:index|registry-1)\.docker\.io/;
+
 interface AuthEntry {
   username?: string;
   password?: string;
@@ -31,21 +35,23 @@ function credentialsOf({ username, password, auth }: AuthEntry): Credentials | u
   return colon < 0 ? undefined : { username: pair.slice(0, colon), password: pair.slice(colon + 1) };
 }
 
+/** Matches one label of a host name. "*" stands for any characters. */
+function labelMatches(pattern: string, label: string): boolean {
+  const escaped = pattern.replace(/[^\w*-]/g, '\\$&');
+  return new RegExp(`^${escaped.replaceAll('*', '[^.]*')}$`).test(label);
+}
+
 /** Whether a key ("https://index.docker.io/v1/", "*.example.com", "ghcr.io/acme") matches an image name. */
 function matches(key: string, image: string): boolean {
   const place = key
     .replace(/^https?:\/\//, '')
-    .replace(/\/v[12]\/?$/, '')
+    .replace(apiVersionSuffix, '')
     .replace(/\/$/, '');
-  const [host = '', ...path] = place.replace(/^(?:index|registry-1)\.docker\.io/, 'docker.io').split('/');
+  const [host = '', ...path] = place.replace(dockerHubAlias, 'docker.io').split('/');
   const [domain = '', ...rest] = image.split('/');
   const parts = host.split('.');
   const names = domain.split('.');
-  const hostFits =
-    parts.length === names.length &&
-    parts.every((part, i) =>
-      new RegExp(`^${part.replace(/[^\w*-]/g, '\\$&').replaceAll('*', '[^.]*')}$`).test(names[i] ?? ''),
-    );
+  const hostFits = parts.length === names.length && parts.every((part, i) => labelMatches(part, names[i] ?? ''));
   return hostFits && rest.join('/').startsWith(path.join('/'));
 }
 
@@ -85,11 +91,11 @@ export async function pullSecretsOf(
   const found = await Promise.all(
     names.map(async (name) => ({ name, secret: await secret(name).catch(() => undefined) })),
   );
-  const lost = found.filter((each) => !each.secret).map(({ name }) => name);
-  if (lost.length > 0)
+  const missing = found.filter((each) => !each.secret).map(({ name }) => name);
+  if (missing.length > 0)
     warn(
       'FailedToRetrieveImagePullSecret',
-      `Unable to retrieve some image pull secrets (${lost.join(', ')}); attempting to pull the image may not succeed.`,
+      `Unable to retrieve some image pull secrets (${missing.join(', ')}); attempting to pull the image may not succeed.`,
     );
   return found.flatMap((each) => each.secret ?? []);
 }

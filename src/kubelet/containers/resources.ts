@@ -39,20 +39,21 @@ export function podBounds({ spec }: Pod): PodBounds {
   const memory = amountOf(limits, 'memory');
   return {
     pids: podPids,
-    ...(cpu > 0 ? { cpuQuota: quotaOf(cpu), cpuPeriod: quotaPeriod } : {}),
+    ...(cpu > 0 ? { cpuQuota: quotaOf(cpu), cpuPeriod: quotaPeriodMicros } : {}),
     ...(memory > 0 ? { memoryLimitInBytes: memory } : {}),
   };
 }
 
+const sharesPerCpu = 1024;
 const minShares = 2;
 const maxShares = 262144;
-const quotaPeriod = 100_000;
-const minQuota = 1000;
+const quotaPeriodMicros = 100_000;
+const minQuotaMicros = 1000;
 
-const quotaOf = (milli: number) => Math.max(minQuota, Math.floor((milli * quotaPeriod) / 1000));
+const quotaOf = (milli: number) => Math.max(minQuotaMicros, Math.floor((milli * quotaPeriodMicros) / 1000));
 
 function milliCpuToShares(milli: number): number {
-  return Math.min(maxShares, Math.max(minShares, Math.floor((milli * 1024) / 1000)));
+  return Math.min(maxShares, Math.max(minShares, Math.floor((milli * sharesPerCpu) / 1000)));
 }
 
 /** The resources of one container as CRI takes them. `nodeMemoryBytes` weighs the OOM score of burstable pods. */
@@ -64,23 +65,29 @@ export function linuxResources(pod: Pod, container: Container, nodeMemoryBytes: 
   const memoryLimit = amountOf(limits, 'memory') || amountOf(pod.spec?.resources?.limits, 'memory');
   return {
     cpuShares: milliCpuToShares(cpuRequest),
-    cpuPeriod: quotaPeriod,
+    cpuPeriod: quotaPeriodMicros,
     ...(cpuLimit > 0 ? { cpuQuota: quotaOf(cpuLimit) } : {}),
     ...(memoryLimit > 0 ? { memoryLimitInBytes: memoryLimit } : {}),
     oomScoreAdj: oomScoreAdjust(pod, container, nodeMemoryBytes),
   };
 }
 
+const guaranteedOomScore = -997;
+const bestEffortOomScore = 1000;
+/** Burstable containers are killed before guaranteed ones, and after best-effort ones. */
+const minBurstableOomScore = bestEffortOomScore + guaranteedOomScore;
+const maxBurstableOomScore = bestEffortOomScore - 1;
+
 /** Upstream's GetContainerOOMScoreAdjust. */
 export function oomScoreAdjust(pod: Pod, container: Container, nodeMemoryBytes: number): number {
-  if (pod.spec?.priorityClassName === 'system-node-critical') return -997;
+  if (pod.spec?.priorityClassName === 'system-node-critical') return guaranteedOomScore;
   const qos = qosClass(pod);
-  if (qos === 'Guaranteed') return -997;
-  if (qos === 'BestEffort') return 1000;
+  if (qos === 'Guaranteed') return guaranteedOomScore;
+  if (qos === 'BestEffort') return bestEffortOomScore;
   const request = amountOf(container.resources?.requests, 'memory');
-  const score = Math.floor(1000 - (1000 * request) / nodeMemoryBytes);
-  if (score < 1000 + -997) return 1000 + -997;
-  return score === 1000 ? 999 : score;
+  const score = Math.floor(bestEffortOomScore - (bestEffortOomScore * request) / nodeMemoryBytes);
+  if (score < minBurstableOomScore) return minBurstableOomScore;
+  return score === bestEffortOomScore ? maxBurstableOomScore : score;
 }
 
 export interface PodRequests {
@@ -112,5 +119,11 @@ export function memoryLimitOf(pod: Pod): number {
 }
 
 /** The peak total of one amount over containers that run concurrently. */
-const peakOf = (pod: Pod, amount: (resources: ResourceRequirements) => number): number =>
-  containerTotal(pod.spec ?? {}, ({ resources }) => new Map([['', amount(resources ?? {})]]), numbers).get('') ?? 0;
+function peakOf(pod: Pod, amount: (resources: ResourceRequirements) => number): number {
+  const totals = containerTotal(
+    pod.spec ?? {},
+    ({ resources }) => new Map([['amount', amount(resources ?? {})]]),
+    numbers,
+  );
+  return totals.get('amount') ?? 0;
+}

@@ -22,6 +22,8 @@ import { findPortabilityWarnings, reportPortabilityWarnings } from './portabilit
 import { pullCredentials, secretTypeWarnings } from './pull-secrets.ts';
 import { type ContainerEvents, StartError } from './start-error.ts';
 
+const postStartTimeoutSeconds = 3600;
+
 export interface Starter {
   clock: Clock;
   service: RuntimeService;
@@ -56,7 +58,7 @@ export async function startContainer(starter: Starter, context: CallContext, req
   const events: ContainerEvents = (...words) => {
     if (!ending.aborted) recordEvent(...words);
   };
-  const actual = (image = '') => mappedImage(starter.imageMap, image) ?? image;
+  const applyImageMap = (image = '') => mappedImage(starter.imageMap, image) ?? image;
   const pullWarnings = new Set<string>();
 
   try {
@@ -74,12 +76,14 @@ export async function startContainer(starter: Starter, context: CallContext, req
       imageStatus: (image) => service.runtime.imageStatus(image),
     };
     for (const wanted of imagesOf(pod, container)) {
-      const image = actual(wanted.image);
+      const image = applyImageMap(wanted.image);
       if (image && image !== wanted.image)
         events('Normal', 'ImageMapped', `The cluster's image map replaces "${wanted.image}" with "${image}"`);
       const present = starter.images.ensureImageExists(pod, { ...wanted, image }, calls, events);
       // A pull that fails after its pod is gone must not leak a backoff entry.
-      void present.catch(() => ending.aborted && starter.images.forget(pod.metadata.uid ?? ''));
+      void present.catch(() => {
+        if (ending.aborted) starter.images.forget(pod.metadata.uid ?? '');
+      });
       await abortable(present, ending);
     }
   } catch (error) {
@@ -90,7 +94,7 @@ export async function startContainer(starter: Starter, context: CallContext, req
   let config: ReturnType<typeof containerConfig>;
   let image: Image | undefined;
   try {
-    image = await service.runtime.imageStatus(actual(container.image));
+    image = await service.runtime.imageStatus(applyImageMap(container.image));
     verifyRunAsNonRoot(pod, container, image);
     const envs = await starter.environment(pod, container, request.podIp);
     const mounts = await starter.volumes.mountsFor(pod, container, envs);
@@ -105,8 +109,8 @@ export async function startContainer(starter: Starter, context: CallContext, req
       nodeMemoryBytes: starter.nodeInfo().memoryBytes,
       targetId: await targetOf(starter, pod, container),
     });
-    config.image = actual(config.image);
-    for (const mount of config.mounts) if (mount.image) mount.image.reference = actual(mount.image.reference);
+    config.image = applyImageMap(config.image);
+    for (const mount of config.mounts) if (mount.image) mount.image.reference = applyImageMap(mount.image.reference);
   } catch (error) {
     throw failed(events, 'CreateContainerConfigError', messageOf(error));
   }
@@ -150,7 +154,7 @@ export async function startContainer(starter: Starter, context: CallContext, req
   const postStart = container.lifecycle?.postStart;
   if (postStart) {
     try {
-      await abortable(runHook(request.hooks, container, id, postStart, 3600, events), ending);
+      await abortable(runHook(request.hooks, container, id, postStart, postStartTimeoutSeconds, events), ending);
     } catch (error) {
       ending.throwIfAborted(); // Pod termination will stop the container.
       events('Warning', 'FailedPostStartHook', 'PostStartHook failed');

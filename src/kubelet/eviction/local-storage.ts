@@ -8,6 +8,8 @@ import type { NodeOs } from '../../cri/node-os.ts';
 import type { ContainerStats } from '../../cri/runtime.ts';
 import { amountOf } from '../containers/resources.ts';
 
+const duLine = /^(?<kibibytes>\d+)\s+(?<path>.*)$/gm;
+
 const resource = 'ephemeral-storage';
 const decoder = new TextDecoder();
 
@@ -75,8 +77,13 @@ async function directorySizes(os: Pick<NodeOs, 'run'>, paths: readonly string[])
   if (paths.length === 0) return new Map();
   // If a path has disappeared, du prints an error but still reports the others.
   const { stdout } = await os.run(['du', '-sk', ...paths]);
-  const lines = decoder.decode(stdout).matchAll(/^(\d+)\s+(.*)$/gm);
-  return new Map([...lines].map(([, kibibytes, path = '']) => [path, Number(kibibytes) * 1024]));
+  const lines = decoder.decode(stdout).matchAll(duLine);
+  const sizes = new Map<string, number>();
+  for (const line of lines) {
+    const { kibibytes, path = '' } = line.groups ?? {};
+    sizes.set(path, Number(kibibytes) * 1024);
+  }
+  return sizes;
 }
 
 /** Whether the pod has a limit that storageExcess checks. */

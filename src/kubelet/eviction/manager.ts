@@ -36,10 +36,12 @@ export interface EvictionOptions {
 
 export type Pressure = 'MemoryPressure' | 'DiskPressure' | 'PIDPressure';
 
-const period = 10_000;
-const transitionPeriod = 300_000;
+const periodMs = 10_000;
+const transitionPeriodMs = 300_000;
 /** The fraction of disk space and PIDs that must be free: nodefs.available<10%, pid.available<10%. */
 const freeShare = 0.1;
+const defaultFreeMemoryShare = 0.05;
+const maxDefaultMemoryThresholdBytes = 100 * 2 ** 20;
 
 interface Shortage {
   pressure: Pressure;
@@ -53,7 +55,7 @@ export class EvictionManager {
   private readonly lastSeen = new Map<Pressure, number>();
   private reported = '';
   /** The UID of the last pod evicted for node pressure. */
-  private last = '';
+  private lastVictim = '';
 
   constructor(options: EvictionOptions) {
     this.options = options;
@@ -62,13 +64,13 @@ export class EvictionManager {
   /** The pressure conditions that the node currently reports. */
   pressures(): Pressure[] {
     const now = monotonic(this.options.clock);
-    return [...this.lastSeen].filter(([, at]) => now - at < transitionPeriod).map(([pressure]) => pressure);
+    return [...this.lastSeen].filter(([, at]) => now - at < transitionPeriodMs).map(([pressure]) => pressure);
   }
 
   start(onError: (error: unknown) => void): void {
     const { clock, idle, threshold, signal } = this.options;
     if (idle || threshold === 0 || signal.aborted) return;
-    const cancel = every(clock, period, () => void this.synchronize().catch(onError));
+    const cancel = every(clock, periodMs, () => void this.synchronize().catch(onError));
     signal.addEventListener('abort', cancel, { once: true });
   }
 
@@ -92,23 +94,25 @@ export class EvictionManager {
     const [worst] = shortages;
     if (!worst) return;
     const { resource, available, threshold } = worst;
-    if (['terminating', 'terminated'].includes(workers.phase(this.last) ?? '')) return;
+    if (['terminating', 'terminated'].includes(workers.phase(this.lastVictim) ?? '')) return;
     recorder.event(node, 'Warning', 'EvictionThresholdMet', `Attempting to reclaim ${resource}`);
     if (resource === 'ephemeral-storage' && (await this.removeEnded())) {
       const left = await this.shortages(stats);
       if (!left.some((shortage) => shortage.resource === resource)) return;
     }
     const usage =
-      resource === 'ephemeral-storage' ? await this.storageOf(pods, stats) : usageOf(await this.named(stats), resource);
+      resource === 'ephemeral-storage'
+        ? await this.storageOf(pods, stats)
+        : usageOf(await this.withNames(stats), resource);
     const [victim] = rankForEviction(
       pods.filter(({ metadata }) => workers.phase(metadata.uid ?? '') === 'sync'),
       usage,
       resource,
     );
     if (!victim) return;
-    this.last = victim.metadata.uid ?? '';
-    const used = usage.get(this.last)?.containers ?? new Map();
-    this.evict(victim, evictionMessage(victim, resource, used, threshold, available), true);
+    this.lastVictim = victim.metadata.uid ?? '';
+    const used = usage.get(this.lastVictim)?.containers ?? new Map();
+    this.evict(victim, evictionMessage(victim, resource, used, threshold, available), { forNode: true });
   }
 
   private async shortages(stats: readonly ContainerUsage[]): Promise<Shortage[]> {
@@ -121,7 +125,8 @@ export class EvictionManager {
         pressure: 'MemoryPressure',
         resource: 'memory',
         available: memoryBytes - used,
-        threshold: this.options.threshold ?? Math.min(100 * 2 ** 20, memoryBytes * 0.05),
+        threshold:
+          this.options.threshold ?? Math.min(maxDefaultMemoryThresholdBytes, memoryBytes * defaultFreeMemoryShare),
       },
       {
         pressure: 'DiskPressure',
@@ -145,18 +150,18 @@ export class EvictionManager {
   }
 
   private async storageOf(pods: readonly Pod[], stats: readonly ContainerUsage[]): Promise<Map<string, PodStorage>> {
-    return pods.length === 0 ? new Map() : measureStorage(this.options, pods, await this.named(stats));
+    return pods.length === 0 ? new Map() : measureStorage(this.options, pods, await this.withNames(stats));
   }
 
   /** Adds each container's name from the pod spec. */
-  private async named(stats: readonly ContainerUsage[]): Promise<(ContainerUsage & { name: string })[]> {
+  private async withNames(stats: readonly ContainerUsage[]): Promise<(ContainerUsage & { name: string })[]> {
     const containers = await this.options.runtime.listContainers();
     const names = new Map(containers.map(({ id, labels }) => [id, labels[containerNameLabel] ?? '']));
     return stats.map((stat) => ({ ...stat, name: names.get(stat.containerId) ?? '' }));
   }
 
   /** `forNode`: the cause is node pressure, rather than the pod exceeding a limit. */
-  private evict(pod: Pod, message: string, forNode = false): void {
+  private evict(pod: Pod, message: string, { forNode = false } = {}): void {
     this.options.recorder.event(pod, 'Warning', 'Evicted', message);
     const disruption = forNode ? { disruption: 'TerminationByKubelet' } : {};
     this.options.workers.kill(pod.metadata.uid ?? '', { graceSeconds: 0, reason: 'Evicted', message, ...disruption });

@@ -5,6 +5,9 @@ import type { NodeOs } from '../../cri/node-os.ts';
 import { RuntimeError } from '../../cri/runtime.ts';
 import { messageOf } from '../../lib/errors.ts';
 
+const maxSubnetFileBytes = 4096;
+const mtuSetting = /^FLANNEL_MTU=(?<mtu>.*)$/m;
+
 export const cniDirectory = '/etc/cni/net.d';
 
 interface CniPlugin {
@@ -47,10 +50,10 @@ export async function podMtu(os: NodeOs, plugins: readonly CniPlugin[]): Promise
   const unknown = plugins.find((plugin) => plugin.type !== 'flannel' && plugin.type !== 'portmap')?.type;
   if (unknown !== undefined) throw failure(unknown, `failed to find plugin "${unknown}" in path [/opt/cni/bin]`);
   if (type !== 'flannel') throw failure(type, 'must be called as chained plugin');
-  const content = await os.readFile(String(subnetFile), 4096);
+  const content = await os.readFile(String(subnetFile), maxSubnetFileBytes);
   if (!content)
     throw failure(type, `failed to load flannel 'subnet.env' file: open ${subnetFile}: no such file or directory`);
-  const value = delegate?.mtu ?? /^FLANNEL_MTU=(.*)$/m.exec(decoder.decode(content))?.[1];
+  const value = delegate?.mtu ?? mtuSetting.exec(decoder.decode(content))?.groups?.['mtu'];
   const mtu = Number(value);
   const isValid = Number.isInteger(mtu) && mtu >= minMtu && mtu <= maxMtu;
   if (!isValid) throw failure(type, `invalid MTU ${JSON.stringify(value)}`);

@@ -12,6 +12,8 @@ import type { KubeletOptions } from '../config.ts';
 import { type MachineState, machineState } from '../machine-state.ts';
 import { type CniConfig, cniDirectory, loadCniConfig, podMtu } from './cni.ts';
 
+const lastTwoOctetsAndPrefix = /\d+\.\d+\/\d+$/;
+
 export class NodeNetwork {
   private readonly os: NodeOs;
   private readonly options: KubeletOptions;
@@ -96,11 +98,11 @@ export class NodeNetwork {
 
   /** Gives the machine its name and IP address even if it has no pod CIDR yet, which is enough for hostNetwork pods. */
   configureHost(): Promise<void> {
-    this.apply(true);
+    this.apply({ evenWithoutCidr: true });
     return this.work;
   }
 
-  private apply(evenWithoutCidr = false): void {
+  private apply({ evenWithoutCidr = false } = {}): void {
     const { podCidr = '' } = this.state;
     if (!podCidr && !evenWithoutCidr) return;
     const { clusterCidr = '10.244.0.0/16' } = this.options;
@@ -110,7 +112,9 @@ export class NodeNetwork {
       podCidr,
       // `kubeadm init` may have chosen another range. Its first /16 has room for every node.
       clusterCidr:
-        containsCidr(clusterCidr, podCidr) || !podCidr ? clusterCidr : podCidr.replace(/\d+\.\d+\/\d+$/, '0.0/16'),
+        containsCidr(clusterCidr, podCidr) || !podCidr
+          ? clusterCidr
+          : podCidr.replace(lastTwoOctetsAndPrefix, '0.0/16'),
       routes: [...this.state.peers.values()].sort((a, b) => (a.podCidr < b.podCidr ? -1 : 1)),
     };
     const signature = JSON.stringify(config);

@@ -10,6 +10,9 @@ import { joinErrors } from '../../lib/errors.ts';
 import { type KubeletOptions, kubeletVersion } from '../config.ts';
 import type { Pressure } from '../eviction/manager.ts';
 
+const defaultMaxPods = 110;
+const kubeletPort = 10250;
+
 export interface NodeFacts {
   info: NodeInfo;
   /** "crun://1.8.1". */
@@ -53,7 +56,7 @@ export function newNode(options: KubeletOptions, facts: NodeFacts): Node {
 export function nodeStatus(options: KubeletOptions, facts: NodeFacts, before: NodeStatus | undefined): NodeStatus {
   const { info } = facts;
   const { cpu = 0, memoryBytes = 0 } = options.systemReserved ?? {};
-  const pods = String(options.maxPods ?? 110);
+  const pods = String(options.maxPods ?? defaultMaxPods);
   return {
     addresses: [
       { type: 'InternalIP', address: options.nodeIp },
@@ -72,7 +75,7 @@ export function nodeStatus(options: KubeletOptions, facts: NodeFacts, before: No
       pods,
     },
     conditions: conditions(facts, before?.conditions ?? []),
-    daemonEndpoints: { kubeletEndpoint: { Port: 10250 } },
+    daemonEndpoints: { kubeletEndpoint: { Port: kubeletPort } },
     nodeInfo: {
       architecture: info.architecture,
       bootID: info.bootId,
@@ -133,7 +136,10 @@ const transitionReasons: Readonly<Record<string, readonly [whenTrue: string, whe
 export function turnsOf(before: NodeStatus | undefined, now: NodeStatus): string[] {
   return (now.conditions ?? []).flatMap(({ type, status }) => {
     const old = before?.conditions?.find((condition) => condition.type === type);
-    return old && old.status !== status ? (transitionReasons[type]?.[status === 'True' ? 0 : 1] ?? []) : [];
+    const reasons = transitionReasons[type];
+    if (!old || old.status === status || !reasons) return [];
+    const [whenTrue, whenFalse] = reasons;
+    return [status === 'True' ? whenTrue : whenFalse];
   });
 }
 

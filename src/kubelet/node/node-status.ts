@@ -4,7 +4,7 @@
 // five minutes; the first interval after a change has up to 50% jitter, so that nodes do not report in lockstep; errors
 // never stop the loop.
 
-import type { Lease, Node } from '../../api/generated/types.ts';
+import type { Lease, Node, NodeStatus } from '../../api/generated/types.ts';
 import { hollowNodeLabel } from '../../api/helpers/hollow-node.ts';
 import { formatMicroTime } from '../../api/time.ts';
 import { leases, nodes } from '../../client/resources.ts';
@@ -32,9 +32,27 @@ export interface NodeStatusOptions {
 }
 
 const leaseNamespace = 'kube-node-lease';
-const maxRegisterWait = 7000;
+const defaultLeaseDurationSeconds = 40;
+const renewalsPerLease = 4;
+/** The largest fraction by which a renewal interval is lengthened. */
+const renewalJitter = 0.04;
+const defaultReportFrequencyMs = 300_000;
+const minRegisterWaitMs = 100;
+const maxRegisterWaitMs = 7000;
 /** How long (cluster ms) to wait for `prepare` before reporting status anyway. */
 const maxPrepareWait = 10_000;
+
+/** The timestamps of conditions do not count as a change. */
+function hasChanged(before: NodeStatus | undefined, wanted: NodeStatus): boolean {
+  const { conditions = [], images, ...otherFields } = wanted;
+  const oldFields = before as Record<string, unknown> | undefined;
+  if (Object.entries(otherFields).some(([key, value]) => !jsonEqual(value, oldFields?.[key]))) return true;
+  if (!jsonEqual(images, before?.images)) return true;
+  return conditions.some((condition) => {
+    const old = before?.conditions?.find((other) => other.type === condition.type);
+    return old?.status !== condition.status || old?.reason !== condition.reason || old?.message !== condition.message;
+  });
+}
 
 export class NodeStatusManager {
   private readonly options: NodeStatusOptions;
@@ -53,7 +71,7 @@ export class NodeStatusManager {
   /** Creates the Node or adopts the existing one, retrying until it succeeds. */
   async register(): Promise<void> {
     const { env, client, kubelet, signal } = this.options;
-    let wait = 100;
+    let wait = minRegisterWaitMs;
     while (!signal.aborted) {
       try {
         const wanted = newNode(kubelet, await this.options.facts());
@@ -74,7 +92,7 @@ export class NodeStatusManager {
         const fields = { err: messageOf(error), node: kubelet.nodeName };
         kubelet.log?.('E', 'kubelet_node_status.go', 'Unable to register node with API server', fields);
         await sleep(env.clock, wait, signal).catch(() => {});
-        wait = Math.min(maxRegisterWait, wait * 2);
+        wait = Math.min(maxRegisterWaitMs, wait * 2);
       }
     }
   }
@@ -82,7 +100,8 @@ export class NodeStatusManager {
   /** Renews the Lease and reports the status on time until the signal aborts. */
   async run(): Promise<void> {
     const { env, kubelet, signal } = this.options;
-    const interval = (kubelet.nodeLeaseDurationSeconds ?? 40) * 250;
+    const leaseDurationMs = (kubelet.nodeLeaseDurationSeconds ?? defaultLeaseDurationSeconds) * 1000;
+    const interval = leaseDurationMs / renewalsPerLease;
     while (!signal.aborted) {
       await this.renewLease().catch((error) => {
         kubelet.log?.('E', 'controller.go', 'Failed to ensure lease exists, will retry', { err: messageOf(error) });
@@ -90,7 +109,7 @@ export class NodeStatusManager {
       });
       this.hadLease ||= this.lease !== undefined;
       await this.update();
-      await sleep(env.clock, interval * (1 + env.random.next() * 0.04), signal).catch(() => {});
+      await sleep(env.clock, interval * (1 + env.random.next() * renewalJitter), signal).catch(() => {});
     }
   }
 
@@ -128,18 +147,7 @@ export class NodeStatusManager {
     const facts = await this.options.facts();
     const before = this.node?.status;
     const wanted = nodeStatus(kubelet, facts, before);
-    const { conditions: _, images, ...stable } = wanted;
-    const changed =
-      Object.entries(stable).some(
-        ([key, value]) => !jsonEqual(value, (before as Record<string, unknown> | undefined)?.[key]),
-      ) ||
-      !jsonEqual(images, before?.images) ||
-      (wanted.conditions ?? []).some((condition) => {
-        const old = before?.conditions?.find((other) => other.type === condition.type);
-        return (
-          old?.status !== condition.status || old?.reason !== condition.reason || old?.message !== condition.message
-        );
-      });
+    const changed = hasChanged(before, wanted);
     if (!changed && facts.now < this.reportDue) return;
     this.node = await client.patch(
       nodes,
@@ -148,7 +156,7 @@ export class NodeStatusManager {
       { status: wanted },
       { subresource: 'status', signal },
     );
-    const frequency = kubelet.nodeStatusReportFrequencyMs ?? 300_000;
+    const frequency = kubelet.nodeStatusReportFrequencyMs ?? defaultReportFrequencyMs;
     this.reportDue = env.clock.now() + frequency * (changed ? 0.5 + env.random.next() : 1);
     const { bootId } = facts.info;
     if (before?.nodeInfo?.bootID && before.nodeInfo.bootID !== bootId) this.options.recordReboot(bootId);
@@ -177,7 +185,7 @@ export class NodeStatusManager {
     const { env, client, kubelet, signal } = this.options;
     const spec = {
       holderIdentity: kubelet.nodeName,
-      leaseDurationSeconds: kubelet.nodeLeaseDurationSeconds ?? 40,
+      leaseDurationSeconds: kubelet.nodeLeaseDurationSeconds ?? defaultLeaseDurationSeconds,
       renewTime: formatMicroTime(env.clock.now()),
     };
     if (this.lease) {

@@ -56,8 +56,8 @@ export function computePodActions(pod: Pod, runtimePod: RuntimePod | undefined, 
       const last = findContainer(runtimePod, container.name);
       return last?.state === 'exited' ? shouldRestart(pod, container, last.exitCode) : true;
     });
-    const none = wanted.length === 0 || (!anyRestartsOnFailure(pod) && attempt !== 0 && started);
-    if (none) actions.createSandbox = false;
+    const nothingToStart = wanted.length === 0 || (!anyRestartsOnFailure(pod) && attempt !== 0 && started);
+    if (nothingToStart) actions.createSandbox = false;
     else if (initContainers[0]) actions.initContainersToStart = [initContainers[0]];
     else actions.containersToStart = wanted;
     return actions;
@@ -68,7 +68,7 @@ export function computePodActions(pod: Pod, runtimePod: RuntimePod | undefined, 
 
   if (!initActions(pod, runtimePod, verdicts, actions)) return actions;
 
-  let keep = 0;
+  let keptCount = 0;
   for (const container of containers) {
     const status = findContainer(runtimePod, container.name);
     if (status?.state !== 'running') {
@@ -105,7 +105,7 @@ export function computePodActions(pod: Pod, runtimePod: RuntimePod | undefined, 
       reason = 'Resize';
       restart = true;
     } else {
-      keep++;
+      keptCount++;
       continue;
     }
     if (restart) {
@@ -114,7 +114,7 @@ export function computePodActions(pod: Pod, runtimePod: RuntimePod | undefined, 
     }
     actions.containersToKill.push({ container: status, message, reason });
   }
-  if (keep === 0 && actions.containersToStart.length === 0) actions.killPod = true;
+  if (keptCount === 0 && actions.containersToStart.length === 0) actions.killPod = true;
   return actions;
 }
 
@@ -124,7 +124,9 @@ function resizeRestarts(pod: Pod, container: Container, status: ContainerStatus)
   const text = status.annotations[resourcesAnnotation];
   if (policies.length === 0 || text === undefined) return false;
   const started = JSON.parse(text) as LinuxContainerResources;
-  const wanted = linuxResources(pod, container, 1);
+  // The node's memory affects only the OOM score, which is not compared.
+  const anyNodeMemory = 1;
+  const wanted = linuxResources(pod, container, anyNodeMemory);
   const fields = { cpu: ['cpuShares', 'cpuQuota'], memory: ['memoryLimitInBytes'] } as const;
   return policies.some(({ resourceName }) =>
     fields[resourceName as 'cpu' | 'memory'].some((field) => started[field] !== wanted[field]),
@@ -172,12 +174,12 @@ function initActions(pod: Pod, runtimePod: RuntimePod | undefined, verdicts: Ver
         continue;
       }
       const startup = container.startupProbe ? (verdicts.startup(status.id) ?? 'unknown') : 'success';
-      const failed = startup === 'failure' ? 'startup' : verdicts.liveness(status.id) === 'failure' ? 'liveness' : '';
-      if (failed !== '') {
+      if (startup === 'failure' || verdicts.liveness(status.id) === 'failure') {
+        const failedProbe = startup === 'failure' ? 'startup' : 'liveness';
         actions.containersToKill.push({
           container: status,
-          message: `Init container ${container.name} failed ${failed} probe, will be restarted`,
-          reason: failed === 'startup' ? 'StartupProbe' : 'LivenessProbe',
+          message: `Init container ${container.name} failed ${failedProbe} probe, will be restarted`,
+          reason: failedProbe === 'startup' ? 'StartupProbe' : 'LivenessProbe',
         });
         actions.initContainersToStart.push(container);
         blocked = true;

@@ -42,7 +42,7 @@ export interface SyncResult {
   acted: boolean;
 }
 
-const defaultRetry = 10_000;
+const defaultRetryMs = 10_000;
 
 export class PodRuntime {
   private readonly options: PodRuntimeOptions;
@@ -132,9 +132,11 @@ export class PodRuntime {
       ...actions.containersToStart,
     ];
     if (starts.length === 0) return result;
-    const podIp = pod.spec?.hostNetwork
-      ? (status.hostIP ?? '')
-      : ((await service.runtime.listPodSandboxes()).find((sandbox) => sandbox.id === sandboxId)?.ip ?? '');
+    let podIp = status.hostIP ?? '';
+    if (!pod.spec?.hostNetwork) {
+      const sandboxes = await service.runtime.listPodSandboxes();
+      podIp = sandboxes.find((sandbox) => sandbox.id === sandboxId)?.ip ?? '';
+    }
 
     for (const container of starts) {
       if (ending.aborted) break;
@@ -158,7 +160,7 @@ export class PodRuntime {
         if (!(error instanceof StartError)) throw error;
         this.failures.set(`${pod.metadata.uid} ${container.name}`, { reason: error.reason, message: error.message });
         noteNoStart(this.options.env, context, container.name, error);
-        const wait = error.retryAfter ?? defaultRetry;
+        const wait = error.retryAfter ?? defaultRetryMs;
         result.failed = true;
         result.retryAfter = Math.min(result.retryAfter ?? wait, wait);
         // An init container that fails to start blocks those after it.

@@ -44,7 +44,8 @@ export class PodTerminator {
         ? referenceTo(pod)
         : { apiVersion: 'v1', kind: 'Pod', namespace: runtimePod?.namespace, name: runtimePod?.name ?? '', uid },
     };
-    if (pod) statuses.set(pod, await reporter.makeStatus(pod, runtimePod, false), context.trace);
+    const terminal = false;
+    if (pod) statuses.set(pod, await reporter.makeStatus(pod, runtimePod, terminal), context.trace);
     probes.stopLivenessAndStartup(uid);
     await decideToStop(env, context, request, runtimePod);
     if (runtimePod) {

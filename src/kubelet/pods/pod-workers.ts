@@ -72,8 +72,8 @@ interface Worker {
 const causeOfUpdate = (pod: Pod): Cause => (isStaticPod(pod) ? { reason: 'static pod manifest' } : causeOf(pod));
 
 const maxCauses = 32;
-const minErrorWait = 1000;
-const maxErrorWait = 60_000;
+const minErrorWaitMs = 1000;
+const maxErrorWaitMs = 60_000;
 
 function terminate(worker: Worker): void {
   worker.phase = 'terminating';
@@ -245,7 +245,7 @@ export class PodWorkers {
         if (this.stopped) break;
         this.syncer.onError(request, error);
         keepCauses(worker, request);
-        this.later(worker, Math.min(maxErrorWait, minErrorWait * 2 ** worker.failures++));
+        this.later(worker, Math.min(maxErrorWaitMs, minErrorWaitMs * 2 ** worker.failures++));
       }
     }
     worker.running = false;

@@ -4,6 +4,11 @@ import type { Container, EphemeralContainer, Pod } from '../../api/generated/typ
 import { isPodTerminal } from '../../api/helpers/phase.ts';
 import { jsonEqual } from '../status/json-equal.ts';
 
+const fnvOffsetBasis = 0x811c9dc5;
+const fnvPrime = 0x01000193;
+const systemCriticalPriority = 2_000_000_000;
+const defaultGraceSeconds = 30;
+
 /** Marks a mirror pod, which represents a static pod in the API. */
 export const mirrorAnnotation = 'kubernetes.io/config.mirror';
 /** The hash of a static pod's manifest, which is also its UID. */
@@ -63,7 +68,8 @@ export function containerFieldPath(pod: Pod, name: string): string {
 export function shouldRestart(pod: Pod, container: Container, exitCode: number): boolean {
   for (const rule of container.restartPolicyRules ?? []) {
     const listed = rule.exitCodes?.values?.includes(exitCode) ?? false;
-    if (rule.action === 'Restart' && rule.exitCodes && listed === (rule.exitCodes.operator === 'In')) return true;
+    const matches = rule.exitCodes?.operator === 'In' ? listed : !listed;
+    if (rule.action === 'Restart' && rule.exitCodes && matches) return true;
   }
   switch (container.restartPolicy ?? pod.spec?.restartPolicy ?? 'Always') {
     case 'Never':
@@ -83,9 +89,9 @@ export function restartsOnFailure(pod: Pod, container?: Container): boolean {
 
 /** Hashes the name and image; a container restarts when its hash changes. Upstream: HashContainer. */
 export function hashContainer(container: Container): string {
-  let hash = 0x811c9dc5;
+  let hash = fnvOffsetBasis;
   for (const c of JSON.stringify([container.name, container.image ?? '']))
-    hash = Math.imul(hash ^ c.charCodeAt(0), 0x01000193);
+    hash = Math.imul(hash ^ c.charCodeAt(0), fnvPrime);
   return (hash >>> 0).toString(16);
 }
 
@@ -93,12 +99,12 @@ export function hashContainer(container: Container): string {
 export function isCritical(pod: Pod): boolean {
   const { metadata, spec } = pod;
   if (isStaticPod(pod)) return true;
-  return metadata.annotations?.[mirrorAnnotation] !== undefined || (spec?.priority ?? 0) >= 2_000_000_000;
+  return metadata.annotations?.[mirrorAnnotation] !== undefined || (spec?.priority ?? 0) >= systemCriticalPriority;
 }
 
 /** In seconds: the deletion's, else the spec's, else 30. After a force deletion, containers still get the spec's. */
 export function gracePeriodOf(pod: Pod): number {
-  return pod.metadata.deletionGracePeriodSeconds || (pod.spec?.terminationGracePeriodSeconds ?? 30);
+  return pod.metadata.deletionGracePeriodSeconds || (pod.spec?.terminationGracePeriodSeconds ?? defaultGraceSeconds);
 }
 
 /** Whether an update needs no sync. Never true with readiness gates, which other components set in the status. */

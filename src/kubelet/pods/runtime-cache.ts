@@ -9,6 +9,11 @@ import type { Env } from '../../env/env.ts';
 import type { LastCall } from '../runtime-service.ts';
 import { containerNameLabel, groupByPod, podNameLabel, podNamespaceLabel, type RuntimePod } from './runtime-pod.ts';
 
+const relistPeriodMs = 1000;
+/** Applies while the event stream works, as in upstream's evented PLEG. */
+const eventedRelistPeriodMs = 300_000;
+const reconnectDelayMs = 1000;
+
 export interface RuntimeCacheOptions {
   env: Env;
   runtime: ContainerRuntime;
@@ -87,7 +92,7 @@ export class RuntimeCache {
       this.eventsFlow = false;
       if (signal.aborted) return;
       this.schedule();
-      await sleep(this.options.env.clock, 1000, signal).catch(() => {});
+      await sleep(this.options.env.clock, reconnectDelayMs, signal).catch(() => {});
     }
   }
 
@@ -99,8 +104,7 @@ export class RuntimeCache {
   private schedule(): void {
     this.timer?.();
     if (this.stopped) return;
-    // 300 s while events flow, as upstream's evented PLEG.
-    const period = this.eventsFlow && !this.failing ? 300_000 : 1000;
+    const period = this.eventsFlow && !this.failing ? eventedRelistPeriodMs : relistPeriodMs;
     this.timer = this.options.env.clock.after(period, () => {
       void this.relist()
         .catch(() => {}) // reported through `onHealth`
@@ -127,27 +131,28 @@ export class RuntimeCache {
   }
 
   private compare(before: Map<string, RuntimePod>, containers: ContainerStatus[]): void {
+    // By pod UID: the span that traced the change, or '' if it was not traced.
     const changed = new Map<string, string>();
+    const markChanged = (uid: string) => changed.set(uid, changed.get(uid) ?? '');
     const states = new Map<string, string>();
     for (const [uid, pod] of this.pods)
       for (const sandbox of pod.sandboxes) {
         states.set(sandbox.id, sandbox.state);
-        if (this.states.get(sandbox.id) !== sandbox.state) changed.set(uid, changed.get(uid) ?? '');
+        if (this.states.get(sandbox.id) !== sandbox.state) markChanged(uid);
       }
     const slowStarts = new Set(containers.flatMap(({ id, slowSince }) => (slowSince === undefined ? [] : id)));
     for (const container of containers) {
       states.set(container.id, container.state);
       const old = this.states.get(container.id);
       const uid = container.labels['io.kubernetes.pod.uid'] ?? '';
-      if (slowStarts.has(container.id) !== this.slowStarts.has(container.id)) changed.set(uid, changed.get(uid) ?? '');
+      if (slowStarts.has(container.id) !== this.slowStarts.has(container.id)) markChanged(uid);
       if (old === container.state) continue;
       const ended = container.state === 'exited' && old !== undefined;
       const spanId = container.state === 'running' || ended ? this.record(container, uid) : '';
       changed.set(uid, spanId || (changed.get(uid) ?? ''));
     }
     for (const [uid, pod] of before)
-      for (const { id } of [...pod.sandboxes, ...pod.containers])
-        if (!states.has(id)) changed.set(uid, changed.get(uid) ?? '');
+      for (const { id } of [...pod.sandboxes, ...pod.containers]) if (!states.has(id)) markChanged(uid);
     this.states = states;
     this.slowStarts = slowStarts;
     for (const [uid, spanId] of changed) this.options.onChange(uid, spanId);

@@ -14,6 +14,9 @@ import type { ProbeVerdict } from '../pods/compute-actions.ts';
 import { shouldRestart } from '../pods/pod.ts';
 import type { ProbeResult } from './prober.ts';
 
+const defaultPeriodSeconds = 10;
+const defaultFailureThreshold = 3;
+
 export type ProbeKind = 'liveness' | 'readiness' | 'startup';
 
 export interface ProbeWorkerOptions {
@@ -44,7 +47,7 @@ const initialVerdict: Record<ProbeKind, ProbeVerdict> = {
   startup: 'unknown',
 };
 
-/** The least ms before a failure that came too early is tried again. */
+/** The minimum delay before a probe that failed too early is repeated. */
 const minRetryMs = 1000;
 /**
  * A real kubelet notices a new container some time after its start, by when a quick program is listening. The first
@@ -61,7 +64,7 @@ export class ProbeWorker {
   private containerId = '';
   private verdict: ProbeVerdict;
   private lastResult: 'success' | 'failure' | '' = '';
-  private resultRun = 0;
+  private consecutiveResults = 0;
   private onHold = false;
   /** When the container was first seen running, on the machine's clock. */
   private seenAt = 0;
@@ -102,7 +105,9 @@ export class ProbeWorker {
     if (status?.id === this.containerId && status.state === 'running') {
       // As upstream, a ready container waits for its period. Extra liveness or startup probes would use up
       // failureThreshold and get a container killed while it starts.
-      if (this.options.kind === 'readiness' ? this.verdict === 'success' : this.lastResult === 'failure') return;
+      const waitsForPeriod =
+        this.options.kind === 'readiness' ? this.verdict === 'success' : this.lastResult === 'failure';
+      if (waitsForPeriod) return;
     }
     this.schedule(0);
   }
@@ -131,7 +136,7 @@ export class ProbeWorker {
   }
 
   private period(): number {
-    return (this.options.probe.periodSeconds ?? 10) * 1000;
+    return (this.options.probe.periodSeconds ?? defaultPeriodSeconds) * 1000;
   }
 
   /** Resolves with the delay until the next probe, or undefined to wait for `trigger`. */
@@ -142,7 +147,7 @@ export class ProbeWorker {
     if (!status) return undefined;
     if (status.id !== this.containerId) {
       this.containerId = status.id;
-      this.resultRun = 0;
+      this.consecutiveResults = 0;
       this.lastResult = '';
       this.onHold = false;
       this.seenAt = 0;
@@ -168,9 +173,10 @@ export class ProbeWorker {
     const age = clock === clusterClock ? since(clock, status.startedAt) : since(clock, this.seenAt);
     const initialDelay = (probe.initialDelaySeconds ?? 0) * 1000;
     if (age < initialDelay) return initialDelay - age;
-    if (this.options.started(status.id)) {
-      if (kind === 'startup') return undefined;
-    } else if (kind !== 'startup') return undefined;
+    // A startup probe runs only until the container has started, and the other probes only after that.
+    const hasStarted = this.options.started(status.id);
+    const isActive = kind === 'startup' ? !hasStarted : hasStarted;
+    if (!isActive) return undefined;
 
     const { result, earlyBy } = await this.attempt(status.id, initialDelay);
     if (this.stopped || this.containerId !== status.id || this.options.status()?.id !== status.id) return 0;
@@ -182,18 +188,21 @@ export class ProbeWorker {
     }
     this.options.onResult(status.id, result);
     if (result.verdict === 'error') return this.period();
-    if (result.verdict === this.lastResult) this.resultRun++;
+    if (result.verdict === this.lastResult) this.consecutiveResults++;
     else {
       this.lastResult = result.verdict;
-      this.resultRun = 1;
+      this.consecutiveResults = 1;
     }
-    const threshold = result.verdict === 'failure' ? (probe.failureThreshold ?? 3) : (probe.successThreshold ?? 1);
-    if (this.resultRun < threshold) return this.period();
+    const threshold =
+      result.verdict === 'failure'
+        ? (probe.failureThreshold ?? defaultFailureThreshold)
+        : (probe.successThreshold ?? 1);
+    if (this.consecutiveResults < threshold) return this.period();
     this.set(result.verdict);
     if (kind !== 'readiness' && result.verdict === 'failure') {
       // The container will be killed; wait for its replacement.
       this.onHold = true;
-      this.resultRun = 0;
+      this.consecutiveResults = 0;
       return undefined;
     }
     return this.period();

@@ -36,13 +36,11 @@ export function containerLogs(
   const sinceSeconds = number('sinceSeconds');
   const limitBytes = number('limitBytes');
   const since = query.get('sinceTime');
-  const sinceTime = since
-    ? Date.parse(since)
-    : sinceSeconds === undefined
-      ? undefined
-      : parts.clock.now() - sinceSeconds * 1000;
+  let sinceTime: number | undefined;
+  if (since) sinceTime = Date.parse(since);
+  else if (sinceSeconds !== undefined) sinceTime = parts.clock.now() - sinceSeconds * 1000;
   const format = logFormatter(query.get('timestamps') === 'true');
-  const only = query.get('stream');
+  const wantedStream = query.get('stream');
   const ending = new AbortController();
   signal.addEventListener('abort', () => ending.abort(), { once: true });
   const lines = parts.runtime
@@ -53,20 +51,20 @@ export function containerLogs(
       signal: ending.signal,
     })
     [Symbol.asyncIterator]();
-  let left = limitBytes ?? Number.POSITIVE_INFINITY;
+  let bytesLeft = limitBytes ?? Number.POSITIVE_INFINITY;
   const body = new ReadableStream<Uint8Array>({
     async pull(controller) {
       for (;;) {
-        const { done, value } = left > 0 ? await lines.next() : { done: true as const, value: undefined };
+        const { done, value } = bytesLeft > 0 ? await lines.next() : { done: true as const, value: undefined };
         if (done) {
           ending.abort();
           controller.close();
           return;
         }
         const chunk = format(value);
-        if (only && only !== 'All' && only.toLowerCase() !== value.stream) continue;
-        controller.enqueue(chunk.slice(0, left));
-        left -= chunk.length;
+        if (wantedStream && wantedStream !== 'All' && wantedStream.toLowerCase() !== value.stream) continue;
+        controller.enqueue(chunk.slice(0, bytesLeft));
+        bytesLeft -= chunk.length;
         return;
       }
     },

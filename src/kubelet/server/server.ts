@@ -19,6 +19,9 @@ import { findPod, HttpError, type ServerParts } from './parts.ts';
 import { statsSummary } from './stats.ts';
 import { streamDuplex, streamProcess } from './streaming.ts';
 
+const defaultMaxPods = 110;
+const maxPort = 65_535;
+
 export function kubeletHandler(parts: ServerParts): Handler {
   const dials = new DialLog(parts.clock);
   const stats = new StatsProvider(parts);
@@ -69,7 +72,7 @@ async function route(parts: ServerParts, dials: DialLog, stats: StatsProvider, r
     case 'pods':
       return json({ kind: 'PodList', apiVersion: 'v1', metadata: {}, items: parts.pods() });
     case 'configz':
-      return json({ kubeletconfig: { maxPods: 110, ...(parts.configz ?? (await defaultConfigz())) } });
+      return json({ kubeletconfig: { maxPods: defaultMaxPods, ...(parts.configz ?? (await defaultConfigz())) } });
     case 'stats':
       return json(statsSummary(parts, await stats.read()));
     case 'metrics':
@@ -184,7 +187,7 @@ async function dial(
 
 function portOf(query: URLSearchParams): number {
   const port = Number(query.get('port'));
-  if (!Number.isInteger(port) || port < 1 || port > 65535)
+  if (!Number.isInteger(port) || port < 1 || port > maxPort)
     throw new HttpError(400, `invalid port: ${query.get('port')}`);
   return port;
 }
@@ -193,7 +196,8 @@ function portOf(query: URLSearchParams): number {
 async function run(parts: ServerParts, path: string[], query: URLSearchParams): Promise<Response> {
   const { status } = runningContainer(parts, path);
   const command = (query.get('cmd') ?? '').split(' ').filter((word) => word !== '');
-  const result = await parts.runtime.execSync(status.id, command, 0);
+  const noTimeout = 0;
+  const result = await parts.runtime.execSync(status.id, command, noTimeout);
   const output = concat([result.stdout, result.stderr]);
   if (result.exitCode !== 0)
     throw new HttpError(

@@ -7,6 +7,8 @@ import { messageOf } from '../../lib/errors.ts';
 import { channelStreamType, channels, decodeFrames, encodeFrame } from '../../lib/http/channel-stream.ts';
 import type { Duplex } from '../../lib/socket.ts';
 
+const killedExitCode = 137;
+
 export interface StreamOptions {
   stdin: boolean;
   tty: boolean;
@@ -24,7 +26,7 @@ export function streamProcess(process: Process, request: Request, options: Strea
   // Input fails once the client or the process has gone.
   if (request.body) void feed(request.body, process, options).catch(() => {});
   void (async () => {
-    const code = await process.exited.catch(() => 137);
+    const code = await process.exited.catch(() => killedExitCode);
     await Promise.all(outputs);
     send(encodeFrame(channels.error, JSON.stringify(exitStatus(code, options.command))));
     close();
@@ -34,16 +36,15 @@ export function streamProcess(process: Process, request: Request, options: Strea
 
 async function feed(body: ReadableStream<Uint8Array>, process: Process, options: StreamOptions): Promise<void> {
   const writer = process.stdin.getWriter();
-  const closed = { done: false };
+  let isClosed = false;
   const closeStdin = async () => {
-    if (closed.done) return;
-    closed.done = true;
+    if (isClosed) return;
+    isClosed = true;
     await writer.close().catch(() => {});
   };
   if (!options.stdin) await closeStdin();
   for await (const { channel, payload } of decodeFrames(body)) {
-    if (channel === channels.stdin && options.stdin && !closed.done)
-      await writer.write(payload).catch(() => closeStdin());
+    if (channel === channels.stdin && options.stdin && !isClosed) await writer.write(payload).catch(() => closeStdin());
     else if (channel === channels.resize) resize(process, payload);
     else if (channel === channels.close && payload[0] === channels.stdin) await closeStdin();
   }

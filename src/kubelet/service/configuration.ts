@@ -12,6 +12,10 @@ import type { KubeletOptions, Log } from '../config.ts';
 import { defaultConfiguration } from './files.ts';
 import { configurationFlags } from './flags.ts';
 
+const startOfRelativePath = /^(?=[^/])/;
+
+const percentage = /^\d+(\.\d+)?%$/;
+
 type Amounts = Record<string, string>;
 
 interface KubeletConfiguration
@@ -153,7 +157,7 @@ export function optionsOf(
   const reserved = (resource: string, parse: (text: string) => number) =>
     parse(quantity(resource, kubeReserved?.[resource])) + parse(quantity(resource, systemReserved?.[resource]));
   const bytesOf = (text: string) =>
-    /^\d+(\.\d+)?%$/.test(text)
+    percentage.test(text)
       ? (capacity.memoryBytes * Number.parseFloat(text)) / 100
       : quantityValue(quantity('memory', text));
   const threshold = configuration.evictionHard?.['memory.available'];
@@ -172,13 +176,14 @@ export function optionsOf(
     configz: configuration,
     clusterDns: configuration.clusterDNS ?? [],
     clusterDomain: configuration.clusterDomain,
+    // The Cache strategy is treated as Get.
     configMapAndSecretChangeDetectionStrategy: strategy && (strategy === 'Watch' ? 'Watch' : 'Get'),
     evictionHardMemoryBytes,
     maxPods: maxPods || undefined,
     nodeLeaseDurationSeconds: nodeLeaseDurationSeconds || undefined,
     nodeStatusReportFrequencyMs: period(configuration.nodeStatusReportFrequency),
     registerWithTaints: configuration.registerWithTaints,
-    staticPodPath: staticPodPath.replace(/^(?=[^/])/, '/var/lib/kubelet/').replace(/\/+$/, ''),
+    staticPodPath: staticPodPath.replace(startOfRelativePath, '/var/lib/kubelet/').replace(/\/+$/, ''),
     syncFrequencyMs: period(configuration.syncFrequency),
     systemReserved: { cpu, memoryBytes },
   };

@@ -3,6 +3,8 @@
 import { flagList } from '../../command/flags.ts';
 import { scan } from '../../command/scan.ts';
 
+const taintSyntax = /^(?<key>[^=:]+)(?:=(?<value>[^:]*))?:(?<effect>\w+)$/;
+
 const booleanFlags = `anonymous-auth authentication-token-webhook cgroups-per-qos contention-profiling cpu-cfs-quota
   enable-controller-attach-detach enable-debugging-handlers enable-server exit-on-lock-contention fail-cgroupv1
   fail-swap-on kernel-memcg-notification local-storage-capacity-isolation make-iptables-util-chains
@@ -32,7 +34,9 @@ const flagError = (problem: string) => new Error(`failed to parse kubelet flag: 
 
 export function parseFlags(args: readonly string[]): Map<string, string> {
   const flags = new Map<string, string>();
-  for (const token of scan(args, flagList(`${booleanFlags} ${valueFlags.replace(/\S+/g, '$&=')}`))) {
+  // In a flag list, a trailing "=" marks a flag that takes a value.
+  const specs = flagList(`${booleanFlags} ${valueFlags.replace(/\S+/g, '$&=')}`);
+  for (const token of scan(args, specs)) {
     if (token.type === 'operand') throw new Error(`unknown command ${token.value}`);
     if (token.type === 'error') throw flagError(token.error.message);
     if (token.type === 'flag') flags.set(token.spec.name, token.value);
@@ -64,7 +68,7 @@ export const configurationFlags: Record<string, (value: string) => object> = {
   'pod-manifest-path': (staticPodPath) => ({ staticPodPath }),
   'register-with-taints': (text) => ({
     registerWithTaints: text.split(',').map((taint) => {
-      const [, key, value, effect] = /^([^=:]+)(?:=([^:]*))?:(\w+)$/.exec(taint) ?? [];
+      const { key, value, effect } = taintSyntax.exec(taint)?.groups ?? {};
       if (!key) throw flagError(`invalid taint spec: ${taint}`);
       return { key, value, effect };
     }),

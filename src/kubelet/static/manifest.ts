@@ -14,6 +14,8 @@ import { crc32 } from '../../lib/encoding/checksum.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { allContainers, hashAnnotation } from '../pods/pod.ts';
 
+const uidLength = 32;
+
 /** The pod's UID is a hash of its content, so any change replaces the pod. Throws upstream's errors. */
 export function parseManifest(path: string, content: Uint8Array, nodeName: string): Pod {
   let pod: Pod;
@@ -23,7 +25,8 @@ export function parseManifest(path: string, content: Uint8Array, nodeName: strin
     throw new Error(`${path}: couldn't parse as pod(${messageOf(error)}), please check config file`);
   }
   const { name, namespace = 'default', labels, annotations } = pod.metadata;
-  const uid = randomHex(seededRandom(crc32(toBytes(JSON.stringify([nodeName, path, pod])))), 32);
+  const checksum = crc32(toBytes(JSON.stringify([nodeName, path, pod])));
+  const uid = randomHex(seededRandom(checksum), uidLength);
   pod.metadata = {
     name: name ? `${name}-${nodeName}` : '',
     namespace,
@@ -34,7 +37,8 @@ export function parseManifest(path: string, content: Uint8Array, nodeName: strin
   pod.spec.nodeName = nodeName;
   pod.spec.tolerations = [...(pod.spec.tolerations ?? []), { operator: 'Exists', effect: 'NoExecute' }];
   pod.status = {};
-  const errors = [...validateMeta(pod.metadata, 'Pod', true), ...validatePod(pod)];
+  const namespaced = true;
+  const errors = [...validateMeta(pod.metadata, 'Pod', namespaced), ...validatePod(pod)];
   if (errors.length > 0) throw new Error(`invalid pod: ${renderErrors(errors)}`);
   const resource = referencedResource(pod);
   if (resource) throw new Error(`static pods may not reference ${resource}`);

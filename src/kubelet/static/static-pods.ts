@@ -72,7 +72,7 @@ export class StaticPods {
     this.#sync();
   }
 
-  #sync(changed = true): void {
+  #sync({ changed = true } = {}): void {
     const { env, kubelet, signal } = this.#parts;
     this.#poll?.();
     if (signal.aborted) return;
@@ -85,7 +85,7 @@ export class StaticPods {
       changed = true;
     }
     if (changed) this.mirrors.update(this.#running);
-    if (blocked.size > 0) this.#poll = env.clock.after(terminationPollMs, () => this.#sync(false));
+    if (blocked.size > 0) this.#poll = env.clock.after(terminationPollMs, () => this.#sync({ changed: false }));
   }
 
   #stopObsolete(): void {

@@ -40,11 +40,11 @@ export class UsageMeter {
 
   /** Samples the runtime and the machine. Samples are shared, so any caller refreshes the rates for all. */
   async read(): Promise<ContainerUsage[]> {
-    const [stats, whole] = await Promise.all([this.#runtime.stats(), this.#os.usage?.()]);
+    const [stats, machineUsage] = await Promise.all([this.#runtime.stats(), this.#os.usage?.()]);
     const at = monotonic(this.#clock);
     const existing = new Set([machine, ...stats.map(({ containerId }) => containerId)]);
     for (const id of this.#samples.keys()) if (!existing.has(id)) this.#samples.delete(id);
-    this.machine = whole && { ...whole, ...this.#rate(machine, whole.cpuUsageNanos, at) };
+    this.machine = machineUsage && { ...machineUsage, ...this.#rate(machine, machineUsage.cpuUsageNanos, at) };
     return stats.map((stat) => ({ ...stat, ...this.#rate(stat.containerId, stat.cpuUsageNanos, at) }));
   }
 
@@ -57,6 +57,7 @@ export class UsageMeter {
       this.#samples.set(id, [...samples.slice(-1), { at, cpuUsageNanos }]);
     }
     if (!base) return {};
-    return { cpuNanoCores: Math.max(0, Math.round(((cpuUsageNanos - base.cpuUsageNanos) / (at - base.at)) * 1000)) };
+    const nanosPerMs = (cpuUsageNanos - base.cpuUsageNanos) / (at - base.at);
+    return { cpuNanoCores: Math.max(0, Math.round(nanosPerMs * 1000)) };
   }
 }

@@ -75,7 +75,7 @@ function oneStatus(
           ...(old.state?.running?.startedAt ? { startedAt: old.state.running.startedAt } : {}),
         },
       };
-      if (shouldRestart(pod, container, 137) && readySandbox(runtimePod)) {
+      if (shouldRestart(pod, container, lost.exitCode) && readySandbox(runtimePod)) {
         const message =
           'The container could not be located when the pod was deleted.  The container used to be Running';
         base.lastState = { terminated: { ...lost, ...base.state.terminated, message } };

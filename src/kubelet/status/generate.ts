@@ -37,7 +37,7 @@ export function generatePodStatus(inputs: PodStatusInputs): PodStatus {
   const init = containerStatuses(inputs, 'init').map((status) => withProbeResults(inputs, status, 'init'));
   const known = containerStatuses(inputs, 'container').map((status) => withProbeResults(inputs, status, 'container'));
   const initialized = known.some(hasStarted) || init.every(({ ready, started }) => ready || started);
-  const regular = inputs.terminal && initialized ? known.map(endedUnseen) : known;
+  const regular = inputs.terminal && initialized ? known.map(terminatedOrLost) : known;
   const ephemeral = containerStatuses(inputs, 'ephemeral');
 
   let phase =
@@ -67,13 +67,8 @@ export function generatePodStatus(inputs: PodStatusInputs): PodStatus {
     status.podIP = ip;
     status.podIPs = [{ ip }];
   }
-  status.conditions = podConditions(
-    inputs,
-    status,
-    init,
-    regular,
-    sandbox !== undefined && (sandbox.ip !== '' || spec?.hostNetwork === true),
-  );
+  const sandboxReady = sandbox !== undefined && (sandbox.ip !== '' || spec?.hostNetwork === true);
+  status.conditions = podConditions(inputs, status, init, regular, sandboxReady);
   return status;
 }
 
@@ -95,15 +90,14 @@ function withProbeResults(
 }
 
 /** Once the pod has terminated, a container with no recorded exit counts as failed. */
-function endedUnseen(status: ContainerStatus): ContainerStatus {
+function terminatedOrLost(status: ContainerStatus): ContainerStatus {
   return status.state?.terminated ? status : { ...status, state: { terminated: lost } };
 }
 
 const hasStarted = ({ state, lastState }: ContainerStatus): boolean =>
   Boolean(state?.running || state?.terminated || lastState?.terminated);
 
-/** Upstream's getPhase. */
-export function podPhase(pod: Pod, init: ContainerStatus[], regular: ContainerStatus[], terminal: boolean): string {
+function countInitContainers(pod: Pod, init: ContainerStatus[]): { pendingInit: number; failedInit: number } {
   let pendingInit = 0;
   let failedInit = 0;
   for (const container of pod.spec?.initContainers ?? []) {
@@ -120,6 +114,12 @@ export function podPhase(pod: Pod, init: ContainerStatus[], regular: ContainerSt
     if (!ended || state?.running) pendingInit++;
     else if (ended.exitCode !== 0) failedInit++;
   }
+  return { pendingInit, failedInit };
+}
+
+/** Upstream's getPhase. */
+export function podPhase(pod: Pod, init: ContainerStatus[], regular: ContainerStatus[], terminal: boolean): string {
+  const { pendingInit, failedInit } = countInitContainers(pod, init);
   let running = 0;
   let waiting = 0;
   let stopped = 0;
@@ -146,11 +146,10 @@ export function podPhase(pod: Pod, init: ContainerStatus[], regular: ContainerSt
   if (running === 0 && stopped > 0 && unknown === 0) {
     if (terminal) return stopped === succeeded ? 'Succeeded' : 'Failed';
     const willRestart = regular.some((status) => status.state?.waiting !== undefined);
-    if (
-      willRestart ||
-      containers.some((container) => (container.restartPolicy ?? pod.spec?.restartPolicy ?? 'Always') === 'Always')
-    )
-      return 'Running';
+    const alwaysRestarts = containers.some(
+      (container) => (container.restartPolicy ?? pod.spec?.restartPolicy ?? 'Always') === 'Always',
+    );
+    if (willRestart || alwaysRestarts) return 'Running';
     if (stopped === succeeded) return 'Succeeded';
     return restartsOnFailure(pod) ? 'Running' : 'Failed';
   }

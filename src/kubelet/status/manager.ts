@@ -44,15 +44,15 @@ interface Entry {
   gone: boolean;
 }
 
-const minRetry = 250;
-const maxRetry = 10_000;
+const minRetryMs = 250;
+const maxRetryMs = 10_000;
 
 export class StatusManager {
   private readonly options: StatusManagerOptions;
   private readonly entries = new Map<string, Entry>();
   /** Mirror pods, by the UID of their static pod. */
   private readonly mirrors = new Map<string, Pod>();
-  private blind = false;
+  private isRuntimeDown = false;
 
   constructor(options: StatusManagerOptions) {
     this.options = options;
@@ -125,8 +125,8 @@ export class StatusManager {
   }
 
   /** Pauses writes while the runtime is down: stale status would put pods marked not ready back into Services. */
-  setBlind(blind: boolean): void {
-    this.blind = blind;
+  setBlind(isRuntimeDown: boolean): void {
+    this.isRuntimeDown = isRuntimeDown;
     for (const [uid, entry] of this.entries) if (!entry.gone) void this.write(uid, entry);
   }
 
@@ -161,7 +161,7 @@ export class StatusManager {
     entry.writing = true;
     const { client, env, signal } = this.options;
     try {
-      while (entry.dirty && !this.blind && !signal.aborted && this.entries.get(uid) === entry) {
+      while (entry.dirty && !this.isRuntimeDown && !signal.aborted && this.entries.get(uid) === entry) {
         entry.dirty = false;
         const target = isStaticPod(entry.pod) ? this.mirrors.get(uid)?.metadata.uid : uid;
         if (target === undefined) return;
@@ -196,7 +196,7 @@ export class StatusManager {
             return;
           }
           entry.dirty = true;
-          const wait = Math.min(maxRetry, minRetry * 2 ** entry.failures++);
+          const wait = Math.min(maxRetryMs, minRetryMs * 2 ** entry.failures++);
           entry.retry = env.clock.after(wait, () => {
             entry.retry = undefined;
             void this.write(uid, entry);
@@ -241,16 +241,18 @@ export function changes(reported: PodStatus | undefined, wanted: PodStatus): Rec
     else patch[field] = after;
   }
   const conditions = wanted.conditions ?? [];
-  const held = (type: string) => reported?.conditions?.find((other) => other.type === type);
-  const over = [...resizeConditions, emulatedCondition].filter(
-    (type) => held(type) && !conditions.some((condition) => condition.type === type),
+  const reportedCondition = (type: string) => reported?.conditions?.find((other) => other.type === type);
+  const obsoleteTypes = [...resizeConditions, emulatedCondition].filter(
+    (type) => reportedCondition(type) && !conditions.some((condition) => condition.type === type),
   );
-  const differs = over.length > 0 || conditions.some((condition) => !jsonEqual(condition, held(condition.type)));
+  const differs =
+    obsoleteTypes.length > 0 ||
+    conditions.some((condition) => !jsonEqual(condition, reportedCondition(condition.type)));
   // Conditions merge by type, so obsolete fields, such as an old reason, must be removed explicitly.
   if (differs)
     patch['conditions'] = [
-      ...conditions.map((condition) => ({ ...nulls(held(condition.type), condition), ...condition })),
-      ...over.map((type) => ({ $patch: 'delete', type })),
+      ...conditions.map((condition) => ({ ...nulls(reportedCondition(condition.type), condition), ...condition })),
+      ...obsoleteTypes.map((type) => ({ $patch: 'delete', type })),
     ];
   return patch;
 }

@@ -15,6 +15,8 @@ import type { CallContext } from '../runtime-service.ts';
 import { generatePodStatus } from './generate.ts';
 import type { StatusManager } from './manager.ts';
 
+const minSlowStartRecheckMs = 1000;
+
 const slowStartMessage = 'Starting slowly because the node is emulated. Probes and deadlines allow for the extra time';
 
 interface StatusReporterParts {
@@ -78,7 +80,7 @@ export class StatusReporter {
     const start = startTime ? Date.parse(startTime) : now.date;
     const remaining = seconds * 1000 - elapsedWithoutSlowStart([latest], start, now);
     // The remainder does not shrink during a slow start.
-    return remaining > 0 && isStartingSlowly(latest) ? Math.max(remaining, 1000) : remaining;
+    return remaining > 0 && isStartingSlowly(latest) ? Math.max(remaining, minSlowStartRecheckMs) : remaining;
   }
 
   private withLatestStatus(pod: Pod): Pod {

@@ -6,8 +6,8 @@ import type { ContainerStatus } from '../../cri/runtime.ts';
 import { rfc3339 } from '../../env/clock.ts';
 
 /**
- * Undefined if the pod has had no slow start. `lastProbeTime` is moved so that the time from it until the last start
- * ends is the total of all of them, without the gaps between them.
+ * Undefined if the pod has had no slow start. `lastProbeTime` is the beginning of the latest slow start, moved back by
+ * the duration of the earlier ones. The time from it to the end of the latest is therefore their total duration.
  */
 export function generateSlowStart(
   containers: readonly ContainerStatus[],
@@ -24,14 +24,15 @@ export function generateSlowStart(
   const names = starting.map(({ metadata }) => metadata.name).join(' ');
   const message = `containers that start slowly because the node is emulated: [${names}]`;
   if (before?.status === 'True') return { ...before, message };
-  const earlier = Date.parse(before?.lastTransitionTime ?? '') - Date.parse(before?.lastProbeTime ?? '') || 0;
+  // Without an earlier condition the difference is NaN, which becomes 0.
+  const earlierDurationMs = Date.parse(before?.lastTransitionTime ?? '') - Date.parse(before?.lastProbeTime ?? '') || 0;
   const since = Math.min(...starting.map(({ slowSince = now }) => slowSince));
   return {
     type: slowStartCondition,
     status: 'True',
     reason: 'Emulation',
     message,
-    lastProbeTime: rfc3339(since - earlier),
+    lastProbeTime: rfc3339(since - earlierDurationMs),
     lastTransitionTime: rfc3339(now),
   };
 }
