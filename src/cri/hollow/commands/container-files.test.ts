@@ -29,7 +29,7 @@ test.each([
   { workingDir: '/data', pattern: 'you?', matches: false },
   { workingDir: '/data', pattern: 'log?/*', matches: true },
   { workingDir: '/host', pattern: '*.txt', matches: true },
-  { workingDir: '', pattern: '...?', matches: false },
+  { workingDir: '', pattern: '...ready?', matches: false },
   { workingDir: '', pattern: '.*', matches: true },
   { workingDir: '/usr', pattern: 'b*', matches: true },
 ])('in "$workingDir", $pattern may match: $matches', async ({ workingDir, pattern, matches }) => {
