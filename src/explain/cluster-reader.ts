@@ -89,7 +89,7 @@ export interface ClusterReader {
   storage(pod: Pod): Promise<ContainerStorage[] | undefined>;
   files(pod: Pod): Promise<ImageFiles[] | undefined>;
   connections(pod: Pod): Promise<ConnectionAttempt[] | undefined>;
-  /** Those of all pods on the pod's node. */
+  /** The connection attempts of all pods on the pod's node. */
   nodeConnections(pod: Pod): Promise<NodeConnectionAttempt[] | undefined>;
   /** The built and loaded images that the pod's node can use. */
   localImages(pod: Pod): Promise<LocalImage[] | undefined>;
@@ -126,12 +126,15 @@ function builtInPath(kind: string, namespace: string | undefined): string | unde
 
 /** The text at a path that `readNode` gets, which may be behind a forwarded port. */
 export async function readNodePath(fetch: Fetch, path: string, signal?: AbortSignal): Promise<string | undefined> {
-  const forwarder = path.includes('#') ? await loadModule(() => import('./pod-port.ts')) : undefined;
+  // pod-port.ts defines the form of such a path.
+  const isPortForward = path.includes('#');
+  const forwarder = isPortForward ? await loadModule(() => import('./pod-port.ts')) : undefined;
   const response = await (forwarder ? forwarder.fetchForwarded(fetch, path, signal) : fetch(path, { signal }));
   return response.ok ? response.text() : undefined;
 }
 
 const maxLineLength = 400;
+const defaultTailLines = 25;
 
 export function createClusterReader({
   fetch,
@@ -159,8 +162,8 @@ export function createClusterReader({
     return responses.get(path);
   };
   const read = async (kind: string, namespace: string | undefined): Promise<readonly KubeObject[]> => {
-    const followed = known?.(kind);
-    if (followed) return namespace ? followed.filter(({ metadata }) => metadata.namespace === namespace) : followed;
+    const watched = known?.(kind);
+    if (watched) return namespace ? watched.filter(({ metadata }) => metadata.namespace === namespace) : watched;
     const path = builtInPath(kind, namespace) ?? (await customKindPath(getOnce, kind, namespace));
     const list = path === undefined ? undefined : ((await getOnce(path)) as { items?: KubeObject[] } | undefined);
     return (list?.items ?? []).map((item) => ({ ...item, kind: splitKind(kind).kind }));
@@ -209,7 +212,7 @@ export function createClusterReader({
       }
       return list as Promise<readonly T[]>;
     },
-    async logTail(pod, container, previous, count = 25) {
+    async logTail(pod, container, previous, count = defaultTailLines) {
       const { namespace = 'default', name } = pod.metadata;
       const query = `container=${encodeURIComponent(container)}&tailLines=${count}${previous ? '&previous=true' : ''}`;
       const text = await readOnce(
@@ -265,7 +268,8 @@ function renamedBy({ kind, metadata: { name, annotations } }: KubeObject, wanted
   if (release && name.startsWith(`${release}-`) && !wanted.startsWith(`${release}-`)) {
     return ` Its chart puts the release's name, ${code(release)}, into that name, so a reference must be built in the same way.`;
   }
-  return (kind === 'ConfigMap' || kind === 'Secret') && kustomizeHash.test(name)
+  const isGenerated = (kind === 'ConfigMap' || kind === 'Secret') && kustomizeHash.test(name);
+  return isGenerated
     ? ' A Kustomize generator added that suffix. Kustomize updates a reference only in a resource of the same kustomization and namespace, so list the workload in `resources`, set `namespace` in the kustomization, and apply it with -k.'
     : '';
 }
@@ -337,8 +341,14 @@ export const ownedBy = <T extends KubeObject>(objects: readonly T[], owner: Kube
     each.metadata.ownerReferences?.some(({ uid, controller }) => controller && uid === owner.metadata.uid),
   );
 
+const maxOwnerDepth = 8;
+
 /** The object's controller, that one's controller and so on, while they exist. A mirror pod's Node does not count. */
-export async function ownersOf(reader: ClusterReader, object: KubeObject, depth = 8): Promise<KubeObject[]> {
+export async function ownersOf(
+  reader: ClusterReader,
+  object: KubeObject,
+  depth = maxOwnerDepth,
+): Promise<KubeObject[]> {
   const reference = getControllerOf(object.metadata);
   if (!reference || reference.kind === 'Node' || depth === 0) return [];
   const { apiVersion, kind, name, uid } = reference;

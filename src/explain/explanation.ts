@@ -53,7 +53,7 @@ export interface Fix {
   outsidePod?: boolean;
 }
 
-/** One result of a check. `text` state the observation; an inference is introduced as a likely cause. */
+/** One result of a check. `text` states the observation; an inference is introduced as a likely cause. */
 export interface Finding {
   text: string;
   fix: Fix;
@@ -130,7 +130,8 @@ export function closestMatch(
 ): string | undefined {
   const digits = (text: string) => text.replace(/\D/g, '');
   let best: string | undefined;
-  let least = Math.max(1, Math.floor(word.length / 3)) + 1;
+  const maxDistance = Math.max(1, Math.floor(word.length / 3));
+  let least = maxDistance + 1;
   for (const candidate of candidates) {
     if (sameDigits && digits(candidate) !== digits(word)) continue;
     const distance = editDistance(word.toLowerCase(), candidate.toLowerCase(), { transpositions: true });

@@ -60,6 +60,8 @@ interface ExplainAddon {
   displayNames?: Readonly<Record<string, string>>;
 }
 
+const prometheusImage = /\/prometheus(?:[:@]|$)/;
+
 export const explainAddons: readonly ExplainAddon[] = [
   { name: 'ingress-nginx', diagnoses: /^Ingress$/, load: () => import('./ingress-nginx/index.ts') },
   {
@@ -95,7 +97,7 @@ export const explainAddons: readonly ExplainAddon[] = [
   {
     name: 'prometheus',
     load: () => import('./prometheus/index.ts'),
-    watchesEndpoints: ({ spec }) => spec.containers.some(({ image = '' }) => /\/prometheus(?:[:@]|$)/.test(image)),
+    watchesEndpoints: ({ spec }) => spec.containers.some(({ image = '' }) => prometheusImage.test(image)),
     reloadsFiles: ({ spec }) => spec.containers.some(({ image }) => image?.includes('/prometheus/config-reloader')),
   },
   { name: 'registry', load: () => import('./image-registry/index.ts') },
@@ -105,7 +107,7 @@ export const addonDisplayNames = new Map(
   explainAddons.flatMap(({ displayNames = {} }) => Object.entries(displayNames)),
 );
 
-/** Those of the enabled add-ons, and of the one that the qualified kind belongs to. */
+/** The diagnoses of the enabled add-ons, and of the add-on that the qualified kind belongs to. */
 export async function addonDiagnoses(reader: ClusterReader, kind = ''): Promise<AddonDiagnoses[]> {
   const state = await reader.addonState();
   const needed = explainAddons.filter(

@@ -50,14 +50,15 @@ export function changedAt({ metadata }: KubeObject): number {
   return Math.max(...times.map((time) => Date.parse(time ?? '') || 0));
 }
 
+/** When the pod's oldest running container started; Infinity if none is running. */
 const startedAt = ({ status }: Pod): number =>
   Math.min(
     ...(status?.containerStatuses ?? []).map(({ state }) => Date.parse(state?.running?.startedAt ?? '') || Infinity),
   );
 
 export async function explainConfiguration(reader: ClusterReader, object: KubeObject): Promise<Explanation> {
-  const held = explainDeletion(object);
-  if (held) return held;
+  const deletion = explainDeletion(object);
+  if (deletion) return deletion;
   const { name, namespace } = object.metadata;
   const kind = object.kind as Kind;
   const pods = await reader.list<Pod>('Pod', namespace);

@@ -68,7 +68,7 @@ export function explainControlPlane(processes: readonly Process[]): Explanation 
         ? etcdVoters(processes)
         : processes.filter((each) => each.role === role && each.state !== 'absent');
     const down = all.filter(({ state }) => state === 'killed' || state === 'failed');
-    return { all: all.length, left: all.length - down.length, down };
+    return { total: all.length, available: all.length - down.length, down };
   };
   const stuck = (text: string, down: readonly Process[]): Explanation => ({
     state: 'stuck',
@@ -76,10 +76,10 @@ export function explainControlPlane(processes: readonly Process[]): Explanation 
     fix: { text: `Start ${down[0]?.name}.`, ...(down[0] ? { start: down[0].name } : {}) },
   });
   const etcd = availabilityOf('etcd');
-  const quorum = Math.floor(etcd.all / 2) + 1;
+  const quorum = Math.floor(etcd.total / 2) + 1;
   const unstarted = processes.find(({ membership }) => membership)?.membership?.unstarted ?? [];
   const added = etcd.down.find(({ name }) => unstarted.includes(name))?.name;
-  if (added && etcd.all === 2) {
+  if (added && etcd.total === 2) {
     return {
       state: 'stuck',
       sentence: `Quorum is lost: the etcd member ${added} was added as a voter, but has never started. That raised the quorum from 1 to 2, so etcd commits nothing, not even its removal. ${containersUnaffected}`,
@@ -89,15 +89,15 @@ export function explainControlPlane(processes: readonly Process[]): Explanation 
       },
     };
   }
-  if (etcd.all > 0 && etcd.left < quorum) {
+  if (etcd.total > 0 && etcd.available < quorum) {
     return stuck(
-      `Quorum is lost, with ${etcd.left} of ${pluralize(etcd.all, 'etcd member')} available: writes and linearizable reads fail. ${containersUnaffected}`,
+      `Quorum is lost, with ${etcd.available} of ${pluralize(etcd.total, 'etcd member')} available: writes and linearizable reads fail. ${containersUnaffected}`,
       etcd.down,
     );
   }
 
   const servers = availabilityOf('kube-apiserver');
-  if (servers.all > 0 && servers.left === 0) {
+  if (servers.total > 0 && servers.available === 0) {
     return stuck(
       `No API server is running: kubectl, controllers and kubelets cannot read or change any object. ${containersUnaffected}`,
       servers.down,
@@ -105,7 +105,7 @@ export function explainControlPlane(processes: readonly Process[]): Explanation 
   }
 
   const managers = availabilityOf('kube-controller-manager');
-  if (managers.all > 0 && managers.left === 0) {
+  if (managers.total > 0 && managers.available === 0) {
     return stuck(
       `No controller manager is running: changes to the desired state are stored, but no controller reconciles them. ${containersUnaffected}`,
       managers.down,
@@ -113,7 +113,7 @@ export function explainControlPlane(processes: readonly Process[]): Explanation 
   }
 
   const schedulers = availabilityOf('kube-scheduler');
-  if (schedulers.all > 0 && schedulers.left === 0) {
+  if (schedulers.total > 0 && schedulers.available === 0) {
     return stuck(`No scheduler is running: new pods stay Pending. ${containersUnaffected}`, schedulers.down);
   }
   return undefined;

@@ -40,35 +40,34 @@ export interface FaultImpact {
   next?: { text: string; at: number };
 }
 
-/** The controller manager's and pods' defaults, ms. */
-const nodeGrace = 50_000;
-const toleration = 300_000;
+/** The controller manager's default grace period for a silent node, and how long a pod then tolerates the node. */
+const nodeMonitorGraceMs = 50_000;
+const defaultTolerationMs = 300_000;
 
 export function faultImpact(faulty: FaultyProcess, context: FaultContext): FaultImpact {
   const outage = context.isControlPlane ? controlPlaneOutage(faulty, context) : undefined;
   if (outage) return { sentence: outage };
-  const mild = describeDegradation(faulty, context);
-  if (mild) return { sentence: mild };
+  const degradation = describeDegradation(faulty, context);
+  if (degradation) return { sentence: degradation };
   if (faulty.how === 'full') {
     const { sentence, ...rest } = faultImpact({ ...faulty, how: 'off' }, context);
     return { ...rest, sentence: `It stopped because a write to its full disk failed. ${sentence}` };
   }
   if (faulty.role === 'node') return nodeImpact(faulty, context);
 
-  const same =
+  const sameRole =
     faulty.role === 'etcd'
       ? etcdVoters(context.processes)
       : context.processes.filter(({ role }) => role === faulty.role);
-  if (faulty.role === 'etcd' && !same.some(({ name }) => name === faulty.name)) {
+  if (faulty.role === 'etcd' && !sameRole.some(({ name }) => name === faulty.name)) {
     return { sentence: 'It is not a voter, so the quorum does not depend on it.' };
   }
 
-  const none = explainControlPlane(
-    same.map((each) => (each.state === 'running' ? each : { ...each, state: 'killed' })),
-  );
-  if (none) return { sentence: describeHang(faulty) + none.sentence };
-  const others = same.filter(({ name, state }) => name !== faulty.name && state === 'running');
-  if (faulty.role === 'etcd') return { sentence: describeEtcdFault(faulty, context, others.length, same.length) };
+  const withFaultsAsKilled = sameRole.map((each) => (each.state === 'running' ? each : { ...each, state: 'killed' }));
+  const roleOutage = explainControlPlane(withFaultsAsKilled);
+  if (roleOutage) return { sentence: describeHang(faulty) + roleOutage.sentence };
+  const others = sameRole.filter(({ name, state }) => name !== faulty.name && state === 'running');
+  if (faulty.role === 'etcd') return { sentence: describeEtcdFault(faulty, context, others.length, sameRole.length) };
   if (faulty.role === 'kube-apiserver') {
     return { sentence: `${describeHang(faulty)}Requests go to ${formatList(others.map(({ name }) => name))}.` };
   }
@@ -135,7 +134,7 @@ function nodeImpact(
     const eviction = pods > 0 ? `; ${those} ${be} evicted 5 min later by default` : '';
     return {
       sentence: `${containers}, and the control plane has not detected it yet. After 50 s without a heartbeat the node is marked NotReady${eviction}.`,
-      next: { text: 'NotReady', at: dateAfter(since, nodeGrace, now) },
+      next: { text: 'NotReady', at: dateAfter(since, nodeMonitorGraceMs, now) },
     };
   }
 
@@ -145,7 +144,7 @@ function nodeImpact(
   }
   return {
     sentence: `${containers}. By default the cluster evicts ${those} after 5 min, except for DaemonSet pods. ReplicaSets replace theirs; StatefulSets wait for the node.`,
-    next: { text: 'pods evicted', at: dateAfter(changed, toleration, now) },
+    next: { text: 'pods evicted', at: dateAfter(changed, defaultTolerationMs, now) },
   };
 }
 

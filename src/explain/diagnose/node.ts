@@ -15,8 +15,8 @@ const pressures: Record<string, string> = {
 };
 
 /** The default node monitor grace period and pod toleration, in ms. */
-const grace = 50_000;
-const toleration = 300_000;
+const nodeMonitorGraceMs = 50_000;
+const defaultTolerationMs = 300_000;
 
 /** Static pods, whose owner is the Node, and DaemonSet pods tolerate a failed node indefinitely. */
 export const staysOnNode = ({ metadata }: Pod): boolean =>
@@ -55,10 +55,10 @@ export async function explainNode(reader: ClusterReader, node: Node): Promise<Ex
   const pods = allPods.filter((pod) => pod.spec.nodeName === metadata.name);
   const process = reader.processes.find(({ name }) => name === metadata.name);
   const ready = status?.conditions?.find(({ type }) => type === 'Ready');
-  const off = process && process.state !== 'running' && process.state !== 'starting';
+  const isDown = process && process.state !== 'running' && process.state !== 'starting';
   const fix = { text: 'Start the node.', start: metadata.name };
-  if (ready?.status === 'True' && off) {
-    const left = grace - elapsedSince(Date.parse(ready.lastHeartbeatTime ?? ''), reader.instant);
+  if (ready?.status === 'True' && isDown) {
+    const left = nodeMonitorGraceMs - elapsedSince(Date.parse(ready.lastHeartbeatTime ?? ''), reader.instant);
     const when = left > 0 ? `in about ${formatDuration(left)}` : 'soon';
     const eviction = describeEviction(pods);
     const later = eviction ? `, and its ${eviction} five minutes later` : '';
@@ -81,23 +81,23 @@ export async function explainNode(reader: ClusterReader, node: Node): Promise<Ex
         }
       );
     }
-    const silent = elapsedSince(Date.parse(ready.lastTransitionTime ?? ''), reader.instant);
-    const cause = off ? ', because the node is down' : '';
-    const outcome = describePodOutcome(pods, toleration - silent);
+    const silentMs = elapsedSince(Date.parse(ready.lastTransitionTime ?? ''), reader.instant);
+    const cause = isDown ? ', because the node is down' : '';
+    const outcome = describePodOutcome(pods, defaultTolerationMs - silentMs);
     return {
       state: 'stuck',
       sentence: `Its kubelet has stopped sending heartbeats${cause}. ${outcome}`,
-      ...(off ? { fix } : {}),
+      ...(isDown ? { fix } : {}),
     };
   }
 
-  const short = (status?.conditions ?? [])
+  const scarceResources = (status?.conditions ?? [])
     .filter(({ type, status: on }) => pressures[type] && on === 'True')
     .map(({ type }) => pressures[type]!);
-  if (short.length > 0) {
+  if (scarceResources.length > 0) {
     return {
       state: 'stuck',
-      sentence: `It is low on ${formatList(short)}: new pods are scheduled there only if they tolerate its taint, and the kubelet may evict running ones.`,
+      sentence: `It is low on ${formatList(scarceResources)}: new pods are scheduled there only if they tolerate its taint, and the kubelet may evict running ones.`,
     };
   }
   if (spec?.unschedulable) {

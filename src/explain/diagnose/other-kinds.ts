@@ -23,13 +23,13 @@ async function unblock(reader: ClusterReader, namespace: string, remaining = '')
 export async function explainNamespace(reader: ClusterReader, { metadata, status }: Namespace): Promise<Explanation> {
   if (!metadata.deletionTimestamp) return { state: 'ok', sentence: 'It is Active.' };
   const conditions = status?.conditions?.filter((each) => each.status === 'True') ?? [];
-  const left = conditions.find(({ type }) => type === 'NamespaceFinalizersRemaining');
+  const finalizersRemaining = conditions.find(({ type }) => type === 'NamespaceFinalizersRemaining');
   const content = conditions.find(({ type }) => type === 'NamespaceContentRemaining');
   const failure = conditions.find(({ type }) => type.endsWith('Failure'));
-  if (left) {
+  if (finalizersRemaining) {
     return {
       state: 'stuck',
-      sentence: `It is Terminating, blocked by objects in it that have finalizers: ${sentence(left.message ?? '')}`,
+      sentence: `It is Terminating, blocked by objects in it that have finalizers: ${sentence(finalizersRemaining.message ?? '')}`,
       fix: (await unblock(reader, metadata.name, content?.message)) ?? {
         text: 'If the responsible controller no longer runs, remove the finalizers yourself.',
       },
@@ -48,8 +48,8 @@ export async function explainNamespace(reader: ClusterReader, { metadata, status
 }
 
 export function explainVolume(volume: PersistentVolume): Explanation {
-  const held = explainDeletion(volume);
-  if (held) return held;
+  const deletion = explainDeletion(volume);
+  if (deletion) return deletion;
   const claim = volume.spec?.claimRef;
   const phase = volume.status?.phase;
   if (phase === 'Bound') {

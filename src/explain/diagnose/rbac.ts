@@ -51,6 +51,8 @@ const covers = (values: readonly string[] = [], value: string) => values.include
 
 const denialMessage =
   /User "system:serviceaccount:(?<namespace>[\w.-]+):(?<account>[\w.-]+)" cannot (?<verb>\w+) resource "(?<resource>[\w./-]+)"(?: in API group "(?<group>[\w.-]*)")?(?<where>.*)/;
+const requestNamespace = /in the namespace "(?<name>[\w-]+)"/;
+const maxListedVerbs = 8;
 const endOfResourceName = /(?=\/|$)/;
 
 /** Parses upstream's RBAC denial message. */
@@ -58,9 +60,9 @@ export async function forbiddenIn(reader: ClusterReader, line: string): Promise<
   const match = denialMessage.exec(line.replaceAll('\\"', '"'));
   const { namespace, account = '', verb = '', resource = '', group = '', where = '' } = match?.groups ?? {};
   if (!namespace) return undefined;
-  const all = where.includes('cluster scope');
-  const target = all ? undefined : (/in the namespace "([\w-]+)"/.exec(where)?.[1] ?? namespace);
-  const denied = `Its ServiceAccount \`${account}\` was not allowed to ${verb} ${resource}${all ? ' at the cluster scope' : ''}.`;
+  const isClusterScope = where.includes('cluster scope');
+  const target = isClusterScope ? undefined : (requestNamespace.exec(where)?.groups?.name ?? namespace);
+  const denied = `Its ServiceAccount \`${account}\` was not allowed to ${verb} ${resource}${isClusterScope ? ' at the cluster scope' : ''}.`;
   const request = { namespace, account, verb, resource, group, target };
   const miss = await nearMiss(reader, request);
   if (miss) return { ...miss, text: `${denied} ${miss.text}` };
@@ -107,8 +109,9 @@ export function checkRule(
 ): RuleCheck {
   const fallsShort = (gap: string): RuleCheck => ({ ok: false, gap });
   if (!covers(resources, resource)) {
+    const singular = resource.slice(0, -1);
     const similar = resources.find(
-      (each) => resource.startsWith(`${each}/`) || [resource, resource.slice(0, -1)].includes(each.toLowerCase()),
+      (each) => resource.startsWith(`${each}/`) || [resource, singular].includes(each.toLowerCase()),
     );
     if (!similar) return { ok: false };
     return fallsShort(`lists the resource ${code(similar)}, not ${code(resource)}`);
@@ -116,7 +119,9 @@ export function checkRule(
   if (!covers(apiGroups, group)) {
     return fallsShort(`lists ${resource} under the apiGroups ${JSON.stringify(apiGroups)}, not under "${group}"`);
   }
-  if (!covers(verbs, verb)) return fallsShort(`allows ${formatList(verbs, 8)} on ${resource}, but not ${verb}`);
+  if (!covers(verbs, verb)) {
+    return fallsShort(`allows ${formatList(verbs, maxListedVerbs)} on ${resource}, but not ${verb}`);
+  }
   if (!resourceNames?.length) return { ok: true };
   const limited = `is limited to the resourceNames ${formatList(resourceNames.map(code))}`;
   if (resource.includes('/')) return fallsShort(limited);

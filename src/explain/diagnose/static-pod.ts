@@ -10,7 +10,8 @@ import { explainRemoval } from './node.ts';
 type Cause = Pick<Explanation, 'sentence' | 'fix'>;
 
 const decode = (bytes: Uint8Array) => new TextDecoder().decode(bytes);
-const code = (text: string) => `\`${text.trim().replaceAll('`', "'").slice(0, 300)}\``;
+const maxQuoteLength = 300;
+const code = (text: string) => `\`${text.trim().replaceAll('`', "'").slice(0, maxQuoteLength)}\``;
 
 const klogHeader = /^[IWEF]\d{4} .*?\] /;
 const etcdLogEntry = /^\{"level".*,"msg":"(.*)"\}\s*$/;
@@ -57,7 +58,8 @@ export async function inspectStaticPod(host: StaticPodHost, component: string): 
 
   const { command = [], volumeMounts = [] } = pod?.spec?.containers?.[0] ?? {};
   const file = command.map((flag) => pathInFlag.exec(flag)?.[1]).find((value) => value && line.includes(value));
-  if (file && !volumeMounts.some((it) => file.startsWith(it.mountPath)) && (await host.files.read(file))) {
+  const isMounted = (each: string) => volumeMounts.some(({ mountPath }) => each.startsWith(mountPath));
+  if (file && !isMounted(file) && (await host.files.read(file))) {
     return {
       sentence: `${sentence} The file ${code(file)} exists on the node, but is not mounted in the container.`,
       fix: { text: `Add a hostPath volume and a volumeMount for it to ${code(path)} on ${host.name}.` },

@@ -29,8 +29,8 @@ export async function findStuck(
   const outage = explainControlPlane(reader.processes);
   // A kubeadm-style cluster has its own banner for this.
   if (outage && !outage.fix?.start && (await reader.hostOf?.('etcd-1'))) return undefined;
-  const plane = outage ?? (await explainAddonFailure(reader));
-  if (plane) return { why: plane };
+  const clusterProblem = outage ?? (await explainAddonFailure(reader));
+  if (clusterProblem) return { why: clusterProblem };
   for (const object of await candidates(reader, inView)) {
     const key = keyOf(object);
     const why = await explain(reader, key, { warnings: false });
@@ -43,29 +43,29 @@ async function candidates(
   reader: ClusterReader,
   inView: (namespace: string | undefined) => boolean,
 ): Promise<KubeObject[]> {
-  const old = ({ metadata }: KubeObject) =>
+  const isOld = ({ metadata }: KubeObject) =>
     elapsedSince(Date.parse(metadata.creationTimestamp ?? ''), reader.instant) > gracePeriodMs;
-  const seen = <T extends KubeObject>(objects: readonly T[]) =>
-    objects.filter((each) => inView(each.metadata.namespace) && old(each));
+  const visibleAndOld = <T extends KubeObject>(objects: readonly T[]) =>
+    objects.filter((each) => inView(each.metadata.namespace) && isOld(each));
   const nodes = (await reader.list<Node>('Node')).filter((node) => {
     const isUnreachable = node.status?.conditions?.find(({ type }) => type === 'Ready')?.status === 'Unknown';
     const hasNoNetwork = lacksPodNetwork(node) || (!isReady(node) && !node.spec?.podCIDR);
-    return isUnreachable || (hasNoNetwork && old(node));
+    return isUnreachable || (hasNoNetwork && isOld(node));
   });
-  const deployments = seen(await reader.list<Deployment>('Deployment')).filter(
+  const deployments = visibleAndOld(await reader.list<Deployment>('Deployment')).filter(
     ({ spec, status }) =>
       (status?.readyReplicas ?? 0) < (spec?.replicas ?? 1) || (status?.updatedReplicas ?? 0) < (spec?.replicas ?? 1),
   );
-  const pods = seen(await reader.list<Pod>('Pod')).filter(
+  const pods = visibleAndOld(await reader.list<Pod>('Pod')).filter(
     ({ metadata, status }) =>
       !metadata.ownerReferences?.some(({ kind }) => kind === 'ReplicaSet') &&
       status?.phase !== 'Succeeded' &&
       !status?.conditions?.some(({ type, status: on }) => type === 'Ready' && on === 'True'),
   );
-  const services = seen(await reader.list<Service>('Service')).filter(({ spec }) => spec?.selector);
-  const ingresses = seen(await reader.list('Ingress'));
+  const services = visibleAndOld(await reader.list<Service>('Service')).filter(({ spec }) => spec?.selector);
+  const ingresses = visibleAndOld(await reader.list('Ingress'));
   const custom = await Promise.all((await addonDiagnoses(reader)).map((addon) => addon.candidates?.(reader) ?? []));
   // Custom resources come before the Deployments that they own, but must not crowd the others out.
-  const customResources = seen(custom.flat()).slice(0, maxCustomCandidates);
+  const customResources = visibleAndOld(custom.flat()).slice(0, maxCustomCandidates);
   return [...nodes, ...customResources, ...deployments, ...pods, ...services, ...ingresses].slice(0, maxCandidates);
 }

@@ -17,13 +17,13 @@ async function olderThanInputs(reader: ClusterReader, pod: Pod): Promise<(Findin
   const outdated = await outdatedPod(reader, pod);
   if (!outdated) return [await changedImage(reader, pod), await changedConfiguration(reader, pod)];
   const owner = (await workloadsOf(reader, pod)).at(-1);
-  // Only these never replace the pod. A partition or a running Job keeps it on purpose.
+  // Report only owners that never replace the pod. A partition or a running Job keeps an outdated pod on purpose.
   const isKept =
     owner?.spec.paused || /^Replica/.test(owner?.kind ?? '') || owner?.spec.updateStrategy?.type === 'OnDelete';
   return isKept && outdated.fix ? [{ field: pod.metadata.name, text: outdated.text, fix: outdated.fix }] : [];
 }
 
-/** A string is a fact: the change may well have had its effect. */
+/** A string in the result is a fact, not a warning, because that change may have taken effect. */
 export async function unappliedChanges(reader: ClusterReader, all: readonly Pod[]): Promise<(Finding | string)[]> {
   const pods = all
     .filter(({ status, metadata }) => status?.phase === 'Running' && !metadata.deletionTimestamp)

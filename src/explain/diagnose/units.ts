@@ -10,6 +10,8 @@ const modeFields = /\.(?:defaultMode|mode)$/;
 const octalModes = /^(?:400|440|444|500)$/;
 const milliOrNoSuffix = /[\dm]$/;
 const minPlausibleBytes = 2 ** 16;
+/** A smaller number was more likely meant as gibibytes. */
+const minLikelyMebibytes = 16;
 /** Fields whose keys are the user's own, and ratios. */
 const skipped = /^(?:metadata|selector|matchLabels|nodeSelector|volumeAttributes|maxLimitRequestRatio)$/;
 
@@ -22,7 +24,7 @@ export function unitMistake(field: string, value: string | number | undefined): 
   const number = Number.parseFloat(text);
   if (byteFields.test(field) && amount > 0 && amount < minPlausibleBytes && milliOrNoSuffix.test(text)) {
     const reason = text.endsWith('m') ? 'the suffix m is milli, not mega' : 'a number without a suffix counts bytes';
-    const suffix = number < 16 ? 'Gi' : 'Mi';
+    const suffix = number < minLikelyMebibytes ? 'Gi' : 'Mi';
     return finding(
       `${written} means ${amount} bytes: ${reason}.`,
       `Use the suffix Mi or Gi, as in ${number}${suffix}.`,
@@ -50,7 +52,9 @@ export function unitMistakes(spec: unknown, parent = ''): Finding[] {
   if (typeof spec !== 'object' || spec === null) return [];
   return Object.entries(spec).flatMap(([key, value]) => {
     if (skipped.test(key)) return [];
+    // An HPA's resource metric has the resource's name beside its target.
     if (key === 'target' && 'name' in spec) return unitMistake(`averageValue.${spec.name}`, value?.averageValue) ?? [];
-    return typeof value === 'object' ? unitMistakes(value, key) : (unitMistake(`${parent}.${key}`, value) ?? []);
+    if (typeof value === 'object') return unitMistakes(value, key);
+    return unitMistake(`${parent}.${key}`, value) ?? [];
   });
 }

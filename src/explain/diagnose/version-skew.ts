@@ -6,7 +6,9 @@ import type { Explanation } from '../explanation.ts';
 /** By how many minor versions a kubelet may be older than the API server. */
 export const maxKubeletSkew = 3;
 
-const minorOf = (version: string) => Number(/v1\.(\d+)[^/]*$/.exec(version)?.[1]);
+/** Matches a version, or the tag of an image. */
+const minorVersion = /v1\.(?<minor>\d+)[^/]*$/;
+const minorOf = (version: string) => Number(minorVersion.exec(version)?.groups?.minor);
 
 /** Why kubeadm refused `wanted`, if it skips a minor version or is newer than kubeadm. */
 export const describeVersionGap = (cluster: string, wanted: string): string =>

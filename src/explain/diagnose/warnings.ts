@@ -43,12 +43,9 @@ async function builtInWarnings(
 
 async function terminatingPod(reader: ClusterReader, { metadata }: KubeObject): Promise<Pod | undefined> {
   for (const pod of await reader.list<Pod>('Pod', metadata.namespace)) {
-    if (
-      pod.metadata.deletionTimestamp &&
-      (await ownersOf(reader, pod)).some((each) => each.metadata.uid === metadata.uid)
-    ) {
-      return pod;
-    }
+    if (!pod.metadata.deletionTimestamp) continue;
+    const owners = await ownersOf(reader, pod);
+    if (owners.some((each) => each.metadata.uid === metadata.uid)) return pod;
   }
   return undefined;
 }
@@ -84,15 +81,16 @@ async function portabilityOfUsers(reader: ClusterReader, subject: Subject): Prom
   return found;
 }
 
-/** Repeats the Events about what works only here, unless the object has been edited since. */
+/** Repeats the Events about what would not work on a real cluster, unless the object has been edited since. */
 async function portabilityWarnings(reader: ClusterReader, subject: Subject): Promise<Finding[]> {
   const { object, pods } = subject;
   const found: Finding[] = [];
   for (const each of [object, ...pods.slice(0, 1)]) {
     const edits = (each.metadata.managedFields ?? []).filter(({ manager }) => /^(?:kubectl|helm)/.test(manager ?? ''));
-    const edited = each.kind === 'Pod' ? 0 : Math.max(0, ...edits.map(({ time = '' }) => Date.parse(time) || 0));
+    const editTimes = edits.map(({ time = '' }) => Date.parse(time) || 0);
+    const lastEdit = each.kind === 'Pod' ? 0 : Math.max(0, ...editTimes);
     for (const event of await eventsAbout(reader, each)) {
-      if (event.reason === portabilityReason && timeOfEvent(event) >= edited) found.push(portabilityFinding(event));
+      if (event.reason === portabilityReason && timeOfEvent(event) >= lastEdit) found.push(portabilityFinding(event));
     }
   }
   return [...found, ...(await portabilityOfUsers(reader, subject))];

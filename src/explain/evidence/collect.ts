@@ -28,7 +28,7 @@ const maxReported = 6;
 /** Records from further in the future are those of the live cluster in a rewound view. */
 const clockSkewMs = 30_000;
 
-/** Records and custom resources may have any shape, and one source must not take the diagnosis with it. */
+/** Records and custom resources may have any shape, and one failing source must not fail the whole diagnosis. */
 const unreadable = (error: unknown): Collected => ({
   failures: [],
   checked: [],

@@ -14,7 +14,7 @@ import { code } from '../explanation.ts';
 import type { Evidence, EvidenceSource, Subject } from './evidence.ts';
 import { podAt, podSample, servicesOf } from './subject.ts';
 
-/** An address that belongs to nothing may have been that of a pod or Service that worked. */
+/** Older attempts at an unknown address are ignored: it may have belonged to a working pod or Service at the time. */
 const unknownAddressMs = 120_000;
 const maxAttempts = 8;
 const dnsPort = 53;
@@ -87,21 +87,23 @@ export const connectionEvidence: EvidenceSource = async (reader, subject) => {
   const [standIn] = pods;
   if (!standIn || !recorded.some(Boolean)) return { failures: [], checked: [] };
 
-  const from = pods.flatMap((caller, i): Dial[] => (recorded[i] ?? []).map((attempt) => ({ caller, attempt })));
-  const to = await inbound(reader, subject);
+  const outboundDials = pods.flatMap((caller, i): Dial[] =>
+    (recorded[i] ?? []).map((attempt) => ({ caller, attempt })),
+  );
+  const inboundDials = await inbound(reader, subject);
   const newest = (dials: Dial[]) => dials.sort((a, b) => a.attempt.ageMs - b.attempt.ageMs).slice(0, maxAttempts);
   const failures = await Promise.all(
-    [...newest(from), ...newest(to)].map(async (dial) =>
+    [...newest(outboundDials), ...newest(inboundDials)].map(async (dial) =>
       // The stand-in's own policies say nothing about the real caller.
       (await explainDial(reader, dial, standIn)).filter(({ cause }) => dial.caller || cause?.obstacle !== 'policy'),
     ),
   );
 
-  const withoutDns = from.filter(({ attempt }) => attempt.port !== dnsPort);
+  const withoutDns = outboundDials.filter(({ attempt }) => attempt.port !== dnsPort);
   const isServer = (await servicesOf(reader, subject)).length > 0;
   return {
     failures: failures.flat(),
     checked: ['connections'],
-    traffic: isServer ? to.length : to.length + withoutDns.length,
+    traffic: isServer ? inboundDials.length : inboundDials.length + withoutDns.length,
   };
 };

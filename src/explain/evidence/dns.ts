@@ -20,20 +20,21 @@ interface FailedName extends Lookup {
 
 /** The names that one client looked up and that resolved under no search domain. */
 export function failedNames(lookups: readonly Lookup[], searches: readonly string[]): FailedName[] {
-  const first = `.${searches[0]}`;
+  const firstDomain = `.${searches[0]}`;
   const failed: FailedName[] = [];
   const seen = new Set<string>();
   // Longest first, because the expansions of "api.prod" include one that looks like the first expansion of "api".
   for (const lookup of lookups.toSorted((a, b) => b.name.length - a.name.length)) {
     if (lookup.code === 'NOERROR' || seen.has(lookup.name)) continue;
-    const searched = lookup.name.endsWith(first);
-    const name = searched ? lookup.name.slice(0, -first.length) : lookup.name;
+    const searched = lookup.name.endsWith(firstDomain);
+    const name = searched ? lookup.name.slice(0, -firstDomain.length) : lookup.name;
     const expansions = [name, ...searches.map((domain) => `${name}.${domain}`)];
     for (const each of expansions) seen.add(each);
 
     // nslookup queries every search domain, even after one has matched.
     const stem = searches.reduce((rest, domain) => rest.replace(`.${domain}`, ''), name);
-    const related = searched || stem === name ? expansions : [name, ...searches.map((domain) => `${stem}.${domain}`)];
+    const endsInLaterDomain = !searched && stem !== name;
+    const related = endsInLaterDomain ? [name, ...searches.map((domain) => `${stem}.${domain}`)] : expansions;
     const nearby = lookups.filter(
       (each) => each !== lookup && related.includes(each.name) && each.time > lookup.time - searchMs,
     );

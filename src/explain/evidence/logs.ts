@@ -87,9 +87,10 @@ async function errorOf(
   // A later successful request or reload shows that the program has recovered, unless rules find that the error still
   // applies.
   const success = all.findLastIndex(({ text }) => served.test(text) || reloaded.test(text));
-  const lines = all.filter(
-    ({ text }, i) => i > success || failsRequest(all, i) || (isCheckable(text) && !isServedIn(all.slice(i + 1), text)),
-  );
+  const lines = all.filter(({ text }, i) => {
+    if (i > success || failsRequest(all, i)) return true;
+    return isCheckable(text) && !isServedIn(all.slice(i + 1), text);
+  });
   const texts = lines.map(({ text }) => text);
   const timeOf = (line: string) => lines.findLast(({ text }) => text === line)?.time;
   const known = await errorInLog(reader, pod, spec, texts, timeOf);
@@ -108,14 +109,15 @@ async function errorOf(
   const { time } = line;
   const quoted = await withoutSecrets(reader, pod, spec, line.text);
   const filter = quoted.split(mask)[0]!.slice(0, maxFilterLength);
-  // A cause that still holds is reported however old the line is.
-  const hasRecentTime = time && !(cause && elapsedSince(time, reader.instant) >= evidenceWindowMs);
+  const isOld = (at: number) => elapsedSince(at, reader.instant) >= evidenceWindowMs;
+  // A cause that still holds is reported however old the line is. Evidence without a time is never dropped as old.
+  const includesTime = time && !(cause && isOld(time));
   return [
     {
       source: 'log',
       text: `${where} logged ${code(quoted)}.`,
       log: { namespace, pod: name, container: spec.name, filter },
-      ...(hasRecentTime && { time }),
+      ...(includesTime && { time }),
       ...(reason && { cause: { text: reason.text, fix: reason.fix } }),
     },
   ];

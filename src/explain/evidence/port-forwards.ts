@@ -16,17 +16,17 @@ async function failedForward(reader: ClusterReader, pod: Pod): Promise<Evidence[
   const last = dials.findLast(({ port }) => port !== lookupsPort && !isMeshPort(pod, port));
   if (!last?.failed) return [];
   const { port, time } = last;
-  const closed = await checkPort(reader, pod, port);
-  if (closed.state !== 'closed') return [];
+  const portCheck = await checkPort(reader, pod, port);
+  if (portCheck.state !== 'closed') return [];
   const role = await servicePortRole(reader, pod, port);
   const roleNote = role ? ` ${port} is ${role}.` : '';
-  const alternative = closed.alternative ? `, ${closed.alternative}` : '';
+  const alternative = portCheck.alternative ? `, ${portCheck.alternative}` : '';
   const cause = finding(
-    `The pod ${closed.text}.${roleNote}`,
-    closed.advice ?? `Use the program's own port${alternative}.`,
+    `The pod ${portCheck.text}.${roleNote}`,
+    portCheck.advice ?? `Use the program's own port${alternative}.`,
     listSocketsCommand(pod),
   );
-  cause.fix.outsidePod = !closed.advice;
+  cause.fix.outsidePod = !portCheck.advice;
   const text = `A port-forward or proxied connection to port ${port} of the pod ${pod.metadata.name} failed.`;
   return [{ source: 'connection', text, time, cause }];
 }

@@ -26,9 +26,8 @@ export const previewEvidence: EvidenceSource = async (reader, { pods }) => {
   for (const { site, time, url, reason, advice } of reader.pageMistakes ?? []) {
     const serving = await podsServing(reader, site);
     // A newer pod may serve a corrected page.
-    const isServer = ({ metadata }: Pod) =>
-      serving.some((each) => each.metadata.uid === metadata.uid) &&
-      !(Date.parse(metadata.creationTimestamp ?? '') > time);
+    const isNewer = ({ metadata }: Pod) => Date.parse(metadata.creationTimestamp ?? '') > time;
+    const isServer = (pod: Pod) => serving.some(({ metadata }) => metadata.uid === pod.metadata.uid) && !isNewer(pod);
     if (!pods.some(isServer)) continue;
     failures.push({
       source: 'connection',

@@ -10,10 +10,11 @@ import type { Evidence, EvidenceSource } from './evidence.ts';
 import { podSample, readySince } from './subject.ts';
 
 const recentMs = 120_000;
+const timestampPrecisionMs = 1000;
 const minFailures = 3;
 
 async function failingProbes(reader: ClusterReader, pod: Pod): Promise<Evidence[]> {
-  const since = Math.max(readySince(pod) + 1000, dateBefore(recentMs, reader.instant));
+  const since = Math.max(readySince(pod) + timestampPrecisionMs, dateBefore(recentMs, reader.instant));
   const events = (await eventsAbout(reader, pod)).filter(
     (each) => each.reason === 'Unhealthy' && timeOfEvent(each) > since && (each.count ?? 1) >= minFailures,
   );

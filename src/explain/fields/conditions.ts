@@ -10,7 +10,7 @@ export interface Condition {
   message?: string;
 }
 
-const sentences: Readonly<Record<string, readonly [holds: string, not: string]>> = {
+const sentences: Readonly<Record<string, readonly [ifTrue: string, ifFalse: string]>> = {
   Available: ['It is available.', 'It is not available.'],
   Complete: ['It is complete.', 'It is not complete.'],
   ContainersReady: ['All its containers are ready.', 'Not all of its containers are ready.'],
@@ -51,8 +51,8 @@ export function describeCondition({ type, status, reason = '' }: Condition): str
   if (type === 'Progressing') {
     return rollouts[reason] ?? (status === 'False' ? 'Its rollout is stuck.' : 'Its rollout is in progress.');
   }
-  const [holds, not] = sentences[type] ?? [`Its condition ${type} is True.`, `Its condition ${type} is False.`];
-  if (status === 'True') return holds;
-  if (status === 'False') return not;
+  const [ifTrue, ifFalse] = sentences[type] ?? [`Its condition ${type} is True.`, `Its condition ${type} is False.`];
+  if (status === 'True') return ifTrue;
+  if (status === 'False') return ifFalse;
   return type === 'Ready' ? 'Its readiness is unknown.' : `Its condition ${type} is Unknown.`;
 }

@@ -31,10 +31,11 @@ type Meanings<T> = Readonly<Record<string, Meaning<T>>>;
 const diagnosis = async (object: KubeObject, reader: ClusterReader) =>
   (await explain(reader, keyOf(object)))?.sentence ?? '';
 
+const maxListedNames = 3;
 const namesOf = (objects: readonly KubeObject[]) =>
   formatList(
     objects.map(({ metadata }) => metadata.name),
-    3,
+    maxListedNames,
   );
 
 /** An owner's active pods: neither finished nor terminating. */
@@ -101,6 +102,8 @@ function describeRestarts({ name, restartCount, lastState }: ContainerStatus): s
   return exitCode === undefined ? restarts : `${restarts}, most recently after exit code ${exitCode}`;
 }
 
+/** A process that a signal killed has this exit code plus the signal's number. */
+const signalExitBase = 128;
 const signalNames: Readonly<Record<number, string>> = { 9: 'SIGKILL', 15: 'SIGTERM' };
 
 const pod: Meanings<Pod> = {
@@ -138,8 +141,8 @@ const pod: Meanings<Pod> = {
     if (reason === 'OOMKilled') {
       return 'The kernel killed it, because it reached a memory limit or the node ran out of memory.';
     }
-    if (exitCode > 128) {
-      const signal = exitCode - 128;
+    if (exitCode > signalExitBase) {
+      const signal = exitCode - signalExitBase;
       const name = signalNames[signal] ? `, ${signalNames[signal]}` : '';
       return `Codes above 128 usually stand for a signal, here ${signal}${name}.`;
     }

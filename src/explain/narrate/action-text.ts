@@ -42,14 +42,16 @@ const narrators: Readonly<Record<string, Narrator>> = {
   wait: describeUnschedulable,
   probe: describeProbe,
   sync: (events) => describeRuleSync(events.at(-1) as TraceEvent, componentsOf(events)),
-  cut: (events) => describePartition(componentsOf(events), peersOf(events), false),
-  heal: (events) => describePartition(componentsOf(events), peersOf(events), true),
+  cut: (events) => describePartition(componentsOf(events), peersOf(events), /* isHealed */ false),
+  heal: (events) => describePartition(componentsOf(events), peersOf(events), /* isHealed */ true),
   process: describeProcessStarts,
 };
 
+const selfContainedKey = /^(cut|end|heal|join|place|probe|start|stop|sync|unstarted|wait)\b/;
+
 /** Whether the description depends only on the action's events. Otherwise it changes as their effects are logged. */
 export const hasFinalDescription = ({ key, events }: Action): boolean =>
-  events.length > 1 && /^(cut|end|heal|join|place|probe|start|stop|sync|unstarted|wait)\b/.test(key);
+  events.length > 1 && selfContainedKey.test(key);
 
 export function describeAction({ key, events }: Action, log?: Log): string {
   const last = events.at(-1);
@@ -118,7 +120,7 @@ function describeTaints(events: Events): string | undefined {
 
   const taints = intentOf(first, 'taint')?.taints;
   if (!taints) return `${formatList(nodes)} have no taints now, so pods can be scheduled there.`;
-  return `${formatList(nodes)} ${whyTainted(taints, true)}, so they are tainted to keep new pods off.`;
+  return `${formatList(nodes)} ${whyTainted(taints, /* many */ true)}, so they are tainted to keep new pods off.`;
 }
 
 function describeEvictions(events: Events): string | undefined {
@@ -211,9 +213,11 @@ function describeTerminations(events: Events): string | undefined {
   return `${subject} terminated${how}${outcome}.`;
 }
 
+const maxNamedProcesses = 3;
+
 function describeProcessStarts(events: Events): string | undefined {
   const names = componentsOf(events);
   if (names.length < 2) return undefined;
-  if (names.length > 3) return `${names.length} processes of the cluster have started.`;
+  if (names.length > maxNamedProcesses) return `${names.length} processes of the cluster have started.`;
   return `${formatList(names)} have started.`;
 }

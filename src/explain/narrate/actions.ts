@@ -22,9 +22,9 @@ export interface Action {
 const isByKubelet = (event: UnplacedEvent) => userOf(event)?.startsWith('system:node:');
 
 /** Cluster ms by which a controller's event may precede the trace of the user's write that caused it. */
-const headStart = 100;
+const headStartMs = 100;
 /** The time by which events are sorted, in cluster ms. */
-export const sortTime = (event: UnplacedEvent): number => event.time - (isYours(event) ? headStart : 0);
+export const sortTime = (event: UnplacedEvent): number => event.time - (isYours(event) ? headStartMs : 0);
 
 /** Whether an action is retried until its cause is fixed. */
 export const isFailing = (key: string): boolean => /^(end|wait|unstarted) /.test(key);
@@ -33,7 +33,7 @@ export const isRetried = (key: string): boolean => isFailing(key) || /^(same|onc
 /** Whether each event counts as a repetition. A one-time action may take several reconciles. */
 export const isCounted = (key: string): boolean => key.startsWith('same ');
 
-/** Whether a kubelet starts a container that has ended, and not the next one after it. */
+/** Whether a kubelet starts a container that has ended, as opposed to the container that follows it. */
 export const isRestart = (event: UnplacedEvent): boolean =>
   intentsOf(event, 'start').some(({ container }) => exitedContainers(event).includes(container));
 
@@ -116,8 +116,9 @@ export function candidateActions(event: UnplacedEvent): readonly ActionMatch[] {
       if (!intent) return [{ key: 'elect' }];
   }
 
-  const times = intentOf(event, 'deleteDisk', 'deleteContents', 'finishDeletion') ? 'once' : 'same';
-  return [{ key: `${times} ${component} ${gate} ${JSON.stringify(intents)} ${kind} ${owner} ${name}` }];
+  // Identical events form one action. 'same' counts them as repetitions, and 'once' does not.
+  const prefix = intentOf(event, 'deleteDisk', 'deleteContents', 'finishDeletion') ? 'once' : 'same';
+  return [{ key: `${prefix} ${component} ${gate} ${JSON.stringify(intents)} ${kind} ${owner} ${name}` }];
 }
 
 /** Finds the action that an event belongs to. `actions` are ordered newest first. */

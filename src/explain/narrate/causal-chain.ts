@@ -58,6 +58,7 @@ export function causalChain(log: TraceLog, event: TraceEvent, max = 6): CausalCh
     rows.push({ text, event: each });
   }
   if (rows.length <= max) return rows;
+  // Keep the first cause, and fill the remaining rows with the latest ones.
   const latest = rows.slice(1 - max);
   return [rows[0]!, ...latest];
 }

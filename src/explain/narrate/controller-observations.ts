@@ -18,6 +18,7 @@ const size = (list: Json | undefined) => (Array.isArray(list) ? list.length : 0)
 const names = (list: Json | undefined) => formatList([list ?? []].flat().map(String));
 const formatValue = (value: Json) => (typeof value === 'string' ? value : JSON.stringify(value));
 
+const timeInTimestamp = /^.*T(?<time>\d\d:\d\d:\d\d).*$/;
 const maxListedFields = 8;
 
 function formatFields(facts: Observations): string {
@@ -99,7 +100,7 @@ const descriptions: readonly Description[] = [
   {
     fields: ['due', 'active'],
     describe: ({ due, active }) => {
-      const timeOfDay = String(due).replace(/^.*T(\d\d:\d\d:\d\d).*$/, '$1');
+      const timeOfDay = String(due).replace(timeInTimestamp, '$<time>');
       return `The next Job was due at ${timeOfDay} UTC. ${countWithVerb(active, 'Job')} active.`;
     },
   },

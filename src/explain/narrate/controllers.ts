@@ -99,7 +99,7 @@ function actionOf(
       const verb = type === 'createPods' ? 'create' : 'delete';
       const matchesChange = wrote(verb, 'Pod');
       const done = changes.filter(matchesChange).length;
-      // The reason has already named the replicas.
+      // With a desired count, the reason already says "replicas", so the number needs no noun.
       const wanted = typeof saw['wanted'] === 'number' ? String(count) : pluralize(count, 'pod');
       const next = type === 'deletePods' && !hasReason ? intent.message : undefined;
       const progress = done < count ? `${done} of ${wanted}` : wanted;
@@ -151,7 +151,8 @@ function actionOf(
       const prepared = intent.type === 'pushProxyConfig' ? intentOf(event, 'prepareProxyConfig') : undefined;
       const first = conjugate(verb, shorten(rest));
       if (!prepared) return first;
-      const second = conjugate('prepare', shorten(phraseOf(prepared, subject)[1]));
+      const [, preparedRest] = phraseOf(prepared, subject);
+      const second = conjugate('prepare', shorten(preparedRest));
       return { did: `${first.did}, and ${second.did}`, does: `${first.does}, and ${second.does}` };
     }
   }

@@ -24,6 +24,8 @@ const nodeEventPhrases: Readonly<Record<string, string>> = {
   NodeHasInsufficientPID: 'is under PID pressure',
 };
 
+const uuidSuffix = /_[0-9a-f-]{36}/;
+
 export const topics: readonly Topic[] = [
   {
     pattern: /^Scheduled: /,
@@ -192,7 +194,7 @@ export const topics: readonly Topic[] = [
     pattern: /^Rebooted: /,
     describe: () => 'It rebooted, which stops all its containers; reloading the page also reboots it',
   },
-  { pattern: /^LeaderElection: /, describe: (group) => group.message.replace(/_[0-9a-f-]{36}/, '') },
+  { pattern: /^LeaderElection: /, describe: (group) => group.message.replace(uuidSuffix, '') },
 ];
 
 const ordinalSuffixes: Readonly<Record<number, string>> = { 1: 'st', 2: 'nd', 3: 'rd' };
@@ -253,6 +255,7 @@ function describeStart(group: EventGroup): string {
 
 /** The display names of the kinds that SuccessfulCreate and SuccessfulDelete Events mention. */
 const dependentKinds = { pod: 'pod', job: 'Job', claim: 'PVC' };
+const maxListedDependents = 3;
 
 function describeCreated(group: EventGroup): string {
   const parts: string[] = [];
@@ -266,7 +269,7 @@ function describeCreated(group: EventGroup): string {
       parts.push(`${label} ${names[0]}`);
     } else {
       const prefix = times > names.length ? 'among them ' : '';
-      parts.push(`${pluralize(times, label)} (${prefix}${formatList(names, 3)})`);
+      parts.push(`${pluralize(times, label)} (${prefix}${formatList(names, maxListedDependents)})`);
     }
   }
 

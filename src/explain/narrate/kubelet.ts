@@ -41,6 +41,7 @@ export function exitedContainers({ gate, saw }: UnplacedEvent): string[] {
   return Object.keys(states).filter((name) => states[name] === 'exited');
 }
 
+const mountErrorPrefix = /^MountVolume\.\w+ failed for volume "(?<volume>[^"]+)" : /;
 const missingObject = /(?<resource>configmap|secret) "(?<name>[^"]+)" not found/i;
 
 /** The innermost cause of a start failure. */
@@ -59,9 +60,7 @@ export function startError(error: string): string {
     return `runAsNonRoot forbids root, and its image ${problem}`;
   }
   if (error.startsWith('PostStartHookError')) return 'its postStart hook fails';
-  return innermost(error)
-    .replace(/^MountVolume\.\w+ failed for volume "([^"]+)" : /, 'for its volume $1, ')
-    .replace(/\.$/, '');
+  return innermost(error).replace(mountErrorPrefix, 'for its volume $<volume>, ').replace(/\.$/, '');
 }
 
 export function narrateKubelet(event: UnplacedEvent): string {

@@ -6,11 +6,12 @@ import type { EventAt, UnplacedEvent } from '../../trace/event.ts';
 import { intentOf } from '../../trace/intents.ts';
 import { addonDisplayNames, explainAddons } from '../addons/registry.ts';
 
+const trailingUid = /(?<firstGroup>-[0-9a-f]{8})-[0-9a-f-]{27}(?![\w.-])/g;
 /** The unique suffix of an Event's name. */
 const eventNameSuffix = /\.[0-9a-f]+$/;
 
 /** Abbreviates UIDs in generated names: "pvc-5e0a41c2…". */
-export const withShortIds = (text: string): string => text.replace(/(-[0-9a-f]{8})-[0-9a-f-]{27}(?![\w.-])/g, '$1…');
+export const withShortIds = (text: string): string => text.replace(trailingUid, '$<firstGroup>…');
 
 /** "Pod web-1", "Service kube-dns in kube-system". */
 export function objectOf(subject: ObjectReference | undefined): string {
@@ -53,6 +54,7 @@ export function describePods(events: readonly { subject?: ObjectReference }[]): 
 export const podCount = (events: readonly { subject?: ObjectReference }[]): number =>
   new Set(events.map(({ subject }) => `${subject?.namespace} ${subject?.name}`)).size;
 
+/** By verb, or by subresource with a leading slash. */
 const writeVerbs: Readonly<Record<string, string>> = {
   create: 'created',
   delete: 'deleted',
@@ -73,6 +75,7 @@ export function describeWriteVerb(event: UnplacedEvent): string {
 export const describeUserAction = (event: UnplacedEvent): string =>
   `${describeWriteVerb(event)} ${objectOf(event.subject)}`;
 
+const leadingCommonWord = /^(the|you|an(?= ))\b/;
 const serviceAccountUser = /^system:serviceaccount:(?<namespace>[^:]+):(?<account>.+)$/;
 
 /** The display name of an API user, for use inside a sentence. */
@@ -97,7 +100,7 @@ export function describeUser(user: string | undefined): string {
 
 /** Capitalized for the start of a sentence. Names are unchanged. */
 export const describeUserCapitalized = (user: string | undefined): string =>
-  describeUser(user).replace(/^(the|you|an(?= ))\b/, (word) => word.charAt(0).toUpperCase() + word.slice(1));
+  describeUser(user).replace(leadingCommonWord, (word) => word.charAt(0).toUpperCase() + word.slice(1));
 
 const kinds = [
   'ReplicaSet',

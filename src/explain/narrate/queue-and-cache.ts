@@ -30,22 +30,23 @@ export function describeCache(
 ): string | undefined {
   const { component, subject } = event;
   const undelivered = waiting.filter((each) => each.gate === 'watch event' && each.component === component);
-  const held = new Set(undelivered.map(({ spanId }) => spanId));
+  const undeliveredSpans = new Set(undelivered.map(({ spanId }) => spanId));
   const stepSeq = log.span(event.spanId).at(-1)?.seq ?? Number.POSITIVE_INFINITY;
   const received = log
     .events({ gates: ['watch event'], component })
-    .filter(({ seq, spanId }) => seq < stepSeq && !held.has(spanId));
+    .filter(({ seq, spanId }) => seq < stepSeq && !undeliveredSpans.has(spanId));
   const last = received.at(-1);
   if (!last) return undefined;
 
   const age = event.time - last.time;
   const updated = age < 1000 ? 'just now' : `${formatDuration(age)} ago`;
   const sentences = [`It reads from its informer cache, last updated ${updated} (revision ${revisionOf(last)}).`];
-  if (held.size > 0) sentences.push(`${pluralize(held.size, 'watch event is', 'watch events are')} still pending.`);
+  if (undeliveredSpans.size > 0)
+    sentences.push(`${pluralize(undeliveredSpans.size, 'watch event is', 'watch events are')} still pending.`);
 
   const cached = subject?.uid ? received.findLast((each) => each.subject?.uid === subject.uid) : undefined;
   if (cached) {
-    const [stored] = log.events({ gates: ['committed'], subject }, 1);
+    const [stored] = log.events({ gates: ['committed'], subject }, /* limit */ 1);
     if (revisionOf(stored) > revisionOf(cached)) {
       sentences.push(
         `Its cache has ${objectOf(subject)} at revision ${revisionOf(cached)}, but etcd has the newer revision ${revisionOf(stored)}.`,

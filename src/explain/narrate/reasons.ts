@@ -74,6 +74,7 @@ export function reconcileReason(
       return `The pod template of ${object} matches ReplicaSet ${intent.name}`;
     case 'scale':
       if (typeof wanted !== 'number') return undefined;
+      // If this ReplicaSet has all the replicas, the Deployment is only being scaled.
       return total === replicas && total !== wanted
         ? `${object} specifies ${pluralize(wanted, 'replica')} instead of ${total}`
         : `${object} is rolling out`;
@@ -117,6 +118,9 @@ function whyPushed(object: string, { outdated, unconfigured, changedObjects }: O
   return others > 0 ? `${object} and ${pluralize(others, 'other object')} changed` : `${object} changed`;
 }
 
+const maxListedNodes = 3;
+const resourceMetric = /^(?<name>\w+) (container )?resource/;
+
 type Reason = (object: string, intent: ControllerIntent, saw: Observations) => string | undefined;
 
 /** Reasons that depend on the kind of the reconciled object. They take precedence over the general ones. */
@@ -139,7 +143,7 @@ const byKind: Readonly<Record<string, Reason>> = {
     if (!Array.isArray(on) || !Array.isArray(pods)) return undefined;
     const nodes = on.map(String).sort();
     const problems: string[] = [];
-    if (nodes.length > 0) problems.push(`no pod on ${formatList(nodes, 3)}`);
+    if (nodes.length > 0) problems.push(`no pod on ${formatList(nodes, maxListedNodes)}`);
     if (pods.length > 0) problems.push(`${pluralize(pods.length, 'pod')} to replace or remove`);
     return `${object} has ${problems.join(', and ')}`;
   },
@@ -167,7 +171,7 @@ const byKind: Readonly<Record<string, Reason>> = {
     if (why === 'All metrics below target') return `${object} finds all metrics below target with ${has}`;
     if (/MinReplicas/.test(String(why))) return `${object} allows no fewer pods than its minReplicas, and finds ${has}`;
     if (/MaxReplicas/.test(String(why))) return `${object} allows no more pods than its maxReplicas, and finds ${has}`;
-    const resource = /^(?<name>\w+) (container )?resource/.exec(String(why))?.groups?.['name'];
+    const resource = resourceMetric.exec(String(why))?.groups?.['name'];
     const metric = resource ? `${resource.replace('cpu', 'CPU')} usage` : 'a metric';
     return `${object} finds ${metric} above its target with ${has}`;
   },

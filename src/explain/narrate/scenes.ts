@@ -83,7 +83,7 @@ export function scenesOf(events: readonly TraceEvent[], log: TraceLog): Scene[] 
   });
 }
 
-/** Not worth a scene, but visible in the object graph. */
+/** Writing an empty EndpointSlice is not worth a scene, but it is visible in the object graph. */
 const writesEmptySlice = (event: TraceEvent): boolean =>
   intentOf(event, 'syncEndpointSlices') !== undefined &&
   observationsOf(event)['endpoints'] === 0 &&
@@ -109,7 +109,7 @@ function pin({ events }: SceneAction, index: CommitIndex): { revision: number; t
   return { time, revision: all.reduce((latest, event) => Math.max(latest, revisionOf(event)), atLeast) };
 }
 
-/** Controllers react to a manifest's first objects before its last ones are written. */
+/** Splits the user's writes at the first reaction: controllers may act before a whole manifest is written. */
 function splitAtReaction({ key, events }: SceneAction, effects: readonly Effect[]): SceneAction[] {
   const first = revisionOf(events[0] as TraceEvent);
   const reaction = effects
@@ -232,7 +232,8 @@ function describeRepetitions(
     new Set(events.filter(fits).map(({ subject }) => subject?.name)).size;
   const started = countPods((event) => intentOf(event, 'containerStarted') !== undefined);
   const stopped = countPods(isForDeletedPod);
-  if (started + stopped === 0 || actions.every((action) => stageOf(action) === stageOf(last))) {
+  const isSingleStage = actions.every((action) => stageOf(action) === stageOf(last));
+  if (started + stopped === 0 || isSingleStage) {
     const all = original ? [original, ...actions] : actions;
     const similar = all.filter(({ key }) => key === last.key);
     return describeAction({ key: last.key, events: similar.flatMap((action) => action.events) }, log);

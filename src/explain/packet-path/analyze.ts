@@ -118,7 +118,7 @@ function findRedirect(conntrack: readonly string[]) {
   return undefined;
 }
 
-/** A connection of which no packet reached the pod's veth pair. */
+/** Describes a connection none of whose packets reached the pod's veth pair. */
 function withinPod({ request, node, probe, filter, names, sidecarNotes }: Context): Connection {
   const common = { node, objects: references('Pod', names.pod(filter.podIp)) };
   const pod: Finding = {

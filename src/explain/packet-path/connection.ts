@@ -7,7 +7,7 @@ import type { Traversal } from './nftrace.ts';
 import { crossNode } from './node-hops.ts';
 import { crossWire } from './wire-hops.ts';
 
-/** Ends a routing loop. */
+/** A packet is followed through at most this many nodes, in case of a routing loop. */
 const maxNodes = 8;
 
 /** The path of one packet, from the process that sent it. */

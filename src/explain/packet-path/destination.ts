@@ -4,6 +4,7 @@ import type { Target } from '../../cri/v86/capture/protocol.ts';
 import { attempt } from '../../lib/errors.ts';
 
 const maxLength = 2000;
+const maxQuotedLength = 100;
 const maxHostLength = 253;
 const defaultPorts: Record<string, number> = { http: 80, https: 443 };
 
@@ -25,7 +26,8 @@ function parseUrl(scheme: 'http' | 'https', rest: string): URL | undefined {
 /** A URL or a bare HOST means an HTTP GET. HOST:PORT and tcp://HOST:PORT mean a TCP connection only. */
 export function parseDestination(destination: string): Target {
   const text = destination.trim();
-  const invalid = (reason: string) => new Error(`invalid destination ${JSON.stringify(text.slice(0, 100))}: ${reason}`);
+  const invalid = (reason: string) =>
+    new Error(`invalid destination ${JSON.stringify(text.slice(0, maxQuotedLength))}: ${reason}`);
   if (text.length > maxLength) throw invalid(`it is longer than ${maxLength} characters`);
 
   const { scheme: given, rest = '' } = optionalScheme.exec(text)?.groups ?? {};

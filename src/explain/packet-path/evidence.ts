@@ -26,9 +26,11 @@ export function headerOf({ protocol, source, destination, length, flags }: Packe
 
 const controlFlags = tcpFlags.SYN | tcpFlags.RST;
 
-/** No segment without data is longer than 100 bytes. */
+/** No TCP segment without data is longer than this many bytes. */
+const maxEmptySegmentLength = 100;
+
 export const hasData = ({ protocol, flags, length }: Packet): boolean =>
-  protocol === 'UDP' || (flags & tcpFlags.PSH) !== 0 || length > 100;
+  protocol === 'UDP' || (flags & tcpFlags.PSH) !== 0 || length > maxEmptySegmentLength;
 
 const sameAddresses = (a: Packet, b: Packet) =>
   a.protocol === b.protocol && a.source === b.source && a.destination === b.destination;
@@ -118,10 +120,10 @@ export class Evidence {
   }
 }
 
+const addressFamily = /^ipv4 +2 /;
+const referenceCount = / use=\d+$/;
+
 export function formatConntrack(entry: string): string {
-  const fields = entry
-    .replace(/^ipv4 +2 /, '')
-    .replace(/ use=\d+$/, '')
-    .replace(/ +/g, ' ');
+  const fields = entry.replace(addressFamily, '').replace(referenceCount, '').replace(/ +/g, ' ');
   return `conntrack: ${fields}`;
 }

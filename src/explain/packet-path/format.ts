@@ -2,6 +2,7 @@
 
 import type { Hop, PacketHeader, PacketPath } from './model.ts';
 
+const controlCharacter = /\p{Cc}/gu;
 const phaseTitles: Record<Hop['phase'], string> = { dns: 'DNS', request: 'Request', reply: 'Reply' };
 
 function formatHeader({ protocol, source, destination, flags, length }: PacketHeader): string {
@@ -46,5 +47,5 @@ export function formatPath({ request, summary, hops, notes }: PacketPath): strin
   }
   lines.push('', summary, ...notes.map((note) => `Note: ${note}`));
   // Rule comments and error texts come from the cluster, and must not carry escape sequences into a terminal.
-  return lines.map((line) => `${line.replace(/\p{Cc}/gu, ' ')}\n`).join('');
+  return lines.map((line) => `${line.replace(controlCharacter, ' ')}\n`).join('');
 }

@@ -177,7 +177,9 @@ function unobservableNodes(cluster: TracedCluster): Record<string, string> {
 const outageIn =
   (cluster: TracedCluster): Outage =>
   (from, to) => {
-    const isCut = cluster.faults.cuts.some(({ a, b }) => [a, b].every((end) => [from, to, '*'].includes(end)));
+    // A cut with the end '*' separates the other end from every process.
+    const isEnd = (end: string) => end === from || end === to || end === '*';
+    const isCut = cluster.faults.cuts.some(({ a, b }) => isEnd(a) && isEnd(b));
     if (isCut) return 'its link is cut';
     const { state, runtime } = cluster.processes().find(({ name }) => name === to) ?? {};
     const isUp = state === 'running' && runtime !== 'hollow' && !cluster.faults.troubles?.get(to)?.frozen;

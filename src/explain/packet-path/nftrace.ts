@@ -47,6 +47,7 @@ function parseFlags(text = '0'): number {
 }
 
 function parseStep(text: string): Step | undefined {
+  /** The word after `name`, without its quotes. */
   const field = (name: string) => new RegExp(`(?:^| )${name} "?([^\\s"]+)`).exec(text)?.[1];
   const protocol = ['tcp', 'udp'].find((name) => field(`${name} sport`));
   if (!protocol || !field('ip saddr')) return undefined;

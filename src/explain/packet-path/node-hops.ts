@@ -6,6 +6,9 @@ import { references } from './names.ts';
 import type { Step, Traversal } from './nftrace.ts';
 import { filterHop, policyHops, rewriteOf } from './rule-hops.ts';
 
+const unusableRoute = /^(blackhole|unreachable|prohibit) /;
+const routeGateway = / via (?<ip>\S+)/;
+
 interface NodeSegment {
   hops: Finding[];
   /** Where the packet went: into a pod, to a process of the node, or out through a device. Unset if it was lost. */
@@ -35,7 +38,7 @@ function vethHop(
 
 function routeHop(evidence: Evidence, node: string, { packet, oif }: Step): Finding {
   const route = evidence.route(node, packet.destination);
-  const via = / via (\S+)/.exec(route ?? '')?.[1];
+  const via = routeGateway.exec(route ?? '')?.groups?.ip;
   const ip = ipOf(packet.destination);
   const matched = route ? `matches the route ${route.split(' ')[0]}, which sends it` : 'is sent';
   const nextHop = via ? ` to the next hop ${via}` : '';
@@ -54,7 +57,7 @@ function routeHop(evidence: Evidence, node: string, { packet, oif }: Step): Find
 function lostHop(evidence: Evidence, { node, last }: Traversal): Finding {
   const ip = ipOf(last.packet.destination);
   const route = evidence.route(node, ip);
-  const hasRoute = route !== undefined && !/^(blackhole|unreachable|prohibit) /.test(route);
+  const hasRoute = route !== undefined && !unusableRoute.test(route);
   return {
     kind: 'route',
     node,

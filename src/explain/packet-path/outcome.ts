@@ -16,9 +16,9 @@ export interface SlowedClock {
 }
 
 /** In real seconds. */
-const maxWait = 60;
+const maxWaitSeconds = 60;
 /** In guest seconds. Extensions double up to this, because reading the captures takes CPU time from the server. */
-const maxExtension = 8;
+const maxExtensionSeconds = 8;
 /** Above an idle node's load, and below that of a server with a CPU limit of 250m. */
 const busyLoad = 0.2;
 
@@ -39,6 +39,7 @@ export async function awaitOutcome(
   clock: SlowedClock,
 ): Promise<PacketPath> {
   let { path } = await observe();
+  /** Why the outcome may still change, according to the latest extension. */
   let doubt: string | undefined;
   let extension = 1;
   let waited = 0;
@@ -47,7 +48,7 @@ export async function awaitOutcome(
     const isUnconfirmed = last?.inferred || last?.failure === 'timed-out';
     if (!last || !isUnconfirmed) return path;
     if (waited > 0 && !doubt) return path;
-    if (waited >= maxWait) {
+    if (waited >= maxWaitSeconds) {
       const { inferred: _, ...hop } = last;
       const summary = `Could not tell whether the connection works: no drop was observed, and ${doubt}. Try again.`;
       return { ...path, summary, hops: path.hops.with(-1, { ...hop, failure: 'unknown' }) };
@@ -60,6 +61,6 @@ export async function awaitOutcome(
     const hasMoved = positionOf(reading.path) !== positionOf(path);
     doubt = reasonToWait(reading, wasSlowed) ?? (hasMoved ? 'its packets are still moving' : undefined);
     path = reading.path;
-    extension = Math.min(2 * extension, maxExtension);
+    extension = Math.min(2 * extension, maxExtensionSeconds);
   }
 }

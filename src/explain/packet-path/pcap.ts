@@ -22,7 +22,9 @@ const etherTypeIpv4 = Uint8Array.of(8, 0);
 const ipTotalLengthOffset = 2;
 
 export function encodePcap(records: readonly PcapRecord[]): Uint8Array {
-  const fileHeader = wordBytes([magic, version, 0, 0, snapLength, linkTypeEthernet]);
+  const timeZoneOffset = 0;
+  const timestampAccuracy = 0;
+  const fileHeader = wordBytes([magic, version, timeZoneOffset, timestampAccuracy, snapLength, linkTypeEthernet]);
   const parts: Uint8Array[] = [fileHeader];
   for (const { time, bytes, length = bytes.length } of records.toSorted((a, b) => a.time - b.time)) {
     const seconds = Math.floor(time / 1000);

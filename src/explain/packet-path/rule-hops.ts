@@ -8,6 +8,7 @@ import type { MatchedRule, Step, Traversal } from './nftrace.ts';
 
 const policyTable = 'network-policies';
 const policyJump = /^jump (?<chain>(?<direction>ingress|egress)-.*)/;
+const ruleCounters = / packets \d+ bytes \d+/;
 const anyNat = /\b([ds]nat|masquerade|redirect)\b/i;
 const sourceNat = /\b(snat|masquerade)\b/i;
 
@@ -19,8 +20,7 @@ function proxyModeOf({ table, chain }: MatchedRule) {
 }
 
 /** nft prints iptables rules in its own syntax, with the counters from when the capture began. */
-const formatRule = ({ chain, text }: MatchedRule) =>
-  `${chain}: ${text}`.replace(/ packets \d+ bytes \d+/, '').replace(/ +/g, ' ');
+const formatRule = ({ chain, text }: MatchedRule) => `${chain}: ${text}`.replace(ruleCounters, '').replace(/ +/g, ' ');
 const isDrop = ({ verdict }: MatchedRule) => verdict === 'drop';
 const failureOf = ({ text }: MatchedRule) => (/\breject\b/i.test(text) ? 'refused' : 'dropped');
 

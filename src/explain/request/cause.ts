@@ -234,8 +234,8 @@ async function noResponseCause(context: Context): Promise<Cause> {
   }
 
   const fix = checkBackend(backend);
-  const seen = steps.findLast(({ failed }) => failed)?.text;
-  if (seen && (isSilent || failure?.layer === 'connect')) return { sentence: seen, ...(fix && { fix }) };
+  const failedStep = steps.findLast(({ failed }) => failed)?.text;
+  if (failedStep && (isSilent || failure?.layer === 'connect')) return { sentence: failedStep, ...(fix && { fix }) };
   if (isSilent) return timeoutCause(context, backend);
   return {
     sentence:
@@ -255,7 +255,9 @@ async function timeoutCause({ reader, exchange, caller }: Context, backend: Obje
   const { from, to } = periodOf(exchange);
   // A command in a pod starts some time before its request.
   const period = caller && !exchange.requestId ? periodBefore(to, message) : { from, to };
-  const delay = await clientDelay(reader, pods, undefined, period, layer === 'response' ? 'read timeout' : '');
+  // clientDelay recognizes this error as a sign that the server got the request.
+  const error = layer === 'response' ? 'read timeout' : '';
+  const delay = await clientDelay(reader, pods, /* client */ undefined, period, error);
   const advice = delay?.fix ?? checkBackend(backend);
   return {
     inconclusive: !delay || delay.transient || exchange.requestId?.startsWith('why-'),

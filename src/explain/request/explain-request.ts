@@ -20,6 +20,7 @@ import {
 import { proxiedRequests, proxyStep } from './proxies.ts';
 import { successWarning, withReached } from './reached.ts';
 
+const badGateway = 502;
 const excerptLength = 100;
 const titleOrMessage = /<title>(?<title>[^<]*)|"message": ?"(?<message>(?:\\.|[^"])*)/i;
 
@@ -70,15 +71,17 @@ function describeLoop([first, ...others]: string[]): string {
 function redirectCause(contexts: Context[], start: number): Cause {
   const looping = contexts.slice(Math.max(start, 0));
   const urls = looping.map(({ exchange }) => exchange.url);
-  const seen =
-    start < 0 ? `The request was still being redirected after ${maxRedirects} redirects.` : describeLoop(urls);
-  const named = start < 0 ? seen : `${seen} That is a redirect loop.`;
+  const isLoop = start >= 0;
+  const observed = isLoop
+    ? describeLoop(urls)
+    : `The request was still being redirected after ${maxRedirects} redirects.`;
+  const named = isLoop ? `${observed} That is a redirect loop.` : observed;
 
   const proxied = looping.flatMap((context) => context.proxied);
   const recorded = proxied.findLast(({ cause }) => cause);
   const about = recorded?.about ?? proxied.at(-1)?.route;
   if (recorded?.cause) {
-    return { sentence: `${seen} ${recorded.cause.text}`, fix: recorded.cause.fix, ...(about && { about }) };
+    return { sentence: `${observed} ${recorded.cause.text}`, fix: recorded.cause.fix, ...(about && { about }) };
   }
   const last = proxied.at(-1);
   if (last && !last.upstream) {
@@ -107,9 +110,9 @@ function redirectCause(contexts: Context[], start: number): Cause {
 async function simulatedBackend(context: Context): Promise<string | undefined> {
   const { reader, exchange, proxied } = context;
   const { failure, response } = exchange;
-  const mayBeRefusal = failure
-    ? failure.layer === 'connect'
-    : response && response.status > 501 && proxied.some(({ flags }) => flags.includes('UF'));
+  const isGatewayError = response && response.status >= badGateway;
+  const proxyFailedToConnect = proxied.some(({ flags }) => flags.includes('UF'));
+  const mayBeRefusal = failure ? failure.layer === 'connect' : isGatewayError && proxyFailedToConnect;
   if (!mayBeRefusal) return undefined;
 
   const [pod] = await podsBehind(reader, await backendOf(context));
@@ -129,7 +132,8 @@ async function verdictOf(contexts: Context[]): Promise<Omit<RequestExplanation, 
   }
 
   const start = loopStart(contexts.map(({ exchange }) => exchange));
-  if (start >= 0 || (contexts.length > maxRedirects && redirectTarget(last.exchange))) {
+  const hasTooManyRedirects = contexts.length > maxRedirects && redirectTarget(last.exchange);
+  if (start >= 0 || hasTooManyRedirects) {
     return { ...redirectCause(contexts, start), state: 'failed' };
   }
   if (response && response.status < 400) {

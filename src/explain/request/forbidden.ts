@@ -23,6 +23,7 @@ const forbiddenMessage =
   /(?:"(?<name>[^"]+)" )?is forbidden: User "(?<user>[^"]+)" cannot (?<verb>\w+) resource "(?<resource>[^"]+)" in API group "(?<group>[^"]*)"(?: in the namespace "(?<namespace>[^"]+)")?/;
 const serviceAccountUser = /^system:serviceaccount:(?<namespace>[^:]+):(?<name>.+)$/;
 const maxFacts = 6;
+const maxListedGroups = 6;
 
 export function parseDenial(message: string): Denial | undefined {
   const unescaped = message.replaceAll('\\"', '"');
@@ -174,7 +175,7 @@ export async function explainDenial(
   const who = describeUser(user);
   const action = describeAction(denial);
   const steps: Step[] = [
-    { layer: 'authn', text: `The request came from ${who}, in the groups ${formatList(groups, 6)}.` },
+    { layer: 'authn', text: `The request came from ${who}, in the groups ${formatList(groups, maxListedGroups)}.` },
     { layer: 'authz', text: `RBAC found no rule that allows it to ${action}.`, failed: true },
   ];
 

@@ -64,6 +64,7 @@ export function observedIn(
   const { hops, client } = path;
   const { status, location, body } = client ?? {};
   const request = hops.filter(({ phase }) => phase === 'request');
+  // The first hop is the client's own pod.
   const server = request.length > 1 ? request.findLast(({ kind }) => kind === 'pod' || kind === 'proxy') : undefined;
   const drop = hops.find(({ kind, failure }) => failure === 'dropped' && betweenNodes.includes(kind));
   const pod = server?.kind === 'pod' ? server.objects?.find(({ kind }) => kind === 'Pod') : undefined;

@@ -33,9 +33,9 @@ export async function proxiedRequests(reader: ClusterReader, exchange: Exchange)
   const all = (await Promise.all(addons.map((addon) => addon.requests?.(reader, filter) ?? []))).flat();
 
   const found = all.findLast((each) => resembles(each, exchange));
-  const own = requestId
-    ? all
-    : all.filter((each) => each === found || (each.requestId && each.requestId === found?.requestId));
+  const isSameRequest = (each: ProxiedRequest) =>
+    each === found || (each.requestId && each.requestId === found?.requestId);
+  const own = requestId ? all : all.filter(isSameRequest);
   return own.sort((a, b) => a.time - b.time || roles.indexOf(a.role) - roles.indexOf(b.role));
 }
 

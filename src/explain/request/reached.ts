@@ -68,7 +68,7 @@ async function loggedCause({ reader, exchange }: Context, backend: ObjectKey): P
   const object = await find(reader, backend);
   if (!object) return undefined;
 
-  // The backend's diagnosis states each cause once, which may be with another source's record.
+  // Read the logs directly: the backend's diagnosis states each cause once, possibly with another source's record.
   const { failures } = await logEvidence(reader, await subjectOf(reader, backend.kind, object));
   const isAboutRequest = ({ text, time = 0 }: Evidence) => {
     if (methodAndPath.test(text)) return text.includes(requestLine);

@@ -73,9 +73,9 @@ export async function explainRoute(reader: ClusterReader, route: Route): Promise
 /** Undefined unless the latest Revision accounts for the object's state. */
 async function latestRevision(reader: ClusterReader, owner: Configuration): Promise<Explanation | undefined> {
   const revision = await findSibling(reader, revisions, owner, owner.status?.latestCreatedRevisionName);
-  return revision && isObserved(owner) && isReady(revision) === isReady(owner)
-    ? citeRevision(reader, revision)
-    : undefined;
+  if (!revision || !isObserved(owner)) return undefined;
+  const agreesWithOwner = isReady(revision) === isReady(owner);
+  return agreesWithOwner ? citeRevision(reader, revision) : undefined;
 }
 
 export async function explainConfiguration(reader: ClusterReader, configuration: Configuration): Promise<Explanation> {

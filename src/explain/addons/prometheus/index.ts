@@ -23,7 +23,7 @@ const isServer = ({ metadata }: KubeObject) =>
 const editCommand = `kubectl edit configmap ${name} -n ${namespace}`;
 const serverPod = async (reader: ClusterReader) => (await reader.list<Pod>('Pod', namespace)).find(isServer);
 
-/** The response to a reload only says that rules failed. The server's log says which, in logfmt. */
+/** The response to a reload only reports that loading rules failed. The details are in the server's logfmt log. */
 async function ruleError(reader: ClusterReader, pod: Pod): Promise<string | undefined> {
   const line = (await reader.logTail(pod, name))?.findLast((each) => each.includes('msg="loading groups failed"'));
   const escaped = logfmtError.exec(line ?? '')?.groups?.error;

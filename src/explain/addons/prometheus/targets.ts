@@ -14,6 +14,7 @@ interface Target {
   lastError: string;
 }
 
+const prometheusPort = 9090;
 const maxReported = 3;
 const maxErrorLength = 200;
 /** Go's HTTP client starts its errors with the request. */
@@ -63,7 +64,7 @@ export async function downTargets(reader: ClusterReader, server?: Pod, object?: 
   if (serving.length === 0) return [];
 
   const { namespace, name } = server.metadata;
-  const path = `/api/v1/namespaces/${namespace}/pods/${name}:9090/proxy/api/v1/targets?state=active`;
+  const path = `/api/v1/namespaces/${namespace}/pods/${name}:${prometheusPort}/proxy/api/v1/targets?state=active`;
   const text = (await reader.readProxied(path, server)) ?? '';
   const targets = attempt(() => JSON.parse(text).data.activeTargets as Target[]) ?? [];
   const isRelevant = (target: Target) => {
@@ -76,6 +77,7 @@ export async function downTargets(reader: ClusterReader, server?: Pod, object?: 
     );
   };
   const down = targets.filter((target) => target.health === 'down' && isRelevant(target));
-  // Replicas fail alike.
-  return down.slice(0, object ? 1 : maxReported).map(explainTarget);
+  // The replicas of one object fail in the same way, so one of them is enough.
+  const limit = object ? 1 : maxReported;
+  return down.slice(0, limit).map(explainTarget);
 }

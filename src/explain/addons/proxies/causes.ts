@@ -49,6 +49,8 @@ export const wasAborted = ({ direction, terminationDetails, decisions }: Request
   terminationDetails === 'tls_handshake_failed' &&
   decisions.some(({ rejected, message }) => rejected && clientAbort.test(message));
 
+const maxQuotedDecisions = 3;
+
 function rejection(record: RequestRecord): Cause | undefined {
   const { decisions } = record;
   const index = decisions.findIndex(({ rejected }) => rejected);
@@ -61,7 +63,7 @@ function rejection(record: RequestRecord): Cause | undefined {
       "Give the client the certificate's CA (curl --cacert FILE), and use one of the certificate's names.",
     );
   }
-  const reasons = decisions.slice(index, index + 3).filter(({ type }) => type === decision.type);
+  const reasons = decisions.slice(index, index + maxQuotedDecisions).filter(({ type }) => type === decision.type);
   const text = reasons.map(({ message }) => sentence(message)).join(' ');
   return configuredIn(decision.source, text, decisionAdvice[decision.type] ?? 'Check the port and the protocol.');
 }
@@ -86,6 +88,8 @@ function describeMatch({ path, method, headers = [], withoutHeaders = [], query 
 export const hasUnknownHost = ({ flags, unmatched }: RequestRecord): boolean =>
   flags.includes('NR') && (!unmatched || unmatched.otherHosts !== undefined);
 
+const wildcardOrGroup = /[*(]/;
+
 function noRoute({ unmatched, authority, path }: RequestRecord): Cause {
   const { routes = [], otherHosts } = unmatched ?? {};
   if (otherHosts?.length) {
@@ -101,8 +105,10 @@ function noRoute({ unmatched, authority, path }: RequestRecord): Cause {
     );
   }
 
-  const literal = routes.some(({ match }) => match?.path?.type !== 'regex' && /[*(]/.test(match?.path?.value ?? ''));
-  const literalNote = literal ? ' Outside a regular expression, `*` and `(` are literal characters.' : '';
+  const hasLiteralWildcard = routes.some(
+    ({ match }) => match?.path?.type !== 'regex' && wildcardOrGroup.test(match?.path?.value ?? ''),
+  );
+  const literalNote = hasLiteralWildcard ? ' Outside a regular expression, `*` and `(` are literal characters.' : '';
   const matches = formatList(routes.map(({ match }) => describeMatch(match)));
   return configuredIn(
     routes[0]?.source,
@@ -185,7 +191,8 @@ export function applicationCause(
   if (sentPath !== request.path) {
     return explain(`rewrote the path to ${code(sentPath)}.`, 'Rewrite it to a path that the application serves.');
   }
-  if (prefix.length <= 1) {
+  const isRootPrefix = prefix.length <= 1;
+  if (isRootPrefix) {
     return explain('forwarded the request, and the application does not serve that path.', 'Check the path.');
   }
   return explain(
@@ -207,6 +214,10 @@ async function matchedPrefix(reader: ClusterReader, { route, path }: Recorded): 
   return values?.find((each) => path.startsWith(each));
 }
 
+/** HTTP status codes. */
+const upgradeRequired = 426;
+const headersTooLarge = 431;
+
 export const protocolAdvice = 'Check that the port is the right one, and whether it expects TLS or another protocol.';
 
 async function flagCause(flag: ResponseFlag, { reader, request, record }: Failure): Promise<Cause | undefined> {
@@ -215,7 +226,7 @@ async function flagCause(flag: ResponseFlag, { reader, request, record }: Failur
   const tls = decisions.find(({ type, source }) => type === 'tls' && source?.kind === 'DestinationRule');
   // In the mesh, a cluster's name is "direction|port|subset|host".
   const subset = cluster.split('|')[2];
-  const endpoint = (text: string) =>
+  const endpointCause = (text: string) =>
     tls
       ? configuredIn(tls.source, `${text} ${tls.message}`, 'Use the TLS mode that the destination expects.')
       : atEndpoint(reader, request, text, protocolAdvice);
@@ -241,15 +252,15 @@ async function flagCause(flag: ResponseFlag, { reader, request, record }: Failur
     case 'UF':
       return (
         (await backendCause(reader, request)) ??
-        endpoint(sentence(`The connection to ${request.upstream} failed: ${transportFailure ?? 'no response'}`))
+        endpointCause(sentence(`The connection to ${request.upstream} failed: ${transportFailure ?? 'no response'}`))
       );
     case 'UC':
       return (
         (await backendCause(reader, request)) ??
-        endpoint(`${request.upstream} closed the connection without a complete response.`)
+        endpointCause(`${request.upstream} closed the connection without a complete response.`)
       );
     case 'UPE':
-      return endpoint(`${request.upstream} did not respond with valid HTTP.`);
+      return endpointCause(`${request.upstream} did not respond with valid HTTP.`);
     case 'UT':
     case 'SI':
       return configuredIn(
@@ -258,7 +269,7 @@ async function flagCause(flag: ResponseFlag, { reader, request, record }: Failur
         decisionAdvice.timeout!,
       );
     case 'DPE':
-      return record.status === 431
+      return record.status === headersTooLarge
         ? finding("The request's headers are too large.", 'Send smaller headers or cookies.')
         : finding('The client sent something other than HTTP to a port that the proxy parses as HTTP.', protocolAdvice);
     case 'DC': {
@@ -308,7 +319,7 @@ export async function generalCause(failure: Failure): Promise<Cause | undefined>
     if (known) return configuredIn(each.route, known.text, known.advice);
   }
 
-  if (request.status === 426) {
+  if (request.status === upgradeRequired) {
     return finding('The proxy accepts only HTTP/1.1 and later.', 'Make the client use HTTP/1.1.');
   }
   if (request.failedBy !== 'application') return undefined;

@@ -19,7 +19,8 @@ export async function causeOf(reader: ClusterReader, request: Recorded): Promise
   if (stopped) return stopped;
 
   const own = request.pattern ?? (await request.diagnose(request));
-  const mayBeEndpointFault = status === 0 || status >= clientClosedRequest;
+  const hasNoResponse = status === 0;
+  const mayBeEndpointFault = hasNoResponse || status >= clientClosedRequest;
   if (!mayBeEndpointFault || !upstream) return own;
   const pod = await podAt(reader, withoutPort(upstream));
   if (!pod) return own;
@@ -32,9 +33,10 @@ export async function causeOf(reader: ClusterReader, request: Recorded): Promise
     return interruption ? { ...interruption, interrupted: true } : own;
   }
 
-  // The connection may not have been made at all.
+  // If the cause is in another object than the route, the connection may not have been made at all.
   const isBlocked = own?.about && !sameKey(request.route, own.about);
-  if (isBlocked || flags.includes('DI') || duration < minDelayMs) return own;
+  const wasDelayInjected = flags.includes('DI');
+  if (isBlocked || wasDelayInjected || duration < minDelayMs) return own;
   const delay = await delayDuring(reader, pod, period);
   if (!own || !delay) return own;
   return { ...own, text: `${own.text} ${delay.text}`, fix: delay.obstacle ? delay.fix : own.fix };

@@ -17,9 +17,9 @@ export interface Proxies {
   cause?(failure: Failure): Promise<Cause | undefined>;
 }
 
-/** Each costs a request to its node. */
+/** Reading a proxy costs a request to its node. */
 const maxProxies = 16;
-const clockTolerance = 50;
+const clockToleranceMs = 50;
 const roles = { outbound: 'client sidecar', inbound: 'server sidecar', gateway: 'gateway' } as const;
 /** Outside the mesh, a cluster's name is "namespace/name:port". */
 const clusterName = /^(?<namespace>[\w-]+)\/(?<name>[\w-]+):/;
@@ -33,7 +33,8 @@ const sourceKey = (source: RouteSource): ObjectKey => ({
 
 function failedBy({ status, flags, decisions, details, attempts }: RequestRecord): Recorded['failedBy'] {
   if (decisions.some(({ rejected }) => rejected)) return 'proxy';
-  // Clients may leave during a response, and a delay is not a failure.
+  // An injected delay (DI) and exhausted retries (URX) are not failures of the proxy. Neither is a client that
+  // disconnects (DC) after the response has started. The status is 0 if there was no response.
   const harmlessFlags = status === 0 ? ['DI', 'URX'] : ['DI', 'URX', 'DC'];
   if (flags.some((flag) => !harmlessFlags.includes(flag))) return 'proxy';
   if (status < 400) return undefined;
@@ -46,19 +47,25 @@ function serviceOf({ service, cluster = '' }: RequestRecord): ObjectKey | undefi
   return isService ? { kind: 'Service', namespace, name } : undefined;
 }
 
-/** Applications pass a request ID on, so it is not enough. A connection that the server refused has none. */
+/**
+ * Whether both records describe the same request. Equal request IDs do not prove that, because applications forward
+ * the ID in their own requests. A connection that the server refused has no ID.
+ */
 function isServerOf(client: RequestRecord, server: RequestRecord): boolean {
   const { ip, port } = client.attempts.at(-1)?.endpoint ?? {};
   const offset = server.startTime - client.startTime;
-  if (offset < -clockTolerance || offset > client.duration + clockTolerance) return false;
+  if (offset < -clockToleranceMs || offset > client.duration + clockToleranceMs) return false;
 
   const isEndpoint = server.downstream.local === `${ip}:${port}`;
   const source = client.direction === 'outbound' ? client.downstream.remote : client.downstream.local;
   const isSource = withoutPort(source) === withoutPort(server.downstream.remote);
   // A request that is passed through goes to the cluster IP, and kube-proxy picks the endpoint.
-  const wasPassed = isSource && client.cluster === 'PassthroughCluster' && client.requestId !== '';
-  if (server.requestId && client.requestId) return server.requestId === client.requestId && (isEndpoint || wasPassed);
-  return (isEndpoint && isSource) || (wasPassed && client.flags.length > 0 && server.flags.length > 0);
+  const wasPassedThrough = isSource && client.cluster === 'PassthroughCluster' && client.requestId !== '';
+  if (server.requestId && client.requestId) {
+    return server.requestId === client.requestId && (isEndpoint || wasPassedThrough);
+  }
+  const bothHaveFlags = client.flags.length > 0 && server.flags.length > 0;
+  return (isEndpoint && isSource) || (wasPassedThrough && bothHaveFlags);
 }
 
 function toRequest(record: RequestRecord, proxy: Recorded['proxy']): Omit<Recorded, 'diagnose'> {
@@ -91,7 +98,7 @@ function toRequest(record: RequestRecord, proxy: Recorded['proxy']): Omit<Record
     involves,
     handshake: wasAborted(record),
     candidates: unmatched?.otherHosts && unmatchedKeys,
-    // A sidecar's access log is off by default.
+    // Only a sidecar's record has a direction, and a sidecar's access log is off by default.
     logFilter: record.direction ? undefined : requestId,
   };
 }

@@ -38,18 +38,22 @@ function isInvolved(request: Recorded, subject: Subject): boolean {
   const key = subjectKey(subject);
   if ([route, service, ...involves].some((each) => sameKey(each, key))) return true;
   // The pods behind a route or policy also get requests that it has nothing to do with.
-  const isRouteOrPolicy = subject.kind === 'Ingress' || subject.kind.includes('.');
+  const isCustomKind = subject.kind.includes('.');
+  const isRouteOrPolicy = subject.kind === 'Ingress' || isCustomKind;
   if (!isRouteOrPolicy && subject.pods.some((pod) => tookPart(pod, request))) return true;
   return server !== undefined && isInvolved(server, subject);
 }
+
 const targetOf = (request: Recorded) => [request.method, request.scheme, request.host, pathOf(request)].join(' ');
 
 /**
- * Whether the same request has succeeded since. An intermittent failure is followed by successes too, so these must
- * clearly outlast those between the failures. Policies depend on the client, so only its own successes count.
+ * Whether the same request has succeeded since. An intermittent failure is followed by successes too, so the final run
+ * of successes must be more than twice as long as any run between two failures. After a denial, only successes of the
+ * same client count, because policies depend on the client.
  */
 function hasRecovered(last: Recorded, sameTarget: readonly Recorded[] = []): boolean {
-  if (last.flags.includes('FI')) return false;
+  const wasFaultInjected = last.flags.includes('FI');
+  if (wasFaultInjected) return false;
   const isDenial = last.role === 'server sidecar' || last.server?.failedBy === 'proxy';
   const comparable = isDenial ? sameTarget.filter(({ client }) => client === last.client) : sameTarget;
   const firstFailure = comparable.findIndex(hasFailed);
@@ -72,7 +76,8 @@ function observation(request: Recorded): string {
   const { role, proxy, method, host, status, flags, location, failedBy, server, upstream, client } = request;
   const url = urlOf({ ...request, path: pathOf(request) });
   const what = method ? code(`${method} ${url}`) : `a connection to ${host}`;
-  const by = (server ?? request).failedBy === 'application' && failedBy ? ` from the endpoint ${upstream}` : '';
+  const failedInApplication = (server ?? request).failedBy === 'application';
+  const by = failedBy && failedInApplication ? ` from the endpoint ${upstream}` : '';
   const result = status ? `got ${status}${by}` : 'was closed';
   const flagNoun = flags.length > 1 ? 'the flags' : 'the flag';
   const flagged = flags.length > 0 ? ` with ${flagNoun} ${flags.join(',')}` : '';
@@ -123,7 +128,7 @@ const maxGroups = 8;
 const maxFacts = 2;
 const maxClockLagMs = 30_000;
 
-/** Records name objects, so an earlier one may be about another object with the same name. */
+/** Records name objects, so a record older than the subject may be about an earlier object of that name. */
 function predates({ time, outdated }: Recorded, { object }: Subject): boolean {
   const tolerance = outdated ? 0 : maxClockLagMs;
   return time < Date.parse(object.metadata.creationTimestamp ?? '') - tolerance;
@@ -160,7 +165,7 @@ function toEvidence(last: Recorded, count: number, found: Cause | undefined, sub
     source: 'proxy',
     text: observation(last),
     time: last.time,
-    // A handshake has no ID, so the one that `why` repeated cannot be left out.
+    // A handshake has no request ID, so a count would include the handshakes of `why` itself.
     count: last.handshake ? 1 : count,
   };
   const about = found?.about ?? last.service ?? last.route;
@@ -246,7 +251,7 @@ function toProxiedRequest(recorded: Recorded): ProxiedRequest {
 /** `isSelected`: the request was asked for by its ID. */
 async function withCause(reader: ClusterReader, recorded: Recorded, isSelected: boolean): Promise<ProxiedRequest> {
   let found: RequestCause | undefined;
-  // Any other failure has a cause of its own.
+  // A missed rule can explain a 404, or where a successful request went. Other failures have causes of their own.
   const mayHaveMissed = recorded.status === 404 || (isSelected && !hasFailed(recorded));
   if (mayHaveMissed) {
     const missed = await missedRules(reader, [recorded]);
@@ -267,8 +272,9 @@ async function withCause(reader: ClusterReader, recorded: Recorded, isSelected: 
 export const proxyDiagnoses = (source: RequestSource): Pick<AddonDiagnoses, 'evidence' | 'requests'> => ({
   evidence: (reader, subject) => collect(source, reader, subject),
   async requests(reader, { requestId, since }) {
-    // A node's clock may lag, and an ID is enough.
-    const all = (await readSince(source, reader, requestId ? 0 : since)) ?? [];
+    // A request ID needs no time filter, which could miss the request if a node's clock lags.
+    const earliest = requestId ? 0 : since;
+    const all = (await readSince(source, reader, earliest)) ?? [];
     const wanted = all.filter((each) => requestId === undefined || each.requestId === requestId);
     return Promise.all(wanted.map((each) => withCause(reader, each, Boolean(requestId))));
   },

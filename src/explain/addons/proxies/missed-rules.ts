@@ -27,10 +27,11 @@ interface Rule {
   path: string;
   isExact: boolean;
   isRegex: boolean;
-  /** Those besides the path. */
+  /** The match conditions other than the path. */
   conditions: object;
   /** Whether the request was for the rule's host, and so could have matched. */
   saw(request: ProxiedRequest): boolean;
+  /** Whether the request went to the rule's destination. */
   took(request: ProxiedRequest): boolean;
 }
 
@@ -92,11 +93,12 @@ function nearMiss(rule: Rule, { path: target }: ProxiedRequest): string | undefi
   if (!stem || requested === path || !isUnderStem) return undefined;
 
   if (!requested.startsWith(stem)) return 'Paths are case-sensitive';
-  if (path.includes('*') && !(isRegex && path.includes('.*'))) return '`*` is not a wildcard here';
+  const hasRegexWildcard = isRegex && path.includes('.*');
+  if (path.includes('*') && !hasRegexWildcard) return '`*` is not a wildcard here';
   return isExact ? 'An exact match does not cover subpaths or a trailing slash' : undefined;
 }
 
-/** Cluster ms. */
+/** When the object was last written, other than through a subresource such as status, in cluster ms. */
 export function lastEdit({ metadata: { creationTimestamp, managedFields = [] } }: KubeObject): number {
   const edits = managedFields.filter(({ subresource }) => !subresource).map(({ time }) => time);
   return Math.max(...[creationTimestamp, ...edits].map((time) => Date.parse(time ?? '') || 0));
@@ -111,7 +113,8 @@ export type MissedRule = ({ type: 'mistake' } & Finding) | { type: 'fact'; text:
 /** `requests`: oldest first. Those before the route's last edit are ignored. */
 export function missedRule(route: KubeObject, requests: readonly ProxiedRequest[]): MissedRule | undefined {
   const since = lastEdit(route);
-  if (Object.keys(route.metadata.annotations ?? {}).some((key) => key.endsWith('/canary'))) return undefined;
+  const isCanary = Object.keys(route.metadata.annotations ?? {}).some((key) => key.endsWith('/canary'));
+  if (isCanary) return undefined;
 
   const rules = route.kind === 'Ingress' ? ingressRules(route) : routeRules(route);
   let fact: MissedRule | undefined;
@@ -119,11 +122,11 @@ export function missedRule(route: KubeObject, requests: readonly ProxiedRequest[
     const seen = requests.filter((each) => each.route && each.time > since && rule.saw(each));
     if (seen.some(rule.took)) continue;
     const hasConditions = Object.keys(rule.conditions).length > 0;
-    // A rule for the same path or a longer one is meant to get what this one leaves.
-    const isMeant = (request: ProxiedRequest) =>
+    // If a rule for the same path or a longer one took the request, that was intended.
+    const wasMeantForOtherRule = (request: ProxiedRequest) =>
       rules.some((other) => other.took(request) && other.path.toLowerCase().startsWith(stemOf(rule).toLowerCase()));
     const missed = seen.filter((each) =>
-      hasConditions ? each.path.startsWith(rule.path) : nearMiss(rule, each) && !isMeant(each),
+      hasConditions ? each.path.startsWith(rule.path) : nearMiss(rule, each) && !wasMeantForOtherRule(each),
     );
     const last = missed.at(-1);
     if (!last) continue;

@@ -22,29 +22,33 @@ const maxLoopLength = 8;
 
 const normalizedPath = (path: string) => pathOf({ path }).replace(/\/$/, '');
 
-const from = (request: Compared) => URL.parse(urlOf(request))?.href;
-const to = (request: Compared) => URL.parse(request.location ?? '', urlOf(request))?.href;
+const requestUrl = (request: Compared) => URL.parse(urlOf(request))?.href;
+const redirectTarget = (request: Compared) => URL.parse(request.location ?? '', urlOf(request))?.href;
 
 function markLoops(requests: readonly Compared[]): void {
   const redirects = requests.filter(({ location, method }) => location && /^(GET|HEAD)$/.test(method));
-  const next = new Map(redirects.map((each) => [from(each), to(each)]));
+  const next = new Map(redirects.map((each) => [requestUrl(each), redirectTarget(each)]));
   for (const request of redirects) {
-    let url = to(request);
-    for (let hops = 0; url && url !== from(request) && hops < maxLoopLength; hops++) url = next.get(url);
-    request.loops = url !== undefined && url === from(request);
+    const start = requestUrl(request);
+    let url = redirectTarget(request);
+    for (let hops = 0; hops < maxLoopLength; hops++) {
+      if (!url || url === start) break;
+      url = next.get(url);
+    }
+    request.loops = url !== undefined && url === start;
   }
 }
 
 /** A redirect may leave its prefix on purpose, so it counts only if its target was not found. */
 function markLostPrefixes(requests: readonly Compared[]): void {
-  const byUrl = groupBy(requests, from);
+  const byUrl = groupBy(requests, requestUrl);
   for (const redirect of requests) {
     const { location, upstream, sentPath, host, route } = redirect;
     if (!location || !upstream) continue;
-    const latest = byUrl.get(from(redirect))?.at(-1);
+    const latest = byUrl.get(requestUrl(redirect))?.at(-1);
     if (latest?.location !== location) continue;
 
-    const targets = byUrl.get(to(redirect)) ?? [];
+    const targets = byUrl.get(redirectTarget(redirect)) ?? [];
     const target = targets.at(-1);
     if (!sentPath || target?.status !== 404 || target.host !== host) continue;
 
@@ -69,6 +73,7 @@ function markLostPrefixes(requests: readonly Compared[]): void {
 
 /** Fewer may be a user who tries a request with and without credentials. */
 const minRejections = 3;
+const minSuccesses = 2;
 
 /** A request that some endpoints always reject while others always serve it. */
 function markDisagreements(requests: readonly Compared[]): void {
@@ -77,13 +82,13 @@ function markDisagreements(requests: readonly Compared[]): void {
   for (const same of byRequest.values()) {
     const rejected = same.filter(({ status }) => status >= 400 && status < 500);
     const served = same.filter(({ status }) => status >= 200 && status < 300);
-    if (rejected.length < minRejections || served.length < 2) continue;
+    if (rejected.length < minRejections || served.length < minSuccesses) continue;
 
     const endpoints = (group: Compared[]) => [...new Set(group.map(({ upstream = '' }) => upstream))];
     const bad = endpoints(rejected);
     const good = endpoints(served);
-    const overlap = served[0]!.time < rejected.at(-1)!.time && rejected[0]!.time < served.at(-1)!.time;
-    if (!overlap || bad.some((each) => good.includes(each))) continue;
+    const overlapInTime = served[0]!.time < rejected.at(-1)!.time && rejected[0]!.time < served.at(-1)!.time;
+    if (!overlapInTime || bad.some((each) => good.includes(each))) continue;
     for (const request of rejected) {
       request.pattern = finding(
         `That URL failed all ${rejected.length} times at ${formatList(bad)}, and succeeded all ${served.length} times at ${formatList(good)}. If the requests were the same, these pods differ in their version or state, such as sessions in memory or local files.`,

@@ -8,7 +8,7 @@ import { type Finding, finding } from '../../explanation.ts';
 
 /** Timestamps have whole seconds. */
 const toleranceMs = 2000;
-/** The default. That of a pod that is gone is not known. */
+/** The default grace period, assumed for a pod that no longer exists. */
 const gracePeriodMs = 30_000;
 
 export async function stoppedEndpoint(reader: ClusterReader, request: ProxiedRequest): Promise<Finding | undefined> {
@@ -19,8 +19,10 @@ export async function stoppedEndpoint(reader: ClusterReader, request: ProxiedReq
   const end = time + duration + toleranceMs;
   const pod = await podAt(reader, upstream.replace(/:\d+$/, ''));
   const { deletionTimestamp = '', deletionGracePeriodSeconds = 0 } = pod?.metadata ?? {};
+  // deletionTimestamp is the end of the grace period, not its start.
+  const deletedAt = Date.parse(deletionTimestamp) - deletionGracePeriodSeconds * 1000;
   const wasStopping = pod
-    ? Date.parse(deletionTimestamp) - deletionGracePeriodSeconds * 1000 <= end
+    ? deletedAt <= end
     : await wasPodDeleted(reader, service.namespace, time - gracePeriodMs - toleranceMs, end);
   if (!wasStopping) return undefined;
 

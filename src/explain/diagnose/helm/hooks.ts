@@ -17,6 +17,7 @@ function needs(pod: Pod, kind: string, name: string): boolean {
   return kind === 'Service' && words.includes(name);
 }
 
+const preHookEvent = /pre-(?:install|upgrade)/;
 const manifestKind = /^kind: *"?(\w+)/m;
 const manifestName = /^metadata:.*?[\s{]name: *["']?([\w.-]+)/ms;
 
@@ -32,7 +33,7 @@ export async function withHookOrder(reader: ClusterReader, object: KubeObject, w
   if (why.state === 'ok' || (object.kind !== 'Job' && object.kind !== 'Pod')) return why;
   const hook = (await ownersOf(reader, object)).at(-1) ?? object;
   const { name: hookName, namespace, annotations } = hook.metadata;
-  const event = /pre-(?:install|upgrade)/.exec(annotations?.['helm.sh/hook'] ?? '')?.[0];
+  const event = preHookEvent.exec(annotations?.['helm.sh/hook'] ?? '')?.[0];
   if (!event) return why;
   const pod = (object.kind === 'Job' ? (object as Job).spec.template : object) as Pod;
   for (const { name: release, hooks, manifest = '' } of await releasesIn(reader, namespace)) {

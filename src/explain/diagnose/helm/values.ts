@@ -19,7 +19,7 @@ const upgrade = (text: string, advice: string): Finding => ({
   fix: { text: `${advice} Then run helm upgrade.`, outsidePod: true },
 });
 
-const float = /\b\d(?:\.\d+)?e\+\d\d\b/g;
+const exponentFloat = /\b\d(?:\.\d+)?e\+\d\d\b/g;
 /** A float in a field other than an environment variable's value. */
 const floatInNumericField = /^(?! *[A-Z_\d]+:| *value:) *[\w-]+: \S+e\+\d\d$/gm;
 /** A template that uses `.Values` as a whole may read any of them. */
@@ -38,9 +38,9 @@ function floatIn(release: Release, text: string): Finding[] {
   ];
 }
 
-/** If `text` is a number that the object's chart rendered as a float. */
+/** A finding if `text` is a number that the object's chart rendered as a float. */
 export async function floatValue(reader: ClusterReader, object: KubeObject, text: string) {
-  if (!text.match(float)) return undefined;
+  if (!text.match(exponentFloat)) return undefined;
   const release = await releaseOf(reader, object);
   return release ? floatIn(release, text)[0] : undefined;
 }
@@ -48,6 +48,7 @@ export async function floatValue(reader: ClusterReader, object: KubeObject, text
 function subchartsOf({ chart }: Release): string[] {
   const names = (chart.metadata.dependencies ?? []).map(({ name, alias }) => alias ?? name);
   for (const [key, value] of Object.entries(chart.values ?? {})) {
+    // Helm copies `global` into the values of each subchart.
     if (isObject(value) && 'global' in value) names.push(key);
   }
   return names;
@@ -59,7 +60,8 @@ function intendedPath(path: string, candidates: readonly string[], isGiven: bool
   const close = nestedDifferently ?? closestMatch(path, candidates);
   if (close !== undefined || !isGiven) return close;
   const lastKey = (dotted: string) => dotted.split('.').at(-1)?.toLowerCase();
-  return candidates.find((each) => lastKey(each) === lastKey(path) || each.startsWith(path.slice(0, -1)));
+  const withoutLastCharacter = path.slice(0, -1);
+  return candidates.find((each) => lastKey(each) === lastKey(path) || each.startsWith(withoutLastCharacter));
 }
 
 function unreadValues(release: Release): Finding[] {
@@ -76,15 +78,15 @@ function unreadValues(release: Release): Finding[] {
   const subcharts = subchartsOf(release);
   const exempt = subcharts.length > 0 ? [...subcharts, ...defaults, 'global', 'tags'] : [];
   const given = leavesOf(config ?? {}).map(([path]) => path);
+  const subchartDefaults = defaults.filter((each) => subcharts.some((name) => overlaps(name, each)));
+  const readButUnset = read.filter((each) => ![...values.keys()].some((key) => overlaps(key, each)));
 
   const found: Finding[] = [];
   for (const path of values.keys()) {
     if ([...read, ...exempt].some((each) => overlaps(each, path))) continue;
     const isGiven = given.includes(path);
-    // A chart's own default is a mistake only beside a value that a template reads and nothing sets.
-    const candidates = isGiven
-      ? [...read, ...defaults.filter((each) => subcharts.some((name) => overlaps(name, each)))]
-      : read.filter((each) => ![...values.keys()].some((key) => overlaps(key, each)));
+    // An unread default of the chart is a mistake only if it resembles a value that is read but not set.
+    const candidates = isGiven ? [...read, ...subchartDefaults] : readButUnset;
     const meant = intendedPath(path, candidates, isGiven);
     const text = `No template of the Helm release ${code(release.name)} reads the value ${code(path)}, so it has no effect.`;
     if (meant) {
@@ -104,6 +106,6 @@ export async function chartWarnings(reader: ClusterReader, object: KubeObject): 
   if (!release) return [];
   // In a numeric field, YAML reads the exponent form as the same number.
   const strings = (release.manifest ?? '').replace(floatInNumericField, '');
-  const floats = [...new Set(strings.match(float))].flatMap((text) => floatIn(release, text));
+  const floats = [...new Set(strings.match(exponentFloat))].flatMap((text) => floatIn(release, text));
   return [...floats, ...unreadValues(release)].slice(0, maxWarnings);
 }

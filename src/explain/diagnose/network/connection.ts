@@ -70,14 +70,17 @@ async function timeoutCause(reader: ClusterReader, caller: Pod, destination: Des
   return clientDelay(reader, peers, caller, periodBefore(time));
 }
 
+const nslookupCommand = /\bnslookup /;
+const nslookupOfOneName = /\bnslookup (?<name>[a-z][\w.-]*)\s*(?:$|[;&|])/;
+
 /** nslookup also prints NXDOMAIN on its way to an answer, so the name in its command line is checked instead. */
 async function explainNxdomain(
   reader: ClusterReader,
   caller: Pod,
   call: FailedConnection,
 ): Promise<string | undefined> {
-  const line = commandLines(caller, call).findLast((each) => /\bnslookup /.test(each)) ?? '';
-  const host = /\bnslookup ([a-z][\w.-]*)\s*(?:$|[;&|])/.exec(line)?.[1];
+  const line = commandLines(caller, call).findLast((each) => nslookupCommand.test(each)) ?? '';
+  const host = nslookupOfOneName.exec(line)?.groups?.name;
   if (!host || !call.clientError.host?.startsWith(host)) return undefined;
   const fault = await lookupFault(reader, caller, host);
   if (fault || call.clientError.host !== host || host.includes('.cluster.local')) return fault?.text;
@@ -89,20 +92,23 @@ const commandLines = ({ spec }: Pod, { before }: Pick<FailedConnection, 'before'
   ...before,
 ];
 
-/** From the error line, the node's record of connection attempts and the command line. */
+/** Infers the destination from the error line, the node's record of connection attempts and the command line. */
 async function destinationOf(
   reader: ClusterReader,
   caller: Pod,
   { clientError, before }: FailedConnection,
 ): Promise<Destination | undefined> {
   const { host, port } = clientError;
-  if (host && port && (parseIp(host) || isLoopback(host) || (await serviceAt(reader, caller, host)))) {
-    return { address: host, port };
+  if (host && port) {
+    const isKnownHost = parseIp(host) || isLoopback(host) || (await serviceAt(reader, caller, host));
+    if (isKnownHost) return { address: host, port };
   }
+
   const named = await lastNamed(reader, caller, commandLines(caller, { before }));
   if (clientError.of === 'ping') return named;
   const namedIp = named && (await canonical(reader, caller, named.address));
   if (named?.port && host === namedIp) return named;
+
   const recent = (await dialled(reader, caller)).filter(({ ageMs }) => ageMs < recentMs);
   // The last command on the screen may not be the one that failed.
   if (!host && recent.length > 0 && !recent.some(({ address }) => address === namedIp)) {
@@ -111,7 +117,8 @@ async function destinationOf(
   const ip = host && parseIp(host) ? host : namedIp;
   const attempts = recent.filter((each) => (!ip || each.address === ip) && (!port || each.port === port));
   if (attempts.length === 1) return attempts[0];
-  return !host || host === namedIp ? named : { address: host, port: port ?? attempts[0]?.port };
+  if (!host || host === namedIp) return named;
+  return { address: host, port: port ?? attempts[0]?.port };
 }
 
 /** The IP address behind a name, or the name of a headless Service; undefined for a word that is no known host. */

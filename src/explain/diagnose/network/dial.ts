@@ -26,6 +26,11 @@ import { checkService } from './service-endpoints.ts';
 import { withPort } from './service-ports.ts';
 import { selectedPods } from './service-selector.ts';
 
+const dnsPort = 53;
+const maxCheckedAttempts = 5;
+/** The nodes are in 172.18.0.0/16, and a node's bridge has the first address of its pod CIDR. */
+const nodeOrBridgeAddress = /^172\.18\.|^10\.244\.\d+\.1$/;
+
 export interface Destination {
   /** An IP address or a host name. */
   address: string;
@@ -117,11 +122,13 @@ async function destinationFault(
   }
 
   // Node addresses and each node's bridge are part of the cluster too.
-  const isNodeOrBridge = /^172\.18\.|^10\.244\.\d+\.1$/.test(address);
+  const isNodeOrBridge = nodeOrBridgeAddress.test(address);
   const isIpv6 = address.includes(':');
   if (!(await hasNoEgress(reader, caller)) || isNodeOrBridge || isIpv6) return undefined;
-  if (address.startsWith('10.') && explainAddons.some((addon) => addon.watchesEndpoints?.(caller))) return undefined;
-  if (address.startsWith('10.')) {
+  const looksLikePodOrService = address.startsWith('10.');
+  if (looksLikePodOrService) {
+    // A pod that dials endpoints directly is left with stale IP addresses after each scale-down.
+    if (explainAddons.some((addon) => addon.watchesEndpoints?.(caller))) return undefined;
     return finding(
       `No pod or Service has the IP address ${address}.`,
       'IP addresses change; connect to the name of a Service.',
@@ -136,13 +143,13 @@ async function destinationFault(
 
 /** Destinations that the node saw the pod dial, newest first, without DNS queries. */
 export const dialled = async (reader: ClusterReader, pod: Pod) =>
-  ((await reader.connections(pod)) ?? []).filter(({ port }) => port !== 53);
+  ((await reader.connections(pod)) ?? []).filter(({ port }) => port !== dnsPort);
 
 /** The pods at `address` if that is known, or else at the pod's newest destinations. */
 export async function peersOf(reader: ClusterReader, pod: Pod, address?: string): Promise<Pod[]> {
   const named = address ? await podsAt(reader, pod, address) : [];
   if (named.length > 0) return [...named];
-  const attempts = (await dialled(reader, pod)).slice(0, 5);
+  const attempts = (await dialled(reader, pod)).slice(0, maxCheckedAttempts);
   return (await Promise.all(attempts.map((each) => podsAt(reader, pod, each.address)))).flat();
 }
 
@@ -153,7 +160,7 @@ export async function recentDialFault(
   withinMs = Infinity,
 ): Promise<Finding | undefined> {
   const recent = (await dialled(reader, pod)).filter(({ ageMs }) => ageMs < withinMs);
-  for (const attempt of recent.slice(0, 5)) {
+  for (const attempt of recent.slice(0, maxCheckedAttempts)) {
     const fault = await dialFault(reader, pod, attempt);
     if (fault) {
       return {
@@ -211,18 +218,18 @@ async function podFault(
 ): Promise<Finding | undefined> {
   const blocked = await blockedByPolicy(reader, caller, pod, port ? [{ port, protocol }] : []);
   if (blocked || !port) return toFinding(blocked, 'policy');
-  const closed = await checkPort(reader, pod, port, protocol);
-  if (closed.state !== 'closed') {
+  const portCheck = await checkPort(reader, pod, port, protocol);
+  if (portCheck.state !== 'closed') {
     // A proxy dials pod IP addresses for Services too, so the address does not show whether it used mutual TLS.
     if (proxyTypeOf(caller)) return undefined;
     return toFinding(ifStuck(await meshToPod(reader, caller, pod, [{ port, protocol }])));
   }
   const found = finding(
-    `The pod ${pod.metadata.name} ${closed.text}.`,
-    closed.advice ?? "Use the program's own port: a pod IP address or a headless Service does not translate ports.",
+    `The pod ${pod.metadata.name} ${portCheck.text}.`,
+    portCheck.advice ?? "Use the program's own port: a pod IP address or a headless Service does not translate ports.",
     listSocketsCommand(pod),
   );
-  return closed.slow ? { ...found, transient: true } : found;
+  return portCheck.slow ? { ...found, transient: true } : found;
 }
 
 async function serviceFault(

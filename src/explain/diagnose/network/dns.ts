@@ -76,6 +76,8 @@ export async function resolverFault(reader: ClusterReader, pod: Pod): Promise<Fi
   return undefined;
 }
 
+const invalidHostCharacter = /[^\w.-]/;
+const clusterDomainLabel = /\.(?:svc|cluster)(?:\.|$)/;
 const serviceHost = /^(?<name>[\w-]+)(?:\.(?<namespace>[\w-]+)(?:\.svc(?:\.cluster\.local\.?)?)?)?$/;
 
 /** The Service that NAME[.NAMESPACE[.svc[.cluster.local]]] refers to. */
@@ -91,7 +93,7 @@ export async function serviceNamed(
 /** Undefined if the name should resolve now. */
 export async function lookupFault(reader: ClusterReader, pod: Pod, host: string): Promise<Finding | undefined> {
   const home = pod.metadata.namespace ?? 'default';
-  if (/[^\w.-]/.test(host)) {
+  if (invalidHostCharacter.test(host)) {
     if (host.includes('$')) {
       return finding(
         `${code(host)} contains a variable that was not expanded.`,
@@ -106,6 +108,7 @@ export async function lookupFault(reader: ClusterReader, pod: Pod, host: string)
 
   const service = await serviceNamed(reader, host, home);
   const [first = '', ...rest] = host.split('.');
+  // Otherwise the name may be HOSTNAME.SERVICE, the record of one pod.
   const parent = service ? undefined : await serviceNamed(reader, rest.join('.'), home);
   if (!service && !parent) return missingService(reader, pod, host);
   const fault = await resolverFault(reader, pod);
@@ -237,10 +240,12 @@ async function missingService(reader: ClusterReader, pod: Pod, host: string): Pr
   }
 
   const services = await reader.list<Service>('Service');
-  const sameName = services.filter(({ metadata }) => metadata.name === name).map(({ metadata }) => metadata.namespace);
-  const looksInternal =
-    second === undefined || (hasNamespace && suffix.length === 0) || /\.(?:svc|cluster)(?:\.|$)/.test(host);
-  if (!looksInternal && !(hasNamespace && sameName.length > 0)) {
+  const namespacesWithName = services
+    .filter(({ metadata }) => metadata.name === name)
+    .map(({ metadata }) => metadata.namespace);
+  const looksInternal = second === undefined || (hasNamespace && suffix.length === 0) || clusterDomainLabel.test(host);
+  const mayNameService = hasNamespace && namespacesWithName.length > 0;
+  if (!looksInternal && !mayNameService) {
     const fault = await resolverFault(reader, pod);
     if (fault) return fault;
     const offline = (await hasNoEgress(reader, pod)) ? ', and this cluster has no internet access' : '';
@@ -250,7 +255,7 @@ async function missingService(reader: ClusterReader, pod: Pod, host: string): Pr
       show,
     );
   }
-  if (sameName.includes(namespace)) {
+  if (namespacesWithName.includes(namespace)) {
     return finding(
       `${code(host)} is not a DNS name of the Service ${code(name)}; its full name is \`${name}.${namespace}.svc.cluster.local\`.`,
       'Use that name.',
@@ -270,9 +275,9 @@ async function missingService(reader: ClusterReader, pod: Pod, host: string): Pr
   }
 
   const guess = await didYouMean(reader, { kind: 'Service', namespace, name });
-  if (sameName[0]) {
+  if (namespacesWithName[0]) {
     return finding(
-      `${absent} There is one in ${sameName[0]}, whose name from here is \`${name}.${sameName[0]}\`.${guess}`,
+      `${absent} There is one in ${namespacesWithName[0]}, whose name from here is \`${name}.${namespacesWithName[0]}\`.${guess}`,
       'Correct the name.',
       'kubectl get services -A',
     );

@@ -43,22 +43,24 @@ export function isolatedPairs(
   const labels = new Map(namespaces.map(({ metadata }) => [metadata.name, metadata.labels]));
   const isPeer = (peers: readonly NetworkPolicyPeer[] | undefined, pod: Pod, home: string | undefined) =>
     !peers?.length || peers.some((peer) => matchesPeer(peer, pod, home, labels.get(pod.metadata.namespace ?? '')));
-  const barred = (type: 'Ingress' | 'Egress', own: Pod, other: Pod) => {
+  const isDenied = (type: 'Ingress' | 'Egress', own: Pod, other: Pod) => {
     const limiting = policies.filter((each) => limits(each, type) && selects(each, own));
-    const rules = ({ metadata, spec }: NetworkPolicy) =>
+    const allowsOther = ({ metadata, spec }: NetworkPolicy) =>
       type === 'Ingress'
         ? (spec.ingress ?? []).some(({ from }) => isPeer(from, other, metadata.namespace))
         : (spec.egress ?? []).some(({ to }) => isPeer(to, other, metadata.namespace));
-    return limiting.length > 0 && !limiting.some(rules);
+    return limiting.length > 0 && !limiting.some(allowsOther);
   };
   const found: IsolatedPair[] = [];
   for (const own of pods.filter((pod) => selects(policy, pod))) {
     for (const other of pods) {
       if (other === own) continue;
-      if (limits(policy, 'Ingress') && barred('Ingress', own, other)) {
+      if (limits(policy, 'Ingress') && isDenied('Ingress', own, other)) {
         found.push({ from: keyOf(other), to: keyOf(own) });
       }
-      if (limits(policy, 'Egress') && barred('Egress', own, other)) found.push({ from: keyOf(own), to: keyOf(other) });
+      if (limits(policy, 'Egress') && isDenied('Egress', own, other)) {
+        found.push({ from: keyOf(own), to: keyOf(other) });
+      }
     }
   }
   return found;
@@ -66,9 +68,9 @@ export function isolatedPairs(
 
 /** Whether an IPv4 address lies in a block such as 10.244.0.0/16. */
 function within(address: string | undefined, cidr: string): boolean {
-  const number = (text: string) => text.split('.').reduce((sum, part) => sum * 256 + Number(part), 0);
+  const toNumber = (text: string) => text.split('.').reduce((sum, part) => sum * 256 + Number(part), 0);
   const [network = '', bits = '32'] = cidr.split('/');
   if (!address || network.includes(':')) return false;
   const size = 2 ** (32 - Number(bits));
-  return Math.floor(number(address) / size) === Math.floor(number(network) / size);
+  return Math.floor(toNumber(address) / size) === Math.floor(toNumber(network) / size);
 }

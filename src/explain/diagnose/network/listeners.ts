@@ -113,8 +113,9 @@ export async function checkPort(
   }
 
   const others = listeners.filter((each) => isServerSocket(pod, each));
-  // A probe's failure is reported only if emulation does not explain it.
-  if (!orAtStop && isStartingSlowly(pod) && (others.length === 0 || pod.spec.containers.length > 1)) {
+  const mayOpenMorePorts = others.length === 0 || pod.spec.containers.length > 1;
+  // `orAtStop` is for a failed probe, which is reported only if emulation does not explain it.
+  if (!orAtStop && isStartingSlowly(pod) && mayOpenMorePorts) {
     return {
       state: 'closed',
       text: `${startingSlowly}, and does not listen on ${protocol} ${port} yet`,
@@ -169,14 +170,16 @@ async function withoutSockets(
   return { text, advice: 'Check that the container starts a server.' };
 }
 
-/** These servers listen on loopback by default. */
+const serverWithHostOption = /\b(?:uvicorn|flask|vite)\b/;
+
+/** The option that sets the listen address, for servers that listen on loopback by default; otherwise empty. */
 async function bindOption(reader: ClusterReader, pod: Pod, port: number): Promise<string> {
   const command = (await reader.inspect(pod))?.containers.flatMap(({ argv }) => argv).join(' ') ?? '';
   if (/\bgunicorn\b/.test(command)) return `, with --bind 0.0.0.0:${port}`;
-  return /\b(?:uvicorn|flask|vite)\b/.test(command) ? ', with --host 0.0.0.0' : '';
+  return serverWithHostOption.test(command) ? ', with --host 0.0.0.0' : '';
 }
 
-/** Five seconds. At a low limit, even a program that only sleeps is throttled while it is loaded. */
+/** Five seconds of CFS periods. At a low limit, even a program that only sleeps is throttled while it is loaded. */
 const minThrottledPeriods = 50;
 
 async function throttling(reader: ClusterReader, pod: Pod): Promise<string | undefined> {
@@ -195,6 +198,7 @@ async function throttling(reader: ClusterReader, pod: Pod): Promise<string | und
 const bareInterpreter = /^(?:\S*entrypoint\.sh )?(?:python3?|node)$/;
 const bareShell = /^(?:\/\w+\/)?(?:ba)?sh$/;
 
+/** A remark in parentheses, with a leading space, if a container's command explains why nothing listens; else empty. */
 async function replacedCommand(reader: ClusterReader, pod: Pod): Promise<string> {
   const prompt = (await reader.inspect(pod))?.containers.find(
     ({ argv, imageArgv }) => bareInterpreter.test(argv.join(' ')) && argv.join() === imageArgv.join(),

@@ -8,8 +8,9 @@ import { closestMatch, code, type Finding, finding } from '../../explanation.ts'
 
 const kindSuffix = /^-(?:app|svc|service|deploy|deployment|pod)$/;
 
-const isNear = (a: string, b: string) =>
-  closestMatch(a, [b], { sameDigits: true }) || kindSuffix.test(a.replace(b, ''));
+/** Whether `wanted` is a typo of `actual`, or `actual` with a suffix such as "-svc". */
+const isNear = (wanted: string, actual: string) =>
+  closestMatch(wanted, [actual], { sameDigits: true }) || kindSuffix.test(wanted.replace(actual, ''));
 
 /** The pod's label that has this value, or this key and a similar value. */
 function nearLabel({ metadata }: Pod, wantedKey: string, wantedValue: string) {
@@ -18,7 +19,7 @@ function nearLabel({ metadata }: Pod, wantedKey: string, wantedValue: string) {
   );
 }
 
-/** A policy that selects nothing causes no failure, so its advice must not replace that for one. */
+/** A policy that selects nothing causes no failure, so its advice must not replace the advice for a failure. */
 const missed = (...parts: Parameters<typeof finding>): Finding => ({ ...finding(...parts), unapplied: false });
 
 export async function missedByPolicy(

@@ -76,9 +76,9 @@ async function unmatchedPeer(
   if (ipBlock) return undefined;
   if (namespaceSelector) {
     const found = (await reader.list('Namespace')).some(({ metadata }) => matches(namespaceSelector, metadata.labels));
-    return found || reader.unread?.has('Namespace') || !selectorInWords(namespaceSelector)
-      ? undefined
-      : `There is no namespace${selectorInWords(namespaceSelector)}; to select one by name, use the label \`kubernetes.io/metadata.name\`.`;
+    const wanted = selectorInWords(namespaceSelector);
+    if (found || reader.unread?.has('Namespace') || !wanted) return undefined;
+    return `There is no namespace${wanted}; to select one by name, use the label \`kubernetes.io/metadata.name\`.`;
   }
   const namespaces = (await reader.list<Pod>('Pod'))
     .filter(({ metadata }) => matches(podSelector, metadata.labels))
@@ -130,6 +130,7 @@ export function describePeer(
   return labelled ? `${pods} in namespaces${labelled}` : `${pods} in any namespace`;
 }
 
+/** " with `app=web`", with a leading space. Empty if the selector matches everything. */
 function selectorInWords(selector: LabelSelector | undefined): string {
   const labels = Object.entries(selector?.matchLabels ?? {}).map(([key, value]) => `${key}=${value}`);
   const rest = (selector?.matchExpressions ?? []).map(({ key, operator, values }) =>

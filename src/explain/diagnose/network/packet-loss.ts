@@ -22,5 +22,7 @@ export async function packetLoss(
     ),
   );
   const first = losses.find(Boolean);
-  return first?.affects === 'everything' && !losses.every(Boolean) ? { ...first, affects: 'some endpoints' } : first;
+  const affectsAllTargets = losses.every(Boolean);
+  if (first?.affects === 'everything' && !affectsAllTargets) return { ...first, affects: 'some endpoints' };
+  return first;
 }

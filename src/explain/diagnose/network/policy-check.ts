@@ -54,9 +54,9 @@ export async function blockedByPolicy(
   ports: readonly Port[],
 ): Promise<Explanation | undefined> {
   // A pod can always reach itself, and a node its own pods.
-  if (argsOf(caller) === argsOf(target) || (caller.spec.hostNetwork && caller.spec.nodeName === target.spec.nodeName)) {
-    return undefined;
-  }
+  const isSamePod = argsOf(caller) === argsOf(target);
+  const isFromTargetsNode = caller.spec.hostNetwork && caller.spec.nodeName === target.spec.nodeName;
+  if (isSamePod || isFromTargetsNode) return undefined;
   const ingress = await blockedOnSide(reader, 'Ingress', caller, target, ports);
   return ingress ?? blockedOnSide(reader, 'Egress', caller, target, ports);
 }

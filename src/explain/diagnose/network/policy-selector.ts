@@ -1,4 +1,4 @@
-// Which pods a NetworkPolicy applies to. Apart from isolation.ts, because the first paint needs it.
+// Which pods a NetworkPolicy applies to. It is separate from isolation.ts, because the first paint needs it.
 
 import type { NetworkPolicy, Pod } from '../../../api/generated/types.ts';
 import { matches } from '../../../api/selection/requirement.ts';

@@ -91,7 +91,8 @@ async function checkPorts(
 
   const remapped = ports.find(({ port, targetPort }) => typeof targetPort === 'number' && targetPort !== port);
   const mixed = fault ? undefined : await mixedApplications(reader, service, samplePods(pods));
-  const selection = fault || mixed || pods.length === 0 ? [] : [await describeSelection(reader, service, pods)];
+  const showsSelection = !fault && !mixed && pods.length > 0;
+  const selection = showsSelection ? [await describeSelection(reader, service, pods)] : [];
   const fix = (fault ?? mixed)?.fix;
   const pending = pendingAddress(service);
 

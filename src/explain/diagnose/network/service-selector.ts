@@ -29,6 +29,8 @@ export async function servicesSelecting(reader: ClusterReader, pods: readonly Po
 }
 
 const points = { sameLabel: 3, similarValue: 2, sameNamePrefix: 2 };
+const minOverlapLength = 3;
+const maxNamedPods = 2;
 
 /**
  * Evidence that the Service was meant for this pod. A shared label key alone is none: every `kubectl run` pod has
@@ -39,7 +41,8 @@ function resemblance({ metadata: { name, labels = {} } }: Pod, { metadata, spec 
   let score = 0;
   if (name.split('-')[0] === metadata.name.split('-')[0]) score += points.sameNamePrefix;
   for (const [key, value] of Object.entries(spec.selector ?? {})) {
-    const overlaps = (each: string) => each.length > 2 && (each.includes(value) || value.includes(each));
+    const overlaps = (each: string) =>
+      each.length >= minOverlapLength && (each.includes(value) || value.includes(each));
     if (labels[key] === value) score += points.sameLabel;
     else if (closestMatch(value, values) || values.some(overlaps)) score += points.similarValue;
   }
@@ -48,7 +51,7 @@ function resemblance({ metadata: { name, labels = {} } }: Pod, { metadata, spec 
 
 const generatedLabel = /-hash$|-generation$|\/pod-(?:name|index)$|controller-uid$/;
 
-/** Without those that a controller adds for each revision or replica. */
+/** A pod's labels, without those that a controller adds for each revision or replica. */
 export const ownLabels = ({ metadata }: Pod): Labels =>
   Object.fromEntries(Object.entries(metadata.labels ?? {}).filter(([key]) => !generatedLabel.test(key)));
 
@@ -117,7 +120,7 @@ export async function selectorMismatch(reader: ClusterReader, service: Service):
   const have = similar.length === 1 ? 'has' : 'have';
   const instead = shared.length > 0 ? '' : `, but ${code(formatLabels(labels))}`;
   return finding(
-    `${summary}; the nearest (${formatList(similar, 2)}) ${have} ${formatList(differences)}${instead}.`,
+    `${summary}; the nearest (${formatList(similar, maxNamedPods)}) ${have} ${formatList(differences)}${instead}.`,
     'If the Service is meant for those pods, make the selector match their labels.',
     `kubectl patch service ${argsOf(service)} --type=json -p '${patch}'`,
   );

@@ -27,7 +27,8 @@ async function workloadsOf(reader: ClusterReader, pods: readonly Pod[]): Promise
 export const describeSelection = async (reader: ClusterReader, { spec }: Service, pods: readonly Pod[]) =>
   `Its selector ${code(formatLabels(spec.selector ?? {}))} covers ${formatList(await workloadsOf(reader, pods))}.`;
 
-const imageName = ({ spec }: Pod) => spec.containers[0]?.image?.replace(/[:@][^/]*$/, '') ?? '';
+const tagOrDigest = /[:@][^/]*$/;
+const imageName = ({ spec }: Pod) => spec.containers[0]?.image?.replace(tagOrDigest, '') ?? '';
 
 /** Versions of one application may have images of different names. */
 function isSameApplication(a: Pod, b: Pod): boolean {
@@ -101,7 +102,8 @@ export async function partlyServed(
   for (const each of closed) {
     const workload = await workloadOf(reader, each.pod);
     if (serving.includes(workload) || declaredPorts(each.pod).includes(each.target)) continue;
-    if (!each.result.starting || !open.some((pod) => isSameApplication(pod, each.pod))) unrelated.push(each);
+    const isStartingPeer = each.result.starting && open.some((pod) => isSameApplication(pod, each.pod));
+    if (!isStartingPeer) unrelated.push(each);
   }
 
   const { pod, target, result } = unrelated[0] ?? closed.find((each) => !each.result.starting) ?? closed[0];

@@ -21,7 +21,7 @@ export async function explainService(reader: ClusterReader, service: Service): P
   const current = await explainPod(reader, pod);
   const crash = current.state === 'ok' ? await restartWarning(reader, pod) : undefined;
   const why = crash ? { ...current, sentence: crash.text, fix: crash.fix } : current;
-  // The Service's sentence names its only pod.
+  // If the Service has only one pod, its own sentence already names it.
   const name = (await selectedPods(reader, service)).length === 1 ? '' : `${pod.metadata.name}: `;
   return {
     ...why,

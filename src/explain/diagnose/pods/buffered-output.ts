@@ -14,7 +14,6 @@ export async function bufferedOutput(reader: ClusterReader, pod: Pod): Promise<F
   const fix = { text: unbufferAdvice, outsidePod: true };
   const located = containers.length > 1 ? `In the container \`${name}\`, ${text}` : text;
   const isServer = listeners.some(({ protocol }) => protocol === 'TCP');
-  return bufferedPython.isLogEmpty && bufferedPython.print && !isServer
-    ? { text: located, fix }
-    : `${located} ${fix.text}`;
+  const isWarning = bufferedPython.isLogEmpty && bufferedPython.print && !isServer;
+  return isWarning ? { text: located, fix } : `${located} ${fix.text}`;
 }

@@ -8,7 +8,9 @@ import { restartPods, setImageCommand } from '../workloads/pod-replacement.ts';
 import { workloadsOf } from '../workloads/pod-template.ts';
 import { editedSource } from './build-sources.ts';
 
-export const familiarName = (image = '') => image.replace(/^docker\.io\/(library\/)?/, '').replace(/:latest$/, '');
+const dockerHubPrefix = /^docker\.io\/(library\/)?/;
+
+export const familiarName = (image = '') => image.replace(dockerHubPrefix, '').replace(/:latest$/, '');
 const repositoryOf = (image = '') => familiarName(image).replace(/:[\w.-]+$/, '');
 
 /** The image that was built, tagged or loaded here under this name. */
@@ -48,7 +50,7 @@ async function unusedTag(
   ];
   const name = familiarName(latest.name);
   if (specs.some((each) => each?.containers.some(({ image }) => familiarName(image) === name))) return undefined;
-  const tagged = latest.name.replace(/^docker\.io\/(library\/)?/, '');
+  const tagged = latest.name.replace(dockerHubPrefix, '');
   return finding(
     `The pod ${pod.metadata.name} runs ${code(spec.image ?? '')}. The later build ${code(tagged)} has another tag, and no pod uses it.`,
     'To run that build, name it in the spec.',

@@ -85,7 +85,8 @@ async function loggedNoReload(reader: ClusterReader, pod: Pod, spec: Container, 
   const lines = await readLog(reader, pod, spec.name);
   if (!lines) return false;
   const later = lines.filter(({ time = Infinity }) => time > since);
-  return later.length < logLength / 2 && !later.some(({ text }) => reloadMessage.test(text));
+  const reachesBack = later.length < logLength / 2;
+  return reachesBack && !later.some(({ text }) => reloadMessage.test(text));
 }
 
 /** A finding if a container does not or probably does not have the current values, and otherwise a sentence. */
@@ -112,7 +113,7 @@ async function changeSinceStart(
   const { state } = [...containerStatuses, ...initContainerStatuses].find(({ name }) => name === spec.name) ?? {};
   const finishedInit = pod.spec.containers.includes(spec) ? undefined : state?.terminated;
   const started = Date.parse((state?.running ?? finishedInit)?.startedAt ?? '');
-  const hasStarted = started >= 0;
+  const hasStarted = started >= 0; // False for NaN.
   if (!hasStarted) return undefined;
   const source = await changedSource(reader, { pod, spec }, started, uses);
   if (!source) return undefined;
@@ -142,12 +143,16 @@ async function changeSinceStart(
   return `${changed} Mounted files are updated within a minute, but a program that reads them only at startup keeps the old values until it restarts${command}.`;
 }
 
+const pullDenied = /(?:no basic auth credentials|401 Unauthorized)$/;
+const pullFailureReason = /^(?:ErrImage|ImagePull)/;
+const pullBackoff = /^Back-off pulling image "(?<image>[^"]+)"/;
+
 async function changeSincePull(reader: ClusterReader, of: ContainerOf): Promise<string | undefined> {
   const { pod, spec, status } = of;
   if (pod.spec.volumes?.some(({ image }) => image)) return undefined;
   const image = familiarName(spec.image ?? '');
   const message = status.state?.waiting?.message ?? '';
-  const failed = /^Back-off pulling image "([^"]+)"/.exec(message)?.[1];
+  const failed = pullBackoff.exec(message)?.groups?.image;
   if (failed && familiarName(failed) !== image) return `its image is now ${code(spec.image ?? '')}`;
 
   const isLocal = !localhostPortOf(image) && (await localImage(reader, pod, image)) !== undefined;
@@ -156,12 +161,12 @@ async function changeSincePull(reader: ClusterReader, of: ContainerOf): Promise<
   const node = await find<Node>(reader, { kind: 'Node', name: pod.spec.nodeName ?? '' });
   const isPresent = node?.status?.images?.some(({ names }) => names?.some((name) => familiarName(name) === image));
   // For a registry on localhost, the kubelet requires credentials even if another pod has pulled the image.
-  const isDenied = localhostPortOf(image) && /(?:no basic auth credentials|401 Unauthorized)$/.test(message);
+  const isDenied = localhostPortOf(image) && pullDenied.test(message);
   if (isPresent && !isDenied && spec.imagePullPolicy !== 'Always') return `${pod.spec.nodeName} has the image now`;
 
   const pull = (await eventsAbout(reader, pod)).find(({ reason }) => reason === 'Pulling');
   const secret = pull && (await changedSource(reader, of, timeOfEvent(pull), ['pull']));
-  // Repeated Events are rate-limited, so this holds only for the longest back-off.
+  // Repeated Events are rate-limited, so a later pull may have none. After the longest back-off, one has happened.
   return secret && elapsedSince(changedAt(secret), reader.instant) < maxBackoffMs
     ? `the ${titleOf(secret)} has changed since`
     : undefined;
@@ -169,7 +174,9 @@ async function changeSincePull(reader: ClusterReader, of: ContainerOf): Promise<
 
 /** A Service that was created after a container started, and that its last log lines name. */
 async function createdService(reader: ClusterReader, { pod, spec, status }: ContainerOf, since: number) {
-  const words = (await reader.logTail(pod, spec.name, !status.state?.terminated))?.join(' ').split(/[^\w-]+/);
+  const previous = !status.state?.terminated;
+  const lines = await reader.logTail(pod, spec.name, previous);
+  const words = lines?.join(' ').split(/[^\w-]+/);
   return (await reader.list('Service', pod.metadata.namespace)).find(
     ({ metadata }) =>
       Date.parse(metadata.creationTimestamp ?? '') > since &&
@@ -187,12 +194,14 @@ export async function withChangedInputs(
   if (why.state !== 'stuck') return why;
   const { pod, status, who } = of;
   const { waiting, running, terminated = status.lastState?.terminated } = status.state ?? {};
-  if (/^(?:ErrImage|ImagePull)/.test(waiting?.reason ?? '')) {
+  if (pullFailureReason.test(waiting?.reason ?? '')) {
     const change = await changeSincePull(reader, of);
     if (!change) return why;
     // The back-off doubles, so it is at most as long as all earlier ones together.
     const age = elapsedSince(Date.parse(pod.status?.startTime ?? ''), reader.instant);
-    const backoffMs = Math.min(age + initialBackoffMs || Infinity, maxBackoffMs);
+    // The age is NaN if the pod has no start time.
+    const upperBoundMs = age + initialBackoffMs || Infinity;
+    const backoffMs = Math.min(upperBoundMs, maxBackoffMs);
     return {
       state: 'waiting',
       sentence: `${who} could not get its image, but ${change}. The kubelet retries within ${formatDuration(backoffMs)}.`,
@@ -222,7 +231,7 @@ export async function withChangedInputs(
     };
   }
 
-  const hasStarted = started > 0;
+  const hasStarted = started > 0; // False for NaN.
   if (!hasStarted || (!running && !willRestart)) return why;
   if (willRestart && lookupError.test(why.sentence)) {
     const service = await createdService(reader, of, started);

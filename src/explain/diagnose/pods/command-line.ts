@@ -6,7 +6,7 @@ import type { ContainerInspection } from '../../../cri/inspection.ts';
 import { code, type Finding, finding } from '../../explanation.ts';
 
 const useShell = 'Run it in a shell: ["sh", "-c", "the whole line"].';
-const split = 'Make each word a separate list item, or run the line in a shell: ["sh", "-c", "the whole line"].';
+const splitWords = 'Make each word a separate list item, or run the line in a shell: ["sh", "-c", "the whole line"].';
 
 const shellOperator = /^(?:&&?|\|\|?|2?>>?|<|2>&1)$/;
 const flagWithSpace = /^--?[a-z][\w.-]* +\S/i;
@@ -17,10 +17,12 @@ const plainWords = /^[\w\s@%+:,./=-]+$/;
 const leadingAssignmentOrExec = /^\s*(?:\w+=|exec\s)/;
 /** `-c`, alone or combined as in `-ec`. */
 const commandFlag = /^-[a-z]*c[a-z]*$/;
+const flagJoinedWithScript = /^-\w+\s/;
+const shellName = /(?:^|\/)(?:a|ba|da|z)?sh$/;
 const quotedScript = /^(["'])[^"']*\s[^"']*\1$/;
 const positionalParameter = /\$\{?[\d@*]/;
 
-export const isShell = (word: string) => /(?:^|\/)(?:a|ba|da|z)?sh$/.test(word);
+export const isShell = (word: string) => shellName.test(word);
 
 export const argvOf = ({ command = [], args = [] }: Container): string[] => [...command, ...args];
 
@@ -40,7 +42,7 @@ export function argvMistake(argv: readonly string[]): Finding | undefined {
   if (/\s/.test(executableName)) {
     return finding(
       `${code(executableName.trim())} is treated as the name of one program, including its spaces.`,
-      split,
+      splitWords,
     );
   }
 
@@ -95,11 +97,12 @@ export function imageMistake(
     fix: { text: `${advice} Then build the image with a new tag, and use that tag.`, outsidePod: true },
   });
   const [shell = '', flag, script = ''] = entrypoint;
-  if (entrypoint.length === 3 && isShell(shell) && flag === '-c' && argv.length > 3) {
+  const isShellForm = entrypoint.length === 3 && isShell(shell) && flag === '-c';
+  if (isShellForm && argv.length > entrypoint.length) {
     const needsShell = !plainWords.test(script) || leadingAssignmentOrExec.test(script);
     const words = needsShell ? [shell, flag, `${script} "$@"`, '--'] : script.trim().split(/\s+/);
     const items = words.map((word) => JSON.stringify(word)).join(', ');
-    const ignored = argv.slice(3).join(' ');
+    const ignored = argv.slice(entrypoint.length).join(' ');
     return inDockerfile(
       `The image's ENTRYPOINT is in shell form, so it runs as \`${shell} -c\` with ${code(script)} and ignores ${code(ignored)}.`,
       `In the Dockerfile, use the exec form: \`ENTRYPOINT [${items}]\`.`,
@@ -112,7 +115,9 @@ export function imageMistake(
 function shellMistake(args: readonly string[]): Finding | undefined {
   const flag = args.findIndex((arg) => commandFlag.test(arg));
   const [first = ''] = args;
-  if (/^-\w+\s/.test(first)) return finding(`${code(first)} is passed to the shell as one argument.`, useShell);
+  if (flagJoinedWithScript.test(first)) {
+    return finding(`${code(first)} is passed to the shell as one argument.`, useShell);
+  }
   if (/\s/.test(first)) {
     return finding(
       'Without `-c`, the shell treats the command line as the name of a script file.',

@@ -17,7 +17,7 @@ export interface ContainerOf {
   pod: Pod;
   spec: Container;
   status: ContainerStatus;
-  /** Init containers are named in the answer, and so are containers that have siblings. */
+  /** The subject of the answer: "It", unless the container is an init container or has siblings and so is named. */
   who: string;
 }
 
@@ -30,14 +30,15 @@ export async function explainContainer(reader: ClusterReader, of: ContainerOf): 
   const { waiting, terminated } = status.state ?? {};
   if (waiting) return explainWaiting(reader, of, waiting.reason ?? '', waiting.message ?? '');
   const { restartPolicy } = of.pod.spec;
-  const restarts = restartPolicy !== 'Never' && !(restartPolicy === 'OnFailure' && terminated?.exitCode === 0);
+  const hasCompleted = restartPolicy === 'OnFailure' && terminated?.exitCode === 0;
+  const restarts = restartPolicy !== 'Never' && !hasCompleted;
   if (terminated?.reason === 'ContainerStatusUnknown') return lostContainer(of, restarts);
   if (terminated?.reason === 'OOMKilled') return outOfMemory(of, terminated);
   if (terminated?.reason === 'StartError') return cannotStart(reader, of, terminated.message ?? '');
   const killed = terminated && (await killReason(reader, of, terminated));
   if (killed) return { state: 'stuck', sentence: `${who} was killed, because ${killed.because}`, fix: killed.fix };
   if (terminated && (terminated.exitCode !== 0 || restarts)) {
-    const { text, ...details } = await describeExit(reader, of, terminated, false);
+    const { text, ...details } = await describeExit(reader, of, terminated, /* previous */ false);
     return {
       state: restarts && !status.restartCount ? 'waiting' : 'stuck',
       sentence: `${who} ${text}${restarts ? ' It is being restarted.' : ''}`,
@@ -50,7 +51,7 @@ export async function explainContainer(reader: ClusterReader, of: ContainerOf): 
 
 /**
  * Between crashes, a failing probe is only a symptom. The crash stops counting once the new instance has run twice as
- * long.
+ * long as the crashed one.
  */
 async function explainRetry(reader: ClusterReader, of: ContainerOf): Promise<Explanation | undefined> {
   const { state, lastState, restartCount = 0 } = of.status;
@@ -60,7 +61,7 @@ async function explainRetry(reader: ClusterReader, of: ContainerOf): Promise<Exp
   const age = elapsedSince(Date.parse(state?.running?.startedAt ?? ''), reader.instant);
   const isRecent = age <= Math.min(2 * ran, maxRetryMs);
   if (!isRecent) return undefined;
-  const { text, fix } = await describeExit(reader, of, end, true);
+  const { text, fix } = await describeExit(reader, of, end, /* previous */ true);
   return {
     state: restartCount > 1 ? 'stuck' : 'waiting',
     sentence: `${of.who} ${text} It was restarted ${formatDuration(age)} ago and is not ready yet.`,
@@ -106,9 +107,9 @@ async function explainCrashLoop(
   if (end.reason === 'StartError') return cannotStart(reader, of, end.message ?? '');
 
   const { minutes = 0, seconds = 0 } = backoffMessage.exec(message)?.groups ?? {};
-  const pause = (Number(minutes) * 60 + Number(seconds)) * 1000;
-  const left = pause && end.finishedAt ? pause - elapsedSince(Date.parse(end.finishedAt), reader.instant) : 0;
-  const next = left > 0 ? ` Next restart in ${formatDuration(left)}.` : ' It will be restarted shortly.';
+  const backoffMs = (Number(minutes) * 60 + Number(seconds)) * 1000;
+  const leftMs = backoffMs && end.finishedAt ? backoffMs - elapsedSince(Date.parse(end.finishedAt), reader.instant) : 0;
+  const next = leftMs > 0 ? ` Next restart in ${formatDuration(leftMs)}.` : ' It will be restarted shortly.';
 
   const { who } = of;
   const stopped = await killReason(reader, of, end);
@@ -119,7 +120,7 @@ async function explainCrashLoop(
       fix: stopped.fix,
     };
   }
-  const { text, fix } = await describeExit(reader, of, end, true);
+  const { text, fix } = await describeExit(reader, of, end, /* previous */ true);
   return { state: 'stuck', sentence: `${who} ${text}${next}`, fix };
 }
 

@@ -11,6 +11,8 @@ import { retryNow } from '../workloads/pod-replacement.ts';
 
 const keyNotFound = /couldn't find key (?<wanted>\S+) in (?<kind>ConfigMap|Secret) (?:[^/\s]+\/)?(?<name>\S+)/i;
 const sourceNotFound = /(?<resource>configmap|secret) "(?<name>[^"]+)" not found/i;
+const itemKeyNotFound = /references non-existent (?:config|secret) key: (?<key>\S+)/i;
+const subPathError = /subPath for volumeMount "(?<volume>.+?)" /;
 const mountTimeout = /^Unable to attach or mount .*(deadline exceeded|timed out)/;
 
 const willRetry = async (reader: ClusterReader, pod: Pod, who: string, change: string): Promise<Explanation> => ({
@@ -49,7 +51,7 @@ export async function explainConfig(
   }
   if (sourceNotFound.test(message)) return missingSource(reader, pod, who, message);
 
-  const escaping = /subPath for volumeMount "(.+?)" /.exec(message)?.[1];
+  const escaping = subPathError.exec(message)?.groups?.volume;
   if (escaping && message.includes(subPathEscapes)) {
     return {
       state: 'stuck',
@@ -99,7 +101,7 @@ async function missingSource(reader: ClusterReader, pod: Pod, who: string, messa
 
 async function explainWarningEvent(reader: ClusterReader, pod: Pod, message: string): Promise<Explanation> {
   if (sourceNotFound.test(message)) return missingSource(reader, pod, 'It', message);
-  const key = /references non-existent (?:config|secret) key: (\S+)/i.exec(message)?.[1];
+  const key = itemKeyNotFound.exec(message)?.groups?.key;
   if (key && (await hasAllItems(reader, pod))) return willRetry(reader, pod, 'It', `the key \`${key}\` exists now`);
   const unmounted = mountFailure(pod, message);
   if (unmounted) return unmounted;
@@ -116,11 +118,11 @@ async function explainWarningEvent(reader: ClusterReader, pod: Pod, message: str
 }
 
 /** Scheduling Events do not explain what happens on the node. */
-const ofScheduling = ['Scheduled', 'FailedScheduling', 'Preempted'];
+const schedulingReasons = ['Scheduled', 'FailedScheduling', 'Preempted'];
 
 /** The sandbox, the volumes or the image are not there yet. */
 export async function explainCreating(reader: ClusterReader, pod: Pod): Promise<Explanation> {
-  const events = (await eventsAbout(reader, pod)).filter(({ reason = '' }) => !ofScheduling.includes(reason));
+  const events = (await eventsAbout(reader, pod)).filter(({ reason = '' }) => !schedulingReasons.includes(reason));
   // The kubelet's periodic timeout names no cause, and would hide the Event that does.
   const specific = events.find(({ message = '' }) => !mountTimeout.test(message));
   const latest = specific?.type === 'Warning' ? specific : events[0];

@@ -4,10 +4,11 @@ import { emulationName, emulationOff, emulatorUnavailable } from '../../../api/e
 import { code, type Explanation, type Fix } from '../../explanation.ts';
 import type { ContainerOf } from './container.ts';
 
-const dockerHost =
+const backoffPrefix = /^Back-off pulling image "[^"]*": ErrImagePull: /;
+const dockerHostAdvice =
   'Large programs, such as Python or Node.js, take minutes to start under emulation: run those on a Docker host.';
 
-/** The offer is short, so that its Run button is in view in a low window. */
+/** The offer is short, so that its Run button stays visible in a window of little height. */
 export const enableEmulation: Fix = {
   text: 'Turn on emulation, which is slow.',
   command: `addons enable ${emulationName}`,
@@ -18,12 +19,12 @@ export const enableEmulation: Fix = {
 export function explainEmulation({ who }: ContainerOf, image: string, message: string): Explanation | undefined {
   const whose = who === 'It' ? 'Its' : `${who}'s`;
   const subject = `${whose} image ${code(image)}`;
-  const facts = [message.replace(/^Back-off pulling image "[^"]*": ErrImagePull: /, '')];
+  const facts = [message.replace(backoffPrefix, '')];
   if (message.includes(emulationOff)) {
     return {
       state: 'stuck',
       sentence: `${subject} needs amd64 emulation.`,
-      facts: [...facts, dockerHost],
+      facts: [...facts, dockerHostAdvice],
       fix: enableEmulation,
     };
   }

@@ -18,7 +18,10 @@ const reportsUnset =
 const variableInError =
   /\b(?!ERR_|SQLALCHEMY_)[A-Z][A-Z\d]*(?:_[A-Z\d]+)+\b|\w+(?=: (?:parameter|unbound))|(?<=^KeyError: ')[A-Z]{3,}(?=')/;
 
+/** Escapes text for use in a regular expression. */
 export const escaped = (text: string) => text.replace(/[$()*+.?[\\\]^{|}]/g, '\\$&');
+
+/** Whether `word` occurs in `text` other than as part of a longer name, such as a host name. */
 export const hasWord = (text: string, word: string) =>
   new RegExp(`(?<![\\w.-])${escaped(word)}(?![\\w-]|\\.\\w)`).test(text);
 
@@ -30,7 +33,9 @@ export async function environmentOf(reader: ClusterReader, pod: Pod, spec: Conta
   const isSet = (name: string) => {
     if (variables.some((each) => each.name === name) || setByKubernetes.test(name)) return true;
     // The program or its shell may set it.
-    const assignment = new RegExp(`(?:^|setdefault\\(\\W)${name}\\b|\\b${name}\\W*\\s=\\s`);
+    const atLineStartOrInSetdefault = `(?:^|setdefault\\(\\W)${name}\\b`;
+    const beforeEqualsSign = `\\b${name}\\W*\\s=\\s`;
+    const assignment = new RegExp(`${atLineStartOrInSetdefault}|${beforeEqualsSign}`);
     const commandLine = `${spec.command} ${spec.args}`;
     return source.some(({ text }) => assignment.test(text)) || commandLine.includes(`${name}=`);
   };
@@ -124,7 +129,8 @@ function unexpandedReferences({ env = [], envFrom = [] }: Container): Finding[] 
         ),
       );
     }
-    const late = [...value.matchAll(kubernetesReference)].find(([, each = '']) => names.indexOf(each) >= index);
+    const references = [...value.matchAll(kubernetesReference)];
+    const late = references.find(([, variable = '']) => names.indexOf(variable) >= index);
     if (late && envFrom.length === 0) {
       found.push(
         finding(
@@ -148,9 +154,9 @@ function hasSuspiciousValue({ from, value = '' }: Variable, variables: readonly 
 const shortNameLength = 5;
 
 function isMisspelling(defined: string, wanted: string): boolean {
-  const plain = (name: string) => name.toUpperCase().replace(/[_.-]/g, '');
-  const distance = editDistance(plain(defined), plain(wanted), { transpositions: true });
-  if (plain(wanted).length <= shortNameLength) return distance === 0;
+  const normalized = (name: string) => name.toUpperCase().replace(/[_.-]/g, '');
+  const distance = editDistance(normalized(defined), normalized(wanted), { transpositions: true });
+  if (normalized(wanted).length <= shortNameLength) return distance === 0;
   return distance <= 1 || defined.endsWith(`_${wanted}`);
 }
 

@@ -15,17 +15,19 @@ const loopbackPort = /(?:localhost|\.1):(\d+)/;
 const urlScheme = /\w+:\/\//;
 const hostInUrl = /^(?:\w+:\/\/)?(?:.*@)?([\w-]+)/;
 const printedNull = /^(?:undefined|none|null)$/i;
-/** Source that has an address for another purpose than to connect to it. */
+/** A source line that mentions an address without connecting to it. */
 const notClientCode = /env|listen|\.run\(|log|print/i;
 const redisHostOption = /createClient\(\{\s*(?:port:[^,]*,\s*)?host:/;
+const addressName = /HOST|UR[LI]|ADDR|SERVER|ENDPOINT|DSN|SERVICE|BACKEND|UPSTREAM/i;
 const passwordName = /PASS|PWD/i;
+const portError = /port|NaN/i;
 const pydanticError = /validation errors? for \w*(?:Settings|Config)/;
 const badValueError = /invalid|pars|conver|valid |unknown|unsupported|not exist|Value|Range/i;
 const emptyValueError = /\bNone(?:Type)?\b|undefined|NaN|must (?:be set|have a value)|secret.*(?:required|key)/i;
 const memberAccessError = /propert|attribute|subscript/;
 const assignedIdentifier = /(\w+)\W*\s*=/;
 
-const isAddress = (name: string) => /HOST|UR[LI]|ADDR|SERVER|ENDPOINT|DSN|SERVICE|BACKEND|UPSTREAM/i.test(name);
+const isAddress = (name: string) => addressName.test(name);
 
 function mentionsAddress(text: string, address: string, port: number | undefined): boolean {
   if (!isLoopback(address)) return hasWord(text.replace(urlScheme, ''), address);
@@ -45,11 +47,11 @@ export async function withAddressOrigin(
   if (!found || found.obstacle || found.transient || found.resolved) return found;
   const { variables, source, reads, unset } = await environmentOf(reader, pod, spec);
   const local = isLoopback(address);
-  const names = (text = '') => mentionsAddress(text, address, port);
+  const hasAddress = (text = '') => mentionsAddress(text, address, port);
   const join = ({ text, fix }: Finding): Finding => ({ ...found, text: `${found.text} ${text}`, fix });
 
   const [variable, second] = variables.filter(
-    ({ name, value, from }) => from !== 'Service' && names(value) && (isAddress(name) || value?.includes('://')),
+    ({ name, value, from }) => from !== 'Service' && hasAddress(value) && (isAddress(name) || value?.includes('://')),
   );
   if (variable && !second) {
     return join(
@@ -60,7 +62,7 @@ export async function withAddressOrigin(
     );
   }
 
-  const fallback = unset.find((each) => isAddress(each.name) && names(each.fallback));
+  const fallback = unset.find((each) => isAddress(each.name) && hasAddress(each.fallback));
   if (fallback) {
     const lead = `That address is the default for ${fallback.name} in ${placeOf(fallback)}.`;
     const { text, fix } = await unsetRead(reader, pod, spec, fallback, lead);
@@ -70,7 +72,7 @@ export async function withAddressOrigin(
   if (absent && (local || printedNull.test(address))) return join(await unsetRead(reader, pod, spec, absent));
   if (!local) return found;
 
-  const literal = source.filter(({ text }) => names(text) && !notClientCode.test(text));
+  const literal = source.filter(({ text }) => hasAddress(text) && !notClientCode.test(text));
   if (literal.length === 1) return join({ text: `It is written in ${placeOf(literal[0]!)}.`, fix: found.fix });
   if (variable) return found;
 
@@ -146,6 +148,18 @@ function unsetCulprit(unset: readonly Read[], line: string, frame: Frame): Read 
   return absent.length === 1 && !memberAccessError.test(line) ? absent[0] : undefined;
 }
 
+/** A shorter value may occur in an error message by chance. */
+const minMentionedLength = 3;
+const minQuotedLength = 2;
+
+/** Whether a value occurs in quotes or after a colon, possibly followed by whitespace or an escaped line break. */
+function isQuotedIn(message: string, value: string): boolean {
+  const opening = '(?:["\'`]|: )';
+  const whitespace = '(?:\\\\[rn]|\\s)*';
+  const closing = '(?:["\'`]|$)';
+  return new RegExp(opening + escaped(value) + whitespace + closing).test(message);
+}
+
 /** For an error that no rule recognizes: the variable that it involves, or else where the program raised it. */
 export async function followError(
   reader: ClusterReader,
@@ -169,16 +183,17 @@ export async function followError(
   for (const variable of variables) {
     const value = variable.value?.trim() ?? '';
     const isRead =
-      /port|NaN/i.test(line) && variable.from === 'Service' && reads.some(({ name }) => name === variable.name);
-    const isInvolved = isRead || isNamed(variable.name) || (value.length > 2 && hasWord(message, value));
+      portError.test(line) && variable.from === 'Service' && reads.some(({ name }) => name === variable.name);
+    const isInvolved =
+      isRead || isNamed(variable.name) || (value.length >= minMentionedLength && hasWord(message, value));
     if (!isInvolved) continue;
     const defect = (await floatValue(reader, pod, value)) ?? defectOf(variable);
     if (defect) return defect;
   }
 
-  const isQuoted = (value: string) =>
-    new RegExp(`(?:["'\`]|: )${escaped(value)}(?:\\\\[rn]|\\s)*(?:["'\`]|$)`).test(message);
-  const quoted = variables.filter((each) => isOwn(each) && each.value && each.value.length > 1 && isQuoted(each.value));
+  const quoted = variables.filter(
+    (each) => isOwn(each) && each.value && each.value.length >= minQuotedLength && isQuotedIn(message, each.value),
+  );
   if (quoted.length === 1 && badValueError.test(message)) {
     return {
       text: `That value is in the variable ${quoted[0]!.name}, from ${quoted[0]!.origin}.`,

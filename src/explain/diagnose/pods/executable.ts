@@ -6,6 +6,8 @@ import { code, type Finding, finding } from '../../explanation.ts';
 import { enableEmulation } from './emulation.ts';
 import { mountOver } from './file-errors.ts';
 
+const execNotFound = /^(?:exec |standard_init_linux).*no such file/i;
+
 function fileFault(file: Executable, badFormat: boolean): Finding | undefined {
   const path = code(file.path);
   if (file.format === 'script' && file.crlf) {
@@ -55,7 +57,7 @@ function fileFault(file: Executable, badFormat: boolean): Finding | undefined {
  */
 export function execFailure(line: string, spec: Container, executable: Executable | undefined): Finding | undefined {
   const badFormat = /exec format error/i.test(line);
-  if (!badFormat && !/^(?:exec |standard_init_linux).*no such file/i.test(line)) return undefined;
+  if (!badFormat && !execNotFound.test(line)) return undefined;
   // An entrypoint script may be reporting on another file.
   const file = /^exec /.test(line) ? executable : undefined;
   const found = file && fileFault(file, badFormat);

@@ -47,6 +47,7 @@ async function finalOutput(
 
 async function commandMistake(reader: ClusterReader, { pod, spec }: ContainerOf): Promise<Finding | undefined> {
   const actual = await inspectContainer(reader, pod, spec.name);
+  // Without a command, the container's name stands in for the image's unknown entrypoint.
   if (!actual) return argvMistake(spec.command ? argvOf(spec) : [spec.name, ...argvOf(spec)]);
   const argv = printableArgv(spec, actual.argv);
   return imageMistake(spec, { ...actual, argv }) ?? argvMistake(argv);

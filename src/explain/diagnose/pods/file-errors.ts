@@ -21,13 +21,11 @@ const volumeOf = (pod: Pod, mount: VolumeMount | undefined) =>
 export async function filesOf(reader: ClusterReader, pod: Pod, mount: VolumeMount): Promise<string[] | undefined> {
   const { configMap, secret } = volumeOf(pod, mount) ?? {};
   const name = configMap?.name ?? secret?.secretName;
-  const source = name
-    ? await find<ConfigMap>(reader, { kind: secret ? 'Secret' : 'ConfigMap', namespace: pod.metadata.namespace, name })
-    : undefined;
-  return (
-    (configMap ?? secret)?.items?.map(({ path }) => path) ??
-    (source && Object.keys({ ...source.data, ...source.binaryData }))
-  );
+  const kind = secret ? 'Secret' : 'ConfigMap';
+  const source = name ? await find<ConfigMap>(reader, { kind, namespace: pod.metadata.namespace, name }) : undefined;
+  const items = (configMap ?? secret)?.items;
+  if (items) return items.map(({ path }) => path);
+  return source && Object.keys({ ...source.data, ...source.binaryData });
 }
 
 const sqliteError = /unable to open database file|attempt to write a readonly database|SQLITE_(?:CANTOPEN|READONLY)/;
@@ -35,10 +33,14 @@ const sqliteFile = /(?<![\w/.:}])(?<directory>\/[\w./-]+\/)[\w.-]+\.(?:db|sqlite
 const absolutePath = /(?<![\w/.:])\/[\w./+-]+/;
 const readOnlyError = /read-only file ?system/i;
 const permissionError = /permission denied|not permitted|EACCES/i;
+const pythonOrNodePermissionError = /^(?:PermissionError|Error: EACCES)/;
+const privilegeError = /not permitted|you (?:must be )?root/i;
 const kernelSetting = /^sysctl|\/proc\/sys\/| \/sys\//;
+const missingFileError = /no such file|ENOENT|directory index of/i;
+const notFoundError = /not found|cannot find/i;
 const parserError = /\b(?:pars(?:e|ing)|unmarshal\w*|decod(?:e|ing))[ :]/i;
 
-/** SQLite's errors name no file. This is the mount that directly contains the one in the traceback or a variable. */
+/** The mount that directly contains the database. SQLite's errors name no file, but a traceback or variable may. */
 async function databaseMount(reader: ClusterReader, pod: Pod, spec: Container, lines: readonly string[]) {
   const values = (await variablesOf(reader, pod, spec)).map(({ value = '' }) => value);
   const directory = [...lines.toReversed(), ...values]
@@ -177,7 +179,7 @@ async function permissionCause(reader: ClusterReader, access: FailedAccess, uid:
       show,
     );
   }
-  if (/^(?:PermissionError|Error: EACCES)/.test(line) && !spec.image?.includes('nginx')) {
+  if (pythonOrNodePermissionError.test(line) && !spec.image?.includes('nginx')) {
     return finding(
       `${user} Likely cause: that path belongs to root, like everything that COPY and WORKDIR create by default.`,
       'Give the user its directory with chown or COPY --chown in the Dockerfile, or mount an emptyDir there.',
@@ -205,7 +207,7 @@ function rootPermissionCause({ pod, spec, line }: FailedAccess): Finding {
       show,
     );
   }
-  if (/not permitted|you (?:must be )?root/i.test(line) && !spec.securityContext?.privileged) {
+  if (privilegeError.test(line) && !spec.securityContext?.privileged) {
     const hasNetAdmin = spec.securityContext?.capabilities?.add?.includes('NET_ADMIN');
     const example = hasNetAdmin ? '' : ', such as NET_ADMIN for network settings';
     return finding(
@@ -244,11 +246,10 @@ async function volumeContentsCause(
     );
   }
 
-  // A parser has read the file, so what it does not find is something in it.
-  const isMissing =
-    /no such file|ENOENT|directory index of/i.test(line) ||
-    (/not found|cannot find/i.test(line) && !parserError.test(line));
-  if (isMissing && !/create|mkdir/.test(line)) {
+  // If a parser reports "not found", it has read the file, and something inside the file is missing.
+  const isMissing = missingFileError.test(line) || (notFoundError.test(line) && !parserError.test(line));
+  const wasCreatingFile = /create|mkdir/.test(line);
+  if (isMissing && !wasCreatingFile) {
     return finding(
       `${mounted} hides whatever the image has there. Likely cause: the file is not in that volume.${contents}`,
       'Put the file into the volume, or mount single files with subPath.',

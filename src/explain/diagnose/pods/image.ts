@@ -10,9 +10,11 @@ import { setImageCommand } from '../workloads/pod-replacement.ts';
 import { familiarName, latestImage, localImage } from './changed-images.ts';
 import type { ContainerOf } from './container.ts';
 
+const quotedImage = /image "(?<image>[^"]*)"/;
+
 /** The image of a volume if the kubelet's message is about one, else the container's own. */
 export function suggestImage({ pod, spec }: ContainerOf, message: string): string {
-  const named = /image "([^"]*)"/.exec(message)?.[1] ?? '';
+  const named = quotedImage.exec(message)?.groups?.image ?? '';
   const mounted = (pod.spec.volumes ?? []).flatMap(({ image }) => image?.reference ?? []);
   const withoutLatest = (image: string) => image.replace(/:latest$/, '');
   const ofVolume = mounted.find((each) => withoutLatest(named).endsWith(withoutLatest(each)));
@@ -25,6 +27,9 @@ const substituteAdvice =
 const localBuildAdvice =
   " Nodes do not see images built on your computer: push yours to a registry or, for the nodes of this page, run `docker build` in its terminal or drop the image's `docker save` archive on the page.";
 
+const unexpectedStatus = /unexpected status from .*?: (?<status>(?:403|5\d\d)\b)/;
+const backoffPrefix = /^Back-off pulling image "[^"]*": ErrImagePull: /;
+const dockerHubPrefix = /^docker\.io\/(library\/)?/;
 const credentialsError = /unauthorized|denied|authentication/i;
 /** A colon that no slash follows, unlike the one before a registry's port. */
 const tagSeparator = /:(?!.*\/)/;
@@ -41,7 +46,7 @@ function causeIn(message: string, hasTag: boolean): string {
   if (/max depth exceeded/.test(message)) return 'it has too many layers';
   if (/could not fetch content/.test(message)) return 'its registry lacks a blob that the manifest lists';
   if (message.includes(notJson)) return 'the response was not that of a registry';
-  const status = /unexpected status from .*?: ((?:403|5\d\d)\b)/.exec(message)?.[1];
+  const status = unexpectedStatus.exec(message)?.groups?.status;
   if (status) return `its registry responded with status ${status}`;
   if (credentialsError.test(message)) return 'its registry requires credentials, or has no such image';
   if (/failed to authorize/.test(message)) return 'its registry issued no token';
@@ -55,9 +60,9 @@ async function similarImage(reader: ClusterReader, name: string): Promise<string
   const nodeImages = (await reader.list<Node>('Node'))
     .flatMap((node) => node.status?.images ?? [])
     .flatMap(({ names }) => names ?? []);
-  const short = (each: string) => each.replace(/^docker\.io\/(library\/)?/, '').split(/[:@]/)[0] ?? '';
-  const suggestion = closestMatch(short(name), new Set(nodeImages.map(short)));
-  return suggestion === short(name) ? undefined : suggestion;
+  const repositoryOf = (each: string) => each.replace(dockerHubPrefix, '').split(/[:@]/)[0] ?? '';
+  const suggestion = closestMatch(repositoryOf(name), new Set(nodeImages.map(repositoryOf)));
+  return suggestion === repositoryOf(name) ? undefined : suggestion;
 }
 
 export async function explainPull(reader: ClusterReader, of: ContainerOf, message: string): Promise<Explanation> {
@@ -80,7 +85,7 @@ export async function explainPull(reader: ClusterReader, of: ContainerOf, messag
 
   const whose = who === 'It' ? 'Its' : `${who}'s`;
   const subject = `${whose} image \`${image}\``;
-  const facts = message ? [message.replace(/^Back-off pulling image "[^"]*": ErrImagePull: /, '')] : [];
+  const facts = message ? [message.replace(backoffPrefix, '')] : [];
   const isRegistry = ({ metadata }: Service) => metadata.labels?.[localhostLabel] === 'true';
   if (localhostPortOf(image) || (await reader.list<Service>('Service')).some(isRegistry)) {
     const { explainLocalPull } = await loadModule(() => import('./local-registry.ts'));
@@ -126,7 +131,7 @@ async function pullCause(
   const built = (await localImage(reader, pod, image)) ? undefined : await latestImage(reader, pod, image);
   const advice = built ? undefined : parseImageAdvice(message);
   // The image may exist in a registry that requires credentials.
-  const isLocked = credentialsError.test(message);
+  const needsCredentials = credentialsError.test(message);
 
   let suggestion: string | undefined;
   if (!advice) suggestion = await similarImage(reader, name);
@@ -134,17 +139,17 @@ async function pullCause(
 
   let corrected: string | undefined;
   if (built) corrected = familiarName(built.name);
-  else if (suggestion && !isLocked) corrected = tag ? `${suggestion}:${tag}` : suggestion;
+  else if (suggestion && !needsCredentials) corrected = tag ? `${suggestion}:${tag}` : suggestion;
 
   // The list of all images goes into the facts; advice about this image is the cause.
-  const specificAdvice = !isLocked && advice?.kind === 'specific' ? advice.text : undefined;
+  const specificAdvice = !needsCredentials && advice?.kind === 'specific' ? advice.text : undefined;
   let cause = sentence(specificAdvice || causeIn(message, Boolean(tag)));
   if (corrected) cause += ` Did you mean \`${corrected}\`${built ? ', which was built or loaded here' : ''}?`;
   cause += await describeMissingSecrets(reader, of);
 
   let text = 'Check the image.';
   if (specificAdvice) text = 'Use another image.';
-  else if (isLocked) text = 'Check the image and imagePullSecrets.';
+  else if (needsCredentials) text = 'Check the image and imagePullSecrets.';
   if (!corrected) {
     const mayBeLocalBuild = !specificAdvice && /not found|does not exist/.test(message);
     if (mayBeLocalBuild) text += localBuildAdvice;

@@ -11,6 +11,8 @@ import { workerTimeout } from './timeouts.ts';
 
 /** Statuses have whole seconds, and an exit is noticed after the connection has closed. */
 const toleranceMs = 2000;
+const timestampPrecisionMs = 1000;
+const logDelayMs = 500;
 
 export async function interruptionOf(reader: ClusterReader, pod: Pod, period: Period): Promise<Finding | undefined> {
   const { from, to } = period;
@@ -18,7 +20,8 @@ export async function interruptionOf(reader: ClusterReader, pod: Pod, period: Pe
     const { state, lastState } = status;
     const end = state?.terminated ?? lastState?.terminated;
     const endedAt = Date.parse(end?.finishedAt ?? '');
-    if (end && endedAt > from - 1000 && endedAt <= to + toleranceMs) {
+    if (end && endedAt > from - timestampPrecisionMs && endedAt <= to + toleranceMs) {
+      // explainKill looks only at the previous instance of a restarted container, so present this end as one.
       const of = {
         pod,
         spec,
@@ -28,10 +31,11 @@ export async function interruptionOf(reader: ClusterReader, pod: Pod, period: Pe
       const killed = await explainKill(reader, of);
       const ended = `A container of the pod ${pod.metadata.name} ended during the request.`;
       if (killed?.fix) return { text: `${ended} ${killed.sentence}`, fix: killed.fix };
-      const { text, fix } = await describeExit(reader, of, end, !state?.terminated);
+      const previous = !state?.terminated;
+      const { text, fix } = await describeExit(reader, of, end, previous);
       return { text: `${ended} ${who} ${text}`, fix };
     }
-    const timeout = await workerTimeout(reader, pod, spec, { from, to: to + 500 });
+    const timeout = await workerTimeout(reader, pod, spec, { from, to: to + logDelayMs });
     if (timeout) return { text: timeout.text, fix: timeout.fix };
   }
   return undefined;

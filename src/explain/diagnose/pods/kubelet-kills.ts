@@ -30,10 +30,11 @@ export function hookFails({ exec, httpGet }: LifecycleHandler = {}, output?: str
   };
 }
 
-/** Exit codes of a process that was terminated or killed. */
+/** Exit codes of a process that was stopped: a clean shutdown, SIGINT, SIGKILL and SIGTERM. */
 const stoppedExitCodes = [0, 130, 137, 143];
+const failedProbe = /failed (?<kind>liveness|startup) probe/;
 
-/** Why the kubelet stopped the container at this end; undefined if it did not. */
+/** Why the kubelet stopped the container, which terminated as `end`; undefined if it did not. */
 export async function killReason(
   reader: ClusterReader,
   { pod, spec }: ContainerOf,
@@ -48,7 +49,7 @@ export async function killReason(
   const isEarlierEvent = timeOfEvent(killing) < Date.parse(end.startedAt ?? '');
   if (isEarlierEvent && (isDone || !stoppedExitCodes.includes(end.exitCode))) return undefined;
   if (killing.message === 'FailedPostStartHook') return hookFails(spec.lifecycle?.postStart);
-  const failed = /failed (liveness|startup) probe/.exec(killing.message ?? '')?.[1];
+  const failed = failedProbe.exec(killing.message ?? '')?.groups?.kind;
   if (!failed) return undefined;
   const failure = await probeFailure(reader, pod, spec, failed as ProbeKind);
   if (!failure) return { because: `its ${failed} probe fails.`, fix: { text: `Check the ${failed}Probe.` } };

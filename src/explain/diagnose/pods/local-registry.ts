@@ -13,6 +13,8 @@ import { selectedPods } from '../network/service-selector.ts';
 import { retryNow, setImageCommand } from '../workloads/pod-replacement.ts';
 import { findPushedImage } from './pushed-images.ts';
 
+const hostAndPath = /^(?<host>[^/]*)\/(?<path>[^:@]*)/;
+
 function serversOf(secret: Secret | undefined): string[] {
   const config = attempt(() => JSON.parse(textOfBase64(secret?.data?.['.dockerconfigjson'] ?? '')));
   return Object.keys(config?.auths ?? {});
@@ -52,7 +54,8 @@ async function credentials(reader: ClusterReader, pod: Pod, host: string, wereSe
     );
   }
 
-  const absent = matching || reader.unread?.has('Secret') ? undefined : names.find((_, i) => !secrets[i]);
+  const mayBeAbsent = !matching && !reader.unread?.has('Secret');
+  const absent = mayBeAbsent ? names.find((_, i) => !secrets[i]) : undefined;
   if (absent) {
     const similar = await findSimilarName(reader, keyOf(absent));
     return finding(
@@ -99,7 +102,7 @@ async function outage(reader: ClusterReader, host: string): Promise<Finding> {
 }
 
 function missing(image: string): Finding {
-  const { host, path } = /^(?<host>[^/]*)\/(?<path>[^:@]*)/.exec(image)?.groups ?? {};
+  const { host, path } = hostAndPath.exec(image)?.groups ?? {};
   const list = `curl ${host}/v2/${path}/tags/list`;
   if (image.includes('@')) {
     return finding(
@@ -146,6 +149,11 @@ async function explainPushed(
 }
 
 const addonRegistryPort = 5000;
+const credentialsError = /(no basic auth credentials|401 Unauthorized)$/;
+const requestError = /failed to do request[^()]*$/;
+const notFoundError = /failed to resolve reference .*: not found$/;
+const unknownImageOrHost = /: not found$|no such host/;
+const platformOrAccessError = /no match for platform|denied|unauthorized/i;
 const noRegistryError = /failed to resolve reference .*(: not found \(|refused|--allow)/;
 
 async function pullCause(
@@ -154,11 +162,12 @@ async function pullCause(
   host: string,
   message: string,
 ): Promise<Finding | undefined> {
-  if (/(no basic auth credentials|401 Unauthorized)$/.test(message)) {
-    return credentials(reader, pod, host, message.endsWith('Unauthorized'));
+  if (credentialsError.test(message)) {
+    const wereSent = message.endsWith('Unauthorized');
+    return credentials(reader, pod, host, wereSent);
   }
-  if (/failed to do request[^()]*$/.test(message)) return outage(reader, host);
-  if (/failed to resolve reference .*: not found$/.test(message)) return missing(image);
+  if (requestError.test(message)) return outage(reader, host);
+  if (notFoundError.test(message)) return missing(image);
   return undefined;
 }
 
@@ -171,8 +180,7 @@ export async function explainLocalPull(
   const { image, subject } = pull;
   // A wrong host fails in the same ways as a missing image, or with a note on bundled images in parentheses.
   const isMissing =
-    (/: not found$|no such host/.test(message) || parseImageAdvice(message)) &&
-    !/no match for platform|denied|unauthorized/i.test(message);
+    (unknownImageOrHost.test(message) || parseImageAdvice(message)) && !platformOrAccessError.test(message);
   if (isMissing) {
     const pushed = await explainPushed(reader, pull);
     if (pushed) return pushed;

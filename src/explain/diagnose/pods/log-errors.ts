@@ -23,13 +23,17 @@ import { defectOf, variablesOf } from './variables.ts';
 const harmlessLine = /\b(?:info|notice|warn(?:ing)?)\b[\]:]|favicon\.ico/i;
 const parseError = /invalid|pars|convert|NumberFormat|bad |port|listen/i;
 const passwordError = /WRONGPASS|NOAUTH|invalid username-password|no password supplied|password must be a string/;
+const rbacDenial = /" cannot \w+ resource /;
 const addressInUse = /address (already )?in use|EADDRINUSE|still could not bind/i;
 const missingModule = /^ModuleNotFoundError|^Error.*: Cannot find (?:module|package) '[@\w]/;
+const nslookupMiss = /server can't find (?<name>[\w.-]+)/;
+const nginxUpstream = /upstream: "(?<url>.*?)"/;
 const ipAndPort = /\b(?<address>localhost|\d+(?:\.\d+){3})\b(?:(?::|(?:" \(\S+\))?\W+port[ =])(?<port>\d+))?/;
 const hostAndPort = /\b(?<address>[a-z][\w.-]*)(?::| port )(?<port>\d+)/;
 
 /** Matches an error from nginx's own resolver, which applies no search domains. */
 const literalLookupError = /(\S+) could not be resolved \(\d+: /;
+/** Each of these captures the host name. */
 const lookupErrors = [
   literalLookupError,
   /(?:bad address|can't resolve|Failed to resolve|resolve host address) ['‘](.+?)(?::\d+)?['’]/,
@@ -46,15 +50,17 @@ const timeoutError =
   /\btimed[ -]?out\b|ETIMEDOUT|Timeout(?:Error|Exception)|(?:Read|Connect)Timeout|i\/o timeout|deadline exceeded|timeout (?:expired|exceeded|of \d)/i;
 /** An older timeout of a program that still runs is no longer a problem. */
 export const recentTimeoutMs = 120_000;
+const finalLineCount = 3;
+const maxInspectedPeers = 2;
 
 /** Whether the rules can tell if the error in this line still applies. */
 export const isCheckable = (line: string): boolean =>
-  connectionError.test(line) || /" cannot \w+ resource /.test(line) || lookupErrors.some((each) => each.test(line));
+  connectionError.test(line) || rbacDenial.test(line) || lookupErrors.some((each) => each.test(line));
 
 /** nslookup reports each search domain it tries, even if a later one resolves. The longest is closest to the query. */
 function failedLookup(lines: readonly string[]): string | undefined {
   if (lines.some((each) => each.startsWith('Name:'))) return undefined;
-  const tried = lines.map((each) => /server can't find ([\w.-]+)/.exec(each)?.[1]).filter((name) => name !== undefined);
+  const tried = lines.map((each) => nslookupMiss.exec(each)?.groups?.name).filter((name) => name !== undefined);
   return tried.sort((a, b) => b.length - a.length)[0];
 }
 
@@ -68,8 +74,9 @@ export async function errorInLog(
 ): Promise<(Finding & { line: string }) | undefined> {
   for (const line of new Set(lines.toReversed())) {
     if (harmlessLine.test(line)) continue;
+    const isNearEnd = lines.slice(-finalLineCount).includes(line);
     // Servers try privileged tuning at startup and carry on when it is denied.
-    if (/not permitted/i.test(line) && !lines.slice(-3).includes(line)) continue;
+    if (/not permitted/i.test(line) && !isNearEnd) continue;
     const host = line.includes("server can't find") ? failedLookup(lines) : undefined;
     const found = await (host
       ? lookupFault(reader, pod, host.replace(`.${pod.metadata.namespace}.svc.cluster.local`, ''))
@@ -146,7 +153,7 @@ async function localCause(
   }
   if (missingTable.test(line)) {
     const peers = await peersOf(reader, pod);
-    const misplaced = await misplacedVolume(reader, [pod, ...peers.slice(0, 2)]);
+    const misplaced = await misplacedVolume(reader, [pod, ...peers.slice(0, maxInspectedPeers)]);
     if (misplaced) return misplaced;
   }
 
@@ -159,7 +166,7 @@ async function localCause(
 
 function destinationIn(line: string) {
   // nginx also logs its client's address and its own name.
-  const text = /upstream: "(.*?)"/.exec(line)?.[1] ?? line.replace(' ::1:', ' localhost:');
+  const text = nginxUpstream.exec(line)?.groups?.url ?? line.replace(' ::1:', ' localhost:');
   const match = ipAndPort.exec(text) ?? hostAndPort.exec(text);
   const { address, port } = match?.groups ?? {};
   return address ? { address, port: Number(port) || undefined } : undefined;

@@ -26,6 +26,7 @@ const inImage = (text: string, advice: string): Finding => ({
 // Each of these captures the name of what is missing.
 const missingPythonModule = /(?:No module named|Could not import(?: module)?) ["']?([\w./-]+)/;
 const missingNodeModule = /Cannot find (?:module|package) '(.+?)'/;
+const missingNodeScript = /Cannot find module '(?:\/.*)?\/([\w-]+)'/;
 const missingTemplate = /TemplateNotFound: (\S+)/;
 const missingQuotedPath =
   /(?:can't open(?: file)?|No such file or directory:|ENOENT: no such file or directory, \w+|^RuntimeError: Directory) '([^' ]+)'/;
@@ -35,6 +36,9 @@ const missingCommand = /sh: (?:(?:line )?\d+: )?(?:exec: )?(?:line \d+: )?([\w.-
 const missingAttribute =
   /(?:Failed to find attribute|Attribute) ["'](?<name>\w+)["'] (?:not found )?in (?:module )?["'](?<module>[\w.]+)/;
 
+const finalLineCount = 3;
+const maxListedFiles = 8;
+const relativeOrAbsolute = /^[./]/;
 const requireStackEntry = /^- (\/.*)/;
 /** The timestamped directory that the symbolic links of a ConfigMap volume point to. */
 const volumeDataDirectory = /\/\.\.\d[^/]*/;
@@ -46,9 +50,13 @@ function wantedIn(line: string, lines: readonly string[]): Wanted | undefined {
   if (python) return { path: python.replace(/\.py$/, '').replaceAll('.', '/'), endings: ['.py', ''], module: 'python' };
 
   const node = missingNodeModule.exec(line)?.[1];
-  if (node && !/^[./]/.test(node)) return { path: `node_modules/${node.split('/')[0]}`, endings: [''], module: 'npm' };
+  if (node && !relativeOrAbsolute.test(node)) {
+    return { path: `node_modules/${node.split('/')[0]}`, endings: [''], module: 'npm' };
+  }
   if (node) {
-    const importer = requireStackEntry.exec(lines[lines.lastIndexOf(line) + 2] ?? '')?.[1];
+    // The error is followed by the line "Require stack:", and then by the file that imported the module.
+    const firstStackLine = lines[lines.lastIndexOf(line) + 2] ?? '';
+    const importer = requireStackEntry.exec(firstStackLine)?.[1];
     if (!importer && !node.startsWith('/')) return undefined;
     const path = importer ? absolute(node, dirname(importer)) : node;
     const endings = line.includes('ERR_MODULE_NOT_FOUND') ? [''] : ['', '.js', '.json'];
@@ -65,6 +73,7 @@ async function filesIn(reader: ClusterReader, pod: Pod, spec: Container) {
   const image = await imageFiles(reader, pod, spec);
   const visible = (image?.paths ?? []).filter((path) => !mountOver(spec, path));
   for (const mount of spec.volumeMounts ?? []) {
+    // With a subPath, the mount path itself is the file.
     const files = mount.subPath ? [''] : await filesOf(reader, pod, mount);
     for (const file of files ?? []) visible.push(cleanPath(`/${mount.mountPath}/${file}`));
   }
@@ -73,7 +82,7 @@ async function filesIn(reader: ClusterReader, pod: Pod, spec: Container) {
 
 /** The node image's entrypoint treats a command that is not on the PATH as a script. */
 async function passedToNode(reader: ClusterReader, pod: Pod, spec: Container, line: string) {
-  const name = /Cannot find module '(?:\/.*)?\/([\w-]+)'/.exec(line)?.[1];
+  const name = missingNodeScript.exec(line)?.[1];
   if (!name) return undefined;
   const inspected = await inspectContainer(reader, pod, spec.name);
   const [entrypoint, command] = inspected?.argv ?? [];
@@ -98,7 +107,7 @@ export async function missingFile(
     );
   }
 
-  const isNearEnd = lines.slice(-3).includes(line);
+  const isNearEnd = lines.slice(-finalLineCount).includes(line);
   const inShell = isNearEnd ? missingCommand.exec(line)?.[1] : undefined;
   const program = inShell ?? (await passedToNode(reader, pod, spec, line));
   if (program && program !== 'source') {
@@ -135,7 +144,8 @@ function foundElsewhere(
   { wanted, directory, expected, visible, candidates }: FileSearch,
 ): Finding | undefined {
   const { endings, module } = wanted;
-  const tail = module || !wanted.path.startsWith('/') ? cleanPath(`/${wanted.path}`) : `/${basename(expected)}`;
+  const isRelative = !wanted.path.startsWith('/');
+  const tail = module || isRelative ? cleanPath(`/${wanted.path}`) : `/${basename(expected)}`;
   const endsWith = (end: string) =>
     candidates.filter((path) => endings.some((each) => path.endsWith(end + each))).sort((a, b) => a.length - b.length);
   const matches = endsWith(tail);
@@ -180,7 +190,7 @@ function describeParent({ expected, visible, siblings }: FileSearch): string {
   const parent = dirname(expected);
   if (parent === '/') return '';
   if (!visible.includes(parent)) return ` It has no directory ${parent}.`;
-  return ` ${parent} contains ${formatList(siblings.map(code), 8) || 'nothing'}.`;
+  return ` ${parent} contains ${formatList(siblings.map(code), maxListedFiles) || 'nothing'}.`;
 }
 
 async function explainWanted(

@@ -20,16 +20,13 @@ export async function restartWarning(reader: ClusterReader, pod: Pod): Promise<F
   for (const of of containersOf(pod)) {
     const { status, who } = of;
     const end = status.lastState?.terminated;
-    if (
-      end &&
-      status.state?.running &&
-      elapsedSince(Date.parse(end.finishedAt ?? ''), reader.instant) < recentRestartMs
-    ) {
-      const killed = await explainKill(reader, of);
-      if (killed?.fix) return { text: killed.sentence, fix: killed.fix };
-      const exit = await describeExit(reader, of, end, true);
-      return { ...exit, text: `${who} last ${exit.text}` };
-    }
+    if (!end || !status.state?.running) continue;
+    const isRecent = elapsedSince(Date.parse(end.finishedAt ?? ''), reader.instant) < recentRestartMs;
+    if (!isRecent) continue;
+    const killed = await explainKill(reader, of);
+    if (killed?.fix) return { text: killed.sentence, fix: killed.fix };
+    const exit = await describeExit(reader, of, end, /* previous */ true);
+    return { ...exit, text: `${who} last ${exit.text}` };
   }
   return undefined;
 }

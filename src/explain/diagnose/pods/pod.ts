@@ -42,12 +42,12 @@ async function explainStatus(reader: ClusterReader, pod: Pod): Promise<Explanati
     };
   }
 
-  const alive = node.status?.conditions?.find(({ type }) => type === 'Ready')?.status === 'True';
+  const isNodeAlive = node.status?.conditions?.find(({ type }) => type === 'Ready')?.status === 'True';
   const hasNoNetwork = lacksPodNetwork(node);
   if (hasNoNetwork && !spec.hostNetwork && status.phase === 'Pending') {
     return explainPodNetwork(reader, node, `It cannot start, because its node ${spec.nodeName} has no pod network`);
   }
-  if (!alive && !hasNoNetwork) {
+  if (!isNodeAlive && !hasNoNetwork) {
     const eviction = staysOnNode(pod)
       ? 'Static and DaemonSet pods are not evicted.'
       : 'By default it is evicted after five minutes, and replaced only if it has a controller.';
@@ -134,7 +134,8 @@ async function explainUnready(reader: ClusterReader, { pod, spec, status, who }:
 
   const kind = spec.startupProbe && !status.started ? 'startup' : 'readiness';
   const failure = await probeFailure(reader, pod, spec, kind);
-  if (failure && !(failure.transient && isNew)) {
+  const mayStillBeStarting = failure?.transient && isNew;
+  if (failure && !mayStillBeStarting) {
     return {
       state: 'stuck',
       sentence: `${who} is running but not ready, because its ${kind} probe fails: ${failure.text}`,
@@ -143,8 +144,8 @@ async function explainUnready(reader: ClusterReader, { pod, spec, status, who }:
   }
 
   const probe = spec[`${kind}Probe`];
-  const delay =
-    (probe?.initialDelaySeconds ?? 0) * 1000 > age ? ` Its initialDelaySeconds is ${probe?.initialDelaySeconds}.` : '';
+  const isInInitialDelay = (probe?.initialDelaySeconds ?? 0) * 1000 > age;
+  const delay = isInInitialDelay ? ` Its initialDelaySeconds is ${probe?.initialDelaySeconds}.` : '';
   const pending = probe ? `its ${kind} probe has not succeeded` : 'the kubelet has not reported it ready';
   return { state: 'waiting', sentence: `${who} has been running for ${formatDuration(age)}; ${pending} yet.${delay}` };
 }
@@ -194,12 +195,13 @@ async function explainReadiness(reader: ClusterReader, pod: Pod): Promise<Explan
   return { state: 'ok', sentence: `It runs on ${spec.nodeName} and is ready${emulated}${restarted}.` };
 }
 
-const rejected = 'Pod was rejected: ';
+const forbiddenSysctl = /forbidden sysctl: "(?<name>.+)" not allowlisted/;
+const rejectionPrefix = 'Pod was rejected: ';
 
 /** The kubelet runs its own admission checks, and a rejected pod is not rescheduled. */
 function explainRejected({ metadata, spec, status }: Pod, message: string): Explanation {
-  const sysctl = /forbidden sysctl: "(.+)" not allowlisted/.exec(message)?.[1];
-  let why = sentence(message.slice(rejected.length));
+  const sysctl = forbiddenSysctl.exec(message)?.groups?.name;
+  let why = sentence(message.slice(rejectionPrefix.length));
   if (status?.reason === 'PodOSNotSupported') {
     why = `it is for ${spec.os?.name}, which is not the node's operating system.`;
   } else if (sysctl) {
@@ -226,7 +228,7 @@ async function explainFailed(reader: ClusterReader, pod: Pod): Promise<Explanati
   if (reason === 'DeadlineExceeded') {
     return { state: 'stuck', sentence: 'It exceeded its activeDeadlineSeconds and was terminated.' };
   }
-  if (message?.startsWith(rejected)) return explainRejected(pod, message);
+  if (message?.startsWith(rejectionPrefix)) return explainRejected(pod, message);
   for (const of of containersOf(pod)) {
     const found = await explainContainer(reader, of);
     if (found) return { ...found, state: 'stuck' };
@@ -237,8 +239,8 @@ async function explainFailed(reader: ClusterReader, pod: Pod): Promise<Explanati
 }
 
 async function explainLeaving(reader: ClusterReader, pod: Pod): Promise<Explanation> {
-  const held = explainDeletion(pod);
-  if (held) return held;
+  const deletion = explainDeletion(pod);
+  if (deletion) return deletion;
   const node = await find<Node>(reader, { kind: 'Node', name: pod.spec.nodeName ?? '' });
   const isNodeReady = node?.status?.conditions?.find(({ type }) => type === 'Ready')?.status === 'True';
   if (pod.spec.nodeName && !isNodeReady) {

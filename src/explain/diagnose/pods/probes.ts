@@ -12,7 +12,7 @@ export type ProbeKind = 'liveness' | 'readiness' | 'startup';
 
 /** `text` follows "its probe fails:". */
 interface ProbeFailure extends Finding {
-  /** A program that never stops computing looks the same. */
+  /** The failure may be due to a slow program. A program in an endless loop fails in the same way. */
   slow?: boolean | undefined;
   /** `text` without its likely cause, if it names one. */
   observed?: string | undefined;
@@ -21,6 +21,8 @@ interface ProbeFailure extends Finding {
 const eventPrefix = /^\w+ probe (?:failed|errored[\w ]*): ?/;
 const timeoutError = /^command timed out|Client\.Timeout|i\/o timeout|deadline exceeded/;
 const refusedDial = /dial tcp (?<address>\S+):(?<port>\d+): connect: connection refused/;
+const unknownPortName = /^strconv\.Atoi: parsing "(?<name>.*)"/;
+const failedStatus = /^HTTP probe failed with statuscode: (?<status>\d+)/;
 const failedRequest = /^Get "(?<url>.+?)": (?<error>.*)/s;
 const urlParts = /^(?<scheme>\w+):\/\/.*?:(?<port>\d+)(?<path>\/.*)/;
 
@@ -105,7 +107,7 @@ async function reportedFailure(
   }
 
   if (!output) return finding('the kubelet recorded no output.', `Check the ${kind}Probe.`);
-  const name = /^strconv\.Atoi: parsing "(.*)"/.exec(output)?.[1];
+  const name = unknownPortName.exec(output)?.groups?.name;
   if (name) {
     return finding(
       `it uses the port named ${code(name)}, and the container has none of that name.`,
@@ -118,7 +120,7 @@ async function reportedFailure(
   if (/HTTP response to HTTPS client/.test(output)) {
     return finding('it uses HTTPS, and the program responds with plain HTTP.', 'Set scheme: HTTP.');
   }
-  const status = /^HTTP probe failed with statuscode: (\d+)/.exec(output)?.[1];
+  const status = failedStatus.exec(output)?.groups?.status;
   const ofProxy = mesh?.proxyProbeFailure(spec.name, status, logs);
   if (ofProxy) return { ...ofProxy, transient: true };
   if (original && status === '500') return relayedFailure(reader, pod, original, kind);
@@ -154,7 +156,8 @@ async function relayedFailure(
   kind: ProbeKind,
 ): Promise<ProbeFailure> {
   const port = Number((original.httpGet ?? original.tcpSocket)?.port);
-  const isClosed = original.tcpSocket || (await checkPort(reader, pod, port, 'TCP', true)).state === 'closed';
+  const isClosed =
+    original.tcpSocket || (await checkPort(reader, pod, port, 'TCP', /* orAtStop */ true)).state === 'closed';
   if (isClosed) return refused(reader, pod, original, kind, pod.status?.podIP ?? '', port);
   return {
     ...finding(
@@ -201,7 +204,7 @@ async function refused(
   port: number,
 ): Promise<ProbeFailure> {
   const observed = `the connection to ${address}:${port} was refused.`;
-  const result = await checkPort(reader, pod, port, 'TCP', true);
+  const result = await checkPort(reader, pod, port, 'TCP', /* orAtStop */ true);
   const { initialDelaySeconds = 0, periodSeconds = 10, failureThreshold = 3 } = probe;
   const allowed =
     kind === 'readiness'

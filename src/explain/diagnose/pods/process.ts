@@ -6,9 +6,13 @@ import { code, type Finding, finding } from '../../explanation.ts';
 import { argvOf } from './command-line.ts';
 import { imageFiles, placeOf, sourceLines } from './program.ts';
 
+/** A shell or interpreter without arguments. */
 const interactive = /^(?:\S*entrypoint\.sh )?(?:\S*\/)?(?:(?:ba)?sh|python3?|node)$/;
+/** A trailing `&`, a daemon option, a service manager's `start`, or nginx without arguments. */
 const daemonizing =
   /(?<![&>])&(?=\s*$)|(?<=gunicorn\b.* )(?:-D|--daemon)\b|--daemonize yes|\b(?:pm2|forever|service \S+|apache2?ctl(?: -k)?) start\b(?!.*--no-daemon)|(?<=^|[ /])nginx$/;
+const pythonScriptCommand = /^python\S* (?:-u )?\S+\.py$/;
+const serverStart = /(?:\.run|serve)\(/;
 
 /** Explains a container that exits successfully and is restarted. */
 export async function completed(reader: ClusterReader, pod: Pod, spec: Container): Promise<Finding> {
@@ -38,8 +42,8 @@ export async function completed(reader: ClusterReader, pod: Pod, spec: Container
   }
 
   const application = source.find(({ text }) => /(?:Flask|FastAPI)\(/.test(text));
-  const isPythonScript = /^python\S* (?:-u )?\S+\.py$/.test(line);
-  const startsServer = source.some(({ text }) => /(?:\.run|serve)\(/.test(text));
+  const isPythonScript = pythonScriptCommand.test(line);
+  const startsServer = source.some(({ text }) => serverStart.test(text));
   if (application && isPythonScript && !startsServer) {
     return finding(
       `The program creates an application in ${placeOf(application)}, but never starts a server. ${restarted}`,
@@ -57,9 +61,11 @@ export async function completed(reader: ClusterReader, pod: Pod, spec: Container
   );
 }
 
+const nslookupAnswer = /^Name:\s+(?<name>\S+\.cluster\.local)/;
+
 /** The finding for a container that depends on the exit code of nslookup. */
 export function lookupSucceeds(spec: Container, lines: readonly string[]): Finding | undefined {
-  const name = lines.map((line) => /^Name:\s+(\S+\.cluster\.local)/.exec(line)?.[1]).findLast(Boolean);
+  const name = lines.map((line) => nslookupAnswer.exec(line)?.groups?.name).findLast(Boolean);
   const command = argvOf(spec).join(' ');
   if (!name || !command.includes('nslookup') || command.includes(name)) return undefined;
   if (!lines.some((line) => line.includes("server can't find")) || !command.includes(name.split('.')[0]!)) {

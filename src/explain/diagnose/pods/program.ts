@@ -23,7 +23,7 @@ async function mountedSource(reader: ClusterReader, pod: Pod, { name, mountPath,
     .flatMap(([file, text]) => notableLines(subPath ? mountPath : joinPath(mountPath, file), text));
 }
 
-/** From the image, mounted ConfigMaps and a script on the command line. */
+/** The program's notable source lines, from the image, mounted ConfigMaps and a script on the command line. */
 export async function sourceLines(reader: ClusterReader, pod: Pod, spec: Container): Promise<SourceLine[]> {
   const argv = [...(spec.command ?? []), ...(spec.args ?? [])];
   const mounted = await Promise.all((spec.volumeMounts ?? []).map((mount) => mountedSource(reader, pod, mount)));

@@ -36,6 +36,7 @@ export function periodBefore(to: number, line = ''): Period {
   return { from: to - (statedMs || assumedTimeoutMs), to };
 }
 
+/** Whether more than half of the period was part of the pod's slow start. */
 export const wasStartingSlowly = (pod: Pod, { from, to }: Period): boolean =>
   slowStartDelay([pod], from, { date: to }) > (to - from) / 2;
 
@@ -53,6 +54,7 @@ function cpuShare(cpuHistory: readonly CpuInterval[], { from, to }: Period) {
   if (duration <= 0 || sum(around) < duration / 2) return undefined;
 
   const within = around.filter((each) => each.from >= from && each.to <= to);
+  // Prefer the intervals that lie entirely within the period, if they cover at least a third of it.
   const used = sum(within) >= duration / 3 ? within : around;
   const busy = sum(used, (each) => each.busy);
   const throttled = sum(used, (each) => each.throttled);
@@ -75,6 +77,9 @@ async function cpuDuring(reader: ClusterReader, pod: Pod, period: Period) {
 export const wasIdle = async (reader: ClusterReader, pod: Pod, period: Period): Promise<boolean> =>
   ((await cpuDuring(reader, pod, period))?.most ?? 1) < maxIdleShare;
 
+const maxInspectedPods = 4;
+const slowdownToleranceMs = 1000;
+
 /** Why a timeout expired at the end of `period`, if one of `pods` or the computer was slow in that period. */
 export async function slownessDuring(
   reader: ClusterReader,
@@ -84,7 +89,7 @@ export async function slownessDuring(
   const cause = (text: string, advice: string) => ({ ...finding(`Likely cause: ${text}`, advice), transient: true });
   const raise = "Drydock does not extend a program's own timeouts. Try again, or raise that timeout for this cluster.";
   let isMeasured = false;
-  for (const pod of pods.slice(0, 4)) {
+  for (const pod of pods.slice(0, maxInspectedPods)) {
     const cpu = await cpuDuring(reader, pod, period);
     const name = `the pod ${pod.metadata.name}`;
     isMeasured ||= cpu !== undefined;
@@ -106,7 +111,7 @@ export async function slownessDuring(
 
   // A busy computer slows a Linux node's timers along with its programs.
   const { slowedAt = -Infinity } = reader;
-  if (!isMeasured && slowedAt >= period.from && slowedAt <= period.to + 1000) {
+  if (!isMeasured && slowedAt >= period.from && slowedAt <= period.to + slowdownToleranceMs) {
     return cause(
       'this computer was too busy to keep up with the cluster.',
       'Try again, and close other programs if it happens again.',

@@ -9,14 +9,12 @@ import { mountOver } from './file-errors.ts';
 const executableNotFound =
   /executable file `(?<crun>.*)` not found|exec: "(?<runc>.*)": (?:executable file not found|stat .*no such file)/s;
 const shellSyntax = /^(?:cd|source|export|while|for|if|\w+=.*)$/;
+const runtimeErrorPrefix = /^.*(?:crun \w+ failed|unable to start container process|OCI runtime \w+ failed): /s;
 const seccompError = /cannot load seccomp profile "(?<path>.+?)": (?<openFailed>open )?/;
-const mountOverFile = /mount.* to (?:rootfs at )?[`"]\/?([^`"]+)[`"].*not a directory/is;
+const mountOverFile = /mount.* to (?:rootfs at )?[`"]\/?(?<file>[^`"]+)[`"].*not a directory/is;
 
 /** The runtime's innermost error, without the wrapping. */
-export const innermost = (message: string): string =>
-  message
-    .replace(/^.*(?:crun \w+ failed|unable to start container process|OCI runtime \w+ failed): /s, '')
-    .replace(/: unknown$/, '');
+export const innermost = (message: string): string => message.replace(runtimeErrorPrefix, '').replace(/: unknown$/, '');
 
 /** The program that a runtime did not find, from crun's or runc's error. */
 export function missingExecutable(message: string): string | undefined {
@@ -60,10 +58,11 @@ function notFound(spec: Container, executableName: string, entrypoint: readonly 
     );
   }
 
-  // An official image's script would only look for the same program, unless it is a file for node.
+  // The entrypoint script of an official image would fail to find the same program, unless that is a script for node.
   const takesArguments =
     entrypoint.join() === 'docker-entrypoint.sh' ? executableName.includes('.') : entrypoint.length > 0;
-  if (spec.command && takesArguments && !/\/|sh$/.test(executableName)) {
+  const isPathOrShell = executableName.includes('/') || executableName.endsWith('sh');
+  if (spec.command && takesArguments && !isPathOrShell) {
     return finding(
       `\`${executableName}\` is not on the container's PATH. It is run as a program because \`command\` replaces the image's entrypoint, \`${entrypoint.join(' ')}\`.`,
       'If it is an argument for that entrypoint, move it to `args`.',
@@ -99,11 +98,11 @@ export function startFailure(spec: Container, message: string, entrypoint: reado
 
   const executableName = missingExecutable(message);
   if (executableName) return notFound(spec, executableName, entrypoint);
-  const file = mountOverFile.exec(message)?.[1];
-  const part = spec.volumeMounts?.find(({ mountPath }) => mountPath === `/${file}`)?.subPath;
-  if (part) {
+  const file = mountOverFile.exec(message)?.groups?.file;
+  const subPath = spec.volumeMounts?.find(({ mountPath }) => mountPath === `/${file}`)?.subPath;
+  if (subPath) {
     return finding(
-      `/${file} is a file of the image, and \`${part}\` is not a file in its volume: a subPath that does not exist becomes a directory.`,
+      `/${file} is a file of the image, and \`${subPath}\` is not a file in its volume: a subPath that does not exist becomes a directory.`,
       'Make the subPath the name of a key, or of a file in the volume.',
     );
   }

@@ -7,11 +7,13 @@ import { peersOf, recentDialFault } from '../network/dial.ts';
 import { type Line, readLog } from './log-lines.ts';
 import { type Period, slownessDuring, wasIdle } from './slowness.ts';
 
+const dialToleranceMs = 2000;
+
 /** Why `server` did not respond in `period`. Undefined if nothing is known about that period. */
 export async function delayDuring(reader: ClusterReader, server: Pod, period: Period): Promise<Finding | undefined> {
   if (!(await wasIdle(reader, server, period))) return slownessDuring(reader, [server], period);
   const waited = `The pod ${server.metadata.name} hardly used the CPU in those ${formatDuration(period.to - period.from)}, so it was waiting`;
-  const blocked = await recentDialFault(reader, server, reader.now - period.from + 2000);
+  const blocked = await recentDialFault(reader, server, reader.now - period.from + dialToleranceMs);
   if (blocked) return { ...blocked, text: `${waited}. ${blocked.text}` };
   const slowPeer = await slownessDuring(reader, [...(await peersOf(reader, server)), server], period);
   if (slowPeer) return { ...slowPeer, text: `${waited}. ${slowPeer.text}` };
@@ -39,7 +41,9 @@ export async function clientDelay(
 }
 
 export const workerTimeoutLine = /\bWORKER TIMEOUT\b/;
-const timeoutOption = /(?:^| )(?:-t ?|--timeout[ =])(\d+)/;
+const timeoutOption = /(?:^| )(?:-t ?|--timeout[ =])(?<seconds>\d+)/;
+const defaultWorkerTimeoutSeconds = 30;
+const failedRequest = /Error handling request (?:[A-Z]+ )?(?<path>\/\S*)/;
 const applicationFrame = /^File "(?!<|[^"]*\/lib\/python)[^"]*", line/;
 const framePosition = /"(?<file>.*)", line (?<line>\d+)/;
 
@@ -47,7 +51,7 @@ const framePosition = /"(?<file>.*)", line (?<line>\d+)/;
 function abortedAt(lines: readonly Line[]): string {
   const end = lines.findIndex(({ text }) => /Worker exiting|Booting worker/.test(text));
   const texts = lines.slice(0, end < 0 ? undefined : end).map(({ text }) => text);
-  const path = /Error handling request (?:[A-Z]+ )?(\/\S*)/.exec(texts.join('\n'))?.[1];
+  const path = failedRequest.exec(texts.join('\n'))?.groups?.path;
   const at = texts.findLastIndex((text) => applicationFrame.test(text));
   const { file, line } = framePosition.exec(texts[at] ?? '')?.groups ?? {};
   const request = path ? ` while it handled ${code(path)}` : '';
@@ -65,10 +69,13 @@ export async function explainWorkerTimeout(
 ): Promise<Finding> {
   const argv = (await inspectContainer(reader, pod, spec.name))?.argv ?? [];
   const settings = [...argv, spec.env?.find(({ name }) => name === 'GUNICORN_CMD_ARGS')?.value].join(' ');
-  const seconds = Number(timeoutOption.exec(settings)?.[1]);
+  const seconds = Number(timeoutOption.exec(settings)?.groups?.seconds);
   const limit = seconds ? `${seconds} s` : '30 s by default';
   const killed = `gunicorn killed a worker that exceeded its --timeout (${limit})${abortedAt(after)}.`;
-  const delay = await delayDuring(reader, pod, { from: time - (seconds || 30) * 1000, to: time });
+  const delay = await delayDuring(reader, pod, {
+    from: time - (seconds || defaultWorkerTimeoutSeconds) * 1000,
+    to: time,
+  });
   const fix = { text: "Make the request faster or move its work to a background job, or raise gunicorn's --timeout." };
   return {
     ...delay,

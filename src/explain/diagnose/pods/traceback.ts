@@ -2,13 +2,17 @@
 
 import type { SourceLine } from '../../../cri/inspection.ts';
 
-export const isException = (line: string): boolean =>
-  /^(?:[\w.]*(?:Error|Exception)(?: \[\w+\])?|(?:\w+\.)+[A-Z]\w+): /.test(line);
+/** Such as "KeyError: ", "Error [ERR_CODE]: " or "jinja2.exceptions.TemplateNotFound: ". */
+const exceptionLine = /^(?:[\w.]*(?:Error|Exception)(?: \[\w+\])?|(?:\w+\.)+[A-Z]\w+): /;
+
+export const isException = (line: string): boolean => exceptionLine.test(line);
 
 const library = /\/(?:site-packages|dist-packages|node_modules)\/|^\/usr\/(?:local\/)?(?:lib|bin)\/|^<frozen|^node:/;
 
 const nodeFrame = /^at (?:.*\()?(?:file:\/\/)?(?<path>\/[^:]+):(?<number>\d+):\d+/;
 const pythonFrame = /^File "(?<path>.+)", line (?<number>\d+)/;
+/** The timestamped directory that the symbolic links of a ConfigMap volume point to. */
+const volumeDataDirectory = /\/\.\.\d[^/]*/;
 const maxNodeFrames = 11;
 
 /** The innermost frame of the application's own code in the trace of an exception. Only Python prints its `text`. */
@@ -28,5 +32,5 @@ export function ownFrame(lines: readonly string[], exception: string): SourceLin
   }
   const frame = frames.find(({ path }) => !library.test(path));
   // Node.js resolves the symbolic links of a ConfigMap volume.
-  return frame && { ...frame, path: frame.path.replace(/\/\.\.\d[^/]*/, '').replace('<string>', 'its command') };
+  return frame && { ...frame, path: frame.path.replace(volumeDataDirectory, '').replace('<string>', 'its command') };
 }

@@ -47,6 +47,8 @@ async function keysOf(reader: ClusterReader, pod: Pod, kind: 'ConfigMap' | 'Secr
   }));
 }
 
+const kubernetesReference = /\$\((\w+)\)/g;
+
 export async function variablesOf(reader: ClusterReader, pod: Pod, spec: Container): Promise<Variable[]> {
   // A later definition overrides an earlier one.
   const all = new Map<string, Variable>();
@@ -73,7 +75,7 @@ export async function variablesOf(reader: ClusterReader, pod: Pod, spec: Contain
       const key = keys.find((each) => each.name === reference.key);
       if (key) put({ ...key, name });
     } else {
-      const expanded = value.replace(/\$\((\w+)\)/g, (written, each) => all.get(each)?.value ?? written);
+      const expanded = value.replace(kubernetesReference, (written, each) => all.get(each)?.value ?? written);
       put({ name, value: valueFrom ? undefined : expanded, from: 'env', origin: "the container's env" });
     }
   }
@@ -108,6 +110,7 @@ export async function withoutSecrets(reader: ClusterReader, pod: Pod, spec: Cont
   return secrets.sort((a, b) => b.length - a.length).reduce(masked, line);
 }
 
+/** Whether the container's own env or envFrom defines the variable. */
 export const isOwn = ({ from }: Variable): boolean => from !== 'image' && from !== 'Service';
 
 export function changeIn({ from, origin }: Variable, advice = ''): Fix {

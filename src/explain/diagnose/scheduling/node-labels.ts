@@ -7,6 +7,9 @@ import type { ClusterReader } from '../../cluster-reader.ts';
 import { code, formatList } from '../../explanation.ts';
 import type { Refusal } from './refusals.ts';
 
+/** The kubelet sets these labels to describe its machine. */
+const machineLabel = /^kubernetes\.io\/(?:hostname|os|arch)$/;
+
 /** "disk In ssd and zone In a, or gpu Exists" */
 export function describeSelectorTerms(terms: readonly NodeSelectorTerm[]): string {
   return terms.map(describeTerm).join(', or ');
@@ -67,8 +70,7 @@ export function unmatchedAffinity(pod: Pod, nodes: readonly Node[]): Refusal[] {
     const others = [...new Set(nodes.flatMap(({ metadata }) => metadata.labels?.[key] ?? []))];
     const existing = others.length > 0 ? ` (${code(key)} is ${formatList(others.map(code))} here)` : '';
     const sentence = `Its nodeSelector requires a node with the label ${formatList(wanted.map(code))}, and no node has it${existing}.`;
-    // The kubelet sets these to describe its machine.
-    const isFixed = missing.some(([each]) => /^kubernetes\.io\/(?:hostname|os|arch)$/.test(each));
+    const isFixed = missing.some(([each]) => machineLabel.test(each));
     if (isFixed) return [{ nodes: names, text, whole: { sentence, fix: { text: 'Correct the nodeSelector.' } } }];
 
     const labels = wanted.map((label) => shellQuote(label)).join(' ');

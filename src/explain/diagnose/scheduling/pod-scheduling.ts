@@ -15,6 +15,8 @@ import { pinnedByVolumes } from './node-labels.ts';
 import { betweenPods, nodeRefusals, type Refusal } from './refusals.ts';
 import { whyNotScheduled } from './scheduler-configuration.ts';
 
+const volumeRefusal = /persistentvolume|volume node affinity|persistent volumes/i;
+const refusalDueToOtherPods = /Insufficient|Too many pods|free ports|anti-affinity|ReadWriteOncePod/;
 /** How long a pod may wait for the scheduler before its configuration is suspected. */
 const schedulingDelayMs = 3000;
 
@@ -41,11 +43,11 @@ export async function explainUnscheduled(reader: ClusterReader, pod: Pod): Promi
   const devices = await explainDevices(reader, pod, condition?.message ?? '');
   if (devices) return devices;
   if (condition?.status !== 'False') {
-    const running = reader.processes.filter(({ role }) => role === 'kube-scheduler');
-    if (running.length > 0 && running.every(({ state }) => state !== 'running')) {
+    const schedulers = reader.processes.filter(({ role }) => role === 'kube-scheduler');
+    if (schedulers.length > 0 && schedulers.every(({ state }) => state !== 'running')) {
       return explainStopped(
         reader,
-        running[0]!,
+        schedulers[0]!,
         'No scheduler is running, so it cannot be assigned to a node.',
         'Start a scheduler.',
       );
@@ -71,10 +73,10 @@ export async function explainUnscheduled(reader: ClusterReader, pod: Pod): Promi
 
 /** Claims that keep a pod from being scheduled. */
 async function waitingClaims(reader: ClusterReader, pod: Pod, message: string): Promise<Explanation | undefined> {
-  if (!/persistentvolume|volume node affinity|persistent volumes/i.test(message)) return undefined;
+  if (!volumeRefusal.test(message)) return undefined;
   for (const volume of pod.spec.volumes ?? []) {
-    const name =
-      volume.persistentVolumeClaim?.claimName ?? (volume.ephemeral ? `${pod.metadata.name}-${volume.name}` : '');
+    const ephemeralClaim = volume.ephemeral ? `${pod.metadata.name}-${volume.name}` : undefined;
+    const name = volume.persistentVolumeClaim?.claimName ?? ephemeralClaim;
     if (!name) continue;
     const key = { kind: 'PersistentVolumeClaim', namespace: pod.metadata.namespace, name };
     const claim = await find<PersistentVolumeClaim>(reader, key);
@@ -95,7 +97,7 @@ async function waitingClaims(reader: ClusterReader, pod: Pod, message: string): 
  */
 export async function fitsInPlaceOf(reader: ClusterReader, pod: Pod, old: Pod): Promise<boolean> {
   const { message = '' } = pod.status?.conditions?.find(({ type }) => type === 'PodScheduled') ?? {};
-  if (!/Insufficient|Too many pods|free ports|anti-affinity|ReadWriteOncePod/.test(message)) return false;
+  if (!refusalDueToOtherPods.test(message)) return false;
   const rules = ({ spec }: Pod) => [spec.affinity, spec.topologySpreadConstraints];
   const node = await find<Node>(reader, { kind: 'Node', name: old.spec.nodeName ?? '' });
   if (!node || !semanticEqual(rules(pod), rules(old))) return false;
@@ -115,29 +117,41 @@ function explainNodes(
   const refusals = [...pinned, ...nodeRefusals(pod, nodes, pods), ...betweenPods(pod, nodes, message)];
   const facts = [`The scheduler reports: ${message}`];
   if (refusals.length === 0) return { state: 'stuck', sentence: sentence(`It is unschedulable: ${message}`) };
-  const whole = refusals.find((refusal) => refusal.nodes.length === nodes.length);
-  const fix = closestFix(nodes, refusals, whole);
-  if (whole) {
-    return { state: 'stuck', ...whole.whole, facts: [...(whole.whole.facts ?? []), ...facts], ...(fix && { fix }) };
+  const unanimous = refusals.find((refusal) => refusal.nodes.length === nodes.length);
+  const fix = closestFix(nodes, refusals, unanimous);
+  if (unanimous) {
+    return {
+      state: 'stuck',
+      ...unanimous.whole,
+      facts: [...(unanimous.whole.facts ?? []), ...facts],
+      ...(fix && { fix }),
+    };
   }
   const reasons = refusals.map((refusal) => `${formatList(refusal.nodes)} ${refusal.text}`);
   return { state: 'stuck', sentence: `It is unschedulable: ${reasons.join('; ')}.`, facts, ...(fix && { fix }) };
 }
 
+const removalCosts = { command: 1, manual: 2, intendedPenalty: 10 };
+
 /** How undesirable it is to remove a refusal. One that a single command removes costs least. */
 function costOfRemoving({ intended, remedy }: Refusal): number {
-  const effort = remedy ? 1 : 2;
-  return intended ? effort + 10 : effort;
+  const effort = remedy ? removalCosts.command : removalCosts.manual;
+  return intended ? effort + removalCosts.intendedPenalty : effort;
 }
 
 /** Advice for the node that is closest to accepting the pod. A change to another node would leave the pod Pending. */
-function closestFix(nodes: readonly Node[], refusals: readonly Refusal[], whole: Refusal | undefined): Fix | undefined {
+function closestFix(
+  nodes: readonly Node[],
+  refusals: readonly Refusal[],
+  unanimous: Refusal | undefined,
+): Fix | undefined {
   const against = (node: string) => refusals.filter((refusal) => refusal.nodes.includes(node));
   const cost = (node: string) => against(node).reduce((sum, refusal) => sum + costOfRemoving(refusal), 0);
   const [node = ''] = nodes.map(({ metadata }) => metadata.name).sort((a, b) => cost(a) - cost(b));
   // Rules between pods count nodes without naming them.
   const reasons = against(node).length > 0 ? against(node) : refusals;
-  const refusal = whole ?? reasons.find((each) => each.whole.fix);
+  const refusal = unanimous ?? reasons.find((each) => each.whole.fix);
   const fix = refusal?.whole.fix;
-  return fix && refusal.remedy && refusal.nodes.includes(node) ? { ...fix, command: refusal.remedy(node) } : fix;
+  if (!fix || !refusal.remedy || !refusal.nodes.includes(node)) return fix;
+  return { ...fix, command: refusal.remedy(node) };
 }

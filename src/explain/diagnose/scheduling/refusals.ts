@@ -60,14 +60,15 @@ function tainted(pod: Pod, nodes: readonly Node[]): Refusal[] {
     byTaint.set(text, [...(byTaint.get(text) ?? []), nameOf(node)]);
   }
 
-  const own: Record<string, string> = {
+  const stateByTaintKey: Record<string, string> = {
     'node.kubernetes.io/not-ready': 'not ready',
     'node.kubernetes.io/unreachable': 'unreachable',
     'node.kubernetes.io/memory-pressure': 'under memory pressure',
     'node.kubernetes.io/disk-pressure': 'under disk pressure',
   };
   return [...byTaint].map(([text, names]) => {
-    const state = own[text.split(/[=:]/)[0] ?? ''];
+    const [key = ''] = text.split(/[=:]/);
+    const state = stateByTaintKey[key];
     const be = names.length === 1 ? 'is' : 'are';
     if (state) {
       return {
@@ -90,7 +91,7 @@ function tainted(pod: Pod, nodes: readonly Node[]): Refusal[] {
   });
 }
 
-/** 1500 -> "1.5", bytes -> "256 MiB". */
+/** Formats millicores as CPUs (1500 is "1.5"), and bytes as "256 MiB" or "1.5 GiB". */
 function amount(resource: string, value: number): string {
   if (resource === 'cpu') return String(Math.round(value / 10) / 100);
   if (resource !== 'memory' && resource !== 'ephemeral-storage') return String(value);
@@ -105,13 +106,14 @@ const units: Record<string, (text: string) => string> = {
 };
 
 const defaultMaxPods = 110;
+const maxListedNodes = 5;
 
 function tooSmall(pod: Pod, nodes: readonly Node[], pods: readonly Pod[]): Refusal[] {
   const free = nodes.map((node) => {
     const all = parseResources(node.status?.allocatable as Record<string, string> | undefined);
     const left: Resources = new Map(all);
     const here = pods.filter((each) => each.spec.nodeName === nameOf(node));
-    for (const each of here) addResources(left, podRequests(each), -1);
+    for (const each of here) addResources(left, podRequests(each), /* sign */ -1);
     return { name: nameOf(node), all, left, full: here.length >= (all.get('pods') ?? defaultMaxPods) };
   });
   const refusals: Refusal[] = [];
@@ -122,7 +124,7 @@ function tooSmall(pod: Pod, nodes: readonly Node[], pods: readonly Pod[]): Refus
     const unit = units[resource] ?? ((text: string) => `${text} ${resource}`);
     const wants = unit(amount(resource, requested));
     const have = short
-      .slice(0, 5)
+      .slice(0, maxListedNodes)
       .map(({ name, left }) => `${name}: ${amount(resource, Math.max(0, left.get(resource) ?? 0))} free`)
       .join(', ');
 
@@ -188,22 +190,22 @@ function takenPorts(pod: Pod, nodes: readonly Node[], pods: readonly Pod[]): Ref
 export function betweenPods(pod: Pod, nodes: readonly Node[], message: string): Refusal[] {
   const rules = [
     {
-      pattern: /(\d+) node\(s\) didn't match pod affinity rules/,
+      pattern: /(?<count>\d+) node\(s\) didn't match pod affinity rules/,
       text: 'did not match its pod affinity',
       sentence: 'Its podAffinity requires a matching pod in the same topology domain, and no node has one.',
     },
     {
-      pattern: /(\d+) node\(s\) didn't match pod anti-affinity rules/,
+      pattern: /(?<count>\d+) node\(s\) didn't match pod anti-affinity rules/,
       text: 'did not match its pod anti-affinity',
       sentence: `It cannot be co-located with pods that match its podAntiAffinity, and each of the ${pluralize(nodes.length, 'node')} has one in its topology domain.`,
     },
     {
-      pattern: /(\d+) node\(s\) didn't satisfy existing pods anti-affinity rules/,
+      pattern: /(?<count>\d+) node\(s\) didn't satisfy existing pods anti-affinity rules/,
       text: "did not satisfy another pod's anti-affinity",
       sentence: "On every node, another pod's podAntiAffinity excludes this one.",
     },
     {
-      pattern: /(\d+) node\(s\) didn't match pod topology spread constraints/,
+      pattern: /(?<count>\d+) node\(s\) didn't match pod topology spread constraints/,
       text: 'did not match its topology spread constraints',
       sentence: 'No node satisfies its topologySpreadConstraints.',
     },
@@ -231,8 +233,9 @@ export function betweenPods(pod: Pod, nodes: readonly Node[], message: string): 
 
   const refusals: Refusal[] = [];
   for (const { pattern, text, sentence } of rules) {
-    const count = Number(pattern.exec(message)?.[1] ?? 0);
+    const count = Number(pattern.exec(message)?.groups?.count ?? 0);
     if (count === 0) continue;
+    // The message does not name the nodes, so unless it counts all of them, "2 nodes" stands in for their names.
     const names = count === nodes.length ? nodes.map(nameOf) : [pluralize(count, 'node')];
     const where = pod.metadata.ownerReferences?.length ? ' in the pod template' : '';
     const fix = { text: `Relax the rule${where}, or add a node.` };

@@ -11,14 +11,14 @@ export async function whyNotScheduled(reader: ClusterReader, schedulerName: stri
   const map = await find<ConfigMap>(reader, { kind: 'ConfigMap', namespace: 'kube-system', name: 'kube-scheduler' });
   const text = map?.data?.['config.yaml'];
   if (map && text !== undefined) {
-    const wrong = (await eventsAbout(reader, map)).find(
+    const invalidEvent = (await eventsAbout(reader, map)).find(
       ({ reason, involvedObject }) =>
         reason === 'InvalidConfiguration' && involvedObject.resourceVersion === map.metadata.resourceVersion,
     );
-    if (wrong) {
+    if (invalidEvent) {
       return {
         state: 'stuck',
-        sentence: `The scheduler cannot start, because its configuration is invalid: ${wrong.message}`,
+        sentence: `The scheduler cannot start, because its configuration is invalid: ${invalidEvent.message}`,
         fix: { text: 'Correct the ConfigMap kube-scheduler in kube-system, or delete it.' },
         about: keyOf(map),
       };

@@ -7,6 +7,7 @@ import { code, type Explanation, type Finding, finding } from '../../explanation
 import { titleOf, workloadsOf } from '../workloads/pod-template.ts';
 import { claimMounts, claimOf, type DataMount, dataMounts, describeVolume, otherWriters } from './mounts.ts';
 
+const absolutePathStart = /(?<![\w/.:])\/\w/;
 const lockErrors = [
   /(?:unable to|cannot|can't|could not|couldn't|failed to) (?:(?:acquire|obtain|get|take) (?:\S+ ){0,2})?f?lock/i,
   /(?:\b|_)f?lock(?:file)?\b.*(?:temporarily unavailable|already (?:exists|held)|held by|in use)/i,
@@ -23,6 +24,7 @@ export function describeUser(own: DataMount, other: DataMount): string {
   return namespace === own.pod.metadata.namespace ? `pod ${name}` : `pod ${namespace}/${name}`;
 }
 
+/** How the two users of the storage are related. The text is empty if there is nothing to add. */
 async function relation(reader: ClusterReader, own: DataMount, other: DataMount, separate: string): Promise<Finding> {
   if (isSamePod(own, other)) return finding('', 'Give each container its own volume or subPath.');
   if (other.pod.metadata.deletionTimestamp) {
@@ -82,7 +84,7 @@ export async function lockHolder(
   if (isReady(pod) && !/\b(?:error|fatal)\b/i.test(line)) return undefined;
 
   const mounts = (await dataMounts(reader, [pod])).filter((each) => each.container === spec.name && each.writable);
-  const namesPath = /(?<![\w/.:])\/\w/.test(line);
+  const namesPath = absolutePathStart.test(line);
   const pairs: { own: DataMount; other: DataMount }[] = [];
   for (const own of mounts.filter(({ path }) => !namesPath || line.includes(path))) {
     for (const other of await otherWriters(reader, own)) pairs.push({ own, other });

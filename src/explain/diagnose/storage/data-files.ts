@@ -13,6 +13,9 @@ const nonDataExtension = /\.(?:pid|lock|log(?:\.\w+)*|out|te?mp|cache|pyc|conf|c
 const hiddenOrHealthFile = /\/(?:\.|(?:health[yz]?|ready|a?live|heartbeat)$)/;
 const disposable = [systemDirectory, nonDataDirectory, nonDataExtension, hiddenOrHealthFile];
 
+const serverFile = /\.(?:rdb|aof|ibd|wt)$|\/(?:pg_)?wal\/|\/PG_VERSION$/;
+const dataDirectory = /\/(?:data|db|uploads)(?:\/|$)/;
+const redisSubdirectory = /(?<=.)\/appendonlydir$/;
 const sqliteFile = /\.(?:db|sqlite3?)$/;
 const programDirectory = /^(?:\/(?:var\/\w+|usr\/\w+|home|opt|srv|mnt))?\/[^/]+/;
 
@@ -20,9 +23,9 @@ const programDirectory = /^(?:\/(?:var\/\w+|usr\/\w+|home|opt|srv|mnt))?\/[^/]+/
 export const isDisposable = (path: string): boolean => disposable.some((pattern) => pattern.test(path));
 
 /** Files of databases that allow only one server per data directory. */
-export const isServerFile = (path: string): boolean => /\.(?:rdb|aof|ibd|wt)$|\/(?:pg_)?wal\/|\/PG_VERSION$/.test(path);
+export const isServerFile = (path: string): boolean => serverFile.test(path);
 
-const inDataDirectory = (path: string) => /\/(?:data|db|uploads)(?:\/|$)/.test(path);
+const inDataDirectory = (path: string) => dataDirectory.test(path);
 
 /** Other files from a container's first minute are usually generated again at each start. */
 const startupMs = 60_000;
@@ -61,7 +64,7 @@ export function unsavedData(
     top ? isWithin(path, top) : dirname(path) === '/',
   );
   // Redis keeps its append-only files in a subdirectory of its data directory.
-  let directory = dirname(first).replace(/(?<=.)\/appendonlydir$/, '');
+  let directory = dirname(first).replace(redisSubdirectory, '');
   while (!files.every((path) => isWithin(path, directory))) directory = dirname(directory);
   return {
     directory,

@@ -22,10 +22,13 @@ export async function hasAllItems(reader: ClusterReader, { metadata: { namespace
 }
 
 const wrongHostPathType = /hostPath type check failed: (?<path>.+) is not a (?<kind>.+)$/;
+const runtimeSocket = /\/(docker|containerd|crio)\.sock$/;
+const missingDriver = /driver name (?<driver>\S+) not found in the list of registered CSI drivers/;
+const missingKey = /references non-existent (?:config|secret) key: (?<key>\S+)/i;
 const missingLocalPath =
   /NewMounter initialization failed for volume "(?<volume>.+)" : path "(?<path>.+)" does not exist/;
 
-/** Undefined if the message is of something else. */
+/** Undefined if the message is not about a known mount failure. */
 export function mountFailure({ spec }: Pod, message: string): Explanation | undefined {
   const stuck = (text: string, fix: string): Explanation => ({
     state: 'stuck',
@@ -35,7 +38,7 @@ export function mountFailure({ spec }: Pod, message: string): Explanation | unde
   });
   const node = spec.nodeName;
   const { path = '', kind } = wrongHostPathType.exec(message)?.groups ?? {};
-  if (/\/(docker|containerd|crio)\.sock$/.test(path)) {
+  if (runtimeSocket.test(path)) {
     return stuck(
       `it mounts ${path} from its node, and ${node} has no such socket: its container runtime does not expose one.`,
       "Workloads that need the container runtime's socket cannot run here.",
@@ -57,7 +60,7 @@ export function mountFailure({ spec }: Pod, message: string): Explanation | unde
     );
   }
 
-  const driver = /driver name (\S+) not found in the list of registered CSI drivers/.exec(message)?.[1];
+  const driver = missingDriver.exec(message)?.groups?.driver;
   if (driver || message.includes('no volume plugin matched')) {
     return stuck(
       driver
@@ -73,7 +76,7 @@ export function mountFailure({ spec }: Pod, message: string): Explanation | unde
     );
   }
 
-  const key = /references non-existent (?:config|secret) key: (\S+)/i.exec(message)?.[1];
+  const key = missingKey.exec(message)?.groups?.key;
   if (key) {
     return stuck(
       `a volume refers to the key \`${key}\`, which its ConfigMap or Secret does not have.`,

@@ -76,8 +76,8 @@ async function explainMissingConsumer(
 
 export async function explainClaim(reader: ClusterReader, object: KubeObject): Promise<Explanation> {
   const claim = object as PersistentVolumeClaim;
-  const held = explainDeletion(claim);
-  if (held) return held;
+  const deletion = explainDeletion(claim);
+  if (deletion) return deletion;
   const { spec, status } = claim;
   const volumes = await reader.list<PersistentVolume>('PersistentVolume');
   if (status?.phase === 'Bound') return explainBound(claim, volumes);
@@ -161,7 +161,7 @@ function explainNotShareable(
   };
 }
 
-/** A claim has its volume, but no node can use that. */
+/** Undefined unless the claim is bound to a volume that no node can use. */
 export async function explainUnreachable(
   reader: ClusterReader,
   { spec }: PersistentVolumeClaim,

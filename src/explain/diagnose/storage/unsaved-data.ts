@@ -16,7 +16,7 @@ export type Note = string | Finding;
 export const storageOf = async (reader: ClusterReader, pod: Pod, container: string) =>
   (await reader.storage(pod))?.find(({ name }) => name === container);
 
-/** Data outside volumes may be meant to be temporary, so it is a warning only beside an empty persistent volume. */
+/** Data outside volumes may be meant to be temporary, so it is a warning only if a persistent volume is empty. */
 export async function outsideVolumes(reader: ClusterReader, pod: Pod, mounts: readonly DataMount[]): Promise<Note[]> {
   const notes: Note[] = [];
   for (const spec of pod.spec.containers) {
@@ -34,7 +34,7 @@ export async function outsideVolumes(reader: ClusterReader, pod: Pod, mounts: re
         container === spec.name &&
         storage.emptyMounts.some((each) => cleanPath(`/${each}`) === path) &&
         !isDisposable(path) &&
-        // An application may unpack itself around its volume for uploads.
+        // An application may unpack its own files into the parent directory of a volume that is meant for uploads.
         (isDatastore || !isWithin(path, directory)),
     );
     if (!unused || (await outdatedPod(reader, pod))) {

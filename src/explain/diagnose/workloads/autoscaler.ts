@@ -10,6 +10,9 @@ import { titleOf } from './pod-template.ts';
 
 const nextSync = 'The autoscaler checks it every 15 s.';
 const scalableKinds = ['Deployment', 'StatefulSet', 'ReplicaSet'];
+const missingRequestError = /missing request for (?<resource>\S+)/;
+const podInError = /of Pod (?<name>\S+)/;
+const containerInError = /in container (?<name>\S+)/;
 
 export async function explainAutoscaler(reader: ClusterReader, hpa: V2HorizontalPodAutoscaler): Promise<Explanation> {
   const { apiVersion, kind, name } = hpa.spec.scaleTargetRef;
@@ -43,9 +46,9 @@ export async function explainAutoscaler(reader: ClusterReader, hpa: V2Horizontal
     return { ...why, fix: { text: 'Scale it up to enable autoscaling again.', command } };
   }
 
-  const resource = /missing request for (\S+)/.exec(inactive?.message ?? '')?.[1];
+  const resource = missingRequestError.exec(inactive?.message ?? '')?.groups?.resource;
   if (resource) {
-    const named = /of Pod (\S+)/.exec(inactive?.message ?? '')?.[1] ?? '';
+    const named = podInError.exec(inactive?.message ?? '')?.groups?.name ?? '';
     const missing = await missingRequest(reader, { ...target, kind }, own, { resource, named }, why);
     if (missing) return missing;
   }
@@ -129,9 +132,9 @@ function explainConditions(hpa: V2HorizontalPodAutoscaler): Explanation {
   const active = condition('ScalingActive');
   if (active?.status === 'False') {
     const message = active.message ?? '';
-    const resource = /missing request for (\S+)/.exec(message)?.[1];
+    const resource = missingRequestError.exec(message)?.groups?.resource;
     if (resource) {
-      const name = /in container (\S+)/.exec(message)?.[1];
+      const name = containerInError.exec(message)?.groups?.name;
       const container = name ? `the container ${name}` : 'a container';
       return {
         state: 'stuck',

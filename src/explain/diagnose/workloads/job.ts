@@ -12,6 +12,8 @@ import { explainRefusal } from './pod-refusal.ts';
 import { jobTemplateChanges, titleOf, workloadsOf } from './pod-template.ts';
 
 const defaultBackoffLimit = 6;
+/** Leaves room for a suffix within the 63 characters of a Job's name. */
+const maxNamePrefixLength = 45;
 const everyMinuteOfSomeHours = /^\* (?!\* )/;
 
 async function rerun(reader: ClusterReader, job: Job): Promise<Fix> {
@@ -25,7 +27,7 @@ async function rerun(reader: ClusterReader, job: Job): Promise<Fix> {
   const changes = jobTemplateChanges(job, cron);
   if (!changes) return { text: `Fix what failed. The next Job comes from the jobTemplate of the ${titleOf(cron)}.` };
   const suffix = Math.floor(reader.now / 1000).toString(36);
-  const name = `${cron.metadata.name.slice(0, 45)}-manual-${suffix}`;
+  const name = `${cron.metadata.name.slice(0, maxNamePrefixLength)}-manual-${suffix}`;
   return {
     text: `The ${titleOf(cron)} has since changed in ${changes}. Wait for its next Job, or start one now.`,
     command: `kubectl create job ${name} --from=cronjob/${argsOf(cron)}`,
@@ -51,8 +53,8 @@ async function describePod(reader: ClusterReader, pod: Pod): Promise<string> {
 }
 
 export async function explainJob(reader: ClusterReader, job: Job): Promise<Explanation> {
-  const held = explainDeletion(job);
-  if (held) return held;
+  const deletion = explainDeletion(job);
+  if (deletion) return deletion;
   const { metadata, spec, status = {} } = job;
   const condition = (type: string) => status.conditions?.find((each) => each.type === type && each.status === 'True');
   const pods = ownedBy(await reader.list<Pod>('Pod', metadata.namespace), job);
@@ -116,8 +118,8 @@ export async function explainJob(reader: ClusterReader, job: Job): Promise<Expla
 }
 
 export async function explainCronJob(reader: ClusterReader, cron: CronJob): Promise<Explanation> {
-  const held = explainDeletion(cron);
-  if (held) return held;
+  const deletion = explainDeletion(cron);
+  if (deletion) return deletion;
   const { metadata, spec, status = {} } = cron;
   if (spec?.suspend) {
     return {
@@ -133,16 +135,17 @@ export async function explainCronJob(reader: ClusterReader, cron: CronJob): Prom
   // `kubectl create job --from` causes UnexpectedJob.
   const latest = (await eventsAbout(reader, cron)).find(({ reason }) => reason !== 'UnexpectedJob');
   const zone = spec?.timeZone ? `in ${spec.timeZone}` : '(UTC)';
-  const every = `Its schedule is \`${spec?.schedule}\` ${zone}`;
+  const schedule = `Its schedule is \`${spec?.schedule}\` ${zone}`;
   if (latest?.type === 'Warning') {
-    return { state: 'stuck', sentence: `${every}, and its controller reported: ${sentence(latest.message ?? '')}` };
+    return { state: 'stuck', sentence: `${schedule}, and its controller reported: ${sentence(latest.message ?? '')}` };
   }
   const job = newest(ownedBy(await reader.list<Job>('Job', metadata.namespace), cron));
   const why = job && (await explainJob(reader, job));
-  if (job && why && why.state !== 'ok' && (why.state === 'stuck' || why.about || job.status?.failed)) {
+  const hasProblem = why?.state === 'stuck' || why?.about || job?.status?.failed;
+  if (job && why && why.state !== 'ok' && hasProblem) {
     return {
       ...why,
-      sentence: `${every}. Its latest Job is ${job.metadata.name}. ${why.sentence}`,
+      sentence: `${schedule}. Its latest Job is ${job.metadata.name}. ${why.sentence}`,
       about: why.about ?? keyOf(job),
     };
   }
@@ -151,7 +154,7 @@ export async function explainCronJob(reader: ClusterReader, cron: CronJob): Prom
   if (active.length > 0 && spec?.concurrencyPolicy === 'Forbid') {
     return {
       state: 'waiting',
-      sentence: `${every}. ${formatList(active.map(({ name }) => name ?? ''))} is still running, and concurrencyPolicy Forbid prevents concurrent Jobs.`,
+      sentence: `${schedule}. ${formatList(active.map(({ name }) => name ?? ''))} is still running, and concurrencyPolicy Forbid prevents concurrent Jobs.`,
     };
   }
 
@@ -161,10 +164,10 @@ export async function explainCronJob(reader: ClusterReader, cron: CronJob): Prom
   const hint = everyMinuteOfSomeHours.test(spec.schedule)
     ? ' The first field is the minute, so it runs every minute of the matching hours.'
     : '';
-  const timeOfDay = new Date(reader.now).toISOString().slice(11, 16);
+  const timeOfDay = new Date(reader.now).toISOString().slice(11, 16); // HH:MM
   return {
     state: 'ok',
-    sentence: `${every}. ${last}${hint}`,
+    sentence: `${schedule}. ${last}${hint}`,
     facts: [`The cluster time is ${timeOfDay} UTC; +5 min in the top bar's clock menu fast-forwards it.`],
   };
 }

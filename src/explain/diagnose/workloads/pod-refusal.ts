@@ -24,7 +24,7 @@ export async function explainRefusal(reader: ClusterReader, event: CoreV1Event, 
   }
 
   const why = describeRefusal(message, metadata.namespace, head);
-  const name = missingAccount.exec(message)?.[1];
+  const name = missingAccount.exec(message)?.groups?.name;
   if (name) {
     why.sentence += await findSimilarName(reader, { kind: 'ServiceAccount', namespace: metadata.namespace, name });
   }
@@ -36,20 +36,23 @@ export async function explainRefusal(reader: ClusterReader, event: CoreV1Event, 
   return unit ? { ...why, sentence: `${why.sentence} ${unit.text}`, fix: unit.fix } : why;
 }
 
-const missingAccount = /serviceaccount "([^"]+)" not found/;
+const missingAccount = /serviceaccount "(?<name>[^"]+)" not found/;
 const exceededQuota =
   /exceeded quota: (?<name>[^,]+), requested: (?<requested>.+?), used: (?<used>.+?), limited: (?<limited>.+)$/;
 const unspecifiedResources = /failed quota: (?<quota>[^:]+): must specify (?<resources>.+)$/;
+const quotaName = /(?:exceeded|failed) quota: (?<name>[^,:]+)/;
+const quotaLimits = /limited: (?<limits>.+)$/;
+const securityLevel = /violates PodSecurity "(?<level>\w+)/;
 const securityViolation = /violates PodSecurity "(?<level>[^"]+)": (?<violations>.+)$/;
 
 async function causeRemoved(reader: ClusterReader, event: CoreV1Event): Promise<string | undefined> {
   const { message = '' } = event;
   const { namespace = 'default' } = event.metadata;
-  const account = missingAccount.exec(message)?.[1];
+  const account = missingAccount.exec(message)?.groups?.name;
   if (account && (await find(reader, { kind: 'ServiceAccount', namespace, name: account }))) {
     return `the ServiceAccount ${code(account)} exists now`;
   }
-  const level = /violates PodSecurity "(\w+)/.exec(message)?.[1];
+  const level = securityLevel.exec(message)?.groups?.level;
   if (level) {
     const labels = (await find<Namespace>(reader, { kind: 'Namespace', name: namespace }))?.metadata.labels;
     if (labels && labels['pod-security.kubernetes.io/enforce'] !== level) {
@@ -57,11 +60,11 @@ async function causeRemoved(reader: ClusterReader, event: CoreV1Event): Promise<
     }
   }
 
-  const name = /(?:exceeded|failed) quota: ([^,:]+)/.exec(message)?.[1];
+  const name = quotaName.exec(message)?.groups?.name;
   if (!name) return undefined;
   const quota = await find<ResourceQuota>(reader, { kind: 'ResourceQuota', namespace, name });
   if (!quota) return reader.unread?.has('ResourceQuota') ? undefined : `the quota ${code(name)} has been deleted`;
-  const limited = /limited: (.+)$/.exec(message)?.[1]?.split(',');
+  const limited = quotaLimits.exec(message)?.groups?.limits?.split(',');
   if (limited) {
     const isRaised = ([resource = '', was = '0']: string[]) => {
       const hard = quota.spec?.hard?.[resource];
@@ -102,12 +105,12 @@ function describeRefusal(message: string, namespace: string | undefined, head: s
     };
   }
 
-  const account = missingAccount.exec(message);
+  const account = missingAccount.exec(message)?.groups;
   if (account) {
     return {
       state: 'stuck',
-      sentence: `${head} there is no ServiceAccount \`${account[1]}\`.`,
-      fix: { text: 'Create it.', command: `kubectl create serviceaccount ${account[1]}${namespaceFlag(namespace)}` },
+      sentence: `${head} there is no ServiceAccount \`${account.name}\`.`,
+      fix: { text: 'Create it.', command: `kubectl create serviceaccount ${account.name}${namespaceFlag(namespace)}` },
     };
   }
 

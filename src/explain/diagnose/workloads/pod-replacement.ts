@@ -22,7 +22,8 @@ const isOnDelete = ({ spec }: Workload) => spec.updateStrategy?.type === 'OnDele
 
 /** The position of a StatefulSet's pod if the partition excludes it from updates. */
 function belowPartition({ metadata }: Pod, { spec }: Workload): number | undefined {
-  const index = Number(/\d+$/.exec(metadata.name)?.[0]) - (spec.ordinals?.start ?? 0);
+  const ordinal = Number(/\d+$/.exec(metadata.name)?.[0]);
+  const index = ordinal - (spec.ordinals?.start ?? 0);
   return index < (spec.updateStrategy?.rollingUpdate?.partition ?? 0) ? index : undefined;
 }
 
@@ -71,8 +72,8 @@ export async function outdatedPod(reader: ClusterReader, pod: Pod): Promise<{ te
   const text = `The pod is outdated: the template of the ${titleOf(owners.at(-1)!)} has since changed in ${changes}.`;
   // A controller replaces a failed pod anyway.
   if (pod.status?.phase === 'Failed') return { text };
-  const held = findBlocker(pod, owners);
-  return held ? { ...held, text: `${text} ${held.text}` } : { text: `${text} The rollout will replace it.` };
+  const blocker = findBlocker(pod, owners);
+  return blocker ? { ...blocker, text: `${text} ${blocker.text}` } : { text: `${text} The rollout will replace it.` };
 }
 
 export function whereToChange(pod: Pod, owner: Workload | undefined): string {
@@ -112,8 +113,8 @@ export async function restartPods(reader: ClusterReader, pods: readonly Pod[]): 
   const [first] = pods;
   const owner = first && (await workloadsOf(reader, first)).at(-1);
   if (!first || !owner) return { text: 'Delete the pods and create them again.', outsidePod: true };
-  // A StatefulSet's rollout stops at a pod that is not ready, and at its partition.
   const siblings = pods.filter((pod) => getControllerOf(pod.metadata)?.uid === getControllerOf(first.metadata)?.uid);
+  // A StatefulSet's rollout stops at a pod that is not ready, and at its partition.
   const rolls =
     owner.kind === 'StatefulSet'
       ? siblings.every((pod) => isReady(pod) && belowPartition(pod, owner) === undefined)

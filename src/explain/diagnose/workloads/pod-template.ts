@@ -19,10 +19,12 @@ export interface Workload extends KubeObject {
 }
 
 const builtIn = /^(?:Deployment|ReplicaSet|ReplicationController|StatefulSet|DaemonSet|Job|CronJob)$/;
+/** As for a pod's ReplicaSet and its Deployment. */
+const maxWorkloadDepth = 2;
 
 /** The owners of an object up to the first that is not a built-in workload, nearest first. */
 export async function workloadsOf(reader: ClusterReader, object: KubeObject): Promise<Workload[]> {
-  const owners = await ownersOf(reader, object, 2);
+  const owners = await ownersOf(reader, object, maxWorkloadDepth);
   const end = owners.findIndex((owner) => !builtIn.test(qualifiedKind(owner)));
   return owners.slice(0, end < 0 ? undefined : end) as Workload[];
 }
@@ -40,7 +42,7 @@ const imagesAndCommands = (spec: PodSpec, names: readonly string[]) => ({
   }),
 });
 
-/** The names of the fields that differ, with a container's new image. */
+/** The names of the fields that differ, with a container's new image. `field` is empty for a pod spec or container. */
 function changedFields(before: unknown, after: unknown, field = ''): string[] {
   if (semanticEqual(before, after)) return [];
   if (field === 'image' && typeof after === 'string') return [`image (now ${code(after)})`];
@@ -78,7 +80,8 @@ export async function templateChanges(reader: ClusterReader, pod: Pod, owners: r
   if (!nearest || !current) return '';
   const original = outer ? templateOf(nearest) : await revisionOf(reader, pod, nearest);
   if (original) return formatFields(changedFields(original, current));
-  if ((nearest.metadata.generation ?? 1) === 1) return '';
+  const wasNeverEdited = (nearest.metadata.generation ?? 1) === 1;
+  if (wasNeverEdited) return '';
   // A ReplicaSet keeps no history, and admission adds to a pod, so only fields that it normally leaves alone are
   // compared.
   const names = allContainers(current).map(({ name }) => name);

@@ -6,6 +6,8 @@ import { argsOf, type ClusterReader } from '../../cluster-reader.ts';
 import { type Finding, finding } from '../../explanation.ts';
 import { fitsInPlaceOf } from '../scheduling/pod-scheduling.ts';
 
+const maxCheckedPods = 10;
+
 export async function rolloutDeadlock(
   reader: ClusterReader,
   deployment: Deployment,
@@ -14,13 +16,13 @@ export async function rolloutDeadlock(
 ): Promise<Finding | undefined> {
   const { replicas = 1, strategy } = deployment.spec;
   const maxUnavailable = strategy?.rollingUpdate?.maxUnavailable;
-  if (maxUnavailable === undefined || scaledValue(maxUnavailable, replicas, false) > 0) return undefined;
+  if (maxUnavailable === undefined || scaledValue(maxUnavailable, replicas, /* roundUp */ false) > 0) return undefined;
   // Without a surge, the controller allows one unavailable pod anyway.
   if ((deployment.status?.replicas ?? 0) <= replicas) return undefined;
 
   const rounding = maxUnavailable === 0 ? '' : ', which rounds down to 0,';
   const cost = replicas === 1 ? ', at the cost of a short outage' : '';
-  for (const old of oldPods.slice(0, 10)) {
+  for (const old of oldPods.slice(0, maxCheckedPods)) {
     if (await fitsInPlaceOf(reader, pending, old)) {
       return finding(
         `The new pod would likely fit in place of ${old.metadata.name}, but with maxUnavailable ${maxUnavailable}${rounding} no old pod stops before a new one is ready.`,

@@ -25,6 +25,9 @@ import { outdatedPod, resumeRollout } from './pod-replacement.ts';
 import { revisionChanges, type Workload } from './pod-template.ts';
 import { rolloutDeadlock } from './rollout-deadlock.ts';
 
+const reconcileDelayMs = 30_000;
+const maxCheckedPods = 10;
+
 interface Counts {
   wanted: number;
   ready: number;
@@ -33,22 +36,22 @@ interface Counts {
 }
 
 export async function explainDeployment(reader: ClusterReader, deployment: Deployment): Promise<Explanation> {
-  const held = explainDeletion(deployment);
-  if (held) return held;
+  const deletion = explainDeletion(deployment);
+  if (deletion) return deletion;
   const { metadata, spec, status = {} } = deployment;
   const wanted = spec?.replicas ?? 1;
   const sets = ownedBy(await reader.list<ReplicaSet>('ReplicaSet', metadata.namespace), deployment);
   const newest = [...sets].sort((a, b) => byRevision(b, a))[0];
-  const current = (status.updatedReplicas ?? 0) >= wanted && (status.replicas ?? 0) === wanted;
-  const generation = status.observedGeneration ?? 0;
-  if (spec?.paused && (!current || generation < (metadata.generation ?? 0) || !newest)) {
+  const isRolledOut = (status.updatedReplicas ?? 0) >= wanted && (status.replicas ?? 0) === wanted;
+  const isUnobserved = (status.observedGeneration ?? 0) < (metadata.generation ?? 0);
+  if (spec?.paused && (!isRolledOut || isUnobserved || !newest)) {
     return {
       state: 'stuck',
       sentence: 'It is paused: changes to its pod template are not rolled out until it is resumed.',
       fix: resumeRollout(deployment),
     };
   }
-  if (!newest || generation < (metadata.generation ?? 0)) return explainUnreconciled(reader, deployment, 'Deployment');
+  if (!newest || isUnobserved) return explainUnreconciled(reader, deployment, 'Deployment');
 
   const pods = await podsOf(reader, newest);
   // During a rollout, only the new pods count.
@@ -56,13 +59,15 @@ export async function explainDeployment(reader: ClusterReader, deployment: Deplo
   const ready = Math.min(wanted, newest.status?.readyReplicas ?? 0);
   const why = await explainPods(reader, newest, pods, { wanted, ready, what: rolling ? 'new pod' : 'pod' });
   if (why.state === 'ok') return why;
-  const old = (status.readyReplicas ?? 0) - pods.filter(isReady).length;
-  const be = old === 1 ? 'is' : 'are';
+  const oldReady = (status.readyReplicas ?? 0) - pods.filter(isReady).length;
+  const be = oldReady === 1 ? 'is' : 'are';
   const oldPodsNote =
-    sets.length > 1 && old > 0 ? ` The ${pluralize(old, 'pod')} of the previous revision ${be} still ready.` : '';
+    sets.length > 1 && oldReady > 0
+      ? ` The ${pluralize(oldReady, 'pod')} of the previous revision ${be} still ready.`
+      : '';
   // The revision just before this one may have failed too.
   const working = sets.filter((set) => set !== newest && set.status?.readyReplicas).sort((a, b) => byRevision(b, a))[0];
-  if (!working || why.state !== 'stuck' || spec?.paused || old <= 0) {
+  if (!working || why.state !== 'stuck' || spec?.paused || oldReady <= 0) {
     return { ...why, sentence: why.sentence + oldPodsNote };
   }
 
@@ -89,8 +94,8 @@ export async function explainReplicas(
   reader: ClusterReader,
   set: ReplicaSet | ReplicationController,
 ): Promise<Explanation> {
-  const held = explainDeletion(set);
-  if (held) return held;
+  const deletion = explainDeletion(set);
+  if (deletion) return deletion;
   const { spec, status } = set;
   if ((status?.observedGeneration ?? 0) < (set.metadata.generation ?? 0)) {
     return explainUnreconciled(reader, set, set.kind ?? 'ReplicaSet');
@@ -102,8 +107,8 @@ export async function explainReplicas(
 }
 
 export async function explainStatefulSet(reader: ClusterReader, set: StatefulSet): Promise<Explanation> {
-  const held = explainDeletion(set);
-  if (held) return held;
+  const deletion = explainDeletion(set);
+  if (deletion) return deletion;
   const { metadata, spec, status } = set;
   if ((status?.observedGeneration ?? 0) < (metadata.generation ?? 0)) {
     return explainUnreconciled(reader, set, 'StatefulSet');
@@ -112,7 +117,7 @@ export async function explainStatefulSet(reader: ClusterReader, set: StatefulSet
   const counts = { wanted: spec?.replicas ?? 1, ready: status?.readyReplicas ?? 0 };
   const why = await explainPods(reader, set, pods, counts);
   if (why.state === 'ok') {
-    const dns = await withoutNames(reader, set);
+    const dns = await describeMissingService(reader, set);
     return { ...why, warning: why.warning === true || dns !== '', sentence: why.sentence + dns };
   }
   const blocked = counts.wanted - pods.length;
@@ -124,16 +129,19 @@ export async function explainStatefulSet(reader: ClusterReader, set: StatefulSet
   };
 }
 
-/** Kubernetes does not check that the governing Service exists. */
-async function withoutNames(reader: ClusterReader, { metadata: { namespace }, spec }: StatefulSet): Promise<string> {
+/** A sentence with a leading space if the governing Service is missing, which Kubernetes does not check; else empty. */
+async function describeMissingService(
+  reader: ClusterReader,
+  { metadata: { namespace }, spec }: StatefulSet,
+): Promise<string> {
   const name = spec?.serviceName;
   if (!name || (await find(reader, { kind: 'Service', namespace, name })) || reader.unread?.has('Service')) return '';
   return ` Its pods have no DNS records: its serviceName is \`${name}\`, and there is no such Service.`;
 }
 
 export async function explainDaemonSet(reader: ClusterReader, set: DaemonSet): Promise<Explanation> {
-  const held = explainDeletion(set);
-  if (held) return held;
+  const deletion = explainDeletion(set);
+  if (deletion) return deletion;
   const { metadata, status } = set;
   if ((status?.observedGeneration ?? 0) < (metadata.generation ?? 0)) {
     return explainUnreconciled(reader, set, 'DaemonSet');
@@ -167,7 +175,7 @@ async function explainUnreconciled(reader: ClusterReader, object: KubeObject, ki
     );
   }
   const age = elapsedSince(Date.parse(object.metadata.creationTimestamp ?? ''), reader.instant);
-  const isOverdue = age > 30_000;
+  const isOverdue = age > reconcileDelayMs;
   return {
     state: isOverdue ? 'stuck' : 'waiting',
     sentence: `The ${kind} controller has not observed its latest generation yet.`,
@@ -225,12 +233,13 @@ async function explainPods(
   }
 
   // A rollout creates further pods only once these are ready.
-  const total = what !== 'pod' && pods.some((pod) => !isReady(pod)) ? pods.length : wanted;
+  const isRolling = what !== 'pod';
+  const total = isRolling && pods.some((pod) => !isReady(pod)) ? pods.length : wanted;
   const be = ready > 1 ? 'are' : 'is';
   const share =
     total === 1 ? `Its ${what} is not ready` : `${ready || 'None'} of its ${pluralize(total, what)} ${be} ready`;
   let first: Explanation | undefined;
-  for (const pod of pods.filter((each) => !isReady(each)).slice(0, 10)) {
+  for (const pod of pods.filter((each) => !isReady(each)).slice(0, maxCheckedPods)) {
     const why = await explainPod(reader, pod);
     if (why.state === 'ok') continue;
     const about = why.about ?? keyOf(pod);
