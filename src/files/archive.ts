@@ -32,6 +32,26 @@ function isValid({ path, type, mode, mtime, content, target }: FileEntry): boole
   return type === 'symlink' ? typeof target === 'string' : type === 'directory';
 }
 
+function importEntry(tree: FileTree, entry: FileEntry): void {
+  const { path, type, mode } = entry;
+  const parent = dirname(path);
+  if (!tree.lstat(parent)) tree.mkdir(parent, { recursive: true });
+  if (tree.realpath(parent) !== parent) throw new FileError('ENOTDIR', path);
+
+  const oldType = tree.lstat(path)?.type;
+  if (oldType) {
+    const onlyOneIsDirectory = (oldType === 'directory') !== (type === 'directory');
+    if (onlyOneIsDirectory) throw new FileError('EEXIST', path);
+    if (oldType === 'symlink' || type === 'symlink') tree.remove(path);
+  }
+
+  if (type === 'file') tree.writeFile(path, entry.content!, { mode });
+  else if (type === 'symlink') tree.symlink(entry.target!, path);
+  else if (oldType) tree.chmod(path, mode);
+  else tree.mkdir(path, { mode });
+  tree.utimes(path, entry.mtime, { follow: false });
+}
+
 /**
  * Adds untrusted entries, in any order: all of them, or none and a FileError. Missing parents are created and existing
  * files are replaced. Nothing is written through a symbolic link.
@@ -41,20 +61,10 @@ export function importEntries(tree: FileTree, entries: readonly FileEntry[]): vo
   tree.batch(() => {
     for (const entry of entries) {
       if (!entry || !isValid(entry)) throw new FileError('EINVAL', String(entry?.path));
-      const { path, type, mode } = entry;
+      const { path, type } = entry;
       if (seen.has(path) && type !== 'directory') throw new FileError('EEXIST', path);
       seen.add(path);
-      const parent = dirname(path);
-      if (!tree.lstat(parent)) tree.mkdir(parent, { recursive: true });
-      if (tree.realpath(parent) !== parent) throw new FileError('ENOTDIR', path);
-      const old = tree.lstat(path)?.type;
-      if (old && (old === 'directory') !== (type === 'directory')) throw new FileError('EEXIST', path);
-      if (old === 'symlink' || (old && type === 'symlink')) tree.remove(path);
-      if (type === 'file') tree.writeFile(path, entry.content!, { mode });
-      else if (type === 'symlink') tree.symlink(entry.target!, path);
-      else if (old) tree.chmod(path, mode);
-      else tree.mkdir(path, { mode });
-      tree.utimes(path, entry.mtime, { follow: false });
+      importEntry(tree, entry);
     }
   });
 }

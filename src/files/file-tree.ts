@@ -11,6 +11,11 @@ import { Volume, type VolumeOptions } from './volume.ts';
 
 /** While a file is being typed in, the trash gets one version per this many ms. */
 const typingInterval = 5 * 60_000;
+const permissionBits = 0o7777;
+
+// The values of `follow`, which applies to a symbolic link in the last component of a path.
+const followLink = true;
+const stopAtLink = false;
 
 /** As in POSIX, the root, "." and ".." cannot be removed or renamed. */
 function checkMovable(path: string): void {
@@ -30,7 +35,7 @@ export class FileTree {
 
   /** Undefined if the path does not resolve, for whatever reason; `realpath` throws the reason. */
   stat(path: string): Stats | undefined {
-    return this.#stat(path, true);
+    return this.#stat(path, followLink);
   }
 
   lstat(path: string): Stats | undefined {
@@ -38,17 +43,17 @@ export class FileTree {
   }
 
   realpath(path: string): string {
-    return this.#existing(path, true)[0];
+    return this.#existing(path, followLink)[0];
   }
 
   /** The same array until the content changes. Callers must not modify it or transfer its buffer. */
   readFile(path: string): Uint8Array {
-    const [, inode] = this.#existing(path, true);
+    const [, inode] = this.#existing(path, followLink);
     if (inode.type === 'directory') throw new FileError('EISDIR', path);
     return inode.content;
   }
 
-  /** `mode` also applies to an existing file. `typing` marks a keystroke, of which few need a version in the trash. */
+  /** `mode` also applies to an existing file. With `typing`, only some writes keep a version in the trash. */
   writeFile(
     path: string,
     data: string | Uint8Array,
@@ -57,13 +62,14 @@ export class FileTree {
     this.#volume.change(path, () => {
       const [real, old] = this.#writable(path, options.parents);
       const content = typeof data === 'string' ? toBytes(data) : new Uint8Array(data);
-      const mode = (options.mode ?? old?.mode ?? 0o644) & 0o7777;
+      const mode = (options.mode ?? old?.mode ?? 0o644) & permissionBits;
       const mtime = this.#volume.now();
       this.#volume.refused.delete(real);
       if (!old) return this.#create(real, 'file', mode, content);
       if (sameBytes(old.content, content)) return this.#table.update({ ...old, mode, mtime });
       const since = this.#typedSince.get(old.content) ?? -Infinity;
-      const isSameRun = options.typing && mtime - since < typingInterval && content.length >= old.content.length >> 1;
+      const keepsHalfOfLength = content.length >= old.content.length >> 1;
+      const isSameRun = options.typing && mtime - since < typingInterval && keepsHalfOfLength;
       if (!isSameRun) this.#volume.discard(real, old, 'overwritten');
       if (options.typing) this.#typedSince.set(content, isSameRun ? since : mtime);
       this.#table.update({ ...old, mode, mtime, content, version: this.#volume.newId() });
@@ -83,7 +89,7 @@ export class FileTree {
 
   /** Sorted names. */
   readdir(path: string): string[] {
-    const [real, inode] = this.#existing(path, true);
+    const [real, inode] = this.#existing(path, followLink);
     if (inode.type !== 'directory') throw new FileError('ENOTDIR', path);
     return [...this.#table.children(real)].map(basename).sort();
   }
@@ -96,8 +102,8 @@ export class FileTree {
 
   mkdir(path: string, { recursive = false, mode = 0o755 }: { recursive?: boolean; mode?: number } = {}): void {
     this.#volume.change(path, () => {
-      const [real, inode] = this.#resolve(trimSlashes(path), false, recursive);
-      if (!inode) this.#createDirectory(real, mode & 0o7777);
+      const [real, inode] = this.#resolve(trimSlashes(path), stopAtLink, recursive);
+      if (!inode) this.#createDirectory(real, mode & permissionBits);
       else if (!recursive || this.stat(real)?.type !== 'directory') throw new FileError('EEXIST', path);
     });
   }
@@ -105,7 +111,7 @@ export class FileTree {
   /** Removes a file, a link or an empty directory, like remove(3). */
   remove(path: string, options: { recursive?: boolean } = {}): void {
     this.#volume.change(path, () => {
-      const [real] = this.#existing(path, false);
+      const [real] = this.#existing(path, stopAtLink);
       checkMovable(path);
       if (!options.recursive && this.#table.children(real).size > 0) throw new FileError('ENOTEMPTY', path);
       for (const each of this.#table.subtree(real)) {
@@ -117,9 +123,9 @@ export class FileTree {
 
   rename(from: string, to: string): void {
     this.#volume.change(to, () => {
-      this.#resolve(from, false);
-      const [target, old] = this.#resolve(to, false);
-      const [source, inode] = this.#existing(from, false);
+      this.#resolve(from, stopAtLink);
+      const [target, old] = this.#resolve(to, stopAtLink);
+      const [source, inode] = this.#existing(from, stopAtLink);
       checkMovable(from);
       checkMovable(to);
       if (inode.ino === old?.ino) return;
@@ -154,7 +160,7 @@ export class FileTree {
 
   link(existing: string, path: string): void {
     this.#volume.change(path, () => {
-      const [, inode] = this.#existing(existing, false);
+      const [, inode] = this.#existing(existing, stopAtLink);
       const real = this.#resolveUnused(path);
       if (inode.type === 'directory') throw new FileError('EPERM', existing);
       this.#table.set(real, inode);
@@ -162,7 +168,9 @@ export class FileTree {
   }
 
   chmod(path: string, mode: number): void {
-    this.#volume.change(path, () => this.#table.update({ ...this.#existing(path, true)[1], mode: mode & 0o7777 }));
+    this.#volume.change(path, () =>
+      this.#table.update({ ...this.#existing(path, followLink)[1], mode: mode & permissionBits }),
+    );
   }
 
   utimes(path: string, mtime: number, { follow = true } = {}): void {
@@ -180,7 +188,7 @@ export class FileTree {
    * one of `paths`, if given) was refused and undone, and with EIO if the store is unusable, which undoes nothing.
    */
   sync(paths?: readonly string[]): Promise<void> {
-    return this.#volume.sync(paths?.map((path) => this.#tryResolve(path, true)?.[0] ?? path));
+    return this.#volume.sync(paths?.map((path) => this.#tryResolve(path, followLink)?.[0] ?? path));
   }
 
   /** Until released, the store keeps the file's current content. `abort` also puts that content back in memory. */
@@ -231,13 +239,13 @@ export class FileTree {
   }
 
   #resolveUnused(path: string): string {
-    const [real, inode] = this.#resolve(path, false);
+    const [real, inode] = this.#resolve(path, stopAtLink);
     if (inode || path.endsWith('/')) throw new FileError(inode ? 'EEXIST' : 'ENOENT', path);
     return real;
   }
 
   #writable(path: string, parents = false) {
-    const found = this.#resolve(path, true, parents);
+    const found = this.#resolve(path, followLink, parents);
     if (found[1]?.type === 'directory' || path.endsWith('/')) throw new FileError('EISDIR', path);
     return found;
   }

@@ -13,7 +13,9 @@ export async function openFileTree(name: string, options: VolumeOptions = {}): P
   const volume = new StoredVolume(database, options);
   const channel = new BroadcastChannel(`files ${name}`);
   channel.onmessage = () => void volume.flush();
-  volume.onCommit = () => database.closed.aborted || channel.postMessage(null);
+  volume.onCommit = () => {
+    if (!database.closed.aborted) channel.postMessage(null);
+  };
   database.closed.addEventListener('abort', () => channel.close());
   try {
     await volume.load();
@@ -26,7 +28,7 @@ export async function openFileTree(name: string, options: VolumeOptions = {}): P
   return Object.assign(new FileTree(volume), { close: () => volume.close() });
 }
 
-/** Where the tree is still open, `sync` then fails with EIO. */
+/** In a tab that still has the tree open, `sync` then fails with EIO. */
 export async function deleteFileTree(name: string): Promise<void> {
   await deleteDB(name);
   for (const key of journalKeys(name)) localStorage.removeItem(key);

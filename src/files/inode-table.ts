@@ -25,6 +25,7 @@ export function directory(ino: number, mtime: number, mode = 0o755): Inode {
 export const sameInode = (a: Inode | undefined, b: Inode | undefined): boolean =>
   a?.ino === b?.ino && a?.version === b?.version && a?.mode === b?.mode && a?.mtime === b?.mtime;
 
+const rootIno = 1;
 const noPaths: ReadonlySet<string> = new Set();
 
 function index<Key>(sets: Map<Key, Set<string>>, key: Key, path: string): void {
@@ -43,10 +44,11 @@ export class InodeTable {
   readonly #inodes = new Map<string, Inode>();
   readonly #children = new Map<string, Set<string>>();
   readonly #links = new Map<number, Set<string>>();
+  /** Defined during `record`: the inode that each changed path had before. */
   #log: Map<string, Inode | undefined> | undefined;
 
   constructor(entries: Iterable<[string, Inode]> = []) {
-    this.set('/', directory(1, 0));
+    this.set('/', directory(rootIno, 0));
     for (const [path, inode] of entries) this.set(path, inode);
   }
 

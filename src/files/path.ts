@@ -58,7 +58,7 @@ export function basename(path: string): string {
   return trimmed.slice(trimmed.lastIndexOf('/') + 1) || trimmed;
 }
 
-/** Gives each component of an absolute path that is taken a name from `unusedPath`. */
+/** Renames each component of an absolute path that is already taken, using `unusedPath`. */
 export function divertPath(path: string, label: string, isTaken: (path: string, isLast: boolean) => boolean): string {
   return path.split('/').reduce((parent, name, at, names) => {
     const exists = (each: string) => isTaken(each, at === names.length - 1);

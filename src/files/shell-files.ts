@@ -5,6 +5,10 @@ import { FileError, type Stats } from './file-system.ts';
 import type { FileTree } from './file-tree.ts';
 import { dirname, home, nameOf } from './path.ts';
 
+const missingFileCode = /^E(NOENT|NOTDIR|ISDIR|LOOP|NAMETOOLONG)$/;
+/** A path whose last component is empty, "." or "..". */
+const lacksFileName = /(^|\/)\.{0,2}$/;
+
 type Content = string | Uint8Array;
 
 export interface DirectoryEntry extends Stats {
@@ -52,7 +56,7 @@ export interface ShellFiles extends AsyncFileSystem {
 
 /** For `catch`: gives undefined if a path does not lead to a file of the expected type. */
 export function ignoreMissing(error: unknown): undefined {
-  if (!(error instanceof FileError && /^E(NOENT|NOTDIR|ISDIR|LOOP|NAMETOOLONG)$/.test(error.code))) throw error;
+  if (!(error instanceof FileError && missingFileCode.test(error.code))) throw error;
 }
 
 /** Resolves relative paths against `folder`. ".." is left to the file system, and an empty path stays empty. */
@@ -92,7 +96,7 @@ export function inFolder(fs: AsyncFileSystem, folder: string): ShellFiles {
       const path = at(name);
       try {
         await fs.writeFile(path, content, options).catch(async (error) => {
-          if (error.code !== 'ENOENT' || /(^|\/)\.{0,2}$/.test(path)) throw error;
+          if (error.code !== 'ENOENT' || lacksFileName.test(path)) throw error;
           await fs.mkdir(dirname(path), { recursive: true });
           await fs.writeFile(path, content, options);
         });

@@ -4,6 +4,10 @@ import type { Inode } from './inode-table.ts';
 
 export const trashLimits = { age: 7 * 24 * 3_600_000, bytes: 64e6, items: 10_000, versions: 10 };
 
+/** Two overwrites of a file within this many ms suggest that a program rewrites it in a loop. */
+const rewriteLoopInterval = 60_000;
+const maxVersionsWhenOverfull = 2;
+
 export interface TrashItem {
   /** The content's version, so that two tabs never keep it twice. */
   id: number;
@@ -22,6 +26,7 @@ function briefest(versions: readonly TrashItem[]): TrashItem {
   return versions[found]!;
 }
 
+/** The number of decimal digits of the size. */
 const magnitude = ({ size }: TrashItem) => String(size).length;
 
 export class Trash {
@@ -50,12 +55,12 @@ export class Trash {
     this.add({ id, path, size, mode, time: this.#now(), reason });
     this.contents.set(id, content);
     // A file's own versions go first, so that rewriting it in a loop does not evict other files.
-    while (this.versions(path).length > (this.#isOverfull() ? 2 : trashLimits.versions)) {
+    while (this.versions(path).length > this.#maxVersions()) {
       this.delete(briefest(this.versions(path)).id);
     }
     const [first, second] = this.versions(path);
     if (first && second && this.#isOverfull()) {
-      const isLoop = reason === 'overwritten' && second.time - first.time < 60_000;
+      const isLoop = reason === 'overwritten' && second.time - first.time < rewriteLoopInterval;
       if (isLoop) this.delete(second.id);
       else if (magnitude(first) >= magnitude(second)) this.delete(first.id);
     }
@@ -97,6 +102,10 @@ export class Trash {
       if (!this.#isOverfull()) break;
       this.delete(item.id);
     }
+  }
+
+  #maxVersions(): number {
+    return this.#isOverfull() ? maxVersionsWhenOverfull : trashLimits.versions;
   }
 
   #isOverfull(): boolean {

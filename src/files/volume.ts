@@ -47,6 +47,7 @@ export class Volume {
   change(path: string, work: () => void): void {
     const { table } = this;
     const checked = () => {
+      // A table that is already over a limit may change, as long as it does not grow. The extra entry is the root.
       const maxBytes = Math.max(table.bytes, this.capacity);
       const maxSize = Math.max(table.entries.size, this.#maxEntries + 1);
       work();
@@ -59,7 +60,8 @@ export class Volume {
       this.emit(this.errorListeners, error);
       throw error;
     };
-    if (this.#effects) {
+    const isNested = this.#effects !== undefined;
+    if (isNested) {
       checked();
       return;
     }

@@ -9,6 +9,9 @@ import type { HelmIo } from './context.ts';
 import { registryFetch } from './registry-fetch.ts';
 import { matchingVersions, parseVersion } from './semver.ts';
 
+const repositoryPath = /^[a-z\d]+(([./]|__?|-+)[a-z\d]+)*$/;
+const sha256Digest = /^sha256:[\da-f]{64}$/;
+
 const chartTypes = ['application/vnd.cncf.helm.chart.content.v1.tar+gzip', 'application/tar+gzip'];
 
 /** A tag cannot contain the + of build metadata. */
@@ -21,8 +24,8 @@ function parseReference(url: string) {
   const { host, path = '', tag = '', digest } = referencePattern.exec(url)?.groups ?? {};
   const invalid = (problem: string) => new Error(`invalid reference: ${problem}`);
   if (!host) throw invalid('missing registry or repository');
-  if (!/^[a-z\d]+(([./]|__?|-+)[a-z\d]+)*$/.test(path)) throw invalid(`invalid repository "${path}"`);
-  if (digest !== undefined && !/^sha256:[\da-f]{64}$/.test(digest)) throw invalid(`invalid digest "${digest}"`);
+  if (!repositoryPath.test(path)) throw invalid(`invalid repository "${path}"`);
+  if (digest !== undefined && !sha256Digest.test(digest)) throw invalid(`invalid digest "${digest}"`);
   return { repository: `${host}/${path}`, tag, digest };
 }
 
@@ -71,6 +74,7 @@ export async function pullChart(io: HelmIo, url: string, version = '', latest = 
   const { layers } = content as Partial<Manifest>;
   const layer = Array.isArray(layers) ? layers.find((each) => chartTypes.includes(each?.mediaType)) : undefined;
   if (!layer) throw new Error(`manifest does not contain a layer with mediatype ${chartTypes[0]}`);
+  // The negation also rejects a size that is missing.
   if (!(layer.size <= maxChartBytes)) throw new Error(`${name} is larger than the maximum size ${maxChartBytes}`);
   const archive = await client.blob(layer).catch(failure(`failed to perform "Fetch" on source: ${name}`));
   io.stderr(`Pulled: ${name}\nDigest: ${descriptor.digest}\n`);

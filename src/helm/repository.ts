@@ -72,6 +72,9 @@ export async function repositoryUrl(io: HelmIo, name: string): Promise<string> {
 
 const beforeTopLevelKey = /\n(?=[a-z])/;
 const beforeChartName = /\n {2}(?=[^\s-])/;
+const chartHeading = /^"?(?<name>[\w.-]+)"?:( \[\]| null)?$/;
+const emptyEntry = /^(null|~)?\s*$/;
+const versionField = /(?:^|\n {4})version: ["']?(?<version>[\w.+-]+)/;
 const anchorOrBareDash = /[:-] &\w+\s|^ {2}-$/m;
 
 /**
@@ -84,11 +87,11 @@ function splitIndex(text: string): Index | undefined {
   const index: Index = new Map();
   for (const chart of section.split(beforeChartName).slice(1)) {
     const [heading = '', ...entries] = chart.split('\n  - ');
-    const name = /^"?([\w.-]+)"?:( \[\]| null)?$/.exec(heading)?.[1];
+    const name = chartHeading.exec(heading)?.groups?.name;
     const versions = entries
-      .filter((entry) => !/^(null|~)?\s*$/.test(entry))
+      .filter((entry) => !emptyEntry.test(entry))
       .map((entry) => ({
-        version: /(?:^|\n {4})version: ["']?([\w.+-]+)/.exec(entry)?.[1] ?? '',
+        version: versionField.exec(entry)?.groups?.version ?? '',
         read: () => readYaml(`    ${entry}\n`) as IndexEntry,
       }));
     if (!name || versions.some(({ version }) => !version)) return undefined;

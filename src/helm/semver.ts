@@ -24,12 +24,14 @@ export function parseVersion(text: string): Version | undefined {
 export function compareVersions(a: Version, b: Version): number {
   const difference = a.numbers.map((number, i) => number - b.numbers[i]!).find(Boolean);
   if (difference) return difference;
+  // A version without a prerelease is the later one.
   if (!a.prerelease || !b.prerelease) return b.prerelease.length - a.prerelease.length;
-  // Numeric identifiers compare by value, and precede the others.
+  // Padded with spaces, numeric identifiers compare by value and precede the others. NUL sorts before any identifier.
+  const numberWidth = 32;
   const key = ({ prerelease }: Version) =>
     prerelease
       .split('.')
-      .map((part) => (/^\d+$/.test(part) ? part.padStart(32) : part))
+      .map((part) => (/^\d+$/.test(part) ? part.padStart(numberWidth) : part))
       .join('\0');
   return compareStrings(key(a), key(b));
 }

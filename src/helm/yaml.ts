@@ -8,11 +8,17 @@ import { messageOf } from '../lib/errors.ts';
 import { type Dict, fromJson } from '../lib/go-template/value.ts';
 import { isObject } from '../lib/is-object.ts';
 
+const beforeDocumentStart = /^(?=---(?:\s|$))/m;
+const endWithoutNewline = /(?<!\n)$/;
+
 export function readYaml(text: string): unknown {
   const [document] = parseAllDocuments(text, goYamlOptions);
   const [error] = document?.errors ?? [];
   // Go reports an over-indented key at its colon, not at the value on the line before.
-  if (error?.code === 'BLOCK_AS_IMPLICIT_KEY') error.pos[0] += Math.max(0, text.slice(error.pos[0]).search(/:(\s|$)/));
+  if (error?.code === 'BLOCK_AS_IMPLICIT_KEY') {
+    const distanceToColon = text.slice(error.pos[0]).search(/:(\s|$)/);
+    error.pos[0] += Math.max(0, distanceToColon);
+  }
   if (error) throw new Error(`error converting YAML to JSON: ${yamlMessage(error, text)}`);
   return document ? jsonOfDocument(document) : null;
 }
@@ -44,8 +50,8 @@ export function mergeMaps(base: Dict, overrides: Dict): Dict {
 /** A values file may have several documents, which are merged in order. */
 export const readValues = (text: string, context: string): Dict =>
   text
-    .replace(/(?<!\n)$/, '\n')
-    .split(/^(?=---(?:\s|$))/m)
+    .replace(endWithoutNewline, '\n')
+    .split(beforeDocumentStart)
     .filter((document) => !document.startsWith('%'))
     .map((document) => fromJson(readMapping(document, context)) as Dict)
     .reduce(mergeMaps, new Map());

@@ -100,7 +100,7 @@ export class Build {
     return this.host.runStep({
       ...step,
       signal: this.host.signal,
-      print: (line) => this.log(`${this.elapsed(3)} ${line}`),
+      print: (line) => this.log(`${this.elapsed({ digits: 3 })} ${line}`),
     });
   }
 
@@ -115,7 +115,7 @@ export class Build {
   }
 
   done(): Promise<void> {
-    return this.log(`DONE ${this.elapsed(1)}s`);
+    return this.log(`DONE ${this.elapsed({ digits: 1 })}s`);
   }
 
   private async warnAboutModes(builder: StageBuilder): Promise<void> {
@@ -128,7 +128,7 @@ export class Build {
     for (const warning of warnings) await this.host.warn(warning);
   }
 
-  private elapsed(digits: number): string {
+  private elapsed({ digits }: { digits: number }): string {
     return ((this.clock.now() - this.step.startedAt) / 1000).toFixed(digits);
   }
 

@@ -13,6 +13,8 @@ import {
 import { baseName, cleanPath, globMatcher, ignoreMatcher, parentOf } from '../image-store/patterns.ts';
 import { isTar } from '../lib/encoding/bytes.ts';
 
+const xzOrBzip2Archive = /\.t(ar\.)?(xz|bz2?)$/;
+
 /** A file, or the contents of a directory. The names are relative to the destination. */
 export interface Source {
   isFile: boolean;
@@ -70,7 +72,7 @@ export async function extracted(source: Source): Promise<Source> {
   const [entry] = source.entries;
   if (!source.isFile || !entry?.data) return source;
   const { name } = entry.header;
-  if (/\.t(ar\.)?(xz|bz2?)$/.test(name)) {
+  if (xzOrBzip2Archive.test(name)) {
     throw new Error(`${name}: ADD does not support xz and bzip2 here: use COPY and RUN tar`);
   }
   const archive = await unpackBytes(entry.data as Bytes, maxLayerSize).catch((error) => {

@@ -46,7 +46,7 @@ function versionHint(line: string): string | undefined {
     return `Check the name of the package. ${scope} If it has no such file, build the image on a Docker host.`;
   }
   const name = pinnedRequirement.exec(requirement)?.groups?.name;
-  // Of several versions, only the mirror knows which have wheels.
+  // If several versions are listed, only the package mirror knows which of them have wheels.
   return name && !listed.includes(',')
     ? `Change ${requirement} to ${name}==${listed}. ${scope}`
     : `Make the edits that the "drydock:" lines above name, if any, or else allow a version that pip lists. ${scope}`;

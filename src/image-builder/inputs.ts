@@ -41,7 +41,7 @@ export function inputsOf(text: string): { images: string[]; copied: CopiedPath[]
   const copied: CopiedPath[] = [];
   const scopes = new Map<Stage, Map<string, string>>();
 
-  /** Returns the variables of a stage. */
+  /** Returns the variables of the stage that `from` names. Any other name is recorded as an image. */
   function visit(from: string, candidates: Stage[]): Map<string, string> | undefined {
     const stage = candidates.find(({ name }, index) => name === from.toLowerCase() || String(index) === from);
     if (!stage) {
@@ -61,7 +61,8 @@ export function inputsOf(text: string): { images: string[]; copied: CopiedPath[]
 
     for (const instruction of stage.instructions) {
       const { keyword, line } = instruction;
-      if (keyword === 'ARG' || (keyword === 'ENV' && /^\w+=/.test(instruction.rest))) declare(scope, instruction);
+      const isEnvAssignment = keyword === 'ENV' && /^\w+=/.test(instruction.rest);
+      if (keyword === 'ARG' || isEnvAssignment) declare(scope, instruction);
 
       const origins = originsOf(instruction);
       for (const from of origins) visit(expanded(from), stages);

@@ -173,7 +173,8 @@ export class StageBuilder {
       const path = this.expand(operand);
       const heredoc = operand.startsWith('<<') ? heredocs.shift() : undefined;
       if (heredoc) {
-        const content = heredoc.expand ? expand(heredoc.content, this.variables(), '\\', true) : heredoc.content;
+        const isHeredoc = true;
+        const content = heredoc.expand ? expand(heredoc.content, this.variables(), '\\', isHeredoc) : heredoc.content;
         sources.push({ isFile: true, entries: [fileEntry(heredoc.name, toBytes(content))] });
         continue;
       }

@@ -194,8 +194,8 @@ function versionAmong(candidates: Descriptor[], tag: string): string | undefined
 
 /** The candidates for the tag's variant, since php:8.2-apache differs from php:8.2. All of them if none matches. */
 function matchingVariant(candidates: Descriptor[], tag: string): Descriptor[] {
-  const uses = tag.split(/[-_]/).filter((word) => /^[a-z]+$/.test(word));
-  const matching = candidates.filter((entry) => uses.some((use) => tagsOf(entry).includes(use)));
+  const tagWords = tag.split(/[-_]/).filter((word) => /^[a-z]+$/.test(word));
+  const matching = candidates.filter((entry) => tagWords.some((word) => tagsOf(entry).includes(word)));
   return matching.length > 0 ? matching : candidates;
 }
 
@@ -208,6 +208,9 @@ function byVersion(candidates: Descriptor[], repository: string, version: string
   const known = candidates.filter((entry) => version === '' || existed(version, rangesOf(entry, repository)));
   return known.length > 0 ? nearest(known, version) : undefined;
 }
+
+const maxTypos = 2;
+const charactersPerTypo = 3;
 
 const familiarName = (repository: string) => repository.replace(/^docker\.io\/(?:library\/)?/, '');
 
@@ -240,7 +243,7 @@ export function suggestAlternatives(
   const [closest] = names
     .map((image) => ({ image, edits: editDistance(shortName(image), name, { transpositions: true }) }))
     .sort((a, b) => a.edits - b.edits);
-  const maxEdits = Math.min(2, Math.floor(name.length / 3));
+  const maxEdits = Math.min(maxTypos, Math.floor(name.length / charactersPerTypo));
   if (closest && closest.edits <= maxEdits) return { kind: 'typo', image: familiarName(closest.image) };
 
   const official = [...new Set(entries.map(repositoryOf))].filter((each) => each.startsWith('docker.io/library/'));

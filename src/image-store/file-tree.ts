@@ -85,7 +85,8 @@ export class FileTree {
       if (!name || isWhiteout(entry)) continue;
       const linked = type === 'link' ? this.entries.get(cleanPath(linkname)) : undefined;
       const { header, data } = linked ?? entry;
-      this.add({ header: { ...header, name: this.resolve(name, false) }, data });
+      const followLast = false;
+      this.add({ header: { ...header, name: this.resolve(name, followLast) }, data });
     }
     return this;
   }

@@ -9,6 +9,9 @@ import { type Descriptor, digestOf, type Manifest } from './bundled-registry.ts'
 import { maxImageSize, TooLargeError, unpackBytes, withEndBlocks } from './decompress.ts';
 import { bestBuild, emulatedPlatform, nodePlatform, type Platform, platformName } from './platform.ts';
 
+/** Any run of "/", "./" and "../" at the start of a path. */
+const leadingSlashesAndDots = /^(?:\.{0,2}\/)+/;
+
 type Bytes = Uint8Array<ArrayBuffer>;
 type Archive = Awaited<ReturnType<typeof openArchive>>;
 
@@ -152,7 +155,7 @@ function describeDamage(error: unknown, tar: Bytes | undefined): string {
 async function extractArchive(bytes: Bytes) {
   const files = new Map<string, Bytes>();
   const links = new Map<string, string>();
-  const relative = (path: string) => path.replace(/^(?:\.{0,2}\/)+/, '');
+  const relative = (path: string) => path.replace(leadingSlashesAndDots, '');
   let tar: Bytes | undefined;
   try {
     tar = await unpackBytes(bytes);

@@ -80,16 +80,19 @@ export class ImageLocator {
       pending = await this.registry.pending();
       entries = await this.registry.manifests();
     } catch (error) {
-      throw unresolved(name, `failed to do request: ${messageOf(error)}`, false);
+      throw unresolved(name, `failed to do request: ${messageOf(error)}`, { missing: false });
     }
     const choice = chooseImage(entries, wanted);
     if (choice) return { choice, source: this.registry };
     const notBuilt = chooseImage(pending, wanted)?.descriptor.annotations?.['dev.drydock.reason'];
-    if (notBuilt) throw unresolved(name, notBuilt, false);
+    if (notBuilt) throw unresolved(name, notBuilt, { missing: false });
 
     const alternatives = suggestAlternatives([...entries, ...pending], wanted, await this.registry.absent());
     const notFound = (noEgress?: string) =>
-      unresolved(name, `${name}: not found ${formatImageAdvice(alternatives, noEgress)}`, true, 'not-bundled');
+      unresolved(name, `${name}: not found ${formatImageAdvice(alternatives, noEgress)}`, {
+        missing: true,
+        reason: 'not-bundled',
+      });
     if (!outboundFetch) throw notFound();
     try {
       return await resolveIn(outboundFetch, credentials);
@@ -130,7 +133,11 @@ export class ImageLocator {
   }
 }
 
-function unresolved(name: string, why: string, missing: boolean, reason?: PullError['reason']): PullError {
+function unresolved(
+  name: string,
+  why: string,
+  { missing, reason }: { missing: boolean; reason?: PullError['reason'] },
+): PullError {
   return new PullError(`failed to resolve reference "${name}": ${why}`, missing, { reason });
 }
 
@@ -140,6 +147,6 @@ function refused(name: string, error: unknown, advice?: string): PullError {
   const reason = error instanceof PullError ? error.reason : undefined;
   const why = reason === 'no-manifest' ? `${name}: ${messageOf(error)}` : messageOf(error);
   // Without a build for the platform the image still exists, so other names would not help.
-  if (!advice || reason === 'no-platform') return unresolved(name, why, missing, reason);
-  return unresolved(name, `${why} ${advice}`, missing, 'not-bundled');
+  if (!advice || reason === 'no-platform') return unresolved(name, why, { missing, reason });
+  return unresolved(name, `${why} ${advice}`, { missing, reason: 'not-bundled' });
 }

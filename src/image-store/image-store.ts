@@ -137,7 +137,7 @@ export class ImageStore {
   /** Adds each unpacked layer to `lease`. */
   private unpacker(source: ImageSource, lease: string[]): Unpack {
     return async (diffId, layer, onBytes) => {
-      // it becomes the name of a directory
+      // The diff ID becomes the name of a directory.
       if (!/^\w+$/.test(diffId)) throw new Error(`invalid diffID "${diffId}"`);
       const maxBytes = lease.reduce((left, each) => left - (this.sizes.get(each) ?? 0), maxImageSize);
       const directory = await this.unpack(diffId, () => source.blob(layer.digest, onBytes), maxBytes);
@@ -298,9 +298,10 @@ export class ImageStore {
     const known = this.stored.get(manifest.config.digest);
     if (known) return this.tag(known, name, choice);
     if (manifest.layers.length > maxLayers) {
+      const missing = true;
       throw new PullError(
         `max depth exceeded: the image has ${manifest.layers.length} layers, and the limit is ${maxLayers}`,
-        true,
+        missing,
       );
     }
 

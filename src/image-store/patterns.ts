@@ -12,9 +12,11 @@ export const globMatcher = (pattern: string, orBelow = false) => compileGlob(cle
 
 /** Whether a path is excluded by the lines of a .dockerignore file. The last matching line decides. */
 export function ignoreMatcher(lines: readonly string[]): (path: string) => boolean {
+  const orBelow = true;
   const rules = lines
-    .map((line) => (line.startsWith('#') ? '' : line.trim()))
+    .filter((line) => !line.startsWith('#'))
+    .map((line) => line.trim())
     .filter(Boolean)
-    .map((line) => ({ excludes: !line.startsWith('!'), matches: globMatcher(line.replace(/^!\s*/, ''), true) }));
+    .map((line) => ({ excludes: !line.startsWith('!'), matches: globMatcher(line.replace(/^!\s*/, ''), orBelow) }));
   return (path) => rules.findLast(({ matches }) => matches(path))?.excludes ?? false;
 }

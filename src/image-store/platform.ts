@@ -26,8 +26,8 @@ export function bestBuild<T>(builds: readonly T[], platformOf: (build: T) => Pla
 }
 
 /**
- * How pods run an image that was imported, built or tagged. 'superseded': its name gets them a bundled 386 build
- * instead.
+ * How pods run an image that was imported, built or tagged. 'superseded' means that its name resolves to a bundled
+ * 386 build, which pods run instead.
  */
 export async function platformUse(
   { name, descriptor }: LoadedImage,

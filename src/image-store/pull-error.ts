@@ -25,6 +25,8 @@ export class PullError extends Error {
 
 export const pullSecretAdvice = '; credentials go in a Secret listed in imagePullSecrets';
 
+/** As PullError's `missing`, marks a failure that a retry does not fix. */
+const permanent = true;
 const maxErrorBytes = 64_000;
 const maxMessageLength = 300;
 
@@ -67,9 +69,9 @@ export async function responseError(url: string, response: Response, method = 'G
   if (status === 404 && ['GET', 'HEAD'].includes(method)) {
     await response.body?.cancel();
     if (/\/blobs\/[^/]+$/.test(url)) {
-      return new PullError(`could not fetch content: ${url} not found`, true, { status });
+      return new PullError(`could not fetch content: ${url} not found`, permanent, { status });
     }
-    return new PullError('not found', true, { status, reason: 'no-manifest' });
+    return new PullError('not found', permanent, { status, reason: 'no-manifest' });
   }
   // A 403 gets no advice about credentials, because it may also come from a web filter or a quota.
   if (status !== 401) return new PullError(await unexpectedStatus(url, response, method), status === 403, { status });
@@ -78,7 +80,7 @@ export async function responseError(url: string, response: Response, method = 'G
   const detail = message ? `: server message: ${message}` : '';
   return new PullError(
     `pull access denied, repository does not exist or may require authorization${detail}${pullSecretAdvice}`,
-    true,
+    permanent,
     { status },
   );
 }
@@ -89,6 +91,6 @@ export const basicAuthError = (url: string, hadCredentials: boolean): PullError 
     hadCredentials
       ? `unexpected status from GET request to ${url}: 401 Unauthorized`
       : 'pull access denied, repository does not exist or may require authorization: authorization failed: no basic auth credentials',
-    true,
+    permanent,
     { status: 401 },
   );

@@ -39,6 +39,10 @@ const manifestTypes = [
 const largestDocument = 4 * 2 ** 20;
 const maxTagPages = 200;
 
+// The values of PullError's `missing`.
+const permanent = true;
+const temporary = false;
+
 export interface ResolvedImage {
   descriptor: Descriptor;
   source: ImageSource;
@@ -63,7 +67,7 @@ export class RegistryClient {
   private readonly host: string;
   private readonly base: string;
   private readonly cache: Pick<BlobCache, 'get'>;
-  /** The last that worked comes first; undefined is anonymous access. */
+  /** The credentials that last worked come first. Undefined stands for anonymous access. */
   private credentials: (Credentials | undefined)[];
   private authorization: string | undefined;
 
@@ -94,7 +98,7 @@ export class RegistryClient {
     if ('manifests' in manifest) {
       const builds = manifest.manifests.filter(({ platform }) => platform && platform.os !== 'unknown');
       const ours = await chooseBuild(builds, ({ platform = {} }) => platform, canEmulate);
-      // Docker Hub's rate limit counts requests for these, so an unchanged image should not cause one
+      // Docker Hub's rate limit counts manifest requests, so the manifest of an unchanged image comes from the cache.
       const bytes = await this.cache.get(ours.digest, async () => (await this.document(ours.digest)).bytes);
       descriptor = { mediaType: ours.mediaType, digest: ours.digest, size: bytes.length };
       manifest = parse(bytes) as Manifest;
@@ -102,11 +106,11 @@ export class RegistryClient {
 
     const found = manifest as Manifest;
     if (!found.config || !Array.isArray(found.layers)) {
-      throw new PullError(`unsupported manifest media type ${descriptor.mediaType}`, true);
+      throw new PullError(`unsupported manifest media type ${descriptor.mediaType}`, permanent);
     }
     const total = found.layers.reduce((sum, layer) => sum + layer.size, 0);
     if (total > maxImageSize) {
-      throw new PullError(`the image is ${formatMegabytes(total)}: ${imageSizeLimit(maxImageSize)}`, true);
+      throw new PullError(`the image is ${formatMegabytes(total)}: ${imageSizeLimit(maxImageSize)}`, permanent);
     }
     const config = await this.config(found.config);
     await chooseBuild([config], (platform) => platform, canEmulate);
@@ -139,7 +143,7 @@ export class RegistryClient {
       for (const tag of tags) found.add(tag);
       query = `&last=${encodeURIComponent(tags.at(-1)!)}`;
     }
-    throw new PullError(`the repository has more than ${maxTagPages} pages of tags`, false);
+    throw new PullError(`the repository has more than ${maxTagPages} pages of tags`, temporary);
   }
 
   /** The manifest or index behind a tag or digest. */
@@ -156,9 +160,10 @@ export class RegistryClient {
   }
 
   private async config(descriptor: Descriptor): Promise<ImageDocument> {
-    if (descriptor.size > largestDocument) throw new PullError(`its configuration has ${descriptor.size} bytes`, true);
+    if (descriptor.size > largestDocument)
+      throw new PullError(`its configuration has ${descriptor.size} bytes`, permanent);
     const document = parse(await this.blob(descriptor)) as ImageDocument;
-    if (!Array.isArray(document.rootfs?.diff_ids)) throw new PullError('its configuration names no layers', true);
+    if (!Array.isArray(document.rootfs?.diff_ids)) throw new PullError('its configuration names no layers', permanent);
     return document;
   }
 
@@ -166,7 +171,7 @@ export class RegistryClient {
     return this.cache.get(digest, async () => {
       const bytes = await read(await this.request(`blobs/${digest}`, { accept: '*/*' }), size, onBytes);
       if (bytes.length !== size) {
-        throw new PullError(`failed size validation: ${bytes.length} != ${size}: failed precondition`, false);
+        throw new PullError(`failed size validation: ${bytes.length} != ${size}: failed precondition`, temporary);
       }
       return verifyDigest(bytes, digest);
     });
@@ -207,14 +212,14 @@ export class RegistryClient {
       if (/^basic/i.test(challenge) && failures.every(({ status }) => status === 401)) {
         throw basicAuthError(url, failures.length > 0);
       }
-      // that other credentials were refused must not hide a rate limit, an outage or a missing tag
+      // A rate limit, an outage or a missing tag takes precedence over the refusal of other credentials.
       const mostSpecific = failures.find(({ missing, status }) => !missing || status === 404);
       throw mostSpecific ?? failures[0] ?? refusal;
     } catch (error) {
       if (error instanceof PullError || error instanceof NoEgressError) throw error;
       // Go's HTTP client writes GET as "Get".
       const operation = method[0] + method.slice(1).toLowerCase();
-      throw new PullError(`failed to do request: ${operation} "${url}": ${messageOf(error)}`, false);
+      throw new PullError(`failed to do request: ${operation} "${url}": ${messageOf(error)}`, temporary);
     }
   }
 
@@ -229,7 +234,7 @@ export class RegistryClient {
     const failed = `failed to authorize: failed to fetch ${kind} token`;
     const response = await this.outboundFetch(url, basic ? { authorization: basic } : {}).catch((error: unknown) => {
       if (error instanceof NoEgressError) throw error;
-      throw new PullError(`${failed}: Get "${url}": ${messageOf(error)}`, false);
+      throw new PullError(`${failed}: Get "${url}": ${messageOf(error)}`, temporary);
     });
     if (!response.ok) {
       const isDenied = response.status === 401 || response.status === 403;
@@ -237,7 +242,7 @@ export class RegistryClient {
       throw new PullError(`${prefix}${failed}: ${await unexpectedStatus(url, response)}`, isDenied);
     }
     const bearer = bearerOf(parse(await read(response, largestDocument)));
-    if (!bearer) throw new PullError(`${failed}: the response from ${url} contains no token`, false);
+    if (!bearer) throw new PullError(`${failed}: the response from ${url} contains no token`, temporary);
     return bearer;
   }
 }
@@ -258,7 +263,7 @@ async function chooseBuild<T>(builds: T[], platformOf: (build: T) => Platform, c
   const others = [...new Set(builds.map(platformOf).map(platformName))].join(', ') || 'none at all';
   throw new PullError(
     `no match for platform in manifest: not found (it is built for ${others}; these nodes are ${nodePlatform}${advice})`,
-    true,
+    permanent,
     { reason: 'no-platform' },
   );
 }
@@ -267,7 +272,7 @@ function parse(bytes: Uint8Array): unknown {
   try {
     return Object(JSON.parse(new TextDecoder().decode(bytes)));
   } catch {
-    throw new PullError(`${notJson}: a proxy or captive portal may have replaced it`, false);
+    throw new PullError(`${notJson}: a proxy or captive portal may have replaced it`, temporary);
   }
 }
 
@@ -275,7 +280,7 @@ function parse(bytes: Uint8Array): unknown {
 function read(response: Response, limit: number, onBytes?: OnBytes): Promise<Uint8Array<ArrayBuffer>> {
   return bodyOf(response, (sum) => {
     if (sum > limit) {
-      throw new PullError(`failed size validation: more than ${limit} bytes received: failed precondition`, false);
+      throw new PullError(`failed size validation: more than ${limit} bytes received: failed precondition`, temporary);
     }
     onBytes?.(sum);
   });

@@ -27,7 +27,7 @@ function readFrameHeader(read: ReadInteger): { declaredSize: number; hasChecksum
 
   const hasSize = sizeFlag > 0 || isSingleSegment;
   const sizeBytes = hasSize ? 2 ** sizeFlag : 0;
-  // A two-byte size starts where a one-byte size ends.
+  // A two-byte size is stored minus 256, because smaller sizes fit in one byte.
   const offset = sizeBytes === 2 ? 256 : 0;
   return { declaredSize: read(sizeBytes) + offset, hasChecksum: (descriptor & checksumFlag) !== 0 };
 }

@@ -6,7 +6,7 @@ import { backendOf, type Context, interruption, podsBehind } from './backend.ts'
 /** A request that took this long keeps a worker busy, and delays the user's own requests. */
 const slowMs = 5000;
 
-/** Undefined if repeating it is harmless. `duration`: that of the request itself, if the client knows it. */
+/** Undefined if repeating the request is harmless. `duration` is how long it took in ms, if the client knows. */
 export async function reasonNotToRepeat(context: Context, duration = 0): Promise<string | undefined> {
   const { exchange, proxied } = context;
   const { failure, response } = exchange;

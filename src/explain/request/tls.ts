@@ -12,7 +12,7 @@ export const endedHandshake = /unrecognized name|reset|closed|EOF/i;
 export const coversHost = (pattern: string, host: string): boolean =>
   pattern === host || (pattern.startsWith('*.') && host.endsWith(pattern.slice(1)));
 
-/** The address that makes --resolve lead `host` to where the request went. */
+/** The address to give --resolve, so that `host` resolves to the server that the request reached. */
 function resolveAddress(dialled: string, host: string): string {
   if (dialled === 'localhost') return '127.0.0.1';
   return parseIp(dialled) ? dialled : host;
@@ -30,7 +30,7 @@ export function tlsCause(
   const serverName = new URL(url).hostname;
   const host = code(serverName);
   const intendedHost = hostOf(exchange);
-  const named = Object.assign(new URL(url), { hostname: intendedHost });
+  const intendedUrl = Object.assign(new URL(url), { hostname: intendedHost });
   const isNameError = lacksCertificate || /hostname mismatch|subject name|unrecognized name/.test(message);
   if (intendedHost !== serverName && isNameError) {
     const address = resolveAddress(target.address, intendedHost);
@@ -38,7 +38,11 @@ export function tlsCause(
       sentence: `The Host header does not set the TLS server name (SNI), because it is sent after the handshake. The certificate is chosen and verified for the URL's host, ${host}, and not for ${code(intendedHost)}.`,
       fix: {
         text: 'Put the host name in the URL, and choose the address with --resolve.',
-        command: again(named.href, { url: named.href, authority: named.host, target: { ...target, address } }),
+        command: again(intendedUrl.href, {
+          url: intendedUrl.href,
+          authority: intendedUrl.host,
+          target: { ...target, address },
+        }),
       },
     };
   }
@@ -54,12 +58,12 @@ export function tlsCause(
         "Put an Ingress's host name in the URL, and choose the address with --resolve.",
       );
     }
-    const listing = ingresses.find(({ spec }) =>
+    const ingress = ingresses.find(({ spec }) =>
       spec.tls?.some(({ hosts }) => hosts?.some((each) => coversHost(each, serverName))),
     );
-    return listing
+    return ingress
       ? unverified(
-          `The Ingress ${code(listing.metadata.name)} lists ${host} under spec.tls, but the controller has no certificate for it.`,
+          `The Ingress ${code(ingress.metadata.name)} lists ${host} under spec.tls, but the controller has no certificate for it.`,
           "Check that the entry's Secret has a valid certificate for this host, and its key.",
         )
       : unverified(
@@ -102,9 +106,9 @@ export function tlsCause(
     };
   }
 
-  const plain = Object.assign(new URL(url), { protocol: 'http:', port: target.port }).href;
+  const httpUrl = Object.assign(new URL(url), { protocol: 'http:', port: target.port }).href;
   return {
     sentence: `The handshake failed. Likely cause: port ${target.port} serves plain HTTP, not TLS.`,
-    fix: { text: 'Try it without TLS.', command: again(plain) },
+    fix: { text: 'Try it without TLS.', command: again(httpUrl) },
   };
 }

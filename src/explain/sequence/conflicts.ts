@@ -57,7 +57,7 @@ function findRetry(index: TraceIndex, rejected: ApiRequest, requeued: TraceEvent
   );
   if (!next || !requeued) return next;
 
-  // A write after the requeued reconcile has another reason.
+  // A write from a reconcile later than the requeued one is not a retry.
   const senderStart = index.senderOf(next)[0]?.seq ?? 0;
   return senderStart <= requeued.seq ? next : undefined;
 }

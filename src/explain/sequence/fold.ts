@@ -7,16 +7,22 @@ import type { Row } from './rows.ts';
 import type { Group } from './selection.ts';
 import type { TraceIndex } from './trace-index.ts';
 
+const podOrEventMention = /\b(Pod|Event) [^\s/]+|\bPods\b/;
+
 const isWatchRow = ({ event }: Row) => event.gate === 'watch event';
 const isPodRow = ({ object }: Row) => object?.kind === 'Pod';
-const ownerOf = ({ object }: Row) =>
-  object?.kind === 'Node' || object?.kind === 'Event' ? object.kind : `${object?.namespace} ${ownerNameOf(object)}`;
+
+/** The key that groups the rows of one owner. All Nodes share a key, and so do all Events. */
+function ownerOf({ object }: Row): string {
+  if (object?.kind === 'Node' || object?.kind === 'Event') return object.kind;
+  return `${object?.namespace} ${ownerNameOf(object)}`;
+}
 
 /** A row's content without numbers and the names of Pods and Events. Users' programs put those in free text too. */
 function shapeOf(row: Row): string {
   const { text = '', gist = text, from, to, failed } = row.messages[0] ?? {};
   const words = gist
-    .replace(/\b(Pod|Event) [^\s/]+|\bPods\b/, 'Pod')
+    .replace(podOrEventMention, 'Pod')
     .replace(/ Pods?$/, '')
     .replace(/\b\d+\b/g, '');
   return `${from?.name} ${to?.name} ${failed} ${ownerOf(row)} ${words}`;

@@ -29,7 +29,8 @@ function prerequisites(index: TraceIndex, rows: readonly Row[]): Map<Row, Row[]>
     }
 
     const [first, ...rest] = index.steps.get(event.parentSpanId ?? '') ?? [];
-    // A reconcile may read before it decides, and decide again between writes.
+    // A reconcile may read before it decides, and decide again between writes. So a read follows the first step of its
+    // sender, and a write follows the latest decision.
     const isWrite = index.requests.get(event.spanId)?.facts.method !== 'GET';
     const lastDecision = rest.findLast((step, i) => i === 0 || step.gate === 'bind' || step.time < event.time);
     const sender = isWrite && lastDecision ? lastDecision : first;

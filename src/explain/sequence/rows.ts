@@ -49,10 +49,15 @@ export interface Row {
 }
 
 const maxNameLength = 32;
+/** A longer name keeps this many characters on either side of an ellipsis. */
+const nameHeadLength = 17;
+const nameTailLength = 14;
+const eventNameSuffix = /\.[0-9a-f]+$/;
 
 function nameOf({ kind, name }: ObjectReference): string {
-  const short = withShortIds(kind === 'Event' ? name.replace(/\.[0-9a-f]+$/, '') : name);
-  const abbreviated = short.length > maxNameLength ? `${short.slice(0, 17)}…${short.slice(-14)}` : short;
+  const short = withShortIds(kind === 'Event' ? name.replace(eventNameSuffix, '') : name);
+  const abbreviated =
+    short.length > maxNameLength ? `${short.slice(0, nameHeadLength)}…${short.slice(-nameTailLength)}` : short;
   return `${kind} ${abbreviated}`.trim();
 }
 

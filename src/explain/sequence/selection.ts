@@ -31,7 +31,8 @@ function isMainRequest(request: ApiRequest): boolean {
   if (hasFailed(request)) return status !== 404 && status !== 409;
   const changes = changesOf(request);
   if (subresource !== 'status') {
-    return request.transactions.length > 0 && !changes[0]?.startsWith('deployment.kubernetes.io/revision');
+    const setsRevisionAnnotation = changes[0]?.startsWith('deployment.kubernetes.io/revision');
+    return request.transactions.length > 0 && !setsRevisionAnnotation;
   }
   if (object.kind === 'Pod' && request.user.startsWith('system:node:')) {
     return changes.some((change) => /^(phase=|Ready=True)/.test(change));
@@ -72,7 +73,7 @@ export class Selection {
       ({ first }) => !precedes(first, action) && this.#belongs(first.spanId),
     );
     this.conflicts = conflictsInvolving(findConflicts(index), ({ first }) => this.#belongs(first.spanId));
-    // Controllers often conflict with each other, which is not the main story.
+    // Controllers often conflict with each other, so the main level shows only conflicts that involve the user.
     this.#addConflicts(detail === 'main' ? this.conflicts.filter(involvesUser) : this.conflicts);
 
     let events = required;
@@ -123,7 +124,7 @@ export class Selection {
     return [...this.#groups.values()];
   }
 
-  #add(spanId: string, row: Row, pinned = false): void {
+  #add(spanId: string, row: Row, { pinned = false } = {}): void {
     if (this.#rows.has(row.id)) return;
     this.#rows.set(row.id, row);
     const group = getOrInsert(this.#groups, spanId, () => ({ rows: [], pinned }));
@@ -132,7 +133,8 @@ export class Selection {
   }
 
   #addNote(event: TraceEvent): void {
-    if (!this.#rows.has(`${event.seq} note`)) this.#add(event.spanId, noteRow(event), event.gate === 'process');
+    if (!this.#rows.has(`${event.seq} note`))
+      this.#add(event.spanId, noteRow(event), { pinned: event.gate === 'process' });
     this.#open.add(event.spanId);
   }
 
@@ -144,7 +146,7 @@ export class Selection {
     const withResponse = tag !== undefined || byUser || hasFailed(request) || this.#detail === 'all';
     const pinned = tag !== undefined || (byUser && request.object.kind !== 'Pod');
     const rows = requestRows(request, client ?? clientOf(this.#index, request), withResponse);
-    for (const [i, row] of rows.entries()) this.#add(parentSpanId, i === 0 ? { ...row, tag } : row, pinned);
+    for (const [i, row] of rows.entries()) this.#add(parentSpanId, i === 0 ? { ...row, tag } : row, { pinned });
     this.#open.add(parentSpanId);
   }
 
@@ -159,7 +161,7 @@ export class Selection {
     } else if (watch) {
       const row = watchRow(watch, client);
       row.tag = tag === 'read again' ? 'cache updated' : tag;
-      this.#add(step.spanId, row, true);
+      this.#add(step.spanId, row, { pinned: true });
     }
   }
 
@@ -179,7 +181,7 @@ export class Selection {
       add(rejected, 'stale write');
       if (retry) add(retry, 'retry');
       const last = requeued.at(-1);
-      if (last) this.#add(last.spanId, { ...noteRow(last), tag: 'retry' }, true);
+      if (last) this.#add(last.spanId, { ...noteRow(last), tag: 'retry' }, { pinned: true });
     }
 
     // A user who races against their own command gets a second lifeline for it.
@@ -187,8 +189,8 @@ export class Selection {
     for (const { rejected, competing } of conflicts) {
       for (const request of competing) {
         const client = clientOf(index, request);
-        const playsBoth = isSingleRace && client.role === 'user' && client.id === clientOf(index, rejected).id;
-        add(request, 'competing write', playsBoth ? participant('user', client.name, 'other command') : client);
+        const isSameUser = isSingleRace && client.role === 'user' && client.id === clientOf(index, rejected).id;
+        add(request, 'competing write', isSameUser ? participant('user', client.name, 'other command') : client);
       }
     }
   }

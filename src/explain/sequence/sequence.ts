@@ -30,7 +30,7 @@ export interface SequenceOptions {
   inNamespace?: (namespace: string) => boolean;
 }
 
-/** Cluster ms between two rows from which the delay is shown. */
+/** The shortest delay between two rows that is shown, in cluster ms. */
 const longDelay = 3000;
 const maxNodeLifelines = 3;
 
@@ -55,13 +55,10 @@ export function buildSequence(index: TraceIndex, action: Action, options: Sequen
 
   const { groups, conflicts } = new Selection(index, action, detail, required);
   const all = groups.flatMap((group) => group.rows);
+  const bypassesFilter = ({ gate, spanId }: TraceEvent) =>
+    gate === 'leader' || index.actionBySpan.has(spanId) || requiredSpans.has(spanId);
   const inScope = all.filter(
-    ({ object, event }) =>
-      !object?.namespace ||
-      inNamespace(object.namespace) ||
-      event.gate === 'leader' ||
-      index.actionBySpan.has(event.spanId) ||
-      requiredSpans.has(event.spanId),
+    ({ object, event }) => !object?.namespace || inNamespace(object.namespace) || bypassesFilter(event),
   );
 
   let rows = inCausalOrder(index, inScope);

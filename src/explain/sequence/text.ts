@@ -5,6 +5,9 @@ import type { Participant } from './participants.ts';
 import type { Message, Row } from './rows.ts';
 import type { Sequence } from './sequence.ts';
 
+const spacesAndControls = /[\s\p{Cc}]+/gu;
+const unsafeCharacter = /[^\p{L}\p{N} ()[\],./=+…-]/gu;
+
 /** "pending", "retry", "12 s later", "+4 similar". */
 export function remarksOf({ pending, tag, delay, similar }: Row): string {
   const remarks: string[] = [];
@@ -27,9 +30,9 @@ export function describeRow(row: Row): string {
   return withRemarks(parts.join('; '), row);
 }
 
-/** Mermaid's entity codes keep everything else from being read as syntax, a directive, HTML or a formula. */
+/** Mermaid's entity codes keep unsafe characters from being read as syntax, a directive, HTML or a formula. */
 const escapeMermaid = (text: string) =>
-  text.replace(/[\s\p{Cc}]+/gu, ' ').replace(/[^\p{L}\p{N} ()[\],./=+…-]/gu, (char) => `#${char.codePointAt(0)};`);
+  text.replace(spacesAndControls, ' ').replace(unsafeCharacter, (char) => `#${char.codePointAt(0)};`);
 
 const arrows = { request: '->>', response: '-->>', watch: '-)' };
 

@@ -33,8 +33,9 @@ export interface Action {
 
 /** The longest pause between the commands of an action, in cluster ms. */
 const actionGap = 1000;
+/** A browser's User-Agent, or an empty one. */
 const pageUserAgent = /^(Mozilla|$)/;
-const streams = /^(exec|attach|portforward|proxy|log|token)$/;
+const ignoredSubresource = /^(exec|attach|portforward|proxy|log|token)$/;
 
 type WatchEvent = EventAt<'watch event'>;
 
@@ -59,7 +60,7 @@ function isRelevantRequest({ detail, parentSpanId }: EventAt<'request'>, keepsLe
   const { resource, subresource = '' } = objectRef ?? {};
   if (!resource || verb === 'watch') return false;
   if (resource === 'leases' && !keepsLease) return false;
-  if (streams.test(subresource) || resource.endsWith('reviews')) return false;
+  if (ignoredSubresource.test(subresource) || resource.endsWith('reviews')) return false;
   if (verb !== 'get' && verb !== 'list') return !/[?&]dryRun=/.test(requestURI);
   if (parentSpanId !== undefined) return true;
   if (facts?.returned === undefined) return false;
@@ -186,6 +187,7 @@ export function actionTitle({ requests, faults }: Action): string {
   });
   const parts = new Set([...writes, ...faults.map((fault) => `${fault.component} ${describeIntents(fault)}`)]);
   const failed = requests.find(hasFailed);
-  const title = formatList([...parts], 2);
+  const maxListed = 2;
+  const title = formatList([...parts], maxListed);
   return failed ? `${title} (${failed.status})` : title;
 }

@@ -116,8 +116,8 @@ export async function readTable(transaction: Transaction, contents: Map<number, 
 }
 
 /**
- * Writes a commit on top of `stored`, and returns the new revision. A commit that only deletes has none, because a
- * browser that is over its quota refuses any transaction with a `put`.
+ * Writes a commit on top of `stored`, and returns the new revision. A commit that only deletes stores no revision,
+ * because a browser that is over its quota refuses any transaction with a `put`.
  */
 export function writeCommit(
   wrapped: Transaction,

@@ -5,6 +5,7 @@ import { sharedLength } from '../append.ts';
 import { dirname } from '../path.ts';
 import type { Edit } from './merge.ts';
 
+/** The estimated bytes that a record takes in addition to its content. */
 export const entryOverhead = 200;
 
 const hasNewContent = ({ after, base }: Edit) => after?.type === 'file' && after.version !== base?.version;
@@ -21,6 +22,7 @@ export const weightOf = (edits: readonly Edit[]): number =>
 
 /** Lightest first. Edits of one inode stay together, as do all deletions, and all edits without new content. */
 export function groupEdits(edits: readonly Edit[]): Edit[][] {
+  // A union-find structure over inode numbers. Each group is identified by its leader.
   const leaders = new Map<number, number>();
   function leaderOf(ino: number): number {
     let leader = ino;

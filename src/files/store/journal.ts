@@ -11,6 +11,12 @@ import type { StoredVolume } from './stored-volume.ts';
 const maxLength = 5e6;
 /** Small enough to write at each keystroke. */
 const maxLengthWhileVisible = 200_000;
+/** `keepJournal` stops halving its budget at this many characters. */
+const minBudget = 500;
+/** The estimated characters of an edit's JSON, without its path and content. */
+const editOverhead = 400;
+
+const base64Length = (byteCount: number) => (byteCount * 4) / 3;
 
 type Attributes = Omit<Inode, 'content'>;
 
@@ -50,7 +56,7 @@ function encode(volume: StoredVolume, budget: number): JournalEdit[] {
     .unstored()
     .filter(({ path, before, after }) => committing.has(path) || !sameInode(before, after));
   const contentOf = ({ after, base }: Edit) => (after?.version === base?.version ? undefined : after?.content);
-  const lengthOf = (edit: Edit) => 400 + edit.path.length + ((contentOf(edit)?.length ?? 0) * 4) / 3;
+  const lengthOf = (edit: Edit) => editOverhead + edit.path.length + base64Length(contentOf(edit)?.length ?? 0);
   return groupEdits(edits).flatMap((group) => {
     const length = group.reduce((sum, edit) => sum + lengthOf(edit), 0);
     if (length > budget) return [];
@@ -112,7 +118,7 @@ export function keepJournal(database: string, volume: StoredVolume, signal: Abor
 
   function write(): void {
     const isLeaving = isUnloading || globalThis.document?.hidden;
-    for (let budget = isLeaving ? maxLength : maxLengthWhileVisible; budget > 500; budget /= 2) {
+    for (let budget = isLeaving ? maxLength : maxLengthWhileVisible; budget > minBudget; budget /= 2) {
       const edits = signal.aborted ? [] : encode(volume, budget);
       try {
         if (edits.length > 0) localStorage.setItem(key, JSON.stringify(edits));
@@ -128,14 +134,21 @@ export function keepJournal(database: string, volume: StoredVolume, signal: Abor
     isUnloading = type === 'pagehide';
     if (isUnloading) write();
   }
+  function onVisibilityChange(): void {
+    if (document.hidden) write();
+  }
 
   // Later pagehide listeners may still write files.
-  volume.onDirty = () => isUnloading && write();
+  volume.onDirty = () => {
+    if (isUnloading) write();
+  };
   // A busy page handles input before IndexedDB's events, and may be closed without time for pagehide.
   volume.onTyped = write;
-  volume.onFlushed = () => isWritten && write();
+  volume.onFlushed = () => {
+    if (isWritten) write();
+  };
   globalThis.addEventListener?.('pagehide', onTransition, { signal });
   globalThis.addEventListener?.('pageshow', onTransition, { signal });
   // Phones discard hidden pages without a pagehide.
-  globalThis.document?.addEventListener('visibilitychange', () => document.hidden && write(), { signal });
+  globalThis.document?.addEventListener('visibilitychange', onVisibilityChange, { signal });
 }

@@ -17,6 +17,7 @@ export function merge(
   discard: (path: string, inode: Inode) => void = () => {},
 ): void {
   const sorted = edits.toSorted((a, b) => a.path.length - b.path.length);
+  /** For each inode that the edits write, its state in the table before the merge. */
   const theirs = new Map(edits.flatMap(({ after }) => (after ? [[after.ino, table.find(after.ino)]] : [])));
 
   function combine(path: string, ours: Inode, base: Inode | undefined): Inode {
@@ -45,12 +46,16 @@ export function merge(
     table.set(path, inode);
   }
 
+  // First remove the names that the edits deleted or replaced, entries before their directories.
   for (const { path, before, after } of sorted.toReversed()) {
+    if (!before || before.ino === after?.ino) continue;
     const current = table.get(path);
-    if (!before || before.ino === after?.ino || current?.ino !== before.ino || table.children(path).size > 0) continue;
+    if (current?.ino !== before.ino || table.children(path).size > 0) continue;
     const isMoved = theirs.has(before.ino);
     if (isMoved || current.version === before.version) table.set(path, undefined);
   }
+
+  // Then write the new states, directories before their entries.
   for (const { path, before, after, base } of sorted) {
     if (!after) continue;
     let inode = combine(path, after, base);

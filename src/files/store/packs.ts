@@ -7,6 +7,8 @@ import type { Transaction } from './database.ts';
 
 export const filesPerPack = 200;
 const maxFileSize = 64 * 1024;
+/** A pack with fewer current versions is dropped. */
+const minCurrentPerPack = 0.75 * filesPerPack;
 
 /** Contents by version. */
 export async function readPacks(transaction: Transaction): Promise<Map<number, Uint8Array>> {
@@ -42,11 +44,14 @@ export async function updatePacks(transaction: Transaction, table: InodeTable, m
   );
   const unpacked = new Map(small.map(({ version, content }) => [version, content]));
   for (const versions of await packs.getAllKeys()) {
-    if (versions.filter((version) => unpacked.has(version)).length < 0.75 * filesPerPack) await packs.delete(versions);
+    const currentCount = versions.filter((version) => unpacked.has(version)).length;
+    if (currentCount < minCurrentPerPack) await packs.delete(versions);
     else for (const version of versions) unpacked.delete(version);
   }
+  if (!mayAdd) return;
+
   const remaining = [...unpacked.keys()];
-  while (mayAdd && remaining.length >= filesPerPack) {
+  while (remaining.length >= filesPerPack) {
     const versions = remaining.splice(0, filesPerPack);
     const contents = versions.map((version) => unpacked.get(version)!);
     await packs.put({ sizes: contents.map(({ length }) => length), bytes: concat(contents) }, versions);

@@ -14,6 +14,9 @@ import { entryOverhead, groupEdits, weightOf, writtenBy } from './groups.ts';
 import { type Edit, merge } from './merge.ts';
 import { filesPerPack, hasRoomForPacks, putProbe, readPacks, updatePacks } from './packs.ts';
 
+/** Half of the safe integers, which leaves the other half to count into. */
+const maxFirstId = 2 ** 52;
+
 const isChange = ({ before, after }: Change) => !sameInode(before, after);
 
 export class StoredVolume extends Volume {
@@ -42,7 +45,7 @@ export class StoredVolume extends Volume {
       for (const path of this.table.entries.keys()) this.#dirty.add(path);
     };
     // Tabs count from random points, so their IDs do not collide.
-    this.lastId += Math.floor(systemRandom.next() * 2 ** 52);
+    this.lastId += Math.floor(systemRandom.next() * maxFirstId);
   }
 
   /** Reads the database, and drops expired trash in the background. */
@@ -121,6 +124,10 @@ export class StoredVolume extends Volume {
     return this.unstored(holds).filter(isChange);
   }
 
+  #editsIgnoringHolds(): Edit[] {
+    return this.#edits(new Map());
+  }
+
   #trashChanges(): Omit<Commit, 'changes'> {
     const { items, contents } = this.trash;
     this.trash.prune();
@@ -196,7 +203,7 @@ export class StoredVolume extends Volume {
     for (const item of added) this.trash.add(item);
     this.#storedTrash = ids;
     this.#revision = revision;
-    const paths = this.#rebase(stored, this.#edits(new Map()));
+    const paths = this.#rebase(stored, this.#editsIgnoringHolds());
     if (paths.length + deleted.length + added.length > 0) this.notify(paths);
   }
 
@@ -224,7 +231,7 @@ export class StoredVolume extends Volume {
     return table.record(() => merge(table, groups.flat(), () => this.newId())).filter(isChange);
   }
 
-  /** Over the quota: frees space, stores the edits that fit, undoes the others, and gives what is left to the trash. */
+  /** Over the quota: frees space, stores the edits that fit, undoes the others, and fills the rest with the trash. */
   async #salvage(): Promise<void> {
     this.#hasHitQuota = true;
     await this.#commit(async (transaction) => {
@@ -287,7 +294,8 @@ export class StoredVolume extends Volume {
     return this.#commit(async (transaction) => {
       await transaction.objectStore('packs').clear();
       const deleteFromTrash: number[] = [];
-      let needed = Math.max(weightOf(edits), total / 4);
+      const quarterOfTrash = total / 4;
+      let needed = Math.max(weightOf(edits), quarterOfTrash);
       for (const { id, size } of items) {
         if (needed <= 0) break;
         needed -= entryOverhead + size;
@@ -311,7 +319,7 @@ export class StoredVolume extends Volume {
       if (before) this.trash.delete(before.version);
       for (const paths of [this.refused, ...this.#waiting]) paths.add(path);
     }
-    const retained = this.#edits(new Map()).filter(({ path }) => !undone.has(path));
+    const retained = this.#editsIgnoringHolds().filter(({ path }) => !undone.has(path));
     this.notify(this.#rebase(this.#stored, retained));
     const cause = "The browser's storage quota is reached. The list of sandboxes shows what uses it.";
     if (refused[0]) this.emit(this.errorListeners, new FileError('ENOSPC', refused[0].path, { cause }));

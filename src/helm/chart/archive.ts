@@ -45,7 +45,8 @@ export async function unpack(io: HelmIo, bytes: Uint8Array, budget = newBudget()
   });
   const files: Files = new Map();
   for (const { header, data = new Uint8Array() } of entries) {
-    const path = cleanPath(header.name.split(/[/\\]/).slice(1).join('/'));
+    const belowBaseDirectory = header.name.split(/[/\\]/).slice(1);
+    const path = cleanPath(belowBaseDirectory.join('/'));
     if (path.startsWith('/')) throw new Error('chart illegally contains absolute paths');
     if (path.startsWith('..')) throw new Error('chart illegally references parent directory');
     if (path === '.') throw new Error(`chart illegally contains content outside the base directory: "${header.name}"`);

@@ -12,6 +12,9 @@ import { baseName } from '../paths.ts';
 import { parseVersion } from '../semver.ts';
 import { type Metadata, metadataShape } from './metadata.ts';
 
+/** The first letter of each word, or the whole of an initialism. */
+const capitalizedInGo = /(?:^|-)(api|url|.)/g;
+
 export const buildInfo = { Version: 'v4.2.0+drydock', GitCommit: '', GitTreeState: '', GoVersion: '' };
 
 export interface Capabilities {
@@ -42,7 +45,7 @@ export function capabilitiesObject({ kubeVersion, apiVersions }: Capabilities): 
 function withGoNames(value: unknown, shape: unknown): Value {
   if (Array.isArray(shape)) return ((value ?? []) as unknown[]).map((item) => withGoNames(item, shape[0]));
   if (!isObject(shape) || Object.keys(shape).length === 0) return fromJson(value ?? shape);
-  const goName = (key: string) => key.replace(/(?:^|-)(api|url|.)/g, (_, start: string) => start.toUpperCase());
+  const goName = (key: string) => key.replace(capitalizedInGo, (_, start: string) => start.toUpperCase());
   return new Map(Object.keys(shape).map((key) => [goName(key), withGoNames(at(value, key), shape[key])]));
 }
 

@@ -10,6 +10,8 @@ import { readValues } from '../yaml.ts';
 import { type Files, newBudget, unpack } from './archive.ts';
 import { type Metadata, readMetadata, validateMetadata } from './metadata.ts';
 
+const crdPath = /^crds\/.*\.(ya?ml|json)$/;
+
 export interface Chart {
   metadata: Metadata;
   values: Dict;
@@ -30,7 +32,7 @@ export const templatesOf = ({ files }: Chart) => [...files].filter(([path]) => p
 export const plainFilesOf = ({ files }: Chart) => [...files].filter(([path]) => !reservedPath.test(path));
 
 export function crdsOf(chart: Chart, root = chart.metadata.name): { path: string; text: string }[] {
-  const own = [...chart.files.keys()].filter((path) => /^crds\/.*\.(ya?ml|json)$/.test(path));
+  const own = [...chart.files.keys()].filter((path) => crdPath.test(path));
   return [
     ...own.map((path) => ({ path: `${root}/${path}`, text: textIn(chart.files, path) })),
     ...chart.subcharts.flatMap((each) => crdsOf(each, `${root}/charts/${each.metadata.name}`)),
@@ -94,7 +96,9 @@ export async function loadPath(io: HelmIo, path: string): Promise<Chart> {
   if (!names.includes('Chart.yaml')) throw new Error('Chart.yaml file is missing');
   const read = async (name: string) => (await readFile(io, `${path}/${name}`)) ?? new Uint8Array();
   const lines = decodeText(await read('.helmignore')).text.split('\n');
-  const rules = ['templates/.?*', ...lines.map((line) => line.trim()).filter((line) => /^[^#]/.test(line))];
+  const chartRules = lines.map((line) => line.trim()).filter((line) => line !== '' && !line.startsWith('#'));
+  const hiddenTemplates = 'templates/.?*';
+  const rules = [hiddenTemplates, ...chartRules];
   const files: Files = new Map();
   for (const name of names.sort()) {
     await io.pause();

@@ -64,7 +64,9 @@ export const metadataShape = {
 
 /** Drops unknown and empty fields, and converts scalars to strings: real Helm must be able to decode what we store. */
 function conform(value: unknown, shape: unknown, path: string): unknown {
-  if (shape === null || (shape === false && value === true)) return value;
+  const acceptsAnyType = shape === null;
+  const isSetBoolean = shape === false && value === true;
+  if (acceptsAnyType || isSetBoolean) return value;
   if (shape === '' && typeof value !== 'object') return String(value);
   if (Array.isArray(shape) && Array.isArray(value)) return value.map((item) => conform(item, shape[0], path));
   if (!isObject(shape) || !isObject(value)) throw new Error(`${path} has the wrong type`);

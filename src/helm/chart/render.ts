@@ -52,10 +52,9 @@ async function lookup(kube: Kube, apiVersion: string, kind: string, namespace: s
   try {
     const path = name ? pathOf(resource, namespace, name) : collectionPathOf(resource, namespace);
     const found = await kube.client.json<ListObject>(path);
-    return fromJson(
-      name ? found : { ...found, items: found.items.map((item) => ({ ...item, apiVersion, kind })) },
-      true,
-    );
+    const result = name ? found : { ...found, items: found.items.map((item) => ({ ...item, apiVersion, kind })) };
+    const keepsIntegers = true;
+    return fromJson(result, keepsIntegers);
   } catch (error) {
     if (isNotFound(error)) return new Map();
     throw error;
@@ -130,7 +129,8 @@ export async function render(
       Subcharts.set(name, collect(each, asDict(own.get(name)), `${path}/charts/${name}`));
     }
     const Values = withMethods(own, { AsMap: fn('', () => own) });
-    const [Chart, Files] = [chartObject(chart.metadata, chart === root), filesObject(plainFilesOf(chart))];
+    const Chart = chartObject(chart.metadata, chart === root);
+    const Files = filesObject(plainFilesOf(chart));
     const scope = dict({ Values, Release, Chart, Files, Capabilities, Subcharts });
     for (const [file] of templatesOf(chart))
       if (chart.metadata.type !== 'library' || isPartial(file))
@@ -144,7 +144,8 @@ export async function render(
   }
   collect(root, values, root.metadata.name);
   // Deepest first, so that a parent's definitions replace those of its subcharts.
-  sources.sort((a, b) => b.name.split('/').length - a.name.split('/').length || (a.name < b.name ? 1 : -1));
+  const depthOf = (path: string) => path.split('/').length;
+  sources.sort((a, b) => depthOf(b.name) - depthOf(a.name) || (a.name < b.name ? 1 : -1));
 
   const { functions, executor } = createEngine(io, options);
   const outputs = new Map<string, string>();

@@ -60,11 +60,17 @@ interface Keywords {
 }
 
 const maxChecks = 200_000;
+const significantDigits = 15;
+const localReference = /^#(\/|$)/;
 const unchecked = ['format', 'unevaluatedProperties', 'unevaluatedItems', 'minContains', 'maxContains', '$dynamicRef'];
 
 const listed = (items: Json[]) =>
   items.map((item) => (typeof item === 'string' ? `'${item}'` : JSON.stringify(item))).join(', ');
 const matches = (pattern: string, text: string) => compileRegexp(pattern).matcher(text).find();
+
+/** Rounds first, so that a floating-point error does not count as a fraction. */
+const hasFraction = (quotient: number) => Boolean(Number(quotient.toPrecision(significantDigits)) % 1);
+const unescapePointerKey = (key: string) => key.replaceAll('~1', '/').replaceAll('~0', '~');
 
 function* checkBounds(schema: Keywords, suffix: 'imum' | 'Length' | 'Items' | 'Properties', actual: number) {
   const min = schema[`min${suffix}`];
@@ -92,8 +98,7 @@ function* checkValue(schema: Keywords, value: Json): Generator<string> {
     yield* checkBounds(schema, 'imum', value);
     if (typeof min === 'number' && value <= min) yield `exclusiveMinimum: got ${value}, want ${min}`;
     if (typeof max === 'number' && value >= max) yield `exclusiveMaximum: got ${value}, want ${max}`;
-    if (multipleOf && Number((value / multipleOf).toPrecision(15)) % 1)
-      yield `multipleOf: got ${value}, want ${multipleOf}`;
+    if (multipleOf && hasFraction(value / multipleOf)) yield `multipleOf: got ${value}, want ${multipleOf}`;
   } else if (typeof value === 'string') {
     yield* checkBounds(schema, 'Length', [...value].length);
     if (schema.pattern && !matches(schema.pattern, value))
@@ -146,9 +151,9 @@ function validate(root: Schema, values: Json, skipped: Set<string>): string[] {
 
     const { $ref, items, prefixItems, additionalItems, contains } = schema;
     for (const keyword of unchecked) if (keyword in schema) skipped.add(keyword);
-    if ($ref && /^#(\/|$)/.test($ref)) {
+    if ($ref && localReference.test($ref)) {
       const keys = decodeURIComponent($ref).split('/').slice(1);
-      const target = at(root, ...keys.map((key) => key.replaceAll('~1', '/').replaceAll('~0', '~')));
+      const target = at(root, ...keys.map(unescapePointerKey));
       if (target === undefined) throw new Error(`json-pointer in "${$ref}" not found`);
       yield* check(target as Schema, value, path);
     } else if ($ref) skipped.add(`$ref ${$ref}`);

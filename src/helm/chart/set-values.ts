@@ -11,6 +11,7 @@ const leadingKey = /^(?:\\.|[^=,\\])*/s;
 const indexOrName = /\[[^\]]*\]?|(?:\\.|[^.[\\])+/gs;
 const leadingListOrScalar = /^\{(?<items>(?:\\.|[^}\\])*)\}|^(?:\\.|[^,\\])*/s;
 const unescapedComma = /(?<!\\),/;
+const leadingCommaOrLoneBackslash = /^(,|\\$)/;
 const jsonStringOrPunctuation = /"(?:\\.|[^"\\])*"|[[\]{},]/g;
 
 type Path = (string | number)[];
@@ -20,7 +21,8 @@ const unescaped = (text: string) => text.replace(/\\(.)/gs, '$1');
 
 function typed(text: string): Value {
   if (/^(true|false|null)$/i.test(text)) return JSON.parse(text.toLowerCase());
-  return /^0./.test(text) ? text : (parseInt64(text) ?? text);
+  const hasLeadingZero = /^0./.test(text);
+  return hasLeadingZero ? text : (parseInt64(text) ?? text);
 }
 
 function parsePath(key: string): Path {
@@ -90,6 +92,6 @@ export async function setValues(
     }
     const { value, length } = parseValue(rest.slice(key.length + 1), flag);
     assign(values, path, flag === 'set-file' ? await read(String(value)) : value);
-    rest = rest.slice(key.length + 1 + length).replace(/^(,|\\$)/, '');
+    rest = rest.slice(key.length + 1 + length).replace(leadingCommaOrLoneBackslash, '');
   }
 }

@@ -16,6 +16,8 @@ import { updateDependencies } from './dependency.ts';
 import { chartFlags } from './flags.ts';
 import { fetchArchive, locateChart, requireDependencies } from './inputs.ts';
 
+const readmePath = /^readme(\.md|\.txt)?$/i;
+
 const destinationFlag = text('destination', 'Directory to write to', { short: 'd', default: '.' });
 
 export const create: HelmCommand = {
@@ -98,7 +100,7 @@ export const pull: HelmCommand = {
 const sections: Record<string, (chart: Chart) => string> = {
   chart: ({ metadata }) => toYaml(asJson(metadata)),
   values: ({ files }) => textIn(files, 'values.yaml'),
-  readme: ({ files }) => textIn(files, [...files.keys()].find((path) => /^readme(\.md|\.txt)?$/i.test(path)) ?? ''),
+  readme: ({ files }) => textIn(files, [...files.keys()].find((path) => readmePath.test(path)) ?? ''),
   crds: (chart) =>
     crdsOf(chart)
       .map((crd) => crd.text)

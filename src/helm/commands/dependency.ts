@@ -15,6 +15,8 @@ import { satisfies } from '../semver.ts';
 import { readMapping } from '../yaml.ts';
 import { table } from './output.ts';
 
+const subchartArchivePath = /^charts\/[^/]+\.tgz$/;
+
 /** Helm hashes the JSON of both lists, with the fields in this order. */
 function lockDigest(declared: Dependency[], locked: Dependency[]): string {
   const fields = 'name version repository condition tags enabled import-values alias child parent'.split(' ');
@@ -22,7 +24,7 @@ function lockDigest(declared: Dependency[], locked: Dependency[]): string {
 }
 
 async function withUrl(io: HelmIo, { repository = '', ...dependency }: Dependency): Promise<Dependency> {
-  const alias = /^(?:@|alias:)(.*)/.exec(repository)?.[1];
+  const alias = /^(?:@|alias:)(?<alias>.*)/.exec(repository)?.groups?.alias;
   return { ...dependency, repository: alias ? await repositoryUrl(io, alias) : repository };
 }
 
@@ -59,8 +61,9 @@ export async function updateDependencies(
     textIn(chart.files, lockFile),
     `cannot load ${lockFile}`,
   );
-  const wanted = (fromLock && lock.dependencies) || declared;
-  if (wanted !== declared && lock.digest !== lockDigest(declared, wanted))
+  const locked = fromLock ? lock.dependencies : undefined;
+  const wanted = locked || declared;
+  if (locked && lock.digest !== lockDigest(declared, locked))
     throw new Error(
       `the lock file (${lockFile}) is out of sync with the dependencies file (Chart.yaml). Please update the dependencies with 'helm dependency update'`,
     );
@@ -84,7 +87,7 @@ export async function updateDependencies(
   const isVendored = (path: string) =>
     wanted.some(({ name, repository }) => !repository && path.startsWith(`charts/${name}-`));
   for (const path of chart.files.keys())
-    if (/^charts\/[^/]+\.tgz$/.test(path) && !archives.has(path) && !isVendored(path))
+    if (subchartArchivePath.test(path) && !archives.has(path) && !isVendored(path))
       await io.files.remove?.(`${directory}/${path}`).then(io.files.sync);
   const digest = lockDigest(declared, dependencies);
   if (digest !== lock.digest)

@@ -36,10 +36,13 @@ async function resourceTables(context: Context, release: Release): Promise<strin
     if (!found) return;
     const { columnDefinitions: columns, rows } = found;
     const line = (cells: unknown[]) => `${cells.filter((_, i) => !columns[i]?.priority).join('\t')}\n`;
-    for (const { cells } of rows)
-      tables.set(title, (tables.get(title) ?? line(columns.map(({ name }) => name.toUpperCase()))) + line(cells));
+    for (const { cells } of rows) {
+      const earlierLines = tables.get(title) ?? line(columns.map(({ name }) => name.toUpperCase()));
+      tables.set(title, earlierLines + line(cells));
+    }
   }
-  for (const { resource, namespace, name, object } of await targetsOf(context, release.manifest, true)) {
+  const isStored = true;
+  for (const { resource, namespace, name, object } of await targetsOf(context, release.manifest, isStored)) {
     if (name) await add(`${resource.version}/${resource.kind}`, pathOf(resource, namespace, name));
     const selector = object.spec?.['selector'];
     if (resource.group === 'apps' && isObject(selector))
@@ -81,22 +84,16 @@ function printMetadata(
     dependencies: dependencies?.map((each) => each.name) ?? '',
     applyMethod: `${apply_method === 'ssa' ? 'server' : 'client'}-side apply`,
   };
-  print(
-    context,
-    data,
-    fieldLines(shown).replace(/^\w+/gm, (key) => key.replace(/[A-Z]/, '_$&').toUpperCase()),
-  );
+  const upperSnakeCase = (key: string) => key.replace(/[A-Z]/, '_$&').toUpperCase();
+  print(context, data, fieldLines(shown).replace(/^\w+/gm, upperSnakeCase));
 }
+
+const pascalCase = (snakeCase: string) => snakeCase.replace(/(?:^|_)(.)/g, (_, char: string) => char.toUpperCase());
 
 function printAll(context: Context, release: Release): void {
   const template = context.flags.string('template');
   const withGoNames = (fields: object) =>
-    Object.fromEntries(
-      Object.entries(fields).map(([key, value]) => [
-        key.replace(/(?:^|_)(.)/g, (_, char: string) => char.toUpperCase()),
-        value,
-      ]),
-    );
+    Object.fromEntries(Object.entries(fields).map(([key, value]) => [pascalCase(key), value]));
   const chart = withGoNames({ ...release.chart, metadata: jsonOf(chartObject(release.chart.metadata, true)) });
   const data = asJson({ Release: withGoNames({ ...release, info: withGoNames(release.info), chart }) });
   if (template) context.io.stdout(compileTemplate(template)(data));
@@ -119,7 +116,9 @@ const view = (
   short,
   arity: [1, 1],
   flags: [int('revision', 'The revision to show. Default: the latest'), ...flags],
-  run: async (context) => void (await show(context, await namedRelease(context))),
+  run: async (context) => {
+    await show(context, await namedRelease(context));
+  },
 });
 
 export const status = view(

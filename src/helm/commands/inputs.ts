@@ -26,15 +26,18 @@ export async function fetchArchive(context: Context, reference: string): Promise
     await indexOf(io, url, true);
     return downloadChart(io, url, reference, versionConstraint(context));
   }
-  const [, repository, name] = /^([^/]+)\/(.+)/.exec(reference) ?? [];
+  const { repository, name } = /^(?<repository>[^/]+)\/(?<name>.+)/.exec(reference)?.groups ?? {};
   if (!repository || !name)
     throw new Error(`non-absolute URLs should be in form of repo_name/path_to_chart, got: ${reference}`);
   return downloadChart(io, await repositoryUrl(io, repository), name, versionConstraint(context));
 }
 
-export const isLocalChart = async ({ io, flags }: Context, reference: string): Promise<boolean> =>
-  !flags.string('repo') &&
-  (/^[./]/.test(reference) || (await io.filesUnder(reference)).length > 0 || Boolean(await readFile(io, reference)));
+export async function isLocalChart({ io, flags }: Context, reference: string): Promise<boolean> {
+  if (flags.string('repo')) return false;
+  if (reference.startsWith('.') || reference.startsWith('/')) return true;
+  const isDirectory = (await io.filesUnder(reference)).length > 0;
+  return isDirectory || Boolean(await readFile(io, reference));
+}
 
 export async function locateChart(context: Context, reference: string): Promise<Chart> {
   if (await isLocalChart(context, reference)) return loadPath(context.io, reference);

@@ -60,7 +60,8 @@ async function chartAndValues(context: Context, previous: Release | undefined) {
 /** An upgrade if there is a `previous` revision, and otherwise an installation. */
 async function release(context: Context, name: string, history: Release[], previous?: Release): Promise<undefined> {
   const { io, kube, flags } = context;
-  const [dryRun, online] = [isDryRun(context), isOnline(context)];
+  const dryRun = isDryRun(context);
+  const online = isOnline(context);
   if (flags.bool('hide-secret') && !dryRun) throw new Error('hiding Kubernetes secrets requires a dry-run mode');
   const operation = previous ? 'upgrade' : 'install';
   const { chart, values } = await chartAndValues(context, previous);
@@ -75,12 +76,13 @@ async function release(context: Context, name: string, history: Release[], previ
   for (const each of [...documents, ...hooks])
     if (flags.bool('hide-secret') && each.kind === 'Secret')
       each.manifest = '# HIDDEN: The Secret output has been suppressed';
+  const pendingDescription = previous ? 'Preparing upgrade' : 'Initial install underway';
   const next: Release = {
     name,
     info: {
       first_deployed: previous?.info.first_deployed ?? timestamp(io),
       last_deployed: timestamp(io),
-      description: dryRun ? 'Dry run complete' : previous ? 'Preparing upgrade' : 'Initial install underway',
+      description: dryRun ? 'Dry run complete' : pendingDescription,
       status: `pending-${operation}`,
       notes,
     },
@@ -97,9 +99,9 @@ async function release(context: Context, name: string, history: Release[], previ
     if (online) await deploy(context, operation, next, history, previous ? 'Upgrade complete' : 'Install complete');
   } catch (error) {
     if (next.info.status !== 'failed' || !flags.bool('rollback-on-failure')) throw error;
-    const good = history.findLast(({ info }) => info.status === 'deployed' || info.status === 'superseded');
+    const lastSuccessful = history.findLast(({ info }) => info.status === 'deployed' || info.status === 'superseded');
     if (!previous) await uninstall(context, [...history, next]);
-    else if (good) await rollBack(context, name, good.version);
+    else if (lastSuccessful) await rollBack(context, name, lastSuccessful.version);
     else
       throw new Error(
         `unable to find a previously successful release when attempting to rollback. original upgrade error: ${messageOf(error)}`,
@@ -124,7 +126,8 @@ export const install: HelmCommand = {
       const name = releaseName(context);
       const history = isDryRun(context) ? [] : await historyOf(context, name);
       const status = history.at(-1)?.info.status;
-      if (status && !(context.flags.bool('replace') && (status === 'failed' || status === 'uninstalled')))
+      const isReplaceable = status === 'failed' || status === 'uninstalled';
+      if (status && !(context.flags.bool('replace') && isReplaceable))
         throw new Error('release name check failed: cannot reuse a name that is still in use');
       await release(context, name, history);
     } catch (error) {

@@ -58,9 +58,11 @@ export const test: HelmCommand = {
   async run(context) {
     const release = await namedRelease(context);
     const filters = context.flags.list('filter');
-    const isSelected = (name: string) =>
-      !filters.includes(`!name=${name}`) &&
-      (filters.includes(`name=${name}`) || !filters.some((each) => each.startsWith('name=')));
+    const selectsByName = filters.some((each) => each.startsWith('name='));
+    const isSelected = (name: string) => {
+      if (filters.includes(`!name=${name}`)) return false;
+      return !selectsByName || filters.includes(`name=${name}`);
+    };
     const tests = release.hooks.filter(({ name, events }) => events.includes('test') && isSelected(name));
     try {
       await runHooks(context, release, 'test', tests);

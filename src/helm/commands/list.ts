@@ -42,10 +42,12 @@ export const list: HelmCommand = {
   async run(context) {
     const { flags, kube } = context;
     const wanted = states.filter((state) => flags.bool(state) && !flags.bool('all'));
-    const [filter, selector] = [compileRegexp(flags.string('filter')), parseSelector(flags.string('selector'))];
+    const filter = compileRegexp(flags.string('filter'));
+    const selector = parseSelector(flags.string('selector'));
     const revisions = await listRevisions(context, flags.bool('all-namespaces') ? '' : kube.namespace);
-    const key = ({ name, namespace, version }: Release) =>
-      `${name} ${namespace} ${wanted.join() === 'superseded' ? version : ''}`;
+    // Of the revisions with the same key, only the latest is listed.
+    const listsEveryRevision = wanted.join() === 'superseded';
+    const key = ({ name, namespace, version }: Release) => `${name} ${namespace} ${listsEveryRevision ? version : ''}`;
     const releases = sortedEntries(new Map(revisions.map((each) => [key(each), each])))
       .map(([, latest]) => latest)
       .filter(({ info }) => wanted.length === 0 || wanted.some((state) => info.status.startsWith(state)))

@@ -43,9 +43,16 @@ export const installFlags = [
 export function releaseName({ args, flags, io }: Context, fallback?: string): string {
   const generator = ['generate-name', 'name-template'].find((flag) => flags.changed(flag));
   if (generator && args.length > 1) throw new Error(`cannot set --${generator} and also specify a name`);
-  if (generator === 'name-template')
-    return compileTemplate(flags.string(generator), false, standardFunctions(io.clock))(null);
-  if (generator) return `${baseName(args[0]!).split('.')[0] || 'chart'}-${Math.floor(io.clock.now() / 1000)}`;
+  if (generator === 'name-template') {
+    const strict = false;
+    const renderName = compileTemplate(flags.string(generator), strict, standardFunctions(io.clock));
+    return renderName(null);
+  }
+  if (generator) {
+    const chartName = baseName(args[0]!).split('.')[0] || 'chart';
+    const unixSeconds = Math.floor(io.clock.now() / 1000);
+    return `${chartName}-${unixSeconds}`;
+  }
   const name = args.length > 1 ? args[0] : fallback;
   if (!name) throw new Error('must either provide a name or specify --generate-name');
   return name;

@@ -9,6 +9,7 @@ import { parseVersion } from '../semver.ts';
 import { readValues } from '../yaml.ts';
 import { isLocalChart } from './inputs.ts';
 
+/** Empty if the reference names no repository. */
 async function urlOf({ io, flags }: Context, reference: string): Promise<string> {
   if (reference.includes('://')) return reference;
   if (flags.string('repo')) return `${flags.string('repo')}/${reference}`;
@@ -22,7 +23,8 @@ export async function replaceChart(context: Context, reference: string): Promise
   if (!io.substituteChart || (await isLocalChart(context, reference))) return undefined;
   const files = await io.substituteChart(await urlOf(context, reference));
   if (!files) return undefined;
-  const [name = '', version = flags.string('version')] = reference.replace(/.*\//, '').split(':');
+  const lastSegment = reference.replace(/.*\//, '');
+  const [name = '', version = flags.string('version')] = lastSegment.split(':');
   return {
     metadata: { apiVersion: 'v2', name, version: parseVersion(version) ? version : '0.0.0' },
     values: readValues(files['values.yaml'] ?? '', 'cannot load values.yaml'),

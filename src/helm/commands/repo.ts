@@ -25,6 +25,9 @@ import { noHeadersFlag, outputFlag, timeoutFlag, versionFlags } from './flags.ts
 import { versionConstraint } from './inputs.ts';
 import { print, table } from './output.ts';
 
+/** An archive in the directory itself or one level below it. */
+const archivePath = /^([^/]+\/)?[^/]+\.tgz$/;
+
 const downloadTimeout = { ...timeoutFlag, usage: 'Time limit for downloading an index', default: '2m0s' };
 
 async function refresh({ io, kube, flags }: Context, url: string): Promise<void> {
@@ -47,7 +50,8 @@ const add: HelmCommand = {
     if (existing && !flags.bool('force-update')) {
       if (existing.url !== url)
         throw new Error(`repository name (${name}) already exists, please specify a different name`);
-      return void io.stdout(`"${name}" already exists with the same configuration, skipping\n`);
+      io.stdout(`"${name}" already exists with the same configuration, skipping\n`);
+      return;
     }
     await refresh(context, url);
     await writeRepositories(io, [...repositories.filter((each) => each !== existing), { name, url }]);
@@ -125,9 +129,11 @@ const index: HelmCommand = {
   async run({ io, flags, args: [directory = ''] }) {
     const earlier = flags.string('merge') && (await readFile(io, flags.string('merge')));
     const charts: IndexEntry[] = earlier ? [...parseIndex(earlier).values()].flat().map((each) => each.read()) : [];
-    for (const file of (await io.filesUnder(directory)).filter((name) => /^([^/]+\/)?[^/]+\.tgz$/.test(name))) {
+    for (const file of (await io.filesUnder(directory)).filter((name) => archivePath.test(name))) {
       const archive = (await readFile(io, `${directory}/${file}`))!;
-      const urls = [flags.string('url').replace(/[^/]$/, '$&/') + file];
+      const baseUrl = flags.string('url');
+      const separator = baseUrl === '' || baseUrl.endsWith('/') ? '' : '/';
+      const urls = [baseUrl + separator + file];
       charts.push({
         ...(await loadArchive(io, archive)).metadata,
         urls,
@@ -136,7 +142,9 @@ const index: HelmCommand = {
       });
     }
     const distinct = [...new Map(charts.map((each) => [chartId(each), each])).values()];
-    const entries = Object.fromEntries(groupBy(matchingVersions(distinct, '>=0.0.0-0'), ({ name }) => name));
+    const anyVersion = '>=0.0.0-0';
+    const newestFirst = matchingVersions(distinct, anyVersion);
+    const entries = Object.fromEntries(groupBy(newestFirst, ({ name }) => name));
     const content = asJson({ apiVersion: 'v1', entries, generated: timestamp(io) });
     await writeFile(io, `${directory}/index.yaml`, flags.bool('json') ? JSON.stringify(content) : toYaml(content));
   },
@@ -184,6 +192,7 @@ const searchRepo: HelmCommand = {
             app_version: String(appVersion ?? ''),
             description: description ?? '',
           };
+          // A match in an earlier field ranks higher.
           const rank = [chart, row.name, row.description, keywords ?? ''].map(String).findIndex(matches);
           if (rank >= 0) found.push({ rank, row });
           if (rank < 0 || !flags.bool('versions')) break;

@@ -23,18 +23,30 @@ const algorithms = new Map([
   ['ed25519', { name: 'Ed25519' }],
 ]);
 
-/** PKCS #8 wraps a PKCS #1 key, the form that Sprig uses, in a header that depends only on its length. */
+const msPerDay = 86_400_000;
+const defaultRsaBits = 2048;
+const extractable = true;
+const critical = true;
+
+/** PKCS #8 wraps a PKCS #1 key, the form that Sprig uses, in a DER header that depends only on its length. */
 function rsaHeader(length: number): number[] {
-  const tagged = (tag: number, size: number) => [tag, 0x82, size >> 8, size & 255];
+  const sequenceTag = 48;
+  const octetStringTag = 4;
+  const twoByteLength = 0x82;
+  const tagged = (tag: number, size: number) => [tag, twoByteLength, size >> 8, size & 255];
+  // Version 0, and the identifier of rsaEncryption with no parameters.
   const versionAndAlgorithm = [2, 1, 0, 48, 13, 6, 9, 42, 134, 72, 134, 247, 13, 1, 1, 1, 5, 0];
-  return [...tagged(48, length + 22), ...versionAndAlgorithm, ...tagged(4, length)];
+  const beforeKey = [...versionAndAlgorithm, ...tagged(octetStringTag, length)];
+  return [...tagged(sequenceTag, length + beforeKey.length), ...beforeKey];
 }
 
 export function generateKey(type: string, modulusLength: number): Promise<string> {
   const algorithm = algorithms.get(type);
   if (!algorithm) throw new Error(`key type "${type}" is not supported; use rsa, ecdsa or ed25519`);
   return withCrypto(async (subtle) => {
-    const keys = await subtle.generateKey({ ...algorithm, modulusLength } as RsaHashedKeyGenParams, true, ['sign']);
+    const keys = await subtle.generateKey({ ...algorithm, modulusLength } as RsaHashedKeyGenParams, extractable, [
+      'sign',
+    ]);
     const der = await subtle.exportKey('pkcs8', keys.privateKey);
     if (type !== 'rsa') return `${x509.PemConverter.encode(der, 'PRIVATE KEY')}\n`;
     return `${x509.PemConverter.encode(der.slice(rsaHeader(0).length), 'RSA PRIVATE KEY')}\n`;
@@ -45,17 +57,17 @@ async function importKeys(subtle: SubtleCrypto, pem: string) {
   let der = new Uint8Array(x509.PemConverter.decodeFirst(pem));
   if (pem.includes('BEGIN RSA')) der = Uint8Array.from([...rsaHeader(der.length), ...der]);
   for (const algorithm of algorithms.values()) {
-    const privateKey = await subtle.importKey('pkcs8', der, algorithm, true, ['sign']).catch(() => undefined);
+    const privateKey = await subtle.importKey('pkcs8', der, algorithm, extractable, ['sign']).catch(() => undefined);
     if (!privateKey) continue;
     const { kty, n, e, crv, x, y } = await subtle.exportKey('jwk', privateKey);
-    const publicKey = await subtle.importKey('jwk', { kty, n, e, crv, x, y }, algorithm, true, ['verify']);
+    const publicKey = await subtle.importKey('jwk', { kty, n, e, crv, x, y }, algorithm, extractable, ['verify']);
     return { privateKey, publicKey, algorithm };
   }
   throw new Error('error parsing private key: expected PKCS #1 or PKCS #8');
 }
 
 export async function issue(request: CertificateRequest, now: number): Promise<[certificate: string, key: string]> {
-  const { name, days, isCa = false, ca, key = await generateKey('rsa', 2048) } = request;
+  const { name, days, isCa = false, ca, key = await generateKey('rsa', defaultRsaBits) } = request;
   if (ca !== undefined && !(ca instanceof Struct)) throw new Error(`expected sprig.certificate; got ${typeOf(ca)}`);
   const names = (['dns', 'ip'] as const).flatMap((type) =>
     [request[type] ?? []].flat().map((value) => ({ type, value: show(value) })),
@@ -69,13 +81,13 @@ export async function issue(request: CertificateRequest, now: number): Promise<[
       subject,
       issuer: ca ? new x509.X509Certificate(show(ca.fields.get('Cert'))).subjectName : subject,
       notBefore: new Date(now),
-      notAfter: new Date(now + days * 86_400_000),
+      notAfter: new Date(now + days * msPerDay),
       publicKey: own.publicKey,
       signingKey: signer.privateKey,
       signingAlgorithm: signer.algorithm,
       extensions: [
-        new x509.BasicConstraintsExtension(isCa, undefined, true),
-        new x509.KeyUsagesExtension(digitalSignature | keyEncipherment | (isCa ? keyCertSign : 0), true),
+        new x509.BasicConstraintsExtension(isCa, undefined, critical),
+        new x509.KeyUsagesExtension(digitalSignature | keyEncipherment | (isCa ? keyCertSign : 0), critical),
         new x509.ExtendedKeyUsageExtension([x509.ExtendedKeyUsage.serverAuth, x509.ExtendedKeyUsage.clientAuth]),
         ...(names.length > 0 ? [new x509.SubjectAlternativeNameExtension(names)] : []),
       ],

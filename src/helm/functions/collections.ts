@@ -54,12 +54,15 @@ function merge(target: Dict, source: Dict, overwrite: boolean, visit = traversal
   return target;
 }
 
+/** The arguments are the keys to follow, then a fallback, then the dictionary. */
 function dig(...args: Value[]): Value {
+  const keys = args.slice(0, -2);
+  const fallback = args.at(-2);
   let value = args.at(-1);
-  for (const key of args.slice(0, -2)) {
+  for (const key of keys) {
     if (!(value instanceof Map))
       throw new Error(`interface conversion: interface {} is ${typeOf(value)}, not map[string]interface {}`);
-    if (!value.has(toText(key))) return args.at(-2);
+    if (!value.has(toText(key))) return fallback;
     value = value.get(toText(key));
   }
   return value;

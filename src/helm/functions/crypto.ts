@@ -13,11 +13,18 @@ import { type Functions, fn } from '../../lib/go-template/function.ts';
 import { bytesOf, checkSize, Struct, stringOf } from '../../lib/go-template/value.ts';
 import type { CertificateRequest } from './certificates.ts';
 
+const adlerModulus = 65521;
+const bcryptSaltBytes = 16;
+const aesKeyBytes = 32;
+const aesIvBytes = 16;
+const privateKeyBits = 4096;
+
 function randomBytes(length: number, bound = 256): Uint8Array<ArrayBuffer> {
   checkSize(length);
   return Uint8Array.from({ length }, () => randomInt(systemRandom, bound));
 }
 
+/** The printable ASCII characters, from the space to "~". */
 const printable = String.fromCharCode(...Array.from({ length: 95 }, (_, i) => 32 + i));
 
 function randomString(pattern: RegExp) {
@@ -26,21 +33,22 @@ function randomString(pattern: RegExp) {
 }
 
 function adler32(text: string): string {
-  let [a, b] = [1, 0];
+  let a = 1;
+  let b = 0;
   for (const byte of bytesOf(text)) {
-    a = (a + byte) % 65521;
-    b = (b + a) % 65521;
+    a = (a + byte) % adlerModulus;
+    b = (b + a) % adlerModulus;
   }
   return String(b * 65536 + a);
 }
 
 async function bcrypt(password: string): Promise<string> {
   const { hashSync, encodeBase64 } = await loadModule(() => import('bcryptjs'));
-  return hashSync(password, `$2a$10$${encodeBase64(randomBytes(16), 16)}`);
+  return hashSync(password, `$2a$10$${encodeBase64(randomBytes(bcryptSaltBytes), bcryptSaltBytes)}`);
 }
 
 function aes(operation: 'encrypt' | 'decrypt', password: string, iv: BufferSource, data: Uint8Array) {
-  const padded = concat([bytesOf(password), new Uint8Array(32)]).slice(0, 32);
+  const padded = concat([bytesOf(password), new Uint8Array(aesKeyBytes)]).slice(0, aesKeyBytes);
   return withCrypto(async (subtle) => {
     const key = await subtle.importKey('raw', padded, 'AES-CBC', false, [operation]);
     return new Uint8Array(await subtle[operation]({ name: 'AES-CBC', iv }, key, data.slice()));
@@ -51,8 +59,11 @@ const certificates = () => loadModule(() => import('./certificates.ts'));
 const certificate = (Cert: string, Key: string) => new Struct('sprig.certificate', { Cert, Key });
 
 export function cryptoFunctions(clock: Clock): Functions {
-  const issue = async (request: CertificateRequest) =>
-    certificate(...(await (await certificates()).issue(request, clock.now())));
+  const issue = async (request: CertificateRequest) => {
+    const generator = await certificates();
+    const [cert, key] = await generator.issue(request, clock.now());
+    return certificate(cert, key);
+  };
   return {
     sha1sum: fn('string', (text) => hexOf(sha1(bytesOf(text)))),
     sha256sum: fn('string', (text) => hexOf(sha256(bytesOf(text)))),
@@ -71,17 +82,17 @@ export function cryptoFunctions(clock: Clock): Functions {
       user.includes(':') ? `invalid username: ${user}` : `${user}:${await bcrypt(password)}`,
     ),
     encryptAES: fn('string string', async (password, text) => {
-      const iv = randomBytes(16);
+      const iv = randomBytes(aesIvBytes);
       return text && base64OfBytes(concat([iv, await aes('encrypt', password, iv, bytesOf(text))]));
     }),
     decryptAES: fn('string string', async (password, text) => {
       const bytes = bytesOfBase64(text);
-      return text && stringOf(await aes('decrypt', password, bytes.slice(0, 16), bytes.slice(16)));
+      return text && stringOf(await aes('decrypt', password, bytes.slice(0, aesIvBytes), bytes.slice(aesIvBytes)));
     }),
     derivePassword: fn('...any', () => {
       throw new Error("not supported by Drydock's helm");
     }),
-    genPrivateKey: fn('string', async (type) => (await certificates()).generateKey(type || 'rsa', 4096)),
+    genPrivateKey: fn('string', async (type) => (await certificates()).generateKey(type || 'rsa', privateKeyBits)),
     buildCustomCert: fn('string string', (cert, key) => certificate(textOfBase64(cert), textOfBase64(key))),
     genCA: fn('string int', (name, days) => issue({ name, days, isCa: true })),
     genCAWithKey: fn('string int string', (name, days, key) => issue({ name, days, key, isCa: true })),

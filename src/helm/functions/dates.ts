@@ -9,6 +9,7 @@ import { toInteger } from './numbers.ts';
 export const defaultLayout = '2006-01-02 15:04:05.999999999 -0700 MST';
 const months = 'January February March April May June July August September October November December'.split(' ');
 const weekdays = 'Sunday Monday Tuesday Wednesday Thursday Friday Saturday'.split(' ');
+/** The placeholders of a layout, which are the parts of Go's reference time: Mon Jan 2 15:04:05 MST 2006. */
 const elements = /(January|Jan|Monday|Mon|MST|2006|[Z-]07(?::?00)?|\.(?:0+|9+)(?!\d)|0[1-6]|15|_2(?!006)|[1-5]|PM|pm)/g;
 const zeroTime = Date.parse('0001-01-01T00:00:00Z');
 
@@ -16,7 +17,7 @@ function zoneAt(time: number, timeZone: string): { offset: string; name: string 
   const part = (timeZoneName: 'short' | 'longOffset') =>
     new Intl.DateTimeFormat('en-US', { timeZone, timeZoneName }).formatToParts(time).at(-1)!.value;
   try {
-    if (timeZone !== 'UTC') return { offset: part('longOffset').slice(3) || '+00:00', name: part('short') };
+    if (timeZone !== 'UTC') return { offset: part('longOffset').slice('GMT'.length) || '+00:00', name: part('short') };
   } catch {
     // Sprig uses UTC for an unknown zone.
   }
@@ -25,7 +26,9 @@ function zoneAt(time: number, timeZone: string): { offset: string; name: string 
 
 export function formatDate(layout: string, time: number, zone = 'UTC'): string {
   const { offset, name } = zoneAt(time, zone);
-  const date = new Date(time - Date.parse(`1970-01-01T00:00${offset}`));
+  const offsetMs = -Date.parse(`1970-01-01T00:00${offset}`);
+  // The UTC fields of this date are the zone's local time.
+  const date = new Date(time + offsetMs);
   const [year = '', month, day, hour = '', minute, second, fraction] = date.toISOString().split(/\D/);
   const January = months[date.getUTCMonth()]!;
   const Monday = weekdays[date.getUTCDay()]!;
@@ -120,6 +123,7 @@ class Time extends Struct {
   }
 }
 
+/** In seconds, largest first. */
 const units = Object.entries({ y: 31_536_000, mo: 2_592_000, d: 86_400, h: 3600, m: 60, s: 1 });
 
 export function dateFunctions(clock: Clock): Functions {

@@ -33,7 +33,7 @@ function jsonText(value: unknown, indent = ''): string {
 export const yamlOf = (value: Value): string => toYaml(exactJson(value)).slice(0, -1);
 
 /** Helm's decoders return an error as data: under the key "Error", or as the only item. */
-function decode(empty: Value, read: () => unknown, integers = false): Value {
+function decode(empty: Value, read: () => unknown, { integers = false } = {}): Value {
   try {
     const value = fromJson(read(), integers) ?? empty;
     if (typeOf(value) === typeOf(empty)) return value;
@@ -45,6 +45,9 @@ function decode(empty: Value, read: () => unknown, integers = false): Value {
 
 const toml = () => loadModule(() => import('smol-toml'));
 const base32 = 'ABCDEFGHIJKLMNOPQRSTUVWXYZ234567';
+const bitsPerByte = 8;
+const bitsPerDigit = 5;
+const digitsPerBlock = 8;
 
 /** Regroups digits of `from` bits into digits of `to` bits, padding the last with zeros. */
 function regroup(digits: Iterable<number>, from: number, to: number): number[] {
@@ -65,7 +68,9 @@ export const encodingFunctions: Functions = {
   fromJsonArray: fn('string', (text) => decode([], () => JSON.parse(text))),
   mustFromJson: fn('string', (text) => fromJson(JSON.parse(text))),
   toToml: fn('any', async (value) => (await toml()).stringify(exactJson(value))),
-  fromToml: fn('string', (text) => toml().then(({ parse }) => decode(new Map(), () => parse(text), true))),
+  fromToml: fn('string', (text) =>
+    toml().then(({ parse }) => decode(new Map(), () => parse(text), { integers: true })),
+  ),
   b64enc: fn('string', (text) => base64OfBytes(bytesOf(text))),
   b64dec: fn('string', (text) => {
     const decoded = attempt(() => stringOf(bytesOfBase64(text)));
@@ -74,13 +79,13 @@ export const encodingFunctions: Functions = {
     return `illegal base64 data at input byte ${firstInvalidOrLast}`;
   }),
   b32enc: fn('string', (text) => {
-    const digits = regroup(bytesOf(text), 8, 5).map((digit) => base32[digit]);
-    return digits.join('').padEnd(Math.ceil(digits.length / 8) * 8, '=');
+    const digits = regroup(bytesOf(text), bitsPerByte, bitsPerDigit).map((digit) => base32[digit]);
+    return digits.join('').padEnd(Math.ceil(digits.length / digitsPerBlock) * digitsPerBlock, '=');
   }),
   b32dec: fn('string', (text) => {
     const digits = Array.from(text.replaceAll('=', ''), (char) => base32.indexOf(char));
     if (digits.includes(-1)) return `illegal base32 data at input byte ${digits.indexOf(-1)}`;
-    const wholeBytes = Math.floor((digits.length * 5) / 8);
-    return stringOf(Uint8Array.from(regroup(digits, 5, 8).slice(0, wholeBytes)));
+    const wholeBytes = Math.floor((digits.length * bitsPerDigit) / bitsPerByte);
+    return stringOf(Uint8Array.from(regroup(digits, bitsPerDigit, bitsPerByte).slice(0, wholeBytes)));
   }),
 };

@@ -40,6 +40,9 @@ export function standardFunctions(clock: Clock): Functions {
   };
   for (const [alias, name] of Object.entries(aliases)) all[alias] = all[name]!;
   for (const [prefix, names] of Object.entries(prefixed))
-    for (const name of names.split(/\s+/)) all[prefix + name[0]!.toUpperCase() + name.slice(1)] = all[name]!;
+    for (const name of names.split(/\s+/)) {
+      const capitalized = name[0]!.toUpperCase() + name.slice(1);
+      all[prefix + capitalized] = all[name]!;
+    }
   return all;
 }

@@ -16,9 +16,11 @@ export function toInteger(value: Value): bigint {
 const integers = (combine: (a: bigint, b: bigint) => bigint) =>
   fn('any ...any', (...args) => BigInt.asIntN(64, args.map(toInteger).reduce(combine)));
 
+const significantDigits = 15;
+
 /** Sprig computes in decimal, so that 0.1 + 0.2 is 0.3. */
 const decimals = (combine: (a: number, b: number) => number) =>
-  fn('any ...any', (...args) => Number(args.map(toFloat).reduce(combine).toPrecision(15)));
+  fn('any ...any', (...args) => Number(args.map(toFloat).reduce(combine).toPrecision(significantDigits)));
 
 function divisor<T>(value: T): T {
   if (!value) throw new Error('runtime error: integer divide by zero');
@@ -90,7 +92,8 @@ export const numberFunctions: Functions = {
     const start = args.length > 1 ? args[0] : 1;
     const end = args.at(-1)!;
     const direction = end < start ? -1 : 1;
-    return untilStep(start, end + direction, args.length > 2 ? args[1]! : direction).join(' ');
+    const step = args.length > 2 ? args[1]! : direction;
+    return untilStep(start, end + direction, step).join(' ');
   }),
   semver: fn('string', semver),
   semverCompare: fn('string string', (constraint, version) => {

@@ -8,18 +8,32 @@ import { type Functions, fn } from '../../lib/go-template/function.ts';
 import { checkSize, type Dict, dict, isNil, stringOf, type Value } from '../../lib/go-template/value.ts';
 import { baseName, dirName } from '../paths.ts';
 
+/** In a replacement: `$$`, `$name` or `${name}`. */
+const groupReference = /\$(?:\$|(\w+)|\{(\w+)\})/g;
+const portOrBracket = /:\d*$|[[\]]/g;
+const firstLetterOfWord = /(?<![\p{L}\d_])\p{L}/gu;
+const firstCharacterOfWord = /(?<!\S)\S/gu;
+const separatorAndInitial = /(?:^|(?<!^)[-_ ])([^-_ ])/g;
+
 export const toText = (value: Value): string => (value instanceof Uint8Array ? stringOf(value) : show(value));
 const toStrings = (value: Value) => (Array.isArray(value) ? value : [value]).filter((item) => !isNil(item)).map(toText);
 const numbered = (parts: string[]): Dict => new Map(parts.map((part, i) => [`_${i}`, part]));
 
+/** `checkSize` takes a number of items, and this many characters count as one. */
+const charactersPerItem = 16;
+
 function join(parts: string[], separator: string): string {
-  checkSize(parts.reduce((sum, part) => sum + part.length + separator.length, 0) / 16);
+  checkSize(parts.reduce((sum, part) => sum + part.length + separator.length, 0) / charactersPerItem);
   return parts.join(separator);
 }
 
 const indent = (width: number, text: string) => ' '.repeat(width) + join(text.split('\n'), `\n${' '.repeat(width)}`);
+const ellipsis = '...';
+/** An abbreviation needs room for one character and an ellipsis, or for an ellipsis on each side. */
+const minWidth = 4;
+const minWidthForBothSides = 7;
 const abbreviate = (width: number, text: string) =>
-  width < 4 || text.length <= width ? text : `${text.slice(0, width - 3)}...`;
+  width < minWidth || text.length <= width ? text : text.slice(0, width - ellipsis.length) + ellipsis;
 const wordBoundary = /(?<=[a-z\d])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])|[-_ ]/g;
 const separateWords = (separator: string) =>
   fn('string', (text) => text.replace(wordBoundary, separator).toLowerCase());
@@ -30,7 +44,7 @@ function trimAll(cutset: string, text: string): string {
   return chars.slice(chars.findIndex(isRetained), chars.findLastIndex(isRetained) + 1).join('');
 }
 
-function wrap(columns: number, newline: string, text: string, breakWords: boolean): string {
+function wrap(columns: number, newline: string, text: string, { breakWords }: { breakWords: boolean }): string {
   const width = Math.max(columns, 1);
   const lines: string[] = [];
   let at = 0;
@@ -80,7 +94,7 @@ function replaceAll(pattern: string, text: string, replacement: (match: Matcher)
 }
 
 const expand = (template: string, match: Matcher) =>
-  template.replace(/\$(?:\$|(\w+)|\{(\w+)\})/g, (_, bare?: string, braced?: string) => {
+  template.replace(groupReference, (_, bare?: string, braced?: string) => {
     const name = bare ?? braced;
     if (!name) return '$';
     const group = /^\d+$/.test(name) ? Number(name) : Number(match.pattern().namedGroups()[name]);
@@ -109,7 +123,7 @@ function urlParse(url: string): Dict {
   const parts = urlPattern.exec(url)?.groups ?? {};
   const { scheme = '', userinfo = '', host = '', rest = '', query = '', fragment = '' } = parts;
   const opaque = scheme && !rest.startsWith('/') ? rest : '';
-  const hostname = host.replace(/:\d*$|[[\]]/g, '');
+  const hostname = host.replace(portOrBracket, '');
   return dict({
     scheme,
     userinfo,
@@ -125,7 +139,8 @@ function urlParse(url: string): Dict {
 function urlJoin(parts: Dict): string {
   const part = (key: string, before = '', after = '') => (parts.get(key) ? before + show(parts.get(key)) + after : '');
   const authority = part('host', `//${part('userinfo', '', '@')}`);
-  const path = encodeURI(part('path', authority && !part('path').startsWith('/') ? '/' : ''));
+  const needsSlash = authority && !part('path').startsWith('/');
+  const path = encodeURI(part('path', needsSlash ? '/' : ''));
   return part('scheme', '', ':') + (part('opaque') || authority + path) + part('query', '?') + part('fragment', '#');
 }
 
@@ -145,17 +160,15 @@ export const stringFunctions: Functions = {
   nindent: fn('int string', (width, text) => `\n${indent(width, text)}`),
   upper: fn('string', (text) => text.toUpperCase()),
   lower: fn('string', (text) => text.toLowerCase()),
-  title: fn('string', (text) => text.replace(/(?<![\p{L}\d_])\p{L}/gu, (char) => char.toUpperCase())),
-  untitle: fn('string', (text) => text.replace(/(?<!\S)\S/gu, (char) => char.toLowerCase())),
+  title: fn('string', (text) => text.replace(firstLetterOfWord, (char) => char.toUpperCase())),
+  untitle: fn('string', (text) => text.replace(firstCharacterOfWord, (char) => char.toLowerCase())),
   swapcase: fn('string', (text) =>
     text.replace(/(\p{Lu})|\p{Ll}/gu, (char, upper) => (upper ? char.toLowerCase() : char.toUpperCase())),
   ),
   snakecase: separateWords('_'),
   kebabcase: separateWords('-'),
-  camelcase: fn('string', (text) =>
-    text.replace(/(?:^|(?<!^)[-_ ])([^-_ ])/g, (_, char: string) => char.toUpperCase()),
-  ),
-  initials: fn('string', (text) => text.match(/(?<!\S)\S/gu)?.join('') ?? ''),
+  camelcase: fn('string', (text) => text.replace(separatorAndInitial, (_, char: string) => char.toUpperCase())),
+  initials: fn('string', (text) => text.match(firstCharacterOfWord)?.join('') ?? ''),
   nospace: fn('string', (text) => text.replace(/\s/g, '')),
   trim: fn('string', (text) => text.trim()),
   trimAll: fn('string string', trimAll),
@@ -167,14 +180,16 @@ export const stringFunctions: Functions = {
   substr: fn('int int string', (start, end, text) => text.slice(Math.max(start, 0), end < 0 ? undefined : end)),
   abbrev: fn('int string', abbreviate),
   abbrevboth: fn('int int string', (left, width, text) => {
-    if (text.length <= width || (left > 0 && width < 7)) return text;
-    const offset = Math.min(left, text.length - width + 3);
-    return offset <= 4 ? abbreviate(width, text) : `...${abbreviate(width - 3, text.slice(offset))}`;
+    if (text.length <= width || (left > 0 && width < minWidthForBothSides)) return text;
+    const offset = Math.min(left, text.length - width + ellipsis.length);
+    return offset <= minWidth
+      ? abbreviate(width, text)
+      : ellipsis + abbreviate(width - ellipsis.length, text.slice(offset));
   }),
-  wrap: fn('int string', (width, text) => wrap(width, '\n', text, false)),
-  wrapWith: fn('int string string', (width, newline, text) => wrap(width, newline || '\n', text, true)),
+  wrap: fn('int string', (width, text) => wrap(width, '\n', text, { breakWords: false })),
+  wrapWith: fn('int string string', (width, newline, text) => wrap(width, newline || '\n', text, { breakWords: true })),
   repeat: fn('int string', (count, text) => {
-    checkSize((count * text.length) / 16);
+    checkSize((count * text.length) / charactersPerItem);
     return text.repeat(count);
   }),
   replace: fn('string string string', (from, to, text) => join(from ? text.split(from) : ['', ...text, ''], to)),

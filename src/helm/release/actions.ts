@@ -20,6 +20,9 @@ import {
 import { createRevision, deleteRevisions, historyOf, setStatus } from './storage.ts';
 import { waitUntilDeleted, waitUntilReady } from './wait.ts';
 
+/** Tells `targetsOf` that a manifest is that of a stored revision. */
+const isStored = true;
+
 export const isDryRun = ({ flags }: Context) => !['', 'none', 'false'].includes(flags.string('dry-run'));
 const waits = ({ flags }: Context) =>
   flags.bool('rollback-on-failure') || !['hookOnly', 'false'].includes(flags.string('wait'));
@@ -33,7 +36,8 @@ export function applyMethod({ flags }: Context, previous: Release | undefined): 
   if (replaces && flags.bool('server-side'))
     throw new Error('invalid operation: cannot use server-side apply and force replace together');
   if (replaces || flags.string('server-side') === 'false') return 'csa';
-  return flags.bool('server-side') || !previous ? 'ssa' : (previous.apply_method ?? 'csa');
+  if (flags.bool('server-side') || !previous) return 'ssa';
+  return previous.apply_method ?? 'csa';
 }
 
 /** CRDs in crds/ are created if they are missing, and never upgraded or deleted. */
@@ -79,17 +83,20 @@ export async function deploy(
 ): Promise<void> {
   const { flags, io } = context;
   const current = { install: undefined, upgrade: currentRevision(history), rollback: history.at(-1) }[operation];
-  const previous = new Map(
-    (await targetsOf(context, current?.manifest ?? '', true)).map((each) => [keyOf(each), each]),
-  );
+  const currentTargets = await targetsOf(context, current?.manifest ?? '', isStored);
+  const previous = new Map(currentTargets.map((each) => [keyOf(each), each]));
   const targets = await targetsOf(context, release.manifest);
   const added: Target[] = [];
   for (const target of targets) {
     markOwned(target, release);
     if (previous.has(keyOf(target))) continue;
     const live = await liveObject(context, target);
-    if (!live) added.push(target);
-    const errors = live && !flags.bool('take-ownership') && ownershipErrors(live, release).join('; ');
+    if (!live) {
+      added.push(target);
+      continue;
+    }
+    if (flags.bool('take-ownership')) continue;
+    const errors = ownershipErrors(live, release).join('; ');
     if (errors)
       throw new Error(
         `unable to continue with ${operation}: ${live.kind} "${target.name}" in namespace "${target.namespace}" exists and cannot be imported into the current release: invalid ownership metadata; ${errors}`,
@@ -148,7 +155,7 @@ export async function uninstall(context: Context, history: Release[]): Promise<v
   const { flags, io } = context;
   const release = history.at(-1)!;
   if (release.info.status !== 'uninstalled') {
-    const targets = await targetsOf(context, release.manifest, true);
+    const targets = await targetsOf(context, release.manifest, isStored);
     await runHooks(context, release, 'pre-delete');
     release.info.deleted = timestamp(io);
     await setStatus(context, release, 'uninstalling', 'Deletion in progress (or silently failed)');

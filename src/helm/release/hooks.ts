@@ -51,6 +51,7 @@ export async function runHooks(
     for (const hook of selected) {
       const targets = await targetsOf(context, hook.manifest);
       await applyPolicy(context, hook, targets, 'before-hook-creation');
+      // The phase stays Failed unless the hook finishes.
       hook.last_run = { started_at: timestamp(context.io), phase: 'Failed' };
       started.unshift({ hook, targets });
       try {
@@ -64,7 +65,7 @@ export async function runHooks(
       }
     }
   } finally {
-    // Only now, because a hook may depend on an earlier one, such as its ServiceAccount.
+    // Hooks are deleted only at the end, because one may depend on an earlier one, such as its ServiceAccount.
     for (const { hook, targets } of started)
       await applyPolicy(context, hook, targets, `hook-${hook.last_run.phase.toLowerCase()}`);
   }

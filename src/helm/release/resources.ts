@@ -52,7 +52,8 @@ export async function targetsOf({ kube, io }: Context, manifest: string, stored 
       if (!name && !object.metadata.generateName)
         throw new Error(`${failure}: ${object.kind}: resource name may not be empty`);
       const scope = resource?.namespaced ? namespace : '';
-      if (stored && [name, scope].some((each) => isValidPathSegmentName(String(each)).length > 0)) continue;
+      const isInvalidSegment = (segment: string) => isValidPathSegmentName(String(segment)).length > 0;
+      if (stored && [name, scope].some(isInvalidSegment)) continue;
       if (resource)
         targets.push({ resource, name, object, namespace: resource.namespaced ? namespace || kube.namespace : '' });
       else if (!stored)

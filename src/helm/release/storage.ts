@@ -16,6 +16,10 @@ import type { Release, Status } from './release.ts';
 export const systemLabels = ['name', 'owner', 'status', 'version', 'createdAt', 'modifiedAt'];
 export const inProgress = 'another operation (install/upgrade/rollback) is in progress';
 
+const maxNameLength = 53;
+/** How long a status update may take after Ctrl-C. */
+const gracePeriodMs = 5000;
+
 /** Upstream's records get this manager from its User-Agent. */
 const asHelm = { fieldManager: 'Helm' };
 const secrets = (namespace: string) =>
@@ -25,7 +29,7 @@ const secretPath = (release: Release) =>
   apiPath`/api/v1/namespaces/${release.namespace}/secrets/${secretName(release)}`;
 
 export function validateName(name: string): void {
-  if (name.length > 53 || isDns1123Subdomain(name).length > 0)
+  if (name.length > maxNameLength || isDns1123Subdomain(name).length > 0)
     throw new Error(
       `release name "${name}": invalid release name, must be a lowercase DNS subdomain and the length must not be longer than 53`,
     );
@@ -33,12 +37,14 @@ export function validateName(name: string): void {
 
 /** Oldest first. An empty namespace means all. */
 export async function listRevisions({ kube, io }: Context, namespace: string, selector = ''): Promise<Release[]> {
-  const query = { labelSelector: `owner=helm${selector && `,${selector}`}` };
+  const query = { labelSelector: selector ? `owner=helm,${selector}` : 'owner=helm' };
   const releases: Release[] = [];
-  for (const secret of (await kube.client.json<ListObject>(secrets(namespace), { query })).items) {
+  const list = await kube.client.json<ListObject>(secrets(namespace), { query });
+  for (const secret of list.items) {
     try {
       const bytes = bytesOfBase64(atob(String(at(secret, 'data', 'release'))));
-      const stored = JSON.parse(new TextDecoder().decode(isGzip(bytes) ? await decompress(io, bytes) : bytes));
+      const json = isGzip(bytes) ? await decompress(io, bytes) : bytes;
+      const stored = JSON.parse(new TextDecoder().decode(json));
       if (!stored.info?.status || !stored.chart?.metadata) throw new Error('not a release');
       releases.push({ manifest: '', hooks: [], ...stored, labels: secret.metadata.labels });
     } catch (error) {
@@ -107,7 +113,7 @@ export async function setStatus(
 ): Promise<void> {
   const { io, kube } = context;
   Object.assign(release.info, { status, description });
-  const grace = io.signal?.aborted ? timeoutSignal(io.clock, 5000) : undefined;
+  const grace = io.signal?.aborted ? timeoutSignal(io.clock, gracePeriodMs) : undefined;
   const body = secretOf(context, release, 'modifiedAt');
   await kube.client
     .json(secretPath(release), { method: 'PUT', query: asHelm, body, signal: grace?.signal })

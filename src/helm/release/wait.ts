@@ -19,9 +19,12 @@ const holds = (object: KubeObject, type: string) => condition(object, type)?.sta
 const count = (object: KubeObject, field: string) => Number(object.status?.[field] ?? 0);
 const replicas = (object: KubeObject) => Number(object.spec?.['replicas'] ?? 1);
 
+/** Describes the first status field that is below `wanted`, if any. `fields` maps labels to field names. */
 function below(object: KubeObject, wanted: number, fields: Record<string, string>) {
-  const short = Object.entries(fields).find(([, field]) => count(object, field) < wanted);
-  return short && `${short[0]}: ${count(object, short[1])}/${wanted}`;
+  for (const [label, field] of Object.entries(fields)) {
+    if (count(object, field) < wanted) return `${label}: ${count(object, field)}/${wanted}`;
+  }
+  return undefined;
 }
 
 function surplus(object: KubeObject) {
@@ -72,7 +75,8 @@ const ready: Check = (live) => {
   if (observed !== undefined && observed !== live.metadata.generation)
     return `${live.kind} generation is ${live.metadata.generation}, but latest observed generation is ${observed}`;
   const check = readiness[live.kind];
-  return check ? check(live) : condition(live, 'Ready') && !holds(live, 'Ready') && 'Ready condition is not True';
+  if (check) return check(live);
+  return condition(live, 'Ready') && !holds(live, 'Ready') && 'Ready condition is not True';
 };
 
 async function waitFor(context: Context, targets: Target[], check: Check, ifMissing?: string): Promise<void> {
@@ -94,10 +98,10 @@ async function waitFor(context: Context, targets: Target[], check: Check, ifMiss
         else pending.delete(target);
       }
       if (pending.size === 0) return;
-      if (limit.expired())
-        throw new Error(
-          [...[...pending.values()].map(({ problem }) => problem), 'context deadline exceeded'].join('\n'),
-        );
+      if (limit.expired()) {
+        const problems = [...pending.values()].map(({ problem }) => problem);
+        throw new Error([...problems, 'context deadline exceeded'].join('\n'));
+      }
       await sleep(io.clock, pollMilliseconds, io.signal);
     }
   } finally {

@@ -18,7 +18,9 @@ export async function installAddon(
   const addon = addons.find((each) => each.name === name)!;
   // CoreDNS must run before any worker has joined.
   const values = { podSubnet: '', ...networking, tolerations: [controlPlaneTaint] };
-  await install(client, addon, await addon.manifests(cluster.config.networking, values), [], true);
+  const manifests = await addon.manifests(cluster.config.networking, values);
+  const repair = true;
+  await install(client, addon, manifests, [], repair);
   // From now on, the add-on manager upgrades it.
   await requestStates(client, () => ({ [name]: { state: 'enabled', values } }));
 }

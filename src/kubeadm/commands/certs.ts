@@ -79,7 +79,8 @@ const checkExpiration: Command = {
     const row = async (name: string, ca?: string) => {
       const found = await open(context, name);
       if (!found) {
-        const emptyCells = '\t'.repeat(ca ? 4 : 3);
+        const columnCount = ca ? 5 : 4;
+        const emptyCells = '\t'.repeat(columnCount - 1);
         return `!MISSING! ${displayName(name)}${emptyCells}`;
       }
       if (!ca) isExternal.set(name, (await found.readKey()) === undefined);

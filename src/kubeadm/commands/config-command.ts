@@ -38,7 +38,8 @@ const validate: Command = {
   flags: [configFlag],
   async run(context) {
     if (!context.flags.string('config')) throw new Error('the --config flag is mandatory');
-    await readInitOptions(context, true);
+    const strict = true;
+    await readInitOptions(context, strict);
     context.kube.out('ok\n');
   },
 };

@@ -38,18 +38,22 @@ export async function readClusterInfo(client: ApiClient) {
 
 /** Longer than a failover of the controller manager, which signs new tokens. Upstream waits five minutes. */
 const signatureWaitSeconds = 30;
+const requestTimeoutMs = 10_000;
+const msPerSecond = 1000;
+/** Basic authentication with an empty user name and password. */
+const emptyBasicAuth = 'Basic Og==';
 
 /** With no `pins`, any CA is accepted. */
 export async function discover(io: KubectlIo, endpoint: string, tokenText: string, pins: string[]) {
   const token = parseToken(tokenText);
   const tokenError = (message: string) => new ExplainedError(message, (reader) => explainJoinToken(reader, token));
   // The API server treats a password as anonymous, while a request without the header would be the administrator's.
-  const anonymous = new ApiClient(io, async () => ({ Authorization: 'Basic Og==' }), endpoint, 10_000);
+  const anonymous = new ApiClient(io, async () => ({ Authorization: emptyBasicAuth }), endpoint, requestTimeoutMs);
   for (let waited = 0; waited < signatureWaitSeconds; waited++) {
     const info = await readClusterInfo(anonymous);
     const signature = info.data[`jws-kubeconfig-${token.id}`];
     if (!signature) {
-      await sleep(io.clock, 1000, io.signal);
+      await sleep(io.clock, msPerSecond, io.signal);
       continue;
     }
 

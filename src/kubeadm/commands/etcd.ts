@@ -16,10 +16,12 @@ import { retry } from './poll.ts';
 const urlsAnnotation = 'kubeadm.kubernetes.io/etcd.advertise-client-urls';
 const idOf = (member: Member | undefined) => member?.ID ?? '0';
 
-const requestTimeout = 5000;
+const requestTimeoutMs = 5000;
+/** How long each membership change is retried. */
+const retrySeconds = { add: 30, promote: 120, remove: 20 };
 
 function withTimeout<T>({ kube }: CommandContext, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
-  const { signal, cancel } = timeoutSignal(kube.io.clock, requestTimeout, kube.signal);
+  const { signal, cancel } = timeoutSignal(kube.io.clock, requestTimeoutMs, kube.signal);
   return abortable(work(signal), signal)
     .catch((error) => Promise.reject(signal.aborted ? new Error('context deadline exceeded') : error))
     .finally(cancel);
@@ -103,7 +105,7 @@ export async function connectEtcd(context: CommandContext) {
     },
     /** Resolves with the members for --initial-cluster. One that has never started has no name. */
     async addLearner() {
-      await change(30, async (own) => {
+      await change(retrySeconds.add, async (own) => {
         if (!own) await call((api) => api.memberAdd({ peerURLs: [peerUrl], isLearner: true }));
       });
       return (await list()).map((member) => ({
@@ -112,13 +114,13 @@ export async function connectEtcd(context: CommandContext) {
       }));
     },
     promote() {
-      return change(120, async (own) => {
+      return change(retrySeconds.promote, async (own) => {
         if (!own || own.isLearner) await call((api) => api.memberPromote({ ID: idOf(own) }));
       });
     },
     /** The last member stays. */
     remove() {
-      return change(20, async (own, memberCount) => {
+      return change(retrySeconds.remove, async (own, memberCount) => {
         if (own && memberCount > 1) await call((api) => api.memberRemove({ ID: idOf(own) }));
       });
     },

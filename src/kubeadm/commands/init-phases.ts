@@ -19,6 +19,8 @@ import { loadAuthority } from './certs.ts';
 import { isKubeletRunning, requireNode, requirePreset } from './host.ts';
 import { poll, retry } from './poll.ts';
 
+const timeoutSeconds = { kubelet: 40, component: 240, markNode: 60 };
+
 type Step = (context: CommandContext, layout: ControlPlaneNode, names: readonly string[]) => Promise<void>;
 
 async function issueFiles(context: CommandContext, layout: ControlPlaneNode, name: string) {
@@ -80,7 +82,7 @@ async function ensureKeyPair(context: CommandContext, layout: ControlPlaneNode, 
   }
 }
 
-/** Writes those that are missing. `names` are `issuedCertificates`, CAs or "sa". The CAs on the node sign them. */
+/** Writes the missing files. `names` are `issuedCertificates`, CAs or "sa". The CAs on the node sign them. */
 export const writeCertificates: Step = async (context, layout, names) => {
   for (const name of names) {
     if (name.endsWith('.conf')) await ensureKubeconfig(context, layout, name);
@@ -103,7 +105,7 @@ export async function waitForControlPlane({ kube }: CommandContext): Promise<voi
   const node = requireNode(kube.io, 'controlplane');
   const cluster = requirePreset(kube.io);
   kube.out('[wait-control-plane] Waiting for the kubelet to boot up the control plane as static Pods\n');
-  if (!(await poll(kube, 40, () => isKubeletRunning(node)))) {
+  if (!(await poll(kube, timeoutSeconds.kubelet, () => isKubeletRunning(node)))) {
     throw new Error("the kubelet is not healthy. See 'systemctl status kubelet' and 'journalctl -xeu kubelet'");
   }
   kube.out('[kubelet-check] The kubelet is healthy\n');
@@ -113,7 +115,7 @@ export async function waitForControlPlane({ kube }: CommandContext): Promise<voi
   for (const [i, component] of components.entries()) {
     if (!(await node.files.stat(`${manifestsDir}/${component}.yaml`))) continue;
     const process = processesOn(cluster.config, node.name)[i];
-    const outcome = await poll(kube, 240, async () => {
+    const outcome = await poll(kube, timeoutSeconds.component, async () => {
       if (cluster.processes().some(({ name, state }) => name === process && state === 'running')) return 'healthy';
       const containers = (await node.runtime.listContainers()).filter(({ metadata }) => metadata.name === component);
       const keepsCrashing = containers.some(
@@ -150,5 +152,5 @@ export async function markControlPlane(
     return client.json(path, { method: 'PATCH', contentType: 'application/merge-patch+json', body });
   }
   // The kubelet may not have registered the Node yet, and controllers change its taints.
-  await retry(kube, 60, mark);
+  await retry(kube, timeoutSeconds.markNode, mark);
 }

@@ -11,6 +11,11 @@ import type { InitConfiguration } from './init-options.ts';
 
 const hostAndPort = /^(?<host>[^:]*)(?::(?<port>.*))?$/;
 
+const minimumAddresses = { pods: 14, services: 10 };
+const nodeMaskBits = 24;
+const maxMaskDifference = 16;
+const minServiceMaskBits = 12;
+
 function invalidValue(path: string, value: string, problem: string): string {
   return `${path}: Invalid value: ${JSON.stringify(value)}: ${problem}`;
 }
@@ -35,15 +40,16 @@ function subnetProblem(subnet: string, use: 'pods' | 'services'): string | undef
   if (others.length > 0 || isIpv6Address(ip)) return 'Drydock supports one IPv4 subnet only';
 
   const size = 2 ** (32 - bits);
-  const minimumSize = use === 'pods' ? 14 : 10;
+  const minimumSize = minimumAddresses[use];
   if (size < minimumSize) return `subnet with ${size} address(es) is too small, the minimum is ${minimumSize}`;
 
   if (use === 'pods') {
-    if (bits > 24) {
+    if (bits > nodeMaskBits) {
       return `the size of pod subnet with mask ${bits} is smaller than the size of node subnet with mask 24`;
     }
-    if (bits < 8) return `pod subnet mask (${bits}) and node-mask (24) difference is greater than 16`;
-  } else if (bits < 12) {
+    if (nodeMaskBits - bits > maxMaskDifference)
+      return `pod subnet mask (${bits}) and node-mask (24) difference is greater than 16`;
+  } else if (bits < minServiceMaskBits) {
     return 'specified service subnet is too large; for 32-bit addresses, the mask must be >= 12';
   }
   return undefined;

@@ -61,7 +61,8 @@ async function load(command: CommandContext, phase?: string) {
   const { apiServer } = configuration;
   if (node.ip !== ip) configuration.apiServer = { ...apiServer, certSANs: [...(apiServer?.certSANs ?? []), ip] };
   // On a cluster that the page initialized, a single phase repairs one of its members.
-  const etcdMembers = phase && !config.kubeadm?.bare ? controlPlaneNodes(config) : [node];
+  const repairsMember = phase && !config.kubeadm?.bare;
+  const etcdMembers = repairsMember ? controlPlaneNodes(config) : [node];
   const layout = { node, configuration, etcdMembers };
 
   if (!phase) io.stdout(`[init] Using Kubernetes version: ${configuration.kubernetesVersion}\n`);

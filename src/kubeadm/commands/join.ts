@@ -27,6 +27,8 @@ import { downloadCerts, sharedFiles } from './upload-certs.ts';
 import { checkControlPlaneVersion } from './version-policy.ts';
 
 const bootstrapConf = `${kubernetesDir}/bootstrap-kubelet.conf`;
+const requestTimeoutMs = 10_000;
+const registrationTimeoutSeconds = 40;
 
 async function load(context: CommandContext, phase?: string) {
   const { kube } = context;
@@ -38,7 +40,7 @@ async function load(context: CommandContext, phase?: string) {
     if (error) throw new Error(`failed to request the cluster-info ConfigMap: ${error}`);
     const { server, ca } = await discover(kube.io, endpoint, discoveryToken, pins);
     const headers = async () => ({ Authorization: `Bearer ${token}` });
-    return { server, ca, client: new ApiClient(kube.io, headers, server, 10_000) };
+    return { server, ca, client: new ApiClient(kube.io, headers, server, requestTimeoutMs) };
   }
 
   async function connect() {
@@ -156,7 +158,9 @@ async function waitForKubelet(data: Data): Promise<void> {
     const hasKubeconfig = await node.files.stat(kubeconfigFile);
     return hasKubeconfig ? getNode(data) : undefined;
   };
-  const registered = await poll(kube, 40, registeredNode).finally(() => node.files.remove(bootstrapConf));
+  const registered = await poll(kube, registrationTimeoutSeconds, registeredNode).finally(() =>
+    node.files.remove(bootstrapConf),
+  );
   if (!registered) {
     throw new Error("timed out waiting for the kubelet. See 'systemctl status kubelet' and 'journalctl -xeu kubelet'");
   }

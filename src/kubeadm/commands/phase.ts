@@ -34,6 +34,7 @@ const flatten = <Data>(phases: Phase<Data>[] = [], prefix = ''): Phase<Data>[] =
 
 export function phasedCommand<Data>({ phases, flags, load, skipped, done, ...command }: Workflow<Data>): Command {
   const all = flatten(phases);
+  // What follows the command's name in its usage, such as " [version]".
   const operands = command.use.replace(/^\S+/, '');
 
   function unskippedPhases({ flags }: CommandContext, data: Data): Phase<Data>[] {

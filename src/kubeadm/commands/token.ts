@@ -24,7 +24,9 @@ const tokenOrId = /^(?<id>[a-z0-9]{6})(\.[a-z0-9]{16})?$/;
 
 const randomPart = (length: number) =>
   Array.from({ length }, () => pick(systemRandom, [...'0123456789abcdefghijklmnopqrstuvwxyz'])).join('');
-export const randomToken = () => `${randomPart(6)}.${randomPart(16)}`;
+const idLength = 6;
+const secretLength = 16;
+export const randomToken = () => `${randomPart(idLength)}.${randomPart(secretLength)}`;
 
 /** `ttl`: milliseconds, or 0 for no expiry. Resolves with the Secret's metadata. */
 export async function createToken(

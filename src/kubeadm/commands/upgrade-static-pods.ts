@@ -39,6 +39,7 @@ const certificates = {
 };
 
 const maxCrashes = 3;
+const podTimeoutSeconds = 300;
 const initialClusterEntry = /(?<name>[^=,]+)=https:\/\/(?<ip>[\d.]+)/g;
 
 export function backupPath({ kube }: CommandContext, name: string): string {
@@ -115,7 +116,7 @@ async function waitForPod({ context: { kube }, node, client }: Upgrade, name: st
   const start = kube.io.clock.now();
   const crashes = new Set<string>();
   // Upstream waits for the whole five minutes, however often the container crashes.
-  const outcome = await poll(kube, 300, async () => {
+  const outcome = await poll(kube, podTimeoutSeconds, async () => {
     const pod = await client.json<Pod>(path).catch(() => undefined);
     if (pod && pod.metadata.annotations?.[hashAnnotation] === uid && isReady(pod)) return 'ready';
     for (const { id, labels, finishedAt } of await node.runtime.listContainers()) {
@@ -165,7 +166,7 @@ export async function upgradeStaticPods(upgrade: Upgrade): Promise<void> {
       } else {
         log(`Current and new manifests of ${name} are equal, skipping upgrade`);
       }
-      // Also if it is unchanged: an interrupted upgrade may have replaced it.
+      // Wait even if the manifest is unchanged, because an interrupted upgrade may have replaced it.
       await waitForPod(upgrade, name, uid);
       if (changes) log(`Component "${name}" upgraded successfully!`);
     }

@@ -22,13 +22,14 @@ import { createToken } from './token.ts';
 const metadata = { namespace: 'kube-system', name: 'kubeadm-certs' };
 const where = 'in Secret "kubeadm-certs" in the "kube-system" Namespace';
 const nonceLength = 12;
+const keyHexDigits = 64;
 const twoHours = 7_200_000;
 const bytesOfHex = (hex: string) => Uint8Array.from(hex.match(/../g)!, (byte) => Number.parseInt(byte, 16));
 
 /** The files that control plane nodes share, relative to the PKI directory. */
 export const sharedFiles = [...authorityNames.flatMap((name) => [`${name}.crt`, `${name}.key`]), 'sa.key', 'sa.pub'];
 
-export const newCertificateKey = () => randomHex(systemRandom, 64);
+export const newCertificateKey = () => randomHex(systemRandom, keyHexDigits);
 
 export function parseCertificateKey(key: string) {
   if (!/^[\da-f]{64}$/i.test(key)) {

@@ -58,8 +58,8 @@ const versionError = ({ kube: { io }, path }: CommandContext, message: string, c
     if (held) steps.push('run `apt-mark unhold kubeadm`');
     steps.push(`run \`apt-get install kubeadm='${target.slice(1)}-*'\``);
 
-    const last = path.includes('join') ? 'Join again.' : `Upgrade with \`kubeadm upgrade apply ${target}\`.`;
-    return { sentence, fix: { text: version === target ? last : `On ${name}, ${formatList(steps)}. ${last}` } };
+    const lastStep = path.includes('join') ? 'Join again.' : `Upgrade with \`kubeadm upgrade apply ${target}\`.`;
+    return { sentence, fix: { text: version === target ? lastStep : `On ${name}, ${formatList(steps)}. ${lastStep}` } };
   });
 
 /**

@@ -5,20 +5,24 @@ import { listedAddons } from '../../addons/registry.ts';
 import { addonSpecOf, addonStatePath } from '../../api/addon-state.ts';
 import type { KubectlIo } from '../io.ts';
 
+/** What precedes the group in "gateways.v1.networking.istio.io". */
+const resourceAndVersion = /^\w+\.(v\d\w*\.)?/;
+const flagPrefix = /^-[\w-]+=/;
+
 /** Starts an add-on's own manifests when a command prints them. Unlike upstream's, they can be applied. */
 export const ownManifestsHeader = "# The objects of one of Drydock's add-ons.\n";
 
 /** The add-on's kind that kubectl's error is about. */
 function missingKind({ kinds = {} }: Addon, args: readonly string[], error: string): string | undefined {
-  const type = /doesn't have a resource type "([^"]+)"/.exec(error)?.[1]?.toLowerCase() ?? '';
+  const type = /doesn't have a resource type "(?<type>[^"]+)"/.exec(error)?.groups?.type?.toLowerCase() ?? '';
   // The error omits the group of "gateways.networking.istio.io".
   const qualified = args.flatMap((arg) => arg.toLowerCase().split(/[,/]/)).find((arg) => arg.startsWith(`${type}.`));
-  const typedGroup = args.includes('explain') ? '' : (qualified?.replace(/^\w+\.(v\d\w*\.)?/, '') ?? '');
+  const typedGroup = args.includes('explain') ? '' : (qualified?.replace(resourceAndVersion, '') ?? '');
   for (const [group, rows] of Object.entries(kinds))
     for (const names of rows) {
       const isTyped = group.startsWith(typedGroup) && names.some((name) => name.toLowerCase() === type);
-      if (isTyped || error.includes(`no matches for kind "${names[0]}" in version "${group}/`))
-        return `${names[0]} (${group})`;
+      const isInManifest = error.includes(`no matches for kind "${names[0]}" in version "${group}/`);
+      if (isTyped || isInManifest) return `${names[0]} (${group})`;
     }
   return undefined;
 }
@@ -33,7 +37,7 @@ async function addonsFor(urls: string[]) {
   if (urls.length === 0) return [];
   // Without a network, the command's own error matters more.
   const registry = await import('../../addons/installer-registry.ts').catch(() => undefined);
-  return urls.map((url) => registry?.findInstaller(url.replace(/^-[\w-]+=/, ''))?.addon);
+  return urls.map((url) => registry?.findInstaller(url.replace(flagPrefix, ''))?.addon);
 }
 
 /**

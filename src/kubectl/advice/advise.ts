@@ -5,15 +5,12 @@ import { type Refusal, refusedAt } from './server-errors.ts';
 
 export function advise(text: string, refusals: readonly { refusal: Refusal; body?: string }[]): Mistake[] {
   const local = findMistakes(text);
-  const fromServer = refusals
+  const repeatsLocal = ({ line, field }: ReturnType<typeof refusedAt>[number]) =>
+    local.some((each) => each.line === line || (field && each.message.includes(`\`${field.name}`)));
+  let fromServer = refusals
     .flatMap(({ refusal, body }) => refusedAt(text, refusal, body))
-    .filter(
-      ({ line, field }) =>
-        !local.some((each) => each.line === line || (field && each.message.includes(`\`${field.name}`))),
-    );
+    .filter((mistake) => !repeatsLocal(mistake));
   // An error without a location only repeats the collapsed server response.
-  return [
-    ...local,
-    ...(local.length > 0 ? fromServer.filter(({ field }) => field && !field.isUnknown) : fromServer),
-  ].sort((a, b) => a.line - b.line);
+  if (local.length > 0) fromServer = fromServer.filter(({ field }) => field && !field.isUnknown);
+  return [...local, ...fromServer].sort((a, b) => a.line - b.line);
 }

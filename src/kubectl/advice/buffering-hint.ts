@@ -30,7 +30,8 @@ export async function hintAtBuffering(
   const status = pod.status?.containerStatuses?.find(({ name }) => name === container);
   // Only Linux nodes can inspect a process.
   if (!io.hint || io.realCluster || !status?.state?.running || !status.containerID?.startsWith('crun:')) return;
-  for (const delay of [0, ...(following ? retryDelaysMs : [])]) {
+  const delays = following ? [0, ...retryDelaysMs] : [0];
+  for (const delay of delays) {
     if (delay) await sleep(io.clock, delay, following).catch(() => {});
     if (following?.aborted) return;
     const inspection = await inspect(io, pod, following ?? io.signal);

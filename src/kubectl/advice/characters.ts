@@ -21,10 +21,10 @@ const fullWidthColon = /^\s*(?:- )*[\w./-]+：\s*/;
 const colonWithoutSpace = /^\s*(?<dash>- +)*(?<key>[A-Za-z][\w./-]*):(?=[^\s/:])(?<value>.*)$/;
 const dashWithoutSpace = /^\s*-(?<key>[A-Za-z][\w-]*)(?=:( |$))/;
 
-let known: Set<string> | undefined;
+let fieldNames: Set<string> | undefined;
 const isField = (name: string): boolean => {
-  known ??= new Set(typeNames().flatMap((type) => findType(type)?.fields.map((field) => field.name) ?? []));
-  return known.has(name) || name === 'apiVersion' || name === 'kind';
+  fieldNames ??= new Set(typeNames().flatMap((type) => findType(type)?.fields.map((field) => field.name) ?? []));
+  return fieldNames.has(name) || name === 'apiVersion' || name === 'kind';
 };
 
 interface Line {
@@ -51,25 +51,25 @@ function* yamlLines(text: string): Generator<Line> {
 }
 
 /** Fields whose values are never written in full-width letters. */
-const plainValues =
+const fieldWithAsciiValue =
   /^(kind|apiVersion|name|namespace|image|type|protocol|replicas|port|targetPort|containerPort|nodePort)$/;
 
 /** Finds a field name, or the value of one of the fields above, in full-width letters (Ｐｏｄ), and normalizes it. */
-function wideWord(line: string): { start: number; end: number; plain: string } | undefined {
+function wideWord(line: string): { start: number; end: number; ascii: string } | undefined {
   const { before = '', name = '', between = '', value = '' } = fieldOfAnyWidth.exec(line)?.groups ?? {};
-  const plain = (text: string) => text.normalize('NFKC');
-  const full = /[\uff01-\uff19\uff1b-\uff5e]/;
-  if (full.test(name) && isField(plain(name))) {
-    const rest = plainValues.test(plain(name)) ? value.trimEnd() : '';
+  const ascii = (text: string) => text.normalize('NFKC');
+  const fullWidthExceptColon = /[\uff01-\uff19\uff1b-\uff5e]/;
+  if (fullWidthExceptColon.test(name) && isField(ascii(name))) {
+    const rest = fieldWithAsciiValue.test(ascii(name)) ? value.trimEnd() : '';
     return {
       start: before.length,
       end: before.length + name.length + between.length + rest.length,
-      plain: `${plain(name)}:${value ? ' ' : ''}${plain(rest)}`,
+      ascii: `${ascii(name)}:${value ? ' ' : ''}${ascii(rest)}`,
     };
   }
-  if (!full.test(value) || !plainValues.test(name)) return undefined;
+  if (!fullWidthExceptColon.test(value) || !fieldWithAsciiValue.test(name)) return undefined;
   const start = before.length + name.length + between.length;
-  return { start, end: start + value.trimEnd().length, plain: plain(value).trimEnd() };
+  return { start, end: start + value.trimEnd().length, ascii: ascii(value).trimEnd() };
 }
 
 interface Damage {
@@ -141,8 +141,8 @@ function* typographicDamage(content: string): Generator<Damage> {
   if (word) {
     yield {
       label: 'Use ASCII letters',
-      message: linesMessage('have', `full-width characters instead of ASCII: \`${word.plain}\`.`),
-      edit: { start: word.start, end: word.end, text: word.plain },
+      message: linesMessage('have', `full-width characters instead of ASCII: \`${word.ascii}\`.`),
+      edit: { start: word.start, end: word.end, text: word.ascii },
     };
   }
   const colon = fullWidthColon.exec(content);

@@ -8,6 +8,9 @@ import { closest, type Edit, type Finding } from './finding.ts';
 import { type Entry, fieldOf, insertion, keyOf, pairsOf, rangeOf } from './nodes.ts';
 import { rewrittenField } from './rewrites.ts';
 
+const shellSyntax = /["'$|&;<>()`\\*]/;
+const base64Text = /^[A-Za-z\d+/]*={0,2}$/;
+
 const nouns: Record<string, string> = {
   Container: 'a container',
   PodSpec: 'a pod’s spec',
@@ -22,13 +25,17 @@ function nounOf(type: TypeSchema): string {
 /** Offered only if it has both a label and edits. */
 type Fix = Pick<Finding, 'label' | 'edits'>;
 
+const nameInImage = /(?<name>[a-z0-9-]+)(?:[:@][^/]*)?$/;
+/** The number of characters that are examined to decide whether a line is blank. */
+const blankLookahead = 199;
+
 /** A likely `key: value` line for a required field that is missing. */
 function guessField(map: YAMLMap, field: FieldSchema, type: TypeSchema): string | undefined {
   if (type.name === 'HTTPIngressPath' && field.name === 'pathType') return 'pathType: Prefix';
   if (type.name !== 'Container' || field.name !== 'name') return undefined;
   const image = fieldOf(map, 'image');
   if (!isScalar(image)) return undefined;
-  const imageName = /([a-z0-9-]+)(?:[:@][^/]*)?$/.exec(String(image.value))?.[1];
+  const imageName = nameInImage.exec(String(image.value))?.groups?.name;
   return imageName ? `name: ${imageName}` : undefined;
 }
 
@@ -118,13 +125,14 @@ export class FieldCheck {
 
   /** The unset field that `name` is probably a misspelling of. */
   #suggestField(map: YAMLMap, name: string, type: TypeSchema): string | undefined {
-    const free = type.fields.map((field) => field.name).filter((each) => fieldOf(map, each) === undefined);
-    return closest(name, free);
+    const unset = type.fields.map((field) => field.name).filter((each) => fieldOf(map, each) === undefined);
+    return closest(name, unset);
   }
 
   #required(map: YAMLMap, field: FieldSchema, type: TypeSchema): void {
     const value = fieldOf(map, field.name);
-    if (value !== undefined && !(isScalar(value) && value.value === null) && value !== null) return;
+    const isUnset = value === undefined || value === null || (isScalar(value) && value.value === null);
+    if (!isUnset) return;
     // A selector is checked with the template's labels, and fields with server defaults may be omitted.
     if (field.name === 'selector' && type.byName.has('template')) return;
     if (field.default !== undefined || (field.shape.kind === 'object' && field.name === 'metadata')) return;
@@ -175,9 +183,9 @@ export class FieldCheck {
     if (!isSeq(given) || given.items.length !== 1 || !isScalar(given.items[0])) return undefined;
     const [start, end] = rangeOf(given);
     const [from, to] = rangeOf(given.items[0]);
-    const put = this.#text.slice(from, to);
-    const before = /\n?[ ]*$/.exec(this.#text.slice(0, start))![0].length;
-    const edit = given.flow ? { start, end, text: put } : { start: start - before, end: to, text: ` ${put}` };
+    const item = this.#text.slice(from, to);
+    const spaceBefore = /\n?[ ]*$/.exec(this.#text.slice(0, start))![0].length;
+    const edit = given.flow ? { start, end, text: item } : { start: start - spaceBefore, end: to, text: ` ${item}` };
     return { label: 'Unwrap the list', edits: [edit] };
   }
 
@@ -196,7 +204,7 @@ export class FieldCheck {
     const [start, end] = rangeOf(given);
     if (isScalar(given)) {
       const words = String(given.value);
-      if (items.kind !== 'scalar' || /["'$|&;<>()`\\*]/.test(words)) return [];
+      if (items.kind !== 'scalar' || shellSyntax.test(words)) return [];
       const list = words
         .trim()
         .split(/\s+/)
@@ -209,7 +217,7 @@ export class FieldCheck {
     const edits: Edit[] = [{ start, end: start, text: '- ' }];
     let lineStart = this.#text.indexOf('\n', start) + 1;
     while (lineStart > 0 && lineStart < end) {
-      const isBlank = /^\s*(\n|$)/.test(this.#text.slice(lineStart, lineStart + 199));
+      const isBlank = /^\s*(\n|$)/.test(this.#text.slice(lineStart, lineStart + blankLookahead));
       if (!isBlank) edits.push({ start: lineStart, end: lineStart, text: '  ' });
       lineStart = this.#text.indexOf('\n', lineStart) + 1;
     }
@@ -260,7 +268,7 @@ export class FieldCheck {
         } else if (scalar === 'bytes') {
           // Go's decoder skips line breaks, but not spaces.
           const encoded = value.replace(/[\r\n]/g, '');
-          if (encoded.length % 4 !== 0 || !/^[A-Za-z\d+/]*={0,2}$/.test(encoded))
+          if (encoded.length % 4 !== 0 || !base64Text.test(encoded))
             report(
               `is not valid base64${encoded.includes(' ') ? ': it contains a space' : ''}. Encode it with \`base64 -w0\`; a Secret also takes plain text under \`stringData\`.`,
             );

@@ -30,8 +30,8 @@ export interface Finding {
 /** Applies edits that do not overlap. */
 export function edited(text: string, edits: readonly Edit[]): string {
   let result = text;
-  for (const { start, end, text: put } of [...edits].sort((a, b) => b.start - a.start || b.end - a.end))
-    result = result.slice(0, start) + put + result.slice(end);
+  for (const { start, end, text: replacement } of [...edits].sort((a, b) => b.start - a.start || b.end - a.end))
+    result = result.slice(0, start) + replacement + result.slice(end);
   return result;
 }
 
@@ -42,11 +42,11 @@ function maxTypos(word: string): number {
 
 /** The name that `word` is most likely a misspelling of. */
 export function closest(word: string, names: readonly string[]): string | undefined {
-  const plain = (name: string) => name.toLowerCase().replace(/[-_ ]/g, '');
-  const same = names.filter((name) => plain(name) === plain(word));
+  const normalize = (name: string) => name.toLowerCase().replace(/[-_ ]/g, '');
+  const same = names.filter((name) => normalize(name) === normalize(word));
   if (same.length > 0) return same[0];
   const [best, runnerUp] = names
-    .map((name) => ({ name, distance: editDistance(plain(word), plain(name), { transpositions: true }) }))
+    .map((name) => ({ name, distance: editDistance(normalize(word), normalize(name), { transpositions: true }) }))
     .filter(({ name, distance }) => distance <= maxTypos(word) && distance < name.length)
     .sort((a, b) => a.distance - b.distance);
   if (!best || best.distance === runnerUp?.distance) return undefined;

@@ -12,9 +12,11 @@ import { FieldCheck } from './fields.ts';
 import { edited, type Finding } from './finding.ts';
 import { movedLines } from './layout.ts';
 import { type Place, placeOf } from './locate.ts';
-import { fieldOf, insertion, keyOf, pairsOf, rangeOf } from './nodes.ts';
+import { type Entry, fieldOf, insertion, keyOf, pairsOf, rangeOf } from './nodes.ts';
 import { ruleFindings } from './rules.ts';
 import { meantBy } from './versions.ts';
+
+const upToFirstColon = /^(?:- )*[^:]+/;
 
 export interface Mistake extends Place {
   message: string;
@@ -31,6 +33,9 @@ const documentsOf = (text: string) => parseAllDocuments(text, { ...goYamlOptions
 /** No fixes are tried above this many characters, because each attempt parses the whole text. */
 const maxFixLength = 60_000;
 const syntaxErrorWeight = 1000;
+const maxFixRounds = 40;
+/** The cause of a syntax error is looked for this many lines above and below it. */
+const syntaxErrorRadius = 2;
 
 /** The errors in a rejected text, in line order. Empty if only the server can detect them. */
 export function findMistakes(text: string): Mistake[] {
@@ -63,7 +68,7 @@ export function findLikelyMistakes(text: string): Mistake[] {
 /** Applies all available fixes in turn. */
 export function fixAll(text: string): string {
   let current = text;
-  for (let left = 40; left > 0; left--) {
+  for (let round = 0; round < maxFixRounds; round++) {
     const next = findMistakes(current).find((mistake) => mistake.fix)?.fix?.text;
     if (next === undefined || next === current) break;
     current = next;
@@ -120,7 +125,7 @@ function* indentation(
   before: number,
 ): Generator<void, { finding: Finding; text: string } | undefined> {
   const tries = [];
-  for (const move of movedLines(text, finding.start, finding.unreadable ? 2 : 0)) {
+  for (const move of movedLines(text, finding.start, finding.unreadable ? syntaxErrorRadius : 0)) {
     yield;
     const fixed = edited(text, move.edits);
     tries.push({ ...move, fixed, weight: weight(fixed) });
@@ -131,7 +136,7 @@ function* indentation(
   // Prefers an even indentation, and then fewer edits.
   good.sort((a, b) => (a.to % 2) - (b.to % 2) || a.edits.length - b.edits.length);
   const { line, start, from, to, fixed, edits } = good[0]!;
-  const word = /^(?:- )*[^:]+/.exec(line)?.[0] ?? line;
+  const word = upToFirstColon.exec(line)?.[0] ?? line;
   const spaces = to === 1 ? '1 space' : `${to} spaces`;
   const requirement = to === 0 ? 'must not be indented' : `must be indented by ${spaces}, not ${from}`;
   const message = `\`${word}\` ${requirement}.`;
@@ -165,10 +170,12 @@ function structureFindings(text: string): Finding[] {
   });
 }
 
+const leadingKey = /^["']?(?<key>[^:"'\n]+)/;
+
 function unreadable(text: string, error: YAMLParseError): Finding {
   const [start, end] = error.pos;
   if (error.code === 'DUPLICATE_KEY') {
-    const key = /^["']?([^:"'\n]+)/.exec(text.slice(start))?.[1]?.trim() ?? '';
+    const key = leadingKey.exec(text.slice(start))?.groups?.key?.trim() ?? '';
     return { start, end, message: `\`${key}\` is a duplicate key. Remove one of the two.` };
   }
   return {
@@ -177,6 +184,30 @@ function unreadable(text: string, error: YAMLParseError): Finding {
     unreadable: true,
     message: yamlMessages[error.code] ?? `Invalid YAML: ${error.message.replace(/ at line.*/s, '')}.`,
   };
+}
+
+function missingKindFindings(object: YAMLMap, first: Entry, apiVersion: string): Finding[] {
+  // The field may be present with the wrong capitalization.
+  const miscapitalized = pairsOf(object).filter(
+    (pair) => /^(kind|apiversion)$/i.test(keyOf(pair)) && !/^(kind|apiVersion)$/.test(keyOf(pair)),
+  );
+  const corrections = miscapitalized.map((pair) => {
+    const [start, end] = rangeOf(pair.key);
+    const right = keyOf(pair).toLowerCase() === 'kind' ? 'kind' : 'apiVersion';
+    return {
+      start,
+      end,
+      message: `There is no field \`${keyOf(pair)}\`. Did you mean \`${right}\`?`,
+      label: `Write ${right}`,
+      edits: [{ start, end, text: right }],
+    };
+  });
+  if (corrections.length > 0) return corrections;
+  const [start, end] = rangeOf(first.key);
+  const patch = apiVersion ? '' : ' If this file is a patch, use `kubectl patch --patch-file`.';
+  return [
+    { start, end, message: `\`kind\` is missing: it names the type of object, for example \`Deployment\`.${patch}` },
+  ];
 }
 
 function objectFindings(text: string, object: YAMLMap): Finding[] {
@@ -189,29 +220,7 @@ function objectFindings(text: string, object: YAMLMap): Finding[] {
     return items.items.flatMap((item) => (isMap(item) ? objectFindings(text, item) : []));
   const first = pairsOf(object)[0];
   if (!first) return [];
-  if (kind === '') {
-    // The field may be present with the wrong capitalization.
-    const odd = pairsOf(object).filter(
-      (pair) => /^(kind|apiversion)$/i.test(keyOf(pair)) && !/^(kind|apiVersion)$/.test(keyOf(pair)),
-    );
-    const spelled = odd.map((pair) => {
-      const [start, end] = rangeOf(pair.key);
-      const right = keyOf(pair).toLowerCase() === 'kind' ? 'kind' : 'apiVersion';
-      return {
-        start,
-        end,
-        message: `There is no field \`${keyOf(pair)}\`. Did you mean \`${right}\`?`,
-        label: `Write ${right}`,
-        edits: [{ start, end, text: right }],
-      };
-    });
-    if (spelled.length > 0) return spelled;
-    const [start, end] = rangeOf(first.key);
-    const patch = apiVersion ? '' : ' If this file is a patch, use `kubectl patch --patch-file`.';
-    return [
-      { start, end, message: `\`kind\` is missing: it names the type of object, for example \`Deployment\`.${patch}` },
-    ];
-  }
+  if (kind === '') return missingKindFindings(object, first, apiVersion);
   const suggestion = meantBy(apiVersion, kind);
   if (!suggestion) return [];
   const findings: Finding[] = [];
@@ -229,7 +238,7 @@ function objectFindings(text: string, object: YAMLMap): Finding[] {
   }
   if (suggestion.apiVersion) {
     const { right, message } = suggestion.apiVersion;
-    const put = `apiVersion: ${right}`;
+    const line = `apiVersion: ${right}`;
     const misspelled = pairsOf(object).find(
       (pair) => keyOf(pair).toLowerCase() === 'apiversion' && keyOf(pair) !== 'apiVersion',
     );
@@ -237,14 +246,14 @@ function objectFindings(text: string, object: YAMLMap): Finding[] {
     let edits: Finding['edits'];
     if (misspelled) edits = [{ start, end, text: 'apiVersion' }];
     else if (versionNode) edits = [{ start, end, text: right! }];
-    else edits = insertion(text, object, [put], put);
+    else edits = insertion(text, object, [line], line);
     findings.push({
       start,
       end,
       message,
       sure: true,
       follows: true,
-      label: versionNode ? `Write ${right}` : `Add ${put}`,
+      label: versionNode ? `Write ${right}` : `Add ${line}`,
       edits,
     });
     if (misspelled) return findings;

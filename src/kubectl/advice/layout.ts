@@ -12,7 +12,12 @@ export interface Move {
   to: number;
 }
 
+const maxLinesAbove = 20;
+const indentStep = 2;
+
 const indentOf = (line: string) => /^ */.exec(line)![0].length;
+const isListItem = (line: string) => /^\s*- /.test(line);
+const endsWithColon = (line: string) => /:\s*$/.test(line);
 const isText = (line: string | undefined): line is string =>
   line !== undefined && line.trim() !== '' && !/^(---|\s*#)/.test(line);
 
@@ -59,7 +64,8 @@ function endOfBlock(lines: string[], at: number): number {
   for (let i = at + 1; i < lines.length; i++) {
     const each = lines[i]!;
     if (each.trim() === '') continue;
-    const isChildList = /:\s*$/.test(line) && indentOf(each) === own && /^\s*- /.test(each) && !/^\s*- /.test(line);
+    // A list may have the same indentation as its key.
+    const isChildList = endsWithColon(line) && !isListItem(line) && isListItem(each) && indentOf(each) === own;
     if (indentOf(each) <= own && !isChildList) break;
     last = i;
   }
@@ -69,7 +75,7 @@ function endOfBlock(lines: string[], at: number): number {
 /** The columns that the preceding lines allow. */
 function columnsAbove(lines: string[], at: number): Set<number> {
   const columns = new Set<number>();
-  for (let i = at - 1; i >= 0 && i >= at - 20; i--) {
+  for (let i = at - 1; i >= 0 && i >= at - maxLinesAbove; i--) {
     const each = lines[i]!;
     if (/^---/.test(each)) break;
     if (!isText(each)) continue;
@@ -78,7 +84,7 @@ function columnsAbove(lines: string[], at: number): Set<number> {
     if (dashes) columns.add(dashes[0].length);
     const opensBlock = /:\s*(#.*)?$/.test(each);
     const keyColumn = dashes?.[0].length ?? indentOf(each);
-    if (opensBlock) columns.add(keyColumn + 2);
+    if (opensBlock) columns.add(keyColumn + indentStep);
   }
   // A document's first line has none above it.
   if (columns.size === 0) columns.add(0);

@@ -87,21 +87,23 @@ const errorTypes =
   'Required value|Invalid value|Unsupported value|Forbidden|Duplicate value|Too long|Too many|Internal error|Not found';
 const nextErrorOrEnd = `, ${fieldPath}: (?:Required|Invalid|Unsupported|Forbidden|Duplicate|Too)|\\]?$`;
 const fieldError = new RegExp(`(?<path>${fieldPath}): (?<error>(?:${errorTypes}).*?)(?=${nextErrorOrEnd})`, 'gs');
+const strictDecodingError = /(?:unknown|duplicate) field "(?<path>[^"]+)"/g;
+const fieldMention = /(?:into Go struct field [\w]+\.|at field |field "?)(?<path>[\w.[\]]+)/;
 
 /** The field paths in an API server message, each with its error. */
 export function fieldsIn(message: string): { path: string; message: string }[] {
   const found: { path: string; message: string }[] = [];
-  for (const match of message.matchAll(/unknown field "([^"]+)"|duplicate field "([^"]+)"/g))
-    found.push({ path: match[1] ?? match[2] ?? '', message: match[0] });
+  for (const match of message.matchAll(strictDecodingError))
+    found.push({ path: match.groups?.path ?? '', message: match[0] });
   if (found.length > 0) return found;
-  const list = /is invalid: (.*)$/s.exec(message)?.[1] ?? '';
+  const list = /is invalid: (?<list>.*)$/s.exec(message)?.groups?.list ?? '';
   for (const match of list.matchAll(fieldError)) {
     const { path = '', error = '' } = match.groups ?? {};
     found.push({ path, message: error });
   }
   if (found.length > 0) return found;
-  const typed = /(?:into Go struct field [\w]+\.|at field |field "?)([\w.[\]]+)/.exec(message)?.[1];
-  return typed ? [{ path: typed, message }] : [];
+  const mentioned = fieldMention.exec(message)?.groups?.path;
+  return mentioned ? [{ path: mentioned, message }] : [];
 }
 
 function rangeOf(node: unknown): [number, number] | undefined {

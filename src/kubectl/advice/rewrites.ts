@@ -13,8 +13,8 @@ interface Rewrite {
 /** Replaces the fields `names` with the unindented `lines`, or with `flow` in a flow mapping. */
 function replace(text: string, map: YAMLMap, names: string[], lines: string[], flow: string): Edit[] {
   const pairs = pairsOf(map);
-  const gone = pairs.filter((pair) => names.includes(keyOf(pair)));
-  return gone.flatMap((pair, i): Edit[] => {
+  const replaced = pairs.filter((pair) => names.includes(keyOf(pair)));
+  return replaced.flatMap((pair, i): Edit[] => {
     const [start] = rangeOf(pair.key);
     const end = Math.max(rangeOf(pair.value)[1], rangeOf(pair.key)[1]);
     const indent = ' '.repeat(columnOf(text, start));
@@ -32,9 +32,10 @@ export function rewrittenField(text: string, type: string, map: YAMLMap, name: s
     return isScalar(value) ? text.slice(...rangeOf(value)) : undefined;
   };
   if (type === 'IngressBackend' && (name === 'serviceName' || name === 'servicePort')) {
-    const [service, port] = [scalar('serviceName'), scalar('servicePort')];
+    const service = scalar('serviceName');
+    const port = scalar('servicePort');
     if (service === undefined || port === undefined) return undefined;
-    const by = /^\d+$/.test(port) ? `number: ${port}` : `name: ${port}`;
+    const portField = /^\d+$/.test(port) ? `number: ${port}` : `name: ${port}`;
     return {
       message: `\`${name}\` belongs to a removed API version. The backend is now \`service:\` with \`name\` and \`port\`.`,
       label: 'Write service',
@@ -42,8 +43,8 @@ export function rewrittenField(text: string, type: string, map: YAMLMap, name: s
         text,
         map,
         ['serviceName', 'servicePort'],
-        ['service:', `  name: ${service}`, '  port:', `    ${by}`],
-        `service: {name: ${service}, port: {${by}}}`,
+        ['service:', `  name: ${service}`, '  port:', `    ${portField}`],
+        `service: {name: ${service}, port: {${portField}}}`,
       ),
     };
   }
@@ -61,17 +62,18 @@ export function rewrittenField(text: string, type: string, map: YAMLMap, name: s
     targetAverageValue: ['AverageValue', 'averageValue'],
   }[name];
   if (target && /MetricSource$/.test(type)) {
+    const [targetType, valueField] = target;
     const value = scalar(name);
     if (value === undefined) return undefined;
     return {
-      message: `\`${name}\` belongs to a removed API version. Use \`target:\` with \`type\` and \`${target[1]}\`.`,
+      message: `\`${name}\` belongs to a removed API version. Use \`target:\` with \`type\` and \`${valueField}\`.`,
       label: 'Write target',
       edits: replace(
         text,
         map,
         [name],
-        ['target:', `  type: ${target[0]}`, `  ${target[1]}: ${value}`],
-        `target: {type: ${target[0]}, ${target[1]}: ${value}}`,
+        ['target:', `  type: ${targetType}`, `  ${valueField}: ${value}`],
+        `target: {type: ${targetType}, ${valueField}: ${value}}`,
       ),
     };
   }

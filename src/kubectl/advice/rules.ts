@@ -61,12 +61,8 @@ function restartPolicyFindings(text: string, jobSpec: unknown): Finding[] {
 function nameFindings(object: YAMLMap, kind: string): Finding[] {
   const findings: Finding[] = [];
   const name = at(object, 'metadata', 'name');
-  if (
-    isScalar(name) &&
-    typeof name.value === 'string' &&
-    /[A-Z_ ]/.test(name.value) &&
-    !/^(Role|ClusterRole|CertificateSigningRequest)/.test(kind)
-  ) {
+  const allowsUpperCase = /^(Role|ClusterRole|CertificateSigningRequest)/.test(kind);
+  if (isScalar(name) && typeof name.value === 'string' && /[A-Z_ ]/.test(name.value) && !allowsUpperCase) {
     const [start, end] = rangeOf(name);
     const right = name.value.trim().toLowerCase().replace(/[_ ]+/g, '-');
     findings.push({

@@ -64,7 +64,8 @@ export function meantBy(apiVersion: string, kind: string): Meant | undefined {
     };
   const named = byKind(kind);
   if (named.length > 0) {
-    if (!isBuiltInGroup && group.includes('.') && !group.endsWith('.k8s.io')) return undefined;
+    const isCustomGroup = !isBuiltInGroup && group.includes('.') && !group.endsWith('.k8s.io');
+    if (isCustomGroup) return undefined;
     const resource = newest(named.filter((each) => each.group === group)) ?? named[0]!;
     const right = groupVersion(resource);
     let message = `A ${kind} is in \`${right}\`, not in \`${apiVersion}\`.`;

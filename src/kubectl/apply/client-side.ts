@@ -15,6 +15,8 @@ import { conflictsOf, threeWayMergePatch, threeWayStrategicPatch, twoWayStrategi
 
 type Obj = { [key: string]: Json };
 
+const maxConflictRetries = 5;
+
 /** An object in one line, as Go's encoder writes it. */
 export const configurationText = (object: KubeObject): string =>
   `${JSON.stringify(sortKeys(asJson(object)))}\n`.replace(
@@ -90,8 +92,8 @@ async function recreate(
   const limit = deadline(kube, timeout);
   let gone = false;
   try {
-    for await (const { object: now } of watchObject(kube, { resource, namespace, name }, limit.signal)) {
-      gone = now?.metadata.uid !== uid;
+    for await (const { object: current } of watchObject(kube, { resource, namespace, name }, limit.signal)) {
+      gone = current?.metadata.uid !== uid;
       if (gone) break;
     }
   } finally {
@@ -154,7 +156,7 @@ export async function applyClientSide(
       const patched = await patchObject(kube, { resource, namespace, name }, patch.type, patch.body, options);
       return { object: patched, operation: 'configured' };
     } catch (error) {
-      if (error instanceof StatusError && error.reason === 'Conflict' && attempt < 5) {
+      if (error instanceof StatusError && error.reason === 'Conflict' && attempt < maxConflictRetries) {
         live = await kube.client.json<KubeObject>(pathOf(resource, namespace, name));
         continue;
       }

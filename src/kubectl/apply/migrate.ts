@@ -11,6 +11,8 @@ import { pathOf } from '../rest/discovery.ts';
 
 type Fields = { [key: string]: Fields };
 
+const maxAttempts = 5;
+
 function union(a: Fields, b: Fields): Fields {
   const merged = { ...a };
   for (const [key, value] of Object.entries(b)) {
@@ -71,7 +73,7 @@ export async function migrateToServerSide(kube: Kube, info: Info, manager: strin
       ]);
       return true;
     } catch (error) {
-      if (!isReason(error, 'Conflict') || attempt === 5) throw error;
+      if (!isReason(error, 'Conflict') || attempt === maxAttempts) throw error;
       object = await kube.client.json(pathOf(info.resource, info.namespace, info.name));
     }
   }

@@ -29,7 +29,8 @@ export async function prunedKinds({ kube, flags }: CommandContext): Promise<Reso
   const found: Resource[] = [];
   for (const each of allowlist.length > 0 ? allowlist : [...namespacedKinds, ...clusterScopedKinds]) {
     const parts = each.split('/');
-    if (parts.length === 2) parts.unshift('');
+    const lacksGroup = parts.length === 2;
+    if (lacksGroup) parts.unshift('');
     const [group = '', version = '', kind = ''] = parts;
     if (parts.length !== 3)
       throw new CliError(`invalid GroupVersionKind format: ${each}, please follow <group/version/kind>`);
@@ -65,11 +66,12 @@ interface ApplySummary {
 export async function* pruneCandidates({ kube, flags }: CommandContext, done: ApplySummary) {
   const { kinds } = done;
   const visitedUids = new Set(done.applied.map(({ metadata }) => metadata.uid));
+  const namespaced = kinds.filter((each) => each.namespaced);
+  const clusterScoped = kinds.filter((each) => !each.namespaced);
+  const namespaces = [...new Set(done.namespaces)];
   const places = [
-    ...[...new Set(done.namespaces)].flatMap((namespace) =>
-      kinds.filter((each) => each.namespaced).map((resource) => ({ resource, namespace })),
-    ),
-    ...kinds.filter((each) => !each.namespaced).map((resource) => ({ resource, namespace: '' })),
+    ...namespaces.flatMap((namespace) => namespaced.map((resource) => ({ resource, namespace }))),
+    ...clusterScoped.map((resource) => ({ resource, namespace: '' })),
   ];
   for (const { resource, namespace } of places) {
     const { items } = await listAll(kube, resource, namespace, { selector: flags.string('selector') });

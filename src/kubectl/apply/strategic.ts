@@ -79,9 +79,9 @@ function diffLists(
   if (merges && !mergeKey) {
     const text = (item: Json) => JSON.stringify(item);
     const previous = new Set(before.map(text));
-    const has = new Set(after.map(text));
+    const current = new Set(after.map(text));
     const added = options.ignoreChangesAndAdditions ? [] : after.filter((item) => !previous.has(text(item)));
-    const removed = options.ignoreDeletions ? [] : before.filter((item) => !has.has(text(item)));
+    const removed = options.ignoreDeletions ? [] : before.filter((item) => !current.has(text(item)));
     if (added.length > 0) patch[key] = added;
     if (removed.length > 0) patch[`$deleteFromPrimitiveList/${key}`] = removed;
     if (added.length > 0 || removed.length > 0) patch[`$setElementOrder/${key}`] = after;

@@ -57,7 +57,8 @@ export const loadHelp = () => loadModule(() => import('../help/help-text.ts'));
 
 function whyIgnored(name: string, command: Command, flags: Flags): string | undefined {
   if (!command.flags?.some((spec) => spec.name === name)) return ignoredGlobalFlags[name];
-  if (flags.spec('raw')?.kind === 'string' && flags.string('raw') && !['raw', 'filename', 'output'].includes(name))
+  const sendsRawRequest = flags.spec('raw')?.kind === 'string' && flags.string('raw');
+  if (sendsRawRequest && !['raw', 'filename', 'output'].includes(name))
     return '--raw sends the request as it is written';
   if (name === 'field-selector' && (flags.changed('filename') || flags.changed('kustomize')))
     return 'it does not filter the objects of manifests';

@@ -27,7 +27,8 @@ export async function kubectlNames(
 }
 
 async function flagValues(flag: string, kube: Kube, positional: string[]): Promise<string[] | undefined> {
-  if (/^$|file|^(kustomize|kubeconfig|cert|key)$/.test(flag)) return undefined;
+  const takesFile = flag.includes('file') || ['kustomize', 'kubeconfig', 'cert', 'key'].includes(flag);
+  if (flag === '' || takesFile) return undefined;
   switch (flag) {
     case 'namespace':
       return await names(kube, 'namespaces');
@@ -48,9 +49,8 @@ async function flagValues(flag: string, kube: Kube, positional: string[]): Promi
 
 async function names(kube: Kube, type: string): Promise<string[]> {
   const resource = await kube.discovery.find(type);
-  return (await listAll(kube, resource, resource.namespaced ? kube.namespace : '')).items.map(
-    (item) => item.metadata.name ?? '',
-  );
+  const { items } = await listAll(kube, resource, resource.namespaced ? kube.namespace : '');
+  return items.map((item) => item.metadata.name ?? '');
 }
 
 async function containers(kube: Kube, pod: string | undefined): Promise<string[]> {
@@ -62,13 +62,13 @@ async function containers(kube: Kube, pod: string | undefined): Promise<string[]
 
 async function types(kube: Kube, verb = 'get'): Promise<string[]> {
   const all = (await kube.discovery.resources()).filter((each) => each.verbs.includes(verb));
-  const seen = new Map<string, string>();
+  const groupByName = new Map<string, string>();
   for (const each of all) {
-    const taken = seen.get(each.name);
-    if (taken === undefined) seen.set(each.name, each.group);
-    else if (taken !== each.group) seen.set(`${each.name}.${each.group}`, each.group);
+    const firstGroup = groupByName.get(each.name);
+    if (firstGroup === undefined) groupByName.set(each.name, each.group);
+    else if (firstGroup !== each.group) groupByName.set(`${each.name}.${each.group}`, each.group);
   }
-  return [...seen.keys()];
+  return [...groupByName.keys()];
 }
 
 const workloads = ['deployment', 'statefulset', 'daemonset', 'replicaset'];
@@ -80,7 +80,10 @@ async function argumentValues(
   word: string,
 ): Promise<string[]> {
   const slash = word.indexOf('/');
-  if (slash > 0) return (await names(kube, word.slice(0, slash))).map((name) => `${word.slice(0, slash)}/${name}`);
+  if (slash > 0) {
+    const type = word.slice(0, slash);
+    return (await names(kube, type)).map((name) => `${type}/${name}`);
+  }
   switch (kind) {
     case 'resource':
     case 'workload': {

@@ -12,7 +12,7 @@ export const recordFlag = bool(
 );
 
 /** The command in upstream's format: arguments, and then flags with their values. */
-export const causeOf = (path: string, args: readonly string[], flags: Flags): string =>
-  [path, ...args, ...flags.given.map(([name, value]) => `--${name}=${name === 'token' ? 'CLASSIFIED' : value}`)].join(
-    ' ',
-  );
+export function causeOf(path: string, args: readonly string[], flags: Flags): string {
+  const flagWords = flags.given.map(([name, value]) => `--${name}=${name === 'token' ? 'CLASSIFIED' : value}`);
+  return [path, ...args, ...flagWords].join(' ');
+}

@@ -83,6 +83,7 @@ async function run(context: CommandContext): Promise<number> {
   if (targets.length === 0 && errors.length === 0) throw new CliError('no objects passed to apply');
 
   const { format } = outputOf(flags);
+  // With other formats, the objects are collected and printed together at the end.
   const collected: KubeObject[] = [];
   const print = format === '' || format === 'name' ? await resultPrinter(kube, flags, dryRun) : undefined;
   const applied: KubeObject[] = [];

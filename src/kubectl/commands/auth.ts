@@ -79,6 +79,36 @@ async function list({ kube, flags }: CommandContext): Promise<number> {
 
 const pathVerbs = ['get', 'put', 'post', 'head', 'options', 'delete', 'patch', '*'];
 
+/** The spec of an access review for TYPE or TYPE/NAME. Warns about an unknown or cluster-scoped type. */
+async function resourceSpec(
+  { kube, flags }: CommandContext,
+  verb: string,
+  target: string,
+): Promise<{ [key: string]: Json }> {
+  const [type, name] = target.split('/') as [string, string | undefined];
+  // The access review works for an unknown type too, so a failure gives only the warning below.
+  const known = type === '*' ? undefined : await kube.discovery.find(type).catch(() => undefined);
+  const [base = '', ...group] = type.split('.');
+  if (!known && !['*', 'users', 'groups'].includes(type)) {
+    const inGroup = group.length > 0 ? ` in group '${group.join('.')}'` : '';
+    kube.err(`Warning: the server doesn't have a resource type '${base}'${inGroup}\n\n`);
+  }
+  if (known && !known.namespaced && !flags.bool('all-namespaces')) {
+    const inGroup = known.group ? ` in group '${known.group}'` : '';
+    kube.err(`Warning: resource '${known.name}' is not namespace scoped${inGroup}\n\n`);
+  }
+  return {
+    resourceAttributes: {
+      ...(flags.bool('all-namespaces') ? {} : { namespace: kube.namespace }),
+      verb,
+      ...(known?.group ? { group: known.group } : {}),
+      resource: known?.name ?? type,
+      ...(flags.string('subresource') ? { subresource: flags.string('subresource') } : {}),
+      ...(name ? { name } : {}),
+    },
+  };
+}
+
 const canI: Command = {
   use: 'can-i VERB [TYPE | TYPE/NAME | NONRESOURCEURL]',
   short: 'Check whether an action is allowed',
@@ -99,34 +129,10 @@ const canI: Command = {
       throw new CliError(
         "you must specify two arguments: verb resource or verb resource/resourceName.\nSee 'kubectl auth can-i -h' for help and examples.",
       );
-    const [verb, what] = args as [string, string];
-    let spec: { [key: string]: Json };
-    if (what.startsWith('/')) spec = { nonResourceAttributes: { path: what, verb } };
-    else {
-      const [type, inline] = what.split('/') as [string, string | undefined];
-      // The access review works for an unknown type too, so a failure gives only the warning below.
-      const known = type === '*' ? undefined : await kube.discovery.find(type).catch(() => undefined);
-      const [base = '', ...group] = type.split('.');
-      if (!known && !['*', 'users', 'groups'].includes(type)) {
-        const inGroup = group.length > 0 ? ` in group '${group.join('.')}'` : '';
-        kube.err(`Warning: the server doesn't have a resource type '${base}'${inGroup}\n\n`);
-      }
-      if (known && !known.namespaced && !flags.bool('all-namespaces')) {
-        const inGroup = known.group ? ` in group '${known.group}'` : '';
-        kube.err(`Warning: resource '${known.name}' is not namespace scoped${inGroup}\n\n`);
-      }
-      spec = {
-        resourceAttributes: {
-          ...(flags.bool('all-namespaces') ? {} : { namespace: kube.namespace }),
-          verb,
-          ...(known?.group ? { group: known.group } : {}),
-          resource: known?.name ?? type,
-          ...(flags.string('subresource') ? { subresource: flags.string('subresource') } : {}),
-          ...(inline ? { name: inline } : {}),
-        },
-      };
-    }
-    const verbs = what.startsWith('/') ? pathVerbs : standardVerbs;
+    const [verb, target] = args as [string, string];
+    const isUrl = target.startsWith('/');
+    const spec = isUrl ? { nonResourceAttributes: { path: target, verb } } : await resourceSpec(context, verb, target);
+    const verbs = isUrl ? pathVerbs : standardVerbs;
     if (!verbs.includes(verb)) kube.err(`Warning: verb '${verb}' is not a known verb\n\n`);
     const body = { apiVersion: 'authorization.k8s.io/v1', kind: 'SelfSubjectAccessReview', metadata: {}, spec };
     const review = await kube.client.json('/apis/authorization.k8s.io/v1/selfsubjectaccessreviews', {
@@ -261,11 +267,11 @@ const reconcile: Command = {
         const { missing, extra, desired } = difference(live, object, removesExtra);
         const after = live ? { ...clone(live), [field]: desired } : object;
         const changed = !live || missing.length + extra.length > 0;
-        const written = () =>
+        const write = () =>
           live
             ? replaceObject(kube, { resource, namespace, name }, after, { dryRun })
             : createObject(kube, resource, namespace, after, { dryRun });
-        print(changed && dryRun !== 'client' ? await written() : after, 'reconciled');
+        print(changed && dryRun !== 'client' ? await write() : after, 'reconciled');
         if (!changed) continue;
         const operation = live ? 'update' : 'create';
         const added = reportSection(`missing ${field} added`, missing);

@@ -12,13 +12,16 @@ import { fieldManagerFlag } from '../resource/helper.ts';
 import { apiVersionOf } from '../rest/discovery.ts';
 import { createGenerated, creationFlags } from './create.ts';
 
+const quantity = /^\d+(\.\d+)?(m|[KMGT]i?)?$/;
+
 /** "50%" is a target utilization, and "500m" a target average value. */
 function metric(name: string, value: string): Json {
-  const percent = /^(\d+)%?$/.exec(value);
-  if (!percent && !/^\d+(\.\d+)?(m|[KMGT]i?)?$/.test(value)) throw new CliError(`invalid ${name} target: ${value}`);
-  const bare = percent && !(name === 'memory' && !value.endsWith('%'));
-  const target: Json = bare
-    ? { averageUtilization: Number(percent![1]), type: 'Utilization' }
+  const percent = /^(?<percent>\d+)%?$/.exec(value)?.groups?.percent;
+  if (!percent && !quantity.test(value)) throw new CliError(`invalid ${name} target: ${value}`);
+  // A number without a unit is a percentage of CPU, but an amount of memory.
+  const isUtilization = percent !== undefined && (name !== 'memory' || value.endsWith('%'));
+  const target: Json = isUtilization
+    ? { averageUtilization: Number(percent), type: 'Utilization' }
     : { averageValue: canonicalQuantity(value), type: 'AverageValue' };
   return { resource: { name, target }, type: 'Resource' };
 }
@@ -90,7 +93,8 @@ export const command: Command = {
         },
         status: { currentMetrics: null, desiredReplicas: 0 },
       };
-      await createGenerated(context, object, true, 'autoscaled');
+      const namespaced = true;
+      await createGenerated(context, object, namespaced, 'autoscaled');
     }
     return 0;
   },

@@ -11,14 +11,19 @@ import { machineFormat, outputOf, printFlags, withoutManagedFields } from '../pr
 import { toTypedJson } from '../print/typed-order.ts';
 import { allNamespacesFlag } from '../resource/builder.ts';
 
+/** Pods come last, because `dump` takes the last list as the pods whose logs to print. */
 const dumped = [
   ...['api/v1/events', 'api/v1/replicationcontrollers', 'api/v1/services'],
   ...['apis/apps/v1/daemonsets', 'apis/apps/v1/deployments', 'apis/apps/v1/replicasets', 'api/v1/pods'],
 ];
 
+const containersOf = (spec: KubeObject['spec']) =>
+  ['initContainers', 'containers'].flatMap((list) => (spec?.[list] ?? []) as { name: string }[]);
+
 async function dump({ kube, flags }: CommandContext): Promise<number> {
   const json = outputOf(flags).format === 'json';
   const render = json ? toTypedJson : (await machineFormat(kube, flags))!;
+  // Empty for stdout, which "-" also selects.
   const folder = flags.string('output-directory').replace(/^-$/, '').replace(/\/$/, '');
   const { write } = kube.io.files;
   const put = async (name: string, content: string) => {
@@ -34,19 +39,17 @@ async function dump({ kube, flags }: CommandContext): Promise<number> {
     return list;
   };
   await show('/api/v1/nodes', 'nodes');
-  const everywhere = async () =>
+  const allNamespaces = async () =>
     (await kube.client.json<ListObject>('/api/v1/namespaces')).items.map(({ metadata }) => metadata.name ?? '');
   const named = flags.list('namespaces').length > 0 ? flags.list('namespaces') : ['kube-system', kube.namespace];
-  for (const namespace of flags.bool('all-namespaces') ? await everywhere() : named) {
+  for (const namespace of flags.bool('all-namespaces') ? await allNamespaces() : named) {
     let pods: KubeObject[] = [];
     for (const each of dumped) {
-      const [, group, type] = /^(.*)\/(\w+)$/.exec(each)!;
+      const { group, type } = /^(?<group>.*)\/(?<type>\w+)$/.exec(each)!.groups!;
       pods = (await show(`/${group}/namespaces/${namespace}/${type}`, `${namespace}/${type}`)).items;
     }
     for (const { metadata, spec } of pods)
-      for (const { name } of ['initContainers', 'containers'].flatMap(
-        (list) => (spec?.[list] ?? []) as { name: string }[],
-      )) {
+      for (const { name } of containersOf(spec)) {
         const what = `logs for container ${name} of pod ${namespace}/${metadata.name}`;
         const log = await kube.client
           .request(apiPath`/api/v1/namespaces/${namespace}/pods/${metadata.name}/log`, { query: { container: name } })
@@ -90,11 +93,11 @@ export const command: Command = {
     });
     const green = '\u001b[0;32m';
     const yellow = '\u001b[0;33m';
-    const plain = '\u001b[0m';
+    const reset = '\u001b[0m';
     const color = kube.io.tty !== undefined && kube.io.tty.prints !== false;
     const line = (name: string, url: string) =>
       kube.out(
-        color ? `${green}${name}${plain} is running at ${yellow}${url}${plain}\n` : `${name} is running at ${url}\n`,
+        color ? `${green}${name}${reset} is running at ${yellow}${url}${reset}\n` : `${name} is running at ${url}\n`,
       );
     line('Kubernetes control plane', server);
     for (const service of services.items) {

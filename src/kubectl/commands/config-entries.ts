@@ -147,9 +147,10 @@ export const set: Command = {
     else {
       const { list, known, name, setting } = property(store, path);
       if (!setting) throw new CliError(`${path} is not a single value`);
-      const plain = value === 'true' || value === 'false' ? value === 'true' : value;
-      const bytes = flags.bool('set-raw-bytes') && setting.endsWith('-data');
-      const settings = { [setting]: bytes ? base64OfBytes(new TextEncoder().encode(value)) : plain };
+      const isBoolean = value === 'true' || value === 'false';
+      const parsed = isBoolean ? value === 'true' : value;
+      const isRawBytes = flags.bool('set-raw-bytes') && setting.endsWith('-data');
+      const settings = { [setting]: isRawBytes ? base64OfBytes(new TextEncoder().encode(value)) : parsed };
       if (known) Object.assign(known, settings);
       else if (list === 'clusters') store.value.clusters.push({ name, server: '', ...settings });
       else if (list === 'contexts') store.value.contexts.push({ name, cluster: '', user: '', ...settings });
@@ -172,7 +173,8 @@ export const unset: Command = {
     if (path === 'current-context') store.value.currentContext = '';
     else {
       const { entries, known, setting } = property(store, path);
-      if (known && setting) known[setting] = /^(server|cluster|user)$/.test(setting) ? '' : undefined;
+      const isRequired = ['server', 'cluster', 'user'].includes(setting);
+      if (known && setting) known[setting] = isRequired ? '' : undefined;
       else if (known) entries.splice(entries.indexOf(known), 1);
     }
     store.changed?.(store.value);

@@ -39,13 +39,14 @@ async function asFile(kube: Kube, flags: Flags): Promise<Json> {
   const { clusters, users, contexts } = store.value;
   const currentContext = (minify && flags.string('context')) || store.value.currentContext;
   const selected = minify ? contexts.filter((each) => each.name === currentContext) : contexts;
+  // The page's administrator needs no token, but users expect to see one.
+  const lacksCredentials = (user: object) => !store.place && Object.keys(user).length <= 1;
   const value: Kubeconfig = {
     clusters: clusters.filter((each) => !minify || selected.some((context) => context.cluster === each.name)),
     contexts: selected,
-    // The page's administrator needs no token, but users expect to see one.
     users: users
       .filter((each) => !minify || selected.some((context) => context.user === each.name))
-      .map((each) => (store.place || Object.keys(each).length > 1 ? each : { ...each, token: 'REDACTED' })),
+      .map((each) => (lacksCredentials(each) ? { ...each, token: 'REDACTED' } : each)),
     currentContext,
   };
   if (flags.bool('flatten')) {
@@ -232,12 +233,8 @@ const listing = (use: string, short: string, names: (store: KubeconfigStore) => 
   use,
   short,
   async run({ kube }) {
-    kube.out(
-      `NAME\n${names(kube.config)
-        .sort()
-        .map((name) => `${name}\n`)
-        .join('')}`,
-    );
+    const lines = ['NAME', ...names(kube.config).sort()];
+    kube.out(`${lines.join('\n')}\n`);
     return 0;
   },
 });

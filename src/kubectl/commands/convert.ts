@@ -27,7 +27,8 @@ function workload(object: KubeObject): void {
     setDefault(object, ['spec', 'updateStrategy', 'type'], 'OnDelete');
   if (kind !== 'Deployment') return;
   const unlimited = 2 ** 31 - 1;
-  setDefault(object, ['spec', 'revisionHistoryLimit'], apiVersion === 'apps/v1beta1' ? 2 : unlimited);
+  const revisionHistoryLimit = apiVersion === 'apps/v1beta1' ? 2 : unlimited;
+  setDefault(object, ['spec', 'revisionHistoryLimit'], revisionHistoryLimit);
   if (apiVersion === 'apps/v1beta1') return;
   setDefault(object, ['spec', 'progressDeadlineSeconds'], unlimited);
   if (at(object, 'spec', 'strategy', 'type') === 'Recreate') return;

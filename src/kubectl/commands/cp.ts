@@ -57,7 +57,11 @@ async function tar(context: CommandContext, place: Place, words: string[], stdin
   return output;
 }
 
-const baseName = (path: string) => path.replace(/\/+$/, '').replace(/^.*\//, '');
+const leadingSlashes = /^\/+/;
+const trailingSlashes = /\/+$/;
+const trailingSlashesExceptRoot = /(?<=.)\/+$/;
+
+const baseName = (path: string) => path.replace(trailingSlashes, '').replace(/^.*\//, '');
 
 async function upload(context: CommandContext, from: Place, to: Place): Promise<void> {
   const { io } = context.kube;
@@ -66,9 +70,11 @@ async function upload(context: CommandContext, from: Place, to: Place): Promise<
     throw new CliError(`${from.file} doesn't exist in local filesystem`);
   // Copy into an existing directory under the same name; otherwise the last path segment is the new name.
   const isFolder = (await remote(context, to, ['test', '-d', to.file])).code === 0;
-  const target = isFolder ? `${to.file.replace(/\/+$/, '')}/${baseName(from.file)}` : to.file.replace(/(?<=.)\/+$/, '');
+  const target = isFolder
+    ? `${to.file.replace(trailingSlashes, '')}/${baseName(from.file)}`
+    : to.file.replace(trailingSlashesExceptRoot, '');
   const name = baseName(target);
-  const folder = target.slice(0, -name.length).replace(/(?<=.)\/+$/, '') || '.';
+  const folder = target.slice(0, -name.length).replace(trailingSlashesExceptRoot, '') || '.';
   const mtime = new Date(io.clock.now());
   const entries: { header: TarHeader; body?: Uint8Array }[] = [];
   const suffixes = inside ? ['', ...inside].map((each) => `/${each}`) : [''];
@@ -92,12 +98,13 @@ async function download(context: CommandContext, from: Place, to: Place): Promis
   // Like upstream, skips links and devices.
   const entries = await unpackTar(archive, { filter: ({ type }) => type === 'file' || type === 'directory' });
   if (entries.length === 0) throw new CliError(`${from.file} no such file or directory`);
-  const root = from.file.replace(/^\/+/, '').replace(/\/+$/, '');
-  const plain = to.file.replace(/\/+$/, '');
-  const here = (await io.files.list(to.file)) ? `${plain}/${baseName(root).replace(/^\.\.$/, '.')}` : plain;
+  const root = from.file.replace(leadingSlashes, '').replace(trailingSlashes, '');
+  let destination = to.file.replace(trailingSlashes, '');
+  const intoDirectory = await io.files.list(to.file);
+  if (intoDirectory) destination += baseName(root) === '..' ? '/.' : `/${baseName(root)}`;
   for (const { header, data } of entries) {
-    const relative = header.name.replace(/^\/+/, '').slice(root.length).replace(/^\/+/, '');
-    const path = relative === '' ? here : `${here}/${relative}`;
+    const relative = header.name.replace(leadingSlashes, '').slice(root.length).replace(leadingSlashes, '');
+    const path = relative === '' ? destination : `${destination}/${relative}`;
     if (relative.split('/').includes('..'))
       io.stderr(`warning: file "${header.name}" is outside target destination, skipping\n`);
     else if (header.type === 'directory') await io.files.mkdir?.(path, { recursive: true });

@@ -38,10 +38,8 @@ const readSources = ({ kube, flags }: CommandContext, owner: string) =>
   );
 
 function checkSources({ flags }: CommandContext): void {
-  if (
-    flags.list('from-env-file').length > 0 &&
-    (flags.list('from-file').length > 0 || flags.list('from-literal').length > 0)
-  ) {
+  const has = (flag: string) => flags.list(flag).length > 0;
+  if (has('from-env-file') && (has('from-file') || has('from-literal'))) {
     throw new CliError('from-env-file cannot be combined with from-file or from-literal');
   }
 }
@@ -88,7 +86,7 @@ const secret: Generator = {
             ...data,
           });
         if (flags.list('from-file').length > 0) {
-          // the file of a `docker login` needs no key
+          // A file without a key name is stored under .dockerconfigjson.
           const files = flags
             .list('from-file')
             .map((file) => (file.includes('=') ? file : `.dockerconfigjson=${file}`));
@@ -146,7 +144,8 @@ const secret: Generator = {
             throw new CliError(`Cannot read file ${file}, open ${file}: no such file or directory`);
           return toBytes(content);
         };
-        const [cert, key] = [await read('cert'), await read('key')];
+        const cert = await read('cert');
+        const key = await read('key');
         const pair = { cert: new TextDecoder().decode(cert), key: new TextDecoder().decode(key) };
         const error = pemBlockError(pair.cert, pair.key);
         // Placeholders in PEM form are harmless, unlike a private key in tls.crt.

@@ -9,13 +9,18 @@ import type { Generator } from './create.ts';
 
 const tcp: FlagSpec = strings('tcp', "Port pairs can be specified as '<port>:<targetPort>'.");
 
+const maxPort = 65535;
+const ingressRule = /^(?<host>[^/=]*)(?<path>\/[^=]*)?=(?<target>[^:,=]+:[^,=]+)(?:,tls(?:=(?<secret>[^,]+))?)?$/;
+
+const numberOrName = (port: string) => (/^\d+$/.test(port) ? Number(port) : port);
+
 /** "5678:8080" as a port of a service. */
 function parsePort(text: string) {
   const [port, target] = text.split(':') as [string, string | undefined];
   const number = Number(port);
-  if (!Number.isInteger(number) || number < 1 || number > 65535)
+  if (!Number.isInteger(number) || number < 1 || number > maxPort)
     throw new CliError(`strconv.Atoi: parsing ${JSON.stringify(port)}: invalid syntax`);
-  const targetPort = target === undefined ? number : /^\d+$/.test(target) ? Number(target) : target;
+  const targetPort = target === undefined ? number : numberOrName(target);
   return { name: text.replaceAll(':', '-'), port: number, protocol: 'TCP', targetPort };
 }
 
@@ -126,10 +131,10 @@ const ingress: Generator = {
     const hosts = new Map<string, Json[]>();
     const tls = new Map<string, string[]>();
     for (const rule of rules) {
-      const match = /^([^/=]*)(\/[^=]*)?=([^:,=]+:[^,=]+)(?:,tls(?:=([^,]+))?)?$/.exec(rule);
+      const match = ingressRule.exec(rule)?.groups;
       if (!match)
         throw new CliError(`rule ${rule} is invalid and should be in format host/path=svcname:svcport[,tls[=secret]]`);
-      const [, host = '', path = '/', target, secret] = match;
+      const { host = '', path = '/', target, secret = '' } = match;
       const isPrefix = path.endsWith('*');
       const list = hosts.get(host) ?? [];
       list.push({
@@ -138,11 +143,11 @@ const ingress: Generator = {
         backend: backend(target!),
       });
       hosts.set(host, list);
-      if (rule.includes(',tls'))
-        tls.set(secret ?? '', [
-          ...(tls.get(secret ?? '') ?? []),
-          ...(host && !tls.get(secret ?? '')?.includes(host) ? [host] : []),
-        ]);
+      if (rule.includes(',tls')) {
+        const tlsHosts = tls.get(secret) ?? [];
+        if (host && !tlsHosts.includes(host)) tlsHosts.push(host);
+        tls.set(secret, tlsHosts);
+      }
     }
     const annotations = Object.fromEntries(
       flags.list('annotation').map((each) => {
@@ -151,6 +156,11 @@ const ingress: Generator = {
         return [each.slice(0, at), each.slice(at + 1)];
       }),
     );
+    const tlsEntries = [...tls].map(([secretName, tlsHosts]) => ({
+      ...(tlsHosts.length > 0 ? { hosts: tlsHosts } : {}),
+      ...(secretName ? { secretName } : {}),
+    }));
+    const hostRules = [...hosts].map(([host, paths]) => ({ ...(host ? { host } : {}), http: { paths } }));
     const fallback = flags.string('default-backend');
     return {
       apiVersion: 'networking.k8s.io/v1',
@@ -159,22 +169,8 @@ const ingress: Generator = {
       spec: {
         ...(flags.string('class') ? { ingressClassName: flags.string('class') } : {}),
         ...(fallback ? { defaultBackend: backend(fallback) } : {}),
-        ...(tls.size > 0
-          ? {
-              tls: [...tls].map(([secretName, each]) => ({
-                ...(each.length > 0 ? { hosts: each } : {}),
-                ...(secretName ? { secretName } : {}),
-              })),
-            }
-          : {}),
-        ...(hosts.size > 0
-          ? {
-              rules: [...hosts].map(([host, paths]) => ({
-                ...(host ? { host } : {}),
-                http: { paths },
-              })),
-            }
-          : {}),
+        ...(tlsEntries.length > 0 ? { tls: tlsEntries } : {}),
+        ...(hostRules.length > 0 ? { rules: hostRules } : {}),
       },
       status: { loadBalancer: {} },
     };

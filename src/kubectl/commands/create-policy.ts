@@ -51,7 +51,9 @@ async function rules({ kube, flags }: CommandContext): Promise<Json[]> {
     kube.io.hint?.("`--resource='*'` covers only the core API group. For all groups, use `--resource='*.*'`.");
   for (const each of wanted.includes('*') ? ['*'] : wanted) {
     const [full, ...sub] = each.split('/') as [string, ...string[]];
-    let [name, group] = ['*', full.slice('*.'.length)];
+    // For a wildcard, such as "*.apps", the group is taken as written.
+    let name = '*';
+    let group = full.slice('*.'.length);
     if (full.split('.')[0] !== '*') {
       const resource = await kube.discovery.find(full).catch((error: unknown) => {
         throw new PlainError(messageOf(error));
@@ -98,10 +100,10 @@ const clusterRole: Generator = {
     const urls = flags.list('non-resource-url');
     const aggregation = flags.list('aggregation-rule');
     if (aggregation.length > 0) {
-      const odd = aggregation.find((each) => !each.includes('='));
-      if (odd !== undefined)
+      const malformed = aggregation.find((each) => !each.includes('='));
+      if (malformed !== undefined)
         throw new CliError(
-          `invalid argument ${JSON.stringify(odd)} for "--aggregation-rule" flag: malformed pair, expect string=string`,
+          `invalid argument ${JSON.stringify(malformed)} for "--aggregation-rule" flag: malformed pair, expect string=string`,
         );
       const matchLabels = Object.fromEntries(
         aggregation.map((each) => [each.slice(0, each.indexOf('=')), each.slice(each.indexOf('=') + 1)]),
@@ -152,15 +154,16 @@ const roleBinding: Generator = {
     ...subjectFlags,
   ],
   make(context, name) {
-    const cluster = context.flags.string('clusterrole');
-    const own = context.flags.string('role');
-    if ((cluster === '') === (own === '')) throw new CliError('exactly one of clusterrole or role must be specified');
+    const clusterRoleName = context.flags.string('clusterrole');
+    const roleName = context.flags.string('role');
+    if ((clusterRoleName === '') === (roleName === ''))
+      throw new CliError('exactly one of clusterrole or role must be specified');
     const list = subjects(context);
     return {
       apiVersion: `${rbac}/v1`,
       kind: 'RoleBinding',
       metadata: { name },
-      roleRef: { apiGroup: rbac, kind: cluster ? 'ClusterRole' : 'Role', name: cluster || own },
+      roleRef: { apiGroup: rbac, kind: clusterRoleName ? 'ClusterRole' : 'Role', name: clusterRoleName || roleName },
       ...(list.length > 0 ? { subjects: list } : {}),
     };
   },

@@ -44,7 +44,8 @@ export const overrideFlags: FlagSpec[] = [
 
 /** A generated object, patched with --overrides. */
 export function overridden(object: KubeObject, flags: Flags): KubeObject {
-  const [overrides, type] = [flags.string('overrides'), flags.string('override-type') || 'merge'];
+  const overrides = flags.string('overrides');
+  const type = flags.string('override-type') || 'merge';
   if (overrides === '') return object;
   if (type !== 'json' && type !== 'merge' && type !== 'strategic') throw new CliError(`invalid override type: ${type}`);
   try {
@@ -63,7 +64,8 @@ export async function submitGenerated(
 ): Promise<() => void> {
   const { kube, flags } = context;
   const dryRun = dryRunOf(kube, flags);
-  const print = await resultPrinter(kube, flags, dryRun, true);
+  const typed = true;
+  const print = await resultPrinter(kube, flags, dryRun, typed);
   const toCreate =
     flags.has('save-config') && flags.bool('save-config') ? modifiedConfiguration(object).object : object;
   if (dryRun === 'client') {
@@ -104,9 +106,18 @@ function prefixed(error: unknown, { kind, spec }: KubeObject): unknown {
     kind === 'Service'
       ? `failed to create ${String(spec?.['type'])} service:`
       : (errorPrefixes[kind] ?? `failed to create ${kind.toLowerCase()}:`);
-  return unprefixedKinds.includes(kind) || words === '' || !(error instanceof Error)
-    ? error
-    : new CliError(`${words} ${error.message}`);
+  if (unprefixedKinds.includes(kind) || words === '' || !(error instanceof Error)) return error;
+  return new CliError(`${words} ${error.message}`);
+}
+
+async function runGenerator(context: CommandContext, generator: Generator): Promise<number> {
+  const { args, usage } = context;
+  const takesCommand = generator.use.includes('COMMAND');
+  if (args.length === 0 || (args.length > 1 && !takesCommand))
+    throw usage(`exactly one NAME is required, got ${args.length}`);
+  const object = await generator.make!(context, args[0]!);
+  await createGenerated(context, object, generator.namespaced);
+  return 0;
 }
 
 function toCommand(generator: Generator): Command {
@@ -118,20 +129,7 @@ function toCommand(generator: Generator): Command {
     ...(sub ? { commands: sub } : {}),
     flags: generator.make ? [...creationFlags, ...generator.flags] : [],
     arguments: 'none',
-    ...(generator.make
-      ? {
-          async run(context: CommandContext) {
-            const { args, usage } = context;
-            const needed = generator.use.split(' ')[0]!;
-            if (args.length === 0) throw usage(`exactly one NAME is required, got 0`);
-            if (args.length > 1 && !/COMMAND/.test(generator.use))
-              throw usage(`exactly one NAME is required, got ${args.length}`);
-            const object = await generator.make!(context, args[0] ?? needed);
-            await createGenerated(context, object, generator.namespaced);
-            return 0;
-          },
-        }
-      : {}),
+    ...(generator.make ? { run: (context: CommandContext) => runGenerator(context, generator) } : {}),
   };
 }
 

@@ -16,9 +16,10 @@ import { createObject, patchObject, patchTypes } from '../resource/helper.ts';
 import { apiVersionOf } from '../rest/discovery.ts';
 
 const alphabet = 'bcdfghjklmnpqrstvwxz2456789';
+const suffixLength = 5;
 /** A random suffix like that of generateName. */
 const randomSuffix = (): string =>
-  Array.from({ length: 5 }, () => alphabet[Math.floor(systemRandom.next() * alphabet.length)]).join('');
+  Array.from({ length: suffixLength }, () => alphabet[Math.floor(systemRandom.next() * alphabet.length)]).join('');
 
 /** Builds the debugging container from the flags. */
 function containerOf({ flags, args, dashAt }: CommandContext, name: string): Container {
@@ -122,18 +123,18 @@ async function createPodCopy(context: CommandContext, info: Info): Promise<{ pod
   let name = flags.string('container');
   const image = flags.string('image');
   const words = dashAt >= 0 ? args.slice(dashAt) : [];
-  const known = spec.containers.find((each) => each.name === name);
-  if (known) {
+  const existing = spec.containers.find((each) => each.name === name);
+  if (existing) {
     const changes = containerOf(context, name);
-    if (image) known.image = image;
+    if (image) existing.image = image;
     if (words.length > 0) {
-      delete known.args;
-      if (flags.bool('arguments-only')) known.args = words;
-      else known.command = words;
+      delete existing.args;
+      if (flags.bool('arguments-only')) existing.args = words;
+      else existing.command = words;
     }
-    if (changes.env) known.env = changes.env;
-    if (changes.stdin) known.stdin = true;
-    if (changes.tty) known.tty = true;
+    if (changes.env) existing.env = changes.env;
+    if (changes.stdin) existing.stdin = true;
+    if (changes.tty) existing.tty = true;
   } else if (image || name) {
     if (!image) throw new CliError('you must specify image when creating new container');
     name = newName(context, namesIn({ metadata, spec } as Pod));

@@ -21,6 +21,8 @@ import {
 import { watchObject } from '../resource/watching.ts';
 import { apiVersionOf, nameOf, pathOf, type Resource } from '../rest/discovery.ts';
 
+const oneWeekMs = 168 * 3_600_000;
+
 interface Deleted {
   resource: Resource;
   namespace: string;
@@ -44,6 +46,21 @@ function propagation(flags: CommandContext['flags']): string {
   }
 }
 
+/** In seconds. A negative value leaves the object's own grace period in effect, and 0 requires --force. */
+function gracePeriodOf(flags: CommandContext['flags']): number {
+  let grace = flags.int('grace-period');
+  const force = flags.bool('force');
+  if (flags.bool('now')) {
+    const unset = -1;
+    if (grace !== unset) throw new CliError('--now and --grace-period cannot be specified together');
+    grace = 1;
+  }
+  if (grace > 0 && force) throw new CliError('--force and --grace-period greater than 0 cannot be specified together');
+  if (grace === 0 && !force) return 1;
+  if (grace < 0 && force) return 0;
+  return grace;
+}
+
 async function run(context: CommandContext): Promise<number> {
   const { kube, flags, args } = context;
   if (flags.string('raw')) {
@@ -61,16 +78,9 @@ async function run(context: CommandContext): Promise<number> {
     throw new CliError('cannot set --all and --field-selector at the same time');
   if (flags.bool('all') && args.length === 0 && filenames.length === 0)
     throw new CliError('at least one resource must be specified to use a selector');
-  let grace = flags.int('grace-period');
+  const grace = gracePeriodOf(flags);
   const force = flags.bool('force');
   let wait = flags.bool('wait');
-  if (flags.bool('now')) {
-    if (grace !== -1) throw new CliError('--now and --grace-period cannot be specified together');
-    grace = 1;
-  }
-  if (grace > 0 && force) throw new CliError('--force and --grace-period greater than 0 cannot be specified together');
-  if (grace === 0 && !force) grace = 1;
-  if (force && grace < 0) grace = 0;
   if (grace === 0 && force) {
     kube.err(
       'Warning: Immediate deletion does not wait for confirmation that the running resource has been terminated. The resource may continue to run on the cluster indefinitely.\n',
@@ -104,13 +114,13 @@ async function run(context: CommandContext): Promise<number> {
   const ignoreNotFound = flags.changed('ignore-not-found') ? flags.bool('ignore-not-found') : selecting;
   const deleted: Deleted[] = [];
   const print = output === 'name' ? await resultPrinter(kube, flags, dryRun) : undefined;
-  let found = 0;
+  let foundCount = 0;
   for (const target of targets) {
     const { resource, namespace } = target;
     const name = target.name ?? '';
     if (dryRun === 'client') {
       report(target);
-      found++;
+      foundCount++;
       continue;
     }
     try {
@@ -127,7 +137,7 @@ async function run(context: CommandContext): Promise<number> {
           body,
         }),
       );
-      found++;
+      foundCount++;
       deleted.push({
         resource,
         namespace,
@@ -139,7 +149,7 @@ async function run(context: CommandContext): Promise<number> {
       if (!(ignoreNotFound && isNotFound(error))) errors.push(error);
     }
   }
-  if (found === 0 && errors.length === 0 && !print && !flags.changed('ignore-not-found'))
+  if (foundCount === 0 && errors.length === 0 && !print && !flags.changed('ignore-not-found'))
     kube.out('No resources found\n');
   if (wait && dryRun === 'none') await waitForGone(context, deleted, errors);
   throwAll(errors);
@@ -173,7 +183,7 @@ async function confirmed({ kube }: CommandContext, targets: Target[]): Promise<b
 }
 
 async function waitForGone({ kube, flags }: CommandContext, deleted: Deleted[], errors: unknown[]): Promise<void> {
-  const limit = flags.duration('timeout') || 168 * 3_600_000;
+  const limit = flags.duration('timeout') || oneWeekMs;
   const timer = timeoutSignal(kube.io.clock, limit);
   const signal = kube.signal ? AbortSignal.any([kube.signal, timer.signal]) : timer.signal;
   try {

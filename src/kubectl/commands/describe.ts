@@ -58,13 +58,13 @@ export const command: Command = {
       chunkSize: flags.int('chunk-size'),
       allNamespaces: flags.bool('all-namespaces'),
     };
-    let prefixed = false;
+    let matchedByPrefix = false;
     let { infos, errors } = await fetchInfos(kube, options);
     const isTypeAndName = args.length === 2 && !args[0]!.includes('/');
     if (errors.some(isNotFound) && isTypeAndName) {
       const matching = await findByPrefix(kube, args[0]!, args[1]!);
       if (matching.length > 0) {
-        prefixed = true;
+        matchedByPrefix = true;
         infos = matching;
         errors = [];
       }
@@ -89,7 +89,7 @@ export const command: Command = {
         continue;
       }
       const separator = first ? '' : '\n\n';
-      kube.out(prefixed ? `${w.text()}\n` : separator + w.text());
+      kube.out(matchedByPrefix ? `${w.text()}\n` : separator + w.text());
       first = false;
     }
     throwAll(errors);
