@@ -10,9 +10,9 @@ import { isFigure } from './ui/state/figure-mode.ts';
 
 const kubectl = () => import('./shell/index.ts');
 
-/** Loads what applies a lesson's start state, while the lesson still waits for the nodes. */
+/** Preloads `kubectl apply`, which creates a lesson's start state, while the lesson still waits for the nodes. */
 async function preloadApply(cluster: Cluster): Promise<void> {
-  // Any sooner would take CPU time from the API server's start.
+  // Wait for the API server to respond: loading any sooner would take CPU time from its startup.
   await (await cluster.fetch('/version')).text();
   await Promise.all([kubectl(), import('./kubectl/commands/apply.ts')]);
 }

@@ -2,11 +2,12 @@
 // little endian | frame) items.
 
 const prefixLength = 4;
+const macLength = 6;
 
 /** "02:42:ac:12:00:02". */
 function macText(frame: Uint8Array, offset: number): string {
   let text = '';
-  for (let i = 0; i < 6; i++) {
+  for (let i = 0; i < macLength; i++) {
     const byte = frame[offset + i] ?? 0;
     if (i > 0) text += ':';
     text += byte.toString(16).padStart(2, '0');
@@ -15,7 +16,7 @@ function macText(frame: Uint8Array, offset: number): string {
 }
 
 export const destinationOf = (frame: Uint8Array) => macText(frame, 0);
-export const sourceOf = (frame: Uint8Array) => macText(frame, 6);
+export const sourceOf = (frame: Uint8Array) => macText(frame, macLength);
 
 /** Whether the destination is a broadcast or multicast address. */
 export const isGroupAddressed = (frame: Uint8Array) => ((frame[0] ?? 0) & 1) === 1;

@@ -3,6 +3,15 @@
 
 const encoder = new TextEncoder();
 
+/** The first byte of a header field starts with one of these bit patterns (section 6). */
+const indexedFlag = 0x80;
+const addToTableFlag = 0x40;
+const tableSizeUpdate = { mask: 0xe0, pattern: 0x20 };
+const literalWithNewName = 0;
+/** How many bits of the first byte belong to the integer that starts there (section 5.1). */
+const prefixBits = { index: 7, addToTable: 6, tableSize: 5, literal: 4, stringLength: 7 };
+const huffmanFlag = 0x80;
+
 /** Symbols by canonical Huffman code length (appendix B). Longer codes, for non-text bytes, are omitted. */
 const symbols: readonly [bits: number, of: string][] = [
   [5, '012aceiost'],
@@ -18,6 +27,7 @@ const symbols: readonly [bits: number, of: string][] = [
   [19, '\\'],
 ];
 
+/** Symbols by "LENGTH CODE". */
 const codes = new Map<string, string>();
 {
   let next = 0;
@@ -33,23 +43,24 @@ const codes = new Map<string, string>();
 export function writeHeaderBlock(headers: readonly (readonly [name: string, value: string])[]): Uint8Array {
   const bytes: number[] = [];
   for (const [name, value] of headers) {
-    bytes.push(0);
+    bytes.push(literalWithNewName);
     for (const text of [name, value]) {
       const content = encoder.encode(text);
-      writeNumber(bytes, 0, 7, content.length);
+      writeNumber(bytes, prefixBits.stringLength, content.length);
       bytes.push(...content);
     }
   }
   return Uint8Array.from(bytes);
 }
 
-function writeNumber(bytes: number[], head: number, bits: number, value: number): void {
+/** A value that does not fit in `bits` continues in bytes of 7 bits each, whose top bit means that more follow. */
+function writeNumber(bytes: number[], bits: number, value: number): void {
   const max = (1 << bits) - 1;
   if (value < max) {
-    bytes.push(head | value);
+    bytes.push(value);
     return;
   }
-  bytes.push(head | max);
+  bytes.push(max);
   let rest = value - max;
   for (; rest >= 128; rest >>= 7) bytes.push((rest & 127) | 128);
   bytes.push(rest);
@@ -59,7 +70,7 @@ function writeNumber(bytes: number[], head: number, bits: number, value: number)
 export function readHeaderBlock(block: Uint8Array): Map<string, string> {
   const found = new Map<string, string>();
   let at = 0;
-  const number = (bits: number): number => {
+  const readNumber = (bits: number): number => {
     const max = (1 << bits) - 1;
     let value = (block[at++] ?? 0) & max;
     if (value < max) return value;
@@ -70,21 +81,21 @@ export function readHeaderBlock(block: Uint8Array): Map<string, string> {
     }
     return value;
   };
-  const text = (): string => {
-    const isHuffman = ((block[at] ?? 0) & 128) !== 0;
-    const length = number(7);
+  const readText = (): string => {
+    const isHuffman = ((block[at] ?? 0) & huffmanFlag) !== 0;
+    const length = readNumber(prefixBits.stringLength);
     const bytes = block.subarray(at, at + length);
     at += length;
     return isHuffman ? decodeHuffman(bytes) : String.fromCharCode(...bytes);
   };
   while (at < block.length) {
     const head = block[at] ?? 0;
-    if (head & 128) number(7);
-    else if ((head & 0xe0) === 0x20) number(5);
+    if (head & indexedFlag) readNumber(prefixBits.index);
+    else if ((head & tableSizeUpdate.mask) === tableSizeUpdate.pattern) readNumber(prefixBits.tableSize);
     else {
-      const known = number(head & 64 ? 6 : 4);
-      const name = known === 0 ? text() : '';
-      const value = text();
+      const nameIndex = readNumber(head & addToTableFlag ? prefixBits.addToTable : prefixBits.literal);
+      const name = nameIndex === 0 ? readText() : '';
+      const value = readText();
       if (name) found.set(name, value);
     }
   }

@@ -42,16 +42,19 @@ const protocols = { icmp: 1, tcp: 6, udp: 17 };
 /** Destination Unreachable and Time Exceeded. */
 const icmpErrors = [3, 11];
 const vxlanFlags = 0x0800_0000;
+const etherTypeOffset = 12;
+/** The low four bits of an IP header's first byte are its length, in words of 4 bytes. */
+const headerWordsMask = 0x0f;
 
 /** Undefined for other protocols, and for fragments after the first. */
 export function decodeFrame(frame: Uint8Array): DecodedFrame | undefined {
-  const isIpv4 = frame[12] === 8 && frame[13] === 0;
+  const isIpv4 = frame[etherTypeOffset] === 0x08 && frame[etherTypeOffset + 1] === 0x00;
   return isIpv4 ? decodeIp(frame.subarray(ethernetHeaderLength)) : undefined;
 }
 
 function decodeIp(bytes: Uint8Array): DecodedFrame | undefined {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
-  const headerLength = ((bytes[0] ?? 0) & 15) * 4;
+  const headerLength = ((bytes[0] ?? 0) & headerWordsMask) * 4;
   const payloadStart = headerLength + udpHeaderLength;
   if (headerLength < minIpHeaderLength || bytes.length < payloadStart) return undefined;
   if (view.getUint16(ipOffsets.fragment) & fragmentOffsetMask) return undefined;
@@ -79,6 +82,7 @@ function decodeIp(bytes: Uint8Array): DecodedFrame | undefined {
   const isVxlan = !isTcp && payload.length > vxlanHeaderLength && view.getUint32(payloadStart) === vxlanFlags;
   const inner = isVxlan ? decodeFrame(payload.subarray(vxlanHeaderLength)) : undefined;
   if (!inner) return { packet };
+  // The VNI is the upper 24 bits of the VXLAN header's second word.
   const vni = view.getUint32(payloadStart + 4) >>> 8;
   return { ...inner, outer: { ...packet, vni } };
 }

@@ -16,13 +16,15 @@ const ipVersionAndHeaderLength = 0x45;
 const initialTtl = 64;
 const fragmentOffsetMask = 0x1fff;
 const moreFragmentsFlag = 0x2000;
+/** The low four bits of an IP header's first byte are its length, in words of 4 bytes. */
+const headerWordsMask = 0x0f;
 
 export const viewOf = (frame: Uint8Array) => new DataView(frame.buffer, frame.byteOffset, frame.length);
 
 /** Where the transport header starts. */
-export const payloadOffset = (frame: Uint8Array) => at.ip + ((frame[at.ip] ?? 0) & 15) * 4;
+export const payloadOffset = (frame: Uint8Array) => at.ip + ((frame[at.ip] ?? 0) & headerWordsMask) * 4;
 
-/** Every card's MAC address is 02:42 and its IP address, as `macAddress` sets it on nodes. */
+/** Every interface's MAC address is 02:42 followed by its IP address, as `macAddress` sets it on nodes. */
 function writeMac(view: DataView, offset: number, address: number): void {
   view.setUint16(offset, macPrefix);
   view.setUint32(offset + 2, address);

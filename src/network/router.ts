@@ -36,6 +36,8 @@ export interface Uplink {
 type Rack = Subnet & { name: string; cutOff: boolean; gateway: number };
 
 const etherTypes = { ipv4: 0x0800, arp: 0x0806 };
+const minIpHeaderLength = 20;
+const fragmentOffsetMask = 0x1fff;
 
 export class Router {
   readonly #rackName: string;
@@ -80,7 +82,9 @@ export class Router {
     if (reply) return { reply };
     if (!isAddressedTo(view, gateway)) return undefined;
     const headerEnd = payloadOffset(frame);
-    return type === etherTypes.ipv4 && headerEnd >= 34 && headerEnd <= frame.length ? this.#route(frame, view) : {};
+    const hasIpHeader = headerEnd >= at.ip + minIpHeaderLength && headerEnd <= frame.length;
+    // An empty action drops the frame.
+    return type === etherTypes.ipv4 && hasIpHeader ? this.#route(frame, view) : {};
   }
 
   #route(frame: Uint8Array, view: DataView): RouterAction {
@@ -116,8 +120,9 @@ export class Router {
   /** Only the first fragment of a datagram has its port. */
   #isBlocked(frame: Uint8Array, view: DataView): boolean {
     const { blockedUdpPorts } = this.#faults;
-    if (!blockedUdpPorts || frame[at.protocol] !== protocols.udp || view.getUint16(at.fragment) & 0x1fff) return false;
-    const port = payloadOffset(frame) + 2;
-    return port + 2 <= frame.length && blockedUdpPorts.includes(view.getUint16(port));
+    if (!blockedUdpPorts || frame[at.protocol] !== protocols.udp) return false;
+    if (view.getUint16(at.fragment) & fragmentOffsetMask) return false;
+    const destinationPortAt = payloadOffset(frame) + 2;
+    return destinationPortAt + 2 <= frame.length && blockedUdpPorts.includes(view.getUint16(destinationPortAt));
   }
 }

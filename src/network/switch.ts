@@ -7,6 +7,7 @@
 import type { Channel, Network } from '../env/network.ts';
 import { pushTo } from '../lib/maps.ts';
 import { destinationOf, isGroupAddressed, packFrames, sourceOf, unpackFrames } from './frames.ts';
+import { ethernetHeaderLength } from './packets.ts';
 import type { Router, RouterAction } from './router.ts';
 
 const ethernetChannel = 'ethernet';
@@ -86,23 +87,22 @@ export class EthernetSwitch {
   send(frames: readonly Uint8Array[]): void {
     const batches = new Map<string, Uint8Array[]>();
     for (const frame of frames) {
-      if (frame.length < 14) continue; // no Ethernet header
+      if (frame.length < ethernetHeaderLength) continue;
       this.counters.framesSent++;
       this.counters.bytesSent += frame.length;
       const action = this.router?.handle(frame);
-      // Not at once: the emulator is still inside this call.
       const returned = action?.forward?.to === this.name ? action.forward.frame : action?.reply;
+      // Delivery is deferred, because the emulator is still inside this call.
       if (returned) queueMicrotask(() => this.accept('router', [returned]));
       if (action && !isGroupAddressed(frame)) {
         this.route(frame, action, batches);
         continue;
       }
-      const known = isGroupAddressed(frame) ? undefined : this.addresses.get(destinationOf(frame));
-      const to = (known === undefined ? this.peers : [known]).filter(
-        (peer) => !this.cutOff.has(peer) && (this.router?.sharesSwitch(peer) ?? true),
-      );
-      if (known === undefined) this.counters.flooded++;
-      this.tapped({ from: this.name, to, frame });
+      const learnedPeer = isGroupAddressed(frame) ? undefined : this.addresses.get(destinationOf(frame));
+      const candidates = learnedPeer === undefined ? this.peers : [learnedPeer];
+      const to = candidates.filter((peer) => !this.cutOff.has(peer) && (this.router?.sharesSwitch(peer) ?? true));
+      if (learnedPeer === undefined) this.counters.flooded++;
+      this.notifyTaps({ from: this.name, to, frame });
       for (const peer of to) pushTo(batches, peer, frame);
     }
     for (const [peer, batch] of batches) this.channel.send(peer, packFrames(batch));
@@ -140,7 +140,7 @@ export class EthernetSwitch {
   /** The tap sees the frame as the machine sent it. The receiver's tap sees it as the router rewrote it. */
   private route(frame: Uint8Array, { routing, forward }: RouterAction, batches: Map<string, Uint8Array[]>): void {
     const isForwarded = forward && !this.cutOff.has(forward.to);
-    this.tapped({ from: this.name, to: isForwarded ? [forward.to] : [], frame, ...(routing && { routing }) });
+    this.notifyTaps({ from: this.name, to: isForwarded ? [forward.to] : [], frame, ...(routing && { routing }) });
     if (isForwarded && forward.to !== this.name) pushTo(batches, forward.to, forward.frame);
   }
 
@@ -148,7 +148,7 @@ export class EthernetSwitch {
     if (this.cutOff.has(from)) return;
     // A node that joined after this one.
     if (!this.peers.includes(from)) this.peers.push(from);
-    const frames = unpackFrames(batch).filter((frame) => frame.length >= 14);
+    const frames = unpackFrames(batch).filter((frame) => frame.length >= ethernetHeaderLength);
     for (const frame of frames) this.addresses.set(sourceOf(frame), from);
     this.accept(from, frames);
   }
@@ -157,12 +157,12 @@ export class EthernetSwitch {
     for (const frame of frames) {
       this.counters.framesReceived++;
       this.counters.bytesReceived += frame.length;
-      this.tapped({ from, to: [this.name], frame });
+      this.notifyTaps({ from, to: [this.name], frame });
     }
     if (frames.length > 0) this.deliver(frames);
   }
 
-  private tapped(frame: TappedFrame): void {
+  private notifyTaps(frame: TappedFrame): void {
     for (const tap of this.taps) tap({ ...frame, frame: frame.frame.slice() });
   }
 }

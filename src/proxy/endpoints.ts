@@ -96,11 +96,9 @@ export function chooseEndpoints(
   const cluster = ready.length > 0 ? byHints(ready, node) : terminating;
   const usesLocal = service.internalLocal || service.externalLocal;
   const localReady = ready.filter((endpoint) => endpoint.isLocal);
-  const local = !usesLocal
-    ? []
-    : localReady.length > 0
-      ? localReady
-      : terminating.filter((endpoint) => endpoint.isLocal);
+  const localTerminating = terminating.filter((endpoint) => endpoint.isLocal);
+  const usableLocal = localReady.length > 0 ? localReady : localTerminating;
+  const local = usesLocal ? usableLocal : [];
   return { cluster, local, any: cluster.length > 0 || local.length > 0 };
 }
 

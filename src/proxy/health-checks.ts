@@ -14,7 +14,7 @@ export class HealthChecks {
   readonly #open = new Map<number, AbortController>();
   #routes: readonly Route[] = [];
 
-  /** `failed`: a port could not be opened; the next change tries it again. */
+  /** `failed` is called if a port cannot be opened. The next change tries that port again. */
   constructor(clock: Clock, ports: NodePorts, failed: (route: Route, error: unknown) => void) {
     this.#clock = clock;
     this.#ports = ports;
@@ -24,7 +24,7 @@ export class HealthChecks {
   follow(routes: readonly Route[]): void {
     this.#routes = routes.filter(({ healthCheckNodePort }) => healthCheckNodePort > 0);
     for (const [port, closing] of this.#open) {
-      if (this.#at(port).length > 0) continue;
+      if (this.#routesOn(port).length > 0) continue;
       closing.abort();
       this.#open.delete(port);
     }
@@ -43,12 +43,12 @@ export class HealthChecks {
     }
   }
 
-  #at(port: number): Route[] {
+  #routesOn(port: number): Route[] {
     return this.#routes.filter(({ healthCheckNodePort }) => healthCheckNodePort === port);
   }
 
   #respond(port: number): HttpResponse {
-    const routes = this.#at(port);
+    const routes = this.#routesOn(port);
     const localIps = new Set(routes.flatMap(({ local }) => local.filter(({ ready }) => ready).map(({ ip }) => ip)));
     const service = { namespace: routes[0]?.namespace, name: routes[0]?.name };
     const body = JSON.stringify({ service, localEndpoints: localIps.size, serviceProxyHealthy: true }, null, '\t');

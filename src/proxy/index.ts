@@ -57,6 +57,12 @@ export interface KubeProxy extends Running {
 }
 
 const maxCauses = 32;
+const healthzPort = 10256;
+const defaultMinSyncPeriodMs = 1000;
+const syncRetryMs = 5000;
+const syncedPollMs = 20;
+/** The health endpoints fail when a change has waited this long for its sync. */
+const stuckAfterMs = 60_000;
 
 /**
  * Resolves when its informers run; the first rules follow as soon as they have listed. Serves /healthz and /livez on
@@ -100,7 +106,7 @@ export async function startKubeProxy(env: Env, options: KubeProxyOptions): Promi
   let wantedMode: string = current.mode;
   let { clusterCidr } = options;
   let isInstalled = !(options.configured && options.needsConfigMap);
-  let listed = false;
+  let hasCacheSynced = false;
   let causes: Cause[] = [];
   let lastUpdated = env.clock.now();
   let pendingSince: number | undefined;
@@ -118,7 +124,8 @@ export async function startKubeProxy(env: Env, options: KubeProxyOptions): Promi
     const mode = proxyModes.find((each) => each === wantedMode);
     const backend = mode && (former.get(mode) ?? backends[mode]());
     if (backend) {
-      former.set(current.mode, current.backend).delete(mode);
+      former.set(current.mode, current.backend);
+      former.delete(mode);
       current = { mode, backend };
       return;
     }
@@ -169,9 +176,9 @@ export async function startKubeProxy(env: Env, options: KubeProxyOptions): Promi
     readyPods = new Set(nextReadyPods);
     changes.synced = seen;
     if (!signal.aborted) healthChecks?.follow(routes);
-    for (const [before, left] of former) {
-      await left.remove();
-      former.delete(before);
+    for (const [formerMode, formerBackend] of former) {
+      await formerBackend.remove();
+      former.delete(formerMode);
       recorder.event(self, 'Normal', 'ProxyModeChanged', `kube-proxy switched to ${mode} mode`);
     }
     lastError = '';
@@ -181,8 +188,8 @@ export async function startKubeProxy(env: Env, options: KubeProxyOptions): Promi
 
   const runner = new BoundedFrequencyRunner({
     clock: env.clock,
-    minIntervalMs: options.minSyncPeriodMs ?? 1000,
-    retryMs: 5000,
+    minIntervalMs: options.minSyncPeriodMs ?? defaultMinSyncPeriodMs,
+    retryMs: syncRetryMs,
     run: sync,
   });
   function changed(object: KubernetesObject): void {
@@ -199,7 +206,7 @@ export async function startKubeProxy(env: Env, options: KubeProxyOptions): Promi
     const hasChanged = wantedMode !== current.mode || wantedCidr !== clusterCidr || !isInstalled;
     clusterCidr = wantedCidr;
     isInstalled = true;
-    if (listed && hasChanged) changed(configMap);
+    if (hasCacheSynced && hasChanged) changed(configMap);
   }
   if (options.configured) {
     const selection = { namespace: 'kube-system', fieldSelector: 'metadata.name=kube-proxy' };
@@ -208,18 +215,19 @@ export async function startKubeProxy(env: Env, options: KubeProxyOptions): Promi
     void configuration.run(signal);
   }
 
-  const serving = env.network.serve(`${nodeName}:10256`, async (request) => {
+  const serving = env.network.serve(`${nodeName}:${healthzPort}`, async (request) => {
     const { pathname } = new URL(request.url);
     if (pathname.startsWith(readyPodPath))
       return new Response(null, { status: readyPods.has(pathname.slice(readyPodPath.length)) ? 200 : 404 });
     if (pathname === '/synced') {
       const { seen } = changes;
-      while (changes.synced < seen && !lastError && !signal.aborted) await sleep(env.clock, 20, request.signal);
+      while (changes.synced < seen && !lastError && !signal.aborted)
+        await sleep(env.clock, syncedPollMs, request.signal);
       return new Response(null, { status: 204 });
     }
     if (pathname !== '/healthz' && pathname !== '/livez') return new Response('404 page not found', { status: 404 });
     const now = env.clock.now();
-    const stuck = pendingSince !== undefined && since(env.clock, pendingSince) > 60_000;
+    const stuck = pendingSince !== undefined && since(env.clock, pendingSince) > stuckAfterMs;
     const deleted = nodeInformer.lister.get(undefined, nodeName)?.metadata.deletionTimestamp !== undefined;
     const ok = !stuck && (pathname === '/livez' || !deleted);
     const body = {
@@ -236,7 +244,7 @@ export async function startKubeProxy(env: Env, options: KubeProxyOptions): Promi
   informers.start(signal);
   void informers.waitForCacheSync(signal).then((synced) => {
     if (!synced) return;
-    listed = true;
+    hasCacheSynced = true;
     for (const informer of [serviceInformer, sliceInformer]) informer.addHandler({ onAnyEvent: changed });
     let knownZone = zone();
     nodeInformer.addHandler({

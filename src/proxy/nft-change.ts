@@ -19,7 +19,8 @@ export function renderChange(from: Table, to: Table): string {
   const elements = (verb: string, { name }: NftSet, which: string[]) =>
     which.length > 0 ? [command(verb, 'element', name, `{ ${which.join(', ')} }`)] : [];
 
-  const [setsBefore, setsAfter] = [byName(from.sets), byName(to.sets)];
+  const setsBefore = byName(from.sets);
+  const setsAfter = byName(to.sets);
   const counterpartOf = (set: NftSet, others: Map<string, NftSet>) => {
     const other = others.get(set.name);
     return other && declarationOf(other) === declarationOf(set) ? other : undefined;
@@ -30,30 +31,32 @@ export function renderChange(from: Table, to: Table): string {
   };
   const staleSets = new Set(from.sets.filter((set) => !counterpartOf(set, setsAfter)).map(({ name }) => name));
 
-  const [chainsBefore, chainsAfter] = [byName(from.chains), byName(to.chains)];
+  const chainsBefore = byName(from.chains);
+  const chainsAfter = byName(to.chains);
   // A set cannot be recreated while a rule references it.
   const usesStaleSet = (rule: string) => staleSets.has(/@(\S+)/.exec(rule)?.[1] ?? '');
   const differsIn = (others: Map<string, Chain>) => (chain: Chain) =>
     chain.rules.join('\n') !== others.get(chain.name)?.rules.join('\n') || chain.rules.some(usesStaleSet);
 
-  return [
-    ...from.chains.filter(differsIn(chainsAfter)).map(({ name }) => command('flush', 'chain', name)),
-    ...from.sets.flatMap((set) =>
-      staleSets.has(set.name)
-        ? [command('delete', set.kind, set.name)]
-        : elements('delete', set, missing(set, setsAfter).map(keyOf)),
-    ),
-    ...from.chains.filter(({ name }) => !chainsAfter.has(name)).map(({ name }) => command('delete', 'chain', name)),
-    ...to.sets
-      .filter((set) => !counterpartOf(set, setsBefore))
-      .map((set) => command('add', set.kind, set.name, `{ ${declarationOf(set)}; }`)),
-    ...to.chains
-      .filter(({ name }) => !chainsBefore.has(name))
-      .map(({ name, hook }) => command('add', 'chain', name, hook && `{ ${hook}; }`)),
-    ...to.chains
-      .filter(differsIn(chainsBefore))
-      .flatMap(({ name, rules }) => rules.map((rule) => command('add', 'rule', name, rule))),
-    ...to.sets.flatMap((set) => elements('add', set, missing(set, setsBefore))),
-    '',
-  ].join('\n');
+  const flushChains = from.chains.filter(differsIn(chainsAfter)).map(({ name }) => command('flush', 'chain', name));
+  const deleteSetsAndElements = from.sets.flatMap((set) => {
+    if (staleSets.has(set.name)) return [command('delete', set.kind, set.name)];
+    return elements('delete', set, missing(set, setsAfter).map(keyOf));
+  });
+  const deleteChains = from.chains
+    .filter(({ name }) => !chainsAfter.has(name))
+    .map(({ name }) => command('delete', 'chain', name));
+  const addSets = to.sets
+    .filter((set) => !counterpartOf(set, setsBefore))
+    .map((set) => command('add', set.kind, set.name, `{ ${declarationOf(set)}; }`));
+  const addChains = to.chains
+    .filter(({ name }) => !chainsBefore.has(name))
+    .map(({ name, hook }) => command('add', 'chain', name, hook && `{ ${hook}; }`));
+  const addRules = to.chains
+    .filter(differsIn(chainsBefore))
+    .flatMap(({ name, rules }) => rules.map((rule) => command('add', 'rule', name, rule)));
+  const addElements = to.sets.flatMap((set) => elements('add', set, missing(set, setsBefore)));
+
+  const commands = [flushChains, deleteSetsAndElements, deleteChains, addSets, addChains, addRules, addElements].flat();
+  return commands.map((line) => `${line}\n`).join('');
 }

@@ -52,17 +52,24 @@ function bodyOf(table: Table): string[] {
 }
 
 const alphabet = 'ABCDEFGHIJKLMNOPQRSTUVWXYZ234567';
+const bitsPerCharacter = 5;
+const charactersPerWord = 4;
+const fnvOffsetBasis = 0x811c9dc5;
+const fnvPrime = 0x01000193;
+const murmurMultiplier = 0x85ebca6b;
 
 /** A stable hash of eight base32 characters, which keeps truncated chain names unique. */
 export function shortHash(text: string): string {
-  let low = 0x811c9dc5;
-  let high = 0x01000193;
+  let low = fnvOffsetBasis;
+  let high = fnvPrime;
   for (const c of text) {
-    low = Math.imul(low ^ c.charCodeAt(0), 0x01000193);
-    high = Math.imul(high ^ c.charCodeAt(0), 0x85ebca6b) ^ (low >>> 15);
+    low = Math.imul(low ^ c.charCodeAt(0), fnvPrime);
+    high = Math.imul(high ^ c.charCodeAt(0), murmurMultiplier) ^ (low >>> 15);
   }
   let out = '';
-  for (const word of [low, high]) for (let i = 0; i < 4; i++) out += alphabet[(word >>> (i * 5)) & 31];
+  for (const word of [low, high]) {
+    for (let i = 0; i < charactersPerWord; i++) out += alphabet[(word >>> (i * bitsPerCharacter)) % alphabet.length];
+  }
   return out;
 }
 

@@ -46,8 +46,10 @@ export function routesOf(services: readonly Service[], slices: readonly Endpoint
     const outerIps = [...port.externalIps, ...port.loadBalancerIps];
     const exposed = outerIps.length > 0 || port.nodePort > 0;
     // Traffic from pods or the node to an external IP always uses the Cluster policy.
-    const cluster = !port.internalLocal || exposed ? choice.cluster : [];
-    const local = port.internalLocal || (exposed && port.externalLocal) ? choice.local : [];
+    const usesCluster = !port.internalLocal || exposed;
+    const usesLocal = port.internalLocal || (exposed && port.externalLocal);
+    const cluster = usesCluster ? choice.cluster : [];
+    const local = usesLocal ? choice.local : [];
     return {
       ...port,
       title: `${port.namespace}/${port.name}${port.port ? `:${port.port}` : ''}`,

@@ -15,9 +15,9 @@ export interface RunnerOptions {
 export class BoundedFrequencyRunner {
   private readonly options: RunnerOptions;
   private lastRun = Number.NEGATIVE_INFINITY;
-  private timer: Cancel | undefined;
+  private cancelTimer: Cancel | undefined;
   private running = false;
-  private wanted = false;
+  private requested = false;
   private stopped = false;
 
   constructor(options: RunnerOptions) {
@@ -26,38 +26,38 @@ export class BoundedFrequencyRunner {
 
   /** Requests a run. */
   request(): void {
-    this.wanted = true;
-    if (!this.running && !this.timer) this.schedule(0);
+    this.requested = true;
+    if (!this.running && !this.cancelTimer) this.schedule(0);
   }
 
   stop(): void {
     this.stopped = true;
-    this.timer?.();
-    this.timer = undefined;
+    this.cancelTimer?.();
+    this.cancelTimer = undefined;
   }
 
   private schedule(wait: number): void {
     if (this.stopped) return;
     const { clock, minIntervalMs } = this.options;
     const due = Math.max(wait, this.lastRun + minIntervalMs - monotonic(clock), 0);
-    this.timer = clock.after(due, () => {
-      this.timer = undefined;
+    this.cancelTimer = clock.after(due, () => {
+      this.cancelTimer = undefined;
       void this.runNow();
     });
   }
 
   private async runNow(): Promise<void> {
-    this.wanted = false;
+    this.requested = false;
     this.running = true;
     this.lastRun = monotonic(this.options.clock);
     let wait = 0;
     try {
       await this.options.run();
     } catch {
-      this.wanted = true;
+      this.requested = true;
       wait = this.options.retryMs;
     }
     this.running = false;
-    if (this.wanted) this.schedule(wait);
+    if (this.requested) this.schedule(wait);
   }
 }

@@ -15,6 +15,7 @@ export interface ServicePortName {
 export interface ServicePort extends ServicePortName {
   clusterIp: string;
   portNumber: number;
+  /** Both ports are 0 if the Service has none. */
   nodePort: number;
   healthCheckNodePort: number;
   externalIps: string[];
@@ -28,6 +29,7 @@ export interface ServicePort extends ServicePortName {
 
 const proxyNameLabel = 'service.kubernetes.io/service-proxy-name';
 const headlessLabel = 'service.kubernetes.io/headless';
+const defaultAffinitySeconds = 10_800;
 
 export function servicePorts(services: readonly Service[]): ServicePort[] {
   const out: ServicePort[] = [];
@@ -56,7 +58,7 @@ export function servicePorts(services: readonly Service[]): ServicePort[] {
         nodePort: external ? (port.nodePort ?? 0) : 0,
         healthCheckNodePort: spec.healthCheckNodePort ?? 0,
         externalIps: (spec.externalIPs ?? []).filter(isIpv4).sort(),
-        // ipMode Proxy: the balancer itself has to see the packets
+        // With ipMode Proxy, packets must go through the load balancer, so its IP address gets no rule.
         loadBalancerIps: ingress
           .filter((entry) => entry.ipMode !== 'Proxy')
           .map((entry) => entry.ip ?? '')
@@ -66,7 +68,9 @@ export function servicePorts(services: readonly Service[]): ServicePort[] {
           .map((range) => range.trim())
           .filter((range) => isIpv4(range.split('/')[0] ?? '')),
         affinitySeconds:
-          spec.sessionAffinity === 'ClientIP' ? (spec.sessionAffinityConfig?.clientIP?.timeoutSeconds ?? 10_800) : 0,
+          spec.sessionAffinity === 'ClientIP'
+            ? (spec.sessionAffinityConfig?.clientIP?.timeoutSeconds ?? defaultAffinitySeconds)
+            : 0,
         internalLocal: spec.internalTrafficPolicy === 'Local',
         externalLocal: spec.externalTrafficPolicy === 'Local',
       });

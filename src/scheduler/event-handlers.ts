@@ -39,11 +39,11 @@ export function addEventHandlers(
       nominator.delete(uid);
       queue.delete(uid);
       queue.done(uid);
-      const clusterEvent = !old?.spec.nodeName ? 'pod add' : labelsOf(old) !== labelsOf(pod) ? 'pod label' : undefined;
-      const shrunk = old?.spec.nodeName && requestsOf(old) !== requestsOf(pod);
+      const clusterEvent = boundPodEvent(old, pod);
+      const requestsChanged = old?.spec.nodeName && requestsOf(old) !== requestsOf(pod);
       cache.setPod(pod);
       if (clusterEvent) queue.happened(clusterEvent);
-      if (shrunk) queue.happened('pod scale down');
+      if (requestsChanged) queue.happened('pod scale down');
     } else if (isOurs(pod) && !cache.isAssumed(uid)) {
       nominator.follow(old, pod);
       if (pod.metadata.deletionTimestamp) queue.delete(uid);
@@ -104,6 +104,11 @@ const usersOf =
 
 const labelsOf = (pod: Pod) => JSON.stringify(pod.metadata.labels ?? {});
 const requestsOf = (pod: Pod) => JSON.stringify(pod.spec.containers.map((container) => container.resources?.requests));
+
+function boundPodEvent(old: Pod | undefined, pod: Pod): ClusterEvent | undefined {
+  if (!old?.spec.nodeName) return 'pod add';
+  return labelsOf(old) !== labelsOf(pod) ? 'pod label' : undefined;
+}
 
 /** The node changes that may make a pod schedulable. Heartbeats produce no events. */
 function nodeChanges(old: Node, node: Node): ClusterEvent[] {

@@ -60,7 +60,7 @@ export function makeHandle(env: Env, cache: SchedulerCache, nominator: Nominator
       if (owner?.kind === 'ReplicationController') {
         selectors.push(selectorFromSet(replicationControllerLister.get(namespace, owner.name)?.spec.selector ?? {}));
       }
-      // `nothing` (an owner not yet in the cache) must not hide the Services' selectors
+      // An owner that is not in the cache yet gives a selector that matches nothing. Drop it, and keep the Services'.
       return selectors.filter((selector) => selectorMatches(selector, labels)).flat();
     },
   };

@@ -27,9 +27,12 @@ export interface SchedulerOptions extends ComponentOptions {
   detectMutation?: boolean;
 }
 
+const securePort = 10259;
+const cleanUpIntervalMs = 1000;
+
 /** Resolves immediately, even if the API server is not up yet. */
 export async function startScheduler(env: Env, options: SchedulerOptions): Promise<Running> {
-  return startComponent(env, { name: 'kube-scheduler', port: 10259 }, options, (client, signal) =>
+  return startComponent(env, { name: 'kube-scheduler', port: securePort }, options, (client, signal) =>
     options.configuration
       ? schedule(env, client, options, options.configuration, signal)
       : followCluster(env, client, options, signal),
@@ -84,9 +87,8 @@ async function schedule(
     onError(`preemption for ${pod.metadata.namespace}/${pod.metadata.name}`, error);
     queue.activate(pod.metadata.uid ?? '');
   };
-  const { extenders: listed } = configuration;
-  const extenders =
-    listed.length > 0 ? new (await import('./scheduling/extenders.ts')).Extenders(listed, client, clock) : undefined;
+  const extenderModule = configuration.extenders.length > 0 ? await import('./scheduling/extenders.ts') : undefined;
+  const extenders = extenderModule && new extenderModule.Extenders(configuration.extenders, client, clock);
   const podsOn = (node: string) => [...(cache.node(node)?.pods.values() ?? [])].map(({ pod }) => pod);
   const consultExtenders: ProfileActions['consultExtenders'] =
     extenders && ((pod, candidates) => extenders.preempt(pod, candidates, podsOn));
@@ -100,8 +102,8 @@ async function schedule(
       return [schedulerName, { recorder, framework, algorithm }];
     }),
   );
-  const find = (pod: Pod) => profiles.get(pod.spec.schedulerName ?? 'default-scheduler');
-  const profileOf = (pod: Pod) => find(pod) as NonNullable<ReturnType<typeof find>>;
+  const findProfile = (pod: Pod) => profiles.get(pod.spec.schedulerName ?? 'default-scheduler');
+  const profileOf = (pod: Pod) => findProfile(pod) as NonNullable<ReturnType<typeof findProfile>>;
   const frameworks = [...profiles.values()].map(({ framework }) => framework);
   const eventsOf = new Map(frameworks.flatMap(({ plugins }) => plugins.map(({ name, events }) => [name, events])));
   const queue: SchedulingQueue = new SchedulingQueue({
@@ -111,14 +113,15 @@ async function schedule(
     // All profiles share one queue, and therefore one QueueSort plugin.
     less: (a, b) => frameworks[0]?.at('queueSort')[0]?.less(a, b) ?? false,
     gatedBy: (pod) => profileOf(pod).framework.preEnqueue(pod)?.plugin,
+    // Any event may help a pod whose rejecter registers no events, such as an extender.
     helps: (event, rejectedBy) =>
       event === 'all' || [...rejectedBy].some((plugin) => eventsOf.get(plugin)?.includes(event) ?? true),
   });
-  addEventHandlers(informers, (pod) => find(pod) !== undefined, cache, queue, nominator);
+  addEventHandlers(informers, (pod) => findProfile(pod) !== undefined, cache, queue, nominator);
   informers.start(signal);
   if (!(await informers.waitForCacheSync(signal))) return;
 
-  const cancelCleanUp = every(clock, 1000, () => {
+  const cancelCleanUp = every(clock, cleanUpIntervalMs, () => {
     for (const pod of cache.expire()) queue.set(pod);
     queue.flushStale();
   });

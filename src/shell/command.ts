@@ -49,17 +49,17 @@ export const noticesFile = '/tmp/scenario/notices';
 
 export interface CommandContext {
   state: State;
-  /** The place the shell runs in; its own streams are those of the terminal. */
+  /** The shell's environment. Its stdout and stderr are the terminal's, without redirections. */
   io: ShellIo;
   input: Input;
   /** Shared by the commands of one shell: `exec > FILE` changes it for those that follow. */
   outputs: Map<number, Output>;
-  /** What was opened for reading beside the input: `exec 3< FILE`, `done 3< FILE`. */
+  /** Further descriptors that are open for reading: `exec 3< FILE`, `done 3< FILE`. */
   inputs: Map<number, Input>;
   signal: AbortSignal | undefined;
   /** True while a failure decides something (`if`, `&&`, `!`) and does not end a script under `set -e`. */
   inCondition: boolean;
-  /** The text that is run, where the positions of its commands are known. */
+  /** The script's text, if the positions of its commands are known. */
   source: string | undefined;
   /** Shared by everything that one command line starts. */
   line: { subshells: number; aborted: boolean };
@@ -123,7 +123,7 @@ export class BuiltinError extends Error {}
 /** A failed expansion or assignment. Outside a builtin, it discards the rest of the line. */
 export class ExpansionError extends BuiltinError {}
 
-/** break, continue, return and exit on their way up. */
+/** Thrown by break, continue, return and exit to unwind to the loop, function or script that they end. */
 export class ControlFlow extends Error {
   readonly kind: 'break' | 'continue' | 'return' | 'exit';
   /** Loops to leave, or the exit code. */
@@ -141,6 +141,7 @@ export class ControlFlow extends Error {
 /** Unwinds to the next line of the script after an ExpansionError. */
 export class DiscardLine extends ControlFlow {
   constructor() {
-    super('exit', 1, true);
+    const broken = true;
+    super('exit', 1, broken);
   }
 }

@@ -8,7 +8,7 @@ import { originalName } from '../buffer-names.ts';
 import type { Diagnostic } from '../diagnostic.ts';
 import { sizeProblem } from '../limits.ts';
 
-/** A file that is not its directory's default one is checked as an override of that. */
+/** A file that Compose does not load by default is checked as an override of its directory's default file. */
 async function filesToLoad(path: string, read: Read): Promise<string[]> {
   const folder = dirname(path);
   const nearest = await defaultFiles(folder, read);

@@ -24,7 +24,8 @@ function adviceFix(finding: Finding, manifest: Manifest, lines: readonly string[
   const text = `${lines.slice(manifest.line - 1, manifest.endLine).join('\n')}\n`;
   const contents = parseAllDocuments(text, goYamlOptions)[0]?.contents;
   if (!isMap(contents)) return undefined;
-  const { label, edits } = ruleFindings(text, contents, manifest.object.kind).find((each) => each.rule === rule) ?? {};
+  const advice = ruleFindings(text, contents, manifest.object.kind).find((each) => each.rule === rule);
+  const { label, edits } = advice ?? {};
   if (!label || !edits) return undefined;
   return { label, edits: edits.map((edit) => placeEdit(edit, text, manifest.line - 1)) };
 }

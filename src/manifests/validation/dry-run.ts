@@ -37,6 +37,12 @@ export interface DryRunOptions {
 }
 
 const options = { dryRun: 'server', fieldManager: 'kubectl-client-side-apply', validation: 'Strict' } as const;
+/** Bad Request and Unprocessable Entity. */
+const invalidObjectCodes = [400, 422];
+/** These HTTP statuses say nothing about the object: the client is unauthorized or throttled, or the server is down. */
+const noVerdictCodes = [401, 429, 502, 503, 504];
+const emptyOrDotsOnly = /^\.{0,2}$/;
+const slashOrPercent = /[/%]/;
 
 /**
  * Rejects if there is no verdict, as when the API server is down. An object with `generateName` is checked as by
@@ -54,18 +60,21 @@ export async function dryRunApply(
   const writer = kubectl({ ...api, fetch: assuming(api, assumed) }, signal, warnings);
   const { apiVersion, kind } = manifest;
   const slash = apiVersion.indexOf('/');
-  const [group, version] = [apiVersion.slice(0, Math.max(slash, 0)), apiVersion.slice(slash + 1)];
+  const group = slash === -1 ? '' : apiVersion.slice(0, slash);
+  const version = apiVersion.slice(slash + 1);
   const crd = assumed.findLast((each) => definesKind(each, manifest));
   const resource = crd ? resourceOf(crd, version) : await reader.discovery.forKind(group, version, kind);
   const message = `no matches for kind "${kind}" in version "${apiVersion}"`;
   const notServed = { status: { code: 404, reason: 'NotFound', message }, warnings };
   if (!resource) return notServed;
+
   const object = { ...manifest, metadata: { ...manifest.metadata } } as KubectlObject;
   const { metadata } = object;
   if (resource.namespaced) metadata.namespace ||= defaultNamespace;
   else delete metadata.namespace;
   const { name } = metadata;
   const namespace = isPathSegment(metadata.namespace) ? metadata.namespace : defaultNamespace;
+
   let live: KubectlObject | undefined;
   const create = (body: KubectlObject) => createObject(writer, resource, namespace, body, options);
   const apply = async () => {
@@ -85,17 +94,19 @@ export async function dryRunApply(
       if (error instanceof StatusError && !error.message.includes('merge key')) throw error;
       // A malformed list cannot be merged. Validating the object as a new one names the field.
       return create(object).catch((cause: unknown) => {
-        throw cause instanceof StatusError && [400, 422].includes(cause.status.code ?? 0) ? cause : error;
+        throw cause instanceof StatusError && invalidObjectCodes.includes(cause.status.code ?? 0) ? cause : error;
       });
     }
   };
+
   try {
     const result = (await apply()) as KubeObject;
     return { resource, live: live as KubeObject | undefined, result, warnings };
   } catch (error) {
-    if (!(error instanceof StatusError) || [401, 429, 502, 503, 504].includes(error.status.code ?? 0)) throw error;
+    if (!(error instanceof StatusError) || noVerdictCodes.includes(error.status.code ?? 0)) throw error;
     if (error.message.endsWith(webhookSkipped)) return { resource, warnings: [error.message] };
-    if (isNotFound(error) && !error.status.details?.name) {
+    const isKindNotFound = isNotFound(error) && !error.status.details?.name;
+    if (isKindNotFound) {
       reader.discovery.invalidate();
       return notServed;
     }
@@ -115,8 +126,10 @@ function withoutVersion({ metadata: { resourceVersion: _, ...metadata }, ...rest
   return { ...rest, metadata };
 }
 
-const isPathSegment = (name: unknown): name is string => typeof name === 'string' && !/^\.{0,2}$|[/%]/.test(name);
+const isPathSegment = (name: unknown): name is string =>
+  typeof name === 'string' && !emptyOrDotsOnly.test(name) && !slashOrPercent.test(name);
 
+/** A fetch that tells the server to treat the `assumed` objects as existing. */
 function assuming({ fetch }: Api, assumed: readonly KubeObject[]): Api['fetch'] {
   if (assumed.length === 0) return fetch;
   return (path, init) => {

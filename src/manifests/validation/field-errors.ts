@@ -10,6 +10,8 @@ import { childrenAt, type Field, fieldsAt, isCollection, keyOf, valueAt } from '
 const skippedLevels = ['metadata', 'spec', 'requests'];
 const quantityLengthLimit = 32;
 const maxChangedFields = 5;
+/** The length of `spec.selector.matchLabels.KEY`. The values of `matchExpressions` are deeper. */
+const labelPathLength = 4;
 const lastPathSegments = /\w+(?![\w.[])/g;
 const quotedValue = /^(?:\w+ value|Not found): (?:\[?"(?<text>[^"\\]+)"\]?|(?<number>-?\d+))(?::|$)/;
 
@@ -58,11 +60,11 @@ function changedFields(object: unknown, live: unknown, path: FieldPath, message:
   return (immutable.length > 0 ? immutable : changed).slice(0, maxChangedFields);
 }
 
-/** Either side may be the wrong one. */
+/** Each unmatched label of the selector, and its counterpart in the pod template, since either may be the mistake. */
 function mismatchedLabels(object: unknown): FieldPath[] {
   const labels = ['spec', 'template', 'metadata', 'labels'];
   const selector = fieldsAt(object, ['spec', 'selector']).filter(
-    ({ path, value }) => path.length <= 4 && typeof value === 'string',
+    ({ path, value }) => path.length <= labelPathLength && typeof value === 'string',
   );
   const unmatched = selector.filter(({ path, value }) => valueAt(object, [...labels, keyOf(path)]) !== value);
   return unmatched.flatMap(({ path, value }) => {

@@ -11,25 +11,25 @@ const maxLength = 6000;
 
 /** Examines the first manifest that did not parse. Yields before each trial. */
 export function* indentationDiagnostics({ text, manifests }: ManifestFile): Generator<void, Diagnostic[]> {
-  let above = 0;
+  let linesAbove = 0;
   for (const document of splitDocuments(text)) {
-    const end = above + document.split('\n').length - 1;
-    const isParsed = manifests.some(({ line }) => line > above && line <= end);
+    const end = linesAbove + document.split('\n').length - 1;
+    const isParsed = manifests.some(({ line }) => line > linesAbove && line <= end);
     if (!isParsed && document.length <= maxLength && /^ *kind:/m.test(document)) {
       const finding = yield* findIndentationMistake(document);
       if (!finding) return [];
       const { message, label = '', edits = [] } = finding;
-      const { text: _, ...place } = placeEdit({ ...finding, text: '' }, document, above);
+      const { text: _, ...place } = placeEdit({ ...finding, text: '' }, document, linesAbove);
       return [
         {
           ...place,
           severity: 'error',
           message,
-          fix: { label, edits: edits.map((edit) => placeEdit(edit, document, above)) },
+          fix: { label, edits: edits.map((edit) => placeEdit(edit, document, linesAbove)) },
         },
       ];
     }
-    above = end;
+    linesAbove = end;
   }
   return [];
 }

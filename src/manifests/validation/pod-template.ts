@@ -73,9 +73,12 @@ export async function templateFindings(
     return shortfalls.map((message) => ({ path: replicas, severity: 'warning', message }));
   }
   if (added <= 0 && response.status?.message?.includes('exceeded quota')) return [];
-  return statusFindings(pod, response).map((finding) => ({
-    path: finding.path[0] === 'kind' && finding.message.includes('quota') ? replicas : [...path, ...finding.path],
-    severity: 'warning',
-    message: `Its pods would be rejected. ${finding.message}`,
-  }));
+  return statusFindings(pod, response).map((finding) => {
+    const isQuotaError = finding.path[0] === 'kind' && finding.message.includes('quota');
+    return {
+      path: isQuotaError ? replicas : [...path, ...finding.path],
+      severity: 'warning',
+      message: `Its pods would be rejected. ${finding.message}`,
+    };
+  });
 }

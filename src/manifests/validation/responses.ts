@@ -50,9 +50,11 @@ function decodingErrors(object: Draft, message = ''): Finding[] {
   return findings;
 }
 
-/** About a value that the user wrote, so not a consequence of removing another field. */
-const isBadValue = ({ message = '' }: Cause) =>
-  /^(\w+ value: ("[^"]|-?[1-9])|Too long)/.test(message) && !message.includes('immutable');
+/** Such as `Invalid value: "x"`, with a value that is neither empty nor zero. */
+const nonEmptyValueError = /^(\w+ value: ("[^"]|-?[1-9])|Too long)/;
+
+/** Whether the error is about a value that the user wrote, and so is not a consequence of removing another field. */
+const isBadValue = ({ message = '' }: Cause) => nonEmptyValueError.test(message) && !message.includes('immutable');
 
 /** The server does not validate an object that it cannot decode, so this tries again without the offending fields. */
 export async function maskedFindings(

@@ -30,7 +30,7 @@ export interface Progress {
   report(diagnostics: Diagnostic[]): void;
 }
 
-/** Progress is reported after each of this many dry runs, and then in batches of this size. */
+/** The first dry runs are reported one by one. From this count on, they are reported in batches of this size. */
 const batchSize = 10;
 /** After this many failed dry runs in a row, the API server is taken to be down. */
 const maxFailures = 3;
@@ -81,11 +81,11 @@ function findingsOf(input: Input, manifest: Manifest, { findings, missing, isSer
 function validationOrder(manifests: readonly Manifest[], line: number): Set<number> {
   const distances = manifests.map((each) => Math.max(each.line - line, line - each.endLine));
   const order = new Set<number>();
-  let above = 0;
+  let nextToScan = 0;
   const nearestFirst = [...manifests.keys()].sort((a, b) => distances[a]! - distances[b]!);
   for (const index of nearestFirst) {
-    for (; above < index; above++) {
-      if (prerequisiteKinds.includes(manifests[above]!.object.kind)) order.add(above);
+    for (; nextToScan < index; nextToScan++) {
+      if (prerequisiteKinds.includes(manifests[nextToScan]!.object.kind)) order.add(nextToScan);
     }
     order.add(index);
   }
@@ -150,8 +150,9 @@ export class Validator {
       signal.throwIfAborted();
       const manifest = manifests[index]!;
       const { object } = manifest;
-      const own = object.metadata.namespace;
-      const namespace = typeof own === 'string' && /^[\w-]+$/.test(own) ? own : input.namespace;
+      const ownNamespace = object.metadata.namespace;
+      const isUsable = typeof ownNamespace === 'string' && /^[\w-]+$/.test(ownNamespace);
+      const namespace = isUsable ? ownNamespace : input.namespace;
       const assumed = prerequisites
         .filter((each) => each.index < index && affects(each.object, object, namespace))
         .map((each) => each.object);

@@ -37,6 +37,7 @@ export async function verdictOn(
 ): Promise<Verdict> {
   const assumed = [...options.assumed];
 
+  /** Retries while the server reports a missing prerequisite, which is then assumed and added to `missing`. */
   async function dryRun(draft: Manifest['object'], missing: Missing[] = []): Promise<DryRun> {
     const response = await dryRunApply(api, draft, namespace, signal, { ...options, assumed });
     const next = missingIn(response.status?.message);
@@ -59,6 +60,7 @@ export async function verdictOn(
   const { resource, status, result, live, warnings } = response;
   if (!resource)
     return { findings: await unknownKindFindings(api, object, status?.message ?? ''), missing, isServed: false };
+
   const mayBeMutated = warnings.some(isSkippedMutation);
   const masked = await maskedFindings(object, response, (draft) => dryRun(draft, missing));
   const findings = [...statusFindings(object, response), ...masked].map((finding) =>
@@ -66,9 +68,10 @@ export async function verdictOn(
   );
   const template = templatePathOf(object);
   if (template) findings.push(...(await templateFindings(response, template, dryRun, listQuotas)));
-  for (const warning of warnings.flatMap((text) => warningFindings(object, text, template)))
-    if (!findings.some(({ message }) => message !== warning.message && message.endsWith(warning.message)))
-      findings.push(warning);
+  for (const warning of warnings.flatMap((text) => warningFindings(object, text, template))) {
+    const isRepeated = findings.some(({ message }) => message !== warning.message && message.endsWith(warning.message));
+    if (!isRepeated) findings.push(warning);
+  }
   if (object.metadata.generateName && !object.metadata.name)
     findings.push({
       path: ['metadata', 'generateName'],

@@ -14,7 +14,7 @@ import { releaseKeys } from './release-keys.ts';
 /** The release that the bundled images are made from. */
 const suite = 'trixie';
 const indexName = 'main/binary-i386/Packages.xz';
-/** As the index counts, with the files that are left out. `build-essential libpq-dev` has 304 MB. */
+/** In bytes, by Installed-Size, which includes the files that we skip. `build-essential libpq-dev` has 304 MB. */
 const maxInstalledSize = 350e6;
 
 export interface Repository {

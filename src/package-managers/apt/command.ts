@@ -11,7 +11,7 @@ import { install, type Sources, type Wanted } from './install.ts';
 import { debianName } from './names.ts';
 import { place, recordDirectory } from './placement.ts';
 
-const withValue = /^(-[qy]*[otcX]|--(option|target-release|config-file|virtual|repository))$/;
+const optionWithValue = /^(-[qy]*[otcX]|--(option|target-release|config-file|virtual|repository))$/;
 const unsupported = /^(-[qy]*[sd][qy]*|--(simulate|dry-run|just-print|download-only|print-uris|root))$/;
 /** There are no package lists, downloads or upgrades in the container for these to act on. */
 const withoutEffect = /^(update|(dist-|full-)?upgrade|(auto|dist-?)?clean|check|fix|cache)$/;
@@ -39,7 +39,7 @@ const uninstall = (names: string[]) => `uninstall ${names.map(shellQuote).join('
 function readOperands(args: string[]): string[] {
   const refused = args.find((arg) => unsupported.test(arg));
   if (refused) throw new Error(`Drydock does not support the option ${refused}`);
-  return args.filter((arg, i) => /^[^-]/.test(arg) && !withValue.test(args[i - 1] ?? ''));
+  return args.filter((arg, i) => /^[^-]/.test(arg) && !optionWithValue.test(args[i - 1] ?? ''));
 }
 
 export function readPackage(operand: string, isAlpine: boolean): Wanted {
@@ -50,7 +50,10 @@ export function readPackage(operand: string, isAlpine: boolean): Wanted {
   return { name: debianName(name, isAlpine), version };
 }
 
-/** The paths that the script lists: the links to BusyBox, "applets", all files, and "end". */
+/**
+ * The container's paths, without the links to BusyBox. The script lists those links, the line "applets", all files, and
+ * the line "end".
+ */
 function readListing(listing: string): Set<string> {
   const [applets = [], all = []] = listing.split(/^applets\n/m).map((part) => part.split('\n'));
   if (all.at(-2) !== 'end') throw new Error('The container has too many files in /usr, /var and /opt');

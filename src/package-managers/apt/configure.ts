@@ -18,7 +18,7 @@ prefer-binary = true
 
 const editors = (program: string, names: string[]) => names.map((name) => linkEntry(`usr/bin/${name}`, program));
 
-/** Debian's own script would take a minute for the links by hash, which programs do not need beside this file. */
+/** Writes only the certificate bundle. Debian's script also creates links by hash, which would take a minute. */
 const updateCertificates = `#!/bin/sh
 rm -f /etc/ssl/certs/ca-certificates.crt
 find /usr/share/ca-certificates /usr/local/share/ca-certificates -name '*.crt' -exec awk 1 {} + > /etc/ssl/certs/ca-certificates.crt

@@ -85,11 +85,13 @@ export async function decompress(name: string, bytes: Uint8Array): Promise<Bytes
 /** "data.tar" or "control.tar" of a .deb, which is an ar archive. */
 export async function memberOf(deb: Uint8Array, member: string): Promise<Bytes> {
   const headerSize = 60;
+  const nameField = [0, 16] as const;
+  const sizeField = [48, 58] as const;
   let at = '!<arch>\n'.length;
   while (at + headerSize <= deb.length) {
     const header = byteString(deb.subarray(at, at + headerSize));
-    const name = header.slice(0, 16).replace(/\/? *$/, '');
-    const size = Number(header.slice(48, 58));
+    const name = header.slice(...nameField).replace(/\/? *$/, '');
+    const size = Number(header.slice(...sizeField));
     at += headerSize;
     if (name.startsWith(member)) return decompress(name, deb.subarray(at, at + size));
     // Members are padded to an even length.

@@ -49,7 +49,7 @@ export function resolve(index: PackageIndex, wanted: Wanted[], isInstalled = (_:
   return all.filter((name) => !isInstalled(name));
 }
 
-/** `existing` is as for `place`. */
+/** `existing` has the container's paths, without the links to BusyBox. */
 export async function install(wanted: Wanted[], existing: ReadonlySet<string>, sources: Sources, client: Client) {
   const packages: Unpacked[] = [];
   const isInstalled = (name: string) =>

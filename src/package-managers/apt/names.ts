@@ -42,7 +42,7 @@ const alpineNames = table({
 export function debianName(name: string, isAlpine: boolean): string {
   if (!isAlpine) return formerNames.get(name) ?? name;
   const translated = name.replace(/^py3?-/, 'python3-').replace(/^postgresql\d+-/, 'postgresql-');
-  return alpineNames.get(translated) ?? debianName(translated, false);
+  return alpineNames.get(translated) ?? formerNames.get(translated) ?? translated;
 }
 
 const markers = table({

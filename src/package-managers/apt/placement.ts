@@ -11,8 +11,16 @@ import { stubbedLibrary } from './names.ts';
 export const recordDirectory = 'var/lib/drydock/installed';
 
 const libraries = 'usr/lib/i386-linux-gnu';
-/** What slim images leave out, the marker that would turn pip off, and a debugging tool of GCC that takes 38 MB. */
-const unwanted = /^usr\/share\/(doc\/(?![^/]+\/copyright$)|(man|info|locale|lintian)\/)|\/EXTERNALLY-MANAGED$|lto-dump/;
+const unwanted = [
+  // What slim images leave out.
+  /^usr\/share\/doc\/(?![^/]+\/copyright$)/,
+  /^usr\/share\/(man|info|locale|lintian)\//,
+  // The marker that would turn pip off.
+  /\/EXTERNALLY-MANAGED$/,
+  // A debugging tool of GCC that takes 38 MB.
+  /lto-dump/,
+];
+const isUnwanted = (path: string) => unwanted.some((pattern) => pattern.test(path));
 
 /** Removal leaves configuration, and what bundled packages share: libraries in /lib and the terminal descriptions. */
 const keptOnRemoval = /^(etc|lib|usr\/share\/terminfo)\//;
@@ -37,7 +45,7 @@ export function place(packages: Unpacked[], existing: ReadonlySet<string>): Entr
     const removable: string[] = [];
     const add = (entry: Entry) => {
       const { name } = entry.header;
-      if (!name || existing.has(name) || placed.has(name) || unwanted.test(name)) return;
+      if (!name || existing.has(name) || placed.has(name) || isUnwanted(name)) return;
       placed.set(name, entry);
       if (!isDirectory(entry) && !keptOnRemoval.test(name)) removable.push(`/${name}\0`);
     };

@@ -16,7 +16,7 @@ async function signedText(cleartextMessage: string, armoredKeys: string): Promis
   const verificationKeys = await readKeys({ armoredKeys });
   try {
     const message = await readCleartextMessage({ cleartextMessage });
-    // no date: a wrong clock on this machine must not fail the check
+    // `date: null` skips the expiry checks, so that a wrong clock on this machine cannot fail the verification.
     const { data, signatures } = await verify({ message, verificationKeys, date: null });
     await Promise.any(signatures.map(({ verified }) => verified));
     return data;

@@ -5,12 +5,14 @@ import type { Clock } from '../../env/clock.ts';
 import type { BlobStore } from '../../image-store/blob-cache.ts';
 import type { Bytes } from '../../image-store/file-tree.ts';
 
+const defaultCapacityBytes = 256e6;
+
 export class PackageCache {
   readonly #store: BlobStore | undefined;
   readonly #clock: Pick<Clock, 'now'>;
   readonly #capacity: number;
 
-  constructor(store: BlobStore | undefined, clock: Pick<Clock, 'now'>, capacity = 256e6) {
+  constructor(store: BlobStore | undefined, clock: Pick<Clock, 'now'>, capacity = defaultCapacityBytes) {
     this.#store = store;
     this.#clock = clock;
     this.#capacity = capacity;

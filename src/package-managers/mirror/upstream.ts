@@ -14,6 +14,8 @@ import { PackageCache } from './cache.ts';
 export const limits = { fileBytes: 64e6, requestsPerMinute: 2000, bytesPerMinute: 512e6 };
 const parallelDownloads = 6;
 const idleTimeoutMs = 30_000;
+/** After a timeout, requests to the same host fail at once for this long. */
+const timeoutBackoffMs = 2 * idleTimeoutMs;
 const listingLifetimeMs = 600_000;
 
 /** One request from pip, npm or apt-get. */
@@ -106,12 +108,12 @@ export class Upstream {
     return this.#downloads.run('low', async () => {
       const { fetch } = this.#sources;
       const { host } = new URL(url);
-      const silent = new MirrorError(504, `${host} sent nothing for ${idleTimeoutMs / 1000} s`);
+      const timeoutError = new MirrorError(504, `${host} sent nothing for ${idleTimeoutMs / 1000} s`);
       client.signal.throwIfAborted();
       if (!fetch) throw new MirrorError(504, 'this sandbox is isolated from the package registries');
       const timedOutAt = this.#timedOutAt.get(host);
-      const timedOutRecently = timedOutAt !== undefined && this.#clock.now() - timedOutAt < 2 * idleTimeoutMs;
-      if (timedOutRecently) throw silent;
+      const timedOutRecently = timedOutAt !== undefined && this.#clock.now() - timedOutAt < timeoutBackoffMs;
+      if (timedOutRecently) throw timeoutError;
       this.#countRequest();
 
       const stop = new AbortController();
@@ -144,7 +146,7 @@ export class Upstream {
           throw new MirrorError(504, `the page's request to ${host} failed: ${messageOf(error)}`);
         }
         this.#timedOutAt.set(host, this.#clock.now());
-        throw silent;
+        throw timeoutError;
       } finally {
         cancelTimer();
         stop.abort();

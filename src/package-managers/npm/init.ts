@@ -4,8 +4,9 @@ import { baseName } from '../../image-store/patterns.ts';
 import { shellQuote } from '../../lib/shell-quote.ts';
 import { assume, type Invocation } from './invocation.ts';
 
-/** npm derives fields from other entries, such as README.md, .git, bin and test. */
-const isIgnored = /^(Dockerfile|\.dockerignore|\.gitignore|\.env|src|public|views|routes|[\w-]+\.(js|html|css|ya?ml))$/;
+/** Directory entries that the shortcut can handle. npm derives fields from others, such as README.md, .git and bin. */
+const supportedEntry =
+  /^(Dockerfile|\.dockerignore|\.gitignore|\.env|src|public|views|routes|[\w-]+\.(js|html|css|ya?ml))$/;
 
 /** npm derives the name from the directory's, without "node-" or "-js". */
 const unchangedName = /^(?!node-|.*-js$)[a-z\d][a-z\d_-]*$/;
@@ -15,7 +16,8 @@ export function initScript({ args, directory, files, listing, manifestText }: In
   assume(manifestText === undefined, 'no package.json');
   assume(/^(-y|--yes)$/.test(args.slice(1).join(' ')), 'only --yes');
   assume(unchangedName.test(name), 'a directory whose name npm would keep');
-  for (const entry of [...files, ...listing]) assume(isIgnored.test(entry) && !/^readme/i.test(entry), `no ${entry}`);
+  for (const entry of [...files, ...listing])
+    assume(supportedEntry.test(entry) && !/^readme/i.test(entry), `no ${entry}`);
 
   const programs = listing.filter((entry) => entry.endsWith('.js')).sort();
   const conventionalMain = ['index.js', 'main.js', `${name}.js`].find((each) => programs.includes(each));

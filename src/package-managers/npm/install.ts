@@ -33,7 +33,9 @@ function plan(invocation: Invocation) {
 
   const { version, tree } = readLockFile(lockFile);
   assume(version > 1 || isCleanInstall(invocation), 'a lock file that npm would not upgrade');
-  assume(reachable(tree, manifest, true).size === tree.size, 'a lock file without unused packages');
+  const includingDev = true;
+  const usedPackages = reachable(tree, manifest, includingDev);
+  assume(usedPackages.size === tree.size, 'a lock file without unused packages');
 
   const withDev = !isProduction && !flags.some((flag) => omitsDev.test(flag));
   const wanted = reachable(tree, manifest, withDev, isForOtherPlatform);
@@ -68,7 +70,7 @@ function place(tree: LockedTree, path: string, name: string, entries: Entry[]): 
   assume(fitsPlatform(manifest) && !files.has('binding.gyp'), 'portable packages');
   const listsProgramsByName = manifest.bin ? !Array.isArray(manifest.bin) : !manifest.directories?.bin;
   assume(listsProgramsByName, 'programs that are listed by name');
-  // Version 1 of the lock file does not record peers.
+  // Throws if a dependency is unmet. This checks the peers, which version 1 of the lock file does not record.
   dependenciesOf(tree, path, manifest);
 
   const { bin = {} } = manifest;

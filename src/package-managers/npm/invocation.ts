@@ -23,7 +23,7 @@ export interface Invocation {
   directory: string;
   args: string[];
   isProduction: boolean;
-  /** Those that exist, of the files that change what npm does. */
+  /** The existing files that change what npm does, such as lock files and .npmrc. */
   files: string[];
   manifest: PackageJson;
   /** Undefined if there is no package.json. */
@@ -53,6 +53,7 @@ export function readInvocation(body: string): Invocation {
   const [directory = '', args = '', exports = '', listed = '', text = '', lockFile = '', listing = ''] =
     body.split('\0');
   const lines = (field: string) => field.split('\n').slice(0, -1);
+  const withoutNewline = (field: string) => field.slice(0, -1);
   const manifestText = text === 'absent' ? undefined : text.replace(/^\uFEFF/, '');
   const manifest: PackageJson = JSON.parse(manifestText ?? '{}');
   const files = lines(listed);
@@ -63,7 +64,7 @@ export function readInvocation(body: string): Invocation {
 
   const isProduction = /^export NODE_ENV='production'$/m.test(exports);
   return {
-    directory: directory.slice(0, -1),
+    directory: withoutNewline(directory),
     args: lines(args),
     isProduction,
     files,

@@ -52,6 +52,7 @@ export function readLockFile(text: string): { version: number; tree: LockedTree 
   const tree: LockedTree = new Map();
   const entries = lock.lockfileVersion === 1 ? flatten(lock) : Object.entries(lock.packages);
   for (const [path, entry] of entries as [string, Locked][]) {
+    // The empty path is the project itself.
     if (!path) continue;
     const folder = packagePath.exec(path)?.groups?.folder;
     assume(folder && valid(entry.version) === entry.version && entry.integrity, 'packages with a version and a hash');

@@ -25,7 +25,7 @@ export class UnavailableError extends Error {
 /** Ends a resolution in which packages keep replacing each other. */
 const maxLookups = 20_000;
 
-const orUndefined = (error: unknown) => (error instanceof UnavailableError ? undefined : Promise.reject(error));
+const ignoreUnavailable = (error: unknown) => (error instanceof UnavailableError ? undefined : Promise.reject(error));
 
 /** The packages that the project cannot do without. */
 function requiredBy(root: Package): Set<Package> {
@@ -70,7 +70,7 @@ export class Resolver {
     this.#lookups++;
     assume(this.#lookups < maxLookups, 'a smaller tree');
     const packument = await this.#packument(spec.name).catch((error) => {
-      // A rate limit may be over by the time that the real npm has started.
+      // Other errors are left to the real npm: a rate limit may be over by the time that it has started.
       if (error instanceof MirrorError && [404, 504].includes(error.status)) throw new UnavailableError(spec, error);
       throw error;
     });
@@ -179,13 +179,13 @@ export class Resolver {
   /** The release to add to the scratch tree for an unmet peer dependency, if there is one. */
   async #pickPeer(peer: Dependency, scratch: Package): Promise<Manifest | undefined> {
     const { name, to: current } = peer;
-    const wanted = await this.pick(peer.spec).catch(orUndefined);
+    const wanted = await this.pick(peer.spec).catch(ignoreUnavailable);
     if (current) return wanted && canReplace(current, new Package(name, wanted)) ? wanted : undefined;
 
     // If the owner depends on the same package, its choice wins unless only the peer's suits both.
     const own = scratch.dependencies.get(name);
     if (!own) return wanted;
-    const preferred = await this.pick(own.spec).catch(orUndefined);
+    const preferred = await this.pick(own.spec).catch(ignoreUnavailable);
     if (preferred && peer.accepts(preferred)) return preferred;
     return wanted && own.accepts(wanted) ? wanted : preferred;
   }
@@ -203,9 +203,11 @@ export class Resolver {
     for (const { name, manifest, dependencies } of [root, ...packages]) {
       const { bundleDependencies, bundledDependencies, acceptDependencies, _hasShrinkwrap } = manifest as Manifest;
       const bundled = bundleDependencies ?? bundledDependencies;
-      assume((!bundled || bundled.length === 0) && !acceptDependencies && !_hasShrinkwrap, `${name} without a bundle`);
+      const bundlesNothing = !bundled || bundled.length === 0;
+      assume(bundlesNothing && !acceptDependencies && !_hasShrinkwrap, `${name} without a bundle`);
       for (const each of dependencies.values()) {
-        assume(each.isMet && !(each.to && this.#unavailable.has(each)), `a place for ${each.name}`);
+        const isUnavailableButPresent = each.to && this.#unavailable.has(each);
+        assume(each.isMet && !isUnavailableButPresent, `a place for ${each.name}`);
       }
     }
     for (const { name, manifest } of required) assume(fitsPlatform(manifest), `${name} for this platform`);

@@ -13,13 +13,16 @@ export interface Hashes {
 }
 
 const maxUnpackedBytes = 160e6;
+const sha1 = 1;
+/** The number after "SHA-", strongest first. */
+const shaVariants = [512, 384, 256, sha1];
 
 /** Checks the strongest hash that is given. */
 export async function matchesHash(tarball: Bytes, { integrity = '', shasum }: Hashes): Promise<boolean> {
-  const hash = async (bits: number) => new Uint8Array(await crypto.subtle.digest(`SHA-${bits}`, tarball));
-  const bits = [512, 384, 256, 1].find((each) => integrity.includes(`sha${each}-`));
-  if (!bits) return hexOf(await hash(1)) === shasum;
-  return integrity.split(/\s+/).includes(`sha${bits}-${base64OfBytes(await hash(bits))}`);
+  const hash = async (variant: number) => new Uint8Array(await crypto.subtle.digest(`SHA-${variant}`, tarball));
+  const variant = shaVariants.find((each) => integrity.includes(`sha${each}-`));
+  if (!variant) return hexOf(await hash(sha1)) === shasum;
+  return integrity.split(/\s+/).includes(`sha${variant}-${base64OfBytes(await hash(variant))}`);
 }
 
 function linksOutside({ header: { type, name, linkname = '' } }: Entry): boolean {

@@ -72,6 +72,7 @@ export class Package {
     };
     for (const section of sections) {
       for (const [key, specifier] of listed[section]) {
+        // Deleting first moves a repeated name to the end of the map.
         this.dependencies.delete(key);
         this.dependencies.set(key, new Dependency(this, key, specifier, section));
       }

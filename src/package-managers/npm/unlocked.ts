@@ -157,7 +157,8 @@ export async function installGlobal(
     const project = { dependencies: { [name]: specifier } };
     const root = await resolver.resolveNested(project, name, manifest);
     const { tree } = readLockFile(formatLockFile(root, project, 'lib'));
-    const wanted = reachable(tree, project, false, isForOtherPlatform);
+    const withDev = false;
+    const wanted = reachable(tree, project, withDev, isForOtherPlatform);
     count += wanted.size;
     all.push(...(await unpack(tree, wanted, download)));
   }

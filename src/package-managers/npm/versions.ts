@@ -17,14 +17,15 @@ export interface Spec {
   value: string;
 }
 
+const loose = { loose: true };
 const namePattern = new RegExp(`^${npmName}$`);
 const tagPattern = /^\w[\w.-]*$/;
 const pathOrUrl = /^\.|[/:]/;
 const archiveExtension = /\.(tgz|tar|tar\.gz)$/i;
 
 function typeOf(value: string): Spec['type'] {
-  if (valid(value, true)) return 'version';
-  return validRange(value, true) ? 'range' : 'tag';
+  if (valid(value, loose)) return 'version';
+  return validRange(value, loose) ? 'range' : 'tag';
 }
 
 /** Splits "NAME@SPECIFIER". */
@@ -40,15 +41,15 @@ export function parseSpec(key: string, specifier: string): Spec {
   const value = text.trim() || '*';
   const type = typeOf(value);
 
-  const isPlain = type === 'tag' ? tagPattern.test(value) : !pathOrUrl.test(value);
+  const isRegistrySpec = type === 'tag' ? tagPattern.test(value) : !pathOrUrl.test(value);
   const isArchive = archiveExtension.test(key) || archiveExtension.test(value);
-  assume(namePattern.test(key) && namePattern.test(name) && isPlain && !isArchive, `${key} from the registry`);
+  assume(namePattern.test(key) && namePattern.test(name) && isRegistrySpec && !isArchive, `${key} from the registry`);
   return { name, type, value };
 }
 
 /** Whether npm keeps an installed version. It does not look a tag up again. */
 export const accepts = ({ type, value }: Spec, version: string): boolean =>
-  type === 'tag' || value === '*' || satisfies(version, value, true);
+  type === 'tag' || value === '*' || satisfies(version, value, loose);
 
 export const fitsEngines = ({ engines }: PackageJson): boolean =>
   Object.entries(runtime).every(([name, version]) => satisfies(version, engines?.[name] || '*'));
@@ -58,12 +59,12 @@ export function pickVersion({ versions, 'dist-tags': tags }: Packument, spec: Sp
   const all = Object.values(versions);
   const find = (version: unknown) => all.find((each) => each.version === version);
   if (spec.type === 'tag') return find(tags[spec.value]);
-  if (spec.type === 'version') return find(valid(spec.value, true));
+  if (spec.type === 'version') return find(valid(spec.value, loose));
 
   const latest = find(tags.latest);
   if (latest && accepts(spec, latest.version) && rank(latest) === 0) return latest;
   return all
-    .filter(({ version }) => satisfies(version, spec.value, true))
+    .filter(({ version }) => satisfies(version, spec.value, loose))
     .sort((a, b) => rank(a) - rank(b) || rcompare(a.version, b.version))[0];
 }
 

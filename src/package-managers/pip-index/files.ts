@@ -11,8 +11,8 @@ export interface PythonFile {
   yanked?: boolean | string | undefined;
 }
 
-const minor = 13;
-export const pythonTarget = `Python 3.${minor} on linux/386`;
+const pythonMinor = 13;
+export const pythonTarget = `Python 3.${pythonMinor} on linux/386`;
 
 export const normalizeName = (name: string): string => name.toLowerCase().replace(/[-_.]+/g, '-');
 
@@ -36,7 +36,7 @@ export function isUsableWheel(file: PythonFile): boolean {
   const fitsPython = pythons.split('.').some((tag) => {
     const { implementation, wanted } = pythonTag.exec(tag)?.groups ?? {};
     const runsOnNewer = implementation === 'py' || abi === 'abi3';
-    return runsOnNewer ? Number(wanted) <= minor : Number(wanted) === minor;
+    return runsOnNewer ? Number(wanted) <= pythonMinor : Number(wanted) === pythonMinor;
   });
   const isFreeThreaded = abi?.endsWith('t');
   return isWheel(file) && fitsPython && !isFreeThreaded && fitsPlatform(file);

@@ -77,7 +77,7 @@ function remedy(name: string, version: string, files: IndexFile[], alternative =
   return other ? `change ${name}==${version} to ${name}==${other}${alternative}` : withoutWheel(name);
 }
 
-/** Tells if the platform kept pip from a newer wheel than this one. */
+/** A note for the user, if the release after this one has no wheel for this platform. */
 function explainWheel(name: string, file: PythonFile, files: PythonFile[]): string | undefined {
   const version = versionOf(file);
   const all = releases(files);
@@ -144,7 +144,7 @@ export class PythonIndex {
     const pinned = files.filter((file) => canonical(versionOf(file)) === canonical(version));
     const mayInstall = (file: PythonFile) => (isWheel(file) ? isUsableWheel(file) : !alwaysCompiled.has(name));
     if (pinned.some(mayInstall)) return undefined;
-    // Only a source could replace it, and pip lists those.
+    // No release has a usable wheel to suggest instead, and pip itself lists the source distributions.
     if (files.some(mayInstall) && releases(files.filter(isUsableWheel)).length === 0) return undefined;
     const problem = pinned.every(isWheel) ? 'is not available here' : 'needs a compiler, which this image lacks';
     return `${project} ${version} ${problem}: ${remedy(project, version, files)}`;

@@ -28,6 +28,8 @@ export interface NetworkPolicyOptions {
 }
 
 const maxCauses = 32;
+const minIntervalMs = 500;
+const retryMs = 5000;
 
 export function startNetworkPolicies(env: Env, options: NetworkPolicyOptions): Running {
   const { server, token, nodeName, os, maxBackoffMs } = options;
@@ -66,7 +68,7 @@ export function startNetworkPolicies(env: Env, options: NetworkPolicyOptions): R
     applied = script;
   }
 
-  const runner = new BoundedFrequencyRunner({ clock: env.clock, minIntervalMs: 500, retryMs: 5000, run: sync });
+  const runner = new BoundedFrequencyRunner({ clock: env.clock, minIntervalMs, retryMs, run: sync });
   const changed = (object: KubernetesObject) => {
     causes = [...causes, causeOf(object)].slice(-maxCauses);
     runner.request();

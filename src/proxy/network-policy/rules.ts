@@ -53,10 +53,11 @@ export function buildPolicyRules(nodeName: string, objects: PolicyObjects): stri
       verdicts[direction].set(pod.status?.podIP ?? '', name);
     }
   }
-  const dispatch = (what: string, chainOf: ReadonlyMap<string, string>) =>
-    chainOf.size > 0
-      ? [`ip ${what} vmap { ${[...chainOf].map(([ip, name]) => `${ip} : jump ${name}`).join(', ')} }`]
-      : [];
+  const dispatch = (field: 'saddr' | 'daddr', chainByIp: ReadonlyMap<string, string>) => {
+    if (chainByIp.size === 0) return [];
+    const jumps = [...chainByIp].map(([ip, name]) => `${ip} : jump ${name}`);
+    return [`ip ${field} vmap { ${jumps.join(', ')} }`];
+  };
   chains.unshift({
     name: 'forward',
     hook: 'type filter hook forward priority 10',
@@ -191,12 +192,19 @@ function portMatches(ports: readonly NetworkPolicyPort[], targets: readonly Pod[
     byProtocol.set(protocol, numbers);
     if (port === undefined) numbers.add('0-65535');
     else if (typeof port === 'number') numbers.add(endPort ? `${port}-${endPort}` : String(port));
-    else
-      for (const { spec } of targets)
-        for (const each of spec.containers.flatMap((container) => container.ports ?? []))
-          if (each.name === port && (each.protocol ?? 'TCP') === protocol) numbers.add(String(each.containerPort));
+    else for (const number of resolveNamedPort(port, protocol, targets)) numbers.add(number);
   }
-  return [...byProtocol].flatMap(([protocol, numbers]) =>
-    numbers.size === 0 ? [] : [`meta l4proto ${protocol.toLowerCase()} th dport { ${[...numbers].sort().join(', ')} }`],
-  );
+  return [...byProtocol]
+    .filter(([, numbers]) => numbers.size > 0)
+    .map(
+      ([protocol, numbers]) => `meta l4proto ${protocol.toLowerCase()} th dport { ${[...numbers].sort().join(', ')} }`,
+    );
+}
+
+function resolveNamedPort(name: string, protocol: string, pods: readonly Pod[]): string[] {
+  return pods
+    .flatMap(({ spec }) => spec.containers)
+    .flatMap((container) => container.ports ?? [])
+    .filter((port) => port.name === name && (port.protocol ?? 'TCP') === protocol)
+    .map((port) => String(port.containerPort));
 }

@@ -127,10 +127,16 @@ class Rules {
   }
 
   /** The chain that picks an endpoint, each with the same chance. */
-  private addPickChain(port: Route, path: string, name: string, endpoints: ProxyEndpoint[], clusterIp: boolean): void {
+  private addPickChain(
+    port: Route,
+    path: string,
+    name: string,
+    endpoints: ProxyEndpoint[],
+    servesClusterIp: boolean,
+  ): void {
     const rules: string[] = [];
     const { clusterCidr } = this.node;
-    if (clusterIp && clusterCidr)
+    if (servesClusterIp && clusterCidr)
       rules.push(
         `ip daddr ${port.clusterIp} ${port.protocol} dport ${port.portNumber} ip saddr != ${clusterCidr} jump mark-for-masquerade`,
       );
@@ -159,7 +165,7 @@ class Rules {
     this.chains.push({ name: endpointChainName(path, endpoint), rules });
   }
 
-  /** loadBalancerSourceRanges: only they, and the node itself where it is in them, may use the balancer's addresses. */
+  /** Drops traffic to the load balancer's addresses unless its source is in loadBalancerSourceRanges. */
   private addFirewall(port: Route, path: string, at: (ip: string) => string): void {
     const ranges = port.loadBalancerSourceRanges;
     if (ranges.length === 0 || port.loadBalancerIps.length === 0) return;

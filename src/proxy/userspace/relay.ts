@@ -9,6 +9,7 @@ import type { RoundRobin } from './round-robin.ts';
 const idleMs = 10_000;
 /** The limit per UDP port, since each flow holds a socket. The least recently used flow is evicted. */
 const maxFlows = 64;
+const anyFreePort = 0;
 
 export interface Relay {
   dial: NodeOs['dial'];
@@ -22,15 +23,18 @@ export interface Relay {
 
 /** Tries the next endpoint if one fails, which kernel rules cannot do. Rejects if the port is in use. */
 export function relayTcp({ dial, ports, port, balancer, signal }: Relay): Promise<void> {
-  return ports.accept(port, signal, async (inner, client) => {
+  return ports.accept(port, signal, async (downstream, client) => {
     for (const endpoint of balancer.order(client)) {
       balancer.remember(client, endpoint);
-      const outer = await dial(endpoint.ip, endpoint.port).catch(() => undefined);
-      if (!outer) continue;
-      await Promise.allSettled([inner.readable.pipeTo(outer.writable), outer.readable.pipeTo(inner.writable)]);
+      const upstream = await dial(endpoint.ip, endpoint.port).catch(() => undefined);
+      if (!upstream) continue;
+      await Promise.allSettled([
+        downstream.readable.pipeTo(upstream.writable),
+        upstream.readable.pipeTo(downstream.writable),
+      ]);
       return;
     }
-    await Promise.allSettled([inner.writable.close(), inner.readable.cancel()]);
+    await Promise.allSettled([downstream.writable.close(), downstream.readable.cancel()]);
   });
 }
 
@@ -58,7 +62,7 @@ export async function relayUdp({ ports, clock, port, balancer, signal }: Relay):
   async function begin(address: string, from: number): Promise<Flow | undefined> {
     const [endpoint] = balancer.order(address);
     const ending = new AbortController();
-    const back = endpoint && (await ports.listen(0, ending.signal).catch(() => undefined));
+    const back = endpoint && (await ports.listen(anyFreePort, ending.signal).catch(() => undefined));
     if (!back) return undefined;
     balancer.remember(address, endpoint);
     void relayReplies(back, address, from);
@@ -68,11 +72,12 @@ export async function relayUdp({ ports, clock, port, balancer, signal }: Relay):
     };
   }
 
-  void (async () => {
+  async function relayRequests(): Promise<void> {
     for await (const { address, port: from, payload } of front.received) {
       const key = `${address}:${from}`;
       const flow = flows.get(key) ?? (await begin(address, from));
       if (!flow) continue;
+      // Reinserting the flow keeps the map in order of last use.
       flows.delete(key);
       const [oldest] = flows.keys();
       if (oldest && flows.size >= maxFlows) end(oldest);
@@ -82,5 +87,7 @@ export async function relayUdp({ ports, clock, port, balancer, signal }: Relay):
       flow.send(payload);
     }
     for (const key of flows.keys()) end(key);
-  })();
+  }
+
+  void relayRequests();
 }

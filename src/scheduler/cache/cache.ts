@@ -11,8 +11,8 @@ import { getOrInsert } from '../../lib/maps.ts';
 import { Journal } from './journal.ts';
 import { NodeInfo } from './node-info.ts';
 
-/** ms after a finished binding in which the watch must confirm the pod. */
-const assumedTtl = 30_000;
+/** After a finished binding, the watch must confirm the pod within this time. */
+const assumedTtlMs = 30_000;
 
 interface KnownPod {
   pod: Pod;
@@ -53,7 +53,7 @@ export class SchedulerCache {
   setNode(node: Node): void {
     const info = this.#info(node.metadata.name);
     if (!info.node) this.#list = undefined;
-    if (!info.node || placeOf(info.node) !== placeOf(node)) this.journal.reset();
+    if (!info.node || topologyOf(info.node) !== topologyOf(node)) this.journal.reset();
     this.#countImages(info, -1);
     info.setNode(node);
     this.#countImages(info, 1);
@@ -84,13 +84,13 @@ export class SchedulerCache {
   finishBinding(uid: string): void {
     const known = this.#pods.get(uid);
     if (!known?.assumed) return;
-    known.expires = monotonic(this.#clock) + assumedTtl;
+    known.expires = monotonic(this.#clock) + assumedTtlMs;
     this.#awaited.add(known);
   }
 
   /** Removes an assumed pod whose binding failed. */
   forget(uid: string): void {
-    if (this.#pods.get(uid)?.assumed) this.#take(uid);
+    if (this.#pods.get(uid)?.assumed) this.#remove(uid);
   }
 
   isAssumed(uid: string): boolean {
@@ -104,7 +104,7 @@ export class SchedulerCache {
   }
 
   removePod(uid: string): void {
-    this.#take(uid);
+    this.#remove(uid);
   }
 
   /** Drops assumed pods whose confirmation never came. Returns them. */
@@ -113,14 +113,14 @@ export class SchedulerCache {
     for (const known of this.#awaited)
       if (this.#pods.get(known.pod.metadata.uid ?? '') !== known) this.#awaited.delete(known);
     const expired = [...this.#awaited].filter(({ expires = now }) => expires < now);
-    for (const { pod } of expired) this.#take(pod.metadata.uid ?? '');
+    for (const { pod } of expired) this.#remove(pod.metadata.uid ?? '');
     return expired.map(({ pod }) => pod);
   }
 
   #put(known: KnownPod): void {
     const uid = known.pod.metadata.uid ?? '';
     const before = this.#pods.get(uid);
-    if (before && before.nodeName !== known.nodeName) this.#take(uid);
+    if (before && before.nodeName !== known.nodeName) this.#remove(uid);
     this.#pods.set(uid, known);
     const info = this.#info(known.nodeName);
     if (before?.nodeName !== known.nodeName) this.journal.note(known.pod, info, 1);
@@ -131,7 +131,7 @@ export class SchedulerCache {
     info.addPod(known.pod);
   }
 
-  #take(uid: string): void {
+  #remove(uid: string): void {
     const known = this.#pods.get(uid);
     if (!known) return;
     this.#pods.delete(uid);
@@ -157,14 +157,15 @@ export class SchedulerCache {
 }
 
 /** The node fields that affect topology counts. */
-const placeOf = ({ metadata, spec }: Node) => JSON.stringify([metadata.labels, spec.taints]);
+const topologyOf = ({ metadata, spec }: Node) => JSON.stringify([metadata.labels, spec.taints]);
 
 /** Whether a pod update affects topology counts. */
 function hasChanged(old: Pod, pod: Pod): boolean {
   if (old === pod) return false;
-  const [before, now] = [old.metadata, pod.metadata];
+  const before = old.metadata;
+  const after = pod.metadata;
   return (
-    Boolean(before.deletionTimestamp) !== Boolean(now.deletionTimestamp) ||
-    JSON.stringify(before.labels) !== JSON.stringify(now.labels)
+    Boolean(before.deletionTimestamp) !== Boolean(after.deletionTimestamp) ||
+    JSON.stringify(before.labels) !== JSON.stringify(after.labels)
   );
 }

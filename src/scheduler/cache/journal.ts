@@ -11,7 +11,8 @@ export interface Change {
   by: 1 | -1;
 }
 
-const [fewest, maxSize] = [200, 10_000];
+const minCapacity = 200;
+const maxCapacity = 10_000;
 
 export class Journal {
   readonly #pods: () => number;
@@ -30,8 +31,11 @@ export class Journal {
 
   note(pod: Pod, node: NodeInfo, by: 1 | -1): void {
     const { length } = this.#changes;
-    if (length >= Math.min(Math.max(this.#pods(), fewest), maxSize))
-      this.#first += this.#changes.splice(0, length >> 1).length;
+    const capacity = Math.min(Math.max(this.#pods(), minCapacity), maxCapacity);
+    if (length >= capacity) {
+      const olderHalf = this.#changes.splice(0, Math.floor(length / 2));
+      this.#first += olderHalf.length;
+    }
     this.#changes.push({ pod, node, by });
   }
 

@@ -109,10 +109,8 @@ export class NodeInfo {
 /** The host ports a pod claims, as "ip|protocol|port". */
 export function hostPorts(pod: Pod): string[] {
   const ports: string[] = [];
-  for (const container of [
-    ...pod.spec.containers,
-    ...(pod.spec.initContainers ?? []).filter((init) => init.restartPolicy === 'Always'),
-  ]) {
+  const sidecars = (pod.spec.initContainers ?? []).filter((init) => init.restartPolicy === 'Always');
+  for (const container of [...pod.spec.containers, ...sidecars]) {
     for (const port of container.ports ?? []) {
       if (port.hostPort) ports.push(`${port.hostIP || '0.0.0.0'}|${port.protocol ?? 'TCP'}|${port.hostPort}`);
     }

@@ -21,16 +21,21 @@ import type { PluginArgs } from './configuration.ts';
 
 type Check<T> = (errors: FieldErrorList, at: FieldPath, args: T) => void;
 
+const minBindingTimeoutMs = 1000;
+const maxWeight = 100;
+const maxPercent = 100;
+const maxShapeScore = 10;
+
 const checks: { [Name in keyof PluginArgs]-?: Check<NonNullable<PluginArgs[Name]>> } = {
   DefaultPreemption: checkPreemption,
   DynamicResources(errors, at, { filterTimeout, bindingTimeout }) {
     if ((parseDuration(filterTimeout ?? '') ?? 0) < 0)
       errors.push(invalid(at.child('filterTimeout'), filterTimeout, 'must be zero or positive'));
-    if (bindingTimeout !== undefined && (parseDuration(bindingTimeout) ?? 0) < 1000)
+    if (bindingTimeout !== undefined && (parseDuration(bindingTimeout) ?? 0) < minBindingTimeoutMs)
       errors.push(invalid(at.child('bindingTimeout'), bindingTimeout, 'must be at least 1 second'));
   },
   InterPodAffinity: (errors, at, { hardPodAffinityWeight = 1 }) =>
-    checkRange(errors, at.child('hardPodAffinityWeight'), hardPodAffinityWeight, 100),
+    checkRange(errors, at.child('hardPodAffinityWeight'), hardPodAffinityWeight, maxWeight),
   NodeAffinity: checkAffinity,
   NodeResourcesBalancedAllocation(errors, at, { resources = [] }) {
     for (const [i, { name = '', weight }] of resources.entries()) {
@@ -59,8 +64,9 @@ function checkRange(errors: FieldErrorList, at: FieldPath, value: number, max: n
 
 function checkPreemption(errors: FieldErrorList, at: FieldPath, args: PreemptionArgs): void {
   const { minCandidateNodesPercentage: share = 10, minCandidateNodesAbsolute: count = 100 } = args;
-  const [shareAt, countAt] = [at.child('minCandidateNodesPercentage'), at.child('minCandidateNodesAbsolute')];
-  checkRange(errors, shareAt, share, 100);
+  const shareAt = at.child('minCandidateNodesPercentage');
+  const countAt = at.child('minCandidateNodesAbsolute');
+  checkRange(errors, shareAt, share, maxPercent);
   if (count < 0) errors.push(invalid(countAt, count, 'not in valid range [0, inf)'));
   if (share !== 0 || count !== 0) return;
   errors.push(invalid(shareAt, share, 'cannot be zero at the same time as minCandidateNodesAbsolute'));
@@ -108,7 +114,7 @@ function checkFit(errors: FieldErrorList, at: FieldPath, args: FitArgs): void {
 
 function checkWeights(errors: FieldErrorList, at: FieldPath, resources: readonly ResourceSpec[]): void {
   for (const [i, { name = '', weight = 0 }] of resources.entries())
-    if (weight < 0 || weight > 100)
+    if (weight < 0 || weight > maxWeight)
       errors.push(
         invalid(at.index(i).child('weight'), weight, `resource weight of ${name} not in valid range (0, 100]`),
       );
@@ -116,18 +122,20 @@ function checkWeights(errors: FieldErrorList, at: FieldPath, resources: readonly
 
 function checkShape(errors: FieldErrorList, at: FieldPath, shape: readonly ShapePoint[] = []): void {
   if (shape.length === 0) errors.push(required(at, 'at least one point must be specified'));
-  const back = shape.findIndex(({ utilization = 0 }, i) => i > 0 && (shape[i - 1]?.utilization ?? 0) >= utilization);
-  if (back > 0)
+  const firstUnsorted = shape.findIndex(
+    ({ utilization = 0 }, i) => i > 0 && (shape[i - 1]?.utilization ?? 0) >= utilization,
+  );
+  if (firstUnsorted > 0)
     errors.push(
       invalid(
-        at.index(back).child('utilization'),
-        shape[back]?.utilization ?? 0,
+        at.index(firstUnsorted).child('utilization'),
+        shape[firstUnsorted]?.utilization ?? 0,
         'values must be sorted in increasing order',
       ),
     );
   for (const [i, { utilization = 0, score = 0 }] of shape.entries()) {
-    checkRange(errors, at.index(i).child('utilization'), utilization, 100);
-    checkRange(errors, at.index(i).child('score'), score, 10);
+    checkRange(errors, at.index(i).child('utilization'), utilization, maxPercent);
+    checkRange(errors, at.index(i).child('score'), score, maxShapeScore);
   }
 }
 

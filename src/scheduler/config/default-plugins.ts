@@ -11,30 +11,30 @@ interface Known {
   weight?: number;
 }
 
-const named = (...points: ExtensionPoint[]): Known => ({ points });
+const unscored = (...points: ExtensionPoint[]): Known => ({ points });
 const scored = (weight: number, ...points: ExtensionPoint[]): Known => ({ points: [...points, 'score'], weight });
 
 export const defaultPlugins: Readonly<Record<string, Known>> = {
-  SchedulingGates: named('preEnqueue'),
-  PrioritySort: named('queueSort'),
-  NodeUnschedulable: named('filter'),
-  NodeName: named('filter'),
+  SchedulingGates: unscored('preEnqueue'),
+  PrioritySort: unscored('queueSort'),
+  NodeUnschedulable: unscored('filter'),
+  NodeName: unscored('filter'),
   TaintToleration: scored(3, 'filter'),
   NodeAffinity: scored(2, 'preFilter', 'filter', 'preScore'),
-  NodePorts: named('preFilter', 'filter'),
+  NodePorts: unscored('preFilter', 'filter'),
   NodeResourcesFit: scored(1, 'preFilter', 'filter', 'preScore'),
-  VolumeRestrictions: named('preFilter', 'filter'),
-  NodeVolumeLimits: named('preFilter', 'filter'),
-  VolumeBinding: named('preFilter', 'filter', 'reserve', 'preBind'),
-  VolumeZone: named('preFilter', 'filter'),
+  VolumeRestrictions: unscored('preFilter', 'filter'),
+  NodeVolumeLimits: unscored('preFilter', 'filter'),
+  VolumeBinding: unscored('preFilter', 'filter', 'reserve', 'preBind'),
+  VolumeZone: unscored('preFilter', 'filter'),
   PodTopologySpread: scored(2, 'preFilter', 'filter', 'preScore'),
   InterPodAffinity: scored(2, 'preFilter', 'filter', 'preScore'),
   // Before DefaultPreemption: deallocating unused devices is better than evicting a pod.
   DynamicResources: scored(2, 'preEnqueue', 'preFilter', 'filter', 'postFilter', 'preScore', 'reserve', 'preBind'),
-  DefaultPreemption: named('postFilter'),
+  DefaultPreemption: unscored('postFilter'),
   NodeResourcesBalancedAllocation: scored(1, 'preScore'),
   ImageLocality: scored(1),
-  DefaultBinder: named('bind'),
+  DefaultBinder: unscored('bind'),
 };
 
 const names = Object.keys(defaultPlugins);

@@ -21,12 +21,14 @@ export interface ExtenderDocument {
 }
 
 const at = path('extenders');
+const defaultHttpTimeoutMs = 5000;
 
 /** "http://NAME.NAMESPACE[.svc[.cluster.local]][:PORT][/PATH]" */
+const serviceHost = String.raw`(?<name>[a-z0-9-]+)\.(?<namespace>[a-z0-9-]+)(?:\.svc(?:\.cluster\.local)?)?`;
+const serviceUrl = new RegExp(String.raw`^http://${serviceHost}(?::(?<port>\d+))?(?<rest>/[^?#]*)?$`);
+
 function serviceOf(urlPrefix: string): Extender['service'] | undefined {
-  const host = '([a-z0-9-]+)\\.([a-z0-9-]+)(?:\\.svc(?:\\.cluster\\.local)?)?';
-  const [, name, namespace, port = '80', rest = ''] =
-    new RegExp(`^http://${host}(?::(\\d+))?(/[^?#]*)?$`).exec(urlPrefix) ?? [];
+  const { name, namespace, port = '80', rest = '' } = serviceUrl.exec(urlPrefix)?.groups ?? {};
   return name && namespace ? { namespace, name, port, path: rest.replace(/\/+$/, '') } : undefined;
 }
 
@@ -63,7 +65,7 @@ export function extendersOf(documents: readonly ExtenderDocument[], errors: Fiel
       preemptVerb: document.preemptVerb,
       bindVerb: document.bindVerb,
       weight,
-      httpTimeout: parseDuration(httpTimeout ?? '') || 5000,
+      httpTimeout: parseDuration(httpTimeout ?? '') || defaultHttpTimeoutMs,
       nodeCacheCapable: document.nodeCacheCapable ?? false,
       managedResources: managedResources.map(({ name = '' }) => name),
       ignorable: document.ignorable ?? false,

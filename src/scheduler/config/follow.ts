@@ -9,6 +9,9 @@ const namespace = 'kube-system';
 const name = 'kube-scheduler';
 /** The watch restarts with a GET this often, which picks up any missed change. */
 const watchSeconds = 300;
+/** A watch that the server has not ended this long after its timeout is aborted. */
+const graceSeconds = 30;
+const retryMs = 1000;
 
 export const configurationText = (map: ConfigMap | undefined): string | undefined => map?.data?.['config.yaml'];
 
@@ -22,12 +25,12 @@ export async function followConfiguration(
   let known: { text: string | undefined } | undefined;
   const notify = (map: ConfigMap | undefined) => {
     const text = configurationText(map);
-    if (known?.text === text && known) return;
+    if (known && known.text === text) return;
     known = { text };
     onChange(map);
   };
   while (!signal.aborted) {
-    const limit = timeoutSignal(clock, (watchSeconds + 30) * 1000);
+    const limit = timeoutSignal(clock, (watchSeconds + graceSeconds) * 1000);
     const until = AbortSignal.any([signal, limit.signal]);
     try {
       notify(await client.get(configMaps, { namespace, name }, { signal: until }).catch(nothingIfAbsent));
@@ -38,7 +41,7 @@ export async function followConfiguration(
       // The API server is unavailable; retry.
     }
     limit.cancel();
-    await sleep(clock, 1000, signal).catch(() => {});
+    await sleep(clock, retryMs, signal).catch(() => {});
   }
 }
 

@@ -45,16 +45,17 @@ interface ProfileDocument {
 export function readSchedulerConfiguration(text: string): SchedulerConfiguration {
   const { value, strictErrors } = parseDocument(text, 'yaml');
   if (!isObject(value) || !value['kind']) throw new Error("Object 'Kind' is missing");
-  const [kind, apiVersion] = [String(value['kind']), String(value['apiVersion'] ?? '')];
+  const kind = String(value['kind']);
+  const apiVersion = String(value['apiVersion'] ?? '');
   if (apiVersion !== version || kind !== 'KubeSchedulerConfiguration')
     throw new Error(`no kind ${JSON.stringify(kind)} is registered for version ${JSON.stringify(apiVersion)}`);
   const document = decode<ConfigurationDocument>(kind, value, strictErrors);
   const errors: string[] = [];
   const { extenders: listed = [] } = document;
-  const found: FieldErrorList = [];
-  const extenders = extendersOf(listed, found);
+  const fieldErrors: FieldErrorList = [];
+  const extenders = extendersOf(listed, fieldErrors);
   const configuration = { ...timesOf(document, errors), profiles: profilesOf(document, errors), extenders };
-  errors.push(...found.map(renderError));
+  errors.push(...fieldErrors.map(renderError));
   if (errors.length > 0) throw new Error(joinErrors(errors));
   return configuration;
 }
@@ -68,18 +69,20 @@ function decode<T>(type: string, value: unknown, before: readonly string[] = [])
 
 function timesOf(document: ConfigurationDocument, errors: string[]) {
   const { parallelism = 16, podInitialBackoffSeconds: initial = 1, podMaxBackoffSeconds: max = 10 } = document;
-  const found: FieldErrorList = [];
+  const fieldErrors: FieldErrorList = [];
   if (parallelism <= 0)
-    found.push(invalid(path('parallelism'), parallelism, 'should be an integer value greater than zero'));
-  checkShare(found, path('percentageOfNodesToScore'), document.percentageOfNodesToScore);
-  if (initial <= 0) found.push(invalid(path('podInitialBackoffSeconds'), initial, 'must be greater than 0'));
+    fieldErrors.push(invalid(path('parallelism'), parallelism, 'should be an integer value greater than zero'));
+  checkPercentage(fieldErrors, path('percentageOfNodesToScore'), document.percentageOfNodesToScore);
+  if (initial <= 0) fieldErrors.push(invalid(path('podInitialBackoffSeconds'), initial, 'must be greater than 0'));
   if (max < initial)
-    found.push(invalid(path('podMaxBackoffSeconds'), max, 'must be greater than or equal to PodInitialBackoffSeconds'));
-  errors.push(...found.map(renderError));
+    fieldErrors.push(
+      invalid(path('podMaxBackoffSeconds'), max, 'must be greater than or equal to PodInitialBackoffSeconds'),
+    );
+  errors.push(...fieldErrors.map(renderError));
   return { initialBackoff: initial * 1000, maxBackoff: max * 1000 };
 }
 
-function checkShare(errors: FieldErrorList, at: FieldPath, share = 0): void {
+function checkPercentage(errors: FieldErrorList, at: FieldPath, share = 0): void {
   if (share < 0 || share > 100) errors.push(invalid(at, share, 'not in valid range [0-100]'));
 }
 
@@ -89,13 +92,13 @@ function profilesOf(
 ) {
   const given = profiles.length > 0 ? profiles : [{}];
   const names: string[] = [];
-  const read = given.map((profile, i): Profile => {
+  return given.map((profile, i): Profile => {
     const at = path('profiles').index(i);
-    const found: FieldErrorList = [];
+    const fieldErrors: FieldErrorList = [];
     const { schedulerName = given.length === 1 ? 'default-scheduler' : '' } = profile;
-    if (schedulerName === '') found.push(required(at.child('schedulerName')));
-    checkShare(found, at.child('percentageOfNodesToScore'), profile.percentageOfNodesToScore);
-    const args = argsOf(profile, i, found);
+    if (schedulerName === '') fieldErrors.push(required(at.child('schedulerName')));
+    checkPercentage(fieldErrors, at.child('percentageOfNodesToScore'), profile.percentageOfNodesToScore);
+    const args = argsOf(profile, i, fieldErrors);
     const ignored = ignoredResources(extenders);
     if (ignored.length > 0) {
       const { ignoredResources: own = [], ...fit } = args.NodeResourcesFit ?? {};
@@ -103,9 +106,11 @@ function profilesOf(
     }
     const first = names.indexOf(schedulerName);
     if (first >= 0)
-      found.push(duplicate(at.child('schedulerName'), path('profiles').index(first).child('schedulerName').toString()));
+      fieldErrors.push(
+        duplicate(at.child('schedulerName'), path('profiles').index(first).child('schedulerName').toString()),
+      );
     names.push(schedulerName);
-    errors.push(...found.map(renderError));
+    errors.push(...fieldErrors.map(renderError));
     return {
       schedulerName,
       percentageOfNodesToScore: profile.percentageOfNodesToScore ?? percentageOfNodesToScore,
@@ -113,7 +118,6 @@ function profilesOf(
       args,
     };
   });
-  return read;
 }
 
 function argsOf({ pluginConfig = [] }: ProfileDocument, profile: number, errors: FieldErrorList): PluginArgs {

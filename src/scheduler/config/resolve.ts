@@ -40,6 +40,7 @@ export function resolvePlugins(sets: PluginSets, schedulerName: string, at: stri
     const seen = new Set<string>();
     for (const [i, { name = '' }] of (sets[point]?.enabled ?? []).entries()) {
       const field = `${at}.plugins.${point}.enabled[${i}]`;
+      // multiPoint has no interface of its own, so its errors name that of preFilter.
       const type = interfaceOf(point === 'multiPoint' ? 'preFilter' : point);
       const quoted = JSON.stringify(name);
       if (!Object.hasOwn(defaultPlugins, name)) {

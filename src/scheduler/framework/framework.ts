@@ -41,7 +41,8 @@ type Filter = At<'filter'>;
 
 const skippedFilters = 'framework/skippedFilters';
 
-const signed = (plugins: readonly Plugin[], pod: Pod) => plugins.map(({ name, signPod }) => [name, signPod?.(pod)]);
+const signaturesOf = (plugins: readonly Plugin[], pod: Pod) =>
+  plugins.map(({ name, signPod }) => [name, signPod?.(pod)]);
 
 export class Framework {
   readonly plugins: readonly Plugin[];
@@ -115,7 +116,7 @@ export class Framework {
     const filters = this.at('filter').filter(({ name }) => !skipped?.has(name));
     const end = filters.findIndex(({ signPod }) => !signPod);
     const first = end < 0 ? filters : filters.slice(0, end);
-    const signature = JSON.stringify([podPriority(pod), signed(first, pod)]);
+    const signature = JSON.stringify([podPriority(pod), signaturesOf(first, pod)]);
     return { signature, first, others: filters.slice(first.length) };
   }
 
@@ -167,6 +168,7 @@ export class Framework {
       if (result?.nominatedNodeName) return result;
       if (result) results.push(result);
     }
+    // No plugin nominated a node, so a name that is set is empty, which clears the pod's nomination.
     const withdrawn = results.some(({ nominatedNodeName }) => nominatedNodeName !== undefined);
     return { message: results.map(({ message }) => message).join(', '), ...(withdrawn && { nominatedNodeName: '' }) };
   }
@@ -179,12 +181,13 @@ export class Framework {
       if (plugin.preScore(state, pod, nodes)?.code === 'Skip') skipped.add(plugin.name);
     const plugins = this.at('score').filter(({ name }) => !skipped.has(name));
     const cacheable = plugins.filter(({ signPod }) => signPod);
-    const known = this.#scores.of(JSON.stringify(signed(cacheable, pod)));
-    const find = (node: NodeInfo) => cacheable.map((plugin) => plugin.score(state, pod, node));
-    const found = nodes.map((node) => known.at(node.index, pod, find));
+    const cache = this.#scores.of(JSON.stringify(signaturesOf(cacheable, pod)));
+    const computeScores = (node: NodeInfo) => cacheable.map((plugin) => plugin.score(state, pod, node));
+    const cachedByNode = nodes.map((node) => cache.at(node.index, pod, computeScores));
     for (const plugin of plugins) {
-      const at = cacheable.indexOf(plugin);
-      const scores = at < 0 ? nodes.map((node) => plugin.score(state, pod, node)) : found.map((each) => each[at] ?? 0);
+      const column = cacheable.indexOf(plugin);
+      const scores =
+        column < 0 ? nodes.map((node) => plugin.score(state, pod, node)) : cachedByNode.map((row) => row[column] ?? 0);
       plugin.normalizeScores?.(state, pod, scores, nodes);
       const weight = this.weightOf(plugin.name);
       for (let i = 0; i < totals.length; i++) {

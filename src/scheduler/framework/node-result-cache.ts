@@ -14,28 +14,28 @@ class NodeResults<T> {
   readonly #handle: Handle;
   readonly #generations: number[];
   readonly #nominated: (readonly Pod[])[];
-  readonly #found: (T | undefined)[];
+  readonly #results: (T | undefined)[];
 
   constructor(handle: Handle) {
     this.#handle = handle;
     this.nodes = handle.nodes();
     this.#generations = this.nodes.map(() => -1);
     this.#nominated = this.nodes.map(() => []);
-    this.#found = this.nodes.map(() => undefined);
+    this.#results = this.nodes.map(() => undefined);
   }
 
-  /** Returns the result for node `i`, calling `find` on a cache miss. */
-  at(i: number, pod: Pod, find: (node: NodeInfo) => T): T {
+  /** Returns the result for node `i`, calling `compute` on a cache miss. */
+  at(i: number, pod: Pod, compute: (node: NodeInfo) => T): T {
     const node = this.nodes[i] as NodeInfo;
     const nominated = this.#handle.nominatedPods(node.name);
     // A pod ignores its own nomination, so this result cannot be shared.
-    for (const { metadata } of nominated) if (metadata.uid === pod.metadata.uid) return find(node);
+    for (const { metadata } of nominated) if (metadata.uid === pod.metadata.uid) return compute(node);
     if (this.#generations[i] !== node.generation || this.#nominated[i] !== nominated) {
-      this.#found[i] = find(node);
+      this.#results[i] = compute(node);
       this.#generations[i] = node.generation;
       this.#nominated[i] = nominated;
     }
-    return this.#found[i] as T;
+    return this.#results[i] as T;
   }
 }
 

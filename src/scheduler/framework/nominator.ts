@@ -34,9 +34,9 @@ export class Nominator {
 
   /** Applies only changes of status.nominatedNodeName, since the informer may lag behind a local nomination. */
   follow(old: Pod | undefined, pod: Pod): void {
-    const [before, now] = [old?.status?.nominatedNodeName, pod.status?.nominatedNodeName];
-    if (now === before) return;
-    if (now) this.set(pod, now);
+    const nodeName = pod.status?.nominatedNodeName;
+    if (nodeName === old?.status?.nominatedNodeName) return;
+    if (nodeName) this.set(pod, nodeName);
     else this.delete(pod.metadata.uid ?? '');
   }
 }

@@ -11,9 +11,9 @@ import { monotonic } from '../../lib/async/date-steps.ts';
 import type { ClusterEvent, QueuedPod } from '../framework/types.ts';
 import { Heap } from './heap.ts';
 
-const maxUnschedulable = 5 * 60_000;
-/** Ms before a backoff may end early. Upstream has no such delay, which lets one attempt see a whole burst of events. */
-const minBackoff = 300;
+const maxUnschedulableMs = 5 * 60_000;
+/** Unlike upstream, a backoff ends early only after this delay, so that one attempt sees a whole burst of events. */
+const minBackoffMs = 300;
 
 export interface QueueOptions {
   clock: Clock;
@@ -186,7 +186,7 @@ export class SchedulingQueue {
   flushStale(): void {
     const now = monotonic(this.#options.clock);
     for (const [uid, { queued, since }] of this.#unschedulable) {
-      if (now - since < maxUnschedulable) continue;
+      if (now - since < maxUnschedulableMs) continue;
       this.#unschedulable.delete(uid);
       this.#admit(queued);
     }
@@ -211,9 +211,9 @@ export class SchedulingQueue {
   #backOff(queued: QueuedPod, { mayEndEarly = false } = {}): void {
     const uid = uidOf(queued.pod);
     const { clock, initialBackoff, maxBackoff } = this.#options;
-    const wait =
-      Math.min(initialBackoff * 2 ** Math.max(0, queued.attempts - 1), maxBackoff) -
-      (monotonic(clock) - queued.timestamp);
+    const backoff = Math.min(initialBackoff * 2 ** Math.max(0, queued.attempts - 1), maxBackoff);
+    const elapsed = monotonic(clock) - queued.timestamp;
+    const wait = backoff - elapsed;
     if (wait <= 0) {
       this.#admit(queued);
       return;
@@ -227,7 +227,7 @@ export class SchedulingQueue {
       this.#notify();
     };
     const timers = [clock.after(wait, end)];
-    if (mayEndEarly) timers.push(clock.after(minBackoff, offer));
+    if (mayEndEarly) timers.push(clock.after(minBackoffMs, offer));
     this.#backingOff.set(uid, { queued, timers });
   }
 

@@ -18,12 +18,16 @@ export interface Found {
   diagnosis: Diagnosis;
 }
 
+const minFeasibleNodes = 100;
+/** The adaptive percentage starts at `max`, and falls by one for each `nodesPerPoint` nodes. */
+const adaptive = { max: 50, min: 5, nodesPerPoint: 125 };
+
 /** How many feasible nodes to score: `percentage` (0: adaptive, from 50% to 5%), but at least 100 if available. */
 function numFeasibleNodesToFind(nodes: number, percentage: number): number {
-  if (nodes < 100) return nodes;
-  const share = percentage || Math.max(5, 50 - Math.floor(nodes / 125));
+  if (nodes < minFeasibleNodes) return nodes;
+  const share = percentage || Math.max(adaptive.min, adaptive.max - Math.floor(nodes / adaptive.nodesPerPoint));
   if (share >= 100) return nodes;
-  return Math.max(100, Math.floor((nodes * share) / 100));
+  return Math.max(minFeasibleNodes, Math.floor((nodes * share) / 100));
 }
 
 /** The status of the nodes outside the set that preFilter returned. */
@@ -127,15 +131,18 @@ export class Algorithm {
     if (seeded) {
       // Sort by name, since node order differs between runs.
       const highest = Math.max(...totals);
-      return pick(seeded, nodes.flatMap(({ name }, i) => (totals[i] === highest ? name : [])).sort());
+      const tied = nodes.filter((_, i) => totals[i] === highest).map(({ name }) => name);
+      return pick(seeded, tied.sort());
     }
     let best = 0;
-    let equals = 1;
+    // Reservoir sampling: each of the nodes with the highest score is equally likely to be chosen.
+    let ties = 1;
     for (let i = 1; i < totals.length; i++) {
-      const [total, highest] = [totals[i] as number, totals[best] as number];
+      const total = totals[i] as number;
+      const highest = totals[best] as number;
       if (total < highest) continue;
-      equals = total > highest ? 1 : equals + 1;
-      if (equals === 1 || randomInt(this.#random, equals) === 0) best = i;
+      ties = total > highest ? 1 : ties + 1;
+      if (ties === 1 || randomInt(this.#random, ties) === 0) best = i;
     }
     return (nodes[best] as NodeInfo).name;
   }

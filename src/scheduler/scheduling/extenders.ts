@@ -60,9 +60,9 @@ export class Extenders {
     state.write(extenderUseKey, use);
     let found = algorithm.find(state, pod);
     const { nominatedNodeName, ...status } = pod.status ?? {};
-    const isPromised = found.feasible.length === 1 && found.feasible[0]?.name === nominatedNodeName;
+    const onlyNominatedFits = found.feasible.length === 1 && found.feasible[0]?.name === nominatedNodeName;
     use.skipped = await this.#filterAll(interested, pod, found);
-    if (isPromised && found.feasible.length === 0) {
+    if (onlyNominatedFits && found.feasible.length === 0) {
       // Only the nominated node was evaluated, so try the others.
       found = algorithm.find(state, { ...pod, status });
       use.skipped = await this.#filterAll(interested, pod, found);
@@ -159,11 +159,9 @@ export class Extenders {
     const response = await this.#send(extender, extender.filterVerb ?? '', this.#argsOf(extender, pod, found));
     const items = field(field(response, 'Nodes'), 'items');
     const names = extender.nodeCacheCapable ? field(response, 'NodeNames') : undefined;
-    const passed = Array.isArray(names)
-      ? names.map(String)
-      : Array.isArray(items)
-        ? items.map((node) => String(field(field(node, 'metadata'), 'name')))
-        : [];
+    let passed: string[] = [];
+    if (Array.isArray(names)) passed = names.map(String);
+    else if (Array.isArray(items)) passed = items.map((node) => String(field(field(node, 'metadata'), 'name')));
     const before = new Map(found.feasible.map((node) => [node.name, node]));
     found.feasible = passed.map((name) => {
       const node = before.get(name);
@@ -188,8 +186,8 @@ export class Extenders {
   }
 
   async #rank(extender: Extender, pod: Pod, found: Found): Promise<[string, ReadonlyMap<string, number>]> {
-    const interested = this.#send(extender, extender.prioritizeVerb ?? '', this.#argsOf(extender, pod, found));
-    const response = await interested.catch(() => []);
+    const request = this.#send(extender, extender.prioritizeVerb ?? '', this.#argsOf(extender, pod, found));
+    const response = await request.catch(() => []);
     const scores = (Array.isArray(response) ? response : []).map((each): [string, number] => [
       String(field(each, 'Host')),
       (Number(field(each, 'Score')) || 0) * extender.weight * scoreFactor,

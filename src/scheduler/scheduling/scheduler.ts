@@ -56,11 +56,12 @@ const maxTimeSlice = 200;
 
 export async function runScheduler(parts: SchedulerParts, signal: AbortSignal): Promise<void> {
   const { clock } = parts.env;
-  for (let ends = monotonic(clock) + minTimeSlice; !signal.aborted; ) {
-    const paused = monotonic(clock);
-    if (paused > ends) {
+  let sliceEnd = monotonic(clock) + minTimeSlice;
+  while (!signal.aborted) {
+    const yieldedAt = monotonic(clock);
+    if (yieldedAt > sliceEnd) {
       await sleep(clock, 0, signal).catch(() => {});
-      ends = monotonic(clock) + Math.min(Math.max(monotonic(clock) - paused, minTimeSlice), maxTimeSlice);
+      sliceEnd = monotonic(clock) + Math.min(Math.max(monotonic(clock) - yieldedAt, minTimeSlice), maxTimeSlice);
     }
     let queued: QueuedPod;
     try {
@@ -71,13 +72,13 @@ export async function runScheduler(parts: SchedulerParts, signal: AbortSignal): 
     try {
       await scheduleOne(parts, queued);
     } catch (error) {
-      await broken(parts, queued, error).catch((failure) => parts.actions.onError(queued.pod, failure));
+      await handleCycleError(parts, queued, error).catch((failure) => parts.actions.onError(queued.pod, failure));
     }
   }
 }
 
 /** Requeues with backoff after an exception, such as from a Filter whose PreFilter is disabled. */
-async function broken(
+async function handleCycleError(
   { env, cache, queue, actions }: SchedulerParts,
   queued: QueuedPod,
   error: unknown,
@@ -132,13 +133,13 @@ async function scheduleOne(parts: SchedulerParts, queued: QueuedPod): Promise<vo
   });
   if (held) await held;
   if ('nodeName' in decision) {
-    const reserved = framework.reserve(state, pod, decision.nodeName);
-    if (reserved) await bindingFailed(parts, queued, pod, decision.nodeName, state, reserved, context);
+    const reserveFailure = framework.reserve(state, pod, decision.nodeName);
+    if (reserveFailure) await bindingFailed(parts, queued, pod, decision.nodeName, state, reserveFailure, context);
     else void bind(parts, queued, pod, decision.nodeName, state, context);
     return;
   }
   parts.spans.set(uid, context); // Attribute evictions to this attempt.
-  await failed(parts, queued, pod, state, decision.diagnosis, context).catch((error) => {
+  await handleUnschedulable(parts, queued, pod, state, decision.diagnosis, context).catch((error) => {
     queue.reject(queued, new Set()); // Otherwise the pod could stay in flight forever.
     actions.onError(pod, error);
   });
@@ -209,7 +210,7 @@ async function bindingFailed(
   else parts.actions.event(pod, 'Warning', 'FailedScheduling', 'Scheduling', status.reasons.join(', '), context);
 }
 
-async function failed(
+async function handleUnschedulable(
   parts: SchedulerParts,
   queued: QueuedPod,
   pod: Pod,
@@ -233,18 +234,18 @@ async function failed(
   // The pod may have been deleted during PostFilter.
   if (nominatedNodeName && actions.current(pod)) parts.nominator.set(pod, nominatedNodeName);
   else if (nominatedNodeName === '') parts.nominator.delete(pod.metadata.uid ?? '');
+  // '*' is no plugin's name, so any cluster event requeues the pod. An empty set would retry it after a backoff.
   queue.reject(queued, diagnosis.rejectedBy.size > 0 ? diagnosis.rejectedBy : new Set(['*']));
   actions.event(pod, 'Warning', 'FailedScheduling', 'Scheduling', message, context);
   const condition = { ...unscheduled(pod), reason: 'Unschedulable', message };
   const known = pod.status?.conditions?.find(({ type }) => type === 'PodScheduled');
   const nominatedBefore = pod.status?.nominatedNodeName ?? '';
-  if (
+  const isUpToDate =
     known?.status === 'False' &&
     known.message === message &&
     known.reason === 'Unschedulable' &&
-    (nominatedNodeName ?? nominatedBefore) === nominatedBefore
-  )
-    return;
+    (nominatedNodeName ?? nominatedBefore) === nominatedBefore;
+  if (isUpToDate) return;
   const lastTransitionTime = known?.status === 'False' ? known.lastTransitionTime : rfc3339(env.clock.now());
   const status = {
     conditions: [{ ...condition, lastTransitionTime, lastProbeTime: null }],

@@ -31,10 +31,11 @@ export const isInteger = (text: string): boolean => /^\s*[-+]?\d+\s*$/.test(text
 
 const interval = /^(?<number>\d*\.?\d+)(?<unit>[smhd])?$/;
 const secondsPerUnit: Record<string, number> = { s: 1, m: 60, h: 3600, d: 86400 };
+const maxTimerDelayMs = 2 ** 31 - 1;
 
 /** An operand of `sleep` or `timeout` in milliseconds, or NaN. "infinity" is the longest delay of a timer. */
 export function parseInterval(text: string): number {
-  if (/^inf(inity)?$/i.test(text)) return 2 ** 31 - 1;
+  if (/^inf(inity)?$/i.test(text)) return maxTimerDelayMs;
   const { number, unit = 's' } = interval.exec(text)?.groups ?? {};
   return Number(number) * 1000 * secondsPerUnit[unit]!;
 }

@@ -24,6 +24,10 @@ import { echo, printf } from './printf.ts';
 import { readBuiltins } from './read.ts';
 import { set, shopt, umask } from './set.ts';
 
+const exitCodes = { usage: 2, interrupted: 130 };
+/** An exit code is one byte. */
+const exitCodeMask = 0xff;
+
 /** Sets handlers for EXIT, RETURN, INT (Ctrl-C) and ERR. Other signals are accepted but never delivered. */
 async function trap(args: string[], run: CommandContext): Promise<number> {
   const { traps } = run.state;
@@ -84,7 +88,7 @@ async function caller([depth]: string[], run: CommandContext): Promise<number> {
 function changeAlias({ state, io, depth }: CommandContext, name: string, value: string | undefined): void {
   if (value === undefined) state.aliases.delete(name);
   else state.aliases.set(name, value);
-  // the builtin itself counts as one level
+  // The builtin itself counts as one level, so a command typed at the prompt has depth 1.
   const isTyped = depth === 1 && state.subshellDepth === 0 && !state.host;
   if (isTyped) io.typedAliases?.store(name, value);
 }
@@ -134,9 +138,9 @@ const leave =
       throw new Error("can only `return' from a function or sourced script");
     }
     const [code = String(lastExit)] = args;
-    if (isInteger(code)) throw new ControlFlow(kind, Number(code) & 255);
+    if (isInteger(code)) throw new ControlFlow(kind, Number(code) & exitCodeMask);
     report(run, `${kind}: ${code}: numeric argument required`);
-    throw new ControlFlow(kind, 2);
+    throw new ControlFlow(kind, exitCodes.usage);
   };
 
 const withoutEffect =
@@ -239,7 +243,7 @@ export const builtins: Record<string, ShellCommand> = {
     if (args.length === 0) err(run, 'warning: sleep: missing operand. On Linux, this is an error.\n');
     const total = args.reduce((sum, arg) => sum + parseInterval(arg), 0);
     await sleep(run.io.clock, total, run.signal).catch(() => {});
-    return run.signal?.aborted ? 130 : 0;
+    return run.signal?.aborted ? exitCodes.interrupted : 0;
   },
   ...directoryBuiltins,
   ...jobBuiltins,

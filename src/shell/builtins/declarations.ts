@@ -18,7 +18,8 @@ function declare(arg: string, added: string, removed: string, { state, arrays }:
   const { attributes, variables, locals } = state;
   if (locals && !added.includes('g') && !locals.has(name)) {
     // A readonly local may be shadowed, as in a recursive function.
-    if (attributes.r.has(name) && state.calls.filter((call) => call.name !== 'source').length === 1) {
+    const functionDepth = state.calls.filter((call) => call.name !== 'source').length;
+    if (attributes.r.has(name) && functionDepth === 1) {
       throw new BuiltinError(`${name}: readonly variable`);
     }
     locals.set(name, state.save(name));

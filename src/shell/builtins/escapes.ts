@@ -17,8 +17,11 @@ const letters: Record<string, string> = {
   '\\': '\\',
 };
 
+/** Runs of limited length, since their bytes become the arguments of one call. */
+const nonAsciiRun = /\P{ASCII}{1,1000}/gu;
+
 export const toBinary = (text: string): string =>
-  text.replace(/\P{ASCII}{1,1000}/gu, (part) => String.fromCharCode(...encodeValue(part)));
+  text.replace(nonAsciiRun, (part) => String.fromCharCode(...encodeValue(part)));
 
 export const fromBinary = (binary: string): string => decodeValue(bytesOfBinary(binary));
 
@@ -32,6 +35,9 @@ const styles = {
 };
 
 const maxCodePoint = 0x10ffff;
+const byteMask = 0xff;
+/** Ctrl clears all but the low five bits of a key's code. */
+const controlMask = 0x1f;
 
 /** Decodes xHH as a byte, and uHHHH or UHHHHHHHH as UTF-8. */
 function decodeHex(sequence: string): string {
@@ -47,7 +53,7 @@ export function decodeEscapes(text: string, style: keyof typeof styles): { binar
   const stop = style !== 'format' && stopIndex >= 0;
   const printed = stop ? text.slice(0, stopIndex) : text;
   const binary = toBinary(printed).replace(styles[style], (all, octal, hex, letter) => {
-    if (octal) return String.fromCharCode(Number.parseInt(octal, 8) & 255);
+    if (octal) return String.fromCharCode(Number.parseInt(octal, 8) & byteMask);
     if (hex) return decodeHex(hex);
     if (style === 'format' && `"'?`.includes(letter)) return letter;
     return letters[letter] ?? all;
@@ -55,7 +61,7 @@ export function decodeEscapes(text: string, style: keyof typeof styles): { binar
   return { binary, stop };
 }
 
-const controlCharacter = (key: string) => (key === '?' ? '\x7f' : String.fromCharCode(key.charCodeAt(0) & 31));
+const controlCharacter = (key: string) => (key === '?' ? '\x7f' : String.fromCharCode(key.charCodeAt(0) & controlMask));
 
 /** Decodes the text of $'...', in which \cX is a control character and NUL ends the value. */
 export function expandEscapes(text: string): string {

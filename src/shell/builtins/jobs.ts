@@ -14,8 +14,9 @@ import type { Job, State } from '../interpreter/state.ts';
 /** The first job's PID. $$ is one less. */
 const firstPid = 4243;
 const maxJobs = 1000;
-/** Timeout for a job to open its port, in ms. */
+/** Timeout for a job to open its port. */
 const portTimeoutMs = 10_000;
+const portPollMs = 20;
 const exitCodes = { notFound: 127, signalBase: 128, interrupted: 130, terminated: 143 };
 
 export function startJob(
@@ -55,7 +56,7 @@ export function startJob(
 export async function portOpened(
   text: string,
   done: Promise<number>,
-  before: number,
+  portCountBefore: number,
   run: CommandContext,
 ): Promise<void> {
   const { ports, clock } = run.io;
@@ -65,7 +66,8 @@ export async function portOpened(
     ended = true;
   });
   const until = monotonic(clock) + portTimeoutMs;
-  while (!ended && ports.size === before && monotonic(clock) < until && !run.signal?.aborted) await sleep(clock, 20);
+  while (!ended && ports.size === portCountBefore && monotonic(clock) < until && !run.signal?.aborted)
+    await sleep(clock, portPollMs);
 }
 
 function stateOf({ code, killed }: Job): string {

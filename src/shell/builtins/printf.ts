@@ -19,8 +19,9 @@ export const echo: ShellCommand = async (args, run) => {
   return 0;
 };
 
-/** Matches literal text, or captures a directive's flags, width, precision, date format and conversion character. */
-const directives = /[^%]+|%([-+ 0#']*)(\*|\d*)(?:\.(\*|\d*))?[hlLjzt]*(?:\(([^)]*)\))?(.?)/gs;
+/** Matches literal text, or a directive. `kind` is its conversion character, and `date` the format in %(...)T. */
+const directives =
+  /[^%]+|%(?<flags>[-+ 0#']*)(?<width>\*|\d*)(?:\.(?<precision>\*|\d*))?[hlLjzt]*(?:\((?<date>[^)]*)\))?(?<kind>.?)/gs;
 const integerPrefix = /^\s*[-+]?(0x[\da-f]+|0[0-7]*|\d{1,30})/i;
 const floatPrefix = /^\s*[-+]?(\d+\.?\d*|\.\d+)(e[-+]?\d+)?/i;
 
@@ -55,9 +56,9 @@ export const printf: ShellCommand = async (args, run) => {
     return valid.trim();
   }
 
-  function convert([all, flags, widthText, precisionText, date, kind = '']: RegExpMatchArray):
-    | string
-    | Promise<string> {
+  function convert(directive: RegExpMatchArray): string | Promise<string> {
+    const [all] = directive;
+    const { flags, width: widthText, precision: precisionText, date, kind = '' } = directive.groups ?? {};
     if (flags === undefined) return decodeEscapes(all, 'format').binary;
     if (kind === '%') return '%';
 
@@ -86,6 +87,7 @@ export const printf: ShellCommand = async (args, run) => {
       return pad(binary.slice(0, precision));
     }
     if (kind === 'T' && date !== undefined) {
+      // As in bash, -1 or a missing argument means the current time.
       const seconds = Number(nextNumber(integerPrefix) || -1);
       const words = ['date', '-d', seconds === -1 ? 'now' : `@${seconds}`, `+${date || '%T'}`];
       return capture(words, { ...run, lookup: 'command' }).then((text = '') => pad(toBinary(text.slice(0, -1))));

@@ -5,12 +5,14 @@ import { BufferLimit } from '../../lib/buffer-limit.ts';
 import { BuiltinError, type CommandContext, err, type ShellCommand } from '../command.ts';
 import { assignArray } from '../interpreter/assign.ts';
 import { wordsOf } from '../interpreter/field-splitting.ts';
+import type { ArrayEntries } from '../interpreter/state.ts';
 import { checkName, parseOptions } from './arguments.ts';
 
 const trailingUnescapedBackslash = /(^|[^\\])(\\\\)*\\$/;
 /** 128 plus SIGALRM. */
 const timeoutExitCode = 142;
 
+/** An empty -d means NUL. */
 const delimiterOf = (option = '\n') => option[0] ?? '\0';
 
 function inputOf(descriptor: string | undefined, run: CommandContext) {
@@ -110,12 +112,9 @@ const mapfile: ShellCommand = async (args, run) => {
     const keepsDelimiter = line.ended && !flags.has('t') && end !== '\0';
     lines.push(keepsDelimiter ? text + end : text);
   }
-  assignArray(
-    name,
-    lines.map((line, i) => [i === 0 ? options['O'] : undefined, line]),
-    flags.has('O'),
-    run.state,
-  );
+  // -O gives the index of the first line, and keeps the array's other elements.
+  const entries: ArrayEntries = lines.map((line, i) => [i === 0 ? options['O'] : undefined, line]);
+  assignArray(name, entries, flags.has('O'), run.state);
   return 0;
 };
 

@@ -31,6 +31,9 @@ Options:
   --timeout=5m         how long to wait; 0 returns at once
 `;
 
+const pollIntervalMs = 500;
+const exitCodes = { usage: 2, interrupted: 130 };
+
 function formatList(reports: readonly AddonReport[], output: string): string {
   const rows = reports.map(({ addon: { name, version, description }, enabled, status, message }) => ({
     name,
@@ -68,7 +71,7 @@ async function change(enable: boolean, names: string[], flags: Flags, run: Comma
   try {
     await waitForAddons(client, all, [enable ? 'Ready' : 'Disabled'], {
       now: () => monotonic(io.clock),
-      sleep: () => sleep(io.clock, 500, signal),
+      sleep: () => sleep(io.clock, pollIntervalMs, signal),
       timeoutMs,
       onProgress({ addon, status, message }) {
         if (!signal?.aborted) out(run, message ? `${message}...\n` : `${addon.name} is ${status.toLowerCase()}\n`);
@@ -115,7 +118,7 @@ export const addons: ShellCommand = async (words, run) => {
   }
   if (!isValidUsage(verb, names)) {
     err(run, `addons: expected list, enable NAME, disable NAME or open NAME\n\n${usage}`);
-    return 2;
+    return exitCodes.usage;
   }
   try {
     if (run.io.realCluster) throw new Error("Drydock's add-ons cannot run in a real cluster");
@@ -124,7 +127,7 @@ export const addons: ShellCommand = async (words, run) => {
     else await change(verb === 'enable', names, flags, run);
     return 0;
   } catch (error) {
-    if (run.signal?.aborted) return 130;
+    if (run.signal?.aborted) return exitCodes.interrupted;
     err(run, `error: ${messageOf(error)}\n`);
     return 1;
   }

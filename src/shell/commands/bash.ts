@@ -8,6 +8,8 @@ import { filesIn } from '../filesystem.ts';
 import { runUntilExit } from '../interpreter/exit.ts';
 import { isProgramFile } from '../program-files.ts';
 
+const exitCodes = { cannotExecute: 126, notFound: 127 };
+
 export async function script(args: string[], run: CommandContext): Promise<number> {
   const settings: string[] = [];
   let letters = '';
@@ -39,7 +41,7 @@ export async function script(args: string[], run: CommandContext): Promise<numbe
     state.setArguments(args.slice(2));
   } else if (args.length === 0 || letters.includes('s')) {
     if (run.input.terminal) {
-      // `bash` and `exec bash` are the usual way to reload it.
+      // `bash` and `exec bash` are the usual way to reload ~/.bashrc.
       if (run.state.interactive) await readBashrc(run);
       return 0;
     }
@@ -50,7 +52,7 @@ export async function script(args: string[], run: CommandContext): Promise<numbe
     const content = await filesIn(run.state, run.io.files).read(args[0]!);
     if (content === undefined) {
       err(run, `bash: ${args[0]}: No such file or directory\n`);
-      return 127;
+      return exitCodes.notFound;
     }
     text = new TextDecoder().decode(content);
     state.name = args[0]!;
@@ -110,7 +112,7 @@ export async function runFile(name: string, args: string[], run: CommandContext)
   const stats = await filesIn(run.state, run.io.files).stat(name);
   if (stats?.type === 'directory') {
     err(run, `bash: ${name}: Is a directory\n`);
-    return 126;
+    return exitCodes.cannotExecute;
   }
   // Earlier releases had no file modes.
   if (stats && !isExecutable(stats.mode)) {

@@ -6,24 +6,26 @@ import { filesIn } from '../filesystem.ts';
 import { externalEditor } from './external-editor.ts';
 import { kubeconfigOf } from './ssh/kubeconfig.ts';
 
+const interruptedExitCode = 130;
+
 /** Runs an API client with the shell's streams, working directory and KUBECONFIG. */
 export async function runClient(run: CommandContext, client: (io: ShellIo) => Promise<number>): Promise<number> {
   const { io, state } = run;
   const borrowed = run.input.lend();
-  const keys = run.input.terminal ? io.tty : undefined;
-  const tty = keys && {
+  const terminal = run.input.terminal ? io.tty : undefined;
+  const tty = terminal && {
     get columns() {
-      return keys.columns;
+      return terminal.columns;
     },
     get rows() {
-      return keys.rows;
+      return terminal.rows;
     },
-    onResize: keys.onResize.bind(keys),
-    ...(keys.setRaw ? { setRaw: keys.setRaw.bind(keys) } : {}),
+    onResize: terminal.onResize.bind(terminal),
+    ...(terminal.setRaw ? { setRaw: terminal.setRaw.bind(terminal) } : {}),
     prints: stdoutIsTty(run),
   };
   const edit = externalEditor(run);
-  const own: ShellIo = {
+  const clientIo: ShellIo = {
     ...io,
     ...(edit ? { edit } : {}),
     files: filesIn(state, io.files),
@@ -36,8 +38,8 @@ export async function runClient(run: CommandContext, client: (io: ShellIo) => Pr
     signal: run.signal,
   };
   try {
-    const code = await client(own);
-    return run.signal?.aborted && code === 0 ? 130 : code;
+    const code = await client(clientIo);
+    return run.signal?.aborted && code === 0 ? interruptedExitCode : code;
   } finally {
     borrowed.end();
     state.machine.commands++;

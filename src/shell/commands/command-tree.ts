@@ -18,6 +18,8 @@ export interface CommandTree {
   unsupported: [names: RegExp, reason: string][];
 }
 
+const interruptedExitCode = 130;
+
 async function dispatch({ root, unsupported, manual }: CommandTree, words: string[], io: KubectlIo) {
   const rejectUnsupported = (name: string) => {
     const [, reason] = unsupported.find(([names]) => names.test(name)) ?? [];
@@ -27,14 +29,18 @@ async function dispatch({ root, unsupported, manual }: CommandTree, words: strin
   const { command, flags, path, subcommands, operand, parse, help } = findCall(root, words);
   // A command may be supported only through its subcommands.
   if (!command.run && words[0] !== 'help' && !words.includes('--help')) rejectUnsupported(subcommands.join(' '));
-  if (operand && !command.use.includes(' ')) {
+  const takesArguments = command.use.includes(' ');
+  if (operand && !takesArguments) {
     // It may be the value of an unknown flag.
     if (command.run) parse(rejectUnsupported);
     rejectUnsupported([...subcommands, operand].join(' '));
     throw new Error(`unknown command "${operand}" for "${path}"`);
   }
   const parsed = parse(rejectUnsupported);
-  if (flags.bool('help') || !command.run) return void io.stdout(help());
+  if (flags.bool('help') || !command.run) {
+    io.stdout(help());
+    return undefined;
+  }
   const usage = (message: string) => new UsageError(path, message);
   return command.run({ kube: await connect(io, flags), flags, path, usage, ...parsed });
 }
@@ -47,7 +53,7 @@ export const treeCommand = (tree: CommandTree) =>
       if (!words.includes('--help')) recordSuccess(shell, [path]);
       return code;
     } catch (error) {
-      if (io.signal?.aborted) return 130;
+      if (io.signal?.aborted) return interruptedExitCode;
       recordFailure(shell, { from: 'tool', args: [path], error });
       io.stderr(`${tree.errorPrefix}: ${messageOf(error)}\n`);
       return 1;

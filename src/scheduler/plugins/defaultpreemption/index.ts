@@ -40,7 +40,7 @@ export interface PreemptionOptions {
   framework: () => Framework;
 }
 
-/** The cost of preempting on a node. */
+/** One way to make room on a node: the pods to evict, and how many of those evictions violate a PDB. */
 export interface Way {
   victims: Pod[];
   budgetViolations: number;
@@ -181,10 +181,10 @@ function whyIneligible(
   const nominated = pod.status?.nominatedNodeName;
   if (!nominated || rejected.get(nominated)?.code === 'UnschedulableAndUnresolvable') return undefined;
   const info = handle.node(nominated);
-  const leaving = [...(info?.pods.values() ?? [])].some(
+  const hasTerminatingVictim = [...(info?.pods.values() ?? [])].some(
     ({ pod: other }) => isPreempted(other) && podPriority(other) < podPriority(pod),
   );
-  return leaving ? 'not eligible due to a terminating pod on the nominated node.' : undefined;
+  return hasTerminatingVictim ? 'not eligible due to a terminating pod on the nominated node.' : undefined;
 }
 
 /** Finds a minimal set of lower-priority pods whose eviction lets the pod fit on a node. */
@@ -278,6 +278,7 @@ function pickOne(candidates: readonly Candidate[]): Candidate | undefined {
 export function compareRanks(a: readonly number[], b: readonly number[]): number {
   for (let i = 0; i < a.length; i++) {
     const difference = (a[i] as number) - (b[i] as number);
+    // Equal infinities, as of two candidates without victims, differ by NaN.
     if (difference !== 0 && !Number.isNaN(difference)) return difference;
   }
   return 0;

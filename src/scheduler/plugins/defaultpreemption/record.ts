@@ -17,8 +17,12 @@ export function preemptionRecord(state: CycleState, pod: Pod): PreemptionRecord 
   for (const [node, { reasons }] of dryRun.refusals) {
     const reason = reasons.join(', ');
     const group = unsuitable.get(reason);
-    if (!group) unsuitable.set(reason, { reason, nodes: [node], count: 1 });
-    else if (group.count++ < maxListed) group.nodes.push(node);
+    if (group) {
+      if (group.count < maxListed) group.nodes.push(node);
+      group.count++;
+    } else {
+      unsuitable.set(reason, { reason, nodes: [node], count: 1 });
+    }
   }
   // The sort is stable, so the first of equal candidates stays first, as in the plugin.
   const ranked = dryRun.candidates.toSorted((a, b) => compareRanks(a.rank, b.rank));

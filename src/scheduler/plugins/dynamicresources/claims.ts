@@ -33,9 +33,9 @@ export function readiness(
   timeoutMs: number,
 ): 'ready' | 'waiting' | Error {
   const { devices, allocationTimestamp } = status?.allocation ?? {};
+  const results = devices?.results ?? [];
   let ready = true;
-  for (const { driver, pool, device, bindingConditions = [], bindingFailureConditions = [] } of devices?.results ??
-    []) {
+  for (const { driver, pool, device, bindingConditions = [], bindingFailureConditions = [] } of results) {
     const isSameDevice = (each: AllocatedDeviceStatus) =>
       each.driver === driver && each.pool === pool && each.device === device;
     const conditions = (status?.devices?.find(isSameDevice)?.conditions ?? []).filter((each) => each.status === 'True');

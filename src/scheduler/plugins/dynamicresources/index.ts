@@ -63,6 +63,9 @@ interface Cycle {
 const key = 'DynamicResources';
 /** The timeout for a created claim to appear in the informer cache. */
 const cacheMs = 120_000;
+const cachePollMs = 100;
+/** The last check of the binding conditions comes this long after their timeout, so that it sees the timeout. */
+const timeoutMarginMs = 1000;
 const uidOf = ({ metadata }: ResourceV1ResourceClaim) => metadata.uid ?? '';
 const isAllocated = ({ status }: ResourceV1ResourceClaim) => status?.allocation !== undefined;
 const hasClaims = ({ spec }: Pod) => (spec.resourceClaims ?? []).length > 0;
@@ -111,15 +114,18 @@ export function dynamicResources(options: DynamicResourcesOptions): Plugin {
         resolve(problem && failed(problem.message));
       };
       const unsubscribe = view.onClaimChange(check);
-      const cancel = clock.after(bindingMs + 1000, check);
+      const cancel = clock.after(bindingMs + timeoutMarginMs, check);
       check();
     });
   }
 
   /** Waits for the informer, since only cached claims can be assumed. Otherwise the devices would appear free. */
   async function assumeNew(claim: ResourceV1ResourceClaim): Promise<void> {
-    for (const end = monotonic(clock) + cacheMs; !view.claims.get(keyOf(claim)); await sleep(clock, 100))
-      if (monotonic(clock) > end) throw new Error(`claim ${keyOf(claim)} did not appear in the cache`);
+    const deadline = monotonic(clock) + cacheMs;
+    while (!view.claims.get(keyOf(claim))) {
+      if (monotonic(clock) > deadline) throw new Error(`claim ${keyOf(claim)} did not appear in the cache`);
+      await sleep(clock, cachePollMs);
+    }
     view.claims.assume(claim);
   }
 
@@ -201,12 +207,14 @@ export function dynamicResources(options: DynamicResourcesOptions): Plugin {
       const cycle = cycleOf(state);
       const allocations = cycle?.found.get(nodeName)?.allocations ?? [];
       const own = cycle?.own.get(nodeName);
+      // Filter puts the generated claim after the pod's other claims.
       const last = allocations.at(-1);
       if (cycle && own && last) {
         cycle.reserved = { ...own, allocation: last };
         view.inFlight.set(uidOf(own.claim), { ...own.claim, status: { allocation: last } });
       }
-      for (const [i, claim] of (cycle?.claims.filter((each) => !isAllocated(each)) ?? []).entries()) {
+      const pending = cycle?.claims.filter((each) => !isAllocated(each)) ?? [];
+      for (const [i, claim] of pending.entries()) {
         const allocation = allocations[i];
         if (!allocation) return { code: 'Error', reasons: ['claim allocation not found for node'] };
         cycle?.chosen.set(uidOf(claim), allocation);

@@ -51,7 +51,7 @@ export interface ClaimWritesOptions {
   traceOf(pod: Pod): TraceContext | undefined;
 }
 
-const attempts = 5;
+const maxAttempts = 5;
 
 export function claimWrites({ client, clock, recorder, traceOf }: ClaimWritesOptions): ClaimWrites {
   async function reserve(claim: ResourceV1ResourceClaim, pod: Pod, chosen: AllocationResult | undefined) {
@@ -94,7 +94,9 @@ export function claimWrites({ client, clock, recorder, traceOf }: ClaimWritesOpt
       };
       const created = await client.create(resourceClaims, { metadata, spec }, options);
       const requestMappings = requests.map(({ containerName, resourceName, requestName }) => ({
-        ...{ containerName, resourceName, requestName },
+        containerName,
+        resourceName,
+        requestName,
       }));
       const status = {
         extendedResourceClaimStatus: { requestMappings, resourceClaimName: created.metadata.name },
@@ -117,7 +119,7 @@ export function claimWrites({ client, clock, recorder, traceOf }: ClaimWritesOpt
         try {
           return await reserve(current, pod, allocation);
         } catch (error) {
-          if (!isConflict(error) || attempt === attempts) throw error;
+          if (!isConflict(error) || attempt === maxAttempts) throw error;
           current = await client.get(resourceClaims, claim.metadata);
         }
     },

@@ -30,6 +30,7 @@ export class Required implements Tally {
     this.antiAffinity = requiredAntiAffinity(incoming);
   }
 
+  /** Whether the incoming pod has terms of this kind. */
   get wants(): boolean {
     return this.affinity.length > 0 || this.antiAffinity.length > 0;
   }
@@ -69,6 +70,7 @@ export class Preferred implements Tally {
     this.#hardWeight = hardWeight;
   }
 
+  /** Whether the incoming pod has terms of this kind. */
   get wants(): boolean {
     return this.#preferred.length > 0;
   }

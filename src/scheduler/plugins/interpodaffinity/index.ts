@@ -15,7 +15,7 @@ import {
 } from '../../framework/types.ts';
 import { Preferred, Required } from './counts.ts';
 import type { PairCounts } from './pair-counts.ts';
-import { termMatches } from './terms.ts';
+import { preferredTerms, termMatches } from './terms.ts';
 
 const filterKey = 'InterPodAffinity/filter';
 const scoreKey = 'InterPodAffinity/score';
@@ -42,7 +42,7 @@ export function interPodAffinity(handle: Handle, args: InterPodAffinityArgs = {}
     name: 'InterPodAffinity',
     events: ['node add', 'node label', 'pod add', 'pod delete', 'pod label', 'namespace'],
     preFilter(state, pod) {
-      const counted = filters.get(kindOf(pod), () => count(new Required(pod, handle), 'podsWithAntiAffinity'));
+      const counted = filters.get(cacheKeyOf(pod), () => count(new Required(pod, handle), 'podsWithAntiAffinity'));
       if (!counted.wants && counted.existingCounts.isEmpty) return { status: skip };
       state.write(filterKey, counted);
       return undefined;
@@ -51,8 +51,8 @@ export function interPodAffinity(handle: Handle, args: InterPodAffinityArgs = {}
     removePod: (state, _pod, removed, node) => state.read<Required>(filterKey).change(removed, node, -1),
     filter: (state, pod, node) => verdict(state.read<Required>(filterKey), pod, node, handle),
     preScore(state, pod) {
-      if (ignorePreferredTermsOfExistingPods && !new Preferred(pod, handle, 0).wants) return skip;
-      const { counts } = scores.get(kindOf(pod), () =>
+      if (ignorePreferredTermsOfExistingPods && preferredTerms(pod).length === 0) return skip;
+      const { counts } = scores.get(cacheKeyOf(pod), () =>
         count(new Preferred(pod, handle, hardPodAffinityWeight), 'podsWithAffinity'),
       );
       if (counts.isEmpty) return skip;
@@ -69,8 +69,8 @@ export function interPodAffinity(handle: Handle, args: InterPodAffinityArgs = {}
   };
 }
 
-/** The cache key: pods with the same namespace, labels and terms have the same counts. */
-const kindOf = ({ metadata, spec }: Pod) =>
+/** Pods with the same namespace, labels and terms have the same counts. */
+const cacheKeyOf = ({ metadata, spec }: Pod) =>
   JSON.stringify([metadata.namespace, metadata.labels, spec.affinity?.podAffinity, spec.affinity?.podAntiAffinity]);
 
 function verdict(counted: Required, pod: Pod, info: NodeInfo, handle: Handle): Status | undefined {

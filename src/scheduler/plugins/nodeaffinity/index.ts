@@ -47,7 +47,10 @@ export function nodeAffinity({ addedAffinity = {} }: NodeAffinityArgs = {}): Plu
       }
       return score;
     },
-    normalizeScores: (_state, _pod, scores) => defaultNormalize(scores, false),
+    normalizeScores(_state, _pod, scores) {
+      const reverse = false;
+      defaultNormalize(scores, reverse);
+    },
   };
 }
 

@@ -38,7 +38,7 @@ export function nodeResourcesBalancedAllocation({ resources = [] }: BalancedAllo
   };
 }
 
-/** Standard deviation; of two shares, half their difference. */
+/** The standard deviation. For two values, that is half their difference. */
 function deviation(shares: number[]): number {
   if (shares.length < 2) return 0;
   if (shares.length === 2) return Math.abs((shares[0] as number) - (shares[1] as number)) / 2;

@@ -6,6 +6,7 @@ import { maxNodeScore, type Plugin, type Status } from '../../framework/types.ts
 
 const stateKey = 'NodeResourcesFit';
 const scoreKey = 'NodeResourcesFit/score';
+const maxShapeScore = 10;
 
 export interface ResourceSpec {
   name?: string;
@@ -98,7 +99,10 @@ export function nodeResourcesFit(args: FitArgs = {}, isDevice: (resource: string
 
 /** Interpolates linearly between the shape's points, and is constant outside them. */
 function shapeScorer(shape: readonly ShapePoint[]): (used: number, capacity: number) => number {
-  const points = shape.map(({ utilization = 0, score = 0 }) => ({ utilization, score: score * 10 }));
+  const points = shape.map(({ utilization = 0, score = 0 }) => ({
+    utilization,
+    score: score * (maxNodeScore / maxShapeScore),
+  }));
   return (used, capacity) => {
     const share = Math.floor((used * 100) / capacity);
     const next = points.findIndex(({ utilization }) => share <= utilization);

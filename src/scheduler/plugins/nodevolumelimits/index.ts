@@ -6,7 +6,7 @@ import { type Plugin, skip, unschedulable } from '../../framework/types.ts';
 import { usableClaims, type VolumeView } from '../../framework/volumes.ts';
 
 export function nodeVolumeLimits(view: VolumeView): Plugin {
-  /** An unbound PVC counts towards its StorageClass's provisioner. */
+  /** The pod's volumes, each with its driver. An unbound PVC counts towards its StorageClass's provisioner. */
   const volumesOf = (pod: Pod): [volume: string, driver: string][] =>
     usableClaims(view, pod).flatMap((claim) => {
       const csi = view.volumes.get(claim.spec.volumeName ?? '')?.spec.csi;

@@ -74,7 +74,7 @@ function prepared(constraints: readonly TopologySpreadConstraint[], pod: Pod, ac
 }
 
 /** Applies the constraint's nodeAffinityPolicy and nodeTaintsPolicy to a node. */
-function counts(constraint: Constraint, pod: Pod, info: NodeInfo): boolean {
+function includesNode(constraint: Constraint, pod: Pod, info: NodeInfo): boolean {
   if (!info.node) return false;
   if (constraint.honorAffinity && !requiredNodeAffinityMatches(pod, info.node)) return false;
   if (!constraint.honorTaints) return true;
@@ -100,7 +100,7 @@ export class Spread implements Tally {
   /** Counts the pods on these nodes. Empty domains get a count of 0. */
   count(nodes: readonly NodeInfo[]): this {
     for (const info of nodes) {
-      this.#domains(info, (map, value) => map.set(value, map.get(value) ?? 0));
+      this.#forEachDomain(info, (map, value) => map.set(value, map.get(value) ?? 0));
       for (const { pod } of info.pods.values()) this.change(pod, info, 1);
     }
     return this;
@@ -116,7 +116,7 @@ export class Spread implements Tally {
     if (metadata.namespace !== this.#pod.metadata.namespace || metadata.deletionTimestamp) return;
     if (!this.constraints.some(({ selector }) => selectorMatches(selector, metadata.labels))) return;
     this.#least = undefined;
-    this.#domains(info, (map, value, { selector }) => {
+    this.#forEachDomain(info, (map, value, { selector }) => {
       if (selectorMatches(selector, metadata.labels)) map.set(value, (map.get(value) ?? 0) + by);
     });
   }
@@ -127,18 +127,22 @@ export class Spread implements Tally {
 
   /** The global minimum: the lowest count of any domain, or 0 with fewer than minDomains domains. */
   least(i: number): number {
-    this.#least ??= this.#perValue.map((map, i) =>
-      map.size === 0 || map.size < (this.constraints[i] as Constraint).minDomains ? 0 : lowestOf(map.values()),
-    );
+    this.#least ??= this.#perValue.map((map, i) => {
+      const hasTooFewDomains = map.size === 0 || map.size < (this.constraints[i] as Constraint).minDomains;
+      return hasTooFewDomains ? 0 : lowestOf(map.values());
+    });
     return this.#least[i] as number;
   }
 
-  #domains(info: NodeInfo, each: (map: Map<string, number>, value: string, constraint: Constraint) => void): void {
+  #forEachDomain(
+    info: NodeInfo,
+    each: (map: Map<string, number>, value: string, constraint: Constraint) => void,
+  ): void {
     const labels = info.node?.metadata.labels ?? {};
     if (this.#needsAll && !hasAllLabels(this.constraints, info)) return;
     this.constraints.forEach((constraint, i) => {
       const value = labels[constraint.topologyKey];
-      if (value !== undefined && counts(constraint, this.#pod, info))
+      if (value !== undefined && includesNode(constraint, this.#pod, info))
         each(this.#perValue[i] as Map<string, number>, value, constraint);
     });
   }

@@ -33,8 +33,9 @@ export function podTopologySpread(handle: Handle, args: PodTopologySpreadArgs = 
     preFilter(state, pod) {
       const constraints = constraintsOf(pod, 'DoNotSchedule', handle, args);
       if (constraints.length === 0) return { status: skip };
+      const needsAllKeys = true;
       const spread = filters.get(kindOf(pod, constraints), () =>
-        new Spread(pod, constraints, true).count(handle.nodes()),
+        new Spread(pod, constraints, needsAllKeys).count(handle.nodes()),
       );
       state.write(filterKey, spread);
       return undefined;
@@ -62,6 +63,7 @@ export function podTopologySpread(handle: Handle, args: PodTopologySpreadArgs = 
       );
       const ignored = new Set(needsAll ? nodes.filter((info) => !hasAllLabels(constraints, info)) : []);
       // Topologies with few domains have more pods per domain, so they get a lower weight.
+      // Adding 2, as upstream does, keeps the logarithm positive.
       const weights = constraints.map(({ topologyKey }) => Math.log(domainsOf(nodes, ignored, topologyKey) + 2));
       state.write(scoreKey, { spread, weights, ignored } satisfies Scoring);
       return undefined;
@@ -71,7 +73,8 @@ export function podTopologySpread(handle: Handle, args: PodTopologySpreadArgs = 
       const { ignored } = state.read<Scoring>(scoreKey);
       const isIgnored = (i: number) => ignored.has(nodes[i] as NodeInfo);
       const considered = ignored.size === 0 ? scores : scores.filter((_, i) => !isIgnored(i));
-      const [max, least] = [highestOf(considered), lowestOf(considered)];
+      const max = highestOf(considered);
+      const least = lowestOf(considered);
       for (let i = 0; i < scores.length; i++) {
         if (ignored.size > 0 && isIgnored(i)) scores[i] = 0;
         else if (max === 0) scores[i] = maxNodeScore;

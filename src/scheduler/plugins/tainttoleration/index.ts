@@ -22,7 +22,11 @@ export function taintToleration(): Plugin {
       const soft = (node.node?.spec.taints ?? []).filter((taint) => taint.effect === 'PreferNoSchedule');
       return soft.filter((taint) => !tolerations.some((toleration) => tolerates(toleration, taint))).length;
     },
-    normalizeScores: (_state, _pod, scores) => defaultNormalize(scores, true),
+    normalizeScores(_state, _pod, scores) {
+      // The score counts untolerated taints, so a lower one is better.
+      const reverse = true;
+      defaultNormalize(scores, reverse);
+    },
   };
 }
 

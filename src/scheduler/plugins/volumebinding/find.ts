@@ -28,8 +28,13 @@ export function sortClaims(view: VolumeView, claims: readonly PersistentVolumeCl
   const sorted: SortedClaims = { bound: [], delayed: [], immediate: [] };
   for (const claim of claims) {
     if (claim.spec.volumeName) {
-      sorted[hasAnnotation(claim, volumeAnnotations.bindCompleted) ? 'bound' : 'immediate'].push(claim);
-    } else sorted[isDelayedBinding(view.storageClass(classOf(claim))) ? 'delayed' : 'immediate'].push(claim);
+      if (hasAnnotation(claim, volumeAnnotations.bindCompleted)) sorted.bound.push(claim);
+      else sorted.immediate.push(claim);
+    } else if (isDelayedBinding(view.storageClass(classOf(claim)))) {
+      sorted.delayed.push(claim);
+    } else {
+      sorted.immediate.push(claim);
+    }
   }
   return sorted;
 }
@@ -61,14 +66,17 @@ export function findVolumes(
   const bySize = [...delayed].sort((a, b) => compareQuantity(requestedStorage(a), requestedStorage(b)));
   const all = delayed.length > 0 ? view.volumes.list() : [];
   for (const claim of bySize) {
-    const chosen = claim.metadata.annotations?.[volumeAnnotations.selectedNode];
-    const volume = chosen === undefined ? findMatchingVolume(claim, all, { node, excluded, delayed: true }) : undefined;
+    const selectedNode = claim.metadata.annotations?.[volumeAnnotations.selectedNode];
+    if (selectedNode !== undefined) {
+      if (selectedNode === node.metadata.name) bindings.provisioned.push(claim);
+      else reasons.add(noVolume);
+      continue;
+    }
+    const volume = findMatchingVolume(claim, all, { node, excluded, delayed: true });
     if (volume) {
       excluded.add(volume.metadata.name);
       bindings.matched.push({ claim, volume });
-    } else if (
-      chosen === undefined ? canProvision(view.storageClass(classOf(claim)), node) : chosen === node.metadata.name
-    ) {
+    } else if (canProvision(view.storageClass(classOf(claim)), node)) {
       bindings.provisioned.push(claim);
     } else reasons.add(noVolume);
   }

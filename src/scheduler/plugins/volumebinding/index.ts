@@ -64,8 +64,8 @@ export function volumeBinding(options: VolumeBindingOptions): Plugin {
       const found = findVolumes(view, claims, node);
       if ('reasons' in found) return unresolvable(...found.reasons);
       state.write(bindingsKey, found);
-      for (const { claim, volume } of found.matched) view.volumes.assume(reserved(volume, claim));
-      for (const claim of found.provisioned) view.claims.assume(selected(claim, nodeName));
+      for (const { claim, volume } of found.matched) view.volumes.assume(withClaimRef(volume, claim));
+      for (const claim of found.provisioned) view.claims.assume(withSelectedNode(claim, nodeName));
       return undefined;
     },
     unreserve(state) {
@@ -79,10 +79,10 @@ export function volumeBinding(options: VolumeBindingOptions): Plugin {
       if (!bindings || isNothing(bindings)) return undefined;
       try {
         for (const { claim, volume } of bindings.matched)
-          view.volumes.assume(await options.updateVolume(reserved(volume, claim), pod));
+          view.volumes.assume(await options.updateVolume(withClaimRef(volume, claim), pod));
         for (const claim of bindings.provisioned) {
           if (claim.metadata.annotations?.[volumeAnnotations.selectedNode] === nodeName) continue;
-          view.claims.assume(await options.updateClaim(selected(claim, nodeName), pod));
+          view.claims.assume(await options.updateClaim(withSelectedNode(claim, nodeName), pod));
         }
       } catch (error) {
         return failed(messageOf(error));
@@ -116,7 +116,7 @@ function allBound(
   });
 }
 
-function reserved(volume: PersistentVolume, claim: PersistentVolumeClaim): PersistentVolume {
+function withClaimRef(volume: PersistentVolume, claim: PersistentVolumeClaim): PersistentVolume {
   const { namespace, name, uid, resourceVersion } = claim.metadata;
   const claimRef = { apiVersion: 'v1', kind: 'PersistentVolumeClaim', namespace, name, uid, resourceVersion };
   const annotations = volume.spec.claimRef
@@ -129,7 +129,7 @@ function reserved(volume: PersistentVolume, claim: PersistentVolumeClaim): Persi
   };
 }
 
-function selected(claim: PersistentVolumeClaim, nodeName: string): PersistentVolumeClaim {
+function withSelectedNode(claim: PersistentVolumeClaim, nodeName: string): PersistentVolumeClaim {
   const annotations = { ...claim.metadata.annotations, [volumeAnnotations.selectedNode]: nodeName };
   return { ...claim, metadata: { ...claim.metadata, annotations } };
 }

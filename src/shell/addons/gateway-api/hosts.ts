@@ -30,9 +30,10 @@ export async function listHosts(list: List): Promise<PublishedHost[]> {
           port === each.port,
       ),
     );
-    return (route.spec?.hostnames ?? []).flatMap((hostname) => {
+    return (route.spec?.hostnames ?? []).flatMap((hostname): PublishedHost[] => {
       const served = parents.filter((each) => matchesHostname(each.hostname ?? hostname, hostname));
-      return (served.length > 0 ? served : [undefined]).map((each) => ({ hostname, source, listener: each?.listener }));
+      if (served.length === 0) return [{ hostname, source, listener: undefined }];
+      return served.map(({ listener }) => ({ hostname, source, listener }));
     });
   });
   return [

@@ -51,7 +51,8 @@ function schemaErrors(object: KubeObject & { spec?: unknown }, crds: CustomResou
 }
 
 export async function overlayFiles(kube: Kube, cluster: ClusterReader, files: string[]) {
-  const { objects, errors } = await readObjects(kube.io, files, true);
+  const recursive = true;
+  const { objects, errors } = await readObjects(kube.io, files, recursive);
   const crds = crdManifests() as CustomResourceDefinition[];
   const sources = new Map<string, string>();
   const invalid: Message[] = [];

@@ -25,11 +25,10 @@ export const apiFetch =
 /** A key of one of istiod's ConfigMaps. Throws if the mesh is not installed. */
 export async function readSetting(kube: Kube, { name, key }: { name: string; key: string }): Promise<string> {
   try {
-    return (
-      (await kube.client.json<ConfigMap>(apiPath`/api/v1/namespaces/${istioNamespace}/configmaps/${name}`)).data?.[
-        key
-      ] ?? ''
+    const { data } = await kube.client.json<ConfigMap>(
+      apiPath`/api/v1/namespaces/${istioNamespace}/configmaps/${name}`,
     );
+    return data?.[key] ?? '';
   } catch (error) {
     if (!isNotFound(error)) throw error;
     throw new Error(
@@ -38,10 +37,11 @@ export async function readSetting(kube: Kube, { name, key }: { name: string; key
   }
 }
 
+const targetPattern = /^(?:(?<type>[^/]+)\/)?(?<name>\w[^/]*?)(?:\.(?<namespace>[^./]+))?$/;
+
 /** Reads the object that "[TYPE/]NAME[.NAMESPACE]" names. */
 export async function getObject(kube: Kube, target: string): Promise<Info> {
-  const [, type = 'pods', name, namespace = kube.namespace] =
-    /^(?:([^/]+)\/)?(\w[^/]*?)(?:\.([^./]+))?$/.exec(target) ?? [];
+  const { type = 'pods', name, namespace = kube.namespace } = targetPattern.exec(target)?.groups ?? {};
   if (!name) throw new Error(`invalid name ${JSON.stringify(target)}: expected [TYPE/]NAME[.NAMESPACE]`);
   const resource = await kube.discovery.find(type);
   return { resource, namespace, name, object: await kube.client.json(pathOf(resource, namespace, name)) };

@@ -13,6 +13,8 @@ import { monotonic } from '../../../lib/async/date-steps.ts';
 import { apiFetch } from './client.ts';
 import { readSettings, settingsFlags } from './install-options.ts';
 
+const pollIntervalMs = 500;
+
 const sharedFlags = [
   ...settingsFlags,
   bool('skip-confirmation', 'Do not ask for confirmation', { short: 'y' }),
@@ -27,7 +29,8 @@ async function confirm({ kube, flags }: CommandContext, prompt: string): Promise
   }
   if (flags.bool('skip-confirmation')) return undefined;
   kube.out(`${prompt}Proceed? (y/N) `);
-  if (!flags.list('filename').includes('-') && (await readConfirmation(kube.io))) return undefined;
+  const stdinIsTaken = flags.list('filename').includes('-');
+  if (!stdinIsTaken && (await readConfirmation(kube.io))) return undefined;
   kube.out('Cancelled.\n');
   return 1;
 }
@@ -39,7 +42,7 @@ async function wait(kube: Kube, addons: Addon[], goal: 'Ready' | 'Disabled', tim
   try {
     await waitForAddons(clientOf(kube), addons, [goal], {
       now: () => monotonic(clock),
-      sleep: () => sleep(clock, 500, signal),
+      sleep: () => sleep(clock, pollIntervalMs, signal),
       timeoutMs,
       onProgress({ message }) {
         if (message && tty && !signal?.aborted) kube.err(`- ${message}\n`);
@@ -64,11 +67,11 @@ export const install: Command = {
     const { kube, flags } = context;
     const settings = await readSettings(context);
     const values = settings.values();
-    const stop = await confirm(
+    const earlyExitCode = await confirm(
       context,
       `This will install the Istio ${version} profile "${settings.name}" into the cluster. `,
     );
-    if (stop !== undefined) return stop;
+    if (earlyExitCode !== undefined) return earlyExitCode;
     const addons = await enableAddons(clientOf(kube), ['istio'], { istio: values });
     await wait(kube, addons, 'Ready', flags.duration('readiness-timeout'));
     kube.out('✔ Istio core installed\n✔ Istiod installed\n');
@@ -93,8 +96,8 @@ export const uninstall: Command = {
         'at least one of the --revision (or --set revision=<revision>), --filename or --purge flags must be set',
       );
     kube.out(`${purge ? 'All Istio resources' : "Istio's components and CRDs"} will be pruned from the cluster\n`);
-    const stop = await confirm(context, '');
-    if (stop !== undefined) return stop;
+    const earlyExitCode = await confirm(context, '');
+    if (earlyExitCode !== undefined) return earlyExitCode;
     const addons = await disableAddons(clientOf(kube), ['istio'], purge).catch((error) => {
       throw error instanceof ResourcesInUse ? new Error(`${error.intro} istioctl uninstall --purge`) : error;
     });

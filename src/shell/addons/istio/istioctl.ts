@@ -25,6 +25,7 @@ import { proxyStatus, versionCommand } from './status.ts';
 import { rejectUnsupported } from './unsupported.ts';
 
 const usageExitCode = 64;
+const interruptedExitCode = 130;
 
 const commonFlags = [
   ...globalFlags.filter(({ name }) => /^(as|as-group|as-uid|context|namespace)$/.test(name)),
@@ -73,9 +74,12 @@ async function dispatch(words: string[], io: IstioctlIo): Promise<number | undef
     throw usage(`unknown command "${unknown}" for "${path}"${similar ? `\n\nDid you mean this?\n\t${similar}\n` : ''}`);
   }
   const parsed = parse(rejectUnsupported, usage);
-  if (flags.bool('help') || !command.run) return void io.stdout(help());
-  if (parsed.args.length > 0 && !command.use.includes(' '))
-    throw usage(`accepts 0 arg(s), received ${parsed.args.length}`);
+  if (flags.bool('help') || !command.run) {
+    io.stdout(help());
+    return undefined;
+  }
+  const takesArguments = command.use.includes(' ');
+  if (parsed.args.length > 0 && !takesArguments) throw usage(`accepts 0 arg(s), received ${parsed.args.length}`);
   if (io.realCluster)
     throw new Error("Drydock's istioctl works only with its own mesh. For a real cluster, use Istio's");
   if (flags.string('istioNamespace') !== istioNamespace)
@@ -90,7 +94,7 @@ export const istioctl = clientCommand(root, async (words, io, shell) => {
   try {
     return (await dispatch(words, io.inScenario ? { ...io, findLauncher } : io)) ?? 0;
   } catch (error) {
-    if (io.signal?.aborted) return 130;
+    if (io.signal?.aborted) return interruptedExitCode;
     io.stderr(`Error: ${messageOf(error)}\n`);
     if (!(error instanceof UsageError)) return error instanceof CliError ? error.exitCode : 1;
     io.stderr(`Run '${error.commandPath} --help' for usage.\n`);

@@ -31,7 +31,8 @@ export const kubeInject: Command = {
     text('valuesFile', "Injector values to use instead of the cluster's"),
   ],
   async run({ kube, flags }) {
-    const [input, output] = [flags.string('filename'), flags.string('output')];
+    const input = flags.string('filename');
+    const output = flags.string('output');
     if (!input) throw new Error('filename not specified (see --filename or -f)');
     const { objects, errors } = await readObjects(kube.io, [input]);
     if (errors.length > 0) throw errors[0];

@@ -34,8 +34,9 @@ const list: Command = {
     const directory = manifestsDirectory(context);
     const files = directory ? await context.kube.io.files.list(`${directory}/profiles`) : [];
     if (!files) throw new Error(`${directory}/profiles: no such directory`);
-    const names = new Set([...profiles, ...files.flatMap((file) => /^(.+)\.yaml$/.exec(file)?.[1] ?? [])]);
-    context.kube.out(`${['Istio configuration profiles:', ...[...names].sort()].join('\n    ')}\n`);
+    const fileProfiles = files.flatMap((file) => /^(.+)\.yaml$/.exec(file)?.[1] ?? []);
+    const names = [...new Set([...profiles, ...fileProfiles])].sort();
+    context.kube.out(`${['Istio configuration profiles:', ...names].join('\n    ')}\n`);
     return 0;
   },
 };

@@ -28,14 +28,13 @@ async function show(context: CommandContext, selected: View[]): Promise<undefine
   if (!printStructured(context, value)) kube.out(results.map(({ rows }) => table(rows)).join('\n'));
 }
 
+const filterFlagsByName = new Map(views.flatMap(({ flags }) => flags).map((flag) => [flag.name, flag]));
+
 const all: Command = {
   use: `all ${target}`,
   aliases: ['a'],
   short: "Show all of a proxy's configuration",
-  flags: [
-    outputFlag('short'),
-    ...new Map(views.flatMap(({ flags }) => flags).map((flag) => [flag.name, flag])).values(),
-  ],
+  flags: [outputFlag('short'), ...filterFlagsByName.values()],
   run: (context) => show(context, views),
 };
 

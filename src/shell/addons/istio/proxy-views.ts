@@ -123,11 +123,18 @@ const listener: View = {
   },
 };
 
-const formatPath = ({ type, value }: PathMatch = { type: 'prefix', value: '/' }) =>
-  ({ exact: value, prefix: `${value}*`, regex: `regex ${value}`, segmentPrefix: `PathPrefix:${value}` })[type];
+function formatPath({ type, value }: PathMatch = { type: 'prefix', value: '/' }): string {
+  const formats = { exact: value, prefix: `${value}*`, regex: `regex ${value}`, segmentPrefix: `PathPrefix:${value}` };
+  return formats[type];
+}
 
-const formatDomains = (domains: string[]) =>
-  domains.slice(0, 2).join(', ') + (domains.length > 2 ? ` + ${domains.length - 2} more...` : '');
+const maxShownDomains = 2;
+
+function formatDomains(domains: string[]): string {
+  const shown = domains.slice(0, maxShownDomains).join(', ');
+  const hiddenCount = domains.length - maxShownDomains;
+  return hiddenCount > 0 ? `${shown} + ${hiddenCount} more...` : shown;
+}
 
 const route: View = {
   name: 'route',

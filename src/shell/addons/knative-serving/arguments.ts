@@ -6,7 +6,8 @@ export function singleName({ args, path }: CommandContext): string {
   if (args.length === 1 && args[0]) return args[0];
   const [, noun, verb] = path.split(' ');
   const subject = noun === 'service' || noun === 'domain' ? `the ${noun} name given` : `name of the ${noun}`;
-  throw new Error(`'${noun === 'service' ? `service ${verb}` : path}' requires ${subject} as single argument`);
+  const command = noun === 'service' ? `service ${verb}` : path;
+  throw new Error(`'${command}' requires ${subject} as single argument`);
 }
 
 /** Splits at the first separator. */

@@ -10,6 +10,7 @@ import type { Query } from '../../../kubectl/rest/client.ts';
 import { apiVersionOf, collectionPathOf, pathOf } from '../../../kubectl/rest/discovery.ts';
 
 const updateAttempts = 5;
+const retryStepMs = 200;
 export const writeOptions = { fieldManager: 'kn' };
 
 /** An empty namespace lists all of them. */
@@ -47,7 +48,7 @@ export function clientFor<T extends KnativeObject>(kube: Kube, of: Resource<T>, 
           return { object, changed: object.metadata.generation !== generation };
         } catch (error) {
           if (!isReason(error, 'Conflict') || attempt === updateAttempts) throw error;
-          await sleep(kube.io.clock, 200 * attempt, kube.signal);
+          await sleep(kube.io.clock, retryStepMs * attempt, kube.signal);
         }
       }
     },

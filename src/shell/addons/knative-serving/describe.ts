@@ -12,6 +12,7 @@ import { clientFor } from './client.ts';
 import { printObject } from './list.ts';
 
 const maxWidth = 100;
+const ellipsis = ' ...';
 const internalKey = /^(serving\.knative\.dev|client\.knative\.dev|kubectl\.kubernetes\.io)\//;
 
 export const age = ({ kube }: CommandContext, time?: string | null) =>
@@ -19,7 +20,8 @@ export const age = ({ kube }: CommandContext, time?: string | null) =>
 
 type Fields = Record<string, string | number | string[] | false | undefined>;
 
-const truncate = (text: string) => (text.length > maxWidth ? `${text.slice(0, maxWidth - 4)} ...` : text);
+const truncate = (text: string) =>
+  text.length > maxWidth ? text.slice(0, maxWidth - ellipsis.length) + ellipsis : text;
 
 /** Omits empty fields. A list takes one truncated line, or with `verbose` a line per item. */
 export function fields(values: Fields, verbose = false): string[] {

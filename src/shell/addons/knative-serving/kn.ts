@@ -19,6 +19,8 @@ import { route } from './route.ts';
 import { service } from './service.ts';
 import { noEventing, rejectUnsupportedCommand, rejectUnsupportedFlag } from './unsupported.ts';
 
+const interruptedExitCode = 130;
+
 const versionCommand: Command = {
   use: 'version',
   short: 'Show the version of this client',
@@ -64,7 +66,10 @@ async function dispatch(words: string[], io: KubectlIo, shell: CommandContext): 
     throw usage(command === root ? `unknown command '${unknown}'` : `unknown sub-command '${unknown}' ${available}`);
   }
   const parsed = parse(rejectUnsupportedFlag, (message) => usage(`${message} for '${path}'`));
-  if (flags.bool('help') || command === root) return void io.stdout(help());
+  if (flags.bool('help') || command === root) {
+    io.stdout(help());
+    return undefined;
+  }
   if (!command.run) throw usage(`no sub-command given ${available}`);
   for (const [name] of flags.given)
     if (flags.changed(`no-${name}`)) throw new Error(`only one of --${name} and --no-${name} may be specified`);
@@ -76,7 +81,7 @@ export const kn = clientCommand(root, async (words, io, shell) => {
   try {
     return (await dispatch(words, io, shell)) ?? 0;
   } catch (error) {
-    if (io.signal?.aborted) return 130;
+    if (io.signal?.aborted) return interruptedExitCode;
     const noApi = isNotFound(error) && !error.status.details?.name;
     const message = noApi
       ? "no or newer Knative Serving API found on the backend, please verify the installation or update the 'kn' client"

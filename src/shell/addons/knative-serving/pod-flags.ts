@@ -69,7 +69,7 @@ export const servingContainer = ({ containers }: RevisionSpec): Container =>
 const changesOf = (flags: Flags, name: string) => parseChanges(flags.list(name), name);
 
 function parsePort(value: string) {
-  const [, name, port] = /^(?:([^:]*):)?(\d+)$/.exec(value) ?? [];
+  const { name, port } = /^(?:(?<name>[^:]*):)?(?<port>\d+)$/.exec(value)?.groups ?? {};
   if (port) return { name, containerPort: Number(port) };
   throw new Error(
     `the port specification '${value}' is not valid. Please provide in the format 'NAME:PORT', where 'NAME' is optional. Examples: '--port h2c:8080' , '--port 8080'`,
@@ -99,7 +99,8 @@ function editEnvironment(container: Container, flags: Flags): void {
   const changes = { env: changesOf(flags, 'env'), 'env-value-from': changesOf(flags, 'env-value-from') };
   for (const [flag] of flags.given) {
     if (flag !== 'env' && flag !== 'env-value-from') continue;
-    container.env = changeList(container.env, 'name', changes[flag].splice(0, 1), (name, value) => {
+    const nextChange = changes[flag].splice(0, 1);
+    container.env = changeList(container.env, 'name', nextChange, (name, value) => {
       if (flag === 'env') return { name, value };
       const { secret, ...ref } = parseEnvSource(value);
       if (!ref.key) throw new Error(`argument requires a value in form [resourceType]:[name]:[key]; got "${value}"`);
@@ -120,6 +121,7 @@ function editResources(container: Container, flags: Flags): void {
   for (const flag of ['request', 'limit'] as const) {
     if (!flags.changed(flag)) continue;
     const changes = changesOf(flags, flag);
+    // Parsing throws for an invalid quantity.
     for (const [, quantity] of changes) if (quantity !== undefined) parseQuantity(quantity);
     container.resources ??= {};
     container.resources[`${flag}s`] = changeMap(container.resources[`${flag}s`], changes);
@@ -143,8 +145,11 @@ const generatedVolumeName = (mountPath: string) => `mount-${hashOf(mountPath)}`;
 function editVolumes(spec: RevisionSpec, container: Container, flags: Flags): void {
   const mounts = changesOf(flags, 'mount');
   const volumes = changesOf(flags, 'volume');
-  for (const [path, value] of mounts)
-    volumes.push([generatedVolumeName(path), value?.includes(':') ? value.replace(/\/[^:]*/, '') : undefined]);
+  for (const [path, value] of mounts) {
+    // TYPE:SOURCE[/SUBPATH] gets a generated volume. Any other value removes the one that this path had.
+    const source = value?.includes(':') ? value.replace(/\/[^:]*/, '') : undefined;
+    volumes.push([generatedVolumeName(path), source]);
+  }
   spec.volumes = changeList(spec.volumes, 'name', volumes, parseVolume);
   container.volumeMounts = changeList(container.volumeMounts, 'mountPath', mounts, (mountPath, value) => {
     const [source, subPath] = cut(value, '/');

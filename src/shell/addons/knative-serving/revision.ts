@@ -30,7 +30,8 @@ function trafficOf(item: Revision, services: KnativeService[]) {
   );
   const targets = service?.status?.traffic?.filter(({ revisionName }) => revisionName === item.metadata.name) ?? [];
   const total = targets.reduce((sum, { percent = 0 }) => sum + percent, 0);
-  return { share: total ? `${total}%` : '', tags: targets.flatMap(({ tag }) => tag || []) };
+  const tags = targets.flatMap(({ tag }) => (tag ? [tag] : []));
+  return { share: total ? `${total}%` : '', tags };
 }
 
 export function revisionSummary({ spec, status }: Revision): string[] {

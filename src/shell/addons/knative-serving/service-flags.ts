@@ -45,6 +45,8 @@ export const serviceFlags = [
 
 export const createsRevision = (flags: Flags) => revisionFlags.some(({ name }) => flags.changed(name));
 
+const scaleRange = /^(?<min>\d*)(?:\.\.(?<max>\d*))?$/;
+
 function scaleAnnotations(flags: Flags): Change[] {
   const changes = scaleFlags
     .filter(([{ name }]) => flags.changed(name))
@@ -52,8 +54,9 @@ function scaleAnnotations(flags: Flags): Change[] {
   if (flags.changed('scale')) {
     const conflict = ['scale-max', 'scale-min'].find((name) => flags.changed(name));
     if (conflict) throw new Error(`only --scale or --${conflict} can be specified`);
-    const [match, min, max = min] = /^(\d*)(?:\.\.(\d*))?$/.exec(flags.string('scale')) ?? [];
-    if (!match) throw new Error('Scale must be of the format x..y or x');
+    const range = scaleRange.exec(flags.string('scale'))?.groups;
+    if (!range) throw new Error('Scale must be of the format x..y or x');
+    const { min, max = min } = range;
     if (min) changes.push(['min-scale', min]);
     if (max) changes.push(['max-scale', max]);
   }

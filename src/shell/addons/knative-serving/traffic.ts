@@ -15,8 +15,11 @@ export const trafficFlags = [
 
 const referenceOf = (target: TrafficTarget) => target.revisionName || latest;
 
+/** [REFERENCE=]VALUE, with an optional "%" after the value. */
+const pairPattern = /^(?:(?<reference>[^=]+)=)?(?<value>[^=]+?)%?$/;
+
 function parsePair(pair: string): [reference: string, value: string] {
-  const [, reference = latest, value] = /^(?:([^=]+)=)?([^=]+?)%?$/.exec(pair) ?? [];
+  const { reference = latest, value } = pairPattern.exec(pair)?.groups ?? {};
   if (!value) throw new Error(`expecting the value format in value1=value2, given ${pair}`);
   return [reference, value];
 }
@@ -42,7 +45,8 @@ function addTag(targets: TrafficTarget[], reference: string, tag: string): void 
     throw new Error(
       `tag '${existing}' exists on latest ready revision of service, refusing to overwrite existing tag with '${tag}', ${advice(existing)}`,
     );
-  (own.find((target) => !target.tag) ?? addTarget(targets, reference)).tag = tag;
+  const untagged = own.find((target) => !target.tag) ?? addTarget(targets, reference);
+  untagged.tag = tag;
 }
 
 function parseShares(values: string[]): Map<string, number> {
@@ -103,8 +107,9 @@ export function editTraffic(service: KnativeService, flags: Flags): void {
     allocateRemainder(shares, targets, service, createsRevision(flags));
     for (const target of targets) target.percent = 0;
     for (const [reference, percent] of shares) {
-      const target = tagged(reference) ?? targets.find((each) => referenceOf(each) === reference);
-      (target ?? addTarget(targets, reference)).percent = percent;
+      const target =
+        tagged(reference) ?? targets.find((each) => referenceOf(each) === reference) ?? addTarget(targets, reference);
+      target.percent = percent;
     }
   }
   service.spec.traffic = targets.filter(({ tag, percent }) => tag || percent);

@@ -60,7 +60,8 @@ export async function waitForService(context: CommandContext, name: string): Pro
       AbortSignal.any([timeout.signal, failure.signal]),
     )) {
       if (!object) throw new Error(`services.serving.knative.dev "${name}" not found`);
-      const { status, reason, message = '' } = (isObserved(object) && conditionOf(object)) || {};
+      const ready = isObserved(object) ? conditionOf(object) : undefined;
+      const { status, reason, message = '' } = ready ?? {};
       if (status === 'True') {
         print('Ready to serve.');
         return object;

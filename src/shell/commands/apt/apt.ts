@@ -26,22 +26,26 @@ const madison = query(({ name }, available) =>
   available.map((each) => `${name.padStart(10)} | ${debianVersion(each)} | ${repositoryOf(minorOf(each))}  Packages`),
 );
 
+const defaultPinPriority = 500;
+
 const policy = query(({ name, version, versions }) => [
   `${name}:\n  Installed: ${debianVersion(version)}\n  Candidate: ${debianVersion(versions[0]!)}\n  Version table:`,
-  ...versions.map((each) => ` ${each === version ? '***' : '   '} ${debianVersion(each)} 500`),
+  ...versions.map((each) => ` ${each === version ? '***' : '   '} ${debianVersion(each)} ${defaultPinPriority}`),
 ]);
 
-const mark = (held: boolean) => async (context: NodeContext) => {
-  const { all, named } = await loadPackages(context);
-  if (context.args.length === 0) throw new Error('No packages found');
-  for (const found of context.args.map(named)) {
-    const same = held ? `${found.name} was already set on hold.\n` : `${found.name} was already not on hold.\n`;
-    const changed = held ? `${found.name} set on hold.\n` : `Canceled hold on ${found.name}.\n`;
-    out(context.run, found.held === held ? same : changed);
-    found.held = held;
-  }
-  await writePackages(context.node.files, all);
-};
+const mark =
+  ({ held }: { held: boolean }) =>
+  async (context: NodeContext) => {
+    const { all, named } = await loadPackages(context);
+    if (context.args.length === 0) throw new Error('No packages found');
+    for (const found of context.args.map(named)) {
+      const same = held ? `${found.name} was already set on hold.\n` : `${found.name} was already not on hold.\n`;
+      const changed = held ? `${found.name} set on hold.\n` : `Canceled hold on ${found.name}.\n`;
+      out(context.run, found.held === held ? same : changed);
+      found.held = held;
+    }
+    await writePackages(context.node.files, all);
+  };
 
 const globalFlags = [
   bool('yes', 'Do not prompt', { short: 'y' }),
@@ -72,8 +76,8 @@ export const packageTools = new Map([
   }),
   tool('apt-mark', {
     commands: [
-      { use: 'hold PACKAGE...', short: 'Keep packages at their version', action: mark(true) },
-      { use: 'unhold PACKAGE...', short: 'Let packages be changed', action: mark(false) },
+      { use: 'hold PACKAGE...', short: 'Keep packages at their version', action: mark({ held: true }) },
+      { use: 'unhold PACKAGE...', short: 'Let packages be changed', action: mark({ held: false }) },
       { use: 'showhold', short: 'List the packages on hold', action: query(({ name, held }) => (held ? [name] : [])) },
     ],
   }),

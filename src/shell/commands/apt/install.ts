@@ -28,24 +28,24 @@ export async function loadPackages(context: NodeContext) {
   return { all, available, named };
 }
 
-/** `wanted`: releases by package name. */
+/** Asks for confirmation if needed, and records the new versions. `wanted` has the release for each package name. */
 async function change(context: NodeContext, all: Package[], wanted: Map<string, string>) {
   const { node, flags, run } = context;
   const changed = all.filter(({ name, version }) => (wanted.get(name) ?? version) !== version);
   const held = changed.filter(({ held }) => held);
-  const lower = changed.filter(({ name, version }) => wanted.get(name)! < version);
-  const higher = changed.filter((each) => !lower.includes(each));
+  const downgrades = changed.filter(({ name, version }) => wanted.get(name)! < version);
+  const upgrades = changed.filter((each) => !downgrades.includes(each));
   list(context, 'held packages will be changed', held);
-  list(context, 'packages will be upgraded', higher);
-  list(context, 'packages will be DOWNGRADED', lower);
-  const downgraded = lower.length > 0 ? ` ${lower.length} downgraded,` : '';
-  out(run, `${higher.length} upgraded, 0 newly installed,${downgraded} 0 to remove.\n`);
+  list(context, 'packages will be upgraded', upgrades);
+  list(context, 'packages will be DOWNGRADED', downgrades);
+  const downgraded = downgrades.length > 0 ? ` ${downgrades.length} downgraded,` : '';
+  out(run, `${upgrades.length} upgraded, 0 newly installed,${downgraded} 0 to remove.\n`);
   if (flags.bool('yes')) {
-    if (lower.length > 0 && !flags.bool('allow-downgrades'))
+    if (downgrades.length > 0 && !flags.bool('allow-downgrades'))
       throw new Error('Packages were downgraded and -y was used without --allow-downgrades.');
     if (held.length > 0 && !flags.bool('allow-change-held-packages'))
       throw new Error('Held packages were changed and -y was used without --allow-change-held-packages.');
-  } else if (held.length + lower.length > 0) {
+  } else if (held.length + downgrades.length > 0) {
     out(run, 'Do you want to continue? [Y/n] ');
     const line = run.input.line({ wanted: () => !run.signal?.aborted });
     const answer = await (run.signal ? abortable(line, run.signal) : line);

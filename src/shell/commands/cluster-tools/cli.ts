@@ -24,6 +24,8 @@ export interface ToolCommand extends CommandNode {
   forward?: ShellCommand;
 }
 
+const interruptedExitCode = 130;
+
 async function dispatch(root: ToolCommand, words: string[], run: CommandContext): Promise<unknown> {
   const target = descend(root, words, () => root.globalFlags ?? []);
   if (target.command.forward) return target.command.forward(target.args, run);
@@ -51,7 +53,7 @@ export function clusterTool(root: ToolCommand, errorPrefix: string): ShellComman
       if (typeof result === 'string') out(run, `${result}\n`);
       return typeof result === 'number' ? result : 0;
     } catch (error) {
-      if (run.signal?.aborted) return 130;
+      if (run.signal?.aborted) return interruptedExitCode;
       err(run, `${errorPrefix}${messageOf(error)}\n`);
       return 1;
     }

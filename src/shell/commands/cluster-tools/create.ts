@@ -26,6 +26,9 @@ export interface ClusterRequest {
 export const clusterName = ({ io }: CommandContext): string =>
   io.cluster?.real?.cluster ?? io.cluster?.config.name ?? 'drydock';
 
+const maxPort = 65_535;
+const nodePortRange = { first: 30_000, last: 32_767 };
+
 /** Parses Docker's [[IP:]HOST:]CONTAINER[/PROTOCOL]. A range is represented by its first port. */
 export function parsePortMapping(text: string): PortMapping {
   const parts = text.replace(/\/(tcp|udp|sctp)$/i, '').split(':');
@@ -33,7 +36,7 @@ export function parsePortMapping(text: string): PortMapping {
   const host = parts.at(-2);
   const port = (field: string, value: string) => {
     const first = Number(/^(\d+)(-\d+)?$/.exec(value)?.[1]);
-    if (first <= 65535) return first;
+    if (first <= maxPort) return first;
     throw new Error(`invalid ${field}: ${value}`);
   };
   return { containerPort: port('containerPort', container), hostPort: port('hostPort', host || container) };
@@ -42,7 +45,7 @@ export function parsePortMapping(text: string): PortMapping {
 /** The terminal's localhost already has the Ingress controller's ports and every NodePort, under their own numbers. */
 function portAdvice({ hostPort, containerPort: port }: PortMapping): string {
   const isIngress = port === 80 || port === 443;
-  const isNodePort = port >= 30000 && port <= 32767;
+  const isNodePort = port >= nodePortRange.first && port <= nodePortRange.last;
   if (!isIngress && !isNodePort) {
     return `Port ${hostPort} is not mapped. Use: kubectl port-forward service/NAME ${hostPort}:${port}`;
   }
@@ -60,7 +63,8 @@ const usesPageConfig = ({ io, state }: CommandContext) =>
 function* differences(run: CommandContext, request: ClusterRequest, nodes: number, version = ''): Iterable<string> {
   const { io } = run;
   if (nodes > 0 && request.nodes && request.nodes !== nodes) {
-    const controlPlane = io.cluster?.real || io.cluster?.config.kubeadm ? '' : ' Its control plane is not a node.';
+    const hasControlPlaneNode = io.cluster?.real || io.cluster?.config.kubeadm;
+    const controlPlane = hasControlPlaneNode ? '' : ' Its control plane is not a node.';
     const advice = request.nodes > nodes && io.cluster?.nodePool ? ' To add one: minikube node add' : '';
     yield `Nodes: it has ${nodes}, not ${request.nodes}.${controlPlane}${advice}`;
   }

@@ -22,7 +22,8 @@ export async function loadArchive(run: CommandContext, path: string): Promise<vo
 export async function loadImage(run: CommandContext, reference: string): Promise<boolean> {
   if (!attempt(() => fullName(reference))) return false;
   const engine = new DaemonClient({ ...run.io, signal: run.signal });
-  const image = await engine.call('findImage', reference, false);
+  const isPodman = false;
+  const image = await engine.call('findImage', reference, isPodman);
   if (!image) return false;
   const name = image.matched;
   if (!name || name.includes('@'))

@@ -14,10 +14,10 @@ import { deleteCommand } from './power.ts';
 
 async function readConfig({ input, io, state }: CommandContext, path: string): Promise<ClusterRequest> {
   if (!path) return { context: 'kind-kind', nodes: 1, version: '', ports: [], ignored: [] };
-  const stdin = ['-', '/dev/stdin'].includes(path) && input.lend();
-  const content = await (stdin
-    ? collect(stdin.stream).finally(() => stdin.end())
-    : filesIn(state, io.files).read(path));
+  const stdin = ['-', '/dev/stdin'].includes(path) ? input.lend() : undefined;
+  const content = stdin
+    ? await collect(stdin.stream).finally(() => stdin.end())
+    : await filesIn(state, io.files).read(path);
   return withErrorContext('failed to create cluster', () => {
     if (content === undefined) throw new Error(`error reading file: open ${path}: no such file or directory`);
     return parseKindConfig(new TextDecoder().decode(toBytes(content)));

@@ -15,12 +15,14 @@ const builtIn: Record<string, string> = {
   volumesnapshots: 'VolumeSnapshots are supported',
 };
 
+const statusExitCodes = { clusterNotRunning: 2, hostStopped: 7 };
+
 const address = '{.items[0].status.addresses[?(@.type=="InternalIP")].address}';
 
 export const nodeAddress = (run: CommandContext) =>
   capture(['kubectl', 'get', 'nodes', '-o', `jsonpath=${address}`], run);
 
-/** Prints where a Service answers on a node, one line for each of its ports. */
+/** Prints the URL of each of a Service's node ports. */
 export async function service(args: string[], run: CommandContext): Promise<number> {
   if (args.every((arg) => arg.startsWith('-'))) throw new Error('You must specify a service name');
   const own = args.filter((arg) => arg !== '--url' && !arg.startsWith('--format'));
@@ -33,7 +35,7 @@ export async function service(args: string[], run: CommandContext): Promise<numb
   const open = ports.split('\n').filter(Boolean);
   if (open.length === 0) err(run, `service ${own[0]} has no node port\n`);
   for (const port of open) out(run, `http://${ip}:${port}\n`);
-  return Number(open.length === 0);
+  return open.length === 0 ? 1 : 0;
 }
 
 export async function status(run: CommandContext): Promise<number> {
@@ -49,8 +51,8 @@ export async function status(run: CommandContext): Promise<number> {
     `minikube\ntype: Control Plane\nhost: ${host}\nkubelet: ${host}\napiserver: ${state}\nkubeconfig: Configured\n`,
   );
   for (const { name, host } of nodes.slice(1)) out(run, `\n${name}\ntype: Worker\nhost: ${host}\nkubelet: ${host}\n`);
-  if (nodes.some((node) => node.host === 'Stopped')) return 7;
-  return running ? 0 : 2;
+  if (nodes.some((node) => node.host === 'Stopped')) return statusExitCodes.hostStopped;
+  return running ? 0 : statusExitCodes.clusterNotRunning;
 }
 
 export async function addon(args: readonly string[], run: CommandContext): Promise<number> {
@@ -58,7 +60,7 @@ export async function addon(args: readonly string[], run: CommandContext): Promi
   if (Object.hasOwn(builtIn, name)) {
     if (verb === 'enable') out(run, `There is nothing to enable: ${builtIn[name]}.\n`);
     else err(run, `minikube: cannot ${verb} ${name}, which is built in: ${builtIn[name]}\n`);
-    return Number(verb !== 'enable');
+    return verb === 'enable' ? 0 : 1;
   }
   const code = await run.words(['/usr/bin/addons', ...args], run);
   if (code === 0 && args.join(' ') === 'list') {

@@ -16,6 +16,9 @@ export const dockerEnv: ToolCommand = {
       : 'export MINIKUBE_ACTIVE_DOCKERD="minikube"\n\n# Pods can already use the images that docker builds in this terminal.',
 };
 
+/** Starts like a path or with "-", or has the extension of an archive. */
+const archiveName = /^[-./]|\.(tar|tgz|gz)$/;
+
 const commands: ToolCommand[] = [
   {
     use: 'build PATH',
@@ -28,10 +31,11 @@ const commands: ToolCommand[] = [
     ],
     action({ run, flags, args: [path] }) {
       if (!path) throw new Error('Please provide a path or url to build');
-      const [tag, file] = [flags.string('tag'), flags.string('file')];
+      const tag = flags.string('tag');
+      const file = flags.string('file');
       const options = [...flags.list('build-opt')];
       if (tag) options.push(`tag=${tag}`);
-      if (file) options.push(`file=${file.startsWith('/') ? '' : `${path}/`}${file}`);
+      if (file) options.push(file.startsWith('/') ? `file=${file}` : `file=${path}/${file}`);
       if (flags.bool('push')) options.push('push');
       return docker(run, 'build', ...options.map((option) => `--${option}`), path);
     },
@@ -47,7 +51,7 @@ const commands: ToolCommand[] = [
           'Please provide an image in your local daemon to load into minikube via <minikube image load IMAGE_NAME>',
         );
       for (const name of args) {
-        if (/^[-./]|\.(tar|tgz|gz)$/.test(name) || (await isFile(run, name))) await loadArchive(run, name);
+        if (archiveName.test(name) || (await isFile(run, name))) await loadArchive(run, name);
         else if (!(await loadImage(run, name))) {
           if ((await docker(run, 'pull', name)) !== 0)
             throw new Error(`The image '${name}' was not found; unable to add it to cache.`);

@@ -10,8 +10,8 @@ import { dockerEnv, image } from './minikube-image.ts';
 import { node } from './minikube-node.ts';
 import { deleteCommand, stopCommand } from './power.ts';
 
-/** `onlyFirst`: the other words are a command line, in which -p has its own meaning. */
-function withoutProfile(words: string[], onlyFirst = false): string[] {
+/** Removes -p or --profile. Use `onlyFirst` if the other words are a command line, in which -p has its own meaning. */
+function withoutProfile(words: string[], { onlyFirst = false } = {}): string[] {
   const at = words.findIndex((word) => /^(-p|--profile)(=|$)/.test(word));
   if (at < 0 || (onlyFirst && at > 0)) return words;
   const wordCount = words[at]?.includes('=') ? 1 : 2;
@@ -58,13 +58,22 @@ const commands: ToolCommand[] = [
     use: 'ip',
     short: "Print a node's IP address",
     lenient: true,
+    // Without an address, the exit code is 1.
     action: async ({ run }) => (await nodeAddress(run)) || 1,
   },
-  { use: 'kubectl', short: 'Run kubectl', forward: (words, run) => kubectl(withoutProfile(words, true), run) },
+  {
+    use: 'kubectl',
+    short: 'Run kubectl',
+    forward: (words, run) => kubectl(withoutProfile(words, { onlyFirst: true }), run),
+  },
   node,
   refusal('pause', "Pause, at the top of this page, stops the cluster's clock."),
   { use: 'service', short: "Print a Service's URLs", forward: (words, run) => service(withoutProfile(words), run) },
-  { use: 'ssh', short: 'Log in to a node', forward: (words, run) => ssh(withoutProfile(words, true), run) },
+  {
+    use: 'ssh',
+    short: 'Log in to a node',
+    forward: (words, run) => ssh(withoutProfile(words, { onlyFirst: true }), run),
+  },
   start,
   { use: 'status', short: 'Print whether the cluster is running', lenient: true, action: ({ run }) => status(run) },
   stopCommand('minikube start'),

@@ -10,13 +10,14 @@ import { refusal, type ToolCommand } from './cli.ts';
 
 /** minikube's default --wait-timeout. */
 const startTimeoutMs = 6 * 60_000;
+const pollIntervalMs = 500;
 
 export function ownCluster({ io }: CommandContext): Cluster {
   if (!io.cluster?.fetchNode) throw new Error('this command needs a cluster that runs in this tab');
   return io.cluster;
 }
 
-/** Without those of static pods, which follow their node. Empty for a remote cluster and one in another tab. */
+/** The cluster's processes, except static pods, which follow their node. Empty unless the cluster runs in this tab. */
 export const ownProcesses = ({ io: { cluster } }: CommandContext): ProcessStatus[] =>
   cluster?.fetchNode ? cluster.processes().filter(({ name }) => !nodeOfProcess(cluster.config, name)) : [];
 
@@ -36,7 +37,7 @@ async function waitFor(run: CommandContext, what: string, isDone: () => boolean 
   const deadline = monotonic(clock) + startTimeoutMs;
   while (!(await isDone())) {
     if (monotonic(clock) > deadline) throw new Error(`timed out waiting for ${what}`);
-    await sleep(clock, 500, run.signal);
+    await sleep(clock, pollIntervalMs, run.signal);
   }
 }
 

@@ -44,6 +44,8 @@ export function select<T extends Listed>(items: T[], flags: Flags, states: strin
   const state = flags.string('state').toLowerCase();
   if (state && !states.includes(state)) throw new Error(`--state should be one of ${states.join(', ')}`);
   const labels = flags.list('label').map((label) => label.split('='));
+  const last = flags.int('last') || undefined;
+  const limit = flags.bool('latest') ? 1 : last;
   return items
     .filter(
       (item) =>
@@ -54,7 +56,7 @@ export function select<T extends Listed>(items: T[], flags: Flags, states: strin
         labels.every(([key = '', value = '']) => item.labels[key] === value),
     )
     .sort((a, b) => b.createdAt - a.createdAt)
-    .slice(0, flags.bool('latest') ? 1 : flags.int('last') || undefined);
+    .slice(0, limit);
 }
 
 /** Resolves unique ID prefixes. */
@@ -70,8 +72,10 @@ export function findByIds<T extends { id: string }>(items: T[], prefixes: string
   });
 }
 
+const shortIdLength = 13;
+
 export const shortId = (id: string, flags: Flags): string =>
-  flags.bool('no-trunc') ? id : id.replace(/^.*sha256:/, '').slice(0, 13);
+  flags.bool('no-trunc') ? id : id.replace(/^.*sha256:/, '').slice(0, shortIdLength);
 
 export const timestamp = (time: number): string => (time ? new Date(time).toISOString() : '0001-01-01T00:00:00Z');
 export const nanoseconds = (time: number): string => `${Math.floor(time)}000000`;

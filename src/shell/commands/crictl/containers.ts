@@ -24,6 +24,7 @@ import {
 } from './common.ts';
 
 const states = { created: 'Created', running: 'Running', exited: 'Exited', unknown: 'Unknown' };
+const notFoundExitCode = 127;
 
 const find = async ({ node, args }: NodeContext, ids = args) =>
   findByIds(await node.runtime.listContainers(), ids, 'container');
@@ -43,6 +44,7 @@ async function ps(context: NodeContext): Promise<void> {
   const [containers, images] = await Promise.all([node.runtime.listContainers(), node.runtime.listImages()]);
   const imageId = ({ imageRef }: ContainerStatus) =>
     images.find(({ repoDigests }) => repoDigests.includes(imageRef))?.id ?? imageRef;
+  // An unknown image gets the empty ID, so that the filter still applies.
   const image = flags.changed('image')
     ? ((await node.runtime.imageStatus(flags.string('image')))?.id ?? '')
     : undefined;
@@ -80,17 +82,14 @@ async function inspect(context: NodeContext): Promise<void> {
   const describe = async (container: ContainerStatus) => {
     const { id, exitCode, reason, message, pid, podSandboxId } = container;
     const config = await callUnits<ContainerConfig>(context, `/containerd/config?id=${id}`);
-    const [createdAt, startedAt, finishedAt] = [container.createdAt, container.startedAt, container.finishedAt].map(
-      timestamp,
-    );
     const { mounts, resources } = config;
     return {
       info: { config, pid, runtimeType: runtimeName, sandboxID: podSandboxId },
       status: {
         ...criContainer(container),
-        createdAt,
-        startedAt,
-        finishedAt,
+        createdAt: timestamp(container.createdAt),
+        startedAt: timestamp(container.startedAt),
+        finishedAt: timestamp(container.finishedAt),
         exitCode,
         reason,
         message,
@@ -136,9 +135,8 @@ async function exec(context: NodeContext): Promise<number> {
   const command = args.slice(args[1] === '--' ? 2 : 1);
   if (command.length === 0) throw new Error('a command is required: crictl exec CONTAINER-ID COMMAND [ARG...]');
   const inContainer = { ...node, exec: (options: ExecOptions) => node.runtime.exec(id, { ...options, command }) };
-  return (
-    (await runInGuest(inContainer, command, flags.bool('interactive') ? run : { ...run, input: Input.empty() })) ?? 127
-  );
+  const execContext = flags.bool('interactive') ? run : { ...run, input: Input.empty() };
+  return (await runInGuest(inContainer, command, execContext)) ?? notFoundExitCode;
 }
 
 async function stop(context: NodeContext): Promise<void> {

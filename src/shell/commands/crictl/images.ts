@@ -8,6 +8,8 @@ import { out } from '../../command.ts';
 import type { NodeCommand, NodeContext } from '../node-cli.ts';
 import { objectFlags, printList, printObjects, shortId, tableFlags } from './common.ts';
 
+const lastColon = /:(?=[^:]*$)/;
+
 const criImage = ({ id, repoTags, repoDigests, size }: Image) => ({ id, repoTags, repoDigests, size: `${size}` });
 
 async function find({ node, args }: NodeContext): Promise<Image[]> {
@@ -30,7 +32,7 @@ async function list(context: NodeContext): Promise<void> {
   const images = (await node.runtime.listImages()).filter(({ repoTags }) => repoTags.join(' ').includes(filter));
   const rows = images.flatMap(({ id, repoTags, size }) =>
     (repoTags.length > 0 ? repoTags : ['<none>:<none>']).map((tag) => [
-      ...tag.split(/:(?=[^:]*$)/),
+      ...tag.split(lastColon),
       shortId(id, flags),
       humanSize(size),
     ]),
@@ -54,7 +56,8 @@ async function remove(context: NodeContext): Promise<void> {
     imageRef,
     ...mountedImageRefs,
   ]);
-  for (const { id, repoTags, repoDigests } of await (flags.bool('prune') ? node.runtime.listImages() : find(context))) {
+  const images = await (flags.bool('prune') ? node.runtime.listImages() : find(context));
+  for (const { id, repoTags, repoDigests } of images) {
     if ([id, ...repoDigests].some((reference) => used.includes(reference))) {
       if (flags.bool('prune')) continue;
       throw new Error(`image ${repoTags[0] ?? id} is in use by a container`);

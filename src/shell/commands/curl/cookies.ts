@@ -12,7 +12,7 @@ export class Cookies {
   /** Skips lines that are not cookies. */
   constructor(file = '') {
     for (const line of file.split(/\r?\n/)) {
-      const [host = '', below, path = '/', secure, seconds, key, value = ''] = line
+      const [host = '', includesSubdomains, path = '/', secure, seconds, key, value = ''] = line
         .replace(httpOnlyMark, '')
         .split('\t');
       if (key === undefined || host.startsWith('#')) continue;
@@ -21,7 +21,7 @@ export class Cookies {
         value,
         path,
         domain: host.replace(/^\./, ''),
-        hostOnly: below !== 'TRUE',
+        hostOnly: includesSubdomains !== 'TRUE',
         secure: secure === 'TRUE',
         httpOnly: line.startsWith(httpOnlyMark),
         expires: Number(seconds) > 0 ? new Date(Number(seconds) * 1000) : 'Infinity',
@@ -35,7 +35,7 @@ export class Cookies {
     return this.#jar.getCookieStringSync(url.href);
   }
 
-  /** The same without those that are HttpOnly. */
+  /** The cookies that scripts can read, which excludes HttpOnly ones. */
   forScripts(url: URL): string {
     return this.#jar.getCookieStringSync(url.href, { http: false });
   }

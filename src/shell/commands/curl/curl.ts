@@ -25,12 +25,14 @@ import { cookiesOf, multipart, redirectOf, sendRequest } from './request.ts';
 import { addProxyCredentials, type Route, routeTo } from './routing.ts';
 
 const exitCodes = {
+  usage: 2,
   malformedUrl: 3,
   unresolvedHost: 6,
   httpError: 22,
   writeError: 23,
   timeout: 28,
   tooManyRedirects: 47,
+  interrupted: 130,
 };
 const maxRedirects = 50;
 
@@ -251,7 +253,7 @@ export const curl: ShellCommand = async (args, run) => {
     }
     if (!request.url) {
       err(run, "curl: (2) no URL specified\ncurl: try 'curl --help' or 'curl --manual' for more information\n");
-      return 2;
+      return exitCodes.usage;
     }
 
     await waitForControllers({ ...run.io, signal });
@@ -315,7 +317,7 @@ export const curl: ShellCommand = async (args, run) => {
     if (sink && file !== '/dev/null') await filesIn(run.state, run.io.files).write(file ?? '', sink.bytes());
     return 0;
   } catch (error) {
-    if (run.signal?.aborted) return 130;
+    if (run.signal?.aborted) return exitCodes.interrupted;
     const failure = failureOf(error, signal);
     const message = curlErrorText(failure);
     if (!quiet || message.includes('\n')) err(run, `curl: ${message}\n`);

@@ -6,6 +6,18 @@ import { TlsError } from '../../../lib/tls/errors.ts';
 
 type Details = Pick<Failure, 'reason' | 'advice'>;
 
+const exitCodes = {
+  unsupportedProtocol: 1,
+  unresolvedHost: 6,
+  connectFailed: 7,
+  partialBody: 18,
+  handshakeFailed: 35,
+  emptyReply: 52,
+  receiveFailed: 56,
+  untrustedPeer: 60,
+  badCaFile: 77,
+};
+
 export class CurlError extends Error {
   /** curl's exit code. */
   readonly code: number;
@@ -29,42 +41,52 @@ export const curlErrorText = (error: unknown): string =>
 
 const isReset = (error: unknown) => messageOf(error).includes('connection reset by peer');
 
-export const resetFailure = (code = 56) => new CurlError(code, 'Recv failure: Connection reset by peer');
+export const resetFailure = (code = exitCodes.receiveFailed) =>
+  new CurlError(code, 'Recv failure: Connection reset by peer');
 
-export const emptyReply = () => new CurlError(52, 'Empty reply from server');
+export const emptyReply = () => new CurlError(exitCodes.emptyReply, 'Empty reply from server');
 
 export const resolveFailure = (host: string, advice?: string) =>
-  new CurlError(6, `Could not resolve host: ${host}`, { advice });
+  new CurlError(exitCodes.unresolvedHost, `Could not resolve host: ${host}`, { advice });
 
 /** `target` is "HOST port PORT". */
 export const connectFailure = (target: string, advice?: string) =>
-  new CurlError(7, `Failed to connect to ${target} after 0 ms: Couldn't connect to server`, { advice });
+  new CurlError(exitCodes.connectFailed, `Failed to connect to ${target} after 0 ms: Couldn't connect to server`, {
+    advice,
+  });
 
 export function handshakeFailure(error: unknown, target: string, hostname: string): CurlError {
   if (error instanceof CurlError) return error;
-  if (!(error instanceof TlsError)) return isReset(error) ? resetFailure(35) : connectFailure(target);
+  if (!(error instanceof TlsError))
+    return isReset(error) ? resetFailure(exitCodes.handshakeFailed) : connectFailure(target);
   switch (error.reason) {
     case 'invalid-ca':
-      return new CurlError(77, `error setting certificate file: ${error.message}`);
+      return new CurlError(exitCodes.badCaFile, `error setting certificate file: ${error.message}`);
     case 'name-mismatch':
-      return new CurlError(60, `SSL: no alternative certificate subject name matches target hostname '${hostname}'`);
+      return new CurlError(
+        exitCodes.untrustedPeer,
+        `SSL: no alternative certificate subject name matches target hostname '${hostname}'`,
+      );
     case 'untrusted':
     case 'expired':
     case 'bad-certificate':
-      return new CurlError(60, `SSL certificate problem: ${error.message}`);
+      return new CurlError(exitCodes.untrustedPeer, `SSL certificate problem: ${error.message}`);
     default:
-      return new CurlError(35, `TLS connect error: ${error.message}`);
+      return new CurlError(exitCodes.handshakeFailed, `TLS connect error: ${error.message}`);
   }
 }
 
 /** For a failure before the response's headers. `error` may be the message of the API server's proxy. */
 export function responseFailure(error: unknown, target: string): CurlError {
-  if (error instanceof TlsError) return new CurlError(56, `TLS read error: ${error.message}`);
+  if (error instanceof TlsError) return new CurlError(exitCodes.receiveFailed, `TLS read error: ${error.message}`);
   if (isReset(error)) return resetFailure();
   if (messageOf(error).endsWith('EOF')) return emptyReply();
-  if (messageOf(error).includes('malformed HTTP')) return new CurlError(1, 'Received HTTP/0.9 when not allowed');
+  if (messageOf(error).includes('malformed HTTP'))
+    return new CurlError(exitCodes.unsupportedProtocol, 'Received HTTP/0.9 when not allowed');
   return connectFailure(target);
 }
 
 export const bodyFailure = (error: unknown): CurlError =>
-  isReset(error) ? resetFailure() : new CurlError(18, 'transfer closed with outstanding read data remaining');
+  isReset(error)
+    ? resetFailure()
+    : new CurlError(exitCodes.partialBody, 'transfer closed with outstanding read data remaining');

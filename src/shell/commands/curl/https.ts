@@ -12,6 +12,10 @@ import type { Request } from './options.ts';
 import { sendRequest } from './request.ts';
 import type { SocketRoute } from './routing.ts';
 
+const exitCodes = { connectFailed: 7, badClientCertificate: 58, untrustedPeer: 60, badCaFile: 77 };
+/** The brackets of an IPv6 address, or the trailing dot of a name. */
+const hostDelimiters = /^\[|[\].]$/g;
+
 export async function readPem(file: string, run: CommandContext, failure: Error): Promise<string> {
   const content = await filesIn(run.state, run.io.files).read(file);
   if (content === undefined) throw failure;
@@ -21,12 +25,21 @@ export async function readPem(file: string, run: CommandContext, failure: Error)
 async function readKeyPair({ cert, key = cert }: Request['tls'], run: CommandContext): Promise<KeyPair | undefined> {
   if (!cert || !key) return undefined;
   const pair = {
-    cert: await readPem(cert, run, new CurlError(58, `could not load PEM client certificate from ${cert}`)),
-    key: await readPem(key, run, new CurlError(58, `unable to set private key file: '${key}' type PEM`)),
+    cert: await readPem(
+      cert,
+      run,
+      new CurlError(exitCodes.badClientCertificate, `could not load PEM client certificate from ${cert}`),
+    ),
+    key: await readPem(
+      key,
+      run,
+      new CurlError(exitCodes.badClientCertificate, `unable to set private key file: '${key}' type PEM`),
+    ),
   };
   const { keyPairError } = await loadModule(() => import('../../../lib/tls/index.ts'));
   const error = keyPairError(pair);
-  if (error) throw new CurlError(58, `could not load PEM client certificate from ${cert}: ${error}`);
+  if (error)
+    throw new CurlError(exitCodes.badClientCertificate, `could not load PEM client certificate from ${cert}: ${error}`);
   return pair;
 }
 
@@ -57,15 +70,16 @@ export async function sendHttps(
   const { cacert, insecure } = tls;
   const ca =
     cacert && !insecure
-      ? await readPem(cacert, run, new CurlError(77, `error setting certificate file: ${cacert}`))
+      ? await readPem(cacert, run, new CurlError(exitCodes.badCaFile, `error setting certificate file: ${cacert}`))
       : undefined;
   const keyPair = await readKeyPair(tls, run);
   const signal = init.signal ?? undefined;
   let connection: TlsConnection;
   try {
-    connection = await connectSecurely(run.io.fetch, 'connect' in route ? await route.connect(signal) : route.tlsPath, {
+    const target = 'connect' in route ? await route.connect(signal) : route.tlsPath;
+    connection = await connectSecurely(run.io.fetch, target, {
       ...validationDates(run.io.clock),
-      serverName: url.hostname.replace(/^\[|[\].]$/g, ''),
+      serverName: url.hostname.replace(hostDelimiters, ''),
       verify: insecure ? 'none' : 'full',
       ca,
       keyPair,
@@ -77,13 +91,19 @@ export async function sendHttps(
         ? route.connectPlain && (async () => sendOver(await route.connectPlain!(signal), url, init))
         : route.path !== route.tlsPath && (() => sendRequest(run.io.fetch, route.path, url, init));
     const isRefused =
-      error instanceof CurlError ? error.code === 7 : /refused|unrecognized name/i.test(messageOf(error));
+      error instanceof CurlError
+        ? error.code === exitCodes.connectFailed
+        : /refused|unrecognized name/i.test(messageOf(error));
     if (!sendPlain || !isRefused) throw handshakeFailure(error, route.name, url.hostname);
     // Upstream's ingress-nginx would present a self-signed default certificate.
     if (insecure) return sendPlain();
-    throw new CurlError(60, `SSL certificate problem: no Ingress has a certificate for ${url.hostname}`, {
-      reason: 'no-certificate',
-    });
+    throw new CurlError(
+      exitCodes.untrustedPeer,
+      `SSL certificate problem: no Ingress has a certificate for ${url.hostname}`,
+      {
+        reason: 'no-certificate',
+      },
+    );
   }
   if (verbose) err(run, handshakeSummary(connection));
   return sendOver(connection, url, init).catch((error) => {

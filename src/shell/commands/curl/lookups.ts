@@ -5,9 +5,9 @@ import type { Cluster } from '../../../cluster/cluster.ts';
 import { timeoutSignal } from '../../../env/clock.ts';
 import type { ShellIo } from '../../command.ts';
 
-const timeout = 5000;
+const timeoutMs = 5000;
 /** For a list that the page watches, which lags the API server only slightly. */
-const watchedTimeout = 700;
+const watchedTimeoutMs = 700;
 const lastKnown = new WeakMap<Cluster, Map<string, unknown[]>>();
 
 /** Serves one resolution. After a failure it sends no more requests. */
@@ -26,7 +26,7 @@ export class Lookups {
   list = async <T>(path: string): Promise<T[]> => {
     const watched = () => this.#io.watchedList?.(path);
     if (!this.hasFailed) {
-      const { signal, cancel } = timeoutSignal(this.#io.clock, watched() ? watchedTimeout : timeout);
+      const { signal, cancel } = timeoutSignal(this.#io.clock, watched() ? watchedTimeoutMs : timeoutMs);
       try {
         const response = await this.#io.fetch(path, { headers: { accept: 'application/json' }, signal });
         if (!response.ok && response.status !== 404) throw new Error(await response.text());
@@ -34,7 +34,9 @@ export class Lookups {
         this.#cache.set(path, items);
         return items;
       } catch {
-        this.hasFailed ||= !(signal.aborted && watched());
+        // The short timeout for a watched list does not show that the API server is down.
+        const hitShortTimeout = signal.aborted && watched() !== undefined;
+        if (!hitShortTimeout) this.hasFailed = true;
       } finally {
         cancel();
       }

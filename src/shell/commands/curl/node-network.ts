@@ -8,7 +8,8 @@ import type { ShellIo } from '../../command.ts';
 import type { Connect } from './connection.ts';
 import { CurlError, connectFailure } from './errors.ts';
 
-const syncTimeout = 3000;
+const syncTimeoutMs = 3000;
+const timeoutExitCode = 28;
 
 export const nodesOf = ({ cluster }: Pick<ShellIo, 'cluster'>): NodeClient[] =>
   cluster?.fetchNode ? allNodes(cluster.config).map(({ name }) => connectNode(cluster, name)) : [];
@@ -24,12 +25,12 @@ export const dialFrom =
       signal?.throwIfAborted();
       const isTimeout = /timeout|timed out/.test(node.unreachable() ?? messageOf(error));
       throw isTimeout
-        ? new CurlError(28, `Failed to connect to ${target}: Connection timed out`)
+        ? new CurlError(timeoutExitCode, `Failed to connect to ${target}: Connection timed out`)
         : connectFailure(target);
     });
 
 /** A real kube-proxy writes its rules before the next command has started. An emulated one needs time for that. */
 export async function waitForKubeProxy(node: NodeClient, { clock }: Pick<ShellIo, 'clock'>): Promise<void> {
-  const { signal, cancel } = timeoutSignal(clock, syncTimeout);
+  const { signal, cancel } = timeoutSignal(clock, syncTimeoutMs);
   await node.fetch('/proxy-synced', { signal }).then(cancel, cancel);
 }

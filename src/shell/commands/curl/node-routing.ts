@@ -27,7 +27,11 @@ const ports = { etcd: 2379, kubeletHealth: 10248, kubelet: 10250, proxyHealth: 1
 /** A connection to a server that runs beside the guest, and so has no socket in it. */
 async function connectInMemory(clock: Clock, handler: FetchTarget, tls?: AcceptOptions): Promise<Duplex> {
   const [client, server] = socketPair();
-  const secured = tls ? (await loadModule(() => import('../../../lib/tls/index.ts'))).acceptTls(server, tls) : server;
+  let secured: Duplex | Promise<Duplex> = server;
+  if (tls) {
+    const { acceptTls } = await loadModule(() => import('../../../lib/tls/index.ts'));
+    secured = acceptTls(server, tls);
+  }
   Promise.resolve(secured).then(
     (connection) => serveFetch(clock, connection, handler),
     () => {}, // the client sees the failed handshake

@@ -30,7 +30,9 @@ export interface Request {
   verbose: boolean;
   get: boolean;
   follow: boolean;
+  /** The format of --write-out. */
   write: string;
+  /** The timeout; 0 for none. */
   seconds: number;
   resolve: Override[];
   connectTo: Override[];
@@ -39,6 +41,8 @@ export interface Request {
   /** The strings are file names. */
   tls: { insecure?: boolean; cacert?: string; cert?: string; key?: string };
 }
+
+const exitCodes = { usage: 2, readError: 26 };
 
 const supported = flagList(`s|silent S|show-error f|fail I|head i|include v|verbose G|get O|remote-name
   L|location k|insecure X|request= H|header= d|data= data-raw= data-binary= data-urlencode= json= o|output= u|user=
@@ -94,7 +98,7 @@ export async function readOptions(args: string[], run: CommandContext): Promise<
   const files = filesIn(run.state, run.io.files);
   const contentOf = async (file: string) => {
     const content = file === '-' ? await run.input.bytes() : await files.read(file);
-    if (content === undefined) throw new CurlError(26, `Failed to open ${file}`);
+    if (content === undefined) throw new CurlError(exitCodes.readError, `Failed to open ${file}`);
     return content;
   };
   const textOf = async (file: string) => new TextDecoder().decode(await contentOf(file));
@@ -112,7 +116,7 @@ export async function readOptions(args: string[], run: CommandContext): Promise<
   /** Takes NAME=TEXT, NAME=@FILE to upload a file, or NAME=<FILE to send its text. */
   async function addFormField(value: string): Promise<void> {
     const { name, marker, text = '' } = /^(?<name>[^=]*)=(?<marker>[@<]?)(?<text>.*)/s.exec(value)?.groups ?? {};
-    if (name === undefined) throw new CurlError(2, 'option -F: is badly used here');
+    if (name === undefined) throw new CurlError(exitCodes.usage, 'option -F: is badly used here');
     const [file = '', type = ''] = text.split(';type=');
     request.form ??= new FormData();
     if (marker === '@') {
@@ -138,7 +142,7 @@ export async function readOptions(args: string[], run: CommandContext): Promise<
       if (value.includes('=')) request.headers.set('cookie', value);
       else cookieFileText = await textOf(value).catch(() => ''); // curl ignores a missing cookie file
     } else if (option === 'upload-file')
-      throw new CurlError(2, 'option -T is not supported: -X PUT --data-binary @FILE sends a file');
+      throw new CurlError(exitCodes.usage, 'option -T is not supported: -X PUT --data-binary @FILE sends a file');
     else if (option === 'data-raw') request.data.push(value);
     else if (option === 'cookie-jar') request.cookieFile = value;
     else if (option === 'referer') request.headers.set('referer', value);

@@ -7,6 +7,7 @@ export type Override = Record<'host' | 'port' | 'toHost' | 'toPort', string>;
 
 export const portOf = (url: URL): string => url.port || (url.protocol === 'https:' ? '443' : '80');
 
+const optionSyntaxExitCode = 49;
 const resolveEntry = /^\+?(?<host>[^:]+):(?<port>\d+):(?<toHost>(?:\d+\.){3}\d+|\[[\da-f:]+\])(?:,|$)/;
 const connectToEntry = /^(?<host>[^:]*):(?<port>\d*):(?<toHost>\[.*\]|[^:]*)(?::(?<toPort>\d*))?$/;
 
@@ -14,7 +15,7 @@ const connectToEntry = /^(?<host>[^:]*):(?<port>\d*):(?<toHost>\[.*\]|[^:]*)(?::
 export function parseResolve(text: string): Override {
   const { host, port, toHost } = resolveEntry.exec(text.toLowerCase())?.groups ?? {};
   if (!host || !port || !toHost || !URL.canParse(`http://${toHost}`))
-    throw new CurlError(49, `Couldn't parse CURLOPT_RESOLVE entry '${text}'`);
+    throw new CurlError(optionSyntaxExitCode, `Couldn't parse CURLOPT_RESOLVE entry '${text}'`);
   return { host: host === '*' ? '' : host, port, toHost, toPort: '' };
 }
 
@@ -23,7 +24,7 @@ export function parseConnectTo(text: string): Override {
   const match = connectToEntry.exec(text.toLowerCase());
   const { host = '', port = '', toHost = '', toPort = '' } = match?.groups ?? {};
   if (!match || !URL.canParse(`http://${toHost || 'localhost'}:${toPort}`))
-    throw new CurlError(49, `No valid host or port in connect to host string (${text})`);
+    throw new CurlError(optionSyntaxExitCode, `No valid host or port in connect to host string (${text})`);
   return { host, port, toHost, toPort };
 }
 

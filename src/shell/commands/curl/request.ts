@@ -3,7 +3,7 @@
 import { unwrap, visitorHeader, wrap, wrappedHeaders } from '../../../api/endpoints/visitor.ts';
 import type { KubectlIo } from '../../../kubectl/io.ts';
 
-/** `path`: that of the API server's proxy, which leads to `url`. */
+/** `path` is the API server's proxy path that leads to `url`. */
 export function sendRequest(fetch: KubectlIo['fetch'], path: string, url: URL, init: RequestInit): Promise<Response> {
   const headers = new Headers(init.headers);
   if (!headers.has('host')) headers.set('host', url.host);
@@ -15,9 +15,11 @@ export function sendRequest(fetch: KubectlIo['fetch'], path: string, url: URL, i
 /** The values of its Set-Cookie headers. */
 export const cookiesOf = (response: Response): string[] => unwrap(response.headers).map(([, value]) => value);
 
+const redirectStatuses = [301, 302, 303, 307, 308];
+
 /** A response's redirect target. */
 export function redirectOf(response: Response, from: URL): string | undefined {
-  const to = [301, 302, 303, 307, 308].includes(response.status) ? response.headers.get('location') : null;
+  const to = redirectStatuses.includes(response.status) ? response.headers.get('location') : null;
   return to !== null && URL.canParse(to, from.href) ? new URL(to, from).href : undefined;
 }
 

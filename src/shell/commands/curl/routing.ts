@@ -66,6 +66,7 @@ export function addProxyCredentials(headers: Headers, credentials: Record<string
   for (const [name, value] of Object.entries(credentials)) if (!headers.has(name)) headers.set(name, value);
 }
 
+const exitCodes = { httpError: 22, timeout: 28 };
 const apiServerName = /^(kubernetes(\.default(\.svc(\.cluster\.local)?)?)?|kube-apiserver)$/;
 const privateAddress = /^(10\.|172\.(1[6-9]|2\d|3[01])\.|192\.168\.)/;
 
@@ -148,7 +149,7 @@ async function droppedAt(node: Node, { metadata }: Service, list: List): Promise
   const serving = new Set(ready.flatMap(({ nodeName }) => nodeName ?? []));
   if (serving.size === 0 || serving.has(node.metadata.name)) return undefined;
   const advice = `With externalTrafficPolicy: Local a node responds only if it runs a pod of ${metadata.name}: ${[...serving].join(', ')}.`;
-  return { problem: new CurlError(28, 'Connection timed out', { reason: 'no-local-endpoint', advice }) };
+  return { problem: new CurlError(exitCodes.timeout, 'Connection timed out', { reason: 'no-local-endpoint', advice }) };
 }
 
 /** Finds the route to a URL. `host` is the Host header, where it differs from the address. */
@@ -157,6 +158,7 @@ export async function routeTo(url: URL, host: string, io: RoutingContext): Promi
   const name = url.hostname.replace(/^\[|\]$/g, '');
   const address = wildcardDnsAddress(name) ?? name;
   const pathAndQuery = url.pathname + url.search;
+  // A proxy path names only the https scheme.
   const scheme = url.protocol === 'https:' ? 'https:' : '';
   const api = { path: pathAndQuery, direct: true, name: `${name} port ${port}` };
   const isInKubeconfig = io.config.value.clusters.some(
@@ -245,7 +247,10 @@ export async function routeTo(url: URL, host: string, io: RoutingContext): Promi
     const pod = (await list<Pod>(`/api/v1/pods${selector}`)).find(
       (each) => isController(each.metadata.labels) && isRunning(each),
     );
-    return pod ? toPod(pod, 'ingress', scheme ? afterTlsPort : 80, 443) : refused(name, port);
+    if (!pod) return refused(name, port);
+    const plainPort = scheme ? afterTlsPort : 80;
+    const tlsPort = 443;
+    return toPod(pod, 'ingress', plainPort, tlsPort);
   };
 
   const toService = async (at: string): Promise<Route | undefined> => {
@@ -309,7 +314,7 @@ export async function routeTo(url: URL, host: string, io: RoutingContext): Promi
   if (isWebPort && (atIngress || isAdmittedName || (onNode && admitted.length > 0))) {
     if (inSandbox) return toController();
     const found = findIngressBackend(admitted, host.replace(/:\d+$/, ''), url.pathname);
-    if (!found?.service) return { problem: new CurlError(22, '404'), isUnmatched: true };
+    if (!found?.service) return { problem: new CurlError(exitCodes.httpError, '404'), isUnmatched: true };
     const to = found.service.port?.name ?? found.service.port?.number ?? 80;
     return {
       path: `/api/v1/namespaces/${found.ingress.metadata.namespace ?? 'default'}/services/${found.service.name}:${to}/proxy${pathAndQuery}`,

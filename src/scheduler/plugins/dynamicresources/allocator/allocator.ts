@@ -66,8 +66,9 @@ export class Allocator {
         const allocations = found.map((choices, i) =>
           allocationOf(claims[i] as ResourceV1ResourceClaim, choices, node, this.#context.random),
         );
-        const ranked = new Set(found.flat().flatMap(({ option }) => (option.name.includes('/') ? [option] : [])));
-        const score = [...ranked].reduce((sum, { rank }) => sum + maxAlternatives - rank, 0);
+        const chosen = new Set(found.flat().map(({ option }) => option));
+        const subrequests = [...chosen].filter(({ name }) => name.includes('/'));
+        const score = subrequests.reduce((sum, { rank }) => sum + maxAlternatives - rank, 0);
         return { ok: true, value: { allocations, score } };
       }
     } catch (error) {
@@ -82,18 +83,18 @@ export class Allocator {
 
   #optionsOf(claim: ResourceV1ResourceClaim, request: DeviceRequest, pools: readonly Pool[]): Option[] {
     const options = request.exactly
-      ? [{ name: request.name, its: request.exactly }]
-      : (request.firstAvailable ?? []).map((its) => ({ name: `${request.name}/${its.name}`, its }));
-    return options.map(({ name, its }, rank) => {
-      const deviceClass = this.#context.deviceClass(its.deviceClassName);
+      ? [{ name: request.name, spec: request.exactly }]
+      : (request.firstAvailable ?? []).map((spec) => ({ name: `${request.name}/${spec.name}`, spec }));
+    return options.map(({ name, spec }, rank) => {
+      const deviceClass = this.#context.deviceClass(spec.deviceClassName);
       const subject = `claim ${keyOf(claim)}`;
       if (!deviceClass)
-        throw new Error(`${subject}, request ${name}: could not retrieve device class ${its.deviceClassName}`);
-      const changing = its.allocationMode === 'All' ? pools.find(({ problem }) => problem) : undefined;
-      if (changing) {
-        const state = changing.problem === 'incomplete' ? 'being updated' : 'invalid';
+        throw new Error(`${subject}, request ${name}: could not retrieve device class ${spec.deviceClassName}`);
+      const unusablePool = spec.allocationMode === 'All' ? pools.find(({ problem }) => problem) : undefined;
+      if (unusablePool) {
+        const state = unusablePool.problem === 'incomplete' ? 'being updated' : 'invalid';
         throw new Refusal(
-          `${subject}, request ${name}: asks for all devices, but resource pool ${changing.id} is currently ${state}`,
+          `${subject}, request ${name}: asks for all devices, but resource pool ${unusablePool.id} is currently ${state}`,
         );
       }
       const devices = pools
@@ -101,9 +102,9 @@ export class Allocator {
         .filter(
           (candidate) =>
             selects(deviceClass.spec.selectors, `class ${deviceClass.metadata.name}`, candidate) &&
-            selects(its.selectors, subject, candidate),
+            selects(spec.selectors, subject, candidate),
         );
-      return { name, rank, request: its, deviceClass, devices };
+      return { name, rank, request: spec, deviceClass, devices };
     });
   }
 }

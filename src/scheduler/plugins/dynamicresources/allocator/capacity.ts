@@ -33,6 +33,7 @@ function roundUp(requested: string, { validRange, validValues }: CapacityRequest
   let next = compareQuantity(amount, least) < 0 ? least : amount;
   if (step !== undefined) {
     const size = parseQuantity(step);
+    // Division that rounds up.
     const steps = (next.nanos - least.nanos + size.nanos - 1n) / size.nanos;
     next = { nanos: least.nanos + steps * size.nanos, format: size.format };
   }

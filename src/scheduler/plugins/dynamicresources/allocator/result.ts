@@ -50,11 +50,12 @@ function resultOf({ option, candidate, amounts }: Choice, random: Random): Devic
 /** Driver configuration for the allocated requests: each class's once, then the claim's. */
 function configOf(claim: ResourceV1ResourceClaim, options: readonly Option[]): DeviceAllocationConfiguration[] {
   const { requests = [], config = [] } = claim.spec.devices ?? {};
-  const about = (names: readonly string[]) => (names.length < requests.length ? { requests: [...names] } : {});
+  /** Omits `requests` if the configuration applies to all of them. */
+  const scopedTo = (names: readonly string[]) => (names.length < requests.length ? { requests: [...names] } : {});
   const classes = new Map(options.map(({ deviceClass }) => [deviceClass.metadata.name, deviceClass]));
   const ofClasses = [...classes.values()].flatMap((deviceClass) => {
     const names = options.filter((option) => option.deviceClass === deviceClass).map(({ name }) => name);
-    return (deviceClass.spec.config ?? []).map((each) => ({ ...each, source: 'FromClass', ...about(names) }));
+    return (deviceClass.spec.config ?? []).map((each) => ({ ...each, source: 'FromClass', ...scopedTo(names) }));
   });
   const chosen = new Set(options.flatMap(({ name }) => [name, name.split('/')[0] ?? '']));
   const ofClaim = config
@@ -62,7 +63,7 @@ function configOf(claim: ResourceV1ResourceClaim, options: readonly Option[]): D
     .map(({ requests: names = [], ...each }) => ({
       ...each,
       source: 'FromClaim',
-      ...(names.length > 0 && about(names)),
+      ...(names.length > 0 && scopedTo(names)),
     }));
   return [...ofClasses, ...ofClaim];
 }

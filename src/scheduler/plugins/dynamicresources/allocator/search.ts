@@ -43,7 +43,7 @@ export interface Choice {
 /** Per claim. */
 const maxDevices = 32;
 /** The search is exponential. Its timeout is counted in steps, so that it is deterministic. */
-const stepsInMs = 5;
+const stepsPerMs = 5;
 
 export class SearchTimeout extends Error {}
 
@@ -64,7 +64,7 @@ export class Search {
 
   /** @param ms the timeout; 0 for none */
   constructor(wanted: readonly Wanted[], usage: Usage, ms: number) {
-    this.#maxSteps = ms === 0 ? Number.POSITIVE_INFINITY : ms * stepsInMs;
+    this.#maxSteps = ms === 0 ? Number.POSITIVE_INFINITY : ms * stepsPerMs;
     this.#wanted = wanted;
     this.#usage = usage;
     this.#choices = wanted.map(() => []);
@@ -112,12 +112,12 @@ export class Search {
     const choice = { option, candidate, amounts };
     const constraints = this.#wanted[claim]?.claim.spec.devices?.constraints ?? [];
     if (!constraints.every((constraint) => isSatisfied(constraint, choices, choice))) return undefined;
-    const giveBack = isAdmin(option) ? () => {} : this.#usage.take(candidate, amounts);
-    if (!giveBack) return undefined;
+    const release = isAdmin(option) ? () => {} : this.#usage.take(candidate, amounts);
+    if (!release) return undefined;
     choices.push(choice);
     return () => {
       choices.pop();
-      giveBack();
+      release();
     };
   }
 }

@@ -49,42 +49,35 @@ class Domains extends MapValue {
   }
 }
 
-const described = new WeakMap<object, Value>();
+const deviceValues = new WeakMap<object, Value>();
 
 function deviceValue({ device, slice }: Candidate): Value {
-  const known = described.get(device);
+  const known = deviceValues.get(device);
   if (known) return known;
   const { driver } = slice.spec;
   const { attributes = {}, capacity = {}, allowMultipleAllocations = false } = device;
+  const attributeEntries = Object.entries(attributes).map(([name, each]) => [name, attributeValue(each)] as const);
+  const capacityEntries = Object.entries(capacity).map(
+    ([name, each]) => [name, construct('quantity', each.value)] as const,
+  );
   const value = new EntryMap([
     ['driver', driver],
-    [
-      'attributes',
-      new Domains(
-        driver,
-        Object.entries(attributes).map(([name, attribute]) => [name, attributeValue(attribute)]),
-      ),
-    ],
-    [
-      'capacity',
-      new Domains(
-        driver,
-        Object.entries(capacity).map(([name, entry]) => [name, construct('quantity', entry.value)]),
-      ),
-    ],
+    ['attributes', new Domains(driver, attributeEntries)],
+    ['capacity', new Domains(driver, capacityEntries)],
     ['allowMultipleAllocations', allowMultipleAllocations],
   ]);
-  described.set(device, value);
+  deviceValues.set(device, value);
   return value;
 }
 
 /** Caches recently compiled expressions and compile errors. */
 const compiled = new Map<string, Result<Compiled>>();
+const maxCompiled = 100;
 
 function compiledSelector(expression: string): Result<Compiled> {
   const selector = compiled.get(expression) ?? compileSelector(expression);
   compiled.set(expression, selector);
-  if (compiled.size > 100) compiled.delete(compiled.keys().next().value as string);
+  if (compiled.size > maxCompiled) compiled.delete(compiled.keys().next().value as string);
   return selector;
 }
 

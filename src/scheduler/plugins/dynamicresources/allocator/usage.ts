@@ -13,9 +13,9 @@ const zero: Quantity = { nanos: 0n, format: 'DecimalSI' };
 
 export class Usage {
   /** Exclusively allocated devices. */
-  readonly #whole = new Set<string>();
+  readonly #exclusive = new Set<string>();
   /** Consumed capacity of shared devices, by device and capacity name. */
-  readonly #parts = new Map<string, Map<string, Quantity>>();
+  readonly #consumed = new Map<string, Map<string, Quantity>>();
   /** Remaining counters, by pool and "set/counter". */
   readonly #counters = new Map<string, ReadonlyMap<string, Quantity>>();
 
@@ -25,7 +25,7 @@ export class Usage {
       for (const result of status?.allocation?.devices?.results ?? []) {
         if (result.adminAccess) continue;
         const id = `${result.driver}/${result.pool}/${result.device}`;
-        if (result.shareID === undefined) this.#whole.add(id);
+        if (result.shareID === undefined) this.#exclusive.add(id);
         else
           this.#share(
             id,
@@ -37,51 +37,55 @@ export class Usage {
   /** A copy for one node's search. */
   clone(): Usage {
     const copy = new Usage([]);
-    for (const id of this.#whole) copy.#whole.add(id);
-    for (const [id, parts] of this.#parts) copy.#parts.set(id, new Map(parts));
+    for (const id of this.#exclusive) copy.#exclusive.add(id);
+    for (const [id, parts] of this.#consumed) copy.#consumed.set(id, new Map(parts));
     return copy;
   }
 
   /** Returns undefined if the device is already allocated or lacks capacity. */
   take({ id, device, pool }: Candidate, amounts: Amounts): Undo | undefined {
     if (!device.allowMultipleAllocations) {
-      if (this.#whole.has(id)) return undefined;
-      const giveBack = this.#count(pool, device.consumesCounters);
-      if (!giveBack) return undefined;
-      this.#whole.add(id);
+      if (this.#exclusive.has(id)) return undefined;
+      const releaseCounters = this.#consumeCounters(pool, device.consumesCounters);
+      if (!releaseCounters) return undefined;
+      this.#exclusive.add(id);
       return () => {
-        this.#whole.delete(id);
-        giveBack();
+        this.#exclusive.delete(id);
+        releaseCounters();
       };
     }
-    const used = this.#parts.get(id);
-    for (const [name, amount] of amounts)
-      if (compareQuantity(addQuantity(used?.get(name) ?? zero, amount), device.capacity?.[name]?.value ?? zero) > 0)
-        return undefined;
+    const used = this.#consumed.get(id);
+    for (const [name, amount] of amounts) {
+      const total = addQuantity(used?.get(name) ?? zero, amount);
+      const capacity = device.capacity?.[name]?.value ?? zero;
+      if (compareQuantity(total, capacity) > 0) return undefined;
+    }
     // Only the first share of a device consumes its counters.
-    const giveBack = used ? () => {} : this.#count(pool, device.consumesCounters);
-    if (!giveBack) return undefined;
+    const releaseCounters = used ? () => {} : this.#consumeCounters(pool, device.consumesCounters);
+    if (!releaseCounters) return undefined;
     this.#share(id, amounts);
     return () => {
-      if (used) this.#parts.set(id, used);
-      else this.#parts.delete(id);
-      giveBack();
+      if (used) this.#consumed.set(id, used);
+      else this.#consumed.delete(id);
+      releaseCounters();
     };
   }
 
   #share(id: string, amounts: Amounts): void {
-    const parts = new Map(this.#parts.get(id));
+    const parts = new Map(this.#consumed.get(id));
     for (const [name, amount] of amounts) parts.set(name, addQuantity(parts.get(name) ?? zero, amount));
-    this.#parts.set(id, parts);
+    this.#consumed.set(id, parts);
   }
 
-  #count(pool: Pool, consumes: Candidate['device']['consumesCounters'] = []): Undo | undefined {
+  #consumeCounters(pool: Pool, consumes: Candidate['device']['consumesCounters'] = []): Undo | undefined {
     if (consumes.length === 0) return () => {};
     const before = this.#countersOf(pool);
     const after = subtract(before, consumes);
     for (const { counterSet, counters } of consumes)
-      for (const name of Object.keys(counters))
-        if ((after.get(`${counterSet}/${name}`)?.nanos ?? -1n) < 0n) return undefined;
+      for (const name of Object.keys(counters)) {
+        const left = after.get(`${counterSet}/${name}`);
+        if (!left || left.nanos < 0n) return undefined;
+      }
     this.#counters.set(pool.id, after);
     return () => this.#counters.set(pool.id, before);
   }
@@ -97,7 +101,7 @@ export class Usage {
           left.set(`${set.name}/${name}`, parseQuantity(value));
     for (const { spec } of slices)
       for (const { name, consumesCounters = [] } of spec.devices ?? [])
-        if (this.#whole.has(`${id}/${name}`) || this.#parts.has(`${id}/${name}`))
+        if (this.#exclusive.has(`${id}/${name}`) || this.#consumed.has(`${id}/${name}`))
           left = subtract(left, consumesCounters);
     this.#counters.set(id, left);
     return left;
