@@ -3,8 +3,8 @@
 
 import { type KubernetesObject, keyOf, referenceTo } from '../../../client/index.ts';
 import { rfc3339 } from '../../../env/clock.ts';
+import { annotationKeys, labelKeys } from '../api/names.ts';
 import { configurations, revisions, routes } from '../api/resources.ts';
-import { annotationKeys, labelKeys } from '../api/routeNames.ts';
 import type { Revision } from '../api/types.ts';
 import { addReconciler, generationOf, type ServingContext } from './reconciler.ts';
 
