@@ -36,7 +36,7 @@ const volume: Strategy = {
   warnings: volumeWarnings,
 };
 
-const isBuiltInSource = ({ kind, apiGroup = '' }: { kind?: string; apiGroup?: string }) =>
+const isPvcOrSnapshot = ({ kind, apiGroup = '' }: { kind?: string; apiGroup?: string }) =>
   (kind === 'PersistentVolumeClaim' && apiGroup === '') ||
   (kind === 'VolumeSnapshot' && apiGroup === 'snapshot.storage.k8s.io');
 
@@ -44,7 +44,7 @@ const isBuiltInSource = ({ kind, apiGroup = '' }: { kind?: string; apiGroup?: st
 function dropSources(spec: PersistentVolumeClaimSpec, old: PersistentVolumeClaimSpec | undefined): void {
   if (spec.dataSourceRef?.namespace && !old?.dataSourceRef) delete spec.dataSourceRef;
   if (old?.dataSource || old?.dataSourceRef || spec.dataSourceRef) return;
-  if (spec.dataSource && !isBuiltInSource(spec.dataSource)) delete spec.dataSource;
+  if (spec.dataSource && !isPvcOrSnapshot(spec.dataSource)) delete spec.dataSource;
 }
 
 /** Mirrors `dataSource` and `dataSourceRef` when only one is set. */
