@@ -38,6 +38,12 @@
   const isLow = new MediaQuery('(min-width: 640px) and (max-height: 480px)');
   const collapsedRows = $derived(layout.narrow || isLow.current ? 1 : 2);
 
+  const defaultLeaseSeconds = 15;
+  /** Fast-forwarding is offered only for a longer wait than this. */
+  const minFastForwardMs = 5000;
+  /** How far it goes past the expected event. */
+  const fastForwardMarginMs = 3000;
+
   const descriptions: Readonly<Record<FaultKind, string>> = {
     off: 'is stopped',
     cut: 'is partitioned',
@@ -70,7 +76,11 @@
   function leaseOf(role: string) {
     const spec = (lists.leases.now.get(`kube-system/${role}`) as Lease | undefined)?.spec;
     if (!spec?.holderIdentity) return undefined;
-    const until = dateAfter(Date.parse(spec.renewTime ?? ''), (spec.leaseDurationSeconds ?? 15) * 1000, clock.instant);
+    const until = dateAfter(
+      Date.parse(spec.renewTime ?? ''),
+      (spec.leaseDurationSeconds ?? defaultLeaseSeconds) * 1000,
+      clock.instant,
+    );
     return { holder: spec.holderIdentity.split('_')[0] ?? '', until };
   }
 
@@ -123,9 +133,10 @@
 
   /** Stopped replicas of a component share a row if they have the same impact. */
   function processRows(faulty: FaultyProcess[]): Row[] {
-    const groups = groupBy(faulty, (each) =>
-      each.how === 'off' && each.role !== 'node' ? each.role + impactOf(each).sentence : each.name + each.how,
-    );
+    const groups = groupBy(faulty, (each) => {
+      const isStoppedReplica = each.how === 'off' && each.role !== 'node';
+      return isStoppedReplica ? each.role + impactOf(each).sentence : each.name + each.how;
+    });
     return [...groups.values()].map((group) => {
       group.sort((a, b) => a.name.localeCompare(b.name));
       const first = group[0]!;
@@ -168,13 +179,13 @@
       <p><strong>{withDisplayNames(title)}.</strong> <GlossaryProse text={withDisplayNames(sentence)} /></p>
       {#if next}
         <span class="next">{withDisplayNames(next.text)} {left > 0 ? `in ${formatDuration(left)}` : 'shortly'}</span>
-        {#if left > 5000}
+        {#if left > minFastForwardMs}
           <button
             type="button"
             class="btn"
             disabled={connection.readOnly || clock.forwarding}
             title="Advance the cluster clock to that time"
-            onclick={() => clock.fastForward(left + 3000)}
+            onclick={() => clock.fastForward(left + fastForwardMarginMs)}
           >
             Fast-forward
           </button>

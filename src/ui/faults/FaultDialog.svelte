@@ -19,8 +19,8 @@
     dialog.close();
   }
 
-  function undo(back: () => unknown) {
-    void back();
+  function undo(revert: () => unknown) {
+    void revert();
     dialog.close();
   }
 </script>
@@ -30,12 +30,12 @@
   <ul>
     {#each cards as card (card.title)}
       {@const target = card.target(features)}
-      {@const back = card.undo(features)}
-      <li class="vstack" class:played={back}>
+      {@const revert = card.undo(features)}
+      <li class="vstack" class:played={revert}>
         <h3 class="hstack"><Icon name={card.icon} size={15} />{card.title}</h3>
         <p class="text-secondary">{card.watch}</p>
-        {#if back}
-          <button type="button" class="btn primary" onclick={() => undo(back)}>
+        {#if revert}
+          <button type="button" class="btn primary" onclick={() => undo(revert)}>
             Undo<span class="visually-hidden">: {card.title}</span>
           </button>
         {:else if target}

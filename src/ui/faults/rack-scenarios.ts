@@ -4,7 +4,7 @@ import { nodesInRack } from '../../cluster/config/config.ts';
 import { vxlanPort } from '../../explain/diagnose/network-fault-impact.ts';
 import type { Dependencies, FaultScenario } from './scenarios.ts';
 
-/** The racks that have nodes, with the processes of those. */
+/** The racks that have nodes, each with the processes of its nodes. */
 function racksOf({ connection }: Dependencies) {
   const config = connection.cluster?.config;
   return (config?.racks ?? [])
@@ -15,7 +15,7 @@ function racksOf({ connection }: Dependencies) {
     .filter(({ nodes }) => nodes.length > 0);
 }
 
-/** The last one, since a kubeadm-style control plane is usually in the first. */
+/** The last rack with a running node. A kubeadm-style control plane is usually in the first rack. */
 const runningRack = (page: Dependencies) =>
   racksOf(page).findLast(({ nodes }) => nodes.some(({ state }) => state === 'running'))?.name;
 

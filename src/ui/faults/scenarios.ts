@@ -21,10 +21,10 @@ export interface FaultScenario {
 }
 
 /** Faults cannot be injected into external etcd members. */
-const storeLeader = (page: Dependencies) => (page.connection.usesExternalEtcd ? undefined : page.connection.etcdLeader);
+const etcdLeader = (page: Dependencies) => (page.connection.usesExternalEtcd ? undefined : page.connection.etcdLeader);
 
 const follower = (page: Dependencies) =>
-  storeLeader(page) &&
+  etcdLeader(page) &&
   page.connection.processesNow.find(
     ({ name, role, state }) => role === 'etcd' && state === 'running' && name !== page.connection.etcdLeader,
   )?.name;
@@ -39,25 +39,27 @@ function busiestNode(page: Dependencies): string | undefined {
 
 /** Clears one kind of fault from all processes of a role. */
 const fixes = (role: string, how: FaultKind) => (page: Dependencies) => {
-  const hit = page.faults.faulty.filter((each) => each.role === role && each.how === how);
-  return hit.length > 0 ? () => hit.map((each) => page.faults.fix(each)) : undefined;
+  const affected = page.faults.faulty.filter((each) => each.role === role && each.how === how);
+  return affected.length > 0 ? () => affected.map((each) => page.faults.fix(each)) : undefined;
 };
 
 /** Partitions the etcd leader, the active controller manager and one node from the API server and the quorum. */
 function split(page: Dependencies, leader: string): void {
   const names = page.connection.processesNow.map(({ name }) => name);
   const nodes = page.connection.processesNow.filter(({ role }) => role === 'node');
-  const few = new Set([
+  const isolated = new Set([
     leader,
     page.lists.holderOf('kube-controller-manager'),
     nodes.length > 1 ? nodes.at(-1)?.name : undefined,
   ]);
-  for (const a of names.filter((name) => few.has(name)))
-    for (const b of names.filter((name) => !few.has(name))) page.connection.cluster?.faults.cut(a, b);
+  for (const a of names.filter((name) => isolated.has(name)))
+    for (const b of names.filter((name) => !isolated.has(name))) page.connection.cluster?.faults.cut(a, b);
   page.faults.read();
 }
 
-const typo = 'does-not-exist';
+const oneWayDelayMs = 250;
+const clockSkewMs = 10 * 60_000;
+const missingTag = 'does-not-exist';
 
 const imagesOf = ({ spec }: Deployment) => (spec?.template.spec?.containers ?? []).map(({ image }) => image ?? '');
 
@@ -67,13 +69,13 @@ const deployments = (page: Dependencies) =>
 const kubectl = (page: Dependencies, verb: string[], { metadata }: Deployment, ...rest: string[]) =>
   page.commands.kubectl([...verb, `deployment/${metadata.name}`, '-n', metadata.namespace ?? 'default', ...rest]);
 
-const plain: readonly FaultScenario[] = [
+const basicScenarios: readonly FaultScenario[] = [
   {
     title: 'etcd leader failure',
     verb: 'Kill',
     icon: 'skull',
     watch: 'The remaining members elect a new leader. No committed write is lost.',
-    target: storeLeader,
+    target: etcdLeader,
     play: (page, name) => page.connection.cluster?.faults.kill(name),
     undo: fixes('etcd', 'off'),
   },
@@ -91,9 +93,10 @@ const plain: readonly FaultScenario[] = [
     verb: 'Isolate',
     icon: 'cut',
     watch: 'The cluster splits in two. Only the side with an etcd quorum can commit writes.',
-    target: storeLeader,
+    target: etcdLeader,
     play: split,
     undo: ({ faults }) => {
+      // A cut with '*' disconnects one process from everything, and is not part of this scenario.
       const cuts = faults.cuts.filter(({ a, b }) => a !== '*' && b !== '*');
       return cuts.length > 1 ? () => faults.heal(cuts) : undefined;
     },
@@ -106,25 +109,25 @@ const plain: readonly FaultScenario[] = [
     target: (page) => deployments(page)[0]?.metadata.name,
     play: (page, name) => {
       const deployment = deployments(page).find(({ metadata }) => metadata.name === name);
-      return (
-        deployment && kubectl(page, ['set', 'image'], deployment, `*=${imagesOf(deployment)[0]?.split(':')[0]}:${typo}`)
-      );
+      if (!deployment) return undefined;
+      const repository = imagesOf(deployment)[0]?.split(':')[0];
+      return kubectl(page, ['set', 'image'], deployment, `*=${repository}:${missingTag}`);
     },
     undo: (page) => {
-      const bad = deployments(page).find((each) => imagesOf(each).some((image) => image.endsWith(`:${typo}`)));
+      const bad = deployments(page).find((each) => imagesOf(each).some((image) => image.endsWith(`:${missingTag}`)));
       return bad && (() => kubectl(page, ['rollout', 'undo'], bad));
     },
   },
 ];
 
 /** The scenarios for hosts that can do more than kill processes and partition the network. */
-const fine: readonly FaultScenario[] = [
+const processFaultScenarios: readonly FaultScenario[] = [
   {
     title: 'Frozen etcd leader',
     verb: 'Freeze',
     icon: 'pause',
     watch: 'The others elect a new leader. When the old one resumes, it briefly acts as a stale leader.',
-    target: storeLeader,
+    target: etcdLeader,
     play: (page, name) => page.faults.update(name, { frozen: true }),
     undo: fixes('etcd', 'frozen'),
   },
@@ -137,8 +140,8 @@ const fine: readonly FaultScenario[] = [
     play: (page, name) => page.faults.update(name, { diskFull: true }),
     undo: (page) => {
       const full = [...page.faults.troubles].find(([, { diskFull }]) => diskFull)?.[0];
-      const hit = page.faults.faulty.find(({ name }) => name === full);
-      return hit && (() => page.faults.fix(hit));
+      const affected = page.faults.faulty.find(({ name }) => name === full);
+      return affected && (() => page.faults.fix(affected));
     },
   },
   {
@@ -147,7 +150,7 @@ const fine: readonly FaultScenario[] = [
     icon: 'timeline',
     watch: 'Round trips to the etcd leader take 500 ms longer. Writes slow down, but the leader stays the same.',
     target: (page) => page.connection.etcdLeader,
-    play: (page, name) => page.faults.update(name, { delay: 250 }),
+    play: (page, name) => page.faults.update(name, { delay: oneWayDelayMs }),
     undo: fixes('etcd', 'slow'),
   },
   {
@@ -155,7 +158,7 @@ const fine: readonly FaultScenario[] = [
     verb: 'Disrupt',
     icon: 'branch',
     watch: 'A third of the messages between the etcd leader and its followers are dropped. Raft resends them.',
-    target: storeLeader,
+    target: etcdLeader,
     play: (page, name) => page.faults.update(name, { loss: 1 / 3 }),
     undo: fixes('etcd', 'lossy'),
   },
@@ -165,10 +168,10 @@ const fine: readonly FaultScenario[] = [
     icon: 'forward',
     watch: 'The active controller manager’s clock is ten minutes ahead. It starts CronJobs early and keeps its Lease.',
     target: (page) => page.lists.holderOf('kube-controller-manager'),
-    play: (page, name) => page.faults.update(name, { skew: 600_000 }),
+    play: (page, name) => page.faults.update(name, { skew: clockSkewMs }),
     undo: fixes('kube-controller-manager', 'skewed'),
   },
 ];
 
 export const scenariosFor = (page: Dependencies): readonly FaultScenario[] =>
-  page.faults.supportsProcessFaults ? [...plain, ...fine] : plain;
+  page.faults.supportsProcessFaults ? [...basicScenarios, ...processFaultScenarios] : basicScenarios;

@@ -40,12 +40,17 @@
       .flatMap((word) => reasons[word] ?? [])
       .join(' '),
   );
-  /** These views would ask the reader to create what the recipe is about to. */
+  /** While empty, the other views would ask the reader to create the objects that the recipe is about to create. */
   const waits = $derived(!isReady && !hasContent && !['cluster', 'raft', 'network'].includes(layout.view));
+
+  const smallFigurePx = 520;
+  const fullZoomWidthPx = 900;
+  const zooms = { small: 0.7, min: 0.78 };
 
   // The cluster diagram shrinks until its pods are in sight.
   $effect(() => {
-    controls.zoom = width < 520 && height < 520 ? 0.7 : Math.max(0.78, Math.min(width / 900, 1));
+    const isSmall = width < smallFigurePx && height < smallFigurePx;
+    controls.zoom = isSmall ? zooms.small : Math.max(zooms.min, Math.min(width / fullZoomWidthPx, 1));
   });
 
   layout.onMissing = (part) => (notice = lacks(part));

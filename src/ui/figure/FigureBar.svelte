@@ -6,17 +6,17 @@
 
   let { caption, pageUrl, asText = $bindable() }: { caption: string; pageUrl: string; asText: boolean } = $props();
   const { connection, layout, stepping } = useFeatures();
-  /** The inspector links to other views. */
-  const home = layout.view;
+  /** The figure's own view, to return to after following one of the inspector's links to another. */
+  const initialView = layout.view;
   const paused = $derived(stepping.conductor.paused);
 </script>
 
 <footer class="wrap-row sized">
   <p class="text-secondary scroll" role="status">{caption}</p>
   <div class="wrap-row">
-    {#if layout.view !== home}
-      <button type="button" class="btn" onclick={() => layout.showView(home)}>
-        <Icon name="back" size={14} />{views[home].title}
+    {#if layout.view !== initialView}
+      <button type="button" class="btn" onclick={() => layout.showView(initialView)}>
+        <Icon name="back" size={14} />{views[initialView].title}
       </button>
     {/if}
     {#if paused && layout.view !== 'raft'}

@@ -38,7 +38,8 @@ export async function readRequest({ href, search, searchParams, hash }: URL): Pr
   const unknown = wordsIn(search).find((word) => word && !isViewId(word) && !Object.hasOwn(parts, word));
   if (unknown) throw new Error(`There is no view “${unknown}”. The views are: ${viewIds.join(', ')}.`);
   const view = viewIn(search);
-  const page = addressOf(href, partsIn(''), view);
+  const defaultParts = partsIn('');
+  const page = addressOf(href, defaultParts, view);
   const file = sandboxIn(hash);
   if (file) {
     const recipe = await readLink(file);

@@ -8,18 +8,23 @@
   let button: HTMLButtonElement;
   let open = $state(false);
 
+  const gapPx = 6;
+  const windowMarginPx = 8;
+
   /** Below the word, or above it where there is no room; inside the window. */
   function place(element: HTMLElement) {
     element.showPopover();
     const at = button.getBoundingClientRect();
     const own = element.getBoundingClientRect();
     const zoom = element.currentCSSZoom ?? 1;
-    const below = at.bottom + 6 + own.height < innerHeight;
-    element.style.left = `${Math.max(8, Math.min(at.left, innerWidth - own.width - 8)) / zoom}px`;
-    element.style.top = `${(below ? at.bottom + 6 : at.top - own.height - 6) / zoom}px`;
+    const fitsBelow = at.bottom + gapPx + own.height < innerHeight;
+    const left = Math.max(windowMarginPx, Math.min(at.left, innerWidth - own.width - windowMarginPx));
+    const top = fitsBelow ? at.bottom + gapPx : at.top - own.height - gapPx;
+    element.style.left = `${left / zoom}px`;
+    element.style.top = `${top / zoom}px`;
   }
 
-  function point(event: PointerEvent) {
+  function onHover(event: PointerEvent) {
     if (event.pointerType === 'mouse') open = event.type === 'pointerenter';
   }
 
@@ -34,8 +39,8 @@
   type="button"
   bind:this={button}
   aria-describedby={open ? id : undefined}
-  onpointerenter={point}
-  onpointerleave={point}
+  onpointerenter={onHover}
+  onpointerleave={onHover}
   onfocus={() => (open = true)}
   onblur={() => (open = false)}
   onclick={() => (open = true)}

@@ -170,15 +170,16 @@ const special: Readonly<Record<string, string>> = {
 
 export const glossary: Readonly<Record<string, string>> = { ...everyday, ...special };
 
-const find = (words: readonly string[]) => {
+/** Matches any of the words or its plural, except inside a path or a dotted or hyphenated name. */
+const patternFor = (words: readonly string[]) => {
   const longestFirst = [...words].sort((a, b) => b.length - a.length);
   const patterns = longestFirst.map((word) =>
     /^[a-z]/.test(word) ? `[${word[0]?.toUpperCase()}${word[0]}]${word.slice(1)}` : word,
   );
   return new RegExp(`(?<![\\w/.-])(?:${patterns.join('|')})(?=s?(?![\\w/-]))s?`, 'g');
 };
-const anyWord = find(Object.keys(glossary));
-const specialWord = find(Object.keys(special));
+const anyWord = patternFor(Object.keys(glossary));
+const specialWord = patternFor(Object.keys(special));
 
 /** The definition of a term in any inflection ("Leaders"), or undefined. */
 export function explanationOf(word: string): string | undefined {

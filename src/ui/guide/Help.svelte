@@ -36,6 +36,8 @@
     ['Esc', 'restore a maximised pane, or close the inspector'],
     ['Esc Tab', 'leave the editor or the terminal'],
   ];
+  const simulationOnlyKeys = ['p', 'n', 'l', 't'];
+  const isAvailable = (key: string) => !layout.window || !simulationOnlyKeys.includes(key);
 </script>
 
 <Dialog
@@ -65,7 +67,7 @@
   </p>
   <h3>Keyboard shortcuts</h3>
   <dl>
-    {#each keys.filter(([key]) => !layout.window || !['p', 'n', 'l', 't'].includes(key)) as [key, what] (key)}
+    {#each keys.filter(([key]) => isAvailable(key)) as [key, what] (key)}
       <dt>
         {#each key.split(' ') as each (each)}<kbd>{each}</kbd>{' '}{/each}
       </dt>

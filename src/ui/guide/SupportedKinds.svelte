@@ -4,7 +4,7 @@
 
   let areas = $state.raw<ReturnType<typeof kindList>>([]);
   let fields = $state.raw<ReturnType<typeof fieldList>>([]);
-  let sought = $state('');
+  let query = $state('');
 
   async function load(event: Event) {
     if (!(event.currentTarget as HTMLDetailsElement).open || areas.length > 0) return;
@@ -13,14 +13,17 @@
     fields = list.fieldList();
   }
 
-  const word = $derived(sought.trim().toLowerCase());
-  const holds = (...texts: string[]) => texts.some((text) => text.toLowerCase().includes(word));
+  const word = $derived(query.trim().toLowerCase());
+  const matchesQuery = (...texts: string[]) => texts.some((text) => text.toLowerCase().includes(word));
   const shownAreas = $derived(
     areas
-      .map(({ area, rows }) => ({ area, rows: rows.filter(({ kind, group, text }) => holds(kind, group, text)) }))
+      .map(({ area, rows }) => ({
+        area,
+        rows: rows.filter(({ kind, group, text }) => matchesQuery(kind, group, text)),
+      }))
       .filter(({ rows }) => rows.length > 0),
   );
-  const shownFields = $derived(fields.filter(({ kind, field, missing }) => holds(kind, field, missing)));
+  const shownFields = $derived(fields.filter(({ kind, field, missing }) => matchesQuery(kind, field, missing)));
 </script>
 
 <details ontoggle={load}>
@@ -28,7 +31,7 @@
   {#if areas.length > 0}
     <input
       type="search"
-      bind:value={sought}
+      bind:value={query}
       placeholder="StatefulSet, volumes, …"
       aria-label="Search kinds and fields"
     />

@@ -6,11 +6,8 @@
 
   let { conditions, why }: { conditions: readonly Condition[]; why?: Snippet<[type: string]> | undefined } = $props();
   let opened = $state<string | undefined>();
-  // These conditions are healthy when False.
-  const good = (condition: Condition) =>
-    /Pressure|Unavailable|Failure|Problem|SlowStart/.test(condition.type)
-      ? condition.status === 'False'
-      : condition.status === 'True';
+  const healthyWhenFalse = /Pressure|Unavailable|Failure|Problem|SlowStart/;
+  const isHealthy = ({ type, status }: Condition) => status === (healthyWhenFalse.test(type) ? 'False' : 'True');
 </script>
 
 {#if conditions.length > 0}
@@ -18,7 +15,7 @@
   <ul>
     {#each conditions as condition (condition.type)}
       {@const open = opened === condition.type}
-      <li class:good={good(condition)}>
+      <li class:good={isHealthy(condition)}>
         {#if why}
           <WhyButton
             about="condition {condition.type}"

@@ -12,19 +12,18 @@
 
   let { kind, object }: { kind: string; object: KubeObject } = $props();
   const { clock, connection, lists } = useFeatures();
+  const maxRawEvents = 20;
   let opened = $state<string | undefined>();
 
   const reports = $derived.by(() => {
     const { namespace = '', name, uid } = object.metadata;
-    // The kubelet omits its Node's UID. For other kinds, the UID excludes earlier objects of the same name.
-    return summarizeEvents(
-      lists.events.all.filter(
-        ({ involvedObject: at }) =>
-          qualifiedKind(at) === kind &&
-          at.name === name &&
-          (kind === 'Node' || ((at.namespace ?? '') === namespace && (at.uid ?? uid) === uid)),
-      ),
-    );
+    const events = lists.events.all.filter(({ involvedObject: involved }) => {
+      if (qualifiedKind(involved) !== kind || involved.name !== name) return false;
+      // The kubelet omits its Node's UID. For other kinds, the UID excludes earlier objects of the same name.
+      if (kind === 'Node') return true;
+      return (involved.namespace ?? '') === namespace && (involved.uid ?? uid) === uid;
+    });
+    return summarizeEvents(events);
   });
 
   /** The cause of a summary's latest Event: its own write if that has a parent span, else the involved object's. */
@@ -32,9 +31,8 @@
     const log = connection.cluster?.trace;
     const { metadata, involvedObject } = events.at(-1)!;
     const own = log?.commitOf(metadata.resourceVersion ?? '');
-    return own?.parentSpanId && log?.span(own.parentSpanId).length
-      ? own
-      : log?.commitOf(involvedObject.resourceVersion ?? '');
+    const hasParentSpan = own?.parentSpanId && log?.span(own.parentSpanId).length;
+    return hasParentSpan ? own : log?.commitOf(involvedObject.resourceVersion ?? '');
   }
 </script>
 
@@ -54,7 +52,7 @@
         {@const cause = causeOf(report)}
         <section aria-label="Why this event">
           {#if cause}<CausalChain event={cause} />{/if}
-          {#each report.events.slice(-20) as event (event.metadata.uid)}
+          {#each report.events.slice(-maxRawEvents) as event (event.metadata.uid)}
             {@const times = countOf(event) > 1 ? ` (x${countOf(event)})` : ''}
             <p class="small raw">
               <strong>{event.reason}</strong>{times}{sourceOf(event) && `, ${sourceOf(event)}`}: {event.message}

@@ -18,7 +18,8 @@
   let { kind, name, namespace, tabs, tab = $bindable(), actions, children }: Props = $props();
   const { connection, selection } = useFeatures();
   let height = $state(Number.POSITIVE_INFINITY);
-  const low = $derived(height < 300);
+  const lowHeightPx = 300;
+  const low = $derived(height < lowHeightPx);
   // In a low pane, log lines take the space of the actions, and the kubectl command is reached by scrolling.
   const compact = $derived(low && tab === 'logs');
 

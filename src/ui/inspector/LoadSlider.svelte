@@ -15,9 +15,10 @@
   );
   const port = $derived(service.spec?.ports?.[0]);
 
-  function change(at: number) {
+  function change(rateIndex: number) {
     if (!port) return;
-    (load ?? new ServiceLoad(features, namespace, name, port.name ?? String(port.port))).set(rates[at] ?? 0);
+    const generator = load ?? new ServiceLoad(features, namespace, name, port.name ?? String(port.port));
+    generator.set(rates[rateIndex] ?? 0);
   }
 </script>
 

@@ -40,7 +40,8 @@
   const isCustom = $derived(kind.includes('.'));
   const located = $derived(list ? undefined : objectPath(connection, { kind, namespace, name }));
   // Custom resources are not watched, so they are polled.
-  const beat = $derived(isCustom ? Math.floor(clock.time / 2000) : 0);
+  const pollIntervalMs = 2000;
+  const pollCount = $derived(isCustom ? Math.floor(clock.time / pollIntervalMs) : 0);
 
   async function load(path: string | undefined) {
     if (!path) {
@@ -55,7 +56,7 @@
   }
 
   $effect(() => {
-    void [beat, connection.past, connection.cluster];
+    void [pollCount, connection.past, connection.cluster];
     void located?.then(load).catch((error) => (missing = messageOf(error)));
   });
 
@@ -79,28 +80,23 @@
     { id: 'describe', label: 'Describe' },
     { id: 'yaml', label: 'YAML' },
   ]);
-  const gone = $derived(
-    missing ||
-      (connection.past
-        ? `This ${kind} did not exist at that time.`
-        : lists.serving
-          ? `This ${kind} no longer exists.`
-          : 'Waiting for the API server.'),
-  );
+  const gone = $derived.by(() => {
+    if (missing) return missing;
+    if (connection.past) return `This ${kind} did not exist at that time.`;
+    return lists.serving ? `This ${kind} no longer exists.` : 'Waiting for the API server.';
+  });
   const owner = $derived(object?.metadata.ownerReferences?.find((each) => each.controller));
-  const children = $derived(
-    object
-      ? [
-          ...lists.replicaSets.all
-            .filter((each) => ownedBy(each, object.metadata.uid))
-            .map((each) => ['ReplicaSet', each] as const),
-          ...(lists.secondary['Job']?.all ?? [])
-            .filter((each) => ownedBy(each, object.metadata.uid))
-            .map((each) => ['Job', each] as const),
-          ...lists.pods.all.filter((each) => ownedBy(each, object.metadata.uid)).map((each) => ['Pod', each] as const),
-        ]
-      : [],
-  );
+  const children = $derived.by(() => {
+    if (!object) return [];
+    const { uid } = object.metadata;
+    const owned = (childKind: string, all: readonly KubeObject[]) =>
+      all.filter((each) => ownedBy(each, uid)).map((each) => [childKind, each] as const);
+    return [
+      ...owned('ReplicaSet', lists.replicaSets.all),
+      ...owned('Job', lists.secondary['Job']?.all ?? []),
+      ...owned('Pod', lists.pods.all),
+    ];
+  });
   const conditionsOf = (of: KubeObject) => (of as Pod).status?.conditions ?? [];
   const replicas = $derived((object as { spec?: { replicas?: number } } | undefined)?.spec?.replicas ?? 1);
   const scalable = $derived(['Deployment', 'ReplicaSet', 'StatefulSet', 'ReplicationController'].includes(kind));

@@ -11,10 +11,12 @@
   let { name }: { name: string } = $props();
   const { connection, layout, timeline } = useFeatures();
   const maxActions = 8;
+  const maxEventsRead = 400;
+  const maxEventsShown = 40;
 
   const steps = $derived.by(() => {
     void timeline.total;
-    return connection.cluster?.trace.events({ component: name }, 400) ?? [];
+    return connection.cluster?.trace.events({ component: name }, maxEventsRead) ?? [];
   });
   const actions = $derived.by(() => {
     const rows = new Rows({ folds: true, keeps: (event) => /^(main|own)$/.test(weightOf(event)) });
@@ -25,7 +27,7 @@
       .slice(-maxActions)
       .reverse();
   });
-  const last = $derived(steps.slice(-40).reverse());
+  const last = $derived(steps.slice(-maxEventsShown).reverse());
 
   function open(event: TraceEvent) {
     timeline.ask(event);

@@ -18,6 +18,9 @@
   let { name }: { name: string } = $props();
   const features = useFeatures();
   const { clock, connection, faults, layout, lists, timeline } = features;
+  const recentMs = 60_000;
+  const maxEventsRead = 2000;
+  const refreshIntervalMs = 800;
   let tab = $state('summary');
   let inspection = $state.raw<Json | undefined>();
   const process = $derived(connection.processes.find((each) => each.name === name));
@@ -47,9 +50,9 @@
   const sentence = $derived.by(() => {
     if (!process) return '';
     void timeline.total;
-    const since = dateBefore(60_000, clock.instant);
+    const since = dateBefore(recentMs, clock.instant);
     const recentEvents =
-      connection.cluster?.trace.events({ component: name }, 2000).filter(({ time }) => time > since) ?? [];
+      connection.cluster?.trace.events({ component: name }, maxEventsRead).filter(({ time }) => time > since) ?? [];
     const pods = lists.pods.allNow.filter(
       ({ spec, status }) => spec.nodeName === name && status?.phase === 'Running',
     ).length;
@@ -71,7 +74,7 @@
         () => (inspection = undefined),
       );
     refresh();
-    return repeat(800, refresh);
+    return repeat(refreshIntervalMs, refresh);
   });
 </script>
 

@@ -14,14 +14,14 @@
   let chosen = $state('');
   let commandError = $state('');
 
-  const object = $derived(lists.nodes.get(undefined, chosen) ?? lists.nodes.all[0]);
+  const nodeObject = $derived(lists.nodes.get(undefined, chosen) ?? lists.nodes.all[0]);
   const configuration = $derived(
     (lists.secondary['ConfigMap']?.get('kube-system', 'kube-proxy') as ConfigMap | undefined)?.data?.['config.conf'],
   );
   const node = $derived({
-    nodeName: object?.metadata.name ?? '',
-    nodeIp: object?.status?.addresses?.find(({ type }) => type === 'InternalIP')?.address ?? '',
-    zone: object?.metadata.labels?.['topology.kubernetes.io/zone'] ?? '',
+    nodeName: nodeObject?.metadata.name ?? '',
+    nodeIp: nodeObject?.status?.addresses?.find(({ type }) => type === 'InternalIP')?.address ?? '',
+    zone: nodeObject?.metadata.labels?.['topology.kubernetes.io/zone'] ?? '',
     clusterCidr: clusterCidrIn(configuration) ?? connection.cluster?.config.networking.podSubnet ?? '',
   });
   const isLinux = $derived(
@@ -31,10 +31,10 @@
   const routes = $derived(routesOf([service], lists.endpointSlices.all, node));
 
   async function change(to: string) {
-    const data = { 'config.conf': `${configuration?.replace(/^mode:.*\n?/m, '').trimEnd()}\nmode: ${to}\n` };
-    commandError = (
-      await commands.kubectl(['patch', 'configmap', 'kube-proxy', '-n', 'kube-system', '-p', JSON.stringify({ data })])
-    ).stderr;
+    const withoutMode = configuration?.replace(/^mode:.*\n?/m, '').trimEnd();
+    const patch = JSON.stringify({ data: { 'config.conf': `${withoutMode}\nmode: ${to}\n` } });
+    const { stderr } = await commands.kubectl(['patch', 'configmap', 'kube-proxy', '-n', 'kube-system', '-p', patch]);
+    commandError = stderr;
   }
 </script>
 

@@ -7,6 +7,7 @@
 
   let { namespace, name }: { namespace: string | undefined; name: string } = $props();
   const { clock, connection, diagnostics, lists, namespaceFilter } = useFeatures();
+  /** The target, as "KIND NAMESPACE NAME". Empty until one is chosen. */
   let wanted = $state('');
   let why = $state.raw<Explanation | undefined>();
 
@@ -18,22 +19,25 @@
       .filter(({ metadata }) => metadata.name !== name && namespaceFilter.includes(metadata.namespace))
       .map(({ metadata }) => nameOf('Pod', metadata)),
   ]);
-  const inWords = (option: string) => {
-    const [kind, where, who] = option.split(' ');
-    return `${kind} ${who}${where === namespace ? '' : ` in ${where}`}`;
+  const labelOf = (option: string) => {
+    const [kind, targetNamespace, targetName] = option.split(' ');
+    return `${kind} ${targetName}${targetNamespace === namespace ? '' : ` in ${targetNamespace}`}`;
   };
 
-  // policies and Services change, too
-  const beat = $derived(Math.floor(clock.time / 3000));
+  // The check is repeated, because policies and Services can change.
+  const refreshIntervalMs = 3000;
+  const refreshCount = $derived(Math.floor(clock.time / refreshIntervalMs));
 
   $effect(() => {
-    const [kind = '', where, who = ''] = wanted.split(' ');
-    void beat;
+    const [kind = '', targetNamespace, targetName = ''] = wanted.split(' ');
+    void refreshCount;
     if (!wanted) return;
     const requested = wanted;
-    void diagnostics.reach({ kind: 'Pod', namespace, name }, { kind, namespace: where, name: who }).then((answer) => {
-      if (requested === wanted) why = answer;
-    });
+    void diagnostics
+      .reach({ kind: 'Pod', namespace, name }, { kind, namespace: targetNamespace, name: targetName })
+      .then((answer) => {
+        if (requested === wanted) why = answer;
+      });
   });
 </script>
 
@@ -41,7 +45,7 @@
   Check connectivity to
   <select class="field fill-width" bind:value={wanted}>
     <option value="">…</option>
-    {#each others as other (other)}<option value={other}>{inWords(other)}</option>{/each}
+    {#each others as other (other)}<option value={other}>{labelOf(other)}</option>{/each}
   </select>
 </label>
 {#if wanted && why}

@@ -16,18 +16,20 @@
   let { kind, namespace, name, resourceVersion }: Props = $props();
   const { connection, layout, timeline } = useFeatures();
 
+  const maxChainLength = 60;
+
   const last = $derived.by((): TraceEvent | undefined => {
     void [timeline.total, resourceVersion];
     const log = connection.cluster?.trace;
     if (!log) return undefined;
-    return (
-      (resourceVersion ? log.commitOf(resourceVersion) : undefined) ??
-      log.events({ gates: ['committed'], subject: { kind, name, ...(namespace ? { namespace } : {}) } }, 1)[0]
-    );
+    const commit = resourceVersion ? log.commitOf(resourceVersion) : undefined;
+    if (commit) return commit;
+    const subject = { kind, name, ...(namespace ? { namespace } : {}) };
+    return log.events({ gates: ['committed'], subject }, 1)[0];
   });
   const chain = $derived.by((): readonly TraceEvent[] => {
     void timeline.total;
-    return last ? (connection.cluster?.trace.why(last).slice(-60) ?? []) : [];
+    return last ? (connection.cluster?.trace.why(last).slice(-maxChainLength) ?? []) : [];
   });
 
   function open(event: TraceEvent) {

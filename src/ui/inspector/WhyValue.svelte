@@ -19,11 +19,12 @@
   let { kind, object, figure, read }: Props = $props();
   const { clock, connection, diagnostics, layout } = useFeatures();
   let answer = $state.raw<{ meaning?: string | undefined; change?: LastChange | undefined }>({});
+  const refreshIntervalMs = 5000;
   // Refreshes the durations in the text.
-  const beat = $derived(Math.floor(clock.time / 5000));
+  const refreshCount = $derived(Math.floor(clock.time / refreshIntervalMs));
 
   $effect(() => {
-    void beat;
+    void refreshCount;
     let current = true;
     const meaning = figure ? diagnostics.figure({ ...object, kind }, figure) : undefined;
     void Promise.all([meaning, changeOf(object)]).then(([text, change]) => {

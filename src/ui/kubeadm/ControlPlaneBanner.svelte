@@ -17,9 +17,9 @@
   /** In an exam, the candidate has to find the component. */
   const processes = $derived(examMode.on ? [] : connection.processesNow);
   const impact = $derived(explainControlPlane(processes));
-  /** The API server then stops too, but is not the cause. */
+  /** An etcd member has not started yet. The API server then stops too, but is not the cause. */
   const awaitsMember = $derived(!!impact && processes.some(({ membership }) => membership?.unstarted.length));
-  /** ActiveFaults reports nodes that are off. */
+  /** A stopped component on a running node. ActiveFaults reports the nodes that are off. */
   const down = $derived(
     (awaitsMember ? [] : processes).find(
       ({ name, state }) => (state === 'killed' || state === 'failed') && isUp(connection.nodeOf(name)),
@@ -34,6 +34,8 @@
   const isDamaged = $derived(connection.processesNow.some(({ damage }) => damage?.state === 'no quorum'));
   /** The cause would give away a lesson's exercise. */
   const showsCause = $derived(!layout.lessonOpen && !diagnostics.onlyAsked);
+
+  const hasProblem = $derived(Boolean(down || (!hasNodeFault && (impact || isStale))));
 
   $effect(() => {
     if ((down || hasNodeFault) && restore?.state === 'done') faults.restore = undefined;
@@ -71,7 +73,7 @@
     {/snippet}
   </Banner>
 {/if}
-{#if restore?.state !== 'running' && !connection.past && !isDamaged && (down || (!hasNodeFault && (impact || isStale)))}
+{#if restore?.state !== 'running' && !connection.past && !isDamaged && hasProblem}
   <Banner icon="warning" warns>
     {#if down}
       <strong>{down.role} is not running{showsCause ? '' : ` on ${node}`}.</strong>

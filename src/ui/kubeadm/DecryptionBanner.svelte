@@ -6,6 +6,7 @@
   import { repeat } from '../state/page-time.ts';
 
   const { connection } = useFeatures();
+  const pollIntervalMs = 3000;
   let failure = $state<{ node: string | undefined; message: string }>();
 
   async function findFailure() {
@@ -18,7 +19,7 @@
     return undefined;
   }
 
-  $effect(() => repeat(3000, async () => (failure = await findFailure())));
+  $effect(() => repeat(pollIntervalMs, async () => (failure = await findFailure())));
 </script>
 
 {#if failure}

@@ -7,6 +7,11 @@
   const hosted = $derived(
     connection.processes.filter(({ name, state }) => state !== 'absent' && connection.nodeOf(name) === node),
   );
+
+  function suffixFor(state: string): string {
+    if (state === 'running') return '';
+    return state === 'starting' ? ': starting' : ': down';
+  }
 </script>
 
 <div class="hstack text-caption">
@@ -18,7 +23,7 @@
       title="{role}-{node} runs {name}"
       onclick={() => selection.select({ type: 'process', name })}
     >
-      {role.replace('kube-', '')}{state === 'running' ? '' : state === 'starting' ? ': starting' : ': down'}
+      {role.replace('kube-', '')}{suffixFor(state)}
     </button>
   {/each}
 </div>

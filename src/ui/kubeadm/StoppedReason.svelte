@@ -9,6 +9,7 @@
 
   let { name, withFix = false }: { name: string; withFix?: boolean } = $props();
   const { connection, diagnostics } = useFeatures();
+  const refreshIntervalMs = 3000;
   let latest = $state.raw<{ name: string } & Awaited<ReturnType<typeof explainStaticPod>>>();
   let busy = false;
 
@@ -24,7 +25,7 @@
   $effect(() => {
     const requested = name;
     void refresh(requested);
-    return repeat(3000, () => void refresh(requested));
+    return repeat(refreshIntervalMs, () => void refresh(requested));
   });
 </script>
 

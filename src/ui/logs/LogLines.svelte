@@ -9,6 +9,10 @@
   const showsPods = $derived(subject.kind !== 'Pod');
   const { selection } = useFeatures();
   const pageSize = 80;
+  const earlierPageSize = 4 * pageSize;
+  const endTolerancePx = 8;
+  /** A long name keeps this many characters of its start and its end. */
+  const shortName = { maxLength: 14, start: 8, end: 5 };
   let box: HTMLElement;
   let frozen = $state.raw<Entry[] | undefined>();
   let count = $state(pageSize);
@@ -44,7 +48,7 @@
   function onscroll() {
     // Resizing scrolls too, before the observer is called.
     if (sizeOf() !== lastSize) return scrollToEnd();
-    const isAtEnd = box.scrollHeight - box.scrollTop - box.clientHeight < 8;
+    const isAtEnd = box.scrollHeight - box.scrollTop - box.clientHeight < endTolerancePx;
     if (!isAtEnd && box.scrollTop < lastTop) frozen ??= entries;
     else if (isAtEnd && box.scrollTop > lastTop) resume();
     lastTop = box.scrollTop;
@@ -53,7 +57,7 @@
   async function showEarlier() {
     const fromEnd = box.scrollHeight - box.scrollTop;
     frozen ??= entries;
-    count += 4 * pageSize;
+    count += earlierPageSize;
     await tick();
     box.scrollTop = box.scrollHeight - fromEnd;
     lastTop = box.scrollTop;
@@ -61,8 +65,8 @@
 
   function labelOf({ object: { kind, name }, container }: Source): string {
     if (!showsPods) return container ?? 'pod';
-    const start = name.startsWith(`${subject.name}-`) ? '' : name.slice(0, 8);
-    const short = name.length > 14 ? `${start}…${name.slice(-5)}` : name;
+    const start = name.startsWith(`${subject.name}-`) ? '' : name.slice(0, shortName.start);
+    const short = name.length > shortName.maxLength ? `${start}…${name.slice(-shortName.end)}` : name;
     if (kind !== 'Pod') return `${kind.split('.')[0]} ${short}`;
     return container ? `${short}/${container}` : short;
   }

@@ -14,6 +14,8 @@
   let { logScope: scope }: { logScope: LogScope } = $props();
   const { clock, connection, lists, selection } = useFeatures();
   const isPod = $derived(scope.key.kind === 'Pod');
+  const redrawDelayMs = 300;
+  const maxProblemsShown = 2;
   let filter = $state<Filter>({ text: '', pod: '', container: '' });
   let version = $state(0);
   let isRedrawDue = false;
@@ -21,7 +23,7 @@
   function redrawSoon() {
     if (isRedrawDue) return;
     isRedrawDue = true;
-    later(300, () => {
+    later(redrawDelayMs, () => {
       isRedrawDue = false;
       version++;
     });
@@ -106,7 +108,7 @@
       lines.push(`Lines may be missing from nodes that are not ready: ${unreadyNodes.join(', ')}.`);
     }
     if (!clock.stopped) {
-      for (const problem of view.problems.slice(0, 2)) lines.push(`Cannot read some logs: ${problem}`);
+      for (const problem of view.problems.slice(0, maxProblemsShown)) lines.push(`Cannot read some logs: ${problem}`);
     }
     if (view.queued > 0) {
       const total = maxStreams + view.queued;

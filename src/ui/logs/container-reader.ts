@@ -18,6 +18,10 @@ const tailLines = 500;
 const retryMs = 2000;
 /** A frozen or partitioned node never responds. */
 const timeoutMs = 8000;
+/** The timestamp that starts a line, such as "2025-01-31T12:00:00.123Z ". */
+const timestampPrefix = /^(?<seconds>\d{4}-[\d-]+T[\d:]+)(?:\.(?<fraction>\d+))?Z ?/;
+/** The offset of the last microsecond within a second. */
+const endOfSecondMs = 999.999;
 const escapes = /\x1b\[[0-9;?]*[A-Za-z]|\r$/g;
 
 export class ContainerReader {
@@ -74,7 +78,7 @@ export class ContainerReader {
     this.#finished = [...this.#finished.slice(-2), containerID];
     // finishedAt is truncated to seconds, and the cursor may already be in the next instance.
     const second = Date.parse(finishedAt) || this.#cursor.time;
-    const time = Math.max(second, Math.min(this.#cursor.time, second + 999.999));
+    const time = Math.max(second, Math.min(this.#cursor.time, second + endOfSecondMs));
     this.#buffer.add(this.source, time, 'note', `Exited with code ${exitCode}${reason ? ` (${reason})` : ''}`);
   }
 
@@ -109,16 +113,21 @@ export class ContainerReader {
         if (response.status === 400 || response.status === 404) return 'empty';
         throw new Error(message ?? `the server responded with ${response.status}`);
       }
-      let repeated = cursor.lines;
+      // The response repeats the lines that were already read at the cursor's timestamp.
+      let repeatsLeft = cursor.lines;
       let added = 0;
       let first = 0;
       let overlaps = false;
       let burst = { start: 0, lines: 0 };
       for await (const line of boundedLines(response.body)) {
-        const [prefix = '', seconds, fraction = ''] = /^(\d{4}-[\d-]+T[\d:]+)(?:\.(\d+))?Z ?/.exec(line) ?? [];
+        const match = timestampPrefix.exec(line);
+        const prefix = match?.[0] ?? '';
+        const { seconds, fraction = '' } = match?.groups ?? {};
         // Runtimes may omit trailing zeros.
         const timestamp = seconds ? `${seconds}.${fraction.padEnd(9, '0')}` : cursor.timestamp;
-        if (added === 0 && (timestamp < cursor.timestamp || (timestamp === cursor.timestamp && repeated-- > 0))) {
+        const isRepeat = timestamp === cursor.timestamp && repeatsLeft > 0;
+        if (added === 0 && (timestamp < cursor.timestamp || isRepeat)) {
+          if (isRepeat) repeatsLeft--;
           overlaps = true;
           continue;
         }
@@ -127,13 +136,15 @@ export class ContainerReader {
           Object.assign(cursor, { timestamp, time, lines: 0 });
         }
         if (timestamp === cursor.timestamp) cursor.lines++;
-        if (added++ === 0) {
+        added++;
+        if (added === 1) {
           first = cursor.time;
           if (continues && !overlaps) this.#noteGap(first);
         }
         this.#buffer.add(this.source, cursor.time, 'line', line.slice(prefix.length).replace(escapes, ''));
         if (cursor.time - burst.start > 1000) burst = { start: cursor.time, lines: 0 };
-        if (++burst.lines >= tailLines && mode === 'follow') break;
+        burst.lines++;
+        if (burst.lines >= tailLines && mode === 'follow') break;
       }
       this.#setProblem('');
       if (mode !== 'follow' && added >= tailLines) this.#noteGap(first);

@@ -11,6 +11,8 @@ import { ContainerReader, type Fetch } from './container-reader.ts';
 export const maxStreams = 20;
 /** How long a deleted pod's stream may deliver its last lines, in ms. */
 const drainMs = 1000;
+/** The offset of the last microsecond within a second. */
+const endOfSecondMs = 999.999;
 
 const statusesOf = ({ status }: Pod): ContainerStatus[] => [
   ...(status?.initContainerStatuses ?? []),
@@ -89,7 +91,7 @@ export class MergedLog {
       const text = `${event.reason}${repeats}: ${event.message ?? ''}`;
       const type = event.type === 'Warning' ? 'Warning' : 'Normal';
       // A restart backoff follows the container's last lines, which are usually from the same second.
-      const offset = type === 'Warning' && event.reason === 'BackOff' ? 999.999 : 0;
+      const offset = type === 'Warning' && event.reason === 'BackOff' ? endOfSecondMs : 0;
       this.buffer.add(source, timeOfEvent(event) + offset, type, text);
     }
   }

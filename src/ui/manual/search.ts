@@ -4,7 +4,13 @@ import MiniSearch from 'minisearch';
 import { downloadCurrentJson } from '../../env/download.ts';
 
 const stopWord = /^(an?|are|can|do|does|how|i|in|is|my|of|the|to|what)$/i;
-const processTerm = (word: string) => (stopWord.test(word) ? null : word.toLowerCase().replace(/(?<=...)s$/, ''));
+/** A final "s" after at least three characters. */
+const pluralEnding = /(?<=...)s$/;
+const sentenceBreak = /\n+|(?<=\.) (?=[A-Z])/;
+/** The allowed edit distance, as a fraction of a term's length. */
+const typoTolerance = 0.2;
+const maxResults = 20;
+const processTerm = (word: string) => (stopWord.test(word) ? null : word.toLowerCase().replace(pluralEnding, ''));
 const fields = ['title', 'page', 'text'];
 const index = new MiniSearch({ fields, storeFields: fields, processTerm, tokenize: (text) => text.split(/\W+/) });
 let loading: Promise<void> | undefined;
@@ -19,20 +25,21 @@ async function search(query: string): Promise<(Node | string)[]> {
   }
   const find = (fuzzy: number) => index.search(query, { prefix: true, fuzzy, boost: { title: 3 } });
   const exact = find(0);
-  const links = (exact.length > 0 ? exact : find(0.2)).map(({ id, title, page, text, terms }) => {
+  const links = (exact.length > 0 ? exact : find(typoTolerance)).map(({ id, title, page, text, terms }) => {
     const score = (sentence: string) => terms.filter((term) => sentence.toLowerCase().includes(term)).length;
-    const [excerpt = ''] = (text as string).split(/\n+|(?<=\.) (?=[A-Z])/).sort((a, b) => score(b) - score(a));
+    const [excerpt = ''] = (text as string).split(sentenceBreak).sort((a, b) => score(b) - score(a));
     const link = Object.assign(document.createElement('a'), { href: id });
     link.appendChild(document.createElement('strong')).append(title === page ? page : `${page} › ${title}`);
     link.append(excerpt);
     return link;
   });
-  return links.length > 0 || !query.trim() ? links.slice(0, 20) : ['No results'];
+  return links.length > 0 || !query.trim() ? links.slice(0, maxResults) : ['No results'];
 }
 
 export function mountSearch(): void {
   document.querySelector('.sidebar')!.prepend(document.querySelector('template')!.content);
-  const [input, output] = [document.querySelector('input')!, document.querySelector('output')!];
+  const input = document.querySelector('input')!;
+  const output = document.querySelector('output')!;
   const update = async () => output.replaceChildren(...(await search(input.value)));
   input.oninput = update;
   input.onkeydown = async ({ key, isComposing }) => {

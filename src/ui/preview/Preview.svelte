@@ -22,9 +22,17 @@
   }
 
   const { commands, connection, layout, lists, namespaceFilter } = useFeatures();
+  const autoReloadMs = 2000;
+  const hostsPollMs = 3000;
+  const portsPollMs = 1000;
+  const maxHistory = 50;
+  const pathOrHttpUrl = /^(\/|https?:\/\/)/;
+  /** An IP address, a host with a port, or a wildcard DNS name. */
+  const hostLike = /^(\d+\.){3}\d+$|:\d+$|\.(sslip|nip)\.io$/;
+
   /** The current path or absolute URL. */
   let address = '/';
-  let before = $state.raw<string[]>([]);
+  let previousAddresses = $state.raw<string[]>([]);
   let typed = $state('/');
   let status = $state('');
   let ok = $state(true);
@@ -33,9 +41,9 @@
   let errorMessage = $state('');
   let loading = $state(false);
   let auto = $state(false);
-  let turn = 0;
+  let latestLoadId = 0;
   /** URLs that the user typed. */
-  const own = new Set<string>();
+  const typedUrls = new Set<string>();
   let browser = $state.raw<Browser | undefined>();
   let published = $state.raw<PublishedHost[]>([]);
   let containerPorts = $state.raw<number[]>([]);
@@ -81,8 +89,8 @@
   $effect(() => {
     void key;
     address = typed = '/';
-    before = [];
-    own.clear();
+    previousAddresses = [];
+    typedUrls.clear();
     body = undefined;
   });
 
@@ -97,7 +105,7 @@
     let isOver = false;
     const again = () => {
       // A response may arrive after cleanup.
-      if (!isOver) stop = later(2000, () => void load({ quiet: true }).finally(again));
+      if (!isOver) stop = later(autoReloadMs, () => void load({ quiet: true }).finally(again));
     };
     again();
     return () => {
@@ -117,7 +125,7 @@
         .catch(() => published);
       if (isOver) return;
       if (JSON.stringify(latest) !== JSON.stringify(published)) published = latest;
-      stop = later(3000, () => void refresh());
+      stop = later(hostsPollMs, () => void refresh());
     };
     void refresh();
     return () => {
@@ -134,7 +142,7 @@
       const ports = [...(commands.terminalIo().ports ?? [])];
       const latest = ports.flatMap(([port, { kind }]) => (kind === 'container' ? port : [])).sort((a, b) => a - b);
       if (`${latest}` !== `${containerPorts}`) containerPorts = latest;
-      stop = later(1000, refresh);
+      stop = later(portsPollMs, refresh);
     };
     untrack(refresh);
     return () => stop();
@@ -149,73 +157,75 @@
     posted,
   }: { quiet?: boolean; gently?: boolean; posted?: PageRequest['posted'] } = {}) {
     if (!site || (quiet && loading)) return;
-    const [at, requested, mine] = [site, address, ++turn];
+    const loadedSite = site;
+    const requested = address;
+    const loadId = ++latestLoadId;
     if (!quiet) loading = true;
     try {
-      if (!URL.canParse(requested, at.origin)) throw new Error(`${requested} is not a valid URL.`);
-      const wanted = new URL(requested, at.origin);
-      const isTyped = requested === '/' || own.has(requested);
+      if (!URL.canParse(requested, loadedSite.origin)) throw new Error(`${requested} is not a valid URL.`);
+      const wanted = new URL(requested, loadedSite.origin);
+      const isTyped = requested === '/' || typedUrls.has(requested);
       const { Browser, indented, messageIn } = await import('./browser.ts');
       const visitor = browser ?? new Browser(() => commands.terminalIo());
       browser = visitor;
-      const { response, url } = await visitor.open({ url: wanted, posted, isTyped }, at);
+      const { response, url } = await visitor.open({ url: wanted, posted, isTyped }, loadedSite);
       const type = response.headers.get('content-type') ?? '';
       const text = await response.text();
-      if (mine !== turn) return;
-      if (isTyped && url.href === wanted.href) own.add(shortened(url));
+      if (loadId !== latestLoadId) return;
+      if (isTyped && url.href === wanted.href) typedUrls.add(shortened(url));
       if (address !== shortened(url)) address = typed = shortened(url);
       status = `${response.status}${response.statusText ? ` ${response.statusText}` : ''}`;
       ok = response.ok;
       if (type.includes('html')) {
-        if (!gently) visitor.forgetMistakes(at);
+        if (!gently) visitor.forgetMistakes(loadedSite);
         let missing = '';
         const page = { url, warn: (warning: string) => (missing ||= warning) };
         const fetched = new Map<string, Promise<Response>>();
         const get = async (link: string) => {
-          const asking =
-            fetched.get(link) ?? visitor.open({ url: new URL(link, url), page }, at).then((answer) => answer.response);
-          fetched.set(link, asking);
-          asking.catch((error) => (missing ||= messageOf(error)));
-          return (await asking).clone();
+          const pending =
+            fetched.get(link) ??
+            visitor.open({ url: new URL(link, url), page }, loadedSite).then((answer) => answer.response);
+          fetched.set(link, pending);
+          pending.catch((error) => (missing ||= messageOf(error)));
+          return (await pending).clone();
         };
         const [html, scripted] = await Promise.all([
           assemble(text, get),
           hasScripts(text) ? assemble(text, get, url) : undefined,
         ]);
-        const isSame =
-          body &&
-          'html' in body &&
-          body.html === html &&
-          body.url?.href === url.href &&
-          !posted &&
-          (gently || !scripted);
-        if (mine === turn && !isSame) [body, errorMessage] = [{ html, url, scripted }, missing];
+        const isUnchanged = body && 'html' in body && body.html === html && body.url?.href === url.href;
+        const keepsPage = isUnchanged && !posted && (gently || !scripted);
+        if (loadId === latestLoadId && !keepsPage) {
+          body = { html, url, scripted };
+          errorMessage = missing;
+        }
       } else if (target && text.includes(hollowNotice) && !response.ok) {
         const { placeholderFor } = await import('./placeholder.ts');
-        if (mine !== turn) return;
-        [body, errorMessage] = [{ html: placeholderFor({ lists }, target, mine) }, ''];
+        if (loadId !== latestLoadId) return;
+        body = { html: placeholderFor({ lists }, target, loadId) };
+        errorMessage = '';
         status = 'Placeholder';
         ok = true;
-      } else body = { text: at.target.kind === 'api' ? indented(text) : messageIn(text) };
+      } else body = { text: loadedSite.target.kind === 'api' ? indented(text) : messageIn(text) };
     } catch (error) {
-      if (mine !== turn) return;
+      if (loadId !== latestLoadId) return;
       status = 'No response';
       ok = false;
       body = { text: messageOf(error) };
     } finally {
-      if (mine === turn) loading = false;
+      if (loadId === latestLoadId) loading = false;
     }
   }
 
   function go(to: string, posted?: PageRequest['posted']) {
-    if (to !== address) before = [...before.slice(-50), address];
+    if (to !== address) previousAddresses = [...previousAddresses.slice(-maxHistory), address];
     address = typed = to;
     void load({ posted });
   }
 
   function back() {
-    address = typed = before.at(-1) ?? '/';
-    before = before.slice(0, -1);
+    address = typed = previousAddresses.at(-1) ?? '/';
+    previousAddresses = previousAddresses.slice(0, -1);
     void load();
   }
 
@@ -225,13 +235,11 @@
   }
 
   /** Input that starts with an IP address, host:port or a listed host is a URL. Anything else is a path. */
-  function meant(text: string): string {
-    if (/^(\/|https?:\/\/)/.test(text)) return text;
+  function addressFrom(text: string): string {
+    if (pathOrHttpUrl.test(text)) return text;
     const [first = ''] = text.split('/');
-    return /^(\d+\.){3}\d+$|:\d+$|\.(sslip|nip)\.io$/.test(first) ||
-      sites.some(({ origin }) => origin === `http://${first}`)
-      ? `http://${text}`
-      : `/${text}`;
+    const startsWithHost = hostLike.test(first) || sites.some(({ origin }) => origin === `http://${first}`);
+    return startsWithHost ? `http://${text}` : `/${text}`;
   }
 
   function intercept({ contentDocument }: HTMLIFrameElement, shown: URL | undefined) {
@@ -262,8 +270,8 @@
     class="bar hstack"
     onsubmit={(event) => {
       event.preventDefault();
-      const to = meant(typed.trim());
-      own.add(to);
+      const to = addressFrom(typed.trim());
+      typedUrls.add(to);
       go(to);
     }}
   >
@@ -272,7 +280,7 @@
       class="icon-btn"
       aria-label="Previous page"
       title="Previous page"
-      disabled={before.length === 0}
+      disabled={previousAddresses.length === 0}
       onclick={back}
     >
       <Icon name="back" />

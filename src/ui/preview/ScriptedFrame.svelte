@@ -13,36 +13,38 @@
   let { title, lost, ...hosting }: Props = $props();
   /** How long to wait for the ready message after the frame loads or unloads. */
   const timeoutMs = 3000;
-  const over = new AbortController();
+  const lifetime = new AbortController();
   let frame: HTMLIFrameElement | undefined = $state();
-  let begun = false;
-  let inTime = () => {};
+  let hasStarted = false;
+  let cancelTimeout = () => {};
   onDestroy(() => {
-    over.abort();
-    inTime();
+    lifetime.abort();
+    cancelTimeout();
   });
 
   function expectReady(otherwise: 'missing' | 'left') {
-    inTime();
-    inTime = later(timeoutMs, () => lost(otherwise));
+    cancelTimeout();
+    cancelTimeout = later(timeoutMs, () => lost(otherwise));
   }
 
-  function heard({ source, data }: MessageEvent) {
+  function onmessage({ source, data }: MessageEvent) {
     if (data !== readyMessage || !frame?.contentWindow || source !== frame.contentWindow) return;
-    inTime();
+    cancelTimeout();
     // A second ready message means that a script reloaded the page.
-    if (begun) hosting.go({ url: hosting.url });
-    else hostFrame(frame.contentWindow, { ...hosting, leaving: () => expectReady('left') }, over.signal);
-    begun = true;
+    if (hasStarted) hosting.go({ url: hosting.url });
+    else hostFrame(frame.contentWindow, { ...hosting, leaving: () => expectReady('left') }, lifetime.signal);
+    hasStarted = true;
   }
 </script>
 
-<svelte:window onmessage={heard} />
+<svelte:window {onmessage} />
 
 <iframe
   {title}
   sandbox="allow-scripts allow-forms allow-modals"
   src="./preview.html"
   bind:this={frame}
-  onload={() => begun || expectReady('missing')}
+  onload={() => {
+    if (!hasStarted) expectReady('missing');
+  }}
 ></iframe>

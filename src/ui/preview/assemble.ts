@@ -3,28 +3,30 @@
 //
 // Invariant: the result makes no network requests.
 
-const most = 40;
+const maxInlinedPerKind = 40;
 
 const policy = "default-src 'none'; style-src 'unsafe-inline'; img-src data:; font-src data:; form-action 'none'";
 
 /** Fetches what a link of the page names. */
 type Fetch = (link: string) => Promise<Response>;
 
+/** A script element, an event handler attribute or a javascript: link. */
+const scriptMarkup = /<script\b|\son[a-z]+\s*=|\shref\s*=\s*["']?javascript:/i;
+
 /** Whether a page would do anything with scripts. */
-export const hasScripts = (html: string): boolean =>
-  /<script\b|\son[a-z]+\s*=|\shref\s*=\s*["']?javascript:/i.test(html);
+export const hasScripts = (html: string): boolean => scriptMarkup.test(html);
 
 /** Inlines a page's resources. Scripts are kept only if `base`, its URL, is given. */
 export async function assemble(html: string, get: Fetch, base?: URL): Promise<string> {
   const document = new DOMParser().parseFromString(html, 'text/html');
-  for (const gone of document.querySelectorAll('base, iframe, object, embed, meta[http-equiv]')) gone.remove();
+  for (const element of document.querySelectorAll('base, iframe, object, embed, meta[http-equiv]')) element.remove();
   if (!base) {
     for (const script of document.querySelectorAll('script')) script.remove();
     for (const element of document.querySelectorAll('*'))
       for (const { name } of [...element.attributes]) if (name.startsWith('on')) element.removeAttribute(name);
   }
   const jobs: Promise<void>[] = [];
-  for (const script of [...document.querySelectorAll('script[src]')].slice(0, most)) {
+  for (const script of [...document.querySelectorAll('script[src]')].slice(0, maxInlinedPerKind)) {
     jobs.push(
       // A data URL preserves `defer` and `async`.
       dataOf(script.getAttribute('src') ?? '', get, 'text/javascript;charset=utf-8').then((data) => {
@@ -33,7 +35,10 @@ export async function assemble(html: string, get: Fetch, base?: URL): Promise<st
       }),
     );
   }
-  for (const sheet of [...document.querySelectorAll<HTMLLinkElement>('link[rel~="stylesheet"][href]')].slice(0, most)) {
+  for (const sheet of [...document.querySelectorAll<HTMLLinkElement>('link[rel~="stylesheet"][href]')].slice(
+    0,
+    maxInlinedPerKind,
+  )) {
     jobs.push(
       textOf(sheet.getAttribute('href') ?? '', get).then((css) => {
         const style = document.createElement('style');
@@ -43,7 +48,7 @@ export async function assemble(html: string, get: Fetch, base?: URL): Promise<st
       }),
     );
   }
-  for (const image of [...document.querySelectorAll<HTMLImageElement>('img[src]')].slice(0, most)) {
+  for (const image of [...document.querySelectorAll<HTMLImageElement>('img[src]')].slice(0, maxInlinedPerKind)) {
     image.removeAttribute('srcset');
     jobs.push(
       dataOf(image.getAttribute('src') ?? '', get).then((data) => {

@@ -44,7 +44,7 @@ export interface PageRequest {
 
 const maxRedirects = 20;
 const siteKinds: Record<string, string> = { pods: 'Pod', services: 'Service', ingresses: 'Ingress' };
-const toServerInPod = /^\/api\/v1\/namespaces\/[\w-]+\/(pods|services)\/[\w.:-]+\/proxy(\/|$)/;
+const podOrServiceProxyPath = /^\/api\/v1\/namespaces\/[\w-]+\/(pods|services)\/[\w.:-]+\/proxy(\/|$)/;
 
 export class Browser {
   readonly #cookies = new Cookies();
@@ -65,7 +65,8 @@ export class Browser {
       if (!to) return { response, url };
       await response.body?.cancel();
       url = new URL(to);
-      if (response.status >= 307) continue;
+      const preservesMethod = response.status >= 307;
+      if (preservesMethod) continue;
       posted = undefined;
       if (request?.method === 'POST' || response.status === 303)
         request &&= { ...request, method: 'GET', body: new Uint8Array() };
@@ -120,7 +121,8 @@ export class Browser {
 
   async #request({ url, posted, request, page, isTyped }: PageRequest, site: Site): Promise<Response> {
     const io = this.#io();
-    const target = await targetOf(url, site, io, page, isTyped && !posted && !request);
+    const mayReadApi = isTyped && !posted && !request;
+    const target = await targetOf(url, site, io, page, mayReadApi);
     const headers = new Headers(request ? request.headers : { accept: 'text/html,*/*;q=0.8' });
     for (const [name, value] of Object.entries(this.#headers(url))) headers.set(name, value);
     const sent =
@@ -224,6 +226,6 @@ async function targetOf(
     headers.set(visitorHeader, wrap([...unwrap(headers), viaKubectlProxy]));
     return io.fetch(path, { ...init, headers });
   };
-  if (mayReadApi || toServerInPod.test(url.pathname)) return { path: route.path, fetch };
+  if (mayReadApi || podOrServiceProxyPath.test(url.pathname)) return { path: route.path, fetch };
   throw new Error(`${url.pathname} is a Kubernetes API path. The preview opens it only if you enter it above.`);
 }

@@ -22,6 +22,9 @@ export interface FrameHostOptions {
 
 /** Maximum concurrent requests and WebSockets per page. */
 const maxOpen = 64;
+/** The WebSocket close code of a connection that ended without a close frame. */
+const abnormalClosure = 1006;
+const maxShownUrlLength = 200;
 
 /** Shows a page in the frame, and serves it until `signal` aborts. */
 export function hostFrame(frame: Window, hosting: FrameHostOptions, signal: AbortSignal): void {
@@ -31,21 +34,21 @@ export function hostFrame(frame: Window, hosting: FrameHostOptions, signal: Abor
   const page = { url, warn: hosting.onError };
   let open = 0;
 
-  async function counted(work: () => Promise<void>): Promise<void> {
+  async function withinOpenLimit(work: () => Promise<void>): Promise<void> {
     if (open >= maxOpen) throw new Error(`The page has more than ${maxOpen} requests open at once.`);
     open++;
     await work().finally(() => open--);
   }
 
-  async function handleFetch(message: Extract<FromFrame, { type: 'fetch' }>, line: MessagePort): Promise<void> {
-    const reply = (response: ResponseMessage) => line.postMessage(response);
-    const own = new AbortController();
-    const ended = AbortSignal.any([signal, own.signal]);
-    let more = () => {};
-    ended.addEventListener('abort', () => more());
-    line.onmessage = ({ data }) => (data === 'more' ? more() : own.abort());
+  async function handleFetch(message: Extract<FromFrame, { type: 'fetch' }>, channel: MessagePort): Promise<void> {
+    const reply = (response: ResponseMessage) => channel.postMessage(response);
+    const requestAbort = new AbortController();
+    const ended = AbortSignal.any([signal, requestAbort.signal]);
+    let sendNextChunk = () => {};
+    ended.addEventListener('abort', () => sendNextChunk());
+    channel.onmessage = ({ data }) => (data === 'more' ? sendNextChunk() : requestAbort.abort());
     try {
-      await counted(async () => {
+      await withinOpenLimit(async () => {
         const request = {
           method: message.method,
           headers: message.headers,
@@ -59,7 +62,7 @@ export function hostFrame(frame: Window, hosting: FrameHostOptions, signal: Abor
         for (let next = await reader?.read(); next?.value && !ended.aborted; next = await reader?.read()) {
           const bytes = next.value;
           await new Promise<void>((resolve) => {
-            more = resolve;
+            sendNextChunk = resolve;
             reply({ type: 'chunk', bytes });
           });
         }
@@ -70,18 +73,18 @@ export function hostFrame(frame: Window, hosting: FrameHostOptions, signal: Abor
       reply({ type: 'error', message: messageOf(error) });
       if (!ended.aborted) hosting.onError(messageOf(error));
     }
-    own.abort();
-    line.close();
+    requestAbort.abort();
+    channel.close();
   }
 
-  async function connect({ url: to, protocols }: Extract<FromFrame, { type: 'socket' }>, line: MessagePort) {
+  async function connect({ url: to, protocols }: Extract<FromFrame, { type: 'socket' }>, channel: MessagePort) {
     const onMessage = (message: SocketMessage) => {
-      line.postMessage(message);
-      if (message.type === 'close' && message.code === 1006 && !signal.aborted)
+      channel.postMessage(message);
+      if (message.type === 'close' && message.code === abnormalClosure && !signal.aborted)
         hosting.onError(`WebSocket to ${to}: ${message.reason}`);
     };
     try {
-      await counted(async () => {
+      await withinOpenLimit(async () => {
         const at = new URL(to.replace(/^ws/, 'http'));
         const { connection, headers } = await browser.connect(at, site, page);
         const all = {
@@ -96,23 +99,25 @@ export function hostFrame(frame: Window, hosting: FrameHostOptions, signal: Abor
             onMessage(message);
             if (message.type === 'close') resolve();
           });
-          line.onmessage = ({ data }) => send(data);
+          channel.onmessage = ({ data }) => send(data);
         });
         signal.removeEventListener('abort', connection.close);
       });
     } catch (error) {
-      onMessage({ type: 'close', code: 1006, reason: messageOf(error) });
+      onMessage({ type: 'close', code: abnormalClosure, reason: messageOf(error) });
     }
-    line.close();
+    channel.close();
   }
 
-  port.onmessage = ({ data, ports: [line] }: MessageEvent<FromFrame>) => {
+  port.onmessage = ({ data, ports: [channel] }: MessageEvent<FromFrame>) => {
     if (data.type === 'leaving') hosting.leaving();
-    else if (data.type === 'fetch' && line) void handleFetch(data, line);
-    else if (data.type === 'socket' && line) void connect(data, line);
+    else if (data.type === 'fetch' && channel) void handleFetch(data, channel);
+    else if (data.type === 'socket' && channel) void connect(data, channel);
     else if (data.type === 'cookie') browser.setScriptCookie(String(data.text), url);
     else if (data.type === 'blocked')
-      hosting.onError(`The page loads ${String(data.url).slice(0, 200)} in a way that the preview does not support.`);
+      hosting.onError(
+        `The page loads ${String(data.url).slice(0, maxShownUrlLength)} in a way that the preview does not support.`,
+      );
     else if (data.type === 'moved' && URL.canParse(data.url) && new URL(data.url).origin === url.origin)
       hosting.moved?.(new URL(data.url));
     else if (data.type === 'go' && URL.canParse(data.url))

@@ -3,8 +3,8 @@
 import type { PageRequest } from './browser.ts';
 
 /**
- * @param shown the address that the document came from
- * @returns what sends a form without an event, as its method submit() does
+ * @param shown the document's URL
+ * @returns a function that submits a form without firing an event, like form.submit()
  */
 export function interceptNavigation(
   document: Document,
@@ -24,9 +24,9 @@ export function interceptNavigation(
       go({ url, posted: attribute('enctype').toLowerCase() === 'multipart/form-data' ? data : texts });
     else go({ url: new URL(`?${texts}`, url) });
   };
-  // at the window: after the page's own listeners, which may have dealt with it
-  const last = document.defaultView;
-  last?.addEventListener('click', (event) => {
+  // Listeners on the window run after the page's own, which may already have handled the event.
+  const view = document.defaultView;
+  view?.addEventListener('click', (event) => {
     const link = (event.target as Element).closest?.('a[href], area[href]')?.getAttribute('href');
     if (typeof link !== 'string' || event.defaultPrevented || /^\s*javascript:/i.test(link)) return;
     event.preventDefault();
@@ -34,7 +34,7 @@ export function interceptNavigation(
     if (link.startsWith('#')) document.getElementById(link.slice(1))?.scrollIntoView();
     else if (url) go({ url });
   });
-  last?.addEventListener('submit', (event) => {
+  view?.addEventListener('submit', (event) => {
     if (event.defaultPrevented) return;
     event.preventDefault();
     send(event.target as HTMLFormElement, event.submitter);

@@ -3,6 +3,8 @@
 import type { PageMistake } from '../../explain/cluster-reader.ts';
 import type { Route } from '../../shell/commands/curl/routing.ts';
 
+const maxUrlLength = 200;
+
 /** Undefined if a browser outside a real cluster could make the request too. */
 export function mistakeIn(route: Route, url: URL): Pick<PageMistake, 'url' | 'reason' | 'advice'> | undefined {
   const address = { clusterIP: 'a ClusterIP', podIP: 'a pod IP' }[route.peer?.via as string];
@@ -12,7 +14,7 @@ export function mistakeIn(route: Route, url: URL): Pick<PageMistake, 'url' | 're
       : address && `That works only here: a browser outside a real cluster cannot reach ${address}.`;
   if (!reason) return undefined;
   return {
-    url: (url.origin + url.pathname).slice(0, 200),
+    url: (url.origin + url.pathname).slice(0, maxUrlLength),
     reason,
     advice: 'Use a relative URL such as /api, and route it to the Service with an Ingress or a reverse proxy.',
   };

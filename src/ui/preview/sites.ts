@@ -37,7 +37,7 @@ export function siteOf(target: PreviewTarget, service?: Service): Site {
 export const containerSite = (port: number): Site =>
   siteOf({ kind: 'published', via: 'container', namespace: '', name: `http://localhost:${port}`, port: '' });
 
-/** Without such a Service, no host is served. */
+/** Whether it is the proxy of an add-on that publishes hosts. Without one, no published host is served. */
 export const isProxyService = (service: Service): boolean => hostPublishers.some(({ isProxy }) => isProxy(service));
 
 function publishedSites(hosts: readonly PublishedHost[]): Site[] {

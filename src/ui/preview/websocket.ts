@@ -17,6 +17,8 @@ export type Connection = Pick<TerminalSession, 'stdin' | 'stdout' | 'close'>;
 
 const opcodes = { continuation: 0, text: 1, binary: 2, close: 8, ping: 9, pong: 10 };
 const maxMessageBytes = 16 * 2 ** 20;
+/** RFC 6455 appends this to the client's key to compute Sec-WebSocket-Accept. */
+const acceptGuid = '258EAFA5-E914-47DA-95CA-C5AB0DC85B11';
 /** Reserved close codes, which are never sent. */
 const closeCodes = { noStatus: 1005, abnormal: 1006 };
 
@@ -101,10 +103,7 @@ export function openWebSocket(
     const { status, reason } = await readStatusLine(reader);
     if (status !== 101) throw new Error(`the server responded with ${status} ${reason}`);
     const response = await readLenientHeaders(reader);
-    const proof = await crypto.subtle.digest(
-      'SHA-1',
-      new TextEncoder().encode(`${key}258EAFA5-E914-47DA-95CA-C5AB0DC85B11`),
-    );
+    const proof = await crypto.subtle.digest('SHA-1', new TextEncoder().encode(`${key}${acceptGuid}`));
     if (response.get('sec-websocket-accept') !== base64OfBytes(new Uint8Array(proof)))
       throw new Error('the server’s Sec-WebSocket-Accept is invalid');
     return response.get('sec-websocket-protocol') ?? '';

@@ -23,6 +23,7 @@
     blocking = busy !== '' || recovery !== undefined || members.some(({ state }) => state === 'no quorum');
   });
 
+  /** The first call plans the recovery, and the second applies it. */
   async function proceed() {
     if (busy) return;
     busy = recovery ? 'Recovering…' : 'Reading the data…';

@@ -17,14 +17,14 @@
   const names = { you: 'You', fault: 'Fault', warning: 'Warning', bookmark: 'Bookmark' };
   const newest = $derived(rewind.marks.toReversed());
 
-  function put(event: SubmitEvent) {
+  function addBookmark(event: SubmitEvent) {
     event.preventDefault();
     rewind.bookmark(name.trim() || 'Untitled');
     name = '';
   }
 
   function remove(mark: Mark) {
-    // the button goes, the focus stays in the panel
+    // The focused button is about to be removed, so the panel takes the focus.
     root.querySelector<HTMLElement>('.panel')?.focus();
     rewind.unmark(mark);
   }
@@ -50,7 +50,7 @@
   {#if open}
     <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
     <section class="panel scroll" aria-label="Bookmarks and history" tabindex="0">
-      <form onsubmit={put}>
+      <form onsubmit={addBookmark}>
         <input
           class="field fill-width"
           aria-label="Bookmark name"

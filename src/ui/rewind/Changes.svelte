@@ -20,10 +20,10 @@
   const features = useFeatures();
   const { clock, connection, namespaceFilter, selection } = features;
   const rewind = rewindOf(features);
-  const most = 8;
+  const maxSentences = 8;
 
   /** Just before a mark, so that the diff includes its change. */
-  const beside = ({ time, kind }: Mark) => (kind === 'bookmark' ? time : time - 1);
+  const comparisonTimeOf = ({ time, kind }: Mark) => (kind === 'bookmark' ? time : time - 1);
   /** The time to compare with, or 0 for now. In the live view it defaults to the user's last action. */
   let other = $state(initial());
   let found = $state.raw<readonly ObjectChange[] | undefined>();
@@ -34,7 +34,7 @@
 
   function initial(): number {
     const last = connection.past ? undefined : rewind.marks.findLast(({ kind }) => kind === 'you');
-    return last ? beside(last) : 0;
+    return last ? comparisonTimeOf(last) : 0;
   }
 
   // On returning to the present, comparing with the present would show nothing.
@@ -107,7 +107,7 @@
     <select class="field fill-width" aria-label="Compare with" bind:value={other} bind:this={chooser}>
       <option value={0}>now</option>
       {#each rewind.marks.toReversed() as mark (mark)}
-        <option value={beside(mark)}>
+        <option value={comparisonTimeOf(mark)}>
           {clockTime(mark.time)}{mark.kind === 'bookmark' ? '' : ', before:'}
           {markLabel(mark)}
         </option>
@@ -139,8 +139,8 @@
               </button>
               {#if fields.length > 0}
                 {@const words = describeChanges(key.kind, fields)}
-                {#each words.slice(0, most) as sentence (sentence)}<p>{sentence}</p>{/each}
-                {#if words.length > most}<p>And {counted(words.length - most, 'more change')}.</p>{/if}
+                {#each words.slice(0, maxSentences) as sentence (sentence)}<p>{sentence}</p>{/each}
+                {#if words.length > maxSentences}<p>And {counted(words.length - maxSentences, 'more change')}.</p>{/if}
                 <details>
                   <summary>{counted(fields.length, 'field')}, before and after</summary>
                   {#each fields as field (field.path)}

@@ -12,6 +12,7 @@
   const { clock, connection, editorState, layout, lists, stepping } = features;
   const rewind = rewindOf(features);
 
+  const maxAgeMs = 5 * 60_000;
   const first = $derived(rewind.marks.find(({ wrote, time }) => wrote?.verb === 'create' && time >= rewind.traceStart));
   // Wait until its pods are running.
   const tones = $derived(
@@ -19,7 +20,7 @@
   );
   const due = $derived(
     first !== undefined &&
-      clock.timeNow - first.time < 5 * 60_000 &&
+      clock.timeNow - first.time < maxAgeMs &&
       tones.includes('ready') &&
       !replay.known &&
       !connection.past,
@@ -27,8 +28,8 @@
   const settled = $derived(due && tones.every((tone) => tone === 'ready'));
   /** Cluster ms of the last Apply, unless it wrote nothing or the user has done something else since. */
   let appliedAt: number | undefined;
-  /** Real ms for which the result is seen first. */
-  const glance = 2500;
+  /** How long the user sees the result before the replay starts, in real ms. */
+  const startDelayMs = 2500;
 
   $effect(() => {
     if (editorState.working === 'apply') appliedAt = connection.cluster?.clock.now();
@@ -37,12 +38,12 @@
 
   $effect(() => {
     if (!settled) return;
-    return later(glance, () => {
-      const watches = first && appliedAt !== undefined && appliedAt <= first.time;
+    return later(startDelayMs, () => {
+      const isIdleSinceApply = first && appliedAt !== undefined && appliedAt <= first.time;
       const isFree =
         !layout.lessonOpen && !stepping.conductor.paused && !matchMedia('(prefers-reduced-motion: reduce)').matches;
       const isSeen = !layout.narrow || layout.pane === 'picture';
-      if (watches && layout.maximised !== 'editor' && isFree && isSeen) replay.introduce(first.time - 1, true);
+      if (isIdleSinceApply && layout.maximised !== 'editor' && isFree && isSeen) replay.introduce(first.time - 1, true);
     });
   });
 
@@ -52,7 +53,7 @@
     else replay.start();
   }
 
-  function touch(event: KeyboardEvent | PointerEvent) {
+  function onUserInput(event: KeyboardEvent | PointerEvent) {
     // An impatient user repeats Apply while it runs.
     const mayApply =
       event instanceof KeyboardEvent
@@ -62,4 +63,4 @@
   }
 </script>
 
-<svelte:window onpointerdowncapture={touch} onkeydowncapture={touch} />
+<svelte:window onpointerdowncapture={onUserInput} onkeydowncapture={onUserInput} />

@@ -21,13 +21,13 @@
   const replaying = $derived(replay.scenes.length > 0);
 
   let firstReplay: FirstReplay | undefined = $state();
-  let again: HTMLElement | undefined = $state();
+  let replayButton: HTMLElement | undefined = $state();
   let wasAway = false;
 
   $effect(() => {
     const isAway = !replay.automatic && (replaying || past !== undefined);
     // The focused "Back to live" button has been removed.
-    if (wasAway && !isAway && document.activeElement === document.body) again?.focus();
+    if (wasAway && !isAway && document.activeElement === document.body) replayButton?.focus();
     wasAway = isAway;
   });
 
@@ -97,7 +97,7 @@
         type="button"
         class="btn"
         title="Replay the last minute of activity at reading speed"
-        bind:this={again}
+        bind:this={replayButton}
         onclick={() => firstReplay?.start()}
       >
         <Icon name="reload" size={14} />Replay

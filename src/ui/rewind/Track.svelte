@@ -12,7 +12,10 @@
   const rewind = rewindOf(features);
   const minute = 60_000;
   /** Marks nearer than this to each other are drawn as one, in pixels. */
-  const near = 7;
+  const mergeDistancePx = 7;
+  const maxTooltipLines = 5;
+  /** A drag beyond this fraction of the track returns to the present. */
+  const liveFraction = 0.995;
 
   let width = $state(600);
   /** The drag position, before its state has loaded. */
@@ -40,13 +43,13 @@
       const text = markLabel(mark);
       if (time < from) continue;
       const last = found.at(-1);
-      if (!last || (place(time) - place(last.time)) * width > near) {
+      if (!last || (place(time) - place(last.time)) * width > mergeDistancePx) {
         found.push({ time, kind, text, count: 1 });
         continue;
       }
       last.count++;
-      if (last.count < 6) last.text += `\n${text}`;
-      else if (last.count === 6) last.text += '\n…';
+      if (last.count <= maxTooltipLines) last.text += `\n${text}`;
+      else if (last.count === maxTooltipLines + 1) last.text += '\n…';
       if (weight[kind] > weight[last.kind]) last.kind = kind;
     }
     return found;
@@ -55,7 +58,7 @@
   function timeAt(event: PointerEvent): number {
     const box = (event.currentTarget as HTMLElement).getBoundingClientRect();
     const share = (event.clientX - box.left) / box.width;
-    return share >= 0.995 ? to : dateBefore(Math.min(1, 1 - share) * length, clock.instant);
+    return share >= liveFraction ? to : dateBefore(Math.min(1, 1 - share) * length, clock.instant);
   }
 
   function press(event: PointerEvent) {

@@ -35,12 +35,13 @@ const builtIn: readonly Kind[] = [
 
 /** Both revisions must belong to the same cluster. Rejects with Expired if one was compacted. */
 export async function compare(fetch: Fetch, before: PastMoment, after: PastMoment): Promise<ObjectChange[]> {
-  const [old, now] = [fetchAt(fetch, before), fetchAt(fetch, after)];
-  const custom = await kindsOfDefinitions(now);
+  const fetchBefore = fetchAt(fetch, before);
+  const fetchAfter = fetchAt(fetch, after);
+  const custom = await kindsOfDefinitions(fetchAfter);
   const found = await Promise.all(
     [...builtIn, ...custom].map(async ({ kind, path }) => {
-      const [was, is] = await Promise.all([read(old, path), read(now, path)]);
-      return changesOf(kind, was, is);
+      const [older, newer] = await Promise.all([read(fetchBefore, path), read(fetchAfter, path)]);
+      return changesOf(kind, older, newer);
     }),
   );
   return found.flat();
@@ -71,13 +72,13 @@ async function read(fetch: Fetch, path: string): Promise<Map<string, KubeObject>
 
 function changesOf(
   kind: string,
-  was: ReadonlyMap<string, KubeObject>,
-  is: ReadonlyMap<string, KubeObject>,
+  older: ReadonlyMap<string, KubeObject>,
+  newer: ReadonlyMap<string, KubeObject>,
 ): ObjectChange[] {
   const keyFor = ({ metadata: { namespace, name } }: KubeObject) => ({ kind, namespace, name });
   const changes: ObjectChange[] = [];
-  for (const [key, after] of is) {
-    const before = was.get(key);
+  for (const [key, after] of newer) {
+    const before = older.get(key);
     // A recreated object is a different object.
     if (!before || before.metadata.uid !== after.metadata.uid) {
       changes.push({ key: keyFor(after), how: 'made', fields: [] });
@@ -87,6 +88,7 @@ function changesOf(
     const fields = fieldChanges(before, after);
     if (fields.length > 0) changes.push({ key: keyFor(after), how: 'changed', fields });
   }
-  for (const [key, before] of was) if (!is.has(key)) changes.push({ key: keyFor(before), how: 'gone', fields: [] });
+  for (const [key, before] of older)
+    if (!newer.has(key)) changes.push({ key: keyFor(before), how: 'gone', fields: [] });
   return changes;
 }

@@ -55,7 +55,7 @@ function countedState({ path, before, after }: FieldChange): string | undefined 
   return isNumeric && statusField ? counts[statusField] : undefined;
 }
 
-/** "5 pods are present, ready and available now, instead of 2.": numbers that moved alike are described together. */
+/** "5 pods are present, ready and available now, instead of 2.": counts with the same change share a sentence. */
 function countsInWords(fields: readonly FieldChange[]): string[] {
   const similar = new Map<string, { before: number; after: number; words: string[] }>();
   for (const field of fields) {

@@ -14,23 +14,24 @@ export interface FieldChange {
 type Fields = Readonly<Record<string, unknown>>;
 
 /** Fields that change with every write or heartbeat. */
-const silent = new Set([
+const ignoredPaths = new Set([
   'metadata.managedFields',
   'metadata.resourceVersion',
   'metadata.generation',
   'status.observedGeneration',
 ]);
-const beats = /\.(lastHeartbeatTime|lastProbeTime|lastUpdateTime|lastTransitionTime|observedGeneration)$/;
-const naming = ['name', 'type', 'key', 'containerPort', 'port', 'ip', 'uid'];
+const heartbeatField = /\.(lastHeartbeatTime|lastProbeTime|lastUpdateTime|lastTransitionTime|observedGeneration)$/;
+const identifyingFields = ['name', 'type', 'key', 'containerPort', 'port', 'ip', 'uid'];
 
 /** The fields that differ, in the order of the newer version. */
 export function fieldChanges(before: unknown, after: unknown, path = ''): FieldChange[] {
-  if (silent.has(path) || beats.test(path) || same(before, after)) return [];
+  if (ignoredPaths.has(path) || heartbeatField.test(path) || same(before, after)) return [];
   if (isObject(before) && isObject(after))
     return within(before, after, (key) => (path ? `${path}.${label(key)}` : key));
   if (Array.isArray(before) && Array.isArray(after)) {
-    const [old, now] = [byName(before), byName(after)];
-    if (old && now) return within(old, now, (key) => `${path}[${key}]`);
+    const older = byName(before);
+    const newer = byName(after);
+    if (older && newer) return within(older, newer, (key) => `${path}[${key}]`);
   }
   return [{ path, before, after }];
 }
@@ -43,7 +44,7 @@ function within(before: Fields, after: Fields, pathOf: (key: string) => string):
 /** Keys a list by name, if every entry has a unique one. */
 function byName(list: readonly unknown[]): Fields | undefined {
   if (list.length === 0) return {};
-  for (const name of naming) {
+  for (const name of identifyingFields) {
     const names = list.map((entry) => (isObject(entry) ? entry[name] : undefined));
     if (names.every((each) => each !== undefined) && new Set(names).size === list.length)
       return Object.fromEntries(list.map((entry, i) => [String(names[i]), entry]));
@@ -59,5 +60,6 @@ const label = (key: string) => (/[./]/.test(key) ? `[${key}]` : key);
 export function formatValue(value: unknown, maxLength = 60): string {
   if (value === undefined) return '(none)';
   const text = typeof value === 'string' ? value : JSON.stringify(value);
-  return text.length > maxLength ? `${text.slice(0, maxLength - 1)}…` : text || '""';
+  if (text.length > maxLength) return `${text.slice(0, maxLength - 1)}…`;
+  return text || '""';
 }

@@ -7,10 +7,12 @@ import type { Mark } from '../../trace/history.ts';
 import { describeIntents } from '../../trace/intent-text.ts';
 import { fromWill } from '../../trace/legacy-will.ts';
 
+const afterFirstWord = /(?<= ).*/;
+
 /** A fault's mark is its process followed by a phrase, which older releases stored as a `will`. */
 export const markLabel = ({ kind, text }: Mark): string =>
   kind === 'fault'
-    ? text.replace(/(?<= ).*/, (will) => `${describeIntents(fromWill({ gate: 'process', will }))}`)
+    ? text.replace(afterFirstWord, (will) => `${describeIntents(fromWill({ gate: 'process', will }))}`)
     : text;
 
 export function markOf(event: TraceEvent): Mark {

@@ -24,6 +24,10 @@ const oneAction = 3000;
 /** Reading time for a caption, in real ms: a fixed part and a part per character. */
 const readingBaseMs = 1100;
 const readingMsPerCharacter = 48;
+const errorDurationMs = 8000;
+/** The first scene's traffic starts this many cluster ms before the scene. */
+const leadInMs = 100;
+const maxEventsDrawn = 60;
 
 export const speeds = [0.5, 1, 2, 4];
 
@@ -93,7 +97,7 @@ export class Replay {
     if (!this.playing) {
       const errorMessage = 'Nothing to replay: nothing has happened since you opened the page.';
       this.#rewind.errorMessage = errorMessage;
-      later(8000, () => {
+      later(errorDurationMs, () => {
         if (this.#rewind.errorMessage === errorMessage) this.#rewind.errorMessage = '';
       });
     }
@@ -130,11 +134,11 @@ export class Replay {
     const { cluster, etcdLeader, etcdNow } = this.#page.connection;
     const { traffic } = this.#page;
     if (!cluster) return;
-    const before = this.scenes[this.at - 1]?.time ?? scene.from - 100;
+    const before = this.scenes[this.at - 1]?.time ?? scene.from - leadInMs;
     const events = cluster.trace
       .events()
       .filter(({ time }) => time > Math.min(before, scene.from - 1) && time <= scene.time);
-    traffic.draw(events.slice(0, 60), cluster.trace, { leader: etcdLeader, members: Object.keys(etcdNow) });
+    traffic.draw(events.slice(0, maxEventsDrawn), cluster.trace, { leader: etcdLeader, members: Object.keys(etcdNow) });
   }
 
   toggle(): void {

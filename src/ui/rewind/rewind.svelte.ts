@@ -28,6 +28,9 @@ type Dependencies = Pick<Features, 'clock' | 'connection' | 'dialogs' | 'faults'
 /** The shortest time that the scrubber spans, ms. */
 const minSpan = 60_000;
 const updateInterval = 2000;
+const saveInterval = 10_000;
+/** Identical faults within this many ms get one mark. */
+const duplicateWindow = 1000;
 
 type Position = Pick<Past, 'time' | 'revision' | 'frame'>;
 
@@ -91,7 +94,7 @@ export class Rewind {
       cluster.trace.subscribe((events) => this.#record(events)),
       page.lists.events.subscribe(() => this.#readWarnings()),
       repeat(updateInterval, () => this.#updateHistory()),
-      repeat(10_000, () => this.#save()),
+      repeat(saveInterval, () => this.#save()),
     ];
     this.#updateHistory();
     return () => {
@@ -129,7 +132,8 @@ export class Rewind {
 
     const what = began ? 'starts again' : describeFault(event);
     const text = withDisplayNames(`${component} ${what}`);
-    if (this.history.marks.findLast((mark) => mark.text === text && Math.abs(time - mark.time) < 1000)) return;
+    if (this.history.marks.findLast((mark) => mark.text === text && Math.abs(time - mark.time) < duplicateWindow))
+      return;
     this.history.mark({ time, kind: 'fault', text });
   }
 

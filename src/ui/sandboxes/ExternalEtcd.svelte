@@ -6,8 +6,8 @@
 
   let { storage, operation }: { storage: ClusterStorage; operation: Operation } = $props();
   const { connection, files } = useFeatures();
-  const known = $derived(connection.cluster?.config.etcd?.external.endpoints);
-  const lost = $derived(
+  const currentEndpoints = $derived(connection.cluster?.config.etcd?.external.endpoints);
+  const isUnreachable = $derived(
     !connection.processes.some(({ role, state, message }) => role === 'etcd' && state === 'running' && !message),
   );
   let endpoints = $state('http://127.0.0.1:2379');
@@ -33,7 +33,7 @@
     void move(endpoints.split(/[\s,]+/).filter(Boolean));
   }
 
-  function forsake() {
+  function disconnect() {
     if (
       !confirm(
         'Disconnect and return to the objects as they were before the move? The data in the external etcd is not deleted.',
@@ -47,16 +47,18 @@
   }
 </script>
 
-{#if known}
+{#if currentEndpoints}
   <section>
     <p>
-      The current sandbox's objects are stored in the external etcd at {known.join(', ')}. You can rewind as far back as
-      the move. A saved file includes the objects but not their history.
+      The current sandbox's objects are stored in the external etcd at {currentEndpoints.join(', ')}. You can rewind as
+      far back as the move. A saved file includes the objects but not their history.
     </p>
-    <button type="button" class="btn" disabled={operation.busy || lost} onclick={() => move()}>
+    <button type="button" class="btn" disabled={operation.busy || isUnreachable} onclick={() => move()}>
       Move back to this browser
     </button>
-    {#if lost}<button type="button" class="btn" disabled={operation.busy} onclick={forsake}>Disconnect…</button>{/if}
+    {#if isUnreachable}<button type="button" class="btn" disabled={operation.busy} onclick={disconnect}>
+        Disconnect…
+      </button>{/if}
   </section>
 {:else if connection.cluster?.bridge?.open}
   <details>

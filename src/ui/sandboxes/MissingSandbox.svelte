@@ -7,6 +7,8 @@
   import { sandboxes } from './sandboxes.svelte.ts';
 
   let isOpen = $state(true);
+  /** Matches the names of users' sandboxes, as opposed to those of presets. */
+  const userSandboxName = /^((sandbox|separate)-|(fork|drydock)$)/;
 </script>
 
 {#if isOpen}
@@ -17,7 +19,7 @@
           This URL is from the sandbox of a lesson or exam, but does not say which. Ask for a URL copied while it is
           open, or choose it under <em>Learn</em>.
         </p>
-      {:else if /^((sandbox|separate)-|(fork|drydock)$)/.test(missingSandbox)}
+      {:else if userSandboxName.test(missingSandbox)}
         <p>
           The sandbox in this URL is stored in another browser, or was deleted. Its owner can send it with <em>
             Share this cluster

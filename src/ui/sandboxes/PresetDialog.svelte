@@ -35,6 +35,11 @@
   const preset = $derived(options[chosen]!);
   const stored = $derived(sandboxIn(preset.slot));
 
+  function statusOf(slot: PresetSlot): string {
+    if (slot === currentSandbox.slot) return ' (open now)';
+    return sandboxIn(slot) ? ' (saved)' : '';
+  }
+
   function open(event: SubmitEvent) {
     event.preventDefault();
     const { slot } = preset;
@@ -54,11 +59,7 @@
         <label class="preset">
           <input type="radio" name="preset" value={i} bind:group={chosen} onchange={() => (startOver = false)} />
           <span>
-            <strong>{label}</strong>{slot === currentSandbox.slot
-              ? ' (open now)'
-              : sandboxIn(slot)
-                ? ' (saved)'
-                : ''}<small class="text-secondary">{note}</small>
+            <strong>{label}</strong>{statusOf(slot)}<small class="text-secondary">{note}</small>
           </span>
         </label>
       {/each}

@@ -89,8 +89,15 @@
     });
 
   const open = (id: string, hash = '') => operation.run('Opening…', () => leaveFor({ files }, id, hash));
-  const focus = (button: HTMLElement) =>
-    void (operation.busy || operation.error || button.focus({ preventScroll: true }));
+
+  function focus(button: HTMLElement) {
+    if (!operation.busy && !operation.error) button.focus({ preventScroll: true });
+  }
+
+  function onbeforeunload(event: Event) {
+    const isRestoring = operation.busy && backup && !result;
+    if (isRestoring) event.preventDefault();
+  }
 
   function onclose() {
     dialogs.restore = undefined;
@@ -107,7 +114,7 @@
 </script>
 
 <!-- Sandboxes and learner data are committed one by one, so leaving could restore only some. -->
-<svelte:window onbeforeunload={(event) => void (operation.busy && backup && !result && event.preventDefault())} />
+<svelte:window {onbeforeunload} />
 
 {#snippet row({ entry, file }: SavedSandbox)}
   <li>

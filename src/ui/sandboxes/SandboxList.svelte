@@ -40,6 +40,7 @@
   let estimate = $state.raw<StorageEstimate>();
 
   const isCurrent = ({ id }: Sandbox) => id === currentSandbox.id;
+  /** A string, so that the sandboxes are measured again only when the IDs change. */
   const ids = $derived(rows.map(({ id }) => id).join());
 
   onMount(() => void migrate());
@@ -91,7 +92,10 @@
     remove: () =>
       operation.run(`Deleting “${title}”…`, async () => {
         await deleteSandbox(id);
-        if (isCurrent(sandbox)) return void switchSandbox(undefined);
+        if (isCurrent(sandbox)) {
+          switchSandbox(undefined);
+          return undefined;
+        }
         await migrate();
         return `Deleted “${title}”.`;
       }),

@@ -80,7 +80,9 @@
     title={label}
     aria-label="{label}: {title}"
     aria-disabled={busy}
-    onclick={() => busy || run()}
+    onclick={() => {
+      if (!busy) run();
+    }}
   >
     <Icon name={icon} />
   </button>

@@ -12,10 +12,15 @@
   const { dialogs } = useFeatures();
   let isDismissed = $state(false);
 
-  onMount(() => repeat(5000, () => void drainOverflow()));
+  const retryIntervalMs = 5000;
+  onMount(() => repeat(retryIntervalMs, () => void drainOverflow()));
+
+  function onbeforeunload(event: Event) {
+    if (isUnsaved) event.preventDefault();
+  }
 </script>
 
-<svelte:window onbeforeunload={(event) => void (isUnsaved && event.preventDefault())} />
+<svelte:window {onbeforeunload} />
 
 {#if isUnsaved || !isDismissed}
   <Banner icon="warning" warns>

@@ -44,7 +44,9 @@ export class Operation {
       onProgress: (done, total) => {
         if (!signal.aborted) this.progress = { done, total };
       },
-      onWarning: (warning) => signal.aborted || this.warnings.push(warning),
+      onWarning: (warning) => {
+        if (!signal.aborted) this.warnings.push(warning);
+      },
     };
     return new Promise<T>((resolve, reject) => {
       this.cancel = () => {

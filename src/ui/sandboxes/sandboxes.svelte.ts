@@ -29,7 +29,7 @@ export const sandboxes = {
     return [listed.find(isCurrent) ?? currentSandbox, ...listed.filter((each) => !isCurrent(each))];
   },
 
-  /** Those of lessons are in Learn, except the current one and the one that the current one was opened from. */
+  /** Leaves out lessons' sandboxes, which Learn lists, except the current one and the one it was opened from. */
   get inMenu(): Sandbox[] {
     const [current, ...others] = this.all;
     return [current, ...others.filter((each) => !isLessonSandbox(each) || each.id === current.previous)];

@@ -13,7 +13,8 @@
   const offered = $derived(kind === 'figure' ? figureParts : partsIn(''));
   const shown = $derived(offered.filter((part) => chosen[kind][part]));
   const url = $derived(addressOf(link, shown, view));
-  const height = $derived(shown.length > 1 ? 640 : 420);
+  const heightsPx = { onePane: 420, severalPanes: 640 };
+  const height = $derived(shown.length > 1 ? heightsPx.severalPanes : heightsPx.onePane);
   // The minimum height applies on phones, where views stack their parts.
   const code = $derived(
     kind === 'figure'

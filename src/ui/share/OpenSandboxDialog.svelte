@@ -37,7 +37,7 @@
   const importedLessons = lessonsIn(settings).length;
   let title = $state(suggested);
   let withProgress = $state(false);
-  /** False once they have not fitted. */
+  /** Becomes false if storing them failed, so that a retry opens the sandbox without them. */
   let withLessons = true;
   const newResults = newResultsInFile(settings).length;
   let withResults = $state(newResults === 0);

@@ -10,6 +10,9 @@ import {
 } from 'monaco-editor/languages/features/typescript/register';
 import library from '../../../cluster/user-code/drydock.ts?raw';
 
+/** TypeScript's ModuleDetectionKind.Force: a file is a module even if it has no import yet. */
+const forceModuleDetection = 3;
+
 typescriptDefaults.setCompilerOptions({
   target: ScriptTarget.ESNext,
   module: ModuleKind.CommonJS,
@@ -17,8 +20,7 @@ typescriptDefaults.setCompilerOptions({
   lib: ['lib.esnext.d.ts', 'lib.webworker.d.ts'],
   strict: true,
   allowNonTsExtensions: true,
-  // "force": a file is a module also before its first import
-  moduleDetection: 3,
+  moduleDetection: forceModuleDetection,
 });
 typescriptDefaults.setEagerModelSync(true);
 typescriptDefaults.addExtraLib(library, 'file:///node_modules/drydock/index.ts');

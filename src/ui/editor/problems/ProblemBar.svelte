@@ -19,11 +19,10 @@
   const summary = $derived(
     counts.map(({ severity, count }) => `${count} ${nouns[severity]}${count > 1 ? 's' : ''}`).join(', '),
   );
-  const note = $derived(
-    examMode.on
-      ? 'Checks and completion are off during an exam.'
-      : (problems.note ?? (editorState.assistance ? '' : 'This lesson checks only syntax and schema as you type.')),
-  );
+  const note = $derived.by(() => {
+    if (examMode.on) return 'Checks and completion are off during an exam.';
+    return problems.note ?? (editorState.assistance ? '' : 'This lesson checks only syntax and schema as you type.');
+  });
   let isOpen = $state(false);
   let toggle: HTMLElement | undefined = $state();
 

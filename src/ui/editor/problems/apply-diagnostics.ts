@@ -5,14 +5,20 @@ import { placeOf } from '../../../kubectl/advice/locate.ts';
 import { plainLines } from '../../../lib/encoding/text.ts';
 import type { Diagnostic } from '../../../manifests/diagnostic.ts';
 
+/** Every line but the first starts with the newline that precedes it. */
+const splitBeforeNewlines = (text: string) => text.split(/(?=\n)/);
+
 /** Replaces only the lines that differ, so that the cursor stays in place. */
 function editBetween(before: string, after: string) {
-  const [old, fixed] = [before.split(/(?=\n)/), after.split(/(?=\n)/)];
+  const old = splitBeforeNewlines(before);
+  const fixed = splitBeforeNewlines(after);
   // At least one line is replaced, because `placeOf` has no empty places.
-  const common = Math.min(old.length, fixed.length) - 1;
-  let [head, tail] = [0, 0];
-  while (head < common && old[head] === fixed[head]) head++;
-  while (head + tail < common && old.at(-1 - tail) === fixed.at(-1 - tail)) tail++;
+  const maxUnchanged = Math.min(old.length, fixed.length) - 1;
+  // Count the unchanged lines at the start and at the end.
+  let head = 0;
+  let tail = 0;
+  while (head < maxUnchanged && old[head] === fixed[head]) head++;
+  while (head + tail < maxUnchanged && old.at(-1 - tail) === fixed.at(-1 - tail)) tail++;
   const offsetOf = (line: number) => old.slice(0, line).join('').length;
   return {
     ...placeOf(before, offsetOf(head), offsetOf(old.length - tail)),

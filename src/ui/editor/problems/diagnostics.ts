@@ -25,8 +25,10 @@ function bestFirst(a: SourcedDiagnostic, b: SourcedDiagnostic): number {
   return bySeverity || sourceRank(a.source) - sourceRank(b.source) || a.source.localeCompare(b.source);
 }
 
-const overlap = (a: Place, b: Place) =>
-  (a.endLine > a.line || b.column <= a.endColumn) && (b.endLine > b.line || a.column <= b.endColumn);
+const endsBefore = (a: Place, b: Place) => a.endLine <= a.line && a.endColumn < b.column;
+
+/** Both places must start on the same line. */
+const overlap = (a: Place, b: Place) => !endsBefore(a, b) && !endsBefore(b, a);
 
 /** Where sources mark the same text, keeps the best one's diagnostics and any quick fix. Sorts by position. */
 export function mergeDiagnostics(all: readonly SourcedDiagnostic[]): SourcedDiagnostic[] {

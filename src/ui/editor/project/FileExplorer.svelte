@@ -59,7 +59,8 @@
     // Renaming a folder may rename the open file, which must not take the selection afterwards.
     flushSync();
     const isNewFile = path && !editing?.name && !editing?.isFolder;
-    if (path && explorer.expanded.has(`${editing?.folder}/${editing?.name}`)) explorer.expanded.add(path);
+    const formerPath = `${editing?.folder}/${editing?.name}`;
+    if (path && explorer.expanded.has(formerPath)) explorer.expanded.add(path);
     editing = undefined;
     if (path) explorer.reveal(path);
     if (byKey && isNewFile) layout.editorFocus++;
@@ -78,7 +79,8 @@
     const { index } = explorer;
     const paths = selected;
     await project.run(() => operations.delete(paths));
-    if (files.exists(nameOf(paths[0]!))) return;
+    const wasDeleted = !files.exists(nameOf(paths[0]!));
+    if (!wasDeleted) return;
     const successor = explorer.rows[index] ?? explorer.rows.at(-1);
     explorer.select(successor?.path ?? '');
   }

@@ -11,6 +11,7 @@
   const { tabs } = files;
   const { names, preview } = $derived(tabs.saved);
   const dragType = 'application/x-drydock-tab';
+  const middleButton = 1;
   let strip: HTMLElement;
   let width = $state(0);
   const activeTab = () => strip.querySelector<HTMLElement>('[aria-selected="true"]');
@@ -36,6 +37,13 @@
   function rename(name: string) {
     if (!files.passing.includes(name)) project.renaming = name;
   }
+
+  function onTabClick(event: MouseEvent, name: string) {
+    if ((event.target as Element).closest('.close')) close(name);
+    else tabs.open(name, true);
+  }
+
+  const sharesBasename = (name: string) => names.some((other) => other !== name && basename(other) === basename(name));
 
   function onkeydown(event: KeyboardEvent) {
     const at = names.indexOf(tabs.active);
@@ -90,12 +98,12 @@
         ondragstart={(event) => event.dataTransfer?.setData(dragType, name)}
         ondragover={(event) => event.dataTransfer?.types.includes(dragType) && event.preventDefault()}
         ondrop={(event) => tabs.reorder(event.dataTransfer?.getData(dragType) ?? '', index)}
-        onclick={(event) => ((event.target as Element).closest('.close') ? close(name) : tabs.open(name, true))}
-        onauxclick={(event) => event.button === 1 && close(name)}
+        onclick={(event) => onTabClick(event, name)}
+        onauxclick={(event) => event.button === middleButton && close(name)}
         ondblclick={() => (name === preview ? tabs.keep(name) : rename(name))}
       >
         <span class="name"><span>{basename(name)}</span></span>
-        {#if name.includes('/') && names.some((other) => other !== name && basename(other) === basename(name))}
+        {#if name.includes('/') && sharesBasename(name)}
           <small data-folder={basename(dirname(name))}></small>
         {/if}
         {#if changed}<i title="Changed since it was applied"></i>{/if}
@@ -166,7 +174,7 @@
     text-overflow: ellipsis;
   }
 
-  /* Not text, because the accessible name has the folder first. */
+  /* The folder is generated content rather than text, because the accessible name has it before the file's name. */
   small::after {
     content: attr(data-folder);
   }

@@ -12,12 +12,18 @@
   let dialog: Dialog;
   let query = $state('');
   let index = $state(0);
-  const [, text = '', line, column] = $derived(/^(.*?)(?::(\d*)(?::(\d*))?)?$/s.exec(query.trim())!);
-  const matches: readonly { target: string; indexes: readonly number[] }[] = $derived(
-    text
-      ? fuzzysort.go(text, files.names, { limit, threshold: 0 })
-      : [...new Set([...files.tabs.recent, ...files.names])].slice(0, limit).map((target) => ({ target, indexes: [] })),
-  );
+  /** NAME, NAME:LINE or NAME:LINE:COLUMN. It matches any input. */
+  const queryPattern = /^(?<text>.*?)(?::(?<line>\d*)(?::(?<column>\d*))?)?$/s;
+  const { text = '', line, column } = $derived(queryPattern.exec(query.trim())!.groups!);
+  const matches: readonly { target: string; indexes: readonly number[] }[] = $derived.by(() => {
+    if (text) return fuzzysort.go(text, files.names, { limit, threshold: 0 });
+    const recentFirst = [...new Set([...files.tabs.recent, ...files.names])];
+    return recentFirst.slice(0, limit).map((target) => ({ target, indexes: [] }));
+  });
+  const status = $derived.by(() => {
+    if (matches.length === 0) return 'No files match.';
+    return matches.length === limit ? `Showing the first ${limit} files.` : '';
+  });
 
   $effect(() => void document.getElementById(`${id}-${index}`)?.scrollIntoView({ block: 'nearest' }));
 
@@ -32,9 +38,10 @@
   }
 
   function onkeydown(event: KeyboardEvent) {
-    const step = event.key === 'p' && (event.ctrlKey || event.metaKey) ? 1 : { ArrowDown: 1, ArrowUp: -1 }[event.key];
+    const isCtrlP = event.key === 'p' && (event.ctrlKey || event.metaKey);
+    const step = isCtrlP ? 1 : { ArrowDown: 1, ArrowUp: -1 }[event.key];
     const match = matches[index];
-    if (step) index = (index + step + matches.length) % matches.length || 0;
+    if (step) index = matches.length > 0 ? (index + step + matches.length) % matches.length : 0;
     else if (event.key === 'Enter' && match && !event.isComposing) open(match.target);
     else return;
     event.preventDefault();
@@ -88,7 +95,7 @@
       {/each}
     </div>
     <p class="text-muted" role="status">
-      {matches.length === 0 ? 'No files match.' : matches.length === limit ? `Showing the first ${limit} files.` : ''}
+      {status}
     </p>
   </div>
 </Dialog>

@@ -20,16 +20,18 @@
   const operations = new Operations(files);
   const current = untrack(() => (name ? absolute(name, folder) : undefined));
   let typed = $state(untrack(() => name));
+  const fileExtension = /\.[a-z]\w*$/i;
   /** Only the stem is selected at first, so typing a whole name repeats the extension. */
   const chosen = $derived.by(() => {
-    const [extension = ''] = (!isFolder && typed !== name && /\.[a-z]\w*$/i.exec(name)) || [];
     const text = typed.trim();
+    if (isFolder || typed === name) return text;
+    const extension = fileExtension.exec(name)?.[0];
     return extension && text.endsWith(extension.repeat(2)) ? text.slice(0, -extension.length) : text;
   });
   const problem = $derived(operations.nameProblem(chosen, folder, current));
   let isDone = false;
 
-  function finish(save: boolean, byKey: boolean) {
+  function finish({ save, byKey }: { save: boolean; byKey: boolean }) {
     if (isDone) return;
     isDone = true;
     const path = save && !problem ? absolute(chosen, folder) : undefined;
@@ -42,11 +44,12 @@
     if (event.isComposing || (event.key !== 'Enter' && event.key !== 'Escape')) return;
     event.preventDefault();
     if (event.key === 'Enter' && problem) (event.target as HTMLInputElement).reportValidity();
-    else finish(event.key === 'Enter', true);
+    else finish({ save: event.key === 'Enter', byKey: true });
   }
 
   function selectStem(input: HTMLInputElement) {
-    const [start, dot] = [input.value.lastIndexOf('/') + 1, input.value.lastIndexOf('.')];
+    const start = input.value.lastIndexOf('/') + 1;
+    const dot = input.value.lastIndexOf('.');
     input.focus();
     input.setSelectionRange(start, dot > start ? dot : input.value.length);
   }
@@ -62,7 +65,7 @@
   bind:value={typed}
   {@attach selectStem}
   {@attach (input) => input.setCustomValidity(problem ? `${problem}.` : '')}
-  onblur={() => queueMicrotask(() => finish(true, false))}
+  onblur={() => queueMicrotask(() => finish({ save: true, byKey: false }))}
   {onkeydown}
 />
 

@@ -20,7 +20,8 @@
   const isLocked = $derived(!tabs.active || files.passing.includes(tabs.active));
   let body: HTMLElement;
   let width = $state(0);
-  const isStacked = $derived(width < 560);
+  const minSideBySideWidthPx = 560;
+  const isStacked = $derived(width < minSideBySideWidthPx);
   let dragging = $state(false);
 
   const run = (name: keyof typeof commands) =>
@@ -59,13 +60,10 @@
   }
 
   function onkeydown(event: KeyboardEvent) {
-    if (
-      !(event.ctrlKey || event.metaKey) ||
-      event.altKey ||
-      event.defaultPrevented ||
-      (event.target as Element).closest?.('.terminal, dialog')
-    )
-      return;
+    const isShortcut = (event.ctrlKey || event.metaKey) && !event.altKey;
+    if (!isShortcut || event.defaultPrevented) return;
+    if ((event.target as Element).closest?.('.terminal, dialog')) return;
+    // An upper-case letter stands for the key with Shift.
     const key = event.shiftKey ? event.key.toUpperCase() : event.key.toLowerCase();
     if (key === 's') void run('save');
     else if (body.closest('[inert]')) return;

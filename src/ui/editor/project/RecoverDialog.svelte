@@ -14,6 +14,7 @@
 
   let { files, onclose }: { files: EditorFiles; onclose: () => void } = $props();
   const previewLength = 20_000;
+  const msPerDay = 86_400_000;
   const dates = new Intl.DateTimeFormat(undefined, {
     month: 'short',
     day: 'numeric',
@@ -59,7 +60,7 @@
 <Dialog title="Recover files" width={680} {onclose}>
   {#if selected}
     <p>
-      Deleted and overwritten files are kept for {trashLimits.age / 86_400_000} days, up to
+      Deleted and overwritten files are kept for {trashLimits.age / msPerDay} days, up to
       {formatSize(trashLimits.bytes)} in total. Links and empty folders are not kept. Restoring never replaces a file.
     </p>
     <FilterList

@@ -13,6 +13,8 @@
 
   let { project }: { project: ProjectState } = $props();
   const { editorState, files } = useFeatures();
+  const searchDelayMs = 200;
+  const maxShownMatchLength = 200;
   const options = [
     ['matchCase', 'Match case', 'Aa'],
     ['wholeWord', 'Match whole words', 'W'],
@@ -21,6 +23,7 @@
   const query = $state({ text: '', include: '', matchCase: false, wholeWord: false, regex: false });
   /** Undefined while there is no search text. */
   let result = $state.raw<Result<SearchResult>>();
+  /** Replaced whenever a file changes, which repeats the search. */
   let revision = $state.raw({});
   let input: HTMLInputElement;
   let list: HTMLElement;
@@ -37,11 +40,13 @@
   $effect(() => {
     if (project.view !== 'search') return;
     void revision;
-    const [wanted, stop] = [{ ...query }, new AbortController()];
-    stop.signal.onabort = later(200, async () => {
+    const wanted = { ...query };
+    const stop = new AbortController();
+    const cancelTimer = later(searchDelayMs, async () => {
       const found = wanted.text ? await trySearch(wanted, stop.signal) : undefined;
       if (!stop.signal.aborted) result = found;
     });
+    stop.signal.onabort = cancelTimer;
     return () => stop.abort();
   });
 
@@ -128,7 +133,7 @@
       {#each matches as match}
         <button type="button" tabindex="-1" onclick={() => open(name, match)}>
           <span class="line text-muted">{match.line}</span>
-          {match.before}<mark>{match.text.slice(0, 200)}</mark>{match.after}
+          {match.before}<mark>{match.text.slice(0, maxShownMatchLength)}</mark>{match.after}
         </button>
       {/each}
     </details>

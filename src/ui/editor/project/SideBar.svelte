@@ -9,13 +9,16 @@
 
   let { project, isStacked }: { project: ProjectState; isStacked: boolean } = $props();
   let side: HTMLElement;
+  const minPercent = 10;
+  const maxPercent = 80;
   /** A percentage of the pane. */
   let share = $derived(isStacked ? 45 : 22);
 
   function resize(pixels: number) {
     const size = isStacked ? 'height' : 'width';
-    const [own, total] = [side.getBoundingClientRect()[size], side.parentElement!.getBoundingClientRect()[size]];
-    share = Math.max(10, Math.min(80, ((own + pixels) * 100) / total));
+    const own = side.getBoundingClientRect()[size];
+    const total = side.parentElement!.getBoundingClientRect()[size];
+    share = Math.max(minPercent, Math.min(maxPercent, ((own + pixels) * 100) / total));
   }
 </script>
 

@@ -23,12 +23,15 @@
   const id = $props.id();
   const rowHeight = layout.narrow ? 36 : 24;
   const overscan = 10;
+  /** How long a drag must rest on a folder to expand it. */
+  const expandDelayMs = 600;
   let tree: HTMLElement;
   let scrollTop = $state(0);
   let height = $state(0);
   let dragged: string[] = [];
   let dropFolder = $state<string>();
 
+  /** Empty while a new entry is being named, which matches the empty path of its row. */
   const editedPath = $derived(editing?.name && absolute(editing.name, editing.folder));
   const rows = $derived.by(() => {
     if (!editing || editing.name) return explorer.rows;
@@ -63,7 +66,7 @@
 
   $effect(() => {
     const folder = dropFolder;
-    return folder ? later(600, () => explorer.expanded.add(folder)) : undefined;
+    return folder ? later(expandDelayMs, () => explorer.expanded.add(folder)) : undefined;
   });
 
   function rowAt({ target }: Event): Row | undefined {
@@ -88,7 +91,8 @@
     const row = rowAt(event);
     const mode = row ? selectionMode(event) : undefined;
     explorer.select(row?.path ?? '', mode);
-    if (row && !mode) onopen(row, event.detail < 2);
+    const isSingleClick = event.detail < 2;
+    if (row && !mode) onopen(row, isSingleClick);
   }
 
   /** Keeps a selection that includes the row. */
@@ -122,7 +126,8 @@
 
   function ondragover(event: DragEvent) {
     const folder = folderOf(rowAt(event));
-    dropFolder = dragged.length > 0 && !dragged.some((path) => isWithin(folder, path)) ? folder : undefined;
+    const isIntoItself = dragged.some((path) => isWithin(folder, path));
+    dropFolder = dragged.length > 0 && !isIntoItself ? folder : undefined;
     if (dropFolder) event.preventDefault();
   }
 

@@ -19,6 +19,7 @@ export const commands = {
   async downloadObjects(features: Features) {
     const exported = await (await import('../../share/export-manifests.ts')).exportManifests(features);
     if (!exported) return 'The cluster has no objects to export.';
-    return `Downloaded cluster.yaml. Its header explains how to apply it to another cluster${exported.needs.length > 0 ? ', and lists the prerequisites' : ''}.`;
+    const prerequisites = exported.needs.length > 0 ? ', and lists the prerequisites' : '';
+    return `Downloaded cluster.yaml. Its header explains how to apply it to another cluster${prerequisites}.`;
   },
 };

@@ -6,7 +6,7 @@ import type { EditorFiles } from '../../state/files/files.svelte.ts';
 import { pageNow } from '../../state/page-time.ts';
 import { indexFolders, type Row, visibleRows } from './tree-rows.ts';
 
-const typeAheadTimeout = 700;
+const typeAheadTimeoutMs = 700;
 
 /** Where something that is created, pasted or dropped at a row goes. */
 export function folderOf(row: Row | undefined): string {
@@ -116,7 +116,7 @@ export class Explorer {
   }
 
   #typeAhead(key: string): Row | undefined {
-    const continuesTyping = pageNow() - this.#typed.time < typeAheadTimeout;
+    const continuesTyping = pageNow() - this.#typed.time < typeAheadTimeoutMs;
     const text = continuesTyping ? this.#typed.text + key : key;
     this.#typed = { text, time: pageNow() };
     const matches = ({ label }: Row) => label.toLowerCase().startsWith(text);

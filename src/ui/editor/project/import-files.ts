@@ -9,6 +9,8 @@ import { maxEditableBytes, numberedName } from '../../state/files/editor-file.ts
 import type { EditorFiles } from '../../state/files/files.svelte.ts';
 import { sniffArchive } from './sniff-image.ts';
 
+const maxSentencesInNotice = 3;
+
 /** Converts other encodings to UTF-8, and the line endings of scripts to LF. Everything else keeps its bytes. */
 async function contentOf({ name, file }: LocalFile, notices: string[]): Promise<Uint8Array> {
   const bytes = new Uint8Array(await file.arrayBuffer());
@@ -25,6 +27,12 @@ async function contentOf({ name, file }: LocalFile, notices: string[]): Promise<
     `${name} is not Unicode and was read as ${read.encoding}. If characters look wrong, save it as UTF-8 and open it again.`,
   );
   return toBytes(plainLines(read.text));
+}
+
+function summarize(errors: string[], notices: string[]): string {
+  if (errors.length <= maxSentencesInNotice) return [...errors, ...notices].slice(0, maxSentencesInNotice).join(' ');
+  const listed = errors.slice(0, maxSentencesInNotice - 1);
+  return `${listed.join(' ')} ${errors.length - listed.length} more files could not be opened.`;
 }
 
 /** Returns a notice, or ''. */
@@ -59,7 +67,10 @@ export async function importFiles(found: readonly LocalFile[], files: EditorFile
     }
   }
 
-  const changed = [...read].filter(([name, { bytes }]) => !sameBytes(files.get(name)?.bytes ?? bytes, bytes));
+  const changed = [...read].filter(([name, { bytes }]) => {
+    const existing = files.get(name)?.bytes;
+    return existing !== undefined && !sameBytes(existing, bytes);
+  });
   const replaced = changed.length === 1 ? changed[0]?.[0] : `${changed.length} files`;
   if (changed.length > 0 && !confirm(`Replace ${replaced} in the editor?`)) return '';
   await files.flush();
@@ -94,6 +105,5 @@ export async function importFiles(found: readonly LocalFile[], files: EditorFile
   files.show(names.find((name) => /\.(ya?ml|json)$/.test(name)) ?? names[0] ?? '');
   if (names.length > 1)
     notices.unshift(`Opened ${names.length} files. To apply a folder, run kubectl apply -f FOLDER.`);
-  if (errors.length > 3) return `${errors.slice(0, 2).join(' ')} ${errors.length - 2} more files could not be opened.`;
-  return [...errors, ...notices].slice(0, 3).join(' ');
+  return summarize(errors, notices);
 }

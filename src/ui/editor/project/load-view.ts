@@ -11,7 +11,9 @@ export async function loadView<View>(module: Promise<{ default: View }>, show: (
   Object.assign(field, { ariaLabel: 'Loading', inputMode: 'none', style: 'position:fixed;top:-99px;font-size:16px' });
   field.onkeydown = (event) => {
     event.stopPropagation();
-    if (event.key === 'Tab' || (event.key === 'p' && (event.ctrlKey || event.metaKey))) event.preventDefault();
+    const isCtrlP = event.key === 'p' && (event.ctrlKey || event.metaKey);
+    if (event.key === 'Tab' || isCtrlP) event.preventDefault();
+    // Enter or Escape ends the input, so later keys are dropped.
     if (!field.readOnly) keys.push(event);
     field.readOnly ||= event.key === 'Enter' || event.key === 'Escape';
   };

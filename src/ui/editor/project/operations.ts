@@ -12,6 +12,11 @@ export interface Notice {
 }
 export type Result = Notice | string;
 
+const maxNameLength = 1000;
+/** A name must not end with a dot or a slash. */
+const validName = /^[\p{L}\p{M}\p{N}_./-]*[\p{L}\p{M}\p{N}_-]$/u;
+const emptyOrDotSegment = /\/\/|(^|\/)\.\.?\//;
+
 const summarize = (paths: string[]) => (paths.length === 1 ? nameOf(paths[0]!) : counted(paths.length, 'item'));
 
 /** Whether one of `roots` is `path` or contains it. */
@@ -35,9 +40,9 @@ export class Operations {
     const path = absolute(typed, folder);
     if (path === current) return undefined;
     if (!typed) return 'Enter a name';
-    if (!/^[\p{L}\p{M}\p{N}_./-]*[\p{L}\p{M}\p{N}_-]$/u.test(typed) || /\/\/|(^|\/)\.\.?\//.test(typed))
+    if (!validName.test(typed) || emptyOrDotSegment.test(typed))
       return 'Use only letters, digits, - _ . and / for folders';
-    return typed.length > 1000 ? 'This name is too long' : this.#targetProblem(path, current);
+    return typed.length > maxNameLength ? 'This name is too long' : this.#targetProblem(path, current);
   }
 
   create(path: string, isFolder: boolean): Result {
@@ -144,7 +149,7 @@ export class Operations {
     const name = this.#files.passing.find((each) => isWithin(pathOf(each), path));
     if (!this.#files.exists(nameOf(path))) throw new Error(`${nameOf(path)} no longer exists.`);
     if (name) throw new Error(`The terminal is waiting for ${name}. Finish editing it first.`);
-    // The tree does not show these two inside their parents.
+    // The tree does not show the lessons' stash or the home directory inside their parent folders.
     if (isWithin(lessonStash, path) || isWithin(pathOf(''), path)) throw new Error(`${path} is a system folder.`);
   }
 

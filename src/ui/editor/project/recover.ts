@@ -17,7 +17,8 @@ export function deletedFolderOf(tree: FileTree, { path }: Version, all: readonly
   const missing = all.filter(
     (each) => each.reason === 'deleted' && each.path.startsWith(`${folder}/`) && !tree.lstat(each.path),
   );
-  return { path: folder, versions: [...new Map(missing.toReversed().map((each) => [each.path, each])).values()] };
+  const newestByPath = new Map(missing.toReversed().map((each) => [each.path, each]));
+  return { path: folder, versions: [...newestByPath.values()] };
 }
 
 /** Restores without replacing anything: a file whose name is taken becomes NAME.restored.EXT. Returns the names. */

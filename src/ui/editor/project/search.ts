@@ -8,6 +8,11 @@ import { pageNow, pause } from '../../state/page-time.ts';
 const maxMatches = 1000;
 /** How long to search, in ms, before letting the page handle input. */
 const timeSlice = 10;
+/** How many characters are shown around a match. A longer prefix is shortened. */
+const excerpt = { maxBefore: 18, shortenedBefore: 16, after: 100 };
+const regExpSyntax = /[\\^$.*+?()[\]{}|]/g;
+/** A glob's leading "!", "./" or "/", and its trailing slash. */
+const globAffixes = /^!?(\.?\/)?|\/$/g;
 
 export interface Query {
   text: string;
@@ -41,7 +46,7 @@ interface Range {
 
 async function compile({ text, matchCase, regex }: Query): Promise<(line: string) => Iterable<Range>> {
   if (!regex) {
-    const literal = new RegExp(text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'), matchCase ? 'g' : 'gi');
+    const literal = new RegExp(text.replace(regExpSyntax, '\\$&'), matchCase ? 'g' : 'gi');
     return function* (line) {
       for (const { index } of line.matchAll(literal)) yield { start: index, end: index + text.length };
     };
@@ -60,11 +65,12 @@ function nameFilter(include: string): (name: string) => boolean {
     .split(',')
     .map((glob) => glob.trim())
     .filter(Boolean);
+  const includesContents = true;
   const matchers = (excludes: boolean) =>
     globs
       .filter((glob) => glob.startsWith('!') === excludes)
-      .map((glob) => glob.replace(/^!?(\.?\/)?|\/$/g, ''))
-      .map((glob) => compileGlob(`**/${glob}`, 'docker', true));
+      .map((glob) => glob.replace(globAffixes, ''))
+      .map((glob) => compileGlob(`**/${glob}`, 'docker', includesContents));
   const wanted = matchers(false);
   const unwanted = matchers(true);
   return (name) => (wanted.length === 0 || wanted.some((test) => test(name))) && !unwanted.some((test) => test(name));
@@ -98,13 +104,13 @@ export async function search(files: EditorFiles, query: Query, signal?: AbortSig
         if (matches.length === 0) result.files.push({ name, matches });
         result.count++;
         const prefix = line.slice(0, start).trimStart();
-        const before = prefix.length > 18 ? `…${prefix.slice(-16)}` : prefix;
+        const before = prefix.length > excerpt.maxBefore ? `…${prefix.slice(-excerpt.shortenedBefore)}` : prefix;
         matches.push({
           line: at + 1,
           column: start + 1,
           before,
           text: line.slice(start, end),
-          after: line.slice(end, end + 100),
+          after: line.slice(end, end + excerpt.after),
         });
       }
     }

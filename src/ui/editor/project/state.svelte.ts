@@ -10,6 +10,8 @@ import type SideBar from './SideBar.svelte';
 
 type View = 'tree' | 'search' | undefined;
 
+const noticeDurationMs = 12_000;
+
 const loadSideBar = () => import('./SideBar.svelte');
 
 export class ProjectState {
@@ -37,11 +39,13 @@ export class ProjectState {
   }
 
   show(view: View): void {
-    if (view && !this.sideBar)
-      return void loadView(loadSideBar(), (sideBar) => {
+    if (view && !this.sideBar) {
+      void loadView(loadSideBar(), (sideBar) => {
         this.sideBar = sideBar;
         this.show(view);
       });
+      return;
+    }
     this.view = view;
     this.wantsFocus = true;
     writeStored('file-tree', view !== undefined);
@@ -50,10 +54,11 @@ export class ProjectState {
   /** Runs a file operation and briefly shows its result or error. */
   async run(operation: () => Result | Promise<Result>): Promise<void> {
     this.notice = undefined;
+    // The async wrapper turns a synchronous exception into a rejection.
     const result = await (async () => operation())().catch(messageOf);
     if (!result) return;
     this.#cancelTimeout();
     this.notice = typeof result === 'string' ? { text: result } : result;
-    this.#cancelTimeout = later(12_000, () => (this.notice = undefined));
+    this.#cancelTimeout = later(noticeDurationMs, () => (this.notice = undefined));
   }
 }

@@ -13,6 +13,9 @@ const earliest = Date.UTC(1980, 0, 2);
 const latest = Date.UTC(2099, 0, 1);
 /** Compressing larger files would block the page. */
 const maxBytesToCompress = 1e7;
+const compressionLevels = { none: 0, standard: 6 } as const;
+/** The Unix mode is in the upper half of an entry's external attributes. */
+const modeShift = 16;
 
 /** All files as a zip archive, with empty folders, modes, symbolic links and the text that storage refused. */
 export function zipFiles(files: EditorFiles): Uint8Array<ArrayBuffer> {
@@ -25,16 +28,17 @@ export function zipFiles(files: EditorFiles): Uint8Array<ArrayBuffer> {
     const name = nameOf(path);
     const options = {
       os: unix,
-      attrs: (typeBits[type] | mode) << 16,
+      attrs: (typeBits[type] | mode) << modeShift,
       mtime: Math.min(Math.max(mtime, earliest), latest),
     };
     if (type === 'symlink') entries[uniqueName(name)] = [toBytes(tree.readlink(path)), options];
     else if (type === 'file') {
       unsaved.delete(name);
       const bytes = files.get(name)?.bytes ?? tree.readFile(path);
-      const level = size > maxBytesToCompress ? 0 : 6;
+      const level = size > maxBytesToCompress ? compressionLevels.none : compressionLevels.standard;
       entries[uniqueName(name)] = [bytes, { ...options, level }];
-    } else if (path.startsWith(`${home}/`)) entries[`${name}/`] = [new Uint8Array(), { ...options, level: 0 }];
+    } else if (path.startsWith(`${home}/`))
+      entries[`${name}/`] = [new Uint8Array(), { ...options, level: compressionLevels.none }];
   }
   for (const name of unsaved) {
     const file = files.get(name);

@@ -54,8 +54,12 @@ export class ClusterWatch {
     const shared = resource && this.#features.lists.ofKind(kind);
     if (shared) this.#add(kind, shared);
     else if (resource) this.#track(this.#watch(kind, collectionPath(resource), groupVersion(resource)));
-    else if (kind.includes('.') && pageNow() - (this.#discoveredAt.get(kind) ?? -Infinity) > discoveryInterval)
-      this.#track(this.#discover(kind));
+    else if (kind.includes('.') && this.#isDiscoveryDue(kind)) this.#track(this.#discover(kind));
+  }
+
+  #isDiscoveryDue(kind: string): boolean {
+    const lastAttempt = this.#discoveredAt.get(kind) ?? -Infinity;
+    return pageNow() - lastAttempt > discoveryInterval;
   }
 
   #track(load: Promise<void>): void {
@@ -88,7 +92,11 @@ export class ClusterWatch {
       if (!response.ok) throw new Error(`discovery failed with status ${response.status}`);
       return response.json();
     }, kind);
-    if (path) return this.#watch(kind, path, path.split('/').slice(2, 4).join('/'));
+    if (path) {
+      // The path starts with /apis/GROUP/VERSION.
+      const apiVersion = path.split('/').slice(2, 4).join('/');
+      return this.#watch(kind, path, apiVersion);
+    }
     if (this.#notServed.has(kind) || this.#isClosed) return;
     this.#notServed.add(kind);
     this.#onChange();

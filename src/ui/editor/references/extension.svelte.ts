@@ -49,7 +49,9 @@ export const referencesExtension: Extension = (host) => {
 
   const query: Query = async (file, run) => {
     const result = run(resolverWith(file));
-    return (await cluster?.finishLoading()) ? run(resolverWith(file)) : result;
+    // The first run starts to load any kinds that the query needs.
+    const hadToLoad = await cluster?.finishLoading();
+    return hadToLoad ? run(resolverWith(file)) : result;
   };
 
   function inspect(key: ObjectKey) {

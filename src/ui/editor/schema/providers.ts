@@ -6,12 +6,14 @@ import * as monaco from '../monaco/monaco-api.ts';
 const { CompletionItemKind: Kind, CompletionItemInsertTextRule: Rule } = monaco.languages;
 const kinds = { field: Kind.Property, value: Kind.EnumMember, skeleton: Kind.Snippet };
 
+const asciiPunctuation = /[!-/:-@[-`{-~]/g;
+const indentation = /^[ \t]+/gm;
+const newlineBeforeEscapedBullet = /\n(?=\\[-*] )/g;
+const endsAfterColonOrDash = /[:-] $/;
+
 /** Markdown that renders as the given text. Dropping the indentation prevents code blocks. */
 const literal = (text: string) =>
-  text
-    .replace(/[!-/:-@[-`{-~]/g, '\\$&')
-    .replace(/^[ \t]+/gm, '')
-    .replace(/\n(?=\\[-*] )/g, '  \n');
+  text.replace(asciiPunctuation, '\\$&').replace(indentation, '').replace(newlineBeforeEscapedBullet, '  \n');
 
 export function registerProviders(
   requestAt: (model: monaco.editor.ITextModel, position: monaco.Position) => AssistRequest,
@@ -21,7 +23,7 @@ export function registerProviders(
       triggerCharacters: [' '],
       async provideCompletionItems(model, position, { triggerCharacter }) {
         const line = model.getLineContent(position.lineNumber);
-        if (triggerCharacter && !/[:-] $/.test(line.slice(0, position.column - 1))) return undefined;
+        if (triggerCharacter && !endsAfterColonOrDash.test(line.slice(0, position.column - 1))) return undefined;
         const [before, after] = wordAt(line, position.column - 1);
         const range = monaco.Range.fromPositions(position.delta(0, -before.length), position.delta(0, after.length));
         const found = await complete(requestAt(model, position));

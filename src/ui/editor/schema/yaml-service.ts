@@ -20,8 +20,11 @@ const maxMarkers = 20;
 function confirmed(model: monaco.editor.ITextModel, markers: monaco.editor.IMarkerData[]): Diagnostic[] {
   const errors = markers.filter(({ severity }) => severity === monaco.MarkerSeverity.Error).slice(0, maxMarkers);
   if (errors.length === 0) return [];
-  const [name, text] = [nameOfUri(model.uri), model.getValue()];
-  if (isTemplate(name, text) || !(isManifestName(name) || /^apiVersion:/m.test(text))) return [];
+  const name = nameOfUri(model.uri);
+  const text = model.getValue();
+  if (isTemplate(name, text)) return [];
+  const isManifest = isManifestName(name) || /^apiVersion:/m.test(text);
+  if (!isManifest) return [];
   const failsAt = parserFailures(text);
   return errors.flatMap((marker): Diagnostic[] => {
     const diagnostic = { ...placeOfRange(marker), message: marker.message };

@@ -33,7 +33,8 @@ export const validationExtension: Extension = (host) => {
     const { namespace } = editorState;
     if (!file || !cluster || cluster.real || connection.readOnly) {
       if (file) untrack(() => host.setDiagnostics(source, file, []));
-      return void validator.invalidate();
+      validator.invalidate();
+      return;
     }
     const isEdit = untrack(() => Boolean(files.get(file.name)?.passing && !editorState.session?.options.file));
     const input = { file, project, namespace, isEdit };
@@ -66,11 +67,12 @@ export const validationExtension: Extension = (host) => {
     }
 
     const unsubscribe = cluster.trace.subscribe((events) => {
-      for (const { gate, subject } of events)
-        if (
-          gate === 'process' ? validator.invalidate() : gate === 'committed' && subject && validator.invalidate(subject)
-        )
-          refresh(refreshDelay);
+      for (const { gate, subject } of events) {
+        let droppedVerdicts = false;
+        if (gate === 'process') droppedVerdicts = validator.invalidate();
+        else if (gate === 'committed' && subject) droppedVerdicts = validator.invalidate(subject);
+        if (droppedVerdicts) refresh(refreshDelay);
+      }
     });
     void untrack(run);
     return () => {

@@ -24,15 +24,17 @@
   let promptHost = $state<HTMLElement>();
 
   $effect(() => {
-    const [current, target, host] = [session, editor, promptHost];
-    let gone = false;
+    const current = session;
+    const target = editor;
+    const host = promptHost;
+    let isDisposed = false;
     async function start() {
       if (wanted) {
         current.loading = true;
         // Monaco must register its services before anything else imports it.
         if (!target || !host) return;
         const { attachVim } = await import('./attach.ts');
-        if (gone) return;
+        if (isDisposed) return;
         vim = attachVim(target, current, host, (name) => (mode = name));
       } else {
         current.typeahead = '';
@@ -41,13 +43,13 @@
       }
       current.loading = false;
       await tick();
-      // A buffer that reappears because another one closed leaves the focus in that one's terminal.
+      // If this buffer reappears because another one closed, the focus stays in the closed buffer's terminal.
       if (!current.wasShown || !document.activeElement?.closest('.xterm')) layout.editorFocus++;
       current.wasShown = true;
     }
     start().catch((error) => current.fail(`Vim keys could not be loaded. Turn them off to edit. ${messageOf(error)}`));
     return () => {
-      gone = true;
+      isDisposed = true;
       vim?.dispose();
       vim = undefined;
     };

@@ -10,6 +10,9 @@ import { posOf, VimDocument } from './document.ts';
 
 type Listener = (...args: unknown[]) => void;
 
+const opensYamlBlock = /^[^#]*:$/;
+const firstNonBlankOrEnd = /\S|$/;
+
 export class Adapter extends VimDocument {
   readonly state: { vim?: vimState | null; overwrite?: boolean } = {};
   /** The options of `:set` that Monaco does not have. */
@@ -126,13 +129,14 @@ export class Adapter extends VimDocument {
 
   goToLine(line: number): void {
     const clipped = Math.max(0, Math.min(line, this.lastLine()));
-    this.setCursor(clipped, this.getLine(clipped).search(/\S|$/));
+    this.setCursor(clipped, this.getLine(clipped).search(firstNonBlankOrEnd));
   }
 
   setSelections(ranges: CM5RangeInterface[], primary = 0): void {
     const all = ranges.map(({ anchor, head }) =>
       monaco.Selection.fromPositions(this.positionOf(anchor), this.positionOf(head)),
     );
+    // Monaco takes the first selection as the primary one.
     this.editor.setSelections([...all.splice(primary, 1), ...all]);
     this.scrollIntoView(this.getCursor());
   }
@@ -165,7 +169,7 @@ export class Adapter extends VimDocument {
   newlineAndIndent(): void {
     const { line, ch } = this.getCursor();
     const before = this.getLine(line).slice(0, ch);
-    const rules = [...listItemIndents, { beforeText: /^[^#]*:$/, spaces: this.model.getOptions().indentSize }];
+    const rules = [...listItemIndents, { beforeText: opensYamlBlock, spaces: this.model.getOptions().indentSize }];
     const rule = this.model.getLanguageId() === 'yaml' ? rules.find((each) => each.beforeText.test(before)) : undefined;
     this.replaceSelection(`\n${this.autoIndent(before, rule?.spaces)}`);
   }
@@ -176,7 +180,9 @@ export class Adapter extends VimDocument {
     const { indentSize, tabSize, insertSpaces } = this.model.getOptions();
     const [indent] = /^[ \t]*/.exec(this.getLine(line))!;
     const tab = ' '.repeat(tabSize);
-    const spaces = ' '.repeat(Math.max(0, indent.replaceAll('\t', tab).length + (right ? indentSize : -indentSize)));
+    const width = indent.replaceAll('\t', tab).length;
+    const shift = right ? indentSize : -indentSize;
+    const spaces = ' '.repeat(Math.max(0, width + shift));
     this.replaceRange(
       insertSpaces ? spaces : spaces.replaceAll(tab, '\t'),
       { line, ch: 0 },
@@ -192,7 +198,19 @@ export class Adapter extends VimDocument {
 
   addOverlay({ query }: { query: RegExp }): void {
     if (!this.flags.hlsearch) return;
-    const found = this.model.findMatches(query.source, false, true, !query.ignoreCase, null, false);
+    const onlyEditableRange = false;
+    const isRegex = true;
+    const matchCase = !query.ignoreCase;
+    const wordSeparators = null;
+    const captureMatches = false;
+    const found = this.model.findMatches(
+      query.source,
+      onlyEditableRange,
+      isRegex,
+      matchCase,
+      wordSeparators,
+      captureMatches,
+    );
     this.#matches.set(found.map(({ range }) => ({ range, options: { className: 'findMatch' } })));
   }
 
@@ -231,7 +249,8 @@ export class Adapter extends VimDocument {
       // By pixels, since lines wrap, but always past a line that is taller than the page.
       const page = this.getScrollInfo().clientHeight;
       const top = this.charCoords(start).top + amount * (page - (page % this.defaultTextHeight()));
-      line = (amount > 0 ? Math.max : Math.min)(line, this.coordsChar({ left: column, top }).line);
+      const lineAtTop = this.coordsChar({ left: column, top }).line;
+      line = amount > 0 ? Math.max(line, lineAtTop) : Math.min(line, lineAtTop);
     }
     return { ...this.clipPos({ line, ch: column }), hitSide: line < 0 || line > this.lastLine() };
   }

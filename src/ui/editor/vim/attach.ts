@@ -22,6 +22,9 @@ const defaultOptions: monaco.editor.IEditorOptions = {
   renderFinalNewline: 'dimmed',
 };
 
+/** Such as `s/old/new/gi`, with any delimiter. */
+const substitutionWithFlagI = /s(?<delimiter>\W).*\k<delimiter>.*\k<delimiter>[gc]*i[gc]*$/;
+
 function modeOf({ state: { vim, overwrite } }: Adapter): string {
   if (vim?.insertMode) return overwrite ? 'REPLACE' : 'INSERT';
   if (!vim?.visualMode) return 'NORMAL';
@@ -130,7 +133,7 @@ export function attachVim(
   );
   overrideCase(({ ignoreCase }) => {
     const { ignorecase, smartcase } = adapter.flags;
-    const substitutesWithFlagI = /s(\W).*\1.*\1[gc]*i[gc]*$/.test(commandLine.running);
+    const substitutesWithFlagI = substitutionWithFlagI.test(commandLine.running);
     return substitutesWithFlagI || (ignorecase && (ignoreCase || !smartcase));
   });
   Vim.enterVimMode(cm);

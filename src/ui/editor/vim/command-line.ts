@@ -8,6 +8,9 @@ interface PromptOptions {
   onKeyUp?: Hook;
 }
 
+/** An optional range and :t, :co or :m, directly followed by a digit. */
+const copyOrMoveBeforeDigit = /^[^a-z/?]*(?:t|co|m)(?=\d)/;
+
 export class CommandLine {
   /** The line that is being executed. */
   running = '';
@@ -47,10 +50,13 @@ export class CommandLine {
       this.running = input.value;
       // The engine would read the digits of `:t0` as part of the command's name.
       const isEx = input.parentElement?.textContent === ':';
-      submit?.(isEx ? input.value.replace(/^([^a-z/?]*(?:t|co|m))(?=\d)/, '$1 ') : input.value);
+      submit?.(isEx ? input.value.replace(copyOrMoveBeforeDigit, '$& ') : input.value);
       this.running = '';
-    } else if (event.isTrusted) return event.key === 'Tab';
-    else if (event.key === 'Backspace') input.value = input.value.slice(0, -1);
+      return true;
+    }
+    // The input element handles real key presses, except Tab. Synthetic ones do not change its text by themselves.
+    if (event.isTrusted) return event.key === 'Tab';
+    if (event.key === 'Backspace') input.value = input.value.slice(0, -1);
     else if ([...event.key].length === 1 && !event.ctrlKey) input.value += event.key;
     return true;
   }

@@ -9,6 +9,9 @@ export const posOf = ({ lineNumber, column }: monaco.IPosition): Pos => ({ line:
 
 const { NeverGrowsWhenTypingAtEdges, GrowsOnlyWhenTypingBefore } = monaco.editor.TrackedRangeStickiness;
 
+/** A finite stand-in for the end of a line. */
+const maxColumn = 2 ** 30;
+
 /** In Vim, \s and negated classes do not match a newline. */
 function excludeNewlines(source: string): string {
   const escapeOrClass = /\\.|\[(?:\\.|[^\]])*\]/g;
@@ -42,7 +45,7 @@ export class VimDocument {
 
   positionOf({ line, ch = Infinity }: Pos): monaco.Position {
     const count = this.lineCount();
-    const column = Math.min(line < count ? ch + 1 : Infinity, 2 ** 30);
+    const column = Math.min(line < count ? ch + 1 : Infinity, maxColumn);
     return this.model.validatePosition({ lineNumber: Math.min(line + 1, count), column });
   }
 
@@ -144,7 +147,8 @@ export class VimDocument {
   scanForBracket(start: Pos, direction: 1 | -1, _style: unknown, { bracketRegex }: { bracketRegex: RegExp }) {
     const text = this.model.getValue();
     let depth = 0;
-    for (let i = this.indexFromPos(start) + Math.min(direction, 0); text[i]; i += direction) {
+    const firstIndex = this.indexFromPos(start) - (direction < 0 ? 1 : 0);
+    for (let i = firstIndex; text[i]; i += direction) {
       const ch = text[i]!;
       if (bracketRegex.test(ch)) depth += '([{<'.includes(ch) ? direction : -direction;
       if (depth < 0) return { pos: this.posFromIndex(i), ch };

@@ -60,16 +60,17 @@ Vim.setOption('pcre', false);
 Vim.map('ZZ', ':x<CR>', 'normal');
 Vim.map('ZQ', ':q!<CR>', 'normal');
 
-for (const [name, run] of Object.entries(exCommands))
-  Vim.defineEx(
-    name.replace(/[[\]]/g, ''),
-    name.split('[')[0],
-    (cm, params) => void run(asAdapter(cm), invocationOf(params)),
-  );
+for (const [name, run] of Object.entries(exCommands)) {
+  const fullName = name.replace(/[[\]]/g, '');
+  const [abbreviation] = name.split('[');
+  Vim.defineEx(fullName, abbreviation, (cm, params) => void run(asAdapter(cm), invocationOf(params)));
+}
 
 // The engine's own deletion leaves an empty line, or puts one in the register, when it includes the last line.
 function deleteLines(cm: Adapter, start: number, end: number, register?: string | null): Pos {
-  Vim.getRegisterController().pushText(register, 'delete', cm.spliceLines(start, end, ''), true, false);
+  const linewise = true;
+  const blockwise = false;
+  Vim.getRegisterController().pushText(register, 'delete', cm.spliceLines(start, end, ''), linewise, blockwise);
   cm.goToLine(start);
   return cm.getCursor();
 }
@@ -91,10 +92,9 @@ Vim.defineOperator('delete', (cm, { linewise, registerName }, ranges) => {
   else cm.replaceRange('', anchor, head);
   const line = start.startLineNumber - 1;
   const { insertMode, insertModeReturn } = cm.state.vim;
-  return {
-    line,
-    ch: Math.min(start.startColumn - 1, cm.getLine(line).length - (insertMode || insertModeReturn ? 0 : 1)),
-  };
+  const mayPassLastCharacter = insertMode || insertModeReturn;
+  const maxCh = cm.getLine(line).length - (mayPassLastCharacter ? 0 : 1);
+  return { line, ch: Math.min(start.startColumn - 1, maxCh) };
 });
 
 // The engine's own O takes the indentation of the line above.

@@ -30,25 +30,29 @@ export function invocationOf({
   };
 }
 
+/** `:w >>FILE`, `:w ++OPTION`, or a further command after `|`. */
+const unsupportedWriteArgument = /^(>>|\+\+)|\|/;
 const noShell = 'Shell commands are not supported here. Open another terminal with +';
 
 const write =
-  (quit: boolean): ExCommand =>
+  ({ quit }: { quit: boolean }): ExCommand =>
   ({ session }, { argument, force, hasRange }) => {
     if (argument.startsWith('!')) return session.fail(noShell);
-    if (hasRange || /^(>>|\+\+)|\|/.test(argument))
+    if (hasRange || unsupportedWriteArgument.test(argument))
       return session.fail('Only :w and :w FILE are supported, for the whole buffer');
     return session.write({ name: argument === '%' ? '' : argument.replaceAll('\\ ', ' '), force, quit });
   };
 
-const exit: ExCommand = (cm, invocation) => (cm.session.modified ? write(true)(cm, invocation) : cm.session.quit());
+const exit: ExCommand = (cm, invocation) =>
+  cm.session.modified ? write({ quit: true })(cm, invocation) : cm.session.quit();
 
 const quit: ExCommand = ({ session }, { argument, force }) =>
   argument ? session.fail(`E488: Trailing characters: ${argument}`) : session.quit(force);
 
 const shift =
-  (right: boolean): ExCommand =>
+  ({ right }: { right: boolean }): ExCommand =>
   (cm, { argument, first, last }) => {
+    // Each further < or >, as in `:>>>`, shifts once more.
     const times = 1 + argument.search(/[^<>]|$/);
     for (let line = first; line <= Math.min(last, cm.lastLine()); line++)
       for (let i = 0; i < times; i++) cm.indentLine(line, right);
@@ -66,7 +70,7 @@ function resolveAddress(cm: Adapter, address: string): number | undefined {
 }
 
 const transfer =
-  (moves: boolean): ExCommand =>
+  ({ moves }: { moves: boolean }): ExCommand =>
   (cm, { argument, first, last }) => {
     // The engine runs a bare line number as :move.
     if (moves && !argument) return cm.goToLine(last);
@@ -91,10 +95,10 @@ const alwaysOn: ExCommand = ({ session }, { argument }) => {
 
 /** The optional part of each name is in brackets, as in Vim's help. */
 export const exCommands: Record<string, ExCommand> = {
-  'w[rite]': write(false),
-  'wa[ll]': write(false),
-  'up[date]': write(false),
-  wq: write(true),
+  'w[rite]': write({ quit: false }),
+  'wa[ll]': write({ quit: false }),
+  'up[date]': write({ quit: false }),
+  wq: write({ quit: true }),
   'wqa[ll]': exit,
   'x[it]': exit,
   'xa[ll]': exit,
@@ -133,10 +137,10 @@ export const exCommands: Record<string, ExCommand> = {
   'setl[ocal]': set,
   'sy[ntax]': alwaysOn,
   'filet[ype]': alwaysOn,
-  'm[ove]': transfer(true),
-  'co[py]': transfer(false),
-  t: transfer(false),
-  '>': shift(true),
-  '<': shift(false),
+  'm[ove]': transfer({ moves: true }),
+  'co[py]': transfer({ moves: false }),
+  t: transfer({ moves: false }),
+  '>': shift({ right: true }),
+  '<': shift({ right: false }),
   '!': ({ session }) => session.fail(noShell),
 };

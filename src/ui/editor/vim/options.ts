@@ -37,9 +37,11 @@ const find = <T>(table: Record<string, T>, name: string) =>
 
 /** Unlike Vim, goes on after an unsupported option, so that the rest of a habitual line takes effect. */
 export function setOptions(cm: Adapter, line: string): void {
-  for (const word of line.replace(/".*/, '').match(/\S+/g) ?? []) {
+  const withoutComment = line.replace(/".*/, '');
+  for (const word of withoutComment.match(/\S+/g) ?? []) {
     const [name = '', value] = word.split('=');
-    const [setBoolean, setNumber] = [find(booleans, name.replace(/^no/, '')), find(numbers, name)];
+    const setBoolean = find(booleans, name.replace(/^no/, ''));
+    const setNumber = find(numbers, name);
     if (setBoolean && value === undefined) setBoolean(cm, !name.startsWith('no'));
     else if (setNumber && /^\d{1,2}$/.test(value ?? '')) setNumber(cm, Number(value));
     else {

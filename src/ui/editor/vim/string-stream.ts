@@ -28,11 +28,10 @@ export class StringStream {
 
   match(pattern: Pattern, consume = true): string[] | null {
     const rest = this.string.slice(this.pos);
-    const match =
-      typeof pattern === 'string'
-        ? rest.startsWith(pattern) && [pattern]
-        : new RegExp(pattern.source, `${pattern.flags}y`).exec(rest);
+    let match: string[] | null;
+    if (typeof pattern === 'string') match = rest.startsWith(pattern) ? [pattern] : null;
+    else match = new RegExp(pattern.source, `${pattern.flags}y`).exec(rest);
     if (match && consume) this.pos += match[0]!.length;
-    return match || null;
+    return match;
   }
 }

@@ -28,7 +28,8 @@
   const tests = untrack(() => new AssignmentTests(assignment, session, features));
   const { program } = tests;
   const source = $derived(program.source);
-  const syncSoon = debounced(300, () => void program.sync());
+  const syncDelayMs = 300;
+  const syncSoon = debounced(syncDelayMs, () => void program.sync());
   let name = $state(readStored('student-name', ''));
   let problem = $state('');
   let saved = $state.raw<{ file: string; source: string }>();
@@ -95,7 +96,8 @@
         { name: name.trim(), studentId: studentId(), sources: { [assignment]: source } },
         new Date(pageNow()),
       );
-      const file = `${assignment}-${name.trim().replace(/[^\p{L}\p{N}]+/gu, '-')}-${studentId()}.json`;
+      const nameSlug = name.trim().replace(/[^\p{L}\p{N}]+/gu, '-');
+      const file = `${assignment}-${nameSlug}-${studentId()}.json`;
       download(file, text, 'application/json');
       saved = { file, source };
     } catch (error) {

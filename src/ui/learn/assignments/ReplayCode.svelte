@@ -10,6 +10,7 @@
     source: string;
   }
   let { recording, position, source }: Props = $props();
+  const maxStackFrames = 5;
   const lines = $derived(source.trimEnd().split(/\r?\n/));
   const stack = $derived(recording.linesAt(position));
   const isViolation = $derived(position === recording.violation);
@@ -27,7 +28,7 @@
   {/if}
   {#if shown}
     <p class="wrap-row">
-      {#each stack.slice(0, 5) as line, i (line)}
+      {#each stack.slice(0, maxStackFrames) as line, i (line)}
         <button type="button" class="link-btn" aria-pressed={line === shown} onclick={() => (shown = line)}>
           {i === 0 ? `Line ${line} of your program` : `called from line ${line}`}
         </button>

@@ -32,18 +32,22 @@
   let detail = $state<Detail>('main');
   const recording = $derived(new Recording(replay, detail));
   const rows = $derived(recording.sequence.rows);
-  let position = $state(
-    untrack(() => (failure ? (recording.violation < 0 ? rows.length - 1 : recording.violation) : 0)),
-  );
+  let position = $state(untrack(initialPosition));
   const previousFault = $derived(recording.faults.findLast((each) => each < position));
   const nextFault = $derived(recording.faults.find((each) => each > position));
+
+  function initialPosition(): number {
+    if (!failure) return 0;
+    return recording.violation < 0 ? rows.length - 1 : recording.violation;
+  }
 
   function goTo(target: number | undefined) {
     if (target !== undefined) position = Math.max(0, Math.min(rows.length - 1, target));
   }
 
   function setDetail(value: Detail) {
-    const [id, seq] = [rows[position]?.id, recording.seqAt(position)];
+    const id = rows[position]?.id;
+    const seq = recording.seqAt(position);
     detail = value;
     const same = rows.findIndex((row) => row.id === id);
     goTo(same < 0 ? recording.positionOf(seq) : same);

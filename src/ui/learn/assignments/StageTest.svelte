@@ -12,6 +12,7 @@
   const info = $derived(tests.stages.find(({ id }) => id === stage));
   const outcome = $derived(tests.outcomes[stage]);
   const running = $derived(tests.running);
+  const pastLastColumn = 1000;
   let seed = $state<number | null>(null);
   let result: HTMLElement;
 
@@ -28,7 +29,7 @@
 
   function reveal(line: number) {
     layout.show('editor');
-    editorState.reveal(tests.file, { line, column: 1, endLine: line, endColumn: 1000 });
+    editorState.reveal(tests.file, { line, column: 1, endLine: line, endColumn: pastLastColumn });
   }
 </script>
 
@@ -85,7 +86,8 @@
       {/each}
     </div>
     {#if outcome}
-      {#if outcome.failure ? outcome.failure.reason.kind !== 'compile' : outcome.seed !== undefined}
+      {@const hasReplay = outcome.failure ? outcome.failure.reason.kind !== 'compile' : outcome.seed !== undefined}
+      {#if hasReplay}
         <p class="wrap-row">
           <button
             type="button"

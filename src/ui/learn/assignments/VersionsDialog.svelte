@@ -11,6 +11,9 @@
   const timeOf = ({ saved }: Version) =>
     new Date(saved).toLocaleString(undefined, { dateStyle: 'medium', timeStyle: 'short' });
 
+  /** The ID of an imported lesson starts with "~". */
+  const lessonNoteOf = ({ lesson }: Version) => (lesson.startsWith('~') ? `, lesson ${lesson.slice(1)}` : '');
+
   async function use(version: Version) {
     await program.use(version);
     if (!program.problem) dialog?.close();
@@ -38,7 +41,7 @@
         <div class="wrap-row">
           <p>
             <b>{version.origin}</b><br /><span class="text-secondary">
-              {timeOf(version)}{version.lesson.startsWith('~') ? `, lesson ${version.lesson.slice(1)}` : ''}
+              {timeOf(version)}{lessonNoteOf(version)}
             </span>
           </p>
           <button type="button" class="btn" onclick={() => use(version)}>Use</button>

@@ -136,9 +136,11 @@ export class Program {
     const isChosen = readStored(programChosenKey, '') === lesson;
     if (isChosen) removeStored(programChosenKey);
     const hasChanged = record.copies[this.#key] !== digestOf(source);
-    if (isChosen || (this.#isLive && hasChanged && source === starter)) makeCurrent(record, copy);
+    const isBackToStarter = this.#isLive && hasChanged && source === starter;
+    if (isChosen || isBackToStarter) makeCurrent(record, copy);
     else if (source !== starter) {
-      (this.#isLive ? recordEdit : recordCopy)(record, this.#key, copy);
+      if (this.#isLive) recordEdit(record, this.#key, copy);
+      else recordCopy(record, this.#key, copy);
       if (!currentVersion(record, lesson)) makeCurrent(record, copy);
     }
     record.copies[this.#key] = digestOf(source);
@@ -156,7 +158,9 @@ export class Program {
     this.hasNewer = !!current && !!newest && newest.saved > current.saved;
     const { source } = this;
     if (source === undefined) return;
-    if (record.copies[this.#key] !== digestOf(source) && (this.#isLive || source !== starter)) return;
+    const isUnstored = record.copies[this.#key] !== digestOf(source);
+    const isUntouchedStarter = !this.#isLive && source === starter;
+    if (isUnstored && !isUntouchedStarter) return;
     this.#isLive = true;
     if (!current || current.source === source) return;
     const shown = this.#files.openName;

@@ -4,6 +4,9 @@ import { isReplica, nameReplicas } from '../../../assignments/replica-names.ts';
 import type { Participant } from '../../../explain/sequence/participants.ts';
 import type { Sequence } from '../../../explain/sequence/sequence.ts';
 
+const nameWithCaption = /^(?<name>.+) \((?<caption>.+)\)$/;
+const controllerName = /^(?<name>.+) (?<caption>controller)$/;
+
 /** Converts the name that the live views would give an actor. */
 export function actorName(name: string, replicas: number): string {
   if (isReplica(name)) return replicas > 1 ? `Your program (${name.replace('-', ' ')})` : 'Your program';
@@ -17,7 +20,8 @@ export function actorName(name: string, replicas: number): string {
 export function withActorNames(sequence: Sequence, replicas: number): Sequence {
   const rename = (actor: Participant): Participant => {
     const id = actorName(actor.id, replicas);
-    const [, name = id, caption = ''] = /^(.+) \((.+)\)$/.exec(id) ?? /^(.+) (controller)$/.exec(id) ?? [];
+    const match = nameWithCaption.exec(id) ?? controllerName.exec(id);
+    const { name = id, caption = '' } = match?.groups ?? {};
     return id === actor.id ? actor : { ...actor, id, name, caption };
   };
   const rows = sequence.rows.map((row) => ({

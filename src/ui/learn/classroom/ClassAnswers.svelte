@@ -25,7 +25,7 @@
 </script>
 
 {#if answered.length > 0}
-  <!-- closed at first, because the board may be projected -->
+  <!-- The answers are collapsed at first, because the board may be projected. -->
   <details>
     <summary>Answers to questions, at the first attempt</summary>
     <table>

@@ -15,6 +15,13 @@
   let { students, lessons, onremove }: Props = $props();
   const hasExams = $derived(students.some(({ exams }) => exams));
 
+  function effort({ minutes, helped }: { minutes: number; helped: number }): string {
+    const parts: string[] = [];
+    if (minutes > 0) parts.push(`${minutes} min`);
+    if (helped > 0) parts.push(`${helped} with Show me`);
+    return parts.join(' · ');
+  }
+
   function score({ id, questions = [] }: LessonSummary, { results }: Student): string {
     const graded = questions.flatMap((question) => {
       const answer = results[id]?.answers?.[question.id];
@@ -69,9 +76,7 @@
               <td class:done={result.passed === result.tasks}>
                 {result.passed}/{result.tasks}
                 <small>
-                  {[result.minutes > 0 && `${result.minutes} min`, result.helped > 0 && `${result.helped} with Show me`]
-                    .filter(Boolean)
-                    .join(' · ')}
+                  {effort(result)}
                 </small>
                 <small>{score(lesson, student)}</small>
               </td>

@@ -22,7 +22,8 @@
       .filter(({ paper }) => !isPractice(paper))
       .map(({ result }) => ({ paper: result.paper, score: scoreOf(result.tasks) }));
     const text = writeProgress(name.trim(), new Date(pageNow()), lessons, progressOf, studentId(), exams);
-    download(`progress-${name.trim().replace(/[^\p{L}\p{N}]+/gu, '-')}-${studentId()}.json`, text, 'application/json');
+    const nameSlug = name.trim().replace(/[^\p{L}\p{N}]+/gu, '-');
+    download(`progress-${nameSlug}-${studentId()}.json`, text, 'application/json');
   }
 </script>
 

@@ -11,6 +11,8 @@ import { LessonImports } from '../session/lesson-imports.svelte.ts';
 type Line = { links: string[] } | { id: string; text?: string; age?: number };
 /** A student's page reports every minute, and counts as closed after this long. */
 const inactiveAfterMs = 150_000;
+const inactivityCheckMs = 15_000;
+const reconnectDelayMs = 2000;
 const accessDenied = 'Access denied. Open the board URL that drydock class prints.';
 const unreachable =
   'drydock class is not responding. Check that it is still running. The table shows the last data received.';
@@ -50,7 +52,7 @@ export class ClassBoard {
     this.#secret = secret || readStored('board', '');
     const end = new AbortController();
     void this.#follow(end.signal);
-    const stop = repeat(15_000, () => {
+    const stop = repeat(inactivityCheckMs, () => {
       this.#now = pageNow();
     });
     return () => {
@@ -85,7 +87,7 @@ export class ClassBoard {
         // retried below
       }
       this.errorMessage = unreachable;
-      await pause(2000);
+      await pause(reconnectDelayMs);
     }
   }
 

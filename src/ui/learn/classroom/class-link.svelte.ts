@@ -30,7 +30,10 @@ const pollIntervalMs = 2000;
 const heartbeatMs = 60_000;
 /** The delay after a failed report. */
 const retryDelayMs = 10_000;
-const finalStatuses = new Set([403, 410]);
+const statuses = { forbidden: 403, gone: 410, tooManyRequests: 429 };
+/** The responses that end the membership. */
+const finalStatuses = new Set([statuses.forbidden, statuses.gone]);
+const maxErrorLength = 200;
 
 // biome-ignore lint/plugin: a secret must not come from the seeded generator
 const newKey = () => btoa(String.fromCharCode(...crypto.getRandomValues(new Uint8Array(24))));
@@ -104,14 +107,14 @@ export class ClassLink {
       body: JSON.stringify({ code, key, progress }),
     });
     if (response.ok) this.#sent = { state, at: now };
-    // 429: another tab of this browser was faster
+    // Being rate-limited is not an error: another tab of this browser has just reported.
     const errorMessage =
-      response.ok || response.status === 429
+      response.ok || response.status === statuses.tooManyRequests
         ? ''
-        : `The class server returned an error: ${(await response.text()).trim().slice(0, 200)}.`;
+        : `The class server returned an error: ${(await response.text()).trim().slice(0, maxErrorLength)}.`;
     if (finalStatuses.has(response.status)) this.leave();
-    // the key of a removed row is blocked
-    if (response.status === 410) removeStored(formerKey);
+    // The server blocks the key of a removed row, so joining again needs a new one.
+    if (response.status === statuses.gone) removeStored(formerKey);
     this.errorMessage = errorMessage;
   }
 }

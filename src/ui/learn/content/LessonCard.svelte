@@ -21,12 +21,10 @@
   const done = $derived(isDone(lesson));
   const isOpen = $derived(session.id === lesson.id);
   const summary = $derived.by(() => {
-    const before = course.flatMap((each, i) =>
-      !done && lesson.after.includes(each.id) && isPending(each) ? [i + 1] : [],
-    );
-    return before.length > 0
-      ? `${lesson.summary} Builds on ${before.length > 1 ? 'lessons' : 'lesson'} ${before.join(', ')}.`
-      : lesson.summary;
+    const prerequisites = course.filter((each) => !done && lesson.after.includes(each.id) && isPending(each));
+    if (prerequisites.length === 0) return lesson.summary;
+    const numbers = prerequisites.map((each) => course.indexOf(each) + 1);
+    return `${lesson.summary} Builds on ${numbers.length > 1 ? 'lessons' : 'lesson'} ${numbers.join(', ')}.`;
   });
   const terms = $derived.by(() => {
     const words: string[] = search.toLowerCase().match(/\S+/g) ?? [];

@@ -38,13 +38,15 @@
   const identity = $derived(question.id + question.ask);
   const pending = $derived(draft?.of === identity ? draft.checked : undefined);
   const checked = $derived(pending ?? submitted);
+  /** The submitted answer has been graded. */
   const settled = $derived(chosen !== undefined && !pending && (kind !== 'predict' || happened));
   /** A wrong prediction is explained; a wrong quiz answer is not, so that it can be retried. */
   const explained = $derived(revealed || (settled && locked));
 
   function choose(index: number) {
     if (!isMultiple) return onanswer(index);
-    draft = { of: identity, checked: [...choices.keys()].filter((i) => checked.includes(i) !== (i === index)) };
+    const isCheckedAfterToggle = (i: number) => (i === index ? !checked.includes(i) : checked.includes(i));
+    draft = { of: identity, checked: [...choices.keys()].filter(isCheckedAfterToggle) };
   }
 
   /** Arrow keys would submit each radio button on the way, so they only move the focus. Space or Enter chooses. */

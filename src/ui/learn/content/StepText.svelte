@@ -39,11 +39,13 @@
     return element;
   }
 
+  const maxUnbrokenLength = 40;
+
   /** Makes code wrap between arguments, not at their hyphens, unless one is about as long as a line. */
   const wordsOf = (code: Node) =>
     (code.textContent ?? '')
       .split(/(\s+)/)
-      .map((word) => (word.trim() && word.length <= 40 ? span('word', word) : word));
+      .map((word) => (word.trim() && word.length <= maxUnbrokenLength ? span('word', word) : word));
 
   /** Gives each command a row with its labelled run button. */
   function layOutCommands(node: HTMLElement) {

@@ -27,6 +27,9 @@
     cka: 'Administering and troubleshooting a kubeadm cluster.',
   };
 
+  /** Shortens a long source to its last 20 characters. */
+  const shortened = (source: string) => source.replace(/.{2,}(.{20})$/, '…$1');
+
   function remove(id: string, title: string) {
     if (!confirm(`Remove your result of ${title}?`)) return;
     removeResult(id);
@@ -78,9 +81,7 @@
               title={source}
               onclick={() => session.openExam(newPaper(exam, selection))}
             >
-              {title} paper from {sets.length > 1
-                ? source.replace(/.{2,}(.{20})$/, '…$1')
-                : counted(size, 'imported task')}
+              {title} paper from {sets.length > 1 ? shortened(source) : counted(size, 'imported task')}
             </button>
           {/each}
           <button
@@ -104,9 +105,10 @@
         bank.filter(({ id }) => course.exams.includes(exam) || id.startsWith(importedTasks)),
         ({ domains }) => domains[exam] ?? '',
       )}
+      {@const domainsWithTasks = Object.entries(curricula[exam].domains).filter(([domain]) => tasks.has(domain))}
       <h3 {@attach (heading) => heading.scrollIntoView({ block: 'center' })}>Choose a {curricula[exam].title} task</h3>
       <div class="domains">
-        {#each Object.entries(curricula[exam].domains).filter( ([domain]) => tasks.has(domain) ) as [domain, { title, weight }] (domain)}
+        {#each domainsWithTasks as [domain, { title, weight }] (domain)}
           <Panel title="{title} ({weight}%)">
             <ul>
               {#each tasks.get(domain) as { id, title: name, summary } (id)}

@@ -20,11 +20,21 @@
   const title = $derived(paperTitle(sitting.paper));
   const { began, ended, isMarked, current, flagged } = $derived(sitting.state);
   const task = $derived(sitting.tasks[current]);
-  const timeLeft = $derived(
-    practice ? '' : new Date(Math.ceil(sitting.remaining / 1000) * 1000).toISOString().slice(12, 19),
-  );
+  const timeLeft = $derived(practice ? '' : formatTimer(sitting.remaining));
+  const warningTimeMs = 10 * 60_000;
   let dismissals = $state(0);
   const weights = $derived(roundedWeights(sitting.tasks));
+
+  /** H:MM:SS, rounded up to a whole second. */
+  function formatTimer(milliseconds: number): string {
+    const rounded = Math.ceil(milliseconds / 1000) * 1000;
+    return new Date(rounded).toISOString().slice(12, 19);
+  }
+
+  function markLabel(): string {
+    if (sitting.isMarking) return 'Marking…';
+    return isMarked ? 'Mark again' : 'Mark my work';
+  }
 
   function end() {
     const flags = flagged.length > 0 ? ` You have flagged ${counted(flagged.length, 'task')}.` : '';
@@ -51,7 +61,7 @@
     disabled={sitting.isMarking || connection.readOnly}
     onclick={() => sitting.mark()}
   >
-    {sitting.isMarking ? 'Marking…' : isMarked ? 'Mark again' : 'Mark my work'}
+    {markLabel()}
   </button>
 {/snippet}
 
@@ -96,7 +106,12 @@
         </span>
       {/if}
       {#if !practice}
-        <span class="timer mono" class:text-error={sitting.remaining < 600_000} role="timer" aria-label="Time left">
+        <span
+          class="timer mono"
+          class:text-error={sitting.remaining < warningTimeMs}
+          role="timer"
+          aria-label="Time left"
+        >
           {ended ? 'Ended' : timeLeft}
         </span>
       {/if}
@@ -167,7 +182,7 @@
 {/if}
 
 {#if ended && !isMarked && !connection.readOnly}
-  <!-- a browser lets a second Escape close any dialog -->
+  <!-- Browsers let a second Escape close any dialog, so it is recreated after each dismissal. -->
   {#key dismissals}
     <Dialog
       title="The exam has ended"

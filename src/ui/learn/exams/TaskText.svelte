@@ -15,6 +15,8 @@
   }
   let { session, markdown, runnable = false }: Props = $props();
 
+  const statusDurationMs = 1200;
+
   const html = $derived.by(() => {
     const template = Object.assign(document.createElement('template'), { innerHTML: renderMarkdown(markdown) });
     for (const code of template.content.querySelectorAll(':not(pre, a, button) > code')) {
@@ -37,7 +39,7 @@
         () => 'Copied',
         () => 'Copying is blocked',
       );
-      later(1200, () => delete button.dataset['status']);
+      later(statusDurationMs, () => delete button.dataset['status']);
     }
   }
 </script>

@@ -48,7 +48,7 @@ export const examOffers = (course: PublishedCourse, imports: readonly ImportedLe
 export const newPaper = (exam: ExamName, selection = ''): string =>
   formatPaperId({ exam, seed: randomNameSuffix(systemRandom), selection });
 
-/** It is disposable: a whole paper's until its set-up ends, and a practice task's until the learner keeps it. */
+/** The sandbox is disposable until a paper's set-up ends or, for a practice task, until the learner keeps it. */
 export async function createExamSandbox(paper: PaperId, tasks: readonly TaskTemplate[] = []): Promise<string> {
   const { createSandbox } = await import('../../../cluster/storage/index.ts');
   const config = clusterFor(paper.exam, tasks);

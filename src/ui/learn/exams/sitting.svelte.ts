@@ -78,6 +78,7 @@ const readState = (): typeof initial => ({ ...initial, ...readStored(sittingKey,
 /** How long the marks must be stable, in ms. After a reload, the nodes boot and their pods restart. */
 const settleTime = { practice: 3000, paper: 8000, afterReload: 25_000 };
 const bootMs = 120_000;
+const tickIntervalMs = 500;
 /** After a longer gap between ticks, the computer was asleep rather than busy. */
 const maxTickGapMs = 30_000;
 
@@ -123,7 +124,7 @@ export class Sitting {
     });
     this.#reload();
     onOtherTab((key) => key === sittingKey && this.#reload());
-    repeat(500, () => this.#tick());
+    repeat(tickIntervalMs, () => this.#tick());
   }
 
   /** The time left until the deadline, in ms. */

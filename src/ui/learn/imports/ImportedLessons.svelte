@@ -18,7 +18,8 @@
     if (session.overview === 'lessons') setHash(address ? `#lessons/${address}` : '#lessons');
   }
 
-  const choose = async (folder: boolean) => importer.openFiles(await chosenFiles(folder)).then(updateUrl);
+  const choose = async ({ folder }: { folder: boolean }) =>
+    importer.openFiles(await chosenFiles(folder)).then(updateUrl);
   const drop = async (items: DataTransferItemList) =>
     importer.openFiles((await droppedFiles(items, Number.POSITIVE_INFINITY)).filter(isFile)).then(updateUrl);
 
@@ -32,8 +33,12 @@
   <Panel title={showsForm ? 'Import lessons' : 'Imported lessons'} ondrop={drop}>
     {#if showsForm}
       <form class="wrap-row" onsubmit={submit}>
-        <button type="button" class="btn" disabled={importer.busy} onclick={() => choose(true)}>Open a folder</button>
-        <button type="button" class="btn" disabled={importer.busy} onclick={() => choose(false)}>Open a zip</button>
+        <button type="button" class="btn" disabled={importer.busy} onclick={() => choose({ folder: true })}>
+          Open a folder
+        </button>
+        <button type="button" class="btn" disabled={importer.busy} onclick={() => choose({ folder: false })}>
+          Open a zip
+        </button>
         <span class="hstack">
           <input
             class="field fill-width"

@@ -36,7 +36,10 @@ export function gitHubRefusal(url: string, response: Response): string | undefin
 function unquote(line: string): string {
   if (!/^".*"$/.test(line)) return line;
   const toPercent = (_: string, octal: string) => `%${Number.parseInt(octal, 8).toString(16)}`;
-  return decodeURIComponent(encodeURIComponent(line.slice(1, -1)).replace(/%5C([23][0-7]{2})/g, toPercent));
+  // Percent-encoding turns the backslash of each escape into %5C.
+  const octalEscape = /%5C([23][0-7]{2})/g;
+  const encoded = encodeURIComponent(line.slice(1, -1));
+  return decodeURIComponent(encoded.replace(octalEscape, toPercent));
 }
 
 /** Undefined if the file does not exist, or is not an index. */

@@ -51,7 +51,10 @@
   const hasExams = $derived(
     !!course && examOffers(course, session.imports.all).length + listResults().length + unfinishedPapers().length > 0,
   );
-  const isEmpty = (name: string) => (name === 'exams' ? !hasExams : name === 'assignments' && assignments.length === 0);
+  function isEmpty(name: string): boolean {
+    if (name === 'exams') return !hasExams;
+    return name === 'assignments' && assignments.length === 0;
+  }
   const place = $derived(session.overview && !isEmpty(session.overview) ? session.overview : 'lessons');
   const tab = $derived(place === 'review' ? 'lessons' : place);
 </script>

@@ -28,6 +28,7 @@
   let { session, course, lessons, imported, hasExams }: Props = $props();
   /** A longer list shows only titles, unless it is a search result. */
   const maxSummaries = 18;
+  const examQuery = /\bexams?\b|\bcka/i;
   let search = $state('');
   let chosen = $state<string>(readStored('lesson-path', ''));
   const all = $derived([...lessons, ...imported]);
@@ -38,16 +39,27 @@
   const onPath = $derived(lessons.filter((lesson) => !path || lesson.paths.includes(path)));
   const found = $derived(onPath.filter((lesson) => matches(lesson, search)));
   const compact = $derived(!search && found.length > maxSummaries);
-  const findsExams = $derived(hasExams && /\bexams?\b|\bcka/i.test(search));
+  const findsExams = $derived(hasExams && examQuery.test(search));
   const done = $derived(onPath.filter(isDone).length);
-  const left = $derived(onPath.filter(isPending).reduce((sum, { minutes }) => sum + minutes, 0));
+  const minutesLeft = $derived(onPath.filter(isPending).reduce((sum, { minutes }) => sum + minutes, 0));
 
   function choose(name: PathName | '') {
     chosen = name;
     writeStored('lesson-path', name);
   }
 
-  const hours = (minutes: number) => (minutes < 90 ? `${minutes} minutes` : `${Math.round(minutes / 30) / 2} hours`);
+  function formatDuration(minutes: number): string {
+    if (minutes < 90) return `${minutes} minutes`;
+    const halfHours = Math.round(minutes / 30);
+    return `${halfHours / 2} hours`;
+  }
+
+  function progressText(): string {
+    const parts = [counted(onPath.length, 'hands-on lesson')];
+    if (done > 0) parts.push(`${done} completed`);
+    if (minutesLeft > 0) parts.push(`about ${formatDuration(minutesLeft)}${done > 0 ? ' left' : ''}`);
+    return parts.join(' · ');
+  }
 </script>
 
 <StudentTools {session} lessons={all}>
@@ -61,9 +73,7 @@
     {#if course.description}<p>{course.description}</p>{/if}
     {#if lessons.length > 0}
       <p>
-        {counted(onPath.length, 'hands-on lesson')}{done > 0 ? ` · ${done} completed` : ''}{left > 0
-          ? ` · about ${hours(left)}${done > 0 ? ' left' : ''}`
-          : ''}
+        {progressText()}
       </p>
     {/if}
     {#if path}<p>{paths[path].note}</p>{/if}

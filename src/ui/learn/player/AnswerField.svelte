@@ -17,6 +17,11 @@
   let draft = $derived(submitted);
   const isWrong = $derived(!passed && verdict !== '' && draft.trim() === submitted);
 
+  const status = $derived.by(() => {
+    if (passed) return 'Correct.';
+    return checking ? 'Checking…' : verdict;
+  });
+
   function submit(event: SubmitEvent) {
     event.preventDefault();
     if (draft.trim()) onsubmit(draft);
@@ -39,7 +44,7 @@
   />
   {#if !passed}<button type="submit" class="btn">Check</button>{/if}
   <p id="{id}-verdict" role="status" class:wrong={isWrong} class:visually-hidden={passed}>
-    {passed ? 'Correct.' : checking ? 'Checking…' : verdict}
+    {status}
   </p>
 </form>
 

@@ -9,10 +9,12 @@
 
   let { session, view }: { session: LessonSession; view: LessonView } = $props();
 
+  const maxReportedSeconds = 3 * 3600;
+
   /** Empty for a lesson that was left open for hours. */
   function duration(milliseconds: number): string {
     const seconds = Math.round(milliseconds / 1000);
-    if (seconds <= 0 || seconds > 3 * 3600) return '';
+    if (seconds <= 0 || seconds > maxReportedSeconds) return '';
     const minutes = Math.floor(seconds / 60);
     if (minutes === 0) return ` in ${counted(seconds, 'second')}`;
     return minutes < 10 ? ` in ${minutes} min ${seconds % 60} s` : ` in ${minutes} minutes`;
@@ -21,7 +23,8 @@
   /** The next unfinished lesson in teaching order, preferably on the chosen learning path. */
   async function findNext() {
     const { id } = view;
-    const lessons = id.startsWith('~') ? (await session.imports.list()).lessons : await session.catalog.list();
+    const isImported = id.startsWith('~');
+    const lessons = isImported ? (await session.imports.list()).lessons : await session.catalog.list();
     const remaining = lessons
       .slice(lessons.findIndex((lesson) => lesson.id === id) + 1)
       .filter((lesson) => !isDone(lesson) && !isOutgrown(lesson, lessons));

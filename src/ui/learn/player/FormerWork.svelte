@@ -22,7 +22,7 @@
       () => {}, // without the list, no lesson counts as gone
     );
 
-  const isGone = (id: string) => id.startsWith(ownIdPrefix) && listed?.includes(id) === false;
+  const isGone = (id: string) => id.startsWith(ownIdPrefix) && listed !== undefined && !listed.includes(id);
   const nameOf = (id: string) => id.slice(ownIdPrefix.length);
   const stashed = $derived(listed && !connection.readOnly ? stashedLessons(files).filter(isGone) : []);
   // A renamed folder gives a lesson another ID, but usually not another title.

@@ -28,6 +28,7 @@
 
   let { session }: { session: LessonSession } = $props();
   const { connection, layout, selection, stepping } = useFeatures();
+  const copyStatusMs = 2000;
   let body: HTMLElement | undefined = $state();
   let tasks: HTMLElement | undefined = $state();
   let printing = $state(false);
@@ -49,9 +50,12 @@
   const assignment = $derived(view?.assignment);
   const paused = $derived(stepping.conductor.paused);
   const isPredicting = $derived(step !== undefined && !session.revealed && openPrediction(step) >= 0);
-  /** A low window has no room for it, but a task may ask about the paused state, which is gone after resuming. */
+  /**
+   * A low window has no room for a pinned task, so it gets one only while the cluster is paused: the task may ask about
+   * the paused state, which is gone after resuming.
+   */
   const pinsTask = $derived(!assignment && !isPredicting && (paused || !layout.low.current));
-  // a primitive, so that a new view of the same step does not reset the scroll position
+  // This is a string, so that a new view of the same step does not reset the scroll position.
   const position = $derived(`${view?.id}/${view?.step}`);
 
   $effect(() => {
@@ -119,7 +123,7 @@
       () => 'Copied',
       () => 'Copying is blocked',
     );
-    later(2000, () => (button.textContent = 'Copy'));
+    later(copyStatusMs, () => (button.textContent = 'Copy'));
   }
 </script>
 

@@ -27,6 +27,7 @@
   /** How many hints are shown, by task. */
   let opened = $state<Record<string, number>>({});
   const attemptsBeforeHint = 2;
+  const passedTaskDelayMs = 2000;
   // an answer field shows the check's message itself
   const messageOf = (task: TaskView) => (task.field ? '' : task.hint);
   const hintsOf = (task: TaskView) => [messageOf(task), ...task.tips].filter((hint) => hint !== '');
@@ -37,14 +38,15 @@
   let current = $state(untrack(() => firstOpen));
   $effect(() => {
     const next = firstOpen;
-    return later(untrack(() => current) ? 2000 : 0, () => (current = next));
+    const delayMs = untrack(() => current) ? passedTaskDelayMs : 0;
+    return later(delayMs, () => (current = next));
   });
 
   /** Keeps a task in view when a verdict or hint makes it grow, if the learner is working in it. */
   function keepInView(item: HTMLElement) {
-    const observer = new ResizeObserver(
-      () => !isBelow && item.matches(':focus-within, :hover') && item.scrollIntoView({ block: 'nearest' }),
-    );
+    const observer = new ResizeObserver(() => {
+      if (!isBelow && item.matches(':focus-within, :hover')) item.scrollIntoView({ block: 'nearest' });
+    });
     observer.observe(item);
     return () => observer.disconnect();
   }

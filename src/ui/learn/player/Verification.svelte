@@ -10,6 +10,12 @@
   const running = $derived(verdict === 'running');
   const waits = $derived(!running && Boolean(session.view?.scripts?.running));
   const result = $derived(verdict === 'running' || waits ? undefined : verdict);
+  const status = $derived.by(() => {
+    if (passed) return 'Passed.';
+    if (running) return 'Checking…';
+    if (waits) return 'Available when set-up has ended.';
+    return result && `Not yet: ${result.problem}`;
+  });
 </script>
 
 <div class="hstack">
@@ -24,13 +30,7 @@
     </button>
   {/if}
   <p role="status" class:failed={result?.problem}>
-    {passed
-      ? 'Passed.'
-      : running
-        ? 'Checking…'
-        : waits
-          ? 'Available when set-up has ended.'
-          : result && `Not yet: ${result.problem}`}
+    {status}
   </p>
 </div>
 {#if result?.output}<ScriptText label="Output" text={result.output} open={!passed} />{/if}

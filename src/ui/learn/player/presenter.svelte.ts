@@ -26,7 +26,9 @@ export class Presenter {
 
   start(session: LessonSession): void {
     this.on = true;
-    const remember = () => session.isSwitching && attempt(() => sessionStorage.setItem(presentingKey, 'true'));
+    const remember = () => {
+      if (session.isSwitching) attempt(() => sessionStorage.setItem(presentingKey, 'true'));
+    };
     addEventListener('pagehide', remember);
     const endInPage = () => {
       removeEventListener('pagehide', remember);
@@ -49,7 +51,9 @@ export class Presenter {
       if (each instanceof HTMLLinkElement) copy.setAttribute('href', each.href);
       popup.document.head.append(copy);
     }
-    const close = () => session.isSwitching || popup.close();
+    const close = () => {
+      if (!session.isSwitching) popup.close();
+    };
     const stop = () => this.stop();
     addEventListener('pagehide', close);
     popup.addEventListener('pagehide', stop);

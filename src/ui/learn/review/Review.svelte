@@ -28,6 +28,11 @@
     heading.focus();
   });
 
+  function restartWith(more: ReviewItem[]) {
+    items = more;
+    at = 0;
+  }
+
   async function load(wanted: ReviewItem) {
     const { lesson } = await loadAnyLesson(
       wanted.lesson.id,
@@ -61,7 +66,7 @@
     <p class="wrap-row">
       <button type="button" class="btn primary" onclick={() => session.showOverview()}>Back to the course</button>
       {#if more.length > 0}
-        <button type="button" class="btn" onclick={() => ([items, at] = [more, 0])}>Review more</button>
+        <button type="button" class="btn" onclick={() => restartWith(more)}>Review more</button>
       {/if}
     </p>
   {/if}

@@ -26,6 +26,9 @@ interface OpenLesson {
   readonly waiting: boolean;
 }
 
+/** In a narrower window, such as a laptop's, kubectl's tables do not fit beside the inspector. */
+const minWidthWithInspectorPx = 1600;
+
 export class LessonPanes {
   readonly #page: PaneDependencies;
   readonly #lesson: OpenLesson;
@@ -128,8 +131,7 @@ export class LessonPanes {
   /** Types a command's keystrokes (commands.ts) in a terminal. */
   typeCommand(keys: string, onNode: boolean): void {
     const { inLesson, scale } = this.#page.layout;
-    // on a laptop, kubectl's tables do not fit beside the inspector
-    if (inLesson && innerWidth / scale < 1600) this.#page.selection.select(undefined);
+    if (inLesson && innerWidth / scale < minWidthWithInspectorPx) this.#page.selection.select(undefined);
     this.#page.terminalRequests.open(
       onNode ? { kind: 'node', node: this.#defaultNode(), keys } : { kind: 'keys', keys },
     );

@@ -26,6 +26,9 @@ type Dependencies = PaneDependencies & Pick<Features, 'commands' | 'faults'>;
 /** Why a lesson opens: it was chosen, it was open at the last visit, or the learner agreed to continue it here. */
 type Intent = 'open' | 'restore' | 'continue';
 
+const clusterStartPollMs = 50;
+const clusterMovePollMs = 1000;
+
 const loadLocate = () => import('./locate.ts');
 const loadPlacement = () => import('../../../lessons/sandboxes/placement.ts');
 const loadFormerWork = () => import('../../../lessons/sandboxes/former-work.ts');
@@ -173,7 +176,8 @@ export class LessonSession {
 
   /** Opens Learn at a place, or closes it. `true` means the course. */
   showOverview(place: Place | boolean = true): void {
-    this.overview = place === true ? 'lessons' : place || '';
+    if (place === true) this.overview = 'lessons';
+    else this.overview = place || '';
     setHash(this.overview ? `#${this.overview}` : this.#stepHash(), true);
   }
 
@@ -231,7 +235,7 @@ export class LessonSession {
     const { connection } = this.#page;
     return new Promise((resolve) => {
       if (connection.cluster) return resolve(connection.cluster);
-      const stop = repeat(50, () => {
+      const stop = repeat(clusterStartPollMs, () => {
         if (!connection.cluster) return;
         stop();
         resolve(connection.cluster);
@@ -265,7 +269,7 @@ export class LessonSession {
     if (this.#requestedStep) this.#followStep(this.#requestedStep);
     const unsubscribe = this.#showRun(run);
     // reopen the lesson when the cluster moves between tabs
-    const stop = repeat(1000, () => {
+    const stop = repeat(clusterMovePollMs, () => {
       if (this.#page.connection.cluster && this.#page.connection.cluster !== cluster)
         this.#load(id, this.#stepName, 'open');
     });
@@ -279,17 +283,18 @@ export class LessonSession {
 
   /** Keeps the view, the URL and the other panes in step with a run, until the returned function is called. */
   #showRun(run: LessonRun): () => void {
-    let shown = -1;
+    let shownStep: number | undefined;
     return run.subscribe((view) => {
       // a script may have changed the faults
       if (!this.view || view.shown !== this.view.shown || view.state !== this.view.state) this.#page.faults.read();
       this.view = view;
       this.panes.updateAssistance();
-      if (view.step === shown) return;
+      if (view.step === shownStep) return;
+      const isNavigation = shownStep !== undefined;
       this.revealed = false;
-      if (shown >= 0) this.unknownStep = '';
-      if (!this.overview) setHash(this.#stepHash(), shown >= 0);
-      shown = view.step;
+      if (isNavigation) this.unknownStep = '';
+      if (!this.overview) setHash(this.#stepHash(), isNavigation);
+      shownStep = view.step;
       this.panes.prepareStep(view);
     });
   }
@@ -414,6 +419,7 @@ export class LessonSession {
     if (this.#run === run && this.busy === 'show') this.busy = '';
   }
 
+  /** Ends the run. With `exit`, also leaves the lesson column and updates the URL. */
   close(exit = true): void {
     this.#dispose?.();
     this.#run?.close();

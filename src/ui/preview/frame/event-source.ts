@@ -3,11 +3,14 @@
 import { pause } from '../../state/page-time.ts';
 import { EventDispatcher, withStates } from './events.ts';
 
+const State = { Connecting: 0, Open: 1, Closed: 2 };
+const fieldLine = /^(?<field>[^:]*)(?:: ?(?<value>.*))?$/s;
+
 export const eventSourceOver = (fetch: typeof window.fetch) =>
   withStates(
     class EventSource extends EventDispatcher {
       readonly url: string;
-      readyState = 0;
+      readyState = State.Connecting;
       readonly #closed = new AbortController();
       #lastId = '';
       #retryMs = 3000;
@@ -19,7 +22,7 @@ export const eventSourceOver = (fetch: typeof window.fetch) =>
       }
 
       close(): void {
-        this.readyState = 2;
+        this.readyState = State.Closed;
         this.#closed.abort();
       }
 
@@ -28,7 +31,7 @@ export const eventSourceOver = (fetch: typeof window.fetch) =>
         while (!signal.aborted) {
           const shouldReconnect = await this.#read().catch(() => true);
           if (signal.aborted) return;
-          if (shouldReconnect) this.readyState = 0;
+          if (shouldReconnect) this.readyState = State.Connecting;
           else this.close();
           this.emit(new Event('error'));
           await pause(this.#retryMs);
@@ -45,7 +48,7 @@ export const eventSourceOver = (fetch: typeof window.fetch) =>
           !response.headers.get('content-type')?.startsWith(headers.accept)
         )
           return false;
-        this.readyState = 1;
+        this.readyState = State.Open;
         this.emit(new Event('open'));
         const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
         let rest = '';
@@ -61,13 +64,13 @@ export const eventSourceOver = (fetch: typeof window.fetch) =>
         const data: string[] = [];
         let type = '';
         for (const line of block.split(/\r?\n/)) {
-          const [, field, value = ''] = /^([^:]*)(?:: ?(.*))?$/s.exec(line) ?? [];
+          const { field, value = '' } = fieldLine.exec(line)?.groups ?? {};
           if (field === 'data') data.push(value);
           else if (field === 'event') type = value;
           else if (field === 'id') this.#lastId = value;
           else if (field === 'retry' && /^\d+$/.test(value)) this.#retryMs = Number(value);
         }
-        if (data.length > 0 && this.readyState === 1)
+        if (data.length > 0 && this.readyState === State.Open)
           this.emit(new MessageEvent(type || 'message', { data: data.join('\n'), lastEventId: this.#lastId }));
       }
     },

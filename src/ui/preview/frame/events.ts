@@ -13,7 +13,7 @@ export class EventDispatcher extends EventTarget {
   }
 }
 
-/** Numbers the states of a class, on itself and on its objects. */
+/** Defines each name as a constant, numbered from 0, on the class and on its instances. */
 export function withStates<T extends { prototype: object }>(type: T, ...names: string[]): T {
   const states = Object.fromEntries(names.map((name, i) => [name, i]));
   Object.assign(type.prototype, states);

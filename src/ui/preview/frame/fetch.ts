@@ -12,6 +12,8 @@ export interface Line {
   setCookies(cookies: string): void;
 }
 
+const statusesWithoutBody = [204, 205, 304];
+
 export const fetchOver =
   (line: Line): typeof fetch =>
   async (input, init) => {
@@ -46,7 +48,7 @@ export const fetchOver =
         else if (data.type === 'error') fail(new TypeError(`Failed to fetch: ${data.message}`));
         else {
           line.setCookies(data.cookies);
-          const response = newResponse([204, 205, 304].includes(data.status) ? null : chunks, data);
+          const response = newResponse(statusesWithoutBody.includes(data.status) ? null : chunks, data);
           resolve(
             Object.defineProperties(response, {
               url: { value: data.url },

@@ -3,10 +3,12 @@
 import { later } from '../../state/page-time.ts';
 import { EventDispatcher, withStates } from './events.ts';
 
+const State = { Unsent: 0, Opened: 1, HeadersReceived: 2, Loading: 3, Done: 4 };
+
 export const xmlHttpRequestOver = (fetch: typeof window.fetch) =>
   withStates(
     class XMLHttpRequest extends EventDispatcher {
-      readyState = 0;
+      readyState = State.Unsent;
       status = 0;
       statusText = '';
       response: unknown = '';
@@ -28,7 +30,7 @@ export const xmlHttpRequestOver = (fetch: typeof window.fetch) =>
         if (!async) throw new DOMException('The preview does not support synchronous requests.', 'NotSupportedError');
         this.#sending?.abort('replaced');
         this.#request = { method: method.toUpperCase(), url: String(url), headers: new Headers() };
-        this.#reach(1);
+        this.#setState(State.Opened);
       }
 
       setRequestHeader(name: string, value: string): void {
@@ -50,7 +52,7 @@ export const xmlHttpRequestOver = (fetch: typeof window.fetch) =>
       send(body: BodyInit | null = null): void {
         const sending = new AbortController();
         this.#sending = sending;
-        const inTime = this.timeout > 0 ? later(this.timeout, () => sending.abort('timeout')) : undefined;
+        const cancelTimeout = this.timeout > 0 ? later(this.timeout, () => sending.abort('timeout')) : undefined;
         this.emit(new ProgressEvent('loadstart'));
         void this.#exchange(body, sending.signal)
           .then(
@@ -58,10 +60,10 @@ export const xmlHttpRequestOver = (fetch: typeof window.fetch) =>
             () => (sending.signal.reason as string | undefined) ?? 'error',
           )
           .then((end) => {
-            inTime?.();
+            cancelTimeout?.();
             if (end === 'replaced') return;
             if (end !== 'load') this.status = 0;
-            this.#reach(4);
+            this.#setState(State.Done);
             for (const type of [end, 'loadend']) this.emit(new ProgressEvent(type));
           });
       }
@@ -69,8 +71,10 @@ export const xmlHttpRequestOver = (fetch: typeof window.fetch) =>
       async #exchange(body: BodyInit | null, signal: AbortSignal): Promise<void> {
         const { method, url, headers } = this.#request;
         const response = await fetch(url, { method, headers, signal, body: /^(GET|HEAD)$/.test(method) ? null : body });
-        [this.status, this.responseURL, this.#responseHeaders] = [response.status, response.url, response.headers];
-        this.#reach(2);
+        this.status = response.status;
+        this.responseURL = response.url;
+        this.#responseHeaders = response.headers;
+        this.#setState(State.HeadersReceived);
         const { responseType: type } = this;
         if (type === 'blob') this.response = await response.blob();
         else if (type === 'arraybuffer') this.response = await response.arrayBuffer();
@@ -81,10 +85,10 @@ export const xmlHttpRequestOver = (fetch: typeof window.fetch) =>
             type === 'document' ? new DOMParser().parseFromString(this.responseText, 'text/html') : this.responseText;
         }
         signal.throwIfAborted();
-        this.#reach(3);
+        this.#setState(State.Loading);
       }
 
-      #reach(state: number): void {
+      #setState(state: number): void {
         this.readyState = state;
         this.emit(new Event('readystatechange'));
       }
