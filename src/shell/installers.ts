@@ -1,5 +1,5 @@
 // In a scenario, replaces well-known installers by our equivalents, and says so. See docs/teaching/killercoda.md.
-// On machines that were bare, replaces those of pod networks.
+// In a kubeadm cluster that started as bare machines, it also replaces the installers of pod networks.
 //
 // Invariants: notices bypass a script's redirections; an installer without an equivalent fails.
 
@@ -30,17 +30,19 @@ function installerAt(url: string, { io }: CommandContext): Installer | undefined
 }
 
 async function notify(text: string, { io, line }: CommandContext): Promise<void> {
-  const seen = printed.get(line) ?? new Set();
-  if (seen.has(text)) return;
-  printed.set(line, seen.add(text));
+  const notices = printed.get(line) ?? new Set();
+  if (notices.has(text)) return;
+  printed.set(line, notices.add(text));
   const notice = `[Drydock] ${text}\n`;
   io.stderr(notice);
   // A full disk must not stop the installation.
   if (io.inScenario) await io.files.appendFile(noticesFile, notice).catch(() => {});
 }
 
+const notFound = () => new Response(null, { status: 404, statusText: 'Not Found' });
+
 async function responseOf(download: Download | undefined, now: number): Promise<Response> {
-  if (download === undefined) return new Response(null, { status: 404, statusText: 'Not Found' });
+  if (download === undefined) return notFound();
   if (typeof download === 'string') return new Response(download);
   const entries = Object.entries(download).map(([name, text]) => {
     const body = toBytes(text);
@@ -96,7 +98,8 @@ async function download(
     await notify(describeInstaller(installer), run);
     return responseOf(content, clock.now());
   };
-  return installer.isFallback ? fallingBack(substitute) : ((await substitute()) ?? responseOf(undefined, 0));
+  if (installer.isFallback) return fallingBack(substitute);
+  return (await substitute()) ?? notFound();
 }
 
 async function install(installer: Installer, run: CommandContext): Promise<Result<void>> {

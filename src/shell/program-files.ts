@@ -23,6 +23,7 @@ export const isProgramFile = (stats: Stats): boolean => 'isProgram' in stats;
 export function withProgramFiles(files: AsyncFileSystem, paths: Set<string>, isNode: boolean): AsyncFileSystem {
   // A node's kubelet is a stored file, which exercises move.
   const exists = (path: string) => paths.has(path) && !(isNode && basename(path) === 'kubelet');
+  /** The path of the program at `given`, if there is one. It follows at most `links` symbolic links. */
   async function programAt(given: string, links = 0): Promise<string | undefined> {
     const path = absolute(given, '/');
     if (links === 0 && !exists(path)) return undefined;
@@ -61,7 +62,8 @@ export function withProgramFiles(files: AsyncFileSystem, paths: Set<string>, isN
       paths.delete(absolute(path, '/'));
     },
     async readdir(path, options) {
-      const [stored, directory] = [await files.readdir(path, options), absolute(path, '/')];
+      const stored = await files.readdir(path, options);
+      const directory = absolute(path, '/');
       if (!directories.includes(directory)) return stored;
       const programs = [...paths]
         .filter(exists)

@@ -92,13 +92,15 @@ export function lookUp(word: string): ShellCommand | undefined {
 /** Tools that reject or ignore --help. */
 const withoutHelp = ['openssl', 'ssh-keygen', 'whereis'];
 
+const wrapAndIndent = (text: string) => text.replace(/(.{1,78})( |$)/g, '  $1\n');
+
 async function help(args: string[], run: CommandContext): Promise<number> {
   const [topic = ''] = args;
   if (toolOf(topic) && !withoutHelp.includes(topic)) return run.words([...args, '--help'], run);
   const rows = tools.flatMap(({ names, summary }) => (summary ? [[names.join(', '), summary]] : []));
   const others = commandNames.filter((name) => !toolOf(name)?.summary && !Object.hasOwn(builtins, name));
   const text = `Utilities:
-${others.join(' ').replace(/(.{1,78})( |$)/g, '  $1\n')}
+${wrapAndIndent(others.join(' '))}
 ${formatTable(rows, describeTabs)}
 The shell has bash's syntax, builtins and history, and shares its files with the editor (vi FILE).
 Tab completes commands, flags and names. Try: kubectl get pods -o wide, or help kubectl
@@ -123,9 +125,11 @@ function* shellMeanings(name: string, { state }: CommandContext): Iterable<Meani
   if (isBuiltin(name)) yield ['builtin', 'a shell builtin'];
 }
 
-const pathsOf = async (name: string, run: CommandContext): Promise<string[]> => [
-  ...new Set([...(programNames.includes(name) ? [`/usr/bin/${name}`] : []), ...(await findAllInPath(name, run))]),
-];
+async function pathsOf(name: string, run: CommandContext): Promise<string[]> {
+  const programFile = programNames.includes(name) ? [`/usr/bin/${name}`] : [];
+  const inPath = await findAllInPath(name, run);
+  return [...new Set([...programFile, ...inPath])];
+}
 
 const splitOptions = (args: string[]) => ({
   letters: args.filter((arg) => /^-\w/.test(arg)).join(''),
@@ -134,7 +138,7 @@ const splitOptions = (args: string[]) => ({
 
 async function which(args: string[], run: CommandContext): Promise<number> {
   const { letters, names } = splitOptions(args);
-  let code = Number(names.length === 0);
+  let code = names.length === 0 ? 1 : 0;
   for (const name of names) {
     const paths = await pathsOf(name, run);
     if (paths.length === 0) code = 1;

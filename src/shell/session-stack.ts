@@ -38,7 +38,21 @@ interface Script {
 
 type Interpreter = Pick<CommandContext, 'words' | 'script'>;
 
+const syntaxErrorExitCode = 2;
+const interruptedExitCode = 130;
 const maxSessions = 32;
+
+/** Converts a stored descriptor to an output of the current call. */
+function restoreOutput(output: Output | 1 | 2, io: ShellIo): Output {
+  if (output === 1) return io.stdout;
+  return output === 2 ? io.stderr : output;
+}
+
+function storableOutput(output: Output, io: ShellIo): Output | 1 | 2 {
+  if (output === io.stdout) return 1;
+  return output === io.stderr ? 2 : output;
+}
+
 const newSession = (state: State, node?: NodeClient): Session => ({
   state,
   node,
@@ -125,21 +139,22 @@ export class SessionStack {
     try {
       ({ commands: script.pending, error: syntaxError } = parseScript(script.source));
     } catch (error) {
-      return this.#fail(io, `bash: ${messageOf(error)}\n`, 2);
+      return this.#fail(io, `bash: ${messageOf(error)}\n`, syntaxErrorExitCode);
     }
+    const awaitsBashrc = () => io.readsBashrc && !this.#current.hasStarted;
     do {
       const session = this.#current;
       const { node } = session;
       const work = (own: ShellIo) => session.state.account.whileRunning(() => this.#runIn(session, script, own));
       const code = await (node ? whileConnected(node, io, work) : work(io));
-      if (code !== undefined) this.lastExit = io.signal?.aborted ? 130 : code;
+      if (code !== undefined) this.lastExit = io.signal?.aborted ? interruptedExitCode : code;
       else if (node) {
         while (this.#sessions.length > 1 && this.host === node.name) this.#sessions.pop();
         this.left = true;
         this.#fail(io, connectionLost(node), sshFailure);
       }
-    } while ((script.pending.length > 0 || (io.readsBashrc && !this.#current.hasStarted)) && !this.left);
-    if (syntaxError && !this.left && !io.signal?.aborted) this.#fail(io, `bash: ${syntaxError}\n`, 2);
+    } while ((script.pending.length > 0 || awaitsBashrc()) && !this.left);
+    if (syntaxError && !this.left && !io.signal?.aborted) this.#fail(io, `bash: ${syntaxError}\n`, syntaxErrorExitCode);
     reap(this.#current.state, io);
     if (machine.jobs.length === 0) {
       machine.passing.clear();
@@ -164,8 +179,7 @@ export class SessionStack {
   async #runIn(session: Session, { source, pending, input }: Script, io: ShellIo): Promise<number> {
     const { state } = session;
     const outputs = new Map<number, Output>().set(1, io.stdout).set(2, io.stderr);
-    for (const [number, output] of session.outputs)
-      outputs.set(number, output === 1 ? io.stdout : output === 2 ? io.stderr : output);
+    for (const [number, output] of session.outputs) outputs.set(number, restoreOutput(output, io));
     const run: CommandContext = {
       ...this.#context(state, io),
       input,
@@ -200,7 +214,7 @@ export class SessionStack {
       } else code = this.#fail(io, `bash: ${messageOf(error)}\n`, 1);
       if (!hasExited) pending.length = 0;
     }
-    if (io.signal?.aborted) await runTrap('INT', 130, run);
+    if (io.signal?.aborted) await runTrap('INT', interruptedExitCode, run);
     if (hasExited) {
       code = await runTrap('EXIT', code, run);
       this.#exit(session, code, io);
@@ -209,8 +223,7 @@ export class SessionStack {
       state.traps.inherit(traps);
     }
     session.outputs.clear();
-    for (const [number, output] of outputs)
-      if (number > 2) session.outputs.set(number, output === io.stdout ? 1 : output === io.stderr ? 2 : output);
+    for (const [number, output] of outputs) if (number > 2) session.outputs.set(number, storableOutput(output, io));
     return runAll([() => close(state), ...state.machine.unsaved]).then(
       () => code,
       (error) => this.#fail(io, `bash: ${messageOf(error)}\n`, 1),

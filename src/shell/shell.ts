@@ -27,6 +27,8 @@ import { SessionStack } from './session-stack.ts';
 
 export { isIncomplete, withoutPrompt } from '../lib/shell-parser.ts';
 
+const exitCodes = { misuse: 2, notExecutable: 126, notFound: 127, interrupted: 130 };
+const minLengthForSuggestion = 3;
 const maxDepth = 200;
 const downloaders = /(^|\/)(curl|wget|kubectl|k|kustomize|helm)$/;
 const apiClients = /^(kubectl|k|helm|addons)$/;
@@ -68,16 +70,16 @@ async function runWords(words: string[], { lookup, ...caller }: CommandContext):
     const [denied] = node ? [] : await findAllInPath(name, run, { executable: false });
     if (denied) {
       err(run, `bash: ${denied}: Permission denied\n`);
-      return 126;
+      return exitCodes.notExecutable;
     }
   } catch (error) {
     if (error instanceof ControlFlow || error instanceof FatalError) throw error;
-    if (run.signal?.aborted) return 130;
+    if (run.signal?.aborted) return exitCodes.interrupted;
     let message = messageOf(error);
     if (!message.startsWith(name)) message = `${name}: ${message}`;
     if (name in builtins) message = `bash: ${message}`;
     err(run, `${message}\n`);
-    return error instanceof BuiltinError ? 1 : 2;
+    return error instanceof BuiltinError ? 1 : exitCodes.misuse;
   }
   return reportNotFound(words, run);
 }
@@ -93,7 +95,7 @@ function reportNotFound(words: string[], run: CommandContext): number {
   let message = `${name}: command not found`;
   if (reason) {
     message += `. ${reason}`;
-  } else if (name.length >= 3) {
+  } else if (name.length >= minLengthForSuggestion) {
     const [suggestion] = suggestions(name, ['kubectl', 'grep', 'curl', 'watch', 'export']);
     if (suggestion) message += `. Did you mean ${suggestion}?`;
   }
@@ -102,7 +104,7 @@ function reportNotFound(words: string[], run: CommandContext): number {
       ' The line contains typographic quotes or dashes, which a shell does not recognize: type " and - instead.';
   }
   err(run, `${message}\n`);
-  return 127;
+  return exitCodes.notFound;
 }
 
 async function runText(text: string, run: CommandContext): Promise<number> {
@@ -111,7 +113,7 @@ async function runText(text: string, run: CommandContext): Promise<number> {
   let code = 0;
   while (pending.length > 0) code = await runNext(pending, { ...run, source });
   if (error) err(run, `bash: ${error}\n`);
-  return error ? 2 : code;
+  return error ? exitCodes.misuse : code;
 }
 
 export class Shell extends SessionStack {

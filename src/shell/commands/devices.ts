@@ -4,16 +4,20 @@ import { sleep } from '../../env/clock.ts';
 import type { CommandContext } from '../command.ts';
 import { Input } from '../interpreter/streams.ts';
 
+const readsPerYield = 8;
+const maxChunkKiB = 64;
+
 export const isDevice = (name: string): boolean => /^\/dev\/(u?random|zero)$/.test(name);
 
 /** Ends when the command is interrupted. Chunks start small, because most readers want only a few bytes. */
 export function readDevice(name: string, { io, signal }: CommandContext): Input {
   let reads = 0;
   return new Input(async () => {
-    if (++reads % 8 === 0) await sleep(io.clock, 0);
+    reads++;
+    if (reads % readsPerYield === 0) await sleep(io.clock, 0);
     if (signal?.aborted) return undefined;
-    const bytes = new Uint8Array(1024 * Math.min(reads, 64));
-    // biome-ignore lint/plugin: secrets that people make with it must be random
+    const bytes = new Uint8Array(1024 * Math.min(reads, maxChunkKiB));
+    // biome-ignore lint/plugin: users generate secrets from these bytes
     return name === '/dev/zero' ? bytes : crypto.getRandomValues(bytes);
   });
 }

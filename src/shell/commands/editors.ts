@@ -14,7 +14,8 @@ const resolve = (name: string, { state }: CommandContext) =>
   absolute(name.replace(/^~(?=\/)/, state.get('HOME') ?? home), state.folder);
 
 async function readText(name: string, run: CommandContext): Promise<string | undefined> {
-  const [files, path] = [filesIn(run.state, run.io.files), resolve(name, run)];
+  const files = filesIn(run.state, run.io.files);
+  const path = resolve(name, run);
   const stats = await files.stat(path);
   if (stats?.type === 'directory') throw new Error(`${name}: Is a directory`);
   const content = await files.read(path);
@@ -32,7 +33,9 @@ async function writeText(name: string, text: string, run: CommandContext): Promi
   }
 }
 
-/** What every buffer gets from the shell that opens it. */
+const isVimCommand = (line: string) => line !== '' && !line.startsWith('"');
+
+/** The editor options that come from the shell: the abort signal, ~/.vimrc and access to files. */
 export async function editOptions(program: string, run: CommandContext) {
   // An unreadable ~/.vimrc must not keep the editor from opening.
   const vimrc = (await readText('~/.vimrc', run).catch(() => '')) ?? '';
@@ -42,7 +45,7 @@ export async function editOptions(program: string, run: CommandContext) {
     vimrc: vimrc
       .split('\n')
       .map((line) => line.trim())
-      .filter((line) => /^[^"]/.test(line)),
+      .filter(isVimCommand),
     read: (name) => readText(name, run),
     async writeCopy(name, text, force) {
       if (!force && (await run.io.files.stat(resolve(name, run))))
@@ -95,8 +98,11 @@ async function editFile(
         if (!name && !newName) throw new Error('E32: No file name');
         if (parsed.readOnly && !force) throw new Error("E45: 'readonly' option is set (add ! to override)");
         const expected = onDisk;
-        if (!force && ((await read()) ?? expected) !== expected)
-          throw new Error('WARNING: The file has been changed since reading it. Save again to overwrite it');
+        if (!force) {
+          const current = await read();
+          if (current !== undefined && current !== expected)
+            throw new Error('WARNING: The file has been changed since reading it. Save again to overwrite it');
+        }
         await (name ? writeText(name, text, run) : options.writeCopy(newName, text, force));
         name ||= newName;
         onDisk = text;
@@ -131,12 +137,13 @@ export const editor =
   async (args, run) => {
     const parsed = parseArguments(program, args, run);
     const isVim = vimNames.includes(program);
-    const names = isVim && args.length === 0 ? [''] : parsed.names;
-    const isTyped = run.io.edit && run.input.terminal && (run.state.interactive || run.state.typedRemotely);
-    if (run.io.edit && run.io.node && !isTyped)
+    const unnamedBuffer = '';
+    const names = isVim && args.length === 0 ? [unnamedBuffer] : parsed.names;
+    const isAtPrompt = run.io.edit && run.input.terminal && (run.state.interactive || run.state.typedRemotely);
+    if (run.io.edit && run.io.node && !isAtPrompt)
       throw new Error("a script or pipeline cannot open a node's file in the editor. Use sed -i or yq -i");
     // A node's files always need a buffer, because the kubelet would act on every keystroke in a manifest.
-    const waits = isTyped && (run.io.node || isVim);
+    const waits = isAtPrompt && (run.io.node || isVim);
     if (!waits || names.length === 0) return showFiles(parsed.names, run);
     for (const name of names) if (!(await editFile(program, name, parsed, run))) return 1;
     return 0;

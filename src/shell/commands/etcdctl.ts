@@ -16,11 +16,14 @@ import { filesIn } from '../filesystem.ts';
 import { Input } from '../interpreter/streams.ts';
 import { recordFailure, recordSuccess } from './why/failed-requests.ts';
 
+const peerUrlPattern = /^https?:\/\/(?<host>.+):2380$/;
+
+/** Advice on starting a member that is being added, or '' for none. Throws if the change would lose quorum for good. */
 function howToStart(cluster: Cluster, peerUrl: string, isLearner: boolean): string {
   const { config } = cluster;
   if (config.etcd) return '';
   const processes = cluster.processes().filter(({ role }) => role === 'etcd');
-  const host = /^https?:\/\/(.+):2380$/.exec(peerUrl)?.[1] ?? '';
+  const host = peerUrlPattern.exec(peerUrl)?.groups?.host ?? '';
   const member = memberAt(config, host, undefined)?.member ?? host;
   const process = processes.find(({ name }) => name === member)?.name;
   const losesQuorum = !isLearner && processes[0]?.membership?.voters.length === 1;

@@ -22,6 +22,8 @@ import { messageOf } from '../../lib/errors.ts';
 import type { CommandContext } from '../command.ts';
 import { clientCommand } from './cluster-cli.ts';
 
+const interruptedExitCode = 130;
+
 const flagVariables = {
   HELM_NAMESPACE: 'namespace',
   HELM_KUBECONTEXT: 'kube-context',
@@ -72,8 +74,8 @@ async function dispatch(words: string[], io: KubectlIo, shell: CommandContext): 
     throw new Error(`unknown command "${operand}" for "${path}"\nRun '${path} --help' for usage.`);
   }
   const environment = shell.state.environment();
-  if (!/^(secrets?)?$/.test(environment['HELM_DRIVER'] ?? ''))
-    throw new Error('HELM_DRIVER: only the secret driver is supported');
+  const driver = environment['HELM_DRIVER'] || 'secret';
+  if (driver !== 'secret' && driver !== 'secrets') throw new Error('HELM_DRIVER: only the secret driver is supported');
   for (const [variable, name] of Object.entries(flagVariables))
     if (environment[variable]) flags.set(flags.spec(name)!, environment[variable]);
   const parsed = parse(rejectUnsupported);
@@ -96,7 +98,7 @@ export const helm = clientCommand(tree, async (words, io, shell) => {
     await dispatch(words, io, shell);
     return 0;
   } catch (error) {
-    if (io.signal?.aborted) return 130;
+    if (io.signal?.aborted) return interruptedExitCode;
     io.stderr(`Error: ${messageOf(error)}\n`);
     if (messageOf(error).includes('conflict occurred while applying'))
       io.hint?.('Another tool, such as kubectl, changed this field. To overwrite it, add --force-conflicts.');

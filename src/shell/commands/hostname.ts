@@ -19,6 +19,7 @@ export const hostname: ShellCommand = async (args, run) => {
     return 0;
   }
   const given = specs.filter(({ name }) => flags.bool(name));
+  // --long has no letter of its own, and means -f.
   const options = given.map(({ short = 'f' }) => busyboxOptions[short] ?? `-${short}`);
   return programCommands.hostname!(options, run);
 };

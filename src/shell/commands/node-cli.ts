@@ -9,18 +9,20 @@ import { messageOf } from '../../lib/errors.ts';
 import { type CommandContext, err, out, type ShellCommand } from '../command.ts';
 import { recordFailure, recordSuccess } from './why/failed-requests.ts';
 
+const interruptedExitCode = 130;
+
 export interface NodeContext {
   node: NodeClient;
   flags: Flags;
   args: string[];
   run: CommandContext;
-  /** Cluster ms. */
+  /** The cluster's time, in ms. */
   now: number;
 }
 
 export interface NodeCommand extends CommandNode {
   commands?: NodeCommand[];
-  /** A number is the exit code. */
+  /** If it resolves with a number, that is the exit code. Any other result means success. */
   action?(context: NodeContext): Promise<unknown>;
 }
 
@@ -61,9 +63,10 @@ export function nodeCli(
   const program: ShellCommand = async (words, run) => {
     try {
       const code = await dispatch(words, run);
-      return run.signal?.aborted ? 130 : typeof code === 'number' ? code : 0;
+      if (run.signal?.aborted) return interruptedExitCode;
+      return typeof code === 'number' ? code : 0;
     } catch (error) {
-      if (run.signal?.aborted) return 130;
+      if (run.signal?.aborted) return interruptedExitCode;
       if (isRecorded) recordFailure(run, { from: 'tool', args: [findCall(tree, words).path], error });
       err(run, `${errorPrefix}${messageOf(error)}\n`);
       return errorCode;

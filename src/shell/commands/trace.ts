@@ -11,6 +11,8 @@ import { messageOf } from '../../lib/errors.ts';
 import type { ShellIo } from '../command.ts';
 import { clientCommand } from './cluster-cli.ts';
 
+const exitCodes = { succeeded: 0, failed: 1, unknown: 2, interrupted: 130 };
+
 const tree: CommandNode = {
   use: 'trace POD URL',
   short: `Make one connection from a pod, and show each hop that the nodes and switches observed.
@@ -33,7 +35,8 @@ async function run(words: string[], io: ShellIo): Promise<number> {
   }
   const [pod, destination] = args;
   if (!pod || !destination || args.length > 2) throw new Error("expected POD and URL; see 'trace --help'");
-  const [output, file] = [flags.string('output'), flags.string('pcap')];
+  const output = flags.string('output');
+  const file = flags.string('pcap');
   if (output && output !== 'json') throw new Error(`unknown output format ${JSON.stringify(output)}; use -o json`);
   if (flags.changed('pcap') && !file) throw new Error('--pcap needs a file name');
   if (!io.cluster) throw new Error('tracing needs a cluster that runs in this tab');
@@ -44,13 +47,14 @@ async function run(words: string[], io: ShellIo): Promise<number> {
   io.stdout(output ? `${JSON.stringify({ version: 1, ...report }, null, 2)}\n` : formatPath(path));
   if (!output) io.showPacketPath?.(path);
   if (file) await io.files.write(file, pcap);
-  return path.succeeded ? 0 : path.hops.at(-1)?.failure === 'unknown' ? 2 : 1;
+  if (path.succeeded) return exitCodes.succeeded;
+  return path.hops.at(-1)?.failure === 'unknown' ? exitCodes.unknown : exitCodes.failed;
 }
 
 export const trace = clientCommand(tree, (words, io) =>
   run(words, io).catch((error) => {
-    if (io.signal?.aborted) return 130;
+    if (io.signal?.aborted) return exitCodes.interrupted;
     io.stderr(`trace: ${messageOf(error)}\n`);
-    return 2;
+    return exitCodes.unknown;
   }),
 );

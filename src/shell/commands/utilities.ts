@@ -9,10 +9,17 @@ import { collector, Input } from '../interpreter/streams.ts';
 import { editor, pageEditors } from './editors.ts';
 import { parseWrapper, type Wrapper } from './wrapper-flags.ts';
 
+const exitCodes = { timedOut: 124, timeoutFailed: 125, interrupted: 130 };
+const defaultWatchSeconds = 2;
+const clearScreen = '\x1b[H\x1b[2J';
+const clearScrollback = '\x1b[3J';
+const assignment = /^\w+=/;
+const optionOrAssignment = /^(-|\w+=)/;
+
 const watch: ShellCommand = async (args, run) => {
   const { flags, words } = parseWrapper('watch', args, run);
-  const seconds = Number(flags.string('interval').replace(/^=/, '').replace(',', '.') || 2);
-  const title = !flags.bool('no-title');
+  const seconds = Number(flags.string('interval').replace(/^=/, '').replace(',', '.') || defaultWatchSeconds);
+  const showsTitle = !flags.bool('no-title');
   if (words.length === 0 || !(seconds > 0)) {
     err(run, 'Usage: watch [-n seconds] [-t] command\n');
     return 1;
@@ -20,25 +27,25 @@ const watch: ShellCommand = async (args, run) => {
   const line = words.join(' ');
   while (!run.signal?.aborted) {
     const { signal, stop } = stoppable(run);
-    const seen = collector(stop);
+    const captured = collector(stop);
     const inner: CommandContext = {
       ...run,
       signal,
       input: Input.empty(),
       outputs: new Map([
-        [1, seen.write],
-        [2, seen.write],
+        [1, captured.write],
+        [2, captured.write],
       ]),
     };
     await (words.length === 1 ? run.script(line, inner) : run.words([...words], inner)).finally(() => {
-      if (seen.limit.exceeded) throw new Error(tooLarge('output'));
+      if (captured.limit.exceeded) throw new Error(tooLarge('output'));
     });
     if (run.signal?.aborted) break;
-    const head = title ? `Every ${seconds.toFixed(1)}s: ${line}\n\n` : '';
-    out(run, `${stdoutIsTty(run) ? '\x1b[H\x1b[2J' : ''}${head}${seen.text()}`);
+    const head = showsTitle ? `Every ${seconds.toFixed(1)}s: ${line}\n\n` : '';
+    out(run, `${stdoutIsTty(run) ? clearScreen : ''}${head}${captured.text()}`);
     await sleep(run.io.clock, seconds * 1000, run.signal).catch(() => {});
   }
-  return 130;
+  return exitCodes.interrupted;
 };
 
 const timeout: ShellCommand = async (args, run) => {
@@ -46,7 +53,7 @@ const timeout: ShellCommand = async (args, run) => {
   const interval = parseInterval(time) || Number.parseFloat(time) * 1000;
   if (Number.isNaN(interval) || command.length === 0) {
     err(run, `timeout: invalid time interval '${time}'\n`);
-    return 125;
+    return exitCodes.timeoutFailed;
   }
   if (interval === 0) return run.words(command, run);
   const stop = new AbortController();
@@ -54,9 +61,9 @@ const timeout: ShellCommand = async (args, run) => {
   const signal = run.signal ? AbortSignal.any([run.signal, stop.signal]) : stop.signal;
   try {
     const code = await run.words(command, { ...run, signal });
-    return stop.signal.aborted ? 124 : code;
+    return stop.signal.aborted ? exitCodes.timedOut : code;
   } catch (error) {
-    if (stop.signal.aborted) return 124;
+    if (stop.signal.aborted) return exitCodes.timedOut;
     throw error;
   } finally {
     cancel();
@@ -66,12 +73,12 @@ const timeout: ShellCommand = async (args, run) => {
 const env: ShellCommand = async (args, run) => {
   const state = run.state.fork();
   let words = args;
-  while (/^(-|\w+=)/.test(words[0] ?? '')) {
+  while (optionOrAssignment.test(words[0] ?? '')) {
     const parsed = parseWrapper('env', words[0] === '-' ? ['-i', ...words.slice(1)] : words, run);
     if (parsed.flags.bool('ignore-environment')) state.exported.clear();
     for (const name of parsed.flags.list('unset')) state.exported.delete(name);
     words = parsed.words;
-    while (/^\w+=/.test(words[0] ?? '')) {
+    while (assignment.test(words[0] ?? '')) {
       const [name = '', ...value] = words.shift()!.split('=');
       state.set(name, value.join('='));
       state.exported.add(name);
@@ -88,7 +95,7 @@ const passThrough =
   (name: Wrapper): ShellCommand =>
   async (args, run) => {
     const { words } = parseWrapper(name, args, run);
-    if (/^\w+=/.test(words[0] ?? '')) return env(words, run);
+    if (assignment.test(words[0] ?? '')) return env(words, run);
     return words.length > 0 ? run.words(words, run) : 0;
   };
 
@@ -101,7 +108,7 @@ export const utilities: Record<string, ShellCommand> = {
   time: passThrough('time'),
   stdbuf: passThrough('stdbuf'),
   clear: async (_args, run) => {
-    if (run.io.tty) out(run, '\x1b[H\x1b[2J\x1b[3J');
+    if (run.io.tty) out(run, clearScreen + clearScrollback);
     return 0;
   },
   ...Object.fromEntries(pageEditors.map((name) => [name, editor(name)])),

@@ -75,9 +75,12 @@ function onNode(destination: string, run: CommandContext): CommandContext {
   return { ...run, state: run.state.ofLogin(node.name), io: { ...run.io, node, files: nodeFileSystem(node) } };
 }
 
+/** A path may follow a prefix, as in --file=PATH, NODE:PATH or @PATH. Captures its directory. */
+const prefixAndDirectory = /^(?:.*[=:@])?(.*\/)?/;
+const shellSpecials = /[\s'"\\|;&()<>`$*?[{#]/g;
+
 async function paths(word: string, { state, io }: CommandContext): Promise<string[]> {
-  // A path may follow a prefix, as in --file=PATH, NODE:PATH or @PATH.
-  const [start = '', directory = ''] = /^(?:.*[=:@])?(.*\/)?/.exec(word) ?? [];
+  const [start = '', directory = ''] = prefixAndDirectory.exec(word) ?? [];
   const names = await filesIn(state, io.files).list(directory.replace(/^~(?=\/)/, state.home) || '.');
   return names?.map((name) => start + name) ?? [];
 }
@@ -89,7 +92,7 @@ async function candidatesFor(
   expandedAliases: string[] = [],
 ): Promise<string[]> {
   const { aliases, functions } = run.state;
-  // The plugin would keep Tab from finishing "kubectl".
+  // Offering kubectl-convert too early would make the completion of "kubectl" ambiguous.
   const programs = commandNames.filter((name) => name !== 'kubectl-convert' || word.includes('-'));
   if (first === undefined)
     return word.includes('/') ? paths(word, run) : [...programs, 'history', ...aliases.keys(), ...functions.keys()];
@@ -130,7 +133,7 @@ export async function complete(line: string, run: CommandContext): Promise<Compl
   const { words, typed, redirected, quoted } = lastCommand(line);
   const [word = ''] = shellSplit(typed);
   const found = await (redirected ? paths(word, run) : candidatesFor(words, word, run)).catch(() => []);
-  const escaped = (text: string) => (quoted ? text : text.replace(/[\s'"\\|;&()<>`$*?[{#]/g, '\\$&'));
+  const escaped = (text: string) => (quoted ? text : text.replace(shellSpecials, '\\$&'));
   const candidates = [...new Set(found)]
     .filter((each) => each.startsWith(word) && !/\p{Cc}/u.test(each))
     .map((each) => typed + escaped(each.slice(word.length)))

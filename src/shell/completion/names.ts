@@ -57,6 +57,7 @@ for (const [position, resource] of shellAddons.flatMap(({ completions = [] }) =>
 
 /** The flags that select where the names are. */
 const connectionFlags = /^(namespace|context|kubeconfig|kube-context|endpoints|cacert|cert|key)$/;
+const composeFlags = /^(file|profile|env-file)$/;
 
 /** Undefined if no names are known for this position. */
 export async function namesAt(position: Position, run: CommandContext): Promise<string[] | undefined> {
@@ -69,8 +70,8 @@ export async function namesAt(position: Position, run: CommandContext): Promise<
   }
   const matching = sources.filter((source) => source.position.test(place));
   if (matching.length === 0) return undefined;
-  const forwardedFlags =
-    slot === 'SERVICE' && place.includes('compose ') ? /^(file|profile|env-file)$/ : connectionFlags;
+  const isComposeService = slot === 'SERVICE' && place.includes('compose ');
+  const forwardedFlags = isComposeService ? composeFlags : connectionFlags;
   const options = flags.given.filter(([name]) => forwardedFlags.test(name)).map((pair) => `--${pair.join('=')}`);
   const names: string[] = [];
   for (const { command, pattern = /.+/g } of matching) {

@@ -31,11 +31,14 @@ const levels: Record<string, Operation>[] = [
 const operators = new Map(
   levels.flatMap((each, level) => Object.entries(each).map(([name, apply]) => [name, { level, apply }] as const)),
 );
+/** A number, a name, an operator, any other character, or '' at the end. */
 const tokenPattern = /\s*(\d[\w#@]*|\w+|\+\+|--|\*\*|&&|\|\||(?:<<|>>|[-+*/%&|^<>=!])=?|\S|$)/y;
 const digits = '0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ@_';
 const maxDepth = 100;
 const maxCharacters = 1_000_000;
 
+const nameAndSubscript = /^(\w+)(?:\[(.*)\])?$/s;
+const basePrefix = /^(\d+#|0x|0)/i;
 const plainDecimal = /^(0|-?[1-9]\d{0,17})$/;
 
 /** The base that a constant's prefix selects: none, "0", "0x" or "BASE#". */
@@ -106,7 +109,7 @@ export function evaluate(source: string, state: State, depth = 0, work = { chara
   function constant(): bigint {
     const subject = text.slice(0, end);
     const word = next();
-    const prefix = /^(\d+#|0x|0)/i.exec(word)?.[0] ?? '';
+    const prefix = basePrefix.exec(word)?.[0] ?? '';
     const rest = word.slice(prefix.length);
     const base = baseOf(prefix);
     if (base < 2 || base > 64) fail('invalid arithmetic base', word, subject);
@@ -121,7 +124,7 @@ export function evaluate(source: string, state: State, depth = 0, work = { chara
   }
 
   function variable(prefix?: string): bigint {
-    const [, name = '', index] = /^(\w+)(?:\[(.*)\])?$/s.exec(next()) ?? [];
+    const [, name = '', index] = nameAndSubscript.exec(next()) ?? [];
     const evaluateNested = (expression: string) => (skipping ? 0n : evaluate(expression, state, depth + 1, work));
     const subscript = index?.replace(/^'(.*)'$/s, '$1').replace(/\\([[\]"'\\])/g, '$1');
     let key = subscript;
@@ -144,7 +147,8 @@ export function evaluate(source: string, state: State, depth = 0, work = { chara
     const isAssignment = token.endsWith('=') && !operators.has(token);
     if (!isAssignment) return get();
     const operator = next().slice(0, -1);
-    return set(operator ? calculate(operator, get(), conditional(), start) : conditional());
+    if (!operator) return set(conditional());
+    return set(calculate(operator, get(), conditional(), start));
   }
 
   function operand(): bigint {

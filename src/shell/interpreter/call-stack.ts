@@ -2,8 +2,10 @@
 
 import type { State } from './state.ts';
 
-export const lineOf = ({ command }: Pick<State, 'command'>): string =>
-  String(command?.source.slice(0, command.node.pos).split('\n').length ?? 1);
+export function lineOf({ command }: Pick<State, 'command'>): string {
+  const precedingText = command?.source.slice(0, command.node.pos) ?? '';
+  return String(precedingText.split('\n').length);
+}
 
 /** Enters a function or sourced file whose commands are in `file`. Returns a function that leaves it. */
 export function pushCall(state: State, name: string, file: string | undefined): () => void {

@@ -8,14 +8,14 @@ import { arithmetic, type Expander, expandToString, expandWords, patternOf } fro
 import { matches } from './pattern.ts';
 import { trace } from './simple-command.ts';
 
-/** What runs the commands within (execute.ts). */
+/** The functions of execute.ts that run the commands inside a compound command. */
 export interface Execution {
   runStatements(statements: readonly Statement[], run: CommandContext): Promise<number>;
   inSubshell(statements: readonly Statement[], run: CommandContext): Promise<number>;
 }
 
-/** Runs the body of a loop once. False: the loop is over. */
-async function once(body: CompoundList, run: CommandContext, { runStatements }: Execution): Promise<boolean> {
+/** Runs the body of a loop once. Resolves with false if `break` ended the loop. */
+async function runIteration(body: CompoundList, run: CommandContext, { runStatements }: Execution): Promise<boolean> {
   try {
     await runStatements(body.commands, run);
   } catch (error) {
@@ -59,9 +59,8 @@ export async function runCompound(
   by: Expander,
   shell: Execution,
 ): Promise<number> {
-  const run = /^(While|For|ArithmeticFor|Select)$/.test(node.type)
-    ? { ...outer, loops: (outer.loops ?? 0) + 1 }
-    : outer;
+  const isLoop = /^(While|For|ArithmeticFor|Select)$/.test(node.type);
+  const run = isLoop ? { ...outer, loops: (outer.loops ?? 0) + 1 } : outer;
   const { runStatements, inSubshell } = shell;
   const inCondition = { ...run, inCondition: true };
   switch (node.type) {
@@ -81,8 +80,11 @@ export async function runCompound(
     }
     case 'While': {
       let code = 0;
-      while (((await runStatements(node.clause.commands, inCondition)) === 0) === (node.kind === 'while')) {
-        const shouldContinue = await once(node.body, run, shell);
+      while (true) {
+        const succeeded = (await runStatements(node.clause.commands, inCondition)) === 0;
+        const isFinished = node.kind === 'while' ? !succeeded : succeeded;
+        if (isFinished) break;
+        const shouldContinue = await runIteration(node.body, run, shell);
         code = run.state.lastExit;
         if (!shouldContinue) break;
       }
@@ -95,7 +97,7 @@ export async function runCompound(
       for (const value of values) {
         await trace(heading, run, by);
         run.state.set(node.name.value, value);
-        if (!(await once(node.body, run, shell))) break;
+        if (!(await runIteration(node.body, run, shell))) break;
       }
       return run.state.lastExit;
     }
@@ -103,7 +105,7 @@ export async function runCompound(
       run.state.lastExit = 0;
       await calculate(sourceOf(node.initialize), by);
       while (!node.test || (await calculate(sourceOf(node.test), by)) !== 0n) {
-        if (!(await once(node.body, run, shell))) break;
+        if (!(await runIteration(node.body, run, shell))) break;
         await calculate(sourceOf(node.update), by);
       }
       return run.state.lastExit;
@@ -111,16 +113,16 @@ export async function runCompound(
     case 'Case': {
       await trace(`case ${node.word.text} in`, run, by);
       const word = await expandToString(node.word, by);
-      let falls = false;
+      let fallsThrough = false;
       let code = 0;
       for (const item of node.items) {
-        let fits = falls;
+        let isMatch = fallsThrough;
         for (const pattern of item.pattern)
-          fits ||= matches(word, await patternOf(pattern, by), run.state.options.nocasematch);
-        if (!fits) continue;
+          isMatch ||= matches(word, await patternOf(pattern, by), run.state.options.nocasematch);
+        if (!isMatch) continue;
         code = await runStatements(item.body.commands, run);
         if (item.terminator !== ';&' && item.terminator !== ';;&') return code;
-        falls = item.terminator === ';&';
+        fallsThrough = item.terminator === ';&';
       }
       return code;
     }
@@ -150,12 +152,13 @@ async function select(
   const { state } = run;
   const values = node.wordlist ? await expandWords(node.wordlist, by) : state.positional;
   const menu = values.map((value, i) => `${i + 1}) ${value}\n`).join('');
-  for (let shown = false; ; shown = true) {
-    err(run, `${shown && state.get('REPLY') !== '' ? '' : menu}${state.get('PS3') ?? '#? '}`);
+  for (let isFirst = true; ; isFirst = false) {
+    const showsMenu = isFirst || state.get('REPLY') === '';
+    err(run, `${showsMenu ? menu : ''}${state.get('PS3') ?? '#? '}`);
     const line = await run.input.line();
     if (!line) return 1;
     state.set('REPLY', line.text.trim());
     state.set(node.name.value, values[Number(line.text) - 1] ?? '');
-    if (line.text.trim() !== '' && !(await once(node.body, run, shell))) return state.lastExit;
+    if (line.text.trim() !== '' && !(await runIteration(node.body, run, shell))) return state.lastExit;
   }
 }

@@ -13,6 +13,8 @@ import { perlSyntaxIn, search } from './regex.ts';
 import { Reference, splitSubscript } from './state.ts';
 import { Input } from './streams.ts';
 
+const integer = /^\s*[-+]?\d{1,30}\s*$/;
+
 const hasBits = (bits: number) => (stats: Stats) => (stats.mode & bits) !== 0;
 
 /** As for root, every file is readable and writable. */
@@ -37,7 +39,8 @@ function specialFileType(path: string, { input, outputs, io }: CommandContext): 
   if (path === '/dev/null' || path === '/dev/tty' || isDevice(path)) return '-c';
   if (path === '/dev/stdin') {
     if (input.file) return '-f';
-    return input.terminal || input.isDevice || !input.given ? '-c' : '-p';
+    const isCharacterDevice = input.terminal || input.isDevice || !input.given;
+    return isCharacterDevice ? '-c' : '-p';
   }
   if (path !== '/dev/stdout' && path !== '/dev/stderr') return undefined;
   const output = outputs.get(path === '/dev/stdout' ? 1 : 2);
@@ -65,9 +68,11 @@ async function unary(operator: string, value: string, run: CommandContext): Prom
   if (operator === '-s' && value === '/dev/stdin') return Boolean(run.input.file?.size);
   const special = specialFileType(value, run);
   if (special) return operator === special || /^-[aerw]$/.test(operator);
-  if (run.io.node?.kind === 'linux' && /^-[pSbc]$/.test(operator))
+  // Pipes, sockets, and block and character devices.
+  const testsSpecialType = /^-[pSbc]$/.test(operator);
+  if (run.io.node?.kind === 'linux' && testsSpecialType)
     return (await run.words(['busybox', 'test', operator, value], { ...run, input: Input.empty() })) === 0;
-  if (/^-[pSbc]$/.test(operator)) return false;
+  if (testsSpecialType) return false;
   const files = filesIn(run.state, run.io.files);
   if (/^-[hL]$/.test(operator)) return (await files.lstat(value))?.type === 'symlink';
   const holds = fileTests[operator];
@@ -99,6 +104,7 @@ async function compareFiles(
   return (await files.realpath(left)) === (await files.realpath(right));
 }
 
+/** Compares integers or strings. Undefined for other operators. */
 function binary(left: string, operator: string, right: string): boolean | undefined {
   const numbers: Record<string, (a: bigint, b: bigint) => boolean> = {
     '-eq': (a, b) => a === b,
@@ -110,8 +116,7 @@ function binary(left: string, operator: string, right: string): boolean | undefi
   };
   const compare = operator.startsWith('-') ? numbers[operator] : undefined;
   if (compare) {
-    for (const each of [left, right])
-      if (!/^\s*[-+]?\d{1,30}\s*$/.test(each)) throw new Error(`${each}: integer expression expected`);
+    for (const each of [left, right]) if (!integer.test(each)) throw new Error(`${each}: integer expression expected`);
     return compare(BigInt(left), BigInt(right));
   }
   if (operator === '=' || operator === '==') return left === right;

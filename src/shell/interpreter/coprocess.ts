@@ -6,6 +6,9 @@ import { startJob } from '../builtins/jobs.ts';
 import type { CommandContext } from '../command.ts';
 import { Pipe } from './streams.ts';
 
+/** As in bash, descriptors are assigned downwards from here. */
+const firstDescriptor = 63;
+
 export function startCoprocess(
   { name, body }: Coproc,
   run: CommandContext,
@@ -15,10 +18,10 @@ export function startCoprocess(
   const { closers } = state.machine;
   const fromCoprocess = new Pipe(() => {});
   const toCoprocess = new Pipe(() => {});
-  let reads = 63;
-  while (inputs.has(reads) || outputs.has(reads)) reads--;
-  let writes = reads - 1;
-  while (inputs.has(writes) || outputs.has(writes)) writes--;
+  let readFd = firstDescriptor;
+  while (inputs.has(readFd) || outputs.has(readFd)) readFd--;
+  let writeFd = readFd - 1;
+  while (inputs.has(writeFd) || outputs.has(writeFd)) writeFd--;
   const inner: CommandContext = {
     ...run,
     state: state.fork(),
@@ -35,13 +38,13 @@ export function startCoprocess(
       toCoprocess.closeReader();
     }),
   );
-  inputs.set(reads, fromCoprocess.input);
-  outputs.set(writes, toCoprocess.write.bind(toCoprocess));
-  closers.set(writes, () => toCoprocess.close());
+  inputs.set(readFd, fromCoprocess.input);
+  outputs.set(writeFd, toCoprocess.write.bind(toCoprocess));
+  closers.set(writeFd, () => toCoprocess.close());
   // A coprocess ends with its script, but persists in an interactive shell.
   if (!state.interactive) state.opened.push(async () => toCoprocess.close());
-  const list = name?.value ?? 'COPROC';
-  state.set(list, [String(reads), String(writes)]);
-  state.set(`${list}_PID`, String(pid));
+  const arrayName = name?.value ?? 'COPROC';
+  state.set(arrayName, [String(readFd), String(writeFd)]);
+  state.set(`${arrayName}_PID`, String(pid));
   return 0;
 }

@@ -22,19 +22,21 @@ import { collector, Input, Pipe } from './streams.ts';
 
 const maxSubshells = 2000;
 const maxNesting = 1000;
+const interruptedExitCode = 130;
+const firstSubstitutionDescriptor = 63;
 
 export function expander(run: CommandContext): Expander {
   const output = async (script: ParsedScript) => {
     const only = script.commands.length === 1 ? script.commands[0]?.command : undefined;
     const { signal, stop } = stoppable(run);
-    const seen = collector(stop);
+    const captured = collector(stop);
     const state = run.state.fork();
     if (!state.options.inherit_errexit) state.options.errexit = false;
     const inner: CommandContext = {
       ...run,
       state,
       signal,
-      outputs: new Map(run.outputs).set(1, seen.write),
+      outputs: new Map(run.outputs).set(1, captured.write),
       source: script.source ?? run.source,
     };
     // $(< file)
@@ -48,22 +50,22 @@ export function expander(run: CommandContext): Expander {
     }
     run.state.lastExit = await inSubshell(script.commands, inner);
     run.state.substituted = run.state.lastExit;
-    if (seen.limit.exceeded) throw new FatalError(tooLarge('command substitution: output'));
-    return seen.bytes();
+    if (captured.limit.exceeded) throw new FatalError(tooLarge('command substitution: output'));
+    return captured.bytes();
   };
   return {
     state: run.state,
     files: run.io.files,
     output: async (script) => decodeInput(await output(script)).replaceAll('\0', ''),
     outputFile: async (script) => {
-      const name = passingName(run);
+      const name = nextSubstitutionPath(run);
       const { lastExit } = run.state;
       run.state.machine.passing.set(name, new Uint8Array(await output(script)));
       run.state.lastExit = lastExit;
       return name;
     },
     inputFile: (script) => {
-      const name = passingName(run);
+      const name = nextSubstitutionPath(run);
       const pipe = new Pipe(() => {});
       const done = inSubshell(script.commands, {
         ...run,
@@ -82,7 +84,8 @@ export function expander(run: CommandContext): Expander {
   };
 }
 
-const passingName = (run: CommandContext): string => `/dev/fd/${63 + run.state.machine.passed++}`;
+const nextSubstitutionPath = (run: CommandContext): string =>
+  `/dev/fd/${firstSubstitutionDescriptor + run.state.machine.passed++}`;
 
 async function inSubshell(
   statements: readonly Statement[],
@@ -107,7 +110,7 @@ async function runStatements(
   let code = statements.length === 0 ? 0 : run.state.lastExit;
   for (const statement of statements) {
     const { command, background } = statement;
-    if (run.signal?.aborted) throw new ControlFlow('exit', 130);
+    if (run.signal?.aborted) throw new ControlFlow('exit', interruptedExitCode);
     if (background) {
       await inBackground(statement, run);
       code = 0;
@@ -120,7 +123,7 @@ async function runStatements(
     if (trapsErrors && (run.state.options.errtrace || !run.state.locals)) await runTrap('ERR', code, run);
     if (run.state.options.errexit) throw new ControlFlow('exit', code);
   }
-  if (run.signal?.aborted) throw new ControlFlow('exit', 130);
+  if (run.signal?.aborted) throw new ControlFlow('exit', interruptedExitCode);
   return code;
 }
 
@@ -128,7 +131,7 @@ async function inBackground({ command, pos, end }: Statement, run: CommandContex
   const inner = { ...run, state: run.state.fork(), input: Input.empty() };
   const only: Statement = { type: 'Statement', pos, end, command, background: undefined };
   const text = run.source?.slice(pos, end) ?? textOf(command);
-  const before = run.io.ports?.size ?? 0;
+  const portCount = run.io.ports?.size ?? 0;
   const { number, pid, done } = startJob(run, text, (signal) =>
     inSubshell([only], { ...inner, signal }, { trapsErrors: false }).catch((error: unknown) => {
       err(run, `bash: ${messageOf(error)}\n`);
@@ -136,7 +139,7 @@ async function inBackground({ command, pos, end }: Statement, run: CommandContex
     }),
   );
   if (run.io.tty) err(run, `[${number}] ${pid}\n`);
-  await portOpened(text, done, before, run);
+  await portOpened(text, done, portCount, run);
 }
 
 /** Reconstructs a command whose source text is unavailable. */
@@ -159,7 +162,7 @@ async function runNode(node: Statement['command'], run: CommandContext): Promise
       if (hasRun && !node.operators.includes('||', i)) reportExit(node.commands[i] as PipelineNode, code, run, true);
       // The status was tested, so it does not trigger errexit.
       run.state.errexitSuppressed = true;
-      hasRun = (operator === '&&') === (code === 0);
+      hasRun = operator === '&&' ? code === 0 : code !== 0;
       if (!hasRun) continue;
       run.state.errexitSuppressed = false;
       const last = i === node.operators.length - 1;
@@ -205,11 +208,11 @@ async function runStages(
       outputs.set(1, write);
       if (operators[i] === '|&') outputs.set(2, write);
     }
-    const own = input;
-    const before = previous;
+    const stageInput = input;
+    const incoming = previous;
     if (last && run.state.options.lastpipe)
-      return runCommand(command, { ...run, input }).finally(() => before?.closeReader());
-    const stage: CommandContext = { ...run, state: run.state.fork(), input: own, outputs, signal };
+      return runCommand(command, { ...run, input }).finally(() => incoming?.closeReader());
+    const stage: CommandContext = { ...run, state: run.state.fork(), input: stageInput, outputs, signal };
     if (pipe) {
       input = pipe.input;
       previous = pipe;
@@ -222,7 +225,7 @@ async function runStages(
       })
       .finally(() => {
         pipe?.close();
-        before?.closeReader();
+        incoming?.closeReader();
       });
   });
   return await Promise.all(running);
@@ -239,7 +242,7 @@ async function runCommand(node: CommandNode, given: CommandContext): Promise<num
   const pause = throttle(run);
   if (pause) await pause;
   if (run.line.aborted || run.line.subshells > maxSubshells) abortLine(run, 'fork: Resource temporarily unavailable');
-  if (run.signal?.aborted) throw new ControlFlow('exit', 130);
+  if (run.signal?.aborted) throw new ControlFlow('exit', interruptedExitCode);
   setCurrentCommand(node, run);
   if (node.type === 'Command') {
     const code = await runSimple(node, run, expander(run)).catch((error: unknown) => failed(error, run));
@@ -248,11 +251,10 @@ async function runCommand(node: CommandNode, given: CommandContext): Promise<num
     return code;
   }
   try {
-    const code = await runLarger(node, run);
-    // within the others whatever failed had its say already
-    run.state.errexitSuppressed = !/^(Subshell|TestCommand|ArithmeticCommand)$/.test(
-      node.type === 'Redirected' ? node.command.type : node.type,
-    );
+    const code = await runNonSimple(node, run);
+    // In the other compound commands, errexit has already been applied to each command inside.
+    const type = node.type === 'Redirected' ? node.command.type : node.type;
+    run.state.errexitSuppressed = !/^(Subshell|TestCommand|ArithmeticCommand)$/.test(type);
     return code;
   } catch (error) {
     run.state.errexitSuppressed = false;
@@ -260,7 +262,7 @@ async function runCommand(node: CommandNode, given: CommandContext): Promise<num
   }
 }
 
-async function runLarger(node: Exclude<CommandNode, Command>, run: CommandContext): Promise<number> {
+async function runNonSimple(node: Exclude<CommandNode, Command>, run: CommandContext): Promise<number> {
   if (node.type === 'Function') {
     run.state.functions.set(node.name.value, { body: node.body, source: run.source, file: run.state.file });
     return 0;
@@ -275,7 +277,7 @@ async function runLarger(node: Exclude<CommandNode, Command>, run: CommandContex
   }
 }
 
-/** A command that could not be run fails, and the next one has its turn. */
+/** Prints why a command could not be run, and returns its exit code. Throws if the error ends the line or script. */
 function failed(error: unknown, run: CommandContext): number {
   if (error instanceof ControlFlow) throw error;
   if (!(error instanceof RedirectionError)) err(run, `bash: ${messageOf(error)}\n`);
@@ -291,7 +293,8 @@ export async function runNext(pending: Statement[], run: CommandContext): Promis
     return await runStatements([statement], run);
   } catch (error) {
     if (!(error instanceof DiscardLine) || run.state.options.errexit) throw error;
-    while (pending[0] && !run.source?.slice(statement.end, pending[0].pos).includes('\n')) statement = pending.shift()!;
+    const isOnSameLine = (next: Statement) => !run.source?.slice(statement.end, next.pos).includes('\n');
+    while (pending[0] && isOnSameLine(pending[0])) statement = pending.shift()!;
     run.state.lastExit = 1;
     return 1;
   }
@@ -308,7 +311,7 @@ export async function callFunction(
   const { positional, locals } = state;
   if (state.calls.length >= maxNesting)
     abortLine(run, `${name}: maximum function nesting level exceeded (${maxNesting})`);
-  // a trap for the return of the caller waits for that
+  // The caller's RETURN trap must not run when this function returns.
   const restoreTrap = state.traps.save('RETURN');
   state.traps.delete('RETURN');
   const releaseArguments = state.account.suspend('arguments');

@@ -30,7 +30,7 @@ export async function runTrap(signal: string, code: number, run: CommandContext)
   const { state } = run;
   const command = state.traps.get(signal);
   if (!command) return code;
-  // it does not call itself
+  // While the handler runs, it is removed or replaced by a no-op, so that it cannot trigger itself.
   const placeholder = `: ${signal}`;
   if (signal === 'EXIT') state.traps.delete(signal);
   else state.traps.inherit([[signal, placeholder]]);

@@ -226,7 +226,7 @@ export async function expandWords(words: readonly Word[], by: Expander): Promise
   return result;
 }
 
-/** A word from its text. */
+/** Parses text as one word. Text that is not exactly one word becomes a word without parts. */
 export function wordFrom(text: string): Word {
   const command = parse(`: ${text}`).commands[0]?.command;
   const word = command?.type === 'Command' ? command.suffix[0] : undefined;
@@ -248,7 +248,9 @@ async function expandWord(word: Word, by: Expander): Promise<string[]> {
     if (field) fields.push(field);
     field = undefined;
   };
-  for (const piece of await pieces(word, by, false, true)) {
+  const quoted = false;
+  const isArgument = true;
+  for (const piece of await pieces(word, by, quoted, isArgument)) {
     if (piece.split) {
       const parts = fieldsOf(piece.text, by.state.get('IFS'));
       parts.forEach(({ text, begun }, i) => {
@@ -262,10 +264,8 @@ async function expandWord(word: Word, by: Expander): Promise<string[]> {
   const result: string[] = [];
   for (const { text, pattern, mayGlob } of fields) {
     const { options } = by.state;
-    const found =
-      mayGlob && !options.noglob && isPattern(pattern)
-        ? await glob(pattern, filesIn(by.state, by.files), options)
-        : [text];
+    const isGlob = mayGlob && !options.noglob && isPattern(pattern);
+    const found = isGlob ? await glob(pattern, filesIn(by.state, by.files), options) : [text];
     if (found.length === 0 && options.failglob) throw new ExpansionError(`no match: ${text}`);
     const words = found.length > 0 || options.nullglob ? found : [text];
     for (const each of words) {

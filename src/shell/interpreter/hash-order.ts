@@ -2,6 +2,9 @@
 
 import { encodeValue } from './raw-bytes.ts';
 
+const initialBuckets = 1024;
+const maxLoadFactor = 2;
+const growthFactor = 4;
 const fnvPrime = 16777619;
 const fnvOffsetBasis = 2166136261;
 const signExtend = (byte: number) => (byte << 24) >> 24;
@@ -12,15 +15,15 @@ const hashOf = (key: string) =>
 
 /** `keys` are in insertion order. */
 export function inHashOrder(keys: Iterable<string>): string[] {
-  let buckets = 1024;
+  let buckets = initialBuckets;
   const entries: { key: string; hash: number }[] = [];
   const bucketOf = (hash: number) => hash & (buckets - 1);
   const arrange = () => entries.reverse().sort((a, b) => bucketOf(a.hash) - bucketOf(b.hash));
   for (const key of keys) {
-    if (entries.length === 2 * buckets) {
+    if (entries.length === maxLoadFactor * buckets) {
       // A table that grows reinserts its keys in listing order.
       arrange();
-      buckets *= 4;
+      buckets *= growthFactor;
     }
     entries.push({ key, hash: hashOf(key) });
   }

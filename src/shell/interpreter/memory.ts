@@ -76,7 +76,8 @@ export class MeteredMap<T> extends Map<string, T> {
 
   /** Returns a function that restores the entry as it is now, and cannot fail. */
   save(name: string): () => void {
-    const [existed, value] = [this.has(name), this.get(name)];
+    const existed = this.has(name);
+    const value = this.get(name);
     const resume = this.#account.suspend(`${this.#kind} ${name}`);
     return () => {
       resume();

@@ -14,6 +14,12 @@ import type { Output } from './streams.ts';
 const flushMs = 500;
 /** After this, the output is stored as it arrives, so that a reload does not discard a running job's log. */
 const holdMs = 3000;
+const defaultUmask = 0o022;
+const descriptorPath = /^\/dev\/fd\/(\d)$/;
+/** The last segment is empty, "." or "..". */
+const lacksFileName = /(^|\/)\.{0,2}$/;
+const commandSeparator = /[;\n]|&&|\|\|/;
+const wordSeparator = /[\s<>|"']+/;
 
 export interface OutputFile {
   write: Output;
@@ -34,7 +40,7 @@ export async function openOutput(
   if (name === '/dev/null') return { write: discard };
   if (name === '/dev/stdout') return { write: run.outputs.get(1) ?? discard };
   if (name === '/dev/stderr') return { write: run.outputs.get(2) ?? discard };
-  const duplicate = run.outputs.get(Number(/^\/dev\/fd\/(\d)$/.exec(name)?.[1]));
+  const duplicate = run.outputs.get(Number(descriptorPath.exec(name)?.[1]));
   if (duplicate) return { write: duplicate };
   if (name === '/dev/tty') return { write: run.io.stdout };
   return run.state.machine.sinks.get(name) ?? openFile(name, append, run, onFailure);
@@ -44,12 +50,12 @@ async function openFile(name: string, append: boolean, run: CommandContext, onFa
   const files = filesIn(run.state, run.io.files);
   const path = name.startsWith('/') ? name : `${run.state.folder}/${name}`;
   const before = await files.stat(name);
-  if (/(^|\/)\.{0,2}$/.test(name) || before?.type === 'directory')
+  if (lacksFileName.test(name) || before?.type === 'directory')
     throw namingFile(new FileError(name ? 'EISDIR' : 'ENOENT', name), name);
   // Keeps the order of the lines when a script that runs with `>> log` appends to the log itself.
   if (before?.ino) for (const { stats, flush } of run.outputs.values()) if (stats?.ino === before.ino) await flush?.();
   const { umask } = run.state;
-  let needsMode = umask !== 0o022 && !before;
+  let needsMode = umask !== defaultUmask && !before;
   const parts: Uint8Array[] = [];
   const limit = new BufferLimit();
   let hold: Awaited<ReturnType<AsyncFileSystem['hold']>> | undefined;
@@ -120,7 +126,7 @@ async function openFile(name: string, append: boolean, run: CommandContext, onFa
       throw namingFile(error, name);
     });
 
-  // As in `sort f > f`, typed at a prompt.
+  // Whether the redirection may have emptied the command's own input, as in `sort f > f` typed at a prompt.
   let mayBeInput =
     run.io.tty && run.state.interactive && !run.io.node && !append && before?.size && isNamedBefore(name, run);
 
@@ -152,12 +158,8 @@ async function openFile(name: string, append: boolean, run: CommandContext, onFa
 
 /** Whether the current pipeline names the file before it redirects to it. */
 function isNamedBefore(name: string, { state: { command } }: CommandContext): boolean {
-  const pipeline =
-    command?.source
-      .slice(0, command.node.end)
-      .split(/[;\n]|&&|\|\|/)
-      .at(-1) ?? '';
-  return pipeline.split(/[\s<>|"']+/).filter((word) => word === name).length > 1;
+  const pipeline = command?.source.slice(0, command.node.end).split(commandSeparator).at(-1) ?? '';
+  return pipeline.split(wordSeparator).filter((word) => word === name).length > 1;
 }
 
 /** Runs every step, so that one failure leaves no other file unsaved, and rejects with the first error. */

@@ -17,6 +17,8 @@ interface Reach {
 
 const maxSteps = 5_000_000;
 const charactersPerStep = 64;
+/** The steps that parsing a token and trying one alternative of a group are charged. */
+const cost = { token: 5, bracketExpression: 100, alternative: 10, alternativeMatch: 4 };
 /** [:class:], [=c=] or [.c.] inside a bracket expression. */
 const namedMember = String.raw`\[(?::\w+:|=.=|\..\.)\]`;
 /** Captures the negation and the members. */
@@ -29,13 +31,15 @@ const isSurrogatePairAt = (text: string, at: number) => (text.codePointAt(at) ??
 /** Escapes text for use in a pattern. */
 export const literal = (text: string): string => text.replace(/[\\*?[\]!@+()|^-]/g, '\\$&');
 
-/** Lowercases without changing any position. */
+/** Lowercases without changing any position. İ is skipped, because its lower case has two code units. */
 const foldCase = (text: string) => text.replace(/[^İ]+/g, (part) => part.toLowerCase());
 
 function bracketExpression(members: string, isNegated: boolean, ignoreCase: boolean): RegExp {
+  const equivalenceClassOrSymbol = /\[([=.])(.)\1\]/gsu;
+  const classOrRange = /\[:(\w+):\]|\\?(.)(?:-\\?(.))?/gsu;
   const source = members
-    .replace(/\[([=.])(.)\1\]/gsu, '\\$2')
-    .replace(/\[:(\w+):\]|\\?(.)(?:-\\?(.))?/gsu, (_, name, first, last = first) => {
+    .replace(equivalenceClassOrSymbol, '\\$2')
+    .replace(classOrRange, (_, name, first, last = first) => {
       if (name) return classes.get(name) ?? '';
       const from = first.codePointAt(0);
       const to = last.codePointAt(0);
@@ -132,7 +136,7 @@ export class Pattern {
       const [token, , members] = match;
       // An unclosed bracket was scanned to the end, and a bracket expression must be compiled.
       if (token === '[') this.#spend(source.length);
-      else this.#spend(members ? 100 : 5);
+      else this.#spend(members ? cost.bracketExpression : cost.token);
       return match;
     });
   }
@@ -192,7 +196,7 @@ export class Pattern {
     const once = (from: number[]) =>
       alternatives.flatMap((each) => {
         const found = this.#allPositions(this.#reach(each, text, from), text);
-        this.#spend(10 + 4 * found.length);
+        this.#spend(cost.alternative + cost.alternativeMatch * found.length);
         return found;
       });
     const sorted = (positions: Iterable<number>) => [...positions].sort((a, b) => a - b);

@@ -5,6 +5,8 @@ import { Reference, type State } from './state.ts';
 const named: Record<string, string> = { '\n': 'n', '\t': 't', '\r': 'r', '\x1b': 'E', "'": "'", '\\': '\\' };
 /** Control characters, raw bytes, and the characters that the parser normalizes. */
 const invisible = /[\p{Cc}\udc80-\udcff\u00a0\u2007\u202f\u200b\u2060]/u;
+const safeWord = /^[\p{L}\w@%+=:,./-]+$/u;
+const shellSpecials = /[ !"$&'()*,;<>?[\\\]^`{|}]|^[~#]/g;
 
 const needsAnsiEscape = new RegExp(`${invisible.source}|['\\\\]`, 'gu');
 
@@ -25,10 +27,9 @@ function ansiQuoted(text: string): string | undefined {
 
 export const singleQuoted = (text: string): string => ansiQuoted(text) ?? `'${text.replaceAll("'", "'\\''")}'`;
 export const doubleQuoted = (text: string): string => ansiQuoted(text) ?? `"${text.replace(/["\\$`]/g, '\\$&')}"`;
-export const quotedIfNeeded = (text: string): string =>
-  /^[\p{L}\w@%+=:,./-]+$/u.test(text) ? text : singleQuoted(text);
+export const quotedIfNeeded = (text: string): string => (safeWord.test(text) ? text : singleQuoted(text));
 export const backslashQuoted = (text: string): string =>
-  ansiQuoted(text) ?? (text.replace(/[ !"$&'()*,;<>?[\\\]^`{|}]|^[~#]/g, '\\$&') || "''");
+  ansiQuoted(text) ?? (text.replace(shellSpecials, '\\$&') || "''");
 
 /** The output of `declare -p NAME`. */
 export function declarationOf(name: string, state: State): string | undefined {

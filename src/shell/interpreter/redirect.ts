@@ -11,11 +11,15 @@ import { type OutputFile, openOutput, runAll } from './output-file.ts';
 import { wellFormed } from './raw-bytes.ts';
 import { Input } from './streams.ts';
 
+const firstVariableDescriptor = 10;
+/** After >&, "N" duplicates a descriptor, "N-" moves it and "-" closes it. */
+const descriptorTarget = /^(\d+-?|-)$/;
+
 export interface Redirected {
   run: CommandContext;
-  /** Writes what the files are behind. */
+  /** Writes the buffered output to the files. */
   save(): Promise<void>;
-  /** Writes the files and waits for what reads at the other end. */
+  /** Saves the files, and waits for the process substitutions that read the output. */
   finish(): Promise<void>;
 }
 
@@ -77,12 +81,14 @@ async function openAll(
     const name = names[0] && wellFormed(names[0]);
     if (names.length !== 1 || name === undefined)
       throw new RedirectionError(`${each.target.text}: ambiguous redirect`, outputs);
-    let from = descriptor?.type === 'FileDescriptor' ? descriptor.value : operator.startsWith('<') ? 0 : 1;
-    // {fd}> FILE takes a free number and says which; {fd}>&- ends that
+    const defaultDescriptor = operator.startsWith('<') ? 0 : 1;
+    let from = descriptor?.type === 'FileDescriptor' ? descriptor.value : defaultDescriptor;
+    // `{fd}> FILE` stores a free descriptor in the variable fd, and `{fd}>&-` closes that descriptor.
     if (descriptor?.type === 'FileDescriptorVariable') {
       if (name === '-') from = Number(run.state.value(descriptor.name));
       else {
-        for (from = 10; outputs.has(from) || inputs.has(from); from++);
+        from = firstVariableDescriptor;
+        while (outputs.has(from) || inputs.has(from)) from++;
         run.state.set(descriptor.name, String(from));
       }
     }
@@ -110,11 +116,12 @@ async function openAll(
       else inputs.set(from, opened);
       continue;
     }
-    if (operator === '<&' || (operator === '>&' && /^(\d+-?|-)$/.test(name))) {
+    if (operator === '<&' || (operator === '>&' && descriptorTarget.test(name))) {
       const source = name === '-' ? from : Number.parseInt(name, 10);
       if (name === '-') run.state.machine.closers.get(from)?.();
       else {
-        const [reader, writer] = [source === 0 ? input : inputs.get(source), outputs.get(source)];
+        const reader = source === 0 ? input : inputs.get(source);
+        const writer = outputs.get(source);
         if (writer && from !== 0) outputs.set(from, writer);
         else if (reader && from === 0) input = reader;
         else if (reader && from > 2) inputs.set(from, reader);
@@ -131,7 +138,7 @@ async function openAll(
     const isProtected = run.state.options.noclobber && !append && operator !== '>|' && !name.startsWith('/dev/');
     if (isProtected && (await filesIn(run.state, run.io.files).stat(name))?.type === 'file')
       throw new RedirectionError(`${name}: cannot overwrite existing file`, outputs);
-    const both = operator.startsWith('&') || operator === '>&';
+    const includesStderr = operator.startsWith('&') || operator === '>&';
     const file =
       files.get(name) ??
       (await openOutput(name, append, { ...run, outputs: new Map(outputs) }, stop).catch((error) => {
@@ -142,7 +149,7 @@ async function openAll(
     const { stats } = file.write;
     if (stats?.size === 0 && input.file?.stats?.ino === stats.ino) input = Input.ofFile(new Uint8Array(), stats);
     outputs.set(from, file.write);
-    if (both) outputs.set(2, file.write);
+    if (includesStderr) outputs.set(2, file.write);
   }
   return { ...run, input, inputs, outputs, signal };
 }

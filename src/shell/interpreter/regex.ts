@@ -75,6 +75,8 @@ export const escapeRegex = (text: string): string => text.replace(/[\\^$.*+?()[\
 
 const maxSteps = 10_000_000;
 const maxSource = 10_000;
+const maxUnrolledCopies = 1000;
+const stepsPerCompiledToken = 10;
 
 /**
  * Finds the leftmost longest match of an extended expression, or throws SyntaxError. A match cannot be interrupted, so
@@ -93,10 +95,10 @@ export async function search(text: string, pattern: string, ignoreCase = false):
   const count = (operator: RegExp) => operators.split(operator).length - 1;
   if (/[*+?{|]/.test(operators)) {
     const { RE2JS } = await loadModule(() => import('re2js'));
-    // Compilation unrolls counted repetitions, up to 1,000 times.
+    // Compilation unrolls counted repetitions.
     let copies = 1;
     for (const [, repetitions] of operators.matchAll(/(\d+),?\}/g)) copies *= Number(repetitions) || 1;
-    check(operators.length * Math.min(copies, 1000) * 10);
+    check(operators.length * Math.min(copies, maxUnrolledCopies) * stepsPerCompiledToken);
     try {
       const regex = RE2JS.compile(
         source,

@@ -27,7 +27,10 @@ function keepOpen({ run: inner, save, finish }: Redirected, run: CommandContext)
         run,
         "bash: exec: redirecting the shell's stdin is not supported; redirect the command that reads the file\n",
       );
-    else state.reads = { from: state.reads?.to === run.input ? state.reads.from : run.input, to: inner.input };
+    else {
+      const original = state.reads?.to === run.input ? state.reads.from : run.input;
+      state.reads = { from: original, to: inner.input };
+    }
   }
   run.outputs.clear();
   run.inputs.clear();
@@ -47,7 +50,8 @@ export async function runSimple(node: Command, run: CommandContext, by: Expander
     if (argument.type === 'Word') words.push(...(await expandWords([argument], by)));
     else {
       const { name, index, append, value } = argument;
-      const target = `${name}${index ? `[${await expandToString(index, by)}]` : ''}${append ? '+' : ''}=`;
+      const subscript = index ? `[${await expandToString(index, by)}]` : '';
+      const target = `${name}${subscript}${append ? '+' : ''}=`;
       if (value.type === 'ArrayValue') arrays.set(name, await expandArray(value, by));
       words.push(value.type === 'ArrayValue' ? target : target + (await expandAssigned(value, by)));
     }

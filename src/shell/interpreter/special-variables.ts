@@ -7,6 +7,9 @@ import type { State, Value } from './state.ts';
 
 export const shellPid = '4242';
 const uid = ({ host }: State) => (host ? '0' : '1000');
+/** The linear congruential generator behind $RANDOM. */
+const generator = { multiplier: 1103515245, increment: 12345, modulus: 0x80000000 };
+const randomRange = 32768;
 
 export const specialVariables = new Map(
   Object.entries<(state: State) => Value | undefined>({
@@ -40,8 +43,8 @@ export const specialVariables = new Map(
     PS1: ({ interactive }) => (interactive ? '\\$ ' : undefined),
     PWD: ({ folder }) => folder,
     RANDOM: ({ machine }) => {
-      machine.seed = (machine.seed * 1103515245 + 12345) % 0x80000000;
-      return String((machine.seed >> 8) % 32768);
+      machine.seed = (machine.seed * generator.multiplier + generator.increment) % generator.modulus;
+      return String((machine.seed >> 8) % randomRange);
     },
     SECONDS: ({ machine, started }) => String(Math.floor((machine.now() - started) / 1000)),
     SHELL: () => '/bin/bash',

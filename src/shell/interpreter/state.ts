@@ -52,10 +52,12 @@ export function splitSubscript(text: string): [name: string, index: string | und
   return [name, index];
 }
 
+const maxArrayLength = 2 ** 32 - 1;
+
 /** A negative subscript counts from the end. */
 export function indexIn(list: string[], name: string, key: string): number {
   const index = Number(key) + (Number(key) < 0 ? list.length : 0);
-  if (index < 0 || index >= 2 ** 32 - 1) throw new ExpansionError(`${name}[${key}]: bad array subscript`);
+  if (index < 0 || index >= maxArrayLength) throw new ExpansionError(`${name}[${key}]: bad array subscript`);
   return index;
 }
 
@@ -66,6 +68,7 @@ export function copyAsArray(value: string | string[] | undefined): string[] {
 }
 
 const maxReferenceDepth = 8;
+const maxFreeEntries = 1000;
 
 export class State {
   readonly account: Account;
@@ -101,13 +104,13 @@ export class State {
   subshellDepth = 0;
   /** Whether the last failure was a condition, such as the first half of `a && b`, which `set -e` ignores. */
   errexitSuppressed = false;
-  /** The exit code of the last $(...): that of a command which only assigns. */
+  /** The exit code of the last $(...). A command that has only assignments exits with it. */
   substituted = 0;
   /** False for scripts. */
   interactive = true;
   /** Runs the COMMAND of an `ssh NODE COMMAND` that was typed at a prompt. */
   typedRemotely = false;
-  /** Where the input comes from since `exec < FILE`, for commands that would read `from`. */
+  /** After `exec < FILE`, commands whose input is `from` read `to` instead. */
   reads: { from: Input; to: Input } | undefined;
   /** The position of getopts: argument and letter. */
   option = { index: 1, letter: 1 };
@@ -180,7 +183,7 @@ export class State {
     const copy = new State(this.machine);
     const entries = this.variables.size + this.functions.size + this.aliases.size;
     // Small tables are free, so that pipelines still work at the memory limit.
-    if (entries > 1000) copy.account.charge('tables', entries * entryBytes);
+    if (entries > maxFreeEntries) copy.account.charge('tables', entries * entryBytes);
     copy.variables.inherit(this.variables);
     copy.functions.inherit(this.functions);
     copy.aliases.inherit(this.aliases);

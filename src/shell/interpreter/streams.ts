@@ -64,7 +64,11 @@ export class Input {
   }
 
   static from(stream: ReadableStream<Uint8Array> | undefined, terminal: boolean): Input {
-    if (!stream) return new Input(async () => undefined, false, false);
+    if (!stream) {
+      const isTerminal = false;
+      const isGiven = false;
+      return new Input(async () => undefined, isTerminal, isGiven);
+    }
     let reader: ReadableStreamDefaultReader<Uint8Array> | undefined;
     return new Input(async () => {
       reader ??= stream.getReader();
@@ -118,7 +122,8 @@ export class Input {
       parts.push(limit.check(chunk.subarray(0, size)));
       length += size;
       const ended = size === at;
-      if (size + Number(ended) < chunk.length) this.#rest = chunk.subarray(size + Number(ended));
+      const consumed = ended ? size + 1 : size;
+      if (consumed < chunk.length) this.#rest = chunk.subarray(consumed);
       if (ended) return { text: decodeInput(concat(parts)), ended };
     }
     return { text: decodeInput(concat(parts)), ended: false };
@@ -136,17 +141,17 @@ export class Input {
 
   /** This input as a stream for one command. Call `end` when the command exits. */
   lend(): { stream: ReadableStream<Uint8Array>; end(): void } {
-    let over = false;
+    let hasEnded = false;
     const stream = new ReadableStream<Uint8Array>(
       {
         pull: async (controller) => {
-          const chunk = await this.read(() => !over);
-          if (over) return;
+          const chunk = await this.read(() => !hasEnded);
+          if (hasEnded) return;
           if (chunk) controller.enqueue(chunk);
           else controller.close();
         },
         cancel: () => {
-          over = true;
+          hasEnded = true;
         },
       },
       { highWaterMark: 0 },
@@ -154,14 +159,14 @@ export class Input {
     return {
       stream,
       end: () => {
-        over = true;
+        hasEnded = true;
       },
     };
   }
 }
 
 /** The number of buffered chunks at which a pipe applies backpressure. */
-const full = 16;
+const maxBufferedChunks = 16;
 
 /** A pipe between two commands. `broken` is called on a write after the reader has left or fallen too far behind. */
 export class Pipe {
@@ -202,7 +207,7 @@ export class Pipe {
     this.#unread.add(bytes);
     if (bytes.length > 0) this.#chunks.push(bytes);
     this.#wake?.();
-    if (this.#chunks.length < full) return;
+    if (this.#chunks.length < maxBufferedChunks) return;
     this.#drained ??= new Promise((resolve) => {
       this.#taken = resolve;
     });

@@ -59,15 +59,15 @@ export function inputFor(name: string, args: string[], run: CommandContext): Inp
 /** For `cut` with a delimiter of several bytes, which the real one refuses: a command that does the same. */
 export function cutWithLongDelimiter(args: string[], run: CommandContext): string[] | undefined {
   const flags = new Flags(flagList('d|delimiter= f|fields= s|only-delimited'));
-  let isPlain = true;
+  let hasOnlyKnownFlags = true;
   const { args: files } = flags.parse(args, {
     style: 'getopt',
     onError: () => {
-      isPlain = false;
+      hasOnlyKnownFlags = false;
     },
   });
   const delimiter = flags.string('delimiter');
-  if (!isPlain || toBytes(delimiter).length < 2) return undefined;
+  if (!hasOnlyKnownFlags || toBytes(delimiter).length < 2) return undefined;
   err(run, 'warning: on Linux, the delimiter of cut must be a single character. Use awk -F.\n');
   const pattern = delimiter.replace(/[$*./[\\^]/g, '\\$&');
   const fields = `-${flags.bool('only-delimited') ? 's' : ''}f${flags.string('fields')}`;
@@ -77,10 +77,11 @@ export function cutWithLongDelimiter(args: string[], run: CommandContext): strin
 }
 
 /** Whether missing parent directories are created, and an existing directory is accepted, with a warning. */
-export const isLenient = (name: string, args: string[], { io }: CommandContext): boolean =>
-  name === 'mkdir'
-    ? !io.node && !args.some((arg) => /^(-\w*p|--p)/.test(arg))
-    : /^(awk|cp|ln|mv|sed|sort|split|tee|touch)$/.test(name);
+export function isLenient(name: string, args: string[], { io }: CommandContext): boolean {
+  if (name !== 'mkdir') return /^(awk|cp|ln|mv|sed|sort|split|tee|touch)$/.test(name);
+  const hasParentsOption = args.some((arg) => /^(-\w*p|--p)/.test(arg));
+  return !io.node && !hasParentsOption;
+}
 
 /** The error for `cp` or `mv` to "", which coreutils 9.7 takes for ".": `cp -r dir "$UNSET"` would overwrite files. */
 export function emptyTargetError(name: string, args: string[]): string | undefined {
@@ -100,9 +101,11 @@ export function emptyTargetError(name: string, args: string[]): string | undefin
 export async function protectedOperand(args: string[], { state, io }: CommandContext): Promise<string | undefined> {
   const files = filesIn(state, io.files);
   // rm itself refuses "." and "..".
-  for (const arg of args.filter((each) => /^[^-]/.test(each) && !/(^|\/)\.\.?\/*$/.test(each))) {
-    const path =
-      (await files.lstat(arg))?.type === 'directory' ? await files.realpath(arg) : absolute(arg, state.folder);
+  const endsInDots = /(^|\/)\.\.?\/*$/;
+  const operands = args.filter((each) => /^[^-]/.test(each) && !endsInDots.test(each));
+  for (const arg of operands) {
+    const isDirectory = (await files.lstat(arg))?.type === 'directory';
+    const path = isDirectory ? await files.realpath(arg) : absolute(arg, state.folder);
     if (['/', '/home', home].includes(path)) return arg;
   }
   return undefined;

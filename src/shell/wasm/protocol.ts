@@ -86,5 +86,11 @@ export interface Thread {
   keepAlive?(isBusy: boolean): void;
 }
 
+const direntHeaderBytes = 19;
+const direntAlignment = 8;
+
 /** The size of a `struct linux_dirent64` with a name of this many bytes. */
-export const direntSize = (nameLength: number): number => (19 + nameLength + 8) & ~7;
+export function direntSize(nameLength: number): number {
+  const withTerminator = direntHeaderBytes + nameLength + 1;
+  return Math.ceil(withTerminator / direntAlignment) * direntAlignment;
+}

@@ -22,6 +22,10 @@ import { Slots } from './slots.ts';
 import { startProgram } from './threads.ts';
 import { timeZoneFor } from './time-zone.ts';
 
+const initialPid = 100_000;
+const rootUid = 0;
+const userUid = 1000;
+
 /** The usage and slots of each shell. They are separate so that one simulation does not influence the next. */
 const shells = new WeakMap<object, { usage: Usage; slots: Slots }>();
 
@@ -40,19 +44,18 @@ async function execute(executable: Executable, args: string[], program: Program)
     main.descriptors.add(shellInput(input), false, fd);
   // Both locales order by bytes, but sort has a faster path for C.
   const locale = { LANG: 'C.UTF-8', ...(name === 'sort' && { LC_COLLATE: 'C' }) };
-  const environment = Object.entries({ ...locale, ...state.environment(), ...(timeZone && { TZ: timeZone }) }).map(
-    (pair) => pair.join('='),
-  );
-  const identity = { pid: main.pid, uid: state.host ? 0 : 1000, hostname: state.host ?? 'drydock' };
+  const variables = { ...locale, ...state.environment(), ...(timeZone && { TZ: timeZone }) };
+  const environment = Object.entries(variables).map((pair) => pair.join('='));
+  const identity = { pid: main.pid, uid: state.host ? rootUid : userUid, hostname: state.host ?? 'drydock' };
   const release = startProgram(
     { ...executable, argv: [name, ...args], environment, ...identity },
     kernelOf(program),
     io.clock,
   );
-  const unfollow = signal && onAbort(signal, () => processes.forEach((each) => void each.kill(SIG.INT)));
+  const stopListening = signal && onAbort(signal, () => processes.forEach((each) => void each.kill(SIG.INT)));
   const status = await main.exited;
   for (const orphan of processes.values()) await orphan.exited;
-  unfollow?.();
+  stopListening?.();
   release();
   const failure = await files.finish(status.signal !== undefined);
   // A program that exits with an error has reported the failures that it saw.
@@ -76,7 +79,7 @@ export async function runProgram(
   }
   const { machine } = run.state;
   if (!shells.has(machine))
-    shells.set(machine, { usage: { lastPid: 100_000, processes: 0, memory: 0 }, slots: new Slots() });
+    shells.set(machine, { usage: { lastPid: initialPid, processes: 0, memory: 0 }, slots: new Slots() });
   const { usage, slots } = shells.get(machine)!;
   await slots.acquire(run);
   try {

@@ -12,15 +12,21 @@ export class Slots {
   #releases = 0;
 
   async acquire({ io, signal }: CommandContext): Promise<void> {
-    if (this.#used < maxPrograms) return void this.#used++;
+    if (this.#used < maxPrograms) {
+      this.#used++;
+      return;
+    }
     const granted = new AbortController();
     const woken = signal ? AbortSignal.any([signal, granted.signal]) : granted.signal;
     this.#waiting.add(granted);
-    for (let seen = -1; seen !== this.#releases && !woken.aborted; ) {
-      seen = this.#releases;
+    // Keeps waiting for as long as some program ends in each period.
+    let releasesBefore: number | undefined;
+    while (releasesBefore !== this.#releases && !woken.aborted) {
+      releasesBefore = this.#releases;
       await sleep(io.clock, retryMs, woken).catch(() => {});
     }
-    if (this.#waiting.delete(granted)) throw new Error('fork: Resource temporarily unavailable');
+    const isStillWaiting = this.#waiting.delete(granted);
+    if (isStillWaiting) throw new Error('fork: Resource temporarily unavailable');
   }
 
   release(): void {

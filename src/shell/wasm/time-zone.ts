@@ -13,6 +13,7 @@ function zoneFormat(timeZone: string, timeZoneName: 'short' | 'longOffset', loca
   return (time: number) => format.formatToParts(time).find(({ type }) => type === 'timeZoneName')!.value;
 }
 
+/** Converts an offset such as "+02:00". Local midnight of the epoch is that long before midnight UTC. */
 const millisecondsOf = (offset: string) => -Date.parse(`1970-01-01T00:00${offset}`);
 
 /** A local time as month, week and weekday. Week 5 is the last. */

@@ -21,9 +21,13 @@ const curlEquivalents = {
 /** curl's exit codes for a truncated body, a timeout, an empty reply and a reset. */
 const transientCodes = [18, 28, 52, 56];
 const refusedCode = 7;
+const interruptedExitCode = 130;
+const maxBackoffSeconds = 10;
+const lastPathSegment = /[^/]\/([^/?]+)$/;
 
 function triesOf(flags: Flags, run: CommandContext): number {
   const text = flags.string('tries') || (flags.bool('retry-connrefused') ? '20' : '1');
+  // Both 0 and inf mean no limit.
   if (/^(\d+|inf)$/.test(text)) return Number(text) || Number.POSITIVE_INFINITY;
   warnIgnored('wget', `--tries=${text}`, run);
   return 1;
@@ -49,8 +53,8 @@ async function download(curlArgs: string[], flags: Flags, run: CommandContext): 
     const isTransient = transientCodes.includes(code) || (code === refusedCode && flags.bool('retry-connrefused'));
     if (!isTransient || hasPrinted || attempt >= tries) return code;
     if (!flags.bool('quiet')) err(run, 'Retrying.\n\n');
-    await sleep(run.io.clock, Math.min(attempt, 10) * 1000, run.signal).catch(() => {});
-    if (run.signal?.aborted) return 130;
+    await sleep(run.io.clock, Math.min(attempt, maxBackoffSeconds) * 1000, run.signal).catch(() => {});
+    if (run.signal?.aborted) return interruptedExitCode;
   }
 }
 
@@ -63,10 +67,10 @@ export const wget: ShellCommand = async (args, run) => {
     out(run, usage('wget', wgetFlags));
     return 0;
   }
-  const folder = flags.string('directory-prefix').replace(/(?<=[^/])$/, '/');
-  const name =
-    flags.string('output-document') ||
-    (await unusedName(folder + (/[^/]\/([^/?]+)$/.exec(url)?.[1] ?? 'index.html'), run));
+  const prefix = flags.string('directory-prefix');
+  const folder = prefix === '' || prefix.endsWith('/') ? prefix : `${prefix}/`;
+  const remoteName = lastPathSegment.exec(url)?.[1] ?? 'index.html';
+  const name = flags.string('output-document') || (await unusedName(folder + remoteName, run));
   const options = Object.entries(curlEquivalents).flatMap(([own, option]) =>
     flags.list(own).flatMap((value) => [option, value]),
   );

@@ -5,7 +5,9 @@ import type { ShellFiles } from '../../../files/shell-files.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import type { Entry } from './download.ts';
 
-const isLink = ({ mode }: Entry) => mode === '120000';
+const gitMode = { symlink: '120000', executable: '100755' };
+const isLink = ({ mode }: Entry) => mode === gitMode.symlink;
+const isSubmodule = ({ type }: Entry) => type === 'commit';
 
 export async function checkDestination(files: ShellFiles, directory: string): Promise<void> {
   if (!directory) throw new Error("could not create work tree dir '': No such file or directory");
@@ -30,8 +32,10 @@ export async function checkOut(
   await checkDestination(files, directory);
   try {
     await createDirectory(directory);
-    for (const { path, type } of entries)
-      await createDirectory(`${directory}/${type === 'commit' ? path : dirname(path)}`);
+    for (const entry of entries) {
+      const needed = isSubmodule(entry) ? entry.path : dirname(entry.path);
+      await createDirectory(`${directory}/${needed}`);
+    }
     // All directories exist by now, so no path can lead through one of the repository's symbolic links.
     for (const entry of entries.filter(({ type }) => type === 'blob')) {
       signal?.throwIfAborted();
@@ -41,7 +45,7 @@ export async function checkOut(
       if (isLink(entry)) await files.symlink(new TextDecoder().decode(entry.content), path);
       // Unlike writeFile, this does not open each manifest in the editor.
       else await files.appendFile(path, entry.content);
-      if (entry.mode === '100755') await files.chmod(path, 0o755);
+      if (entry.mode === gitMode.executable) await files.chmod(path, 0o755);
     }
     await files.sync(created);
   } catch (error) {

@@ -19,6 +19,11 @@ import type { ShellIo } from '../../command.ts';
 const maxFiles = 5000;
 const maxBytes = 64e6;
 const concurrency = 8;
+/** GitHub's response for a repository without commits. */
+const emptyRepositoryStatus = 409;
+/** A path segment that is empty, ".", ".." or ".git". */
+const forbiddenSegment = /(^|\/)(\.{0,2}|\.git)(\/|$)/i;
+const urlCredentials = /\/\/[^/]*@/;
 const zipAdvice = 'choose Code > Download ZIP on GitHub, unpack it and drop the folder that you need on this page';
 
 interface Remote {
@@ -34,7 +39,7 @@ export function parseRemote(url: string): Remote {
   if (!remote && !url.includes(':')) throw new Error(`repository '${url}' does not exist`);
   if (!remote)
     throw new Error(
-      `unable to access '${url.replace(/\/\/[^/]*@/, '//')}': only public repositories at https://github.com/OWNER/NAME can be cloned here, without credentials`,
+      `unable to access '${url.replace(urlCredentials, '//')}': only public repositories at https://github.com/OWNER/NAME can be cloned here, without credentials`,
     );
   const { owner, name, path } = remote;
   if (path.length > 1)
@@ -44,13 +49,13 @@ export function parseRemote(url: string): Remote {
   return { owner, name: name.replace(/\.git$/, '') };
 }
 
-/** Files, symbolic links and submodules. */
+/** Lists the repository's files, symbolic links and submodules. */
 async function list(repository: string, branch: string, get: Get): Promise<Listed[]> {
   const response = await get(treeUrl(repository, encodeURIComponent(branch || 'HEAD')));
   if (!response.ok) {
     if (branch && (await get(treeUrl(repository, 'HEAD'))).status !== 404)
       throw new Error(`Remote branch ${branch} not found in upstream origin`);
-    if (response.status === 409) return [];
+    if (response.status === emptyRepositoryStatus) return [];
     throw new Error(
       `repository 'https://github.com/${repository}/' not found\nhint: Only public repositories can be cloned here.`,
     );
@@ -63,7 +68,7 @@ async function list(repository: string, branch: string, get: Get): Promise<Liste
     throw new Error(
       `${repository} is too large: it has ${listing.truncated ? 'over ' : ''}${entries.length} files and ${formatSize(bytes)}, and the limits are ${maxFiles} files and ${formatSize(maxBytes)}\nhint: Instead, ${zipAdvice}.`,
     );
-  const invalid = entries.find(({ path }) => /(^|\/)(\.{0,2}|\.git)(\/|$)/i.test(path));
+  const invalid = entries.find(({ path }) => forbiddenSegment.test(path));
   if (invalid) throw new Error(`invalid path '${invalid.path}'`);
   return entries;
 }
@@ -93,8 +98,7 @@ export async function downloadRepository(
   });
   const get: Get = async (url) => {
     const response = await retrying(url);
-    // GitHub responds with 409 for a repository without commits.
-    if (response.ok || response.status === 404 || response.status === 409) return response;
+    if (response.ok || response.status === 404 || response.status === emptyRepositoryStatus) return response;
     const rateLimit = gitHubRateLimit(url, response);
     throw failure(
       url,

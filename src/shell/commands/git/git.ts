@@ -12,6 +12,8 @@ import { clientCommand } from '../cluster-cli.ts';
 import { checkDestination, checkOut } from './checkout.ts';
 import { downloadRepository, parseRemote } from './download.ts';
 
+const exitCodes = { fatal: 128, usage: 129, interrupted: 130 };
+
 /** Without history or submodules, these change nothing. */
 const ignoredFlags =
   'v|verbose progress single-branch no-single-branch no-tags filter= o|origin= j|jobs= recursive recurse-submodules shallow-submodules';
@@ -45,7 +47,8 @@ const unsupported: [commands: string, advice: string][] = [
 ];
 
 function refusal(word: string): PlainError {
-  if (suggestions(word, ['clone']).length > 0 && word !== 'clean')
+  const isMisspelledClone = suggestions(word, ['clone']).length > 0 && word !== 'clean';
+  if (isMisspelledClone)
     return new PlainError(
       `git: '${word}' is not a git command. See 'git --help'.\n\nThe most similar command is\n\tclone`,
     );
@@ -58,7 +61,7 @@ function refusal(word: string): PlainError {
 }
 
 const usage = (message: string) =>
-  new PlainError(`${message}\n\nusage: git clone [<options>] [--] <repo> [<dir>]`, 129);
+  new PlainError(`${message}\n\nusage: git clone [<options>] [--] <repo> [<dir>]`, exitCodes.usage);
 
 async function clone([url, given, ...extra]: string[], flags: Flags, io: ShellIo): Promise<void> {
   if (url === undefined) throw usage('fatal: You must specify a repository to clone.');
@@ -95,8 +98,8 @@ export const git = clientCommand(root, async (words, io) => {
     else await clone(args, flags, io);
     return words.length === 0 ? 1 : 0;
   } catch (error) {
-    if (io.signal?.aborted) return 130;
+    if (io.signal?.aborted) return exitCodes.interrupted;
     io.stderr(`${error instanceof PlainError ? '' : 'fatal: '}${messageOf(error)}\n`);
-    return error instanceof PlainError ? error.exitCode : 128;
+    return error instanceof PlainError ? error.exitCode : exitCodes.fatal;
   }
 });

@@ -13,12 +13,14 @@ import { Report } from './report.ts';
 import { Requester } from './requester.ts';
 import { Targets } from './targets.ts';
 
+const interruptedExitCode = 130;
+
 export const hey: ShellCommand = async (args, run) => {
   try {
     await generateLoad(parseOptions(args), run);
-    return run.signal?.aborted ? 130 : 0;
+    return run.signal?.aborted ? interruptedExitCode : 0;
   } catch (error) {
-    if (run.signal?.aborted) return 130;
+    if (run.signal?.aborted) return interruptedExitCode;
     if (error instanceof UsageError) {
       err(run, error.message ? `${error.message}\n\n${usage}` : usage);
       return error.exitCode;

@@ -8,6 +8,11 @@ import { toBytes } from '../../../lib/encoding/bytes.ts';
 import { HttpHeaders } from '../../../lib/http/message.ts';
 
 const maxWorkers = 1000;
+const headerLine = /^(?<name>[\w-]+):\s*(?<value>.+)/;
+const userAndPassword = /.:\S./;
+const urlScheme = /^(?<scheme>[a-z][a-z\d+.-]*):/i;
+const emptyHost = /^https?:\/{3}/i;
+const httpToken = /^[\w!#$%&'*+.^`|~-]+$/;
 
 export const usage = `Usage: hey [options...] <url>
 
@@ -44,7 +49,7 @@ function headersOf({ text, all, isOn }: ReturnType<typeof parseGoFlags>): HttpHe
   if (!isOn('disable-compression')) headers.set('accept-encoding', 'gzip');
   if (isOn('disable-keepalive')) headers.set('connection', 'close');
   for (const header of all('H')) {
-    const [, name, value] = /^([\w-]+):\s*(.+)/.exec(header) ?? [];
+    const { name, value } = headerLine.exec(header)?.groups ?? {};
     if (!name || !value) throw malformed(header);
     headers.set(name, value);
   }
@@ -55,7 +60,7 @@ function headersOf({ text, all, isOn }: ReturnType<typeof parseGoFlags>): HttpHe
   }
   headers.set('user-agent', `${headers.get('user-agent') ?? ''} hey/0.0.1`.trim());
   const credentials = text('a');
-  if (credentials && !/.:\S./.test(credentials)) throw malformed(credentials);
+  if (credentials && !userAndPassword.test(credentials)) throw malformed(credentials);
   if (credentials) headers.set('authorization', `Basic ${base64OfBytes(toBytes(credentials))}`);
   for (const [name, value] of headers)
     if (/[\r\n\0]/.test(value)) throw new UsageError(`net/http: invalid header field value for "${name}"`);
@@ -64,10 +69,10 @@ function headersOf({ text, all, isOn }: ReturnType<typeof parseGoFlags>): HttpHe
 
 function parseUrl(text: string): URL {
   if (!/^https?:\/\//i.test(text)) {
-    const scheme = /^([a-z][a-z\d+.-]*):/i.exec(text)?.[1] ?? '';
+    const scheme = urlScheme.exec(text)?.groups?.scheme ?? '';
     throw new UsageError(`unsupported protocol scheme "${scheme}": the URL must start with http:// or https://`);
   }
-  if (!URL.canParse(text) || /^https?:\/{3}/i.test(text))
+  if (!URL.canParse(text) || emptyHost.test(text))
     throw new UsageError(`parse ${JSON.stringify(text)}: invalid host or port`);
   return new URL(text);
 }
@@ -93,7 +98,7 @@ export function parseOptions(args: readonly string[]) {
   if (text('h')) throw new UsageError("Flag '-h' is deprecated, please use '-H' instead.");
   if (text('x')) throw new UsageError('-x is not supported in this terminal.');
   if (text('o') && text('o') !== 'csv') throw new UsageError('-o supports only "csv".');
-  if (!/^[\w!#$%&'*+.^`|~-]+$/.test(method)) throw new UsageError(`net/http: invalid method ${JSON.stringify(method)}`);
+  if (!httpToken.test(method)) throw new UsageError(`net/http: invalid method ${JSON.stringify(method)}`);
 
   const warnings: string[] = [];
   if (ignored.length > 0) warnings.push(`arguments after the URL are ignored: ${ignored.join(' ')}`);

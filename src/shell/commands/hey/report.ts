@@ -17,6 +17,7 @@ export interface Sample {
 const maxSamples = 100_000;
 const maxDistinctErrors = 100;
 const maxBarWidth = 40;
+const histogramIntervals = 10;
 const phases = [
   ['dial', 'DNS+dialup'],
   ['lookup', 'DNS-lookup'],
@@ -133,14 +134,14 @@ export class Report {
 /** Eleven buckets, whose upper bounds run from the fastest time to the slowest. */
 function histogram(sorted: Float64Array): string[] {
   const fastest = sorted[0] ?? 0;
-  const width = ((sorted.at(-1) ?? 0) - fastest) / 10;
+  const width = ((sorted.at(-1) ?? 0) - fastest) / histogramIntervals;
   const counts = new Map<number, number>();
   for (const time of sorted) {
     const bucket = width > 0 ? Math.ceil((time - fastest) / width) : 0;
-    increment(counts, Math.min(10, bucket));
+    increment(counts, Math.min(histogramIntervals, bucket));
   }
   const largest = Math.max(...counts.values());
-  return Array.from({ length: 11 }, (_, bucket) => {
+  return Array.from({ length: histogramIntervals + 1 }, (_, bucket) => {
     const count = counts.get(bucket) ?? 0;
     const upperBound = seconds(fastest + bucket * width, 3);
     const bar = '■'.repeat(Math.round((count * maxBarWidth) / largest));

@@ -12,9 +12,10 @@ import type { Sample } from './report.ts';
 import type { Targets } from './targets.ts';
 
 const redirects = new Set([301, 302, 303, 307, 308]);
+const methodPreservingRedirects = new Set([307, 308]);
 const maxRedirects = 10;
-/** Stands in for no timeout. */
-const day = 86_400_000;
+/** One day, which is used where the user wants no timeout. */
+const unlimitedMs = 86_400_000;
 
 export class Requester {
   readonly #clock: Clock;
@@ -36,7 +37,7 @@ export class Requester {
   async send(interrupt: AbortSignal | undefined): Promise<Result<Sample>> {
     const clock = this.#clock;
     const { timeout, method, url } = this.#options;
-    const { signal, cancel } = timeoutSignal(clock, timeout || day, interrupt);
+    const { signal, cancel } = timeoutSignal(clock, timeout || unlimitedMs, interrupt);
     const phases = { dial: 0, lookup: 0, write: 0 };
     this.#phases = phases;
     const start = clock.now();
@@ -69,7 +70,7 @@ export class Requester {
     const headers = new HttpHeaders(this.#options.headers);
     for (let count = 0; count < maxRedirects; count++) {
       if (!headers.has('host')) headers.set('host', url.host);
-      const request = { method, target: url.pathname + url.search, headers, body, signal, connectTimeout: day };
+      const request = { method, target: url.pathname + url.search, headers, body, signal, connectTimeout: unlimitedMs };
       const response = await this.#client.request({ ip: url.origin, port: 0 }, request);
       const location = response.headers.get('location');
       if (!this.#options.followRedirects || !redirects.has(response.status) || !location) return response;
@@ -78,7 +79,10 @@ export class Requester {
       if (!/^https?:$/.test(next.protocol))
         throw new Error(`unsupported protocol scheme "${next.protocol.slice(0, -1)}"`);
       if (next.host !== url.host) for (const name of ['host', 'authorization', 'cookie']) headers.delete(name);
-      if (response.status < 307 && method !== 'HEAD') [method, body] = ['GET', new Uint8Array()];
+      if (!methodPreservingRedirects.has(response.status) && method !== 'HEAD') {
+        method = 'GET';
+        body = new Uint8Array();
+      }
       url = next;
     }
     throw new Error(`stopped after ${maxRedirects} redirects`);

@@ -8,8 +8,9 @@ import { portOf } from '../curl/overrides.ts';
 import { type RoutingContext, routeTo } from '../curl/routing.ts';
 
 /** A route may name a pod, which can be replaced during a run. */
-const routeLifetime = 5000;
+const routeLifetimeMs = 5000;
 const maxOrigins = 100;
+const curlTimeoutCode = 28;
 
 export class Targets {
   readonly #io: RoutingContext;
@@ -31,13 +32,14 @@ export class Targets {
     if (cached && now < cached.expires) return cached.connect;
     if (this.#routes.size >= maxOrigins) this.#routes.clear();
     const connect = this.#route(new URL(origin));
-    this.#routes.set(origin, { expires: now + routeLifetime, connect });
+    this.#routes.set(origin, { expires: now + routeLifetimeMs, connect });
     return connect;
   }
 
   async #route(url: URL): Promise<Connect> {
     const io = this.#io;
-    const host = (url.origin === this.#url.origin && this.#host) || url.host;
+    const hostOverride = url.origin === this.#url.origin ? this.#host : undefined;
+    const host = hostOverride || url.host;
     const route = await routeTo(url, host, io);
     if ('problem' in route) throw new Error(route.problem.text);
     if ('outside' in route || route.direct)
@@ -49,14 +51,16 @@ export class Targets {
       throw new Error('this API server cannot proxy TCP connections: run hey outside the page');
     };
     const dialError = (error: unknown) => {
-      const cause = error instanceof CurlError && error.code === 28 ? 'i/o timeout' : 'connect: connection refused';
+      const cause =
+        error instanceof CurlError && error.code === curlTimeoutCode ? 'i/o timeout' : 'connect: connection refused';
       return Promise.reject(new Error(`dial tcp ${url.hostname}:${portOf(url)}: ${cause}`));
     };
     const connect: Connect = (signal) =>
       'connect' in route
         ? route.connect(signal).catch(dialError)
         : connectTo(fetch, route.tlsPath ?? route.path, signal);
-    if ('connect' in route ? url.protocol !== 'https:' : !route.tlsPath) return connect;
+    const usesTls = 'connect' in route ? url.protocol === 'https:' : Boolean(route.tlsPath);
+    if (!usesTls) return connect;
     const serverName = host.replace(/:\d+$/, '');
     // hey never verifies certificates.
     return async (signal) =>

@@ -7,7 +7,10 @@ import { err, out, type ShellCommand } from '../../command.ts';
 import { filesIn } from '../../filesystem.ts';
 import { runJq } from './worker-client.ts';
 
-/** Other options are passed on for jq to judge. */
+const usageExitCode = 2;
+const interruptedExitCode = 130;
+
+/** Options that are not listed here are passed on to jq, which validates them. */
 const specs = [
   ...flagList('arg= argjson= slurpfile= rawfile=').map((spec) => ({ ...spec, valueCount: 2 })),
   ...flagList(`indent= L|library-path= args jsonargs f|from-file n|null-input j|join-output r|raw-output raw-output0
@@ -47,11 +50,14 @@ function parseCommandLine(args: readonly string[]): CommandLine {
 const has = (flags: readonly string[][], ...names: string[]) => flags.some(([flag = '']) => names.includes(flag));
 
 const rawFlags = ['-r', '-j', '--raw-output0'];
+/** A newline between two top-level values. Within a value, the next line is indented or closes a bracket. */
+const valueSeparator = /\n(?![\s\]}])/;
+const environmentReference = /(?<![.\w$])env\b|\$ENV\b/;
 
 /** Converts JSON output to raw output. The library trims what jq prints, which would change raw strings. */
 const toRaw = (json: string, end: string) =>
   json
-    .split(/\n(?![\s\]}])/)
+    .split(valueSeparator)
     .map((value) => (value.startsWith('"') ? JSON.parse(value) : value) + end)
     .join('');
 
@@ -60,7 +66,7 @@ export const jq: ShellCommand = async (args, run) => {
   const files = filesIn(run.state, run.io.files);
   const fail = (message: string) => {
     err(run, `jq: error: ${message}\n`);
-    return 2;
+    return usageExitCode;
   };
   const open = async (name: string): Promise<string | undefined> => {
     const content = await files.read(name);
@@ -98,7 +104,7 @@ export const jq: ShellCommand = async (args, run) => {
       }
     filter = `{positional: ${JSON.stringify(list)}, named: $ARGS.named} as $ARGS | (${filter}\n)`;
   }
-  const readsEnvironment = /(?<![.\w$])env\b|\$ENV\b/.test(filter);
+  const readsEnvironment = environmentReference.test(filter);
   if (readsEnvironment) filter = `${JSON.stringify(run.state.environment())} as $ENV | def env: $ENV;\n${filter}`;
   const texts: string[] = [];
   for (const name of names) {
@@ -118,7 +124,7 @@ export const jq: ShellCommand = async (args, run) => {
   const forwarded = flags.filter(([name = '']) => !handledHere.includes(name)).flat();
   const input = texts.join(has(flags, '-R') ? '' : '\n');
   const result = await runJq({ input, filter, flags: [...forwarded, ...fileVariables] }, run.signal);
-  if (!result) return 130;
+  if (!result) return interruptedExitCode;
 
   if (result.stdout) {
     const end = has(flags, '-j', '--raw-output0') ? '' : '\n';

@@ -4,15 +4,15 @@
 import { retainWorker } from '../../../env/worker/retain-worker.ts';
 import type { JqRequest, JqResult } from './evaluate.ts';
 
-/** Workers that have answered, for the next question. */
+/** Workers that have finished a request and can be reused. */
 const idle: Worker[] = [];
 
 const makeWorker = () =>
   retainWorker(new Worker(new URL('../../../../workers/jq.ts', import.meta.url), { type: 'module', name: 'jq' }));
 
 /** Resolves with undefined if it was stopped. */
-export async function runJq(question: JqRequest, signal: AbortSignal | undefined): Promise<JqResult | undefined> {
-  if (typeof Worker === 'undefined') return (await import('./evaluate.ts')).evaluate(question);
+export async function runJq(request: JqRequest, signal: AbortSignal | undefined): Promise<JqResult | undefined> {
+  if (typeof Worker === 'undefined') return (await import('./evaluate.ts')).evaluate(request);
   if (signal?.aborted) return undefined;
   const worker = idle.pop() ?? makeWorker();
   return new Promise((resolve, reject) => {
@@ -31,6 +31,6 @@ export async function runJq(question: JqRequest, signal: AbortSignal | undefined
       worker.terminate();
       reject(new Error(`jq could not be run: ${event.message || 'its program could not be loaded'}`));
     };
-    worker.postMessage(question);
+    worker.postMessage(request);
   });
 }

@@ -68,8 +68,10 @@ const setReplicas: Change = (document, args) => {
   }
 };
 
+const remoteResource = /^(\w+:\/\/|git@|github\.com\/)/;
+
 async function expand(pattern: string, { files }: KubectlIo): Promise<string[]> {
-  const isRemote = /^(\w+:\/\/|git@|github\.com\/)/.test(pattern);
+  const isRemote = remoteResource.test(pattern);
   if (isRemote || (await files.list(pattern)) || (await files.read(pattern)) !== undefined) return [pattern];
   const paths = await expandGlob(files, pattern);
   if (paths.length === 0) throw new Error(`${pattern} has no match`);
@@ -97,9 +99,9 @@ const editCommand = (use: string, short: string, change: Change): Command => ({
   use,
   short,
   async run({ kube: { io }, args }) {
-    const many = use.endsWith('...');
-    if (args.length === 0 || (args.length > 1 && !many))
-      throw new Error(`must specify ${many ? 'at least' : 'exactly'} one value: ${use}`);
+    const acceptsSeveral = use.endsWith('...');
+    if (args.length === 0 || (args.length > 1 && !acceptsSeveral))
+      throw new Error(`must specify ${acceptsSeveral ? 'at least' : 'exactly'} one value: ${use}`);
     const path = await findKustomization((name) => io.files.read(name));
     if (!path) throw new Error("Missing kustomization file 'kustomization.yaml'.");
     const [document = new Document(header, yamlOptions), ...others] = await read(io, path);

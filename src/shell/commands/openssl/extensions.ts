@@ -7,25 +7,24 @@ type Section = Map<string, string>;
 /** The sections of a configuration file, by name; '' holds the lines before the first section. */
 export type Config = Map<string, Section>;
 
+const sectionHeader = /^\[(?<name>.*)\]$/;
+const unquote = (text: string) => text.replace(/^"(.*)"$/, '$1');
+
 export function parseConfig(text: string): Config {
   let section: Section = new Map();
   const config: Config = new Map([['', section]]);
   for (const [index, raw] of text.split('\n').entries()) {
     const line = raw.replace(/#.*/, '').trim();
-    const name = /^\[(.*)\]$/.exec(line)?.[1]?.trim();
+    const name = sectionHeader.exec(line)?.groups?.name?.trim();
     const at = line.indexOf('=');
     if (name !== undefined) {
       section = config.get(name) ?? new Map();
       config.set(name, section);
-    } else if (at > 0)
-      section.set(
-        line.slice(0, at).trim(),
-        line
-          .slice(at + 1)
-          .trim()
-          .replace(/^"(.*)"$/, '$1'),
-      );
-    else if (line) throw new Error(`missing equal sign on line ${index + 1} of the configuration`);
+    } else if (at > 0) {
+      const key = line.slice(0, at).trim();
+      const value = line.slice(at + 1).trim();
+      section.set(key, unquote(value));
+    } else if (line) throw new Error(`missing equal sign on line ${index + 1} of the configuration`);
   }
   return config;
 }
@@ -43,6 +42,7 @@ function lookUp<T extends object>(table: T, name: string, what: string): T[keyof
   return table[name as keyof T];
 }
 
+/** `item` is "TYPE:VALUE", or "@SECTION" for a section with lines such as "DNS.1 = VALUE". */
 function alternativeNames(item: string, config: Config): x509.JsonGeneralName[] {
   const entries = item.startsWith('@') ? [...sectionOf(config, item.slice(1))] : [item.split(/:(.*)/)];
   return entries.map(([type = '', value]) => {

@@ -5,6 +5,8 @@ import { base64OfBytes, bytesOfBase64 } from '../../../lib/encoding/base64.ts';
 import type { CommandContext } from '../../command.ts';
 import { textOf } from './options.ts';
 
+const pemLine = /.{1,64}/g;
+
 type Algorithm = RsaHashedKeyGenParams | (EcKeyGenParams & { hash: string });
 
 export const rsa = (bits: number): Algorithm => ({
@@ -20,9 +22,8 @@ export async function makeKeys(
 ): Promise<{ keys: CryptoKeyPair; pem: string; algorithm: Algorithm }> {
   const keys = (await withCrypto((subtle) => subtle.generateKey(algorithm, true, ['sign', 'verify']))) as CryptoKeyPair;
   const der = new Uint8Array(await withCrypto((subtle) => subtle.exportKey('pkcs8', keys.privateKey)));
-  const pem = `-----BEGIN PRIVATE KEY-----\n${base64OfBytes(der)
-    .match(/.{1,64}/g)
-    ?.join('\n')}\n-----END PRIVATE KEY-----\n`;
+  const body = base64OfBytes(der).match(pemLine)?.join('\n');
+  const pem = `-----BEGIN PRIVATE KEY-----\n${body}\n-----END PRIVATE KEY-----\n`;
   return { keys, pem, algorithm };
 }
 
@@ -39,6 +40,7 @@ export async function readKeys(
       () => undefined,
     );
     if (!privateKey) continue;
+    // The public key is the private key's JWK without its private members.
     const {
       d: _d,
       p: _p,
@@ -47,9 +49,9 @@ export async function readKeys(
       dq: _dq,
       qi: _qi,
       key_ops: _ops,
-      ...open
+      ...publicJwk
     } = await withCrypto((subtle) => subtle.exportKey('jwk', privateKey));
-    const publicKey = await withCrypto((subtle) => subtle.importKey('jwk', open, algorithm, true, ['verify']));
+    const publicKey = await withCrypto((subtle) => subtle.importKey('jwk', publicJwk, algorithm, true, ['verify']));
     return { keys: { privateKey, publicKey }, algorithm };
   }
   throw new Error(`Could not read private key from ${name}`);

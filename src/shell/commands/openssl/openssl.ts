@@ -16,11 +16,16 @@ import { type Options, opensslFlags, options, rejectUnknown, textOf, write } fro
 import { readSerial } from './serial.ts';
 import { signCertificate, type Template } from './sign.ts';
 
+const defaultRsaBits = 2048;
+const defaultRandomBytes = 16;
+/** The characters that must be escaped in a value of a distinguished name. */
+const nameSpecials = /([,+"<>;])/g;
+
 const random = (length: number): Uint8Array =>
   // biome-ignore lint/plugin: users make passwords from these bytes
   crypto.getRandomValues(new Uint8Array(length));
 
-/** "/CN=a/O=b" as x509 names are written: "CN=a, O=b". Attributes without a value are skipped. */
+/** Converts "/CN=a/O=b" to the library's format, "CN=a, O=b". Attributes without a value are skipped. */
 function subjectOf(text: string, run: CommandContext): string {
   const attributeSeparator = /(?<!\\)\/(?=\w+=)/;
   const attributes: string[] = [];
@@ -30,7 +35,7 @@ function subjectOf(text: string, run: CommandContext): string {
       err(run, `req warning: No value provided for subject name attribute "${emptyAttribute}", skipped\n`);
     } else if (part !== '') {
       const abbreviated = part.replace(/^\w+/, (name) => attributeNames.get(name) ?? name);
-      attributes.push(abbreviated.replace(/([,+"<>;])/g, '\\$1'));
+      attributes.push(abbreviated.replace(nameSpecials, '\\$1'));
     }
   }
   return attributes.join(', ');
@@ -79,7 +84,7 @@ async function issue(
 /** Parses the value of -newkey, such as "rsa:4096" or "ec". */
 function newKeyAlgorithm(value = 'rsa') {
   if (!value.startsWith('rsa')) return elliptic;
-  const bits = Number(value.split(':')[1] ?? 2048);
+  const bits = Number(value.split(':')[1] ?? defaultRsaBits);
   return rsa(bits);
 }
 
@@ -111,9 +116,10 @@ async function reqCommand(flags: Options, run: CommandContext): Promise<void> {
   if (generated) await write(flags.get('-keyout') ?? 'privkey.pem', generated.pem, run);
   const name = subjectOf(subject, run);
   if (isCertificate) {
-    // the default configuration file makes it a CA
-    const defaults =
-      flags.has('-config') || section === 'v3_req' ? [] : [new x509.BasicConstraintsExtension(true, undefined, true)];
+    // OpenSSL's default configuration file makes the certificate a CA.
+    const isCa = !flags.has('-config') && section !== 'v3_req';
+    const critical = true;
+    const defaults = isCa ? [new x509.BasicConstraintsExtension(isCa, undefined, critical)] : [];
     return issue(
       { subject: name, publicKey: keys.publicKey, extensions: [...defaults, ...extensions] },
       keys,
@@ -181,13 +187,16 @@ async function dispatch(args: string[], run: CommandContext): Promise<number> {
   const flags = options(rest);
   x509.cryptoProvider.set(crypto);
   if (command === 'rand') {
-    const bytes = random(Number(flags.get('') ?? flags.get('-hex') ?? flags.get('-base64') ?? 16) || 16);
+    const length = flags.get('') ?? flags.get('-hex') ?? flags.get('-base64');
+    const bytes = random(Number(length) || defaultRandomBytes);
     await write(flags.get('-out'), flags.has('-hex') ? `${hexOf(bytes)}\n` : `${base64OfBytes(bytes)}\n`, run);
-  } else if (command === 'genrsa')
-    await write(flags.get('-out'), (await makeKeys(rsa(Number(flags.get('') ?? 2048)))).pem, run);
-  else if (command === 'genpkey' || command === 'ecparam') {
-    const curve = command === 'ecparam' || /^ec/i.test(flags.get('-algorithm') ?? '');
-    await write(flags.get('-out'), (await makeKeys(curve ? elliptic : rsa(2048))).pem, run);
+  } else if (command === 'genrsa') {
+    const { pem } = await makeKeys(rsa(Number(flags.get('') ?? defaultRsaBits)));
+    await write(flags.get('-out'), pem, run);
+  } else if (command === 'genpkey' || command === 'ecparam') {
+    const isElliptic = command === 'ecparam' || /^ec/i.test(flags.get('-algorithm') ?? '');
+    const { pem } = await makeKeys(isElliptic ? elliptic : rsa(defaultRsaBits));
+    await write(flags.get('-out'), pem, run);
   } else if (command === 'req') await reqCommand(flags, run);
   else if (command === 'x509') return x509Command(flags, run);
   else if (command === 'verify') return verify(flags, run);

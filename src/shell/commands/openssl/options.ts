@@ -14,17 +14,21 @@ export const opensslFlags = flagList(`nodes noenc new noout text x509 base64 hex
   newkey= subj= days= config= addext= ext= extfile= extensions= CA= CAkey= CAfile= CAserial= CAcreateserial
   signkey= checkend= algorithm=`);
 
+/** The VALUE of "-NAME=VALUE", or '' without one. */
+const inlineValue = (arg: string) => arg.replace(/^[^=]*=?/, '');
+
 /** "-out x -days 3 -nodes" as a map. Switches have the value '', and an unknown option takes the operand after it. */
 export function options(args: readonly string[]): Options {
   const found = new Map<string, string>();
   const add = (name: string, value: string) =>
     found.set(name, found.get(name) ? `${found.get(name)}\n${value}` : value);
-  let unknown = '';
+  /** The unknown option that takes the next operand as its value, or '', which is the key of operands. */
+  let operandKey = '';
   for (const token of scan(args, opensslFlags, { style: 'go' })) {
-    if (token.type === 'operand') add(unknown, token.value);
+    if (token.type === 'operand') add(operandKey, token.value);
     else if (token.type === 'flag') add(`-${token.spec.name}`, token.spec.bare ? '' : token.value);
-    else if (token.type === 'error') found.set(token.error.flag, args[token.at]!.replace(/^[^=]*=?/, ''));
-    unknown = token.type === 'error' && !found.get(token.error.flag) ? token.error.flag : '';
+    else if (token.type === 'error') found.set(token.error.flag, inlineValue(args[token.at]!));
+    operandKey = token.type === 'error' && !found.get(token.error.flag) ? token.error.flag : '';
   }
   return found;
 }

@@ -5,6 +5,8 @@ import * as x509 from '@peculiar/x509';
 import { withCrypto } from '../../../env/crypto.ts';
 import { sameBytes } from '../../../lib/encoding/bytes.ts';
 
+const dayMs = 86_400_000;
+
 export interface Template {
   subject: string | x509.Name;
   publicKey: CryptoKey | x509.PublicKey;
@@ -25,7 +27,8 @@ export async function signCertificate(
   options: Map<string, string>,
   now: number,
 ): Promise<string> {
-  const [days = '30', serial] = [options.get('-days'), options.get('-set_serial')];
+  const days = options.get('-days') ?? '30';
+  const serial = options.get('-set_serial');
   if (!/^-?\d{1,6}$/.test(days)) throw new Error(`Can't parse "${days}" as a number of days`);
   if (serial !== undefined && !/^(\d+|0x[\da-f]+)$/i.test(serial)) throw new Error(`invalid serial number: ${serial}`);
   const serialNumber = serial && BigInt(serial).toString(16);
@@ -41,14 +44,15 @@ export async function signCertificate(
     ];
     // The library replaces the serial number 0, which guides use, with random bytes.
     const provider = serialNumber === '0' ? ({ subtle, getRandomValues: (zeros) => zeros } as Crypto) : crypto;
+    const lastOfEachType = new Map(extensions.map((each) => [each.type, each]));
     const fields = {
       ...template,
       ...(serialNumber && { serialNumber }),
       issuer: issuer?.subjectName ?? template.subject,
       notBefore: new Date(now),
-      notAfter: new Date(now + Number(days) * 86_400_000),
+      notAfter: new Date(now + Number(days) * dayMs),
       signingKey: keys.privateKey,
-      extensions: [...new Map(extensions.map((each) => [each.type, each])).values()],
+      extensions: [...lastOfEachType.values()],
     };
     return `${(await x509.X509CertificateGenerator.create(fields, provider)).toString('pem')}\n`;
   });

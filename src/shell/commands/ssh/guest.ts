@@ -5,6 +5,7 @@ import { chunksOf } from '../../../cri/wire/processes.ts';
 import { type CommandContext, err, stdoutIsTty } from '../../command.ts';
 
 const notFound = 127;
+const interruptedExitCode = 130;
 const signalMessages: Record<number, string> = { 137: 'Killed', 139: 'Segmentation fault', 143: 'Terminated' };
 /** Arguments: the directory, NAME=VALUE pairs, "--", the command. Commands still run in a deleted directory. */
 const launcher = `cd "$1" 2> /dev/null || { cd "$(mktemp -d)" && rmdir "$PWD"; } || exit; shift
@@ -31,7 +32,8 @@ function readsInput([name = '', ...args]: string[]): boolean {
 /** Resolves with the exit code, or undefined if the guest has no such program. */
 export async function runInGuest(node: NodeClient, words: string[], run: CommandContext): Promise<number | undefined> {
   const { io, state, input, signal } = run;
-  const tty = input.terminal && stdoutIsTty(run) && run.outputs.get(2) === io.stderr ? io.tty : undefined;
+  const allStreamsAreTerminal = input.terminal && stdoutIsTty(run) && run.outputs.get(2) === io.stderr;
+  const tty = allStreamsAreTerminal ? io.tty : undefined;
   const stdin = input.given && readsInput(words);
   const variables = Object.entries(state.environment()).map(([name, value]) => `${name}=${value}`);
   const command = ['/bin/sh', '-c', launcher, 'bash', state.folder, ...variables, '--', ...words];
@@ -55,7 +57,7 @@ export async function runInGuest(node: NodeClient, words: string[], run: Command
     const interrupted = new Promise<number>((resolve) => {
       const interrupt = () => {
         process.kill();
-        resolve(130);
+        resolve(interruptedExitCode);
       };
       if (signal?.aborted) interrupt();
       signal?.addEventListener('abort', interrupt, { signal: done.signal });

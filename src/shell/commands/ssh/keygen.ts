@@ -20,17 +20,20 @@ Drydock generates only RSA keys without a passphrase. ssh NODE needs no key.`,
 
 /** A string or a positive integer in SSH's wire format (RFC 4251, section 5). */
 function field(bytes: Uint8Array): Uint8Array {
+  // A leading zero byte keeps an integer whose top bit is set from being negative.
   const sign = bytes[0]! & 0x80 ? [0] : [];
   const length = sign.length + bytes.length;
-  return Uint8Array.of(0, 0, length >> 8, length, ...sign, ...bytes);
+  const bigEndianLength = [0, 0, length >> 8, length];
+  return Uint8Array.of(...bigEndianLength, ...sign, ...bytes);
 }
 
 export const sshKeygen: ShellCommand = async ([...args], run) => {
   const options = new Map<string, string>();
   takeOptions(args, spec, options);
   const { t: type = 'rsa', b: bits = '3072', f: path = `${run.state.home}/.ssh/id_rsa` } = Object.fromEntries(options);
-  if (args.length > 0 || type !== 'rsa' || !/^(2048|3072|4096)$/.test(bits) || options.get('N') || options.get('P'))
-    throw new Error(spec.usage);
+  const isSupportedKey = type === 'rsa' && /^(2048|3072|4096)$/.test(bits);
+  const passphrase = options.get('N') || options.get('P');
+  if (args.length > 0 || !isSupportedKey || passphrase) throw new Error(spec.usage);
   const files = filesIn(run.state, run.io.files);
   if ((await files.read(path)) !== undefined) throw new Error(`${path} already exists.`);
   const { keys, pem } = await makeKeys(rsa(Number(bits)));

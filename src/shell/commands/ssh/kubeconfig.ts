@@ -5,8 +5,10 @@ import { PlainError } from '../../../command/errors.ts';
 import type { KubectlIo } from '../../../kubectl/io.ts';
 import type { CommandContext } from '../../command.ts';
 
+const urlWithPort = /^https?:\/\/(?<address>[^/]+:(?<port>\d+))/;
+
 function checkServer(server: string): void {
-  const [, address, port] = /^https?:\/\/([^/]+:(\d+))/.exec(server) ?? [];
+  const { address, port } = urlWithPort.exec(server)?.groups ?? {};
   if (port && Number(port) !== advertiseAddress.port)
     throw new PlainError(
       `The connection to the server ${address} was refused - did you specify the right host or port?`,

@@ -13,6 +13,8 @@ import { runInGuest } from './guest.ts';
 import { power, powerCommands } from './power.ts';
 import { loginShell } from './ssh.ts';
 
+const exitCodes = { notExecutable: 126, notFound: 127 };
+
 /** Resolves with undefined to leave the command to the terminal's version. */
 type NodeCommand = (args: string[], run: CommandContext, node: NodeClient) => Promise<number | undefined>;
 
@@ -34,8 +36,10 @@ function prefersGuest(name: string, args: string[], run: CommandContext): boolea
   }
   if (name === 'hostname') return !has(/^(-I|--all-ip-addresses)$/);
   if (name === 'diff') return has(/^-\w*r/);
-  if (name === 'tail' && has(/^-\w*[fF]/)) return true;
-  if (/^(cat|tail|od)$/.test(name)) return has(/^\/dev\/(?!stdin)/);
+  const followOption = /^-\w*[fF]/;
+  if (name === 'tail' && has(followOption)) return true;
+  const devicePath = /^\/dev\/(?!stdin)/;
+  if (/^(cat|tail|od)$/.test(name)) return has(devicePath);
   // Our interpreter has no process in the guest for $$ to refer to.
   if (name === 'sh') return args.length === 0 ? run.input.terminal : has(/\$\$/);
   const { jobs, exits } = run.state.machine;
@@ -102,7 +106,7 @@ export async function runOnNode(
     const error = await execError(node.files, path, 'kubelet');
     if (!error) return lookUp('kubelet')?.(args, run);
     err(run, `bash: ${word}: ${error}\n`);
-    return (await findExecutable(node.files, path)) ? 126 : 127;
+    return (await findExecutable(node.files, path)) ? exitCodes.notExecutable : exitCodes.notFound;
   }
   if (word === 'which' && /^(kubelet|containerd)$/.test(args.join(' '))) {
     const file = await findExecutable(node.files, args[0]!);
@@ -134,7 +138,8 @@ export async function runOnNode(
     if (/^(which|type)$/.test(name) && !names.some(isKnownToShell)) return runInGuest(node, ['which', ...names], run);
     if (name.includes('/')) {
       const content = await node.files.read(absolute(name, folder));
-      if (!content || textOf(content) !== undefined) return undefined;
+      const isBinary = content && textOf(content) === undefined;
+      if (!isBinary) return undefined;
     }
     if (!(terminalCommand || nodeCommand) || prefersGuest(name, args, run)) {
       const code = await runInGuest(node, [name, ...args], run);

@@ -17,13 +17,14 @@ type MetadataCalls = Pick<
 >;
 
 const anyDepth = 64;
+const endsInDots = /\/\.\.?\/*$/;
 const codes = ['ENOENT', 'EEXIST', 'EISDIR', 'ENOTDIR', 'ENOTEMPTY', 'ELOOP', 'ENOSPC', 'EROFS', 'EPERM'] as const;
 
 function fail(code: FileError['code'], path: string): never {
   throw new FileError(code, path);
 }
 
-/** A node reports errors as text. */
+/** A node reports errors as text. Throws the matching FileError, or else the original error. */
 function rethrow(error: unknown, path: string): never {
   for (const code of codes) {
     const fileError = new FileError(code, path);
@@ -141,7 +142,7 @@ export function nodeFileSystem(node: NodeClient): ShellFiles {
       await files.mkdir(normalize(path)).catch((error) => rethrow(error, path));
     },
     async remove(path, options) {
-      if (/\/\.\.?\/*$/.test(path) || normalize(path) === '/') fail('EINVAL', path);
+      if (endsInDots.test(path) || normalize(path) === '/') fail('EINVAL', path);
       const { type } = (await fs.lstat(path)) ?? fail('ENOENT', path);
       if (type === 'directory' && !options?.recursive && (await fs.readdir(path)).length > 0) fail('ENOTEMPTY', path);
       await files.remove(normalize(path));

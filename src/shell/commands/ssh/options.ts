@@ -4,6 +4,8 @@ import { type FlagSpec, Flags } from '../../../command/flags.ts';
 import type { FlagError } from '../../../command/scan.ts';
 import { type CommandNode, nameOfCommand } from '../../../command/tree.ts';
 
+const sshUrl = /^ssh:\/\/(?<address>[^:]+)(?::(?<port>\d+))?$/;
+
 /** A failure to connect, as opposed to a usage error. */
 export class SshError extends Error {
   constructor(problem: string) {
@@ -13,7 +15,7 @@ export class SshError extends Error {
 
 export interface OptionSpec extends CommandNode {
   flags: FlagSpec[];
-  /** OpenSSH's other options. */
+  /** The letters of the options that OpenSSH has and Drydock does not. */
   unsupported: string;
   usage: string;
 }
@@ -22,7 +24,8 @@ export interface OptionSpec extends CommandNode {
 export function takeOptions(args: string[], spec: OptionSpec, options: Map<string, string>): boolean {
   const flags = new Flags(spec.flags);
   function onError({ problem, flag }: FlagError): never {
-    const [program, letter] = [nameOfCommand(spec), flag.charAt(1)];
+    const program = nameOfCommand(spec);
+    const letter = flag.charAt(1);
     if (problem === 'missing') throw new Error(`${program}: option requires an argument -- ${letter}`);
     const reason = spec.unsupported.includes(letter) ? `${flag} is not supported` : `unknown option -- ${letter}`;
     throw new Error(`${program}: ${reason}\n${spec.usage}`);
@@ -35,7 +38,7 @@ export function takeOptions(args: string[], spec: OptionSpec, options: Map<strin
 
 /** The host of [user@]host or ssh://[user@]host[:port]. Throws for a port other than 22. */
 export function hostOf(destination: string, portOption = '22'): string {
-  const [, address = destination, port = portOption] = /^ssh:\/\/([^:]+)(?::(\d+))?$/.exec(destination) ?? [];
+  const { address = destination, port = portOption } = sshUrl.exec(destination)?.groups ?? {};
   const host = address.slice(address.lastIndexOf('@') + 1);
   if (port !== '22') throw new SshError(`connect to host ${host} port ${port}: Connection refused`);
   return host;

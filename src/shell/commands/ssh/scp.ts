@@ -21,6 +21,9 @@ const spec: OptionSpec = {
 A source or target is a path, or [user@]NODE:[path]. User names, -i, -o and -p have no effect.`,
 };
 const maxFiles = 2000;
+const interruptedExitCode = 130;
+const nameColumnWidth = 45;
+const remoteOperand = /^(?<destination>[^/:]+):(?<name>.*)$/;
 
 interface Location {
   files: ShellFiles;
@@ -32,7 +35,7 @@ interface Location {
 }
 
 function locate(operand: string, port: string | undefined, run: CommandContext): Location {
-  const { destination, name = operand } = /^(?<destination>[^/:]+):(?<name>.*)$/.exec(operand)?.groups ?? {};
+  const { destination, name = operand } = remoteOperand.exec(operand)?.groups ?? {};
   if (!destination)
     return {
       files: filesIn(run.state, run.io.files),
@@ -80,7 +83,8 @@ async function copy(source: Location, target: Location, options: Map<string, str
     const content = await source.files.read(path);
     if (!content) throw new Error(`${path}: not a regular file`);
     await target.files.write(destination, content, { mode });
-    if (stdoutIsTty(run) && !options.has('q')) out(run, `${basename(path).padEnd(45)} 100% ${content.length}\n`);
+    if (stdoutIsTty(run) && !options.has('q'))
+      out(run, `${basename(path).padEnd(nameColumnWidth)} 100% ${content.length}\n`);
   }
   await target.files.sync();
 }
@@ -119,7 +123,7 @@ export const scp: ShellCommand = async ([...args], run) => {
     try {
       await copy(source, target, options, run);
     } catch (error) {
-      if (run.signal?.aborted) return 130;
+      if (run.signal?.aborted) return interruptedExitCode;
       err(run, `scp: ${messageOf(error)}\n`);
       code = 1;
     }

@@ -9,6 +9,8 @@ import { Input } from '../../interpreter/streams.ts';
 import { connect, connectionLost, sshFailure, whileConnected } from './connection.ts';
 import { hostOf, type OptionSpec, takeOptions } from './options.ts';
 
+const rootShellCommand = /^(sudo (-i|-s|su( -)?)|(sudo )?(\/bin\/)?bash( -l)?)$/;
+
 const spec: OptionSpec = {
   use: 'ssh NODE',
   style: 'getopt',
@@ -48,17 +50,17 @@ export const ssh: ShellCommand = async ([...args], run) => {
   const options = new Map<string, string>();
   let node: NodeClient;
   try {
-    const ended = takeOptions(args, spec, options);
+    const endedWithDashes = takeOptions(args, spec, options);
     const destination = args.shift();
     if (!destination) throw new Error(spec.usage);
-    if (!ended) takeOptions(args, spec, options);
+    if (!endedWithDashes) takeOptions(args, spec, options);
     node = connect(hostOf(destination, options.get('p')), run.io);
   } catch (error) {
     err(run, `${messageOf(error)}\n`);
     return sshFailure;
   }
   // A command that only starts a root shell, as in `ssh -t NODE sudo -i`, is the same as none.
-  const command = args.join(' ').replace(/^(sudo (-i|-s|su( -)?)|(sudo )?(\/bin\/)?bash( -l)?)$/, '');
+  const command = args.join(' ').replace(rootShellCommand, '');
   return loginShell(node, command, options.has('n') ? { ...run, input: Input.empty() } : run);
 };
 ssh.tree = spec;

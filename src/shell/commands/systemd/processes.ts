@@ -11,6 +11,13 @@ import { callUnits, nodeCli } from '../node-cli.ts';
 
 type HostProcess = Pick<UnitStatus, 'name' | 'pid' | 'argv'>;
 
+const stopTimeoutSeconds = 30;
+const killSignal = /^-?((SIG)?KILL|9)$/;
+/** pgrep's -a and -l. */
+const listOption = /^-\w*[al]/;
+/** The options of forms such as `ps aux` and `ps -ef`. */
+const commonPsOptions = /^-?[Aaefuwx]+$/;
+
 const isComponent = (name: string | undefined) => components.some((component) => component === name);
 
 /** A control plane component has the PID of its container's placeholder process. */
@@ -39,7 +46,8 @@ export async function listProcesses(
     const containers = await node.runtime.listContainers();
     const found = containers.find(({ state, metadata }) => state === 'running' && metadata.name === component);
     if (!found) throw new Error(`${component}: no process found`);
-    await node.runtime.stopContainer(found.id, args.some((arg) => /^-?((SIG)?KILL|9)$/.test(arg)) ? 0 : 30);
+    const isForced = args.some((arg) => killSignal.test(arg));
+    await node.runtime.stopContainer(found.id, isForced ? 0 : stopTimeoutSeconds);
     return 0;
   }
   if (name !== 'ps') {
@@ -47,10 +55,11 @@ export async function listProcesses(
     if (!target) return undefined;
     const found = (await hostProcesses(node, run)).find((each) => each.name === target);
     if (!found) return node.kind === 'linux' ? undefined : 1;
-    out(run, `${[found.pid, ...(args.some((arg) => /^-\w*[al]/.test(arg)) ? found.argv : [])].join(' ')}\n`);
+    const commandLine = args.some((arg) => listOption.test(arg)) ? found.argv : [];
+    out(run, `${[found.pid, ...commandLine].join(' ')}\n`);
     return 0;
   }
-  if (!args.every((arg) => /^-?[Aaefuwx]+$/.test(arg))) return undefined;
+  if (!args.every((arg) => commonPsOptions.test(arg))) return undefined;
   const processes = await hostProcesses(node, run);
   const guest = node.kind === 'linux' ? await capture(['ps', '-o', 'pid,user,args'], run) : undefined;
   const lines = (guest ?? 'PID   USER     COMMAND').trimEnd().split('\n');

@@ -73,8 +73,10 @@ export function statusText(unit: UnitStatus, now: number): string {
     'Main PID': pid ? `${pid} ${processDetail}` : undefined,
     CGroup: isRunning ? `/system.slice/${Id}\n└─${pid} ${unit.argv.join(' ')}` : undefined,
   };
+  const labelWidth = 11;
+  const continuation = `\n${' '.repeat(labelWidth + ': '.length)}`;
   const lines = Object.entries(rows).map(([label, value]) =>
-    value ? `${label.padStart(11)}: ${value.replaceAll('\n', '\n'.padEnd(14))}\n` : '',
+    value ? `${label.padStart(labelWidth)}: ${value.replaceAll('\n', continuation)}\n` : '',
   );
   return `${symbols[sub]} ${Id} - ${Description}\n${lines.join('')}`;
 }

@@ -14,6 +14,9 @@ import { power } from '../ssh/power.ts';
 import { matchesUnit } from './journalctl.ts';
 import { propertiesOf, statusText } from './status.ts';
 
+/** The LSB exit codes that systemctl uses. */
+const exitCodes = { notRunning: 3, unknownStatus: 4, notInstalled: 5 };
+
 type UnitAction = (unit: UnitStatus, context: NodeContext) => Promise<unknown>;
 
 const listUnits = (context: NodeContext) => callUnits<UnitStatus[]>(context, '');
@@ -52,13 +55,13 @@ function unitCommand(verb: string, short: string, action: UnitAction, { defaults
 function notFound(verb: string, id: string, { run, flags }: NodeContext): number {
   if (verb.startsWith('is-')) {
     if (!flags.bool('quiet')) out(run, verb === 'is-enabled' ? 'not-found\n' : 'inactive\n');
-    return 4;
+    return exitCodes.unknownStatus;
   }
   err(run, verb === 'status' ? `Unit ${id} could not be found.\n` : `Failed to ${verb} ${id}: Unit ${id} not found.\n`);
   run.io.hint?.(
     `Drydock's nodes have two units: kubelet and containerd. See ${manualUrl('administration/nodes.md#services-and-the-journal')}`,
   );
-  return verb === 'status' ? 4 : 5;
+  return verb === 'status' ? exitCodes.unknownStatus : exitCodes.notInstalled;
 }
 
 const job =
@@ -67,11 +70,11 @@ const job =
     callUnits(context, `/${name}/${verb}`, 'POST').catch(wrapError(`Failed to ${verb} ${name}.service`));
 
 const check =
-  (property: 'ActiveState' | 'UnitFileState', expected: string, failure: number): UnitAction =>
+  (property: 'ActiveState' | 'UnitFileState', expected: string, failureCode: number): UnitAction =>
   async (unit, { run, flags }) => {
     const value = propertiesOf(unit)[property];
     if (!flags.bool('quiet')) out(run, `${value}\n`);
-    return value === expected ? 0 : failure;
+    return value === expected ? 0 : failureCode;
   };
 
 /** Creates or removes an empty file, which stands for systemd's symbolic link. `nowJob` runs with --now. */
@@ -101,7 +104,7 @@ const status: UnitAction = async (unit, context) => {
     .slice(Math.max(0, entries.length - flags.int('lines')))
     .map((entry) => formatEntry(entry, node.name));
   out(run, statusText(unit, now) + (lines.length > 0 ? `\n${lines.join('')}` : ''));
-  return unit.sub === 'running' ? 0 : 3;
+  return unit.sub === 'running' ? 0 : exitCodes.notRunning;
 };
 
 const show: UnitAction = async (unit, { run, flags }) => {
@@ -141,13 +144,15 @@ const list = (noun: string, columns: Columns) => async (context: NodeContext) =>
   const { args, flags, run } = context;
   const states = flags.bool('failed') ? ['failed'] : flags.list('state');
   const types = flags.list('type');
+  const isInListedState = (row: unknown[]) => {
+    if (states.length > 0) return states.some((state) => row.includes(state));
+    return flags.bool('all') || !row.includes('dead');
+  };
   const rows = (await listUnits(context))
     .filter(({ name }) => args.length === 0 || args.some((pattern) => matchesUnit(pattern, name)))
     .filter(() => types.length === 0 || types.includes('service'))
     .map((unit) => Object.values(columns).map((property) => propertiesOf(unit)[property]))
-    .filter((row) =>
-      states.length > 0 ? states.some((state) => row.includes(state)) : flags.bool('all') || !row.includes('dead'),
-    );
+    .filter(isInListedState);
   const table = flags.bool('no-legend') ? rows : [Object.keys(columns), ...rows, [`\n${rows.length} ${noun} listed.`]];
   out(run, formatTable(table, { minWidth: 0, padding: 1 }));
 };
@@ -184,7 +189,7 @@ export const systemctl = nodeCli(
       ),
       unitCommand('mask', 'Prevent units from starting', link('create', overridePath, 'stop')),
       unitCommand('unmask', 'Allow units to start again', link('remove', overridePath, 'start')),
-      unitCommand('is-active', 'Check whether units are running', check('ActiveState', 'active', 3)),
+      unitCommand('is-active', 'Check whether units are running', check('ActiveState', 'active', exitCodes.notRunning)),
       unitCommand('is-failed', 'Check whether units have failed', check('ActiveState', 'failed', 1)),
       unitCommand('is-enabled', 'Check whether units start at boot', check('UnitFileState', 'enabled', 1)),
       unitCommand('show', 'Show the properties of units', show),

@@ -12,7 +12,7 @@ type Source =
   | { from: 'curl'; request: Request; last: Attempt; node: CommandContext['io']['node'] }
   | { from: 'pod'; args: string[]; speaker: OutputSource; output: string; started: number }
   | { from: 'api'; args: string[]; message: string }
-  // `blamesOutage`: an outage of the control plane is the likely cause, not only a fact.
+  // With `blamesOutage`, an outage of the control plane is reported as the cause. Otherwise it is only mentioned.
   | { from: 'tool'; args: string[]; error: unknown; blamesOutage?: boolean }
   // A failed kubectl command that reported no failed request. It supersedes older requests.
   | { from: 'command'; args: string[]; speaker: OutputSource | undefined };
@@ -64,7 +64,8 @@ export function recordSuccess(run: CommandContext, sent: Request | string[]): vo
 }
 
 /**
- * Whether a line of a container's output reports a failed request. nslookup prints NXDOMAIN on its way to an answer.
+ * Whether a line of a container's output reports a failed request. NXDOMAIN does not count, because nslookup also
+ * prints it during a lookup that succeeds.
  */
 export function isFailureLine(line: string): boolean {
   if (httpError.test(line) || curlFailure.test(line)) return true;

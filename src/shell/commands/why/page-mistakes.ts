@@ -1,4 +1,4 @@
-// What the preview has seen, for `why`: the latest mistake of each site's page, until that is loaded again.
+// Stores, for `why`, the latest mistake that the preview found in each site's page, until that page is reloaded.
 
 import type { PageMistake } from '../../../explain/cluster-reader.ts';
 

@@ -36,12 +36,12 @@ export async function reportOn(exchanges: Exchange[], run: CommandContext, calle
   return toRequestReport({ method, url, from }, await explainRequest(liveReader(run.io), exchanges, caller, home));
 }
 
-/** A record reaches the kubelet after the response: the Ingress controller's log line, or a server's exit. */
+/** Waits for evidence that appears only after the response: a server's exit, or the Ingress controller's log line. */
 async function waitForRecords(exchange: Exchange, { io, signal }: CommandContext): Promise<void> {
   const { response, failure, peer } = exchange;
   const mayHaveCrashed = response ? [502, 503].includes(response.status) : failure?.layer === 'response';
-  const left = periodOf(exchange).to + exitReportMs - io.clock.now();
-  if (mayHaveCrashed && left > 0 && !io.cluster?.clock.paused) await sleep(io.clock, left, signal);
+  const remainingMs = periodOf(exchange).to + exitReportMs - io.clock.now();
+  if (mayHaveCrashed && remainingMs > 0 && !io.cluster?.clock.paused) await sleep(io.clock, remainingMs, signal);
 
   const isLoggedByIngress = peer?.namespace === ingressController && (response || failure?.unanswered);
   if (!isLoggedByIngress) return;

@@ -12,6 +12,8 @@ import { openPipe } from './streams.ts';
 
 const maxProcesses = 256;
 const maxMemory = 2 ** 30;
+const SEEK = { SET: 0, CUR: 1 };
+const FD_CLOEXEC = 1;
 const POLL = { IN: 1, OUT: 4, NVAL: 0x20 };
 const F = { DUPFD: 0, GETFD: 1, SETFD: 2, GETFL: 3, SETFL: 4, DUPFD_CLOEXEC: 1030 };
 
@@ -23,10 +25,10 @@ function descriptorCalls({ descriptors, signal, program: { files, run } }: Proce
     async read(fd: number, size: number, position?: number): Promise<Uint8Array> {
       const file = descriptors.file(fd);
       if (!file.seek) files.markLogs();
-      const previous = position === undefined ? undefined : seek(fd, 0, 1);
-      if (position !== undefined) seek(fd, position, 0);
+      const previous = position === undefined ? undefined : seek(fd, 0, SEEK.CUR);
+      if (position !== undefined) seek(fd, position, SEEK.SET);
       const bytes = await (file.read ?? fail('EBADF'))(size, signal);
-      if (previous !== undefined) seek(fd, previous, 0);
+      if (previous !== undefined) seek(fd, previous, SEEK.SET);
       // Posting a view to a worker would copy its whole buffer.
       return bytes.slice();
     },
@@ -60,7 +62,7 @@ function descriptorCalls({ descriptors, signal, program: { files, run } }: Proce
         return descriptors.add(entry.file, command !== F.DUPFD, descriptors.firstFree(value));
       if (command === F.GETFD) return Number(entry.closeOnExec);
       if (command === F.GETFL) return entry.file.flags & (O.ACCMODE | O.APPEND);
-      if (command === F.SETFD) entry.closeOnExec = Boolean(value & 1);
+      if (command === F.SETFD) entry.closeOnExec = Boolean(value & FD_CLOEXEC);
       else if (command !== F.SETFL) fail('EINVAL');
       return 0;
     },

@@ -28,7 +28,9 @@ export interface OpenFile {
 }
 
 export function seekTarget(offset: number, whence: number, position: number, size: number): number {
-  const target = offset + ([0, position, size][whence] ?? fail('EINVAL'));
+  // The origins of SEEK_SET, SEEK_CUR and SEEK_END.
+  const origin = [0, position, size][whence] ?? fail('EINVAL');
+  const target = offset + origin;
   return target < 0 ? fail('EINVAL') : target;
 }
 

@@ -60,7 +60,8 @@ export class Draft {
     if (size < (this.#saved ?? 0)) this.#saved = undefined;
     content.fill(0, size);
     if (size > this.#buffer.length) {
-      this.#buffer = new Uint8Array(size + (content.length >> 1));
+      const spareCapacity = content.length >> 1;
+      this.#buffer = new Uint8Array(size + spareCapacity);
       this.#buffer.set(content);
     }
     this.#attributes.size = size;
@@ -91,7 +92,10 @@ export class Draft {
 
   async #save(isFinal: boolean): Promise<void> {
     if (this.error) throw this.error;
-    const [fs, path, saved, { mode, mtime }] = [this.#fs, this.path, this.#saved, this.#changes];
+    const fs = this.#fs;
+    const { path } = this;
+    const saved = this.#saved;
+    const { mode, mtime } = this.#changes;
     const unsaved = this.content.slice(saved);
     this.#saved = this.#attributes.size;
     this.#changes = {};

@@ -8,9 +8,12 @@ import { AT, fail, O, SIG, SystemError } from '../protocol.ts';
 import type { OpenFile } from './descriptors.ts';
 import type { Process } from './process.ts';
 
+const readChunkBytes = 65536;
+const programPath = /^\/(?:usr\/)?(?:local\/)?s?bin\/(?<name>[^/]+)$/;
+
 const inputOf = (file: OpenFile, { signal }: Process) =>
   new Input(async () => {
-    const bytes = await file.read?.(65536, signal);
+    const bytes = await file.read?.(readChunkBytes, signal);
     return bytes?.length ? bytes.slice() : undefined;
   });
 
@@ -29,7 +32,7 @@ const outputOf =
 export async function exec(process: Process, path: string, argv: string[], environment: string[]): Promise<void> {
   const { descriptors, signal, program } = process;
   const { run, files } = program;
-  const name = /^\/(?:usr\/)?(?:local\/)?s?bin\/([^/]+)$/.exec(path)?.[1];
+  const name = programPath.exec(path)?.groups?.name;
   await files.publish();
   if (!name && (await files.stat(process.pathOf([AT.FDCWD, path]), true)).type !== 'file') fail('EACCES');
 

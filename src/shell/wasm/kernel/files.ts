@@ -23,11 +23,25 @@ export const defaultFiles: Record<string, string> = {
 /** Keeps "..", which after a symbolic link leads to another directory. */
 const normalized = (path: string) => path.replace(/\/(\.?\/)+/g, '/');
 
+const directorySize = 4096;
+const firstHashedInode = 2 ** 44;
+const pathHash = { multiplier: 257, modulus: 2 ** 44 - 17 };
+
+function inodeFromPath(path: string): number {
+  const bytes = toBytes(absolute(path, '/'));
+  return bytes.reduce((hash, byte) => (hash * pathHash.multiplier + byte) % pathHash.modulus, 0) + firstHashedInode;
+}
+
 /** Programs tell files apart by inode number. A file without one gets a hash of its path. */
 export function attributesOf({ type, mode, mtime, nlink, size, ino }: Stats, path: string): Attributes {
-  const hash = () =>
-    toBytes(absolute(path, '/')).reduce((sum, byte) => (sum * 257 + byte) % (2 ** 44 - 17), 0) + 2 ** 44;
-  return { type, mode, mtime, nlink, size: type === 'directory' ? 4096 : size, ino: ino || hash() };
+  return {
+    type,
+    mode,
+    mtime,
+    nlink,
+    size: type === 'directory' ? directorySize : size,
+    ino: ino || inodeFromPath(path),
+  };
 }
 
 export class Files {

@@ -6,6 +6,8 @@ import { type ListedEntry, type OpenFile, seekTarget } from './descriptors.ts';
 import type { Draft } from './draft.ts';
 import { attributesOf, defaultFiles, type Files } from './files.ts';
 
+const SEEK = { SET: 0, CUR: 1, END: 2 };
+
 /** A position in content that may change. */
 function cursorIn(content: () => Uint8Array) {
   let position = 0;
@@ -26,7 +28,7 @@ function openDraft(files: Files, draft: Draft, flags: number): OpenFile {
   const { read, seek } = cursorIn(() => draft.content);
   const writing = {
     write(bytes: Uint8Array) {
-      const end = seek(bytes.length, flags & O.APPEND ? 2 : 1);
+      const end = seek(bytes.length, flags & O.APPEND ? SEEK.END : SEEK.CUR);
       files.resize(draft, Math.max(end, draft.attributes.size));
       draft.write(bytes, end - bytes.length);
     },
@@ -52,9 +54,11 @@ function openSnapshot(files: Files, path: string, attributes: Attributes, conten
   const { read, seek } = cursorIn(() => content);
   let hasEnded = false;
   async function refresh(): Promise<void> {
-    const now = !files.draftAt(path) && (await files.find(path, true));
-    if (!now || now.ino !== attributes.ino || (now.size === attributes.size && now.mtime === attributes.mtime)) return;
-    attributes = now;
+    if (files.draftAt(path)) return;
+    const latest = await files.find(path, true);
+    if (!latest || latest.ino !== attributes.ino) return;
+    if (latest.size === attributes.size && latest.mtime === attributes.mtime) return;
+    attributes = latest;
     content = await files.fs.readFile(path);
   }
   return {
@@ -62,7 +66,7 @@ function openSnapshot(files: Files, path: string, attributes: Attributes, conten
     path,
     seek,
     async stat() {
-      if (seek(0, 1) >= content.length) await refresh();
+      if (seek(0, SEEK.CUR) >= content.length) await refresh();
       return { ...attributes, size: content.length };
     },
     async read(size) {
@@ -83,7 +87,7 @@ function openDirectory(files: Files, path: string, attributes: Attributes): Open
     stat: () => attributes,
     read: () => fail('EISDIR'),
     seek(offset, whence) {
-      position = offset + (whence === 0 ? 0 : position);
+      position = offset + (whence === SEEK.SET ? 0 : position);
       return position;
     },
     async list(size) {
@@ -121,7 +125,8 @@ async function create(files: Files, path: string, flags: number, mode: number, n
   }
   const draft = files.createDraft(path, newFile(path, mode, now));
   draft.change({ mode });
-  if (flags & O.EXCL) draft.kind = flags & O.RDWR && (mode & 0o077) === 0 ? 'temporary' : 'exclusive';
+  const looksLikeMkstemp = flags & O.RDWR && (mode & 0o077) === 0;
+  if (flags & O.EXCL) draft.kind = looksLikeMkstemp ? 'temporary' : 'exclusive';
   return draft;
 }
 

@@ -9,6 +9,9 @@ import type { Process } from './process.ts';
 import { openDevice, shellInput, shellOutput } from './streams.ts';
 
 const X_OK = 1;
+const descriptorPath = /^\/dev\/fd\/(\d+)$/;
+/** Indexed by descriptor. */
+const standardStreams = ['/dev/stdin', '/dev/stdout', '/dev/stderr'];
 const endsInDots = (path: string) => /\/\.\.?\/*$/.test(path);
 
 export function pathCalls(process: Process) {
@@ -25,7 +28,7 @@ export function pathCalls(process: Process) {
       if (flags & O.ACCMODE) return shellOutput(run.io.stdout, run);
       return run.input.terminal ? shellInput(run.input) : fail('ENXIO');
     }
-    const fd = /^\/dev\/fd\/(\d+)$/.exec(path)?.[1] ?? ['/dev/stdin', '/dev/stdout', '/dev/stderr'].indexOf(path);
+    const fd = descriptorPath.exec(path)?.[1] ?? standardStreams.indexOf(path);
     return descriptors.entries.get(Number(fd))?.file ?? openDevice(path, flags, process.random);
   }
 
@@ -45,7 +48,8 @@ export function pathCalls(process: Process) {
   return {
     stat,
     async open(location: Location, flags: number, mode: number): Promise<number> {
-      const [path, fd] = [process.pathOf(location), descriptors.firstFree()];
+      const path = process.pathOf(location);
+      const fd = descriptors.firstFree();
       const stream = special(path, flags);
       if (stream && flags & O.DIRECTORY) fail('ENOTDIR');
       const file = stream ?? (await openFile(files, path, flags, mode & 0o7777 & ~process.umask, program.now()));
@@ -83,7 +87,8 @@ export function pathCalls(process: Process) {
     async rename(source: Location, target: Location, replaces: boolean): Promise<void> {
       const [from, to] = [process.pathOf(source), process.pathOf(target)];
       if (special(from) || special(to)) fail('EACCES');
-      const [{ type }, old] = [await files.stat(from, false), await files.find(to, false)];
+      const { type } = await files.stat(from, false);
+      const old = await files.find(to, false);
       if (old && !replaces) fail('EEXIST');
       if (endsInDots(from) || endsInDots(to)) fail('EBUSY');
       if (type !== 'directory' && to.endsWith('/')) fail('ENOTDIR');

@@ -8,6 +8,10 @@ import { AT, fail, type Location } from '../protocol.ts';
 import { Descriptors } from './descriptors.ts';
 import type { Files } from './files.ts';
 
+const maxRandomBytes = 65536;
+const pidSeedMultiplier = 65537;
+const signalExitBase = 128;
+
 /** Totals for all programs of one shell. */
 export interface Usage {
   lastPid: number;
@@ -87,15 +91,15 @@ export class Process {
 
   /** At most 64 KiB. Reproducible in a simulation. */
   readonly random = (size: number): Uint8Array => {
-    const bytes = new Uint8Array(Math.min(size, 65536));
-    // biome-ignore lint/plugin: secrets that people make with it must be random
+    const bytes = new Uint8Array(Math.min(size, maxRandomBytes));
+    // biome-ignore lint/plugin: users generate secrets from these bytes
     if (!isCryptoOrdered()) return crypto.getRandomValues(bytes);
-    this.#seeded ??= seededRandom(Math.imul(this.pid, 65537) ^ this.program.run.io.clock.now());
+    this.#seeded ??= seededRandom(Math.imul(this.pid, pidSeedMultiplier) ^ this.program.run.io.clock.now());
     return bytes.map(() => this.#seeded!.next() * 256);
   };
 
   kill(signal: number): Promise<void> {
-    return this.exit({ code: 128 + signal, signal });
+    return this.exit({ code: signalExitBase + signal, signal });
   }
 
   async exit(status: ExitStatus): Promise<void> {

@@ -6,6 +6,8 @@ import { type CommandContext, err } from '../../command.ts';
 import { type Dialect, PerlSyntax } from './perl-syntax.ts';
 import { rewriteAwk, rewriteSed } from './scripts.ts';
 
+const maxScannedLength = 10_000;
+
 /** The options that take a value or select a dialect. */
 const options = {
   grep: flagList(`e|regexp= f|file= E|extended-regexp F|fixed-strings P|perl-regexp A|after-context= B|before-context=
@@ -52,7 +54,7 @@ function rewriteScripts(program: keyof typeof options, name: string, args: strin
     flagsAmong('ef').length > 0 ? flagsAmong('e') : tokens.filter((token) => token.type === 'operand').slice(0, 1);
   const result = [...args];
   for (const [index, { at, value, type }] of scripts.entries()) {
-    // The text of sed's a\, i\ or c\.
+    // After sed's a\, i\ or c\, the next script is text, not commands.
     if (scripts[index - 1]?.value.endsWith('\\')) continue;
     const isValueInNextWord = type === 'flag' && /^(-[^-e]*e|--[^=]+)$/.test(args[at]!);
     const position = isValueInNextWord ? at + 1 : at;
@@ -67,7 +69,7 @@ export function withPosixRegexes(name: string, args: string[], run: CommandConte
   const program = programAliases.get(name) ?? name;
   if (program !== 'find' && program !== 'grep' && program !== 'sed' && program !== 'awk') return args;
   // Scanning cannot be interrupted, and is quadratic at worst.
-  if (args.some((arg) => arg.length > 10_000)) return args;
+  if (args.some((arg) => arg.length > maxScannedLength)) return args;
   const syntax = new PerlSyntax(program);
   const result = program === 'find' ? rewriteFind(args, syntax) : rewriteScripts(program, name, args, syntax);
   for (const message of syntax.messages) err(run, `${message}\n`);

@@ -5,12 +5,16 @@ import { bracket, type Dialect, type PerlSyntax } from './perl-syntax.ts';
 export function rewriteSed(script: string, dialect: Dialect, syntax: PerlSyntax): string {
   let at = 0;
   let result = '';
+  /** Consumes the match of the pattern `source`, and appends it to the result after rewriting. */
   function take(source: string, rewrite = (text: string) => text): string {
-    const [text = ''] = Object.assign(new RegExp(source, 'ys'), { lastIndex: at }).exec(script) ?? [];
+    const sticky = new RegExp(source, 'ys');
+    sticky.lastIndex = at;
+    const [text = ''] = sticky.exec(script) ?? [];
     at += text.length;
     result += rewrite(text);
     return text;
   }
+  /** Consumes the text up to the delimiter, and the delimiter. A match of `unit` is skipped as a whole. */
   function until(delimiter: string, rewrite?: (text: string) => string, unit = '\\\\.'): void {
     take(`(?:(?!${delimiter.replace(/\W/, '\\$&')})(?:${unit}|.))*`, rewrite);
     take('.');
@@ -40,6 +44,7 @@ export function rewriteSed(script: string, dialect: Dialect, syntax: PerlSyntax)
 const string = String.raw`"(?:\\.|[^"\\])*"`;
 /** A slash after an operand is a division. */
 const regexStart = String.raw`/(?<=(?:^|[\n(,{};~!&|=?:]|\b(?:print|case|return))[ \t]*/)`;
+/** A comment, a string, or a regular expression constant. Captures `gensub(`, the pattern and a string argument. */
 const awkToken = new RegExp(
   String.raw`#.*|${string}|(gensub\(\s*)?${regexStart}((?:\\.|${bracket}|[^/\\[\n])*)/?(\s*,\s*${string})?`,
   'g',

@@ -56,7 +56,9 @@ export function acquireInstance(
   return {
     exports: entry.exports,
     recycle() {
-      if (entry.exports.memory.buffer.byteLength <= maxIdleBytes && idle.push(entry) > maxIdle) idle.shift();
+      if (entry.exports.memory.buffer.byteLength > maxIdleBytes) return;
+      idle.push(entry);
+      if (idle.length > maxIdle) idle.shift();
     },
   };
 }

@@ -24,9 +24,26 @@ const SYS = {
   prlimit: 261, renameat2: 276, getrandom: 278, statx: 291, clock_gettime: 403, clock_settime: 404, clock_nanosleep: 407,
   utimensat: 412, ppoll: 414, faccessat2: 439, fchmodat2: 452, socket: 198,
 };
-const [TCGETS, TIOCGWINSZ] = [0x5401, 0x5413];
-const [UTIME_NOW, UTIME_OMIT] = [2 ** 30 - 1, 2 ** 30 - 2];
-const [SIGCHLD, CLD_EXITED, CLD_KILLED, P_PID, WNOHANG] = [17, 1, 2, 1, 1];
+const TCGETS = 0x5401;
+const TIOCGWINSZ = 0x5413;
+const UTIME_NOW = 2 ** 30 - 1;
+const UTIME_OMIT = 2 ** 30 - 2;
+const SIGCHLD = 17;
+const CLD_EXITED = 1;
+const CLD_KILLED = 2;
+const P_PID = 1;
+const WNOHANG = 1;
+const F_DUPFD = 0;
+const RENAME_NOREPLACE = 1;
+/** The sizes of C structures, in bytes. */
+const sizeOf = { termios: 36, pollfd: 8, statx: 256, siginfo: 128, sigaction: 16, sigset: 8, timespec: 16 };
+/** The offsets of the fields of C structures, in bytes. */
+const offsetOf = {
+  pollfd: { events: 4, revents: 6 },
+  statx: { ino: 32, atime: 64, ctime: 96, mtime: 112, dev: 136 },
+  dirent: { reclen: 16, name: 19 },
+  timespec: { nsec: 8 },
+};
 const STATX_BASIC_STATS = 0x7ff;
 /** RLIMIT_STACK and RLIMIT_NOFILE. */
 const limits: Record<number, number> = { 3: 8 * 2 ** 20, 7: 1024 };
@@ -52,7 +69,7 @@ export function systemCalls(
   return {
     [SYS.openat]: (fd, path, flags, mode) => call('open', at(fd, path), flags, mode),
     [SYS.close]: (fd) => call('close', fd),
-    [SYS.dup]: (fd) => call('fcntl', fd, 0, 0),
+    [SYS.dup]: (fd) => call('fcntl', fd, F_DUPFD, 0),
     [SYS.dup3]: (fd, to, flags) => call('duplicate', fd, to, Boolean(flags & O.CLOEXEC)),
     [SYS.fcntl]: (fd, command, value) => call('fcntl', fd, command, value),
     [SYS.pipe2]: async (fds, flags) => memory.setInts(fds, await call('pipe', Boolean(flags & O.CLOEXEC))),
@@ -78,35 +95,41 @@ export function systemCalls(
     [SYS.ioctl](fd, request, result) {
       if (request !== TCGETS && request !== TIOCGWINSZ) return -errno.ENOTTY;
       return call('terminalSize', fd).then(({ rows, columns }) =>
-        request === TCGETS ? memory.clear(result, 36) : memory.setInts(result, [rows | (columns << 16), 0]),
+        request === TCGETS ? memory.clear(result, sizeOf.termios) : memory.setInts(result, [rows | (columns << 16), 0]),
       );
     },
     async [SYS.ppoll](fds, count) {
-      const entries = Array.from({ length: count }, (_, i) => fds + 8 * i);
+      const entries = Array.from({ length: count }, (_, i) => fds + sizeOf.pollfd * i);
       const results = await call(
         'poll',
-        entries.map((entry) => ({ fd: memory.int(entry), events: memory.int(entry + 4) & 0xffff })),
+        entries.map((entry) => ({
+          fd: memory.int(entry),
+          events: memory.int(entry + offsetOf.pollfd.events) & 0xffff,
+        })),
       );
-      for (const [i, entry] of entries.entries()) memory.set(entry + 6, Uint8Array.of(results[i]!, 0));
+      for (const [i, entry] of entries.entries())
+        memory.set(entry + offsetOf.pollfd.revents, Uint8Array.of(results[i]!, 0));
       return results.filter(Boolean).length;
     },
 
     async [SYS.statx](fd, path, flags, _mask, result) {
       const { type, mode, nlink, ino, size, mtime } = await call('stat', at(fd, path, flags), follows(flags));
       const blocks = type === 'symlink' ? 0 : Math.ceil(size / 4096) * 8;
-      memory.clear(result, 256);
+      memory.clear(result, sizeOf.statx);
+      // mask, blksize, attributes (two words), nlink, uid, gid, mode
       memory.setInts(result, [STATX_BASIC_STATS, 65536, 0, 0, nlink, uid, uid, (fileTypes[type] << 12) | mode]);
-      memory.setLongs(result + 32, [ino, size, blocks]);
-      for (const offset of [64, 96, 112]) memory.setTime(result + offset, mtime);
-      memory.setInts(result + 136, [0, type === 'pipe' || type === 'device' ? 2 : 1]);
+      memory.setLongs(result + offsetOf.statx.ino, [ino, size, blocks]);
+      for (const offset of [offsetOf.statx.atime, offsetOf.statx.ctime, offsetOf.statx.mtime])
+        memory.setTime(result + offset, mtime);
+      memory.setInts(result + offsetOf.statx.dev, [0, type === 'pipe' || type === 'device' ? 2 : 1]);
     },
     async [SYS.getdents](fd, buffer, size) {
       let next = buffer;
       for (const { name, type, ino, position } of await call('list', fd, size)) {
         const length = direntSize(toBytes(name).length);
         memory.setLongs(next, [ino, position]);
-        memory.setInts(next + 16, [length | (fileTypes[type] << 16)]);
-        memory.set(next + 19, `${name}\0`);
+        memory.setInts(next + offsetOf.dirent.reclen, [length | (fileTypes[type] << 16)]);
+        memory.set(next + offsetOf.dirent.name, `${name}\0`);
         next += length;
       }
       return next - buffer;
@@ -117,7 +140,7 @@ export function systemCalls(
     [SYS.mknodat]: () => -errno.EPERM,
     [SYS.unlinkat]: (fd, path, flags) => call('remove', at(fd, path), Boolean(flags & AT.REMOVEDIR)),
     [SYS.renameat2]: (fd, path, toFd, to, flags) =>
-      flags > 1 ? -errno.EINVAL : call('rename', at(fd, path), at(toFd, to), flags === 0),
+      flags > RENAME_NOREPLACE ? -errno.EINVAL : call('rename', at(fd, path), at(toFd, to), flags === 0),
     [SYS.symlinkat]: (target, fd, path) => call('symlink', memory.string(target), at(fd, path)),
     [SYS.linkat]: (fd, path, toFd, to, flags) =>
       call('link', at(fd, path), at(toFd, to), Boolean(flags & AT.SYMLINK_FOLLOW)),
@@ -130,8 +153,10 @@ export function systemCalls(
     [SYS.fchown]: () => 0,
     [SYS.fchownat]: (fd, path, _owner, _group, flags) => call('access', at(fd, path, flags), 0, follows(flags)),
     async [SYS.utimensat](fd, path, times, flags) {
-      const special = times ? memory.int(times + 24) : UTIME_NOW;
-      const mtime = special === UTIME_NOW ? 'now' : memory.time(times + 16);
+      // `times` holds the access time, then the modification time.
+      const mtimePointer = times + sizeOf.timespec;
+      const special = times ? memory.int(mtimePointer + offsetOf.timespec.nsec) : UTIME_NOW;
+      const mtime = special === UTIME_NOW ? 'now' : memory.time(mtimePointer);
       await call('change', at(fd, path, flags), special === UTIME_OMIT ? {} : { mtime }, follows(flags));
     },
     [SYS.chdir]: (path) => call('chdir', at(AT.FDCWD, path)),
@@ -146,7 +171,7 @@ export function systemCalls(
     [SYS.execve]: (path, argv, envp) => call('exec', memory.string(path), memory.strings(argv), memory.strings(envp)),
     async [SYS.waitid](kind, id, info, options) {
       const child = await call('wait', kind === P_PID ? id : undefined, !(options & WNOHANG));
-      memory.clear(info, 128);
+      memory.clear(info, sizeOf.siginfo);
       if (!child) return;
       const { signal, code } = child.status;
       memory.setInts(info, [SIGCHLD, 0, signal ? CLD_KILLED : CLD_EXITED, child.pid, uid, signal ?? code]);
@@ -156,8 +181,8 @@ export function systemCalls(
     [SYS.kill]: (target, signal) => call('kill', target, signal),
     [SYS.tkill]: (_thread, signal) => call('kill', pid, signal),
     // Signal handlers never run.
-    [SYS.sigaction]: (_signal, _action, previous) => memory.clear(previous, 16),
-    [SYS.sigprocmask]: (_how, _mask, previous) => memory.clear(previous, 8),
+    [SYS.sigaction]: (_signal, _action, previous) => memory.clear(previous, sizeOf.sigaction),
+    [SYS.sigprocmask]: (_how, _mask, previous) => memory.clear(previous, sizeOf.sigset),
     [SYS.set_tid_address]: () => pid,
     [SYS.getpid]: () => pid,
     [SYS.gettid]: () => pid,
@@ -179,6 +204,7 @@ export function systemCalls(
     },
     [SYS.sethostname]: () => -errno.EPERM,
     [SYS.sched_getaffinity]: (_pid, _size, mask) => memory.set(mask, Uint8Array.of(1, 0, 0, 0)),
+    // uptime, three load averages, totalram, freeram, four other sizes, procs, two high memory sizes, mem_unit
     [SYS.sysinfo]: (result) =>
       memory.setInts(result, [0, 0, 0, 0, reportedMemory, reportedMemory, 0, 0, 0, 0, 1, 0, 0, 1]),
     [SYS.prlimit]: (_pid, resource, _next, result) => result && memory.setLongs(result, [limits[resource] ?? -1, -1]),
