@@ -66,7 +66,8 @@ export function historyUntil(
 
 /** How far back the history reaches, in cluster ms. */
 export const span = 3_600_000;
-const maxObservationLag = 2000;
+const maxObservationLagMs = 2000;
+const microsecond = 0.001;
 const maxMarks = 400;
 const maxStoredMoments = 1500;
 
@@ -154,8 +155,8 @@ export class History {
     if (this.#marks.length <= maxMarks) return;
     // Evict warnings first and bookmarks last.
     const warning = this.#marks.findIndex(({ kind }) => kind === 'warning');
-    const first = warning >= 0 ? warning : this.#marks.findIndex(({ kind }) => kind !== 'bookmark');
-    this.#marks.splice(Math.max(0, first), 1);
+    const evicted = warning >= 0 ? warning : this.#marks.findIndex(({ kind }) => kind !== 'bookmark');
+    this.#marks.splice(Math.max(0, evicted), 1);
   }
 
   unmark(mark: Mark): void {
@@ -176,7 +177,7 @@ export class History {
 
   /** When the page recorded the states that follow a fault, which is a moment after the fault's own time. */
   observedAt(time: number): number {
-    const observed = this.#processStates.find((each) => each.time >= time && each.time - time < maxObservationLag);
+    const observed = this.#processStates.find((each) => each.time >= time && each.time - time < maxObservationLagMs);
     return observed?.time ?? time;
   }
 
@@ -187,7 +188,7 @@ export class History {
 
   /** The newest revision committed before an event at `time`. */
   before(time: number): Moment | undefined {
-    return this.at(time - 0.001);
+    return this.at(time - microsecond);
   }
 
   /** The nearest visible change before (-1) or after (1) a revision. */

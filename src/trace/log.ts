@@ -17,6 +17,8 @@ import { isWriteOf } from './intents.ts';
  * order.
  */
 const skew = 250;
+/** The log may grow to this multiple of its capacity before old events are dropped. */
+const maxOverfill = 1.25;
 
 /** Gates that a timer can also trigger. */
 const timerGates: readonly Gate[] = ['reconcile', 'sync pod', 'probe'];
@@ -59,7 +61,7 @@ export class TraceLog {
     }
 
     // Dropping in large slices keeps the cost per event constant.
-    if (this.#events.length > this.#capacity * 1.25) this.#drop(this.#events.length - this.#capacity);
+    if (this.#events.length > this.#capacity * maxOverfill) this.#drop(this.#events.length - this.#capacity);
     for (const subscriber of this.#subscribers) subscriber(placed);
   }
 

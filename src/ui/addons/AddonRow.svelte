@@ -7,6 +7,8 @@
   import { messageOf } from '../../lib/errors.ts';
   import { useFeatures } from '../state/features.ts';
 
+  const maxListedObjects = 8;
+
   let { report, client, onchange }: { report: AddonReport; client: RestClient; onchange: () => Promise<void> } =
     $props();
   const { commands, connection, dialogs, selection } = useFeatures();
@@ -21,13 +23,15 @@
       await disableAddons(client, [addon.name]);
     } catch (cause) {
       if (!(cause instanceof ResourcesInUse)) throw cause;
-      if (confirm(`Disabling ${addon.name} deletes ${formatList(cause.objects, 8)}. Continue?`))
-        await disableAddons(client, [addon.name], true);
+      const objects = formatList(cause.objects, maxListedObjects);
+      const deleteResources = confirm(`Disabling ${addon.name} deletes ${objects}. Continue?`);
+      if (deleteResources) await disableAddons(client, [addon.name], deleteResources);
     }
   }
 
   async function toggle() {
-    error = await (enabled ? disable() : enableAddons(client, [addon.name])).then(() => '', messageOf);
+    const change = enabled ? disable() : enableAddons(client, [addon.name]);
+    error = await change.then(() => '', messageOf);
     await onchange();
   }
 

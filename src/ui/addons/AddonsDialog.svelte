@@ -11,6 +11,7 @@
 
   const { connection, dialogs, stepping } = useFeatures();
   const client = addonClient((path, init) => connection.read(path, init));
+  const refreshMs = 1000;
   let reports = $state.raw<AddonReport[]>([]);
   let error = $state('');
   let loading = false;
@@ -29,7 +30,7 @@
 
   onMount(() => {
     void refresh();
-    return repeat(1000, refresh);
+    return repeat(refreshMs, refresh);
   });
 </script>
 

@@ -33,6 +33,7 @@ export function addonChip(of: AddonKind, object: KubeObject, allPods: readonly K
   const pods = allPods.filter(
     ({ metadata }) => of.podLabel && metadata.namespace === namespace && metadata.labels?.[of.podLabel] === name,
   );
-  const status = of.status(object as never, pods.filter(({ metadata }) => !metadata.deletionTimestamp).length);
+  const livePods = pods.filter(({ metadata }) => !metadata.deletionTimestamp);
+  const status = of.status(object as never, livePods.length);
   return { key: `${kind} ${keyOf(object)}`, kind, short: of.short, namespace, name, pods: pods.map(keyOf), ...status };
 }

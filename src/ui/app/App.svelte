@@ -31,7 +31,7 @@
   const session = new LessonSession(lessons, workspace);
   const leftOpen = layout.whole && !layout.window ? lastLesson() : undefined;
 
-  // the notice outlives the members' statuses: a failed recovery restarts them
+  // Stays true once set, because a failed recovery restarts the etcd members, which resets their status.
   let sawDamage = $state(false);
   let etcdIsDamaged = $state(false);
   $effect(() => {

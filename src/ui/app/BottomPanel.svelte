@@ -12,6 +12,7 @@
     { id: 'preview', label: 'Preview', icon: 'globe' },
   ];
   const tabs = all.filter(({ id }) => layout.shows(id));
+  // In a narrow window the timeline is a pane of its own, apart from the other tabs.
   const shown = $derived(
     layout.narrow ? tabs.filter((tab) => (layout.pane === 'timeline') === (tab.id === 'timeline')) : tabs,
   );
@@ -22,7 +23,7 @@
     if (layout.tab === 'preview') hasPreview = true;
   });
 
-  function key(event: KeyboardEvent) {
+  function onTabKey(event: KeyboardEvent) {
     const step = { ArrowRight: 1, ArrowLeft: -1 }[event.key];
     if (!step) return;
     const at = shown.findIndex((tab) => tab.id === layout.tab);
@@ -41,7 +42,7 @@
       role="tablist"
       aria-label="Bottom panel"
       tabindex="-1"
-      onkeydown={key}
+      onkeydown={onTabKey}
     >
       {#each shown as tab (tab.id)}
         <button

@@ -1,14 +1,15 @@
 <!-- Cluster-wide status banners, such as a failed start, a read-only tab or an unreachable API server. -->
 <script lang="ts">
   import { messageOf } from '../../lib/errors.ts';
+  import { pushTo } from '../../lib/maps.ts';
   import Icon from '../common/Icon.svelte';
   import { useFeatures } from '../state/features.ts';
 
   let { restart }: { restart: () => Promise<void> } = $props();
   const { clock, connection, dialogs, faults, files, layout, lists } = useFeatures();
   const real = $derived(connection.cluster?.real);
-  let asking = $state(false);
-  let refused = $state('');
+  let isTakingOver = $state(false);
+  let takeOverError = $state('');
   let bridgeReplaced = $state(false);
 
   $effect(() => {
@@ -19,23 +20,23 @@
   });
 
   async function takeOver() {
-    asking = true;
-    refused = '';
+    isTakingOver = true;
+    takeOverError = '';
     try {
       await connection.cluster?.takeOver?.();
     } catch (error) {
-      refused = messageOf(error);
+      takeOverError = messageOf(error);
     }
-    asking = false;
+    isTakingOver = false;
   }
 
   /** Failed processes, grouped by message. ActiveFaults reports injected disk faults. */
   const failures = $derived.by(() => {
-    const said = new Map<string, string[]>();
+    const namesByMessage = new Map<string, string[]>();
     for (const { name, state, message = '' } of connection.processesNow)
       if (state === 'failed' && !connection.nodeOf(name) && !faults.troubles.get(name)?.diskFull)
-        said.set(message, [...(said.get(message) ?? []), name]);
-    return [...said];
+        pushTo(namesByMessage, message, name);
+    return [...namesByMessage];
   });
 </script>
 
@@ -78,9 +79,9 @@
       {clock.stopped
         ? 'The cluster is paused in another tab of this browser.'
         : 'The cluster is running in another tab of this browser.'}
-      {refused ? `It could not be moved to this tab: ${refused}.` : ''}
+      {takeOverError ? `It could not be moved to this tab: ${takeOverError}.` : ''}
     </p>
-    <button type="button" class="btn" disabled={asking} onclick={takeOver}>Use this tab</button>
+    <button type="button" class="btn" disabled={isTakingOver} onclick={takeOver}>Use this tab</button>
   </div>
 {:else if failures.length > 0}
   <div class="sized banner failed" role="alert">

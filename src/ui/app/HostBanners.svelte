@@ -15,8 +15,9 @@
   let status = $state(Number(document.querySelector<HTMLMetaElement>(`meta[name="${hostStatusMeta}"]`)?.content));
   let failures = $state.raw<DownloadFailures>({});
 
-  // a sender can end without notice, as when its node is stopped
-  const expire = debounced(90_000, () => (failures = {}));
+  // Reports expire, because their sender can end without notice, as when its node is stopped.
+  const expiryMs = 90_000;
+  const expire = debounced(expiryMs, () => (failures = {}));
 
   $effect(() =>
     watchDownloads(({ blocked, hollow }) => {

@@ -9,21 +9,23 @@
   let { session }: { session: LessonSession } = $props();
   const { dialogs } = useFeatures();
   let inClass = $state(readStored('class', undefined) !== undefined);
-  let come = $state(readStored('arriving', undefined) !== undefined || readStored('shared-note', '') !== '');
+  let hasIncomingSandbox = $state(
+    readStored('arriving', undefined) !== undefined || readStored('shared-note', '') !== '',
+  );
 
   // Latched, because the dialog clears `offeredFile` before showing it.
   $effect(() => {
-    if (dialogs.offeredFile) come = true;
+    if (dialogs.offeredFile) hasIncomingSandbox = true;
   });
 
   onMount(() => {
-    const look = () => {
-      if (location.hash.startsWith('#sandbox=')) come = true;
+    const checkHash = () => {
+      if (location.hash.startsWith('#sandbox=')) hasIncomingSandbox = true;
       if (location.hash.startsWith('#class=')) inClass = true;
     };
-    look();
-    addEventListener('hashchange', look);
-    return () => removeEventListener('hashchange', look);
+    checkHash();
+    addEventListener('hashchange', checkHash);
+    return () => removeEventListener('hashchange', checkHash);
   });
 </script>
 
@@ -33,6 +35,6 @@
 {#if inClass}
   {#await import('../learn/classroom/JoinClass.svelte') then { default: JoinClass }}<JoinClass {session} />{/await}
 {/if}
-{#if come}
+{#if hasIncomingSandbox}
   {#await import('../share/IncomingSandbox.svelte') then { default: IncomingSandbox }}<IncomingSandbox />{/await}
 {/if}

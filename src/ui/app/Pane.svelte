@@ -16,14 +16,18 @@
   const { connection, layout } = useFeatures();
   const maximised = $derived(layout.maximised === id);
   const hasButton = $derived(!layout.narrow && layout.parts.filter((part) => part !== 'bar').length > 1);
-  const name = $derived(id === 'panel' ? layout.tab : id === 'picture' ? 'cluster view' : id);
+  const name = $derived.by(() => {
+    if (id === 'panel') return layout.tab;
+    return id === 'picture' ? 'cluster view' : id;
+  });
   const action = $derived(maximised ? 'Restore the layout' : `Maximise the ${name}`);
 
   /** Resizing the terminal would move or clear the text that the user is selecting, so there only typing counts. */
   function use(event: MouseEvent | KeyboardEvent) {
-    const types =
+    const isTyping =
       'key' in event && (event.key.length === 1 || event.key === 'Enter') && !event.ctrlKey && !event.metaKey;
-    if (types || (event.type === 'click' && !(event.target as Element).closest('.xterm'))) layout.use(id);
+    const isClickOutsideTerminal = event.type === 'click' && !(event.target as Element).closest('.xterm');
+    if (isTyping || isClickOutsideTerminal) layout.use(id);
   }
 </script>
 

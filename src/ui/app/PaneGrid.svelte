@@ -28,6 +28,19 @@
   let height = $state(innerHeight);
   const clamp = (value: number, low: number, high: number) => Math.min(high, Math.max(low, value));
 
+  const limits = {
+    minLessonPx: 320,
+    minEditorPx: 280,
+    maxSideShare: 0.6,
+    minUpperPx: 200,
+    minLowerPx: 120,
+    minLowerShare: 0.12,
+    maxLowerShare: 0.8,
+    minInspectorPx: 280,
+    maxInspectorPx: 760,
+    maxInspectorShare: 0.7,
+  };
+
   const hasPanel = layout.shows('terminal', 'timeline', 'preview');
   const showsExam = $derived(session.exam !== '');
   const loadLessonPane = () =>
@@ -45,7 +58,8 @@
   const hasSide = $derived(layout.inLesson ? single !== 'lesson' : !single && layout.shows('editor'));
 
   const lessonScale = $derived(layout.scale * (layout.presenting ? 1.5 : 1));
-  const limitSide = (pixels: number) => clamp(pixels, layout.inLesson ? 320 : 280, width * 0.6);
+  const limitSide = (pixels: number) =>
+    clamp(pixels, layout.inLesson ? limits.minLessonPx : limits.minEditorPx, width * limits.maxSideShare);
   const sideWidth = $derived(limitSide(layout.inLesson ? layout.lessonWidth * lessonScale : layout.left * width));
   const replaying = $derived(connection.past?.frame !== undefined);
   /** The divider's height, including a pixel for rounding. */
@@ -67,8 +81,12 @@
       upperNeeds: showsEditor ? editorNeeds : viewNeeds,
     });
   });
-  const lowerHeight = $derived(clamp(layout.bench ? layout.bench * height : automaticHeight, 120, height - 200));
-  const inspectorWidth = $derived(Math.min(layout.inspector * layout.scale, (width - (hasSide ? sideWidth : 0)) * 0.7));
+  const lowerHeight = $derived(
+    clamp(layout.bench ? layout.bench * height : automaticHeight, limits.minLowerPx, height - limits.minUpperPx),
+  );
+  const inspectorWidth = $derived(
+    Math.min(layout.inspector * layout.scale, (width - (hasSide ? sideWidth : 0)) * limits.maxInspectorShare),
+  );
 
   function panelContent(inspects: boolean) {
     if (inspects && layout.tab !== 'preview') return 'inspector';
@@ -78,6 +96,14 @@
   function resizeSide(pixels: number) {
     if (layout.inLesson) layout.lessonWidth = limitSide(sideWidth + pixels) / lessonScale;
     else layout.left = limitSide(sideWidth + pixels) / width;
+  }
+
+  function resizeLower(pixels: number) {
+    layout.bench = clamp((lowerHeight - pixels) / height, limits.minLowerShare, limits.maxLowerShare);
+  }
+
+  function resizeInspector(pixels: number) {
+    layout.inspector = clamp(layout.inspector - pixels / layout.scale, limits.minInspectorPx, limits.maxInspectorPx);
   }
 
   function isVisible(id: PaneId): boolean {
@@ -177,7 +203,7 @@
         axis="y"
         label="Bottom panel height"
         value={(lowerHeight / height) * 100}
-        onmove={(pixels) => (layout.bench = clamp((lowerHeight - pixels) / height, 0.12, 0.8))}
+        onmove={resizeLower}
         onreset={() => (layout.bench = undefined)}
         ondone={() => layout.save()}
       />
@@ -190,7 +216,7 @@
         axis="x"
         label="Inspector width"
         value={(inspectorWidth / width) * 100}
-        onmove={(pixels) => (layout.inspector = clamp(layout.inspector - pixels / layout.scale, 280, 760))}
+        onmove={resizeInspector}
         ondone={() => layout.save()}
       />
     </div>

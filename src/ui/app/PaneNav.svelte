@@ -18,9 +18,10 @@
 
   const wide = (['picture', 'editor', 'terminal', 'timeline', 'preview'] as const).filter((id) => layout.shows(id));
   // in a narrow window the preview is a tab of the terminal pane
-  const narrow = (['picture', 'timeline', 'editor', 'terminal', 'lesson'] as const).filter((id) =>
-    id === 'lesson' ? layout.whole : id === 'terminal' ? layout.shows('terminal', 'preview') : layout.shows(id),
-  );
+  const narrow = (['picture', 'timeline', 'editor', 'terminal', 'lesson'] as const).filter((id) => {
+    if (id === 'lesson') return layout.whole;
+    return id === 'terminal' ? layout.shows('terminal', 'preview') : layout.shows(id);
+  });
   const panes = $derived((layout.narrow ? narrow : wide).map((id) => ({ id, ...buttons[id] })));
 
   function isVisible(id: View): boolean {

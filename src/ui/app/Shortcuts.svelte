@@ -14,20 +14,14 @@
   const panes = new PaneFocus(layout);
   const isWord = watchForWords();
   const paneKeys: Record<string, View> = { l: 'lesson', c: 'picture', e: 'editor', t: 'timeline', '`': 'terminal' };
+  const hasModifier = ({ ctrlKey, metaKey, altKey }: KeyboardEvent) => ctrlKey || metaKey || altKey;
   onMount(preserveFocus);
 
   /** Runs before the editor and the terminal, which would consume the key. */
   function onKeyCapture(event: KeyboardEvent) {
     tabEscape.hear(event);
-    if (
-      event.key !== 'F6' ||
-      layout.parts.length === 1 ||
-      event.ctrlKey ||
-      event.metaKey ||
-      event.altKey ||
-      document.querySelector('dialog:modal')
-    )
-      return;
+    if (event.key !== 'F6' || layout.parts.length === 1 || hasModifier(event)) return;
+    if (document.querySelector('dialog:modal')) return;
     event.preventDefault();
     event.stopPropagation();
     panes.cycle(event.shiftKey ? -1 : 1);
@@ -43,7 +37,7 @@
     const typing = target.closest(
       'input:not([type="checkbox"], [type="radio"]), textarea, select, .monaco-editor, .xterm, [contenteditable]',
     );
-    if (typing || event.ctrlKey || event.metaKey || event.altKey || isWord(event)) return;
+    if (typing || hasModifier(event) || isWord(event)) return;
     const view = paneKeys[event.key];
     if (event.key === 'p') stepping.togglePause();
     else if (event.key === 'n' && stepping.steps.length > 0) connection.cluster?.conductor.step();

@@ -8,8 +8,8 @@
   const { connection, diagnostics, faults, layout, selection } = useFeatures();
   const stuck = $derived(diagnostics.stuck);
   /** The dismissed diagnosis, without digits so that changing durations do not bring it back. */
-  let away = $state('');
-  const shape = $derived(
+  let dismissed = $state('');
+  const fingerprint = $derived(
     stuck ? `${stuck.key?.kind} ${stuck.key?.name} ${stuck.why.sentence.replace(/\d+/g, '')}` : '',
   );
 
@@ -21,6 +21,12 @@
   /** ControlPlaneBanner reports this. */
   const isStaticPod = $derived(connection.nodeOf(stuck?.why.fix?.start ?? '') !== undefined);
 
+  const hasFaults = $derived(faults.faulty.length + faults.cuts.length + Object.keys(faults.router).length > 0);
+  // Lessons break things on purpose, and the banner would give away their exercises.
+  const isSuppressed = $derived(
+    Boolean(isReportedAsFault || isStaticPod || layout.lessonOpen || diagnostics.onlyAsked || connection.past),
+  );
+
   const name = $derived(stuck?.key ? `${splitKind(stuck.key.kind).kind} ${stuck.key.name}: ` : '');
 
   function show() {
@@ -29,11 +35,10 @@
   }
 </script>
 
-{#if faults.faulty.length + faults.cuts.length + Object.keys(faults.router).length > 0 && !connection.past}
+{#if hasFaults && !connection.past}
   {#await loadActiveFaults() then { default: ActiveFaults }}<ActiveFaults />{/await}
 {/if}
-<!-- Lessons break things on purpose, and the banner would give away their exercises. -->
-{#if stuck && !isReportedAsFault && !isStaticPod && !layout.lessonOpen && !diagnostics.onlyAsked && !connection.past && away !== shape}
+{#if stuck && !isSuppressed && dismissed !== fingerprint}
   <Banner icon="warning" warns>
     <strong>
       {name}
@@ -59,7 +64,7 @@
         class="icon-btn"
         aria-label="Dismiss this warning"
         title="Dismiss"
-        onclick={() => (away = shape)}
+        onclick={() => (dismissed = fingerprint)}
       >
         <Icon name="close" size={14} />
       </button>

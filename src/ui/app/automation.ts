@@ -7,6 +7,8 @@ import type { EditorFiles } from '../state/files/files.svelte.ts';
 import { repeat } from '../state/page-time.ts';
 import type { Workspace } from './workspace.ts';
 
+const readyPollMs = 50;
+
 declare global {
   interface DrydockInternals {
     cluster: Cluster;
@@ -16,7 +18,10 @@ declare global {
 function filesApi(loading: Promise<Workspace>): Files {
   let files: EditorFiles | undefined;
   const queued: (() => void)[] = [];
-  const change = (apply: () => void) => void (files ? apply() : queued.push(apply));
+  function change(apply: () => void): void {
+    if (files) apply();
+    else queued.push(apply);
+  }
   function loaded(): EditorFiles {
     if (!files) throw new Error('the files are still loading: await drydock.files.ready first');
     return files;
@@ -50,13 +55,13 @@ export function openAutomation(loading: Promise<Workspace>): void {
     workspace = loaded;
     return loaded;
   });
-  /** Only a page that is scripted pays for the `will` of each event. */
+  /** Adds `will` to the events only once a script gets the cluster, so that other pages avoid the cost. */
   function expose<T extends Cluster | undefined>(cluster: T): T {
     if (cluster) legacy?.exposeWills(cluster);
     return cluster;
   }
   const ready = new Promise<Cluster>((resolve) => {
-    const stop = repeat(50, () => {
+    const stop = repeat(readyPollMs, () => {
       const cluster = workspace?.connection.cluster;
       if (!cluster) return;
       stop();

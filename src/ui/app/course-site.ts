@@ -34,7 +34,7 @@ export async function applyCourse(
   hash: string,
 ): Promise<void> {
   if (layout.window) return;
-  // It has never run, and comes neither from a link nor from a file.
+  // A new sandbox has never run, and comes neither from a link nor from a file.
   const isNew = !['seed', starterFilesKey, 'arriving', `clock/${currentSandbox.id}`].some(isStored);
   const course = await loadCourse().catch((error) => {
     if (isNew) throw error;

@@ -51,7 +51,8 @@ export class PaneFocus {
     });
     const from = narrow ? document.querySelector('[data-pane]:not([inert])') : paneOf(document.activeElement);
     const current = views.findIndex((view) => this.#pane(view) === from);
-    const next = views.at(current < 0 ? Math.min(0, direction) : (current + direction) % views.length);
+    const firstOrLast = direction === 1 ? 0 : -1;
+    const next = views.at(current < 0 ? firstOrLast : (current + direction) % views.length);
     if (next) void this.focus(next);
   }
 }

@@ -2,6 +2,7 @@
 
 /** The longest pause within a word, in ms. */
 const gap = 1000;
+const shortcutLetters = 'celnpt';
 
 /** Returns a function that takes each key press, and reports whether it is part of a word. */
 export function watchForWords(): (event: Pick<KeyboardEvent, 'key' | 'timeStamp'>) => boolean {
@@ -10,7 +11,8 @@ export function watchForWords(): (event: Pick<KeyboardEvent, 'key' | 'timeStamp'
   return ({ key, timeStamp }) => {
     if (!/^[a-z]$/i.test(key)) return false;
     // Shortcuts may follow each other quickly, except for `e`, after which the rest of a word would edit a file.
-    isWord = !'celnpt'.includes(key) || (timeStamp - last < gap && (isWord || key === 'e'));
+    const continuesWord = timeStamp - last < gap && (isWord || key === 'e');
+    isWord = !shortcutLetters.includes(key) || continuesWord;
     last = timeStamp;
     return isWord;
   };

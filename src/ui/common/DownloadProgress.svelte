@@ -9,8 +9,9 @@
   const fractions = $derived(Object.values(progress));
   const percent = $derived(Math.floor(100 * Math.min(1, ...fractions)));
 
-  // a sender can end without notice, as when its node is stopped
-  const expire = debounced(60_000, () => {
+  // Reports expire, because their sender can end without notice, as when its node is stopped.
+  const expiryMs = 60_000;
+  const expire = debounced(expiryMs, () => {
     progress = {};
     unsaved = '';
     registry = '';

@@ -27,8 +27,12 @@
     align?: 'left' | 'right';
   }
   let { label, value = '', items, children, class: className = 'icon-btn', align = 'right' }: Props = $props();
+  const contextMenuWidth = 220;
+  const windowMargin = 16;
+  /** A share of the window's height. */
+  const openUpwardsBelow = 0.6;
   let open = $state(false);
-  /** There is more room above. */
+  /** Whether the menu opens upwards. */
   let up = $state(false);
   /** Pixels between the button and the edge of the window. */
   let room = $state(0);
@@ -44,7 +48,7 @@
   export function openAt(event: MouseEvent): void {
     event.preventDefault();
     context = {
-      x: Math.min(event.clientX, innerWidth - 220),
+      x: Math.min(event.clientX, innerWidth - contextMenuWidth),
       y: event.clientY,
       opener: document.activeElement as HTMLElement,
     };
@@ -55,8 +59,8 @@
   async function toggle() {
     open = !open;
     const { top, bottom } = context ? { top: context.y, bottom: context.y } : root.getBoundingClientRect();
-    up = bottom > innerHeight * 0.6;
-    room = (up ? top : innerHeight - bottom) - 16;
+    up = bottom > innerHeight * openUpwardsBelow;
+    room = (up ? top : innerHeight - bottom) - windowMargin;
     if (open) {
       await Promise.resolve();
       requestAnimationFrame(() => buttons()[0]?.focus());
@@ -69,7 +73,12 @@
     context = undefined;
   }
 
-  function key(event: KeyboardEvent) {
+  function roleOf(item: MenuItem) {
+    if (item.checked === undefined) return 'menuitem';
+    return item.toggle ? 'menuitemcheckbox' : 'menuitemradio';
+  }
+
+  function onKey(event: KeyboardEvent) {
     if (!open) return;
     if (event.key === 'Escape') {
       event.stopPropagation();
@@ -89,7 +98,7 @@
 
 <!-- svelte-ignore a11y_no_static_element_interactions -->
 <!-- biome-ignore lint/a11y/noStaticElementInteractions: only handles events that bubble from its buttons -->
-<div class="menu" bind:this={root} onkeydown={key}>
+<div class="menu" bind:this={root} onkeydown={onKey}>
   <button
     type="button"
     class={className}
@@ -117,7 +126,7 @@
         <!-- biome-ignore lint/a11y/useAriaPropsSupportedByRole: it is set only for the roles that support it -->
         <button
           type="button"
-          role={item.checked === undefined ? 'menuitem' : item.toggle ? 'menuitemcheckbox' : 'menuitemradio'}
+          role={roleOf(item)}
           aria-checked={item.checked}
           disabled={item.disabled}
           class:checked={item.checked}

@@ -43,10 +43,11 @@
   function key(event: KeyboardEvent) {
     if (event.key === 'Enter') reset();
     const back = axis === 'x' ? 'ArrowLeft' : 'ArrowUp';
-    const on = axis === 'x' ? 'ArrowRight' : 'ArrowDown';
-    if (event.key !== back && event.key !== on) return;
+    const forward = axis === 'x' ? 'ArrowRight' : 'ArrowDown';
+    if (event.key !== back && event.key !== forward) return;
     event.preventDefault();
-    onmove((event.key === back ? -1 : 1) * (event.shiftKey ? 64 : 16));
+    const pixels = event.shiftKey ? 64 : 16;
+    onmove(event.key === back ? -pixels : pixels);
     ondone?.();
   }
 </script>

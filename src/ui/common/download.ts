@@ -1,5 +1,7 @@
 import { later } from '../state/page-time.ts';
 
+const revokeDelayMs = 10_000;
+
 /** Downloads a file under the last segment of `name`. A Blob keeps its own media type. */
 export function download(
   name: string,
@@ -10,5 +12,5 @@ export function download(
   link.href = URL.createObjectURL(content instanceof Blob ? content : new Blob([content], { type }));
   link.download = name.split('/').at(-1) ?? name;
   link.click();
-  later(10_000, () => URL.revokeObjectURL(link.href));
+  later(revokeDelayMs, () => URL.revokeObjectURL(link.href));
 }

@@ -8,6 +8,8 @@ import { attempt, messageOf } from '../../lib/errors.ts';
 
 /** The messages of Chromium and Firefox, of WebKit, and of Vite's preloader. There is no error type to test for. */
 const importFailure = /dynamically imported module|Importing a module script failed|Unable to preload CSS/;
+const trailingUrl = /\S*\/\S+$/;
+const fileInUrl = /(?<file>[^/?]+)(\?.*)?$/;
 
 /** File names. WebKit does not report one, which is recorded as ''. */
 export const loadFailures = new SvelteSet<string>();
@@ -18,7 +20,7 @@ export const loadFailureCauses = new SvelteMap<string, string>();
 let hasUnsavedEdits = async () => false;
 
 function recordFile(url = ''): void {
-  const file = /([^/?]+)(\?.*)?$/.exec(url)?.[1] ?? '';
+  const file = fileInUrl.exec(url)?.groups?.file ?? '';
   if (file && !loadFailures.has(file))
     void scriptProblem(url).then((cause) => cause && loadFailureCauses.set(file, cause));
   loadFailures.add(file);
@@ -26,7 +28,7 @@ function recordFile(url = ''): void {
 
 function record(error: unknown): void {
   const message = messageOf(error);
-  if (importFailure.test(message)) recordFile(/\S*\/\S+$/.exec(message)?.[0]);
+  if (importFailure.test(message)) recordFile(trailingUrl.exec(message)?.[0]);
 }
 
 /** Starts recording, for the life of the page. */

@@ -5,80 +5,84 @@
 
 import { later } from '../state/page-time.ts';
 
+const settleMs = 50;
+const retryMs = 100;
+const maxRetries = 50;
+
 const focusable =
   'button:not(:disabled), a[href], input:not(:disabled), select:not(:disabled), textarea, summary, [tabindex="0"]';
 
 /** Text inputs. Focus never moves from a button to one, where it would swallow keyboard shortcuts. */
-const written = 'input:not([type="checkbox"]), select, textarea, [role="textbox"]';
+const textInputs = 'input:not([type="checkbox"]), select, textarea, [role="textbox"]';
 
 const isShown = (element: Element) => element.isConnected && element.checkVisibility({ visibilityProperty: true });
-const isNowhere = () => document.activeElement === document.body;
+const isFocusLost = () => document.activeElement === document.body;
 
 /** Follows the focus of the whole page. Returns a function that ends it. */
 export function preserveFocus(): () => void {
-  let byKey = false;
+  let usesKeyboard = false;
   let stopWaiting = () => {};
 
   function onFocusIn({ target }: FocusEvent) {
     stopWaiting();
-    byKey = (target as Element).matches(':focus-visible');
+    usesKeyboard = (target as Element).matches(':focus-visible');
   }
 
-  function went({ target, relatedTarget }: FocusEvent) {
-    if (!byKey || relatedTarget || !document.hasFocus()) return;
+  function onFocusOut({ target, relatedTarget }: FocusEvent) {
+    if (!usesKeyboard || relatedTarget || !document.hasFocus()) return;
     const from = target as HTMLElement;
     // Record ancestors and child indexes now, because a removed element has none.
     const ancestry: [Element, number][] = [];
     for (let each: Element = from; each.parentElement; each = each.parentElement)
       ancestry.push([each.parentElement, [...each.parentElement.children].indexOf(each)]);
-    const isOff = from.matches(':disabled');
+    const isDisabled = from.matches(':disabled');
     const settle = (tries: number) => {
-      if (!isNowhere()) return;
+      if (!isFocusLost()) return;
       if (isShown(from)) {
-        if (isOff) comeBack(from);
+        if (isDisabled) refocusWhenEnabled(from);
         return;
       }
-      const place = nearest(ancestry, from.matches(written));
-      if (place) place.focus();
+      const replacement = nearest(ancestry, from.matches(textInputs));
+      if (replacement) replacement.focus();
       // The replacement may still be loading.
-      else if (tries > 0) stopWaiting = later(100, () => settle(tries - 1));
+      else if (tries > 0) stopWaiting = later(retryMs, () => settle(tries - 1));
     };
     // Let the component that removed it set the focus first.
-    stopWaiting = later(50, () => settle(50));
+    stopWaiting = later(settleMs, () => settle(maxRetries));
   }
 
   /** Refocuses a button once it is enabled again. */
-  function comeBack(to: HTMLElement) {
-    const observer = new MutationObserver(back);
+  function refocusWhenEnabled(to: HTMLElement) {
+    const observer = new MutationObserver(refocus);
     stopWaiting = () => observer.disconnect();
     observer.observe(to, { attributeFilter: ['disabled'] });
-    back();
-    function back() {
+    refocus();
+    function refocus() {
       if (to.matches(':disabled')) return;
       stopWaiting();
-      if (isNowhere()) to.focus();
+      if (isFocusLost()) to.focus();
     }
   }
 
   document.addEventListener('focusin', onFocusIn);
-  document.addEventListener('focusout', went);
+  document.addEventListener('focusout', onFocusOut);
   return () => {
     stopWaiting();
     document.removeEventListener('focusin', onFocusIn);
-    document.removeEventListener('focusout', went);
+    document.removeEventListener('focusout', onFocusOut);
   };
 }
 
-function nearest(ancestry: readonly [Element, number][], wrote: boolean): HTMLElement | undefined {
-  for (const [home, place] of ancestry) {
-    if (!isShown(home)) continue;
-    const all = [...home.querySelectorAll<HTMLElement>(focusable)].filter(
-      (each) => isShown(each) && (wrote || !each.matches(written)),
+function nearest(ancestry: readonly [Element, number][], allowsTextInputs: boolean): HTMLElement | undefined {
+  for (const [ancestor, childIndex] of ancestry) {
+    if (!isShown(ancestor)) continue;
+    const all = [...ancestor.querySelectorAll<HTMLElement>(focusable)].filter(
+      (each) => isShown(each) && (allowsTextInputs || !each.matches(textInputs)),
     );
-    // another pane of a narrow window, perhaps before this one
-    if (home.matches('main')) return all[0];
+    // A narrow window now shows another pane, which may come before this one in the document.
+    if (ancestor.matches('main')) return all[0];
     const found =
-      all.find((each) => [...home.children].findIndex((child) => child.contains(each)) >= place) ?? all.at(-1);
+      all.find((each) => [...ancestor.children].findIndex((child) => child.contains(each)) >= childIndex) ?? all.at(-1);
     if (found) return found;
   }
   return undefined;

@@ -9,7 +9,8 @@ function distance(start: number, end: number, position: 'nearest' | 'center' | '
 export function reveal(element: Element, block: Parameters<typeof distance>[2] = 'nearest'): void {
   const scroller = element.closest<HTMLElement>('.scroll');
   if (!scroller?.offsetWidth) return;
-  const [item, box] = [element.getBoundingClientRect(), scroller.getBoundingClientRect()];
+  const item = element.getBoundingClientRect();
+  const box = scroller.getBoundingClientRect();
   const zoom = box.width / scroller.offsetWidth;
   const gap = (side: string) =>
     (Number.parseFloat(getComputedStyle(element).getPropertyValue(`scroll-margin-${side}`)) || 0) +

@@ -21,11 +21,12 @@
   // A diagnosis may wait for a node; that of the previous selection must not show meanwhile.
   const why = $derived(latest?.subject === `${kind} ${namespace} ${name}` ? latest.answer : undefined);
 
+  const refreshMs = 3000;
   // Refreshes the durations in the text.
-  const beat = $derived(Math.floor(clock.time / 3000));
+  const refreshTick = $derived(Math.floor(clock.time / refreshMs));
 
   $effect(() => {
-    void [resourceVersion, beat];
+    void [resourceVersion, refreshTick];
     const subject = `${kind} ${namespace} ${name}`;
     void diagnostics.explain({ kind, namespace, name }).then((answer) => {
       if (subject === `${kind} ${namespace} ${name}`) latest = { subject, answer };

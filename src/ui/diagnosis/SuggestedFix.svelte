@@ -12,7 +12,8 @@
   async function run(command: string) {
     output = { command, text: '…', failed: false };
     const args = command.replace(/^kubectl /, '');
-    const { stdout, stderr, exitCode } = await (args === command ? commands.script(command) : commands.kubectl(args));
+    const isKubectl = args !== command;
+    const { stdout, stderr, exitCode } = await (isKubectl ? commands.kubectl(args) : commands.script(command));
     output = { command, text: (stdout + stderr).trim() || 'Done.', failed: exitCode !== 0 };
   }
 </script>

@@ -18,8 +18,9 @@
   import Project from './project/Project.svelte';
 
   // Lazy, because the YAML parser is larger than the rest of the initial bundle.
-  const locating = () => import('../../kubectl/advice/locate.ts');
+  const loadLocate = () => import('../../kubectl/advice/locate.ts');
   const programPanel = () => import('./ProgramPanel.svelte');
+  const chartOrKustomizationFile = /Chart\.|values|templates\/|ustomization/;
   const features = useFeatures();
   const { connection, editorState, files, layout, timeline, traffic } = features;
   let box: HTMLElement;
@@ -34,42 +35,39 @@
   const code = $derived(shownText !== undefined && isCode(openName) ? file : undefined);
   const canApply = $derived(shownText !== undefined || /\.(ya?ml|json)$/.test(openName));
   const mayRender = $derived(
-    !examMode.on &&
-      editorState.assistance &&
-      !editorState.awaitsLesson &&
-      /Chart\.|values|templates\/|ustomization/.test(openName),
+    !examMode.on && editorState.assistance && !editorState.awaitsLesson && chartOrKustomizationFile.test(openName),
   );
-  let ownCode: ProgramPanel | undefined = $state();
+  let programPanelInstance: ProgramPanel | undefined = $state();
   const session = $derived(editorState.session);
 
   /** Extensions start only once the user interacts with the editor. */
-  let touch = $state(() => {});
-  const touched = new Promise<void>((resolve) => {
-    touch = resolve;
+  let markInteracted = $state(() => {});
+  const interacted = new Promise<void>((resolve) => {
+    markInteracted = resolve;
   });
 
   // Stepping highlights fields in the manifest.
   $effect(() => {
-    if (features.stepping.conductor.paused) touch();
+    if (features.stepping.conductor.paused) markInteracted();
   });
 
   // Each buffer starts with a fresh undo history.
   $effect(() => {
     const current = session;
     if (!current) return;
-    touch();
+    markInteracted();
     return () => current.ended && editor?.forget(current.name);
   });
 
   const loadsMonaco = !layout.narrow && !editorState.plain;
   onMount(() => {
-    let gone = false;
+    let isUnmounted = false;
     if (loadsMonaco) void load();
     async function load() {
-      await Promise.race([touched, scheduleMonacoPreload(() => connection.hasStarted && traffic.isCalm)]);
-      if (gone) return;
+      await Promise.race([interacted, scheduleMonacoPreload(() => connection.hasStarted && traffic.isCalm)]);
+      if (isUnmounted) return;
       const { openEditor } = await import('./monaco/monaco.ts');
-      if (gone) return;
+      if (isUnmounted) return;
       const opened = openEditor(box, {
         dark: layout.dark,
         typed: (name, text) => {
@@ -78,20 +76,20 @@
         apply: () => void run(),
       });
       // Text typed before Monaco loaded is already in `files`.
-      const { selectionStart = 0, selectionEnd = 0, scrollTop = 0 } = plain ?? {};
-      const hadFocus = document.activeElement === plain;
+      const { selectionStart = 0, selectionEnd = 0, scrollTop = 0 } = textarea ?? {};
+      const hadFocus = document.activeElement === textarea;
       editor = opened;
       await tick();
-      if (gone) return;
+      if (isUnmounted) return;
       // A text area that never had the focus has its cursor at the end.
       opened.takeOver(hadFocus ? selectionStart : 0, hadFocus ? selectionEnd : 0, scrollTop);
       if (hadFocus) opened.focus();
-      await touched;
+      await interacted;
       const { startExtensions } = await import('./host.svelte.ts');
-      if (!gone) extensions = startExtensions(opened, features);
+      if (!isUnmounted) extensions = startExtensions(opened, features);
     }
     return () => {
-      gone = true;
+      isUnmounted = true;
       extensions?.stop();
       editor?.close();
     };
@@ -118,7 +116,7 @@
       open.point(undefined);
       return;
     }
-    void locating().then(({ locateAnywhere }) => {
+    void loadLocate().then(({ locateAnywhere }) => {
       if (editorState.highlightedField === at) open.point(locateAnywhere(text, at.path));
     });
   });
@@ -127,9 +125,9 @@
     editor?.setScale(layout.scale);
   });
 
-  let plain: HTMLTextAreaElement | undefined = $state();
+  let textarea: HTMLTextAreaElement | undefined = $state();
   $effect(() => {
-    if (layout.editorFocus > 0) untrack(() => (editor ? editor.focus() : plain?.focus()));
+    if (layout.editorFocus > 0) untrack(() => (editor ? editor.focus() : textarea?.focus()));
   });
 
   $effect(() => {
@@ -146,19 +144,19 @@
     if (code) {
       await programPanel();
       await tick();
-      return ownCode?.run();
+      return programPanelInstance?.run();
     }
-    touch();
+    markInteracted();
     await editorState.apply(file.name);
   }
 
   /** The user's latest write to the first object in the open file that has one. */
   async function lastChange() {
-    const { objectsIn } = await locating();
-    const ours = connection.cluster?.trace.events({ gates: ['committed'] }).filter(isYours) ?? [];
-    if (outcome?.command) return ours.at(-1);
+    const { objectsIn } = await loadLocate();
+    const userWrites = connection.cluster?.trace.events({ gates: ['committed'] }).filter(isYours) ?? [];
+    if (outcome?.command) return userWrites.at(-1);
     const changes = objectsIn(file?.text ?? '').map((object) =>
-      ours.findLast(({ subject }) => subject?.kind === object.kind && subject.name === object.name),
+      userWrites.findLast(({ subject }) => subject?.kind === object.kind && subject.name === object.name),
     );
     return changes.find((change) => change !== undefined);
   }
@@ -170,7 +168,7 @@
     layout.showBottomPanel('timeline');
   }
 
-  function key(event: KeyboardEvent) {
+  function onKey(event: KeyboardEvent) {
     if (event.key === 'Enter' && (event.ctrlKey || event.metaKey)) {
       event.preventDefault();
       void run();
@@ -183,17 +181,16 @@
       return;
     }
     const text = shownText ?? '';
-    const start =
-      text
-        .split('\n')
-        .slice(0, place.line - 1)
-        .join('\n').length + (place.line > 1 ? 1 : 0);
-    plain?.focus();
-    plain?.setSelectionRange(start, start + (text.slice(start).indexOf('\n') + 1 || text.length - start));
+    const precedingLines = text.split('\n').slice(0, place.line - 1);
+    const start = precedingLines.join('\n').length + (place.line > 1 ? 1 : 0);
+    const newline = text.indexOf('\n', start);
+    const end = newline === -1 ? text.length : newline + 1;
+    textarea?.focus();
+    textarea?.setSelectionRange(start, end);
   }
 
   /** Replaces the file's text and lists the remaining problems. */
-  async function fixed(text: string) {
+  async function applyFix(text: string) {
     if (!file) return;
     const { name } = file;
     files.typed(name, text);
@@ -206,7 +203,7 @@
 
   async function fixAll() {
     const { fixAll } = await import('../../kubectl/advice/index.ts');
-    if (file) await fixed(fixAll(file.text));
+    if (file) await applyFix(fixAll(file.text));
   }
 </script>
 
@@ -216,9 +213,9 @@
   <div
     class="text fill-height"
     inert={session?.loading}
-    onkeydown={editor ? undefined : key}
-    onpointerenter={touch}
-    onfocusin={touch}
+    onkeydown={editor ? undefined : onKey}
+    onpointerenter={markInteracted}
+    onfocusin={markInteracted}
   >
     {#if !file}
       <div class="empty">
@@ -240,7 +237,7 @@
       </div>
     {:else if !editor}
       <textarea
-        bind:this={plain}
+        bind:this={textarea}
         class="mono"
         spellcheck="false"
         autocapitalize="off"
@@ -268,7 +265,7 @@
   {/await}
 {:else if code}
   {#await programPanel() then { default: Panel }}
-    <Panel bind:this={ownCode} name={code.name} text={code.text} {editor} {loadsMonaco} />
+    <Panel bind:this={programPanelInstance} name={code.name} text={code.text} {editor} {loadsMonaco} />
   {/await}
 {:else}
   {#if outcome}
@@ -277,7 +274,7 @@
         {outcome}
         canFix={editorState.currentOutcome !== undefined}
         onreveal={reveal}
-        onfix={(text) => void fixed(text)}
+        onfix={(text) => void applyFix(text)}
         onfixall={() => void fixAll()}
         onfollow={outcome.done.some((line) => / (created|configured|deleted)/.test(line)) ? follow : undefined}
         onclose={() => {

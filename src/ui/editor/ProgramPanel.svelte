@@ -24,9 +24,9 @@
 
   $effect(() => {
     const from = programs;
-    const look = () => (all = from?.all() ?? []);
-    look();
-    return from?.subscribe(look);
+    const refresh = () => (all = from?.all() ?? []);
+    refresh();
+    return from?.subscribe(refresh);
   });
   $effect(() => {
     void name;
@@ -35,7 +35,7 @@
 
   const program = $derived(all.find((each) => each.name === name));
   const alive = $derived(program !== undefined && ['starting', 'running', 'hung'].includes(program.state));
-  const account = $derived.by(() => {
+  const statusText = $derived.by(() => {
     if (problem) return `Failed to run: ${problem}`;
     if (tests && !program) return tests.running ? 'Testing…' : 'Test uses a simulated cluster, and Run uses this one.';
     if (!editor)
@@ -94,7 +94,7 @@
     {alive ? 'Run again' : 'Run'}
   </button>
   <button type="button" class="btn" disabled={!alive} onclick={() => programs?.stop(name)}>Stop</button>
-  <p class="text-muted" class:bad role="status">{account}</p>
+  <p class="text-muted" class:bad role="status">{statusText}</p>
 </footer>
 
 <style>

@@ -21,6 +21,8 @@ import { applySource } from './problems/diagnostics.ts';
 import { setMarkers } from './problems/markers.ts';
 import { ProblemState } from './problems/problem-state.svelte.ts';
 
+const hiddenSyncDelayMs = 300;
+
 export function startExtensions(textEditor: TextEditor, features: Features): { problems: ProblemState; stop(): void } {
   const { instance: editor, models } = textEditor;
   const { editorState, files } = features;
@@ -82,7 +84,7 @@ export function startExtensions(textEditor: TextEditor, features: Features): { p
     });
   }
 
-  const syncHiddenModels = debounced(300, () => {
+  const syncHiddenModels = debounced(hiddenSyncDelayMs, () => {
     for (const name of models.hidden) if (!modelOf(name)) textEditor.forget(name);
   });
 
@@ -91,9 +93,10 @@ export function startExtensions(textEditor: TextEditor, features: Features): { p
     ...showLenses(editor),
     problems,
     {
-      dispose: files.tree.subscribe(
-        (paths) => paths.some((path) => nameOf(path) !== untrack(() => files.openName)) && syncHiddenModels(),
-      ),
+      dispose: files.tree.subscribe((paths) => {
+        const changesOtherFile = paths.some((path) => nameOf(path) !== untrack(() => files.openName));
+        if (changesOtherFile) syncHiddenModels();
+      }),
     },
     // Text that storage refuses never reaches the file tree.
     editor.onDidChangeModelContent(() => index.invalidate(untrack(() => files.openName))),

@@ -21,6 +21,7 @@
   let { asText }: { asText: boolean } = $props();
   const { clock, connection, layout, lists, namespaceFilter } = useFeatures();
   const maxProxies = 100;
+  const maxDetails = 10;
   const tabs = ['graph', 'requests', 'traces'] as const;
   const tab = $derived(tabs.find((each) => each === layout.viewDetails.mesh) ?? 'graph');
   const titles = { graph: 'Graph', requests: 'Requests', traces: 'Traces' };
@@ -38,6 +39,7 @@
   /** The open requests and traces, the last of which is shown. Each retains its records, which the feed may evict. */
   let details = $derived.by(
     (): readonly { type: 'request' | 'trace'; id: string; records: readonly MeshRecord[] }[] => {
+      // Switching tabs closes them.
       void tab;
       return [];
     },
@@ -76,9 +78,8 @@
     inNamespace(source.namespace) || inNamespace(destination.namespace);
   function inScope({ source, destination }: Ends): boolean {
     const [from, to] = scope;
-    return to
-      ? source.id === from?.id && destination.id === to.id
-      : !from || from.id === source.id || from.id === destination.id;
+    if (to) return source.id === from?.id && destination.id === to.id;
+    return !from || from.id === source.id || from.id === destination.id;
   }
 
   const edges = $derived(serviceGraph(report.traffic, resolve, end, range).filter(isShown));
@@ -88,6 +89,7 @@
     ),
   );
   const traces = $derived(listTraces(records));
+  const isEmpty = $derived(tab === 'graph' ? edges.length === 0 : records.length === 0);
   const request = $derived(detail?.type === 'request' ? records.find(({ id }) => id === detail.id) : undefined);
   const trace = $derived(detail?.type === 'trace' ? traces.find(({ id }) => id === detail.id) : undefined);
 
@@ -97,8 +99,8 @@
     await tick();
     section.querySelector<HTMLElement>(detail ? '.back' : 'nav [aria-pressed="true"]')?.focus();
   }
-  const openRequest = (id: string) => navigate([...details.slice(-9), { type: 'request', id, records }]);
-  const openTrace = (id: string) => navigate([...details.slice(-9), { type: 'trace', id, records }]);
+  const openRequest = (id: string) => navigate([...details.slice(1 - maxDetails), { type: 'request', id, records }]);
+  const openTrace = (id: string) => navigate([...details.slice(1 - maxDetails), { type: 'trace', id, records }]);
 
   function show(view: (typeof tabs)[number], nodes: readonly GraphNode[] = []) {
     layout.viewDetails.mesh = view;
@@ -177,7 +179,7 @@
     {#key request.id}<RequestDetail {request} {records} />{/key}
   {:else if trace}
     {#key trace.id}<Waterfall {trace} {records} onspan={openRequest} ontrace={openTrace} />{/key}
-  {:else if tab === 'graph' ? edges.length === 0 : records.length === 0}
+  {:else if isEmpty}
     <p class="empty">
       {#if proxies.some((pod) => proxyTypeOf(pod) === 'sidecar')}
         No recent traffic in the selected namespaces. Send requests to a Service or a gateway with <code>curl</code> or

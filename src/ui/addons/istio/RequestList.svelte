@@ -6,6 +6,11 @@
   import Result from './Result.svelte';
 
   let { calls, onselect }: { calls: readonly Call[]; onselect: (id: string) => void } = $props();
+
+  function mtlsLabel(mtls: Call['mtls']): string {
+    if (mtls === undefined) return '';
+    return mtls ? 'yes' : 'no';
+  }
 </script>
 
 <RecordTable label="Recent requests" rows={calls} key={({ record }) => record.id}>
@@ -26,7 +31,7 @@
     <td><button type="button" onclick={() => onselect(record.id)}>{requestLabel(record)}</button></td>
     <td><Result {record} /></td>
     <td class="optional">{record.attempts.length}</td>
-    <td class="optional">{mtls === undefined ? '' : mtls ? 'yes' : 'no'}</td>
+    <td class="optional">{mtlsLabel(mtls)}</td>
     <td class="number">{record.open ? '' : formatLatency(record.duration)}</td>
   {/snippet}
 </RecordTable>

@@ -57,15 +57,18 @@
 
   function nodeSize(node: GraphNode) {
     const padding = 16;
+    const minTextWidth = 44;
+    const maxWidth = 200;
     const captionScale = 0.85;
     const captionWidth = widthOf(`${captionOf(node)} ${node.version ?? ''}`) * captionScale;
-    const textWidth = Math.max(44, widthOf(titleOf(node)), captionWidth);
-    return { width: Math.min(200, padding + textWidth), height: 40 };
+    const textWidth = Math.max(minTextWidth, widthOf(titleOf(node)), captionWidth);
+    return { width: Math.min(maxWidth, padding + textWidth), height: 40 };
   }
 
   function stroke({ count, errors, share = 1 }: GraphEdge) {
     if (count === 0) return { color: 'var(--line-2)', width: 1, dashed: true };
-    const errorColor = errors < count / 5 ? 'var(--waiting)' : 'var(--failed)';
+    const hasFewErrors = errors < count / 5;
+    const errorColor = hasFewErrors ? 'var(--waiting)' : 'var(--failed)';
     return {
       color: errors === 0 ? 'var(--ready)' : errorColor,
       width: 1 + 1.5 * share,

@@ -9,6 +9,7 @@
   let { traces, onselect }: { traces: readonly Trace[]; onselect: (id: string) => void } = $props();
   let slowestFirst = $state(false);
   const bySlowest = $derived(traces.toSorted((a, b) => b.root.duration - a.root.duration));
+  const percentOfSlowest = (duration: number) => (100 * duration) / (bySlowest[0]?.root.duration || 1);
 </script>
 
 <RecordTable label="Recent traces" rows={slowestFirst ? bySlowest : traces} key={({ id }) => id}>
@@ -33,7 +34,7 @@
       {spans.length}{#if failures > 0}, <b class="text-error">{failures} failed</b>{/if}
     </td>
     <td class="number">{formatLatency(root.duration)}</td>
-    <td class="optional"><div style:width="{(100 * root.duration) / (bySlowest[0]?.root.duration || 1)}%"></div></td>
+    <td class="optional"><div style:width="{percentOfSlowest(root.duration)}%"></div></td>
   {/snippet}
 </RecordTable>
 

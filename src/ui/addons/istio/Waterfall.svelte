@@ -14,6 +14,8 @@
     ontrace: (id: string) => void;
   }
   let { trace, records, onspan, ontrace }: Props = $props();
+  const maxIndentLevels = 12;
+  const indentEm = 0.7;
   const rows = $derived(waterfall(trace));
   const total = $derived(Math.max(1, ...rows.map(({ offset, record }) => offset + record.duration)));
   const percent = (milliseconds: number) => `${(100 * milliseconds) / total}%`;
@@ -47,7 +49,7 @@
     <td>
       <button
         type="button"
-        style:padding-left="{Math.min(depth, 12) * 0.7}em"
+        style:padding-left="{Math.min(depth, maxIndentLevels) * indentEm}em"
         title={requestLabel(record)}
         onclick={() => onspan(record.id)}
       >

@@ -15,7 +15,11 @@ import { later, pause } from '../../state/page-time.ts';
 
 const maxRecords = 3000;
 const maxSeries = 1000;
-const publishDelay = 400;
+const toleratedFailures = 2;
+const maxBackoffSeconds = 5;
+const publishDelayMs = 400;
+
+const endOf = ({ startTime, duration }: MeshRecord) => startTime + duration;
 
 export class MeshFeed {
   report = $state.raw<ProxyReport>({ records: [], traffic: [] });
@@ -56,9 +60,9 @@ export class MeshFeed {
           failures = 1;
         }
       } catch {
-        if (failures > 2 && !signal.aborted) this.unreachable.add(pod);
+        if (failures > toleratedFailures && !signal.aborted) this.unreachable.add(pod);
       }
-      await pause(Math.min(failures, 5) * 1000);
+      await pause(Math.min(failures, maxBackoffSeconds) * 1000);
     }
   }
 
@@ -73,13 +77,13 @@ export class MeshFeed {
         maxSeries,
       );
     }
-    if (!this.#isPublishing) later(publishDelay, () => this.#publish());
+    if (!this.#isPublishing) later(publishDelayMs, () => this.#publish());
     this.#isPublishing = true;
   }
 
   #publish(): void {
     this.#isPublishing = false;
-    const records = [...this.#records.values()].sort((a, b) => b.startTime + b.duration - (a.startTime + a.duration));
+    const records = [...this.#records.values()].sort((a, b) => endOf(b) - endOf(a));
     for (const { id } of records.splice(maxRecords)) this.#records.delete(id);
     this.report = { records, traffic: [...this.#series.values()] };
   }

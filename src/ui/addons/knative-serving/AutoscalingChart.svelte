@@ -35,6 +35,7 @@
   const end = $derived(connection.past?.time ?? Math.max(clock.timeNow, report?.history.at(-1)?.time ?? 0));
   const spans = $derived(spansBetween(report?.history ?? [], end - minutes * 60_000, end));
   const current = $derived(spans.findLast(({ to }) => to === end)?.sample);
+  /** The font size in pixels. It grows with the pane, from 12 to 22. */
   const em = $derived(Math.max(12, Math.min(width / 70, height / 26, 22)));
   const visible = $derived(width > 0);
 

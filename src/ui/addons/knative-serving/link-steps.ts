@@ -49,8 +49,10 @@ export async function history(state: KubeObject[], fetch: Fetch): ReturnType<Lin
 
   function earlierVersions(owner: KubeObject): KubeObject[] {
     const { name, namespace = '' } = owner.metadata;
-    const { uid, generation = 1 } =
-      configurations.find(({ metadata }) => metadata.name === name && metadata.namespace === namespace)?.metadata ?? {};
+    const configuration = configurations.find(
+      ({ metadata }) => metadata.name === name && metadata.namespace === namespace,
+    );
+    const { uid, generation = 1 } = configuration?.metadata ?? {};
     const owned = revisions.filter(({ metadata }) => metadata.ownerReferences?.some((each) => each.uid === uid));
     const [anyRevision] = owned;
     if (!anyRevision) return [];

@@ -6,17 +6,18 @@
   import { counted } from '../../common/counted.ts';
   import Icon from '../../common/Icon.svelte';
   import { latch } from '../../common/latch.svelte.ts';
-  import Menu from '../../common/Menu.svelte';
+  import Menu, { type MenuItem } from '../../common/Menu.svelte';
   import { useFeatures } from '../../state/features.ts';
 
   const { clock, connection, faults, layout, stepping, ticker } = useFeatures();
 
+  const minuteMs = 60_000;
   const rates = [0.1, 0.25, 0.5, 1, 2, 5, 10];
   const names: Record<number, string> = { 0.1: '1/10', 0.25: '1/4', 0.5: '1/2' };
   const rateName = (rate: number) => `${names[rate] ?? (rate < 10 ? Number(rate.toFixed(1)) : Math.round(rate))}×`;
   const jumps = [1, 5];
   const lagName = (milliseconds: number) => {
-    const minutes = Math.floor(milliseconds / 60_000);
+    const minutes = Math.floor(milliseconds / minuteMs);
     return minutes < 60 ? `${minutes} min` : `${Math.floor(minutes / 60)} h ${minutes % 60} min`;
   };
   const canJump = $derived(
@@ -30,6 +31,43 @@
   const slowedReason = 'This computer is busy, so cluster time runs slower to prevent timeouts. It recovers by itself.';
   const slowedUrl = manualUrl('learning/time.md#a-busy-computer');
   const time = $derived(clock.timeNow ? new Date(clock.timeNow).toISOString().slice(11, 19) : '--:--:--');
+  const stepTitle = $derived.by(() => {
+    if (stepping.steps.length > 0) return 'Run the next step (n)';
+    return stepping.predicting ? 'Make your prediction first' : 'No step is pending';
+  });
+
+  function menuItems(): MenuItem[] {
+    const items: MenuItem[] = [];
+    if (slowed)
+      items.push({
+        label: 'Why is time slowed?',
+        note: `${slowedReason} Opens the manual.`,
+        action: () => window.open(slowedUrl, '_blank', 'noopener'),
+      });
+    if (clock.behind >= minuteMs)
+      items.push({
+        label: 'Catch up',
+        note: `${lagName(clock.behind)} behind`,
+        disabled: !canJump,
+        action: () => void clock.fastForward(clock.behind),
+      });
+    for (const minutes of jumps)
+      items.push({
+        label: `+${minutes} min`,
+        note: 'Fast-forward',
+        disabled: !canJump,
+        action: () => void clock.fastForward(minutes * minuteMs),
+      });
+    for (const [i, rate] of rates.entries())
+      items.push({
+        label: rateName(rate),
+        separated: i === 0,
+        checked: clock.rate === rate,
+        disabled: connection.readOnly,
+        action: () => connection.cluster?.clock.setRate(rate),
+      });
+    return items;
+  }
 </script>
 
 {#if !layout.window}
@@ -46,11 +84,7 @@
         class="control step"
         disabled={stepping.steps.length === 0}
         aria-label="Step: run the next step"
-        title={stepping.steps.length > 0
-          ? 'Run the next step (n)'
-          : stepping.predicting
-            ? 'Make your prediction first'
-            : 'No step is pending'}
+        title={stepTitle}
         onclick={() => connection.cluster?.conductor.step()}
       >
         <Icon name="step" />
@@ -79,40 +113,7 @@
       label="Cluster clock"
       value="{rateName(clock.rate)}{slowed && ', slowed'}"
       class="control speed"
-      items={[
-        ...(slowed
-          ? [
-              {
-                label: 'Why is time slowed?',
-                note: `${slowedReason} Opens the manual.`,
-                action: () => window.open(slowedUrl, '_blank', 'noopener'),
-              },
-            ]
-          : []),
-        ...(clock.behind >= 60_000
-          ? [
-              {
-                label: 'Catch up',
-                note: `${lagName(clock.behind)} behind`,
-                disabled: !canJump,
-                action: () => void clock.fastForward(clock.behind),
-              },
-            ]
-          : []),
-        ...jumps.map((minutes) => ({
-          label: `+${minutes} min`,
-          note: 'Fast-forward',
-          disabled: !canJump,
-          action: () => void clock.fastForward(minutes * 60_000),
-        })),
-        ...rates.map((rate, i) => ({
-          label: rateName(rate),
-          separated: i === 0,
-          checked: clock.rate === rate,
-          disabled: connection.readOnly,
-          action: () => connection.cluster?.clock.setRate(rate),
-        })),
-      ]}
+      items={menuItems()}
     >
       {rateName(clock.rate)}<Icon name="down" size={12} />
       {#if slowed}<small class="slowed">slowed</small>{/if}
@@ -125,7 +126,7 @@
             class="control"
             disabled={!canJump}
             title="Fast-forward cluster time by {counted(minutes, 'minute')}"
-            onclick={() => clock.fastForward(minutes * 60_000)}
+            onclick={() => clock.fastForward(minutes * minuteMs)}
           >
             +{minutes} min
           </button>

@@ -3,7 +3,7 @@
   import type { BridgeClient } from '../../../cluster/cluster.ts';
   import { messageOf } from '../../../lib/errors.ts';
   import Icon from '../../common/Icon.svelte';
-  import Menu from '../../common/Menu.svelte';
+  import Menu, { type MenuItem } from '../../common/Menu.svelte';
   import { useFeatures } from '../../state/features.ts';
 
   const { connection } = useFeatures();
@@ -27,61 +27,51 @@
   });
 
   async function remove(): Promise<void> {
-    problem = await connection.cluster?.bridge?.removeEngine(problem !== undefined).then(() => undefined, messageOf);
+    const anyway = problem !== undefined;
+    problem = await connection.cluster?.bridge?.removeEngine(anyway).then(() => undefined, messageOf);
   }
 
-  const name = $derived(
-    clients.length === 1 ? clients[0]?.program : clients.length === 0 ? 'kubectl' : `${clients.length} clients`,
-  );
-</script>
+  const name = $derived.by(() => {
+    if (clients.length === 0) return 'kubectl';
+    return clients.length === 1 ? clients[0]?.program : `${clients.length} clients`;
+  });
 
-{#if open}
-  <Menu
-    label="External clients"
-    value={clients.length === 0 ? 'none yet' : name}
-    class="control"
-    items={[
-      ...(clients.length === 0
-        ? [
-            {
-              label: 'Your local kubectl can connect to this cluster',
-              note: 'See the output of drydock for instructions',
-              disabled: true,
-              action: () => {},
-            },
-          ]
-        : clients.map(({ program }) => ({
-            label: program,
-            note: 'Connected as cluster administrator',
-            disabled: true,
-            action: () => {},
-          }))),
-      ...engines.map((engine) => ({
+  const infoItem = (label: string, note: string): MenuItem => ({ label, note, disabled: true, action: () => {} });
+
+  function menuItems(): MenuItem[] {
+    const items = clients.map(({ program }) => infoItem(program, 'Connected as cluster administrator'));
+    if (clients.length === 0)
+      items.push(
+        infoItem('Your local kubectl can connect to this cluster', 'See the output of drydock for instructions'),
+      );
+    for (const engine of engines)
+      items.push({
         label: 'Add a Docker host',
         note: connection.cluster?.config.racks
           ? 'Not possible in a cluster with racks'
           : `Adds the Docker Engine at ${engine} as a node`,
         disabled: connection.cluster?.config.racks !== undefined,
         action: () => connection.cluster?.bridge?.addEngine(engine),
-      })),
-      ...(removable
-        ? [
-            problem
-              ? {
-                  label: `Remove ${removable} anyway`,
-                  note: `Its containers will be left on the host: ${problem}`,
-                  action: remove,
-                }
-              : { label: `Remove ${removable}`, note: 'Also removes its pods from the Docker host', action: remove },
-          ]
-        : []),
-      {
-        label: 'Disconnect',
-        note: 'To reconnect, open the URL that drydock prints',
-        action: () => connection.cluster?.bridge?.cut(),
-      },
-    ]}
-  >
+      });
+    if (removable)
+      items.push({
+        label: problem ? `Remove ${removable} anyway` : `Remove ${removable}`,
+        note: problem
+          ? `Its containers will be left on the host: ${problem}`
+          : 'Also removes its pods from the Docker host',
+        action: remove,
+      });
+    items.push({
+      label: 'Disconnect',
+      note: 'To reconnect, open the URL that drydock prints',
+      action: () => connection.cluster?.bridge?.cut(),
+    });
+    return items;
+  }
+</script>
+
+{#if open}
+  <Menu label="External clients" value={clients.length === 0 ? 'none yet' : name} class="control" items={menuItems()}>
     <Icon name="terminal" /><span class="wide">{name}</span>
   </Menu>
 {/if}

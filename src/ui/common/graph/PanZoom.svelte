@@ -13,6 +13,9 @@
     children: Snippet;
   }
   let { width, height, fixedScale, children }: Props = $props();
+  const fitLimits = { min: 0.6, max: 1.6 };
+  const zoomLimits = { min: 0.2, max: 3 };
+  const maxWheelPercent = 15;
   let viewport: HTMLElement;
   let availableWidth = $state(0);
   let availableHeight = $state(0);
@@ -22,7 +25,7 @@
   const clamp = (value: number, low: number, high: number) => Math.min(high, Math.max(low, value));
   const fittingScale = $derived(Math.min((availableWidth - 2) / width, (availableHeight - 2) / height));
   // Content that would be illegible scrolls instead.
-  const scale = $derived(userScale ?? fixedScale ?? clamp(fittingScale, 0.6, 1.6));
+  const scale = $derived(userScale ?? fixedScale ?? clamp(fittingScale, fitLimits.min, fitLimits.max));
   const hasControls = $derived(
     !fixedScale || userScale !== undefined || width * scale > availableWidth || height * scale > availableHeight * 1.5,
   );
@@ -31,7 +34,7 @@
   function zoom(factor: number) {
     const x = (viewport.scrollLeft + viewport.clientWidth / 2) / viewport.scrollWidth;
     const y = (viewport.scrollTop + viewport.clientHeight / 2) / viewport.scrollHeight;
-    userScale = clamp(scale * factor, 0.2, 3);
+    userScale = clamp(scale * factor, zoomLimits.min, zoomLimits.max);
     flushSync();
     viewport.scrollTo(
       x * viewport.scrollWidth - viewport.clientWidth / 2,
@@ -42,7 +45,7 @@
   function onwheel(event: WheelEvent) {
     if (!event.ctrlKey) return;
     event.preventDefault();
-    zoom(1 - clamp(event.deltaY, -15, 15) / 100);
+    zoom(1 - clamp(event.deltaY, -maxWheelPercent, maxWheelPercent) / 100);
   }
 
   function onpointerdown({ pointerType, pointerId, button, target, x, y }: PointerEvent) {

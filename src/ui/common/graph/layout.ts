@@ -29,6 +29,7 @@ interface GraphLayout extends Size {
 
 const arrowLength = 7;
 const arrowHalfWidth = 4.5;
+const selfLoopBend = { outgoing: 24, incoming: 18 };
 /** Descending, because dagre tends to place siblings in reverse order. */
 const sorted = <T extends { id: string }>(items: readonly T[]) => items.toSorted((a, b) => b.id.localeCompare(a.id));
 
@@ -51,10 +52,10 @@ function route(boxes: readonly Box[], direction: GraphShape['direction']): { pat
     // A self-loop passes through its label backwards.
     if (first === last && index === 0) {
       end = to[main] + to[length] / 2;
-      bend = start + 24;
+      bend = start + selfLoopBend.outgoing;
     } else if (first === last) {
       start = from[main] - from[length] / 2;
-      bend = end - 18;
+      bend = end - selfLoopBend.incoming;
     }
     const command = index === 0 ? 'M' : 'L';
     const controlPoints = `${at(bend, from[cross])} ${at(bend, to[cross])}`;

@@ -7,7 +7,11 @@ export interface Piece {
   text: string;
 }
 
+/** Captures the indentation with any list dashes, and the key. */
 const keyed = /^(\s*(?:- )*)((?:"(?:[^"\\]|\\.)*"|'[^']*'|[^\s'"#:][^:#]*?)):(?=\s|$)/;
+const blockScalarHeader = /^\s+[|>][+-]?\d?\s*$/;
+const nonStringScalar = /^(?:-?\d[\d.eE+-]*|true|false|null|~)\s*$/;
+const bracketOrSeparator = /^[[{\]}]|^---/;
 
 export function highlightYaml(text: string): Piece[] {
   const out: Piece[] = [];
@@ -17,14 +21,16 @@ export function highlightYaml(text: string): Piece[] {
     if (last?.kind === kind) last.text += piece;
     else out.push({ kind, text: piece });
   };
-  let block = -1;
+  /** Inside a block scalar, the indentation of its key. */
+  let blockIndent: number | undefined;
   for (const line of text.split(/(?<=\n)/)) {
     const indent = line.search(/\S/);
-    if (block >= 0 && (indent > block || indent < 0)) {
+    const isBlank = indent < 0;
+    if (blockIndent !== undefined && (indent > blockIndent || isBlank)) {
       add('string', line);
       continue;
     }
-    block = -1;
+    blockIndent = undefined;
     const match = keyed.exec(line);
     let rest = line;
     if (match) {
@@ -32,7 +38,7 @@ export function highlightYaml(text: string): Piece[] {
       add('key', match[2] ?? '');
       add('plain', ':');
       rest = line.slice(match[0].length);
-      if (/^\s+[|>][+-]?\d?\s*$/.test(rest)) block = indent;
+      if (blockScalarHeader.test(rest)) blockIndent = indent;
     } else {
       const dash = /^\s*(?:- )+/.exec(line)?.[0] ?? '';
       add('plain', dash);
@@ -42,8 +48,8 @@ export function highlightYaml(text: string): Piece[] {
     add('plain', lead);
     const value = rest.slice(lead.length);
     if (value.startsWith('#')) add('comment', value);
-    else if (/^(?:-?\d[\d.eE+-]*|true|false|null|~)\s*$/.test(value)) add('number', value);
-    else if (/^[[{\]}]|^---/.test(value)) add('plain', value);
+    else if (nonStringScalar.test(value)) add('number', value);
+    else if (bracketOrSeparator.test(value)) add('plain', value);
     else add('string', value);
   }
   return out;

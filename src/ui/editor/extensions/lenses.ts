@@ -77,12 +77,14 @@ export function showLenses(editor: monaco.editor.IStandaloneCodeEditor): monaco.
     isScheduled = false;
     const model = editor.getModel();
     const ranges = editor.getVisibleRanges();
-    const visible = ((model && lensesOf.get(model)) ?? []).filter(({ line }) =>
+    // Includes one line beyond each visible range.
+    const isVisible = (line: number) =>
       ranges.some(
         (range) =>
           line >= range.startLineNumber - 1 && line <= Math.min(range.endLineNumber + 1, model!.getLineCount()),
-      ),
-    );
+      );
+    const all = (model && lensesOf.get(model)) ?? [];
+    const visible = all.filter(({ line }) => isVisible(line));
     const byLine = groupBy(visible, ({ line }) => line);
     for (const [line, row] of rows) {
       if (byLine.has(line)) continue;

@@ -76,7 +76,8 @@ export class ManifestIndex {
     const file = this.#files.get(name);
     if (file?.kind !== 'text') return undefined;
     const text = plainLines(file.text);
-    return isTemplate(name, text) || sizeProblem(text) ? undefined : yield* parseInSteps(name, text);
+    if (isTemplate(name, text) || sizeProblem(text)) return undefined;
+    return yield* parseInSteps(name, text);
   }
 
   *#update(): Generator<void> {

@@ -10,6 +10,7 @@ type Read = (key: ObjectKey) => Promise<KubeObject | undefined>;
 
 /** Owner references can form a cycle. */
 const maxOwners = 8;
+const maxExaminedObjects = 10;
 
 /** Candidate fields, the most specific first. They are relative to the spec. */
 const templates = ['jobTemplate.spec.template', 'template'];
@@ -36,27 +37,30 @@ const inSpec = (fields: string[]) => fields.map((field) => `spec.${field}`);
 const inPodSpec = (fields: string[]) =>
   inSpec([...fields, 'containers'].flatMap((field) => [field, ...templates.map((each) => `${each}.spec.${field}`)]));
 
+/** Text in brackets, which is captured, or a name between dots. */
+const fieldSegment = /\[([^\]]*)\]|[^.[]+/g;
+
+/** The index of the item with this name, or else of the first that has it as any of its values. */
+function indexOfItem(items: unknown[], value: string): number {
+  const named = items.findIndex((item) => at(item, 'name') === value);
+  if (named >= 0) return named;
+  return items.findIndex((item) =>
+    Object.values(item ?? {})
+      .map(String)
+      .includes(value),
+  );
+}
+
 /**
  * Resolves "containers[web].image" in an object, if it has that field. Brackets hold a key, or a value of a list item.
  */
 function resolve(object: unknown, field: string): FieldPath | undefined {
   const path: (string | number)[] = [];
-  for (const [segment, bracketed] of field.matchAll(/\[([^\]]*)\]|[^.[]+/g)) {
+  for (const [segment, bracketed] of field.matchAll(fieldSegment)) {
     const parent = at(object, ...path);
     if (!Array.isArray(parent)) path.push(bracketed ?? segment);
     else if (bracketed === undefined) path.push(Number(segment));
-    else {
-      const named = parent.findIndex((item) => at(item, 'name') === bracketed);
-      path.push(
-        named >= 0
-          ? named
-          : parent.findIndex((item) =>
-              Object.values(item ?? {})
-                .map(String)
-                .includes(bracketed),
-            ),
-      );
-    }
+    else path.push(indexOfItem(parent, bracketed));
   }
   return at(object, ...path) === undefined ? undefined : path;
 }
@@ -65,11 +69,11 @@ function resolve(object: unknown, field: string): FieldPath | undefined {
 function nodeFields({ gate, intents: [intent] = [] }: Activity['decision']): string[] {
   if (gate === 'sync proxy') return ['spec.ports'];
   if (['schedule', 'schedule failed', 'bind'].includes(gate)) return inPodSpec(placement);
-  const of = (name: string, field: string) =>
+  const containerField = (name: string, field: string) =>
     inPodSpec(['containers', 'initContainers'].map((list) => `${list}[${name}].${field}`));
-  if (intent?.type === 'probe') return of(intent.container, `${intent.probe}Probe`);
-  if (intent && 'image' in intent) return of(intent.image, 'image');
-  return intent && 'container' in intent ? of(intent.container, 'name') : [];
+  if (intent?.type === 'probe') return containerField(intent.container, `${intent.probe}Probe`);
+  if (intent && 'image' in intent) return containerField(intent.image, 'image');
+  return intent && 'container' in intent ? containerField(intent.container, 'name') : [];
 }
 
 /** The fields of an owner's manifest that explain a write to a dependent. */
@@ -114,7 +118,7 @@ export async function activeField(
   }
 
   const candidates: [Manifest, string[]][] = [];
-  for (const write of writes.slice(0, 10)) {
+  for (const write of writes.slice(0, maxExaminedObjects)) {
     const target = { ...write, name: write.name ?? '' };
     const written = manifestOf(target);
     if (written && write.field && !write.field.startsWith('status'))
@@ -122,7 +126,7 @@ export async function activeField(
     const owner = (await owningManifest(write.source)) ?? (await owningManifest(target));
     if (owner) candidates.push([owner, [...nodeFields(decision), ...causesOf(write, owner.object)]]);
   }
-  for (const key of reads.slice(0, 10)) {
+  for (const key of reads.slice(0, maxExaminedObjects)) {
     const owner = await owningManifest(key);
     if (owner) candidates.push([owner, nodeFields(decision)]);
   }

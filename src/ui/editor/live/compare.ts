@@ -83,8 +83,9 @@ export function needsRetry({ error, resource, live }: Comparison, watchedVersion
 /** The hunks of a unified diff. Empty if the manifest is rejected. */
 export function diffLines({ live, result }: Comparison): string[] {
   if (!result) return [];
-  const [before, after] = [comparable(live), comparable(result)];
-  return unifiedDiff(diffSide('before', before, after), diffSide('after', after, before), '', '')
-    .split('\n')
-    .slice(2, -1);
+  const before = comparable(live);
+  const after = comparable(result);
+  const diff = unifiedDiff(diffSide('before', before, after), diffSide('after', after, before), '', '');
+  const headerLines = 2;
+  return diff.split('\n').slice(headerLines, -1);
 }

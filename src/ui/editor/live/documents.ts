@@ -31,5 +31,7 @@ export const hasSeveralObjects = ({ text, manifests }: ManifestFile): boolean =>
 /** Undefined in a document with a syntax error. */
 export function documentAt(file: ManifestFile, line: number): Document | undefined {
   const nearest = documentsOf(file).findLast(({ lensLine }) => lensLine <= line);
-  return nearest && file.text.split('\n').slice(nearest.endLine, line).every(isBlankOrComment) ? nearest : undefined;
+  if (!nearest) return undefined;
+  const linesAfterDocument = file.text.split('\n').slice(nearest.endLine, line);
+  return linesAfterDocument.every(isBlankOrComment) ? nearest : undefined;
 }

@@ -16,6 +16,10 @@ import { liveStatus } from './status.ts';
 import { highlightSteps } from './step-highlight.svelte.ts';
 import { Tracker, trackManifests } from './tracker.svelte.ts';
 
+const viewportDelayMs = 80;
+/** Documents this close to the viewport count as visible. */
+const marginLines = 10;
+
 const { KeyMod, KeyCode } = monaco;
 const tones = { 'not applied': 'neutral', 'not compared': 'neutral', 'in sync': 'ready', differs: 'waiting' } as const;
 
@@ -23,7 +27,7 @@ export const liveExtension: Extension = (host) => {
   const { editor, features } = host;
   const { connection, editorState, files, lists, selection } = features;
   let viewport = $state.raw(editor.getVisibleRanges());
-  const updateViewport = debounced(80, () => {
+  const updateViewport = debounced(viewportDelayMs, () => {
     viewport = editor.getVisibleRanges();
   });
   /** The file of `kubectl edit` is saved instead, and applying a patch would delete the fields that it omits. */
@@ -33,7 +37,9 @@ export const liveExtension: Extension = (host) => {
   const documents = $derived(file ? documentsOf(file) : []);
   const visible = $derived(
     documents.filter(({ lensLine, endLine }) =>
-      viewport.some((range) => endLine >= range.startLineNumber - 10 && lensLine <= range.endLineNumber + 10),
+      viewport.some(
+        (range) => endLine >= range.startLineNumber - marginLines && lensLine <= range.endLineNumber + marginLines,
+      ),
     ),
   );
   const trackers = trackManifests(features, () => visible.map(({ object }) => object));
@@ -132,7 +138,8 @@ export const liveExtension: Extension = (host) => {
       return [{ line, title: 'changed by a kustomization', tooltip, tone: 'neutral' }];
     }
     const { effect, text } = impactOf(comparison);
-    const state = effect === 'rejected' && live ? 'differs, rejected' : comparison.state;
+    const isRejectedUpdate = effect === 'rejected' && live;
+    const state = isRejectedUpdate ? 'differs, rejected' : comparison.state;
     const status = live && liveStatus(live, workloads, [...lists.pods.now.values()]);
     const title = [state, status?.text].filter(Boolean).join(' · ');
     return [
@@ -140,7 +147,7 @@ export const liveExtension: Extension = (host) => {
         line,
         title,
         tooltip: `${title}\n${text}`,
-        tone: effect === 'rejected' && live ? 'failed' : (status?.tone ?? tones[comparison.state]),
+        tone: isRejectedUpdate ? 'failed' : (status?.tone ?? tones[comparison.state]),
       },
       // The row is narrow, so actions that would do nothing give way to the status.
       ...actions

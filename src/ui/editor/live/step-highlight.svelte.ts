@@ -24,7 +24,9 @@ export function highlightSteps(host: ExtensionHost): void {
   }
 
   $effect(() => {
-    const [step, file, { namespace }] = [activity(), host.open, features.editorState];
+    const step = activity();
+    const file = host.open;
+    const { namespace } = features.editorState;
     if (!step || !file) {
       found = undefined;
       return;
@@ -41,6 +43,7 @@ export function highlightSteps(host: ExtensionHost): void {
     };
   });
 
+  /** 0 if nothing is highlighted. */
   const line = $derived(
     found && host.open?.manifests.includes(found.manifest) ? found.manifest.locate(found.path, 'key').line : 0,
   );

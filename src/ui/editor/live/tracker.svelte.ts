@@ -55,7 +55,8 @@ export class Tracker {
       const isBroken = $derived(list?.state === 'broken');
 
       $effect(() => {
-        const [watched, { cluster }] = [own, connection];
+        const watched = own;
+        const { cluster } = connection;
         if (cluster) untrack(() => watched?.open(backgroundFetch(features)));
         return () => watched?.close();
       });
@@ -65,6 +66,7 @@ export class Tracker {
       });
 
       $effect(() => {
+        // The dry run is repeated when any of these changes.
         void [version, isBroken, attempt, connection.cluster, connection.readOnly, lists.serving];
         const abort = new AbortController();
         let cancelRetry = () => {};

@@ -7,6 +7,9 @@ import { languageOf, listItemIndents, uncheckedYaml } from './language.ts';
 import * as monaco from './monaco-api.ts';
 import { isCode } from './user-code.ts';
 
+const limitCheckDelayMs = 400;
+const maxEagerLines = 500;
+
 type Model = monaco.editor.ITextModel;
 
 /** Absolute paths get a separate authority, so they cannot collide with files in the home directory. */
@@ -98,7 +101,7 @@ export class Models {
     model.setEOL(monaco.editor.EndOfLineSequence.LF);
     this.#texts.set(model, initial);
     void (isCode(name) ? enableTypeScript(model.uri) : tokenize(model));
-    const checkLimits = debounced(400, () => {
+    const checkLimits = debounced(limitCheckDelayMs, () => {
       if (model.isDisposed()) return;
       if (this.whyUnchecked(model) || sizeProblem(this.#texts.get(model) ?? '')) this.#updateLanguage(name, model);
     });
@@ -117,5 +120,5 @@ export class Models {
 /** Monaco tokenizes when the page is idle, which a page that runs a cluster may never be. */
 async function tokenize(model: Model): Promise<void> {
   await monaco.editor.colorize('a: b', model.getLanguageId(), {});
-  if (!model.isDisposed()) monaco.editor.colorizeModelLine(model, Math.min(model.getLineCount(), 500));
+  if (!model.isDisposed()) monaco.editor.colorizeModelLine(model, Math.min(model.getLineCount(), maxEagerLines));
 }

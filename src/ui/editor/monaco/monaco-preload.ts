@@ -3,16 +3,16 @@
 import { hasFewCores } from '../../state/few-cores.ts';
 import { pause } from '../../state/page-time.ts';
 
-/** In ms: the poll interval, the required idle time and the timeout. */
-const pollInterval = 250;
-const shortestRest = 750;
-const longestWait = 10_000;
+const pollIntervalMs = 250;
+const requiredIdleMs = 750;
+const timeoutMs = 10_000;
 
 export async function scheduleMonacoPreload(isClusterAtRest: () => boolean): Promise<void> {
-  let [waited, rested] = [0, 0];
+  let waitedMs = 0;
+  let idleMs = 0;
   do {
-    await pause(pollInterval);
-    waited += pollInterval;
-    rested = isClusterAtRest() ? rested + pollInterval : 0;
-  } while (hasFewCores() && rested < shortestRest && waited < longestWait);
+    await pause(pollIntervalMs);
+    waitedMs += pollIntervalMs;
+    idleMs = isClusterAtRest() ? idleMs + pollIntervalMs : 0;
+  } while (hasFewCores() && idleMs < requiredIdleMs && waitedMs < timeoutMs);
 }

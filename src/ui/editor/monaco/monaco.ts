@@ -39,6 +39,10 @@ export interface TextEditor {
 }
 
 const maxEagerLines = 2000;
+/** In pixels, at scale 1. */
+const fontSize = 12.5;
+const lineHeight = 19;
+const padding = { top: 24, bottom: 10 };
 
 /** Features that start Monaco's worker. They stay off until the editor is focused. */
 const workerFeatures = (wanted: boolean): monaco.editor.IEditorOptions => ({
@@ -58,8 +62,8 @@ export function openEditor(
     theme: themeName(options.dark),
     automaticLayout: true,
     fontFamily: mono,
-    fontSize: 12.5,
-    lineHeight: 19,
+    fontSize,
+    lineHeight,
     tabSize: 2,
     insertSpaces: true,
     minimap: { enabled: false, showMarkSectionHeaders: false, showRegionSectionHeaders: false },
@@ -71,7 +75,7 @@ export function openEditor(
     folding: true,
     unusualLineTerminators: 'off',
     // Leaves room for the first document's lenses.
-    padding: { top: 24, bottom: 10 },
+    padding: { ...padding },
     codeLens: false,
     overviewRulerLanes: 0,
     guides: { indentation: true },
@@ -87,7 +91,8 @@ export function openEditor(
   editor.onDidFocusEditorText(() => editor.updateOptions(workerFeatures(true)));
   // Monaco indents after a colon only if the lines above are tokenized, which it leaves until the page is idle.
   editor.onKeyDown(({ keyCode }) => {
-    const [model, line] = [editor.getModel(), editor.getPosition()?.lineNumber ?? 1];
+    const model = editor.getModel();
+    const line = editor.getPosition()?.lineNumber ?? 1;
     if (keyCode === monaco.KeyCode.Enter && model && line <= maxEagerLines)
       monaco.editor.colorizeModelLine(model, line);
   });
@@ -141,9 +146,9 @@ export function openEditor(
     setDark: (dark) => monaco.editor.setTheme(themeName(dark)),
     setScale(scale) {
       editor.updateOptions({
-        fontSize: 12.5 * scale,
-        lineHeight: Math.round(19 * scale),
-        padding: { top: 24 * scale, bottom: 10 },
+        fontSize: fontSize * scale,
+        lineHeight: Math.round(lineHeight * scale),
+        padding: { top: padding.top * scale, bottom: padding.bottom },
       });
     },
     focus: () => editor.focus(),

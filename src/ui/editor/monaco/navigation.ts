@@ -12,7 +12,8 @@ export function addProblemKeys(editor: monaco.editor.IStandaloneCodeEditor): voi
       label: `Show the ${step > 0 ? 'next' : 'previous'} problem`,
       keybindings: [KeyCode.F8 | (step > 0 ? 0 : KeyMod.Shift)],
       run() {
-        const [model, cursor] = [editor.getModel(), editor.getPosition()];
+        const model = editor.getModel();
+        const cursor = editor.getPosition();
         if (!model || !cursor) return;
         const starts = monaco.editor
           .getModelMarkers({ resource: model.uri })

@@ -10,21 +10,28 @@
   import { commandOf, errorLocation, targetOf } from './target.ts';
 
   const { editorState, files } = useFeatures();
+  const renderDelayMs = 250;
   const renderer = new Renderer();
   let expanded = $state(readStored<boolean>('rendered-open', true));
   let latest = $state.raw<Rendering & { command: string; isStale: boolean }>();
+  /** Replaced whenever a file changes, to trigger a new rendering. */
   let revision = $state.raw({});
   const target = $derived(targetOf(files.openName, files.names));
   const command = $derived(target ? commandOf(target) : '');
   const shown = $derived(latest?.command === command ? latest : undefined);
-  const text = $derived(shown ? shown.output || (shown.error ? '' : '# The output is empty.') : '# Rendering…');
+  const text = $derived.by(() => {
+    if (!shown) return '# Rendering…';
+    if (shown.output) return shown.output;
+    return shown.error ? '' : '# The output is empty.';
+  });
   const location = $derived(target && shown?.error ? errorLocation(target, shown.error) : undefined);
 
   $effect(() => {
     void [revision, files.open];
-    const [requested, { namespace }] = [target, editorState];
+    const requested = target;
+    const { namespace } = editorState;
     if (!requested || !expanded) return renderer.stop();
-    return later(250, () =>
+    return later(renderDelayMs, () =>
       renderer.render(requested, namespace, files.forKubectl(), ({ output, error }) => {
         const isStale = Boolean(error && !output);
         latest = { command: commandOf(requested), error, isStale, output: isStale ? (shown?.output ?? '') : output };

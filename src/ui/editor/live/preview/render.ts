@@ -24,6 +24,9 @@ export interface Rendering {
 }
 
 const maxOutput = 100_000;
+const maxErrorLength = 2000;
+const uncommentedLineStart = /^(?=[^#\n])/gm;
+const templateStart = /^(?=---\n# Source: )/m;
 const offline = () =>
   Promise.reject(new Error('the preview does not download anything. Run the command in the terminal'));
 
@@ -37,7 +40,7 @@ export async function render(target: Target, namespace: string, sources: Sources
     stdout: (data) => {
       output += data;
     },
-    stderr: (data) => io.stdout(String(data).replace(/^(?=[^#\n])/gm, '# ')),
+    stderr: (data) => io.stdout(String(data).replace(uncommentedLineStart, '# ')),
     clock: kubectlClock(pageNow),
     config: createKubeconfig(),
     repositoryConfig: '',
@@ -58,9 +61,10 @@ export async function render(target: Target, namespace: string, sources: Sources
   } catch (failure) {
     const error = messageOf(failure);
     if (error.startsWith('could not find template')) return { output: '' };
-    const invalid = /^YAML parse error on ([^:]+)/.exec(error)?.[1];
-    const source = output.split(/^(?=---\n# Source: )/m).find((each) => each.startsWith(`---\n# Source: ${invalid}\n`));
-    return { output: truncate(source ?? ''), error: error.length > 2000 ? `…${error.slice(-2000)}` : error };
+    const invalidTemplate = /^YAML parse error on ([^:]+)/.exec(error)?.[1];
+    const source = output.split(templateStart).find((each) => each.startsWith(`---\n# Source: ${invalidTemplate}\n`));
+    const shortError = error.length > maxErrorLength ? `…${error.slice(-maxErrorLength)}` : error;
+    return { output: truncate(source ?? ''), error: shortError };
   }
 }
 
