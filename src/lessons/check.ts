@@ -27,6 +27,7 @@ export function slowStartIn(pods: readonly Pod[], now: Instant | number): string
   return pod && `pod ${pod.metadata.name} is starting slowly because it is emulated`;
 }
 
+/** A trace event with the `will` field that it had in release 0.5. */
 type ReleasedEvent<G extends Gate = Gate> = EventAt<G> & { will?: string };
 
 export interface Look {
@@ -91,8 +92,9 @@ export function lookAt(cluster: Cluster, began = 0): Look {
     if (response.status < 500) return response;
     const text = await response.text();
     const timedOut = response.status === 504 || /timeout|timed out|deadline exceeded/i.test(text);
+    const wasBusy = (cluster.clock.slowedAt ?? Number.NEGATIVE_INFINITY) >= sent.date;
     const reason =
-      timedOut && (cluster.clock.slowedAt ?? Number.NEGATIVE_INFINITY) >= sent.date
+      timedOut && wasBusy
         ? 'the request timed out while this computer was busy'
         : slowStartIn(await list<Pod>('/api/v1/pods'), sent);
     if (reason) throw new Error(undecided(reason));

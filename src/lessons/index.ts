@@ -25,13 +25,13 @@ import { LessonRun, type RunHost } from './runner/run.ts';
 export type { Check, ChecksModule, Look, Verdict } from './check.ts';
 export { lessonIds, loadLesson } from './library.ts';
 
-const plain = (markdown: string) => markdown.replace(/`|\*\*/g, '');
+const withoutMarkup = (markdown: string) => markdown.replace(/`|\*\*/g, '');
 
 function questionSummaries(steps: LessonText['steps']) {
   return [...questionKeys(steps)].map(([question, key]) => {
     const step = steps.findIndex((each) => questionsOf([each]).includes(question));
-    const choices = question.choices.map(({ text, right }) => ({ text: plain(text), right }));
-    return { ...key, step, kind: question.kind, ask: plain(question.ask), choices };
+    const choices = question.choices.map(({ text, right }) => ({ text: withoutMarkup(text), right }));
+    return { ...key, step, kind: question.kind, ask: withoutMarkup(question.ask), choices };
   });
 }
 
@@ -94,7 +94,7 @@ function summariesOf(course: PublishedCourse): LessonSummary[] {
   const read = (id: string) => summary(id, isOwnId(id) ? readOwnLesson(course, id) : lessonText(id));
   const bundled = lessonIds();
   const exists = (id: string) => isOwnId(id) || bundled.includes(id);
-  // A teacher who lists an introduction wants it taken.
+  // In a teacher's course, an introduction is an ordinary lesson, because the teacher chose to list it.
   const isIntroduction = (id: string) => course === bundledCourse && introductions.includes(id);
   const listed = course.sections.flatMap(({ title, lessons }) =>
     lessons.filter(exists).map((id) => ({ ...read(id), part: title, isIntroduction: isIntroduction(id) })),

@@ -4,6 +4,7 @@ import { concat } from './encoding/bytes.ts';
 
 const maxBytes = 64 * 2 ** 20;
 const maxLines = 1_000_000;
+const newline = 0x0a;
 
 export const tooLarge = (subject: string): string =>
   `${subject} exceeds the limit of ${maxBytes / 2 ** 20} MiB or ${maxLines} lines`;
@@ -19,8 +20,15 @@ export class BufferLimit {
   /** Counts a chunk, or a string as one line. Returns whether it fits. */
   add(data: Uint8Array | string): boolean {
     this.#bytes += data.length;
-    if (typeof data === 'string') this.#lines++;
-    else for (let at = data.indexOf(10); at >= 0 && !this.exceeded; at = data.indexOf(10, at + 1)) this.#lines++;
+    if (typeof data === 'string') {
+      this.#lines++;
+    } else {
+      let at = data.indexOf(newline);
+      while (at >= 0 && !this.exceeded) {
+        this.#lines++;
+        at = data.indexOf(newline, at + 1);
+      }
+    }
     return !this.exceeded;
   }
 

@@ -24,7 +24,11 @@ export class Histogram {
 
   observe(value: number): void {
     this.sum += value;
-    for (let index = this.bounds.length - 1; index >= 0 && value <= this.bounds[index]!; index--) this.counts[index]!++;
+    for (let index = this.bounds.length - 1; index >= 0; index--) {
+      const isInBucket = value <= this.bounds[index]!;
+      if (!isInBucket) break;
+      this.counts[index]!++;
+    }
   }
 }
 
@@ -32,7 +36,10 @@ export class Histogram {
 const escaped = (text: string, special: RegExp) =>
   text.replace(special, (char) => (char === '\n' ? '\\n' : `\\${char}`));
 
-const formatNumber = (value: number) => String(value).replace(/^Inf/, '+Inf').replace('inity', '');
+function formatNumber(value: number): string {
+  if (value === Infinity) return '+Inf';
+  return value === -Infinity ? '-Inf' : String(value);
+}
 
 export const formatLabels = (labels: Labels): string =>
   Object.entries(labels)
@@ -48,17 +55,22 @@ export function formatFamily(
   for (const [given, value] of samples) {
     const labels = typeof given === 'string' ? given : formatLabels(given);
     const write = (suffix: string, list: string, amount: number) => {
-      text += `${name}${suffix}${list || given === '' ? `{${list}}` : ''} ${formatNumber(amount)}\n`;
+      const hasBraces = list !== '' || given === '';
+      const labelSet = hasBraces ? `{${list}}` : '';
+      text += `${name}${suffix}${labelSet} ${formatNumber(amount)}\n`;
     };
     if (typeof value === 'number') {
       write('', labels, value);
       continue;
     }
+    const otherLabels = labels ? `${labels},` : '';
     for (const [index, bound] of value.bounds.entries())
-      write('_bucket', `${labels}${labels && ','}le="${formatNumber(bound)}"`, value.counts[index]!);
+      write('_bucket', `${otherLabels}le="${formatNumber(bound)}"`, value.counts[index]!);
     write('_sum', labels, value.sum);
     write('_count', labels, value.counts.at(-1)!);
   }
   if (text === '') return '';
-  return (help ? `# HELP ${name} ${escaped(help, /[\\\n]/g)}\n` : '') + (type ? `# TYPE ${name} ${type}\n` : '') + text;
+  const helpLine = help ? `# HELP ${name} ${escaped(help, /[\\\n]/g)}\n` : '';
+  const typeLine = type ? `# TYPE ${name} ${type}\n` : '';
+  return helpLine + typeLine + text;
 }

@@ -7,6 +7,7 @@ type Dialect = 'docker' | 'helm';
 /** Maps the positions where a token may start to those where it may end, both in ascending order. */
 type Step = (path: string[], starts: number[]) => number[];
 
+/** A token is a double star, a bracket expression, Helm's list in braces, or one character that may be escaped. */
 const tokens = { docker: /\*\*\/?|\[(?:\[:\w+:\]|[^\]])+\]|\\?./gsu, helm: /\*\*|\[[^[\]]+\]|\{[^{}]*\}|\\?./gsu };
 
 /** Docker compiles .dockerignore to regular expressions, so their class names work inside brackets. */

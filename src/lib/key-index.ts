@@ -5,6 +5,8 @@
 import { partitionPoint } from './binary-search.ts';
 
 const chunkSize = 512;
+/** The size of a chunk that is filled in ascending order. It leaves room for later inserts. */
+const filledSize = chunkSize - 16;
 
 export interface Keyed {
   readonly key: string;
@@ -43,7 +45,7 @@ export class KeyIndex<T extends Keyed> {
     else chunk.splice(lowerBound(chunk, entry.key), 0, entry);
     if (chunk.length > chunkSize) {
       // ascending inserts fill chunks nearly whole; others split in half
-      const keep = last.key < entry.key ? chunkSize - 16 : chunkSize >> 1;
+      const keep = last.key < entry.key ? filledSize : chunkSize >> 1;
       this.chunks.splice(number + 1, 0, chunk.splice(keep));
     }
   }
@@ -79,8 +81,7 @@ export class KeyIndex<T extends Keyed> {
   /** Replaces all entries. They must be sorted. */
   fill(entries: readonly T[]): void {
     this.chunks = [];
-    // Leave spare capacity in each chunk.
-    for (let i = 0; i < entries.length; i += chunkSize - 16) this.chunks.push(entries.slice(i, i + chunkSize - 16));
+    for (let i = 0; i < entries.length; i += filledSize) this.chunks.push(entries.slice(i, i + filledSize));
     this.length = entries.length;
   }
 

@@ -1,4 +1,7 @@
 /** Runs all steps of a generator at once, and returns its result. */
 export function runToEnd<T>(steps: Generator<void, T>): T {
-  for (let step = steps.next(); ; step = steps.next()) if (step.done) return step.value;
+  for (;;) {
+    const step = steps.next();
+    if (step.done) return step.value;
+  }
 }

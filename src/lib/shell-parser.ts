@@ -20,13 +20,13 @@ export function withoutPrompt(line: string): string | undefined {
   return found ? line.slice(found[0].length) : undefined;
 }
 
+const byteOrderMark = /^\uFEFF/;
+const noBreakSpace = /[\u00a0\u2007\u202f]/g;
+const zeroWidthCharacter = /[\u200b\u2060]/g;
+
 /** Normalizes line endings and spaces. */
 export const plainText = (text: string): string =>
-  text
-    .replace(/^\uFEFF/, '')
-    .replace(/\r\n?/g, '\n')
-    .replace(/[\u00a0\u2007\u202f]/g, ' ')
-    .replace(/[\u200b\u2060]/g, '');
+  text.replace(byteOrderMark, '').replace(/\r\n?/g, '\n').replace(noBreakSpace, ' ').replace(zeroWidthCharacter, '');
 
 /** Matches errors about incomplete input. */
 const incompleteInputError = /^(unterminated|expected ('do'|'done'|'then'|'fi'|'esac'|'\}'|'\)'|'\]\]'|command))/;

@@ -33,6 +33,8 @@ export const errno = {
   ECANCELED: 125,
 } as const;
 
+const maxDataFrameBytes = 32768;
+
 export type Fields = ReadonlyMap<string, string>;
 
 function fields(items: string[]): Fields {
@@ -156,7 +158,7 @@ export class AgentStream {
         });
         continue;
       }
-      const part = bytes.subarray(at, at + Math.min(this.window, 32768));
+      const part = bytes.subarray(at, at + Math.min(this.window, maxDataFrameBytes));
       this.window -= part.length;
       at += part.length;
       this.link.send(this.id, frameTypes.data, part);
@@ -197,7 +199,10 @@ export class AgentStream {
     else if (type === frameTypes.result) {
       const [verdict = '', ...rest] = decodeList(payload);
       if (verdict === 'ok') this.finish(fields(rest));
-      else this.finish(new AgentError(Number(rest[0] ?? 0), rest[1] ?? 'unknown error'));
+      else {
+        const [code = 0, message = 'unknown error'] = rest;
+        this.finish(new AgentError(Number(code), message));
+      }
       return true;
     }
     return false;

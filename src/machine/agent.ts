@@ -13,6 +13,10 @@ const portBuffers = 14;
 const chunkSize = 4096;
 /** A call without a time limit of its own keeps a paused machine running for at most this long. */
 const foregroundMs = 1000;
+const defaultReadLimit = 65536;
+/** In the output of `read`, the length that marks an unreadable file. */
+const unreadableLength = 0xffffffff;
+const sigkill = 9;
 
 /** The transport to the agent. */
 export interface AgentPort {
@@ -81,7 +85,8 @@ export class Agent {
         }
         return;
       }
-      if (this.streams.get(frame.stream)?.receive(frame.type, frame.payload)) this.streams.delete(frame.stream);
+      const wasLastFrame = this.streams.get(frame.stream)?.receive(frame.type, frame.payload);
+      if (wasLastFrame) this.streams.delete(frame.stream);
     });
   }
 
@@ -120,12 +125,14 @@ export class Agent {
 
   /** Opens a stream that is closed, and fails with ETIMEDOUT, when `deadline` aborts. */
   openUntil(items: string[], deadline: AbortSignal): AgentStream {
-    const stream = this.open(items, true);
+    const background = true;
+    const stream = this.open(items, background);
     const unsubscribe = onAbort(deadline, () => {
       stream.close();
       stream.abandon(new AgentError(errno.ETIMEDOUT, 'timed out'));
     });
     const ended = stream.result.then(unsubscribe, unsubscribe);
+    // A paused machine runs until the stream ends, but for at most `foregroundMs`.
     this.port.busy(1);
     void new Promise((resolve) => {
       const cancel = dilatedClock.after(foregroundMs, () => resolve(undefined));
@@ -172,14 +179,14 @@ export class Agent {
     const stream = this.exec(request);
     const ended = stream.result.catch((error) => {
       if (!request.deadline?.aborted) throw error;
-      return new Map(Object.entries({ signal: '9', timeout: '1' }));
+      return new Map(Object.entries({ signal: String(sigkill), timeout: '1' }));
     });
     const [stdout, stderr, result] = await Promise.all([collect(stream.stdout), collect(stream.stderr), ended]);
     return { stdout, stderr, exitCode: exitCodeOf(result), timedOut: result.get('timeout') === '1' };
   }
 
   /** Reads small files, each truncated to `limit` bytes. Undefined for unreadable ones. */
-  async read(paths: string[], limit = 65536): Promise<(Uint8Array | undefined)[]> {
+  async read(paths: string[], limit = defaultReadLimit): Promise<(Uint8Array | undefined)[]> {
     if (paths.length === 0) return [];
     const stream = this.open(['read', String(limit), ...paths]);
     const bytes = await collect(stream.stdout);
@@ -189,7 +196,7 @@ export class Agent {
     return paths.map(() => {
       const length = view.getUint32(at, true);
       at += 4;
-      if (length === 0xffffffff) return undefined;
+      if (length === unreadableLength) return undefined;
       at += length;
       return bytes.slice(at - length, at);
     });

@@ -28,17 +28,22 @@ export interface AgentFrame {
 /** Bytes a side may send on a stream before the other grants more. */
 export const streamWindow = 256 * 1024;
 
+const lengthBytes = 4;
+const streamOffset = 4;
+const typeOffset = 8;
+const headerBytes = 9;
+
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 
 /** One frame as bytes. */
 export function encodeAgentFrame(stream: number, type: number, payload: Uint8Array = new Uint8Array(0)): Uint8Array {
-  const out = new Uint8Array(9 + payload.length);
+  const out = new Uint8Array(headerBytes + payload.length);
   const view = new DataView(out.buffer);
-  view.setUint32(0, payload.length + 5, true);
-  view.setUint32(4, stream, true);
-  out[8] = type;
-  out.set(payload, 9);
+  view.setUint32(0, out.length - lengthBytes, true);
+  view.setUint32(streamOffset, stream, true);
+  out[typeOffset] = type;
+  out.set(payload, headerBytes);
   return out;
 }
 
@@ -53,9 +58,9 @@ export function decodeList(payload: Uint8Array): string[] {
   const items: string[] = [];
   for (let at = 0; at < payload.length; ) {
     const length = view.getUint32(at, true);
-    if (at + 4 + length > payload.length) throw new RangeError('list is cut short');
-    items.push(decoder.decode(payload.subarray(at + 4, at + 4 + length)));
-    at += 4 + length;
+    if (at + lengthBytes + length > payload.length) throw new RangeError('list is cut short');
+    items.push(decoder.decode(payload.subarray(at + lengthBytes, at + lengthBytes + length)));
+    at += lengthBytes + length;
   }
   return items;
 }
@@ -85,15 +90,15 @@ export class FrameReader {
     else this.buffer = concat([this.buffer, bytes]);
     let at = 0;
     const view = new DataView(this.buffer.buffer);
-    while (this.buffer.length - at >= 9) {
+    while (this.buffer.length - at >= headerBytes) {
       const size = view.getUint32(at, true);
-      if (this.buffer.length - at < size + 4) break;
+      if (this.buffer.length - at < size + lengthBytes) break;
       this.onFrame({
-        stream: view.getUint32(at + 4, true),
-        type: this.buffer[at + 8] as number,
-        payload: this.buffer.slice(at + 9, at + 4 + size),
+        stream: view.getUint32(at + streamOffset, true),
+        type: this.buffer[at + typeOffset] as number,
+        payload: this.buffer.slice(at + headerBytes, at + lengthBytes + size),
       });
-      at += size + 4;
+      at += size + lengthBytes;
     }
     if (at > 0) this.buffer = this.buffer.slice(at);
   }

@@ -56,8 +56,10 @@ export interface NodeImage {
   wasm: ArrayBuffer;
 }
 
+const versionHashLength = 16;
+
 /** The file's path on the site, versioned by its content hash. */
-export const fileOf = ({ name, sha256 }: ImageFile): string => `node/${name}?${sha256.slice(0, 16)}`;
+export const fileOf = ({ name, sha256 }: ImageFile): string => `node/${name}?${sha256.slice(0, versionHashLength)}`;
 
 /** Undefined if the site has no node image. Rejects if the host is unreachable or overloaded. */
 export function downloadManifest(fetchFile: FetchFile): Promise<NodeImageManifest | undefined> {
@@ -106,7 +108,7 @@ export async function loadNodeImage(
   const deferredPages = defer && (await locateDeferredPages(manifest, defer));
   const firstPages = deferredPages?.coldPages ? files.coldIndex : files.coldPages;
   const track = trackProgress(onProgress);
-  // a cached image needs no progress
+  // Pages are not deferred if the image is cached, and a cached image needs no progress reports.
   const get = (file: ImageFile) => downloadImageFile(file, fetchFile, deferredPages ? track(file) : undefined);
   const [state, initial, rest, bios, vgaBios, wasm] = await Promise.all([
     get(files.state),
@@ -136,7 +138,11 @@ async function locateDeferredPages(
 
 /** Sums the progress of parallel downloads, and reports it in steps of 5%. */
 function trackProgress(onProgress: LoadOptions['onProgress']) {
-  let [total, done, reported] = [0, 0, 0];
+  const stepPercent = 5;
+  const steps = 100 / stepPercent;
+  let total = 0;
+  let done = 0;
+  let reported = 0;
   return ({ size }: ImageFile) => {
     total += size;
     let counted = 0;
@@ -145,7 +151,7 @@ function trackProgress(onProgress: LoadOptions['onProgress']) {
       const bytes = Math.min(received, size);
       done += bytes - counted;
       counted = bytes;
-      const percent = 5 * Math.floor((20 * done) / total);
+      const percent = stepPercent * Math.floor((steps * done) / total);
       if (percent > reported) onProgress?.(percent);
       reported = percent;
     };

@@ -69,7 +69,9 @@ export class Machine {
     this.clock = {
       now: () => this.emulator.guestTime(),
       after: (milliseconds, callback) => {
-        const timer = this.agent.open(['wait', String(Math.max(0, Math.ceil(milliseconds)))], true);
+        const delay = Math.max(0, Math.ceil(milliseconds));
+        const background = true;
+        const timer = this.agent.open(['wait', String(delay)], background);
         let cancelled = false;
         timer.result.then(
           () => {
@@ -143,6 +145,7 @@ export class Machine {
     await emulator.destroy();
   }
 
+  /** Runs or stops the emulator, according to the pause state and the pending agent calls. */
   private settle(): void {
     if (this.stopped) return;
     const shouldRun = !this.paused || this.calls > 0;

@@ -37,6 +37,9 @@ interface Inode {
 
 const formats = { directory: 0o040000, file: 0o100000, symlink: 0o120000, character: 0o020000, fifo: 0o010000 };
 const formatMask = 0o170000;
+const permissionBits = 0o7777;
+const defaultMode = 0o755;
+const rootInode = 0;
 /** Linux's limit for one path. */
 const maxSymlinks = 40;
 const whiteout = '.wh.';
@@ -59,15 +62,16 @@ export class SharedFiles {
     const entries = await unpackTar(archive, { strict: true });
     if (entries.some(({ header }) => baseName(header.name) === opaqueWhiteout)) return undefined;
     const partial = `${baseName(name)}.partial`;
-    const root = this.makeDirectory(0, partial);
+    const root = this.makeDirectory(rootInode, partial);
     try {
       for (const entry of entries) await this.add(root, entry);
     } catch (error) {
       this.files.RecursiveDelete(partial);
-      this.files.Unlink(0, partial);
+      this.files.Unlink(rootInode, partial);
       throw error;
     }
-    await this.files.Rename(0, partial, this.directoryAt(0, segments(name).slice(0, -1)), baseName(name));
+    const parent = this.directoryAt(rootInode, segments(name).slice(0, -1));
+    await this.files.Rename(rootInode, partial, parent, baseName(name));
     return `${sharedRoot}/${name}`;
   }
 
@@ -119,7 +123,7 @@ export class SharedFiles {
 
   private setAttributes(index: number, format: number, { mode, uid, gid, mtime }: Partial<TarHeader>): void {
     const inode = this.inode(index);
-    inode.mode = format | ((mode ?? 0o755) & 0o7777);
+    inode.mode = format | ((mode ?? defaultMode) & permissionBits);
     inode.uid = uid ?? 0;
     inode.gid = gid ?? 0;
     if (mtime) inode.mtime = Math.floor(mtime.getTime() / 1000);
@@ -138,7 +142,8 @@ export class SharedFiles {
   private directoryAt(root: number, path: string[]): number {
     const remaining = [...path];
     const ancestors: number[] = [];
-    for (let links = 0, name = remaining.shift(); name !== undefined; name = remaining.shift()) {
+    let links = 0;
+    for (let name = remaining.shift(); name !== undefined; name = remaining.shift()) {
       if (name === '..') ancestors.pop();
       if (['', '.', '..'].includes(name)) continue;
       const parent = ancestors.at(-1) ?? root;

@@ -13,8 +13,10 @@ export const isKustomizationName = (name: string): boolean => /(^|\/)(kustomizat
 export const isTemplate = (name: string, text: string): boolean =>
   /(^|\/)templates\//.test(originalName(name)) && text.includes('{{');
 
+const beforeSeparatorLine = /(?<=\n)(?=---(?:\s|$))/;
+
 /** Splits before each separator line, as kubectl does. The parts add up to the text. */
-export const splitDocuments = (text: string): string[] => text.split(/(?<=\n)(?=---(?:\s|$))/);
+export const splitDocuments = (text: string): string[] => text.split(beforeSeparatorLine);
 
 /** A line that is not blank, a comment or a separator. */
 const contentLine = /^(?!---\s*$)[ \t]*[^#\s]/m;

@@ -5,15 +5,16 @@ import { isKustomizationName, isTemplate } from './limits.ts';
 
 const typeField = /^(apiVersion|kind):/m;
 const metadataField = /^\s*"?metadata"?:/m;
+/** Such as "Dockerfile", "web.Dockerfile" or "Containerfile.dev", but not "Dockerfile.yaml". */
+const dockerfileName = /(^|[/.])(Docker|Container)file(\.(?!ya?ml$)\w+)?$/;
+const helmSettingsName = /(^|\/)(Chart|repositories|[^/]*values[^/]*)\.(ya?ml|json)$/;
 const composeFileName = /compose(?![a-z])[^/]*\.ya?ml$/;
 const composeFileStart = /^(version:.*\n\s*)?services:\s+[\w.-]+:/;
 const nonKustomizeApiGroup = /^apiVersion: *(?!.*kustomize\.config\.k8s\.io)\S+\//m;
 
-export const isDockerfile = (name: string): boolean =>
-  /(^|[/.])(Docker|Container)file(\.(?!ya?ml$)\w+)?$/.test(originalName(name));
+export const isDockerfile = (name: string): boolean => dockerfileName.test(originalName(name));
 
-export const isHelmSettings = (name: string): boolean =>
-  /(^|\/)(Chart|repositories|[^/]*values[^/]*)\.(ya?ml|json)$/.test(originalName(name));
+export const isHelmSettings = (name: string): boolean => helmSettingsName.test(originalName(name));
 
 export function isComposeFile({ name, text }: { name: string; text: string }): boolean {
   if (typeField.test(text) || isHelmSettings(name)) return false;

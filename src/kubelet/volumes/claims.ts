@@ -80,7 +80,7 @@ export class ClaimVolumes {
   }
 
   inUse(): string[] {
-    return [...this.disks].flatMap(([unique, { shared }]) => (shared ? [] : [unique])).sort();
+    return [...this.disks].flatMap(([uniqueName, { shared }]) => (shared ? [] : [uniqueName])).sort();
   }
 
   /** Mounts a pod's PVC, or returns the existing mount. Rejects with VolumeWait until it is attached. */
@@ -89,11 +89,11 @@ export class ClaimVolumes {
     const now = monotonic(this.parts.env.clock);
     const known = this.mounted.get(uid)?.get(volume.name);
     if (known && now - known.at < timeToLive) return known.claim;
-    const { claim, source } = await this.look(pod, volume);
+    const { claim, source } = await this.fetchBoundClaim(pod, volume);
     const readonly = volume.persistentVolumeClaim?.readOnly || isReadOnlyShare(source, claim);
-    const path = known?.claim ?? (await this.setUp(pod, source, claim));
+    const location = known?.claim ?? (await this.setUp(pod, source, claim));
     if (awaitsNodeExpansion(claim)) await this.expand(pod, source, claim);
-    const mounted = { ...path, readonly };
+    const mounted = { ...location, readonly };
     const ofPod = this.mounted.get(uid) ?? new Map();
     this.mounted.set(uid, ofPod.set(volume.name, { at: now, claim: mounted }));
     return mounted;
@@ -101,20 +101,23 @@ export class ClaimVolumes {
 
   /** Unmounts the disks that only this pod used, which allows them to be detached. */
   async release(podUid: string): Promise<void> {
-    for (const [unique, disk] of this.disks) {
+    for (const [uniqueName, disk] of this.disks) {
       if (!disk.pods.has(podUid)) continue;
       await disk.work.run(async () => {
         if (disk.pods.size === 1) await this.parts.os.unstageDisk(disk.name);
         disk.pods.delete(podUid);
       });
       if (disk.pods.size > 0) continue;
-      this.disks.delete(unique);
+      this.disks.delete(uniqueName);
       this.parts.onInUse();
     }
     this.mounted.delete(podUid);
   }
 
-  private async look(pod: Pod, volume: Volume): Promise<{ claim: PersistentVolumeClaim; source: PersistentVolume }> {
+  private async fetchBoundClaim(
+    pod: Pod,
+    volume: Volume,
+  ): Promise<{ claim: PersistentVolumeClaim; source: PersistentVolume }> {
     const { client } = this.parts;
     const { namespace } = pod.metadata;
     const name = claimNameOf(pod, volume) ?? '';
@@ -169,28 +172,28 @@ export class ClaimVolumes {
   ): Promise<Omit<MountedClaim, 'readonly'>> {
     const { os } = this.parts;
     const uid = pod.metadata.uid ?? '';
-    const unique = attachableName(source) ?? '';
+    const uniqueName = attachableName(source) ?? '';
     const shared = source.spec.csi?.driver === fileDriver;
     const block = source.spec.volumeMode === 'Block';
     if (shared && block)
       throw new VolumeError(
         `MapVolume.SetUpDevice failed for volume "${source.metadata.name}" : ${fileDriver} does not support volumeMode Block`,
       );
-    const disk = getOrInsert(this.disks, unique, () => ({
+    const disk = getOrInsert(this.disks, uniqueName, () => ({
       name: diskNameOf(source),
       shared,
       pods: new Set<string>(),
       work: new Serial(),
     }));
-    const others = [...disk.pods].some((other) => other !== uid);
-    if (others && claim.spec.accessModes?.includes('ReadWriteOncePod'))
+    const hasOtherUsers = [...disk.pods].some((other) => other !== uid);
+    if (hasOtherUsers && claim.spec.accessModes?.includes('ReadWriteOncePod'))
       throw new VolumeError(
         `MountVolume.SetUp failed for volume "${source.metadata.name}" : volume uses the ReadWriteOncePod access mode and is already in use by another pod`,
       );
     disk.pods.add(uid);
     // A force-deleted pod may still be writing to the same files.
     const hasLeftover = [...disk.pods].some((other) => other !== uid && this.parts.isLeftover(other));
-    if (!shared && (hasLeftover || !this.checkAttached(unique))) throw new VolumeWait(source.metadata.name);
+    if (!shared && (hasLeftover || !this.checkAttached(uniqueName))) throw new VolumeWait(source.metadata.name);
     return disk.work.run(async () => {
       const bytes = quantityValue(source.spec.capacity?.['storage'] ?? '0');
       const { mountOptions = [] } = source.spec;
@@ -202,11 +205,11 @@ export class ClaimVolumes {
     });
   }
 
-  /** Has the disk reported as in use, if it is not yet. */
-  private checkAttached(unique: string): boolean {
+  /** Whether node.status lists the disk as in use and attached. Requests a status update if it is not yet in use. */
+  private checkAttached(uniqueName: string): boolean {
     const { volumesInUse = [], volumesAttached = [] } = this.parts.node()?.status ?? {};
-    if (!volumesInUse.includes(unique)) this.parts.onInUse();
-    return volumesInUse.includes(unique) && volumesAttached.some(({ name }) => name === unique);
+    if (!volumesInUse.includes(uniqueName)) this.parts.onInUse();
+    return volumesInUse.includes(uniqueName) && volumesAttached.some(({ name }) => name === uniqueName);
   }
 
   /** Resizes the file system after the disk was expanded, and reports the result. */

@@ -27,6 +27,9 @@ interface Mounted {
   image?: string;
 }
 
+const maxEnvFileBytes = 1 << 20;
+const ownerAndGroupRead = 0o440;
+
 /** A volume that cannot be set up; `message` is that of upstream's FailedMount event. */
 class MountError extends Error {
   constructor(volume: string, reason: string) {
@@ -80,7 +83,10 @@ export class VolumeManager {
       const readonly = volume.readonly ?? false;
       mounts.push({ containerPath: devicePath, hostPath: volume.path, readonly, device: volume.device });
     }
-    const [projections, directories]: [Mount[], string[]] = [[], []];
+    /** The directory mounts whose files the kubelet writes, such as those of ConfigMaps. */
+    const projections: Mount[] = [];
+    /** The container paths of all directory mounts. */
+    const directories: string[] = [];
     for (const mount of container.volumeMounts ?? []) {
       const volume = mounted?.get(mount.name);
       if (!volume) throw new Error(`cannot find volume "${mount.name}" to mount into container "${container.name}"`);
@@ -100,7 +106,8 @@ export class VolumeManager {
       const image = volume.image === undefined ? {} : { image: { reference: volume.image, subPath } };
       mounts.push({ containerPath, hostPath, readonly, ...propagation, ...image });
       const hostPathType = pod.spec.volumes?.find(({ name }) => name === mount.name)?.hostPath?.type ?? 'Directory';
-      if (volume.files?.some(({ path }) => path === subPath) || !hostPathType.startsWith('Directory')) continue;
+      const mountsSingleFile = volume.files?.some(({ path }) => path === subPath);
+      if (mountsSingleFile || !hostPathType.startsWith('Directory')) continue;
       directories.push(containerPath);
       if (volume.files) projections.push({ containerPath, hostPath, readonly });
     }
@@ -124,7 +131,7 @@ export class VolumeManager {
   /** A file of an emptyDir volume (env files). */
   async readVolumeFile(podUid: string, volume: string, path: string): Promise<string | undefined> {
     const directory = this.pathOf(podUid, volume);
-    const bytes = directory === undefined ? undefined : await this.os.readFile(`${directory}/${path}`, 1 << 20);
+    const bytes = directory === undefined ? undefined : await this.os.readFile(`${directory}/${path}`, maxEnvFileBytes);
     return bytes && new TextDecoder().decode(bytes);
   }
 
@@ -147,8 +154,9 @@ export class VolumeManager {
     if (volume.emptyDir) {
       if (known) return undefined;
       const { medium, sizeLimit } = volume.emptyDir;
-      const own = sizeLimit !== undefined && tryParseQuantity(sizeLimit) ? quantityValue(sizeLimit) : Infinity;
-      const bytes = Math.min(own, medium === 'Memory' ? memoryLimitOf(inputs.pod) : Infinity);
+      const declaredBytes =
+        sizeLimit !== undefined && tryParseQuantity(sizeLimit) ? quantityValue(sizeLimit) : Infinity;
+      const bytes = Math.min(declaredBytes, medium === 'Memory' ? memoryLimitOf(inputs.pod) : Infinity);
       const path = await this.os.volumePath(uid, volume.name, {
         ...(medium === 'Memory' ? { medium } : {}),
         ...(bytes === Infinity ? {} : { sizeLimit: bytes }),
@@ -177,7 +185,9 @@ export class VolumeManager {
       );
     // With fsGroup, the files must be group-readable.
     const files =
-      gid === undefined ? payload.files : payload.files.map((file) => ({ ...file, mode: file.mode | 0o440, gid }));
+      gid === undefined
+        ? payload.files
+        : payload.files.map((file) => ({ ...file, mode: file.mode | ownerAndGroupRead, gid }));
     if (!known?.files || !sameFiles(known.files, files)) {
       const path = known?.path ?? (await this.os.volumePath(uid, volume.name, group));
       await this.os.writeVolume(path, files);
@@ -187,11 +197,11 @@ export class VolumeManager {
   }
 }
 
-function sameFiles(before: readonly VolumeFile[], now: readonly VolumeFile[]): boolean {
+function sameFiles(before: readonly VolumeFile[], after: readonly VolumeFile[]): boolean {
   const byPath = new Map(before.map((file) => [file.path, file]));
   return (
-    before.length === now.length &&
-    now.every(({ path, mode, content }) => {
+    before.length === after.length &&
+    after.every(({ path, mode, content }) => {
       const old = byPath.get(path);
       return old?.mode === mode && sameBytes(old.content, content);
     })

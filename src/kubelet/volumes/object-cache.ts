@@ -23,7 +23,11 @@ interface Watched<T extends KubernetesObject> {
 
 export type ChangeDetection = 'Watch' | 'Get';
 
+/** How long the Get strategy caches an object, in ms. */
 const timeToLive = 60_000;
+
+const isServerFailure = (error: unknown) =>
+  error instanceof ApiError && (error.reason === 'InternalError' || error.reason === 'TooManyRequests');
 
 /** One kind of object. `onChange` is called with the uid of each pod that uses an object that changed. */
 class ObjectCache<T extends KubernetesObject> {
@@ -59,7 +63,10 @@ class ObjectCache<T extends KubernetesObject> {
     }
     entry.users.add(podUid);
     if (entry.informer) {
-      await (entry.informer.hasSynced() || Promise.race([entry.informer.synced(), entry.unreadable]));
+      const initialList = entry.informer.hasSynced()
+        ? undefined
+        : Promise.race([entry.informer.synced(), entry.unreadable]);
+      await initialList;
       return entry.informer.lister.getByKey(key);
     }
     const now = monotonic(this.env.clock);
@@ -86,8 +93,9 @@ class ObjectCache<T extends KubernetesObject> {
     let fail: (error: unknown) => void;
     entry.unreadable = new Promise((_, reject) => (fail = reject));
     const informer = new SharedInformer<T>({
-      onError: (error) =>
-        error instanceof ApiError && /^(InternalError|TooManyRequests)$/.test(error.reason) && fail(error),
+      onError: (error) => {
+        if (isServerFailure(error)) fail(error);
+      },
       client: this.client,
       resource: this.resource,
       namespace,

@@ -22,6 +22,7 @@ export interface Payload {
 }
 
 const defaultMode = 0o644;
+const defaultTokenSeconds = 3600;
 const encoder = new TextEncoder();
 
 /** The files of a volume, or undefined if it is of a kind that has none. */
@@ -48,7 +49,7 @@ export async function volumePayload(inputs: PayloadInputs, volume: Volume): Prom
     else if (source.secret) added = await secretFiles(inputs, source.secret, mode);
     else if (source.downwardAPI) added = downwardFiles(inputs, source.downwardAPI.items ?? [], mode);
     else if (source.serviceAccountToken) {
-      const { audience, expirationSeconds = 3600, path } = source.serviceAccountToken;
+      const { audience, expirationSeconds = defaultTokenSeconds, path } = source.serviceAccountToken;
       const token = await inputs.token(audience, expirationSeconds);
       refreshAt = Math.min(refreshAt ?? token.refreshAt, token.refreshAt);
       added = [{ path, content: encoder.encode(token.token), ...tokenAccess(inputs.pod, mode) }];
@@ -62,8 +63,9 @@ export async function volumePayload(inputs: PayloadInputs, volume: Volume): Prom
 function tokenAccess({ spec }: Pod, mode: number): { mode: number; uid?: number } {
   const { fsGroup, runAsUser } = spec.securityContext ?? {};
   const containers = [...(spec.initContainers ?? []), ...spec.containers];
-  const [uid, ...others] = new Set(containers.map(({ securityContext }) => securityContext?.runAsUser ?? runAsUser));
-  const owner = uid === undefined || others.length > 0 ? {} : { uid };
+  const users = new Set(containers.map(({ securityContext }) => securityContext?.runAsUser ?? runAsUser));
+  const [uid] = users;
+  const owner = uid !== undefined && users.size === 1 ? { uid } : {};
   if (fsGroup !== undefined) return { mode: 0o640, ...owner };
   return { mode: 'uid' in owner ? 0o600 : mode, ...owner };
 }

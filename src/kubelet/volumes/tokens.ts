@@ -16,7 +16,9 @@ interface TokenResponse {
   status?: { token?: string; expirationTimestamp?: string };
 }
 
-const maxAge = 24 * 3600_000;
+const maxAgeMs = 24 * 3600_000;
+/** The share of its lifetime after which a token is refreshed. */
+const refreshFraction = 0.8;
 
 export class TokenManager {
   private readonly env: Env;
@@ -50,7 +52,8 @@ export class TokenManager {
       },
     });
     const expires = Date.parse(response.status?.expirationTimestamp ?? '') || now + expirationSeconds * 1000;
-    const fresh = { token: response.status?.token ?? '', refreshAt: now + Math.min(maxAge, (expires - now) * 0.8) };
+    const refreshAt = now + Math.min(maxAgeMs, (expires - now) * refreshFraction);
+    const fresh = { token: response.status?.token ?? '', refreshAt };
     this.cache.set(key, fresh);
     return fresh;
   }

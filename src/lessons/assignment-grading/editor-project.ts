@@ -2,7 +2,7 @@
 
 import declarations from '../../cluster/user-code/drydock.ts?raw';
 
-/** Checks the same as the page's editor. */
+/** These options give the same type checks as the page's editor. */
 const compilerOptions = {
   target: 'ESNext',
   module: 'ESNext',

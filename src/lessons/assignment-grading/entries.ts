@@ -24,14 +24,15 @@ export interface Entry {
   grades?: StageGrade[];
 }
 
+const hiddenOrToolFolder = /(^|\/)(\.[^/]+|node_modules|__MACOSX|\$RECYCLE\.BIN)(\/|$)/i;
+const wellKnownFile = /(^|\/)(Thumbs\.db|desktop\.ini|Icon\r|LICENSE|pnpm-lock\.yaml)$/i;
 // A learning management system (LMS) may add a prefix to a name, and "-1" or " (1)" before its extension.
-const ignored = [
-  /(^|\/)(\.[^/]+|node_modules|__MACOSX|\$RECYCLE\.BIN)(\/|$)/i,
-  /(^|\/)(Thumbs\.db|desktop\.ini|Icon\r|LICENSE|pnpm-lock\.yaml)$/i,
-  /(^|[/_ ])(package(-lock)?|[tj]sconfig(\.\w+)?)(-\d+| ?\(\d+\))?\.json$/,
-  /\.(d|test|spec|config)(-\d+| ?\(\d+\))?\.[cm]?[tj]s$/,
-  /(\.(md|lock|map|tsbuildinfo)|~|Zone\.Identifier)$/i,
-];
+const projectJson = /(^|[/_ ])(package(-lock)?|[tj]sconfig(\.\w+)?)(-\d+| ?\(\d+\))?\.json$/;
+const declarationTestOrConfig = /\.(d|test|spec|config)(-\d+| ?\(\d+\))?\.[cm]?[tj]s$/;
+const ignoredSuffix = /(\.(md|lock|map|tsbuildinfo)|~|Zone\.Identifier)$/i;
+const ignored = [hiddenOrToolFolder, wellKnownFile, projectJson, declarationTestOrConfig, ignoredSuffix];
+
+const maxAssignmentIdLength = 40;
 
 /** Whether a relative path belongs to an operating system or a project's tooling. Every other file gets a row. */
 export const isIgnored = (path: string): boolean => ignored.some((pattern) => pattern.test(path));
@@ -63,7 +64,7 @@ export async function readEntries(
     const { sources, ...student } = await readSubmission(path, content);
     const entries = Object.entries(sources).map(([id, source]) => {
       const problem = assignments.includes(id) ? '' : 'There is no such assignment.';
-      return { ...blank, ...student, assignment: printable(id.slice(0, 40)), source, problem };
+      return { ...blank, ...student, assignment: printable(id.slice(0, maxAssignmentIdLength)), source, problem };
     });
     if (!required) return entries;
     const wanted = entries.find(({ assignment }) => assignment === required);

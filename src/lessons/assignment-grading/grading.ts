@@ -11,6 +11,7 @@ const maxMessageLength = 600;
 /** Far above the seeds of the default runs. */
 const minSeed = 1_000_000;
 
+/** Stays `minSeed` below `maxSeed`, which leaves room for the seeds that follow the first. */
 export const randomFirstSeed = (random: Random): number => minSeed + randomInt(random, maxSeed - 2 * minSeed);
 
 interface Options {

@@ -26,5 +26,7 @@ export type Score = NonNullable<StageResult['scores']>[number];
 export const formatScores = (scores: readonly Score[]): string =>
   scores.map(({ name, value, unit, target }) => `${name}: ${roundScore(value)} ${unit} (target: ${target})`).join(', ');
 
+const controlOrBidiCharacter = /[\p{Cc}\u2028-\u202e\u2066-\u2069]/gu;
+
 /** Keeps a student's text from adding lines to a report, reordering it, or sending escape sequences to a terminal. */
-export const printable = (text: string): string => text.replace(/[\p{Cc}\u2028-\u202e\u2066-\u2069]/gu, ' ');
+export const printable = (text: string): string => text.replace(controlOrBidiCharacter, ' ');

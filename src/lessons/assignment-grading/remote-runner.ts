@@ -3,8 +3,11 @@
 import * as Comlink from 'comlink';
 import type { Replay, Runner, StageInfo, StageResult, Submission } from '../../assignments/protocol.ts';
 
-/** The runner limits the program itself. This catches what it cannot interrupt, and leaves time to reduce a failure. */
-const defaultTimeout = 120;
+/**
+ * The runner enforces its own limits on the program. This timeout catches hangs that the runner cannot interrupt, and
+ * leaves it enough time to reduce a failure to the faults that cause it.
+ */
+const defaultTimeoutSeconds = 120;
 
 export class Cancelled extends Error {}
 
@@ -24,7 +27,7 @@ export class RemoteRunner implements Runner {
   readonly #pending = new Set<(error: unknown) => void>();
   #silentSeconds = 0;
 
-  constructor(host: WorkerHost, timeoutSeconds = defaultTimeout) {
+  constructor(host: WorkerHost, timeoutSeconds = defaultTimeoutSeconds) {
     this.#host = host;
     this.#timeoutSeconds = timeoutSeconds;
   }
@@ -43,7 +46,7 @@ export class RemoteRunner implements Runner {
     const result = await this.#call((api) => api.test(submission, seeds, report), this.#timeoutSeconds).finally(
       () => (isRunning = false),
     );
-    // WebAssembly memory never shrinks.
+    // WebAssembly memory never shrinks, so a worker that ran out of memory is replaced.
     if (result.failure?.reason.kind === 'memory' && this.#pending.size === 0) this.cancel();
     return result;
   }
@@ -69,7 +72,7 @@ export class RemoteRunner implements Runner {
     return this.#worker.api;
   }
 
-  #call<T>(send: (api: Comlink.Remote<Runner>) => Promise<T>, seconds = defaultTimeout): Promise<T> {
+  #call<T>(send: (api: Comlink.Remote<Runner>) => Promise<T>, seconds = defaultTimeoutSeconds): Promise<T> {
     this.#silentSeconds = 0;
     // Counting ticks ignores the time for which the computer sleeps.
     const stopWatchdog = this.#host.repeat(1000, () => {

@@ -17,6 +17,8 @@ export interface SubmissionFile {
 const format = 1;
 const maxBytes = 500_000;
 const maxSources = 20;
+const maxNameLength = 80;
+const maxStudentIdLength = 16;
 const tooLarge = `larger than ${maxBytes / 1000} kB`;
 
 /** Throws if a teacher could not open the result. */
@@ -39,7 +41,7 @@ export const isProgramName = (name: string): boolean => /\.m?ts(\.txt)?$/i.test(
 export async function readProgram(file: FileContent): Promise<string> {
   const { text, binary, encoding } = await readText(file);
   if (text.trim() === '') throw new Error('The file is empty.');
-  // A program can have a control character in a string, but random bytes are not valid Unicode as well.
+  // A program may have a control character in a string, so `binary` counts only if the file is also invalid Unicode.
   if (text.includes('\0') || (binary && encoding === 'windows-1252'))
     throw new Error('The file is damaged: it is not text.');
   return text;
@@ -64,8 +66,8 @@ export async function readSubmission(name: string, file: FileContent): Promise<S
   const text = (value: unknown, length: number) =>
     typeof value === 'string' ? printable(value).trim().normalize().slice(0, length) : '';
   return {
-    name: text(content['name'], 80) || 'Unnamed',
-    studentId: text(content['student'], 16),
+    name: text(content['name'], maxNameLength) || 'Unnamed',
+    studentId: text(content['student'], maxStudentIdLength),
     sources: Object.fromEntries(sources) as Record<string, string>,
   };
 }

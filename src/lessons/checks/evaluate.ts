@@ -60,6 +60,7 @@ async function listKind(context: Look, kind: string, namespace: string) {
     if (!resource) return undefined;
     const list = await context.get<{ items?: ListedObject[] }>(collectionPathOf(resource, namespace));
     if (!list) return undefined;
+    // The bare kind may resolve to a resource of another API group.
     const isShadowed = match(resources, resource.kind)?.group !== resource.group;
     const kindName = isShadowed ? `${resource.kind}.${resource.group}` : resource.kind;
     return { resource, kindName, items: list.items ?? [] };
@@ -189,7 +190,8 @@ async function checkFile({ cluster }: Look, { node, path, negated, is }: FileCon
   if (!(await files.stat(path))) return negated || `There is no ${path} on ${node}.`;
   if (!is) return !negated || `${path} still exists on ${node}.`;
   const text = new TextDecoder().decode(await files.read(path)).trim();
-  return holds(text, is) !== negated || `${path} on ${node} does not have the expected content.`;
+  const isAsExpected = holds(text, is) !== negated;
+  return isAsExpected || `${path} on ${node} does not have the expected content.`;
 }
 
 async function checkHomeFile(context: Look, { path, negated, is }: HomeFileCondition): Promise<Verdict> {
@@ -266,6 +268,7 @@ export function checksOf(lesson: Pick<Lesson, 'steps'>, written: Record<string, 
     const own = Object.hasOwn(written, id) ? written[id] : undefined;
     if (conditions.length === 0 && !own) continue;
     checks[id] = async (context) => {
+      // Until an answer is submitted, the task stays open without a hint.
       if (answerLabel !== undefined && !context.answer) return '';
       for (const condition of conditions) {
         const verdict = await check(context, condition);

@@ -233,7 +233,7 @@ function readCourse(yaml: YamlReader, fields: Record<(typeof keys)[number], Fiel
   if (!validCourseId.test(id)) yaml.fail(fields.id, 'id must be 1 to 63 lowercase letters, digits and "-"');
   const renamed = readRenamed(yaml, fields.renamed);
   const tasks = yaml.list(fields.examTasks, '[add-probes, ./my-task]', (item) =>
-    readEntry(yaml, item, String, renamed),
+    readEntry(yaml, item, (name) => name, renamed),
   );
   const sections = readSections(yaml, fields.sections, fields.assignments, renamed);
   const lessons = sections.flatMap((section) => section.lessons);
@@ -280,7 +280,7 @@ export function parseCourse(text: string): { course?: Course; errors: LessonErro
       fields.format,
       `format ${format} needs a newer release of Drydock: this one reads format ${courseFormat}`,
     );
-    // Its unknown keys are not mistakes.
+    // Report only this error: a newer format may have keys that this release does not know.
     return { errors: errors.slice(-1) };
   }
   return { course: readCourse(yaml, fields), errors: errors.sort((a, b) => a.line - b.line), warnings };

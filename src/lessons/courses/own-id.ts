@@ -20,7 +20,10 @@ export function ownId(path: string): string {
 /** The IDs that renamed lessons keep, by the ID that their new folder names would give them. */
 export type KeptIds = Record<string, string>;
 
-/** Resolves a name in `after` or `revisit` of `from`. In a course's own lesson or task, its other folders come first. */
+/**
+ * Resolves a name in `after` or `revisit` of `from`. If `from` is a course's own lesson or task, the course's other
+ * folders take precedence over bundled lessons.
+ */
 export function resolveLessonName(
   name: string,
   from: string,
@@ -29,5 +32,6 @@ export function resolveLessonName(
 ): string {
   const named = ownId(name.replace(/^~/, ''));
   const own = keptIds?.[named] ?? named;
-  return isOwnId(from) && own !== from && courseIds.has(own) ? own : currentId(name);
+  const isOtherOwnLesson = isOwnId(from) && own !== from && courseIds.has(own);
+  return isOtherOwnLesson ? own : currentId(name);
 }

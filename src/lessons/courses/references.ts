@@ -14,6 +14,9 @@ interface Available {
   examTasks: readonly Pick<TaskTemplate, 'id' | 'domains'>[];
 }
 
+const assignmentPrefix = 'assignment-';
+const assignmentName = /(?<=^assignment-).+/;
+
 const nameOf = ({ id, path }: CourseEntry) => (path ? `./${path}` : id);
 
 function unknownEntries(kind: string, entries: readonly CourseEntry[], available: readonly { id: string }[]) {
@@ -21,14 +24,10 @@ function unknownEntries(kind: string, entries: readonly CourseEntry[], available
   return entries
     .filter(({ id, path }) => !path && !known.includes(id))
     .map(({ id, line }) => {
-      const assignments =
-        id.startsWith('assignment-') && known.flatMap((each) => each.match(/(?<=^assignment-).+/) ?? []);
-      return courseError(
-        line,
-        assignments
-          ? unknownName('assignment', id.replace('assignment-', ''), assignments)
-          : unknownName(kind, id, known, `for a folder of your own, write ./${id}`),
-      );
+      if (!id.startsWith(assignmentPrefix))
+        return courseError(line, unknownName(kind, id, known, `for a folder of your own, write ./${id}`));
+      const assignments = known.flatMap((each) => each.match(assignmentName) ?? []);
+      return courseError(line, unknownName('assignment', id.slice(assignmentPrefix.length), assignments));
     });
 }
 
@@ -62,7 +61,8 @@ function* examErrors({ exams, examTasks }: Course, available: Available): Genera
         `${nameOf(task)} is in none of the course's exams: add ${Object.keys(domains).join(' or ')} to "exams"`,
       );
   }
-  if (!examTasks.every(({ id }) => domainsById.has(id))) return;
+  const areAllTasksKnown = examTasks.every(({ id }) => domainsById.has(id));
+  if (!areAllTasksKnown) return;
   for (const { name, line } of exams)
     if (!examTasks.some(({ id }) => domainsById.get(id)?.[name]))
       yield courseError(line, `"examTasks" has no task for ${name}`);

@@ -17,6 +17,8 @@ export interface Field {
 
 export const courseError = (line: number, problem: string) => new LessonError('course.yaml', line, problem);
 
+const minSubstringLength = 3;
+
 /** Suggests a similar name, or else gives the advice. */
 export function unknownName(
   kind: string,
@@ -24,7 +26,8 @@ export function unknownName(
   known: readonly string[],
   advice = `choose from ${known.join(', ')}`,
 ): string {
-  const containing = name.length > 2 ? known.find((each) => each.includes(name.toLowerCase())) : undefined;
+  const containing =
+    name.length >= minSubstringLength ? known.find((each) => each.includes(name.toLowerCase())) : undefined;
   const similar = closestMatch(name, known) ?? containing;
   const hint = similar ? `did you mean "${similar}"?` : advice;
   return `unknown ${kind} "${name}": ${hint}`;
@@ -47,14 +50,15 @@ export class YamlReader {
 
   constructor(text: string) {
     const parse = (source: string) => ({ source, documents: parseAllDocuments(source, { uniqueKeys: false }) });
-    const plain = parse(plainLines(text).replaceAll('\u00a0', ' '));
-    const { source, documents } = plain.documents[0]?.errors.length ? parse(quoteProse(plain.source)) : plain;
+    const asWritten = parse(plainLines(text).replaceAll('\u00a0', ' '));
+    const hasSyntaxErrors = Boolean(asWritten.documents[0]?.errors.length);
+    const { source, documents } = hasSyntaxErrors ? parse(quoteProse(asWritten.source)) : asWritten;
     this.#lines.addNewLine(0);
     for (const { index } of source.matchAll(/\n/g)) this.#lines.addNewLine(index + 1);
 
     const [document = new Document(), ...others] = documents;
     this.#document = document;
-    this.warnings = cutValues('course.yaml', plain.source, source, document);
+    this.warnings = cutValues('course.yaml', asWritten.source, source, document);
     this.root = this.#field('the course', document.contents);
 
     this.#reportSyntaxError(source);

@@ -1,5 +1,5 @@
-// What a sitting drew, as its sandbox stores it (docs/contributing/storage-formats.md).
-// The set-up runs only once, so the text, marks and solutions must keep to it, whatever the teacher publishes later.
+// The tasks that were drawn for an exam sitting, as its sandbox stores them (docs/contributing/storage-formats.md).
+// The set-up runs only once, so the text, marks and solutions must still match it if the teacher later changes a task.
 
 import { attempt } from '../../lib/errors.ts';
 import { isObject } from '../../lib/is-object.ts';
@@ -26,14 +26,15 @@ export function writeDraw(tasks: readonly PaperTask[]): string {
   return JSON.stringify(drawn);
 }
 
-const isTexts = (value: unknown): value is Values =>
+const isStringMap = (value: unknown): value is Values =>
   isObject(value) && Object.values(value).every((each) => typeof each === 'string');
 
+/** `task` comes from stored JSON, so it may have any shape, or be null. */
 const isDrawn = (task: DrawnTask) =>
-  isTexts({ id: task?.id, namespace: task?.namespace, domain: task?.domain }) &&
-  isTexts(task.values) &&
+  isStringMap({ id: task?.id, namespace: task?.namespace, domain: task?.domain }) &&
+  isStringMap(task.values) &&
   Number.isFinite(task.weight) &&
-  (!task.copy || (typeof task.copy.revisit === 'string' && isTexts(task.copy.files)));
+  (!task.copy || (typeof task.copy.revisit === 'string' && isStringMap(task.copy.files)));
 
 /** `bundled` are the tasks of this release. Throws if the text is damaged, or names a task that is not among them. */
 export function readDraw(text: string, bundled: readonly TaskTemplate[], exam: ExamName, seed: string): PaperTask[] {

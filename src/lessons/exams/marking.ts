@@ -24,6 +24,9 @@ const requestTimeout = 20_000;
 const pollInterval = 1500;
 const startupTime = 45_000;
 
+/** Marking gives up waiting for a stable state after this many quiet periods. */
+const maxQuietPeriods = 5;
+
 /** Whether a container has only just started, so that its pod may still become ready. */
 const isStarting = (pod: Pod, now: Instant): boolean =>
   awaitsSlowStart(pod, now) ||
@@ -33,15 +36,17 @@ const isStarting = (pod: Pod, now: Instant): boolean =>
   });
 
 /** Whether a pod is terminating, or was created or scheduled just now and has not started. Older pending pods are stuck. */
-const isInTransition = ({ metadata, status }: Pod, now: Instant): boolean =>
-  metadata.deletionTimestamp
-    ? elapsedSince(Date.parse(metadata.deletionTimestamp), now) < startupTime
-    : status?.phase === 'Pending' &&
-      elapsedSince(Date.parse(status.startTime ?? metadata.creationTimestamp ?? ''), now) < startupTime;
+function isInTransition({ metadata, status }: Pod, now: Instant): boolean {
+  const isRecent = (timestamp: string) => elapsedSince(Date.parse(timestamp), now) < startupTime;
+  if (metadata.deletionTimestamp) return isRecent(metadata.deletionTimestamp);
+  return status?.phase === 'Pending' && isRecent(status.startTime ?? metadata.creationTimestamp ?? '');
+}
 
 function withTimeout<T>(timer: Clock, work: Promise<T>, otherwise: T): Promise<T> {
   return new Promise((resolve, reject) => {
-    work.then(resolve, reject).finally(timer.after(requestTimeout, () => resolve(otherwise)));
+    const settled = work.then(resolve, reject);
+    const cancelTimer = timer.after(requestTimeout, () => resolve(otherwise));
+    settled.finally(cancelTimer);
   });
 }
 
@@ -79,6 +84,7 @@ export async function markPaper(
 ): Promise<Mark[][]> {
   const { cluster, timer } = host;
   const listPods = () => lookAt(cluster).list<Pod>('/api/v1/pods');
+  /** The pods, or undefined if the API server is down. On bare machines, a missing API server means no pods. */
   const poll = () =>
     withTimeout(
       timer,
@@ -86,15 +92,15 @@ export async function markPaper(
       undefined,
     );
   const recovered = timer.now() + grace;
-  const deadline = recovered + 5 * quiet;
+  const deadline = recovered + maxQuietPeriods * quiet;
   const began = cluster.clock.now();
   let extension = 0;
   let last = { state: '', since: timer.now() };
   for (; ; await sleep(timer, pollInterval)) {
     if (cluster.conductor.state.paused) cluster.conductor.resume();
-    const marks =
-      (await poll()) === undefined ? undefined : await Promise.all(tasks.map((task) => markTask(task, host)));
-    // an outage during the checks invalidates them
+    const isServerUp = (await poll()) !== undefined;
+    const marks = isServerUp ? await Promise.all(tasks.map((task) => markTask(task, host))) : undefined;
+    // Poll again, because an outage during the checks invalidates them.
     const pods = marks && (await poll());
     const now = instantOf(cluster.clock);
     extension = Math.max(extension, slowStartDelay(pods ?? [], began, now));

@@ -19,6 +19,7 @@ export interface PaperTask extends ExamTask {
 const paperSize = 16;
 /** The duration of a full paper, in minutes. */
 const paperTime = 120;
+const roundingMinutes = 5;
 
 /** None contains another, so names that are derived from them cannot collide. */
 const namespaces = `amber aspen basalt birch cedar cobalt coral cypress dahlia delta ember falcon fjord garnet glacier
@@ -115,15 +116,17 @@ export function createPaper(templates: readonly TaskTemplate[], exam: ExamName, 
 /** The tasks that an ID names. `bank` holds the bundled and the imported ones. Throws if there are none. */
 export function selectTasks(bank: readonly TaskTemplate[], id: PaperId): TaskTemplate[] {
   const { exam, seed, selection } = id;
-  const source = bank.filter((each) => each.id.startsWith(importedTasks) === selection.startsWith(importedTasks));
+  const wantsImported = selection.startsWith(importedTasks);
+  const source = bank.filter((each) => each.id.startsWith(importedTasks) === wantsImported);
   const tasks = isPractice(id)
     ? source.filter((each) => each.id === selection && each.domains[exam])
     : drawTasks(source, exam, seed);
   if (tasks.length > 0) return tasks;
-  const advice = selection.startsWith(importedTasks) ? ' Import the tasks under Learn first.' : '';
+  const advice = wantsImported ? ' Import the tasks under Learn first.' : '';
   const missing = isPractice(id) ? `task ${selection}` : 'task';
   throw new Error(`There is no ${curricula[exam].title} ${missing}.${advice}`);
 }
 
 /** A shorter paper gets proportionally less time, rounded up to five minutes. */
-export const minutesFor = (tasks: number): number => Math.ceil((paperTime * tasks) / paperSize / 5) * 5;
+export const minutesFor = (tasks: number): number =>
+  Math.ceil((paperTime * tasks) / paperSize / roundingMinutes) * roundingMinutes;

@@ -47,7 +47,7 @@ async function restoreNode({ cluster, timer, rest }: ExamHost, { values }: ExamT
   if (!response.ok) throw new Error(`${node.name} could not be restored: ${text}`);
 }
 
-/** The add-on manager keeps edits, but recreates missing objects. */
+/** Deletes the CoreDNS objects first, because the add-on manager recreates missing objects but does not undo edits. */
 async function reinstallDns(host: ExamHost): Promise<void> {
   for (const path of [
     '/apis/apps/v1/namespaces/kube-system/deployments/coredns',
@@ -93,20 +93,23 @@ export async function markWithRepairs(
   store: RepairStore,
 ): Promise<Mark[][]> {
   const repairOf = ({ template }: ExamTask) => store.get(template.id);
+  const remainingRecoveryTime = (task: ExamTask) => {
+    const fault = faultOf(task.template);
+    const duration = fault ? recoveryTime[fault] : 0;
+    const repairedAt = (repairOf(task)?.recoversAt ?? 0) - duration;
+    return duration - since(host.cluster.clock, repairedAt);
+  };
   const mark = (some: readonly ExamTask[]) => {
-    const left = tasks.map((task) => {
-      const fault = faultOf(task.template);
-      const time = fault ? recoveryTime[fault] : 0;
-      return time - since(host.cluster.clock, (repairOf(task)?.recoversAt ?? 0) - time);
-    });
-    return markPaper(some, host, quiet, Math.min(Math.max(0, ...left), recoveryTime['control-plane']));
+    const longestRemaining = Math.max(0, ...tasks.map(remainingRecoveryTime));
+    const grace = Math.min(longestRemaining, recoveryTime['control-plane']);
+    return markPaper(some, host, quiet, grace);
   };
   for (const fault of faults) {
     const task = tasks.find(({ template }) => faultOf(template) === fault);
     if (!task || repairOf(task)?.recoversAt) continue;
     if (!repairOf(task)) {
       const [marks = []] = await mark([task]).catch(async (error) => {
-        // Only this task is to blame if the API server is down.
+        // Marking fails if the API server is down. Only the control-plane task can be marked in that state.
         if (fault !== 'control-plane') throw error;
         return [await markTask(task, host)];
       });

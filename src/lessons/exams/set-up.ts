@@ -26,6 +26,8 @@ export interface ExamHost extends Pick<Player, 'rest' | 'pass'> {
 
 /** How many tasks are set up at a time. */
 const concurrency = 4;
+/** How long the tasks' pods get to be scheduled. */
+const schedulingSeconds = 3;
 
 async function kubectl({ commandsIn }: ExamHost, ...args: string[]): Promise<void> {
   const { exitCode, stderr } = await commandsIn(memoryFiles()).kubectl(args, []);
@@ -70,23 +72,23 @@ export async function setUpPaper(
   };
 
   // The node fault leaves its node drained and cordoned. A cluster fault would stop the other set-ups.
-  const before = tasks.find(({ template }) => isNodeFault(template));
-  const after = tasks.find(({ template }) => isClusterFault(template));
-  const first = tasks.find((task) => task !== before && task.template.reserves.includes('node2'));
-  const queue = tasks.filter((task) => ![before, first, after].includes(task));
-  if (before) await setUp(before);
-  if (first) await setUp(first);
-  // The other tasks' pods must stay off that node, which may still look healthy.
-  const node = queue.length > 0 ? first?.values['node2'] : undefined;
+  const nodeFault = tasks.find(({ template }) => isNodeFault(template));
+  const clusterFault = tasks.find(({ template }) => isClusterFault(template));
+  const node2Task = tasks.find((task) => task !== nodeFault && task.template.reserves.includes('node2'));
+  const queue = tasks.filter((task) => ![nodeFault, node2Task, clusterFault].includes(task));
+  if (nodeFault) await setUp(nodeFault);
+  if (node2Task) await setUp(node2Task);
+  // The other tasks' pods must stay off the reserved node, which may still look healthy.
+  const node = queue.length > 0 ? node2Task?.values['node2'] : undefined;
   const registered = node && (await lookAt(host.cluster).get<Node>(apiPath`/api/v1/nodes/${node}`));
-  const cordons = node && registered && !registered.spec?.unschedulable;
-  if (cordons) await kubectl(host, 'cordon', node);
+  const needsCordon = node && registered && !registered.spec?.unschedulable;
+  if (needsCordon) await kubectl(host, 'cordon', node);
   const work = async () => {
     for (let task = queue.shift(); task; task = queue.shift()) await setUp(task);
   };
   await Promise.all(Array.from({ length: concurrency }, work));
-  // until their pods are scheduled
-  if (cordons || (after && tasks.length > 1)) await host.pass(3);
-  if (cordons) await kubectl(host, 'uncordon', node);
-  if (after) await setUp(after);
+  // The pods must be scheduled before the node is uncordoned or the cluster is broken.
+  if (needsCordon || (clusterFault && tasks.length > 1)) await host.pass(schedulingSeconds);
+  if (needsCordon) await kubectl(host, 'uncordon', node);
+  if (clusterFault) await setUp(clusterFault);
 }

@@ -11,7 +11,12 @@ import type { TaskTemplate } from './template.ts';
 
 type List = readonly ImportedLesson[];
 
-/** Oldest first. A selection is "~~TASKS.SOURCE"; the source only breaks ties, because students may rename a file. */
+const tasksPartOf = (selection: string) => selection.split('.')[0];
+
+/**
+ * The task sets, oldest first. A selection is "~~TASKS.SOURCE", with a tag of the tasks' names and one of their source.
+ * The source only breaks ties, because students may rename a file.
+ */
 export function taskSets(imports: List, exam: ExamName) {
   return [...new Set(imports.map(({ source }) => source))].flatMap((source) => {
     const records = imports.filter((each) => each.source === source).map((each) => ({ ...each, id: baseId(each.id) }));
@@ -29,7 +34,7 @@ function candidatesFor(imports: List, paper: PaperId): List {
   if (selection === importedTasks) return sets.at(-1)?.records ?? [];
   const set =
     sets.find((each) => each.selection === selection) ??
-    sets.findLast((each) => each.selection.split('.')[0] === selection.split('.')[0]);
+    sets.findLast((each) => tasksPartOf(each.selection) === tasksPartOf(selection));
   if (set) return set.records;
   throw new Error('None of your imports has exactly the tasks of this paper. Import the tasks under Learn first.');
 }

@@ -41,9 +41,11 @@ export function chooseValues({ id, vary }: TaskTemplate, seed: string): Values {
 const variable = /@\{([\w.-]+)\}/g;
 const maxNesting = 3;
 const maxAlternatives = 20;
+const frontMatter = /^\s*---.*?\n---/s;
 
 /** A value may refer to other values. */
 function substitute(file: string, text: string, values: Values): string {
+  // Within a value, `offset` is the position in `text` of the outermost reference, where an error is reported.
   const replace = (source: string, offset?: number, depth = 0): string =>
     source.replace(variable, (written, name: string, at: number) => {
       const value = Object.hasOwn(values, name) ? values[name] : undefined;
@@ -58,7 +60,7 @@ function substitute(file: string, text: string, values: Values): string {
 /** Leaves the front matter as it is, because it holds the alternatives. */
 function substituteBody(source: string, values: Values): string {
   const text = plainLines(source);
-  const [header = ''] = /^\s*---.*?\n---/s.exec(text) ?? [];
+  const [header = ''] = frontMatter.exec(text) ?? [];
   // Blank lines stand in for the header, so that errors have the right line number.
   const padding = header.replace(/[^\n]/g, '');
   const body = substitute('lesson.md', padding + text.slice(header.length), values);

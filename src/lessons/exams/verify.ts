@@ -21,6 +21,10 @@ import type { TaskTemplate } from './template.ts';
 /** In seconds: how long a solution may take to earn full marks, and how long a score must then hold. */
 const timeout = 180;
 const settleTime = 20;
+const retrySeconds = 2;
+const pollIntervalMs = 500;
+/** How long the marks of a paper must stay unchanged. */
+const quietPeriodMs = 8000;
 
 export function createHost(cluster: Cluster, clock: Clock, io: Partial<Terminal> = {}): ExamHost {
   const terminal = { ...terminalFor(cluster, clock), ports: new Map(), ...io };
@@ -29,7 +33,7 @@ export function createHost(cluster: Cluster, clock: Clock, io: Partial<Terminal>
     timer: clock,
     home: memoryFiles(),
     commandsIn: (files) => commandsFor(terminal, () => files),
-    rest: () => sleep(clock, 500),
+    rest: () => sleep(clock, pollIntervalMs),
     pass: (seconds) => sleep(clock, seconds * 1000),
   };
 }
@@ -55,6 +59,7 @@ export function verifyFiles(template: TaskTemplate, lessonIds: readonly string[]
   }
 }
 
+/** Lists the criteria that did not pass. Empty if all passed. */
 const failures = (marks: readonly Mark[]) =>
   marks.flatMap(({ id, passed, found }) => (passed ? [] : [`${id}: ${found}`])).join(' | ');
 
@@ -80,7 +85,7 @@ export async function runScript(task: ExamTask, script: string, host: ExamHost) 
       play([action], { ...host, commands: host.commandsIn(host.home), files: [], passed }).catch(async (error) => {
         // the command of an `until` may fail while the cluster is not ready for it
         if (!('until' in action.operation) || monotonic(host.cluster.clock) > deadline) throw error;
-        await host.pass(2);
+        await host.pass(retrySeconds);
         return run();
       });
     await run();
@@ -97,12 +102,15 @@ export async function runScript(task: ExamTask, script: string, host: ExamHost) 
 async function solve(task: ExamTask, script: string, host: ExamHost): Promise<void> {
   await runScript(task, script, host);
   const deadline = monotonic(host.cluster.clock) + timeout * 1000;
-  for (let left = failures(await markTask(task, host)); left; left = failures(await markTask(task, host))) {
+  while (true) {
+    const left = failures(await markTask(task, host));
+    if (!left) return;
     if (monotonic(host.cluster.clock) > deadline) throw new ScriptError(script, `no full marks: ${left}`);
-    await host.pass(2);
+    await host.pass(retrySeconds);
   }
 }
 
+/** Waits for each of the `pauses`, in seconds, and then checks that no criterion of the tasks passes. */
 async function assertUntouched(tasks: readonly ExamTask[], host: ExamHost, pauses: readonly number[]): Promise<void> {
   for (const seconds of pauses) {
     await host.pass(seconds);
@@ -119,7 +127,8 @@ async function assertUntouched(tasks: readonly ExamTask[], host: ExamHost, pause
 /** Sets the task up and runs one of its scripts. Before the solution, it is left untouched for `idle` seconds. */
 export async function verifyScript(task: ExamTask, script: string, host: ExamHost, idle: number): Promise<void> {
   await setUpPaper([task], host);
-  await assertUntouched([task], host, script.startsWith('solution/') ? [0, 3, 12, idle - 15] : [10]);
+  const pausesUntilIdleEnds = [0, 3, 12, idle - (3 + 12)];
+  await assertUntouched([task], host, script.startsWith('solution/') ? pausesUntilIdleEnds : [10]);
   // A course's task may have no solution.
   if (script === 'solution/steps.txt' && !task.files.has(script)) return;
   if (script.startsWith('wrong/')) {
@@ -172,9 +181,12 @@ export async function verifyPaper(
       throw new Error(`solving ${id}: ${messageOf(error)}`);
     }
   }
-  const result = await markWithRepairs(tasks, host, 8000, repairs);
+  const result = await markWithRepairs(tasks, host, quietPeriodMs, repairs);
   for (const [index, task] of tasks.entries()) {
-    const mark = result[index]?.find(({ passed }) => passed !== order.includes(task));
-    if (mark) throw new Error(`marking ${task.template.id}: ${failures([mark]) || `${mark.id} passes, and must not`}`);
+    const wasSolved = order.includes(task);
+    const unexpected = result[index]?.find(({ passed }) => passed !== wasSolved);
+    if (!unexpected) continue;
+    const problem = failures([unexpected]) || `${unexpected.id} passes, and must not`;
+    throw new Error(`marking ${task.template.id}: ${problem}`);
   }
 }

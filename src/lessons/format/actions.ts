@@ -52,16 +52,16 @@ function parseRouterFaults(text: string): RouterFaults | undefined {
   if (text === 'unblock') return { blockedUdpPorts: [] };
   const [, verb, number] = /^(block|mtu)\s+(\d+)$/.exec(text) ?? [];
   const faults = verb === 'block' ? { blockedUdpPorts: [Number(number)] } : { mtu: Number(number) };
-  return attempt(() => readRouterFaults(faults)) && faults;
+  const isValid = Boolean(attempt(() => readRouterFaults(faults)));
+  return isValid ? faults : undefined;
 }
+
+const wordStart = /(?<=\s)(?=\S)/;
 
 function parseOperation(text: string): Operation | undefined {
   const [word = '', ...rest] = text.split(/\s+/);
-  const after = (count: number) =>
-    text
-      .split(/(?<=\s)(?=\S)/)
-      .slice(count)
-      .join('');
+  /** The text after the first `count` words, with its spacing unchanged. */
+  const after = (count: number) => text.split(wordStart).slice(count).join('');
   const [name] = rest;
   switch (word) {
     case 'kubectl':

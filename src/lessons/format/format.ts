@@ -38,10 +38,13 @@ export interface Lesson extends LessonText {
   killercoda?: KillercodaScenario;
 }
 
+/** Captures the whitespace before the first "---" line, and the YAML up to the second. */
+const frontMatterBlock = /^(\s*)---[^\S\n]*(\n.*?)\n---[^\S\n]*(?:\n|$)/s;
+
 /** Splits lesson.md into its front matter, the lines before the first step, and a section per step. */
 export function outline(source: string): { yaml: string; intro: SourceLine[]; sections: Section[] } {
   const text = plainLines(source);
-  const [header, before = '', yaml] = /^(\s*)---[^\S\n]*(\n.*?)\n---[^\S\n]*(?:\n|$)/s.exec(text) ?? [];
+  const [header, before = '', yaml] = frontMatterBlock.exec(text) ?? [];
   if (!header)
     throw new LessonError('lesson.md', 1, 'expected front matter: title, summary and minutes between two "---" lines');
   const lines = sourceLines(text.slice(header.length), header.split('\n').length);

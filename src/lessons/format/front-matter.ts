@@ -35,16 +35,24 @@ export interface FrontMatter {
   cluster?: ClusterConfig;
 }
 
+/** A key or a list marker, with the whitespace after it. */
+const valuePrefix = /^(?:\w+:|[^\S\n]*-)[^\S\n]+/gm;
+/** An unquoted title, summary, part or list item that contains a colon before any comment. */
+const proseWithColon = /^(?<key>(?:title|summary|part): +| *- +)(?<value>[^\s"'[{|>&!#](?:(?! #).)*:(?: .*)?)$/gm;
+
 /** Fixes what YAML rejects but has only one meaning: no-break spaces or tabs before a value, and a colon in prose. */
 export const repair = (source: string) =>
   source
-    .replace(/^(?:\w+:|[^\S\n]*-)[^\S\n]+/gm, (prefix) => prefix.replace(/\s/g, ' '))
-    .replace(
-      /^((?:title|summary|part): +| *- +)([^\s"'[{|>&!#](?:(?! #).)*:(?: .*)?)$/gm,
-      (_, key: string, value: string) => key + JSON.stringify(value.trim()),
-    );
+    .replace(valuePrefix, (prefix) => prefix.replace(/\s/g, ' '))
+    .replace(proseWithColon, (_, key: string, value: string) => key + JSON.stringify(value.trim()));
 
 const isImageName = (value: unknown) => typeof value === 'string' && /^\S+$/.test(value);
+
+function isImageMap(value: unknown): boolean {
+  if (!isObject(value)) return false;
+  const targets = Object.values(value);
+  return targets.length <= limits.mappedImages && targets.every(isImageName);
+}
 
 const quoteAdvice = 'Put quotes around a value that contains ": " or starts with punctuation';
 
@@ -86,16 +94,17 @@ function parse(source: string): FrontMatter {
     if (value !== undefined && typeof value !== 'boolean') throw fail(key, `${key} must be true or false`);
     return value;
   };
-  const [editorAssistance, waitForProxies] = [boolean('editorAssistance'), boolean('waitForProxies')];
+  const editorAssistance = boolean('editorAssistance');
+  const waitForProxies = boolean('waitForProxies');
   const paths = strings('paths') as PathName[];
   const unknown = paths.find((path) => !pathNames.includes(path));
   if (unknown !== undefined) throw fail('paths', `unknown path "${unknown}": choose from ${pathNames.join(', ')}`);
-  const [addons, known] = [strings('addons'), listedAddons.map(({ name }) => name)];
+  const addons = strings('addons');
+  const known = listedAddons.map(({ name }) => name);
   for (const name of addons)
     if (!known.includes(name)) throw fail('addons', `unknown add-on "${name}": choose from ${known.join(', ')}`);
   const images = values['images'] ?? undefined;
-  const targets = isObject(images) ? Object.values(images) : [undefined];
-  if (images !== undefined && (targets.length > limits.mappedImages || !targets.every(isImageName)))
+  if (images !== undefined && !isImageMap(images))
     throw fail(
       'images',
       `images must map at most ${limits.mappedImages} image names to others, such as {acme/shop: nginx}`,

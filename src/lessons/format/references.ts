@@ -11,8 +11,15 @@ export interface Reference {
   line: number;
 }
 
-const attribute = (tag: string, name: string) =>
-  new RegExp(`\\s${name}=(?:"([^"]*)"|'([^']*)'|([^\\s>]+))`, 'i').exec(tag)?.slice(1).join('') ?? '';
+/** The value of an HTML attribute, or '' if the tag has none. */
+function attribute(tag: string, name: string): string {
+  const pattern = new RegExp(`\\s${name}=(?:"([^"]*)"|'([^']*)'|([^\\s>]+))`, 'i');
+  const [, doubleQuoted, singleQuoted, unquoted] = pattern.exec(tag) ?? [];
+  return doubleQuoted ?? singleQuoted ?? unquoted ?? '';
+}
+
+const htmlComment = /<!--.*?-->/gs;
+const imageTag = /<img\s[^>]*>/gi;
 
 export function referencesOf(markdown: string): Reference[] {
   const source = sourceLines(plainLines(markdown), 1)
@@ -22,7 +29,8 @@ export function referencesOf(markdown: string): Reference[] {
   let offset = 0;
   /** Tokens are visited in source order, so each search continues after the previous match. */
   const locate = (raw: string) => {
-    offset = Math.max(offset, source.indexOf(raw.trim().split('\n')[0] ?? '', offset) + 1);
+    const firstLine = raw.trim().split('\n')[0] ?? '';
+    offset = Math.max(offset, source.indexOf(firstLine, offset) + 1);
     return source.slice(0, offset).split('\n').length;
   };
   marked.walkTokens(marked.lexer(source), (each) => {
@@ -30,7 +38,7 @@ export function referencesOf(markdown: string): Reference[] {
     if (token.type === 'link' || token.type === 'image')
       references.push({ type: token.type, href: token.href, text: token.text, line: locate(token.raw) });
     else if (token.type === 'html')
-      for (const [tag] of token.raw.replace(/<!--.*?-->/gs, '').matchAll(/<img\s[^>]*>/gi))
+      for (const [tag] of token.raw.replace(htmlComment, '').matchAll(imageTag))
         references.push({ type: 'image', href: attribute(tag, 'src'), text: attribute(tag, 'alt'), line: locate(tag) });
   });
   return references;

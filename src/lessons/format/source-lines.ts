@@ -35,14 +35,16 @@ class LessonTokenizer extends Tokenizer {
 
 const fence = /^\s*(`{3,}(?!.*`)|~{3,})/;
 const listItem = /^\s*(?:[-*+]|\d+[.)])\s+(\S.*)/;
+/** "<!-- name: NAME -->" at the end of a heading, or before one more comment. */
 const nameMarker = /<!--\s*name:([^<>]*)-->(?=\s*(?:<!--[^<>]*-->\s*)?$)/i;
+/** The marker of a heading, list item or quote, or a line that is blank, a fence or an underline. */
+const blockMarker = /^\s*(?:#+|[-*+>]|\d+[.)])\s+|^\s*(?:`{3,}|~{3,}|-+|=+)?\s*$/;
+/** Does not match after the operator "=" or "~". */
+const trailingComment = /(?<![=~\s])\s*<!--(?:(?!-->).)*-->\s*$/;
 const nonBlank = (text: string) => text.split('\n').filter((line) => line.trim());
 
 /** Keyboards and word processors produce no-break spaces, which Markdown does not accept around a marker. */
-const withPlainSpaces = (line: string) =>
-  line.replace(/^\s*(?:#+|[-*+>]|\d+[.)])\s+|^\s*(?:`{3,}|~{3,}|-+|=+)?\s*$/, (marker) =>
-    marker.replace(/[^\S\t]/g, ' '),
-  );
+const withPlainSpaces = (line: string) => line.replace(blockMarker, (marker) => marker.replace(/[^\S\t]/g, ' '));
 
 /** Whether the first line that repeats the opening fence is the last line of the block. */
 function isClosed(raw: string, opening: string): boolean {
@@ -52,7 +54,7 @@ function isClosed(raw: string, opening: string): boolean {
 }
 
 /** `lines` are the non-blank lines that the tokens were read from. */
-function annotate(tokens: readonly Token[], lines: readonly SourceLine[], isTopLevel = false): void {
+function annotate(tokens: readonly Token[], lines: readonly SourceLine[], { isTopLevel = false } = {}): void {
   let next = 0;
   for (const token of tokens as MarkedToken[]) {
     const own = lines.slice(next, next + nonBlank(token.raw).length);
@@ -77,17 +79,13 @@ function annotate(tokens: readonly Token[], lines: readonly SourceLine[], isTopL
 }
 
 /** Removes a trailing HTML comment, unless it is the value of a comparison. */
-export const withoutComment = (text: string): string =>
-  text.replace(/(?<![=~\s])\s*<!--(?:(?!-->).)*-->\s*$/, '').trim();
+export const withoutComment = (text: string): string => text.replace(trailingComment, '').trim();
 
 function lex(lines: SourceLine[]): SourceLine[] {
   const source = lines.map(({ text, literal }) => (literal ? '' : withPlainSpaces(text))).join('\n');
   const tokens = new Lexer({ gfm: false, tokenizer: new LessonTokenizer() }).blockTokens(source);
-  annotate(
-    tokens,
-    lines.filter(({ text, literal }) => !literal && text.trim()),
-    true,
-  );
+  const lexedLines = lines.filter(({ text, literal }) => !literal && text.trim());
+  annotate(tokens, lexedLines, { isTopLevel: true });
   for (const line of lines.filter(({ literal }) => !literal)) {
     line.text = withPlainSpaces(line.text);
     // not taken from the tokens: a task's fields may be indented further than Markdown allows for a nested list

@@ -11,7 +11,8 @@ const minAdvantage = 0.07;
 
 const markdownSyntax = /\]\([^)]*\)|[`*[]/g;
 const lengthOf = ({ text }: Choice) => text.replace(markdownSyntax, '').length;
-const wordsOf = (text: string) => new Set(text.toLowerCase().match(/\p{L}{5,}/gu));
+const longWord = /\p{L}{5,}/gu;
+const wordsOf = (text: string) => new Set(text.toLowerCase().match(longWord));
 
 function highest(choices: Choice[], score: (choice: Choice) => number): Choice[] {
   const best = Math.max(...choices.map(score));
@@ -59,6 +60,7 @@ export function guesses(questions: readonly Question[]): Guess[] {
       count++;
       if (picked.some(({ right }) => right)) score += 1 / picked.length;
       chance += 1 / choices.length;
+      // The variance of this question's score if the right choice were placed at random.
       variance += 1 / (choices.length * picked.length) - 1 / choices.length ** 2;
     }
     if (count === 0) continue;

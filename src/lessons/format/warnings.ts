@@ -18,6 +18,7 @@ import type { SourceLine } from './source-lines.ts';
 type Files = ReadonlyMap<string, string>;
 
 const linkedImage = /<(?:image|use|img)\s[^>]*?(?:href|src)=["'](?!#|data:)/;
+const maxShownHrefLength = 100;
 const manifestPath = /^(start|solution)\/.+\.ya?ml$/;
 
 export function yamlErrors(name: string, text: string): LessonWarning[] {
@@ -57,7 +58,7 @@ function checkImage({ href, text, line }: Reference, files: Files): LessonWarnin
     return textWarning(
       'unsupported-image-file',
       line,
-      `unsupported image ${href.slice(0, 100)}: use an SVG file in the lesson's folder`,
+      `unsupported image ${href.slice(0, maxShownHrefLength)}: use an SVG file in the lesson's folder`,
     );
   }
   const source = files.get(path);
@@ -74,6 +75,7 @@ function checkImage({ href, text, line }: Reference, files: Files): LessonWarnin
   return textWarning('image-without-description', line, `the image has no description: write ![Description](${href})`);
 }
 
+/** A link that opens a file in the editor. Captures the file's path. */
 export const editorLink = /^([\w./-]+\.(?:ya?ml|json|conf|sh|py|js|ts|txt)|(?:[\w-]+\/)*Dockerfile)(?:#|$)/;
 
 function checkLink({ href, line }: Reference, files: Files): LessonWarning | undefined {

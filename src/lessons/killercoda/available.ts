@@ -11,15 +11,14 @@ import type { Available } from './requirements.ts';
 export async function loadAvailable(fetchAsset: FetchFile = (path, init) => fetch(path, init)): Promise<Available> {
   const registry = new BundledRegistry(fetchAsset);
   const images = await Promise.all([registry.manifests(), registry.pending()]).catch(() => undefined);
+  const hasImage = (text: string): boolean => {
+    const image = parseImageReference(text);
+    if (!images || 'error' in image) return false;
+    const repository = `${image.domain}/${image.path}`;
+    return Boolean(chooseImage(images.flat(), { ...image, repository }));
+  };
   return {
     hasCommand: (name) => hasCommand(name) || nodePrograms.has(name),
-    hasImage:
-      images &&
-      ((text) => {
-        const image = parseImageReference(text);
-        return (
-          !('error' in image) && !!chooseImage(images.flat(), { ...image, repository: `${image.domain}/${image.path}` })
-        );
-      }),
+    hasImage: images ? hasImage : undefined,
   };
 }

@@ -15,7 +15,9 @@ kubectl wait --for=create storageclass/local-path --timeout=90s
 kubectl annotate storageclass standard --overwrite ${volumeAnnotations.defaultClass}=false
 kubectl annotate storageclass local-path --overwrite ${volumeAnnotations.defaultClass}=true`;
 
+const timeLimitSeconds = 200;
+
 export async function prepareEnvironment(io: ScriptIo): Promise<void> {
-  const { problem, output } = await runLimited(script, io, 200);
+  const { problem, output } = await runLimited(script, io, timeLimitSeconds);
   if (problem) throw new Error(`Preparing the nodes ${problem}. ${output}`);
 }

@@ -93,6 +93,7 @@ function parseJson(source: string): unknown {
 
 /** Such as "20 minutes", "10-15 min" or "1.5h". A range counts as its lower bound. */
 const durationSyntax = /(?<amount>\d{1,3}(?:\.\d)?)(?:-\d+)? ?(?<hours>h)?/i;
+const scenarioKey = /\b(details|backend)\b/;
 const layoutSetting = /ide"|editor|iframe|dashboards|terminals/;
 
 function parseMinutes(time: string): number {
@@ -104,7 +105,7 @@ const hasFiles = ({ files }: Page) => Object.values(files).some((name) => name !
 
 /** Undefined for an index.json that is not a scenario's. Throws a LessonError. */
 export function parseIndex(source: string): IndexFile | undefined {
-  if (source.trim() && !/\b(details|backend)\b/.test(source)) return undefined;
+  if (source.trim() && !scenarioKey.test(source)) return undefined;
   const index = object(parseJson(source), 'the file');
   const details = object(index['details'], 'details');
   const steps = list(details['steps'], 'details.steps', limits.steps);
@@ -130,7 +131,8 @@ export function parseIndex(source: string): IndexFile | undefined {
 export function matchAssets(root: string, pattern: string, paths: readonly string[]): string[] {
   const folder = `${root}assets/`;
   const escaped = resolvePath('', pattern).replace(/[[\\]/g, '\\$&');
-  const matches = compileGlob(escaped, 'docker', true);
+  const includesFolderContents = true;
+  const matches = compileGlob(escaped, 'docker', includesFolderContents);
   const names = paths.filter((path) => path.startsWith(folder)).map((path) => path.slice(folder.length));
   return names.filter(matches);
 }

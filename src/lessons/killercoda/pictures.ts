@@ -13,12 +13,12 @@ export const isRaster = (path: string): boolean => /\.(png|jpe?g|gif|webp)$/i.te
 /** The data URL of an imported file, if its content is a raster image. */
 export function rasterUrl(text: string): string | undefined {
   for (const [type, signature] of Object.entries(signatures)) {
-    if (text.startsWith(binaryMark + signature)) return `data:image/${type};base64,${text.slice(1)}`;
+    if (text.startsWith(binaryMark + signature)) return `data:image/${type};base64,${text.slice(binaryMark.length)}`;
   }
   return undefined;
 }
 
-/** The same for a URL in Markdown and for its percent-encoded form in HTML. */
+/** A picture's lookup key, which is the same for a URL in Markdown and for its percent-encoded form in HTML. */
 export function pictureName(href: string): string {
   const name = href.replace(/[?#].*/, '');
   return attempt(() => decodeURIComponent(name)) ?? name;

@@ -16,8 +16,11 @@ import { convertText } from './text.ts';
 const maxCharacters = 4_000_000;
 const maxAssets = 1000;
 
+/** The IDs of the environments that have two nodes. */
+const twoNodeImage = /2nodes|^kubernetes(-cluster|:|$)/;
+
 function clusterOf({ imageId, assets }: IndexFile): ClusterConfig {
-  const hasWorker = /2nodes|^kubernetes(-cluster|:|$)/.test(imageId) || assets.some(({ host }) => host === 'host02');
+  const hasWorker = twoNodeImage.test(imageId) || assets.some(({ host }) => host === 'host02');
   const config = lessonClusters[hasWorker ? 'kubeadm-2nodes' : 'kubeadm-1node']();
   // Scenarios are written for amd64 machines with gigabytes of memory.
   return {
@@ -121,7 +124,7 @@ export function readScenario(
       const binary = text.startsWith(binaryMark);
       const node = host === 'host02' ? workerNode : loginNode;
       const path = resolvePath(`${folder}/`, name);
-      return { node, path: `/${path}`, text: binary ? text.slice(1) : text, binary, chmod };
+      return { node, path: `/${path}`, text: binary ? text.slice(binaryMark.length) : text, binary, chmod };
     });
   });
   if (assets.length > maxAssets) throw new LessonError('index.json', 1, `there are more than ${maxAssets} assets`);
@@ -129,7 +132,7 @@ export function readScenario(
   const problems = [...missing].map((name) => `${name} was not found`);
   const lesson: Lesson = {
     id,
-    title: index.title || id.slice(1),
+    title: index.title || id.slice('~'.length),
     summary: index.description,
     minutes: index.minutes,
     steps,

@@ -73,6 +73,7 @@ const matches = (texts: readonly string[], pattern: RegExp) =>
   texts.flatMap((text) => [...text.matchAll(pattern)].map(([, found = '']) => found));
 const sorted = (names: readonly string[]) => [...new Set(names)].sort();
 
+/** Captures an image reference in YAML, a flag, a Dockerfile, a pull command or a variable such as APP_IMAGE. */
 export const imagePattern =
   /(?:^[ -]*image: +|--image[= ]|^FROM +|\b(?:docker|podman) pull +|^\w{0,30}(?:IMAGE|IMG)=)["']?([a-z\d][\w./:@-]*)(?=["'\s]|$)/gm;
 
@@ -82,6 +83,11 @@ const clusterHosts = /\.(example\.\w+|local|svc|nip\.io|sslip\.io)$/;
 const builtImage = /(?: -t| --tag| AS)[ =]["']?([\w./:-]+)/g;
 const commentOrEcho = /^[ \t]*(#|echo ).*/gm;
 const shellWord = /([^\s"'`|;()<>=]+)/g;
+const shellShebang = /^#!.*sh\b/;
+const commandName = /^[a-z][\w.+-]*$/;
+const httpsHost = /https:\/\/([\w-]+\.[\w.-]*[a-z])/g;
+/** Only common top-level domains count: http://web.shop is probably a Service. */
+const plainHttpHost = /http:\/\/([\w.-]+\.(?:com|org|net|io))(?![\w.-])/g;
 
 /** The words that may be URLs or paths. */
 function locationsIn(scripts: string[]): string[] {
@@ -118,15 +124,13 @@ export function requirementsOf({ killercoda, steps }: Lesson, { hasCommand, hasI
   const assets = killercoda?.assets.filter(({ binary }) => !binary) ?? [];
   const scripts = [
     ...(killercoda ? scriptsOf(killercoda) : []),
-    ...assets.filter(({ path, text }) => path.endsWith('.sh') || /^#!.*sh\b/.test(text)),
+    ...assets.filter(({ path, text }) => path.endsWith('.sh') || shellShebang.test(text)),
   ].map(({ text }) => text);
   const code = steps.flatMap((step) => codeOf(textOf(step)));
   const blocks = code.filter(isShell).map(({ text }) => text);
   const { commands, defined } = scan([...scripts, ...blocks]);
   for (const { path } of assets) defined.add(path.slice(path.lastIndexOf('/') + 1));
-  const names = commands
-    .map(([name = '']) => name)
-    .filter((name) => /^[a-z][\w.+-]*$/.test(name) && !defined.has(name));
+  const names = commands.map(([name = '']) => name).filter((name) => commandName.test(name) && !defined.has(name));
   // The shell's git can only clone.
   const needsFullGit = commands.some(([name, ...args]) => name === 'git' && !args.includes('clone'));
 
@@ -138,9 +142,9 @@ export function requirementsOf({ killercoda, steps }: Lesson, { hasCommand, hasI
   const installers = locations.map((location) => findInstaller(location)).filter((each) => each !== undefined);
   const urls = locationsIn(scripts).filter(needsDownload);
   const hostsIn = (pattern: RegExp) => matches(urls, pattern).filter((host) => !clusterHosts.test(host));
-  const hosts = sorted(hostsIn(/https:\/\/([\w-]+\.[\w.-]*[a-z])/g));
-  // Plain HTTP is always blocked. Only common top-level domains count: http://web.shop is probably a Service.
-  const plainHosts = hostsIn(/http:\/\/([\w.-]+\.(?:com|org|net|io))(?![\w.-])/g);
+  const hosts = sorted(hostsIn(httpsHost));
+  // Plain HTTP is always blocked.
+  const plainHosts = hostsIn(plainHttpHost);
   return {
     missingCommands: sorted(names).filter((name) => !hasCommand(name) || (name === 'git' && needsFullGit)),
     missingImages: hasImage && images.filter((image) => !hasImage(image)),

@@ -38,6 +38,10 @@ export interface SetUpProgress {
 
 type OnChange = (view: ScriptsView, progress: SetUpProgress) => void;
 
+/** Stands for the set-up where a task ID is expected. */
+const setUpTask = '';
+const maxShownFailures = 5;
+
 export class ScenarioRun {
   readonly #scenario: KillercodaScenario;
   readonly #host: ScriptHost;
@@ -70,13 +74,14 @@ export class ScenarioRun {
 
   async #setUp(step: number): Promise<void> {
     const { background, foreground } = this.#scenario.steps[step] ?? {};
-    const io = this.#io('');
+    const io = this.#io(setUpTask);
     if (step === 0) {
       this.#set({ running: 'preparing the nodes' });
       await prepareEnvironment(io).catch(this.#report);
       if (io.signal?.aborted) return;
     }
-    for (const asset of step === 0 ? this.#scenario.assets : []) {
+    const assets = step === 0 ? this.#scenario.assets : [];
+    for (const asset of assets) {
       this.#set({ running: `copying ${asset.path}` });
       await upload(asset, io).catch(this.#report);
       if (io.signal?.aborted) return;
@@ -120,7 +125,7 @@ export class ScenarioRun {
   }
 
   /** Stops a task's verification, or the set-up script. */
-  stop(task = ''): void {
+  stop(task: string = setUpTask): void {
     this.#stoppers.get(task)?.abort();
   }
 
@@ -137,7 +142,7 @@ export class ScenarioRun {
   readonly #report = (error: unknown) => this.#fail({ problem: messageOf(error), output: '' });
 
   #fail(result: ScriptResult): void {
-    this.#set({ failures: [...this.#view.failures, result].slice(-5) });
+    this.#set({ failures: [...this.#view.failures, result].slice(-maxShownFailures) });
   }
 
   #set(change: Partial<ScriptsView>): void {

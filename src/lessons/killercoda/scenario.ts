@@ -44,5 +44,7 @@ export const verifyTask = (step: number): string => `verify-${step + 1}`;
 
 export function scriptsOf({ steps }: KillercodaScenario): Script[] {
   const scripts = steps.flatMap(({ background, foreground, verify }) => [background, foreground, verify]);
-  return [...new Map(scripts.flatMap((script) => (script ? [[script.name, script] as const] : []))).values()];
+  const byName = new Map<string, Script>();
+  for (const script of scripts) if (script) byName.set(script.name, script);
+  return [...byName.values()];
 }

@@ -22,6 +22,7 @@ export interface ScriptResult {
 
 const maxOutput = 16_000;
 const uploadSeconds = 60;
+const ansiEscape = /\x1b\[[\d;?]*[A-Za-z]/g;
 
 /**
  * Runs a line in the learner's terminal, and resolves when it ends, with its exit code if known. `hangup` must end it
@@ -34,7 +35,7 @@ async function withTimeLimit(io: ScriptIo, seconds: number, work: (signal: Abort
   // The timer outlasts the script, because it also ends the jobs that the script leaves behind.
   const { signal, cancel } = timeoutSignal(io.clock, seconds * 1000, io.signal);
   const aborted = new Promise<void>((resolve) => onAbort(signal, resolve)).then(cancel);
-  const code = signal.aborted || (await Promise.race([work(signal), aborted]));
+  const code = signal.aborted ? undefined : await Promise.race([work(signal), aborted]);
   if (signal.aborted) return io.signal?.aborted ? 'was stopped' : `was stopped at its time limit of ${seconds} s`;
   return code ? `exited with code ${code}` : '';
 }
@@ -44,17 +45,20 @@ export async function runLimited(text: string, io: ScriptIo, seconds: number): P
   const decoder = new TextDecoder();
   let output = '';
   const print = (data: string | Uint8Array) => {
-    output = (output + (typeof data === 'string' ? data : decoder.decode(data, { stream: true }))).slice(-maxOutput);
+    const chunk = typeof data === 'string' ? data : decoder.decode(data, { stream: true });
+    output = (output + chunk).slice(-maxOutput);
   };
   const problem = await withTimeLimit(io, seconds, (signal) =>
     runShell(text, { loginNode, ...io, signal, hangup: signal, stdout: print, stderr: print }),
   );
-  return { problem, output: output.replace(/\x1b\[[\d;?]*[A-Za-z]/g, '').trim() };
+  return { problem, output: output.replace(ansiEscape, '').trim() };
 }
 
 export async function upload({ node, path, text, binary, chmod }: Asset, io: ScriptIo): Promise<void> {
-  const [file, folder] = [path, path.replace(/[^/]*$/, '')].map(shellQuote);
-  const line = `mkdir -p ${folder} && cat > ${file}${chmod && ` && chmod ${shellQuote(chmod)} ${file}`}`;
+  const file = shellQuote(path);
+  const folder = shellQuote(path.replace(/[^/]*$/, ''));
+  const setMode = chmod ? ` && chmod ${shellQuote(chmod)} ${file}` : '';
+  const line = `mkdir -p ${folder} && cat > ${file}${setMode}`;
   const stdin = streamOf(binary ? bytesOfBase64(text) : toBytes(text));
   const { problem, output } = await runLimited(line, { ...io, loginNode: node, stdin }, uploadSeconds);
   if (problem) throw new Error(`${path} could not be copied to ${node}: ${output || problem}`);

@@ -61,10 +61,12 @@ function readQuiz(lines: readonly string[], at: number, id: string, step: Pick<S
   if (!ask) return 0;
   const { operator, value } = quizAnswer.exec(lines[at + 1] ?? '')?.groups ?? {};
   if (value) {
+    // The value is set after parsing, so that quotes or " | " in it are not read as syntax.
     const condition = parseCondition(`$answer ${operator} value`);
     if (condition.type === 'answer') condition.is.value = value.trim();
     step.tasks.push({ id, title: ask, line: at + 1, conditions: [condition], hints: [], answerLabel: 'Answer' });
-    return 2;
+    const questionAndAnswerLines = 2;
+    return questionAndAnswerLines;
   }
   const choices: { text: string; right: boolean }[] = [];
   for (let next = at + 1; next < lines.length; next++) {
@@ -174,6 +176,7 @@ export interface Code {
 /** The code blocks of converted text, and its inline code with {{exec}}. */
 export function codeOf(text: string): Code[] {
   const found: Code[] = [];
+  /** The text of the previous token, if it was inline code. */
   let inline = '';
   marked.walkTokens(Lexer.lex(text), (token) => {
     if (token.type === 'code') {

@@ -7,7 +7,7 @@ import { answerKeys, type QuestionKey, storedAnswer } from './revisions.ts';
 
 type Choices = readonly { right: boolean }[];
 
-/** A single choice answers a question with several right ones only in progress from before format 4. */
+/** Progress from before format 4 may hold one choice for a question with several right ones. Any right one counts. */
 export const isCorrect = (choices: Choices, answer: Answer): boolean =>
   typeof answer === 'number'
     ? choices[answer]?.right === true
@@ -24,9 +24,13 @@ export function shownAnswer(
   return all.find((answer) => isCorrect(choices, answer)) ?? storedAnswer(progress.answers, key);
 }
 
+/** The parameters of the 32-bit FNV-1a hash. */
+const fnvOffsetBasis = 0x811c9dc5;
+const fnvPrime = 0x01000193;
+
 /** The indexes of the choices, in an order that depends only on `seed`. "All of the above" and the like stay last. */
 export function choiceOrder(texts: readonly string[], seed: string): number[] {
-  const hash = [...seed].reduce((sum, letter) => Math.imul(sum ^ letter.charCodeAt(0), 0x01000193), 0x811c9dc5);
+  const hash = [...seed].reduce((sum, letter) => Math.imul(sum ^ letter.charCodeAt(0), fnvPrime), fnvOffsetBasis);
   const isLast = (index: number) => /\bof the above\b/i.test(texts[index] ?? '');
   const all = [...texts.keys()];
   const others = all.filter((index) => !isLast(index));

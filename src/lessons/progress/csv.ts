@@ -7,12 +7,15 @@ export type Rows = readonly (readonly Cell[])[];
 
 export const versionHeader = 'Drydock version';
 
+/** The start of a cell or a separator, before a character that begins a formula. */
+const beforeFormula = /(^|[,;\t\r\n])(?=[\s\0"]*[=+\-@＝＋－＠])/g;
+
 /**
  * Puts an apostrophe wherever a formula could start. That includes the middle of a cell, because a spreadsheet that
  * splits at semicolons or tabs does not recognize the quotes after a comma.
  */
 function formatCell(value: Cell): string {
-  const text = String(value).replace(/(^|[,;\t\r\n])(?=[\s\0"]*[=+\-@＝＋－＠])/g, "$1'");
+  const text = String(value).replace(beforeFormula, "$1'");
   return /[",;\t\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
 }
 

@@ -10,6 +10,7 @@ import { answerKeys, requiredTasks } from './revisions.ts';
 
 const maxFileBytes = 200_000;
 const maxExams = 20;
+const maxLengths = { name: 80, student: 16, saved: 40 };
 
 /** The result of a practice exam. `score` is in percent. */
 interface ExamScore {
@@ -27,8 +28,8 @@ interface FileContent {
   /** Newest first. */
   exams?: readonly ExamScore[];
   /**
-   * `answers` are first attempts. It and `revision` are missing in files of earlier releases, as are an imported
-   * lesson's `title` and `source` tag.
+   * `answers` holds first attempts. Files of earlier releases lack `answers` and `revision`, and also the `title` and
+   * `source` tag of an imported lesson.
    */
   lessons: Record<string, Pick<Progress, 'passed' | 'helped' | 'began' | 'ended' | 'revision' | 'answers'>>;
 }
@@ -223,7 +224,7 @@ export function readStudent(file: string | Uint8Array, lessons: readonly LessonS
     };
   }
 
-  const field = (key: string, length: number) => string(content[key]).trim().normalize().slice(0, length);
+  const field = (key: keyof typeof maxLengths) => string(content[key]).trim().normalize().slice(0, maxLengths[key]);
   const startTimes = Object.values(content['lessons'])
     .filter(isObject)
     .filter((own) => texts(own['passed']).length > 0)
@@ -232,10 +233,10 @@ export function readStudent(file: string | Uint8Array, lessons: readonly LessonS
   const exams = readExams(content['exams']);
   return {
     ...(exams.length > 0 && { exams }),
-    name: field('name', 80) || 'Unnamed',
-    studentId: field('student', 16),
+    name: field('name') || 'Unnamed',
+    studentId: field('student'),
     startTimes,
-    saved: field('saved', 40),
+    saved: field('saved'),
     results,
   };
 }

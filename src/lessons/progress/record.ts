@@ -88,10 +88,11 @@ export class LessonRecord {
 
   setState(change: Partial<LessonState>): void {
     this.state = { ...this.state, ...change };
+    // An update without changes stores the new state.
     this.update(() => ({}));
   }
 
-  /** Records that the learner takes the lesson in this sandbox. An earlier look at it does not count as its start. */
+  /** Records that the learner takes the lesson in this sandbox. Its start time moves until a task has passed. */
   enter(now: number): void {
     this.update(({ started, passed, began, sandbox }) => ({
       started: true,

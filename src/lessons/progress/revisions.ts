@@ -7,12 +7,13 @@ import type { Question, Step } from '../format/step-text.ts';
 /** The revision of each task that is not in the first one. */
 export type AddedTasks = Readonly<Record<string, number>>;
 
-export const addedTasks = (steps: readonly Step[]): AddedTasks =>
-  Object.fromEntries(
-    steps.flatMap((step) =>
-      step.tasks.flatMap(({ id, revision = step.revision }) => (revision ? [[id, revision] as const] : [])),
-    ),
-  );
+export function addedTasks(steps: readonly Step[]): AddedTasks {
+  const entries: [id: string, revision: number][] = [];
+  for (const step of steps) {
+    for (const { id, revision = step.revision } of step.tasks) if (revision) entries.push([id, revision]);
+  }
+  return Object.fromEntries(entries);
+}
 
 /** The tasks that were added after the learner passed their first one. */
 export const optionalTasks = (added: AddedTasks, { passed, revision }: Pick<Progress, 'passed' | 'revision'>) =>
@@ -47,7 +48,8 @@ export function questionKeys(steps: readonly Step[]): Map<Question, QuestionKey>
   for (const [at, { blocks }] of steps.entries()) {
     const step = (indexes[at] ?? at) + 1;
     const questions = blocks.flatMap((block) => ('question' in block ? [block.question] : []));
-    // without the added questions, the text around each of them is one block again
+    // The step's blocks in its first revision, with undefined for text. The last filter merges adjacent text blocks,
+    // which only an added question had separated.
     const original = blocks
       .map((block) => ('question' in block ? block.question : undefined))
       .filter((question) => !question?.revision)
@@ -64,8 +66,8 @@ export function questionKeys(steps: readonly Step[]): Map<Question, QuestionKey>
 
 /** The keys in `answers` that refer to a question, oldest first. A merge adds keys after the learner's own. */
 export function answerKeys(answers: object, { id, isOnly }: QuestionKey): string[] {
-  const step = id.replace(/\d+$/, '');
-  return Object.keys(answers).filter((key) => (isOnly ? key.startsWith(step) : key === id));
+  const stepPrefix = id.replace(/\d+$/, '');
+  return Object.keys(answers).filter((key) => (isOnly ? key.startsWith(stepPrefix) : key === id));
 }
 
 export const storedAnswer = <T>(answers: Readonly<Record<string, T>>, key: QuestionKey): T | undefined =>

@@ -11,6 +11,10 @@ import stylesheet from './diagram.css?raw';
 const themeClass = /^(box|group|line|arrow|both|dashed|accent|ok|warn|bad|small|bold|mono|start|end)$/;
 const themedShape = ':is(.box, .group, .line, .arrow):not([fill], [stroke], [style])';
 
+const absoluteLength = /^[\d.]+(px|pt|pc|mm|cm|in)?$/;
+/** With this scale, 12 px labels are about the size of the surrounding text, which the presenter view enlarges. */
+const pixelsPerEm = 11;
+
 const plainShapes = {
   ALLOWED_TAGS: 'svg title desc g rect circle ellipse line polyline polygon path text tspan'.split(' '),
   ALLOWED_ATTR: `class viewBox transform x y dx dy width height rx ry cx cy r x1 y1 x2 y2 points d opacity
@@ -45,8 +49,10 @@ function addArrowheads(shape: Element): void {
   path.setAttribute('d', pathData(shape));
   const length = path.getTotalLength();
   if (!(length > 0 && Number.isFinite(length))) return;
-  for (const end of shape.closest('.both') ? [0, length] : [length]) {
+  const ends = shape.closest('.both') ? [0, length] : [length];
+  for (const end of ends) {
     const { x, y } = path.getPointAtLength(end);
+    // The point one unit inside the path, from either end, gives the arrow's direction.
     const before = path.getPointAtLength(Math.abs(end - 1));
     const angle = (Math.atan2(y - before.y, x - before.x) * 180) / Math.PI;
     const head = create('path');
@@ -68,7 +74,7 @@ function applyTheme(svg: SVGSVGElement): void {
 /** Makes the drawing scale with its container, and returns its natural width in pixels, or 0 if it has none. */
 function makeScalable(svg: SVGSVGElement): number {
   const [width, height] = (['width', 'height'] as const).map((name) =>
-    /^[\d.]+(px|pt|pc|mm|cm|in)?$/.test(svg.getAttribute(name) ?? '') ? svg[name].baseVal.value : 0,
+    absoluteLength.test(svg.getAttribute(name) ?? '') ? svg[name].baseVal.value : 0,
   );
   if (!svg.hasAttribute('viewBox') && width && height) svg.setAttribute('viewBox', `0 0 ${width} ${height}`);
   for (const name of ['width', 'height', 'max-width']) {
@@ -105,7 +111,6 @@ export function renderDiagram(source: string, description: string): Element | un
   const name = description || svg.querySelector(':scope > title')?.textContent || 'Diagram';
   element.setAttribute(isInline ? 'aria-label' : 'alt', name);
   if (isInline) element.setAttribute('role', 'img');
-  // 12 px labels grow to about the size of the surrounding text, which the presenter view enlarges
-  if (width > 0) element.style.maxWidth = `${(width / 11).toFixed(1)}em`;
+  if (width > 0) element.style.maxWidth = `${(width / pixelsPerEm).toFixed(1)}em`;
   return element;
 }

@@ -20,6 +20,11 @@ const pageLink =
 /** A step of another lesson, which the page opens when its URL changes. */
 const lessonLink = /^#lesson\/[\w.-]+(\/[\w-]+)?$/;
 
+/** The class of a code block that gets run buttons. A block without a language has none. */
+const runnableClass = /^(|language-(sh|bash|shell|console|node))$/;
+/** A line continuation, a here-document, an indented line, or a loop or "if" that does not end on its line. */
+const multilineSyntax = /\\$|<<|^[ \t]+\S|^(for|while|if) (?!.*\b(done|fi)\b)/m;
+
 /** marked percent-encodes the brackets of a field path and the spaces of a timeline search. */
 function decodeLink(href: string): string {
   return attempt(() => decodeURI(href)) ?? href;
@@ -95,8 +100,7 @@ function sanitize(html: string, { diagrams = [], killercoda }: Context): string 
   if (killercoda) addCodeActions(fragment);
   else
     for (const code of fragment.querySelectorAll('pre > code'))
-      if (/^(|language-(sh|bash|shell|console|node))$/.test(code.className))
-        addRunButtons(code, code.className === 'language-node');
+      if (runnableClass.test(code.className)) addRunButtons(code, code.className === 'language-node');
   for (const element of fragment.querySelectorAll(':not(img)'))
     for (const name of ['class', 'src', 'alt']) element.removeAttribute(name);
   // The fragment's document is inert. Images must be replaced before they move to the page's, which would load them.
@@ -149,7 +153,7 @@ function scenarioPicture(image: HTMLImageElement, files: Lesson['diagrams']): El
 /** Adds a button after each line, or one for the whole block if it has a multi-line command. */
 function addRunButtons(code: Element, onNode: boolean): void {
   const text = (code.textContent ?? '').replace(/\n$/, '').replaceAll('\u00a0', ' ');
-  const isMultiline = /\\$|<<|^[ \t]+\S|^(for|while|if) (?!.*\b(done|fi)\b)/m.test(text);
+  const isMultiline = multilineSyntax.test(text);
   const commands = isMultiline ? [text] : text.split('\n');
   code.replaceChildren();
   for (const command of commands) {

@@ -12,20 +12,23 @@ export interface StepLink {
 /** The lessons that were at revision 2 when the numbers were frozen. Never extend this list. */
 const frozenAtRevision2 = ['add-ons', 'building-images', 'rolling-updates', 'scheduling'];
 
+const apostrophe = /['’]/g;
+const word = /[\p{L}\p{N}][\p{L}\p{M}\p{N}]*/gu;
+
 function slugOf(text: string): string {
-  const words =
-    text
-      .normalize()
-      .toLowerCase()
-      .replace(/['’]/g, '')
-      .match(/[\p{L}\p{N}][\p{L}\p{M}\p{N}]*/gu) ?? [];
-  return (/^\d*$/.test(words.join('-')) ? ['step', ...words] : words).join('-');
+  const lowercase = text.normalize().toLowerCase().replace(apostrophe, '');
+  const words = lowercase.match(word) ?? [];
+  const slug = words.join('-');
+  const isEmptyOrNumber = /^\d*$/.test(slug);
+  return isEmptyOrNumber ? ['step', ...words].join('-') : slug;
 }
 
 export function stepLinks({ id, steps }: Pick<Lesson, 'id' | 'steps'>): StepLink[] {
   const sortedBy = (rank: (step: Step) => number) => steps.toSorted((a, b) => rank(a) - rank(b));
   const frozen = frozenAtRevision2.includes(id) ? 2 : 1;
-  const numbered = id.startsWith('~') ? steps : sortedBy(({ revision = 1 }) => Math.max(revision, frozen));
+  const isImported = id.startsWith('~');
+  // Steps that were added after the numbers were frozen are numbered last.
+  const numbered = isImported ? steps : sortedBy(({ revision = 1 }) => Math.max(revision, frozen));
   const names = new Map<Step, string>();
   const taken = new Set<string>();
   // Explicit names and older steps go first, so that an added step cannot take their names.

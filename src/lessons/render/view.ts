@@ -49,7 +49,7 @@ export interface TaskView {
   id: string;
   title: string;
   state: 'open' | 'passed';
-  /** The answer field, if the task has one. `value` was last submitted, and `checking` until it has a verdict. */
+  /** The answer field, if the task has one. `value` is the last submission; `checking` means no verdict yet. */
   field?: { label: string; value: string; checking: boolean };
   /** It is checked by a scenario's verify script, on request. */
   hasScript?: true;
@@ -132,7 +132,7 @@ export function viewLesson(lesson: Lesson, progress: Progress, renderer: Rendere
     inline: (text: string) => renderer.inline(text, lesson),
   };
   const intro: BlockView[] = lesson.intro ? [{ html: render.block(lesson.intro) }] : [];
-  // index 0 is also the default, and a step may have been added before it
+  // A stored step of 0 is also the default. A new learner starts at the top, even if a step was inserted there later.
   const isUntouched = progress.step === 0 && progress.passed.length === 0;
   const keys = questionKeys(lesson.steps);
   const optional = optionalTasks(addedTasks(lesson.steps), progress);

@@ -19,7 +19,7 @@ export interface Card {
   stepTitle: string;
   /** The text that leads up to it, as HTML. */
   context: string;
-  /** A prediction or an incident cannot be understood without `context`. Any other may contain the answer. */
+  /** True for predictions and incidents. For other cards, `context` is not needed and may reveal the answer. */
   needsContext: boolean;
   question?: QuestionView;
   task?: TaskCard;
@@ -28,8 +28,11 @@ export interface Card {
 /** Removes the buttons that act on the lesson's cluster and files. */
 function withoutActions(html: string): string {
   const template = Object.assign(document.createElement('template'), { innerHTML: html });
-  for (const button of template.content.querySelectorAll('button'))
-    button.replaceWith(...(button.dataset['go'] === undefined ? [] : button.childNodes));
+  for (const button of template.content.querySelectorAll('button')) {
+    const isLink = button.dataset['go'] !== undefined;
+    if (isLink) button.replaceWith(...button.childNodes);
+    else button.remove();
+  }
   return template.innerHTML;
 }
 

@@ -25,6 +25,7 @@ export interface ReviewItem extends Miss {
 
 /** Days until the next review, by the number of recalls in a row. One more recall retires the item. */
 const intervals = [1, 3, 7];
+/** A task counts as missed after this many failed attempts. */
 const triesOfAMiss = 3;
 const reviewLength = 5;
 const day = 86_400_000;
@@ -50,8 +51,8 @@ function missedTasks({ tasks, fields = [], assignment }: LessonSummary, { passed
     for (const [at, id] of ids.entries()) {
       // A change to the cluster counts for all of a step's open tasks without a field, even if it solves an earlier one.
       const peers = fields.includes(id) ? [] : ids.slice(0, at).filter((each) => !fields.includes(each));
-      const earlier = Math.max(0, ...peers.map((each) => (tries[each] ?? 0) + 1));
-      const ownTries = (tries[id] ?? 0) - earlier;
+      const triesForPeers = Math.max(0, ...peers.map((each) => (tries[each] ?? 0) + 1));
+      const ownTries = (tries[id] ?? 0) - triesForPeers;
       const isMissed = helped.includes(id) || ownTries >= triesOfAMiss;
       if (isMissed && passed.includes(id)) misses.push({ kind: 'task', id, step });
     }

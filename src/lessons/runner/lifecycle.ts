@@ -115,6 +115,9 @@ interface StartProgress {
   onPart?(index: number): void;
 }
 
+/** As the `since` of `idempotent`, this keeps every existing object. */
+const replaceNoObjects = 0;
+
 /** Applies the manifests of start/, then runs start/steps.txt. */
 export async function applyStartState(
   lesson: Lesson,
@@ -134,7 +137,7 @@ export async function applyStartState(
       continue;
     }
     // the interrupted command may have taken effect
-    const commands = index === resumeAt ? idempotent(player, part, 0) : player.commands;
+    const commands = index === resumeAt ? idempotent(player, part, replaceNoObjects) : player.commands;
     await play([part], { ...player, commands, files: lesson.start });
   }
 }

@@ -40,9 +40,13 @@ export interface Player {
   onAction?(action: Action): void;
 }
 
+const maxLeaderPolls = 30;
+/** The command of an `until` is run again after this many polls of its task. */
+const pollsPerRetry = 4;
+
 /** The etcd leader. Waits for an election in progress. */
 async function etcdLeader({ cluster, rest }: Player): Promise<string> {
-  for (let attempt = 0; attempt < 30; attempt++) {
+  for (let attempt = 0; attempt < maxLeaderPolls; attempt++) {
     for (const { name, role, state } of cluster.processes()) {
       if (role !== 'etcd' || state !== 'running') continue;
       const status = (await cluster.inspect(name)) as { role?: string } | undefined;
@@ -57,7 +61,10 @@ async function etcdLeader({ cluster, rest }: Player): Promise<string> {
 const notices =
   /^(Warning:|Defaulted container|Found \d+ pods|No resources found|command terminated with exit code 1$|.* is waiting to start: (ContainerCreating|PodInitializing)).*/gm;
 
-/** Resolves with a failure that `until` retries: one without an error message, such as grep's without a match. */
+/**
+ * Runs the operation's command, if it has one, and throws if it fails. The exception is an `until` command that fails
+ * without an error message, as grep does without a match: that failure is returned, so that it can be retried.
+ */
 async function execute(operation: Action['operation'], player: Player): Promise<string | undefined> {
   const { commands, files } = player;
   const command = 'answer' in operation ? operation.from : operation;
@@ -72,8 +79,14 @@ async function execute(operation: Action['operation'], player: Player): Promise<
     return undefined;
   }
   const failure = (stderr || stdout).trim() || `exit code ${exitCode}`;
-  if ('until' in operation && operation.until && !stderr.replace(notices, '').trim()) return failure;
+  const hasErrorMessage = stderr.replace(notices, '').trim() !== '';
+  if ('until' in operation && operation.until && !hasErrorMessage) return failure;
   throw new Error(failure);
+}
+
+function awaitedTask(operation: Action['operation']): string | undefined {
+  if ('wait' in operation) return operation.wait;
+  return 'until' in operation ? operation.until : undefined;
 }
 
 async function perform({ operation }: Action, player: Player): Promise<void> {
@@ -99,12 +112,14 @@ async function perform({ operation }: Action, player: Player): Promise<void> {
       while (cluster.conductor.state.waiting.length === 0) await player.rest();
       cluster.conductor.step();
     }
-  const task = 'wait' in operation ? operation.wait : 'until' in operation ? operation.until : undefined;
+  const task = awaitedTask(operation);
+  if (!task) return;
   const withFailure = (error: unknown) =>
     Promise.reject(failure ? new Error(`${messageOf(error)} (the command failed: ${failure})`) : error);
-  for (let i = 1; task && !(await player.passed(task).catch(withFailure)); i++) {
+  for (let poll = 1; ; poll++) {
+    if (await player.passed(task).catch(withFailure)) return;
     await player.rest();
-    if (i % 4 === 0) failure = await execute(operation, player);
+    if (poll % pollsPerRetry === 0) failure = await execute(operation, player);
   }
 }
 

@@ -7,7 +7,7 @@ import type { Lesson } from '../format/format.ts';
 import type { Player } from './play.ts';
 import { solveStep } from './show-me.ts';
 
-const taskTimeout = 180_000;
+const taskTimeoutMs = 180_000;
 
 /**
  * Replays the solution of the tasks that have passed, because later tasks build on their objects. Skips those `present`
@@ -23,7 +23,7 @@ export async function replayPassed(
   const { clock, trace } = player.cluster;
   const context = lookAt(player.cluster, newestEvent(trace));
   const answers: Record<string, string> = {};
-  let deadline = monotonic(clock) + taskTimeout;
+  let deadline = monotonic(clock) + taskTimeoutMs;
   const replaying: Player = {
     ...player,
     submit: (task, answer) => {
@@ -31,12 +31,12 @@ export async function replayPassed(
     },
     pass: async (seconds) => {
       await player.pass(seconds);
-      deadline = monotonic(clock) + taskTimeout;
+      deadline = monotonic(clock) + taskTimeoutMs;
     },
     passed: async (task) => {
       const check = checks[task];
-      const verdict = !check || (await runChecks({ [task]: check }, context, answers))[task];
-      if (verdict === true) deadline = monotonic(clock) + taskTimeout;
+      const verdict = check ? (await runChecks({ [task]: check }, context, answers))[task] : true;
+      if (verdict === true) deadline = monotonic(clock) + taskTimeoutMs;
       else if (monotonic(clock) > deadline) throw new Error(verdict);
       return verdict === true;
     },

@@ -39,6 +39,7 @@ export interface RunHost extends RecordHost, AttemptHost {
 }
 
 const maxAnswerLength = 1000;
+/** In ms, like the other times below. */
 const pollInterval = 600;
 const maxPollInterval = 3000;
 /** How long "Show me" rests between its polls for one task, in total. Slow starts come on top. */
@@ -54,7 +55,9 @@ export class LessonRun {
   #view: LessonView;
   readonly #record: LessonRecord;
   #scenario: ScenarioRun | undefined;
+  /** The sequence number of the newest trace event once the start state was applied. */
   #began = 0;
+  /** The cluster or an answer may have changed since the last poll. */
   #dirty = true;
   #checking = false;
   #closed = false;
@@ -87,7 +90,8 @@ export class LessonRun {
   }
 
   #pass(tasks: readonly string[]): void {
-    this.#record.pass(tasks, this.#host.now(), Math.max(1, ...Object.values(addedTasks(this.#lesson.steps))));
+    const newestRevision = Math.max(1, ...Object.values(addedTasks(this.#lesson.steps)));
+    this.#record.pass(tasks, this.#host.now(), newestRevision);
   }
 
   get view(): LessonView {
@@ -113,7 +117,7 @@ export class LessonRun {
     try {
       await this.#start();
       this.#workedUntil = this.#host.cluster.clock.now();
-      this.#set({ state: 'running', ...this.#end() });
+      this.#set({ state: 'running', ...this.#completion() });
     } catch (error) {
       this.#set({ state: 'broken', error: messageOf(error) });
     }
@@ -141,7 +145,10 @@ export class LessonRun {
   pass(task: string): void {
     if (this.#progress.passed.includes(task)) return;
     this.#pass([task]);
-    this.#set({ steps: this.#tasks(({ id }) => (id === task ? { state: 'passed' } : {})), ...this.#end() });
+    this.#set({
+      steps: this.#withTaskChanges(({ id }) => (id === task ? { state: 'passed' } : {})),
+      ...this.#completion(),
+    });
   }
 
   stopScript(task?: string): void {
@@ -217,7 +224,7 @@ export class LessonRun {
       this.#record.update(({ submitted }) => ({ submitted: { ...submitted, [task]: value } }));
     const change = ({ id, field }: TaskView) =>
       id === task && field ? { hint: '', field: { ...field, value, checking: true } } : {};
-    this.#set({ steps: this.#tasks(change) });
+    this.#set({ steps: this.#withTaskChanges(change) });
     this.#dirty = true;
     void this.#check();
   }
@@ -296,7 +303,7 @@ export class LessonRun {
     if (file && this.#lesson.files.some(({ name }) => name === file.name)) this.#host.put(file);
   }
 
-  #tasks(change: (task: TaskView) => Partial<TaskView>): StepView[] {
+  #withTaskChanges(change: (task: TaskView) => Partial<TaskView>): StepView[] {
     return this.#view.steps.map((step) => ({
       ...step,
       tasks: step.tasks.map((task) => ({ ...task, ...change(task) })),
@@ -312,14 +319,15 @@ export class LessonRun {
     const tries = { ...this.#progress.tries };
     for (const { id } of failed) tries[id] = (tries[id] ?? 0) + 1;
     this.#record.update((progress) => ({ tries: { ...progress.tries, ...tries } }));
-    this.#set({ steps: this.#tasks(({ id }) => ({ tries: tries[id] ?? 0 })) });
+    this.#set({ steps: this.#withTaskChanges(({ id }) => ({ tries: tries[id] ?? 0 })) });
   }
 
-  /** Marks the view as done if all tasks have passed. */
-  #end(): Partial<LessonView> {
+  /** The change that marks the view as done, if all tasks have passed. */
+  #completion(): Partial<LessonView> {
     return this.#isFinished() ? { state: 'done', took: this.#progress.ended - this.#progress.began } : {};
   }
 
+  /** `quiet` is the time that has passed without a check. */
   #poll(quiet: number): void {
     if (this.#closed) return;
     this.#host.later(pollInterval, () => {
@@ -354,14 +362,14 @@ export class LessonRun {
       const isWrong = (verdict?: string | true) => typeof verdict === 'string' && !isUndecided(verdict);
       if (!this.#showing)
         this.#addTries(this.#openTasks().filter(({ id, field }) => field?.checking && isWrong(verdicts[id])));
-      const steps = this.#tasks((task) => {
+      const steps = this.#withTaskChanges((task) => {
         const verdict = verdicts[task.id];
         if (verdict === undefined) return {};
         const checked = task.field && { field: { ...task.field, checking: false } };
         return verdict === true ? { ...checked, state: 'passed', hint: '' } : { ...checked, hint: verdict };
       });
       this.#set({ steps });
-      if (this.#view.state === 'running') this.#set(this.#end());
+      if (this.#view.state === 'running') this.#set(this.#completion());
     } finally {
       this.#checking = false;
     }

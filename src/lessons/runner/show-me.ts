@@ -51,6 +51,7 @@ function isFaultInjected(action: Action, script: readonly Action[], { cluster }:
   return affected.length >= intended;
 }
 
+/** Captures the kind and name of each object that kubectl could not create or update. */
 const conflicts = /([\w.]+) "([^"]+)" (?:already exists|is invalid:.*?(?:immutable|pod updates may not))/gs;
 /** Deleting these would lose data. */
 const neverReplaced = /^(namespace|persistentvolume|customresourcedefinition)/i;

@@ -50,14 +50,16 @@ export async function adoptSandbox(sandbox: Sandbox, { config, owner }: ClusterP
   writeEntry({ ...requireSandbox(sandbox.id), owner });
 }
 
-/** Copies a lesson's files from another sandbox into the stash, from which it takes them. Returns whether it had any. */
+/** Copies a lesson's files from another sandbox into the lesson's stash in `to`. Returns whether any were copied. */
 export async function copyLessonFiles(id: string, from: Sandbox, to: FileTree): Promise<boolean> {
   const stash = `${lessonStash}/${storageId(id)}`;
   const setting = (await settingsOf(from.id))['drydock/lesson-files'];
   const owners = Object.entries(attempt(() => JSON.parse(setting ?? '')) ?? {});
   return withSandboxFiles(from, (tree) => {
-    // Source paths by destination. The files are in place if this lesson was the last one there.
-    const sources = new Map(tree.stat(stash) ? [...tree.walk(stash)].map(([path]) => [path, path]) : []);
+    // Source paths by destination.
+    const sources = new Map<string, string>();
+    if (tree.stat(stash)) for (const [path] of tree.walk(stash)) sources.set(path, path);
+    // If this lesson was the last one in that sandbox, its files have not been moved to the stash.
     for (const [name, owner] of owners) if (owner === storageId(id)) sources.set(`${stash}/${name}`, pathOf(name));
     const copies = [...sources].filter(([path, source]) => tree.stat(source)?.type === 'file' && !to.stat(path));
     for (const [path, source] of copies)

@@ -71,7 +71,8 @@ export function placeLesson(lesson: PlacedLesson, plan: Plan): Placement {
   // Someone else's solved tasks would pass as the learner's, so their sandbox must be chosen explicitly.
   const isLearners = ({ id }: Sandbox) => id === record.progress.sandbox || !hostIn(id).recall(foreignKey);
   const isOwnHere = isLearners(currentSandbox) && (!lastUsed || isLessonSandbox(currentSandbox));
-  if (!fits(currentSandbox) || !(isOpenHere || isOwnHere)) {
+  const staysHere = fits(currentSandbox) && (isOpenHere || isOwnHere);
+  if (!staysHere) {
     const own = otherCopies(lesson, plan).filter(isLessonSandbox);
     const target = [lastUsed, ...own, homeSandbox()].find((each) => each && isLearners(each) && fits(each));
     return target ? { kind: 'switch', id: target.id } : { kind: 'create' };

@@ -18,7 +18,7 @@ import { copyLessonFiles } from './former-work.ts';
 import { createLessonSandbox, holdsLesson, type Plan } from './placement.ts';
 import { hostIn, type LessonName, recordIn } from './stored.ts';
 
-/** A sandbox's setting: its file is to become the learner's program for an assignment, instead of being replaced by it. */
+/** A sandbox setting that names a lesson. That sandbox's file becomes the learner's current program for the lesson. */
 export const programChosenKey = 'program-chosen';
 
 export interface EarlierAttempt extends Attempt {

@@ -33,7 +33,9 @@ export function wasCreatedFor(sandbox: Sandbox, { id, source }: LessonName): boo
   if (!source) return true;
   // An owner does not name a source, but the lesson's state in the sandbox does.
   const prefix = scopedKey(settingPrefix + lessonStateKey(id), sandbox.id);
-  const sources = keysUnder(prefix).flatMap((key) => key.slice(prefix.length) || []);
+  const sources = keysUnder(prefix)
+    .map((key) => key.slice(prefix.length))
+    .filter((suffix) => suffix !== '');
   // earlier releases wrote the state only once the lesson had started
   return sources.length === 0 || sources.includes(source);
 }

@@ -112,7 +112,7 @@ function buildScenarios(perStep: StepScripts[], halfFinishedAttempts: Attempt[][
     ...other.map((way) => ({ right: way })),
     ...wrong.map((mistake) => ({ wrong: mistake, right })),
   ]);
-  const combine = (kind: Scenario['kind'], attempts: Attempt[][], shift: number): Scenario[] => {
+  const combine = (kind: Scenario['kind'], attempts: Attempt[][], { shift = 0 } = {}): Scenario[] => {
     const length = Math.max(1, ...attempts.map((each) => each.length));
     return Array.from({ length }, (_, i) => ({
       kind,
@@ -124,10 +124,10 @@ function buildScenarios(perStep: StepScripts[], halfFinishedAttempts: Attempt[][
     }));
   };
 
-  const scenarios = combine('solution', [], 0);
+  const scenarios = combine('solution', []);
   // Variations are shifted from step to step, so that alternatives and mistakes follow each other.
-  if (variations.flat().length > 0) scenarios.push(...combine('variation', variations, 1));
-  scenarios.push(...combine('show me', halfFinishedAttempts, 0));
+  if (variations.flat().length > 0) scenarios.push(...combine('variation', variations, { shift: 1 }));
+  scenarios.push(...combine('show me', halfFinishedAttempts));
   return scenarios;
 }
 
@@ -135,6 +135,7 @@ function buildScenarios(perStep: StepScripts[], halfFinishedAttempts: Attempt[][
 function halfFinished(solution: readonly Action[]): Attempt[] {
   const isWork = ({ operation }: Action) => !('wait' in operation || 'pass' in operation);
   const workIndexes = [...solution.keys()].filter((index) => isWork(solution[index]!));
+  // Each prefix ends just before the next piece of work. The last one ends with the final piece.
   const prefixLengths = [...workIndexes.slice(1), solution.findLastIndex(isWork) + 1];
 
   // Scenarios run on hollow nodes, where prefixes that differ only in `linux` actions have the same effect.

@@ -27,8 +27,9 @@ export interface VerifyOptions {
   onSolved?(): void;
 }
 
-/** How many waits a task has to pass, and must keep failing at the start and after a mistake. */
+/** A task must pass within this many waits. */
 const taskWaits = 240;
+/** A task must keep failing for this many waits at the start of its step, and after a mistake. */
 const startWaits = 6;
 const wrongWaits = 16;
 /** The number of waits for a task in real time, which lasts as long as "Show me" waits. */
@@ -56,10 +57,13 @@ export async function runScenario(
 ): Promise<void> {
   let context = lookAt(cluster);
   const answers: Record<string, string> = {};
+  // In whole seconds, like a creationTimestamp.
   const since = Math.floor(cluster.clock.now() / 1000) * 1000;
   const verdictOf = async (task: string) => {
     const check = checks[task];
-    return check ? ((await runChecks({ [task]: check }, context, answers))[task] ?? '') : 'it has no check';
+    if (!check) return 'it has no check';
+    const verdicts = await runChecks({ [task]: check }, context, answers);
+    return verdicts[task] ?? '';
   };
   // as in the page, a task that has passed stays passed
   const done = new Set<string>();
@@ -95,7 +99,7 @@ export async function runScenario(
     return play(actions, { ...player, files: filesOf(lesson, folder ? ownFiles[folder] : []) });
   };
 
-  const startFails = async (step: Step) => {
+  const assertFailsAtStart = async (step: Step) => {
     if (step.tasks.length > 0) await realTime?.settle();
     for (let i = 0; i < startWaits; i++) {
       for (const { id, line } of step.tasks)
@@ -104,7 +108,7 @@ export async function runScenario(
       if (step.tasks.length > 0) await wait();
     }
   };
-  const mistakeFails = async (actions: readonly Action[]) => {
+  const assertMistakeFails = async (actions: readonly Action[]) => {
     const at = actions.findIndex(({ operation }) => 'fails' in operation);
     const expected = actions[at];
     if (!expected || !('fails' in expected.operation)) return;
@@ -140,14 +144,14 @@ export async function runScenario(
   await startLesson(lesson, player);
   if (realTime) await configureProxyWait(lesson, player);
   const first = lesson.steps.find(({ tasks }) => tasks.length > 0);
-  if (scenario.kind === 'start') return first && startFails(first);
+  if (scenario.kind === 'start') return first && assertFailsAtStart(first);
 
   context = lookAt(cluster, newestEvent(cluster.trace));
   for (const [at, { wrong, early = [], right }] of scenario.steps.entries()) {
     const step = lesson.steps[at];
     if (!step) continue;
-    await startFails(step);
-    if (wrong) await mistakeFails(wrong);
+    await assertFailsAtStart(step);
+    if (wrong) await assertMistakeFails(wrong);
     for (const action of early) await playOwn([action]).catch(() => {});
     await playOwn(right);
     if (scenario.kind === 'show me') await showMe(at, [...early, ...right]);

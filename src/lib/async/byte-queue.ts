@@ -2,7 +2,7 @@
 // Invariant: it never throws. Bytes written after cancellation or close are dropped, where Node's TransformStream fails
 // an assertion.
 
-const limit = 1 << 20;
+const maxQueuedBytes = 1 << 20;
 
 export class ByteQueue {
   readonly readable: ReadableStream<Uint8Array>;
@@ -18,7 +18,7 @@ export class ByteQueue {
         pull: () => this.#wake(),
         cancel: () => this.#finish(),
       },
-      new ByteLengthQueuingStrategy({ highWaterMark: limit }),
+      new ByteLengthQueuingStrategy({ highWaterMark: maxQueuedBytes }),
     );
   }
 

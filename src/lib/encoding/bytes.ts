@@ -67,6 +67,7 @@ export const formatMegabytes = (bytes: number): string => `${(bytes / 1e6).toFix
 
 export function formatSize(bytes: number): string {
   if (bytes < 1000) return `${bytes} B`;
+  // The thresholds are where rounding would give 1000 kB and 1000 MB.
   if (bytes < 999_500) return `${Math.round(bytes / 1000)} kB`;
   return bytes < 999_500_000 ? formatMegabytes(bytes) : `${(bytes / 1e9).toFixed(1)} GB`;
 }
@@ -103,4 +104,9 @@ export function byteString(bytes: Uint8Array): string {
   return text;
 }
 
-export const isTar = (bytes: Uint8Array): boolean => String.fromCharCode(...bytes.subarray(257, 262)) === 'ustar';
+/** Checks the magic string in the first header of a tar archive. */
+export function isTar(bytes: Uint8Array): boolean {
+  const magic = 'ustar';
+  const magicOffset = 257;
+  return String.fromCharCode(...bytes.subarray(magicOffset, magicOffset + magic.length)) === magic;
+}

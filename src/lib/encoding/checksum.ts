@@ -26,6 +26,7 @@ const prime = 0x9e3779b1;
 
 function mix(lane: number, word: number): number {
   const product = Math.imul(lane ^ word, prime);
+  // Rotate left by 13 bits.
   return (product << 13) | (product >>> 19);
 }
 
@@ -38,7 +39,8 @@ export function checksum(bytes: Uint8Array): number {
   let c = 3;
   let d = 4;
   let at = 0;
-  for (const end = length - 15; at < end; at += 16) {
+  // Each round takes one little-endian word for each of the four lanes.
+  for (; at + 16 <= length; at += 16) {
     a = mix(a, view.getInt32(at, true));
     b = mix(b, view.getInt32(at + 4, true));
     c = mix(c, view.getInt32(at + 8, true));

@@ -23,13 +23,18 @@ function decode(bytes: Uint8Array, encoding: string): string | undefined {
   return attempt(() => new TextDecoder(encoding, { fatal: true }).decode(bytes));
 }
 
+const nonAsciiCharacter = /[^\x00-\x7f]/g;
+const kanaCharacter = /[\u3041-\u30ff]/g;
+const minKana = 2;
+
 /** Detects Japanese regardless of the user's language: other code pages do not produce kana by chance. */
 function decodeJapanese(bytes: Uint8Array): { text: string; encoding: string } | undefined {
   for (const encoding of ['shift_jis', 'euc-jp']) {
     const text = decode(bytes, encoding);
-    const nonAscii = text?.match(/[^\x00-\x7f]/g)?.length ?? 0;
-    const kana = text?.match(/[\u3041-\u30ff]/g)?.length ?? 0;
-    if (text !== undefined && kana >= 2 && kana > nonAscii / 5) return { text, encoding };
+    const nonAscii = text?.match(nonAsciiCharacter)?.length ?? 0;
+    const kana = text?.match(kanaCharacter)?.length ?? 0;
+    const isOverOneFifthKana = kana > nonAscii / 5;
+    if (text !== undefined && kana >= minKana && isOverOneFifthKana) return { text, encoding };
   }
   return undefined;
 }

@@ -10,9 +10,17 @@ export interface DecodedText {
   binary: boolean;
 }
 
+const utf16SampleBytes = 2000;
+/** Zero bytes as a share of the sample: the least in the high bytes of UTF-16 text, and the most in its low bytes. */
+const minHighZeros = 0.3;
+const maxLowZeros = 0.02;
+const binarySampleLength = 10_000;
+/** The control characters other than whitespace and escape. */
+const binaryCharacter = /[\x00-\x08\x0e-\x1a\x1c-\x1f]/;
+
 /** Detects UTF-16 without a byte order mark: in Latin text, every other byte is zero. */
 function detectUtf16(bytes: Uint8Array): 'utf-16le' | 'utf-16be' | undefined {
-  const length = Math.min(bytes.length, 2000) & ~1;
+  const length = Math.min(bytes.length, utf16SampleBytes);
   if (length < 4 || bytes.length % 2 === 1) return undefined;
   let even = 0;
   let odd = 0;
@@ -20,8 +28,8 @@ function detectUtf16(bytes: Uint8Array): 'utf-16le' | 'utf-16be' | undefined {
     if (bytes[i] === 0) even++;
     if (bytes[i + 1] === 0) odd++;
   }
-  if (odd > length * 0.3 && even < length * 0.02) return 'utf-16le';
-  if (even > length * 0.3 && odd < length * 0.02) return 'utf-16be';
+  if (odd > length * minHighZeros && even < length * maxLowZeros) return 'utf-16le';
+  if (even > length * minHighZeros && odd < length * maxLowZeros) return 'utf-16be';
   return undefined;
 }
 
@@ -41,7 +49,7 @@ function encodingOf(bytes: Uint8Array): DecodedText['encoding'] {
 export function decodeText(bytes: Uint8Array): DecodedText {
   const encoding = encodingOf(bytes);
   const text = plainLines(new TextDecoder(encoding).decode(bytes));
-  return { text, encoding, binary: /[\x00-\x08\x0e-\x1a\x1c-\x1f]/.test(text.slice(0, 10_000)) };
+  return { text, encoding, binary: binaryCharacter.test(text.slice(0, binarySampleLength)) };
 }
 
 /** Removes the byte order mark and normalizes line endings to "\n". */

@@ -68,6 +68,7 @@ interface AllowedStyles {
   block: boolean;
 }
 
+/** The code points that go-yaml writes without an escape. */
 const isPrintable = (point: number): boolean =>
   point === 0x0a ||
   (point >= 0x20 && point <= 0x7e) ||
@@ -113,14 +114,14 @@ function allowedStyles(value: string): AllowedStyles {
 }
 
 /** Folds `value` at single spaces once a line has passed the soft limit. */
-function fold(value: string, column: number, indent: number, isQuoted: boolean): string {
+function fold(value: string, column: number, indent: number, quoting: 'plain' | 'quoted'): string {
   let out = '';
   let at = column;
   let afterSpace = false;
   for (let i = 0; i < value.length; i++) {
     const char = value[i]!;
     if (char === ' ') {
-      const inside = !isQuoted || (i > 0 && i < value.length - 1);
+      const inside = quoting === 'plain' || (i > 0 && i < value.length - 1);
       if (!afterSpace && at > bestWidth && inside && value[i + 1] !== ' ') {
         out += `\n${' '.repeat(indent)}`;
         at = indent;
@@ -203,22 +204,23 @@ function chompingIndicator(value: string): string {
 }
 
 function literal(value: string, indent: number): string {
-  const hint = value[0] === ' ' || value[0] === '\n' ? '2' : '';
+  const indentationIndicator = value[0] === ' ' || value[0] === '\n' ? '2' : '';
   const chomp = chompingIndicator(value);
   const body = value.endsWith('\n') ? value.slice(0, -1) : value;
   const lines = body.split('\n').map((line) => (line === '' ? '' : ' '.repeat(indent) + line));
-  return `|${hint}${chomp}\n${lines.join('\n')}`;
+  return `|${indentationIndicator}${chomp}\n${lines.join('\n')}`;
 }
 
 /** One scalar; `column` is where it starts, `indent` where its further lines start. */
-function scalar(value: string, column: number, indent: number, isKey: boolean): string {
+function scalar(value: string, column: number, indent: number, role: 'key' | 'value'): string {
+  const isKey = role === 'key';
   const allowed = allowedStyles(value);
   if (value.includes('\n') && !isKey && allowed.block) return literal(value, indent);
   if (!value.includes('\n') && !readsAsOther(value)) {
-    if (allowed.plain) return isKey ? value : fold(value, column, indent, false);
+    if (allowed.plain) return isKey ? value : fold(value, column, indent, 'plain');
     if (allowed.single) {
       const quoted = value.replaceAll("'", "''");
-      return isKey ? `'${quoted}'` : `'${fold(quoted, column + 1, indent, true)}'`;
+      return isKey ? `'${quoted}'` : `'${fold(quoted, column + 1, indent, 'quoted')}'`;
     }
   }
   return doubleQuoted(value, column, indent, !isKey);
@@ -233,7 +235,7 @@ function formatLeaf(value: unknown, column: number, indent: number): string {
   if (value === null || value === undefined) return 'null';
   if (Array.isArray(value)) return '[]';
   if (typeof value === 'object') return '{}';
-  if (typeof value === 'string') return scalar(value, column, indent, false);
+  if (typeof value === 'string') return scalar(value, column, indent, 'value');
   if (typeof value === 'number') return formatGoFloat(value);
   return String(value);
 }
@@ -258,7 +260,7 @@ function write(value: object, indent: number, lines: string[]): void {
   const entries = Object.entries(value).filter((entry) => entry[1] !== undefined);
   entries.sort((a, b) => compareKeys(a[0], b[0]));
   for (const [key, item] of entries) {
-    const head = `${pad}${scalar(key, indent, indent, true)}:`;
+    const head = `${pad}${scalar(key, indent, indent, 'key')}:`;
     if (isBlock(item)) {
       lines.push(head);
       write(item, Array.isArray(item) ? indent : indent + 2, lines);

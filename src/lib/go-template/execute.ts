@@ -9,6 +9,10 @@ import type { Branch, Node, Operand, Pipeline, Span, Templates } from './parse.t
 import { checkSize, isNil, isTrue, methodsOf, Struct, sizeOf, sortedEntries, typeOf, type Value } from './value.ts';
 
 const maxDepth = 1000;
+/** Only the outer calls are reported, which keeps the error of an endless recursion short. */
+const maxReportedDepth = 4;
+/** "$a" or ".a" in "$a.b" or ".a.b". */
+const firstOfFieldChain = /^[$.]\w*(?=\.\S+$)/;
 
 interface Options {
   functions: Functions;
@@ -37,10 +41,11 @@ export class ExecError extends Error {
   constructor({ name, source, at, calling }: Frame, cause: unknown) {
     const text = source.text.slice(at.start, at.end);
     // Go locates a chain of fields at its second element.
-    const skipped = /^[$.]\w*(?=\.\S+$)/.exec(text)?.[0].length ?? 0;
+    const skipped = firstOfFieldChain.exec(text)?.[0].length ?? 0;
     const location = [source.name, ...position(source, at.start + skipped)].join(':');
     const context = `executing "${name}" at <${text}>`;
-    const detail = (calling ? `error calling ${calling}: ` : '') + (cause instanceof ExecError ? '' : messageOf(cause));
+    const callPrefix = calling ? `error calling ${calling}: ` : '';
+    const detail = callPrefix + (cause instanceof ExecError ? '' : messageOf(cause));
     super(`template: ${location}: ${context}: ${detail}`, { cause });
     this.location = location;
     this.context = context;
@@ -90,8 +95,9 @@ export class Executor {
       yield* this.#list(template.nodes, dot, frame);
       return frame.output;
     } catch (error) {
-      // Only the outer calls are reported, which keeps the error of an endless recursion short.
-      throw error instanceof ExecError && (!frame.calling || this.#depth > 4) ? error : new ExecError(frame, error);
+      const reportsCall = frame.calling && this.#depth <= maxReportedDepth;
+      if (error instanceof ExecError && !reportsCall) throw error;
+      throw new ExecError(frame, error);
     } finally {
       this.#depth--;
     }
@@ -108,18 +114,25 @@ export class Executor {
     const paused = this.#spend(1 + nodes.length);
     if (paused) yield paused;
     for (const node of nodes) {
-      if (typeof node === 'string') frame.output += node;
-      else if (!node.pipeline) return node.kind;
-      else {
+      if (typeof node === 'string') {
+        frame.output += node;
+      } else if (!node.pipeline) {
+        // Only `break` and `continue` have no pipeline.
+        return node.kind;
+      } else {
         const declared = frame.variables.length;
         const value = yield* this.#pipeline(node.pipeline, dot, frame);
         frame.at = node.pipeline;
-        if (node.kind === 'template') frame.output += show(yield this.execute(node.name, value));
-        else if (node.kind !== 'action') {
+        if (node.kind === 'template') {
+          frame.output += show(yield this.execute(node.name, value));
+        } else if (node.kind === 'action') {
+          const isAssignment = node.pipeline.variables.length > 0;
+          if (!isAssignment) frame.output += show(value ?? '<no value>');
+        } else {
           const jump = yield* this.#branch(node, value, dot, frame);
           frame.variables.length = declared;
           if (jump) return jump;
-        } else if (node.pipeline.variables.length === 0) frame.output += show(value ?? '<no value>');
+        }
       }
       checkSize(sizeOf(frame.output));
     }
@@ -129,6 +142,7 @@ export class Executor {
   *#branch({ kind, pipeline, body, otherwise }: Branch, value: Value, dot: Value, frame: Frame): Task<Jump> {
     if (kind === 'range') {
       const declared = frame.variables.length;
+      // One variable receives the item. Two receive the key and the item.
       const [item, key] = pipeline.variables.map((name) => variable(frame, name)).reverse();
       for (const entry of iterate(value)) {
         if (key) key[1] = entry[0];
@@ -141,6 +155,7 @@ export class Executor {
   }
 
   *#pipeline({ commands, variables, assigns }: Pipeline, dot: Value, frame: Frame): Task {
+    // Holds the previous command's result. It is a list, because the first command gets none, which differs from nil.
     let piped: Value[] = [];
     for (const command of commands) piped = [(yield* this.#command(command, piped, dot, frame)) ?? undefined];
     for (const name of variables) {
@@ -172,7 +187,8 @@ export class Executor {
       else if (i === fields.length - 1) return yield* this.#call(name, methods[name]!, command, piped, dot, frame);
       else value = yield* this.#call(name, methods[name]!, [head], [], dot, frame);
     }
-    if (command.length + piped.length === 1) return value;
+    const hasArguments = command.length > 1 || piped.length > 0;
+    if (!hasArguments) return value;
     if (fields.length > 0) throw new Error(`${fields.at(-1)} is not a method but has arguments`);
     throw new Error(`can't give argument to non-function ${frame.source.text.slice(head.start, head.end)}`);
   }
@@ -197,17 +213,21 @@ export class Executor {
     for (let i = 0; i < count; i++) {
       const operand = command[i + 1];
       const value = operand ? yield* this.#command([operand], [], dot, frame) : piped[0];
-      if ((name === 'and' || name === 'or') && isTrue(value) === (name === 'or')) return value;
+      const shortCircuits = (name === 'and' && !isTrue(value)) || (name === 'or' && isTrue(value));
+      if (shortCircuits) return value;
       args.push(convertArgument(value, parameters[i] ?? parameters.at(-1)!));
     }
     frame.at = { start: command[0]!.start, end: command.at(-1)!.end };
     frame.calling = name;
     const result = callee.call(...args);
+    // A task or a promise is yielded to the scheduler, which returns its value.
     const value =
       typeof result === 'object' && result && ('next' in result || 'then' in result) ? yield result : result;
     checkSize(sizeOf(value));
     frame.calling = undefined;
-    const paused = this.#spend(1 + (value === args[0] ? 0 : sizeOf(value)));
+    // A function that returns its first argument has created nothing.
+    const createdSize = value === args[0] ? 0 : sizeOf(value);
+    const paused = this.#spend(1 + createdSize);
     if (paused) yield paused;
     return value;
   }

@@ -14,10 +14,14 @@ function formatFloat(value: number): string {
   return needsExponent ? exponential(value) : String(value);
 }
 
+/** The letter of each backslash escape and, at the same index, the character that it stands for. */
 export const escapes = { letters: 'abfnrtv\\"', characters: '\x07\b\f\n\r\t\v\\"' };
 
+/** A quote, a backslash, or an invisible character other than a space. */
+const needsEscape = /["\\]|(?! )[\p{C}\p{Z}]/gu;
+
 export function quote(text: string): string {
-  const escaped = text.replace(/["\\]|(?! )[\p{C}\p{Z}]/gu, (char) => {
+  const escaped = text.replace(needsEscape, (char) => {
     const point = char.codePointAt(0)!;
     const letter = escapes.letters[escapes.characters.indexOf(char)];
     if (letter) return `\\${letter}`;
@@ -35,6 +39,8 @@ const bases: Record<string, { radix: number; prefix: string }> = {
   b: { radix: 2, prefix: '0b' },
 };
 
+const defaultPrecision = 6;
+
 interface Directive {
   verb: string;
   flags: string;
@@ -50,8 +56,8 @@ function formatScalar(value: Value, { verb, flags, precision }: Directive): stri
     return 'sv'.includes(verb) ? text : undefined;
   }
   if (typeof value === 'number') {
-    if (verb === 'f') return value.toFixed(precision ?? 6);
-    if (verb === 'e') return exponential(value, precision ?? 6);
+    if (verb === 'f') return value.toFixed(precision ?? defaultPrecision);
+    if (verb === 'e') return exponential(value, precision ?? defaultPrecision);
     if (!'gv'.includes(verb)) return undefined;
     const rounded = precision ? Number(value.toPrecision(precision)) : value;
     return formatFloat(rounded);

@@ -74,7 +74,9 @@ class Parser {
     return this.#tokens[this.#next++]?.text ?? '';
   }
   #accept(text: string): boolean {
-    return this.#peek() === text && this.#take() === text;
+    if (this.#peek() !== text) return false;
+    this.#next++;
+    return true;
   }
   #expect(text: string, context: string): void {
     if (!this.#accept(text)) this.#fail(this.#peek() ? `unexpected "${this.#peek()}" in ${context}` : 'unexpected EOF');
@@ -129,11 +131,15 @@ class Parser {
     const name = this.#unquote(this.#take());
     const pipeline = this.#pipeline('template');
     if (kind !== 'template') {
-      const outer = [this.#variables, this.#loops] as const;
-      [this.#variables, this.#loops] = [['$'], 0];
+      // The body of a definition has its own scope.
+      const outerVariables = this.#variables;
+      const outerLoops = this.#loops;
+      this.#variables = ['$'];
+      this.#loops = 0;
       this.#define(name, this.#list());
       this.#close(`${kind} clause`);
-      [this.#variables, this.#loops] = outer;
+      this.#variables = outerVariables;
+      this.#loops = outerLoops;
     }
     return kind === 'define' ? '' : { kind: 'template', name, pipeline };
   }
@@ -184,9 +190,9 @@ class Parser {
     const atField = () => /^\.\D/.test(this.#peek());
     const fields = atField() ? [this.#take().slice(1)] : [];
     const term: Term = fields.length > 0 ? { kind: 'dot' } : this.#term();
-    while (this.#start === this.#end && atField()) fields.push(this.#take().slice(1));
-    if (this.#start === this.#end && !['}}', ')', '|'].includes(this.#peek()))
-      this.#fail(`unexpected "${this.#peek()}" in operand`);
+    const isAdjacent = () => this.#start === this.#end;
+    while (isAdjacent() && atField()) fields.push(this.#take().slice(1));
+    if (isAdjacent() && !['}}', ')', '|'].includes(this.#peek())) this.#fail(`unexpected "${this.#peek()}" in operand`);
     return { start, end: this.#end, term, fields };
   }
 

@@ -58,13 +58,14 @@ export function isTrue(value: Value): boolean {
 }
 
 const strictDecoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
+const firstLowSurrogate = 0xdc00;
 const loneSurrogates = /([\udc80-\udcff]+)/u;
 
 /** A Go string can hold any bytes. If they are not UTF-8, those above 127 become lone surrogates. */
 export function stringOf(bytes: Uint8Array): string {
   return (
     attempt(() => strictDecoder.decode(bytes)) ??
-    Array.from(bytes, (byte) => String.fromCharCode(byte < 128 ? byte : 0xdc00 + byte)).join('')
+    Array.from(bytes, (byte) => String.fromCharCode(byte < 128 ? byte : firstLowSurrogate + byte)).join('')
   );
 }
 

@@ -11,7 +11,10 @@ export abstract class BatchingLink implements Link {
   abstract close(): void;
 
   send(message: LinkMessage): void {
-    if (this.isOpen && this.#outbox.push(message) === 1) queueMicrotask(() => this.flush());
+    if (!this.isOpen) return;
+    this.#outbox.push(message);
+    const isFirstOfBatch = this.#outbox.length === 1;
+    if (isFirstOfBatch) queueMicrotask(() => this.flush());
   }
 
   protected flush(): void {

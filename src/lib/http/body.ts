@@ -32,8 +32,10 @@ export async function forEachChunk(
   }
 }
 
+const defaultMaxBodyBytes = 4 * 2 ** 20;
+
 /** Rejects with a 413 error beyond `limit` bytes. */
-export async function readBytes({ body = '' }: Message, limit = 4 * 2 ** 20): Promise<Uint8Array> {
+export async function readBytes({ body = '' }: Message, limit = defaultMaxBodyBytes): Promise<Uint8Array> {
   const chunks: Uint8Array[] = [];
   let size = 0;
   const take = (chunk: Uint8Array) => {

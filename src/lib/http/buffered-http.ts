@@ -119,8 +119,8 @@ export function bufferedResponse(content: string | Bytes, init: BufferedResponse
 
 /** Sets a header without creating the response's Headers object. */
 export function setHeader(response: Response, name: string, value: string): void {
-  const whole: unknown = response;
-  if (whole instanceof BufferedResponse) whole.setHeader(name, value);
+  const it: unknown = response;
+  if (it instanceof BufferedResponse) it.setHeader(name, value);
   else response.headers.set(name, value);
 }
 
@@ -217,13 +217,16 @@ export function headerPairsOf(response: Response): [string, string][] {
   return it instanceof BufferedResponse && it.fields ? Object.entries(it.fields) : [...response.headers];
 }
 
+/** Headers joins repeated fields with ", ". Each Kubernetes warning starts with the code 299. */
+const betweenWarnings = /, (?=299 )/;
+
 /** A response's headers by name. Multiple warnings stay separate. */
 export function headersOf(response: Response): Record<string, string | string[]> {
   const it: unknown = response;
   if (it instanceof BufferedResponse && it.fields) return { ...it.fields };
   const headers: Record<string, string | string[]> = {};
   response.headers.forEach((value, name) => {
-    headers[name] = name === 'warning' ? value.split(/, (?=299 )/) : value;
+    headers[name] = name === 'warning' ? value.split(betweenWarnings) : value;
   });
   return headers;
 }

@@ -15,6 +15,9 @@ export const channelStreamType = 'application/vnd.drydock.channel-stream';
 
 export const channels = { stdin: 0, stdout: 1, stderr: 2, error: 3, resize: 4, close: 255 } as const;
 
+const channelOffset = 4;
+const headerBytes = 5;
+
 export interface Frame {
   channel: number;
   payload: Uint8Array;
@@ -22,10 +25,10 @@ export interface Frame {
 
 export function encodeFrame(channel: number, payload: Uint8Array | string): Uint8Array<ArrayBuffer> {
   const bytes = typeof payload === 'string' ? new TextEncoder().encode(payload) : payload;
-  const out = new Uint8Array(5 + bytes.length);
+  const out = new Uint8Array(headerBytes + bytes.length);
   new DataView(out.buffer).setUint32(0, bytes.length);
-  out[4] = channel;
-  out.set(bytes, 5);
+  out[channelOffset] = channel;
+  out.set(bytes, headerBytes);
   return out;
 }
 
@@ -34,11 +37,11 @@ export async function* decodeFrames(body: ReadableStream<Uint8Array>): AsyncGene
   let buffer = new Uint8Array(0);
   for await (const chunk of chunksOf(body)) {
     buffer = concat([buffer, chunk]);
-    while (buffer.length >= 5) {
+    while (buffer.length >= headerBytes) {
       const length = new DataView(buffer.buffer, buffer.byteOffset).getUint32(0);
-      if (buffer.length < 5 + length) break;
-      yield { channel: buffer[4] as number, payload: buffer.slice(5, 5 + length) };
-      buffer = buffer.subarray(5 + length);
+      if (buffer.length < headerBytes + length) break;
+      yield { channel: buffer[channelOffset] as number, payload: buffer.slice(headerBytes, headerBytes + length) };
+      buffer = buffer.subarray(headerBytes + length);
     }
   }
   if (buffer.length > 0) throw new TypeError('channel stream ended inside a frame');

@@ -13,6 +13,7 @@ import { type Body, type HeadersInit, HttpError, HttpHeaders, type HttpResponse 
 
 /** Shorter than the server's, so that the client closes first. */
 const defaultIdleTimeout = 60_000;
+const defaultConnectTimeout = 10_000;
 const maxIdlePerAddress = 100;
 const idempotentMethods = new Set(['GET', 'HEAD', 'OPTIONS', 'TRACE', 'PUT', 'DELETE']);
 
@@ -103,7 +104,8 @@ export class HttpClient {
   }
 
   async #connect(address: SocketAddress, request: ClientRequest): Promise<HttpConnection> {
-    const { signal, cancel } = timeoutSignal(this.#host.clock, request.connectTimeout ?? 10_000, request.signal);
+    const timeout = request.connectTimeout ?? defaultConnectTimeout;
+    const { signal, cancel } = timeoutSignal(this.#host.clock, timeout, request.signal);
     const dialing = this.#host.dial(address.ip, address.port, { signal });
     try {
       return new HttpConnection(await abortable(dialing, signal), 'response', { clock: this.#host.clock });
@@ -124,7 +126,10 @@ export class HttpClient {
     { signal, onConnection }: ClientRequest,
   ): Promise<HttpResponse> {
     onConnection?.(connection.transport);
-    const reusable = ++connection.requests !== this.#options.maxRequestsPerConnection && !request.connection;
+    connection.requests++;
+    const isLastRequest = connection.requests === this.#options.maxRequestsPerConnection;
+    // A request has a Connection header only to close or upgrade the connection.
+    const reusable = !isLastRequest && !request.connection;
     const unsubscribe = signal ? onAbort(signal, () => connection.reset(signal.reason)) : () => {};
     let responded = false;
     connection.reader.hasMore().then(
@@ -155,7 +160,8 @@ export class HttpClient {
   }
 
   #takeIdle(key: string): HttpConnection | undefined {
-    for (const [connection, remove] of [...(this.#idle.get(key) ?? [])].reverse()) {
+    const newestFirst = [...(this.#idle.get(key) ?? [])].reverse();
+    for (const [connection, remove] of newestFirst) {
       remove();
       // Unsolicited bytes must not become the next request's response.
       if (connection.reader.buffered === 0) return connection;

@@ -84,7 +84,8 @@ export class HttpConnection {
       size += chunk.length;
       if (size > length) throw new Error('the body is longer than its Content-Length');
       pending.push(...(framing === 'chunked' ? [toBytes(chunk.length.toString(16)), crlf, chunk, crlf] : [chunk]));
-      if (framing !== 'chunked' || pending[0] !== head || size > smallBodyBytes) await flush();
+      const waitsWithHead = framing === 'chunked' && pending[0] === head && size <= smallBodyBytes;
+      if (!waitsWithHead) await flush();
     };
     const tryFlush = () => flush().catch(() => {});
     const cancel = this.#clock?.after(headDelay, tryFlush);
@@ -157,7 +158,10 @@ export class HttpConnection {
   /** The connection after a 101 response. It closes when the peer does. */
   tunnel(): Duplex {
     return {
-      readable: this.stream(Number.POSITIVE_INFINITY, (complete) => void (complete ? this.close() : this.reset())),
+      readable: this.stream(Number.POSITIVE_INFINITY, (complete) => {
+        if (complete) void this.close();
+        else this.reset();
+      }),
       writable: new WritableStream({
         write: (chunk) => this.write(chunk),
         close: () => this.#writer.close(),
@@ -173,7 +177,10 @@ export class HttpConnection {
     this.#writer.close().catch(() => {});
     if (!this.#clock) return this.reader.cancel();
     const cancel = this.#clock.after(lingerTimeout, () => this.reader.cancel());
-    while (await this.reader.some(Number.POSITIVE_INFINITY).catch(() => undefined));
+    for (;;) {
+      const discarded = await this.reader.some(Number.POSITIVE_INFINITY).catch(() => undefined);
+      if (!discarded) break;
+    }
     cancel();
   }
 

@@ -8,8 +8,10 @@ import { fieldValue } from './head.ts';
 import { HttpHeaders } from './message.ts';
 import { newResponse } from './new-response.ts';
 
+const utf8Sequence = /[\xc2-\xf4][\x80-\xbf]/;
+
 /** A proxied field is already UTF-8, whereas one that a user typed is text. */
-const asUtf8 = (value: string) => (/[\xc2-\xf4][\x80-\xbf]/.test(value) ? value : fieldValue(value));
+const asUtf8 = (value: string) => (utf8Sequence.test(value) ? value : fieldValue(value));
 
 /**
  * Resolves when the response head has arrived, and closes the connection after the body.

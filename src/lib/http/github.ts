@@ -34,10 +34,10 @@ export function gitHubRateLimit(url: string, { status, headers }: Response): str
 
   const reset = isQuotaExhausted(headers) ? Number(headers.get('x-ratelimit-reset')) : undefined;
   const seconds = Number(headers.get('retry-after'));
-  const cause =
-    reset || seconds || status === 429
-      ? "GitHub's rate limit for your network's IP address has been reached."
-      : "GitHub refused the request (403), probably because of its rate limit for your network's IP address.";
+  const isCertain = reset || seconds || status === 429;
+  const cause = isCertain
+    ? "GitHub's rate limit for your network's IP address has been reached."
+    : "GitHub refused the request (403), probably because of its rate limit for your network's IP address.";
   if (seconds) return `${cause} Try again in ${Math.ceil(seconds / 60)} min`;
   if (!reset) return `${cause} Try again later`;
   const resetTime = new Date(reset * 1000).toLocaleTimeString([], { timeStyle: 'short' });
@@ -60,7 +60,8 @@ export function withRetryAfter(get: (url: string) => Promise<Response>, wait: (s
       const response = await get(url);
       const { status, headers } = response;
       const seconds = Number(headers.get('retry-after'));
-      const isBrief = seconds ? seconds <= maxDelay : status === 429 && !isQuotaExhausted(headers);
+      const isThrottled = status === 429 && !isQuotaExhausted(headers);
+      const isBrief = seconds ? seconds <= maxDelay : isThrottled;
       const fallback = defaultDelays[retries];
       if (!fallback || !isBrief || !gitHubRateLimit(url, response)) return response;
       waiting ??= wait(seconds || fallback).finally(() => {

@@ -16,6 +16,8 @@ const controlCharacter = /[\x00-\x08\x0a-\x1f\x7f]/;
 const requestLinePattern = /^(?<method>[^ ]+) (?<uri>[^\x00-\x20\x7f#]+) (?<version>HTTP\/\d\.\d)$/;
 const statusLinePattern = /^(?<version>HTTP\/1\.[01]) (?<code>[1-9]\d\d)(?: (?<reason>.*)|$)/;
 const absoluteUri = /^https?:\/\/(?<authority>[^/?]+)\/?(?<rest>.*)$/i;
+const hostAndPort = /^[\w.~%*:[\]-]+$/;
+const withoutSpaceOrControl = /^[^\x00-\x20\x7f]+$/;
 const beyondLatin1 = /[^\x00-\xff]+/g;
 const hopByHop = ['connection', 'keep-alive', 'proxy-connection', 'te', 'trailer', 'transfer-encoding'];
 
@@ -83,6 +85,7 @@ export async function readLenientHeaders(reader: ByteReader): Promise<HttpHeader
   return headers;
 }
 
+/** `unframed` applies if the headers declare neither a length nor chunks. */
 function headOf(headers: HttpHeaders, version: string, unframed: Framing): Head {
   const framing = framingOf(headers, version) ?? unframed;
   const options = headers.tokens('connection');
@@ -111,7 +114,7 @@ export async function readRequestHead(reader: ByteReader): Promise<RequestHead> 
   if (!target.startsWith('/') && !(target === '*' && method === 'OPTIONS')) throw new TypeError('malformed path');
   const host = head.headers.get('host');
   if (host === undefined && version === 'HTTP/1.1') throw new TypeError('missing Host header');
-  if (host && !/^[\w.~%*:[\]-]+$/.test(host)) throw new TypeError('malformed Host header');
+  if (host && !hostAndPort.test(host)) throw new TypeError('malformed Host header');
   return { ...head, method, target };
 }
 
@@ -143,7 +146,7 @@ export async function readResponseHead(
 
 export function requestLine(method: string, target: string): string {
   if (!token.test(method)) throw new TypeError(`invalid method ${JSON.stringify(method)}`);
-  if (!/^[^\x00-\x20\x7f]+$/.test(target)) throw new TypeError(`invalid path ${JSON.stringify(target)}`);
+  if (!withoutSpaceOrControl.test(target)) throw new TypeError(`invalid path ${JSON.stringify(target)}`);
   return `${method} ${target} HTTP/1.1`;
 }
 

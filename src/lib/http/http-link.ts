@@ -12,6 +12,10 @@ import { StreamedRequest } from './streamed-request.ts';
 
 type MessageOf<T extends LinkMessage['type']> = Extract<LinkMessage, { type: T }>;
 
+/** The values of a message's `up` field. */
+const requestBody = true;
+const responseBody = false;
+
 interface ClientExchange {
   settle(response: Response): void;
   fail(error: unknown): void;
@@ -70,7 +74,7 @@ export class HttpClientLink {
         streaming: stream !== undefined,
       });
       if (stream) {
-        exchange.sender = new BodySender(this.#link, id, true, stream);
+        exchange.sender = new BodySender(this.#link, id, requestBody, stream);
         void exchange.sender.run();
       }
     });
@@ -139,7 +143,7 @@ export class HttpClientLink {
       );
       return;
     }
-    exchange.receiver = new BodyReceiver(this.#link, message.id, false, () => {
+    exchange.receiver = new BodyReceiver(this.#link, message.id, responseBody, () => {
       exchange.sender?.cancel();
       this.#finish(message.id);
     });
@@ -235,7 +239,7 @@ export class HttpServerLink {
     const whole = contentOf(response);
     if (whole) {
       this.#exchanges.delete(id);
-      this.#link.send({ ...head, body: tight(whole), streaming: false });
+      this.#link.send({ ...head, body: trimBuffer(whole), streaming: false });
       return;
     }
     if (response.body === null) {
@@ -256,7 +260,7 @@ export class HttpServerLink {
       return;
     }
     this.#link.send({ ...head, streaming: true });
-    exchange.sender = new BodySender(this.#link, id, false, response.body);
+    exchange.sender = new BodySender(this.#link, id, responseBody, response.body);
     await exchange.sender.run();
     this.#exchanges.delete(id);
   }
@@ -270,14 +274,14 @@ export class HttpServerLink {
     }
     const controller = new AbortController();
     exchange.caller = controller;
-    exchange.receiver = new BodyReceiver(this.#link, message.id, true, () => {});
+    exchange.receiver = new BodyReceiver(this.#link, message.id, requestBody, () => {});
     const { stream } = exchange.receiver;
     return new StreamedRequest(url, { method, headers, body: stream, signal: controller.signal }).asRequest;
   }
 }
 
 /** Trims a view's buffer, because a MessagePort copies all of it. */
-function tight(bytes: Uint8Array<ArrayBuffer>): Uint8Array<ArrayBuffer> {
+function trimBuffer(bytes: Uint8Array<ArrayBuffer>): Uint8Array<ArrayBuffer> {
   return bytes.byteLength === bytes.buffer.byteLength ? bytes : bytes.slice();
 }
 
@@ -297,9 +301,9 @@ function headerPairs(headers: HeadersInit | undefined, body: BodyInit | null | u
   const pairs: [string, string][] = iterable
     ? [...new Headers(headers)]
     : Object.entries(headers ?? {}).map(([name, value]) => [name.toLowerCase(), value]);
-  const stated = pairs.some(([name]) => name === 'content-type');
-  if (typeof body === 'string' && !stated) pairs.push(['content-type', 'text/plain;charset=UTF-8']);
-  if (body instanceof URLSearchParams && !stated)
+  const hasContentType = pairs.some(([name]) => name === 'content-type');
+  if (typeof body === 'string' && !hasContentType) pairs.push(['content-type', 'text/plain;charset=UTF-8']);
+  if (body instanceof URLSearchParams && !hasContentType)
     pairs.push(['content-type', 'application/x-www-form-urlencoded;charset=UTF-8']);
   return pairs;
 }

@@ -28,11 +28,12 @@ export function acceptValues(response: Response): void {
   offers.get(response)?.();
 }
 
+const maxPlaceholderBytes = 1 << 17;
 let blanks: Uint8Array<ArrayBuffer> | undefined;
 
 /** A placeholder chunk. For backpressure its length is that of the text, capped above any stream's queue size. */
 export function valuesOnlyChunk(length: number, values: () => readonly unknown[]): Uint8Array<ArrayBuffer> {
-  blanks ??= new Uint8Array(1 << 17);
+  blanks ??= new Uint8Array(maxPlaceholderBytes);
   const piece = blanks.subarray(0, length);
   attachValues(piece, values);
   return piece;

@@ -6,7 +6,7 @@ import { monotonic } from '../async/date-steps.ts';
 /** A request can fail without any I/O, and retrying at once would freeze the page. */
 const pauseAfterError = 100;
 
-/** Times are in milliseconds, and 0 means no limit. */
+/** Times are in milliseconds. An interval or duration of 0 sets no limit. */
 interface Pace {
   interval: number;
   duration: number;

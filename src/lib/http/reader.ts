@@ -5,6 +5,10 @@ import { byteString, concat } from '../encoding/bytes.ts';
 
 const headerLimit = 64 * 1024;
 const readAheadLimit = 64 * 1024;
+const maxPartBytes = 64 * 1024;
+const newline = 0x0a;
+/** Captures a chunk's size in hexadecimal. Extensions may follow it. */
+const chunkSizeLine = /^([0-9a-fA-F]{1,8})\s*(;.*)?$/;
 
 export class HeaderOverflowError extends TypeError {}
 
@@ -73,9 +77,9 @@ export class ByteReader {
   /** A line without its terminator. Throws when there is none within the limit. */
   async line(): Promise<string> {
     for (;;) {
-      const end = this.#buffer.indexOf(10);
-      if ((end < 0 ? this.#buffer.length : end) > headerLimit)
-        throw new HeaderOverflowError(`malformed HTTP ${this.#what}`);
+      const end = this.#buffer.indexOf(newline);
+      const length = end < 0 ? this.#buffer.length : end;
+      if (length > headerLimit) throw new HeaderOverflowError(`malformed HTTP ${this.#what}`);
       if (end >= 0) return byteString(this.take(end + 1)).replace(/\r?\n$/, '');
       if (!(await this.#more())) throw new TypeError(`malformed HTTP ${this.#what}`);
     }
@@ -119,7 +123,7 @@ export async function* readFixedBody(
 ): AsyncGenerator<Uint8Array<ArrayBuffer>, void> {
   let left = length;
   while (left > 0) {
-    const part = await reader.some(Math.min(left, 64 * 1024));
+    const part = await reader.some(Math.min(left, maxPartBytes));
     if (!part) {
       if (Number.isFinite(left)) throw new TypeError('the message ended before its length');
       return;
@@ -131,9 +135,9 @@ export async function* readFixedBody(
 
 export async function* readChunkedBody(reader: ByteReader): AsyncGenerator<Uint8Array<ArrayBuffer>, void> {
   for (;;) {
-    const size = /^([0-9a-fA-F]{1,8})\s*(;.*)?$/.exec(await reader.line());
+    const size = chunkSizeLine.exec(await reader.line())?.[1];
     if (!size) throw new TypeError('malformed chunk');
-    const length = Number.parseInt(size[1] as string, 16);
+    const length = Number.parseInt(size, 16);
     if (length === 0) {
       await readFields(reader);
       return;

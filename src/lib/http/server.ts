@@ -134,7 +134,7 @@ export class HttpServer {
           ? textResponse(431, statusText(431))
           : errorResponse(error, signal.aborted ? 408 : 400);
       this.#options.onInvalidRequest?.(response);
-      const { head, body } = this.#encode(response, { method: 'GET', version: 'HTTP/1.1' }, false);
+      const { head, body } = this.#encode(response, { method: 'GET', version: 'HTTP/1.1' }, { reusable: false });
       await connection.send(head, body);
       return undefined;
     }
@@ -156,7 +156,7 @@ export class HttpServer {
     const cancel = () => cancelled.abort(new DOMException('the client disconnected', 'AbortError'));
     const unsubscribe = onAbort(connection.peerClosed, cancel);
     const encode = (response: HttpResponse) =>
-      this.#encode(response, head, head.keepAlive && bodyRead && !this.draining.aborted);
+      this.#encode(response, head, { reusable: head.keepAlive && bodyRead && !this.draining.aborted });
 
     let response: HttpResponse | undefined;
     try {
@@ -186,7 +186,7 @@ export class HttpServer {
   #encode(
     response: HttpResponse,
     request: Pick<RequestHead, 'method' | 'version'>,
-    reusable: boolean,
+    { reusable }: { reusable: boolean },
   ): EncodedResponse {
     const { status, headers, tunnel, body: content = '' } = response;
     const line = `HTTP/1.1 ${status} ${response.reason ?? statusText(status)}`;
@@ -199,7 +199,9 @@ export class HttpServer {
     const sendsBody = request.method !== 'HEAD' && statusAllowsBody(status);
     let framing: Framing | undefined;
     if (isStream(body)) framing = contentLength(headers) ?? (http10 ? Number.POSITIVE_INFINITY : 'chunked');
-    else framing = sendsBody || response.body !== undefined ? body.length : contentLength(headers);
+    else if (sendsBody || response.body !== undefined) framing = body.length;
+    // A response to HEAD may declare the length of a body that it does not have.
+    else framing = contentLength(headers);
     if (!statusAllowsBody(status)) framing = undefined;
 
     const keepAlive =

@@ -17,7 +17,9 @@ export interface Socket {
 type Bytes = Uint8Array<ArrayBuffer>;
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
-const lengths = 8;
+/** The size of the two lengths that precede each message. */
+const prefixBytes = 8;
+const closeCodes = { normal: 1000, protocolError: 1002 };
 
 /** The property that holds a message's bytes, if any. */
 function carrierOf(message: LinkMessage): 'body' | 'bytes' | undefined {
@@ -34,15 +36,17 @@ export function encodeMessages(messages: readonly LinkMessage[]): Bytes {
     const { [carrier]: bytes, ...rest } = message as unknown as Record<string, Uint8Array>;
     return { head: encoder.encode(JSON.stringify({ ...rest, carrier })), bytes: bytes as Uint8Array };
   });
-  const frame = new Uint8Array(parts.reduce((sum, { head, bytes }) => sum + lengths + head.length + bytes.length, 0));
+  const frame = new Uint8Array(
+    parts.reduce((sum, { head, bytes }) => sum + prefixBytes + head.length + bytes.length, 0),
+  );
   const view = new DataView(frame.buffer);
   let at = 0;
   for (const { head, bytes } of parts) {
     view.setUint32(at, head.length);
     view.setUint32(at + 4, bytes.length);
-    frame.set(head, at + lengths);
-    frame.set(bytes, at + lengths + head.length);
-    at += lengths + head.length + bytes.length;
+    frame.set(head, at + prefixBytes);
+    frame.set(bytes, at + prefixBytes + head.length);
+    at += prefixBytes + head.length + bytes.length;
   }
   return frame;
 }
@@ -54,11 +58,11 @@ export function decodeMessages(buffer: ArrayBuffer): LinkMessage[] {
   for (let at = 0; at < buffer.byteLength; ) {
     const head = view.getUint32(at);
     const size = view.getUint32(at + 4);
-    const { carrier, ...message } = JSON.parse(decoder.decode(new Uint8Array(buffer, at + lengths, head)));
+    const { carrier, ...message } = JSON.parse(decoder.decode(new Uint8Array(buffer, at + prefixBytes, head)));
     // Copy, so that one retained message does not keep a large frame alive.
-    if (carrier) message[carrier] = new Uint8Array(buffer, at + lengths + head, size).slice();
+    if (carrier) message[carrier] = new Uint8Array(buffer, at + prefixBytes + head, size).slice();
     messages.push(message as LinkMessage);
-    at += lengths + head + size;
+    at += prefixBytes + head + size;
   }
   return messages;
 }
@@ -74,7 +78,7 @@ export class SocketLink extends BatchingLink {
       try {
         for (const message of decodeMessages(data as ArrayBuffer)) if (this.isOpen) this.onmessage?.(message);
       } catch {
-        socket.close(1002, 'not a frame of this protocol');
+        socket.close(closeCodes.protocolError, 'not a frame of this protocol');
       }
     };
     socket.onclose = () => {
@@ -92,6 +96,6 @@ export class SocketLink extends BatchingLink {
     if (!this.isOpen) return;
     this.flush();
     this.isOpen = false;
-    this.#socket.close(1000);
+    this.#socket.close(closeCodes.normal);
   }
 }

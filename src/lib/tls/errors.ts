@@ -24,15 +24,29 @@ export class TlsError extends Error {
   }
 }
 
-/** `flags` are MBEDTLS_X509_BADCERT_*. The messages are OpenSSL's. */
+/** The flags MBEDTLS_X509_BADCERT_*. */
+const badCertificate = {
+  expired: 0x1,
+  nameMismatch: 0x4,
+  notTrusted: 0x8,
+  future: 0x200,
+  keyUsage: 0x800,
+  extendedKeyUsage: 0x1000,
+  badDigest: 0x4000,
+  badKey: 0x10000,
+};
+
+/** `flags` is a set of `badCertificate` flags. The messages are OpenSSL's. */
 export function verificationError(flags: number): TlsError {
-  if (flags & 0x8) return new TlsError('untrusted', 'unable to get local issuer certificate');
-  if (flags & 0x1) return new TlsError('expired', 'certificate has expired');
-  if (flags & 0x200) return new TlsError('expired', 'certificate is not yet valid');
-  if (flags & 0x4) return new TlsError('name-mismatch', 'hostname mismatch');
-  if (flags & 0x1800) return new TlsError('bad-certificate', 'unsuitable certificate purpose');
-  if (flags & 0x4000) return new TlsError('bad-certificate', 'CA signature digest algorithm too weak');
-  if (flags & 0x10000) return new TlsError('bad-certificate', 'certificate key too weak');
+  if (flags & badCertificate.notTrusted) return new TlsError('untrusted', 'unable to get local issuer certificate');
+  if (flags & badCertificate.expired) return new TlsError('expired', 'certificate has expired');
+  if (flags & badCertificate.future) return new TlsError('expired', 'certificate is not yet valid');
+  if (flags & badCertificate.nameMismatch) return new TlsError('name-mismatch', 'hostname mismatch');
+  if (flags & (badCertificate.keyUsage | badCertificate.extendedKeyUsage))
+    return new TlsError('bad-certificate', 'unsuitable certificate purpose');
+  if (flags & badCertificate.badDigest)
+    return new TlsError('bad-certificate', 'CA signature digest algorithm too weak');
+  if (flags & badCertificate.badKey) return new TlsError('bad-certificate', 'certificate key too weak');
   return new TlsError('bad-certificate', 'certificate rejected');
 }
 

@@ -37,6 +37,8 @@ export function acceptTls(transport: Transport, { keyPair, ...options }: AcceptO
   return startTls(transport, { ...options, selectKeyPair, verify: options.ca !== undefined });
 }
 
+const ipAddressOrEmpty = /^[\d.]*$|:/;
+
 /** Performs the client's handshake. In TLS 1.3, a rejected client certificate fails only the first read. */
 export async function connectTls(transport: Transport, options: ConnectOptions): Promise<TlsConnection> {
   const { serverName = '', verify = 'full' } = options;
@@ -44,7 +46,7 @@ export async function connectTls(transport: Transport, options: ConnectOptions):
   return startTls(transport, {
     ...options,
     verify: verify !== 'none',
-    serverName: /^[\d.]*$|:/.test(serverName) ? undefined : serverName,
+    serverName: ipAddressOrEmpty.test(serverName) ? undefined : serverName,
     expectedName: verify === 'full' ? serverName : undefined,
   });
 }

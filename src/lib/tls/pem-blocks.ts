@@ -6,7 +6,8 @@ const isKey = (type = '') => type === 'PRIVATE KEY' || type.endsWith(' PRIVATE K
 const afterSkipping = (types: string[]) => `after skipping PEM blocks of the following types: [${types.join(' ')}]`;
 
 export function pemBlockError(cert: string, key: string): string | undefined {
-  const [certificates, keys] = [typesOf(cert), typesOf(key)];
+  const certificates = typesOf(cert);
+  const keys = typesOf(key);
   if (certificates.length === 0) return 'tls: failed to find any PEM data in certificate input';
   if (!certificates.includes('CERTIFICATE'))
     return certificates.length === 1 && isKey(certificates[0])

@@ -39,6 +39,8 @@ export interface SessionInfo {
 const codes = { wantRead: -0x6900, eof: -0x7280, closeNotify: -0x7880, alert: -0x7780 };
 /** The record types with which a peer can begin: alert and handshake. */
 const firstRecordTypes = [21, 22];
+/** The verification flags for a missing certificate and for skipped verification. */
+const missingOrSkipped = 0xc0;
 const recordSize = 16384;
 const plaintext = allocated(mbedtls.malloc(recordSize));
 /** Frees the sessions of connections that were dropped without being closed. */
@@ -206,8 +208,9 @@ export class Session {
     if (this.#selectionError) throw this.#selectionError;
     if (code === codes.alert) throw alertError(this.#call('receivedAlert'));
     if (code === codes.eof || code === codes.closeNotify) throw new TlsError('closed', 'unexpected eof while reading');
-    // -1 means not verified yet; 0xc0 flags a missing certificate and skipped verification
+    // The result is -1 if nothing has been verified yet.
     const flags = this.#call('verifyResult');
-    throw flags > 0 && flags & ~0xc0 ? verificationError(flags) : new TlsError('protocol', errorText(code));
+    const failedVerification = flags > 0 && (flags & ~missingOrSkipped) !== 0;
+    throw failedVerification ? verificationError(flags) : new TlsError('protocol', errorText(code));
   }
 }

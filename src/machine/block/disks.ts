@@ -23,7 +23,8 @@ export async function attachDisk(
   bytes: number,
   onError: (error: unknown) => void = () => {},
 ): Promise<AttachedDisk> {
-  const stream = agent.open(['disk', 'size', String(bytes)], true);
+  const background = true;
+  const stream = agent.open(['disk', 'size', String(bytes)], background);
   const served = serveNbd(stream.stdout, { device, reply: (data) => stream.write(data), onError })
     .catch(onError)
     .finally(() => stream.close());

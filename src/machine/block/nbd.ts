@@ -9,6 +9,10 @@ import { StreamReader } from '../../lib/async/stream-reader.ts';
 const requestMagic = 0x25609513;
 const replyMagic = 0x67446698;
 const headSize = 28;
+const replyHeadSize = 16;
+/** The offsets of the fields in the head of a request and of a reply. */
+const inRequest = { magic: 0, flags: 4, type: 6, handle: 8, offset: 16, length: 24 };
+const inReply = { magic: 0, error: 4, handle: 8 };
 const commands = { read: 0, write: 1, disconnect: 2, flush: 3, trim: 4 } as const;
 const forceUnitAccess = 1;
 const ioError = 5;
@@ -36,12 +40,12 @@ export async function serveNbd(requests: ReadableStream<Uint8Array>, options: Nb
       options.onError?.(failure);
     });
     const content = result instanceof Uint8Array ? result : undefined;
-    const reply = new Uint8Array(16 + (content?.length ?? 0));
+    const reply = new Uint8Array(replyHeadSize + (content?.length ?? 0));
     const out = new DataView(reply.buffer);
-    out.setUint32(0, replyMagic);
-    out.setUint32(4, error);
-    reply.set(handle, 8);
-    if (content) reply.set(content, 16);
+    out.setUint32(inReply.magic, replyMagic);
+    out.setUint32(inReply.error, error);
+    reply.set(handle, inReply.handle);
+    if (content) reply.set(content, replyHeadSize);
     replies = replies.then(() => options.reply(reply));
     await replies;
   };
@@ -49,11 +53,11 @@ export async function serveNbd(requests: ReadableStream<Uint8Array>, options: Nb
     const head = await input.take(headSize);
     if (!head) break;
     const view = new DataView(head.buffer, head.byteOffset);
-    if (view.getUint32(0) !== requestMagic) throw new Error('out of step with the network block device');
-    const type = view.getUint16(6);
-    const offset = Number(view.getBigUint64(16));
-    const length = view.getUint32(24);
-    const handle = head.subarray(8, 16);
+    if (view.getUint32(inRequest.magic) !== requestMagic) throw new Error('out of step with the network block device');
+    const type = view.getUint16(inRequest.type);
+    const offset = Number(view.getBigUint64(inRequest.offset));
+    const length = view.getUint32(inRequest.length);
+    const handle = head.subarray(inRequest.handle, inRequest.offset);
     if (type === commands.disconnect) break;
     const data = type === commands.write ? await input.take(length) : undefined;
     if (type === commands.write && !data) break;
@@ -62,7 +66,7 @@ export async function serveNbd(requests: ReadableStream<Uint8Array>, options: Nb
     else if (data) work = device.write(offset, data);
     else if (type === commands.trim) work = device.discard(offset, length);
     else if (type !== commands.flush) work = Promise.reject(new Error(`no such request: ${type}`));
-    if (type === commands.flush || view.getUint16(4) & forceUnitAccess) {
+    if (type === commands.flush || view.getUint16(inRequest.flags) & forceUnitAccess) {
       const done = respond(
         handle,
         work.then(() => device.flush()),

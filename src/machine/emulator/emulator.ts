@@ -74,6 +74,7 @@ export interface LocalEmulator extends Emulator {
 const agentPort = 2;
 const diskPort = 3;
 const consolePortEvent = 4;
+const mebibyte = 1 << 20;
 
 interface Imports {
   env: {
@@ -133,7 +134,7 @@ export async function createEmulator(
   const options = {
     ...boot,
     memory_size: parts.memoryMiB << 20,
-    vga_memory_size: 1 << 20,
+    vga_memory_size: mebibyte,
     bios: { buffer: parts.bios },
     vga_bios: { buffer: parts.vgaBios },
     filesystem: {},

@@ -16,9 +16,7 @@
 const maxTranslationBytes = 1_000_000;
 
 /** Indexes for v86's set_jit_config. */
-const disabled = 0;
-const maxPages = 1;
-const maxExtraBasicBlocks = 3;
+const jitSettings = { disabled: 0, maxPages: 1, maxExtraBasicBlocks: 3 };
 
 /**
  * The JIT is enabled once the guest exceeds its baseline rate (per ms) by this many instructions. The interpreter
@@ -41,8 +39,8 @@ type SetJitConfig = (index: number, value: number) => void;
 
 /** Limits the size of translations. `setJitConfig` is the export of v86's instance. */
 export function keepTranslationsSmall(setJitConfig: SetJitConfig): void {
-  setJitConfig(maxPages, 1);
-  setJitConfig(maxExtraBasicBlocks, 20);
+  setJitConfig(jitSettings.maxPages, 1);
+  setJitConfig(jitSettings.maxExtraBasicBlocks, 20);
 }
 
 /** Returns a function that counts the instructions since its last call, given v86's 32-bit counter. */
@@ -69,15 +67,21 @@ export function translateUnderLoad(translations: Translations): (instructions: n
   let load = 0;
   let slices = 0;
   return (instructions, now) => {
-    load = Math.min(Math.max(0, load - (now - last) * baselineRate) + instructions, 2 * loadThreshold);
+    const decayedLoad = Math.max(0, load - (now - last) * baselineRate);
+    load = Math.min(decayedLoad + instructions, 2 * loadThreshold);
     last = now;
-    translations.setJitConfig(disabled, Number(load < loadThreshold || ++slices % sampleInterval !== 0));
+    const isBelowThreshold = load < loadThreshold;
+    if (!isBelowThreshold) slices++;
+    const isSampled = slices % sampleInterval === 0;
+    translations.setJitConfig(jitSettings.disabled, Number(isBelowThreshold || !isSampled));
     sweep(instructions, now);
   };
 }
 
 function evictionPolicy({ count, clear }: Translations): (instructions: number, now: number) => void {
+  /** The work in the current measuring period. */
   let done = { instructions: 0, since: 0 };
+  /** The number of translations, and the time, at the last CPU-bound period or eviction. */
   let sustained = { count: 0, since: 0 };
   let totalGraceMs = 0;
   return (instructions, now) => {

@@ -5,6 +5,9 @@ import { concat } from '../../lib/encoding/bytes.ts';
 const sectionIds = { custom: 0, code: 10 };
 const functionNames = 1;
 const headerLength = 8;
+/** Each byte of a LEB128 has seven bits of the value, and a bit that is set if more bytes follow. */
+const valueBits = 0x7f;
+const continuationBit = 0x80;
 
 class Cursor {
   readonly bytes: Uint8Array;
@@ -17,11 +20,11 @@ class Cursor {
 
   /** An unsigned LEB128. */
   number(): number {
-    for (let value = 0, scale = 1; ; scale *= 128) {
+    for (let value = 0, scale = 1; ; scale *= 2 ** 7) {
       const byte = this.bytes[this.at++];
       if (byte === undefined) throw new Error('the WebAssembly module is cut short');
-      value += (byte & 127) * scale;
-      if (byte < 128) return value;
+      value += (byte & valueBits) * scale;
+      if (byte < continuationBit) return value;
     }
   }
 
@@ -47,7 +50,7 @@ class Cursor {
 
 /** Encodes a number as an unsigned LEB128. */
 export const leb128 = (value: number): number[] =>
-  value < 128 ? [value] : [(value & 127) | 128, ...leb128(value >>> 7)];
+  value <= valueBits ? [value] : [(value & valueBits) | continuationBit, ...leb128(value >>> 7)];
 
 function withLength(parts: Uint8Array[]): Uint8Array[] {
   const length = parts.reduce((sum, part) => sum + part.length, 0);

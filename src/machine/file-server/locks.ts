@@ -49,22 +49,22 @@ export class Locks {
 
   tryLock(wanted: Lock, now: number): boolean {
     if (this.conflict(wanted, now)) return false;
+    // The new lock replaces whatever its owner held in that range.
     this.unlock(wanted, true);
     this.#held.push(wanted);
     return true;
   }
 
   unlock(range: Lock, blocking: boolean): void {
-    const applies = (lock: Lock) =>
-      isWholeFile(lock)
-        ? lock.file === range.file && (blocking || !isWholeFile(range))
-        : lock.file.client === range.file.client && lock.pid === range.pid;
+    const applies = (lock: Lock) => {
+      if (!isWholeFile(lock)) return lock.file.client === range.file.client && lock.pid === range.pid;
+      const isUnlockOnClose = !blocking && isWholeFile(range);
+      return lock.file === range.file && !isUnlockOnClose;
+    };
     this.#held = this.#held.flatMap((lock) => {
       if (!overlap(lock, range) || !applies(lock)) return [lock];
-      const [before, after] = [
-        { ...lock, end: range.start },
-        { ...lock, start: range.end },
-      ];
+      const before = { ...lock, end: range.start };
+      const after = { ...lock, start: range.end };
       return [before, after].filter(({ start, end }) => start < end);
     });
   }

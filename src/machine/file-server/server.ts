@@ -48,7 +48,7 @@ class Share {
   async request(node: string, bytes: number, id: string, message: Uint8Array): Promise<Uint8Array<ArrayBuffer>> {
     this.#volume ??= await this.#open();
     const volume = this.#volume;
-    // Only one node learns of an expansion.
+    // Only one node learns of an expansion, so the largest capacity that any node reports applies.
     volume.capacity = Math.max(volume.capacity, bytes);
     const mount = getOrInsert(this.#mounts, node, () => ({ session: new Session(volume, this.#locks) }));
     mount.session.lastSeen = volume.leaseTime();
@@ -68,9 +68,18 @@ class Share {
   }
 }
 
+function asFileError(error: unknown): FileError {
+  if (error instanceof FileError) return error;
+  if (error instanceof TreeError) return new FileError(error.code);
+  const isFull = hasErrorName(error, ['QuotaExceededError']);
+  return new FileError(isFull ? 'ENOSPC' : 'EIO');
+}
+
 async function execute(volume: SessionVolume, session: Session, message: Uint8Array): Promise<Uint8Array<ArrayBuffer>> {
   const input = new FieldReader(message);
-  const [_size, type, tag] = [input.int(4), input.int(1), input.int(2)];
+  input.int(4); // size
+  const type = input.int(1);
+  const tag = input.int(2);
   const reply = (replyType: number, fields: Uint8Array[]) => {
     const size = fields.reduce((sum, { length }) => sum + length, headSize);
     return concat([u32(size), u8(replyType), u16(tag), ...fields]);
@@ -82,16 +91,16 @@ async function execute(volume: SessionVolume, session: Session, message: Uint8Ar
     await volume.commit();
     return reply(type + 1, fields);
   } catch (error) {
-    const isFull = hasErrorName(error, ['QuotaExceededError']);
-    const code = error instanceof TreeError ? error.code : isFull ? 'ENOSPC' : 'EIO';
-    const { errno } = error instanceof FileError ? error : new FileError(code);
+    const { errno } = asFileError(error);
     return reply(errorType, [u32(errno)]);
   }
 }
 
 /** Serves one mount on a byte stream, as a bind mount of the terminal's files needs, until the stream ends. */
 export async function serveStream(volume: SessionVolume, { readable, writable }: Duplex): Promise<void> {
-  const [session, input, output] = [new Session(volume, new Locks()), new StreamReader(readable), writable.getWriter()];
+  const session = new Session(volume, new Locks());
+  const input = new StreamReader(readable);
+  const output = writable.getWriter();
   for (let request = await readMessage(input); request; request = await readMessage(input))
     await output.write(await execute(volume, session, request));
   await output.close();

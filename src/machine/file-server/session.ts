@@ -46,6 +46,9 @@ const blockingLockFlag = 1;
 const qidTypes = { file: 0, symlink: 2, directory: 0x80 };
 const v9fsMagic = 0x01021997;
 const permissionBits = 0o7777;
+const sectorSize = 512;
+/** Shifting a mode by this gives the type of its directory entry. */
+const fileTypeShift = 12;
 
 /** A Volume or a TreeVolume. `sync` is for one whose `commit` does not make changes durable. */
 export type SessionVolume = Omit<Volume, 'close'> & { sync?(file: Inode): Promise<void> };
@@ -131,7 +134,12 @@ export class Session {
   statfs(): Reply {
     const { capacity, freeBlocks, freeRecords } = this.#volume;
     // A file takes two records.
-    const counts = [Math.floor(capacity / blockSize), freeBlocks, freeBlocks, maxRecords / 2, freeRecords >> 1, 0];
+    const files = maxRecords / 2;
+    const freeFiles = freeRecords >> 1;
+    const blocks = Math.floor(capacity / blockSize);
+    const availableBlocks = freeBlocks;
+    const fileSystemId = 0;
+    const counts = [blocks, freeBlocks, availableBlocks, files, freeFiles, fileSystemId];
     return [u32(v9fsMagic), u32(blockSize), ...counts.map(u64), u32(maxNameLength)];
   }
 
@@ -217,10 +225,11 @@ export class Session {
   getattr(input: FieldReader): Reply {
     const { inode } = this.#fid(input);
     const { mode, uid, gid, links, rdev, size, entries, atime, mtime, ctime } = inode;
-    const sectors = (blocksOf(size) * blockSize) / 512;
+    const sectors = (blocksOf(size) * blockSize) / sectorSize;
     // A directory reports one link, which tells find(1) that its subdirectories are not counted.
     const numbers = [links, rdev, entries ? blockSize : size, blockSize, sectors];
-    const times = [atime, mtime, ctime, 0].map(time);
+    const birthTime = 0;
+    const times = [atime, mtime, ctime, birthTime].map(time);
     return [
       u64(basicAttributes),
       qid(inode),
@@ -271,7 +280,7 @@ export class Session {
     ].filter(({ offset }) => offset > after);
     const listed: Uint8Array[] = [];
     for (const { name, offset, inode } of rest.sort((a, b) => a.offset - b.offset)) {
-      const entry = concat([qid(inode), u64(offset), u8(inode.mode >> 12), string(name)]);
+      const entry = concat([qid(inode), u64(offset), u8(inode.mode >> fileTypeShift), string(name)]);
       maxBytes -= entry.length;
       if (maxBytes < 0) break;
       listed.push(entry);
@@ -325,7 +334,8 @@ export class Session {
 
   #open(fid: Fid, flags: number): Reply {
     fid.append = (flags & openFlags.append) !== 0;
-    return [qid(fid.inode), u32(0)];
+    const unspecifiedIoUnit = 0;
+    return [qid(fid.inode), u32(unspecifiedIoUnit)];
   }
 
   #fid(input: FieldReader): Fid {
@@ -363,6 +373,7 @@ export class Session {
 
 function readLock(input: FieldReader, file: Fid, type: number): Lock {
   const start = input.int(8);
+  // A length of 0 extends to the end of the file.
   const end = start + (input.int(8) || Number.POSITIVE_INFINITY);
   return { file, exclusive: type !== lockTypes.read, start, end, pid: input.int(4) };
 }

@@ -1,5 +1,6 @@
 // Presents one file or directory of the terminal's FileTree as a volume, whose root has it as the entry "source".
-// A file is identified by its path, so the editor can replace it. The tree has no owners: they last as long as this.
+// A file is identified by its path, so the editor can replace it. The tree stores no owners, so this object
+// holds them in memory.
 //
 // Invariant: only paths at or below the source are used, and never through a symbolic link. The guest kernel resolves
 // links, inside the container.
@@ -18,6 +19,9 @@ import { FileError } from './wire.ts';
 type Owner = Pick<Attributes, 'uid' | 'gid'>;
 
 const typeBits = { file: fileTypes.regular, directory: fileTypes.directory, symlink: fileTypes.symlink };
+
+/** Empty, "." or "..", or containing a slash. */
+const invalidName = /^\.{0,2}$|\//;
 
 function decode(bytes: Uint8Array): string {
   const text = attempt(() => new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes));
@@ -41,7 +45,11 @@ function statsOf({ tree, path, type }: TreeFile): Stats {
   return stats;
 }
 
-const pathOf = (file: TreeFile): string => statsOf(file) && file.path;
+/** Throws like `statsOf` if the path is no longer valid. */
+function pathOf(file: TreeFile): string {
+  statsOf(file);
+  return file.path;
+}
 
 export class TreeVolume implements SessionVolume {
   readonly root: TreeFile;
@@ -55,7 +63,7 @@ export class TreeVolume implements SessionVolume {
   readonly #files = new Map<string, TreeFile>();
   #lastIno = 0;
 
-  /** `owner` has every file that it did not see created. */
+  /** `owner` owns every file that was not created through this volume. */
   constructor(tree: FileTree, source: string, owner: Owner, now: () => number) {
     this.#tree = tree;
     this.#source = tree.realpath(source);
@@ -63,7 +71,10 @@ export class TreeVolume implements SessionVolume {
     this.now = now;
     this.root = this.#newFile(new FileTree(), '/', 'directory');
     this.close = tree.subscribe((paths) => {
-      for (const path of paths) Object.assign(this.#files.get(dirname(path)) ?? {}, { changed: now() });
+      for (const path of paths) {
+        const directory = this.#files.get(dirname(path));
+        if (directory) directory.changed = now();
+      }
     });
   }
 
@@ -105,11 +116,15 @@ export class TreeVolume implements SessionVolume {
   }
 
   rename(from: TreeFile, oldName: string, to: TreeFile, newName: string): void {
-    const [source, target] = [this.#child(from, oldName), this.#child(to, newName)];
+    const source = this.#child(from, oldName);
+    const target = this.#child(to, newName);
     if (source === target) return;
     this.#replacing(target, () => this.#tree.rename(source, target));
     const file = this.#files.get(source);
-    for (const moved of file?.entries ? [...this.#files.values()] : file ? [file] : []) {
+    if (!file) return;
+    // A directory's descendants move with it.
+    const candidates = file.entries ? [...this.#files.values()] : [file];
+    for (const moved of candidates) {
       if (!isWithin(moved.path, source)) continue;
       this.#files.delete(moved.path);
       moved.path = target + moved.path.slice(source.length);
@@ -167,7 +182,7 @@ export class TreeVolume implements SessionVolume {
   #child(directory: TreeFile, name: string): string {
     if (directory === this.root) throw new FileError('EPERM');
     if (!directory.entries) throw new FileError('ENOTDIR');
-    if (/^\.{0,2}$|\//.test(name)) throw new FileError('EINVAL');
+    if (invalidName.test(name)) throw new FileError('EINVAL');
     return `${pathOf(directory).replace(/\/$/, '')}/${decode(bytesOfBinary(name))}`;
   }
 

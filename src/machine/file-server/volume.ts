@@ -25,8 +25,14 @@ export interface Inode extends records.Attributes {
   parent?: Inode;
 }
 
+const headerSlot = 0;
 const rootIno = 1;
+/** A new file needs an inode and a directory entry. */
+const recordsPerFile = 2;
 export const blocksOf = (size: number) => Math.ceil(size / blockSize);
+
+/** Empty, "." or "..", or containing a slash. */
+const invalidName = /^\.{0,2}$|\//;
 
 function inodeOf(ino: number, attributes: records.Attributes): Inode {
   const isDirectory = (attributes.mode & fileTypes.mask) === fileTypes.directory;
@@ -51,7 +57,7 @@ export class Volume {
   #writes: Promise<void>[] = [];
   #discards: [offset: number, length: number][] = [];
 
-  /** Formats a new disk. */
+  /** Reads the volume from its disk. A new disk is formatted. */
   static async open(device: BlockDevice, clock: Clock): Promise<Volume> {
     return new Volume(device, clock, await records.readRecords(device));
   }
@@ -66,7 +72,8 @@ export class Volume {
       if (!inode) throw new Error(`the volume is damaged: inode ${ino} is missing`);
       return inode;
     };
-    this.root = stored.count > 0 ? find(rootIno) : this.#newInode(fileTypes.directory | 0o777, 0, 0, 0);
+    const rootAttributes = { mode: fileTypes.directory | 0o777, uid: 0, gid: 0, rdev: 0 };
+    this.root = stored.count > 0 ? find(rootIno) : this.#newInode(rootAttributes);
     this.root.links = 1;
     for (const [slot, { parent, ino, name }] of stored.entries) this.#attach(find(parent), name, find(ino), slot);
     for (let slot = stored.count - 1; slot > rootIno; slot--)
@@ -98,8 +105,8 @@ export class Volume {
     content?: Uint8Array,
   ): Inode {
     this.#checkNewName(directory, name);
-    if (this.freeRecords < 2 || (content && this.freeBlocks === 0)) throw new FileError('ENOSPC');
-    const inode = this.#newInode(mode, uid, gid, rdev);
+    if (this.freeRecords < recordsPerFile || (content && this.freeBlocks === 0)) throw new FileError('ENOSPC');
+    const inode = this.#newInode({ mode, uid, gid, rdev });
     if (content) this.write(inode, 0, content);
     this.#addEntry(directory, name, inode);
     return inode;
@@ -197,10 +204,10 @@ export class Volume {
   #checkNewName(directory: Inode, name: string): void {
     if (this.lookup(directory, name)) throw new FileError('EEXIST');
     if (name.length > records.maxNameLength) throw new FileError('ENAMETOOLONG');
-    if (/^\.{0,2}$|\//.test(name)) throw new FileError('EINVAL');
+    if (invalidName.test(name)) throw new FileError('EINVAL');
   }
 
-  #newInode(mode: number, uid: number, gid: number, rdev: number): Inode {
+  #newInode({ mode, uid, gid, rdev }: Pick<Inode, 'mode' | 'uid' | 'gid' | 'rdev'>): Inode {
     const now = this.now();
     const inode = inodeOf(this.#allocate(), { mode, uid, gid, rdev, size: 0, atime: now, mtime: now, ctime: now });
     this.update(inode, {});
@@ -239,7 +246,7 @@ export class Volume {
   #allocate(): number {
     const free = this.#freeSlots.pop();
     if (free !== undefined) return free;
-    this.#store(0, records.headerRecord(++this.#slots));
+    this.#store(headerSlot, records.headerRecord(++this.#slots));
     return this.#slots - 1;
   }
 

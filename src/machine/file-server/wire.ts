@@ -66,7 +66,11 @@ export async function readMessage(input: StreamReader): Promise<Uint8Array<Array
 
 const int = (size: number) => (value: number) => {
   const bytes = new Uint8Array(size);
-  for (let at = 0, rest = value; at < size; at++, rest = Math.floor(rest / 256)) bytes[at] = rest % 256;
+  let rest = value;
+  for (let at = 0; at < size; at++) {
+    bytes[at] = rest % 256;
+    rest = Math.floor(rest / 256);
+  }
   return bytes;
 };
 

@@ -15,11 +15,15 @@ const type = 7;
 
 /** Patches v86's main loop to pass each fetched opcode through the function in `slot`. */
 export function callingInterpreter(wasm: Uint8Array): Uint8Array<ArrayBuffer> {
-  const [i32Const, i32Shl, i32Or, callIndirect] = [0x41, 0x74, 0x72, 0x11];
+  const i32Const = 0x41;
+  const i32Shl = 0x74;
+  const i32Or = 0x72;
+  const callIndirect = 0x11;
+  const tableIndex = 0;
   return withInsertion(wasm, 'main_loop', () => ({
     // opcode | is_32 << 8
     after: [i32Const, 8, i32Shl, i32Or],
-    instructions: [i32Const, ...leb128(slot), callIndirect, type, 0],
+    instructions: [i32Const, ...leb128(slot), callIndirect, type, tableIndex],
   }));
 }
 

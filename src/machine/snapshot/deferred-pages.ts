@@ -23,6 +23,8 @@ export const backgroundDelayMs = 10_000;
 const maxBackoffMs = 300_000;
 const rangeTimeoutMs = 15_000;
 const wholeTimeoutMs = 120_000;
+/** The backoff of a blocking read. Its limit is higher after a wrong file, which costs a whole download each time. */
+const readBackoffMs = { base: 125, max: 5000, maxAfterWrongFile: 30_000 };
 
 export function openDeferredPages(file: RemoteFile): DeferredPages {
   const rest = openRemoteFile('deferred-pages.bin', file, backgroundDelayMs);
@@ -75,8 +77,8 @@ function openRemoteFile(name: string, file: RemoteFile, downloadDelayMs: number)
           return bytes;
         }
         reportDownload({ blocked: `node/${name}: ${last.cause}` });
-        // A wrong file costs a whole download each time.
-        block(Math.min(125 * 2 ** attempt, last.body ? 30_000 : 5000));
+        const maxDelay = last.body ? readBackoffMs.maxAfterWrongFile : readBackoffMs.max;
+        block(Math.min(readBackoffMs.base * 2 ** attempt, maxDelay));
       }
     },
     async download() {
@@ -129,6 +131,9 @@ function block(milliseconds: number): void {
     const { buffer } = new WebAssembly.Memory({ initial: 1, maximum: 1, shared: true });
     Atomics.wait(new Int32Array(buffer), 0, 0, milliseconds);
   } catch {
-    for (const end = realNow() + milliseconds; realNow() < end; );
+    const end = realNow() + milliseconds;
+    while (realNow() < end) {
+      // Busy-wait, because the thread cannot sleep.
+    }
   }
 }

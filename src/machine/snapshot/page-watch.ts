@@ -17,6 +17,7 @@ export const pageSize = 4096;
  */
 export const pageWalkPort = -1;
 
+/** Flags of a page directory entry or page table entry. */
 const present = 1;
 const largePage = 128;
 
@@ -34,13 +35,13 @@ export interface Processor {
 
 /** Patches v86 to call its import `io_port_write32(pageWalkPort, address)` before each page walk. */
 export function reportingPageWalks(wasm: ArrayBuffer): Uint8Array<ArrayBuffer> {
-  const [i32Const, localGet, call] = [0x41, 0x20, 0x10];
+  const i32Const = 0x41;
+  const localGet = 0x20;
+  const call = 0x10;
+  // The signed LEB128 of -1 is its low seven bits.
+  const encodedPort = pageWalkPort & 0x7f;
   return withInsertion(new Uint8Array(wasm), 'do_page_walk', (indexOf) => ({
-    instructions: [
-      ...[i32Const, pageWalkPort & 127],
-      ...[localGet, 0],
-      ...[call, ...leb128(indexOf('io_port_write32'))],
-    ],
+    instructions: [...[i32Const, encodedPort], ...[localGet, 0], ...[call, ...leb128(indexOf('io_port_write32'))]],
   }));
 }
 
@@ -50,7 +51,8 @@ export function reportingPageWalks(wasm: ArrayBuffer): Uint8Array<ArrayBuffer> {
 export function watchPages(cpu: Processor, onPage: (page: number) => void): (address: number) => void {
   watchDevices(cpu, onPage);
   let words: Int32Array = new Int32Array();
-  let control = words;
+  let controlRegisters = words;
+  // An address has 10 bits of directory index, 10 of table index and 12 of offset. A table has 1024 words.
   const entryOf = (table: number, index: number) => {
     onPage(table >>> 12);
     return words[((table >>> 12) << 10) + index] ?? 0;
@@ -59,14 +61,15 @@ export function watchPages(cpu: Processor, onPage: (page: number) => void): (add
     // views are empty once the module's memory has grown
     if (words.length === 0) {
       words = new Int32Array(cpu.mem8.buffer, cpu.mem8.byteOffset, cpu.mem8.length / 4);
-      control = cpu.cr.subarray();
+      controlRegisters = cpu.cr.subarray();
     }
-    const index = (address >>> 12) & 1023;
-    const upper = entryOf(control[3] ?? 0, address >>> 22);
-    if (!(upper & present)) return;
-    if (upper & largePage) return onPage(((upper >>> 22) << 10) + index);
-    const lower = entryOf(upper, index);
-    if (lower & present) onPage(lower >>> 12);
+    const tableIndex = (address >>> 12) & 1023;
+    const pageDirectory = controlRegisters[3] ?? 0;
+    const directoryEntry = entryOf(pageDirectory, address >>> 22);
+    if (!(directoryEntry & present)) return;
+    if (directoryEntry & largePage) return onPage(((directoryEntry >>> 22) << 10) + tableIndex);
+    const tableEntry = entryOf(directoryEntry, tableIndex);
+    if (tableEntry & present) onPage(tableEntry >>> 12);
   };
 }
 

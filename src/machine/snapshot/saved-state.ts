@@ -8,6 +8,8 @@ import { concat, isGzip, wordBytes } from '../../lib/encoding/bytes.ts';
 import { pageSize } from './page-watch.ts';
 
 const biosEnd = 1 << 20;
+const headerBytes = 8;
+const bytesPerPageNumber = 4;
 /** Compressed bytes per chunk, which bounds the buffered decompressed data. */
 const chunkSize = 1 << 17;
 
@@ -40,23 +42,25 @@ export async function saveState(emulator: Saveable): Promise<ArrayBuffer> {
 /** Splits an uncompressed snapshot into one with the `used` and BIOS pages, and the cold pages by number. */
 export function splitState(file: ArrayBuffer, used: ReadonlySet<number>) {
   const [length = 0, count = 0] = new Uint32Array(file, 0, 2);
-  const pagesAt = 8 + length + 4 * count;
-  const [hot, cold] = [new Map<number, Uint8Array>(), new Map<number, Uint8Array>()];
-  for (const [at, page] of new Uint32Array(file.slice(8 + length, pagesAt)).entries()) {
+  const pagesAt = headerBytes + length + bytesPerPageNumber * count;
+  const hot = new Map<number, Uint8Array>();
+  const cold = new Map<number, Uint8Array>();
+  for (const [at, page] of new Uint32Array(file.slice(headerBytes + length, pagesAt)).entries()) {
     const isHot = used.has(page) || page * pageSize < biosEnd;
     (isHot ? hot : cold).set(page, new Uint8Array(file, pagesAt + at * pageSize, pageSize));
   }
-  return { state: fileOf(new Uint8Array(file, 8, length), [...hot.keys()], [...hot.values()]), cold };
+  return { state: fileOf(new Uint8Array(file, headerBytes, length), [...hot.keys()], [...hot.values()]), cold };
 }
 
 /** Restores an optionally gzipped snapshot into an emulator that has not run. Rejects if it is corrupt. */
 export async function restoreState(emulator: Saveable, file: ArrayBuffer): Promise<void> {
   const { cpu } = emulator.v86;
   const fill = fillerFrom(new Uint8Array(file));
-  const [length = 0, count = 0] = new Uint32Array((await fill(new Uint8Array(8))).buffer);
+  const [length = 0, count = 0] = new Uint32Array((await fill(new Uint8Array(headerBytes))).buffer);
   const state = await fill(new Uint8Array(length));
-  const numbers = new Uint32Array((await fill(new Uint8Array(4 * count))).buffer);
+  const numbers = new Uint32Array((await fill(new Uint8Array(bytesPerPageNumber * count))).buffer);
   cpu.mem8.subarray(0, biosEnd).fill(0);
+  // Fill each run of consecutive pages with one read.
   for (let first = 0, at = 0; at < count; at++) {
     const end = (numbers[at] ?? 0) + 1;
     if (numbers[at + 1] === end) continue;

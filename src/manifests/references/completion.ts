@@ -33,11 +33,14 @@ interface Cursor {
 export function markCursor(name: string, text: string, { line, column }: Position): Cursor {
   const lines = text.split('\n');
   const current = lines[line - 1] ?? '';
-  let [start, end] = [column - 1, column - 1];
+  let start = column - 1;
+  let end = start;
   while (wordCharacter.test(current[start - 1] ?? '')) start--;
   while (wordCharacter.test(current[end] ?? '')) end++;
+  // A colon after the cursor that ends the word belongs to the YAML syntax.
   if (end >= column && current[end - 1] === ':') end--;
-  const [before, after] = [current.slice(0, start), current.slice(end)];
+  const before = current.slice(0, start);
+  const after = current.slice(end);
   const isBare = (before + after).trim() === '';
   lines[line - 1] = before + marker + (isBare ? ': x' : after);
   return {
@@ -70,16 +73,20 @@ export function suggestionsAt(resolver: Resolver, { file, isQuoted, isBare }: Cu
   const { part, label } = link;
   const write = isQuoted ? String : yamlScalar;
   const textsOf = ({ content, names: [name], labels }: Entry): string[] => {
-    if (part)
-      return ((content && part.definedIn(content)) ?? []).flatMap(({ text, value }) => (text ? write(value) : []));
+    if (part) {
+      const definitions = (content && part.definedIn(content)) ?? [];
+      return definitions.filter(({ text }) => text).map(({ value }) => write(value));
+    }
     if (label === undefined) return name ? [write(name)] : [];
     return labels.flatMap(Object.entries<string>).flatMap(([key, value]) => {
-      if (label !== marker) return key === label ? write(value) : [];
+      const isAtValue = label !== marker;
+      if (isAtValue) return key === label ? write(value) : [];
       return isBare ? `${write(key)}: ${write(value)}` : write(key);
     });
   };
   const found = new Map<string, Suggestion>();
-  for (const entry of part ? resolver.suppliers(link) : resolver.candidates(link)) {
+  const entries = part ? resolver.suppliers(link) : resolver.candidates(link);
+  for (const entry of entries) {
     const detail = entry.source ? basename(entry.source.file) : 'cluster';
     for (const text of textsOf(entry))
       if (!found.has(text) && !text.includes(marker)) found.set(text, { text, detail });

@@ -5,6 +5,8 @@ import type { Descriptor } from '../../image-store/bundled-registry.ts';
 import { repositoryOf, tagsOf } from '../../image-store/catalogue.ts';
 import type { Suggestion } from './completion.ts';
 
+const dockerHubPrefix = /^docker\.io\/(library\/)?/;
+
 let cached: Suggestion[] | undefined;
 
 /** Empty if the site was built without images, or cannot be reached. */
@@ -15,7 +17,7 @@ export async function bundledImages(): Promise<Suggestion[]> {
     const { manifests } = await downloadCurrentJson<{ manifests: Descriptor[] }>(url);
     // Every valid spelling is listed, or Enter after "nginx" would accept a longer one.
     const names = manifests.flatMap((entry) => {
-      const repository = repositoryOf(entry).replace(/^docker\.io\/(library\/)?/, '');
+      const repository = repositoryOf(entry).replace(dockerHubPrefix, '');
       return tagsOf(entry).flatMap((tag) => [`${repository}:${tag}`, ...(tag === 'latest' ? [repository] : [])]);
     });
     cached = [...new Set(names)].map((text) => ({ text, detail: 'bundled' }));

@@ -40,29 +40,38 @@ export function fieldsOf(reference: Reference): Omit<Link, keyof Usage>[] {
 export const linksIn = (resolver: Resolver, file: ManifestFile): Link[] =>
   resolver.usagesIn(file).flatMap((usage) => fieldsOf(usage.reference).map((each) => ({ ...usage, ...each })));
 
-/** Courses define one name in many folders. The same file wins, then the nearest folder, then the cluster. */
+/** Lower than any rank that comes from shared folders. */
+const clusterRank = -1;
+const patchRank = -0.5;
+
+function foldersOf(file: string): string[] {
+  const directory = originalName(file).replace(/[^/]*$/, '');
+  return directory.split('/');
+}
+
+/** Courses define one name in many folders. The same file wins, then the nearest folder, a patch, and the cluster. */
 function closeness(file: string, { source }: Entry): number {
-  if (!source) return -1;
-  if (source.isPatch) return -0.5;
+  if (!source) return clusterRank;
+  if (source.isPatch) return patchRank;
   if (source.file === file) return Number.POSITIVE_INFINITY;
-  const [own, other] = [file, source.file].map((name) =>
-    originalName(name)
-      .replace(/[^/]*$/, '')
-      .split('/'),
-  ) as [string[], string[]];
+  const own = foldersOf(file);
+  const other = foldersOf(source.file);
   const shared = own.findIndex((folder, index) => folder !== other[index]);
   return shared < 0 ? own.length : shared;
 }
 
+/** The fields of a target that define the link's part or label, or else the target's name. */
+function definingFields({ content, source }: Entry, { part, label }: Link): Field[] {
+  const name = new Field(undefined, source?.path);
+  if (!part) return [content?.get('metadata.labels').children.find(({ key }) => key === label) ?? name];
+  const defined = content && part.definedIn(content);
+  return defined ? defined.filter(({ text }) => text === part.field.text) : [name];
+}
+
 function definitionsOf(resolver: Resolver, link: Link): { entry: Entry; field: Field }[] {
-  const { part, label, from } = link;
   const all = resolver.targets(link).flatMap((entry) => {
-    const { content, source } = entry;
-    const name = new Field(undefined, source?.path);
-    const fields = part
-      ? content && part.definedIn(content)?.filter(({ text }) => text === part.field.text)
-      : [content?.get('metadata.labels').children.find(({ key }) => key === label) ?? name];
-    return (fields ?? [name]).map((field) => ({ entry, field, rank: closeness(from.source.file, entry) }));
+    const rank = closeness(link.from.source.file, entry);
+    return definingFields(entry, link).map((field) => ({ entry, field, rank }));
   });
   const best = Math.max(...all.map(({ rank }) => rank));
   return all.filter(({ rank }) => rank === best);

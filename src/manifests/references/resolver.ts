@@ -26,6 +26,7 @@ const declaredBy = new Map([
 export function matches(selector: Selector, entry: Entry): boolean {
   if (entry.labels.some((labels) => selectorMatches(selector, labels))) return true;
   if (!entry.addedLabels) return false;
+  // Ignore the requirements on labels that a controller adds later.
   const known = selector.filter(({ key }) => key in entry.labels[0]! || !entry.addedLabels?.test(key));
   return known.length < selector.length && entry.labels.some((labels) => selectorMatches(known, labels));
 }
@@ -101,12 +102,14 @@ export class Resolver {
     const { kind } = usage.reference;
     const scope = this.namespacesOf(usage);
     if (!scope) return this.ofKind(kind);
+    // An entry without a namespace is in every scope.
+    const isReached = (namespace: string) => !namespace || scope.includes(namespace);
     return getOrInsert(this.#byScope, `${kind} ${scope}`, () =>
-      this.ofKind(kind).filter(({ namespaces }) => namespaces.some((each) => !each || scope.includes(each))),
+      this.ofKind(kind).filter(({ namespaces }) => namespaces.some(isReached)),
     );
   }
 
-  /** Undefined for all. */
+  /** The namespaces that a reference reaches. Undefined if it reaches all of them. */
   namespacesOf({ from, reference }: Usage): string[] | undefined {
     if (reference.by === 'selector' && reference.namespaceSelector) {
       const selector = reference.namespaceSelector;
@@ -150,6 +153,7 @@ export class Resolver {
   suppliers(usage: Usage): Entry[] {
     const targets = this.targets(usage);
     const local = targets.filter(({ source }) => source?.file === usage.from.source.file);
-    return local.length > 0 && !targets.some(({ source }) => source?.isPatch) ? local : targets;
+    const hasPatch = targets.some(({ source }) => source?.isPatch);
+    return local.length > 0 && !hasPatch ? local : targets;
   }
 }

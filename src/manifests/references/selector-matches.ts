@@ -23,7 +23,8 @@ export function* selectorMatchesIn(resolver: Resolver, file: ManifestFile): Gene
     yield;
     const { selector, kind, field, own } = reference;
     const matched = own ? matching(selector, resolver.inScope(usage)) : resolver.targets(usage);
-    const objects = matched.flatMap((entry) => (entry.source || isPodTemplate(entry) ? [] : entry.object));
+    const inCluster = matched.filter((entry) => !entry.source && !isPodTemplate(entry));
+    const objects = inCluster.map(({ object }) => object);
     const noun = /^(Pod|Node|Namespace)$/.test(kind) ? kind.toLowerCase() : kind;
     const pending = objects.length === 0 && matched.length > 0 ? ' yet' : '';
     found.push({

@@ -25,6 +25,7 @@ import { matches, type Resolver, type Usage } from './resolver.ts';
 /** Bounds the search for near misses, which compares each dangling name with all others. */
 const maxWarnings = 50;
 const maxNameLength = 253;
+const maxLengthDifference = 2;
 const maxListed = 6;
 
 interface Warning {
@@ -42,13 +43,15 @@ interface UsageWarning {
 const isPlaceholder = (text: string) => /[$<{]/.test(text);
 
 /** Whether it refers to something in the same object. */
-const isLocal = (reference: Reference): boolean =>
-  reference.by === 'selector' ? reference.own === true : reference.by === 'part' && !reference.where;
+function isLocal(reference: Reference): boolean {
+  if (reference.by === 'selector') return reference.own === true;
+  return reference.by === 'part' && !reference.where;
+}
 
 function nearMiss(word: string, names: string[]): string | undefined {
   if (word.length > maxNameLength) return undefined;
   const ofSimilarLength = [...new Set(names)].filter(
-    (name) => name !== word && Math.abs(name.length - word.length) <= 2,
+    (name) => name !== word && Math.abs(name.length - word.length) <= maxLengthDifference,
   );
   return closest(word, ofSimilarLength);
 }
@@ -110,7 +113,8 @@ function unmatchedSelector(resolver: Resolver, usage: Usage, reference: Selector
   const text = formatSelector(selector);
   if (isPlaceholder(text)) return undefined;
   // The usual way to allow DNS in a NetworkPolicy. Some of Drydock's clusters resolve names without these pods.
-  if (!own && text === 'k8s-app=kube-dns' && (scope?.includes('kube-system') ?? true)) return undefined;
+  const reachesKubeSystem = !scope || scope.includes('kube-system');
+  if (!own && text === 'k8s-app=kube-dns' && reachesKubeSystem) return undefined;
 
   const target = kind === 'Pod' ? 'pod or pod template' : kind;
   const where = scope ? ` in namespace ${formatList(scope)}` : '';

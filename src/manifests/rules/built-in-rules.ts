@@ -18,6 +18,8 @@ import {
 const maxImpliedClaims = 100;
 const jobLabels = /^(batch\.kubernetes\.io\/|job-name$|controller-uid$)/;
 
+const issuerAnnotation = /^cert-manager\.io\/(cluster-)?issuer$/;
+
 const ownSelector = (root: Field) => selectorsAt(root, 'spec.selector', 'Pod', { own: true });
 
 const workload: KindRules = {
@@ -90,6 +92,7 @@ function networkPolicy(root: Field): Reference[] {
     ...selectorsAt(root, 'spec.podSelector', 'Pod', { edge: 'applies to', parts: namedPorts.map(containerPort) }),
     ...root.all('spec.ingress|egress.from|to').flatMap((peer) => {
       const namespaces = selectorsAt(peer, 'namespaceSelector', 'Namespace', clusterScoped);
+      // Undefined means the policy's own namespace, and an empty selector means all namespaces.
       const namespaceSelector = namespaces[0] && (namespaces[0].selector ?? []);
       return [...namespaces, ...selectorsAt(peer, 'podSelector', 'Pod', { namespaceSelector })];
     }),
@@ -162,7 +165,7 @@ export const builtInRules: Rules = {
       ...namesAt(root, 'spec.ingressClassName', 'IngressClass', clusterScoped),
     ],
     implies: (root) =>
-      root.get('metadata.annotations').children.some(({ key }) => /^cert-manager\.io\/(cluster-)?issuer$/.test(key))
+      root.get('metadata.annotations').children.some(({ key }) => issuerAnnotation.test(key))
         ? namesAt(root, 'spec.tls.secretName', 'Secret')
         : [],
   },

@@ -93,12 +93,12 @@ function localParts(spec: Field, root: Field): Part[] {
 export const nodeSelectorTerms = (root: Field, path: string): Reference[] =>
   selectorsAt(root, path, 'Node', { ...clusterScoped, optional: root.all(path).length > 1 });
 
-function affinityTerm(term: Field, optional: boolean): Reference[] {
+function affinityTerm(term: Field, { optional }: { optional: boolean }): Reference[] {
   const namespaces = selectorsAt(term, 'namespaceSelector', 'Namespace', { ...clusterScoped, optional });
   const values = term.all('namespaces').map(({ text }) => text);
   const listed =
     values.length > 0 ? [{ key: 'kubernetes.io/metadata.name', operator: 'in' as const, values }] : undefined;
-  // The union of both is approximated by all namespaces.
+  // With both a list and a selector, their union is approximated by the empty selector, which matches all namespaces.
   const namespaceSelector = listed && namespaces[0] ? [] : (listed ?? namespaces[0]?.selector);
   return [
     ...namespaces,
@@ -124,9 +124,11 @@ export const podSpecReferences = (spec: Field, root: Field): Reference[] => [
   ...labelMapsAt(spec, 'nodeSelector', 'Node', clusterScoped),
   ...nodeSelectorTerms(spec, `affinity.nodeAffinity.${required}.nodeSelectorTerms`),
   ...selectorsAt(spec, `affinity.nodeAffinity.${preferred}.preference`, 'Node', { ...clusterScoped, optional: true }),
-  ...spec.all(`affinity.podAffinity|podAntiAffinity.${required}`).flatMap((term) => affinityTerm(term, false)),
+  ...spec
+    .all(`affinity.podAffinity|podAntiAffinity.${required}`)
+    .flatMap((term) => affinityTerm(term, { optional: false })),
   ...spec
     .all(`affinity.podAffinity|podAntiAffinity.${preferred}.podAffinityTerm`)
-    .flatMap((term) => affinityTerm(term, true)),
+    .flatMap((term) => affinityTerm(term, { optional: true })),
   ...selectorsAt(spec, 'topologySpreadConstraints.labelSelector', 'Pod'),
 ];

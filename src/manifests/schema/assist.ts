@@ -149,7 +149,10 @@ export async function complete(request: AssistRequest): Promise<Suggestion[]> {
   const parent = await schemaAt(request, field, path.slice(0, -1));
   const items = parent?.items();
   if (items && isNewKey && siblings.length === 0) {
-    const suggestions = [...fieldSuggestions(items, [], linePrefix.length + 2), ...valuesOf(items).map(toValue)];
+    const suggestions = [
+      ...fieldSuggestions(items, [], linePrefix.length + '- '.length),
+      ...valuesOf(items).map(toValue),
+    ];
     return suggestions.map((each) => ({ ...each, text: `- ${each.text}` }));
   }
   const isTopLevel = isNewKey && path.length === 1 && hasSkeletons(request.name);

@@ -6,6 +6,9 @@ import { type Document, findKind, type SchemaNode } from '../../kubectl/rest/ope
 /** How long to wait for the API server before using the built-in schema, in ms. */
 const fallbackDelay = 1000;
 
+/** [GROUP/]VERSION */
+const groupAndVersion = /^(?:(\w[\w.-]*)\/)?([\w-]+)$/;
+
 async function builtIn(apiVersion: string): Promise<Document | undefined> {
   const resource = resources.find((each) => groupVersion(each) === apiVersion);
   if (!resource) return undefined;
@@ -41,7 +44,7 @@ export class SchemaCatalog {
   /** Undefined for a kind that the cluster does not serve. */
   async schemaOf(apiVersion: unknown, kind: unknown): Promise<SchemaNode | undefined> {
     if (typeof apiVersion !== 'string' || typeof kind !== 'string') return undefined;
-    const [, group = '', version] = /^(?:(\w[\w.-]*)\/)?([\w-]+)$/.exec(apiVersion) ?? [];
+    const [, group = '', version] = groupAndVersion.exec(apiVersion) ?? [];
     if (!version) return undefined;
     if (!this.#requests.has(apiVersion)) this.#load(apiVersion);
     const document = await this.#documents.get(apiVersion);
@@ -58,7 +61,9 @@ export class SchemaCatalog {
         this.#documents.set(apiVersion, request);
         this.#onChange();
       },
-      () => isLatest() && this.#requests.delete(apiVersion),
+      () => {
+        if (isLatest()) this.#requests.delete(apiVersion);
+      },
     );
     if (this.#documents.has(apiVersion)) return;
     const first = Promise.race([request.catch(() => undefined), this.#sleep(fallbackDelay)]);

@@ -33,7 +33,9 @@ const isImplicit = (key: string) => key === 'apiVersion' || key === 'kind' || ke
 export const requiredFields = (node: SchemaNode): string[] =>
   (node.schema.required ?? []).filter((name) => {
     const field = node.property(name);
-    return field?.schema.default === undefined || (field.typeName !== undefined && field.schema.type === 'object');
+    if (field?.schema.default === undefined) return true;
+    const isBuiltInStruct = field.typeName !== undefined && field.schema.type === 'object';
+    return isBuiltInStruct;
   });
 
 export function* violations(
@@ -79,8 +81,10 @@ function enumViolation(value: unknown, allowed: readonly unknown[], path: FieldP
   return { rule: 'enum', path, message: `Unsupported value. ${valid}.`, replacement: nearMiss(String(value), strings) };
 }
 
-/** Edit distance is quadratic, so long words get no suggestion. */
-const nearMiss = (word: string, names: string[]) => (word.length > 64 ? undefined : closest(word, names));
+/** Edit distance is quadratic, so longer words get no suggestion. */
+const maxWordLength = 64;
+
+const nearMiss = (word: string, names: string[]) => (word.length > maxWordLength ? undefined : closest(word, names));
 
 function* fieldViolations(
   object: Record<string, unknown>,

@@ -27,11 +27,9 @@ function toDiagnostic(
   const isAboutKey = rule === 'unknown' || rule === 'required';
   const place = isAboutKey || value.line !== key.line ? key : value;
   // A field that comes from an alias has no text of its own: its key and value both locate to an ancestor.
-  const canFix =
-    replacement &&
-    (rule === 'enum'
-      ? value.line === key.line && value.column > key.column
-      : value.line > key.line || value.column > key.column);
+  const valueFollowsKey = value.line === key.line && value.column > key.column;
+  const hasOwnText = value.line > key.line || value.column > key.column;
+  const canFix = replacement && (rule === 'enum' ? valueFollowsKey : hasOwnText);
   const fix = canFix
     ? { label: `Write ${replacement}`, edits: [{ ...place, text: yamlScalar(replacement) }] }
     : undefined;
@@ -51,12 +49,15 @@ function checkToolFile(tool: keyof typeof toolSchemas, text: string): Diagnostic
   if (!document || document.errors.length > 0) return [];
   const locate: Manifest['locate'] = (path, part) => {
     const [start, end] = fieldSpan(document.contents, path, part);
-    return placeOf(text, start, Math.min(end, `${text}\n`.indexOf('\n', start)));
+    const lineEnd = `${text}\n`.indexOf('\n', start);
+    return placeOf(text, start, Math.min(end, lineEnd));
   };
   const found: Diagnostic[] = [];
   try {
-    for (const each of violations(jsonOfDocument(document), toolSchemas[tool]))
-      if (found.push(toDiagnostic(each, locate, isToolError(tool, each))) >= maxDiagnostics) break;
+    for (const each of violations(jsonOfDocument(document), toolSchemas[tool])) {
+      found.push(toDiagnostic(each, locate, isToolError(tool, each)));
+      if (found.length >= maxDiagnostics) break;
+    }
   } catch (error) {
     if (!(error instanceof YamlError)) throw error;
   }
@@ -93,7 +94,9 @@ export async function schemaDiagnostics(
     for (const each of violations(object, node)) {
       validAgainst.delete(object);
       if (isPatch && each.rule === 'required') continue;
-      if (found.push(toDiagnostic(each, locate, !isPatch && each.rule !== 'required')) >= maxDiagnostics) return found;
+      const isError = !isPatch && each.rule !== 'required';
+      found.push(toDiagnostic(each, locate, isError));
+      if (found.length >= maxDiagnostics) return found;
     }
   }
   return found;

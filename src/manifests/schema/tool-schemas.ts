@@ -73,6 +73,7 @@ const chartNotes: Notes = {
   'dependencies.import-values': 'Values of the subchart to copy into those of this chart.',
 };
 
+/** The field tables give a leaf's type as the name of a Go type (kustomize) or as a zero value (Helm). */
 const leaves = new Map<unknown, Schema>([
   ['string', { type: 'string' }],
   ['bool', { type: 'boolean' }],
@@ -105,10 +106,12 @@ export const toolSchemas = {
   Chart: new SchemaNode({}, { ...convert(metadataShape, chartNotes), required: ['name', 'version'] }),
 };
 
+const nonKustomizeGroup = /^(?!kustomize\.config\.k8s\.io\/).*\//;
+
 export function toolOf(file: string, apiVersion?: unknown): keyof typeof toolSchemas | undefined {
   const name = originalName(file);
   if (/(^|\/)Chart\.yaml$/.test(name)) return 'Chart';
   // Flux has a custom resource named Kustomization, which is often stored under the same file name.
-  const isCustom = typeof apiVersion === 'string' && /^(?!kustomize\.config\.k8s\.io\/).*\//.test(apiVersion);
+  const isCustom = typeof apiVersion === 'string' && nonKustomizeGroup.test(apiVersion);
   return !isCustom && isKustomizationName(name) ? 'Kustomization' : undefined;
 }

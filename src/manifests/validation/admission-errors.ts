@@ -13,6 +13,9 @@ const pathsOf = (fields: Field[]) => fields.map(({ path }) => path);
 
 const podSecurityMessage = /violates? (?<level>PodSecurity "[^"]*"): (?<violations>.*)/;
 const podSecurityViolation = /(?:^|, )(?<reason>[^(]+) \((?<details>[^)]*)\)/g;
+const verbAfterSubject = / (?:must|uses?|set forbidden) /;
+/** "host" or "hostPort" at the end of a reason, where it may be in the plural. */
+const trailingHostField = /\bhost(Port)?(?=s?$)/;
 const resourceName = /^(?:(?:.*\/)?(?<bound>requests|limits)\.)?(?<name>.*)/;
 const limitRangeViolation =
   /(?:m\w+mum (?<bounded>\S+) usage|(?<ratio>[^\s[]+) max limit to request ratio) per \w+ is \S+ +(?<actual>[^,\]]*)/g;
@@ -25,7 +28,7 @@ function violatingFields(pod: unknown, reason: string, detail: string): FieldPat
     return pathsOf(named(sysctls, detail.split(', ')));
   }
 
-  const [subject = '', rule = ''] = detail.split(/ (?:must|uses?|set forbidden) /);
+  const [subject = '', rule = ''] = detail.split(verbAfterSubject);
   if (subject.startsWith('volume')) {
     const volumes = named(childrenAt(pod, ['spec', 'volumes']), quotedIn(subject));
     const fields = volumes.flatMap(({ path }) => childrenAt(pod, path));
@@ -34,7 +37,7 @@ function violatingFields(pod: unknown, reason: string, detail: string): FieldPat
 
   const owners = pathsOf(named(containersOf(pod), quotedIn(subject)));
   if (/^pod( and|$)/.test(subject)) owners.push(['spec']);
-  const hostKey = /\bhost(Port)?(?=s?$)/.exec(reason)?.[0];
+  const hostKey = trailingHostField.exec(reason)?.[0];
   if (hostKey) {
     const fields = owners.flatMap((owner) => fieldsAt(pod, owner));
     return pathsOf(fields).filter((path) => path.at(-1) === hostKey);
@@ -117,9 +120,11 @@ const fixedFields: [RegExp, FieldPath][] = [
   [/namespace of the provided object/, ['metadata', 'namespace']],
 ];
 
+const forbiddenPrefix = /^\S+ (".*?" )?is forbidden: /;
+
 /** A message about the object as a whole is placed at its kind. */
 export function locateAdmissionError(object: unknown, fullMessage: string): Finding[] {
-  const message = fullMessage.replace(/^\S+ (".*?" )?is forbidden: /, '');
+  const message = fullMessage.replace(forbiddenPrefix, '');
   const findings = [podSecurity, limitRange, quota].flatMap((locate) => locate(object, message));
   if (findings.length > 0) return findings;
   for (const [pattern, path] of fixedFields) {

@@ -80,7 +80,8 @@ export function* taskNearMisses(lines: readonly SourceLine[], isStep: boolean): 
     } else if (inTask && intendedField(line)) {
       yield warning('field-read-as-text', `this line is read as text: write "  - ${intendedField(line)}: ..."`);
     } else if (name) {
-      // 0.5 did not know "points", and accepted an indented field anywhere below a task.
+      // These cases get a newer rule: release 0.5 did not know "points", and accepted an indented field anywhere
+      // below a task.
       const isNewerCase = /points/i.test(name) || (hasCheckbox && fieldOf(line));
       const problem = `"${name}:" must be indented below its task: "  - ${name}: ..."`;
       yield warning(isNewerCase ? 'detached-field' : 'unindented-field', problem);

@@ -52,7 +52,8 @@ const host = {
 };
 
 // snprintf links in the code for stderr, which is never used
-const badDescriptor = () => 8;
+const wasiEbadf = 8;
+const badDescriptor = () => wasiEbadf;
 const wasi = { fd_close: badDescriptor, fd_seek: badDescriptor, fd_write: badDescriptor };
 
 const compiled = new WebAssembly.Module(gunzipSync(bytesOfBase64(program)) as Uint8Array<ArrayBuffer>);

@@ -16,6 +16,8 @@ import {
   servicePortsAt,
 } from '../../rules/reference.ts';
 
+/** As the namespace of a reference, the empty string stands for all of them. */
+const anyNamespace = '';
 const serviceHost = /^(?<name>[\w-]+)(?:\.(?<namespace>[\w-]+)\.svc\.cluster\.local)?$/;
 const principal = /^cluster\.local\/ns\/(?<namespace>[\w-]+)\/sa\/(?<name>[\w.-]+)$/;
 
@@ -34,7 +36,7 @@ function destination(field: Field, edge?: 'routes to'): Reference[] {
       by: 'part',
       field,
       kind: 'DestinationRule.networking.istio.io',
-      namespace: '',
+      namespace: anyNamespace,
       where: (rule) =>
         rule.all('spec.host').some((each) => each.text.startsWith('*') || shortName(each) === shortName(host)),
       parts: partsAt(field, 'subset', 'subset', (rule) => rule.all('spec.subsets.name')),
@@ -59,7 +61,7 @@ function serviceAccountOf(field: Field): NameReference[] {
 const policy: KindRules = {
   references(root) {
     // A policy in the root namespace applies to the whole mesh.
-    const scope = root.get('metadata.namespace').text === 'istio-system' ? { namespace: '' } : {};
+    const scope = root.get('metadata.namespace').text === 'istio-system' ? { namespace: anyNamespace } : {};
     const sourceNamespaces = namesAt(root, 'spec.rules.from.source.namespaces', 'Namespace', clusterScoped);
     return [
       ...selectorsAt(root, 'spec.selector', 'Pod', scope),
@@ -95,8 +97,8 @@ export const istioRules: Rules = {
   'Gateway.networking.istio.io': {
     // The gateway's pods, and the Secrets that they read, can be in any namespace.
     references: (root) => [
-      ...labelMapsAt(root, 'spec.selector', 'Pod', { namespace: '' }),
-      ...namesAt(root, 'spec.servers.tls.credentialName', 'Secret', { namespace: '' }),
+      ...labelMapsAt(root, 'spec.selector', 'Pod', { namespace: anyNamespace }),
+      ...namesAt(root, 'spec.servers.tls.credentialName', 'Secret', { namespace: anyNamespace }),
     ],
   },
   'Sidecar.networking.istio.io': policy,
