@@ -7,7 +7,8 @@ import { serveEmulator } from '../src/machine/emulator/emulator-thread.ts';
 import { compileTranslationsSynchronously } from '../src/machine/emulator/jit-policy.ts';
 
 // Delayed so that it does not slow down the start of the node and its first pods.
-const offload = inScratchFile(15_000);
+const offloadDelayMs = 15_000;
+const offload = inScratchFile(offloadDelayMs);
 
 // v86 would start a timer worker, which emulator.ts does not need. Nested workers sometimes hang in Firefox.
 Reflect.deleteProperty(globalThis, 'Worker');

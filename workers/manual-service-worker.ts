@@ -26,10 +26,11 @@ async function respond(request: Request): Promise<Response> {
   const cached = () => caches.match(request, { cacheName, ignoreSearch: true, ignoreVary: true });
   const response = await fetch(request).catch(() => undefined);
   if (!response) {
-    const route = `./#/${request.url.slice(scope.length).replace(/\/$/, '')}`;
-    return (
-      (await cached()) ?? (request.mode === 'navigate' ? Response.redirect(route) : new Response(null, { status: 404 }))
-    );
+    const offlineCopy = await cached();
+    if (offlineCopy) return offlineCopy;
+    if (request.mode !== 'navigate') return new Response(null, { status: 404 });
+    const route = request.url.slice(scope.length).replace(/\/$/, '');
+    return Response.redirect(`./#/${route}`);
   }
   if (response.type === 'opaqueredirect' || (await isFile(response))) return response;
   const copy = await cached().catch(() => undefined);

@@ -18,6 +18,7 @@ const prefix = `drydock page ${worker.registration.scope} `;
 const cacheName = prefix + release.name;
 /** The cache key that marks a completely downloaded release. */
 const completeMarker = 'whole';
+const filesPerReport = 10;
 /** Content-hashed paths. */
 const immutable = /^assets\/|^node\/.+\?|^course\/(charts\/)?[\da-f]{16}\./;
 const mayChange = new Set([...release.files, 'node/manifest.json', 'images/index.json']);
@@ -50,7 +51,7 @@ async function install(): Promise<void> {
     const save = async (get: FetchFile) => cache.put(file, await get(file));
     if (earlier) await cache.put(file, earlier);
     else await download(save, { cache: isImmutable ? 'default' : 'no-cache' }).catch(wrapError(file));
-    if (index % 10 === 0) reportDownload({ page: index / files.length });
+    if (index % filesPerReport === 0) reportDownload({ page: index / files.length });
   }
   for (const file of release.onDemand) {
     const used = await cachedFile(file);
@@ -72,20 +73,22 @@ async function abortInstall(error: Error): Promise<never> {
 async function isInUse(cache: Cache): Promise<boolean> {
   const { held = [] } = await worker.navigator.locks.query();
   const { scope } = worker.registration;
-  for (const { name } of held)
-    if (name?.startsWith(scope) && !release.files.includes(name.slice(scope.length)) && (await cache.match(name)))
-      return true;
+  for (const { name } of held) {
+    if (!name?.startsWith(scope)) continue;
+    const isOfThisRelease = release.files.includes(name.slice(scope.length));
+    if (!isOfThisRelease && (await cache.match(name))) return true;
+  }
   return false;
 }
 
 async function activate(): Promise<void> {
-  let before: string | undefined;
+  let previousRelease: string | undefined;
   for (const name of (await caches.keys()).reverse()) {
     // A newer release is filling one of these caches, and cleans up when it activates.
     if (worker.registration.installing || worker.registration.waiting) break;
     if (!name.startsWith(prefix) || name === cacheName) continue;
     const cache = await caches.open(name);
-    if (!before && (await cache.match(completeMarker))) before = name;
+    if (!previousRelease && (await cache.match(completeMarker))) previousRelease = name;
     else if (!(await isInUse(cache))) await caches.delete(name);
   }
   await worker.clients.claim();

@@ -44,9 +44,9 @@ const entryReaders = /^(keys|toentries|withentries|pick|omit|contains|mapvalues)
 /** yq applies them to an alias itself, not to its value. */
 const inspectors =
   /^(length|has|tag|type|kind|tostring|upcase|downcase|trim|omit|sortkeys|mapvalues|setpath|delpaths)$/;
-/** The same goes for their arguments. */
+/** yq applies them to an alias itself, whether it is their input or an argument. */
 const textOperators = /^(test|match|capture|sub|split)$/;
-/** The same goes for the items of their input. */
+/** yq applies them to the aliases among the items of their input, not to those aliases' values. */
 const itemInspectors = /^(join|unique|sort|min|max)$/;
 
 const input: Expression = { jq: '.' };

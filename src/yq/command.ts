@@ -17,6 +17,7 @@ import { parseFile } from './source.ts';
 import { checkAliases, checkIndexes } from './uncertain.ts';
 
 const maxWarnings = 3;
+const interruptedExitCode = 130;
 const version = 'yq (Drydock, with the syntax of https://github.com/mikefarah/yq/) version v4\n';
 const acrossDocuments =
   'eval-all supports combining documents only with [...], ireduce, and * or + between selections. Try eval, or load("FILE")';
@@ -175,7 +176,7 @@ export async function runYq(args: string[], io: YqIo): Promise<number> {
     else await transform(options, operands, io);
     return 0;
   } catch (error) {
-    if (io.signal?.aborted) return 130;
+    if (io.signal?.aborted) return interruptedExitCode;
     io.stderr(`Error: ${messageOf(error)}\n`);
     if (messageOf(error).includes(unsupported)) io.hint(`See ${manualUrl('reference/yq.md#not-supported')}`);
     return 1;

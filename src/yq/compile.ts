@@ -58,7 +58,8 @@ function unexpected(token: string | undefined): Error {
 
 function spansDocuments(operator: string, left: Expression, right: Expression): boolean {
   if (operator === '|') return isSelection(left) && Boolean(right.combined);
-  return /[=<>-]/.test(operator) && isSelection(right);
+  const assignsComparesOrSubtracts = /[=<>-]/.test(operator);
+  return assignsComparesOrSubtracts && isSelection(right);
 }
 
 function recordOperator(operator: string, left: Expression, right: Expression, { used, uncertain }: Environment): void {
@@ -149,7 +150,7 @@ export function compile(source: string, environment: Environment): Expression {
     };
   }
 
-  function callArguments(commasSeparate = false): Expression[] {
+  function callArguments({ commasSeparate = false } = {}): Expression[] {
     if (!accept('(') || accept(')')) return [];
     const all: Expression[] = [];
     do all.push(parse(commasSeparate ? Precedence.Comma : Precedence.None));
@@ -262,7 +263,7 @@ export function compile(source: string, environment: Environment): Expression {
     const target = functions.get(name);
     if (!target) throw unexpected(token);
     environment.used.add(name);
-    const operands = callArguments(name === 'sub');
+    const operands = callArguments({ commasSeparate: name === 'sub' });
     return compileCall({ token, name, target, operands });
   }
 

@@ -43,7 +43,7 @@ export interface YamlStyle {
 /** A single line that starts with a YAML indicator, or seems to have a key or a comment. */
 const looksLikeSyntax = /^(?=.*$)([!&*{[@%#|>]|.*(: | #))/;
 
-/** Equal values take their nodes in turn. */
+/** If several nodes have the same value, each call takes the next one, and the last is reused. */
 function takeCopy(id: string, { copies }: YamlStyle): Node | Pair | undefined {
   const nodes = copies.get(id) ?? [];
   return nodes.length > 1 ? nodes.shift() : nodes[0];
@@ -209,20 +209,20 @@ function locate(source: Source, path: Path) {
 
 /** Adds the node at `path` to `style.copies`, with the parts of it that a merge or concatenation copies. */
 export function addCopies(source: Source, path: Path, style: YamlStyle): void {
-  function add(node: unknown, value: unknown, isWhole: boolean): void {
+  function add(node: unknown, value: unknown, { isWhole }: { isWhole: boolean }): void {
     if (isWhole && isNode(node) && !dependsOnQuotes(value)) pushTo(style.copies, toJson(value), node);
     if (isSeq(node)) {
-      for (const [i, item] of node.items.entries()) add(item, childOf(value, i), true);
+      for (const [i, item] of node.items.entries()) add(item, childOf(value, i), { isWhole: true });
     }
     if (!isMap(node) || node.items.some(isMergeKey)) return;
     for (const pair of node.items) {
       const child = childOf(value, keyOf(pair));
       if (!dependsOnQuotes(child)) pushTo(style.copies, entryId(keyOf(pair), child), pair);
-      add(pair.value, child, false);
+      add(pair.value, child, { isWhole: false });
     }
   }
   const { node, before } = locate(source, path);
-  if (node) add(patch(node, before, before, { ...style, copies: new Map() }), before, true);
+  if (node) add(patch(node, before, before, { ...style, copies: new Map() }), before, { isWhole: true });
 }
 
 function restyle(node: Node, { stripComments, resetStyle }: Partial<YamlStyle>): void {

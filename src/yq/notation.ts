@@ -32,9 +32,12 @@ export const numeralTags = ['int', 'float'].map((type) => ({
   stringify: ({ value }: Scalar) => String(value),
 }));
 
+/** A boolean, a binary number, or a number with underscores. */
+const yaml11Scalar = /^(y|n|yes|no|on|off|[-+]?(0b[01_]+|\d+_[\d_.]*))$/i;
+
 /** A string in YAML 1.2 that has another type in YAML 1.1 unless it is quoted. */
 export const dependsOnQuotes = (value: unknown): value is string =>
-  typeof value === 'string' && /^(y|n|yes|no|on|off|[-+]?(0b[01_]+|\d+_[\d_.]*))$/i.test(value);
+  typeof value === 'string' && yaml11Scalar.test(value);
 
 /** A decimal number, unless it is below 1e-6, which jq prints with an exponent. */
 const preservedByJq = /^-?(0(?!\.0{6})|[1-9]\d*)(\.\d+)?$/;
@@ -86,7 +89,7 @@ export class Notations {
     });
   }
 
-  /** For a value that is new or copied. Strings in jq carry no mark, so this goes by the equal ones in the inputs. */
+  /** Whether a new or copied value is quoted. jq does not track quotes, so equal strings in the inputs decide. */
   needsQuotes(value: unknown): boolean {
     if (!dependsOnQuotes(value)) return false;
     if (this.plain.has(value) && this.quoted.has(value)) {

@@ -179,16 +179,18 @@ def envsubst: gsub("\\$\\$|\\$\\{(?<name>\\w+)((?<colon>:)?(?<sign>[-=+])(?<word
     else .word // "" | envsubst end);
 `;
 
-const same = `add all any contains delpaths envsubst error explode filter flatten from_entries kind map
+/** Functions that have the same name in jq or the prelude. */
+const sameName = `add all any contains delpaths envsubst error explode filter flatten from_entries kind map
   map_values not omit reverse setpath sort sort_by sort_keys split tag to_entries to_props trim with
   with_entries true false null @base64d`;
+/** Functions that the prelude defines with the prefix "_". */
 const redefined =
   'capture del first group_by has join length match max min pick select sub test to_json unique unique_by';
 
 /** The jq for each of yq's function names. Names are looked up in lower case and without underscores. */
 export const functions = new Map(
   Object.entries({
-    ...Object.fromEntries(same.split(/\s+/).map((name) => [name, name])),
+    ...Object.fromEntries(sameName.split(/\s+/).map((name) => [name, name])),
     ...Object.fromEntries(redefined.split(' ').map((name) => [name, `_${name}`])),
     keys: 'keys_unsorted',
     type: 'tag',

@@ -32,11 +32,14 @@ export function tokenize(source: string): string[] {
 /** Comparisons and `as` rank with assignments. */
 export const Precedence = { None: 0, Comma: 10, Logical: 20, Pipe: 30, Assignment: 40, Arithmetic: 42 };
 
+const assignmentOrComparison = /^(as|[=!<>|+-]?=|[<>]|\*=.*)$/;
+const arithmeticOrAlternative = /^(\/\/|[-+/%]|\*.*)$/;
+
 export function precedenceOf(token: string): number {
   if (token === ',') return Precedence.Comma;
   if (token === 'and' || token === 'or') return Precedence.Logical;
   if (token === '|') return Precedence.Pipe;
-  if (/^(as|[=!<>|+-]?=|[<>]|\*=.*)$/.test(token)) return Precedence.Assignment;
-  if (/^(\/\/|[-+/%]|\*.*)$/.test(token)) return Precedence.Arithmetic;
+  if (assignmentOrComparison.test(token)) return Precedence.Assignment;
+  if (arithmeticOrAlternative.test(token)) return Precedence.Arithmetic;
   return Precedence.None;
 }

@@ -24,7 +24,7 @@
   const { commands, connection, dialogs, faults, files, layout } = features;
   const sharing = sharingOf(features);
   let note = $state('');
-  let faulty = $state(true);
+  let includeFaults = $state(true);
   let stepwise = $state(true);
   let withFiles = $state(true);
   /** Without the work on other lessons, which the editor hides, and the folders above it. */
@@ -33,22 +33,24 @@
   );
   const fileCount = entries.filter(({ type }) => type !== 'directory').length;
   const logins = loginFiles(entries);
-  let made = $state.raw<{ file: Blob; link: string; secrets: number; objects: number; steps: number } | undefined>();
+  let shared = $state.raw<{ file: Blob; link: string; secrets: number; objects: number; steps: number } | undefined>();
   let errorMessage = $state('');
   let copied = $state(false);
   let field: HTMLInputElement | undefined = $state();
-  let turn = 0;
+  /** Numbers the calls of `make`, so that an outdated one discards its result. */
+  let latestRun = 0;
   /** Large files take seconds to compress, so keystrokes in the note must not pack in parallel. */
   let packing: Promise<unknown> = Promise.resolve();
   /** Cached, because editing the note does not change the recipe. */
-  const read = new Map<boolean, ReturnType<typeof sharing.recipe>>();
+  const recipes = new Map<boolean, ReturnType<typeof sharing.recipe>>();
   let view = $state(isAvailable(layout.view, features) ? layout.view : 'cluster');
   const link = $derived(
-    made?.link && view !== viewIn(location.search) ? addressOf(made.link, layout.parts, view) : (made?.link ?? ''),
+    shared?.link && view !== viewIn(location.search)
+      ? addressOf(shared.link, layout.parts, view)
+      : (shared?.link ?? ''),
   );
 
-  const then = $derived(connection.past);
-  const broken = $derived(
+  const faultCount = $derived(
     connection.processes.filter(({ state }) => state === 'killed').length +
       faults.cutOff.size +
       faults.networkAndProcessFaults,
@@ -57,30 +59,30 @@
   const length = $derived(link.length.toLocaleString('en'));
 
   $effect(() => {
-    void make(note, faulty, stepwise, withFiles ? entries : []);
+    void make(note, includeFaults, stepwise, withFiles ? entries : []);
   });
 
-  async function make(words: string, withFaults: boolean, bySteps: boolean, included: typeof entries) {
-    const mine = ++turn;
+  async function make(message: string, withFaults: boolean, bySteps: boolean, included: typeof entries) {
+    const run = ++latestRun;
     copied = false;
     try {
-      const reading = read.get(bySteps) ?? sharing.recipe(bySteps);
-      read.set(bySteps, reading);
+      const reading = recipes.get(bySteps) ?? sharing.recipe(bySteps);
+      recipes.set(bySteps, reading);
       const whole = await reading;
-      const sound = {
+      const withoutFaults = {
         faults: { killed: [], cuts: [] },
         ...(whole.actions && { actions: whole.actions.filter(({ faults }) => !faults) }),
       };
-      const recipe = { ...whole, note: words.trim(), ...(withFaults ? {} : sound) };
+      const recipe = { ...whole, note: message.trim(), ...(withFaults ? {} : withoutFaults) };
       await packing;
-      if (mine !== turn) return;
+      if (run !== latestRun) return;
       const packed = packSandbox(withEntries(recipe, included));
       packing = packed.catch(() => {});
       const file = await packed;
       const url = file.size > longestLink ? '' : await sharing.linkTo(file);
-      if (mine !== turn) return;
+      if (run !== latestRun) return;
       const { actions = [] } = recipe;
-      made = {
+      shared = {
         file,
         link: url,
         ...countObjects(recipe),
@@ -88,16 +90,16 @@
       };
       errorMessage = '';
     } catch (error) {
-      if (mine === turn) errorMessage = messageOf(error);
+      if (run === latestRun) errorMessage = messageOf(error);
     }
   }
 
   /** null: there was nothing to export. */
-  let taken = $state.raw<Awaited<ReturnType<typeof exportManifests>> | null>();
+  let exported = $state.raw<Awaited<ReturnType<typeof exportManifests>> | null>();
 
-  async function take() {
+  async function exportToCluster() {
     try {
-      taken = (await exportManifests({ commands, connection })) ?? null;
+      exported = (await exportManifests({ commands, connection })) ?? null;
     } catch (error) {
       errorMessage = messageOf(error);
     }
@@ -109,7 +111,7 @@
   }
 
   async function copy() {
-    if (!made) return;
+    if (!shared) return;
     try {
       await navigator.clipboard.writeText(link);
       copied = true;
@@ -121,7 +123,7 @@
 </script>
 
 <Dialog
-  title="Share this cluster{then ? ' at the selected time' : ''}"
+  title="Share this cluster{connection.past ? ' at the selected time' : ''}"
   width={540}
   onclose={() => (dialogs.shareOpen = false)}
 >
@@ -148,13 +150,13 @@
       <input type="checkbox" bind:checked={withFiles} />Include my {counted(fileCount, 'file')}
     </label>
   {/if}
-  {#if broken > 0}
+  {#if faultCount > 0}
     <label class="check">
-      <input type="checkbox" bind:checked={faulty} />Include active faults, such as killed processes and network
+      <input type="checkbox" bind:checked={includeFaults} />Include active faults, such as killed processes and network
       partitions
     </label>
   {/if}
-  {#if made}
+  {#if shared}
     {#if fits}
       <label class="check">
         Initial view
@@ -180,7 +182,8 @@
         </button>
       </div>
       <p class="small">
-        {made.objects} object{made.objects === 1 ? '' : 's'}{made.steps > 1 ? ` and ${made.steps} steps` : ''} in {length}
+        {shared.objects} object{shared.objects === 1 ? '' : 's'}{shared.steps > 1 ? ` and ${shared.steps} steps` : ''} in
+        {length}
         characters.
         {#if link.length > safeLink}
           Some chat apps truncate links this long. If so, download it and share the file.
@@ -188,18 +191,18 @@
       </p>
       <details>
         <summary>Embed in a web page</summary>
-        <EmbedCode link={made.link} {view} />
+        <EmbedCode link={shared.link} {view} />
       </details>
     {:else}
       <p class="small">
         This is too much for a link, which holds {longestLink.toLocaleString('en')} characters. Download it and share the
-        file ({formatSize(made.file.size)}){withFiles && fileCount > 0 ? ', or leave out your files' : ''}.
+        file ({formatSize(shared.file.size)}){withFiles && fileCount > 0 ? ', or leave out your files' : ''}.
       </p>
     {/if}
-    {#if made.secrets > 0}
+    {#if shared.secrets > 0}
       <p class="warn hstack">
-        <Icon name="warning" size={14} />This shares {counted(made.secrets, 'Secret')}, including
-        {made.steps > 1 ? 'current and earlier values' : 'the values'}.
+        <Icon name="warning" size={14} />This shares {counted(shared.secrets, 'Secret')}, including
+        {shared.steps > 1 ? 'current and earlier values' : 'the values'}.
       </p>
     {/if}
     {#if withFiles && logins.length > 0}
@@ -211,17 +214,17 @@
     <details>
       <summary>Export to another cluster</summary>
       <p class="small">One manifest with your objects, for kind or any other cluster.</p>
-      <p class="small"><button type="button" class="btn" onclick={take}>Download cluster.yaml</button></p>
-      {#if taken}
+      <p class="small"><button type="button" class="btn" onclick={exportToCluster}>Download cluster.yaml</button></p>
+      {#if exported}
         <p class="small">Switch kubectl to that cluster, then run this in the download folder:</p>
-        <code>{taken.command}</code>
-        {#if taken.needs.length > 0}
+        <code>{exported.command}</code>
+        {#if exported.needs.length > 0}
           <p class="small">The target cluster also needs:</p>
           <ul class="small">
-            {#each taken.needs as need (need)}<li>{need}</li>{/each}
+            {#each exported.needs as need (need)}<li>{need}</li>{/each}
           </ul>
         {/if}
-      {:else if taken === null}
+      {:else if exported === null}
         <p class="small">The cluster has no objects to export.</p>
       {/if}
     </details>
@@ -233,9 +236,9 @@
     <button
       type="button"
       class="btn"
-      class:primary={made && !fits}
-      disabled={!made}
-      onclick={() => made && download('drydock-shared-without-volumes.sandbox', made.file)}
+      class:primary={shared && !fits}
+      disabled={!shared}
+      onclick={() => shared && download('drydock-shared-without-volumes.sandbox', shared.file)}
     >
       Download without volumes or images
     </button>

@@ -14,15 +14,18 @@ import { monotonic } from '../../lib/async/date-steps.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { addonLinkSteps } from '../addons/registry.ts';
 
+const pollIntervalMs = 500;
+
 /** Replaces the add-ons that the cluster started with by those that it has now. */
 export async function withCurrentAddons(config: ClusterConfig, fetch: KubectlIo['fetch']): Promise<ClusterConfig> {
   const client = addonClient(fetch);
   const state = await readState(client);
-  const having = (wanted: string) => listedAddons.filter(({ name }) => addonSpecOf(state, name)?.state === wanted);
-  const addons = having('enabled')
+  const addonsInState = (wanted: string) =>
+    listedAddons.filter(({ name }) => addonSpecOf(state, name)?.state === wanted);
+  const addons = addonsInState('enabled')
     .filter((addon) => !addon.default)
     .map(({ name }) => name);
-  const disabledAddons = having('disabled')
+  const disabledAddons = addonsInState('disabled')
     .filter((addon) => addon.default || addon.onDemand)
     .map(({ name }) => name);
   const addonValues: Record<string, object> = {};
@@ -55,7 +58,7 @@ export function addonsReady(
   { addons = [] }: ClusterConfig,
   { fetch, clock }: Pick<KubectlIo, 'fetch' | 'clock'>,
 ): Promise<string> {
-  const options = { now: () => monotonic(clock), sleep: () => sleep(clock, 500) };
+  const options = { now: () => monotonic(clock), sleep: () => sleep(clock, pollIntervalMs) };
   return waitForAddons(addonClient(fetch), withDependencies(addons), ['Ready'], options).then(() => '', messageOf);
 }
 

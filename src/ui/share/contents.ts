@@ -20,10 +20,11 @@ import { describeRouterFaults } from '../../trace/router-faults.ts';
 import { counted } from '../common/counted.ts';
 
 type Loose = Readonly<Record<string, unknown>>;
-const listed = (items: readonly string[]): string => formatList(items, 12, 12);
+const maxListedItems = 12;
+const listed = (items: readonly string[]): string => formatList(items, maxListedItems, maxListedItems);
 
 export function contentsOf(sandbox: SandboxContent | SandboxRecipe): string[] {
-  return 'kept' in sandbox ? contentsOfWhole(sandbox) : contentsOfRecipe(sandbox);
+  return 'kept' in sandbox ? contentsOfSnapshot(sandbox) : contentsOfRecipe(sandbox);
 }
 
 export type Origin = 'link' | 'file' | 'fork';
@@ -140,7 +141,7 @@ function listSentence(start: string, noun: string, items: readonly string[] = []
   return items.length > 0 ? [`${start} ${counted(items.length, noun)}: ${listed(items)}.`] : [];
 }
 
-function contentsOfWhole(content: SandboxContent): string[] {
+function contentsOfSnapshot(content: SandboxContent): string[] {
   const { now, store = '', processDisks, data } = content;
   const size = formatSize(store.length + sizeOfDisks(processDisks));
   const state = processDisks ? 'etcd data and node files' : 'objects';
@@ -193,8 +194,8 @@ function contentsOfRecipe(recipe: SandboxRecipe): string[] {
   const sentences = [...contentsOfConfig(config), ...contentsOfFiles(recipe)];
   const objects = objectsIn(manifests);
   sentences.push(...listSentence('It creates', 'object', objects.map(nameOf)));
-  let broken = describeFaults(faults);
-  if (broken.length > 0) sentences.push(`Then it ${listed(broken)}.`);
+  let activeFaults = describeFaults(faults);
+  if (activeFaults.length > 0) sentences.push(`Then it ${listed(activeFaults)}.`);
 
   const existing = new Set(objects.map(nameOf));
   for (const action of actions) {
@@ -206,10 +207,11 @@ function contentsOfRecipe(recipe: SandboxRecipe): string[] {
     for (const name of appliedNames) existing.add(name);
     for (const name of removedNames) existing.delete(name);
     if (action.faults) {
-      const now = describeFaults(action.faults);
-      if (broken.some((words) => !now.includes(words))) phrases.push('clears the earlier faults', ...now);
-      else phrases.push(...now.filter((words) => !broken.includes(words)));
-      broken = now;
+      const nextFaults = describeFaults(action.faults);
+      const clearsFault = activeFaults.some((fault) => !nextFaults.includes(fault));
+      if (clearsFault) phrases.push('clears the earlier faults', ...nextFaults);
+      else phrases.push(...nextFaults.filter((fault) => !activeFaults.includes(fault)));
+      activeFaults = nextFaults;
     }
     if (phrases.length > 0) sentences.push(`Then it ${listed(phrases)}.`);
   }
@@ -244,15 +246,18 @@ export function mainObjectOf(recipe: SandboxRecipe): string | undefined {
 export function countObjects(recipe: SandboxRecipe): { objects: number; secrets: number } {
   const all = appliedObjects(recipe);
   const namespaceOf = ({ metadata }: Loose) => (isObject(metadata) ? metadata['namespace'] : '');
-  const distinct = [...new Map(all.map((object) => [`${nameOf(object)} ${namespaceOf(object)}`, object])).values()];
+  const byIdentity = new Map(all.map((object) => [`${nameOf(object)} ${namespaceOf(object)}`, object]));
+  const distinct = [...byIdentity.values()];
   return { objects: distinct.length, secrets: distinct.filter(({ kind }) => kind === 'Secret').length };
 }
+
+const credentialField = /"(auth|password)":\s*"/;
 
 /** The files in which `docker login` has stored a password. Any folder counts, because of $DOCKER_CONFIG. */
 export const loginFiles = (entries: readonly FileEntry[]): string[] =>
   entries
     .filter(({ path }) => path.endsWith('/config.json'))
-    .filter(({ content }) => /"(auth|password)":\s*"/.test(new TextDecoder().decode(content)))
+    .filter(({ content }) => credentialField.test(new TextDecoder().decode(content)))
     .map(({ path }) => editorNameOf(path));
 
 function describeProcessFaults(name: string, { frozen, delay, loss, skew, diskFull }: ProcessFaults): string[] {

@@ -14,8 +14,8 @@ export async function exportManifests(
     import('../../cluster/storage/load-image.ts'),
   ]);
   const io = { ...page.commands.kubectlIo(fetch), stdout: () => {}, stderr: () => {} };
-  const taken = await kubectlModule.exportManifests(io, await loadedImages());
-  if (!taken.text) return undefined;
-  download('cluster.yaml', taken.text);
-  return taken;
+  const exported = await kubectlModule.exportManifests(io, await loadedImages());
+  if (!exported.text) return undefined;
+  download('cluster.yaml', exported.text);
+  return exported;
 }

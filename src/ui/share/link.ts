@@ -7,24 +7,25 @@ export const longestLink = 30_000;
 /** Beyond this, some chats and mail programs cut a link. */
 export const safeLink = 2000;
 
-const name = 'sandbox=';
+const fragmentPrefix = 'sandbox=';
 
 export async function linkTo(sandbox: Blob, page: string): Promise<string> {
   const code = base64UrlOfBytes(new Uint8Array(await sandbox.arrayBuffer()));
-  return `${page.replace(/#.*/s, '')}#${name}${code}`;
+  return `${page.replace(/#.*/s, '')}#${fragmentPrefix}${code}`;
 }
 
 /** Decodes the sandbox in a URL fragment, if there is one. Throws if it is malformed. */
 export function sandboxIn(fragment: string): Blob | undefined {
   const code = fragment.replace(/^#/, '');
-  if (!code.startsWith(name)) return undefined;
+  if (!code.startsWith(fragmentPrefix)) return undefined;
   try {
-    return new Blob([bytesOfBase64Url(code.slice(name.length))]);
+    return new Blob([bytesOfBase64Url(code.slice(fragmentPrefix.length))]);
   } catch {
     throw new Error('The link is damaged: it contains invalid characters.');
   }
 }
 
 export function removeLinkFromUrl(): void {
-  if (location.hash.startsWith(`#${name}`)) history.replaceState(null, '', location.pathname + location.search);
+  if (location.hash.startsWith(`#${fragmentPrefix}`))
+    history.replaceState(null, '', location.pathname + location.search);
 }

@@ -27,10 +27,15 @@ export interface Offer {
   manifests: string;
 }
 
+const digestBytes = 16;
+/** The title of an earlier fork, which captures the title of its original. */
+const forkTitle = /^Fork of (?<original>.*) at \d\d:\d\d.*$/;
+
 function titleOf(content: SandboxContent | SandboxRecipe, file: Blob, origin: Origin): string {
   if (origin === 'fork' && 'kept' in content) {
-    const original = currentSandbox.title.replace(/^Fork of (.*) at \d\d:\d\d.*$/, '$1');
-    return `Fork of ${original} at ${new Date(content.now).toISOString().slice(11, 16)}`;
+    const original = currentSandbox.title.replace(forkTitle, '$<original>');
+    const hoursAndMinutes = new Date(content.now).toISOString().slice(11, 16);
+    return `Fork of ${original} at ${hoursAndMinutes}`;
   }
   if ('note' in content && content.note.trim()) return content.note;
   if (file instanceof File) return file.name.replace(/\.sandbox$/i, '');
@@ -50,7 +55,7 @@ export async function readOffer(file: Blob, origin: Origin): Promise<Offer> {
     file,
     origin,
     title: titleFrom(titleOf(content, file, origin)) || 'Shared cluster',
-    source: digest ? hexOf(new Uint8Array(digest, 0, 16)) : undefined,
+    source: digest ? hexOf(new Uint8Array(digest, 0, digestBytes)) : undefined,
     settings: 'kept' in content && origin !== 'fork' ? content.kept : {},
     hasExam: Boolean(sitting?.paper && !sitting.isMarked),
     note: 'note' in content ? content.note : '',

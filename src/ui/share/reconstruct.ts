@@ -38,7 +38,9 @@ export interface HistorySource {
 }
 
 /** Writes to different objects within this many cluster ms form one action, as in one Apply. */
-const together = 1000;
+const sameActionMs = 1000;
+/** Subtracted from a time to read the faults just before it. */
+const epsilonMs = 0.001;
 
 /** The final state without its history. */
 export const stateAt = (traces: HistorySource): Promise<RecipeSteps> =>
@@ -54,7 +56,7 @@ async function initialSteps(
   const state = await stateOf({ ...traces.io, fetch }, (node) => traces.processes.has(node), traces.zoneOf);
   const { states, placeholders } = await addonHistory(state, fetch);
   const [manifests = '', ...updates] = states.map((each) => textOf(differ.to(each).apply));
-  const faults = brokenAt(traces, time);
+  const faults = faultsAt(traces, time);
   if (updates.length === 0) return { manifests, faults };
   const actions: Action[] = updates.map((apply) => ({ after: 0, ready: 0, apply }));
   if (placeholders.length > 0) actions.push({ after: 0, ready: 0, remove: textOf(placeholders) });
@@ -65,8 +67,10 @@ async function initialSteps(
 /** The steps to the final state, limited by etcd's history and `maxActions`. */
 export async function reconstructSteps(traces: HistorySource): Promise<RecipeSteps> {
   const { io, history, until, processes } = traces;
+  // One action is reserved for the final state.
   const groups = actionGroupsOf(traces).slice(1 - maxActions);
-  const before = (time: number | undefined) => {
+  /** Reads the state just before `time`, or the final state if there is none. */
+  const fetchBefore = (time: number | undefined) => {
     const moment = time === undefined ? undefined : history.before(time);
     return moment ? fetchAt(traces.fetch, moment) : io.fetch;
   };
@@ -75,7 +79,7 @@ export async function reconstructSteps(traces: HistorySource): Promise<RecipeSte
   if (!first) return stateAt(traces);
 
   const differ = new StateDiffer();
-  const initial = await initialSteps(traces, before(first.time), first.time - 1, differ);
+  const initial = await initialSteps(traces, fetchBefore(first.time), first.time - 1, differ);
   const actions = [...(initial.actions ?? [])];
   let last = first.time;
   const add = async (time: number, fetch: KubectlIo['fetch'], action: Partial<Action>) => {
@@ -92,11 +96,14 @@ export async function reconstructSteps(traces: HistorySource): Promise<RecipeSte
       created: marks.flatMap(({ wrote }) => (wrote?.verb === 'create' ? wrote.object : [])),
       deleted: marks.flatMap(({ wrote }) => (wrote?.verb === 'delete' ? wrote.object : [])),
     };
-    const action =
-      marks.length > 0
-        ? textsOf(differ.to(await state(before(groups[i + 1]?.time)), known))
-        : { faults: brokenAt(traces, time) };
-    if (Object.keys(action).length > 0) await add(time, before(time), action);
+    let action: Partial<Action>;
+    if (marks.length > 0) {
+      const stateAfterGroup = await state(fetchBefore(groups[i + 1]?.time));
+      action = textsOf(differ.to(stateAfterGroup, known));
+    } else {
+      action = { faults: faultsAt(traces, time) };
+    }
+    if (Object.keys(action).length > 0) await add(time, fetchBefore(time), action);
   }
   await add(until, io.fetch, textsOf(differ.to(await state(io.fetch))));
   return differ.isIncomplete || actions.length > maxActions ? stateAt(traces) : { ...initial, actions };
@@ -116,41 +123,41 @@ interface ActionGroup {
 function actionGroupsOf(traces: HistorySource): ActionGroup[] {
   const { history, until } = traces;
   const within = ({ time }: { time: number }) => time <= until && history.before(time) !== undefined;
-  const breaks = history.processStates.filter(
-    ({ time }) => JSON.stringify(brokenAt(traces, time)) !== JSON.stringify(brokenAt(traces, time - 0.001)),
+  const faultChanges = history.processStates.filter(
+    ({ time }) => JSON.stringify(faultsAt(traces, time)) !== JSON.stringify(faultsAt(traces, time - epsilonMs)),
   );
   const all: ActionGroup[] = [
     ...history.marks.filter(({ kind }) => kind === 'you').map((mark) => ({ time: mark.time, marks: [mark] })),
-    ...breaks.map(({ time }) => ({ time, marks: [] })),
+    ...faultChanges.map(({ time }) => ({ time, marks: [] })),
   ];
   const groups: ActionGroup[] = [];
   for (const group of all.filter(within).sort((a, b) => a.time - b.time)) {
     const [mark] = group.marks;
     const open = groups.at(-1)?.marks ?? [];
-    if (mark && belongs(mark, open)) open.push(mark);
+    if (mark && joinsAction(mark, open)) open.push(mark);
     else groups.push(group);
   }
   return groups;
 }
 
 /** Whether a write joins the preceding action. Node writes stay separate, because cordon order affects scheduling. */
-function belongs(mark: Mark, others: readonly Mark[]): boolean {
-  const about = ({ wrote }: Mark) => `${wrote?.object.kind} ${wrote?.object.namespace} ${wrote?.object.name}`;
+function joinsAction(mark: Mark, others: readonly Mark[]): boolean {
+  const objectKey = ({ wrote }: Mark) => `${wrote?.object.kind} ${wrote?.object.namespace} ${wrote?.object.name}`;
   const isOfNode = ({ wrote }: Mark) => wrote?.object.kind === 'Node';
   const newest = others.at(-1);
   return (
     newest !== undefined &&
-    mark.time - newest.time < together &&
+    mark.time - newest.time < sameActionMs &&
     isOfNode(mark) === isOfNode(newest) &&
-    !others.some((other) => about(other) === about(mark))
+    !others.some((other) => objectKey(other) === objectKey(mark))
   );
 }
 
-function brokenAt({ history, processes, isStaticPod }: HistorySource, time: number): FaultState {
-  const around = history.processStatesAt(time);
-  const { down = [], troubles = {}, router = {} } = around ?? {};
+function faultsAt({ history, processes, isStaticPod }: HistorySource, time: number): FaultState {
+  const states = history.processStatesAt(time);
+  const { down = [], troubles = {}, router = {} } = states ?? {};
   // History from earlier releases has no `cuts`.
-  const cuts = around?.cuts ?? around?.cut.map((a) => ({ a, b: '*' })) ?? [];
+  const cuts = states?.cuts ?? states?.cut.map((a) => ({ a, b: '*' })) ?? [];
   const faulty = Object.entries(troubles).filter(([name]) => processes.has(name));
   return {
     killed: down.filter((name) => processes.has(name) && !isStaticPod?.(name)),

@@ -25,8 +25,13 @@ export interface RecipeContext {
   io: Omit<KubectlIo, 'stdout' | 'stderr'>;
 }
 
-/** In cluster ms: waits for readiness, for a manifest's dependencies, for controllers to react, and for eviction. */
-const [starting, needed, hearing, evicting] = [120_000, 45_000, 2000, 420_000];
+// The longest waits, in cluster ms.
+const readinessTimeout = 120_000;
+const dependencyTimeout = 45_000;
+const controllerReactionTime = 2000;
+const evictionTimeout = 420_000;
+/** In wall-clock ms. */
+const pollInterval = 400;
 /** Cluster ms allowed for scheduling pods before a fault is injected. */
 export const headStart = 10_000;
 
@@ -60,7 +65,11 @@ export async function nodesJoined(context: RecipeContext): Promise<void> {
   // Without a network add-on, nodes register but never become Ready.
   const hasNetworkAddon = withDependencies(addons ?? []).some(({ podNetwork }) => podNetwork);
   const hasJoined = networking.disableDefaultCNI && !hasNetworkAddon ? () => true : takesPods;
-  await until(context, starting, async () => (await list<Node>(context, 'nodes')).filter(hasJoined).length >= wanted);
+  await until(
+    context,
+    readinessTimeout,
+    async () => (await list<Node>(context, 'nodes')).filter(hasJoined).length >= wanted,
+  );
 }
 
 /** Runs an action. Resolves with its errors, or ''. */
@@ -68,14 +77,18 @@ export async function runAction(context: RecipeContext, action: Action): Promise
   const { clock } = context.cluster;
   const { after, ready, apply, remove, faults } = action;
   const startTime = monotonic(clock);
-  const left = (max: number) => startTime + Math.min(after, max) - monotonic(clock);
+  const remainingDelay = () => startTime + Math.min(after, evictionTimeout) - monotonic(clock);
   const areReady = async () => readyPods(await list<Pod>(context, 'pods')) >= ready;
-  await until(context, Math.min(after, faults ? headStart : hearing), async () => false);
-  // a pod that crashes may have been ready for that moment only
-  if (ready > 0) await until(context, Math.min(starting, 20_000 + 3 * after), areReady);
-  if (describeFaults(brokenIn(context.cluster)).length > 0 && left(evicting) > 0)
-    await clock.fastForward(left(evicting));
-  if (faults) breakAs(context.cluster, faults);
+  const initialDelay = Math.min(after, faults ? headStart : controllerReactionTime);
+  await until(context, initialDelay, async () => false);
+  if (ready > 0) {
+    // The wait is limited by the recorded delay, because a crashing pod may have been ready only briefly.
+    const readyTimeout = Math.min(readinessTimeout, 20_000 + 3 * after);
+    await until(context, readyTimeout, areReady);
+  }
+  const hasActiveFaults = describeFaults(activeFaults(context.cluster)).length > 0;
+  if (hasActiveFaults && remainingDelay() > 0) await clock.fastForward(remainingDelay());
+  if (faults) setFaults(context.cluster, faults);
   const errors = [
     apply && (await runWithRetries(context, ['apply', '--force', '--timeout=45s'], apply)),
     remove && (await runWithRetries(context, ['delete', '--wait=false', '--ignore-not-found'], remove)),
@@ -83,7 +96,7 @@ export async function runAction(context: RecipeContext, action: Action): Promise
   for (const { apiVersion, load } of addonLinkSteps) {
     if (!apply?.includes(`apiVersion: ${apiVersion}`)) continue;
     const { isSettled } = await loadModule(load);
-    await until(context, needed, () => isSettled(context.io.fetch).catch(() => false));
+    await until(context, dependencyTimeout, () => isSettled(context.io.fetch).catch(() => false));
   }
   return errors.filter(Boolean).join('\n');
 }
@@ -91,10 +104,10 @@ export async function runAction(context: RecipeContext, action: Action): Promise
 /** Injects the faults that were active after the `completed` actions, since a reload clears them. */
 export function restoreFaults({ cluster }: RecipeContext, completed: readonly Action[]): void {
   const faults = completed.findLast((action) => action.faults)?.faults;
-  if (faults) breakAs(cluster, faults);
+  if (faults) setFaults(cluster, faults);
 }
 
-function brokenIn(cluster: RecipeContext['cluster']): FaultState {
+function activeFaults(cluster: RecipeContext['cluster']): FaultState {
   return {
     killed: cluster
       .processes()
@@ -105,13 +118,13 @@ function brokenIn(cluster: RecipeContext['cluster']): FaultState {
   };
 }
 
-function breakAs(cluster: RecipeContext['cluster'], { killed, cuts, troubles = {}, router = {} }: FaultState): void {
+function setFaults(cluster: RecipeContext['cluster'], { killed, cuts, troubles = {}, router = {} }: FaultState): void {
   const { faults } = cluster;
-  const now = brokenIn(cluster);
-  for (const cut of now.cuts) if (!cuts.some(({ a, b }) => a === cut.a && b === cut.b)) faults.heal(cut.a, cut.b);
-  for (const name of Object.keys({ ...now.troubles, ...troubles })) faults.setTrouble?.(name, troubles[name] ?? {});
-  for (const name of now.killed) if (!killed.includes(name)) faults.start(name);
-  for (const name of killed) if (!now.killed.includes(name)) faults.kill(name);
+  const current = activeFaults(cluster);
+  for (const cut of current.cuts) if (!cuts.some(({ a, b }) => a === cut.a && b === cut.b)) faults.heal(cut.a, cut.b);
+  for (const name of Object.keys({ ...current.troubles, ...troubles })) faults.setTrouble?.(name, troubles[name] ?? {});
+  for (const name of current.killed) if (!killed.includes(name)) faults.start(name);
+  for (const name of killed) if (!current.killed.includes(name)) faults.kill(name);
   for (const { a, b } of cuts) faults.cut(a, b);
   faults.setRouter(router);
 }
@@ -120,17 +133,17 @@ function breakAs(cluster: RecipeContext['cluster'], { killed, cuts, troubles = {
 async function runWithRetries(context: RecipeContext, command: readonly string[], manifests: string): Promise<string> {
   const name = 'shared.yaml';
   const io = { ...context.io, files: { read: async () => manifests, list: async () => [name] } };
-  let against = '';
-  await until(context, needed, async () => {
+  let lastError = '';
+  await until(context, dependencyTimeout, async () => {
     const { exitCode, stderr } = await collect(
       (all) => context.kubectlModule.runKubectl([...command, '-f', name], all),
       io,
     ).catch((error) => ({ exitCode: 1, stderr: messageOf(error) }));
-    against = exitCode === 0 ? '' : stderr.trim();
+    lastError = exitCode === 0 ? '' : stderr.trim();
     // An earlier object of the same name may still be terminating.
     return exitCode === 0 && !stderr.includes('currently being deleted');
   });
-  return against;
+  return lastError;
 }
 
 async function list<T>({ cluster }: RecipeContext, plural: string): Promise<T[]> {
@@ -146,5 +159,5 @@ async function until(
 ): Promise<void> {
   const end = monotonic(cluster.clock) + timeoutMs;
   while (!(await condition()) && monotonic(cluster.clock) < end)
-    await new Promise<void>((resolve) => io.clock.after(400, resolve));
+    await new Promise<void>((resolve) => io.clock.after(pollInterval, resolve));
 }

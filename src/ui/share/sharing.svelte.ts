@@ -138,7 +138,11 @@ export class Sharing {
     const context = { cluster, kubectlModule, io: this.#page.commands.kubectlIo() };
     const actions = actionsOf(arriving);
     if (actions.length > 0) await nodesJoined(context);
-    let errorMessage = arriving.done ? '' : await (await import('./addons.ts')).addonsReady(cluster.config, context.io);
+    let errorMessage = '';
+    if (!arriving.done) {
+      const { addonsReady } = await import('./addons.ts');
+      errorMessage = await addonsReady(cluster.config, context.io);
+    }
     restoreFaults(context, actions.slice(0, arriving.done ?? 0));
     for (const [i, action] of [...actions.entries()].slice(arriving.done)) {
       if (actions.length > 1) this.progress = `Setting up the shared cluster: step ${i + 1} of ${actions.length}.`;

@@ -57,7 +57,9 @@ export class ClusterClock {
       this.#cancelChange = undefined;
       this.slowdown = clock.slowdown;
     };
-    if (clock.slowdown > 1 === this.slowdown > 1) showSlowdown();
+    const isSlowed = clock.slowdown > 1;
+    const isShownAsSlowed = this.slowdown > 1;
+    if (isSlowed === isShownAsSlowed) showSlowdown();
     else this.#cancelChange ??= later(slowdownDelay, showSlowdown);
   }
 }

@@ -18,6 +18,8 @@ type Dependencies = Pick<
   'connection' | 'dialogs' | 'files' | 'latestPath' | 'layout' | 'lists' | 'nodeRestart' | 'stepping'
 >;
 
+const clusterPollMs = 50;
+
 export class Commands {
   readonly loadKubectl: () => Promise<KubectlModule>;
   courseCharts: KubectlIo['courseCharts'];
@@ -59,7 +61,7 @@ export class Commands {
   /** Resolves when there is a cluster, it has failed to start, or `signal` aborts. */
   async waitForCluster(signal?: AbortSignal): Promise<void> {
     const { connection } = this.#page;
-    while (!connection.cluster && !connection.failure && !signal?.aborted) await pause(50);
+    while (!connection.cluster && !connection.failure && !signal?.aborted) await pause(clusterPollMs);
   }
 
   /** kubectl's I/O without the output streams. Throws if there is no cluster. */
@@ -69,14 +71,12 @@ export class Commands {
     if (!cluster) throw new Error('the cluster is still starting');
     const shellFiles = files.forKubectl();
     if (!layout.shows('editor')) delete shellFiles.show;
+    const timeOfReads = () => (fetch && fetch === connection.past?.fetch ? connection.past.time : cluster.clock.now());
     return {
       fetch: fetch ?? ((path, init) => cluster.fetch(path, init)),
       cluster,
       files: shellFiles,
-      clock: kubectlClock(
-        () => (fetch && fetch === connection.past?.fetch ? connection.past.time : cluster.clock.now()),
-        cluster.clock.timeSync,
-      ),
+      clock: kubectlClock(timeOfReads, cluster.clock.timeSync),
       config: this.#kubeconfig,
       // No controller reacts in a paused cluster or in the past.
       recentWrites: fetch || stepping.conductor.paused ? undefined : this.#recentWrites,

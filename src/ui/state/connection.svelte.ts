@@ -54,9 +54,9 @@ export class Connection {
 
   /** The member that reports being leader in the highest term. */
   get etcdLeader(): string | undefined {
-    return Object.entries(this.etcd)
-      .filter(([, view]) => view.role === 'leader')
-      .sort(([, a], [, b]) => (b.term ?? 0) - (a.term ?? 0))[0]?.[0];
+    const leaders = Object.entries(this.etcd).filter(([, view]) => view.role === 'leader');
+    const [newest] = leaders.sort(([, a], [, b]) => (b.term ?? 0) - (a.term ?? 0));
+    return newest?.[0];
   }
 
   /** The node that runs a process as a static pod, in a kubeadm-style cluster. */

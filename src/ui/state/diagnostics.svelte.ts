@@ -13,6 +13,8 @@ type Dependencies = Pick<Features, 'connection' | 'lists' | 'namespaceFilter' | 
 
 /** Interval between checks for stuck objects, in ms. */
 const interval = 3000;
+/** The first delay before a check is repeated because objects changed during it, in ms. */
+const initialBackoff = 200;
 
 export class Diagnostics {
   /** A stuck object in the selected namespaces. */
@@ -28,7 +30,7 @@ export class Diagnostics {
     this.#page = page;
   }
 
-  /** The node that runs a process as a static pod. A node has no past state. */
+  /** The node that runs a process as a static pod. Undefined while rewound, because nodes have no history. */
   readonly hostOf = async (process: string) => {
     const { cluster, past } = this.#page.connection;
     const node = this.#page.connection.nodeOf(process);
@@ -87,7 +89,7 @@ export class Diagnostics {
     const refresh = async () => {
       if (busy || document.visibilityState === 'hidden') return;
       busy = true;
-      let wait = 200;
+      let wait = initialBackoff;
       do {
         changed = false;
         await this.#refresh().catch(warn);
@@ -102,9 +104,13 @@ export class Diagnostics {
       changed = true;
       if (this.stuck) void refresh();
     };
-    const ends = [repeat(interval, () => void refresh()), pods.subscribe(onChange), deployments.subscribe(onChange)];
+    const disposers = [
+      repeat(interval, () => void refresh()),
+      pods.subscribe(onChange),
+      deployments.subscribe(onChange),
+    ];
     return () => {
-      for (const end of ends) end();
+      for (const dispose of disposers) dispose();
     };
   }
 

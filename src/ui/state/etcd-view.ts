@@ -21,7 +21,7 @@ function viewEtcd(status: Json | undefined): EtcdView | undefined {
   const flat: Record<string, Json> = { ...status };
   for (const inner of [status['raft'], status['status']])
     if (inner && typeof inner === 'object' && !Array.isArray(inner)) Object.assign(flat, inner);
-  const number = (...names: string[]) => {
+  const firstNumber = (...names: string[]) => {
     for (const name of names) {
       const value = flat[name];
       if (typeof value === 'number') return value;
@@ -30,16 +30,16 @@ function viewEtcd(status: Json | undefined): EtcdView | undefined {
     return undefined;
   };
   const isLearner = [flat['learners']].flat().includes(flat['name'] ?? '');
-  const word = isLearner ? 'learner' : String(flat['role'] ?? flat['state'] ?? '').toLowerCase();
+  const roleName = isLearner ? 'learner' : String(flat['role'] ?? flat['state'] ?? '').toLowerCase();
   return {
-    role: (['leader', 'follower', 'candidate', 'learner'] as const).find((role) => word.includes(role)),
-    term: number('term', 'raftTerm'),
+    role: (['leader', 'follower', 'candidate', 'learner'] as const).find((role) => roleName.includes(role)),
+    term: firstNumber('term', 'raftTerm'),
     leader: typeof flat['leader'] === 'string' ? flat['leader'] : undefined,
-    commit: number('commit', 'commitIndex', 'committed'),
-    applied: number('applied', 'appliedIndex', 'raftAppliedIndex'),
-    last: number('lastIndex', 'last', 'raftIndex'),
-    revision: number('revision', 'currentRevision'),
-    compactRevision: number('compactRevision'),
+    commit: firstNumber('commit', 'commitIndex', 'committed'),
+    applied: firstNumber('applied', 'appliedIndex', 'raftAppliedIndex'),
+    last: firstNumber('lastIndex', 'last', 'raftIndex'),
+    revision: firstNumber('revision', 'currentRevision'),
+    compactRevision: firstNumber('compactRevision'),
   };
 }
 
@@ -62,8 +62,9 @@ export class MemberViews {
     const polledIndex = this.#nextIndex++ % members.length;
     const statuses = await Promise.all(
       members.map(async ({ name }, at) => {
-        const known = all || at === polledIndex ? undefined : this.latest[name];
-        const view = known ?? viewEtcd(await this.#cluster.inspect(name).catch(() => undefined));
+        const isDue = all || at === polledIndex;
+        const cached = isDue ? undefined : this.latest[name];
+        const view = cached ?? viewEtcd(await this.#cluster.inspect(name).catch(() => undefined));
         return view ? [[name, view] as const] : [];
       }),
     );

@@ -155,8 +155,8 @@ export class FaultControls {
   isCut(a: string, b: string): boolean {
     if (this.cuts.length === 0) return false;
     if (this.#racksBetween(a, b).some((rack) => this.away.has(rack))) return true;
-    const is = (end: string, name: string) => end === name || end === '*';
-    return this.cuts.some((cut) => (is(cut.a, a) && is(cut.b, b)) || (is(cut.a, b) && is(cut.b, a)));
+    const covers = (end: string, name: string) => end === name || end === '*';
+    return this.cuts.some((cut) => (covers(cut.a, a) && covers(cut.b, b)) || (covers(cut.a, b) && covers(cut.b, a)));
   }
 
   /** Clears a fault. */

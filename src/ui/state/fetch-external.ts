@@ -12,15 +12,16 @@ export async function fetchExternal(url: string, init: RequestInit = {}, proxyOp
   }
   const { host } = new URL(url);
   if ((init.method ?? 'GET') === 'GET') {
-    const through = await fetch(
+    const proxied = await fetch(
       `./fetch?url=${encodeURIComponent(url)}${proxyOptions}`,
       init.signal ? { signal: init.signal } : {},
     ).catch(() => void init.signal?.throwIfAborted());
-    const how = through?.headers.get('x-drydock-fetch');
-    if (through && how === 'answered') return through;
+    const outcome = proxied?.headers.get('x-drydock-fetch');
+    if (proxied && outcome === 'answered') return proxied;
     // The response body explains the refusal or failure.
-    if (through && (how === 'refused' || how === 'failed')) throw new Error((await through.text()).trim());
-    if (how === 'offline') throw new DownloadError(`${host} is blocked: the local server was started with --offline`);
+    if (proxied && (outcome === 'refused' || outcome === 'failed')) throw new Error((await proxied.text()).trim());
+    if (outcome === 'offline')
+      throw new DownloadError(`${host} is blocked: the local server was started with --offline`);
   }
   throw new DownloadError(
     `${host} is unreachable${init.redirect === 'error' ? ', redirects,' : ''} or does not allow cross-origin requests (CORS)`,

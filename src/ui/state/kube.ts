@@ -104,7 +104,7 @@ export function viewPod(pod: Pod): PodView {
     (status) => status.state?.waiting?.reason && status.state.waiting.reason !== 'PodInitializing',
   );
   const waitingState = waiting?.state?.waiting;
-  const init = initializing(pod);
+  const init = initStatus(pod);
   if (waitingState?.reason && waitingState.reason !== 'ContainerCreating')
     return { tone: 'failed', word: init || waitingState.reason, message: waitingState.message, ...counts };
   if (phase === 'Succeeded') return { tone: 'ended', word: 'Completed', ...counts };
@@ -129,7 +129,7 @@ export function viewPod(pod: Pod): PodView {
 }
 
 /** How far a pod is with its init containers: "Init:1/2", "Init:CrashLoopBackOff"; '' when they are done. */
-function initializing({ spec: { initContainers = [] }, status }: Pod): string {
+function initStatus({ spec: { initContainers = [] }, status }: Pod): string {
   for (const [i, { name, started, state = {} }] of (status?.initContainerStatuses ?? []).entries()) {
     const { terminated, waiting } = state;
     const isStartedSidecar =

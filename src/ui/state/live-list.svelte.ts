@@ -15,6 +15,9 @@ type WatchEvent<T> = { type: 'ADDED' | 'MODIFIED' | 'DELETED' | 'BOOKMARK' | 'ER
 
 /** How long a list may take to reach another API server before it counts as broken, in ms. */
 const failoverTimeout = 5000;
+const initialBackoffMs = 200;
+const maxBackoffMs = 3000;
+const emptyWatchDelayMs = 500;
 
 export class LiveList<T extends KubeObject> {
   /** The current objects, by "namespace/name". */
@@ -31,7 +34,7 @@ export class LiveList<T extends KubeObject> {
   #next = new Map<string, T>();
   readonly #isRoutine: IsRoutine | undefined;
   #isBehind = false;
-  #reached = false;
+  #hasListed = false;
   #abort: AbortController | undefined;
 
   /** `isRoutine`: whether a change may wait for the next `catchUp`. */
@@ -72,7 +75,7 @@ export class LiveList<T extends KubeObject> {
     const abort = new AbortController();
     this.#abort = abort;
     this.state = 'loading';
-    this.#reached = false;
+    this.#hasListed = false;
     void this.#follow(fetch, abort.signal);
   }
 
@@ -93,17 +96,17 @@ export class LiveList<T extends KubeObject> {
   }
 
   async #follow(fetch: Fetch, signal: AbortSignal): Promise<void> {
-    let wait = 200;
+    let wait = initialBackoffMs;
     let cancelTimeout = () => {};
     const markBroken = () => {
-      if (this.#reached && !signal.aborted) this.state = 'broken';
+      if (this.#hasListed && !signal.aborted) this.state = 'broken';
     };
     while (!signal.aborted) {
       let listed = false;
       try {
         let resourceVersion = await this.#list(fetch, signal).finally(cancelTimeout);
         listed = true;
-        wait = 200;
+        wait = initialBackoffMs;
         while (!signal.aborted) resourceVersion = await this.#watch(fetch, resourceVersion, signal);
       } catch (error) {
         if (signal.aborted) return;
@@ -112,7 +115,7 @@ export class LiveList<T extends KubeObject> {
         if (listed && error instanceof TypeError) cancelTimeout = dilatedClock.after(failoverTimeout, markBroken);
         else if (!(error instanceof Expired)) markBroken();
         await pause(wait);
-        wait = Math.min(wait * 2, 3000);
+        wait = Math.min(wait * 2, maxBackoffMs);
       }
     }
   }
@@ -121,7 +124,7 @@ export class LiveList<T extends KubeObject> {
     const { items, resourceVersion } = await this.read(fetch, signal);
     this.#next = items;
     batchUpdate(this.#publish);
-    this.#reached = true;
+    this.#hasListed = true;
     this.state = 'live';
     this.error = '';
     return resourceVersion;
@@ -158,7 +161,7 @@ export class LiveList<T extends KubeObject> {
       else batchUpdate(this.#publish);
     }
     // Avoid a busy loop if the server closes the watch immediately.
-    if (events === 0) await pause(500);
+    if (events === 0) await pause(emptyWatchDelayMs);
     return latest;
   }
 

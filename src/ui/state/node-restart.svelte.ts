@@ -37,12 +37,18 @@ export class NodeRestart {
       this.inProgress = false;
       for (const dispose of disposers.splice(0)) dispose();
     };
-    const check = () => this.#isRestarting(cluster, since) || end();
+    const check = () => {
+      if (!this.#isRestarting(cluster, since)) end();
+    };
     this.inProgress = true;
     const { nodes, pods } = this.#lists;
     disposers.push(dilatedClock.after(timeout, end), nodes.subscribe(check), pods.subscribe(check));
     // Last, because it may call back at once.
-    disposers.push(cluster.onProcesses(() => this.inProgress && check()));
+    disposers.push(
+      cluster.onProcesses(() => {
+        if (this.inProgress) check();
+      }),
+    );
     return end;
   }
 

@@ -20,6 +20,9 @@ import { createSecondaryLists } from './secondary-lists.ts';
 
 type ListReader = Pick<LiveList<KubeObject>, 'state' | 'all' | 'get' | 'now' | 'loaded' | 'subscribe'>;
 
+const isRenewal = (before: KubeObject, after: KubeObject) =>
+  (before as Lease).spec?.holderIdentity === (after as Lease).spec?.holderIdentity;
+
 export class ObjectLists {
   readonly namespaces = new LiveList<Namespace>('/api/v1/namespaces', 'v1', 'Namespace');
   readonly nodes = new LiveList<Node>('/api/v1/nodes', 'v1', 'Node');
@@ -32,7 +35,7 @@ export class ObjectLists {
     '/apis/coordination.k8s.io/v1/namespaces/kube-system/leases',
     'coordination.k8s.io/v1',
     'Lease',
-    (before, after) => (before as Lease).spec?.holderIdentity === (after as Lease).spec?.holderIdentity,
+    isRenewal,
   );
   readonly endpointSlices = new LiveList<EndpointSlice>(
     '/apis/discovery.k8s.io/v1/endpointslices',

@@ -26,7 +26,9 @@ export function suspendRepeats(suspended: boolean): void {
 /** Calls back every `milliseconds` until cancelled. */
 export function repeat(milliseconds: number, callback: () => void): () => void {
   // biome-ignore lint/plugin: the UI uses wall-clock time
-  const timer = setInterval(() => isSuspended || callback(), milliseconds);
+  const timer = setInterval(() => {
+    if (!isSuspended) callback();
+  }, milliseconds);
   return () => clearInterval(timer);
 }
 
@@ -43,9 +45,9 @@ export function countTraceEvents(count: number): void {
 export const isThrottled = (): boolean => backlog() > bucket.busy && hasFewCores();
 
 /** Batching delay in ms: after an idle period, during continuous updates, and while throttled. */
-const gathering = { first: 30, further: hasFewCores() ? 200 : 120, throttled: 500 };
+const batchDelay = { first: 30, further: hasFewCores() ? 200 : 120, throttled: 500 };
 const pendingUpdates = new Set<() => void>();
-let isGathering = false;
+let isFlushScheduled = false;
 
 /**
  * Batches and deduplicates UI updates to save layouts and paints. Avoids requestAnimationFrame, which would force a
@@ -53,16 +55,16 @@ let isGathering = false;
  */
 export function batchUpdate(show: () => void): void {
   pendingUpdates.add(show);
-  if (!isGathering) later(gathering.first, flushUpdates);
-  isGathering = true;
+  if (!isFlushScheduled) later(batchDelay.first, flushUpdates);
+  isFlushScheduled = true;
 }
 
 function flushUpdates(): void {
   const due = [...pendingUpdates];
   pendingUpdates.clear();
-  isGathering = due.length > 0;
-  if (isGathering) later(isThrottled() ? gathering.throttled : gathering.further, flushUpdates);
-  // one that throws must not keep the others from being shown
+  isFlushScheduled = due.length > 0;
+  if (isFlushScheduled) later(isThrottled() ? batchDelay.throttled : batchDelay.further, flushUpdates);
+  // Each update runs in its own microtask, so that one that throws does not stop the others.
   for (const show of due) queueMicrotask(show);
 }
 

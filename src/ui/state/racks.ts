@@ -27,7 +27,7 @@ export function viewRacks({ connection, faults }: RackDependencies): RackView[] 
   });
 }
 
-/** Empty during a troubleshooting exercise, whose cause they may be. */
+/** Empty during a troubleshooting exercise, because a router fault may be the cause that the learner must find. */
 export function visibleRouterFaults({ connection, diagnostics, faults }: RackDependencies): string[] {
   if (diagnostics.onlyAsked) return [];
   if (connection.past) return describeRouterFaults(connection.past.router ?? {});

@@ -3,7 +3,7 @@
 import { type KubeObject, kinds } from './kube.ts';
 import { LiveList } from './live-list.svelte.ts';
 
-const further = [
+const secondaryKinds = [
   'StatefulSet',
   'DaemonSet',
   'Job',
@@ -23,9 +23,10 @@ export type SecondaryLists = Readonly<Record<string, LiveList<KubeObject>>>;
 
 export function createSecondaryLists(): SecondaryLists {
   return Object.fromEntries(
-    further.map((kind) => {
+    secondaryKinds.map((kind) => {
       const { prefix = '', resource = '' } = kinds[kind] ?? {};
-      return [kind, new LiveList(`${prefix}/${resource}`, prefix.replace(/^\/apis?\//, ''), kind)];
+      const apiVersion = prefix.replace(/^\/apis?\//, '');
+      return [kind, new LiveList(`${prefix}/${resource}`, apiVersion, kind)];
     }),
   );
 }

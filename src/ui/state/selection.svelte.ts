@@ -30,7 +30,8 @@ export class Selection {
   }
 
   isSelected(kind: string, namespace: string | undefined, name: string): boolean {
-    const at = this.current;
-    return at?.type === 'object' && at.kind === kind && at.name === name && (at.namespace ?? '') === (namespace ?? '');
+    const { current } = this;
+    if (current?.type !== 'object') return false;
+    return current.kind === kind && current.name === name && (current.namespace ?? '') === (namespace ?? '');
   }
 }

@@ -14,14 +14,14 @@ type Dependencies = Pick<Features, 'clock' | 'connection' | 'faults' | 'layout' 
 /** Tick interval in ms. */
 const period = 500;
 /** Idle mode starts after `after` quiet ticks, and renders one tick in `oneIn`. */
-const dozing = { after: 60, oneIn: 10 };
+const idleMode = { after: 60, oneIn: 10 };
 
 export class Ticker {
   isIdle = $state(false);
   readonly #page: Dependencies;
   readonly #clockViews: readonly ViewId[];
-  #quietBeats = 0;
-  #beat = () => {};
+  #quietTicks = 0;
+  #tick = () => {};
 
   /** The page does not idle while one of `clockViews` is open. */
   constructor(page: Dependencies, clockViews: readonly ViewId[]) {
@@ -31,8 +31,8 @@ export class Ticker {
 
   /** Called on user input. */
   readonly wake = () => {
-    this.#quietBeats = 0;
-    if (this.isIdle) this.#beat();
+    this.#quietTicks = 0;
+    if (this.isIdle) this.#tick();
   };
 
   /** Ticks until the returned function is called. */
@@ -40,12 +40,14 @@ export class Ticker {
     const page = this.#page;
     // Responses are shown on the next tick.
     const members = new MemberViews(cluster);
-    const pollMembers = (all: boolean) => document.visibilityState !== 'hidden' && void members.poll(all);
-    this.#beat = () => {
+    const pollMembers = (all: boolean) => {
+      if (document.visibilityState !== 'hidden') void members.poll(all);
+    };
+    this.#tick = () => {
       const isAtRest = page.clock.rate === 1 && !page.clock.stopped && page.traffic.isCalm;
-      this.#quietBeats = isAtRest && !this.#isWatched ? this.#quietBeats + 1 : 0;
-      this.isIdle = this.#quietBeats >= dozing.after;
-      if (this.isIdle && this.#quietBeats % dozing.oneIn !== 0) return;
+      this.#quietTicks = isAtRest && !this.#isWatched ? this.#quietTicks + 1 : 0;
+      this.isIdle = this.#quietTicks >= idleMode.after;
+      if (this.isIdle && this.#quietTicks % idleMode.oneIn !== 0) return;
       const before = page.clock.timeNow;
       page.clock.read(cluster);
       if (page.clock.timeNow === before && isAtRest) return;
@@ -57,11 +59,11 @@ export class Ticker {
     };
     page.clock.read(cluster);
     pollMembers(true);
-    const ends = [cluster.clock.subscribe(() => page.clock.read(cluster)), repeat(period, this.#beat)];
+    const disposers = [cluster.clock.subscribe(() => page.clock.read(cluster)), repeat(period, this.#tick)];
     return () => {
-      for (const end of ends) end();
+      for (const dispose of disposers) dispose();
       this.isIdle = false;
-      this.#quietBeats = 0;
+      this.#quietTicks = 0;
     };
   }
 

@@ -24,6 +24,8 @@ interface Found extends Omit<Signal, 'id'> {
 const maxSignals = 24;
 /** Travel time in ms. A signal lives slightly longer, because it starts on the next frame. */
 export const travelTime = 650;
+const nextFrameMs = 20;
+/** How long a process's last action is shown, in ms. */
 const flashTime = 900;
 /** Gates too frequent to highlight. */
 const quiet: ReadonlySet<string> = new Set(['request', 'write', 'dequeue']);
@@ -88,9 +90,9 @@ export class Traffic {
       found.push({ from: apiServer, to: event.component, tone: 'watch', heartbeat });
     } else if (event.gate === 'raft send') {
       const to = event.detail?.to;
-      const alive = event.detail?.type === 'MsgHeartbeat';
-      if (to) found.push({ from: event.component, to, tone: 'raft', heartbeat: alive });
-    } else if (!heartbeat && !quiet.has(event.gate) && !(event.gate === 'raft' && !intentOf(event, 'changeRole'))) {
+      const isRaftHeartbeat = event.detail?.type === 'MsgHeartbeat';
+      if (to) found.push({ from: event.component, to, tone: 'raft', heartbeat: isRaftHeartbeat });
+    } else if (!heartbeat && isWorthHighlighting(event)) {
       this.#flash(event.component, this.#describe?.(event) ?? event.gate);
     }
   }
@@ -112,10 +114,10 @@ export class Traffic {
   #send(found: readonly Found[]): void {
     // Simultaneous signals on one link would overlap.
     for (const each of found) this.#waiting.set(`${each.from} ${each.to}`, each);
-    if (found.length > 0) batchUpdate(this.#setOut);
+    if (found.length > 0) batchUpdate(this.#launchWaiting);
   }
 
-  readonly #setOut = () => {
+  readonly #launchWaiting = () => {
     const chosen = [...this.#waiting.values()].slice(0, maxSignals - this.signals.length);
     this.#waiting.clear();
     if (chosen.length === 0) return;
@@ -124,7 +126,7 @@ export class Traffic {
     const arrive = () => {
       this.signals = this.signals.filter((signal) => !sent.includes(signal));
     };
-    later(travelTime + 20, () => batchUpdate(arrive));
+    later(travelTime + nextFrameMs, () => batchUpdate(arrive));
   };
 
   /** Whether there is nothing to see but heartbeats. */
@@ -143,6 +145,11 @@ export class Traffic {
 /** The same for both directions. */
 export function linkKey(a: string, b: string): string {
   return a < b ? `${a} ${b}` : `${b} ${a}`;
+}
+
+function isWorthHighlighting(event: TraceEvent): boolean {
+  if (event.gate === 'raft') return Boolean(intentOf(event, 'changeRole'));
+  return !quiet.has(event.gate);
 }
 
 /** Leases and Events are constant background traffic. */

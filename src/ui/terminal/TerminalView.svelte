@@ -19,16 +19,16 @@
   let ready = $state(false);
   let problem = $state('');
   let refit: (() => void) | undefined;
-  let take: (() => void) | undefined;
+  let focusTerminal: (() => void) | undefined;
 
   onMount(() => {
-    let gone = false;
-    const ends: (() => void)[] = [];
+    let isUnmounted = false;
+    const disposers: (() => void)[] = [];
     void import('./xterm.ts').then(
       ({ openXterm }) => {
-        if (gone) return;
+        if (isUnmounted) return;
         const { terminal, fit, close } = openXterm(box);
-        ends.push(close);
+        disposers.push(close);
         const screen: Screen = {
           write: (data) => terminal.write(data),
           columns: () => terminal.cols,
@@ -36,12 +36,12 @@
         };
         ready = true;
         refit = fit;
-        take = () => terminal.focus();
+        focusTerminal = () => terminal.focus();
         fit();
         const session = open(screen);
         terminal.onData((data) => session.input(data));
         terminal.onResize(({ cols, rows }) => session.resize(cols, rows));
-        ends.push(() => session.close());
+        disposers.push(() => session.close());
         if (summon > 0) terminal.focus();
       },
       (error: unknown) => {
@@ -51,9 +51,9 @@
     const observer = new ResizeObserver(() => refit?.());
     observer.observe(box);
     return () => {
-      gone = true;
+      isUnmounted = true;
       observer.disconnect();
-      for (const end of ends.reverse()) end();
+      for (const dispose of disposers.reverse()) dispose();
     };
   });
 
@@ -63,7 +63,7 @@
   });
 
   $effect(() => {
-    if (active && summon > 0) take?.();
+    if (active && summon > 0) focusTerminal?.();
   });
 </script>
 
@@ -89,7 +89,7 @@
     height: 100%;
   }
 
-  /* a black ground with a scroll bar that does nothing */
+  /* The viewport would only add a black background and an unused scroll bar. */
   .box :global(.xterm-viewport) {
     visibility: hidden;
   }

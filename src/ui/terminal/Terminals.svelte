@@ -20,9 +20,10 @@
   const features = useFeatures();
   const { commands, connection, diagnostics, layout, lists, namespaceFilter, terminalRequests } = features;
   let nextId = 1;
-  /** Sessions of kubectl tabs, and the input queued until each is ready. */
+  /** The sessions of the kubectl tabs that are ready, by tab ID. */
   const prompts = new Map<number, Session>();
-  const early = new Map<number, string>();
+  /** The input typed before a session was ready. Every kubectl tab has an entry. */
+  const queuedKeys = new Map<number, string>();
   /** Scripts that wait for the next prompt to open. */
   const scripts: TerminalScript[] = [];
   /** Shells on nodes, the newest last. */
@@ -38,17 +39,17 @@
       const session = kubectlSession(features, screen);
       prompts.set(id, session);
       for (const script of scripts.splice(0)) runScript(script);
-      session.input(keys + (early.get(id) ?? ''));
+      session.input(keys + (queuedKeys.get(id) ?? ''));
       return session;
     };
-    early.set(id, '');
+    queuedKeys.set(id, '');
     return { id, title: 'kubectl', open };
   }
 
   /** Types at an idle prompt, preferring the visible one. Opens a new one if all are busy, unless `visible` is set. */
   function type(keys: string, visible = false) {
     const waiting = [shown, ...tabs.map(({ id }) => id)].find(
-      (id) => early.has(id) && (visible || !prompts.get(id)?.busy?.()),
+      (id) => queuedKeys.has(id) && (visible || !prompts.get(id)?.busy?.()),
     );
     if (waiting === undefined) {
       add(kubectlTab(keys));
@@ -56,7 +57,7 @@
     }
     const prompt = prompts.get(waiting);
     if (prompt) prompt.input(keys);
-    else early.set(waiting, (early.get(waiting) ?? '') + keys);
+    else queuedKeys.set(waiting, (queuedKeys.get(waiting) ?? '') + keys);
     shown = waiting;
     focus++;
   }
@@ -67,7 +68,8 @@
     shown = id ?? shown;
     if (id !== undefined) return;
     scripts.push(script);
-    if (prompts.size === early.size) add(kubectlTab());
+    const isPromptOpening = prompts.size !== queuedKeys.size;
+    if (!isPromptOpening) add(kubectlTab());
   }
 
   function tabOf(request: Exclude<TerminalRequest, { kind: 'keys' | 'script' }>): Tab {
@@ -105,11 +107,20 @@
   function close(id: number) {
     const at = tabs.findIndex((tab) => tab.id === id);
     prompts.delete(id);
-    early.delete(id);
+    queuedKeys.delete(id);
     shells.delete(id);
     tabs = tabs.filter((tab) => tab.id !== id);
     if (tabs.length === 0) tabs = [kubectlTab()];
     if (shown === id) shown = tabs[Math.min(at, tabs.length - 1)]?.id ?? 0;
+  }
+
+  function handleRequest(request: TerminalRequest) {
+    if (request.kind === 'keys') type(request.keys, request.visible);
+    else if (request.kind === 'script') runScript(request);
+    else {
+      const reusedShell = request.kind === 'node' && request.keys && typeOnNode(request.keys);
+      if (!reusedShell) add(tabOf(request));
+    }
   }
 
   $effect(() => {
@@ -117,16 +128,38 @@
     const requests = terminalRequests.pending;
     untrack(() => {
       terminalRequests.pending = [];
-      for (const request of requests)
-        if (request.kind === 'keys') type(request.keys, request.visible);
-        else if (request.kind === 'script') runScript(request);
-        else if (!(request.kind === 'node' && request.keys && typeOnNode(request.keys))) add(tabOf(request));
+      for (const request of requests) handleRequest(request);
     });
   });
 
   $effect(() => {
     if (layout.terminalFocus > 0) untrack(() => focus++);
   });
+
+  const maxNodeItems = 12;
+  const maxPodItems = 8;
+
+  function nodeShellItems() {
+    return connection.processesNow
+      .filter((process) => process.role === 'node' && process.runtime !== 'docker' && connection.cluster?.fetchNode)
+      .slice(0, maxNodeItems)
+      .map(({ name }) => ({
+        label: `Shell on ${name}`,
+        note: 'As root on the node',
+        action: () => add(tabOf({ kind: 'node', node: name })),
+      }));
+  }
+
+  function podShellItems() {
+    return lists.pods.allNow
+      .filter((pod) => pod.status?.phase === 'Running' && namespaceFilter.includes(pod.metadata.namespace))
+      .slice(0, maxPodItems)
+      .map((pod) => ({
+        label: `Shell in ${pod.metadata.name}`,
+        action: () =>
+          add(tabOf({ kind: 'exec', namespace: pod.metadata.namespace ?? 'default', pod: pod.metadata.name })),
+      }));
+  }
 
   function key(event: KeyboardEvent) {
     const step = { ArrowRight: 1, ArrowLeft: -1 }[event.key];
@@ -174,22 +207,8 @@
     align={layout.narrow ? 'right' : 'left'}
     items={[
       { label: 'kubectl', note: 'A new shell session', action: () => add(kubectlTab()) },
-      ...connection.processesNow
-        .filter((process) => process.role === 'node' && process.runtime !== 'docker' && connection.cluster?.fetchNode)
-        .slice(0, 12)
-        .map(({ name }) => ({
-          label: `Shell on ${name}`,
-          note: 'As root on the node',
-          action: () => add(tabOf({ kind: 'node', node: name })),
-        })),
-      ...lists.pods.allNow
-        .filter((pod) => pod.status?.phase === 'Running' && namespaceFilter.includes(pod.metadata.namespace))
-        .slice(0, 8)
-        .map((pod) => ({
-          label: `Shell in ${pod.metadata.name}`,
-          action: () =>
-            add(tabOf({ kind: 'exec', namespace: pod.metadata.namespace ?? 'default', pod: pod.metadata.name })),
-        })),
+      ...nodeShellItems(),
+      ...podShellItems(),
     ]}
   >
     <Icon name="plus" size={14} />

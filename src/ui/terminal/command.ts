@@ -14,6 +14,12 @@ export interface Screen {
   rows(): number;
 }
 
+const ctrlC = '\x03';
+const ctrlD = '\x04';
+const ctrlZ = '\x1a';
+const backspace = '\x7f';
+const escapeKey = '\x1b';
+
 export class Command {
   readonly #screen: Screen;
   readonly #hints: ConnectionHints;
@@ -87,7 +93,7 @@ export class Command {
 
   /** Keys typed while it runs. */
   input(data: string): void {
-    if (this.#diverted && !data.includes('\x03')) {
+    if (this.#diverted && !data.includes(ctrlC)) {
       this.#diverted(data);
       return;
     }
@@ -96,27 +102,27 @@ export class Command {
       return;
     }
     for (const key of data) {
-      if (key === '\x03') {
+      if (key === ctrlC) {
         this.#screen.write('^C\r\n');
         this.stop();
-      } else if (key === '\x1a') {
+      } else if (key === ctrlZ) {
         this.#screen.write(
           '^Z\r\n\x1b[33m→ Suspending is not supported. Press Ctrl-C, then rerun the command with a trailing & to run it in the background.\x1b[0m\r\n',
         );
-      } else if (key === '\x04') {
+      } else if (key === ctrlD) {
         if (this.#line) this.#flush();
         else this.#end();
       } else if (key === '\r' || key === '\n') {
         this.#screen.write('\r\n');
         this.#line += '\n';
         this.#flush();
-      } else if (key === '\x7f') {
+      } else if (key === backspace) {
         if (!this.#line) continue;
         this.#line = this.#line.slice(0, -1);
         this.#screen.write('\b \b');
       } else {
         this.#line += key;
-        this.#screen.write(key === '\x1b' ? '^[' : key);
+        this.#screen.write(key === escapeKey ? '^[' : key);
       }
     }
   }
@@ -125,7 +131,10 @@ export class Command {
     return this.#abort.signal;
   }
 
-  /** Sends unread and future keys, except Ctrl-C, to `receive`. The result ends that, and takes back unused keys. */
+  /**
+   * Sends unread and future keys, except Ctrl-C, to `receive`. Returns a function that ends the diversion and passes
+   * the unused keys to the command.
+   */
   divert(receive: (keys: string) => void): (unused: string) => void {
     receive(this.unread());
     this.#typed = '';

@@ -15,20 +15,25 @@ const timeoutMs = 3000;
 /** Maximum errors to diagnose, since a loop may print them forever. */
 const maxDiagnoses = 50;
 /** Characters of recent output kept as context. */
-const memory = 2000;
+const contextLength = 2000;
+/** The number of preceding lines that a diagnosis receives. */
+const contextLines = 20;
+const maxLineLength = 300;
+const lineFeed = 0x0a;
+const escapeSequence = /\x1b\[[\d;?]*[A-Za-z]/g;
 
 /** Colours a hint to distinguish it from program output. */
 export const formatHint = (sentence: string): string => `\x1b[33m→ ${sentence.replace(/\p{Cc}/gu, ' ')}\x1b[0m\n`;
 
 /** The start of a line as displayed: after its last carriage return, without escape sequences. */
-function plain(line: string): string {
+function visibleText(line: string): string {
   const shown = line.trimEnd();
   const start = shown.lastIndexOf('\r') + 1;
-  return shown.slice(start, start + 300).replace(/\x1b\[[\d;?]*[A-Za-z]/g, '');
+  return shown.slice(start, start + maxLineLength).replace(escapeSequence, '');
 }
 
 export class ConnectionHints {
-  /** Whose output is being written; undefined: no container's. */
+  /** The container whose output is being written, if any. */
   speaker: OutputSource | undefined;
   readonly #show: (data: Output) => void;
   readonly #explain: ExplainCall;
@@ -54,10 +59,10 @@ export class ConnectionHints {
       this.#enqueue(data);
       return;
     }
-    // a prompt may follow in the same piece
-    const end = (typeof data === 'string' ? data.lastIndexOf('\n') : data.lastIndexOf(10)) + 1;
+    // Hints go after the last complete line, because a prompt may follow in the same chunk.
+    const end = (typeof data === 'string' ? data.lastIndexOf('\n') : data.lastIndexOf(lineFeed)) + 1;
     this.#enqueue(data.slice(0, end));
-    for (const call of calls) this.#enqueue(this.#remarkOn(call));
+    for (const call of calls) this.#enqueue(this.#hintFor(call));
     this.#enqueue(data.slice(end));
   }
 
@@ -67,19 +72,19 @@ export class ConnectionHints {
       this.#printed = '';
       return [];
     }
-    const known = this.#printed.split('\n').length - 1;
+    const scannedLines = this.#printed.split('\n').length - 1;
     const text = this.#printed + (typeof data === 'string' ? data : this.#decoder.decode(data, { stream: true }));
-    this.#printed = text.slice(-memory);
-    const lines = text.split('\n').slice(0, -1).map(plain);
-    return lines.slice(known).flatMap((line, i) => {
+    this.#printed = text.slice(-contextLength);
+    const lines = text.split('\n').slice(0, -1).map(visibleText);
+    return lines.slice(scannedLines).flatMap((line, i) => {
       const clientError = parseClientError(line);
       if (!clientError || this.#diagnosisCount++ >= maxDiagnoses) return [];
-      const before = [speaker.command.join(' '), ...lines.slice(0, known + i).slice(-20)];
+      const before = [speaker.command.join(' '), ...lines.slice(0, scannedLines + i).slice(-contextLines)];
       return { namespace: speaker.namespace, pod: speaker.pod, clientError, before };
     });
   }
 
-  async #remarkOn(call: FailedConnection): Promise<string> {
+  async #hintFor(call: FailedConnection): Promise<string> {
     const sentence = await Promise.race([this.#explain(call).catch(() => undefined), pause(timeoutMs)]);
     if (!sentence || this.#shownHints.has(sentence)) return '';
     this.#shownHints.add(sentence);
@@ -87,7 +92,9 @@ export class ConnectionHints {
   }
 
   #enqueue(output: Output | Promise<string>): void {
-    const show = (data: Output) => void (data.length > 0 && this.#show(data));
+    const show = (data: Output) => {
+      if (data.length > 0) this.#show(data);
+    };
     if (!this.#waiting && !(output instanceof Promise)) {
       show(output);
       return;

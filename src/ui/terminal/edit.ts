@@ -50,9 +50,10 @@ export async function editFromTerminal(
   };
   const stopListening = onAbort(signal, interrupt);
   // A command or a script can remove the buffer's file.
-  const unsubscribe = files.tree.subscribe(() =>
-    queueMicrotask(() => files.get(session.name) || session.ended || interrupt()),
-  );
+  const interruptIfRemoved = () => {
+    if (!files.get(session.name) && !session.ended) interrupt();
+  };
+  const unsubscribe = files.tree.subscribe(() => queueMicrotask(interruptIfRemoved));
   try {
     return await session.result;
   } finally {

@@ -57,13 +57,13 @@ export class LineEditor {
   #draft = '';
   #busy = true;
   #typeahead = '';
-  /** The last line waits for more. */
+  /** The last line left its command incomplete. */
   #awaitsContinuation = false;
   #pasting = false;
-  #pastes = 0;
-  /** The paste that the line holds text of. */
+  #pasteCount = 0;
+  /** The number of the paste that the line's text came from, or 0 if it was typed. */
   #pasted = 0;
-  #tabs = 0;
+  #tabPresses = 0;
   /** The Ctrl-R query and the history position of its match. Undefined unless searching. */
   #search: { text: string; at: number; before: string } | undefined;
 
@@ -124,7 +124,7 @@ export class LineEditor {
   #key(token: string): void {
     if (token === pasteStart) {
       this.#pasting = true;
-      this.#pastes++;
+      this.#pasteCount++;
       return;
     }
     if (token === pasteEnd) {
@@ -132,11 +132,11 @@ export class LineEditor {
       return;
     }
     if (this.#pasting && !controlKeyInPaste.test(token)) {
-      this.#pasted = this.#pastes;
+      this.#pasted = this.#pasteCount;
       this.#insert(token);
       return;
     }
-    if (token !== '\t') this.#tabs = 0;
+    if (token !== '\t') this.#tabPresses = 0;
     if (this.#search && this.#searchKey(token)) return;
     const action = this.#actions[token];
     if (action) {
@@ -225,7 +225,7 @@ export class LineEditor {
     };
   })();
 
-  /** A key while searching backwards. False: the search ended with this key, which then does what it always does. */
+  /** Handles a key during a history search. Returns false if it ended the search and still has its usual effect. */
   #searchKey(token: string): boolean {
     const search = this.#search;
     if (!search) return false;
@@ -303,8 +303,8 @@ export class LineEditor {
       return;
     }
 
-    this.#tabs++;
-    if (this.#tabs < 2 && found.length > maxListedAtOnce) return;
+    this.#tabPresses++;
+    if (this.#tabPresses < 2 && found.length > maxListedAtOnce) return;
     const cursor = this.#cursor;
     this.#move(this.#line.length);
     this.#host.write(`\r\n${inColumns(found, this.#host.columns())}`);

@@ -11,20 +11,21 @@ interface Events {
 
 /** Returns a function that gives the hints for new Events. Replicas have the same message, which appears once. */
 export function portabilityHints(events: Events): () => string {
-  let earlier: Set<string | undefined> | undefined;
+  let initialUids: Set<string | undefined> | undefined;
   const shown = new Set<string>();
   const take = () => {
     if (!events.loaded) return '';
     const warnings = [...events.now.values()].filter(({ reason }) => reason === portabilityReason);
-    earlier ??= new Set(warnings.map(({ metadata }) => metadata.uid));
+    initialUids ??= new Set(warnings.map(({ metadata }) => metadata.uid));
     let text = '';
     for (const { metadata, involvedObject, message = '' } of warnings) {
-      if (earlier.has(metadata.uid) || shown.has(message)) continue;
+      if (initialUids.has(metadata.uid) || shown.has(message)) continue;
       shown.add(message);
       text += formatHint(`${involvedObject.kind} ${involvedObject.name}: ${portabilityHint(message)}`);
     }
     return text;
   };
+  // Records the Events that already exist, which get no hint.
   take();
   return take;
 }

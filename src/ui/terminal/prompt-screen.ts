@@ -7,12 +7,17 @@ import type { Screen } from './command.ts';
 /** Enabled only at the prompt. Programs enable it themselves. */
 const bracketedPaste = { on: '\x1b[?2004h', off: '\x1b[?2004l' };
 
+/** A CSI sequence, an OSC sequence, a character set selection, or Escape and one character. */
+const escapeSequence = /\x1b(\[[0-9;?]*[ -/]*[@-~]|\][^\x07]*\x07|[()].|.)/g;
+/** Positions the cursor or erases the screen, which counts as starting a new line. */
+const cursorMoveOrErase = /^\x1b\[[0-9;]*[HJ]$/;
+const inspectedBytes = 200;
+const erasePrompt = '\r\x1b[J';
+
 /** Whether this output leaves the cursor mid-line; undefined if it has no visible text. */
 function endsWithinLine(data: string | Uint8Array): boolean | undefined {
-  const text = typeof data === 'string' ? data : new TextDecoder().decode(data.subarray(-200));
-  const shown = text.replace(/\x1b(\[[0-9;?]*[ -/]*[@-~]|\][^\x07]*\x07|[()].|.)/g, (all) =>
-    /^\x1b\[[0-9;]*[HJ]$/.test(all) ? '\n' : '',
-  );
+  const text = typeof data === 'string' ? data : new TextDecoder().decode(data.subarray(-inspectedBytes));
+  const shown = text.replace(escapeSequence, (sequence) => (cursorMoveOrErase.test(sequence) ? '\n' : ''));
   return shown === '' ? undefined : !/[\n\r]$/.test(shown);
 }
 
@@ -41,7 +46,7 @@ export class PromptScreen implements Screen {
       this.#screen.write(data);
       return;
     }
-    this.#screen.write('\r\x1b[J');
+    this.#screen.write(erasePrompt);
     this.#screen.write(data);
     if (endsWithinLine(data)) this.#screen.write('\r\n');
     this.#redrawPrompt();

@@ -47,7 +47,7 @@ export function kubectlSession(page: Dependencies, screen: Screen, node?: string
     history,
   );
   let running: Command | undefined;
-  /** Typed, but not started yet. */
+  /** The script whose line has been typed, but has not started yet. */
   let queued: TerminalScript | undefined;
 
   // These hints wait for the prompt, because a running program may own the screen.
@@ -95,7 +95,7 @@ export function kubectlSession(page: Dependencies, screen: Screen, node?: string
       running = undefined;
       script?.onEnd();
       output.switchToPrompt(takeHints());
-      // typed ahead for the next prompt
+      // Input that the command did not read goes to the next prompt.
       editor.input(command.unread());
     }
   }

@@ -14,7 +14,7 @@ const aliasesKey = 'shell-aliases';
 /** The size limit of a stored history, in characters. localStorage is small, and a pasted script is one entry. */
 const maxHistoryLength = 200_000;
 
-const isApart = () => !getsLearnerProfile(currentSandbox);
+const isIsolatedSandbox = () => !getsLearnerProfile(currentSandbox);
 
 function readHistory(key: string): string[] {
   const stored = readStored<unknown>(key, []);
@@ -28,11 +28,11 @@ function append(key: string, entries: readonly string[]): void {
   writeStored(key, all);
 }
 
-/** The learner's history, after what only this sandbox has. */
+/** The commands that only this sandbox has, followed by the learner's history. */
 export function loadHistory(): string[] {
   const own = readHistory(sandboxHistoryKey);
-  if (isApart()) return own;
-  // earlier releases stored only the sandbox's
+  if (isIsolatedSandbox()) return own;
+  // Earlier releases stored only the sandbox's history.
   if (own.length > 0 && readHistory(historyKey).length === 0) append(historyKey, own);
   const shared = readHistory(historyKey);
   const known = new Set(shared);
@@ -41,18 +41,18 @@ export function loadHistory(): string[] {
 
 /** Stores a command, which may have several lines. A very long one must not displace the rest. */
 export function recordCommand(command: string): void {
-  for (const key of isApart() ? [sandboxHistoryKey] : [sandboxHistoryKey, historyKey])
+  for (const key of isIsolatedSandbox() ? [sandboxHistoryKey] : [sandboxHistoryKey, historyKey])
     if (command.length < maxHistoryLength / 4 && readHistory(key).at(-1) !== command) append(key, [command]);
 }
 
 function loadAliases(): Map<string, string> {
-  const stored = isApart() ? {} : readStored<unknown>(aliasesKey, {});
+  const stored = isIsolatedSandbox() ? {} : readStored<unknown>(aliasesKey, {});
   const entries = Object.entries(isObject(stored) ? stored : {});
   return new Map(entries.filter((entry): entry is [string, string] => typeof entry[1] === 'string'));
 }
 
 function storeAlias(name: string, value: string | undefined): void {
-  if (isApart()) return;
+  if (isIsolatedSandbox()) return;
   const aliases = loadAliases();
   if (value === undefined) aliases.delete(name);
   else aliases.set(name, value);

@@ -8,7 +8,7 @@ import { manualUrl } from '../../lib/manual.ts';
 import '@xterm/xterm/css/xterm.css';
 
 const theme = {
-  // the frame shows through, whichever theme the page has; inverse text takes this colour without its transparency
+  // Transparent, so that the panel's background shows in either theme. Inverse text uses this colour, but opaque.
   background: '#0c1a2800',
   foreground: '#d9e5ee',
   cursor: '#ef7a4e',
@@ -32,6 +32,10 @@ const theme = {
   brightWhite: '#ffffff',
 };
 
+const baseFontSize = 12.5;
+/** The terminal is not fitted to an element of this size or less, in pixels. */
+const collapsedSize = { width: 40, height: 20 };
+
 /** Opens a terminal in an element. */
 export function openXterm(element: HTMLElement): { terminal: Terminal; fit: () => void; close: () => void } {
   const style = getComputedStyle(document.documentElement);
@@ -40,7 +44,7 @@ export function openXterm(element: HTMLElement): { terminal: Terminal; fit: () =
     convertEol: true,
     cursorBlink: !matchMedia('(prefers-reduced-motion: reduce)').matches,
     fontFamily: style.getPropertyValue('--mono').trim() || 'monospace',
-    fontSize: 12.5,
+    fontSize: baseFontSize,
     lineHeight: 1.2,
     scrollback: 5000,
     screenReaderMode: true,
@@ -49,8 +53,8 @@ export function openXterm(element: HTMLElement): { terminal: Terminal; fit: () =
   const addon = new FitAddon();
   terminal.loadAddon(addon);
   // Only the manual is linked: most other URLs are inside the cluster, where a browser tab cannot reach them.
-  const manual = manualUrl('README.md').replace(/\W/g, '\\$&');
-  terminal.loadAddon(new WebLinksAddon(undefined, { urlRegex: new RegExp(`${manual}[\\w/?=-]*`) }));
+  const escapedManualUrl = manualUrl('README.md').replace(/\W/g, '\\$&');
+  terminal.loadAddon(new WebLinksAddon(undefined, { urlRegex: new RegExp(`${escapedManualUrl}[\\w/?=-]*`) }));
   terminal.open(element);
   terminal.attachCustomKeyEventHandler((event) => {
     if (event.type !== 'keydown') return true;
@@ -68,8 +72,8 @@ export function openXterm(element: HTMLElement): { terminal: Terminal; fit: () =
   return {
     terminal,
     fit: () => {
-      terminal.options.fontSize = 12.5 * (Number(style.getPropertyValue('--size')) || 1);
-      if (element.clientHeight > 20 && element.clientWidth > 40) addon.fit();
+      terminal.options.fontSize = baseFontSize * (Number(style.getPropertyValue('--size')) || 1);
+      if (element.clientHeight > collapsedSize.height && element.clientWidth > collapsedSize.width) addon.fit();
     },
     close: () => terminal.dispose(),
   };

@@ -7,7 +7,8 @@
 
   let { quiet }: { quiet: BackgroundRow } = $props();
   const { timeline } = useFeatures();
-  const newest = $derived(quiet.events.slice(-12));
+  const maxListed = 12;
+  const newest = $derived(quiet.events.slice(-maxListed));
 </script>
 
 <details>

@@ -1,4 +1,4 @@
-<!-- Lets the cluster run to the next thing of a kind or to a condition, and keeps the breakpoints. -->
+<!-- Runs the cluster until a write, a change of an object or a condition, and edits the breakpoints. -->
 <script lang="ts">
   import Icon from '../common/Icon.svelte';
   import { useFeatures } from '../state/features.ts';
@@ -10,11 +10,10 @@
   const form = breakpoints.form;
   const object = $derived(selection.current?.type === 'object' ? selection.current : undefined);
   const to = $derived(form.to === 'object' && !object ? 'write' : form.to);
-  const processes = $derived([
-    ...new Set(
-      connection.processes.flatMap(({ name, role }) => (role === 'etcd' ? [] : role === 'node' ? [name] : [role])),
-    ),
-  ]);
+  const components = $derived.by(() => {
+    const withoutEtcd = connection.processes.filter(({ role }) => role !== 'etcd');
+    return [...new Set(withoutEtcd.map(({ name, role }) => (role === 'node' ? name : role)))];
+  });
 
   function run(event: SubmitEvent) {
     event.preventDefault();
@@ -64,7 +63,7 @@
       Stop
       <select class="field" aria-label="Breakpoint component" bind:value={form.who}>
         <option value="">any component</option>
-        {#each processes as name (name)}<option value={name}>{shortName(name)}</option>{/each}
+        {#each components as name (name)}<option value={name}>{shortName(name)}</option>{/each}
       </select>
     </label>
     <label class="what">

@@ -11,7 +11,7 @@
   import EventDetails from './EventDetails.svelte';
 
   /** Steps of an action that are listed. */
-  const mostSteps = 30;
+  const maxSteps = 30;
 
   interface Props {
     /** The newest is last. */
@@ -40,8 +40,8 @@
   const causes = $derived(open ? (connection.cluster?.trace.causesOf(event) ?? []) : []);
   /** Deduplicates causes with the same description. */
   const because = $derived(new Map(causes.map((cause) => [withDisplayNames(narrate(cause, timeline.log)), cause])));
-  const sight = $derived(open ? describeObserved(event) : '');
-  const outside = $derived((event.causes ?? []).flatMap((cause) => ('reason' in cause ? [cause.reason] : [])));
+  const observed = $derived(open ? describeObserved(event) : '');
+  const externalReasons = $derived((event.causes ?? []).flatMap((cause) => ('reason' in cause ? [cause.reason] : [])));
 </script>
 
 <div class="event family {familyOf(event)}" class:open class:chain class:last class:yours data-seq={event.seq}>
@@ -82,19 +82,19 @@
       {/if}
       <div>
         <p class="meaning">{gateMeaning[event.gate]}.</p>
-        {#if sight}
+        {#if observed}
           <h4 class="text-caption">Observed state{steps.length > 0 ? ' in the last step' : ''}</h4>
-          <p>{withDisplayNames(sight)}</p>
+          <p>{withDisplayNames(observed)}</p>
         {/if}
       </div>
-      {#if causes.length > 0 || outside.length > 0}
+      {#if causes.length > 0 || externalReasons.length > 0}
         <div class="causes">
           <h4 class="text-caption">Because</h4>
           <ul>
             {#each because as [text, cause] (text)}
               <li class="family {familyOf(cause)}"><i></i>{text}</li>
             {/each}
-            {#each outside as reason (reason)}<li>{describeReason(reason)}</li>{/each}
+            {#each externalReasons as reason (reason)}<li>{describeReason(reason)}</li>{/each}
           </ul>
         </div>
       {/if}

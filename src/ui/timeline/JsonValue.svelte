@@ -5,16 +5,19 @@
 
   let { title = '', value }: { title?: string; value: Json | undefined } = $props();
 
+  /** Writes nested values as one line of JSON, with spaces at which it can wrap. */
+  function formatValue(each: Json): string {
+    if (each === null || typeof each !== 'object') return String(each);
+    return JSON.stringify(each, null, 1).replace(/\n */g, ' ');
+  }
+
   const rows = $derived.by((): [string, string][] => {
     if (value === undefined || value === null) return [];
     if (typeof value !== 'object') return [['', String(value)]];
     const entries: [string, Json][] = Array.isArray(value)
       ? value.map((each, i) => [String(i), each])
       : Object.entries(value);
-    return entries.map(([name, each]) => [
-      name,
-      each !== null && typeof each === 'object' ? JSON.stringify(each, null, 1).replace(/\n */g, ' ') : String(each),
-    ]);
+    return entries.map(([name, each]) => [name, formatValue(each)]);
   });
 </script>
 

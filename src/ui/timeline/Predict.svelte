@@ -21,8 +21,8 @@
   });
 
   /** The question replaces the previous answer and takes its focus. */
-  function takeFocus(next: HTMLElement) {
-    if (document.activeElement === document.body) (next.querySelector('button') ?? next).focus();
+  function takeFocus(element: HTMLElement) {
+    if (document.activeElement === document.body) (element.querySelector('button') ?? element).focus();
   }
 
   function submit(actor: Actor) {

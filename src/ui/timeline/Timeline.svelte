@@ -61,15 +61,18 @@
     if (timeline.follow && !timeline.query && list) list.scrollTop = list.scrollHeight;
   });
 
-  let top = 0;
-  let range = 0;
+  /** Within this many pixels of its end, the list follows new events. */
+  const followThreshold = 24;
+  let lastScrollTop = 0;
+  let lastScrollRange = 0;
   function scrolled() {
     if (!list || timeline.query) return;
-    if (list.scrollHeight - list.scrollTop - list.clientHeight < 24) timeline.follow = true;
+    const scrollRange = list.scrollHeight - list.clientHeight;
+    if (scrollRange - list.scrollTop < followThreshold) timeline.follow = true;
     // New or wrapping rows also move the end, and a resize can shorten the range, but only the user scrolls up.
-    else if (list.scrollTop < top && list.scrollHeight - list.clientHeight >= range) timeline.follow = false;
-    range = list.scrollHeight - list.clientHeight;
-    top = list.scrollTop;
+    else if (list.scrollTop < lastScrollTop && scrollRange >= lastScrollRange) timeline.follow = false;
+    lastScrollRange = scrollRange;
+    lastScrollTop = list.scrollTop;
   }
 
   function ask(event: TraceEvent, direction: 'why' | 'outcome') {
@@ -83,8 +86,11 @@
     return withDisplayNames(narrate(event, timeline.log));
   };
 
-  /** A growing action is a new object, so final descriptions are computed once: it may hold thousands of events. */
-  const toldAll = (action: Action) => {
+  /**
+   * A final description is not recomputed as events arrive, because an action may hold thousands of them. An action
+   * that grows becomes a new object, and is described again.
+   */
+  const actionText = (action: Action) => {
     if (!hasFinalDescription(action)) void timeline.total;
     return withDisplayNames(describeAction(action, timeline.log));
   };
@@ -100,8 +106,9 @@
   }
 
   const span = $derived.by(() => {
-    const [first, end] = [view.chain[0], view.chain.at(-1)];
-    const took = first && end ? end.time - first.time : 0;
+    const first = view.chain[0];
+    const last = view.chain.at(-1);
+    const took = first && last ? last.time - first.time : 0;
     return took < 1 ? '' : `, ${formatElapsed(took)} in total`;
   });
 </script>
@@ -227,9 +234,10 @@
         {#if view.rows.length >= timeline.limit}
           <button type="button" class="btn older" onclick={() => timeline.older()}>Older events</button>
         {/if}
+        <!-- Background rows have negative keys, which cannot collide with the sequence numbers of actions. -->
         {#each view.rows as each ('key' in each ? each.seq : -1 - each.after)}
           {#if 'key' in each}
-            {@render row(each.seq, each.events, each.times, toldAll(each))}
+            {@render row(each.seq, each.events, each.times, actionText(each))}
           {:else}
             <BackgroundActivity quiet={each} />
           {/if}

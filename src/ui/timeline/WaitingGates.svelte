@@ -29,7 +29,7 @@
   const opened = $derived(timeline.openedGate);
   const current = $derived(waiting.some((gate) => gate.id === opened) ? opened : waiting[0]?.id);
 
-  function workbench({ event }: WaitingGate): string {
+  function describeQueueAndCache({ event }: WaitingGate): string {
     const cache = connection.cluster
       ? describeCache(
           event,
@@ -43,14 +43,14 @@
   function because({ event }: WaitingGate): { key: string; family: string; what: string }[] {
     if (userOf(event) === 'kubernetes-admin') return [{ key: 'you', family: 'server', what: 'You sent the request.' }];
     const causes = connection.cluster?.trace.causesOf(event) ?? [];
-    const outside = (event.causes ?? []).flatMap((cause) => ('reason' in cause ? [cause.reason] : []));
+    const externalReasons = (event.causes ?? []).flatMap((cause) => ('reason' in cause ? [cause.reason] : []));
     return [
       ...causes.map((cause) => ({
         key: String(cause.seq),
         family: familyOf(cause),
         what: withDisplayNames(narrate(cause, connection.cluster?.trace)),
       })),
-      ...outside.map((reason) => ({ key: reason, family: 'other', what: describeReason(reason) })),
+      ...externalReasons.map((reason) => ({ key: reason, family: 'other', what: describeReason(reason) })),
     ];
   }
 </script>
@@ -137,21 +137,21 @@
           Step
         </button>
         {#if current === gate.id}
-          {@const sight = describeObserved(gate.event)}
-          {@const tools = workbench(gate)}
+          {@const observed = describeObserved(gate.event)}
+          {@const queueAndCache = describeQueueAndCache(gate)}
           <div class="more">
             <p>{gateMeaning[gate.event.gate]}.</p>
-            {#if sight}
+            {#if observed}
               <h4 class="text-caption">Observed state</h4>
-              <p>{withDisplayNames(sight)}</p>
+              <p>{withDisplayNames(observed)}</p>
             {/if}
             {#each because(gate) as cause, i (cause.key)}
               {#if i === 0}<h4 class="text-caption">Because</h4>{/if}
               <p class="cause family {cause.family}"><i></i>{cause.what}</p>
             {/each}
-            {#if tools}
+            {#if queueAndCache}
               <h4 class="text-caption">Work queue and cache</h4>
-              <p>{tools}</p>
+              <p>{queueAndCache}</p>
             {/if}
             <EventDetails event={gate.event} />
           </div>

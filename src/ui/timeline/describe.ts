@@ -25,15 +25,16 @@ export function weightOf(event: UnplacedEvent): Weight {
   if (event.gate === 'raft') return significance === 'main' ? 'main' : 'heartbeat';
   if (event.gate === 'request') return event.detail?.objectRef?.resource === 'leases' ? 'heartbeat' : 'detail';
   if (significance === 'setup') return 'own';
-  const isDetail =
-    event.gate === 'committed'
-      ? !isYours(event) && !needsOwnRow(event) && !isPreemption(event)
-      : significance === 'detail' || (event.gate === 'reconcile' && isRoutine(event));
-  if (isDetail) return 'detail';
+  if (isDetail(event, significance)) return 'detail';
   if (intentOf(event, 'deleteContents')) return 'main';
   const { namespace = '', name = '' } = event.subject ?? {};
   const isSystemObject = isSystemNamespace(namespace) || (kind === 'Namespace' && name !== '');
   return isSystemObject && !isYours(event) ? 'own' : 'main';
+}
+
+function isDetail(event: UnplacedEvent, significance: ReturnType<typeof significanceOf>): boolean {
+  if (event.gate === 'committed') return !isYours(event) && !needsOwnRow(event) && !isPreemption(event);
+  return significance === 'detail' || (event.gate === 'reconcile' && isRoutine(event));
 }
 
 /** Whether a reconcile is not worth a row, although it changes something. */

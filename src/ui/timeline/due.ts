@@ -2,6 +2,8 @@
 
 import type { Pod } from '../../api/generated/types.ts';
 
+const defaultPeriodSeconds = 10;
+
 /** "The readiness probe of Pod web-1 is due within 2 s.", for the first of the pods that waits for something. */
 export function dueFor(pods: readonly Pod[]): string | undefined {
   for (const { metadata, spec, status } of pods) {
@@ -13,8 +15,10 @@ export function dueFor(pods: readonly Pod[]): string | undefined {
       const container = spec?.containers.find((each) => each.name === name);
       const kind = started === false && container?.startupProbe ? 'startup' : 'readiness';
       const probe = kind === 'startup' ? container?.startupProbe : container?.readinessProbe;
-      if (state?.running && !ready && probe)
-        return `The ${kind} probe of ${pod} is due within ${(probe.initialDelaySeconds ?? 0) + (probe.periodSeconds ?? 10)} s.`;
+      if (state?.running && !ready && probe) {
+        const seconds = (probe.initialDelaySeconds ?? 0) + (probe.periodSeconds ?? defaultPeriodSeconds);
+        return `The ${kind} probe of ${pod} is due within ${seconds} s.`;
+      }
     }
   }
   return undefined;

@@ -30,7 +30,7 @@ export interface BackgroundRow {
   /** The row's key: the last event before the idle period. */
   after: number;
   counts: Partial<Record<BackgroundKind, number>>;
-  /** The newest of them. */
+  /** The newest of the counted events. */
   events: TraceEvent[];
 }
 
@@ -45,7 +45,7 @@ const maxRowsBack = 12;
 const maxRowsBackIfFailing = 200;
 const joinWindowMs = 15_000;
 /** The user's writes within this many cluster ms count as one Apply. */
-const oneApply = 1000;
+const oneApplyMs = 1000;
 const maxEvents = 1000;
 const maxBackground = 40;
 const maxRows = 12_000;
@@ -145,7 +145,7 @@ export class Rows {
       }
       const newest = row.events.at(-1)!;
       if (isYours(newest)) {
-        if (event.time - newest.time > oneApply) break;
+        if (event.time - newest.time > oneApplyMs) break;
         continue;
       }
       const isRecent = !quietSince && event.time - newest.time < joinWindowMs;

@@ -33,7 +33,7 @@ export class Search {
     for (const event of events) if (this.#fits(event)) this.#newer.push(event);
     if (this.#newer.length <= maxNewMatches) return;
     this.#newer.splice(0, this.#newer.length - maxNewMatches * 0.75);
-    // nothing is shown from before a gap
+    // Dropping matches leaves a gap, so everything older is dropped too, and the scan ends.
     this.#older = [];
     this.#at = 0;
   }

@@ -10,7 +10,7 @@ import { type Row, Rows } from './rows.ts';
 import { Search } from './search.ts';
 
 /** Events scanned per slice, which takes a few ms. */
-const slice = 1000;
+const eventsPerSlice = 1000;
 
 export class TimelineView {
   rows = $state.raw<readonly Row[]>([]);
@@ -21,10 +21,10 @@ export class TimelineView {
   readonly #timeline: TimelineState;
   #cachedRows: Rows | undefined;
   #search: Search | undefined;
-  #rest = () => {};
-  #read = 0;
+  #cancelSearch = () => {};
+  #lastSeq = 0;
   /** The unfiltered chain, for checking whether a new event belongs to it. */
-  #whole: ReadonlySet<TraceEvent> = new Set();
+  #wholeChain: ReadonlySet<TraceEvent> = new Set();
 
   constructor(timeline: TimelineState) {
     this.#timeline = timeline;
@@ -33,24 +33,24 @@ export class TimelineView {
   /** Rereads the log after the filter or the selected chain changes. */
   begin(log: TraceLog): void {
     const { query, text, gate, detail } = this.#timeline;
-    this.#rest();
+    this.#cancelSearch();
     this.#cachedRows = undefined;
     this.#search = undefined;
     this.searching = false;
-    this.#whole = new Set();
+    this.#wholeChain = new Set();
     if (query) {
-      this.#follow(log);
+      this.#readChain(log);
       return;
     }
     const wanted = text.trim().toLowerCase();
     if (detail === 'main' && !wanted && !gate) {
       this.#cachedRows = new Rows({ folds: true, keeps: (event) => this.#shows(event, false) });
-      this.#read = 0;
+      this.#lastSeq = 0;
       this.update(log);
       return;
     }
     const events = log.events();
-    this.#read = events.at(-1)?.seq ?? 0;
+    this.#lastSeq = events.at(-1)?.seq ?? 0;
     this.#search = new Search(
       events,
       (event) =>
@@ -63,23 +63,23 @@ export class TimelineView {
 
   /** Searches until there are enough rows, yielding between slices. */
   #runSearch(search: Search): void {
-    this.#rest();
-    this.searching = !search.look(slice, this.#timeline.limit);
+    this.#cancelSearch();
+    this.searching = !search.look(eventsPerSlice, this.#timeline.limit);
     const rows = new Rows({ folds: false, keeps: () => true });
     rows.add(search.newest(this.#timeline.limit));
     this.rows = rows.newest(this.#timeline.limit);
-    if (this.searching) this.#rest = later(0, () => this.#runSearch(search));
+    if (this.searching) this.#cancelSearch = later(0, () => this.#runSearch(search));
   }
 
   /** Cancels the search. */
   end(): void {
-    this.#rest();
+    this.#cancelSearch();
   }
 
   /** Processes new events. */
   update(log: TraceLog): void {
-    const fresh = log.events({ afterSeq: this.#read });
-    this.#read = fresh.at(-1)?.seq ?? this.#read;
+    const fresh = log.events({ afterSeq: this.#lastSeq });
+    this.#lastSeq = fresh.at(-1)?.seq ?? this.#lastSeq;
     if (this.#cachedRows) {
       this.#cachedRows.add(fresh);
       this.rows = this.#cachedRows.newest(this.#timeline.limit);
@@ -88,16 +88,16 @@ export class TimelineView {
       this.#runSearch(this.#search);
     } else if (
       this.#timeline.query?.direction === 'outcome' &&
-      fresh.some((event) => log.causesOf(event).some((cause) => this.#whole.has(cause)))
+      fresh.some((event) => log.causesOf(event).some((cause) => this.#wholeChain.has(cause)))
     )
-      this.#follow(log);
+      this.#readChain(log);
   }
 
-  #follow(log: TraceLog): void {
+  #readChain(log: TraceLog): void {
     const { query, detail } = this.#timeline;
     if (!query) return;
     const chain = query.direction === 'why' ? log.why(query.event) : log.consequences(query.event);
-    this.#whole = new Set(chain);
+    this.#wholeChain = new Set(chain);
     this.chain = detail === 'main' ? keyEventsOf(chain, (each) => log.causesOf(each)) : chain;
   }
 

@@ -9,7 +9,8 @@
   let { asText = $bindable() }: { asText: boolean } = $props();
   const { connection, layout } = useFeatures();
   const small = { memory: '256Mi' };
-  let tries = $state(0);
+  /** Incremented after a removal, to recompute the menu's items. */
+  let removalAttempts = $state(0);
 
   async function remove(pool: NodePool, name: string) {
     const question =
@@ -17,31 +18,32 @@
       `To evict them first, run kubectl drain ${name}.`;
     if (!confirm(question)) return;
     await pool.remove().catch((error) => alert(`${name} could not be removed: ${messageOf(error)}`));
-    tries++;
+    removalAttempts++;
   }
 
   function nodeItems(pool: NodePool) {
-    void tries;
+    void removalAttempts;
     const last = connection.processesNow.findLast(({ role }) => role === 'node')?.name ?? 'a node';
-    const [noMore, noFewer] = [pool.whyNot('add'), pool.whyNot('remove')];
+    const whyNotAdd = pool.whyNot('add');
+    const whyNotRemove = pool.whyNot('remove');
     return [
       {
         label: 'Add a node',
         separated: true,
-        note: noMore ?? 'Joins the cluster automatically',
-        disabled: noMore !== undefined,
+        note: whyNotAdd ?? 'Joins the cluster automatically',
+        disabled: whyNotAdd !== undefined,
         action: () => void pool.add(),
       },
       {
         label: 'Add a small node',
-        note: noMore ?? `${small.memory} of memory, to try out Pending pods and evictions`,
-        disabled: noMore !== undefined,
+        note: whyNotAdd ?? `${small.memory} of memory, to try out Pending pods and evictions`,
+        disabled: whyNotAdd !== undefined,
         action: () => void pool.add({ resources: small }),
       },
       {
         label: `Remove ${last}`,
-        note: noFewer ?? 'Shuts it down and deletes the Node',
-        disabled: noFewer !== undefined,
+        note: whyNotRemove ?? 'Shuts it down and deletes the Node',
+        disabled: whyNotRemove !== undefined,
         action: () => void remove(pool, last),
       },
     ];

@@ -17,6 +17,9 @@
   let faultDialogOpen = $state(false);
   let width = $state(innerWidth);
 
+  /** The toolbar's width, in pixels, that each of these needs. */
+  const minWidths = { viewButtons: 760, fullLabels: 1000, searchExample: 1080 };
+  const zoomRange = { min: 0.5, max: 2.5, step: 0.1 };
   const manyPods = 12;
   const isCrowded = latch(
     () =>
@@ -34,7 +37,10 @@
   const isDiagram = $derived(layout.view === 'cluster' || !isAvailable(layout.view, features));
   const showsSearch = $derived(isDiagram && (layout.allControls || isCrowded() || controls.text !== ''));
   /** Beside a lesson on a laptop, the full labels would wrap the toolbar. */
-  const isTight = $derived(layout.narrow || (showsSearch && width < 1000));
+  const isTight = $derived(layout.narrow || (showsSearch && width < minWidths.fullLabels));
+  const isNamespaceMissing = $derived(
+    namespaceFilter.value !== '' && namespaceFilter.value !== '*' && !lists.namespaces.items.has(namespaceFilter.value),
+  );
 
   function key(event: KeyboardEvent) {
     if (event.key === 'Enter') controls.matches?.selectFirst();
@@ -47,7 +53,7 @@
 
 <div class="tools sized" class:tight={isTight && !layout.narrow} bind:clientWidth={width}>
   <h2 class="visually-hidden">Cluster</h2>
-  <ViewSwitcher compact={layout.narrow || width < 760} />
+  <ViewSwitcher compact={layout.narrow || width < minWidths.viewButtons} />
   {#if isDiagram}
     <ul class="legend text-caption" class:crowded={showsSearch} aria-label="Pod status colours">
       <li class="waiting">pending</li>
@@ -63,7 +69,7 @@
       <input
         class="field"
         type="search"
-        placeholder={!layout.narrow && width < 1080 ? 'Search' : 'Search: web, app=db'}
+        placeholder={!layout.narrow && width < minWidths.searchExample ? 'Search' : 'Search: web, app=db'}
         title="Search by name, kind or label: web, app=db"
         bind:value={controls.text}
         onkeydown={key}
@@ -79,8 +85,8 @@
         type="button"
         class="icon-btn"
         aria-label="Zoom out"
-        disabled={zoom <= 0.5}
-        onclick={() => controls.setZoom(zoom - 0.1)}
+        disabled={zoom <= zoomRange.min}
+        onclick={() => controls.setZoom(zoom - zoomRange.step)}
       >
         −
       </button>
@@ -97,8 +103,8 @@
         type="button"
         class="icon-btn"
         aria-label="Zoom in"
-        disabled={zoom >= 2.5}
-        onclick={() => controls.setZoom(zoom + 0.1)}
+        disabled={zoom >= zoomRange.max}
+        onclick={() => controls.setZoom(zoom + zoomRange.step)}
       >
         +
       </button>
@@ -113,7 +119,7 @@
     >
       <option value="">{isTight ? 'Non-system' : 'Non-system namespaces'}</option>
       <option value="*">{isTight ? 'All' : 'All namespaces'}</option>
-      {#if namespaceFilter.value !== '' && namespaceFilter.value !== '*' && !lists.namespaces.items.has(namespaceFilter.value)}
+      {#if isNamespaceMissing}
         <option value={namespaceFilter.value}>
           {namespaceFilter.value}
         </option>

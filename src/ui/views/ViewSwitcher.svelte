@@ -15,6 +15,7 @@
   const available = $derived(viewIds.filter((id) => isAvailable(id, features)));
   const current = $derived(available.includes(layout.view) ? layout.view : 'cluster');
   const buttons = $derived(compact ? [] : available.filter((id) => !menuOnly.includes(id)));
+  /** The current view's title if it has no button, or else ''. */
   const inMenu = $derived(buttons.includes(current) ? '' : views[current].title);
   const items = $derived(
     available.map((id) => ({

@@ -23,6 +23,8 @@ export interface Outcome {
 
 /** Typographic quotes, which YAML treats as part of the value. */
 const typographicQuotes = /[“”„‟‘’«»]/;
+/** A line that is blank, a comment or a document separator. */
+const lineWithoutContent = /^\s*(#.*|---.*)?$/gm;
 
 type Fetch = (path: string, init?: RequestInit) => Promise<Response>;
 type Kubectl = (args: string[], fetch: Fetch) => Promise<KubectlResult>;
@@ -35,7 +37,7 @@ export async function applyOrDelete(
   fetch: Fetch,
   realCluster = false,
 ): Promise<Outcome> {
-  if (file.text.replace(/^\s*(#.*|---.*)?$/gm, '').trim() === '')
+  if (file.text.replace(lineWithoutContent, '').trim() === '')
     return {
       ok: false,
       done: [],
@@ -43,7 +45,7 @@ export async function applyOrDelete(
       problems: [],
     };
   const refusals: { refusal: Refusal; body: string }[] = [];
-  const watched: Fetch = async (path, init) => {
+  const recordingFetch: Fetch = async (path, init) => {
     const response = await fetch(path, init);
     if (response.status >= 400 && init?.method && init.method !== 'GET') {
       const refusal = (await response
@@ -57,17 +59,15 @@ export async function applyOrDelete(
   const folder = kustomizationFolder(file);
   const command = folder ? [verb, '-k', folder] : [verb, '-f', file.name];
   const args = verb === 'apply' ? command : [...command, '--ignore-not-found', '--wait=false'];
-  const result = await kubectl(args, watched);
+  const result = await kubectl(args, recordingFetch);
   const ok = result.exitCode === 0;
   const hint = !ok && !result.stdout && toolHint(file);
   if (hint) return { ok, done: [], failed: [hint], problems: [] };
-  const hints = ok
-    ? []
-    : await (await import('../../../kubectl/advice/addon-hints.ts')).addonHints(
-        { fetch, realCluster },
-        args,
-        result.stderr,
-      );
+  let hints: readonly string[] = [];
+  if (!ok) {
+    const { addonHints } = await import('../../../kubectl/advice/addon-hints.ts');
+    hints = await addonHints({ fetch, realCluster }, args, result.stderr);
+  }
   return {
     ok,
     done: linesOf(result.stdout),
@@ -84,10 +84,10 @@ function linesOf(text: string): string[] {
 /** Loads the advice module on demand, because it includes every schema. */
 async function problemsOf(
   text: string,
-  taken: boolean,
+  succeeded: boolean,
   refusals: { refusal: Refusal; body: string }[],
 ): Promise<Mistake[]> {
-  if (!taken) return (await import('../../../kubectl/advice/advise.ts')).advise(text, refusals);
+  if (!succeeded) return (await import('../../../kubectl/advice/advise.ts')).advise(text, refusals);
   return typographicQuotes.test(text)
     ? (await import('../../../kubectl/advice/index.ts')).findLikelyMistakes(text)
     : [];

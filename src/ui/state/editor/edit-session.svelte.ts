@@ -10,7 +10,22 @@ import { bufferOrigins } from '../../../manifests/buffer-names.ts';
 import type { EditorFiles } from '../files/files.svelte.ts';
 
 /** As in Vim, the last line ends with a newline unless the buffer is empty. */
-const terminated = (text: string) => (/^\n?$/.test(text) ? '' : text.endsWith('\n') ? text : `${text}\n`);
+function terminated(text: string): string {
+  if (text === '' || text === '\n') return '';
+  return text.endsWith('\n') ? text : `${text}\n`;
+}
+
+const kubectlEditName = /^kubectl-edit-(?<stem>.*?)(\.ya?ml)?$/;
+const unsafeInFileName = /[^\p{L}\p{N}._-]/gu;
+/** The ending of a swap file whose usual name was taken. */
+const numberedSwapEnding = /\.swp\.\d+$/;
+const maxSwapStemLength = 200;
+
+/** Flattens a file's path into one name in the swap directory, with "+" for each slash. */
+function swapNameOf(path: string): string {
+  const flattened = path.replace(/[%+]/g, encodeURIComponent).replaceAll('/', '+');
+  return `${swapDirectory}/${flattened.slice(-maxSwapStemLength)}.swp`;
+}
 
 export class EditSession {
   /** The name of the temporary file. */
@@ -50,11 +65,11 @@ export class EditSession {
     this.settings = [...(options.vimrc ?? [])];
     this.startup = [...(options.commands ?? [])];
     this.title = name.replace(/^kubectl-edit-/, '');
-    const file = name.replace(/^kubectl-edit-(.*?)(\.ya?ml)?$/, '$1.yaml').replace(/[^\p{L}\p{N}._-]/gu, '-');
+    const file = name.replace(kubectlEditName, '$<stem>.yaml').replace(unsafeInFileName, '-');
     this.name = files.put(`edit-${file}`, text, true);
     if (options.file) bufferOrigins.set(this.name, nameOf(`/${options.file.id}`));
-    this.#swapName = `${swapDirectory}/${(options.file?.id ?? file).replace(/[%+]/g, encodeURIComponent).replaceAll('/', '+').slice(-200)}.swp`;
-    this.recoverable = files.names.findLast((each) => each.replace(/\.swp\.\d+$/, '.swp') === this.#swapName);
+    this.#swapName = swapNameOf(options.file?.id ?? file);
+    this.recoverable = files.names.findLast((each) => each.replace(numberedSwapEnding, '.swp') === this.#swapName);
     if (options.file?.isNew) this.message = { text: `"${this.title}" [New]` };
     this.result = new Promise((resolve) => {
       this.#resolve = resolve;
@@ -117,7 +132,10 @@ export class EditSession {
     if (this.modified && !force) {
       this.typeahead = '';
       this.fail('E37: No write since last change (add ! to override)');
-    } else this.#end(this.#wasWritten || this.options.file ? this.#saved : undefined);
+      return;
+    }
+    const hasResult = this.#wasWritten || this.options.file;
+    this.#end(hasResult ? this.#saved : undefined);
   }
 
   /** `:cq`. */

@@ -93,7 +93,8 @@ export class EditorState {
     try {
       const { applyOrDelete } = await import('./apply.ts');
       // Even when quoted, -f splits its value at commas and takes "-" for standard input.
-      const input = text ?? (/,|^-$/.test(name) ? file.text : undefined);
+      const needsStdin = name.includes(',') || name === '-';
+      const input = text ?? (needsStdin ? file.text : undefined);
       const withInput = (args: string[]) => (input !== undefined && args[1] === '-f' ? args.with(2, '-') : args);
       const outcome = await applyOrDelete(
         verb,

@@ -12,6 +12,7 @@ export function commandFiles(editor: EditorFiles, pending: PendingWrites): Shell
   const real = (path: string) => (tree.stat(path) ? tree.realpath(path) : path);
   /** Does not follow a link in the last component. */
   const entryName = (path: string) => nameOf(absolute(basename(path), real(dirname(path))));
+  /** The editor's version of a file whose last write failed. */
   const refused = (path: string) => (pending.hasFailed(entryName(real(path))) ? editor.get(path) : undefined);
   const isInEditorOnly = (path: string) => !tree.lstat(path) && refused(path) !== undefined;
 
@@ -34,7 +35,8 @@ export function commandFiles(editor: EditorFiles, pending: PendingWrites): Shell
     // Buffers are not listed, or `kubectl apply -f .` in another terminal would apply half-typed text.
     async readdir(path, options) {
       const entries = await files.readdir(path, options);
-      const [{ passing }, folder] = [editor, real(path)];
+      const { passing } = editor;
+      const folder = real(path);
       return passing.length ? entries.filter(({ name }) => !passing.includes(nameOf(absolute(name, folder)))) : entries;
     },
     async writeFile(path, ...rest) {

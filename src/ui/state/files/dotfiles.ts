@@ -42,9 +42,9 @@ function sync(files: EditorFiles, name: string): void {
   const shared = sharedText(name);
   const base = readStored<number | undefined>(baseKey(name), undefined);
   if (!files.exists(name)) {
-    // from now on, a new file here is the learner's
+    // With a base checksum, a file that is created here later is shared with the other sandboxes.
     if (!shared) markSynchronized(name, '');
-    // otherwise it was deleted here
+    // If the base equals the shared text, the file was deleted here and stays deleted.
     else if (base !== checksumOf(shared)) pull(files, name, shared);
     return;
   }

@@ -28,6 +28,8 @@ import { Tabs } from './tabs.svelte.ts';
 
 /** Further files are sorted by name after a reload. */
 const maxOrdered = 500;
+const saveDelayMs = 300;
+const retryIntervalMs = 3000;
 
 interface FileSource {
   tree: FileTree;
@@ -48,7 +50,7 @@ export class EditorFiles {
   readonly #passing = new Map<string, { abort(): void }>();
   /** The checksum of each file when it was last applied. */
   readonly #applied = new Map<string, number>();
-  readonly #saveSettings = debounced(300, () => this.#writeSettings());
+  readonly #saveSettings = debounced(saveDelayMs, () => this.#writeSettings());
   readonly tabs = new Tabs(this.#saveSettings, (name) => this.#passing.has(name));
   /** Replaced by every change, including each keystroke. */
   #revision = $state.raw({});
@@ -83,7 +85,9 @@ export class EditorFiles {
     };
     addEventListener('pagehide', save);
     document.addEventListener('visibilitychange', save);
-    const stopRetrying = repeat(3000, () => this.unsaved.length > 0 && void this.flush());
+    const stopRetrying = repeat(retryIntervalMs, () => {
+      if (this.unsaved.length > 0) void this.flush();
+    });
     return () => {
       removeEventListener('pagehide', save);
       document.removeEventListener('visibilitychange', save);
@@ -141,7 +145,9 @@ export class EditorFiles {
   get(given: string): EditorFile | undefined {
     void this.#revision;
     const name = this.#resolve(given);
-    const [text, path, passing] = [this.#pending.textOf(name), pathOf(name), this.#passing.has(name)];
+    const text = this.#pending.textOf(name);
+    const path = pathOf(name);
+    const passing = this.#passing.has(name);
     if (text !== undefined) return new EditorFile(name, text, passing);
     return this.tree.stat(path)?.type === 'file' ? new EditorFile(name, this.tree.readFile(path), passing) : undefined;
   }
@@ -228,6 +234,7 @@ export class EditorFiles {
     const order = [...this.#names].map(moved);
     rename();
     this.#pending.move(from, to);
+    // Adding each name again restores the order from before the move.
     for (const name of order) if (this.#names.delete(name)) this.#names.add(name);
     this.#namesRevision = {};
     for (const [name, handle] of handles) this.handles.set(moved(name), handle);

@@ -16,12 +16,14 @@ export async function giveStarterFiles(files: EditorFiles, starter: readonly [st
   const written: string[] = [];
   files.tree.batch(() => {
     for (const [name, bytes] of starter) {
-      const [previous, latest] = [given.get(name), checksum(bytes)];
+      const previous = given.get(name);
+      const latest = checksum(bytes);
       if (previous === latest) continue;
       const file = files.get(name);
       const current = file && checksum(file.bytes);
       if (current !== latest) {
-        if (previous !== undefined && current !== previous) continue;
+        const wasChangedByLearner = previous !== undefined && current !== previous;
+        if (wasChangedByLearner) continue;
         const path = pathOf(previous === undefined ? files.freeName(files.storableName(name)) : name);
         const isScript = String.fromCharCode(...bytes.subarray(0, 2)) === '#!';
         files.tree.writeFile(path, bytes, { parents: true, ...(isScript && { mode: 0o755 }) });

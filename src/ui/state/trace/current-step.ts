@@ -25,9 +25,9 @@ export interface CurrentStep {
 const always = () => true;
 
 function happenedBy({ revision, time }: Past, event: UnplacedEvent): boolean {
-  const own = Number(event.subject?.resourceVersion);
-  if (own > revision) return false;
-  return (event.gate === 'committed' && own <= revision) || event.time <= time;
+  const eventRevision = Number(event.subject?.resourceVersion);
+  if (eventRevision > revision) return false;
+  return (event.gate === 'committed' && eventRevision <= revision) || event.time <= time;
 }
 
 /** Reactive: use it in `$derived`. It does not change while the cluster merely runs. */

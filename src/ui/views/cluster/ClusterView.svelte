@@ -25,6 +25,13 @@
   const geometry = new Geometry();
   const animation = createPodAnimation();
 
+  const maxUncrowdedChips = 10;
+  const maxLinkedServices = 3;
+  /** Below this width in pixels, the nodes are stacked. */
+  const stackedWidth = 520;
+  const maxNodesPerRow = 4;
+  const zoomStep = 0.1;
+
   const allPods = $derived([...lists.pods.items.values()]);
   const pods = $derived(allPods.filter((pod) => namespaceFilter.includes(pod.metadata.namespace)));
   const places = $derived(new Places(pods));
@@ -71,8 +78,8 @@
     })),
   );
 
-  /** Many objects need the space of long notes and of empty nodes. */
-  const crowded = $derived(resourceGroups.flatMap(({ chips }) => chips).length > 10);
+  /** With many objects, long notes are shortened and the nodes lose their minimum height. */
+  const crowded = $derived(resourceGroups.flatMap(({ chips }) => chips).length > maxUncrowdedChips);
 
   const search = $derived(searchFor(controls.text));
   const foundPods = $derived(search && pods.filter(search.pod));
@@ -86,13 +93,11 @@
       .flatMap(({ chips }) => chips)
       .find((chip) => selection.isSelected(chip.kind, chip.namespace, chip.name));
   });
-  const focus = $derived(
-    foundPods
-      ? new Set(foundPods.map(({ metadata }) => `${metadata.namespace}/${metadata.name}`))
-      : pointed && pointed.pods.length > 0
-        ? new Set(pointed.pods)
-        : selection.highlightedPods,
-  );
+  const focus = $derived.by(() => {
+    if (foundPods) return new Set(foundPods.map(({ metadata }) => `${metadata.namespace}/${metadata.name}`));
+    if (pointed && pointed.pods.length > 0) return new Set(pointed.pods);
+    return selection.highlightedPods;
+  });
 
   const hasRacks = $derived(connection.cluster?.config.racks !== undefined);
 
@@ -100,18 +105,20 @@
    * With few Services, all their endpoint links are drawn. With many, or among the cables of racks, only the selected
    * one's.
    */
-  const threaded = $derived.by(() => {
+  const linkedServices = $derived.by(() => {
     if (chosen?.kind === 'NetworkPolicy') return [];
-    const own = services.filter(({ key }) => chosen?.kind === 'Service' && chosen.key === `Service ${key}`);
-    const busy = services.filter(({ endpoints }) => endpoints.length > 0);
-    return own.length === 0 && busy.length <= 3 && geometry.width >= 520 && !hasRacks ? busy : own;
+    const selected = services.filter(({ key }) => chosen?.kind === 'Service' && chosen.key === `Service ${key}`);
+    const withEndpoints = services.filter(({ endpoints }) => endpoints.length > 0);
+    const drawsAll =
+      selected.length === 0 && withEndpoints.length <= maxLinkedServices && geometry.width >= stackedWidth && !hasRacks;
+    return drawsAll ? withEndpoints : selected;
   });
   let isolation = $state.raw<typeof import('../../../explain/diagnose/network/isolation.ts')>();
   $effect(() => {
     if (objects.NetworkPolicy?.length)
       import('../../../explain/diagnose/network/isolation.ts').then((module) => (isolation = module)).catch(() => {});
   });
-  const apart = $derived.by(() => {
+  const isolatedPairs = $derived.by(() => {
     if (!isolation || chosen?.kind !== 'NetworkPolicy' || places.detail !== 'blocks') return [];
     const policies = objects.NetworkPolicy ?? [];
     const policy = policies.find(
@@ -124,7 +131,7 @@
   function wheel(event: WheelEvent) {
     if (!event.ctrlKey) return;
     event.preventDefault();
-    controls.setZoom(controls.zoom + (event.deltaY < 0 ? 0.1 : -0.1));
+    controls.setZoom(controls.zoom + (event.deltaY < 0 ? zoomStep : -zoomStep));
   }
 
   function selectFirst() {
@@ -149,7 +156,12 @@
   const subject = $derived(layout.inLesson ? layout.subject : undefined);
   const unracked = $derived(nodeNames.filter((name) => !faults.rackOf(name)));
   /** A row holds all racks, or up to four nodes. */
-  const rows = $derived(hasRacks ? 1 + unracked.length : Math.ceil(nodeNames.length / 4) || 1);
+  const rows = $derived(hasRacks ? 1 + unracked.length : Math.ceil(nodeNames.length / maxNodesPerRow) || 1);
+
+  function loadingText(): string {
+    if (connection.failure || (layout.window && lists.nodes.error)) return 'There is no cluster to show.';
+    return layout.window ? 'Loading the cluster…' : 'Starting the control plane…';
+  }
 </script>
 
 {#snippet card(name: string)}
@@ -177,16 +189,10 @@
     {@attach !isLoading && requestHeight(layout)}
     {@attach !isLoading && subject && scrollToSubject(stepping.conductor.paused ? 'control plane' : subject.part)}
   >
-    <Links {geometry} services={threaded} {apart} {focus} />
+    <Links {geometry} services={linkedServices} apart={isolatedPairs} {focus} />
     {#if isLoading}
       <div class="loading">
-        <p>
-          {connection.failure || (layout.window && lists.nodes.error)
-            ? 'There is no cluster to show.'
-            : layout.window
-              ? 'Loading the cluster…'
-              : 'Starting the control plane…'}
-        </p>
+        <p>{loadingText()}</p>
       </div>
     {:else}
       <div class="spacer top"></div>

@@ -18,11 +18,14 @@
   let width = $state(0);
   /** Target height, exceeded when cells would become too small to click. */
   const height = 200;
+  /** In pixels. */
+  const cellSize = { min: 4, max: 12 };
+  const dimmedAlpha = 0.15;
 
   const size = $derived.by(() => {
     const areaPerPod = (width * height) / Math.max(1, blocks.length);
     const side = Math.floor(Math.sqrt(areaPerPod));
-    return Math.max(4, Math.min(12, side));
+    return Math.max(cellSize.min, Math.min(cellSize.max, side));
   });
   const columns = $derived(Math.max(1, Math.floor(width / size)));
   const rows = $derived(Math.ceil(blocks.length / columns));
@@ -34,7 +37,7 @@
     canvas.width = width * scale;
     canvas.height = rows * size * scale;
     context.scale(scale, scale);
-    void layout.dark; // the colours are the theme's
+    void layout.dark; // Redraws when the theme changes.
     const style = getComputedStyle(canvas);
     const colours = new Map<string, string>();
     for (const [i, { key, view }] of blocks.entries()) {
@@ -44,7 +47,7 @@
         colour = style.getPropertyValue(`--${tone}`);
         colours.set(view.tone, colour);
       }
-      context.globalAlpha = focus && !focus.has(key) ? 0.15 : 1;
+      context.globalAlpha = focus && !focus.has(key) ? dimmedAlpha : 1;
       context.fillStyle = key === selected ? style.getPropertyValue('--ink') : colour;
       context.fillRect((i % columns) * size, Math.floor(i / columns) * size, size - 1, size - 1);
     }

@@ -25,6 +25,14 @@
     texts ??= await import('./text-view.ts').catch(() => undefined);
   }
 
+  // In pixels.
+  const stackedWidth = 520;
+  const trackGap = 12;
+  const sameRowTolerance = 4;
+  const isolationLinkRise = 4;
+  const crossGap = 3;
+  const cornerRadius = { endpoint: 5, isolation: 4 };
+
   const processByName = $derived(new Map(connection.processes.map((process) => [process.name, process])));
   const members = $derived(connection.processes.filter((process) => process.role === 'etcd'));
   const servers = $derived(connection.processes.filter((process) => process.role === 'kube-apiserver'));
@@ -38,10 +46,10 @@
       .map((process) => geometry.boxes.get(process.name))
       .filter((box) => box !== undefined)
       .filter((box) => box.y < server.y + server.height);
-    return Math.max(...row.map((box) => box.y + box.height)) + 12;
+    return Math.max(...row.map((box) => box.y + box.height)) + trackGap;
   });
 
-  const firstRow = $derived.by(() => {
+  const firstNodeRowTop = $derived.by(() => {
     const nodes = connection.processes.filter(({ role }) => role === 'node');
     return Math.min(...nodes.map(({ name }) => geometry.boxes.get(name)?.y ?? Infinity));
   });
@@ -62,10 +70,12 @@
     const fromRole = processByName.get(from)?.role;
     const toRole = processByName.get(to)?.role;
     // The stacked layout has no room for links to nodes.
-    if (!a || !b || (geometry.width < 520 && (fromRole === 'node' || toRole === 'node'))) return undefined;
+    if (!a || !b || (geometry.width < stackedWidth && (fromRole === 'node' || toRole === 'node'))) return undefined;
     if (fromRole === 'etcd' && toRole === 'etcd') return arcPath(a, b);
-    if (fromRole === 'kube-apiserver' && toRole === 'node' && b.y > firstRow + b.height) return sideTrack(a, b, track);
-    if (fromRole === 'kube-apiserver') return serverTrack(a, b, track, isNeighbour(to), toRole === 'node' ? 0.5 : 0.85);
+    if (fromRole === 'kube-apiserver' && toRole === 'node' && b.y > firstNodeRowTop + b.height)
+      return sideTrack(a, b, track);
+    const entryFraction = toRole === 'node' ? 0.5 : 0.85;
+    if (fromRole === 'kube-apiserver') return serverTrack(a, b, track, isNeighbour(to), entryFraction);
     // Links are drawn from the API server. Inbound traffic uses the same path in reverse.
     return undefined;
   }
@@ -84,7 +94,7 @@
   const wires = $derived.by(() => {
     const found: { key: string; ends: [string, string]; d: string; down: boolean; cut: boolean; strong: boolean }[] =
       [];
-    const add = (a: string, b: string, strong = false) => {
+    const add = (a: string, b: string, { strong = false } = {}) => {
       const d = path(a, b);
       const down = [a, b].some((name) => processByName.get(name)?.state !== 'running');
       const cut = !connection.past && faults.isCut(a, b);
@@ -94,7 +104,7 @@
     for (const [i, a] of members.entries()) for (const b of members.slice(i + 1)) add(a.name, b.name);
     for (const server of servers) {
       const leader = connection.etcdLeader;
-      if (leader) add(server.name, leader, true);
+      if (leader) add(server.name, leader, { strong: true });
       for (const process of connection.processes)
         if (process.role !== 'etcd' && process.role !== 'kube-apiserver') add(server.name, process.name);
     }
@@ -123,7 +133,7 @@
           obstaclesBetween(from, to),
         );
         const { pod, ready } = endpoint;
-        links.push({ key: `${service.key} ${pod}`, d: trackPath(way, 5), ready, pod });
+        links.push({ key: `${service.key} ${pod}`, d: trackPath(way, cornerRadius.endpoint), ready, pod });
       }
     }
     return links;
@@ -140,22 +150,22 @@
       if (distance < (nearest.get(from)?.distance ?? Number.POSITIVE_INFINITY)) nearest.set(from, { a, b, distance });
     }
     return [...nearest].map(([key, { a, b }]) => {
-      const lower = a.y > b.y + 4 ? a : b;
+      const lower = a.y > b.y + sameRowTolerance ? a : b;
       const upper = lower === a ? b : a;
       const x1 = lower.x + lower.width / 2;
       const x2 = upper.x + upper.width / 2;
-      const inSameRow = Math.abs(a.y - b.y) <= 4;
+      const inSameRow = Math.abs(a.y - b.y) <= sameRowTolerance;
       const way = inSameRow
         ? ([
             [x1, lower.y],
-            [x1, lower.y - 4],
-            [x2, lower.y - 4],
+            [x1, lower.y - isolationLinkRise],
+            [x2, lower.y - isolationLinkRise],
             [x2, upper.y],
           ] as const)
         : routeUpward([x1, lower.y], [x2, upper.y + upper.height], obstaclesBetween(a, b));
       const x = a.x + a.width / 2;
-      const y = inSameRow || lower === a ? a.y - 3 : a.y + a.height + 3;
-      return { key, d: trackPath(way, 4), cross: `M${x - 4} ${y - 4}l8 8m0-8l-8 8` };
+      const y = inSameRow || lower === a ? a.y - crossGap : a.y + a.height + crossGap;
+      return { key, d: trackPath(way, cornerRadius.isolation), cross: `M${x - 4} ${y - 4}l8 8m0-8l-8 8` };
     });
   });
 </script>

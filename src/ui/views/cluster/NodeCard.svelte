@@ -46,7 +46,7 @@
     selection.isSelected('Node', undefined, name) ||
       (selection.current?.type === 'process' && selection.current.name === name),
   );
-  const held = $derived(stepping.steps.filter((gate) => gate.event.component === name).length);
+  const pendingSteps = $derived(stepping.steps.filter((gate) => gate.event.component === name).length);
   const next = $derived(stepping.steps[0]?.event.component === name);
   const unschedulable = $derived(node?.spec?.unschedulable === true);
   /** With kube-system in view, the mirror pods are shown instead. */
@@ -70,9 +70,9 @@
     <strong>{name}</strong>
     <span class="word">{word}{unschedulable ? ', cordoned' : ''}</span>
     {#if faults.cutOff.has(name)}<span class="cut"><Icon name="cut" size={12} />partitioned</span>{/if}
-    {#if held > 0}
+    {#if pendingSteps > 0}
       <span class="held">
-        {held}<span class="visually-hidden"> {held === 1 ? 'pending step' : 'pending steps'}</span>
+        {pendingSteps}<span class="visually-hidden"> {pendingSteps === 1 ? 'pending step' : 'pending steps'}</span>
       </span>
     {/if}
     <span class="extras">

@@ -22,13 +22,10 @@
   const selected = $derived(selection.isSelected('Pod', namespace, name));
   const ready = $derived(`${block.view.readyContainers}/${block.view.containers}`);
   const message = $derived(pull ? `Pulling image ${pull.image}: ${pull.text}` : block.view.message);
-  const word = $derived(
-    block.view.isSlow
-      ? `Starting slowly ${ready}`
-      : block.view.word === 'Running'
-        ? `Running ${ready}`
-        : block.view.word,
-  );
+  const word = $derived.by(() => {
+    if (block.view.isSlow) return `Starting slowly ${ready}`;
+    return block.view.word === 'Running' ? `Running ${ready}` : block.view.word;
+  });
   const restarts = $derived(block.view.restarts ? `, ${counted(block.view.restarts, 'restart')}` : '');
   const title = $derived(`${name}\n${block.view.word}, ${ready} ready${restarts}${message ? `\n${message}` : ''}`);
 </script>

@@ -30,10 +30,10 @@
       : '',
   );
   const pulls = $derived(pullsOf(lists.events.items.values()));
-  const dense = $derived(detail === 'blocks' && place.blocks.length > most ? 'squares' : detail);
+  const shownDetail = $derived(detail === 'blocks' && place.blocks.length > most ? 'squares' : detail);
 </script>
 
-{#if dense === 'blocks'}
+{#if shownDetail === 'blocks'}
   {#each place.blocks as block, i (block.uid)}
     {@const namespace = block.pod.metadata.namespace ?? ''}
     <div
@@ -59,7 +59,7 @@
       />
     </div>
   {/each}
-{:else if dense === 'heat'}
+{:else if shownDetail === 'heat'}
   {#await import('./HeatMap.svelte') then { default: HeatMap }}
     <HeatMap
       blocks={place.blocks}

@@ -19,15 +19,16 @@
   const up = $derived(process.state === 'running');
   const selected = $derived(selection.current?.type === 'process' && selection.current.name === process.name);
   const doing = $derived(traffic.active.get(process.name));
-  const held = $derived(stepping.steps.filter((gate) => gate.event.component === process.name).length);
+  const pendingSteps = $derived(stepping.steps.filter((gate) => gate.event.component === process.name).length);
   const next = $derived(stepping.steps[0]?.event.component === process.name);
   const words: Record<string, string> = {
     killed: 'down',
     absent: connection.cluster?.config.kubeadm ? 'not set up' : 'removed',
   };
-  const state = $derived(
-    up ? (faults.cutOff.has(process.name) ? 'partitioned' : '') : (words[process.state] ?? process.state),
-  );
+  const state = $derived.by(() => {
+    if (!up) return words[process.state] ?? process.state;
+    return faults.cutOff.has(process.name) ? 'partitioned' : '';
+  });
 </script>
 
 <button
@@ -51,9 +52,9 @@
       <Icon name="flag" size={13} />
     </span>{#if state}<span class="visually-hidden">leader</span>{/if}
   {/if}
-  {#if held > 0}
+  {#if pendingSteps > 0}
     <span class="held">
-      {held}<span class="visually-hidden"> {held === 1 ? 'pending step' : 'pending steps'}</span>
+      {pendingSteps}<span class="visually-hidden"> {pendingSteps === 1 ? 'pending step' : 'pending steps'}</span>
     </span>
   {/if}
   {#if state}<span class="note">{state}</span>{:else if note}<span class="note">{note}</span>{/if}

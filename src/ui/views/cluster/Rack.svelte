@@ -9,13 +9,14 @@
 
   let { rack, card, geometry }: { rack: RackView; card: Snippet<[string]>; geometry: Geometry } = $props();
   const { connection, faults } = useFeatures();
+  const maxColumns = 3;
   const { name, isOff, isCut } = $derived(rack);
   const zone = $derived(rack.zone === name ? '' : rack.zone);
 
   const items = $derived.by(() => {
     const { cluster, readOnly, past } = connection;
     const disabled = readOnly || past !== undefined;
-    const noRoom = cluster?.nodePool?.whyNot('add', rack.name);
+    const whyNotAdd = cluster?.nodePool?.whyNot('add', rack.name);
     return [
       {
         label: isOff ? 'Power on' : 'Power off',
@@ -31,9 +32,9 @@
       },
       {
         label: 'Add a node',
-        note: noRoom ?? `In ${rack.subnet}`,
+        note: whyNotAdd ?? `In ${rack.subnet}`,
         separated: true,
-        disabled: disabled || noRoom !== undefined,
+        disabled: disabled || whyNotAdd !== undefined,
         action: () => void cluster?.nodePool?.add({ rack: name }),
       },
     ];
@@ -44,7 +45,7 @@
   class="vstack"
   class:off={isOff}
   class:cut={isCut}
-  style:--columns={Math.min(3, rack.nodes.length) || 1}
+  style:--columns={Math.min(maxColumns, rack.nodes.length) || 1}
   aria-label="Rack {name}"
 >
   <div class="frame vstack">

@@ -15,13 +15,25 @@
   }
   let { resourceGroups, crowded, geometry, found, onpoint }: Props = $props();
   const { lists, selection } = useFeatures();
-  const most = 14;
-  let whole = $state.raw<ReadonlySet<string>>(new Set());
+  const maxCollapsedChips = 14;
+  let expandedTitles = $state.raw<ReadonlySet<string>>(new Set());
 
   const shown = (resourceGroup: ResourceGroup) => {
     const chips = found ? resourceGroup.chips.filter(found) : resourceGroup.chips;
-    return whole.has(resourceGroup.title) ? chips : chips.slice(0, most);
+    return expandedTitles.has(resourceGroup.title) ? chips : chips.slice(0, maxCollapsedChips);
   };
+
+  function emptyText(resourceGroup: ResourceGroup): string | undefined {
+    if (found && resourceGroup.chips.length > 0) return 'No matches.';
+    if (lists.serving && !lists.nodes.loaded) return 'Unknown without an API server.';
+    return lists.deployments.loaded ? resourceGroup.empty : 'Loading…';
+  }
+
+  function toggleExpanded(title: string) {
+    const next = new Set(expandedTitles);
+    if (!next.delete(title)) next.add(title);
+    expandedTitles = next;
+  }
 </script>
 
 <div class="quay">
@@ -50,28 +62,18 @@
             </span>
           </button>
         {:else}
-          <p class="text-muted">
-            {found && resourceGroup.chips.length > 0
-              ? 'No matches.'
-              : lists.serving && !lists.nodes.loaded
-                ? 'Unknown without an API server.'
-                : lists.deployments.loaded
-                  ? resourceGroup.empty
-                  : 'Loading…'}
-          </p>
+          <p class="text-muted">{emptyText(resourceGroup)}</p>
         {/each}
-        {#if !found && resourceGroup.chips.length > most}
+        {#if !found && resourceGroup.chips.length > maxCollapsedChips}
           <button
             type="button"
             class="btn quiet"
-            aria-expanded={whole.has(resourceGroup.title)}
-            onclick={() => {
-              const next = new Set(whole);
-              if (!next.delete(resourceGroup.title)) next.add(resourceGroup.title);
-              whole = next;
-            }}
+            aria-expanded={expandedTitles.has(resourceGroup.title)}
+            onclick={() => toggleExpanded(resourceGroup.title)}
           >
-            {whole.has(resourceGroup.title) ? 'Show less' : `${resourceGroup.chips.length - most} more`}
+            {expandedTitles.has(resourceGroup.title)
+              ? 'Show less'
+              : `${resourceGroup.chips.length - maxCollapsedChips} more`}
           </button>
         {/if}
       </section>

@@ -14,21 +14,21 @@
   let { signals, way }: Props = $props();
 
   /** Animation step in ms on few cores. Dots move in sync, so two of three frames can be skipped. */
-  const beat = 50;
-  const onBeats = hasFewCores();
-  const easing = onBeats ? `steps(${travelTime / beat})` : 'cubic-bezier(0.4, 0, 0.3, 1)';
+  const stepMs = 50;
+  const isStepped = hasFewCores();
+  const easing = isStepped ? `steps(${travelTime / stepMs})` : 'cubic-bezier(0.4, 0, 0.3, 1)';
 
   // No `fill`: Chromium visits finished animations that have one in every frame, which prevents their garbage
   // collection while the page is busy.
   function travel(dot: HTMLElement, { from, to }: Signal): void {
-    const on = untrack(() => way(from, to));
-    if (!on) return;
-    const animation = dot.animate(stepsAlong(on.d), {
+    const path = untrack(() => way(from, to));
+    if (!path) return;
+    const animation = dot.animate(stepsAlong(path.d), {
       duration: travelTime,
       easing,
-      direction: on.back ? 'reverse' : 'normal',
+      direction: path.back ? 'reverse' : 'normal',
     });
-    if (onBeats) animation.startTime = Math.floor(Number(document.timeline.currentTime) / beat) * beat;
+    if (isStepped) animation.startTime = Math.floor(Number(document.timeline.currentTime) / stepMs) * stepMs;
   }
 </script>
 

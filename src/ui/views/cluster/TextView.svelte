@@ -12,6 +12,8 @@
   let { places, resourceGroups }: { places: Places; resourceGroups: readonly ResourceGroup[] } = $props();
   const features = useFeatures();
   const { connection, faults, lists, selection } = features;
+  const announcementIntervalMs = 3000;
+  const maxNews = 5;
   let news = $state.raw<{ text: string }[]>([]);
 
   function objectLine(kind: string, namespace: string | undefined, name: string, state: string): Line {
@@ -25,7 +27,7 @@
     return faults.cutOff.has(name) ? 'partitioned' : undefined;
   }
 
-  function partOf(name: string, role: string): string {
+  function runningStateOf(name: string, role: string): string {
     if (role === 'kube-apiserver') return 'serving';
     if (role === 'etcd') return connection.etcdLeader === name ? 'leader' : 'not the leader';
     return lists.holderOf(role) === name ? 'leader' : 'standby';
@@ -51,7 +53,7 @@
   function controlPlaneLines(): Line[] {
     const processes = connection.processes.filter(({ role }) => role !== 'node');
     return processes.map(({ name, role }) => {
-      let state = faultKindOf(name) ?? partOf(name, role);
+      let state = faultKindOf(name) ?? runningStateOf(name, role);
       const node = connection.nodeOf(name);
       if (node) state += `, static pod on ${node}`;
       return { name, state, open: () => selection.select({ type: 'process', name }) };
@@ -83,11 +85,11 @@
     const lines = () => sections.flatMap((section) => section.lines);
     let before = lines();
     // Throttled so that speech can keep up.
-    return repeat(3000, () => {
+    return repeat(announcementIntervalMs, () => {
       const now = lines();
       const text = changesBetween(before, now);
       before = now;
-      if (text) news = [{ text }, ...news.slice(0, 4)];
+      if (text) news = [{ text }, ...news.slice(0, maxNews - 1)];
     });
   });
 </script>

@@ -6,15 +6,17 @@
 import { cubicOut } from 'svelte/easing';
 import { type CrossfadeParams, crossfade, fade } from 'svelte/transition';
 
+const moveMs = 380;
+
 export function createPodAnimation() {
-  const still = matchMedia('(prefers-reduced-motion: reduce)').matches;
-  const duration = still ? 0 : 380;
+  const reducesMotion = matchMedia('(prefers-reduced-motion: reduce)').matches;
+  const duration = reducesMotion ? 0 : moveMs;
   const [send, receive] = crossfade({
     duration,
     easing: cubicOut,
     fallback(node: Element, _params: CrossfadeParams, intro: boolean) {
       const fadeMs = intro ? 220 : 320;
-      return fade(node, { duration: still ? 0 : fadeMs });
+      return fade(node, { duration: reducesMotion ? 0 : fadeMs });
     },
   });
   // While another view replaces the diagram, pods have no size, and a crossfade would scale them by NaN.
@@ -27,15 +29,15 @@ export function createPodAnimation() {
 
 export type PodAnimation = ReturnType<typeof createPodAnimation>;
 
-const known = new Map<string, Keyframe[]>();
+const keyframesByPath = new Map<string, Keyframe[]>();
 const maxCached = 200;
 /** Sampling interval along a path, in pixels. */
 const stride = 4;
 
 /** Keyframes that carry an element along an SVG path at an even pace: its ends, and the points where it bends. */
 export function stepsAlong(d: string): Keyframe[] {
-  const before = known.get(d);
-  if (before) return before;
+  const cached = keyframesByPath.get(d);
+  if (cached) return cached;
   const path = document.createElementNS('http://www.w3.org/2000/svg', 'path');
   path.setAttribute('d', d);
   const length = path.getTotalLength();
@@ -49,7 +51,7 @@ export function stepsAlong(d: string): Keyframe[] {
     const isStraight = previous && next && Math.hypot(previous.x + next.x - 2 * x, previous.y + next.y - 2 * y) < 0.01;
     if (!isStraight) steps.push({ offset: at / count, transform: `translate(${x}px, ${y}px)` });
   }
-  if (known.size >= maxCached) known.clear();
-  known.set(d, steps);
+  if (keyframesByPath.size >= maxCached) keyframesByPath.clear();
+  keyframesByPath.set(d, steps);
   return steps;
 }

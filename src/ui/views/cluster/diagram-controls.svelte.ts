@@ -2,6 +2,9 @@
 
 import { readStored, writeStored } from '../../state/local-storage.ts';
 
+const minZoom = 0.5;
+const maxZoom = 2.5;
+
 export class DiagramControls {
   text = $state('');
   /** Set by the diagram while there is a search. */
@@ -9,7 +12,7 @@ export class DiagramControls {
   zoom = $state(readStored('zoom', 1));
 
   setZoom(zoom: number): void {
-    this.zoom = Math.min(2.5, Math.max(0.5, Math.round(zoom * 10) / 10));
+    this.zoom = Math.min(maxZoom, Math.max(minZoom, Math.round(zoom * 10) / 10));
     writeStored('zoom', this.zoom);
   }
 }

@@ -115,7 +115,8 @@ function changed(a: ReadonlyMap<string, Box>, b: ReadonlyMap<string, Box>): bool
 
 /** An arc over the tops of two boxes in a row. */
 export function arcPath(a: Box, b: Box): string {
-  const [x1, x2] = [a.x + a.width / 2, b.x + b.width / 2];
+  const x1 = a.x + a.width / 2;
+  const x2 = b.x + b.width / 2;
   const top = Math.min(a.y, b.y);
   const rise = Math.min(22, 8 + Math.abs(x2 - x1) / 18);
   return `M${x1} ${a.y}C${x1} ${top - rise} ${x2} ${top - rise} ${x2} ${b.y}`;
@@ -141,7 +142,8 @@ export function trackPath(points: readonly (readonly [number, number])[], radius
 }
 
 function toward(from: readonly [number, number], to: readonly [number, number], max: number): [number, number] {
-  const [dx, dy] = [to[0] - from[0], to[1] - from[1]];
+  const dx = to[0] - from[0];
+  const dy = to[1] - from[1];
   const length = Math.hypot(dx, dy) || 1;
   const share = Math.min(max, length / 2) / length;
   return [from[0] + dx * share, from[1] + dy * share];
@@ -156,9 +158,10 @@ const middle = (box: Box): [number, number] => [box.x + box.width / 2, box.y + b
 export function serverTrack(server: Box, other: Box, track: number, neighbour: boolean, enter = 0.5): string {
   const [serverX, serverY] = middle(server);
   const y = middle(other)[1];
-  const x = other.x + other.width * (other.y >= server.y + server.height ? enter : 0.5);
-  // below: down to the track, along it, down again
-  if (other.y >= server.y + server.height)
+  const isBelow = other.y >= server.y + server.height;
+  const x = other.x + other.width * (isBelow ? enter : 0.5);
+  // The path goes down to the track, along it, and down again.
+  if (isBelow)
     return Math.abs(serverX - x) < 4
       ? `M${serverX} ${server.y + server.height}L${x} ${other.y}`
       : trackPath([
@@ -167,12 +170,13 @@ export function serverTrack(server: Box, other: Box, track: number, neighbour: b
           [x, track],
           [x, other.y],
         ]);
-  if (other.y + other.height <= server.y) {
+  const isAbove = other.y + other.height <= server.y;
+  if (isAbove) {
     const lane = other.y + other.height + 8;
-    const down = server.x + server.width * 0.85;
+    const exitX = server.x + server.width * 0.85;
     return trackPath([
-      [down, server.y],
-      [down, lane],
+      [exitX, server.y],
+      [exitX, lane],
       [x, lane],
       [x, other.y + other.height],
     ]);
@@ -201,7 +205,9 @@ export function serverTrack(server: Box, other: Box, track: number, neighbour: b
 
 /** From the API server to a node that has others above it: down the gap on their left. */
 export function sideTrack(server: Box, node: Box, track: number): string {
-  const [[x], [, y], gap] = [middle(server), middle(node), node.x - 14];
+  const [x] = middle(server);
+  const [, y] = middle(node);
+  const gap = node.x - 14;
   return trackPath([
     [x, server.y + server.height],
     [x, track],

@@ -21,12 +21,12 @@ export function routeUpward(from: Point, to: Point, obstacles: readonly Box[]): 
     const blocks = (at: number, boxes: readonly Box[] = row) =>
       boxes.some((box) => at > box.x - margin && at < box.x + box.width + margin);
     // Cross over below this row if possible: higher rows may leave no gap.
-    const free = !blocks(toX, rows.slice(i).flat());
-    if (!free && !blocks(x)) continue;
+    const isTargetColumnFree = !blocks(toX, rows.slice(i).flat());
+    if (!isTargetColumnFree && !blocks(x)) continue;
     const gaps = row.flatMap((box) => [box.x - margin, box.x + box.width + margin]).filter((at) => !blocks(at));
     const cost = (at: number) => Math.abs(at - x) / 2 + Math.abs(at - toX);
     gaps.sort((a, b) => cost(a) - cost(b));
-    const next = free ? toX : (gaps[0] ?? x);
+    const next = isTargetColumnFree ? toX : (gaps[0] ?? x);
     const lane = Math.max(...row.map(bottomOf)) + margin;
     if (next !== x && lane < fromY) points.push([x, lane], [next, lane]);
     x = next;

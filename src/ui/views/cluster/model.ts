@@ -31,6 +31,10 @@ export function blockOf(pod: Pod): PodBlock {
   return block;
 }
 
+const templateHashSuffix = /-[a-z0-9]{6,10}$/;
+/** A CronJob names its Jobs after the minute they were due. */
+const scheduledMinuteSuffix = /-\d{8}$/;
+
 /** The workload's name and the pod's unique suffix. */
 function nameOf(pod: Pod): { owner: string; rest: string } {
   const name = pod.metadata.name;
@@ -39,9 +43,8 @@ function nameOf(pod: Pod): { owner: string; rest: string } {
   const hash = pod.metadata.labels?.['pod-template-hash'];
   let base = owner.name;
   if (hash && base.endsWith(`-${hash}`)) base = base.slice(0, -hash.length - 1);
-  else if (owner.kind === 'ReplicaSet') base = base.replace(/-[a-z0-9]{6,10}$/, '');
-  // a CronJob names its Jobs after the minute they were due
-  else if (owner.kind === 'Job') base = base.replace(/-\d{8}$/, '');
+  else if (owner.kind === 'ReplicaSet') base = base.replace(templateHashSuffix, '');
+  else if (owner.kind === 'Job') base = base.replace(scheduledMinuteSuffix, '');
   return { owner: base, rest: name.startsWith(`${owner.name}-`) ? name.slice(owner.name.length + 1) : '' };
 }
 
@@ -77,10 +80,12 @@ const factors: Record<string, number> = {
   Ti: 2 ** 40,
 };
 
+const quantityPattern = /^(?<number>[\d.]+(?:e\d+)?)(?<suffix>[a-zA-Z]*)$/;
+
 /** A quantity as a plain number, good enough for a bar ("250m" 0.25, "64Mi" 67108864). */
 export function amount(quantity: string | number | undefined): number {
-  const match = /^([\d.]+(?:e\d+)?)([a-zA-Z]*)$/.exec(String(quantity ?? '0'));
-  return match ? Number(match[1]) * (factors[match[2] ?? ''] ?? 1) : 0;
+  const { number = '0', suffix = '' } = quantityPattern.exec(String(quantity ?? '0'))?.groups ?? {};
+  return Number(number) * (factors[suffix] ?? 1);
 }
 
 /** Resource requests, in cores and bytes. */

@@ -6,7 +6,13 @@ import { blockOf, type PodBlock } from './model.ts';
 /** 'blocks': each with its name. 'squares': one colour each, under the owner's name. 'heat': a field of points. */
 export type Detail = 'blocks' | 'squares' | 'heat';
 
-const detailFor = (pods: number): Detail => (pods > 1000 ? 'heat' : pods > 60 ? 'squares' : 'blocks');
+const maxBlocks = 60;
+const maxSquares = 1000;
+
+function detailFor(pods: number): Detail {
+  if (pods > maxSquares) return 'heat';
+  return pods > maxBlocks ? 'squares' : 'blocks';
+}
 
 interface PodGroup {
   key: string;
@@ -56,19 +62,19 @@ export class Places {
   }
 }
 
-const order = ({ pod, owner, key }: PodBlock) => `${pod.metadata.namespace ?? ''} ${owner} ${key}`;
-const orders = new WeakMap<PodBlock, string>();
+const sortKeys = new WeakMap<PodBlock, string>();
+
+function sortKeyOf(block: PodBlock): string {
+  let sortKey = sortKeys.get(block);
+  if (sortKey === undefined) {
+    sortKey = `${block.pod.metadata.namespace ?? ''} ${block.owner} ${block.key}`;
+    sortKeys.set(block, sortKey);
+  }
+  return sortKey;
+}
 
 function inOrder(a: PodBlock, b: PodBlock): number {
-  const of = (block: PodBlock) => {
-    let known = orders.get(block);
-    if (known === undefined) {
-      known = order(block);
-      orders.set(block, known);
-    }
-    return known;
-  };
-  return of(a) < of(b) ? -1 : 1;
+  return sortKeyOf(a) < sortKeyOf(b) ? -1 : 1;
 }
 
 function groupsOf(blocks: readonly PodBlock[]): PodGroup[] {

@@ -9,7 +9,8 @@ const shrinkDelay = 4000;
 export const requestHeight =
   (layout: Layout): Attachment<Element> =>
   (content) => {
-    const [viewport, pane] = [content.parentElement, content.closest('[data-pane]')];
+    const viewport = content.parentElement;
+    const pane = content.closest('[data-pane]');
     if (!viewport || !pane) return;
     const heightOf = (element: Element) => element.getBoundingClientRect().height;
     const spacers = [...content.querySelectorAll(':scope > .spacer')];
@@ -18,7 +19,8 @@ export const requestHeight =
       const natural = spacers.reduce((height, spacer) => height - heightOf(spacer), heightOf(content));
       const needed = natural && Math.ceil(natural + heightOf(pane) - heightOf(viewport));
       cancel();
-      cancel = later(needed && needed < layout.viewHeight ? shrinkDelay : 0, () => {
+      const isShrinking = needed && needed < layout.viewHeight;
+      cancel = later(isShrinking ? shrinkDelay : 0, () => {
         layout.viewHeight = needed;
       });
     });

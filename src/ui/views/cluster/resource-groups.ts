@@ -3,6 +3,7 @@
 import { rootCertificateConfigMaps } from '../../../addons/system-namespaces.ts';
 import type { Pod, Service, V2HorizontalPodAutoscaler } from '../../../api/generated/types.ts';
 import { selects } from '../../../explain/diagnose/network/policy-selector.ts';
+import { pushTo } from '../../../lib/maps.ts';
 import type { Chip } from '../../common/chip.ts';
 import { counted } from '../../common/counted.ts';
 import { type KubeObject, keyOf } from '../../state/kube.ts';
@@ -26,25 +27,25 @@ type InView = (namespace: string | undefined) => boolean;
 /** Groups the objects of the selected namespaces. */
 export function groupResources(objects: ViewObjects, inView: InView): GroupedResources {
   const pods = objects.Pod ?? [];
-  const seen = <T extends KubeObject>(list: readonly T[] | undefined) =>
+  const visible = <T extends KubeObject>(list: readonly T[] | undefined) =>
     (list ?? []).filter(({ metadata }) => inView(metadata.namespace));
-  const services = serviceViews(seen(objects.Service), objects.EndpointSlice ?? []);
+  const services = serviceViews(visible(objects.Service), objects.EndpointSlice ?? []);
   return {
     services,
     resourceGroups: [
-      { title: 'Workloads', chips: workloads(objects, seen), empty: 'None' },
+      { title: 'Workloads', chips: workloads(objects, visible), empty: 'None' },
       {
         title: 'Network',
-        chips: network(objects, seen, services),
+        chips: network(objects, visible, services),
         empty: 'None yet. A Service gives pods a stable IP address.',
       },
-      { title: 'Storage', chips: storage(objects, seen) },
-      { title: 'Configuration', chips: configuration(pods, seen, objects) },
+      { title: 'Storage', chips: storage(objects, visible) },
+      { title: 'Configuration', chips: configuration(pods, visible, objects) },
     ],
   };
 }
 
-type Seen = <T extends KubeObject>(list: readonly T[] | undefined) => readonly T[];
+type VisibleFilter = <T extends KubeObject>(list: readonly T[] | undefined) => readonly T[];
 
 function chip(
   kind: string,
@@ -61,58 +62,58 @@ function chip(
 const hasController = ({ metadata }: KubeObject) =>
   metadata.ownerReferences?.some(({ controller }) => controller) ?? false;
 
-function workloads(objects: ViewObjects, seen: Seen): Chip[] {
-  const makers = [...(objects.ReplicaSet ?? []), ...(objects.Job ?? [])];
-  const children = new Map<string, string[]>();
-  const note = (object: KubeObject, key: string) => {
+/** Returns a function that lists the keys of a workload's pods, including those of its ReplicaSets and Jobs. */
+function indexOwnedPods(objects: ViewObjects): (workload: KubeObject) => string[] {
+  const addToController = (index: Map<string, string[]>, object: KubeObject, value: string) => {
     for (const { uid, controller } of object.metadata.ownerReferences ?? [])
-      if (controller && uid) children.set(uid, [...(children.get(uid) ?? []), key]);
+      if (controller && uid) pushTo(index, uid, value);
   };
-  const podsOf = new Map<string, string[]>();
-  for (const pod of objects.Pod ?? [])
-    for (const { uid, controller } of pod.metadata.ownerReferences ?? [])
-      if (controller && uid) {
-        const known = podsOf.get(uid);
-        if (known) known.push(keyOf(pod));
-        else podsOf.set(uid, [keyOf(pod)]);
-      }
-  for (const each of makers) if (each.metadata.uid) note(each, each.metadata.uid);
-  const ownedBy = ({ metadata: { uid = '' } }: KubeObject) =>
-    [uid, ...(children.get(uid) ?? [])].flatMap((each) => podsOf.get(each) ?? []);
+  const podKeys = new Map<string, string[]>();
+  for (const pod of objects.Pod ?? []) addToController(podKeys, pod, keyOf(pod));
+  const childUids = new Map<string, string[]>();
+  for (const child of [...(objects.ReplicaSet ?? []), ...(objects.Job ?? [])])
+    if (child.metadata.uid) addToController(childUids, child, child.metadata.uid);
+  return ({ metadata: { uid = '' } }) =>
+    [uid, ...(childUids.get(uid) ?? [])].flatMap((each) => podKeys.get(each) ?? []);
+}
+
+function workloads(objects: ViewObjects, visible: VisibleFilter): Chip[] {
+  const ownedBy = indexOwnedPods(objects);
   const scaled = (kind: string, short: string, object: KubeObject, ready = 0, wanted = 1) =>
     chip(kind, short, object, `${ready}/${wanted}`, ownedBy(object), ready < wanted ? 'short' : 'good');
 
   return [
-    ...seen(objects.Deployment).map((each) =>
+    ...visible(objects.Deployment).map((each) =>
       scaled('Deployment', 'deploy', each, each.status?.readyReplicas, each.spec?.replicas),
     ),
-    ...seen(objects.StatefulSet).map((each) =>
+    ...visible(objects.StatefulSet).map((each) =>
       scaled('StatefulSet', 'sts', each, each.status?.readyReplicas, each.spec?.replicas),
     ),
-    ...seen(objects.DaemonSet).map((each) =>
+    ...visible(objects.DaemonSet).map((each) =>
       scaled('DaemonSet', 'ds', each, each.status?.numberReady, each.status?.desiredNumberScheduled ?? 0),
     ),
-    ...seen(objects.ReplicaSet)
+    ...visible(objects.ReplicaSet)
       .filter((each) => !hasController(each))
       .map((each) => scaled('ReplicaSet', 'rs', each, each.status?.readyReplicas, each.spec?.replicas)),
-    ...seen(objects.ReplicationController).map((each) =>
+    ...visible(objects.ReplicationController).map((each) =>
       scaled('ReplicationController', 'rc', each, each.status?.readyReplicas, each.spec?.replicas),
     ),
-    ...seen(objects.CronJob).map((each) =>
+    ...visible(objects.CronJob).map((each) =>
       chip('CronJob', 'cj', each, each.spec?.suspend ? 'suspended' : (each.spec?.schedule ?? ''), ownedBy(each)),
     ),
-    ...seen(objects.Job)
+    ...visible(objects.Job)
       .filter((each) => !hasController(each))
       .map((each) => {
         const failed = each.status?.conditions?.some(({ type, status }) => type === 'Failed' && status === 'True');
-        const [done, wanted] = [each.status?.succeeded ?? 0, each.spec?.completions ?? 1];
-        const note = failed ? 'failed' : `${done}/${wanted} completed`;
-        return chip('Job', 'job', each, note, ownedBy(each), failed ? 'failed' : done < wanted ? 'short' : 'good');
+        if (failed) return chip('Job', 'job', each, 'failed', ownedBy(each), 'failed');
+        const done = each.status?.succeeded ?? 0;
+        const wanted = each.spec?.completions ?? 1;
+        return chip('Job', 'job', each, `${done}/${wanted} completed`, ownedBy(each), done < wanted ? 'short' : 'good');
       }),
-    ...seen(objects.HorizontalPodAutoscaler).map((each) =>
-      chip('HorizontalPodAutoscaler', 'hpa', each, scalingOf(each), scaledBy(each, objects).flatMap(ownedBy)),
+    ...visible(objects.HorizontalPodAutoscaler).map((each) =>
+      chip('HorizontalPodAutoscaler', 'hpa', each, scalingOf(each), scaleTargetsOf(each, objects).flatMap(ownedBy)),
     ),
-    ...seen(objects.PodDisruptionBudget).map((each) =>
+    ...visible(objects.PodDisruptionBudget).map((each) =>
       chip(
         'PodDisruptionBudget',
         'pdb',
@@ -123,7 +124,7 @@ function workloads(objects: ViewObjects, seen: Seen): Chip[] {
   ];
 }
 
-function scaledBy({ metadata, spec }: V2HorizontalPodAutoscaler, objects: ViewObjects): readonly KubeObject[] {
+function scaleTargetsOf({ metadata, spec }: V2HorizontalPodAutoscaler, objects: ViewObjects): readonly KubeObject[] {
   const { kind, name } = spec?.scaleTargetRef ?? {};
   const list = { Deployment: objects.Deployment, StatefulSet: objects.StatefulSet, ReplicaSet: objects.ReplicaSet }[
     kind as 'Deployment'
@@ -134,13 +135,13 @@ function scaledBy({ metadata, spec }: V2HorizontalPodAutoscaler, objects: ViewOb
 /** "2 to 5 replicas of web, cpu 40%/50%". */
 function scalingOf({ spec, status }: V2HorizontalPodAutoscaler): string {
   const wanted = spec?.metrics?.[0]?.resource;
-  const is = status?.currentMetrics?.find(({ resource }) => resource?.name === wanted?.name)?.resource?.current;
+  const current = status?.currentMetrics?.find(({ resource }) => resource?.name === wanted?.name)?.resource?.current;
   const target = wanted?.target.averageUtilization;
-  const use = target === undefined ? '' : `, ${wanted?.name} ${is?.averageUtilization ?? '?'}%/${target}%`;
-  return `${spec?.minReplicas ?? 1} to ${spec?.maxReplicas} replicas of ${spec?.scaleTargetRef.name}${use}`;
+  const usage = target === undefined ? '' : `, ${wanted?.name} ${current?.averageUtilization ?? '?'}%/${target}%`;
+  return `${spec?.minReplicas ?? 1} to ${spec?.maxReplicas} replicas of ${spec?.scaleTargetRef.name}${usage}`;
 }
 
-function network(objects: ViewObjects, seen: Seen, services: readonly ServiceView[]): Chip[] {
+function network(objects: ViewObjects, visible: VisibleFilter, services: readonly ServiceView[]): Chip[] {
   const podsBehind = new Map(services.map(({ key, endpoints }) => [key, endpoints.map(({ pod }) => pod)]));
   return [
     ...services.map(({ service, endpoints, ready }) => {
@@ -154,7 +155,7 @@ function network(objects: ViewObjects, seen: Seen, services: readonly ServiceVie
         tone,
       );
     }),
-    ...seen(objects.Ingress).map((each) => {
+    ...visible(objects.Ingress).map((each) => {
       const rules = each.spec?.rules ?? [];
       const backends = [
         each.spec?.defaultBackend,
@@ -165,7 +166,7 @@ function network(objects: ViewObjects, seen: Seen, services: readonly ServiceVie
       const pods = names.flatMap((name) => podsBehind.get(`${each.metadata.namespace}/${name}`) ?? []);
       return chip('Ingress', 'ing', each, `${hosts.join(', ') || 'any host'} to ${names.join(', ')}`, pods);
     }),
-    ...seen(objects.NetworkPolicy).map((each) => {
+    ...visible(objects.NetworkPolicy).map((each) => {
       const pods = (objects.Pod ?? []).filter((pod) => selects(each, pod)).map(keyOf);
       return chip('NetworkPolicy', 'netpol', each, `selects ${counted(pods.length, 'pod')}`, pods);
     }),
@@ -180,11 +181,11 @@ function addressOf({ spec, status }: Service): string {
   return ports ? `${address ?? ''}:${ports}` : (address ?? '');
 }
 
-function storage(objects: ViewObjects, seen: Seen): Chip[] {
+function storage(objects: ViewObjects, visible: VisibleFilter): Chip[] {
   const users = usersOf(objects.Pod ?? []);
   const claimed = new Set((objects.PersistentVolumeClaim ?? []).map(({ spec }) => spec?.volumeName));
   return [
-    ...seen(objects.PersistentVolumeClaim).map((each) => {
+    ...visible(objects.PersistentVolumeClaim).map((each) => {
       const bound = each.status?.phase === 'Bound';
       const size = each.status?.capacity?.['storage'] ?? each.spec?.resources?.requests?.['storage'] ?? '';
       const pods = users.get(`PersistentVolumeClaim ${keyOf(each)}`) ?? [];
@@ -206,17 +207,17 @@ function storage(objects: ViewObjects, seen: Seen): Chip[] {
   ];
 }
 
-function configuration(pods: readonly Pod[], seen: Seen, { ConfigMap, Secret }: ViewObjects): Chip[] {
+function configuration(pods: readonly Pod[], visible: VisibleFilter, { ConfigMap, Secret }: ViewObjects): Chip[] {
   const users = usersOf(pods);
   const keys = (count: number) => `${count} ${count === 1 ? 'key' : 'keys'}`;
   return [
-    ...seen(ConfigMap)
+    ...visible(ConfigMap)
       .filter(({ metadata }) => !rootCertificateConfigMaps.includes(metadata.name))
       .map((each) => {
         const count = Object.keys({ ...each.data, ...each.binaryData }).length;
         return chip('ConfigMap', 'cm', each, keys(count), users.get(`ConfigMap ${keyOf(each)}`));
       }),
-    ...seen(Secret).map((each) =>
+    ...visible(Secret).map((each) =>
       chip('Secret', 'secret', each, keys(Object.keys(each.data ?? {}).length), users.get(`Secret ${keyOf(each)}`)),
     ),
   ];
@@ -257,11 +258,6 @@ function usesOf(pod: Pod): readonly string[] {
 
 function usersOf(pods: readonly Pod[]): ReadonlyMap<string, readonly string[]> {
   const users = new Map<string, string[]>();
-  for (const pod of pods)
-    for (const used of usesOf(pod)) {
-      const known = users.get(used);
-      if (known) known.push(keyOf(pod));
-      else users.set(used, [keyOf(pod)]);
-    }
+  for (const pod of pods) for (const used of usesOf(pod)) pushTo(users, used, keyOf(pod));
   return users;
 }

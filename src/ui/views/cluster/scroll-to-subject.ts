@@ -8,7 +8,8 @@ import { on } from 'svelte/events';
 export const scrollToSubject =
   (part: 'control plane' | 'workloads'): Attachment<Element> =>
   (content) => {
-    const [viewport, nodes] = [content.parentElement, content.querySelector('.docks')];
+    const viewport = content.parentElement;
+    const nodes = content.querySelector('.docks');
     if (!viewport || !nodes) return;
     const topOf = (element: Element) => element.getBoundingClientRect().top;
     const observer = new ResizeObserver(() => {

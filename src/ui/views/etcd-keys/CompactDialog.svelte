@@ -21,12 +21,14 @@
   let error = $state('');
   const oldest = $derived(Math.max(1, snapshot.compactRevision));
   const revision = $derived(Math.max(oldest, Math.min(Math.floor(input), snapshot.currentRevision)));
-  const bookmarks = $derived(
+  const lostBookmarks = $derived(
     rewind.marks.filter(
       ({ kind, time }) => kind === 'bookmark' && (rewind.history.at(time)?.revision ?? revision) < revision,
     ),
   );
-  const including = $derived(bookmarks.length > 0 ? `, including ${counted(bookmarks.length, 'bookmark')}` : '');
+  const including = $derived(
+    lostBookmarks.length > 0 ? `, including ${counted(lostBookmarks.length, 'bookmark')}` : '',
+  );
 
   async function compact(event: SubmitEvent) {
     event.preventDefault();

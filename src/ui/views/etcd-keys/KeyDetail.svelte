@@ -19,7 +19,7 @@
   let header: HTMLElement;
   const tree = () => header.closest('.keys')?.querySelector<HTMLElement>('[role=tree]');
 
-  function turnTo(revision: number | undefined) {
+  function showPageFrom(revision: number | undefined) {
     browser.pinnedRevision = undefined;
     browser.historyFrom = revision;
   }
@@ -53,7 +53,7 @@
   <div class="columns fill-height">
     <div class="versions scroll">
       {#if browser.historyFrom}
-        <button type="button" class="btn quiet" onclick={() => turnTo(undefined)}>Newest versions</button>
+        <button type="button" class="btn quiet" onclick={() => showPageFrom(undefined)}>Newest versions</button>
       {/if}
       <div role="radiogroup" aria-label="Versions">
         {#each history.versions as each, index (each.modRevision)}
@@ -70,7 +70,7 @@
         {/each}
       </div>
       {#if history.older}
-        <button type="button" class="btn quiet" onclick={() => turnTo(history.older?.modRevision)}>
+        <button type="button" class="btn quiet" onclick={() => showPageFrom(history.older?.modRevision)}>
           Older versions
         </button>
       {:else if history.versions.at(-1)?.version !== 1}

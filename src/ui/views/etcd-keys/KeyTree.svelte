@@ -18,12 +18,8 @@
       : treeRows(entries, expansion),
   );
   let activeId = $derived(`key ${browser.key}`);
-  const active = $derived(
-    Math.max(
-      0,
-      rows.findIndex((row) => row.id === activeId),
-    ),
-  );
+  const foundIndex = $derived(rows.findIndex((row) => row.id === activeId));
+  const active = $derived(Math.max(0, foundIndex));
 
   function activate(row: Row) {
     activeId = row.id;
@@ -32,9 +28,10 @@
       if (isSearching) results = { search: browser.search, page: row.page };
       else expansion.set(row.path, row.page);
       // Continue at the first row of the new page.
-      activeId =
-        rows.find(({ type, level, path }) => type !== 'page' && level === row.level && path.startsWith(row.path))?.id ??
-        '';
+      const first = rows.find(
+        ({ type, level, path }) => type !== 'page' && level === row.level && path.startsWith(row.path),
+      );
+      activeId = first?.id ?? '';
     } else if (!expansion.delete(row.path)) expansion.set(row.path, 0);
   }
 

@@ -5,6 +5,7 @@
   import { printable } from './values.ts';
 
   let { browser }: { browser: KeyBrowser } = $props();
+  const maxListed = 5;
 </script>
 
 <div class="scroll">
@@ -13,7 +14,7 @@
     and earlier versions.
   </p>
   <p class="label">Most recently written</p>
-  {#each latestWrites(browser.entries, 5) as { key, modRevision } (key)}
+  {#each latestWrites(browser.entries, maxListed) as { key, modRevision } (key)}
     <button type="button" class="mono" onclick={() => browser.select(key)}>
       <b>{modRevision}</b>
       {printable(key)}

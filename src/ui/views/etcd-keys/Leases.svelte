@@ -11,6 +11,10 @@
   const maxLeases = 50;
   const maxKeys = 5;
   const demoSeconds = 30;
+  const readTimeoutMs = 3000;
+  const pollIntervalMs = 1000;
+  /** The TTL that etcd reports for a lease that no longer exists. */
+  const expiredTtl = -1;
   const api = $derived(browser.keyspace.api);
   const leased = $derived(browser.allEntries.filter(({ lease }) => lease));
   const isRewound = $derived(connection.past !== undefined);
@@ -23,7 +27,7 @@
     const hasLeader = browser.snapshot?.hasLeader;
     // The view's warning reports an unreachable member.
     const read = <T,>(request: (signal: AbortSignal) => Promise<T>) =>
-      withTimeout(3000, 'timed out', request).catch(() => undefined);
+      withTimeout(readTimeoutMs, 'timed out', request).catch(() => undefined);
     const response = await read((signal) => list({}, signal));
     if (!response) return;
     const ids = (response.leases ?? []).map(({ ID = '0' }) => ID).sort();
@@ -32,11 +36,11 @@
       ...(hasLeader && (await read((signal) => timeToLive({ ID }, signal)))),
       ID,
     });
-    leases = (await Promise.all(ids.slice(0, maxLeases).map(withTtl))).filter(({ TTL }) => TTL !== -1);
+    leases = (await Promise.all(ids.slice(0, maxLeases).map(withTtl))).filter(({ TTL }) => TTL !== expiredTtl);
     total = ids.length;
   }
 
-  const poller = poll(1000, refresh);
+  const poller = poll(pollIntervalMs, refresh);
   void poller.now();
   $effect(() => poller.stop);
 

@@ -15,7 +15,12 @@
   const oldest = $derived(Math.max(1, compactRevision));
   const isRewound = $derived(revision < currentRevision);
   // Each range has its own scale, so that neither becomes too small for its label.
-  const boundary = $derived(oldest > 1 ? Math.min(40, Math.max(36, (100 * oldest) / currentRevision)) : 0);
+  const compactedPercent = { min: 36, max: 40 };
+  const boundary = $derived.by(() => {
+    if (oldest <= 1) return 0;
+    const percent = (100 * oldest) / currentRevision;
+    return Math.min(compactedPercent.max, Math.max(compactedPercent.min, percent));
+  });
   function left(at: number) {
     if (at < oldest) return `${(boundary * at) / oldest}%`;
     return `${boundary + ((100 - boundary) * (at - oldest)) / (currentRevision - oldest || 1)}%`;

@@ -23,7 +23,10 @@ export async function readHistory(
   signal?: AbortSignal,
 ): Promise<KeyHistory> {
   const versions: KeyVersion[] = [];
-  for (let at = revision; at >= Math.max(1, compactRevision) && versions.length <= pageSize; ) {
+  const oldestReadable = Math.max(1, compactRevision);
+  let at = revision;
+  // One version more than a page is read, as the start of the next page.
+  while (at >= oldestReadable && versions.length <= pageSize) {
     const { kvs = [] } = await keyspace.api.range({ key, revision: at, serializable: true }, signal);
     const modRevision = kvs[0]?.modRevision ?? keyspace.deletionOf(key, at);
     if (modRevision) versions.push({ ...kvs[0], key, modRevision });

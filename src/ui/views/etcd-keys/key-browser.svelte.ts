@@ -17,6 +17,9 @@ import { expansionFor } from './tree.ts';
 
 type Dependencies = Pick<Features, 'connection' | 'faults' | 'namespaceFilter' | 'selection' | 'stepping' | 'timeline'>;
 
+const pollIntervalMs = 500;
+const readTimeoutMs = 20_000;
+
 /** Create it while a component initializes: it polls until that component is destroyed. */
 export class KeyBrowser {
   tab = $state<'keys' | 'leases'>('keys');
@@ -68,7 +71,7 @@ export class KeyBrowser {
     $effect(() => {
       const { keyspace } = this;
       let isActive = true;
-      const poller = poll(500, () => this.#refresh(keyspace, () => isActive));
+      const poller = poll(pollIntervalMs, () => this.#refresh(keyspace, () => isActive));
       this.snapshot = undefined;
       this.#historyInputs = '';
       $effect(() => {
@@ -112,7 +115,9 @@ export class KeyBrowser {
   #selectObject(object: ObjectKey, revision?: number): () => void {
     let isCurrent = true;
     untrack(() => keyOfObject(object, (each) => objectPath(this.#page.connection, each))).then(
-      (key) => isCurrent && key && this.select(key, revision),
+      (key) => {
+        if (isCurrent && key) this.select(key, revision);
+      },
       () => {}, // Without discovery, the key of a custom resource is unknown.
     );
     return () => {
@@ -122,7 +127,7 @@ export class KeyBrowser {
 
   async #refresh(keyspace: Keyspace, isActive: () => boolean): Promise<void> {
     try {
-      await withTimeout(20_000, 'it does not respond', async (signal) => {
+      await withTimeout(readTimeoutMs, 'it does not respond', async (signal) => {
         const snapshot = await keyspace.read(this.#page.connection.past?.revision, signal);
         if (!isActive()) return;
         const { key } = this;

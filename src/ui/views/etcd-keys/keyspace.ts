@@ -27,6 +27,7 @@ export interface KeyspaceSnapshot {
   hasLeader: boolean;
 }
 
+/** etcd's notation for the range of all keys. */
 const allKeys = { key: '\0', rangeEnd: '\0' };
 const keyPage = { ...allKeys, serializable: true, keysOnly: true, limit: 5000 };
 
@@ -97,6 +98,7 @@ export class Keyspace {
   async #list(revision: number, signal?: AbortSignal): Promise<KeyEntry[]> {
     const entries: KeyEntry[] = [];
     for (;;) {
+      // Appending a zero byte gives the first possible key after the last one listed.
       const key = `${entries.at(-1)?.key ?? ''}\0`;
       const { kvs = [], more } = await this.api.range({ ...keyPage, key, revision }, signal);
       entries.push(...kvs.map(toEntry));
@@ -114,7 +116,8 @@ export class Keyspace {
     let entries = [...last.entries];
     for (const kv of kvs) {
       const at = lowerBound(entries, kv.key);
-      entries.splice(at, Number(entries[at]?.key === kv.key), toEntry(kv));
+      const replacedCount = entries[at]?.key === kv.key ? 1 : 0;
+      entries.splice(at, replacedCount, toEntry(kv));
     }
     if (entries.length > count)
       entries = entries.filter(({ key, modRevision }) => this.deletionOf(key, revision) < modRevision);

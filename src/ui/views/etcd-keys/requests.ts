@@ -13,9 +13,11 @@ export async function withTimeout<T>(
   return request(controller.signal).finally(cancel);
 }
 
+const writeTimeoutMs = 10_000;
+
 export const write = <T>(request: (signal: AbortSignal) => Promise<T>): Promise<T> =>
   withTimeout(
-    10_000,
+    writeTimeoutMs,
     'etcd has not confirmed the write, which needs a quorum. It may still be applied later.',
     request,
   );
@@ -34,7 +36,9 @@ export function poll(milliseconds: number, task: () => Promise<void>) {
     }
     isRunning = false;
   }
-  const cancel = repeat(milliseconds, () => isRunning || document.hidden || now());
+  const cancel = repeat(milliseconds, () => {
+    if (!isRunning && !document.hidden) void now();
+  });
   function stop() {
     isDue = false;
     cancel();

@@ -27,7 +27,9 @@ const rangeEnd = (entries: readonly KeyEntry[], prefix: string) =>
 /** The first entry of each child of a prefix. */
 function childrenOf(entries: readonly KeyEntry[], prefix: string): KeyEntry[] {
   const children: KeyEntry[] = [];
-  for (let at = lowerBound(entries, prefix), end = rangeEnd(entries, prefix); at < end; ) {
+  let at = lowerBound(entries, prefix);
+  const end = rangeEnd(entries, prefix);
+  while (at < end) {
     const entry = entries[at]!;
     children.push(entry);
     const length = segmentEnd(entry.key, prefix);
@@ -49,20 +51,13 @@ function paged(
   rowsOf: (entry: KeyEntry) => Row | Row[],
 ): Row[] {
   const page = Math.max(0, Math.min(wanted, Math.ceil(children.length / pageSize) - 1));
-  const [from, to] = [page * pageSize, (page + 1) * pageSize];
-  const link = (name: string, target: number, count: number): Row[] =>
-    count > 0
-      ? [
-          {
-            type: 'page',
-            id: `${name} ${path}`,
-            path,
-            level,
-            page: target,
-            label: `${name} page (${count.toLocaleString('en')} more)`,
-          },
-        ]
-      : [];
+  const from = page * pageSize;
+  const to = from + pageSize;
+  const link = (name: string, target: number, count: number): Row[] => {
+    if (count <= 0) return [];
+    const label = `${name} page (${count.toLocaleString('en')} more)`;
+    return [{ type: 'page', id: `${name} ${path}`, path, level, page: target, label }];
+  };
   return [
     ...link('Previous', page - 1, from),
     ...children.slice(from, to).flatMap(rowsOf),
@@ -103,7 +98,8 @@ export function latestWrites(entries: readonly KeyEntry[], count: number): KeyEn
   const latest: KeyEntry[] = [];
   for (const entry of entries) {
     if (entry.modRevision <= (latest[count - 1]?.modRevision ?? 0)) continue;
-    latest.splice(latest.findLastIndex(({ modRevision }) => modRevision > entry.modRevision) + 1, 0, entry);
+    const position = latest.findLastIndex(({ modRevision }) => modRevision > entry.modRevision) + 1;
+    latest.splice(position, 0, entry);
     if (latest.length > count) latest.pop();
   }
   return latest;

@@ -34,6 +34,7 @@
   // The user's input overrides these until the next result, which may come from the terminal.
   let podKey = $derived(path ? `${path.request.namespace}/${path.request.pod}` : selectedPod);
   let destination = $derived(path?.request.destination ?? '');
+  // Reading `path` makes each new result clear the error.
   let error = $derived(path && '');
 
   const isShown = ({ metadata }: Pick<Pod, 'metadata'>) => namespaceFilter.includes(metadata.namespace);

@@ -24,13 +24,13 @@
   const drawn = $derived(
     steps.filter((step) => step.hop.phase === hop?.phase && (step.hop.kind === 'lookup') === (hop.kind === 'lookup')),
   );
-  const marked = () => figure?.querySelector<HTMLElement>('[aria-current]');
+  const currentHopElement = () => figure?.querySelector<HTMLElement>('[aria-current]');
 
   async function choose(index: number) {
     const hadFocus = figure?.contains(document.activeElement);
     latestPath.chosenHop = Math.max(0, Math.min(steps.length - 1, index));
     await tick();
-    if (hadFocus) marked()?.focus({ preventScroll: true });
+    if (hadFocus) currentHopElement()?.focus({ preventScroll: true });
   }
 
   function key(event: KeyboardEvent) {
@@ -50,7 +50,7 @@
 
   $effect(() => {
     void [current, path, width];
-    const element = marked();
+    const element = currentHopElement();
     if (element) reveal(element);
     details?.scrollTo(0, 0);
   });

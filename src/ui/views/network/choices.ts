@@ -24,8 +24,8 @@ export function destinationsFor(source: Pod, services: readonly Service[], pods:
   const { labels = {} } = source.metadata;
   const selectsSource = ({ spec }: Service) =>
     Object.entries(spec?.selector ?? {}).every(([key, value]) => labels[key] === value);
-  const ownLast = services.toSorted((a, b) => Number(selectsSource(a)) - Number(selectsSource(b)));
-  const ofServices = ownLast.flatMap(({ metadata: { name = '', namespace }, spec }) => {
+  const sourceServicesLast = services.toSorted((a, b) => Number(selectsSource(a)) - Number(selectsSource(b)));
+  const ofServices = sourceServicesLast.flatMap(({ metadata: { name = '', namespace }, spec }) => {
     if (name === 'kubernetes' && namespace === 'default') return [];
     const host = namespace === source.metadata.namespace ? name : `${name}.${namespace}`;
     const ports = spec?.ports?.filter(isTcp) ?? [];

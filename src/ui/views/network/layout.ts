@@ -56,6 +56,15 @@ const legWidths = { least: 150, most: 290, besideRouter: 235 };
 const routerWidth = 122;
 const longestLeg = 9;
 
+const minRows = 4;
+const minUnderlayHeight = 30;
+const maxSwitchWidth = 150;
+/** The least and the most by which the distance between rows exceeds the least height of a box. */
+const rowGaps = { least: 3, most: 26 };
+/** A box grows to this share of the distance between rows, up to `maxBoxHeight`. */
+const boxShare = 0.72;
+const maxBoxHeight = 28;
+
 const isRouter = ({ hop }: Step) => hop.kind === 'router';
 
 function visitsOf(steps: readonly Step[], client: Hop | undefined): Visit[] {
@@ -137,16 +146,18 @@ export function layOutPath(steps: readonly Step[], client: Hop | undefined, spac
   const width = Math.max(space.width, gaps + columns * legWidth);
 
   const routerBelow = legWidth < legWidths.besideRouter && steps.some(isRouter);
-  const underlayHeight = Math.max(30, space.boxHeight);
+  const underlayHeight = Math.max(minUnderlayHeight, space.boxHeight);
   const underlayRow = visits.some(({ underlay }) => underlay.length > 0) ? underlayHeight + 2 * padding : 0;
   const below = underlayRow + inset + (routerBelow ? underlayHeight + padding : 0);
 
   const nodeTop = inset > 0 ? titleHeight : 0;
   const top = nodeTop + titleHeight;
-  const rows = Math.max(4, ...legs.flat().map((leg) => leg.steps.length));
+  const rows = Math.max(minRows, ...legs.flat().map((leg) => leg.steps.length));
   const availableHeight = space.height - top - padding - below;
-  const pitch = Math.max(space.boxHeight + 3, Math.min(space.boxHeight + 26, availableHeight / (rows - 0.28)));
-  const height = Math.max(space.boxHeight, Math.min(28, pitch * 0.72));
+  // The last row needs only the height of its box.
+  const fittingPitch = availableHeight / (rows - (1 - boxShare));
+  const pitch = Math.max(space.boxHeight + rowGaps.least, Math.min(space.boxHeight + rowGaps.most, fittingPitch));
+  const height = Math.max(space.boxHeight, Math.min(maxBoxHeight, pitch * boxShare));
   const span = (rows - 1) * pitch;
   const nodeBottom = top + span + height + padding;
   const rackBottom = nodeBottom + underlayRow + inset;
@@ -172,7 +183,7 @@ export function layOutPath(steps: readonly Step[], client: Hop | undefined, spac
   function placeUnderlay({ underlay, rack }: Visit, middle: number): Box[] {
     const router = underlay.findIndex(isRouter);
     const besideRouter = router >= 0 && !routerBelow;
-    const switchWidth = Math.min(150, besideRouter ? legWidth - routerWidth - 2 : legWidth - 2 * padding);
+    const switchWidth = Math.min(maxSwitchWidth, besideRouter ? legWidth - routerWidth - 2 : legWidth - 2 * padding);
     const reach = (gap + legWidth) / 2 + (besideRouter ? 14 : 0);
     return underlay.map((step, i) => {
       const rackOffset = step.hop.rack === rack ? 0 : 1;

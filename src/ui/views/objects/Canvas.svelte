@@ -29,7 +29,12 @@
   let canvas = $state<HTMLElement>();
   const { layout, scale } = $derived(fitLayout(graph, width - scrollbar, height));
   const hasNamespaces = $derived(new Set(graph.nodes.flatMap(({ namespace }) => namespace ?? [])).size > 1);
-  const acting = $derived(([...highlights].find(([, { writes }]) => writes.length > 0) ?? [...highlights][0])?.[0]);
+  /** The first node that the step writes, or else the first that it highlights. */
+  const acting = $derived.by(() => {
+    const all = [...highlights];
+    const firstWritten = all.find(([, { writes }]) => writes.length > 0);
+    return (firstWritten ?? all[0])?.[0];
+  });
 
   // The object that the user changed last may be far down, below other applications.
   let lastWrite = $state.raw<ObjectReference>();
@@ -57,10 +62,8 @@
       target = graph.nodes.find(({ id }) => id === referrer) ?? node;
     }
     const { kind, namespace, name, objects, owner } = target;
-    const next =
-      objects[
-        (objects.findIndex(({ metadata }) => selection.isSelected(kind, namespace, metadata.name)) + 1) % objects.length
-      ];
+    const selectedIndex = objects.findIndex(({ metadata }) => selection.isSelected(kind, namespace, metadata.name));
+    const next = objects[(selectedIndex + 1) % objects.length];
     selection.selectObject(
       next ? kind : (owner?.kind ?? kind),
       kind === 'Node' ? undefined : namespace,

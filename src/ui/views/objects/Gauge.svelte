@@ -5,12 +5,13 @@
   import type { Gauge } from './summary.ts';
 
   let { gauge }: { gauge: Gauge } = $props();
+  const maxBlocks = 8;
   const { labels, desired, actual, scale } = $derived(gauge);
   const ready = $derived(gauge.ready ?? actual);
 </script>
 
 {#snippet blocks(style: string, count: number)}
-  {#if scale <= 8}
+  {#if scale <= maxBlocks}
     {#each { length: count } as _}<i class={style} style:width="calc({100 / scale}% - 2px)"></i>{/each}
   {:else if count > 0}
     <i class={style} style:width="{(100 * count) / scale}%"></i>

@@ -8,7 +8,7 @@
   import type { Highlight } from './highlights.ts';
   import { byStatus, membersOf } from './members.ts';
   import { describeSummary, nodeTitle, type Summary } from './summary.ts';
-  import type { GraphNode, ObjectGraph } from './types.ts';
+  import type { GraphEdge, GraphNode, ObjectGraph } from './types.ts';
 
   interface Props {
     graph: ObjectGraph;
@@ -20,6 +20,11 @@
   const maxNames = 10;
   const nodes = $derived(new Map(graph.nodes.map((node) => [node.id, node])));
   const edges = $derived(indexEdges(graph.edges.filter(({ state }) => state !== 'reserved')));
+
+  function stateNote(state: GraphEdge['state']): string {
+    if (state === 'ok') return '';
+    return state === 'idle' ? ' (inactive)' : ' (broken)';
+  }
 </script>
 
 {#snippet link({ kind, namespace }: GraphNode, name: string, text: string)}
@@ -59,7 +64,7 @@
         {#each edges.outgoing(node.id) as { to, type, state } (to)}
           <li>
             {type}
-            {nodeTitle(nodes.get(to)!)}{state === 'ok' ? '' : state === 'idle' ? ' (inactive)' : ' (broken)'}
+            {nodeTitle(nodes.get(to)!)}{stateNote(state)}
           </li>
         {/each}
       </ul>

@@ -20,6 +20,9 @@
   });
   const size = $derived(members.length + lacking);
   const capacity = { rows: 4, pairs: 8, tiles: 40 };
+  const maxUnshortenedLength = 7;
+  /** In pixels. */
+  const minWidthForNodeName = 190;
   const density = $derived.by(() => {
     if (size <= capacity.rows) return 'rows';
     if (size <= capacity.pairs) return 'pairs';
@@ -114,13 +117,15 @@
         >
           <i aria-hidden="true">{glyphs[tone]}</i>
           {#if density !== 'tiles' && node.type === 'group'}
-            <span class="id" class:short={shortName(name).length < 8}>
+            <span class="id" class:short={shortName(name).length <= maxUnshortenedLength}>
               <Name name={shortName(name)} />
             </span>
           {/if}
           {#if density === 'rows'}
             <span class="status">{status.replace('ContainerCreating', 'Creating')}</span>
-            {#if width >= 190 && tone !== 'failed' && tone !== 'leaving'}<span class="node">{nodeName}</span>{/if}
+            {#if width >= minWidthForNodeName && tone !== 'failed' && tone !== 'leaving'}<span class="node">
+                {nodeName}
+              </span>{/if}
           {/if}
         </button>
       {:else}

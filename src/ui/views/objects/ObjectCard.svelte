@@ -14,7 +14,9 @@
   }
   let { kind, name, summary, absent = false, selected = false, onclick }: Props = $props();
   const { badge, gauge, problem } = $derived(summary);
-  const lines = $derived(summary.lines.slice(0, (gauge ? 1 : 3) - (problem ? 1 : 0)));
+  const lineCapacity = $derived(gauge ? 1 : 3);
+  // A problem takes one of the lines.
+  const lines = $derived(summary.lines.slice(0, problem ? lineCapacity - 1 : lineCapacity));
 </script>
 
 <button

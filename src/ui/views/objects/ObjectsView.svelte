@@ -24,6 +24,7 @@
   const activity = $derived.by(followActivity({ connection, stepping, timeline }));
   /** With more applications than this, the view opens on an overview. */
   const maxApplications = 6;
+  const maxFailures = 5;
   const footerHeight = 26;
   let width = $state(0);
   let height = $state(0);
@@ -67,7 +68,9 @@
   /** Opens the application of a node that is not being shown. */
   function reveal(id: string | undefined) {
     untrack(() => {
-      if (!id || (!isOverview && (application ?? graph).nodes.some((node) => node.id === id))) return;
+      if (!id) return;
+      const isShown = !isOverview && (application ?? graph).nodes.some((node) => node.id === id);
+      if (isShown) return;
       chosen = applications.find(({ nodes }) => nodes.some((node) => node.id === id))?.id ?? '';
     });
   }
@@ -116,7 +119,7 @@
       <details>
         <summary>{counted(sources.failures.length, 'kind')} not loaded</summary>
         <ul>
-          {#each sources.failures.slice(0, 5) as failure}<li>{failure}</li>{/each}
+          {#each sources.failures.slice(0, maxFailures) as failure}<li>{failure}</li>{/each}
         </ul>
       </details>
     {/if}

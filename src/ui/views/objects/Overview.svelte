@@ -12,24 +12,26 @@
     onopen: (id: string) => void;
   }
   let { applications, summaries, onopen }: Props = $props();
+  const minGaugeScale = 5;
 
   function summaryOf({ nodes, edges }: Application): Summary {
     const gaugeOf = (id: string) =>
       summaries.get(id)?.gauge?.ready === undefined ? undefined : summaries.get(id)?.gauge;
-    const included = new Set(edges.filter(({ type, from }) => type === 'owns' && gaugeOf(from)).map(({ to }) => to));
-    const gauges = nodes.flatMap(({ id }) => (included.has(id) ? [] : (gaugeOf(id) ?? [])));
+    // An owner's gauge already counts the replicas of its dependents.
+    const countedByOwner = new Set(
+      edges.filter(({ type, from }) => type === 'owns' && gaugeOf(from)).map(({ to }) => to),
+    );
+    const gauges = nodes.flatMap(({ id }) => (countedByOwner.has(id) ? [] : (gaugeOf(id) ?? [])));
     const total = (field: 'desired' | 'actual' | 'ready') =>
       gauges.reduce((sum, gauge) => sum + (gauge[field] ?? 0), 0);
-    const [desired, actual, ready] = [total('desired'), total('actual'), total('ready')];
+    const desired = total('desired');
+    const actual = total('actual');
+    const ready = total('ready');
     const problems = nodes.filter(({ id }) => summaries.get(id)?.problem).length;
+    const objectCount = nodes.reduce((sum, { objects }) => sum + objects.length, 0);
     return {
-      lines: [
-        counted(
-          nodes.reduce((sum, { objects }) => sum + objects.length, 0),
-          'object',
-        ),
-      ],
-      gauge: gauges[0] && { ...gauges[0], desired, actual, ready, scale: Math.max(5, desired, actual) },
+      lines: [counted(objectCount, 'object')],
+      gauge: gauges[0] && { ...gauges[0], desired, actual, ready, scale: Math.max(minGaugeScale, desired, actual) },
       problem: problems > 0 ? counted(problems, 'problem') : undefined,
     };
   }

@@ -34,6 +34,8 @@ export interface Activity {
 
 type Log = Pick<TraceLog, 'span' | 'cameOf'>;
 
+const maxEvents = 100;
+
 const keyOf = (subject: ObjectReference): ObjectKey => ({
   kind: qualifiedKind(subject),
   namespace: subject.namespace,
@@ -107,7 +109,7 @@ export function activityOf(
   { events, source, includes }: Pick<CurrentStep, 'events' | 'source' | 'includes'>,
   log: Log,
 ): Activity | undefined {
-  const parts = events.slice(-100).map((event) => {
+  const parts = events.slice(-maxEvents).map((event) => {
     const origin = isWrite(event)
       ? log.span(event.parentSpanId ?? '').findLast((each) => each.time <= event.time)
       : undefined;

@@ -142,12 +142,14 @@ class Builder {
     }
     const absent = this.#objects.has(kind) ? 'missing' : 'unloaded';
     const target = object ? this.#add(object) : this.#ensure({ id, kind, namespace, name, type: absent });
-    const missing = object && parts?.find((part) => lacksPart(new Field(object), part));
-    const problem =
-      !optional &&
-      (missing ? `no ${missing.noun} ${missing.field.text}` : !object && absent === 'missing' && 'not found');
+    const missingPart = object && parts?.find((part) => lacksPart(new Field(object), part));
+    let problem: string | undefined;
+    if (!optional && missingPart) problem = `no ${missingPart.noun} ${missingPart.field.text}`;
+    else if (!optional && !object && absent === 'missing') problem = 'not found';
     if (problem) target.problem = problem;
-    const state = problem ? 'broken' : target.type === 'missing' ? 'idle' : 'ok';
+    let state: GraphEdge['state'] = 'ok';
+    if (problem) state = 'broken';
+    else if (target.type === 'missing') state = 'idle';
     this.#link(reversed ? target : node, reversed ? node : target, type, state);
   }
 

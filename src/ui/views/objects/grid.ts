@@ -52,12 +52,12 @@ function assignColumns(graph: IndexedGraph, facing: boolean): Map<string, number
   const kindOf = (id: string) => byId.get(id)!.kind;
 
   // Columns stay free for the ReplicaSet, pods and EndpointSlice that are yet to be created.
-  const toPods = (id: string) => (indirectPodOwnerKinds.includes(kindOf(id)) ? 2 : 0);
+  const columnsToPods = (id: string) => (indirectPodOwnerKinds.includes(kindOf(id)) ? 2 : 0);
   const length = ({ from, to, type }: GraphEdge) => {
-    if (type === 'uses') return 1 + toPods(from);
+    if (type === 'uses') return 1 + columnsToPods(from);
     if (type !== 'selects' && type !== 'applies to') return 1;
     const skipsEndpointSlice = kindOf(from) === 'Service' && kindOf(to) !== 'EndpointSlice';
-    return (skipsEndpointSlice ? 2 : 1) - toPods(to);
+    return (skipsEndpointSlice ? 2 : 1) - columnsToPods(to);
   };
   const columns = new Map<string, number>();
   const column = (id: string) => columns.get(id)!;
@@ -74,8 +74,8 @@ function assignColumns(graph: IndexedGraph, facing: boolean): Map<string, number
   }
 
   const podColumns = order
-    .filter((id) => byId.get(id)?.type !== 'missing' && (kindOf(id) === 'Pod' || toPods(id)))
-    .map((id) => column(id) + toPods(id));
+    .filter((id) => byId.get(id)?.type !== 'missing' && (kindOf(id) === 'Pod' || columnsToPods(id)))
+    .map((id) => column(id) + columnsToPods(id));
   const ownedAcross = edges.some(({ from, to, type }) => type === 'owns' && network.has(from) !== network.has(to));
   if (facing && podColumns.length > 0 && !ownedAcross) {
     const axis = Math.max(...podColumns);

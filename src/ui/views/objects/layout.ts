@@ -38,6 +38,11 @@ const arrowLength = 7;
 const portOffset = 20;
 /** The gap between cards that are side by side in a vertical layout. */
 const narrowGap = 14;
+const arrowHalfWidth = 4;
+/** How far an edge within one column bulges out. */
+const loopBulge = 22;
+/** The distance between a card and an edge that passes it. */
+const laneGap = 7;
 
 /** A long edge runs between the rows unless its own row is free, so that it never crosses a card. */
 function route(edge: GraphEdge, boxes: ReadonlyMap<string, Box>, vertical: boolean): Route {
@@ -66,9 +71,9 @@ function route(edge: GraphEdge, boxes: ReadonlyMap<string, Box>, vertical: boole
   const isLong = Math.abs(tip - start) > 2 * gap.column;
   const hasFreeRow = () => from.y === to.y && ![...boxes.values()].map(transpose).some(isBetween);
   let path = curve(start, y1, end, y2);
-  if (sameColumn) path = `C${at(start + 22, y1)} ${at(start + 22, y2)} ${at(end, y2)}`;
+  if (sameColumn) path = `C${at(start + loopBulge, y1)} ${at(start + loopBulge, y2)} ${at(end, y2)}`;
   else if (isLong && !hasFreeRow()) {
-    const lane = y2 > y1 + portOffset ? to.y - 7 : to.y + to.height + 7;
+    const lane = y2 > y1 + portOffset ? to.y - laneGap : to.y + to.height + laneGap;
     const enter = start + sign * gap.column;
     const leave = tip - sign * gap.column;
     path = `${curve(start, y1, enter, lane)}L${at(leave, lane)}${curve(leave, lane, end, y2)}`;
@@ -76,7 +81,7 @@ function route(edge: GraphEdge, boxes: ReadonlyMap<string, Box>, vertical: boole
   return {
     edge,
     path: `M${at(start, y1)}${path}`,
-    arrow: `M${at(tip, y2)}L${at(end, y2 - 4)} ${at(end, y2 + 4)}Z`,
+    arrow: `M${at(tip, y2)}L${at(end, y2 - arrowHalfWidth)} ${at(end, y2 + arrowHalfWidth)}Z`,
     mark: at(tip - sign * 2, y2),
   };
 }
@@ -91,10 +96,11 @@ function arrange(
   const columnCount = (cells: Map<string, Cell>) => Math.max(...[...cells.values()].map(({ column }) => column)) + 1;
   const lastRow = (cells: Map<string, Cell>) => Math.max(...[...cells.values()].map(({ row }) => row));
   const widthFor = (columns: number) => Math.floor((contentWidth - podsExtra - (columns - 1) * gap.column) / columns);
-  let cells = assignCells(part, true);
+  const assign = ({ facing }: { facing: boolean }) => assignCells(part, facing);
+  let cells = assign({ facing: true });
   const fits = (cells: Map<string, Cell>) => widthFor(columnCount(cells)) >= card.minWidth;
   if (!vertical && (compact || !fits(cells))) {
-    const other = assignCells(part, false);
+    const other = assign({ facing: false });
     const isBetter = fits(cells)
       ? fits(other) && lastRow(other) < lastRow(cells)
       : columnCount(other) <= columnCount(cells);
@@ -202,6 +208,7 @@ const basePane = { width: 940, height: 330 };
 
 /** Text is hard to read below this scale. */
 const minScale = 0.8;
+const enlargement = { max: 1.8, min: 1.1, step: 0.25 };
 const twoRows = 2 * (card.height + margin.y) + gap.row;
 
 /**
@@ -217,8 +224,8 @@ export function fitLayout(graph: ObjectGraph, width: number, height: number): { 
     return Math.floor(layout.width * scale) <= width && layout.height * scale <= height ? { layout, scale } : undefined;
   }
 
-  const maxScale = Math.min(width / basePane.width, height / basePane.height, 1.8);
-  for (let scale = maxScale; scale > 1.1; scale -= 0.25) {
+  const maxScale = Math.min(width / basePane.width, height / basePane.height, enlargement.max);
+  for (let scale = maxScale; scale > enlargement.min; scale -= enlargement.step) {
     const enlarged = fit(scale);
     if (enlarged) return enlarged;
   }

@@ -43,14 +43,16 @@ export function watchObjects(page: Pick<Features, 'connection' | 'lists'>): Sour
     const fetch: Past['fetch'] = (path, init) => cluster.fetch(path, init);
     let byPath: Lists = new Map();
     const unsubscribe = definitions.subscribe(() => {
-      const [paths, kinds] = [new Map<string, LiveList<KubeObject>>(), new Map<string, LiveList<KubeObject>>()];
+      const paths = new Map<string, LiveList<KubeObject>>();
+      const kinds = new Map<string, LiveList<KubeObject>>();
       for (const { spec, status } of definitions.allNow.slice(0, maxCustomKinds)) {
         // The storage version needs no conversion webhook.
         const version =
           spec.versions.find(({ served, storage }) => served && storage) ?? spec.versions.find(({ served }) => served);
         if (!version || !status?.conditions?.some((each) => each.type === 'Established' && each.status === 'True'))
           continue;
-        const [apiVersion, { kind, plural }] = [`${spec.group}/${version.name}`, spec.names];
+        const apiVersion = `${spec.group}/${version.name}`;
+        const { kind, plural } = spec.names;
         const path = `/apis/${apiVersion}/${plural}`;
         const list = byPath.get(path) ?? new LiveList(path, apiVersion, kind);
         if (!byPath.has(path)) list.open(fetch);
@@ -76,9 +78,10 @@ export function watchObjects(page: Pick<Features, 'connection' | 'lists'>): Sour
       return;
     }
     const abort = new AbortController();
-    const reads = [...custom].map(
-      async ([kind, list]) => [kind, [...(await list.read(past.fetch, abort.signal)).items.values()]] as const,
-    );
+    const reads = [...custom].map(async ([kind, list]) => {
+      const { items } = await list.read(past.fetch, abort.signal);
+      return [kind, [...items.values()]] as const;
+    });
     void Promise.allSettled(reads).then((results) => {
       if (!abort.signal.aborted)
         rewound = new Map(results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : [])));

@@ -29,12 +29,13 @@ export function followActivity(page: Dependencies): () => Activity | undefined {
   let activity = $derived(recorded);
   $effect(() => {
     const base = recorded;
-    const unknown = base?.writes
+    const withoutField = base?.writes
       .filter(({ verb, revision, field }) => verb === 'update' && revision && !field)
       .slice(-maxComparisons);
-    if (!base || !unknown?.length) return;
+    if (!base || !withoutField?.length) return;
     let current = true;
-    const resolve = (write: Write) => (unknown.includes(write) ? withFields(page, write).catch(() => write) : write);
+    const resolve = (write: Write) =>
+      withoutField.includes(write) ? withFields(page, write).catch(() => write) : write;
     void Promise.all(untrack(() => base.writes.map(resolve))).then((writes) => {
       if (current) activity = { ...base, writes };
     });

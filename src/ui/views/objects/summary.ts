@@ -38,6 +38,10 @@ export interface Summary {
 
 type ObjectNode = Pick<GraphNode, 'kind' | 'objects' | 'problem'>;
 
+const minGaugeScale = 5;
+const maxListedKeys = 8;
+const surgeFactor = 1.25;
+
 export const podOwnerKinds = ['ReplicaSet', 'ReplicationController', 'StatefulSet', 'DaemonSet', 'Job'];
 export const indirectPodOwnerKinds = ['Deployment', 'CronJob'];
 
@@ -71,17 +75,17 @@ function gaugeOf(
   ready?: number,
   labels: Gauge['labels'] = ['desired', 'actual'],
 ): Gauge {
-  return { labels, desired, actual, ready, scale: Math.max(5, desired, actual) };
+  return { labels, desired, actual, ready, scale: Math.max(minGaugeScale, desired, actual) };
 }
 
 const conditionsOf = (object: KubeObject) =>
   [...valuesAt(object, 'status.conditions'), ...valuesAt(object, 'status.parents.conditions')].filter(isObject);
 
-const failing =
+const failingCondition =
   /^((Ready|Accepted|Programmed|ResolvedRefs|Progressing|AbleToScale)=False|(Failed|ReplicaFailure)=True)$/;
 
 function failureOf(object: KubeObject): string | undefined {
-  const condition = conditionsOf(object).find(({ type, status }) => failing.test(`${type}=${status}`));
+  const condition = conditionsOf(object).find(({ type, status }) => failingCondition.test(`${type}=${status}`));
   if (!condition || uiAddons.some(({ idleReason }) => idleReason && idleReason === condition['reason']))
     return undefined;
   return String(condition['reason'] || `${condition['type']}: ${condition['status']}`);
@@ -165,7 +169,7 @@ function summarizeKind({ kind, objects }: ObjectNode, object: KubeObject, ownedP
     case 'ConfigMap':
     case 'Secret': {
       const keys = dataKeys(new Field(object)).map(({ text }) => text);
-      return { lines: [counted(keys.length, 'key'), keys.slice(0, 8).join(', ')] };
+      return { lines: [counted(keys.length, 'key'), keys.slice(0, maxListedKeys).join(', ')] };
     }
     case 'PersistentVolumeClaim':
       return {
@@ -245,7 +249,7 @@ export function summarize({ nodes, edges }: ObjectGraph): Map<string, Summary> {
       .map((each) => summaries.get(each)?.gauge)
       .filter((gauge) => gauge !== undefined);
     // Leaves room for the default maxSurge, so that the scale holds during a rollout.
-    const scale = Math.max(...gauges.map((gauge) => Math.max(gauge.scale, Math.ceil(gauge.desired * 1.25))));
+    const scale = Math.max(...gauges.map((gauge) => Math.max(gauge.scale, Math.ceil(gauge.desired * surgeFactor))));
     for (const gauge of gauges) gauge.scale = scale;
   }
   return summaries;

@@ -7,6 +7,11 @@ import { groupBy } from '../../../lib/group-by.ts';
 import type { KubeObject } from '../../state/kube.ts';
 import type { Objects } from './types.ts';
 
+/** Such as "GatewayClass.gateway.networking.k8s.io". */
+const classKind = /Class\..*\.k8s\.io$/;
+/** The current and the previous one. */
+const shownRevisions = 2;
+
 const ownerUid = ({ metadata }: KubeObject) => metadata.ownerReferences?.[0]?.uid;
 
 /** Objects that exist without anyone having created them, and Helm's release records. */
@@ -14,7 +19,7 @@ function isBackground(kind: string, { metadata: { namespace, name, labels } }: K
   if (kind === 'ConfigMap') return rootCertificateConfigMaps.includes(name);
   if (kind === 'Secret') return labels?.['owner'] === 'helm';
   if (kind === 'Service' || kind === 'EndpointSlice') return namespace === 'default' && name === 'kubernetes';
-  return !namespace && /Class\..*\.k8s\.io$/.test(kind);
+  return !namespace && classKind.test(kind);
 }
 
 /** `history` holds the empty ReplicaSets that are older than their Deployment's previous revision. */
@@ -27,7 +32,7 @@ export function visibleObjects(
   const replicaSets = (objects.get('ReplicaSet') ?? []).filter(ownerUid) as ReplicaSet[];
   const old = new Set<KubeObject>(
     [...groupBy(replicaSets, ownerUid).values()]
-      .flatMap((siblings) => siblings.sort((a, b) => byRevision(b, a)).slice(2))
+      .flatMap((siblings) => siblings.sort((a, b) => byRevision(b, a)).slice(shownRevisions))
       .filter(({ spec, metadata }) => spec?.replicas === 0 && !withPods.has(metadata.uid)),
   );
   const all = [...objects].flatMap(([kind, list]) =>

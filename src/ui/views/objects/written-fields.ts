@@ -4,6 +4,8 @@ import { isObject } from '../../../lib/is-object.ts';
 import { type FieldChange, fieldChanges, formatValue } from '../../rewind/field-changes.ts';
 import type { Write } from './activity.ts';
 
+const maxValueLength = 28;
+/** Field paths, the most important first. */
 const byImportance = [
   /^spec\./,
   /^status\.conditions\[Ready\]\.status$/,
@@ -22,7 +24,7 @@ export function writtenFields(
   const [main, ...others] = fieldChanges(before, after).sort((a, b) => rank(a) - rank(b));
   if (!main) return {};
   const show = (value: unknown) =>
-    kind === 'Secret' || isObject(value) || Array.isArray(value) ? undefined : formatValue(value, 28);
+    kind === 'Secret' || isObject(value) || Array.isArray(value) ? undefined : formatValue(value, maxValueLength);
   return {
     field: main.path,
     from: main.before === undefined ? undefined : show(main.before),

@@ -29,6 +29,7 @@
   onMount(() => session.open());
 
   const slowMotionMs = 900;
+  const entriesInText = 14;
   let playing = $state(false);
   let chosen = $state<number>();
   /** An earlier step that the user went back to. */
@@ -52,14 +53,16 @@
   const subject = $derived(currentStep({ connection, stepping, timeline }).event?.subject);
   const columns = $derived(
     chooseColumns(frame, {
-      room: asText ? 14 : room,
+      room: asText ? entriesInText : room,
       until,
       summaryOf: history.summaryOf,
       isSelected,
       inNamespace: (name) => namespaceFilter.includes(name),
     }),
   );
-  const zoom = $derived(viewZoom({ width, height }, { width: 1050, height: 90 + 70 * frame.members.length }, 1.4));
+  const naturalSize = $derived({ width: 1050, height: 90 + 70 * frame.members.length });
+  const maxZoom = 1.4;
+  const zoom = $derived(viewZoom({ width, height }, naturalSize, maxZoom));
   /** In a small figure, the ring would push the logs and their controls out of sight. */
   const hasRing = $derived(!isFigure || width > 540 || height > 560);
   const prompt = $derived.by(() => {
@@ -80,7 +83,12 @@
     playing = false;
     earlier = undefined;
   });
-  $effect(() => (playing && !disabled ? repeat(slowMotionMs, () => session.pending || session.step()) : undefined));
+  $effect(() => {
+    if (!playing || disabled) return;
+    return repeat(slowMotionMs, () => {
+      if (!session.pending) session.step();
+    });
+  });
 
   function isSelected({ object }: EntrySummary): boolean {
     if (!object) return false;

@@ -8,6 +8,9 @@
 
   let { frame, next, choose }: { frame: Frame; next: Message | undefined; choose: (serial: number) => void } = $props();
   const { selection } = useFeatures();
+  // Distances from the line between two members, in pixels.
+  const arrowOffset = 5;
+  const labelOffset = 13;
   let width = $state(240);
   let height = $state(200);
   const nodes = $derived(placeMembers(frame.members, width, height));
@@ -19,9 +22,10 @@
         const queue = between(a.name, b.name);
         const message = queue.find((each) => each === next) ?? queue[0];
         if (!message) return [];
-        const shared = between(b.name, a.name).length > 0;
-        const label = along(a, b, shared ? 0.3 : 0.45, shared || a.cutFrom.includes(b.name) ? 13 : 0);
-        return [{ message, queue, label, start: along(a, b, 0, 5), end: along(a, b, 1, 5) }];
+        const isTwoWay = between(b.name, a.name).length > 0;
+        const isObstructed = isTwoWay || a.cutFrom.includes(b.name);
+        const label = along(a, b, isTwoWay ? 0.3 : 0.45, isObstructed ? labelOffset : 0);
+        return [{ message, queue, label, start: along(a, b, 0, arrowOffset), end: along(a, b, 1, arrowOffset) }];
       }),
     ),
   );

@@ -7,6 +7,7 @@ interface Point {
 
 /** The radius of the ring that shows a member's election timer. */
 export const radius = 26;
+const rimGap = 5;
 /** Leaves room for a member and its badge. */
 const margin = { x: 40, y: 44 };
 
@@ -30,7 +31,7 @@ export function placeMembers<T>(members: readonly T[], width: number, height: nu
 
 /** The point at `fraction` of the way between the rims of two members, moved to the right by `offset`. */
 export function along(from: Point, to: Point, fraction: number, offset: number): Point & { angle: number } {
-  const rim = radius + 5;
+  const rim = radius + rimGap;
   const angle = Math.atan2(to.y - from.y, to.x - from.x);
   const distance = rim + (Math.hypot(to.x - from.x, to.y - from.y) - 2 * rim) * fraction;
   return {

@@ -1,6 +1,8 @@
 // An attachment that makes the buttons of a figure one tab stop. Left and Right follow the document order; Up and Down
 // go to the nearest button in that direction.
 
+const sidewaysWeight = 3;
+
 export function rovingFocus(figure: HTMLElement): () => void {
   let current: HTMLElement | undefined;
   const buttons = () => [...figure.querySelectorAll<HTMLElement>('button:enabled')];
@@ -38,7 +40,7 @@ function nearest(from: HTMLElement, all: HTMLElement[], direction: number): HTML
     const { x, y } = button.getBoundingClientRect();
     const ahead = (y - origin.y) * direction;
     const sideways = Math.abs(x - origin.x);
-    if (ahead > origin.height / 2) candidates.push({ button, distance: ahead + 3 * sideways });
+    if (ahead > origin.height / 2) candidates.push({ button, distance: ahead + sidewaysWeight * sideways });
   }
   return candidates.sort((a, b) => a.distance - b.distance)[0]?.button;
 }

@@ -62,7 +62,9 @@ export class RaftSession {
     const { conductor, clock } = this.#cluster;
     conductor.attach(gateKeeper, { hold() {}, release: (serial) => this.#holds && this.deliver(serial) });
     const disposers = [
-      repeat(sampleIntervalMs, () => document.hidden || this.refresh()),
+      repeat(sampleIntervalMs, () => {
+        if (!document.hidden) this.refresh();
+      }),
       clock.subscribe(() => this.refresh()),
       this.#cluster.onProcesses(() => this.refresh()),
     ];
@@ -134,7 +136,7 @@ export class RaftSession {
   timeOut(name: string): void {
     this.#act(async () => {
       const leads = memberOf(this.frame, name).role === 'leader';
-      // In that time, the other followers of a lost leader would have had no heartbeat either.
+      // By the time this member times out, the other followers of a lost leader would have missed its heartbeats too.
       for (const { name: to, leader: from, state } of leads ? [] : this.frame.members) {
         const lostLeader = obstacle(this.frame, { from, to }) || memberOf(this.frame, from).role !== 'leader';
         if (state === 'running' && from && lostLeader) await this.#send(to, { type: 'expire leader' });
@@ -188,11 +190,8 @@ export class RaftSession {
       (sent && !obstacle(frame, sent) && memberOf(frame, sent.to).received === memberOf(before, sent.to).received);
     const isFaulty = sent && [sent.from, sent.to].some((name) => this.#faults.troubles.has(name));
     let frame = await this.sampler.sample(before);
-    for (
-      let left = isFaulty ? settling.faultyTries : settling.tries;
-      left > 0 && this.#holds && isBusy(frame);
-      left--
-    ) {
+    const maxTries = isFaulty ? settling.faultyTries : settling.tries;
+    for (let tries = 0; tries < maxTries && this.#holds && isBusy(frame); tries++) {
       await pause(settling.intervalMs);
       frame = await this.sampler.sample(frame);
     }

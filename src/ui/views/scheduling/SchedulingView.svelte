@@ -24,7 +24,11 @@
     log.events({ gates: ['schedule', 'schedule failed', 'reconcile'] }).filter(isSchedulingEvent);
   let events = $state.raw(readEvents());
   const refresh = () => (events = readEvents());
-  onDestroy(log.subscribe((batch) => batch.some(isSchedulingEvent) && batchUpdate(refresh)));
+  onDestroy(
+    log.subscribe((batch) => {
+      if (batch.some(isSchedulingEvent)) batchUpdate(refresh);
+    }),
+  );
 
   const step = $derived(currentStep({ connection, stepping, timeline }));
   const entries = $derived(listPods(lists.pods.items.values(), events.filter(step.includes)));
@@ -33,11 +37,11 @@
   /** A pod or a workload. Without `uid`, the view follows a pod that is recreated. It outlasts the inspector. */
   let target = $state.raw<ObjectKey & { uid?: string }>();
 
-  function isOwnedBy({ metadata }: Pick<Pod, 'metadata'>, key: ObjectKey, direct = false): boolean {
+  function isOwnedBy({ metadata }: Pick<Pod, 'metadata'>, key: ObjectKey, { direct = false } = {}): boolean {
     return (metadata.ownerReferences ?? []).some(({ kind, name }) => {
       if (kind === key.kind && name === key.name) return true;
       const replicaSet = !direct && kind === 'ReplicaSet' && lists.replicaSets.get(metadata.namespace, name);
-      return replicaSet && isOwnedBy(replicaSet, key, true);
+      return replicaSet && isOwnedBy(replicaSet, key, { direct: true });
     });
   }
 

@@ -12,7 +12,8 @@
     NodeResourcesBalancedAllocation: 55,
     ImageLocality: 185,
   };
-  const letter = (i: number) => String.fromCharCode(65 + i);
+  const maxShownNameLength = 17;
+  const letter = (i: number) => String.fromCharCode('A'.charCodeAt(0) + i);
 </script>
 
 {#if scale === undefined}
@@ -37,7 +38,7 @@
             style:--hue={hues[plugin]}
             style:width="{(100 * points) / scale}%"
           >
-            <span class="letter" class:short={plugin.length <= 17}>
+            <span class="letter" class:short={plugin.length <= maxShownNameLength}>
               {letter(i)}<span class="name">:&nbsp;{plugin}</span>
             </span><b>{formatScore(points)}</b>
           </span>

@@ -61,6 +61,8 @@ export function attemptsOf(events: readonly TraceEvent[], log: Pick<TraceLog, 's
   return attempts;
 }
 
+const bindingPath = /\/bindings?$/;
+
 /** The user who bound a pod, through its `binding` subresource or the `bindings` resource. */
 export function binderOf({ metadata: { name, uid } }: Pod, log: TraceLog): string | undefined {
   const commit = log
@@ -68,7 +70,7 @@ export function binderOf({ metadata: { name, uid } }: Pod, log: TraceLog): strin
     .find(
       ({ subject, spanId }) =>
         subject?.uid === uid &&
-        log.span(spanId).some((event) => /\/bindings?$/.test(intentOf(event, 'request')?.path ?? '')),
+        log.span(spanId).some((event) => bindingPath.test(intentOf(event, 'request')?.path ?? '')),
     );
   return commit?.detail?.user;
 }

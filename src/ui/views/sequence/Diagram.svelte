@@ -24,6 +24,10 @@
     measure: textMeasurer(getComputedStyle(document.body).fontFamily),
   };
   const overscan = 8;
+  // In pixels.
+  const minFigureWidth = 600;
+  const maxOverflow = 150;
+  const listRowHeight = 54;
 
   let scroller: HTMLElement;
   let width = $state(0);
@@ -31,8 +35,8 @@
   let scrollTop = $state(0);
   const rows = $derived(sequence.rows);
   const figure = $derived(new Figure(sequence, style, width - 1));
-  const isList = $derived(listIfNarrow && (width < 600 || figure.width > width + 150));
-  const rowHeight = $derived(isList ? 54 : figure.rowHeight);
+  const isList = $derived(listIfNarrow && (width < minFigureWidth || figure.width > width + maxOverflow));
+  const rowHeight = $derived(isList ? listRowHeight : figure.rowHeight);
   const top = $derived(isList ? 0 : headHeight);
   const pageSize = $derived(Math.max(1, Math.floor((height - top) / rowHeight)));
   const first = $derived(Math.max(0, Math.floor(scrollTop / rowHeight) - overscan));
@@ -50,6 +54,13 @@
   function isRelated({ object, event }: Row): boolean {
     if (selection.current?.type === 'process') return selection.current.name === event.component;
     return object !== undefined && selection.isSelected(qualifiedKind(object), object.namespace, object.name);
+  }
+
+  function endpointsOf({ messages }: Row): string {
+    const message = messages[0]!;
+    if (message.type === 'note') return message.from.id;
+    const lastLeg = message.type === 'response' ? messages.at(-1) : message;
+    return `${message.from.id} → ${lastLeg?.to.id}`;
   }
 
   function inspect({ object, event }: Row) {
@@ -116,9 +127,7 @@
           <div class="entry" style:height="{rowHeight}px" aria-hidden="true">
             <p class="truncate">
               <b>
-                {message.from.id}{message.type === 'note'
-                  ? ''
-                  : ` → ${row.messages.at(message.type === 'response' ? -1 : 0)?.to.id}`}
+                {endpointsOf(row)}
               </b> <span class="text-secondary">{remarksOf(row)}</span>
             </p>
             <p class="message" class:text-error={message.failed}>{row.messages.map(labelOf).join('; ')}</p>

@@ -30,6 +30,12 @@ const lineHeight = 15;
 const maxLabelWidth = 560;
 const maxHeadWidth = 150;
 const margin = 8;
+const narrowWidth = 600;
+const headGap = 4;
+const maxClientGap = 110;
+const etcdX = 26;
+/** In characters. */
+const maxLabelLength = 300;
 /** The API server's lifeline is a bar, so that arrows visibly end at it. */
 const serverWidth = 12;
 
@@ -82,7 +88,7 @@ export class Figure {
     this.#style = style;
     const headWidth = ({ name, caption }: Participant) =>
       Math.min(maxHeadWidth, Math.max(style.measure(name, true), style.measure(caption, false))) + 12;
-    const isNarrow = available !== undefined && available < 600;
+    const isNarrow = available !== undefined && available < narrowWidth;
     const serverX = isNarrow ? 136 : 160;
     const longest = rows
       .flatMap(({ messages }) => messages.filter(({ type }) => type !== 'note').map(labelOf))
@@ -91,21 +97,21 @@ export class Figure {
 
     const clients = participants.slice(2);
     let x = serverX + headWidth(apiServer) / 2;
-    const packed = clients.reduce((sum, each) => sum + headWidth(each) + 4, x + margin);
+    const packed = clients.reduce((sum, each) => sum + headWidth(each) + headGap, x + margin);
     const minWidth = isNarrow ? 360 : Math.max(serverX + labelWidth, 620);
     this.width = Math.ceil(Math.max(packed, minWidth, available ?? packed + labelWidth + 100));
-    this.rowHeight = rowHeight + (this.width < 600 ? lineHeight : 0);
+    this.rowHeight = rowHeight + (this.width < narrowWidth ? lineHeight : 0);
 
     // Spare room goes first to the labels, and then between the clients and to their right.
     const lead = Math.max(0, Math.min((this.width - packed) * 0.7, labelWidth - 70));
-    const gap = Math.min(110, (this.width - packed - lead) / (clients.length + 1));
-    this.#columns.set(etcd.id, { participant: etcd, x: 26, width: headWidth(etcd) });
+    const gap = Math.min(maxClientGap, (this.width - packed - lead) / (clients.length + 1));
+    this.#columns.set(etcd.id, { participant: etcd, x: etcdX, width: headWidth(etcd) });
     this.#columns.set(apiServer.id, { participant: apiServer, x: serverX, width: headWidth(apiServer) });
     x += lead;
     for (const participant of clients) {
       const width = headWidth(participant);
-      this.#columns.set(participant.id, { participant, x: Math.round(x + 4 + width / 2), width });
-      x += width + 4 + gap;
+      this.#columns.set(participant.id, { participant, x: Math.round(x + headGap + width / 2), width });
+      x += width + headGap + gap;
     }
   }
 
@@ -274,7 +280,7 @@ export class Figure {
   }
 
   #fit(text: string, width: number, bold: boolean): string {
-    const chars = [...text].slice(0, 300);
+    const chars = [...text].slice(0, maxLabelLength);
     let fitted = chars.join('');
     while (chars.length > 1 && this.#style.measure(fitted, bold) > width) {
       chars.splice(-2);

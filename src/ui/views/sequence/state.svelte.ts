@@ -18,6 +18,7 @@ type Dependencies = Pick<Features, 'connection' | 'namespaceFilter' | 'stepping'
 const maxIndexed = 150_000;
 /** While the cluster runs, the wait after a rebuild is this multiple of its duration. */
 const restFactor = 50;
+const updateDelayMs = { paused: 40, min: 200, max: 4000 };
 
 /** Call it while a component initializes. */
 export function followSequence(page: Dependencies, log: TraceLog) {
@@ -42,14 +43,16 @@ export function followSequence(page: Dependencies, log: TraceLog) {
     const update = () => {
       cancel = undefined;
       const { index } = live;
-      const [size, actions] = [index.size, index.actions.length];
+      const sizeBefore = index.size;
+      const actionsBefore = index.actions.length;
       index.add(log.events({ afterSeq: indexedSeq }));
       indexedSeq = lastSeq();
-      if (index.actions.length > actions) visited = undefined;
-      if (index.size > size) live = index.size > maxIndexed ? read(log.events()) : { ...live };
+      if (index.actions.length > actionsBefore) visited = undefined;
+      if (index.size > sizeBefore) live = index.size > maxIndexed ? read(log.events()) : { ...live };
     };
     const schedule = () => {
-      cancel ??= later(page.stepping.conductor.paused ? 40 : Math.min(4000, 200 + buildTime * restFactor), update);
+      const runningDelay = Math.min(updateDelayMs.max, updateDelayMs.min + buildTime * restFactor);
+      cancel ??= later(page.stepping.conductor.paused ? updateDelayMs.paused : runningDelay, update);
     };
     untrack(schedule);
     const unsubscribe = log.subscribe(schedule);
@@ -85,7 +88,8 @@ export function followSequence(page: Dependencies, log: TraceLog) {
     if (!action) return undefined;
     const began = pageNow();
     const waiting = page.stepping.steps.map(({ event }) => event);
-    const next = page.connection.past || picked ? [] : step.source === 'pending' ? step.events : waiting.slice(0, 1);
+    let next: typeof step.events = [];
+    if (!page.connection.past && !picked) next = step.source === 'pending' ? step.events : waiting.slice(0, 1);
     const built = buildSequence(source.index, action, {
       detail: options.detail,
       foldBefore: options.folds ? pausedAt : 0,

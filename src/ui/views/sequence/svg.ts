@@ -26,8 +26,10 @@ const colors: Record<Color, string> = {
 };
 
 /** XML cannot represent control characters or lone surrogates at all. */
+const invalidInXml = /[\p{Cc}\p{Cs}\uFFFE\uFFFF]/gu;
+
 const escapeXml = (text: string) =>
-  text.replace(/[\p{Cc}\p{Cs}\uFFFE\uFFFF]/gu, ' ').replace(/[<>&"]/g, (char) => `&#${char.charCodeAt(0)};`);
+  text.replace(invalidInXml, ' ').replace(/[<>&"]/g, (char) => `&#${char.charCodeAt(0)};`);
 
 function element({ tag, attributes, text = '' }: Shape): string {
   const pairs = Object.entries(attributes).map(([name, value]) => ` ${name}="${escapeXml(String(value))}"`);
