@@ -19,7 +19,7 @@ const maxRetryAfterMs = 15_000;
 /** Undefined if the failure is final. */
 function retryDelay(error: unknown, retries: number): number | undefined {
   const response = error instanceof DownloadError ? error.response : undefined;
-  // Only an overloaded host is worth waiting for. Any other failure is retried once, immediately.
+  // Only a transient HTTP status is retried with a backoff. Any other failure is retried once, immediately.
   if (!response || !isTransient(response.status)) return retries === 0 ? 0 : undefined;
   const backoff = backoffMs[retries];
   if (backoff === undefined) return undefined;

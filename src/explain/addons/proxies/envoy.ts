@@ -98,7 +98,7 @@ function toRequest(record: RequestRecord, proxy: Recorded['proxy']): Omit<Record
     involves,
     handshake: wasAborted(record),
     candidates: unmatched?.otherHosts && unmatchedKeys,
-    // Only a sidecar's record has a direction, and a sidecar's access log is off by default.
+    // Only a mesh proxy's record has a direction, and the mesh's access log is off by default.
     logFilter: record.direction ? undefined : requestId,
   };
 }
