@@ -41,7 +41,7 @@ const maxTagPages = 200;
 
 // The values of PullError's `missing`.
 const permanent = true;
-const temporary = false;
+const mayBeTemporary = false;
 
 export interface ResolvedImage {
   descriptor: Descriptor;
@@ -143,7 +143,7 @@ export class RegistryClient {
       for (const tag of tags) found.add(tag);
       query = `&last=${encodeURIComponent(tags.at(-1)!)}`;
     }
-    throw new PullError(`the repository has more than ${maxTagPages} pages of tags`, temporary);
+    throw new PullError(`the repository has more than ${maxTagPages} pages of tags`, mayBeTemporary);
   }
 
   /** The manifest or index behind a tag or digest. */
@@ -171,7 +171,7 @@ export class RegistryClient {
     return this.cache.get(digest, async () => {
       const bytes = await read(await this.request(`blobs/${digest}`, { accept: '*/*' }), size, onBytes);
       if (bytes.length !== size) {
-        throw new PullError(`failed size validation: ${bytes.length} != ${size}: failed precondition`, temporary);
+        throw new PullError(`failed size validation: ${bytes.length} != ${size}: failed precondition`, mayBeTemporary);
       }
       return verifyDigest(bytes, digest);
     });
@@ -219,7 +219,7 @@ export class RegistryClient {
       if (error instanceof PullError || error instanceof NoEgressError) throw error;
       // Go's HTTP client writes GET as "Get".
       const operation = method[0] + method.slice(1).toLowerCase();
-      throw new PullError(`failed to do request: ${operation} "${url}": ${messageOf(error)}`, temporary);
+      throw new PullError(`failed to do request: ${operation} "${url}": ${messageOf(error)}`, mayBeTemporary);
     }
   }
 
@@ -234,7 +234,7 @@ export class RegistryClient {
     const failed = `failed to authorize: failed to fetch ${kind} token`;
     const response = await this.outboundFetch(url, basic ? { authorization: basic } : {}).catch((error: unknown) => {
       if (error instanceof NoEgressError) throw error;
-      throw new PullError(`${failed}: Get "${url}": ${messageOf(error)}`, temporary);
+      throw new PullError(`${failed}: Get "${url}": ${messageOf(error)}`, mayBeTemporary);
     });
     if (!response.ok) {
       const isDenied = response.status === 401 || response.status === 403;
@@ -242,7 +242,7 @@ export class RegistryClient {
       throw new PullError(`${prefix}${failed}: ${await unexpectedStatus(url, response)}`, isDenied);
     }
     const bearer = bearerOf(parse(await read(response, largestDocument)));
-    if (!bearer) throw new PullError(`${failed}: the response from ${url} contains no token`, temporary);
+    if (!bearer) throw new PullError(`${failed}: the response from ${url} contains no token`, mayBeTemporary);
     return bearer;
   }
 }
@@ -272,7 +272,7 @@ function parse(bytes: Uint8Array): unknown {
   try {
     return Object(JSON.parse(new TextDecoder().decode(bytes)));
   } catch {
-    throw new PullError(`${notJson}: a proxy or captive portal may have replaced it`, temporary);
+    throw new PullError(`${notJson}: a proxy or captive portal may have replaced it`, mayBeTemporary);
   }
 }
 
@@ -280,7 +280,10 @@ function parse(bytes: Uint8Array): unknown {
 function read(response: Response, limit: number, onBytes?: OnBytes): Promise<Uint8Array<ArrayBuffer>> {
   return bodyOf(response, (sum) => {
     if (sum > limit) {
-      throw new PullError(`failed size validation: more than ${limit} bytes received: failed precondition`, temporary);
+      throw new PullError(
+        `failed size validation: more than ${limit} bytes received: failed precondition`,
+        mayBeTemporary,
+      );
     }
     onBytes?.(sum);
   });

@@ -62,7 +62,8 @@ export function rewrittenField(text: string, type: string, map: YAMLMap, name: s
     targetAverageValue: ['AverageValue', 'averageValue'],
   }[name];
   if (target && /MetricSource$/.test(type)) {
-    const [targetType, valueField] = target;
+    const targetType = target[0];
+    const valueField = target[1];
     const value = scalar(name);
     if (value === undefined) return undefined;
     return {
