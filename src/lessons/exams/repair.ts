@@ -109,7 +109,7 @@ export async function markWithRepairs(
     if (!task || repairOf(task)?.recoversAt) continue;
     if (!repairOf(task)) {
       const [marks = []] = await mark([task]).catch(async (error) => {
-        // Marking fails if the API server is down. Only the control-plane task can be marked in that state.
+        // Marking fails if the API server is down. Only the control-plane task is to blame for that.
         if (fault !== 'control-plane') throw error;
         return [await markTask(task, host)];
       });

@@ -20,7 +20,7 @@ const pageLink =
 /** A step of another lesson, which the page opens when its URL changes. */
 const lessonLink = /^#lesson\/[\w.-]+(\/[\w-]+)?$/;
 
-/** The class of a code block that gets run buttons. A block without a language has none. */
+/** The class of a code block that gets run buttons. That includes the empty class of one without a language. */
 const runnableClass = /^(|language-(sh|bash|shell|console|node))$/;
 /** A line continuation, a here-document, an indented line, or a loop or "if" that does not end on its line. */
 const multilineSyntax = /\\$|<<|^[ \t]+\S|^(for|while|if) (?!.*\b(done|fi)\b)/m;

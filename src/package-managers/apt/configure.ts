@@ -18,7 +18,7 @@ prefer-binary = true
 
 const editors = (program: string, names: string[]) => names.map((name) => linkEntry(`usr/bin/${name}`, program));
 
-/** Writes only the certificate bundle. Debian's script also creates links by hash, which would take a minute. */
+/** Writes only the bundle, which is all that programs need. Debian's script would take a minute to add hash links. */
 const updateCertificates = `#!/bin/sh
 rm -f /etc/ssl/certs/ca-certificates.crt
 find /usr/share/ca-certificates /usr/local/share/ca-certificates -name '*.crt' -exec awk 1 {} + > /etc/ssl/certs/ca-certificates.crt
