@@ -27,6 +27,7 @@ const writableFiles: CommandFiles = {
   canWrite: () => true,
   mayWrite: () => true,
   mayMatch: () => false,
+  isKnownDirectory: () => false,
   canMakeDirectory: (path) => path.startsWith('/'),
 };
 

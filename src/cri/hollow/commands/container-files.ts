@@ -127,7 +127,7 @@ export class ContainerFiles implements CommandFiles {
     const inImage = entriesIn(directory, [...this.imageDirectories, ...systemDirectories, ...mountPoints]);
     const mount = resolveMount(mounts, directory);
     if (!mount) return inImage;
-    return [...inImage, ...entriesIn(mount.hostPath, [...this.files.paths(), ...this.files.host.paths()])];
+    return [...inImage, ...entriesIn(cleanPath(mount.hostPath), [...this.files.paths(), ...this.files.host.paths()])];
   }
 
   private isFile(path: string): boolean {
@@ -137,7 +137,7 @@ export class ContainerFiles implements CommandFiles {
   isKnownDirectory(path: string): boolean {
     const mount = resolveMount(this.config.mounts, path);
     // The mount point of a hostPath, such as /etc/localtime, may be a file.
-    if (mount && !isSimulatedVolume(mount.hostPath)) return this.files.isDirectory(mount.hostPath);
+    if (mount && !isSimulatedVolume(mount.hostPath)) return this.files.isDirectory(cleanPath(mount.hostPath));
     return this.isDirectory(path);
   }
 

@@ -49,7 +49,7 @@ export interface Scope extends RunContext {
   isBash: boolean;
   errexit: boolean;
   nounset: boolean;
-  /** `sh -f`: wildcards are plain text. */
+  /** `sh -f`: wildcards in the values of variables are plain text. */
   noglob?: boolean;
 }
 

@@ -92,7 +92,7 @@ function exit({ args, lastStatus, scope, print }: Invocation): Result {
   const numberSyntax = scope.isBash || scope.mayBeDash ? lenientInteger : strictInteger;
   const isNumber = numberSyntax.test(code);
   if (isNumber && code.length > maxExitCodeLength) throw new Unsupported(`"exit" with the argument "${code}"`);
-  if (!isNumber || (code.startsWith('-') && !scope.isBash)) {
+  if (!isNumber || (code.includes('-') && !scope.isBash)) {
     print('stderr', `sh: exit: line 0: Illegal number: ${code}\n`);
     return { status: 2, exits: true };
   }
@@ -111,7 +111,7 @@ function isSignal(text: string): boolean {
 }
 
 function trap({ args: [action, ...signals] }: Invocation): Result {
-  const ignoresTerm = action === '' && signals.some((signal) => signal.endsWith('TERM'));
+  const ignoresTerm = action === '' && signals.some((signal) => signal.toUpperCase().endsWith('TERM'));
   if (!ignoresTerm) throw new Unsupported('a "trap" other than one that ignores TERM');
   const unknown = signals.filter((signal) => !isSignal(signal));
   declineArguments('trap', unknown);

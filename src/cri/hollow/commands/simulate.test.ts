@@ -68,6 +68,8 @@ test.each([
   [['sh', '-vc', 'echo a'], '!sh: a hollow node omits the input lines that -v prints| a| => 0'],
   [['sh', '-fc', 'echo $STAR'], '*| => 0'],
   [['bash', '-c', 'exit +3'], '=> 3'],
+  [['dash', '-c', 'exit " -1" 2>/dev/null'], '=> 2'],
+  [['sh', '-c', "trap '' term"], 'trap => 0'],
   [['/app/hostname'], '=> runs'],
   [['sleep', '-1'], "!sleep: invalid number '-1'| => 1"],
   [['sh', '-c', '-e', '--', 'exit 3', '-x'], '=> 3'],

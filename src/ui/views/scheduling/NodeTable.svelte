@@ -131,7 +131,7 @@
     {/each}
     {#if hidden.length > 0}
       <button type="button" onclick={() => (showAll = !showAll)}>
-        {showAll ? 'Hide' : 'Show'} filters {noneRan ? 'that did not run' : 'skipped for this pod'} ({hidden.length})
+        {showAll ? 'Hide' : 'Show'} filters {allRejectedAtPreFilter ? 'that did not run' : 'skipped for this pod'} ({hidden.length})
       </button>
     {/if}
   </p>
