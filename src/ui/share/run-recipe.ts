@@ -30,7 +30,7 @@ const readinessTimeout = 120_000;
 const dependencyTimeout = 45_000;
 const controllerReactionTime = 2000;
 const evictionTimeout = 420_000;
-/** In wall-clock ms. */
+/** In ms of dilated time, which also runs while the cluster is paused. */
 const pollInterval = 400;
 /** Cluster ms allowed for scheduling pods before a fault is injected. */
 export const headStart = 10_000;
