@@ -160,3 +160,5 @@ export function formatDuration(milliseconds: number): string {
   if (minutes > 0) return `${sign}${minutes}m${seconds}s`;
   return `${sign}${seconds}s`;
 }
+
+export const nanosecondsPerMs = 1e6;

@@ -4,6 +4,7 @@
 // after the user's third action. Switching one off therefore changes no other draw.
 
 import { type Random, seededRandom } from '../env/random.ts';
+import { fnvOffsetBasis, fnvPrime } from '../lib/encoding/fnv.ts';
 import type { Fault } from './protocol.ts';
 
 /** The kinds that the engine injects. */
@@ -37,9 +38,6 @@ export interface DrawnFault {
   /** Records it. `what` continues a sentence that starts with the component: "crashes after ...". */
   report(component: string, what: string): void;
 }
-
-const fnvOffsetBasis = 0x811c9dc5;
-const fnvPrime = 0x01000193;
 
 /** An independent source for each topic of a seed. */
 export function randomFor(seed: number, topic: string): Random {

@@ -1,6 +1,7 @@
 // The flags of `drydock etcd`.
 
 import { parseArgs } from 'node:util';
+import { maxPort } from '../lib/integer-limits.ts';
 
 export interface EtcdFlags {
   members: number;
@@ -21,7 +22,6 @@ export class StartError extends Error {}
 export class UsageError extends StartError {}
 
 const maxMembers = 9;
-const maxPort = 65_535;
 
 function parseInteger(name: string, text: string, from: number, to: number): number {
   const value = /^\d{1,6}$/.test(text) ? Number(text) : Number.NaN;

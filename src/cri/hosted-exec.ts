@@ -3,6 +3,7 @@
 import { onAbort } from '../lib/async/on-abort.ts';
 import { toBytes } from '../lib/encoding/bytes.ts';
 import { messageOf } from '../lib/errors.ts';
+import { signalExitBase } from '../lib/exit-codes.ts';
 import type { ContainerHost, HostedContainers } from './hosted-container.ts';
 import type { ExecOptions, Process } from './runtime.ts';
 
@@ -11,8 +12,6 @@ const lineFeed = 10;
 const carriageReturn = 13;
 const etcdTool = /\betcd[cu]tl\b/;
 const bufferSize = 256 * 1024;
-/** A process that a signal kills exits with this code plus the signal's number. */
-const signalExitBase = 128;
 const SIGINT = 2;
 const SIGKILL = 9;
 

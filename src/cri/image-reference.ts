@@ -78,3 +78,6 @@ export function fullName(text: string): string {
   if ('error' in parsed) throw new Error(`invalid reference "${text}": ${parsed.error}`);
   return formatImageReference(parsed);
 }
+
+/** The part of a Docker Hub image's full name that users omit. */
+export const dockerHubPrefix = /^docker\.io\/(library\/)?/;

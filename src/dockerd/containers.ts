@@ -20,6 +20,7 @@ import { since } from '../lib/async/date-steps.ts';
 import { Serial } from '../lib/async/serial.ts';
 import { streamOf } from '../lib/encoding/bytes.ts';
 import type { Agent, ExecRequest } from '../machine/agent.ts';
+import { inBackground } from '../machine/agent.ts';
 import { type ContainerOptions, type ContainerRecord, type DockerdProcesses, isActive, usesVolume } from './api.ts';
 import {
   chooseName,
@@ -60,7 +61,6 @@ interface ContainerNode extends MountNode {
 const maxContainers = 100;
 const idHexDigits = 64;
 const noGracePeriod = 0;
-const inBackground = true;
 /** Docker's restart delay doubles, and starts over after a run that lasted `resetAfter`. In ms. */
 const backoff = { first: 100, max: 60_000, resetAfter: 10_000 };
 

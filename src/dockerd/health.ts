@@ -1,5 +1,6 @@
 // Runs a container's health check, in container time like the kubelet's probes. See docs/learning/time.md.
 
+import { nanosecondsPerMs } from '../api/time.ts';
 import type { ContainerClock } from '../cri/container-clock.ts';
 import { ProbeClock } from '../cri/probe-clock.ts';
 import type { ExecResult } from '../cri/runtime.ts';
@@ -19,7 +20,6 @@ interface HealthHost {
 const minRetryMs = 1000;
 const maxOutputBytes = 4096;
 const maxLogEntries = 5;
-const nanosecondsPerMs = 1e6;
 
 const toMs = (nanoseconds?: number) => (nanoseconds ?? 0) / nanosecondsPerMs;
 

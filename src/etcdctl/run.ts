@@ -8,6 +8,7 @@ import { alignTabs, tableTabs } from '../command/tabwriter.ts';
 import { type CommandNode, firstWord } from '../command/tree.ts';
 import { onAbort } from '../lib/async/on-abort.ts';
 import { messageOf } from '../lib/errors.ts';
+import { interruptedExitCode } from '../lib/exit-codes.ts';
 import { manualUrl } from '../lib/manual.ts';
 import { Client } from './client.ts';
 import type { Command } from './command.ts';
@@ -187,9 +188,6 @@ async function dispatch(program: Program, words: string[], io: EtcdctlIo): Promi
     printer: new Printer(io, flags),
   });
 }
-
-/** 128 plus the number of SIGINT, as a shell reports it. */
-const interruptedExitCode = 130;
 
 /** Resolves with the exit code. */
 export async function runEtcdctl(program: Program, words: readonly string[], io: EtcdctlIo): Promise<number> {

@@ -1,7 +1,8 @@
 // The instructions that change only an image's configuration.
 
-import { parseDuration } from '../api/time.ts';
+import { nanosecondsPerMs, parseDuration } from '../api/time.ts';
 import type { DockerConfig } from '../image-store/oci-image.ts';
+import { maxPort } from '../lib/integer-limits.ts';
 import { type Instruction, jsonArray, parseInstruction, splitWords } from './dockerfile.ts';
 
 interface Lexer {
@@ -42,8 +43,6 @@ function pairsOf({ keyword, rest }: Instruction, { expand, escapeCharacter }: Le
 }
 
 const portRange = /^(?:.*:)?(?<from>\d+)(?:-(?<to>\d+))?(?:\/(?<protocol>tcp|udp|sctp))?$/;
-const maxPort = 65_535;
-const nanosecondsPerMs = 1e6;
 
 /** Expands an operand of EXPOSE: "80-81" gives "80/tcp" and "81/tcp". */
 function portsOf(text: string): string[] {

@@ -5,6 +5,7 @@ import type { FlagSpec } from '../command/flags.ts';
 import { shellSplit } from '../command/shell-words.ts';
 import { descend, firstWord, suggestions } from '../command/tree.ts';
 import { loadModule } from '../env/load-module.ts';
+import { interruptedExitCode } from '../lib/exit-codes.ts';
 import { addonHints } from './advice/addon-hints.ts';
 import { type Command, execute, loadHelp } from './cli/command.ts';
 import { renderError } from './cli/errors.ts';
@@ -13,8 +14,6 @@ import type { KubectlIo } from './io.ts';
 import { globalFlags, Kube } from './kube.ts';
 import { waitForControllers } from './recent-writes.ts';
 import { forgetManifests, manifestsRead, withStdinFile } from './resource/files.ts';
-
-const interruptedExitCode = 130;
 
 /**
  * Runs one command. `args` are the words after "kubectl" (a string is split as a shell would; a leading "kubectl" or

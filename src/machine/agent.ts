@@ -242,3 +242,6 @@ export class Agent {
     }
   }
 }
+
+/** For the `background` parameter of `Agent.open`. */
+export const inBackground = true;

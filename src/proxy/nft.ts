@@ -1,5 +1,7 @@
 // An nftables table as data, and the `nft -f` script that replaces it. nft-change.ts renders incremental updates.
 
+import { fnvOffsetBasis, fnvPrime } from '../lib/encoding/fnv.ts';
+
 export interface Chain {
   name: string;
   /** "type nat hook prerouting priority -100"; a regular chain has none. */
@@ -54,8 +56,6 @@ function bodyOf(table: Table): string[] {
 const alphabet = 'ABCDEFGHIJKLMNOPQRSTUVWXYZ234567';
 const bitsPerCharacter = 5;
 const charactersPerWord = 4;
-const fnvOffsetBasis = 0x811c9dc5;
-const fnvPrime = 0x01000193;
 const murmurMultiplier = 0x85ebca6b;
 
 /** A stable hash of eight base32 characters, which keeps truncated chain names unique. */

@@ -5,6 +5,7 @@ import type { Statement } from 'unbash';
 import type { NodeClient } from '../cluster/node-client.ts';
 import { loadModule } from '../env/load-module.ts';
 import { messageOf } from '../lib/errors.ts';
+import { interruptedExitCode } from '../lib/exit-codes.ts';
 import { parseScript, plainText } from '../lib/shell-parser.ts';
 import { readBashrc } from './bashrc.ts';
 import { reap } from './builtins/jobs.ts';
@@ -39,7 +40,6 @@ interface Script {
 type Interpreter = Pick<CommandContext, 'words' | 'script'>;
 
 const syntaxErrorExitCode = 2;
-const interruptedExitCode = 130;
 const maxSessions = 32;
 
 /** Converts a stored descriptor to an output of the current call. */

@@ -2,6 +2,7 @@
 
 import { decodeText } from '../lib/encoding/text.ts';
 import { messageOf } from '../lib/errors.ts';
+import { interruptedExitCode } from '../lib/exit-codes.ts';
 import { manualUrl } from '../lib/manual.ts';
 import { compile } from './compile.ts';
 import { evaluate, type Input, type State } from './evaluate.ts';
@@ -17,7 +18,6 @@ import { parseFile } from './source.ts';
 import { checkAliases, checkIndexes } from './uncertain.ts';
 
 const maxWarnings = 3;
-const interruptedExitCode = 130;
 const version = 'yq (Drydock, with the syntax of https://github.com/mikefarah/yq/) version v4\n';
 const acrossDocuments =
   'eval-all supports combining documents only with [...], ireduce, and * or + between selections. Try eval, or load("FILE")';

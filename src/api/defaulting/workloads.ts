@@ -1,5 +1,6 @@
 // Defaults of workload controllers and autoscalers (pkg/apis/{apps,batch,autoscaling}/*/defaults.go).
 
+import { maxInt32 } from '../../lib/integer-limits.ts';
 import type {
   CronJob,
   DaemonSet,
@@ -17,7 +18,6 @@ import type {
 import { defaultPodTemplate } from './pods.ts';
 
 const defaultBackoffLimit = 6;
-const maxInt32 = 2 ** 31 - 1;
 
 export function defaultDeployment({ spec }: Deployment): void {
   spec.replicas ??= 1;

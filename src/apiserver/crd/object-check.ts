@@ -4,6 +4,7 @@
 import { type FieldErrorList, FieldPath, invalid, path } from '../../api/field-error.ts';
 import type { CustomResourceDefinitionVersion, JSONSchemaProps } from '../../api/generated/types.ts';
 import { isQualifiedName } from '../../api/names.ts';
+import { maxInt32 } from '../../lib/integer-limits.ts';
 import type { KubeObject } from '../object.ts';
 import { ruleCheck } from './rules.ts';
 import { schemaErrors } from './schema-check.ts';
@@ -22,7 +23,6 @@ const blocking = new Set([
 ]);
 const unchecked =
   'some validation rules were not checked because the object was invalid; correct the existing errors to complete validation';
-const maxInt32 = 2 ** 31 - 1;
 const root = new FieldPath();
 
 /** The checks of a whole object, and of a status update, which leaves the other fields unchanged. */

@@ -5,6 +5,7 @@
 // does.
 
 import type { ProcessIntent } from '../../env/intent.ts';
+import { killedExitCode } from '../../lib/exit-codes.ts';
 import type { TraceEvent } from '../../trace/event.ts';
 import { describeIntents } from '../../trace/intent-text.ts';
 import { intentOf } from '../../trace/intents.ts';
@@ -52,7 +53,6 @@ interface Run {
 type Supervised = Pick<Cluster, 'config' | 'processes' | 'onProcesses' | 'trace'>;
 
 const maxUnreadLines = 200;
-const killedExitCode = 137;
 const isAlive = ({ state }: ProcessStatus) => state === 'running' || state === 'starting';
 const notRunning = (node: string) => `Its static pod on ${node} is not running`;
 

@@ -1,6 +1,7 @@
 // Imports image archives into browser storage, which nodes check before any registry.
 
 import { emulationName } from '../../api/emulation.ts';
+import { dockerHubPrefix } from '../../cri/image-reference.ts';
 import type { FetchFile } from '../../env/download.ts';
 import { openIndexedDbDisk } from '../../env/worker/indexeddb-disk.ts';
 import { BlobCache } from '../../image-store/blob-cache.ts';
@@ -10,7 +11,6 @@ import { imageDiskOf } from './names.ts';
 import { currentSandbox } from './sandboxes/list.ts';
 
 const archiveExtension = /\.(?:tar|tgz|tar\.(?:gz|zst))$/;
-const dockerHubPrefix = /^docker\.io\/(library\/)?/;
 const outerHyphens = /^-|-$/g;
 
 const imageDisk = imageDiskOf(currentSandbox.id);

@@ -4,6 +4,7 @@ import { findCall } from '../../command/call.ts';
 import { array, Flags, helpFlag, text } from '../../command/flags.ts';
 import { DaemonClient, errorText } from '../../docker/client.ts';
 import type { DockerIo } from '../../docker/io.ts';
+import { interruptedExitCode } from '../../lib/exit-codes.ts';
 import { manualUrl } from '../../lib/manual.ts';
 import type { ComposeCommand } from '../context.ts';
 import { placeText } from '../output.ts';
@@ -82,8 +83,6 @@ async function dispatch(words: string[], io: DockerIo, podman: boolean): Promise
   });
   return code ?? 0;
 }
-
-const interruptedExitCode = 130;
 
 /** Resolves with the exit code. */
 export function runCompose(words: string[], io: DockerIo, podman = false): Promise<number> {

@@ -1,8 +1,8 @@
 // Parses the strings that stand for ports, mounts and commands.
 
+import { maxPort } from '../../lib/integer-limits.ts';
 import { errorAt, fail, type Path, type Scope } from './rules.ts';
 
-const maxPort = 65535;
 const portRange = /^\d+(-\d+)?$/;
 /** [[IP:][HOST[-HOST]]:]CONTAINER[-CONTAINER][/PROTOCOL] */
 const portMapping = /^(?:(?:\[?(?<ip>.*?)\]?:)?(?<host>[^:]*):)?(?<container>[^:/]*)(?:\/(?<protocol>.*))?$/;

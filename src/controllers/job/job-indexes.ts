@@ -1,12 +1,12 @@
 // Completion indexes in Job status and pod annotations. Upstream: pkg/controller/job indexed_job_utils.go.
 
 import type { Job, Pod } from '../../api/generated/types.ts';
+import { maxInt32 } from '../../lib/integer-limits.ts';
 
 export const indexAnnotation = 'batch.kubernetes.io/job-completion-index';
 const failureCountAnnotation = 'batch.kubernetes.io/job-index-failure-count';
 const ignoredCountAnnotation = 'batch.kubernetes.io/job-index-ignored-failure-count';
 const indexRange = /^(?<first>[0-9]+)(?:-(?<last>[0-9]+))?$/;
-const maxInt32 = 2_147_483_647;
 
 export const isIndexed = (job: Job): boolean => job.spec?.completionMode === 'Indexed';
 export const hasLimitPerIndex = (job: Job): boolean => job.spec?.backoffLimitPerIndex !== undefined;

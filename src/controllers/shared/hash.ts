@@ -2,11 +2,10 @@
 // pkg/controller ComputeHash, history HashControllerRevision, util/hash, util/rand SafeEncodeString.
 // Invariants: equal templates have equal hashes; a hash contains only characters that are safe in names.
 
+import { fnvOffsetBasis, fnvPrime } from '../../lib/encoding/fnv.ts';
 import { printTemplate } from './go-printed.ts';
 
 const alphanumerics = 'bcdfghjklmnpqrstvwxz2456789';
-const fnvOffsetBasis = 0x811c9dc5;
-const fnvPrime = 0x01000193;
 const littleEndian = true;
 const escapedByGoJson = /[<>&\u2028\u2029]/g;
 

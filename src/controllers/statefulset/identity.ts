@@ -2,13 +2,13 @@
 // Invariant: names map one-to-one to ordinals, so the API server guarantees at most one pod per ordinal.
 
 import type { PersistentVolumeClaim, Pod, StatefulSet } from '../../api/generated/types.ts';
+import { maxInt32 } from '../../lib/integer-limits.ts';
 
 export const podNameLabel = 'statefulset.kubernetes.io/pod-name';
 export const podIndexLabel = 'apps.kubernetes.io/pod-index';
 
 /** Up to ten digits, without leading zeros. */
 const ordinalSyntax = /^(0|[1-9][0-9]{0,9})$/;
-const maxInt32 = 2 ** 31 - 1;
 
 /** The pod's ordinal, or undefined if its name is not <set>-<ordinal>. */
 export function ordinalOf(set: StatefulSet, pod: Pod): number | undefined {

@@ -4,6 +4,7 @@
 // (src/cri/v86/storage/disks.ts), so the controller waits in order to include all writes made before the request.
 
 import { quantityValue } from '../../api/quantity.ts';
+import { nanosecondsPerMs } from '../../api/time.ts';
 import {
   diskDriver,
   type ReconcileContext,
@@ -18,7 +19,6 @@ import { contentProtection } from './sync-snapshot.ts';
 
 const flushWaitMs = 3000;
 const unknownDriverRetryMs = 300_000;
-const nanosecondsPerMs = 1e6;
 
 const handleOf = ({ metadata, spec }: VolumeSnapshotContent) =>
   spec.source.snapshotHandle ?? `snapshot-${metadata.uid}`;

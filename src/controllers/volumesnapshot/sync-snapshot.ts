@@ -1,6 +1,7 @@
 // Binds a VolumeSnapshot to its content and mirrors its status. Upstream: external-snapshotter, pkg/common-controller.
 
 import { canonicalQuantity, formatQuantity, quantityOf } from '../../api/quantity.ts';
+import { nanosecondsPerMs } from '../../api/time.ts';
 import {
   type Draft,
   defaultSnapshotClass,
@@ -22,7 +23,6 @@ const domain = 'snapshot.storage.kubernetes.io';
 const protections = [`${domain}/volumesnapshot-as-source-protection`, `${domain}/volumesnapshot-bound-protection`];
 export const contentProtection = `${domain}/volumesnapshotcontent-bound-protection`;
 const blockedRetryMs = 15_000;
-const nanosecondsPerMs = 1e6;
 
 /** A blocking error, reported in an Event and in the status. */
 class BlockingError extends Error {

@@ -5,6 +5,7 @@ import { describeImage, type ImageStore } from '../../image-store/image-store.ts
 import { elapsedSince, instantOf } from '../../lib/async/date-steps.ts';
 import type { Duplex } from '../../lib/socket.ts';
 import type { Agent } from '../../machine/agent.ts';
+import { inBackground } from '../../machine/agent.ts';
 import { AgentError, type AgentStream, errno } from '../../machine/agent-stream.ts';
 import type { ContainerClock } from '../container-clock.ts';
 import { EventStream } from '../event-stream.ts';
@@ -30,8 +31,6 @@ import type { PodSandboxes } from './containers/pod-sandboxes.ts';
 import { containerPortabilityWarnings } from './containers/portability.ts';
 import { asAttachment, asDuplex, asProcess, dialError, logLines } from './containers/process.ts';
 import { connectionAttempts, nodeConnectionAttempts } from './network/connection-attempts.ts';
-
-const inBackground = true;
 
 const { RuntimeError } = cri;
 const decoder = new TextDecoder();

@@ -2,6 +2,7 @@
 // frame is the exit code, on channel 3. The client kills the process by closing that channel.
 
 import { chunksOf } from '../../lib/async/chunks.ts';
+import { killedExitCode } from '../../lib/exit-codes.ts';
 import { channels, decodeFrames, encodeFrame } from '../../lib/http/channel-stream.ts';
 import type { Process } from '../runtime.ts';
 
@@ -10,7 +11,6 @@ export { chunksOf };
 const queuingStrategy = () => new ByteLengthQueuingStrategy({ highWaterMark: 1024 * 1024 });
 /** A byte pipe with backpressure. */
 export const pipe = () => new TransformStream<Uint8Array, Uint8Array>({}, queuingStrategy(), queuingStrategy());
-const killedExitCode = 137;
 
 /** The server side: consumes the client's frames and returns the output frames. */
 export function serveProcess(process: Process, input: ReadableStream<Uint8Array>): ReadableStream<Uint8Array> {

@@ -1,9 +1,11 @@
 // Turns the flags of create, run and exec into the options of a container or a process.
 
+import { nanosecondsPerMs } from '../../api/time.ts';
 import { array, bool, duration, int, text } from '../../command/flags.ts';
 import type { ContainerOptions, PublishedPort } from '../../dockerd/api.ts';
 import type { HealthConfig } from '../../image-store/oci-image.ts';
 import { decodeText } from '../../lib/encoding/text.ts';
+import { maxPort } from '../../lib/integer-limits.ts';
 import { assignments, type Context, readFile } from '../client.ts';
 import { mountFlags, mountOptions } from './mount-flags.ts';
 import { platformFlag } from './platform.ts';
@@ -48,8 +50,6 @@ export const createFlags = [
   platformFlag,
 ];
 
-const maxPort = 65535;
-const nanosecondsPerMs = 1e6;
 /** [[IP:][HOST]:]CONTAINER[/tcp] */
 const publishedPort = /^(?:(?:(?:127\.0\.0\.1|0\.0\.0\.0):)?(?<host>\d*):)?(?<container>\d+)(?:\/tcp)?$/;
 const exposedPort = /^(?<port>\d+)(?<protocol>\/tcp|\/udp)?$/;

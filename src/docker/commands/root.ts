@@ -1,6 +1,7 @@
 // `docker` and `podman`: finds the subcommand, parses its flags and reports errors.
 
 import { findCall } from '../../command/call.ts';
+import { interruptedExitCode } from '../../lib/exit-codes.ts';
 import { DaemonClient, type DockerCommand, errorText } from '../client.ts';
 import type { DockerIo } from '../io.ts';
 import { build } from './build.ts';
@@ -18,7 +19,6 @@ import { volumeCommands } from './volumes.ts';
 
 export type Program = 'docker' | 'podman';
 
-const interruptedExitCode = 130;
 const podmanErrorExitCode = 125;
 
 const renamed = (command: DockerCommand, name: string, ...aliases: string[]): DockerCommand => ({

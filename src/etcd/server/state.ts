@@ -2,6 +2,7 @@
 //
 // Invariant: a rejected command leaves the state unchanged, and `apply` returns its error instead of throwing it.
 
+import { fnvOffsetBasis, fnvPrime } from '../../lib/encoding/fnv.ts';
 import type { AlarmMember, AlarmResponse, LeaseGrantResponse, Member, ResponseHeader } from '../api/types.ts';
 import { EtcdError } from '../client/types.ts';
 import { etcdError } from '../errors.ts';
@@ -22,9 +23,6 @@ export interface MemberAttributes {
   /** A removed ID is never used again. */
   removed?: boolean;
 }
-
-const fnvOffsetBasis = 0x811c9dc5;
-const fnvPrime = 0x01000193;
 
 export class State {
   readonly store = new Store();

@@ -18,6 +18,7 @@ import type {
 import { isPodTerminal } from '../../api/helpers/phase.ts';
 import { isReady } from '../../api/helpers/readiness.ts';
 import { quantityMilliValue } from '../../api/quantity.ts';
+import { signalExitBase } from '../../lib/exit-codes.ts';
 import { pluralize } from '../../lib/pluralize.ts';
 import { type ClusterReader, type KubeObject, keyOf, ownedBy } from '../cluster-reader.ts';
 import { explain } from '../diagnose/diagnose.ts';
@@ -102,8 +103,6 @@ function describeRestarts({ name, restartCount, lastState }: ContainerStatus): s
   return exitCode === undefined ? restarts : `${restarts}, most recently after exit code ${exitCode}`;
 }
 
-/** A process that a signal killed has this exit code plus the signal's number. */
-const signalExitBase = 128;
 const signalNames: Readonly<Record<number, string>> = { 9: 'SIGKILL', 15: 'SIGTERM' };
 
 const pod: Meanings<Pod> = {

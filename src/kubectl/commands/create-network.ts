@@ -3,13 +3,13 @@
 import { CliError } from '../../command/errors.ts';
 import { array, type FlagSpec, strings, text } from '../../command/flags.ts';
 import type { Json } from '../../env/env.ts';
+import { maxPort } from '../../lib/integer-limits.ts';
 import type { CommandContext } from '../cli/command.ts';
 import type { KubeObject } from '../object.ts';
 import type { Generator } from './create.ts';
 
 const tcp: FlagSpec = strings('tcp', "Port pairs can be specified as '<port>:<targetPort>'.");
 
-const maxPort = 65535;
 const ingressRule = /^(?<host>[^/=]*)(?<path>\/[^=]*)?=(?<target>[^:,=]+:[^,=]+)(?:,tls(?:=(?<secret>[^,]+))?)?$/;
 
 const numberOrName = (port: string) => (/^\d+$/.test(port) ? Number(port) : port);

@@ -5,14 +5,13 @@ import { apiPath } from '../../api/paths.ts';
 import { CliError } from '../../command/errors.ts';
 import { bool, int, strings, text } from '../../command/flags.ts';
 import { alignTabs, tableTabs } from '../../command/tabwriter.ts';
+import { interruptedExitCode } from '../../lib/exit-codes.ts';
 import type { Command } from '../cli/command.ts';
 import { byLastSeen, eventAge } from '../describe/common.ts';
 import { since } from '../describe/writer.ts';
 import { asJson, type KubeObject, type ListObject } from '../object.ts';
 import { machineFormat, outputOf, printFlags, withoutManagedFields } from '../print/printer.ts';
 import { allNamespacesFlag } from '../resource/builder.ts';
-
-const interruptedExitCode = 130;
 
 function eventRow(event: CoreV1Event, now: number, withNamespace: boolean): string {
   const firstSeen = since(event.firstTimestamp || event.eventTime, now);

@@ -6,6 +6,7 @@ import { CliError } from '../../command/errors.ts';
 import { bool, duration, int, text } from '../../command/flags.ts';
 import { concat, toBytes } from '../../lib/encoding/bytes.ts';
 import { messageOf } from '../../lib/errors.ts';
+import { interruptedExitCode } from '../../lib/exit-codes.ts';
 import { hintAtBuffering } from '../advice/buffering-hint.ts';
 import type { Command, CommandContext } from '../cli/command.ts';
 import { isNotFound } from '../cli/errors.ts';
@@ -16,8 +17,6 @@ import { chunksOf } from '../rest/client.ts';
 
 const defaultTailWithSelector = 10;
 const allLines = -1;
-
-const interruptedExitCode = 130;
 
 const newline = 0x0a;
 const rfc3339Time = /^\d{4}-\d\d-\d\dT[\d:.]+(Z|[-+]\d\d:\d\d)$/;

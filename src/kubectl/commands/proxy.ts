@@ -3,11 +3,10 @@
 
 import { CliError } from '../../command/errors.ts';
 import { bool, duration, int, text } from '../../command/flags.ts';
+import { interruptedExitCode } from '../../lib/exit-codes.ts';
 import type { Command } from '../cli/command.ts';
 
 const firstAutomaticPort = 40_000;
-
-const interruptedExitCode = 130;
 
 const noSocket = 'the port exists only in this page';
 const noFilter = 'this proxy forwards every request';

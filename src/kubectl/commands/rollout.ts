@@ -3,6 +3,7 @@
 import { CliError } from '../../command/errors.ts';
 import { bool, duration, type FlagSpec, int } from '../../command/flags.ts';
 import { rfc3339 } from '../../env/clock.ts';
+import { interruptedExitCode } from '../../lib/exit-codes.ts';
 import type { Command, CommandContext } from '../cli/command.ts';
 import { throwAll } from '../cli/errors.ts';
 import { at } from '../object.ts';
@@ -19,8 +20,6 @@ import {
 } from '../resource/revisions.ts';
 import { statusOf } from '../resource/rollout-status.ts';
 import { deadline, watchObject } from '../resource/watching.ts';
-
-const interruptedExitCode = 130;
 
 const shared: FlagSpec[] = [...fileFlags('roll out'), selectorFlag];
 

@@ -2,6 +2,7 @@
 
 import { CliError } from '../../command/errors.ts';
 import { array, bool, duration } from '../../command/flags.ts';
+import { interruptedExitCode } from '../../lib/exit-codes.ts';
 import type { Command } from '../cli/command.ts';
 import { throwAll } from '../cli/errors.ts';
 import type { Kube } from '../kube.ts';
@@ -27,8 +28,6 @@ const oneWeekMs = 7 * 24 * 3_600_000;
 const jsonPathGoal = /^jsonpath=(?:'|")?(?<expression>\{.*\}|[^=]+?)(?:'|")?(?:=(?<value>.*))?$/s;
 const outerQuotes = /^['"]|['"]$/g;
 const quotedValue = /^(['"])(?<content>.*)\1$/s;
-
-const interruptedExitCode = 130;
 
 interface Goal {
   /** Wait for objects that do not exist yet. */

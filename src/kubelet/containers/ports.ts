@@ -1,8 +1,7 @@
 // Resolves numeric and named container ports.
 
 import type { Container } from '../../api/generated/types.ts';
-
-const maxPort = 65_535;
+import { maxPort } from '../../lib/integer-limits.ts';
 
 /** Returns undefined for an unknown name or an invalid number. */
 export function resolvePort(container: Container, port: number | string | undefined): number | undefined {

@@ -2,10 +2,9 @@
 
 import type { Container, EphemeralContainer, Pod } from '../../api/generated/types.ts';
 import { isPodTerminal } from '../../api/helpers/phase.ts';
+import { fnvOffsetBasis, fnvPrime } from '../../lib/encoding/fnv.ts';
 import { jsonEqual } from '../status/json-equal.ts';
 
-const fnvOffsetBasis = 0x811c9dc5;
-const fnvPrime = 0x01000193;
 const systemCriticalPriority = 2_000_000_000;
 const defaultGraceSeconds = 30;
 

@@ -9,6 +9,7 @@ import { loadModule } from '../../env/load-module.ts';
 import type { Handler } from '../../env/network.ts';
 import { concat } from '../../lib/encoding/bytes.ts';
 import { messageOf } from '../../lib/errors.ts';
+import { maxPort } from '../../lib/integer-limits.ts';
 import { findSpecContainer } from '../pods/pod.ts';
 import { findContainer, readySandbox } from '../pods/runtime-pod.ts';
 import { StatsProvider } from '../stats/provider.ts';
@@ -20,7 +21,6 @@ import { statsSummary } from './stats.ts';
 import { streamDuplex, streamProcess } from './streaming.ts';
 
 const defaultMaxPods = 110;
-const maxPort = 65_535;
 
 export function kubeletHandler(parts: ServerParts): Handler {
   const dials = new DialLog(parts.clock);

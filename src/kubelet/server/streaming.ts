@@ -4,10 +4,9 @@
 
 import type { Process } from '../../cri/runtime.ts';
 import { messageOf } from '../../lib/errors.ts';
+import { killedExitCode } from '../../lib/exit-codes.ts';
 import { channelStreamType, channels, decodeFrames, encodeFrame } from '../../lib/http/channel-stream.ts';
 import type { Duplex } from '../../lib/socket.ts';
-
-const killedExitCode = 137;
 
 export interface StreamOptions {
   stdin: boolean;

@@ -3,6 +3,7 @@
 import { allAnswers } from '../../cluster/storage/learner/combine-progress.ts';
 import type { Answer, Progress } from '../../cluster/storage/learner/progress-record.ts';
 import { seededRandom, shuffled } from '../../env/random.ts';
+import { fnvOffsetBasis, fnvPrime } from '../../lib/encoding/fnv.ts';
 import { answerKeys, type QuestionKey, storedAnswer } from './revisions.ts';
 
 type Choices = readonly { right: boolean }[];
@@ -23,10 +24,6 @@ export function shownAnswer(
   if (kind === 'predict') return all[0];
   return all.find((answer) => isCorrect(choices, answer)) ?? storedAnswer(progress.answers, key);
 }
-
-/** The parameters of the 32-bit FNV-1a hash. */
-const fnvOffsetBasis = 0x811c9dc5;
-const fnvPrime = 0x01000193;
 
 /** The indexes of the choices, in an order that depends only on `seed`. "All of the above" and the like stay last. */
 export function choiceOrder(texts: readonly string[], seed: string): number[] {

@@ -1,11 +1,10 @@
 // The bundled images, as completions.
 
+import { dockerHubPrefix } from '../../cri/image-reference.ts';
 import { downloadCurrentJson } from '../../env/download.ts';
 import type { Descriptor } from '../../image-store/bundled-registry.ts';
 import { repositoryOf, tagsOf } from '../../image-store/catalogue.ts';
 import type { Suggestion } from './completion.ts';
-
-const dockerHubPrefix = /^docker\.io\/(library\/)?/;
 
 let cached: Suggestion[] | undefined;
 

@@ -2,6 +2,7 @@
 
 import { sleep } from '../../env/clock.ts';
 import { wrapError } from '../../lib/errors.ts';
+import { exitCodeMask } from '../../lib/exit-codes.ts';
 import {
   BuiltinError,
   type CommandContext,
@@ -25,8 +26,6 @@ import { readBuiltins } from './read.ts';
 import { set, shopt, umask } from './set.ts';
 
 const exitCodes = { usage: 2, interrupted: 130 };
-/** An exit code is one byte. */
-const exitCodeMask = 0xff;
 
 /** Sets handlers for EXIT, RETURN, INT (Ctrl-C) and ERR. Other signals are accepted but never delivered. */
 async function trap(args: string[], run: CommandContext): Promise<number> {

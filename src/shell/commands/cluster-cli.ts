@@ -1,12 +1,11 @@
 // What API clients such as kubectl, helm and kn share: their streams, files and kubeconfig.
 
 import type { CommandNode } from '../../command/tree.ts';
+import { interruptedExitCode } from '../../lib/exit-codes.ts';
 import { type CommandContext, err, out, type ShellCommand, type ShellIo, stdoutIsTty } from '../command.ts';
 import { filesIn } from '../filesystem.ts';
 import { externalEditor } from './external-editor.ts';
 import { kubeconfigOf } from './ssh/kubeconfig.ts';
-
-const interruptedExitCode = 130;
 
 /** Runs an API client with the shell's streams, working directory and KUBECONFIG. */
 export async function runClient(run: CommandContext, client: (io: ShellIo) => Promise<number>): Promise<number> {

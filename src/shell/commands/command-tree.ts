@@ -6,6 +6,7 @@ import type { Command } from '../../kubectl/cli/command.ts';
 import { connect } from '../../kubectl/connect.ts';
 import type { KubectlIo } from '../../kubectl/io.ts';
 import { messageOf } from '../../lib/errors.ts';
+import { interruptedExitCode } from '../../lib/exit-codes.ts';
 import { type ManualSection, manualUrl } from '../../lib/manual.ts';
 import { clientCommand } from './cluster-cli.ts';
 import { recordFailure, recordSuccess } from './why/failed-requests.ts';
@@ -17,8 +18,6 @@ export interface CommandTree {
   /** Upstream's flags and commands (without the program's name) that are missing, each with a reason or alternative. */
   unsupported: [names: RegExp, reason: string][];
 }
-
-const interruptedExitCode = 130;
 
 async function dispatch({ root, unsupported, manual }: CommandTree, words: string[], io: KubectlIo) {
   const rejectUnsupported = (name: string) => {

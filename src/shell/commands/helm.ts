@@ -19,10 +19,9 @@ import { connect } from '../../kubectl/connect.ts';
 import type { KubectlIo } from '../../kubectl/io.ts';
 import { globalFlags } from '../../kubectl/kube.ts';
 import { messageOf } from '../../lib/errors.ts';
+import { interruptedExitCode } from '../../lib/exit-codes.ts';
 import type { CommandContext } from '../command.ts';
 import { clientCommand } from './cluster-cli.ts';
-
-const interruptedExitCode = 130;
 
 const flagVariables = {
   HELM_NAMESPACE: 'namespace',

@@ -6,10 +6,9 @@ import { findCall } from '../../command/call.ts';
 import type { FlagSpec, Flags } from '../../command/flags.ts';
 import type { CommandNode } from '../../command/tree.ts';
 import { messageOf } from '../../lib/errors.ts';
+import { interruptedExitCode } from '../../lib/exit-codes.ts';
 import { type CommandContext, err, out, type ShellCommand } from '../command.ts';
 import { recordFailure, recordSuccess } from './why/failed-requests.ts';
-
-const interruptedExitCode = 130;
 
 export interface NodeContext {
   node: NodeClient;

@@ -6,6 +6,7 @@ import type { Command, CommandNode, Function as FunctionNode, ParsedScript, Pipe
 import { monotonic } from '../../lib/async/date-steps.ts';
 import { tooLarge } from '../../lib/buffer-limit.ts';
 import { messageOf } from '../../lib/errors.ts';
+import { interruptedExitCode } from '../../lib/exit-codes.ts';
 import { portOpened, startJob } from '../builtins/jobs.ts';
 import { type CommandContext, ControlFlow, DiscardLine, ExpansionError, err, FatalError } from '../command.ts';
 import { pushCall } from './call-stack.ts';
@@ -22,7 +23,6 @@ import { collector, Input, Pipe } from './streams.ts';
 
 const maxSubshells = 2000;
 const maxNesting = 1000;
-const interruptedExitCode = 130;
 const firstSubstitutionDescriptor = 63;
 
 export function expander(run: CommandContext): Expander {

@@ -31,7 +31,7 @@
   let { events, text, times, began, open, last = false, ontoggle, onwhy, onoutcome }: Props = $props();
   const { connection, selection, timeline } = useFeatures();
   const event = $derived(events.at(-1) as TraceEvent);
-  const steps = $derived(open && events.length > 1 ? events.slice(-mostSteps) : []);
+  const steps = $derived(open && events.length > 1 ? events.slice(-maxSteps) : []);
 
   const clock = $derived(new Date(event.time).toISOString().slice(11, 23));
   const chain = $derived(began !== undefined);

@@ -2,6 +2,7 @@
 // Upstream: pkg/apis/autoscaling and pkg/reconciler/autoscaling/resources.
 
 import { formatDuration, parseDuration } from '../../../api/time.ts';
+import { maxInt32 } from '../../../lib/integer-limits.ts';
 import {
   type AutoscalerConfig,
   hpaClass,
@@ -22,7 +23,6 @@ interface AnnotationError {
 }
 
 const prefix = 'autoscaling.knative.dev/';
-const maxInt32 = 2 ** 31 - 1;
 const minPanicThresholdPercentage = 110;
 const maxPanicThresholdPercentage = 1000;
 const defaultRpsUtilizationPercentage = 70;

@@ -3,6 +3,7 @@
 
 import type { V2HorizontalPodAutoscalerSpec, V2MetricSpec } from '../../../api/generated/types.ts';
 import { horizontalPodAutoscalers, referenceTo } from '../../../client/index.ts';
+import { maxInt32 } from '../../../lib/integer-limits.ts';
 import { ensureOwned } from '../../shared/owned.ts';
 import { type AddonContext, ownerKey } from '../../shared/run-controllers.ts';
 import { satisfied } from '../api/conditions.ts';
@@ -11,8 +12,6 @@ import { podAutoscalers } from '../api/resources.ts';
 import { type BaseReconciler, childMetadata } from './base-reconciler.ts';
 import { hpaClass } from './config.ts';
 import { isInitialized, isReachable, type ScaleTarget } from './scale-plan.ts';
-
-const maxInt32 = 2 ** 31 - 1;
 
 /** The target is a percentage of the request for CPU, MiB for memory, and a value per pod for any other metric. */
 function metricSpec(name: string, target: number): V2MetricSpec {

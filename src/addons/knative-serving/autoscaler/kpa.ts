@@ -1,11 +1,13 @@
 // Reconciles PodAutoscalers of the KPA class: carries out each RevisionScaler's plan, and maintains its Metric.
 // Upstream: pkg/reconciler/autoscaling/kpa and pkg/reconciler/metric.
 
+import { nanosecondsPerMs } from '../../../api/time.ts';
 import { keyOf, type ReconcileContext } from '../../../client/index.ts';
 import { timeoutSignal } from '../../../env/clock.ts';
 import { onAbort } from '../../../lib/async/on-abort.ts';
 import { readJson } from '../../../lib/http/body.ts';
 import { HttpClient } from '../../../lib/http/client.ts';
+import { maxInt32 } from '../../../lib/integer-limits.ts';
 import { ensureOwned, ensureStatus } from '../../shared/owned.ts';
 import type { AddonContext } from '../../shared/run-controllers.ts';
 import { failed, nextConditions, satisfied } from '../api/conditions.ts';
@@ -19,8 +21,6 @@ import type { ScaleTarget } from './scale-plan.ts';
 
 const scrapeTimeoutMs = 10_000;
 const minActivators = 2;
-const maxInt32 = 2 ** 31 - 1;
-const nanosecondsPerMs = 1e6;
 
 /** Returns the live scalers by "namespace/revision". */
 export function addKpaController(

@@ -4,6 +4,7 @@ import type { Container, ContainerPort, Probe, Volume } from '../../../api/gener
 import { isDns1123Label, isDns1123Subdomain } from '../../../api/names.ts';
 import { findType, type Shape } from '../../../api/schema/schema.ts';
 import { parseImageReference } from '../../../cri/image-reference.ts';
+import { maxInt32 } from '../../../lib/integer-limits.ts';
 import { isObject } from '../../../lib/is-object.ts';
 import { probeNames, servingContainer } from '../api/defaults.ts';
 import { fieldMask } from '../api/field-mask.ts';
@@ -23,7 +24,6 @@ import {
 
 type Features = Config['features'];
 
-const maxInt32 = 2 ** 31 - 1;
 const reservedPorts = [8008, 8012, 8013, 8022, 9090, 9091];
 const reservedVariables = ['K_SERVICE', 'K_CONFIGURATION', 'K_REVISION'];
 const reservedPaths = ['/', '/dev', '/dev/log'];

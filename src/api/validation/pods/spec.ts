@@ -1,5 +1,6 @@
 // Validation of the spec of a pod, alone or in a template (pkg/apis/core/validation: ValidatePodSpec).
 
+import { maxInt32 } from '../../../lib/integer-limits.ts';
 import {
   duplicate,
   type FieldErrorList,
@@ -36,8 +37,6 @@ import { validatePodSecurity } from './security-context.ts';
 import { visitContainers } from './visit.ts';
 import { validateVolumes } from './volumes.ts';
 import { validateHostProcess, validateOs } from './windows.ts';
-
-const maxInt32 = 2147483647;
 
 /** Validates the pod's resource claims, and returns their names. */
 function validateClaims(

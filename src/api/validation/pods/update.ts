@@ -1,6 +1,7 @@
 // Validation of pod updates (pkg/apis/core/validation: ValidatePodUpdate).
 
 import { deepEqual } from '../../../lib/deep-equal.ts';
+import { maxInt32 } from '../../../lib/integer-limits.ts';
 import { type FieldErrorList, type FieldPath, forbidden, invalid, required } from '../../field-error.ts';
 import type {
   Container,
@@ -18,8 +19,6 @@ import { validateWholePod } from './pods.ts';
 
 const mutableFields =
   '`spec.containers[*].image`,`spec.initContainers[*].image`,`spec.activeDeadlineSeconds`,`spec.tolerations` (only additions to existing tolerations),`spec.terminationGracePeriodSeconds` (allow it to be set to 1 if it was previously negative)';
-
-const maxInt32 = 2147483647;
 
 const same = (a: unknown, b: unknown): boolean => deepEqual(a ?? null, b ?? null);
 

@@ -1,9 +1,9 @@
 // The IDs of imported lessons. The base ID, "~FOLDER", is unique within a source: a folder, zip archive or URL. If
 // another source's lesson already has it in this browser, the ID is "~FOLDER~TAG".
 
+import { fnvOffsetBasis, fnvPrime } from '../../../lib/encoding/fnv.ts';
+
 const tagSuffix = /(?<=.)~.*/;
-const fnvOffsetBasis = 2166136261;
-const fnvPrime = 16777619;
 
 export const baseId = (id: string): string => id.replace(tagSuffix, '');
 

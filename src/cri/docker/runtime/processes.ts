@@ -4,6 +4,7 @@
 import type { Socket } from 'node:net';
 import { type Clock, sleep } from '../../../env/clock.ts';
 import { collect } from '../../../lib/encoding/bytes.ts';
+import { killedExitCode } from '../../../lib/exit-codes.ts';
 import { type ExecOptions, type ExecResult, type Process, RuntimeError } from '../../runtime.ts';
 import type { DockerClient } from '../client/client.ts';
 import { inputOf, splitOutput } from '../client/streams.ts';
@@ -15,7 +16,6 @@ interface ExecState {
   Pid: number;
 }
 
-const killedExitCode = 137;
 const SIGKILL = '9';
 const maxStartPollMs = 50;
 const maxExitPollMs = 200;

@@ -5,6 +5,7 @@ import type { Env } from '../../../env/env.ts';
 import { onAbort } from '../../../lib/async/on-abort.ts';
 import { toBytes } from '../../../lib/encoding/bytes.ts';
 import { wrapError } from '../../../lib/errors.ts';
+import { exitCodeMask, signalExitBase } from '../../../lib/exit-codes.ts';
 import type { ConnectionInfo } from '../../../lib/socket.ts';
 import { requireNetAdmin } from '../../capabilities.ts';
 import type { ContainerHost } from '../../hosted-container.ts';
@@ -27,10 +28,6 @@ export interface HostedContainer {
 }
 
 const signals = { interrupt: 2, kill: 9, terminate: 15 };
-/** A process that a signal kills exits with this code plus the signal's number. */
-const signalExitBase = 128;
-/** Linux keeps only the low byte of an exit code. */
-const exitCodeMask = 0xff;
 
 export function containerHost(
   env: Env,

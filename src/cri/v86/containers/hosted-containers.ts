@@ -5,7 +5,9 @@ import type { Env } from '../../../env/env.ts';
 import { monotonic, skippedMs } from '../../../lib/async/date-steps.ts';
 import { onAbort } from '../../../lib/async/on-abort.ts';
 import { messageOf } from '../../../lib/errors.ts';
+import { exitCodeMask } from '../../../lib/exit-codes.ts';
 import type { Agent } from '../../../machine/agent.ts';
+import { inBackground } from '../../../machine/agent.ts';
 import { requireNetAdmin } from '../../capabilities.ts';
 import { resolveMount } from '../../hollow/files.ts';
 import { type ContainerHost, type HostedContainers, hostedContainerLabel } from '../../hosted-container.ts';
@@ -18,15 +20,12 @@ import type { Container } from './containers.ts';
 import { namesHostedProgram, placeholder } from './hosted-images.ts';
 import { containerCommand, containerEnvironment } from './spec.ts';
 
-const inBackground = true;
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 
 /** Each `consume` call is a process in the guest, and holds one of the agent's descriptors while it works. */
 const maxConsumers = 200;
 const anyPort = 0;
-/** Linux keeps only the low byte of an exit code. */
-const exitCodeMask = 0xff;
 const atFirstEquals = /=(.*)/s;
 
 export interface HostingNode {

@@ -2,10 +2,10 @@
 
 import type { ConnectionInfo, Duplex, SocketAddress } from '../../../lib/socket.ts';
 import type { Agent } from '../../../machine/agent.ts';
+import { inBackground } from '../../../machine/agent.ts';
 import type { AgentStream } from '../../../machine/agent-stream.ts';
 import { asDuplex } from '../containers/process.ts';
 
-const inBackground = true;
 const socketNumberBytes = 4;
 const littleEndian = true;
 

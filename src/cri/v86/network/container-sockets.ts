@@ -3,15 +3,14 @@
 
 import { onAbort } from '../../../lib/async/on-abort.ts';
 import { messageOf } from '../../../lib/errors.ts';
+import { maxPort } from '../../../lib/integer-limits.ts';
 import type { Duplex } from '../../../lib/socket.ts';
 import type { Agent } from '../../../machine/agent.ts';
+import { inBackground } from '../../../machine/agent.ts';
 import type { AgentStream } from '../../../machine/agent-stream.ts';
 import type { ContainerHost } from '../../hosted-container.ts';
 import { dialError } from '../containers/process.ts';
 import { acceptStreams } from './connections.ts';
-
-const inBackground = true;
-const maxPort = 65535;
 
 /** `socketKeys` name the namespace and the owner for the agent. All sockets close when `ended` aborts. */
 export function containerSockets(

@@ -2,9 +2,9 @@
 
 import { concat } from '../../../lib/encoding/bytes.ts';
 import type { Agent } from '../../../machine/agent.ts';
+import { inBackground } from '../../../machine/agent.ts';
 import type { Datagram, DatagramPort } from '../../hosted-container.ts';
 
-const inBackground = true;
 const littleEndian = true;
 /** A record is the payload's length (little-endian u16), an IPv4 address, a port (big-endian u16) and the payload. */
 const headerBytes = 8;

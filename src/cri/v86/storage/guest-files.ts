@@ -6,6 +6,7 @@ import { Serial } from '../../../lib/async/serial.ts';
 import { sameBytes, streamOf, toBytes } from '../../../lib/encoding/bytes.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import type { Agent } from '../../../machine/agent.ts';
+import { inBackground } from '../../../machine/agent.ts';
 import type { AgentStream } from '../../../machine/agent-stream.ts';
 import type { DirectoryListener, FileStore } from '../../file-store.ts';
 import { byPath, type FileInfo, isWithin, maxFileBytes, type NodeFiles } from '../../node-files.ts';
@@ -33,7 +34,6 @@ const readBlockBytes = 2 ** 16;
 const largeFileBytes = 2 ** 20;
 /** A larger file is streamed instead of being sent in a batch. */
 const maxBatchFileBytes = 2 ** 15;
-const inBackground = true;
 /** /root, a systemd unit tree, or one entry of /etc, /var/lib, /var or /usr/local/bin. */
 const mirroredTree = /^\/(root|(usr\/)?lib\/systemd|(etc|var\/lib|var(?!\/lib$)|usr\/local\/bin)\/[^/]+)(?=\/|$)/;
 const podDataTree = /^\/var\/lib\/(?!kubelet$)[\w.-]+$/;

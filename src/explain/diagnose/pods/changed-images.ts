@@ -2,13 +2,12 @@
 
 import type { Container, Pod, ReplicaSet } from '../../../api/generated/types.ts';
 import { localhostPortOf } from '../../../api/localhost-service.ts';
+import { dockerHubPrefix } from '../../../cri/image-reference.ts';
 import { type ClusterReader, inspectContainer } from '../../cluster-reader.ts';
 import { code, type Finding, finding } from '../../explanation.ts';
 import { restartPods, setImageCommand } from '../workloads/pod-replacement.ts';
 import { workloadsOf } from '../workloads/pod-template.ts';
 import { editedSource } from './build-sources.ts';
-
-const dockerHubPrefix = /^docker\.io\/(library\/)?/;
 
 export const familiarName = (image = '') => image.replace(dockerHubPrefix, '').replace(/:latest$/, '');
 const repositoryOf = (image = '') => familiarName(image).replace(/:[\w.-]+$/, '');

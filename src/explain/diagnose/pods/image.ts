@@ -3,6 +3,7 @@
 import type { Node, Service } from '../../../api/generated/types.ts';
 import { localhostLabel, localhostPortOf } from '../../../api/localhost-service.ts';
 import { exceedsSizeLimit, lacksEgress, notJson, parseImageAdvice } from '../../../api/node-messages.ts';
+import { dockerHubPrefix } from '../../../cri/image-reference.ts';
 import { loadModule } from '../../../env/load-module.ts';
 import { type ClusterReader, find, findSimilarName } from '../../cluster-reader.ts';
 import { closestMatch, type Explanation, type Fix, sentence } from '../../explanation.ts';
@@ -29,7 +30,6 @@ const localBuildAdvice =
 
 const unexpectedStatus = /unexpected status from .*?: (?<status>(?:403|5\d\d)\b)/;
 const backoffPrefix = /^Back-off pulling image "[^"]*": ErrImagePull: /;
-const dockerHubPrefix = /^docker\.io\/(library\/)?/;
 const credentialsError = /unauthorized|denied|authentication/i;
 /** A colon that no slash follows, unlike the one before a registry's port. */
 const tagSeparator = /:(?!.*\/)/;

@@ -11,6 +11,7 @@ import { connect } from '../../../kubectl/connect.ts';
 import { globalFlags } from '../../../kubectl/kube.ts';
 import { waitForControllers } from '../../../kubectl/recent-writes.ts';
 import { messageOf } from '../../../lib/errors.ts';
+import { interruptedExitCode } from '../../../lib/exit-codes.ts';
 import { findInPath } from '../../commands/bash.ts';
 import { clientCommand } from '../../commands/cluster-cli.ts';
 import { analyze } from './analyze.ts';
@@ -25,7 +26,6 @@ import { proxyStatus, versionCommand } from './status.ts';
 import { rejectUnsupported } from './unsupported.ts';
 
 const usageExitCode = 64;
-const interruptedExitCode = 130;
 
 const commonFlags = [
   ...globalFlags.filter(({ name }) => /^(as|as-group|as-uid|context|namespace)$/.test(name)),

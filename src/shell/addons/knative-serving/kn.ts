@@ -11,6 +11,7 @@ import { connect } from '../../../kubectl/connect.ts';
 import type { KubectlIo } from '../../../kubectl/io.ts';
 import { globalFlags } from '../../../kubectl/kube.ts';
 import { messageOf } from '../../../lib/errors.ts';
+import { interruptedExitCode } from '../../../lib/exit-codes.ts';
 import type { CommandContext } from '../../command.ts';
 import { clientCommand } from '../../commands/cluster-cli.ts';
 import { domain } from './domain.ts';
@@ -18,8 +19,6 @@ import { revision } from './revision.ts';
 import { route } from './route.ts';
 import { service } from './service.ts';
 import { noEventing, rejectUnsupportedCommand, rejectUnsupportedFlag } from './unsupported.ts';
-
-const interruptedExitCode = 130;
 
 const versionCommand: Command = {
   use: 'version',

@@ -4,6 +4,7 @@ import { findCall } from '../../../command/call.ts';
 import type { Flags } from '../../../command/flags.ts';
 import { type CommandNode, descend } from '../../../command/tree.ts';
 import { messageOf } from '../../../lib/errors.ts';
+import { interruptedExitCode } from '../../../lib/exit-codes.ts';
 import { type CommandContext, err, out, type ShellCommand } from '../../command.ts';
 
 export interface Call {
@@ -23,8 +24,6 @@ export interface ToolCommand extends CommandNode {
   /** Instead of `action`: receives its arguments unparsed. */
   forward?: ShellCommand;
 }
-
-const interruptedExitCode = 130;
 
 async function dispatch(root: ToolCommand, words: string[], run: CommandContext): Promise<unknown> {
   const target = descend(root, words, () => root.globalFlags ?? []);

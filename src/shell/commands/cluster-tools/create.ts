@@ -2,6 +2,7 @@
 
 import type { Node } from '../../../api/generated/types.ts';
 import { attempt } from '../../../lib/errors.ts';
+import { maxPort } from '../../../lib/integer-limits.ts';
 import { type CommandContext, capture } from '../../command.ts';
 import { startCluster } from './power.ts';
 import { type ClassName, provideStorageClass } from './storage-class.ts';
@@ -26,7 +27,6 @@ export interface ClusterRequest {
 export const clusterName = ({ io }: CommandContext): string =>
   io.cluster?.real?.cluster ?? io.cluster?.config.name ?? 'drydock';
 
-const maxPort = 65_535;
 const nodePortRange = { first: 30_000, last: 32_767 };
 
 /** Parses Docker's [[IP:]HOST:]CONTAINER[/PROTOCOL]. A range is represented by its first port. */

@@ -2,6 +2,7 @@
 
 import { Flags, flagList } from '../../../command/flags.ts';
 import { sleep } from '../../../env/clock.ts';
+import { interruptedExitCode } from '../../../lib/exit-codes.ts';
 import { type CommandContext, err, out, type ShellCommand, stdoutIsTty, warnIgnored } from '../../command.ts';
 import { filesIn } from '../../filesystem.ts';
 import { curl } from './curl.ts';
@@ -21,7 +22,6 @@ const curlEquivalents = {
 /** curl's exit codes for a truncated body, a timeout, an empty reply and a reset. */
 const transientCodes = [18, 28, 52, 56];
 const refusedCode = 7;
-const interruptedExitCode = 130;
 const maxBackoffSeconds = 10;
 const lastPathSegment = /[^/]\/([^/?]+)$/;
 

@@ -5,6 +5,7 @@ import type { Clock } from '../../../env/clock.ts';
 import { abortable } from '../../../lib/async/abortable.ts';
 import { monotonic } from '../../../lib/async/date-steps.ts';
 import { messageOf } from '../../../lib/errors.ts';
+import { interruptedExitCode } from '../../../lib/exit-codes.ts';
 import { sendPaced } from '../../../lib/http/load.ts';
 import { type CommandContext, err, out, type ShellCommand } from '../../command.ts';
 import { readOperand } from '../operands.ts';
@@ -12,8 +13,6 @@ import { heyFlags, type Options, parseOptions, usage } from './options.ts';
 import { Report } from './report.ts';
 import { Requester } from './requester.ts';
 import { Targets } from './targets.ts';
-
-const interruptedExitCode = 130;
 
 export const hey: ShellCommand = async (args, run) => {
   try {

@@ -3,12 +3,12 @@
 import { flagList } from '../../../command/flags.ts';
 import { scan } from '../../../command/scan.ts';
 import type { Json } from '../../../env/env.ts';
+import { interruptedExitCode } from '../../../lib/exit-codes.ts';
 import { err, out, type ShellCommand } from '../../command.ts';
 import { filesIn } from '../../filesystem.ts';
 import { runJq } from './worker-client.ts';
 
 const usageExitCode = 2;
-const interruptedExitCode = 130;
 
 /** Options that are not listed here are passed on to jq, which validates them. */
 const specs = [

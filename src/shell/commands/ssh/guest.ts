@@ -2,10 +2,10 @@
 
 import type { NodeClient } from '../../../cluster/node-client.ts';
 import { chunksOf } from '../../../cri/wire/processes.ts';
+import { interruptedExitCode } from '../../../lib/exit-codes.ts';
 import { type CommandContext, err, stdoutIsTty } from '../../command.ts';
 
 const notFound = 127;
-const interruptedExitCode = 130;
 const signalMessages: Record<number, string> = { 137: 'Killed', 139: 'Segmentation fault', 143: 'Terminated' };
 /** Arguments: the directory, NAME=VALUE pairs, "--", the command. Commands still run in a deleted directory. */
 const launcher = `cd "$1" 2> /dev/null || { cd "$(mktemp -d)" && rmdir "$PWD"; } || exit; shift

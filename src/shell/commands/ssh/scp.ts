@@ -4,6 +4,7 @@ import { flagList } from '../../../command/flags.ts';
 import { absolute, basename, dirname } from '../../../files/path.ts';
 import type { ShellFiles } from '../../../files/shell-files.ts';
 import { messageOf } from '../../../lib/errors.ts';
+import { interruptedExitCode } from '../../../lib/exit-codes.ts';
 import { type CommandContext, err, out, type ShellCommand, stdoutIsTty } from '../../command.ts';
 import { filesIn } from '../../filesystem.ts';
 import { glob } from '../../interpreter/glob.ts';
@@ -21,7 +22,6 @@ const spec: OptionSpec = {
 A source or target is a path, or [user@]NODE:[path]. User names, -i, -o and -p have no effect.`,
 };
 const maxFiles = 2000;
-const interruptedExitCode = 130;
 const nameColumnWidth = 45;
 const remoteOperand = /^(?<destination>[^/:]+):(?<name>.*)$/;
 

@@ -3,6 +3,7 @@
 import { isCryptoOrdered } from '../../../env/crypto.ts';
 import { type Random, seededRandom } from '../../../env/random.ts';
 import { basename } from '../../../files/path.ts';
+import { signalExitBase } from '../../../lib/exit-codes.ts';
 import type { CommandContext } from '../../command.ts';
 import { AT, fail, type Location } from '../protocol.ts';
 import { Descriptors } from './descriptors.ts';
@@ -10,7 +11,6 @@ import type { Files } from './files.ts';
 
 const maxRandomBytes = 65536;
 const pidSeedMultiplier = 65537;
-const signalExitBase = 128;
 
 /** Totals for all programs of one shell. */
 export interface Usage {

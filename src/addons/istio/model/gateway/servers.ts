@@ -1,6 +1,7 @@
 // Selects the servers of Istio Gateways that a proxy runs, and groups them by port. Upstream: MergeGateways.
 
 import { keyOf } from '../../../../client/index.ts';
+import { maxPort } from '../../../../lib/integer-limits.ts';
 import type { RouteSource } from '../../../routing/model.ts';
 import { classifyServer, type GatewayServer, serverHosts } from '../../api/gateways.ts';
 import { hasLabels, type IstioGateway, proxyPorts } from '../../api/index.ts';
@@ -15,8 +16,6 @@ export interface Server {
   routeKind: 'http' | 'tls' | 'tcp';
   encrypted: boolean;
 }
-
-const maxPort = 65_535;
 
 export const reservedPorts: readonly number[] = [
   proxyPorts.admin,
