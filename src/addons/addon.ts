@@ -8,7 +8,7 @@ import type { Env } from '../env/env.ts';
 /** The logic of a hosted container. Resolves once it has started, and runs until `host.signal` aborts. */
 export type Program = (env: Env, host: ContainerHost, apiServer: string) => Promise<void>;
 
-/** `kubectl exec` in one of its images also runs the program, if the command has the program's name. */
+/** A program and the images that run it. In those, `kubectl exec` can also start the program by its name. */
 interface ProgramEntry {
   images: readonly string[];
   /** Further images in which hollow nodes offer it to `kubectl exec`, in place of a real executable. */
@@ -52,7 +52,7 @@ export interface Addon {
   default?: boolean;
   /** On bare machines it is not a default, because `kubeadm init` installs it. Its values override the context. */
   kubeadm?: boolean;
-  /** Such clusters start with only its manifests of these `kinds`, and enable it with the first object of `trigger`. */
+  /** A new cluster gets only its manifests of these `kinds`. The first object of the `trigger` resource enables it. */
   onDemand?: { kinds: readonly string[]; trigger: Resource };
   /** The ClusterRole that shows that it was installed by an earlier release, or from upstream's manifests. */
   markerRole?: string;
@@ -78,7 +78,7 @@ export interface Addon {
    * The order does not matter: the add-on manager sorts them by kind. `values` are the settings it was enabled with.
    */
   manifests(context: ManifestContext, values?: object): Promise<Manifest[]>;
-  /** For links: the `values` that also reproduce the user's edits of its settings. */
+  /** The `values` that reproduce its current settings, with the user's edits. Shared links store them. */
   currentValues?(client: RestClient, values?: object): Promise<object | undefined>;
   /** By the value of the image label `dev.drydock.program`. Hollow nodes recognize them by repository, in `images`. */
   programs?: Readonly<Record<string, ProgramEntry>>;

@@ -108,7 +108,9 @@ async function readList(
   const { cache } = registry.store;
   const collectionPrefix = registry.resource.storagePrefix;
   const isUnchangedSince = (revision: number) =>
-    cache.whole && cache.revision >= revision && cache.collection(collectionPrefix).eventsAfter(revision)?.length === 0;
+    cache.isSynced &&
+    cache.revision >= revision &&
+    cache.collection(collectionPrefix).eventsAfter(revision)?.length === 0;
 
   let start = prefix;
   let exactRevision: number | undefined;

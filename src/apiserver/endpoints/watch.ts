@@ -27,7 +27,7 @@ export async function watch(environment: WatchEnvironment): Promise<PushSource> 
       const revision = wanted ?? (await registry.store.currentRevision());
       const isFresh = await cache.waitFor(revision, cacheTimeoutMs);
       if (!isFresh) throw newTooLargeResourceVersion(revision, cache.revision);
-    } else if (!cache.whole) {
+    } else if (!cache.isSynced) {
       // Any revision will do, so this waits only until the cache is synced.
       await cache.waitFor(0, cacheTimeoutMs);
     }

@@ -155,7 +155,7 @@ export class Watcher implements Listener, EventSink, PushSource {
     const { registry } = this.#environment;
     // The bookmark also covers revisions that produced no event for this watcher.
     const { cache } = registry.store;
-    if (cache.whole) this.reached = Math.max(this.reached, cache.revision);
+    if (cache.isSynced) this.reached = Math.max(this.reached, cache.revision);
     const { kind, apiVersion } = registry.resource;
     const metadata = {
       resourceVersion: String(this.reached),

@@ -28,7 +28,7 @@ const etcdResponds: Check = ({ store, env }) =>
   });
 
 const cacheIsFilled: Check = async ({ store }) => {
-  const cause = store.cache.whole ? listFailure(store.cache) : 'watch cache';
+  const cause = store.cache.isSynced ? listFailure(store.cache) : 'watch cache';
   return cause && `1 informers not started yet: [${cause}]`;
 };
 

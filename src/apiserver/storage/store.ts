@@ -76,7 +76,7 @@ export class Store {
   /** Waits only for this server's own writes. Like an informer, the result may briefly lag other servers. */
   async recent(prefix: string): Promise<Collection | undefined> {
     const own = this.#written.get(familyOf(prefix)) ?? 0;
-    if (this.cache.whole && this.cache.revision >= own) return this.cache.collection(prefix);
+    if (this.cache.isSynced && this.cache.revision >= own) return this.cache.collection(prefix);
     if (!(await this.cache.waitFor(own, cacheTimeoutMs))) return undefined;
     return this.cache.collection(prefix);
   }
@@ -84,7 +84,7 @@ export class Store {
   /** The cached entry. It may be stale, which is safe for the first attempt of a compare-and-swap. */
   known(prefix: string, key: string): Entry | undefined {
     const { cache } = this;
-    return cache.whole && !cache.undecryptable.has(key) ? cache.collection(prefix).entries.get(key) : undefined;
+    return cache.isSynced && !cache.undecryptable.has(key) ? cache.collection(prefix).entries.get(key) : undefined;
   }
 
   #wrote(key: string, revision: number): void {

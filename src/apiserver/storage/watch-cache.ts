@@ -45,7 +45,7 @@ export class WatchCache {
   #ready: Promise<void>;
   #markReady: () => void = () => {};
   /** Whether the cache is synced. False before the initial list and during a relist. */
-  whole = false;
+  isSynced = false;
   /** The number of full lists so far. */
   fills = 0;
 
@@ -105,7 +105,7 @@ export class WatchCache {
 
   /** Resolves true once the cache has reached `revision`, false if it has not within `milliseconds`. */
   waitFor(revision: number, milliseconds: number): Promise<boolean> {
-    if (this.#revision >= revision && this.whole) return Promise.resolve(true);
+    if (this.#revision >= revision && this.isSynced) return Promise.resolve(true);
     return new Promise((resolve) => {
       const cancel = this.#clock.after(milliseconds, () => {
         this.#waiters = this.#waiters.filter((other) => other !== waiter);
@@ -144,13 +144,13 @@ export class WatchCache {
     let delay = initialBackoffMs;
     while (!signal.aborted) {
       try {
-        if (!this.whole) await this.#fill();
+        if (!this.isSynced) await this.#fill();
         delay = initialBackoffMs;
         const request = { ...allKeys, startRevision: this.#revision + 1, progressNotify: true };
         for await (const response of this.#etcd.watch(request, signal)) this.#apply(response);
       } catch (error) {
         // OutOfRange means that the watch cannot resume, as after a compaction, so the cache must list again.
-        if (error instanceof EtcdError && error.code === grpc.outOfRange) this.whole = false;
+        if (error instanceof EtcdError && error.code === grpc.outOfRange) this.isSynced = false;
       }
       if (signal.aborted) return;
       await sleep(this.#clock, delay, signal).catch(() => {});
@@ -187,7 +187,7 @@ export class WatchCache {
       if (owner) owner.fill(entry);
       else this.#unclaimed.set(entry.key, entry);
     }
-    this.whole = true;
+    this.isSynced = true;
     this.fills++;
     this.#markReady();
     this.#announce();

@@ -14,6 +14,7 @@ export interface Contents {
 /** A lesson, or each variation of an exam task. */
 export const contentsOf = (own: Own): Contents[] => ('lesson' in own ? [own] : variationsOf(own.template));
 
+/** The steps of the start state and the solution, alternative solutions (ways/) and typical mistakes (wrong/). */
 const scriptPath = /^((start|solution)\/steps|(ways|wrong)\/.+)\.txt$/;
 
 export const scriptsIn = ({ files }: Contents): LessonFile[] =>

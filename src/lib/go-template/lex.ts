@@ -105,7 +105,8 @@ export function unquote(literal: string): string | undefined {
   let valid = true;
   const text = body.replace(escapeSequence, (_, code: string) => {
     if (code === literal[0]) return code;
-    if (code.length < 3) {
+    const isSingleCharacter = code.length < 3; // It may be a surrogate pair.
+    if (isSingleCharacter) {
       valid &&= escapes.letters.includes(code);
       return escapes.characters[escapes.letters.indexOf(code)] ?? '';
     }
@@ -114,6 +115,7 @@ export function unquote(literal: string): string | undefined {
     const isByte = isOctal || code.startsWith('x');
     return isByte ? stringOf(Uint8Array.of(point)) : String.fromCodePoint(point);
   });
+  // Escaped bytes may together form a UTF-8 character.
   return valid ? stringOf(bytesOf(text)) : undefined;
 }
 

@@ -6,9 +6,13 @@ import { kinds, type ObjectKey, pathOf } from './kube.ts';
 
 export async function objectPath(connection: Connection, key: ObjectKey): Promise<string | undefined> {
   // A link or an object reference can hold a name that no object has.
-  if (!key.name || [key.name, key.namespace ?? ''].flatMap(isValidPathSegmentName).length > 0) return undefined;
+  const nameErrors = [key.name, key.namespace ?? ''].flatMap(isValidPathSegmentName);
+  if (!key.name || nameErrors.length > 0) return undefined;
+  // The table of all built-in resources is loaded only for a kind that the page does not list.
   if (kinds[key.kind]) return pathOf(key);
-  if (!key.kind.includes('.')) {
+  // The kind of a custom resource includes its API group.
+  const isBuiltIn = !key.kind.includes('.');
+  if (isBuiltIn) {
     const { resources } = await import('../../api/resources.ts');
     const resource = resources.find(({ kind }) => kind === key.kind);
     return resource && `${collectionPath(resource, key.namespace)}/${pathSegment(key.name)}`;

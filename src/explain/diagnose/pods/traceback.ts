@@ -28,9 +28,10 @@ export function ownFrame(lines: readonly string[], exception: string): SourceLin
     const line = lines[i]!;
     if (line.startsWith('Traceback ') || isException(line)) break;
     const { path, number } = pythonFrame.exec(line)?.groups ?? {};
-    if (path) frames.push({ path, number: Number(number), text: i + 1 < at ? lines[i + 1]! : '' });
+    const hasSourceLine = i + 1 < at;
+    if (path) frames.push({ path, number: Number(number), text: hasSourceLine ? lines[i + 1]! : '' });
   }
   const frame = frames.find(({ path }) => !library.test(path));
-  // Node.js resolves the symbolic links of a ConfigMap volume.
+  // Node.js resolves the symbolic links of a ConfigMap volume. Python calls the code of `python -c` "<string>".
   return frame && { ...frame, path: frame.path.replace(volumeDataDirectory, '').replace('<string>', 'its command') };
 }

@@ -10,6 +10,7 @@ export interface Notice {
   text: string;
   undo?: (() => Result | Promise<Result>) | undefined;
 }
+/** What to tell the user after an operation. An empty string shows nothing. */
 export type Result = Notice | string;
 
 const maxNameLength = 1000;
