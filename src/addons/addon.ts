@@ -52,7 +52,10 @@ export interface Addon {
   default?: boolean;
   /** On bare machines it is not a default, because `kubeadm init` installs it. Its values override the context. */
   kubeadm?: boolean;
-  /** A new cluster gets only its manifests of these `kinds`. The first object of the `trigger` resource enables it. */
+  /**
+   * A new cluster with default add-ons gets only its manifests of these `kinds`. The first object of the `trigger`
+   * resource enables it.
+   */
   onDemand?: { kinds: readonly string[]; trigger: Resource };
   /** The ClusterRole that shows that it was installed by an earlier release, or from upstream's manifests. */
   markerRole?: string;

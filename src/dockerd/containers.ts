@@ -19,8 +19,7 @@ import type { OciImage } from '../image-store/oci-image.ts';
 import { since } from '../lib/async/date-steps.ts';
 import { Serial } from '../lib/async/serial.ts';
 import { streamOf } from '../lib/encoding/bytes.ts';
-import type { Agent, ExecRequest } from '../machine/agent.ts';
-import { inBackground } from '../machine/agent.ts';
+import { type Agent, type ExecRequest, inBackground } from '../machine/agent.ts';
 import { type ContainerOptions, type ContainerRecord, type DockerdProcesses, isActive, usesVolume } from './api.ts';
 import {
   chooseName,

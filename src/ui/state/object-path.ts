@@ -5,9 +5,10 @@ import type { Connection } from './connection.svelte.ts';
 import { kinds, type ObjectKey, pathOf } from './kube.ts';
 
 export async function objectPath(connection: Connection, key: ObjectKey): Promise<string | undefined> {
+  if (!key.name) return undefined;
   // A link or an object reference can hold a name that no object has.
   const nameErrors = [key.name, key.namespace ?? ''].flatMap(isValidPathSegmentName);
-  if (!key.name || nameErrors.length > 0) return undefined;
+  if (nameErrors.length > 0) return undefined;
   // The table of all built-in resources is loaded only for a kind that the page does not list.
   if (kinds[key.kind]) return pathOf(key);
   // The kind of a custom resource includes its API group.

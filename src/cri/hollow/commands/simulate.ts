@@ -16,7 +16,7 @@ export type Simulation = Generator<Effect, SimulationResult>;
 type Run = Generator<Effect, Outcome>;
 
 const shellPath = /(^|\/)(?<name>sh|ash|bash|dash)$/;
-/** Only -c, -e, -f and -u are simulated. The others have no effect, because they rarely affect a script's result. */
+/** Only -c, -e, -f and -u are simulated, and -x and -v print a notice. The others rarely affect a script's result. */
 const knownShellOptions = /^-[acefhilmpsuvx]+$/;
 
 /** Whether the command is a bare shell, which waits for stdin. */

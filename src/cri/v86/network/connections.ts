@@ -1,8 +1,7 @@
 // Listens on a node's TCP ports and handles the connections in the page.
 
 import type { ConnectionInfo, Duplex, SocketAddress } from '../../../lib/socket.ts';
-import type { Agent } from '../../../machine/agent.ts';
-import { inBackground } from '../../../machine/agent.ts';
+import { type Agent, inBackground } from '../../../machine/agent.ts';
 import type { AgentStream } from '../../../machine/agent-stream.ts';
 import { asDuplex } from '../containers/process.ts';
 

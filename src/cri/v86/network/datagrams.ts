@@ -1,8 +1,7 @@
 // UDP ports of a node or a pod, served from the page.
 
 import { concat } from '../../../lib/encoding/bytes.ts';
-import type { Agent } from '../../../machine/agent.ts';
-import { inBackground } from '../../../machine/agent.ts';
+import { type Agent, inBackground } from '../../../machine/agent.ts';
 import type { Datagram, DatagramPort } from '../../hosted-container.ts';
 
 const littleEndian = true;
