@@ -52,14 +52,19 @@ skipIf(noImage).describe('tutorials', { timeout: 600_000 }, () => {
 
   test('diagnose a mistyped image, a crash and a wrong port', async () => {
     const diagnosed = (name: string, sentence: RegExp) =>
-      c.eventually(async () => expect((await why(c, `ksvc/${name}`))?.sentence).toMatch(sentence));
+      c.eventually(async () => {
+        const explanation = await why(c, `ksvc/${name}`);
+        expect(explanation?.sentence).toMatch(sentence);
+        return explanation;
+      });
     await c.ok('kn service create typo --no-wait --image ngnix');
     await c.ok('kn service create crash --no-wait --image busybox --cmd sh --arg -c --arg "echo no database; exit 3"');
     await c.ok('kn service create web --no-wait --image nginx');
     await diagnosed('typo', /ContainerMissing.*Did you mean `nginx`/);
     await diagnosed('crash', /ExitCode3.*no database/);
-    await diagnosed('web', /on port 8080, but the application listens on 80\./);
-    await c.ok((await why(c, 'ksvc/web'))!.fix!.command!);
+    // On a busy machine, a second diagnosis could report a slow start instead.
+    const wrongPort = await diagnosed('web', /on port 8080, but the application listens on 80\./);
+    await c.ok(wrongPort!.fix!.command!);
     expect(await c.ok('curl $(kn service describe web -o url)')).toContain('nginx');
   });
 });
