@@ -87,6 +87,13 @@ export interface ContainerOptions {
   /** Bytes. */
   memory?: number;
   cpus?: number;
+  /** Runs the command under an init process, which forwards signals and reaps zombies. */
+  init?: boolean;
+  /** Capabilities, in any case and with or without CAP_, or ALL. */
+  capAdd?: string[];
+  capDrop?: string[];
+  /** Other containers, which this one reaches by `alias`. */
+  links?: { container: string; alias: string }[];
   /** Default: "bridge". "host" and "none" cannot be combined with others. */
   networks?: { name: string; aliases?: string[] }[];
   /** NAME:IP. */
