@@ -64,6 +64,25 @@ export const number: Rule<number> = (value, scope) => {
   return Number(String(value));
 };
 
+const decimalNumber = /^[-+]?(\d+(\.\d*)?|\.\d+)(e[-+]?\d+)?$/i;
+
+export const decimal: Rule<number> = (value, scope) => {
+  const given = text(value, scope);
+  if (!decimalNumber.test(given)) fail(scope, 'must be a number, such as 0.5');
+  return Number(given);
+};
+
+const sizeParts = /^(?<amount>[-+]?[\d.]+) ?(?:(?<prefix>[kmgtp])(?:i?b)?|b)?$/i;
+
+/** Returns the number of bytes, in decimal digits. Every prefix is a power of 1024. */
+export const byteSize: Rule<string> = (value, scope) => {
+  const { amount, prefix } = sizeParts.exec(text(value, scope))?.groups ?? {};
+  const power = prefix ? 'kmgtp'.indexOf(prefix.toLowerCase()) + 1 : 0;
+  const bytes = Math.trunc(Number(amount) * 1024 ** power);
+  if (!Number.isSafeInteger(bytes)) fail(scope, 'must be a size, such as 512m or 1g');
+  return String(bytes);
+};
+
 export const flag: Rule<boolean> = (value, scope) => {
   const word = text(value, scope).toLowerCase();
   if (['true', 'yes', 'on'].includes(word)) return true;

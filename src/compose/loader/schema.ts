@@ -3,6 +3,8 @@
 import { cleanPath } from '../../files/path.ts';
 import { isObject } from '../../lib/is-object.ts';
 import {
+  byteSize,
+  decimal,
   duration,
   fail,
   fields,
@@ -134,8 +136,24 @@ const envFile = fields({ path: hostPath, required: flag }, (path) => ({ path }))
 const secretMount = fields({ source: text, target: text }, (source) => ({ source }));
 const networkAttachment = fields({ aliases: texts });
 
+const pullPolicyName = matching(
+  /^(always|never|build|if_not_present|missing|refresh|daily|weekly|every_(\d+[wdhms])+)$/,
+  'always, never, missing, build, daily, weekly or every_DURATION',
+);
+
+const pullPolicy: Rule<string> = (value, scope) => {
+  const policy = pullPolicyName(value, scope);
+  return policy === 'if_not_present' ? 'missing' : policy;
+};
+
+const deploy = fields({
+  replicas: number,
+  resources: fields({ limits: fields({ cpus: decimal, memory: byteSize }) }),
+});
+
 const service = fields({
   image: text,
+  pull_policy: pullPolicy,
   build,
   command,
   entrypoint: command,
@@ -154,7 +172,12 @@ const service = fields({
   healthcheck,
   restart: matching(restartPolicy, 'no, always, unless-stopped or on-failure'),
   profiles: texts,
-  deploy: fields({ replicas: number }),
+  deploy,
+  cpus: decimal,
+  mem_limit: byteSize,
+  init: flag,
+  cap_add: texts,
+  cap_drop: texts,
   container_name: text,
   hostname: text,
   user: text,
