@@ -32,12 +32,12 @@ jobs:
       # bubblewrap and the tests' Docker Engines create namespaces, and the engines cannot store images on an overlay
       options: --init --shm-size=2g --privileged --volume /tmp
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
           # the upgrade tests build earlier releases
           fetch-depth: 0
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
@@ -45,7 +45,7 @@ jobs:
       - run: chown root "$HOME" . .git
       - name: Restore images, tools and earlier releases
         id: cache
-        uses: actions/cache/restore@v4
+        uses: actions/cache/restore@v5
         with:
           path: ~/.cache/drydock
           key: debian-${{ inputs.cache }}-${{ hashFiles('images/**', 'scripts/build-node-image/**', 'package-lock.json') }}
@@ -54,7 +54,7 @@ jobs:
             debian-
       - name: Resume from the previous attempt
         if: env.RELEASE == 'true'
-        uses: actions/cache/restore@v4
+        uses: actions/cache/restore@v5
         with:
           path: test-logs/release/*/result.json
           key: results-${{ github.run_id }}-${{ github.run_attempt }}
@@ -66,12 +66,12 @@ jobs:
         with:
           key: ${{ steps.cache.outputs.cache-primary-key }}
       - if: failure() && env.RELEASE == 'true'
-        uses: actions/cache/save@v4
+        uses: actions/cache/save@v5
         with:
           path: test-logs/release/*/result.json
           key: results-${{ github.run_id }}-${{ github.run_attempt }}
       - if: always()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: test-logs-${{ inputs.name }}-${{ github.run_attempt }}
           path: test-logs

@@ -11,7 +11,7 @@ runs:
   steps:
     # A key cannot be overwritten, so a failed job, whose cache may be incomplete, saves under another one.
     - if: always()
-      uses: actions/cache/save@v4
+      uses: actions/cache/save@v5
       with:
         path: ~/.cache/drydock
         key: ${{ inputs.key }}${{ job.status != 'success' && format('-{0}', github.run_id) || '' }}
