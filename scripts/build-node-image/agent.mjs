@@ -1,4 +1,4 @@
-// The node's own programs, compiled from images/node: the agent, the nft that stays loaded, and the library that stands in for systemd's.
+// The node's own programs, compiled from images/node: the agent, the nft that stays loaded, the init of `docker run --init`, and the library that stands in for systemd's.
 
 import { mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,10 +8,16 @@ import { cached, images, recipeHash, say } from './context.mjs';
 const node = join(images, 'node');
 const options = ['-O2', '-Wall', '-Wextra', '-Werror', '-s'];
 
-/** Resolves with a directory that holds `agent`, `nft-server` and `libsystemd.so.0`. */
+/** Resolves with a directory that holds `agent`, `nft-server`, `docker-init` and `libsystemd.so.0`. */
 export function buildAgent() {
   const hash = recipeHash(
-    ['images/node/agent', 'images/node/nft-server.c', 'images/node/stub-systemd.c', 'images/node/stub-systemd.map'],
+    [
+      'images/node/agent',
+      'images/node/nft-server.c',
+      'images/node/docker-init.c',
+      'images/node/stub-systemd.c',
+      'images/node/stub-systemd.map',
+    ],
     options.join(' '),
   );
   return cached('agent', hash, async (out) => {
@@ -21,6 +27,14 @@ export function buildAgent() {
     const sources = readdirSync(join(node, 'agent')).filter((name) => name.endsWith('.c'));
     await compile('agent', '-static', ...sources.sort().map((name) => join(node, 'agent', name)));
     await compile('nft-server', join(node, 'nft-server.c'));
+    await compile(
+      'docker-init',
+      '-static',
+      '-nostdlib',
+      '-ffreestanding',
+      '-fno-stack-protector',
+      join(node, 'docker-init.c'),
+    );
     await compile(
       'libsystemd.so.0',
       '-shared',

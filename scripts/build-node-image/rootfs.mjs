@@ -80,6 +80,7 @@ function ownTree(agent) {
   tree.file('/lib/libsystemd.so.0', readFileSync(join(agent, 'libsystemd.so.0')), 0o755);
   tree.file('/init', readFileSync(join(agent, 'agent')), 0o755);
   tree.file('/sbin/nft-server', readFileSync(join(agent, 'nft-server')), 0o755);
+  tree.file('/sbin/docker-init', readFileSync(join(agent, 'docker-init')), 0o755);
   tree.file('/sbin/node-start', readFileSync(join(node, 'start.sh')), 0o755);
   return tree;
 }
