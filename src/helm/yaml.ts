@@ -1,5 +1,6 @@
 // Reads YAML as Helm does: only the first document, and the last of duplicate keys.
 
+import { type Expansion, noExpansion } from '../api/serializer/yaml-aliases.ts';
 import { parseAllDocuments } from '../api/serializer/yaml-parser.ts';
 import { goYamlOptions, jsonOfDocument } from '../api/serializer/yaml-text.ts';
 import { pasteHints } from '../kubectl/advice/characters.ts';
@@ -11,8 +12,8 @@ import { isObject } from '../lib/is-object.ts';
 const beforeDocumentStart = /^(?=---(?:\s|$))/m;
 const endWithoutNewline = /(?<!\n)$/;
 
-export function readYaml(text: string): unknown {
-  const [document] = parseAllDocuments(text, goYamlOptions);
+export function readYaml(text: string, expansion?: Expansion): unknown {
+  const [document] = parseAllDocuments(text, goYamlOptions, expansion);
   const [error] = document?.errors ?? [];
   // Go reports an over-indented key at its colon, not at the value on the line before.
   if (error?.code === 'BLOCK_AS_IMPLICIT_KEY') {
@@ -23,10 +24,10 @@ export function readYaml(text: string): unknown {
   return document ? jsonOfDocument(document) : null;
 }
 
-/** Errors start with `context`. */
-export function readMapping<T>(text: string, context: string): T {
+/** Errors start with `context`. The documents of one file share an `expansion`. */
+export function readMapping<T>(text: string, context: string, expansion?: Expansion): T {
   try {
-    const value = readYaml(text) ?? {};
+    const value = readYaml(text, expansion) ?? {};
     if (isObject(value)) return value as T;
     const found = Array.isArray(value) ? 'array' : typeof value;
     throw new Error(
@@ -48,10 +49,12 @@ export function mergeMaps(base: Dict, overrides: Dict): Dict {
 }
 
 /** A values file may have several documents, which are merged in order. */
-export const readValues = (text: string, context: string): Dict =>
-  text
+export function readValues(text: string, context: string): Dict {
+  const expansion = noExpansion();
+  return text
     .replace(endWithoutNewline, '\n')
     .split(beforeDocumentStart)
     .filter((document) => !document.startsWith('%'))
-    .map((document) => fromJson(readMapping(document, context)) as Dict)
+    .map((document) => fromJson(readMapping(document, context, expansion)) as Dict)
     .reduce(mergeMaps, new Map());
+}

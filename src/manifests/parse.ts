@@ -1,6 +1,7 @@
 // Parses a file into manifests. Each document is cached by its text, so an edit reparses only its own document.
 
 import { isMap, isSeq, LineCounter } from 'yaml';
+import { type Expansion, excessiveAliasing, noExpansion } from '../api/serializer/yaml-aliases.ts';
 import { parseAllDocuments } from '../api/serializer/yaml-parser.ts';
 import { goYamlOptions, jsonOfDocument, YamlError } from '../api/serializer/yaml-text.ts';
 import { isObject } from '../lib/is-object.ts';
@@ -18,6 +19,7 @@ interface ParsedDocument {
   text: string;
   lines: LineCounter;
   objects: ParsedObject[];
+  expansion: Expansion;
 }
 
 /** The documents of each file's latest version. */
@@ -39,9 +41,10 @@ function parseDocument(text: string): ParsedDocument {
   const lines = new LineCounter();
   lines.addNewLine(0);
   for (const { index } of text.matchAll(/\n/g)) lines.addNewLine(index + 1);
-  if (!text.includes('kind')) return { text, lines, objects: [] };
+  const expansion = noExpansion();
+  if (!text.includes('kind')) return { text, lines, objects: [], expansion };
 
-  const documents = parseAllDocuments(text.endsWith('\n') ? text : `${text}\n`, goYamlOptions);
+  const documents = parseAllDocuments(text.endsWith('\n') ? text : `${text}\n`, goYamlOptions, expansion);
   const objects = documents.flatMap((document) => {
     if (document.errors.length > 0) return [];
     try {
@@ -51,7 +54,7 @@ function parseDocument(text: string): ParsedDocument {
       throw error;
     }
   });
-  return { text, lines, objects };
+  return { text, lines, objects, expansion };
 }
 
 function manifestOf(
@@ -95,6 +98,7 @@ export function* parseInSteps(name: string, text: string): Generator<void, Manif
     if (!current.has(part)) cached.delete(part);
   }
   const manifests: Manifest[] = [];
+  const expansion = noExpansion();
   let linesAbove = 0;
   for (const part of parts) {
     let document = cached.get(part);
@@ -103,13 +107,16 @@ export function* parseInSteps(name: string, text: string): Generator<void, Manif
       cached.set(part, document);
       yield;
     }
+    expansion.nodes += document.expansion.nodes;
+    expansion.characters += document.expansion.characters;
+    if (excessiveAliasing(expansion)) return { name, text, manifests: [] };
     for (const object of document.objects) manifests.push(manifestOf(object, document, linesAbove));
     linesAbove += document.lines.lineStarts.length - 1;
   }
   return { name, text, manifests };
 }
 
-/** The text must have LF line endings. Beyond the size limits, it has no manifests. */
+/** The text must have LF line endings. Beyond the limits on size and aliases, it has no manifests. */
 export function parseManifests(name: string, text: string): ManifestFile {
   return runToEnd(parseInSteps(name, text));
 }

@@ -108,7 +108,8 @@ function resolve(document: Document, explodes: boolean): Omit<Source, 'document'
     const merged = [...entries.keys()].filter((key) => !own.has(key));
     for (const key of merged) inherited.push([...path, key]);
     if (pairs.some(isMergeKey)) {
-      const shadows = pairs.some((pair) => merged.includes(keyOf(pair)));
+      const mergedKeys = new Set(merged);
+      const shadows = pairs.some((pair) => mergedKeys.has(keyOf(pair)));
       merges.push({ value: entries, inherited: merged, shadows });
     }
     return entries;

@@ -1,35 +1,12 @@
 // The only YAML parser entry point: it accepts go-yaml's syntax, within limits. Biome refuses the parse functions of
 // the `yaml` package elsewhere, which are stricter and build the whole syntax tree first, however deep it is.
 
-import {
-  Composer,
-  type CST,
-  Document,
-  isAlias,
-  isCollection,
-  isNode,
-  isPair,
-  Lexer,
-  Parser,
-  YAMLParseError,
-} from 'yaml';
+import { Composer, type CST, Document, isMap, isPair, isScalar, isSeq, Lexer, Parser, YAMLParseError } from 'yaml';
+import { checkAliases, type Expansion, noExpansion } from './yaml-aliases.ts';
 import { applyDialect, lenientLexer } from './yaml-dialect.ts';
+import { limitError, maxDepth, maxErrors, maxFlowItems, maxTokens, tooDeep } from './yaml-limits.ts';
 
-type Options = ConstructorParameters<typeof Composer>[0];
-
-/** Upstream allows 10,000 levels, but the composer recurses and overflows the stack below 1,000. */
-export const maxDepth = 256;
-/** Per document. The syntax tree takes several hundred bytes per token. */
-const maxTokens = 1_000_000;
-/** Opening brackets and commas in a text: each is one byte, yet makes a node or an error. */
-const maxFlowItems = 50_000;
-const maxErrors = 1000;
-/** Nodes that aliases may add to a text. */
-const maxAliasedNodes = 1_000_000;
-
-const limitError = (offset: number, message: string) =>
-  new YAMLParseError([offset, offset + 1], 'RESOURCE_EXHAUSTION', message);
-const tooDeep = (offset: number) => limitError(offset, `exceeded max depth of ${maxDepth}`);
+type Options = ConstructorParameters<typeof Composer>[0] & { uniqueKeys?: boolean };
 
 /** Throws at the first token beyond a limit, without reading the rest. */
 function* parseTokens(lexemes: Iterable<string>): Generator<CST.Token> {
@@ -54,53 +31,38 @@ function* parseTokens(lexemes: Iterable<string>): Generator<CST.Token> {
   yield* parser.end();
 }
 
-interface Extent {
-  depth: number;
-  nodes: number;
-}
-
-/** Throws if the document is cyclic, too deep or too large once its aliases are expanded. */
-function checkExpansion(document: Document, budget: { nodes: number }): void {
-  // An anchor is 'open' while its own node is being measured, so an alias to it is a cycle.
-  const anchors = new Map<string, Extent | 'open'>();
-  const measure = (node: unknown): Extent => {
-    const extent = { depth: 0, nodes: 1 };
-    if (!isNode(node)) return extent;
-    const offset = node.range?.[0] ?? 0;
-    if (isAlias(node)) {
-      if (!anchors.has(node.source) && document.errors.length === 0)
-        document.errors.push(
-          new YAMLParseError([offset, offset + 1], 'BAD_ALIAS', `unknown anchor '${node.source}' referenced`),
-        );
-      const target = anchors.get(node.source) ?? extent;
-      if (target === 'open') throw limitError(offset, `anchor '${node.source}' value contains itself`);
-      budget.nodes -= target.nodes;
-      if (budget.nodes < 0) throw limitError(offset, 'document contains excessive aliasing');
-      return target;
+/** The library's own check compares each key with all before it, which takes quadratic time. */
+function reportDuplicateKeys({ contents, errors }: Document): void {
+  const offsets: number[] = [];
+  const search = (node: unknown): void => {
+    if (isPair(node)) [node.key, node.value].forEach(search);
+    if (isSeq(node)) node.items.forEach(search);
+    if (!isMap(node)) return;
+    const seen = new Set<unknown>();
+    for (const pair of node.items) {
+      const { key } = pair;
+      if (isScalar(key) && seen.has(key.value)) offsets.push(key.range?.[0] ?? 0);
+      if (isScalar(key)) seen.add(key.value);
+      search(pair);
     }
-    if (node.anchor) anchors.set(node.anchor, 'open');
-    if (isCollection(node)) {
-      for (const child of node.items.flatMap((item) => (isPair(item) ? [item.key, item.value] : item))) {
-        const { depth, nodes } = measure(child);
-        extent.depth = Math.max(extent.depth, depth);
-        extent.nodes += nodes;
-      }
-      if (++extent.depth > maxDepth) throw tooDeep(offset);
-    }
-    // A descendant may have redefined the anchor.
-    if (node.anchor && anchors.get(node.anchor) === 'open') anchors.set(node.anchor, extent);
-    return extent;
   };
-  measure(document.contents);
+  search(contents);
+
+  for (const offset of offsets.slice(0, maxErrors)) {
+    const next = errors.findIndex(({ pos }) => pos[0] >= offset);
+    const error = new YAMLParseError([offset, offset + 1], 'DUPLICATE_KEY', 'Map keys must be unique');
+    errors.splice(next === -1 ? errors.length : next, 0, error);
+  }
 }
 
-function compose(source: string, lexer: Pick<Lexer, 'lex'>, options: Options): Document[] {
+function compose(source: string, lexer: Pick<Lexer, 'lex'>, options: Options, expansion: Expansion): Document[] {
   const documents: Document[] = [];
-  const budget = { nodes: maxAliasedNodes };
+  const composer = new Composer({ ...options, uniqueKeys: false });
   try {
-    for (const document of new Composer(options).compose(parseTokens(lexer.lex(source)))) {
+    for (const document of composer.compose(parseTokens(lexer.lex(source)))) {
+      if (options.uniqueKeys !== false) reportDuplicateKeys(document);
       applyDialect(document, source);
-      checkExpansion(document, budget);
+      checkAliases(document, expansion);
       documents.push(document);
     }
     return documents;
@@ -114,16 +76,19 @@ const errorCount = (documents: Document[]) => documents.reduce((sum, { errors })
 
 /**
  * Errors are reported in the documents. A text beyond a limit yields one empty document with a RESOURCE_EXHAUSTION
- * error.
+ * error. A caller that parses a file in parts passes the same `expansion` for each, and this adds to it.
  */
-export function parseAllDocuments(text: string, options?: Options): Document[] {
+export function parseAllDocuments(text: string, options: Options = {}, expansion = noExpansion()): Document[] {
   // A lone CR is a line break in YAML, but not for the library. Offsets stay the same.
   const source = text.replace(/\r(?!\n)/g, '\n');
   // The strict lexer goes first, because it reports an unclosed quote or bracket nearer to its start.
-  const strict = compose(source, new Lexer(), options);
+  const lenientExpansion = { ...expansion };
+  const strict = compose(source, new Lexer(), options, expansion);
   if (errorCount(strict) === 0 || exceededLimit(strict)) return strict;
-  const lenient = compose(source, lenientLexer(), options);
-  return errorCount(lenient) < errorCount(strict) ? lenient : strict;
+  const lenient = compose(source, lenientLexer(), options, lenientExpansion);
+  if (errorCount(lenient) >= errorCount(strict) && !exceededLimit(lenient)) return strict;
+  Object.assign(expansion, lenientExpansion);
+  return lenient;
 }
 
 /** The limit that a text exceeds, if any. */

@@ -3,6 +3,7 @@
 import { isDns1035Label, isDns1123Subdomain } from '../../api/names.ts';
 import { isValidPathSegmentName } from '../../api/paths.ts';
 import { findKind, groupVersion, resources } from '../../api/resources.ts';
+import { noExpansion } from '../../api/serializer/yaml-aliases.ts';
 import { bool } from '../../command/flags.ts';
 import { at, type KubeObject } from '../../kubectl/object.ts';
 import { messageOf } from '../../lib/errors.ts';
@@ -37,7 +38,8 @@ function* lintFiles(chart: Chart): Generator<string> {
     if (!chart.metadata.dependencies?.some(({ name }) => name === metadata.name))
       yield `[ERROR] charts/: chart metadata is missing these dependencies: ${metadata.name}`;
   for (const { path, text } of crdsOf(chart)) {
-    const kinds = splitDocuments(text).map((each) => readMapping<KubeObject>(each, path).kind);
+    const expansion = noExpansion();
+    const kinds = splitDocuments(text).map((each) => readMapping<KubeObject>(each, path, expansion).kind);
     if (kinds.some((kind) => kind && kind !== 'CustomResourceDefinition'))
       yield `[ERROR] ${path}: object kind is not 'CustomResourceDefinition'`;
   }

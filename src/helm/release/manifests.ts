@@ -1,5 +1,6 @@
 // Splits rendered templates into documents, separates the hooks, and sorts both into Helm's install order.
 
+import { noExpansion } from '../../api/serializer/yaml-aliases.ts';
 import type { KubeObject } from '../../kubectl/object.ts';
 import { compareStrings } from '../../lib/compare-strings.ts';
 import { sortedEntries } from '../../lib/go-template/value.ts';
@@ -42,11 +43,12 @@ export const joinDocuments = (documents: Document[]): string =>
 export async function sortManifests(io: HelmIo, outputs: Map<string, string>) {
   const documents: (Document & { kind: string; object: Partial<KubeObject> })[] = [];
   const hooks: Hook[] = [];
+  const expansion = noExpansion();
   for (const [path, output] of sortedEntries(outputs)) {
     if (path.endsWith('NOTES.txt')) continue;
     for (const manifest of splitDocuments(output)) {
       await io.pause();
-      const object = readMapping<Partial<KubeObject>>(manifest, `YAML parse error on ${path}`);
+      const object = readMapping<Partial<KubeObject>>(manifest, `YAML parse error on ${path}`, expansion);
       const document = { path, manifest, kind: String(object.kind ?? '') };
       const words = (key: string) =>
         String(object.metadata?.annotations?.[`helm.sh/${key}`] ?? '')

@@ -1,6 +1,7 @@
 // Reads, applies and deletes the Kubernetes objects of a release.
 
 import { isValidPathSegmentName } from '../../api/paths.ts';
+import { noExpansion } from '../../api/serializer/yaml-aliases.ts';
 import type { Json } from '../../env/env.ts';
 import { entriesOf, migratedEntries } from '../../kubectl/apply/migrate.ts';
 import { patchSchemaOf } from '../../kubectl/apply/patch-schema.ts';
@@ -33,11 +34,12 @@ export const isKept = (object: KubeObject) => object.metadata.annotations?.['hel
 export async function targetsOf({ kube, io }: Context, manifest: string, stored = false): Promise<Target[]> {
   const failure = 'unable to build kubernetes objects from release manifest';
   const targets: Target[] = [];
+  const expansion = noExpansion();
   // A hook's manifest may be trimmed. Upstream's reader restores the newline, which matters in a `|` block.
   const terminated = manifest.endsWith('\n') ? manifest : `${manifest}\n`;
   for (const text of terminated.split(/^---/m)) {
     await io.pause();
-    const parsed = readMapping<KubeObject>(text, failure);
+    const parsed = readMapping<KubeObject>(text, failure, expansion);
     if (Object.keys(parsed).length === 0) continue;
     const isList = /List$/.test(parsed.kind) && 'items' in parsed;
     const objects = isList ? ((parsed['items'] ?? []) as KubeObject[]) : [parsed];

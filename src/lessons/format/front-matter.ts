@@ -69,7 +69,8 @@ function parse(source: string): FrontMatter {
   if (alias) throw fail(String(alias.key), `${alias.key} starts with "*": put it in quotes`);
   const [error] = document.errors;
   if (error) {
-    const problem = `invalid YAML in the front matter: ${error.message.split('\n')[0]}. ${quoteAdvice}`;
+    const advice = error.code === 'RESOURCE_EXHAUSTION' ? '' : `. ${quoteAdvice}`;
+    const problem = `invalid YAML in the front matter: ${error.message.split('\n')[0]}${advice}`;
     throw new LessonError('lesson.md', lineAt(error.pos[0]), problem);
   }
 

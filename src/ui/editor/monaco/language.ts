@@ -1,6 +1,7 @@
 // Chooses a file's language. The YAML language service has no limits of its own, so it gets no text that exceeds ours.
 
-import { exceededLimit, maxDepth, parseAllDocuments } from '../../../api/serializer/yaml-parser.ts';
+import { maxDepth } from '../../../api/serializer/yaml-limits.ts';
+import { exceededLimit, parseAllDocuments } from '../../../api/serializer/yaml-parser.ts';
 import { sizeProblem, splitDocuments } from '../../../manifests/limits.ts';
 import { isDockerfile } from '../../../manifests/tool-hint.ts';
 

@@ -1,6 +1,6 @@
 // Monaco's text models, one for each file in use.
 
-import { maxDepth } from '../../../api/serializer/yaml-parser.ts';
+import { maxDepth } from '../../../api/serializer/yaml-limits.ts';
 import { sizeProblem } from '../../../manifests/limits.ts';
 import { debounced } from '../../state/page-time.ts';
 import { languageOf, listItemIndents, uncheckedYaml } from './language.ts';
