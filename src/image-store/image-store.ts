@@ -192,6 +192,15 @@ export class ImageStore {
     return published !== undefined && published.digest !== digest;
   }
 
+  /** Whether a bundled image stands in for this name. A course's image is the real one, and so does not count. */
+  async hasStandIn(text: string): Promise<boolean> {
+    const wanted = this.resolve(text);
+    if (await this.locator.localRegistry(wanted.name)) return false;
+    // Without the index, a pull fails and reports the cause.
+    const choice = chooseImage(await this.registry.manifests().catch(() => []), wanted);
+    return choice !== undefined && !isCourseImage(choice.descriptor);
+  }
+
   /** Resolves a name without unpacking anything. `logins` go only to a registry on the node's localhost. */
   open(text: string, logins: readonly Credentials[] = []): Promise<Located> {
     return this.locator.locate(this.resolve(text), {}, logins);
