@@ -72,10 +72,18 @@ const createSource = ({ files }: Context['io'], source: string) =>
 export async function serveFiles({ io }: Context, container: ContainerRecord, key: string, source: string) {
   const { status, user, options } = container;
   if (!io.files.tree) return;
-  const connection = await new DaemonClient({ ...io, signal: undefined }).stream('mount', [status.id, key]);
-  const volume = new TreeVolume(io.files.tree, source, user, () => io.clock.now());
+  const daemon = new DaemonClient({ ...io, signal: undefined });
+  const connection = await daemon.stream('mount', [status.id, key]);
+  const cached = options.mounts?.[Number(key)]?.cached;
+  const volume = new TreeVolume(io.files.tree, source, {
+    owner: user,
+    now: () => io.clock.now(),
+    cached,
+    // This fails only if the container or its node has gone.
+    invalidate: (invalidations) => void daemon.call('invalidate', status.id, key, invalidations).catch(() => {}),
+  });
   // A cached mount syncs after every write, only to report ENOSPC at once.
-  if (options.mounts?.[Number(key)]?.cached) volume.sync = async () => {};
+  if (cached) volume.sync = async () => {};
   serveStream(volume, connection).then(volume.close, volume.close);
 }
 

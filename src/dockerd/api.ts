@@ -6,6 +6,7 @@ import type { SolveOptions } from '../image-builder/host.ts';
 import type { Descriptor } from '../image-store/bundled-registry.ts';
 import type { DockerConfig, HealthConfig, OciImage } from '../image-store/oci-image.ts';
 import type { ArchiveFormat } from '../image-store/save-archive.ts';
+import type { Invalidation } from '../machine/file-server/stale-names.ts';
 
 export interface ImageRecord extends OciImage {
   /** The digest of the configuration. */
@@ -47,7 +48,7 @@ export interface MountOptions {
   mustExist?: boolean;
   /** The bind source is a path of the daemon's node. */
   onNode?: boolean;
-  /** The kernel caches this bind mount during each run, which is much faster but can miss the terminal's changes. */
+  /** The kernel caches this bind mount during each run, which is much faster. */
   cached?: boolean;
   /** Set by the daemon if it chose the volume's name. */
   anonymous?: boolean;
@@ -170,6 +171,8 @@ export interface DockerdCalls {
   /** Resolves at the next exit, or with `final` at the first one that no restart follows. */
   wait(reference: string, final?: boolean): Promise<number>;
   remove(reference: string, force: boolean, anonymousVolumes?: boolean): Promise<void>;
+  /** Reports the terminal's changes to files that are in use in the bind mount `key`. */
+  invalidate(reference: string, key: string, invalidations: Invalidation[]): Promise<void>;
   networks(): Promise<NetworkRecord[]>;
   network(reference: string): Promise<NetworkRecord>;
   createNetwork(name: string, options: { labels?: Record<string, string> }): Promise<NetworkRecord>;

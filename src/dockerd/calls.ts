@@ -76,6 +76,8 @@ export function callsOf(daemon: Daemon): DockerdCalls {
       }
       await containers.remove(container, anonymousVolumes);
     },
+    invalidate: async (reference, key, invalidations) =>
+      containers.find(reference).storage.invalidate(key, invalidations),
 
     networks: async () => networks.all,
     network: async (reference) => networks.find(reference),

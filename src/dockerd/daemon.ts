@@ -75,6 +75,9 @@ function handlerOf(daemon: Daemon): Handler {
         return new Response(encodeValue(result));
       }
 
+      // A command sees the file changes of the commands before it.
+      await Promise.all(containers.list().map(({ storage }) => storage.settled()));
+
       const input = request.body ?? streamOf(new Uint8Array());
       if (processes.has(method)) {
         const process = await processes.get(method)(...args);

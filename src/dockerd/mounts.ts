@@ -12,6 +12,7 @@ import { onAbort } from '../lib/async/on-abort.ts';
 import { Serial } from '../lib/async/serial.ts';
 import type { Duplex } from '../lib/socket.ts';
 import type { Agent, ExecRequest } from '../machine/agent.ts';
+import type { Invalidation } from '../machine/file-server/stale-names.ts';
 import { type CopyOptions, type MountOptions, volumeDirectory } from './api.ts';
 import { copyCommand, fillCommand } from './container-files.ts';
 import type { DockerdVolumes } from './volumes.ts';
@@ -38,6 +39,9 @@ export class ContainerMounts {
   private readonly changes = new Serial();
   /** The terminal's connections, by the index of their mount, or by the key of a copy. */
   private readonly links = new Map<string, { mounted: Promise<void>; closed: AbortController }>();
+  private readonly invalidations = new Serial();
+  /** Paths whose attributes are waiting to be reloaded. */
+  private readonly outdated = new Set<string>();
   private readonly runReleases: Release[] = [];
   /** Whether the container's files have been copied into its volumes, which is done only once. */
   private isFilled = false;
@@ -115,6 +119,31 @@ export class ContainerMounts {
       this.links.delete(key);
       void this.changes.run(() => releaseAll([() => this.node.agent.batch(['umount', path])]));
     });
+  }
+
+  /** Corrects the kernel's cache of the mount `key`. A step fails if the file or the mount has gone meanwhile. */
+  invalidate(key: string, invalidations: Invalidation[]): void {
+    if (!this.links.has(key)) return;
+    const root = `${this.directory}/${key}`;
+    const run = (step: string[]) => this.node.agent.batch(step).catch(() => {});
+    for (const invalidation of invalidations) {
+      const path = `${root}/${invalidation.path}`;
+      if (invalidation.moveTo) {
+        // The target is on this mount, so rename(2) refuses a path that a symbolic link leads out of it.
+        void this.invalidations.run(() => run(['rename', path, `${root}/${invalidation.moveTo}`]));
+      } else if (!this.outdated.has(path)) {
+        this.outdated.add(path);
+        void this.invalidations.run(() => {
+          this.outdated.delete(path);
+          return run(['exists', path, '']);
+        });
+      }
+    }
+  }
+
+  /** Resolves when the container sees every change that has been reported. */
+  settled(): Promise<void> {
+    return this.invalidations.ended();
   }
 
   async copy(container: Container, options: CopyOptions): Promise<Process> {

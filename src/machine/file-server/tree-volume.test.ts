@@ -1,20 +1,32 @@
 import { expect, test } from 'vitest';
 import { FileTree } from '../../files/file-tree.ts';
 import { toBytes } from '../../lib/encoding/bytes.ts';
+import type { Invalidation } from './stale-names.ts';
 import { TreeVolume } from './tree-volume.ts';
 import { fileTypes } from './volume.ts';
 
 const text = (bytes: Uint8Array) => new TextDecoder().decode(bytes);
 const regular = { mode: fileTypes.regular | 0o644, uid: 5, gid: 6 };
 
-function mount(source = '/app') {
+function mount(source = '/app', cached = false) {
   const tree = new FileTree({ capacity: 100 });
   tree.writeFile('/app/sub/a', 'inside', { parents: true });
   tree.writeFile('/other/a', 'secret', { parents: true });
-  const volume = new TreeVolume(tree, source, { uid: 1000, gid: 1000 }, () => 4e12);
+  const invalidations: Invalidation[] = [];
+  const volume = new TreeVolume(tree, source, {
+    owner: { uid: 1000, gid: 1000 },
+    now: () => 4e12,
+    cached,
+    invalidate: (more) => invalidations.push(...more),
+  });
   const find = (...names: string[]) =>
     ['source', ...names].reduce((directory, name) => volume.lookup(directory, name)!, volume.root);
-  return { tree, volume, find };
+  /** Holds the file and its ancestors, as the client does with one that is in use. */
+  const open = (...names: string[]) => {
+    for (let depth = 0; depth <= names.length; depth++) volume.hold(find(...names.slice(0, depth)));
+    return find(...names);
+  };
+  return { tree, volume, find, open, invalidations };
 }
 
 test('neither a name nor a link leads out of the source', async () => {
@@ -78,4 +90,53 @@ test("files belong to the container's user or their creator, and a new entry cha
   expect(find('sub').mtime).toBeLessThan(4e12);
   tree.writeFile('/app/sub/c', '');
   expect(find('sub').mtime).toBe(4e12);
+});
+
+test("only the terminal's changes to held files are reported", () => {
+  const { tree, volume, find, open, invalidations } = mount();
+  tree.chmod(find('sub', 'a').path, 0o600);
+  const file = open('sub', 'a');
+  volume.update(file, { mode: 0o640, size: 1 });
+  volume.write(file, 1, toBytes('x'));
+  tree.writeFile('/app/sub/b', '');
+  expect(invalidations).toEqual([]);
+
+  tree.chmod('/app', 0o700);
+  tree.appendFile('/app/sub/a', 'y');
+  expect(invalidations).toEqual([{ path: 'source' }, { path: 'source/sub/a' }]);
+});
+
+test('a held file survives its deletion by the terminal, and the node frees its name without changing any file', async () => {
+  const { tree, volume, find, open, invalidations } = mount();
+  const file = open('sub', 'a');
+  volume.write(file, 6, toBytes('!'));
+  tree.remove('/app/sub/a');
+  tree.mkdir('/app/sub/a');
+  const [{ path, moveTo = '' } = { path: '' }] = invalidations;
+  expect([path, invalidations.length]).toEqual(['source/sub/a', 1]);
+  expect(find('sub', 'a')).toBe(file);
+
+  volume.rename(find('sub'), 'a', volume.root, moveTo);
+  expect([find('sub', 'a').type, tree.stat('/app/sub/a')?.type]).toEqual(['directory', 'directory']);
+  expect(text(await volume.read(file, 0, 9))).toBe('inside!');
+  expect(volume.lookup(volume.root, moveTo)).toBe(file);
+  volume.release(file);
+  expect(volume.lookup(volume.root, moveTo)).toBeUndefined();
+});
+
+test('a held file follows the renaming of its directory, whose name alone is freed', () => {
+  const { tree, volume, open, invalidations } = mount();
+  const file = open('sub', 'a');
+  tree.rename('/app/sub', '/app/moved');
+  volume.write(file, 6, toBytes('!'));
+  expect(text(tree.readFile('/app/moved/a'))).toBe('inside!');
+  expect(invalidations.map(({ path }) => path)).toEqual(['source/sub']);
+});
+
+test('a caching client gets a new inode for an edited file', () => {
+  const { tree, volume, find, open, invalidations } = mount('/app', true);
+  const before = open('sub', 'a');
+  tree.writeFile('/app/sub/a', 'edited');
+  volume.rename(find('sub'), 'a', volume.root, invalidations[0]?.moveTo ?? '');
+  expect(find('sub', 'a').ino).not.toBe(before.ino);
 });

@@ -1,18 +1,20 @@
 // Presents one file or directory of the terminal's FileTree as a volume, whose root has it as the entry "source".
-// A file is identified by its path, so the editor can replace it. The tree stores no owners, so this object
+// The source is identified by its path, so the editor can replace it. The tree stores no owners, so this object
 // holds them in memory.
 //
-// Invariant: only paths at or below the source are used, and never through a symbolic link. The guest kernel resolves
-// links, inside the container.
+// Invariant: only the source is used, with what is below it or was in use when the terminal moved it elsewhere, and
+// never through a symbolic link. The guest kernel resolves links, inside the container.
 
 import type { Stats } from '../../files/file-system.ts';
 import { FileTree } from '../../files/file-tree.ts';
-import { dirname, isWithin } from '../../files/path.ts';
+import { basename, dirname, isWithin } from '../../files/path.ts';
 import { byteString, bytesOfBinary, toBytes } from '../../lib/encoding/bytes.ts';
 import { attempt } from '../../lib/errors.ts';
 import { getOrInsert } from '../../lib/maps.ts';
 import type { Attributes } from './records.ts';
 import type { SessionVolume } from './session.ts';
+import { type Invalidation, StaleNames } from './stale-names.ts';
+import { detach, isDisplaced, isModified, pathOf, recordState, statsOf, type TreeFile } from './tree-file.ts';
 import { blockSize, fileTypes, type Inode } from './volume.ts';
 import { FileError } from './wire.ts';
 
@@ -29,26 +31,18 @@ function decode(bytes: Uint8Array): string {
   return text;
 }
 
-interface TreeFile extends Inode {
-  /** A file that was deleted while it was open moves to a tree of its own. */
-  tree: FileTree;
-  path: string;
-  type: Stats['type'];
-  /** When an entry last changed, which the tree does not record. Watchers and Python's imports depend on it. */
-  changed: number;
-}
+const clientName = (name: string) => byteString(toBytes(name));
 
-/** Throws if the path now leads through a link, or to a file of another type. */
-function statsOf({ tree, path, type }: TreeFile): Stats {
-  const stats = tree.lstat(path);
-  if (stats?.type !== type || tree.realpath(dirname(path)) !== dirname(path)) throw new FileError('ENOENT');
-  return stats;
-}
+const sourceName = 'source';
 
-/** Throws like `statsOf` if the path is no longer valid. */
-function pathOf(file: TreeFile): string {
-  statsOf(file);
-  return file.path;
+export interface TreeVolumeOptions {
+  /** Owns every file that was not created through this volume. */
+  owner: Owner;
+  now(): number;
+  /** The client caches contents and attributes too, for as long as it knows a file. */
+  cached?: boolean | undefined;
+  /** Called during someone else's change to files that the client holds. */
+  invalidate(invalidations: Invalidation[]): void;
 }
 
 export class TreeVolume implements SessionVolume {
@@ -59,23 +53,22 @@ export class TreeVolume implements SessionVolume {
   readonly close: () => void;
   readonly #tree: FileTree;
   readonly #source: string;
-  readonly #owner: Owner;
+  /** The source without a trailing slash: empty for the root directory. */
+  readonly #prefix: string;
+  readonly #options: TreeVolumeOptions;
   readonly #files = new Map<string, TreeFile>();
+  readonly #staleNames = new StaleNames<TreeFile>();
   #lastIno = 0;
+  #isOwnChange = false;
 
-  /** `owner` owns every file that was not created through this volume. */
-  constructor(tree: FileTree, source: string, owner: Owner, now: () => number) {
+  constructor(tree: FileTree, source: string, options: TreeVolumeOptions) {
     this.#tree = tree;
     this.#source = tree.realpath(source);
-    this.#owner = owner;
-    this.now = now;
+    this.#prefix = this.#source.replace(/\/$/, '');
+    this.#options = options;
+    this.now = options.now;
     this.root = this.#newFile(new FileTree(), '/', 'directory');
-    this.close = tree.subscribe((paths) => {
-      for (const path of paths) {
-        const directory = this.#files.get(dirname(path));
-        if (directory) directory.changed = now();
-      }
-    });
+    this.close = tree.subscribe((paths) => this.#onChange(paths));
   }
 
   get capacity(): number {
@@ -87,27 +80,30 @@ export class TreeVolume implements SessionVolume {
   }
 
   lookup(directory: TreeFile, name: string): TreeFile | undefined {
+    const stale = this.#staleNames.get(directory, name);
+    if (stale) return stale;
     if (directory !== this.root) return this.#file(this.#child(directory, name));
     // If a link has replaced the source, the node would resolve it among its own files.
-    return name === 'source' && this.#tree.lstat(this.#source)?.type !== 'symlink'
-      ? this.#file(this.#source)
-      : undefined;
+    const isSource = name === sourceName && this.#tree.lstat(this.#source)?.type !== 'symlink';
+    return isSource ? this.#file(this.#source) : undefined;
   }
 
   create(directory: TreeFile, name: string, { mode, uid, gid }: Owner & { mode: number }, target?: Uint8Array) {
     const path = this.#child(directory, name);
     if (this.#tree.lstat(path)) throw new FileError('EEXIST');
-    if (target) this.#tree.symlink(decode(target), path);
-    else if ((mode & fileTypes.mask) === fileTypes.directory) this.#tree.mkdir(path, { mode });
-    else if ((mode & fileTypes.mask) === fileTypes.regular) this.#tree.writeFile(path, '', { mode });
-    else throw new FileError('EPERM');
+    this.#change(() => {
+      if (target) this.#tree.symlink(decode(target), path);
+      else if ((mode & fileTypes.mask) === fileTypes.directory) this.#tree.mkdir(path, { mode });
+      else if ((mode & fileTypes.mask) === fileTypes.regular) this.#tree.writeFile(path, '', { mode });
+      else throw new FileError('EPERM');
+    });
     this.#files.delete(path);
     return Object.assign(this.#file(path) as TreeFile, { uid, gid });
   }
 
   link(directory: TreeFile, name: string, file: TreeFile): void {
     if (file.tree !== this.#tree) throw new FileError('ENOENT');
-    this.#tree.link(pathOf(file), this.#child(directory, name));
+    this.#change(() => this.#tree.link(pathOf(file), this.#child(directory, name)));
   }
 
   unlink(directory: TreeFile, name: string): void {
@@ -116,6 +112,11 @@ export class TreeVolume implements SessionVolume {
   }
 
   rename(from: TreeFile, oldName: string, to: TreeFile, newName: string): void {
+    // No container reaches the root, so this is the node following an Invalidation.
+    if (to === this.root) {
+      this.#staleNames.move(from, oldName, to, newName);
+      return;
+    }
     const source = this.#child(from, oldName);
     const target = this.#child(to, newName);
     if (source === target) return;
@@ -141,20 +142,24 @@ export class TreeVolume implements SessionVolume {
   write(file: TreeFile, offset: number, data: Uint8Array): number {
     if (file.type !== 'file') throw new FileError('EINVAL');
     // An append neither copies the file nor puts a version in the trash.
-    if (offset === file.size) file.tree.appendFile(pathOf(file), data);
+    if (offset === file.size) this.#change(() => file.tree.appendFile(pathOf(file), data));
     else this.#rewrite(file, Math.max(file.size, offset + data.length), (content) => content.set(data, offset));
     return data.length;
   }
 
   update(file: TreeFile, { mode, size, mtime, uid = file.uid, gid = file.gid }: Partial<Attributes>): void {
     if (size !== undefined && size !== file.size) this.#rewrite(file, size);
-    if (mode !== undefined && file.type !== 'symlink') file.tree.chmod(pathOf(file), mode);
-    if (mtime !== undefined) file.tree.utimes(pathOf(file), mtime, { follow: false });
+    this.#change(() => {
+      if (mode !== undefined && file.type !== 'symlink') file.tree.chmod(pathOf(file), mode);
+      if (mtime !== undefined) file.tree.utimes(pathOf(file), mtime, { follow: false });
+    });
     Object.assign(file, { uid, gid });
   }
 
   hold = (file: Inode) => void file.holders++;
-  release = (file: Inode) => void file.holders--;
+  release = (file: Inode) => {
+    if (--file.holders === 0) this.#staleNames.forget(file);
+  };
   /** The tree stores its changes in the background. */
   commit = async () => {};
   sync = (file: Inode) => this.#tree.sync([(file as TreeFile).path]);
@@ -165,18 +170,72 @@ export class TreeVolume implements SessionVolume {
     const content = new Uint8Array(size);
     content.set(file.tree.readFile(pathOf(file)).subarray(0, size));
     change?.(content);
-    file.tree.writeFile(file.path, content);
+    this.#change(() => file.tree.writeFile(file.path, content));
+  }
+
+  /** Makes a change that the client requested, and so has applied to its cache. */
+  #change(change: () => void): void {
+    this.#isOwnChange = true;
+    try {
+      change();
+    } finally {
+      this.#isOwnChange = false;
+    }
+  }
+
+  #onChange(paths: readonly string[]): void {
+    for (const path of paths) {
+      const directory = this.#files.get(dirname(path));
+      if (directory) directory.changed = this.now();
+    }
+    const files = paths.flatMap((path) => this.#files.get(path) ?? []);
+    if (!this.#isOwnChange) this.#followChange(files, paths);
+    for (const file of files) recordState(file);
+  }
+
+  /** As on a local file system, a held file follows a rename and survives its deletion, and its old name is freed. */
+  #followChange(files: TreeFile[], paths: readonly string[]): void {
+    const displaced = new Set(files.filter((file) => file.path !== this.#source && isDisplaced(file)));
+    const invalidations: Invalidation[] = [];
+    for (const file of files) {
+      if (!file.holders || !isWithin(file.path, this.#prefix)) continue;
+      const parent = this.#files.get(dirname(file.path));
+      if (parent && displaced.has(parent)) continue;
+      // A caching client reloads nothing, so it has to look the name up again.
+      const needsLookup = displaced.has(file) || (this.#options.cached && isModified(file));
+      if (parent && needsLookup) invalidations.push(this.#freeName(parent, file));
+      else if (isModified(file)) invalidations.push({ path: this.#clientPath(file) });
+    }
+    if (invalidations.length > 0) this.#options.invalidate(invalidations);
+    if (displaced.size === 0) return;
+
+    const pathsByIno = new Map(paths.map((path) => [this.#tree.lstat(path)?.ino, path]));
+    for (const file of displaced) this.#files.delete(file.path);
+    for (const file of displaced) {
+      const path = file.holders ? pathsByIno.get(file.known?.stats.ino) : undefined;
+      if (path) this.#files.set(path, Object.assign(file, { path }));
+      else detach(file);
+    }
+  }
+
+  #freeName(parent: TreeFile, file: TreeFile): Invalidation {
+    this.#files.delete(file.path);
+    this.#staleNames.add(parent, clientName(basename(file.path)), file);
+    return { path: this.#clientPath(file), moveTo: `stale-${++this.#lastIno}` };
+  }
+
+  #clientPath({ path }: TreeFile): string {
+    return sourceName + path.slice(this.#prefix.length);
   }
 
   /** Runs `change`, which removes the file at `path`. */
   #replacing(path: string, change: () => void): void {
     const file = this.#file(path);
-    const content = file?.holders && file.type === 'file' ? this.#tree.readFile(path) : undefined;
-    change();
+    // The change records the state of the file that takes its place.
+    const known = file?.known;
+    this.#change(change);
     this.#files.delete(path);
-    if (!file) return;
-    Object.assign(file, { tree: new FileTree(), path: '/deleted' });
-    if (content) file.tree.writeFile(file.path, content);
+    if (file) detach(Object.assign(file, { known }));
   }
 
   #child(directory: TreeFile, name: string): string {
@@ -188,19 +247,24 @@ export class TreeVolume implements SessionVolume {
 
   #file(path: string): TreeFile | undefined {
     const type = this.#tree.lstat(path)?.type;
-    if (this.#files.get(path)?.type !== type) this.#files.delete(path);
+    const existing = this.#files.get(path);
+    if (existing && existing.type !== type) {
+      // Only the source can be held and missing. It may come back.
+      if (existing.holders) return undefined;
+      this.#files.delete(path);
+    }
     return type && getOrInsert(this.#files, path, () => this.#newFile(this.#tree, path, type));
   }
 
   #newFile(tree: FileTree, path: string, type: Stats['type']): TreeFile {
     const list = () =>
       file.tree.readdir(pathOf(file)).map((text): [string, { slot: number; inode: TreeFile }] => {
-        const name = byteString(toBytes(text));
-        const inode = this.lookup(file, name) as TreeFile;
+        const name = clientName(text);
+        const inode = this.#file(this.#child(file, name)) as TreeFile;
         return [name, { slot: inode.ino, inode }];
       });
     const file: TreeFile = {
-      ...{ ...this.#owner, tree, path, type, ino: ++this.#lastIno, rdev: 0, links: 1, holders: 0, changed: 0 },
+      ...{ ...this.#options.owner, tree, path, type, ino: ++this.#lastIno, rdev: 0, links: 1, holders: 0, changed: 0 },
       // A session only iterates over the entries, so they are read then.
       entries:
         type === 'directory' ? Object.assign(new Map(), { [Symbol.iterator]: () => list().values() }) : undefined,
@@ -220,6 +284,7 @@ export class TreeVolume implements SessionVolume {
         return file.mtime;
       },
     };
+    recordState(file);
     return file;
   }
 }
