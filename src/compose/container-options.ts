@@ -13,8 +13,10 @@ import type { Model, Service } from './loader/schema.ts';
 
 type ServiceMount = NonNullable<Service['volumes']>[number];
 
+export const defaultImage = (projectName: string, key: string): string => `${projectName}-${key}`.toLowerCase();
+
 export function imageOf({ name, services }: Model, key: string): string {
-  return services[key]?.image ?? `${name}-${key}`.toLowerCase();
+  return services[key]?.image ?? defaultImage(name, key);
 }
 
 const nanoseconds = (duration = '0') => parseDuration(duration)! * 1e6;
@@ -112,6 +114,13 @@ function environmentOf({ environment = {} }: Service): string[] {
     .map(([name, value]) => `${name}=${value}`);
 }
 
+/** In the daemon's options, 0 means no limit. */
+function limitsOf({ deploy, mem_limit, cpus }: Service): Pick<ContainerOptions, 'memory' | 'cpus'> {
+  const limits = deploy?.resources?.limits;
+  const bytes = Number(limits?.memory ?? 0) || Number(mem_limit ?? 0);
+  return { memory: Math.max(bytes, 0), cpus: limits?.cpus || cpus || 0 };
+}
+
 /** `replica` counts from 1. The result's JSON goes into the config hash, so the order of its keys matters. */
 export function containerOptions({ model, files }: Project, key: string, replica: number): ContainerOptions {
   const service = model.services[key]!;
@@ -142,5 +151,9 @@ export function containerOptions({ model, files }: Project, key: string, replica
     stopSignal: service.stop_signal ?? '',
     extraHosts: service.extra_hosts ?? [],
     mounts: mountsOf(model, service),
+    ...limitsOf(service),
+    init: service.init ?? false,
+    capAdd: service.cap_add ?? [],
+    capDrop: service.cap_drop ?? [],
   };
 }

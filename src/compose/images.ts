@@ -1,13 +1,18 @@
-// Builds and pulls the images of services.
+// Builds, provides and removes the images of services.
 
+import { fullName } from '../cri/image-reference.ts';
 import type { Context } from '../docker/client.ts';
 import { build as dockerBuild } from '../docker/commands/build.ts';
-import { pullImage } from '../docker/commands/transfer.ts';
+import { familiarName } from '../dockerd/api.ts';
 import { absolute } from '../files/path.ts';
-import { imageOf } from './container-options.ts';
+import { defaultImage, imageOf } from './container-options.ts';
 import { runDockerCommand } from './context.ts';
+import { serviceOf } from './labels.ts';
 import type { Model } from './loader/schema.ts';
-import { progress } from './output.ts';
+import { progress, warn } from './output.ts';
+import type { FoundGroup } from './project.ts';
+import { findImage, pullBuildable, pullFailure, pullRequired, skipsStandIn } from './pull.ts';
+import { effectivePolicy, pullsBeforeStart } from './pull-policy.ts';
 
 function repeatedFlag(flag: string, table: Record<string, string | null> = {}): string[] {
   return Object.entries(table).map(([name, value]) => `--${flag}=${name}=${value}`);
@@ -35,25 +40,79 @@ export async function buildService(
   progress(context, `Image ${image}`, 'Built');
 }
 
-export async function pullService(context: Context, model: Model, key: string): Promise<void> {
-  const image = imageOf(model, key);
-  const code = await pullImage(context, image, () => {});
-  if (code !== 0) throw new Error(`failed to pull the image of "${key}"`);
-  progress(context, `Image ${image}`, 'Pulled');
+/** The service among `keys` that builds an image, by the image's full name. */
+export function buildersOf(model: Model, keys: string[]): Map<string, string> {
+  const builders = keys.filter((key) => model.services[key]?.build);
+  return new Map(builders.map((key) => [fullName(imageOf(model, key)), key]));
 }
 
-/** Builds come first, because a service may use the image that another one builds. */
-export async function ensureImages(context: Context, model: Model, keys: string[]): Promise<void> {
-  async function isMissing(key: string): Promise<boolean> {
-    const image = await context.daemon.call('findImage', imageOf(model, key), context.podman);
-    return !image;
-  }
+async function pullImages(context: Context, model: Model, keys: string[]): Promise<void> {
+  const { flags } = context;
+  const builders = buildersOf(model, keys);
+  const attempted = new Set<string>();
 
-  const rebuilds = context.flags.bool('build');
   for (const key of keys) {
-    if (rebuilds || (await isMissing(key))) await buildService(context, model, key);
+    const service = model.services[key]!;
+    const { image } = service;
+    if (!image || attempted.has(fullName(image))) continue;
+    const isPresent = Boolean(await findImage(context, image));
+    if (!pullsBeforeStart(effectivePolicy(flags, service), isPresent)) continue;
+    attempted.add(fullName(image));
+
+    const builder = builders.get(fullName(image));
+    if (!builder) {
+      if (!(await pullRequired(context, image))) throw pullFailure(key);
+    } else if (!model.services[builder]!.image) {
+      warn(context, `Real Compose fails to pull "${image}" for "${key}". Give "${builder}" the same image attribute.`);
+    } else if (flags.bool('no-build')) {
+      // An image that stays missing is reported when its container is created.
+      await pullRequired(context, image);
+    } else if (!(await skipsStandIn(context, image))) {
+      await pullBuildable(context, image);
+    }
   }
+}
+
+/** Pulls come first, so a service that has both `image` and `build` is built only if its image is still missing. */
+export async function ensureImages(context: Context, model: Model, keys: string[]): Promise<void> {
+  const { flags } = context;
+  await pullImages(context, model, keys);
+  if (flags.bool('no-build')) return;
+
   for (const key of keys) {
-    if (await isMissing(key)) await pullService(context, model, key);
+    const isForced = effectivePolicy(flags, model.services[key]!) === 'build';
+    if (isForced || !(await findImage(context, imageOf(model, key)))) await buildService(context, model, key);
+  }
+}
+
+/** The images of a group. With 'local', only those that Compose named. */
+function imagesOf({ projectName, project, containers }: FoundGroup, mode: string): string[] {
+  if (project) {
+    const { model, selected } = project;
+    const keys = selected.filter((key) => mode === 'all' || !model.services[key]!.image);
+    return keys.map((key) => imageOf(model, key));
+  }
+  if (mode === 'all') return containers.map(({ options }) => options.image);
+  return containers.map((container) => defaultImage(projectName, serviceOf(container)));
+}
+
+/** For `down --rmi`. Images that are in use stay. */
+export async function removeImages(context: Context, group: FoundGroup, mode: string): Promise<void> {
+  const { daemon } = context;
+  for (const reference of new Set(imagesOf(group, mode))) {
+    const image = await findImage(context, reference);
+    if (!image) continue;
+
+    const name = image.matched ?? image.id;
+    const isLastName = image.names.length <= 1;
+    const containers = await daemon.call('containers');
+    const isInUse = isLastName && containers.some(({ imageId }) => imageId === image.id);
+    const force = false;
+    if (!isInUse) await daemon.call('removeImage', name, force);
+    progress(
+      context,
+      `Image ${familiarName(image.matched ?? reference)}`,
+      isInUse ? 'Resource is still in use' : 'Removed',
+    );
   }
 }

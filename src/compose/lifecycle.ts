@@ -60,12 +60,17 @@ export async function stopAll(context: Context, group: Group): Promise<void> {
   await Promise.all(stopsByService.values());
 }
 
-export async function removeAll(context: Context, group: Group): Promise<void> {
-  await stopAll(context, group);
+/** With --volumes, also removes the containers' anonymous volumes. */
+export async function removeStopped(context: Context, containers: ContainerRecord[]): Promise<void> {
   const force = true;
   const withVolumes = context.flags.bool('volumes');
-  for (const { name, status, options } of group.containers) {
+  for (const { name, status, options } of containers) {
     if (!options.autoRemove) await context.daemon.call('remove', status.id, force, withVolumes);
     progress(context, `Container ${name}`, 'Removed');
   }
+}
+
+export async function removeAll(context: Context, group: Group): Promise<void> {
+  await stopAll(context, group);
+  await removeStopped(context, group.containers);
 }

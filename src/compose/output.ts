@@ -12,6 +12,7 @@ export function warn({ io }: Context, message: string): void {
   io.stderr(`WARN[0000] ${message}\n`);
 }
 
-export function progress({ io }: Context, subject: string, state: string): void {
+export function progress({ io, flags }: Context, subject: string, state: string): void {
+  if (flags.bool('quiet')) return;
   io.stderr(` ${subject}  ${state}\n`);
 }

@@ -1,7 +1,7 @@
 // Finds the project that a command line refers to, and its containers.
 
 import type { Context } from '../docker/client.ts';
-import type { ContainerRecord } from '../dockerd/api.ts';
+import { type ContainerRecord, isActive } from '../dockerd/api.ts';
 import { decodeText } from '../lib/encoding/text.ts';
 import type { ComposeContext } from './context.ts';
 import { labelOf, replicasOf, serviceOf } from './labels.ts';
@@ -60,4 +60,15 @@ export async function findContainers(context: ComposeContext, services = context
   const keys = new Set(services.length > 0 ? services : enabled);
   const containers = [...keys].sort().flatMap((key) => replicasOf(all, key));
   return { projectName, project, all, containers };
+}
+
+/** The replica that --index names, or else the first one that is running. */
+export async function runningReplica(context: ComposeContext, key: string): Promise<ContainerRecord> {
+  const index = context.flags.int('index');
+  const { containers } = await findContainers(context, [key]);
+  for (const container of containers.filter(isActive)) {
+    if (!index || labelOf(container, 'container-number') === String(index)) return container;
+  }
+  const replica = index ? ` container #${index}` : '';
+  throw new Error(`service "${key}" is not running${replica}`);
 }

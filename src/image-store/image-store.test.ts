@@ -233,6 +233,9 @@ describe('ImageStore', () => {
     expect(await store.bundledLayers('web:1')).toEqual((await store.pull('web')).layers);
     expect(await store.isRepublished('web:1', bundled.entry.digest)).toBe(true);
     expect(await store.isRepublished('web:1', course.entry.digest)).toBe(false);
+    expect(await store.hasStandIn('web')).toBe(true);
+    expect(await store.hasStandIn('web:1')).toBe(false);
+    expect(await store.hasStandIn('acme/web')).toBe(false);
   });
 
   test('a bundled image wins over an imported amd64 one, which runs under the suggested tag or its digest', async () => {

@@ -1,13 +1,14 @@
 // The subcommands that start, stop and remove existing containers.
 
-import { bool } from '../../command/flags.ts';
-import type { ContainerRecord } from '../../dockerd/api.ts';
-import type { ComposeCommand } from '../context.ts';
-import { isOneOff, serviceOf } from '../labels.ts';
-import { removeAll, startAll, stopAll } from '../lifecycle.ts';
-import { type FoundGroup, findContainers } from '../project.ts';
-import { removeResources } from '../resources.ts';
-import { orphansFlag, timeoutFlag } from './flags.ts';
+import { readConfirmation } from '../../command/confirm.ts';
+import { bool, text } from '../../command/flags.ts';
+import { isActive } from '../../dockerd/api.ts';
+import { type ComposeCommand, isRequested } from '../context.ts';
+import { serviceOf } from '../labels.ts';
+import { removeStopped, startAll, stopAll } from '../lifecycle.ts';
+import { progress } from '../output.ts';
+import { findContainers } from '../project.ts';
+import { timeoutFlag } from './flags.ts';
 
 export const start: ComposeCommand = {
   use: 'start [SERVICE...]',
@@ -44,29 +45,54 @@ export const restart: ComposeCommand = {
   },
 };
 
-/** For `down`, one-off containers count as orphans too. */
-function orphansOf({ project, all }: FoundGroup): ContainerRecord[] {
-  return all.filter((container) => {
-    const isUndeclared = project !== undefined && !project.declared.includes(serviceOf(container));
-    return isUndeclared || isOneOff(container);
-  });
-}
+export const kill: ComposeCommand = {
+  use: 'kill [SERVICE...]',
+  short: 'Send a signal to containers',
+  flags: [
+    text('signal', 'The signal to send', { short: 's', default: 'SIGKILL' }),
+    bool('remove-orphans', 'Also kill the containers of services that the files no longer have'),
+  ],
+  async action(context) {
+    const { daemon, flags, io } = context;
+    const { project, all } = await findContainers(context);
+    // Unlike `stop`, this includes one-off containers.
+    const running = all.filter((container) => {
+      const key = serviceOf(container);
+      const isEnabled = !project || project.selected.includes(key) || flags.bool('remove-orphans');
+      return isEnabled && isRequested(context, key) && isActive(container);
+    });
+    if (running.length === 0) io.stderr('No container to kill\n');
 
-export const down: ComposeCommand = {
-  use: 'down [SERVICE...]',
-  short: 'Remove containers and networks',
-  flags: [bool('volumes', 'Also remove volumes', { short: 'v' }), orphansFlag, timeoutFlag],
-  async action(lazyContext) {
-    // Finds the daemon first, so that a missing node is reported before any problem in the files.
-    const context = { ...lazyContext, daemon: lazyContext.daemon };
-    const { flags, args } = context;
-    const isWholeProject = args.length === 0;
+    // All at once, since a container may exit as soon as one that it depends on is gone.
+    const kills = running.map(async ({ name, status }) => {
+      await daemon.call('kill', status.id, flags.string('signal'));
+      progress(context, `Container ${name}`, 'Killed');
+    });
+    await Promise.all(kills);
+  },
+};
+
+export const rm: ComposeCommand = {
+  use: 'rm [SERVICE...]',
+  short: 'Remove stopped containers',
+  flags: [
+    bool('force', 'Do not prompt for confirmation', { short: 'f' }),
+    bool('stop', 'Stop the containers first', { short: 's' }),
+    bool('volumes', 'Also remove their anonymous volumes', { short: 'v' }),
+    bool('all', 'No effect', { short: 'a', hidden: true }),
+  ],
+  async action(context) {
+    const { flags, io } = context;
     const group = await findContainers(context);
-    if (isWholeProject && flags.bool('remove-orphans')) group.containers.push(...orphansOf(group));
-    await removeAll(context, group);
-    if (!isWholeProject) return;
+    if (flags.bool('stop')) await stopAll(context, group);
+    const stopped = group.containers.filter((container) => flags.bool('stop') || !isActive(container));
+    if (stopped.length === 0) {
+      io.stderr('No stopped containers\n');
+      return;
+    }
 
-    await removeResources(context, group, 'networks');
-    if (flags.bool('volumes')) await removeResources(context, group, 'volumes');
+    const notice = `Going to remove ${stopped.map(({ name }) => name).join(', ')}`;
+    io.stdout(flags.bool('force') ? `${notice}\n` : `? ${notice} (y/N) `);
+    if (flags.bool('force') || (await readConfirmation(io))) await removeStopped(context, stopped);
   },
 };

@@ -9,10 +9,13 @@ import { manualUrl } from '../../lib/manual.ts';
 import type { ComposeCommand } from '../context.ts';
 import { placeText } from '../output.ts';
 import { config } from './config.ts';
-import { down, restart, start, stop } from './control.ts';
+import { kill, restart, rm, start, stop } from './control.ts';
+import { create } from './create.ts';
+import { down } from './down.ts';
 import { build, pull } from './images.ts';
 import { ls, ps } from './list.ts';
 import { logs } from './logs.ts';
+import { port } from './port.ts';
 import { exec, run } from './run.ts';
 import { up } from './up.ts';
 
@@ -25,7 +28,26 @@ const version: ComposeCommand = {
   },
 };
 
-const commands = [build, config, down, exec, logs, ls, ps, pull, restart, run, start, stop, up, version];
+const commands = [
+  build,
+  config,
+  create,
+  down,
+  exec,
+  kill,
+  logs,
+  ls,
+  port,
+  ps,
+  pull,
+  restart,
+  rm,
+  run,
+  start,
+  stop,
+  up,
+  version,
+];
 const flags = [
   array('file', 'Compose files, each of which overrides those before it', { short: 'f' }),
   text('project-name', 'Project name (default: the name of its directory)', { short: 'p' }),

@@ -1,22 +1,23 @@
 // `docker compose exec` runs a command in a container of a service, and `run` in a new one.
 
-import { bool, int } from '../../command/flags.ts';
-import { assignments, type Context } from '../../docker/client.ts';
+import { bool } from '../../command/flags.ts';
+import { assignments, type Context, getImage } from '../../docker/client.ts';
 import { exec as dockerExec, run as dockerRun } from '../../docker/commands/run.ts';
 import { createContainer, startAttached, startContainer } from '../../docker/lifecycle.ts';
-import { type ContainerOptions, type ContainerRecord, isActive } from '../../dockerd/api.ts';
+import type { ContainerOptions } from '../../dockerd/api.ts';
 import { fnv1a64 } from '../../lib/encoding/checksum.ts';
 import { containerOptions } from '../container-options.ts';
-import { type ComposeCommand, type ComposeContext, dockerFlags, forwardedFlags, runDockerCommand } from '../context.ts';
+import { type ComposeCommand, dockerFlags, forwardedFlags, runDockerCommand } from '../context.ts';
 import { converge, prepare } from '../converge.ts';
-import { label, labelOf } from '../labels.ts';
+import { label } from '../labels.ts';
 import { startAll } from '../lifecycle.ts';
 import type { Project } from '../loader/load.ts';
 import { splitCommand } from '../loader/short-syntax.ts';
 import { warn } from '../output.ts';
-import { findContainers, openProject } from '../project.ts';
+import { openProject, runningReplica } from '../project.ts';
+import { checkImageFlags } from '../pull-policy.ts';
 import { waitForDependencies } from '../wait.ts';
-import { startFlags } from './flags.ts';
+import { indexFlag, prepareFlags, startFlags } from './flags.ts';
 
 const nameSuffixLength = 12;
 
@@ -32,22 +33,11 @@ function streamOptions({ flags, io }: Context) {
   return { stdin, tty };
 }
 
-/** The replica that --index names, or else the first one that is running. */
-async function runningReplica(context: ComposeContext, key: string): Promise<ContainerRecord> {
-  const index = context.flags.int('index');
-  const { containers } = await findContainers(context, [key]);
-  for (const container of containers.filter(isActive)) {
-    if (!index || labelOf(container, 'container-number') === String(index)) return container;
-  }
-  const replica = index ? ` container #${index}` : '';
-  throw new Error(`service "${key}" is not running${replica}`);
-}
-
 export const exec: ComposeCommand = {
   use: 'exec SERVICE COMMAND...',
   short: 'Run a command in a container',
   passesArguments: true,
-  flags: [...processFlags, int('index', 'The number of the container, if the service has several')],
+  flags: [...processFlags, indexFlag],
   async action(context) {
     const [key = '', ...command] = context.args;
     const container = await runningReplica(context, key);
@@ -99,12 +89,14 @@ export const run: ComposeCommand = {
   flags: [
     ...processFlags,
     ...startFlags,
+    ...prepareFlags,
     ...dockerFlags(dockerRun, ['rm', 'name', 'entrypoint']),
     bool('service-ports', "Publish the service's ports", { short: 'P' }),
   ],
   async action(context) {
     const { flags, io } = context;
     const [key = '', ...command] = context.args;
+    checkImageFlags(flags);
     const project = await openProject(context, [key]);
 
     const dependencies = flags.bool('no-deps') ? [] : project.selected.filter((other) => other !== key);
@@ -114,6 +106,8 @@ export const run: ComposeCommand = {
     await waitForDependencies(context, project, key);
 
     const options = oneOffOptions(context, project, key, command);
+    // createContainer would pull a missing image, against the pull policy.
+    await getImage(context, options.image);
     const container = await createContainer(context, options);
     if (!flags.bool('detach')) return startAttached(context, container, Boolean(options.stdin));
     await startContainer(context, container);

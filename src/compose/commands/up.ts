@@ -1,28 +1,17 @@
 // `docker compose up` makes a project's containers match its files, and starts them.
 
-import { array, bool } from '../../command/flags.ts';
+import { bool } from '../../command/flags.ts';
 import { type Context, DaemonClient } from '../../docker/client.ts';
 import { type ContainerRecord, isActive } from '../../dockerd/api.ts';
 import { type ComposeCommand, isRequested } from '../context.ts';
-import { converge, prepare } from '../converge.ts';
 import { serviceOf } from '../labels.ts';
 import { startAll, stopAll } from '../lifecycle.ts';
 import type { Project } from '../loader/load.ts';
 import { logPrinter, shortName } from '../log-printer.ts';
-import { type Group, openProject } from '../project.ts';
+import type { Group } from '../project.ts';
 import { Condition, waitFor } from '../wait.ts';
-import { startFlags, timeoutFlag } from './flags.ts';
-
-const scaleOption = /^(?<service>.+)=\d+$/;
-
-function checkScaleFlags({ flags }: Context, project: Project): void {
-  for (const value of flags.list('scale')) {
-    const { service = '' } = scaleOption.exec(value)?.groups ?? {};
-    if (!project.declared.includes(service)) {
-      throw new Error(`invalid --scale option "${value}". Should be SERVICE=NUM, for a service of this project`);
-    }
-  }
-}
+import { createServices } from './create.ts';
+import { convergeFlags, prepareFlags, startFlags, timeoutFlag } from './flags.ts';
 
 /** A context whose requests `signal` cancels, instead of Ctrl-C. */
 function withSignal(context: Context, signal: AbortSignal | undefined): Context {
@@ -70,22 +59,14 @@ export const up: ComposeCommand = {
   short: 'Create, update and start containers',
   flags: [
     ...startFlags,
-    array('scale', 'SERVICE=NUM: the number of containers of a service'),
-    bool('force-recreate', 'Recreate containers even if they have not changed'),
+    ...prepareFlags,
+    ...convergeFlags,
     bool('wait', 'Run in the background, and wait until the services are running or healthy'),
     timeoutFlag,
   ],
   async action(context) {
     const { flags } = context;
-    const project = await openProject(context);
-    checkScaleFlags(context, project);
-
-    let keys = project.selected;
-    if (flags.bool('no-deps')) keys = keys.filter((key) => isRequested(context, key));
-    if (keys.length === 0) throw new Error('no service selected');
-
-    await prepare(context, project, keys);
-    const containers = await converge(context, project, keys);
+    const { project, keys, containers } = await createServices(context);
     if (!flags.bool('detach') && !flags.bool('wait')) {
       await runAttached(context, { project, containers });
       return;

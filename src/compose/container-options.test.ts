@@ -1,0 +1,26 @@
+import { expect, test } from 'vitest';
+import { runWithFakeDaemon } from './testing/fake-daemon.ts';
+
+async function optionsOf(service: object, line = 'up') {
+  const { created } = await runWithFakeDaemon(line, { web: { image: 'web', ...service } }, { local: ['web'] });
+  return created;
+}
+
+const limits = (values: object) => ({ deploy: { resources: { limits: values } } });
+const mebibyte = 2 ** 20;
+
+test.for<[object, number, number]>([
+  [{}, 0, 0],
+  [{ mem_limit: '64m', cpus: 0.5 }, 64 * mebibyte, 0.5],
+  [{ mem_limit: -1 }, 0, 0],
+  [limits({ memory: '32M', cpus: '0.25' }), 32 * mebibyte, 0.25],
+  [{ mem_limit: '64m', ...limits({ cpus: '0.25' }) }, 64 * mebibyte, 0.25],
+  [{ mem_limit: '64m', ...limits({ memory: '32m' }) }, 32 * mebibyte, 0],
+])('%j limits memory to %d and CPUs to %d', async ([service, memory, cpus]) => {
+  expect(await optionsOf(service)).toMatchObject({ memory, cpus });
+});
+
+test.for(['up', 'run web'])('%s passes on init and the capabilities', async (line) => {
+  const options = await optionsOf({ init: true, cap_add: ['NET_ADMIN'], cap_drop: ['ALL'] }, line);
+  expect(options).toMatchObject({ init: true, capAdd: ['NET_ADMIN'], capDrop: ['ALL'] });
+});

@@ -1,0 +1,62 @@
+// The cases of pulling and building that the recording in pull-policy.test.ts does not cover.
+
+import { expect, test } from 'vitest';
+import { runWithFakeDaemon } from './testing/fake-daemon.ts';
+
+const web = { image: 'nginx', build: '.' };
+const standIns = ['nginx'];
+
+test.for(['up', 'create', 'run web'])('%s builds an image that has only a stand-in, and warns', async (line) => {
+  const { steps, output, error } = await runWithFakeDaemon(line, { web }, { standIns });
+  expect({ steps, error }).toEqual({ steps: ['build'], error: '' });
+  expect(output).toContain('"nginx" is not pulled, because only a stand-in is available here');
+});
+
+test('a stand-in is pulled only if the image is not going to be built', async () => {
+  const stepsOf = async (line: string, services: object) =>
+    (await runWithFakeDaemon(line, services, { standIns })).steps;
+  expect(await stepsOf('pull', { web })).toEqual([]);
+  expect(await stepsOf('up', { copy: { image: 'nginx:latest' }, web })).toEqual(['build']);
+  expect(await stepsOf('up --no-build', { web })).toEqual(['pull nginx']);
+  expect(await stepsOf('up', { web: { image: 'nginx' } })).toEqual(['pull nginx']);
+});
+
+test('a failed pull takes one line, and one build serves the services that share the image', async () => {
+  const { steps, output, error } = await runWithFakeDaemon('up', { copy: { image: 'nginx' }, web });
+  expect({ steps, error }).toEqual({ steps: ['pull nginx', 'build'], error: '' });
+  expect(output).toContain(' Image nginx  Not pulled: not found\n Image nginx  Built\n');
+});
+
+test("a service may use the default name of another one's image, with a warning", async () => {
+  const { steps, output } = await runWithFakeDaemon('up', { copy: { image: 'shop-web' }, web: { build: '.' } });
+  expect(steps).toEqual(['build']);
+  expect(output).toContain('Real Compose fails to pull "shop-web" for "copy"');
+});
+
+test('pull succeeds if an image can only be built, and names the service', async () => {
+  const { output, error } = await runWithFakeDaemon('pull', { web });
+  expect(error).toBe('');
+  expect(output).toContain('must be built from source by running: docker compose build web');
+});
+
+test('pull does not report a built image as pulled', async () => {
+  const { output } = await runWithFakeDaemon('pull', { web }, { built: ['nginx'], registry: ['nginx'] });
+  expect(output).toContain('Image nginx  Skipped: it was built');
+});
+
+test('pull refreshes the tag "latest" under the policy "missing", and dependencies on request', async () => {
+  const services = { a: { image: 'a', depends_on: ['b', 'c'] }, b: { image: 'b' }, c: { image: 'c:1' } };
+  const places = { local: ['a', 'b', 'c:1'], registry: ['a', 'b', 'c:1'] };
+  expect(await runWithFakeDaemon('pull -q a', services, places)).toMatchObject({ steps: ['pull a'], output: '' });
+  const { steps } = await runWithFakeDaemon('pull --policy=missing --include-deps a', services, places);
+  expect(steps).toEqual(['pull b', 'pull a']);
+});
+
+test.for([
+  ['up --build --no-build', '--build and --no-build are incompatible'],
+  ['create --pull=sometimes', 'invalid --pull option "sometimes"'],
+  ['run --pull= web', 'invalid --pull option ""'],
+  ['pull --policy=sometimes', 'invalid pull_policy "sometimes"'],
+])('%s is refused', async ([line = '', error]) => {
+  expect(await runWithFakeDaemon(line, { web })).toMatchObject({ steps: [], error });
+});

@@ -1,0 +1,64 @@
+// Pulls the images of services.
+
+import { fullName } from '../cri/image-reference.ts';
+import type { Context } from '../docker/client.ts';
+import { pullImage } from '../docker/commands/transfer.ts';
+import { repositoryOf } from '../dockerd/api.ts';
+import { toBytes } from '../lib/encoding/bytes.ts';
+import { progress, warn } from './output.ts';
+
+const discard = () => {};
+
+export function findImage({ daemon, podman }: Context, image: string) {
+  return daemon.call('findImage', image, podman);
+}
+
+/** The daemon keeps a built image in place of a pulled one, and that image has no digest in the repository. */
+async function reportPulled(context: Context, image: string): Promise<void> {
+  const repository = repositoryOf(fullName(image));
+  const { repoDigests = [] } = (await findImage(context, image)) ?? {};
+  const isPulled = repoDigests.some((reference) => repositoryOf(reference) === repository);
+  const outcome = isPulled ? 'Pulled' : 'Skipped: it was built, tagged or loaded here. To pull it, remove it first';
+  progress(context, `Image ${image}`, outcome);
+}
+
+/** Prints the cause of a failure with its advice, and resolves with false. */
+export async function pullRequired(context: Context, image: string): Promise<boolean> {
+  progress(context, `Image ${image}`, 'Pulling');
+  const code = await pullImage(context, image, discard);
+  if (code === 0) await reportPulled(context, image);
+  return code === 0;
+}
+
+/** For an image that can be built instead, a failure is expected, and so takes one line without advice. */
+export async function pullBuildable(context: Context, image: string): Promise<boolean> {
+  progress(context, `Image ${image}`, 'Pulling');
+  let messages = '';
+  const stderr = (data: string | Uint8Array) => {
+    messages += new TextDecoder().decode(toBytes(data));
+  };
+  const code = await pullImage({ ...context, io: { ...context.io, stderr, hint: discard } }, image, discard);
+  if (code === 0) {
+    context.io.stderr(messages);
+    await reportPulled(context, image);
+  } else {
+    const [cause] = messages.split('\n');
+    progress(context, `Image ${image}`, `Not pulled: ${cause}`);
+  }
+  return code === 0;
+}
+
+/**
+ * Whether a bundled image or the image map would replace an image that the project builds. Neither has the project's
+ * code, so the caller skips the pull.
+ */
+export async function skipsStandIn(context: Context, image: string): Promise<boolean> {
+  if (!(await context.daemon.call('hasStandIn', image))) return false;
+  warn(
+    context,
+    `"${image}" is not pulled, because only a stand-in is available here. Real Compose pulls it instead of building it, if its registry has it. To always build it, set pull_policy: build.`,
+  );
+  return true;
+}
+
+export const pullFailure = (key: string) => new Error(`failed to pull the image of "${key}"`);

@@ -1,0 +1,104 @@
+// Runs Compose subcommands against a daemon that only tracks images. Creating a container always fails.
+
+import { Flags } from '../../command/flags.ts';
+import { fullName } from '../../cri/image-reference.ts';
+import type { DaemonClient } from '../../docker/client.ts';
+import type { DockerIo } from '../../docker/io.ts';
+import type { BuildOptions, ContainerOptions } from '../../dockerd/api.ts';
+import { task } from '../../dockerd/task.ts';
+import { ScaledClock } from '../../env/scaled-clock.ts';
+import { home } from '../../files/path.ts';
+import { inFolder } from '../../files/shell-files.ts';
+import { TextFiles } from '../../files/testing/text-files.ts';
+import { toBytes } from '../../lib/encoding/bytes.ts';
+import { messageOf } from '../../lib/errors.ts';
+import { create } from '../commands/create.ts';
+import { build, pull } from '../commands/images.ts';
+import { run } from '../commands/run.ts';
+import { up } from '../commands/up.ts';
+import type { ComposeCommand } from '../context.ts';
+
+export interface ImagePlaces {
+  /** Pulled earlier. */
+  local?: string[];
+  built?: string[];
+  registry?: string[];
+  standIns?: string[];
+}
+
+const commands: Record<string, ComposeCommand> = { build, create, pull, run, up };
+const decode = (data: string | Uint8Array) => new TextDecoder().decode(toBytes(data));
+
+function fakeDaemon(places: ImagePlaces) {
+  const namesIn = (names: string[] = []) => new Set(names.map(fullName));
+  const pulled = namesIn(places.local);
+  const built = namesIn(places.built);
+  const standIns = namesIn(places.standIns);
+  const registry = namesIn(places.registry);
+  const seen = { steps: [] as string[], created: undefined as ContainerOptions | undefined };
+
+  const methods: Record<string, (...args: never[]) => unknown> = {
+    containers: () => [],
+    networks: () => [],
+    createNetwork: () => ({}),
+    hasStandIn: (image: string) => standIns.has(fullName(image)),
+    findImage(image: string) {
+      const name = fullName(image);
+      const repoDigests = built.has(name) ? [] : [`${name}@sha256:0`];
+      return built.has(name) || pulled.has(name) ? { id: name, document: {}, repoDigests } : undefined;
+    },
+    create(_: string, options: ContainerOptions) {
+      seen.created = options;
+      throw new Error('the fake daemon has no containers');
+    },
+    pull: (image: string) =>
+      task(async () => {
+        const name = fullName(image);
+        seen.steps.push(`pull ${image}`);
+        if (built.has(name)) return;
+        if (!registry.has(name) && !standIns.has(name)) throw new Error('not found\nSome advice.');
+        pulled.add(name);
+      }),
+    build: () =>
+      task(async ({ input }) => {
+        const [optionsLine = ''] = decode(await input(() => {})).split('\n');
+        const { tags }: BuildOptions = JSON.parse(optionsLine);
+        for (const name of tags) built.add(name);
+        seen.steps.push('build');
+      }),
+  };
+  const call = async (name: string, ...args: never[]) => methods[name]!(...args);
+  return { daemon: { call, open: call } as unknown as DaemonClient, seen };
+}
+
+/** The project is named "shop". `error` is empty if the command succeeded, or went as far as creating a container. */
+export async function runWithFakeDaemon(line: string, services: object, places: ImagePlaces = {}) {
+  const files = new TextFiles({ 'shop/compose.yaml': JSON.stringify({ services }), 'shop/Dockerfile': 'FROM scratch' });
+  const cwd = `${home}/shop`;
+  let output = '';
+  const print = (data: string | Uint8Array) => {
+    output += decode(data);
+  };
+  const io: DockerIo = {
+    files: inFolder(files.io, cwd),
+    cwd,
+    clock: new ScaledClock(),
+    stdout: print,
+    stderr: print,
+    stdoutIsTty: false,
+    environment: () => ({}),
+    variable: () => undefined,
+    listServices: async () => [],
+  };
+
+  const [name = '', ...words] = line.split(' ');
+  const command = commands[name]!;
+  const flags = new Flags(command.flags);
+  const { args } = flags.parse(words, command);
+  const { daemon, seen } = fakeDaemon(places);
+  const error = await command.action({ io, daemon, flags, args, podman: false, globals: new Flags([]) }).then(
+    () => '',
+    (failure) => (seen.created ? '' : messageOf(failure)),
+  );
+  return { ...seen, output, error };
+}
