@@ -4,9 +4,9 @@ import { nanosecondsPerMs } from '../../api/time.ts';
 import { array, bool, duration, int, text } from '../../command/flags.ts';
 import type { ContainerOptions, PublishedPort } from '../../dockerd/api.ts';
 import type { HealthConfig } from '../../image-store/oci-image.ts';
-import { decodeText } from '../../lib/encoding/text.ts';
 import { maxPort } from '../../lib/integer-limits.ts';
-import { assignments, type Context, readFile } from '../client.ts';
+import { assignments, type Context } from '../client.ts';
+import { readEnvFiles } from './env-file.ts';
 import { mountFlags, mountOptions } from './mount-flags.ts';
 import { platformFlag } from './platform.ts';
 
@@ -112,9 +112,7 @@ function parseAmount({ flags }: Context, name: string): number {
 
 export async function processOptions(context: Context) {
   const { flags, io } = context;
-  const files = await Promise.all(flags.list('env-file').map((path) => readFile(context, path)));
-  const lines = files.flatMap((bytes) => decodeText(bytes).text.split('\n')).map((line) => line.trimStart());
-  const fromFiles = lines.filter((line) => line !== '' && !line.startsWith('#'));
+  const fromFiles = await readEnvFiles(context);
   const env = assignments([...fromFiles, ...flags.list('env')], io.environment());
   return {
     env: Object.entries(env).map((pair) => pair.join('=')),

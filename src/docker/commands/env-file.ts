@@ -1,0 +1,74 @@
+// Reads the files of --env-file. Unlike in Compose or a shell, quotes, "$" and "#" are ordinary characters in a value.
+
+import { decodeText } from '../../lib/encoding/text.ts';
+import { messageOf } from '../../lib/errors.ts';
+import { type Context, readFile } from '../client.ts';
+
+/** Docker's limit. */
+const maxLineBytes = 65_535;
+/** Linux allows a program this much for its arguments and environment together. */
+const maxFileBytes = 2 << 20;
+
+const lineFeed = 0x0a;
+/** White space as Go defines it, and a byte order mark. */
+const indentation = /^[\s\u0085]+/;
+const loneCarriageReturn = /\r(?!\n|$)/;
+const laterByteOrderMark = /\n[ \t]*\ufeff|^\ufeff[ \t]*\ufeff|^[ \t]+\ufeff/;
+const invisibleCharacter = /[\u00a0\u2000-\u200d\u202f\u2060\ufeff]/;
+
+type Warn = (message: string) => void;
+
+function checkSize(bytes: Uint8Array): void {
+  if (bytes.length > maxFileBytes) throw new Error('the file is larger than 2 MiB');
+  let start = 0;
+  for (let line = 1; start < bytes.length; line++) {
+    const newline = bytes.indexOf(lineFeed, start);
+    const end = newline === -1 ? bytes.length : newline;
+    if (end - start > maxLineBytes) throw new Error(`line ${line} is longer than ${maxLineBytes} bytes`);
+    start = end + 1;
+  }
+}
+
+/** Decodes the file, with a warning if Docker would decode it differently. */
+function textOf(bytes: Uint8Array, warn: Warn): string {
+  const { text, encoding } = decodeText(bytes);
+  if (encoding !== 'utf-8') {
+    warn(`Docker refuses this file: save it as UTF-8, not ${encoding}`);
+    return text;
+  }
+  const asWritten = new TextDecoder('utf-8', { ignoreBOM: true }).decode(bytes);
+  if (loneCarriageReturn.test(asWritten)) warn('Docker does not end a line at a carriage return: use LF or CRLF');
+  if (laterByteOrderMark.test(asWritten)) warn('Docker ignores a byte order mark only at the start of the file');
+  return text;
+}
+
+/** The lines that are "NAME=value", or "NAME" for a variable of the shell. */
+function parseEnvFile(bytes: Uint8Array, warn: Warn): string[] {
+  checkSize(bytes);
+  const lines = textOf(bytes, warn)
+    .split('\n')
+    .map((line) => line.replace(indentation, ''))
+    .filter((line) => line !== '' && !line.startsWith('#'));
+  const names = lines.map((line) => line.split('=', 1)[0] ?? '');
+
+  const spaced = names.find((name) => /[ \t]/.test(name));
+  if (spaced) warn(`Docker refuses this file: variable '${spaced}' contains whitespaces. Write NAME=value`);
+  const damaged = names.find((name) => invisibleCharacter.test(name));
+  if (damaged) warn(`variable '${damaged}' contains a no-break space or an invisible character`);
+  const unnamed = lines[names.indexOf('')];
+  if (unnamed) throw new Error(`no variable name on line '${unnamed}'`);
+  return lines;
+}
+
+export async function readEnvFiles(context: Context): Promise<string[]> {
+  const files: string[][] = [];
+  for (const path of context.flags.list('env-file')) {
+    const bytes = await readFile(context, path);
+    try {
+      files.push(parseEnvFile(bytes, (message) => context.io.stderr(`WARNING: ${path}: ${message}\n`)));
+    } catch (error) {
+      throw new Error(`invalid env file (${path}): ${messageOf(error)}`, { cause: error });
+    }
+  }
+  return files.flat();
+}
