@@ -2,10 +2,10 @@
 
 import { fullName } from '../cri/image-reference.ts';
 import { type ContainerOptions, type ContainerRecord, familiarName } from '../dockerd/api.ts';
-import type { LocalPort } from '../kubectl/io.ts';
 import { prepareMounts, serveBindMounts } from './bind-mounts.ts';
 import { type Context, DaemonClient, DaemonError, getImage, relay } from './client.ts';
 import { pullImage } from './commands/transfer.ts';
+import { containerPort } from './container-ports.ts';
 
 const interruptGraceSeconds = 1;
 
@@ -25,10 +25,7 @@ export async function createContainer(context: Context, options: ContainerOption
 /** Opens the published ports on the terminal's localhost until the container exits and is not restarted. */
 function forwardPorts({ io }: Context, { status: { id }, options }: ContainerRecord): void {
   const ports = (options.ports ?? []).map(({ host, container }) => {
-    const port: LocalPort = {
-      kind: 'container',
-      connect: (signal) => new DaemonClient({ ...io, signal }).stream('connect', [id, container]),
-    };
+    const port = containerPort(io, id, container);
     io.ports?.set(host, port);
     return { host, port };
   });

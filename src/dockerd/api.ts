@@ -1,6 +1,7 @@
 // The interface between the terminal's `docker` and the Docker daemon of a Linux node.
 // Each method is POST /docker/NAME on the node's console, encoded as in cri/wire.
 
+import type { SocketAddress } from '../cri/inspection.ts';
 import type { ContainerStatus, Credentials, ExecOptions, Process } from '../cri/runtime.ts';
 import type { SolveOptions } from '../image-builder/host.ts';
 import type { Descriptor } from '../image-store/bundled-registry.ts';
@@ -171,6 +172,8 @@ export interface DockerdCalls {
   /** Resolves at the next exit, or with `final` at the first one that no restart follows. */
   wait(reference: string, final?: boolean): Promise<number>;
   remove(reference: string, force: boolean, anonymousVolumes?: boolean): Promise<void>;
+  /** Empty unless the container is running. */
+  listeners(reference: string): Promise<SocketAddress[]>;
   /** Reports the terminal's changes to files that are in use in the bind mount `key`. */
   invalidate(reference: string, key: string, invalidations: Invalidation[]): Promise<void>;
   networks(): Promise<NetworkRecord[]>;

@@ -1,6 +1,7 @@
 // Implements the daemon's calls: the methods of api.ts that return one result.
 
 import { fullName } from '../cri/image-reference.ts';
+import { readListeners } from '../cri/v86/containers/inspect.ts';
 import { type DockerdCalls, familiarName, isActive, shortId } from './api.ts';
 import type { Daemon } from './daemon.ts';
 import { login } from './push.ts';
@@ -76,6 +77,7 @@ export function callsOf(daemon: Daemon): DockerdCalls {
       }
       await containers.remove(container, anonymousVolumes);
     },
+    listeners: async (reference) => (await readListeners(containers.agent, containers.find(reference).runtime)) ?? [],
     invalidate: async (reference, key, invalidations) =>
       containers.find(reference).storage.invalidate(key, invalidations),
 

@@ -85,9 +85,9 @@ function handlerOf(daemon: Daemon): Handler {
         return new Response(serveProcess(process, input));
       }
 
-      const [reference, target] = args;
-      if (method === 'mount') return serveMount(containers, String(reference), String(target), input);
-      if (method === 'connect') return await connect(containers, String(reference), Number(target), input);
+      const [reference, target, ip] = args as [string, string | number, string?];
+      if (method === 'mount') return serveMount(containers, reference, String(target), input);
+      if (method === 'connect') return await connect(containers, reference, { ip, port: Number(target) }, input);
       throw new Error(`unknown method ${method}`);
     } catch (error) {
       return Response.json(toWireError(error), { status: 400 });
@@ -104,13 +104,14 @@ function serveMount(containers: DockerdContainers, reference: string, key: strin
 async function connect(
   containers: DockerdContainers,
   reference: string,
-  port: number,
+  target: { ip: string | undefined; port: number },
   input: ReadableStream<Uint8Array>,
 ) {
   const { status } = containers.findRunning(reference);
-  const { ip, name } = containers.find(status.id).record;
-  if (!ip) throw new Error(`container ${name} is not connected to a network`);
-  const connection = await dial(containers.agent, ip, port);
+  const { record } = containers.find(status.id);
+  const ip = target.ip || record.ip;
+  if (!ip) throw new Error(`container ${record.name} is not connected to a network`);
+  const connection = await dial(containers.agent, ip, target.port);
   input.pipeTo(connection.writable).catch(() => {}); // either side may reset the connection
   return new Response(connection.readable);
 }

@@ -2,6 +2,7 @@
 
 import type { ImageMap } from '../cri/image-map.ts';
 import type { NodeInternals } from '../cri/v86/index.ts';
+import { encodeValue } from '../cri/wire/calls.ts';
 import type { Handler } from '../env/network.ts';
 
 /** `imageMap` applies to the daemon's pulls. The kubelet maps its own. */
@@ -10,6 +11,8 @@ export function lazyDockerd(node: NodeInternals, imageMap?: ImageMap): Handler {
   return async (request) => {
     const { blobs } = node;
     if (!blobs) throw new Error('this node has no image storage');
+    // curl looks every unknown private address up, which must not create docker0.
+    if (!started && new URL(request.url).pathname === '/docker/containers') return new Response(encodeValue([]));
     const { startDockerd } = await import('./daemon.ts');
     started ??= startDockerd({ ...node, blobs, imageMap });
     const handle = await started;

@@ -40,7 +40,7 @@ export interface KubectlTty {
  */
 export type LocalPort =
   | { kind: 'api'; credentials?: Record<string, string> }
-  | { kind: 'container'; connect(signal: AbortSignal | undefined): Promise<Duplex> }
+  | ContainerPort
   | {
       kind: 'pod';
       namespace: string;
@@ -50,6 +50,13 @@ export type LocalPort =
       /** Called for each connection. False if the pod is gone, which also ends the port-forward. */
       accept?(): Promise<boolean>;
     };
+
+export interface ContainerPort {
+  kind: 'container';
+  connect(signal: AbortSignal | undefined): Promise<Duplex>;
+  /** Why `connect` fails, for the user. Undefined if the container listens by now. */
+  explainRefusal(): Promise<string | undefined>;
+}
 
 /** A container whose output kubectl relays. `command` is the exec command, if any. */
 export interface OutputSource {

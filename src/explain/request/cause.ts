@@ -48,7 +48,8 @@ async function statusCause(context: Context, status: number, body = ''): Promise
   const backend = await backendOf(context);
   const rejecting = proxied.findLast(({ failedBy }) => failedBy === 'proxy');
   if (status >= 500 || rejecting) {
-    const fault = await connectionFault(context);
+    if (failure?.reason === 'container-not-listening') return { sentence: detail };
+  const fault = await connectionFault(context);
     if (fault) return fault;
   }
   if (rejecting) {

@@ -16,7 +16,7 @@ export interface Failure {
   /** The client timed out, or its DNS query was lost. */
   unanswered?: boolean;
   /** What the terminal knows from its own routing. 'no-local-endpoint': of a Service with the traffic policy Local. */
-  reason?: 'no-certificate' | 'no-local-endpoint';
+  reason?: 'no-certificate' | 'no-local-endpoint' | 'container-not-listening';
   advice?: string | undefined;
 }
 

@@ -48,7 +48,11 @@ export function isModified({ tree, path, type, known }: TreeFile): boolean {
 
 /** Call after the file was deleted. Whoever has it open can still read and write it. */
 export function detach(file: TreeFile): void {
-  const { known, holders } = file;
-  Object.assign(file, { tree: new FileTree(), path: '/deleted' });
-  if (holders && known?.content) file.tree.writeFile(file.path, known.content, { mode: known.stats.mode });
+  const { known, holders, type } = file;
+  const { tree, path } = Object.assign(file, { tree: new FileTree(), path: '/deleted' });
+  if (!holders || !known) return;
+  const { mode } = known.stats;
+  if (type === 'directory') tree.mkdir(path, { mode });
+  else if (type === 'symlink') tree.symlink(path, path);
+  else tree.writeFile(path, known.content ?? '', { mode });
 }

@@ -241,6 +241,7 @@ export class TreeVolume implements SessionVolume {
   #child(directory: TreeFile, name: string): string {
     if (directory === this.root) throw new FileError('EPERM');
     if (!directory.entries) throw new FileError('ENOTDIR');
+    if (directory.tree !== this.#tree) throw new FileError('ENOENT');
     if (invalidName.test(name)) throw new FileError('EINVAL');
     return `${pathOf(directory).replace(/\/$/, '')}/${decode(bytesOfBinary(name))}`;
   }

@@ -15,6 +15,7 @@ import {
 } from '../../shell/commands/curl/connection.ts';
 import { Cookies } from '../../shell/commands/curl/cookies.ts';
 import { nodesOf } from '../../shell/commands/curl/node-network.ts';
+import { whyNotListening } from '../../shell/commands/curl/not-listening.ts';
 import { multipart, redirectOf, sendRequest } from '../../shell/commands/curl/request.ts';
 import { addProxyCredentials, type Route, type RoutingContext, routeTo } from '../../shell/commands/curl/routing.ts';
 import { pageMistakesOf } from '../../shell/commands/why/page-mistakes.ts';
@@ -210,9 +211,13 @@ async function targetOf(
   if ('outside' in route)
     throw new Error(`${url.href} is outside the cluster. The preview shows only what pods serve.`);
   if ('connect' in route) {
-    const failure = `Cannot connect to ${route.name}. Check that the Service has ready endpoints, and that they listen on its target port.`;
+    const fallback = route.container
+      ? 'Try again.'
+      : 'Check that the Service has ready endpoints, and that they listen on its target port.';
     const connect: Connect = (signal) =>
-      (route.connectPlain ?? route.connect)(signal).catch(() => Promise.reject(new Error(failure)));
+      (route.connectPlain ?? route.connect)(signal).catch(async () => {
+        throw new Error(`Cannot connect to ${route.name}. ${(await whyNotListening(route, io)) ?? fallback}`);
+      });
     return { connect: url.protocol === 'https:' && !route.connectPlain ? secured(connect, url, io) : connect };
   }
   if (route.path === route.tlsPath)

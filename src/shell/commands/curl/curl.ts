@@ -17,8 +17,17 @@ import { encodeValue, wellFormed } from '../../interpreter/raw-bytes.ts';
 import { collector } from '../../interpreter/streams.ts';
 import { recordFailure, recordSuccess } from '../why/failed-requests.ts';
 import { type BufferedRequest, sendOver } from './connection.ts';
-import { bodyFailure, CurlError, connectFailure, curlErrorText, resolveFailure, responseFailure } from './errors.ts';
+import {
+  bodyFailure,
+  CurlError,
+  connectFailure,
+  curlErrorText,
+  isRefusal,
+  resolveFailure,
+  responseFailure,
+} from './errors.ts';
 import { addCertificateProof, sendHttps } from './https.ts';
+import { whyNotListening } from './not-listening.ts';
 import { curlFlags, curlUsage, type Request, readOptions } from './options.ts';
 import { overridden, portOf } from './overrides.ts';
 import { cookiesOf, multipart, redirectOf, sendRequest } from './request.ts';
@@ -324,6 +333,9 @@ export const curl: ShellCommand = async (args, run) => {
     values.errormsg = messageOf(failure).split('\n')[0]!;
     values.exitcode = failure instanceof CurlError ? failure.code : exitCodes.unresolvedHost;
     details = failure instanceof CurlError ? failure.details : undefined;
+    const { route, response } = attempts.at(-1) ?? {};
+    const cause = route && !response && isRefusal(failure) ? await whyNotListening(route, run.io) : undefined;
+    if (cause) run.io.hint?.(cause);
     return values.exitcode;
   } finally {
     for (const cancel of timers) cancel();

@@ -39,6 +39,11 @@ export class CurlError extends Error {
 export const curlErrorText = (error: unknown): string =>
   error instanceof CurlError ? `(${error.code}) ${error.text}` : messageOf(error);
 
+/** How a port without a listener appears, directly or behind a proxy. */
+export const isRefusal = (error: unknown): boolean =>
+  error instanceof CurlError &&
+  [exitCodes.connectFailed, exitCodes.emptyReply, exitCodes.receiveFailed].includes(error.code);
+
 const isReset = (error: unknown) => messageOf(error).includes('connection reset by peer');
 
 export const resetFailure = (code = exitCodes.receiveFailed) =>

@@ -1,5 +1,5 @@
-// Routes a URL to the API server, a Service, a node port, a pod, an Ingress, an add-on's host, a forwarded port or
-// the internet. Workloads are reached through a node's network or, on hollow nodes, through the API server's proxy.
+// Routes a URL to the API server, a Service, a node port, a pod, a container, an Ingress, an add-on's host, a forwarded
+// port or the internet. Workloads are reached through a node's network or, on hollow nodes, the API server's proxy.
 
 import { afterTlsPort } from '../../../api/endpoints/visitor.ts';
 import type { EndpointSlice, Ingress, IngressBackend, Node, Pod, Service } from '../../../api/generated/types.ts';
@@ -8,7 +8,8 @@ import { isReady } from '../../../api/helpers/readiness.ts';
 import { serviceOnLocalhost } from '../../../api/localhost-service.ts';
 import { containsCidr } from '../../../api/util/ip.ts';
 import type { ClusterConfig } from '../../../cluster/config/config.ts';
-import type { LocalPort } from '../../../kubectl/io.ts';
+import { loadModule } from '../../../env/load-module.ts';
+import type { ContainerPort, LocalPort } from '../../../kubectl/io.ts';
 import type { SocketAddress } from '../../../lib/socket.ts';
 import { wildcardDnsAddress } from '../../../lib/wildcard-dns.ts';
 import { hostPublishers, ingressController } from '../../addons/registry.ts';
@@ -44,6 +45,8 @@ export interface Peer {
 
 export type Route = ResolvedRoute & {
   peer?: Peer;
+  /** Set instead of `peer` for a container of `docker run`. */
+  container?: ContainerPort;
   /** Set if the URL names a published port of localhost: the address that it forwards to. */
   forwardedTo?: SocketAddress;
 };
@@ -93,6 +96,12 @@ export function openedAt(host: string, port: number, io: RoutingContext): LocalP
 }
 
 const refused = (host: string, port: number): Route => ({ problem: connectFailure(`${host} port ${port}`) });
+
+const toContainer = (container: ContainerPort, name: string, failure: CurlError): Route => ({
+  name,
+  container,
+  connect: (signal) => container.connect(signal).catch(() => Promise.reject(failure)),
+});
 
 const withoutAddress = (
   host: string,
@@ -185,6 +194,14 @@ function mayDialUnlisted(address: string, { cluster }: RoutingContext): boolean 
   return [podSubnet, serviceSubnet].some((subnet) => containsCidr(subnet, `${address}/32`));
 }
 
+/** As on a Linux host, the terminal reaches the containers on Docker's bridges. */
+async function findContainer(address: string, port: number, io: RoutingContext): Promise<ContainerPort | undefined> {
+  const mayBeContainer = !address.startsWith('10.') && !io.cluster?.clock.paused;
+  if (!mayBeContainer || !nodesOf(io).some(({ kind }) => kind === 'linux')) return undefined;
+  const { containerPortAt } = await loadModule(() => import('../../../docker/container-ports.ts'));
+  return containerPortAt(io, address, port);
+}
+
 const hasDockerNodes = ({ nodes }: ClusterConfig) => nodes.some(({ runtime }) => runtime === 'docker');
 
 async function routeInCluster(url: URL, host: string, io: RoutingContext): Promise<Route> {
@@ -200,10 +217,8 @@ async function routeInCluster(url: URL, host: string, io: RoutingContext): Promi
 
   const local = isLoopback(address);
   const opened = openedAt(address, port, io);
-  if (opened?.kind === 'container') {
-    const reset = () => Promise.reject(resetFailure());
-    return { name: api.name, connect: (signal) => opened.connect(signal).catch(reset) };
-  }
+  // docker-proxy accepts the connection before it finds that the container does not.
+  if (opened?.kind === 'container') return toContainer(opened, api.name, resetFailure());
   if (opened?.kind === 'api') return { ...api, proxied: opened.credentials ?? {} };
   if ((await opened?.accept?.()) === false) return { problem: emptyReply() };
 
@@ -370,6 +385,8 @@ async function routeInCluster(url: URL, host: string, io: RoutingContext): Promi
     );
     if (pod) return toPod(pod, 'podIP', port);
     if (privateAddress.test(address)) {
+      const container = await findContainer(address, port, io);
+      if (container) return toContainer(container, api.name, connectFailure(api.name));
       const route = lookups?.hasFailed && mayDialUnlisted(address, io) ? await throughNode(address) : undefined;
       return route ?? refused(name, port);
     }

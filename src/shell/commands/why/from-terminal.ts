@@ -9,6 +9,8 @@ import { abortable } from '../../../lib/async/abortable.ts';
 import { wildcardDnsAddress } from '../../../lib/wildcard-dns.ts';
 import type { CommandContext } from '../../command.ts';
 import { type Attempt, send } from '../curl/curl.ts';
+import { isRefusal } from '../curl/errors.ts';
+import { whyNotListening } from '../curl/not-listening.ts';
 import type { Request } from '../curl/options.ts';
 import { listerOf, publishedHosts } from '../curl/published-hosts.ts';
 import { describePublishedPort, publishedPorts } from '../curl/published-ports.ts';
@@ -33,6 +35,7 @@ const routeDescriptions: Record<NonNullable<Peer['via']>, (name: string, port?: 
 function describeRoute(route: Route): string | undefined {
   const { via, namespace, name, port } = route.peer ?? {};
   if (via) return routeDescriptions[via](`${namespace}/${name}`, port);
+  if (route.container) return 'leads to a Docker container';
   if ('direct' in route && route.direct) return 'leads to the API server';
   if ('outside' in route) return 'is outside the cluster, so the browser or the local server fetches it';
   return undefined;
@@ -84,6 +87,8 @@ export async function describeAttempt(attempt: Attempt, run: CommandContext): Pr
   exchange.external = route !== undefined && 'outside' in route;
   if (error !== undefined) exchange.failure = failureOf(error);
   else if (response) exchange.response = response;
+  const advice = route?.container && isRefusal(error) ? await whyNotListening(route, run.io) : undefined;
+  if (advice) exchange.failure = { ...failureOf(error), layer: 'connect', reason: 'container-not-listening', advice };
   if (exchange.failure?.layer === 'dns') exchange.knownHosts = await knownHosts(run).catch(() => []);
   const published = via === 'port-forward' ? undefined : await publishedPortNote(exchange, run);
   if (published) exchange.notes.push(published);

@@ -1,0 +1,56 @@
+// curl from the terminal to containers, and what it says when nothing listens.
+
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { type AddonCluster, startAddonCluster } from '../../test/integration/support/index.ts';
+import { skipIf } from '../lib/testing/skip.ts';
+import { noImage } from '../machine/testing/image.ts';
+
+skipIf(noImage).describe("containers' ports", { timeout: 180_000 }, () => {
+  let cluster: AddonCluster;
+  const hintOf = async (line: string) => (await cluster.sh(line)).hints.join();
+  const serve = (address: string) => `busybox sh -c 'echo hello > index.html; httpd -f -p ${address}'`;
+
+  beforeAll(async () => {
+    cluster = await startAddonCluster({ addons: [], workers: 1, nodes: 'linux' });
+  }, 400_000);
+  afterAll(() => cluster?.stop());
+
+  test('an unknown private address is refused without starting the daemon', async () => {
+    expect((await cluster.sh('curl 172.17.0.2')).code).toBe(7);
+    expect(await cluster.ok('ssh node-1 ip link')).not.toContain('docker0');
+  });
+
+  test("curl reaches a container's IP address on each of its networks, while it runs", async () => {
+    await cluster.ok(
+      `docker run -d --name web ${serve('80')}; docker network create back; docker network connect back web`,
+    );
+    const template = '{{range .NetworkSettings.Networks}}{{.IPAddress}} {{end}}';
+    const addresses = (await cluster.ok(`docker inspect -f '${template}' web`)).trim().split(' ');
+    expect(addresses).toHaveLength(2);
+    for (const ip of addresses) await expect.poll(async () => (await cluster.sh(`curl ${ip}`)).stdout).toBe('hello\n');
+    expect(await cluster.ok(`ssh node-1 curl -s ${addresses[0]}`)).toBe('hello\n');
+
+    await expect
+      .poll(() => hintOf(`curl ${addresses[0]}:81`))
+      .toBe('The container web listens on port 80, not on port 81.');
+    await cluster.ok('docker stop -t 0 web');
+    expect((await cluster.sh(`curl ${addresses[0]}`)).code).toBe(7);
+  });
+
+  test('curl and why name a server that listens only on loopback', async () => {
+    await cluster.ok(`docker run -d --name local -p 8080:80 ${serve('127.0.0.1:80')}`);
+    const cause = 'The container local listens on port 80 of 127.0.0.1';
+    await expect.poll(() => hintOf('curl -s localhost:8080')).toContain(cause);
+    expect(await cluster.sh('curl -s localhost:8080')).toMatchObject({ code: 56, stderr: '' });
+    expect((await cluster.sh('why')).stdout).toContain(cause);
+  });
+
+  test('curl says that a container is starting slowly', async () => {
+    const loading = `awk 'BEGIN { while (1) { for (i = 0; i < 3000; i++); s[n++] = sprintf("%100000s", "") } }'`;
+    await cluster.ok(`docker run -d --name slow -m 500m -p 8081:80 busybox ${loading}`);
+    await expect
+      .poll(() => hintOf('curl localhost:8081'), { timeout: 90_000 })
+      .toMatch(/slow is starting slowly .* port 80 yet/);
+    await cluster.ok('docker rm -f slow');
+  });
+});

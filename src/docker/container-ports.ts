@@ -1,0 +1,64 @@
+// Connections from the terminal to containers, through a published port or an IP address.
+
+import type { SocketAddress } from '../cri/inspection.ts';
+import type { ContainerRecord } from '../dockerd/api.ts';
+import { startingSlowly } from '../explain/diagnose/pods/slowness.ts';
+import type { ContainerPort } from '../kubectl/io.ts';
+import { DaemonClient } from './client.ts';
+import type { DockerIo } from './io.ts';
+
+type Io = Pick<DockerIo, 'node' | 'cluster' | 'clock'>;
+
+/** For this long, a container that does not listen is more likely to be starting than misconfigured. */
+const newContainerMs = 10_000;
+
+const isLoopback = ({ address }: SocketAddress) => address.startsWith('127.') || address === '::1';
+
+/** Undefined if it does listen on the port. */
+export function describeRefusal(
+  { name, status, restarting }: ContainerRecord,
+  listeners: readonly SocketAddress[],
+  port: number,
+  now: number,
+): string | undefined {
+  const subject = `The container ${name}`;
+  const seeLogs = `To see its output, run: docker logs ${name}`;
+  if (status.state !== 'running') return `${subject} ${restarting ? 'is restarting' : 'has exited'}. ${seeLogs}`;
+
+  const servers = listeners.filter(({ protocol }) => protocol === 'TCP');
+  const openPorts = new Set(servers.filter((each) => !isLoopback(each)).map((each) => each.port));
+  if (openPorts.has(port)) return undefined;
+  const local = servers.find((each) => each.port === port);
+  if (local) {
+    return `${subject} listens on port ${port} of ${local.address}, which only the container itself can reach. Make the program listen on 0.0.0.0.`;
+  }
+
+  const notYet = `does not listen on port ${port} yet. Wait, and try again.`;
+  if (status.slowSince !== undefined) return `${subject} ${startingSlowly}, and ${notYet}`;
+  if (openPorts.size > 0) return `${subject} listens on port ${[...openPorts].join(' and ')}, not on port ${port}.`;
+  if (now - status.startedAt < newContainerMs) return `${subject} has only just started, and ${notYet}`;
+  return `${subject} does not listen on port ${port}. ${seeLogs}`;
+}
+
+/** Without `ip`, connections go to the address that published ports use. */
+export function containerPort(io: Io, id: string, port: number, ip?: string): ContainerPort {
+  return {
+    kind: 'container',
+    connect: (signal) => new DaemonClient({ ...io, signal }).stream('connect', [id, port, ip]),
+    async explainRefusal() {
+      const daemon = new DaemonClient({ ...io, signal: undefined });
+      const [container, listeners] = await Promise.all([daemon.call('container', id), daemon.call('listeners', id)]);
+      return describeRefusal(container, listeners, port, io.clock.now());
+    },
+  };
+}
+
+/** Undefined unless a running container of this terminal's daemon has the address. */
+export async function containerPortAt(io: Io, ip: string, port: number): Promise<ContainerPort | undefined> {
+  const list = async () => new DaemonClient({ ...io, signal: undefined }).call('containers');
+  const containers = await list().catch(() => []); // there is no daemon
+  const owner = containers.find(
+    ({ status, networks }) => status.state === 'running' && Object.values(networks).some((each) => each.ip === ip),
+  );
+  return owner && containerPort(io, owner.status.id, port, ip);
+}

@@ -1,0 +1,24 @@
+// Says why a container or a pod accepted no connection, where that is known without sending a request to it.
+
+import type { Pod, Service } from '../../../api/generated/types.ts';
+import { matches } from '../../../api/selection/requirement.ts';
+import { isStartingSlowly } from '../../../api/slow-start.ts';
+import { startingSlowly } from '../../../explain/diagnose/pods/slowness.ts';
+import type { Peer, Route, RoutingContext } from './routing.ts';
+
+/** Uses only the page's watched lists, so it needs no API server. */
+function podsBehind({ kind, namespace, name }: Peer, { watchedList }: RoutingContext): Pod[] {
+  const inNamespace = <T extends Pod | Service>(resource: string) =>
+    ((watchedList?.(`/api/v1/${resource}`) ?? []) as T[]).filter(({ metadata }) => metadata.namespace === namespace);
+  const pods = inNamespace<Pod>('pods');
+  if (kind === 'Pod') return pods.filter(({ metadata }) => metadata.name === name);
+  const matchLabels = inNamespace<Service>('services').find(({ metadata }) => metadata.name === name)?.spec?.selector;
+  return matchLabels ? pods.filter(({ metadata }) => matches({ matchLabels }, metadata.labels)) : [];
+}
+
+export async function whyNotListening(route: Route, io: RoutingContext): Promise<string | undefined> {
+  // The container may have been removed meanwhile.
+  if (route.container) return route.container.explainRefusal().catch(() => undefined);
+  const pod = route.peer && podsBehind(route.peer, io).find(isStartingSlowly);
+  return pod && `The pod ${pod.metadata.name} ${startingSlowly}, and may not listen yet. Wait, and try again.`;
+}
