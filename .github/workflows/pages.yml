@@ -1,5 +1,6 @@
 # Hosting the site distributes GPL programs (see NOTICE), so it is deployed only after its source is published.
 # The source exceeds the size limit of Pages and goes into a release.
+# The build restores no cached layers: Debian's mirrors drop a version and its source when they publish the next one.
 name: Deploy to Pages
 
 on: workflow_dispatch
@@ -34,12 +35,6 @@ jobs:
         with:
           node-version: 26
           cache: npm
-      - id: cache
-        uses: actions/cache/restore@v5
-        with:
-          path: ~/.cache/drydock
-          key: pages-${{ hashFiles('images/**', 'scripts/build-node-image/**', 'package-lock.json') }}
-          restore-keys: pages-
       - run: npm ci --no-audit --no-fund
       - name: Build and export the site
         env:
@@ -61,10 +56,6 @@ jobs:
           npm run source -- "$RUNNER_TEMP/source" --site="$RUNNER_TEMP/site"
           # a release asset must be under 2 GiB
           tar -C "$RUNNER_TEMP" -c source | split -d -b 1900MB - source.tar.
-      - if: ${{ !cancelled() && steps.cache.outcome == 'success' && steps.cache.outputs.cache-hit != 'true' }}
-        uses: ./.github/actions/save-cache
-        with:
-          key: ${{ steps.cache.outputs.cache-primary-key }}
       - uses: actions/upload-artifact@v7
         with:
           name: source
