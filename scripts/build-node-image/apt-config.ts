@@ -2,6 +2,7 @@
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { debianArchive, packageRegistries } from '../../src/lib/http/package-registries.ts';
 
 export interface MirrorSettings {
   /** Base URLs, tried in order. */
@@ -11,9 +12,7 @@ export interface MirrorSettings {
   noProxy: string;
 }
 
-const defaultMirror = 'https://deb.debian.org/debian';
-/** Where Debian moves a release at the end of its support. The same keys sign it. */
-const archiveMirror = 'https://archive.debian.org/debian';
+const defaultMirror = packageRegistries.debian;
 
 /** Configuration may be missing, or readable by root only. */
 function ifReadable<T>(read: () => T): T | undefined {
@@ -50,7 +49,7 @@ export function mirrorSettings(env: NodeJS.ProcessEnv = process.env, apt = '/etc
   if (chosen && !(/^https?:\/\//.test(chosen) && URL.canParse(chosen)))
     throw new Error(`DRYDOCK_DEBIAN_MIRROR must be an http or https URL, such as ${defaultMirror}`);
   const sources = [join(apt, 'sources.list'), ...filesIn(join(apt, 'sources.list.d'), /\.(list|sources)$/)];
-  const mirrors = chosen ? [chosen] : [...sources.map(readConfig).flatMap(mirrorsIn), defaultMirror, archiveMirror];
+  const mirrors = chosen ? [chosen] : [...sources.map(readConfig).flatMap(mirrorsIn), defaultMirror, debianArchive];
 
   const config = [...filesIn(join(apt, 'apt.conf.d'), /^[\w-]+$|\.conf$/), join(apt, 'apt.conf')]
     .map(readConfig)

@@ -1,6 +1,6 @@
 // Downloads for the nodes' package mirror: from the public registries, or from the mirrors that replace them.
 
-import { packageRefusal, packageRegistries, sourceHeader } from '../../lib/http/package-registries.ts';
+import { debianArchive, packageRefusal, packageRegistries, sourceHeader } from '../../lib/http/package-registries.ts';
 import type { Mirror } from './mirrors.ts';
 import { createOutboundFetch, type OutboundFetch, type OutboundOptions } from './outbound-fetch.ts';
 
@@ -16,7 +16,9 @@ function advice({ origin }: URL): string {
 }
 
 export function createPackageFetch(options: OutboundOptions, mirrors: readonly Mirror[]): OutboundFetch {
-  const replacements = Object.entries(packageRegistries).flatMap(([name, index]) => {
+  // As in the image build, a mirror that the user names also replaces Debian's archive.
+  const indexes = [...Object.entries(packageRegistries), ['debian', debianArchive]];
+  const replacements = indexes.flatMap(([name, index]) => {
     const mirror = mirrors.find(({ registry }) => registry === name);
     return mirror ? { from: `${index}/`, to: new URL(`${mirror.url}/`) } : [];
   });

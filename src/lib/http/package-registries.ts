@@ -7,8 +7,11 @@ export const packageRegistries = {
   debian: 'https://deb.debian.org/debian',
 };
 
+/** Where Debian moves a release at the end of its support. The same keys sign it. */
+export const debianArchive = 'https://archive.debian.org/debian';
+
 export const packageOrigins = [
-  ...Object.values(packageRegistries).map((url) => new URL(url).origin),
+  ...[...Object.values(packageRegistries), debianArchive].map((url) => new URL(url).origin),
   'https://files.pythonhosted.org',
 ];
 

@@ -10,6 +10,7 @@ import { sourceHeader } from '../../lib/http/package-registries.ts';
 import type { PackageSources } from '../host.ts';
 import { detectingNotFound } from '../npm/not-found.ts';
 import { PackageCache } from './cache.ts';
+import { withDebianArchive } from './debian-archive.ts';
 
 export const limits = { fileBytes: 64e6, requestsPerMinute: 2000, bytesPerMinute: 512e6 };
 const parallelDownloads = 6;
@@ -121,7 +122,7 @@ export class Upstream {
       let cancelTimer = startTimer();
       try {
         const signal = AbortSignal.any([stop.signal, client.signal]);
-        const response = await detectingNotFound(fetch)(url, { accept }, { signal });
+        const response = await withDebianArchive(detectingNotFound(fetch))(url, { accept }, { signal });
         const source = response.headers.get(sourceHeader) ?? url;
         this.#announce(host, new URL(source).host, client);
         // The next listing is then requested again, and falls back to what is cached.
