@@ -119,6 +119,32 @@ describe('Python packages', () => {
     });
   });
 
+  test("offline, a missing package or version is blamed on that, and the course's packages are the fix", async () => {
+    const offline = openMirror({ isolated: true });
+    const explanation = /is not bundled, cached or among the course's packages, .*"packages" in course.yaml/;
+    expect(await offline.filesOf('humanize')).toEqual([]);
+    expect(await offline.notes()).toMatch(new RegExp(`isolated.*\ndrydock: humanize ${explanation.source}\n$`));
+    expect(await (await offline.get('/_pypi/pins/humanize==4.9.0,native==2.0,native==1.0')).json()).toEqual({
+      'humanize==4.9.0': expect.stringMatching(new RegExp(`^humanize==4.9.0 ${explanation.source}$`)),
+      'native==2.0': expect.stringMatching(new RegExp(`${explanation.source}. Or change native==2.0 to native==1.0$`)),
+    });
+    await offline.filesOf('native');
+    expect(await offline.notes()).not.toContain('course');
+  });
+
+  test("online, an unknown name gets only pip's own error", async () => {
+    const { filesOf, notes } = openMirror();
+    expect(await filesOf('flsak')).toEqual([]);
+    expect(await notes()).not.toContain('flsak');
+  });
+
+  test.each([
+    '<a href="%zz-1.zip"><a href="http://[/a-1.zip"><a href="a-0.zip" <a data-requires-python=">=3" href="a-2.zip">',
+    '{"files": [null, {"filename": 1}, {"filename": "a-2.zip", "url": "a-2.zip", "requires-python": ">=3"}]}',
+  ])('malformed entries do not hide the others: %s', (page) => {
+    expect(parseProjectPage(page, site)).toMatchObject([{ url: `${site}a-2.zip`, 'requires-python': '>=3' }]);
+  });
+
   const maturin = { 'pyproject.toml': '[build-system]\nbuild-backend = "maturin"\n' };
   test.each([
     ['greenlet', {}, [], 403, /needs a compiler.*: change greenlet==3.2.4 to greenlet==3.1.0, /],

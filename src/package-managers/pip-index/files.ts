@@ -1,6 +1,7 @@
 // Reads a project's page in a Python index (PEP 503 and 691), and tells which of its files the python image can use.
 
 import { packageOrigins, packageRefusal } from '../../lib/http/package-registries.ts';
+import { isObject } from '../../lib/is-object.ts';
 
 /** A file in a package index, as in PEP 691. */
 export interface PythonFile {
@@ -18,7 +19,7 @@ export const normalizeName = (name: string): string => name.toLowerCase().replac
 
 export const isWheel = ({ filename }: PythonFile): boolean => filename.endsWith('.whl');
 
-const sourceFilename = /.*-(?<version>\d.*?)\.(tar\.\w+|tgz|zip)$/;
+const sourceFilename = /^.*-(?<version>\d.*?)\.(tar\.\w+|tgz|zip)$/;
 const pythonTag = /^(?<implementation>py|cp)3(?<wanted>\d*)$/;
 
 export function versionOf(file: PythonFile): string {
@@ -42,16 +43,17 @@ export function isUsableWheel(file: PythonFile): boolean {
   return isWheel(file) && fitsPython && !isFreeThreaded && fitsPlatform(file);
 }
 
-const entities: Record<string, string> = { lt: '<', gt: '>', amp: '&', quot: '"' };
+const entities = new Map(Object.entries({ lt: '<', gt: '>', amp: '&', quot: '"' }));
 const entityPattern = /&(?:#(x?[\da-f]+)|(\w+));/gi;
-const anchorPattern = /<a\s(?<attributes>(?:"[^"]*"|'[^']*'|[^<>"'])*)>/gi;
+/** It also matches an unclosed tag, without `end`, so that no text is scanned twice. */
+const anchorPattern = /<a\s(?<attributes>(?:"[^"]*"|'[^']*'|[^<>"']+){0,200})(?<end>>?)/gi;
 const attributePattern = /(?<name>[\w-]+)(?:=(?:"(?<double>[^"]*)"|'(?<single>[^']*)'|(?<bare>\S*)))?/g;
 
 function unescapeHtml(text: string): string {
   return text.replace(entityPattern, (entity, code, name) => {
     // The zero turns "x3e" into a hexadecimal literal, and does not change a decimal one.
     if (code) return String.fromCharCode(Number(`0${code}`));
-    return entities[name] ?? entity;
+    return entities.get(name) ?? entity;
   });
 }
 
@@ -70,39 +72,64 @@ function parseYanked(attribute: string | undefined): boolean | string {
   return attribute === '' ? true : attribute;
 }
 
+function filenameOf(url: string): string {
+  const [path = ''] = url.split('?', 1);
+  try {
+    return decodeURIComponent(path.slice(path.lastIndexOf('/') + 1));
+  } catch {
+    return '';
+  }
+}
+
 function parseHtml(text: string): PythonFile[] {
-  return [...text.matchAll(anchorPattern)].map((anchor) => {
-    const attributes = parseAttributes(anchor.groups?.attributes ?? '');
-    const [url = '', fragment = ''] = (attributes.href ?? '').split('#');
-    return {
-      filename: decodeURIComponent(url.replace(/\?.*/, '').replace(/.*\//, '')),
+  const files: PythonFile[] = [];
+  for (const { groups } of text.matchAll(anchorPattern)) {
+    if (!groups?.end) continue;
+    const attributes = parseAttributes(groups.attributes ?? '');
+    const [url = '', fragment = ''] = (attributes.href ?? '').split('#', 2);
+    const file = {
+      filename: filenameOf(url),
       url,
       hashes: { sha256: /^sha256=(\w+)/.exec(fragment)?.[1] },
       'requires-python': attributes['data-requires-python'],
       yanked: parseYanked(attributes['data-yanked']),
     };
-  });
+    if (isDistribution(file)) files.push(file);
+  }
+  if (files.length === 0) throw new Error('no links to packages');
+  return files;
 }
 
-/** Leaves out files on other hosts than the registry's. Throws for another kind of page, such as a captive portal's. */
+const stringOrNone = (value: unknown) => (typeof value === 'string' ? value : undefined);
+
+function parseJson(text: string): PythonFile[] {
+  const { files } = JSON.parse(text);
+  if (!Array.isArray(files)) throw new Error('no list of files');
+  const listed = files.filter(isObject).map((file) => ({
+    filename: stringOrNone(file.filename) ?? '',
+    url: stringOrNone(file.url) ?? '',
+    hashes: { sha256: isObject(file.hashes) ? stringOrNone(file.hashes.sha256) : undefined },
+    'requires-python': stringOrNone(file['requires-python']),
+    yanked: typeof file.yanked === 'boolean' ? file.yanked : stringOrNone(file.yanked),
+  }));
+  return listed.filter(isDistribution);
+}
+
+/** No file system takes a longer name. */
+const isDistribution = (file: PythonFile) => /^[\w.+!-]{1,255}$/.test(file.filename) && versionOf(file) !== '';
+
+/**
+ * Leaves out malformed entries, and files on other hosts than the registry's. Throws for another kind of page, such as
+ * a captive portal's.
+ */
 export function parseProjectPage(text: string, base: string): PythonFile[] {
   const isJson = /^\s*\{/.test(text);
-  const listed: PythonFile[] = isJson ? JSON.parse(text).files : parseHtml(text);
-  const files = listed.filter((file) => /^[\w.+!-]+$/.test(file.filename) && versionOf(file));
-  if (!isJson && files.length === 0) throw new Error('no links to packages');
-
   const origins = [...packageOrigins, new URL(base).origin];
   const allowed: PythonFile[] = [];
-  for (const file of files) {
+  for (const file of isJson ? parseJson(text) : parseHtml(text)) {
+    if (!URL.canParse(file.url, base)) continue;
     const url = new URL(file.url, base);
-    if (packageRefusal(url, origins)) continue;
-    allowed.push({
-      filename: file.filename,
-      url: url.href,
-      hashes: { sha256: file.hashes.sha256 },
-      yanked: file.yanked,
-      'requires-python': file['requires-python'],
-    });
+    if (!packageRefusal(url, origins)) allowed.push({ ...file, url: url.href });
   }
   return allowed;
 }

@@ -4,6 +4,7 @@ import { buildWithDocker } from '../../api/docker-nodes.ts';
 import { digestOf } from '../../image-store/bundled-registry.ts';
 import type { Bytes } from '../../image-store/file-tree.ts';
 import { packageRegistries } from '../../lib/http/package-registries.ts';
+import { unavailableNote } from '../mirror/unavailable.ts';
 import { type Client, MirrorError, type Upstream } from '../mirror/upstream.ts';
 import {
   fitsPlatform,
@@ -110,7 +111,8 @@ export class PythonIndex {
   /** Wheels for other platforms are left out, because an emulated pip takes minutes to reject thousands of them. */
   async page(project: string, client: Client): Promise<object> {
     const name = normalizeName(project);
-    const all = await this.#files(name, client);
+    const { files: all, isOffline } = await this.#files(name, client);
+    if (all.length === 0 && isOffline) client.note(unavailableNote(name));
     const files = all.filter((file) => !isWheel(file) || isUsableWheel(file));
     if (all.length > 0 && files.length === 0) client.note(`${name} ${mismatch(all)}: ${withoutWheel(name)}`);
     return pageOf(name, files);
@@ -119,7 +121,7 @@ export class PythonIndex {
   /** Only the bundled wheels, which the image's pip tries first (images/containers/pip). Each names the newer releases. */
   async bundledPage(project: string, client: Client): Promise<object> {
     const name = normalizeName(project);
-    const all = await this.#files(name, client);
+    const { files: all } = await this.#files(name, client);
     const usable = [...new Set(releases(all.filter(isUsableWheel)))];
     const bundled = all.filter(({ bytes }) => bytes);
     return pageOf(name, bundled, (file) => {
@@ -137,7 +139,8 @@ export class PythonIndex {
   async #checkPin(pin: string, client: Client): Promise<string | undefined> {
     const [project = '', version = ''] = pin.split('==');
     const name = normalizeName(project);
-    const files = await this.#files(name, client);
+    const { files, isOffline } = await this.#files(name, client);
+    if (files.length === 0 && isOffline) return unavailableNote(pin);
     if (files.length === 0) {
       return `no version of ${project} is available here: check the name, or remove it if the application can do without it`;
     }
@@ -145,6 +148,10 @@ export class PythonIndex {
     const pinned = files.filter((file) => canonical(versionOf(file)) === canonical(version));
     const mayInstall = (file: PythonFile) => (isWheel(file) ? isUsableWheel(file) : !alwaysCompiled.has(name));
     if (pinned.some(mayInstall)) return undefined;
+    if (pinned.length === 0 && isOffline) {
+      const hasOtherVersion = releases(files.filter(isUsableWheel)).length > 0;
+      return hasOtherVersion ? `${unavailableNote(pin)}. Or ${remedy(project, version, files)}` : unavailableNote(pin);
+    }
     // No release has a usable wheel to suggest instead, and pip itself lists the source distributions.
     if (files.some(mayInstall) && releases(files.filter(isUsableWheel)).length === 0) return undefined;
     const problem = pinned.every(isWheel) ? 'is not available here' : 'needs a compiler, which this image lacks';
@@ -153,7 +160,7 @@ export class PythonIndex {
 
   async file(project: string, filename: string, client: Client): Promise<Bytes> {
     const name = normalizeName(project);
-    const files = await this.#files(name, client);
+    const { files } = await this.#files(name, client);
     const file = files.find((each) => each.filename === filename);
     if (!file) throw new MirrorError(404, `${filename} is not available`);
     if (!isWheel(file)) return this.#source(name, file, files, client);
@@ -191,9 +198,11 @@ export class PythonIndex {
     return this.#upstream.file(url, listed ? verify : undefined, client);
   }
 
-  async #files(name: string, client: Client): Promise<IndexFile[]> {
+  /** If `isOffline`, the registry may have further files. */
+  async #files(name: string, client: Client): Promise<{ files: IndexFile[]; isOffline: boolean }> {
     const url = `${packageRegistries.pypi}/${name}/`;
-    const { items } = await this.#upstream.listing(url, `${simpleJson}, text/html;q=0.1`, parseProjectPage, client);
+    const accept = `${simpleJson}, text/html;q=0.1`;
+    const { items, failure } = await this.#upstream.listing(url, accept, parseProjectPage, client);
     const extras = extraProjects.includes(name) ? await this.#extras(client) : [];
     const bundle = new Map([...(await this.#bundle(client)), ...extras]);
     const files: IndexFile[] = items.filter(({ filename }) => !bundle.has(filename));
@@ -203,6 +212,7 @@ export class PythonIndex {
     }
 
     const native = await this.#native?.(name, client);
-    return native && !bundle.has(native.filename) ? [...files, native] : files;
+    if (native && !bundle.has(native.filename)) files.push(native);
+    return { files, isOffline: failure !== undefined };
   }
 }

@@ -10,9 +10,12 @@ export const alwaysCompiled = new Set(
   ujson uvloop uwsgi`.split(/\s+/),
 );
 
+/** A larger source is not examined. */
+const maxUnpackedBytes = 160e6;
+
 /** Whether its build backend is Maturin (Rust) or Meson (C and C++). An archive that cannot be read is left to pip. */
 export async function hasCompilingBackend(source: Bytes): Promise<boolean> {
-  const entries = await readEntries(source).catch(() => []);
+  const entries = await readEntries(source, maxUnpackedBytes).catch(() => []);
   const project = entries.find(({ header }) => /^[^/]+\/pyproject\.toml$/.test(header.name));
   return /^build-backend\s*=\s*["'](maturin|mesonpy)["']/m.test(new TextDecoder().decode(project?.data));
 }
