@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { EnvHttpProxyAgent, fetch } from 'undici';
 import { messageOf } from '../../src/lib/errors.ts';
-import { decompress } from '../../src/package-managers/apt/deb.ts';
+import { indexText } from '../../src/package-managers/apt/deb.ts';
 import { indexHash } from '../../src/package-managers/apt/release.ts';
 import type { MirrorSettings } from './apt-config.ts';
 import { sha256, writeAtomically } from './context.mjs';
@@ -44,9 +44,7 @@ export class Mirror {
         suite,
         name,
       );
-      return new TextDecoder().decode(
-        await decompress(name, await this.getVerified(mirror, `dists/${suite}/${name}`, hash)),
-      );
+      return indexText(name, await this.getVerified(mirror, `dists/${suite}/${name}`, hash));
     });
   }
 

@@ -46,8 +46,12 @@ function checkEntryName(path: string): void {
 
 /** Reads a tar archive, which may be compressed. Rejects if a name contains "..". */
 export async function readEntries(archive: Bytes, limit?: number): Promise<Entry[]> {
-  const tar = withEndBlocks(await unpackBytes(archive, limit));
-  const entries = await unpackTar(tar, { strict: true });
+  return parseTar(await unpackBytes(archive, limit));
+}
+
+/** Reads an uncompressed archive. `filter` gets each header before the content is copied, and may throw. */
+export async function parseTar(tar: Bytes, filter?: (header: TarHeader) => boolean): Promise<Entry[]> {
+  const entries = await unpackTar(withEndBlocks(tar), { strict: true, filter });
   return entries.map(({ header: { pax: _, ...header }, data }) => {
     checkEntryName(header.name);
     if (header.type === 'link' && header.linkname) checkEntryName(header.linkname);

@@ -1,32 +1,27 @@
 // Sources of .deb files: Debian's archive, within the package mirror's limits, or the copy that a course brings along.
 // Invariant: nothing from Debian's archive is used or cached unless a release key vouches for its SHA-256.
 
+import { buildWithDocker } from '../../api/docker-nodes.ts';
 import { digestOf } from '../../image-store/bundled-registry.ts';
-import { type Bytes, type Entry, readEntries } from '../../image-store/file-tree.ts';
+import type { Bytes } from '../../image-store/file-tree.ts';
 import { formatMegabytes } from '../../lib/encoding/bytes.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { packageRegistries } from '../../lib/http/package-registries.ts';
 import { type Client, limits, MirrorError, type Upstream } from '../mirror/upstream.ts';
-import { decompress, field, memberOf, PackageIndex } from './deb.ts';
+import { field, indexText, PackageIndex, sizeField } from './deb.ts';
+import { debianLimits } from './limits.ts';
+import { unwantedBytes } from './placement.ts';
 import { indexHash } from './release.ts';
 import { releaseKeys } from './release-keys.ts';
 
 /** The release that the bundled images are made from. */
 const suite = 'trixie';
 const indexName = 'main/binary-i386/Packages.xz';
-/** In bytes, by Installed-Size, which includes the files that we skip. `build-essential libpq-dev` has 304 MB. */
-const maxInstalledSize = 350e6;
+const maxListedPackages = 3;
 
 export interface Repository {
   index: PackageIndex;
   download(stanza: string): Promise<Bytes>;
-}
-
-export interface Unpacked {
-  name: string;
-  version: string;
-  entries: Entry[];
-  postinst: string;
 }
 
 const hasHash = (hash: string) => async (bytes: Bytes) => {
@@ -57,45 +52,53 @@ export class DebianArchive {
       const compressed = await this.#upstream.file(url, hasHash(hash), client).catch((error) => {
         throw new MirrorError(502, `Failed to fetch the package index: ${messageOf(error)}`);
       });
-      const text = await decompress(indexName, compressed);
-      this.#parsed = { hash, index: new PackageIndex(new TextDecoder().decode(text)) };
+      this.#parsed = { hash, index: new PackageIndex(await indexText(indexName, compressed)) };
     }
     const download = (stanza: string) => {
       const path = field(stanza, 'Filename').replaceAll('+', '%2b');
-      return this.#upstream.file(`${debian}/${path}`, hasHash(field(stanza, 'SHA256')), client);
+      const verify = async (bytes: Bytes) => {
+        await hasHash(field(stanza, 'SHA256'))(bytes);
+        const size = sizeField(stanza, 'Size');
+        if (bytes.length !== size) throw new Error(`File has unexpected size (${bytes.length} != ${size})`);
+      };
+      return this.#upstream.file(`${debian}/${path}`, verify, client);
     };
     return { index: this.#parsed.index, download };
   }
 }
 
-/** Refuses, before any download, what a container could not hold. */
-export function checkSizes(stanzas: string[]): void {
-  const large = stanzas.find((each) => Number(field(each, 'Size')) > limits.fileBytes);
-  const limit = `${formatMegabytes(limits.fileBytes)}, the limit for a package`;
-  if (large) throw new MirrorError(413, `${field(large, 'Package')} is larger than ${limit}`);
-  const total = stanzas.reduce((sum, each) => sum + Number(field(each, 'Installed-Size')) * 1024, 0);
-  if (total > maxInstalledSize) {
-    throw new MirrorError(
-      413,
-      `these packages need ${formatMegabytes(total)}, and one command may install ${formatMegabytes(maxInstalledSize)}: install fewer at a time`,
-    );
-  }
+/** In bytes, by the index. Of a package that the image has, only the download counts. */
+export function sizeOf(stanza: string, isInImage = (_name: string) => false): number {
+  const name = field(stanza, 'Package');
+  const download = sizeField(stanza, 'Size');
+  if (isInImage(name)) return download;
+  const installed = sizeField(stanza, 'Installed-Size') * 1024;
+  return Math.max(download, installed - (unwantedBytes.get(name) ?? 0));
 }
 
-export async function unpack(repository: Repository, names: string[]): Promise<Unpacked[]> {
-  const stanzas = names.map((name) => repository.index.get(name));
-  checkSizes(stanzas);
-  const debs = await Promise.all(stanzas.map(repository.download));
-  const unpacked: Unpacked[] = [];
-  for (const [i, stanza] of stanzas.entries()) {
-    const read = async (member: string) => readEntries(await memberOf(debs[i] as Bytes, member));
-    const postinst = (await read('control.tar')).find(({ header }) => header.name === 'postinst')?.data;
-    unpacked.push({
-      name: field(stanza, 'Package'),
-      version: field(stanza, 'Version'),
-      entries: await read('data.tar'),
-      postinst: new TextDecoder().decode(postinst),
-    });
+/** Refuses, before any download, a package that a container could not hold. Its dependencies follow it in `stanzas`. */
+export function checkSizes(stanzas: string[], isInImage?: (name: string) => boolean): void {
+  const requested = field(stanzas[0] ?? '', 'Package');
+  const refusal = (problem: string) =>
+    new MirrorError(413, `${problem}\nChoose a smaller package than ${requested}, or ${buildWithDocker}.`);
+
+  const large = stanzas.find((each) => sizeField(each, 'Size') > limits.fileBytes);
+  if (large) {
+    const name = field(large, 'Package');
+    const subject = name === requested ? name : `${requested} needs ${name}, which`;
+    const size = formatMegabytes(sizeField(large, 'Size'));
+    throw refusal(`${subject} is a download of ${size}, and a package may have ${formatMegabytes(limits.fileBytes)}`);
   }
-  return unpacked;
+
+  const sizes = stanzas.map((each) => ({ name: field(each, 'Package'), size: sizeOf(each, isInImage) }));
+  const total = sizes.reduce((sum, { size }) => sum + size, 0);
+  if (total <= debianLimits.installedBytes) return;
+  const largest = sizes.toSorted((a, b) => b.size - a.size).slice(0, maxListedPackages);
+  const listed = largest.map(({ name, size }) => `${name} (${formatMegabytes(size)})`).join(', ');
+  throw refusal(
+    `${tooLarge(`${requested} needs`, total)}\nThe largest: ${listed}. Recommended packages are already left out.`,
+  );
 }
+
+export const tooLarge = (subject: string, bytes: number): string =>
+  `${subject} ${formatMegabytes(bytes)} with dependencies, and one command may install ${formatMegabytes(debianLimits.installedBytes)}`;

@@ -1,8 +1,9 @@
 // The packages that need no mirror: the image drydock.dev/debian-packages, to which a course adds a layer of .deb files.
 
 import type { Bytes, Entry } from '../../image-store/file-tree.ts';
-import type { Repository, Unpacked } from './archive.ts';
+import type { Repository } from './archive.ts';
 import { field, PackageIndex } from './deb.ts';
+import type { Unpacked } from './unpack.ts';
 
 /** A file of the image, from the uppermost layer that has it. */
 export type FindFile = (path: string) => Promise<Entry | undefined>;

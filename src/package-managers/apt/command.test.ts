@@ -35,7 +35,17 @@ const packages: TestPackage[] = [
   { name: 'gcc', files: { 'usr/bin/gcc': '', 'usr/bin/lto-dump': '' } },
   { name: 'libc6-dev' },
   { name: 'huge', fields: 'Size: 65000000' },
-  { name: 'bulky', fields: 'Installed-Size: 400000' },
+  { name: 'needs-huge', fields: 'Depends: huge' },
+  { name: 'bulky', fields: 'Installed-Size: 400000\nDepends: negative' },
+  { name: 'negative', fields: 'Installed-Size: -400000' },
+  { name: 'understated', fields: 'Size: 1' },
+  { name: 'half', fields: 'Installed-Size: 200000' },
+  { name: 'python3-dev', fields: 'Depends: libpython3.13-stdlib, libsqlite3-0, libssl3t64\nInstalled-Size: 200000' },
+  { name: 'libpython3.13-stdlib', fields: 'Installed-Size: 200000' },
+  { name: 'libsqlite3-0', fields: 'Installed-Size: 200000' },
+  { name: 'libssl3t64', fields: 'Installed-Size: 200000', files: { [`${lib}/libssl.so.3`]: 'newer' } },
+  { name: 'slapd', fields: 'Depends: libldap2' },
+  { name: 'libldap2', fields: 'Installed-Size: 400000' },
   { name: 'libblas3', files: { [`${lib}/libblas.so.3`]: 'blas' } },
   {
     name: 'python3-numpy',
@@ -108,10 +118,34 @@ test('without the archive, installs bundled and cached packages, and explains th
   const isolated = { isolated: true };
   expect((await run('apt-get install jq=1.*', isolated)).files['usr/bin/jq']).toBe('jq');
   expect((await run('apt-get install jq vim', isolated)).code).toMatch(/skipped vim.*Setting up jq/);
-  expect((await run('apt-get install gawk', isolated)).code).toMatch(/locate package gawk.*Bundled packages: jq/);
+  expect((await run('apt-get install gawk', isolated)).code).toMatch(
+    /locate package gawk.*unreachable.*"packages" in course.yaml.*Bundled packages: jq/,
+  );
+  expect((await run('apt-get install jq=2', isolated)).code).toContain('locate package jq=2');
   expect(registry.requests).toEqual([]);
   await run('apt-get install gawk');
   expect((await run('apt-get install gawk', isolated)).files['usr/bin/gawk']).toBe('gawk');
+  expect((await run('apt-get install mawk', isolated)).code).toMatch(
+    /fetch mawk: .*isolated.*"packages" in course.yaml/,
+  );
+});
+
+const python = { has: ['/usr/bin/python3.13', '/lib/libsqlite3.so.0', '/lib/libssl.so.3'] };
+
+test('packages that the image has do not count towards the limit, and still get their links', async () => {
+  expect((await run('apt-get install python3-dev')).code).toContain('python3-dev needs 819 MB');
+  const { code, files } = await run('apt-get install python3-dev', python);
+  expect(code).toContain('Setting up python3-dev');
+  expect(files[`${lib}/libssl.so.3`]).toBe('/lib/libssl.so.3');
+});
+
+test('a refusal comes before any download, and advises several commands only if that would help', async () => {
+  const together = await run('apt-get install python3-dev half', python);
+  expect(together.code).toMatch(/these 2 packages need 410 MB.*may install 350 MB.*several commands.*drydock up/);
+  const alone = await run('apt-get install bulky');
+  expect(alone.code).toMatch(/Choose a smaller package than bulky, or .*drydock up/);
+  expect(alone.code).not.toContain('several');
+  expect(registry.requests.filter(({ url }) => url?.includes('/pool/'))).toEqual([]);
 });
 
 test('skips what most images can do without if a proxy refuses the archive', async () => {
@@ -135,8 +169,12 @@ test.each<[string, string, (() => unknown)?]>([
   ['gawk=2', 'Debian 13 has gawk=1.0-1'],
   ['./a.deb', 'only by their exact names'],
   ['--simulate gawk', 'does not support the option --simulate'],
-  ['huge', 'huge is larger than 64 MB'],
-  ['bulky', 'these packages need 410 MB'],
+  ['huge', 'E: huge is a download of 65 MB, and a package may have 64 MB'],
+  ['needs-huge', 'E: needs-huge needs huge, which is a download of 65 MB'],
+  ['gawk bulky', 'E: bulky needs 410 MB with dependencies, and one command may install 350 MB'],
+  // The image's libldap is a stub.
+  ['slapd', 'The largest: libldap2 (410 MB)'],
+  ['understated', 'File has unexpected size'],
   ['gawk', 'Hash Sum mismatch', () => registry.files.set(gawk, 'other')],
   ['gawk', 'Hash Sum mismatch', () => registry.files.set('/debian/dists/trixie/main/binary-i386/Packages.xz', '')],
   ['gawk', 'E: InRelease has no valid signature', () => publishDebian(registry, packages, false)],

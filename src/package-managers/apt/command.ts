@@ -8,6 +8,7 @@ import { messageOf } from '../../lib/errors.ts';
 import { shellQuote } from '../../lib/shell-quote.ts';
 import type { Client } from '../mirror/upstream.ts';
 import { needsScript } from './configure.ts';
+import { fitIntoLayer } from './fit.ts';
 import { install, type Sources, type Wanted } from './install.ts';
 import { debianName } from './names.ts';
 import { place, recordDirectory } from './placement.ts';
@@ -68,7 +69,11 @@ export async function runPackageCommand(report: string, sources: Sources, signal
   const listing = args.pop() ?? '';
   const isAlpine = tool === 'apk';
   const notes = new Set<string>();
-  const client: Client = { signal, note: (text) => notes.add(`drydock: ${text}`) };
+  const finished = new AbortController();
+  const client: Client = {
+    signal: AbortSignal.any([signal, finished.signal]),
+    note: (text) => notes.add(`drydock: ${text}`),
+  };
 
   function respond(code: string[], archive = new Uint8Array()): Bytes {
     const line = [printError([...notes]), ...code].join('; ');
@@ -99,7 +104,7 @@ export async function runPackageCommand(report: string, sources: Sources, signal
     ];
     if (names.some((name) => webServers.includes(name))) code.push(addWebUser);
     code.push(print(packages.map(({ name, version }) => `Setting up ${name} (${version}) ...`)));
-    return respond(code, await packEntries(place(packages, existing)));
+    return respond(code, await packEntries(fitIntoLayer(place(packages, existing), client)));
   }
 
   try {
@@ -116,5 +121,8 @@ export async function runPackageCommand(report: string, sources: Sources, signal
     const prefix = isAlpine ? 'ERROR' : 'E';
     const exitCode = isAlpine ? 1 : 100;
     return respond([printError([`${prefix}: ${messageOf(error)}`]), `exit ${exitCode}`]);
+  } finally {
+    // One failed download ends the others.
+    finished.abort();
   }
 }

@@ -2,7 +2,7 @@
 
 import { directoryEntry, type Entry, fileEntry } from '../../image-store/file-tree.ts';
 import { concat, toBytes } from '../../lib/encoding/bytes.ts';
-import type { Unpacked } from './archive.ts';
+import type { Unpacked } from './unpack.ts';
 
 export const linkEntry = (name: string, linkname: string): Entry => ({
   header: { name, type: 'symlink', size: 0, mode: 0o777, linkname },
@@ -53,7 +53,7 @@ const generated = new Map<string, (entries: Entry[]) => Entry[]>([
 const merged = (path: string) => path.replace(/^(s?bin|lib)\//, 'usr/$1/');
 
 /** The operands LINK NAME TARGET of update-alternatives. */
-const alternative = /--(?:install|slave)\s+\/(?<link>[\w./+-]+)\s+\S+\s+\/(?<target>[\w./+-]+)\s/g;
+const alternative = /--(?:install|slave)\s+\/(?<link>[\w./+-]{1,255})\s+\S+\s+\/(?<target>[\w./+-]{1,255})\s/g;
 const javaProgram = /^usr\/lib\/jvm\/[^/]+\/bin\/(?<program>\w+)$/;
 
 export function configure({ name, entries, postinst }: Unpacked): Entry[] {

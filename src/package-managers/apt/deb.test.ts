@@ -1,6 +1,7 @@
 import { gzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
-import { memberOf, PackageIndex } from './deb.ts';
+import { field, memberOf, PackageIndex } from './deb.ts';
+import { indexHash } from './release.ts';
 
 const index = new PackageIndex(
   [
@@ -30,4 +31,25 @@ it('finds the data of a .deb after a member of odd length', async () => {
   const deb = Buffer.concat([Buffer.from(start + header('data.tar.gz/', data.length)), data]);
   expect(new TextDecoder().decode(await memberOf(deb, 'data.tar'))).toBe('files');
   await expect(memberOf(Buffer.from(start), 'data.tar')).rejects.toThrow('no data.tar');
+});
+
+it.each([
+  ['-60', 'invalid size "-60"'],
+  ['1e3', 'invalid size "1e3"'],
+  ['', 'invalid size ""'],
+  ['999', 'unexpected end of file'],
+])('refuses a member of size "%s"', async (size, message) => {
+  const deb = Buffer.from(`!<arch>\n${'debian-binary'.padEnd(48)}${size.padEnd(10)}\`\n2.0\n`);
+  await expect(memberOf(deb, 'data.tar')).rejects.toThrow(message);
+});
+
+it('reads a field by its whole name, with its continuation lines', () => {
+  const stanza = 'Package: a\nInstalled-Size: 1\nSize: 2\nFiles:\n b\n\tc\nTag: d';
+  const values = ['Package', 'Size', 'Files', 'Tag', 'Absent'].map((name) => field(stanza, name));
+  expect(values).toEqual(['a', '2', 'b\n\tc', 'd', '']);
+});
+
+it('refuses oversized indexes before it parses them', async () => {
+  expect(() => new PackageIndex('Package: a\n\n'.repeat(200_001))).toThrow('limit of 200000 entries');
+  await expect(indexHash(' '.repeat(1e6 + 1), '', 'trixie', 'Packages')).rejects.toThrow('limit of 1.0 MB');
 });

@@ -1,11 +1,15 @@
 // Chooses what `apt-get install` adds to a container: a course's packages first, then bundled ones, then Debian's archive.
 
-import { type Client, MirrorError } from '../mirror/upstream.ts';
-import { type DebianArchive, type Repository, type Unpacked, unpack } from './archive.ts';
+import { buildWithDocker } from '../../api/docker-nodes.ts';
+import { addToCourse } from '../mirror/unavailable.ts';
+import { type Client, limits, MirrorError } from '../mirror/upstream.ts';
+import { checkSizes, type DebianArchive, type Repository, sizeOf, tooLarge } from './archive.ts';
 import { type FindFile, openBundle } from './bundle.ts';
-import { field, type PackageIndex } from './deb.ts';
-import { implied, markersOf, omitted, substituteFor } from './names.ts';
+import { field, type PackageIndex, sizeField } from './deb.ts';
+import { debianLimits, UnpackBudget } from './limits.ts';
+import { imagePackages, implied, markersOf, omitted, substituteFor } from './names.ts';
 import { recordDirectory } from './placement.ts';
+import { type Unpacked, unpack } from './unpack.ts';
 
 export interface Sources {
   archive: DebianArchive;
@@ -49,31 +53,56 @@ export function resolve(index: PackageIndex, wanted: Wanted[], isInstalled = (_:
   return all.filter((name) => !isInstalled(name));
 }
 
+interface Container {
+  isInstalled(name: string): boolean;
+  isInImage(name: string): boolean;
+}
+
+/** The stanzas of the packages to unpack. Throws if they exceed a limit. */
+function plan(index: PackageIndex, wanted: Wanted[], { isInstalled, isInImage }: Container): string[] {
+  const stanzasFor = (these: Wanted[]) => resolve(index, these, isInstalled).map((name) => index.get(name));
+  const stanzas = stanzasFor(wanted);
+  const total = stanzas.reduce((sum, each) => sum + sizeOf(each, isInImage), 0);
+  const hasLargeFile = stanzas.some((each) => sizeField(each, 'Size') > limits.fileBytes);
+  if (total <= debianLimits.installedBytes && !hasLargeFile) return stanzas;
+
+  // Splitting the command helps only if each package fits by itself.
+  for (const each of wanted) checkSizes(stanzasFor([each]), isInImage);
+  const advice = `Install them with several commands, in a Dockerfile each in its own RUN step, or ${buildWithDocker}.`;
+  throw new Error(`${tooLarge(`these ${wanted.length} packages need`, total)}\n${advice}`);
+}
+
 /** `existing` has the container's paths, without the links to BusyBox. */
 export async function install(wanted: Wanted[], existing: ReadonlySet<string>, sources: Sources, client: Client) {
   const packages: Unpacked[] = [];
-  const isInstalled = (name: string) =>
-    existing.has(`${recordDirectory}/${name}`) || packages.some((each) => each.name === name);
+  const added = new Set<string>();
+  const add = (unpacked: Unpacked) => {
+    packages.push(unpacked);
+    added.add(unpacked.name);
+  };
+  const isInstalled = (name: string) => existing.has(`${recordDirectory}/${name}`) || added.has(name);
+  const container = { isInstalled, isInImage: imagePackages(existing) };
+  const budget = new UnpackBudget();
   const addFrom = async (repository: Repository, these: Wanted[]) => {
-    const names = resolve(repository.index, these, isInstalled);
-    packages.push(...(await unpack(repository, names)));
+    const stanzas = plan(repository.index, these, container);
+    for (const each of await unpack(repository, stanzas, budget)) add(each);
   };
 
-  const present = wanted.filter(
-    ({ name, version }) => !version && (isInstalled(name) || markersOf(name).some((path) => existing.has(path))),
-  );
-  const missing = wanted.filter((each) => !present.includes(each));
+  const isPresent = ({ name, version }: Wanted) =>
+    !version && (isInstalled(name) || markersOf(name).some((path) => existing.has(path)));
+  const present = wanted.filter(isPresent);
+  const missing = wanted.filter((each) => !isPresent(each));
   if (missing.length === 0) return { present, packages };
 
   const { selections, course, unpack: unpackBundled } = await openBundle(sources.bundled);
-  const inCourse = missing.filter((each) => offers(course.index, each));
-  await addFrom(course, inCourse);
+  const isInCourse = (each: Wanted) => offers(course.index, each);
+  await addFrom(course, missing.filter(isInCourse));
 
   const remote: Wanted[] = [];
-  for (const each of missing.filter((one) => !inCourse.includes(one))) {
+  for (const each of missing.filter((one) => !isInCourse(one))) {
     const selection = selections.get(each.name);
     if (!selection || !fits(each, selection.version)) remote.push(each);
-    else if (!isInstalled(each.name)) packages.push(await unpackBundled(each.name, existing));
+    else if (!isInstalled(each.name)) add(await unpackBundled(each.name, existing));
   }
   if (remote.length === 0) return { present, packages };
 
@@ -85,15 +114,32 @@ export async function install(wanted: Wanted[], existing: ReadonlySet<string>, s
       return undefined;
     }
 
-    const isUnreachable = error instanceof MirrorError && error.status === 504;
-    if (!isUnreachable) throw error;
-    const bundledNames = [...selections.keys()].join(' ');
-    throw new Error(
-      `Unable to locate package ${needed.name}\nBundled packages: ${bundledNames}\nOthers need Drydock's local server and the internet, or an entry under "packages" in the course.`,
-    );
+    throw isUnreachable(error) ? unavailable(needed, selections.keys()) : error;
   });
-  if (repository) await addFrom(repository, remote);
+  if (!repository) return { present, packages };
+
+  // Offline, the index may be cached although the packages are not.
+  await addFrom(repository, remote).catch((error) => {
+    if (!isUnreachable(error)) throw error;
+    const names = remote.map(({ name }) => name).join(' ');
+    throw new Error(`Failed to fetch ${names}: ${error.message}\n${offlineAdvice}`);
+  });
   return { present, packages };
+}
+
+const isUnreachable = (error: unknown): error is MirrorError => error instanceof MirrorError && error.status === 504;
+
+const offlineAdvice = `Run Drydock with its local server (npm start or drydock) and internet access, or ${addToCourse}.`;
+
+function unavailable({ name, version }: Wanted, bundled: Iterable<string>): Error {
+  const spec = version ? `${name}=${version}` : name;
+  const lines = [
+    `Unable to locate package ${spec}`,
+    "It is neither bundled nor among the course's packages, and Debian's mirror is unreachable.",
+    offlineAdvice,
+    `Bundled packages: ${[...bundled].join(' ')}`,
+  ];
+  return new Error(lines.join('\n'));
 }
 
 function skippedNote(name: string): string {

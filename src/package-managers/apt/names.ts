@@ -57,6 +57,36 @@ const markers = table({
 /** The images have no dpkg database. One of these files shows that an image includes the package. */
 export const markersOf = (name: string): string[] => [markers.get(name) ?? `usr/bin/${name}`, `usr/sbin/${name}`];
 
+/** Packages that are parts of a program. */
+const programParts = table({
+  'libpython3.13-minimal': 'python3.13',
+  'libpython3.13-stdlib': 'python3.13',
+  'perl-base': 'perl',
+  'perl-modules-5.40': 'perl',
+  'python3.13-minimal': 'python3.13',
+});
+
+const sharedLibrary = /^lib\/(?<stem>lib[^/]+)\.so\.(?<version>[\d.]+)$/;
+
+/** libssl.so.3 is in libssl3, and libsqlite3.so.0 in libsqlite3-0 (Debian Policy 8.1). */
+function libraryPackage(path: string): string | undefined {
+  const { stem, version } = sharedLibrary.exec(path)?.groups ?? {};
+  if (!stem || stubbedLibrary.test(stem)) return undefined;
+  const separator = /\d$/.test(stem) ? '-' : '';
+  return `${stem}${separator}${version}`.replaceAll('_', '-').toLowerCase();
+}
+
+/**
+ * Whether an image with these paths has a package's program or library. As a dependency, such a package is unpacked
+ * all the same, but adds only the few files that the image lacks.
+ */
+export function imagePackages(existing: ReadonlySet<string>): (name: string) => boolean {
+  const libraries = new Set([...existing].map(libraryPackage));
+  const hasProgram = (name: string) => markersOf(programParts.get(name) ?? name).some((path) => existing.has(path));
+  // The suffix marks the libraries that changed to a 64-bit time_t.
+  return (name) => libraries.has(name.replace(/t64$/, '')) || hasProgram(name);
+}
+
 const substitutes = table({
   'apt-transport-https': 'sh',
   gettext: 'envsubst',

@@ -3,9 +3,9 @@
 
 import { type Entry, FileTree, fileEntry, isDirectory } from '../../image-store/file-tree.ts';
 import { toBytes } from '../../lib/encoding/bytes.ts';
-import type { Unpacked } from './archive.ts';
 import { configure, linkEntry } from './configure.ts';
 import { stubbedLibrary } from './names.ts';
+import type { Unpacked } from './unpack.ts';
 
 /** Has a file for each installed package, which lists what removing it deletes. The images' script knows it too. */
 export const recordDirectory = 'var/lib/drydock/installed';
@@ -20,6 +20,10 @@ const unwanted = [
   // A debugging tool of GCC that takes 38 MB.
   /lto-dump/,
 ];
+
+/** How much of a package's Installed-Size is unwanted, where that is substantial. */
+export const unwantedBytes = new Map([['gcc-14-i686-linux-gnu', 38e6]]);
+
 const isUnwanted = (path: string) => unwanted.some((pattern) => pattern.test(path));
 
 /** Removal leaves configuration, and what bundled packages share: libraries in /lib and the terminal descriptions. */

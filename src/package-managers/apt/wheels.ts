@@ -5,9 +5,11 @@ import { type Bytes, FileTree } from '../../image-store/file-tree.ts';
 import { toBytes } from '../../lib/encoding/bytes.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { Client } from '../mirror/upstream.ts';
-import { type DebianArchive, type Repository, unpack } from './archive.ts';
+import { checkSizes, type DebianArchive, type Repository } from './archive.ts';
 import { configure } from './configure.ts';
 import { field } from './deb.ts';
+import { UnpackBudget } from './limits.ts';
+import { unpack } from './unpack.ts';
 
 interface Recipe {
   /** The name that Python code imports. */
@@ -68,16 +70,22 @@ async function buildWheel(repository: Repository, stem: string, version: string,
   const { module, debianPackage, extraPackages = [] } = recipe;
   const names = [debianPackage, ...extraPackages];
   const isProvided = (name: string) => !name.startsWith('lib') || inImage.test(name);
-  const packages = await unpack(repository, repository.index.withDependencies(names, isProvided));
+  const stanzas = repository.index.withDependencies(names, isProvided).map((name) => repository.index.get(name));
+  checkSizes(stanzas);
+  const packages = await unpack(repository, stanzas, new UnpackBudget());
   const tree = new FileTree().apply(packages.flatMap((each) => [...each.entries, ...configure(each)]));
 
   const info = `${stem}.dist-info`;
   const files: Record<string, Uint8Array> = {};
+  // Links become copies, so the wheel may be far larger than the packages.
+  const budget = new UnpackBudget();
   for (const path of tree.entries.keys()) {
     const { header, data = new Uint8Array() } = tree.stat(path) ?? {};
     if (header?.type !== 'file') continue;
     const name = pathInWheel(path, module, info);
-    if (name) files[name] = data;
+    if (!name) continue;
+    budget.addBytes(data.length);
+    files[name] = data;
   }
 
   const edit = (name: string, pattern: RegExp, replacement: string) => {
