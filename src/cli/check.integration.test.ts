@@ -49,6 +49,27 @@ skipIf(!existsSync('dist/images/index.json') && 'the page is not built: npm run 
     });
   });
 
+  skipIf(fullOnly).test("a course's manifests are applied alone and before each lesson", () => {
+    const files = {
+      'course.yaml': course('./a', 'manifests: [./campus.yaml]\nimageMap: {acme/shop: nginx, acme/cart: nginxx}'),
+      'campus.yaml': 'apiVersion: v1\nkind: Namespace\nmetadata: {name: campus}\n',
+      'a/lesson.md': lesson('ConfigMap/done'),
+      'a/start/a.yaml': 'apiVersion: v1\nkind: Secret\nmetadata: {name: a, namespace: campus}\n',
+      'a/files/pod.txt': 'image: acme/shop:2',
+      'a/solution/steps.txt': 'kubectl create configmap done',
+    };
+    expectReport(
+      check('.', files),
+      0,
+      'course.yaml:6: warning: no node has the image nginxx',
+      'manifests: passed (1 object, hollow nodes)',
+      '2 passed, 0 failed, 0 unverified; 0 errors, 1 warning',
+    );
+    const broken = { ...files, 'campus.yaml': files['a/start/a.yaml'] };
+    expectReport(check('.', broken), 2, /campus.yaml:1: error: Secret a: .*namespaces "campus" not found/);
+    expectReport(check('a', broken), 2, "the course's campus.yaml:1 cannot be applied");
+  });
+
   skipIf(fullOnly).test('--strict fails on newer warnings only if the teacher opts in', () => {
     const files = (setting = '') => ({
       'course.yaml': course('./a', setting),

@@ -66,6 +66,11 @@ async function runFolders(target: Target, charts: SiteFiles, flags: Flags, repor
   };
   // An image that no lesson uses must also build.
   if (target.isWholeCourse && flags.nodes !== 'hollow') await buildSite();
+  if (target.isWholeCourse && source?.objects.length) {
+    const { checkObjects } = await import('./check/course-objects.ts');
+    // Every lesson would repeat the failure.
+    if (!(await checkObjects(source, target.directory, report))) return;
+  }
 
   for (const own of folders) {
     const name = join(target.directory, own.path);
@@ -80,6 +85,7 @@ async function runFolders(target: Target, charts: SiteFiles, flags: Flags, repor
         site,
         files,
         course: source?.course,
+        objects: source?.objects ?? [],
         starterFiles: Object.fromEntries(source?.starterFiles ?? []),
         stopsIfLinuxNeeded: flags.nodes === 'auto',
       };

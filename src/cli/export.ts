@@ -29,6 +29,7 @@ function checkOverlap(target: string, site: string, read: ValidCourse | undefine
     ...(course.examTasks ?? []),
     course.files,
     ...course.charts,
+    ...course.manifests,
     ...course.images,
   ]) {
     const source = entry?.path && resolveInside(folder, entry.path);
@@ -99,7 +100,11 @@ export async function exportTo(directory: string, options: ExportOptions): Promi
     print(
       `Kept ${pluralize(kept, 'file')} of the last ${retentionDays} days' exports for open tabs. To withdraw content, add --prune.`,
     );
-  if (read) print("Anyone who can open the site can read its solutions, exam tasks and teacher's notes.");
+  if (read) {
+    const hasSolutions = lessonsOf(read.course).length + read.course.exams.length > 0;
+    const contents = hasSolutions ? "solutions, exam tasks and teacher's notes" : 'files, manifests and images';
+    print(`Anyone who can open the site can read its ${contents}.`);
+  }
   print(
     'If you publish it, you must also offer the source of its GPL programs: see "Corresponding source" in its docs/teaching/hosting.md, and NOTICE.',
   );

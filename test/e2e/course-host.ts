@@ -1,9 +1,9 @@
 // A teacher's working directory for each test, with a static host that serves its www/.
 
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { type Fault, type StaticHost, startStaticHost } from '../support/static-host.ts';
 import { test } from './fixtures.ts';
 
@@ -32,6 +32,13 @@ export function useCourseHost(...faults: Fault[]) {
   return {
     stop,
     path: (...parts: string[]) => join(root, ...parts),
+    /** Writes texts by their paths in `folder`. */
+    write(folder: string, files: Record<string, string>): void {
+      for (const [name, text] of Object.entries(files)) {
+        mkdirSync(dirname(join(root, folder, name)), { recursive: true });
+        writeFileSync(join(root, folder, name), text);
+      }
+    },
     url: (path: string) => new URL(path, server?.url).href,
     drydock: (...args: string[]) => execFileSync(process.execPath, [command, ...args], { cwd: root }),
   };

@@ -1,7 +1,5 @@
 // A teacher's course, exported to a static host under a sub-path, as a student sees it over two publications.
 
-import { mkdirSync, writeFileSync } from 'node:fs';
-import { dirname } from 'node:path';
 import type { Page } from '@playwright/test';
 import { useCourseHost } from './course-host.ts';
 import { patiently as expect, ok, waitFor } from './drydock.ts';
@@ -39,10 +37,7 @@ function publish(yaml: string, more: Record<string, string> = {}): void {
     'shop/templates/config.yaml': 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: shop}\n',
     ...more,
   };
-  for (const [name, text] of Object.entries(files)) {
-    mkdirSync(dirname(host.path('source', name)), { recursive: true });
-    writeFileSync(host.path('source', name), text);
-  }
+  host.write('source', files);
   host.drydock('export', host.path('www/cloud'), `--course=${host.path('source')}`);
 }
 

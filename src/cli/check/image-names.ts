@@ -1,13 +1,11 @@
 // Which images the nodes of a course's site have without a registry.
 
-import { mappedImage } from '../../cri/image-map.ts';
+import { type ImageMap, mappedImage } from '../../cri/image-map.ts';
 import { formatImageReference, parseImageReference } from '../../cri/image-reference.ts';
 import type { Course } from '../../lessons/courses/format.ts';
-import { LessonWarning } from '../../lessons/format/lesson-warning.ts';
 import { loadAvailable } from '../../lessons/killercoda/available.ts';
 import { imagePattern } from '../../lessons/killercoda/requirements.ts';
 import { siteFetch } from '../course/site-files.ts';
-import type { Contents } from './contents.ts';
 
 export type ImageOrigin = (image: string) => 'course' | 'bundled' | undefined;
 
@@ -35,7 +33,15 @@ const otherUse = /(?:\bset image \S+ \S+=|[{,]\s*"?image"?: *)["']?([a-z\d][\w./
 /** A registry under .invalid, or the tag does-not-exist. */
 const deliberatelyMissing = /^[^/]*\.invalid\/|:does-not-exist$/;
 
-export function* missingImages({ lesson, files }: Contents, originOf: ImageOrigin): Generator<LessonWarning> {
+export const missingImageProblem = (image: string): string =>
+  `no node has the image ${image}: correct its name, or add it to "images" in course.yaml`;
+
+/** `files` are texts by name. */
+export function* missingImages(
+  files: ReadonlyMap<string, string>,
+  imageMap: ImageMap | undefined,
+  originOf: ImageOrigin,
+): Generator<{ file: string; line: number; image: string }> {
   const known = new Set([fullName('scratch')]);
   for (const text of files.values()) {
     for (const match of text.matchAll(builtName)) known.add(fullName(match[1] ?? ''));
@@ -45,17 +51,12 @@ export function* missingImages({ lesson, files }: Contents, originOf: ImageOrigi
     if (file.startsWith('wrong/')) continue;
     for (const match of [...text.matchAll(imagePattern), ...text.matchAll(otherUse)]) {
       const name = match[1] ?? '';
-      const image = mappedImage(lesson.cluster?.imageMap, name) ?? name;
+      const image = mappedImage(imageMap, name) ?? name;
       const isMeantToFail = deliberatelyMissing.test(image);
       if (isMeantToFail || known.has(fullName(image)) || originOf(image)) continue;
       const end = match.index + match[0].length;
       const line = text.slice(0, end).split('\n').length;
-      yield new LessonWarning(
-        'unknown-container-image',
-        file,
-        line,
-        `no node has the image ${image}: correct its name, or add it to "images" in course.yaml`,
-      );
+      yield { file, line, image };
     }
   }
 }

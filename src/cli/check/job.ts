@@ -1,6 +1,7 @@
 // What `drydock check` and its worker thread send each other.
 
 import type { Course } from '../../lessons/courses/format.ts';
+import type { CourseObject } from '../../lessons/courses/published.ts';
 import type { OwnLesson, OwnTask } from '../course/own-lesson.ts';
 import type { SiteFiles } from '../course/site-files.ts';
 
@@ -16,6 +17,7 @@ export interface Job {
   site: string;
   files: SiteFiles;
   course: Course | undefined;
+  objects: CourseObject[];
   starterFiles: Record<string, Uint8Array>;
   /** Ends a run on hollow nodes at its first `linuxNeed`. */
   stopsIfLinuxNeeded: boolean;

@@ -3,9 +3,9 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { ownIdPrefix } from '../../cluster/storage/site/course.ts';
-import { meantBy } from '../../kubectl/advice/versions.ts';
 import { checksOf } from '../../lessons/checks/evaluate.ts';
 import { lessonsOf } from '../../lessons/courses/format.ts';
+import { imageMapOf } from '../../lessons/courses/images.ts';
 import { resolveLessonName } from '../../lessons/courses/own-id.ts';
 import { unknownName } from '../../lessons/courses/yaml-reader.ts';
 import { parseActions, taskOf } from '../../lessons/format/actions.ts';
@@ -18,23 +18,15 @@ import { filesOf } from '../../lessons/runner/play.ts';
 import { planScenarios } from '../../lessons/verify/scenarios.ts';
 import { attempt } from '../../lib/errors.ts';
 import { parseManifests } from '../../manifests/parse.ts';
-import { SchemaCatalog } from '../../manifests/schema/catalog.ts';
-import { schemaDiagnostics } from '../../manifests/schema/diagnostics.ts';
-import { missingTypeFields } from '../../manifests/validation/kinds.ts';
 import { readLessonIndex } from '../course/lesson-index.ts';
+import { manifestDiagnostics } from '../course/manifest-diagnostics.ts';
 import type { Problems } from '../course/problems.ts';
+import { checkClusterSettings } from '../course/site.ts';
 import { actionsIn, type Contents, contentsOf, scriptsIn } from './contents.ts';
-import { loadImageOrigin, missingImages } from './image-names.ts';
+import { loadImageOrigin, missingImageProblem, missingImages } from './image-names.ts';
 import { type Own, solutionFile } from './job.ts';
 import { pathsReadBy } from './read-paths.ts';
 import type { Target } from './target.ts';
-
-/** Without a server, the catalog uses the built-in schemas. */
-const catalog = new SchemaCatalog(
-  async () => {},
-  () => Promise.reject(new Error('no server')),
-  () => {},
-);
 
 const isManifest = (name: string) =>
   /\.(ya?ml|json)$/.test(name) && !name.startsWith('wrong/') && !name.includes('/templates/');
@@ -43,15 +35,9 @@ const isManifest = (name: string) =>
 async function checkManifests({ files }: Contents, problems: Problems): Promise<void> {
   const project = [...files].filter(([name]) => isManifest(name)).map(([name, text]) => parseManifests(name, text));
   for (const file of project) {
-    const { name, text, manifests } = file;
+    const { name, text } = file;
     problems.addWarnings(...yamlErrors(name, text));
-    const found = [...missingTypeFields(text), ...(await schemaDiagnostics(file, project, catalog))];
-    for (const { object, locate } of manifests)
-      for (const key of ['apiVersion', 'kind'] as const) {
-        const message = meantBy(object.apiVersion, object.kind)?.[key]?.message;
-        if (message) found.push({ ...locate([key]), severity: 'warning', message });
-      }
-    for (const { line, severity, message } of found) {
+    for (const { line, severity, message } of await manifestDiagnostics(file, project)) {
       const isFatal = severity === 'error' && name.startsWith('start/');
       if (isFatal) problems.addErrors(new LessonError(name, line, message));
       else problems.addWarnings(new LessonWarning('invalid-manifest', name, line, message));
@@ -156,6 +142,7 @@ function linkChecker({ site, source }: Target, find: FindLesson) {
 
 /** Adds to the target's problems, possibly more than once. */
 export async function checkFiles(target: Target): Promise<void> {
+  if (target.source) await checkClusterSettings(target.source, target.site, target.problems);
   const originOf = await loadImageOrigin(target.site, target.source?.course);
   const findLesson = lessonFinder(target);
   const checkLink = linkChecker(target, findLesson);
@@ -170,7 +157,9 @@ export async function checkFiles(target: Target): Promise<void> {
     for (const contents of contentsOf(own)) {
       checkScripts(contents, problems);
       await checkManifests(contents, problems);
-      problems.addWarnings(...missingImages(contents, originOf));
+      const imageMap = { ...imageMapOf(target.source?.course.imageMap), ...contents.lesson.cluster?.imageMap };
+      for (const { file, line, image } of missingImages(contents.files, imageMap, originOf))
+        problems.addWarnings(new LessonWarning('unknown-container-image', file, line, missingImageProblem(image)));
       for (const { type, href, line } of referencesOf(contents.files.get('lesson.md') ?? '')) {
         if (type !== 'link') continue;
         const problem = checkLink(href, contents);

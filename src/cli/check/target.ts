@@ -1,7 +1,7 @@
 // Reads what `drydock check` was given: a course, or one lesson or exam task with the course around it.
 
 import { realpathSync, statSync } from 'node:fs';
-import { dirname, isAbsolute, relative } from 'node:path';
+import { dirname, isAbsolute, join, relative } from 'node:path';
 import { lessonsOf } from '../../lessons/courses/format.ts';
 import { ownId } from '../../lessons/courses/own-id.ts';
 import { attempt } from '../../lib/errors.ts';
@@ -40,7 +40,9 @@ function readOneFolder(given: string, site: string): Target {
   const read = root ? readCourse(directory, site) : undefined;
   const source = ifParsed(read);
   // Mistakes in other lessons do not affect this one.
-  if (read) problems.errors.push(...read.errors.filter((each) => each.startsWith(`${read.file}:`)));
+  const manifests = source?.course.manifests.map((each) => join(directory, each.path)) ?? [];
+  const isShared = (error: string) => [`${read?.file}:`, ...manifests].some((start) => error.startsWith(start));
+  problems.errors.push(...(read?.errors.filter(isShared) ?? []));
   const entries = source ? [...lessonsOf(source.course), ...(source.course.examTasks ?? [])] : [];
   const id = entries.find((each) => each.path === path)?.id ?? ownId(folder);
   if (source && !entries.some((each) => each.id === id))

@@ -3,6 +3,8 @@
 import type { ClusterConfig } from '../../cluster/config/config.ts';
 import { sleep } from '../../env/clock.ts';
 import { checksOf } from '../../lessons/checks/evaluate.ts';
+import { imageMapOf } from '../../lessons/courses/images.ts';
+import { createCourseObjects } from '../../lessons/courses/objects.ts';
 import { type ExamName, examNames } from '../../lessons/exams/curricula.ts';
 import { clusterFor } from '../../lessons/exams/paper.ts';
 import { type ExamTask, variationsOf } from '../../lessons/exams/task.ts';
@@ -14,6 +16,7 @@ import { commandsFor, directoryOf } from '../../lessons/verify/commands.ts';
 import { planScenarios } from '../../lessons/verify/scenarios.ts';
 import { runScenario, type VerifyOptions } from '../../lessons/verify/verify.ts';
 import { type Session, waitForPods } from './clusters.ts';
+import { objectHost } from './course-objects.ts';
 import { type Job, solutionFile } from './job.ts';
 
 /** One run, on a cluster of its own. The first of a plan is the solution's. */
@@ -30,28 +33,43 @@ const pollMs = 500;
 /** How long an exam task is left untouched before its solution runs. */
 const idleSeconds = { linux: 30, hollow: 90 };
 
-function lessonTrials(lesson: Lesson, { course, nodes, starterFiles }: Job): Trial[] {
+/** Returns `config` itself if the course has no image map. */
+function withImageMap(config: ClusterConfig, { course }: Job): ClusterConfig {
+  const imageMap = imageMapOf(course?.imageMap);
+  return imageMap ? { ...config, imageMap: { ...imageMap, ...config.imageMap } } : config;
+}
+
+async function createObjects({ objects }: Job, session: Session): Promise<void> {
+  const failed = (await createCourseObjects(objects, objectHost(session))).find(({ isCreated }) => !isCreated);
+  if (failed) throw new Error(`the course's ${failed.file}:${failed.line} cannot be applied: ${failed.output}`);
+}
+
+function lessonTrials(lesson: Lesson, job: Job): Trial[] {
+  const { course, nodes, starterFiles } = job;
   const checks = checksOf(lesson);
   const isBundled = false;
   const { scenarios } = planScenarios(lesson, checks, isBundled);
   return scenarios
     .filter(({ kind }) => nodes === 'hollow' || kind !== 'show me')
     .map((scenario) => ({
-      config: lesson.cluster ?? lessonClusters[course?.cluster ?? 'default'](),
+      config: withImageMap(lesson.cluster ?? lessonClusters[course?.cluster ?? 'default'](), job),
       isOptional: scenario.kind === 'show me',
-      run: (session, events) =>
-        runScenario({ lesson, checks }, scenario, session.cluster, {
+      run: async (session, events) => {
+        await createObjects(job, session);
+        await runScenario({ lesson, checks }, scenario, session.cluster, {
           ...events,
           commands: commandsFor(session, (files) => directoryOf(files, files === lesson.start ? {} : starterFiles)),
           wait: () => sleep(session.clock, pollMs),
           ...(nodes === 'linux' && { realTime: { settle: () => waitForPods(session) } }),
-        }),
+        });
+      },
     }));
 }
 
-function taskTrials(template: TaskTemplate, { course, nodes }: Job): Trial[] {
+function taskTrials(template: TaskTemplate, job: Job): Trial[] {
+  const { course, nodes } = job;
   const trial = (exam: ExamName, task: ExamTask, script: string): Trial => ({
-    config: clusterFor(exam, [template]),
+    config: withImageMap(clusterFor(exam, [template]), job),
     note: `in ${exam}, with ${Object.entries(task.values)
       .map((each) => each.join('='))
       .join(', ')}`,

@@ -21,8 +21,11 @@ strictAsOf: ${newestRelease}
 # exams: [ckad]
 # files: ./starter
 # charts: [./charts/shop]
+# manifests: [./cluster/storage.yaml]
 # images:
 #   acme/campus-web:1.0: ./images/campus-web
+# imageMap:
+#   acme/shop: nginx
 # reportUrl: mailto:you@example.edu
 `;
 

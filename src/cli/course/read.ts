@@ -1,13 +1,16 @@
-// Reads a course folder: course.yaml, and the lessons, exam tasks and starter files that it names.
+// Reads a course folder: course.yaml, and the lessons, exam tasks, starter files and manifests that it names.
 
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { type Course, type CourseEntry, lessonsOf, parseCourse } from '../../lessons/courses/format.ts';
+import type { CourseObject } from '../../lessons/courses/published.ts';
 import { checkReferences } from '../../lessons/courses/references.ts';
 import { decodeText } from '../../lib/encoding/text.ts';
+import type { ManifestFile } from '../../manifests/manifest.ts';
 import { builtSite } from '../built-site.ts';
 import { findInside, listFiles, resolveInside } from './folder.ts';
 import { readLessonIndex } from './lesson-index.ts';
+import { objectsOf, readManifests } from './manifests.ts';
 import { type OwnLesson, type OwnTask, readOwnFolder } from './own-lesson.ts';
 import { Problems, type Warning } from './problems.ts';
 import { checkSize } from './site-files.ts';
@@ -23,12 +26,16 @@ export interface CourseFolder {
   lessons: OwnLesson[];
   examTasks: OwnTask[];
   starterFiles: Map<string, Uint8Array>;
+  manifests: ManifestFile[];
+  objects: CourseObject[];
   /** As "DIRECTORY/file:line: problem". A course with errors is neither served nor exported. */
   errors: string[];
   warnings: Warning[];
 }
 
 const courseFile = 'course.yaml';
+/** The dotfiles that a Docker project needs and that hold no secrets. */
+const publishedDotfile = /(^|\/)\.(dockerignore|env\.example)$/;
 
 function findCourseFile(directory: string): string {
   if (directory === '') throw new Error('--course needs the folder that contains course.yaml');
@@ -70,9 +77,12 @@ function readContents(result: CourseFolder, course: Course, problems: Problems):
     if (own) examTasks.push(own);
   });
   readEach(course.files ? [course.files] : [], (path) => {
-    for (const [name, file] of listFiles(folder, path, (each) => problems.under(path).skips(each)))
+    const skips = (name: string) => !publishedDotfile.test(name) && problems.under(path).skips(name);
+    for (const [name, file] of listFiles(folder, path, skips))
       starterFiles.set(name, readStarterFile(`${path}/${name}`, file));
   });
+  readEach(course.manifests, (path) => result.manifests.push(...readManifests(folder, path, problems)));
+  result.objects = objectsOf(result.manifests, problems);
   readEach([...course.charts, ...course.images], (path) => resolveInside(folder, path));
 }
 
@@ -95,6 +105,8 @@ export function readCourse(directory: string, site = builtSite()): CourseFolder 
     lessons: [],
     examTasks: [],
     starterFiles: new Map(),
+    manifests: [],
+    objects: [],
     errors: problems.errors,
     warnings: problems.warnings,
   };

@@ -6,11 +6,14 @@ import type { Course } from '../../lessons/courses/format.ts';
 import { publishCourse } from '../../lessons/courses/published.ts';
 import { courseCharts } from './charts.ts';
 import { courseImages } from './images.ts';
+import { checkSchemas } from './manifests.ts';
 import type { OwnLesson, OwnTask } from './own-lesson.ts';
 import { pageFiles } from './page-files.ts';
 import { Problems, type Warning } from './problems.ts';
 import { type CourseFolder, readCourse } from './read.ts';
 import { checkSize, contentHash, type SiteFiles } from './site-files.ts';
+import { unavailableImages } from './unavailable-images.ts';
+import { unservedClasses } from './unserved-classes.ts';
 
 export interface CourseSiteOptions {
   /** The built page. */
@@ -24,15 +27,16 @@ export interface CourseSiteOptions {
 
 export type ValidCourse = CourseFolder & { course: Course };
 
+const courseErrors = (errors: readonly string[]) =>
+  new Error(`the course has ${errors.length === 1 ? 'an error' : `${errors.length} errors`}:\n${errors.join('\n')}`);
+
 /** Prints the warnings, and throws if there are errors. */
 export function readValidCourse(directory: string, { site, print }: CourseSiteOptions): ValidCourse {
   const read = readCourse(directory, site);
   const { course, errors, warnings } = read;
   for (const { message } of warnings) print(`Warning: ${message}`);
   if (course && errors.length === 0) return { ...read, course };
-  throw new Error(
-    `the course has ${errors.length === 1 ? 'an error' : `${errors.length} errors`}:\n${errors.join('\n')}`,
-  );
+  throw courseErrors(errors);
 }
 
 /** Only `drydock check` runs the scripts in these folders. */
@@ -43,16 +47,26 @@ const publishedTexts = (folders: readonly (OwnLesson | OwnTask)[]) =>
     folders.map(({ id, files }) => [id, Object.fromEntries([...files].filter(([name]) => !checkOnlyPath.test(name)))]),
   );
 
-/** Rejects if a chart or an image cannot be built. */
+/** Checks the manifests and the image map against what the cluster has: its schemas, controllers and images. */
+export async function checkClusterSettings(read: ValidCourse, site: string, problems: Problems): Promise<void> {
+  await checkSchemas(read.manifests, problems);
+  problems.addWarnings(...unservedClasses(read.objects), ...(await unavailableImages(read, site)));
+}
+
+/** Rejects if a manifest is invalid, or if a chart or an image cannot be built. */
 export async function courseSite(
   read: ValidCourse,
   options: CourseSiteOptions,
   warn = ({ message }: Warning) => options.print(`Warning: ${message}`),
 ): Promise<SiteFiles> {
   const { course } = read;
+  const problems = new Problems(dirname(read.file));
+  await checkClusterSettings(read, options.site, problems);
+  if (problems.errors.length > 0) throw courseErrors(problems.errors);
   const published = publishCourse(course, {
     ownLessons: publishedTexts(read.lessons),
     ownTasks: publishedTexts(read.examTasks),
+    objects: read.objects,
     files: read.starterFiles,
   });
   const json = Buffer.from(JSON.stringify(published));
@@ -60,7 +74,6 @@ export async function courseSite(
   checkSize(`${path}, which holds the lessons and the starter files in base64,`, json);
   const files = (await courseCharts(read, course.charts)).set(path, json);
   const outside = { env: process.env, ...options.outside, offline: options.offline };
-  const problems = new Problems(dirname(read.file));
   const images = await courseImages({ ...course, ...options, folder: read.folder, outside, problems });
   for (const warning of problems.warnings) warn(warning);
   // The service worker caches the index with the course. Nodes cache the layers that they use.

@@ -2,9 +2,10 @@
 
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { ownIdPrefix } from '../../cluster/storage/site/course.ts';
 import { isOwnId, ownId } from '../../lessons/courses/own-id.ts';
-import type { PublishedCourse } from '../../lessons/courses/published.ts';
+import { type CourseObject, objectId, objectName, type PublishedCourse } from '../../lessons/courses/published.ts';
 import { courseError } from '../../lessons/courses/yaml-reader.ts';
 import { type LessonText, parseLesson, type Question, type Step } from '../../lessons/format/format.ts';
 import { LessonError } from '../../lessons/format/lesson-error.ts';
@@ -87,6 +88,20 @@ function* clusterWarnings({ cluster: before }: LessonText, { cluster: after }: L
   );
 }
 
+function* objectWarnings(before: readonly CourseObject[], after: readonly CourseObject[]): Generator<LessonError> {
+  const current = new Map(after.map((each) => [objectId(each.object), each]));
+  for (const { object } of before) {
+    const now = current.get(objectId(object));
+    if (!now) yield courseError(1, `the published ${objectName(object)} was removed, but existing sandboxes keep it`);
+    else if (!isDeepStrictEqual(object, now.object))
+      yield new LessonError(
+        now.file,
+        now.line,
+        `${objectName(object)} changed, but existing sandboxes keep their version. To reach them, give it a new name`,
+      );
+  }
+}
+
 /** `added` are the folders of the same kind that the previous export did not have. */
 function goneWarning(kind: string, id: string, text: string, added: readonly (OwnLesson | OwnTask)[], loss: string) {
   const restored = added.find(({ path }) => ownId(path) === id);
@@ -112,7 +127,7 @@ export function updateWarnings(target: string, read: ValidCourse): string[] {
   }
   const published: PublishedCourse | undefined = attempt(() => JSON.parse(readOld(previous.path)));
   if (!published) return [];
-  const { ownLessons = {}, ownTasks = {}, sections = [] } = published;
+  const { ownLessons = {}, ownTasks = {}, sections = [], objects = [] } = published;
   const directory = dirname(read.file);
   const messages: string[] = [];
   const warnInCourse = (problem: string) => messages.push(formatProblem(directory, courseError(1, problem)));
@@ -137,6 +152,7 @@ export function updateWarnings(target: string, read: ValidCourse): string[] {
       const loss = 'its links stop working. Started papers keep it, unless they were last opened in Drydock 0.5';
       warnInCourse(goneWarning('exam task', id, text, read.examTasks.filter(isNew), loss));
     }
+  for (const each of objectWarnings(objects, read.objects)) messages.push(formatProblem(directory, each));
   // Bundled lessons choose the default cluster while the course has another, which changes their sandboxes' owner.
   const usesDefault = ({ cluster = 'default' }: { cluster?: unknown }) => cluster === 'default';
   const defaultChanged = usesDefault(published) !== usesDefault(read.course);

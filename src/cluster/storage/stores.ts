@@ -81,7 +81,7 @@ const stores: Store[] = [
   { owner: 'sandbox', backup: 'file', ...named('localStorage', ['drydock-journal/1']) },
   ...[
     'seed rewind history arriving shared-note guide-away namespace predict every-step',
-    'files file-open file-tabs file-tree applied rendered-open',
+    'files file-open file-tabs file-tree applied rendered-open course',
     'lesson-open lesson-shown lesson-last lesson-files',
     'exam-foreign foreign',
   ].map((names): Store => ({ owner: 'sandbox', backup: 'file', volatile: true, ...settings(names) })),

@@ -46,6 +46,9 @@ function rank({ kind }: KubeObject): number {
   return lateKind.test(kind) ? earlyKinds.length + 1 : earlyKinds.length;
 }
 
+/** Compares objects so that each follows those that it may depend on. */
+export const inCreationOrder = (a: KubeObject, b: KubeObject): number => rank(a) - rank(b);
+
 /**
  * The field managers of system components. The add-on manager is one: it installs DNS and the ingress controller, and
  * other clusters have their own.
@@ -100,7 +103,7 @@ const isAutoRestored = ({ kind, metadata, ...rest }: KubeObject): boolean =>
   (kind === 'Secret' && rest['type'] === 'kubernetes.io/service-account-token');
 
 /** Whether a user modified a system object, or created one among them. */
-function isUserModified(object: KubeObject): boolean {
+export function isUserModified(object: KubeObject): boolean {
   const managers = (object.metadata.managedFields ?? []) as { manager?: string; subresource?: string }[];
   return (
     !isAutoRestored(object) &&
@@ -257,7 +260,7 @@ export async function userObjects(io: KubectlIo, changes = false): Promise<KubeO
   const objects = all.filter((object) => isUserObject(object) || isNeededNamespace(object)).map(clean);
   const defaultClasses = new Set(all.filter(isDefaultClass).map(nameOf));
   withoutDefaultClass(objects, defaultClasses);
-  return objects.sort((a, b) => rank(a) - rank(b));
+  return objects.sort(inCreationOrder);
 }
 
 /** Objects as one YAML text; empty if there are none. */

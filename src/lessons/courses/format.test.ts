@@ -23,6 +23,8 @@ images:
   campus-web:1.0: ./images/web
 packages: {python: [humanize==4.9.0], npm: [dayjs@1.11.10], apt: [git]}
 reportUrl: mailto:staff@example.edu
+manifests: [./cluster]
+imageMap: {shop: nginx:1.27}
 `;
 
 const available = {
@@ -74,6 +76,8 @@ test('reads every key, with the line of each entry', () => {
       charts: [{ path: 'charts/shop', line: 13 }],
       cluster: 'racks',
       images: [{ name: 'campus-web:1.0', path: 'images/web', line: 16 }],
+      imageMap: [{ name: 'shop', replacement: 'nginx:1.27', line: 20 }],
+      manifests: [{ path: 'cluster', line: 19 }],
       keptIds: {},
       packages: {
         python: [{ name: 'humanize==4.9.0', line: 17 }],

@@ -2,25 +2,19 @@
 // references.ts then checks its IDs against the lessons and tasks.
 
 import { isMap } from 'yaml';
-import { resolvePath } from '../../cluster/storage/learner/imported-record.ts';
 import { ownIdPrefix } from '../../cluster/storage/site/course.ts';
-import { parseImageReference } from '../../cri/image-reference.ts';
 import { parseReportUrl, reportUrlProblem } from '../../lib/report-url.ts';
 import { type ExamName, examNames } from '../exams/curricula.ts';
 import type { LessonError } from '../format/lesson-error.ts';
 import { type LessonWarning, parseRelease, releaseProblem } from '../format/lesson-warning.ts';
 import { currentId } from '../progress/former-ids.ts';
 import { lessonClusters } from '../runner/own-cluster.ts';
+import { type ImageEntry, type ImageMapEntry, readImageMap, readImages } from './images.ts';
 import { isOwnId, type KeptIds, ownId } from './own-id.ts';
+import { type PathEntry, readPath } from './paths.ts';
 import { type Field, YamlReader } from './yaml-reader.ts';
 
 export const courseFormat = 1;
-
-interface PathEntry {
-  /** Normalized, and relative to the course's folder: "tasks/scale". Only an image's can be ".". */
-  path: string;
-  line: number;
-}
 
 interface NameEntry<Name = string> {
   name: Name;
@@ -52,7 +46,10 @@ export interface Course {
   files: PathEntry | undefined;
   charts: PathEntry[];
   cluster: ClusterName | undefined;
-  images: (PathEntry & NameEntry)[];
+  /** Files and folders with the objects that a sandbox starts with. */
+  manifests: PathEntry[];
+  images: ImageEntry[];
+  imageMap: ImageMapEntry[];
   /** A name includes any version: "humanize==4.9.0". */
   packages: Record<'python' | 'npm' | 'apt', NameEntry[]>;
 }
@@ -72,40 +69,18 @@ const keys = [
   'files',
   'charts',
   'cluster',
+  'manifests',
   'images',
+  'imageMap',
   'packages',
 ] as const;
 
 const assignmentsTitle = 'Programming assignments';
 
-const controlCharacter = /[\x00-\x1f]/;
 const leadingDotOrAnySlash = /^\.|[/\\]/;
 const optionalAssignmentPrefix = /^(assignment-)?/;
 const validCourseId = /^[a-z0-9-]{1,63}$/;
 const positiveInteger = /^[1-9]\d*$/;
-/** Matches a leading slash, "~/", drive letter or URL scheme. */
-const absolutePathOrUrl = /^(~?[/\\]|[a-z]+:)/i;
-
-/** Returns "." for the course's folder itself, and undefined for a path outside it. */
-function normalizeCoursePath(written: string): string | undefined {
-  if (absolutePathOrUrl.test(written)) return undefined;
-  // resolvePath returns '' both for the folder itself and for a path that leaves it. An extra segment tells them apart.
-  const extraSegment = '/x';
-  const resolved = resolvePath('', written + extraSegment);
-  if (!resolved) return undefined;
-  return resolved.slice(0, -extraSegment.length) || '.';
-}
-
-function readPath(yaml: YamlReader, field: Field, { allowRoot = false } = {}): PathEntry | undefined {
-  const written = yaml.required(field);
-  if (!written) return undefined;
-  if (controlCharacter.test(written))
-    return yaml.fail(field, `${JSON.stringify(written)} contains a control character: write paths with "/"`);
-  const path = normalizeCoursePath(written);
-  if (!path) return yaml.fail(field, `${written} is outside the course's folder: move it there, and write ./NAME`);
-  if (path === '.' && !allowRoot) return yaml.fail(field, `${written} is the whole course: name a folder inside it`);
-  return { path, line: field.line };
-}
 
 /** The renamed folders, with the IDs of their former names. */
 type Renamed = readonly (PathEntry & { id: string })[];
@@ -170,18 +145,6 @@ function readSections(yaml: YamlReader, field: Field, assignmentsField: Field, r
   return sections.map((section) => ({ ...section, lessons: section.lessons.filter((each) => unique.has(each)) }));
 }
 
-function readImages(yaml: YamlReader, field: Field): Course['images'] {
-  return yaml.pairs(field, '{acme/web:1.0: ./images/web}').flatMap((image) => {
-    const { name } = image;
-    const reference = parseImageReference(name);
-    const source =
-      'error' in reference
-        ? yaml.fail(image, `invalid image name "${name}": ${reference.error}`)
-        : readPath(yaml, { ...image, name: `the path of ${name}` }, { allowRoot: true });
-    return source ? { ...source, name } : [];
-  });
-}
-
 function readReportUrl(yaml: YamlReader, field: Field): string | undefined {
   // A key without a value has no node.
   if (!isMap(yaml.root.node) || !yaml.root.node.has(field.name)) return undefined;
@@ -241,6 +204,10 @@ function readCourse(yaml: YamlReader, fields: Record<(typeof keys)[number], Fiel
   const charts = yaml.list(fields.charts, '[./charts/shop]', (item) => readPath(yaml, item));
   const { python, npm, apt } = yaml.fields(fields.packages, ['python', 'npm', 'apt'], '{python: [humanize==4.9.0]}');
   const clusters = Object.keys(lessonClusters) as ClusterName[];
+  const cluster = fields.cluster.node ? yaml.choice(fields.cluster, 'cluster', clusters) : undefined;
+  const manifests = yaml.list(fields.manifests, '[./cluster/storage.yaml]', (item) => readPath(yaml, item));
+  if (manifests.length > 0 && cluster && lessonClusters[cluster]().kubeadm?.bare)
+    yaml.fail(fields.manifests, `manifests cannot be applied to the cluster ${cluster}, which has no API server`);
   return {
     id,
     title: yaml.required(fields.title) ?? '',
@@ -253,8 +220,10 @@ function readCourse(yaml: YamlReader, fields: Record<(typeof keys)[number], Fiel
     keptIds: originalLessonIds(renamed, lessons),
     files: fields.files.node ? readPath(yaml, fields.files) : undefined,
     charts: yaml.unique(charts, ({ path }) => `chart ./${path}`),
-    cluster: fields.cluster.node ? yaml.choice(fields.cluster, 'cluster', clusters) : undefined,
+    cluster,
+    manifests: yaml.unique(manifests, ({ path }) => `./${path} in manifests`),
     images: readImages(yaml, fields.images),
+    imageMap: readImageMap(yaml, fields.imageMap),
     packages: {
       python: readNames(yaml, python, '[humanize==4.9.0]', (item) => yaml.required(item)),
       npm: readNames(yaml, npm, '[dayjs@1.11.10]', (item) => yaml.required(item)),

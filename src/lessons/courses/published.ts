@@ -1,10 +1,28 @@
 // A course as the page loads it: the JSON file that `drydock export --course` writes.
 
 import type { Texts } from '../../cluster/storage/learner/imported-record.ts';
+import type { ImageMap } from '../../cri/image-map.ts';
+import type { KubeObject } from '../../kubectl/object.ts';
 import { base64OfBytes } from '../../lib/encoding/base64.ts';
 import type { ExamName } from '../exams/curricula.ts';
 import { type Course, courseFormat } from './format.ts';
+import { imageMapOf } from './images.ts';
 import type { KeptIds } from './own-id.ts';
+
+/** An object of the course's `manifests`, and where it is written in the course's folder. */
+export interface CourseObject {
+  file: string;
+  line: number;
+  object: KubeObject;
+}
+
+/** Such as "storage.k8s.io/StorageClass/default/fast". A missing namespace counts as "default", whatever the kind. */
+export function objectId({ apiVersion, kind, metadata }: KubeObject): string {
+  const group = apiVersion.includes('/') ? apiVersion.split('/')[0] : 'core';
+  return [group, kind, metadata.namespace || 'default', metadata.name].join('/');
+}
+
+export const objectName = ({ kind, metadata }: KubeObject): string => `${kind} ${metadata.name}`;
 
 export interface PublishedCourse extends Pick<Course, 'title' | 'description' | 'cluster'> {
   format: typeof courseFormat;
@@ -22,15 +40,18 @@ export interface PublishedCourse extends Pick<Course, 'title' | 'description' | 
   files: Record<string, string>;
   /** The site has course/charts/index.yaml. */
   hasCharts: boolean;
+  imageMap?: ImageMap | undefined;
+  /** In the order in which they are created. Missing in the exports of earlier releases. */
+  objects?: CourseObject[];
 }
 
-interface Contents extends Partial<Pick<PublishedCourse, 'ownLessons' | 'ownTasks'>> {
+interface Contents extends Partial<Pick<PublishedCourse, 'ownLessons' | 'ownTasks' | 'objects'>> {
   files?: ReadonlyMap<string, Uint8Array>;
 }
 
 export function publishCourse(
   course: Course,
-  { ownLessons = {}, ownTasks = {}, files }: Contents = {},
+  { ownLessons = {}, ownTasks = {}, objects = [], files }: Contents = {},
 ): PublishedCourse {
   return {
     format: courseFormat,
@@ -45,5 +66,7 @@ export function publishCourse(
     keptIds: course.keptIds,
     files: Object.fromEntries([...(files ?? [])].map(([path, bytes]) => [path, base64OfBytes(bytes)])),
     hasCharts: course.charts.length > 0,
+    imageMap: imageMapOf(course.imageMap),
+    objects,
   };
 }

@@ -58,7 +58,7 @@ export const rulesByRelease = {
     'visible-notes',
     'visible-solution',
   ],
-  '0.7': ['unused-cleanup-script'],
+  '0.7': ['course-manifest', 'unknown-course-image', 'unserved-class', 'unused-cleanup-script'],
 } as const;
 
 type Release = keyof typeof rulesByRelease;

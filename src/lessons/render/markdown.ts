@@ -18,7 +18,7 @@ const pageLink =
   /^(show:[\w./-]+|timeline:.+|([\w-]+\/)*Dockerfile|[\w-][\w./-]*\.(ya?ml|json|txt|conf|sh|py|js|ts)(#[\w.[\]"/%-]*)?)$/i;
 
 /** A step of another lesson, which the page opens when its URL changes. */
-const lessonLink = /^#lesson\/[\w.-]+(\/[\w-]+)?$/;
+export const lessonLink = /^#lesson\/[\w.-]+(\/[\w-]+)?$/;
 
 /** The class of a code block that gets run buttons. That includes the empty class of one without a language. */
 const runnableClass = /^(|language-(sh|bash|shell|console|node))$/;
@@ -30,7 +30,7 @@ function decodeLink(href: string): string {
   return attempt(() => decodeURI(href)) ?? href;
 }
 
-const allowed = {
+export const allowed = {
   ALLOWED_TAGS: [
     'p',
     'em',
@@ -151,7 +151,7 @@ function scenarioPicture(image: HTMLImageElement, files: Lesson['diagrams']): El
 }
 
 /** Adds a button after each line, or one for the whole block if it has a multi-line command. */
-function addRunButtons(code: Element, onNode: boolean): void {
+export function addRunButtons(code: Element, onNode: boolean): void {
   const text = (code.textContent ?? '').replace(/\n$/, '').replaceAll('\u00a0', ' ');
   const isMultiline = multilineSyntax.test(text);
   const commands = isMultiline ? [text] : text.split('\n');

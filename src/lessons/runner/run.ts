@@ -32,6 +32,8 @@ export interface RunHost extends RecordHost, AttemptHost {
   commands: Commands;
   /** Present only in the cluster that the reader agreed to run this scenario's scripts in. */
   scripts?: ScriptHost | undefined;
+  /** Resolves once the site's course has created its objects, which the start state may need. */
+  waitForCourse?: (() => Promise<void>) | undefined;
   /** Puts a file into the editor. */
   put(file: LessonFile): void;
   /** Real time, in ms since the epoch. */
@@ -161,6 +163,8 @@ export class LessonRun {
     const player = this.#player();
     if (record.missing.length > 0) this.#set({ passedElsewhere: this.#isFinished() ? 'all' : 'some' });
     if (!record.isSetUp) {
+      // an interrupted start has already waited, and may have stopped the API server since
+      if (record.state.startPart === undefined) await this.#host.waitForCourse?.();
       const since = this.#second();
       const onPart = (startPart: number) => {
         this.#assertOpen();

@@ -4,11 +4,13 @@
 import type { ClusterConfig } from '../../cluster/config/config.ts';
 import { withSandboxFiles } from '../../cluster/storage/files/files.ts';
 import { currentSandbox, requireSandbox, type Sandbox, writeEntry } from '../../cluster/storage/sandboxes/list.ts';
-import { settingsOf, storeSettings } from '../../cluster/storage/sandboxes/settings.ts';
+import { type Settings, settingsOf, storeSettings } from '../../cluster/storage/sandboxes/settings.ts';
 import { configKey, storedConfig } from '../../cluster/storage/sandboxes/stored-config.ts';
+import { settingPrefix } from '../../cluster/storage/stores.ts';
 import type { FileTree } from '../../files/file-tree.ts';
 import { lessonStash, pathOf } from '../../files/path.ts';
 import { attempt } from '../../lib/errors.ts';
+import { givenImageMapKey, ownImageMap } from '../courses/image-map.ts';
 import { storageId } from '../progress/former-ids.ts';
 import { type ClusterPlan, ownerFor } from '../runner/cluster-plan.ts';
 import { formerSandboxOf } from './placement.ts';
@@ -24,14 +26,15 @@ export interface FormerWork {
   isCopied?: boolean;
 }
 
-async function configOf({ id }: Sandbox): Promise<ClusterConfig> {
-  const settings = await settingsOf(id);
-  return storedConfig((key) => settings[key] ?? null);
-}
+const givenImageMapSetting = settingPrefix + givenImageMapKey;
+
+const configOf = (settings: Settings): ClusterConfig => storedConfig((key) => settings[key] ?? null);
 
 async function differsOnlyInImages(sandbox: Sandbox, id: string, plan: ClusterPlan): Promise<boolean> {
   if (plan.scenario || !plan.config) return false;
-  const { imageMap } = await configOf(sandbox);
+  const settings = await settingsOf(sandbox.id);
+  const given = attempt(() => JSON.parse(settings[givenImageMapSetting] ?? ''));
+  const imageMap = ownImageMap(configOf(settings).imageMap, given);
   return sandbox.owner === (await ownerFor(id, { ...plan.config, imageMap }));
 }
 
@@ -45,8 +48,9 @@ export async function findFormerWork(lesson: LessonName, plan: ClusterPlan): Pro
 
 /** Gives a sandbox the plan's image substitutions, which its nodes read when it is next opened. */
 export async function adoptSandbox(sandbox: Sandbox, { config, owner }: ClusterPlan): Promise<void> {
-  const changed = { ...(await configOf(sandbox)), imageMap: config?.imageMap };
-  await storeSettings(sandbox.id, { [configKey]: JSON.stringify(changed) });
+  const changed = { ...configOf(await settingsOf(sandbox.id)), imageMap: config?.imageMap };
+  // The course's entries are added again at that time.
+  await storeSettings(sandbox.id, { [configKey]: JSON.stringify(changed), [givenImageMapSetting]: '{}' });
   writeEntry({ ...requireSandbox(sandbox.id), owner });
 }
 

@@ -65,7 +65,7 @@
   {/snippet}
   {#if layout.shows('bar')}<TopBar {session}>{@render clusterNotice(true)}</TopBar>{/if}
   {#if showsOtherSite || siteCourse}
-    {#await import('../sandboxes/OtherSiteBanner.svelte') then { default: OtherSiteBanner }}<OtherSiteBanner />{/await}
+    {#await import('./CourseBanners.svelte') then { default: CourseBanners }}<CourseBanners />{/await}
   {/if}
   {@render clusterNotice(false)}
   {#if isDockerCluster}

@@ -4,6 +4,7 @@
 -->
 <script lang="ts">
   import { untrack } from 'svelte';
+  import { siteCourse } from '../../cluster/storage/site/course.ts';
   import Splitter from '../common/Splitter.svelte';
   import EditorPane from '../editor/EditorPane.svelte';
   import FirstSteps from '../guide/FirstSteps.svelte';
@@ -24,6 +25,7 @@
   const scrubber = import('../rewind/Scrubber.svelte');
   const inspector = import('../inspector/Inspector.svelte');
 
+  let showsHandout = $state(false);
   let width = $state(innerWidth);
   let height = $state(innerHeight);
   const clamp = (value: number, low: number, high: number) => Math.min(high, Math.max(low, value));
@@ -174,7 +176,15 @@
     >
       {#if showGuide && !layout.narrow}<div hidden={single !== undefined}><FirstSteps oncourse={onlearn} /></div>{/if}
       <Pane {...placed('editor')} label="Editor">
-        {#key layout.narrow}<EditorPane />{/key}
+        {#key layout.narrow}
+          <EditorPane isCovered={showsHandout}>
+            {#if siteCourse}
+              {#await import('../learn/content/Handout.svelte') then { default: Handout }}
+                <Handout {session} bind:isRendered={showsHandout} />
+              {/await}
+            {/if}
+          </EditorPane>
+        {/key}
       </Pane>
     </div>
   {/if}

@@ -1,6 +1,12 @@
 // Applies the site's course to the sandbox before its cluster starts: configuration, starter files and Helm repository.
+// CourseBanners.svelte then has its objects created.
 
 import { currentSandbox, listSandboxes, missingSandbox } from '../../cluster/storage/sandboxes/list.ts';
+import { readSetting } from '../../cluster/storage/sandboxes/settings.ts';
+import { storedConfig } from '../../cluster/storage/sandboxes/stored-config.ts';
+import type { ImageMap } from '../../cri/image-map.ts';
+import { entryFileOf } from '../../lessons/courses/entry-file.ts';
+import { givenImageMapKey, updateImageMap } from '../../lessons/courses/image-map.ts';
 import { loadCourse } from '../../lessons/courses/load.ts';
 import type { PublishedCourse } from '../../lessons/courses/published.ts';
 import { lessonClusters } from '../../lessons/runner/own-cluster.ts';
@@ -15,6 +21,17 @@ import { readStored, writeStored } from '../state/local-storage.ts';
 
 const isStored = (key: string) => readStored(key, undefined) !== undefined;
 
+const hasLessons = ({ sections }: PublishedCourse) => sections.some(({ lessons }) => lessons.length > 0);
+
+function giveImageMap(course: PublishedCourse): void {
+  const given = readStored<ImageMap | null>(givenImageMapKey, null) ?? undefined;
+  if (!given && !course.imageMap) return;
+  const config = storedConfig(readSetting);
+  const updated = updateImageMap({ imageMap: config.imageMap, given }, course.imageMap);
+  if (writeStored('config', { ...config, imageMap: updated.imageMap }))
+    writeStored(givenImageMapKey, updated.given ?? null);
+}
+
 async function giveFiles(files: Features['files'], course: PublishedCourse, isNew: boolean): Promise<void> {
   const starter = Object.entries(course.files).map(([name, data]): [string, Uint8Array] => [name, bytesOfBase64(data)]);
   if (isNew && starter.length === 0)
@@ -22,7 +39,16 @@ async function giveFiles(files: Features['files'], course: PublishedCourse, isNe
   await giveStarterFiles(files, starter).catch((error) => loadFailures.add(`the course's files: ${messageOf(error)}`));
   if (!isNew) return;
   const texts = files.list.filter(({ kind, name }) => kind === 'text' && !name.startsWith('.')).map(({ name }) => name);
-  files.tabs.restore(texts, null, texts.find((name) => /^readme\b/i.test(name)) ?? '');
+  const first = (starter.length > 0 && entryFileOf(texts)) || '';
+  // Without lessons, a handout leads to the other files, whose tabs would crowd it out.
+  const opensAlone = !hasLessons(course) && first.endsWith('.md');
+  files.tabs.restore(opensAlone ? [first] : texts, null, first);
+}
+
+/** The place in Learn that a first visit opens, if the course has anything there. */
+function startPlaceOf(course: PublishedCourse): string | undefined {
+  if (hasLessons(course)) return '#lessons';
+  return course.exams.length > 0 && Object.keys(course.files).length === 0 ? '#exams' : undefined;
 }
 
 /**
@@ -42,6 +68,7 @@ export async function applyCourse(
   });
   if (!course) return;
   if (isNew && course.cluster && !isStored('config')) writeStored('config', lessonClusters[course.cluster]());
+  giveImageMap(course);
   if (course.hasCharts)
     commands.courseCharts = {
       url: new URL('course/charts', document.baseURI).href,
@@ -51,5 +78,8 @@ export async function applyCourse(
 
   const isFirstVisit = isNew && listSandboxes().length <= 1;
   const hasDestination = hash || location.hash || currentSandbox.isolated || missingSandbox || !layout.whole;
-  if (isFirstVisit && !hasDestination) location.replace(new URL('#lessons', location.href));
+  if (hasDestination) return;
+  const place = startPlaceOf(course);
+  if (!place) layout.show('editor');
+  else if (isFirstVisit) location.replace(new URL(place, location.href));
 }

@@ -1,6 +1,6 @@
 <!-- The editor: file tabs, Monaco (a textarea until it loads), Apply, Delete and their result. -->
 <script lang="ts">
-  import { onMount, tick, untrack } from 'svelte';
+  import { onMount, type Snippet, tick, untrack } from 'svelte';
   import type { Place } from '../../kubectl/advice/locate.ts';
   import { formatSize } from '../../lib/encoding/bytes.ts';
   import { plainLines } from '../../lib/encoding/text.ts';
@@ -16,6 +16,14 @@
   import type ProgramPanel from './ProgramPanel.svelte';
   import type { ProblemState } from './problems/problem-state.svelte.ts';
   import Project from './project/Project.svelte';
+
+  interface Props {
+    /** Shown above the text. */
+    children?: Snippet;
+    /** `children` shows the open file, in place of the text and the footer. */
+    isCovered?: boolean;
+  }
+  let { children, isCovered }: Props = $props();
 
   // Lazy, because the YAML parser is larger than the rest of the initial bundle.
   const loadLocate = () => import('../../kubectl/advice/locate.ts');
@@ -208,10 +216,12 @@
 </script>
 
 <Project>
+  {@render children?.()}
   <!-- svelte-ignore a11y_no_static_element_interactions -->
   <!-- biome-ignore lint/a11y/noStaticElementInteractions: only handles events that bubble from the editor -->
   <div
     class="text fill-height"
+    class:hidden={isCovered}
     inert={session?.loading}
     onkeydown={editor ? undefined : onKey}
     onpointerenter={markInteracted}
@@ -267,7 +277,7 @@
   {#await programPanel() then { default: Panel }}
     <Panel bind:this={programPanelInstance} name={code.name} text={code.text} {editor} {loadsMonaco} />
   {/await}
-{:else}
+{:else if !isCovered}
   {#if outcome}
     {#await import('./ApplyResult.svelte') then { default: ApplyResult }}
       <ApplyResult

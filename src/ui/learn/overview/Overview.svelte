@@ -15,6 +15,7 @@
   import { isDone, isPending } from '../session/progress.ts';
   import type { LessonSession } from '../session/session.svelte.ts';
   import Continue from './Continue.svelte';
+  import CourseFiles from './CourseFiles.svelte';
   import { mostRecent, resumeExam, resumeLesson } from './resume.ts';
   import StudentTools from './StudentTools.svelte';
 
@@ -62,9 +63,13 @@
   }
 </script>
 
-<StudentTools {session} lessons={all}>
-  <Continue {session} target={mostRecent(resumeExam(), resumeLesson(all, session.id, [...onPath, ...imported]))} />
-</StudentTools>
+{#snippet tools()}
+  <StudentTools {session} lessons={all} hasProgress={all.length > 0 || hasExams}>
+    <Continue {session} target={mostRecent(resumeExam(), resumeLesson(all, session.id, [...onPath, ...imported]))} />
+  </StudentTools>
+{/snippet}
+
+{#if lessons.length > 0}{@render tools()}{/if}
 <Membership {session} />
 <ReviewOffer {session} lessons={all} />
 <div class="heading wrap-row">
@@ -78,46 +83,47 @@
     {/if}
     {#if path}<p>{paths[path].note}</p>{/if}
   </div>
-  <div class="filters hstack">
-    <input
-      class="field fill-width"
-      type="search"
-      bind:value={search}
-      placeholder="Search, e.g. quorum"
-      aria-label="Search the lessons"
-    />
-    {#if names.length > 0}
-      <select class="field" aria-label="Learning path" bind:value={() => path ?? '', choose}>
-        <option value="">All topics</option>
-        {#each names as name (name)}<option value={name}>{paths[name].label}</option>{/each}
-      </select>
-    {/if}
-  </div>
+  {#if lessons.length > 0}
+    <div class="filters hstack">
+      <input
+        class="field fill-width"
+        type="search"
+        bind:value={search}
+        placeholder="Search, e.g. quorum"
+        aria-label="Search the lessons"
+      />
+      {#if names.length > 0}
+        <select class="field" aria-label="Learning path" bind:value={() => path ?? '', choose}>
+          <option value="">All topics</option>
+          {#each names as name (name)}<option value={name}>{paths[name].label}</option>{/each}
+        </select>
+      {/if}
+    </div>
+  {/if}
 </div>
 {#if findsExams}<ExamsSection {session} {course} />{/if}
-<div class:compact>
-  {#each groupBy(found, ({ part }) => part) as [part, members] (part)}
-    <div class="part">
-      <Panel title={part || 'More lessons'}>
-        <ul>
-          {#each members as lesson (lesson.id)}
-            <li><LessonCard {session} {lesson} {search} course={lessons} {compact} /></li>
-          {/each}
-        </ul>
-      </Panel>
-    </div>
-  {:else}
-    {#if !findsExams}
-      <p role="status">
-        {#if lessons.length > 0}
-          No lesson {path ? 'on this learning path ' : ''}matches “{search.trim()}”.
-        {:else}
-          This course has no lessons yet.
-        {/if}
-      </p>
-    {/if}
-  {/each}
-</div>
+{#if lessons.length === 0}
+  <CourseFiles {session} {course} />
+  {@render tools()}
+{:else}
+  <div class:compact>
+    {#each groupBy(found, ({ part }) => part) as [part, members] (part)}
+      <div class="part">
+        <Panel title={part || 'More lessons'}>
+          <ul>
+            {#each members as lesson (lesson.id)}
+              <li><LessonCard {session} {lesson} {search} course={lessons} {compact} /></li>
+            {/each}
+          </ul>
+        </Panel>
+      </div>
+    {:else}
+      {#if !findsExams}
+        <p role="status">No lesson {path ? 'on this learning path ' : ''}matches “{search.trim()}”.</p>
+      {/if}
+    {/each}
+  </div>
+{/if}
 
 <style>
   .heading {

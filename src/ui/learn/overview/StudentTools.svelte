@@ -10,8 +10,14 @@
   import type { LessonSession } from '../session/session.svelte.ts';
   import LessonStorage from './LessonStorage.svelte';
 
-  let { session, lessons, children }: { session: LessonSession; lessons: readonly LessonSummary[]; children: Snippet } =
-    $props();
+  interface Props {
+    session: LessonSession;
+    lessons: readonly LessonSummary[];
+    /** There are lessons or exams in which to make progress. */
+    hasProgress: boolean;
+    children: Snippet;
+  }
+  let { session, lessons, hasProgress, children }: Props = $props();
   const { dialogs } = useFeatures();
   const tools = [
     { id: 'import', icon: 'folder', label: 'Open lessons from a teacher' },
@@ -21,6 +27,7 @@
   ] as const;
   let expanded = $state<(typeof tools)[number]['id']>();
   let top: HTMLElement;
+  const offered = $derived(tools.filter(({ id }) => hasProgress || id === 'import' || id === 'move'));
 
   $effect(() => {
     if (expanded) top.nextElementSibling?.querySelector('button')?.scrollIntoView({ block: 'nearest' });
@@ -35,7 +42,7 @@
 <div class="top wrap-row" bind:this={top}>
   {@render children()}
   <div class="tools">
-    {#each tools as { id, icon, label } (id)}
+    {#each offered as { id, icon, label } (id)}
       <button
         type="button"
         class="tool hstack"
@@ -91,7 +98,7 @@
 
   @media (max-width: 900px) {
     .tools {
-      grid-template-columns: repeat(4, auto);
+      grid-auto-flow: column;
     }
 
     .tool {

@@ -79,6 +79,14 @@ test('a sandbox continues with other images, but not with other nodes', async ()
   expect(JSON.parse(localStorage.getItem('sandbox-1/drydock/config')!)).toEqual(withImage('httpd'));
 });
 
+test("the course's image map does not count as a change of the lesson's images", async () => {
+  list((await planFor(withImage('nginx'))).owner);
+  const config = { ...defaultClusterConfig, imageMap: { cart: 'redis', shop: 'nginx' } };
+  localStorage.setItem('sandbox-1/drydock/config', JSON.stringify(config));
+  localStorage.setItem('sandbox-1/drydock/course/image-map', JSON.stringify({ cart: 'redis' }));
+  expect(await findFormerWork({ id }, await planFor(withImage('httpd')))).toMatchObject({ canContinue: true });
+});
+
 test.each([
   ['in place', '/home/you/web.yaml', { 'web.yaml': id }],
   ['in the stash', `${lessonStash}/${id}/web.yaml`, {}],

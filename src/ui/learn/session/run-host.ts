@@ -2,6 +2,7 @@
 
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { currentSandbox } from '../../../cluster/storage/sandboxes/list.ts';
+import { siteCourse } from '../../../cluster/storage/site/course.ts';
 import { dilatedClock } from '../../../env/dilation/clock.ts';
 import { memoryFiles } from '../../../files/memory-files.ts';
 import type { LessonFile } from '../../../lessons/format/format.ts';
@@ -33,14 +34,16 @@ export function scriptCommands(
 }
 
 export function createRunHost(
-  page: Pick<Features, 'commands' | 'files' | 'terminalRequests'>,
+  page: Pick<Features, 'commands' | 'connection' | 'files' | 'terminalRequests'>,
   cluster: Cluster,
   { isScenario, source }: { isScenario: boolean; source: string | undefined },
 ): RunHost {
   const type = (line: string, hangup: AbortSignal) =>
     new Promise<void>((onEnd) => page.terminalRequests.open({ kind: 'script', line, hangup, onEnd }));
+  const waitForCourse = async () => (await import('./course-objects.svelte.ts')).courseObjectsOf(page, cluster).settled;
   return {
     cluster,
+    waitForCourse: siteCourse && waitForCourse,
     scripts: isScenario && !cluster.readOnly ? { io: () => page.commands.terminalIo(), type } : undefined,
     commands: scriptCommands(page, (files) =>
       memoryFiles(Object.fromEntries(files.map(({ name, text }) => [name, text]))),

@@ -1,0 +1,25 @@
+// Finds the classes in a course's manifests that nothing in the cluster serves, as when they were copied from a cloud.
+
+import { diskDriver, fileDriver, localPathProvisioner } from '../../client/component-helpers/disk-driver.ts';
+import { noProvisioner } from '../../client/component-helpers/volumes.ts';
+import type { CourseObject } from '../../lessons/courses/published.ts';
+import { LessonWarning } from '../../lessons/format/lesson-warning.ts';
+
+const provisioners = [diskDriver, fileDriver, localPathProvisioner, noProvisioner];
+const ingressController = 'k8s.io/ingress-nginx';
+
+export function* unservedClasses(objects: readonly CourseObject[]): Generator<LessonWarning> {
+  for (const { file, line, object } of objects) {
+    const warning = (problem: string) => new LessonWarning('unserved-class', file, line, problem);
+    const { provisioner } = object;
+    const controller = object.spec?.['controller'];
+    if (object.kind === 'StorageClass' && typeof provisioner === 'string' && !provisioners.includes(provisioner))
+      yield warning(
+        `the cluster has no provisioner ${provisioner}, so this class's PVCs stay Pending: use ${diskDriver}`,
+      );
+    if (object.kind === 'IngressClass' && typeof controller === 'string' && controller !== ingressController)
+      yield warning(
+        `the cluster has no controller ${controller}, so this class's Ingresses are not served: use ${ingressController}`,
+      );
+  }
+}

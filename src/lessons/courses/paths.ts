@@ -1,0 +1,35 @@
+// Reads the paths in course.yaml, which must stay inside the course's folder.
+
+import { resolvePath } from '../../cluster/storage/learner/imported-record.ts';
+import type { Field, YamlReader } from './yaml-reader.ts';
+
+export interface PathEntry {
+  /** Normalized, and relative to the course's folder: "tasks/scale". Only an image's can be ".". */
+  path: string;
+  line: number;
+}
+
+const controlCharacter = /[\x00-\x1f]/;
+/** Matches a leading slash, "~/", drive letter or URL scheme. */
+const absolutePathOrUrl = /^(~?[/\\]|[a-z]+:)/i;
+
+/** Returns "." for the course's folder itself, and undefined for a path outside it. */
+function normalizeCoursePath(written: string): string | undefined {
+  if (absolutePathOrUrl.test(written)) return undefined;
+  // resolvePath returns '' both for the folder itself and for a path that leaves it. An extra segment tells them apart.
+  const extraSegment = '/x';
+  const resolved = resolvePath('', written + extraSegment);
+  if (!resolved) return undefined;
+  return resolved.slice(0, -extraSegment.length) || '.';
+}
+
+export function readPath(yaml: YamlReader, field: Field, { allowRoot = false } = {}): PathEntry | undefined {
+  const written = yaml.required(field);
+  if (!written) return undefined;
+  if (controlCharacter.test(written))
+    return yaml.fail(field, `${JSON.stringify(written)} contains a control character: write paths with "/"`);
+  const path = normalizeCoursePath(written);
+  if (!path) return yaml.fail(field, `${written} is outside the course's folder: move it there, and write ./NAME`);
+  if (path === '.' && !allowRoot) return yaml.fail(field, `${written} is the whole course: name a folder inside it`);
+  return { path, line: field.line };
+}
