@@ -6,7 +6,8 @@ import { bytesOf, isNil, Struct, sortedEntries, stringOf, traversal, typeOf, typ
 /** Go pads the exponent to two digits. */
 const exponential = (value: number, digits?: number) => value.toExponential(digits).replace(/(?<=e[+-])\d$/, '0$&');
 
-function formatFloat(value: number): string {
+/** Go's %v of a float64. */
+export function formatFloat(value: number): string {
   if (value === Infinity) return '+Inf';
   if (value === -Infinity) return '-Inf';
   const magnitude = Math.abs(value);
