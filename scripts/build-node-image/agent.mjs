@@ -1,4 +1,4 @@
-// The node's own programs, compiled from images/node: the agent, the nft that stays loaded, the init of `docker run --init`, and the library that stands in for systemd's.
+// The node's own programs, compiled from images/node: the agent, the nft that stays loaded, the init of `docker run --init`, and the libraries that stand in for unused ones.
 
 import { mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,7 +8,7 @@ import { cached, images, recipeHash, say } from './context.mjs';
 const node = join(images, 'node');
 const options = ['-O2', '-Wall', '-Wextra', '-Werror', '-s'];
 
-/** Resolves with a directory that holds `agent`, `nft-server`, `docker-init` and `libsystemd.so.0`. */
+/** Resolves with a directory that holds `agent`, `nft-server`, `docker-init`, `libsystemd.so.0` and `stub-ss.so`. */
 export function buildAgent() {
   const hash = recipeHash(
     [
@@ -17,6 +17,8 @@ export function buildAgent() {
       'images/node/docker-init.c',
       'images/node/stub-systemd.c',
       'images/node/stub-systemd.map',
+      'images/node/stub-ss.c',
+      'images/node/stub-ss.map',
     ],
     options.join(' '),
   );
@@ -44,5 +46,7 @@ export function buildAgent() {
       `-Wl,--version-script=${join(node, 'stub-systemd.map')}`,
       join(node, 'stub-systemd.c'),
     );
+    const versions = `-Wl,--version-script=${join(node, 'stub-ss.map')}`;
+    await compile('stub-ss.so', '-shared', '-fPIC', '-nostdlib', versions, join(node, 'stub-ss.c'));
   });
 }

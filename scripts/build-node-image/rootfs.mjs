@@ -12,7 +12,17 @@ import { commonLicences, copyrightsOf, unpackPackages } from './packages.ts';
 const node = join(images, 'node');
 const iptables = ['iptables', 'iptables-save', 'iptables-restore', 'ip6tables', 'ip6tables-save', 'ip6tables-restore'];
 
-/** Debian's programs for the node. `agent`: the directory of our own; its stand-in for libsystemd takes the place of the real one and what that needs. */
+/** Our stand-ins for libraries that Debian's programs are linked with but do not need here, by name. */
+function stubLibraries(agent) {
+  const files = {
+    'libsystemd.so.0': 'libsystemd.so.0',
+    'libselinux.so.1': 'stub-ss.so',
+    'libtirpc.so.3': 'stub-ss.so',
+  };
+  return new Map(Object.entries(files).map(([name, file]) => [name, readFileSync(join(agent, file))]));
+}
+
+/** Debian's programs for the node. `agent`: the directory of our own. */
 function baseTree(recipe, packages, agent) {
   const tree = new Tree();
   const empty = [
@@ -29,7 +39,7 @@ function baseTree(recipe, packages, agent) {
     '/usr/sbin',
   ];
   for (const path of [...empty, '/var/lib', '/var/log']) tree.directory(path);
-  const provided = new Map([['libsystemd.so.0', readFileSync(join(agent, 'libsystemd.so.0'))]]);
+  const provided = stubLibraries(agent);
   addPrograms(tree, packages, ['/bin/busybox', ...Object.values(recipe.programs).flat()], provided);
   addBusyboxLinks(tree, packages);
   for (const name of iptables) tree.link(`/usr/sbin/${name}`, 'xtables-nft-multi');
@@ -77,7 +87,7 @@ function ownTree(agent) {
   );
   tree.file('/etc/profile', "PS1='\\u@\\h:\\w\\$ '\n");
   tree.link('/usr/local', '.');
-  tree.file('/lib/libsystemd.so.0', readFileSync(join(agent, 'libsystemd.so.0')), 0o755);
+  for (const [name, bytes] of stubLibraries(agent)) tree.file(`/lib/${name}`, bytes, 0o755);
   tree.file('/init', readFileSync(join(agent, 'agent')), 0o755);
   tree.file('/sbin/nft-server', readFileSync(join(agent, 'nft-server')), 0o755);
   tree.file('/sbin/docker-init', readFileSync(join(agent, 'docker-init')), 0o755);
