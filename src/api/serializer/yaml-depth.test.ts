@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { parseJsonDocument } from './decode.ts';
+import { parseAllDocuments } from './yaml-parser.ts';
 import { parseYaml, YamlError } from './yaml-text.ts';
 
 const nested = {
@@ -47,4 +48,10 @@ test('JSON names its own limit', () => {
 
 test('lines may end with CR alone', () => {
   expect(parseYaml('a: 1\rb: |\r  text\r')[0]?.value).toEqual({ a: 1, b: 'text\n' });
+});
+
+test('reports 1,000 errors, and then only the first of each document', () => {
+  const invalid = '- "\\q"\n'.repeat(3000);
+  const counts = parseAllDocuments(`${invalid}---\n${invalid}`).map(({ errors }) => errors.length);
+  expect(counts).toEqual([1000, 1]);
 });

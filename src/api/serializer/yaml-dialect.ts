@@ -87,9 +87,11 @@ function checkIndentation(document: Document, text: string): void {
   });
 }
 
+/** Whether go-yaml accepts what the library reports with this message. */
+export const isTolerated = (message: string): boolean => message.startsWith('Comments must be separated');
+
 /** Adjusts the values and errors of a document that was parsed from `text`. */
 export function applyDialect(document: Document, text: string): void {
-  document.errors = document.errors.filter(({ message }) => !message.startsWith('Comments must be separated'));
   const [start, , end] = document.range ?? [];
   if (unicodeSpaceInIndent.test(text.slice(start, end))) checkIndentation(document, text);
 

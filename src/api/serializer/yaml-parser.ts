@@ -3,7 +3,7 @@
 
 import { Composer, type CST, Document, isMap, isPair, isScalar, isSeq, Lexer, Parser, YAMLParseError } from 'yaml';
 import { checkAliases, type Expansion, noExpansion } from './yaml-aliases.ts';
-import { applyDialect, lenientLexer } from './yaml-dialect.ts';
+import { applyDialect, isTolerated, lenientLexer } from './yaml-dialect.ts';
 import { limitError, maxDepth, maxErrors, maxFlowItems, maxTokens, tooDeep } from './yaml-limits.ts';
 
 type Options = ConstructorParameters<typeof Composer>[0] & { uniqueKeys?: boolean };
@@ -29,6 +29,26 @@ function* parseTokens(lexemes: Iterable<string>): Generator<CST.Token> {
       throw limitError(parser.offset - 1, `exceeded max size of ${maxTokens} tokens per document`);
   }
   yield* parser.end();
+}
+
+/** Private members of Composer. `errors` are those of the current document. */
+interface ComposerInternals {
+  errors: YAMLParseError[];
+  onError(source: unknown, code: string, message: string, isWarning?: boolean): void;
+}
+
+/** Errors are slow to create, so beyond `maxErrors` it reports only the first of each document. */
+function createComposer(options: Options): Composer {
+  const composer = new Composer({ ...options, uniqueKeys: false });
+  const internals = composer as unknown as ComposerInternals;
+  const { onError } = internals;
+  let count = 0;
+  internals.onError = (source, code, message, isWarning) => {
+    if (isTolerated(message)) return;
+    const isFirstError = !isWarning && internals.errors.length === 0;
+    if (++count <= maxErrors || isFirstError) onError(source, code, message, isWarning);
+  };
+  return composer;
 }
 
 /** The library's own check compares each key with all before it, which takes quadratic time. */
@@ -57,7 +77,7 @@ function reportDuplicateKeys({ contents, errors }: Document): void {
 
 function compose(source: string, lexer: Pick<Lexer, 'lex'>, options: Options, expansion: Expansion): Document[] {
   const documents: Document[] = [];
-  const composer = new Composer({ ...options, uniqueKeys: false });
+  const composer = createComposer(options);
   try {
     for (const document of composer.compose(parseTokens(lexer.lex(source)))) {
       if (options.uniqueKeys !== false) reportDuplicateKeys(document);
