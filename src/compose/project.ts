@@ -2,7 +2,6 @@
 
 import type { Context } from '../docker/client.ts';
 import { type ContainerRecord, isActive } from '../dockerd/api.ts';
-import { decodeText } from '../lib/encoding/text.ts';
 import type { ComposeContext } from './context.ts';
 import { labelOf, replicasOf, serviceOf } from './labels.ts';
 import { loadProject, NoComposeFile, type Project } from './loader/load.ts';
@@ -24,10 +23,7 @@ export interface FoundGroup extends Group {
 export function openProject(context: ComposeContext, services = context.args): Promise<Project> {
   const { io, globals } = context;
   return loadProject({
-    async read(path) {
-      const content = await io.files.read(path);
-      return content ? decodeText(content).text : undefined;
-    },
+    read: (path) => io.files.read(path),
     warn: (problem) => warn(context, placeText(problem) + problem.message),
     cwd: io.cwd,
     environment: { PWD: io.cwd, ...io.environment() },

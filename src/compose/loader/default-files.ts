@@ -3,11 +3,16 @@
 import { absolute, dirname } from '../../files/path.ts';
 
 /** Resolves with undefined if there is no such file. */
-export type Read = (path: string) => Promise<string | undefined>;
+export type Read = (path: string) => Promise<string | Uint8Array | undefined>;
 
 /** The default names of a Compose file, in order of preference. */
 const baseNames = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];
-const overrideNames = baseNames.map((name) => name.replace('.', '.override.'));
+const overrideNames = [
+  'compose.override.yml',
+  'compose.override.yaml',
+  'docker-compose.override.yml',
+  'docker-compose.override.yaml',
+];
 
 async function firstExisting(names: string[], folder: string, read: Read): Promise<string | undefined> {
   for (const name of names) {

@@ -1,40 +1,96 @@
-// Applies a Compose file on top of the files before it.
+// Applies a Compose file on top of the files before it. The merged model is changed in place, to keep time linear.
 
-import { isObject } from '../../lib/is-object.ts';
-import { mapValues, type Path } from './rules.ts';
-import type { Source } from './source.ts';
+import { ownValue, type Path, replacedLists, type Scope, tolerate } from './rules.ts';
+import { isMapping } from './scalars.ts';
+import { entriesOf } from './yaml-values.ts';
 
-/** The lists that an override replaces instead of extending. */
-const replacedLists = ['command', 'entrypoint', 'test'];
+type Context = Pick<Scope, 'path' | 'warn'>;
 
-/** Mounts with the same target replace each other. Other items do so only if they are equal. */
-function identityOf(item: unknown, field: string): unknown {
-  if (field !== 'ports' && isObject(item) && item['target']) return item['target'];
-  return JSON.stringify(item);
+const childOf = ({ path, warn }: Context, key: string | number): Context => ({ path: [...path, key], warn });
+
+/** The names and values of a field such as `environment`, and whether Compose would hold them as a list. */
+const isHeldAsList = new WeakMap<object, boolean>();
+
+/** Marks names and values, among which null is a value like any other. */
+export function asAssignments<T extends object>(checked: T, wasList: boolean): T {
+  isHeldAsList.set(checked, wasList);
+  return checked;
 }
 
-function mergeLists(base: unknown[], override: unknown[], field: string): unknown[] {
-  if (replacedLists.includes(field)) return override;
-  const items = new Map<unknown, unknown>();
-  for (const item of [...base, ...override]) items.set(identityOf(item, field), item);
-  return [...items.values()];
+function warnAboutIgnoredTag({ path, warn }: Context): void {
+  const condition = 'when an earlier file has a list there, or several have the parent key';
+  warn(`${path.join('.')} is reset here, but Docker Compose keeps it ${condition}`, path);
 }
 
-/** `override` is the value at `path` in `source`. A value that it resets becomes undefined. */
-export function merge(base: unknown, override: unknown, source: Source, path: Path = []): unknown {
-  if (base === undefined) return override;
+/** `hosts` has the lines of `extra_hosts`, which were written as a mapping. */
+function withoutTaggedHosts(hosts: string[], written: unknown): string[] {
+  const entries = entriesOf(written);
+  const kept = hosts.filter((line) => !entries.get(line.slice(0, line.indexOf('=')))?.tag);
+  return asAssignments(kept, false);
+}
 
-  const { tag } = source.find(path);
-  if (tag === '!reset') return undefined;
-  if (tag === '!override') return override;
+/** Deletes from `base` what `written`, a value of a source, tags with !reset or !override. */
+export function removeTagged(base: unknown, written: unknown, context: Context): void {
+  if (!isMapping(base) || !isMapping(written)) return;
+  for (const [key, { value, tag }] of entriesOf(written)) {
+    if (!Object.hasOwn(base, key)) continue;
+    const child = childOf(context, key);
+    if (tag === '!reset' && isHeldAsList.get(base)) warnAboutIgnoredTag(child);
+    const earlier = base[key];
+    if (tag) Reflect.deleteProperty(base, key);
+    else if (Array.isArray(earlier) && isHeldAsList.get(earlier) === false)
+      base[key] = withoutTaggedHosts(earlier, value);
+    else removeTagged(earlier, value, child);
+  }
+}
 
-  if (isObject(base) && override === null) return base;
-  if (isObject(base) && isObject(override)) {
-    const changed = mapValues(override, (value, key) => merge(base[key], value, source, [...path, key]));
-    return { ...base, ...changed };
+/** The second step is the name of a service or a resource, which may also start with x-. */
+const isInExtension = (path: Path) => path.some((step, depth) => depth !== 1 && String(step).startsWith('x-'));
+
+const jsonOf = (item: unknown) =>
+  JSON.stringify(item, (_, value) => (typeof value === 'bigint' ? { integer: String(value) } : value));
+
+/** The JSON of the items of a list, which need not be computed again for the next file. */
+const knownItems = new WeakMap<unknown[], Set<string>>();
+
+function appendMissing(base: unknown[], override: unknown[]): void {
+  const known = knownItems.get(base) ?? new Set(base.map(jsonOf));
+  knownItems.set(base, known);
+  for (const item of override) {
+    const json = jsonOf(item);
+    if (!known.has(json)) base.push(item);
+    known.add(json);
   }
-  if (Array.isArray(base) && Array.isArray(override)) {
-    return mergeLists(base, override, String(path.at(-1)));
+}
+
+/** normalize.ts later removes the items of a service that others replace. */
+function mergeLists(base: unknown[], override: unknown[], path: Path): unknown[] {
+  if (isInExtension(path)) appendMissing(base, override);
+  else if (replacedLists.includes(String(path.at(-1)))) return override;
+  else for (const item of override) base.push(item);
+  return base;
+}
+
+function mergeMappings(base: Record<string, unknown>, override: Record<string, unknown>, context: Context): void {
+  const areAssignments = isHeldAsList.has(base);
+  for (const [key, value] of Object.entries(override)) {
+    const merged = areAssignments ? value : merge(ownValue(base, key), value, childOf(context, key));
+    // An assignment would treat __proto__ specially.
+    Object.defineProperty(base, key, { value: merged, enumerable: true, writable: true, configurable: true });
   }
+}
+
+/** Null in `override` keeps the earlier value, and undefined erases it. */
+export function merge(base: unknown, override: unknown, context: Context): unknown {
+  if (base === undefined || override === undefined) return override;
+  if (isHeldAsList.has(Object(base))) asAssignments(Object(base), true);
+  if (override === null) return base;
+
+  if (isMapping(base) && isMapping(override)) {
+    mergeMappings(base, override, context);
+    return base;
+  }
+  if (Array.isArray(base) && Array.isArray(override)) return mergeLists(base, override, context.path);
+  if (Array.isArray(base) || isMapping(base)) tolerate(context, 'cannot override a value of another type');
   return override;
 }

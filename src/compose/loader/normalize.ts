@@ -1,17 +1,32 @@
-// Fills in the defaults of the merged files.
+// Fills in the defaults of the merged files, and removes the items that later ones replace.
 
 import { resourceKinds } from './references.ts';
 import { mapValues } from './rules.ts';
 import type { Model, Service } from './schema.ts';
+import type { Variables } from './variables.ts';
 
-type Values = Map<string, string>;
+type Values = Pick<Variables, 'get' | 'countSize'>;
 
 /** A name without a value takes that of the project's variable, if there is one. */
 function resolveVariables(table: Record<string, string | null>, variables: Values) {
-  return mapValues(table, (value, name) => value ?? variables.get(name) ?? null);
+  return mapValues(table, (value, name) => {
+    if (value !== null) return value;
+    const inherited = variables.get(name);
+    variables.countSize(inherited?.length ?? 0);
+    return inherited ?? null;
+  });
+}
+
+/** Deletes the fields that an override erased or that are empty strings, as an unset variable leaves them. */
+function deleteUnset(fields: object): void {
+  for (const [key, value] of Object.entries(fields)) {
+    if (key.startsWith('x-')) continue;
+    if (value === undefined || value === '') Reflect.deleteProperty(fields, key);
+  }
 }
 
 function normalizeBuild(given: NonNullable<Service['build']>, folder: string, variables: Values) {
+  deleteUnset(given);
   const build = { context: folder, dockerfile: 'Dockerfile', ...given };
   if (build.args) {
     const args = Object.entries(resolveVariables(build.args, variables));
@@ -26,17 +41,52 @@ function linkedDependencies({ links = [] }: Service): Service['depends_on'] {
   return Object.fromEntries(targets.map((key) => [key, { condition: 'service_started', restart: true }]));
 }
 
+/** Of the items with one identity, the last takes the place of the first. */
+function unique<T>(items: T[], identityOf: (item: T) => unknown): T[] {
+  return [...new Map(items.map((item) => [identityOf(item), item])).values()];
+}
+
+const uniqueTexts = (items: string[]) => unique(items, (item) => item.split('=', 1)[0]);
+
+function removeReplacedItems(service: Service): void {
+  for (const key of ['cap_add', 'cap_drop', 'expose', 'links', 'profiles', 'tmpfs'] as const) {
+    if (service[key]) service[key] = uniqueTexts(service[key]);
+  }
+  for (const attachment of Object.values(service.networks ?? {})) {
+    if (attachment?.aliases) attachment.aliases = uniqueTexts(attachment.aliases);
+  }
+  service.ports &&= unique(service.ports, ({ host_ip = '0.0.0.0', published, target, protocol }) =>
+    [host_ip, published, target, protocol].join(' '),
+  );
+  service.volumes &&= unique(service.volumes, ({ target }) => target);
+  service.secrets &&= unique(service.secrets, ({ target }) => target);
+  service.env_file &&= unique(service.env_file, ({ path }) => path);
+}
+
+/** Turns HOST:IP or HOST=IP,IP into a HOST=IP for each address. */
+function hostEntries(line: string, { countSize }: Values): string[] {
+  const separator = line.indexOf(line.includes('=') ? '=' : ':');
+  if (separator === -1) return [line];
+  const host = line.slice(0, separator);
+  const addresses = line.slice(separator + 1).split(',');
+  countSize(host.length * addresses.length);
+  return addresses.map((address) => `${host}=${address.replace(/^\[(.+)\]$/, '$1')}`);
+}
+
 function normalizeService(service: Service, folder: string, variables: Values): void {
+  deleteUnset(service);
   if (service.build) service.build = normalizeBuild(service.build, folder, variables);
   service.environment = resolveVariables(service.environment ?? {}, variables);
 
   const hasNetworks = Object.keys(service.networks ?? {}).length > 0;
   if (!service.network_mode && !hasNetworks) service.networks = { default: null };
+  service.extra_hosts &&= [...new Set(service.extra_hosts)].flatMap((line) => hostEntries(line, variables)).sort();
 
   service.depends_on = { ...linkedDependencies(service), ...service.depends_on };
   for (const dependency of Object.values(service.depends_on)) dependency.required ??= true;
 
   for (const secret of service.secrets ?? []) secret.target ??= `/run/secrets/${secret.source}`;
+  removeReplacedItems(service);
 }
 
 export function normalize(model: Model, folder: string, variables: Values): void {
@@ -45,6 +95,7 @@ export function normalize(model: Model, folder: string, variables: Values): void
   model.networks = { default: {}, ...model.networks };
   for (const kind of resourceKinds) {
     model[kind] = mapValues(model[kind] ?? {}, (resource, key) => {
+      variables.countSize(model.name.length);
       const defaultName = resource.external ? key : `${model.name}_${key}`;
       return { name: defaultName, ...resource };
     });

@@ -32,26 +32,30 @@ function invalidService(name: string, problem: string, ...path: string[]): Error
 /** The named services and what they depend on, dependencies first. */
 export function withDependencies(services: Model['services'], names = Object.keys(services)): string[] {
   const ordered = new Set<string>();
+  /** The dependents that led to the service being visited. */
+  const chain = new Set<string>();
 
-  /** `chain` lists the dependents that led to this service. */
-  function visit(name: string, chain: string[]): void {
-    if (chain.includes(name)) {
-      const cycle = [...chain.slice(chain.indexOf(name)), name].join(' -> ');
+  function visit(name: string): void {
+    if (chain.has(name)) {
+      const dependents = [...chain];
+      const cycle = [...dependents.slice(dependents.indexOf(name)), name].join(' -> ');
       throw errorAt(['services', name, 'depends_on'], `dependency cycle detected: ${cycle}`);
     }
     if (ordered.has(name)) return;
 
+    chain.add(name);
     for (const [dependency, { required }] of Object.entries(services[name]?.depends_on ?? {})) {
       if (Object.hasOwn(services, dependency)) {
-        visit(dependency, [...chain, name]);
+        visit(dependency);
       } else if (required) {
         throw invalidService(name, `depends on undefined service "${dependency}"`, 'depends_on');
       }
     }
+    chain.delete(name);
     ordered.add(name);
   }
 
-  for (const name of names) visit(name, []);
+  for (const name of names) visit(name);
   return [...ordered];
 }
 

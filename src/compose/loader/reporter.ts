@@ -1,7 +1,7 @@
 // Reports the problems of a project while it loads, each with the file and line that caused it.
 
-import { errorAt, type Path } from './rules.ts';
-import type { Place, Source } from './source.ts';
+import { errorAt, type Path, type Place } from './rules.ts';
+import type { Source } from './source.ts';
 
 /** A warning, or an error of `loadProject`. */
 export interface Problem {
@@ -12,11 +12,20 @@ export interface Problem {
 }
 
 const maxWarnings = 100;
+const maxMessageLength = 1000;
 /** In characters. */
-const maxExpandedSize = 2_000_000;
+export const maxExpandedSize = 2_000_000;
+/** What each value adds to the expanded size, besides its key and its text. */
+export const valueOverhead = 10;
+
+/** Omits the middle of a message that quotes a very long value. */
+function shortened(message: string): string {
+  const half = maxMessageLength / 2;
+  return message.length > maxMessageLength ? `${message.slice(0, half)}...${message.slice(-half)}` : message;
+}
 
 export class Reporter {
-  /** The files that a path refers to: the one being read, or all of them once they are merged. */
+  /** The documents that a path refers to: the one being read, or all of them once they are merged. */
   sources: Source[] = [];
   private readonly onWarning: (problem: Problem) => void;
   private readonly warned = new Set<string>();
@@ -26,26 +35,43 @@ export class Reporter {
     this.onWarning = onWarning;
   }
 
-  /** Chooses the file that has the longest part of the path, and among equals the last one. */
-  locate(path: Path): Place | undefined {
+  /** Chooses the document that has the longest part of the path, and among equals the last one. */
+  private find(path: Path) {
     const matches = this.sources.map((source) => source.find(path));
-    matches.sort((a, b) => a.depth - b.depth);
-    return matches.at(-1)?.place();
+    return matches.sort((a, b) => a.depth - b.depth).at(-1);
   }
 
   /** Reports each message only once. */
-  warn(message: string, path: Path, isUnset = false): void {
-    if (!this.warned.has(message) && this.warned.size < maxWarnings) {
-      this.onWarning({ message, at: this.locate(path), isUnset });
-    }
+  warn(fullMessage: string, where: Path | Place, isUnset = false): void {
+    const message = shortened(fullMessage);
+    if (this.warned.size > maxWarnings || this.warned.has(message)) return;
     this.warned.add(message);
+    const at = Array.isArray(where) ? this.find(where)?.place() : where;
+    const isOverLimit = this.warned.size > maxWarnings;
+    this.onWarning({
+      message: isOverLimit ? `only the first ${maxWarnings} warnings are shown` : message,
+      at,
+      isUnset,
+    });
+  }
+
+  /** Adds the place to an error from `errorAt`, and a likely cause if there is one. */
+  explain(error: Error): Error {
+    error.message = shortened(error.message);
+    if (!('path' in error) || !Array.isArray(error.path)) return error;
+    const match = this.find(error.path);
+    const hint = match?.hint();
+    if (hint) error.message += ` (${hint})`;
+    return Object.assign(error, { at: match?.place() });
   }
 
   /** Counts characters towards the limit on the project's expanded size, and throws beyond it. */
   countSize(characters: number): void {
     this.expandedSize += characters;
-    if (this.expandedSize > maxExpandedSize) {
-      throw errorAt([], 'the project is too large with its aliases, variables and ports expanded');
-    }
+    if (this.expandedSize <= maxExpandedSize) return;
+    throw errorAt(
+      [],
+      `the project is too large: over ${maxExpandedSize} characters with its aliases, variables, ports and env files expanded`,
+    );
   }
 }

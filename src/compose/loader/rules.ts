@@ -1,14 +1,19 @@
 // The building blocks of the schema. A rule checks a value and returns it in the long syntax.
 
-import { formatDuration, parseDuration } from '../../api/time.ts';
-import { absolute, home } from '../../files/path.ts';
-import { isObject } from '../../lib/is-object.ts';
+import { isMapping, printScalar, Timestamp } from './scalars.ts';
 
 export type Path = (string | number)[];
+
+export interface Place {
+  file: string;
+  line: number;
+}
 
 export interface Scope {
   /** Where the value is in its file. */
   path: Path;
+  /** The value that earlier files gave it, if any. */
+  base: unknown;
   /** The project directory. */
   folder: string;
   warn(message: string, path: Path): void;
@@ -23,9 +28,25 @@ export function errorAt(path: Path, message: string): Error {
   return Object.assign(new Error(message), { path });
 }
 
+export function errorIn(at: Place, message: string): Error {
+  return Object.assign(new Error(message), { at });
+}
+
 export function fail({ path }: Pick<Scope, 'path'>, problem: string): never {
   const subject = path.join('.') || 'the top level';
   throw errorAt(path, `${subject} ${problem}`);
+}
+
+/** The warning for harmless input that an earlier release accepted. */
+export const refusedByCompose = (problem: string): string => `${problem}. Docker Compose refuses this`;
+
+export function tolerate({ path, warn }: Pick<Scope, 'path' | 'warn'>, problem: string): void {
+  warn(refusedByCompose(`${path.join('.')} ${problem}`), path);
+}
+
+/** A key may have any name, even "constructor". */
+export function ownValue(mapping: unknown, key: string | number): unknown {
+  return isMapping(mapping) && Object.hasOwn(mapping, key) ? mapping[key] : undefined;
 }
 
 export function mapValues<T, U>(table: Record<string, T>, convert: (value: T, key: string) => U): Record<string, U> {
@@ -34,12 +55,20 @@ export function mapValues<T, U>(table: Record<string, T>, convert: (value: T, ke
 }
 
 function childScope(scope: Scope, step: string | number): Scope {
-  return { ...scope, path: [...scope.path, step] };
+  return { ...scope, path: [...scope.path, step], base: ownValue(scope.base, step) };
 }
 
+/** Any scalar but null, as text. */
+export const scalar: Rule<string> = (value, scope) => {
+  if (value === null || Array.isArray(value) || isMapping(value)) fail(scope, 'must be a string');
+  return printScalar(value);
+};
+
 export const text: Rule<string> = (value, scope) => {
-  if (typeof value === 'object') fail(scope, 'must be a string');
-  return String(value);
+  if (typeof value === 'string') return value;
+  scalar(value, scope);
+  tolerate(scope, 'must be a string: put it in quotes');
+  return value instanceof Timestamp ? value.source : String(value);
 };
 
 export function matching(pattern: RegExp, expected: string): Rule<string> {
@@ -59,58 +88,27 @@ export function oneOf<const T extends string>(choices: T[], expected: string): R
   };
 }
 
-export const number: Rule<number> = (value, scope) => {
-  if (!/^\d+$/.test(text(value, scope))) fail(scope, 'must be a whole number');
-  return Number(String(value));
-};
-
-const decimalNumber = /^[-+]?(\d+(\.\d*)?|\.\d+)(e[-+]?\d+)?$/i;
-
-export const decimal: Rule<number> = (value, scope) => {
-  const given = text(value, scope);
-  if (!decimalNumber.test(given)) fail(scope, 'must be a number, such as 0.5');
-  return Number(given);
-};
-
-const sizeParts = /^(?<amount>[-+]?[\d.]+) ?(?:(?<prefix>[kmgtp])(?:i?b)?|b)?$/i;
-
-/** Returns the number of bytes, in decimal digits. Every prefix is a power of 1024. */
-export const byteSize: Rule<string> = (value, scope) => {
-  const { amount, prefix } = sizeParts.exec(text(value, scope))?.groups ?? {};
-  const power = prefix ? 'kmgtp'.indexOf(prefix.toLowerCase()) + 1 : 0;
-  const bytes = Math.trunc(Number(amount) * 1024 ** power);
-  if (!Number.isSafeInteger(bytes)) fail(scope, 'must be a size, such as 512m or 1g');
-  return String(bytes);
-};
-
-export const flag: Rule<boolean> = (value, scope) => {
-  const word = text(value, scope).toLowerCase();
-  if (['true', 'yes', 'on'].includes(word)) return true;
-  if (['false', 'no', 'off'].includes(word)) return false;
-  return fail(scope, 'must be a boolean');
-};
-
-const leadingTilde = /^~(?=\/|$)/;
-
-export const hostPath: Rule<string> = (value, scope) => {
-  const path = text(value, scope).replace(leadingTilde, home);
-  return absolute(path, scope.folder);
-};
-
-export const duration: Rule<string> = (value, scope) => {
-  const milliseconds = parseDuration(text(value, scope));
-  if (milliseconds === undefined) fail(scope, 'must be a duration, such as 30s or 1m30s');
-  return formatDuration(milliseconds);
-};
-
 /** Any other value is valid, but has no effect and causes a warning. */
 export function limitedTo(...supported: string[]): Rule<string> {
   return (value, scope) => {
     const given = text(value, scope);
     if (!supported.includes(given)) {
-      scope.warn(`${scope.path.join('.')}: "${given}" is not supported here`, scope.path);
+      scope.warn(`${scope.path.join('.')} "${given}" is not supported here, and is ignored`, scope.path);
     }
     return given;
+  };
+}
+
+/** For a key that an earlier release ignored, whatever its value. */
+export function ignoredIfInvalid<T>(rule: Rule<T>): Rule<T | undefined> {
+  return (value, scope) => {
+    try {
+      return rule(value, scope);
+    } catch (error) {
+      if (!(error instanceof Error && 'path' in error)) throw error;
+      scope.warn(refusedByCompose(`${error.message}, so it is ignored`), scope.path);
+      return undefined;
+    }
   };
 }
 
@@ -135,18 +133,26 @@ export function oneOrList<T>(rule: Rule<T>): Rule<T[]> {
 }
 
 /** A mapping with any keys. With `parseEntry`, it may also be written as a list of strings. */
-export function table<T>(rule: Rule<T>, parseEntry?: (item: string) => [string, unknown]): Rule<Record<string, T>> {
+export function table<T>(
+  rule: Rule<T>,
+  parseEntry?: (item: string, scope: Scope) => [string, unknown],
+): Rule<Record<string, T>> {
   return (value, scope) => {
     let mapping = value;
     if (parseEntry && Array.isArray(value)) {
-      mapping = Object.fromEntries(texts(value, scope).map(parseEntry));
+      mapping = Object.fromEntries(texts(value, scope).map((item) => parseEntry(item, scope)));
     }
-    if (!isObject(mapping)) fail(scope, 'must be a mapping');
+    if (!isMapping(mapping)) fail(scope, 'must be a mapping');
     return mapValues(mapping, (item, key) => rule(item, childScope(scope, key)));
   };
 }
 
-type Checked<Rules extends Record<string, Rule>> = { [Key in keyof Rules]?: ReturnType<Rules[Key]> };
+/** The lists that an override replaces instead of extending, even by null. */
+export const replacedLists = ['command', 'entrypoint', 'test'];
+
+type Checked<Rules extends Record<string, Rule>> = {
+  [Key in keyof Rules]?: Exclude<ReturnType<Rules[Key]>, undefined>;
+};
 
 /** A mapping with a rule for each key. Other keys are kept, with a warning. */
 export function fields<Rules extends Record<string, Rule>>(
@@ -154,9 +160,12 @@ export function fields<Rules extends Record<string, Rule>>(
   expandShortSyntax?: (value: string, scope: Scope) => object,
 ): Rule<Checked<Rules>> {
   const checkMapping = table((value, scope) => {
-    const { path } = scope;
+    const { path, base } = scope;
     const key = String(path.at(-1));
-    if (Object.hasOwn(rules, key)) return rules[key]!(value, scope);
+    if (Object.hasOwn(rules, key)) {
+      const keepsBase = value === null && base !== undefined && !replacedLists.includes(key);
+      return keepsBase ? null : rules[key]!(value, scope);
+    }
 
     const isExtension = key.startsWith('x-');
     if (!isExtension) {
@@ -166,6 +175,7 @@ export function fields<Rules extends Record<string, Rule>>(
   });
 
   return (value, scope) => {
+    if (value === null && scope.base !== undefined) return {};
     const isShort = expandShortSyntax !== undefined && typeof value === 'string';
     const mapping = isShort ? expandShortSyntax(value, scope) : value;
     return checkMapping(mapping, scope) as Checked<Rules>;

@@ -1,28 +1,30 @@
 // The supported keys of a Compose file. The rules' results are the long syntax that `docker compose config` prints.
 
+import { parseIp } from '../../api/util/ip.ts';
 import { cleanPath } from '../../files/path.ts';
-import { isObject } from '../../lib/is-object.ts';
+import { asAssignments } from './merge.ts';
 import {
-  byteSize,
-  decimal,
-  duration,
   fail,
   fields,
-  flag,
-  hostPath,
+  ignoredIfInvalid,
   limitedTo,
   list,
   matching,
   nullable,
-  number,
   oneOf,
   oneOrList,
+  ownValue,
   type Rule,
+  type Scope,
+  scalar,
   table,
   text,
   texts,
+  tolerate,
 } from './rules.ts';
+import { isMapping } from './scalars.ts';
 import { parseMount, parsePorts, splitCommand } from './short-syntax.ts';
+import { byteSize, decimal, duration, flag, hostPath, number } from './value-rules.ts';
 
 /** NAME=VALUE, or a bare NAME, whose value is null. */
 function parseAssignment(item: string): [string, string | null] {
@@ -31,8 +33,18 @@ function parseAssignment(item: string): [string, string | null] {
   return [item.slice(0, equals), item.slice(equals + 1)];
 }
 
-const variables = table(nullable(text), parseAssignment);
-const labels = table((value, scope) => text(value ?? '', scope), parseAssignment);
+function parseVariable(item: string, scope: Scope): [string, string | null] {
+  const [name, value] = parseAssignment(item);
+  if (/\s$/.test(name)) tolerate(scope, `declares "${name}" with a trailing space`);
+  return [name, value];
+}
+
+function assignments<T extends object>(rule: Rule<T>): Rule<T> {
+  return (value, scope) => asAssignments(rule(value, scope), Array.isArray(value));
+}
+
+const variables = assignments(table(nullable(scalar), parseVariable));
+const labels = assignments(table((value, scope) => scalar(value ?? '', scope), parseAssignment));
 
 const command: Rule<string[] | undefined> = (value, scope) => {
   if (value === null) return undefined;
@@ -40,7 +52,7 @@ const command: Rule<string[] | undefined> = (value, scope) => {
   return splitCommand(text(value, scope), scope);
 };
 
-const urlOrGitAddress = /^(\w+:\/\/|git@)/;
+const urlOrGitAddress = /^git@|^github\.com\/|:\/\//;
 
 const buildContext: Rule<string> = (value, scope) => {
   const isRemote = urlOrGitAddress.test(String(value));
@@ -58,25 +70,33 @@ const build = fields(
   (context) => ({ context }),
 );
 
-/** What each port adds to the expanded size of the project. */
-const portSize = 50;
+const ipAddress: Rule<string> = (value, scope) => {
+  const address = text(value, scope);
+  if (!parseIp(address)) tolerate(scope, `is an invalid IP address: ${address}`);
+  return address;
+};
 
 const port = fields({
   mode: text,
-  host_ip: text,
+  host_ip: ipAddress,
   target: number,
-  published: text,
+  published: scalar,
   protocol: limitedTo('tcp'),
 });
 
 const ports = list((value, scope) => {
-  const items = isObject(value) ? [{ protocol: 'tcp', ...value }] : parsePorts(text(value, scope), scope.path);
-  scope.countSize(items.length * portSize);
+  if (typeof value === 'number') tolerate(scope, 'is a float, an invalid type for a port');
+  const items = isMapping(value) ? [{ protocol: 'tcp', ...value }] : parsePorts(scalar(value, scope), scope);
   // The empty default makes a missing target an error.
   return items.map((item) => port({ mode: 'ingress', target: '', ...item }, scope));
 });
 
 const mountType = oneOf(['bind', 'volume', 'tmpfs'], 'bind, volume or tmpfs');
+
+const selinuxLabel: Rule<string> = (value, scope) => {
+  if (value !== 'z' && value !== 'Z') tolerate(scope, 'must be z or Z');
+  return text(value, scope);
+};
 
 const mount = fields(
   {
@@ -84,7 +104,7 @@ const mount = fields(
     source: text,
     target: text,
     read_only: flag,
-    bind: fields({ create_host_path: flag, selinux: text }),
+    bind: fields({ create_host_path: flag, selinux: selinuxLabel }),
     volume: fields({ nocopy: flag }),
   },
   parseMount,
@@ -97,19 +117,32 @@ const mounts = list((value, scope) => {
   return { type, ...rest, target: cleanPath(target) };
 });
 
-/** Accepts a mapping, or a list of NAME:IP or NAME=IP. Returns the last form. */
+/** Accepts a mapping, or a list of NAME:IP or NAME=IP. normalize.ts turns all into the last form. */
 const extraHosts: Rule<string[]> = (value, scope) => {
-  const lines = isObject(value) ? Object.entries(value).map((entry) => entry.join('=')) : value;
-  return texts(lines, scope).map((line) => line.replace(/[:=]/, '='));
+  if (isMapping(value)) {
+    const addresses = Object.entries(table(oneOrList(text))(value, scope));
+    return addresses.flatMap(([host, ips]) => ips.map((ip) => `${host}=${ip}`));
+  }
+  const lines = texts(value, scope);
+  if (lines.some((line) => !/[:=]/.test(line))) tolerate(scope, 'has an invalid additional host, missing IP');
+  if (new Set(lines).size < lines.length) tolerate(scope, 'has equal items');
+  return lines;
 };
 
 const conditions = ['service_started', 'service_healthy', 'service_completed_successfully'];
 const quotedConditions = conditions.map((condition) => `'${condition}'`).join(', ');
 
-const dependency = fields({
+const dependencyFields = fields({
   condition: oneOf(conditions, `one of ${quotedConditions}`),
   required: flag,
 });
+
+const dependency: typeof dependencyFields = (value, scope) => {
+  const given = dependencyFields(value, scope);
+  if (given.condition || ownValue(scope.base, 'condition')) return given;
+  tolerate(scope, "is missing property 'condition'");
+  return { ...given, condition: 'service_started' };
+};
 
 const healthTest: Rule<string[]> = (value, scope) => {
   if (typeof value === 'string') return ['CMD-SHELL', value];
@@ -131,8 +164,8 @@ const healthcheck = fields({
   disable: flag,
 });
 
-const restartPolicy = /^(no|always|unless-stopped|on-failure(:\d+)?)$/;
-const envFile = fields({ path: hostPath, required: flag }, (path) => ({ path }));
+const restartPolicy = /^(no|always|unless-stopped|on-failure(:\d+)?|)$/;
+const envFile = fields({ path: text, required: flag }, (path) => ({ path }));
 const secretMount = fields({ source: text, target: text }, (source) => ({ source }));
 const networkAttachment = fields({ aliases: texts });
 
@@ -146,39 +179,59 @@ const pullPolicy: Rule<string> = (value, scope) => {
   return policy === 'if_not_present' ? 'missing' : policy;
 };
 
-const deploy = fields({
+const memoryLimit: Rule<string> = (value, scope) => byteSize(text(value, scope), scope);
+
+const deployFields = fields({
   replicas: number,
-  resources: fields({ limits: fields({ cpus: decimal, memory: byteSize }) }),
+  resources: ignoredIfInvalid(fields({ limits: fields({ cpus: decimal, memory: memoryLimit }) })),
 });
+
+const deploy: Rule<ReturnType<typeof deployFields> | undefined> = (value, scope) =>
+  value === null ? undefined : deployFields(value, scope);
+
+const containerName: Rule<string> = (value, scope) => {
+  const name = text(value, scope);
+  if (!/[a-z\d][\w.-]/i.test(name)) tolerate(scope, 'must have at least two letters or digits');
+  return name;
+};
+
+/** A top-level mapping of services, networks, volumes or secrets. */
+function named<T>(rule: Rule<T>): Rule<Record<string, T>> {
+  return table((value, scope) => {
+    const isValidName = /^[\w.-]+$/.test(String(scope.path.at(-1)));
+    if (!isValidName) tolerate(scope, 'is not allowed as a name: use letters, digits, ".", "_" and "-"');
+    return rule(value, scope);
+  });
+}
 
 const service = fields({
   image: text,
-  pull_policy: pullPolicy,
+  pull_policy: ignoredIfInvalid(pullPolicy),
   build,
   command,
   entrypoint: command,
   environment: variables,
   env_file: oneOrList(envFile),
   ports,
-  expose: texts,
+  expose: list(scalar),
   volumes: mounts,
   tmpfs: oneOrList(text),
   secrets: list(secretMount),
   networks: table(nullable(networkAttachment), parseAssignment),
   network_mode: limitedTo('bridge', 'host', 'none'),
   links: texts,
-  extra_hosts: extraHosts,
-  depends_on: table(dependency, (name) => [name, { condition: 'service_started' }]),
+  extra_hosts: assignments(extraHosts),
+  depends_on: table(dependency, (name) => [name, { condition: 'service_started', required: true }]),
   healthcheck,
   restart: matching(restartPolicy, 'no, always, unless-stopped or on-failure'),
   profiles: texts,
   deploy,
-  cpus: decimal,
-  mem_limit: byteSize,
-  init: flag,
-  cap_add: texts,
-  cap_drop: texts,
-  container_name: text,
+  cpus: ignoredIfInvalid(decimal),
+  mem_limit: ignoredIfInvalid(byteSize),
+  init: ignoredIfInvalid(flag),
+  cap_add: ignoredIfInvalid(texts),
+  cap_drop: ignoredIfInvalid(texts),
+  container_name: containerName,
   hostname: text,
   user: text,
   working_dir: text,
@@ -198,22 +251,27 @@ const resource = fields({
   file: hostPath,
 });
 
-const resources = table((value, scope) => {
+const resources = named((value, scope) => {
+  const external = ownValue(value, 'external');
+  if (!isMapping(value) || !isMapping(external)) return resource(value ?? {}, scope);
+
   // `external: {name: NAME}` is the older way to write `name`.
-  if (isObject(value) && isObject(value['external'])) {
-    return resource({ ...value, ...value['external'], external: true }, scope);
+  const name = value['name'] ?? ownValue(scope.base, 'name');
+  if (name !== undefined && external['name'] !== undefined && name !== external['name']) {
+    tolerate(scope, 'has a name and an external.name that conflict');
   }
-  return resource(value ?? {}, scope);
+  return resource({ ...value, ...external, external: true }, scope);
 });
 
-const obsoleteVersion: Rule<void> = (_, scope) => {
+const obsoleteVersion: Rule<void> = (value, scope) => {
   scope.warn('the attribute `version` is obsolete, it will be ignored', scope.path);
+  if (typeof value !== 'string') tolerate(scope, 'must be a string');
 };
 
 export const composeFile = fields({
   version: obsoleteVersion,
   name: text,
-  services: table(service),
+  services: named(service),
   networks: resources,
   volumes: resources,
   secrets: resources,

@@ -1,85 +1,148 @@
 // Parses the strings that stand for ports, mounts and commands.
 
 import { maxPort } from '../../lib/integer-limits.ts';
-import { errorAt, fail, type Path, type Scope } from './rules.ts';
+import { errorAt, fail, type Path, type Scope, tolerate } from './rules.ts';
 
-const portRange = /^\d+(-\d+)?$/;
-/** [[IP:][HOST[-HOST]]:]CONTAINER[-CONTAINER][/PROTOCOL] */
-const portMapping = /^(?:(?:\[?(?<ip>.*?)\]?:)?(?<host>[^:]*):)?(?<container>[^:/]*)(?:\/(?<protocol>.*))?$/;
+const portRange = /^\+?(?<first>\d+)(?:-(?<last>\d+))?$/;
+/** What each port adds to the expanded size of the project. */
+const portSize = 50;
 
-function expandRange(range: string, role: string, path: Path): number[] {
-  const [first = 0, last = first] = range.split('-').map(Number);
-  if (!portRange.test(range) || first > last || last > maxPort) {
-    throw errorAt(path, `invalid ${role}: ${range}`);
-  }
-  return Array.from({ length: last - first + 1 }, (_, index) => first + index);
+function parseRange(range: string, role: string, path: Path) {
+  const digits = portRange.exec(range)?.groups;
+  const first = Number(digits?.['first']);
+  const last = Number(digits?.['last'] ?? first);
+  if (!(first <= last && last <= maxPort)) throw errorAt(path, `invalid ${role}: ${range}`);
+  return { first, last, count: last - first + 1 };
 }
 
-/** Returns one item for each container port. */
-export function parsePorts(value: string, path: Path): object[] {
-  const { ip, host, container = '', protocol = 'tcp' } = portMapping.exec(value)?.groups ?? {};
-  const targets = expandRange(container, 'containerPort', path);
-  const hostPorts = host ? expandRange(host, 'hostPort', path) : [];
-  const isRange = targets.length > 1;
-  if (host && isRange && hostPorts.length !== targets.length) {
-    throw errorAt(path, `invalid ranges specified for container and host Ports: ${container} and ${host}`);
-  }
+/** [[IP:][HOST[-HOST]]:]CONTAINER[-CONTAINER][/PROTOCOL]. Returns one item for each container port. */
+export function parsePorts(value: string, scope: Scope): object[] {
+  const parts = value.split(':');
+  const [container = '', protocolName] = (parts.pop() ?? '').split('/');
+  const host = parts.pop();
+  const ip = parts.join(':').replace(/^\[|\]$/g, '');
 
-  return targets.map((target, index) => {
-    const port: Record<string, unknown> = { target };
+  const targets = parseRange(container, 'containerPort', scope.path);
+  const hostPorts = host ? parseRange(host, 'hostPort', scope.path) : undefined;
+  if (hostPorts && targets.count > 1 && hostPorts.count !== targets.count) {
+    throw errorAt(scope.path, `invalid ranges specified for container and host Ports: ${container} and ${host}`);
+  }
+  const protocol = protocolName?.toLowerCase() || 'tcp';
+  if (!['tcp', 'udp', 'sctp'].includes(protocol)) tolerate(scope, `has an invalid proto: ${protocol}`);
+  scope.countSize(targets.count * (portSize + ip.length + protocol.length));
+
+  const ports = Array.from({ length: targets.count }, (_, index) => {
+    const port: Record<string, unknown> = { target: targets.first + index };
     if (ip) port['host_ip'] = ip;
-    if (host) port['published'] = isRange ? hostPorts[index] : host;
-    port['protocol'] = protocol.toLowerCase();
+    if (hostPorts) {
+      const { first, last, count } = hostPorts;
+      port['published'] = count > targets.count ? `${first}-${last}` : `${first + index}`;
+    }
+    port['protocol'] = protocol;
     return port;
   });
+  // Compose sorts them as text.
+  return ports.sort((a, b) => (String(a['target']) < String(b['target']) ? -1 : 1));
+}
+
+const propagationMode = /^r?(private|shared|slave)$/;
+const windowsPath = /^[a-z]:(\\|\/[^:]*:\/)/i;
+
+function parseMountOptions(optionText: string, scope: Scope) {
+  const options = optionText.split(/\W/);
+  if (options.length !== optionText.split(',').length) {
+    scope.warn(`${scope.path.join('.')} needs commas between its options, or Docker Compose ignores them`, scope.path);
+  }
+  const selinux = options.findLast((option) => option === 'z' || option === 'Z');
+  const propagation = options.findLast((option) => propagationMode.test(option));
+  const access = options.findLast((option) => option === 'ro' || option === 'rw');
+  return {
+    ...(access === 'ro' && { read_only: true }),
+    ...((selinux || propagation) && { bind: { ...(selinux && { selinux }), ...(propagation && { propagation }) } }),
+    ...(options.includes('nocopy') && { volume: { nocopy: true } }),
+  };
 }
 
 /** [SOURCE:]TARGET[:OPTIONS] */
-export function parseMount(value: string, { path }: Scope): object {
+export function parseMount(value: string, scope: Scope): object {
+  const { path } = scope;
   const parts = value.split(':');
   if (parts.includes('')) throw errorAt(path, `invalid spec: ${value}: empty section between colons`);
   if (parts.length === 1) return { type: 'volume', target: value, volume: {} };
+  if (windowsPath.test(value)) fail(scope, `has a Windows path: ${value}. Use a relative one, such as ./data`);
+  if (parts.length > 3) tolerate(scope, `has too many colons: ${value}`);
 
   const [source = '', target, optionText = ''] = parts;
-  const options = optionText.split(/\W/);
+  if (/^\p{L}$/u.test(source)) {
+    scope.warn(`${path.join('.')} mounts the volume "${source}", but Docker Compose reads a drive letter there`, path);
+  }
   const isHostPath = /^[./~]/.test(source);
   const type = isHostPath ? 'bind' : 'volume';
-
-  const details: { selinux?: string; nocopy?: boolean } = {};
-  const selinux = options.find((option) => option === 'z' || option === 'Z');
-  if (type === 'bind' && selinux) details.selinux = selinux;
-  if (options.includes('nocopy')) details.nocopy = true;
-
-  const access = options.includes('ro') ? { read_only: true } : {};
-  return { type, source, target, ...access, [type]: details };
+  return { type, source, target, [type]: {}, ...parseMountOptions(optionText, scope) };
 }
 
-/** An escaped character, a string in double quotes, or one in single quotes. */
-const quotedPart = /\\.|"(?:[^"\\]|\\.)*"|'[^']*'/gs;
-const plainCharacter = /[^\s"'\\;&|<>]/;
-/** A word, or else a single character: an operator or a quote that is not closed. */
-const commandToken = new RegExp(`(?:${plainCharacter.source}|${quotedPart.source})+|\\S`, 'gs');
+/** The words of a command, up to its first operator. `unclosed` is the character that is missing or unmatched. */
+interface Words {
+  words: string[];
+  operator?: string;
+  unclosed?: string;
+}
 
-const isUnclosedQuote = (token: string) => /^["'\\]$/.test(token);
-const isShellOperator = (token: string) => /^[;&|<>]$/.test(token);
+const shellOperators = ';&|<>';
+const commandEscapes: Record<string, string> = { n: '\n', t: '\t' };
 
-function unquote(word: string): string {
-  return word.replace(quotedPart, (part) => {
-    if (part.startsWith('\\')) return part.slice(1);
-    const content = part.slice(1, -1);
-    return part.startsWith('"') ? content.replace(/\\(.)/gs, '$1') : content;
-  });
+/** With `knowsSubstitutions`, `...` and $(...) are kept whole, though nothing runs them. */
+function scanWords(line: string, knowsSubstitutions: boolean): Words {
+  const words: string[] = [];
+  let word: string[] | undefined;
+  /** The character that ends the open quote or substitution. */
+  let closer: string | undefined;
+  const append = (text: string) => {
+    word ??= [];
+    word.push(text);
+  };
+  const endWord = () => {
+    if (word) words.push(word.join(''));
+    word = undefined;
+  };
+
+  for (let index = 0; index < line.length; index++) {
+    const character = line.charAt(index);
+    const isQuote = character === '"' || character === "'";
+    if (character === '\\' && closer !== "'") {
+      if (++index === line.length) return { words, unclosed: character };
+      append(commandEscapes[line.charAt(index)] ?? line.charAt(index));
+    } else if (closer) {
+      if (closer === ')' && character === '(') return { words, unclosed: character };
+      append(character === closer && isQuote ? '' : character);
+      if (character === closer) closer = undefined;
+    } else if (isQuote) {
+      closer = character;
+    } else if (' \t\r\n'.includes(character)) {
+      endWord();
+    } else if (shellOperators.includes(character)) {
+      const isDescriptor = character === '>' && /^\d/.test(word?.join('') ?? '');
+      if (!isDescriptor) endWord();
+      return { words, operator: character };
+    } else {
+      if (knowsSubstitutions && character === '`') closer = character;
+      else if (knowsSubstitutions && character === '(' && word?.at(-1) === '$') closer = ')';
+      else if (knowsSubstitutions && '()'.includes(character)) return { words, unclosed: character };
+      append(character);
+    }
+  }
+  endWord();
+  return closer ? { words, unclosed: closer } : { words };
 }
 
 /** No shell runs a command, and Compose drops everything from its first operator on. */
 export function splitCommand(line: string, scope: Pick<Scope, 'path' | 'warn'>): string[] {
-  const tokens = line.match(commandToken) ?? [];
-  if (tokens.some(isUnclosedQuote)) fail(scope, 'has an unclosed quote: invalid command line string');
-
-  const end = tokens.findIndex(isShellOperator);
-  if (end === -1) return tokens.map(unquote);
-
-  const field = scope.path.join('.');
-  scope.warn(`${field} ends at "${tokens[end]}", as no shell runs it. Use sh -c "..."`, scope.path);
-  return tokens.slice(0, end).map(unquote);
+  const strict = scanWords(line, true);
+  const { words, operator, unclosed } = strict.unclosed ? scanWords(line, false) : strict;
+  if (unclosed) fail(scope, 'has an unclosed quote: invalid command line string');
+  if (strict.unclosed) tolerate(scope, `needs quotes around "${strict.unclosed}": invalid command line string`);
+  if (operator) {
+    scope.warn(`${scope.path.join('.')} ends at "${operator}", as no shell runs it. Use sh -c "..."`, scope.path);
+  }
+  return words;
 }

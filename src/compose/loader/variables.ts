@@ -4,46 +4,91 @@ export interface Variables {
   get(name: string): string | undefined;
   /** Called for a variable that has neither a value nor a default. */
   onUnset(name: string): void;
+  /** Called for what Compose refuses, but is harmless. */
+  tolerate(problem: string): void;
   /** Counts characters towards the limit on the project's expanded size. */
   countSize(characters: number): void;
 }
 
+export class InterpolationError extends Error {}
+
 /** Thrown for ${NAME?MESSAGE}. */
-export class UnsetVariableError extends Error {
-  readonly isUnset = true;
+export class UnsetVariableError extends InterpolationError {}
+
+/** Each level reads its word once more. */
+const maxNesting = 20;
+const variableName = /[a-z_]\w*/.source;
+/** $$, $NAME, ${NAME}, the start of ${NAME:-WORD}, or any other ${. */
+const referenceStart = new RegExp(
+  String.raw`\$(?:\$|(?<bare>${variableName})|\{(?:(?<name>${variableName})(?:\}|(?<operator>:?[-+?])))?)`,
+  'gi',
+);
+
+function invalidFormat(): Error {
+  return new InterpolationError('invalid interpolation format. You may need to escape any $ with another $');
 }
 
-const variableName = /[a-z_]\w*/.source;
-/** The text between braces, which nest up to three deep. */
-const balancedText = /(?:[^{}]|\{(?:[^{}]|\{[^{}]*\})*\})*/.source;
-/** $$, $NAME, ${EXPRESSION}, or a ${ that is not closed. */
-const reference = new RegExp(String.raw`\$(?:\$|(${variableName})|\{(${balancedText})\}|\{)`, 'gi');
-const expressionParts = new RegExp(`^(?<name>${variableName})(?:(?<colon>:?)(?<operator>[-+?])(?<word>.*))?$`, 'is');
+/**
+ * The index of the brace that ends the word at `start`. Compose counts braces, but overlooks the character after each
+ * "{". If they do not balance, it takes the last one of the line.
+ */
+function closingBrace(text: string, start: number, variables: Variables): number {
+  let depth = 1;
+  let last: number | undefined;
+  let isOverlooked = false;
+  for (let index = start; index < text.length; index++) {
+    const character = text[index];
+    if (character === '\n' && last !== undefined) break;
+    if (character === '\n') variables.tolerate('has a line break inside the braces of a variable');
+    if (character === '}') last = index;
+    if (character === '}' && !isOverlooked && --depth === 0) break;
+    isOverlooked = character === '{' && !isOverlooked;
+    if (isOverlooked) depth++;
+  }
+  if (last === undefined) throw invalidFormat();
+  return last;
+}
 
-function expand(expression: string, variables: Variables): string {
-  const { name, colon, operator, word = '' } = expressionParts.exec(expression)?.groups ?? {};
-  if (!name) throw new Error('invalid interpolation format. You may need to escape any $ with another $');
-
+/** `word` is a function, because a word that is not used causes no warning or error. */
+function expand(name: string, operator: string, word: () => string, variables: Variables): string {
   const value = variables.get(name);
   // With a colon, an empty variable counts as unset.
-  const isSet = value !== undefined && !(colon && value === '');
-  if (operator === '+') return isSet ? interpolate(word, variables) : '';
-  if (isSet) return value;
+  const isSet = value !== undefined && !(operator.startsWith(':') && value === '');
+  if (operator.endsWith('+')) return isSet ? word() : '';
+  if (isSet) {
+    variables.countSize(value.length);
+    return value;
+  }
 
-  if (operator === '-') return interpolate(word, variables);
-  if (operator === '?') {
+  if (operator.endsWith('-')) return word();
+  if (operator.endsWith('?')) {
     const problem = `required variable ${name} is missing a value`;
-    const reason = interpolate(word, variables);
+    const reason = word();
     throw new UnsetVariableError(reason ? `${problem}: ${reason}` : problem);
   }
   variables.onUnset(name);
   return '';
 }
 
-export function interpolate(text: string, variables: Variables): string {
-  return text.replace(reference, (match, bareName?: string, expression?: string) => {
-    const value = match === '$$' ? '$' : expand(bareName ?? expression ?? '', variables);
-    variables.countSize(value.length);
-    return value;
-  });
+export function interpolate(text: string, variables: Variables, nesting = 0): string {
+  if (nesting > maxNesting) throw new InterpolationError(`variables are nested more than ${maxNesting} deep`);
+  const parts: string[] = [];
+  let position = 0;
+  for (;;) {
+    referenceStart.lastIndex = position;
+    const match = referenceStart.exec(text);
+    if (!match) return parts.join('') + text.slice(position);
+    parts.push(text.slice(position, match.index));
+    position = match.index + match[0].length;
+    if (match[0] === '$$') {
+      parts.push('$');
+      continue;
+    }
+
+    const { bare, name = bare, operator = '' } = match.groups ?? {};
+    if (!name) throw invalidFormat();
+    const word = operator && text.slice(position, closingBrace(text, position, variables));
+    if (operator) position += word.length + 1;
+    parts.push(expand(name, operator, () => interpolate(word, variables, nesting + 1), variables));
+  }
 }

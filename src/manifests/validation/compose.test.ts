@@ -6,7 +6,7 @@ const check = (text: string) => composeDiagnostics({ name: 'compose.yaml', text 
 const times = (count: number, item: string) => `[${Array(count).fill(item)}]`;
 
 test('marks an ignored key where its anchor defines it', async () => {
-  const text = 'x-a: &a\n  image: x\n  cap_add: []\nservices:\n  web: {<<: *a}';
+  const text = 'x-a: &a\n  image: x\n  dns: []\nservices:\n  web: {<<: *a}';
   expect(await check(text)).toMatchObject([{ line: 3, severity: 'warning' }]);
 });
 

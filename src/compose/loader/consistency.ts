@@ -1,0 +1,73 @@
+// Warns about the contradictions in a merged project that Compose refuses. Each has a harmless meaning here.
+
+import { type Scope, tolerate } from './rules.ts';
+import type { Model, Service } from './schema.ts';
+
+type Warn = Scope['warn'];
+/** A key, and what is wrong with it. */
+type Contradiction = [key: string, problem: string];
+
+function* limitContradictions({ cpus, mem_limit = '0', deploy }: Service): Generator<Contradiction> {
+  const limits = deploy?.resources?.limits;
+  if (!limits) return;
+  const distinct = (key: string) => `and deploy.resources.limits.${key} have distinct values`;
+  if (cpus && cpus !== limits.cpus) yield ['cpus', distinct('cpus')];
+  if (mem_limit !== '0' && mem_limit !== limits.memory) yield ['mem_limit', distinct('memory')];
+}
+
+function* mountContradictions({ tmpfs = [], volumes = [] }: Service): Generator<Contradiction> {
+  const targets = new Set<string>();
+  const mounts = [
+    ...tmpfs.map((mount) => ({ key: 'tmpfs', target: mount.split(':')[0] ?? '' })),
+    ...volumes.map(({ target }) => ({ key: 'volumes', target })),
+  ];
+  for (const { key, target } of mounts) {
+    if (targets.has(target)) yield [key, `has the target ${target}, which is already mounted`];
+    targets.add(target);
+  }
+}
+
+function* serviceContradictions(service: Service, declared: Set<string>): Generator<Contradiction> {
+  const { network_mode, networks = {}, container_name, deploy, depends_on = {} } = service;
+  if (network_mode && Object.keys(networks).length > 0) yield ['network_mode', 'and networks are mutually exclusive'];
+  if (container_name && (deploy?.replicas ?? 1) > 1) {
+    yield ['container_name', 'must be unique, but deploy.replicas is above 1'];
+  }
+  for (const [name, { required }] of Object.entries(depends_on)) {
+    if (!required && !declared.has(name)) yield ['depends_on', `has the undefined service "${name}"`];
+  }
+  yield* limitContradictions(service);
+  yield* mountContradictions(service);
+}
+
+function checkServices({ services }: Model, declared: Set<string>, warn: Warn): void {
+  const containerNames = new Set<string>();
+  for (const [name, service] of Object.entries(services)) {
+    const contradictions = [...serviceContradictions(service, declared)];
+    const { container_name } = service;
+    if (container_name && containerNames.has(container_name)) {
+      contradictions.push(['container_name', `"${container_name}" is already in use by another service`]);
+    }
+    if (container_name) containerNames.add(container_name);
+    for (const [key, problem] of contradictions) tolerate({ path: ['services', name, key], warn }, problem);
+  }
+}
+
+function checkResources({ volumes, secrets }: Model, warn: Warn): void {
+  for (const [name, { external, name: _, ...others }] of Object.entries(volumes)) {
+    const conflicting = Object.keys(others).find((key) => !key.startsWith('x-'));
+    if (!external || !conflicting) continue;
+    tolerate({ path: ['volumes', name], warn }, `has the conflicting parameters "external" and "${conflicting}"`);
+  }
+  for (const [name, secret] of Object.entries(secrets)) {
+    const sources = ['file', 'environment'].filter((key) => key in secret);
+    if (sources.length === 1 || (sources.length === 0 && secret.external)) continue;
+    tolerate({ path: ['secrets', name], warn }, 'must have either file or environment');
+  }
+}
+
+/** `declared` includes the services that no profile enables. */
+export function checkConsistency(model: Model, declared: string[], warn: Warn): void {
+  checkServices(model, new Set(declared), warn);
+  checkResources(model, warn);
+}

@@ -1,0 +1,116 @@
+// The variables of a project, from the shell and from env files, and their interpolation in Compose files.
+
+import { parseEnvFile } from './env-file.ts';
+import type { ProjectFiles } from './files.ts';
+import { type Reporter, valueOverhead } from './reporter.ts';
+import { errorAt, fail, mapValues, ownValue, type Path, tolerate } from './rules.ts';
+import { isMapping, printScalar } from './scalars.ts';
+import type { Service } from './schema.ts';
+import { resolveHostPath } from './value-rules.ts';
+import { InterpolationError, interpolate, UnsetVariableError, type Variables } from './variables.ts';
+
+type EnvFileReferences = NonNullable<Service['env_file']>;
+
+export interface EnvFile {
+  file: string;
+  text: string;
+}
+
+/** Roughly what `config` prints for a value, without its children. Each of its lines is indented by its depth. */
+function printedSize(value: unknown, path: Path): number {
+  const text = typeof value === 'string' ? value : '';
+  const lineCount = text.split('\n').length;
+  return valueOverhead + String(path.at(-1)).length + text.length + lineCount * path.length;
+}
+
+export class ProjectVariables {
+  private readonly values: Map<string, string>;
+  private readonly files: ProjectFiles;
+  private readonly reporter: Reporter;
+
+  constructor(environment: Record<string, string>, files: ProjectFiles, reporter: Reporter) {
+    this.values = new Map(Object.entries(environment));
+    this.files = files;
+    this.reporter = reporter;
+  }
+
+  get(name: string): string | undefined {
+    return this.values.get(name);
+  }
+
+  set(name: string, value: string): void {
+    this.values.set(name, value);
+  }
+
+  list(name: string, separator: string): string[] {
+    const value = this.get(name) ?? '';
+    return value.split(separator).filter((item) => item !== '');
+  }
+
+  /** The variables, with warnings that point at `path`. */
+  at(path: Path): Variables {
+    const { reporter } = this;
+    return {
+      get: (name) => this.get(name),
+      countSize: (characters) => reporter.countSize(characters),
+      tolerate: (problem) => tolerate({ path, warn: (message) => reporter.warn(message, path) }, problem),
+      onUnset: (name) => {
+        const message = `The "${name}" variable is not set. Defaulting to a blank string.`;
+        const isUnset = true;
+        reporter.warn(message, path, isUnset);
+      },
+    };
+  }
+
+  /** Existing variables keep their values. */
+  async addFrom(references: EnvFileReferences, folder: string): Promise<void> {
+    const files = await this.readEnvFiles(references, folder, []);
+    for (const [name, value] of this.parseEnvFiles(files, [])) {
+      if (!this.values.has(name)) this.values.set(name, value);
+    }
+  }
+
+  /** Counts each file towards the limit, so that it can be refused before it is parsed. */
+  async readEnvFiles(references: EnvFileReferences, folder: string, at: Path): Promise<EnvFile[]> {
+    const files: EnvFile[] = [];
+    for (const { path = '', required = true } of references) {
+      const file = resolveHostPath(path, folder);
+      const text = await this.files.text(file);
+      if (text === undefined && required) throw errorAt(at, `env file ${file} not found`);
+      this.reporter.countSize(text?.length ?? 0);
+      if (text) files.push({ file, text });
+    }
+    return files;
+  }
+
+  /** A reference takes the project's variable, or else that of `environment`, or else an earlier one of the files. */
+  parseEnvFiles(files: EnvFile[], at: Path, environment: Service['environment'] = {}): Map<string, string> {
+    const context = {
+      ...this.at(at),
+      get: (name: string) => this.get(name) ?? (ownValue(environment, name) as string | null) ?? undefined,
+      warn: this.reporter.warn.bind(this.reporter),
+    };
+    const values = new Map<string, string>();
+    for (const { file, text } of files) parseEnvFile(file, text, context, values);
+    return values;
+  }
+
+  /** Copies a YAML value, and replaces the variables in every string. */
+  interpolateAll(value: unknown, path: Path): unknown {
+    this.reporter.countSize(printedSize(value, path));
+    const interpolateChild = (child: unknown, step: string | number) => this.interpolateAll(child, [...path, step]);
+    if (Array.isArray(value)) return value.map(interpolateChild);
+    if (isMapping(value)) return mapValues(value, interpolateChild);
+    if (typeof value === 'number' && !Number.isFinite(value)) {
+      fail({ path }, `is an unsupported value: ${printScalar(value)}. Put it in quotes`);
+    }
+    if (typeof value !== 'string') return value;
+    try {
+      return interpolate(value, this.at(path));
+    } catch (cause) {
+      if (!(cause instanceof InterpolationError)) throw cause;
+      const error = errorAt(path, `error while interpolating ${path.join('.')}: ${cause.message}`);
+      throw Object.assign(error, { isUnset: cause instanceof UnsetVariableError });
+    }
+  }
+}
