@@ -5,7 +5,7 @@ import type { ContainerConfig, PodSandboxConfig } from './runtime.ts';
 type SecurityContext = ContainerConfig['securityContext'];
 
 /** In kernel order: the index is the capability's bit. */
-const names =
+export const allCapabilities =
   'CHOWN DAC_OVERRIDE DAC_READ_SEARCH FOWNER FSETID KILL SETGID SETUID SETPCAP LINUX_IMMUTABLE NET_BIND_SERVICE NET_BROADCAST NET_ADMIN NET_RAW IPC_LOCK IPC_OWNER SYS_MODULE SYS_RAWIO SYS_CHROOT SYS_PTRACE SYS_PACCT SYS_ADMIN SYS_BOOT SYS_NICE SYS_RESOURCE SYS_TIME SYS_TTY_CONFIG MKNOD LEASE AUDIT_WRITE AUDIT_CONTROL SETFCAP MAC_OVERRIDE MAC_ADMIN SYSLOG WAKE_ALARM BLOCK_SUSPEND AUDIT_READ PERFMON BPF CHECKPOINT_RESTORE'.split(
     ' ',
   );
@@ -16,26 +16,28 @@ const defaults =
     ' ',
   );
 
+/** In upper case and without "CAP_". */
+export const capabilityName = (name: string): string => name.toUpperCase().replace(/^CAP_/, '');
+
 /**
  * The capabilities of a container, in kernel order, without "CAP_". "ALL" in add or drop means all of them. A
  * capability that is added by name is kept even if it is also dropped.
  */
 export function containerCapabilities(add: string[], drop: string[], privileged: boolean): string[] {
-  if (privileged) return [...names];
-  const normalize = (list: string[]) => list.map((name) => name.toUpperCase().replace(/^CAP_/, ''));
-  const dropped = normalize(drop);
-  const added = normalize(add);
+  if (privileged) return [...allCapabilities];
+  const dropped = drop.map(capabilityName);
+  const added = add.map(capabilityName);
   const retained = new Set(dropped.includes('ALL') ? [] : defaults.filter((name) => !dropped.includes(name)));
-  if (added.includes('ALL')) for (const name of names) if (!dropped.includes(name)) retained.add(name);
+  if (added.includes('ALL')) for (const name of allCapabilities) if (!dropped.includes(name)) retained.add(name);
   for (const name of added) retained.add(name);
-  return names.filter((name) => retained.has(name));
+  return allCapabilities.filter((name) => retained.has(name));
 }
 
 /** A bit mask in hexadecimal. */
 export function capabilityMask(capabilities: string[]): string {
   let mask = 0n;
   for (const name of capabilities) {
-    const bit = names.indexOf(name);
+    const bit = allCapabilities.indexOf(name);
     if (bit >= 0) mask |= 1n << BigInt(bit);
   }
   return mask.toString(16);

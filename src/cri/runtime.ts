@@ -179,6 +179,10 @@ export interface ContainerConfig {
   resources: LinuxContainerResources;
   /** "SIGUSR1"; overrides the image's. */
   stopSignal?: string;
+  /** Linux nodes only: runs the command under an init process, as `docker run --init` does. */
+  init?: boolean;
+  /** Linux nodes only: an OOM kill ends only the largest process, instead of the whole container. */
+  singleProcessOomKill?: boolean;
   /** The PID namespace to join: the node's, or that of a running container in the same pod. */
   processesOf?: 'node' | { containerId: string };
   securityContext: {

@@ -88,7 +88,15 @@ export interface ContainerOptions {
   autoRemove?: boolean;
   /** Bytes. */
   memory?: number;
+  /** Bytes of memory and swap together, or -1 for no limit. The node has no swap. */
+  memorySwap?: number;
   cpus?: number;
+  /** Microseconds. An alternative to `cpus`. */
+  cpuQuota?: number;
+  cpuPeriod?: number;
+  cpuShares?: number;
+  cpusetCpus?: string;
+  pidsLimit?: number;
   /** Runs the command under an init process, which forwards signals and reaps zombies. */
   init?: boolean;
   /** Capabilities, in any case and with or without CAP_, or ALL. */
@@ -114,8 +122,18 @@ export interface Health {
   log: { start: number; end: number; exitCode: number; output: string }[];
 }
 
+/** A link on the default bridge. The other fields describe the container that `alias` names. */
+export interface BridgeLink {
+  alias: string;
+  id: string;
+  name: string;
+  hostname: string;
+  ip: string;
+}
+
 export interface ContainerRecord {
   name: string;
+  hostname: string;
   imageId: string;
   options: ContainerOptions;
   config: DockerConfig;
@@ -124,11 +142,47 @@ export interface ContainerRecord {
   ip: string;
   /** By network name. The addresses are empty until the container starts. */
   networks: Record<string, { ip: string; aliases: string[] }>;
+  bridgeLinks: BridgeLink[];
   user: { uid: number; gid: number };
   restartCount: number;
   /** It has exited, and its restart policy is about to start it again. */
   restarting: boolean;
   health?: Health;
+}
+
+/** The CPU time and the I/O are cumulative. */
+export interface ContainerUsage {
+  cpuNanos: number;
+  /** Without the inactive file cache. */
+  memoryBytes: number;
+  /** The node's memory if the container has no limit. */
+  memoryLimitBytes: number;
+  receivedBytes: number;
+  sentBytes: number;
+  readBytes: number;
+  writtenBytes: number;
+  pids: number;
+}
+
+export interface UsageSample {
+  /** By the node's clock, which also measures the CPU time. */
+  uptimeSeconds: number;
+  /** Of the running containers, by ID. */
+  usage: Record<string, ContainerUsage>;
+}
+
+export interface ProcessTable {
+  titles: string[];
+  processes: string[][];
+}
+
+export interface LogOptions {
+  follow: boolean;
+  timestamps: boolean;
+  tailLines?: number;
+  /** Inclusive, and in the format of the log's timestamps: RFC 3339 in UTC, with nine decimals. */
+  since?: string | undefined;
+  until?: string | undefined;
 }
 
 export interface NetworkRecord {
@@ -153,6 +207,8 @@ export interface DockerdCalls {
   version(): Promise<{ node: string; runtimeVersion: string }>;
   images(): Promise<ImageRecord[]>;
   findImage(reference: string, podman: boolean): Promise<ImageRecord | undefined>;
+  /** Whether a pull would get a bundled image or the image map's replacement, instead of the image itself. */
+  hasStandIn(reference: string): Promise<boolean>;
   tag(reference: string, name: string): Promise<void>;
   /** Rejects unless the registry accepts the credentials. */
   login(host: string, credentials: Credentials): Promise<void>;
@@ -169,6 +225,9 @@ export interface DockerdCalls {
   start(reference: string): Promise<void>;
   stop(reference: string, seconds: number): Promise<void>;
   kill(reference: string, signal: string): Promise<void>;
+  rename(reference: string, name: string): Promise<void>;
+  stats(): Promise<UsageSample>;
+  top(reference: string, psArgs: string[]): Promise<ProcessTable>;
   /** Resolves at the next exit, or with `final` at the first one that no restart follows. */
   wait(reference: string, final?: boolean): Promise<number>;
   remove(reference: string, force: boolean, anonymousVolumes?: boolean): Promise<void>;
@@ -199,9 +258,14 @@ export interface DockerdProcesses {
   export(reference: string): Promise<Process>;
   copy(reference: string, options: CopyOptions): Promise<Process>;
   startAttached(reference: string): Promise<Process>;
+  /** Killing the process only detaches it. */
+  attach(reference: string, stdin: boolean): Promise<Process>;
   exec(reference: string, options: ExecOptions & Pick<ContainerOptions, 'env' | 'user' | 'workdir'>): Promise<Process>;
-  logs(reference: string, options: { follow: boolean; timestamps: boolean; tailLines?: number }): Promise<Process>;
+  logs(reference: string, options: LogOptions): Promise<Process>;
 }
+
+/** The node's address on the default bridge. */
+export const defaultGateway = '172.17.0.1';
 
 const tagAndDigest = /(:[\w.-]+)?(@.*)?$/;
 const shortIdLength = 12;

@@ -1,15 +1,17 @@
 // Implements the daemon's calls: the methods of api.ts that return one result.
 
+import { mappedImage } from '../cri/image-map.ts';
 import { fullName } from '../cri/image-reference.ts';
 import { readListeners } from '../cri/v86/containers/inspect.ts';
 import { type DockerdCalls, familiarName, isActive, shortId } from './api.ts';
 import type { Daemon } from './daemon.ts';
 import { login } from './push.ts';
+import { sampleUsage } from './stats.ts';
+import { top } from './top.ts';
 
 export function callsOf(daemon: Daemon): DockerdCalls {
   const { env, images, registries, containers, networks, volumes, runtime, packages } = daemon;
-  const records = () => containers.list().map(({ record }) => record);
-  const usersOf = (id: string) => records().filter(({ imageId }) => imageId === id);
+  const usersOf = (id: string) => containers.records().filter(({ imageId }) => imageId === id);
 
   async function removeImage(reference: string, force: boolean): Promise<string[]> {
     const image = await images.get(reference);
@@ -32,6 +34,8 @@ export function callsOf(daemon: Daemon): DockerdCalls {
     version: async () => ({ node: env.name, ...(await runtime.version()) }),
     images: () => images.list(),
     findImage: (reference, podman) => images.find(reference, podman),
+    hasStandIn: async (reference) =>
+      mappedImage(images.imageMap, reference) !== undefined || registries.hasStandIn(reference),
     tag: async (reference, name) => images.tag((await images.get(reference)).manifest, [fullName(name)]),
     login: (host, credentials) => login(registries, host, credentials),
     removeImage,
@@ -48,7 +52,7 @@ export function callsOf(daemon: Daemon): DockerdCalls {
     },
     pruneCache: () => packages.clearCache().then(() => images.pruneCache()),
 
-    containers: async () => records(),
+    containers: async () => containers.records(),
     container: async (reference) => containers.find(reference).record,
     async create(id, options) {
       const image = await images.get(id);
@@ -60,6 +64,9 @@ export function callsOf(daemon: Daemon): DockerdCalls {
     },
     stop: async (reference, seconds) => containers.stop(containers.find(reference), seconds),
     kill: (reference, signal) => containers.kill(reference, signal),
+    rename: (reference, name) => containers.rename(reference, name),
+    stats: () => sampleUsage(daemon),
+    top: (reference, psArgs) => top(daemon, reference, psArgs),
     async wait(reference, final) {
       const { record, runtime, exited } = containers.find(reference);
       await runtime.ended;

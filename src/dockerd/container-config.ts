@@ -1,6 +1,6 @@
 // Validates the options of a new container, and turns them into its name and its Docker and CRI configurations.
 
-import { isIp } from '../api/names.ts';
+import { allCapabilities, capabilityName } from '../cri/capabilities.ts';
 import { plainContainer, plainSandbox } from '../cri/plain-config.ts';
 import type { ContainerConfig, PodSandboxConfig } from '../cri/runtime.ts';
 import { signalNumber } from '../cri/v86/containers/signal-handlers.ts';
@@ -9,16 +9,14 @@ import { randomHex } from '../env/random.ts';
 import { environmentOf, formatEnvironment } from '../image-builder/metadata.ts';
 import type { DockerConfig, OciImage } from '../image-store/oci-image.ts';
 import { type ContainerOptions, type ContainerRecord, hasRestartPolicy, isTerminalMount, shortId } from './api.ts';
-import { defaultGateway, dns } from './network.ts';
+import { validateHostNames } from './hosts-file.ts';
+import { dns } from './network.ts';
+import { containerResources, maxProcesses, validateResources } from './resources.ts';
 
 export const sigkill = 9;
 const sigterm = 15;
-const maxProcesses = 512;
-const cpuPeriodMicroseconds = 100_000;
 
 const validName = /^[a-zA-Z0-9][\w.-]{0,127}$/;
-/** NAME:IP or NAME=IP. The address may be in brackets. */
-const hostEntry = /^(?<name>[\w.-]+)[:=]\[?(?<address>.*?)\]?$/;
 
 /** The kernel does not learn of the editor's changes to a bind mount, so the common file watchers are told to poll. */
 const pollingEnvironment = ['CHOKIDAR_USEPOLLING=1', 'CHOKIDAR_INTERVAL=1000', 'WATCHFILES_FORCE_POLLING=1'];
@@ -54,15 +52,6 @@ export function parseSignal(signal: string): number {
   return number;
 }
 
-/** Parses a value of --add-host. */
-export function parseHost(entry: string) {
-  const { name, address = '' } = hostEntry.exec(entry)?.groups ?? {};
-  if (!name) throw new Error(`bad format for add-host: "${entry}"`);
-  const ip = address === 'host-gateway' ? defaultGateway : address;
-  if (!isIp(ip)) throw new Error(`invalid IP address in add-host: "${ip}"`);
-  return { ip, hostnames: [name] };
-}
-
 /** A health check field that is zero or empty takes the image's value. */
 const isSet = (value: unknown) => (Array.isArray(value) ? value.length > 0 : Boolean(value));
 
@@ -89,11 +78,23 @@ export function effectiveConfig(image: DockerConfig, options: ContainerOptions):
   return config;
 }
 
+function validateCapabilities(field: string, capabilities: string[] = []): void {
+  const unknown = capabilities.find(
+    (name) => !allCapabilities.includes(capabilityName(name)) && name.toUpperCase() !== 'ALL',
+  );
+  if (unknown === undefined) return;
+  throw new Error(`invalid ${field}: unknown capability: ${JSON.stringify(`CAP_${capabilityName(unknown)}`)}`);
+}
+
 export function validateContainer(image: OciImage, config: DockerConfig, options: ContainerOptions): void {
   const program = config.Entrypoint?.[0] ?? config.Cmd?.[0];
   if (!program) throw new Error('no command specified');
   if (image.layers.length === 0) throw new Error(`exec: "${program}": no such file or directory`);
   if (options.stopSignal) parseSignal(options.stopSignal);
+  validateHostNames(options);
+  validateResources(options);
+  validateCapabilities('CapAdd', options.capAdd);
+  validateCapabilities('CapDrop', options.capDrop);
   if (options.autoRemove && hasRestartPolicy(options)) {
     throw new Error('conflicting options: cannot specify both --restart and --rm');
   }
@@ -103,33 +104,37 @@ export function sandboxConfig(
   name: string,
   uid: string,
   options: ContainerOptions,
-  network: Pick<PodSandboxConfig, 'hostAliases' | 'hostNetwork'>,
+  hostNetwork: boolean,
 ): PodSandboxConfig {
   return plainSandbox(name, uid, {
     metadata: { name, namespace: 'moby', uid, attempt: 0 },
     hostname: options.hostname || shortId(uid),
     dns,
-    ...network,
+    hostNetwork,
     cgroupParent: `/docker-${uid}`,
-    resources: { pids: maxProcesses },
+    resources: { pids: maxProcesses(options) },
   });
 }
 
-/** The caller adds the mounts. */
-export function containerConfig(imageId: string, options: ContainerOptions): ContainerConfig {
+/** `config` is the effective one, whose variables override those of the links. The caller adds the mounts. */
+export function containerConfig(
+  imageId: string,
+  options: ContainerOptions,
+  config: DockerConfig,
+  linkVariables: [string, string][],
+): ContainerConfig {
+  const own = environmentOf(config);
   const container = plainContainer(imageId, [], {
+    envs: linkVariables.filter(([key]) => !own.has(key)).map(([key, value]) => ({ key, value })),
     stdin: options.stdin ?? false,
-    stdinOnce: !options.tty,
     tty: options.tty ?? false,
+    init: options.init ?? false,
     mounts: [],
-    resources: {
-      // If the node runs out of memory, these containers are killed before its pods.
-      oomScoreAdj: 1000,
-      memoryLimitInBytes: options.memory ?? 0,
-      cpuQuota: Math.round((options.cpus ?? 0) * cpuPeriodMicroseconds),
-      cpuPeriod: cpuPeriodMicroseconds,
-    },
+    resources: containerResources(options),
   });
+  const { capAdd = [], capDrop = [] } = options;
   container.securityContext.readonlyRootfs = options.readOnly ?? false;
+  container.securityContext.addCapabilities = capAdd;
+  container.securityContext.dropCapabilities = capDrop;
   return container;
 }

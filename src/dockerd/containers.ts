@@ -5,36 +5,36 @@ import type { Process } from '../cri/runtime.ts';
 import type { Container } from '../cri/v86/containers/containers.ts';
 import { asProcess } from '../cri/v86/containers/process.ts';
 import { signalNumber } from '../cri/v86/containers/signal-handlers.ts';
-import { started, type V86Runtime } from '../cri/v86/runtime.ts';
+import type { V86Runtime } from '../cri/v86/runtime.ts';
 import { sleep } from '../env/clock.ts';
 import type { Env } from '../env/env.ts';
 import { randomHex } from '../env/random.ts';
 import type { TemporaryMount } from '../image-builder/host.ts';
-import { environmentOf, formatEnvironment } from '../image-builder/metadata.ts';
 import type { ImageSource } from '../image-store/bundled-registry.ts';
 import { packEntries } from '../image-store/file-tree.ts';
 import type { ImageStore } from '../image-store/image-store.ts';
-import { imageUser } from '../image-store/image-user.ts';
 import type { OciImage } from '../image-store/oci-image.ts';
 import { since } from '../lib/async/date-steps.ts';
 import { Serial } from '../lib/async/serial.ts';
 import { streamOf } from '../lib/encoding/bytes.ts';
-import { type Agent, type ExecRequest, inBackground } from '../machine/agent.ts';
-import { type ContainerOptions, type ContainerRecord, type DockerdProcesses, isActive, usesVolume } from './api.ts';
+import { messageOf } from '../lib/errors.ts';
+import { type Agent, inBackground } from '../machine/agent.ts';
+import { type ContainerOptions, type ContainerRecord, isActive, usesVolume } from './api.ts';
 import {
   chooseName,
   containerConfig,
   effectiveConfig,
-  parseHost,
   parseSignal,
   sandboxConfig,
   sigkill,
   validateContainer,
 } from './container-config.ts';
 import { monitorHealth } from './health.ts';
+import { checkLinks, resolveLinks } from './links.ts';
 import { ContainerMounts, type MountNode } from './mounts.ts';
 import type { DockerdNetworks } from './network.ts';
 import { assignPorts, publishPorts } from './ports.ts';
+import { cpuWeightSteps } from './resources.ts';
 
 export interface DockerdContainer {
   record: ContainerRecord;
@@ -82,6 +82,10 @@ export class DockerdContainers {
     return [...this.all].filter(({ record }) => record.imageId).reverse();
   }
 
+  records(): ContainerRecord[] {
+    return this.list().map(({ record }) => record);
+  }
+
   find(reference: string): DockerdContainer {
     const byId = this.list().filter(({ record }) => reference && record.status.id.startsWith(reference));
     const named = this.list().find(({ record }) => record.name === reference);
@@ -104,16 +108,20 @@ export class DockerdContainers {
     return this.changes.run(async (): Promise<DockerdContainer> => {
       const { env, agent, store, source, runtime, networks } = this.node;
       if (this.all.size >= maxContainers) throw new Error(`a node may have ${maxContainers} containers: remove some`);
-      const others = this.list().map(({ record }) => record);
+      const others = this.records();
       const name = chooseName(options.name, others, env);
       const config = effectiveConfig(image.document.config ?? {}, options);
       // As in BuildKit, a build step sees only the directories that earlier steps created.
       if (!image.id) delete config.Volumes;
       validateContainer(image, config, options);
 
-      const hostAliases = (options.extraHosts ?? []).map(parseHost);
       const endpoints = networks.endpoints(options.networks?.length ? options.networks : [{ name: 'bridge' }]);
       const hostNetwork = Object.hasOwn(endpoints, 'host');
+      const [firstNetwork = ''] = Object.keys(endpoints);
+      const { bridgeLinks, variables } = resolveLinks(name, firstNetwork, options, (reference) => {
+        const target = this.find(reference);
+        return { record: target.record, ip: target.runtime.podSandbox.status.ip };
+      });
       if (hostNetwork) options.ports = [];
       else assignPorts(options, config, others);
 
@@ -130,24 +138,29 @@ export class DockerdContainers {
         this.releaseIdleLayers = release;
       };
       try {
-        const container = containerConfig(`sha256:${uid}`, options);
+        const container = containerConfig(`sha256:${uid}`, options, config, variables);
+        // A build step fails as a whole.
+        container.singleProcessOomKill = Boolean(image.id);
         for (const [index, { entries, target, readonly }] of mounts.entries()) {
           await agent.untar(`${directory}/${index}`, streamOf(await packEntries(entries)));
           container.mounts.push({ containerPath: target, hostPath: `${directory}/${index}/source`, readonly });
         }
-        sandbox = await runtime.runPodSandbox(sandboxConfig(name, uid, options, { hostAliases, hostNetwork }));
+        sandbox = await runtime.runPodSandbox(sandboxConfig(name, uid, options, hostNetwork));
         container.mounts.push(...(await storage.create()));
 
         const created = runtime.containers.find(await runtime.createContainer(sandbox, container));
         const { status, podSandbox, user } = created;
+        if (options.cpuShares) await agent.batch(cpuWeightSteps(podSandbox.config.cgroupParent, options.cpuShares));
         const record = {
           name,
+          hostname: podSandbox.hostname,
           imageId: image.id ?? '',
           options,
           config,
           status,
           ip: podSandbox.status.ip,
           networks: endpoints,
+          bridgeLinks,
           user,
           restartCount: 0,
           restarting: false,
@@ -169,12 +182,8 @@ export class DockerdContainers {
   start(container: DockerdContainer): Promise<unknown>;
   start(container: DockerdContainer, attach = false): Promise<Process | undefined> {
     const { record } = container;
-    const { status, options } = record;
-    const open = () => {
-      if (!attach) return undefined;
-      const request = ['attach', 'id', status.id, 'stdin', options.stdin ? '1' : '0'];
-      return asProcess(this.agent.open(request, inBackground));
-    };
+    const { options } = record;
+    const open = () => (attach ? this.attach(container.runtime, options.stdin ?? false) : undefined);
 
     return this.changes.run(async () => {
       if (record.restarting && attach) throw new Error('You cannot attach to a restarting container');
@@ -186,11 +195,14 @@ export class DockerdContainers {
         if (options.autoRemove) await this.remove(container).catch(() => {}); // the machine stopped
       };
       try {
+        checkLinks(record, this.records());
         await this.node.networks.attach(record);
         await publishPorts(this.node, record, running.signal);
         await container.storage.beginRun(container.runtime);
         record.restartCount = 0;
         container.halt = new AbortController();
+        // Only the client that starts a container can end its input.
+        container.runtime.config.stdinOnce = attach && !options.tty;
         // Without launch keys, crun starts the container. The attach request directly follows the start request, and
         // takes effect while crun is still setting up.
         if (attach) container.runtime.launch = [];
@@ -204,11 +216,17 @@ export class DockerdContainers {
     });
   }
 
+  attach({ status }: Container, stdin: boolean): Process {
+    return asProcess(this.agent.open(['attach', 'id', status.id, 'stdin', stdin ? '1' : '0'], inBackground));
+  }
+
   /** Starts the process and its health check. `open` is called directly after the start request. */
   private async launch({ record, runtime: container }: DockerdContainer, open?: () => Process | undefined) {
     const { runtime, env } = this.node;
     const { status } = record;
     await this.agent.batch(['remove', `/run/crun/${status.id}`]);
+    // A new cgroup does not count the CPU time and the OOM kills of the last run.
+    if (status.startedAt) await this.agent.batch(['rmdir', `/sys/fs/cgroup${container.cgroup}`]).catch(() => {});
     Object.assign(status, { state: 'created', exitCode: 0, reason: '', message: '' });
     container.killed = false;
     const starting = runtime.startContainer(status.id);
@@ -277,25 +295,21 @@ export class DockerdContainers {
     if (number === sigkill) await container.exited;
   }
 
-  readonly exec: DockerdProcesses['exec'] = async (reference, { command, tty, stdin, env, user, workdir }) => {
-    const container = this.findRunning(reference);
-    const defaults = this.node.runtime.containers.execRequest(container, command, tty);
-    const request: ExecRequest = {
-      ...defaults,
-      env: formatEnvironment(environmentOf({ Env: [...defaults.env, ...env] })),
-      cwd: workdir || defaults.cwd,
-      stdin,
-    };
-    if (user) {
-      const { uid, gid } = await imageUser(this.agent, { ...container.image, config: { User: user } });
-      Object.assign(request, { uid, gid, groups: [] });
-    }
-    if (tty) request.terminal = { columns: 80, rows: 24 };
-
-    const stream = this.agent.exec(request);
-    await started(stream, command);
-    return asProcess(stream);
-  };
+  rename(reference: string, wanted: string): Promise<void> {
+    return this.changes.run(async () => {
+      const { record } = this.find(reference);
+      const name = wanted.replace(/^\/(?=.)/, '');
+      if (name === record.name) throw new Error('Renaming a container with the same name as its current name');
+      try {
+        record.name = chooseName(name, this.records(), this.node.env);
+      } catch (error) {
+        throw new Error(`Error when allocating new name: ${messageOf(error)}`);
+      }
+      for (const link of this.records().flatMap(({ bridgeLinks }) => bridgeLinks)) {
+        if (link.id === record.status.id) link.name = name;
+      }
+    });
+  }
 
   remove(container: DockerdContainer, anonymousVolumes = false): Promise<void> {
     const wasListed = this.all.delete(container);

@@ -16,12 +16,12 @@ const ttlSeconds = 600;
 /** A container is known by its name, short ID, hostname and aliases, each optionally followed by the network. */
 function hasName(record: ContainerRecord, aliases: string[], network: string, name: string): boolean {
   const matches = (candidate: string) => candidate.toLowerCase() === name.toLowerCase();
-  const names = [record.name, shortId(record.status.id), record.options.hostname, ...aliases];
+  const names = [record.name, shortId(record.status.id), record.hostname, ...aliases];
   return names.some((each) => each && (matches(each) || matches(`${each}.${network}`)));
 }
 
 /** The running containers with that name, on the first of the client's networks that has any. */
-export function addressesOf(name: string, client: ContainerRecord, all: ContainerRecord[]): string[] {
+function addressesByName(name: string, client: ContainerRecord, all: ContainerRecord[]): string[] {
   for (const network of Object.keys(client.networks).filter((each) => !isPredefined(each))) {
     const found: string[] = [];
     for (const record of all) {
@@ -32,6 +32,13 @@ export function addressesOf(name: string, client: ContainerRecord, all: Containe
     if (found.length > 0) return found;
   }
   return [];
+}
+
+/** The alias of a link takes precedence, and only the linking container knows it. */
+export function addressesOf(name: string, client: ContainerRecord, all: ContainerRecord[]): string[] {
+  const links = (client.options.links ?? []).filter(({ alias }) => alias.toLowerCase() === name.toLowerCase());
+  const linked = links.flatMap(({ container }) => addressesByName(container, client, all));
+  return linked.length > 0 ? [...new Set(linked)] : addressesByName(name, client, all);
 }
 
 /** Resolves once the port is open in the network namespace, until `signal` aborts. */

@@ -57,7 +57,7 @@ export class DockerdImages implements BuildImages {
   readonly baseLayers = new Map<string, Entry[]>();
   readonly blobs: BlobCache;
   private readonly registry: Pick<ImageStore, 'open'>;
-  private readonly imageMap: ImageMap | undefined;
+  readonly imageMap: ImageMap | undefined;
   private readonly updates = new Serial();
 
   constructor(blobs: BlobCache, registry: Pick<ImageStore, 'open'>, imageMap?: ImageMap) {

@@ -3,17 +3,24 @@
 // A sandbox is created on docker0, and `attach` rewires it to match the container's record.
 
 import { cidrContains, parseCidrBlock } from '../api/util/ip.ts';
-import { hostsFile } from '../cri/pod-files.ts';
 import { PodSandboxes, type PodSandboxRecord } from '../cri/v86/containers/pod-sandboxes.ts';
 import { applyNftables, runWithInput } from '../cri/v86/network/nftables.ts';
 import { macAddress } from '../cri/v86/os.ts';
 import type { Env } from '../env/env.ts';
 import { randomHex } from '../env/random.ts';
 import type { Agent } from '../machine/agent.ts';
-import { type ContainerRecord, endpointOf, isActive, isPredefined, type NetworkRecord, shortId } from './api.ts';
+import {
+  type ContainerRecord,
+  defaultGateway,
+  endpointOf,
+  isActive,
+  isPredefined,
+  type NetworkRecord,
+  shortId,
+} from './api.ts';
 import { addressesOf, resolverAddress, serveNames } from './embedded-dns.ts';
+import { hostNetworkHostsFile, hostsFile, validateHostName } from './hosts-file.ts';
 
-export const defaultGateway = '172.17.0.1';
 const defaultSubnet = '172.17.0.0/16';
 /**
  * Docker's default pools, without 172.18.0.0/16, which the nodes use: 172.19.0.0/16 to 172.31.0.0/16, and then
@@ -73,6 +80,15 @@ interface Member {
   /** By network name: the two ends of the veth pair. */
   links: Map<string, { host: string; device: string }>;
   resolver?: AbortController;
+  /** What was last written to /etc/hosts. The container's own edits last until this changes. */
+  hosts?: string;
+}
+
+/** Agent steps that update a container's /etc/hosts. */
+function hostsSteps(member: Member, content: string): string[] {
+  if (content === member.hosts) return [];
+  member.hosts = content;
+  return ['file', `${member.sandbox.directory}/hosts`, '644', content];
 }
 
 /** The caller runs one change at a time. */
@@ -146,6 +162,7 @@ export class DockerdNetworks {
       if (isPredefined(network.name) && aliases.length > 0) {
         throw new Error('network-scoped aliases are only supported for user-defined networks');
       }
+      for (const alias of aliases) validateHostName('network alias', alias);
       return [network.name, { ip: '', aliases }];
     });
     return Object.fromEntries(entries);
@@ -192,9 +209,13 @@ export class DockerdNetworks {
   /** Creates the container's missing interfaces, and updates its default route, hosts file and resolver. */
   async attach(record: ContainerRecord): Promise<void> {
     const member = this.members.get(record);
-    if (!member || member.sandbox.config.hostNetwork) return;
+    if (!member) return;
     const { sandbox, links } = member;
     const { directory, config } = sandbox;
+    if (config.hostNetwork) {
+      const [nodeHosts] = await this.agent.read(['/etc/hosts']);
+      return this.agent.batch(hostsSteps(member, hostNetworkHostsFile(record, new TextDecoder().decode(nodeHosts))));
+    }
     const wanted = Object.entries(record.networks)
       .map(([name, endpoint]) => ({ network: this.find(name), endpoint }))
       .filter(({ network }) => network.subnet);
@@ -211,8 +232,7 @@ export class DockerdNetworks {
 
     const [first] = wanted;
     const ip = first?.endpoint.ip ?? '';
-    const steps: string[] = [];
-    if (ip !== record.ip) steps.push('file', `${directory}/hosts`, '644', hostsFile(config, ip || '127.0.1.1'));
+    const steps = hostsSteps(member, hostsFile(record, ip));
 
     if (!member.resolver && wanted.some(({ network }) => network.name !== 'bridge')) {
       member.resolver = new AbortController();

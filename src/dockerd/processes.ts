@@ -18,15 +18,15 @@ import {
   hasRestartPolicy,
   isActive,
   type Logins,
+  type LogOptions,
 } from './api.ts';
 import { verifyImage } from './archive.ts';
 import { runStep } from './build-step.ts';
 import type { DockerdContainer } from './containers.ts';
 import type { Daemon } from './daemon.ts';
+import { exec } from './exec.ts';
 import { pullFailure, push } from './push.ts';
 import { type TaskIo, task } from './task.ts';
-
-type LogOptions = Parameters<DockerdProcesses['logs']>[1];
 
 const baseLayerLifetimeMs = 600_000;
 const lineFeed = 0x0a;
@@ -136,20 +136,25 @@ async function printLogs(daemon: Daemon, container: DockerdContainer, options: L
   const { env, runtime, containers } = daemon;
   const { record } = container;
   const { signal } = io;
+  const { since, until } = options;
+  const isOver = until !== undefined && until < new Date(env.clock.now()).toISOString();
+  const following = options.follow && !isOver;
   let skipUntil: string | undefined;
   let lastTimestamp: string | undefined;
   // The lines that --tail leaves out must not appear after a restart.
   if (options.tailLines !== undefined) lastTimestamp = new Date(env.clock.now()).toISOString();
 
   while (true) {
-    const follow = options.follow && record.status.state === 'running';
-    const mayRestart = options.follow && isActive(record) && hasRestartPolicy(record.options);
+    const follow = following && record.status.state === 'running';
+    const mayRestart = following && isActive(record) && hasRestartPolicy(record.options);
     const nextChange = follow ? container.runtime.ended : container.resumed;
 
     const request = skipUntil ? { follow, signal } : { ...options, follow, signal };
     for await (const { stream, timestamp, content } of runtime.logs(record.status.id, request)) {
       if (skipUntil && timestamp <= skipUntil) continue;
       lastTimestamp = timestamp;
+      if (until && timestamp > until) return;
+      if (since && timestamp < since) continue;
       const line = options.timestamps ? concat([toBytes(`${timestamp} `), content]) : content;
       await io[stream](line);
     }
@@ -178,7 +183,8 @@ export function processesOf(daemon: Daemon): DockerdProcesses {
       return storage.copy(runtime, options);
     },
     startAttached: async (reference) => containers.start(containers.find(reference), true),
-    exec: containers.exec,
+    attach: async (reference, stdin) => containers.attach(containers.findRunning(reference), stdin),
+    exec: (reference, options) => exec(daemon, reference, options),
     async logs(reference, options) {
       const container = containers.find(reference);
       return task((io) => printLogs(daemon, container, options, io));

@@ -362,7 +362,8 @@ export class Containers {
       if (container.terminate) container.terminate();
       else {
         const halfGracePeriodMs = (timeoutSeconds * 1000) / 2;
-        await waitForSignalHandler({ agent: this.agent, clock }, container.status, signal, halfGracePeriodMs);
+        if (!container.config.init)
+          await waitForSignalHandler({ agent: this.agent, clock }, container.status, signal, halfGracePeriodMs);
         container.stream?.control('signal', 'number', String(signal));
       }
       let cancel = () => {};

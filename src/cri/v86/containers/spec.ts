@@ -4,7 +4,7 @@
 import type { Json } from '../../../env/env.ts';
 import type { ImageConfig } from '../../../image-store/bundled-registry.ts';
 import { containerCapabilities } from '../../capabilities.ts';
-import type { ContainerConfig, LinuxContainerResources, Mount } from '../../runtime.ts';
+import type { ContainerConfig, Mount } from '../../runtime.ts';
 import { namesHostedProgram, placeholder } from './hosted-images.ts';
 
 export interface SpecInput {
@@ -39,6 +39,8 @@ export interface SpecMount {
 export type ContainerSpec = ReturnType<typeof containerSpec>;
 
 const defaultPath = 'PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
+/** On the node and in the container. Its source is images/node/docker-init.c. */
+const initPath = '/sbin/docker-init';
 
 /** What runs: the image's entrypoint and cmd under Kubernetes' rules for command and args. */
 export function containerCommand(config: ContainerConfig, image: ImageConfig): string[] {
@@ -64,16 +66,15 @@ const deviceMounts = (mounts: readonly Mount[]) =>
     device ? [{ path: containerPath, access: readonly ? 'rm' : 'rwm', ...device }] : [],
   );
 
-function resources(wanted: LinuxContainerResources, privileged: boolean, mounts: readonly Mount[]) {
+function resources({ resources: wanted, securityContext, mounts, singleProcessOomKill }: ContainerConfig) {
   const { cpuShares: shares, cpuQuota: quota, cpuPeriod: period, memoryLimitInBytes: limit } = wanted;
   const devices = deviceMounts(mounts).map(({ path: _, ...device }) => ({ allow: true, type: 'b', ...device }));
   const cpu = { ...(shares ? { shares } : {}), ...(quota ? { quota } : {}), ...(period ? { period } : {}) };
   return {
-    devices: [{ allow: privileged, access: 'rwm' }, ...devices],
+    devices: [{ allow: securityContext.privileged, access: 'rwm' }, ...devices],
     ...(Object.keys(cpu).length > 0 ? { cpu } : {}),
     ...(limit ? { memory: { limit } } : {}),
-    // An OOM kill ends all processes of the container, not only the largest.
-    unified: { 'memory.oom.group': '1' },
+    unified: { 'memory.oom.group': singleProcessOomKill ? '0' : '1' },
   };
 }
 
@@ -110,7 +111,7 @@ export function containerSpec(input: SpecInput) {
     process: {
       terminal: config.tty,
       user: { uid: input.user.uid, gid: input.user.gid, additionalGids: input.user.groups },
-      args: containerCommand(config, image),
+      args: [...(config.init ? [initPath, '--'] : []), ...containerCommand(config, image)],
       env: containerEnvironment(config, image, input.hostname),
       cwd: config.workingDir || image.WorkingDir || '/',
       capabilities: { bounding: capabilities, effective: capabilities, permitted: capabilities },
@@ -152,6 +153,7 @@ export function containerSpec(input: SpecInput) {
         options: ['nosuid', 'noexec', 'nodev', 'relatime', ...readOnlyUnlessPrivileged],
       },
       ...podFileMounts,
+      ...(config.init ? [bind({ containerPath: initPath, hostPath: initPath, readonly: true })] : []),
       // Nested mounts come after their parents.
       ...config.mounts
         .filter(({ device }) => !device)
@@ -160,7 +162,7 @@ export function containerSpec(input: SpecInput) {
     ],
     linux: {
       cgroupsPath: input.cgroup,
-      resources: resources(config.resources, security.privileged, config.mounts),
+      resources: resources(config),
       devices: deviceMounts(config.mounts).map(({ access: _, ...device }) => ({
         type: 'b',
         fileMode: 0o660,
