@@ -2,8 +2,10 @@
 
 import { fullName } from '../cri/image-reference.ts';
 import { type ContainerOptions, type ContainerRecord, familiarName } from '../dockerd/api.ts';
+import { resourceWarnings } from '../dockerd/resources.ts';
+import { relayAttached } from './attach.ts';
 import { prepareMounts, serveBindMounts } from './bind-mounts.ts';
-import { type Context, DaemonClient, DaemonError, getImage, relay } from './client.ts';
+import { type Context, DaemonClient, DaemonError, getImage } from './client.ts';
 import { pullImage } from './commands/transfer.ts';
 import { containerPort } from './container-ports.ts';
 
@@ -19,7 +21,9 @@ export async function createContainer(context: Context, options: ContainerOption
   const { id, matched } = await getImage(context, options.image);
   const mounts = await prepareMounts(context, options);
   const image = podman && matched ? matched : options.image;
-  return daemon.call('create', id, { ...options, mounts, image });
+  const container = await daemon.call('create', id, { ...options, mounts, image });
+  for (const warning of resourceWarnings(options)) io.stderr(`WARNING: ${warning}\n`);
+  return container;
 }
 
 /** Opens the published ports on the terminal's localhost until the container exits and is not restarted. */
@@ -57,13 +61,19 @@ export async function startContainer(context: Context, container: ContainerRecor
   await launch(context, container, () => context.daemon.call('start', container.status.id));
 }
 
-/** Starts a container in the foreground, and resolves with its exit code. */
-export async function startAttached(context: Context, container: ContainerRecord, stdin: boolean): Promise<number> {
+/** Starts a container in the foreground, and resolves with its exit code, or with 0 if the user detaches. */
+export async function startAttached(
+  context: Context,
+  container: ContainerRecord,
+  stdin: boolean,
+  detachKeys?: number[],
+): Promise<number> {
   const { daemon, io } = context;
   const { options, status } = container;
   try {
     const process = await launch(context, container, () => daemon.open('startAttached', status.id));
-    const code = await relay(io, process, { stdin: stdin ? io.stdin : undefined, tty: options.tty });
+    const code = await relayAttached(io, process, { stdin, tty: options.tty, detachKeys });
+    if (code === undefined) return 0;
     await daemon.call('wait', status.id).catch(() => {}); // already removed
     return code;
   } catch (error) {

@@ -2,6 +2,7 @@
 
 import { nanosecondsPerMs } from '../../api/time.ts';
 import { array, bool, duration, int, text } from '../../command/flags.ts';
+import { allCapabilities } from '../../cri/capabilities.ts';
 import type { ContainerOptions, PublishedPort } from '../../dockerd/api.ts';
 import type { HealthConfig } from '../../image-store/oci-image.ts';
 import { maxPort } from '../../lib/integer-limits.ts';
@@ -9,6 +10,9 @@ import { assignments, type Context } from '../client.ts';
 import { readEnvFiles } from './env-file.ts';
 import { mountFlags, mountOptions } from './mount-flags.ts';
 import { platformFlag } from './platform.ts';
+import { resourceFlags, resourceOptions } from './resource-flags.ts';
+
+const capabilityChoices = ['ALL', ...allCapabilities];
 
 export const interactiveFlag = bool('interactive', 'Keep standard input open', { short: 'i' });
 export const processFlags = [
@@ -29,12 +33,15 @@ export const createFlags = [
   bool('publish-all', 'Publish all exposed TCP ports on free ports', { short: 'P' }),
   bool('rm', 'Remove the container when it exits'),
   bool('read-only', 'Mount the root file system read-only'),
-  text('memory', 'Memory limit', { short: 'm' }),
-  text('cpus', 'CPU limit'),
+  bool('init', 'Run an init as PID 1, which forwards signals and reaps zombies'),
+  array('cap-add', 'Add a Linux capability, or ALL', { choices: capabilityChoices }),
+  array('cap-drop', 'Drop a Linux capability, or ALL', { choices: capabilityChoices }),
+  ...resourceFlags,
   array('network', 'Connect the container to a network'),
   array('net', 'The same as --network'),
   array('network-alias', 'Add a name for the container on its first network'),
   array('net-alias', 'The same as --network-alias'),
+  array('link', 'Reach another container by name: CONTAINER[:ALIAS]'),
   array('add-host', 'Add NAME:IP to /etc/hosts'),
   array('expose', 'Expose a port'),
   text('restart', 'no, on-failure[:MAX_RETRIES], always or unless-stopped', { default: 'no' }),
@@ -55,8 +62,6 @@ const publishedPort = /^(?:(?:(?:127\.0\.0\.1|0\.0\.0\.0):)?(?<host>\d*):)?(?<co
 const exposedPort = /^(?<port>\d+)(?<protocol>\/tcp|\/udp)?$/;
 const restartPolicy = /^(?<name>[^:]*)(?::(?<count>.*))?$/s;
 const restartPolicies = ['no', 'always', 'on-failure', 'unless-stopped'] as const;
-const amount = /^(?<count>\d*\.?\d+)(?<unit>[kmg]?)i?b?$/;
-const unitSizes: Record<string, number> = { k: 1024, m: 1024 ** 2, g: 1024 ** 3 };
 
 function parsePort(value: string): PublishedPort {
   const { host, container } = publishedPort.exec(value)?.groups ?? {};
@@ -101,13 +106,14 @@ function healthOptions({ flags }: Context): HealthConfig {
   };
 }
 
-function parseAmount({ flags }: Context, name: string): number {
-  const value = flags.string(name).toLowerCase() || '0';
-  const { count, unit = '' } = amount.exec(value)?.groups ?? {};
-  if (!count || (unit && name === 'cpus')) {
-    throw new Error(`invalid argument "${flags.string(name)}" for "--${name}" flag`);
-  }
-  return Number(count) * (unitSizes[unit] ?? 1);
+/** CONTAINER[:ALIAS]. The form that `inspect` prints, /CONTAINER:/OTHER/ALIAS, is accepted too. */
+function parseLink(value: string): { container: string; alias: string } {
+  const invalid = (reason: string) => new Error(`invalid argument "${value}" for "--link" flag: ${reason}`);
+  if (!value) throw invalid('empty string specified for links');
+  const [container = '', alias = container, ...rest] = value.split(':');
+  if (rest.length > 0) throw invalid(`bad format for links: ${value}`);
+  if (!container.startsWith('/')) return { container, alias: alias || container };
+  return { container: container.slice(1), alias: alias.slice(alias.lastIndexOf('/') + 1) };
 }
 
 export async function processOptions(context: Context) {
@@ -152,8 +158,11 @@ export async function createOptions(context: Context): Promise<ContainerOptions>
     labels: assignments(flags.list('label')),
     autoRemove: flags.bool('rm'),
     readOnly: flags.bool('read-only'),
-    memory: Math.round(parseAmount(context, 'memory')),
-    cpus: parseAmount(context, 'cpus'),
+    init: flags.bool('init'),
+    capAdd: flags.list('cap-add'),
+    capDrop: flags.list('cap-drop'),
+    ...resourceOptions(context),
+    links: flags.list('link').map(parseLink),
     networks: [{ name: first, aliases }, ...others.map((name) => ({ name }))],
     extraHosts: flags.list('add-host'),
     expose: flags.list('expose').map(parseExposed),

@@ -1,11 +1,13 @@
 // The subcommands that list, observe, stop and remove containers.
 
 import { bool, int, text } from '../../command/flags.ts';
+import { alignTabs } from '../../command/tabwriter.ts';
 import { fullName } from '../../cri/image-reference.ts';
-import { type ContainerRecord, isActive } from '../../dockerd/api.ts';
-import { type Context, type DockerCommand, forEach, relay, writeArchive } from '../client.ts';
+import { type ContainerRecord, isActive, type ProcessTable } from '../../dockerd/api.ts';
+import { type Context, type DockerCommand, errorText, forEach, relay, writeArchive } from '../client.ts';
 import { filtered, filterFlag, hasLabel, matchesPattern } from './filter.ts';
 import { displayId, labelText, listFlags, printRows, timeSince, truncated } from './format.ts';
+import { logRange, logRangeFlags } from './log-range.ts';
 
 const allFlag = bool('all', 'All containers (podman)', { short: 'a' });
 export const stopFlags = [
@@ -112,11 +114,47 @@ export const logs: DockerCommand = {
     bool('follow', 'Follow log output', { short: 'f' }),
     bool('timestamps', 'Show timestamps', { short: 't' }),
     text('tail', 'Number of lines to show from the end', { short: 'n', default: 'all' }),
+    ...logRangeFlags,
   ],
   async action({ daemon, io, flags, args: [name = ''] }) {
     const tail = flags.int('tail') >= 0 ? { tailLines: flags.int('tail') } : {};
-    const options = { follow: flags.bool('follow'), timestamps: flags.bool('timestamps'), ...tail };
+    const options = {
+      follow: flags.bool('follow'),
+      timestamps: flags.bool('timestamps'),
+      ...tail,
+      ...logRange({ flags, io }),
+    };
     return relay(io, await daemon.open('logs', name, options));
+  },
+};
+
+export function formatProcesses({ titles, processes }: ProcessTable): string {
+  const lines = [titles, ...processes].map((cells) => `${cells.join('\t')}\n`);
+  return alignTabs(lines.join(''), { minWidth: 20, padding: 3 });
+}
+
+export const top: DockerCommand = {
+  use: 'top CONTAINER [PS_OPTION...]',
+  short: 'List the processes of a container',
+  arity: [1],
+  passesArguments: true,
+  async action({ daemon, io, args: [name = '', ...psArgs] }) {
+    io.stdout(formatProcesses(await daemon.call('top', name, psArgs)));
+  },
+};
+
+export const rename: DockerCommand = {
+  use: 'rename CONTAINER NEW_NAME',
+  short: 'Rename a container',
+  arity: [2, 2],
+  async action({ daemon, io, args, podman }) {
+    const [name, newName] = args.map((each) => each.trim());
+    if (!name || !newName) throw new Error('Error: Neither old nor new names may be empty');
+    await daemon.call('rename', name, newName).catch((error) => {
+      if (podman || io.signal?.aborted) throw error;
+      io.stderr(errorText(error, podman));
+      throw new Error(`Error: failed to rename container named ${name}`);
+    });
   },
 };
 

@@ -10,11 +10,9 @@ import { fn } from '../../lib/go-template/function.ts';
 import { jsonOf } from '../../lib/go-template/value.ts';
 import type { Context } from '../client.ts';
 
-export const listFlags = [
-  text('format', "'json', a Go template, or 'table TEMPLATE'"),
-  bool('quiet', 'Only show IDs', { short: 'q' }),
-  bool('no-trunc', "Don't truncate output"),
-];
+export const formatFlag = text('format', "'json', a Go template, or 'table TEMPLATE'");
+export const noTruncFlag = bool('no-trunc', "Don't truncate output");
+export const listFlags = [formatFlag, bool('quiet', 'Only show IDs', { short: 'q' }), noTruncFlag];
 
 const functions = {
   json: fn('any', (value) => JSON.stringify(jsonOf(value))),
@@ -33,19 +31,27 @@ export function formatter(template: string): (value: object) => string {
 }
 
 /** `headers` has the title of every field, and `columns` names those of the default table. */
+export function formatRows<Field extends string>(
+  format: string,
+  headers: Record<Field, string>,
+  columns: NoInfer<Field>[],
+  rows: Record<NoInfer<Field>, string>[],
+): string {
+  const template = format.replace(/^table\s*/, '') || columns.map((name) => `{{.${name}}}`).join('\t');
+  const render = formatter(template.replaceAll('\\t', '\t').replaceAll('\\n', '\n'));
+  const lines = (values: object[]) => values.map((value) => `${render(value)}\n`).join('');
+  const isTable = format === '' || format.startsWith('table');
+  return isTable ? alignTabs(lines([headers, ...rows]), { minWidth: 10, padding: 3 }) : lines(rows);
+}
+
 export function printRows<Field extends string>(
   { io, flags }: Context,
   headers: Record<Field, string>,
   columns: NoInfer<Field>[],
   rows: Record<NoInfer<Field>, string>[],
 ): undefined {
-  const format = flags.bool('quiet') ? '{{.ID}}' : flags.string('format') || 'table';
-  const template = format.replace(/^table\s*/, '') || columns.map((name) => `{{.${name}}}`).join('\t');
-  const render = formatter(template.replaceAll('\\t', '\t').replaceAll('\\n', '\n'));
-  const lines = (values: object[]) => values.map((value) => `${render(value)}\n`).join('');
-  io.stdout(
-    format.startsWith('table') ? alignTabs(lines([headers, ...rows]), { minWidth: 10, padding: 3 }) : lines(rows),
-  );
+  const format = flags.bool('quiet') ? '{{.ID}}' : flags.string('format');
+  io.stdout(formatRows(format, headers, columns, rows));
 }
 
 export const displayId = ({ flags }: Context, id: string): string => (flags.bool('no-trunc') ? id : shortId(id));

@@ -1,7 +1,14 @@
 // docker inspect, with those fields of the Engine API that have a meaning here.
 
 import { text } from '../../command/flags.ts';
-import { type ContainerRecord, type ImageRecord, type PublishedPort, volumeDirectory } from '../../dockerd/api.ts';
+import { capabilityName } from '../../cri/capabilities.ts';
+import {
+  type ContainerRecord,
+  type ImageRecord,
+  isPredefined,
+  type PublishedPort,
+  volumeDirectory,
+} from '../../dockerd/api.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { type Context, type DockerCommand, displayName, forEach, getImage } from '../client.ts';
 import { commandOf, openPorts, stateOf } from './containers.ts';
@@ -51,14 +58,23 @@ function bindings(ports: PublishedPort[] = []) {
   return byPort;
 }
 
+/** The Engine API has null for an empty list. */
+const listOrNull = (items: string[]) => (items.length > 0 ? items : null);
+
+function capabilityList(names: string[] = []) {
+  const canonical = names.map(capabilityName).map((name) => (name === 'ALL' ? name : `CAP_${name}`));
+  return listOrNull([...new Set(canonical)].sort());
+}
+
 function describeContainer(container: ContainerRecord) {
   const { status, options, health, restarting } = container;
   const [Path, ...Args] = commandOf(container);
   const Running = status.state === 'running' || restarting;
+  const links = (options.links ?? []).map((link) => `${link.container}:${link.alias}`);
   const Networks = Object.fromEntries(
     Object.entries(container.networks).map(([name, { ip, aliases }]) => [
       name,
-      { Aliases: aliases, IPAddress: Running ? ip : '' },
+      { Links: isPredefined(name) ? null : listOrNull(links), Aliases: aliases, IPAddress: Running ? ip : '' },
     ]),
   );
   return {
@@ -95,8 +111,18 @@ function describeContainer(container: ContainerRecord) {
       NetworkMode: options.networks?.[0]?.name ?? 'bridge',
       ExtraHosts: options.extraHosts,
       RestartPolicy: { Name: options.restart?.policy ?? 'no', MaximumRetryCount: options.restart?.maxRetries ?? 0 },
-      Memory: options.memory,
+      Links: listOrNull(container.bridgeLinks.map(({ name, alias }) => `/${name}:/${container.name}/${alias}`)),
+      Init: options.init || null,
+      CapAdd: capabilityList(options.capAdd),
+      CapDrop: capabilityList(options.capDrop),
+      Memory: options.memory ?? 0,
+      MemorySwap: options.memorySwap || 2 * (options.memory ?? 0),
       NanoCpus: Math.round((options.cpus ?? 0) * nanoCpusPerCpu),
+      CpuQuota: options.cpuQuota ?? 0,
+      CpuPeriod: options.cpuPeriod ?? 0,
+      CpuShares: options.cpuShares ?? 0,
+      CpusetCpus: options.cpusetCpus ?? '',
+      PidsLimit: options.pidsLimit || null,
       PortBindings: bindings(options.ports),
       ReadonlyRootfs: options.readOnly,
     },
@@ -106,7 +132,14 @@ function describeContainer(container: ContainerRecord) {
       Destination: target,
       RW: !readOnly,
     })),
-    Config: { ...emptyConfig, ...container.config, Image: options.image, Tty: options.tty, OpenStdin: options.stdin },
+    Config: {
+      Hostname: container.hostname,
+      ...emptyConfig,
+      ...container.config,
+      Image: options.image,
+      Tty: options.tty,
+      OpenStdin: options.stdin,
+    },
     NetworkSettings: { IPAddress: Networks.bridge?.IPAddress ?? '', Ports: bindings(openPorts(container)), Networks },
   };
 }

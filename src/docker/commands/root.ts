@@ -4,14 +4,16 @@ import { findCall } from '../../command/call.ts';
 import { interruptedExitCode } from '../../lib/exit-codes.ts';
 import { DaemonClient, type DockerCommand, errorText } from '../client.ts';
 import type { DockerIo } from '../io.ts';
+import { attach } from './attach.ts';
 import { build } from './build.ts';
-import { exportFiles, kill, logs, port, ps, rm, stop, wait } from './containers.ts';
+import { exportFiles, kill, logs, port, ps, rename, rm, stop, top, wait } from './containers.ts';
 import { cp } from './cp.ts';
 import { history, images, load, rmi, save, tag, tree } from './images.ts';
 import { inspect } from './inspect.ts';
 import { login, logout } from './logins.ts';
 import { networkCommands } from './networks.ts';
 import { create, exec, restart, run, start } from './run.ts';
+import { stats } from './stats.ts';
 import { builders, implementation, info, prune, version } from './system.ts';
 import { pull, push } from './transfer.ts';
 import { rejectUnsupported } from './unsupported.ts';
@@ -39,7 +41,25 @@ export function commandTree(program: Program, plugins: DockerCommand[]): DockerC
     save,
     tag,
   ];
-  const containerCommands = [run, create, start, restart, exec, logs, port, stop, kill, wait, rm, cp, exportFiles];
+  const containerCommands = [
+    run,
+    create,
+    start,
+    restart,
+    exec,
+    attach,
+    logs,
+    top,
+    stats,
+    port,
+    stop,
+    kill,
+    wait,
+    rename,
+    rm,
+    cp,
+    exportFiles,
+  ];
   const group = (kind: 'network' | 'volume', commands: DockerCommand[]) => ({
     use: kind,
     short: `Manage ${kind}s`,

@@ -4,6 +4,7 @@ import { bool } from '../../command/flags.ts';
 import type { ContainerRecord } from '../../dockerd/api.ts';
 import { type Context, type DockerCommand, errorText, forEach, relay } from '../client.ts';
 import { createContainer, startAttached, startContainer } from '../lifecycle.ts';
+import { detachKeysFlag, detachKeysOf } from './attach.ts';
 import { createFlags, createOptions, interactiveFlag, processFlags, processOptions } from './container-flags.ts';
 import { stopFlags, stopTimeout } from './containers.ts';
 import { checkPlatform } from './platform.ts';
@@ -33,12 +34,17 @@ export const run: DockerCommand = {
   ...create,
   use: 'run IMAGE [COMMAND] [ARG...]',
   short: 'Create and start a container',
-  flags: [...createFlags, bool('detach', 'Run in the background and print the container ID', { short: 'd' })],
+  flags: [
+    ...createFlags,
+    bool('detach', 'Run in the background and print the container ID', { short: 'd' }),
+    detachKeysFlag,
+  ],
   async action(context) {
     const { io, flags, podman } = context;
     try {
+      const detachKeys = detachKeysOf(context);
       const container = await createFromFlags(context);
-      if (!flags.bool('detach')) return await startAttached(context, container, flags.bool('interactive'));
+      if (!flags.bool('detach')) return await startAttached(context, container, flags.bool('interactive'), detachKeys);
       io.stdout(`${container.status.id}\n`);
       await startContainer(context, container);
       return 0;
@@ -61,14 +67,15 @@ export const start: DockerCommand = {
   use: 'start CONTAINER...',
   short: 'Start stopped containers',
   arity: [1],
-  flags: [bool('attach', "Attach to the container's output", { short: 'a' }), interactiveFlag],
+  flags: [bool('attach', "Attach to the container's output", { short: 'a' }), interactiveFlag, detachKeysFlag],
   async action(context) {
     const { flags, args, daemon } = context;
     if (!flags.bool('attach') && !flags.bool('interactive')) {
       return forEach(context, args, (name) => startDetached(context, name));
     }
     if (args.length > 1) throw new Error('you cannot start and attach multiple containers at once');
-    return startAttached(context, await daemon.call('container', args[0] ?? ''), flags.bool('interactive'));
+    const container = await daemon.call('container', args[0] ?? '');
+    return startAttached(context, container, flags.bool('interactive'), detachKeysOf(context));
   },
 };
 

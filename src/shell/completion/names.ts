@@ -36,7 +36,7 @@ const sources: NameSource[] = [
     command: 'docker network ls --format {{.Name}}',
   },
   { position: /^(docker|podman) volume (rm|inspect) /, command: 'docker volume ls -q' },
-  { position: /^(docker|podman) (.* CONTAINER|(container )?inspect NAME\|ID)$/, command: containers },
+  { position: /^(docker|podman) (.* (CONTAINER|--link)|(container )?inspect NAME\|ID)$/, command: containers },
   {
     position: /^(docker|podman) (.* (\w*IMAGE|REPOSITORY)(:TAG)?|(image )?inspect NAME\|ID)$/,
     command: images,
