@@ -1,4 +1,4 @@
-// Limits on Debian's packages and indexes. docs/docker/packages.md states them.
+// Limits on Debian's packages and indexes. The manual states them, in docs/docker/.
 
 import { formatMegabytes } from '../../lib/encoding/bytes.ts';
 import { MirrorError } from '../mirror/upstream.ts';
