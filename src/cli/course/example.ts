@@ -27,6 +27,8 @@ strictAsOf: ${newestRelease}
 # imageMap:
 #   acme/shop: nginx
 # reportUrl: mailto:you@example.edu
+
+# For a course of handouts without lessons, delete "sections" and set "files".
 `;
 
 const lesson = `---

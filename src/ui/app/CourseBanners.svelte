@@ -55,4 +55,21 @@
     max-height: 22dvh;
     overflow-wrap: anywhere;
   }
+
+  ul {
+    padding-left: 16px;
+    list-style: disc;
+  }
+
+  @media (max-width: 520px) {
+    .failed {
+      flex-wrap: wrap;
+      justify-content: end;
+      row-gap: 4px;
+    }
+
+    .causes {
+      flex-basis: 80%;
+    }
+  }
 </style>

@@ -16,7 +16,7 @@
     isRendered: boolean;
   }
   let { session, isRendered = $bindable() }: Props = $props();
-  const { editorState, files } = useFeatures();
+  const { connection, editorState, files } = useFeatures();
 
   const name = $derived(files.openName);
   const file = $derived(/\.(md|markdown)$/i.test(name) && !editorState.session ? files.open : undefined);
@@ -32,10 +32,20 @@
     isRendered = text !== undefined && (chosen[name] ?? isStarterFile());
   });
 
+  /** The keystrokes of commands that wait for the nodes, without which `docker` fails. */
+  let waitingKeys = $state('');
+
+  $effect(() => {
+    if (!waitingKeys || !(connection.hasStarted || connection.failure)) return;
+    const keys = waitingKeys;
+    waitingKeys = '';
+    untrack(() => session.panes.typeCommand(keys, false));
+  });
+
   function onClick(event: MouseEvent) {
     const { run, go } = (event.target as HTMLElement).closest<HTMLElement>('[data-run], [data-go]')?.dataset ?? {};
     const page = event.currentTarget as HTMLElement;
-    if (run !== undefined) session.panes.typeCommand(keysFor(run), false);
+    if (run !== undefined) waitingKeys += keysFor(run);
     else if (go?.startsWith('#')) page.querySelector(`[data-anchor="${CSS.escape(go.slice(1))}"]`)?.scrollIntoView();
     else if (go) files.show(go);
   }
@@ -48,6 +58,7 @@
   }
 </script>
 
+{#if waitingKeys}<p class="bar sized" role="status">The command will run once the nodes have started.</p>{/if}
 {#if isRendered}
   {#await import('../../../lessons/render/handout.ts') then { renderHandout }}
     {#key name}
@@ -62,7 +73,7 @@
     {/key}
   {/await}
 {:else if text !== undefined}
-  <p class="bar sized">
+  <p class="bar end sized">
     <button type="button" class="link-btn" onclick={() => (chosen[name] = true)}>Show as formatted text</button>
   </p>
 {/if}
@@ -105,7 +116,11 @@
     flex: none;
     padding: 4px 14px;
     border-bottom: 1px solid var(--line);
+    background: var(--raised);
     font-size: var(--t-s);
+  }
+
+  .end {
     text-align: right;
   }
 </style>
