@@ -1,17 +1,19 @@
 // Serves the socket on which the images' pip and npm scripts request the real tools and npm's shortcuts.
 
+import { timeSlices } from '../env/time-slice.ts';
 import { packEntries } from '../image-store/file-tree.ts';
 import { messageOf } from '../lib/errors.ts';
 import { packageRegistries } from '../lib/http/package-registries.ts';
 import { respondWith } from './mirror/mirror.ts';
-import type { Client } from './mirror/upstream.ts';
 import { initScript } from './npm/init.ts';
-import { type Download, installLocked } from './npm/install.ts';
+import { type Installation, installLocked } from './npm/install.ts';
 import { isCleanInstall, readInvocation } from './npm/invocation.ts';
-import { mirrorUrl, type NpmRegistry } from './npm/registry.ts';
+import { LimitError } from './npm/limits.ts';
+import { mirrorUrl, type NpmClient, type NpmRegistry } from './npm/registry.ts';
 import { Resolver, UnavailableError } from './npm/resolve.ts';
 import { runScript } from './npm/run.ts';
-import { type Installation, installGlobal, installUnlocked, readArguments } from './npm/unlocked.ts';
+import { installGlobal, installProject, readArguments } from './npm/unlocked.ts';
+import { Unpacker } from './npm/unpacker.ts';
 
 const notPrintableAscii = /[^ -~]/g;
 
@@ -57,8 +59,10 @@ export class PackageControl {
 
     const finished = new AbortController();
     const notes = new Set<string>();
+    const failureNotes = new Set<string>();
     const client = {
       note: (text: string) => notes.add(`drydock: ${text}`),
+      noteOnFailure: (text: string) => failureNotes.add(`drydock: ${text}`),
       signal: signal ? AbortSignal.any([finished.signal, signal]) : finished.signal,
     };
     const report = await new Response(body).text();
@@ -67,33 +71,38 @@ export class PackageControl {
       if (target === '/npm/init') return respondWith(initScript(readInvocation(report)));
       const { outcome, entries, summary } = await this.#install(target, report, client);
       const remarks = [...notes].map((text) => `(${text})`);
-      const line = [summary, ...remarks].join(' ');
+      const line = outcome === 'lock' ? summary : [summary, ...remarks].join(' ');
       const archive = entries.length === 0 ? '' : await packEntries(entries);
       return respondWith(archive, { outcome, summary: line.replace(notPrintableAscii, ' ') });
     } catch (error) {
       if (!(error instanceof UnavailableError)) {
-        return respondWith(messageOf(error), mirrorUrl.test(report) ? { outcome: 'mirror' } : {}, 422);
+        const headers: Record<string, string> = {};
+        if (mirrorUrl.test(report)) headers.outcome = 'mirror';
+        if (error instanceof LimitError) headers.summary = error.message;
+        return respondWith(messageOf(error), headers, 422);
       }
-      const lines = [...errorLines(error).map((line) => `npm error ${line}`), ...notes];
+      const lines = [...errorLines(error).map((line) => `npm error ${line}`), ...notes, ...failureNotes];
       return respondWith(`${lines.join('\n')}\n`, { outcome: 'error' }, 404);
     } finally {
       finished.abort();
     }
   }
 
-  async #install(target: string, report: string, client: Client): Promise<Installation> {
+  async #install(target: string, report: string, client: NpmClient): Promise<Installation> {
     const invocation = readInvocation(report);
-    const download: Download = ({ name, version, integrity }) =>
-      this.#npm.tarball(name, version, client, { integrity });
+    const pause = timeSlices(client.signal);
+    const resolver = new Resolver(async (name) => {
+      client.signal.throwIfAborted();
+      return this.#npm.packument(name, client);
+    }, pause);
+    const unpacker = new Unpacker({
+      download: ({ name, version, integrity }) => this.#npm.tarball(name, version, client, { integrity }),
+      listedSize: (locked) => resolver.listedSize(locked),
+      pause,
+    });
     // The script in older images requests /npm/install, and unpacks any response into the project.
-    if (target === '/npm/resolve' && !isCleanInstall(invocation)) {
-      const resolver = new Resolver(async (name) => {
-        client.signal.throwIfAborted();
-        return this.#npm.packument(name, client);
-      });
-      if (readArguments(invocation.args).has('global')) return installGlobal(invocation, resolver, download);
-      if (!invocation.lockFile) return installUnlocked(invocation, resolver, download);
-    }
-    return { outcome: 'local', ...(await installLocked(invocation, download)) };
+    if (target !== '/npm/resolve' || isCleanInstall(invocation)) return installLocked(invocation, unpacker);
+    const install = readArguments(invocation.args).has('global') ? installGlobal : installProject;
+    return install(invocation, resolver, unpacker);
   }
 }

@@ -4,6 +4,7 @@ import { baseName, cleanPath } from '../../image-store/patterns.ts';
 import { base64OfBytes } from '../../lib/encoding/base64.ts';
 import { isObject } from '../../lib/is-object.ts';
 import { assume, hasInstallScript, type PackageJson } from './invocation.ts';
+import type { Locked, LockedTree, LockFile } from './lock.ts';
 import { type Manifest, tarballUrl } from './registry.ts';
 import { compareNames, type Dependency, type Package } from './tree.ts';
 
@@ -29,12 +30,16 @@ function computeFlags(root: Package): Map<Package, Set<Flag>> {
   const result = new Map(root.descendants.map((each) => [each, new Set(flags)]));
   const has = (target: Package, flag: Flag) => result.get(target)?.has(flag) ?? false;
 
-  function clearWithDependencies(target: Package | undefined, flag: Flag): void {
-    if (!target || !has(target, flag)) return;
-    result.get(target)?.delete(flag);
-    for (const { section, to } of target.dependencies.values()) {
-      const spreads = section === 'required' || (section === 'peer' && flag !== 'peer');
-      if (spreads) clearWithDependencies(to, flag);
+  function clearWithDependencies(start: Package | undefined, flag: Flag): void {
+    const pending = [start];
+    // The loop also visits the packages that it adds.
+    for (const target of pending) {
+      if (!target || !has(target, flag)) continue;
+      result.get(target)?.delete(flag);
+      for (const { section, to } of target.dependencies.values()) {
+        const spreads = section === 'required' || (section === 'peer' && flag !== 'peer');
+        if (spreads) pending.push(to);
+      }
     }
   }
 
@@ -52,8 +57,9 @@ function computeFlags(root: Package): Map<Package, Set<Flag>> {
   }
 
   const visited = new Set<Package>();
-  function visit(current: Package): void {
-    if (visited.has(current)) return;
+  const stack = [root];
+  for (let current = stack.pop(); current; current = stack.pop()) {
+    if (visited.has(current)) continue;
     visited.add(current);
     for (const flag of flags) {
       if (!has(current, flag)) clearAncestors(current, flag);
@@ -63,18 +69,16 @@ function computeFlags(root: Package): Map<Package, Set<Flag>> {
       const lost = flags.filter((flag) => !keeps(dependency, flag));
       for (const flag of lost) clearWithDependencies(dependency.to, flag);
     }
-    for (const { to } of dependencies.toReversed()) {
-      if (to) visit(to);
+    for (const { to } of dependencies) {
+      if (to) stack.push(to);
     }
   }
-
-  visit(root);
   assume(visited.size === result.size + 1, 'a tree without unused packages');
   return result;
 }
 
 function programsOf({ name = '', bin = {} }: PackageJson): Record<string, string> {
-  const hasNames = typeof bin === 'string' ? Boolean(name) : !Array.isArray(bin);
+  const hasNames = typeof bin === 'string' ? name && typeof name === 'string' : !Array.isArray(bin);
   assume(hasNames, 'programs that are listed by name');
   const listed = typeof bin === 'string' ? { [name]: bin } : bin;
 
@@ -92,6 +96,11 @@ function hasContent(value: unknown): boolean {
   return typeof value !== 'object' || Object.keys(value).length > 0;
 }
 
+const onlyCopiedFields = (manifest: object): object =>
+  Object.fromEntries(
+    Object.entries(manifest).filter(([key, value]) => copiedFields.includes(key) && hasContent(value)),
+  );
+
 function lockedFields(manifest: PackageJson & { funding?: unknown; license?: unknown }): object {
   const { dependencies, optionalDependencies, funding, license } = manifest;
   const isOptional = (name: string) => Object.hasOwn(optionalDependencies ?? {}, name);
@@ -104,9 +113,7 @@ function lockedFields(manifest: PackageJson & { funding?: unknown; license?: unk
   if (funding && typeof funding === 'string') normalized.funding = { url: funding };
   if (isObject(license) && license.type) normalized.license = license.type;
 
-  return Object.fromEntries(
-    Object.entries(normalized).filter(([key, value]) => copiedFields.includes(key) && hasContent(value)),
-  );
+  return onlyCopiedFields(normalized);
 }
 
 /** Converts a hexadecimal SHA-1 to the format of Subresource Integrity. */
@@ -117,15 +124,25 @@ function sha1Integrity(shasum: string | undefined): string | undefined {
   return `sha1-${base64OfBytes(bytes)}`;
 }
 
+function releaseFields(manifest: Manifest): object {
+  const { name, version, dist } = manifest;
+  const integrity = dist.integrity ?? sha1Integrity(dist.shasum);
+  return { ...lockedFields(manifest), resolved: tarballUrl(name, version), integrity };
+}
+
+/** npm does not normalize an entry that it read from the lock file. */
+function keptFields(locked: Locked): object {
+  return { ...onlyCopiedFields(locked), resolved: locked.resolved, integrity: locked.integrity };
+}
+
 function entryOf({ name: folder, manifest }: Package, ownFlags: Set<Flag>): object {
-  const { name, version, dist } = manifest as Manifest;
   if (ownFlags.has('dev') || ownFlags.has('optional')) ownFlags.delete('devOptional');
+  // A listing's manifests have their hash in `dist`.
+  const fields = 'integrity' in manifest ? keptFields(manifest as Locked) : releaseFields(manifest as Manifest);
   return {
-    ...lockedFields(manifest),
+    ...fields,
     ...Object.fromEntries([...ownFlags].map((flag) => [flag, true])),
-    name: name === folder ? undefined : name,
-    resolved: tarballUrl(name, version),
-    integrity: dist.integrity ?? sha1Integrity(dist.shasum),
+    name: manifest.name === folder ? undefined : manifest.name,
   };
 }
 
@@ -155,8 +172,18 @@ export function formatManifest(manifest: PackageJson, original: string | undefin
   return `${JSON.stringify(manifest, null, indent)}\n`.replaceAll('\n', newline);
 }
 
-/** `project` is package.json as it is saved, and `original` its text before. */
-export function formatLockFile(root: Package, project: PackageJson, folder: string, original?: string): string {
+function formatLock(lock: object, manifestText: string | undefined): string {
+  const { newline, indent } = styleOf(manifestText);
+  return `${JSON.stringify(lock, sortKeys, indent || 2)}\n`.replaceAll('\n', newline || '\n');
+}
+
+interface Previous {
+  manifestText?: string | undefined;
+  lock?: LockFile | undefined;
+}
+
+/** `project` is package.json as it is saved. */
+export function formatLockFile(root: Package, project: PackageJson, folder: string, previous: Previous = {}): string {
   const { name, version, devDependencies } = project;
   const rootEntry: PackageJson = lockedFields(project);
   if (name) rootEntry.name = name;
@@ -166,7 +193,17 @@ export function formatLockFile(root: Package, project: PackageJson, folder: stri
   if (hasContent(rootEntry)) packages[''] = rootEntry;
   for (const [each, ownFlags] of computeFlags(root)) packages[each.path] = entryOf(each, ownFlags);
 
-  const lock = { name: name || folder, version: version || undefined, lockfileVersion: 3, requires: true, packages };
-  const { newline, indent } = styleOf(original);
-  return `${JSON.stringify(lock, sortKeys, indent || 2)}\n`.replaceAll('\n', newline || '\n');
+  const { dependencies: _, ...kept } = previous.lock?.data ?? {};
+  const header = { name: name || folder, version: version || kept.version, lockfileVersion: 3, requires: true };
+  return formatLock({ ...kept, ...header, packages }, previous.manifestText);
+}
+
+/** node_modules/.package-lock.json, which spares the real npm from reading every package. */
+export function formatHiddenLockFile(lock: LockFile, installed: LockedTree, manifestText: string | undefined): string {
+  const { dependencies: _, ...kept } = lock.data;
+  const entries = Object.entries(kept.packages as object).filter(([path]) => installed.has(path));
+  return formatLock(
+    { ...kept, lockfileVersion: 3, requires: true, packages: Object.fromEntries(entries) },
+    manifestText,
+  );
 }

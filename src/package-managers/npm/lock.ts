@@ -2,7 +2,9 @@
 
 import valid from 'semver/functions/valid.js';
 import { packageRegistries } from '../../lib/http/package-registries.ts';
-import { assume, assumeNone, type PackageJson } from './invocation.ts';
+import { isObject } from '../../lib/is-object.ts';
+import { assume, assumeNone, assumeWellFormed, type PackageJson, parseObject } from './invocation.ts';
+import { checkDepth, checkPackageCount } from './limits.ts';
 import { mirrorUrl, npmName, parseTarballPath } from './registry.ts';
 import { accepts, parseSpec } from './versions.ts';
 
@@ -18,60 +20,84 @@ export interface Locked extends PackageJson {
 /** The locked packages, by path: "node_modules/a/node_modules/b". */
 export type LockedTree = Map<string, Locked>;
 
-/** In version 1, `dependencies` nests packages and `requires` has the ranges. */
-interface Nested {
-  /** "npm:NAME@VERSION" for an alias. */
-  version?: string;
-  dependencies?: Record<string, Nested>;
-  requires?: Record<string, string>;
+export interface LockFile {
+  version: number;
+  tree: LockedTree;
+  /** The whole document. */
+  data: Record<string, unknown>;
 }
 
-const packagePath = new RegExp(`^(?:node_modules/${npmName}/)*node_modules/(?<folder>${npmName})$`);
+export const ordinaryProgramName = /^\w[\w.-]*$/;
+const folderName = new RegExp(`^${npmName}$`);
 
-/** Converts version 1's nested packages to the entries by path that later versions have. */
-function flatten({ dependencies = {} }: Nested, parent = ''): [path: string, entry: object][] {
+/** The path of the package that contains the one at `path`. That of the project is empty. */
+export const parentPath = (path: string): string => path.slice(0, Math.max(0, path.lastIndexOf('/node_modules/')));
+
+/** "node_modules/@a/b" gives "node_modules/" and "@a/b". */
+export function splitPath(path: string): { nodeModules: string; folder: string } {
+  const parent = parentPath(path);
+  const nodeModules = parent ? `${parent}/node_modules/` : 'node_modules/';
+  return { nodeModules, folder: path.slice(nodeModules.length) };
+}
+
+/**
+ * Converts version 1's packages to the entries by path that later versions have. There, `dependencies` nests packages,
+ * `requires` has the ranges, and an alias has the version "npm:NAME@VERSION".
+ */
+function flatten({ dependencies = {} }: Record<string, unknown>, parent = '', depth = 0): [string, object][] {
+  checkDepth(depth);
+  assume(isObject(dependencies), 'an object of packages');
   return Object.entries(dependencies).flatMap(([folder, nested]) => {
+    assume(isObject(nested) && typeof nested.version === 'string', `a version for ${folder}`);
     const path = `${parent}node_modules/${folder}`;
-    const spec = parseSpec(folder, nested.version ?? '');
+    const spec = parseSpec(folder, nested.version);
     const entry = { ...nested, name: spec.name, version: spec.value, dependencies: nested.requires };
-    return [[path, entry], ...flatten(nested, `${path}/`)];
+    return [[path, entry], ...flatten(nested, `${path}/`, depth + 1)];
   });
 }
 
 function isFromRegistry({ name, version, resolved }: Locked): boolean {
   if (!resolved) return true;
+  if (typeof resolved !== 'string' || !URL.canParse(resolved)) return false;
   const { href, host, pathname } = new URL(resolved);
   const release = parseTarballPath(pathname);
   const isPublic = host === new URL(packageRegistries.npm).host || href.search(mirrorUrl) === 0;
   return isPublic && release?.name === name && release.version === version;
 }
 
-export function readLockFile(text: string): { version: number; tree: LockedTree } {
-  const lock = JSON.parse(text.trimStart());
-  assume([1, 2, 3].includes(lock.lockfileVersion), 'a known lock file version');
-  const tree: LockedTree = new Map();
-  const entries = lock.lockfileVersion === 1 ? flatten(lock) : Object.entries(lock.packages);
-  for (const [path, entry] of entries as [string, Locked][]) {
-    // The empty path is the project itself.
-    if (!path) continue;
-    const folder = packagePath.exec(path)?.groups?.folder;
-    assume(folder && valid(entry.version) === entry.version && entry.integrity, 'packages with a version and a hash');
-    const locked = { ...entry, name: parseSpec(entry.name ?? folder, entry.version).name };
-    assume(isFromRegistry(locked), 'packages from the registry');
-    assumeNone(entry, 'link inBundle bundled hasShrinkwrap');
-    tree.set(path, locked);
-  }
-  return { version: lock.lockfileVersion, tree };
+function readEntry(path: string, entry: unknown): Locked {
+  const [outside, ...folders] = `/${path}`.split('/node_modules/');
+  checkDepth(folders.length);
+  assume(!outside && folders.every((folder) => folderName.test(folder)), 'packages in node_modules');
+  assume(isObject(entry), `an object for ${path}`);
+
+  const { name = folders.at(-1), version, integrity } = entry;
+  assume(typeof version === 'string' && valid(version) === version, `a version for ${path}`);
+  assume(typeof name === 'string' && typeof integrity === 'string' && integrity, `a name and a hash for ${path}`);
+  const locked = { ...entry, version, name: parseSpec(name, version).name };
+  assumeWellFormed(locked);
+  assume(isFromRegistry(locked), 'packages from the registry');
+  assumeNone(entry, 'link inBundle bundled hasShrinkwrap');
+  return locked;
+}
+
+export function readLockFile(text: string): LockFile {
+  const data = parseObject(text.trimStart(), 'the lock file');
+  const { lockfileVersion: version, packages } = data;
+  assume(version === 1 || version === 2 || version === 3, 'a known lock file version');
+  assume(version === 1 || isObject(packages), 'an object of packages');
+  const listed = version === 1 ? flatten(data) : Object.entries(packages as object);
+  // The empty path is the project itself.
+  const entries = listed.filter(([path]) => path);
+  checkPackageCount(entries.length);
+  return { version, data, tree: new Map(entries.map(([path, entry]) => [path, readEntry(path, entry)])) };
 }
 
 /** Where Node finds `name` from the package at `from`. */
 function locate(tree: LockedTree, from: string, name: string): string | undefined {
   const path = from ? `${from}/node_modules/${name}` : `node_modules/${name}`;
   if (tree.has(path)) return path;
-  if (!from) return undefined;
-  const parentEnd = from.lastIndexOf('/node_modules/');
-  const parent = parentEnd === -1 ? '' : from.slice(0, parentEnd);
-  return locate(tree, parent, name);
+  return from ? locate(tree, parentPath(from), name) : undefined;
 }
 
 /** The paths of a package's dependencies. Throws if one is missing or has the wrong version. */
@@ -84,14 +110,16 @@ export function dependenciesOf(tree: LockedTree, from: string, manifest: Package
     const isOptionalPeer = !(name in own) && peerDependenciesMeta?.[name]?.optional;
     if (!path && isOptionalPeer) continue;
     const locked = path ? tree.get(path) : undefined;
-    assume(path && accepts(parseSpec(name, range), locked?.version ?? ''), `${name}@${range} in the lock file`);
+    const spec = parseSpec(name, range);
+    assume(path && accepts(spec, locked?.version ?? ''), `${name}@${range} in the lock file`);
     paths.push(path);
   }
   return paths;
 }
 
 /** Evaluates an `os` or `cpu` list. One that has only exclusions, such as "!win32", allows all other values. */
-function allows(list: string[] = [], value: string): boolean {
+function allows(listed: PackageJson['os'], value: string): boolean {
+  const list = [listed || []].flat();
   if (list.includes(`!${value}`)) return false;
   if (list.includes(value) || list.includes('any')) return true;
   return list.every((each) => each[0] === '!');

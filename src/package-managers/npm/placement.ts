@@ -13,12 +13,17 @@ interface Request {
   lowest: Package;
   /** The package whose dependency brought in this group of peers. */
   origin: Package;
+  /** Whether the command line names it. npm then replaces a release that would do. */
+  isExplicit: boolean;
+  /** The packages whose dependencies were checked. Only a replacement makes npm check them again. */
+  seen: ReadonlySet<Package>;
   /** Shared by the group of peers. */
   budget: { attempts: number };
 }
 
 /** Every path through a group of peers is tried, which takes factorial time and would block the page. */
 const maxAttempts = 20_000;
+const maxPeerChain = 100;
 const noConflict = 'peer dependencies that agree';
 
 /** A package cannot contain its own peer. */
@@ -30,11 +35,13 @@ const withOwn = (owner: Package) => exclusiveTo([owner], (each) => each.to !== o
 
 export function canReplace(current: Package, other: Package): boolean {
   if (current.manifest.name !== other.manifest.name) return false;
-  const objecting = current.dependents.filter((each) => !each.accepts(other));
-  if (objecting.length === 0) return true;
-  // Dependents that would be removed along with it do not count.
-  const own = withOwn(current);
-  return objecting.every(({ from }) => own.has(from));
+  let own: Set<Package> | undefined;
+  return !current.hasDependent((each) => {
+    if (each.accepts(other)) return false;
+    // Dependents that would be removed along with it do not count.
+    own ??= withOwn(current);
+    return !own.has(each.from);
+  });
 }
 
 const peerRequest = (request: Request, dependency: Dependency, candidate: Package): Request => ({
@@ -42,6 +49,7 @@ const peerRequest = (request: Request, dependency: Dependency, candidate: Packag
   dependency,
   candidate,
   lowest: nearestHost(request.lowest, dependency.name),
+  isExplicit: false,
 });
 
 /** Whether the candidate's peers can be placed from `host`. `path` has the peers that are being tried already. */
@@ -58,14 +66,17 @@ function peersFit(request: Request, host: Package, path: Package[]): boolean {
 
 /** Whether adding the candidate to `host` would hide a release that a package at or below `host` needs. */
 function wouldShadow(host: Package, name: string, candidate: Package): boolean {
-  const dependents = host.find(name)?.dependents ?? [];
-  return dependents.some((each) => each.from.ancestors.includes(host) && each.isMet && !each.accepts(candidate));
+  const current = host.find(name);
+  if (!current) return false;
+  return [...host.dependenciesBelow(name)].some(
+    (each) => each.to === current && each.isMet && !each.accepts(candidate),
+  );
 }
 
 /** What placing the candidate in `host` would take. Undefined if it, or one of its peers, does not fit there. */
 function tryHost(request: Request, host: Package, visited: Package[] = []): 'add' | 'keep' | undefined {
-  const { dependency, candidate, lowest, origin, budget } = request;
-  assume(budget.attempts > 0, 'fewer peers');
+  const { dependency, candidate, lowest, origin, isExplicit, budget } = request;
+  assume(budget.attempts > 0 && visited.length < maxPeerChain, 'fewer peers');
   budget.attempts--;
   const { name } = dependency;
   const path = [...visited, candidate];
@@ -78,11 +89,11 @@ function tryHost(request: Request, host: Package, visited: Package[] = []): 'add
     return peersFit(request, host, path) ? 'add' : undefined;
   }
 
-  if (current.isSameRelease(candidate)) return 'keep';
+  if (current.isSameRelease(candidate)) return isExplicit ? 'add' : 'keep';
   const isAccepted = dependency.accepts(current);
   const mayReplace = gte(candidate.version, current.version) || (dependency.isPeer && !isAccepted);
   if (mayReplace && canReplace(current, candidate) && peersFit(request, host, path)) return 'add';
-  if (isAccepted) return 'keep';
+  if (isAccepted && !isExplicit) return 'keep';
   if (host !== lowest) return undefined;
   assume(!dependency.isPeer, noConflict);
   return peersFit(request, host, path) ? 'add' : undefined;
@@ -92,7 +103,7 @@ function tryHost(request: Request, host: Package, visited: Package[] = []): 'add
 function isRedundant(nested: Package): boolean {
   const above = nested.parent?.parent;
   if (!above) return false;
-  if (nested.dependents.length === 0) return true;
+  if (!nested.hasDependent(() => true)) return true;
   const shadowed = above.find(nested.name);
   if (!shadowed || !gte(shadowed.version, nested.version)) return false;
   return shadowed.isSameRelease(nested) || canReplace(nested, shadowed);
@@ -107,7 +118,7 @@ function dedupe(nested: Package): boolean {
 
 /** Dedupes the packages of one name below `host`, and the children of those that stay. */
 function dedupeNamed(host: Package, name: string): void {
-  for (const copy of host.descendants.filter((each) => each.name === name)) {
+  for (const copy of host.descendantsNamed(name)) {
     const isInTree = copy.root === host.root;
     if (!isInTree) continue;
     const wasRemoved = dedupe(copy);
@@ -123,9 +134,7 @@ function dedupeAll(start: Package): void {
 
 /** Also removes what only the old release needed, and what the new one cannot use. */
 function replace(host: Package, old: Package, candidate: Package): Package {
-  const peersObject = old.dependents.some(
-    (each) => each.isPeer && each.from.parent === host && !each.accepts(candidate),
-  );
+  const peersObject = old.hasDependent((each) => each.isPeer && each.from.parent === host && !each.accepts(candidate));
   assume(!peersObject, noConflict);
 
   const dropped: Package[] = [];
@@ -145,9 +154,9 @@ function replace(host: Package, old: Package, candidate: Package): Package {
 }
 
 function placeRequest(request: Request): Package[] {
-  const { dependency, candidate, lowest } = request;
+  const { dependency, candidate, lowest, isExplicit } = request;
   const { name } = dependency;
-  if (dependency.to && dependency.isMet) return [];
+  if (dependency.to && dependency.isMet && !isExplicit) return [];
 
   let best: { host: Package; action: 'add' | 'keep' } | undefined;
   for (const host of lowest.ancestors.filter((each) => canHold(each, name))) {
@@ -176,16 +185,13 @@ function placeRequest(request: Request): Package[] {
     const peer = candidate.parent?.children.get(each.name);
     if (peer && each.accepts(peer)) peers.push(...placeRequest(peerRequest(request, each, peer)));
   }
-  const displaced = old ? placed.dependents.filter((each) => each !== dependency && !each.isMet) : [];
-  return [placed, ...peers, ...displaced.map(({ from }) => from)];
+  const unmet = [...placed.dependents()].filter((each) => each !== dependency && !each.isMet);
+  const displaced = unmet.map(({ from }) => from).filter((from) => old || !request.seen.has(from));
+  return [placed, ...peers, ...displaced];
 }
 
 /** Returns the packages whose dependencies must be checked next. */
-export const place = (dependency: Dependency, candidate: Package): Package[] =>
-  placeRequest({
-    dependency,
-    candidate,
-    lowest: nearestHost(dependency.from, dependency.name),
-    origin: dependency.from,
-    budget: { attempts: maxAttempts },
-  });
+export function place(choice: Pick<Request, 'dependency' | 'candidate' | 'isExplicit' | 'seen'>): Package[] {
+  const { from, name } = choice.dependency;
+  return placeRequest({ ...choice, lowest: nearestHost(from, name), origin: from, budget: { attempts: maxAttempts } });
+}

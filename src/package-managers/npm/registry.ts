@@ -4,7 +4,10 @@
 import valid from 'semver/functions/valid.js';
 import maxSatisfying from 'semver/ranges/max-satisfying.js';
 import type { Bytes } from '../../image-store/file-tree.ts';
+import { messageOf } from '../../lib/errors.ts';
 import { packageRegistries } from '../../lib/http/package-registries.ts';
+import { isObject } from '../../lib/is-object.ts';
+import { getOrInsert, pushTo } from '../../lib/maps.ts';
 import { type Client, MirrorError, type Upstream } from '../mirror/upstream.ts';
 import type { Bundle } from '../pip-index/package-index.ts';
 import { hasInstallScript, type PackageJson } from './invocation.ts';
@@ -13,7 +16,7 @@ import { type Hashes, matchesHash, readTarball } from './tarball.ts';
 export interface Manifest extends PackageJson {
   name: string;
   version: string;
-  dist: Hashes;
+  dist: Hashes & { unpackedSize?: number | undefined };
   deprecated?: string;
   bundleDependencies?: string[];
   bundledDependencies?: string[];
@@ -32,6 +35,13 @@ interface Release {
   tags: string[];
   manifest: Manifest;
 }
+
+export interface NpmClient extends Client {
+  /** Like `note`, but only if the installation fails. */
+  noteOnFailure?(text: string): void;
+}
+
+const offlineNote = 'npm is offline, and uses bundled and cached versions';
 
 export const npmName = String.raw`(?:@[\w-][\w.-]{0,99}/)?[a-zA-Z\d][\w.-]{0,213}`;
 
@@ -66,45 +76,73 @@ export function parseTarballPath(path: string): { name: string; version: string 
 function releaseOf(name: string, full: Manifest, tags: string[] = []): Release {
   const { version } = full;
   const url = tarballUrl(name, version);
-  const dist = { tarball: url, integrity: full.dist.integrity, shasum: full.dist.shasum };
+  const { integrity, shasum, unpackedSize } = full.dist;
+  const dist = {
+    tarball: url,
+    integrity: typeof integrity === 'string' ? integrity : undefined,
+    shasum: typeof shasum === 'string' ? shasum : undefined,
+    unpackedSize: typeof unpackedSize === 'number' ? unpackedSize : undefined,
+  };
   const fields = Object.fromEntries(Object.entries(full).filter(([key]) => installFields.has(key)));
   // Only abbreviated listings have this field, and a mirror may send full ones.
   if (hasInstallScript(full)) fields.hasInstallScript = true;
   return { url, tags, manifest: { ...fields, name, version, dist } };
 }
 
-function parsePackument(name: string, text: string): Release[] {
-  const { versions, 'dist-tags': tags = {} } = JSON.parse(text);
-  const tagsOf = ({ version }: Manifest) => Object.keys(tags).filter((tag) => tags[tag] === version);
-  return Object.values<Manifest>(versions)
-    .filter((each) => valid(each.version))
-    .map((each) => releaseOf(name, each, tagsOf(each)));
+const isRelease = (value: unknown): value is Manifest =>
+  isObject(value) && isObject(value.dist) && typeof value.version === 'string' && valid(value.version) !== null;
+
+/** Leaves out the versions that npm could not install. */
+export function parsePackument(name: string, text: string): Release[] {
+  const listing: unknown = JSON.parse(text);
+  if (!isObject(listing) || !isObject(listing.versions)) throw new Error('the listing has no versions');
+  const tagsByVersion = new Map<unknown, string[]>();
+  for (const [tag, version] of Object.entries(listing['dist-tags'] ?? {})) pushTo(tagsByVersion, version, tag);
+  return Object.values(listing.versions)
+    .filter(isRelease)
+    .map((each) => releaseOf(name, each, tagsByVersion.get(each.version)));
+}
+
+export function packumentOf(name: string, releases: Release[]): Packument {
+  const versions = Object.fromEntries(releases.map(({ manifest }) => [manifest.version, manifest]));
+  const tags = Object.fromEntries(releases.flatMap(({ tags, manifest }) => tags.map((tag) => [tag, manifest.version])));
+  const latest = maxSatisfying(Object.keys(versions), '*') ?? undefined;
+  return { name, 'dist-tags': { latest, ...tags }, versions };
+}
+
+/** The manifests in a bundle, by name. A course's packages each have their own list. */
+function indexBundle(files: Map<string, Bytes>): Map<string, Manifest[]> {
+  const index = new Map<string, Manifest[]>();
+  for (const [file, bytes] of files) {
+    if (!file.endsWith('.json')) continue;
+    const manifests: Manifest[] = JSON.parse(new TextDecoder().decode(bytes));
+    for (const each of manifests) pushTo(index, each.name, each);
+  }
+  return index;
 }
 
 export class NpmRegistry {
   readonly #upstream: Upstream;
   readonly #bundle: Bundle;
+  readonly #bundleIndexes = new WeakMap<object, Map<string, Manifest[]>>();
 
   constructor(upstream: Upstream, bundle: Bundle) {
     this.#upstream = upstream;
     this.#bundle = bundle;
   }
 
-  async packument(name: string, client: Client): Promise<Packument> {
+  async packument(name: string, client: NpmClient): Promise<Packument> {
     const { items, failure } = await this.#listing(name, client);
     const bundled = await this.#bundledReleases(name, client);
     const releases = [...bundled, ...items];
     if (releases.length === 0) throw failure ?? new MirrorError(404, 'Not found');
-
-    const versions = Object.fromEntries(releases.map(({ manifest }) => [manifest.version, manifest]));
-    const tags = Object.fromEntries(
-      releases.flatMap(({ tags, manifest }) => tags.map((tag) => [tag, manifest.version])),
-    );
-    const latest = maxSatisfying(Object.keys(versions), '*') ?? undefined;
-    return { name, 'dist-tags': { latest, ...tags }, versions };
+    return packumentOf(name, releases);
   }
 
-  /** A download is verified against `locked`, or else against the hash that the registry lists. */
+  /**
+   * A download is verified against `locked`, or else against the hash that the registry lists. With `locked`, the
+   * caller checks the contents, so that it unpacks them only once and within its own limit.
+   */
   async tarball(name: string, version: string, client: Client, locked?: Hashes): Promise<Bytes> {
     const url = tarballUrl(name, version);
     const bundled = (await this.#bundle(client)).get(`${name}@${version}.tgz`);
@@ -115,30 +153,40 @@ export class NpmRegistry {
     if (!hashes) {
       // The shortcut caches tarballs without their listings.
       const cached = listing?.failure && (await this.#upstream.cachedFile(url));
-      if (cached) return cached;
-      throw listing?.failure ?? new MirrorError(404, 'Not found');
+      if (!cached) throw listing?.failure ?? new MirrorError(404, 'Not found');
+      await readTarball(cached).catch((error) => {
+        throw new MirrorError(502, `${url} was rejected: ${messageOf(error)}`);
+      });
+      return cached;
     }
 
     const verify = async (bytes: Bytes) => {
       if (!(await matchesHash(bytes, hashes))) throw new Error('its hash is not the expected one');
-      await readTarball(bytes);
+      if (!locked) await readTarball(bytes);
     };
     return this.#upstream.file(url, verify, client);
   }
 
   async #bundledReleases(name: string, client: Client): Promise<Release[]> {
-    const manifests: Manifest[] = [];
-    for (const [file, bytes] of await this.#bundle(client)) {
-      // A course's packages each have their own list of manifests.
-      const isCourseList = file.startsWith(`${name}@`) && file.endsWith('.json');
-      if (file === 'index.json' || isCourseList) manifests.push(...JSON.parse(new TextDecoder().decode(bytes)));
-    }
-    return manifests.filter((each) => each.name === name).map((each) => releaseOf(name, each));
+    const files = await this.#bundle(client);
+    const index = getOrInsert(this.#bundleIndexes, files, () => indexBundle(files));
+    return (index.get(name) ?? []).map((each) => releaseOf(name, each));
   }
 
-  #listing(name: string, client: Client) {
+  /** An installation can succeed offline, so the details of the network error wait until it fails. */
+  async #listing(name: string, client: NpmClient) {
     const url = `${packageRegistries.npm}/${name.replace('/', '%2f')}`;
     const accept = 'application/vnd.npm.install-v1+json, application/json;q=0.8';
-    return this.#upstream.listing(url, accept, (text) => parsePackument(name, text), client);
+    const notes: string[] = [];
+    const collector = { signal: client.signal, note: (text: string) => notes.push(text) };
+    const listing = await this.#upstream.listing(url, accept, (text) => parsePackument(name, text), collector);
+
+    const isOffline = listing.failure?.status === 504;
+    if (isOffline) client.note(offlineNote);
+    for (const text of notes) {
+      if (isOffline) client.noteOnFailure?.(text);
+      else client.note(text);
+    }
+    return listing;
   }
 }

@@ -1,70 +1,8 @@
 // `npm install` without a lock file, with made-up packages. The expected layouts and files are those of npm 10.
 
 import { describe, expect, test } from 'vitest';
-import { type Bytes, readEntries } from '../../image-store/file-tree.ts';
 import { packageRegistries } from '../../lib/http/package-registries.ts';
-import { PackageControl } from '../control.ts';
-import { MirrorError } from '../mirror/upstream.ts';
-import { tarball } from '../testing/registry.ts';
-import type { NpmRegistry } from './registry.ts';
-import { splitName } from './versions.ts';
-
-/** Manifests by "NAME@VERSION". The last version of a name is its latest. */
-type Releases = Record<string, object>;
-
-const needs = (dependencies: object) => ({ dependencies });
-const peer = (peerDependencies: object) => ({ peerDependencies });
-const optionalPeer = (name: string, range: string) => ({
-  peerDependencies: { [name]: range },
-  peerDependenciesMeta: { [name]: { optional: true } },
-});
-const lib = { 'lib@1.0.0': {}, 'lib@1.1.0': {}, 'lib@2.0.0': {} };
-
-function registryOf(releases: Releases): Pick<NpmRegistry, 'packument' | 'tarball'> {
-  const manifests = Object.entries(releases).map(([id, fields]) => {
-    const [name, version] = splitName(id);
-    return { name, version, dist: { integrity: `sha512-${btoa(id)}` }, ...fields };
-  });
-  return {
-    async packument(name, client) {
-      const own = manifests.filter((each) => each.name === name);
-      if (name === 'offline') client.note('the registry is unreachable');
-      if (own.length === 0) throw new MirrorError(name === 'offline' ? 504 : 404, 'Not found');
-      const versions = Object.fromEntries(own.map((each) => [each.version, each]));
-      return { name, versions, 'dist-tags': { first: own[0]?.version, latest: own.at(-1)?.version } };
-    },
-    async tarball(name, version) {
-      const files = { 'package.json': JSON.stringify(releases[`${name}@${version}`]), 'cli.js': '' };
-      return (await tarball('package', files)) as Bytes;
-    },
-  };
-}
-
-async function npm(command: string, project: object | string, releases: Releases, more = {}) {
-  const given = { target: '/npm/resolve', directory: '/app', files: '', lockFile: '', listing: '', ...more };
-  const manifest = typeof project === 'string' ? project : JSON.stringify(project, null, 2);
-  const args = `${command.replaceAll(' ', '\n')}\n`;
-  const body = [`${given.directory}\n`, args, '', given.files, manifest, given.lockFile, given.listing].join('\0');
-  const control = new PackageControl(registryOf(releases) as NpmRegistry, async () => {});
-  const response = await control.respond(given.target, { ...more, body });
-  const text = await response.clone().text();
-  const outcome = response.headers.get('outcome');
-  const entries = outcome && response.ok ? await readEntries(new Uint8Array(await response.arrayBuffer())) : [];
-  const files = Object.fromEntries(
-    entries.map(({ header, data }) => [header.name, header.linkname || new TextDecoder().decode(data)]),
-  );
-  return { outcome, text, files, status: response.status };
-}
-
-/** Summarizes a lock file as "a@1.0.0 a/lib@2.0.0:dev". */
-function layoutOf(lockFile = ''): string {
-  const packages = Object.entries<Record<string, unknown>>(JSON.parse(lockFile).packages).filter(([path]) => path);
-  const flagsOf = (entry: Record<string, unknown>) =>
-    ['dev', 'optional', 'devOptional', 'peer'].filter((flag) => entry[flag]);
-  return packages
-    .map(([path, entry]) => [`${path.replaceAll('node_modules/', '')}@${entry.version}`, ...flagsOf(entry)].join(':'))
-    .join(' ');
-}
+import { layoutOf, lib, needs, npm, optionalPeer, peer, type Releases } from '../testing/npm-shortcut.ts';
 
 const layouts: [string, object, Releases, string][] = [
   ['"latest" beats a higher version', needs({ a: '*' }), { 'a@2.0.0': {}, 'a@1.0.0': {} }, 'a@1.0.0'],
@@ -213,7 +151,9 @@ test('omitted packages are locked but not installed', async () => {
   const project = { ...needs({ lib: '1', tool: '1' }), devDependencies: { tool: '1' } };
   const { files } = await npm('install --production', project, { ...lib, 'tool@1.0.0': { scripts: { install: 'x' } } });
   expect(layoutOf(files['package-lock.json'])).toBe('lib@1.1.0 tool@1.0.0:dev');
-  expect(Object.keys(files).join()).toMatch(/^(node_modules\/lib\/[^,]+,)+package-lock.json$/);
+  expect(Object.keys(files).join()).toMatch(
+    /^(node_modules\/lib\/[^,]+,)+node_modules\/.package-lock.json,package-lock.json$/,
+  );
 });
 
 test('for an install script, the real npm gets only the lock file', async () => {
@@ -291,7 +231,11 @@ test('the npm script of an older image gets node_modules for its lock file, and 
   const project = needs({ lib: '1' });
   const lockFile = (await npm('install', project, lib)).files['package-lock.json'];
   const { files } = await npm('install', project, lib, { target: '/npm/install', lockFile });
-  expect(Object.keys(files)).toEqual(['node_modules/lib/package.json', 'node_modules/lib/cli.js']);
+  expect(Object.keys(files)).toEqual([
+    'node_modules/lib/package.json',
+    'node_modules/lib/cli.js',
+    'node_modules/.package-lock.json',
+  ]);
 });
 
 test("the real npm is told about a lock file's public mirror", async () => {

@@ -8,6 +8,7 @@ import { installLocked } from './install.ts';
 import { readInvocation } from './invocation.ts';
 import { tarballUrl } from './registry.ts';
 import { runScript } from './run.ts';
+import { Unpacker } from './unpacker.ts';
 
 interface Case {
   args?: string;
@@ -44,8 +45,9 @@ function invocation({ args = 'ci', exports = '', files = '', manifest, locked, l
 async function install(given: Case): Promise<string[]> {
   const download = async ({ name }: { name: string }) =>
     (await tarball('package', { 'package.json': JSON.stringify({ name, ...given.published }) })) as Bytes;
-  const { entries } = await installLocked(invocation(given), download);
-  return entries.map(({ header, data }) =>
+  const { entries } = await installLocked(invocation(given), new Unpacker({ download }));
+  const manifests = entries.filter(({ header }) => header.name.endsWith('/package.json'));
+  return manifests.map(({ header, data }) =>
     [...new Set([header.name.split('/')[1], JSON.parse(new TextDecoder().decode(data)).name])].join('='),
   );
 }
@@ -74,9 +76,14 @@ test.each<Case>([
   { manifest: { dependencies: {} } },
   { manifest: { scripts: { prepare: 'true' } } },
   { manifest: { overrides: {} } },
+  { manifest: { devDependencies: { other: { toString: 1 } } } },
   { locked: { dependencies: { missing: '1' } } },
   { locked: { optional: true, engines: { node: '>=22' } } },
   { locked: { integrity: '' } },
+  { locked: { dependencies: { lib: null } } },
+  { locked: { resolved: 'no URL' } },
+  { lock: { lockfileVersion: 3 } },
+  { lock: { lockfileVersion: 1, dependencies: { lib: null } } },
   { locked: { resolved: 'https://other.invalid/lib/-/lib-1.2.0.tgz' } },
   { locked: { resolved: tarballUrl('other', '1.2.0') } },
   { locked: { name: '../lib' } },

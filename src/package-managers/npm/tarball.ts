@@ -1,6 +1,6 @@
 // Verifies and reads the tarball of an npm package.
 
-import { TooLargeError } from '../../image-store/decompress.ts';
+import { TooLargeError, unpackBytes } from '../../image-store/decompress.ts';
 import { type Bytes, type Entry, readEntries } from '../../image-store/file-tree.ts';
 import { base64OfBytes } from '../../lib/encoding/base64.ts';
 import { formatMegabytes, hexOf } from '../../lib/encoding/bytes.ts';
@@ -33,14 +33,28 @@ function linksOutside({ header: { type, name, linkname = '' } }: Entry): boolean
   return linkname.startsWith('/') || levelsUp > depth;
 }
 
-/** The regular files, which are all that npm extracts, without the top folder. Rejects if a path leaves that folder. */
-export async function readTarball(tarball: Bytes): Promise<Entry[]> {
-  const entries = await readEntries(tarball, maxUnpackedBytes).catch((error) => {
-    throw error instanceof TooLargeError ? new Error(`it unpacks to over ${formatMegabytes(maxUnpackedBytes)}`) : error;
+/**
+ * The regular files, which are all that npm extracts, without the top folder. Rejects if a path leaves that folder, and
+ * with TooLargeError as soon as the tar archive exceeds `maxBytes`.
+ */
+export async function unpackTarball(tarball: Bytes, maxBytes: number): Promise<{ files: Entry[]; tarBytes: number }> {
+  const tar = await unpackBytes(tarball, maxBytes).catch((error) => {
+    throw error instanceof TooLargeError ? error : new Error('it is not a valid gzip file');
   });
+  // The limit also stops an archive that was compressed twice.
+  const entries = await readEntries(tar, tar.length);
   const link = entries.find(linksOutside);
   if (link) throw new Error(`the link ${link.header.name} leaves the package`);
-  return entries
+  const files = entries
     .filter(({ header }) => header.type === 'file' && header.name.includes('/'))
     .map(({ header, data }) => ({ header: { ...header, name: header.name.replace(/^[^/]*\//, '') }, data }));
+  return { files, tarBytes: tar.length };
+}
+
+/** The files of a package, within the package mirror's limit. */
+export async function readTarball(tarball: Bytes): Promise<Entry[]> {
+  const { files } = await unpackTarball(tarball, maxUnpackedBytes).catch((error) => {
+    throw error instanceof TooLargeError ? new Error(`it unpacks to over ${formatMegabytes(maxUnpackedBytes)}`) : error;
+  });
+  return files;
 }

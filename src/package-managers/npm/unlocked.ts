@@ -1,4 +1,4 @@
-// The shortcuts for `npm install` without a lock file and for `npm install --global`: they resolve, then install.
+// The shortcuts for `npm install` and `npm install --global`: they resolve, then install.
 
 import subset from 'semver/ranges/subset.js';
 import { type Entry, fileEntry } from '../../image-store/file-tree.ts';
@@ -6,7 +6,7 @@ import { baseName } from '../../image-store/patterns.ts';
 import { toBytes } from '../../lib/encoding/bytes.ts';
 import {
   assumeNoScripts,
-  type Download,
+  type Installation,
   installLocked,
   isForOtherPlatform,
   isSupportedFlag,
@@ -14,18 +14,13 @@ import {
   unpack,
 } from './install.ts';
 import { assume, assumeNone, type Invocation, type PackageJson } from './invocation.ts';
-import { reachable, readLockFile } from './lock.ts';
+import { LimitError } from './limits.ts';
+import { type LockFile, reachable, readLockFile } from './lock.ts';
 import { formatLockFile, formatManifest } from './lock-writer.ts';
-import type { Resolver } from './resolve.ts';
+import { type Resolver, UnavailableError } from './resolve.ts';
 import { compareNames, type Package } from './tree.ts';
+import type { Unpacker } from './unpacker.ts';
 import { parseSpec, splitName } from './versions.ts';
-
-export interface Installation {
-  /** "lock": the entries are only a lock file, from which the real npm installs without resolving. */
-  outcome: 'local' | 'global' | 'lock';
-  entries: Entry[];
-  summary: string;
-}
 
 const options = {
   save: /^(-S|--save)$/,
@@ -36,8 +31,9 @@ const options = {
 };
 const sections = ['dependencies', 'optionalDependencies', 'devDependencies', 'peerDependencies'] as const;
 
-/** The npm script copies this file over package.json, which preserves the owner and mode. */
+/** The npm script copies these files over the existing ones, which preserves the owner and mode. */
 const newManifest = '.npm-package.json';
+const newLockFile = '.npm-package-lock.json';
 
 /** npm fails in the root directory, and takes a parent that starts with "@" for a scope. */
 const unusualDirectory = /^\/$|\/@[^/]*\/[^/]*$/;
@@ -105,38 +101,62 @@ function withSortedSections(project: PackageJson, original: PackageJson): Packag
   return sorted;
 }
 
-export async function installUnlocked(
-  invocation: Invocation,
-  resolver: Resolver,
-  download: Download,
-): Promise<Installation> {
+/** The project's package.json and lock file as npm would save them, and the entries for those that change. */
+async function resolveProject(invocation: Invocation, resolver: Resolver, lock: LockFile | undefined) {
   const { args, directory, files, manifest, manifestText } = invocation;
-  const { flags, names, has } = readArguments(args);
-  assume(files.length === 0, `no ${files[0]}`);
-  assume(manifestText !== undefined || names.length > 0, 'something to install');
+  const { names, has } = readArguments(args);
+  const supportedFiles = lock ? ['package-lock.json', 'node_modules'] : [];
+  for (const file of files) assume(supportedFiles.includes(file), `no ${file}`);
+  assume(manifestText !== undefined || (names.length > 0 && !lock), 'something to install');
+  // Version 2 also has the packages in the format of version 1.
+  assume(!lock || (lock.version === 3 && invocation.canWriteLockFile), 'a writable lock file of version 3');
   assume(!unusualDirectory.test(directory), 'an ordinary directory');
   assumeNone(manifest, 'overrides libc');
   assumeNone(manifest.directories, 'bin');
   for (const name of Object.keys(manifest.optionalDependencies ?? {})) assumeNone(manifest.dependencies, name);
 
   const requested = await withRequests(invocation, resolver);
-  const root = await resolver.resolve(requested, names);
+  const root = await resolver.resolve(requested, names, lock?.tree);
   const project = withSavedRanges(requested, root, names, has('exact') ? '' : '^');
-
-  const lockFile = formatLockFile(root, project, baseName(directory), manifestText);
-  const lock = fileEntry('package-lock.json', toBytes(lockFile));
+  const lockFile = formatLockFile(root, project, baseName(directory), { manifestText, lock });
   const text = formatManifest(withSortedSections(project, manifest), manifestText);
-  const isChanged = names.length > 0 && text.trim() !== manifestText?.trim();
-  const saved = isChanged ? [lock, fileEntry(newManifest, toBytes(text))] : [lock];
 
+  const saved: Entry[] = [];
+  if (lockFile !== invocation.lockFile)
+    saved.push(fileEntry(lock ? newLockFile : 'package-lock.json', toBytes(lockFile)));
+  if (names.length > 0 && text.trim() !== manifestText?.trim()) saved.push(fileEntry(newManifest, toBytes(text)));
+  return { manifest: project, manifestText: text, lockFile, saved };
+}
+
+export async function installProject(
+  invocation: Invocation,
+  resolver: Resolver,
+  unpacker: Unpacker,
+): Promise<Installation> {
+  const { flags, names, has } = readArguments(invocation.args);
+  const lock = invocation.lockFile ? readLockFile(invocation.lockFile) : undefined;
+  const resolved = await resolveProject(invocation, resolver, lock).catch((error) => {
+    const mayBeCurrent = lock && names.length === 0 && !(error instanceof UnavailableError);
+    if (!mayBeCurrent) throw error;
+  });
+  // A lock file that the shortcut cannot update is still of use if it is current.
+  if (!resolved) return installLocked(invocation, unpacker);
+
+  const { saved, ...project } = resolved;
   try {
-    assumeNoScripts(project);
-    if (has('lockOnly')) return { outcome: 'local', entries: saved, summary: summarize(0) };
-    const locked = { ...invocation, args: ['install', ...flags], manifest: project, manifestText: text, lockFile };
-    const { entries, summary } = await installLocked(locked, download);
-    return { outcome: 'local', entries: [...entries, ...saved], summary };
-  } catch {
-    return { outcome: 'lock', entries: [lock], summary: '' };
+    assumeNoScripts(project.manifest);
+    if (has('lockOnly')) {
+      assume(!invocation.files.includes('node_modules'), 'no hidden lock file to update');
+      return { outcome: 'local', entries: saved, summary: summarize({}) };
+    }
+    const locked = { ...invocation, ...project, args: ['install', ...flags] };
+    const installation = await installLocked(locked, unpacker, lock?.tree);
+    return { ...installation, entries: [...installation.entries, ...saved] };
+  } catch (error) {
+    // If the real npm failed, the npm script could not restore the old lock file.
+    if (lock) throw error;
+    const entries = saved.filter(({ header }) => header.name !== newManifest);
+    return { outcome: 'lock', entries, summary: error instanceof LimitError ? error.message : '' };
   }
 }
 
@@ -144,7 +164,7 @@ export async function installUnlocked(
 export async function installGlobal(
   { args, listing }: Invocation,
   resolver: Resolver,
-  download: Download,
+  unpacker: Unpacker,
 ): Promise<Installation> {
   const { requests, has } = readArguments(args);
   assume(requests.length > 0 && listing.length > 0 && !has('lockOnly') && !has('dev'), 'a plain global installation');
@@ -160,7 +180,7 @@ export async function installGlobal(
     const withDev = false;
     const wanted = reachable(tree, project, withDev, isForOtherPlatform);
     count += wanted.size;
-    all.push(...(await unpack(tree, wanted, download)));
+    for (const entry of await unpack(tree, wanted, unpacker)) all.push(entry);
   }
 
   // Programs go to bin/, and packages to lib/node_modules/.
@@ -173,5 +193,5 @@ export async function installGlobal(
   const paths = all.map(({ header }) => `/usr/local/${header.name}/`);
   assume(new Set(paths).size === paths.length, 'distinct programs');
   for (const taken of listing) assume(!paths.some((path) => path.startsWith(`${taken}/`)), `no ${taken}`);
-  return { outcome: 'global', entries: all, summary: summarize(count) };
+  return { outcome: 'global', entries: all, summary: summarize({ added: count }) };
 }

@@ -1,6 +1,6 @@
 // What a dependency's specifier means, and which version npm chooses for it.
 
-import rcompare from 'semver/functions/rcompare.js';
+import SemVer from 'semver/classes/semver.js';
 import satisfies from 'semver/functions/satisfies.js';
 import valid from 'semver/functions/valid.js';
 import validRange from 'semver/ranges/valid.js';
@@ -17,6 +17,7 @@ export interface Spec {
   value: string;
 }
 
+const maxSpecifierLength = 1000;
 const loose = { loose: true };
 const namePattern = new RegExp(`^${npmName}$`);
 const tagPattern = /^\w[\w.-]*$/;
@@ -36,6 +37,7 @@ export function splitName(text: string): [name: string, specifier: string] {
 
 /** Throws for files, URLs and Git repositories. */
 export function parseSpec(key: string, specifier: string): Spec {
+  assume(typeof specifier === 'string' && specifier.length <= maxSpecifierLength, `a range for ${key}`);
   const isAlias = specifier.startsWith('npm:');
   const [name, text] = isAlias ? splitName(specifier.slice('npm:'.length)) : [key, specifier];
   const value = text.trim() || '*';
@@ -65,7 +67,8 @@ export function pickVersion({ versions, 'dist-tags': tags }: Packument, spec: Sp
   if (latest && accepts(spec, latest.version) && rank(latest) === 0) return latest;
   return all
     .filter(({ version }) => satisfies(version, spec.value, loose))
-    .sort((a, b) => rank(a) - rank(b) || rcompare(a.version, b.version))[0];
+    .map((manifest) => ({ manifest, rank: rank(manifest), version: new SemVer(manifest.version) }))
+    .sort((a, b) => a.rank - b.rank || b.version.compare(a.version))[0]?.manifest;
 }
 
 /** A lower rank is preferred. */

@@ -116,6 +116,30 @@ skipIf(noImage).describe('packages', { timeout: 1_800_000 }, () => {
     );
   });
 
+  quick.test('further installations keep the shortcut and the edits to packages that stay', async () => {
+    await registry.addNpmPackage({ name: 'tool', bin: 'tool', dependencies: { lib: '1' } }, { tool: '', old: '' });
+    await registry.addNpmPackage({ name: 'tool', version: '1.1.0', dependencies: { lib: '1' } });
+    const dockerfile = `FROM node
+WORKDIR /app
+RUN npm install tool@1.0.0
+RUN npm install lib && touch node_modules/tool/node_modules/lib/edited
+RUN npm install tool`;
+    const { stderr } = await build('updated', dockerfile);
+    expect(stderr).toMatch(/added 2 packages.*added 1 package, and changed 1 package.*changed 1 package/s);
+    expect(stderr).not.toContain('npm is installing');
+    const list = 'echo $(find . ! -type d | sort | sed s,node_modules/,,g)';
+    const files = (edited: string) =>
+      `./.package-lock.json ./lib/package.json ${edited}./tool/lib/package.json ./tool/package.json ./package-lock.json ./package.json\n`;
+    expect(await run('updated', `${list}; npm ci >&2; ${list}`)).toBe(files('./tool/lib/edited ') + files(''));
+  });
+
+  quick.test('a failed change to node_modules is undone', async () => {
+    const script = `list() { find . ! -type d | sort | xargs md5sum; }
+      echo edited >> node_modules/lib/package.json.orig; list > /tmp/before
+      chmod 444 package.json; npm install lib@1 2>&1 || list | diff /tmp/before -`;
+    expect(await run('app', script)).toMatch(/^[^\n]*denied\nnpm error could not write the installed files\n$/);
+  });
+
   quick.test('pip installs bundled and downloaded packages into a virtual environment', async () => {
     const dockerfile = `FROM python:3.9-slim
 RUN groupadd -r app && useradd -m -g app app
