@@ -45,12 +45,11 @@ skipIf(noImage).describe("containers' ports", { timeout: 180_000 }, () => {
     expect((await cluster.sh('why')).stdout).toContain(cause);
   });
 
-  test('curl says that a container is starting slowly', async () => {
-    const loading = `awk 'BEGIN { while (1) { for (i = 0; i < 3000; i++); s[n++] = sprintf("%100000s", "") } }'`;
-    await cluster.ok(`docker run -d --name slow -m 500m -p 8081:80 busybox ${loading}`);
-    await expect
-      .poll(() => hintOf('curl localhost:8081'), { timeout: 90_000 })
-      .toMatch(/slow is starting slowly .* port 80 yet/);
-    await cluster.ok('docker rm -f slow');
+  test('curl tells a container that is busy starting from an idle one', async () => {
+    const start = `busybox sh -c 'until [ -e /loaded ]; do :; done; sleep 600'`;
+    await cluster.ok(`docker run -d --name slow -p 8081:80 ${start}`);
+    await expect.poll(() => hintOf('curl localhost:8081')).toMatch(/slow is (busy|starting slowly).* port 80 yet/);
+    await cluster.ok('docker exec slow touch /loaded');
+    await expect.poll(() => hintOf('curl localhost:8081'), { timeout: 60_000 }).toContain('docker logs slow');
   });
 });

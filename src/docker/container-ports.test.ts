@@ -16,10 +16,11 @@ test.each([
   [running, [tcp('0.0.0.0', 3000), tcp('::', 3000), tcp('127.0.0.1', 9229)], 'listens on port 3000, not on port 80.'],
 ])('%j with the sockets %j', (status, listeners, expected) => {
   const container = { name: 'web', status, restarting: false } as ContainerRecord;
-  expect(describeRefusal(container, listeners, 80, now)).toContain(`The container web ${expected}`);
+  expect(describeRefusal(container, { listeners, isBusy: false }, 80, now)).toContain(`The container web ${expected}`);
 });
 
 test('a container that listens by now has no explanation', () => {
   const container = { name: 'web', status: running } as ContainerRecord;
-  expect(describeRefusal(container, [tcp('127.0.0.1', 80), tcp('::', 80)], 80, now)).toBeUndefined();
+  const listeners = [tcp('127.0.0.1', 80), tcp('::', 80)];
+  expect(describeRefusal(container, { listeners, isBusy: true }, 80, now)).toBeUndefined();
 });

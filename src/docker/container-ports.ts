@@ -1,7 +1,7 @@
 // Connections from the terminal to containers, through a published port or an IP address.
 
 import type { SocketAddress } from '../cri/inspection.ts';
-import type { ContainerRecord } from '../dockerd/api.ts';
+import type { Activity, ContainerRecord } from '../dockerd/api.ts';
 import { startingSlowly } from '../explain/diagnose/pods/slowness.ts';
 import type { ContainerPort } from '../kubectl/io.ts';
 import { DaemonClient } from './client.ts';
@@ -17,7 +17,7 @@ const isLoopback = ({ address }: SocketAddress) => address.startsWith('127.') ||
 /** Undefined if it does listen on the port. */
 export function describeRefusal(
   { name, status, restarting }: ContainerRecord,
-  listeners: readonly SocketAddress[],
+  { listeners, isBusy }: Activity,
   port: number,
   now: number,
 ): string | undefined {
@@ -36,6 +36,7 @@ export function describeRefusal(
   const notYet = `does not listen on port ${port} yet. Wait, and try again.`;
   if (status.slowSince !== undefined) return `${subject} ${startingSlowly}, and ${notYet}`;
   if (openPorts.size > 0) return `${subject} listens on port ${[...openPorts].join(' and ')}, not on port ${port}.`;
+  if (isBusy) return `${subject} is busy, probably starting on the emulated CPU, and ${notYet}`;
   if (now - status.startedAt < newContainerMs) return `${subject} has only just started, and ${notYet}`;
   return `${subject} does not listen on port ${port}. ${seeLogs}`;
 }
@@ -47,8 +48,8 @@ export function containerPort(io: Io, id: string, port: number, ip?: string): Co
     connect: (signal) => new DaemonClient({ ...io, signal }).stream('connect', [id, port, ip]),
     async explainRefusal() {
       const daemon = new DaemonClient({ ...io, signal: undefined });
-      const [container, listeners] = await Promise.all([daemon.call('container', id), daemon.call('listeners', id)]);
-      return describeRefusal(container, listeners, port, io.clock.now());
+      const [container, activity] = await Promise.all([daemon.call('container', id), daemon.call('activity', id)]);
+      return describeRefusal(container, activity, port, io.clock.now());
     },
   };
 }

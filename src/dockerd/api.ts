@@ -185,6 +185,13 @@ export interface LogOptions {
   until?: string | undefined;
 }
 
+export interface Activity {
+  /** Empty unless the container is running. */
+  listeners: SocketAddress[];
+  /** It is computing, or waiting for the CPU or a disk. */
+  isBusy: boolean;
+}
+
 export interface NetworkRecord {
   name: string;
   id: string;
@@ -231,8 +238,7 @@ export interface DockerdCalls {
   /** Resolves at the next exit, or with `final` at the first one that no restart follows. */
   wait(reference: string, final?: boolean): Promise<number>;
   remove(reference: string, force: boolean, anonymousVolumes?: boolean): Promise<void>;
-  /** Empty unless the container is running. */
-  listeners(reference: string): Promise<SocketAddress[]>;
+  activity(reference: string): Promise<Activity>;
   /** Reports the terminal's changes to files that are in use in the bind mount `key`. */
   invalidate(reference: string, key: string, invalidations: Invalidation[]): Promise<void>;
   networks(): Promise<NetworkRecord[]>;

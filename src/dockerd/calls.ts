@@ -2,7 +2,7 @@
 
 import { mappedImage } from '../cri/image-map.ts';
 import { fullName } from '../cri/image-reference.ts';
-import { readListeners } from '../cri/v86/containers/inspect.ts';
+import { activityOf } from './activity.ts';
 import { type DockerdCalls, familiarName, isActive, shortId } from './api.ts';
 import type { Daemon } from './daemon.ts';
 import { login } from './push.ts';
@@ -84,7 +84,7 @@ export function callsOf(daemon: Daemon): DockerdCalls {
       }
       await containers.remove(container, anonymousVolumes);
     },
-    listeners: async (reference) => (await readListeners(containers.agent, containers.find(reference).runtime)) ?? [],
+    activity: async (reference) => activityOf(containers.agent, containers.find(reference).runtime),
     invalidate: async (reference, key, invalidations) =>
       containers.find(reference).storage.invalidate(key, invalidations),
 

@@ -48,8 +48,7 @@ async function statusCause(context: Context, status: number, body = ''): Promise
   const backend = await backendOf(context);
   const rejecting = proxied.findLast(({ failedBy }) => failedBy === 'proxy');
   if (status >= 500 || rejecting) {
-    if (failure?.reason === 'container-not-listening') return { sentence: detail };
-  const fault = await connectionFault(context);
+    const fault = await connectionFault(context);
     if (fault) return fault;
   }
   if (rejecting) {
@@ -184,6 +183,7 @@ export async function causeOf(context: Context): Promise<Cause> {
     const outcome = sentence(failure?.message || `status ${response?.status}`);
     return { sentence: `The server is outside the cluster, so only the outcome is known: ${outcome}` };
   }
+  if (failure?.reason === 'container-not-listening') return { sentence: failure.advice ?? failure.message };
   if (caller && exchange.drop) return dropCause(context, caller, exchange.drop);
   if (failure?.layer === 'dns') {
     if (caller) return lookupCause(context, caller);

@@ -2,16 +2,17 @@
 // The counters are cumulative, so after the start they are read only for a probe that is slow or has failed.
 
 import { amd64Slowdown, emulationSlowdown } from '../../../api/emulation.ts';
-import type { Cancel, Clock } from '../../../env/clock.ts';
+import { type Cancel, type Clock, sleep } from '../../../env/clock.ts';
 import { dateBefore, instantOf } from '../../../lib/async/date-steps.ts';
 import type { ContainerClock, ContainerTimes } from '../../container-clock.ts';
 import type { CpuInterval } from '../../inspection.ts';
 import type { PodBounds } from '../../runtime.ts';
 import type { HostingNode } from './container-host.ts';
 import type { Container } from './containers.ts';
-import { StartPhase, type Usage } from './start-phase.ts';
+import { minBusyShare, StartPhase, type Usage } from './start-phase.ts';
 
 const pollMs = 1000;
+const busySampleMs = 250;
 /** Intervals last 1 to 10 s, so this covers the ten minutes that diagnoses look back. */
 const maxIntervals = 600;
 const minBurstShare = 0.2;
@@ -79,6 +80,14 @@ export class V86ContainerClock implements ContainerClock {
     const usage = await this.#sample();
     if (!this.#cancelPoll) this.#start.resume(usage);
     return { ...usage, computing: usage.computing - this.#start.loadingMs };
+  }
+
+  /** Whether it spends the next moment computing, or waiting for the CPU or a disk. */
+  async isBusy(): Promise<boolean> {
+    const before = await this.#sample();
+    await sleep(this.node, busySampleMs);
+    const after = await this.#sample();
+    return after.busy - before.busy >= minBusyShare * (after.now - before.now);
   }
 
   awaitStart(): () => void {

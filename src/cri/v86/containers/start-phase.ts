@@ -25,7 +25,7 @@ export type Phase = 'undecided' | 'starting' | 'resting' | 'exhausted';
 
 const minGrowthBytes = 2 ** 20;
 /** The share of an interval below which the container counts as idle. */
-const minBusyShare = 0.25;
+export const minBusyShare = 0.25;
 /** A start ends after this much idle time, or this much CPU time without growth. */
 const settleMs = 3000;
 /** A start that needs less CPU time is not worth reporting. */
