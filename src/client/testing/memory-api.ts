@@ -64,7 +64,10 @@ export class MemoryApi {
     const url = new URL(request.url);
     const intercepted = this.intercept?.(request, url.pathname);
     if (intercepted) return intercepted;
-    const parts = url.pathname.split('/').filter((part) => part !== '');
+    const parts = url.pathname
+      .split('/')
+      .filter((part) => part !== '')
+      .map(decodeURIComponent);
     const root = parts[0] === 'api' ? 2 : 3;
     const prefix = `/${parts.slice(0, root).join('/')}`;
     let rest = parts.slice(root);

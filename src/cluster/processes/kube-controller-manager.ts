@@ -1,12 +1,14 @@
 // The process of one controller manager. The Lease holder is active, and the others stand by. The leader also runs
-// the add-on manager.
+// the add-on manager, and publishes cluster-info.
 
 import { runAddonManager } from '../../addons/manager/manager.ts';
+import { RestClient } from '../../client/index.ts';
 import type { KeyPairPem } from '../../controllers/certificates/authority.ts';
 import type { CertificateSigner } from '../../controllers/certificates/signer-policy.ts';
 import { type ControllerManagerOptions, startControllerManager } from '../../controllers/index.ts';
 import type { Env } from '../../env/env.ts';
 import { apiServerUrl, type ClusterPlan, identityOf, installerUser, tokenOf } from '../config/plan.ts';
+import { publishClusterInfo } from './cluster-info.ts';
 import { errorLogging, type StartProcess } from './process.ts';
 
 export const controllerManagerProcess =
@@ -22,7 +24,9 @@ export const controllerManagerProcess =
       ...(plan.pki
         ? { rootCa: plan.pki.authority.certificate, certificateSigner: signerOf(env, plan.pki.authority) }
         : {}),
-      whileLeading: (signal) => manageAddons(env, plan, signal),
+      async whileLeading(signal) {
+        await Promise.all([manageAddons(env, plan, signal), publishInfo(env, plan, signal)]);
+      },
       ...errorLogging(host),
       ...plan.launch?.settings['kube-controller-manager']?.options,
       ...overrides,
@@ -40,6 +44,18 @@ function manageAddons(env: Env, plan: ClusterPlan, signal: AbortSignal): Promise
     { server: apiServerUrl, token, networking, bare, defaults, enabled, disabled, values },
     signal,
   );
+}
+
+async function publishInfo({ clock, network }: Env, plan: ClusterPlan, signal: AbortSignal): Promise<void> {
+  if (!plan.pki || plan.config.kubeadm) return;
+  const client = new RestClient({
+    fetch: (input, init) => network.fetch(input, init),
+    server: apiServerUrl,
+    token: tokenOf(plan, installerUser),
+    userAgent: 'kubeadm',
+    clock,
+  });
+  await publishClusterInfo(client, clock, plan.pki.authority.certificate, signal);
 }
 
 /** Signs certificate requests; its code is loaded with the first of them. */

@@ -5,10 +5,10 @@ import type { Manifest } from '../../addons/addon.ts';
 import { resourceOf } from '../../addons/manager/objects.ts';
 import { configMaps, ignoreNotFound, isAlreadyExists, nodes, type RestClient } from '../../client/index.ts';
 import { type Clock, sleep } from '../../env/clock.ts';
+import { clusterInfoKey, withCa } from '../../kubeadm/files/cluster-info.ts';
 import { controlPlaneLabels } from '../../kubeadm/files/objects.ts';
 
 const mergePatch = 'application/merge-patch+json';
-const embeddedCa = /(?<=authority-data: )\S+/;
 const backoff = { initialMs: 100, factor: 1.2, maxMs: 250 };
 
 async function retryForever(clock: Clock, request: () => Promise<unknown>): Promise<void> {
@@ -44,8 +44,8 @@ export async function initializeNode(client: RestClient, clock: Clock, name: str
 /** Replaces the CA certificate in the cluster-info ConfigMap, if that exists. */
 export function publishCa(client: RestClient, clock: Clock, certificate: string): Promise<void> {
   return retryForever(clock, async () => {
-    const info = await client.get(configMaps, { namespace: 'kube-public', name: 'cluster-info' }).catch(ignoreNotFound);
-    const kubeconfig = info?.data?.['kubeconfig']?.replace(embeddedCa, btoa(certificate));
+    const info = await client.get(configMaps, clusterInfoKey).catch(ignoreNotFound);
+    const kubeconfig = withCa(info?.data?.['kubeconfig'] ?? '', certificate);
     if (info && kubeconfig) await client.patch(configMaps, info.metadata, mergePatch, { data: { kubeconfig } });
   });
 }

@@ -15,7 +15,8 @@ import { base64OfBytes, bytesOfBase64 } from '../../lib/encoding/base64.ts';
 import { concat } from '../../lib/encoding/bytes.ts';
 import { authorityNames } from '../files/certificates.ts';
 import { pkiDir } from '../files/layout.ts';
-import { nodeTokenGroup, readerRole } from '../files/objects.ts';
+import { nodeTokenGroup } from '../files/objects.ts';
+import { readerRole } from '../files/reader-role.ts';
 import { createOrUpdate, requireNode } from './host.ts';
 import { createToken } from './token.ts';
 

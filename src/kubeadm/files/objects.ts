@@ -4,18 +4,13 @@
 import type { Manifest } from '../../addons/addon.ts';
 import { manifest, rule } from '../../addons/shared/manifests.ts';
 import { localPathClass } from '../../client/component-helpers/local-path-class.ts';
-import {
-  clusterRoleBindings,
-  clusterRoles,
-  configMaps,
-  roleBindings,
-  roles,
-  storageClasses,
-} from '../../client/resources.ts';
+import { clusterRoleBindings, clusterRoles, configMaps, storageClasses } from '../../client/resources.ts';
 import { decodeDefaults } from '../../kubelet/service/configuration.ts';
 import { toYaml } from '../../lib/encoding/yaml.ts';
+import { clusterInfoObjects } from './cluster-info.ts';
 import { type ClusterConfiguration, endpointOf } from './configuration.ts';
 import type { ControlPlaneNode } from './layout.ts';
+import { rbacGroup as apiGroup, readerRole } from './reader-role.ts';
 
 export const nodeTokenGroup = 'system:bootstrappers:kubeadm:default-node-token';
 
@@ -23,33 +18,12 @@ const roleKey = 'node-role.kubernetes.io/control-plane';
 export const controlPlaneLabels = { [roleKey]: '', 'node.kubernetes.io/exclude-from-external-load-balancers': '' };
 export const controlPlaneTaint = { key: roleKey, effect: 'NoSchedule' };
 
-const apiGroup = 'rbac.authorization.k8s.io';
-
 const bind = (name: string, role: string, group: string) =>
   manifest(clusterRoleBindings, {
     metadata: { name },
     roleRef: { apiGroup, kind: 'ClusterRole', name: role },
     subjects: [{ apiGroup, kind: 'Group', name: group }],
   });
-
-/** A role that lets `readers` get one object, and its binding. */
-export function readerRole(
-  resource: string,
-  object: { namespace: string; name: string },
-  role: string,
-  kind: 'User' | 'Group',
-  readers: string[],
-) {
-  const metadata = { namespace: object.namespace, name: role };
-  return [
-    manifest(roles, { metadata, rules: [{ ...rule('', [resource], ['get']), resourceNames: [object.name] }] }),
-    manifest(roleBindings, {
-      metadata,
-      roleRef: { apiGroup, kind: 'Role', name: role },
-      subjects: readers.map((reader) => ({ apiGroup, kind, name: reader })),
-    }),
-  ];
-}
 
 interface ConfigMapKey {
   namespace: string;
@@ -59,32 +33,25 @@ interface ConfigMapKey {
 
 const kubeadmConfig = { namespace: 'kube-system', name: 'kubeadm-config', key: 'ClusterConfiguration' };
 const kubeletConfig = { namespace: 'kube-system', name: 'kubelet-config', key: 'kubelet' };
-const clusterInfo = { namespace: 'kube-public', name: 'cluster-info', key: 'kubeconfig' };
-
-/** A ConfigMap with one YAML document, and its readers' role. */
-function sharedConfig(
-  { namespace, name, key }: ConfigMapKey,
-  document: object,
-  role: string,
-  kind: 'User' | 'Group',
-  readers: string[],
-) {
-  return [
-    manifest(configMaps, { metadata: { namespace, name }, data: { [key]: toYaml(document) } }),
-    ...readerRole('configmaps', { namespace, name }, role, kind, readers),
-  ];
-}
 
 const nodeGroups = [nodeTokenGroup, 'system:nodes'];
+
+/** A ConfigMap with one YAML document, and the role that lets nodes read it. */
+function sharedConfig({ namespace, name, key }: ConfigMapKey, document: object, role: string) {
+  return [
+    manifest(configMaps, { metadata: { namespace, name }, data: { [key]: toYaml(document) } }),
+    ...readerRole('configmaps', { namespace, name }, role, 'Group', nodeGroups),
+  ];
+}
 
 /** What gives admin.conf its rights. */
 export const adminBinding = bind('kubeadm:cluster-admins', 'cluster-admin', 'kubeadm:cluster-admins');
 
 export const configurationObjects = (configuration: ClusterConfiguration): Manifest[] =>
-  sharedConfig(kubeadmConfig, configuration, 'kubeadm:nodes-kubeadm-config', 'Group', nodeGroups);
+  sharedConfig(kubeadmConfig, configuration, 'kubeadm:nodes-kubeadm-config');
 
 export const kubeletConfigObjects = (kubelet: object): Manifest[] =>
-  sharedConfig(kubeletConfig, kubelet, 'kubeadm:kubelet-config', 'Group', nodeGroups);
+  sharedConfig(kubeletConfig, kubelet, 'kubeadm:kubelet-config');
 
 /** What joining nodes need. `ca`: the cluster's CA certificate, in PEM. */
 export function bootstrapObjects({ configuration, node }: ControlPlaneNode, ca: string): Manifest[] {
@@ -97,7 +64,7 @@ export function bootstrapObjects({ configuration, node }: ControlPlaneNode, ca: 
     bind('kubeadm:kubelet-bootstrap', 'system:node-bootstrapper', nodeTokenGroup),
     bind('kubeadm:node-autoapprove-bootstrap', `${approval}:nodeclient`, nodeTokenGroup),
     bind('kubeadm:node-autoapprove-certificate-rotation', `${approval}:selfnodeclient`, 'system:nodes'),
-    ...sharedConfig(clusterInfo, info, 'kubeadm:bootstrap-signer-clusterinfo', 'User', ['system:anonymous']),
+    ...clusterInfoObjects(toYaml(info)),
   ];
 }
 

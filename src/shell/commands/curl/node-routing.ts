@@ -73,8 +73,6 @@ export async function routeFromNode(
   const host = url.hostname.replace(/^\[|\]$/g, '');
   const port = Number(portOf(url));
   const name = `${host} port ${port}`;
-  if (host === advertiseAddress.address && port === advertiseAddress.port)
-    return { path: url.pathname + url.search, direct: true, name };
   const isLocal = isLoopback(host);
   if (openedAt(host, port, io) || !(isLocal || nodeAt(host, io))) return undefined;
   if (port === ports.kubelet) {

@@ -8,6 +8,7 @@ import { isReady } from '../../../api/helpers/readiness.ts';
 import { serviceOnLocalhost } from '../../../api/localhost-service.ts';
 import { containsCidr } from '../../../api/util/ip.ts';
 import type { ClusterConfig } from '../../../cluster/config/config.ts';
+import { advertiseAddress } from '../../../cluster/config/pki.ts';
 import { loadModule } from '../../../env/load-module.ts';
 import type { ContainerPort, LocalPort } from '../../../kubectl/io.ts';
 import type { SocketAddress } from '../../../lib/socket.ts';
@@ -213,7 +214,8 @@ async function routeInCluster(url: URL, host: string, io: RoutingContext): Promi
   const isInKubeconfig = io.config.value.clusters.some(
     ({ server }) => URL.canParse(server) && new URL(server).host === url.host,
   );
-  if (isInKubeconfig || apiServerName.test(name)) return api;
+  const isAdvertised = io.cluster && address === advertiseAddress.address && port === advertiseAddress.port;
+  if (isInKubeconfig || isAdvertised || apiServerName.test(name)) return api;
 
   const local = isLoopback(address);
   const opened = openedAt(address, port, io);
