@@ -101,8 +101,13 @@ export interface Iptables {
 
 /** Ports at all addresses of the node, open until `signal` aborts. Both reject if the port is taken. */
 export interface NodePorts {
-  /** TCP. `client`: its address. */
-  accept(port: number, signal: AbortSignal, take: (connection: Duplex, client: string) => void): Promise<void>;
+  /** TCP, on every address unless `host` is given. `client`: its address. */
+  accept(
+    port: number,
+    signal: AbortSignal,
+    take: (connection: Duplex, client: string) => void,
+    host?: string,
+  ): Promise<void>;
   /** UDP; 0 is any free port. */
   listen(port: number, signal: AbortSignal): Promise<DatagramPort>;
 }

@@ -167,10 +167,18 @@ function createHost(env: Env, plan: ClusterPlan, options: KubeletOptions, files:
       const version = overrides?.version ?? plan.config.kubeadm?.version ?? kubeletVersion;
       log('I', 'server.go', 'Started kubelet', { kubeletVersion: version });
       const kubelet = await startKubelet(env, { ...options, ...overrides, version, runtime: socket.runtime, log });
+      const stopping = new AbortController();
+      const { ports } = options.os;
+      if (ports) {
+        loadModule(() => import('./kubelet-sockets.ts'))
+          .then(({ openKubeletSockets }) => openKubeletSockets(env, ports, stopping.signal))
+          .catch(() => {}); // the kubelet works without them
+      }
       return {
         pid,
         startedAt: env.clock.now(),
         stop() {
+          stopping.abort();
           klog = undefined; // aborted requests are not errors
           return kubelet.stop();
         },

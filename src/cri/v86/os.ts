@@ -215,7 +215,8 @@ export class V86Os implements NodeOs {
   };
 
   readonly ports: NodePorts = {
-    accept: (port, signal, take) => acceptConnections(this.machine.agent, ['port', String(port)], signal, take),
+    accept: (port, signal, take, host = '0.0.0.0') =>
+      acceptConnections(this.machine.agent, ['port', String(port), 'host', host], signal, take),
     listen: (port, signal) => openDatagrams(this.machine.agent, port, signal),
   };
 

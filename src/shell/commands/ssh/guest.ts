@@ -20,8 +20,8 @@ exec "$@"`;
  */
 const withoutInput = new Set(
   `arch chgrp chmod chown cp df dmesg du find free hostname id ifconfig install ip iptables iptables-save kill killall ln ls
-  lsmod mkdir mktemp modprobe mount mv netstat nproc nslookup pgrep pidof pkill ps readlink realpath rm rmdir route stat
-  swapoff sync sysctl touch umount uname uptime which whoami`.split(/\s+/),
+  lsmod mkdir mktemp modprobe mount mv netstat nproc nslookup pgrep pidof pkill ps readlink realpath rm rmdir route ss
+  stat swapoff sync sysctl touch umount uname uptime which whoami`.split(/\s+/),
 );
 
 function readsInput([name = '', ...args]: string[]): boolean {

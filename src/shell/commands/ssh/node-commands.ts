@@ -126,6 +126,11 @@ export async function runOnNode(
     const code = await listProcesses(name, args, run, node);
     if (code !== undefined) return code;
   }
+  if (node.kind === 'linux' && /^(ss|netstat)$/.test(name)) {
+    const { listSockets } = await loadModule(() => import('../systemd/sockets.ts'));
+    const code = await listSockets([name, ...args], run, node);
+    if (code !== undefined) return code;
+  }
   if (node.kind === 'linux') {
     const names = args.filter((arg) => !arg.startsWith('-'));
     if (name === 'which' && names.length > 1) {

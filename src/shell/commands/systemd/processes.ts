@@ -21,7 +21,7 @@ const commonPsOptions = /^-?[Aaefuwx]+$/;
 const isComponent = (name: string | undefined) => components.some((component) => component === name);
 
 /** A control plane component has the PID of its container's placeholder process. */
-async function hostProcesses(node: NodeClient, run: CommandContext): Promise<HostProcess[]> {
+export async function hostProcesses(node: NodeClient, run: CommandContext): Promise<HostProcess[]> {
   const units = await callUnits<UnitStatus[]>({ node, run }, '');
   const processes: HostProcess[] = units.filter(({ sub }) => sub === 'running');
   if (!run.io.cluster?.config.kubeadm || !processes.some(({ name }) => name === 'containerd')) return processes;
