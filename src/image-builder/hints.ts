@@ -28,7 +28,7 @@ const hints: { pattern: RegExp; hint: string }[] = [
   },
   {
     pattern: /^npm error code (E404|ETARGET)/,
-    hint: 'Check the name and version of the package. Offline, npm sees only bundled and cached versions.',
+    hint: "Offline, npm sees only bundled and cached versions, and the course's packages. Otherwise, check the name and version of the package.",
   },
   {
     pattern: /\b(javac?|mvn|gradle|go|dotnet|ruby|bundle|cargo): (command )?not found/,

@@ -5,6 +5,8 @@ import { packEntries } from '../image-store/file-tree.ts';
 import { messageOf } from '../lib/errors.ts';
 import { packageRegistries } from '../lib/http/package-registries.ts';
 import { respondWith } from './mirror/mirror.ts';
+import { unavailableNote } from './mirror/unavailable.ts';
+import type { MirrorError } from './mirror/upstream.ts';
 import { initScript } from './npm/init.ts';
 import { type Installation, installLocked } from './npm/install.ts';
 import { isCleanInstall, readInvocation } from './npm/invocation.ts';
@@ -59,10 +61,12 @@ export class PackageControl {
 
     const finished = new AbortController();
     const notes = new Set<string>();
-    const failureNotes = new Set<string>();
+    let offline: MirrorError | undefined;
     const client = {
       note: (text: string) => notes.add(`drydock: ${text}`),
-      noteOnFailure: (text: string) => failureNotes.add(`drydock: ${text}`),
+      onOffline(failure: MirrorError) {
+        offline = failure;
+      },
       signal: signal ? AbortSignal.any([finished.signal, signal]) : finished.signal,
     };
     const report = await new Response(body).text();
@@ -81,7 +85,10 @@ export class PackageControl {
         if (error instanceof LimitError) headers.summary = error.message;
         return respondWith(messageOf(error), headers, 422);
       }
-      const lines = [...errorLines(error).map((line) => `npm error ${line}`), ...notes, ...failureNotes];
+      // The version may exist in the listing that could not be downloaded.
+      const release = `${error.spec.name}@${error.spec.value}`;
+      if (offline && !error.failure) client.note(`${unavailableNote(release)} (${offline.message})`);
+      const lines = [...errorLines(error).map((line) => `npm error ${line}`), ...notes];
       return respondWith(`${lines.join('\n')}\n`, { outcome: 'error' }, 404);
     } finally {
       finished.abort();

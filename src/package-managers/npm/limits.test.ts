@@ -37,7 +37,7 @@ test('a running total stops the downloads, if the listed sizes are too low', asy
 
 test.each([
   ['padding', gzipSync(new Uint8Array(1e5))],
-  ['a bomb that is compressed twice', gzipSync(gzipSync(new Uint8Array(1e7)))],
+  ['a gzip bomb', gzipSync(new Uint8Array(1e7))],
 ])('%s counts towards the limit, although it has no files', async (_, bytes) => {
   limits.tarBytes = 1e6;
   const unpacker = new Unpacker({ download: async () => new Uint8Array(bytes) });

@@ -6,6 +6,7 @@ import type { Bytes } from '../../image-store/file-tree.ts';
 import { outboundFetchVia } from '../../image-store/outbound-fetch.ts';
 import { toBytes } from '../../lib/encoding/bytes.ts';
 import { PackageControl } from '../control.ts';
+import { unavailableNote } from '../mirror/unavailable.ts';
 import { Upstream } from '../mirror/upstream.ts';
 import { startRegistry } from '../testing/registry.ts';
 import { NpmRegistry, parsePackument } from './registry.ts';
@@ -44,10 +45,18 @@ test("nor do the notes that follow the real npm's output", async () => {
 });
 
 test.each([
-  ['lib@2', /code ETARGET.*drydock: .*registry.npmjs.org blocks cross-origin requests \(CORS\) or is unreachable/s],
-  ['other', /code E504\n.*registry.npmjs.org blocks cross-origin requests \(CORS\) or is unreachable/],
-])('npm install %s fails, and names the request', async (request, message) => {
-  expect(await (await install(request)).text()).toMatch(message);
+  ['lib@2', 'ETARGET'],
+  ['other', 'E504'],
+])('npm install %s fails with %s, and names the cause', async (request, code) => {
+  const output = await (await install(request)).text();
+  expect(output).toContain(`npm error code ${code}\n`);
+  expect(output).toContain(unavailableNote(request));
+  expect(output.match(/registry.npmjs.org blocks cross-origin requests \(CORS\) or is unreachable/g)).toHaveLength(1);
+});
+
+test("the real npm's request for a locked version fails with the same advice", async () => {
+  const client = { note() {}, signal: new AbortController().signal };
+  await expect((await onStaticSite()).tarball('lib', '2.0.0', client)).rejects.toThrow(unavailableNote('lib@2.0.0'));
 });
 
 test('a damaged version does not hide the others', () => {

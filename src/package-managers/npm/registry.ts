@@ -8,6 +8,7 @@ import { messageOf } from '../../lib/errors.ts';
 import { packageRegistries } from '../../lib/http/package-registries.ts';
 import { isObject } from '../../lib/is-object.ts';
 import { getOrInsert, pushTo } from '../../lib/maps.ts';
+import { unavailableNote } from '../mirror/unavailable.ts';
 import { type Client, MirrorError, type Upstream } from '../mirror/upstream.ts';
 import type { Bundle } from '../pip-index/package-index.ts';
 import { hasInstallScript, type PackageJson } from './invocation.ts';
@@ -37,8 +38,8 @@ interface Release {
 }
 
 export interface NpmClient extends Client {
-  /** Like `note`, but only if the installation fails. */
-  noteOnFailure?(text: string): void;
+  /** Called when the request for a listing gets no response. */
+  onOffline?(failure: MirrorError): void;
 }
 
 const offlineNote = 'npm is offline, and uses bundled and cached versions';
@@ -121,6 +122,12 @@ function indexBundle(files: Map<string, Bytes>): Map<string, Manifest[]> {
   return index;
 }
 
+const isOffline = (error: unknown): error is MirrorError => error instanceof MirrorError && error.status === 504;
+
+/** The advice is part of the error, and no note, because npm prints it only if it cannot do without the package. */
+const withAdvice = (error: unknown, what: string): unknown =>
+  isOffline(error) ? new MirrorError(504, `${unavailableNote(what)} (${error.message})`) : error;
+
 export class NpmRegistry {
   readonly #upstream: Upstream;
   readonly #bundle: Bundle;
@@ -135,7 +142,7 @@ export class NpmRegistry {
     const { items, failure } = await this.#listing(name, client);
     const bundled = await this.#bundledReleases(name, client);
     const releases = [...bundled, ...items];
-    if (releases.length === 0) throw failure ?? new MirrorError(404, 'Not found');
+    if (releases.length === 0) throw withAdvice(failure, name) ?? new MirrorError(404, 'Not found');
     return packumentOf(name, releases);
   }
 
@@ -145,15 +152,16 @@ export class NpmRegistry {
    */
   async tarball(name: string, version: string, client: Client, locked?: Hashes): Promise<Bytes> {
     const url = tarballUrl(name, version);
-    const bundled = (await this.#bundle(client)).get(`${name}@${version}.tgz`);
+    const release = `${name}@${version}`;
+    const bundled = (await this.#bundle(client)).get(`${release}.tgz`);
     if (bundled && (!locked || (await matchesHash(bundled, locked)))) return bundled;
 
     const listing = locked ? undefined : await this.#listing(name, client);
-    const hashes = locked ?? listing?.items.find((release) => release.url === url)?.manifest.dist;
+    const hashes = locked ?? listing?.items.find((each) => each.url === url)?.manifest.dist;
     if (!hashes) {
       // The shortcut caches tarballs without their listings.
       const cached = listing?.failure && (await this.#upstream.cachedFile(url));
-      if (!cached) throw listing?.failure ?? new MirrorError(404, 'Not found');
+      if (!cached) throw withAdvice(listing?.failure, release) ?? new MirrorError(404, 'Not found');
       await readTarball(cached).catch((error) => {
         throw new MirrorError(502, `${url} was rejected: ${messageOf(error)}`);
       });
@@ -164,7 +172,7 @@ export class NpmRegistry {
       if (!(await matchesHash(bytes, hashes))) throw new Error('its hash is not the expected one');
       if (!locked) await readTarball(bytes);
     };
-    return this.#upstream.file(url, verify, client);
+    return this.#upstream.file(url, verify, client).catch((error) => Promise.reject(withAdvice(error, release)));
   }
 
   async #bundledReleases(name: string, client: Client): Promise<Release[]> {
@@ -173,7 +181,7 @@ export class NpmRegistry {
     return (index.get(name) ?? []).map((each) => releaseOf(name, each));
   }
 
-  /** An installation can succeed offline, so the details of the network error wait until it fails. */
+  /** An installation can succeed offline, so this replaces the note that has the network error. */
   async #listing(name: string, client: NpmClient) {
     const url = `${packageRegistries.npm}/${name.replace('/', '%2f')}`;
     const accept = 'application/vnd.npm.install-v1+json, application/json;q=0.8';
@@ -181,11 +189,11 @@ export class NpmRegistry {
     const collector = { signal: client.signal, note: (text: string) => notes.push(text) };
     const listing = await this.#upstream.listing(url, accept, (text) => parsePackument(name, text), collector);
 
-    const isOffline = listing.failure?.status === 504;
-    if (isOffline) client.note(offlineNote);
-    for (const text of notes) {
-      if (isOffline) client.noteOnFailure?.(text);
-      else client.note(text);
+    if (isOffline(listing.failure)) {
+      client.note(offlineNote);
+      client.onOffline?.(listing.failure);
+    } else {
+      for (const text of notes) client.note(text);
     }
     return listing;
   }

@@ -1,7 +1,7 @@
 // Verifies and reads the tarball of an npm package.
 
 import { TooLargeError, unpackBytes } from '../../image-store/decompress.ts';
-import { type Bytes, type Entry, readEntries } from '../../image-store/file-tree.ts';
+import { type Bytes, type Entry, parseTar } from '../../image-store/file-tree.ts';
 import { base64OfBytes } from '../../lib/encoding/base64.ts';
 import { formatMegabytes, hexOf } from '../../lib/encoding/bytes.ts';
 
@@ -41,8 +41,7 @@ export async function unpackTarball(tarball: Bytes, maxBytes: number): Promise<{
   const tar = await unpackBytes(tarball, maxBytes).catch((error) => {
     throw error instanceof TooLargeError ? error : new Error('it is not a valid gzip file');
   });
-  // The limit also stops an archive that was compressed twice.
-  const entries = await readEntries(tar, tar.length);
+  const entries = await parseTar(tar);
   const link = entries.find(linksOutside);
   if (link) throw new Error(`the link ${link.header.name} leaves the package`);
   const files = entries
