@@ -9,12 +9,12 @@ import { unavailableNote } from './mirror/unavailable.ts';
 import type { MirrorError } from './mirror/upstream.ts';
 import { initScript } from './npm/init.ts';
 import { type Installation, installLocked } from './npm/install.ts';
+import { installGlobal, installProject, readArguments } from './npm/install-resolved.ts';
 import { isCleanInstall, readInvocation } from './npm/invocation.ts';
 import { LimitError } from './npm/limits.ts';
 import { mirrorUrl, type NpmClient, type NpmRegistry } from './npm/registry.ts';
 import { Resolver, UnavailableError } from './npm/resolve.ts';
 import { runScript } from './npm/run.ts';
-import { installGlobal, installProject, readArguments } from './npm/unlocked.ts';
 import { Unpacker } from './npm/unpacker.ts';
 
 const notPrintableAscii = /[^ -~]/g;

@@ -2,8 +2,8 @@
 
 import { pick } from '../../../src/env/random.ts';
 import { installLocked } from '../../../src/package-managers/npm/install.ts';
+import { installProject } from '../../../src/package-managers/npm/install-resolved.ts';
 import { formatLockFile } from '../../../src/package-managers/npm/lock-writer.ts';
-import { installProject } from '../../../src/package-managers/npm/unlocked.ts';
 import { mutateJson } from '../mutate-json.ts';
 import {
   assertConfined,
