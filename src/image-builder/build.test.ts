@@ -1,72 +1,34 @@
 // The builder and the image store without a node. RUN is recorded here, and executed in docker.integration.test.ts.
-// biome-ignore-all lint/suspicious/noTemplateCurlyInString: Dockerfile variables
 
 import { gzipSync } from 'node:zlib';
 import { beforeEach, expect, test } from 'vitest';
 import { fullName } from '../cri/image-reference.ts';
 import type { BuildOptions } from '../dockerd/api.ts';
 import { verifyImage } from '../dockerd/archive.ts';
-import { DockerdImages } from '../dockerd/images.ts';
-import { createMemoryDisks } from '../env/simulated/memory-disk.ts';
-import { BlobCache } from '../image-store/blob-cache.ts';
-import { FileTree, fileEntry, packEntries } from '../image-store/file-tree.ts';
+import type { DockerdImages } from '../dockerd/images.ts';
+import { fileEntry, packEntries } from '../image-store/file-tree.ts';
 import { readImageArchive } from '../image-store/image-archive.ts';
 import { ignoreMatcher } from '../image-store/patterns.ts';
 import { OciLayout, tarOf } from '../image-store/testing/oci-layout.ts';
 import { toBytes } from '../lib/encoding/bytes.ts';
-import { Build } from './build.ts';
-import { expand } from './expand.ts';
+import { buildInMemory, emptyImageStore } from './testing/memory-build.ts';
 
 let images: DockerdImages;
 beforeEach(() => {
-  images = new DockerdImages(new BlobCache(createMemoryDisks().open('images')), {
-    open: () => Promise.reject(new Error('offline')),
-  });
+  images = emptyImageStore();
 });
 
 async function build(
-  steps: string,
+  instructions: string,
   files: Record<string, string | Uint8Array> = {},
   options: Partial<BuildOptions> = {},
 ) {
-  const commands: string[] = [];
-  const warnings: string[] = [];
-  const image = await new Build(
-    {
-      images,
-      clock: { now: () => 0 },
-      context: new FileTree().apply(Object.entries(files).map(([name, content]) => fileEntry(name, toBytes(content)))),
-      signal: new AbortController().signal,
-      async print() {},
-      warn: async (text) => void warnings.push(text),
-      async runStep({ command }) {
-        commands.push(command.at(-1) ?? '');
-        return [];
-      },
-    },
-    {
-      dockerfile: `FROM scratch AS first\n${steps}`,
-      filename: 'Dockerfile',
-      tags: [],
-      args: {},
-      labels: {},
-      ...options,
-    },
-  ).solve();
-  const tree = new FileTree();
-  for (const layer of image.layers) tree.apply(await images.entriesOf(layer));
+  const dockerfile = `FROM scratch AS first\n${instructions}`;
+  const { image, steps, warnings, tree } = await buildInMemory({ dockerfile, ...options }, { files, images });
+  const commands = steps.map(({ command }) => command.at(-1));
   const names = tree.below('').flatMap(({ header }) => (header.type === 'file' ? header.name : []));
   return { image, commands, warnings, tree, names: names.sort().join(' ') };
 }
-
-test.each([
-  ['$A ${A}x $B.', 'a.b.c a.b.cx .'],
-  ['\'$A\' "$A" \\$A', '$A a.b.c $A'],
-  ['${B:-${A}} ${A:+set} ${EMPTY-x}${EMPTY:-y}', 'a.b.c set y'],
-  ['${A#*.} ${A##*.} ${A%.*} ${A%%.*} ${A/./-} ${A//./-}', 'b.c c a.b a a-b.c a-b-c'],
-])('%s expands to %s', (text, expected) => {
-  expect(expand(text, new Map(Object.entries({ A: 'a.b.c', EMPTY: '' })))).toBe(expected);
-});
 
 test('.dockerignore is anchored at the root, and its last match decides', () => {
   const paths = ['a.md', 'README.md', 'docs/b.md', 'x/y/z.log', 'out/deep/file'];
@@ -108,6 +70,7 @@ LABEL old style value
 ENTRYPOINT ["serve"]
 HEALTHCHECK --start-period=1m30s CMD check`;
   expect((await build('', {}, { dockerfile, args: { PORT: '8080' } })).image.document.config).toEqual({
+    WorkingDir: '/',
     Env: ['PATH=/bin', 'EARLY=', 'TEXT=a b'],
     ExposedPorts: { '8080/tcp': {}, '53/udp': {} },
     Labels: { old: 'style value' },

@@ -5,28 +5,23 @@ import { baseImageLabel, officialImage } from '../cri/official-images.ts';
 import type { Entry, FileTree } from '../image-store/file-tree.ts';
 import type { OciImage } from '../image-store/oci-image.ts';
 import { messageOf } from '../lib/errors.ts';
-import {
-  type Dockerfile,
-  DockerfileError,
-  flagValues,
-  type Instruction,
-  parseDockerfile,
-  parseInstruction,
-  type Stage,
-  splitWords,
-} from './dockerfile.ts';
-import { expand } from './expand.ts';
+import { declareArgs, platform, predefinedArgs } from './arguments.ts';
+import { type Dockerfile, findStage, parseDockerfile, parseTrigger, type Stage } from './dockerfile.ts';
+import { expand, type Scope } from './expand.ts';
 import type { BuildHost, BuildImages, RunStep, SolveOptions } from './host.ts';
-import { splitAssignment } from './metadata.ts';
+import { flagValues, type Instruction } from './instruction.ts';
+import { ExpansionBudget } from './limits.ts';
 import { modeWarnings } from './mode-warnings.ts';
+import { DockerfileError, refusedByDocker, type Warn } from './problems.ts';
 import { StageBuilder } from './stage.ts';
 
-const platform = { PLATFORM: 'linux/386', OS: 'linux', ARCH: '386', VARIANT: '' };
-export const platformArgs = ['BUILD', 'TARGET'].flatMap((side) =>
-  Object.entries(platform).map(([name, value]) => [side + name, value] as const),
-);
 const scratch: OciImage = {
-  document: { architecture: platform.ARCH, os: platform.OS, rootfs: { type: 'layers', diff_ids: [] } },
+  document: {
+    architecture: platform.ARCH,
+    os: platform.OS,
+    config: { WorkingDir: '/' },
+    rootfs: { type: 'layers', diff_ids: [] },
+  },
   layers: [],
 };
 
@@ -37,12 +32,17 @@ export class Build {
   readonly clock: BuildHost['clock'];
   readonly options: SolveOptions;
   readonly dockerfile: Dockerfile;
+  readonly budget = new ExpansionBudget();
+  /** The values of --build-arg, and the arguments from before the first FROM. */
+  readonly args: { given: Map<string, string>; globals: Map<string, string> };
   private readonly host: BuildHost;
-  private readonly globalArgs = new Map<string, string>(platformArgs);
+  private readonly globalScope: Scope & { variables: Map<string, string> };
   /** Undefined while a stage is being built. */
   private readonly stages = new Map<Stage, StageBuilder | undefined>();
   /** The contents of the files that were copied or mounted with their own mode. */
   private readonly used = new Set<Entry['data']>();
+  /** The line of the instruction that is being applied. */
+  private line = 0;
   private step = { number: 0, startedAt: 0 };
 
   constructor(host: BuildHost, options: SolveOptions) {
@@ -51,20 +51,26 @@ export class Build {
     this.clock = host.clock;
     this.options = options;
     this.dockerfile = parseDockerfile(options.dockerfile);
+    const given = new Map(Object.entries(options.args));
+    this.globalScope = this.scopeOf(predefinedArgs(options.target || this.dockerfile.stages.at(-1)?.name, given));
+    this.args = { given, globals: this.globalScope.variables };
   }
 
   /** Resolves with the image, which is neither stored nor named yet. */
   async solve(): Promise<OciImage> {
     const { globalArgs, stages } = this.dockerfile;
     const { target, labels } = this.options;
+    await this.printWarnings();
     for (const each of globalArgs) {
-      await this.at(each, async () => this.declareArgs(each.rest, this.globalArgs, this.expandGlobal));
+      await this.at(each, async () => declareArgs(each, this.globalScope, this.args));
     }
 
     const stage = stages.findLast(({ name }) => !target || name === target.toLowerCase());
     if (!stage) throw new Error(`target stage "${target}" could not be found`);
     const builder = await this.buildStage(stage);
     const { image } = builder;
+    for (const unused of stages.filter((each) => !this.stages.has(each))) this.checkUnused(unused);
+    await this.printWarnings();
     await this.warnAboutModes(builder);
 
     const { config = {} } = image.document;
@@ -73,14 +79,10 @@ export class Build {
     return image;
   }
 
-  declareArgs(text: string, scope: Map<string, string>, expandDefault: (text: string) => string): void {
-    const given = new Map(Object.entries(this.options.args));
-    for (const [name, fallback] of splitWords(text, this.dockerfile.escapeCharacter).map(splitAssignment)) {
-      let value = given.get(name);
-      if (fallback === undefined) value ??= this.globalArgs.get(name);
-      else value ??= expandDefault(fallback);
-      if (value !== undefined) scope.set(name, value);
-    }
+  /** A scope for expansion, which starts with a copy of `variables`. */
+  scopeOf(variables: ReadonlyMap<string, string>) {
+    const { escapeCharacter } = this.dockerfile;
+    return { variables: new Map(variables), escapeCharacter, budget: this.budget, warn: this.warn };
   }
 
   /** The files that `--from` names: a stage, an image, or by default the build context. */
@@ -88,6 +90,7 @@ export class Build {
     if (!from) return this.host.context;
     const stage = this.stageNamed(from);
     if (stage) return (await this.buildStage(stage)).files();
+    if (/^\d+$/.test(from)) throw new Error(`invalid stage index ${from}`);
     const image = await this.pull(from, 'FROM');
     return new StageBuilder(this, image).files();
   }
@@ -132,19 +135,50 @@ export class Build {
     return ((this.clock.now() - this.step.startedAt) / 1000).toFixed(digits);
   }
 
-  private readonly expandGlobal = (text: string) => expand(text, this.globalArgs, this.dockerfile.escapeCharacter);
+  private readonly expandGlobal = (text: string) => expand(text, this.globalScope);
 
-  private stageNamed(from: string): Stage | undefined {
-    return this.dockerfile.stages.find(({ name }, index) => name === from.toLowerCase() || String(index) === from);
+  private readonly warn: Warn = (message) => this.dockerfile.warnings.at(this.line)(message);
+
+  private async printWarnings(): Promise<void> {
+    for (const warning of this.dockerfile.warnings.take()) await this.host.warn(warning);
   }
 
-  /** Attributes errors to the instruction's line. */
+  /** BuildKit also refuses errors in the stages that it does not build. */
+  private checkUnused({ error, from, instructions }: Stage): void {
+    const { stages, warnings } = this.dockerfile;
+    if (error) warnings.at(error.line)(refusedByDocker(`in an unused stage: ${error.message}`));
+    for (const instruction of instructions) {
+      const source = flagValues(instruction, 'from').at(-1) ?? '';
+      const stage = findStage(stages, source);
+      const warn = warnings.at(instruction.line);
+      if (stage?.from === from) warn(refusedByDocker(`circular dependency detected on stage: ${source}`));
+      if (!stage && /^\d+$/.test(source)) warn(refusedByDocker(`invalid stage index ${source}`));
+    }
+  }
+
+  /** The stage that the current instruction reads from. */
+  private stageNamed(from: string): Stage | undefined {
+    const { stages } = this.dockerfile;
+    const stage = findStage(stages, from);
+    // A stage is above the current one if the next FROM is too.
+    const isAbove = (each: Stage) => (stages[stages.indexOf(each) + 1]?.from.line ?? Infinity) <= this.line;
+    if (!stage || isAbove(stage)) return stage;
+    this.warn(refusedByDocker(`cannot copy from stage "${from}", it needs to be defined before the current stage`));
+    return stages.find(({ name }) => name === from.toLowerCase()) ?? stage;
+  }
+
+  /** Attributes errors and warnings to the instruction's line. */
   private async at<T>({ line }: Instruction, work: () => Promise<T>): Promise<T> {
     this.host.signal.throwIfAborted();
+    const outerLine = this.line;
+    this.line = line;
     try {
       return await work();
     } catch (error) {
       throw error instanceof DockerfileError ? error : new DockerfileError(line, messageOf(error));
+    } finally {
+      this.line = outerLine;
+      await this.printWarnings();
     }
   }
 
@@ -182,6 +216,7 @@ export class Build {
   private async buildStage(stage: Stage): Promise<StageBuilder> {
     const built = this.stages.get(stage);
     if (built) return built;
+    if (stage.error) throw stage.error;
     const { stages } = this.dockerfile;
     const index = stages.indexOf(stage);
     const label = stage.name ?? `stage-${index}`;
@@ -190,8 +225,12 @@ export class Build {
 
     // The stages that this one copies from are built first.
     for (const instruction of stage.instructions) {
-      const source = this.stageNamed(flagValues(instruction, 'from').at(-1) ?? '');
-      if (source) await this.at(instruction, () => this.buildStage(source));
+      const from = flagValues(instruction, 'from').at(-1);
+      if (!from) continue;
+      await this.at(instruction, async () => {
+        const source = this.stageNamed(from);
+        if (source) await this.buildStage(source);
+      });
     }
 
     const total = stage.instructions.filter(addsLayer).length + 1;
@@ -203,8 +242,8 @@ export class Build {
     // The base image's triggers run once, and are not inherited.
     const triggers = builder.image.document.config?.OnBuild?.splice(0) ?? [];
     for (const trigger of triggers) {
-      const title = `${position()} ONBUILD ${trigger}`;
-      await this.at(stage.from, () => builder.apply(parseInstruction(trigger, stage.from.line), title));
+      const title = `${position()} ONBUILD ${trigger.split('\n', 1)}`;
+      await this.at(stage.from, () => builder.apply(parseTrigger(trigger, stage.from.line, this.warn), title));
     }
     for (const instruction of stage.instructions) {
       if (addsLayer(instruction)) count++;

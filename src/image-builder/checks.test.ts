@@ -11,3 +11,12 @@ test.each([
 ])('%j', (steps, warnings) => {
   expect(buildWarnings(parseDockerfile(`FROM busybox AS base\n${steps}`))).toMatch(warnings);
 });
+
+test.each([
+  ['skip=all', /^$/],
+  ['skip=StageNameCasing, JSONArgsRecommended', /^$/],
+  ['skip=StageNameCasing', /JSONArgsRecommended/],
+  ['skip=all;error=true', /1 warning found:\n - "check=error=true" has no effect here/],
+])('# check=%s', (options, warnings) => {
+  expect(buildWarnings(parseDockerfile(`# check=${options}\nFROM busybox\nCMD a`))).toMatch(warnings);
+});

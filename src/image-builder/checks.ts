@@ -1,27 +1,43 @@
 // BuildKit's build checks: warnings about a Dockerfile that builds, but probably does not do what was meant.
 
 import { pluralize } from '../lib/pluralize.ts';
-import { type Dockerfile, jsonArray, type Stage } from './dockerfile.ts';
+import type { Dockerfile, Stage } from './dockerfile.ts';
+import { jsonArray } from './words.ts';
 
-/** An explicit SHELL, in the stage or one that it extends, shows that the shell form is intended. */
-function setsShell(stages: readonly Stage[], stage: Stage, before = Infinity): boolean {
-  if (stage.instructions.some(({ keyword, line }) => keyword === 'SHELL' && line < before)) return true;
-  const parent = stages.slice(0, stages.indexOf(stage)).findLast(({ name }) => name === stage.base.toLowerCase());
-  return parent !== undefined && setsShell(stages, parent);
+const rule = 'JSONArgsRecommended';
+
+/** The value of an option of the `check` directive, such as "skip" in "skip=all;error=true". */
+function checkOption(check: string, name: string): string {
+  const options = check.split(';').map((option) => option.split('=').map((part) => part.trim()));
+  return options.find(([key]) => key === name)?.[1] ?? '';
+}
+
+function shellFormWarnings(stages: readonly Stage[]): string[] {
+  const warnings: string[] = [];
+  // An explicit SHELL, in the stage or one that it extends, shows that the shell form is intended.
+  const setsShell = new Map<string | undefined, boolean>();
+  for (const { base, name, instructions } of stages) {
+    let hasShell = setsShell.get(base.toLowerCase()) ?? false;
+    for (const { keyword, rest, line } of instructions) {
+      hasShell ||= keyword === 'SHELL';
+      if (keyword !== 'CMD' && keyword !== 'ENTRYPOINT') continue;
+      if (hasShell || rest === '' || jsonArray(rest)) continue;
+      warnings.push(
+        ` - ${rule}: JSON arguments recommended for ${keyword} to prevent unintended behavior related to OS signals (line ${line})\n`,
+      );
+    }
+    setsShell.set(name, hasShell);
+  }
+  return warnings;
 }
 
 /** The summary that follows a build; empty if there are no warnings. */
-export function buildWarnings({ stages }: Dockerfile): string {
-  const warnings: string[] = [];
-  for (const stage of stages) {
-    for (const { keyword, rest, line } of stage.instructions) {
-      if (keyword !== 'CMD' && keyword !== 'ENTRYPOINT') continue;
-      const isShellForm = rest !== '' && !jsonArray(rest);
-      if (!isShellForm || setsShell(stages, stage, line)) continue;
-      warnings.push(
-        ` - JSONArgsRecommended: JSON arguments recommended for ${keyword} to prevent unintended behavior related to OS signals (line ${line})\n`,
-      );
-    }
+export function buildWarnings({ stages, check }: Dockerfile): string {
+  const skipped = checkOption(check, 'skip').split(',');
+  const isSkipped = skipped.some((name) => ['all', rule].includes(name.trim()));
+  const warnings = isSkipped ? [] : shellFormWarnings(stages);
+  if (checkOption(check, 'error') === 'true') {
+    warnings.push(' - "check=error=true" has no effect here. Docker has more checks, and fails if any of them warns\n');
   }
   if (warnings.length === 0) return '';
   return `\n ${pluralize(warnings.length, 'warning')} found:\n${warnings.join('')}`;

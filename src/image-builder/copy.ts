@@ -142,12 +142,14 @@ export function copyLayer(
   { chown = '', chmod = '' } = {},
 ): Entry[] {
   const owner = chown ? ownerOf(tree, chown) : {};
+  // BuildKit gives a numeric mode also to the directories that it creates for the destination.
+  const directoryMode = octalMode.test(chmod) ? { mode: Number.parseInt(chmod, 8) } : {};
   const layer = new Map<string, Entry>();
   // Existing parents are repeated, because overlayfs takes a directory's owner and mode from its uppermost layer.
   const addDirectory = (path: string): void => {
     if (!path || isDirectory(layer.get(path))) return;
     addDirectory(parentOf(path));
-    const entry = layer.get(path) ?? tree.entries.get(path) ?? directoryEntry(path, owner);
+    const entry = layer.get(path) ?? tree.entries.get(path) ?? directoryEntry(path, { ...owner, ...directoryMode });
     if (!isDirectory(entry)) throw new Error(`cannot copy to non-directory: /${path}`);
     layer.set(path, entry);
   };

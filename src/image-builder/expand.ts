@@ -1,100 +1,186 @@
 // Variable expansion and quote removal in the arguments of Dockerfile instructions.
 
-import { RE2JS } from 're2js';
+import { messageOf } from '../lib/errors.ts';
+import { type ExpansionBudget, maxExpandedLength, maxNesting } from './limits.ts';
+import { refusedByDocker, type Warn } from './problems.ts';
+import { removeAffix, replaceMatches } from './shell-patterns.ts';
 
-type Variables = ReadonlyMap<string, string>;
+export interface Scope {
+  variables: ReadonlyMap<string, string>;
+  escapeCharacter: string;
+  budget: ExpansionBudget;
+  warn: Warn;
+}
 
-/** Repeating `ENV A=$A$A` would otherwise exhaust memory. */
-const maxLength = 1 << 20;
-
+/** A number, one of the shell's special parameters, or a name. */
+const variableName = /\p{Nd}+|[@*#?$!-]|[\p{L}\p{Nd}_]+/uy;
 /** One of `-`, `+` and `?` after an optional colon, or one of `#`, `%` and `/`, which may be doubled. */
-const substitutionOperator = /^(:?[-+?]|##?|%%?|\/\/?)/;
+const substitutionOperator = /:?[-+?]|##?|%%?|\/\/?/y;
+const unknownOperator = /:?./suy;
+/** The most characters that an error quotes. */
+const maxQuotedLength = 200;
+/** The cost of compiling a pattern and of each step in matching it, in units of the budget. */
+const compilationCost = 200;
+const matchingCost = 2;
 
-/** Translates a shell pattern into a regular expression, in which `*` becomes `star`. */
-function patternToRegex(pattern: string, star = '.*'): string {
-  const wildcards: Record<string, string> = { '*': star, '?': '.' };
-  return [...pattern].map((character) => wildcards[character] ?? RE2JS.quote(character)).join('');
-}
+class Expansion {
+  private readonly text: string;
+  private readonly scope: Scope;
+  private readonly isHeredoc: boolean;
+  private at = 0;
+  private depth = 0;
 
-/** Applies a shell pattern: `#` and `%` remove a prefix or suffix, and `/` replaces. Doubled, they are greedy. */
-function applyPattern(value: string, operator: string, word: string): string {
-  const replace = (regex: string, replacement: string) => RE2JS.compile(regex).matcher(value).replaceFirst(replacement);
-  if (operator === '#') return replace(`^${patternToRegex(word, '.*?')}`, '');
-  if (operator === '##') return replace(`^${patternToRegex(word)}`, '');
-  if (operator === '%') return replace(`^(.*)${patternToRegex(word)}$`, '$1');
-  if (operator === '%%') return replace(`^(.*?)${patternToRegex(word)}$`, '$1');
+  constructor(text: string, scope: Scope, isHeredoc: boolean) {
+    this.text = text;
+    this.scope = scope;
+    this.isHeredoc = isHeredoc;
+  }
 
-  const [pattern = '', ...replacement] = word.split('/');
-  const unlimited = -1;
-  const maxParts = operator === '/' ? 2 : unlimited;
-  const parts = RE2JS.compile(patternToRegex(pattern)).split(value, maxParts);
-  return parts.join(replacement.join('/'));
-}
+  /** Expands up to one of the characters in `stops`, which is not consumed, or to the end of the text. */
+  readWord(stops = '', { keepsEscapes = false } = {}): string {
+    let result = '';
+    while (this.at < this.text.length && !stops.includes(this.peek())) {
+      result = append(result, this.readPart(keepsEscapes));
+    }
+    return result;
+  }
 
-function unterminatedMessage(end: string | undefined): string {
-  if (end === '}') return "syntax error: missing '}'";
-  const kind = end === '"' ? 'double' : 'single';
-  return `unexpected end of statement while looking for matching ${kind}-quote`;
-}
+  private peek(): string {
+    return this.text.charAt(this.at);
+  }
 
-/** In a here-document, quotes are ordinary characters. */
-export function expand(text: string, variables: Variables, escapeCharacter = '\\', isHeredoc = false): string {
-  let at = 0;
-  const fail = (message: string) => new Error(`failed to process ${JSON.stringify(text)}: ${message}`);
-  const take = (pattern: RegExp) => {
-    const found = pattern.exec(text.slice(at))?.[0] ?? '';
-    at += found.length;
+  private next(): string {
+    return this.text.charAt(this.at++);
+  }
+
+  private skip(character: string): boolean {
+    const isNext = this.peek() === character;
+    if (isNext) this.at++;
+    return isNext;
+  }
+
+  private take(pattern: RegExp): string {
+    pattern.lastIndex = this.at;
+    const [found = ''] = pattern.exec(this.text) ?? [];
+    this.at += found.length;
     return found;
-  };
+  }
+
+  private readPart(keepsEscapes: boolean): string {
+    const character = this.next();
+    if (character === '$') return this.readVariable();
+    if (character === this.scope.escapeCharacter) return (keepsEscapes ? character : '') + this.next();
+    if (this.isHeredoc) return character;
+    if (character === "'") return this.readSingleQuoted();
+    return character === '"' ? this.readDoubleQuoted(keepsEscapes) : character;
+  }
+
+  private readSingleQuoted(): string {
+    const start = this.at;
+    const end = this.text.indexOf("'", start);
+    if (end === -1) throw new Error('unexpected end of statement while looking for matching single-quote');
+    this.at = end + 1;
+    return this.text.slice(start, end);
+  }
+
+  private readDoubleQuoted(keepsEscapes: boolean): string {
+    const { escapeCharacter } = this.scope;
+    let result = '';
+    while (!this.skip('"')) {
+      let part = this.next();
+      if (!part) throw new Error('unexpected end of statement while looking for matching double-quote');
+      if (part === '$') {
+        part = this.readVariable();
+      } else if (part === escapeCharacter) {
+        const precedesSpecial = ['"', '$', escapeCharacter].includes(this.peek());
+        part = (keepsEscapes ? part : '') + (precedesSpecial ? this.next() : part);
+      }
+      result = append(result, part);
+    }
+    return result;
+  }
+
+  private lookUp(name: string): string | undefined {
+    const value = this.scope.variables.get(name);
+    this.scope.budget.spend(value?.length ?? 0);
+    return value;
+  }
 
   /** Reads and expands what follows a dollar sign. */
-  function readVariable(): string {
-    const isBraced = take(/^\{/) !== '';
-    const name = take(/^\w+/);
-    const value = variables.get(name);
-    if (!isBraced) return name ? (value ?? '') : '$';
+  private readVariable(): string {
+    if (!this.skip('{')) {
+      const name = this.take(variableName);
+      return name ? (this.lookUp(name) ?? '') : '$';
+    }
+    if (/[{}:]/.test(this.peek())) throw new Error('syntax error: bad substitution');
+    const name = this.take(variableName);
+    if (this.skip('}')) return this.lookUp(name) ?? '';
 
-    const operator = take(substitutionOperator);
-    const word = readUntil('}');
-    if (!name || (word && !operator)) throw fail('syntax error: bad substitution');
-    if (/^[#%/]/.test(operator)) return applyPattern(value ?? '', operator, word);
+    if (++this.depth > maxNesting) throw new Error(`variables may be nested ${maxNesting} levels deep`);
+    const result = this.readSubstitution(name);
+    this.depth--;
+    return result;
+  }
+
+  private readUntilBrace(keepsEscapes: boolean): string {
+    const word = this.readWord('}', { keepsEscapes });
+    if (!this.skip('}')) throw new Error("syntax error: missing '}'");
+    return word;
+  }
+
+  private readSubstitution(name: string): string {
+    const operator = this.take(substitutionOperator);
+    if (!operator && this.peek())
+      throw new Error(`unsupported modifier (${this.take(unknownOperator)}) in substitution`);
+    const value = this.lookUp(name);
+    if (operator.startsWith('/')) return this.readReplacement(value ?? '', operator === '//');
+
+    const isPattern = /^[#%]/.test(operator);
+    const word = this.readUntilBrace(isPattern);
+    if (isPattern) {
+      this.payForMatching(value ?? '', word);
+      return removeAffix(value ?? '', operator, word);
+    }
 
     // With a colon, an empty variable counts as unset.
     const isSet = operator.startsWith(':') ? Boolean(value) : value !== undefined;
     if (operator.endsWith('+')) return isSet ? word : '';
-    if (operator.endsWith('?') && !isSet) throw fail(`${name}: ${word || 'is not allowed to be unset'}`);
+    if (operator.endsWith('?') && !isSet) {
+      throw new Error(`${name}: ${word || `is not allowed to be ${value === undefined ? 'unset' : 'empty'}`}`);
+    }
     return isSet ? (value ?? '') : word;
   }
 
-  function nextCharacter(): string | undefined {
-    return text[at++];
-  }
+  private readReplacement(value: string, all: boolean): string {
+    const pattern = this.readWord('/}', { keepsEscapes: true });
+    if (!this.skip('/')) this.scope.warn(refusedByDocker("a replacement needs a second '/', even if it is empty"));
+    const replacement = this.readUntilBrace(true);
 
-  /** Expands the construct that starts with `character`, inside the quotes or braces that `end` closes. */
-  function readPart(character: string, end: string | undefined): string {
-    if (end === "'") return character;
-    if (character === '$') return readVariable();
-
-    const isQuoted = isHeredoc || end === '"';
-    if (character === escapeCharacter) {
-      const precedesSpecial = ['$', escapeCharacter, end].includes(text[at] ?? '');
-      if (!isQuoted || precedesSpecial) return nextCharacter() ?? '';
-    }
-    const opensQuote = !isQuoted && (character === '"' || character === "'");
-    return opensQuote ? readUntil(character) : character;
-  }
-
-  /** Reads and expands up to the character `end`, or by default to the end of the text. */
-  function readUntil(end?: string): string {
+    this.payForMatching(value, pattern);
     let result = '';
-    while (true) {
-      const character = nextCharacter();
-      if (character === end) return result;
-      if (character === undefined) throw fail(unterminatedMessage(end));
-      result += readPart(character, end);
-      if (result.length > maxLength) throw fail('the result is longer than 1 MiB');
+    for (const piece of replaceMatches(value, pattern, replacement, all)) {
+      this.scope.budget.spend(piece.length + replacement.length + matchingCost);
+      result = append(result, piece);
     }
+    return result;
   }
 
-  return readUntil();
+  private payForMatching(value: string, pattern: string): void {
+    this.scope.budget.spend(compilationCost + (value.length + 8) * (pattern.length + 2) * matchingCost);
+  }
+}
+
+function append(text: string, part: string): string {
+  if (text.length + part.length > maxExpandedLength) throw new Error('the result is longer than 1 MiB');
+  return text + part;
+}
+
+/** In a here-document, quotes are ordinary characters. */
+export function expand(text: string, scope: Scope, { isHeredoc = false } = {}): string {
+  try {
+    return new Expansion(text, scope, isHeredoc).readWord();
+  } catch (cause) {
+    const shown = text.length > maxQuotedLength ? `${text.slice(0, maxQuotedLength)}...` : text;
+    throw new Error(`failed to process ${JSON.stringify(shown)}: ${messageOf(cause)}`, { cause });
+  }
 }

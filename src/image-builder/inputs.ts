@@ -1,9 +1,10 @@
 // Finds the images and files that a Dockerfile reads, without building it.
 
-import { platformArgs } from './build.ts';
-import { copyOperands, flagValues, type Instruction, parseDockerfile, type Stage, splitWords } from './dockerfile.ts';
+import { declareArgs, predefinedArgs } from './arguments.ts';
+import { findStage, parseDockerfile, type Stage } from './dockerfile.ts';
 import { expand } from './expand.ts';
-import { splitAssignment } from './metadata.ts';
+import { flagValues, type Instruction } from './instruction.ts';
+import { ExpansionBudget } from './limits.ts';
 
 /** A source of COPY or ADD in the build context. */
 export interface CopiedPath {
@@ -15,6 +16,8 @@ export interface CopiedPath {
 }
 
 const mountOrigin = /(?:^|,)from=(?<from>[^,]+)/;
+/** What a stage's copy of one variable takes from the budget. */
+const variableCost = 8;
 const heredocOrUrl = /^(<<|https?:\/\/|git@)/;
 
 /** The stages and images that an instruction reads through --from and --mount. */
@@ -30,12 +33,11 @@ function originsOf(instruction: Instruction): string[] {
 /** The inputs of the last stage and those that it needs, with default arguments. Throws for invalid syntax. */
 export function inputsOf(text: string): { images: string[]; copied: CopiedPath[] } {
   const { globalArgs, stages, escapeCharacter } = parseDockerfile(text);
-  const declare = (scope: Map<string, string>, { rest }: Instruction) => {
-    for (const [name, value] of splitWords(rest, escapeCharacter).map(splitAssignment)) {
-      if (value !== undefined) scope.set(name, expand(value, scope, escapeCharacter));
-    }
-  };
-  const globals = new Map<string, string>(platformArgs);
+  const budget = new ExpansionBudget();
+  const scopeOf = (variables: Map<string, string>) => ({ variables, escapeCharacter, budget, warn() {} });
+  const globals = predefinedArgs(stages.at(-1)?.name);
+  const declare = (variables: Map<string, string>, instruction: Instruction) =>
+    declareArgs(instruction, scopeOf(variables), { given: new Map(), globals });
   for (const instruction of globalArgs) declare(globals, instruction);
   const images: string[] = [];
   const copied: CopiedPath[] = [];
@@ -43,7 +45,7 @@ export function inputsOf(text: string): { images: string[]; copied: CopiedPath[]
 
   /** Returns the variables of the stage that `from` names. Any other name is recorded as an image. */
   function visit(from: string, candidates: Stage[]): Map<string, string> | undefined {
-    const stage = candidates.find(({ name }, index) => name === from.toLowerCase() || String(index) === from);
+    const stage = findStage(candidates, from);
     if (!stage) {
       if (from !== 'scratch') images.push(from);
       return undefined;
@@ -55,9 +57,10 @@ export function inputsOf(text: string): { images: string[]; copied: CopiedPath[]
   function readStage(stage: Stage): void {
     const scope = new Map(globals);
     scopes.set(stage, scope);
-    const expanded = (word: string) => expand(word, scope, escapeCharacter);
+    const expanded = (word: string) => expand(word, scopeOf(scope));
     const inherited = visit(expanded(stage.base), stages.slice(0, stages.indexOf(stage)));
     for (const [name, value] of inherited ?? []) scope.set(name, value);
+    budget.spend(scope.size * variableCost);
 
     for (const instruction of stage.instructions) {
       const { keyword, line } = instruction;
@@ -69,7 +72,7 @@ export function inputsOf(text: string): { images: string[]; copied: CopiedPath[]
       if (origins.length > 0 || !/^(COPY|ADD)$/.test(keyword)) continue;
 
       const exclude = flagValues(instruction, 'exclude').map(expanded);
-      for (const word of copyOperands(instruction, escapeCharacter).slice(0, -1)) {
+      for (const word of instruction.operands.slice(0, -1)) {
         const path = expanded(word);
         if (!heredocOrUrl.test(path)) copied.push({ path, exclude, line, hasVariable: word.includes('$') });
       }

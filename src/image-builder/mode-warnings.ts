@@ -4,7 +4,8 @@ import type { Entry, FileTree } from '../image-store/file-tree.ts';
 import { baseName, globMatcher } from '../image-store/patterns.ts';
 import { sameBytes } from '../lib/encoding/bytes.ts';
 import { attempt } from '../lib/errors.ts';
-import type { Dockerfile, Instruction } from './dockerfile.ts';
+import type { Dockerfile } from './dockerfile.ts';
+import type { Instruction } from './instruction.ts';
 
 const commandSeparator = /[;&|\n]+/;
 /** White space, and the punctuation of the exec form. */
@@ -16,7 +17,7 @@ function containsCopy(tree: FileTree, file: Entry): boolean {
 
 /** The words of each command in a RUN, in shell or exec form, without assignments. */
 function commandsOf({ rest, heredocs }: Instruction): string[][] {
-  const scripts = [rest, ...heredocs.map(({ content }) => content)];
+  const scripts = [rest, ...heredocs.map(({ body }) => body)];
   const commands = scripts.flatMap((script) => script.split(commandSeparator));
   return commands.map((command) => command.split(wordSeparator).filter((word) => word && !word.includes('=')));
 }

@@ -16,13 +16,17 @@ import type { DockerConfig, OciImage } from '../image-store/oci-image.ts';
 import { maxLayers } from '../image-store/oci-image.ts';
 import { cleanPath } from '../image-store/patterns.ts';
 import { formatMegabytes, toBytes } from '../lib/encoding/bytes.ts';
+import { declareArgs } from './arguments.ts';
 import type { Build } from './build.ts';
 import { copyLayer, extracted, findSources, type Source } from './copy.ts';
-import { copyOperands, flagValues, heredocWords, type Instruction } from './dockerfile.ts';
 import { expand } from './expand.ts';
+import { contentOf, type Heredoc, heredocWords, parseHeredocMarker } from './heredocs.ts';
 import { noInternet } from './hints.ts';
 import type { TemporaryMount } from './host.ts';
-import { commandOf, configChange, environmentOf, formatEnvironment, splitAssignment } from './metadata.ts';
+import { flagValues, type Instruction } from './instruction.ts';
+import { commandOf, environmentOf, formatEnvironment } from './metadata.ts';
+import { parseMount } from './mounts.ts';
+import { applySetting, type Settings } from './settings.ts';
 
 const defaultPath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 
@@ -39,6 +43,8 @@ function checkSizes(entries: Entry[], { layers }: OciImage): void {
   if (imageSize > maxImageSize) throw new TooLargeError('the image is too large');
 }
 
+const historyEntry = (words: string[]) => `${words.join(' ')} # buildkit`;
+
 /** What identifies files in a cache key. Modification times do not count. */
 const fingerprint = (entries: Entry[]) =>
   Promise.all(
@@ -46,59 +52,74 @@ const fingerprint = (entries: Entry[]) =>
   );
 
 export class StageBuilder {
-  readonly image: OciImage;
-  readonly escapeCharacter: string;
+  private readonly current: OciImage;
   private readonly config: DockerConfig;
   private readonly build: Build;
-  private readonly args: Map<string, string>;
+  private readonly settings: Settings;
+  /** The names that ARG has declared, which the history lists for each RUN. */
+  private readonly argNames: Set<string>;
   private readonly tree = new FileTree();
   private layersInTree = 0;
   private cacheKey: string;
   private hasOwnCmd = false;
 
   constructor(build: Build, base: OciImage | StageBuilder) {
+    const parent = base instanceof StageBuilder ? base : undefined;
     const { document, layers } = base instanceof StageBuilder ? base.image : base;
+    if (parent) build.budget.spend(JSON.stringify(document).length);
     this.build = build;
-    this.escapeCharacter = build.dockerfile.escapeCharacter;
-    this.image = structuredClone({ document, layers });
-    this.args = new Map(base instanceof StageBuilder ? base.args : []);
-    this.cacheKey = base instanceof StageBuilder ? base.cacheKey : '';
-    this.image.document.config ??= {};
-    this.config = this.image.document.config;
-    this.config.Env = formatEnvironment([['PATH', defaultPath], ...environmentOf(this.config)]);
+    this.current = structuredClone({ document, layers });
+    this.argNames = new Set(parent?.argNames);
+    this.cacheKey = parent?.cacheKey ?? '';
+    this.current.document.config ??= {};
+    this.config = this.current.document.config;
+
+    const env = new Map([['PATH', defaultPath], ...environmentOf(this.config)]);
+    this.settings = { ...build.scopeOf(parent?.settings.variables ?? env), config: this.config, env };
   }
 
-  readonly expand = (text: string): string => expand(text, this.variables(), this.escapeCharacter);
+  get image(): OciImage {
+    this.config.Env = formatEnvironment(this.settings.env);
+    return this.current;
+  }
+
+  private readonly expand = (text: string): string => expand(text, this.settings);
 
   /** Layers are read only when needed, which a fully cached stage never does. */
   async files(): Promise<FileTree> {
-    for (const layer of this.image.layers.slice(this.layersInTree)) {
+    for (const layer of this.current.layers.slice(this.layersInTree)) {
       this.tree.apply(await this.build.images.entriesOf(layer));
     }
-    this.layersInTree = this.image.layers.length;
+    this.layersInTree = this.current.layers.length;
     return this.tree;
   }
 
   /** `title` names the step in the progress output, if it adds a layer. */
   async apply(instruction: Instruction, title: string): Promise<void> {
-    const { keyword, rest, text } = instruction;
-    const { document } = this.image;
+    const { keyword } = instruction;
     if (keyword === 'RUN') return this.run(instruction, title);
     if (keyword === 'COPY' || keyword === 'ADD') return this.copy(instruction, title);
     if (keyword === 'WORKDIR') return this.workdir(instruction, title);
 
-    if (keyword === 'ARG') this.build.declareArgs(rest, this.args, this.expand);
-    else if (keyword === 'MAINTAINER') document.author = rest;
-    else Object.assign(this.config, configChange(instruction, this.config, this));
-
     // ENTRYPOINT resets a CMD that comes from the base image.
     this.hasOwnCmd ||= keyword === 'CMD';
     if (keyword === 'ENTRYPOINT' && !this.hasOwnCmd) delete this.config.Cmd;
-    this.record(text, { empty_layer: true });
+    const createdBy = this.configure(instruction);
+    if (createdBy) this.record(createdBy, { empty_layer: true });
   }
 
-  private variables(): Map<string, string> {
-    return new Map([...this.args, ...environmentOf(this.config)]);
+  /** Applies an instruction that adds no layer, and returns its entry in the history. */
+  private configure(instruction: Instruction): string | undefined {
+    const { keyword, rest } = instruction;
+    if (keyword === 'MAINTAINER') {
+      this.current.document.author = rest;
+      return `${keyword} ${rest}`;
+    }
+    if (keyword !== 'ARG') return applySetting(instruction, this.settings);
+
+    const args = declareArgs(instruction, this.settings, this.build.args);
+    for (const [name] of args) this.argNames.add(name);
+    return [keyword, ...args.map(([name, value]) => (value === undefined ? name : `${name}=${value}`))].join(' ');
   }
 
   private absolute(path: string): string {
@@ -107,8 +128,9 @@ export class StageBuilder {
   }
 
   private record(createdBy: string, fields = {}): void {
-    const { document } = this.image;
-    document.history = [...(document.history ?? []), { created: document.created, created_by: createdBy, ...fields }];
+    const { document } = this.current;
+    document.history ??= [];
+    document.history.push({ created: document.created, created_by: createdBy, ...fields });
   }
 
   /** Takes a layer from the cache, or computes and caches it. `inputs` is all that `compute` reads besides the image. */
@@ -119,7 +141,7 @@ export class StageBuilder {
     compute: (tree: FileTree) => Promise<Entry[]>,
   ) {
     const { images, options, clock } = this.build;
-    const { document, layers } = this.image;
+    const { document, layers } = this.current;
     if (layers.length >= maxLayers) throw new Error(`max depth exceeded: an image may have ${maxLayers} layers`);
     const identity = JSON.stringify([this.cacheKey, document.rootfs, createdBy, inputs]);
     const key = await digestOf(toBytes(identity) as Bytes);
@@ -130,7 +152,7 @@ export class StageBuilder {
       await this.build.log('CACHED');
     } else {
       const entries = await compute(await this.files());
-      checkSizes(entries, this.image);
+      checkSizes(entries, this.current);
       const archive = await packEntries(entries, clock.now());
       step = await images.cacheStep(key, archive, new Date(clock.now()).toISOString());
       await this.build.done();
@@ -159,69 +181,68 @@ export class StageBuilder {
     return this.expand(flagValues(instruction, name).at(-1) ?? '');
   }
 
-  /** Reads the files that the source operands of COPY or ADD name. */
-  private async sourcesOf(instruction: Instruction, operands: string[]): Promise<Source[]> {
+  /** The file that a here-document of COPY or ADD creates. */
+  private inlineSource(heredoc: Heredoc): Source {
+    const scope = { ...this.settings, escapeCharacter: '\\' };
+    const content = heredoc.expand ? expand(contentOf(heredoc), scope, { isHeredoc: true }) : contentOf(heredoc);
+    return { isFile: true, entries: [fileEntry(heredoc.name, toBytes(content))] };
+  }
+
+  /** Reads the files that the source paths of COPY or ADD name. */
+  private async sourcesOf(instruction: Instruction, paths: string[]): Promise<Source[]> {
     const isAdd = instruction.keyword === 'ADD';
-    const heredocs = [...instruction.heredocs];
+    const extracts = isAdd && this.flag(instruction, 'unpack') !== 'false';
+    const checksum = this.flag(instruction, 'checksum');
+    const from = this.flag(instruction, 'from');
     const filter = {
       exclude: flagValues(instruction, 'exclude').map(this.expand),
       parents: this.flag(instruction, 'parents') === 'true',
     };
 
     const sources: Source[] = [];
-    for (const operand of operands) {
-      const path = this.expand(operand);
-      const heredoc = operand.startsWith('<<') ? heredocs.shift() : undefined;
-      if (heredoc) {
-        const isHeredoc = true;
-        const content = heredoc.expand ? expand(heredoc.content, this.variables(), '\\', isHeredoc) : heredoc.content;
-        sources.push({ isFile: true, entries: [fileEntry(heredoc.name, toBytes(content))] });
-        continue;
-      }
+    for (const path of paths) {
       if (remoteSource.test(path)) {
         throw new Error(isAdd ? `failed to download ${path}\n${noInternet}` : "source can't be a URL for COPY");
       }
-      if (this.flag(instruction, 'checksum')) throw new Error("checksum can't be specified for non-HTTP(S) sources");
+      if (checksum) throw new Error("checksum can't be specified for non-HTTP(S) sources");
 
-      const tree = await this.build.filesOf(this.flag(instruction, 'from'));
-      for (const source of findSources(tree, path, filter)) sources.push(isAdd ? await extracted(source) : source);
+      const tree = await this.build.filesOf(from);
+      for (const source of findSources(tree, path, filter)) sources.push(extracts ? await extracted(source) : source);
     }
     return sources;
   }
 
   private async copy(instruction: Instruction, title: string): Promise<void> {
-    const { text } = instruction;
-    const operands = copyOperands(instruction, this.escapeCharacter);
+    const { keyword, operands, heredocs } = instruction;
+    const isPath = (operand: string) => heredocs.length === 0 || !parseHeredocMarker(operand);
+    const paths = operands.slice(0, -1).filter(isPath).map(this.expand);
     const target = this.expand(operands.at(-1) ?? '');
     let destination = this.absolute(target);
     if (directoryTarget.test(target)) destination += '/';
 
-    const sources = await this.sourcesOf(instruction, operands.slice(0, -1));
+    const sources = [...(await this.sourcesOf(instruction, paths)), ...heredocs.map((each) => this.inlineSource(each))];
     const options = { chown: this.flag(instruction, 'chown'), chmod: this.flag(instruction, 'chmod') };
     if (!options.chmod) {
       for (const { entries } of sources) this.build.markUsed(entries);
     }
     const files = await Promise.all(sources.map(async ({ isFile, entries }) => [isFile, await fingerprint(entries)]));
-    await this.addLayer(title, text, [destination, options, files], async (tree) =>
+
+    const flags = Object.entries(options).flatMap(([name, value]) => (value ? `--${name}=${value}` : []));
+    if (this.flag(instruction, 'parents') === 'true') flags.unshift('--parents');
+    const words = [keyword, ...flags, ...paths, ...heredocs.map(({ name }) => `<<${name}`), target];
+    await this.addLayer(title, historyEntry(words), [destination, options, files], async (tree) =>
       copyLayer(tree, sources, destination, options),
     );
   }
 
   private async mountOf(text: string): Promise<TemporaryMount> {
-    const fields = Object.fromEntries(this.expand(text).split(',').map(splitAssignment));
-    const { type = 'bind', from = '' } = fields;
-    const source = fields.source ?? fields.src ?? '.';
-    const target = fields.target ?? fields.destination ?? fields.dst;
-    if (!['bind', 'cache', 'tmpfs'].includes(type)) throw new Error(`RUN --mount=type=${type} is not supported here`);
-    if (!target) throw new Error('invalid mount target ""');
-
+    const { type, from, source, target, readonly } = parseMount(this.expand(text), this.settings.warn);
     let entries = [directoryEntry('source', { mode: 0o1777 })];
     if (type === 'bind') {
       const sources = findSources(await this.build.filesOf(from), source);
       entries = copyLayer(new FileTree(), sources, 'source');
     }
     this.build.markUsed(entries);
-    const readonly = type === 'bind' && !('rw' in fields || 'readwrite' in fields);
     return { target: this.absolute(target), entries, readonly };
   }
 
@@ -232,23 +253,28 @@ export class StageBuilder {
     if (flagValues(instruction, 'network').includes('host')) throw new Error('network.host is not allowed');
 
     // A here-document that stands alone is the script. Otherwise the shell reads the here-documents itself.
-    const script = heredocWords(rest).length === 1 ? heredocs[0]?.content : undefined;
-    const bodies = heredocs.map(({ name, content }) => content + name);
-    let command = commandOf(script ?? [rest, ...bodies].join('\n'), this.config);
-    if (script?.startsWith('#!')) {
-      const target = '/dev/pipes/script';
-      mounts.push({ target, entries: [fileEntry('source', toBytes(script), 0o755)], readonly: true });
-      command = [target];
+    const script = heredocWords(rest).length === 1 ? heredocs[0] : undefined;
+    const bodies = heredocs.map(({ name, body }) => body + name);
+    let text = script ? contentOf(script) : [rest, ...bodies].join('\n');
+    if (script && text.startsWith('#!')) {
+      if (!script.body.startsWith('#!')) this.settings.warn('Docker reads an indented "#!" as a comment');
+      const target = `/dev/pipes/${script.name.replace(/\W/g, '_')}`;
+      mounts.push({ target, entries: [fileEntry('source', toBytes(text), 0o755)], readonly: true });
+      text = target;
     }
+    const command = commandOf(text, this.config);
 
-    const env = formatEnvironment(this.variables());
+    const { variables, budget } = this.settings;
+    const env = formatEnvironment(variables);
+    budget.spend(env.join().length);
     const files = await Promise.all(
       mounts.map(async (mount) => ({ ...mount, entries: await fingerprint(mount.entries) })),
     );
     // The history lists build arguments as Docker does: "RUN |2 A=1 B=2 /bin/sh -c ...".
-    const args = this.args.size > 0 ? [`|${this.args.size}`, ...formatEnvironment(this.args)] : [];
+    const args = [...this.argNames].map((name) => `${name}=${variables.get(name) ?? ''}`);
+    const count = args.length > 0 ? [`|${args.length}`] : [];
     const inputs = [command, env, this.config.User, this.config.WorkingDir, files];
-    await this.addLayer(title, ['RUN', ...args, ...command].join(' '), inputs, (tree) =>
+    await this.addLayer(title, historyEntry(['RUN', ...count, ...args, ...command]), inputs, (tree) =>
       this.build.run({ image: this.image, tree, command, env, mounts }),
     );
   }

@@ -5,6 +5,7 @@ import { type FieldErrorList, type FieldPath, forbidden, invalid, notSupported, 
 import type { Container, HTTPGetAction, Lifecycle, LifecycleHandler, PodOS, Probe } from '../../generated/types.ts';
 import { isHttpHeaderName, isValidPortName, isValidPortNum } from '../../names.ts';
 import { nonNegative } from '../common.ts';
+import { linuxSignals } from './signals.ts';
 
 function validatePort(errors: FieldErrorList, port: number | string | undefined, at: FieldPath): void {
   const messages = typeof port === 'string' ? isValidPortName(port) : isValidPortNum(port ?? 0);
@@ -67,17 +68,6 @@ function validateProbe(errors: FieldErrorList, probe: Probe, at: FieldPath, grac
     errors.push(invalid(at.child('terminationGracePeriodSeconds'), probeGrace, 'must be greater than 0'));
 }
 
-const linuxSignals = [
-  ...['ABRT', 'ALRM', 'BUS', 'CHLD', 'CLD', 'CONT', 'FPE', 'HUP', 'ILL', 'INT', 'IO', 'IOT', 'KILL', 'PIPE', 'POLL'],
-  ...['PROF', 'PWR', 'QUIT', 'RTMAX'],
-  ...Array.from({ length: 14 }, (_, i) => `RTMAX-${i + 1}`),
-  'RTMIN',
-  ...Array.from({ length: 15 }, (_, i) => `RTMIN+${i + 1}`),
-  ...['SEGV', 'STKFLT', 'STOP', 'SYS', 'TERM', 'TRAP', 'TSTP', 'TTIN', 'TTOU', 'URG', 'USR1', 'USR2', 'VTALRM'],
-  ...['WINCH', 'XCPU', 'XFSZ'],
-]
-  .map((name) => `SIG${name}`)
-  .sort();
 const windowsSignals = ['SIGKILL', 'SIGTERM'];
 
 function validateStopSignal(errors: FieldErrorList, signal: string, at: FieldPath, os: PodOS | undefined): void {

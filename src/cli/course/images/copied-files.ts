@@ -1,8 +1,8 @@
 // Checks what a Dockerfile copies: each source must exist, and no secret may be published by accident.
 
 import { findSources } from '../../../image-builder/copy.ts';
-import { DockerfileError } from '../../../image-builder/dockerfile.ts';
 import type { CopiedPath } from '../../../image-builder/inputs.ts';
+import { DockerfileError } from '../../../image-builder/problems.ts';
 import { type Entry, FileTree } from '../../../image-store/file-tree.ts';
 import { attempt } from '../../../lib/errors.ts';
 

@@ -2,8 +2,8 @@
 
 import { readFileSync, statSync } from 'node:fs';
 import { fullName } from '../../../cri/image-reference.ts';
-import { DockerfileError } from '../../../image-builder/dockerfile.ts';
 import { inputsOf } from '../../../image-builder/inputs.ts';
+import { DockerfileError } from '../../../image-builder/problems.ts';
 import { checkArchiveSize } from '../../../image-store/image-archive.ts';
 import type { Course } from '../../../lessons/courses/format.ts';
 import { courseError } from '../../../lessons/courses/yaml-reader.ts';
