@@ -1,0 +1,78 @@
+// Generated files for `--env-file` give the variables that the real Docker client sends, or a message with the cause.
+// The client talks to a mock engine, which records the request.
+
+import { execFile } from 'node:child_process';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { json } from 'node:stream/consumers';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { condaProgram } from '../../../src/api/testing/conda.ts';
+import { envFromFiles } from '../../../src/docker/testing/env-from-files.ts';
+import { seededRandom } from '../../../src/env/random.ts';
+import { splitAssignment } from '../../../src/image-builder/words.ts';
+import { skipIf } from '../../../src/lib/testing/skip.ts';
+import { exported, generateEnvFiles } from './generated/env-file.ts';
+import { seedsOf } from './generated/seeds.ts';
+
+const client = condaProgram('docker', 'docker-cli', '29.5.2');
+
+/** The client's errors, and the error or warning that corresponds to each here. */
+const causes: [real: RegExp, ours: RegExp][] = [
+  [/contains whitespaces/, /contains whitespaces|carriage return/],
+  [/no variable name/, /no variable name/],
+  [/invalid utf8/, /UTF-8/],
+  [/token too long/, /longer than 65535 bytes/],
+];
+
+/** Warnings about what Docker would put into a name or a value. docs/docker/build-reference.md lists them. */
+const knownDifferences = /carriage return|byte order mark/;
+
+const hasLongLine = (files: Record<string, Uint8Array>) =>
+  Object.values(files).some((bytes) => /^[^\n]{65536}|\n[^\n]{65536}/.test(Buffer.from(bytes).toString('latin1')));
+
+skipIf(client.missing).describe('docker run --env-file', () => {
+  let directory = '';
+  let sent: string[] = [];
+  const engine = createServer(async (request, response) => {
+    if (request.method === 'POST') sent = ((await json(request)) as { Env: string[] | null }).Env ?? [];
+    response.writeHead(200, { 'Api-Version': '1.47', 'Content-Type': 'application/json' }).end('{"Id": "0"}');
+  });
+
+  beforeAll(async () => {
+    directory = mkdtempSync(join(tmpdir(), 'drydock-env-file-'));
+    await new Promise<void>((resolve) => engine.listen(join(directory, 'engine.sock'), resolve));
+  });
+  afterAll(() => {
+    engine.close();
+    rmSync(directory, { recursive: true });
+  });
+
+  function runClient(files: Record<string, Uint8Array>): Promise<{ env?: string[]; error?: string }> {
+    for (const [name, bytes] of Object.entries(files)) writeFileSync(join(directory, name), bytes);
+    const flags = Object.keys(files).map((name) => `--env-file=${name}`);
+    const args = [`--config=${directory}`, `--host=unix://${directory}/engine.sock`, 'create', ...flags, 'image'];
+    return new Promise((resolve) => {
+      execFile(client.path!, args, { cwd: directory, env: exported }, (error, _, stderr) => {
+        resolve(error ? { error: stderr } : { env: sent });
+      });
+    });
+  }
+
+  test.each(seedsOf(100))('seed %i', async (seed) => {
+    const files = generateEnvFiles(seededRandom(seed));
+    const real = await runClient(files);
+    const ours = await envFromFiles(files, exported);
+    if (real.error) {
+      // The client stops at the first fault, but we check the lengths of all lines first.
+      const [, firstCause] = causes.find(([pattern]) => pattern.test(real.error ?? '')) ?? [];
+      const cause = ours.error && hasLongLine(files) ? /longer than 65535 bytes|no variable name/ : firstCause;
+      expect(ours.warnings + (ours.error ?? '')).toMatch(cause ?? real.error);
+    } else if (!knownDifferences.test(ours.warnings)) {
+      expect(ours.error).toBeUndefined();
+      expect(new Map(ours.env?.map(splitAssignment))).toEqual(new Map(real.env?.map(splitAssignment)));
+      expect(ours.warnings).not.toContain('Docker refuses');
+    }
+  });
+});
