@@ -32,6 +32,7 @@ const areas: Record<string, string[]> = {
   networking: [integration('src/cri/v86/network/network')],
   volumes: [conformance('node/volumes')],
   'building images': [spec('build-image')],
+  'parsers under fuzzing': [slow('test/fuzz/fuzz')],
   kubectl: [conformance('kubectl/our-kubectl')],
   Helm: [conformance('helm/releases')],
   kubeadm: [integration('test/integration/kubeadm/command')],

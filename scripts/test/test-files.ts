@@ -7,7 +7,7 @@ export const testPatterns = {
   unit: [
     '{src,scripts,test/course/assignments,test/compatibility,test/course/walk,test/support,test/suites/upstream}/**/*.test.ts',
   ],
-  slow: ['{src,scripts}/**/*.slow.test.ts'],
+  slow: ['{src,scripts,test/fuzz}/**/*.slow.test.ts'],
   integration: ['{src,scripts,test/integration,test/course/killercoda}/**/*.integration.test.ts'],
   lessons: ['test/course/lessons/**/*.test.ts'],
   simulation: ['test/simulation/**/*.test.ts'],
