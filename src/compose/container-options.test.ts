@@ -24,3 +24,16 @@ test.for(['up', 'run web'])('%s passes on init and the capabilities', async (lin
   const options = await optionsOf({ init: true, cap_add: ['NET_ADMIN'], cap_drop: ['ALL'] }, line);
   expect(options).toMatchObject({ init: true, capAdd: ['NET_ADMIN'], capDrop: ['ALL'] });
 });
+
+test("run's capabilities override the service's", async () => {
+  const service = { cap_add: ['NET_ADMIN', 'SYS_TIME'], cap_drop: ['CHOWN'] };
+  const options = await optionsOf(service, 'run --cap-add=CHOWN --cap-drop=NET_ADMIN web');
+  expect(options).toMatchObject({ capAdd: ['SYS_TIME', 'CHOWN'], capDrop: ['NET_ADMIN'] });
+});
+
+test("a link from the host's network is ignored with a warning", async () => {
+  const services = { web: { image: 'web', network_mode: 'host', links: ['db'] }, db: { image: 'web' } };
+  const { created, output } = await runWithFakeDaemon('up --no-deps web', services, { local: ['web'] });
+  expect(created?.links).toEqual([]);
+  expect(output).toContain('The link from "web" to "db" is ignored');
+});

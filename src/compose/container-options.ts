@@ -72,26 +72,13 @@ export function addImageVolumes({ image, mounts = [] }: ContainerOptions, config
   }
 }
 
-/** The names that the project's `links` give to a service. */
-function linkAliases(model: Model, key: string): string[] {
-  const aliases: string[] = [];
-  for (const { links = [] } of Object.values(model.services)) {
-    for (const link of links) {
-      const [target, alias] = link.split(':');
-      if (target === key && alias) aliases.push(alias);
-    }
-  }
-  return aliases;
-}
-
 function networksOf(model: Model, key: string, service: Service) {
   const { network_mode: mode, networks = { default: null } } = service;
   if (mode && isPredefined(mode)) return [{ name: mode }];
 
-  const aliases = [key, ...linkAliases(model, key)];
   return Object.entries(networks).map(([network, attachment]) => ({
     name: model.networks[network]?.name ?? network,
-    aliases: aliases.concat(attachment?.aliases ?? []),
+    aliases: [key, ...(attachment?.aliases ?? [])],
   }));
 }
 

@@ -9,6 +9,7 @@ import { isRequested } from './context.ts';
 import { ensureImages } from './images.ts';
 import { label, labelOf, replicasOf, serviceOf } from './labels.ts';
 import { removeAll, stopAll } from './lifecycle.ts';
+import { linksOf } from './links.ts';
 import type { Project } from './loader/load.ts';
 import type { Service } from './loader/schema.ts';
 import { progress, warn } from './output.ts';
@@ -72,6 +73,7 @@ async function convergeReplica(
   old: ContainerRecord | undefined,
 ): Promise<ContainerRecord> {
   const options = containerOptions(project, key, number);
+  options.links = await linksOf(context, project.model, key, number);
   const image = await getImage(context, options.image);
   addImageVolumes(options, image.document.config);
   const hash = configHash(image.id, options, project.model.services[key]!);

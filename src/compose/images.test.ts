@@ -1,4 +1,4 @@
-// The cases of pulling and building that the recording in pull-policy.test.ts does not cover.
+// The cases of pulling and building that the recording in pull-policy.slow.test.ts does not cover.
 
 import { expect, test } from 'vitest';
 import { runWithFakeDaemon } from './testing/fake-daemon.ts';
@@ -24,7 +24,7 @@ test('a stand-in is pulled only if the image is not going to be built', async ()
 test('a failed pull takes one line, and one build serves the services that share the image', async () => {
   const { steps, output, error } = await runWithFakeDaemon('up', { copy: { image: 'nginx' }, web });
   expect({ steps, error }).toEqual({ steps: ['pull nginx', 'build'], error: '' });
-  expect(output).toContain(' Image nginx  Not pulled: not found\n Image nginx  Built\n');
+  expect(output).toContain(' Image nginx  Not pulled. To see why: docker pull nginx\n Image nginx  Built\n');
 });
 
 test("a service may use the default name of another one's image, with a warning", async () => {

@@ -1,6 +1,7 @@
 // Prints the logs of several containers, each line after the name of its container.
 
 import type { Context } from '../docker/client.ts';
+import { logRange } from '../docker/commands/log-range.ts';
 import type { ContainerRecord } from '../dockerd/api.ts';
 import { linesOf } from '../lib/async/lines.ts';
 import { onAbort } from '../lib/async/on-abort.ts';
@@ -27,6 +28,7 @@ export function shortName(container: ContainerRecord): string {
 
 export function logPrinter(context: Context, containers: ContainerRecord[]) {
   const { daemon, io, flags } = context;
+  const range = logRange(context);
   const names = containers.map(shortName);
   const nameWidth = Math.max(...names.map((name) => name.length));
   /** By name, the timestamp of the last line that was read. */
@@ -44,21 +46,21 @@ export function logPrinter(context: Context, containers: ContainerRecord[]) {
   async function read(container: ContainerRecord, options: ReadOptions): Promise<void> {
     const { follow = false, tailLines, silent } = options;
     const name = shortName(container);
-    const since = cursorOf(name);
+    const printedUntil = cursorOf(name);
     const prefix = prefixOf(name);
 
     async function print(stream: ReadableStream<Uint8Array>): Promise<void> {
       for await (const line of linesOf(stream)) {
         const [time = ''] = line.split(' ', 1);
         if (time > cursorOf(name)) cursors.set(name, time);
-        if (silent || time <= since) continue;
+        if (silent || time <= printedUntil) continue;
         const text = flags.bool('timestamps') ? line : line.slice(time.length + 1);
         io.stdout(`${prefix}${text}\n`);
       }
     }
 
     const tail = tailLines === undefined ? {} : { tailLines };
-    const process = await daemon.open('logs', container.status.id, { follow, timestamps: true, ...tail });
+    const process = await daemon.open('logs', container.status.id, { follow, timestamps: true, ...tail, ...range });
     const unsubscribe = io.signal && onAbort(io.signal, () => process.kill());
     await Promise.all([print(process.stdout), print(process.stderr)]).finally(unsubscribe);
   }
@@ -68,7 +70,7 @@ export function logPrinter(context: Context, containers: ContainerRecord[]) {
     return read(container, { tailLines: 1, silent: true });
   }
 
-  /** Follows a container across restarts, until it has exited for good or is removed. */
+  /** Follows a container across restarts, until it has exited for good or is removed, or --until has passed. */
   async function follow(container: ContainerRecord, tailLines?: number): Promise<void> {
     const name = shortName(container);
     let reportedExitTime: number | undefined;
@@ -77,6 +79,7 @@ export function logPrinter(context: Context, containers: ContainerRecord[]) {
       const current = all.find(({ status }) => status.id === container.status.id);
       if (!current || current.status.state === 'created') return;
       await read(current, { follow: true, tailLines: cursors.has(name) ? undefined : tailLines });
+      if (range.until && Date.parse(range.until) <= io.clock.now()) return;
 
       const { state, exitCode, finishedAt } = current.status;
       if (state !== 'running') {

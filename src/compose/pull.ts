@@ -4,7 +4,6 @@ import { fullName } from '../cri/image-reference.ts';
 import type { Context } from '../docker/client.ts';
 import { pullImage } from '../docker/commands/transfer.ts';
 import { repositoryOf } from '../dockerd/api.ts';
-import { toBytes } from '../lib/encoding/bytes.ts';
 import { progress, warn } from './output.ts';
 
 const discard = () => {};
@@ -30,21 +29,13 @@ export async function pullRequired(context: Context, image: string): Promise<boo
   return code === 0;
 }
 
-/** For an image that can be built instead, a failure is expected, and so takes one line without advice. */
+/** For an image that can be built, a failure is expected, and the daemon's advice to use other images would mislead. */
 export async function pullBuildable(context: Context, image: string): Promise<boolean> {
   progress(context, `Image ${image}`, 'Pulling');
-  let messages = '';
-  const stderr = (data: string | Uint8Array) => {
-    messages += new TextDecoder().decode(toBytes(data));
-  };
-  const code = await pullImage({ ...context, io: { ...context.io, stderr, hint: discard } }, image, discard);
-  if (code === 0) {
-    context.io.stderr(messages);
-    await reportPulled(context, image);
-  } else {
-    const [cause] = messages.split('\n');
-    progress(context, `Image ${image}`, `Not pulled: ${cause}`);
-  }
+  const silent = { ...context, io: { ...context.io, stderr: discard, hint: discard } };
+  const code = await pullImage(silent, image, discard);
+  if (code === 0) await reportPulled(context, image);
+  else progress(context, `Image ${image}`, `Not pulled. To see why: docker pull ${image}`);
   return code === 0;
 }
 

@@ -15,6 +15,7 @@ import { down } from './down.ts';
 import { build, pull } from './images.ts';
 import { ls, ps } from './list.ts';
 import { logs } from './logs.ts';
+import { stats, top } from './monitor.ts';
 import { port } from './port.ts';
 import { exec, run } from './run.ts';
 import { up } from './up.ts';
@@ -44,7 +45,9 @@ const commands = [
   rm,
   run,
   start,
+  stats,
   stop,
+  top,
   up,
   version,
 ];

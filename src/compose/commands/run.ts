@@ -11,6 +11,7 @@ import { type ComposeCommand, dockerFlags, forwardedFlags, runDockerCommand } fr
 import { converge, prepare } from '../converge.ts';
 import { label } from '../labels.ts';
 import { startAll } from '../lifecycle.ts';
+import { linksOf } from '../links.ts';
 import type { Project } from '../loader/load.ts';
 import { splitCommand } from '../loader/short-syntax.ts';
 import { warn } from '../output.ts';
@@ -20,6 +21,8 @@ import { waitForDependencies } from '../wait.ts';
 import { indexFlag, prepareFlags, startFlags } from './flags.ts';
 
 const nameSuffixLength = 12;
+/** A one-off container has the options of this replica. */
+const replica = 1;
 
 const processFlags = [
   ...dockerFlags(dockerRun, ['env', 'user', 'workdir', 'interactive', 'tty']),
@@ -55,7 +58,6 @@ function oneOffOptions(context: Context, project: Project, key: string, command:
   const service = project.model.services[key]!;
   service.environment = { ...service.environment, ...assignments(flags.list('env'), io.environment()) };
 
-  const replica = 1;
   const defaults = containerOptions(project, key, replica);
   const suffix = fnv1a64(String(io.clock.now())).toString(16).slice(-nameSuffixLength);
   const options: ContainerOptions = {
@@ -79,6 +81,11 @@ function oneOffOptions(context: Context, project: Project, key: string, command:
   if (!flags.bool('service-ports')) options.ports = [];
   if (flags.changed('user')) options.user = flags.string('user');
   if (flags.changed('workdir')) options.workdir = flags.string('workdir');
+
+  const added = flags.list('cap-add');
+  const dropped = flags.list('cap-drop');
+  options.capAdd = [...(service.cap_add ?? []).filter((name) => !dropped.includes(name)), ...added];
+  options.capDrop = [...(service.cap_drop ?? []).filter((name) => !added.includes(name)), ...dropped];
   return options;
 }
 
@@ -90,7 +97,7 @@ export const run: ComposeCommand = {
     ...processFlags,
     ...startFlags,
     ...prepareFlags,
-    ...dockerFlags(dockerRun, ['rm', 'name', 'entrypoint']),
+    ...dockerFlags(dockerRun, ['rm', 'name', 'entrypoint', 'cap-add', 'cap-drop']),
     bool('service-ports', "Publish the service's ports", { short: 'P' }),
   ],
   async action(context) {
@@ -106,6 +113,7 @@ export const run: ComposeCommand = {
     await waitForDependencies(context, project, key);
 
     const options = oneOffOptions(context, project, key, command);
+    options.links = await linksOf(context, project.model, key, replica);
     // createContainer would pull a missing image, against the pull policy.
     await getImage(context, options.image);
     const container = await createContainer(context, options);

@@ -18,7 +18,7 @@ import { run } from '../commands/run.ts';
 import { up } from '../commands/up.ts';
 import type { ComposeCommand } from '../context.ts';
 
-export interface ImagePlaces {
+interface ImagePlaces {
   /** Pulled earlier. */
   local?: string[];
   built?: string[];
@@ -56,7 +56,7 @@ function fakeDaemon(places: ImagePlaces) {
         const name = fullName(image);
         seen.steps.push(`pull ${image}`);
         if (built.has(name)) return;
-        if (!registry.has(name) && !standIns.has(name)) throw new Error('not found\nSome advice.');
+        if (!registry.has(name) && !standIns.has(name)) throw new Error('not found');
         pulled.add(name);
       }),
     build: () =>

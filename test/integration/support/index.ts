@@ -13,6 +13,7 @@ import { createSimulatedHost } from '../../../src/cluster/in-process/simulated-h
 import { connectNode } from '../../../src/cluster/node-client.ts';
 import { hollowMachine, nodeProcess } from '../../../src/cluster/processes/node.ts';
 import { sleep } from '../../../src/env/clock.ts';
+import type { FetchFile } from '../../../src/env/download.ts';
 import { seededRandom } from '../../../src/env/random.ts';
 import { createMemoryDisks } from '../../../src/env/simulated/memory-disk.ts';
 import { openChannelConnection } from '../../../src/lib/http/channel-connection.ts';
@@ -31,8 +32,8 @@ interface Options {
   /** Default: 2. */
   workers?: number;
   seed?: number;
-  /** A URL that serves `public/`, for Linux nodes that pull from registries. */
-  assets?: string;
+  /** A URL that serves `public/`, for Linux nodes that pull from registries, or a function that replaces its files. */
+  assets?: string | FetchFile;
   /**
    * The configuration of a link. Its nodes and control plane are ignored, unless it is kubeadm-style. Racks keep their
    * nodes.
