@@ -18,7 +18,7 @@ test.each([
   ['numpy==1.21.6 (from versions: 1.21.1, 1.22.0)', 'Make the edits'],
   ['a>=3 (from versions: 1.0)', 'allow a version'],
   ['a==3 (from b) (from versions: 1.0)', 'allow a version'],
-  ['flaks (from versions: none)', 'check the name'],
+  ['flaks (from versions: none)', 'Check the name'],
 ])('pip finds no version for %s', (requirement, advice) => {
   const hint = hintFor(`ERROR: Could not find a version that satisfies the requirement ${requirement}`);
   expect(hint).toContain(advice);
