@@ -54,7 +54,7 @@ function jqFilter({ expression, inputs, isEvalAll }: Query, { notations }: State
 
   // Origins are in jq's order, which differs from yq's after a ",".
   const origins = combines || complete === jq ? '$origins' : `try [path(${complete})] catch $origins`;
-  return `. as $_docs | [.[].merges[]] as $_merges | ${notations.spellsNull} as $_spellsNull
+  return `. as [$_docs, $_aliased] | $_docs | [.[].merges[]] as $_merges | ${notations.spellsNull} as $_spellsNull
     | [.[] | .aliases[][1] as $_at | .value | getpath($_at)?] as $_anchored | ${prelude}
     ${start} | ${eachDocument} | _reporting([${results}]) as $results
     | (try [path(${origin})] catch []) as $origins
@@ -86,14 +86,15 @@ export async function evaluate(query: Query, state: State, io: YqIo): Promise<Ev
   const { expression, inputs } = query;
   const { notations, uncertain, used, included } = state;
   const filter = jqFilter(query, state);
-  const input = toJson(inputs.map(({ document: _, ...fields }) => fields));
+  const documents = toJson(inputs.map(({ document: _, ...fields }) => fields));
+  const unexploded = used.has('explode') ? [] : [...inputs, ...included];
+  // Expanded aliases can be large, and an argument of that size overflows jq's stack.
+  const input = `[${documents},${toJson(unexploded.flatMap(aliasedEntries))}]`;
 
   const flags = ['-c', '--argjson', '_env', JSON.stringify(io.environment())];
-  const unexploded = used.has('explode') ? [] : [...inputs, ...included];
-  flags.push('--argjson', '_aliased', toJson(unexploded.flatMap(aliasedEntries)));
   // to_number keeps leading zeros, which make a number octal for Kubernetes.
   if (expression.jq.includes('_to_number')) {
-    for (const [text] of (input + expression.jq).matchAll(numberWithLeadingZero)) notations.encode(text);
+    for (const [text] of (documents + expression.jq).matchAll(numberWithLeadingZero)) notations.encode(text);
   }
   flags.push('--argjson', '_numbers', JSON.stringify(notations.numbers));
 

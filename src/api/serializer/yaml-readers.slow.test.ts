@@ -78,3 +78,9 @@ test("the editor's checks count all documents of a file, also when they are cach
   expect(parseManifests('aliases.yaml', manyDocuments).manifests).toEqual([]);
   expect(parseManifests('aliases.yaml', manyDocuments).manifests).toEqual([]);
 });
+
+test('yq reads a file whose aliases stay just within the limit', async () => {
+  const [first = ''] = manyDocuments.split('---\n');
+  const result = await openTerminal({ 'file.yaml': first }).run(`yq '.["x-c"][29][29] | length' file.yaml`);
+  expect(result).toMatchObject({ code: 0, stdout: '9000\n' });
+}, 60_000);
