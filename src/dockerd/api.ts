@@ -60,6 +60,8 @@ export interface MountOptions {
 }
 
 export interface CopyOptions {
+  /** The container as the user named it, for errors. */
+  containerName: string;
   from: string;
   to: string;
   /** Whether the copy goes into the container. */

@@ -72,7 +72,7 @@ export function fillCommand(container: Container, volumes: Mount[]): ExecRequest
 
 /** `terminal` is where the terminal's files are mounted, unless they are the node's. */
 export function copyCommand(container: Container, mounts: Mount[], terminal: string | undefined, options: CopyOptions) {
-  const { from, to, inward, follow } = options;
+  const { containerName, from, to, inward, follow } = options;
   const lines = mounts
     .toSorted((a, b) => a.containerPath.length - b.containerPath.length)
     .map((each) => `attach ${quote(each.hostPath)} ${quote(each.containerPath)} ${each.readonly ? 'ro' : 'rw'}`);
@@ -84,6 +84,6 @@ export function copyCommand(container: Container, mounts: Mount[], terminal: str
   const paths = inward ? [local, from, inside, to] : [inside, from, local, to];
   const missing = inward
     ? `lstat ${from}: no such file or directory`
-    : `Error response from daemon: Could not find the file ${from} in container ${container.podSandbox.config.metadata.name}`;
+    : `Error response from daemon: Could not find the file ${from} in container ${containerName}`;
   return command(container, [...lines, copy], [...paths, follow ? 'follow' : '', missing]);
 }

@@ -32,14 +32,21 @@ export const cp: DockerCommand = {
     if (from.container && to.container) throw new Error('copying between containers is not supported');
     if (!from.container && !to.container) throw new Error('must specify at least one container source');
 
-    const container = await daemon.call('container', from.container || to.container);
+    const containerName = from.container || to.container;
+    const container = await daemon.call('container', containerName);
     // The container's path may be inside a bind mount.
     await serveBindMounts(context, container);
     // In an ssh session, local paths are the node's own and need no mount.
     const mountKey = io.node ? undefined : `copy-${randomHex(systemRandom, 8)}`;
     if (mountKey) await serveFiles(context, container, mountKey, '/');
 
-    const options = { from: from.path, to: to.path, inward: !from.container, follow: flags.bool('follow-link') };
+    const options = {
+      containerName,
+      from: from.path,
+      to: to.path,
+      inward: !from.container,
+      follow: flags.bool('follow-link'),
+    };
     const code = await relay(io, await daemon.open('copy', container.status.id, { ...options, terminal: mountKey }));
     await io.files.sync();
     return code;

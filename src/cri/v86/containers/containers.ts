@@ -333,7 +333,9 @@ export class Containers {
     status.finishedAt = Math.max(this.env.clock.now(), status.startedAt);
     status.exitCode = exitCode;
     if (signal > 0) status.signal = signal;
-    if (outOfMemory && exitCode === killedExitCode && !container.killed) status.reason = 'OOMKilled';
+    const endedByOomKill = exitCode === killedExitCode && !container.killed;
+    // As in Docker, the kill of any one process counts, even if the container outlived it.
+    if (outOfMemory && (endedByOomKill || container.config.singleProcessOomKill)) status.reason = 'OOMKilled';
     else status.reason = exitCode === 0 ? 'Completed' : 'Error';
     status.pid = 0;
     delete container.stream;
