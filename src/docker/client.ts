@@ -13,6 +13,7 @@ import { checkArchiveSize } from '../image-store/image-archive.ts';
 import { onAbort } from '../lib/async/on-abort.ts';
 import { concat, toBytes } from '../lib/encoding/bytes.ts';
 import { messageOf } from '../lib/errors.ts';
+import { manualUrl } from '../lib/manual.ts';
 import type { Duplex } from '../lib/socket.ts';
 import type { DockerIo } from './io.ts';
 
@@ -52,7 +53,9 @@ function daemonNode({ node, cluster }: Pick<DockerIo, 'node' | 'cluster'>): Node
     ({ state, runtime }) => state === 'starting' || (state === 'running' && runtime === 'linux'),
   );
   if (!first) {
-    throw refuse('it needs a running Linux node. Hollow nodes run no processes, and Docker hosts are never used');
+    throw refuse(
+      `it needs a running Linux node. Hollow nodes run no processes, and Docker hosts are never used. See ${manualUrl('learning/troubleshooting.md#the-nodes-are-hollow')}`,
+    );
   }
   if (first.state === 'starting') throw refuse(`${first.name} is still starting`);
   return node ?? connectNode(cluster, first.name);
