@@ -35,7 +35,7 @@ skipIf(noImage).describe('docker run', { timeout: 120_000 }, () => {
     await until(get('web', 'api'), /one/);
     await until(get('one', 'db'), /db/);
     expect(await ok('curl -sS localhost:8080')).toBe('web\n');
-    expect(await ok('docker exec web cat /etc/hosts')).toMatch(/172\.19\.0\.2\t.*192\.0\.2\.7\told/s);
+    expect(await ok('docker exec web cat /etc/hosts')).toMatch(/192\.0\.2\.7\told\n172\.19\.0\.2\t\w{12}\n$/);
     expect(await failure('docker exec web nslookup db')).toMatch(/127\.0\.0\.11.*NXDOMAIN/s);
     expect(await failure(get('plain', 'plain'))).toContain('bad address');
     const db = (await ok('docker inspect -f {{.NetworkSettings.Networks.back.IPAddress}} db')).trim();
@@ -64,6 +64,9 @@ skipIf(noImage).describe('docker run', { timeout: 120_000 }, () => {
   test('the networks none and host, nginx and the package mirror', async () => {
     expect(await ok('docker run --rm --network none busybox ls /sys/class/net')).not.toContain('eth0');
     expect(await ok('docker run --rm --network host busybox ls /sys/class/net')).toContain('docker0');
+    expect(await ok('docker run --rm --network host --add-host old:192.0.2.7 busybox cat /etc/hosts')).toMatch(
+      /^127.0.0.1 localhost\n.*\n192.0.2.7\told\n$/s,
+    );
     await ok('docker network create app');
     const config =
       'events {} http { server { resolver 127.0.0.11; set $to api; location / { proxy_pass http://$to; } } }';
@@ -74,6 +77,40 @@ skipIf(noImage).describe('docker run', { timeout: 120_000 }, () => {
     await until('curl -s localhost:8080', /^api/);
     const connect = "import socket as s; s.create_connection(('192.0.2.100', 10300)); print(s.gethostbyname('api'))";
     expect(await ok(`docker run --rm --network app python:3.11-slim python -c "${connect}"`)).toBe('172.19.0.3\n');
+  });
+
+  test('a link on the default bridge adds a host and variables, and needs a running container', async () => {
+    await serve('db', '-h primary --expose 80 -e ROLE=main');
+    await serve('web', '--link db:store -e STORE_PORT=mine');
+    await until(get('web', 'store'), /db/);
+    expect(await ok('docker exec web grep store /etc/hosts')).toMatch(/^172\.17\.0\.\d+\tstore primary db\n$/);
+    const variables = 'echo $STORE_NAME $STORE_ENV_ROLE $STORE_PORT $STORE_PORT_80_TCP';
+    expect(await ok(`docker exec web sh -c '${variables}'`)).toMatch(
+      /^\/web\/store main mine tcp:\/\/172.17.0.\d+:80\n/,
+    );
+
+    await ok('docker rename db old; docker restart -t 0 web');
+    expect(await ok('docker inspect -f {{.HostConfig.Links}} web')).toBe('[/old:/web/store]\n');
+    expect(await ok(get('web', 'old'))).toBe('db\n');
+    await ok('docker kill old web');
+    expect(await failure('docker start web')).toContain('Cannot link to a non running container: /old AS /web/store');
+  });
+
+  test('a link on a user-defined network is a private alias, and names follow a rename', async () => {
+    await ok('docker network create app');
+    await serve('web', '--network app --link db:store');
+    await serve('db', '--network app');
+    await until(get('web', 'store'), /db/);
+    expect(await failure(get('db', 'store'))).toContain('bad address');
+    expect(await ok('docker inspect -f {{.NetworkSettings.Networks.app.Links}} web')).toBe('[db:store]\n');
+    expect(await failure('docker run --link db busybox')).toContain('not attached to default bridge network');
+
+    expect(await failure('docker rename db web')).toMatch(/already in use.*failed to rename container named db/s);
+    expect(await failure("docker rename db 'a b'")).toContain('Invalid container name');
+    await ok('docker container rename db old');
+    expect(await failure('docker cp old:/missing .')).toContain('in container old');
+    expect(await ok(get('web', 'old'))).toBe('db\n');
+    expect(await failure(get('web', 'db'))).toContain('bad address');
   });
 
   test('health follows the check', async () => {
@@ -118,6 +155,11 @@ skipIf(noImage).describe('docker run', { timeout: 120_000 }, () => {
     ['run --network-alias a busybox', 'only supported for user-defined'],
     ['run --network none --network bridge busybox', 'multiple networks'],
     ['run --add-host a:b busybox', 'invalid IP address'],
+    ["run -h $'a\\n192.0.2.1 b' busybox", 'invalid hostname "a\\n192.0.2.1 b"'],
+    ["run --network-alias $'a\\nb' busybox", 'invalid network alias'],
+    ['run --link missing busybox', 'could not get container for missing'],
+    ['run --link a:b:c busybox', 'bad format for links'],
+    ['run --link a --network host busybox', "host type networking can't be used with links"],
     ['run --restart sometimes busybox', 'unknown policy'],
     ['run --restart always --rm busybox', 'conflicting options'],
     ['run --stop-signal NOPE busybox', 'invalid signal'],

@@ -159,10 +159,10 @@ export class DockerdNetworks {
       if (mode && present.length + wanted.length > 1) {
         throw new Error(`container cannot be connected to multiple networks with one of them in ${mode} mode`);
       }
+      for (const alias of aliases) validateHostName('network alias', alias);
       if (isPredefined(network.name) && aliases.length > 0) {
         throw new Error('network-scoped aliases are only supported for user-defined networks');
       }
-      for (const alias of aliases) validateHostName('network alias', alias);
       return [network.name, { ip: '', aliases }];
     });
     return Object.fromEntries(entries);
