@@ -24,7 +24,7 @@ function isOmitted(key: string, value: unknown): boolean {
   if (alwaysShown.includes(key)) return false;
   if (key === 'create_host_path') return value === true;
   if (key === 'mem_limit' || key === 'memory') return value === '0';
-  const isCollection = Array.isArray(value) || (isMapping(value) && tables.includes(key));
+  const isCollection = Array.isArray(value) || (isMapping(value) && (tables.includes(key) || key === 'resources'));
   return isCollection ? Object.keys(value).length === 0 : !value;
 }
 

@@ -3,6 +3,8 @@
 import { type Scope, tolerate } from './rules.ts';
 import type { Model, Service } from './schema.ts';
 
+/** As in `Project`. */
+type Services = { model: Model; selected: string[]; declared: string[] };
 type Warn = Scope['warn'];
 /** A key, and what is wrong with it. */
 type Contradiction = [key: string, problem: string];
@@ -41,15 +43,21 @@ function* serviceContradictions(service: Service, declared: Set<string>): Genera
 }
 
 function checkServices({ services }: Model, declared: Set<string>, warn: Warn): void {
-  const containerNames = new Set<string>();
   for (const [name, service] of Object.entries(services)) {
-    const contradictions = [...serviceContradictions(service, declared)];
-    const { container_name } = service;
-    if (container_name && containerNames.has(container_name)) {
-      contradictions.push(['container_name', `"${container_name}" is already in use by another service`]);
+    for (const [key, problem] of serviceContradictions(service, declared)) {
+      tolerate({ path: ['services', name, key], warn }, problem);
     }
-    if (container_name) containerNames.add(container_name);
-    for (const [key, problem] of contradictions) tolerate({ path: ['services', name, key], warn }, problem);
+  }
+}
+
+function checkContainerNames({ services }: Model, selected: string[], warn: Warn): void {
+  const taken = new Set<string>();
+  for (const key of selected) {
+    const name = services[key]?.container_name;
+    if (!name) continue;
+    const path = ['services', key, 'container_name'];
+    if (taken.has(name)) tolerate({ path, warn }, `"${name}" is already in use by another service`);
+    taken.add(name);
   }
 }
 
@@ -66,8 +74,8 @@ function checkResources({ volumes, secrets }: Model, warn: Warn): void {
   }
 }
 
-/** `declared` includes the services that no profile enables. */
-export function checkConsistency(model: Model, declared: string[], warn: Warn): void {
+export function checkConsistency({ model, selected, declared }: Services, warn: Warn): void {
   checkServices(model, new Set(declared), warn);
+  checkContainerNames(model, selected, warn);
   checkResources(model, warn);
 }

@@ -78,12 +78,12 @@ class Loader {
     const declared = Object.keys(model.services ?? {}).sort();
     if (declared.length === 0) throw errorAt([], 'empty compose file: it has no services');
     if (declared.length > maxServices) throw errorAt(['services'], `the project has over ${maxServices} services`);
-    normalize(model, folder, this.variables.at([]));
     model.services = this.enabledServices(model, declared);
+    normalize(model, folder, this.variables.at([]), this.warn);
     checkReferences(model);
-    checkConsistency(model, declared, this.warn);
 
     const selected = withDependencies(model.services, named.length > 0 ? named : undefined);
+    checkConsistency({ model, selected, declared }, this.warn);
     await this.addEnvFiles(model, selected, folder);
     return { model, files, selected, declared };
   }

@@ -1,10 +1,14 @@
 // Fills in the defaults of the merged files, and removes the items that later ones replace.
 
+import { cleanPath } from '../../files/path.ts';
 import { resourceKinds } from './references.ts';
-import { mapValues } from './rules.ts';
+import { valueOverhead } from './reporter.ts';
+import { mapValues, type Scope } from './rules.ts';
 import type { Model, Service } from './schema.ts';
 import type { Variables } from './variables.ts';
 
+type Mounts = NonNullable<Service['volumes']>;
+type Port = NonNullable<Service['ports']>[number];
 type Values = Pick<Variables, 'get' | 'countSize'>;
 
 /** A name without a value takes that of the project's variable, if there is one. */
@@ -48,6 +52,10 @@ function unique<T>(items: T[], identityOf: (item: T) => unknown): T[] {
 
 const uniqueTexts = (items: string[]) => unique(items, (item) => item.split('=', 1)[0]);
 
+function bindingOf({ host_ip = '0.0.0.0', published, target, protocol }: Port): string {
+  return [host_ip, published, target, protocol].join(' ');
+}
+
 function removeReplacedItems(service: Service): void {
   for (const key of ['cap_add', 'cap_drop', 'expose', 'links', 'profiles', 'tmpfs'] as const) {
     if (service[key]) service[key] = uniqueTexts(service[key]);
@@ -55,12 +63,21 @@ function removeReplacedItems(service: Service): void {
   for (const attachment of Object.values(service.networks ?? {})) {
     if (attachment?.aliases) attachment.aliases = uniqueTexts(attachment.aliases);
   }
-  service.ports &&= unique(service.ports, ({ host_ip = '0.0.0.0', published, target, protocol }) =>
-    [host_ip, published, target, protocol].join(' '),
-  );
-  service.volumes &&= unique(service.volumes, ({ target }) => target);
-  service.secrets &&= unique(service.secrets, ({ target }) => target);
-  service.env_file &&= unique(service.env_file, ({ path }) => path);
+  if (service.ports) service.ports = unique(service.ports, bindingOf);
+  if (service.secrets) service.secrets = unique(service.secrets, ({ target }) => target);
+  if (service.env_file) service.env_file = unique(service.env_file, ({ path }) => path);
+}
+
+/** The long syntax keeps a target as written, so Compose may not see that /app/ replaces /app. */
+function uniqueMounts(mounts: Mounts, { path, warn }: Pick<Scope, 'path' | 'warn'>): Mounts {
+  const written = unique(mounts, ({ target }) => target);
+  const cleaned = written.map((mount) => ({ ...mount, target: cleanPath(mount.target) }));
+  const kept = unique(cleaned, ({ target }) => target);
+  if (kept.length < written.length) {
+    const doubt = 'Docker Compose may keep another, or refuse the target as already mounted';
+    warn(`${path.join('.')} has several mounts at one target, and the last is used. ${doubt}`, path);
+  }
+  return kept;
 }
 
 /** Turns HOST:IP or HOST=IP,IP into a HOST=IP for each address. */
@@ -69,7 +86,7 @@ function hostEntries(line: string, { countSize }: Values): string[] {
   if (separator === -1) return [line];
   const host = line.slice(0, separator);
   const addresses = line.slice(separator + 1).split(',');
-  countSize(host.length * addresses.length);
+  countSize((valueOverhead + host.length) * (addresses.length - 1));
   return addresses.map((address) => `${host}=${address.replace(/^\[(.+)\]$/, '$1')}`);
 }
 
@@ -89,8 +106,11 @@ function normalizeService(service: Service, folder: string, variables: Values): 
   removeReplacedItems(service);
 }
 
-export function normalize(model: Model, folder: string, variables: Values): void {
-  for (const service of Object.values(model.services)) normalizeService(service, folder, variables);
+export function normalize(model: Model, folder: string, variables: Values, warn: Scope['warn']): void {
+  for (const [name, service] of Object.entries(model.services)) {
+    normalizeService(service, folder, variables);
+    if (service.volumes) service.volumes = uniqueMounts(service.volumes, { path: ['services', name, 'volumes'], warn });
+  }
 
   model.networks = { default: {}, ...model.networks };
   for (const kind of resourceKinds) {

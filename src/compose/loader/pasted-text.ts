@@ -19,6 +19,7 @@ const falseSpaces: Artefact[] = [
   [new RegExp(`^ *-${unicodeSpace}`, 'm'), falseSpaceProblem('after "-"')],
   [new RegExp(`^[ -]*\\w[^\\s:]*:${unicodeSpace}`, 'm'), falseSpaceProblem('after ":"')],
 ];
+const leadingTab: Artefact = [/^ *\t/, 'a tab in the indentation; use spaces'];
 const typographicQuotes: Artefact = [/(?<=^|[\s[,])[“”„‘’]/, 'typographic quotes; replace them with " or \''];
 
 function findFirst(artefacts: Artefact[], text: string, start = 0): Hint | undefined {
@@ -30,8 +31,10 @@ function findFirst(artefacts: Artefact[], text: string, start = 0): Hint | undef
 }
 
 /** The likely cause of a syntax error, which the parser may notice only several lines away. */
-export function findPastingError(text: string): Hint | undefined {
-  return findFirst([fence, ...falseSpaces], text);
+export function findPastingError(text: string, errorOffset: number): Hint | undefined {
+  // Elsewhere, a tab may be the content of a block scalar.
+  const lineStart = text.lastIndexOf('\n', errorOffset) + 1;
+  return findFirst([fence, ...falseSpaces], text) ?? findFirst([leadingTab], text.slice(lineStart), lineStart);
 }
 
 /** The likely cause of an invalid value in this range of the text. */

@@ -60,8 +60,7 @@ export class Reporter {
     error.message = shortened(error.message);
     if (!('path' in error) || !Array.isArray(error.path)) return error;
     const match = this.find(error.path);
-    const hint = match?.hint();
-    if (hint) error.message += ` (${hint})`;
+    error.message += match?.hint() ?? '';
     return Object.assign(error, { at: match?.place() });
   }
 

@@ -71,6 +71,9 @@ export const text: Rule<string> = (value, scope) => {
   return value instanceof Timestamp ? value.source : String(value);
 };
 
+export const textOrInteger: Rule<string> = (value, scope) =>
+  typeof value === 'bigint' ? String(value) : text(value, scope);
+
 export function matching(pattern: RegExp, expected: string): Rule<string> {
   return (value, scope) => {
     const given = text(value, scope);
@@ -150,6 +153,13 @@ export function table<T>(
 /** The lists that an override replaces instead of extending, even by null. */
 export const replacedLists = ['command', 'entrypoint', 'test'];
 
+/** Whether null stands for the value of the earlier files. */
+function isOptionalInOverride(path: Path): boolean {
+  const key = String(path.at(-1));
+  const isReference = path.length > 1 && (key === 'networks' || key === 'depends_on');
+  return !isReference && !replacedLists.includes(key);
+}
+
 type Checked<Rules extends Record<string, Rule>> = {
   [Key in keyof Rules]?: Exclude<ReturnType<Rules[Key]>, undefined>;
 };
@@ -163,7 +173,7 @@ export function fields<Rules extends Record<string, Rule>>(
     const { path, base } = scope;
     const key = String(path.at(-1));
     if (Object.hasOwn(rules, key)) {
-      const keepsBase = value === null && base !== undefined && !replacedLists.includes(key);
+      const keepsBase = value === null && base !== undefined && isOptionalInOverride(path);
       return keepsBase ? null : rules[key]!(value, scope);
     }
 

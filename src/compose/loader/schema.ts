@@ -1,8 +1,8 @@
 // The supported keys of a Compose file. The rules' results are the long syntax that `docker compose config` prints.
 
 import { parseIp } from '../../api/util/ip.ts';
-import { cleanPath } from '../../files/path.ts';
 import { asAssignments } from './merge.ts';
+import { valueOverhead } from './reporter.ts';
 import {
   fail,
   fields,
@@ -19,6 +19,7 @@ import {
   scalar,
   table,
   text,
+  textOrInteger,
   texts,
   tolerate,
 } from './rules.ts';
@@ -49,7 +50,9 @@ const labels = assignments(table((value, scope) => scalar(value ?? '', scope), p
 const command: Rule<string[] | undefined> = (value, scope) => {
   if (value === null) return undefined;
   if (Array.isArray(value)) return texts(value, scope);
-  return splitCommand(text(value, scope), scope);
+  const words = splitCommand(text(value, scope), scope);
+  scope.countSize(words.length * valueOverhead);
+  return words;
 };
 
 const urlOrGitAddress = /^git@|^github\.com\/|:\/\//;
@@ -80,13 +83,12 @@ const port = fields({
   mode: text,
   host_ip: ipAddress,
   target: number,
-  published: scalar,
+  published: textOrInteger,
   protocol: limitedTo('tcp'),
 });
 
 const ports = list((value, scope) => {
-  if (typeof value === 'number') tolerate(scope, 'is a float, an invalid type for a port');
-  const items = isMapping(value) ? [{ protocol: 'tcp', ...value }] : parsePorts(scalar(value, scope), scope);
+  const items = isMapping(value) ? [{ protocol: 'tcp', ...value }] : parsePorts(textOrInteger(value, scope), scope);
   // The empty default makes a missing target an error.
   return items.map((item) => port({ mode: 'ingress', target: '', ...item }, scope));
 });
@@ -114,13 +116,14 @@ const mounts = list((value, scope) => {
   const { type, target, ...rest } = mount(value, scope);
   if (!type || !target) fail(scope, 'needs a type and a target, or SOURCE:TARGET');
   if (type === 'bind') rest.source = hostPath(rest.source ?? null, scope);
-  return { type, ...rest, target: cleanPath(target) };
+  return { type, ...rest, target };
 });
 
 /** Accepts a mapping, or a list of NAME:IP or NAME=IP. normalize.ts turns all into the last form. */
 const extraHosts: Rule<string[]> = (value, scope) => {
   if (isMapping(value)) {
     const addresses = Object.entries(table(oneOrList(text))(value, scope));
+    for (const [host, ips] of addresses) scope.countSize(host.length * ips.length);
     return addresses.flatMap(([host, ips]) => ips.map((ip) => `${host}=${ip}`));
   }
   const lines = texts(value, scope);
@@ -213,7 +216,7 @@ const service = fields({
   environment: variables,
   env_file: oneOrList(envFile),
   ports,
-  expose: list(scalar),
+  expose: list(textOrInteger),
   volumes: mounts,
   tmpfs: oneOrList(text),
   secrets: list(secretMount),

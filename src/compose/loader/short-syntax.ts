@@ -1,5 +1,6 @@
 // Parses the strings that stand for ports, mounts and commands.
 
+import { cleanPath } from '../../files/path.ts';
 import { maxPort } from '../../lib/integer-limits.ts';
 import { errorAt, fail, type Path, type Scope, tolerate } from './rules.ts';
 
@@ -68,17 +69,17 @@ export function parseMount(value: string, scope: Scope): object {
   const { path } = scope;
   const parts = value.split(':');
   if (parts.includes('')) throw errorAt(path, `invalid spec: ${value}: empty section between colons`);
-  if (parts.length === 1) return { type: 'volume', target: value, volume: {} };
+  if (parts.length === 1) return { type: 'volume', target: cleanPath(value), volume: {} };
   if (windowsPath.test(value)) fail(scope, `has a Windows path: ${value}. Use a relative one, such as ./data`);
   if (parts.length > 3) tolerate(scope, `has too many colons: ${value}`);
 
-  const [source = '', target, optionText = ''] = parts;
+  const [source = '', target = '', optionText = ''] = parts;
   if (/^\p{L}$/u.test(source)) {
     scope.warn(`${path.join('.')} mounts the volume "${source}", but Docker Compose reads a drive letter there`, path);
   }
   const isHostPath = /^[./~]/.test(source);
   const type = isHostPath ? 'bind' : 'volume';
-  return { type, source, target, [type]: {}, ...parseMountOptions(optionText, scope) };
+  return { type, source, target: cleanPath(target), [type]: {}, ...parseMountOptions(optionText, scope) };
 }
 
 /** The words of a command, up to its first operator. `unclosed` is the character that is missing or unmatched. */

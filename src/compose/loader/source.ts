@@ -11,8 +11,8 @@ interface Match {
   /** How many steps of the path exist. */
   depth: number;
   place(): Place;
-  /** A likely cause of an error in the value. */
-  hint(): string | undefined;
+  /** What to append to an error about the value: its likely cause, or nothing. */
+  hint(): string;
 }
 
 /** One document of a Compose file. Each overrides those before it, as a file of its own would. */
@@ -35,10 +35,11 @@ function lineFinder(text: string): (offset: number) => number {
 export function parseSources(file: string, text: string, warn: (message: string, at: Place) => void): Source[] {
   const lineAt = lineFinder(text);
   const placeAt = (offset: number) => ({ file, line: lineAt(offset) });
+  const hintText = (hint?: Hint) => (hint ? ` (line ${lineAt(hint.offset)} has ${hint.problem})` : '');
   const listener: Listener = {
     lineAt,
     fail(message, offset) {
-      throw errorIn(placeAt(offset), `yaml: ${message}`);
+      throw errorIn(placeAt(offset), `yaml: ${message}${hintText(findPastingError(text, offset))}`);
     },
     tolerate: (problem, offset) => warn(refusedByCompose(problem), placeAt(offset)),
   };
@@ -53,11 +54,10 @@ export function parseSources(file: string, text: string, warn: (message: string,
         entry = child;
         depth++;
       }
-      const hintText = (hint?: Hint) => hint && `line ${lineAt(hint.offset)} has ${hint.problem}`;
       return {
         depth,
         place: () => placeAt(entry.start),
-        hint: () => (isMapping(entry.value) ? undefined : hintText(findPastedCharacter(text, entry))),
+        hint: () => (isMapping(entry.value) ? '' : hintText(findPastedCharacter(text, entry))),
       };
     }
     return { value: root.value, find };
@@ -66,9 +66,9 @@ export function parseSources(file: string, text: string, warn: (message: string,
   const documents = parseAllDocuments(text, untypedScalars);
   const error = documents.flatMap(({ errors }) => errors)[0];
   if (error) {
-    const hint = error.code === 'RESOURCE_EXHAUSTION' ? undefined : findPastingError(text);
-    if (hint) listener.fail(`found ${hint.problem}`, hint.offset);
-    listener.fail(error.message, error.pos[0]);
+    const hint = error.code === 'RESOURCE_EXHAUSTION' ? undefined : findPastingError(text, error.pos[0]);
+    if (hint) throw errorIn(placeAt(hint.offset), `yaml: found ${hint.problem}`);
+    throw errorIn(placeAt(error.pos[0]), `yaml: ${error.message}`);
   }
 
   return documents.flatMap(({ contents, range }) => {

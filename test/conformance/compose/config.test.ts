@@ -1,42 +1,17 @@
 // `docker compose config` gives the same project as real Compose, or fails where it does.
 // COMPOSE_CORPUS=FOLDER also compares the default Compose file of each directory in that folder.
 
-import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readdirSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
 import { parseYamlValue } from '../../../src/api/serializer/yaml-parser.ts';
-import { condaProgram } from '../../../src/api/testing/conda.ts';
-import { shellSplit } from '../../../src/command/shell-words.ts';
 import { home } from '../../../src/files/path.ts';
-import { openTerminal, readTree } from '../../../src/helm/testing/terminal.ts';
+import { readTree } from '../../../src/helm/testing/terminal.ts';
 import { skipIf } from '../../../src/lib/testing/skip.ts';
+import { compose, runBoth } from './run-both.ts';
 
-const compose = condaProgram('docker-compose', 'docker-compose', '5.5.1');
-type Files = Record<string, string | Uint8Array>;
-
-async function both(files: Files, line = 'config', variables: Record<string, string> = {}) {
-  const root = realpathSync(mkdtempSync(join(tmpdir(), 'drydock-compose-')));
-  onTestFinished(() => rmSync(root, { recursive: true }));
-  const entries = Object.entries(files).map(([name, content]) => [`My.App/${name}`, content] as const);
-  for (const [name, content] of entries) {
-    mkdirSync(dirname(join(root, name)), { recursive: true });
-    writeFileSync(join(root, name), content);
-  }
-  const cwd = join(root, 'My.App');
-  const env = { HOME: root, PWD: cwd, ...variables };
-  const real = spawnSync(compose.path!, shellSplit(line), { cwd, env, encoding: 'utf8' });
-  const assignments = Object.entries(variables).map((pair) => pair.join('='));
-  const ours = await openTerminal(Object.fromEntries(entries)).run(
-    `cd My.App; ${assignments.join(' ')} docker-compose ${line}`,
-  );
-  const [stdout, stderr] = [real.stdout, real.stderr].map((text) => text.replaceAll(root, home));
-  return { ours, real: { code: real.status, stdout: stdout!, stderr: stderr! } };
-}
-
-async function expectSame(...args: Parameters<typeof both>) {
-  const { ours, real } = await both(...args);
+async function expectSame(...args: Parameters<typeof runBoth>) {
+  const { ours, real } = await runBoth(...args);
   expect(ours.code, ours.stderr + real.stderr).toBe(real.code);
   expect(parseYamlValue(ours.stdout)).toEqual(parseYamlValue(real.stdout));
   return real;
@@ -124,7 +99,7 @@ skipIf(compose.missing).describe('docker compose config', { timeout: 60_000 }, (
     'a: {image: x, ports: ["99999:80"]}',
     'a: {image: x, depends_on: {b: {condition: ready}}}',
   ])('refuses %s', async (services) => {
-    const { ours, real } = await both({ 'compose.yaml': `services: {${services}}` });
+    const { ours, real } = await runBoth({ 'compose.yaml': `services: {${services}}` });
     expect([ours.code, real.code]).toEqual([1, 1]);
     expect(ours.stderr).toBe(
       `${home}/My.App/compose.yaml:1: ${real.stderr.replace(/^validating \S+ (\S+) value/, '$1')}`,

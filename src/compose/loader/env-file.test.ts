@@ -1,0 +1,51 @@
+// The expected values are those of Compose 5.5.1.
+
+import { expect, test } from 'vitest';
+import { loadFiles } from '../testing/load-files.ts';
+
+async function load(content: string | Uint8Array) {
+  const composeFile = 'services: {web: {image: nginx, env_file: web.env, environment: {OWN: own}}}';
+  const { services, warnings } = await loadFiles({ 'compose.yaml': composeFile, 'web.env': content });
+  return { environment: services['web']?.environment, warnings: warnings.map(({ message }) => message) };
+}
+
+test.for([
+  ['A=a#b # comment', 'a#b'],
+  ['export\tA : a b\u00a0', 'a b'],
+  [String.raw`A='it\'s $OWN \n'`, String.raw`it's $OWN \n`],
+  [String.raw`A="\0101\a\$OWN \"\d"`, 'A\x07$OWN "\\d'],
+  ['A="one\r\ntwo"\r\n', 'one\r\ntwo'],
+  ['É=1\nOWN=file\nB="b"A=$B-$OWN', 'b-own'],
+])('reads %j', async ([text, value]) => {
+  expect(await load(text!)).toMatchObject({ environment: { A: value, OWN: 'own' }, warnings: [] });
+});
+
+test('reads a quoted value of 1 MB', async () => {
+  const value = 'a'.repeat(1_000_000);
+  expect((await load(`A="${value}"`)).environment?.['A']).toBe(value);
+});
+
+test.for<[string, string | Uint8Array, string]>([
+  ['after the closing quote', 'A="a";', 'a'],
+  ['a backslash escapes the quote', "A='C:\\dir\\'", 'C:\\dir\\'],
+  ['Save it as UTF-8', Buffer.from('\ufeffA=é', 'utf16le'), 'é'],
+  ['ends its lines with CR', Buffer.from('A=a\rB=b\r'), 'a'],
+])('accepts what Compose does not, and warns: %s', async ([warning, content, value]) => {
+  expect(await load(content)).toMatchObject({
+    environment: { A: value },
+    warnings: [expect.stringContaining(warning)],
+  });
+});
+
+test.for([
+  ['A!=1', 'unexpected character "!" in variable name "A!=1"'],
+  ['set A=1', 'key cannot contain a space'],
+  ['A="open', 'unterminated quoted value "open'],
+  ['A=${', 'invalid interpolation format'],
+  ['```', 'Markdown code fence'],
+])('refuses %s, and names its line', async ([line, message]) => {
+  await expect(load(`B='one\ntwo'\n${line}\n`)).rejects.toMatchObject({
+    message: expect.stringContaining(message!),
+    at: { file: '/app/web.env', line: 3 },
+  });
+});

@@ -1,0 +1,111 @@
+// Where our `config` may differ from the real one, although no warning names that very key.
+// docs/docker/compose.md states each of them.
+
+import { isDeepStrictEqual } from 'node:util';
+import { cleanPath } from '../../../src/files/path.ts';
+import type { GeneratedProject } from './generator/project.ts';
+
+export interface Difference {
+  /** Such as ['services', 'web', 'ports', '0']. */
+  path: string[];
+  ours: unknown;
+  real: unknown;
+}
+
+interface Case extends Difference {
+  /** Whether we warned that a key whose path ends like this is ignored. */
+  ignores(key: string): boolean;
+  project: GeneratedProject;
+}
+
+const sharingKeys = ['volumes_from', 'pid', 'network_mode'];
+/** What Compose adds to a generated service from keys that we ignore. */
+const derivedFrom: [key: RegExp, origins: string[]][] = [
+  [/^depends_on\./, sharingKeys],
+  [/^deploy\.replicas$/, ['scale']],
+  [/^labels\.from\.file$/, ['label_file']],
+  [/^(environment\.INHERITED|working_dir)$/, ['extends']],
+];
+
+const knownDifferences: Record<string, (difference: Case) => boolean> = {
+  'we lack what an ignored key would add'({ path, ours, ignores }) {
+    const [section, service, ...key] = path;
+    if (ours !== undefined) return false;
+    if (section === 'secrets') return ignores('build.secrets');
+    if (section !== 'services') return false;
+    if (service === 'included') return ignores('include');
+    const [, origins = []] = derivedFrom.find(([pattern]) => pattern.test(key.join('.'))) ?? [];
+    return origins.some((origin) => ignores(`services.${service}.${origin}`));
+  },
+
+  // Such a key implies a dependency, which `config SERVICE` also prints.
+  'we lack a service that only an ignored key refers to, and its resources'({ path, ours, ignores, project }) {
+    const isLacking = ours === undefined && path.length <= 2 && !project.line.endsWith('config');
+    return isLacking && sharingKeys.some(ignores);
+  },
+
+  'an env file is parsed although its format is raw': ({ path, ignores }) =>
+    path.at(-1) === 'RAW' && ignores(`services.${path[1]}.env_file.format`),
+
+  'an absolute host path is printed without "..", "//" and a final "/"': ({ path, ours, real }) =>
+    /^(source|context|file)$/.test(path.at(-1)!) && typeof real === 'string' && ours === cleanPath(real),
+
+  // An upstream fault: it takes the name for the value of a variable without a name.
+  'a bare name on the last line of an env file, without a line break, is a name'({ path, ours, real, project }) {
+    if (path.at(-2) !== 'environment') return false;
+    const name = path.at(-1) || real;
+    const envFiles = Object.entries(project.files).filter(([file]) => file.endsWith('.env'));
+    const lastLines = envFiles.map(([, bytes]) => new TextDecoder().decode(bytes).split('\n').at(-1)!);
+    const isBareAtEnd = lastLines.some((line) => line.replace(/^export\s/, '').trim() === name);
+    return isBareAtEnd && (path.at(-1) !== '' || ours === undefined);
+  },
+
+  // An upstream fault: it compares a number in `published` with the string of the short syntax.
+  'a port that is written in both syntaxes is listed once'({ path, ours, real }) {
+    if (path.at(-1) !== 'ports' || !Array.isArray(ours) || !Array.isArray(real)) return false;
+    const bindings = (ports: Record<string, unknown>[]) =>
+      ports.map(({ host_ip = '0.0.0.0', published, target, protocol }) => `${[host_ip, published, target, protocol]}`);
+    return isDeepStrictEqual(bindings(ours), [...new Set(bindings(real))]);
+  },
+
+  // An upstream fault: it collects them in a variable or label named #extensions.
+  'a variable or label may start with x-': ({ path }) =>
+    /^(environment|labels|args)$/.test(path.at(-2)!) && /^(x-|#extensions$)/.test(path.at(-1)!),
+};
+
+/** The name of the known difference, if it is one. */
+export function knownAs(difference: Case): string | undefined {
+  return Object.keys(knownDifferences).find((name) => knownDifferences[name]?.(difference));
+}
+
+/** Whether the real program may never see the value that our message is about. */
+export function mayBeReplaced(message: string, { hasOverrides }: GeneratedProject): boolean {
+  return hasOverrides || /\.(volumes|ports)\.\d+\./.test(message);
+}
+
+const checkedAfterMerge = [
+  /must be a (duration|boolean|whole number)/,
+  /has an unclosed quote/,
+  /must start with CMD/,
+  /is an unsupported value/,
+  /\.(environment|args|labels)\.\S+ must be a string/,
+];
+
+const knownRefusals: Record<string, (error: string, project: GeneratedProject) => boolean> = {
+  // Real Compose leaves these to `up`, which then fails.
+  'an unknown restart policy': (error) => /\.restart must be no, always/.test(error),
+  'a Windows path': (error) => error.includes('has a Windows path'),
+  'a variable without a name': (error) => error.includes('a value has no name'),
+  // Real Compose drops the fraction.
+  'retries that are not a whole number': (error) => error.includes('retries must be a whole number'),
+  'a project without services': (error) => error.includes('it has no services'),
+
+  // Real Compose checks these only after the merge, which may replace a value or turn it into a string.
+  'an invalid value that a later file or list item may replace': (error, project) =>
+    mayBeReplaced(error, project) && checkedAfterMerge.some((pattern) => pattern.test(error)),
+};
+
+/** The reason for an error of ours on a project that the real program accepts, if it is a known one. */
+export function knownRefusal(error: string, project: GeneratedProject): string | undefined {
+  return Object.keys(knownRefusals).find((name) => knownRefusals[name]?.(error, project));
+}

@@ -1,0 +1,58 @@
+// Matches the real program's errors with the warnings that we print when we accept the same input.
+
+/** An error that names no key, and what our warning must contain instead. */
+const causes: [error: RegExp, warning: string][] = [
+  [/non-string key/, 'non-string key'],
+  [/invalid proto/, 'invalid proto'],
+  [/invalid ip address/i, 'invalid IP address'],
+  [/too many colons/, 'too many colons'],
+  [/project name must not be empty/, 'must not be empty'],
+  [/top-level object must be a mapping/, 'top-level object must be a mapping'],
+  [/version must be a string/, 'version must be a string'],
+  [/name must be a string/, 'name must be a string'],
+  [/mutually exclusive `network_mode`/, 'network_mode and networks'],
+  [/container name/, 'container_name'],
+  [/distinct values/, 'distinct values'],
+  [/already mounted/, 'already mounted'],
+  [/depends on undefined service/, 'has the undefined service'],
+  [/depends on undefined service/, 'volumes_from is unknown'],
+  [/depends on undefined service/, 'pid is unknown'],
+  [/depends on undefined service|not found for network_mode/, 'network_mode "service:'],
+  [/cannot extend|^extends\./m, 'extends is unknown'],
+  [/undefined config/, 'configs is unknown'],
+  [/one of file\|environment/, 'either file or environment'],
+  [/conflicting parameters/, 'conflicting parameters'],
+  [/external\.name conflict/, 'external.name that conflict'],
+  [/unexpected character "\uFFFD"|unexpected character "ÿ"/, 'Save it as UTF-8'],
+  [/unexpected character|key cannot contain a space/, 'after the closing quote'],
+  [/unterminated quoted value/, 'unterminated quoted value'],
+  [/Invalid template|invalid interpolation format/, 'line break inside'],
+];
+
+/** Such as services.web.ports, services[web].ports or volumes.data, and a key that is not allowed there. */
+const keyPath = /(?<![\w/])(?:services|volumes|networks|secrets)(?:\[[^\]]+\]|\.[\w-]+)(?:\.[\w-]+)*/;
+const extraKey = /(?<parent>\S*) +additional properties '(?<key>[^']+)'/;
+
+/** An item has another index after a merge than in its file. */
+export const withoutIndexes = (text: string): string => text.replace(/\.\d+(?=[. :]|$)/gm, '');
+
+function keyOf(error: string): string | undefined {
+  const extra = extraKey.exec(error)?.groups;
+  if (extra) return extra['parent']?.endsWith(':') ? extra['key'] : `${extra['parent']}.${extra['key']}`;
+  return keyPath.exec(error)?.[0].replace('[', '.').replace(']', '');
+}
+
+export function namesCauseOf(realOutput: string, ourOutput: string): boolean {
+  const error = realOutput.replace(/^time=.*\n/gm, '');
+  const warnings = withoutIndexes(ourOutput)
+    .split('\n')
+    .filter((line) => /Docker Compose|is ignored$/.test(line));
+  const key = withoutIndexes(keyOf(error) ?? '');
+  const expected = causes.filter(([pattern]) => pattern.test(error)).map(([, warning]) => warning);
+  if (key) expected.push(`: ${key}`);
+
+  // We do not check what is inside a key that we ignore.
+  const parents = key.split('.').map((_, index, steps) => steps.slice(0, index).join('.'));
+  expected.push(...parents.map((parent) => `: ${parent} is unknown`));
+  return expected.some((text) => warnings.some((line) => line.includes(text)));
+}
