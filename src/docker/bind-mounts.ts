@@ -1,6 +1,7 @@
 // The terminal's side of bind mounts: it checks their sources, and serves its files to the daemon's node.
 
 import { type ContainerOptions, type ContainerRecord, isTerminalMount, type MountOptions } from '../dockerd/api.ts';
+import { sleep } from '../env/clock.ts';
 import { cleanPath, isWithin, joinPath } from '../files/path.ts';
 import { namingFile } from '../files/shell-files.ts';
 import { serveStream } from '../machine/file-server/server.ts';
@@ -10,6 +11,7 @@ import { type Context, DaemonClient, DaemonError } from './client.ts';
 const timeZoneFiles = /^\/(etc\/(localtime|timezone)$|usr\/share\/zoneinfo\b)/;
 const daemonSockets = /\/(docker|podman|containerd)\.sock$/;
 const systemPaths = /^\/(proc|sys|dev|lib\/modules|var\/lib\/docker)(\/|$)/;
+const retryMs = 1000;
 const npmInstall = /^npm (install|i|ci)( |$)/;
 
 const invalidMount = (reason: string) => new DaemonError(`invalid mount config for type "bind": ${reason}`);
@@ -75,16 +77,28 @@ export async function serveFiles({ io }: Context, container: ContainerRecord, ke
   const daemon = new DaemonClient({ ...io, signal: undefined });
   const connection = await daemon.stream('mount', [status.id, key]);
   const cached = options.mounts?.[Number(key)]?.cached;
+  let isServing = true;
   const volume = new TreeVolume(io.files.tree, source, {
     owner: user,
     now: () => io.clock.now(),
     cached,
-    // This fails only if the container or its node has gone.
-    invalidate: (invalidations) => void daemon.call('invalidate', status.id, key, invalidations).catch(() => {}),
+    // The call fails while the node is frozen. Until it arrives, the container sees the old files.
+    async invalidate(invalidations) {
+      const send = () =>
+        daemon.call('invalidate', status.id, key, invalidations).then(
+          () => true,
+          () => false,
+        );
+      while (isServing && !(await send())) await sleep(io.clock, retryMs);
+    },
   });
   // A cached mount syncs after every write, only to report ENOSPC at once.
   if (cached) volume.sync = async () => {};
-  serveStream(volume, connection).then(volume.close, volume.close);
+  const close = () => {
+    isServing = false;
+    volume.close();
+  };
+  serveStream(volume, connection).then(close, close);
 }
 
 export async function serveBindMounts(context: Context, container: ContainerRecord): Promise<void> {

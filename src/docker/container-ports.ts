@@ -46,8 +46,8 @@ export function containerPort(io: Io, id: string, port: number, ip?: string): Co
   return {
     kind: 'container',
     connect: (signal) => new DaemonClient({ ...io, signal }).stream('connect', [id, port, ip]),
-    async explainRefusal() {
-      const daemon = new DaemonClient({ ...io, signal: undefined });
+    async explainRefusal(signal) {
+      const daemon = new DaemonClient({ ...io, signal });
       const [container, activity] = await Promise.all([daemon.call('container', id), daemon.call('activity', id)]);
       return describeRefusal(container, activity, port, io.clock.now());
     },

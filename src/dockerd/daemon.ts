@@ -61,6 +61,9 @@ export async function startDockerd(node: DockerdNode): Promise<Handler> {
   return handlerOf(daemon);
 }
 
+/** Their first argument is a container. */
+const methodsThatUseMounts = ['connect', 'copy', 'exec'];
+
 function handlerOf(daemon: Daemon): Handler {
   const { containers } = daemon;
   const calls = new Map(Object.entries(callsOf(daemon) as object));
@@ -76,7 +79,7 @@ function handlerOf(daemon: Daemon): Handler {
       }
 
       // A command sees the file changes of the commands before it.
-      await Promise.all(containers.list().map(({ storage }) => storage.settled()));
+      if (methodsThatUseMounts.includes(method)) await containers.find(String(args[0])).storage.settled();
 
       const input = request.body ?? streamOf(new Uint8Array());
       if (processes.has(method)) {

@@ -46,6 +46,12 @@ export class FileTree {
     return this.#existing(path, followLink)[0];
   }
 
+  /** One of the paths of an inode, unless it has been deleted. */
+  pathOf(ino: number): string | undefined {
+    const [path] = this.#table.links(ino);
+    return path;
+  }
+
   /** The same array until the content changes. Callers must not modify it or transfer its buffer. */
   readFile(path: string): Uint8Array {
     const [, inode] = this.#existing(path, followLink);
@@ -189,6 +195,11 @@ export class FileTree {
    */
   sync(paths?: readonly string[]): Promise<void> {
     return this.#volume.sync(paths?.map((path) => this.#tryResolve(path, followLink)?.[0] ?? path));
+  }
+
+  /** Whether the store refused the last change to this canonical path, which was therefore undone. */
+  wasRefused(path: string): boolean {
+    return this.#volume.refused.has(path);
   }
 
   /** Until released, the store keeps the file's current content. `abort` also puts that content back in memory. */

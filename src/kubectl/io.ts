@@ -55,7 +55,7 @@ export interface ContainerPort {
   kind: 'container';
   connect(signal: AbortSignal | undefined): Promise<Duplex>;
   /** Why `connect` fails, for the user. Undefined if the container listens by now. */
-  explainRefusal(): Promise<string | undefined>;
+  explainRefusal(signal: AbortSignal | undefined): Promise<string | undefined>;
 }
 
 /** A container whose output kubectl relays. `command` is the exec command, if any. */

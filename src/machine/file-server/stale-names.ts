@@ -1,7 +1,6 @@
 // Linux's 9P client never revalidates a file that is in use: a mount's root, a working directory, an open file, and
 // their ancestors. When someone else changes one, the node is told to correct its cache with a system call.
 
-import { getOrInsert } from '../../lib/maps.ts';
 import type { Inode } from './volume.ts';
 
 /** Paths are relative to the volume's root. */
@@ -14,32 +13,30 @@ export interface Invalidation {
 
 /** The names under which the client still knows files that are no longer there. It must find them to rename them. */
 export class StaleNames<File extends Inode> {
-  readonly #files = new Map<string, File>();
-  readonly #keys = new Map<Inode, string[]>();
+  readonly #directories = new WeakMap<Inode, Map<string, File>>();
+  readonly #places = new WeakMap<Inode, { directory: Inode; name: string }[]>();
 
   get(directory: Inode, name: string): File | undefined {
-    return this.#files.get(keyOf(directory, name));
+    return this.#directories.get(directory)?.get(name);
   }
 
   add(directory: Inode, name: string, file: File): void {
-    const key = keyOf(directory, name);
-    this.#files.set(key, file);
-    getOrInsert(this.#keys, file, () => []).push(key);
+    const names = this.#directories.get(directory) ?? new Map<string, File>();
+    this.#directories.set(directory, names.set(name, file));
+    this.#places.set(file, [...(this.#places.get(file) ?? []), { directory, name }]);
   }
 
   move(from: Inode, oldName: string, to: Inode, newName: string): void {
     const file = this.get(from, oldName);
-    this.#files.delete(keyOf(from, oldName));
+    this.#directories.get(from)?.delete(oldName);
     if (file) this.add(to, newName, file);
   }
 
   /** Call when the client no longer holds the file. */
   forget(file: Inode): void {
-    for (const key of this.#keys.get(file) ?? []) {
-      if (this.#files.get(key) === file) this.#files.delete(key);
+    for (const { directory, name } of this.#places.get(file) ?? []) {
+      if (this.get(directory, name) === file) this.#directories.get(directory)?.delete(name);
     }
-    this.#keys.delete(file);
+    this.#places.delete(file);
   }
 }
-
-const keyOf = (directory: Inode, name: string) => `${directory.ino}/${name}`;

@@ -7,12 +7,16 @@ import type { Inode } from './volume.ts';
 import { FileError } from './wire.ts';
 
 export interface TreeFile extends Inode {
+  /** Changes when a caching client must treat it as a new file. */
+  ino: number;
   /** A file that was deleted while it was open moves to a tree of its own. */
   tree: FileTree;
   path: string;
   type: Stats['type'];
   /** When an entry last changed, which the tree does not record. Watchers and Python's imports depend on it. */
   changed: number;
+  /** The store had no room for it, so it was removed while it was being written. */
+  isRefused?: boolean;
   /** Its state before the latest change, which the tree reports only afterwards. */
   known?: { stats: Stats; content: Uint8Array | undefined };
 }

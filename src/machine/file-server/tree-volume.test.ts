@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { FileTree } from '../../files/file-tree.ts';
 import { toBytes } from '../../lib/encoding/bytes.ts';
 import type { Invalidation } from './stale-names.ts';
@@ -133,10 +133,34 @@ test('a held file follows the renaming of its directory, whose name alone is fre
   expect(invalidations.map(({ path }) => path)).toEqual(['source/sub']);
 });
 
-test('a caching client gets a new inode for an edited file', () => {
+test('a held file follows its remaining hard link', () => {
+  const { tree, volume, open } = mount();
+  const file = open('sub', 'a');
+  tree.link('/app/sub/a', '/app/b');
+  tree.remove('/app/sub/a');
+  volume.write(file, 6, toBytes('!'));
+  expect(text(tree.readFile('/app/b'))).toBe('inside!');
+});
+
+test('a caching client gets a new inode for an edited file, and its old handle still follows a rename', () => {
   const { tree, volume, find, open, invalidations } = mount('/app', true);
-  const before = open('sub', 'a');
+  const file = open('sub', 'a');
+  const { ino } = file;
   tree.writeFile('/app/sub/a', 'edited');
   volume.rename(find('sub'), 'a', volume.root, invalidations[0]?.moveTo ?? '');
-  expect(find('sub', 'a').ino).not.toBe(before.ino);
+  expect(find('sub', 'a').ino).not.toBe(ino);
+
+  tree.rename('/app/sub/a', '/app/old');
+  tree.writeFile('/app/sub/a', 'notes');
+  volume.write(file, 0, toBytes('XX'));
+  expect(['/app/old', '/app/sub/a'].map((path) => text(tree.readFile(path)))).toEqual(['XXited', 'notes']);
+});
+
+test('writes to a new file fail once the store has refused it', async () => {
+  const { tree, volume, open } = mount();
+  const file = open('sub', 'a');
+  vi.spyOn(tree, 'wasRefused').mockReturnValue(true);
+  tree.remove('/app/sub/a');
+  expect(() => volume.write(file, 6, toBytes('!'))).toThrow('ENOSPC');
+  await expect(volume.sync(file)).rejects.toThrow('ENOSPC');
 });

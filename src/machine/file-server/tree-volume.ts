@@ -141,6 +141,7 @@ export class TreeVolume implements SessionVolume {
 
   write(file: TreeFile, offset: number, data: Uint8Array): number {
     if (file.type !== 'file') throw new FileError('EINVAL');
+    if (file.isRefused) throw new FileError('ENOSPC');
     // An append neither copies the file nor puts a version in the trash.
     if (offset === file.size) this.#change(() => file.tree.appendFile(pathOf(file), data));
     else this.#rewrite(file, Math.max(file.size, offset + data.length), (content) => content.set(data, offset));
@@ -162,7 +163,11 @@ export class TreeVolume implements SessionVolume {
   };
   /** The tree stores its changes in the background. */
   commit = async () => {};
-  sync = (file: Inode) => this.#tree.sync([(file as TreeFile).path]);
+  sync = async (inode: Inode) => {
+    const { isRefused, path } = inode as TreeFile;
+    if (isRefused) throw new FileError('ENOSPC');
+    await this.#tree.sync([path]);
+  };
 
   #rewrite(file: TreeFile, size: number, change?: (content: Uint8Array) => void): void {
     if (file.type !== 'file') throw new FileError('EINVAL');
@@ -189,12 +194,12 @@ export class TreeVolume implements SessionVolume {
       if (directory) directory.changed = this.now();
     }
     const files = paths.flatMap((path) => this.#files.get(path) ?? []);
-    if (!this.#isOwnChange) this.#followChange(files, paths);
+    if (!this.#isOwnChange) this.#followChange(files);
     for (const file of files) recordState(file);
   }
 
   /** As on a local file system, a held file follows a rename and survives its deletion, and its old name is freed. */
-  #followChange(files: TreeFile[], paths: readonly string[]): void {
+  #followChange(files: TreeFile[]): void {
     const displaced = new Set(files.filter((file) => file.path !== this.#source && isDisplaced(file)));
     const invalidations: Invalidation[] = [];
     for (const file of files) {
@@ -207,21 +212,20 @@ export class TreeVolume implements SessionVolume {
       else if (isModified(file)) invalidations.push({ path: this.#clientPath(file) });
     }
     if (invalidations.length > 0) this.#options.invalidate(invalidations);
-    if (displaced.size === 0) return;
 
-    const pathsByIno = new Map(paths.map((path) => [this.#tree.lstat(path)?.ino, path]));
     for (const file of displaced) this.#files.delete(file.path);
     for (const file of displaced) {
-      const path = file.holders ? pathsByIno.get(file.known?.stats.ino) : undefined;
+      const path = file.holders && file.known ? this.#tree.pathOf(file.known.stats.ino) : undefined;
       if (path) this.#files.set(path, Object.assign(file, { path }));
-      else detach(file);
+      else detach(Object.assign(file, { isRefused: this.#tree.wasRefused(file.path) }));
     }
   }
 
   #freeName(parent: TreeFile, file: TreeFile): Invalidation {
-    this.#files.delete(file.path);
     this.#staleNames.add(parent, clientName(basename(file.path)), file);
-    return { path: this.#clientPath(file), moveTo: `stale-${++this.#lastIno}` };
+    const number = ++this.#lastIno;
+    if (this.#options.cached) file.ino = number;
+    return { path: this.#clientPath(file), moveTo: `stale-${number}` };
   }
 
   #clientPath({ path }: TreeFile): string {

@@ -216,7 +216,7 @@ async function targetOf(
       : 'Check that the Service has ready endpoints, and that they listen on its target port.';
     const connect: Connect = (signal) =>
       (route.connectPlain ?? route.connect)(signal).catch(async () => {
-        throw new Error(`Cannot connect to ${route.name}. ${(await whyNotListening(route, io)) ?? fallback}`);
+        throw new Error(`Cannot connect to ${route.name}. ${(await whyNotListening(route, io, signal)) ?? fallback}`);
       });
     return { connect: url.protocol === 'https:' && !route.connectPlain ? secured(connect, url, io) : connect };
   }

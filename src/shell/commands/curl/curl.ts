@@ -334,7 +334,7 @@ export const curl: ShellCommand = async (args, run) => {
     values.exitcode = failure instanceof CurlError ? failure.code : exitCodes.unresolvedHost;
     details = failure instanceof CurlError ? failure.details : undefined;
     const { route, response } = attempts.at(-1) ?? {};
-    const cause = route && !response && isRefusal(failure) ? await whyNotListening(route, run.io) : undefined;
+    const cause = route && !response && isRefusal(failure) ? await whyNotListening(route, run.io, signal) : undefined;
     if (cause) run.io.hint?.(cause);
     return values.exitcode;
   } finally {

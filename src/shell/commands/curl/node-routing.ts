@@ -76,7 +76,8 @@ export async function routeFromNode(
   const isLocal = isLoopback(host);
   if (openedAt(host, port, io) || !(isLocal || nodeAt(host, io))) return undefined;
   if (port === ports.kubelet) {
-    const advice = "In Drydock, reach the kubelet's API with: kubectl get --raw /api/v1/nodes/NODE/proxy/pods";
+    const advice =
+      'In Drydock, only the API server can connect to the kubelet. Reach its API with: kubectl get --raw /api/v1/nodes/NODE/proxy/pods';
     return { problem: connectFailure(name, advice) };
   }
 

@@ -16,9 +16,13 @@ function podsBehind({ kind, namespace, name }: Peer, { watchedList }: RoutingCon
   return matchLabels ? pods.filter(({ metadata }) => matches({ matchLabels }, metadata.labels)) : [];
 }
 
-export async function whyNotListening(route: Route, io: RoutingContext): Promise<string | undefined> {
+export async function whyNotListening(
+  route: Route,
+  io: RoutingContext,
+  signal?: AbortSignal,
+): Promise<string | undefined> {
   // The container may have been removed meanwhile.
-  if (route.container) return route.container.explainRefusal().catch(() => undefined);
+  if (route.container) return route.container.explainRefusal(signal).catch(() => undefined);
   const pod = route.peer && podsBehind(route.peer, io).find(isStartingSlowly);
   return pod && `The pod ${pod.metadata.name} ${startingSlowly}, and may not listen yet. Wait, and try again.`;
 }

@@ -87,7 +87,7 @@ export async function describeAttempt(attempt: Attempt, run: CommandContext): Pr
   exchange.external = route !== undefined && 'outside' in route;
   if (error !== undefined) exchange.failure = failureOf(error);
   else if (response) exchange.response = response;
-  const advice = route?.container && isRefusal(error) ? await whyNotListening(route, run.io) : undefined;
+  const advice = route?.container && isRefusal(error) ? await whyNotListening(route, run.io, run.signal) : undefined;
   if (advice) exchange.failure = { ...failureOf(error), layer: 'connect', reason: 'container-not-listening', advice };
   if (exchange.failure?.layer === 'dns') exchange.knownHosts = await knownHosts(run).catch(() => []);
   const published = via === 'port-forward' ? undefined : await publishedPortNote(exchange, run);
