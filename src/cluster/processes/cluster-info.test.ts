@@ -3,14 +3,19 @@ import { parse } from 'yaml';
 import { configMaps, roleBindings } from '../../client/index.ts';
 import { TestCluster } from '../../client/testing/test-cluster.ts';
 import { clusterInfoKey } from '../../kubeadm/files/cluster-info.ts';
-import { syncClusterInfo } from './cluster-info.ts';
+import { publishClusterInfo } from './cluster-info.ts';
 
 function start() {
   const cluster = new TestCluster();
-  const { client } = cluster.process('kubeadm');
+  const { client, env } = cluster.process('kubeadm');
   const run = <T>(work: Promise<T>) => cluster.simulation.finish(work);
   const kubeconfig = async () => (await run(client.get(configMaps, clusterInfoKey))).data?.['kubeconfig'] ?? '';
-  return { client, run, kubeconfig, sync: (ca: string) => run(syncClusterInfo(client, ca)) };
+  return {
+    client,
+    run,
+    kubeconfig,
+    sync: (ca: string) => run(publishClusterInfo(client, env.clock, ca, new AbortController().signal)),
+  };
 }
 
 test('it is readable by anyone, and follows a new CA', async () => {
@@ -30,6 +35,14 @@ test('a deletion persists', async () => {
   await run(client.delete(configMaps, clusterInfoKey));
   await sync('ca');
   await expect(kubeconfig()).rejects.toThrow('not found');
+});
+
+test('so does the removal of anonymous access', async () => {
+  const { client, run, sync } = start();
+  await sync('ca');
+  await run(client.delete(roleBindings, { namespace: 'kube-public', name: 'kubeadm:bootstrap-signer-clusterinfo' }));
+  await sync('ca');
+  expect((await run(client.list(roleBindings, 'kube-public'))).items).toEqual([]);
 });
 
 test("a user's own ConfigMap of that name is neither changed nor made public", async () => {

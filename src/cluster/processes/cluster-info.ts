@@ -1,7 +1,8 @@
 // Publishes kube-public/cluster-info in a cluster that kubeadm does not initialize.
-// Invariant: the objects are created only while their Role is absent, so a learner's edit or deletion persists.
+// Invariant: the ConfigMap, its Role and the binding are created only if all are absent, so deleting one persists.
 
 import { getLive, resourceOf } from '../../addons/manager/objects.ts';
+import type { ConfigMap } from '../../api/generated/types.ts';
 import { configMaps, ignoreAlreadyExists, ignoreNotFound, type RestClient } from '../../client/index.ts';
 import { type Clock, sleep } from '../../env/clock.ts';
 import { clusterInfoKey, clusterInfoObjects, withCa } from '../../kubeadm/files/cluster-info.ts';
@@ -21,30 +22,34 @@ kind: Config
 users: null
 `;
 
-export async function syncClusterInfo(client: RestClient, ca: string): Promise<void> {
-  const kubeconfig = kubeconfigWith(ca);
-  const existing = await client.get(configMaps, clusterInfoKey).catch(ignoreNotFound);
-  const published = existing?.data?.['kubeconfig'] ?? '';
-  const isUsersOwn = existing && withCa(published, ca) !== kubeconfig;
-  if (isUsersOwn) return;
-
-  // A copy of a sandbox has another CA.
-  if (existing && published !== kubeconfig)
-    await client.patch(configMaps, clusterInfoKey, 'application/merge-patch+json', { data: { kubeconfig } });
-
-  const [info, role, binding] = clusterInfoObjects(kubeconfig);
-  if (await getLive(client, role)) return;
-  for (const object of [info, binding, role])
-    await client.create(resourceOf(object), object).catch(ignoreAlreadyExists);
-}
-
-/** Retries until it succeeds or the signal aborts. */
-export async function publishClusterInfo(client: RestClient, clock: Clock, ca: string, signal: AbortSignal) {
-  while (!signal.aborted) {
+async function retry<T>(clock: Clock, signal: AbortSignal, request: () => Promise<T>): Promise<T> {
+  while (true) {
     try {
-      return await syncClusterInfo(client, ca);
+      return await request();
     } catch {
-      await sleep(clock, retryMs, signal).catch(() => {});
+      await sleep(clock, retryMs, signal);
     }
   }
+}
+
+/** Retries each request until it succeeds, and rejects if the signal aborts meanwhile. */
+export async function publishClusterInfo(client: RestClient, clock: Clock, ca: string, signal: AbortSignal) {
+  const retrying = <T>(request: () => Promise<T>) => retry(clock, signal, request);
+  const kubeconfig = kubeconfigWith(ca);
+  const objects = clusterInfoObjects(kubeconfig);
+  const live = await retrying(() => Promise.all(objects.map((object) => getLive(client, object))));
+  if (!live.some(Boolean)) {
+    for (const object of objects) {
+      await retrying(() => client.create(resourceOf(object), object).catch(ignoreAlreadyExists));
+    }
+    return;
+  }
+
+  // A copy of a sandbox has another CA. A kubeconfig that differs in more than that is the learner's own.
+  const published = (live[0] as ConfigMap | undefined)?.data?.['kubeconfig'] ?? '';
+  if (published === kubeconfig || withCa(published, ca) !== kubeconfig) return;
+  const patch = { data: { kubeconfig } };
+  await retrying(() =>
+    client.patch(configMaps, clusterInfoKey, 'application/merge-patch+json', patch).catch(ignoreNotFound),
+  );
 }

@@ -55,7 +55,7 @@ async function publishInfo({ clock, network }: Env, plan: ClusterPlan, signal: A
     userAgent: 'kubeadm',
     clock,
   });
-  await publishClusterInfo(client, clock, plan.pki.authority.certificate, signal);
+  await publishClusterInfo(client, clock, plan.pki.authority.certificate, signal).catch(() => {}); // no longer the leader
 }
 
 /** Signs certificate requests; its code is loaded with the first of them. */

@@ -66,10 +66,11 @@ export const halfFinished: SharedLesson = {
   next: { id: 'checkpoint-networking', object: 'deployment/storefront' },
 };
 
-/** A changed spec has another generation, and a replaced object another UID. */
+/** A changed spec has another generation, and a replaced object another UID. An upgrade adds cluster-info. */
 const inventory = `${fileInventory} &&
   kubectl get namespaces,deployments,statefulsets,services,configmaps,secrets,pvc,quota,limitranges -A --no-headers \
-    -o custom-columns=N:.metadata.name,U:.metadata.uid,G:.metadata.generation,D:.metadata.deletionTimestamp`;
+    -o custom-columns=N:.metadata.name,U:.metadata.uid,G:.metadata.generation,D:.metadata.deletionTimestamp |
+  grep -v '^cluster-info '`;
 
 /** An origin of its own, because the other scenarios count their sandboxes. */
 const serverOf = (setup: Setup, build: string) => ({ ...setup, build, host: 'localhost', port: setup.port + 1 });

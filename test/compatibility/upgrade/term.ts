@@ -75,10 +75,10 @@ Create the ConfigMap \`settings\` in \`@{ns}\`, with \`mode\` set to \`fast\`.
 export const fileInventory = `find . -mindepth 1 | sort | while read -r f; do stat -c '%n %F %a' "$f"; done &&
   find . -type f | sort | xargs sha256sum`;
 
-/** Also prints the identity of objects. It omits CoreDNS's ReplicaSets, since an upgrade may roll add-ons. */
+/** Also prints the identity of objects. An upgrade may roll add-ons, and adds cluster-info, so it omits those. */
 export const inventory = `${fileInventory} &&
   kubectl get namespaces,configmaps,pvc,replicasets -A --no-headers -o custom-columns=N:.metadata.name,U:.metadata.uid,D:.data.mode |
-  grep -v '^coredns-'`;
+  grep -v -e '^coredns-' -e '^cluster-info '`;
 
 async function writeProgram(page: Page, source: string): Promise<void> {
   await shows(page, /Save submission/);
