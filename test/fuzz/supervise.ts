@@ -21,6 +21,9 @@ export interface Results {
 const defaultCaps: Caps = { cpuSeconds: 5, heapMegabytes: 512, residentMegabytes: 1024 };
 /** About that of a browser's threads. */
 const stackMegabytes = 1;
+const generatorCpuSeconds = 60;
+/** For a parser that waits without computing. */
+const maxWaitMs = 300_000;
 const checkIntervalMs = 50;
 
 /** A worker does not inherit the TypeScript loader. */
@@ -43,7 +46,7 @@ function runWorker(job: Job, caps: Caps, results: Results): Promise<number> {
     resourceLimits: { maxOldGenerationSizeMb: caps.heapMegabytes, stackSizeMb: stackMegabytes },
   });
   const maxResident = residentMegabytes() + caps.residentMegabytes;
-  let current: { seed: number; deadline: number } | undefined;
+  let current: { seconds: number; deadline: number; startedAt: number } | undefined;
   let next = job.from;
   let fatal: string | undefined;
 
@@ -53,15 +56,16 @@ function runWorker(job: Job, caps: Caps, results: Results): Promise<number> {
   };
   const watchdog = setInterval(() => {
     if (!current || fatal) return;
-    if (cpuSeconds() > current.deadline) stop(`took over ${caps.cpuSeconds} s of CPU time`);
+    if (cpuSeconds() > current.deadline) stop(`took over ${current.seconds} s of CPU time`);
+    else if (performance.now() - current.startedAt > maxWaitMs) stop('never finished');
     else if (residentMegabytes() > maxResident) stop(`used over ${caps.residentMegabytes} MB of memory`);
   }, checkIntervalMs);
 
   worker.on('message', (progress: Progress) => {
     if (fatal) return;
     if ('seed' in progress) {
-      const seconds = progress.type === 'running' ? caps.cpuSeconds : Number.POSITIVE_INFINITY;
-      current = { seed: progress.seed, deadline: cpuSeconds() + seconds };
+      const seconds = progress.type === 'running' ? caps.cpuSeconds : generatorCpuSeconds;
+      current = { seconds, deadline: cpuSeconds() + seconds, startedAt: performance.now() };
       next = progress.seed + 1;
       return;
     }
