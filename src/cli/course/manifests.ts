@@ -80,7 +80,7 @@ export function objectsOf(files: readonly ManifestFile[], problems: Problems): C
       const object = manifest.object as KubeObject;
       const fail = (problem: string) => problems.addErrors(new LessonError(file, line, problem));
       const first = objects.get(objectId(object));
-      if (isToolConfig(object)) fail(`a ${object.kind} cannot be applied: list only plain manifests`);
+      if (isToolConfig(manifest.object)) fail(`a ${object.kind} cannot be applied: list only plain manifests`);
       else if (!object.metadata.name) fail(`the ${object.kind} needs a metadata.name`);
       else if (first) fail(`duplicate ${objectName(object)}: it is already at ${first.file}:${first.line}`);
       else if (objects.size === maxObjects) {
