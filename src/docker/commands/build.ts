@@ -76,7 +76,7 @@ async function readContext(context: Context, directory: string, dockerfile = '')
 const notSource = /\.(?:ya?ml|md|sh|log|tar|out)$|(?:^|\/)(?:\.git|node_modules)\//;
 
 /** A COPY or ADD from the build context. The group has every operand but the destination. */
-const copyInstruction = /^\s*(?:COPY|ADD)\s+(?!.*--from)(?<operands>.*)\s\S+\s*$/gim;
+const copyInstruction = /^[ \t]*(?:COPY|ADD)\s+(?!.*--from)(?<operands>.*)\s\S+\s*$/gim;
 const currentDirectory = /(?<=^|\s)\.\/?(?=\s|$)/g;
 /** An operand in the shell form or the JSON form. */
 const copyOperand = /[^\s[\]",]+/g;
