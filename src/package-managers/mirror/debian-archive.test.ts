@@ -1,5 +1,6 @@
 // The fallback to Debian's archive. A mock stands in for both hosts.
 
+import type { ServerResponse } from 'node:http';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { outboundRoute } from '../../bridge/outbound/route.ts';
 import { ScaledClock } from '../../env/scaled-clock.ts';
@@ -30,8 +31,9 @@ const fetchFromMocks: OutboundFetch = async (url) => {
   return fetch(onMirror.replace(debianArchive, `${archive.url}/debian`));
 };
 
-async function downloadHello(fetch = fetchFromMocks) {
-  const { index, download } = await new DebianArchive(new Upstream(new ScaledClock(), { fetch })).open(client);
+async function downloadHello(fetch = fetchFromMocks, onContact = (_host: string) => {}) {
+  const upstream = new Upstream(new ScaledClock(), { fetch, onContact });
+  const { index, download } = await new DebianArchive(upstream).open(client);
   return Buffer.from(await download(index.get('hello')));
 }
 
@@ -51,9 +53,18 @@ test('the archive is verified like the mirror', async () => {
   await expect(downloadHello()).rejects.toThrow('no valid signature');
 });
 
-test('an unreachable archive is named', async () => {
-  archive.faults.set('/debian/dists/trixie/InRelease', (response) => response.destroy());
-  await expect(downloadHello()).rejects.toThrow('archive.debian.org is unreachable');
+test('the user is told that the page contacts the archive', async () => {
+  const hosts: string[] = [];
+  await downloadHello(fetchFromMocks, (host) => hosts.push(host));
+  expect(hosts).toEqual(['deb.debian.org', 'archive.debian.org']);
+});
+
+test.each<[string, (response: ServerResponse) => unknown]>([
+  ["the page's request to archive.debian.org failed", (response) => response.destroy()],
+  ['archive.debian.org responded with status 403', (response) => response.writeHead(403).end()],
+])('a failure of the archive is not blamed on the mirror: %s', async (cause, fault) => {
+  archive.faults.set('/debian/dists/trixie/InRelease', fault);
+  await expect(downloadHello()).rejects.toThrow(`InRelease was not found, and ${cause}`);
 });
 
 test('a mirror that the user names replaces the archive too', async () => {

@@ -10,7 +10,7 @@ import { sourceHeader } from '../../lib/http/package-registries.ts';
 import type { PackageSources } from '../host.ts';
 import { detectingNotFound } from '../npm/not-found.ts';
 import { PackageCache } from './cache.ts';
-import { withDebianArchive } from './debian-archive.ts';
+import { archivedUrl } from './debian-archive.ts';
 
 export const limits = { fileBytes: 64e6, requestsPerMinute: 2000, bytesPerMinute: 512e6 };
 const parallelDownloads = 6;
@@ -32,6 +32,14 @@ export class MirrorError extends Error {
     super(message);
     this.status = status;
   }
+}
+
+const isNotFound = (error: unknown) => error instanceof MirrorError && error.status === 404;
+
+interface Download {
+  bytes: Bytes;
+  /** The URL that was requested, which may be on the user's mirror. */
+  source: string;
 }
 
 interface Listing<T> {
@@ -105,7 +113,22 @@ export class Upstream {
     return bytes;
   }
 
-  #download(url: string, accept: string, client: Client): Promise<{ bytes: Bytes; source: string }> {
+  /** Falls back to Debian's archive for each file, since the mirrors remove a release in stages. */
+  async #download(url: string, accept: string, client: Client): Promise<Download> {
+    try {
+      return await this.#request(url, accept, client);
+    } catch (error) {
+      const archived = archivedUrl(url);
+      if (!archived || !isNotFound(error)) throw error;
+      return this.#request(archived, accept, client).catch((failure) => {
+        if (isNotFound(failure)) throw error;
+        if (!(failure instanceof MirrorError)) throw failure;
+        throw new MirrorError(failure.status, `${messageOf(error)}, and ${failure.message}`);
+      });
+    }
+  }
+
+  #request(url: string, accept: string, client: Client): Promise<Download> {
     return this.#downloads.run('low', async () => {
       const { fetch } = this.#sources;
       const { host } = new URL(url);
@@ -122,7 +145,7 @@ export class Upstream {
       let cancelTimer = startTimer();
       try {
         const signal = AbortSignal.any([stop.signal, client.signal]);
-        const response = await withDebianArchive(detectingNotFound(fetch))(url, { accept }, { signal });
+        const response = await detectingNotFound(fetch)(url, { accept }, { signal });
         const source = response.headers.get(sourceHeader) ?? url;
         this.#announce(host, new URL(source).host, client);
         // The next listing is then requested again, and falls back to what is cached.
