@@ -56,13 +56,17 @@ const merged = (path: string) => path.replace(/^(s?bin|lib)\//, 'usr/$1/');
 const alternative = /--(?:install|slave)\s+\/(?<link>[\w./+-]{1,255})\s+\S+\s+\/(?<target>[\w./+-]{1,255})\s/g;
 const javaProgram = /^usr\/lib\/jvm\/[^/]+\/bin\/(?<program>\w+)$/;
 
-export function configure({ name, entries, postinst }: Unpacked): Entry[] {
-  const links: Entry[] = [];
+/** The links that a postinst script registers. They are yielded one by one, so that the caller can stop at a limit. */
+export function* alternativeLinks(postinst: string): Generator<Entry> {
   const script = postinst.replaceAll('\\\n', ' ');
   for (const match of script.matchAll(alternative)) {
     const { link = '', target = '' } = match.groups ?? {};
-    links.push(linkEntry(merged(link), `/${merged(target)}`));
+    yield linkEntry(merged(link), `/${merged(target)}`);
   }
+}
+
+export function configure({ name, entries, postinst }: Unpacked): Entry[] {
+  const links = [...alternativeLinks(postinst)];
   for (const { header } of entries) {
     const program = javaProgram.exec(header.name)?.groups?.program;
     if (program) links.push(linkEntry(`usr/bin/${program}`, `/${header.name}`));

@@ -42,8 +42,8 @@ export class UnpackBudget {
     this.#bytes += bytes;
   }
 
-  addEntry(): void {
-    this.#entries++;
+  addEntries(count: number): void {
+    this.#entries += count;
     if (this.#entries <= debianLimits.entries) return;
     throw new MirrorError(413, `one command may unpack ${debianLimits.entries} files, and this one exceeds that`);
   }

@@ -1,6 +1,7 @@
 import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
 import { type Entry, fileEntry, packEntries } from '../../image-store/file-tree.ts';
+import { toBytes } from '../../lib/encoding/bytes.ts';
 import { ar, xz } from '../testing/archives.ts';
 import { linkEntry } from './configure.ts';
 import { debianLimits, UnpackBudget } from './limits.ts';
@@ -43,9 +44,16 @@ test('the control files have a limit of their own', async () => {
 
 test('parent directories count as entries', async () => {
   const budget = new UnpackBudget();
-  for (let i = 0; i < debianLimits.entries - 3; i++) budget.addEntry();
+  budget.addEntries(debianLimits.entries - 3);
   await read([zeros('a/b'), zeros('a/c')], budget);
   await expect(read([zeros('d')], budget)).rejects.toThrow('may unpack 200000 files');
+});
+
+test("the links of a package's alternatives count as entries", async () => {
+  const lines = Array.from({ length: 2001 }, (_, i) => `--slave /${i}${'/a'.repeat(99)} name /target\n`);
+  const script = fileEntry('postinst', toBytes(lines.join('')));
+  const deb = ar({ 'control.tar': await packEntries([script]), 'data.tar': await packEntries([]) });
+  await expect(readDeb(deb, new UnpackBudget())).rejects.toThrow('may unpack 200000 files');
 });
 
 test.each<[string, Entry[]]>([

@@ -6,6 +6,7 @@ import { cleanPath, parentOf } from '../../image-store/patterns.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { MirrorError } from '../mirror/upstream.ts';
 import type { Repository } from './archive.ts';
+import { alternativeLinks } from './configure.ts';
 import { field, memberOf, sizeLimit } from './deb.ts';
 import { debianLimits, type UnpackBudget } from './limits.ts';
 
@@ -31,7 +32,7 @@ async function readMember(tar: Bytes, budget: UnpackBudget): Promise<Entry[]> {
     const known = isDirectoryAt.get(path);
     if (known === !isDirectory) throw new Error(`/${path} is both a directory and a file`);
     if (known && isDirectory) return;
-    budget.addEntry();
+    budget.addEntries(1);
     isDirectoryAt.set(path, isDirectory);
     addPath(parentOf(path), true);
   }
@@ -48,9 +49,13 @@ async function readMember(tar: Bytes, budget: UnpackBudget): Promise<Entry[]> {
 export async function readDeb(deb: Bytes, budget: UnpackBudget): Promise<Pick<Unpacked, 'entries' | 'postinst'>> {
   const controlTar = await memberOf(deb, 'control.tar', sizeLimit('control.tar', debianLimits.controlBytes));
   const control = await readMember(controlTar, budget);
-  const postinst = control.find(({ header }) => header.name === 'postinst')?.data;
+  const script = control.find(({ header }) => header.name === 'postinst');
+  const postinst = new TextDecoder().decode(script?.data);
+  // Each level of a link's path may become a directory.
+  for (const { header } of alternativeLinks(postinst)) budget.addEntries(header.name.split('/').length);
+
   const dataTar = await memberOf(deb, 'data.tar', (bytes) => budget.check(bytes));
-  return { entries: await readMember(dataTar, budget), postinst: new TextDecoder().decode(postinst) };
+  return { entries: await readMember(dataTar, budget), postinst };
 }
 
 /** The stanzas must have passed `checkSizes`. */
