@@ -68,12 +68,18 @@ export class DebianArchive {
 }
 
 /** In bytes, by the index. Of a package that the image has, only the download counts. */
-export function sizeOf(stanza: string, isInImage = (_name: string) => false): number {
+function sizeOf(stanza: string, isInImage = (_name: string) => false): number {
   const name = field(stanza, 'Package');
-  const download = sizeField(stanza, 'Size');
-  if (isInImage(name)) return download;
+  if (isInImage(name)) return sizeField(stanza, 'Size');
   const installed = sizeField(stanza, 'Installed-Size') * 1024;
-  return Math.max(download, installed - (unwantedBytes.get(name) ?? 0));
+  return Math.max(0, installed - (unwantedBytes.get(name) ?? 0));
+}
+
+/** What counts towards the limit of one command. It is at least the downloads, since Installed-Size is optional. */
+export function totalSize(stanzas: string[], isInImage?: (name: string) => boolean): number {
+  const added = stanzas.reduce((sum, each) => sum + sizeOf(each, isInImage), 0);
+  const downloaded = stanzas.reduce((sum, each) => sum + sizeField(each, 'Size'), 0);
+  return Math.max(added, downloaded);
 }
 
 /** Refuses, before any download, a package that a container could not hold. Its dependencies follow it in `stanzas`. */
@@ -90,9 +96,9 @@ export function checkSizes(stanzas: string[], isInImage?: (name: string) => bool
     throw refusal(`${subject} is a download of ${size}, and a package may have ${formatMegabytes(limits.fileBytes)}`);
   }
 
-  const sizes = stanzas.map((each) => ({ name: field(each, 'Package'), size: sizeOf(each, isInImage) }));
-  const total = sizes.reduce((sum, { size }) => sum + size, 0);
+  const total = totalSize(stanzas, isInImage);
   if (total <= debianLimits.installedBytes) return;
+  const sizes = stanzas.map((each) => ({ name: field(each, 'Package'), size: totalSize([each], isInImage) }));
   const largest = sizes.toSorted((a, b) => b.size - a.size).slice(0, maxListedPackages);
   const listed = largest.map(({ name, size }) => `${name} (${formatMegabytes(size)})`).join(', ');
   throw refusal(

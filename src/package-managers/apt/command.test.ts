@@ -23,6 +23,7 @@ import { debianWheel } from './wheels.ts';
 
 const lib = 'usr/lib/i386-linux-gnu';
 const site = 'usr/lib/python3/dist-packages';
+const largeDownloads = Array.from({ length: 6 }, (_, i) => `download${i}`);
 const packages: TestPackage[] = [
   {
     name: 'gawk',
@@ -39,6 +40,10 @@ const packages: TestPackage[] = [
   { name: 'bulky', fields: 'Installed-Size: 400000\nDepends: negative' },
   { name: 'negative', fields: 'Installed-Size: -400000' },
   { name: 'understated', fields: 'Size: 1' },
+  { name: 'cross-gcc', fields: 'Installed-Size: 341796\nDepends: cross-libc' },
+  { name: 'cross-libc', files: { 'usr/lib/cross': Array.from({ length: 999 }, (_, i) => i ** 3).join() } },
+  { name: 'downloads', fields: `Depends: ${largeDownloads.join(', ')}` },
+  ...largeDownloads.map((name) => ({ name, fields: 'Size: 60000000' })),
   { name: 'half', fields: 'Installed-Size: 200000' },
   { name: 'python3-dev', fields: 'Depends: libpython3.13-stdlib, libsqlite3-0, libssl3t64\nInstalled-Size: 200000' },
   { name: 'libpython3.13-stdlib', fields: 'Installed-Size: 200000' },
@@ -139,6 +144,10 @@ test('packages that the image has do not count towards the limit, and still get 
   expect(files[`${lib}/libssl.so.3`]).toBe('/lib/libssl.so.3');
 });
 
+test("the download of a package without Installed-Size, such as Debian's cross libraries, is not added to it", async () => {
+  expect((await run('apt-get install cross-gcc')).code).toContain('Setting up cross-libc');
+});
+
 test('a refusal comes before any download, and advises several commands only if that would help', async () => {
   const together = await run('apt-get install python3-dev half', python);
   expect(together.code).toMatch(/these 2 packages need 410 MB.*may install 350 MB.*several commands.*drydock up/);
@@ -174,6 +183,7 @@ test.each<[string, string, (() => unknown)?]>([
   ['gawk bulky', 'E: bulky needs 410 MB with dependencies, and one command may install 350 MB'],
   // The image's libldap is a stub.
   ['slapd', 'The largest: libldap2 (410 MB)'],
+  ['downloads', 'E: downloads needs 360 MB with dependencies'],
   ['understated', 'File has unexpected size'],
   ['gawk', 'Hash Sum mismatch', () => registry.files.set(gawk, 'other')],
   ['gawk', 'Hash Sum mismatch', () => registry.files.set('/debian/dists/trixie/main/binary-i386/Packages.xz', '')],

@@ -3,7 +3,7 @@
 import { buildWithDocker } from '../../api/docker-nodes.ts';
 import { addToCourse } from '../mirror/unavailable.ts';
 import { type Client, limits, MirrorError } from '../mirror/upstream.ts';
-import { checkSizes, type DebianArchive, type Repository, sizeOf, tooLarge } from './archive.ts';
+import { checkSizes, type DebianArchive, type Repository, tooLarge, totalSize } from './archive.ts';
 import { type FindFile, openBundle } from './bundle.ts';
 import { field, type PackageIndex, sizeField } from './deb.ts';
 import { debianLimits, UnpackBudget } from './limits.ts';
@@ -62,7 +62,7 @@ interface Container {
 function plan(index: PackageIndex, wanted: Wanted[], { isInstalled, isInImage }: Container): string[] {
   const stanzasFor = (these: Wanted[]) => resolve(index, these, isInstalled).map((name) => index.get(name));
   const stanzas = stanzasFor(wanted);
-  const total = stanzas.reduce((sum, each) => sum + sizeOf(each, isInImage), 0);
+  const total = totalSize(stanzas, isInImage);
   const hasLargeFile = stanzas.some((each) => sizeField(each, 'Size') > limits.fileBytes);
   if (total <= debianLimits.installedBytes && !hasLargeFile) return stanzas;
 

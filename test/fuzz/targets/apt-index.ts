@@ -2,7 +2,7 @@
 
 import assert from 'node:assert';
 import { pick, type Random, randomInt } from '../../../src/env/random.ts';
-import { checkSizes, sizeOf } from '../../../src/package-managers/apt/archive.ts';
+import { checkSizes, totalSize } from '../../../src/package-managers/apt/archive.ts';
 import { PackageIndex } from '../../../src/package-managers/apt/deb.ts';
 import { resolve } from '../../../src/package-managers/apt/install.ts';
 import { mutateText } from '../mutate.ts';
@@ -50,7 +50,7 @@ export default {
     assert.equal(new Set(names).size, names.length);
 
     const stanzas = names.map((name) => index.get(name));
-    for (const stanza of stanzas) assert(sizeOf(stanza) >= 0);
+    for (const stanza of stanzas) assert(totalSize([stanza]) >= 0);
     checkSizes(stanzas);
   },
 } satisfies FuzzTarget<string>;
