@@ -48,7 +48,7 @@ function versionHint(line: string): string | undefined {
   const scope =
     'pip sees only the files for Python 3.13 on linux/386, whichever version FROM names, and offline only bundled and cached ones, and those of the course.';
   if (listed === 'none') {
-    return `A "drydock:" line above may give the cause and the fix. Check the name of the package if there is none. ${scope} If it has no such file, ${buildWithDocker}.`;
+    return `A "drydock:" line above may give the cause and the fix. Check the name of the package if no line gives a cause. ${scope} If it has no such file, ${buildWithDocker}.`;
   }
   const name = pinnedRequirement.exec(requirement)?.groups?.name;
   // If several versions are listed, only the package mirror knows which of them have wheels.
