@@ -56,6 +56,7 @@ async function outputOf(agent: Agent, command: string[], signal: AbortSignal) {
     if (exitCodeOf(await stream.result) !== 0) throw new Error(`failed to read the step's changes: ${errors}`);
     return bytes;
   } finally {
+    packages.buildSteps--;
     unsubscribe();
     stream.close();
   }
@@ -97,6 +98,7 @@ export async function runStep(host: StepHost, step: RunStep): Promise<Entry[]> {
   const output = new StepOutput(print, () => packages.takeNotes(podSandbox.status.ip));
   const stopProgress = every(host.env.clock, progressIntervalMs, () => output.reportIfSilent());
   let unsubscribe = () => {};
+  packages.buildSteps++;
   try {
     const attach = true;
     const process = await containers.start(container, attach);

@@ -23,4 +23,6 @@ export interface PackageHost extends PackageSources {
   clock: Clock;
   machine: { files: GuestFiles };
   images: ImageStore;
+  /** Whether a step of an image build is running on the node. Requests do not say which container sent them. */
+  isBuilding?(): boolean;
 }

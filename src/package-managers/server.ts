@@ -78,7 +78,14 @@ export function createPackageServer(host: PackageHost, toolsFolder: string) {
 
   async function respondToApt({ body, signal }: RequestInit): Promise<Response> {
     const report = await new Response(body).text();
-    return respondWith(await runPackageCommand(report, { archive, bundled }, signal ?? new AbortController().signal));
+    return respondWith(
+      await runPackageCommand(
+        report,
+        { archive, bundled },
+        signal ?? new AbortController().signal,
+        host.isBuilding?.(),
+      ),
+    );
   }
   return {
     mirror: new PackageMirror(python, npm),

@@ -8,7 +8,7 @@ import { messageOf } from '../../lib/errors.ts';
 import { shellQuote } from '../../lib/shell-quote.ts';
 import type { Client } from '../mirror/upstream.ts';
 import { needsScript } from './configure.ts';
-import { fitIntoLayer } from './fit.ts';
+import { checkPlacedSize, fitIntoLayer } from './fit.ts';
 import { install, type Sources, type Wanted } from './install.ts';
 import { debianName } from './names.ts';
 import { place, recordDirectory } from './placement.ts';
@@ -64,7 +64,12 @@ function readListing(listing: string): Set<string> {
 }
 
 /** `report` has the tool, the user's ID, the arguments and the listing, separated by NUL. */
-export async function runPackageCommand(report: string, sources: Sources, signal: AbortSignal): Promise<Bytes> {
+export async function runPackageCommand(
+  report: string,
+  sources: Sources,
+  signal: AbortSignal,
+  isBuildStep = false,
+): Promise<Bytes> {
   const [tool, user, ...args] = report.split('\0');
   const listing = args.pop() ?? '';
   const isAlpine = tool === 'apk';
@@ -104,7 +109,9 @@ export async function runPackageCommand(report: string, sources: Sources, signal
     ];
     if (names.some((name) => webServers.includes(name))) code.push(addWebUser);
     code.push(print(packages.map(({ name, version }) => `Setting up ${name} (${version}) ...`)));
-    return respond(code, await packEntries(fitIntoLayer(place(packages, existing), client)));
+    const entries = place(packages, existing);
+    checkPlacedSize(entries);
+    return respond(code, await packEntries(isBuildStep ? fitIntoLayer(entries, client) : entries));
   }
 
   try {

@@ -1,6 +1,6 @@
 import { expect, test, vi } from 'vitest';
 import { fileEntry } from '../../image-store/file-tree.ts';
-import { fitIntoLayer } from './fit.ts';
+import { checkPlacedSize, fitIntoLayer } from './fit.ts';
 
 const tenMegabytes = new Uint8Array(10e6);
 const lto = fileEntry('usr/libexec/gcc/i686-linux-gnu/14/lto1', tenMegabytes);
@@ -9,7 +9,7 @@ const files = (count: number) => Array.from({ length: count }, (_, i) => fileEnt
 test.each([
   [24, true, []],
   [25, false, ['left out link-time optimization (gcc -flto), because a build step may write 256 MB']],
-  [26, true, ['these packages take 270 MB, and a build step may write 256 MB: in a Dockerfile, use several RUN steps']],
+  [26, true, ['these packages take 270 MB, and a build step may write 256 MB: use several RUN steps']],
 ])('beside %i other files of 10 MB, lto1 is kept: %s', (count, isKept, notes) => {
   const note = vi.fn();
   expect(fitIntoLayer([lto, ...files(count)], { note }).includes(lto)).toBe(isKept);
@@ -17,5 +17,5 @@ test.each([
 });
 
 test('hard links count with their content', () => {
-  expect(() => fitIntoLayer(files(46), { note() {} })).toThrow('one command may unpack 450 MB');
+  expect(() => checkPlacedSize(files(46))).toThrow('one command may unpack 450 MB');
 });

@@ -15,16 +15,19 @@ const dispensable = [
 
 const sizeOf = (entries: Entry[]) => entries.reduce((sum, { data }) => sum + (data?.length ?? 0) + overheadPerEntry, 0);
 
+/** Hard links have become copies, so the files may be far larger than their archives. */
+export function checkPlacedSize(entries: Entry[]): void {
+  new UnpackBudget().check(sizeOf(entries) - entries.length * overheadPerEntry);
+}
+
 export function fitIntoLayer(entries: Entry[], { note }: Pick<Client, 'note'>): Entry[] {
   const size = sizeOf(entries);
-  // Hard links have become copies, so the files may be far larger than their archives.
-  new UnpackBudget().check(size - entries.length * overheadPerEntry);
   if (size <= maxLayerSize) return entries;
 
   const limit = `a build step may write ${formatMegabytes(maxLayerSize)}`;
   const kept = entries.filter(({ header }) => !dispensable.some(({ pattern }) => pattern.test(header.name)));
   if (sizeOf(kept) > maxLayerSize) {
-    note(`these packages take ${formatMegabytes(size)}, and ${limit}: in a Dockerfile, use several RUN steps`);
+    note(`these packages take ${formatMegabytes(size)}, and ${limit}: use several RUN steps`);
     return entries;
   }
   const omitted = dispensable.filter(({ pattern }) => entries.some(({ header }) => pattern.test(header.name)));

@@ -25,6 +25,8 @@ const runDirectory = '/run/packages';
 const devDirectory = /^\/+dev\/*$/;
 
 export class PackageAccess {
+  /** How many steps of image builds are running. */
+  buildSteps = 0;
   readonly #host: PackageNode;
   #control: Promise<void> | undefined;
   #mirror: Promise<void> | undefined;
@@ -92,7 +94,7 @@ export class PackageAccess {
         try {
           await this.openMirror();
           const { createPackageServer } = await loadModule(() => import('../../../package-managers/server.ts'));
-          this.#server ??= createPackageServer(this.#host, toolsFolder);
+          this.#server ??= createPackageServer({ ...this.#host, isBuilding: () => this.buildSteps > 0 }, toolsFolder);
           return await this.#server[service].respond(target, init, client);
         } catch (error) {
           return new Response(`${messageOf(error)}\n`, { status: 500 });
