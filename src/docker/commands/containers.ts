@@ -128,7 +128,7 @@ export const logs: DockerCommand = {
   },
 };
 
-export function formatProcesses({ titles, processes }: ProcessTable): string {
+function formatProcesses({ titles, processes }: ProcessTable): string {
   const lines = [titles, ...processes].map((cells) => `${cells.join('\t')}\n`);
   return alignTabs(lines.join(''), { minWidth: 20, padding: 3 });
 }

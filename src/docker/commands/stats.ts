@@ -53,7 +53,7 @@ function cpuShare(id: string, before: UsageSample, after: UsageSample): number {
   return Math.min(1, Math.max(0, share));
 }
 
-export function usageFields(id: string, before: UsageSample, after: UsageSample) {
+function usageFields(id: string, before: UsageSample, after: UsageSample) {
   const usage = after.usage[id] ?? stopped;
   return {
     CPUPerc: percent(cpuShare(id, before, after)),
