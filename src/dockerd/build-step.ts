@@ -56,7 +56,6 @@ async function outputOf(agent: Agent, command: string[], signal: AbortSignal) {
     if (exitCodeOf(await stream.result) !== 0) throw new Error(`failed to read the step's changes: ${errors}`);
     return bytes;
   } finally {
-    packages.buildSteps--;
     unsubscribe();
     stream.close();
   }
@@ -120,6 +119,7 @@ export async function runStep(host: StepHost, step: RunStep): Promise<Entry[]> {
     }
     throw new Error(causes.join('\n'));
   } finally {
+    packages.buildSteps--;
     unsubscribe();
     stopProgress();
     await containers.remove(container);
