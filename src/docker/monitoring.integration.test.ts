@@ -104,6 +104,7 @@ skipIf(noImage).describe('docker', { timeout: 180_000 }, () => {
     expect(await ok(quota)).toBe('25000 50000\n');
     const forks = "docker run --pids-limit 4 busybox sh -c 'for i in 1 2 3 4; do sleep 9 & done'";
     expect(await failure(forks)).toContain("can't fork");
+    await ok('docker run --pids-limit 100000 -c 2 busybox true && docker run -c 262144 busybox true');
     expect((await cluster.sh('docker run -m 5m busybox true')).stderr).toContain('WARNING: Docker refuses');
   });
 
@@ -204,6 +205,8 @@ skipIf(noImage).describe('docker', { timeout: 180_000 }, () => {
   test.each([
     ['run --cap-add foo busybox', 'invalid CapAdd: unknown capability: "CAP_FOO"'],
     ['run --cpus 0.001 busybox', 'range of CPUs is from 0.01'],
+    ['run -c 1 busybox', 'invalid CPU shares (1): the range is from 2 to 262144'],
+    ['run -c 262145 busybox', 'invalid CPU shares (262145)'],
     ['run -m lots busybox', `invalid argument "lots" for "-m, --memory" flag: invalid size: 'lots'`],
     ['run --memory-swap 10m busybox', 'You should always set the Memory limit'],
     ['run --cpuset-cpus 0,1 busybox', 'Requested CPUs are not available'],

@@ -107,7 +107,7 @@ skipIf(noImage).describe('docker run', { timeout: 120_000 }, () => {
 
     expect(await failure('docker rename db web')).toMatch(/already in use.*failed to rename container named db/s);
     expect(await failure("docker rename db 'a b'")).toContain('Invalid container name');
-    await ok('docker container rename db old');
+    await ok('docker container rename /db old');
     expect(await failure('docker cp old:/missing .')).toContain('in container old');
     expect(await ok(get('web', 'old'))).toBe('db\n');
     expect(await failure(get('web', 'db'))).toContain('bad address');

@@ -63,6 +63,9 @@ const noGracePeriod = 0;
 /** Docker's restart delay doubles, and starts over after a run that lasted `resetAfter`. In ms. */
 const backoff = { first: 100, max: 60_000, resetAfter: 10_000 };
 
+/** `inspect` prints a name as "/web", and Docker accepts that form too. */
+const withoutLeadingSlash = (name: string) => name.replace(/^\/(?=.)/, '');
+
 export class DockerdContainers {
   readonly agent: Agent;
   private readonly node: ContainerNode;
@@ -88,7 +91,7 @@ export class DockerdContainers {
 
   find(reference: string): DockerdContainer {
     const byId = this.list().filter(({ record }) => reference && record.status.id.startsWith(reference));
-    const named = this.list().find(({ record }) => record.name === reference);
+    const named = this.list().find(({ record }) => record.name === withoutLeadingSlash(reference));
     if (!named && byId.length > 1) throw new Error(`multiple IDs found with provided prefix: ${reference}`);
     const found = named ?? byId[0];
     if (!found) throw new Error(`No such container: ${reference}`);
@@ -298,7 +301,7 @@ export class DockerdContainers {
   rename(reference: string, wanted: string): Promise<void> {
     return this.changes.run(async () => {
       const { record } = this.find(reference);
-      const name = wanted.replace(/^\/(?=.)/, '');
+      const name = withoutLeadingSlash(wanted);
       if (name === record.name) throw new Error('Renaming a container with the same name as its current name');
       try {
         record.name = chooseName(name, this.records(), this.node.env);

@@ -9,13 +9,15 @@ export type ResourceOptions = Pick<
 >;
 
 const minMemoryBytes = 6 * 2 ** 20;
-const minCpus = 0.01;
+export const minCpus = 0.01;
 const nodeCpus = 1;
 const onlyCpu = /^0(-0)?$/;
 const defaultMaxProcesses = 512;
+/** A 32-bit kernel refuses a higher limit, since it has no more PIDs. */
+const kernelMaxProcesses = 32_768;
 /** In microseconds. */
 const cfs = { min: 1000, maxPeriod: 1_000_000, defaultPeriod: 100_000 };
-const defaultShares = 1024;
+const shares = { min: 2, default: 1024, max: 262_144 };
 const weights = { min: 1, default: 100, max: 10_000 };
 
 export function validateResources(options: ResourceOptions): void {
@@ -37,6 +39,9 @@ export function validateResources(options: ResourceOptions): void {
   }
   if (cpuQuota > 0 && cpuQuota < cfs.min) throw new Error('CPU cfs quota can not be less than 1ms (i.e. 1000)');
   if (cpuShares < 0) throw new Error(`invalid CPU shares (${cpuShares}): value must be a positive integer`);
+  if (cpuShares !== 0 && (cpuShares < shares.min || cpuShares > shares.max)) {
+    throw new Error(`invalid CPU shares (${cpuShares}): the range is from ${shares.min} to ${shares.max}`);
+  }
   if (cpusetCpus && !onlyCpu.test(cpusetCpus)) {
     throw new Error(`Requested CPUs are not available - requested ${cpusetCpus}, available: 0`);
   }
@@ -64,11 +69,11 @@ export function containerResources(options: ResourceOptions): LinuxContainerReso
 }
 
 export const maxProcesses = ({ pidsLimit = 0 }: ResourceOptions): number =>
-  pidsLimit > 0 ? pidsLimit : defaultMaxProcesses;
+  pidsLimit > 0 ? Math.min(pidsLimit, kernelMaxProcesses) : defaultMaxProcesses;
 
 /** Agent steps that apply the CPU shares to the sandbox's cgroup, which is the one that competes with other containers. */
 export function cpuWeightSteps(cgroup: string, cpuShares: number): string[] {
-  const weight = Math.round((cpuShares * weights.default) / defaultShares);
+  const weight = Math.round((cpuShares * weights.default) / shares.default);
   const clamped = Math.min(Math.max(weight, weights.min), weights.max);
   return ['file', `/sys/fs/cgroup${cgroup}/cpu.weight`, '644', String(clamped)];
 }

@@ -364,6 +364,7 @@ export class Containers {
       if (container.terminate) container.terminate();
       else {
         const halfGracePeriodMs = (timeoutSeconds * 1000) / 2;
+        // An init waits in sigtimedwait(2), during which /proc shows neither a handler nor a blocked signal.
         if (!container.config.init)
           await waitForSignalHandler({ agent: this.agent, clock }, container.status, signal, halfGracePeriodMs);
         container.stream?.control('signal', 'number', String(signal));
