@@ -37,3 +37,11 @@ test("a link from the host's network is ignored with a warning", async () => {
   expect(created?.links).toEqual([]);
   expect(output).toContain('The link from "web" to "db" is ignored');
 });
+
+test.each(['up --no-deps web', 'run --no-deps web'])('%s passes on no value that the daemon refuses', async (line) => {
+  const web = { image: 'web', cpus: 0.001, cap_add: ['NET_ADMIM', 'kill'], cap_drop: ['all', 'X'], links: ['db:'] };
+  const { created, output } = await runWithFakeDaemon(line, { web, db: { image: 'web' } }, { local: ['web'] });
+  expect(created).toMatchObject({ cpus: 0, capAdd: ['kill'], capDrop: ['all'] });
+  expect(created?.links).toContainEqual({ container: 'db', alias: 'db' });
+  expect(output).toMatch(/CPU limit below 0.01 is ignored.*"NET_ADMIM" is ignored.*"X" is ignored/s);
+});

@@ -14,6 +14,7 @@ import type { Project } from './loader/load.ts';
 import type { Service } from './loader/schema.ts';
 import { progress, warn } from './output.ts';
 import { containersOf } from './project.ts';
+import { withoutRefusedValues } from './refused-values.ts';
 import { ensureResources } from './resources.ts';
 
 /** The arguments of the daemon's `remove` call. */
@@ -72,7 +73,7 @@ async function convergeReplica(
   number: number,
   old: ContainerRecord | undefined,
 ): Promise<ContainerRecord> {
-  const options = containerOptions(project, key, number);
+  const options = withoutRefusedValues(context, key, containerOptions(project, key, number));
   options.links = await linksOf(context, project.model, key, number);
   const image = await getImage(context, options.image);
   addImageVolumes(options, image.document.config);

@@ -27,7 +27,8 @@ async function targetsOf(context: Context, model: Model, key: string, target: st
 export async function linksOf(context: Context, model: Model, key: string, replica: number): Promise<Links> {
   const links: Links = [];
   for (const link of model.services[key]!.links ?? []) {
-    const [target = '', alias = target] = link.split(':');
+    const [target = '', givenAlias] = link.split(':');
+    const alias = givenAlias || target;
     for (const container of await targetsOf(context, model, key, target)) {
       links.push({ container, alias }, { container, alias: `${target}-${replica}` });
     }

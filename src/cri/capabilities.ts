@@ -19,6 +19,10 @@ const defaults =
 /** In upper case and without "CAP_". */
 export const capabilityName = (name: string): string => name.toUpperCase().replace(/^CAP_/, '');
 
+/** Whether a list of capabilities to add or drop may contain the name. */
+export const isCapability = (name: string): boolean =>
+  allCapabilities.includes(capabilityName(name)) || name.toUpperCase() === 'ALL';
+
 /**
  * The capabilities of a container, in kernel order, without "CAP_". "ALL" in add or drop means all of them. A
  * capability that is added by name is kept even if it is also dropped.

@@ -1,6 +1,6 @@
 // Validates the options of a new container, and turns them into its name and its Docker and CRI configurations.
 
-import { allCapabilities, capabilityName } from '../cri/capabilities.ts';
+import { capabilityName, isCapability } from '../cri/capabilities.ts';
 import { plainContainer, plainSandbox } from '../cri/plain-config.ts';
 import type { ContainerConfig, PodSandboxConfig } from '../cri/runtime.ts';
 import { signalNumber } from '../cri/v86/containers/signal-handlers.ts';
@@ -79,9 +79,7 @@ export function effectiveConfig(image: DockerConfig, options: ContainerOptions):
 }
 
 function validateCapabilities(field: string, capabilities: string[] = []): void {
-  const unknown = capabilities.find(
-    (name) => !allCapabilities.includes(capabilityName(name)) && name.toUpperCase() !== 'ALL',
-  );
+  const unknown = capabilities.find((name) => !isCapability(name));
   if (unknown === undefined) return;
   throw new Error(`invalid ${field}: unknown capability: ${JSON.stringify(`CAP_${capabilityName(unknown)}`)}`);
 }

@@ -17,6 +17,7 @@ import { splitCommand } from '../loader/short-syntax.ts';
 import { warn } from '../output.ts';
 import { openProject, runningReplica } from '../project.ts';
 import { checkImageFlags } from '../pull-policy.ts';
+import { withoutRefusedValues } from '../refused-values.ts';
 import { waitForDependencies } from '../wait.ts';
 import { indexFlag, prepareFlags, startFlags } from './flags.ts';
 
@@ -58,7 +59,7 @@ function oneOffOptions(context: Context, project: Project, key: string, command:
   const service = project.model.services[key]!;
   service.environment = { ...service.environment, ...assignments(flags.list('env'), io.environment()) };
 
-  const defaults = containerOptions(project, key, replica);
+  const defaults = withoutRefusedValues(context, key, containerOptions(project, key, replica));
   const suffix = fnv1a64(String(io.clock.now())).toString(16).slice(-nameSuffixLength);
   const options: ContainerOptions = {
     ...defaults,
@@ -84,8 +85,8 @@ function oneOffOptions(context: Context, project: Project, key: string, command:
 
   const added = flags.list('cap-add');
   const dropped = flags.list('cap-drop');
-  options.capAdd = [...(service.cap_add ?? []).filter((name) => !dropped.includes(name)), ...added];
-  options.capDrop = [...(service.cap_drop ?? []).filter((name) => !added.includes(name)), ...dropped];
+  options.capAdd = [...(defaults.capAdd ?? []).filter((name) => !dropped.includes(name)), ...added];
+  options.capDrop = [...(defaults.capDrop ?? []).filter((name) => !added.includes(name)), ...dropped];
   return options;
 }
 
