@@ -27,6 +27,40 @@ test('a failed pull takes one line, and one build serves the services that share
   expect(output).toContain(' Image nginx  Not pulled. To see why: docker pull nginx\n Image nginx  Built\n');
 });
 
+test('up warns when it runs a pulled image instead of building one', async () => {
+  const warning = '"nginx" was pulled, so "web" is not built. To run your own code, add --build.';
+  const outputOf = async (line: string, places: object) => (await runWithFakeDaemon(line, { web }, places)).output;
+  expect(await outputOf('up', { registry: ['nginx'] })).toContain(warning);
+  expect(await outputOf('up', {})).not.toContain(warning);
+  expect(await outputOf('up --pull=always', { built: ['nginx'] })).not.toContain(warning);
+});
+
+test('a slow pull shows how to build the image instead', async () => {
+  const { steps, output } = await runWithFakeDaemon('up', { web }, { unresponsive: ['nginx'] });
+  expect(steps).toEqual(['pull nginx', 'build']);
+  expect(output).toContain('Still pulling. To build it instead, press Ctrl-C and run: docker compose build web');
+});
+
+test('an image that is about to be rebuilt is not pulled for a service that shares it', async () => {
+  const { steps } = await runWithFakeDaemon('up --build', { copy: { image: 'nginx' }, web }, { registry: ['nginx'] });
+  expect(steps).toEqual(['build']);
+});
+
+test('down --rmi spares an image whose ID merely starts with the name of a missing one', async () => {
+  const byId = { db: { id: 'sha256:db12', names: ['docker.io/library/homework:latest'] } };
+  const result = await runWithFakeDaemon('down --rmi=all', { db: { image: 'db' }, web }, { byId, built: ['nginx'] });
+  expect(result).toMatchObject({ steps: ['remove docker.io/library/nginx:latest'], error: '' });
+});
+
+test.for([
+  [['a:1'], ['remove sha256:12']],
+  [['a:1', 'mine:1'], []],
+])('down --rmi removes an image by digest only if it has no second name: %j', async ([names = [], steps]) => {
+  const image = `a@sha256:${'0'.repeat(64)}`;
+  const byId = { [image]: { id: 'sha256:12', names } };
+  expect(await runWithFakeDaemon('down --rmi=all', { a: { image } }, { byId })).toMatchObject({ steps, error: '' });
+});
+
 test("a service may use the default name of another one's image, with a warning", async () => {
   const { steps, output } = await runWithFakeDaemon('up', { copy: { image: 'shop-web' }, web: { build: '.' } });
   expect(steps).toEqual(['build']);

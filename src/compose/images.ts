@@ -3,7 +3,7 @@
 import { fullName } from '../cri/image-reference.ts';
 import type { Context } from '../docker/client.ts';
 import { build as dockerBuild } from '../docker/commands/build.ts';
-import { familiarName } from '../dockerd/api.ts';
+import { familiarName, type ImageRecord } from '../dockerd/api.ts';
 import { absolute } from '../files/path.ts';
 import { defaultImage, imageOf } from './container-options.ts';
 import { runDockerCommand } from './context.ts';
@@ -46,6 +46,11 @@ export function buildersOf(model: Model, keys: string[]): Map<string, string> {
   return new Map(builders.map((key) => [fullName(imageOf(model, key)), key]));
 }
 
+/** Whether a service is built even if its image exists. */
+function isRebuilt({ flags }: Context, model: Model, key: string): boolean {
+  return effectivePolicy(flags, model.services[key]!) === 'build';
+}
+
 async function pullImages(context: Context, model: Model, keys: string[]): Promise<void> {
   const { flags } = context;
   const builders = buildersOf(model, keys);
@@ -67,8 +72,11 @@ async function pullImages(context: Context, model: Model, keys: string[]): Promi
     } else if (flags.bool('no-build')) {
       // An image that stays missing is reported when its container is created.
       await pullRequired(context, image);
-    } else if (!(await skipsStandIn(context, image))) {
-      await pullBuildable(context, image);
+    } else if (!isRebuilt(context, model, builder) && !(await skipsStandIn(context, image))) {
+      const isPulled = await pullBuildable(context, image, builder);
+      if (isPulled && !isPresent) {
+        warn(context, `"${image}" was pulled, so "${builder}" is not built. To run your own code, add --build.`);
+      }
     }
   }
 }
@@ -80,8 +88,8 @@ export async function ensureImages(context: Context, model: Model, keys: string[
   if (flags.bool('no-build')) return;
 
   for (const key of keys) {
-    const isForced = effectivePolicy(flags, model.services[key]!) === 'build';
-    if (isForced || !(await findImage(context, imageOf(model, key)))) await buildService(context, model, key);
+    const needsBuild = isRebuilt(context, model, key) || !(await findImage(context, imageOf(model, key)));
+    if (needsBuild) await buildService(context, model, key);
   }
 }
 
@@ -96,23 +104,27 @@ function imagesOf({ projectName, project, containers }: FoundGroup, mode: string
   return containers.map((container) => defaultImage(projectName, serviceOf(container)));
 }
 
+/** Whether the daemon would refuse to remove the image. */
+async function isInUse({ daemon }: Context, { id, names, matched }: ImageRecord): Promise<boolean> {
+  // One of several names can always be removed, but a digest or an ID stands for all of them.
+  if (names.length > 1) return !matched;
+  const containers = await daemon.call('containers');
+  return containers.some(({ imageId }) => imageId === id);
+}
+
 /** For `down --rmi`. Images that are in use stay. */
 export async function removeImages(context: Context, group: FoundGroup, mode: string): Promise<void> {
-  const { daemon } = context;
   for (const reference of new Set(imagesOf(group, mode))) {
     const image = await findImage(context, reference);
     if (!image) continue;
 
-    const name = image.matched ?? image.id;
-    const isLastName = image.names.length <= 1;
-    const containers = await daemon.call('containers');
-    const isInUse = isLastName && containers.some(({ imageId }) => imageId === image.id);
+    const subject = `Image ${familiarName(image.matched ?? reference)}`;
+    if (await isInUse(context, image)) {
+      progress(context, subject, 'Resource is still in use');
+      continue;
+    }
     const force = false;
-    if (!isInUse) await daemon.call('removeImage', name, force);
-    progress(
-      context,
-      `Image ${familiarName(image.matched ?? reference)}`,
-      isInUse ? 'Resource is still in use' : 'Removed',
-    );
+    await context.daemon.call('removeImage', image.matched ?? image.id, force);
+    progress(context, subject, 'Removed');
   }
 }

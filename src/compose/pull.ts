@@ -7,9 +7,13 @@ import { repositoryOf } from '../dockerd/api.ts';
 import { progress, warn } from './output.ts';
 
 const discard = () => {};
+const minIdLength = 4;
+const slowPullMs = 10_000;
 
-export function findImage({ daemon, podman }: Context, image: string) {
-  return daemon.call('findImage', image, podman);
+/** The daemon also matches any prefix of an ID, but a name such as "db" must not select an unrelated image. */
+export async function findImage({ daemon, podman }: Context, image: string) {
+  const found = await daemon.call('findImage', image, podman);
+  return found?.matched || image.length >= minIdLength ? found : undefined;
 }
 
 /** The daemon keeps a built image in place of a pulled one, and that image has no digest in the repository. */
@@ -30,10 +34,15 @@ export async function pullRequired(context: Context, image: string): Promise<boo
 }
 
 /** For an image that can be built, a failure is expected, and the daemon's advice to use other images would mislead. */
-export async function pullBuildable(context: Context, image: string): Promise<boolean> {
+export async function pullBuildable(context: Context, image: string, builder: string): Promise<boolean> {
   progress(context, `Image ${image}`, 'Pulling');
+  // Not a timeout, because an unresponsive registry looks the same here as a large layer of a course's image.
+  const cancelAdvice = context.io.clock.after(slowPullMs, () => {
+    const advice = `To build it instead, press Ctrl-C and run: docker compose build ${builder}`;
+    progress(context, `Image ${image}`, `Still pulling. ${advice}`);
+  });
   const silent = { ...context, io: { ...context.io, stderr: discard, hint: discard } };
-  const code = await pullImage(silent, image, discard);
+  const code = await pullImage(silent, image, discard).finally(cancelAdvice);
   if (code === 0) await reportPulled(context, image);
   else progress(context, `Image ${image}`, `Not pulled. To see why: docker pull ${image}`);
   return code === 0;

@@ -58,7 +58,7 @@ async function pullServices(context: Context, model: Model, keys: string[]): Pro
       const isPulled = await pullRequired(context, image);
       if (!isPulled && !context.flags.bool('ignore-pull-failures')) throw pullFailure(key);
     } else if (!(await skipsStandIn(context, image))) {
-      if (!(await pullBuildable(context, image))) mustBuild.push(builder);
+      if (!(await pullBuildable(context, image, builder))) mustBuild.push(builder);
     }
   }
   return mustBuild;

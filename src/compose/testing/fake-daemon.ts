@@ -4,15 +4,17 @@ import { Flags } from '../../command/flags.ts';
 import { fullName } from '../../cri/image-reference.ts';
 import type { DaemonClient } from '../../docker/client.ts';
 import type { DockerIo } from '../../docker/io.ts';
-import type { BuildOptions, ContainerOptions } from '../../dockerd/api.ts';
+import type { BuildOptions, ContainerOptions, ImageRecord } from '../../dockerd/api.ts';
 import { task } from '../../dockerd/task.ts';
-import { ScaledClock } from '../../env/scaled-clock.ts';
+import { type Clock, sleep } from '../../env/clock.ts';
+import { realNow, ScaledClock } from '../../env/scaled-clock.ts';
 import { home } from '../../files/path.ts';
 import { inFolder } from '../../files/shell-files.ts';
 import { TextFiles } from '../../files/testing/text-files.ts';
 import { toBytes } from '../../lib/encoding/bytes.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { create } from '../commands/create.ts';
+import { down } from '../commands/down.ts';
 import { build, pull } from '../commands/images.ts';
 import { run } from '../commands/run.ts';
 import { up } from '../commands/up.ts';
@@ -24,12 +26,17 @@ interface ImagePlaces {
   built?: string[];
   registry?: string[];
   standIns?: string[];
+  /** Their pulls fail only after the local server's timeout. */
+  unresponsive?: string[];
+  /** What `findImage` returns for references that match no name. */
+  byId?: Record<string, Pick<ImageRecord, 'id' | 'names'>>;
 }
 
-const commands: Record<string, ComposeCommand> = { build, create, pull, run, up };
+const commands: Record<string, ComposeCommand> = { build, create, down, pull, run, up };
+const serverTimeoutMs = 30_000;
 const decode = (data: string | Uint8Array) => new TextDecoder().decode(toBytes(data));
 
-function fakeDaemon(places: ImagePlaces) {
+function fakeDaemon(places: ImagePlaces, clock: Clock) {
   const namesIn = (names: string[] = []) => new Set(names.map(fullName));
   const pulled = namesIn(places.local);
   const built = namesIn(places.built);
@@ -45,8 +52,10 @@ function fakeDaemon(places: ImagePlaces) {
     findImage(image: string) {
       const name = fullName(image);
       const repoDigests = built.has(name) ? [] : [`${name}@sha256:0`];
-      return built.has(name) || pulled.has(name) ? { id: name, document: {}, repoDigests } : undefined;
+      if (!built.has(name) && !pulled.has(name)) return places.byId?.[image];
+      return { id: name, matched: name, names: [name], document: {}, repoDigests };
     },
+    removeImage: (image: string) => seen.steps.push(`remove ${image}`),
     create(_: string, options: ContainerOptions) {
       seen.created = options;
       throw new Error('the fake daemon has no containers');
@@ -56,6 +65,7 @@ function fakeDaemon(places: ImagePlaces) {
         const name = fullName(image);
         seen.steps.push(`pull ${image}`);
         if (built.has(name)) return;
+        if (places.unresponsive?.includes(image)) await sleep(clock, serverTimeoutMs);
         if (!registry.has(name) && !standIns.has(name)) throw new Error('not found');
         pulled.add(name);
       }),
@@ -79,10 +89,11 @@ export async function runWithFakeDaemon(line: string, services: object, places: 
   const print = (data: string | Uint8Array) => {
     output += decode(data);
   };
+  const clock = new ScaledClock({ cluster: 0, real: realNow(), rate: places.unresponsive ? 1000 : 1 });
   const io: DockerIo = {
     files: inFolder(files.io, cwd),
     cwd,
-    clock: new ScaledClock(),
+    clock,
     stdout: print,
     stderr: print,
     stdoutIsTty: false,
@@ -95,7 +106,7 @@ export async function runWithFakeDaemon(line: string, services: object, places: 
   const command = commands[name]!;
   const flags = new Flags(command.flags);
   const { args } = flags.parse(words, command);
-  const { daemon, seen } = fakeDaemon(places);
+  const { daemon, seen } = fakeDaemon(places, clock);
   const error = await command.action({ io, daemon, flags, args, podman: false, globals: new Flags([]) }).then(
     () => '',
     (failure) => (seen.created ? '' : messageOf(failure)),
