@@ -8,6 +8,7 @@ import { type ContainerOptions, isPredefined, type MountOptions, type PublishedP
 import { absolute, isWithin } from '../files/path.ts';
 import type { DockerConfig, HealthConfig } from '../image-store/oci-image.ts';
 import { label } from './labels.ts';
+import { linkAliases } from './link-aliases.ts';
 import type { Project } from './loader/load.ts';
 import type { Model, Service } from './loader/schema.ts';
 
@@ -78,7 +79,7 @@ function networksOf(model: Model, key: string, service: Service) {
 
   return Object.entries(networks).map(([network, attachment]) => ({
     name: model.networks[network]?.name ?? network,
-    aliases: [key, ...(attachment?.aliases ?? [])],
+    aliases: [key, ...linkAliases(model, key), ...(attachment?.aliases ?? [])],
   }));
 }
 

@@ -9,6 +9,7 @@ import { isRequested } from './context.ts';
 import { ensureImages } from './images.ts';
 import { label, labelOf, replicasOf, serviceOf } from './labels.ts';
 import { removeAll, stopAll } from './lifecycle.ts';
+import { warnAboutUndeclaredAliases } from './link-aliases.ts';
 import { linksOf } from './links.ts';
 import type { Project } from './loader/load.ts';
 import type { Service } from './loader/schema.ts';
@@ -37,6 +38,7 @@ async function handleOrphans(context: Context, project: Project): Promise<void> 
 
 /** Provides the images, networks and volumes of services, and removes or reports orphans. */
 export async function prepare(context: Context, project: Project, keys: string[]): Promise<void> {
+  warnAboutUndeclaredAliases(context, project.model, keys);
   await ensureImages(context, project.model, keys);
   await ensureResources(context, project.model, keys, 'networks');
   await ensureResources(context, project.model, keys, 'volumes');
