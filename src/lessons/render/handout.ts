@@ -69,7 +69,7 @@ function replaceLink(link: HTMLAnchorElement, from: string, files: HandoutFiles,
     return;
   }
   const anchor = href.startsWith('#') ? pictureName(href.slice(1)) : undefined;
-  const file = anchor === undefined ? linkedFile(href, from, files) : undefined;
+  const file = href && anchor === undefined ? linkedFile(href, from, files) : undefined;
   const target = file ?? (anchor && anchors.includes(anchor) ? `#${anchor}` : undefined);
   if (!target) {
     link.replaceWith(...link.childNodes);

@@ -4,7 +4,6 @@
 -->
 <script lang="ts">
   import { untrack } from 'svelte';
-  import { siteCourse } from '../../cluster/storage/site/course.ts';
   import Splitter from '../common/Splitter.svelte';
   import EditorPane from '../editor/EditorPane.svelte';
   import FirstSteps from '../guide/FirstSteps.svelte';
@@ -25,7 +24,6 @@
   const scrubber = import('../rewind/Scrubber.svelte');
   const inspector = import('../inspector/Inspector.svelte');
 
-  let showsHandout = $state(false);
   let width = $state(innerWidth);
   let height = $state(innerHeight);
   const clamp = (value: number, low: number, high: number) => Math.min(high, Math.max(low, value));
@@ -176,15 +174,7 @@
     >
       {#if showGuide && !layout.narrow}<div hidden={single !== undefined}><FirstSteps oncourse={onlearn} /></div>{/if}
       <Pane {...placed('editor')} label="Editor">
-        {#key layout.narrow}
-          <EditorPane isCovered={showsHandout}>
-            {#if siteCourse}
-              {#await import('../learn/content/Handout.svelte') then { default: Handout }}
-                <Handout {session} bind:isRendered={showsHandout} />
-              {/await}
-            {/if}
-          </EditorPane>
-        {/key}
+        {#key layout.narrow}<EditorPane />{/key}
       </Pane>
     </div>
   {/if}

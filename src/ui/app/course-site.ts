@@ -56,10 +56,11 @@ function startPlaceOf(course: PublishedCourse): string | undefined {
  * cluster cannot be changed later.
  */
 export async function applyCourse(
-  { commands, files, layout }: Pick<Features, 'commands' | 'files' | 'layout'>,
+  { commands, editorState, files, layout }: Pick<Features, 'commands' | 'editorState' | 'files' | 'layout'>,
   hash: string,
 ): Promise<void> {
   if (layout.window) return;
+  void import('../learn/content/Handout.svelte').then((module) => (editorState.viewer = module.default));
   // A new sandbox has never run, and comes neither from a link nor from a file.
   const isNew = !['seed', starterFilesKey, 'arriving', `clock/${currentSandbox.id}`].some(isStored);
   const course = await loadCourse().catch((error) => {

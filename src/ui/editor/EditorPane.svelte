@@ -1,6 +1,6 @@
 <!-- The editor: file tabs, Monaco (a textarea until it loads), Apply, Delete and their result. -->
 <script lang="ts">
-  import { onMount, type Snippet, tick, untrack } from 'svelte';
+  import { onMount, tick, untrack } from 'svelte';
   import type { Place } from '../../kubectl/advice/locate.ts';
   import { formatSize } from '../../lib/encoding/bytes.ts';
   import { plainLines } from '../../lib/encoding/text.ts';
@@ -17,14 +17,6 @@
   import type { ProblemState } from './problems/problem-state.svelte.ts';
   import Project from './project/Project.svelte';
 
-  interface Props {
-    /** Shown above the text. */
-    children?: Snippet;
-    /** `children` shows the open file, in place of the text and the footer. */
-    isCovered?: boolean;
-  }
-  let { children, isCovered }: Props = $props();
-
   // Lazy, because the YAML parser is larger than the rest of the initial bundle.
   const loadLocate = () => import('../../kubectl/advice/locate.ts');
   const programPanel = () => import('./ProgramPanel.svelte');
@@ -32,6 +24,7 @@
   const features = useFeatures();
   const { connection, editorState, files, layout, timeline, traffic } = features;
   let box: HTMLElement;
+  let isRendered = $state(false);
   let editor = $state.raw<TextEditor | undefined>();
   let extensions = $state.raw<{ problems: ProblemState; stop(): void } | undefined>();
   const { working, outcomes } = $derived(editorState);
@@ -216,12 +209,12 @@
 </script>
 
 <Project>
-  {@render children?.()}
+  <editorState.viewer bind:isRendered />
   <!-- svelte-ignore a11y_no_static_element_interactions -->
   <!-- biome-ignore lint/a11y/noStaticElementInteractions: only handles events that bubble from the editor -->
   <div
     class="text fill-height"
-    class:hidden={isCovered}
+    class:hidden={isRendered}
     inert={session?.loading}
     onkeydown={editor ? undefined : onKey}
     onpointerenter={markInteracted}
@@ -277,7 +270,7 @@
   {#await programPanel() then { default: Panel }}
     <Panel bind:this={programPanelInstance} name={code.name} text={code.text} {editor} {loadsMonaco} />
   {/await}
-{:else if !isCovered}
+{:else if !isRendered}
   {#if outcome}
     {#await import('./ApplyResult.svelte') then { default: ApplyResult }}
       <ApplyResult

@@ -7,16 +7,10 @@
   import { starterFilesKey } from '../../state/files/starter-files.ts';
   import { readStored } from '../../state/local-storage.ts';
   import { keysFor } from '../session/commands.ts';
-  import type { LessonSession } from '../session/session.svelte.ts';
   import StepText from './StepText.svelte';
 
-  interface Props {
-    session: LessonSession;
-    /** This component takes the place of the editor's text. */
-    isRendered: boolean;
-  }
-  let { session, isRendered = $bindable() }: Props = $props();
-  const { connection, editorState, files } = useFeatures();
+  let { isRendered = $bindable() }: { isRendered: boolean } = $props();
+  const { connection, editorState, files, terminalRequests } = useFeatures();
 
   const name = $derived(files.openName);
   const file = $derived(/\.(md|markdown)$/i.test(name) && !editorState.session ? files.open : undefined);
@@ -39,7 +33,7 @@
     if (!waitingKeys || !(connection.hasStarted || connection.failure)) return;
     const keys = waitingKeys;
     waitingKeys = '';
-    untrack(() => session.panes.typeCommand(keys, false));
+    untrack(() => terminalRequests.open({ kind: 'keys', keys }));
   });
 
   function onClick(event: MouseEvent) {
@@ -67,7 +61,7 @@
       <section class="scroll fill-height" tabindex="0" aria-label={name} {@attach attach}>
         <div class="page sized">
           <button type="button" class="btn edit" onclick={() => (chosen[name] = false)}>Edit</button>
-          <StepText {session} step={{ blocks, tasks: [] }} whole />
+          <StepText session={{ revealed: true, answer() {} }} step={{ blocks, tasks: [] }} whole />
         </div>
       </section>
     {/key}

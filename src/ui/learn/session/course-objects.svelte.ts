@@ -51,22 +51,15 @@ class CourseObjects {
     // The page has already reported a failed download.
     const objects = (await loadCourse().catch(() => undefined))?.objects ?? [];
     if (objects.length === 0) return [];
-    const [{ createCourseObjects }, { objectName }, { commandsFor }, { createKubeconfig }] = await Promise.all([
-      import('../../../lessons/courses/objects.ts'),
-      import('../../../lessons/courses/published.ts'),
-      import('../../../lessons/verify/commands.ts'),
-      import('../../../kubectl/kubeconfig.ts'),
-    ]);
+    const { createObjects } = await import('./create-objects.ts');
     // A link brings its author's objects, and the record of those that the author has had.
     while (readStored('arriving', undefined) !== undefined) await this.#rest();
-    const { fetch, clock } = this.#page.commands.kubectlIo();
-    // The learner's kubeconfig may select another user or namespace.
-    const commands = commandsFor({ cluster: this.#cluster, fetch, clock, config: createKubeconfig() });
-    const host = { cluster: this.#cluster, commands, rest: (milliseconds?: number) => this.#rest(milliseconds) };
-    const outcomes = await createCourseObjects(objects, host, () => (this.isCreating = true));
-    return outcomes
-      .filter(({ isCreated }) => !isCreated)
-      .map(({ object, file, line, output }) => `${objectName(object)} (${file}:${line}): ${output}`);
+    return createObjects(objects, {
+      cluster: this.#cluster,
+      commands: this.#page.commands,
+      rest: (milliseconds) => this.#rest(milliseconds),
+      onStart: () => (this.isCreating = true),
+    });
   }
 }
 

@@ -1,5 +1,6 @@
 // What other features and extensions can ask of the editor.
 
+import type { Component } from 'svelte';
 import type { Place } from '../../../kubectl/advice/locate.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import { examMode } from '../exam-mode.svelte.ts';
@@ -20,6 +21,8 @@ interface ProgramTests {
 }
 
 export class EditorState {
+  /** Shown above the editor's text. While it sets `isRendered`, it takes the place of the text and the footer. */
+  viewer = $state.raw<Component<{ isRendered: boolean }, object, 'isRendered'>>();
   /** The field to highlight in the editor. */
   highlightedField = $state.raw<{ file: string; path: string } | undefined>();
   /** Where the cursor is to move in the open file. The editor clears it. */
