@@ -2,6 +2,8 @@
 // directly, which requires CORS.
 // Invariant: a host found not to be the local server receives no further requests, and so no registry credentials.
 
+import { timeoutSignal } from '../env/clock.ts';
+import { realClock } from '../env/scaled-clock.ts';
 import { egressRefusal } from '../lib/http/restricted-egress.ts';
 
 /** GETs a URL. Rejects if it is unreachable or not allowed, and with NoEgressError if there is no egress at all. */
@@ -10,6 +12,9 @@ export type OutboundFetch = (
   headers?: Record<string, string>,
   options?: { signal?: AbortSignal },
 ) => Promise<Response>;
+
+/** A firewall may drop packets. The body has no timeout, because a layer can be large. */
+const headersTimeoutMs = 60_000;
 
 export class NoEgressError extends Error {}
 
@@ -46,13 +51,18 @@ export function outboundFetchVia(
 }
 
 async function directly(url: string, init: RequestInit): Promise<Response> {
+  const timeout = timeoutSignal(realClock, headersTimeoutMs);
+  const signal = init.signal ? AbortSignal.any([init.signal, timeout.signal]) : timeout.signal;
   try {
-    return await fetch(url, { ...init, cache: 'no-cache', credentials: 'omit', referrerPolicy: 'no-referrer' });
+    return await fetch(url, { ...init, signal, cache: 'no-cache', credentials: 'omit', referrerPolicy: 'no-referrer' });
   } catch {
     init.signal?.throwIfAborted();
+    if (timeout.signal.aborted) throw new NoEgressError(`${new URL(url).host} did not respond`);
     // Browsers do not distinguish CORS failures from network errors.
     throw new NoEgressError(
       `${new URL(url).host} blocks cross-origin requests (CORS) or is unreachable, and there is no local server (npm start or drydock) to proxy them`,
     );
+  } finally {
+    timeout.cancel();
   }
 }

@@ -2,6 +2,7 @@ services:
   web:
     build: web
     image: visits:1.0
+    pull_policy: never
     environment:
       REDIS_HOST: db
     ports:
