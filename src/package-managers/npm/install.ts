@@ -1,7 +1,7 @@
 // The shortcut for `npm ci`, and for `npm install` with a current lock file: the changes to node_modules.
 
 import { type Entry, fileEntry } from '../../image-store/file-tree.ts';
-import { baseName, cleanPath } from '../../image-store/patterns.ts';
+import { baseName, cleanPath, parentOf } from '../../image-store/patterns.ts';
 import { toBytes } from '../../lib/encoding/bytes.ts';
 import { pluralize } from '../../lib/pluralize.ts';
 import { changesFile, compare, hiddenLockPath } from './installed.ts';
@@ -80,14 +80,13 @@ function plan(invocation: Invocation) {
 const textOf = (file: Entry | undefined) => new TextDecoder().decode(file?.data);
 const windowsShebang = /^#!.*\r/;
 
-/** Makes the programs of the package at `path` executable, and returns their links in .bin. */
+/** The links in .bin to the programs of the package at `path`. */
 function linkPrograms(path: string, programs: Record<string, string>, files: Map<string, Entry>): Entry[] {
   const { nodeModules, folder } = splitPath(path);
   const links: Entry[] = [];
   for (const [program, target] of Object.entries(programs)) {
     const file = files.get(cleanPath(target));
     assume(file && ordinaryProgramName.test(program) && !windowsShebang.test(textOf(file)), 'ordinary programs');
-    file.header.mode = 0o755;
     const linkname = `../${folder}/${file.header.name}`;
     links.push({ header: { name: `${nodeModules}.bin/${program}`, type: 'symlink', size: 0, linkname } });
   }
@@ -144,6 +143,12 @@ export async function unpack(
   const entries = new Map<string, Entry>();
   for (const entry of packages.flat()) {
     if (!entries.has(entry.header.name)) entries.set(entry.header.name, entry);
+  }
+  // npm makes a program executable only if it gets a link.
+  for (const { header } of entries.values()) {
+    if (header.type !== 'symlink') continue;
+    const program = entries.get(cleanPath(`${parentOf(header.name)}/${header.linkname}`));
+    if (program) program.header.mode = 0o755;
   }
   return [...entries.values()];
 }

@@ -67,6 +67,18 @@ test.each<[Case, string[]]>([
   expect(await install(given)).toEqual(names);
 });
 
+test('of two programs with one name, only the first is linked and made executable', async () => {
+  const files = { 'package.json': JSON.stringify({ bin: { shared: 'cli.js' } }), 'cli.js': '' };
+  const download = async () => (await tarball('package', files)) as Bytes;
+  const { entries } = await installLocked(invocation({}), new Unpacker({ download }));
+  const headers = Object.fromEntries(entries.map(({ header }) => [header.name, header]));
+  expect(headers).toMatchObject({
+    'node_modules/.bin/shared': { linkname: '../lib/cli.js' },
+    'node_modules/lib/cli.js': { mode: 0o755 },
+    'node_modules/tool/cli.js': { mode: 0o644 },
+  });
+});
+
 test.each<Case>([
   { args: 'install other' },
   { args: 'install', lock: version1 },
