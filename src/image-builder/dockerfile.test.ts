@@ -30,6 +30,32 @@ test('a directive may be indented, and ends at the first other line', async () =
   expect(await labels('# check=escape=`')).toEqual({ a: 'x' });
 });
 
+test.each([
+  ['# escape=` (backtick)', '\\x'],
+  ['# escape= ', 'x'],
+])('%j is read with a warning', async (directive, label) => {
+  const { image, warnings } = await build(`${directive}\nFROM scratch\nLABEL a=\\x`);
+  expect(image.document.config?.Labels).toEqual({ a: label });
+  expect(warnings).toEqual([expect.stringContaining('Docker refuses this: invalid escape token')]);
+});
+
+test('a name in braces may start with a digit, with a warning', async () => {
+  const { image, warnings } = await buildSteps('ARG 2FA=on\nLABEL a=${2FA:-off}');
+  expect(image.document.config?.Labels).toMatchObject({ a: 'on' });
+  expect(warnings).toEqual([expect.stringContaining('2FA starts with a digit')]);
+});
+
+test('a shift in a trigger opens no here-document', async () => {
+  const { steps } = await buildSteps('ONBUILD RUN echo $((1 << n))\nFROM first');
+  expect(steps.map(({ command }) => command.at(-1))).toEqual(['echo $((1 << n))']);
+});
+
+test('the quotes of --exclude are removed once', async () => {
+  const dockerfile = `FROM scratch\nCOPY --exclude="it's" --exclude='$a' . /`;
+  const { tree } = await buildInMemory({ dockerfile }, { files: { "it's": '', $a: '', kept: '' } });
+  expect(tree.below('').map(({ header }) => header.name)).toEqual(['kept']);
+});
+
 test('the history has expanded values', async () => {
   const { image } = await buildSteps(`ARG A=1 B
 ENV C "$A  2"
@@ -80,6 +106,11 @@ test.each([
   ['RUN --network=lan true', 'invalid network mode "lan"'],
   ['RUN --mount=target=/a,x=1 true', "unexpected key 'x'"],
   ['RUN echo $((1 << 2))', 'the start of a here-document'],
+  ['RUN echo $(((1) << "$A"))', 'the start of a here-document'],
+  ['RUN --mount=type=cache,target="/it\'s" true', 'reads the quotes of --mount twice'],
+  ['ENV A=${PATH%%\\.*}', "invalid escape '\\.'"],
+  ['COPY ["a.txt", "<<b"]', 'cannot accept a heredoc as a destination'],
+  ['HEALTHCHECK --retries=9999999999 CMD a', '--retries may be at most'],
   ['RUN <<- A\nA', 'remove the space after "<<-"'],
   ['RUN <<-A\n\t#!/bin/sh\nA', 'indented "#!"'],
   ['VOLUME $UNSET', 'VOLUME specified can not be an empty string'],

@@ -6,7 +6,8 @@ import { maxDockerfileLength, maxInstructions, maxStages } from './limits.ts';
 import { LineReader } from './line-reader.ts';
 import { checkOperands, triggerOf } from './operands.ts';
 import { pasteDamage } from './paste-damage.ts';
-import { DockerfileError, parseError, type Warn, Warnings } from './problems.ts';
+import { DockerfileError, parseError, refusedByDocker, type Warn, Warnings } from './problems.ts';
+import { splitFields } from './words.ts';
 
 export interface Stage {
   from: Instruction;
@@ -93,16 +94,22 @@ function parseStage(from: Instruction): Stage {
   return { from, base, name: name?.toLowerCase(), instructions: [] };
 }
 
+/** Only the first word of the directive counts, and an empty one has no effect. */
+function parseEscape(value: string, warn: Warn): string {
+  const [character = '\\'] = splitFields(value);
+  const problem = `invalid escape token '${value}' does not match \` or \\`;
+  if (character !== '\\' && character !== '`') throw parseError(1, problem);
+  if (character !== value) warn(refusedByDocker(problem));
+  return character;
+}
+
 /** `source` has no byte order mark and uses "\n" line endings. */
 export function parseDockerfile(source: string): Dockerfile {
   if (source.length > maxDockerfileLength) throw new DockerfileError(1, 'the Dockerfile is larger than 4 MiB');
   const warnings = new Warnings();
   const reader = new LineReader(source, warnings);
   const directives = reader.readDirectives();
-  const escapeCharacter = directives.get('escape') ?? '\\';
-  if (escapeCharacter !== '\\' && escapeCharacter !== '`') {
-    throw parseError(1, `invalid escape token '${escapeCharacter}' does not match \` or \\`);
-  }
+  const escapeCharacter = parseEscape(directives.get('escape') ?? '\\', warnings.at(1));
 
   const globalArgs: Instruction[] = [];
   const stages: Stage[] = [];

@@ -14,6 +14,7 @@ test.each([
   ['${B:-${A}} ${A:+set} ${EMPTY-x}${EMPTY:-y}', 'a.b.c set y'],
   ['${A#*.} ${A##*.} ${A%.*} ${A%%.*} ${A/./-} ${A//./-}', 'b.c c a.b a a-b.c a-b-c'],
   ['${DIR//\\//-} ${DIR%\\*} ${A//*/-} ${A///-}', '-usr-* /usr/ - -a-.-b-.-c-'],
+  ['${A%%\\.*} ${A//\\./-}', 'a a-b-c'],
   ['[$$] [$@] [$1a] [$é] [$(a)] [$]', '[] [] [a] [] [$(a)] [$]'],
 ])('%s expands to %s', (text, expected) => {
   expect(expand(text, scope())).toBe(expected);
@@ -33,7 +34,6 @@ test.each([
   ['unsupported modifier (:=) in substitution', '${A:=x}'],
   ['B: is not allowed to be unset', '${B?}'],
   ['EMPTY: is not allowed to be empty', '${EMPTY:?}'],
-  ['invalid escape', '${A#\\a}'],
   ['matching single-quote', "it's"],
   ['nested 100 levels deep', '${B:-'.repeat(10_000)],
   ['longer than 1 MiB', '${LONG//x/$LONG}'],

@@ -3,7 +3,7 @@
 import { messageOf } from '../lib/errors.ts';
 import { type ExpansionBudget, maxExpandedLength, maxNesting } from './limits.ts';
 import { refusedByDocker, type Warn } from './problems.ts';
-import { removeAffix, replaceMatches } from './shell-patterns.ts';
+import { invalidEscape, removeAffix, replaceMatches } from './shell-patterns.ts';
 
 export interface Scope {
   variables: ReadonlyMap<string, string>;
@@ -14,6 +14,7 @@ export interface Scope {
 
 /** A number, one of the shell's special parameters, or a name. */
 const variableName = /\p{Nd}+|[@*#?$!-]|[\p{L}\p{Nd}_]+/uy;
+const nameAfterDigit = /\d+[A-Za-z_]\w*/y;
 /** One of `-`, `+` and `?` after an optional colon, or one of `#`, `%` and `/`, which may be doubled. */
 const substitutionOperator = /:?[-+?]|##?|%%?|\/\/?/y;
 const unknownOperator = /:?./suy;
@@ -113,13 +114,20 @@ class Expansion {
       return name ? (this.lookUp(name) ?? '') : '$';
     }
     if (/[{}:]/.test(this.peek())) throw new Error('syntax error: bad substitution');
-    const name = this.take(variableName);
+    const name = this.readBracedName();
     if (this.skip('}')) return this.lookUp(name) ?? '';
 
     if (++this.depth > maxNesting) throw new Error(`variables may be nested ${maxNesting} levels deep`);
     const result = this.readSubstitution(name);
     this.depth--;
     return result;
+  }
+
+  private readBracedName(): string {
+    const name = this.take(nameAfterDigit);
+    if (!name) return this.take(variableName);
+    this.scope.warn(refusedByDocker(`the name of the variable ${name} starts with a digit`));
+    return name;
   }
 
   private readUntilBrace(keepsEscapes: boolean): string {
@@ -138,7 +146,7 @@ class Expansion {
     const isPattern = /^[#%]/.test(operator);
     const word = this.readUntilBrace(isPattern);
     if (isPattern) {
-      this.payForMatching(value ?? '', word);
+      this.checkPattern(value ?? '', word);
       return removeAffix(value ?? '', operator, word);
     }
 
@@ -156,7 +164,7 @@ class Expansion {
     if (!this.skip('/')) this.scope.warn(refusedByDocker("a replacement needs a second '/', even if it is empty"));
     const replacement = this.readUntilBrace(true);
 
-    this.payForMatching(value, pattern);
+    this.checkPattern(value, pattern);
     let result = '';
     for (const piece of replaceMatches(value, pattern, replacement, all)) {
       this.scope.budget.spend(piece.length + replacement.length + matchingCost);
@@ -165,7 +173,10 @@ class Expansion {
     return result;
   }
 
-  private payForMatching(value: string, pattern: string): void {
+  /** Warns about the pattern's escapes, and takes the cost of matching it from the budget. */
+  private checkPattern(value: string, pattern: string): void {
+    const sequence = invalidEscape(pattern);
+    if (sequence) this.scope.warn(refusedByDocker(`invalid escape '${sequence}' in the pattern ${pattern}`));
     this.scope.budget.spend(compilationCost + (value.length + 8) * (pattern.length + 2) * matchingCost);
   }
 }

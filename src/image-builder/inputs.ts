@@ -3,7 +3,7 @@
 import { declareArgs, predefinedArgs } from './arguments.ts';
 import { findStage, parseDockerfile, type Stage } from './dockerfile.ts';
 import { expand } from './expand.ts';
-import { flagValues, type Instruction } from './instruction.ts';
+import { expandWritten, flagsNamed, flagValues, type Instruction } from './instruction.ts';
 import { ExpansionBudget } from './limits.ts';
 
 /** A source of COPY or ADD in the build context. */
@@ -71,7 +71,7 @@ export function inputsOf(text: string): { images: string[]; copied: CopiedPath[]
       for (const from of origins) visit(expanded(from), stages);
       if (origins.length > 0 || !/^(COPY|ADD)$/.test(keyword)) continue;
 
-      const exclude = flagValues(instruction, 'exclude').map(expanded);
+      const exclude = flagsNamed(instruction, 'exclude').map((flag) => expandWritten(flag, expanded));
       for (const word of instruction.operands.slice(0, -1)) {
         const path = expanded(word);
         if (!heredocOrUrl.test(path)) copied.push({ path, exclude, line, hasVariable: word.includes('$') });

@@ -4,11 +4,18 @@ import { type Heredoc, heredocWords, parseHeredocMarker } from './heredocs.ts';
 import { refusedByDocker, type Warn } from './problems.ts';
 import { jsonArray, jsonElements, splitAssignment, splitFields, splitWords, unquote } from './words.ts';
 
+export interface Flag {
+  name: string;
+  /** Without quotes and escapes. A boolean flag has the value "true" or "false". */
+  value: string;
+  /** The whole flag, with its quotes and escapes. */
+  written: string;
+}
+
 export interface Instruction {
   /** The instruction's keyword, in upper case. */
   keyword: string;
-  /** Without quotes and escapes. A boolean flag has the value "true" or "false". */
-  flags: { name: string; value: string }[];
+  flags: Flag[];
   /** What follows the flags, with continuation lines joined. */
   rest: string;
   /** The elements of the JSON form, or else the words of `rest`, which are not expanded yet. */
@@ -37,9 +44,17 @@ const takesJson = /^(RUN|CMD|ENTRYPOINT|SHELL|COPY|ADD|VOLUME)$/;
 const takesPaths = /^(COPY|ADD|VOLUME|EXPOSE)$/;
 const takesHeredocs = /^(RUN|COPY|ADD)$/;
 const takesOneOperand = /^(USER|WORKDIR|STOPSIGNAL|MAINTAINER)$/;
+/** A shell's `$((...))`, in which `<<` is a shift. */
+const arithmetic = /\$\(\((?:[^()]|\([^()]*\))*\)\)/g;
 
-export const flagValues = ({ flags }: Instruction, name: string): string[] =>
-  flags.filter((flag) => flag.name === name).map(({ value }) => value);
+export const flagsNamed = ({ flags }: Instruction, name: string): Flag[] => flags.filter((flag) => flag.name === name);
+
+export const flagValues = (instruction: Instruction, name: string): string[] =>
+  flagsNamed(instruction, name).map(({ value }) => value);
+
+/** Expands a flag as it is written, so that its quotes are removed only once. */
+export const expandWritten = ({ written }: Flag, expand: (text: string) => string): string =>
+  splitAssignment(expand(written))[1] ?? '';
 
 /** The first word, and the text after it. */
 export function splitKeyword(text: string): [keyword: string, rest: string] {
@@ -59,7 +74,7 @@ function flagValue(name: string, value: string | undefined, warn: Warn): string 
 }
 
 function readFlags(text: string, known: string[], escapeCharacter: string, warn: Warn) {
-  const flags: Instruction['flags'] = [];
+  const flags: Flag[] = [];
   const seen = new Set<string>();
   let rest = text;
   for (const word of splitWords(text, escapeCharacter)) {
@@ -71,7 +86,7 @@ function readFlags(text: string, known: string[], escapeCharacter: string, warn:
     if (!known.includes(name)) throw new Error(`unknown flag: --${name}`);
     if (seen.has(name)) warn(refusedByDocker(`duplicate flag specified: --${name}`));
     if (!repeatableFlags.includes(name)) seen.add(name);
-    flags.push({ name, value: flagValue(name, value, warn) });
+    flags.push({ name, value: flagValue(name, value, warn), written: word });
   }
   return { flags, rest };
 }
@@ -108,8 +123,10 @@ function heredocsOf(keyword: string, rest: string, warn: Warn): Heredoc[] {
   if (/<<-\s/.test(rest) && words.some((word) => word.startsWith('<<-'))) {
     warn(refusedByDocker('remove the space after "<<-"'));
   }
-  if (words.slice(0, -1).includes('<<')) warn(refusedByDocker('it takes "<<" for the start of a here-document'));
-  return words.flatMap((word) => parseHeredocMarker(word) ?? []);
+  const heredocs = heredocWords(rest.replace(arithmetic, '0')).flatMap((word) => parseHeredocMarker(word) ?? []);
+  const hasShift = words.slice(0, -1).includes('<<') || words.filter(parseHeredocMarker).length > heredocs.length;
+  if (hasShift) warn(refusedByDocker('it takes "<<" for the start of a here-document'));
+  return heredocs;
 }
 
 export function parseInstruction(text: string, line: number, escapeCharacter: string, warn: Warn): Instruction {

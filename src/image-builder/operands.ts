@@ -33,8 +33,9 @@ function parseInterval(name: string, value: string, warn: Warn): number {
   return Number(nanos);
 }
 
-function parseRetries(value: string): number {
-  if (!/^\+?\d+$/.test(value) || Number(value) > maxRetries) throw new Error(`invalid value "${value}" for --retries`);
+function parseRetries(value: string, warn: Warn): number {
+  if (!/^\+?\d+$/.test(value)) throw new Error(`invalid value "${value}" for --retries`);
+  if (Number(value) > maxRetries) warn(refusedByDocker(`--retries may be at most ${maxRetries}`));
   return Number(value);
 }
 
@@ -56,7 +57,7 @@ export function healthcheckOf({ rest, flags }: Instruction, warn: Warn): HealthC
   const options = new Map<string, number>();
   for (const { name, value } of flags) {
     const text = value || '0';
-    options.set(pascalCase(name), name === 'retries' ? parseRetries(text) : parseInterval(name, text, warn));
+    options.set(pascalCase(name), name === 'retries' ? parseRetries(text, warn) : parseInterval(name, text, warn));
   }
   const nonZero = [...options].filter(([, number]) => number > 0);
   return { Test: words ? ['CMD', ...words] : ['CMD-SHELL', command], ...Object.fromEntries(nonZero) };
@@ -78,8 +79,12 @@ export function triggerOf({ rest, heredocs }: Instruction): string {
 }
 
 function checkCopy(instruction: Instruction, warn: Warn): void {
-  const { keyword, operands } = instruction;
-  if (parseHeredocMarker(operands.at(-1) ?? '')) throw new Error(`${keyword} cannot accept a heredoc as a destination`);
+  const { keyword, operands, heredocs } = instruction;
+  if (parseHeredocMarker(operands.at(-1) ?? '')) {
+    const problem = `${keyword} cannot accept a heredoc as a destination`;
+    if (heredocs.length > 0) throw new Error(problem);
+    warn(refusedByDocker(problem));
+  }
   if (flagValues(instruction, 'from').some((from) => from.includes('$'))) {
     warn(refusedByDocker('variable expansion is not supported for --from. Use the variable in a FROM instead'));
   }

@@ -3,19 +3,21 @@
 import { RE2JS } from 're2js';
 
 const patternToken = /\\.?|./gsu;
+const escapeSequence = /\\.?/gsu;
 const escapable = /^\\[*?\\/}]$/;
 /** Go's ReplaceAllString expands these in the replacement, and BuildKit does not prevent that. */
 const groupReference = /\$(?:\$|\w+|\{\w+\})/g;
+
+/** The first escape that a shell accepts and BuildKit does not. */
+export const invalidEscape = (pattern: string): string | undefined =>
+  pattern.match(escapeSequence)?.find((sequence) => !escapable.test(sequence));
 
 /** Translates a shell pattern into a regular expression, in which `*` becomes `star`. */
 function toRegex(pattern: string, star = '.*'): string {
   return pattern.replace(patternToken, (token) => {
     if (token === '*') return star;
     if (token === '?') return '.';
-    if (!token.startsWith('\\')) return RE2JS.quote(token);
-    if (!escapable.test(token))
-      throw new Error(`invalid pattern (${pattern}) in substitution: invalid escape '${token}'`);
-    return RE2JS.quote(token.slice(1));
+    return RE2JS.quote(token.startsWith('\\') ? token.slice(1) : token);
   });
 }
 

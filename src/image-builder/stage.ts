@@ -23,7 +23,7 @@ import { expand } from './expand.ts';
 import { contentOf, type Heredoc, heredocWords, parseHeredocMarker } from './heredocs.ts';
 import { noInternet } from './hints.ts';
 import type { TemporaryMount } from './host.ts';
-import { flagValues, type Instruction } from './instruction.ts';
+import { expandWritten, type Flag, flagsNamed, flagValues, type Instruction } from './instruction.ts';
 import { commandOf, environmentOf, formatEnvironment } from './metadata.ts';
 import { parseMount } from './mounts.ts';
 import { applySetting, type Settings } from './settings.ts';
@@ -195,7 +195,7 @@ export class StageBuilder {
     const checksum = this.flag(instruction, 'checksum');
     const from = this.flag(instruction, 'from');
     const filter = {
-      exclude: flagValues(instruction, 'exclude').map(this.expand),
+      exclude: flagsNamed(instruction, 'exclude').map((flag) => expandWritten(flag, this.expand)),
       parents: this.flag(instruction, 'parents') === 'true',
     };
 
@@ -235,8 +235,14 @@ export class StageBuilder {
     );
   }
 
-  private async mountOf(text: string): Promise<TemporaryMount> {
-    const { type, from, source, target, readonly } = parseMount(this.expand(text), this.settings.warn);
+  private expandMount(flag: Flag): string {
+    if (!/["']/.test(flag.value)) return this.expand(flag.value);
+    this.settings.warn('Docker reads the quotes of --mount twice, so a path cannot contain one');
+    return expandWritten(flag, this.expand);
+  }
+
+  private async mountOf(flag: Flag): Promise<TemporaryMount> {
+    const { type, from, source, target, readonly } = parseMount(this.expandMount(flag), this.settings.warn);
     let entries = [directoryEntry('source', { mode: 0o1777 })];
     if (type === 'bind') {
       const sources = findSources(await this.build.filesOf(from), source);
@@ -249,7 +255,7 @@ export class StageBuilder {
   private async run(instruction: Instruction, title: string): Promise<void> {
     const { rest, heredocs } = instruction;
     const mounts: TemporaryMount[] = [];
-    for (const text of flagValues(instruction, 'mount')) mounts.push(await this.mountOf(text));
+    for (const flag of flagsNamed(instruction, 'mount')) mounts.push(await this.mountOf(flag));
     if (flagValues(instruction, 'network').includes('host')) throw new Error('network.host is not allowed');
 
     // A here-document that stands alone is the script. Otherwise the shell reads the here-documents itself.
