@@ -28,10 +28,22 @@ test('UTF-16 is read, with a warning', async () => {
   });
 });
 
-test.each([
-  ["no variable name on line '=x'", '=x'],
-  ['line 2 is longer than 65535 bytes', `A=${'x'.repeat(65_533)}\nB=${'é'.repeat(32_767)}`],
-  ['the file is larger than 2 MiB', 'A=1\n'.repeat(600_000)],
-])('refuses a file: %s', async (message, file) => {
-  expect((await envFromFiles({ file })).error).toBe(`invalid env file (file): ${message}`);
+test('a line without a name is skipped, with a warning', async () => {
+  expect(await envFromFiles({ file: '== database ==\nA=1' })).toEqual({
+    env: ['A=1'],
+    warnings: "WARNING: file: Docker refuses this file: no variable name on line '== database =='\n",
+  });
+});
+
+test("a line above Docker's limit is read, with a warning", async () => {
+  const lines = [`A=${'x'.repeat(65_533)}`, `B=${'é'.repeat(32_767)}`];
+  expect(await envFromFiles({ file: lines.join('\n') })).toEqual({
+    env: lines,
+    warnings: 'WARNING: file: Docker refuses this file: line 2 is longer than 65535 bytes\n',
+  });
+});
+
+test('a file above 2 MiB is refused', async () => {
+  const { error } = await envFromFiles({ file: 'A=1\n'.repeat(600_000) });
+  expect(error).toBe('invalid env file (file): the file is larger than 2 MiB');
 });

@@ -1,7 +1,6 @@
 // Reads the files of --env-file. Unlike in Compose or a shell, quotes, "$" and "#" are ordinary characters in a value.
 
 import { decodeText } from '../../lib/encoding/text.ts';
-import { messageOf } from '../../lib/errors.ts';
 import { type Context, readFile } from '../client.ts';
 
 /** Docker's limit. */
@@ -18,13 +17,12 @@ const invisibleCharacter = /[\u00a0\u2000-\u200d\u202f\u2060\ufeff]/;
 
 type Warn = (message: string) => void;
 
-function checkSize(bytes: Uint8Array): void {
-  if (bytes.length > maxFileBytes) throw new Error('the file is larger than 2 MiB');
+function checkLineLengths(bytes: Uint8Array, warn: Warn): void {
   let start = 0;
   for (let line = 1; start < bytes.length; line++) {
     const newline = bytes.indexOf(lineFeed, start);
     const end = newline === -1 ? bytes.length : newline;
-    if (end - start > maxLineBytes) throw new Error(`line ${line} is longer than ${maxLineBytes} bytes`);
+    if (end - start > maxLineBytes) warn(`Docker refuses this file: line ${line} is longer than ${maxLineBytes} bytes`);
     start = end + 1;
   }
 }
@@ -44,7 +42,7 @@ function textOf(bytes: Uint8Array, warn: Warn): string {
 
 /** The lines that are "NAME=value", or "NAME" for a variable of the shell. */
 function parseEnvFile(bytes: Uint8Array, warn: Warn): string[] {
-  checkSize(bytes);
+  checkLineLengths(bytes, warn);
   const lines = textOf(bytes, warn)
     .split('\n')
     .map((line) => line.replace(indentation, ''))
@@ -56,19 +54,16 @@ function parseEnvFile(bytes: Uint8Array, warn: Warn): string[] {
   const damaged = names.find((name) => invisibleCharacter.test(name));
   if (damaged) warn(`variable '${damaged}' contains a no-break space or an invisible character`);
   const unnamed = lines[names.indexOf('')];
-  if (unnamed) throw new Error(`no variable name on line '${unnamed}'`);
-  return lines;
+  if (unnamed) warn(`Docker refuses this file: no variable name on line '${unnamed}'`);
+  return lines.filter((line) => !line.startsWith('='));
 }
 
 export async function readEnvFiles(context: Context): Promise<string[]> {
   const files: string[][] = [];
   for (const path of context.flags.list('env-file')) {
     const bytes = await readFile(context, path);
-    try {
-      files.push(parseEnvFile(bytes, (message) => context.io.stderr(`WARNING: ${path}: ${message}\n`)));
-    } catch (error) {
-      throw new Error(`invalid env file (${path}): ${messageOf(error)}`, { cause: error });
-    }
+    if (bytes.length > maxFileBytes) throw new Error(`invalid env file (${path}): the file is larger than 2 MiB`);
+    files.push(parseEnvFile(bytes, (message) => context.io.stderr(`WARNING: ${path}: ${message}\n`)));
   }
   return files.flat();
 }

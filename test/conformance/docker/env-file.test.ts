@@ -18,7 +18,7 @@ import { seedsOf } from './generated/seeds.ts';
 
 const client = condaProgram('docker', 'docker-cli', '29.5.2');
 
-/** The client's errors, and the error or warning that corresponds to each here. */
+/** The client's errors, and the warning that corresponds to each here. */
 const causes: [real: RegExp, ours: RegExp][] = [
   [/contains whitespaces/, /contains whitespaces|carriage return/],
   [/no variable name/, /no variable name/],
@@ -28,9 +28,6 @@ const causes: [real: RegExp, ours: RegExp][] = [
 
 /** Warnings about what Docker would put into a name or a value. docs/docker/build-reference.md lists them. */
 const knownDifferences = /carriage return|byte order mark/;
-
-const hasLongLine = (files: Record<string, Uint8Array>) =>
-  Object.values(files).some((bytes) => /^[^\n]{65536}|\n[^\n]{65536}/.test(Buffer.from(bytes).toString('latin1')));
 
 skipIf(client.missing).describe('docker run --env-file', () => {
   let directory = '';
@@ -64,13 +61,11 @@ skipIf(client.missing).describe('docker run --env-file', () => {
     const files = generateEnvFiles(seededRandom(seed));
     const real = await runClient(files);
     const ours = await envFromFiles(files, exported);
+    expect(ours.error).toBeUndefined();
     if (real.error) {
-      // The client stops at the first fault, but we check the lengths of all lines first.
-      const [, firstCause] = causes.find(([pattern]) => pattern.test(real.error ?? '')) ?? [];
-      const cause = ours.error && hasLongLine(files) ? /longer than 65535 bytes|no variable name/ : firstCause;
-      expect(ours.warnings + (ours.error ?? '')).toMatch(cause ?? real.error);
+      const [, cause] = causes.find(([pattern]) => pattern.test(real.error ?? '')) ?? [];
+      expect(ours.warnings).toMatch(cause ?? real.error);
     } else if (!knownDifferences.test(ours.warnings)) {
-      expect(ours.error).toBeUndefined();
       expect(new Map(ours.env?.map(splitAssignment))).toEqual(new Map(real.env?.map(splitAssignment)));
       expect(ours.warnings).not.toContain('Docker refuses');
     }
