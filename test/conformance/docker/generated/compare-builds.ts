@@ -5,10 +5,15 @@ import { isDeepStrictEqual } from 'node:util';
 import { buildWithDrydock, type Outcome } from './builders.ts';
 import type { GeneratedDockerfile } from './dockerfile.ts';
 
+type Image = NonNullable<Outcome['image']>;
 type Verdict = 'same image' | 'both refuse' | 'warning' | 'known difference' | 'a RUN failed' | 'different';
 
 /** The warnings which say that Docker reads an instruction differently. */
 const disagreement = /Docker (refuses|splits|reads)|this trigger will fail|no-break space/;
+
+/** BuildKit finds these mistakes only when it runs the trigger, or builds the stage. */
+const laterRefusal = /in this trigger|a name with a space/;
+const predictsRefusal = (warning: string) => warning.includes('Docker refuses') && !laterRefusal.test(warning);
 
 /** Each is stated in docs/docker/build-reference.md. */
 function withKnownDifferences(key: string, value: unknown): unknown {
@@ -18,6 +23,16 @@ function withKnownDifferences(key: string, value: unknown): unknown {
   if (value.startsWith('WORKDIR /')) return `WORKDIR ${posix.resolve(value.slice('WORKDIR '.length))}`;
   // The lines of a here-document end in LF.
   return value.replaceAll('\r', '');
+}
+
+/** After `WORKDIR /a/../b`, Docker's runtime also creates an empty /a for a RUN. The manual states this too. */
+function withoutSkippedDirectories({ history, files }: Image, ours: Outcome): string[] {
+  const lastRun = history.findLastIndex((entry) => entry.startsWith('RUN '));
+  const skipped = history
+    .slice(0, lastRun + 1)
+    .flatMap((entry) => /^WORKDIR \/(?<name>[^/]+)\/\.\.\//.exec(entry)?.groups?.['name'] ?? [])
+    .map((name) => `${name} 755 0:0 `);
+  return files.filter((file) => !skipped.includes(file) || ours.image?.files.includes(file));
 }
 
 async function namesSlip({ slip, args }: GeneratedDockerfile, { error, warnings = [] }: Outcome): Promise<boolean> {
@@ -30,10 +45,13 @@ export async function compareBuilds(input: GeneratedDockerfile, real: Outcome, o
   // Our RUN steps are only recorded.
   if (real.error?.includes('did not complete successfully')) return 'a RUN failed';
   if (ours.error) return real.error && (await namesSlip(input, ours)) ? 'both refuse' : 'different';
-  if (isDeepStrictEqual(real.image, ours.image)) return 'same image';
-  const adjusted = JSON.parse(JSON.stringify(real, withKnownDifferences));
-  if (isDeepStrictEqual(adjusted.image, ours.image)) return 'known difference';
   const warnings = ours.warnings?.join() ?? '';
-  const explains = real.error ? disagreement : /Docker reads|no-break space/;
-  return explains.test(warnings) ? 'warning' : 'different';
+  if (!real.image) return disagreement.test(warnings) ? 'warning' : 'different';
+  if (ours.warnings?.some(predictsRefusal)) return 'different';
+  if (isDeepStrictEqual(real.image, ours.image)) return 'same image';
+
+  const files = withoutSkippedDirectories(real.image, ours);
+  const adjusted = JSON.parse(JSON.stringify({ ...real.image, files }, withKnownDifferences));
+  if (isDeepStrictEqual(adjusted, ours.image)) return 'known difference';
+  return /Docker reads|no-break space/.test(warnings) ? 'warning' : 'different';
 }

@@ -182,7 +182,7 @@ const operands: Record<string, (scope: Scope) => string[]> = {
   USER: ({ choose }) => choose.mostly([['0'], ['1000:1000'], ['${UID:-5}'], ['"7"']], [[], ['$UNSET']]),
   WORKDIR: ({ choose }) =>
     choose.mostly(
-      [['/app'], ['sub'], ['/a/../a/'], ['/my', 'dir'], ['"/q r"'], ['/${UNSET:-w}'], ['..'], ['/']],
+      [['/app'], ['sub'], ['/a/../b/'], ['/my', 'dir'], ['"/q r"'], ['/${UNSET:-w}'], ['..'], ['/']],
       [[], ['$UNSET'], ['//x//y']],
       0.1,
     ),
