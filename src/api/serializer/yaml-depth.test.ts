@@ -55,3 +55,7 @@ test('reports 1,000 errors, and then only the first of each document', () => {
   const counts = parseAllDocuments(`${invalid}---\n${invalid}`).map(({ errors }) => errors.length);
   expect(counts).toEqual([1000, 1]);
 });
+
+test('stops after 1,000 invalid documents', () => {
+  expect(parseAllDocuments('---\n@\n'.repeat(1500))).toHaveLength(1000);
+});

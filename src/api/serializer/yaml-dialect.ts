@@ -68,6 +68,13 @@ export function lenientLexer(): Pick<Lexer, 'lex'> {
 const unicodeSpaceInIndent = /^ *[\u00a0\u2000-\u200a\u202f\u205f\u3000]/m;
 export const falseIndentMessage = 'found a no-break space in the indentation; replace it with a plain space';
 
+/** Whether the line has more than spaces and dashes before `offset`. Stops early, because a line can be very long. */
+function followsContent(text: string, offset: number): boolean {
+  let at = offset - 1;
+  while (text[at] === ' ' || text[at] === '-') at--;
+  return at >= 0 && text[at] !== '\n';
+}
+
 /** go-yaml makes these characters part of the key, which then ends up in the wrong mapping. We refuse that. */
 function checkIndentation(document: Document, text: string): void {
   visit(document, {
@@ -78,9 +85,7 @@ function checkIndentation(document: Document, text: string): void {
       const offset = text.slice(start, end).search(unicodeSpaceInIndent);
       if (offset < 0) return;
       const at = start + offset;
-      const lineStart = text.lastIndexOf('\n', at) + 1;
-      const followsContent = /[^ -]/.test(text.slice(lineStart, at));
-      if (followsContent) return;
+      if (followsContent(text, at)) return;
       document.errors.unshift(new YAMLParseError([at, at + 1], 'BAD_INDENT', falseIndentMessage));
       return visit.BREAK;
     },

@@ -8,7 +8,7 @@ export const maxDepth = 256;
 export const maxTokens = 1_000_000;
 /** Opening brackets and commas in a text: each is one byte, yet makes a node or an error. */
 export const maxFlowItems = 50_000;
-/** Further errors are not reported. */
+/** Further errors are not reported. Parsing stops after this many invalid documents. */
 export const maxErrors = 1000;
 /** Nodes that aliases may add to a file. */
 export const maxAliasedNodes = 1_000_000;

@@ -78,12 +78,14 @@ function reportDuplicateKeys({ contents, errors }: Document): void {
 function compose(source: string, lexer: Pick<Lexer, 'lex'>, options: Options, expansion: Expansion): Document[] {
   const documents: Document[] = [];
   const composer = createComposer(options);
+  let invalidDocuments = 0;
   try {
     for (const document of composer.compose(parseTokens(lexer.lex(source)))) {
       if (options.uniqueKeys !== false) reportDuplicateKeys(document);
       applyDialect(document, source);
       checkAliases(document, expansion);
       documents.push(document);
+      if (document.errors.length > 0 && ++invalidDocuments === maxErrors) break;
     }
     return documents;
   } catch (error) {

@@ -32,7 +32,7 @@ items:
 {"json": [true, null]}
 `;
 
-/** Dense invalid text takes up to 5 s per megabyte, because both lexers read it. */
+/** Time is linear, but a megabyte of dense invalid text exceeds the fuzzer's cap: `run` reads it four times. */
 const maxLength = 300_000;
 
 const tokens = [
