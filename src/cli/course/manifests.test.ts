@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { manyDocuments } from '../../api/serializer/testing/alias-bombs.ts';
 import { exportTo } from '../export.ts';
 import { courseOfPage } from './page-files.ts';
 import { readCourse } from './read.ts';
@@ -63,6 +64,7 @@ test.each([
     `${valid}services: {web: {image: nginx}}\n---\n${object('Secret', 'b')}`,
     /^cluster\/a.yaml:5: not a Kubernetes object/,
   ],
+  [manyDocuments, /^cluster\/a.yaml:1: invalid YAML: document contains excessive aliasing/],
   [`${valid}just text`, /^cluster\/a.yaml:5: not a Kubernetes object/],
   [
     `${valid}apiVersion: v1\nkind: Pod\nmetadata: {generateName: a-}`,

@@ -1,7 +1,7 @@
 // Reads the files that `manifests` names in course.yaml. They are applied as they are, so every mistake is an error.
 
 import { statSync } from 'node:fs';
-import { parseAllDocuments } from '../../api/serializer/yaml-parser.ts';
+import { exceededLimit, parseAllDocuments } from '../../api/serializer/yaml-parser.ts';
 import { goYamlOptions, jsonOfDocument } from '../../api/serializer/yaml-text.ts';
 import { inCreationOrder } from '../../kubectl/export/objects.ts';
 import type { KubeObject } from '../../kubectl/object.ts';
@@ -63,6 +63,8 @@ export function readManifests(folder: string, path: string, problems: Problems):
       if (text === undefined) throw new Error('not a text file');
       const tooLarge = sizeProblem(text);
       if (tooLarge) throw new Error(tooLarge);
+      const limit = exceededLimit(parseAllDocuments(text, goYamlOptions));
+      if (limit) throw new Error(`invalid YAML: ${limit}`);
       const file = parseManifests(name, text);
       checkDocuments(file);
       return file;
