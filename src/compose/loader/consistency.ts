@@ -3,8 +3,14 @@
 import { type Scope, tolerate } from './rules.ts';
 import type { Model, Service } from './schema.ts';
 
-/** As in `Project`. */
-type Services = { model: Model; selected: string[]; declared: string[] };
+interface LoadedProject {
+  model: Model;
+  selected: string[];
+  /** The services that are enabled even if none is named. Compose checks only these. */
+  active: string[];
+  declared: string[];
+}
+
 type Warn = Scope['warn'];
 /** A key, and what is wrong with it. */
 type Contradiction = [key: string, problem: string];
@@ -29,24 +35,27 @@ function* mountContradictions({ tmpfs = [], volumes = [] }: Service): Generator<
   }
 }
 
-function* serviceContradictions(service: Service, declared: Set<string>): Generator<Contradiction> {
-  const { network_mode, networks = {}, container_name, deploy, depends_on = {} } = service;
+function* serviceContradictions(service: Service): Generator<Contradiction> {
+  const { network_mode, networks = {}, container_name, deploy } = service;
   if (network_mode && Object.keys(networks).length > 0) yield ['network_mode', 'and networks are mutually exclusive'];
   if (container_name && (deploy?.replicas ?? 1) > 1) {
     yield ['container_name', 'must be unique, but deploy.replicas is above 1'];
-  }
-  for (const [name, { required }] of Object.entries(depends_on)) {
-    if (!required && !declared.has(name)) yield ['depends_on', `has the undefined service "${name}"`];
   }
   yield* limitContradictions(service);
   yield* mountContradictions(service);
 }
 
-function checkServices({ services }: Model, declared: Set<string>, warn: Warn): void {
-  for (const [name, service] of Object.entries(services)) {
-    for (const [key, problem] of serviceContradictions(service, declared)) {
-      tolerate({ path: ['services', name, key], warn }, problem);
+function checkServices(project: LoadedProject, warn: Warn): void {
+  const active = new Set(project.active);
+  const declared = new Set(project.declared);
+  for (const name of active) {
+    const service = project.model.services[name]!;
+    const contradictions = [...serviceContradictions(service)];
+    for (const [dependency, { required }] of Object.entries(service.depends_on ?? {})) {
+      if ((required ? active : declared).has(dependency)) continue;
+      contradictions.push(['depends_on', `has the undefined or disabled service "${dependency}"`]);
     }
+    for (const [key, problem] of contradictions) tolerate({ path: ['services', name, key], warn }, problem);
   }
 }
 
@@ -74,8 +83,8 @@ function checkResources({ volumes, secrets }: Model, warn: Warn): void {
   }
 }
 
-export function checkConsistency({ model, selected, declared }: Services, warn: Warn): void {
-  checkServices(model, new Set(declared), warn);
-  checkContainerNames(model, selected, warn);
-  checkResources(model, warn);
+export function checkConsistency(project: LoadedProject, warn: Warn): void {
+  checkServices(project, warn);
+  checkContainerNames(project.model, project.selected, warn);
+  checkResources(project.model, warn);
 }

@@ -5,7 +5,7 @@ import { valueOverhead } from './reporter.ts';
 import { errorIn, type Place, refusedByCompose } from './rules.ts';
 import { InterpolationError, interpolate, UnsetVariableError, type Variables } from './variables.ts';
 
-export interface EnvFileContext extends Omit<Variables, 'tolerate'> {
+interface EnvFileContext extends Omit<Variables, 'tolerate'> {
   warn(message: string, at: Place): void;
 }
 

@@ -88,6 +88,7 @@ test.for<[string, object]>([
   ['command: [sleep, 3600]', { command: ['sleep', '3600'] }],
   ['command: echo (a)', { command: ['echo', '(a)'] }],
   ['environment: {80: http}', { environment: { 80: 'http' } }],
+  [`user: \${A:-{}} \${HOME}`, { user: '{} /home/you' }],
   ['mem_limit: lots', { image: 'nginx' }],
 ])('accepts %s, which Compose refuses, with a warning', async ([line, expected]) => {
   const { web, warnings } = await load(line);

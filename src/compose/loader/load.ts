@@ -2,15 +2,17 @@
 
 import { absolute, basename, dirname } from '../../files/path.ts';
 import { plainLines } from '../../lib/encoding/text.ts';
+import { messageOf } from '../../lib/errors.ts';
 import { checkConsistency } from './consistency.ts';
 import { defaultFiles, type Read } from './default-files.ts';
 import { ProjectFiles } from './files.ts';
 import { merge, removeTagged } from './merge.ts';
 import { normalize } from './normalize.ts';
+import { enabledServices, profilesOf } from './profiles.ts';
 import { type EnvFile, ProjectVariables } from './project-variables.ts';
-import { checkReferences, withDependencies } from './references.ts';
+import { checkReferences, removeDisabledDependencies, withDependencies } from './references.ts';
 import { maxExpandedSize, type Problem, Reporter } from './reporter.ts';
-import { errorAt, ownValue, type Path, type Scope, tolerate } from './rules.ts';
+import { errorAt, ownValue, type Path, refusedByCompose, type Scope, tolerate } from './rules.ts';
 import { composeFile, type Model, type Service } from './schema.ts';
 import { parseSources, type Source } from './source.ts';
 
@@ -78,13 +80,17 @@ class Loader {
     const declared = Object.keys(model.services ?? {}).sort();
     if (declared.length === 0) throw errorAt([], 'empty compose file: it has no services');
     if (declared.length > maxServices) throw errorAt(['services'], `the project has over ${maxServices} services`);
-    model.services = this.enabledServices(model, declared);
+    const profiles = this.activeProfiles();
+    const active = Object.keys(enabledServices(model.services, profiles));
+    model.services = enabledServices(model.services, [...profiles, ...profilesOf(model.services, named)]);
     normalize(model, folder, this.variables.at([]), this.warn);
     checkReferences(model);
 
     const selected = withDependencies(model.services, named.length > 0 ? named : undefined);
-    checkConsistency({ model, selected, declared }, this.warn);
+    checkConsistency({ model, selected, active, declared }, this.warn);
+    if (named.length > 0) removeDisabledDependencies(model.services);
     await this.addEnvFiles(model, selected, folder);
+    await this.checkOtherEnvFiles(model, active, folder);
     return { model, files, selected, declared };
   }
 
@@ -152,21 +158,9 @@ class Loader {
     return { ...merged, name } as Model;
   }
 
-  private enabledServices({ services }: Model, declared: string[]): Model['services'] {
-    const given = this.options.profiles;
-    const fromVariable = this.variables.list('COMPOSE_PROFILES', ',').map((profile) => profile.trim());
-    const active = new Set(given.length > 0 ? given : fromVariable);
-    for (const key of this.options.services) {
-      if (!declared.includes(key)) throw new Error(`no such service: ${key}`);
-      for (const profile of services[key]?.profiles ?? []) active.add(profile);
-    }
-
-    const enabled = declared.filter((key) => {
-      const profiles = services[key]?.profiles ?? [];
-      if (profiles.length === 0 || active.has('*')) return true;
-      return profiles.some((profile) => active.has(profile));
-    });
-    return Object.fromEntries(enabled.map((key) => [key, services[key]!]));
+  private activeProfiles(): string[] {
+    if (this.options.profiles.length > 0) return this.options.profiles;
+    return this.variables.list('COMPOSE_PROFILES', ',').map((profile) => profile.trim());
   }
 
   /** Replaces each `env_file` by its variables, which `environment` overrides. */
@@ -182,6 +176,17 @@ class Loader {
       const fromFiles = this.variables.parseEnvFiles(envFiles, path, service.environment);
       service.environment = { ...Object.fromEntries(fromFiles), ...service.environment };
       delete service.env_file;
+    }
+  }
+
+  /** Compose also reads the env files of the active services that the command does not concern. */
+  private async checkOtherEnvFiles(model: Model, active: string[], folder: string): Promise<void> {
+    const others = active.filter((key) => model.services[key]?.env_file);
+    try {
+      await this.addEnvFiles(model, others, folder);
+    } catch (error) {
+      if (this.reporter.isTooLarge) throw error;
+      this.warn(refusedByCompose(`in an env file of another service: ${messageOf(error)}`), ['services']);
     }
   }
 }

@@ -1,13 +1,12 @@
 // Fills in the defaults of the merged files, and removes the items that later ones replace.
 
-import { cleanPath } from '../../files/path.ts';
+import { uniqueMounts } from './mounts.ts';
 import { resourceKinds } from './references.ts';
 import { valueOverhead } from './reporter.ts';
 import { mapValues, type Scope } from './rules.ts';
 import type { Model, Service } from './schema.ts';
 import type { Variables } from './variables.ts';
 
-type Mounts = NonNullable<Service['volumes']>;
 type Port = NonNullable<Service['ports']>[number];
 type Values = Pick<Variables, 'get' | 'countSize'>;
 
@@ -66,18 +65,6 @@ function removeReplacedItems(service: Service): void {
   if (service.ports) service.ports = unique(service.ports, bindingOf);
   if (service.secrets) service.secrets = unique(service.secrets, ({ target }) => target);
   if (service.env_file) service.env_file = unique(service.env_file, ({ path }) => path);
-}
-
-/** The long syntax keeps a target as written, so Compose may not see that /app/ replaces /app. */
-function uniqueMounts(mounts: Mounts, { path, warn }: Pick<Scope, 'path' | 'warn'>): Mounts {
-  const written = unique(mounts, ({ target }) => target);
-  const cleaned = written.map((mount) => ({ ...mount, target: cleanPath(mount.target) }));
-  const kept = unique(cleaned, ({ target }) => target);
-  if (kept.length < written.length) {
-    const doubt = 'Docker Compose may keep another, or refuse the target as already mounted';
-    warn(`${path.join('.')} has several mounts at one target, and the last is used. ${doubt}`, path);
-  }
-  return kept;
 }
 
 /** Turns HOST:IP or HOST=IP,IP into a HOST=IP for each address. */

@@ -59,6 +59,14 @@ export function withDependencies(services: Model['services'], names = Object.key
   return [...ordered];
 }
 
+/** Compose drops these optional dependencies only when services are named. */
+export function removeDisabledDependencies(services: Model['services']): void {
+  for (const { depends_on = {} } of Object.values(services)) {
+    const disabled = Object.keys(depends_on).filter((name) => !Object.hasOwn(services, name));
+    for (const name of disabled) delete depends_on[name];
+  }
+}
+
 export function checkReferences(model: Model): void {
   // Throws for a cycle or a missing dependency.
   withDependencies(model.services);

@@ -127,6 +127,19 @@ export function list<T>(rule: Rule<T | T[]>): Rule<T[]> {
   };
 }
 
+/** When Compose appends it to the list of an earlier file, it skips a string that is repeated. */
+export function appendedList<T>(rule: Rule<T | T[]>): Rule<T[]> {
+  return (value, scope) => {
+    const seen = new Set<unknown>();
+    const checkList = list<T>((item, itemScope) => {
+      const isSkipped = scope.base !== undefined && seen.has(item);
+      seen.add(item);
+      return isSkipped ? [] : rule(item, itemScope);
+    });
+    return checkList(value, scope);
+  };
+}
+
 export const texts = list(text);
 
 /** A list, or a single item that stands for a list of one. */

@@ -2,8 +2,10 @@
 
 import { parseIp } from '../../api/util/ip.ts';
 import { asAssignments } from './merge.ts';
+import { mounts } from './mounts.ts';
 import { valueOverhead } from './reporter.ts';
 import {
+  appendedList,
   fail,
   fields,
   ignoredIfInvalid,
@@ -24,7 +26,7 @@ import {
   tolerate,
 } from './rules.ts';
 import { isMapping } from './scalars.ts';
-import { parseMount, parsePorts, splitCommand } from './short-syntax.ts';
+import { parsePorts, splitCommand } from './short-syntax.ts';
 import { byteSize, decimal, duration, flag, hostPath, number } from './value-rules.ts';
 
 /** NAME=VALUE, or a bare NAME, whose value is null. */
@@ -87,36 +89,10 @@ const port = fields({
   protocol: limitedTo('tcp'),
 });
 
-const ports = list((value, scope) => {
+const ports = appendedList((value, scope) => {
   const items = isMapping(value) ? [{ protocol: 'tcp', ...value }] : parsePorts(textOrInteger(value, scope), scope);
   // The empty default makes a missing target an error.
   return items.map((item) => port({ mode: 'ingress', target: '', ...item }, scope));
-});
-
-const mountType = oneOf(['bind', 'volume', 'tmpfs'], 'bind, volume or tmpfs');
-
-const selinuxLabel: Rule<string> = (value, scope) => {
-  if (value !== 'z' && value !== 'Z') tolerate(scope, 'must be z or Z');
-  return text(value, scope);
-};
-
-const mount = fields(
-  {
-    type: mountType,
-    source: text,
-    target: text,
-    read_only: flag,
-    bind: fields({ create_host_path: flag, selinux: selinuxLabel }),
-    volume: fields({ nocopy: flag }),
-  },
-  parseMount,
-);
-
-const mounts = list((value, scope) => {
-  const { type, target, ...rest } = mount(value, scope);
-  if (!type || !target) fail(scope, 'needs a type and a target, or SOURCE:TARGET');
-  if (type === 'bind') rest.source = hostPath(rest.source ?? null, scope);
-  return { type, ...rest, target };
 });
 
 /** Accepts a mapping, or a list of NAME:IP or NAME=IP. normalize.ts turns all into the last form. */

@@ -1,6 +1,5 @@
-// Parses the strings that stand for ports, mounts and commands.
+// Parses the strings that stand for ports and commands.
 
-import { cleanPath } from '../../files/path.ts';
 import { maxPort } from '../../lib/integer-limits.ts';
 import { errorAt, fail, type Path, type Scope, tolerate } from './rules.ts';
 
@@ -44,42 +43,6 @@ export function parsePorts(value: string, scope: Scope): object[] {
   });
   // Compose sorts them as text.
   return ports.sort((a, b) => (String(a['target']) < String(b['target']) ? -1 : 1));
-}
-
-const propagationMode = /^r?(private|shared|slave)$/;
-const windowsPath = /^[a-z]:(\\|\/[^:]*:\/)/i;
-
-function parseMountOptions(optionText: string, scope: Scope) {
-  const options = optionText.split(/\W/);
-  if (options.length !== optionText.split(',').length) {
-    scope.warn(`${scope.path.join('.')} needs commas between its options, or Docker Compose ignores them`, scope.path);
-  }
-  const selinux = options.findLast((option) => option === 'z' || option === 'Z');
-  const propagation = options.findLast((option) => propagationMode.test(option));
-  const access = options.findLast((option) => option === 'ro' || option === 'rw');
-  return {
-    ...(access === 'ro' && { read_only: true }),
-    ...((selinux || propagation) && { bind: { ...(selinux && { selinux }), ...(propagation && { propagation }) } }),
-    ...(options.includes('nocopy') && { volume: { nocopy: true } }),
-  };
-}
-
-/** [SOURCE:]TARGET[:OPTIONS] */
-export function parseMount(value: string, scope: Scope): object {
-  const { path } = scope;
-  const parts = value.split(':');
-  if (parts.includes('')) throw errorAt(path, `invalid spec: ${value}: empty section between colons`);
-  if (parts.length === 1) return { type: 'volume', target: cleanPath(value), volume: {} };
-  if (windowsPath.test(value)) fail(scope, `has a Windows path: ${value}. Use a relative one, such as ./data`);
-  if (parts.length > 3) tolerate(scope, `has too many colons: ${value}`);
-
-  const [source = '', target = '', optionText = ''] = parts;
-  if (/^\p{L}$/u.test(source)) {
-    scope.warn(`${path.join('.')} mounts the volume "${source}", but Docker Compose reads a drive letter there`, path);
-  }
-  const isHostPath = /^[./~]/.test(source);
-  const type = isHostPath ? 'bind' : 'volume';
-  return { type, source, target: cleanPath(target), [type]: {}, ...parseMountOptions(optionText, scope) };
 }
 
 /** The words of a command, up to its first operator. `unclosed` is the character that is missing or unmatched. */

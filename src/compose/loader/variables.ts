@@ -24,15 +24,19 @@ const referenceStart = new RegExp(
   'gi',
 );
 
-function invalidFormat(): Error {
-  return new InterpolationError('invalid interpolation format. You may need to escape any $ with another $');
+class FormatError extends InterpolationError {
+  constructor() {
+    super('invalid interpolation format. You may need to escape any $ with another $');
+  }
 }
 
-/**
- * The index of the brace that ends the word at `start`. Compose counts braces, but overlooks the character after each
- * "{". If they do not balance, it takes the last one of the line.
- */
-function closingBrace(text: string, start: number, variables: Variables): number {
+interface Context extends Variables {
+  /** Whether the character after each "{" is overlooked when braces are counted, as it is in Compose. */
+  overlooks: boolean;
+}
+
+/** The index of the brace that ends the word at `start`. If braces do not balance, it is the last one of the line. */
+function closingBrace(text: string, start: number, variables: Context): number {
   let depth = 1;
   let last: number | undefined;
   let isOverlooked = false;
@@ -42,10 +46,11 @@ function closingBrace(text: string, start: number, variables: Variables): number
     if (character === '\n') variables.tolerate('has a line break inside the braces of a variable');
     if (character === '}') last = index;
     if (character === '}' && !isOverlooked && --depth === 0) break;
-    isOverlooked = character === '{' && !isOverlooked;
-    if (isOverlooked) depth++;
+    const opens: boolean = character === '{' && !isOverlooked;
+    if (opens) depth++;
+    isOverlooked = opens && variables.overlooks;
   }
-  if (last === undefined) throw invalidFormat();
+  if (last === undefined) throw new FormatError();
   return last;
 }
 
@@ -70,7 +75,7 @@ function expand(name: string, operator: string, word: () => string, variables: V
   return '';
 }
 
-export function interpolate(text: string, variables: Variables, nesting = 0): string {
+function substitute(text: string, variables: Context, nesting = 0): string {
   if (nesting > maxNesting) throw new InterpolationError(`variables are nested more than ${maxNesting} deep`);
   const parts: string[] = [];
   let position = 0;
@@ -86,9 +91,21 @@ export function interpolate(text: string, variables: Variables, nesting = 0): st
     }
 
     const { bare, name = bare, operator = '' } = match.groups ?? {};
-    if (!name) throw invalidFormat();
+    if (!name) throw new FormatError();
     const word = operator && text.slice(position, closingBrace(text, position, variables));
     if (operator) position += word.length + 1;
-    parts.push(expand(name, operator, () => interpolate(word, variables, nesting + 1), variables));
+    parts.push(expand(name, operator, () => substitute(word, variables, nesting + 1), variables));
+  }
+}
+
+export function interpolate(text: string, variables: Variables): string {
+  if (!text.includes('$')) return text;
+  try {
+    return substitute(text, { ...variables, overlooks: true });
+  } catch (error) {
+    if (!(error instanceof FormatError)) throw error;
+    const value = substitute(text, { ...variables, overlooks: false });
+    variables.tolerate('has "{}" or "{{" inside the braces of a variable');
+    return value;
   }
 }

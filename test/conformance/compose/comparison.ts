@@ -60,7 +60,7 @@ function compareOutput(project: GeneratedProject, results: Results): Verdict {
   const silent = all.filter((difference) => !isWarnedAbout(difference, warnings));
   const ignores = (key: string) =>
     warnings.some((line) => line.endsWith('is ignored') && withoutIndexes(line).includes(`${key} `));
-  const unlisted = silent.filter((difference) => !knownAs({ ...difference, ignores, project }));
+  const unlisted = silent.filter((difference) => !knownAs({ ...difference, ignores, warnings, project }));
   const violations = unlisted.map(({ path, ours, real }) => `${path.join('.')}: ${show(ours)}, real ${show(real)}`);
   const falseWarnings = warnings.filter((line) => line.endsWith('refuses this') && !mayBeReplaced(line, project));
   violations.push(...falseWarnings.map((line) => `the real one accepts it: ${line.replace('WARN', '')}`));

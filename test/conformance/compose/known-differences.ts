@@ -15,7 +15,15 @@ export interface Difference {
 interface Case extends Difference {
   /** Whether we warned that a key whose path ends like this is ignored. */
   ignores(key: string): boolean;
+  warnings: string[];
   project: GeneratedProject;
+}
+
+const textOf = (bytes: Uint8Array) => new TextDecoder().decode(bytes);
+
+function envTextsOf({ files }: GeneratedProject): string[] {
+  const envFiles = Object.entries(files).filter(([name]) => name.endsWith('.env'));
+  return envFiles.map(([, bytes]) => textOf(bytes));
 }
 
 const sharingKeys = ['volumes_from', 'pid', 'network_mode'];
@@ -38,10 +46,32 @@ const knownDifferences: Record<string, (difference: Case) => boolean> = {
     return origins.some((origin) => ignores(`services.${service}.${origin}`));
   },
 
+  'a service keeps a value that extends would override': ({ path, real, ignores }) =>
+    real === '/base' && ignores(`services.${path[1]}.extends`),
+
   // Such a key implies a dependency, which `config SERVICE` also prints.
   'we lack a service that only an ignored key refers to, and its resources'({ path, ours, ignores, project }) {
     const isLacking = ours === undefined && path.length <= 2 && !project.line.endsWith('config');
     return isLacking && sharingKeys.some(ignores);
+  },
+
+  // After `extends`, Compose holds the variables as a list, in which it ignores the tag.
+  'a variable is reset in a service with extends'({ path, ours, ignores, project }) {
+    const isReset = Object.values(project.files).some((bytes) => textOf(bytes).includes(`${path[3]}: !reset`));
+    return path[2] === 'environment' && ours === undefined && isReset && ignores(`services.${path[1]}.extends`);
+  },
+
+  'an env file refers to a variable that only we reset'({ path, warnings, project }) {
+    const reset = `: services.${path[1]}.environment.`;
+    const names = warnings.map((line) => line.split(reset)[1]?.split(' is reset here')[0]).filter(Boolean);
+    const envText = envTextsOf(project).join('\n').replaceAll('${', '$');
+    return path[2] === 'environment' && names.some((name) => envText.includes(`$${name}`));
+  },
+
+  // `config` prints only the volumes that are in use.
+  'a volume is used by a mount that we warn about'({ path, ours, real, warnings }) {
+    const isInOneOutput = path[0] === 'volumes' && path.length <= 2 && (ours === undefined || real === undefined);
+    return isInOneOutput && warnings.some((line) => /reads a drive letter|spells a target in two ways/.test(line));
   },
 
   'an env file is parsed although its format is raw': ({ path, ignores }) =>
@@ -54,8 +84,7 @@ const knownDifferences: Record<string, (difference: Case) => boolean> = {
   'a bare name on the last line of an env file, without a line break, is a name'({ path, ours, real, project }) {
     if (path.at(-2) !== 'environment') return false;
     const name = path.at(-1) || real;
-    const envFiles = Object.entries(project.files).filter(([file]) => file.endsWith('.env'));
-    const lastLines = envFiles.map(([, bytes]) => new TextDecoder().decode(bytes).split('\n').at(-1)!);
+    const lastLines = envTextsOf(project).map((text) => text.split('\n').at(-1)!);
     const isBareAtEnd = lastLines.some((line) => line.replace(/^export\s/, '').trim() === name);
     return isBareAtEnd && (path.at(-1) !== '' || ours === undefined);
   },
@@ -99,6 +128,12 @@ const knownRefusals: Record<string, (error: string, project: GeneratedProject) =
   // Real Compose drops the fraction.
   'retries that are not a whole number': (error) => error.includes('retries must be a whole number'),
   'a project without services': (error) => error.includes('it has no services'),
+
+  // Real Compose checks references before it enables the profiles of a named service.
+  'a broken reference in a service that only a named service enables': (error, { line, files }) =>
+    /invalid compose project|dependency cycle/.test(error) &&
+    !line.endsWith('config') &&
+    Object.values(files).some((bytes) => textOf(bytes).includes('profiles:')),
 
   // Real Compose checks these only after the merge, which may replace a value or turn it into a string.
   'an invalid value that a later file or list item may replace': (error, project) =>

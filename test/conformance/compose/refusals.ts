@@ -14,7 +14,7 @@ const causes: [error: RegExp, warning: string][] = [
   [/container name/, 'container_name'],
   [/distinct values/, 'distinct values'],
   [/already mounted/, 'already mounted'],
-  [/depends on undefined service/, 'has the undefined service'],
+  [/depends on undefined service/, 'has the undefined or disabled service'],
   [/depends on undefined service/, 'volumes_from is unknown'],
   [/depends on undefined service/, 'pid is unknown'],
   [/depends on undefined service|not found for network_mode/, 'network_mode "service:'],
@@ -25,8 +25,9 @@ const causes: [error: RegExp, warning: string][] = [
   [/external\.name conflict/, 'external.name that conflict'],
   [/unexpected character "\uFFFD"|unexpected character "ÿ"/, 'Save it as UTF-8'],
   [/unexpected character|key cannot contain a space/, 'after the closing quote'],
+  [/^env file|^failed to read/m, 'an env file of another service'],
   [/unterminated quoted value/, 'unterminated quoted value'],
-  [/Invalid template|invalid interpolation format/, 'line break inside'],
+  [/Invalid template|invalid interpolation format/, 'inside the braces of a variable'],
 ];
 
 /** Such as services.web.ports, services[web].ports or volumes.data, and a key that is not allowed there. */

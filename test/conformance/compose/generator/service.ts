@@ -4,7 +4,7 @@ import type { Choices } from './choices.ts';
 import { assignments, command, count, duration, extension, flag, freeText, oneOf, variableNames } from './values.ts';
 import { type Mapping, type Node, raw } from './yaml-writer.ts';
 
-export type Makers = Record<string, () => Node>;
+type Makers = Record<string, () => Node>;
 
 export const labelNames = ['tier', 'com.example.team', 'traefik.http.routers.web.rule', 'on', 'constructor', 'x-id'];
 const environmentNames = [...variableNames, 'PORT', 'a.b', 'Y', 'toString'];

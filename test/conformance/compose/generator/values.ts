@@ -73,7 +73,7 @@ export function freeText(choose: Choices): string {
   return choose.several(3, part).join(choose.of('', ' ', '/'));
 }
 
-export function anyScalar(choose: Choices): Node {
+function anyScalar(choose: Choices): Node {
   if (choose.chance(0.5)) return freeText(choose);
   const kind = choose.of(...Object.values(plainScalars));
   return raw(choose.orMistake(choose.of(...kind), '.inf', '.NaN'));

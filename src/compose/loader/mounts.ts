@@ -1,0 +1,96 @@
+// The `volumes` of a service: their short and long syntax, and which of several mounts at one target is used.
+
+import { cleanPath } from '../../files/path.ts';
+import { appendedList, errorAt, fail, fields, oneOf, type Rule, type Scope, text, tolerate } from './rules.ts';
+import { flag, hostPath } from './value-rules.ts';
+
+const propagationMode = /^r?(private|shared|slave)$/;
+const windowsPath = /^[a-z]:(\\|\/[^:]*:\/)/i;
+
+function parseMountOptions(optionText: string, scope: Scope) {
+  const options = optionText.split(/\W/);
+  if (options.length !== optionText.split(',').length) {
+    scope.warn(`${scope.path.join('.')} needs commas between its options, or Docker Compose ignores them`, scope.path);
+  }
+  const selinux = options.findLast((option) => option === 'z' || option === 'Z');
+  const propagation = options.findLast((option) => propagationMode.test(option));
+  const access = options.findLast((option) => option === 'ro' || option === 'rw');
+  return {
+    ...(access === 'ro' && { read_only: true }),
+    ...((selinux || propagation) && { bind: { ...(selinux && { selinux }), ...(propagation && { propagation }) } }),
+    ...(options.includes('nocopy') && { volume: { nocopy: true } }),
+  };
+}
+
+/** [SOURCE:]TARGET[:OPTIONS] */
+function parseMount(value: string, scope: Scope): object {
+  const { path } = scope;
+  const parts = value.split(':');
+  if (parts.includes('')) throw errorAt(path, `invalid spec: ${value}: empty section between colons`);
+  if (parts.length === 1) return { type: 'volume', target: value, volume: {} };
+  if (windowsPath.test(value)) fail(scope, `has a Windows path: ${value}. Use a relative one, such as ./data`);
+  if (parts.length > 3) tolerate(scope, `has too many colons: ${value}`);
+
+  const [source = '', target, optionText = ''] = parts;
+  if (/^\p{L}$/u.test(source)) {
+    scope.warn(`${path.join('.')} mounts the volume "${source}", but Docker Compose reads a drive letter there`, path);
+  }
+  const isHostPath = /^[./~]/.test(source);
+  const type = isHostPath ? 'bind' : 'volume';
+  return { type, source, target, [type]: {}, ...parseMountOptions(optionText, scope) };
+}
+
+const selinuxLabel: Rule<string> = (value, scope) => {
+  if (value !== 'z' && value !== 'Z') tolerate(scope, 'must be z or Z');
+  return text(value, scope);
+};
+
+const mountFields = fields(
+  {
+    type: oneOf(['bind', 'volume', 'tmpfs'], 'bind, volume or tmpfs'),
+    source: text,
+    target: text,
+    read_only: flag,
+    bind: fields({ create_host_path: flag, selinux: selinuxLabel }),
+    volume: fields({ nocopy: flag }),
+  },
+  parseMount,
+);
+
+function checkMount(value: unknown, scope: Scope) {
+  const { type, target, ...rest } = mountFields(value, scope);
+  if (!type || !target) fail(scope, 'needs a type and a target, or SOURCE:TARGET');
+  if (type === 'bind') rest.source = hostPath(rest.source ?? null, scope);
+  return { type, ...rest, target };
+}
+
+type Mount = ReturnType<typeof checkMount>;
+
+/** Compose compares targets partly as they are written, so it may not see that /app/ replaces /app. */
+function warnAboutSpellings(targets: string[], { path, warn }: Pick<Scope, 'path' | 'warn'>): void {
+  if (new Set(targets).size === new Set(targets.map(cleanPath)).size) return;
+  const doubt = 'Docker Compose may keep another, or refuse the target as already mounted';
+  warn(`${path.join('.')} spells a target in two ways, and the last mount is used. ${doubt}`, path);
+}
+
+const writtenMounts = appendedList((value, scope) => ({
+  mount: checkMount(value, scope),
+  isShort: typeof value === 'string',
+}));
+
+const withCleanTarget = (mount: Mount): Mount => ({ ...mount, target: cleanPath(mount.target) });
+
+export const mounts: Rule<Mount[]> = (value, scope) => {
+  const written = writtenMounts(value, scope);
+  const shortTargets = written.filter(({ isShort }) => isShort).map(({ mount }) => mount.target);
+  warnAboutSpellings(shortTargets, scope);
+  return written.map(({ mount, isShort }) => (isShort ? withCleanTarget(mount) : mount));
+};
+
+/** Takes the mounts of all files. Of those with one target, the last takes the place of the first. */
+export function uniqueMounts(merged: Mount[], context: Pick<Scope, 'path' | 'warn'>): Mount[] {
+  const targets = merged.map(({ target }) => target);
+  warnAboutSpellings(targets, context);
+  const byTarget = new Map(merged.map(withCleanTarget).map((mount) => [mount.target, mount]));
+  return [...byTarget.values()];
+}
