@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
+import { sleep } from '../../env/clock.ts';
 import type { KubeObject } from '../../kubectl/object.ts';
 import { onSimulatedCluster, smallConfig } from '../testing/simulated.ts';
-import { createCourseObjects } from './objects.ts';
+import { createCourseObjects, type ObjectHost } from './objects.ts';
 
 const configMap = (name: string, value: string, namespace?: string): KubeObject => ({
   apiVersion: 'v1',
@@ -11,6 +12,10 @@ const configMap = (name: string, value: string, namespace?: string): KubeObject 
 });
 
 interface Sandbox {
+  cluster: ObjectHost['cluster'];
+  wait(milliseconds: number): Promise<void>;
+  /** Like `load`, and calls `hook` after each object has been applied. */
+  loadWith(hook: (name: string) => Promise<void>, ...objects: KubeObject[]): Promise<string[]>;
   /** Resolves to the errors. */
   load(...objects: KubeObject[]): Promise<string[]>;
   kubectl(line: string): Promise<string>;
@@ -19,18 +24,28 @@ interface Sandbox {
 const inSandbox = (work: (sandbox: Sandbox) => Promise<void>) =>
   onSimulatedCluster(
     1,
-    (cluster, commands, rest) =>
-      work({
-        async load(...objects) {
-          const entries = objects.map((object) => ({ file: 'cluster/a, b.yaml', line: 1, object }));
-          const outcomes = await createCourseObjects(entries, { cluster, commands, rest });
-          return outcomes.filter(({ isCreated }) => !isCreated).map(({ output }) => output);
-        },
+    (cluster, commands, rest) => {
+      const loadWith: Sandbox['loadWith'] = async (hook, ...objects) => {
+        const entries = objects.map((object) => ({ file: 'cluster/a, b.yaml', line: 1, object }));
+        const kubectl: typeof commands.kubectl = async (args, files) => {
+          const output = await commands.kubectl(args, files);
+          if (args[0] === 'apply') await hook(JSON.parse(files[0]!.text).metadata.name);
+          return output;
+        };
+        const outcomes = await createCourseObjects(entries, { cluster, commands: { ...commands, kubectl }, rest });
+        return outcomes.filter(({ isCreated }) => !isCreated).map(({ output }) => output);
+      };
+      return work({
+        cluster,
+        wait: (milliseconds) => sleep(cluster.simulation, milliseconds),
+        loadWith,
+        load: (...objects) => loadWith(async () => {}, ...objects),
         async kubectl(line) {
           const { stdout, stderr } = await commands.kubectl(line.split(' '), []);
           return stdout + stderr;
         },
-      }),
+      });
+    },
     smallConfig,
   );
 
@@ -84,4 +99,38 @@ test('waits for what controllers provide, and changes built-in objects', () =>
     expect(failures).toEqual([]);
     expect(await kubectl('get labs,pods -n campus -o name')).toBe('lab.example.edu/one\npod/web\n');
     expect(await kubectl('get namespaces -l term=autumn -o name')).toBe('namespace/default\n');
+  }));
+
+test('an object that is deleted during a slow load stays deleted after a reload interrupts the load', () =>
+  inSandbox(async ({ load, loadWith, kubectl, wait }) => {
+    const objects = ['a', 'b', 'c', 'd'].map((name) => configMap(name, name));
+    const interrupted = loadWith(
+      async (name) => {
+        if (name === 'c') throw new Error('reloaded');
+        await wait(2000);
+        if (name === 'b') await kubectl('delete configmap a');
+      },
+      ...objects,
+    );
+    await expect(interrupted).rejects.toThrow('reloaded');
+    expect(await load(...objects)).toEqual([]);
+    expect(await kubectl(values)).toBe('b c d');
+  }));
+
+test('objects are recorded although the API server was down right after their creation', () =>
+  inSandbox(async ({ cluster, load, loadWith, kubectl, wait }) => {
+    const objects = [configMap('a', 'a'), configMap('b', 'b'), configMap('c', 'c')];
+    const apiServer = cluster.processes().find(({ role }) => role === 'kube-apiserver')!.name;
+    const failures = await loadWith(
+      async (name) => {
+        if (name !== 'c') return;
+        cluster.faults.kill(apiServer);
+        void wait(60_000).then(() => cluster.faults.start(apiServer));
+      },
+      ...objects,
+    );
+    expect(failures).toEqual([]);
+    await kubectl('delete configmap a');
+    await load(...objects);
+    expect(await kubectl(values)).toBe('b c');
   }));

@@ -26,6 +26,8 @@ const nodeTimeout = 120_000;
 /** An object may need a CRD to be established, a ServiceAccount to be created, or a webhook's pod to start. */
 const dependencyTimeout = 20_000;
 const retryInterval = 1000;
+/** The record is also written during a slow pass, because a reload may interrupt it after a learner's deletion. */
+const recordInterval = 1000;
 
 function kubectl(
   { commands }: ObjectHost,
@@ -52,7 +54,11 @@ async function readRecord({ cluster, rest }: ObjectHost): Promise<Set<string>> {
 async function writeRecord(host: ObjectHost, created: ReadonlySet<string>): Promise<void> {
   const data = { created: [...created].map((id) => `${id}\n`).join('') };
   const configMap = { apiVersion: 'v1', kind: 'ConfigMap', metadata: record, data };
-  const { exitCode, stderr } = await kubectl(host, ['apply', fieldManager], { file: record.name, object: configMap });
+  const apply = () => kubectl(host, ['apply', fieldManager], { file: record.name, object: configMap });
+  if ((await apply()).exitCode === 0) return;
+  // The API server may be down.
+  await readRecord(host);
+  const { exitCode, stderr } = await apply();
   if (exitCode !== 0) throw new Error(stderr.trim());
 }
 
@@ -88,6 +94,12 @@ export async function createCourseObjects(
   await waitForNodes(host, nodeTimeout);
 
   const outcomes = new Map<string, ObjectOutcome>();
+  let recorded = { size: created.size, time: monotonic(clock) };
+  async function updateRecord(): Promise<void> {
+    if (created.size === recorded.size) return;
+    await writeRecord(host, created);
+    recorded = { size: created.size, time: monotonic(clock) };
+  }
   let deadline = monotonic(clock) + dependencyTimeout;
   while (true) {
     const before = created.size;
@@ -95,11 +107,10 @@ export async function createCourseObjects(
       const outcome = await create(host, entry);
       outcomes.set(objectId(entry.object), outcome);
       if (outcome.isCreated) created.add(objectId(entry.object));
+      if (monotonic(clock) - recorded.time >= recordInterval) await updateRecord();
     }
-    if (created.size > before) {
-      await writeRecord(host, created);
-      deadline = monotonic(clock) + dependencyTimeout;
-    }
+    await updateRecord();
+    if (created.size > before) deadline = monotonic(clock) + dependencyTimeout;
     pending = pending.filter(({ object }) => !created.has(objectId(object)));
     if (pending.length === 0 || monotonic(clock) >= deadline) return [...outcomes.values()];
     await host.rest(retryInterval);
