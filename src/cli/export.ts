@@ -102,8 +102,9 @@ export async function exportTo(directory: string, options: ExportOptions): Promi
     );
   if (read) {
     const hasSolutions = lessonsOf(read.course).length + read.course.exams.length > 0;
-    const contents = hasSolutions ? "solutions, exam tasks and teacher's notes" : 'files, manifests and images';
-    print(`Anyone who can open the site can read its ${contents}.`);
+    const contents = hasSolutions ? "solutions, exam tasks and teacher's notes" : 'files and images';
+    const manifests = read.objects.length > 0 ? ', and its manifests, including Secrets' : '';
+    print(`Anyone who can open the site can read its ${contents}${manifests}.`);
   }
   print(
     'If you publish it, you must also offer the source of its GPL programs: see "Corresponding source" in its docs/teaching/hosting.md, and NOTICE.',

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { manyDocuments } from '../../api/serializer/testing/alias-bombs.ts';
@@ -20,6 +20,7 @@ function setUp(files: Record<string, string>, yaml = 'manifests: [./cluster]') {
   const readSite = (path: string) => readFileSync(join(target, path), 'utf8');
   return {
     course,
+    printed,
     errors: () => readCourse(course, site).errors.map(relative),
     warnings: () => printed.filter((line) => line.startsWith('Warning')).map(relative),
     async publish() {
@@ -128,4 +129,25 @@ test("publishes a Docker project's .dockerignore and .env.example, but not its .
   const { publish, warnings } = setUp(Object.fromEntries(names.map((name) => [`labs/${name}`, ''])), 'files: ./labs');
   expect(Object.keys((await publish()).files)).toEqual(names.slice(1));
   expect(warnings()).toEqual([expect.stringContaining('labs/.env:1: not published')]);
+});
+
+test('a link or a folder with the name of such a dotfile is left out', async () => {
+  const files = {
+    'labs/.env': 'TOKEN=private',
+    'labs/app/.env.example/token': 'private',
+    'labs/a.txt': '',
+    '../ignore': '',
+  };
+  const { course, publish, warnings } = setUp(files, 'files: ./labs');
+  symlinkSync('.env', join(course, 'labs/.env.example'));
+  symlinkSync('../../ignore', join(course, 'labs/.dockerignore'));
+  expect(Object.keys((await publish()).files)).toEqual(['a.txt']);
+  expect(warnings()).toHaveLength(4);
+});
+
+test('the export of a course with solutions says that its manifests are public', async () => {
+  const yaml = 'manifests: [./cluster]\nexams: [ckad]';
+  const { publish, printed } = setUp({ 'cluster/a.yaml': object('Secret', 'token') }, yaml);
+  await publish();
+  expect(printed).toContainEqual(expect.stringMatching(/^Anyone .*solutions.*manifests, including Secrets/));
 });

@@ -1,6 +1,6 @@
 // Reads a course folder: course.yaml, and the lessons, exam tasks, starter files and manifests that it names.
 
-import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { existsSync, lstatSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { type Course, type CourseEntry, lessonsOf, parseCourse } from '../../lessons/courses/format.ts';
 import type { CourseObject } from '../../lessons/courses/published.ts';
@@ -36,6 +36,10 @@ export interface CourseFolder {
 const courseFile = 'course.yaml';
 /** The dotfiles that a Docker project needs and that hold no secrets. */
 const publishedDotfile = /(^|\/)\.(dockerignore|env\.example)$/;
+
+/** A link could lead to the real .env, or out of the course. */
+const isPublishedDotfile = (directory: string, name: string) =>
+  publishedDotfile.test(name) && lstatSync(join(directory, name), { throwIfNoEntry: false })?.isFile();
 
 function findCourseFile(directory: string): string {
   if (directory === '') throw new Error('--course needs the folder that contains course.yaml');
@@ -77,7 +81,8 @@ function readContents(result: CourseFolder, course: Course, problems: Problems):
     if (own) examTasks.push(own);
   });
   readEach(course.files ? [course.files] : [], (path) => {
-    const skips = (name: string) => !publishedDotfile.test(name) && problems.under(path).skips(name);
+    const directory = resolveInside(folder, path);
+    const skips = (name: string) => !isPublishedDotfile(directory, name) && problems.under(path).skips(name);
     for (const [name, file] of listFiles(folder, path, skips))
       starterFiles.set(name, readStarterFile(`${path}/${name}`, file));
   });
