@@ -49,3 +49,15 @@ test('an unknown prerequisite is reported once, for the course or for its lesson
     'ops/next/lesson.md:5: "after" names an unknown lesson "config-lba": did you mean "config-lab"?',
   ]);
 });
+
+test("a lesson that is checked alone fails for the course's manifests, but not for a lesson with a similar path", () => {
+  const { root, site } = workspace();
+  writeFiles(root, {
+    'ops/course.yaml': 'title: C\nmanifests: [./cluster]\nsections: [{title: W, lessons: [./cluster-basics, ./next]}]',
+    'ops/cluster/a.yaml': 'just text',
+    'ops/cluster-basics/lesson.md': 'No front matter.',
+    'ops/next/lesson.md': lesson(''),
+  });
+  const { errors } = readTarget(join(root, 'ops/next'), site).problems;
+  expect(errors).toEqual([expect.stringContaining('a.yaml:1: not a Kubernetes object')]);
+});

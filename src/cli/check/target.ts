@@ -1,7 +1,7 @@
 // Reads what `drydock check` was given: a course, or one lesson or exam task with the course around it.
 
 import { realpathSync, statSync } from 'node:fs';
-import { dirname, isAbsolute, join, relative } from 'node:path';
+import { dirname, isAbsolute, join, relative, sep } from 'node:path';
 import { lessonsOf } from '../../lessons/courses/format.ts';
 import { ownId } from '../../lessons/courses/own-id.ts';
 import { attempt } from '../../lib/errors.ts';
@@ -41,7 +41,8 @@ function readOneFolder(given: string, site: string): Target {
   const source = ifParsed(read);
   // Mistakes in other lessons do not affect this one.
   const manifests = source?.course.manifests.map((each) => join(directory, each.path)) ?? [];
-  const isShared = (error: string) => [`${read?.file}:`, ...manifests].some((start) => error.startsWith(start));
+  const sharedPrefixes = [`${read?.file}:`, ...manifests.flatMap((each) => [`${each}:`, each + sep])];
+  const isShared = (error: string) => sharedPrefixes.some((prefix) => error.startsWith(prefix));
   problems.errors.push(...(read?.errors.filter(isShared) ?? []));
   const entries = source ? [...lessonsOf(source.course), ...(source.course.examTasks ?? [])] : [];
   const id = entries.find((each) => each.path === path)?.id ?? ownId(folder);
