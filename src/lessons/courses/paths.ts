@@ -13,12 +13,11 @@ const controlCharacter = /[\x00-\x1f]/;
 /** Matches a leading slash, "~/", drive letter or URL scheme. */
 const absolutePathOrUrl = /^(~?[/\\]|[a-z]+:)/i;
 
-/** Returns "." for the course's folder itself, and undefined for a path outside it. */
-function normalizeCoursePath(written: string): string | undefined {
-  if (absolutePathOrUrl.test(written)) return undefined;
+/** `base` is empty or ends with a slash. Returns "." for the top folder itself, and undefined for a path outside it. */
+export function resolveCoursePath(base: string, written: string): string | undefined {
   // resolvePath returns '' both for the folder itself and for a path that leaves it. An extra segment tells them apart.
   const extraSegment = '/x';
-  const resolved = resolvePath('', written + extraSegment);
+  const resolved = resolvePath(base, written + extraSegment);
   if (!resolved) return undefined;
   return resolved.slice(0, -extraSegment.length) || '.';
 }
@@ -28,7 +27,7 @@ export function readPath(yaml: YamlReader, field: Field, { allowRoot = false } =
   if (!written) return undefined;
   if (controlCharacter.test(written))
     return yaml.fail(field, `${JSON.stringify(written)} contains a control character: write paths with "/"`);
-  const path = normalizeCoursePath(written);
+  const path = absolutePathOrUrl.test(written) ? undefined : resolveCoursePath('', written);
   if (!path) return yaml.fail(field, `${written} is outside the course's folder: move it there, and write ./NAME`);
   if (path === '.' && !allowRoot) return yaml.fail(field, `${written} is the whole course: name a folder inside it`);
   return { path, line: field.line };

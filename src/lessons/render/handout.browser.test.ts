@@ -26,10 +26,20 @@ test('links lead to files, folders and headings, and others become text', () => 
   expect(render(text).querySelector('p')?.textContent).toBe('a b c d e f g');
 });
 
+test('a link to the top folder leads to its README, and one above it becomes text', () => {
+  expect(valuesOf('[a](../) [b](/) [c](..) [d](../../)', 'data-go')).toEqual(['README.md', 'README.md', 'README.md']);
+});
+
 test('only shell blocks without prompts can be run', () => {
   const block = (language: string, text: string) => `\`\`\`${language}\n${text}\n\`\`\`\n`;
   const text = block('sh', 'docker ps\n# all\ndocker ps -a') + block('', 'output') + block('bash', '$ ls\na.txt');
   expect(valuesOf(text, 'data-run')).toEqual(['docker ps', 'docker ps -a']);
+});
+
+test('a block with a multi-line command can be run although it starts with a comment', () => {
+  const script = 'docker run \\\n  nginx';
+  expect(valuesOf(`\`\`\`sh\n# Start the server\n${script}\n\`\`\``, 'data-run')).toEqual([script]);
+  expect(valuesOf('```sh\n# docker run \\\n  # nginx\n```', 'data-run')).toEqual([]);
 });
 
 test('shows pictures among the files, and loads none from elsewhere', () => {

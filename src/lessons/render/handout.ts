@@ -3,13 +3,13 @@
 
 import DOMPurify from 'dompurify';
 import { Lexer, Parser } from 'marked';
-import { resolvePath } from '../../cluster/storage/learner/imported-record.ts';
 import { base64OfBytes } from '../../lib/encoding/base64.ts';
 import { entryFileOf } from '../courses/entry-file.ts';
+import { resolveCoursePath } from '../courses/paths.ts';
 import { pictureName, rasterUrl } from '../killercoda/pictures.ts';
 import { binaryMark } from '../killercoda/scenario.ts';
 import { renderDiagram } from './diagram.ts';
-import { addRunButtons, allowed, lessonLink } from './markdown.ts';
+import { addRunButtons, allowed, lessonLink, shellClass } from './markdown.ts';
 
 /** The files that a handout can refer to. */
 export interface HandoutFiles {
@@ -28,8 +28,6 @@ const externalLink = /^(https?|mailto):/i;
 const frontMatter = /^---\n(\w[\w-]*:.*\n)(.*\n)*?---\n/;
 const headingTag = /<(\/?)h([1-6])\b/g;
 const taskCheckbox = /<input (checked="" )?disabled="" type="checkbox">/g;
-/** A block without a language, or with prompts, often shows output. */
-const shellClass = /^language-(sh|bash|shell)$/;
 const promptLine = /^\$ /m;
 
 /** As GitHub derives it from a heading's text. */
@@ -42,9 +40,9 @@ const anchorOf = (heading: string) =>
 
 /** A folder stands for its README, or else for its first file. */
 function linkedFile(href: string, from: string, { names }: HandoutFiles): string | undefined {
-  const path = resolvePath(href.startsWith('/') ? '' : `${from}/../`, pictureName(href));
-  if (names.includes(path)) return path;
-  return entryFileOf(names.filter((name) => name.startsWith(`${path}/`)));
+  const path = resolveCoursePath(href.startsWith('/') ? '' : `${from}/../`, pictureName(href));
+  if (path === undefined || names.includes(path)) return path;
+  return entryFileOf(path === '.' ? names : names.filter((name) => name.startsWith(`${path}/`)));
 }
 
 /** An image on the web becomes a link, because loading it would contact its server. */
@@ -88,6 +86,7 @@ export function renderHandout(name: string, text: string, files: HandoutFiles): 
     .replace(headingTag, (_, slash, level) => `<${slash}h${Math.min(Number(level) + 1, 4)}`)
     .replace(taskCheckbox, (_, checked) => (checked ? '☑' : '☐'));
   const fragment = DOMPurify.sanitize(html, { ...allowedInHandouts, RETURN_DOM_FRAGMENT: true });
+  // A block without a language, or with prompts, often shows output.
   for (const code of fragment.querySelectorAll('pre > code'))
     if (shellClass.test(code.className) && !promptLine.test(code.textContent ?? '')) addRunButtons(code, false);
   for (const element of fragment.querySelectorAll(':not(img)'))

@@ -22,6 +22,8 @@ export const lessonLink = /^#lesson\/[\w.-]+(\/[\w-]+)?$/;
 
 /** The class of a code block that gets run buttons. That includes the empty class of one without a language. */
 const runnableClass = /^(|language-(sh|bash|shell|console|node))$/;
+export const shellClass = /^language-(sh|bash|shell)$/;
+const leadingComments = /^(\s*#.*(\n|$))+/;
 /** A line continuation, a here-document, an indented line, or a loop or "if" that does not end on its line. */
 const multilineSyntax = /\\$|<<|^[ \t]+\S|^(for|while|if) (?!.*\b(done|fi)\b)/m;
 
@@ -158,10 +160,12 @@ export function addRunButtons(code: Element, onNode: boolean): void {
   code.replaceChildren();
   for (const command of commands) {
     code.append(command);
-    if (command.trim() && !command.startsWith('#')) {
+    // In a block of another kind, a leading "#" often names a file or is a root prompt.
+    const run = shellClass.test(code.className) ? command.replace(leadingComments, '') : command;
+    if (run.trim() && !run.startsWith('#')) {
       const button = document.createElement('button');
       button.type = 'button';
-      button.dataset['run'] = command;
+      button.dataset['run'] = run;
       if (onNode) button.dataset['on'] = 'node';
       code.append(button);
     }
