@@ -75,6 +75,7 @@ export class Command {
       },
       { highWaterMark: 0 },
     );
+    let lastHint: string | undefined;
     return execute(line, {
       ...io,
       stdin,
@@ -83,7 +84,9 @@ export class Command {
       stdout: (data) => hints.write(data),
       stderr: (data) => hints.write(data),
       hint: (sentence) => {
-        if (!examMode.on) hints.write(formatHint(sentence));
+        // A loop that waits for a server would repeat its hint.
+        if (!examMode.on && sentence !== lastHint) hints.write(formatHint(sentence));
+        lastHint = sentence;
       },
       quoting: (source) => {
         hints.speaker = source;
