@@ -230,16 +230,17 @@ const resource = fields({
   file: hostPath,
 });
 
+const externalName = fields({ name: text });
+
 const resources = named((value, scope) => {
   const external = ownValue(value, 'external');
   if (!isMapping(value) || !isMapping(external)) return resource(value ?? {}, scope);
 
   // `external: {name: NAME}` is the older way to write `name`.
-  const name = value['name'] ?? ownValue(scope.base, 'name');
-  if (name !== undefined && external['name'] !== undefined && name !== external['name']) {
-    tolerate(scope, 'has a name and an external.name that conflict');
-  }
-  return resource({ ...value, ...external, external: true }, scope);
+  const { name } = externalName(external, { ...scope, path: [...scope.path, 'external'], base: undefined });
+  const ownName = value['name'] ?? ownValue(scope.base, 'name') ?? name;
+  if (name && name !== ownName) tolerate(scope, 'has a name and an external.name that conflict');
+  return resource({ ...value, ...(name && { name }), external: true }, scope);
 });
 
 const obsoleteVersion: Rule<void> = (value, scope) => {

@@ -127,6 +127,9 @@ const knownRefusals: Record<string, (error: string, project: GeneratedProject) =
   'a variable without a name': (error) => error.includes('a value has no name'),
   // Real Compose drops the fraction.
   'retries that are not a whole number': (error) => error.includes('retries must be a whole number'),
+  // Real Compose makes it part of the key, which then belongs to another mapping.
+  'a no-break space in the indentation': (error, { slip }) =>
+    slip?.name === 'no-break spaces as indentation' && error.includes('no-break space in the indentation'),
   'a project without services': (error) => error.includes('it has no services'),
 
   // Real Compose checks references before it enables the profiles of a named service.
