@@ -38,6 +38,9 @@ function registryOf(releases: Releases): Pick<NpmRegistry, 'packument' | 'tarbal
   };
 }
 
+export const controlOf = (releases: Releases) =>
+  new PackageControl(registryOf(releases) as NpmRegistry, async () => {});
+
 export async function npm(command: string, project: object | string, releases: Releases, more = {}) {
   const given = {
     target: '/npm/resolve',
@@ -52,8 +55,7 @@ export async function npm(command: string, project: object | string, releases: R
   const args = `${command.replaceAll(' ', '\n')}\n`;
   const fields = [`${given.directory}\n`, args, '', given.files, manifest, given.lockFile, given.listing];
   const body = [...fields, ...given.installed].join('\0');
-  const control = new PackageControl(registryOf(releases) as NpmRegistry, async () => {});
-  const response = await control.respond(given.target, { ...more, body });
+  const response = await controlOf(releases).respond(given.target, { ...more, body });
   const text = await response.clone().text();
   const outcome = response.headers.get('outcome');
   const entries = outcome && response.ok ? await readEntries(new Uint8Array(await response.arrayBuffer())) : [];

@@ -140,6 +140,12 @@ RUN npm install tool`;
     expect(await run('app', script)).toMatch(/^[^\n]*denied\nnpm error could not write the installed files\n$/);
   });
 
+  quick.test('npm install uses a current lock file on a read-only mount', async () => {
+    // Its format is not npm's, so the shortcut would save it again.
+    const mount = './app/package-lock.json:/app/package-lock.json:ro';
+    expect(await run(`-u 0 -v ${mount} app`, 'npm install --omit=dev')).toContain('up to date');
+  });
+
   quick.test('pip installs bundled and downloaded packages into a virtual environment', async () => {
     const dockerfile = `FROM python:3.9-slim
 RUN groupadd -r app && useradd -m -g app app
