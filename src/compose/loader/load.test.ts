@@ -105,6 +105,7 @@ test.for<[string, string, number, RegExp]>([
   ['a tab', `${withImage()}\n\tuser: a`, 4, /a tab in the indentation/],
   ['typographic quotes', withImage('ports:', '  - “80:80”'), 5, /typographic quotes/],
   ['a repeated key', withImage('image: redis'), 4, /"image" already defined at line 3/],
+  ['a bind mount without a source', withImage('volumes: [{type: bind, target: /a}]'), 4, /needs a source/],
   ['a Windows path', withImage(String.raw`volumes: ['C:\app:/app']`), 4, /Windows path/],
 ])('names %s and its line', async ([, text, line, cause]) => {
   await expect(loadFiles({ 'compose.yaml': text })).rejects.toMatchObject({

@@ -60,7 +60,8 @@ const mountFields = fields(
 function checkMount(value: unknown, scope: Scope) {
   const { type, target, ...rest } = mountFields(value, scope);
   if (!type || !target) fail(scope, 'needs a type and a target, or SOURCE:TARGET');
-  if (type === 'bind') rest.source = hostPath(rest.source ?? null, scope);
+  if (type === 'bind' && rest.source === undefined) fail(scope, 'needs a source, as its type is bind');
+  if (type === 'bind') rest.source = hostPath(rest.source, scope);
   return { type, ...rest, target };
 }
 

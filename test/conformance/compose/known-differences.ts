@@ -109,11 +109,12 @@ export function knownAs(difference: Case): string | undefined {
 
 /** Whether the real program may never see the value that our message is about. */
 export function mayBeReplaced(message: string, { hasOverrides }: GeneratedProject): boolean {
-  return hasOverrides || /\.(volumes|ports)\.\d+\./.test(message);
+  return hasOverrides || /\.(volumes|ports)\.\d+[. ]/.test(message);
 }
 
 const checkedAfterMerge = [
   /must be a (duration|boolean|whole number)/,
+  /needs a (source|type)/,
   /has an unclosed quote/,
   /must start with CMD/,
   /is an unsupported value/,
