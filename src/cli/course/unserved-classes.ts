@@ -4,9 +4,10 @@ import { diskDriver, fileDriver, localPathProvisioner } from '../../client/compo
 import { noProvisioner } from '../../client/component-helpers/volumes.ts';
 import type { CourseObject } from '../../lessons/courses/published.ts';
 import { LessonWarning } from '../../lessons/format/lesson-warning.ts';
+import { ingressController } from '../../shell/addons/registry.ts';
 
 const provisioners = [diskDriver, fileDriver, localPathProvisioner, noProvisioner];
-const ingressController = 'k8s.io/ingress-nginx';
+const controllerName = `k8s.io/${ingressController}`;
 
 export function* unservedClasses(objects: readonly CourseObject[]): Generator<LessonWarning> {
   for (const { file, line, object } of objects) {
@@ -17,9 +18,9 @@ export function* unservedClasses(objects: readonly CourseObject[]): Generator<Le
       yield warning(
         `the cluster has no provisioner ${provisioner}, so this class's PVCs stay Pending: use ${diskDriver}`,
       );
-    if (object.kind === 'IngressClass' && typeof controller === 'string' && controller !== ingressController)
+    if (object.kind === 'IngressClass' && typeof controller === 'string' && controller !== controllerName)
       yield warning(
-        `the cluster has no controller ${controller}, so this class's Ingresses are not served: use ${ingressController}`,
+        `the cluster has no controller ${controller}, so this class's Ingresses are not served: use ${controllerName}`,
       );
   }
 }
