@@ -192,7 +192,8 @@ export function fields<Rules extends Record<string, Rule>>(
 
     const isExtension = key.startsWith('x-');
     if (!isExtension) {
-      scope.warn(`${path.join('.')} is unknown or not supported here, and is ignored`, path);
+      const problem = key.includes('\u00a0') ? 'has a no-break space in its name' : 'is unknown or not supported here';
+      scope.warn(`${path.join('.')} ${problem}, and is ignored`, path);
     }
     return value;
   });

@@ -114,6 +114,7 @@ export function mayBeReplaced(message: string, { hasOverrides }: GeneratedProjec
 
 const checkedAfterMerge = [
   /must be a (duration|boolean|whole number)/,
+  /\.extra_hosts must be a list|\.(environment|args|labels) must be a mapping/,
   /needs a (source|type)/,
   /has an unclosed quote/,
   /must start with CMD/,
@@ -139,7 +140,7 @@ const knownRefusals: Record<string, (error: string, project: GeneratedProject) =
     !line.endsWith('config') &&
     Object.values(files).some((bytes) => textOf(bytes).includes('profiles:')),
 
-  // Real Compose checks these only after the merge, which may replace a value or turn it into a string.
+  // Real Compose checks these only after the merge, which may replace a value or convert it.
   'an invalid value that a later file or list item may replace': (error, project) =>
     mayBeReplaced(error, project) && checkedAfterMerge.some((pattern) => pattern.test(error)),
 };

@@ -3,6 +3,10 @@
 /** An error that names no key, and what our warning must contain instead. */
 const causes: [error: RegExp, warning: string][] = [
   [/non-string key/, 'non-string key'],
+  // A colon without a key.
+  [/did not find expected key/, ': null. Docker Compose refuses'],
+  [/additional properties .*\\u00a0/, 'no-break space'],
+  [/unsupported env_file format/, 'format is unknown'],
   [/invalid proto/, 'invalid proto'],
   [/invalid ip address/i, 'invalid IP address'],
   [/too many colons/, 'too many colons'],
@@ -19,7 +23,9 @@ const causes: [error: RegExp, warning: string][] = [
   [/depends on undefined service/, 'pid is unknown'],
   [/depends on undefined service|not found for network_mode/, 'network_mode "service:'],
   [/cannot extend|^extends\./m, 'extends is unknown'],
-  [/undefined config/, 'configs is unknown'],
+  [/`include`/, 'include is unknown'],
+  [/cannot override/, 'cannot override'],
+  [/undefined config| configs[. ]/, 'configs is unknown'],
   [/one of file\|environment/, 'either file or environment'],
   [/conflicting parameters/, 'conflicting parameters'],
   [/external\.name conflict/, 'external.name that conflict'],
