@@ -26,6 +26,7 @@ function envTextsOf({ files }: GeneratedProject): string[] {
   return envFiles.map(([, bytes]) => textOf(bytes));
 }
 
+const longPort = /target: (?:[|>]-\s+)?['"]?[\d$]/g;
 const sharingKeys = ['volumes_from', 'pid', 'network_mode'];
 /** What Compose adds to a generated service from keys that we ignore. */
 const derivedFrom: [key: RegExp, origins: string[]][] = [
@@ -97,6 +98,13 @@ const knownDifferences: Record<string, (difference: Case) => boolean> = {
     return isDeepStrictEqual(bindings(ours), [...new Set(bindings(real))]);
   },
 
+  // Real Compose first merges the long forms, so a short one between two of them wins.
+  'of three entries for one port, the last is used'({ path, ours, real, project }) {
+    const longPorts = Object.values(project.files).flatMap((bytes) => textOf(bytes).match(longPort) ?? []);
+    const realHasDefault = (ours === 'host' && real === 'ingress') || (ours === '0.0.0.0' && real === undefined);
+    return path[2] === 'ports' && realHasDefault && longPorts.length > 1;
+  },
+
   // An upstream fault: it collects them in a variable or label named #extensions.
   'a variable or label may start with x-': ({ path }) =>
     /^(environment|labels|args)$/.test(path.at(-2)!) && /^(x-|#extensions$)/.test(path.at(-1)!),
@@ -115,6 +123,7 @@ export function mayBeReplaced(message: string, { hasOverrides }: GeneratedProjec
 const checkedAfterMerge = [
   /must be a (duration|boolean|whole number)/,
   /\.extra_hosts must be a list|\.(environment|args|labels) must be a mapping/,
+  /\.(volumes|ports)\.\d+\.\S+ must be/,
   /needs a (source|type)/,
   /has an unclosed quote/,
   /must start with CMD/,
