@@ -1,10 +1,10 @@
 // The expected values are those of Compose 5.5.1.
 
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { loadFiles } from '../testing/load-files.ts';
 
-async function load(content: string | Uint8Array) {
-  const composeFile = 'services: {web: {image: nginx, env_file: web.env, environment: {OWN: own}}}';
+async function load(content: string | Uint8Array, reference = 'web.env') {
+  const composeFile = `services: {web: {image: nginx, env_file: [${reference}], environment: {OWN: own}}}`;
   const { services, warnings } = await loadFiles({ 'compose.yaml': composeFile, 'web.env': content });
   return { environment: services['web']?.environment, warnings: warnings.map(({ message }) => message) };
 }
@@ -20,6 +20,24 @@ test.for([
   expect(await load(text!)).toMatchObject({ environment: { A: value, OWN: 'own' }, warnings: [] });
 });
 
+describe('format: raw', () => {
+  const loadRaw = (content: string) => load(content, '{path: web.env, format: raw}');
+
+  test('takes values literally', async () => {
+    expect(await loadRaw(' # comment\r\n  A="$OWN" # b \r\nHOME\nUNSET\n')).toEqual({
+      environment: { A: '"$OWN" # b ', HOME: '/home/you', OWN: 'own' },
+      warnings: [],
+    });
+  });
+
+  test('has no effect on a file that Compose refuses as raw', async () => {
+    expect(await loadRaw('export A="a"')).toMatchObject({
+      environment: { A: 'a' },
+      warnings: [expect.stringContaining('"export A"')],
+    });
+  });
+});
+
 test('reads a quoted value of 1 MB', async () => {
   const value = 'a'.repeat(1_000_000);
   expect((await load(`A="${value}"`)).environment?.['A']).toBe(value);
@@ -27,7 +45,9 @@ test('reads a quoted value of 1 MB', async () => {
 
 test.for<[string, string | Uint8Array, string]>([
   ['after the closing quote', 'A="a";', 'a'],
-  ['a backslash escapes the quote', "A='C:\\dir\\'", 'C:\\dir\\'],
+  ['after the closing quote', 'A="a"k:"v\nB="b"', 'a'],
+  ['does not escape a single quote', "A='C:\\dir\\'", 'C:\\dir\\'],
+  ['does not escape a single quote', "DIR='C:\\dir\\'\nA='b c'", 'b c'],
   ['Save it as UTF-8', Buffer.from('\ufeffA=é', 'utf16le'), 'é'],
   ['ends its lines with CR', Buffer.from('A=a\rB=b\r'), 'a'],
 ])('accepts what Compose does not, and warns: %s', async ([warning, content, value]) => {

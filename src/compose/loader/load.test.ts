@@ -76,6 +76,21 @@ describe('an override', () => {
     expect(services['web']).toMatchObject({ image: 'nginx', user: 'www' });
   });
 
+  test.for<[string, number]>([
+    ['Some notes', 4],
+    ['[unclosed', 5],
+    ['services: {db: {user: a}}', 5],
+  ])('in the document %j is ignored', async ([text, line]) => {
+    const { services, warnings } = await loadFiles({ 'compose.yaml': `${withImage()}\n---\n${text}` });
+    expect(Object.keys(services)).toEqual(['web']);
+    expect(warnings).toMatchObject([{ message: expect.stringContaining('Only the first document'), at: { line } }]);
+  });
+
+  test('replaces a mount with a Windows path', async () => {
+    const { web } = await load(String.raw`volumes: ['C:\app:/app']`, 'volumes: !override [./app:/app]');
+    expect(web.volumes).toMatchObject([{ source: '/app/app' }]);
+  });
+
   test('resets a variable of a list, and warns that Compose does not', async () => {
     const { web, warnings } = await load('environment: [A=1]', 'environment: {A: !reset null}');
     expect(web.environment).toEqual({});
@@ -112,6 +127,12 @@ test.for<[string, string, number, RegExp]>([
     message: expect.stringMatching(cause),
     at: { line },
   });
+});
+
+test('warns about a port whose target is spelled in two ways', async () => {
+  const { web, warnings } = await load('ports: [{target: "443"}, {target: "0443"}]');
+  expect(web.ports).toHaveLength(1);
+  expect(warnings).toEqual([expect.stringContaining('Docker Compose may refuse')]);
 });
 
 describe('limits', () => {

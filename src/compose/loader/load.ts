@@ -12,9 +12,9 @@ import { enabledServices, profilesOf } from './profiles.ts';
 import { type EnvFile, ProjectVariables } from './project-variables.ts';
 import { checkReferences, removeDisabledDependencies, withDependencies } from './references.ts';
 import { maxExpandedSize, type Problem, Reporter } from './reporter.ts';
-import { errorAt, ownValue, type Path, refusedByCompose, type Scope, tolerate } from './rules.ts';
+import { errorAt, hasPlace, ownValue, type Path, refusedByCompose, type Scope, tolerate } from './rules.ts';
 import { composeFile, type Model, type Service } from './schema.ts';
-import { parseSources, type Source } from './source.ts';
+import { parseDocuments, type Source, sourcesOf } from './source.ts';
 
 export interface Project {
   /** Has only the services that the profiles enable. */
@@ -48,21 +48,36 @@ const invalidNameCharacters = /^[\W_]+|[^\w-]/g;
 const maxServices = 1000;
 
 class Loader {
+  readonly warnings: Problem[] = [];
+  /** Whether a file that has been read has several documents. */
+  hasLaterDocuments = false;
   private readonly options: Options;
   private readonly reporter: Reporter;
   private readonly files: ProjectFiles;
   private readonly variables: ProjectVariables;
   private readonly warn: Scope['warn'];
+  private readonly maxDocuments: number;
 
-  constructor(options: Options, reporter: Reporter) {
+  constructor(options: Options, maxDocuments: number) {
+    const reporter = new Reporter((problem) => this.warnings.push(problem));
     this.options = options;
+    this.maxDocuments = maxDocuments;
     this.reporter = reporter;
     this.files = new ProjectFiles(options.read, reporter);
     this.variables = new ProjectVariables(options.environment, this.files, reporter);
     this.warn = (message: string, path: Path) => reporter.warn(message, path);
   }
 
-  async load(): Promise<Project> {
+  async load(): Promise<Project | Error> {
+    try {
+      return await this.readProject();
+    } catch (error) {
+      if (!(error instanceof Error)) throw error;
+      return this.reporter.explain(error);
+    }
+  }
+
+  private async readProject(): Promise<Project> {
     const { cwd, envFiles, services: named } = this.options;
     // An env file can set COMPOSE_FILE, so one is read before the project directory is known.
     const firstFolder = absolute(dirname(this.options.files[0] ?? '.'), cwd);
@@ -113,12 +128,16 @@ class Loader {
     const sources: Source[][] = [];
     let totalLength = 0;
     for (const file of files) {
-      const text = await this.files.text(file);
-      if (text === undefined) throw new Error(`open ${file}: no such file or directory`);
-      totalLength += text.length;
+      const content = await this.files.text(file);
+      if (content === undefined) throw new Error(`open ${file}: no such file or directory`);
+      totalLength += content.length;
       if (totalLength > maxExpandedSize)
         throw new Error(`the Compose files are larger than ${maxExpandedSize / 1e6} MB`);
-      sources.push(parseSources(file, plainLines(text), (message, at) => this.reporter.warn(message, at)));
+      const text = plainLines(content);
+      const documents = parseDocuments(text);
+      this.hasLaterDocuments ||= documents.length > 1;
+      const used = documents.slice(0, this.maxDocuments);
+      sources.push(sourcesOf(file, text, used, (message, at) => this.reporter.warn(message, at)));
     }
     return sources.flat();
   }
@@ -191,12 +210,25 @@ class Loader {
   }
 }
 
+/** An earlier release read only the first document of a file, so an error that the others cause is a warning. */
+async function loadFirstDocuments(options: Options, cause: Problem): Promise<Project | undefined> {
+  const loader = new Loader(options, 1);
+  const result = await loader.load();
+  if (result instanceof Error) return undefined;
+  for (const warning of loader.warnings) options.warn(warning);
+  options.warn({ message: `${cause.message}. Only the first document of each file is used`, at: cause.at });
+  return result;
+}
+
 /** Rejects with a `Problem`. */
 export async function loadProject(options: Options): Promise<Project> {
-  const reporter = new Reporter(options.warn);
-  try {
-    return await new Loader(options, reporter).load();
-  } catch (error) {
-    throw error instanceof Error ? reporter.explain(error) : error;
+  const loader = new Loader(options, Infinity);
+  const result = await loader.load();
+  if (hasPlace(result) && loader.hasLaterDocuments) {
+    const project = await loadFirstDocuments(options, result);
+    if (project) return project;
   }
+  for (const warning of loader.warnings) options.warn(warning);
+  if (result instanceof Error) throw result;
+  return result;
 }

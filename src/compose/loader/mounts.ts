@@ -4,6 +4,8 @@ import { cleanPath } from '../../files/path.ts';
 import { appendedList, errorAt, fail, fields, oneOf, type Rule, type Scope, text, tolerate } from './rules.ts';
 import { flag, hostPath } from './value-rules.ts';
 
+export const isDriveLetter = (source: string): boolean => /^\p{L}$/u.test(source);
+
 const propagationMode = /^r?(private|shared|slave)$/;
 const windowsPath = /^[a-z]:(\\|\/[^:]*:\/)/i;
 
@@ -28,11 +30,10 @@ function parseMount(value: string, scope: Scope): object {
   const parts = value.split(':');
   if (parts.includes('')) throw errorAt(path, `invalid spec: ${value}: empty section between colons`);
   if (parts.length === 1) return { type: 'volume', target: value, volume: {} };
-  if (windowsPath.test(value)) fail(scope, `has a Windows path: ${value}. Use a relative one, such as ./data`);
-  if (parts.length > 3) tolerate(scope, `has too many colons: ${value}`);
+  if (parts.length > 3 && !windowsPath.test(value)) tolerate(scope, `has too many colons: ${value}`);
 
   const [source = '', target, optionText = ''] = parts;
-  if (/^\p{L}$/u.test(source)) {
+  if (isDriveLetter(source)) {
     scope.warn(`${path.join('.')} mounts the volume "${source}", but Docker Compose reads a drive letter there`, path);
   }
   const isHostPath = /^[./~]/.test(source);

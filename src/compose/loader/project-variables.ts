@@ -2,6 +2,7 @@
 
 import { parseEnvFile } from './env-file.ts';
 import type { ProjectFiles } from './files.ts';
+import { parseRawEnvFile } from './raw-env-file.ts';
 import { type Reporter, valueOverhead } from './reporter.ts';
 import { errorAt, fail, mapValues, ownValue, type Path, tolerate } from './rules.ts';
 import { isMapping, printScalar } from './scalars.ts';
@@ -14,6 +15,7 @@ type EnvFileReferences = NonNullable<Service['env_file']>;
 export interface EnvFile {
   file: string;
   text: string;
+  isRaw: boolean;
 }
 
 /** Roughly what `config` prints for a value, without its children. Each of its lines is indented by its depth. */
@@ -73,12 +75,12 @@ export class ProjectVariables {
   /** Counts each file towards the limit, so that it can be refused before it is parsed. */
   async readEnvFiles(references: EnvFileReferences, folder: string, at: Path): Promise<EnvFile[]> {
     const files: EnvFile[] = [];
-    for (const { path = '', required = true } of references) {
+    for (const { path = '', required = true, format } of references) {
       const file = resolveHostPath(path, folder);
       const text = await this.files.text(file);
       if (text === undefined && required) throw errorAt(at, `env file ${file} not found`);
       this.reporter.countSize(text?.length ?? 0);
-      if (text) files.push({ file, text });
+      if (text) files.push({ file, text, isRaw: format === 'raw' });
     }
     return files;
   }
@@ -91,7 +93,10 @@ export class ProjectVariables {
       warn: this.reporter.warn.bind(this.reporter),
     };
     const values = new Map<string, string>();
-    for (const { file, text } of files) parseEnvFile(file, text, context, values);
+    for (const { file, text, isRaw } of files) {
+      const parse = isRaw ? parseRawEnvFile : parseEnvFile;
+      parse(file, text, context, values);
+    }
     return values;
   }
 

@@ -1,5 +1,6 @@
 // Follows and checks the references from a service to other services, networks, volumes and secrets.
 
+import { isDriveLetter } from './mounts.ts';
 import { errorAt } from './rules.ts';
 import type { Model, Service } from './schema.ts';
 
@@ -78,7 +79,9 @@ export function checkReferences(model: Model): void {
     for (const kind of resourceKinds) {
       const missing = resourcesOf(service)[kind].find((key) => !Object.hasOwn(model[kind], key));
       if (missing === undefined) continue;
-      throw invalidService(name, `refers to undefined ${singular[kind]} ${missing}`, kind);
+      const mayBePath = kind === 'volumes' && isDriveLetter(missing);
+      const hint = mayBePath ? ', or has a Windows path (use a relative one, such as ./data)' : '';
+      throw invalidService(name, `refers to undefined ${singular[kind]} ${missing}${hint}`, kind);
     }
   }
 }

@@ -32,6 +32,11 @@ export function errorIn(at: Place, message: string): Error {
   return Object.assign(new Error(message), { at });
 }
 
+/** Whether it is an error from `errorIn`, or one to which a place was added. */
+export function hasPlace(error: unknown): error is Error & { at: Place } {
+  return error instanceof Error && 'at' in error && error.at !== undefined;
+}
+
 export function fail({ path }: Pick<Scope, 'path'>, problem: string): never {
   const subject = path.join('.') || 'the top level';
   throw errorAt(path, `${subject} ${problem}`);

@@ -26,15 +26,8 @@ import {
   tolerate,
 } from './rules.ts';
 import { isMapping } from './scalars.ts';
-import { parsePorts, splitCommand } from './short-syntax.ts';
+import { parseAssignment, parsePorts, splitCommand } from './short-syntax.ts';
 import { byteSize, decimal, duration, flag, hostPath, number } from './value-rules.ts';
-
-/** NAME=VALUE, or a bare NAME, whose value is null. */
-function parseAssignment(item: string): [string, string | null] {
-  const equals = item.indexOf('=');
-  if (equals === -1) return [item, null];
-  return [item.slice(0, equals), item.slice(equals + 1)];
-}
 
 function parseVariable(item: string, scope: Scope): [string, string | null] {
   const [name, value] = parseAssignment(item);
@@ -89,11 +82,23 @@ const port = fields({
   protocol: limitedTo('tcp'),
 });
 
-const ports = appendedList((value, scope) => {
+const portList = appendedList((value, scope) => {
   const items = isMapping(value) ? [{ protocol: 'tcp', ...value }] : parsePorts(textOrInteger(value, scope), scope);
   // The empty default makes a missing target an error.
   return items.map((item) => port({ mode: 'ingress', target: '', ...item }, scope));
 });
+
+/** Compose removes repeated ports before it converts their targets, so it does not see that "080" repeats 80. */
+const ports: typeof portList = (value, scope) => {
+  const longForms = Array.isArray(value) ? value.filter(isMapping) : [];
+  const countDistinct = (convert: (target: unknown) => unknown) =>
+    new Set(longForms.map(({ published, target }) => `${published}:${convert(target)}`)).size;
+  const checked = portList(value, scope);
+  if (countDistinct(Number) < countDistinct(String)) {
+    scope.warn(`${scope.path.join('.')} spells a target in two ways, which Docker Compose may refuse`, scope.path);
+  }
+  return checked;
+};
 
 /** Accepts a mapping, or a list of NAME:IP or NAME=IP. normalize.ts turns all into the last form. */
 const extraHosts: Rule<string[]> = (value, scope) => {
@@ -144,7 +149,9 @@ const healthcheck = fields({
 });
 
 const restartPolicy = /^(no|always|unless-stopped|on-failure(:\d+)?|)$/;
-const envFile = fields({ path: text, required: flag }, (path) => ({ path }));
+const envFile = fields({ path: text, required: flag, format: ignoredIfInvalid(limitedTo('raw')) }, (path) => ({
+  path,
+}));
 const secretMount = fields({ source: text, target: text }, (source) => ({ source }));
 const networkAttachment = fields({ aliases: texts });
 

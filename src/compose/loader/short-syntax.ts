@@ -1,7 +1,14 @@
-// Parses the strings that stand for ports and commands.
+// Parses the strings that stand for assignments, ports and commands.
 
 import { maxPort } from '../../lib/integer-limits.ts';
 import { errorAt, fail, type Path, type Scope, tolerate } from './rules.ts';
+
+/** NAME=VALUE, or a bare NAME, whose value is null. */
+export function parseAssignment(item: string): [string, string | null] {
+  const equals = item.indexOf('=');
+  if (equals === -1) return [item, null];
+  return [item.slice(0, equals), item.slice(equals + 1)];
+}
 
 const portRange = /^\+?(?<first>\d+)(?:-(?<last>\d+))?$/;
 /** What each port adds to the expanded size of the project. */

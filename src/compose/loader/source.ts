@@ -1,6 +1,6 @@
 // Parses the YAML of one Compose file, and finds the lines of its keys.
 
-import { LineCounter } from 'yaml';
+import { type Document, LineCounter } from 'yaml';
 import { parseAllDocuments } from '../../api/serializer/yaml-parser.ts';
 import { findPastedCharacter, findPastingError, type Hint } from './pasted-text.ts';
 import { errorIn, type Path, type Place, refusedByCompose } from './rules.ts';
@@ -31,8 +31,15 @@ function lineFinder(text: string): (offset: number) => number {
   return (offset) => lines.linePos(offset).line;
 }
 
-/** Throws at the first syntax error. */
-export function parseSources(file: string, text: string, warn: (message: string, at: Place) => void): Source[] {
+export const parseDocuments = (text: string): Document[] => parseAllDocuments(text, untypedScalars);
+
+/** Takes documents of `text`, and throws at their first syntax error. */
+export function sourcesOf(
+  file: string,
+  text: string,
+  documents: Document[],
+  warn: (message: string, at: Place) => void,
+): Source[] {
   const lineAt = lineFinder(text);
   const placeAt = (offset: number) => ({ file, line: lineAt(offset) });
   const hintText = (hint?: Hint) => (hint ? ` (line ${lineAt(hint.offset)} has ${hint.problem})` : '');
@@ -63,7 +70,6 @@ export function parseSources(file: string, text: string, warn: (message: string,
     return { value: root.value, find };
   }
 
-  const documents = parseAllDocuments(text, untypedScalars);
   const error = documents.flatMap(({ errors }) => errors)[0];
   if (error) {
     const hint = error.code === 'RESOURCE_EXHAUSTION' ? undefined : findPastingError(text, error.pos[0]);

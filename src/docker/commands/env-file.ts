@@ -1,5 +1,6 @@
 // Reads the files of --env-file. Unlike in Compose or a shell, quotes, "$" and "#" are ordinary characters in a value.
 
+import { envLines } from '../../lib/encoding/env-lines.ts';
 import { decodeText } from '../../lib/encoding/text.ts';
 import { type Context, readFile } from '../client.ts';
 
@@ -9,8 +10,6 @@ const maxLineBytes = 65_535;
 const maxFileBytes = 2 << 20;
 
 const lineFeed = 0x0a;
-/** White space as Go defines it, and a byte order mark. */
-const indentation = /^[\s\u0085]+/;
 const loneCarriageReturn = /\r(?!\n|$)/;
 const laterByteOrderMark = /\n[ \t]*\ufeff|^\ufeff[ \t]*\ufeff|^[ \t]+\ufeff/;
 const invisibleCharacter = /[\u00a0\u2000-\u200d\u202f\u2060\ufeff]/;
@@ -43,10 +42,7 @@ function textOf(bytes: Uint8Array, warn: Warn): string {
 /** The lines that are "NAME=value", or "NAME" for a variable of the shell. */
 function parseEnvFile(bytes: Uint8Array, warn: Warn): string[] {
   checkLineLengths(bytes, warn);
-  const lines = textOf(bytes, warn)
-    .split('\n')
-    .map((line) => line.replace(indentation, ''))
-    .filter((line) => line !== '' && !line.startsWith('#'));
+  const lines = envLines(textOf(bytes, warn));
   const names = lines.map((line) => line.split('=', 1)[0] ?? '');
 
   const spaced = names.find((name) => /[ \t]/.test(name));

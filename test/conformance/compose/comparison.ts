@@ -37,14 +37,19 @@ function isSameScalar(ours: unknown, real: unknown): boolean {
   return ours === real;
 }
 
-function* differences(ours: unknown, real: unknown, path: string[] = []): Generator<Difference> {
+function* differences(
+  ours: unknown,
+  real: unknown,
+  path: string[] = [],
+  ourSiblings: string[] = [],
+): Generator<Difference> {
   if (isCollection(ours) && isCollection(real) && childOf(ours, 'length') === childOf(real, 'length')) {
     for (const key of new Set([...Object.keys(ours), ...Object.keys(real)])) {
-      yield* differences(childOf(ours, key), childOf(real, key), [...path, key]);
+      yield* differences(childOf(ours, key), childOf(real, key), [...path, key], Object.keys(ours));
     }
     return;
   }
-  if (!isSameScalar(ours, real)) yield { path, ours, real };
+  if (!isSameScalar(ours, real)) yield { path, ours, real, ourSiblings };
 }
 
 /** Whether a warning says that this very key, or one that contains it, is treated differently here. */
@@ -81,7 +86,14 @@ function compareErrors({ slip }: GeneratedProject, { ours, real }: Results): str
   return /^\S+:\d+: |^invalid project name|^no such service/.test(error) ? [] : [`the error has no line: ${error}`];
 }
 
-export function judge(project: GeneratedProject, results: Results): Verdict {
+/** Ignoring the later documents of a file counts as refusing them, so that it cannot hide a wrong error. */
+function withIgnoredDocumentsAsError(ours: Result): Result {
+  const warning = /^WARN\S* (.*)\. Only the first document of each file is used$/m.exec(ours.stderr);
+  return warning ? { code: 1, stdout: '', stderr: `${warning[1]}\n` } : ours;
+}
+
+export function judge(project: GeneratedProject, given: Results): Verdict {
+  const results = { ...given, ours: withIgnoredDocumentsAsError(given.ours) };
   const { ours, real } = results;
   if (ours.code === 0 && real.code === 0) return compareOutput(project, results);
   if (ours.code !== 0 && real.code !== 0) {

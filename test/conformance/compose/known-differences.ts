@@ -10,6 +10,8 @@ export interface Difference {
   path: string[];
   ours: unknown;
   real: unknown;
+  /** The keys of the mapping that has, or would have, our value. */
+  ourSiblings: string[];
 }
 
 interface Case extends Difference {
@@ -75,9 +77,6 @@ const knownDifferences: Record<string, (difference: Case) => boolean> = {
     return isInOneOutput && warnings.some((line) => /reads a drive letter|spells a target in two ways/.test(line));
   },
 
-  'an env file is parsed although its format is raw': ({ path, ignores }) =>
-    path.at(-1) === 'RAW' && ignores(`services.${path[1]}.env_file.format`),
-
   'an absolute host path is printed without "..", "//" and a final "/"': ({ path, ours, real }) =>
     /^(source|context|file)$/.test(path.at(-1)!) && typeof real === 'string' && ours === cleanPath(real),
 
@@ -106,8 +105,11 @@ const knownDifferences: Record<string, (difference: Case) => boolean> = {
   },
 
   // An upstream fault: it collects them in a variable or label named #extensions.
-  'a variable or label may start with x-': ({ path }) =>
-    /^(environment|labels|args)$/.test(path.at(-2)!) && /^(x-|#extensions$)/.test(path.at(-1)!),
+  'a variable or label may start with x-'({ path, ours, real, ourSiblings }) {
+    if (!/^(environment|labels|args)$/.test(path.at(-2)!)) return false;
+    if (path.at(-1) !== '#extensions') return path.at(-1)!.startsWith('x-') && real === undefined;
+    return ours === undefined && ourSiblings.some((name) => name.startsWith('x-') && `${real}`.includes(`${name}:`));
+  },
 };
 
 /** The name of the known difference, if it is one. */
@@ -134,7 +136,7 @@ const checkedAfterMerge = [
 const knownRefusals: Record<string, (error: string, project: GeneratedProject) => boolean> = {
   // Real Compose leaves these to `up`, which then fails.
   'an unknown restart policy': (error) => /\.restart must be no, always/.test(error),
-  'a Windows path': (error) => error.includes('has a Windows path'),
+  'a Windows path': (error) => error.includes('or has a Windows path'),
   'a variable without a name': (error) => error.includes('a value has no name'),
   // Real Compose drops the fraction.
   'retries that are not a whole number': (error) => error.includes('retries must be a whole number'),

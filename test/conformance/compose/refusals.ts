@@ -6,7 +6,7 @@ const causes: [error: RegExp, warning: string][] = [
   // A colon without a key.
   [/did not find expected key/, ': null. Docker Compose refuses'],
   [/additional properties .*\\u00a0/, 'no-break space'],
-  [/unsupported env_file format/, 'format is unknown'],
+  [/unsupported env_file format/, '.env_file.format '],
   [/invalid proto/, 'invalid proto'],
   [/invalid ip address/i, 'invalid IP address'],
   [/too many colons/, 'too many colons'],

@@ -24,7 +24,7 @@ const fixedFiles = {
   'config/included.yaml': 'services: {included: {image: redis, network_mode: none}}\n',
   'config/common.yaml': 'services: {base: {working_dir: /base, environment: {INHERITED: "1"}}}\n',
   'config/labels': 'from.file=1\n',
-  'raw.env': 'RAW="$a" # b\n',
+  'raw.env': 'RAW="$a" # b\n  # comment\r\n\tPADDED= a \r\nTAG\nPORT\n',
 };
 
 const secondDocumentOrExtends = /\bservices:.*\n---\n|\bextends:/s;
