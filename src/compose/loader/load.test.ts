@@ -160,3 +160,8 @@ describe('limits', () => {
     expect(warnings.slice(100)).toEqual(['only the first 100 warnings are shown']);
   });
 });
+
+test('a word of .env that only its second reading expands is checked too', async () => {
+  const { warnings } = await loadFiles({ 'compose.yaml': withImage(), '.env': 'V=${S:+${MODE-a}\nS=1\n' });
+  expect(warnings.map(({ message }) => message)).toEqual([expect.stringMatching(/interpolation format.*refuses this/)]);
+});

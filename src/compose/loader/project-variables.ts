@@ -4,7 +4,7 @@ import { parseEnvFile } from './env-file.ts';
 import type { ProjectFiles } from './files.ts';
 import { parseRawEnvFile } from './raw-env-file.ts';
 import { type Reporter, valueOverhead } from './reporter.ts';
-import { errorAt, fail, mapValues, ownValue, type Path, tolerate } from './rules.ts';
+import { errorAt, fail, hasPlace, mapValues, ownValue, type Path, refusedByCompose, tolerate } from './rules.ts';
 import { isMapping, printScalar } from './scalars.ts';
 import type { Service } from './schema.ts';
 import { resolveHostPath } from './value-rules.ts';
@@ -17,6 +17,9 @@ export interface EnvFile {
   text: string;
   isRaw: boolean;
 }
+
+/** ${NAME:+WORD} or ${NAME:?WORD}, with or without the colon. */
+const conditionalWord = /\$\{\w+:?[+?]/;
 
 /** Roughly what `config` prints for a value, without its children. Each of its lines is indented by its depth. */
 function printedSize(value: unknown, path: Path): number {
@@ -69,6 +72,18 @@ export class ProjectVariables {
     const files = await this.readEnvFiles(references, folder, []);
     for (const [name, value] of this.parseEnvFiles(files, [])) {
       if (!this.values.has(name)) this.values.set(name, value);
+    }
+    for (const file of files) if (conditionalWord.test(file.text)) this.checkSecondReading(file);
+  }
+
+  /** Compose reads the project's env files twice, so a variable that is set further down can make a line fail. */
+  private checkSecondReading({ file, text }: EnvFile): void {
+    const context = { ...this.at([]), onUnset() {}, warn() {} };
+    try {
+      parseEnvFile(file, text, context, new Map());
+    } catch (error) {
+      if (!hasPlace(error)) throw error;
+      this.reporter.warn(refusedByCompose(error.message), error.at);
     }
   }
 
