@@ -162,6 +162,6 @@ describe('limits', () => {
 });
 
 test('a word of .env that only its second reading expands is checked too', async () => {
-  const { warnings } = await loadFiles({ 'compose.yaml': withImage(), '.env': 'V=${S:+${MODE-a}\nS=1\n' });
+  const { warnings } = await loadFiles({ 'compose.yaml': withImage(), '.env': `V=\${S:+\${MODE-a}\nS=1\n` });
   expect(warnings.map(({ message }) => message)).toEqual([expect.stringMatching(/interpolation format.*refuses this/)]);
 });

@@ -34,6 +34,7 @@ const causes: [error: RegExp, warning: string][] = [
   [/^env file|^failed to read/m, 'an env file of another service'],
   [/unterminated quoted value/, 'unterminated quoted value'],
   [/Invalid template|invalid interpolation format/, 'inside the braces of a variable'],
+  [/Invalid template/, 'invalid interpolation format'],
 ];
 
 /** Such as services.web.ports, services[web].ports or volumes.data, and a key that is not allowed there. */
