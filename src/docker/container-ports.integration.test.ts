@@ -45,6 +45,14 @@ skipIf(noImage).describe("containers' ports", { timeout: 180_000 }, () => {
     expect((await cluster.sh('why')).stdout).toContain(cause);
   });
 
+  test('curl and wget name the exited container that published a port', async () => {
+    await cluster.sh('docker run --name crashed -p 8082:80 busybox false');
+    const cause = 'The container crashed has exited. To see its output, run: docker logs crashed';
+    await expect.poll(() => hintOf('curl localhost:8082')).toBe(cause);
+    expect(await hintOf('wget -O- localhost:8082')).toBe(cause);
+    expect(await hintOf('curl localhost:8083')).toBe('');
+  });
+
   test('curl tells a container that is busy starting from an idle one', async () => {
     const start = `busybox sh -c 'until [ -e /loaded ]; do :; done; sleep 600'`;
     await cluster.ok(`docker run -d --name slow -p 8081:80 ${start}`);

@@ -19,8 +19,8 @@ test.each([
   expect(describeRefusal(container, { listeners, isBusy: false }, 80, now)).toContain(`The container web ${expected}`);
 });
 
-test('a container that listens by now has no explanation', () => {
+test('a container may have begun to listen since the refusal', () => {
   const container = { name: 'web', status: running } as ContainerRecord;
   const listeners = [tcp('127.0.0.1', 80), tcp('::', 80)];
-  expect(describeRefusal(container, { listeners, isBusy: true }, 80, now)).toBeUndefined();
+  expect(describeRefusal(container, { listeners, isBusy: true }, 80, now)).toContain('only just begun to listen');
 });

@@ -14,20 +14,19 @@ const newContainerMs = 10_000;
 
 const isLoopback = ({ address }: SocketAddress) => address.startsWith('127.') || address === '::1';
 
-/** Undefined if it does listen on the port. */
 export function describeRefusal(
   { name, status, restarting }: ContainerRecord,
   { listeners, isBusy }: Activity,
   port: number,
   now: number,
-): string | undefined {
+): string {
   const subject = `The container ${name}`;
   const seeLogs = `To see its output, run: docker logs ${name}`;
   if (status.state !== 'running') return `${subject} ${restarting ? 'is restarting' : 'has exited'}. ${seeLogs}`;
 
   const servers = listeners.filter(({ protocol }) => protocol === 'TCP');
   const openPorts = new Set(servers.filter((each) => !isLoopback(each)).map((each) => each.port));
-  if (openPorts.has(port)) return undefined;
+  if (openPorts.has(port)) return `${subject} has only just begun to listen on port ${port}. Try again.`;
   const local = servers.find((each) => each.port === port);
   if (local) {
     return `${subject} listens on port ${port} of ${local.address}, which only the container itself can reach. Make the program listen on 0.0.0.0.`;
@@ -45,6 +44,7 @@ export function describeRefusal(
 export function containerPort(io: Io, id: string, port: number, ip?: string): ContainerPort {
   return {
     kind: 'container',
+    port,
     connect: (signal) => new DaemonClient({ ...io, signal }).stream('connect', [id, port, ip]),
     async explainRefusal(signal) {
       const daemon = new DaemonClient({ ...io, signal });
@@ -54,10 +54,25 @@ export function containerPort(io: Io, id: string, port: number, ip?: string): Co
   };
 }
 
+/** Empty if this terminal has no daemon. */
+function listContainers(io: Io, signal?: AbortSignal): Promise<ContainerRecord[]> {
+  const list = async () => new DaemonClient({ ...io, signal }).call('containers');
+  return list().catch(() => []);
+}
+
+/** Names the container that published this port of localhost until it exited, if there is one. */
+export async function explainUnusedPort(io: Io, port: number, signal?: AbortSignal): Promise<string | undefined> {
+  const containers = await listContainers(io, signal);
+  const owner = containers
+    .filter(({ status, options }) => status.state === 'exited' && options.ports?.some(({ host }) => host === port))
+    .toSorted((a, b) => a.status.finishedAt - b.status.finishedAt)
+    .at(-1);
+  return owner && describeRefusal(owner, { listeners: [], isBusy: false }, port, io.clock.now());
+}
+
 /** Undefined unless a running container of this terminal's daemon has the address. */
 export async function containerPortAt(io: Io, ip: string, port: number): Promise<ContainerPort | undefined> {
-  const list = async () => new DaemonClient({ ...io, signal: undefined }).call('containers');
-  const containers = await list().catch(() => []); // there is no daemon
+  const containers = await listContainers(io);
   const owner = containers.find(
     ({ status, networks }) => status.state === 'running' && Object.values(networks).some((each) => each.ip === ip),
   );

@@ -53,9 +53,11 @@ export type LocalPort =
 
 export interface ContainerPort {
   kind: 'container';
+  /** In the container. */
+  port: number;
   connect(signal: AbortSignal | undefined): Promise<Duplex>;
-  /** Why `connect` fails, for the user. Undefined if the container listens by now. */
-  explainRefusal(signal: AbortSignal | undefined): Promise<string | undefined>;
+  /** Why `connect` has failed, for the user. */
+  explainRefusal(signal: AbortSignal | undefined): Promise<string>;
 }
 
 /** A container whose output kubectl relays. `command` is the exec command, if any. */

@@ -45,3 +45,26 @@ test("a project's files and volume are restored from a backup", async ({ page })
   const read = 'cd ~/shop; docker compose run --rm -T web cat /notes/a /site/index.html';
   await expect.poll(() => output(read)).toBe('kept\nwritten\n');
 });
+
+test('the preview skips a database, waits for a container that is starting, and says when it has exited', async ({
+  page,
+}) => {
+  const shell = (script: string) => page.evaluate((text) => window.drydock.shell(text), script);
+  await openPage(page);
+  const server = 'until [ -e /go ]; do sleep 1; done; echo served > index.html; httpd -f';
+  await expect.poll(async () => (await shell('docker run -d -p 3306:3306 busybox sleep 600')).exitCode).toBe(0);
+  await shell(`docker run -d --name web -p 8080:80 busybox sh -c '${server}'`);
+
+  await page.getByRole('tab', { name: 'Preview' }).click();
+  const preview = page.getByRole('tabpanel', { name: 'Preview' });
+  await expect(preview).toContainText(/The container web .*does not listen on port 80/);
+  await shell('docker exec web touch /go');
+  await expect(preview.frameLocator('iframe').locator('body')).toHaveText('served');
+
+  await preview.getByRole('combobox').selectOption({ index: 1 });
+  await preview.getByRole('combobox').selectOption({ index: 0 });
+  await shell('docker kill web');
+  await expect(preview.getByRole('option', { selected: true })).toContainText('not running');
+  await preview.getByRole('button', { name: 'Reload' }).click();
+  await expect(preview).toContainText('The container web has exited');
+});

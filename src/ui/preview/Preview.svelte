@@ -11,7 +11,7 @@
   import { assemble, hasScripts } from './assemble.ts';
   import type { Browser, PageRequest } from './browser.ts';
   import { interceptNavigation } from './navigation.ts';
-  import { containerSite, isProxyService, siteOf, sitesOf } from './sites.ts';
+  import { containerPortsOf, containerSite, isContainerSite, isProxyService, siteOf, sitesOf } from './sites.ts';
 
   interface Shown {
     /** Without scripts. */
@@ -41,6 +41,8 @@
   let errorMessage = $state('');
   let loading = $state(false);
   let auto = $state(false);
+  /** A container has refused the connection, and may be starting. */
+  let isWaiting = $state(false);
   let latestLoadId = 0;
   /** URLs that the user typed. */
   const typedUrls = new Set<string>();
@@ -91,6 +93,7 @@
     address = typed = '/';
     previousAddresses = [];
     typedUrls.clear();
+    isWaiting = false;
     body = undefined;
   });
 
@@ -100,7 +103,7 @@
   });
 
   $effect(() => {
-    if (!visible || !auto || !key) return;
+    if (!visible || !(auto || isWaiting) || !key) return;
     let stop = () => {};
     let isOver = false;
     const again = () => {
@@ -140,7 +143,7 @@
     let stop = () => {};
     const refresh = () => {
       const ports = [...(commands.terminalIo().ports ?? [])];
-      const latest = ports.flatMap(([port, { kind }]) => (kind === 'container' ? port : [])).sort((a, b) => a - b);
+      const latest = containerPortsOf(ports);
       if (`${latest}` !== `${containerPorts}`) containerPorts = latest;
       stop = later(portsPollMs, refresh);
     };
@@ -161,14 +164,18 @@
     const requested = address;
     const loadId = ++latestLoadId;
     if (!quiet) loading = true;
+    let isRefused = false;
     try {
       if (!URL.canParse(requested, loadedSite.origin)) throw new Error(`${requested} is not a valid URL.`);
       const wanted = new URL(requested, loadedSite.origin);
       const isTyped = requested === '/' || typedUrls.has(requested);
-      const { Browser, indented, messageIn } = await import('./browser.ts');
+      const { Browser, ConnectError, indented, messageIn } = await import('./browser.ts');
       const visitor = browser ?? new Browser(() => commands.terminalIo());
       browser = visitor;
-      const { response, url } = await visitor.open({ url: wanted, posted, isTyped }, loadedSite);
+      const { response, url } = await visitor.open({ url: wanted, posted, isTyped }, loadedSite).catch((error) => {
+        isRefused = error instanceof ConnectError;
+        throw error;
+      });
       const type = response.headers.get('content-type') ?? '';
       const text = await response.text();
       if (loadId !== latestLoadId) return;
@@ -213,7 +220,10 @@
       ok = false;
       body = { text: messageOf(error) };
     } finally {
-      if (loadId === latestLoadId) loading = false;
+      if (loadId === latestLoadId) {
+        loading = false;
+        isWaiting = isRefused && !posted && isContainerSite(loadedSite);
+      }
     }
   }
 
@@ -296,7 +306,9 @@
         onchange={({ currentTarget }) =>
           (layout.previewTarget = sites.find((each) => each.key === currentTarget.value)?.target)}
       >
-        {#if !sites.some((each) => each.key === key)}<option value={key}>{site.label}</option>{/if}
+        {#if !sites.some((each) => each.key === key)}<option value={key}>
+            {site.label}{isContainerSite(site) ? ', not running' : ''}
+          </option>{/if}
         {#each sites as each (each.key)}<option value={each.key}>{each.label}</option>{/each}
       </select>
     </label>

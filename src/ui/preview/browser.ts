@@ -43,6 +43,9 @@ export interface PageRequest {
     | undefined;
 }
 
+/** Nothing accepted the connection, so the request can be repeated safely. */
+export class ConnectError extends Error {}
+
 const maxRedirects = 20;
 const siteKinds: Record<string, string> = { pods: 'Pod', services: 'Service', ingresses: 'Ingress' };
 const podOrServiceProxyPath = /^\/api\/v1\/namespaces\/[\w-]+\/(pods|services)\/[\w.:-]+\/proxy(\/|$)/;
@@ -202,6 +205,8 @@ async function targetOf(
     if ('problem' in route) throw new Error(text);
     page.warn(text);
   }
+  const exited = route.unusedPort && !mistake ? await whyNotListening(route, io) : undefined;
+  if (exited) throw new ConnectError(exited);
   if ('problem' in route)
     throw new Error(
       mistake
@@ -216,7 +221,9 @@ async function targetOf(
       : 'Check that the Service has ready endpoints, and that they listen on its target port.';
     const connect: Connect = (signal) =>
       (route.connectPlain ?? route.connect)(signal).catch(async () => {
-        throw new Error(`Cannot connect to ${route.name}. ${(await whyNotListening(route, io, signal)) ?? fallback}`);
+        throw new ConnectError(
+          `Cannot connect to ${route.name}. ${(await whyNotListening(route, io, signal)) ?? fallback}`,
+        );
       });
     return { connect: url.protocol === 'https:' && !route.connectPlain ? secured(connect, url, io) : connect };
   }

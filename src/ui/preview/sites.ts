@@ -2,6 +2,7 @@
 // containers publish, and `kubectl proxy`.
 
 import type { Ingress, Service } from '../../api/generated/types.ts';
+import type { LocalPort } from '../../kubectl/io.ts';
 import { hostPublishers } from '../../shell/addons/registry.ts';
 import type { PublishedHost } from '../../shell/commands/curl/published-hosts.ts';
 import type { PreviewTarget } from '../state/layout.svelte.ts';
@@ -33,6 +34,19 @@ export function siteOf(target: PreviewTarget, service?: Service): Site {
     proxy: `/api/v1/namespaces/${namespace}/${kind}/${encodeURIComponent(name)}:${port}/proxy`,
   };
 }
+
+/** The default ports of MySQL, PostgreSQL, RabbitMQ, Redis, memcached and MongoDB. */
+const nonHttpPorts = [3306, 5432, 5672, 6379, 11211, 27017];
+
+/** The ports of localhost that containers publish. Those of databases come last, since the first one is shown. */
+export function containerPortsOf(ports: [number, LocalPort][]): number[] {
+  const published = ports.flatMap(([host, target]) =>
+    target.kind === 'container' ? { host, rank: Number(nonHttpPorts.includes(target.port)) } : [],
+  );
+  return published.sort((a, b) => a.rank - b.rank || a.host - b.host).map(({ host }) => host);
+}
+
+export const isContainerSite = ({ target }: Site): boolean => 'via' in target && target.via === 'container';
 
 export const containerSite = (port: number): Site =>
   siteOf({ kind: 'published', via: 'container', namespace: '', name: `http://localhost:${port}`, port: '' });

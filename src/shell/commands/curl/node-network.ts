@@ -18,6 +18,10 @@ export const nodesOf = ({ cluster }: Pick<ShellIo, 'cluster'>): NodeClient[] =>
 export const nodeAt = (host: string, io: Pick<ShellIo, 'cluster'>): NodeClient | undefined =>
   nodesOf(io).find(({ name, ip }) => host === name || host === ip);
 
+/** Whether a Docker daemon may exist, and could respond. */
+export const mayHaveContainers = (io: Pick<ShellIo, 'cluster'>): boolean =>
+  !io.cluster?.clock.paused && nodesOf(io).some(({ kind }) => kind === 'linux');
+
 /** `target` is "HOST port PORT", for errors. */
 export const dialFrom =
   (node: NodeClient, ip: string, port: number, target: string): Connect =>

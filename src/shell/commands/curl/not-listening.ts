@@ -3,7 +3,9 @@
 import type { Pod, Service } from '../../../api/generated/types.ts';
 import { matches } from '../../../api/selection/requirement.ts';
 import { isStartingSlowly } from '../../../api/slow-start.ts';
+import { loadModule } from '../../../env/load-module.ts';
 import { startingSlowly } from '../../../explain/diagnose/pods/slowness.ts';
+import { mayHaveContainers } from './node-network.ts';
 import type { Peer, Route, RoutingContext } from './routing.ts';
 
 /** Uses only the page's watched lists, so it needs no API server. */
@@ -23,6 +25,10 @@ export async function whyNotListening(
 ): Promise<string | undefined> {
   // The container may have been removed meanwhile.
   if (route.container) return route.container.explainRefusal(signal).catch(() => undefined);
+  if (route.unusedPort && mayHaveContainers(io)) {
+    const { explainUnusedPort } = await loadModule(() => import('../../../docker/container-ports.ts'));
+    return explainUnusedPort(io, route.unusedPort, signal);
+  }
   const pod = route.peer && podsBehind(route.peer, io).find(isStartingSlowly);
   return pod && `The pod ${pod.metadata.name} ${startingSlowly}, and may not listen yet. Wait, and try again.`;
 }

@@ -18,7 +18,7 @@ import type { ShellIo } from '../../command.ts';
 import type { Connect } from './connection.ts';
 import { CurlError, connectFailure, emptyReply, resetFailure, resolveFailure } from './errors.ts';
 import { Lookups } from './lookups.ts';
-import { dialFrom, nodeAt, nodesOf, waitForKubeProxy } from './node-network.ts';
+import { dialFrom, mayHaveContainers, nodeAt, nodesOf, waitForKubeProxy } from './node-network.ts';
 import { portOf } from './overrides.ts';
 import { findHost, type List, listerOf, publishedHosts } from './published-hosts.ts';
 import { publishedPorts } from './published-ports.ts';
@@ -48,6 +48,8 @@ export type Route = ResolvedRoute & {
   peer?: Peer;
   /** Set instead of `peer` for a container of `docker run`. */
   container?: ContainerPort;
+  /** Set if nothing serves this port of localhost. */
+  unusedPort?: number;
   /** Set if the URL names a published port of localhost: the address that it forwards to. */
   forwardedTo?: SocketAddress;
 };
@@ -197,8 +199,7 @@ function mayDialUnlisted(address: string, { cluster }: RoutingContext): boolean 
 
 /** As on a Linux host, the terminal reaches the containers on Docker's bridges. */
 async function findContainer(address: string, port: number, io: RoutingContext): Promise<ContainerPort | undefined> {
-  const mayBeContainer = !address.startsWith('10.') && !io.cluster?.clock.paused;
-  if (!mayBeContainer || !nodesOf(io).some(({ kind }) => kind === 'linux')) return undefined;
+  if (address.startsWith('10.') || !mayHaveContainers(io)) return undefined;
   const { containerPortAt } = await loadModule(() => import('../../../docker/container-ports.ts'));
   return containerPortAt(io, address, port);
 }
@@ -379,7 +380,7 @@ async function routeInCluster(url: URL, host: string, io: RoutingContext): Promi
   // A hostPort, or a Service that the lists lack because the API server is down.
   if (onNode) {
     const route = machine || isNodePort(port) ? await throughNode() : undefined;
-    return route ?? refused(name, port);
+    return route ?? { ...refused(name, port), ...(local && { unusedPort: port }) };
   }
   if (isIp) {
     const pod = (await list<Pod>('/api/v1/pods')).find(
