@@ -40,6 +40,7 @@ test.describe('on hollow nodes', () => {
     });
     await page.goto(url);
     await expect(page.getByRole('heading', { name: 'Welcome' })).toBeVisible();
+    await expect(page.getByRole('region', { name: 'README.md' })).toContainText('Containers');
     await expect(button(page, 'Delete')).toBeHidden();
     expect(await seriousProblems(page)).toEqual([]);
     await button(page, 'lab 1').click();
@@ -116,6 +117,35 @@ test.describe('on hollow nodes', () => {
     await enterLesson(page, () => goToHash(page, '#lesson/cluster-architecture'));
     expect(await ok(page, 'get namespaces -o name')).not.toContain('campus');
   });
+});
+
+test("a handout's commands and links reach its containers", { tag: '@release' }, async ({ page }) => {
+  const session = 'docker run -it --rm busybox sh';
+  const remove = 'rm -rf examples; echo "$(whoami) in $PWD"';
+  const server = 'cd examples && docker run --rm -p 8080:80 nginx';
+  const commands = [session, remove, 'exit', server, 'ls'];
+  const url = publish('files: ./labs', {
+    'labs/README.md': `\`\`\`sh\n${commands.join('\n')}\n\`\`\`\n[The site](http://127.0.0.1:8080/)`,
+    'labs/examples/kept.txt': '',
+  });
+  const run = (command: string) => button(page, `Run ${command}`).click();
+  const terminals = page.getByRole('tablist', { name: 'Terminals' }).getByRole('tab');
+  await page.goto(url);
+  await run(session);
+  await seeOnScreen(page, /docker run -it/, 180_000);
+  await run(remove);
+  await seeOnScreen(page, /root in \//, 120_000);
+  await expect(terminals).toHaveCount(1);
+  await run('exit');
+  await seeOnScreen(page, /^\$\s*$/m);
+
+  await run(server);
+  await expect.poll(() => shell(page, 'curl -s localhost:8080'), { timeout: 120_000 }).toContain('nginx!');
+  await run('ls');
+  await expect(terminals).toHaveCount(2);
+  await seeOnScreen(page, /kept\.txt/);
+  await button(page, 'The site').click();
+  await expect(page.frameLocator('#bench-preview iframe').getByRole('heading')).toHaveText('Welcome to nginx!');
 });
 
 test('its classes and its image map work on Linux nodes', { tag: '@release' }, async ({ page }) => {

@@ -30,6 +30,17 @@ test('a link to the top folder leads to its README, and one above it becomes tex
   expect(valuesOf('[a](../) [b](/) [c](..) [d](../../)', 'data-go')).toEqual(['README.md', 'README.md', 'README.md']);
 });
 
+test("a link to localhost does not lead to the student's computer", () => {
+  const text =
+    '[a](http://localhost:8080/) http://127.0.0.1:5000/a?b [c](http://0.0.0.0) [d](http://localhost.example)';
+  expect(valuesOf(text, 'data-go')).toEqual([
+    'http://localhost:8080/',
+    'http://localhost:5000/a?b',
+    'http://localhost/',
+  ]);
+  expect(valuesOf(text, 'href')).toEqual(['http://localhost.example']);
+});
+
 test('only shell blocks without prompts can be run', () => {
   const block = (language: string, text: string) => `\`\`\`${language}\n${text}\n\`\`\`\n`;
   const text = block('sh', 'docker ps\n# all\ndocker ps -a') + block('', 'output') + block('bash', '$ ls\na.txt');

@@ -4,11 +4,10 @@
 import DOMPurify from 'dompurify';
 import { Lexer, Parser } from 'marked';
 import { base64OfBytes } from '../../lib/encoding/base64.ts';
-import { entryFileOf } from '../courses/entry-file.ts';
-import { resolveCoursePath } from '../courses/paths.ts';
 import { pictureName, rasterUrl } from '../killercoda/pictures.ts';
 import { binaryMark } from '../killercoda/scenario.ts';
 import { renderDiagram } from './diagram.ts';
+import { linkedFile, localUrl } from './handout-links.ts';
 import { addRunButtons, allowed, lessonLink, shellClass } from './markdown.ts';
 
 /** The files that a handout can refer to. */
@@ -38,20 +37,13 @@ const anchorOf = (heading: string) =>
     .replace(/[^\p{L}\p{N} _-]/gu, '')
     .replaceAll(' ', '-');
 
-/** A folder stands for its README, or else for its first file. */
-function linkedFile(href: string, from: string, { names }: HandoutFiles): string | undefined {
-  const path = resolveCoursePath(href.startsWith('/') ? '' : `${from}/../`, pictureName(href));
-  if (path === undefined || names.includes(path)) return path;
-  return entryFileOf(path === '.' ? names : names.filter((name) => name.startsWith(`${path}/`)));
-}
-
 /** An image on the web becomes a link, because loading it would contact its server. */
 function pictureFor(image: HTMLImageElement, from: string, files: HandoutFiles): Element | string {
   const href = image.getAttribute('src') ?? '';
   const label = `[Picture${image.alt && `: ${image.alt}`}]`;
   if (externalLink.test(href))
     return image.closest('a') ? label : Object.assign(document.createElement('a'), { href, text: label });
-  const file = files.get(linkedFile(href, from, files) ?? '');
+  const file = files.get(linkedFile(href, from, files.names) ?? '');
   if (!file) return label;
   const src = rasterUrl(binaryMark + base64OfBytes(file.bytes));
   if (!src) return renderDiagram(file.text, image.alt) ?? label;
@@ -62,13 +54,14 @@ function pictureFor(image: HTMLImageElement, from: string, files: HandoutFiles):
 function replaceLink(link: HTMLAnchorElement, from: string, files: HandoutFiles, anchors: readonly string[]): void {
   const href = link.getAttribute('href') ?? '';
   if (lessonLink.test(href)) return;
-  if (externalLink.test(href)) {
+  const local = localUrl(href);
+  if (externalLink.test(href) && !local) {
     Object.assign(link, { target: '_blank', rel: 'noopener noreferrer' });
     return;
   }
   const anchor = href.startsWith('#') ? pictureName(href.slice(1)) : undefined;
-  const file = href && anchor === undefined ? linkedFile(href, from, files) : undefined;
-  const target = file ?? (anchor && anchors.includes(anchor) ? `#${anchor}` : undefined);
+  const file = href && anchor === undefined ? linkedFile(href, from, files.names) : undefined;
+  const target = local?.href ?? file ?? (anchor && anchors.includes(anchor) ? `#${anchor}` : undefined);
   if (!target) {
     link.replaceWith(...link.childNodes);
     return;
@@ -79,7 +72,7 @@ function replaceLink(link: HTMLAnchorElement, from: string, files: HandoutFiles,
   link.replaceWith(button);
 }
 
-/** A link's `data-go` is the name of a file, or "#" and the `data-anchor` of a heading. Requires a DOM. */
+/** A link's `data-go` is a file's name, a URL on localhost, or "#" and the `data-anchor` of a heading. Requires a DOM. */
 export function renderHandout(name: string, text: string, files: HandoutFiles): string {
   const html = Parser.parse(Lexer.lex(text.replace(frontMatter, '')))
     // The page has the only h1.

@@ -26,6 +26,8 @@ export interface PreviewTarget {
   port: string;
   /** What serves a published host. */
   via?: string;
+  /** The path and query to open, instead of "/". */
+  path?: string;
 }
 
 interface Stored {

@@ -7,6 +7,7 @@ export type TerminalRequest =
   | { kind: 'exec'; namespace: string; pod: string }
   | { kind: 'node'; node: string; keys?: string }
   | { kind: 'script'; line: string; hangup: AbortSignal; onEnd(): void }
+  | { kind: 'handout'; keys: string }
   | { kind: 'keys'; keys: string; visible?: boolean };
 
 export class TerminalRequests {

@@ -1,6 +1,7 @@
 <!-- Terminal tabs: the kubectl prompt, shells in containers, shells on nodes. -->
 <script lang="ts">
   import { untrack } from 'svelte';
+  import { shellQuote } from '../../lib/shell-quote.ts';
   import Icon from '../common/Icon.svelte';
   import Menu from '../common/Menu.svelte';
   import { ownPaper } from '../state/exam-mode.svelte.ts';
@@ -28,6 +29,10 @@
   const scripts: TerminalScript[] = [];
   /** Shells on nodes, the newest last. */
   const shells = new Map<number, Session>();
+  /** The sessions of all tabs that are ready. */
+  const sessions = new Map<number, Session>();
+  /** A handout's keys for tabs that are not ready. */
+  const queuedHandoutKeys = new Map<number, string>();
   let tabs = $state.raw<readonly Tab[]>([kubectlTab()]);
   let shown = $state(1);
   let focus = $state(0);
@@ -62,6 +67,41 @@
     focus++;
   }
 
+  /** Types in the visible terminal or its interactive session. If it is busy, uses another in the same directory. */
+  function typeFromHandout(keys: string) {
+    const current = sessions.get(shown);
+    const folder = current?.folder?.();
+    const isIdleInFolder = (id: number) => {
+      const prompt = prompts.get(id);
+      return prompt && !prompt.busy?.() && (folder === undefined || prompt.folder?.() === folder);
+    };
+    const id = !current || current.isInteractive() ? shown : [shown, ...prompts.keys()].find(isIdleInFolder);
+    if (id === undefined) {
+      add(kubectlTab());
+      queuedHandoutKeys.set(shown, keysToEnter(folder) + keys);
+      return;
+    }
+    const session = sessions.get(id);
+    if (session) session.enqueue(keys);
+    else queuedHandoutKeys.set(id, (queuedHandoutKeys.get(id) ?? '') + keys);
+    shown = id;
+    focus++;
+  }
+
+  function keysToEnter(folder = '~'): string {
+    if (folder === '~') return '';
+    const path = folder.startsWith('~/') ? `~/${shellQuote(folder.slice(2))}` : shellQuote(folder);
+    return `cd ${path}\r`;
+  }
+
+  function openSession({ id, open }: Tab, screen: Screen): Session {
+    const session = open(screen);
+    sessions.set(id, session);
+    const keys = queuedHandoutKeys.get(id);
+    if (keys) session.enqueue(keys);
+    return session;
+  }
+
   /** Runs at the first prompt that accepts it, preferring the visible one, or else in a new tab. */
   function runScript(script: TerminalScript) {
     const id = [shown, ...prompts.keys()].find((each) => prompts.get(each)?.runScript?.(script));
@@ -72,7 +112,7 @@
     if (!isPromptOpening) add(kubectlTab());
   }
 
-  function tabOf(request: Exclude<TerminalRequest, { kind: 'keys' | 'script' }>): Tab {
+  function tabOf(request: Exclude<TerminalRequest, { kind: 'keys' | 'handout' | 'script' }>): Tab {
     const id = nextId++;
     const onNode = (screen: Screen, node: string, keys?: string) => {
       const session = kubectlSession(features, screen, node);
@@ -109,6 +149,8 @@
     prompts.delete(id);
     queuedKeys.delete(id);
     shells.delete(id);
+    sessions.delete(id);
+    queuedHandoutKeys.delete(id);
     tabs = tabs.filter((tab) => tab.id !== id);
     if (tabs.length === 0) tabs = [kubectlTab()];
     if (shown === id) shown = tabs[Math.min(at, tabs.length - 1)]?.id ?? 0;
@@ -116,6 +158,7 @@
 
   function handleRequest(request: TerminalRequest) {
     if (request.kind === 'keys') type(request.keys, request.visible);
+    else if (request.kind === 'handout') typeFromHandout(request.keys);
     else if (request.kind === 'script') runScript(request);
     else {
       const reusedShell = request.kind === 'node' && request.keys && typeOnNode(request.keys);
@@ -221,7 +264,7 @@
     active={shown === tab.id}
     scale={layout.scale}
     summon={shown === tab.id ? focus : 0}
-    open={tab.open}
+    open={(screen) => openSession(tab, screen)}
   />
 {/each}
 

@@ -34,6 +34,8 @@ export class Command {
   #raw = false;
   #line = '';
   #diverted: ((keys: string) => void) | undefined;
+  /** Called when the command puts the terminal in raw mode. */
+  onRaw: (() => void) | undefined;
 
   constructor(screen: Screen, explain: ExplainCall) {
     this.#screen = screen;
@@ -61,6 +63,7 @@ export class Command {
       },
       setRaw: (raw) => {
         this.#raw = raw;
+        if (raw) this.onRaw?.();
       },
     };
     const stdin = new ReadableStream<Uint8Array>(
@@ -128,6 +131,11 @@ export class Command {
         this.#screen.write(key === escapeKey ? '^[' : key);
       }
     }
+  }
+
+  /** An interactive session, such as `docker run -it`, puts the terminal in raw mode. */
+  get isRaw(): boolean {
+    return this.#raw;
   }
 
   get signal(): AbortSignal {

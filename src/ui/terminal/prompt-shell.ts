@@ -19,6 +19,7 @@ export class PromptShell {
   readonly #history: readonly string[];
   readonly #node: string | undefined;
   #loading: Promise<ShellModule> | undefined;
+  #shell: ShellModule['shell'] | undefined;
   #location: { host: string | undefined; folder: string };
 
   /** With `node`, it stays logged in to that node. */
@@ -32,6 +33,11 @@ export class PromptShell {
   /** The node that it is logged in to, if any. */
   get host(): string | undefined {
     return this.#location.host;
+  }
+
+  /** The working directory, which a command that is still running may have changed. */
+  get folder(): string {
+    return this.#shell?.folder ?? this.#location.folder;
   }
 
   prompt(): Prompt {
@@ -55,6 +61,7 @@ export class PromptShell {
   /** Resolves with the exit code. */
   async run(text: string, io: ShellIo, hangup?: AbortSignal): Promise<number> {
     const { shell } = await this.load();
+    this.#shell = shell;
     const code = await withSpaceHint(this.#page.files.tree, io, () =>
       withRestartHint(io, () => shell.run(text, { ...io, hangup, readsBashrc: true, typedAliases })),
     );

@@ -11,6 +11,7 @@ import { kubectlSession } from './prompt.ts';
 function openPrompt({ node, cluster = true }: { node?: string; cluster?: boolean } = {}) {
   const ran: string[] = [];
   let lastIo: ShellIo;
+  let exit: (code: number) => void;
   const shell = {
     folder: '~',
     host: undefined as string | undefined,
@@ -25,6 +26,7 @@ function openPrompt({ node, cluster = true }: { node?: string; cluster?: boolean
       if (name === 'exit') shell.host = undefined;
       if (name === 'printf') io.stdout(operand);
       if (name === 'sleep') await new Promise<void>((resolve) => onAbort(io.signal as AbortSignal, resolve));
+      if (name === 'docker') return await new Promise<number>((resolve) => (exit = resolve));
       return 0;
     },
   };
@@ -66,6 +68,20 @@ function openPrompt({ node, cluster = true }: { node?: string; cluster?: boolean
     paste: (...lines: string[]) => type(`\x1b[200~${lines.join('\r')}\r\x1b[201~`),
     lines: () => lines().slice(1),
     pasteModes: () => [...output.matchAll(/\x1b\[\?2004(.)/g)].map(([, mode]) => mode).join(''),
+    async enqueue(keys: string) {
+      session.enqueue(keys);
+      await settle();
+    },
+    /** Lets the running `docker` open its session. Returns a function that reads its input. */
+    openTty() {
+      lastIo.tty?.setRaw?.(true);
+      const reader = (lastIo.stdin as ReadableStream<Uint8Array>).getReader();
+      return async () => new TextDecoder().decode((await reader.read()).value);
+    },
+    async exitDocker(code: number) {
+      exit(code);
+      await settle();
+    },
     printLater: (text: string) => lastIo.stdout(text),
   };
 }
@@ -148,4 +164,36 @@ test.each(['ssh worker\r', 'echo "a\r'])('refuses a script after %j', async (key
   const { session, type } = openPrompt();
   await type(keys);
   expect(session.runScript?.({ line: 'pwd', hangup: new AbortController().signal, onEnd() {} })).toBe(false);
+});
+
+test("a handout's commands go to the interactive session, also while it is opening", async () => {
+  const { session, enqueue, openTty, exitDocker, ran } = openPrompt();
+  await enqueue('cd /tmp\rdocker run -it \\\r ubuntu\rrm -r a\r');
+  expect(session.isInteractive()).toBe(true);
+  await enqueue('rm -r b\r');
+  const read = openTty();
+  expect(await read()).toBe('rm -r a\rrm -r b\r');
+  await enqueue('exit\r');
+  expect(await read()).toBe('exit\r');
+  await exitDocker(0);
+  expect(session.isInteractive()).toBe(false);
+  await enqueue('pwd\r');
+  expect(ran).toEqual(['cd /tmp', 'docker run -it \\\n ubuntu', 'pwd']);
+});
+
+test("a handout's commands are discarded if their session fails to open", async () => {
+  const { enqueue, exitDocker, ran, lines } = openPrompt();
+  await enqueue('docker run -it missing\rrm -r a\r');
+  await exitDocker(125);
+  expect(ran).toEqual(['docker run -it missing']);
+  expect(lines()).toContain("The handout's next commands were not run, because this one failed.");
+});
+
+test("a handout's commands wait for one that is not interactive, and Ctrl-C discards them", async () => {
+  const { session, enqueue, exitDocker, type, ran } = openPrompt();
+  await enqueue('cd /tmp\rdocker build -t app .\rsleep\rpwd\r');
+  expect([session.isInteractive(), session.folder?.()]).toEqual([false, '/tmp']);
+  await exitDocker(0);
+  await type('\x03');
+  expect(ran).toEqual(['cd /tmp', 'docker build -t app .', 'sleep']);
 });

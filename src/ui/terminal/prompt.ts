@@ -7,6 +7,7 @@ import { examMode } from '../state/exam-mode.svelte.ts';
 import type { Features } from '../state/features.ts';
 import { Command, type Screen } from './command.ts';
 import { CommandReader } from './command-reader.ts';
+import { HandoutQueue, requestsTty } from './handout-queue.ts';
 import { LineEditor } from './line-editor.ts';
 import { portabilityHints } from './portability-hints.ts';
 import { PromptScreen } from './prompt-screen.ts';
@@ -37,7 +38,7 @@ export function kubectlSession(page: Dependencies, screen: Screen, node?: string
     {
       write: (text) => screen.write(text),
       columns: () => screen.columns(),
-      run: enter,
+      run: (line, paste) => enter(line, paste).finally(typeNextHandoutLine),
       giveUp: () => reader.discard(),
       clear: () => screen.write(clearScreen),
       complete: (line) => shell.complete(line),
@@ -46,7 +47,10 @@ export function kubectlSession(page: Dependencies, screen: Screen, node?: string
     () => shell.prompt(),
     history,
   );
+  const handout = new HandoutQueue();
   let running: Command | undefined;
+  /** Whether the running command is expected to open an interactive session, and has not yet. */
+  let awaitsSession = false;
   /** The script whose line has been typed, but has not started yet. */
   let queued: TerminalScript | undefined;
 
@@ -70,10 +74,21 @@ export function kubectlSession(page: Dependencies, screen: Screen, node?: string
     return undefined;
   }
 
+  /** Lines that were typed ahead go first. */
+  function typeNextHandoutLine(): void {
+    const typeahead = editor.takeTypeahead();
+    editor.input(typeahead.includes('\r') ? typeahead : typeahead + handout.takeLine());
+  }
+
   /** False if there is no cluster to run it on. */
   async function runInForeground(text: string, isPasted: boolean): Promise<boolean> {
     const command = new Command(output, (call) => page.diagnostics.call(call));
     running = command;
+    awaitsSession = requestsTty(text);
+    command.onRaw = () => {
+      awaitsSession = false;
+      command.input(handout.takeAll());
+    };
     output.switchToCommand();
     const script = queued?.line === text ? queued : undefined;
     if (script) {
@@ -86,13 +101,17 @@ export function kubectlSession(page: Dependencies, screen: Screen, node?: string
         if (!command.signal.aborted) screen.write('The cluster is not running.\r\n');
         return false;
       }
-      await command.run((source: string, io) => shell.run(source, io, script?.hangup), text, {
+      const code = await command.run((source: string, io) => shell.run(source, io, script?.hangup), text, {
         ...shell.io(),
         ...(!script && page.layout.shows('editor') && { edit: editFor(command, isPasted) }),
       });
+      if (code !== 0 && handout.discardAfterFailureOf(text))
+        output.write(`${grey("The handout's next commands were not run, because this one failed.")}\r\n`);
       return true;
     } finally {
       running = undefined;
+      awaitsSession = false;
+      if (command.signal.aborted) handout.takeAll();
       script?.onEnd();
       output.switchToPrompt(takeHints());
       // Input that the command did not read goes to the next prompt.
@@ -121,6 +140,13 @@ export function kubectlSession(page: Dependencies, screen: Screen, node?: string
       running?.stop();
     },
     busy: () => running !== undefined || reader.isIncomplete,
+    isInteractive: () => running?.isRaw || awaitsSession || handout.requestsTty,
+    enqueue(keys) {
+      handout.add(keys);
+      if (running?.isRaw) running.input(handout.takeAll());
+      else if (!editor.busy) editor.input(handout.takeLine());
+    },
+    folder: () => (shell.host === currentSandbox.loginNode ? shell.folder : undefined),
     runScript(script) {
       if (running || queued || reader.isIncomplete || shell.host !== currentSandbox.loginNode) return false;
       queued = script;

@@ -18,6 +18,12 @@ export interface Session {
   close(): void;
   /** Whether a running command would consume input. */
   busy?(): boolean;
+  /** Whether the foreground command has an interactive session, or is about to open one. */
+  isInteractive(): boolean;
+  /** Types a handout's keys into the interactive session, or else a line at each prompt. */
+  enqueue(keys: string): void;
+  /** The working directory, unless the prompt is logged in to another node. */
+  folder?(): string | undefined;
   /** False if the prompt is busy or logged in to another node. */
   runScript?(script: TerminalScript): boolean;
 }
@@ -57,5 +63,7 @@ export function execSession(
     },
     resize: (columns, rows) => running?.resize(columns, rows),
     close: () => running?.stop(),
+    isInteractive: () => running !== undefined,
+    enqueue: (keys) => running?.input(keys),
   };
 }

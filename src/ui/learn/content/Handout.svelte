@@ -2,6 +2,8 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import { on } from 'svelte/events';
+  import { courseTitle } from '../../../cluster/storage/site/course.ts';
+  import { localUrl } from '../../../lessons/render/handout-links.ts';
   import { plainLines } from '../../../lib/encoding/text.ts';
   import { useFeatures } from '../../state/features.ts';
   import { starterFilesKey } from '../../state/files/starter-files.ts';
@@ -10,7 +12,7 @@
   import StepText from './StepText.svelte';
 
   let { isRendered = $bindable() }: { isRendered: boolean } = $props();
-  const { connection, editorState, files, terminalRequests } = useFeatures();
+  const { connection, editorState, files, layout, terminalRequests } = useFeatures();
 
   const name = $derived(files.openName);
   const file = $derived(/\.(md|markdown)$/i.test(name) && !editorState.session ? files.open : undefined);
@@ -33,13 +35,21 @@
     if (!waitingKeys || !(connection.hasStarted || connection.failure)) return;
     const keys = waitingKeys;
     waitingKeys = '';
-    untrack(() => terminalRequests.open({ kind: 'keys', keys }));
+    untrack(() => terminalRequests.open({ kind: 'handout', keys }));
   });
+
+  function showInPreview({ origin, pathname, search }: URL) {
+    const path = pathname + search;
+    layout.previewTarget = { kind: 'published', via: 'container', namespace: '', name: origin, port: '', path };
+    layout.showBottomPanel('preview');
+  }
 
   function onClick(event: MouseEvent) {
     const { run, go } = (event.target as HTMLElement).closest<HTMLElement>('[data-run], [data-go]')?.dataset ?? {};
     const page = event.currentTarget as HTMLElement;
+    const url = localUrl(go ?? '');
     if (run !== undefined) waitingKeys += keysFor(run);
+    else if (url) showInPreview(url);
     else if (go?.startsWith('#')) page.querySelector(`[data-anchor="${CSS.escape(go.slice(1))}"]`)?.scrollIntoView();
     else if (go) files.show(go);
   }
@@ -61,6 +71,7 @@
       <section class="scroll fill-height" tabindex="0" aria-label={name} {@attach attach}>
         <div class="page sized">
           <button type="button" class="btn edit" onclick={() => (chosen[name] = false)}>Edit</button>
+          {#if isStarterFile()}<p class="course">{courseTitle}</p>{/if}
           <StepText session={{ revealed: true, answer() {} }} step={{ blocks, tasks: [] }} whole />
         </div>
       </section>
@@ -83,6 +94,12 @@
     margin-inline: auto;
     padding: 14px 18px 24px;
     overflow-wrap: break-word;
+  }
+
+  .course {
+    margin-bottom: 4px;
+    color: var(--ink-2);
+    font-size: var(--t-s);
   }
 
   .edit {
