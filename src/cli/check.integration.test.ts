@@ -42,6 +42,15 @@ skipIf(!existsSync('dist/images/index.json') && 'the page is not built: npm run 
     return () => rmSync(root, { recursive: true });
   }, slow.timeout);
 
+  skipIf(fullOnly).test('an image that does not build counts as a failure', () => {
+    const result = check('. --offline', {
+      'course.yaml': 'title: C\nimages: {app: ./app}\nmanifests: [./campus.yaml]',
+      'app/Dockerfile': 'FROM busybox\nRUN false',
+      'campus.yaml': 'apiVersion: v1\nkind: Namespace\nmetadata: {name: campus}',
+    });
+    expectReport(result, 2, 'build: failed', '1 passed, 1 failed');
+  });
+
   skipIf(fullOnly).test('the example course passes', () => {
     expect(check('. --strict', example)).toEqual({
       status: 0,

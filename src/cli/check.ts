@@ -60,6 +60,7 @@ async function runFolders(target: Target, charts: SiteFiles, flags: Flags, repor
     const options = { ...flags, site, print: (line: string) => report.print(line) };
     building ??= courseSite(source, options, warn).catch((error) => {
       report.error(messageOf(error));
+      report.verdict('build', 'failed', 'the course cannot be exported');
       return undefined;
     });
     return building;

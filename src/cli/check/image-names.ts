@@ -36,16 +36,16 @@ const deliberatelyMissing = /^[^/]*\.invalid\/|:does-not-exist$/;
 export const missingImageProblem = (image: string): string =>
   `no node has the image ${image}: correct its name, or add it to "images" in course.yaml`;
 
-/** `files` are texts by name. */
+export const builtImages = (text: string): string[] => [...text.matchAll(builtName)].map((match) => match[1] ?? '');
+
+/** `files` are texts by name. `built` are the images that students build, by default in those files. */
 export function* missingImages(
   files: ReadonlyMap<string, string>,
   imageMap: ImageMap | undefined,
   originOf: ImageOrigin,
+  built: readonly string[] = [...files.values()].flatMap(builtImages),
 ): Generator<{ file: string; line: number; image: string }> {
-  const known = new Set([fullName('scratch')]);
-  for (const text of files.values()) {
-    for (const match of text.matchAll(builtName)) known.add(fullName(match[1] ?? ''));
-  }
+  const known = new Set(['scratch', ...built].map(fullName));
 
   for (const [file, text] of files) {
     if (file.startsWith('wrong/')) continue;

@@ -26,6 +26,7 @@ import { actionsIn, type Contents, contentsOf, scriptsIn } from './contents.ts';
 import { loadImageOrigin, missingImageProblem, missingImages } from './image-names.ts';
 import { type Own, solutionFile } from './job.ts';
 import { pathsReadBy } from './read-paths.ts';
+import { starterFileWarnings } from './starter-files.ts';
 import type { Target } from './target.ts';
 
 const isManifest = (name: string) =>
@@ -144,6 +145,9 @@ function linkChecker({ site, source }: Target, find: FindLesson) {
 export async function checkFiles(target: Target): Promise<void> {
   if (target.source) await checkClusterSettings(target.source, target.site, target.problems);
   const originOf = await loadImageOrigin(target.site, target.source?.course);
+  const { source, isWholeCourse } = target;
+  if (isWholeCourse && source?.course.files?.path)
+    target.problems.under(source.course.files.path).addWarnings(...starterFileWarnings(source, originOf));
   const findLesson = lessonFinder(target);
   const checkLink = linkChecker(target, findLesson);
   for (const own of target.folders) {

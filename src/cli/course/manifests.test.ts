@@ -101,6 +101,21 @@ test('an unknown field stops the export', async () => {
   await expect(publish()).rejects.toThrow(/a\.yaml:4: .*dtaa/);
 });
 
+test.each([
+  ['Storageclass', 'storage.k8s.io/v1', /a\.yaml:2: Kinds are case-sensitive/],
+  ['Ingress', 'extensions/v1beta1', /a\.yaml:1: Kubernetes 1.22 removed Ingress/],
+])('the kind %s in %s stops the export', async (kind, apiVersion, message) => {
+  const { publish } = setUp({ 'cluster/a.yaml': object(kind, 'a', '', apiVersion) });
+  await expect(publish()).rejects.toThrow(message);
+});
+
+test("a CRD of the course may reuse a built-in kind's name", async () => {
+  const spec = 'spec: {group: lab.k8s.io, scope: Cluster, names: {kind: Role, plural: roles}, versions: []}\n';
+  const crd = object('CustomResourceDefinition', 'roles.lab.k8s.io', spec, 'apiextensions.k8s.io/v1');
+  const { publish } = setUp({ 'cluster/a.yaml': `${crd}---\n${object('Role', 'a', '', 'lab.k8s.io/v1')}` });
+  expect((await publish()).objects).toHaveLength(2);
+});
+
 test('warns of classes that nothing serves', async () => {
   const ingressClass = object('IngressClass', 'web', 'spec: {controller: example.edu/proxy}', 'networking.k8s.io/v1');
   const { publish, warnings } = setUp({ 'cluster/a.yaml': `${storageClass('ebs.csi.aws.com')}---\n${ingressClass}` });

@@ -93,12 +93,12 @@ export function objectsOf(files: readonly ManifestFile[], problems: Problems): C
   return [...objects.values()].sort((a, b) => inCreationOrder(a.object, b.object));
 }
 
-/** Adds the files' unknown fields and wrong types to `problems`. */
+/** Adds the files' unknown kinds, unknown fields and wrong types to `problems`. */
 export async function checkSchemas(files: readonly ManifestFile[], problems: Problems): Promise<void> {
   if (files.length === 0) return;
   const { manifestDiagnostics } = await import('./manifest-diagnostics.ts');
   for (const file of files)
-    for (const { line, severity, message } of await manifestDiagnostics(file, files))
+    for (const { line, severity, message } of await manifestDiagnostics(file, files, 'error'))
       if (severity === 'error') problems.addErrors(new LessonError(file.name, line, message));
       else problems.addWarnings(new LessonWarning('course-manifest', file.name, line, message));
 }

@@ -58,7 +58,14 @@ export const rulesByRelease = {
     'visible-notes',
     'visible-solution',
   ],
-  '0.7': ['course-manifest', 'unknown-course-image', 'unserved-class', 'unused-cleanup-script'],
+  '0.7': [
+    'broken-handout-link',
+    'course-manifest',
+    'unknown-course-image',
+    'unknown-starter-image',
+    'unserved-class',
+    'unused-cleanup-script',
+  ],
 } as const;
 
 type Release = keyof typeof rulesByRelease;
