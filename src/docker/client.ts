@@ -53,9 +53,13 @@ function daemonNode({ node, cluster }: Pick<DockerIo, 'node' | 'cluster'>): Node
     ({ state, runtime }) => state === 'starting' || (state === 'running' && runtime === 'linux'),
   );
   if (!first) {
-    throw refuse(
-      `it needs a running Linux node. Hollow nodes run no processes, and Docker hosts are never used. See ${manualUrl('learning/troubleshooting.md#the-nodes-are-hollow')}`,
-    );
+    const wantsLinux = cluster.config.nodes.some(({ runtime = 'linux' }) => runtime === 'linux');
+    const fellBackToHollow = wantsLinux && nodes.length > 0 && nodes.every(({ runtime }) => runtime === 'hollow');
+    const cause = fellBackToHollow
+      ? "This cluster's nodes are hollow, and run no processes. If the window was narrow when the page loaded, widen it or zoom out, and reload"
+      : 'Hollow nodes run no processes, and Docker hosts are never used';
+    const page = manualUrl('learning/troubleshooting.md#the-nodes-are-hollow');
+    throw refuse(`it needs a running Linux node. ${cause}. See ${page}`);
   }
   if (first.state === 'starting') throw refuse(`${first.name} is still starting`);
   return node ?? connectNode(cluster, first.name);

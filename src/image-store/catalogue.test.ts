@@ -115,6 +115,12 @@ describe('image reference resolution', () => {
   });
 });
 
+test('the substitute for a version of mysql is named as MariaDB', () => {
+  const repository = 'docker.io/library/mysql';
+  const mysql = entry(repository, '11.8.9', 'latest', '5.5-5.7');
+  expect(chooseImage([mysql], { repository, tag: '5.7.36', digest: '' })?.insteadOf).toBe('MariaDB 11.8.9');
+});
+
 test('a stand-in is reported even for its exact tag', () => {
   const plain = entry('docker.io/luksa/kiada', '0.5', '', '');
   const standIn = { ...plain, annotations: { ...plain.annotations, 'dev.drydock.stand-in': 'true' } };

@@ -68,9 +68,15 @@ function rangesOf(entry: Descriptor, repository: string): string[] {
 /** "nginx" of "docker.io/library/nginx". */
 const shortName = (repository: string) => repository.slice(repository.lastIndexOf('/') + 1);
 
+/** The images that contain a compatible program instead of the one in their name, and have its version. */
+const actualPrograms = new Map([['docker.io/library/mysql', 'MariaDB']]);
+
 /** "nginx 1.22.1". */
-export const describeEntry = (entry: Descriptor): string =>
-  `${shortName(repositoryOf(entry))} ${versionOf(entry)}`.trim();
+export function describeEntry(entry: Descriptor): string {
+  const repository = repositoryOf(entry);
+  const program = actualPrograms.get(repository) ?? shortName(repository);
+  return `${program} ${versionOf(entry)}`.trim();
+}
 
 const numbers = (version: string) => version.split('.').map(Number);
 

@@ -12,6 +12,7 @@ const reasons: Record<string, string> = {
   'swarm service stack pod kube play generate secret': 'use Kubernetes objects instead',
   'create use inspect bake imagetools context --builder --host -H': 'there is only the default engine and builder',
   'commit import diff': 'use "build", "save" and "load"',
+  '--size': 'the sizes of containers are not measured. "images" lists those of images',
   events: 'use "ps -a" and "logs -f"',
   update: 'create the container again with the new settings',
   '--memory-reservation --kernel-memory --oom-kill-disable --oom-score-adj':
@@ -28,8 +29,12 @@ const reasons: Record<string, string> = {
     '--help lists what is available',
 };
 
+/** The commands in which -s means --size. */
+const commandsWithSize = /^\w+ (ps|inspect|container (ls|inspect))$/;
+
 export function rejectUnsupported(path: string, word: string): void {
-  const reason = Object.entries(reasons).find(([words]) => words.split(' ').includes(word))?.[1];
+  const name = word === '-s' && commandsWithSize.test(path) ? '--size' : word;
+  const reason = Object.entries(reasons).find(([words]) => words.split(' ').includes(name))?.[1];
   if (reason) {
     throw new Error(
       `"${path} ${word}" is not supported here: ${reason}. See ${manualUrl('docker/building-images.md#commands')}`,
