@@ -127,6 +127,27 @@ skipIf(noImage).describe('docker run', { timeout: 120_000 }, () => {
     expect(await ok('docker ps -f health=none --format {{.Names}}')).toBe('off\n');
   });
 
+  test('the default hostname is the short ID', async () => {
+    await ok('docker run -d --name h busybox sleep 600');
+    const id = (await ok('docker ps -q')).trim();
+    const names = await ok(`docker exec h sh -c 'hostname; echo $HOSTNAME; cat /etc/hostname; tail -n 1 /etc/hosts'`);
+    expect(names.replace(/[\d.]+\t/, '')).toBe(`${id}\n`.repeat(4));
+    expect(await ok('docker inspect -f {{.Config.Hostname}} $(docker exec h hostname)')).toBe(`${id}\n`);
+  });
+
+  test.each(['bridge', 'own'])('a failure after attempted egress gets a hint, on the network %s', async (network) => {
+    const hints = async (line: string) => (await cluster.sh(line)).hints.join();
+    await ok('docker network create own');
+    const run = `docker run --rm --network ${network} busybox`;
+    expect(await hints(`${run} wget example.test`)).toContain('no internet access');
+    // The next container has the same address.
+    expect(await hints(`${run} false`)).toBe('');
+
+    await serve('web', `--network ${network}`);
+    expect(await hints(get('web', '192.0.2.7'))).toContain('no internet access');
+    expect(await hints('docker exec web false')).toBe('');
+  });
+
   test('restart policies keep logs and ports, until the container is stopped', async () => {
     await ok(`docker run -d --name job --restart on-failure:3 busybox sh -c 'echo >> /n; wc -l < /n; exit 4'`);
     expect(await ok('docker logs -f job')).toBe('1\n2\n3\n4\n');

@@ -241,6 +241,8 @@ export interface DockerdCalls {
   wait(reference: string, final?: boolean): Promise<number>;
   remove(reference: string, force: boolean, anonymousVolumes?: boolean): Promise<void>;
   activity(reference: string): Promise<Activity>;
+  /** Whether it tried to reach the internet since its last start or exec. It may have been removed. */
+  attemptedEgress(id: string): Promise<boolean>;
   /** Reports the terminal's changes to files that are in use in the bind mount `key`. */
   invalidate(reference: string, key: string, invalidations: Invalidation[]): Promise<void>;
   networks(): Promise<NetworkRecord[]>;

@@ -2,7 +2,6 @@
 
 import type { PackageAccess } from '../cri/v86/containers/package-access.ts';
 import type { DockerdContainers } from '../dockerd/containers.ts';
-import { attemptedEgress } from '../dockerd/network.ts';
 import { every } from '../env/clock.ts';
 import type { Env } from '../env/env.ts';
 import { noInternet } from '../image-builder/hints.ts';
@@ -114,7 +113,7 @@ export async function runStep(host: StepHost, step: RunStep): Promise<Entry[]> {
       causes.push(`A step may use ${memoryMiB} MiB of memory, including the files that it writes.`);
     } else if (output.hints.size > 0) {
       causes.push(...output.hints);
-    } else if (await attemptedEgress(containers.agent, podSandbox.status.ip)) {
+    } else if (await containers.egress.wasAttempted(status.id)) {
       causes.push(noInternet);
     }
     throw new Error(causes.join('\n'));

@@ -85,6 +85,7 @@ export function callsOf(daemon: Daemon): DockerdCalls {
       await containers.remove(container, anonymousVolumes);
     },
     activity: async (reference) => activityOf(containers.agent, containers.find(reference).runtime),
+    attemptedEgress: (id) => containers.egress.wasAttempted(id),
     invalidate: async (reference, key, invalidations) =>
       containers.find(reference).storage.invalidate(key, invalidations),
 

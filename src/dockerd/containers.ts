@@ -29,6 +29,7 @@ import {
   sigkill,
   validateContainer,
 } from './container-config.ts';
+import type { EgressMonitor } from './egress.ts';
 import { monitorHealth } from './health.ts';
 import { checkLinks, resolveLinks } from './links.ts';
 import { ContainerMounts, type MountNode } from './mounts.ts';
@@ -68,6 +69,7 @@ const withoutLeadingSlash = (name: string) => name.replace(/^\/(?=.)/, '');
 
 export class DockerdContainers {
   readonly agent: Agent;
+  readonly egress: EgressMonitor;
   private readonly node: ContainerNode;
   private readonly all = new Set<DockerdContainer>();
   /** Orders the changes to containers and networks. */
@@ -78,6 +80,7 @@ export class DockerdContainers {
   constructor(node: ContainerNode) {
     this.node = node;
     this.agent = node.agent;
+    this.egress = node.networks.egress;
   }
 
   /** Newest first, without the containers of build steps. */
@@ -128,6 +131,7 @@ export class DockerdContainers {
       if (hostNetwork) options.ports = [];
       else assignPorts(options, config, others);
 
+      // The ID of the container, and the UID of its sandbox.
       const uid = randomHex(env.random, idHexDigits);
       const directory = `/run/docker/${uid}`;
       const storage = new ContainerMounts(this.node, options.mounts, directory);
@@ -151,7 +155,7 @@ export class DockerdContainers {
         sandbox = await runtime.runPodSandbox(sandboxConfig(name, uid, options, hostNetwork));
         container.mounts.push(...(await storage.create()));
 
-        const created = runtime.containers.find(await runtime.createContainer(sandbox, container));
+        const created = runtime.containers.find(await runtime.createContainer(sandbox, container, uid));
         const { status, podSandbox, user } = created;
         if (options.cpuShares) await agent.batch(cpuWeightSteps(podSandbox.config.cgroupParent, options.cpuShares));
         const record = {
@@ -200,6 +204,7 @@ export class DockerdContainers {
       try {
         checkLinks(record, this.records());
         await this.node.networks.attach(record);
+        this.egress.watch(record);
         await publishPorts(this.node, record, running.signal);
         await container.storage.beginRun(container.runtime);
         record.restartCount = 0;

@@ -29,6 +29,7 @@ export async function exec(
   }
   if (tty) request.terminal = { columns: 80, rows: 24 };
 
+  containers.egress.watch(containers.find(reference).record);
   const stream = agent.exec(request);
   await started(stream, command);
   return asProcess(stream);

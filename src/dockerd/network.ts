@@ -18,6 +18,7 @@ import {
   type NetworkRecord,
   shortId,
 } from './api.ts';
+import { EgressMonitor, egressTimeoutSeconds } from './egress.ts';
 import { addressesOf, resolverAddress, serveNames } from './embedded-dns.ts';
 import { hostNetworkHostsFile, hostsFile, validateHostName } from './hosts-file.ts';
 
@@ -59,7 +60,7 @@ function isolationRules(bridges: string[]): string {
   const allBridges = bridges.map((name) => `"${name}"`).join(',');
   const acceptWithinBridge = bridges.map((name) => `iifname "${name}" oifname "${name}" accept`).join('\n');
   return `table ip docker {
-  set egress { type ipv4_addr; flags dynamic, timeout; timeout 1h; size 1024; }
+  set egress { type ipv4_addr; flags dynamic, timeout; timeout ${egressTimeoutSeconds}s; size 1024; }
   chain forward { type filter hook forward priority -10; }
 }
 flush chain ip docker forward
@@ -94,6 +95,7 @@ function hostsSteps(member: Member, content: string): string[] {
 /** The caller runs one change at a time. */
 export class DockerdNetworks {
   readonly sandboxes: PodSandboxes;
+  readonly egress: EgressMonitor;
   all: NetworkRecord[];
   private readonly env: Env;
   private readonly agent: Agent;
@@ -102,6 +104,7 @@ export class DockerdNetworks {
   constructor(env: Env, agent: Agent) {
     this.env = env;
     this.agent = agent;
+    this.egress = new EgressMonitor(env, agent);
     this.all = [this.describe('host', 'host'), this.describe('none', 'null')];
     this.sandboxes = new PodSandboxes(env, agent, 'docker0');
     const cidrs = { podCidr: defaultSubnet, clusterCidr: defaultSubnet };
@@ -236,7 +239,11 @@ export class DockerdNetworks {
 
     if (!member.resolver && wanted.some(({ network }) => network.name !== 'bridge')) {
       member.resolver = new AbortController();
-      const lookUp = (name: string) => addressesOf(name, record, [...this.members.keys()]);
+      const lookUp = (name: string) => {
+        const addresses = addressesOf(name, record, [...this.members.keys()]);
+        if (addresses.length === 0) this.egress.recordFailedLookup(record, name);
+        return addresses;
+      };
       // A running container may have its own server on the port.
       await serveNames(this.env, this.agent, `${directory}/net`, member.resolver.signal, lookUp).catch(() => {});
       inside.push(`address add ${resolverAddress}/32 dev lo`);
@@ -306,12 +313,4 @@ function firstFree(from: number, format: (n: number) => string, used: (string | 
   let n = from;
   while (used.includes(format(n))) n++;
   return format(n);
-}
-
-export async function attemptedEgress(agent: Agent, ip: string): Promise<boolean> {
-  const { stdout } = await agent.run({ command: ['/usr/sbin/nft', 'list set ip docker egress'] });
-  return new TextDecoder()
-    .decode(stdout)
-    .split(/[\s,]+/)
-    .includes(ip);
 }

@@ -113,10 +113,11 @@ export class V86Runtime implements cri.ContainerRuntime, PodInspector {
     for (const { clock, stream } of this.containers.of(podSandbox)) if (stream) clock?.applyLimits();
   }
 
-  async createContainer(podSandboxId: string, config: cri.ContainerConfig): Promise<string> {
+  /** `id` is not part of the CRI. The Docker daemon chooses it, because the sandbox's hostname derives from it. */
+  async createContainer(podSandboxId: string, config: cri.ContainerConfig, id?: string): Promise<string> {
     const podSandbox = this.podSandboxes.get(podSandboxId);
     if (!podSandbox) throw new RuntimeError('NotFound', `failed to find sandbox id "${podSandboxId}": not found`);
-    return this.containers.create(podSandbox, config);
+    return this.containers.create(podSandbox, config, id);
   }
 
   async startContainer(containerId: string): Promise<void> {

@@ -12,10 +12,29 @@ import { checkPlatform } from './platform.ts';
 /** The exit codes of `docker run` when the container's command does not start. */
 const ExitCode = { DaemonError: 125, CannotExecute: 126, NotFound: 127 };
 
+/** On the default network, the lookup of another container's name is egress too. */
+const noEgressHint =
+  'Containers here have no internet access, and find each other by name only on a network from `docker network create`.';
+
 async function createFromFlags(context: Context): Promise<ContainerRecord> {
   const options = await createOptions(context);
   checkPlatform(context);
   return createContainer(context, options);
+}
+
+/** Follows a foreground process that failed. */
+async function hintAtEgress({ io, daemon }: Context, reference: string | ContainerRecord): Promise<void> {
+  if (!io.hint) return;
+  try {
+    const { status } = typeof reference === 'string' ? await daemon.call('container', reference) : reference;
+    if (await daemon.call('attemptedEgress', status.id)) io.hint(noEgressHint);
+  } catch {} // The container or its node is gone, and the exit code matters more.
+}
+
+async function runInForeground(context: Context, container: ContainerRecord, detachKeys?: number[]): Promise<number> {
+  const code = await startAttached(context, container, context.flags.bool('interactive'), detachKeys);
+  if (code !== 0) await hintAtEgress(context, container);
+  return code;
 }
 
 export const create: DockerCommand = {
@@ -44,7 +63,7 @@ export const run: DockerCommand = {
     try {
       const detachKeys = detachKeysOf(context);
       const container = await createFromFlags(context);
-      if (!flags.bool('detach')) return await startAttached(context, container, flags.bool('interactive'), detachKeys);
+      if (!flags.bool('detach')) return await runInForeground(context, container, detachKeys);
       io.stdout(`${container.status.id}\n`);
       await startContainer(context, container);
       return 0;
@@ -75,7 +94,7 @@ export const start: DockerCommand = {
     }
     if (args.length > 1) throw new Error('you cannot start and attach multiple containers at once');
     const container = await daemon.call('container', args[0] ?? '');
-    return startAttached(context, container, flags.bool('interactive'), detachKeysOf(context));
+    return runInForeground(context, container, detachKeysOf(context));
   },
 };
 
@@ -106,6 +125,8 @@ export const exec: DockerCommand = {
     const [name = '', ...command] = context.args;
     const options = await processOptions(context);
     const process = await daemon.open('exec', name, { ...options, command });
-    return relay(io, process, { stdin: options.stdin ? io.stdin : undefined, tty: options.tty });
+    const code = await relay(io, process, { stdin: options.stdin ? io.stdin : undefined, tty: options.tty });
+    if (code !== 0) await hintAtEgress(context, name);
+    return code;
   },
 };

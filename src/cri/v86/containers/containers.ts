@@ -191,7 +191,7 @@ export class Containers {
     );
   }
 
-  async create(podSandbox: PodSandboxRecord, config: ContainerConfig): Promise<string> {
+  async create(podSandbox: PodSandboxRecord, config: ContainerConfig, wantedId?: string): Promise<string> {
     if (podSandbox.status.state !== 'ready')
       throw new RuntimeError('FailedPrecondition', `sandbox container "${podSandbox.status.id}" is not running`);
     this.checkNameIsFree(podSandbox, config.metadata);
@@ -208,7 +208,7 @@ export class Containers {
       runAsUser === undefined ? image : { ...image, config: { ...image.config, User: String(runAsUser) } };
     const user = userOf(config, await imageUser(this.agent, imageWithUser));
 
-    const id = randomHex(this.env.random, idHexDigits);
+    const id = wantedId ?? randomHex(this.env.random, idHexDigits);
     const bundle = `/run/containers/${id}`;
     const cgroup = `${podSandbox.config.cgroupParent}/${id}`;
     const logs = `${logsOf(podSandbox)}/${config.metadata.name}`;
