@@ -2,7 +2,7 @@
 
 import { buildWithDocker } from '../../api/docker-nodes.ts';
 import { addToCourse } from '../mirror/unavailable.ts';
-import { type Client, limits, MirrorError } from '../mirror/upstream.ts';
+import { type Client, isUnreachable, limits } from '../mirror/upstream.ts';
 import { checkSizes, type DebianArchive, type Repository, tooLarge, totalSize } from './archive.ts';
 import { type FindFile, openBundle } from './bundle.ts';
 import { field, type PackageIndex, sizeField } from './deb.ts';
@@ -126,8 +126,6 @@ export async function install(wanted: Wanted[], existing: ReadonlySet<string>, s
   });
   return { present, packages };
 }
-
-const isUnreachable = (error: unknown): error is MirrorError => error instanceof MirrorError && error.status === 504;
 
 const offlineAdvice = `Run Drydock with its local server (npm start or drydock) and internet access, or ${addToCourse}.`;
 

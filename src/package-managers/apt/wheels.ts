@@ -4,7 +4,7 @@ import { zipSync } from 'fflate';
 import { type Bytes, FileTree } from '../../image-store/file-tree.ts';
 import { toBytes } from '../../lib/encoding/bytes.ts';
 import { messageOf } from '../../lib/errors.ts';
-import type { Client } from '../mirror/upstream.ts';
+import { type Client, isUnreachable } from '../mirror/upstream.ts';
 import { checkSizes, type DebianArchive, type Repository } from './archive.ts';
 import { configure } from './configure.ts';
 import { field } from './deb.ts';
@@ -109,7 +109,8 @@ export async function debianWheel(archive: DebianArchive, project: string, clien
   try {
     repository = await archive.open(client);
   } catch (error) {
-    client.note(messageOf(error));
+    // PyPI's own files may do.
+    if (!isUnreachable(error)) client.note(messageOf(error));
     return undefined;
   }
   const [name] = repository.index.candidates(recipe.debianPackage);

@@ -68,7 +68,15 @@ describe('Python packages', () => {
     const offline = openMirror({ isolated: true });
     expect(await offline.filesOf('my-lib')).toEqual([names[0]]);
     expect((await offline.get(`/_pypi/simple/my-lib/${names[0]}`)).status).toBe(200);
-    expect(await offline.notes()).toContain('only bundled and cached versions are available');
+    expect(await offline.notes()).toBe('drydock: working offline: only bundled and cached versions are available\n');
+  });
+
+  test('the reason for being offline is noted only for a missing package', async () => {
+    const { filesOf, notes } = openMirror({ isolated: true });
+    expect(await filesOf('native')).toEqual([bundledWheel]);
+    expect(await notes()).not.toContain('isolated');
+    await filesOf('other');
+    expect(await notes()).toMatch(/other is not bundled.*\(this sandbox is isolated/);
   });
 
   test.each([
@@ -123,7 +131,7 @@ describe('Python packages', () => {
     const offline = openMirror({ isolated: true });
     const explanation = /is not bundled, cached or among the course's packages, .*"packages" in course.yaml/;
     expect(await offline.filesOf('humanize')).toEqual([]);
-    expect(await offline.notes()).toMatch(new RegExp(`isolated.*\ndrydock: humanize ${explanation.source}\n$`));
+    expect(await offline.notes()).toMatch(new RegExp(`drydock: humanize ${explanation.source} \\(.*isolated.*\\)\n$`));
     expect(await (await offline.get('/_pypi/pins/humanize==4.9.0,native==2.0,native==1.0')).json()).toEqual({
       'humanize==4.9.0': expect.stringMatching(new RegExp(`^humanize==4.9.0 ${explanation.source}$`)),
       'native==2.0': expect.stringMatching(new RegExp(`${explanation.source}. Or change native==2.0 to native==1.0$`)),

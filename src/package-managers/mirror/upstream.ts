@@ -36,6 +36,12 @@ export class MirrorError extends Error {
 
 const isNotFound = (error: unknown) => error instanceof MirrorError && error.status === 404;
 
+export const isUnreachable = (error: unknown): error is MirrorError & { status: 504 } =>
+  error instanceof MirrorError && error.status === 504;
+
+const onlyLocalVersions = 'only bundled and cached versions are available';
+const offlineNote = `working offline: ${onlyLocalVersions}`;
+
 interface Download {
   bytes: Bytes;
   /** The URL that was requested, which may be on the user's mirror. */
@@ -86,7 +92,8 @@ export class Upstream {
       client.signal.throwIfAborted();
       const failure = error instanceof MirrorError ? error : new MirrorError(502, `${url} is not a package listing`);
       if (failure.status === 404) return { items: [] };
-      client.note(`only bundled and cached versions are available, because ${failure.message}`);
+      // An installation can succeed offline, so the caller reports the network error only if a package is missing.
+      client.note(isUnreachable(failure) ? offlineNote : `${onlyLocalVersions}, because ${failure.message}`);
       const urls = await this.#cache.urls();
       return { items: known.filter((item) => urls.has(item.url)), failure };
     }

@@ -34,14 +34,14 @@ async function install(request: string): Promise<Response> {
 
 test('a successful installation reports no failed request', async () => {
   expect((await install('lib')).headers.get('summary')).toBe(
-    'added 1 package (drydock: npm is offline, and uses bundled and cached versions)',
+    'added 1 package (drydock: working offline: only bundled and cached versions are available)',
   );
 });
 
 test("nor do the notes that follow the real npm's output", async () => {
   const note = vi.fn();
   await (await onStaticSite()).packument('lib', { note, signal: new AbortController().signal });
-  expect(note.mock.calls).toEqual([['npm is offline, and uses bundled and cached versions']]);
+  expect(note.mock.calls).toEqual([['working offline: only bundled and cached versions are available']]);
 });
 
 test.each([

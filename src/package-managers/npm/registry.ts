@@ -9,7 +9,7 @@ import { packageRegistries } from '../../lib/http/package-registries.ts';
 import { isObject } from '../../lib/is-object.ts';
 import { getOrInsert, pushTo } from '../../lib/maps.ts';
 import { unavailableNote } from '../mirror/unavailable.ts';
-import { type Client, MirrorError, type Upstream } from '../mirror/upstream.ts';
+import { type Client, isUnreachable, MirrorError, type Upstream } from '../mirror/upstream.ts';
 import type { Bundle } from '../pip-index/package-index.ts';
 import { hasInstallScript, type PackageJson } from './invocation.ts';
 import { type Hashes, matchesHash, readTarball } from './tarball.ts';
@@ -41,8 +41,6 @@ export interface NpmClient extends Client {
   /** Called when the request for a listing gets no response. */
   onOffline?(failure: MirrorError): void;
 }
-
-const offlineNote = 'npm is offline, and uses bundled and cached versions';
 
 export const npmName = String.raw`(?:@[\w-][\w.-]{0,99}/)?[a-zA-Z\d][\w.-]{0,213}`;
 
@@ -122,11 +120,9 @@ function indexBundle(files: Map<string, Bytes>): Map<string, Manifest[]> {
   return index;
 }
 
-const isOffline = (error: unknown): error is MirrorError => error instanceof MirrorError && error.status === 504;
-
 /** The advice is part of the error, and no note, because npm prints it only if it cannot do without the package. */
 const withAdvice = (error: unknown, what: string): unknown =>
-  isOffline(error) ? new MirrorError(504, `${unavailableNote(what)} (${error.message})`) : error;
+  isUnreachable(error) ? new MirrorError(504, `${unavailableNote(what)} (${error.message})`) : error;
 
 export class NpmRegistry {
   readonly #upstream: Upstream;
@@ -181,20 +177,11 @@ export class NpmRegistry {
     return (index.get(name) ?? []).map((each) => releaseOf(name, each));
   }
 
-  /** An installation can succeed offline, so this replaces the note that has the network error. */
   async #listing(name: string, client: NpmClient) {
     const url = `${packageRegistries.npm}/${name.replace('/', '%2f')}`;
     const accept = 'application/vnd.npm.install-v1+json, application/json;q=0.8';
-    const notes: string[] = [];
-    const collector = { signal: client.signal, note: (text: string) => notes.push(text) };
-    const listing = await this.#upstream.listing(url, accept, (text) => parsePackument(name, text), collector);
-
-    if (isOffline(listing.failure)) {
-      client.note(offlineNote);
-      client.onOffline?.(listing.failure);
-    } else {
-      for (const text of notes) client.note(text);
-    }
+    const listing = await this.#upstream.listing(url, accept, (text) => parsePackument(name, text), client);
+    if (isUnreachable(listing.failure)) client.onOffline?.(listing.failure);
     return listing;
   }
 }

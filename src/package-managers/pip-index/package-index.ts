@@ -111,8 +111,8 @@ export class PythonIndex {
   /** Wheels for other platforms are left out, because an emulated pip takes minutes to reject thousands of them. */
   async page(project: string, client: Client): Promise<object> {
     const name = normalizeName(project);
-    const { files: all, isOffline } = await this.#files(name, client);
-    if (all.length === 0 && isOffline) client.note(unavailableNote(name));
+    const { files: all, failure } = await this.#files(name, client);
+    if (all.length === 0 && failure) client.note(`${unavailableNote(name)} (${failure.message})`);
     const files = all.filter((file) => !isWheel(file) || isUsableWheel(file));
     if (all.length > 0 && files.length === 0) client.note(`${name} ${mismatch(all)}: ${withoutWheel(name)}`);
     return pageOf(name, files);
@@ -139,8 +139,8 @@ export class PythonIndex {
   async #checkPin(pin: string, client: Client): Promise<string | undefined> {
     const [project = '', version = ''] = pin.split('==');
     const name = normalizeName(project);
-    const { files, isOffline } = await this.#files(name, client);
-    if (files.length === 0 && isOffline) return unavailableNote(pin);
+    const { files, failure } = await this.#files(name, client);
+    if (files.length === 0 && failure) return unavailableNote(pin);
     if (files.length === 0) {
       return `no version of ${project} is available here: check the name, or remove it if the application can do without it`;
     }
@@ -148,7 +148,7 @@ export class PythonIndex {
     const pinned = files.filter((file) => canonical(versionOf(file)) === canonical(version));
     const mayInstall = (file: PythonFile) => (isWheel(file) ? isUsableWheel(file) : !alwaysCompiled.has(name));
     if (pinned.some(mayInstall)) return undefined;
-    if (pinned.length === 0 && isOffline) {
+    if (pinned.length === 0 && failure) {
       const hasOtherVersion = releases(files.filter(isUsableWheel)).length > 0;
       return hasOtherVersion ? `${unavailableNote(pin)}. Or ${remedy(project, version, files)}` : unavailableNote(pin);
     }
@@ -198,8 +198,8 @@ export class PythonIndex {
     return this.#upstream.file(url, listed ? verify : undefined, client);
   }
 
-  /** If `isOffline`, the registry may have further files. */
-  async #files(name: string, client: Client): Promise<{ files: IndexFile[]; isOffline: boolean }> {
+  /** After a `failure`, the registry may have further files. */
+  async #files(name: string, client: Client): Promise<{ files: IndexFile[]; failure: MirrorError | undefined }> {
     const url = `${packageRegistries.pypi}/${name}/`;
     const accept = `${simpleJson}, text/html;q=0.1`;
     const { items, failure } = await this.#upstream.listing(url, accept, parseProjectPage, client);
@@ -213,6 +213,6 @@ export class PythonIndex {
 
     const native = await this.#native?.(name, client);
     if (native && !bundle.has(native.filename)) files.push(native);
-    return { files, isOffline: failure !== undefined };
+    return { files, failure };
   }
 }
