@@ -91,7 +91,7 @@ netstat -ltnp | grep -o 1/nc; touch /tmp/old; find /tmp -name old -delete; ls /t
     prints: /7000\) open\nclosed\nhello\n1\/nc\nada\n\/root\n$/,
     quick: true,
   },
-  { image: 'hello-world', check: ['true'], prints: /Hello! .* has ended\.\nOne that stays: /, quick: true },
+  { image: 'hello-world', check: ['true'], prints: /Hello from Docker!\n.* and exited\.\n/, quick: true },
   {
     image: 'alpine:3.18',
     command: forever,
