@@ -25,6 +25,17 @@ function terminal(initial: Record<string, string> = {}) {
   return { io, shown, files };
 }
 
+test.each([
+  ['```sh\necho hi\n```', 1],
+  ['```\r\necho hi\r\n```', 1],
+  ["cat <<'END'\n```sh\necho hi\n```\nEND", 0],
+  ['`echo true`', 0],
+])('%j gets %i hints about a Markdown code fence', async (text, count) => {
+  const hints: string[] = [];
+  await runShell(text, { ...terminal().io, hint: (sentence) => hints.push(sentence) });
+  expect(hints.filter((hint) => hint.includes('code fence'))).toHaveLength(count);
+});
+
 test.each(commandNames)('help %s prints help', async (name) => {
   const { io, shown } = terminal();
   expect(await runShell(`help '${name}'`, io)).toBe(0);

@@ -41,6 +41,8 @@ type Interpreter = Pick<CommandContext, 'words' | 'script'>;
 
 const syntaxErrorExitCode = 2;
 const maxSessions = 32;
+/** As in bash, a fenced block runs as a command substitution, and its output as a command. */
+const openingFence = /^\s*```[\w-]*[ \t]*\n/;
 
 /** Converts a stored descriptor to an output of the current call. */
 function restoreOutput(output: Output | 1 | 2, io: ShellIo): Output {
@@ -131,6 +133,9 @@ export class SessionStack {
     this.left = false;
     let syntaxError: string | undefined;
     const script: Script = { source: plainText(text), pending: [], input: Input.from(io.stdin, io.tty !== undefined) };
+    if (openingFence.test(script.source)) {
+      io.hint?.('The lines with three backticks are a Markdown code fence: paste only the commands between them.');
+    }
     try {
       this.#logIn(io);
     } catch (error) {
