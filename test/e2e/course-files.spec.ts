@@ -125,7 +125,7 @@ test("a handout's commands and links reach its containers", { tag: '@release' },
   const server = 'cd examples && docker run --rm -p 8080:80 nginx';
   const commands = [session, remove, 'exit', server, 'ls'];
   const url = publish('files: ./labs', {
-    'labs/README.md': `\`\`\`sh\n${commands.join('\n')}\n\`\`\`\n[The site](http://127.0.0.1:8080/)`,
+    'labs/README.md': `\`\`\`sh\n${commands.join('\n')}\n\`\`\`\n[The site](http://127.0.0.1:8080/) [Missing](http://localhost:8080/none?a)`,
     'labs/examples/kept.txt': '',
   });
   const run = (command: string) => button(page, `Run ${command}`).click();
@@ -146,6 +146,8 @@ test("a handout's commands and links reach its containers", { tag: '@release' },
   await seeOnScreen(page, /kept\.txt/);
   await button(page, 'The site').click();
   await expect(page.frameLocator('#bench-preview iframe').getByRole('heading')).toHaveText('Welcome to nginx!');
+  await button(page, 'Missing').click();
+  await expect(page.frameLocator('#bench-preview iframe').getByRole('heading')).toHaveText('404 Not Found');
 });
 
 test('its classes and its image map work on Linux nodes', { tag: '@release' }, async ({ page }) => {

@@ -73,6 +73,7 @@
       ),
   );
   const key = $derived(site?.key);
+  const startPath = $derived(target?.path ?? '/');
   // Reload when the Service's endpoints change.
   const endpoints = $derived(
     target?.kind === 'services'
@@ -90,7 +91,7 @@
 
   $effect(() => {
     void key;
-    address = typed = '/';
+    address = typed = startPath;
     previousAddresses = [];
     typedUrls.clear();
     isWaiting = false;
@@ -99,6 +100,7 @@
 
   $effect(() => {
     void endpoints;
+    void startPath;
     if (visible && key && connection.cluster) untrack(() => void load({ gently: true }));
   });
 
