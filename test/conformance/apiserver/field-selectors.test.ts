@@ -137,8 +137,9 @@ skipIf(found.missing).describe('field selectors', () => {
   }, 600_000);
   afterAll(() => pair?.stop());
 
-  const namesOf = (objects: { metadata: { name: string } }[]) =>
-    objects.map(({ metadata }) => metadata.name).filter((name) => name.startsWith('selected-'));
+  /** A watch's bookmark has no name. */
+  const namesOf = (objects: { metadata: { name?: string } }[]) =>
+    objects.map(({ metadata }) => metadata.name ?? '').filter((name) => name.startsWith('selected-'));
 
   /** The selected names or the error of each server. A selector that only ours accepts must get a warning. */
   async function compare(method: string, path: string, selector: string, query = ''): Promise<string[] | string> {
