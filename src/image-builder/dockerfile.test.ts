@@ -65,7 +65,7 @@ x
 RUN true
 ONBUILD USER 1
 HEALTHCHECK --retries=3 --interval=90s CMD a
-CMD echo "$A"`);
+CMD echo "$A\u00a0"`);
   expect(image.document.history?.map(({ created_by }) => created_by)).toEqual([
     'ARG A=1 B',
     'ENV C=1  2',
@@ -73,7 +73,7 @@ CMD echo "$A"`);
     'COPY --chown=1 a.txt <<x /1/ # buildkit',
     'RUN |2 A=1 B= /bin/sh -c true # buildkit',
     `HEALTHCHECK &{["CMD-SHELL" "a"] "1m30s" "0s" "0s" "0s" '\\x03'}`,
-    'CMD ["/bin/sh" "-c" "echo \\"$A\\""]',
+    'CMD ["/bin/sh" "-c" "echo \\"$A\\u00a0\\""]',
   ]);
 });
 
