@@ -7,7 +7,7 @@ import { skipIf } from '../lib/testing/skip.ts';
 import { noImage } from '../machine/testing/image.ts';
 import { Shell } from '../shell/shell.ts';
 
-const patience = { timeout: 60_000, interval: 200 };
+const pollOptions = { timeout: 60_000, interval: 200 };
 
 skipIf(noImage).describe('docker', { timeout: 180_000 }, () => {
   let cluster: AddonCluster;
@@ -18,7 +18,7 @@ skipIf(noImage).describe('docker', { timeout: 180_000 }, () => {
     return stdout + stderr;
   };
   const until = (line: string, pattern: RegExp) =>
-    expect.poll(async () => (await cluster.sh(line)).stdout, patience).toMatch(pattern);
+    expect.poll(async () => (await cluster.sh(line)).stdout, pollOptions).toMatch(pattern);
   const inspect = async (name: string, template: string) =>
     (await ok(`docker inspect -f '${template}' ${name}`)).trim();
 
@@ -37,7 +37,7 @@ skipIf(noImage).describe('docker', { timeout: 180_000 }, () => {
       exited: new Shell().run(line, io),
       type: (text: string) => void keyboard.write(toBytes(text)),
       interrupt: () => ctrlC.abort(),
-      shows: (pattern: RegExp) => expect.poll(() => screen, patience).toMatch(pattern),
+      shows: (pattern: RegExp) => expect.poll(() => screen, pollOptions).toMatch(pattern),
     };
   }
 
@@ -97,7 +97,7 @@ skipIf(noImage).describe('docker', { timeout: 180_000 }, () => {
       const [high = 0, low = 1] = output.split('\n').map(Number.parseFloat);
       return Math.round(high / low);
     };
-    await expect.poll(ratio, patience).toBe(4);
+    await expect.poll(ratio, pollOptions).toBe(4);
     await ok('docker rm -f low high');
 
     const quota = 'docker run --cpu-period 50000 --cpu-quota 25000 busybox cat /sys/fs/cgroup/cpu.max';
