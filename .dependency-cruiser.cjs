@@ -6,7 +6,7 @@ const layers = [
   ['ui', 'cli'],
   ['lessons', 'bridge'],
   ['shell', 'assignments', 'manifests'],
-  ['docker', 'compose', 'kubeadm', 'yq'],
+  ['docker', 'compose', 'kubeadm', 'yq', 'whatif'],
   ['cluster', 'kubectl', 'helm', 'etcdctl', 'explain'],
   ['controllers', 'scheduler', 'kubelet', 'proxy', 'addons'],
   ['dockerd'],
@@ -68,6 +68,7 @@ const folderLayers = {
     ['app', 'manual'],
     ['learn', 'terminal', 'inspector', 'guide', 'preview', 'recovery'],
     ['editor', 'logs'],
+    ['whatif'],
     ['share'],
     ['views'],
     ['faults', 'kubeadm', 'rewind'],
@@ -208,7 +209,7 @@ module.exports = {
       severity: 'error',
       comment: 'all other modules use its HTTP API',
       from: {
-        path: '^src/(?!apiserver|assignments/simulation|cluster|bridge|cli)',
+        path: '^src/(?!apiserver|(assignments|whatif)/simulation|cluster|bridge|cli)',
         pathNot: testCode,
       },
       to: { path: '^src/apiserver/' },
@@ -218,7 +219,7 @@ module.exports = {
       severity: 'error',
       comment: 'state is behind the API server',
       from: {
-        path: '^src/(?!apiserver|etcd|assignments/simulation|cluster|bridge|cli)',
+        path: '^src/(?!apiserver|etcd|(assignments|whatif)/simulation|cluster|bridge|cli)',
         pathNot: testCode,
       },
       to: { path: '^src/etcd/' },
@@ -227,7 +228,7 @@ module.exports = {
       name: 'env-hosts-are-not-imported-by-components',
       severity: 'error',
       comment: 'a component is given its Env; only what assembles a cluster chooses the host',
-      from: { path: '^src/(?!env|assignments|cluster|bridge|cli|ui|shell)', pathNot: testCode },
+      from: { path: '^src/(?!env|assignments|whatif|cluster|bridge|cli|ui|shell)', pathNot: testCode },
       to: { path: '^src/env/(worker|simulated|node)/' },
     },
     {

@@ -84,6 +84,8 @@ export interface NodeConfig {
   engine?: string;
   /** Capacity in MiB, except for Docker hosts. Users write `resources: {memory: 512Mi}` (node-resources.ts). */
   memory?: number;
+  /** What a hollow node reports, instead of `memory` and the defaults. `cpu` is in cores. */
+  capacity?: { cpu: number; memoryBytes: number; pods: number };
   labels?: Record<string, string>;
   /** The name of an entry of `racks`. */
   rack?: string;

@@ -1,0 +1,21 @@
+// What a worker does for `whatif`. Arguments and results are plain data, and depend only on the arguments, so the
+// report is the same with any number of workers.
+
+import type { Disruption, Outcome } from '../report.ts';
+import type { Scenario } from '../scenario.ts';
+
+/** The cluster just before any disruption, for a replay. */
+export interface StartingState {
+  /** Cluster time, in ms since the epoch. */
+  now: number;
+  /** The contents of etcd. */
+  entries: { key: string; value: string }[];
+}
+
+export interface Simulator {
+  /** Sets the scenario of the other calls. */
+  load(scenario: Scenario): Promise<void>;
+  /** Outcomes by `keyOf`. With no disruption, what is wrong from the start. */
+  experiment(seed: number, disruptions: readonly Disruption[]): Promise<Record<string, Outcome>>;
+  startingState(seed: number): Promise<StartingState>;
+}

@@ -1,0 +1,83 @@
+// The result of `whatif`. It is plain data without sentences: text/ has the words, and `-o json` prints it.
+
+import type { Cause } from './causes/cause.ts';
+import type { Assumption, NotModelled, ObjectName, ScenarioWorkload } from './scenario.ts';
+
+export type Disruption =
+  | { type: 'deletePod'; workload: ObjectName }
+  | { type: 'drainNode'; node: string }
+  | { type: 'loseNode'; node: string }
+  | { type: 'loseRack'; rack: string; nodes: string[] }
+  | { type: 'loseZone'; zone: string; nodes: string[] }
+  | { type: 'rollout'; workload: ObjectName }
+  | { type: 'badRollout'; workload: ObjectName }
+  | { type: 'loseControlPlane' };
+
+/** From best to worst. */
+export const verdicts = ['unaffected', 'reduced', 'down', 'stuck'] as const;
+export type Verdict = (typeof verdicts)[number];
+
+/** What happened to one Service or workload in one simulation. Durations are totals, in whole seconds. */
+export interface Outcome {
+  verdict: Verdict;
+  /** Working pods before the disruption, and the fewest during it. */
+  working: { before: number; fewest: number };
+  /** Time with fewer working pods than before, but at least one. */
+  reducedSeconds: number;
+  /** Time without any working pod. */
+  downSeconds: number;
+  /** Services only: time during which a pod that is dead, or not yet serving, got traffic. */
+  deadTrafficSeconds: number;
+  /** It was still down at the end, so `downSeconds` is only how long it was observed. */
+  staysDown: boolean;
+  /** What decided it, most important first. Never empty if it is down or stuck. */
+  causes: Cause[];
+}
+
+/** The worst outcome among the seeds. */
+export interface Cell extends Outcome {
+  /** The first seed with this outcome, which the replay uses. */
+  seed: number;
+  /** How many seeds had this verdict. */
+  seedsWithVerdict: number;
+  /** The outcome with the pods where they are in the learner's cluster. */
+  currentPlacement?: Outcome;
+}
+
+export interface Row {
+  /** One disruption, or two with `--faults=2`. Empty for what is wrong before any disruption. */
+  disruptions: Disruption[];
+  /** By `keyOf` the Service or workload. One that every seed left unaffected has no entry. */
+  cells: Record<string, Cell>;
+}
+
+export interface Report {
+  /** `fails`: a Service is down or something is stuck. `inconclusive`: neither, but a column could not be modelled. */
+  result: 'survives' | 'fails' | 'inconclusive';
+  source: 'cluster' | 'files';
+  nodes: string[];
+  seeds: number;
+  /** With `--faults=2`: how many pairs there are, and how many the budget allowed. */
+  pairs?: { possible: number; tried: number; budget: number };
+  services: ObjectName[];
+  workloads: ScenarioWorkload[];
+  rows: Row[];
+  notModelled: NotModelled[];
+  assumptions: Assumption[];
+}
+
+export interface RunOptions {
+  faults: 1 | 2;
+  /** Seeds are 1 to this number. In a scenario from a cluster, seed 1 has the current placement. */
+  seeds: number;
+  /** The most pairs to try. */
+  budget: number;
+}
+
+export const defaultOptions: RunOptions = { faults: 1, seeds: 3, budget: 100 };
+
+/** In simulations: one for each row and seed. */
+export interface Progress {
+  done: number;
+  total: number;
+}

@@ -1,0 +1,25 @@
+// A simulated cluster that runs a scenario: the real control plane and kubelets, in virtual time.
+
+import type { KubernetesObject, Resource } from '../../client/index.ts';
+import type { Faults } from '../../cluster/cluster.ts';
+import type { Simulation } from '../../env/simulated/simulation.ts';
+import type { CycleRecord } from '../../env/trace-payloads/scheduling.ts';
+
+export interface World {
+  /** Time passes only while it is run. */
+  readonly simulation: Simulation;
+  /** The API server, as the administrator. */
+  fetch(path: string, init?: RequestInit): Promise<Response>;
+  /** Takes the names of `processes`. A node's process has the node's name. */
+  readonly faults: Pick<Faults, 'kill' | 'start'>;
+  processes(): readonly { name: string; role: string }[];
+  /** The objects in etcd. It needs no API server, and takes no virtual time. Callers must not change them. */
+  all<T extends KubernetesObject>(resource: Resource<T>): readonly T[];
+  /** Whether all of a pod's containers really serve requests now, whatever its status says. */
+  isServing(podUid: string): boolean;
+  /** Calls back at the virtual time at which an object of `kind` was written or, with no kind, `isServing` changed. */
+  onChange(listener: (kind?: string) => void): () => void;
+  /** The scheduler's last attempt for a pod, if no node fitted. */
+  failedScheduling(podUid: string): CycleRecord | undefined;
+  stop(): Promise<void>;
+}
