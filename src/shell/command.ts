@@ -7,6 +7,7 @@ import type { PacketPath } from '../explain/packet-path/model.ts';
 import type { ShellFiles } from '../files/shell-files.ts';
 import type { KubectlIo } from '../kubectl/io.ts';
 import { manualUrl } from '../lib/manual.ts';
+import type { WhatIfHost } from '../whatif/host.ts';
 import type { CommandRecord } from './commands/why/failed-commands.ts';
 import type { ArrayEntries, State } from './interpreter/state.ts';
 import type { Input, Output } from './interpreter/streams.ts';
@@ -43,6 +44,8 @@ export interface ShellIo extends KubectlIo {
   offerPreset?(): void;
   /** Draws the result of `trace` in the Network view. */
   showPacketPath?(path: PacketPath): void;
+  /** Loads the page's workers and last run for `whatif`. Without it, the simulations run on the shell's thread. */
+  whatif?(): Promise<WhatIfHost>;
 }
 
 /** Where a node keeps the notices about replaced installers, until a scenario shows them in the terminal. */

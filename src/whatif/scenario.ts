@@ -54,17 +54,68 @@ export interface NotModelled {
 }
 
 export type NotModelledReason =
+  /** Its controller does not run in the simulation. Gateways and their routes are among these. */
   | { type: 'customResource' }
+  /** A Job, a CronJob, or a Pod that is not restarted and that no Service selects. */
   | { type: 'runsToCompletion' }
+  /** It has the annotation helm.sh/hook. `hook` is its value, such as "test". */
+  | { type: 'helmHook'; hook: string }
+  /** A workload or Service that a custom resource, or an object that is not in the input, controls. */
+  | { type: 'ownedBy'; owner: ObjectName }
+  /** A workload that an add-on installed. */
+  | { type: 'addon'; addon: string }
+  /** An admission webhook or policy, or an APIService. It is never called. */
+  | { type: 'apiExtension' }
+  /** An Ingress. Only the Services behind it are judged. */
+  | { type: 'ingress' }
+  | { type: 'networkPolicy' }
+  /** A HorizontalPodAutoscaler. Its target has the assumption `fixedReplicas`. */
+  | { type: 'autoscaler' }
+  // Services
   | { type: 'externalName' }
   | { type: 'noSelector' }
   | { type: 'selectsNoModelledPods' }
-  | { type: 'missingDependency'; dependency: ObjectName };
+  /** It also selects the pods of a workload that is not modelled. */
+  | { type: 'selectsUnmodelledPods'; workload: ObjectName }
+  // Workloads
+  | { type: 'missingDependency'; dependency: ObjectName }
+  /** In the learner's cluster. `reason` is the container's, such as CrashLoopBackOff, and absent if it is running. */
+  | { type: 'notReady'; pod: string; reason?: string }
+  | { type: 'customScheduler'; schedulerName: string }
+  /** Such as nvidia.com/gpu or hugepages-2Mi. */
+  | { type: 'extendedResource'; resource: string }
+  /** Its pods claim devices through `resourceClaims`. */
+  | { type: 'resourceClaims' }
+  /** A scheduling or readiness gate, which only another controller opens. */
+  | { type: 'gate'; field: 'schedulingGates' | 'readinessGates'; gate: string }
+  /** An inline disk, such as `iscsi`, whose attachment to a node is not simulated. */
+  | { type: 'unsupportedVolume'; volume: string; volumeType: string }
+  /** It needs a label that the generated nodes lack. Node objects in the input can supply it. */
+  | { type: 'needsNodeLabel'; label: string };
 
 /** A simplification that applies to an object that is modelled. */
 export type Assumption = { object: ObjectName } & (
   | { type: 'noReadinessProbe' }
+  /** Its HorizontalPodAutoscaler is not simulated. */
   | { type: 'fixedReplicas'; replicas: number }
+  /** A ConfigMap, Secret, ServiceAccount, PriorityClass (with priority 0) or RuntimeClass that is not in the input. */
+  | { type: 'dependencyExists'; dependency: ObjectName }
+  /** Its volumes are disks that attach to one node at a time. `storageClass` is absent for a PersistentVolume. */
+  | { type: 'networkDisk'; storageClass?: string }
+  /** Its volumes are file shares that all nodes can mount at once. */
+  | { type: 'sharedVolume'; storageClass?: string }
+  /** An inline volume, such as `nfs` or `csi`, can be mounted on every node. */
+  | { type: 'volumeOnEveryNode'; volume: string; volumeType: string }
+  /** It has `imagePullPolicy: Never`, and every node is taken to have the image. */
+  | { type: 'imageOnEveryNode' }
+  /** A paused Deployment is resumed, or a rollout in progress is complete: all pods have the current template. */
+  | { type: 'rolloutComplete' }
+  /** It is placed by zone and `--zones` was not given, so the generated nodes are spread over this many. */
+  | { type: 'zones'; zones: number }
+  /** The size of every generated node, if pods request resources. `object` is the first node. */
+  | { type: 'nodeSize'; cpu: number; memoryBytes: number }
+  /** The Node is not Ready now, and is left out of the simulation. */
+  | { type: 'nodeDown' }
 );
 
 export interface Scenario {
