@@ -1,0 +1,38 @@
+// Saves a run, together with the earlier report that its table is compared with.
+
+import { timingAnnotations } from '../api/helpers/simulated-timing.ts';
+import type { Run, WhatIfHost } from './host.ts';
+import type { Report } from './report.ts';
+import { keyOf, type Scenario } from './scenario.ts';
+
+const timingKeys = new Set<string>(Object.values(timingAnnotations));
+
+/** Ignores the pods' placement and timing, which change without an edit. */
+export function hasSameInput(first: Scenario, second: Scenario): boolean {
+  const serialize = ({ nodes, objects }: Scenario) =>
+    JSON.stringify([nodes, objects], (key, value) => (timingKeys.has(key) ? undefined : value));
+  return serialize(first) === serialize(second);
+}
+
+const columnKeys = ({ services, workloads }: Report) => [...services, ...workloads].map(keyOf);
+
+function isSameApplication(first: Report, second: Report): boolean {
+  const keys = new Set(columnKeys(first));
+  return columnKeys(second).some((key) => keys.has(key));
+}
+
+function previousReport(last: Run | undefined, { scenario, report }: Run): Report | undefined {
+  if (!last || !isSameApplication(last.report, report)) return undefined;
+  // Repeating a run keeps showing what the last edit changed.
+  const isRepetition =
+    hasSameInput(last.scenario, scenario) && JSON.stringify(last.report.rows) === JSON.stringify(report.rows);
+  return isRepetition ? last.previous : last.report;
+}
+
+/** Resolves with the saved run. */
+export async function recordRun(host: Pick<WhatIfHost, 'lastRun' | 'saveRun'>, finished: Run): Promise<Run> {
+  const previous = previousReport(await host.lastRun(), finished);
+  const run = { ...finished, previous };
+  await host.saveRun(run);
+  return run;
+}
