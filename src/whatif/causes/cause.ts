@@ -1,14 +1,84 @@
-// Why an outcome was what it was: the field that decided it.
+// Why an outcome was what it was: the field that decided it. A cause holds nothing that is particular to one
+// experiment, such as a pod's name, so the cells that share it can be listed together.
 
 import type { Json } from '../../env/env.ts';
 import type { ObjectName } from '../scenario.ts';
 
-interface DecidingField {
+export interface DecidingField {
+  /** The object to edit: a workload, never one of its pods. */
   object: ObjectName;
-  /** A path in the object, such as spec.replicas. */
-  field: string;
+  /** A path in the object, such as spec.replicas. Omitted if none of the user's fields decided the outcome. */
+  field?: string;
   /** Omitted if the field is not set. */
   value?: Json;
 }
 
-export type Cause = DecidingField & { type: 'singleReplica' };
+/** What several pods were lost with. `nodes` is a pair of faults. */
+export type FailureDomain = 'node' | 'nodes' | 'rack' | 'zone';
+
+/** Why a workload's spreading rule did not separate its replicas. */
+export type SpreadingFlaw = 'missing' | 'preferred' | 'selectsOtherPods' | 'otherTopology' | 'allowsSkew';
+
+/** The rule for which the scheduler rejected a node. */
+export type SchedulingRule =
+  | 'requests'
+  | 'podCount'
+  | 'podAntiAffinity'
+  | 'podAffinity'
+  | 'topologySpread'
+  | 'nodeAffinity'
+  | 'taint'
+  | 'hostPort';
+
+type Reason =
+  // Why every pod was lost at once.
+  | { type: 'singleReplica' }
+  | { type: 'tooFewReplicas' }
+  | { type: 'barePod' }
+  | { type: 'notSpread'; domain: FailureDomain; flaw: SpreadingFlaw }
+  | { type: 'confinedToNodes' }
+  | { type: 'drawnTogether' }
+  | { type: 'sharedVolume' }
+  | { type: 'preempted'; by?: ObjectName }
+  // Rollouts.
+  | { type: 'recreate' }
+  | { type: 'maxUnavailable' }
+  | { type: 'rolloutDeadlock' }
+  | { type: 'rolloutHeld' }
+  // Probes and termination.
+  | { type: 'noReadinessProbe' }
+  | { type: 'livenessKills' }
+  | { type: 'lateProbe' }
+  | { type: 'slowTermination' }
+  | { type: 'noPreStop' }
+  // PodDisruptionBudgets.
+  | { type: 'noBudget' }
+  | { type: 'budgetSelectsNothing' }
+  | { type: 'budgetTooLoose' }
+  | { type: 'budgetBlocks' }
+  | { type: 'budgetAwaitsPods' }
+  | { type: 'overlappingBudgets'; others: string[] }
+  // Why a replacement came late, or never.
+  | { type: 'evictionDelay'; seconds: number }
+  | { type: 'neverEvicted' }
+  | { type: 'statefulPodOnLostNode' }
+  | { type: 'orderedReady' }
+  | { type: 'volumeOnLostNode' }
+  | { type: 'volumeHeldByOldPod'; claim: string }
+  | { type: 'volumeHeldByOtherPod' }
+  | { type: 'volumeNodeAffinity'; claim: string }
+  | { type: 'unboundClaim' }
+  | { type: 'unschedulable'; rule: SchedulingRule }
+  | { type: 'rejectedByPlugin'; plugin: string }
+  | { type: 'noNodeLeft' }
+  | { type: 'quota'; workload: ObjectName }
+  | { type: 'controlPlaneDown' }
+  // Services.
+  | { type: 'serviceSelector' }
+  | { type: 'targetPort' }
+  | { type: 'publishNotReadyAddresses' }
+  | { type: 'localTrafficPolicy' }
+  | { type: 'nodeFailureDetection' }
+  | { type: 'unknown' };
+
+export type Cause = DecidingField & Reason;
