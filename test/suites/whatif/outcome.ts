@@ -1,0 +1,26 @@
+// The terms in which predictions, the results of `whatif` and measurements are compared.
+
+export const disruptionKinds = [
+  'delete-pod',
+  'drain',
+  'lose-node',
+  'lose-zone',
+  'rollout',
+  'bad-rollout',
+  'lose-control-plane',
+] as const;
+export type DisruptionKind = (typeof disruptionKinds)[number];
+
+/** From best to worst. */
+export const verdicts = ['unaffected', 'reduced', 'down', 'stuck'] as const;
+export type Verdict = (typeof verdicts)[number];
+
+export type Column = `${'Service' | 'Deployment' | 'StatefulSet' | 'DaemonSet'}/${string}`;
+
+export interface Outcome {
+  verdict: Verdict;
+  /** Infinity if it stays down. Default: 0. */
+  downSeconds?: number;
+  /** Only for a Service. Default: 0. */
+  deadTrafficSeconds?: number;
+}
