@@ -76,3 +76,8 @@ test('a node joins the chosen rack or the emptiest one, while its subnet has roo
   expect(() => pool.add({ rack: 'rack-a' })).toThrow('The subnet of rack-a has no free IP address');
   expect(() => pool.add({ rack: 'rack-c' })).toThrow('There is no rack "rack-c"');
 });
+
+test('does not add a node whose name a hollow node already has', () => {
+  const nodes: NodeConfig[] = [{ role: 'control-plane' }, { role: 'worker', runtime: 'hollow', name: 'node-2' }];
+  expect(start({ ...defaultClusterConfig, nodes }).pool.add).toThrow('already in use');
+});

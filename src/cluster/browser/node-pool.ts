@@ -38,12 +38,20 @@ export function nodePoolOf(cluster: Changeable, keep: (config: ClusterConfig) =>
     return racksWithCapacity().includes(rack) ? undefined : `The subnet of ${rack} has no free IP address`;
   }
 
+  /** A hollow node may have been given any name. */
+  function isNextNameTaken(): boolean {
+    const { config } = cluster;
+    const names = workerNodes({ ...config, nodes: [...config.nodes, { role: 'worker' }] }).map(({ name }) => name);
+    return new Set(names).size < names.length;
+  }
+
   function whyNot(change: 'add' | 'remove', rack?: string): string | undefined {
     const workers = workerNodes(cluster.config);
     if (leaving) return `${leaving} is being removed`;
     if (cluster.dockerLink) return 'Set the number of nodes with drydock up --nodes=N';
     if (workers.some(({ runtime }) => runtime === 'docker')) return 'Remove the Docker hosts first';
     if (change === 'remove') return workers.length > 1 ? undefined : 'At least one node is required';
+    if (isNextNameTaken()) return 'The name of the next node is already in use';
     const machines = workers.filter(({ runtime }) => runtime !== 'hollow').length;
     if (machines >= limits.linuxNodes) return `The limit is ${limits.linuxNodes} Linux nodes`;
     return workers.length >= limits.nodes ? `The limit is ${limits.nodes} nodes` : whyNotIn(rack);

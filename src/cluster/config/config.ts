@@ -89,8 +89,9 @@ export interface NodeConfig {
   labels?: Record<string, string>;
   /** The name of an entry of `racks`. */
   rack?: string;
-  /** Name and IP address, if not derived from the node's position. A configuration file cannot set them. */
+  /** Default: derived from the node's position. A configuration file can set it only for a hollow worker. */
   name?: string;
+  /** Default: derived from the node's position. A configuration file cannot set it. */
   ip?: string;
   /** Default: assigned by the node IPAM controller. A configuration file cannot set it. */
   podCidr?: string;

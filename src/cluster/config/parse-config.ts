@@ -16,6 +16,7 @@ import {
 } from './config.ts';
 import { type Fields, object, oneOf, show, whole } from './fields.ts';
 import { nodeMemory, readResources } from './node-resources.ts';
+import { checkNodeNames, readHollowFields } from './parse-hollow-node.ts';
 import { readRacks } from './parse-racks.ts';
 
 const clusterName = /^[a-z0-9]([-a-z0-9]{0,30}[a-z0-9])?$/;
@@ -89,7 +90,9 @@ function readConfig(value: unknown, errors: string[]): ClusterConfig {
   };
   if (config.kubeadm?.bare) config.networking.disableDefaultCNI = true;
   const racks = readRacks(fields['racks'], config, errors);
-  return racks ? { ...config, racks } : config;
+  if (racks) config.racks = racks;
+  checkNodeNames(config, errors);
+  return config;
 }
 
 function readNodes(value: unknown, errors: string[]): NodeConfig[] {
@@ -114,7 +117,8 @@ function readNodes(value: unknown, errors: string[]): NodeConfig[] {
 }
 
 function readNode(value: unknown, path: string, errors: string[]): NodeConfig {
-  const fields = object(value, path, ['role', 'runtime', 'resources', 'memory', 'labels', 'rack'], errors);
+  const known = ['role', 'runtime', 'resources', 'memory', 'labels', 'rack', 'name', 'capacity'];
+  const fields = object(value, path, known, errors);
   const node: NodeConfig = { role: oneOf(fields['role'], `${path}.role`, ['control-plane', 'worker'], errors) };
   if (fields['runtime'] !== undefined)
     node.runtime = oneOf<'linux' | 'hollow'>(fields['runtime'], `${path}.runtime`, ['linux', 'hollow'], errors);
@@ -123,6 +127,7 @@ function readNode(value: unknown, path: string, errors: string[]): NodeConfig {
   const { memory } = readResources(fields['resources'], `${path}.resources`, errors);
   if (memory && node.memory) errors.push(`${path}.memory: Forbidden: may not be set together with resources.memory`);
   if (memory) node.memory = memory;
+  readHollowFields(fields, node, path, errors);
   // Checked by readRacks.
   if (fields['rack'] !== undefined) node.rack = fields['rack'] as string;
   if (fields['labels'] !== undefined)

@@ -29,7 +29,7 @@ test.each([
   ['nothing', new Blob([]), /not a Drydock sandbox/],
   ['another program’s file', () => pack({ kind: 'Save' }), /not a Drydock sandbox/],
   ['JSON that is no object', () => pack(null), /not a Drydock sandbox/],
-  ['a later format', () => pack({ kind: 'DrydockSandbox', format: 12 }), /newer version/],
+  ['a later format', () => pack({ kind: 'DrydockSandbox', format: 13 }), /newer version/],
   [
     'a negative extent',
     () => packSandbox({ ...content, data: { disks: [{ name: 'a', extents: [[-1, 1]] }], blobs: [], images: [] } }),
@@ -136,6 +136,7 @@ test.each([
   [5, { addons: ['ingress-nginx'], disabledAddons: ['coredns'] }],
   [6, { addons: ['istio'], addonValues: { istio: { profile: 'minimal' } } }],
   [9, racksConfig()],
+  [12, { nodes: [...defaultClusterConfig.nodes, { role: 'worker', runtime: 'hollow', name: 'a' } as const] }],
 ])('format %i holds the configuration %j, in a recipe and in a backup', async (format, fields) => {
   const config = { ...defaultClusterConfig, ...fields };
   for (const sandbox of [

@@ -70,7 +70,7 @@ export function sizeOfData({ disks = [], blobs = [] }: Partial<DataIndex>): numb
 }
 
 const kind = 'DrydockSandbox';
-const format = 11;
+const format = 12;
 /** The longest string that V8 can hold. */
 const maxJsonSize = 2 ** 29;
 /** Larger than the chunks of Blob.stream(), each of which can take seconds on a busy machine. */
@@ -78,11 +78,12 @@ const sliceSize = 512 * 1024;
 
 /** The oldest format that can hold the content. Each test is for a feature that its format introduced. */
 function formatOf(content: SandboxContent | SandboxRecipe): number {
-  if ('kept' in content && content.processDisks) return 11;
   const config = 'kept' in content ? storedConfig((key) => content.kept[key] ?? null) : content.config;
+  // A stored configuration has not been validated.
+  if (config.nodes?.some(({ name, capacity }) => name !== undefined || capacity !== undefined)) return 12;
+  if ('kept' in content && content.processDisks) return 11;
   const staticPods = 'kept' in content ? content.staticPods : undefined;
   const nodeBlobs = Object.values(staticPods ?? {}).flatMap(Object.keys);
-  // A stored configuration has not been validated.
   if (config.kubeadm?.bare || config.kubeadm?.version || nodeBlobs.includes(installedBlob)) return 10;
   if (config.kubeadm && 'kept' in content && content.store?.includes('k8s:enc:')) return 10;
   if (config.racks || config.networking?.disableDefaultCNI) return 9;

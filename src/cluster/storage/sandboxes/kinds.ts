@@ -18,6 +18,9 @@ export const removedLessonOwner = '~@removed';
 export const isLessonSandbox = ({ slot, owner }: Pick<Sandbox, 'slot' | 'owner'>): boolean =>
   slot === lessonSlot && owner !== undefined && !owner.startsWith('exam/');
 
+/** The slot that the replays of `whatif` share. A duplicate or fork of one has no slot: it is the learner's own. */
+export const replaySlot = 'replay';
+
 const dockerSlotPrefix = 'docker-';
 
 /** The slot of the sandbox that stores the objects of a cluster from `drydock up`. */
