@@ -15,7 +15,7 @@ export interface Run {
   scenario: Scenario;
   options: RunOptions;
   report: Report;
-  /** The last report of the same application that differed from this one, to show what an edit changed. */
+  /** The report of the same application before the last edit, to show what that changed. `recordRun` sets it. */
   previous?: Report;
 }
 
@@ -25,11 +25,17 @@ export interface ReplayRequest {
   column: string;
 }
 
+/** The sandbox of a replay. A browser may block its new tab without telling the page, so show the URL. */
+export interface OpenedReplay {
+  title: string;
+  url: string;
+}
+
 export interface WhatIfHost {
   openPool(): SimulatorPool;
   /** The terminal and the page's table share the last run. */
   lastRun(): Promise<Run | undefined>;
   saveRun(run: Run): Promise<void>;
-  /** Opens a cell of the last run in a new sandbox. Only in the page. */
-  openReplay?(request: ReplayRequest): Promise<void>;
+  /** Opens a cell of the last run in a new sandbox. Only in a page that has sandboxes. */
+  openReplay?(request: ReplayRequest): Promise<OpenedReplay>;
 }

@@ -12,6 +12,9 @@ export const dataOf = (id: string): string => `drydock-data/${id}/`;
 
 export const filesDatabaseOf = (id: string): string => `${dataOf(id)}files`;
 
+/** The disk that holds the last run of `whatif`. */
+export const whatIfDiskOf = (id: string): string => `${dataOf(id)}whatif`;
+
 /** The disk that a sandbox's nodes share for images. */
 export function imageDiskOf(id: string): string {
   if (id.startsWith(idPrefix)) return `${dataOf(id)}images`;

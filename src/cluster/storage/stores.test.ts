@@ -12,6 +12,7 @@ test.each([
   ['indexedDB', 'drydock images', 'sandbox'],
   ['indexedDB', `${damagedPrefix}drydock/sandbox-1/etcd-1/1`, 'sandbox'],
   ['indexedDB', 'drydock-data/sandbox-1/files', 'sandbox'],
+  ['indexedDB', 'drydock-data/sandbox-1/whatif', 'sandbox'],
   ['indexedDB', 'drydock-data/sandbox-1/unknown', undefined],
   ['indexedDB', 'drydock-learner/unknown', undefined],
   ['caches', 'drydock page https://drydock.test/ 1', 'cache'],

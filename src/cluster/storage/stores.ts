@@ -1,7 +1,17 @@
 // Everything that Drydock stores in a browser. This list decides what is scoped to a sandbox, what a sandbox file and
 // a backup carry, and what deleting a sandbox erases. A course's names may also have its prefix (site/course.ts).
 
-import { asideDisk, dataOf, diskOf, filesDatabaseOf, firstId, imageDiskOf, layerDisk, packageDisk } from './names.ts';
+import {
+  asideDisk,
+  dataOf,
+  diskOf,
+  filesDatabaseOf,
+  firstId,
+  imageDiskOf,
+  layerDisk,
+  packageDisk,
+  whatIfDiskOf,
+} from './names.ts';
 import { coursePrefix } from './site/course.ts';
 
 type Area = 'localStorage' | 'sessionStorage' | 'indexedDB' | 'opfs' | 'caches';
@@ -86,7 +96,7 @@ const stores: Store[] = [
     'seed rewind history arriving shared-note guide-away namespace predict every-step',
     'files file-open file-tabs file-tree applied rendered-open course',
     'lesson-open lesson-shown lesson-last lesson-files',
-    'exam-foreign foreign',
+    'exam-foreign foreign whatif-replay',
   ].map((names): Store => ({ owner: 'sandbox', backup: 'file', volatile: true, ...settings(names) })),
   { owner: 'sandbox', backup: 'private', volatile: true, ...settings('pki breakpoints') },
   { owner: 'sandbox', ...settings('election clock volumes docker etcd dotfile-base') },
@@ -96,6 +106,7 @@ const stores: Store[] = [
   { owner: 'sandbox', backup: 'file', ...named('indexedDB', (id) => [filesDatabaseOf(id)]) },
   { owner: 'sandbox', backup: 'file', ...named('indexedDB', (id) => [imageDiskOf(id), `${dataOf(id)}settings`], 2) },
   { owner: 'sandbox', ...named('indexedDB', (id) => [`${dataOf(id)}commit`, `${dataOf(id)}etcd-backup`], 2) },
+  { owner: 'sandbox', ...named('indexedDB', (id) => [whatIfDiskOf(id)]) },
   { owner: 'sandbox', ...named('indexedDB', (id) => [`damaged/${diskOf(id)}`], 2) },
 
   { owner: 'cache', ...named('opfs', ['scratch', 'backup']) },

@@ -9,6 +9,7 @@ export class Dialogs {
   kubeadmOpen = $state(false);
   racksOpen = $state(false);
   shareOpen = $state(false);
+  whatIfOpen = $state(false);
   /** A sandbox file or backup awaiting confirmation. */
   offeredFile = $state.raw<Blob | undefined>();
 }

@@ -1,0 +1,36 @@
+// Stores a sandbox's last run of `whatif`. A run can be repeated, so no failure of storage is an error.
+
+import { whatIfDiskOf } from '../../cluster/storage/names.ts';
+import { openIndexedDbDisk, readIndexedDbDisk } from '../../env/worker/indexeddb-disk.ts';
+import type { Run } from '../../whatif/host.ts';
+
+const blobName = 'last-run';
+
+/** Increase it when an older `Run` can no longer be shown, and list it in docs/contributing/storage-formats.md. */
+const format = 1;
+
+/** Undefined if there is none, or if it is unreadable, fails the disk's checksum or has another format. */
+export async function readStoredRun(sandboxId: string): Promise<Run | undefined> {
+  try {
+    const disk = await readIndexedDbDisk(whatIfDiskOf(sandboxId));
+    const bytes = await disk.get(blobName);
+    if (!bytes) return undefined;
+    const stored: { format: number; run: Run } = JSON.parse(new TextDecoder().decode(bytes));
+    return stored.format === format ? stored.run : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Resolves with whether it was stored. */
+export async function storeRun(sandboxId: string, run: Run): Promise<boolean> {
+  const disk = openIndexedDbDisk(whatIfDiskOf(sandboxId));
+  try {
+    await disk.put(blobName, new TextEncoder().encode(JSON.stringify({ format, run })));
+    return true;
+  } catch {
+    // Otherwise an older run would come back after a reload.
+    await disk.delete(blobName).catch(() => {});
+    return false;
+  }
+}
