@@ -11,8 +11,18 @@ export interface SimulatorPool {
   close(): void;
 }
 
+/** How a scenario was copied from the cluster. */
+export interface CopyOptions {
+  /** Default: every namespace of the user. */
+  namespace?: string;
+  startupMs?: number;
+  shutdownMs?: number;
+}
+
 export interface Run {
   scenario: Scenario;
+  /** Lets the page repeat the run, and notice an edit. Absent for files. */
+  copyOptions?: CopyOptions;
   options: RunOptions;
   report: Report;
   /** The report of the same application before the last edit, to show what that changed. `recordRun` sets it. */
