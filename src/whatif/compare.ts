@@ -1,0 +1,114 @@
+// Compares two reports, to show what an edit changed.
+
+import { type Cell, type Disruption, type Outcome, type Report, verdicts } from './report.ts';
+import { keyOf, type ObjectName } from './scenario.ts';
+
+export interface Change {
+  disruptions: Disruption[];
+  /** `keyOf` the object. */
+  column: string;
+  object: ObjectName;
+  /** Omitted if it was, or is, unaffected. */
+  before?: Cell;
+  after?: Cell;
+  direction: 'better' | 'worse';
+}
+
+export interface Comparison {
+  /** Among the rows and columns that both reports have. */
+  changes: Change[];
+  addedColumns: ObjectName[];
+  removedColumns: ObjectName[];
+  addedRows: Disruption[][];
+  removedRows: Disruption[][];
+}
+
+function disruptionKey(disruption: Disruption): string {
+  if ('workload' in disruption) return `${disruption.type} ${keyOf(disruption.workload)}`;
+  if ('node' in disruption) return `${disruption.type} ${disruption.node}`;
+  if ('rack' in disruption) return `${disruption.type} ${disruption.rack}`;
+  if ('zone' in disruption) return `${disruption.type} ${disruption.zone}`;
+  return disruption.type;
+}
+
+/** Identifies a row across reports. */
+export const rowKey = (disruptions: readonly Disruption[]): string => disruptions.map(disruptionKey).sort().join(' + ');
+
+export const columnsOf = ({ services, workloads }: Pick<Report, 'services' | 'workloads'>): ObjectName[] => [
+  ...services,
+  ...workloads.map(({ kind, namespace, name }) => ({ kind, namespace, name })),
+];
+
+/** Reports without a Service or workload in common are not compared. */
+export function isSameApplication(first: Report, second: Report): boolean {
+  const keys = new Set(columnsOf(first).map(keyOf));
+  return columnsOf(second).some((column) => keys.has(keyOf(column)));
+}
+
+/** Probes and heartbeats are periodic, so any edit shifts the durations a little. */
+const noise = { seconds: 2, fraction: 0.2 };
+
+function durationChange(before: number, after: number): number {
+  const tolerance = Math.max(noise.seconds, noise.fraction * Math.max(before, after));
+  return Math.abs(after - before) > tolerance ? after - before : 0;
+}
+
+const severity = (outcome: Outcome | undefined) => verdicts.indexOf(outcome?.verdict ?? 'unaffected');
+
+/** Positive if `after` is worse, negative if it is better, and 0 if they differ only by noise. */
+export function compareOutcomes(before: Outcome | undefined, after: Outcome | undefined): number {
+  const byVerdict = severity(after) - severity(before);
+  if (byVerdict !== 0) return byVerdict;
+  if (before?.verdict === 'down' && after?.verdict === 'down') {
+    // If it stays down, the durations are only how long the experiment lasted.
+    if (before.staysDown || after.staysDown) return Number(after.staysDown) - Number(before.staysDown);
+    const byDowntime = durationChange(before.downSeconds, after.downSeconds);
+    if (byDowntime !== 0) return byDowntime;
+  }
+  return durationChange(before?.deadTrafficSeconds ?? 0, after?.deadTrafficSeconds ?? 0);
+}
+
+function missingFrom<T>(others: readonly T[], items: readonly T[], key: (item: T) => string): T[] {
+  const keys = new Set(others.map(key));
+  return items.filter((item) => !keys.has(key(item)));
+}
+
+function changedCells(previous: Report, report: Report): Change[] {
+  const previousColumns = new Set(columnsOf(previous).map(keyOf));
+  const sharedColumns = columnsOf(report).filter((object) => previousColumns.has(keyOf(object)));
+  const previousRows = new Map(previous.rows.map((row) => [rowKey(row.disruptions), row.cells]));
+  const rows = [...report.rows];
+  // The row for what is wrong from the start is left out when nothing is.
+  if (!previousRows.has(rowKey([]))) previousRows.set(rowKey([]), {});
+  if (!rows.some(({ disruptions }) => disruptions.length === 0)) rows.unshift({ disruptions: [], cells: {} });
+
+  const changes: Change[] = [];
+  for (const { disruptions, cells } of rows) {
+    const previousCells = previousRows.get(rowKey(disruptions));
+    if (!previousCells) continue;
+    for (const object of sharedColumns) {
+      const column = keyOf(object);
+      const before = previousCells[column];
+      const after = cells[column];
+      const difference = compareOutcomes(before, after);
+      if (difference === 0) continue;
+      changes.push({ disruptions, column, object, before, after, direction: difference < 0 ? 'better' : 'worse' });
+    }
+  }
+  return changes;
+}
+
+const disruptionsOf = ({ rows }: Report) => rows.map(({ disruptions }) => disruptions).filter(({ length }) => length);
+
+export function compareReports(previous: Report, report: Report): Comparison {
+  return {
+    changes: changedCells(previous, report),
+    addedColumns: missingFrom(columnsOf(previous), columnsOf(report), keyOf),
+    removedColumns: missingFrom(columnsOf(report), columnsOf(previous), keyOf),
+    addedRows: missingFrom(disruptionsOf(previous), disruptionsOf(report), rowKey),
+    removedRows: missingFrom(disruptionsOf(report), disruptionsOf(previous), rowKey),
+  };
+}
+
+export const hasChanges = (comparison: Comparison): boolean =>
+  Object.values(comparison).some((list) => list.length > 0);

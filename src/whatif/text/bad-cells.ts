@@ -1,0 +1,50 @@
+// Numbers the bad cells of a report, for the table, the list of causes and `whatif replay N`.
+
+import { columnsOf, compareOutcomes, rowKey } from '../compare.ts';
+import type { Cell, Disruption, Outcome, Report, Row } from '../report.ts';
+import { keyOf, type ObjectName } from '../scenario.ts';
+
+export interface BadCell {
+  /** From 1. */
+  number: number;
+  disruptions: Disruption[];
+  /** `keyOf` the object. */
+  column: string;
+  object: ObjectName;
+  cell: Cell;
+}
+
+export const isDownOrStuck = ({ verdict }: Outcome): boolean => verdict === 'down' || verdict === 'stuck';
+
+/**
+ * Returns a test for whether a cell is worse than with fewer of its disruptions. Otherwise it only repeats what was
+ * wrong from the start, or what one fault of a pair does alone.
+ */
+export function newFindingTest({ rows }: Report): (row: Row, column: string) => boolean {
+  const cellsByRow = new Map(rows.map(({ disruptions, cells }) => [rowKey(disruptions), cells]));
+  return ({ disruptions, cells }, column) => {
+    if (!cells[column]) return false;
+    if (disruptions.length === 0) return true;
+    const subsets = disruptions.length === 1 ? [[]] : [[], ...disruptions.map((each) => [each])];
+    return subsets.every((subset) => compareOutcomes(cellsByRow.get(rowKey(subset))?.[column], cells[column]) > 0);
+  };
+}
+
+/** First the cells that are down or stuck, then those with only dead traffic, each in the order of the rows. */
+export function badCells(report: Report): BadCell[] {
+  const isNewFinding = newFindingTest(report);
+  const columns = columnsOf(report);
+  const found = report.rows.flatMap((row) =>
+    columns
+      .filter((object) => isNewFinding(row, keyOf(object)))
+      .map((object) => ({
+        disruptions: row.disruptions,
+        column: keyOf(object),
+        object,
+        cell: row.cells[keyOf(object)]!,
+      })),
+  );
+  const failures = found.filter(({ cell }) => isDownOrStuck(cell));
+  const deadTraffic = found.filter(({ cell }) => !isDownOrStuck(cell) && cell.deadTrafficSeconds > 0);
+  return [...failures, ...deadTraffic].map((each, index) => ({ number: index + 1, ...each }));
+}

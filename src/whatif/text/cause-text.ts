@@ -1,0 +1,292 @@
+// The words for a cause: its field, what happened, and the change that would help.
+
+import type { Cause, FailureDomain, SchedulingRule, SpreadingFlaw } from '../causes/cause.ts';
+import { objectText } from './names.ts';
+
+export interface CauseWords {
+  explanation: string;
+  advice: string;
+}
+
+const words = (explanation: string, advice: string): CauseWords => ({ explanation, advice });
+
+const maxValueLength = 120;
+
+/** "Deployment web, spec.replicas: 1". Only the object, if none of its fields decided the outcome. */
+export function fieldText({ object, field, value }: Cause): string {
+  if (field === undefined) return objectText(object);
+  if (value === undefined) return `${objectText(object)}, ${field}: not set`;
+  const text = typeof value === 'string' ? value : JSON.stringify(value);
+  // A whole affinity rule would bury the sentence that explains it.
+  return text.length > maxValueLength ? `${objectText(object)}, ${field}` : `${objectText(object)}, ${field}: ${text}`;
+}
+
+/** What happened, and what would help. */
+export function causeText(cause: Cause): string {
+  const { explanation, advice } = causeWords(cause);
+  return `${explanation} ${advice}`;
+}
+
+const places: Record<FailureDomain, string> = {
+  node: 'on one node',
+  nodes: 'on the affected nodes',
+  rack: 'in one rack',
+  zone: 'in one zone',
+};
+
+const topologyKeys: Record<FailureDomain, string> = {
+  node: 'the topologyKey kubernetes.io/hostname',
+  nodes: 'the topologyKey kubernetes.io/hostname',
+  rack: 'a topologyKey whose node label differs between racks',
+  zone: 'the topologyKey topology.kubernetes.io/zone',
+};
+
+function notSpreadWords(domain: FailureDomain, flaw: SpreadingFlaw): CauseWords {
+  const together = `All replicas were ${places[domain]}`;
+  const addConstraint = `Add a topology spread constraint with ${topologyKeys[domain]}.`;
+  switch (flaw) {
+    case 'missing':
+      return words(`${together}, and no rule requires the scheduler to spread them.`, addConstraint);
+    case 'preferred':
+      return words(
+        `${together}, because this rule is only a preference.`,
+        'Require it, with whenUnsatisfiable: DoNotSchedule or a required podAntiAffinity.',
+      );
+    case 'selectsOtherPods':
+      return words(
+        `${together}, because this selector does not match the workload's own pods.`,
+        "Make it match the pod template's labels.",
+      );
+    case 'otherTopology':
+      return words(`${together}, which spreading by this label allows.`, addConstraint);
+    case 'allowsSkew':
+      return words(`${together}, which this maxSkew allows.`, 'Lower maxSkew to 1.');
+  }
+}
+
+const schedulingWords: Record<SchedulingRule, CauseWords> = {
+  requests: words(
+    'A new pod fitted on no node, because too little of this resource was unreserved.',
+    'Lower the request, or add a node.',
+  ),
+  podCount: words('A new pod fitted on no node, because they run as many pods as they may.', 'Add a node.'),
+  podAntiAffinity: words(
+    'A new pod fitted on no node, because this rule keeps it away from the pods on the available ones.',
+    'Use a topology spread constraint or preferred anti-affinity instead, or add a node.',
+  ),
+  podAffinity: words(
+    'A new pod fitted on no node, because none that was available had a pod that this rule requires.',
+    'Make the affinity preferred instead of required.',
+  ),
+  topologySpread: words(
+    'A new pod fitted on no node, because every available one would violate this constraint. A lost or cordoned node still counts as a domain.',
+    'Set nodeTaintsPolicy: Honor, or whenUnsatisfiable: ScheduleAnyway.',
+  ),
+  nodeAffinity: words(
+    'A new pod fitted on no node, because no available one matches this field.',
+    'Let it match more nodes, or remove it.',
+  ),
+  taint: words(
+    'A new pod fitted on no node, because the available ones have a taint that it does not tolerate.',
+    'Add a toleration, or add a node without the taint.',
+  ),
+  hostPort: words(
+    'A new pod fitted on no node, because this port was in use on the available ones.',
+    'Use a Service instead of hostPort, or add a node.',
+  ),
+};
+
+function singleReplicaWords(kind: string): CauseWords {
+  const explanation =
+    kind === 'StatefulSet'
+      ? 'It has one replica, and a StatefulSet removes a pod before it creates the replacement.'
+      : 'It has one replica, so nothing serves until a replacement is ready.';
+  return words(explanation, 'Run at least 2 replicas, on different nodes.');
+}
+
+export function causeWords(cause: Cause): CauseWords {
+  switch (cause.type) {
+    case 'singleReplica':
+      return singleReplicaWords(cause.object.kind);
+    case 'tooFewReplicas':
+      return words('The two disruptions together took all of its replicas.', 'Run more replicas, on different nodes.');
+    case 'barePod':
+      return words('No controller owns this pod, so nothing replaces it.', 'Run it in a Deployment.');
+    case 'notSpread':
+      return notSpreadWords(cause.domain, cause.flaw);
+    case 'confinedToNodes':
+      return words('This field allows its pods only on the affected nodes.', 'Let it match more nodes, or remove it.');
+    case 'drawnTogether':
+      return words(
+        'This affinity drew all replicas to the same place, so they were lost together.',
+        'Remove it, or spread the pods that it follows.',
+      );
+    case 'sharedVolume':
+      return words(
+        'All replicas mount this volume, which only one node can use at a time, so they were lost together.',
+        'Give each replica its own volume with a StatefulSet, or use ReadWriteMany.',
+      );
+    case 'preempted':
+      return words(
+        `The scheduler preempted its pod to make room for ${cause.by ? objectText(cause.by) : 'a pod'}, which has a higher priority.`,
+        'Raise its priority, lower the requests, or add a node.',
+      );
+    case 'recreate':
+      return words('Recreate stops all old pods before it starts a new one.', 'Use RollingUpdate.');
+    case 'maxUnavailable':
+      return words(
+        'This lets a rolling update stop old pods before new ones are ready.',
+        'Set maxUnavailable to 0, and maxSurge to at least 1.',
+      );
+    case 'rolloutDeadlock':
+      return words(
+        'The new pod cannot start while the old ones run, and this value lets no old pod stop first.',
+        'Set maxUnavailable to 1, or make room for one more pod.',
+      );
+    case 'rolloutHeld':
+      return words('This field keeps the rollout from replacing all pods.', 'Remove it, unless that is intended.');
+    case 'noReadinessProbe':
+      return words(
+        'Without a readiness probe, a new pod counts as ready before it serves. It gets traffic, and a rollout moves on.',
+        'Add a readinessProbe.',
+      );
+    case 'livenessKills':
+      return words(
+        'This probe fails while the container is still starting, so the kubelet restarts it again and again.',
+        'Add a startupProbe that allows for the start-up time, or raise its failureThreshold.',
+      );
+    case 'lateProbe':
+      return words(
+        'The new pod could serve long before this probe let it become ready.',
+        'Lower the value, so that it is probed sooner.',
+      );
+    case 'slowTermination':
+      return words(
+        'The replacement had to wait while the old pod, which no longer served, took its time to exit.',
+        'Make the program exit on SIGTERM, or shorten the grace period.',
+      );
+    case 'noPreStop':
+      return words(
+        'A terminating pod stopped serving before kube-proxy had removed its endpoint.',
+        'Add a preStop hook that sleeps for a few seconds.',
+      );
+    case 'noBudget':
+      return words(
+        'No PodDisruptionBudget covers its pods, so the drain evicted all of them at once.',
+        'Add one with maxUnavailable: 1.',
+      );
+    case 'budgetSelectsNothing':
+      return words(
+        'This selector matches no pod, so the budget did not keep the drain from evicting all replicas at once.',
+        "Make it match the pod template's labels.",
+      );
+    case 'budgetTooLoose':
+      return words('This budget allowed the drain to evict all replicas at once.', 'Use maxUnavailable: 1.');
+    case 'budgetBlocks':
+      return words(
+        'This budget allows no eviction even when every pod is healthy, so the drain never finishes.',
+        'Use maxUnavailable: 1, with at least 2 replicas.',
+      );
+    case 'budgetAwaitsPods':
+      return words(
+        'This budget allows the next eviction only when more pods are ready. They never were, so the drain never finishes.',
+        'Fix what keeps the other pods from becoming ready, or relax the budget.',
+      );
+    case 'overlappingBudgets':
+      return words(
+        `PodDisruptionBudget ${cause.others.join(' and ')} selects the same pod, and the API server never evicts a pod that has several budgets.`,
+        'Keep one budget for each pod.',
+      );
+    case 'evictionDelay':
+      return words(
+        `A pod on an unreachable node is evicted, and so replaced, only after its tolerationSeconds: ${cause.seconds} s${cause.value === undefined ? ' by default' : ''}.`,
+        'To replace it sooner, tolerate node.kubernetes.io/unreachable for fewer seconds.',
+      );
+    case 'neverEvicted':
+      return words(
+        'This toleration has no tolerationSeconds, so a pod on an unreachable node is never evicted or replaced.',
+        'Limit it to the taints that it is meant for, or set tolerationSeconds.',
+      );
+    case 'statefulPodOnLostNode':
+      return words(
+        'A StatefulSet does not replace a pod on an unreachable node, because the pod might still be running.',
+        'An administrator must delete the Node or give it the taint node.kubernetes.io/out-of-service. If the pods need no stable identity, use a Deployment.',
+      );
+    case 'orderedReady':
+      return words(
+        'With OrderedReady, a StatefulSet creates no pod while one with a lower ordinal is not ready.',
+        'Use Parallel if the pods can start in any order.',
+      );
+    case 'volumeOnLostNode':
+      return words(
+        'This volume attaches to one node at a time. The replacement waited for it, because it is detached from a lost node only after 6 minutes.',
+        'Use ReadWriteMany storage, or run replicas that each have their own volume.',
+      );
+    case 'volumeHeldByOldPod':
+      return words(
+        `The new pod waits for PersistentVolumeClaim ${cause.claim}, which the old pod holds until the new one is ready.`,
+        'Use the strategy Recreate, at the cost of a short outage, or ReadWriteMany storage.',
+      );
+    case 'volumeHeldByOtherPod':
+      return words(
+        'A pod waits for this volume, which another pod holds and cannot share with it.',
+        'Give each replica its own volume with a StatefulSet, or use ReadWriteMany.',
+      );
+    case 'volumeNodeAffinity':
+      return words(
+        `The volume of PersistentVolumeClaim ${cause.claim} cannot be reached from any available node, so its pod cannot move.`,
+        'Use storage that other nodes can attach.',
+      );
+    case 'unboundClaim':
+      return words(
+        'No volume could be bound to this claim, so its pod cannot be scheduled.',
+        'Name a StorageClass that can provision it, or add a matching PersistentVolume.',
+      );
+    case 'unschedulable':
+      return schedulingWords[cause.rule];
+    case 'rejectedByPlugin':
+      return words(
+        `A new pod fitted on no node: the scheduler's plugin ${cause.plugin} rejected the available ones.`,
+        "The pod's FailedScheduling Event in a replay has the details.",
+      );
+    case 'noNodeLeft':
+      return words('No node was left for a new pod: all were lost or cordoned.', 'Add a node.');
+    case 'quota':
+      return words(
+        `This quota leaves no room for another pod of ${objectText(cause.workload)}. A pod counts until it has terminated.`,
+        'Raise it by at least one pod.',
+      );
+    case 'controlPlaneDown':
+      return words(
+        'No pod is replaced, and no endpoint is removed, while the control plane is down.',
+        'No field of the application changes this.',
+      );
+    case 'serviceSelector':
+      return words('This selector matches no pod.', "Make it match the pod template's labels.");
+    case 'targetPort':
+      return words(
+        'The selected pods have no container port of this name, so the port has no endpoints.',
+        "Name the container's port accordingly, or use its number.",
+      );
+    case 'publishNotReadyAddresses':
+      return words(
+        'This sends traffic to pods that are not ready, including those that are starting or dead.',
+        'Remove it, or keep it only on a separate headless Service for peer discovery.',
+      );
+    case 'localTrafficPolicy':
+      return words(
+        "With Local, a node sends traffic only to its own pods, and drops it while it has none, although other nodes' pods work.",
+        'Use Cluster, or keep a working pod on every node.',
+      );
+    case 'nodeFailureDetection':
+      return words(
+        "A lost node's pods stay endpoints until its heartbeats time out and it is marked NotReady. This is the cluster's node-monitor-grace-period, not a field of yours.",
+        'Clients need timeouts and retries to get through it.',
+      );
+    case 'unknown':
+      return words(
+        'The experiment did not show which field decided this.',
+        "In a replay, look at the pods' Events, or ask why.",
+      );
+  }
+}

@@ -1,0 +1,35 @@
+// The words of one cell of the table.
+
+import type { Cell, Outcome, Report } from '../report.ts';
+
+/** "unaffected", "reduced", "down 42 s", "stays down" or "stuck". A missing outcome is unaffected. */
+export function cellText(outcome: Outcome | undefined): string {
+  if (outcome?.verdict !== 'down') return outcome?.verdict ?? 'unaffected';
+  if (outcome.staysDown) return 'stays down';
+  return outcome.downSeconds < 1 ? 'down <1 s' : `down ${outcome.downSeconds} s`;
+}
+
+export const deadTrafficText = ({ deadTrafficSeconds }: Outcome): string | undefined =>
+  deadTrafficSeconds > 0 ? `dead traffic ${deadTrafficSeconds} s` : undefined;
+
+/** "2 of 3 seeds", if the verdict depends on placement. */
+export const seedsText = ({ seedsWithVerdict }: Cell, seeds: number): string | undefined =>
+  seedsWithVerdict < seeds ? `${seedsWithVerdict} of ${seeds} seeds` : undefined;
+
+/** The verdict with the pods where they are in the learner's cluster, if it differs from the worst. */
+export function currentPlacementText({ verdict, currentPlacement }: Cell): string | undefined {
+  if (!currentPlacement || currentPlacement.verdict === verdict) return undefined;
+  return `as placed now: ${cellText(currentPlacement)}`;
+}
+
+/** What a cell shows besides `cellText`. */
+export function cellNotes(cell: Cell, { seeds }: Pick<Report, 'seeds'>): string[] {
+  const notes = [deadTrafficText(cell), seedsText(cell, seeds), currentPlacementText(cell)];
+  return notes.filter((note) => note !== undefined);
+}
+
+/** The verdict together with any dead traffic: "reduced, dead traffic 42 s". */
+export function outcomeText(outcome: Outcome | undefined): string {
+  const deadTraffic = outcome && deadTrafficText(outcome);
+  return deadTraffic ? `${cellText(outcome)}, ${deadTraffic}` : cellText(outcome);
+}

@@ -1,0 +1,130 @@
+// What the simulation models, what it assumes, and what it leaves out.
+
+import { formatList } from '../../explain/explanation.ts';
+import { groupBy } from '../../lib/group-by.ts';
+import { pluralize } from '../../lib/pluralize.ts';
+import type { Report } from '../report.ts';
+import type { Assumption, NotModelled, NotModelledReason, ScenarioWorkload } from '../scenario.ts';
+import { objectText } from './names.ts';
+
+const seconds = (milliseconds: number) => `${Math.round(milliseconds / 100) / 10} s`;
+
+const timingSources: Record<ScenarioWorkload['timingSource'], string> = {
+  observed: 'observed in your cluster',
+  flag: 'from --startup',
+  default: 'assumed',
+};
+
+/** "5 s (assumed)". */
+export const startupText = ({ timing, timingSource }: ScenarioWorkload): string =>
+  `${seconds(timing.startupMs)} (${timingSources[timingSource]})`;
+
+/** A value for each workload, such as "5 s for Deployment web; 2 s for Deployment api". */
+function perWorkload(workloads: readonly ScenarioWorkload[], textOf: (workload: ScenarioWorkload) => string): string {
+  const groups = [...groupBy(workloads, textOf)];
+  if (groups.length === 1) return groups[0]![0];
+  return groups.map(([text, group]) => `${text} for ${formatList(group.map(objectText), group.length)}`).join('; ');
+}
+
+/** Paragraphs to show beside every result. */
+export function modelText({ workloads }: Pick<Report, 'workloads'>): string[] {
+  const scope =
+    "Containers are simulated. The result judges placement, readiness and endpoints, not the application's code, its data or its calls to other Services.";
+  if (workloads.length === 0) return [scope];
+  const startup = `Start-up time: ${perWorkload(workloads, startupText)}.`;
+  const isAssumed = workloads.some(({ timingSource }) => timingSource === 'default');
+  const shutdown = perWorkload(workloads, ({ timing }) => seconds(timing.shutdownMs));
+  return [scope, isAssumed ? `${startup} Set it with --startup.` : startup, `Time to exit after SIGTERM: ${shutdown}.`];
+}
+
+/** Why an object is not modelled, as a sentence that does not name it. */
+export function reasonText(reason: NotModelledReason): string {
+  switch (reason.type) {
+    case 'customResource':
+      return 'The controllers of custom resources do not run in the simulation.';
+    case 'runsToCompletion':
+      return 'Pods that run to completion are not simulated.';
+    case 'helmHook':
+      return `A Helm hook (${reason.hook}) is not part of the running application.`;
+    case 'ownedBy':
+      return `It is controlled by ${objectText(reason.owner)}, which is not simulated.`;
+    case 'addon':
+      return `The add-on ${reason.addon} is not simulated.`;
+    case 'apiExtension':
+      return 'Admission webhooks, admission policies and aggregated APIs are never called.';
+    case 'ingress':
+      return 'Only the Services behind an Ingress are judged.';
+    case 'networkPolicy':
+      return 'Traffic between pods is not simulated.';
+    case 'autoscaler':
+      return 'There is no load to scale on.';
+    case 'externalName':
+      return 'An ExternalName Service points outside the cluster.';
+    case 'noSelector':
+      return 'It has no selector, so something else manages its endpoints.';
+    case 'selectsNoModelledPods':
+      return 'Its selector matches no simulated pod. Check it against the labels of the pod template.';
+    case 'selectsUnmodelledPods':
+      return `It selects the pods of ${objectText(reason.workload)}, which is not modelled.`;
+    case 'missingDependency':
+      return `It needs ${objectText(reason.dependency)}, which is missing.`;
+    case 'notReady':
+      return `Pod ${reason.pod} is not ready${reason.reason ? ` (${reason.reason})` : ''}, and a simulated container would hide that.`;
+    case 'customScheduler':
+      return `Its scheduler, ${reason.schedulerName}, does not run in the simulation.`;
+    case 'extendedResource':
+      return `It requests ${reason.resource}, which the simulated nodes lack.`;
+    case 'resourceClaims':
+      return 'It claims devices, which the simulated nodes lack.';
+    case 'gate':
+      return `It waits for ${reason.gate} in its ${reason.field}, which no simulated controller sets.`;
+    case 'unsupportedVolume':
+      return `The attachment of its ${reason.volumeType} volume ${reason.volume} to a node is not simulated.`;
+    case 'needsNodeLabel':
+      return `It needs the node label ${reason.label}. Add Node objects with that label to the input.`;
+  }
+}
+
+export const notModelledText = ({ object, reason }: NotModelled): string =>
+  `${objectText(object)}: ${reasonText(reason)}`;
+
+const volumesOf = (storageClass: string | undefined) =>
+  storageClass === undefined ? 'Its storage' : `StorageClass ${storageClass}`;
+
+/** What is assumed, as a sentence that does not name the object. */
+export function assumedText(assumption: Assumption): string {
+  switch (assumption.type) {
+    case 'noReadinessProbe':
+      return 'With no readiness probe, a container is taken to serve as soon as it starts. If it needs time, set --startup.';
+    case 'fixedReplicas':
+      return `It keeps ${pluralize(assumption.replicas, 'replica')}, because its autoscaler is not simulated.`;
+    case 'dependencyExists':
+      return `${objectText(assumption.dependency)} is not in the input, and is taken to exist.`;
+    case 'networkDisk':
+      return `${volumesOf(assumption.storageClass)} is taken to provide disks that attach to any node, one at a time.`;
+    case 'sharedVolume':
+      return `${volumesOf(assumption.storageClass)} is taken to provide file shares that all nodes can mount at once.`;
+    case 'volumeOnEveryNode':
+      return `Its ${assumption.volumeType} volume ${assumption.volume} is taken to be available on every node.`;
+    case 'imageOnEveryNode':
+      return 'With imagePullPolicy: Never, every node is taken to have the image.';
+    case 'rolloutComplete':
+      return 'Its rollout is taken to be complete, so all pods have the current template.';
+    case 'zones':
+      return `It is placed by zone, so the nodes are spread over ${pluralize(assumption.zones, 'zone')}. Set the number with --zones.`;
+    case 'nodeSize':
+      return `Every node has ${pluralize(assumption.cpu, 'CPU')} and ${gibibytes(assumption.memoryBytes)} GiB of memory.`;
+    case 'nodeDown':
+      return 'It is not Ready now, and is left out.';
+  }
+}
+
+const gibibytes = (bytes: number) => Math.round((bytes / 2 ** 30) * 100) / 100;
+
+/** The object that an assumption is about, unless it is about the whole cluster. */
+export const subjectOf = ({ type, object }: Assumption) => (type === 'nodeSize' ? undefined : object);
+
+export function assumptionText(assumption: Assumption): string {
+  const subject = subjectOf(assumption);
+  return subject ? `${objectText(subject)}: ${assumedText(assumption)}` : assumedText(assumption);
+}

@@ -1,0 +1,60 @@
+// Names objects and disruptions.
+
+import type { Disruption, Report } from '../report.ts';
+import type { ObjectName } from '../scenario.ts';
+
+const qualifiedName = ({ namespace, name }: ObjectName, usualNamespace: string | undefined) =>
+  namespace === undefined || namespace === usualNamespace ? name : `${namespace}/${name}`;
+
+/** "Deployment web", or "Deployment shop/web" outside the default namespace. */
+export const objectText = (object: ObjectName): string => `${object.kind} ${qualifiedName(object, 'default')}`;
+
+function describe(disruption: Disruption, workloadText: (workload: ObjectName) => string): string {
+  switch (disruption.type) {
+    case 'deletePod':
+      if (disruption.workload.kind === 'Pod') return `Delete ${objectText(disruption.workload)}`;
+      return `Delete a pod of ${workloadText(disruption.workload)}`;
+    case 'drainNode':
+      return `Drain ${disruption.node}`;
+    case 'loseNode':
+      return `Lose ${disruption.node}`;
+    case 'loseRack':
+      return `Lose rack ${disruption.rack}`;
+    case 'loseZone':
+      return `Lose zone ${disruption.zone}`;
+    case 'rollout':
+      return `Rollout of ${workloadText(disruption.workload)}`;
+    case 'badRollout':
+      return `Bad rollout of ${workloadText(disruption.workload)}`;
+    case 'loseControlPlane':
+      return 'Lose the control plane';
+  }
+}
+
+const joinDisruptions = (texts: readonly string[]) => texts.join(' + ') || 'Before any disruption';
+
+export const disruptionText = (disruption: Disruption): string => describe(disruption, objectText);
+
+/** The heading of a row. */
+export const disruptionsText = (disruptions: readonly Disruption[]): string =>
+  joinDisruptions(disruptions.map(disruptionText));
+
+export interface Labels {
+  object(object: ObjectName): string;
+  disruptions(disruptions: readonly Disruption[]): string;
+}
+
+/** Shorter names for a table. They have a namespace, and a workload's kind, only where the report needs them. */
+export function labelsFor({ services, workloads }: Pick<Report, 'services' | 'workloads'>): Labels {
+  const namespaces = new Set([...services, ...workloads].map(({ namespace }) => namespace));
+  const usualNamespace = namespaces.size === 1 ? [...namespaces][0] : 'default';
+  const object = (name: ObjectName) => `${name.kind} ${qualifiedName(name, usualNamespace)}`;
+  function workload(name: ObjectName): string {
+    const isAmbiguous = workloads.some((other) => other.name === name.name && other.kind !== name.kind);
+    return isAmbiguous ? object(name) : qualifiedName(name, usualNamespace);
+  }
+  return {
+    object,
+    disruptions: (disruptions) => joinDisruptions(disruptions.map((each) => describe(each, workload))),
+  };
+}

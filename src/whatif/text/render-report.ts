@@ -1,0 +1,105 @@
+// A report as text for a terminal. The result comes last, where it is still on the screen after a long table.
+
+import { formatList } from '../../explain/explanation.ts';
+import { groupBy } from '../../lib/group-by.ts';
+import { compareReports, isSameApplication } from '../compare.ts';
+import type { Report } from '../report.ts';
+import type { ObjectName } from '../scenario.ts';
+import { type BadCell, badCells } from './bad-cells.ts';
+import { causeText, fieldText } from './cause-text.ts';
+import { comparisonText, transitionText } from './change-text.ts';
+import { assumedText, modelText, reasonText, subjectOf } from './model-text.ts';
+import { labelsFor, objectText } from './names.ts';
+import { renderTables } from './report-tables.ts';
+import { coverageText, summaryText } from './summary-text.ts';
+import { listItem, paragraph, type Screen, type Style, separated } from './terminal-text.ts';
+
+export interface RenderOptions {
+  /** An earlier report, to show what changed. It is ignored if it is of another application. */
+  previous?: Report;
+  columns?: number;
+  color?: boolean;
+  /** Such as "whatif replay", if cells can be replayed. */
+  replayCommand?: string;
+}
+
+const defaultColumns = 80;
+const minColumns = 36;
+const maxListedChanges = 20;
+
+const resultStyles: Record<Report['result'], Style> = { survives: 'green', inconclusive: 'yellow', fails: 'red' };
+
+const section = (heading: string, lines: readonly string[], screen: Screen) =>
+  lines.length === 0 ? [] : [...paragraph(heading, screen, { style: 'bold' }), ...lines];
+
+/** "1-3, 7" for 1, 2, 3 and 7. */
+function rangesText(ascending: readonly number[]): string {
+  const ranges: { first: number; last: number }[] = [];
+  for (const number of ascending) {
+    const range = ranges.at(-1);
+    if (range && number <= range.last + 1) range.last = number;
+    else ranges.push({ first: number, last: number });
+  }
+  return ranges.map(({ first, last }) => (first === last ? `${first}` : `${first}-${last}`)).join(', ');
+}
+
+/** Each explanation once, under the fields and the cells that it applies to. */
+function causeLines(bad: readonly BadCell[], screen: Screen): string[] {
+  const all = bad.flatMap(({ number, cell }) => cell.causes.map((cause) => ({ number, cause })));
+  const blocks = [...groupBy(all, ({ cause }) => causeText(cause))].map(([explanation, explained]) => {
+    const byField = groupBy(explained, ({ cause }) => fieldText(cause));
+    const fields = [...byField].map(([field, cells]) => `[${rangesText(cells.map(({ number }) => number))}] ${field}`);
+    return [...fields.flatMap((text) => paragraph(text, screen)), ...paragraph(explanation, screen, { indent: 4 })];
+  });
+  return blocks.flat();
+}
+
+/** A list with one item for all objects of which the same is said. */
+function objectList(entries: readonly { object?: ObjectName; text: string }[], screen: Screen): string[] {
+  return [...groupBy(entries, ({ text }) => text)].flatMap(([text, group]) => {
+    const names = group.flatMap(({ object }) => (object ? [objectText(object)] : []));
+    return listItem(names.length === 0 ? text : `${formatList(names, names.length)}: ${text}`, screen);
+  });
+}
+
+function changeLines(previous: Report, report: Report, screen: Screen): string[] {
+  const comparison = compareReports(previous, report);
+  const labels = labelsFor(report);
+  const byDirection = groupBy(comparison.changes, ({ direction }) => direction);
+  const changes = [...(byDirection.get('worse') ?? []), ...(byDirection.get('better') ?? [])];
+  const items = changes.slice(0, maxListedChanges).map((change) => {
+    const cell = `${labels.disruptions(change.disruptions)}, ${labels.object(change.object)}`;
+    return `${change.direction === 'worse' ? 'Worse' : 'Better'}: ${cell}: ${transitionText(change)}`;
+  });
+  if (changes.length > items.length) items.push(`and ${changes.length - items.length} more`);
+  const [summary = '', ...others] = comparisonText(comparison);
+  return [
+    ...paragraph(summary, screen, { style: 'bold' }),
+    ...[...items, ...others].flatMap((text) => listItem(text, screen)),
+  ];
+}
+
+export function renderReport(report: Report, options: RenderOptions = {}): string {
+  const { previous, replayCommand, color = false } = options;
+  const screen = { columns: Math.max(minColumns, options.columns || defaultColumns), color };
+  const bad = badCells(report);
+  const notModelled = report.notModelled.map(({ object, reason }) => ({ object, text: reasonText(reason) }));
+  const assumptions = report.assumptions.map((each) => ({ object: subjectOf(each), text: assumedText(each) }));
+  const model = modelText(report).flatMap((text) => paragraph(text, screen));
+
+  const ending = paragraph(summaryText(report), screen, { style: resultStyles[report.result] });
+  if (replayCommand && bad.length > 0)
+    ending.push(...paragraph(`To step through cell [1]: ${replayCommand} 1`, screen));
+
+  const lines = separated([
+    paragraph(coverageText(report), screen),
+    renderTables(report, bad, screen),
+    section('What decided it', causeLines(bad, screen), screen),
+    section('Assumptions', objectList(assumptions, screen), screen),
+    section('Not modelled', objectList(notModelled, screen), screen),
+    section('The model', model, screen),
+    previous && isSameApplication(previous, report) ? changeLines(previous, report, screen) : [],
+    ending,
+  ]);
+  return `${lines.join('\n')}\n`;
+}
