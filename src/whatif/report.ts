@@ -13,7 +13,12 @@ export type Disruption =
   | { type: 'badRollout'; workload: ObjectName }
   | { type: 'loseControlPlane' };
 
-/** From best to worst. */
+/** How long `loseControlPlane` lasts. */
+export const controlPlaneOutageMs = 5 * 60_000;
+/** The longest experiment. What would recover only later counts as stuck. */
+export const horizonMs = 2 * 3600_000;
+
+/** From best to worst. A Service that only has dead traffic is reduced. */
 export const verdicts = ['unaffected', 'reduced', 'down', 'stuck'] as const;
 export type Verdict = (typeof verdicts)[number];
 
@@ -30,6 +35,10 @@ export interface Outcome {
   deadTrafficSeconds: number;
   /** It was still down at the end, so `downSeconds` is only how long it was observed. */
   staysDown: boolean;
+  /** Likewise for `reducedSeconds`. */
+  staysReduced?: boolean;
+  /** Likewise for `deadTrafficSeconds`. */
+  deadTrafficStays?: boolean;
   /** What decided it, most important first. Never empty if it is down or stuck. */
   causes: Cause[];
 }
@@ -61,9 +70,18 @@ export interface Report {
   pairs?: { possible: number; tried: number; budget: number };
   services: ObjectName[];
   workloads: ScenarioWorkload[];
+  /** The row without disruptions comes first, and exists only if it has cells. */
   rows: Row[];
   notModelled: NotModelled[];
   assumptions: Assumption[];
+}
+
+/**
+ * Whether a column is down or stuck before any disruption. The other rows then have a cell for it only if they make it
+ * worse, so a missing cell means "not judged", not "unaffected".
+ */
+export function failsFromStart({ rows }: Pick<Report, 'rows'>, column: string): boolean {
+  return rows.some(({ disruptions, cells }) => disruptions.length === 0 && cells[column] !== undefined);
 }
 
 export interface RunOptions {

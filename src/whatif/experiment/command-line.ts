@@ -1,0 +1,70 @@
+// The commands that perform disruptions. Experiments run the same kubectl arguments that learners are shown.
+
+import { formatLabelSelector, formatLabels } from '../../api/selection/labels.ts';
+import { shellQuote } from '../../lib/shell-quote.ts';
+import type { Disruption } from '../report.ts';
+import type { ObjectName, Scenario } from '../scenario.ts';
+import { lostNodesOf } from './losses.ts';
+import { manifestsOf, type Workload } from './workloads.ts';
+
+const missingTag = 'does-not-exist';
+const tagAndDigest = /(:[^:/@]+)?(@.*)?$/;
+
+const inNamespace = ({ namespace = 'default' }: ObjectName) => (namespace === 'default' ? [] : ['-n', namespace]);
+const typeAndName = ({ kind, name }: ObjectName) => `${kind.toLowerCase()}/${name}`;
+
+export function deletePodArgs(pod: ObjectName): string[] {
+  return ['delete', 'pod', pod.name, ...inNamespace(pod)];
+}
+
+export function drainArgs(node: string): string[] {
+  return ['drain', node, '--ignore-daemonsets', '--delete-emptydir-data', '--force'];
+}
+
+export function rolloutArgs(workload: ObjectName): string[] {
+  return ['rollout', 'restart', typeAndName(workload), ...inNamespace(workload)];
+}
+
+export function badRolloutArgs(workload: ObjectName, { spec }: Workload): string[] {
+  const { name, image = '' } = spec?.template?.spec?.containers[0] ?? {};
+  const missingImage = image.replace(tagAndDigest, `:${missingTag}`);
+  return ['set', 'image', typeAndName(workload), `${name}=${missingImage}`, ...inNamespace(workload)];
+}
+
+const kubectl = (args: readonly string[]) => ['kubectl', ...args].map(shellQuote).join(' ');
+
+/** A line for the terminal that performs the disruption. The control plane has none. */
+export function commandLineOf(disruption: Disruption, scenario: Pick<Scenario, 'objects'>): string | undefined {
+  switch (disruption.type) {
+    case 'deletePod':
+      return deletionLine(disruption.workload, scenario);
+    case 'drainNode':
+      return kubectl(drainArgs(disruption.node));
+    case 'loseNode':
+    case 'loseRack':
+    case 'loseZone':
+      return lostNodesOf(disruption)
+        .map((node) => `minikube node stop ${shellQuote(node)}`)
+        .join('; ');
+    case 'rollout':
+      return kubectl(rolloutArgs(disruption.workload));
+    case 'badRollout': {
+      const manifest = manifestsOf(scenario)(disruption.workload);
+      return manifest && kubectl(badRolloutArgs(disruption.workload, manifest));
+    }
+    case 'loseControlPlane':
+      return undefined;
+  }
+}
+
+function deletionLine(workload: ObjectName, scenario: Pick<Scenario, 'objects'>): string | undefined {
+  if (workload.kind === 'Pod') return kubectl(deletePodArgs(workload));
+  const spec = manifestsOf(scenario)(workload)?.spec;
+  if (!spec) return undefined;
+  const selector =
+    workload.kind === 'ReplicationController'
+      ? formatLabels(spec.template?.metadata?.labels ?? {})
+      : formatLabelSelector(spec.selector);
+  const list = kubectl(['get', 'pods', ...inNamespace(workload), '-l', selector, '-o', 'name']);
+  return `${kubectl(['delete', ...inNamespace(workload)])} $(${list} | head -n 1)`;
+}

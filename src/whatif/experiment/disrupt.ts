@@ -1,0 +1,159 @@
+// Performs disruptions, all at once, on a simulated world or on a real cluster. Power is cut through the cluster's
+// faults, and everything else is done by the real kubectl.
+// Invariants: no request has a timeout, and all waiting is in cluster time, so it also works on a paused cluster.
+
+import type { Pod } from '../../api/generated/types.ts';
+import { isReady } from '../../api/helpers/readiness.ts';
+import { pods, RestClient, replicaSets } from '../../client/index.ts';
+import { type Clock, sleep } from '../../env/clock.ts';
+import { dilatedClock } from '../../env/dilation/clock.ts';
+import { createKubeconfig, runKubectl } from '../../kubectl/index.ts';
+import { compareStrings } from '../../lib/compare-strings.ts';
+import { groupBy } from '../../lib/group-by.ts';
+import { controlPlaneOutageMs, type Disruption } from '../report.ts';
+import { keyOf, type ObjectName, type ScenarioNode } from '../scenario.ts';
+import type { World } from '../simulation/world.ts';
+import { badRolloutArgs, deletePodArgs, drainArgs, rolloutArgs } from './command-line.ts';
+import { EvictionLog, type RefusedEviction } from './evictions.ts';
+import { type Losses, lossesOf } from './losses.ts';
+import { Owners } from './owners.ts';
+import { resourceOf } from './workloads.ts';
+
+/** A `World` or a `Cluster`. */
+export type DisruptionTarget = Pick<World, 'fetch' | 'faults' | 'processes'> &
+  ({ simulation: Clock } | { clock: { now(): number } });
+
+export interface InjectOptions {
+  /** The scenario's nodes. The control plane is lost for good with a quorum of its nodes. */
+  nodes: readonly ScenarioNode[];
+  /** Default: the target's cluster time. */
+  clock?: Clock | undefined;
+  /** Ends the drains. It also ends the control plane's outage at once. */
+  signal?: AbortSignal | undefined;
+}
+
+export interface Injection {
+  readonly losses: Losses;
+  /**
+   * Resolves when the drains have ended and the control plane has been started again, or on abort. It stays pending
+   * while a budget blocks a drain. It rejects if a command fails, other than by a refused eviction.
+   */
+  readonly done: Promise<void>;
+  /** The evictions whose last attempt was refused. */
+  refusedEvictions(): RefusedEviction[];
+  /** Whether a drain is still evicting pods or waiting for them. */
+  isDraining(): boolean;
+}
+
+/** Returns at once. Nodes and the control plane are already powered off by then. */
+export function injectDisruptions(
+  target: DisruptionTarget,
+  disruptions: readonly Disruption[],
+  options: InjectOptions,
+): Injection {
+  const { signal } = options;
+  const clock = options.clock ?? clockOf(target);
+  const losses = lossesOf(disruptions, options.nodes);
+  const evictions = new EvictionLog();
+  const fetch = evictions.observe((path, init) => target.fetch(path, init));
+  const client = new RestClient({ fetch, server: '', userAgent: 'whatif' });
+  let activeDrains = 0;
+
+  async function kubectl(args: string[]): Promise<void> {
+    let errors = '';
+    const exitCode = await runKubectl(args, {
+      fetch,
+      clock,
+      signal,
+      config: createKubeconfig(),
+      files: { read: async () => undefined, list: async () => undefined },
+      stdout: () => {},
+      stderr: (text) => {
+        errors += text;
+      },
+    });
+    if (exitCode !== 0) throw new Error(`kubectl ${args.join(' ')} failed: ${errors.trim()}`);
+  }
+
+  async function drain(node: string): Promise<void> {
+    activeDrains++;
+    try {
+      await kubectl(drainArgs(node));
+    } catch (error) {
+      // kubectl gives up on a pod with several budgets. That is a result.
+      if (evictions.refused().length === 0) throw error;
+    } finally {
+      activeDrains--;
+    }
+  }
+
+  async function deletePods(workload: ObjectName, count: number): Promise<void> {
+    const chosen = (await podsOf(client, workload, signal)).slice(0, count);
+    const deletions = chosen.map(({ metadata }) => deletePodArgs({ ...workload, kind: 'Pod', name: metadata.name }));
+    await Promise.all(deletions.map((args) => kubectl([...args, '--wait=false'])));
+  }
+
+  async function breakImage(workload: ObjectName): Promise<void> {
+    const object = await client.get(resourceOf(workload.kind), workload, { signal });
+    await kubectl(badRolloutArgs(workload, object));
+  }
+
+  async function loseControlPlane(): Promise<void> {
+    const processes = target.processes().filter(({ role }) => role !== 'node');
+    for (const { name } of processes) target.faults.kill(name);
+    if (losses.controlPlane === 'permanent') return;
+    await sleep(clock, controlPlaneOutageMs, signal).finally(() => {
+      for (const { name } of processes) target.faults.start(name);
+    });
+  }
+
+  const actions: Promise<void>[] = [];
+  for (const node of losses.nodes) target.faults.kill(node);
+  if (losses.controlPlane !== 'none') actions.push(loseControlPlane());
+  for (const disruption of disruptions) {
+    if (disruption.type === 'drainNode') actions.push(drain(disruption.node));
+    if (disruption.type === 'rollout') actions.push(kubectl(rolloutArgs(disruption.workload)));
+    if (disruption.type === 'badRollout') actions.push(breakImage(disruption.workload));
+  }
+  const deletedFrom = disruptions.flatMap((each) => (each.type === 'deletePod' ? [each.workload] : []));
+  for (const repeats of groupBy(deletedFrom, keyOf).values()) actions.push(deletePods(repeats[0]!, repeats.length));
+
+  const done = Promise.all(actions).then(
+    () => {},
+    (error) => {
+      if (!signal?.aborted) throw error;
+    },
+  );
+  return { losses, done, refusedEvictions: () => evictions.refused(), isDraining: () => activeDrains > 0 };
+}
+
+/** The workload's pods in the order of their deletion: ready ones first, then by name. */
+async function podsOf(client: RestClient, workload: ObjectName, signal: AbortSignal | undefined): Promise<Pod[]> {
+  const { kind, namespace } = workload;
+  const sets = kind === 'Deployment' ? (await client.list(replicaSets, namespace, { signal })).items : [];
+  const owners = new Owners(sets);
+  const { items } = await client.list(pods, namespace, { signal });
+  return items
+    .filter((pod) => owners.workloadOf(pod) === keyOf(workload) && !pod.metadata.deletionTimestamp)
+    .sort((a, b) => Number(isReady(b)) - Number(isReady(a)) || compareStrings(a.metadata.name, b.metadata.name));
+}
+
+const pollIntervalMs = 50;
+
+/** A real cluster's clock has no timers, and can be paused or sped up, so it is polled. */
+function clockOf(target: DisruptionTarget): Clock {
+  if ('simulation' in target) return target.simulation;
+  const now = () => target.clock.now();
+  return {
+    now,
+    after(milliseconds, callback) {
+      const due = now() + milliseconds;
+      let cancel = dilatedClock.after(0, poll);
+      function poll() {
+        if (now() >= due) callback();
+        else cancel = dilatedClock.after(pollIntervalMs, poll);
+      }
+      return () => cancel();
+    },
+  };
+}

@@ -1,0 +1,86 @@
+// Decides which disruptions a run tries. The plan depends only on the scenario and the options.
+
+import { compareStrings } from '../../lib/compare-strings.ts';
+import { groupBy } from '../../lib/group-by.ts';
+import type { Disruption, Report, RunOptions } from '../report.ts';
+import type { ObjectName, Scenario, ScenarioNode } from '../scenario.ts';
+import { lostNodesOf } from './losses.ts';
+import { pairsOf } from './pairs.ts';
+import { manifestsOf } from './workloads.ts';
+
+const zoneLabel = 'topology.kubernetes.io/zone';
+const kindsWithRollouts = ['Deployment', 'StatefulSet', 'DaemonSet'];
+
+export interface Plan {
+  /** The disruptions of each row. The first row has none: it finds what is wrong from the start. */
+  rows: Disruption[][];
+  pairs?: Report['pairs'];
+}
+
+export function planRows(scenario: Scenario, { faults, budget }: RunOptions): Plan {
+  const singles = singlesOf(scenario);
+  const rows = [[], ...singles.map((disruption) => [disruption])];
+  if (faults === 1) return { rows };
+  let possible = 0;
+  for (const pair of pairsOf(scenario, singles)) {
+    if (possible < budget) rows.push(pair);
+    possible++;
+  }
+  return { rows, pairs: { possible, tried: Math.min(possible, budget), budget } };
+}
+
+/** The number of simulations in a run: one for each row and seed. It enumerates no pairs beyond the budget. */
+export function countExperiments(scenario: Scenario, { faults, seeds, budget }: RunOptions): number {
+  const singles = singlesOf(scenario);
+  let tried = 0;
+  if (faults === 2) {
+    const pairs = pairsOf(scenario, singles);
+    while (tried < budget && !pairs.next().done) tried++;
+  }
+  return (1 + singles.length + tried) * seeds;
+}
+
+function singlesOf(scenario: Scenario): Disruption[] {
+  const manifestOf = manifestsOf(scenario);
+  const withPods = scenario.workloads
+    .map(({ kind, namespace, name }): ObjectName => ({ kind, namespace, name }))
+    .filter((workload) => manifestOf(workload)?.spec?.replicas !== 0);
+  // kubectl refuses to restart a paused Deployment.
+  const withRollouts = withPods.filter(
+    (workload) => kindsWithRollouts.includes(workload.kind) && !manifestOf(workload)?.spec?.paused,
+  );
+  return [
+    ...withPods.map((workload): Disruption => ({ type: 'deletePod', workload })),
+    ...scenario.nodes.map(({ name }): Disruption => ({ type: 'drainNode', node: name })),
+    ...scenario.nodes.map(({ name }): Disruption => ({ type: 'loseNode', node: name })),
+    ...domainLosses(scenario.nodes),
+    ...withRollouts.map((workload): Disruption => ({ type: 'rollout', workload })),
+    ...withRollouts.map((workload): Disruption => ({ type: 'badRollout', workload })),
+    { type: 'loseControlPlane' },
+  ];
+}
+
+/** The loss of each rack, and of each zone that is not also a rack. Nothing survives the loss of every node. */
+function domainLosses(all: readonly ScenarioNode[]): Disruption[] {
+  const racks = domainsOf(all, ({ rack }) => rack).map(
+    ([rack, nodes]): Disruption => ({ type: 'loseRack', rack, nodes }),
+  );
+  const zones = domainsOf(all, ({ labels }) => labels[zoneLabel]).map(
+    ([zone, nodes]): Disruption => ({ type: 'loseZone', zone, nodes }),
+  );
+  const membersOf = (loss: Disruption) => lostNodesOf(loss).join();
+  const rackMembers = new Set(racks.map(membersOf));
+  const otherZones = zones.filter((zone) => !rackMembers.has(membersOf(zone)));
+  return [...racks, ...otherZones].filter((loss) => lostNodesOf(loss).length < all.length);
+}
+
+/** The names of the domains, in order, each with its nodes. */
+function domainsOf(
+  nodes: readonly ScenarioNode[],
+  domainOf: (node: ScenarioNode) => string | undefined,
+): [string, string[]][] {
+  const domains: [string, string[]][] = [];
+  for (const [domain, members] of groupBy(nodes, domainOf))
+    if (domain) domains.push([domain, members.map(({ name }) => name)]);
+  return domains.sort(([a], [b]) => compareStrings(a, b));
+}
