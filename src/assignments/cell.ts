@@ -5,9 +5,9 @@
 
 import type { Pod } from '../api/generated/types.ts';
 import { pods } from '../client/index.ts';
+import { qualifiedName } from '../cluster/in-process/mirror.ts';
 import { pick } from '../env/random.ts';
 import { rejection } from './external.ts';
-import { qualifiedName } from './simulation/server.ts';
 import type { ScenarioRun } from './world.ts';
 
 /** Millicores and MiB. */

@@ -1,5 +1,6 @@
 // Collects the trace, the object changes and the log of a replayed run.
 
+import type { Change } from '../cluster/in-process/mirror.ts';
 import type { Clock } from '../env/clock.ts';
 import type { Intent, ProcessIntent } from '../env/intent.ts';
 import { ProcessTrace } from '../env/process-trace.ts';
@@ -8,7 +9,6 @@ import type { Trace } from '../env/trace.ts';
 import type { TraceEvent } from '../trace/event.ts';
 import type { Call, Culprit, Replay } from './protocol.ts';
 import { isReplica } from './replica-names.ts';
-import type { Change } from './simulation/server.ts';
 
 const maxLogLines = 2000;
 const maxLineLength = 2000;

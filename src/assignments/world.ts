@@ -4,6 +4,7 @@
 // change and makes the order of requests independent of the host's task scheduling.
 
 import { type KubernetesObject, nodes, type Resource, RestClient } from '../client/index.ts';
+import type { Mirror } from '../cluster/in-process/mirror.ts';
 import type { Env } from '../env/env.ts';
 import type { Random } from '../env/random.ts';
 import type { Simulation } from '../env/simulated/simulation.ts';
@@ -14,7 +15,7 @@ import type { Recording } from './recording.ts';
 import { type Program, Replicas, type Sender } from './replicas.ts';
 import type { ProgramError } from './sandbox/engine.ts';
 import { type PodBehaviour, playNodes } from './simulation/nodes.ts';
-import { type Mirror, requestOf, type Server, type User, url, withTrace } from './simulation/server.ts';
+import { requestOf, type Server, type User, url, withTrace } from './simulation/server.ts';
 import { type FaultPolicy, Wire } from './simulation/wire.ts';
 
 export interface Write<T> {

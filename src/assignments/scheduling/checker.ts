@@ -2,11 +2,11 @@
 
 import type { Pod } from '../../api/generated/types.ts';
 import { pods } from '../../client/index.ts';
+import { qualifiedName } from '../../cluster/in-process/mirror.ts';
 import { liveness, safety } from '../assignment.ts';
 import { type Cell, schedulerName } from '../cell.ts';
 import type { Culprit } from '../protocol.ts';
 import type { Problem } from '../rounds.ts';
-import { qualifiedName } from '../simulation/server.ts';
 import type { ScenarioRun, Write } from '../world.ts';
 
 export const packingTarget = 55;

@@ -12,10 +12,10 @@ import {
   pods,
   type RestClient,
 } from '../../client/index.ts';
+import type { Mirror } from '../../cluster/in-process/mirror.ts';
 import { rfc3339 } from '../../env/clock.ts';
 import { pick, type Random } from '../../env/random.ts';
 import type { Simulation } from '../../env/simulated/simulation.ts';
-import type { Mirror } from './server.ts';
 
 export interface Cluster {
   simulation: Simulation;

@@ -1,15 +1,14 @@
-// The real API server over an in-memory store, and a mirror of that store for checkers. The mirror sees every revision
-// in order, whatever happens to the clients' watches.
+// The real API server over an in-memory store, and a mirror of that store for checkers.
 
 import { createApiServer } from '../../apiserver/index.ts';
-import type { KubernetesObject, Resource } from '../../client/index.ts';
 import { RestClient } from '../../client/index.ts';
+import { Mirror } from '../../cluster/in-process/mirror.ts';
 import type { Env } from '../../env/env.ts';
 import type { Handler } from '../../env/network.ts';
 import { Simulation } from '../../env/simulated/simulation.ts';
 import { silentTrace, type Trace } from '../../env/trace.ts';
 import { createDirectEtcdClient } from '../../etcd/client/direct.ts';
-import type { EtcdClient, KeyValue } from '../../etcd/client/types.ts';
+import type { KeyValue } from '../../etcd/client/types.ts';
 import { startStandaloneEtcd } from '../../etcd/standalone.ts';
 import { BufferedRequest } from '../../lib/http/buffered-http.ts';
 
@@ -25,66 +24,6 @@ const users = {
   other: 'system:serviceaccount:default:another-controller',
 };
 export type User = keyof typeof users | typeof adminToken | typeof managerToken;
-
-export interface Change {
-  /** The object's current state, or its last state if it was deleted. */
-  object: KubernetesObject;
-  old: KubernetesObject | undefined;
-  gone: boolean;
-  revision: number;
-}
-
-/** "batch/db", or only the name in the namespace default and for a cluster-scoped object. */
-export const qualifiedName = ({ name, namespace }: { name: string; namespace?: string }): string =>
-  namespace && namespace !== 'default' ? `${namespace}/${name}` : name;
-
-export class Mirror {
-  readonly #byKey = new Map<string, KubernetesObject>();
-  /** The mirrored objects, by kind, then by `qualifiedName`. */
-  readonly #objects = new Map<string, Map<string, KubernetesObject>>();
-  readonly #listeners: ((change: Change) => void)[] = [];
-
-  all<T extends KubernetesObject>({ kind }: Resource<T>): T[] {
-    return [...(this.#objects.get(kind)?.values() ?? [])] as T[];
-  }
-
-  get<T extends KubernetesObject>({ kind }: Resource<T>, name: string): T | undefined {
-    return this.#objects.get(kind)?.get(name) as T | undefined;
-  }
-
-  onChange(listener: (change: Change) => void): void {
-    this.#listeners.push(listener);
-  }
-
-  on<T extends KubernetesObject>(of: Resource<T>, listener: (object: T, old: T | undefined, gone: boolean) => void) {
-    this.onChange(({ object, old, gone }) => {
-      if (object.kind === of.kind) listener(object as T, old as T | undefined, gone);
-    });
-  }
-
-  async follow(etcd: EtcdClient, startRevision: number, signal: AbortSignal): Promise<void> {
-    for await (const { events } of etcd.watch({ key: '/registry/', rangeEnd: '/registry0', startRevision }, signal))
-      for (const { type, kv } of events) this.#take(kv, type === 'delete');
-  }
-
-  #take({ key, value, modRevision }: KeyValue, gone: boolean): void {
-    const old = this.#byKey.get(key);
-    const object = gone ? old : (JSON.parse(value) as KubernetesObject);
-    if (!object) return;
-    const { kind = '', metadata } = object;
-    const name = qualifiedName(metadata);
-    const objects = this.#objects.get(kind) ?? new Map<string, KubernetesObject>();
-    this.#objects.set(kind, objects);
-    if (gone) {
-      this.#byKey.delete(key);
-      objects.delete(name);
-    } else {
-      this.#byKey.set(key, object);
-      objects.set(name, object);
-    }
-    for (const listener of this.#listeners) listener({ object, old, gone, revision: modRevision });
-  }
-}
 
 export interface Server {
   handle: Handler;

@@ -1,8 +1,8 @@
 // The type of a controller scenario, and shared helpers.
 
 import type { Pod, PodSpec } from '../../../src/api/generated/types.ts';
-import type { Mirror } from '../../../src/assignments/simulation/server.ts';
 import { type KubernetesObject, pods, type Resource, type RestClient } from '../../../src/client/index.ts';
+import type { Mirror } from '../../../src/cluster/in-process/mirror.ts';
 import { isPodReady } from '../../../src/controllers/shared/pods.ts';
 import type { Random } from '../../../src/env/random.ts';
 import type { Simulation } from '../../../src/env/simulated/simulation.ts';
