@@ -34,6 +34,8 @@ export interface ContainerRuntime {
   portabilityWarnings?(containerId: string, programs: string[]): Promise<string[]>;
   /** Not part of CRI: present if containers are slower than on real hardware. Undefined until one has started. */
   containerClock?(containerId: string): Promise<ContainerClock | undefined>;
+  /** Not part of CRI: whether a container with simulated timing passes its probes. Undefined for any other. */
+  simulatedProbe?(containerId: string): Promise<boolean | undefined>;
   /** Changes resource limits of a running container. */
   updateContainerResources(containerId: string, resources: LinuxContainerResources): Promise<void>;
 
@@ -274,6 +276,10 @@ export interface LogLine {
 export interface StartOptions {
   /** The pod waits for this container to exit: an init container, or a container of a Job. */
   runsToCompletion: boolean;
+  /** Default: regular. */
+  kind?: 'init' | 'sidecar' | 'regular' | 'ephemeral';
+  /** Aborted when the pod begins to terminate. */
+  signal?: AbortSignal;
   /** Records an Event about the container. */
   recordEvent(reason: string, message: string): void;
 }

@@ -2,7 +2,7 @@
 
 import type { Addon } from '../../addons/addon.ts';
 import { hostedPrograms } from '../../addons/programs.ts';
-import { createHollowNode } from '../../cri/hollow/index.ts';
+import { createHollowNode, type HollowNodeOptions } from '../../cri/hollow/index.ts';
 import type { ContainerHost } from '../../cri/hosted-container.ts';
 import { imageRepository, parseImageReference } from '../../cri/image-reference.ts';
 import type { NodeOs } from '../../cri/node-os.ts';
@@ -36,6 +36,8 @@ export interface Machine {
   proxy?: Partial<KubeProxyOptions> | false;
   /** Resolves with the error if it ends unexpectedly. */
   failed?: Promise<unknown>;
+  /** For a hollow node with a `capacity`, as in a replay: the UIDs of the pods whose containers all serve requests. */
+  servingPods?(): string[];
   setPaused?(paused: boolean): void;
   setUnderlay?(underlay: Underlay): void;
   setDockerFaults?(faults: DockerFaults): void;
@@ -151,6 +153,7 @@ export function nodeProcess(
     return {
       runtime: machine.kind,
       ...(machine.failed ? { failed: machine.failed } : {}),
+      ...(machine.servingPods && { inspect: () => ({ serving: machine.servingPods?.() ?? [] }) }),
       ...(machine.setPaused ? { setPaused } : {}),
       ...(machine.setUnderlay && { setUnderlay: machine.setUnderlay }),
       ...(machine.setDockerFaults && { setDockerFaults: machine.setDockerFaults }),
@@ -170,6 +173,11 @@ export const repositoryOf = memoize((image) => {
   return 'error' in reference ? image : imageRepository(reference);
 });
 
+function hollowCapacity({ capacity, memory }: WorkerNode): HollowNodeOptions['capacity'] {
+  if (capacity) return { cpu: capacity.cpu, memoryBytes: capacity.memoryBytes };
+  return memory ? { memoryBytes: memory * 2 ** 20 } : {};
+}
+
 /** `extraPrograms` run as hosted containers, in addition to those of the add-ons. */
 export function hollowMachine(env: Env, plan: ClusterPlan, node: MachineConfig, extraPrograms?: Programs): Machine {
   const stopping = new AbortController();
@@ -184,7 +192,7 @@ export function hollowMachine(env: Env, plan: ClusterPlan, node: MachineConfig, 
     });
   const hollow = createHollowNode(env, {
     unknownPrograms: node.unknownPrograms,
-    capacity: node.memory ? { memoryBytes: node.memory * 2 ** 20 } : {},
+    capacity: hollowCapacity(node),
     hosting: {
       nodeIp: node.ip,
       programFor: (image) => starterOf([...programs.values()].find(({ images }) => includesImage(images, image))),
@@ -199,6 +207,7 @@ export function hollowMachine(env: Env, plan: ClusterPlan, node: MachineConfig, 
   return {
     ...hollow,
     kind: 'hollow',
+    ...(node.capacity && { kubelet: { maxPods: node.capacity.pods }, servingPods: () => hollow.runtime.servingPods() }),
     async stop() {
       stopping.abort();
       hollow.stop();

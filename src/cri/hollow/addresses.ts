@@ -35,6 +35,13 @@ export class AddressPool {
     throw new RuntimeError('Unavailable', 'failed to allocate for range 0: no IP addresses available in range set');
   }
 
+  /** Marks an address as allocated. */
+  reserve(ip: string): void {
+    const offset = toNumber(ip) - this.base;
+    this.used.add(offset);
+    this.next = Math.max(this.next, offset + 1);
+  }
+
   release(ip: string): void {
     this.used.delete(toNumber(ip) - this.base);
   }

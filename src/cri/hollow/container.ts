@@ -3,7 +3,17 @@
 import type { Cancel } from '../../env/clock.ts';
 import type { ContainerHost, HostedContainers } from '../hosted-container.ts';
 import type * as cri from '../runtime.ts';
-import type { ContainerLog } from './log.ts';
+import { ContainerLog } from './log.ts';
+
+/** The simulated timing of a container, and how far it has come. */
+export interface ContainerTiming {
+  kind: NonNullable<cri.StartOptions['kind']>;
+  /** When the pod's launch time is over. */
+  launchedAt: number;
+  startupMs: number;
+  shutdownMs: number;
+  phase: 'starting' | 'serving' | 'stopping';
+}
 
 export interface Container {
   status: cri.ContainerStatus;
@@ -13,6 +23,8 @@ export interface Container {
   ignoresTerm: boolean;
   /** Set for a hosted container. */
   program: HostedContainers[string] | undefined;
+  /** Set when it starts, if its pod has timing annotations. */
+  timing?: ContainerTiming | undefined;
   /** Shared by the hosted programs that exec runs in it. */
   execHost?: ContainerHost;
   /** Sends SIGTERM to the running program. */
@@ -20,4 +32,16 @@ export interface Container {
   startOptions?: cri.StartOptions | undefined;
   /** Called once when it has ended. */
   onExit: (() => void)[];
+}
+
+export function newContainer(config: cri.ContainerConfig, status: cri.ContainerStatus): Container {
+  return {
+    config,
+    status,
+    log: new ContainerLog(),
+    timer: undefined,
+    ignoresTerm: false,
+    program: undefined,
+    onExit: [],
+  };
 }

@@ -28,7 +28,8 @@ export interface HollowNodeOptions {
 }
 
 export interface HollowNode {
-  runtime: ContainerRuntime;
+  runtime: ContainerRuntime &
+    Pick<HollowRuntime, 'isServing' | 'servingPods' | 'onServingChange' | 'snapshot' | 'restore'>;
   os: NodeOs & { readonly nftables: string };
   /** Simulates a power cycle: all containers exit and the boot ID changes. */
   reboot(): void;

@@ -1,9 +1,10 @@
 // The hollow runtime: sandboxes and containers are only records, except for hosted containers (hosted/). It follows the
 // CRI's states, idempotence, errors and events, so the kubelet needs no special case. It is free while idle: a timer
-// exists only while a simulated script sleeps.
+// exists only while a simulated script sleeps, or a container with simulated timing (timing.ts) starts or stops.
 // Invariants: a stopped sandbox has no running container and no IP; a container's state only moves forward, from
 // created to running to exited.
 
+import { sleep } from '../../env/clock.ts';
 import type { Env } from '../../env/env.ts';
 import { randomHex } from '../../env/random.ts';
 import { messageOf } from '../../lib/errors.ts';
@@ -15,12 +16,12 @@ import type * as cri from '../runtime.ts';
 import { RuntimeError } from '../runtime.ts';
 import { AddressPool } from './addresses.ts';
 import { CommandRunner } from './commands/runner.ts';
-import type { Container } from './container.ts';
+import { type Container, type ContainerTiming, newContainer } from './container.ts';
 import type { HollowFiles } from './files.ts';
 import { type Hosting, type HostingOptions, lazyHosting, type Sandbox, type Sandboxes } from './hosting.ts';
 import type { HollowImages } from './images.ts';
-import { ContainerLog } from './log.ts';
 import { cannotRun, finishedProcess, noTrafficNotice, noticeAbout } from './process.ts';
+import { areAllServing, containerTiming, isServing, sleepTimeOf, TimedRunner } from './timing.ts';
 import type { UnknownProgramPolicy } from './unknown-programs.ts';
 
 const SIGKILL = 9;
@@ -29,11 +30,25 @@ const killedExitCode = 128 + SIGKILL;
 const rebootExitCode = 255;
 const idHexDigits = 64;
 
+const timedOut = (seconds: number) =>
+  new RuntimeError('DeadlineExceeded', `timeout ${seconds}s exceeded: context deadline exceeded`);
+
+/** A runtime's pods, as plain data. Only containers with simulated timing continue to run after a restore. */
+export interface RuntimeSnapshot {
+  podCidr: string;
+  images: string[];
+  sandboxes: Sandbox[];
+  containers: Pick<Container, 'status' | 'config' | 'timing'>[];
+}
+
 export class HollowRuntime implements cri.ContainerRuntime, Sandboxes {
   readonly hosting: Hosting | undefined;
+  /** Called when the result of `isServing` may have changed. */
+  onServingChange: ((podUid: string) => void) | undefined;
   private readonly env: Env;
   private readonly images: HollowImages;
   private readonly commands: CommandRunner;
+  private readonly timed: TimedRunner;
   private readonly sandboxes = new Map<string, Sandbox>();
   private readonly containers = new Map<string, Container>();
   private readonly stream = new EventStream();
@@ -59,6 +74,51 @@ export class HollowRuntime implements cri.ContainerRuntime, Sandboxes {
       hostnameOf: ({ status }) => this.sandboxes.get(status.podSandboxId)?.config.hostname ?? '',
       end: (container, exitCode) => this.end(container, exitCode),
     });
+    this.timed = new TimedRunner({
+      clock: env.clock,
+      end: (container, exitCode) => this.end(container, exitCode),
+      onServingChange: (container) => this.onServingChange?.(this.podUidOf(container)),
+    });
+  }
+
+  /** Whether all containers of a pod serve requests. One without simulated timing does while it runs. */
+  isServing(podUid: string): boolean {
+    for (const { config, status } of this.sandboxes.values())
+      if (config.metadata.uid === podUid && status.state === 'ready') return areAllServing(this.inSandbox(status.id));
+    return false;
+  }
+
+  /** The UIDs of the pods for which `isServing` holds. */
+  servingPods(): string[] {
+    const serving = this.readySandboxes().filter(({ status }) => areAllServing(this.inSandbox(status.id)));
+    return serving.map(({ config }) => config.metadata.uid);
+  }
+
+  snapshot(): RuntimeSnapshot {
+    return structuredClone({
+      podCidr: this.poolCidr,
+      images: this.images.list().flatMap(({ repoTags, repoDigests }) => repoTags[0] ?? repoDigests[0] ?? []),
+      sandboxes: [...this.sandboxes.values()],
+      containers: [...this.containers.values()].map(({ status, config, timing }) => ({ status, config, timing })),
+    });
+  }
+
+  /** Call it on a new runtime. It leaves the snapshot unchanged. */
+  restore({ podCidr, images, sandboxes, containers }: RuntimeSnapshot): void {
+    if (podCidr) this.usePodCidr(podCidr);
+    for (const image of images) this.images.pull(image);
+    for (const { config, status } of sandboxes) {
+      this.sandboxes.set(status.id, { config, status: { ...status } });
+      if (status.ip) this.pool?.reserve(status.ip);
+    }
+    for (const { status, config, timing } of containers) {
+      const container = { ...newContainer(config, { ...status }), timing: timing && { ...timing } };
+      this.containers.set(status.id, container);
+      this.nextPid = Math.max(this.nextPid, status.pid + 1);
+      if (status.state !== 'running') continue;
+      if (container.timing) this.timed.run(container, container.timing);
+      else this.end(container, rebootExitCode);
+    }
   }
 
   /** Sets the pod CIDR. Existing sandboxes keep their IPs. */
@@ -149,46 +209,50 @@ export class HollowRuntime implements cri.ContainerRuntime, Sandboxes {
         );
     }
     const id = randomHex(this.env.random, idHexDigits);
-    this.containers.set(id, {
-      config,
-      log: new ContainerLog(),
-      timer: undefined,
-      ignoresTerm: false,
-      program: this.hosting?.programFor(config.image),
-      onExit: [],
-      status: {
-        id,
-        podSandboxId,
-        metadata: config.metadata,
-        state: 'created',
-        createdAt: this.env.clock.now(),
-        startedAt: 0,
-        finishedAt: 0,
-        exitCode: 0,
-        reason: '',
-        message: '',
-        image: image.repoTags[0] ?? config.image,
-        imageRef: image.repoDigests[0] ?? image.id,
-        labels: config.labels,
-        annotations: config.annotations,
-        pid: 0,
-      },
-    });
+    const status: cri.ContainerStatus = {
+      id,
+      podSandboxId,
+      metadata: config.metadata,
+      state: 'created',
+      createdAt: this.env.clock.now(),
+      startedAt: 0,
+      finishedAt: 0,
+      exitCode: 0,
+      reason: '',
+      message: '',
+      image: image.repoTags[0] ?? config.image,
+      imageRef: image.repoDigests[0] ?? image.id,
+      labels: config.labels,
+      annotations: config.annotations,
+      pid: 0,
+    };
+    const program = containerTiming(sandbox) ? undefined : this.hosting?.programFor(config.image);
+    this.containers.set(id, { ...newContainer(config, status), program });
     return id;
   }
 
   async startContainer(containerId: string, options?: cri.StartOptions): Promise<void> {
     const container = this.container(containerId);
     const { status } = container;
+    const sandbox = this.sandboxes.get(status.podSandboxId);
+    const timing = sandbox && containerTiming(sandbox, options?.kind);
+    if (timing && timing.kind !== 'init') await this.untilLaunched(timing, options?.signal);
     if (status.state !== 'created')
       throw new RuntimeError('FailedPrecondition', `container "${containerId}" is in ${status.state} state`);
     container.startOptions = options;
+    container.timing = timing;
     status.state = 'running';
     status.startedAt = this.env.clock.now();
     status.pid = this.nextPid++;
     this.publish('started', container);
     if (container.program) return this.startHosted(container, container.program);
-    this.commands.start(container);
+    if (timing) this.timed.run(container, timing);
+    else this.commands.start(container);
+  }
+
+  async simulatedProbe(containerId: string): Promise<boolean | undefined> {
+    const container = this.containers.get(containerId);
+    return container?.timing && isServing(container);
   }
 
   async stopContainer(containerId: string, timeoutSeconds: number): Promise<void> {
@@ -245,9 +309,9 @@ export class HollowRuntime implements cri.ContainerRuntime, Sandboxes {
 
   async execSync(containerId: string, command: string[], timeoutSeconds: number): Promise<cri.ExecResult> {
     const container = this.running(containerId);
+    if (container.timing) return this.runTimedHook(container, command, timeoutSeconds);
     const result = this.commands.exec(container, command);
-    if (result.sleeps && timeoutSeconds > 0 && result.sleeps > timeoutSeconds * 1000)
-      throw new RuntimeError('DeadlineExceeded', `timeout ${timeoutSeconds}s exceeded: context deadline exceeded`);
+    if (result.sleeps && timeoutSeconds > 0 && result.sleeps > timeoutSeconds * 1000) throw timedOut(timeoutSeconds);
     const encode = (text: string) => new TextEncoder().encode(text);
     // An unsupported command succeeds: probes and hooks must not fail merely because the node is hollow.
     if (!result.ok)
@@ -315,10 +379,29 @@ export class HollowRuntime implements cri.ContainerRuntime, Sandboxes {
       .filter((container) => container.status.state === 'running')
       .map((container) => ({
         containerId: container.status.id,
-        podUid: this.sandboxes.get(container.status.podSandboxId)?.config.metadata.uid ?? '',
+        podUid: this.podUidOf(container),
         cpuUsageNanos: 0,
         memoryWorkingSetBytes: 0,
       }));
+  }
+
+  private async untilLaunched({ launchedAt }: ContainerTiming, signal: AbortSignal | undefined): Promise<void> {
+    const remaining = launchedAt - this.env.clock.now();
+    if (remaining > 0) await sleep(this.env.clock, remaining, signal);
+  }
+
+  /** Takes as long as the command sleeps, unless the timeout or the container's exit comes first. */
+  private async runTimedHook(container: Container, command: string[], timeoutSeconds: number): Promise<cri.ExecResult> {
+    const sleepMs = sleepTimeOf(command, container.config.envs);
+    const limitMs = timeoutSeconds > 0 ? timeoutSeconds * 1000 : Number.MAX_SAFE_INTEGER;
+    const exitCode = await new Promise<number>((resolve, reject) => {
+      const cancel = this.env.clock.after(Math.min(sleepMs, limitMs), () => {
+        if (sleepMs > limitMs) reject(timedOut(timeoutSeconds));
+        else resolve(0);
+      });
+      container.onExit.push(cancel, () => resolve(killedExitCode));
+    });
+    return { stdout: new Uint8Array(), stderr: new Uint8Array(), exitCode };
   }
 
   /** Resolves when the program has started or the container has exited. */
@@ -399,10 +482,15 @@ export class HollowRuntime implements cri.ContainerRuntime, Sandboxes {
       type,
       podSandboxId,
       containerId: id,
-      podUid: this.sandboxes.get(podSandboxId)?.config.metadata.uid ?? '',
+      podUid: this.podUidOf(container),
       ...(state === 'running' ? { pid } : {}),
       ...(type === 'stopped' ? { exitCode } : {}),
     });
+    if (type !== 'deleted') this.onServingChange?.(this.podUidOf(container));
+  }
+
+  private podUidOf({ status }: Container): string {
+    return this.sandboxes.get(status.podSandboxId)?.config.metadata.uid ?? '';
   }
 
   private inSandbox(podSandboxId: string): Container[] {

@@ -6,7 +6,7 @@ import type { Container, EphemeralContainer, Pod, Secret } from '../../api/gener
 import { localImageReason } from '../../api/portability.ts';
 import { type ImageMap, mappedImage } from '../../cri/image-map.ts';
 import type { NodeInfo, NodeOs } from '../../cri/node-os.ts';
-import type { Image } from '../../cri/runtime.ts';
+import type { Image, StartOptions } from '../../cri/runtime.ts';
 import type { Clock } from '../../env/clock.ts';
 import { abortable } from '../../lib/async/abortable.ts';
 import { messageOf } from '../../lib/errors.ts';
@@ -141,6 +141,8 @@ export async function startContainer(starter: Starter, context: CallContext, req
   try {
     await service.startContainer(context, id, container.name, {
       runsToCompletion: runsToCompletion(pod, container),
+      kind: kindOf(pod, container),
+      signal: ending,
       recordEvent: (reason, message) => events('Normal', reason, message),
     });
   } catch (error) {
@@ -173,11 +175,16 @@ export async function startContainer(starter: Starter, context: CallContext, req
   return id;
 }
 
+function kindOf({ spec }: Pod, { name, restartPolicy }: Container): NonNullable<StartOptions['kind']> {
+  if (spec?.initContainers?.some((each) => each.name === name)) return restartPolicy === 'Always' ? 'sidecar' : 'init';
+  return spec?.ephemeralContainers?.some((each) => each.name === name) ? 'ephemeral' : 'regular';
+}
+
 /** True for init containers other than sidecars, and for regular containers that are not restarted after success. */
-function runsToCompletion({ spec }: Pod, { name, restartPolicy }: Container): boolean {
-  if (spec?.initContainers?.some((each) => each.name === name)) return restartPolicy !== 'Always';
-  if (spec?.ephemeralContainers?.some((each) => each.name === name)) return false;
-  return (restartPolicy ?? spec?.restartPolicy ?? 'Always') !== 'Always';
+function runsToCompletion(pod: Pod, container: Container): boolean {
+  const kind = kindOf(pod, container);
+  if (kind !== 'regular') return kind === 'init';
+  return (container.restartPolicy ?? pod.spec?.restartPolicy ?? 'Always') !== 'Always';
 }
 
 /** Resolves an ephemeral container's targetContainerName to a container ID. */

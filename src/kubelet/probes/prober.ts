@@ -33,6 +33,14 @@ const noSuchPort = (port: number | string): ProbeResult => ({
       : `invalid port number: ${port}`,
 });
 
+/** An unknown port name is an error here too, because the kubelet never gets as far as the container. */
+function simulatedResult(container: Container, probe: Probe, isServing: boolean): ProbeResult {
+  const port = (probe.httpGet ?? probe.tcpSocket)?.port;
+  if (port !== undefined && resolvePort(container, port) === undefined) return noSuchPort(port);
+  if (isServing) return { verdict: 'success', message: '' };
+  return { verdict: 'failure', message: 'the simulated container is starting up or shutting down' };
+}
+
 /** Never rejects. */
 export async function runProbe(target: ProbeTarget, probe: Probe): Promise<ProbeResult> {
   try {
@@ -45,6 +53,8 @@ export async function runProbe(target: ProbeTarget, probe: Probe): Promise<Probe
 async function attempt(target: ProbeTarget, probe: Probe): Promise<ProbeResult> {
   const { runtime, os, container, containerId, podIp, deadline } = target;
   const timeoutSeconds = probe.timeoutSeconds ?? 1;
+  const isServing = runtime.simulatedProbe && (await runtime.simulatedProbe(containerId));
+  if (isServing !== undefined) return simulatedResult(container, probe, isServing);
   if (probe.exec) {
     const envs = new Map((container.env ?? []).map((variable) => [variable.name, variable.value]));
     const command = (probe.exec.command ?? []).map((word) => expand(word, (name) => envs.get(name)));
