@@ -84,8 +84,8 @@ export function recordHistory(world: ObservedWorld): { finish(): History } {
   }
 
   observe(/* existed */ true);
-  const unsubscribe = world.onChange((kind) => {
-    if (kind === undefined || kind === 'Pod') observe();
+  const unsubscribe = world.onChange((change) => {
+    if (change.type === 'serving' || change.kind === 'Pod') observe();
   });
   return {
     finish() {

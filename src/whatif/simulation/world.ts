@@ -5,6 +5,12 @@ import type { Faults } from '../../cluster/cluster.ts';
 import type { Simulation } from '../../env/simulated/simulation.ts';
 import type { CycleRecord } from '../../env/trace-payloads/scheduling.ts';
 
+export type WorldChange =
+  /** `object` is the last state of one that was deleted. */
+  | { type: 'object'; kind: string; object: KubernetesObject; deleted: boolean }
+  /** The result of `isServing` may have changed. */
+  | { type: 'serving'; podUid: string };
+
 export interface World {
   /** Time passes only while it is run. */
   readonly simulation: Simulation;
@@ -17,8 +23,8 @@ export interface World {
   all<T extends KubernetesObject>(resource: Resource<T>): readonly T[];
   /** Whether all of a pod's containers really serve requests now, whatever its status says. */
   isServing(podUid: string): boolean;
-  /** Calls back at the virtual time at which an object of `kind` was written or, with no kind, `isServing` changed. */
-  onChange(listener: (kind?: string) => void): () => void;
+  /** Calls back at the virtual time of each change. */
+  onChange(listener: (change: WorldChange) => void): () => void;
   /** The scheduler's last attempt for a pod, if no node fitted. */
   failedScheduling(podUid: string): CycleRecord | undefined;
   stop(): Promise<void>;

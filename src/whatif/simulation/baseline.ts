@@ -1,0 +1,70 @@
+// The settled state of a scenario for one seed, from which each of its experiments starts.
+
+import type { StartingState } from '../experiment/simulator.ts';
+import type { Scenario } from '../scenario.ts';
+import { clusterConfigOf } from './config.ts';
+import { controllersFor, setUpControllers } from './controllers.ts';
+import { createObjects, restrictNodes } from './create-objects.ts';
+import { emptySnapshot } from './empty-world.ts';
+import { forHollowNodes } from './objects.ts';
+import { Placer } from './placement.ts';
+import { isHealthy, settle } from './settle.ts';
+import { SimulatedWorld, type Snapshot } from './simulated-world.ts';
+import { isApiObject } from './store.ts';
+import type { World } from './world.ts';
+
+export interface Baseline {
+  /** A fresh copy. Copies share nothing that changes, and the same calls give the same run in each. */
+  open(): Promise<World>;
+  readonly state: StartingState;
+}
+
+const registrationMs = 500;
+/** For the statuses that follow the pods', such as those of EndpointSlices and PodDisruptionBudgets. */
+const propagationMs = 2000;
+/** Half the interval between a node's heartbeats, so that its loss is noticed after the average time. */
+const warmUpMs = 5000;
+
+/** Also resolves if some pods never become ready. Rejects if the API server refuses an object. */
+export async function prepareBaseline(scenario: Scenario, seed: number): Promise<Baseline> {
+  const snapshot = await deploy(scenario, seed);
+  const options = { config: clusterConfigOf(scenario), controllers: controllersFor(scenario.objects), seed, snapshot };
+  // A cluster that starts from the state generates its own key for signing tokens.
+  const entries = snapshot.contents.filter(isApiObject).map(({ key, value }) => ({ key, value }));
+  return {
+    state: { now: snapshot.now, entries },
+    async open() {
+      const world = new SimulatedWorld({ ...options, seedsTopics: true });
+      await world.start('etcd', 'kube-apiserver', 'node', 'kube-controller-manager', 'kube-scheduler');
+      await world.simulation.run(warmUpMs);
+      return world;
+    },
+  };
+}
+
+async function deploy(scenario: Scenario, seed: number): Promise<Snapshot> {
+  const world = new SimulatedWorld({
+    config: clusterConfigOf(scenario),
+    controllers: [...controllersFor(scenario.objects), ...setUpControllers],
+    // An experiment's random numbers must not repeat these, or new objects would get the UIDs of existing ones.
+    seed: -seed,
+    snapshot: await emptySnapshot(),
+  });
+  const { simulation } = world;
+  await world.start('etcd', 'kube-apiserver', 'kube-controller-manager', 'node');
+  await simulation.run(registrationMs);
+  await restrictNodes(world, scenario.nodes);
+
+  const keepsPlacement = seed === 1 && scenario.workloads.some(({ placement }) => placement?.length);
+  if (!keepsPlacement) await world.start('kube-scheduler');
+  await createObjects(world, scenario.objects.map(forHollowNodes), seed);
+  if (keepsPlacement) {
+    const placer = new Placer(world, scenario.workloads);
+    await settle(world, scenario, () => simulation.finish(placer.bindPods()).then(() => placer.isDone));
+    await world.start('kube-scheduler');
+  }
+
+  await settle(world, scenario, () => isHealthy(world));
+  await simulation.run(propagationMs);
+  return world.snapshot();
+}

@@ -1,0 +1,25 @@
+// The configuration of a cluster with a scenario's nodes, all hollow.
+
+import { storageLabel } from '../../client/component-helpers/storage-location.ts';
+import {
+  type ClusterConfig,
+  defaultClusterConfig,
+  type NodeConfig,
+  replicasOfEach,
+} from '../../cluster/config/config.ts';
+import type { Scenario, ScenarioNode } from '../scenario.ts';
+
+/** Taints and cordons are not part of it: they are in the stored Nodes. */
+export function clusterConfigOf({ nodes }: Pick<Scenario, 'nodes'>): ClusterConfig {
+  return {
+    ...defaultClusterConfig,
+    nodes: [{ role: 'control-plane' }, ...nodes.map(nodeConfigOf)],
+    controlPlane: replicasOfEach(1),
+  };
+}
+
+function nodeConfigOf({ name, labels, allocatable }: ScenarioNode): NodeConfig {
+  // With this label, the kubelet would wait for a Docker engine to create each volume.
+  const { [storageLabel]: _, ...otherLabels } = labels;
+  return { role: 'worker', runtime: 'hollow', name, labels: otherLabels, capacity: allocatable };
+}

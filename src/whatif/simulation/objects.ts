@@ -1,0 +1,36 @@
+// Adapts a scenario's objects to hollow nodes, so that a pod does not fail merely because its node has no files.
+
+import type { PersistentVolume, PodSpec } from '../../api/generated/types.ts';
+import { hollowNodeLabel } from '../../api/helpers/hollow-node.ts';
+import { at, clone, type KubeObject } from '../../kubectl/object.ts';
+
+/** The spec of a pod, or of a workload's pod template. */
+export const podSpecOf = (object: KubeObject): PodSpec | undefined =>
+  (object.kind === 'Pod' ? object.spec : at(object, 'spec', 'template', 'spec')) as PodSpec | undefined;
+
+/** Returns a copy. */
+export function forHollowNodes(original: KubeObject): KubeObject {
+  const object = clone(original);
+  const spec = podSpecOf(object);
+  if (spec) adaptPodSpec(spec);
+  if (object.kind === 'PersistentVolume' && object.spec) adaptVolume(object.spec as PersistentVolume['spec']);
+  return object;
+}
+
+function adaptPodSpec(spec: PodSpec): void {
+  // Without a type, the path is not checked.
+  for (const { hostPath } of spec.volumes ?? []) delete hostPath?.type;
+
+  // Here, hollow nodes stand in for the real nodes that such a pod asks for.
+  const terms = spec.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? [];
+  for (const expression of terms.flatMap(({ matchExpressions = [] }) => matchExpressions))
+    if (expression.key === hollowNodeLabel && expression.operator === 'DoesNotExist') expression.operator = 'Exists';
+}
+
+/** A local volume keeps its node affinity, which is all that ties it to a node. */
+function adaptVolume(spec: PersistentVolume['spec']): void {
+  const path = (spec.local ?? spec.hostPath)?.path;
+  if (path === undefined) return;
+  delete spec.local;
+  spec.hostPath = { path };
+}
