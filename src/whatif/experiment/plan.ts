@@ -1,5 +1,6 @@
 // Decides which disruptions a run tries. The plan depends only on the scenario and the options.
 
+import { zoneLabel } from '../../cluster/config/config.ts';
 import { compareStrings } from '../../lib/compare-strings.ts';
 import { groupBy } from '../../lib/group-by.ts';
 import type { Disruption, Report, RunOptions } from '../report.ts';
@@ -8,7 +9,6 @@ import { lostNodesOf } from './losses.ts';
 import { pairsOf } from './pairs.ts';
 import { manifestsOf } from './workloads.ts';
 
-const zoneLabel = 'topology.kubernetes.io/zone';
 const kindsWithRollouts = ['Deployment', 'StatefulSet', 'DaemonSet'];
 
 export interface Plan {

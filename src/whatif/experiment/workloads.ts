@@ -25,7 +25,6 @@ export interface Workload extends KubernetesObject {
   };
   status?: {
     desiredNumberScheduled?: number;
-    conditions?: { type: string; status: string }[];
   };
 }
 

@@ -1,0 +1,125 @@
+// Compares each workload with its desired state, to find the ones that are stuck.
+//
+// A workload that falls short from the start is stuck once, in the row without disruptions. In the other rows it is
+// compared with what it had.
+
+import { CliError } from '../../command/errors.ts';
+import type { KubeObject } from '../../kubectl/object.ts';
+import { statusOf } from '../../kubectl/resource/rollout-status.ts';
+import { groupBy } from '../../lib/group-by.ts';
+import type { Disruption } from '../report.ts';
+import { keyOf, type ObjectName } from '../scenario.ts';
+import type { World } from '../simulation/world.ts';
+import { isHealthy } from './activity.ts';
+import type { Meter, TrackedPod } from './meter.ts';
+import { objectKey, resourceOf, type Workload } from './workloads.ts';
+
+type Pods = readonly Readonly<TrackedPod>[];
+
+interface Expectation {
+  name: ObjectName;
+  minReadySeconds: number;
+  /** It had all its pods before the disruption. */
+  wasComplete: boolean;
+  /** The healthy pods that it must have in the end. */
+  pods: number;
+}
+
+export class DesiredState {
+  readonly #world: Pick<World, 'all'>;
+  readonly #meter: Meter;
+  readonly #disruptions: readonly Disruption[];
+  readonly #expectations = new Map<string, Expectation>();
+
+  /** Call it before the disruptions. */
+  constructor(
+    world: Pick<World, 'all'>,
+    meter: Meter,
+    workloads: readonly ObjectName[],
+    disruptions: readonly Disruption[],
+    lostNodes: ReadonlySet<string>,
+  ) {
+    this.#world = world;
+    this.#meter = meter;
+    this.#disruptions = disruptions;
+    const objects = this.#objects(workloads);
+    const podsByWorkload = this.#activePods();
+    for (const name of workloads) {
+      const key = keyOf(name);
+      const object = objects.get(key);
+      const desired = desiredPodsOf(name.kind, object);
+      const healthy = (podsByWorkload.get(key) ?? []).filter(isHealthy);
+      // A DaemonSet has no pod to replace for a node that is gone.
+      const isKept = ({ pod }: Pods[number]) => name.kind !== 'DaemonSet' || !lostNodes.has(pod.spec.nodeName ?? '');
+      this.#expectations.set(key, {
+        name,
+        minReadySeconds: object?.spec?.minReadySeconds ?? 0,
+        wasComplete: healthy.length >= desired,
+        pods: disruptions.length === 0 ? desired : Math.min(desired, healthy.filter(isKept).length),
+      });
+    }
+  }
+
+  minReadySecondsOf(workload: string): number {
+    return this.#expectations.get(workload)?.minReadySeconds ?? 0;
+  }
+
+  /** The keys of the workloads that are stuck if nothing changes any more. */
+  stuck(): Set<string> {
+    const podsByWorkload = this.#activePods();
+    const stuck = new Set<string>();
+    for (const [key, expectation] of this.#expectations)
+      if (this.#isStuck(key, expectation, podsByWorkload.get(key) ?? [])) stuck.add(key);
+    return stuck;
+  }
+
+  /** The namespaces of the stuck workloads whose pods are all healthy, so that the others were never created. */
+  namespacesWithMissingPods(): Set<string | undefined> {
+    const podsByWorkload = this.#activePods();
+    const lacking = [...this.stuck()].filter((key) => (podsByWorkload.get(key) ?? []).every(isHealthy));
+    return new Set(lacking.map((key) => this.#expectations.get(key)?.name.namespace));
+  }
+
+  #isStuck(key: string, expectation: Expectation, pods: Pods): boolean {
+    const undergoes = (type: 'rollout' | 'badRollout') =>
+      this.#disruptions.some((each) => each.type === type && keyOf(each.workload) === key);
+    const healthy = pods.filter(isHealthy).length;
+    // A bad rollout is meant to stall. It is a failure only if it leaves no old pod.
+    if (undergoes('badRollout')) return healthy === 0 && expectation.pods > 0;
+    if (healthy < expectation.pods) return true;
+    if (!undergoes('rollout') || !expectation.wasComplete) return false;
+    const { name } = expectation;
+    return !isRolledOut(name.kind, this.#objects([name]).get(key)!);
+  }
+
+  #activePods(): Map<string, Pods> {
+    const active = [...this.#meter.pods.values()].filter(({ pod }) => !pod.metadata.deletionTimestamp);
+    return groupBy(active, ({ workload }) => workload);
+  }
+
+  /** All objects of these workloads' kinds, by key. */
+  #objects(workloads: readonly ObjectName[]): Map<string, Workload> {
+    const objects = new Map<string, Workload>();
+    for (const kind of new Set(workloads.map((each) => each.kind)))
+      for (const object of this.#world.all(resourceOf(kind))) objects.set(objectKey(kind, object), object);
+    return objects;
+  }
+}
+
+function desiredPodsOf(kind: string, object: Workload | undefined): number {
+  if (kind === 'DaemonSet') return object?.status?.desiredNumberScheduled ?? 0;
+  return object?.spec?.replicas ?? 1;
+}
+
+/** As `kubectl rollout status` decides, which also accounts for a partition. */
+function isRolledOut(kind: string, object: Workload): boolean {
+  // Its controller is not meant to replace any pod.
+  if (object.spec?.updateStrategy?.type === 'OnDelete') return true;
+  try {
+    return statusOf({ ...object, kind } as unknown as KubeObject).complete;
+  } catch (error) {
+    // It has exceeded its progress deadline.
+    if (error instanceof CliError) return false;
+    throw error;
+  }
+}

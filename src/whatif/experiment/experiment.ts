@@ -1,0 +1,140 @@
+// Runs one experiment on a world: disrupts it, follows it until nothing more can happen, and judges each column.
+
+import type { EndpointSlice, Node, Pod, ReplicaSet } from '../../api/generated/types.ts';
+import { endpointSlices, nodes, pods, replicaSets, resourceQuotas, services } from '../../client/index.ts';
+import { findCauses } from '../causes/find-causes.ts';
+import { recordHistory } from '../causes/history.ts';
+import type { Disruption, Outcome } from '../report.ts';
+import { keyOf, type ObjectName, type Scenario } from '../scenario.ts';
+import type { World, WorldChange } from '../simulation/world.ts';
+import { Activity } from './activity.ts';
+import { DesiredState } from './desired-state.ts';
+import { type Injection, injectDisruptions } from './disrupt.ts';
+import { lossesOf } from './losses.ts';
+import { Meter, type TrackedPod } from './meter.ts';
+import type { Measurement } from './timeline.ts';
+
+/** Outcomes by `keyOf`. With no disruption, it judges the world as it is. The caller stops the world. */
+export async function runExperiment(
+  world: World,
+  scenario: Scenario,
+  disruptions: readonly Disruption[],
+): Promise<Record<string, Outcome>> {
+  const meter = meterFor(world, scenario);
+  const lostNodes = lossesOf(disruptions, scenario.nodes).nodes;
+  const desired = new DesiredState(world, meter, scenario.workloads, disruptions, lostNodes);
+  const recording = recordHistory(world);
+  const unevicted = disruptions.length > 0 ? await disrupt(world, scenario, disruptions, meter, desired) : [];
+  const history = recording.finish();
+
+  const stuck = new Set([...desired.stuck(), ...unevicted.map(({ workload }) => workload)]);
+  const refusedEvictions = unevicted.map(({ pod }) => pod.metadata.uid!);
+
+  function judge(column: ObjectName): Measurement {
+    const measured = meter.peek(keyOf(column));
+    const isStuck = stuck.has(keyOf(column));
+    const neverWorked = disruptions.length === 0 && measured.working.before === 0;
+    if (isStuck) return { ...measured, verdict: 'stuck', staysDown: measured.staysDown || neverWorked };
+    if (column.kind !== 'Service' || disruptions.length > 0 || meter.working(keyOf(column)) > 0) return measured;
+    return { ...measured, verdict: 'down', working: { before: 0, fewest: 0 }, staysDown: true };
+  }
+
+  const outcomes: Record<string, Outcome> = {};
+  for (const { kind, namespace, name } of [...scenario.services, ...scenario.workloads]) {
+    const column = { kind, namespace, name };
+    const outcome = judge(column);
+    const evidence = { scenario, world, history, disruptions, column, outcome, refusedEvictions };
+    outcomes[keyOf(column)] = { ...outcome, causes: outcome.verdict === 'unaffected' ? [] : findCauses(evidence) };
+  }
+  return outcomes;
+}
+
+function meterFor(world: World, scenario: Scenario): Meter {
+  const before = {
+    nodes: [...world.all(nodes)],
+    pods: world.all(pods),
+    replicaSets: world.all(replicaSets),
+    services: world.all(services),
+    endpointSlices: world.all(endpointSlices),
+    isServing: (uid: string) => world.isServing(uid),
+  };
+  return new Meter(scenario, before, () => world.simulation.now());
+}
+
+/** Resolves with the pods that a drain could not evict. */
+async function disrupt(
+  world: World,
+  scenario: Scenario,
+  disruptions: readonly Disruption[],
+  meter: Meter,
+  desired: DesiredState,
+): Promise<Readonly<TrackedPod>[]> {
+  const { simulation } = world;
+  const losses = lossesOf(disruptions, scenario.nodes);
+  const activity = new Activity({
+    now: () => simulation.now(),
+    losses,
+    nodes: world.all(nodes),
+    pods: meter.pods.values(),
+    minReadySecondsOf: (workload) => desired.minReadySecondsOf(workload),
+    isDraining: () => injection.isDraining(),
+    awaitsQuota() {
+      const quotas = world.all(resourceQuotas);
+      const namespaces = quotas.length > 0 ? desired.namespacesWithMissingPods() : undefined;
+      return quotas.some(({ metadata }) => namespaces?.has(metadata.namespace));
+    },
+  });
+  const unsubscribe = world.onChange((change) => follow(change, world, meter, activity));
+  const drained = disruptions.flatMap((each) => (each.type === 'drainNode' ? each.node : []));
+  meter.setNodes(losses.nodes, new Set(drained));
+  const injection: Injection = injectDisruptions(world, disruptions, { nodes: scenario.nodes });
+  let hasFailed = false;
+  injection.done.catch(() => {
+    hasFailed = true;
+  });
+
+  for (let deadline = activity.deadline(); deadline > simulation.now(); deadline = activity.deadline()) {
+    const seen = activity.changes;
+    await simulation.runUntil(() => hasFailed || activity.changes !== seen, deadline - simulation.now());
+    if (hasFailed) await injection.done;
+  }
+  unsubscribe();
+
+  const refused = new Set(injection.refusedEvictions().map(({ namespace, pod }) => `${namespace}/${pod}`));
+  return [...meter.pods.values()].filter(
+    ({ pod: { metadata } }) => refused.has(`${metadata.namespace}/${metadata.name}`) && !metadata.deletionTimestamp,
+  );
+}
+
+function follow(change: WorldChange, world: World, meter: Meter, activity: Activity): void {
+  if (change.type === 'serving') {
+    meter.setServing(change.podUid, world.isServing(change.podUid));
+    const tracked = meter.pods.get(change.podUid);
+    if (tracked) activity.podChanged(tracked);
+    return;
+  }
+  const { kind, object, deleted } = change;
+  const uid = object.metadata.uid!;
+  switch (kind) {
+    case 'Pod':
+      meter.setPod(object as Pod);
+      if (deleted) {
+        activity.podRemoved(meter.pods.get(uid)!);
+        meter.removePod(uid);
+      } else activity.podChanged(meter.pods.get(uid)!);
+      break;
+    case 'ReplicaSet':
+      meter.setReplicaSet(object as ReplicaSet);
+      break;
+    case 'EndpointSlice':
+      meter.setSlice(object as EndpointSlice, deleted);
+      break;
+    case 'Node':
+      activity.nodeChanged(object as Node);
+      break;
+    case 'PersistentVolumeClaim':
+    case 'VolumeAttachment':
+      activity.volumeChanged();
+      break;
+  }
+}

@@ -1,0 +1,129 @@
+// Measures one Service, port by port. A change to a pod costs one step for each port, and a change to an EndpointSlice
+// one for each of the Service's endpoints.
+
+import type { EndpointSlice, Node, Pod, Service } from '../../api/generated/types.ts';
+import { selectorFromSet, selectorMatches } from '../../api/selection/labels.ts';
+import { endpointsInUse } from './endpoints-in-use.ts';
+import { type Measurement, type Sample, Timeline, worstOf } from './timeline.ts';
+
+export interface EndpointPod {
+  readonly pod: Pod;
+  readonly isServing: boolean;
+  /** Its workload did not work before the disruption, so the traffic that it drops is not the disruption's doing. */
+  readonly isFromBrokenWorkload: boolean;
+}
+
+/** The endpoints in use, as pod UIDs. */
+interface Port {
+  all: ReadonlySet<string>;
+  serving: Set<string>;
+  dead: Set<string>;
+}
+
+export class ServiceMeter {
+  readonly #service: Service;
+  readonly #pods: ReadonlyMap<string, EndpointPod>;
+  readonly #slices = new Map<string, EndpointSlice>();
+  readonly #ports = new Map<string, Port>();
+  readonly #timelines = new Map<string, Timeline>();
+  /** The UIDs of the working pods that the selector matches. */
+  readonly #candidates = new Set<string>();
+  #runningNodes: readonly Node[] = [];
+  /** Under internalTrafficPolicy Local: the nodes whose clients could use the Service before the disruption. */
+  #localNodes: readonly Node[] = [];
+
+  /** `pods` is by UID, and its owner keeps it up to date. */
+  constructor(service: Service, pods: ReadonlyMap<string, EndpointPod>) {
+    this.#service = service;
+    this.#pods = pods;
+  }
+
+  selects({ metadata }: Pod): boolean {
+    const { metadata: own, spec } = this.#service;
+    if (!spec?.selector || metadata.namespace !== own.namespace) return false;
+    return selectorMatches(selectorFromSet(spec.selector), metadata.labels);
+  }
+
+  /** The working endpoints of the port that has the fewest. */
+  get working(): number {
+    return Math.min(...[...this.#ports.values()].map(({ serving }) => serving.size));
+  }
+
+  get hasDeadTraffic(): boolean {
+    return [...this.#ports.values()].some(({ dead }) => dead.size > 0);
+  }
+
+  /** Takes the present state as the one before the disruption. Nothing is recorded until then. */
+  start(slices: readonly EndpointSlice[], nodes: readonly Node[], now: number): void {
+    for (const slice of slices) this.#slices.set(slice.metadata.name, slice);
+    this.#runningNodes = nodes;
+    this.#selectEndpoints();
+    if (this.#service.spec?.internalTrafficPolicy === 'Local') {
+      const served = this.#nodesOf([...this.#ports.values()].flatMap(({ serving }) => [...serving]));
+      this.#localNodes = nodes.filter(({ metadata }) => served.has(metadata.name));
+    }
+    for (const [name, port] of this.#ports) this.#timelines.set(name, new Timeline(this.#sampleOf(port), now));
+  }
+
+  setSlice(slice: EndpointSlice, isDeleted: boolean, now: number): void {
+    if (isDeleted) this.#slices.delete(slice.metadata.name);
+    else this.#slices.set(slice.metadata.name, slice);
+    this.#selectEndpoints();
+    this.#record(now);
+  }
+
+  /** `withClients` are the running nodes that are not being drained. */
+  setNodes(running: readonly Node[], withClients: ReadonlySet<string>, now: number): void {
+    this.#runningNodes = running;
+    this.#localNodes = this.#localNodes.filter(({ metadata }) => withClients.has(metadata.name));
+    this.#selectEndpoints();
+    this.#record(now);
+  }
+
+  /** Call it when a selected pod starts or stops serving or working. */
+  setPod(uid: string, isWorking: boolean, now: number): void {
+    if (isWorking) this.#candidates.add(uid);
+    else this.#candidates.delete(uid);
+    for (const port of this.#ports.values()) if (port.all.has(uid)) this.#classify(uid, port);
+    this.#record(now);
+  }
+
+  /** The worst port. One that had no endpoint from the start is unaffected. */
+  measure(now: number): Measurement {
+    return worstOf([...this.#timelines.values()].map((timeline) => timeline.measure(now)));
+  }
+
+  #selectEndpoints(): void {
+    for (const [name, all] of endpointsInUse(this.#service, [...this.#slices.values()], this.#runningNodes)) {
+      const port: Port = { all, serving: new Set(), dead: new Set() };
+      for (const uid of all) this.#classify(uid, port);
+      this.#ports.set(name, port);
+    }
+  }
+
+  #classify(uid: string, { serving, dead }: Port): void {
+    const pod = this.#pods.get(uid);
+    serving.delete(uid);
+    dead.delete(uid);
+    if (pod?.isServing) serving.add(uid);
+    else if (!pod?.isFromBrokenWorkload) dead.add(uid);
+  }
+
+  #record(now: number): void {
+    for (const [name, port] of this.#ports) this.#timelines.get(name)?.record(this.#sampleOf(port), now);
+  }
+
+  #sampleOf({ serving, dead }: Port): Sample {
+    const served = this.#localNodes.length > 0 ? this.#nodesOf(serving) : undefined;
+    return {
+      working: serving.size,
+      candidates: this.#candidates.size,
+      hasDeadTraffic: dead.size > 0,
+      strandsClients: this.#localNodes.some(({ metadata }) => !served?.has(metadata.name)),
+    };
+  }
+
+  #nodesOf(uids: Iterable<string>): Set<string | undefined> {
+    return new Set(Array.from(uids, (uid) => this.#pods.get(uid)?.pod.spec.nodeName));
+  }
+}
