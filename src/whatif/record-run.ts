@@ -1,9 +1,10 @@
 // Saves a run, together with the earlier report that its table is compared with.
 
 import { timingAnnotations } from '../api/helpers/simulated-timing.ts';
+import { isSameApplication } from './compare.ts';
 import type { Run, WhatIfHost } from './host.ts';
 import type { Report } from './report.ts';
-import { keyOf, type Scenario } from './scenario.ts';
+import type { Scenario } from './scenario.ts';
 
 const timingKeys = new Set<string>(Object.values(timingAnnotations));
 
@@ -12,13 +13,6 @@ export function hasSameInput(first: Scenario, second: Scenario): boolean {
   const serialize = ({ nodes, objects }: Scenario) =>
     JSON.stringify([nodes, objects], (key, value) => (timingKeys.has(key) ? undefined : value));
   return serialize(first) === serialize(second);
-}
-
-const columnKeys = ({ services, workloads }: Report) => [...services, ...workloads].map(keyOf);
-
-function isSameApplication(first: Report, second: Report): boolean {
-  const keys = new Set(columnKeys(first));
-  return columnKeys(second).some((key) => keys.has(key));
 }
 
 function previousReport(last: Run | undefined, { scenario, report }: Run): Report | undefined {

@@ -1,0 +1,62 @@
+// Runs with given cells, for tests that need no simulation.
+
+import { planRows } from '../../../whatif/experiment/plan.ts';
+import type { Run } from '../../../whatif/host.ts';
+import { type Cell, type Disruption, defaultOptions, type Report } from '../../../whatif/report.ts';
+import { keyOf, type Scenario } from '../../../whatif/scenario.ts';
+import { deployment, scenarioOf, service } from '../../../whatif/testing/scenarios.ts';
+import { disruptionsText } from '../../../whatif/text/names.ts';
+
+export const web = { kind: 'Deployment', namespace: 'default', name: 'web' };
+export const webService = keyOf({ ...web, kind: 'Service' });
+export const webDeployment = keyOf(web);
+
+export const reduced: Cell = {
+  verdict: 'reduced',
+  working: { before: 2, fewest: 1 },
+  reducedSeconds: 4,
+  downSeconds: 0,
+  deadTrafficSeconds: 0,
+  staysDown: false,
+  causes: [],
+  seed: 1,
+  seedsWithVerdict: 3,
+};
+
+export const down: Cell = {
+  ...reduced,
+  verdict: 'down',
+  working: { before: 1, fewest: 0 },
+  reducedSeconds: 0,
+  downSeconds: 42,
+  deadTrafficSeconds: 40,
+  causes: [{ type: 'singleReplica', object: web, field: 'spec.replicas', value: 1 }],
+  seed: 2,
+  seedsWithVerdict: 2,
+};
+
+const twoApplications = scenarioOf([deployment('api'), deployment('web'), service('api'), service('web')], {
+  nodes: 2,
+});
+
+/** `cells`: by the heading of their row, such as "Lose node-1". */
+export function runOf(cells: Record<string, Record<string, Cell>>, scenario: Scenario = twoApplications): Run {
+  const { source, services, workloads, notModelled, assumptions } = scenario;
+  const rowOf = (disruptions: Disruption[]) => ({ disruptions, cells: cells[disruptionsText(disruptions)] ?? {} });
+  const rows = planRows(scenario, defaultOptions)
+    .rows.map(rowOf)
+    .filter((row) => row.disruptions.length > 0 || Object.keys(row.cells).length > 0);
+  const fails = rows.some((row) => Object.values(row.cells).some(({ verdict }) => verdict === 'down'));
+  const report: Report = {
+    result: fails ? 'fails' : 'survives',
+    source,
+    nodes: scenario.nodes.map(({ name }) => name),
+    seeds: defaultOptions.seeds,
+    services,
+    workloads,
+    rows,
+    notModelled,
+    assumptions,
+  };
+  return { scenario, options: defaultOptions, report };
+}

@@ -1,0 +1,42 @@
+import { expect, test } from 'vitest';
+import type { Run } from './host.ts';
+import { hasSameInput, recordRun } from './record-run.ts';
+import { defaultOptions } from './report.ts';
+import type { Scenario } from './scenario.ts';
+import { deployment, scenarioOf } from './testing/scenarios.ts';
+
+const web = (replicas: number) => scenarioOf([deployment('web', { replicas })]);
+
+function runOf(scenario: Scenario): Run {
+  const { nodes, objects: _objects, ...columns } = scenario;
+  const report = { ...columns, result: 'survives' as const, nodes: nodes.map(({ name }) => name), seeds: 1, rows: [] };
+  return { scenario, options: defaultOptions, report };
+}
+
+/** The saved run after each of the given ones was recorded. */
+async function record(...runs: Run[]): Promise<Run | undefined> {
+  let saved: Run | undefined;
+  const saveRun = async (run: Run) => {
+    saved = run;
+  };
+  for (const run of runs) await recordRun({ lastRun: async () => saved, saveRun }, run);
+  return saved;
+}
+
+test('a run is compared with the one before the last edit, also when it is repeated', async () => {
+  const [first, second] = [runOf(web(1)), runOf(web(2))];
+  expect((await record(first, first))?.previous).toBeUndefined();
+  expect((await record(first, second, runOf(web(2))))?.previous).toBe(first.report);
+  expect((await record(first, second, runOf(web(3))))?.previous).toBe(second.report);
+});
+
+test('another application is not compared', async () => {
+  expect((await record(runOf(web(1)), runOf(scenarioOf([deployment('db')]))))?.previous).toBeUndefined();
+});
+
+test('timing is not an edit, but a change of objects or nodes is', () => {
+  const objects = [deployment('web')];
+  expect(hasSameInput(web(1), scenarioOf(objects, { timing: { startupMs: 9000 } }))).toBe(true);
+  expect(hasSameInput(web(1), web(2))).toBe(false);
+  expect(hasSameInput(web(1), scenarioOf(objects, { nodes: 2 }))).toBe(false);
+});
