@@ -2,6 +2,7 @@
 // experiment on a fresh copy of it.
 
 import { getOrInsert } from '../../lib/maps.ts';
+import { validateManifests } from '../input/validate.ts';
 import type { Scenario } from '../scenario.ts';
 import { type Baseline, prepareBaseline } from '../simulation/baseline.ts';
 import { runExperiment } from './experiment.ts';
@@ -17,6 +18,7 @@ export function createSimulator(): Simulator {
   }
 
   return {
+    validate: validateManifests,
     async load(scenario) {
       loaded = { scenario, baselines: new Map() };
     },

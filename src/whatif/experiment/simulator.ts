@@ -1,6 +1,7 @@
 // What a worker does for `whatif`. Arguments and results are plain data, and depend only on the arguments, so the
 // report is the same with any number of workers.
 
+import type { FileObject } from '../../kubectl/resource/files.ts';
 import type { Disruption, Outcome } from '../report.ts';
 import type { Scenario } from '../scenario.ts';
 
@@ -13,6 +14,8 @@ export interface StartingState {
 }
 
 export interface Simulator {
+  /** The API server's errors for these manifests, as kubectl prints them. It needs no scenario. */
+  validate(manifests: readonly FileObject[]): Promise<string[]>;
   /** Sets the scenario of the other calls. */
   load(scenario: Scenario): Promise<void>;
   /** Outcomes by `keyOf`. With no disruption, what is wrong from the start. */
