@@ -19,7 +19,7 @@ test('a hollow worker can have a name and a capacity', () => {
   ]);
 });
 
-test.each([
+test.each<readonly [object, string]>([
   [{ runtime: 'linux', name: 'a' }, 'name: Forbidden'],
   [{ runtime: undefined, capacity }, 'capacity: Forbidden'],
   [{ role: 'control-plane', name: 'a' }, 'name: Forbidden'],

@@ -76,7 +76,8 @@ export async function addSandbox(
   return sandbox;
 }
 
-const asSettings = (values: Record<string, unknown>): Settings =>
+/** `values`: by name without the prefix. */
+export const asSettings = (values: Record<string, unknown>): Settings =>
   Object.fromEntries(
     Object.entries(values).flatMap(([key, value]) =>
       value === undefined ? [] : [[`drydock/${key}`, JSON.stringify(value)]],

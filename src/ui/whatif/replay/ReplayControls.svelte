@@ -1,0 +1,180 @@
+<!-- Says what a replay is about and how far it has come, and has its buttons. -->
+<script lang="ts">
+  import { untrack } from 'svelte';
+  import { announce } from '../../common/announce.ts';
+  import Icon from '../../common/Icon.svelte';
+  import NamedText from '../../common/NamedText.svelte';
+  import { useFeatures } from '../../state/features.ts';
+  import { describeReplay } from './describe.ts';
+  import { leaveReplay } from './leave-replay.ts';
+  import type { ReplayPlan } from './plan.ts';
+  import ReplayDetails from './ReplayDetails.svelte';
+  import ReplayStatus from './ReplayStatus.svelte';
+  import { ReplaySession } from './session.svelte.ts';
+  import type { ReplayProgress } from './stored-replay.ts';
+
+  interface Props {
+    plan: ReplayPlan;
+    progress: ReplayProgress;
+    onend: () => void;
+  }
+  let { plan, progress, onend }: Props = $props();
+  const features = useFeatures();
+  const { clock, connection, dialogs, stepping } = features;
+  // svelte-ignore state_referenced_locally
+  const session = new ReplaySession(plan, progress, features);
+  const words = $derived(describeReplay(plan));
+  const decidingField = $derived(words.causes.find(({ hasField }) => hasField)?.field);
+  const detailsId = $props.id();
+  let showsDetails = $state(false);
+
+  $effect(() => {
+    const { cluster, readOnly } = connection;
+    if (cluster && !readOnly) return untrack(() => session.follow(cluster));
+  });
+
+  $effect(() => {
+    if (session.stage !== 'ready') return;
+    announce(`Replay: ${words.disruption}. The cluster is paused just before the disruption.`);
+  });
+
+  // Rejects only if the user chooses to stay.
+  const leave = () => leaveReplay(features).catch(() => {});
+</script>
+
+<section class="banner sized replay" aria-label="Replay">
+  <p class="subject">
+    <strong>Replay: <NamedText text={words.disruption} />.</strong>
+    Predicted for <NamedText text={words.object} />: <strong>{words.prediction}</strong>.
+    {#if decidingField}Deciding field: <code translate="no">{decidingField}</code>{/if}
+  </p>
+  <p class="links">
+    <span class="model">Containers are simulated.</span>
+    <button
+      type="button"
+      class="link-btn"
+      aria-expanded={showsDetails}
+      aria-controls={detailsId}
+      onclick={() => (showsDetails = !showsDetails)}
+    >
+      Details<Icon name={showsDetails ? 'down' : 'chevron'} size={12} />
+    </button>
+  </p>
+  {#if !connection.readOnly}
+    <div class="status"><ReplayStatus {session} {plan} /></div>
+    <div class="actions">
+      {#if session.stage === 'preparing' || session.stage === 'ready'}
+        {#if plan.disruptions.length > 0}
+          {@const disabled = session.stage !== 'ready' || session.isBusy}
+          <button type="button" class="btn primary" {disabled} onclick={() => session.inject('step')}>
+            <Icon name="step" size={14} />Inject and step
+          </button>
+          <button type="button" class="btn" {disabled} onclick={() => session.inject('run')}>
+            <Icon name="play" size={14} />Inject and run
+          </button>
+        {/if}
+      {:else if session.stage === 'running'}
+        {@const isIdle = stepping.conductor.paused && stepping.conductor.waiting.length === 0}
+        <button
+          type="button"
+          class="btn"
+          class:primary={isIdle}
+          title="Fast-forward until a component acts"
+          disabled={clock.forwarding || (stepping.conductor.paused && !isIdle)}
+          onclick={() => session.skipAhead()}
+        >
+          <Icon name="forward" size={14} />Skip the wait
+        </button>
+      {/if}
+      {#if session.stage === 'running' || session.stage === 'interrupted' || session.differs}
+        <button
+          type="button"
+          class="btn"
+          class:primary={session.stage === 'interrupted'}
+          disabled={session.isBusy}
+          onclick={() => session.startOver()}
+        >
+          Start over
+        </button>
+      {/if}
+      <button type="button" class="btn" onclick={() => (dialogs.whatIfOpen = true)}>Table</button>
+      <button type="button" class="btn" onclick={leave}>Leave</button>
+    </div>
+  {/if}
+  {#if session.error}<p class="error" role="alert"><Icon name="warning" size={14} />{session.error}</p>{/if}
+  <div class="details" id={detailsId} hidden={!showsDetails}>
+    {#if showsDetails}<ReplayDetails {words} {onend} />{/if}
+  </div>
+</section>
+
+<style>
+  .replay {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr) auto;
+    gap: 3px 16px;
+    padding: 5px 8px 5px 14px;
+    color: var(--ink);
+    line-height: 1.35;
+  }
+
+  code {
+    padding: 0 4px;
+    border-radius: var(--r-s);
+    background: var(--surface);
+  }
+
+  .links {
+    display: flex;
+    align-items: center;
+    align-self: start;
+    justify-content: end;
+    gap: 8px;
+  }
+
+  .model {
+    color: var(--ink-2);
+  }
+
+  .link-btn,
+  .error {
+    display: flex;
+    align-items: center;
+    gap: 3px;
+  }
+
+  .actions {
+    display: flex;
+    flex-wrap: wrap;
+    justify-content: end;
+    gap: 6px;
+  }
+
+  .error,
+  .details {
+    grid-column: 1 / -1;
+  }
+
+  .error {
+    color: var(--failed);
+  }
+
+  /* Banners get a part of a small window, and scroll in it, so the buttons come before what can wait. */
+  @media (max-width: 820px) {
+    .replay {
+      grid-template-columns: minmax(0, 1fr);
+    }
+
+    .actions,
+    .links {
+      justify-content: start;
+    }
+
+    .links {
+      order: 1;
+    }
+
+    .details {
+      order: 2;
+    }
+  }
+</style>

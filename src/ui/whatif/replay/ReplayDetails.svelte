@@ -1,0 +1,63 @@
+<!-- The causes of a replay's outcome, the limits of its model, and what becomes of its sandbox. -->
+<script lang="ts">
+  import { keepSandbox } from '../../../cluster/storage/sandboxes/list.ts';
+  import NamedText from '../../common/NamedText.svelte';
+  import { disposalOf } from '../../sandboxes/disposal.ts';
+  import { sandboxes } from '../../sandboxes/sandboxes.svelte.ts';
+  import type { describeReplay } from './describe.ts';
+
+  interface Props {
+    words: ReturnType<typeof describeReplay>;
+    onend: () => void;
+  }
+  let { words, onend }: Props = $props();
+  const { causes, model } = $derived(words);
+  const current = $derived(sandboxes.all[0]);
+</script>
+
+<dl>
+  {#if causes.length > 0}
+    <dt>Why</dt>
+    <dd>
+      {#each causes as { field, explanation, advice }, i (i)}
+        <p><code translate="no">{field}</code>. <NamedText text="{explanation} {advice}" /></p>
+      {/each}
+    </dd>
+  {/if}
+  <dt>Try a fix</dt>
+  <dd>
+    Resume the cluster, then edit and apply your files before you inject the disruption. Run
+    <code translate="no">whatif</code> here to see what changed in the table. Your own sandbox is not affected.
+  </dd>
+  <dt>Model</dt>
+  <dd>
+    <NamedText text={model} /> Durations can differ from the table's by several seconds, or more during a fast-forward. The
+    scheduler may break a tie differently.
+  </dd>
+  <dt>Sandbox</dt>
+  <dd>
+    {#if current.disposable}
+      Disposable: {disposalOf(current)}.
+      <button type="button" class="link-btn" onclick={() => keepSandbox(current.id)}>Keep it</button> ·
+    {:else}
+      It stays until you delete it.
+    {/if}
+    <button type="button" class="link-btn" onclick={onend}>Make it an ordinary sandbox</button>
+  </dd>
+</dl>
+
+<style>
+  dl {
+    display: grid;
+    grid-template-columns: auto minmax(0, 110ch);
+    justify-content: start;
+    gap: 4px 12px;
+    padding: 6px 0 2px;
+    border-top: 1px solid var(--line);
+    overflow-wrap: anywhere;
+  }
+
+  dt {
+    font-weight: 600;
+  }
+</style>

@@ -1,0 +1,44 @@
+<!-- How far a replay has come and, after the disruption, the present state of its Service or workload. -->
+<script lang="ts">
+  import { objectText } from '../../../whatif/text/names.ts';
+  import { announceChanges } from '../../common/announce-changes.svelte.ts';
+  import NamedText from '../../common/NamedText.svelte';
+  import { useFeatures } from '../../state/features.ts';
+  import VerdictGlyph from '../VerdictGlyph.svelte';
+  import { liveDetailText, liveStateText, liveVerdict } from './describe.ts';
+  import type { ReplayPlan } from './plan.ts';
+  import type { ReplaySession } from './session.svelte.ts';
+
+  let { session, plan }: { session: ReplaySession; plan: ReplayPlan } = $props();
+  const { stepping } = useFeatures();
+  const { live, readiness, stage } = $derived(session);
+  const object = $derived(objectText(plan.object));
+  const hasDisruption = $derived(plan.disruptions.length > 0);
+
+  announceChanges(() => (live ? `${object} is ${liveStateText(live)}.` : ''));
+</script>
+
+<p>
+  {#if stage === 'preparing'}
+    Starting the pods where the experiment had them{readiness?.wanted
+      ? `: ${readiness.ready} of ${readiness.wanted} ready`
+      : ''}…
+  {:else if stage === 'ready'}
+    {stepping.conductor.paused ? 'Paused just before the disruption.' : 'Running, without the disruption so far.'}
+  {:else if stage === 'interrupted'}
+    The page was reloaded after the disruption, which restarted every node. Start over to see it again.
+  {:else if live}
+    <VerdictGlyph state={liveVerdict(live)} />
+    {hasDisruption ? `After ${live.seconds} s,` : 'Now'}
+    <NamedText text={object} /> is <strong>{liveStateText(live)}</strong>: {liveDetailText(live)}
+  {/if}
+  {#if session.differs && stage !== 'interrupted'}
+    <em>The cluster is no longer as in the experiment, so the outcome may differ.</em>
+  {/if}
+</p>
+
+<style>
+  p {
+    font-variant-numeric: tabular-nums;
+  }
+</style>

@@ -1,0 +1,61 @@
+// What a replay needs to know about its cell. It is plain data, and is stored with the replay's sandbox.
+
+import { listedAddons } from '../../../addons/registry.ts';
+import type { ClusterConfig } from '../../../cluster/config/config.ts';
+import { columnsOf, rowKey } from '../../../whatif/compare.ts';
+import type { Simulator, StartingState } from '../../../whatif/experiment/simulator.ts';
+import type { ReplayRequest, Run } from '../../../whatif/host.ts';
+import type { Cell, Disruption } from '../../../whatif/report.ts';
+import {
+  keyOf,
+  type ObjectName,
+  type Scenario,
+  type ScenarioNode,
+  type ScenarioWorkload,
+} from '../../../whatif/scenario.ts';
+import { clusterConfigOf } from '../../../whatif/simulation/config.ts';
+
+export interface ReplayPlan {
+  /** Empty for what is wrong before any disruption. */
+  disruptions: Disruption[];
+  /** The cell's Service or workload. */
+  object: ObjectName;
+  cell: Cell;
+  /** How many seeds the run had. */
+  seeds: number;
+  /** The run's, with their timing. */
+  workloads: ScenarioWorkload[];
+  /** The scenario's, with their racks and their part in the control plane. */
+  nodes: ScenarioNode[];
+  config: ClusterConfig;
+  state: StartingState;
+}
+
+/** The page would otherwise install add-ons, whose pods the experiment did not have. */
+function replayConfigOf(scenario: Scenario): ClusterConfig {
+  const automatic = listedAddons.filter((addon) => addon.default || addon.onDemand);
+  return { ...clusterConfigOf(scenario), disabledAddons: automatic.map(({ name }) => name) };
+}
+
+/** Rejects if the run has no such cell. */
+export async function planReplay(
+  { scenario, report }: Pick<Run, 'scenario' | 'report'>,
+  { disruptions, column }: ReplayRequest,
+  simulator: Simulator,
+): Promise<ReplayPlan> {
+  const row = report.rows.find((each) => rowKey(each.disruptions) === rowKey(disruptions));
+  const cell = row?.cells[column];
+  const found = columnsOf(report).find((each) => keyOf(each) === column);
+  if (!row || !cell || !found) throw new Error('The last run has no such result. Run whatif again.');
+  await simulator.load(scenario);
+  return {
+    disruptions: row.disruptions,
+    object: { kind: found.kind, namespace: found.namespace, name: found.name },
+    cell,
+    seeds: report.seeds,
+    workloads: report.workloads,
+    nodes: scenario.nodes,
+    config: replayConfigOf(scenario),
+    state: await simulator.startingState(cell.seed),
+  };
+}

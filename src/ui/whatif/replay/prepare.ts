@@ -1,0 +1,90 @@
+// Brings a replay's cluster to the moment just before the disruption: the pods that were Ready in the experiment are
+// Ready again. The clock is fast-forwarded meanwhile.
+
+import type { Pod } from '../../../api/generated/types.ts';
+import { isReady } from '../../../api/helpers/readiness.ts';
+import { pods, RestClient } from '../../../client/index.ts';
+import type { Cluster } from '../../../cluster/cluster.ts';
+import { monotonic } from '../../../lib/async/date-steps.ts';
+import type { StartingState } from '../../../whatif/experiment/simulator.ts';
+
+type Target = Pick<Cluster, 'clock' | 'fetch' | 'onProcesses' | 'trace'>;
+
+export interface Readiness {
+  ready: number;
+  wanted: number;
+}
+
+// In cluster ms.
+const firstStepMs = 1000;
+const maxStepMs = 20_000;
+/** For the statuses that follow the pods', such as those of EndpointSlices and PodDisruptionBudgets. */
+const propagationMs = 3000;
+/** Allowed beyond the time that the pods took in the experiment. */
+const graceMs = 60_000;
+
+function expectationsOf({ entries, now }: StartingState) {
+  const objects = entries.map(({ value }) => JSON.parse(value));
+  const readyPods: Pod[] = objects.filter((each) => each.kind === 'Pod' && isReady(each));
+  const ages = readyPods.map(({ metadata }) => now - Date.parse(metadata.creationTimestamp ?? ''));
+  const minReadySeconds: number[] = objects.map(({ spec }) => spec?.minReadySeconds ?? 0);
+  return {
+    uids: new Set(readyPods.map(({ metadata }) => metadata.uid)),
+    timeoutMs: Math.max(0, ...ages) + graceMs,
+    minReadyMs: Math.max(0, ...minReadySeconds) * 1000,
+  };
+}
+
+async function processesStarted(cluster: Target): Promise<void> {
+  let unsubscribe = () => {};
+  await new Promise<void>((resolve) => {
+    unsubscribe = cluster.onProcesses((all) => {
+      if (all.every(({ state }) => state !== 'starting')) resolve();
+    });
+  });
+  unsubscribe();
+}
+
+/** After a reload, a pod's status says Ready until its kubelet has noticed that the containers are gone. */
+function isReadySince(pod: Pod, time: number): boolean {
+  const hasStarted = ({ state }: { state?: { running?: { startedAt?: string } } }) =>
+    Date.parse(state?.running?.startedAt ?? '') >= time;
+  return isReady(pod) && (pod.status?.containerStatuses ?? []).every(hasStarted);
+}
+
+interface PrepareOptions {
+  signal?: AbortSignal;
+  onProgress?(readiness: Readiness): void;
+}
+
+/** Resolves with whether the pods are as in the experiment. It does not wait for pods that were deleted or have failed. */
+export async function prepareReplay(
+  cluster: Target,
+  state: StartingState,
+  { signal, onProgress }: PrepareOptions = {},
+): Promise<boolean> {
+  const { uids, timeoutMs, minReadyMs } = expectationsOf(state);
+  const client = new RestClient({ fetch: cluster.fetch, server: '', userAgent: 'whatif' });
+  const bootTime = cluster.trace.events({ gates: ['process'] })[0]?.time ?? 0;
+  // API timestamps are in whole seconds.
+  const since = Math.floor(bootTime / 1000) * 1000;
+  await processesStarted(cluster);
+  const deadline = monotonic(cluster.clock) + timeoutMs;
+  let ready = 0;
+  for (let stepMs = firstStepMs; monotonic(cluster.clock) < deadline; stepMs = Math.min(2 * stepMs, maxStepMs)) {
+    signal?.throwIfAborted();
+    // The API server may not be serving yet.
+    const list = await client.list(pods, '', { signal }).catch(() => undefined);
+    const remaining = list?.items.filter(
+      ({ metadata, status }) => uids.has(metadata.uid) && status?.phase !== 'Failed',
+    );
+    ready = remaining?.filter((pod) => isReadySince(pod, since)).length ?? 0;
+    onProgress?.({ ready, wanted: uids.size });
+    if (ready === remaining?.length) break;
+    await cluster.clock.fastForward(stepMs);
+  }
+  signal?.throwIfAborted();
+  await cluster.clock.fastForward(minReadyMs + propagationMs);
+  signal?.throwIfAborted();
+  return ready === uids.size;
+}

@@ -1,0 +1,168 @@
+// Starts ordinary clusters from the experiments' starting states, and compares what happens there with the table.
+
+import { expect, test } from 'vitest';
+import type { Pod } from '../../../api/generated/types.ts';
+import { parseClusterConfig } from '../../../cluster/config/parse-config.ts';
+import { startSimulatedCluster } from '../../../cluster/in-process/in-process-cluster.ts';
+import { restoreMembers } from '../../../cluster/storage/etcd/etcd-backup.ts';
+import { createMemoryDisks } from '../../../env/simulated/memory-disk.ts';
+import { createSimulator } from '../../../whatif/experiment/create-simulator.ts';
+import { injectDisruptions } from '../../../whatif/experiment/disrupt.ts';
+import type { Disruption, Report } from '../../../whatif/report.ts';
+import { keyOf, type Scenario } from '../../../whatif/scenario.ts';
+import {
+  barePod,
+  budget,
+  claim,
+  deployment,
+  node,
+  scenarioOf,
+  service,
+  statefulSet,
+} from '../../../whatif/testing/scenarios.ts';
+import { LiveOutcome, type LiveState } from './live-outcome.ts';
+import { planReplay, type ReplayPlan } from './plan.ts';
+import { prepareReplay } from './prepare.ts';
+import { startingBackup } from './starting-backup.ts';
+
+const now = Date.parse('2031-05-06T07:08:09Z');
+const named = (kind: string, name = 'web') => ({ kind, namespace: 'default', name });
+const web = named('Deployment');
+const webService = keyOf(named('Service'));
+const loseNode = (name: string): Disruption => ({ type: 'loseNode', node: name });
+
+/** Runs one experiment, and plans the replay of its cell. */
+async function plan(scenario: Scenario, disruptions: Disruption[], column: string): Promise<ReplayPlan> {
+  const simulator = createSimulator();
+  await simulator.load(scenario);
+  const outcome = (await simulator.experiment(1, disruptions))[column];
+  const cells = outcome ? { [column]: { ...outcome, seed: 1, seedsWithVerdict: 1 } } : {};
+  const { services, workloads } = scenario;
+  const report = { services, workloads, seeds: 1, rows: [{ disruptions, cells }] } as Report;
+  return planReplay({ scenario, report }, { disruptions, column }, simulator);
+}
+
+async function start({ config, state }: ReplayPlan) {
+  expect(parseClusterConfig(JSON.stringify(config))).toEqual({ config });
+  const disks = createMemoryDisks();
+  await restoreMembers(startingBackup(state, now), config, disks.open);
+  const cluster = startSimulatedCluster({ config, openDisk: disks.open, simulation: { seed: 1, start: now } });
+  const { simulation } = cluster;
+  const clock = {
+    ...cluster.clock,
+    fastForward: (ms: number) => new Promise<void>((done) => simulation.after(ms, done)),
+  };
+  const { fetch, trace } = cluster;
+  const target = { clock, fetch, trace, onProcesses: cluster.onProcesses.bind(cluster) };
+  const isAsInExperiment = await simulation.finish(prepareReplay(target, state));
+  const list = async () => (await (await cluster.fetch('/api/v1/pods')).json()).items as Pod[];
+  return { cluster, isAsInExperiment, pods: () => simulation.finish(list()) };
+}
+
+async function replay(planned: ReplayPlan, seconds: number) {
+  const { cluster, isAsInExperiment, pods } = await start(planned);
+  const { simulation } = cluster;
+  expect(isAsInExperiment).toBe(true);
+  const ending = new AbortController();
+  const { signal } = ending;
+  let live!: LiveState;
+  await simulation.finish(new LiveOutcome(cluster, planned, simulation).start(signal, (state) => (live = state)));
+  const injection = injectDisruptions(cluster, planned.disruptions, { nodes: planned.nodes, signal });
+  await simulation.run(seconds * 1000);
+  const result = { live, isDraining: injection.isDraining(), pods: await pods() };
+  ending.abort();
+  await cluster.stop();
+  return result;
+}
+
+const onNode = (objects: Scenario['objects'], ...nodes: string[]) =>
+  scenarioOf([...objects, service('web')], { placement: { web: nodes } });
+
+test('the pods start where the experiment had them, as new and with their ages', async () => {
+  const objects = [deployment('web', { replicas: 2 }), barePod('once', { pod: { restartPolicy: 'Never' } })];
+  const nodes = [node('controlplane'), node('node01'), node('node02')];
+  const placement = { web: ['node02', 'node02'], once: ['controlplane'] };
+  const scenario = scenarioOf(objects, { nodes, placement, timing: { startupMs: 90_000 } });
+  const { cluster, isAsInExperiment, pods } = await start(await plan(scenario, [loseNode('node02')], keyOf(web)));
+  expect(isAsInExperiment).toBe(true);
+  const running = await pods();
+  expect(running.map(({ spec }) => spec.nodeName)).toEqual(['controlplane', 'node02', 'node02']);
+  for (const { metadata, status } of running) {
+    expect(status?.containerStatuses).toMatchObject([{ ready: true, restartCount: 0 }]);
+    expect(now - Date.parse(metadata.creationTimestamp ?? '')).toBeLessThan(120_000);
+  }
+  await cluster.stop();
+});
+
+const volume = { volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }] };
+const withVolume = { pod: volume, container: { volumeMounts: [{ name: 'data', mountPath: '/data' }] } };
+const inZone = (name: string, zone: string) => node(name, { labels: { 'topology.kubernetes.io/zone': zone } });
+const zones = [inZone('node-1', 'a'), inZone('node-2', 'a'), inZone('node-3', 'b')];
+const recreate = { spec: { strategy: { type: 'Recreate' } } };
+
+test.each<[string, Scenario, Disruption[], number]>([
+  ['a lost node with the only replica', onNode([deployment('web')], 'node-2'), [loseNode('node-2')], 380],
+  ['a Recreate rollout', onNode([deployment('web', recreate)], 'node-1'), [{ type: 'rollout', workload: web }], 20],
+  ['a bad rollout', onNode([deployment('web', recreate)], 'node-1'), [{ type: 'badRollout', workload: web }], 40],
+  [
+    'a lost node with a ReadWriteOnce volume',
+    onNode([claim('data'), deployment('web', withVolume)], 'node-1'),
+    [loseNode('node-1')],
+    800,
+  ],
+  [
+    'a lost zone',
+    scenarioOf([deployment('web', { replicas: 2 }), service('web')], {
+      nodes: zones,
+      placement: { web: ['node-1', 'node-2'] },
+    }),
+    [{ type: 'loseZone', zone: 'a', nodes: ['node-1', 'node-2'] }],
+    380,
+  ],
+  ["a StatefulSet's lost node", onNode([statefulSet('web')], 'node-3'), [loseNode('node-3')], 400],
+  [
+    'a pair: a node and the control plane',
+    onNode([deployment('web')], 'node-1'),
+    [loseNode('node-1'), { type: 'loseControlPlane' }],
+    720,
+  ],
+])('%s ends as in the table', async (_, scenario, disruptions, seconds) => {
+  const planned = await plan(scenario, disruptions, webService);
+  const { soFar } = (await replay(planned, seconds)).live;
+  const { verdict, staysDown, working, downSeconds, deadTrafficSeconds } = planned.cell;
+  expect(verdict).toBe('down');
+  expect(soFar).toMatchObject({ verdict, staysDown, working });
+  // Heartbeats, probes and leader elections are in another phase.
+  const tolerance = (predicted: number) =>
+    Math.max(2, predicted / 10, disruptions[0]?.type.startsWith('lose') ? 10 : 0);
+  if (!staysDown) expect(Math.abs(soFar.downSeconds - downSeconds)).toBeLessThanOrEqual(tolerance(downSeconds));
+  expect(Math.abs(soFar.deadTrafficSeconds - deadTrafficSeconds)).toBeLessThanOrEqual(tolerance(deadTrafficSeconds));
+});
+
+test('the pods serve through a loss of the control plane, which then returns', async () => {
+  const planned = await plan(onNode([deployment('web')], 'node-1'), [loseNode('node-1')], webService);
+  const { live, pods } = await replay({ ...planned, disruptions: [{ type: 'loseControlPlane' }] }, 380);
+  expect(live.soFar.verdict).toBe('unaffected');
+  expect(pods).toHaveLength(1);
+});
+
+test('a budget blocks the drain there too', async () => {
+  const scenario = onNode([deployment('web'), budget('web', { minAvailable: 1 })], 'node-1');
+  const planned = await plan(scenario, [{ type: 'drainNode', node: 'node-1' }], keyOf(web));
+  expect(planned.cell.verdict).toBe('stuck');
+  expect(await replay(planned, 60)).toMatchObject({ isDraining: true, live: { working: 1 } });
+});
+
+test('a pod that fits on no node is still Pending, without any disruption', async () => {
+  const large = { replicas: 4, container: { resources: { requests: { cpu: '3' } } } };
+  const planned = await plan(scenarioOf([deployment('web', large)]), [], keyOf(web));
+  expect(planned.cell.verdict).toBe('stuck');
+  const { live, pods } = await replay(planned, 30);
+  expect(live.working).toBe(3);
+  expect(pods.filter(({ spec }) => !spec.nodeName)).toHaveLength(1);
+});
+
+test('a cell that the run does not have is refused', async () => {
+  const planning = plan(scenarioOf([deployment('web')]), [], webService);
+  await expect(planning).rejects.toThrow('no such result');
+});

@@ -1,0 +1,183 @@
+// The course of a replay in its own sandbox: it prepares the cluster, pauses it, and injects the disruption on request.
+
+import type { Cluster } from '../../../cluster/cluster.ts';
+import { currentSandbox, keepSandbox } from '../../../cluster/storage/sandboxes/list.ts';
+import { dilatedClock } from '../../../env/dilation/clock.ts';
+import { randomHex } from '../../../env/random.ts';
+import { systemRandom } from '../../../env/system-random.ts';
+import { formatTraceparent } from '../../../env/trace.ts';
+import { isYours, type TraceEvent } from '../../../trace/event.ts';
+import { stopsAt } from '../../../trace/stops.ts';
+import { injectDisruptions } from '../../../whatif/experiment/disrupt.ts';
+import { sentenceOf } from '../../sandboxes/format.ts';
+import { leaveFor } from '../../sandboxes/sandboxes.svelte.ts';
+import type { Features } from '../../state/features.ts';
+import { pageHostOf } from '../page-host.ts';
+import { LiveOutcome, type LiveState } from './live-outcome.ts';
+import type { ReplayPlan } from './plan.ts';
+import { prepareReplay, type Readiness } from './prepare.ts';
+import { createReplaySandbox, disposeOfReplaysBefore, isLearnersFile } from './replay-sandbox.ts';
+import { type ReplayProgress, storeProgress } from './stored-replay.ts';
+
+type Dependencies = Pick<Features, 'breakpoints' | 'clock' | 'connection' | 'files' | 'layout'>;
+
+/**
+ * `running`: the disruption was injected, or the cell has none. `interrupted`: a reload or a move to another tab has
+ * ended its faults.
+ */
+export type Stage = 'preparing' | 'ready' | 'running' | 'interrupted';
+
+/** A little longer than the longest usual wait: the five minutes before a lost node's pods are evicted. */
+const maxSkipMs = 6 * 60_000;
+
+export class ReplaySession {
+  stage = $state<Stage>('preparing');
+  readiness = $state.raw<Readiness>();
+  live = $state.raw<LiveState>();
+  /** The cluster is not as in the experiment, so the outcome may differ. */
+  differs = $state(false);
+  /** The disruption or a new sandbox is on its way. */
+  isBusy = $state(false);
+  error = $state('');
+  readonly #plan: ReplayPlan;
+  readonly #page: Dependencies;
+  readonly #progress: ReplayProgress;
+  /** The traces of the disruption's requests, which are not edits. */
+  readonly #ownTraces = new Set<string>();
+  #attached: { cluster: Cluster; signal: AbortSignal } | undefined;
+
+  constructor(plan: ReplayPlan, progress: ReplayProgress, page: Dependencies) {
+    this.#plan = plan;
+    this.#page = page;
+    this.#progress = progress;
+    this.differs = progress.isChanged;
+    if (progress.isInjected) this.stage = 'interrupted';
+  }
+
+  /** Runs the replay on this tab's own cluster, until the returned function is called. */
+  follow(cluster: Cluster): () => void {
+    const ending = new AbortController();
+    const { signal } = ending;
+    this.#attached = { cluster, signal };
+    this.live = undefined;
+    const disposers = [
+      cluster.trace.subscribe((events) => this.#noteWrites(events)),
+      this.#page.files.tree.subscribe((paths) => {
+        if (paths.some(isLearnersFile)) keepSandbox(currentSandbox.id);
+      }),
+    ];
+    void disposeOfReplaysBefore(currentSandbox);
+    this.stage = this.#progress.isInjected ? 'interrupted' : 'preparing';
+    if (this.stage === 'preparing') void this.#report(this.#prepare(cluster, signal), signal);
+    return () => {
+      ending.abort();
+      this.#attached = undefined;
+      for (const dispose of disposers) dispose();
+    };
+  }
+
+  /** `step` leaves the cluster paused at the first thing that happens. */
+  async inject(mode: 'step' | 'run'): Promise<void> {
+    if (!this.#attached || this.stage !== 'ready' || this.isBusy) return;
+    const { cluster, signal } = this.#attached;
+    const { disruptions, nodes } = this.#plan;
+    this.isBusy = true;
+    if (mode === 'step') cluster.conductor.pause();
+    // The disruption is worth seeing even if it cannot be measured, as when its Service was deleted.
+    await this.#report(this.#measure(cluster, signal), signal);
+    this.isBusy = false;
+    if (signal.aborted) return;
+    this.#store({ isInjected: true });
+    this.stage = 'running';
+    if (mode === 'run') cluster.conductor.resume();
+    const { faults, clock } = cluster;
+    const target = { faults, clock, processes: () => cluster.processes(), fetch: this.#ownFetch(cluster) };
+    await this.#report(injectDisruptions(target, disruptions, { nodes, signal }).done, signal);
+  }
+
+  /** Fast-forwards until a component acts. A paused cluster then pauses again, before that step. */
+  async skipAhead(): Promise<void> {
+    const { breakpoints, clock } = this.#page;
+    if (!this.#attached || clock.forwarding) return;
+    const { cluster, signal } = this.#attached;
+    const wasPaused = cluster.conductor.state.paused;
+    if (wasPaused) breakpoints.runTo({}, 'a component is about to act');
+    // A new fast-forward ends the current one.
+    const end = () => void cluster.clock.fastForward(0);
+    const isAction = (event: TraceEvent) => event.gate === 'process' || stopsAt({}, event);
+    const disposers = [
+      cluster.conductor.subscribe(({ paused }) => paused && end()),
+      cluster.trace.subscribe((events) => events.some(isAction) && end()),
+    ];
+    const startTime = cluster.clock.now();
+    await clock.fastForward(maxSkipMs);
+    for (const dispose of disposers) dispose();
+    const hasFoundNothing = cluster.clock.now() - startTime >= maxSkipMs;
+    if (wasPaused && hasFoundNothing && !signal.aborted) cluster.conductor.pause();
+  }
+
+  /** Replaces this tab's sandbox with a new one, which has the experiment's objects and the current files. */
+  async startOver(): Promise<void> {
+    if (this.isBusy) return;
+    this.isBusy = true;
+    this.error = '';
+    try {
+      await this.#page.files.flush();
+      const sandbox = await createReplaySandbox(this.#plan, await pageHostOf(this.#page).lastRun());
+      await leaveFor(this.#page, sandbox.id, '', { replace: true });
+    } catch (error) {
+      this.error = sentenceOf(error);
+      this.isBusy = false;
+    }
+  }
+
+  async #prepare(cluster: Cluster, signal: AbortSignal): Promise<void> {
+    const isAsInExperiment = await prepareReplay(cluster, this.#plan.state, {
+      signal,
+      onProgress: (readiness) => {
+        this.readiness = readiness;
+      },
+    });
+    this.differs ||= !isAsInExperiment;
+    if (this.#plan.disruptions.length === 0) {
+      this.stage = 'running';
+      return this.#measure(cluster, signal);
+    }
+    cluster.conductor.pause();
+    this.stage = 'ready';
+  }
+
+  #measure(cluster: Cluster, signal: AbortSignal): Promise<void> {
+    return new LiveOutcome(cluster, this.#plan, dilatedClock).start(signal, (live) => {
+      this.live = live;
+    });
+  }
+
+  #ownFetch(cluster: Cluster): Cluster['fetch'] {
+    return (path, init) => {
+      const context = { traceId: randomHex(systemRandom, 32), spanId: randomHex(systemRandom, 16) };
+      const headers = new Headers(init?.headers);
+      headers.set('traceparent', formatTraceparent(context));
+      if ((init?.method ?? 'GET') !== 'GET') this.#ownTraces.add(context.traceId);
+      return cluster.fetch(path, { ...init, headers });
+    };
+  }
+
+  #noteWrites(events: readonly TraceEvent[]): void {
+    if (this.#progress.isChanged) return;
+    if (!events.some((event) => isYours(event) && !this.#ownTraces.has(event.traceId))) return;
+    keepSandbox(currentSandbox.id);
+    this.#store({ isChanged: true });
+    this.differs = true;
+  }
+
+  #store(change: Partial<ReplayProgress>): void {
+    storeProgress(Object.assign(this.#progress, change));
+  }
+
+  async #report(work: Promise<void>, signal: AbortSignal): Promise<void> {
+    await work.catch((error) => {
+      if (!signal.aborted) this.error = sentenceOf(error);
+    });
+  }
+}

@@ -1,0 +1,45 @@
+// The settings that make a sandbox a replay. docs/contributing/storage-formats.md describes them.
+//
+// They travel in sandbox files, so they are untrusted.
+
+import { attempt } from '../../../lib/errors.ts';
+import { readStored, removeStored, writeStored } from '../../state/local-storage.ts';
+import { describeReplay } from './describe.ts';
+import type { ReplayPlan } from './plan.ts';
+
+const format = 1;
+/** Small, because the page reads it at every start. */
+const progressKey = 'whatif-replay';
+/** Large and never rewritten, so it stays in IndexedDB. */
+const planKey = 'whatif-replay/plan';
+
+export interface ReplayProgress {
+  /** The disruption was injected. Faults end on reload, so the replay cannot continue after one. */
+  isInjected: boolean;
+  /** The user has changed an object, so the cluster is no longer that of the experiment. */
+  isChanged: boolean;
+}
+
+/** For a new sandbox, by name without the prefix. */
+export const replaySettings = (plan: ReplayPlan): Record<string, unknown> => ({
+  [progressKey]: { format, isInjected: false, isChanged: false },
+  [planKey]: plan,
+});
+
+/** The current sandbox's replay. Undefined if it is damaged or has another format. */
+export function readReplay(): { plan: ReplayPlan; progress: ReplayProgress } | undefined {
+  const stored = readStored<Record<string, unknown> | null>(progressKey, null);
+  const plan = readStored<ReplayPlan | null>(planKey, null);
+  if (stored?.['format'] !== format || !plan || !attempt(() => describeReplay(plan))) return undefined;
+  return { plan, progress: { isInjected: stored['isInjected'] === true, isChanged: stored['isChanged'] === true } };
+}
+
+export function storeProgress(progress: ReplayProgress): void {
+  writeStored(progressKey, { format, ...progress });
+}
+
+/** Makes the current sandbox an ordinary one. */
+export function removeReplay(): void {
+  removeStored(progressKey);
+  removeStored(planKey);
+}
