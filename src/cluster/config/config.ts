@@ -173,6 +173,9 @@ const twoDigits = (number: number) => String(number).padStart(2, '0');
 
 export const zoneLabel = 'topology.kubernetes.io/zone';
 
+/** On the Nodes of a replay of `whatif`, whose cluster has no racks: the rack of the node that it stands for. */
+export const rackAnnotation = 'hollow.drydock.dev/rack';
+
 /** How many nodes fit in a rack's subnet, besides its network, router and broadcast addresses. */
 export const rackCapacity = ({ subnet }: RackConfig): number => 2 ** (32 - subnetOf(subnet).prefix) - 3;
 

@@ -57,7 +57,7 @@ export async function createReplaySandbox(plan: ReplayPlan, run: Run | undefined
   };
   return addSandbox(details, async (sandbox) => {
     const now = Math.round(wallNow());
-    await writeContent(sandbox, { now, kept, entries, store: startingBackup(plan.state, now) });
+    await writeContent(sandbox, { now, kept, entries, store: startingBackup(plan, now) });
     if (run) await storeRun(sandbox.id, run);
   });
 }

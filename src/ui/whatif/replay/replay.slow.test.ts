@@ -42,10 +42,10 @@ async function plan(scenario: Scenario, disruptions: Disruption[], column: strin
   return planReplay({ scenario, report }, { disruptions, column }, simulator);
 }
 
-async function start({ config, state }: ReplayPlan) {
+async function start({ config, state, nodes }: ReplayPlan) {
   expect(parseClusterConfig(JSON.stringify(config))).toEqual({ config });
   const disks = createMemoryDisks();
-  await restoreMembers(startingBackup(state, now), config, disks.open);
+  await restoreMembers(startingBackup({ state, nodes }, now), config, disks.open);
   const cluster = startSimulatedCluster({ config, openDisk: disks.open, simulation: { seed: 1, start: now } });
   const { simulation } = cluster;
   const clock = {

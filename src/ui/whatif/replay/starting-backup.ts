@@ -5,10 +5,11 @@
 
 import type { Node, Pod } from '../../../api/generated/types.ts';
 import { formatMicroTime, formatTime, parseTime } from '../../../api/time.ts';
+import { rackAnnotation } from '../../../cluster/config/config.ts';
 import { backupOf } from '../../../etcd/server/backup.ts';
 import { compareStrings } from '../../../lib/compare-strings.ts';
 import { isObject } from '../../../lib/is-object.ts';
-import type { StartingState } from '../../../whatif/experiment/simulator.ts';
+import type { ReplayPlan } from './plan.ts';
 
 /** Events would never expire without their etcd leases, and the others belong to the experiment's processes. */
 const transientKey = /^\/registry\/(events|masterleases|leases\/kube-(system|node-lease))\//;
@@ -41,29 +42,31 @@ function resetPod(pod: Pod): void {
   };
 }
 
-/** Without a boot ID, the kubelet reports no reboot. */
-function resetNode({ status }: Node): void {
+function resetNode({ metadata, status }: Node, nodes: ReplayPlan['nodes']): void {
+  const rack = nodes.find(({ name }) => name === metadata.name)?.rack;
+  if (rack) metadata.annotations = { ...metadata.annotations, [rackAnnotation]: rack };
+  // Without a boot ID, the kubelet reports no reboot.
   if (status?.nodeInfo) status.nodeInfo.bootID = '';
 }
 
-function restate(value: string, offsetMs: number): string {
+function restate(value: string, offsetMs: number, nodes: ReplayPlan['nodes']): string {
   const object = JSON.parse(value);
   if (object.kind === 'Pod') resetPod(object);
-  if (object.kind === 'Node') resetNode(object);
+  if (object.kind === 'Node') resetNode(object, nodes);
   // The spec and data are the user's, and a pod template's hash depends on them.
   shiftTimes([object.metadata, object.status, object.kind === 'Node' && object.spec], offsetMs);
   return JSON.stringify(object);
 }
 
 /** At `now`, the objects have the ages that they had in the experiment. */
-export function startingBackup(state: StartingState, now: number): string {
+export function startingBackup({ state, nodes }: Pick<ReplayPlan, 'state' | 'nodes'>, now: number): string {
   const entries = state.entries.filter(({ key }) => !transientKey.test(key));
   const pairs = entries
     .toSorted((a, b) => compareStrings(a.key, b.key))
     .map(({ key, value }, index) => {
       // An empty etcd has revision 1.
       const revision = index + 2;
-      const restated = restate(value, now - state.now);
+      const restated = restate(value, now - state.now, nodes);
       return { key, value: restated, createRevision: revision, modRevision: revision, version: 1, lease: '0' };
     });
   return backupOf(pairs.length + 1, pairs, []);
