@@ -12,6 +12,7 @@
   import { LessonSession } from '../learn/session/session.svelte.ts';
   import StorageFullBanner from '../sandboxes/StorageFullBanner.svelte';
   import { provideFeatures } from '../state/features.ts';
+  import { readStored } from '../state/local-storage.ts';
   import ClusterBanners from './ClusterBanners.svelte';
   import HostBanners from './HostBanners.svelte';
   import IncomingLinks from './IncomingLinks.svelte';
@@ -33,6 +34,7 @@
   const leftOpen = layout.whole && !layout.window ? lastLesson() : undefined;
   const isDockerCluster = dockerClusterOf(currentSandbox) !== undefined;
   const hasDockerCluster = !layout.window && listSandboxes().some(dockerClusterOf);
+  const isReplay = !layout.window && readStored('whatif-replay', undefined) !== undefined;
 
   // Stays true once set, because a failed recovery restarts the etcd members, which resets their status.
   let sawDamage = $state(false);
@@ -59,7 +61,7 @@
 
 <div class="page" class:narrow={layout.narrow}>
   {#snippet clusterNotice(inBar: boolean)}
-    {#if currentSandbox.isolated && !isDockerCluster}
+    {#if currentSandbox.isolated && !isDockerCluster && !isReplay}
       {#await import('../sandboxes/ReturnBanner.svelte') then { default: ReturnBanner }}<ReturnBanner {inBar} />{/await}
     {/if}
   {/snippet}
@@ -68,6 +70,9 @@
   {/await}
   {#if layout.shows('bar')}<TopBar {session}>{@render clusterNotice(true)}</TopBar>{/if}
   <div class="banners scroll">
+    {#if isReplay}
+      {#await import('../whatif/replay/ReplayBanner.svelte') then { default: ReplayBanner }}<ReplayBanner />{/await}
+    {/if}
     {#if showsOtherSite || siteCourse}
       {#await import('./CourseBanners.svelte') then { default: CourseBanners }}<CourseBanners />{/await}
     {/if}
@@ -109,7 +114,7 @@
     showGuide={!siteCourse && !isDockerCluster && layout.whole && !layout.lessonOpen && !etcdIsDamaged}
   />
   {#await import('./PageTitle.svelte') then { default: PageTitle }}<PageTitle {session} />{/await}
-  {#if nodeRestart.isConfirmed}
+  {#if nodeRestart.isConfirmed && !isReplay}
     <PageHint text="A reload restarts the nodes. Pods show ContainerStatusUnknown, then one more restart." />
   {/if}
   {#if dialogs.sandboxOpen}
@@ -120,6 +125,9 @@
   {/if}
   {#if dialogs.restore}
     {#await import('../sandboxes/RestoreDialog.svelte') then { default: RestoreDialog }}<RestoreDialog />{/await}
+  {/if}
+  {#if dialogs.whatIfOpen}
+    {#await import('../whatif/WhatIfDialog.svelte') then { default: WhatIfDialog }}<WhatIfDialog />{/await}
   {/if}
   {#if session.overview}
     {#await import('../learn/overview/Home.svelte') then { default: Home }}<Home {session} />{/await}

@@ -67,6 +67,7 @@ export class Workspace implements Features {
     this.files = files;
     this.editorState = new EditorState(this, plainEditor);
     this.commands = new Commands(this, kubectl);
+    this.commands.whatif = async () => (await import('../whatif/page-host.ts')).pageHostOf(this);
   }
 
   /** Shows a cluster from now on. */

@@ -3,6 +3,7 @@
   import Dialog from '../common/Dialog.svelte';
   import Icon from '../common/Icon.svelte';
   import NamedText from '../common/NamedText.svelte';
+  import { examMode } from '../state/exam-mode.svelte.ts';
   import { useFeatures } from '../state/features.ts';
   import { withDisplayNames } from '../timeline/components.ts';
   import { rackScenarios } from './rack-scenarios.ts';
@@ -10,7 +11,7 @@
 
   let { onclose }: { onclose: () => void } = $props();
   const features = useFeatures();
-  const { connection } = features;
+  const { connection, dialogs } = features;
   const cards = $derived([...(connection.cluster?.config.racks ? rackScenarios : []), ...scenariosFor(features)]);
 
   const id = $props.id();
@@ -25,10 +26,28 @@
     void revert();
     dialog.close();
   }
+
+  function openWhatIf() {
+    dialog.close();
+    dialogs.whatIfOpen = true;
+  }
 </script>
 
 <Dialog title="Inject a fault" width={760} {onclose} bind:this={dialog}>
   <p class="lead">Every fault can be undone. To target a specific process, select it in the cluster view.</p>
+  {#if !examMode.on}
+    <div class="what-if wrap-row">
+      <div>
+        <h3 class="hstack"><Icon name="branch" size={15} />Which failures does my application survive?</h3>
+        <p class="text-secondary" id="{id}-what-if">
+          Try node failures, drains and rollouts on a simulated copy. Your cluster is not touched.
+        </p>
+      </div>
+      <button type="button" class="btn" aria-haspopup="dialog" aria-describedby="{id}-what-if" onclick={openWhatIf}>
+        What if…
+      </button>
+    </div>
+  {/if}
   <ul>
     {#each cards as card, i (card.title)}
       {@const target = card.target(features)}
@@ -62,6 +81,20 @@
   .lead {
     margin-bottom: 14px;
     color: var(--ink-2);
+  }
+
+  .what-if {
+    align-items: center;
+    gap: 8px 12px;
+    margin-bottom: 10px;
+    padding: 10px 12px;
+    border: 1px solid var(--line);
+    border-radius: var(--r-m);
+    background: var(--accent-soft);
+  }
+
+  .what-if div {
+    flex: 1 1 230px;
   }
 
   ul {

@@ -23,6 +23,7 @@ const clusterPollMs = 50;
 export class Commands {
   readonly loadKubectl: () => Promise<KubectlModule>;
   courseCharts: KubectlIo['courseCharts'];
+  whatif: ShellIo['whatif'];
   /** Fetches URLs outside the cluster. */
   web: NonNullable<KubectlIo['web']> = async (url, init) => {
     const { downloadOnly, fetchExternal } = await import('./fetch-external.ts');
@@ -109,6 +110,7 @@ export class Commands {
       inScenario: Boolean(currentSandbox.loginNode),
       nodeRestart,
       inExam: examMode.on,
+      whatif: this.whatif,
       offerPreset: () => {
         dialogs.kubeadmOpen = !layout.window && !connection.cluster?.config.kubeadm;
       },

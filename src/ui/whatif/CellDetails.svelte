@@ -1,0 +1,99 @@
+<!-- What happened in the selected cell, which field decided it, and its replay. -->
+<script lang="ts">
+  import type { Cause } from '../../whatif/causes/cause.ts';
+  import type { Run, WhatIfHost } from '../../whatif/host.ts';
+  import { cellText } from '../../whatif/text/cell-text.ts';
+  import { transitionText } from '../../whatif/text/change-text.ts';
+  import { disruptionsText, objectText } from '../../whatif/text/names.ts';
+  import { useFeatures } from '../state/features.ts';
+  import CauseCard from './CauseCard.svelte';
+  import { figuresOf, meanings } from './details.ts';
+  import DisruptionLabel from './DisruptionLabel.svelte';
+  import type { GridCell } from './grid.ts';
+  import ReplayButton from './ReplayButton.svelte';
+  import VerdictGlyph from './VerdictGlyph.svelte';
+
+  interface Props {
+    cell: GridCell;
+    run: Run;
+    host: WhatIfHost;
+    onleave: () => void;
+  }
+  let { cell, run, host, onleave }: Props = $props();
+  const { selection } = useFeatures();
+  const { outcome, change, column, disruptions } = $derived(cell);
+
+  function inspect({ object: { kind, namespace, name }, field }: Cause) {
+    onleave();
+    selection.select({ type: 'object', kind, namespace, name, fieldPath: field });
+  }
+</script>
+
+<div class="details vstack" role="group" aria-label="Selected cell" tabindex="-1">
+  <div>
+    <p class="text-secondary"><DisruptionLabel text={disruptionsText(disruptions)} {disruptions} /></p>
+    <h3>
+      <span translate="no">{objectText(column.object)}</span>:
+      <span class="verdict">
+        <VerdictGlyph state={cell.state} />
+        {cell.state === 'notJudged' ? 'not judged' : cellText(outcome)}
+      </span>
+    </h3>
+  </div>
+  {#if !outcome}<p class="text-secondary">{meanings[cell.state]}</p>{/if}
+  {#if outcome || change}
+    <dl>
+      {#each outcome ? figuresOf(outcome, run.report) : [] as { label, value } (label)}
+        <dt>{label}</dt>
+        <dd>{value}</dd>
+      {/each}
+      {#if change}
+        <dt>Change</dt>
+        <dd>{transitionText(change)}</dd>
+      {/if}
+    </dl>
+  {/if}
+  {#if outcome}
+    <ReplayButton {host} request={{ disruptions, column: column.key }} />
+    {#each outcome.causes as cause, i (i)}
+      <CauseCard
+        {cause}
+        heading={i === 0 ? 'What decided it' : 'Also'}
+        oninspect={run.report.source === 'cluster' ? () => inspect(cause) : undefined}
+      />
+    {/each}
+  {/if}
+</div>
+
+<style>
+  .details {
+    gap: 8px;
+    padding: 10px 12px;
+    border: 1px solid var(--line-2);
+    border-radius: var(--r-m);
+    background: var(--raised);
+    outline-offset: -2px;
+  }
+
+  h3 {
+    font-size: var(--t-l);
+    font-weight: 600;
+    line-height: 1.35;
+  }
+
+  .verdict {
+    white-space: nowrap;
+  }
+
+  dl {
+    display: grid;
+    grid-template-columns: max-content 1fr;
+    gap: 0 12px;
+    font-size: var(--t-s);
+    font-variant-numeric: tabular-nums;
+  }
+
+  dt {
+    color: var(--ink-2);
+  }
+</style>

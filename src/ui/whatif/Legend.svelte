@@ -1,0 +1,45 @@
+<!-- What the words in the table mean, shown until a cell is selected. -->
+<script lang="ts">
+  import { verdicts } from '../../whatif/report.ts';
+  import { meanings } from './details.ts';
+  import VerdictGlyph from './VerdictGlyph.svelte';
+</script>
+
+<div class="legend vstack">
+  <h3>Select a cell for its cause and replay</h3>
+  <dl class="text-secondary">
+    {#each verdicts as verdict (verdict)}
+      <dt class="hstack"><VerdictGlyph state={verdict} />{verdict}</dt>
+      <dd>{meanings[verdict]}</dd>
+    {/each}
+    <dt>dead traffic</dt>
+    <dd>Requests go to a pod that is dead or not yet serving.</dd>
+  </dl>
+</div>
+
+<style>
+  .legend {
+    gap: 6px;
+    padding: 10px 12px;
+    border: 1px solid var(--line);
+    border-radius: var(--r-m);
+    background: var(--raised);
+  }
+
+  h3 {
+    font-size: var(--t-m);
+    font-weight: 600;
+  }
+
+  dl {
+    display: grid;
+    grid-template-columns: max-content 1fr;
+    align-items: start;
+    gap: 3px 10px;
+  }
+
+  dt {
+    gap: 5px;
+    color: var(--ink);
+  }
+</style>

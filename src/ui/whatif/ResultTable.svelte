@@ -1,0 +1,299 @@
+<!-- The table of disruptions against Services and workloads. It is one tab stop, and the selection follows the arrow keys. -->
+<script lang="ts">
+  import { columnsOf } from '../../whatif/compare.ts';
+  import type { Report } from '../../whatif/report.ts';
+  import { cellText, deadTrafficText, seedsText } from '../../whatif/text/cell-text.ts';
+  import { changeText } from '../../whatif/text/change-text.ts';
+  import { labelsFor } from '../../whatif/text/names.ts';
+  import DisruptionLabel from './DisruptionLabel.svelte';
+  import { cellAfterKey, findCell, type Grid, type GridCell, groupRows } from './grid.ts';
+  import VerdictGlyph from './VerdictGlyph.svelte';
+
+  interface Props {
+    grid: Grid;
+    report: Report;
+    selectedId: string | undefined;
+    /** A cell was clicked, or Enter was pressed on it. */
+    onactivate: (byKeyboard: boolean) => void;
+  }
+  let { grid, report, selectedId = $bindable(), onactivate }: Props = $props();
+
+  const labels = $derived(labelsFor(report));
+  const showsNamespaces = $derived(new Set(columnsOf(report).map(({ namespace }) => namespace)).size > 1);
+  const groups = $derived(groupRows(grid.rows));
+  const tabStop = $derived(findCell(grid, selectedId) ?? grid.rows[0]?.cells[0]);
+  const selected = $derived(tabStop?.id === selectedId ? tabStop : undefined);
+  const firstWorkload = $derived(grid.columns.find(({ object }) => object.kind !== 'Service'));
+
+  let scroller: HTMLElement;
+  let headerHeight = $state(0);
+  let rowHeaderWidth = $state(0);
+
+  const elementOf = ({ id }: GridCell) => scroller.querySelector<HTMLElement>(`[data-cell="${CSS.escape(id)}"]`);
+  const reveal = (cell: GridCell) => elementOf(cell)?.scrollIntoView({ block: 'nearest', inline: 'nearest' });
+
+  // When the dialog opens again, or the rows change, the selection may be out of sight.
+  $effect(() => {
+    if (selected && headerHeight > 0) reveal(selected);
+  });
+
+  function click(cell: GridCell) {
+    selectedId = cell.id;
+    onactivate(false);
+  }
+
+  function keydown(event: KeyboardEvent, cell: GridCell) {
+    if (event.altKey || event.metaKey) return;
+    const isActivation = event.key === 'Enter' || event.key === ' ';
+    const target = isActivation ? cell : cellAfterKey(grid, cell, event);
+    if (!target) return;
+    event.preventDefault();
+    selectedId = target.id;
+    elementOf(target)?.focus({ preventScroll: true });
+    if (event.key === 'Enter') onactivate(true);
+  }
+</script>
+
+<!-- Without the tabindex, Firefox would make the scrolling area a second tab stop. -->
+<div
+  class="scroller scroll"
+  tabindex="-1"
+  style:scroll-padding="{headerHeight}px 0 0 {rowHeaderWidth}px"
+  bind:this={scroller}
+>
+  <table role="grid" aria-label="Disruptions against Services and workloads" aria-readonly="true">
+    <thead bind:offsetHeight={headerHeight}>
+      <tr>
+        <th scope="col" class="row-header corner label" bind:offsetWidth={rowHeaderWidth}>Disruption</th>
+        {#each grid.columns as column (column.key)}
+          {@const { kind, namespace, name } = column.object}
+          <th
+            scope="col"
+            translate="no"
+            class:divides={column === firstWorkload}
+            class:current={column === selected?.column}
+          >
+            <span class="kind">{kind}</span>
+            <span class="name">{showsNamespaces ? `${namespace}/${name}` : name}</span>
+          </th>
+        {/each}
+      </tr>
+    </thead>
+    {#each groups as group (group.title)}
+      <tbody>
+        <tr>
+          <th scope="rowgroup" class="group label" colspan={grid.columns.length + 1}><span>{group.title}</span></th>
+        </tr>
+        {#each group.rows as row (row.key)}
+          <tr>
+            <th scope="row" class="row-header" class:current={row.disruptions === selected?.disruptions}>
+              <DisruptionLabel text={labels.disruptions(row.disruptions)} disruptions={row.disruptions} />
+            </th>
+            {#each row.cells as cell (cell.id)}
+              {@const { outcome, change } = cell}
+              {@const deadTraffic = outcome && deadTrafficText(outcome)}
+              {@const seeds = outcome && seedsText(outcome, report.seeds)}
+              <td
+                role="gridcell"
+                class={cell.state}
+                class:divides={cell.column === firstWorkload}
+                data-cell={cell.id}
+                tabindex={cell === tabStop ? 0 : -1}
+                aria-selected={cell === selected || undefined}
+                onclick={() => click(cell)}
+                onkeydown={(event) => keydown(event, cell)}
+              >
+                <span class="verdict hstack">
+                  <VerdictGlyph state={cell.state} />{cell.state === 'notJudged' ? 'not judged' : cellText(outcome)}
+                </span>
+                {#if deadTraffic}<span class="note dead-traffic">{deadTraffic}</span>{/if}
+                {#if seeds}<span class="note">{seeds}</span>{/if}
+                {#if change}<span class="change {change.direction}">{changeText(change)}</span>{/if}
+              </td>
+            {/each}
+          </tr>
+        {/each}
+      </tbody>
+    {/each}
+  </table>
+</div>
+
+<style>
+  .scroller {
+    position: relative;
+    max-height: calc(75dvh / var(--size));
+    border: 1px solid var(--line-2);
+    border-radius: var(--r-m);
+    outline: none;
+  }
+
+  table {
+    min-width: 100%;
+    border-spacing: 0;
+    font-size: var(--t-s);
+    font-variant-numeric: tabular-nums;
+    line-height: 1.35;
+  }
+
+  th,
+  td {
+    padding: 5px 8px;
+    border-bottom: 1px solid var(--line);
+    border-left: 1px solid var(--line);
+    text-align: left;
+    vertical-align: top;
+  }
+
+  tbody:last-child tr:last-child > * {
+    border-bottom: 0;
+  }
+
+  thead {
+    position: sticky;
+    top: 0;
+    z-index: 2;
+  }
+
+  thead th {
+    border-bottom-color: var(--line-2);
+    background: var(--raised);
+  }
+
+  .kind {
+    display: block;
+    color: var(--ink-2);
+    font-size: var(--t-xs);
+    font-weight: 400;
+  }
+
+  .name {
+    display: block;
+    min-width: 88px;
+    max-width: 180px;
+    font-weight: 600;
+    overflow-wrap: anywhere;
+  }
+
+  .row-header {
+    position: sticky;
+    left: 0;
+    z-index: 1;
+    width: 210px;
+    min-width: 190px;
+    border-left: 0;
+    box-shadow: 1px 0 var(--line-2);
+    overflow-wrap: anywhere;
+  }
+
+  tbody .row-header {
+    background: var(--surface);
+    font-weight: 400;
+  }
+
+  .corner {
+    vertical-align: bottom;
+  }
+
+  table th.current {
+    background: var(--accent-soft);
+  }
+
+  .divides {
+    border-left-color: var(--line-field);
+  }
+
+  .group {
+    padding-block: 2px;
+    border-left: 0;
+    background: var(--sunken);
+  }
+
+  .group span {
+    position: sticky;
+    left: 8px;
+  }
+
+  td {
+    cursor: pointer;
+    white-space: nowrap;
+  }
+
+  td:hover {
+    box-shadow: inset 0 0 0 1px var(--line-field);
+  }
+
+  td[aria-selected='true'] {
+    box-shadow: inset 0 0 0 2px var(--accent);
+  }
+
+  td:focus-visible {
+    border-radius: 0;
+    outline-width: 3px;
+    outline-offset: -3px;
+  }
+
+  .verdict {
+    gap: 5px;
+  }
+
+  .unaffected,
+  .notJudged {
+    color: var(--ink-3);
+  }
+
+  .reduced {
+    background: color-mix(in srgb, var(--waiting-soft) 60%, var(--surface));
+  }
+
+  .down,
+  .stuck {
+    background: var(--failed-soft);
+  }
+
+  :is(.down, .stuck) .verdict {
+    color: var(--failed);
+    font-weight: 600;
+  }
+
+  .note,
+  .change {
+    display: block;
+    color: var(--ink-2);
+    font-size: var(--t-xs);
+  }
+
+  .dead-traffic {
+    color: var(--ink);
+    font-weight: 500;
+  }
+
+  .change {
+    width: fit-content;
+    margin-top: 2px;
+    padding: 0 4px;
+    border: 1px solid;
+    border-radius: var(--r-s);
+    background: var(--surface);
+  }
+
+  .better {
+    color: var(--ready);
+  }
+
+  .worse {
+    color: var(--failed);
+  }
+
+  @media (min-width: 900px) and (min-height: 560px) {
+    .scroller {
+      max-height: none;
+    }
+  }
+
+  @media (max-width: 520px) {
+    .row-header {
+      width: 108px;
+      min-width: 108px;
+    }
+  }
+</style>

@@ -1,0 +1,131 @@
+<!-- The options of a run, the button that starts or cancels it, and its progress. -->
+<script lang="ts">
+  import { isSystemNamespace } from '../../addons/system-namespaces.ts';
+  import { counted } from '../common/counted.ts';
+  import Icon from '../common/Icon.svelte';
+  import { useFeatures } from '../state/features.ts';
+  import SecondsField from './SecondsField.svelte';
+  import type { WhatIfSession } from './session.svelte.ts';
+
+  let { session }: { session: WhatIfSession } = $props();
+  const { lists } = useFeatures();
+  const maxSeeds = 20;
+  const { options, copyOptions, progress, isRunning } = $derived(session);
+
+  const namespaces = $derived.by(() => {
+    const own = lists.namespaces.allNow.map(({ metadata }) => metadata.name ?? '');
+    const names = own.filter((name) => !isSystemNamespace(name));
+    const chosen = copyOptions.namespace;
+    return chosen && !names.includes(chosen) ? [...names, chosen] : names;
+  });
+
+  function submit(event: SubmitEvent) {
+    event.preventDefault();
+    void session.start();
+  }
+
+  function cancel(event: MouseEvent) {
+    // The button becomes the form's submit button again before the click's default action.
+    event.preventDefault();
+    session.cancel();
+  }
+</script>
+
+<form class="wrap-row text-secondary" onsubmit={submit}>
+  <!-- One element for both actions, so that it keeps the focus. -->
+  <button
+    type={isRunning ? 'button' : 'submit'}
+    class="btn"
+    class:primary={!isRunning}
+    onclick={isRunning ? cancel : undefined}
+  >
+    {#if isRunning}
+      Cancel
+    {:else}
+      <Icon name={session.host.run ? 'reload' : 'play'} size={14} />{session.host.run ? 'Run again' : 'Run'}
+    {/if}
+  </button>
+  {#if isRunning}
+    <div class="progress wrap-row">
+      {#if progress}
+        <progress aria-label="Simulations" value={progress.done} max={progress.total}></progress>
+        <span>{progress.done} of {counted(progress.total, 'simulation')}</span>
+      {:else}
+        <progress aria-label="Simulations"></progress>
+        <span>Reading your objects from the API server…</span>
+      {/if}
+    </div>
+  {:else}
+    <label>
+      Faults
+      <select class="field" bind:value={options.faults}>
+        <option value={1}>One at a time</option>
+        <option value={2}>Also in pairs</option>
+      </select>
+    </label>
+    <label title="Each seed places the pods differently">
+      Seeds
+      <input class="field" type="number" required min="1" max={maxSeeds} bind:value={options.seeds} />
+    </label>
+    <SecondsField
+      label="Start-up"
+      title="How long every container needs until it serves requests. If empty, what was observed in your cluster"
+      placeholder="observed"
+      bind:milliseconds={copyOptions.startupMs}
+    />
+    <SecondsField
+      label="Shutdown"
+      title="How long every container needs to exit after SIGTERM"
+      placeholder="0"
+      bind:milliseconds={copyOptions.shutdownMs}
+    />
+    {#if namespaces.length > 1 || copyOptions.namespace}
+      <label>
+        Namespace
+        <select class="field" bind:value={copyOptions.namespace}>
+          <option value={undefined}>All</option>
+          {#each namespaces as name (name)}<option value={name} translate="no">{name}</option>{/each}
+        </select>
+      </label>
+    {/if}
+  {/if}
+</form>
+
+<style>
+  form {
+    flex: none;
+    align-items: center;
+    gap: 8px 16px;
+  }
+
+  button {
+    min-width: 100px;
+  }
+
+  form :global(label) {
+    display: flex;
+    align-items: center;
+    gap: 6px;
+  }
+
+  form :global(.field) {
+    max-width: 160px;
+    color: var(--ink);
+  }
+
+  input {
+    width: 56px;
+  }
+
+  .progress {
+    flex: 1 1 180px;
+    align-items: center;
+    gap: 0 12px;
+    font-variant-numeric: tabular-nums;
+  }
+
+  progress {
+    width: min(100%, 320px);
+    accent-color: var(--accent);
+  }
+</style>

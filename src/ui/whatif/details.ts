@@ -1,0 +1,36 @@
+// The figures that the dialog lists for a selected cell.
+
+import type { Cell, Report } from '../../whatif/report.ts';
+import { outcomeText } from '../../whatif/text/cell-text.ts';
+import type { CellState } from './grid.ts';
+
+export const meanings: Record<CellState, string> = {
+  unaffected: 'No fewer working pods than before.',
+  reduced: 'Fewer working pods, or dead traffic.',
+  down: 'No working pod.',
+  stuck: 'It does not recover or finish by itself.',
+  notJudged: 'It already fails before any disruption. See the first row.',
+};
+
+export interface Figure {
+  label: string;
+  value: string;
+}
+
+/** If a state lasts, its seconds are only how long the experiment did. */
+function duration(label: string, seconds: number, lasts = false): Figure[] {
+  if (lasts) return [{ label, value: 'does not end' }];
+  return seconds > 0 ? [{ label, value: `${seconds} s` }] : [];
+}
+
+export function figuresOf(cell: Cell, { seeds }: Pick<Report, 'seeds'>): Figure[] {
+  const { working, currentPlacement } = cell;
+  return [
+    { label: 'Working pods', value: `${working.before} before, ${working.fewest} at worst` },
+    ...duration('Down', cell.downSeconds, cell.staysDown),
+    ...duration('Reduced', cell.reducedSeconds, cell.staysReduced),
+    ...duration('Dead traffic', cell.deadTrafficSeconds, cell.deadTrafficStays),
+    { label: 'Seeds', value: `${cell.seedsWithVerdict} of ${seeds} ${cell.verdict}; worst is seed ${cell.seed}` },
+    ...(currentPlacement ? [{ label: 'As placed now', value: outcomeText(currentPlacement) }] : []),
+  ];
+}

@@ -1,0 +1,141 @@
+// The state behind the What if dialog. It outlives the dialog, so that a run continues while that is closed, and the
+// learner returns to the same cell after an edit.
+
+import { abortable } from '../../lib/async/abortable.ts';
+import { messageOf } from '../../lib/errors.ts';
+import type { CopyOptions, Run } from '../../whatif/host.ts';
+import { scenarioFromCluster } from '../../whatif/input/from-cluster.ts';
+import { InputError, NothingToTestError } from '../../whatif/input/input-error.ts';
+import { checkExperiments } from '../../whatif/input/limits.ts';
+import { hasSameInput, recordRun } from '../../whatif/record-run.ts';
+import { defaultOptions, type Progress, type RunOptions } from '../../whatif/report.ts';
+import { runWhatIf } from '../../whatif/run.ts';
+import type { Scenario } from '../../whatif/scenario.ts';
+import { summaryText } from '../../whatif/text/summary-text.ts';
+import { announce } from '../common/announce.ts';
+import { sentenceOf } from '../sandboxes/format.ts';
+import type { Features } from '../state/features.ts';
+import { type PageHost, pageHostOf } from './page-host.ts';
+
+type Dependencies = Pick<Features, 'commands' | 'connection' | 'files' | 'layout'>;
+
+/** What a run would test now, or why it would be refused. */
+export type Preview = { scenario: Scenario } | { refusal: string; isEmpty: boolean };
+
+export class WhatIfSession {
+  readonly host: PageHost;
+  options = $state<RunOptions>({ ...defaultOptions });
+  copyOptions = $state<CopyOptions>({});
+  problemsOnly = $state(false);
+  /** A `GridCell`'s ID. */
+  selectedId = $state<string | undefined>();
+  /** Whether the stored run, if any, has been read. */
+  isLoaded = $state(false);
+  /** Undefined while the cluster has not responded. */
+  preview = $state.raw<Preview | undefined>();
+  /** Undefined while the objects are being copied. */
+  progress = $state.raw<Progress | undefined>();
+  error = $state('');
+  #running = $state.raw<AbortController | undefined>();
+  /** The run whose options the form was last set to. */
+  #adopted: Run | undefined;
+  readonly #page: Dependencies;
+
+  constructor(page: Dependencies) {
+    this.#page = page;
+    this.host = pageHostOf(page);
+  }
+
+  get isRunning(): boolean {
+    return this.#running !== undefined;
+  }
+
+  /** Whether the cluster's objects or nodes have changed since the run that is shown. */
+  get isOutOfDate(): boolean {
+    const { preview } = this;
+    const scenario = this.host.run?.scenario;
+    if (!preview || scenario?.source !== 'cluster') return false;
+    return 'refusal' in preview || !hasSameInput(scenario, preview.scenario);
+  }
+
+  /** Catches up with the last run, which may be the terminal's, and with the cluster. */
+  async refresh(signal: AbortSignal): Promise<void> {
+    this.preview = undefined;
+    const run = await this.host.lastRun();
+    this.isLoaded = true;
+    if (signal.aborted) return;
+    if (run && run !== this.#adopted) this.#adopt(run);
+    try {
+      const scenario = await this.#copy(run?.copyOptions ?? {}, signal);
+      this.preview = { scenario };
+    } catch (error) {
+      // A run reports any other error.
+      if (!(error instanceof InputError)) return;
+      this.preview = { refusal: sentenceOf(error), isEmpty: error instanceof NothingToTestError };
+    }
+  }
+
+  async start(): Promise<void> {
+    if (this.isRunning) return;
+    this.#running = new AbortController();
+    const { signal } = this.#running;
+    this.error = '';
+    this.progress = undefined;
+    announce('Running the simulations.');
+    try {
+      const run = await this.#run(signal);
+      this.#adopted = run;
+      announce(summaryText(run.report));
+    } catch (error) {
+      if (!signal.aborted) this.error = sentenceOf(error);
+      announce(this.error || 'Cancelled.');
+    } finally {
+      this.#running = undefined;
+    }
+  }
+
+  cancel(): void {
+    this.#running?.abort();
+  }
+
+  #adopt(run: Run): void {
+    this.#adopted = run;
+    this.options = { ...run.options };
+    this.copyOptions = { ...run.copyOptions };
+    this.error = '';
+  }
+
+  async #run(signal: AbortSignal): Promise<Run> {
+    const options = $state.snapshot(this.options);
+    const copyOptions = $state.snapshot(this.copyOptions);
+    const scenario = await this.#copy(copyOptions, signal);
+    checkExperiments(scenario, options);
+
+    const pool = this.host.openPool();
+    const onProgress = (progress: Progress) => (this.progress = progress);
+    const report = await runWhatIf(scenario, options, pool, { signal, onProgress }).finally(() => pool.close());
+    return recordRun(this.host, { scenario, copyOptions, options, report });
+  }
+
+  async #copy(options: CopyOptions, signal: AbortSignal): Promise<Scenario> {
+    const { commands, connection } = this.#page;
+    await commands.waitForCluster(signal);
+    signal.throwIfAborted();
+    if (!connection.cluster) throw new Error('The cluster is not running.');
+    try {
+      return await abortable(scenarioFromCluster(connection.cluster, { ...options, signal }), signal);
+    } catch (error) {
+      if (error instanceof InputError) throw error;
+      throw new Error(`Your objects could not be read from the API server: ${messageOf(error)}`, { cause: error });
+    }
+  }
+}
+
+const sessions = new WeakMap<Features['connection'], WhatIfSession>();
+
+/** The same session on every call for one page. */
+export function sessionOf(page: Dependencies): WhatIfSession {
+  const session = sessions.get(page.connection) ?? new WhatIfSession(page);
+  sessions.set(page.connection, session);
+  return session;
+}

@@ -1,0 +1,70 @@
+import { beforeEach, expect, test, vi } from 'vitest';
+import { page, userEvent } from 'vitest/browser';
+import type { Run } from '../../whatif/host.ts';
+import { openReady } from '../testing/open-page.ts';
+import { pageHostOf } from './page-host.ts';
+import { down, reduced, runOf, webDeployment, webService } from './testing/runs.ts';
+
+beforeEach(() => page.viewport(1440, 900));
+
+const failing = runOf({ 'Lose node-1': { [webService]: down, [webDeployment]: reduced } });
+
+/** Opens the dialog after a run, as if the terminal had made it. */
+async function openWith(run: Run) {
+  const { screen, workspace } = await openReady();
+  const host = pageHostOf(workspace);
+  await host.saveRun(run);
+  const open = async () => {
+    await screen.getByRole('button', { name: 'Faults', exact: true }).click();
+    await screen.getByRole('button', { name: 'What if…' }).click();
+  };
+  await open();
+  const dialog = screen.getByRole('dialog', { name: 'What if…' });
+  await expect.element(dialog.getByRole('grid')).toBeVisible();
+  return { dialog, details: dialog.getByRole('group', { name: 'Selected cell' }), host, open, workspace };
+}
+
+test('a cell names its deciding field, leads to the object, and is still selected afterwards', async () => {
+  const { dialog, details, open, workspace } = await openWith(failing);
+  await dialog.getByRole('gridcell', { name: /^down 42 s dead traffic 40 s 2 of 3 seeds/ }).click();
+  await expect.element(details).toHaveTextContent('spec.replicas: 1');
+  await expect.element(dialog.getByText(/^Containers are simulated/)).toBeVisible();
+  await details.getByRole('button', { name: 'Inspect Deployment web' }).click();
+  await expect.element(dialog).not.toBeInTheDocument();
+  expect(workspace.selection.current).toMatchObject({ kind: 'Deployment', name: 'web', fieldPath: 'spec.replicas' });
+  await open();
+  await expect.element(details).toHaveTextContent('Service web: × down 42 s');
+});
+
+test('the table is one tab stop, and the details follow the arrow keys', async () => {
+  const { dialog, details } = await openWith(failing);
+  await dialog.getByRole('checkbox', { name: 'Problems only' }).element().focus();
+  await userEvent.keyboard('{Tab}{ArrowDown}{ArrowRight}');
+  await expect.element(details).toHaveTextContent(/Delete a pod of Deployment web\s*Service web: ✓ unaffected/);
+  await expect.element(dialog.getByRole('gridcell', { selected: true })).toHaveFocus();
+  expect(details.getByRole('button').elements()).toEqual([]);
+  await userEvent.keyboard('{Tab}');
+  await expect.element(dialog.getByRole('region', { name: 'Details and model' })).toHaveFocus();
+});
+
+test('a replay is linked once it exists, and a failure is explained', async () => {
+  const { dialog, details, host } = await openWith(failing);
+  const openReplay = vi.spyOn(host, 'openReplay');
+  openReplay.mockRejectedValueOnce(new Error('storage is full')).mockResolvedValue({ title: 'Replay', url: '#replay' });
+  await dialog.getByRole('gridcell', { name: 'reduced' }).click();
+  const button = details.getByRole('button', { name: 'Open the replay' });
+  await button.click();
+  await expect.element(details).toHaveTextContent('The replay could not be opened. Storage is full.');
+  await button.click();
+  await expect.element(details.getByRole('link', { name: 'Replay' })).toHaveAttribute('href', '#replay');
+  const request = { disruptions: [{ type: 'loseNode', node: 'node-1' }], column: webDeployment };
+  expect(openReplay).toHaveBeenLastCalledWith(request);
+});
+
+test('a new run shows what changed, also among the problems', async () => {
+  const { dialog, host } = await openWith(failing);
+  await dialog.getByRole('checkbox', { name: 'Problems only' }).click();
+  await host.saveRun({ ...runOf({ 'Lose node-1': { [webDeployment]: reduced } }), previous: failing.report });
+  await expect.element(dialog.getByText('Since the previous run, 1 cell got better.')).toBeVisible();
+  await expect.element(dialog.getByRole('gridcell')).toHaveTextContent(/unaffected\s*better, was down 42 s/);
+});
