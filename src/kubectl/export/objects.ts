@@ -164,7 +164,7 @@ const isPinned = ({ metadata }: KubeObject): boolean =>
   );
 
 /** An object without its status, system metadata and cluster-assigned fields. */
-function clean(object: KubeObject): KubeObject {
+export function withoutServerFields(object: KubeObject): KubeObject {
   const copy = structuredClone(object) as KubeObject & { spec?: Loose };
   delete (copy as Loose)['status'];
   const metadata = copy.metadata as Loose;
@@ -229,8 +229,8 @@ function withoutDefaultClass(objects: readonly KubeObject[], defaultClasses: Rea
   }
 }
 
-/** All user-created objects. With `changes`, also modified system objects, such as the coredns ConfigMap. */
-export async function userObjects(io: KubectlIo, changes = false): Promise<KubeObject[]> {
+/** The objects of every kind that can be exported, whoever created them. */
+export async function listExportable(io: KubectlIo): Promise<KubeObject[]> {
   const kube = new Kube(io, new Flags(globalFlags));
   const seen = new Set<string>();
   const wanted = (await kube.discovery.resources()).filter(({ name, group, verbs }) => {
@@ -241,7 +241,15 @@ export async function userObjects(io: KubectlIo, changes = false): Promise<KubeO
   });
   // List concurrently: each response waits for a CPU that emulated nodes keep busy.
   const lists = await Promise.all(wanted.map((resource) => listAll(kube, resource, '')));
-  const all = lists.flatMap(({ items }) => items);
+  return lists.flatMap(({ items }) => items);
+}
+
+/** All user-created objects. With `changes`, also modified system objects, such as the coredns ConfigMap. */
+export const userObjects = async (io: KubectlIo, changes = false): Promise<KubeObject[]> =>
+  selectUserObjects(await listExportable(io), changes);
+
+/** `userObjects` among the result of `listExportable`, which is not changed. */
+export function selectUserObjects(all: readonly KubeObject[], changes = false): KubeObject[] {
   const isNamespace = ({ kind }: KubeObject) => kind === 'Namespace';
   const systemCreatedNamespaces = new Set(all.filter((each) => isNamespace(each) && isSystemManaged(each)).map(nameOf));
   const isUserObject = (object: KubeObject): boolean => {
@@ -257,7 +265,7 @@ export async function userObjects(io: KubectlIo, changes = false): Promise<KubeO
   const needed = new Set(all.filter(isUserObject).map(({ metadata }) => metadata.namespace));
   const isNeededNamespace = (object: KubeObject) =>
     isNamespace(object) && needed.has(nameOf(object)) && !isBootstrapObject(object);
-  const objects = all.filter((object) => isUserObject(object) || isNeededNamespace(object)).map(clean);
+  const objects = all.filter((object) => isUserObject(object) || isNeededNamespace(object)).map(withoutServerFields);
   const defaultClasses = new Set(all.filter(isDefaultClass).map(nameOf));
   withoutDefaultClass(objects, defaultClasses);
   return objects.sort(inCreationOrder);
