@@ -78,9 +78,13 @@ export type NotModelledReason =
   /** It also selects the pods of a workload that is not modelled. */
   | { type: 'selectsUnmodelledPods'; workload: ObjectName }
   // Workloads
-  | { type: 'missingDependency'; dependency: ObjectName }
-  /** In the learner's cluster. `reason` is the container's, such as CrashLoopBackOff, and absent if it is running. */
-  | { type: 'notReady'; pod: string; reason?: string }
+  /** With `key`, the ConfigMap or Secret exists, but lacks that key. */
+  | { type: 'missingDependency'; dependency: ObjectName; key?: string }
+  /**
+   * In the learner's cluster. `reason` is the container's, such as CrashLoopBackOff, and absent if it is running.
+   * `pod` is absent if no pod has been created.
+   */
+  | { type: 'notReady'; pod?: string; reason?: string }
   | { type: 'customScheduler'; schedulerName: string }
   /** Such as nvidia.com/gpu or hugepages-2Mi. */
   | { type: 'extendedResource'; resource: string }
@@ -90,6 +94,8 @@ export type NotModelledReason =
   | { type: 'gate'; field: 'schedulingGates' | 'readinessGates'; gate: string }
   /** An inline disk, such as `iscsi`, whose attachment to a node is not simulated. */
   | { type: 'unsupportedVolume'; volume: string; volumeType: string }
+  /** A default Linux kubelet rejects its pods because of this field of their spec. */
+  | { type: 'needsSpecialNode'; field: 'os.name' | 'securityContext.sysctls' }
   /** It needs a label that the generated nodes lack. Node objects in the input can supply it. */
   | { type: 'needsNodeLabel'; label: string };
 
@@ -100,7 +106,7 @@ export type Assumption = { object: ObjectName } & (
   | { type: 'fixedReplicas'; replicas: number }
   /** A ConfigMap, Secret, ServiceAccount, PriorityClass (with priority 0) or RuntimeClass that is not in the input. */
   | { type: 'dependencyExists'; dependency: ObjectName }
-  /** Its volumes are disks that attach to one node at a time. `storageClass` is absent for a PersistentVolume. */
+  /** Its volumes are disks that attach to one node at a time. `storageClass` is absent if none is named. */
   | { type: 'networkDisk'; storageClass?: string }
   /** Its volumes are file shares that all nodes can mount at once. */
   | { type: 'sharedVolume'; storageClass?: string }

@@ -47,6 +47,7 @@ export function openWorkerPool(size: number, startWorker: StartWorker): Simulato
           .finally(() => pending.delete(reject));
       });
     return {
+      validate: (...args) => call((simulator) => simulator.validate(...args)),
       load: (...args) => call((simulator) => simulator.load(...args)),
       experiment: (...args) => call((simulator) => simulator.experiment(...args)),
       startingState: (...args) => call((simulator) => simulator.startingState(...args)),

@@ -67,8 +67,10 @@ export function reasonText(reason: NotModelledReason): string {
     case 'selectsUnmodelledPods':
       return `It selects the pods of ${objectText(reason.workload)}, which is not modelled.`;
     case 'missingDependency':
+      if (reason.key) return `It needs the key ${reason.key}, which ${objectText(reason.dependency)} lacks.`;
       return `It needs ${objectText(reason.dependency)}, which is missing.`;
     case 'notReady':
+      if (!reason.pod) return 'It has no pods, perhaps because an admission webhook or policy rejects them.';
       return `Pod ${reason.pod} is not ready${reason.reason ? ` (${reason.reason})` : ''}, and a simulated container would hide that.`;
     case 'customScheduler':
       return `Its scheduler, ${reason.schedulerName}, does not run in the simulation.`;
@@ -80,6 +82,8 @@ export function reasonText(reason: NotModelledReason): string {
       return `It waits for ${reason.gate} in its ${reason.field}, which no simulated controller sets.`;
     case 'unsupportedVolume':
       return `The attachment of its ${reason.volumeType} volume ${reason.volume} to a node is not simulated.`;
+    case 'needsSpecialNode':
+      return `Because of their ${reason.field}, its pods do not run on a default Linux node.`;
     case 'needsNodeLabel':
       return `It needs the node label ${reason.label}. Add Node objects with that label to the input.`;
   }

@@ -1,0 +1,20 @@
+// Lets kubectl's client and discovery work on a bare `fetch`, without a terminal.
+
+import type { Clock } from '../../env/clock.ts';
+import type { KubectlIo } from '../../kubectl/io.ts';
+import { createKubeconfig } from '../../kubectl/kubeconfig.ts';
+
+/** The client sets timers only for --request-timeout. */
+const stoppedClock: Clock = { now: () => 0, after: () => () => {} };
+
+export function apiIo(api: Pick<KubectlIo, 'fetch'>, signal?: AbortSignal): KubectlIo {
+  return {
+    fetch: (path, init) => api.fetch(path, init),
+    stdout() {},
+    stderr() {},
+    files: { read: async () => undefined, list: async () => undefined },
+    clock: stoppedClock,
+    config: createKubeconfig(),
+    signal,
+  };
+}

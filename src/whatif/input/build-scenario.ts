@@ -1,0 +1,202 @@
+// Turns valid objects into a Scenario, whether they come from a cluster or from files.
+// Invariant: every workload and Service of the input is either a column or listed in `notModelled`.
+
+import type { Pod } from '../../api/generated/types.ts';
+import { inCreationOrder } from '../../kubectl/export/objects.ts';
+import { at, type KubeObject } from '../../kubectl/object.ts';
+import {
+  type Assumption,
+  keyOf,
+  type NotModelled,
+  type NotModelledReason,
+  type ObjectName,
+  type PodTiming,
+  type Scenario,
+  type ScenarioNode,
+  type ScenarioWorkload,
+} from '../scenario.ts';
+import { dependenciesOf, dependencyName, hasPlaceholder, keysOf } from './dependencies.ts';
+import { NothingToTestError } from './input-error.ts';
+import { checkSize } from './limits.ts';
+import { lessRequests } from './nodes.ts';
+import { missingAffinityTarget, simplifyPods, unsupportedFeature } from './pod-support.ts';
+import { gatingProbes } from './probes.ts';
+import { type OtherPods, removeAddresses, selectsWorkload, unmodelledService } from './services.ts';
+import { supportingObjects } from './supporting-objects.ts';
+import { annotateTiming, chooseTiming, type TimingFlags } from './timing.ts';
+import { unmodelledKind } from './unmodelled-kinds.ts';
+import { isBuiltIn, isWorkload, nameOf, objectKey, ofKind, podCountOf, templateOf } from './workloads.ts';
+
+/** What the source knows about a workload besides its manifest. */
+export interface WorkloadFacts {
+  obstacle?: NotModelledReason | undefined;
+  observed?: Partial<PodTiming>;
+  placement?: string[];
+  isRollingOut?: boolean;
+}
+
+/** A pod that runs in the learner's cluster. */
+export interface RunningPod {
+  pod: Pod;
+  owner: ObjectName;
+}
+
+export interface ScenarioInput {
+  source: Scenario['source'];
+  nodes: ScenarioNode[];
+  /** Without objects that others own. They are changed in place. */
+  objects: KubeObject[];
+  factsOf(workload: KubeObject): WorkloadFacts;
+  /** Those that are not simulated use up room on their nodes. */
+  runningPods: readonly RunningPod[];
+  notModelled: NotModelled[];
+  assumptions: Assumption[];
+  flags: TimingFlags;
+}
+
+/** In a cluster a missing object is a fault. Files often leave some to be created in another way. */
+function missingDependency(
+  workload: KubeObject,
+  present: ReadonlyMap<string, KubeObject>,
+  source: Scenario['source'],
+): NotModelledReason | undefined {
+  for (const each of dependenciesOf(workload)) {
+    const dependency = dependencyName(each);
+    const object = present.get(keyOf(dependency));
+    if (!object && (source === 'cluster' || !hasPlaceholder(dependency)))
+      return { type: 'missingDependency', dependency };
+    const key = object && each.keys.find((wanted) => !keysOf(object).includes(wanted));
+    if (key) return { type: 'missingDependency', dependency, key };
+  }
+  return undefined;
+}
+
+/** The reason for each workload that cannot be simulated. */
+function findObstacles(workloads: readonly KubeObject[], input: ScenarioInput): Map<KubeObject, NotModelledReason> {
+  const present = new Map(input.objects.filter(isBuiltIn).map((object) => [objectKey(object), object]));
+  const obstacles = new Map<KubeObject, NotModelledReason>();
+  for (const workload of workloads) {
+    const reason =
+      unsupportedFeature(templateOf(workload).spec) ??
+      missingDependency(workload, present, input.source) ??
+      input.factsOf(workload).obstacle;
+    if (reason) obstacles.set(workload, reason);
+  }
+  // Leaving a workload out may leave another without the pods that it must run beside.
+  let known: number;
+  do {
+    known = obstacles.size;
+    const remaining = workloads.filter((workload) => !obstacles.has(workload));
+    for (const workload of remaining) {
+      const reason = missingAffinityTarget(workload, remaining);
+      if (reason) obstacles.set(workload, reason);
+    }
+  } while (obstacles.size > known);
+  return obstacles;
+}
+
+/** Sets the replicas that its HorizontalPodAutoscaler, if it has one, would allow. */
+function fixReplicas(workload: KubeObject, autoscalers: readonly KubeObject[]): Assumption[] {
+  const autoscaler = autoscalers.find(
+    (each) =>
+      each.metadata.namespace === workload.metadata.namespace &&
+      at(each, 'spec', 'scaleTargetRef', 'kind') === workload.kind &&
+      at(each, 'spec', 'scaleTargetRef', 'name') === workload.metadata.name,
+  );
+  const current = podCountOf(workload, 0);
+  // An autoscaler is inactive while its target has no replicas.
+  if (!autoscaler || !workload.spec || workload.kind === 'Pod' || current === 0) return [];
+  const { minReplicas = 1, maxReplicas } = autoscaler.spec as { minReplicas?: number; maxReplicas: number };
+  const replicas = Math.min(Math.max(current, minReplicas), maxReplicas);
+  workload.spec['replicas'] = replicas;
+  return [{ object: nameOf(workload), type: 'fixedReplicas', replicas }];
+}
+
+/** Adapts a workload to the simulation, in place. */
+function prepareWorkload(workload: KubeObject, input: ScenarioInput) {
+  const object = nameOf(workload);
+  const template = templateOf(workload);
+  const { observed, placement, isRollingOut } = input.factsOf(workload);
+  const { timing, timingSource } = chooseTiming(template, input.flags, observed);
+  annotateTiming(template, timing);
+
+  const assumptions = simplifyPods(workload);
+  if (timingSource === 'default' && gatingProbes(template.spec).length === 0) {
+    assumptions.push({ object, type: 'noReadinessProbe' });
+  }
+  if (isRollingOut || workload.spec?.['paused']) assumptions.push({ object, type: 'rolloutComplete' });
+  // A Deployment that is created paused has no pods.
+  delete workload.spec?.['paused'];
+
+  const namespace = object.namespace ?? 'default';
+  const column: ScenarioWorkload = { ...object, namespace, timing, timingSource, ...(placement && { placement }) };
+  return { column, assumptions };
+}
+
+/** A Pod that is not restarted is a task, unless a Service sends it traffic. */
+function isTask(workload: KubeObject, services: readonly KubeObject[]): boolean {
+  const { restartPolicy = 'Always' } = templateOf(workload).spec;
+  return restartPolicy !== 'Always' && !services.some((service) => selectsWorkload(service, workload));
+}
+
+function otherPodsOf(workload: KubeObject): OtherPods {
+  const { namespace } = workload.metadata;
+  return { owner: nameOf(workload), namespace, labels: templateOf(workload).metadata?.labels };
+}
+
+/** Throws an InputError if there is nothing to test, or too much. */
+export function buildScenario(input: ScenarioInput): Scenario {
+  const { source, objects } = input;
+  const notModelled = [...input.notModelled];
+  const assumptions = [...input.assumptions];
+  const allServices = ofKind(objects, 'Service');
+
+  const candidates: KubeObject[] = [];
+  for (const object of objects) {
+    const entry = unmodelledKind(object);
+    if (entry) notModelled.push(entry);
+    else if (!isWorkload(object)) continue;
+    else if (!isTask(object, allServices)) candidates.push(object);
+    else notModelled.push({ object: nameOf(object), reason: { type: 'runsToCompletion' }, blocksVerdict: false });
+  }
+
+  const autoscalers = ofKind(objects, 'HorizontalPodAutoscaler');
+  const obstacles = findObstacles(candidates, input);
+  const workloads = candidates.filter((workload) => !obstacles.has(workload));
+  for (const [workload, reason] of obstacles)
+    notModelled.push({ object: nameOf(workload), reason, blocksVerdict: true });
+  for (const workload of workloads) assumptions.push(...fixReplicas(workload, autoscalers));
+  checkSize(workloads, input.nodes.length);
+
+  const modelled = new Set(workloads.map(objectKey));
+  const uncopied = input.runningPods.filter(({ owner }) => !modelled.has(keyOf(owner)));
+  const otherPods = [...obstacles.keys()].map(otherPodsOf);
+  for (const { owner, pod } of source === 'cluster' ? uncopied : []) {
+    otherPods.push({ owner, namespace: pod.metadata.namespace, labels: pod.metadata.labels });
+  }
+  const services: KubeObject[] = [];
+  for (const service of allServices) {
+    const entry = unmodelledService(service, workloads, otherPods);
+    if (entry) notModelled.push(entry);
+    else services.push(service);
+  }
+  if (workloads.length === 0 && !notModelled.some(({ blocksVerdict }) => blocksVerdict)) {
+    throw new NothingToTestError('nothing to test: found no Deployment, StatefulSet, DaemonSet, ReplicaSet or Pod');
+  }
+
+  const prepared = workloads.map((workload) => prepareWorkload(workload, input));
+  for (const service of services) removeAddresses(service);
+  const support = supportingObjects(objects, workloads);
+  assumptions.push(...prepared.flatMap((each) => each.assumptions), ...support.assumptions);
+  const isListed = ({ object }: Assumption) => object.kind === 'Node' || modelled.has(keyOf(object));
+  const uncopiedPods = uncopied.map(({ pod }) => pod);
+  return {
+    source,
+    nodes: input.nodes.map((node) => lessRequests(node, uncopiedPods)),
+    objects: [...[...support.objects, ...services].sort(inCreationOrder), ...support.policies, ...workloads],
+    workloads: prepared.map(({ column }) => column),
+    services: services.map(nameOf),
+    notModelled,
+    assumptions: assumptions.filter(isListed),
+  };
+}

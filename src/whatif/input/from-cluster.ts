@@ -1,0 +1,97 @@
+// The scenario of the learner's cluster: its nodes, and the objects that users created.
+
+import { addonLabel } from '../../api/addon-state.ts';
+import { selectUserObjects, withoutServerFields } from '../../kubectl/export/objects.ts';
+import type { KubeObject } from '../../kubectl/object.ts';
+import { keyOf, type NotModelled, type Scenario } from '../scenario.ts';
+import { copyStorage } from './bound-volumes.ts';
+import { buildScenario } from './build-scenario.ts';
+import { InputError } from './input-error.ts';
+import { observeWorkload } from './observed-workload.ts';
+import { isOwned, ownedByOthers } from './owners.ts';
+import { readCluster, type SourceCluster } from './read-cluster.ts';
+import type { TimingFlags } from './timing.ts';
+import { hasKind, isBuiltIn, isWorkload, nameOf, objectKey, ofKind } from './workloads.ts';
+
+export interface ClusterOptions extends TimingFlags {
+  /** Default: all. */
+  namespace?: string | undefined;
+  signal?: AbortSignal | undefined;
+}
+
+const storageKinds = ['StorageClass', 'PersistentVolume', 'PersistentVolumeClaim'];
+
+/** These act on the user's pods whoever created them. */
+const supportingKinds = [
+  'ConfigMap',
+  'LimitRange',
+  'Namespace',
+  'PodDisruptionBudget',
+  'PriorityClass',
+  'ResourceQuota',
+  'RuntimeClass',
+  'Secret',
+  'ServiceAccount',
+];
+
+/** A user's edit does not make an add-on's workload or Service a part of the application. */
+function userObjectsOf(all: readonly KubeObject[]): KubeObject[] {
+  const created = selectUserObjects(all);
+  const createdKeys = new Set(created.map(objectKey));
+  const isInSystemNamespace = (object: KubeObject) =>
+    !createdKeys.has(objectKey(object)) && object.metadata.labels?.[addonLabel] === undefined;
+  const withChanges = true;
+  return [...created, ...selectUserObjects(all, withChanges).filter(isInSystemNamespace)];
+}
+
+/** The workloads that no user created, and that nothing owns. */
+function addonWorkloads(all: readonly KubeObject[], userObjects: readonly KubeObject[]): NotModelled[] {
+  const userKeys = new Set(userObjects.filter(isBuiltIn).map(objectKey));
+  return all
+    .filter((object) => isWorkload(object) && !isOwned(object) && !userKeys.has(objectKey(object)))
+    .map((workload) => {
+      const object = nameOf(workload);
+      const addon = workload.metadata.labels?.[addonLabel] ?? object.name;
+      return { object, reason: { type: 'addon', addon }, blocksVerdict: false };
+    });
+}
+
+/** Throws an InputError if there is nothing to test, or too much. The cluster is only read. */
+export async function scenarioFromCluster(cluster: SourceCluster, options: ClusterOptions = {}): Promise<Scenario> {
+  const { namespace: chosen, signal } = options;
+  const contents = await readCluster(cluster, signal);
+  if (chosen && !ofKind(contents.objects, 'Namespace').some(({ metadata }) => metadata.name === chosen)) {
+    throw new InputError(`namespaces ${JSON.stringify(chosen)} not found`);
+  }
+  const isInScope = ({ metadata: { namespace } }: KubeObject) => !chosen || !namespace || namespace === chosen;
+  const inScope = contents.objects.filter(isInScope);
+  const live = inScope.filter(({ metadata }) => !metadata.deletionTimestamp);
+  const originals = new Map(live.filter(isWorkload).map((workload) => [objectKey(workload), workload]));
+
+  const liveKeys = new Set(live.map(objectKey));
+  const userObjects = userObjectsOf(contents.objects).filter((object) => liveKeys.has(objectKey(object)));
+  const isSupporting = (object: KubeObject) => hasKind(object, ...supportingKinds);
+  // The controller creates the PVC of an ephemeral volume again, for the new pod.
+  const claims = ofKind(live, 'PersistentVolumeClaim').filter(
+    ({ metadata }) => !metadata.ownerReferences?.some(({ kind }) => kind === 'Pod'),
+  );
+  const objects = [
+    ...contents.objects.filter(isSupporting).map(withoutServerFields),
+    ...copyStorage(contents.objects, claims, contents.nodeObjects),
+    ...userObjects.filter((object) => !isSupporting(object) && !hasKind(object, ...storageKinds)),
+  ];
+
+  const deleted = new Set(inScope.map(objectKey).filter((key) => !liveKeys.has(key)));
+  const owned = ownedByOthers(inScope).filter(({ object }) => !deleted.has(keyOf(object)));
+  const now = cluster.clock?.now();
+  return buildScenario({
+    source: 'cluster',
+    nodes: contents.nodes,
+    objects,
+    factsOf: (workload) => observeWorkload(originals.get(objectKey(workload)) ?? workload, contents, now),
+    runningPods: contents.runningPods,
+    notModelled: [...owned, ...addonWorkloads(live, userObjects)],
+    assumptions: contents.assumptions,
+    flags: options,
+  });
+}

@@ -1,0 +1,92 @@
+// Derives launch and start-up times from the status of real pods. Timestamps have a resolution of one second, and a
+// probe notices a started program only at its next period, so the program's own time is unknown. The values are chosen
+// so that a simulated pod becomes Ready as long after its scheduling as the real ones did.
+
+import type { Pod, PodSpec } from '../../api/generated/types.ts';
+import { isReady } from '../../api/helpers/readiness.ts';
+import { slowStartOf } from '../../api/slow-start.ts';
+import { parseTime } from '../../api/time.ts';
+import type { PodTiming } from '../scenario.ts';
+import { gatingProbes, longestSafeStartup, probeMarginMs, readyAt, secondProbesDoneMs } from './probes.ts';
+
+const resolutionMs = 1000;
+/** A pod that became Ready later than a Deployment's default progress deadline did so for the second time. */
+const longestStartupMs = 600_000;
+/** A longer wait for the containers was a fault that has been fixed, such as a missing ConfigMap. */
+const longestSetupMs = 60_000;
+
+/** When the first Unhealthy Event of each pod occurred, by UID. */
+export type FirstProbeFailures = ReadonlyMap<string, number>;
+
+const timeOf = (text: string | null | undefined): number => parseTime(text ?? '') ?? Number.NaN;
+
+export const conditionTime = ({ status }: Pod, type: string): number =>
+  timeOf(status?.conditions?.find((condition) => condition.type === type)?.lastTransitionTime);
+
+export const hasRestarted = ({ status }: Pod): boolean =>
+  [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])].some(
+    ({ restartCount }) => restartCount > 0,
+  );
+
+const containersStartedAt = ({ status }: Pod): number =>
+  Math.max(...(status?.containerStatuses ?? []).map(({ state }) => timeOf(state?.running?.startedAt)));
+
+function initContainersMs({ status }: Pod): number {
+  let total = 0;
+  for (const { state } of status?.initContainerStatuses ?? []) {
+    if (state?.terminated) total += timeOf(state.terminated.finishedAt) - timeOf(state.terminated.startedAt);
+  }
+  return total;
+}
+
+function launchOf(pod: Pod): number | undefined {
+  if (hasRestarted(pod)) return undefined;
+  const duration = containersStartedAt(pod) - conditionTime(pod, 'PodScheduled');
+  return duration >= 0 && duration - initContainersMs(pod) <= longestSetupMs ? duration : undefined;
+}
+
+/** Probes that fail during start-up do so from the first. Emulation hides those failures, so there it cannot tell. */
+function hasFlapped(pod: Pod, failures: FirstProbeFailures): boolean {
+  const firstFailure = failures.get(pod.metadata.uid ?? '');
+  if (firstFailure === undefined || slowStartOf(pod)) return false;
+  return firstFailure - containersStartedAt(pod) > secondProbesDoneMs(pod.spec) + resolutionMs;
+}
+
+/** The condition Ready also changes when the node misses its heartbeats, and ContainersReady does not. */
+function timeToReadyOf(pod: Pod, failures: FirstProbeFailures): number | undefined {
+  const duration = conditionTime(pod, 'ContainersReady') - containersStartedAt(pod);
+  return duration >= 0 && duration <= longestStartupMs && !hasFlapped(pod, failures) ? duration : undefined;
+}
+
+/** Unnoticed faults only lengthen a sample, so of two the shorter counts. */
+function lowerMedian(samples: (number | undefined)[]): number | undefined {
+  const sorted = samples.filter((sample) => sample !== undefined).sort((a, b) => a - b);
+  return sorted[Math.floor((sorted.length - 1) / 2)];
+}
+
+/** The longest safe start-up time among those with which the pod becomes Ready closest to `observedMs`. */
+function startupFor(spec: PodSpec, observedMs: number): number {
+  const errorOf = (startupMs: number) => Math.abs(readyAt(spec, startupMs) - observedMs);
+  const longest = Math.min(longestSafeStartup(spec), observedMs + probeMarginMs);
+  let best = 0;
+  for (let startupMs = probeMarginMs; startupMs <= longest; startupMs += resolutionMs) {
+    const isTooLate = readyAt(spec, startupMs) > observedMs + resolutionMs;
+    if (!isTooLate && errorOf(startupMs) <= errorOf(best)) best = startupMs;
+  }
+  return best;
+}
+
+/** `pods` have the workload's current template. Without a probe, the start-up time cannot be observed. */
+export function observeTiming(pods: readonly Pod[], failures: FirstProbeFailures): Partial<PodTiming> {
+  const ready = pods.filter(isReady);
+  const spec = ready[0]?.spec;
+  if (!spec) return {};
+  const launchMs = lowerMedian(ready.map(launchOf));
+  const timeToReady = lowerMedian(ready.map((pod) => timeToReadyOf(pod, failures)));
+  if (timeToReady === undefined || gatingProbes(spec).length === 0) return launchMs === undefined ? {} : { launchMs };
+
+  const startupMs = startupFor(spec, timeToReady);
+  // A real program can pass its liveness probe before it is ready. A simulated one cannot, and starts later instead.
+  const remainder = Math.max(0, timeToReady - readyAt(spec, startupMs));
+  return { launchMs: (launchMs ?? resolutionMs) + remainder, startupMs };
+}

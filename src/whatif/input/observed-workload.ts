@@ -1,0 +1,117 @@
+// What the pods of a workload in the learner's cluster tell: where they run, how long they take to start, and whether
+// they fail for a reason that simulated containers would hide.
+
+import type { Pod } from '../../api/generated/types.ts';
+import { byRevision } from '../../api/helpers/deployment-revision.ts';
+import { isReady } from '../../api/helpers/readiness.ts';
+import { at, type KubeObject } from '../../kubectl/object.ts';
+import { keyOf, type NotModelledReason } from '../scenario.ts';
+import type { WorkloadFacts } from './build-scenario.ts';
+import { conditionTime, hasRestarted, observeTiming } from './observed-timing.ts';
+import type { ClusterContents } from './read-cluster.ts';
+import { hasKind, objectKey, ofKind, podCountOf } from './workloads.ts';
+
+/** For this long after its scheduling, a pod that shows no error is taken to be starting like its Ready siblings. */
+const startingMs = 60_000;
+const startingReasons = ['ContainerCreating', 'PodInitializing'];
+
+const admissionKinds = ['MutatingWebhookConfiguration', 'ValidatingWebhookConfiguration', 'ValidatingAdmissionPolicy'];
+
+/** Returns a test for the pods that have the workload's current template. */
+function currentRevisionTest(workload: KubeObject, objects: readonly KubeObject[]): (pod: Pod) => boolean {
+  if (workload.kind === 'StatefulSet') {
+    const revision = workload.status?.['updateRevision'];
+    return ({ metadata }) => metadata.labels?.['controller-revision-hash'] === revision;
+  }
+  if (workload.kind !== 'Deployment') return () => true;
+  const isOwnedBy = (
+    owner: KubeObject | undefined,
+    { ownerReferences = [] }: Pick<KubeObject['metadata'], 'ownerReferences'>,
+  ) => ownerReferences.some(({ uid }) => uid === owner?.metadata.uid);
+  const newest = ofKind(objects, 'ReplicaSet')
+    .filter(({ metadata }) => isOwnedBy(workload, metadata))
+    .sort(byRevision)
+    .at(-1);
+  return ({ metadata }) => isOwnedBy(newest, metadata);
+}
+
+/** The first reason that is an error, or else the first one. */
+function containerReason({ status }: Pod): string | undefined {
+  const reasons = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])]
+    .map(({ state }) => state?.waiting?.reason ?? (state?.terminated?.exitCode ? state.terminated.reason : undefined))
+    .filter((reason) => reason !== undefined);
+  return reasons.find((reason) => !startingReasons.includes(reason)) ?? reasons[0];
+}
+
+const showsNoError = (pod: Pod): boolean =>
+  !hasRestarted(pod) && startingReasons.includes(containerReason(pod) ?? 'ContainerCreating');
+
+const claimsOf = ({ spec }: Pod): string[] =>
+  (spec.volumes ?? []).flatMap(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? []);
+
+/** The simulation also has a pod wait for a volume that a pod on another node uses. */
+function waitsForVolume(pod: Pod, { runningPods }: ClusterContents): boolean {
+  if (!startingReasons.includes(containerReason(pod) ?? '')) return false;
+  return runningPods.some(
+    ({ pod: other }) =>
+      isReady(other) &&
+      other.metadata.namespace === pod.metadata.namespace &&
+      other.spec.nodeName !== pod.spec.nodeName &&
+      claimsOf(other).some((claim) => claimsOf(pod).includes(claim)),
+  );
+}
+
+function notReady(pod: Pod): NotModelledReason {
+  const reason = containerReason(pod);
+  return { type: 'notReady', pod: pod.metadata.name, ...(reason && { reason }) };
+}
+
+/** The simulation repeats a rejection by a quota or by Pod Security, but not that of a webhook or policy. */
+function mayBeRejected(workload: KubeObject, { objects }: ClusterContents): boolean {
+  return podCountOf(workload, 0) > 0 && objects.some((object) => hasKind(object, ...admissionKinds));
+}
+
+/** A StatefulSet's nodes are in the order of the ordinals, up to the first pod that has none. */
+function placementOf(workload: KubeObject, pods: readonly Pod[], nodeCount: number): string[] {
+  const count = podCountOf(workload, nodeCount);
+  const nodeOf = ({ spec }: Pod) => spec.nodeName ?? '';
+  if (workload.kind !== 'StatefulSet') return pods.slice(0, count).map(nodeOf).sort();
+  const first = Number(at(workload, 'spec', 'ordinals', 'start') ?? 0);
+  const nodes: string[] = [];
+  while (nodes.length < count) {
+    const pod = pods.find(({ metadata }) => metadata.name === `${workload.metadata.name}-${first + nodes.length}`);
+    if (!pod) break;
+    nodes.push(nodeOf(pod));
+  }
+  return nodes;
+}
+
+/** `workload` has its status. Without `now`, no pod counts as still starting. */
+export function observeWorkload(workload: KubeObject, cluster: ClusterContents, now?: number): WorkloadFacts {
+  const key = objectKey(workload);
+  const pods = cluster.runningPods.filter(({ owner }) => keyOf(owner) === key).map(({ pod }) => pod);
+  if (pods.length === 0 && workload.kind === 'Pod') return { obstacle: notReady(workload as unknown as Pod) };
+  if (pods.length === 0) return mayBeRejected(workload, cluster) ? { obstacle: { type: 'notReady' } } : {};
+
+  const isCurrent = currentRevisionTest(workload, cluster.objects);
+  const placed = pods.filter(({ spec }) => cluster.nodes.some(({ name }) => name === spec.nodeName));
+  const current = placed.filter(isCurrent);
+  const isStarting = (pod: Pod) =>
+    now !== undefined && now - conditionTime(pod, 'PodScheduled') < startingMs && showsNoError(pod);
+  const isExplained = (pod: Pod) => waitsForVolume(pod, cluster) || (isStarting(pod) && current.some(isReady));
+  const failing = current.find((pod) => !isReady(pod) && !isExplained(pod));
+  if (failing) return { obstacle: notReady(failing) };
+
+  const older = placed.filter((pod) => !isCurrent(pod));
+  // Until a pod with the current template is Ready, nothing says that it fixes the failure.
+  const failingOlder = current.some(isReady) ? undefined : older.find((pod) => !isReady(pod));
+  if (failingOlder) return { obstacle: notReady(failingOlder) };
+
+  // During a rollout there are more pods than replicas, and those that serve count.
+  const readyFirst = [...current, ...older].sort((a, b) => Number(isReady(b)) - Number(isReady(a)));
+  return {
+    observed: observeTiming(current.some(isReady) ? current : older, cluster.probeFailures),
+    placement: placementOf(workload, readyFirst, cluster.nodes.length),
+    isRollingOut: !pods.every(isCurrent),
+  };
+}

@@ -1,0 +1,121 @@
+// Reads manifests with kubectl's reader, and removes what ties them to the cluster that they were exported from.
+// The objects are not validated yet, so any field may have any type.
+
+import { findKind } from '../../api/resources.ts';
+import { withoutServerFields } from '../../kubectl/export/objects.ts';
+import type { KubectlIo } from '../../kubectl/io.ts';
+import type { KubeObject } from '../../kubectl/object.ts';
+import { type FileObject, readObjects } from '../../kubectl/resource/files.ts';
+import { attempt, messageOf } from '../../lib/errors.ts';
+import type { NotModelled } from '../scenario.ts';
+import { apiIo } from './api-io.ts';
+import { copyVolume } from './bound-volumes.ts';
+import { InputError } from './input-error.ts';
+import { checkLimit, limits } from './limits.ts';
+import { isOwned, ownedByOthers } from './owners.ts';
+import { removeAddresses } from './services.ts';
+import { hasKind, isWorkload, objectKey } from './workloads.ts';
+
+export type FileSource = Pick<KubectlIo, 'files' | 'stdin' | 'signal' | 'web'>;
+
+export interface FileSelection {
+  /** Files, folders, or "-" for stdin. */
+  paths: string[];
+  recursive?: boolean | undefined;
+  /** For objects that name none. Default: default. */
+  namespace?: string | undefined;
+}
+
+export interface Manifests {
+  manifests: FileObject[];
+  /** Workloads and Services that were left out of `manifests` for their owner. */
+  owned: NotModelled[];
+  /** For documents that could not be parsed. */
+  errors: string[];
+}
+
+/** `kubectl get` prints these, but nobody applies them. */
+const runtimeKinds = ['ControllerRevision', 'Endpoints', 'EndpointSlice', 'Event', 'Lease'];
+
+const ipAddress = /^(\d+(\.\d+){3}|[\da-f]*:[\da-f:.]+)$/i;
+
+/** Fails as soon as more than the limit has been read, which is before it is parsed. */
+function withByteLimit({ files, stdin, signal, web }: FileSource): KubectlIo {
+  let total = 0;
+  function count<Data extends { length: number } | undefined>(data: Data): Data {
+    total += data?.length ?? 0;
+    if (total > limits.bytes)
+      throw new InputError(`too large: the limit for the input is ${limits.bytes / 2 ** 20} MiB`);
+    return data;
+  }
+  const counted = (stream: ReadableStream<Uint8Array> | null | undefined) =>
+    stream?.pipeThrough(new TransformStream({ transform: (chunk, output) => output.enqueue(count(chunk)) }));
+  async function countedWeb(url: string, init?: RequestInit): Promise<Response> {
+    const response = await web!(url, init);
+    return new Response(counted(response.body), response);
+  }
+  return {
+    ...apiIo({ fetch: () => Promise.reject(new Error('reading files needs no cluster')) }, signal),
+    files: { list: (...args) => files.list(...args), read: async (name) => count(await files.read(name)) },
+    // A stream is locked by its first use, and a terminal's must stay free if it is not read.
+    get stdin() {
+      return counted(stdin);
+    },
+    ...(web && { web: countedWeb }),
+  };
+}
+
+const isExported = ({ metadata }: KubeObject): boolean => Boolean(metadata.uid || metadata.resourceVersion);
+
+function setName({ apiVersion, kind, metadata }: KubeObject, namespace: string, index: number): void {
+  const resource = findKind(apiVersion, kind);
+  if (resource?.namespaced === false) delete metadata.namespace;
+  else metadata.namespace ||= namespace;
+  if (!metadata.name && metadata.generateName) metadata.name = `${metadata.generateName}${index + 1}`;
+}
+
+/** A Node keeps its status, which has its size. */
+function withoutClusterState(object: KubeObject): KubeObject {
+  if (hasKind(object, 'PersistentVolume') && isExported(object)) return copyVolume(object);
+  const copy = isExported(object) ? withoutServerFields(object) : object;
+  if (hasKind(object, 'Node') && object.status) copy.status = object.status;
+  // Admission computes these from the pod's PriorityClass and RuntimeClass, which may be placeholders.
+  if (hasKind(copy, 'Pod')) for (const field of ['priority', 'preemptionPolicy', 'overhead']) delete copy.spec?.[field];
+  const clusterIp = copy.spec?.['clusterIP'] || 'None';
+  if (hasKind(copy, 'Service') && (clusterIp === 'None' || ipAddress.test(String(clusterIp)))) removeAddresses(copy);
+  delete copy.metadata.ownerReferences;
+  return copy;
+}
+
+/** Objects that every cluster has, and those that their owner creates again. */
+function isRecreated(object: KubeObject): boolean {
+  const { name, namespace, ownerReferences } = object.metadata;
+  if (hasKind(object, ...runtimeKinds)) return true;
+  if (hasKind(object, 'Service') && name === 'kubernetes' && namespace === 'default') return true;
+  if (hasKind(object, 'PriorityClass')) return isExported(object) && String(name).startsWith('system-');
+  if (!isOwned(object)) return false;
+  if (hasKind(object, 'PersistentVolumeClaim')) return ownerReferences?.[0]?.kind === 'Pod';
+  return isWorkload(object) || hasKind(object, 'Service', 'Job', 'CronJob');
+}
+
+/** Throws an InputError if a path cannot be read, or the input is too large. */
+export async function readManifests(source: FileSource, selection: FileSelection): Promise<Manifests> {
+  const { paths, recursive = false, namespace = 'default' } = selection;
+  const read = await readObjects(withByteLimit(source), paths, recursive).catch((error: unknown) => {
+    throw error instanceof InputError || source.signal?.aborted ? error : new InputError(messageOf(error));
+  });
+  checkLimit('objects', read.objects.length);
+  const objects = read.objects.map(({ object }) => object);
+  for (const [index, object] of objects.entries()) setName(object, namespace, index);
+
+  // A malformed object stays as it is, for the API server to say what is wrong with it.
+  const owned = attempt(() => ownedByOthers(objects));
+  const latest = new Map<string, FileObject>();
+  for (const [index, { object, source: file }] of read.objects.entries()) {
+    if (owned && isRecreated(object)) continue;
+    // As with `kubectl apply`, a later manifest of an object replaces an earlier one.
+    const key = object.metadata.name ? `${object.apiVersion}/${objectKey(object)}` : String(index);
+    latest.set(key, { object: (owned && attempt(() => withoutClusterState(object))) ?? object, source: file });
+  }
+  return { manifests: [...latest.values()], owned: owned ?? [], errors: read.errors.map(messageOf) };
+}

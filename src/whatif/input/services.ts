@@ -1,0 +1,66 @@
+// Decides which Services the simulation can judge.
+
+import type { Service } from '../../api/generated/types.ts';
+import { matches } from '../../api/selection/requirement.ts';
+import { at, type KubeObject } from '../../kubectl/object.ts';
+import type { NotModelled, NotModelledReason, ObjectName } from '../scenario.ts';
+import { nameOf, type PodTemplate, podCountOf, templateOf } from './workloads.ts';
+
+/** Pods that are not simulated, and the object that they belong to. */
+export interface OtherPods {
+  owner: ObjectName;
+  namespace: string | undefined;
+  labels: Record<string, string> | undefined;
+}
+
+const specOf = (service: KubeObject) => (service.spec ?? {}) as NonNullable<Service['spec']>;
+
+function selects(service: KubeObject, { namespace, labels }: Omit<OtherPods, 'owner'>): boolean {
+  const { selector = {} } = specOf(service);
+  const hasSelector = Object.keys(selector).length > 0;
+  return hasSelector && service.metadata.namespace === namespace && matches({ matchLabels: selector }, labels);
+}
+
+/** The labels that the StatefulSet controller adds, by which a Service can select one replica. */
+function podLabelSets(workload: KubeObject): (Record<string, string> | undefined)[] {
+  const { metadata }: PodTemplate = templateOf(workload);
+  if (workload.kind !== 'StatefulSet') return [metadata?.labels];
+  const first = Number(at(workload, 'spec', 'ordinals', 'start') ?? 0);
+  return Array.from({ length: Math.max(1, podCountOf(workload, 0)) }, (_, index) => ({
+    ...metadata?.labels,
+    'statefulset.kubernetes.io/pod-name': `${workload.metadata.name}-${first + index}`,
+    'apps.kubernetes.io/pod-index': String(first + index),
+  }));
+}
+
+export const selectsWorkload = (service: KubeObject, workload: KubeObject): boolean =>
+  podLabelSets(workload).some((labels) => selects(service, { namespace: workload.metadata.namespace, labels }));
+
+export function unmodelledService(
+  service: KubeObject,
+  workloads: readonly KubeObject[],
+  others: readonly OtherPods[],
+): NotModelled | undefined {
+  const object = nameOf(service);
+  const blocking = (reason: NotModelledReason) => ({ object, reason, blocksVerdict: true });
+  const { type, selector = {} } = specOf(service);
+  // It is only a DNS record, which no disruption affects.
+  if (type === 'ExternalName') return { object, reason: { type: 'externalName' }, blocksVerdict: false };
+  if (Object.keys(selector).length === 0) return blocking({ type: 'noSelector' });
+  if (!workloads.some((workload) => selectsWorkload(service, workload))) {
+    return blocking({ type: 'selectsNoModelledPods' });
+  }
+  const other = others.find((pods) => selects(service, pods));
+  return other && blocking({ type: 'selectsUnmodelledPods', workload: other.owner });
+}
+
+/** Removes, in place, the addresses that are valid only in the network of the cluster that it was written for. */
+export function removeAddresses(service: KubeObject): void {
+  const spec = specOf(service);
+  if (spec.clusterIP !== 'None' && spec.clusterIPs?.[0] !== 'None') {
+    delete spec.clusterIP;
+    delete spec.clusterIPs;
+  }
+  delete spec.ipFamilies;
+  delete spec.ipFamilyPolicy;
+}

@@ -1,0 +1,51 @@
+// Uniform access to the kinds that keep pods running.
+
+import type { Container, PersistentVolumeClaim, PodSpec } from '../../api/generated/types.ts';
+import { findKind } from '../../api/resources.ts';
+import type { KubeObject } from '../../kubectl/object.ts';
+import { keyOf, type ObjectName } from '../scenario.ts';
+
+const workloadKinds = ['Deployment', 'StatefulSet', 'DaemonSet', 'ReplicaSet', 'ReplicationController', 'Pod'];
+
+export interface PodTemplate {
+  metadata?: { labels?: Record<string, string>; annotations?: Record<string, string> };
+  spec: PodSpec;
+}
+
+export const isBuiltIn = ({ apiVersion, kind }: Pick<KubeObject, 'apiVersion' | 'kind'>): boolean =>
+  findKind(apiVersion, kind) !== undefined;
+
+/** A custom resource may have the kind of a built-in one, as Knative's Service does. */
+export const hasKind = (object: KubeObject, ...kinds: string[]): boolean =>
+  kinds.includes(object.kind) && isBuiltIn(object);
+
+/** The objects of a built-in kind, with the type that the API server has validated. */
+export const ofKind = <T = KubeObject>(objects: readonly KubeObject[], kind: string): T[] =>
+  objects.filter((object) => hasKind(object, kind)) as T[];
+
+export const isWorkload = (object: KubeObject): boolean => hasKind(object, ...workloadKinds);
+
+export function nameOf({ kind, metadata: { namespace, name = '' } }: KubeObject): ObjectName {
+  return namespace ? { kind, namespace, name } : { kind, name };
+}
+
+export const objectKey = (object: KubeObject): string => keyOf(nameOf(object));
+
+/** Changes to the result change the workload. A Pod is its own template. */
+export const templateOf = (workload: KubeObject): PodTemplate =>
+  (workload.kind === 'Pod' ? workload : workload.spec?.['template']) as unknown as PodTemplate;
+
+export const allContainers = ({ initContainers = [], containers }: PodSpec): Container[] => [
+  ...initContainers,
+  ...containers,
+];
+
+export const claimTemplatesOf = (workload: KubeObject): PersistentVolumeClaim[] =>
+  (workload.spec?.['volumeClaimTemplates'] ?? []) as unknown as PersistentVolumeClaim[];
+
+/** The most pods that it has on `nodeCount` nodes, outside a rollout. It accepts objects that are not validated. */
+export function podCountOf({ kind, spec }: KubeObject, nodeCount: number): number {
+  if (kind === 'DaemonSet') return nodeCount;
+  const replicas = spec?.['replicas'];
+  return typeof replicas === 'number' ? Math.max(replicas, 0) : 1;
+}
