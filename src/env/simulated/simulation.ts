@@ -15,6 +15,7 @@ import { ProcessTrace, type StampedRecord } from '../process-trace.ts';
 import { type Random, seededRandom } from '../random.ts';
 import { TimerHeap } from '../timer-heap.ts';
 import { createMemoryBlocks } from './memory-blocks.ts';
+import { nestedWork } from './nested.ts';
 import { SimulatedNetwork } from './simulated-network.ts';
 
 export interface SimulationOptions {
@@ -58,6 +59,7 @@ export class Simulation {
   readonly #processes = new Map<string, Process>();
   readonly #blocks = createMemoryBlocks();
   readonly #stepListeners = new Set<() => void>();
+  readonly #isNested = nestedWork() !== undefined;
   /** Virtual time excluding clock steps. */
   #now: number;
   #steps: readonly DateStep[] = [];
@@ -173,7 +175,7 @@ export class Simulation {
   /** Runs `milliseconds` of virtual time. */
   async run(milliseconds: number): Promise<void> {
     const end = this.#now + milliseconds;
-    await settle();
+    await this.#settle();
     while ((this.#events.nextDue ?? Number.POSITIVE_INFINITY) <= end) await this.#advance();
     this.#now = end;
   }
@@ -181,7 +183,7 @@ export class Simulation {
   /** Runs until `condition`, checked after every event, holds. False if `limit` ms of virtual time pass first. */
   async runUntil(condition: () => boolean, limit: number): Promise<boolean> {
     const end = this.#now + limit;
-    await settle();
+    await this.#settle();
     while (!condition()) {
       const due = this.#events.nextDue;
       if (due === undefined || due > end) {
@@ -209,17 +211,22 @@ export class Simulation {
   async #advance(): Promise<void> {
     this.#now = Math.max(this.#now, this.#events.nextDue as number);
     for (let event = this.#events.take(this.#now); event; event = this.#events.take(this.#now)) event();
-    await settle();
+    await this.#settle();
+  }
+
+  /** Drains microtasks, and waits for pending Web Crypto calls, imports and nested simulations. */
+  async #settle(): Promise<void> {
+    await nextMacrotask();
+    for (let work = this.#realWork(); work; work = this.#realWork()) await work.then(nextMacrotask);
+  }
+
+  #realWork(): Promise<unknown> | undefined {
+    if (!cryptoIdle()) return cryptoSettled();
+    return this.#isNested ? undefined : nestedWork();
   }
 }
 
 const channel = typeof setImmediate === 'undefined' ? new MessageChannel() : undefined;
-
-/** Drains microtasks, and waits for pending Web Crypto calls and imports. */
-async function settle(): Promise<void> {
-  await nextMacrotask();
-  while (!cryptoIdle()) await cryptoSettled().then(nextMacrotask);
-}
 
 /** One turn of the real event loop. */
 function nextMacrotask(): Promise<void> {
