@@ -41,6 +41,8 @@ const mainHelp = `usage: drydock [flags]            serve the page: a whole Kube
          --registry-mirror=URL    with --allow=HOST: as above, for the course's images and packages
          --prune                  delete the files of earlier exports now, instead of keeping them for open tabs
 
+       drydock whatif -f PATH     simulate failures, and report which ones the application in these manifests survives
+
        drydock serve [flags]      run a cluster without a browser, for kubectl and other clients
        drydock etcd [flags]       run only etcd
 
@@ -53,7 +55,7 @@ const mainHelp = `usage: drydock [flags]            serve the page: a whole Kube
 
        drydock --version          print the version
 
-       See drydock COMMAND --help for the flags of up, down, grade, check, serve and etcd.
+       See drydock COMMAND --help for the flags of up, down, grade, check, whatif, serve and etcd.
        The manual is at docs/ under the page's URL: http://127.0.0.1:4173/docs/ by default.`;
 
 const dockerClusterHelp = `  --allow-host-access      allow privileged pods, host namespaces and hostPath volumes outside a node's own folder.
@@ -161,7 +163,34 @@ const checkHelp = `usage: drydock check [flags] DIR      DIR is a course, a less
 
 Exit code: 0 without errors, 1 if the command could not run, 2 if there are errors, 3 if only --strict failed.`;
 
+const whatIfHelp = `usage: drydock whatif -f PATH [flags]      PATH is a file, a folder, or - for standard input
+
+Runs the manifests in a simulated cluster, and tries one disruption at a time: deleting a pod, draining or losing a node,
+losing a zone, a rollout, a rollout that never becomes ready, and losing the control plane.
+Containers are simulated: it judges placement, readiness and endpoints, not the application's code or data.
+
+  -f, --filename=PATH    manifests in YAML or JSON (repeatable). Node objects among them are used as the nodes
+  -R, --recursive        also read the subfolders
+  -n, --namespace=NAME   namespace of the objects that name none (default: default)
+  -o, --output=json      print the report as JSON
+  --faults=N             1 (default), or 2 to try pairs of disruptions as well
+  --budget=N             the most pairs to try (default 100)
+  --seeds=N              placements of the pods to try (default 3)
+  --startup=DURATION     time that every container needs before it serves (default: 5s with a readiness or startup
+                         probe, otherwise 0s)
+  --shutdown=DURATION    time that every container needs to exit after SIGTERM (default 0s)
+  --nodes=N              number of nodes (default 3)
+  --zones=N              spread the nodes over N zones (default: none, or 3 if pods are placed by zone)
+  --node-cpu=CORES       allocatable CPU of each node (default 8)
+  --node-memory=SIZE     allocatable memory of each node (default 32Gi)
+
+Exit code: 0 if every Service keeps a working endpoint and nothing is stuck, 1 if not or if a Service or workload could
+not be modelled, 2 for bad usage or input.
+
+Example: helm template shop ./chart | drydock whatif -f - --nodes=5 --zones=3`;
+
 export function helpFor(command: string): string {
+  if (command === 'whatif') return whatIfHelp;
   if (command === 'up') return upHelp;
   if (command === 'down') return downHelp;
   if (command === 'check') return checkHelp;

@@ -17,6 +17,7 @@ const commands = new Map<string, () => Promise<Command>>([
   ['class', async () => (await import('./class.ts')).serveClass],
   ['grade', async () => (await import('./grade.ts')).gradeFiles],
   ['starter', async () => (await import('./starter.ts')).writeStarter],
+  ['whatif', async () => (await import('./whatif.ts')).whatIf],
   ['agent', async () => (await import('./agent.ts')).runAgent],
   ['pair', async () => (await import('./pair.ts')).pair],
   ['serve', async () => (await import('./serve.ts')).serve],
@@ -37,6 +38,7 @@ async function main(args: string[]): Promise<void> {
 
 // Worker threads also start here, so that no bundle needs a second entry point.
 if (workerData?.check) await (await import('./check/worker.ts')).runJob(workerData.check);
+else if (workerData?.whatif) (await import('./whatif-worker.ts')).exposeSimulator(workerData.whatif);
 else if (!isMainThread) await (await import('./grade-worker.ts')).exposeRunner();
 else
   await main(process.argv.slice(2)).catch((error: unknown) => {

@@ -36,7 +36,7 @@ export interface ShellIo extends KubectlIo {
     /** Without a value, removes the alias. */
     store(name: string, value: string | undefined): void;
   };
-  /** Turns off `why`. */
+  /** Turns off `why` and `whatif`. */
   inExam?: boolean;
   /** `isConfirmed` while the nodes restart after a reload. */
   nodeRestart?: { readonly isConfirmed: boolean };

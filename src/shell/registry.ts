@@ -32,6 +32,7 @@ const tools = [
     () => import('./commands/why/why.ts'),
     'explains an object, a URL or the last failed command: why [KIND/NAME | URL]',
   ),
+  tool(['whatif'], () => import('./commands/whatif.ts'), 'finds the failures that your application survives'),
   tool(['trace'], () => import('./commands/trace.ts'), 'follows one connection hop by hop: trace POD URL'),
   tool(['kustomize'], () => import('./commands/kustomize/kustomize.ts'), 'builds and edits kustomizations'),
   tool(['kubeadm'], () => import('./commands/kubeadm.ts'), 'manages nodes; needs Menu > kubeadm cluster'),

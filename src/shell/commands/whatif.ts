@@ -1,0 +1,112 @@
+// The `whatif` command: tries failures on a simulated copy of the cluster, or of files. See docs/learning/whatif.md.
+
+import { findCall } from '../../command/call.ts';
+import type { CommandNode } from '../../command/tree.ts';
+import { loadModule } from '../../env/load-module.ts';
+import { contextOf } from '../../kubectl/kubeconfig.ts';
+import { waitForControllers } from '../../kubectl/recent-writes.ts';
+import { abortable } from '../../lib/async/abortable.ts';
+import { interruptedExitCode } from '../../lib/exit-codes.ts';
+import { errorText, exitCodeOf, reportJson, runRequest, usageExitCode } from '../../whatif/command.ts';
+import { readRequest, type WhatIfRequest, whatIfFlags } from '../../whatif/flags.ts';
+import type { WhatIfHost } from '../../whatif/host.ts';
+import { hasNodeFlags } from '../../whatif/input/nodes.ts';
+import { recordRun } from '../../whatif/record-run.ts';
+import { badCells } from '../../whatif/text/bad-cells.ts';
+import { renderReport } from '../../whatif/text/render-report.ts';
+import { printable } from '../../whatif/text/terminal-text.ts';
+import { type CommandContext, type ShellIo, stdoutIsTty } from '../command.ts';
+import { clientCommand } from './cluster-cli.ts';
+
+const tree: CommandNode = {
+  use: 'whatif',
+  short: `Find out which failures your application survives, in a simulated copy of the cluster.
+
+It deletes a pod, drains and loses each node, loses each rack or zone, rolls out each workload with a good and a
+bad image, and loses the control plane. Your cluster is only read. Containers are simulated: it judges placement,
+readiness and endpoints, not the application's code or data.
+
+Exit code: 0 if every Service keeps a working endpoint and nothing is stuck, 1 if not or if a Service or workload
+could not be modelled, 2 for bad usage or input.`,
+  examples: [
+    'whatif',
+    'whatif -n shop --faults=2',
+    'whatif replay 1',
+    'helm template shop ./chart | whatif -f - --nodes=5',
+  ],
+  flags: whatIfFlags,
+  commands: [{ use: 'replay NUMBER', short: 'Open a numbered cell of the last run in a sandbox of its own' }],
+};
+
+async function hostOf(io: ShellIo): Promise<WhatIfHost> {
+  if (io.whatif) return io.whatif();
+  const { localHost } = await loadModule(() => import('../../whatif/local-host.ts'));
+  return localHost(io.cluster ?? io.config);
+}
+
+async function replay(args: string[], io: ShellIo): Promise<number> {
+  const [number = ''] = args;
+  if (args.length !== 1 || !/^\d+$/.test(number)) throw new Error('expected the number of a cell: whatif replay 1');
+  const host = await hostOf(io);
+  const last = await host.lastRun();
+  if (!last) throw new Error('there is no run to replay. Run whatif first.');
+  const cells = badCells(last.report);
+  const cell = cells.find((each) => each.number === Number(number));
+  if (cells.length === 0) throw new Error('the last run has no cell to replay');
+  if (!cell) throw new Error(`the last run has no cell ${number}. Its highest number is ${cells.length}.`);
+  if (!host.openReplay) throw new Error('a replay needs a sandbox of its own, which cannot be created from here');
+  const { title, url } = await host.openReplay({ disruptions: cell.disruptions, column: cell.column });
+  io.stdout(`Created the sandbox ${printable(title)}\nIf no new tab has opened, open ${url}\n`);
+  return 0;
+}
+
+async function simulate(request: WhatIfRequest, io: ShellIo, shell: CommandContext): Promise<number> {
+  const host = await hostOf(io);
+  const { cluster } = io;
+  const readsCluster = request.paths.length === 0 || !hasNodeFlags(request);
+  if (readsCluster && cluster?.clock.paused)
+    throw new Error('the cluster is paused, so it cannot be read. Press Resume.');
+  if (readsCluster) await waitForControllers(io);
+
+  // A pipe on stdin hides the terminal from `io`.
+  const { tty, stderr } = shell.io;
+  const namespace = request.namespace ?? (request.paths.length > 0 ? contextOf(io.config)?.namespace : undefined);
+  const finished = await runRequest(
+    { ...request, namespace },
+    {
+      files: io,
+      cluster: { fetch: io.fetch, config: cluster?.config, clock: io.clock },
+      openPool: () => host.openPool(),
+      showStatus: tty && shell.outputs.get(2) === stderr ? stderr : undefined,
+    },
+  );
+  const { report, previous } = await recordRun(host, finished);
+  const screen = stdoutIsTty(shell) ? { columns: tty?.columns, color: true } : {};
+  const replayCommand = host.openReplay && 'whatif replay';
+  io.stdout(request.json ? reportJson(report) : renderReport(report, { previous, replayCommand, ...screen }));
+  return exitCodeOf(report);
+}
+
+async function dispatch(words: string[], io: ShellIo, shell: CommandContext): Promise<number> {
+  const { command, flags, parse, help } = findCall(tree, words);
+  const { args } = parse(undefined, (message) => new Error(`${message}. See whatif --help.`));
+  if (flags.bool('help')) {
+    io.stdout(help());
+    return 0;
+  }
+  if (io.inExam) throw new Error('simulations are off during an exam. They return once your work is marked.');
+  if (command !== tree) return replay(args, io);
+  if (args.length > 0) throw new Error(`unexpected argument ${JSON.stringify(args[0])}. See whatif --help.`);
+  return simulate(readRequest(flags), io, shell);
+}
+
+export const whatif = clientCommand(tree, async (words, io, shell) => {
+  try {
+    const work = dispatch(words, io, shell);
+    return await (io.signal ? abortable(work, io.signal) : work);
+  } catch (error) {
+    if (io.signal?.aborted) return interruptedExitCode;
+    io.stderr(errorText('whatif', error));
+    return usageExitCode;
+  }
+});
