@@ -120,7 +120,11 @@ export async function startKubelet(env: Env, options: KubeletOptions): Promise<R
       runtimeVersion: `${runtimeName}://${runtimeVersion}`,
       images: images
         .slice(0, maxReportedImages)
-        .map((image) => ({ names: [...image.repoDigests, ...image.repoTags], sizeBytes: image.size })),
+        // The API server omits a size of 0, so reporting it would look like a change at every heartbeat.
+        .map(({ repoDigests, repoTags, size }) => ({
+          names: [...repoDigests, ...repoTags],
+          ...(size > 0 && { sizeBytes: size }),
+        })),
       problems,
       pressures: eviction.pressures(),
       volumesInUse: kubelet.volumesInUse(),
