@@ -106,6 +106,7 @@ async function ensureRole(core: Pick<Core, 'env' | 'catalog'>, resource: string,
 }
 
 async function createMissing(core: Dependencies): Promise<void> {
+  const { minimal } = core.config;
   await Promise.all([
     ...namespaces.map((name) =>
       ensure(core, '', 'namespaces', {
@@ -115,7 +116,7 @@ async function createMissing(core: Dependencies): Promise<void> {
         spec: { finalizers: ['kubernetes'] },
       }),
     ),
-    ...Object.entries(defaultRoles()).flatMap(([resource, objects]) =>
+    ...Object.entries(minimal ? {} : defaultRoles()).flatMap(([resource, objects]) =>
       objects.map((object) => ensureRole(core, resource, object)),
     ),
     ...priorityClasses.map(({ name, value, description }) =>
@@ -128,8 +129,8 @@ async function createMissing(core: Dependencies): Promise<void> {
         preemptionPolicy: 'PreemptLowerPriority',
       }),
     ),
-    ensureFlowControl(core),
-    ...builtInApiServices().map((object) => ensure(core, apiRegistration, 'apiservices', object)),
+    minimal ? undefined : ensureFlowControl(core),
+    ...(minimal ? [] : builtInApiServices()).map((object) => ensure(core, apiRegistration, 'apiservices', object)),
   ]);
   await ownRange(core);
   await ownService(core);

@@ -67,6 +67,11 @@ export interface ApiServerConfig {
   components?: ComponentServer[];
   /** Sent with watches, in `storageGenerationHeader`. */
   storageGeneration?: number | undefined;
+  /**
+   * For short simulations that start a server many times. It creates no default roles, flow control or APIServices,
+   * starts managedFields only at an apply, and trusts that an API server wrote everything in etcd.
+   */
+  minimal?: boolean;
   /** Version in /version. Default v1.36.0. */
   version?: string;
 }

@@ -54,7 +54,7 @@ export interface ApiServer extends Running {
 
 /** Starts a server without a listener. Resolves once the watch cache is synced and the bootstrap objects exist. */
 export async function createApiServer(env: Env, config: ApiServerConfig): Promise<ApiServer> {
-  const cache = new WatchCache(config.etcd, env.clock);
+  const cache = new WatchCache(config.etcd, env.clock, { trustsValues: config.minimal });
   const store = new Store(config.etcd, cache, env.clock);
   const general = builtInStrategies(store, config);
   const strategyOf = (resource: ResourceInfo) => ({
@@ -103,7 +103,7 @@ export async function createApiServer(env: Env, config: ApiServerConfig): Promis
   if (config.audit) core.auditLog = (await loadModule(() => import('./audit/log-backend.ts'))).logBackend(core);
   await bootstrap(core);
   const definitions = runDefinitions(core);
-  const flowControl = keepFlowControl(core);
+  const flowControl = config.minimal ? undefined : keepFlowControl(core);
   const ranges = keepServiceRanges(core);
   const apiServices = keepApiServices(core);
   const availability = keepAvailability(core);
@@ -120,7 +120,7 @@ export async function createApiServer(env: Env, config: ApiServerConfig): Promis
       core.auditLog?.flush();
       compactor?.stop();
       events.stop();
-      flowControl.stop();
+      flowControl?.stop();
       ranges.stop();
       apiServices.stop();
       availability.stop();

@@ -32,6 +32,8 @@ export interface WriteEnvironment {
   admission: Admission;
   catalog: Catalog;
   authorizer: Authorizer;
+  /** New objects get no managedFields, so their updates are not tracked either. */
+  untracked?: boolean | undefined;
 }
 
 export interface Written {
@@ -117,7 +119,7 @@ async function createObject(
   wipeSystemFields(resource, object, context);
   if (operation === 'Update') {
     dropDuplicateOwners(object, context.warnings, false);
-    trackWrite(resource, object, undefined, writerOf(context, fieldManager));
+    if (!environment.untracked) trackWrite(resource, object, undefined, writerOf(context, fieldManager));
   }
   const admitted = await mutate(environment, attributes(environment, 'CREATE', object, undefined, dryRun), object);
   registry.fillSystemFields(admitted, context);

@@ -99,7 +99,7 @@ export async function serveResource(core: Core, context: RequestContext): Promis
   }
   if (!resource.namespaced && info.namespace !== '' && resource.resource !== 'namespaces') throw newPathNotFound();
   const { admission, catalog, authorizer } = core;
-  const writing = { context, served, admission, catalog, authorizer };
+  const writing = { context, served, admission, catalog, authorizer, untracked: core.config.minimal };
   switch (info.verb) {
     case 'get':
       return get(core, context, served);

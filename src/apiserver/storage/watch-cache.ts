@@ -30,6 +30,7 @@ interface Waiter {
 export class WatchCache {
   readonly #etcd: EtcdClient;
   readonly #clock: Clock;
+  readonly #trustsValues: boolean;
   readonly #collections = new Map<string, Collection>();
   /** Entries without a collection, kept so that a resource added later (a CRD) finds its objects. */
   readonly #unclaimed = new Map<string, Entry>();
@@ -49,7 +50,9 @@ export class WatchCache {
   /** The number of full lists so far. */
   fills = 0;
 
-  constructor(etcd: EtcdClient, clock: Clock) {
+  /** With `trustsValues`, the initial list checks only the start of each value. */
+  constructor(etcd: EtcdClient, clock: Clock, { trustsValues = false } = {}) {
+    this.#trustsValues = trustsValues;
     this.#etcd = etcd;
     this.#clock = clock;
     this.#ready = new Promise((resolve) => {
@@ -180,7 +183,7 @@ export class WatchCache {
     this.#revision = revision;
     for (const prefix of prefixes) this.collection(prefix);
     for (const kv of loaded) {
-      const isTrusted = loaded.length > maxParsedKeys && canonicalStart.test(kv.value);
+      const isTrusted = (this.#trustsValues || loaded.length > maxParsedKeys) && canonicalStart.test(kv.value);
       const entry = this.#decode(kv, isTrusted);
       if (!entry) continue;
       const owner = this.#owner(entry.key);
