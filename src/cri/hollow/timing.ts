@@ -47,6 +47,7 @@ export class TimedRunner {
       container.timer = clock.after(timing.launchedAt - clock.now(), () => end(container, 0));
       return;
     }
+    if (timing.phase === 'stopping') this.#exitAfterShutdown(container, timing);
     if (timing.phase !== 'starting') return;
     const remaining = container.status.startedAt + timing.startupMs - clock.now();
     if (remaining <= 0) this.#setPhase(container, timing, 'serving');
@@ -54,13 +55,17 @@ export class TimedRunner {
   }
 
   #terminate(container: Container, timing: ContainerTiming): void {
-    const { clock, end } = this.#parts;
     // A second SIGTERM, as after a shortened grace period, does not restart the shutdown.
     if (timing.phase === 'stopping') return;
     container.timer?.();
     this.#setPhase(container, timing, 'stopping');
-    if (timing.shutdownMs === 0) end(container, 0);
-    else container.timer = clock.after(timing.shutdownMs, () => end(container, 0));
+    this.#exitAfterShutdown(container, timing);
+  }
+
+  #exitAfterShutdown(container: Container, { shutdownMs }: ContainerTiming): void {
+    const { clock, end } = this.#parts;
+    if (shutdownMs === 0) end(container, 0);
+    else container.timer = clock.after(shutdownMs, () => end(container, 0));
   }
 
   #setPhase(container: Container, timing: ContainerTiming, phase: ContainerTiming['phase']): void {
@@ -81,7 +86,7 @@ export function areAllServing(containers: readonly Container[]): boolean {
 }
 
 /** `sleep` as a command, with its argument and a following `&`, which puts it in the background. */
-const sleepCommand = /(?:^|[\s;&|(/])sleep\s+["']?(?<time>[\w.${}()-]+)["']?\s*(?<background>&(?!&))?/g;
+const sleepCommand = /(?:^|[\s;&|(/])sleep\s+["']?(?<time>[\w.${}():-]+)["']?(?<background> *&(?!&))?/g;
 const variable = /^\$[{(]?(?<name>\w+)(?::?-(?<fallback>[\w.]+))?/;
 const sleepTime = /^(?<amount>\d*\.?\d+)(?<unit>[smhd]?)\)?$/;
 const unitMs: Record<string, number> = { '': 1000, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };
