@@ -2,7 +2,7 @@
 
 import type { Addon } from '../../addons/addon.ts';
 import { hostedPrograms } from '../../addons/programs.ts';
-import { createHollowNode, type HollowNodeOptions } from '../../cri/hollow/index.ts';
+import { createHollowNode } from '../../cri/hollow/index.ts';
 import type { ContainerHost } from '../../cri/hosted-container.ts';
 import { imageRepository, parseImageReference } from '../../cri/image-reference.ts';
 import type { NodeOs } from '../../cri/node-os.ts';
@@ -18,6 +18,7 @@ import { startNetworkPolicies } from '../../proxy/network-policy/index.ts';
 import { allNodes, type MachineKind, type WorkerNode } from '../config/config.ts';
 import { apiServerUrl, type ClusterPlan, policyUser, tokenOf } from '../config/plan.ts';
 import { startNodeServices } from '../systemd/node-services.ts';
+import { hollowCapacity } from './hollow-capacity.ts';
 import { serveNodeConsole } from './node-console.ts';
 import type { ClusterProcess, DockerFaults, ProcessHost, StartProcess } from './process.ts';
 
@@ -172,11 +173,6 @@ export const repositoryOf = memoize((image) => {
   const reference = parseImageReference(image);
   return 'error' in reference ? image : imageRepository(reference);
 });
-
-function hollowCapacity({ capacity, memory }: WorkerNode): HollowNodeOptions['capacity'] {
-  if (capacity) return { cpu: capacity.cpu, memoryBytes: capacity.memoryBytes };
-  return memory ? { memoryBytes: memory * 2 ** 20 } : {};
-}
 
 /** `extraPrograms` run as hosted containers, in addition to those of the add-ons. */
 export function hollowMachine(env: Env, plan: ClusterPlan, node: MachineConfig, extraPrograms?: Programs): Machine {

@@ -27,7 +27,7 @@ const warmUpMs = 5000;
 
 /** Also resolves if some pods never become ready. Rejects if the API server refuses an object. */
 export async function prepareBaseline(scenario: Scenario, seed: number): Promise<Baseline> {
-  const snapshot = await deploy(scenario, seed);
+  const snapshot = await settledSnapshot(scenario, seed);
   const options = { config: clusterConfigOf(scenario), controllers: controllersFor(scenario.objects), seed, snapshot };
   // A cluster that starts from the state generates its own key for signing tokens.
   const entries = snapshot.contents.filter(isApiObject).map(({ key, value }) => ({ key, value }));
@@ -42,7 +42,7 @@ export async function prepareBaseline(scenario: Scenario, seed: number): Promise
   };
 }
 
-async function deploy(scenario: Scenario, seed: number): Promise<Snapshot> {
+async function settledSnapshot(scenario: Scenario, seed: number): Promise<Snapshot> {
   const world = new SimulatedWorld({
     config: clusterConfigOf(scenario),
     controllers: [...controllersFor(scenario.objects), ...setUpControllers],
@@ -50,6 +50,15 @@ async function deploy(scenario: Scenario, seed: number): Promise<Snapshot> {
     seed: -seed,
     snapshot: await emptySnapshot(),
   });
+  try {
+    await deploy(world, scenario, seed);
+    return world.snapshot();
+  } finally {
+    await world.stop();
+  }
+}
+
+async function deploy(world: SimulatedWorld, scenario: Scenario, seed: number): Promise<void> {
   const { simulation } = world;
   await world.start('etcd', 'kube-apiserver', 'kube-controller-manager', 'node');
   await simulation.run(registrationMs);
@@ -66,5 +75,4 @@ async function deploy(scenario: Scenario, seed: number): Promise<Snapshot> {
 
   await settle(world, scenario, () => isHealthy(world));
   await simulation.run(propagationMs);
-  return world.snapshot();
 }

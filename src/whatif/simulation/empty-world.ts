@@ -24,6 +24,10 @@ let initial: Promise<Snapshot> | undefined;
 
 /** The initial objects are the same for every scenario and seed, so they are written once. */
 export function emptySnapshot(): Promise<Snapshot> {
-  initial ??= openWorld().then((world) => world.snapshot());
+  initial ??= openWorld().then(async (world) => {
+    const snapshot = world.snapshot();
+    await world.stop();
+    return snapshot;
+  });
   return initial;
 }

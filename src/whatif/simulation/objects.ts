@@ -18,6 +18,9 @@ export function forHollowNodes(original: KubeObject): KubeObject {
 }
 
 function adaptPodSpec(spec: PodSpec): void {
+  // No simulated container reads its token, and signing one costs more than starting the pod.
+  spec.automountServiceAccountToken = false;
+
   // Without a type, the path is not checked.
   for (const { hostPath } of spec.volumes ?? []) delete hostPath?.type;
 

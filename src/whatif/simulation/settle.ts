@@ -32,12 +32,20 @@ export async function settle(
   const patienceMs = Math.min(longestStepMs(scenario), maxPatienceMs);
   // Only a new maximum counts, so pods that keep crashing do not prolong it.
   let best = { progress: -1, at: 0 };
+  let hasChanged = false;
+  const unsubscribe = world.onChange(() => {
+    hasChanged = true;
+  });
   while (!(await isDone())) {
     const progress = progressOf(world);
     if (progress > best.progress) best = { progress, at: simulation.now() };
-    if (simulation.now() - best.at > patienceMs) return;
+    const remainingMs = best.at + patienceMs - simulation.now();
+    if (remainingMs <= 0) break;
+    await simulation.runUntil(() => hasChanged, remainingMs);
+    hasChanged = false;
     await simulation.run(stepMs);
   }
+  unsubscribe();
 }
 
 /** Whether each workload has all its pods, and they are available and serve. */
@@ -75,8 +83,8 @@ function configuredDelayMs(object: KubeObject): number {
   return [...initContainers, ...containers].reduce((sum, each) => sum + containerDelayMs(each), minReadySeconds * 1000);
 }
 
-/** A preStop hook delays the pod that preempts this one. */
-function containerDelayMs({ startupProbe, readinessProbe, lifecycle, env = [] }: Container): number {
+/** The most that its probes and hooks can add. A preStop hook delays the pod that preempts or replaces this one. */
+export function containerDelayMs({ startupProbe, readinessProbe, lifecycle, env = [] }: Container): number {
   const envs = env.map(({ name, value = '' }) => ({ key: name, value }));
   const [postStart = 0, preStop = 0] = [lifecycle?.postStart, lifecycle?.preStop].map(
     (hook) => (hook?.sleep?.seconds ?? 0) * 1000 + sleepTimeOf(hook?.exec?.command ?? [], envs),

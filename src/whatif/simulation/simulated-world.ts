@@ -1,23 +1,21 @@
-// Runs a World's processes. They are the real components, without what cannot change an outcome: Raft, leader election,
-// kube-proxy and the trace.
+// A World's processes and its stored state. It has no kube-proxies: an experiment computes what they would choose.
 
-import { startApiServer } from '../../apiserver/index.ts';
+import type { Pod } from '../../api/generated/types.ts';
 import type { KubernetesObject, Resource } from '../../client/index.ts';
 import { allNodes, type ClusterConfig, type ProcessRole, processes } from '../../cluster/config/config.ts';
-import { advertiseAddress } from '../../cluster/config/pki.ts';
-import { apiServerUrl, type ClusterPlan, makeCredentials, processSeed, tokenOf } from '../../cluster/config/plan.ts';
+import { type ClusterPlan, makeCredentials, processSeed } from '../../cluster/config/plan.ts';
+import { hollowCapacity } from '../../cluster/processes/hollow-capacity.ts';
 import { requestsTo } from '../../cluster/requests.ts';
-import { startControllerManager } from '../../controllers/index.ts';
 import { createHollowNode, type HollowNode } from '../../cri/hollow/index.ts';
 import type { RuntimeSnapshot } from '../../cri/hollow/runtime.ts';
 import type { Env, Running } from '../../env/env.ts';
+import { nullDisk } from '../../env/null-disk.ts';
 import { withSeed } from '../../env/seeded-topics.ts';
 import { Simulation } from '../../env/simulated/simulation.ts';
-import { silentTrace, type Trace } from '../../env/trace.ts';
+import { silentTrace } from '../../env/trace.ts';
 import type { CycleRecord } from '../../env/trace-payloads/scheduling.ts';
-import { startKubelet } from '../../kubelet/index.ts';
-import { defaultConfiguration } from '../../scheduler/config/configuration.ts';
-import { startScheduler } from '../../scheduler/index.ts';
+import { failedCyclesTrace, runApiServer, runControllerManager, runKubelet, runScheduler } from './components.ts';
+import { WorldNetwork } from './network.ts';
 import { Store, type StoredObject } from './store.ts';
 import type { World, WorldChange } from './world.ts';
 
@@ -39,9 +37,6 @@ export interface WorldOptions {
   snapshot?: Snapshot;
 }
 
-/** With a constant latency, messages that are sent together arrive in one step of the simulation. */
-const latencyMs = 1;
-
 export class SimulatedWorld implements World {
   readonly simulation: Simulation;
   readonly fetch: World['fetch'];
@@ -50,10 +45,12 @@ export class SimulatedWorld implements World {
   readonly #plan: ClusterPlan;
   readonly #processes: { name: string; role: ProcessRole }[];
   readonly #store: Store;
+  readonly #network = new WorldNetwork();
   readonly #running = new Map<string, Promise<Running | undefined>>();
   readonly #runtimes = new Map<string, HollowNode['runtime']>();
-  /** A node that is started again has lost its containers. */
+  /** Each is used once, because a node that is started again has lost its containers. */
   readonly #unrestored: Map<string, RuntimeSnapshot>;
+  readonly #servingPods = new Set<string>();
   readonly #failedCycles = new Map<string, CycleRecord>();
   readonly #listeners = new Set<(change: WorldChange) => void>();
 
@@ -61,16 +58,17 @@ export class SimulatedWorld implements World {
   constructor(options: WorldOptions) {
     const { config, seed, snapshot } = options;
     this.#options = options;
-    this.simulation = new Simulation({ seed, start: snapshot?.now, latency: { min: latencyMs, max: latencyMs } });
+    this.simulation = new Simulation({ seed, start: snapshot?.now, disk: nullDisk });
     this.#plan = { config, credentials: makeCredentials(config, this.simulation.random) };
     this.#processes = processes(config);
     this.#unrestored = new Map(snapshot?.runtimes);
     const outside = this.simulation.env('outside');
-    this.fetch = requestsTo(outside.network.fetch, this.#plan).fetch;
+    this.fetch = requestsTo(this.#network.connect(outside).fetch, this.#plan).fetch;
     this.#store = new Store(outside, snapshot?.contents ?? []);
-    this.#store.mirror.onChange(({ object, gone }) =>
-      this.#notify({ type: 'object', kind: object.kind ?? '', object, deleted: gone }),
-    );
+    this.#store.mirror.onChange(({ object, gone }) => {
+      if (object.kind === 'Pod') this.#network.observe(object as Pod);
+      this.#notify({ type: 'object', kind: object.kind ?? '', object, deleted: gone });
+    });
   }
 
   /** Starts the processes of these roles, one role after the other. */
@@ -90,8 +88,7 @@ export class SimulatedWorld implements World {
   }
 
   isServing(podUid: string): boolean {
-    for (const runtime of this.#runtimes.values()) if (runtime.isServing(podUid)) return true;
-    return false;
+    return this.#servingPods.has(podUid);
   }
 
   onChange(listener: (change: WorldChange) => void): () => void {
@@ -111,13 +108,20 @@ export class SimulatedWorld implements World {
     };
   }
 
-  /** Only the simulation refers to the processes, so it is enough to run it no further. */
   async stop(): Promise<void> {
     this.#listeners.clear();
+    this.#store.stop();
+    for (const name of [...this.#running.keys()]) this.#kill(name);
   }
 
   #notify(change: WorldChange): void {
     for (const listener of this.#listeners) listener(change);
+  }
+
+  #setServing(podUid: string, isServing: boolean): void {
+    if (isServing) this.#servingPods.add(podUid);
+    else this.#servingPods.delete(podUid);
+    this.#notify({ type: 'serving', podUid });
   }
 
   #roleOf(name: string): ProcessRole {
@@ -132,12 +136,19 @@ export class SimulatedWorld implements World {
     if (!running) return;
     this.#running.delete(name);
     this.simulation.kill(name);
+    this.#network.disconnect(name);
+    // It can do no more without its clock and network. But Node.js retains an abort signal that has listeners until it
+    // aborts, and with it the whole World.
+    running.then((process) => process?.stop()).catch(() => {});
     if (role === 'etcd') this.#store.isRunning = false;
-    // Its connection to etcd is not on the network, and would stay open.
-    if (role === 'kube-apiserver') void running.then((server) => server?.stop());
-    const lostPods = this.#runtimes.get(name)?.servingPods() ?? [];
-    this.#runtimes.delete(name);
-    for (const podUid of lostPods) this.#notify({ type: 'serving', podUid });
+    if (role === 'node') this.#powerOff(name);
+  }
+
+  #powerOff(node: string): void {
+    const runtime = this.#runtimes.get(node)!;
+    this.#runtimes.delete(node);
+    runtime.onServingChange = undefined;
+    for (const podUid of runtime.servingPods()) this.#setServing(podUid, false);
   }
 
   #start(name: string): Promise<Running | undefined> {
@@ -147,78 +158,44 @@ export class SimulatedWorld implements World {
   }
 
   async #launch(name: string, role: ProcessRole): Promise<Running | undefined> {
-    const trace = role === 'kube-scheduler' ? this.#schedulerTrace() : silentTrace();
-    const base = this.simulation.env(name);
-    const { seed, seedsTopics } = this.#options;
-    const random = seedsTopics ? withSeed(base.random, processSeed(seed, name, role)) : base.random;
-    const env: Env = Object.create(base, { trace: { value: trace }, random: { value: random } });
-    const { podSubnet, serviceSubnet } = this.#plan.config.networking;
-    const component = () => ({
-      server: apiServerUrl,
-      token: tokenOf(this.#plan, `system:${role}`),
-      leaderElect: false,
-    });
+    const env = this.#envOf(name, role);
     switch (role) {
       case 'etcd':
         this.#store.isRunning = true;
         return undefined;
       case 'kube-apiserver':
-        return startApiServer(env, {
-          host: `${name}:6443`,
-          etcd: this.#store.connect(env),
-          tokens: this.#plan.credentials,
-          serviceCidr: serviceSubnet,
-          advertiseAddress: advertiseAddress.address,
-          advertisePort: advertiseAddress.port,
-        });
+        return runApiServer(env, this.#plan, this.#store.connect(env));
       case 'kube-controller-manager':
-        return startControllerManager(env, {
-          ...component(),
-          controllers: this.#options.controllers,
-          clusterCidr: podSubnet,
-        });
+        return runControllerManager(env, this.#plan, this.#options.controllers);
       case 'kube-scheduler':
-        return startScheduler(env, { ...component(), configuration: defaultConfiguration });
+        return runScheduler(env, this.#plan);
       case 'node':
         return this.#launchNode(env);
     }
   }
 
+  #envOf(name: string, role: ProcessRole): Env {
+    const { seed, seedsTopics } = this.#options;
+    const base = this.simulation.env(name);
+    return {
+      ...base,
+      trace: role === 'kube-scheduler' ? failedCyclesTrace(this.#failedCycles) : silentTrace(),
+      random: seedsTopics ? withSeed(base.random, processSeed(seed, name, role)) : base.random,
+      network: this.#network.connect(base),
+    };
+  }
+
   #launchNode(env: Env): Promise<Running> {
-    const { config } = this.#plan;
-    const node = allNodes(config).find(({ name }) => name === env.name)!;
-    const { pods, ...capacity } = node.capacity ?? { pods: undefined };
-    const { runtime, os } = createHollowNode(env, { capacity });
+    const node = allNodes(this.#plan.config).find(({ name }) => name === env.name)!;
+    const machine = createHollowNode(env, { capacity: hollowCapacity(node) });
+    const { runtime } = machine;
+    runtime.onServingChange = (podUid) => this.#setServing(podUid, runtime.isServing(podUid));
+    this.#runtimes.set(node.name, runtime);
+
     const snapshot = this.#unrestored.get(node.name);
     this.#unrestored.delete(node.name);
     if (snapshot) runtime.restore(snapshot);
-    runtime.onServingChange = (podUid) => this.#notify({ type: 'serving', podUid });
-    this.#runtimes.set(node.name, runtime);
-    return startKubelet(env, {
-      server: apiServerUrl,
-      token: tokenOf(this.#plan, `system:node:${node.name}`),
-      nodeName: node.name,
-      nodeIp: node.ip,
-      nodeLabels: node.labels ?? {},
-      clusterCidr: config.networking.podSubnet,
-      maxPods: pods,
-      runtime,
-      os,
-    });
-  }
-
-  /** Records only the last scheduling cycle of each pod that fitted on no node. */
-  #schedulerTrace(): Trace {
-    return {
-      ...silentTrace(),
-      wants: (gate) => gate === 'schedule',
-      gate: (record) => {
-        if (record.gate !== 'schedule' || !record.detail) return undefined;
-        const uid = record.subject?.uid ?? '';
-        if (record.detail.chosen === undefined) this.#failedCycles.set(uid, record.detail);
-        else this.#failedCycles.delete(uid);
-        return undefined;
-      },
-    };
+    for (const podUid of runtime.servingPods()) this.#setServing(podUid, true);
+    return runKubelet(env, this.#plan, node, machine);
   }
 }
