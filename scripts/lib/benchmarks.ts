@@ -33,6 +33,7 @@ export const benchmarks = new Map([
   ['shell', "The terminal's utilities"],
   ['soak', 'Memory during a long session'],
   ['ui', 'Frame rate, typing latency, the views and rewinding'],
+  ['whatif', 'The time for ten workloads, and how it grows with experiments and pods'],
 ]);
 
 const aliases = new Map([['node', 'e2e']]);
