@@ -1,6 +1,6 @@
 // Compares two reports, to show what an edit changed.
 
-import { type Cell, type Disruption, type Outcome, type Report, verdicts } from './report.ts';
+import { type Cell, type Disruption, failsFromStart, type Outcome, type Report, verdicts } from './report.ts';
 import { keyOf, type ObjectName } from './scenario.ts';
 
 export interface Change {
@@ -65,6 +65,12 @@ export function compareOutcomes(before: Outcome | undefined, after: Outcome | un
     const byDowntime = durationChange(before.downSeconds, after.downSeconds);
     if (byDowntime !== 0) return byDowntime;
   }
+  if (before?.verdict === 'reduced' && Boolean(before.staysReduced) !== Boolean(after?.staysReduced)) {
+    return before.staysReduced ? -1 : 1;
+  }
+  if (before?.deadTrafficStays || after?.deadTrafficStays) {
+    return Number(after?.deadTrafficStays ?? false) - Number(before?.deadTrafficStays ?? false);
+  }
   return durationChange(before?.deadTrafficSeconds ?? 0, after?.deadTrafficSeconds ?? 0);
 }
 
@@ -90,6 +96,8 @@ function changedCells(previous: Report, report: Report): Change[] {
       const column = keyOf(object);
       const before = previousCells[column];
       const after = cells[column];
+      const isJudged = (each: Report, cell?: Cell) => cell || disruptions.length === 0 || !failsFromStart(each, column);
+      if (!isJudged(previous, before) || !isJudged(report, after)) continue;
       const difference = compareOutcomes(before, after);
       if (difference === 0) continue;
       changes.push({ disruptions, column, object, before, after, direction: difference < 0 ? 'better' : 'worse' });

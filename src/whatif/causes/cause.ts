@@ -17,7 +17,13 @@ export interface DecidingField {
 export type FailureDomain = 'node' | 'nodes' | 'rack' | 'zone';
 
 /** Why a workload's spreading rule did not separate its replicas. */
-export type SpreadingFlaw = 'missing' | 'preferred' | 'selectsOtherPods' | 'otherTopology' | 'allowsSkew';
+export type SpreadingFlaw =
+  | 'missing'
+  | 'preferred'
+  | 'selectsOtherPods'
+  | 'otherTopology'
+  | 'allowsSkew'
+  | 'appliedEarlier';
 
 /** The rule for which the scheduler rejected a node. */
 export type SchedulingRule =
@@ -26,14 +32,17 @@ export type SchedulingRule =
   | 'podAntiAffinity'
   | 'podAffinity'
   | 'topologySpread'
+  | 'topologyKey'
+  | 'minDomains'
   | 'nodeAffinity'
   | 'taint'
   | 'hostPort';
 
 type Reason =
   // Why every pod was lost at once.
-  | { type: 'singleReplica' }
+  | { type: 'singleReplica'; hasSingleNodeVolume: boolean }
   | { type: 'tooFewReplicas' }
+  | { type: 'fewNodes' }
   | { type: 'barePod' }
   | { type: 'notSpread'; domain: FailureDomain; flaw: SpreadingFlaw }
   | { type: 'confinedToNodes' }
@@ -41,10 +50,9 @@ type Reason =
   | { type: 'sharedVolume' }
   | { type: 'preempted'; by?: ObjectName }
   // Rollouts.
-  | { type: 'recreate' }
+  | { type: 'recreate'; hasSingleNodeVolume: boolean }
   | { type: 'maxUnavailable' }
   | { type: 'rolloutDeadlock' }
-  | { type: 'rolloutHeld' }
   // Probes and termination.
   | { type: 'noReadinessProbe' }
   | { type: 'livenessKills' }
@@ -59,22 +67,25 @@ type Reason =
   | { type: 'budgetAwaitsPods' }
   | { type: 'overlappingBudgets'; others: string[] }
   // Why a replacement came late, or never.
-  | { type: 'evictionDelay'; seconds: number }
+  | { type: 'evictionDelay'; seconds: number; isDefault: boolean }
   | { type: 'neverEvicted' }
   | { type: 'statefulPodOnLostNode' }
   | { type: 'orderedReady' }
   | { type: 'volumeOnLostNode' }
   | { type: 'volumeHeldByOldPod'; claim: string }
   | { type: 'volumeHeldByOtherPod' }
-  | { type: 'volumeNodeAffinity'; claim: string }
+  | { type: 'volumeNodeAffinity' }
   | { type: 'unboundClaim' }
   | { type: 'unschedulable'; rule: SchedulingRule }
   | { type: 'rejectedByPlugin'; plugin: string }
   | { type: 'noNodeLeft' }
   | { type: 'quota'; workload: ObjectName }
+  | { type: 'podsRejected'; message: string }
   | { type: 'controlPlaneDown' }
+  | { type: 'quorumLost' }
   // Services.
   | { type: 'serviceSelector' }
+  | { type: 'narrowSelector' }
   | { type: 'targetPort' }
   | { type: 'publishNotReadyAddresses' }
   | { type: 'localTrafficPolicy' }

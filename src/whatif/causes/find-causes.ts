@@ -1,10 +1,72 @@
-// Finds the fields that decided an outcome.
+// Finds the fields that decided an outcome. A cause is reported only if the pods' history shows it at work, so a
+// weakness in a manifest that played no part in this experiment is not.
 
+import { services } from '../../client/index.ts';
+import { objectKey } from '../experiment/workloads.ts';
+import { keyOf } from '../scenario.ts';
+import { blockedDrainCause } from './budget-causes.ts';
 import type { Cause } from './cause.ts';
 import type { Evidence } from './evidence.ts';
+import { outageCauses, preemptionCause } from './outage-causes.ts';
+import { recoveryCauses } from './recovery-causes.ts';
+import {
+  alwaysHadWorkingPod,
+  backendsOf,
+  deadTrafficCauses,
+  localPolicyCause,
+  narrowSelectorCause,
+  wiringCause,
+} from './service-causes.ts';
+import { allPods, type Subject, subjectOf } from './subject.ts';
+
+type Found = (Cause | undefined)[];
+
+function workloadCauses(subject: Subject): Found {
+  const { verdict, downSeconds, staysDown } = subject.evidence.outcome;
+  const { obstacles, delays } = recoveryCauses(subject);
+  if (verdict === 'down') return [...outageCauses(subject), ...obstacles, ...delays];
+  if (verdict !== 'stuck') return [preemptionCause(subject), ...obstacles, ...delays];
+
+  const outage = downSeconds > 0 || staysDown ? outageCauses(subject) : [];
+  // Waiting would not have helped, so of the delays only an order that keeps further pods back matters.
+  const order = delays.filter(({ type }) => type === 'orderedReady');
+  return [blockedDrainCause(subject), preemptionCause(subject), ...obstacles, ...order, ...outage];
+}
+
+function serviceCauses(evidence: Evidence): Found {
+  const service = evidence.world.all(services).find((each) => objectKey('Service', each) === keyOf(evidence.column));
+  if (!service) return [];
+  const backends = backendsOf(evidence, service);
+  const deadTraffic = deadTrafficCauses(evidence, service, backends);
+  if (evidence.outcome.verdict !== 'down') {
+    return [...deadTraffic, localPolicyCause(evidence, service, backends), ...backends.flatMap(workloadCauses)];
+  }
+
+  const wiring = wiringCause(evidence, service, backends);
+  if (wiring) return [wiring];
+  const pods = backends.flatMap(allPods);
+  if (!alwaysHadWorkingPod(evidence, pods)) return [...backends.flatMap(workloadCauses), ...deadTraffic];
+  // Some pod always worked, but the Service did not use it.
+  const obstacles = backends.flatMap((backend) => recoveryCauses(backend).obstacles);
+  return [narrowSelectorCause(evidence, service, pods), ...deadTraffic, ...obstacles];
+}
+
+/** Keeps the first cause that names each field, or that has no field and is of each type. */
+function distinct(found: Found): Cause[] {
+  const causes = new Map<string, Cause>();
+  for (const cause of found) {
+    if (!cause) continue;
+    const key = cause.field === undefined ? cause.type : `${keyOf(cause.object)} ${cause.field}`;
+    if (!causes.has(key)) causes.set(key, cause);
+  }
+  return [...causes.values()];
+}
 
 /** Most important first. Never empty if the column was down or stuck. */
-export function findCauses({ column, outcome }: Evidence): Cause[] {
-  const failed = outcome.verdict === 'down' || outcome.verdict === 'stuck';
-  return failed ? [{ type: 'unknown', object: column }] : [];
+export function findCauses(evidence: Evidence): Cause[] {
+  const { column, outcome } = evidence;
+  const subject = column.kind === 'Service' ? undefined : subjectOf(evidence, column);
+  const causes = distinct(subject ? workloadCauses(subject) : serviceCauses(evidence));
+  const needsCause = outcome.verdict === 'down' || outcome.verdict === 'stuck' || outcome.deadTrafficSeconds > 0;
+  return causes.length === 0 && needsCause ? [{ type: 'unknown', object: column }] : causes;
 }

@@ -4,6 +4,7 @@ import type { Node, Pod } from '../../api/generated/types.ts';
 import { isReady } from '../../api/helpers/readiness.ts';
 import { nodes, pods } from '../../client/index.ts';
 import type { CycleRecord } from '../../env/trace-payloads/scheduling.ts';
+import { getOrInsert } from '../../lib/maps.ts';
 import type { World } from '../simulation/world.ts';
 
 /** Times are in ms since the recording began. They are 0 for what was already so, and omitted for what never was. */
@@ -33,65 +34,47 @@ export interface History {
   durationMs: number;
 }
 
-type ObservedWorld = Pick<World, 'all' | 'isServing' | 'onChange' | 'failedScheduling'> & {
-  simulation: { now(): number };
-};
-
 /** Call it just before the disruption, and `finish` once, at the end of the experiment. */
-export function recordHistory(world: ObservedWorld): { finish(): History } {
+export function recordHistory(world: World): { finish(): History } {
   const start = world.simulation.now();
   const nodesBefore = [...world.all(nodes)];
-  const all: PodHistory[] = [];
-  const present = new Map<string, PodHistory>();
+  const byUid = new Map<string, PodHistory>();
+  const elapsed = () => world.simulation.now() - start;
 
-  function update(history: PodHistory, pod: Pod, now: number): void {
+  function observeServing(history: PodHistory): void {
+    if (history.goneAt === undefined && world.isServing(history.pod.metadata.uid!)) history.servingAt ??= elapsed();
+    else if (history.servingAt !== undefined) history.stoppedAt ??= elapsed();
+  }
+
+  function observe(pod: Pod, { existed = false, deleted = false } = {}): void {
     const uid = pod.metadata.uid!;
+    const now = elapsed();
+    const history = getOrInsert(byUid, uid, () => ({ pod, existed, createdAt: now }));
     history.pod = pod;
     if (pod.spec.nodeName) history.scheduledAt ??= now;
+    else history.failedScheduling = world.failedScheduling(uid) ?? history.failedScheduling;
     if (pod.status?.phase === 'Running') history.runningAt ??= now;
-    if (history.readyAt === undefined && isReady(pod)) history.readyAt = now;
-    if (pod.metadata.deletionTimestamp) history.deletedAt ??= now;
-    if (world.isServing(uid)) history.servingAt ??= now;
-    else if (history.servingAt !== undefined) history.stoppedAt ??= now;
-    const failed = pod.spec.nodeName ? undefined : world.failedScheduling(uid);
-    if (failed) history.failedScheduling = failed;
+    if (isReady(pod)) history.readyAt ??= now;
+    if (deleted || pod.metadata.deletionTimestamp) history.deletedAt ??= now;
+    if (deleted) history.goneAt = now;
+    observeServing(history);
   }
 
-  function observe(existed = false): void {
-    const now = world.simulation.now() - start;
-    const current = world.all(pods);
-    for (const pod of current) {
-      let history = present.get(pod.metadata.uid!);
-      if (!history) {
-        history = { pod, existed, createdAt: now };
-        present.set(pod.metadata.uid!, history);
-        all.push(history);
-      }
-      update(history, pod, now);
-    }
-    if (present.size > current.length) markRemoved(current, now);
-  }
-
-  function markRemoved(current: readonly Pod[], now: number): void {
-    const uids = new Set(current.map(({ metadata }) => metadata.uid));
-    for (const [uid, history] of present) {
-      if (uids.has(uid)) continue;
-      history.deletedAt ??= now;
-      history.goneAt = now;
-      if (history.servingAt !== undefined) history.stoppedAt ??= now;
-      present.delete(uid);
-    }
-  }
-
-  observe(/* existed */ true);
+  for (const pod of world.all(pods)) observe(pod, { existed: true });
   const unsubscribe = world.onChange((change) => {
-    if (change.type === 'serving' || change.kind === 'Pod') observe();
+    if (change.type === 'object') {
+      if (change.kind === 'Pod') observe(change.object as Pod, { deleted: change.deleted });
+      return;
+    }
+    const history = byUid.get(change.podUid);
+    if (history) observeServing(history);
   });
   return {
     finish() {
       unsubscribe();
-      observe();
-      return { nodes: nodesBefore, pods: all, durationMs: world.simulation.now() - start };
+      // The scheduler may have tried a pod again without writing to it.
+      for (const pod of world.all(pods)) if (!pod.spec.nodeName) observe(pod);
+      return { nodes: nodesBefore, pods: [...byUid.values()], durationMs: elapsed() };
     },
   };
 }

@@ -16,17 +16,13 @@ export interface BadCell {
 
 export const isDownOrStuck = ({ verdict }: Outcome): boolean => verdict === 'down' || verdict === 'stuck';
 
-/**
- * Returns a test for whether a cell is worse than with fewer of its disruptions. Otherwise it only repeats what was
- * wrong from the start, or what one fault of a pair does alone.
- */
-export function newFindingTest({ rows }: Report): (row: Row, column: string) => boolean {
+/** Returns a test that a cell fails if it is a pair's, and no worse than with one of the two disruptions alone. */
+function newFindingTest({ rows }: Report): (row: Row, column: string) => boolean {
   const cellsByRow = new Map(rows.map(({ disruptions, cells }) => [rowKey(disruptions), cells]));
   return ({ disruptions, cells }, column) => {
     if (!cells[column]) return false;
-    if (disruptions.length === 0) return true;
-    const subsets = disruptions.length === 1 ? [[]] : [[], ...disruptions.map((each) => [each])];
-    return subsets.every((subset) => compareOutcomes(cellsByRow.get(rowKey(subset))?.[column], cells[column]) > 0);
+    if (disruptions.length < 2) return true;
+    return disruptions.every((alone) => compareOutcomes(cellsByRow.get(rowKey([alone]))?.[column], cells[column]) > 0);
   };
 }
 

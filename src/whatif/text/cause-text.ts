@@ -1,5 +1,6 @@
 // The words for a cause: its field, what happened, and the change that would help.
 
+import { sentence } from '../../explain/explanation.ts';
 import type { Cause, FailureDomain, SchedulingRule, SpreadingFlaw } from '../causes/cause.ts';
 import { objectText } from './names.ts';
 
@@ -61,6 +62,11 @@ function notSpreadWords(domain: FailureDomain, flaw: SpreadingFlaw): CauseWords 
       return words(`${together}, which spreading by this label allows.`, addConstraint);
     case 'allowsSkew':
       return words(`${together}, which this maxSkew allows.`, 'Lower maxSkew to 1.');
+    case 'appliedEarlier':
+      return words(
+        `${together}. The scheduler applies this rule only when it places a pod, and never moves one.`,
+        'Restart the rollout while all nodes are available. With matchLabelKeys: [pod-template-hash], old pods do not count.',
+      );
   }
 }
 
@@ -82,6 +88,14 @@ const schedulingWords: Record<SchedulingRule, CauseWords> = {
     'A new pod fitted on no node, because every available one would violate this constraint. A lost or cordoned node still counts as a domain.',
     'Set nodeTaintsPolicy: Honor, or whenUnsatisfiable: ScheduleAnyway.',
   ),
+  topologyKey: words(
+    'A new pod fitted on no node, because the available ones lack this label.',
+    'Label the nodes, or spread by kubernetes.io/hostname.',
+  ),
+  minDomains: words(
+    'A new pod fitted on no node, because fewer domains than this were available.',
+    'Lower minDomains, or add a node in another domain.',
+  ),
   nodeAffinity: words(
     'A new pod fitted on no node, because no available one matches this field.',
     'Let it match more nodes, or remove it.',
@@ -96,20 +110,28 @@ const schedulingWords: Record<SchedulingRule, CauseWords> = {
   ),
 };
 
-function singleReplicaWords(kind: string): CauseWords {
-  const explanation =
-    kind === 'StatefulSet'
-      ? 'It has one replica, and a StatefulSet removes a pod before it creates the replacement.'
-      : 'It has one replica, so nothing serves until a replacement is ready.';
-  return words(explanation, 'Run at least 2 replicas, on different nodes.');
+function singleReplicaWords(kind: string, hasSingleNodeVolume: boolean): CauseWords {
+  const advice = 'Run at least 2 replicas, on different nodes.';
+  if (kind === 'StatefulSet') {
+    return words('It has one replica, and a StatefulSet removes a pod before it creates the replacement.', advice);
+  }
+  return words(
+    'It has one replica, so nothing serves until a replacement is ready.',
+    hasSingleNodeVolume ? `${advice} They need a volume each, as in a StatefulSet, or a ReadWriteMany volume.` : advice,
+  );
 }
 
 export function causeWords(cause: Cause): CauseWords {
   switch (cause.type) {
     case 'singleReplica':
-      return singleReplicaWords(cause.object.kind);
+      return singleReplicaWords(cause.object.kind, cause.hasSingleNodeVolume);
     case 'tooFewReplicas':
       return words('The two disruptions together took all of its replicas.', 'Run more replicas, on different nodes.');
+    case 'fewNodes':
+      return words(
+        'A DaemonSet runs one pod on each matching node, and no other one was left.',
+        'Add a matching node.',
+      );
     case 'barePod':
       return words('No controller owns this pod, so nothing replaces it.', 'Run it in a Deployment.');
     case 'notSpread':
@@ -132,7 +154,12 @@ export function causeWords(cause: Cause): CauseWords {
         'Raise its priority, lower the requests, or add a node.',
       );
     case 'recreate':
-      return words('Recreate stops all old pods before it starts a new one.', 'Use RollingUpdate.');
+      return words(
+        'Recreate stops all old pods before it starts a new one.',
+        cause.hasSingleNodeVolume
+          ? 'RollingUpdate would avoid that, but only with a volume that two nodes can mount at once (ReadWriteMany).'
+          : 'Use RollingUpdate.',
+      );
     case 'maxUnavailable':
       return words(
         'This lets a rolling update stop old pods before new ones are ready.',
@@ -143,8 +170,6 @@ export function causeWords(cause: Cause): CauseWords {
         'The new pod cannot start while the old ones run, and this value lets no old pod stop first.',
         'Set maxUnavailable to 1, or make room for one more pod.',
       );
-    case 'rolloutHeld':
-      return words('This field keeps the rollout from replacing all pods.', 'Remove it, unless that is intended.');
     case 'noReadinessProbe':
       return words(
         'Without a readiness probe, a new pod counts as ready before it serves. It gets traffic, and a rollout moves on.',
@@ -199,7 +224,7 @@ export function causeWords(cause: Cause): CauseWords {
       );
     case 'evictionDelay':
       return words(
-        `A pod on an unreachable node is evicted, and so replaced, only after its tolerationSeconds: ${cause.seconds} s${cause.value === undefined ? ' by default' : ''}.`,
+        `A pod on an unreachable node is evicted, and so replaced, only after its tolerationSeconds: ${cause.seconds} s${cause.isDefault ? ' by default' : ''}.`,
         'To replace it sooner, tolerate node.kubernetes.io/unreachable for fewer seconds.',
       );
     case 'neverEvicted':
@@ -215,12 +240,12 @@ export function causeWords(cause: Cause): CauseWords {
     case 'orderedReady':
       return words(
         'With OrderedReady, a StatefulSet creates no pod while one with a lower ordinal is not ready.',
-        'Use Parallel if the pods can start in any order.',
+        'If the pods can start in any order, create the StatefulSet again with Parallel.',
       );
     case 'volumeOnLostNode':
       return words(
-        'This volume attaches to one node at a time. The replacement waited for it, because it is detached from a lost node only after 6 minutes.',
-        'Use ReadWriteMany storage, or run replicas that each have their own volume.',
+        'This volume attaches to one node at a time. It stays attached to the lost node for as long as the old pod is Terminating there, so the replacement cannot start.',
+        'Use ReadWriteMany storage. Otherwise an administrator must give the node the taint node.kubernetes.io/out-of-service.',
       );
     case 'volumeHeldByOldPod':
       return words(
@@ -234,7 +259,7 @@ export function causeWords(cause: Cause): CauseWords {
       );
     case 'volumeNodeAffinity':
       return words(
-        `The volume of PersistentVolumeClaim ${cause.claim} cannot be reached from any available node, so its pod cannot move.`,
+        "The volume's node affinity matches no available node, so its pod cannot move.",
         'Use storage that other nodes can attach.',
       );
     case 'unboundClaim':
@@ -256,6 +281,16 @@ export function causeWords(cause: Cause): CauseWords {
         `This quota leaves no room for another pod of ${objectText(cause.workload)}. A pod counts until it has terminated.`,
         'Raise it by at least one pod.',
       );
+    case 'podsRejected':
+      return words(
+        `The API server rejected a new pod: ${sentence(cause.message)}`,
+        'Change the pod template to comply.',
+      );
+    case 'quorumLost':
+      return words(
+        'etcd lost its quorum with these nodes, so no pod is replaced and no endpoint is removed.',
+        'Run three control plane nodes, in different failure domains.',
+      );
     case 'controlPlaneDown':
       return words(
         'No pod is replaced, and no endpoint is removed, while the control plane is down.',
@@ -263,6 +298,11 @@ export function causeWords(cause: Cause): CauseWords {
       );
     case 'serviceSelector':
       return words('This selector matches no pod.', "Make it match the pod template's labels.");
+    case 'narrowSelector':
+      return words(
+        "This selector matches only some of the workload's pods, and none of those worked.",
+        'Select all replicas, unless clients need that one.',
+      );
     case 'targetPort':
       return words(
         'The selected pods have no container port of this name, so the port has no endpoints.',

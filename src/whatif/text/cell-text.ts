@@ -2,15 +2,23 @@
 
 import type { Cell, Outcome, Report } from '../report.ts';
 
-/** "unaffected", "reduced", "down 42 s", "stays down" or "stuck". A missing outcome is unaffected. */
+/** "unaffected", "reduced", "stays reduced", "down 42 s", "stays down" or "stuck". A missing outcome is unaffected. */
 export function cellText(outcome: Outcome | undefined): string {
+  if (outcome?.verdict === 'reduced' && outcome.staysReduced) return 'stays reduced';
   if (outcome?.verdict !== 'down') return outcome?.verdict ?? 'unaffected';
   if (outcome.staysDown) return 'stays down';
   return outcome.downSeconds < 1 ? 'down <1 s' : `down ${outcome.downSeconds} s`;
 }
 
-export const deadTrafficText = ({ deadTrafficSeconds }: Outcome): string | undefined =>
-  deadTrafficSeconds > 0 ? `dead traffic ${deadTrafficSeconds} s` : undefined;
+/** "42 s", or "without end". */
+export const deadTrafficDuration = ({ deadTrafficSeconds, deadTrafficStays }: Outcome): string =>
+  deadTrafficStays ? 'without end' : `${deadTrafficSeconds} s`;
+
+export const deadTrafficText = (outcome: Outcome): string | undefined =>
+  outcome.deadTrafficSeconds > 0 ? `dead traffic ${deadTrafficDuration(outcome)}` : undefined;
+
+/** For a missing cell in a column that `failsFromStart`. */
+export const notJudgedText = 'not judged';
 
 /** "2 of 3 seeds", if the verdict depends on placement. */
 export const seedsText = ({ seedsWithVerdict }: Cell, seeds: number): string | undefined =>

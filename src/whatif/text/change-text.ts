@@ -14,8 +14,8 @@ export function changeText({ direction, before, after }: Change): string {
 
 /** "down 42 s, now reduced". */
 export function transitionText({ before, after }: Change): string {
-  const describe = cellText(before) === cellText(after) ? outcomeText : cellText;
-  return `was ${describe(before)}, now ${describe(after)}`;
+  const textOf = cellText(before) === cellText(after) ? outcomeText : cellText;
+  return `was ${textOf(before)}, now ${textOf(after)}`;
 }
 
 /** "Since the previous run, 3 cells are better and 1 is worse." */

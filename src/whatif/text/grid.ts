@@ -20,8 +20,8 @@ export interface Grid {
   columns: readonly Heading[];
   /** By row and column. A missing cell has nothing to show. */
   cells: readonly (readonly (readonly GridLine[] | undefined)[])[];
-  /** Stands for a missing cell. */
-  filler: GridLine;
+  /** What stands for a missing cell. */
+  filler(row: number, column: number): GridLine;
 }
 
 /** Some of a grid's columns, and the rows that have a cell in them. */
@@ -45,7 +45,7 @@ function measure(grid: Grid, columns: number[], screen: Screen): Part {
   const labels = rows.map((row) => grid.rows[row]!.text);
   const labelWidth = Math.min(longest(labels), maxLabelWidth, Math.floor(screen.columns / 2));
   const widths = columns.map((column) => {
-    const lines = rows.flatMap((row) => grid.cells[row]![column] ?? [grid.filler]);
+    const lines = rows.flatMap((row) => grid.cells[row]![column] ?? [grid.filler(row, column)]);
     const texts = [grid.columns[column]!.text, ...lines.map(({ text }) => text)];
     const needed = longest(texts.flatMap((text) => fitLines(text, preferredWidth)));
     // A single column takes what is left, so that it always fits.
@@ -103,7 +103,7 @@ function renderPart(grid: Grid, part: Part, screen: Screen): string[] {
   const headings = part.columns.map((column): GridLine[] => [{ text: grid.columns[column]!.text, style: 'bold' }]);
   const body = part.rows.map((row) => [
     [{ text: grid.rows[row]!.text }],
-    ...part.columns.map((column) => grid.cells[row]![column] ?? [grid.filler]),
+    ...part.columns.map((column) => grid.cells[row]![column] ?? [grid.filler(row, column)]),
   ]);
   return [[[], ...headings], ...body].flatMap((cells) => renderRow(cells, [part.labelWidth, ...part.widths], screen));
 }
@@ -112,7 +112,7 @@ const transpose = ({ rows, columns, cells, filler }: Grid): Grid => ({
   rows: columns,
   columns: rows,
   cells: columns.map((_, column) => cells.map((row) => row[column])),
-  filler,
+  filler: (row, column) => filler(column, row),
 });
 
 export function renderGrid(grid: Grid, screen: Screen): string[] {

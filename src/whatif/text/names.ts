@@ -9,7 +9,7 @@ const qualifiedName = ({ namespace, name }: ObjectName, usualNamespace: string |
 /** "Deployment web", or "Deployment shop/web" outside the default namespace. */
 export const objectText = (object: ObjectName): string => `${object.kind} ${qualifiedName(object, 'default')}`;
 
-function describe(disruption: Disruption, workloadText: (workload: ObjectName) => string): string {
+function phrase(disruption: Disruption, workloadText: (workload: ObjectName) => string): string {
   switch (disruption.type) {
     case 'deletePod':
       if (disruption.workload.kind === 'Pod') return `Delete ${objectText(disruption.workload)}`;
@@ -33,7 +33,7 @@ function describe(disruption: Disruption, workloadText: (workload: ObjectName) =
 
 const joinDisruptions = (texts: readonly string[]) => texts.join(' + ') || 'Before any disruption';
 
-export const disruptionText = (disruption: Disruption): string => describe(disruption, objectText);
+export const disruptionText = (disruption: Disruption): string => phrase(disruption, objectText);
 
 /** The heading of a row. */
 export const disruptionsText = (disruptions: readonly Disruption[]): string =>
@@ -55,6 +55,6 @@ export function labelsFor({ services, workloads }: Pick<Report, 'services' | 'wo
   }
   return {
     object,
-    disruptions: (disruptions) => joinDisruptions(disruptions.map((each) => describe(each, workload))),
+    disruptions: (disruptions) => joinDisruptions(disruptions.map((each) => phrase(each, workload))),
   };
 }

@@ -3,9 +3,9 @@
 import { formatList } from '../../explain/explanation.ts';
 import { groupBy } from '../../lib/group-by.ts';
 import { compareReports, isSameApplication } from '../compare.ts';
-import type { Report } from '../report.ts';
+import type { Cell, Report } from '../report.ts';
 import type { ObjectName } from '../scenario.ts';
-import { type BadCell, badCells } from './bad-cells.ts';
+import { type BadCell, badCells, isDownOrStuck } from './bad-cells.ts';
 import { causeText, fieldText } from './cause-text.ts';
 import { comparisonText, transitionText } from './change-text.ts';
 import { assumedText, modelText, reasonText, subjectOf } from './model-text.ts';
@@ -43,15 +43,21 @@ function rangesText(ascending: readonly number[]): string {
   return ranges.map(({ first, last }) => (first === last ? `${first}` : `${first}-${last}`)).join(', ');
 }
 
+/** The causes beyond the first of a cell that is only reduced are about its pods, not about its dead traffic. */
+const shownCauses = (cell: Cell) => (isDownOrStuck(cell) ? cell.causes : cell.causes.slice(0, 1));
+
 /** Each explanation once, under the fields and the cells that it applies to. */
 function causeLines(bad: readonly BadCell[], screen: Screen): string[] {
-  const all = bad.flatMap(({ number, cell }) => cell.causes.map((cause) => ({ number, cause })));
-  const blocks = [...groupBy(all, ({ cause }) => causeText(cause))].map(([explanation, explained]) => {
-    const byField = groupBy(explained, ({ cause }) => fieldText(cause));
-    const fields = [...byField].map(([field, cells]) => `[${rangesText(cells.map(({ number }) => number))}] ${field}`);
+  const all = bad.flatMap(({ number, cell }) => shownCauses(cell).map((cause) => ({ number, cause })));
+  return [...groupBy(all, ({ cause }) => causeText(cause))].flatMap(([explanation, explained]) => {
+    // Without a field to edit, one line can name all objects.
+    const byField = groupBy(explained, ({ cause }) => cause.field && fieldText(cause));
+    const fields = [...byField.values()].map((cells) => {
+      const subjects = new Set(cells.map(({ cause }) => fieldText(cause)));
+      return `[${rangesText(cells.map(({ number }) => number))}] ${formatList([...subjects])}`;
+    });
     return [...fields.flatMap((text) => paragraph(text, screen)), ...paragraph(explanation, screen, { indent: 4 })];
   });
-  return blocks.flat();
 }
 
 /** A list with one item for all objects of which the same is said. */

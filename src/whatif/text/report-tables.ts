@@ -5,10 +5,17 @@ import { compareStrings } from '../../lib/compare-strings.ts';
 import { groupBy } from '../../lib/group-by.ts';
 import { pluralize } from '../../lib/pluralize.ts';
 import { columnsOf, rowKey } from '../compare.ts';
-import type { Cell, Disruption, Report, Row, Verdict } from '../report.ts';
+import { type Cell, type Disruption, failsFromStart, type Report, type Row, type Verdict } from '../report.ts';
 import { keyOf, type ObjectName } from '../scenario.ts';
-import { type BadCell, isDownOrStuck, newFindingTest } from './bad-cells.ts';
-import { cellText, currentPlacementText, deadTrafficText, seedsText } from './cell-text.ts';
+import { type BadCell, isDownOrStuck } from './bad-cells.ts';
+import {
+  cellText,
+  currentPlacementText,
+  deadTrafficDuration,
+  deadTrafficText,
+  notJudgedText,
+  seedsText,
+} from './cell-text.ts';
 import { type GridLine, renderGrid } from './grid.ts';
 import { labelsFor } from './names.ts';
 import { paragraph, type Screen, type Style, separated } from './terminal-text.ts';
@@ -27,26 +34,30 @@ const applicationOf = ({ namespace, name }: ObjectName) => `${namespace}/${name}
 
 interface Table {
   rows: readonly Row[];
-  /** Undefined if the cell has nothing to show. `number` is its mark, such as " [3]", or empty. */
-  linesOf(cell: Cell, number: string, row: Row, column: string): GridLine[] | undefined;
+  /** Undefined if the cell has nothing to show. `mark` is its number, such as " [3]", or empty. */
+  linesOf(cell: Cell, mark: string): GridLine[] | undefined;
   filler: string;
 }
 
 export function renderTables(report: Report, bad: readonly BadCell[], screen: Screen): string[] {
   const labels = labelsFor(report);
   const columns = columnsOf(report).sort((a, b) => compareStrings(applicationOf(a), applicationOf(b)));
+  const isJudged = columns.map((object) => !failsFromStart(report, keyOf(object)));
   const marks = new Map(bad.map(({ cell, number }) => [cell, ` [${number}]`]));
 
   function render({ rows, linesOf, filler }: Table): string[] {
     const cellAt = (row: Row, column: string) => {
       const cell = row.cells[column];
-      return cell && linesOf(cell, marks.get(cell) ?? '', row, column);
+      return cell && linesOf(cell, marks.get(cell) ?? '');
     };
     const grid = {
       rows: rows.map(({ disruptions }) => ({ text: labels.disruptions(disruptions), group: groupOf(disruptions) })),
       columns: columns.map((object) => ({ text: labels.object(object), group: applicationOf(object) })),
       cells: rows.map((row) => columns.map((object) => cellAt(row, keyOf(object)))),
-      filler: { text: filler, style: 'dim' as const },
+      filler: (_row: number, column: number): GridLine => ({
+        text: isJudged[column] ? filler : notJudgedText,
+        style: 'dim',
+      }),
     };
     return renderGrid(grid, screen);
   }
@@ -82,20 +93,27 @@ export function renderTables(report: Report, bad: readonly BadCell[], screen: Sc
     const quietColumns = columns
       .filter((object) => !singles.some(({ cells }) => isAffected(cells[keyOf(object)])))
       .map(labels.object);
+    const unjudged = columns.filter((_, index) => !isJudged[index]).map(labels.object);
     const sentences = [];
-    if (quietRows.length > 0) sentences.push(`Everything is unaffected by: ${quietRows.join(', ')}.`);
+    if (unjudged.length > 0) {
+      const names = formatList(unjudged, unjudged.length);
+      sentences.push(`Failing before any disruption, and so not judged where no cell is shown: ${names}.`);
+    }
+    const hasJudged = unjudged.length < columns.length;
+    if (hasJudged && quietRows.length > 0) sentences.push(`No effect: ${quietRows.join(', ')}.`);
     if (quietColumns.length > 0) {
       sentences.push(`Unaffected by any one disruption: ${formatList(quietColumns, quietColumns.length)}.`);
     }
-    if (quietRows.length < singles.length) sentences.push('A cell that is not shown is unaffected.');
+    if (hasJudged && quietRows.length < singles.length)
+      sentences.push('Any other cell that is not shown is unaffected.');
     return sentences.flatMap((text) => paragraph(text, screen));
   }
 
   function deadTrafficTable(): string[] {
     const table = render({
       rows: singles,
-      linesOf: ({ deadTrafficSeconds }, mark) =>
-        deadTrafficSeconds > 0 ? [{ text: `${deadTrafficSeconds} s${mark}`, style: 'yellow' }] : undefined,
+      linesOf: (cell, mark) =>
+        cell.deadTrafficSeconds > 0 ? [{ text: deadTrafficDuration(cell) + mark, style: 'yellow' }] : undefined,
       filler: 'none',
     });
     if (table.length === 0) return [];
@@ -106,11 +124,10 @@ export function renderTables(report: Report, bad: readonly BadCell[], screen: Sc
   function pairTable(): string[] {
     const pairs = report.rows.filter(({ disruptions }) => disruptions.length === 2);
     if (pairs.length === 0) return [];
-    const isNewFinding = newFindingTest(report);
     const table = render({
       rows: pairs,
-      linesOf(cell, mark, row, column) {
-        if (mark === '' || !isNewFinding(row, column)) return undefined;
+      linesOf(cell, mark) {
+        if (mark === '') return undefined;
         const deadTraffic = deadTrafficText(cell);
         return [...verdictLines(cell, mark), ...(deadTraffic ? [{ text: deadTraffic }] : [])];
       },

@@ -1,0 +1,56 @@
+// How PodDisruptionBudgets blocked a drain, or failed to slow it down.
+
+import type { Pod, PodDisruptionBudget } from '../../api/generated/types.ts';
+import { matches } from '../../api/selection/requirement.ts';
+import { podDisruptionBudgets } from '../../client/index.ts';
+import type { Cause, DecidingField } from './cause.ts';
+import { allPods, fieldOf, type Subject } from './subject.ts';
+
+const budgetsNear = ({ evidence, name }: Subject) =>
+  evidence.world.all(podDisruptionBudgets).filter(({ metadata }) => metadata.namespace === name.namespace);
+
+const selects = ({ metadata, spec }: PodDisruptionBudget, pod: Pod) =>
+  metadata.namespace === pod.metadata.namespace && !!spec?.selector && matches(spec.selector, pod.metadata.labels);
+
+function budgetField(budget: PodDisruptionBudget, path: string): DecidingField {
+  const { namespace, name } = budget.metadata;
+  return fieldOf({ kind: 'PodDisruptionBudget', namespace, name }, budget, path);
+}
+
+const limitField = (budget: PodDisruptionBudget) =>
+  budgetField(budget, budget.spec?.maxUnavailable === undefined ? 'spec.minAvailable' : 'spec.maxUnavailable');
+
+/** Why the eviction of one of the workload's pods was refused for good. */
+export function blockedDrainCause(subject: Subject): Cause | undefined {
+  const refused = allPods(subject).find(({ pod }) => subject.evidence.refusedEvictions.includes(pod.metadata.uid!));
+  if (!refused) return undefined;
+  const [budget, ...others] = budgetsNear(subject).filter((each) => selects(each, refused.pod));
+  if (!budget) return undefined;
+  if (others.length > 0) {
+    const names = others.map(({ metadata }) => metadata.name);
+    return { type: 'overlappingBudgets', others: names, ...budgetField(budget, 'spec.selector') };
+  }
+  const { desiredHealthy = 0, expectedPods = 0 } = budget.status ?? {};
+  return { type: desiredHealthy >= expectedPods ? 'budgetBlocks' : 'budgetAwaitsPods', ...limitField(budget) };
+}
+
+/** Whether a budget that selects nothing was probably written for this workload. */
+function isMeantFor({ evidence, name, podLabels }: Subject, { metadata, spec }: PodDisruptionBudget): boolean {
+  const isOnlyWorkload =
+    evidence.scenario.workloads.filter(({ namespace }) => namespace === name.namespace).length === 1;
+  const values = Object.values(spec?.selector?.matchLabels ?? {});
+  const sharesLabelValue = Object.values(podLabels).some((value) => values.includes(value));
+  return isOnlyWorkload || metadata.name.includes(name.name) || sharesLabelValue;
+}
+
+/** Why a drain could evict `pod` and all other replicas before any replacement was ready. */
+export function missingProtectionCause(subject: Subject, pod: Pod): Cause {
+  const budgets = budgetsNear(subject);
+  const covering = budgets.find((budget) => selects(budget, pod));
+  if (covering) return { type: 'budgetTooLoose', ...limitField(covering) };
+  const selectsNothing = (budget: PodDisruptionBudget) =>
+    !subject.evidence.history.pods.some((other) => selects(budget, other.pod));
+  const mistaken = budgets.find((budget) => selectsNothing(budget) && isMeantFor(subject, budget));
+  if (mistaken) return { type: 'budgetSelectsNothing', ...budgetField(mistaken, 'spec.selector') };
+  return { type: 'noBudget', object: subject.name };
+}

@@ -1,0 +1,81 @@
+// Why a workload had no working pod for a while.
+
+import type { Deployment } from '../../api/generated/types.ts';
+import { keyOf } from '../scenario.ts';
+import { missingProtectionCause } from './budget-causes.ts';
+import type { Cause } from './cause.ts';
+import type { PodHistory } from './history.ts';
+import { confinementCause, placementCause } from './placement-causes.ts';
+import { earlyReadinessCause } from './probe-causes.ts';
+import { isOnLostNode, podField, type Subject, subjectOfPod, workloadField } from './subject.ts';
+import { hasSingleNodeVolume } from './volume-causes.ts';
+
+type Fate = 'lost' | 'preempted' | 'drained' | 'replaced' | 'deleted';
+
+const wasPreempted = ({ pod }: PodHistory) =>
+  pod.status?.conditions?.some(({ type, reason }) => type === 'DisruptionTarget' && reason === 'PreemptionByScheduler');
+
+function fateOf(subject: Subject, victim: PodHistory): Fate {
+  if (isOnLostNode(subject, victim)) return 'lost';
+  if (wasPreempted(victim)) return 'preempted';
+  if (subject.disruptedNodes.has(victim.pod.spec.nodeName ?? '')) return 'drained';
+  return subject.isRolledOut ? 'replaced' : 'deleted';
+}
+
+export function preemptionCause(subject: Subject): Cause | undefined {
+  const victim = subject.oldPods.find(wasPreempted)?.pod;
+  if (!victim) return undefined;
+  const preemptor = subject.evidence.history.pods.find(({ existed, pod }) => {
+    const node = pod.spec.nodeName ?? pod.status?.nominatedNodeName;
+    return !existed && node === victim.spec.nodeName && (pod.spec.priority ?? 0) > (victim.spec.priority ?? 0);
+  });
+  const by = preemptor && subjectOfPod(subject.evidence, preemptor)?.name;
+  const isOther = by && keyOf(by) !== keyOf(subject.name);
+  return { type: 'preempted', ...(isOther && { by }), ...podField(subject, 'priorityClassName') };
+}
+
+export const maxUnavailablePath = ({ name }: Subject): string =>
+  `spec.${name.kind === 'Deployment' ? 'strategy' : 'updateStrategy'}.rollingUpdate.maxUnavailable`;
+
+function strategyCause(subject: Subject, victims: readonly PodHistory[]): Cause {
+  if ((subject.object as Deployment).spec.strategy?.type === 'Recreate') {
+    const field = workloadField(subject, 'spec.strategy.type');
+    return { type: 'recreate', hasSingleNodeVolume: hasSingleNodeVolume(subject, victims[0]!), ...field };
+  }
+  if (subject.name.kind === 'StatefulSet' && victims.length === 1) return replicasCause(subject, victims);
+  return { type: 'maxUnavailable', ...workloadField(subject, maxUnavailablePath(subject)) };
+}
+
+function replicasCause(subject: Subject, victims: readonly PodHistory[]): Cause {
+  // A DaemonSet has as many pods as there are nodes for it.
+  if (subject.name.kind === 'DaemonSet') return confinementCause(subject) ?? { type: 'fewNodes', object: subject.name };
+  const replicas = workloadField(subject, 'spec.replicas');
+  if (victims.length > 1) return { type: 'tooFewReplicas', ...replicas };
+  return { type: 'singleReplica', hasSingleNodeVolume: hasSingleNodeVolume(subject, victims[0]!), ...replicas };
+}
+
+export function outageCauses(subject: Subject): (Cause | undefined)[] {
+  const victims = subject.oldPods.filter(({ servingAt }) => servingAt === 0);
+  if (victims.length === 0 || subject.name.kind === 'Pod') return [];
+  const lastStop = Math.max(...victims.map(({ stoppedAt = Number.POSITIVE_INFINITY }) => stoppedAt));
+  const lastDeletion = Math.max(...victims.map(({ deletedAt = Number.POSITIVE_INFINITY }) => deletedAt));
+  const fates = new Set(victims.map((victim) => fateOf(subject, victim)));
+
+  // The rollout or drain did wait for a ready replacement, which did not serve yet.
+  const waited = subject.newPods.some(({ readyAt }) => readyAt !== undefined && readyAt <= lastDeletion);
+  const earlyReadiness = waited && !fates.has('lost') ? earlyReadinessCause(subject) : undefined;
+  if (earlyReadiness) return [earlyReadiness];
+  if (lastStop === Number.POSITIVE_INFINITY) return [];
+
+  const isOnly = (...kinds: Fate[]) => [...fates].every((fate) => kinds.includes(fate));
+  if (isOnly('preempted')) return [preemptionCause(subject)];
+  if (isOnly('replaced')) return [strategyCause(subject, victims)];
+  if (fates.has('replaced')) return [strategyCause(subject, victims), replicasCause(subject, victims)];
+  if (!isOnly('lost', 'drained') || subject.name.kind === 'DaemonSet') {
+    return [preemptionCause(subject), replicasCause(subject, victims)];
+  }
+  // More replicas do not help while they can only run on the same nodes.
+  if (victims.length === 1) return [confinementCause(subject), replicasCause(subject, victims)];
+  const protection = isOnly('drained') ? missingProtectionCause(subject, victims[0]!.pod) : undefined;
+  return [protection, placementCause(subject, victims)];
+}

@@ -1,0 +1,119 @@
+// The causes that lie between a Service and its pods.
+
+import type { Service } from '../../api/generated/types.ts';
+import { matches } from '../../api/selection/requirement.ts';
+import { groupBy } from '../../lib/group-by.ts';
+import type { Cause } from './cause.ts';
+import type { Evidence } from './evidence.ts';
+import type { PodHistory } from './history.ts';
+import { earlyReadinessCause } from './probe-causes.ts';
+import {
+  allPods,
+  availableNodes,
+  containerField,
+  fieldOf,
+  isOnLostNode,
+  podsOf,
+  type Subject,
+  subjectOf,
+} from './subject.ts';
+
+const serviceField = ({ column }: Evidence, service: Service, path: string) => fieldOf(column, service, path);
+
+/** The workloads whose pods a Service selects. */
+export function backendsOf(evidence: Evidence, service: Service): Subject[] {
+  const selector = { matchLabels: service.spec?.selector };
+  return evidence.scenario.workloads.flatMap((workload) => {
+    if (workload.namespace !== service.metadata.namespace) return [];
+    // A selector may name a label that only the pods have, such as a StatefulSet's pod name.
+    const pods = podsOf(evidence, workload);
+    const selected = pods.filter(({ pod }) => matches(selector, pod.metadata.labels));
+    if (pods.length > 0 && selected.length === 0) return [];
+    const subject = subjectOf(evidence, workload);
+    return subject && (selected.length > 0 || matches(selector, subject.podLabels)) ? [subject] : [];
+  });
+}
+
+/** Why a port has no endpoints, however healthy the pods are. */
+export function wiringCause(evidence: Evidence, service: Service, backends: readonly Subject[]): Cause | undefined {
+  if (backends.length === 0) return { type: 'serviceSelector', ...serviceField(evidence, service, 'spec.selector') };
+  const containers = backends.flatMap(({ podSpec }) => [...podSpec.containers, ...(podSpec.initContainers ?? [])]);
+  const portNames = new Set(containers.flatMap(({ ports = [] }) => ports.map(({ name }) => name)));
+  const ports = service.spec?.ports ?? [];
+  const index = ports.findIndex(({ targetPort }) => typeof targetPort === 'string' && !portNames.has(targetPort));
+  if (index < 0) return undefined;
+  return { type: 'targetPort', ...serviceField(evidence, service, `spec.ports[${index}].targetPort`) };
+}
+
+/** Whether one of the pods worked at every moment. */
+export function alwaysHadWorkingPod({ history }: Evidence, pods: readonly PodHistory[]): boolean {
+  const spans = pods.flatMap(({ servingAt, readyAt, stoppedAt = Number.POSITIVE_INFINITY }) => {
+    if (servingAt === undefined || readyAt === undefined) return [];
+    return [{ from: Math.max(servingAt, readyAt), to: stoppedAt }];
+  });
+  let coveredUntil = 0;
+  for (const { from, to } of spans.sort((a, b) => a.from - b.from)) {
+    if (from <= coveredUntil) coveredUntil = Math.max(coveredUntil, to);
+  }
+  return coveredUntil > history.durationMs;
+}
+
+/** Why a Service was down although one of its workloads' pods worked. */
+export function narrowSelectorCause(
+  evidence: Evidence,
+  service: Service,
+  pods: readonly PodHistory[],
+): Cause | undefined {
+  const isSelected = ({ pod }: PodHistory) => matches({ matchLabels: service.spec?.selector }, pod.metadata.labels);
+  if (pods.every(isSelected)) return undefined;
+  return { type: 'narrowSelector', ...serviceField(evidence, service, 'spec.selector') };
+}
+
+/** A node that was not disrupted itself lost its last endpoint. */
+export function localPolicyCause(
+  evidence: Evidence,
+  service: Service,
+  backends: readonly Subject[],
+): Cause | undefined {
+  const policies = ['internalTrafficPolicy', 'externalTrafficPolicy'] as const;
+  const local = policies.find((policy) => service.spec?.[policy] === 'Local');
+  if (!local || !backends[0]) return undefined;
+  const byNode = groupBy(backends.flatMap(allPods), ({ pod }) => pod.spec.nodeName);
+  const lostEndpoint = availableNodes(backends[0]).some(({ metadata }) => {
+    const pods = byNode.get(metadata.name) ?? [];
+    return pods.some(({ servingAt }) => servingAt === 0) && !alwaysHadWorkingPod(evidence, pods);
+  });
+  return lostEndpoint ? { type: 'localTrafficPolicy', ...serviceField(evidence, service, `spec.${local}`) } : undefined;
+}
+
+function noPreStopCause(subject: Subject): Cause | undefined {
+  const stoppedAtOnce = ({ deletedAt, stoppedAt }: PodHistory) =>
+    deletedAt !== undefined && stoppedAt !== undefined && Math.abs(stoppedAt - deletedAt) < 1000;
+  const container = subject.podSpec.containers.find(({ lifecycle }) => !lifecycle?.preStop);
+  if (!container || !subject.oldPods.some(stoppedAtOnce)) return undefined;
+  return { type: 'noPreStop', ...containerField(subject, container, 'lifecycle.preStop') };
+}
+
+/** Why requests went to a pod that did not serve. */
+export function deadTrafficCauses(evidence: Evidence, service: Service, backends: readonly Subject[]): Cause[] {
+  if (evidence.outcome.deadTrafficSeconds === 0) return [];
+  const causes: Cause[] = [];
+  const publishesAll = service.spec?.publishNotReadyAddresses;
+  if (publishesAll) {
+    causes.push({
+      type: 'publishNotReadyAddresses',
+      ...serviceField(evidence, service, 'spec.publishNotReadyAddresses'),
+    });
+  }
+  causes.push(...backends.flatMap((subject) => earlyReadinessCause(subject) ?? []));
+
+  const withLostPod = backends.find((subject) => subject.oldPods.some((old) => isOnLostNode(subject, old)));
+  if (withLostPod && !publishesAll) {
+    const types = { none: 'nodeFailureDetection', temporary: 'controlPlaneDown', permanent: 'quorumLost' } as const;
+    causes.push({ type: types[withLostPod.losses.controlPlane], object: evidence.column });
+  }
+  // With no pod left to take the requests, a hook would change nothing.
+  return causes.length > 0 || evidence.outcome.verdict === 'down'
+    ? causes
+    : backends.flatMap((subject) => noPreStopCause(subject) ?? []);
+}

@@ -1,0 +1,443 @@
+// Applications with one weakness each: the causes that an experiment must find, and the edit that they advise.
+
+import type { PodSpec } from '../../api/generated/types.ts';
+import type { KubeObject } from '../../kubectl/object.ts';
+import type { Cause } from '../causes/cause.ts';
+import type { Disruption } from '../report.ts';
+import {
+  barePod,
+  budget,
+  claim,
+  claimSpec,
+  daemonSet,
+  deployment,
+  node,
+  object,
+  type ScenarioOptions,
+  service,
+  statefulSet,
+  type WorkloadOptions,
+} from './scenarios.ts';
+
+export interface CauseCase {
+  title: string;
+  objects: KubeObject[];
+  options?: ScenarioOptions;
+  disruptions: Disruption[];
+  /** Such as Service/web. */
+  column: string;
+  /** All of them, in order. */
+  causes: (Pick<Cause, 'type'> & Record<string, unknown>)[];
+  /** Omitted if no edit helps. */
+  fixed?: Partial<Pick<CauseCase, 'objects' | 'options' | 'column' | 'disruptions'>>;
+}
+
+const named = (kind: string, name = 'web') => ({ kind, namespace: 'default', name });
+const lose: Disruption[] = [{ type: 'loseNode', node: 'node-1' }];
+const drain: Disruption[] = [{ type: 'drainNode', node: 'node-1' }];
+const rollout = (kind = 'Deployment'): Disruption[] => [{ type: 'rollout', workload: named(kind) }];
+const deletePod = (kind = 'Deployment'): Disruption[] => [{ type: 'deletePod', workload: named(kind) }];
+
+const web = (options: WorkloadOptions = {}, serviceSpec: object = {}) => [
+  deployment('web', options),
+  service('web', serviceSpec),
+];
+const on = (...numbers: number[]) => ({ placement: { web: numbers.map((number) => `node-${number}`) } });
+const inPod = (path: string) => `spec.template.spec.${path}`;
+
+const hostname = 'kubernetes.io/hostname';
+const zone = 'topology.kubernetes.io/zone';
+const required = 'requiredDuringSchedulingIgnoredDuringExecution';
+const term = (app: string) => ({ topologyKey: hostname, labelSelector: { matchLabels: { app } } });
+const spread = (overrides: object = {}): Partial<PodSpec> => ({
+  topologySpreadConstraints: [{ ...term('web'), maxSkew: 1, whenUnsatisfiable: 'DoNotSchedule', ...overrides }],
+});
+const honorTaints = { nodeTaintsPolicy: 'Honor' };
+const antiAffinity = { affinity: { podAntiAffinity: { [required]: [term('web')] } } };
+const mountsData = { volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }] };
+const volumeMounts = [{ name: 'data', mountPath: '/data' }];
+const withData = (options: WorkloadOptions = {}) => web({ pod: mountsData, container: { volumeMounts }, ...options });
+const cpu = (cores: string) => ({ resources: { requests: { cpu: cores } } });
+const rolling = (rollingUpdate: object) => ({ strategy: { rollingUpdate } });
+const recreate = { strategy: { type: 'Recreate' } };
+const httpGet = { path: '/', port: 80 };
+const unreachable = { key: 'node.kubernetes.io/unreachable', operator: 'Exists', effect: 'NoExecute' } as const;
+
+/** Lost pods are replaced at once, which keeps an experiment short. */
+const impatient = { tolerations: [{ ...unreachable, tolerationSeconds: 0 }] };
+const deadTraffic = { type: 'nodeFailureDetection' } as const;
+
+/** Two replicas on node-1, which the scheduler separates once they have a required constraint. */
+function together(title: string, pod: Partial<PodSpec>, ...causes: CauseCase['causes']): CauseCase {
+  return {
+    title,
+    objects: web({ replicas: 2, pod: { ...impatient, ...pod } }),
+    options: on(1, 1),
+    disruptions: lose,
+    column: 'Service/web',
+    causes: [...causes, deadTraffic],
+    fixed: { objects: web({ replicas: 2, pod: { ...impatient, ...spread(honorTaints) } }), options: {} },
+  };
+}
+
+const zoned = ['a', 'a', 'b'].map((name, i) => node(`node-${i + 1}`, { labels: { [zone]: name } }));
+
+const placementCases: CauseCase[] = [
+  {
+    title: 'one replica',
+    objects: web(),
+    disruptions: deletePod(),
+    column: 'Service/web',
+    causes: [{ type: 'singleReplica', object: named('Deployment'), field: 'spec.replicas', value: 1 }],
+    fixed: { objects: web({ replicas: 2 }) },
+  },
+  {
+    title: 'a bare pod',
+    objects: [barePod('web')],
+    disruptions: deletePod('Pod'),
+    column: 'Pod/web',
+    causes: [{ type: 'barePod', object: named('Pod') }],
+    fixed: { objects: web(), column: 'Deployment/web', disruptions: deletePod() },
+  },
+  together('no spreading', {}, { type: 'notSpread', flaw: 'missing', field: inPod('topologySpreadConstraints') }),
+  together('preferred spreading', spread({ whenUnsatisfiable: 'ScheduleAnyway' }), {
+    type: 'notSpread',
+    flaw: 'preferred',
+    value: 'ScheduleAnyway',
+  }),
+  together('a constraint that selects nothing', spread(term('wbe')), {
+    type: 'notSpread',
+    flaw: 'selectsOtherPods',
+    field: inPod('topologySpreadConstraints[0].labelSelector'),
+  }),
+  together('a large maxSkew', spread({ maxSkew: 2 }), { type: 'notSpread', flaw: 'allowsSkew', value: 2 }),
+  together(
+    'pod affinity',
+    { affinity: { podAffinity: { [required]: [term('web')] } } },
+    { type: 'drawnTogether' },
+    { type: 'unschedulable', rule: 'podAffinity' },
+  ),
+  together(
+    'a nodeSelector for one node',
+    { nodeSelector: { [hostname]: 'node-1' } },
+    { type: 'confinedToNodes', field: inPod('nodeSelector') },
+  ),
+  {
+    title: 'replicas in one zone',
+    objects: web({ replicas: 2, pod: { ...impatient, ...antiAffinity } }),
+    options: { nodes: zoned, ...on(1, 2) },
+    disruptions: [{ type: 'loseZone', zone: 'a', nodes: ['node-1', 'node-2'] }],
+    column: 'Service/web',
+    causes: [{ type: 'notSpread', domain: 'zone', flaw: 'otherTopology' }, { type: 'unschedulable' }, deadTraffic],
+    fixed: {
+      objects: web({ replicas: 2, pod: { ...impatient, ...spread({ topologyKey: zone }) } }),
+      options: { nodes: zoned },
+    },
+  },
+];
+
+const rolloutCases: CauseCase[] = [
+  {
+    title: 'Recreate, with a program that ignores SIGTERM',
+    objects: web({ replicas: 2, spec: recreate }),
+    options: { timing: { shutdownMs: 60_000 } },
+    disruptions: rollout(),
+    column: 'Service/web',
+    causes: [
+      { type: 'recreate', field: 'spec.strategy.type', value: 'Recreate' },
+      { type: 'slowTermination', value: 30 },
+    ],
+    fixed: { objects: web({ replicas: 2 }) },
+  },
+  {
+    title: 'maxUnavailable in a bad rollout',
+    objects: web({ spec: rolling({ maxUnavailable: 1 }) }),
+    disruptions: [{ type: 'badRollout', workload: named('Deployment') }],
+    column: 'Service/web',
+    causes: [{ type: 'maxUnavailable', field: 'spec.strategy.rollingUpdate.maxUnavailable', value: 1 }],
+    fixed: { objects: web({ spec: rolling({ maxUnavailable: 0 }) }) },
+  },
+  {
+    title: 'a surge pod that anti-affinity keeps out',
+    objects: web({ replicas: 3, pod: antiAffinity }),
+    disruptions: rollout(),
+    column: 'Deployment/web',
+    causes: [
+      { type: 'rolloutDeadlock', value: '25%' },
+      { type: 'unschedulable', rule: 'podAntiAffinity' },
+    ],
+    fixed: { objects: web({ replicas: 3, pod: antiAffinity, spec: rolling({ maxUnavailable: 1 }) }) },
+  },
+  {
+    title: 'a quota without room for the surge pod',
+    objects: [object('v1', 'ResourceQuota', 'team', { spec: { hard: { pods: '1' } } }), ...web()],
+    disruptions: rollout(),
+    column: 'Deployment/web',
+    causes: [
+      { type: 'rolloutDeadlock' },
+      { type: 'quota', object: named('ResourceQuota', 'team'), field: 'spec.hard.pods', value: '1' },
+    ],
+    fixed: { objects: [object('v1', 'ResourceQuota', 'team', { spec: { hard: { pods: '2' } } }), ...web()] },
+  },
+];
+
+const slowStart = { timing: { startupMs: 40_000 } };
+
+const probeCases: CauseCase[] = [
+  {
+    title: 'no readiness probe',
+    objects: web({ replicas: 2, container: { readinessProbe: undefined } }),
+    options: slowStart,
+    disruptions: rollout(),
+    column: 'Service/web',
+    causes: [{ type: 'noReadinessProbe', field: inPod('containers[0].readinessProbe') }],
+    fixed: { objects: web({ replicas: 2 }) },
+  },
+  {
+    title: 'a liveness probe that fails during start-up',
+    objects: web({ container: { livenessProbe: { httpGet } } }),
+    options: slowStart,
+    disruptions: [],
+    column: 'Service/web',
+    causes: [{ type: 'livenessKills', field: inPod('containers[0].livenessProbe') }],
+    fixed: {
+      objects: web({ container: { livenessProbe: { httpGet }, startupProbe: { httpGet, failureThreshold: 9 } } }),
+    },
+  },
+  {
+    title: 'a long initial delay',
+    objects: web({ container: { readinessProbe: { httpGet, initialDelaySeconds: 60 } } }),
+    disruptions: deletePod(),
+    column: 'Service/web',
+    causes: [{ type: 'singleReplica' }, { type: 'lateProbe', value: 60 }],
+    fixed: { objects: web() },
+  },
+];
+
+function drained(title: string, budgets: KubeObject[], column: string, causes: CauseCase['causes']): CauseCase {
+  const objects = web({ replicas: 2 });
+  const fixed = { objects: [...objects, budget('web', { maxUnavailable: 1 })] };
+  return { title, objects: [...objects, ...budgets], options: on(1, 1), disruptions: drain, column, causes, fixed };
+}
+
+const budgetCases: CauseCase[] = [
+  drained('no budget', [], 'Service/web', [{ type: 'noBudget' }, { type: 'notSpread' }]),
+  drained(
+    'a budget that selects nothing',
+    [budget('web', { minAvailable: 1, selector: { matchLabels: { app: 'wbe' } } })],
+    'Service/web',
+    [{ type: 'budgetSelectsNothing', object: named('PodDisruptionBudget') }, { type: 'notSpread' }],
+  ),
+  drained('a budget that allows too much', [budget('web', { maxUnavailable: '51%' })], 'Service/web', [
+    { type: 'budgetTooLoose', field: 'spec.maxUnavailable', value: '51%' },
+    { type: 'notSpread' },
+  ]),
+  drained('a budget that allows nothing', [budget('web', { minAvailable: 2 })], 'Deployment/web', [
+    { type: 'budgetBlocks', field: 'spec.minAvailable', value: 2 },
+  ]),
+  drained(
+    'two budgets',
+    [budget('web', { minAvailable: 1 }), budget('zone', { minAvailable: 1, selector: {} })],
+    'Deployment/web',
+    [{ type: 'overlappingBudgets', others: ['zone'] }],
+  ),
+];
+
+const localVolume = object('v1', 'PersistentVolume', 'disk', {
+  spec: {
+    capacity: { storage: '1Gi' },
+    accessModes: ['ReadWriteOnce'],
+    local: { path: '/mnt/disk' },
+    nodeAffinity: {
+      required: { nodeSelectorTerms: [{ matchExpressions: [{ key: hostname, operator: 'In', values: ['node-1'] }] }] },
+    },
+  },
+});
+const recreatedWithData = { pod: { ...mountsData, ...impatient }, spec: recreate };
+
+const recoveryCases: CauseCase[] = [
+  {
+    title: 'the default tolerationSeconds',
+    objects: web(),
+    options: on(1),
+    disruptions: lose,
+    column: 'Service/web',
+    causes: [{ type: 'singleReplica' }, { type: 'evictionDelay', seconds: 300, isDefault: true }, deadTraffic],
+    fixed: { objects: web({ pod: impatient }) },
+  },
+  {
+    title: 'a toleration of everything',
+    objects: web({ replicas: 2, pod: { tolerations: [{ operator: 'Exists' }] } }),
+    options: on(1, 2),
+    disruptions: lose,
+    column: 'Deployment/web',
+    causes: [{ type: 'neverEvicted', field: inPod('tolerations[0]') }],
+    fixed: { objects: web({ replicas: 2, pod: impatient }) },
+  },
+  {
+    title: 'a StatefulSet on a lost node',
+    objects: [statefulSet('web', { replicas: 2, pod: impatient })],
+    options: on(1, 2),
+    disruptions: lose,
+    column: 'StatefulSet/web',
+    causes: [{ type: 'statefulPodOnLostNode' }],
+    fixed: { objects: web({ replicas: 2, pod: impatient }), column: 'Deployment/web' },
+  },
+  {
+    title: 'OrderedReady',
+    objects: [statefulSet('web', { replicas: 3 })],
+    options: { ...on(1, 2, 1), ...slowStart },
+    disruptions: drain,
+    column: 'StatefulSet/web',
+    causes: [{ type: 'orderedReady', value: 'OrderedReady' }],
+  },
+  {
+    title: 'a volume that is attached to a lost node',
+    objects: [claim('data'), ...withData(recreatedWithData)],
+    options: on(1),
+    disruptions: lose,
+    column: 'Deployment/web',
+    causes: [
+      { type: 'volumeOnLostNode', object: named('PersistentVolumeClaim', 'data'), value: ['ReadWriteOnce'] },
+      { type: 'singleReplica', hasSingleNodeVolume: true },
+    ],
+    fixed: { objects: web({ pod: impatient }) },
+  },
+  {
+    title: 'a volume that the old pod holds in a rolling update',
+    objects: [claim('data'), ...withData({ pod: { ...mountsData, ...antiAffinity } })],
+    disruptions: rollout(),
+    column: 'Deployment/web',
+    causes: [{ type: 'volumeHeldByOldPod', claim: 'data', value: 'RollingUpdate' }],
+    fixed: { objects: [claim('data'), ...withData({ pod: { ...mountsData, ...antiAffinity }, spec: recreate })] },
+  },
+  {
+    title: 'a local volume',
+    objects: [localVolume, claim('data', { storageClassName: '' }), ...withData()],
+    disruptions: drain,
+    column: 'Deployment/web',
+    causes: [
+      { type: 'volumeNodeAffinity', object: { name: 'disk' }, field: 'spec.nodeAffinity' },
+      { type: 'singleReplica' },
+    ],
+    fixed: { objects: [claim('data'), ...withData()], options: on(1) },
+  },
+  {
+    title: "a StatefulSet's claim that nothing provisions",
+    objects: [
+      statefulSet('web', {
+        spec: { volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: claimSpec({ storageClassName: '' }) }] },
+      }),
+    ],
+    disruptions: [],
+    column: 'StatefulSet/web',
+    causes: [{ type: 'unboundClaim', field: 'spec.volumeClaimTemplates[0].spec.storageClassName' }],
+  },
+];
+
+/** One replica on each node, of which the drained one fits nowhere else. */
+function crowded(title: string, options: WorkloadOptions, cause: object, relaxed: WorkloadOptions = {}): CauseCase {
+  return {
+    title,
+    objects: web({ replicas: 3, ...options }),
+    options: on(1, 2, 3),
+    disruptions: drain,
+    column: 'Deployment/web',
+    causes: [{ type: 'unschedulable', ...cause }],
+    fixed: { objects: web({ replicas: 3, ...relaxed }) },
+  };
+}
+
+const taintedNodes = [node('node-1'), node('node-2', { taints: [{ key: 'gpu', effect: 'NoSchedule' }] })];
+const important = object('scheduling.k8s.io/v1', 'PriorityClass', 'important', { value: 1000 });
+const api = deployment('api', { container: cpu('3'), pod: { priorityClassName: 'important' } });
+
+const schedulingCases: CauseCase[] = [
+  crowded(
+    'requests',
+    { container: cpu('3') },
+    { rule: 'requests', field: inPod('containers[0].resources.requests.cpu'), value: '3' },
+    { container: cpu('2') },
+  ),
+  crowded('anti-affinity', { pod: antiAffinity }, { rule: 'podAntiAffinity' }, { pod: spread(honorTaints) }),
+  crowded('a spread constraint', { pod: spread() }, { rule: 'topologySpread' }, { pod: spread(honorTaints) }),
+  crowded(
+    'a hostPort',
+    { container: { ports: [{ containerPort: 80, hostPort: 80 }] } },
+    { rule: 'hostPort', value: 80 },
+  ),
+  {
+    title: 'a taint',
+    objects: web(),
+    options: { nodes: taintedNodes },
+    disruptions: drain,
+    column: 'Deployment/web',
+    causes: [{ type: 'unschedulable', rule: 'taint', field: inPod('tolerations') }, { type: 'singleReplica' }],
+    fixed: { objects: web({ pod: { tolerations: [{ key: 'gpu', operator: 'Exists' }] } }) },
+  },
+  {
+    title: 'preemption',
+    objects: [important, api, ...web({ container: cpu('3') })],
+    options: { nodes: 2, placement: { api: ['node-1'], web: ['node-2'] } },
+    disruptions: drain,
+    column: 'Service/web',
+    causes: [
+      { type: 'preempted', by: named('Deployment', 'api'), field: inPod('priorityClassName') },
+      { type: 'unschedulable', rule: 'requests' },
+    ],
+    fixed: { objects: [important, api, ...web({ container: cpu('3'), pod: { priorityClassName: 'important' } })] },
+  },
+];
+
+const serviceCases: CauseCase[] = [
+  {
+    title: 'a selector that matches nothing',
+    objects: web({}, { selector: { app: 'wbe' } }),
+    disruptions: [],
+    column: 'Service/web',
+    causes: [{ type: 'serviceSelector', object: named('Service'), value: { app: 'wbe' } }],
+    fixed: { objects: web() },
+  },
+  {
+    title: 'a named targetPort that no container has',
+    objects: web({}, { ports: [{ port: 80, targetPort: 'http' }] }),
+    disruptions: [],
+    column: 'Service/web',
+    causes: [{ type: 'targetPort', field: 'spec.ports[0].targetPort', value: 'http' }],
+    fixed: { objects: web() },
+  },
+  {
+    title: 'publishNotReadyAddresses',
+    objects: web({ replicas: 2 }, { publishNotReadyAddresses: true }),
+    options: slowStart,
+    disruptions: deletePod(),
+    column: 'Service/web',
+    causes: [{ type: 'publishNotReadyAddresses', value: true }],
+    fixed: { objects: web({ replicas: 2 }) },
+  },
+  {
+    title: 'the traffic policy Local',
+    objects: [daemonSet('web'), service('web', { internalTrafficPolicy: 'Local' })],
+    disruptions: deletePod('DaemonSet'),
+    column: 'Service/web',
+    causes: [{ type: 'localTrafficPolicy', field: 'spec.internalTrafficPolicy' }],
+  },
+  {
+    title: 'dead traffic until a node is NotReady',
+    objects: web({ replicas: 2, pod: impatient }),
+    options: on(1, 2),
+    disruptions: lose,
+    column: 'Service/web',
+    causes: [deadTraffic],
+  },
+];
+
+export const causeCases = [
+  ...placementCases,
+  ...rolloutCases,
+  ...probeCases,
+  ...budgetCases,
+  ...recoveryCases,
+  ...schedulingCases,
+  ...serviceCases,
+];
