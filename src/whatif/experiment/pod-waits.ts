@@ -1,11 +1,12 @@
 // How long Kubernetes may leave a pod as it is and still act on it afterwards. These are upper bounds: they cost time
 // only if the pod never changes again.
 
-import type { Container, Node, Pod, Probe } from '../../api/generated/types.ts';
+import type { Node, Pod } from '../../api/generated/types.ts';
 import { timingAnnotations } from '../../api/helpers/simulated-timing.ts';
 import { parseDuration, parseTime } from '../../api/time.ts';
 import { maxRestarts } from '../../controllers/shared/pods.ts';
 import { secondsOnNode, untilEviction } from '../../controllers/tainteviction/toleration.ts';
+import { containerDelayMs } from '../simulation/settle.ts';
 
 /** Simulated containers behave the same at each start, so one that has failed this often will not recover. */
 const maxStarts = 3;
@@ -29,21 +30,10 @@ export function startupBoundMs({ metadata, spec }: Pod): number {
   const simulated = Object.values(timingAnnotations).map(
     (name) => parseDuration(metadata.annotations?.[name] ?? '') ?? 0,
   );
-  const delays = [...(spec.initContainers ?? []), ...spec.containers].map((each) => delaySecondsOf(each) * 1000);
+  const delays = [...(spec.initContainers ?? []), ...spec.containers].map(containerDelayMs);
   // A container that fails its liveness probe may use its grace period.
   const graceMs = (spec.terminationGracePeriodSeconds ?? 0) * 1000;
   return [...simulated, ...delays].reduce((total, ms) => total + ms, graceMs + startMarginMs);
-}
-
-function delaySecondsOf({ startupProbe, readinessProbe, lifecycle }: Container): number {
-  const hookSeconds = lifecycle?.postStart?.sleep?.seconds ?? 0;
-  return hookSeconds + secondsToPass(startupProbe) + secondsToPass(readinessProbe);
-}
-
-function secondsToPass(probe: Probe | undefined): number {
-  if (!probe) return 0;
-  const { initialDelaySeconds = 0, periodSeconds = 10, timeoutSeconds = 1, successThreshold = 1 } = probe;
-  return initialDelaySeconds + (periodSeconds + timeoutSeconds) * (successThreshold + 1);
 }
 
 /** The time at which the node's NoExecute taints evict the pod, or undefined if it tolerates them for ever. */
