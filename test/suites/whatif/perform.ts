@@ -5,13 +5,17 @@ import { disrupt } from './disrupt.ts';
 import { measureService, measureWorkload } from './measure.ts';
 import { listWorkloads, nameOf } from './objects.ts';
 import { observe } from './observe.ts';
-import type { Outcome } from './outcome.ts';
+import type { Column, Outcome } from './outcome.ts';
 import type { Trial } from './trials.ts';
 
 const baselineMs = 5000;
 
-/** Returns the outcomes in the order of the trial's cells. */
-export async function perform(cluster: AddonCluster, trial: Trial, targets: string[]): Promise<Outcome[]> {
+interface Measurement {
+  column: Column;
+  outcome: Outcome;
+}
+
+export async function perform(cluster: AddonCluster, trial: Trial, targets: string[]): Promise<Measurement[]> {
   const columns = trial.cells.map(({ column }) => column);
   const services = columns.filter((column) => column.startsWith('Service/')).map(nameOf);
   const stop = await observe(cluster, services);
@@ -28,6 +32,7 @@ export async function perform(cluster: AddonCluster, trial: Trial, targets: stri
 
   return columns.map((column) => {
     const workload = workloads.find((each) => each.column === column);
-    return workload ? measureWorkload(workload, trial, recording, start) : measureService(nameOf(column), recording);
+    if (workload) return { column, outcome: measureWorkload(workload, trial, recording, start) };
+    return { column, outcome: measureService(nameOf(column), recording) };
   });
 }
