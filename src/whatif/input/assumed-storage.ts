@@ -80,12 +80,16 @@ function adoptVolume(volume: PersistentVolume): Finding {
 class Storage {
   readonly #classes: StorageClass[];
   readonly #volumes: Map<PersistentVolume, Finding>;
+  /** The volumes that a PVC asks for by name. */
+  readonly #namedVolumes: Set<string | undefined>;
   readonly #generatedNodes: readonly ScenarioNode[] | undefined;
 
   constructor(objects: readonly KubeObject[], generatedNodes: readonly ScenarioNode[] | undefined) {
     this.#classes = ofKind(objects, 'StorageClass');
     const volumes = ofKind<PersistentVolume>(objects, 'PersistentVolume');
     this.#volumes = new Map(volumes.map((volume) => [volume, adoptVolume(volume)]));
+    const claims = ofKind<PersistentVolumeClaim>(objects, 'PersistentVolumeClaim');
+    this.#namedVolumes = new Set(claims.map(({ spec }) => spec.volumeName));
     this.#generatedNodes = generatedNodes;
   }
 
@@ -98,16 +102,13 @@ class Storage {
     const named = metadata?.annotations?.[betaClassAnnotation] ?? spec.storageClassName;
     const className = named ?? this.#classes.findLast(isDefault)?.metadata.name;
     delete metadata?.annotations?.[betaClassAnnotation];
-    // Without a default class, a claim that names none takes a volume that has none.
-    spec.storageClassName = className ?? '';
 
-    const volumes = [...this.#volumes.keys()].filter((volume) =>
-      spec.volumeName
-        ? volume.metadata.name === spec.volumeName
-        : (volume.spec.storageClassName ?? '') === spec.storageClassName &&
-          !this.#isReservedForAnother(volume, metadata),
-    );
-    if (volumes[0]) return this.#findingFor(volumes);
+    const volumes = [...this.#volumes.keys()].filter((volume) => this.#mayBind({ metadata, spec }, className, volume));
+    if (volumes[0]) {
+      // A claim binds only to a volume of its own class.
+      spec.storageClassName = className ?? volumes[0].spec.storageClassName ?? '';
+      return this.#findingFor(volumes);
+    }
 
     const storageClass = this.#classes.find((each) => each.metadata.name === className);
     const provisioner = storageClass?.provisioner;
@@ -117,7 +118,10 @@ class Storage {
     }
     delete spec.volumeName;
     delete spec.selector;
-    if (isBuiltInDriver(provisioner) || provisioner === localPathProvisioner) return {};
+    if (isBuiltInDriver(provisioner) || provisioner === localPathProvisioner) {
+      spec.storageClassName = className;
+      return {};
+    }
 
     const isShare = isShareable({ spec } as PersistentVolumeClaim);
     spec.storageClassName = isShare ? shareClass : diskClass;
@@ -126,9 +130,14 @@ class Storage {
     };
   }
 
-  #isReservedForAnother({ spec: { claimRef } }: PersistentVolume, claim: Claim['metadata']): boolean {
-    const isTemplate = claim?.namespace === undefined;
-    return !isTemplate && claimRef !== undefined && claimRef.name !== claim?.name;
+  #mayBind({ metadata = {}, spec }: Claim, className: string | undefined, volume: PersistentVolume): boolean {
+    if (spec.volumeName) return volume.metadata.name === spec.volumeName;
+    const reservedFor = volume.spec.claimRef?.name;
+    // A template has no namespace, and its name starts those of its claims.
+    if (reservedFor)
+      return metadata.namespace ? reservedFor === metadata.name : reservedFor.startsWith(`${metadata.name}-`);
+    // Nearly every cluster has a default class, so a claim without a class gets a new volume.
+    return (volume.spec.storageClassName ?? '') === className && !this.#namedVolumes.has(volume.metadata.name);
   }
 
   #findingFor(volumes: readonly PersistentVolume[]): Finding {

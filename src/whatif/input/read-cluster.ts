@@ -4,7 +4,7 @@ import type { CoreV1Event, Node, Pod } from '../../api/generated/types.ts';
 import { isPodTerminal } from '../../api/helpers/phase.ts';
 import { parseTime } from '../../api/time.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
-import { allNodes } from '../../cluster/config/config.ts';
+import { allNodes, rackAnnotation } from '../../cluster/config/config.ts';
 import { Flags } from '../../command/flags.ts';
 import { listExportable } from '../../kubectl/export/objects.ts';
 import { globalFlags, Kube } from '../../kubectl/kube.ts';
@@ -62,7 +62,7 @@ export async function readCluster(cluster: SourceCluster, signal?: AbortSignal):
   const nodes = nodeObjects
     .filter((node) => !isNodeDown(node))
     .map((node) => {
-      const rack = racks.get(node.metadata.name);
+      const rack = racks.get(node.metadata.name) ?? node.metadata.annotations?.[rackAnnotation];
       return { ...copyNode(node), ...(rack && { rack }) };
     });
   if (nodes.length === 0) throw new InputError('the cluster has no node that is Ready');

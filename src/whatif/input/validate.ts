@@ -14,7 +14,7 @@ import { groupBy } from '../../lib/group-by.ts';
 import { openEmptyWorld } from '../simulation/empty-world.ts';
 import { apiIo } from './api-io.ts';
 import { dependenciesOf, namespaceObject, placeholderFor } from './dependencies.ts';
-import { hasKind } from './workloads.ts';
+import { hasKind, ofKind } from './workloads.ts';
 
 /** Services are stored so that two cannot take the same node port. */
 const storedKinds = ['Namespace', 'CustomResourceDefinition', 'PriorityClass', 'RuntimeClass', 'Service'];
@@ -27,9 +27,11 @@ const reactionMs = 200;
 const builtInGroups = new Set(resources.map(({ group }) => group));
 
 /** The group of a custom resource has a dot. Without its CustomResourceDefinition, nothing can be said about it. */
-function canBeChecked({ apiVersion }: KubeObject, definedGroups: ReadonlySet<unknown>): boolean {
+function canBeChecked({ apiVersion, kind }: KubeObject, definitions: readonly KubeObject[]): boolean {
   const { group } = groupVersion(apiVersion);
-  return builtInGroups.has(group) || !group.includes('.') || definedGroups.has(group);
+  const definesIt = (definition: KubeObject) =>
+    at(definition, 'spec', 'group') === group && at(definition, 'spec', 'names', 'kind') === kind;
+  return builtInGroups.has(group) || !group.includes('.') || definitions.some(definesIt);
 }
 
 async function create(kube: Kube, { object, source }: FileObject, isStored: boolean): Promise<void> {
@@ -53,15 +55,15 @@ function prerequisitesOf(object: KubeObject): KubeObject[] {
 /** A manifest for each namespace in use, with the file that first names it. */
 function namespacesOf(manifests: readonly FileObject[]): FileObject[] {
   return [...groupBy(manifests, ({ object }) => object.metadata.namespace)].flatMap(([name, [first]]) =>
-    name && first ? [{ object: namespaceObject(name), source: first.source }] : [],
+    typeof name === 'string' && first ? [{ object: namespaceObject(name), source: first.source }] : [],
   );
 }
 
 /** Returns every error, in the order of the manifests. Namespaced objects must have their namespace. */
 export async function validateManifests(manifests: readonly FileObject[]): Promise<string[]> {
-  const definitions = manifests.filter(({ object }) => hasKind(object, 'CustomResourceDefinition'));
-  const definedGroups = new Set(definitions.map(({ object }) => at(object, 'spec', 'group')));
-  const given = manifests.filter(({ object }) => canBeChecked(object, definedGroups));
+  const objects = manifests.map(({ object }) => object);
+  const definitions = ofKind(objects, 'CustomResourceDefinition');
+  const given = manifests.filter(({ object }) => canBeChecked(object, definitions));
   const checked = [...given, ...namespacesOf(given)];
   const isStored = ({ object }: FileObject) => hasKind(object, ...storedKinds);
   const isEarly = (manifest: FileObject) => isStored(manifest) && !manifest.object.metadata.namespace;

@@ -1,0 +1,100 @@
+// `whatif` in the terminal of a simulated cluster, as `drydock check` runs it for a lesson.
+
+import { beforeAll, expect, test, vi } from 'vitest';
+import { singleControlPlane, useSimulatedCluster } from '../../cluster/testing/simulated-cluster.ts';
+import { memoryFiles } from '../../files/memory-files.ts';
+import { createKubeconfig } from '../../kubectl/kubeconfig.ts';
+import { localHost } from '../../whatif/local-host.ts';
+import { manifestText } from '../../whatif/testing/files.ts';
+import { deployment, service } from '../../whatif/testing/scenarios.ts';
+import type { ShellIo } from '../command.ts';
+import { runShell } from '../run-shell.ts';
+
+const { cluster, pass } = useSimulatedCluster(singleControlPlane);
+const { simulation } = cluster;
+const files = memoryFiles({ 'app.yaml': manifestText([deployment('web'), service('web')]) });
+const terminal = {
+  cluster,
+  fetch: cluster.fetch,
+  clock: simulation.env('terminal').clock,
+  config: createKubeconfig(),
+  files,
+};
+const tty = { columns: 100, rows: 30, onResize: () => () => {} };
+
+async function run(line: string, extra: Partial<ShellIo> = {}) {
+  const output = { stdout: '', stderr: '' };
+  const appendTo = (stream: keyof typeof output) => (data: string | Uint8Array) => {
+    output[stream] += typeof data === 'string' ? data : new TextDecoder().decode(data);
+  };
+  const started = simulation.now();
+  const io = { ...terminal, stdout: appendTo('stdout'), stderr: appendTo('stderr'), ...extra };
+  const code = await simulation.finish(runShell(line, io));
+  return { ...output, code, virtualMs: simulation.now() - started };
+}
+
+beforeAll(async () => {
+  expect(await run('whatif')).toMatchObject({ code: 2, stderr: expect.stringContaining('nothing to test') });
+  await run('kubectl apply -f app.yaml');
+  await pass(20);
+}, 60_000);
+
+test('reports a failure, replays its cell, and shows what an edit changed', { timeout: 120_000 }, async () => {
+  const openReplay = vi.fn(async () => ({ title: 'Replay', url: 'http://sandbox.test/' }));
+  const page = { whatif: async () => ({ ...localHost(cluster), openReplay }) };
+  expect((await run('whatif replay 1', page)).stderr).toContain('Run whatif first');
+
+  const first = await run('whatif --seeds=1', page);
+  expect(first).toMatchObject({ code: 1, stderr: '', stdout: expect.stringContaining('whatif replay 1') });
+  expect(first.virtualMs).toBeLessThan(1000);
+  expect(await run('whatif replay 1', page)).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining('sandbox.test'),
+  });
+  const workload = { kind: 'Deployment', namespace: 'default', name: 'web' };
+  expect(openReplay).toHaveBeenCalledWith({
+    disruptions: [{ type: 'deletePod', workload }],
+    column: 'Service/default/web',
+  });
+  expect(await run('whatif replay 99', page)).toMatchObject({ code: 2, stderr: expect.stringContaining('no cell 99') });
+
+  await run('kubectl scale deployment/web --replicas=3');
+  await pass(20);
+  expect(await run('whatif --seeds=1')).toMatchObject({ code: 0, stdout: expect.stringContaining('Better: ') });
+});
+
+test("a pipe is tested on the cluster's nodes, unless a flag describes others", { timeout: 120_000 }, async () => {
+  const onCluster = await run('cat app.yaml | whatif -f - --seeds=1 -o json', { tty });
+  expect(JSON.parse(onCluster.stdout)).toMatchObject({ version: 1, source: 'files', nodes: ['node-1', 'node-2'] });
+  expect(onCluster.stderr).toMatch(/Simulating: 9 of 9\r.\[K$/);
+
+  const alone = await run('whatif -f app.yaml --nodes=1 --seeds=1 -o json');
+  expect(JSON.parse(alone.stdout).nodes).toEqual(['node-1']);
+  expect(alone.virtualMs).toBe(0);
+});
+
+test('Ctrl-C ends the run, and closes the pool', async () => {
+  const interrupt = new AbortController();
+  const host = localHost({});
+  const close = vi.fn();
+  const whatif = async () => ({ ...host, openPool: () => ({ ...host.openPool(), close }) });
+  const stderr = (data: unknown) => String(data).includes('Simulating: 1 of') && interrupt.abort();
+  expect(await run('whatif', { tty, whatif, stderr, signal: interrupt.signal })).toMatchObject({
+    code: 130,
+    stdout: '',
+  });
+  await pass(1);
+  expect(close).toHaveBeenCalled();
+  expect(await host.lastRun()).toBeUndefined();
+});
+
+test.each([
+  ['whatif --fault=2', {}, 'unknown flag: --fault'],
+  ['whatif deploy/web', {}, 'unexpected argument "deploy/web"'],
+  ['whatif -f absent.yaml', {}, 'does not exist'],
+  ['true | whatif -f -', {}, 'the input has no objects'],
+  ['whatif replay', {}, 'expected the number of a cell'],
+  ['whatif', { inExam: true }, 'off during an exam'],
+])('%s exits with 2 (%j)', async (line, extra, message) => {
+  expect(await run(line, extra)).toMatchObject({ code: 2, stdout: '', stderr: expect.stringContaining(message) });
+});

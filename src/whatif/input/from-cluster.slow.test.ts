@@ -1,0 +1,154 @@
+import { beforeAll, expect, test } from 'vitest';
+import type { Pod } from '../../api/generated/types.ts';
+import { timingAnnotations } from '../../api/helpers/simulated-timing.ts';
+import { collectionPath } from '../../api/paths.ts';
+import { findKind } from '../../api/resources.ts';
+import { singleControlPlane, useSimulatedCluster } from '../../cluster/testing/simulated-cluster.ts';
+import { runNested } from '../../env/simulated/nested.ts';
+import { type KubeObject, put } from '../../kubectl/object.ts';
+import { createSimulator } from '../experiment/create-simulator.ts';
+import type { Scenario } from '../scenario.ts';
+import { notModelledOf } from '../testing/files.ts';
+import { claim, claimSpec, deployment, object, service, statefulSet } from '../testing/scenarios.ts';
+import { type ClusterOptions, scenarioFromCluster } from './from-cluster.ts';
+import { conditionTime, observeTiming } from './observed-timing.ts';
+import { readyAt } from './probes.ts';
+
+const racks = [
+  { name: 'rack-a', subnet: '172.18.1.0/24', zone: 'zone-a' },
+  { name: 'rack-b', subnet: '172.18.2.0/24', zone: 'zone-b' },
+];
+const workers = ['rack-a', 'rack-a', 'rack-b'].map((rack) => ({ role: 'worker' as const, rack }));
+const { cluster, pass, send } = useSimulatedCluster({
+  ...singleControlPlane,
+  racks,
+  nodes: [{ role: 'control-plane' }, ...workers],
+});
+
+const copy = (options?: ClusterOptions) => cluster.simulation.finish(scenarioFromCluster(cluster, options));
+const workloadOf = ({ workloads }: Scenario, name: string) => workloads.find((each) => each.name === name);
+const podsOf = async (app: string): Promise<Pod[]> =>
+  (await send('GET', `/api/v1/pods?labelSelector=app=${app}`)).items;
+
+async function create(namespace: string, ...objects: KubeObject[]): Promise<void> {
+  await send('POST', '/api/v1/namespaces', object('v1', 'Namespace', namespace));
+  for (const each of objects) {
+    const resource = findKind(each.apiVersion, each.kind)!;
+    const metadata = { ...each.metadata, namespace: resource.namespaced ? namespace : undefined };
+    await send('POST', collectionPath(resource, namespace), { ...each, metadata });
+  }
+}
+
+beforeAll(async () => {
+  const readinessProbe = { httpGet: { path: '/', port: 80 }, initialDelaySeconds: 2, periodSeconds: 5 };
+  const slow = deployment('slow', { container: { readinessProbe } });
+  const timing = { [timingAnnotations.launchMs]: '3s', [timingAnnotations.startupMs]: '13s' };
+  put(slow, ['spec', 'template', 'metadata', 'annotations'], timing);
+  const volumeClaimTemplates = [{ metadata: { name: 'data' }, spec: claimSpec() }];
+  await create(
+    'shop',
+    object('v1', 'Secret', 'login', { stringData: { password: 'hunter2' } }),
+    deployment('web', { replicas: 2, container: { envFrom: [{ secretRef: { name: 'login' } }] } }),
+    service('web'),
+    slow,
+    statefulSet('db', { replicas: 2, spec: { volumeClaimTemplates } }),
+    object('storage.k8s.io/v1', 'StorageClass', 'local', {
+      provisioner: 'rancher.io/local-path',
+      volumeBindingMode: 'WaitForFirstConsumer',
+    }),
+    claim('files', { storageClassName: 'local' }),
+    deployment('files', { pod: { volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'files' } }] } }),
+  );
+  await create(
+    'broken',
+    deployment('crashing', { container: { image: 'busybox', command: ['false'] } }),
+    service('crashing'),
+    deployment('unconfigured', { container: { envFrom: [{ configMapRef: { name: 'absent' } }] } }),
+    deployment('large', { container: { resources: { requests: { cpu: '99' } } } }),
+    deployment('pinned', { pod: { nodeName: 'node-3' }, container: { resources: { requests: { cpu: '1500m' } } } }),
+  );
+  await pass(90);
+}, 120_000);
+
+test('only reads the cluster, and copies no value of a Secret', async () => {
+  const methods = new Set<string | undefined>();
+  const fetch: typeof cluster.fetch = (path, init) => {
+    methods.add(init?.method);
+    return cluster.fetch(path, init);
+  };
+  const text = JSON.stringify(await cluster.simulation.finish(scenarioFromCluster({ fetch })));
+  expect(methods).toEqual(new Set(['GET']));
+  expect(text).toContain('password');
+  expect(text).not.toMatch(new RegExp(`hunter2|${btoa('hunter2')}|resourceVersion`));
+});
+
+test('lists pods that fail for a reason that the model cannot see, but not those that fit on no node', async () => {
+  const scenario = await copy({ namespace: 'broken' });
+  expect(notModelledOf(scenario)).toEqual([
+    'Deployment/crashing notReady!',
+    'Deployment/unconfigured missingDependency!',
+    'Service/crashing selectsNoModelledPods!',
+  ]);
+  expect(scenario.workloads.map(({ name }) => name)).toEqual(['large', 'pinned']);
+  await expect(copy({ namespace: 'absent' })).rejects.toThrow('namespaces "absent" not found');
+});
+
+test('a node keeps its rack, and loses the requests of the pods that are not copied', async () => {
+  const cpuOf = ({ nodes }: Scenario) => nodes[2]?.allocatable.cpu ?? Number.NaN;
+  const shop = await copy({ namespace: 'shop' });
+  expect(shop.nodes.map(({ rack }) => rack)).toEqual(['rack-a', 'rack-a', 'rack-b']);
+  expect(cpuOf(await copy()) - cpuOf(shop)).toBeCloseTo(1.5);
+});
+
+test("the predicted probes agree with the kubelet's", async () => {
+  const [pod] = await podsOf('slow');
+  const { launchMs = 0, startupMs = 0 } = observeTiming([pod!], new Map());
+  const realMs = conditionTime(pod!, 'Ready') - conditionTime(pod!, 'PodScheduled');
+  expect(startupMs).toBe(16_500);
+  expect(Math.abs(launchMs + readyAt(pod!.spec, startupMs) - realMs)).toBeLessThanOrEqual(1000);
+});
+
+test('annotations win over observation, and flags over both', async () => {
+  const scenario = await copy();
+  expect(workloadOf(scenario, 'slow')?.timing).toEqual({ launchMs: 3000, startupMs: 13_000, shutdownMs: 0 });
+  expect(workloadOf(scenario, 'web')?.timingSource).toBe('observed');
+  const flagged = workloadOf(await copy({ startupMs: 1000, shutdownMs: 2000 }), 'slow');
+  expect(flagged).toMatchObject({
+    timingSource: 'flag',
+    timing: { launchMs: 3000, startupMs: 1000, shutdownMs: 2000 },
+  });
+});
+
+test('the copy has the placement and the volumes, so a local volume keeps its node', async () => {
+  const scenario = await copy({ namespace: 'shop' });
+  expect(workloadOf(scenario, 'db')?.placement).toEqual((await podsOf('db')).map(({ spec }) => spec.nodeName));
+  const node = (await podsOf('files'))[0]?.spec.nodeName ?? '';
+  const simulator = createSimulator();
+  await simulator.load(scenario);
+  for (const seed of [1, 2]) {
+    const before = await runNested(() => simulator.experiment(seed, []));
+    expect(Object.values(before).filter(({ verdict }) => verdict !== 'unaffected')).toEqual([]);
+    const drained = await runNested(() => simulator.experiment(seed, [{ type: 'drainNode', node }]));
+    expect(drained['Deployment/shop/files']?.verdict).toBe('stuck');
+  }
+});
+
+test('a rollout that is stuck on a bad image is not taken to complete', async () => {
+  const spec = { template: { spec: { containers: [{ name: 'app', image: 'busybox', command: ['false'] }] } } };
+  await send('PATCH', '/apis/apps/v1/namespaces/shop/deployments/web', { spec }, 'application/merge-patch+json');
+  await pass(20);
+  expect(notModelledOf(await copy({ namespace: 'shop' }))).toContain('Deployment/web notReady!');
+});
+
+test('copies cordons and taints, and leaves out a node that is down', async () => {
+  const taints = [{ key: 'dedicated', value: 'db', effect: 'NoSchedule' }];
+  await send('PATCH', '/api/v1/nodes/node-1', { spec: { unschedulable: true, taints } });
+  cluster.faults.kill('node-3');
+  await pass(70);
+  const scenario = await copy({ namespace: 'broken' });
+  expect(scenario.nodes).toMatchObject([
+    { name: 'node-1', unschedulable: true, taints },
+    { name: 'node-2', taints: [] },
+  ]);
+  expect(scenario.assumptions).toContainEqual({ object: { kind: 'Node', name: 'node-3' }, type: 'nodeDown' });
+});
