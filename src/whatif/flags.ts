@@ -8,9 +8,9 @@ import type { FileSelection } from './input/read-manifests.ts';
 import type { TimingFlags } from './input/timing.ts';
 import { defaultOptions, type RunOptions } from './report.ts';
 
-const maxSeeds = 100;
+export const maxSeeds = 100;
 const maxBudget = 10_000;
-const maxDurationMs = 30 * 60_000;
+export const maxDurationMs = 30 * 60_000;
 /** Catches a size without its unit. */
 const minNodeMemory = '1Mi';
 
