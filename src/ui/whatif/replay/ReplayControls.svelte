@@ -59,6 +59,10 @@
     >
       Details<Icon name={showsDetails ? 'down' : 'chevron'} size={12} />
     </button>
+    <button type="button" class="link-btn" aria-haspopup="dialog" onclick={() => (dialogs.whatIfOpen = true)}>
+      Table
+    </button>
+    <button type="button" class="link-btn" title="Back to my sandbox" onclick={leave}>Leave</button>
   </p>
   {#if !connection.readOnly}
     <div class="status"><ReplayStatus {session} {plan} /></div>
@@ -74,16 +78,16 @@
           </button>
         {/if}
       {:else if session.stage === 'running'}
-        {@const isIdle = stepping.conductor.paused && stepping.conductor.waiting.length === 0}
+        {@const { paused } = stepping.conductor}
         <button
           type="button"
           class="btn"
-          class:primary={isIdle}
-          title="Fast-forward until a component acts"
-          disabled={clock.forwarding || (stepping.conductor.paused && !isIdle)}
-          onclick={() => session.skipAhead()}
+          class:primary={paused}
+          title={paused ? 'Run the next step, or fast-forward to it' : 'Fast-forward until a component acts'}
+          disabled={clock.forwarding || (paused && stepping.predicting)}
+          onclick={() => session.advance()}
         >
-          <Icon name="forward" size={14} />Skip the wait
+          <Icon name={paused ? 'step' : 'forward'} size={14} />{paused ? 'Next step' : 'Skip the wait'}
         </button>
       {/if}
       {#if session.stage === 'running' || session.stage === 'interrupted' || session.differs}
@@ -97,8 +101,6 @@
           Start over
         </button>
       {/if}
-      <button type="button" class="btn" onclick={() => (dialogs.whatIfOpen = true)}>Table</button>
-      <button type="button" class="btn" onclick={leave}>Leave</button>
     </div>
   {/if}
   {#if session.error}<p class="error" role="alert"><Icon name="warning" size={14} />{session.error}</p>{/if}
@@ -128,7 +130,8 @@
     align-items: center;
     align-self: start;
     justify-content: end;
-    gap: 8px;
+    flex-wrap: wrap;
+    gap: 0 14px;
   }
 
   .model {
@@ -158,23 +161,38 @@
     color: var(--failed);
   }
 
-  /* Banners get a part of a small window, and scroll in it, so the buttons come before what can wait. */
   @media (max-width: 820px) {
-    .replay {
-      grid-template-columns: minmax(0, 1fr);
-    }
-
-    .actions,
+    .subject,
     .links {
-      justify-content: start;
+      grid-column: 1 / -1;
     }
 
     .links {
       order: 1;
+      justify-content: start;
     }
 
     .details {
       order: 2;
+    }
+  }
+
+  @media (max-width: 560px) {
+    .status,
+    .actions {
+      grid-column: 1 / -1;
+    }
+
+    .actions .btn {
+      flex: 1;
+    }
+  }
+
+  /* Banners get a quarter of such a window and scroll in it, so the state and the buttons come first. */
+  @media (max-width: 820px) and (max-height: 480px) {
+    .status,
+    .actions {
+      order: -1;
     }
   }
 </style>

@@ -49,7 +49,7 @@
 <style>
   dl {
     display: grid;
-    grid-template-columns: auto minmax(0, 110ch);
+    grid-template-columns: auto minmax(0, 140ch);
     justify-content: start;
     gap: 4px 12px;
     padding: 6px 0 2px;

@@ -3,9 +3,10 @@
   import { objectText } from '../../../whatif/text/names.ts';
   import { announceChanges } from '../../common/announce-changes.svelte.ts';
   import NamedText from '../../common/NamedText.svelte';
+  import { sandboxes } from '../../sandboxes/sandboxes.svelte.ts';
   import { useFeatures } from '../../state/features.ts';
   import VerdictGlyph from '../VerdictGlyph.svelte';
-  import { liveDetailText, liveStateText, liveVerdict } from './describe.ts';
+  import { liveDetailText, liveStateText, liveVerdict, refusalText } from './describe.ts';
   import type { ReplayPlan } from './plan.ts';
   import type { ReplaySession } from './session.svelte.ts';
 
@@ -14,7 +15,9 @@
   const { live, readiness, stage } = $derived(session);
   const object = $derived(objectText(plan.object));
   const hasDisruption = $derived(plan.disruptions.length > 0);
+  const refusal = $derived(session.refusedEviction ? refusalText(session.refusedEviction) : '');
 
+  announceChanges(() => refusal);
   announceChanges(() => (live ? `${object} is ${liveStateText(live)}.` : ''));
 </script>
 
@@ -25,12 +28,14 @@
       : ''}…
   {:else if stage === 'ready'}
     {stepping.conductor.paused ? 'Paused just before the disruption.' : 'Running, without the disruption so far.'}
+    {#if sandboxes.all[0].disposable}This sandbox is disposable until you edit it.{/if}
   {:else if stage === 'interrupted'}
     The page was reloaded after the disruption, which restarted every node. Start over to see it again.
   {:else if live}
     <VerdictGlyph state={liveVerdict(live)} />
     {hasDisruption ? `After ${live.seconds} s,` : 'Now'}
     <NamedText text={object} /> is <strong>{liveStateText(live)}</strong>: {liveDetailText(live)}
+    {#if refusal}<strong><NamedText text={refusal} /></strong>{/if}
   {/if}
   {#if session.differs && stage !== 'interrupted'}
     <em>The cluster is no longer as in the experiment, so the outcome may differ.</em>

@@ -1,5 +1,7 @@
 // The words of a replay's banner and title.
 
+import { pluralize } from '../../../lib/pluralize.ts';
+import type { RefusedEviction } from '../../../whatif/experiment/evictions.ts';
 import { causeWords, fieldText } from '../../../whatif/text/cause-text.ts';
 import { outcomeText, seedsText } from '../../../whatif/text/cell-text.ts';
 import { modelText } from '../../../whatif/text/model-text.ts';
@@ -34,16 +36,19 @@ export function liveVerdict({ working, soFar }: LiveState): 'unaffected' | 'redu
 /** It has no numbers, so that a change of it can be announced. */
 export function liveStateText(live: LiveState): string {
   const verdict = liveVerdict(live);
-  const state = verdict === 'unaffected' ? 'working' : verdict;
+  const state = verdict === 'unaffected' ? 'up' : verdict;
   return live.hasDeadTraffic ? `${state}, with dead traffic` : state;
 }
 
-/** "0 working pods (1 before). So far: down 42 s, dead traffic 42 s." */
+/** "0 of 1 pod working. So far: down 42 s, dead traffic 42 s." */
 export function liveDetailText({ working, soFar }: LiveState): string {
-  const pods = `${working} working ${working === 1 ? 'pod' : 'pods'} (${soFar.working.before} before).`;
+  const pods = `${working} of ${pluralize(Math.max(working, soFar.working.before), 'pod')} working.`;
   const totals = [
     soFar.downSeconds > 0 && `down ${soFar.downSeconds} s`,
     soFar.deadTrafficSeconds > 0 && `dead traffic ${soFar.deadTrafficSeconds} s`,
   ].filter(Boolean);
   return totals.length > 0 ? `${pods} So far: ${totals.join(', ')}.` : pods;
 }
+
+export const refusalText = ({ namespace, pod }: RefusedEviction): string =>
+  `The drain is blocked: the eviction of ${objectText({ kind: 'Pod', namespace, name: pod })} is refused.`;

@@ -75,7 +75,7 @@ export class LiveOutcome {
     const startTime = this.#now();
     while (!signal.aborted) {
       report({
-        seconds: Math.floor((this.#now() - startTime) / 1000),
+        seconds: Math.round((this.#now() - startTime) / 1000),
         working: meter.working(column),
         hasDeadTraffic: meter.hasDeadTraffic(column),
         soFar: meter.peek(column),

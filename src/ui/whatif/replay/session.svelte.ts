@@ -8,7 +8,8 @@ import { systemRandom } from '../../../env/system-random.ts';
 import { formatTraceparent } from '../../../env/trace.ts';
 import { isYours, type TraceEvent } from '../../../trace/event.ts';
 import { stopsAt } from '../../../trace/stops.ts';
-import { injectDisruptions } from '../../../whatif/experiment/disrupt.ts';
+import { type Injection, injectDisruptions } from '../../../whatif/experiment/disrupt.ts';
+import type { RefusedEviction } from '../../../whatif/experiment/evictions.ts';
 import { sentenceOf } from '../../sandboxes/format.ts';
 import { leaveFor } from '../../sandboxes/sandboxes.svelte.ts';
 import type { Features } from '../../state/features.ts';
@@ -34,6 +35,8 @@ export class ReplaySession {
   stage = $state<Stage>('preparing');
   readiness = $state.raw<Readiness>();
   live = $state.raw<LiveState>();
+  /** An eviction that holds up a drain. */
+  refusedEviction = $state.raw<RefusedEviction>();
   /** The cluster is not as in the experiment, so the outcome may differ. */
   differs = $state(false);
   /** The disruption or a new sandbox is on its way. */
@@ -44,6 +47,7 @@ export class ReplaySession {
   readonly #progress: ReplayProgress;
   /** The traces of the disruption's requests, which are not edits. */
   readonly #ownTraces = new Set<string>();
+  #injection: Injection | undefined;
   #attached: { cluster: Cluster; signal: AbortSignal } | undefined;
 
   constructor(plan: ReplayPlan, progress: ReplayProgress, page: Dependencies) {
@@ -92,14 +96,20 @@ export class ReplaySession {
     if (mode === 'run') cluster.conductor.resume();
     const { faults, clock } = cluster;
     const target = { faults, clock, processes: () => cluster.processes(), fetch: this.#ownFetch(cluster) };
-    await this.#report(injectDisruptions(target, disruptions, { nodes, signal }).done, signal);
+    this.#injection = injectDisruptions(target, disruptions, { nodes, signal });
+    await this.#report(this.#injection.done, signal);
+  }
+
+  /** Runs the pending step or, if there is none, skips the wait for one. */
+  async advance(): Promise<void> {
+    if (!this.#attached || this.#page.clock.forwarding) return;
+    const { cluster, signal } = this.#attached;
+    if (!cluster.conductor.step()) await this.#skipWait(cluster, signal);
   }
 
   /** Fast-forwards until a component acts. A paused cluster then pauses again, before that step. */
-  async skipAhead(): Promise<void> {
+  async #skipWait(cluster: Cluster, signal: AbortSignal): Promise<void> {
     const { breakpoints, clock } = this.#page;
-    if (!this.#attached || clock.forwarding) return;
-    const { cluster, signal } = this.#attached;
     const wasPaused = cluster.conductor.state.paused;
     if (wasPaused) breakpoints.runTo({}, 'a component is about to act');
     // A new fast-forward ends the current one.
@@ -150,6 +160,7 @@ export class ReplaySession {
   #measure(cluster: Cluster, signal: AbortSignal): Promise<void> {
     return new LiveOutcome(cluster, this.#plan, dilatedClock).start(signal, (live) => {
       this.live = live;
+      this.refusedEviction = this.#injection?.refusedEvictions()[0];
     });
   }
 
