@@ -4,11 +4,12 @@
 // Controllers react to a write within milliseconds, so every longer pause is one of the timers below. Only pods that
 // are not yet stable are examined.
 
-import type { Node } from '../../api/generated/types.ts';
+import type { ContainerStatus, Node } from '../../api/generated/types.ts';
 import { isPodTerminal } from '../../api/helpers/phase.ts';
 import { isReady } from '../../api/helpers/readiness.ts';
 import { claimKeysOf } from '../../client/index.ts';
 import { readySince } from '../../controllers/shared/pods.ts';
+import { getOrInsert } from '../../lib/maps.ts';
 import { controlPlaneOutageMs, horizonMs } from '../report.ts';
 import type { Losses } from './losses.ts';
 import type { TrackedPod } from './meter.ts';
@@ -17,6 +18,8 @@ import { cannotStart, evictionTime, startupBoundMs, timeOf } from './pod-waits.t
 const quietMs = 2000;
 /** Added to a time that is read from an object. Timestamps have whole seconds. */
 const marginMs = 5000;
+/** After this many of a workload's pods are rejected while nothing else changes, so will all the others be. */
+const maxRejections = 3;
 
 /** Upper bounds, each from the last change. */
 const waits = {
@@ -30,8 +33,10 @@ const waits = {
   nodeTaint: 20_000,
   /** The attach-detach controller forces a detach after this time. */
   forcedDetach: 6 * 60_000,
-  /** Clients reconnect, and the node controller's grace period passes once. */
-  controlPlaneRecovery: 75_000,
+  /** A kubelet's watch backs off for up to a minute, and again after it finds its resourceVersion expired. */
+  controlPlaneRecovery: 130_000,
+  /** A simulation lets a controller replace a rejected pod every 5 s. */
+  rejectedPod: 10_000,
   /** Nothing will change without a control plane. This is only how long that is observed. */
   withoutControlPlane: 60_000,
   /** A quota notices that a pod on a lost node no longer counts only at its next resync. */
@@ -64,6 +69,8 @@ export class Activity {
   readonly #hopeless = new Set<Readonly<TrackedPod>>();
   /** Pods that did not work from the start, and have had no reason to begin since. */
   readonly #stalled = new Set<Readonly<TrackedPod>>();
+  /** By workload: the pods that kubelets have rejected since anything else changed. */
+  readonly #rejected = new Map<string, Set<Readonly<TrackedPod>>>();
   /** When each claim stopped being used by a pod on a lost node. */
   readonly #releasedClaims = new Map<string, number>();
   /** The latest time at which a quota may gain room. */
@@ -83,6 +90,7 @@ export class Activity {
 
   podChanged(tracked: Readonly<TrackedPod>): void {
     const { pod } = tracked;
+    if (this.#followRejections(tracked)) return;
     this.#stalled.delete(tracked);
     this.#unstable.add(tracked);
     if (pod.metadata.deletionTimestamp) this.#releaseQuota(tracked);
@@ -95,6 +103,7 @@ export class Activity {
   podRemoved(tracked: Readonly<TrackedPod>): void {
     const now = this.#options.now();
     this.#unstable.delete(tracked);
+    if (this.#isFromRejectedWorkload(tracked)) return;
     this.#quotaFreedAt = Math.max(this.#quotaFreedAt ?? now, now);
     if (this.#lostNodeOf(tracked)) for (const claim of claimKeysOf(tracked.pod)) this.#releasedClaims.set(claim, now);
     this.#changed();
@@ -119,6 +128,8 @@ export class Activity {
     if (now < quietAt || this.#options.losses.controlPlane === 'permanent') return quietAt;
     const timers = [...this.#unstable].map((tracked) => this.#timerOf(tracked) ?? now);
     if (this.#options.isDraining()) timers.push(this.#lastChange + waits.drain);
+    const mayBeAdmitted = [...this.#rejected.values()].some(({ size }) => size < maxRejections);
+    if (mayBeAdmitted) timers.push(this.#lastChange + waits.rejectedPod);
     let latest = timers.reduce((a, b) => Math.max(a, b), now);
     if (latest === now && this.#quotaFreedAt !== undefined && this.#options.awaitsQuota())
       latest = this.#quotaFreedAt + waits.quotaRetry;
@@ -126,8 +137,30 @@ export class Activity {
   }
 
   #changed(): void {
+    for (const pods of this.#rejected.values()) pods.clear();
+    this.#prolong();
+  }
+
+  #prolong(): void {
     this.changes++;
     this.#lastChange = Math.max(this.#lastChange, this.#options.now());
+  }
+
+  /** A controller replaces for ever the pods that a kubelet rejects. Returns whether the change may be part of that. */
+  #followRejections(tracked: Readonly<TrackedPod>): boolean {
+    const isRejected = tracked.pod.status?.phase === 'Failed' && !tracked.pod.status.containerStatuses?.some(hasRun);
+    if (isRejected && !tracked.pod.metadata.deletionTimestamp)
+      getOrInsert(this.#rejected, tracked.workload, () => new Set()).add(tracked);
+    if (!this.#isFromRejectedWorkload(tracked)) return false;
+    if (this.#rejected.get(tracked.workload)!.size < maxRejections) {
+      this.#unstable.add(tracked);
+      this.#prolong();
+    }
+    return true;
+  }
+
+  #isFromRejectedWorkload({ workload, pod }: Readonly<TrackedPod>): boolean {
+    return this.#rejected.has(workload) && !pod.status?.containerStatuses?.some(hasRun);
   }
 
   #lostNodeOf({ pod }: Readonly<TrackedPod>): Node | undefined {
@@ -163,6 +196,8 @@ export class Activity {
     if (isReady(node)) return this.#lastChange + waits.nodeFailure;
     // Only its kubelet could finish the deletion.
     if (pod.metadata.deletionTimestamp) return undefined;
+    // Neither a scheduler nor a kubelet has seen it, so its template names the node, for its replacement too.
+    if (!pod.status?.conditions?.length) return undefined;
     const isTainted = node.spec?.taints?.some(({ key, effect }) => key === unreachable && effect === 'NoExecute');
     if (!isTainted) return this.#lastChange + waits.nodeTaint;
     const evictedAt = evictionTime(pod, node, this.#options.now());
@@ -178,6 +213,7 @@ export class Activity {
   }
 }
 
+const hasRun = ({ containerID }: ContainerStatus) => Boolean(containerID);
 const unreachable = 'node.kubernetes.io/unreachable';
 
 /** Whether a pod serves, and Kubernetes knows it. */

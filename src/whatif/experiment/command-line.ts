@@ -1,4 +1,4 @@
-// The commands that perform disruptions. Experiments run the same kubectl arguments that learners are shown.
+// The commands that perform disruptions. Experiments and the lines that learners are shown share their arguments.
 
 import { formatLabelSelector, formatLabels } from '../../api/selection/labels.ts';
 import { shellQuote } from '../../lib/shell-quote.ts';
@@ -25,10 +25,15 @@ export function rolloutArgs(workload: ObjectName): string[] {
   return ['rollout', 'restart', typeAndName(workload), ...inNamespace(workload)];
 }
 
-export function badRolloutArgs(workload: ObjectName, { spec }: Workload): string[] {
-  const { name, image = '' } = spec?.template?.spec?.containers[0] ?? {};
-  const missingImage = image.replace(tagAndDigest, `:${missingTag}`);
-  return ['set', 'image', typeAndName(workload), `${name}=${missingImage}`, ...inNamespace(workload)];
+/** The workload's first container, with an image that cannot be pulled. */
+export function brokenContainerOf({ spec }: Workload): { name: string; image: string } {
+  const { name = '', image = '' } = spec?.template?.spec?.containers[0] ?? {};
+  return { name, image: image.replace(tagAndDigest, `:${missingTag}`) };
+}
+
+function badRolloutArgs(workload: ObjectName, manifest: Workload): string[] {
+  const { name, image } = brokenContainerOf(manifest);
+  return ['set', 'image', typeAndName(workload), `${name}=${image}`, ...inNamespace(workload)];
 }
 
 const kubectl = (args: readonly string[]) => ['kubectl', ...args].map(shellQuote).join(' ');

@@ -1,5 +1,5 @@
 // Performs disruptions, all at once, on a simulated world or on a real cluster. Power is cut through the cluster's
-// faults, and everything else is done by the real kubectl.
+// faults, and pods are deleted, drained and restarted by the real kubectl.
 // Invariants: no request has a timeout, and all waiting is in cluster time, so it also works on a paused cluster.
 
 import type { Pod } from '../../api/generated/types.ts';
@@ -13,7 +13,7 @@ import { groupBy } from '../../lib/group-by.ts';
 import { controlPlaneOutageMs, type Disruption } from '../report.ts';
 import { keyOf, type ObjectName, type ScenarioNode } from '../scenario.ts';
 import type { World } from '../simulation/world.ts';
-import { badRolloutArgs, deletePodArgs, drainArgs, rolloutArgs } from './command-line.ts';
+import { brokenContainerOf, deletePodArgs, drainArgs, rolloutArgs } from './command-line.ts';
 import { EvictionLog, type RefusedEviction } from './evictions.ts';
 import { type Losses, lossesOf } from './losses.ts';
 import { Owners } from './owners.ts';
@@ -43,6 +43,8 @@ export interface Injection {
   refusedEvictions(): RefusedEviction[];
   /** Whether a drain is still evicting pods or waiting for them. */
   isDraining(): boolean;
+  /** Whether a deletion or a rollout has yet to be accepted by the API server. */
+  isSubmitting(): boolean;
 }
 
 /** Returns at once. Nodes and the control plane are already powered off by then. */
@@ -58,6 +60,7 @@ export function injectDisruptions(
   const fetch = evictions.observe((path, init) => target.fetch(path, init));
   const client = new RestClient({ fetch, server: '', userAgent: 'whatif' });
   let activeDrains = 0;
+  let activeRequests = 0;
 
   async function kubectl(args: string[]): Promise<void> {
     let errors = '';
@@ -93,9 +96,12 @@ export function injectDisruptions(
     await Promise.all(deletions.map((args) => kubectl([...args, '--wait=false'])));
   }
 
+  /** Sends the patch of `kubectl set image`, which would first download the OpenAPI document to compute it. */
   async function breakImage(workload: ObjectName): Promise<void> {
-    const object = await client.get(resourceOf(workload.kind), workload, { signal });
-    await kubectl(badRolloutArgs(workload, object));
+    const resource = resourceOf(workload.kind);
+    const container = brokenContainerOf(await client.get(resource, workload, { signal }));
+    const patch = { spec: { template: { spec: { containers: [container] } } } };
+    await client.patch(resource, workload, 'application/strategic-merge-patch+json', patch, { signal });
   }
 
   async function loseControlPlane(): Promise<void> {
@@ -108,15 +114,20 @@ export function injectDisruptions(
   }
 
   const actions: Promise<void>[] = [];
+  function submit(request: Promise<void>): void {
+    activeRequests++;
+    actions.push(request.finally(() => activeRequests--));
+  }
+
   for (const node of losses.nodes) target.faults.kill(node);
   if (losses.controlPlane !== 'none') actions.push(loseControlPlane());
   for (const disruption of disruptions) {
     if (disruption.type === 'drainNode') actions.push(drain(disruption.node));
-    if (disruption.type === 'rollout') actions.push(kubectl(rolloutArgs(disruption.workload)));
-    if (disruption.type === 'badRollout') actions.push(breakImage(disruption.workload));
+    if (disruption.type === 'rollout') submit(kubectl(rolloutArgs(disruption.workload)));
+    if (disruption.type === 'badRollout') submit(breakImage(disruption.workload));
   }
   const deletedFrom = disruptions.flatMap((each) => (each.type === 'deletePod' ? [each.workload] : []));
-  for (const repeats of groupBy(deletedFrom, keyOf).values()) actions.push(deletePods(repeats[0]!, repeats.length));
+  for (const repeats of groupBy(deletedFrom, keyOf).values()) submit(deletePods(repeats[0]!, repeats.length));
 
   const done = Promise.all(actions).then(
     () => {},
@@ -124,7 +135,13 @@ export function injectDisruptions(
       if (!signal?.aborted) throw error;
     },
   );
-  return { losses, done, refusedEvictions: () => evictions.refused(), isDraining: () => activeDrains > 0 };
+  return {
+    losses,
+    done,
+    refusedEvictions: () => evictions.refused(),
+    isDraining: () => activeDrains > 0,
+    isSubmitting: () => activeRequests > 0,
+  };
 }
 
 /** The workload's pods in the order of their deletion: ready ones first, then by name. */

@@ -99,6 +99,8 @@ async function disrupt(
     if (hasFailed) await injection.done;
   }
   unsubscribe();
+  // Otherwise a disruption that never happened would be reported as harmless.
+  if (injection.isSubmitting()) throw new Error('the simulated API server did not respond to a disruption');
 
   const refused = new Set(injection.refusedEvictions().map(({ namespace, pod }) => `${namespace}/${pod}`));
   return [...meter.pods.values()].filter(

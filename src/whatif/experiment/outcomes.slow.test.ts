@@ -381,6 +381,28 @@ const cases: Record<string, Case[]> = {
       workload: stuck,
     },
     {
+      title: 'never completes if the kubelet rejects every extra pod',
+      objects: [
+        deployment('web', { container: { resources: { requests: { cpu: '3' } } }, pod: { nodeName: 'node-1' } }),
+      ],
+      disruptions: [rollout()],
+      service: unaffected,
+      workload: stuck,
+    },
+    {
+      title: 'completes if the kubelet rejects new pods only until the old one has stopped',
+      objects: [
+        deployment('web', {
+          container: { resources: { requests: { cpu: '3' } } },
+          pod: { nodeName: 'node-1' },
+          spec: { strategy: { rollingUpdate: { maxSurge: 0, maxUnavailable: 1 } } },
+        }),
+      ],
+      options: { timing: { shutdownMs: 27_000 } },
+      disruptions: [rollout()],
+      workload: { verdict: 'down', downSeconds: [29, 37] },
+    },
+    {
       title: 'stops at its partition',
       objects: [statefulSet('web', { replicas: 3, spec: { updateStrategy: { rollingUpdate: { partition: 2 } } } })],
       disruptions: [rollout('StatefulSet')],
@@ -419,6 +441,13 @@ const cases: Record<string, Case[]> = {
 
   'a bad rollout': [
     {
+      title: 'with Recreate leaves no pod',
+      objects: [deployment('web', { replicas: 2, spec: recreate })],
+      disruptions: [badRollout()],
+      service: downForGood,
+      workload: stuck,
+    },
+    {
       title: 'stalls while the old pod serves',
       objects: [deployment('web', { container: { image: 'registry.example:5000/web:1.2' } })],
       disruptions: [badRollout()],
@@ -430,13 +459,6 @@ const cases: Record<string, Case[]> = {
       objects: [deployment('web', { replicas: 4 })],
       disruptions: [badRollout()],
       workload: { verdict: 'reduced', working: { before: 4, fewest: 3 }, staysReduced: true },
-    },
-    {
-      title: 'with Recreate leaves no pod',
-      objects: [deployment('web', { replicas: 2, spec: recreate })],
-      disruptions: [badRollout()],
-      service: downForGood,
-      workload: stuck,
     },
     {
       title: 'of a StatefulSet breaks one pod',
