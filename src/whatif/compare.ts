@@ -1,7 +1,7 @@
 // Compares two reports, to show what an edit changed.
 
 import { type Cell, type Disruption, failsFromStart, type Outcome, type Report, verdicts } from './report.ts';
-import { keyOf, type ObjectName } from './scenario.ts';
+import { keyOf, type ObjectName, type PodTiming } from './scenario.ts';
 
 export interface Change {
   disruptions: Disruption[];
@@ -21,6 +21,9 @@ export interface Comparison {
   removedColumns: ObjectName[];
   addedRows: Disruption[][];
   removedRows: Disruption[][];
+  /** Differences between the runs that can change a cell without any edit. */
+  seeds: { before: number; after: number };
+  changedTimings: ObjectName[];
 }
 
 function disruptionKey(disruption: Disruption): string {
@@ -108,6 +111,15 @@ function changedCells(previous: Report, report: Report): Change[] {
 
 const disruptionsOf = ({ rows }: Report) => rows.map(({ disruptions }) => disruptions).filter(({ length }) => length);
 
+function changedTimings(previous: Report, report: Report): ObjectName[] {
+  const timings = new Map(previous.workloads.map((workload) => [keyOf(workload), workload.timing]));
+  return report.workloads.filter((workload) => {
+    const before = timings.get(keyOf(workload)) ?? workload.timing;
+    const differs = (field: keyof PodTiming) => Math.abs(before[field] - workload.timing[field]) > noise.seconds * 1000;
+    return differs('launchMs') || differs('startupMs') || differs('shutdownMs');
+  });
+}
+
 export function compareReports(previous: Report, report: Report): Comparison {
   return {
     changes: changedCells(previous, report),
@@ -115,8 +127,7 @@ export function compareReports(previous: Report, report: Report): Comparison {
     removedColumns: missingFrom(columnsOf(report), columnsOf(previous), keyOf),
     addedRows: missingFrom(disruptionsOf(previous), disruptionsOf(report), rowKey),
     removedRows: missingFrom(disruptionsOf(report), disruptionsOf(previous), rowKey),
+    seeds: { before: previous.seeds, after: report.seeds },
+    changedTimings: changedTimings(previous, report),
   };
 }
-
-export const hasChanges = (comparison: Comparison): boolean =>
-  Object.values(comparison).some((list) => list.length > 0);

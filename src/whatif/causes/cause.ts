@@ -40,7 +40,7 @@ export type SchedulingRule =
 
 type Reason =
   // Why every pod was lost at once.
-  | { type: 'singleReplica'; hasSingleNodeVolume: boolean }
+  | { type: 'singleReplica'; hasSingleNodeVolume?: boolean }
   | { type: 'tooFewReplicas' }
   | { type: 'fewNodes' }
   | { type: 'barePod' }

@@ -24,13 +24,15 @@ type Found = (Cause | undefined)[];
 function workloadCauses(subject: Subject): Found {
   const { verdict, downSeconds, staysDown } = subject.evidence.outcome;
   const { obstacles, delays } = recoveryCauses(subject);
-  if (verdict === 'down') return [...outageCauses(subject), ...obstacles, ...delays];
-  if (verdict !== 'stuck') return [preemptionCause(subject), ...obstacles, ...delays];
-
-  const outage = downSeconds > 0 || staysDown ? outageCauses(subject) : [];
-  // Waiting would not have helped, so of the delays only an order that keeps further pods back matters.
-  const order = delays.filter(({ type }) => type === 'orderedReady');
-  return [blockedDrainCause(subject), preemptionCause(subject), ...obstacles, ...order, ...outage];
+  // Where waiting would not have helped, only an order that keeps further pods back matters.
+  const isPermanent = obstacles.length > 0 && (verdict === 'stuck' || staysDown);
+  const waits = isPermanent ? delays.filter(({ type }) => type === 'orderedReady') : delays;
+  const wasDown = verdict === 'down' || downSeconds > 0 || staysDown;
+  const outage = wasDown ? outageCauses(subject) : [];
+  // What keeps it from recovering matters more than what took it down.
+  const main = isPermanent ? [...obstacles, ...outage] : [...outage, ...obstacles];
+  const blockedDrain = verdict === 'stuck' ? blockedDrainCause(subject) : undefined;
+  return [blockedDrain, preemptionCause(subject), ...main, ...waits];
 }
 
 function serviceCauses(evidence: Evidence): Found {
@@ -51,13 +53,15 @@ function serviceCauses(evidence: Evidence): Found {
   return [narrowSelectorCause(evidence, service, pods), ...deadTraffic, ...obstacles];
 }
 
-/** Keeps the first cause that names each field, or that has no field and is of each type. */
+/** One field is named once, even if it is at work twice. So is a rule and one of its terms. */
 function distinct(found: Found): Cause[] {
   const causes = new Map<string, Cause>();
   for (const cause of found) {
     if (!cause) continue;
-    const key = cause.field === undefined ? cause.type : `${keyOf(cause.object)} ${cause.field}`;
-    if (!causes.has(key)) causes.set(key, cause);
+    const key = cause.field === undefined ? cause.type : `${keyOf(cause.object)} ${cause.field.replace(/\[\d+]$/, '')}`;
+    // That the field keeps a new pod out follows from how it placed the old ones.
+    const explainsMore = cause.type === 'confinedToNodes' || cause.type === 'drawnTogether';
+    if (!causes.has(key) || explainsMore) causes.set(key, cause);
   }
   return [...causes.values()];
 }

@@ -68,14 +68,14 @@ const impatient = { tolerations: [{ ...unreachable, tolerationSeconds: 0 }] };
 const deadTraffic = { type: 'nodeFailureDetection' } as const;
 
 /** Two replicas on node-1, which the scheduler separates once they have a required constraint. */
-function together(title: string, pod: Partial<PodSpec>, ...causes: CauseCase['causes']): CauseCase {
+function together(title: string, pod: Partial<PodSpec>, cause: CauseCase['causes'][number]): CauseCase {
   return {
     title,
     objects: web({ replicas: 2, pod: { ...impatient, ...pod } }),
     options: on(1, 1),
     disruptions: lose,
     column: 'Service/web',
-    causes: [...causes, deadTraffic],
+    causes: [cause, deadTraffic],
     fixed: { objects: web({ replicas: 2, pod: { ...impatient, ...spread(honorTaints) } }), options: {} },
   };
 }
@@ -111,12 +111,7 @@ const placementCases: CauseCase[] = [
     field: inPod('topologySpreadConstraints[0].labelSelector'),
   }),
   together('a large maxSkew', spread({ maxSkew: 2 }), { type: 'notSpread', flaw: 'allowsSkew', value: 2 }),
-  together(
-    'pod affinity',
-    { affinity: { podAffinity: { [required]: [term('web')] } } },
-    { type: 'drawnTogether' },
-    { type: 'unschedulable', rule: 'podAffinity' },
-  ),
+  together('pod affinity', { affinity: { podAffinity: { [required]: [term('web')] } } }, { type: 'drawnTogether' }),
   together(
     'a nodeSelector for one node',
     { nodeSelector: { [hostname]: 'node-1' } },

@@ -11,7 +11,7 @@ export interface CauseWords {
 
 const words = (explanation: string, advice: string): CauseWords => ({ explanation, advice });
 
-const maxValueLength = 120;
+const maxValueLength = 60;
 
 /** "Deployment web, spec.replicas: 1". Only the object, if none of its fields decided the outcome. */
 export function fieldText({ object, field, value }: Cause): string {
@@ -110,7 +110,7 @@ const schedulingWords: Record<SchedulingRule, CauseWords> = {
   ),
 };
 
-function singleReplicaWords(kind: string, hasSingleNodeVolume: boolean): CauseWords {
+function singleReplicaWords(kind: string, hasSingleNodeVolume = false): CauseWords {
   const advice = 'Run at least 2 replicas, on different nodes.';
   if (kind === 'StatefulSet') {
     return words('It has one replica, and a StatefulSet removes a pod before it creates the replacement.', advice);
@@ -245,7 +245,7 @@ export function causeWords(cause: Cause): CauseWords {
     case 'volumeOnLostNode':
       return words(
         'This volume attaches to one node at a time. It stays attached to the lost node for as long as the old pod is Terminating there, so the replacement cannot start.',
-        'Use ReadWriteMany storage. Otherwise an administrator must give the node the taint node.kubernetes.io/out-of-service.',
+        'Use ReadWriteMany storage. Otherwise an administrator must delete the Node or give it the taint node.kubernetes.io/out-of-service.',
       );
     case 'volumeHeldByOldPod':
       return words(

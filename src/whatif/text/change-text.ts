@@ -3,6 +3,7 @@
 import { formatList } from '../../explain/explanation.ts';
 import { pluralize } from '../../lib/pluralize.ts';
 import type { Change, Comparison } from '../compare.ts';
+import type { Disruption } from '../report.ts';
 import { cellText, outcomeText } from './cell-text.ts';
 import { disruptionsText, objectText } from './names.ts';
 
@@ -12,13 +13,13 @@ export function changeText({ direction, before, after }: Change): string {
   return `${direction}, was ${isSameVerdict ? outcomeText(before) : cellText(before)}`;
 }
 
-/** "down 42 s, now reduced". */
+/** "was down 42 s, now reduced". */
 export function transitionText({ before, after }: Change): string {
   const textOf = cellText(before) === cellText(after) ? outcomeText : cellText;
   return `was ${textOf(before)}, now ${textOf(after)}`;
 }
 
-/** "Since the previous run, 3 cells are better and 1 is worse." */
+/** "Since the previous run, 3 cells got better and 1 cell got worse." */
 export function changeSummaryText({ changes }: Comparison): string {
   if (changes.length === 0) return 'No cell has changed since the previous run.';
   const better = changes.filter(({ direction }) => direction === 'better').length;
@@ -29,17 +30,40 @@ export function changeSummaryText({ changes }: Comparison): string {
   return `Since the previous run, ${counts.join(' and ')}.`;
 }
 
-/** The summary, then a sentence for the columns and rows that came or went. */
+/** The single disruptions by name, and the pairs by number. */
+function rowItems(rows: readonly Disruption[][]): string[] {
+  const singles = rows.filter(({ length }) => length === 1).map(disruptionsText);
+  const pairs = rows.length - singles.length;
+  return pairs === 0 ? singles : [pluralize(pairs, 'pair'), ...singles];
+}
+
+/** Why cells may differ although nothing was edited. */
+function otherDifferences({ changes, seeds, changedTimings }: Comparison): string[] {
+  if (changes.length === 0) return [];
+  const sentences = [];
+  if (seeds.before !== seeds.after) {
+    sentences.push(
+      `That run had ${pluralize(seeds.before, 'seed')} and this one ${seeds.after}, which alone can change cells.`,
+    );
+  }
+  if (changedTimings.length > 0) {
+    const names = formatList(changedTimings.map(objectText));
+    sentences.push(`The time to start or exit differs for ${names}, which alone can change cells.`);
+  }
+  return sentences;
+}
+
+/** The summary, then a sentence for each other difference between the runs. */
 export function comparisonText(comparison: Comparison): string[] {
   const { addedColumns, removedColumns, addedRows, removedRows } = comparison;
   const lists = [
     { heading: 'Added', items: addedColumns.map(objectText) },
     { heading: 'Removed, or no longer modelled', items: removedColumns.map(objectText) },
-    { heading: 'Newly tried', items: addedRows.map(disruptionsText) },
-    { heading: 'No longer tried', items: removedRows.map(disruptionsText) },
+    { heading: 'Newly tried', items: rowItems(addedRows) },
+    { heading: 'No longer tried', items: rowItems(removedRows) },
   ];
   const sentences = lists
     .filter(({ items }) => items.length > 0)
     .map(({ heading, items }) => `${heading}: ${formatList(items)}.`);
-  return [changeSummaryText(comparison), ...sentences];
+  return [changeSummaryText(comparison), ...otherDifferences(comparison), ...sentences];
 }

@@ -11,7 +11,7 @@ const seconds = (milliseconds: number) => `${Math.round(milliseconds / 100) / 10
 
 const timingSources: Record<ScenarioWorkload['timingSource'], string> = {
   observed: 'observed in your cluster',
-  flag: 'from --startup',
+  flag: 'as given',
   default: 'assumed',
 };
 
@@ -34,7 +34,11 @@ export function modelText({ workloads }: Pick<Report, 'workloads'>): string[] {
   const startup = `Start-up time: ${perWorkload(workloads, startupText)}.`;
   const isAssumed = workloads.some(({ timingSource }) => timingSource === 'default');
   const shutdown = perWorkload(workloads, ({ timing }) => seconds(timing.shutdownMs));
-  return [scope, isAssumed ? `${startup} Set it with --startup.` : startup, `Time to exit after SIGTERM: ${shutdown}.`];
+  return [
+    scope,
+    isAssumed ? `${startup} You can give the real time (--startup).` : startup,
+    `Time to exit after SIGTERM: ${shutdown}.`,
+  ];
 }
 
 /** Why an object is not modelled, as a sentence that does not name it. */
@@ -93,13 +97,13 @@ export const notModelledText = ({ object, reason }: NotModelled): string =>
   `${objectText(object)}: ${reasonText(reason)}`;
 
 const volumesOf = (storageClass: string | undefined) =>
-  storageClass === undefined ? 'Its storage' : `StorageClass ${storageClass}`;
+  storageClass === undefined ? 'The storage' : `StorageClass ${storageClass}`;
 
 /** What is assumed, as a sentence that does not name the object. */
 export function assumedText(assumption: Assumption): string {
   switch (assumption.type) {
     case 'noReadinessProbe':
-      return 'With no readiness probe, a container is taken to serve as soon as it starts. If it needs time, set --startup.';
+      return 'With no readiness probe, a container is taken to serve as soon as it starts. If it needs time, give a start-up time (--startup).';
     case 'fixedReplicas':
       return `It keeps ${pluralize(assumption.replicas, 'replica')}, because its autoscaler is not simulated.`;
     case 'dependencyExists':
@@ -115,7 +119,7 @@ export function assumedText(assumption: Assumption): string {
     case 'rolloutComplete':
       return 'Its rollout is taken to be complete, so all pods have the current template.';
     case 'zones':
-      return `It is placed by zone, so the nodes are spread over ${pluralize(assumption.zones, 'zone')}. Set the number with --zones.`;
+      return `Pods are placed by zone, so the nodes are spread over ${pluralize(assumption.zones, 'zone')}. Set the number with --zones.`;
     case 'nodeSize':
       return `Every node has ${pluralize(assumption.cpu, 'CPU')} and ${gibibytes(assumption.memoryBytes)} GiB of memory.`;
     case 'nodeDown':

@@ -9,6 +9,9 @@ const qualifiedName = ({ namespace, name }: ObjectName, usualNamespace: string |
 /** "Deployment web", or "Deployment shop/web" outside the default namespace. */
 export const objectText = (object: ObjectName): string => `${object.kind} ${qualifiedName(object, 'default')}`;
 
+/** "zone eu-1a", but "zone-1". */
+const domainText = (kind: string, name: string) => (name.startsWith(kind) ? name : `${kind} ${name}`);
+
 function phrase(disruption: Disruption, workloadText: (workload: ObjectName) => string): string {
   switch (disruption.type) {
     case 'deletePod':
@@ -19,9 +22,9 @@ function phrase(disruption: Disruption, workloadText: (workload: ObjectName) => 
     case 'loseNode':
       return `Lose ${disruption.node}`;
     case 'loseRack':
-      return `Lose rack ${disruption.rack}`;
+      return `Lose ${domainText('rack', disruption.rack)}`;
     case 'loseZone':
-      return `Lose zone ${disruption.zone}`;
+      return `Lose ${domainText('zone', disruption.zone)}`;
     case 'rollout':
       return `Rollout of ${workloadText(disruption.workload)}`;
     case 'badRollout':

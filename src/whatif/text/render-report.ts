@@ -12,7 +12,7 @@ import { assumedText, modelText, reasonText, subjectOf } from './model-text.ts';
 import { labelsFor, objectText } from './names.ts';
 import { renderTables } from './report-tables.ts';
 import { coverageText, summaryText } from './summary-text.ts';
-import { listItem, paragraph, type Screen, type Style, separated } from './terminal-text.ts';
+import { listItem, paragraph, type Screen, type Style, section, separated } from './terminal-text.ts';
 
 export interface RenderOptions {
   /** An earlier report, to show what changed. It is ignored if it is of another application. */
@@ -28,9 +28,6 @@ const minColumns = 36;
 const maxListedChanges = 20;
 
 const resultStyles: Record<Report['result'], Style> = { survives: 'green', inconclusive: 'yellow', fails: 'red' };
-
-const section = (heading: string, lines: readonly string[], screen: Screen) =>
-  lines.length === 0 ? [] : [...paragraph(heading, screen, { style: 'bold' }), ...lines];
 
 /** "1-3, 7" for 1, 2, 3 and 7. */
 function rangesText(ascending: readonly number[]): string {
@@ -49,7 +46,7 @@ const shownCauses = (cell: Cell) => (isDownOrStuck(cell) ? cell.causes : cell.ca
 /** Each explanation once, under the fields and the cells that it applies to. */
 function causeLines(bad: readonly BadCell[], screen: Screen): string[] {
   const all = bad.flatMap(({ number, cell }) => shownCauses(cell).map((cause) => ({ number, cause })));
-  return [...groupBy(all, ({ cause }) => causeText(cause))].flatMap(([explanation, explained]) => {
+  const blocks = [...groupBy(all, ({ cause }) => causeText(cause))].map(([explanation, explained]) => {
     // Without a field to edit, one line can name all objects.
     const byField = groupBy(explained, ({ cause }) => cause.field && fieldText(cause));
     const fields = [...byField.values()].map((cells) => {
@@ -58,6 +55,7 @@ function causeLines(bad: readonly BadCell[], screen: Screen): string[] {
     });
     return [...fields.flatMap((text) => paragraph(text, screen)), ...paragraph(explanation, screen, { indent: 4 })];
   });
+  return separated(blocks);
 }
 
 /** A list with one item for all objects of which the same is said. */
@@ -81,7 +79,7 @@ function changeLines(previous: Report, report: Report, screen: Screen): string[]
   const [summary = '', ...others] = comparisonText(comparison);
   return [
     ...paragraph(summary, screen, { style: 'bold' }),
-    ...[...items, ...others].flatMap((text) => listItem(text, screen)),
+    ...[...others, ...items].flatMap((text) => listItem(text, screen)),
   ];
 }
 

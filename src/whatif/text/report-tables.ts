@@ -1,10 +1,11 @@
 // The tables of a report for a terminal: the verdicts, dead traffic, and the pairs that add something.
+// Invariant: every verdict of a single disruption can be read from the table or from the lists below it.
 
 import { formatList } from '../../explain/explanation.ts';
 import { compareStrings } from '../../lib/compare-strings.ts';
 import { groupBy } from '../../lib/group-by.ts';
 import { pluralize } from '../../lib/pluralize.ts';
-import { columnsOf, rowKey } from '../compare.ts';
+import { columnsOf } from '../compare.ts';
 import { type Cell, type Disruption, failsFromStart, type Report, type Row, type Verdict } from '../report.ts';
 import { keyOf, type ObjectName } from '../scenario.ts';
 import { type BadCell, isDownOrStuck } from './bad-cells.ts';
@@ -16,128 +17,165 @@ import {
   notJudgedText,
   seedsText,
 } from './cell-text.ts';
-import { type GridLine, renderGrid } from './grid.ts';
-import { labelsFor } from './names.ts';
-import { paragraph, type Screen, type Style, separated } from './terminal-text.ts';
+import { type Grid, type GridLine, renderGrid } from './grid.ts';
+import { type Labels, labelsFor } from './names.ts';
+import { listItem, paragraph, type Screen, type Style, section, separated } from './terminal-text.ts';
+
+interface Layout {
+  report: Report;
+  screen: Screen;
+  labels: Labels;
+  /** The rows with at most one disruption, and all columns, in the order in which they are shown. */
+  singles: Row[];
+  columns: ObjectName[];
+  numbers: Map<Cell, number>;
+}
+
+/** In a longer table, the failures would be lost among the reduced cells. */
+const maxTableLines = 90;
 
 const verdictStyles: Record<Verdict, Style> = { unaffected: 'dim', reduced: 'yellow', down: 'red', stuck: 'red' };
 
-/** The disruptions of one workload belong together, as do all drains and all losses. */
+/** The disruptions of one workload belong together, as do all drains, and the losses of each kind. */
 function groupOf([disruption]: readonly Disruption[]): string {
   if (!disruption) return 'start';
-  if ('workload' in disruption) return keyOf(disruption.workload);
-  return disruption.type === 'drainNode' ? 'drains' : 'losses';
+  return 'workload' in disruption ? keyOf(disruption.workload) : disruption.type;
 }
 
 /** A Service usually has the name of its workload, and their columns then look alike. */
 const applicationOf = ({ namespace, name }: ObjectName) => `${namespace}/${name}`;
 
+const everyItem = (items: readonly string[]) => formatList(items, items.length);
+
 interface Table {
   rows: readonly Row[];
-  /** Undefined if the cell has nothing to show. `mark` is its number, such as " [3]", or empty. */
-  linesOf(cell: Cell, mark: string): GridLine[] | undefined;
+  columns: readonly ObjectName[];
+  /** Undefined if the cell has nothing to show. */
+  linesOf(cell: Cell): GridLine[] | undefined;
   filler: string;
 }
 
-export function renderTables(report: Report, bad: readonly BadCell[], screen: Screen): string[] {
-  const labels = labelsFor(report);
-  const columns = columnsOf(report).sort((a, b) => compareStrings(applicationOf(a), applicationOf(b)));
-  const isJudged = columns.map((object) => !failsFromStart(report, keyOf(object)));
-  const marks = new Map(bad.map(({ cell, number }) => [cell, ` [${number}]`]));
+function gridOf({ labels, report }: Layout, { rows, columns, linesOf, filler }: Table): Grid {
+  const fillers = columns.map((object) => (failsFromStart(report, keyOf(object)) ? notJudgedText : filler));
+  const linesAt = ({ cells }: Row, object: ObjectName) => {
+    const cell = cells[keyOf(object)];
+    return cell && linesOf(cell);
+  };
+  return {
+    rows: rows.map(({ disruptions }) => ({ text: labels.disruptions(disruptions), group: groupOf(disruptions) })),
+    columns: columns.map((object) => ({ text: labels.object(object), group: applicationOf(object) })),
+    cells: rows.map((row) => columns.map((object) => linesAt(row, object))),
+    filler: (_row, column) => ({ text: fillers[column]!, style: 'dim' }),
+  };
+}
 
-  function render({ rows, linesOf, filler }: Table): string[] {
-    const cellAt = (row: Row, column: string) => {
-      const cell = row.cells[column];
-      return cell && linesOf(cell, marks.get(cell) ?? '');
-    };
-    const grid = {
-      rows: rows.map(({ disruptions }) => ({ text: labels.disruptions(disruptions), group: groupOf(disruptions) })),
-      columns: columns.map((object) => ({ text: labels.object(object), group: applicationOf(object) })),
-      cells: rows.map((row) => columns.map((object) => cellAt(row, keyOf(object)))),
-      filler: (_row: number, column: number): GridLine => ({
-        text: isJudged[column] ? filler : notJudgedText,
-        style: 'dim',
-      }),
-    };
-    return renderGrid(grid, screen);
-  }
+const numbered = ({ numbers }: Layout, cell: Cell, text: string) =>
+  numbers.has(cell) ? `${text} [${numbers.get(cell)}]` : text;
 
-  function verdictLines(cell: Cell, mark: string): GridLine[] {
-    const notes = [seedsText(cell, report.seeds), currentPlacementText(cell)];
-    // Whether a node holds one of several replicas nearly always depends on the seed.
-    const shownNotes = isDownOrStuck(cell) ? notes.filter((text) => text !== undefined) : [];
-    return [
-      { text: cellText(cell) + mark, style: verdictStyles[cell.verdict] },
-      ...shownNotes.map((text) => ({ text, style: 'dim' as const })),
-    ];
-  }
+function verdictLines(layout: Layout, cell: Cell): GridLine[] {
+  const style = verdictStyles[cell.verdict];
+  // Whether a node holds one of several replicas nearly always depends on the seed, so `reduced` has no notes.
+  if (!isDownOrStuck(cell)) return [{ text: cellText(cell), style }];
+  const notes = [seedsText(cell, layout.report.seeds), currentPlacementText(cell)];
+  return [
+    { text: numbered(layout, cell, cellText(cell)), style },
+    ...notes.filter((text) => text !== undefined).map((text): GridLine => ({ text, style: 'dim' })),
+  ];
+}
 
-  const singleRows = report.rows.filter(({ disruptions }) => disruptions.length < 2);
-  const singles = [...groupBy(singleRows, ({ disruptions }) => groupOf(disruptions)).values()].flat();
-
-  function verdictTable(): string[] {
-    return render({
-      rows: singles,
-      linesOf: (cell, mark) =>
-        cell.verdict === 'unaffected' ? undefined : verdictLines(cell, isDownOrStuck(cell) ? mark : ''),
-      filler: 'unaffected',
+/** One item for the objects that the same related disruptions reduce. */
+function reducedList(layout: Layout, isListed: (row: Row, object: ObjectName) => boolean): string[] {
+  const { singles, columns, labels, screen } = layout;
+  const items = [...groupBy(singles, ({ disruptions }) => groupOf(disruptions)).values()].flatMap((rows) => {
+    const byRows = groupBy(columns, (object) => {
+      const listed = rows.filter((row) => isListed(row, object));
+      return listed.map(({ disruptions }) => labels.disruptions(disruptions)).join(', ');
     });
-  }
+    byRows.delete('');
+    return [...byRows].map(([disruptions, objects]) => `${disruptions}: ${everyItem(objects.map(labels.object))}`);
+  });
+  return items.flatMap((text) => listItem(text, screen));
+}
 
-  /** Names the rows and columns that the table of verdicts omits. */
-  function unaffectedLists(): string[] {
-    const isAffected = (cell: Cell | undefined) => cell !== undefined && cell.verdict !== 'unaffected';
-    const quietRows = singles
-      .filter(({ disruptions, cells }) => disruptions.length > 0 && !Object.values(cells).some(isAffected))
-      .map(({ disruptions }) => labels.disruptions(disruptions));
-    const quietColumns = columns
-      .filter((object) => !singles.some(({ cells }) => isAffected(cells[keyOf(object)])))
-      .map(labels.object);
-    const unjudged = columns.filter((_, index) => !isJudged[index]).map(labels.object);
-    const sentences = [];
-    if (unjudged.length > 0) {
-      const names = formatList(unjudged, unjudged.length);
-      sentences.push(`Failing before any disruption, and so not judged where no cell is shown: ${names}.`);
-    }
-    const hasJudged = unjudged.length < columns.length;
-    if (hasJudged && quietRows.length > 0) sentences.push(`No effect: ${quietRows.join(', ')}.`);
+/** The whole table, unless it is long. Then only its rows and columns with a failure, and lists of the other cells. */
+function verdictBlocks(layout: Layout): string[][] {
+  const { singles, columns, screen } = layout;
+  const linesOf = (cell: Cell) => verdictLines(layout, cell);
+  const whole = renderGrid(gridOf(layout, { rows: singles, columns, linesOf, filler: 'unaffected' }), screen);
+  if (whole.length <= maxTableLines) return [whole];
+
+  const fails = (cell: Cell | undefined) => cell !== undefined && isDownOrStuck(cell);
+  const badRows = singles.filter(({ cells }) => Object.values(cells).some(fails));
+  const badColumns = columns.filter((object) => badRows.some(({ cells }) => fails(cells[keyOf(object)])));
+  const table = gridOf(layout, { rows: badRows, columns: badColumns, linesOf, filler: 'unaffected' });
+  const list = (stays: boolean) =>
+    reducedList(layout, (row, object) => {
+      const cell = row.cells[keyOf(object)];
+      const isInTable = badRows.includes(row) && badColumns.includes(object);
+      return cell !== undefined && !isInTable && Boolean(cell.staysReduced) === stays;
+    });
+  return [
+    renderGrid(table, screen),
+    section('Stays reduced', list(/* stays */ true), screen),
+    section('Reduced for a while', list(/* stays */ false), screen),
+  ];
+}
+
+/** Accounts for the cells that are shown nowhere else. */
+function omissions({ report, singles, columns, labels, screen }: Layout): string[] {
+  const unjudged = columns.filter((object) => failsFromStart(report, keyOf(object)));
+  const quietRows = singles.filter(({ cells }) => Object.keys(cells).length === 0);
+  const quietColumns = columns.filter((object) => !singles.some(({ cells }) => cells[keyOf(object)]));
+  const sentences = [];
+  if (unjudged.length > 0) {
+    const names = everyItem(unjudged.map(labels.object));
+    sentences.push(`Failing before any disruption, and so not judged where no cell is shown: ${names}.`);
+  }
+  if (unjudged.length < columns.length) {
+    const names = quietRows.map(({ disruptions }) => labels.disruptions(disruptions));
+    if (names.length > 0) sentences.push(`No effect in any seed: ${names.join(', ')}.`);
     if (quietColumns.length > 0) {
-      sentences.push(`Unaffected by any one disruption: ${formatList(quietColumns, quietColumns.length)}.`);
+      sentences.push(`Unaffected by any one disruption: ${everyItem(quietColumns.map(labels.object))}.`);
     }
-    if (hasJudged && quietRows.length < singles.length)
-      sentences.push('Any other cell that is not shown is unaffected.');
-    return sentences.flatMap((text) => paragraph(text, screen));
+    if (columns.length > 2) sentences.push('Any other cell that is not shown is unaffected.');
   }
+  return sentences.flatMap((text) => paragraph(text, screen));
+}
 
-  function deadTrafficTable(): string[] {
-    const table = render({
-      rows: singles,
-      linesOf: (cell, mark) =>
-        cell.deadTrafficSeconds > 0 ? [{ text: deadTrafficDuration(cell) + mark, style: 'yellow' }] : undefined,
-      filler: 'none',
-    });
-    if (table.length === 0) return [];
-    const heading = 'Dead traffic: how long requests still went to a pod that did not serve';
-    return [...paragraph(heading, screen, { style: 'bold' }), ...table];
+function deadTrafficTable(layout: Layout): string[] {
+  const { singles, columns, screen } = layout;
+  function linesOf(cell: Cell): GridLine[] | undefined {
+    if (cell.deadTrafficSeconds === 0) return undefined;
+    return [{ text: numbered(layout, cell, deadTrafficDuration(cell)), style: 'yellow' }];
   }
+  const table = renderGrid(gridOf(layout, { rows: singles, columns, linesOf, filler: 'none' }), screen);
+  return section('Dead traffic: how long some requests went to a pod that did not serve', table, screen);
+}
 
-  function pairTable(): string[] {
-    const pairs = report.rows.filter(({ disruptions }) => disruptions.length === 2);
-    if (pairs.length === 0) return [];
-    const table = render({
-      rows: pairs,
-      linesOf(cell, mark) {
-        if (mark === '') return undefined;
-        const deadTraffic = deadTrafficText(cell);
-        return [...verdictLines(cell, mark), ...(deadTraffic ? [{ text: deadTraffic }] : [])];
-      },
-      filler: '-',
-    });
-    const shown = new Set(bad.map(({ disruptions }) => rowKey(disruptions)));
-    const count = pairs.filter(({ disruptions }) => shown.has(rowKey(disruptions))).length;
-    const heading = `Pairs: ${count} of ${pluralize(pairs.length, 'pair')} did more harm than either disruption alone`;
-    return [...paragraph(heading, screen, { style: 'bold' }), ...table];
+function pairTable(layout: Layout): string[] {
+  const { report, columns, numbers, screen } = layout;
+  const pairs = report.rows.filter(({ disruptions }) => disruptions.length === 2);
+  if (pairs.length === 0) return [];
+  function linesOf(cell: Cell): GridLine[] | undefined {
+    if (!numbers.has(cell)) return undefined;
+    if (isDownOrStuck(cell)) return verdictLines(layout, cell);
+    return [{ text: numbered(layout, cell, deadTrafficText(cell)!), style: 'yellow' }];
   }
+  const rows = pairs.filter(({ cells }) => Object.values(cells).some((cell) => numbers.has(cell)));
+  const heading = `Pairs: ${rows.length} of ${pluralize(pairs.length, 'pair')} did more harm than either disruption alone`;
+  const table = renderGrid(gridOf(layout, { rows, columns, linesOf, filler: 'no worse' }), screen);
+  return [...paragraph(heading, screen, { style: 'bold' }), ...table];
+}
 
-  return separated([verdictTable(), unaffectedLists(), deadTrafficTable(), pairTable()]);
+export function renderTables(report: Report, bad: readonly BadCell[], screen: Screen): string[] {
+  const singleRows = report.rows.filter(({ disruptions }) => disruptions.length < 2);
+  const layout: Layout = {
+    report,
+    screen,
+    labels: labelsFor(report),
+    singles: [...groupBy(singleRows, ({ disruptions }) => groupOf(disruptions)).values()].flat(),
+    columns: columnsOf(report).sort((a, b) => compareStrings(applicationOf(a), applicationOf(b))),
+    numbers: new Map(bad.map(({ cell, number }) => [cell, number])),
+  };
+  return separated([...verdictBlocks(layout), omissions(layout), deadTrafficTable(layout), pairTable(layout)]);
 }

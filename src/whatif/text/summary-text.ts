@@ -39,8 +39,10 @@ export function summaryText(report: Report): string {
   const sentences = [result === 'fails' ? failureText(report) : `Survives: ${successText(report)}.`];
   const downWorkloads = result === 'survives' ? having('down', workloads, rows) : [];
   for (const text of clause(downWorkloads, 'goes down', 'go down')) sentences.push(`${text}, but no Service does.`);
-  if (notModelled.length > 0) {
-    sentences.push(`This says nothing about ${pluralize(notModelled.length, 'object')} that could not be modelled.`);
+  // Every cluster has add-ons, and they are no part of the application.
+  const omitted = notModelled.filter(({ reason }) => reason.type !== 'addon');
+  if (omitted.length > 0) {
+    sentences.push(`This says nothing about ${pluralize(omitted.length, 'object')} that could not be modelled.`);
   }
   return sentences.join(' ');
 }

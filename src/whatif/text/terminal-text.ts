@@ -9,7 +9,7 @@ export const printable = (text: string): string => text.replace(/[\p{Cc}\p{Cf}\p
 function breakWord(word: string, width: number): string {
   if (word.length <= width) return word;
   const separator = /^.*[./,-]/.exec(word.slice(0, width));
-  const end = separator && separator[0].length > width / 2 ? separator[0].length : width;
+  const end = separator && separator[0].length > width / 3 ? separator[0].length : width;
   return `${word.slice(0, end)}\n${breakWord(word.slice(end), width)}`;
 }
 
@@ -46,6 +46,10 @@ export function paragraph(text: string, screen: Screen, format: { indent?: numbe
   const { indent = 0, style } = format;
   return fitLines(text, screen.columns - indent).map((line) => ' '.repeat(indent) + paint(line, style, screen));
 }
+
+/** Nothing, if there are no lines. */
+export const section = (heading: string, lines: readonly string[], screen: Screen): string[] =>
+  lines.length === 0 ? [] : [...paragraph(heading, screen, { style: 'bold' }), ...lines];
 
 /** A list item, which wraps under itself. */
 export const listItem = (text: string, screen: Screen): string[] =>
