@@ -38,7 +38,7 @@
   {#if !examMode.on}
     <div class="what-if wrap-row">
       <div>
-        <h3 class="hstack"><Icon name="branch" size={15} />Which failures does my application survive?</h3>
+        <h3 class="hstack"><Icon name="search" size={15} />Which failures does my application survive?</h3>
         <p class="text-secondary" id="{id}-what-if">
           Try node failures, drains and rollouts on a simulated copy. Your cluster is not touched.
         </p>

@@ -34,7 +34,7 @@ export function formatAgo(milliseconds: number): string {
 export const sentenceOf = (error: unknown): string =>
   messageOf(error)
     .replace(/^(?!etcd|https?:)./, (first) => first.toUpperCase())
-    .replace(/\.?$/, '.');
+    .replace(/(?<![.?])$/, '.');
 
 export const countSandboxes = (count: number): string => `${count} ${count === 1 ? 'sandbox' : 'sandboxes'}`;
 

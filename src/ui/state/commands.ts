@@ -83,6 +83,7 @@ export class Commands {
       recentWrites: fetch || stepping.conductor.paused ? undefined : this.#recentWrites,
       web: this.web,
       courseCharts: this.courseCharts,
+      whatif: this.whatif,
       realCluster: Boolean(layout.window),
       preview: async ({ namespace, pod, port, quietly }) => {
         layout.previewTarget = { kind: 'pods', namespace, name: pod, port: String(port) };
@@ -110,7 +111,6 @@ export class Commands {
       inScenario: Boolean(currentSandbox.loginNode),
       nodeRestart,
       inExam: examMode.on,
-      whatif: this.whatif,
       offerPreset: () => {
         dialogs.kubeadmOpen = !layout.window && !connection.cluster?.config.kubeadm;
       },

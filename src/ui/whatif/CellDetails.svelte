@@ -2,12 +2,11 @@
 <script lang="ts">
   import type { Cause } from '../../whatif/causes/cause.ts';
   import type { Run, WhatIfHost } from '../../whatif/host.ts';
-  import { cellText } from '../../whatif/text/cell-text.ts';
   import { transitionText } from '../../whatif/text/change-text.ts';
   import { disruptionsText, objectText } from '../../whatif/text/names.ts';
   import { useFeatures } from '../state/features.ts';
   import CauseCard from './CauseCard.svelte';
-  import { figuresOf, meanings } from './details.ts';
+  import { figuresOf, meanings, stateText } from './details.ts';
   import DisruptionLabel from './DisruptionLabel.svelte';
   import type { GridCell } from './grid.ts';
   import ReplayButton from './ReplayButton.svelte';
@@ -36,11 +35,11 @@
       <span translate="no">{objectText(column.object)}</span>:
       <span class="verdict">
         <VerdictGlyph state={cell.state} />
-        {cell.state === 'notJudged' ? 'not judged' : cellText(outcome)}
+        {stateText(cell)}
       </span>
     </h3>
   </div>
-  {#if !outcome}<p class="text-secondary">{meanings[cell.state]}</p>{/if}
+  {#if !outcome || outcome.verdict === 'stuck'}<p class="text-secondary">{meanings[cell.state]}</p>{/if}
   {#if outcome || change}
     <dl>
       {#each outcome ? figuresOf(outcome, run.report) : [] as { label, value } (label)}

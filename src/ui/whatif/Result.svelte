@@ -5,6 +5,7 @@
   import type { Run } from '../../whatif/host.ts';
   import { comparisonText } from '../../whatif/text/change-text.ts';
   import { summaryText } from '../../whatif/text/summary-text.ts';
+  import { counted } from '../common/counted.ts';
   import Icon from '../common/Icon.svelte';
   import NamedText from '../common/NamedText.svelte';
   import CellDetails from './CellDetails.svelte';
@@ -29,13 +30,19 @@
   const icons = { survives: 'check', fails: 'error', inconclusive: 'warning' } as const;
 
   let side: HTMLElement;
+  let model: HTMLElement;
 
   /** In a narrow window the details are below the table. */
   async function revealDetails(takesFocus: boolean) {
     await tick();
-    const details = side.querySelector<HTMLElement>('[tabindex="-1"]');
+    const details = side.querySelector<HTMLElement>('.details');
     if (takesFocus) details?.focus({ preventScroll: true });
     details?.scrollIntoView({ block: 'nearest' });
+  }
+
+  function revealModel() {
+    model.focus({ preventScroll: true });
+    model.scrollIntoView({ block: 'nearest' });
   }
 
   $effect(() => {
@@ -49,7 +56,7 @@
       <Icon name={icons[report.result]} size={18} />
       <div>
         <h3><NamedText text={summaryText(report)} /></h3>
-        {#if comparison}<p><NamedText text={comparisonText(comparison).join(' ')} /></p>{/if}
+        {#if comparison}<p class="text-secondary"><NamedText text={comparisonText(comparison).join(' ')} /></p>{/if}
       </div>
     </div>
     {#if whole.columns.length > 0}
@@ -60,6 +67,10 @@
             {grid.rows.length} of {whole.rows.length} rows, {grid.columns.length} of {whole.columns.length} columns
           </span>
         {/if}
+        <p class="basis">
+          Simulated containers, {counted(report.seeds, 'seed')}.
+          <button type="button" class="link-btn" onclick={revealModel}>Limits of the model</button>
+        </p>
       </div>
       {#if grid.rows.length > 0}
         <ResultTable {grid} {report} bind:selectedId={session.selectedId} onactivate={revealDetails} />
@@ -75,7 +86,9 @@
     {:else if whole.columns.length > 0}
       <Legend />
     {/if}
-    <ModelNotes {report} />
+    <div class="model vstack" role="group" aria-label="Limits of the model" tabindex="-1" bind:this={model}>
+      <ModelNotes {report} />
+    </div>
     {#if !session.host.isStored}
       <p class="text-secondary">This result is not stored, so a reload discards it.</p>
     {/if}
@@ -130,6 +143,20 @@
     gap: 0 16px;
   }
 
+  .basis {
+    margin-left: auto;
+  }
+
+  .basis button {
+    text-decoration: underline;
+  }
+
+  .model {
+    gap: 14px;
+    padding: 0 4px 4px;
+    outline-offset: -2px;
+  }
+
   label {
     gap: 8px;
     min-height: 24px;
@@ -155,6 +182,16 @@
     gap: 14px;
     overflow: visible;
     overflow-wrap: anywhere;
+  }
+
+  @media (max-width: 520px) {
+    h3 {
+      font-size: var(--t-m);
+    }
+
+    .basis {
+      margin-left: 0;
+    }
   }
 
   @media (min-width: 900px) and (min-height: 560px) {

@@ -1,10 +1,12 @@
 <!-- The table of disruptions against Services and workloads. It is one tab stop, and the selection follows the arrow keys. -->
 <script lang="ts">
+  import { untrack } from 'svelte';
   import { columnsOf } from '../../whatif/compare.ts';
   import type { Report } from '../../whatif/report.ts';
-  import { cellText, deadTrafficText, seedsText } from '../../whatif/text/cell-text.ts';
+  import { deadTrafficText, seedsText } from '../../whatif/text/cell-text.ts';
   import { changeText } from '../../whatif/text/change-text.ts';
   import { labelsFor } from '../../whatif/text/names.ts';
+  import { stateText } from './details.ts';
   import DisruptionLabel from './DisruptionLabel.svelte';
   import { cellAfterKey, findCell, type Grid, type GridCell, groupRows } from './grid.ts';
   import VerdictGlyph from './VerdictGlyph.svelte';
@@ -30,11 +32,15 @@
   let rowHeaderWidth = $state(0);
 
   const elementOf = ({ id }: GridCell) => scroller.querySelector<HTMLElement>(`[data-cell="${CSS.escape(id)}"]`);
-  const reveal = (cell: GridCell) => elementOf(cell)?.scrollIntoView({ block: 'nearest', inline: 'nearest' });
 
-  // When the dialog opens again, or the rows change, the selection may be out of sight.
+  // When the dialog opens again, or the rows change, the selection may be out of sight. In a narrow window,
+  // scrollIntoView would also scroll the dialog away from its summary.
   $effect(() => {
-    if (selected && headerHeight > 0) reveal(selected);
+    void grid;
+    const element = untrack(() => selected && elementOf(selected));
+    if (!element) return;
+    scroller.scrollTop = element.offsetTop - scroller.clientHeight / 2;
+    scroller.scrollLeft = element.offsetLeft + element.offsetWidth - scroller.clientWidth;
   });
 
   function click(cell: GridCell) {
@@ -49,7 +55,9 @@
     if (!target) return;
     event.preventDefault();
     selectedId = target.id;
-    elementOf(target)?.focus({ preventScroll: true });
+    const element = elementOf(target);
+    element?.focus({ preventScroll: true });
+    element?.scrollIntoView({ block: 'nearest', inline: 'nearest' });
     if (event.key === 'Enter') onactivate(true);
   }
 </script>
@@ -104,7 +112,7 @@
                 onkeydown={(event) => keydown(event, cell)}
               >
                 <span class="verdict hstack">
-                  <VerdictGlyph state={cell.state} />{cell.state === 'notJudged' ? 'not judged' : cellText(outcome)}
+                  <VerdictGlyph state={cell.state} />{stateText(cell)}
                 </span>
                 {#if deadTraffic}<span class="note dead-traffic">{deadTraffic}</span>{/if}
                 {#if seeds}<span class="note">{seeds}</span>{/if}
@@ -290,10 +298,25 @@
     }
   }
 
+  @media (forced-colors: active) {
+    .row-header {
+      border-right: 1px solid;
+    }
+  }
+
   @media (max-width: 520px) {
     .row-header {
       width: 108px;
-      min-width: 108px;
+      min-width: 92px;
+    }
+
+    th,
+    td {
+      padding-inline: 5px;
+    }
+
+    .change {
+      white-space: normal;
     }
   }
 </style>

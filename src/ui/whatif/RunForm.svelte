@@ -1,6 +1,7 @@
 <!-- The options of a run, the button that starts or cancels it, and its progress. -->
 <script lang="ts">
   import { isSystemNamespace } from '../../addons/system-namespaces.ts';
+  import { maxSeeds } from '../../whatif/flags.ts';
   import { counted } from '../common/counted.ts';
   import Icon from '../common/Icon.svelte';
   import { useFeatures } from '../state/features.ts';
@@ -8,9 +9,10 @@
   import type { WhatIfSession } from './session.svelte.ts';
 
   let { session }: { session: WhatIfSession } = $props();
-  const { lists } = useFeatures();
-  const maxSeeds = 20;
-  const { options, copyOptions, progress, isRunning } = $derived(session);
+  const { lists, stepping } = useFeatures();
+  const { options, copyOptions, preview, progress, isRunning } = $derived(session);
+  /** After a run, the preview is of that run's namespace, and another may have workloads. */
+  const isEmpty = $derived(!session.host.run && preview !== undefined && 'refusal' in preview && preview.isEmpty);
 
   const namespaces = $derived.by(() => {
     const own = lists.namespaces.allNow.map(({ metadata }) => metadata.name ?? '');
@@ -37,6 +39,7 @@
     type={isRunning ? 'button' : 'submit'}
     class="btn"
     class:primary={!isRunning}
+    disabled={isEmpty && !isRunning}
     onclick={isRunning ? cancel : undefined}
   >
     {#if isRunning}
@@ -52,7 +55,10 @@
         <span>{progress.done} of {counted(progress.total, 'simulation')}</span>
       {:else}
         <progress aria-label="Simulations"></progress>
-        <span>Reading your objects from the API server…</span>
+        <span>
+          Reading your objects from the API server…
+          {#if stepping.conductor.paused}If that waits for a step, close this dialog and press Resume.{/if}
+        </span>
       {/if}
     </div>
   {:else}

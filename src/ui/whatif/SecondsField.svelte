@@ -1,5 +1,7 @@
 <!-- An optional duration, entered in seconds. -->
 <script lang="ts">
+  import { maxDurationMs } from '../../whatif/flags.ts';
+
   interface Props {
     label: string;
     title: string;
@@ -8,7 +10,7 @@
   }
   let { label, title, placeholder, milliseconds = $bindable() }: Props = $props();
 
-  const maxSeconds = 3600;
+  const maxSeconds = maxDurationMs / 1000;
   const read = () => (milliseconds === undefined ? null : milliseconds / 1000);
 
   function write(seconds: number | null) {
@@ -18,12 +20,21 @@
 
 <label {title}>
   {label}<span class="visually-hidden"> time in seconds</span>
-  <input class="field" type="number" min="0" max={maxSeconds} step="any" {placeholder} bind:value={read, write} />
+  <input
+    class="field"
+    type="number"
+    min="0"
+    max={maxSeconds}
+    step="any"
+    {placeholder}
+    style:width="{placeholder.length + 6}ch"
+    bind:value={read, write}
+  />
   <span aria-hidden="true">s</span>
 </label>
 
 <style>
   input {
-    width: 8em;
+    min-width: 64px;
   }
 </style>

@@ -40,13 +40,20 @@
 
   .down,
   .stuck {
-    /* forced colours show the border instead of the fill */
-    border: 1px solid transparent;
     background: var(--failed);
     color: var(--surface);
   }
 
   .stuck {
     border-radius: 2px;
+  }
+
+  @media (forced-colors: active) {
+    .down,
+    .stuck {
+      forced-color-adjust: none;
+      background: CanvasText;
+      color: Canvas;
+    }
   }
 </style>

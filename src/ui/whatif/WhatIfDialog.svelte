@@ -18,7 +18,7 @@
   let dialog: Dialog | undefined = $state();
 
   /** In pixels. `rest` is for the row headers, the details and the padding. */
-  const widths = { empty: 720, least: 1000, column: 124, rest: 620 };
+  const widths = { empty: 780, least: 1000, column: 124, rest: 620 };
   const width = $derived(
     run ? Math.max(widths.least, widths.rest + widths.column * columnsOf(run.report).length) : widths.empty,
   );

@@ -1,18 +1,21 @@
-// The figures that the dialog lists for a selected cell.
+// The words and figures that only the dialog shows for a cell.
 
 import type { Cell, Report } from '../../whatif/report.ts';
-import { outcomeText } from '../../whatif/text/cell-text.ts';
-import type { CellState } from './grid.ts';
+import { cellText, notJudgedText, outcomeText } from '../../whatif/text/cell-text.ts';
+import type { CellState, GridCell } from './grid.ts';
 
 export const meanings: Record<CellState, string> = {
-  unaffected: 'No fewer working pods than before.',
+  unaffected: 'It keeps all its working pods.',
   reduced: 'Fewer working pods, or dead traffic.',
   down: 'No working pod.',
   stuck: 'It does not recover or finish by itself.',
   notJudged: 'It already fails before any disruption. See the first row.',
 };
 
-export interface Figure {
+export const stateText = ({ state, outcome }: GridCell): string =>
+  state === 'notJudged' ? notJudgedText : cellText(outcome);
+
+interface Figure {
   label: string;
   value: string;
 }
@@ -30,7 +33,7 @@ export function figuresOf(cell: Cell, { seeds }: Pick<Report, 'seeds'>): Figure[
     ...duration('Down', cell.downSeconds, cell.staysDown),
     ...duration('Reduced', cell.reducedSeconds, cell.staysReduced),
     ...duration('Dead traffic', cell.deadTrafficSeconds, cell.deadTrafficStays),
-    { label: 'Seeds', value: `${cell.seedsWithVerdict} of ${seeds} ${cell.verdict}; worst is seed ${cell.seed}` },
+    { label: 'Seeds', value: `${cell.verdict} in ${cell.seedsWithVerdict} of ${seeds}; this is seed ${cell.seed}` },
     ...(currentPlacement ? [{ label: 'As placed now', value: outcomeText(currentPlacement) }] : []),
   ];
 }
