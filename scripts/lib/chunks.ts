@@ -22,7 +22,8 @@ const startup = [
 /** Stays a file of its own, which its licence lets users replace, and which offline.mjs leaves out of the first visit. */
 const openPgp = /\/node_modules\/openpgp\//;
 
-const figureEntry = /\/ui\/figure\/main\.ts$/;
+/** A figure, and `whatif` in a shell without workers, which the page's shells never are. */
+const inThreadEntry = /\/(ui\/figure\/main|whatif\/local-host)\.ts$/;
 
 /** In bytes of unminified source. A higher value gives fewer files. */
 const maxWaste = 1_400_000;
@@ -67,7 +68,7 @@ export function chunks(bundle: 'page' | 'worker'): Plugin {
       // Figures run the control plane in the page's thread. The full page must load none of that code.
       const ofPage = closure(roots, (id) =>
         [...importsOf(id), ...(this.getModuleInfo(id)?.dynamicallyImportedIds ?? [])].filter(
-          (each) => !figureEntry.test(each),
+          (each) => !inThreadEntry.test(each),
         ),
       );
       const isOfFigure = ({ id }: LazyModule) => !ofPage.has(id);
