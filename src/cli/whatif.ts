@@ -75,4 +75,6 @@ export async function whatIf(args: string[], entry: URL): Promise<void> {
     process.stderr.write(errorText('drydock whatif', error));
     return usageExitCode;
   });
+  // After an error, an open pipe would keep the process alive.
+  process.stdin.destroy();
 }

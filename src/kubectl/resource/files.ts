@@ -77,7 +77,7 @@ async function readUrl(io: KubectlIo, address: string): Promise<string> {
 }
 
 async function expand(io: KubectlIo, name: string, recursive: boolean, { globs = true } = {}): Promise<SourceText[]> {
-  if (name === '-') return [{ source: 'STDIN', text: await readStdin(io) }];
+  if (name === '-') return [{ source: 'STDIN', text: decode(await readLimited(io.stdin)) }];
   if (/^https?:\/\//.test(name)) return [{ source: name, text: await readUrl(io, name) }];
   const normalized = name.replace(/^\.\//, '').replace(/\/+$/, '');
   const content = await io.files.read(normalized);

@@ -19,12 +19,14 @@ import { type CommandContext, type ShellIo, stdoutIsTty } from '../command.ts';
 import { clientCommand } from './cluster-cli.ts';
 
 const tree: CommandNode = {
-  use: 'whatif',
+  use: 'whatif [replay NUMBER]',
   short: `Find out which failures your application survives, in a simulated copy of the cluster.
 
 It deletes a pod, drains and loses each node, loses each rack or zone, rolls out each workload with a good and a
 bad image, and loses the control plane. Your cluster is only read. Containers are simulated: it judges placement,
 readiness and endpoints, not the application's code or data.
+
+whatif replay NUMBER opens a numbered cell of the last run in a sandbox of its own.
 
 Exit code: 0 if every Service keeps a working endpoint and nothing is stuck, 1 if not or if a Service or workload
 could not be modelled, 2 for bad usage or input.`,
@@ -35,8 +37,10 @@ could not be modelled, 2 for bad usage or input.`,
     'helm template shop ./chart | whatif -f - --nodes=5',
   ],
   flags: whatIfFlags,
-  commands: [{ use: 'replay NUMBER', short: 'Open a numbered cell of the last run in a sandbox of its own' }],
 };
+
+/** With a subcommand, the help would present `whatif` as a group that does nothing by itself. */
+const completionTree: CommandNode = { ...tree, commands: [{ use: 'replay' }] };
 
 async function hostOf(io: ShellIo): Promise<WhatIfHost> {
   if (io.whatif) return io.whatif();
@@ -88,19 +92,20 @@ async function simulate(request: WhatIfRequest, io: ShellIo, shell: CommandConte
 }
 
 async function dispatch(words: string[], io: ShellIo, shell: CommandContext): Promise<number> {
-  const { command, flags, parse, help } = findCall(tree, words);
+  const { flags, parse, help } = findCall(tree, words);
   const { args } = parse(undefined, (message) => new Error(`${message}. See whatif --help.`));
   if (flags.bool('help')) {
     io.stdout(help());
     return 0;
   }
   if (io.inExam) throw new Error('simulations are off during an exam. They return once your work is marked.');
-  if (command !== tree) return replay(args, io);
+  if (args[0] === 'replay' && flags.given.length > 0) throw new Error('replay takes no flags: it repeats the last run');
+  if (args[0] === 'replay') return replay(args.slice(1), io);
   if (args.length > 0) throw new Error(`unexpected argument ${JSON.stringify(args[0])}. See whatif --help.`);
   return simulate(readRequest(flags), io, shell);
 }
 
-export const whatif = clientCommand(tree, async (words, io, shell) => {
+export const whatif = clientCommand(completionTree, async (words, io, shell) => {
   try {
     const work = dispatch(words, io, shell);
     return await (io.signal ? abortable(work, io.signal) : work);

@@ -42,6 +42,9 @@ test.each([
   ['timeout 5 kn service de', 'delete describe'],
   ['if istioctl x des', 'describe'],
   ['systemctl is-a', 'is-active'],
+  ['whatif rep', 'replay'],
+  ['whatif --fau', '--faults='],
+  ['whatif -f v', 'values.yaml'],
   ['curl --cac', '--cacert'],
   ['openssl x509 -noo', '-noout'],
   ['yq v', 'values.yaml'],
@@ -53,6 +56,7 @@ test.each([
 
 test.each([
   ['help', /^docker, podman +build/m],
+  ['help whatif', /whatif \[replay NUMBER\] \[options\].+--seeds/s],
   ['help helm repo', 'helm repo COMMAND'],
   ['helm version --qps 5', '--qps has no effect'],
   ['type helm', 'helm is /usr/bin/helm'],

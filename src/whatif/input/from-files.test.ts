@@ -1,10 +1,12 @@
 import { describe, expect, test, vi } from 'vitest';
 import type { PodSpec } from '../../api/generated/types.ts';
+import { memoryFiles } from '../../files/memory-files.ts';
 import { at, type KubeObject } from '../../kubectl/object.ts';
 import { defaultOptions } from '../report.ts';
 import type { Scenario } from '../scenario.ts';
 import { manifestText, notModelledOf, scenarioOfFile } from '../testing/files.ts';
 import { barePod, claim, daemonSet, deployment, object, service, statefulSet } from '../testing/scenarios.ts';
+import { scenarioFromFiles } from './from-files.ts';
 import { NothingToTestError } from './input-error.ts';
 import { checkExperiments, limits } from './limits.ts';
 
@@ -39,6 +41,16 @@ describe('reading', () => {
     expect(scenario.objects.map(({ kind }) => kind)).toEqual(['Service', 'Deployment']);
     expect(JSON.stringify(scenario.objects)).not.toMatch(/10\.43|IPv6|resourceVersion|"uid"/);
     expect(scenario.notModelled).toEqual([]);
+  });
+
+  test('takes UTF-16 on stdin, as Windows PowerShell writes it', async () => {
+    const stdin = new Blob([Buffer.from(`\ufeff${manifestText([web])}`, 'utf16le')]).stream();
+    const scenario = await scenarioFromFiles(
+      { files: memoryFiles({}), stdin },
+      { paths: ['-'] },
+      { validate: async () => [] },
+    );
+    expect(namesOf(scenario.workloads)).toEqual(['Deployment/web']);
   });
 
   test('creates the namespace that -n gives to objects without one', async () => {
