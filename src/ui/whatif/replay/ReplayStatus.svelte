@@ -30,7 +30,7 @@
     {stepping.conductor.paused ? 'Paused just before the disruption.' : 'Running, without the disruption so far.'}
     {#if sandboxes.all[0].disposable}This sandbox is disposable until you edit it.{/if}
   {:else if stage === 'interrupted'}
-    The page was reloaded after the disruption, which restarted every node. Start over to see it again.
+    The disruption has happened, and the cluster has been restarted since. Start over to see it again.
   {:else if live}
     <VerdictGlyph state={liveVerdict(live)} />
     {hasDisruption ? `After ${live.seconds} s,` : 'Now'}
