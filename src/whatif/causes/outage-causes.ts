@@ -37,7 +37,7 @@ export function preemptionCause(subject: Subject): Cause | undefined {
 export const maxUnavailablePath = ({ name }: Subject): string =>
   `spec.${name.kind === 'Deployment' ? 'strategy' : 'updateStrategy'}.rollingUpdate.maxUnavailable`;
 
-function strategyCause(subject: Subject, victims: readonly PodHistory[]): Cause {
+function strategyCause(subject: Subject, victims: readonly PodHistory[]): Cause | undefined {
   if ((subject.object as Deployment).spec.strategy?.type === 'Recreate') {
     const field = workloadField(subject, 'spec.strategy.type');
     return { type: 'recreate', hasSingleNodeVolume: hasSingleNodeVolume(subject, victims[0]!), ...field };
@@ -46,10 +46,12 @@ function strategyCause(subject: Subject, victims: readonly PodHistory[]): Cause 
   return { type: 'maxUnavailable', ...workloadField(subject, maxUnavailablePath(subject)) };
 }
 
-function replicasCause(subject: Subject, victims: readonly PodHistory[]): Cause {
+function replicasCause(subject: Subject, victims: readonly PodHistory[]): Cause | undefined {
   // A DaemonSet has as many pods as there are nodes for it.
   if (subject.name.kind === 'DaemonSet') return confinementCause(subject) ?? { type: 'fewNodes', object: subject.name };
   const replicas = workloadField(subject, 'spec.replicas');
+  // More replicas would not help if some of them never worked.
+  if (victims.length < (subject.object.spec?.replicas ?? 1)) return undefined;
   if (victims.length > 1) return { type: 'tooFewReplicas', ...replicas };
   return { type: 'singleReplica', hasSingleNodeVolume: hasSingleNodeVolume(subject, victims[0]!), ...replicas };
 }

@@ -8,6 +8,7 @@ import { admissionCause } from './admission-causes.ts';
 import type { Cause, SchedulingRule } from './cause.ts';
 import type { PodHistory } from './history.ts';
 import { maxUnavailablePath } from './outage-causes.ts';
+import { confinementCause } from './placement-causes.ts';
 import { lateProbeCause, probeKillCause } from './probe-causes.ts';
 import { schedulingCauses } from './scheduling-causes.ts';
 import { allPods, isOnLostNode, noticeableMs, podField, remains, type Subject, workloadField } from './subject.ts';
@@ -19,7 +20,8 @@ const toleratesUnreachable = (toleration: Toleration) =>
 /** What held up the replacement of a pod on a lost node. */
 function lostPodCause(subject: Subject): Cause | undefined {
   const { name, podSpec } = subject;
-  const lost = subject.oldPods.find((each) => isOnLostNode(subject, each));
+  // Until a lost node is NotReady, the scheduler also sends new pods there.
+  const lost = allPods(subject).find((each) => isOnLostNode(subject, each));
   if (!lost || name.kind === 'DaemonSet' || name.kind === 'Pod') return undefined;
   if (name.kind === 'StatefulSet' && lost.goneAt === undefined) {
     return { type: 'statefulPodOnLostNode', object: name, field: 'kind', value: name.kind };
@@ -99,6 +101,12 @@ const barePodCause = (subject: Subject): Cause | undefined =>
     ? { type: 'barePod', ...workloadField(subject, 'metadata.ownerReferences') }
     : undefined;
 
+/** A template's nodeName bypasses the scheduler, so the replacement goes to the same lost node. */
+function assignedNodeCause(subject: Subject): Cause | undefined {
+  const isAssigned = subject.name.kind !== 'Pod' && subject.losses.nodes.has(subject.podSpec.nodeName ?? '');
+  return isAssigned ? confinementCause(subject) : undefined;
+}
+
 const isDefined = <T>(value: T | undefined): value is T => value !== undefined;
 
 /** The causes of a pod that has not started, or that started late. */
@@ -130,6 +138,7 @@ export function recoveryCauses(subject: Subject): Recovery {
   const direct = [
     barePodCause(subject),
     isDelay ? undefined : lostPod,
+    assignedNodeCause(subject),
     probeKillCause(subject),
     ...waits,
     admissionCause(subject),

@@ -104,10 +104,12 @@ function spreadCause(subject: Subject, waiting: PodHistory, node: Node): Cause |
   if (unlabelled) return unschedulable('topologyKey', podField(subject, `${pathOf(unlabelled)}.topologyKey`));
 
   const placed = placedPods(subject, waiting).filter(({ deletedAt }) => deletedAt === undefined);
-  function isViolated({ labelSelector, topologyKey, maxSkew }: TopologySpreadConstraint): boolean {
+  function isViolated(constraint: TopologySpreadConstraint): boolean {
+    const { labelSelector, topologyKey, maxSkew, nodeTaintsPolicy } = constraint;
+    const counted = nodeTaintsPolicy === 'Honor' ? availableNodes(subject) : subject.evidence.history.nodes;
     const selected = placed.filter(({ pod }) => matches(labelSelector, pod.metadata.labels));
     const countAt = (each: Node) => inDomain(subject, selected, each, topologyKey).length;
-    return countAt(node) + 1 - Math.min(...subject.evidence.history.nodes.map(countAt)) > maxSkew;
+    return countAt(node) + 1 - Math.min(...counted.map(countAt)) > maxSkew;
   }
   const violated = hard.find(isViolated);
   if (violated) return unschedulable('topologySpread', podField(subject, `${pathOf(violated)}.whenUnsatisfiable`));

@@ -105,13 +105,13 @@ export function deadTrafficCauses(evidence: Evidence, service: Service, backends
       ...serviceField(evidence, service, 'spec.publishNotReadyAddresses'),
     });
   }
-  causes.push(...backends.flatMap((subject) => earlyReadinessCause(subject) ?? []));
 
   const withLostPod = backends.find((subject) => subject.oldPods.some((old) => isOnLostNode(subject, old)));
   if (withLostPod && !publishesAll) {
     const types = { none: 'nodeFailureDetection', temporary: 'controlPlaneDown', permanent: 'quorumLost' } as const;
     causes.push({ type: types[withLostPod.losses.controlPlane], object: evidence.column });
   }
+  causes.push(...backends.flatMap((subject) => earlyReadinessCause(subject) ?? []));
   // With no pod left to take the requests, a hook would change nothing.
   return causes.length > 0 || evidence.outcome.verdict === 'down'
     ? causes

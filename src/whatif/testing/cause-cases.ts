@@ -279,6 +279,14 @@ const recoveryCases: CauseCase[] = [
     fixed: { objects: web({ replicas: 2, pod: impatient }), column: 'Deployment/web' },
   },
   {
+    title: "a StatefulSet's new pod on a node that is lost but still Ready",
+    objects: [statefulSet('web', { pod: impatient })],
+    options: { nodes: 2, ...on(2) },
+    disruptions: [...lose, { type: 'drainNode', node: 'node-2' }],
+    column: 'StatefulSet/web',
+    causes: [{ type: 'statefulPodOnLostNode' }, { type: 'noNodeLeft' }, { type: 'singleReplica' }],
+  },
+  {
     title: 'OrderedReady',
     objects: [statefulSet('web', { replicas: 3 })],
     options: { ...on(1, 2, 1), ...slowStart },
@@ -361,6 +369,12 @@ const schedulingCases: CauseCase[] = [
     { container: { ports: [{ containerPort: 80, hostPort: 80 }] } },
     { rule: 'hostPort', value: 80 },
   ),
+  crowded(
+    'minDomains',
+    { pod: spread({ ...honorTaints, minDomains: 3 }) },
+    { rule: 'minDomains', value: 3 },
+    { pod: spread(honorTaints) },
+  ),
   {
     title: 'a taint',
     objects: web(),
@@ -400,6 +414,17 @@ const serviceCases: CauseCase[] = [
     column: 'Service/web',
     causes: [{ type: 'targetPort', field: 'spec.ports[0].targetPort', value: 'http' }],
     fixed: { objects: web() },
+  },
+  {
+    title: 'a selector for one pod of a StatefulSet',
+    objects: [
+      statefulSet('web', { replicas: 2 }),
+      service('web', { selector: { 'statefulset.kubernetes.io/pod-name': 'web-0' } }),
+    ],
+    disruptions: rollout('StatefulSet'),
+    column: 'Service/web',
+    causes: [{ type: 'narrowSelector', field: 'spec.selector' }],
+    fixed: { objects: [statefulSet('web', { replicas: 2 }), service('web')] },
   },
   {
     title: 'publishNotReadyAddresses',

@@ -1,6 +1,6 @@
 // The words of one cell of the table.
 
-import type { Cell, Outcome, Report } from '../report.ts';
+import type { Cell, Outcome } from '../report.ts';
 
 /** "unaffected", "reduced", "stays reduced", "down 42 s", "stays down" or "stuck". A missing outcome is unaffected. */
 export function cellText(outcome: Outcome | undefined): string {
@@ -28,12 +28,6 @@ export const seedsText = ({ seedsWithVerdict }: Cell, seeds: number): string | u
 export function currentPlacementText({ verdict, currentPlacement }: Cell): string | undefined {
   if (!currentPlacement || currentPlacement.verdict === verdict) return undefined;
   return `as placed now: ${cellText(currentPlacement)}`;
-}
-
-/** What a cell shows besides `cellText`. */
-export function cellNotes(cell: Cell, { seeds }: Pick<Report, 'seeds'>): string[] {
-  const notes = [deadTrafficText(cell), seedsText(cell, seeds), currentPlacementText(cell)];
-  return notes.filter((note) => note !== undefined);
 }
 
 /** The verdict together with any dead traffic: "reduced, dead traffic 42 s". */

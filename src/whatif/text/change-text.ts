@@ -20,7 +20,7 @@ export function transitionText({ before, after }: Change): string {
 }
 
 /** "Since the previous run, 3 cells got better and 1 cell got worse." */
-export function changeSummaryText({ changes }: Comparison): string {
+function changeSummaryText({ changes }: Comparison): string {
   if (changes.length === 0) return 'No cell has changed since the previous run.';
   const better = changes.filter(({ direction }) => direction === 'better').length;
   const worse = changes.length - better;

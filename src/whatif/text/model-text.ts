@@ -4,7 +4,7 @@ import { formatList } from '../../explain/explanation.ts';
 import { groupBy } from '../../lib/group-by.ts';
 import { pluralize } from '../../lib/pluralize.ts';
 import type { Report } from '../report.ts';
-import type { Assumption, NotModelled, NotModelledReason, ScenarioWorkload } from '../scenario.ts';
+import type { Assumption, NotModelledReason, ScenarioWorkload } from '../scenario.ts';
 import { objectText } from './names.ts';
 
 const seconds = (milliseconds: number) => `${Math.round(milliseconds / 100) / 10} s`;
@@ -16,7 +16,7 @@ const timingSources: Record<ScenarioWorkload['timingSource'], string> = {
 };
 
 /** "5 s (assumed)". */
-export const startupText = ({ timing, timingSource }: ScenarioWorkload): string =>
+const startupText = ({ timing, timingSource }: ScenarioWorkload): string =>
   `${seconds(timing.startupMs)} (${timingSources[timingSource]})`;
 
 /** A value for each workload, such as "5 s for Deployment web; 2 s for Deployment api". */
@@ -93,9 +93,6 @@ export function reasonText(reason: NotModelledReason): string {
   }
 }
 
-export const notModelledText = ({ object, reason }: NotModelled): string =>
-  `${objectText(object)}: ${reasonText(reason)}`;
-
 const volumesOf = (storageClass: string | undefined) =>
   storageClass === undefined ? 'The storage' : `StorageClass ${storageClass}`;
 
@@ -131,8 +128,3 @@ const gibibytes = (bytes: number) => Math.round((bytes / 2 ** 30) * 100) / 100;
 
 /** The object that an assumption is about, unless it is about the whole cluster. */
 export const subjectOf = ({ type, object }: Assumption) => (type === 'nodeSize' ? undefined : object);
-
-export function assumptionText(assumption: Assumption): string {
-  const subject = subjectOf(assumption);
-  return subject ? `${objectText(subject)}: ${assumedText(assumption)}` : assumedText(assumption);
-}

@@ -36,7 +36,7 @@ function phrase(disruption: Disruption, workloadText: (workload: ObjectName) => 
 
 const joinDisruptions = (texts: readonly string[]) => texts.join(' + ') || 'Before any disruption';
 
-export const disruptionText = (disruption: Disruption): string => phrase(disruption, objectText);
+const disruptionText = (disruption: Disruption): string => phrase(disruption, objectText);
 
 /** The heading of a row. */
 export const disruptionsText = (disruptions: readonly Disruption[]): string =>

@@ -2,6 +2,7 @@
 
 import { formatList } from '../../explain/explanation.ts';
 import { groupBy } from '../../lib/group-by.ts';
+import type { Cause } from '../causes/cause.ts';
 import { compareReports, isSameApplication } from '../compare.ts';
 import type { Cell, Report } from '../report.ts';
 import type { ObjectName } from '../scenario.ts';
@@ -40,8 +41,17 @@ function rangesText(ascending: readonly number[]): string {
   return ranges.map(({ first, last }) => (first === last ? `${first}` : `${first}-${last}`)).join(', ');
 }
 
-/** The causes beyond the first of a cell that is only reduced are about its pods, not about its dead traffic. */
-const shownCauses = (cell: Cell) => (isDownOrStuck(cell) ? cell.causes : cell.causes.slice(0, 1));
+const deadTrafficCauses: readonly Cause['type'][] = [
+  'nodeFailureDetection',
+  'noReadinessProbe',
+  'publishNotReadyAddresses',
+];
+
+/** A reduced cell is numbered for its dead traffic, so what delayed its new pods is left out. */
+function shownCauses(cell: Cell): Cause[] {
+  if (isDownOrStuck(cell)) return cell.causes;
+  return cell.causes.filter(({ type }, index) => index === 0 || deadTrafficCauses.includes(type));
+}
 
 /** Each explanation once, under the fields and the cells that it applies to. */
 function causeLines(bad: readonly BadCell[], screen: Screen): string[] {

@@ -21,7 +21,7 @@ export function fitLines(text: string, width: number): string[] {
   return lines.map((line) => line.trim()).filter((line) => line !== '');
 }
 
-export const styles = {
+const styles = {
   bold: [1, 22],
   dim: [2, 22],
   red: [31, 39],
