@@ -6,8 +6,7 @@
 import type { Node, Pod } from '../../../api/generated/types.ts';
 import { formatMicroTime, formatTime, parseTime } from '../../../api/time.ts';
 import { rackAnnotation } from '../../../cluster/config/config.ts';
-import { backupOf } from '../../../etcd/server/backup.ts';
-import { compareStrings } from '../../../lib/compare-strings.ts';
+import { backupOfEntries } from '../../../cluster/storage/etcd/backup-of-entries.ts';
 import { isObject } from '../../../lib/is-object.ts';
 import type { ReplayPlan } from './plan.ts';
 
@@ -61,13 +60,5 @@ function restate(value: string, offsetMs: number, nodes: ReplayPlan['nodes']): s
 /** At `now`, the objects have the ages that they had in the experiment. */
 export function startingBackup({ state, nodes }: Pick<ReplayPlan, 'state' | 'nodes'>, now: number): string {
   const entries = state.entries.filter(({ key }) => !transientKey.test(key));
-  const pairs = entries
-    .toSorted((a, b) => compareStrings(a.key, b.key))
-    .map(({ key, value }, index) => {
-      // An empty etcd has revision 1.
-      const revision = index + 2;
-      const restated = restate(value, now - state.now, nodes);
-      return { key, value: restated, createRevision: revision, modRevision: revision, version: 1, lease: '0' };
-    });
-  return backupOf(pairs.length + 1, pairs, []);
+  return backupOfEntries(entries.map(({ key, value }) => ({ key, value: restate(value, now - state.now, nodes) })));
 }
