@@ -23,7 +23,7 @@ export function checkLimit(what: 'objects' | 'workloads' | 'pods' | 'nodes', cou
   throw new InputError(`too large: ${count} ${what}, and the limit is ${limits[what]}.${advice}`);
 }
 
-export const countPods = (objects: readonly KubeObject[], nodeCount: number): number =>
+const countPods = (objects: readonly KubeObject[], nodeCount: number): number =>
   objects.filter(isWorkload).reduce((sum, workload) => sum + podCountOf(workload, nodeCount), 0);
 
 export function checkSize(objects: readonly KubeObject[], nodeCount: number): void {

@@ -10,7 +10,7 @@ const delayOf = ({ initialDelaySeconds }: Probe) => (initialDelaySeconds ?? 0) *
 const periodOf = ({ periodSeconds }: Probe) => (periodSeconds || 10) * 1000;
 
 /** The containers that run for as long as the pod does. */
-export const servingContainers = ({ containers, initContainers = [] }: PodSpec): Container[] => [
+const servingContainers = ({ containers, initContainers = [] }: PodSpec): Container[] => [
   ...initContainers.filter(({ restartPolicy }) => restartPolicy === 'Always'),
   ...containers,
 ];

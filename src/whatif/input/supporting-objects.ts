@@ -12,7 +12,7 @@ import {
 } from './dependencies.ts';
 import { hasKind, nameOf, objectKey } from './workloads.ts';
 
-export const initialNamespaces = ['default', 'kube-system', 'kube-public', 'kube-node-lease'];
+const initialNamespaces = ['default', 'kube-system', 'kube-public', 'kube-node-lease'];
 
 const schedulerConfigKey = 'ConfigMap/kube-system/kube-scheduler';
 
