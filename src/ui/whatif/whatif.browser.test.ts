@@ -38,7 +38,7 @@ test('a cell names its deciding field, leads to the object, and is still selecte
 
 test('the table is one tab stop, and the details follow the arrow keys', async () => {
   const { dialog, details } = await openWith(failing);
-  await dialog.getByRole('checkbox', { name: 'Problems only' }).element().focus();
+  dialog.getByRole('button', { name: 'Limits of the model' }).element().focus();
   await userEvent.keyboard('{Tab}{ArrowDown}{ArrowRight}');
   await expect.element(details).toHaveTextContent(/Delete a pod of Deployment web\s*Service web: ✓ unaffected/);
   await expect.element(dialog.getByRole('gridcell', { selected: true })).toHaveFocus();
@@ -66,5 +66,6 @@ test('a new run shows what changed, also among the problems', async () => {
   await dialog.getByRole('checkbox', { name: 'Problems only' }).click();
   await host.saveRun({ ...runOf({ 'Lose node-1': { [webDeployment]: reduced } }), previous: failing.report });
   await expect.element(dialog.getByText('Since the previous run, 1 cell got better.')).toBeVisible();
-  await expect.element(dialog.getByRole('gridcell')).toHaveTextContent(/unaffected\s*better, was down 42 s/);
+  await expect.element(dialog.getByRole('gridcell', { name: 'unaffected better, was down 42 s' })).toBeVisible();
+  await expect.element(dialog.getByText('1 of 11 rows, 1 of 4 columns')).toBeVisible();
 });

@@ -41,7 +41,7 @@ const twoApplications = scenarioOf([deployment('api'), deployment('web'), servic
 
 /** `cells`: by the heading of their row, such as "Lose node-1". */
 export function runOf(cells: Record<string, Record<string, Cell>>, scenario: Scenario = twoApplications): Run {
-  const { source, services, workloads, notModelled, assumptions } = scenario;
+  const { services, workloads, notModelled, assumptions } = scenario;
   const rowOf = (disruptions: Disruption[]) => ({ disruptions, cells: cells[disruptionsText(disruptions)] ?? {} });
   const rows = planRows(scenario, defaultOptions)
     .rows.map(rowOf)
@@ -49,7 +49,7 @@ export function runOf(cells: Record<string, Record<string, Cell>>, scenario: Sce
   const fails = rows.some((row) => Object.values(row.cells).some(({ verdict }) => verdict === 'down'));
   const report: Report = {
     result: fails ? 'fails' : 'survives',
-    source,
+    source: 'cluster',
     nodes: scenario.nodes.map(({ name }) => name),
     seeds: defaultOptions.seeds,
     services,
