@@ -86,6 +86,7 @@ type Reason =
   // Services.
   | { type: 'serviceSelector' }
   | { type: 'narrowSelector' }
+  | { type: 'scaledToZero' }
   | { type: 'targetPort' }
   | { type: 'publishNotReadyAddresses' }
   | { type: 'localTrafficPolicy' }

@@ -16,6 +16,7 @@ import {
   podsOf,
   type Subject,
   subjectOf,
+  workloadField,
 } from './subject.ts';
 
 const serviceField = ({ column }: Evidence, service: Service, path: string) => fieldOf(column, service, path);
@@ -37,6 +38,9 @@ export function backendsOf(evidence: Evidence, service: Service): Subject[] {
 /** Why a port has no endpoints, however healthy the pods are. */
 export function wiringCause(evidence: Evidence, service: Service, backends: readonly Subject[]): Cause | undefined {
   if (backends.length === 0) return { type: 'serviceSelector', ...serviceField(evidence, service, 'spec.selector') };
+  if (backends.every(({ object }) => object.spec?.replicas === 0)) {
+    return { type: 'scaledToZero', ...workloadField(backends[0]!, 'spec.replicas') };
+  }
   const containers = backends.flatMap(({ podSpec }) => [...podSpec.containers, ...(podSpec.initContainers ?? [])]);
   const portNames = new Set(containers.flatMap(({ ports = [] }) => ports.map(({ name }) => name)));
   const ports = service.spec?.ports ?? [];

@@ -408,6 +408,14 @@ const serviceCases: CauseCase[] = [
     fixed: { objects: web() },
   },
   {
+    title: 'a workload that is scaled to 0',
+    objects: web({ replicas: 0 }),
+    disruptions: [],
+    column: 'Service/web',
+    causes: [{ type: 'scaledToZero', object: named('Deployment'), field: 'spec.replicas', value: 0 }],
+    fixed: { objects: web() },
+  },
+  {
     title: 'a named targetPort that no container has',
     objects: web({}, { ports: [{ port: 80, targetPort: 'http' }] }),
     disruptions: [],

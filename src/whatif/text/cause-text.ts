@@ -303,6 +303,11 @@ export function causeWords(cause: Cause): CauseWords {
         "This selector matches only some of the workload's pods, and none of those worked.",
         'Select all replicas, unless clients need that one.',
       );
+    case 'scaledToZero':
+      return words(
+        'It is scaled to 0, so the Service has no endpoints.',
+        'Scale it up, or leave the Service out of the input.',
+      );
     case 'targetPort':
       return words(
         'The selected pods have no container port of this name, so the port has no endpoints.',
