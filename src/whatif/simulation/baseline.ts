@@ -6,9 +6,10 @@ import { clusterConfigOf } from './config.ts';
 import { controllersFor, setUpControllers } from './controllers.ts';
 import { createObjects, restrictNodes } from './create-objects.ts';
 import { emptySnapshot } from './empty-world.ts';
+import { rewindFailingContainers } from './failing-containers.ts';
 import { forHollowNodes } from './objects.ts';
 import { Placer } from './placement.ts';
-import { isHealthy, settle } from './settle.ts';
+import { settle, staysHealthy } from './settle.ts';
 import { SimulatedWorld, type Snapshot } from './simulated-world.ts';
 import { isApiObject } from './store.ts';
 import type { World } from './world.ts';
@@ -52,7 +53,9 @@ async function settledSnapshot(scenario: Scenario, seed: number): Promise<Snapsh
   });
   try {
     await deploy(world, scenario, seed);
-    return world.snapshot();
+    const snapshot = world.snapshot();
+    rewindFailingContainers(snapshot);
+    return snapshot;
   } finally {
     await world.stop();
   }
@@ -73,6 +76,6 @@ async function deploy(world: SimulatedWorld, scenario: Scenario, seed: number): 
     await world.start('kube-scheduler');
   }
 
-  await settle(world, scenario, () => isHealthy(world));
+  await settle(world, scenario, () => staysHealthy(world));
   await simulation.run(propagationMs);
 }

@@ -20,7 +20,7 @@ const stepMs = 250;
 /** Covers the scheduler's backoff, and the retries of kubelets and controllers. */
 const retryMs = 20_000;
 /** Whatever takes longer is judged as it is. */
-const maxPatienceMs = 3_600_000;
+const maxTimeoutMs = 3_600_000;
 
 /** Runs until `isDone`, or until no more pods have been scheduled or become ready for as long as one can take. */
 export async function settle(
@@ -29,7 +29,7 @@ export async function settle(
   isDone: () => boolean | Promise<boolean>,
 ): Promise<void> {
   const { simulation } = world;
-  const patienceMs = Math.min(longestStepMs(scenario), maxPatienceMs);
+  const timeoutMs = Math.min(longestStepMs(scenario), maxTimeoutMs);
   // Only a new maximum counts, so pods that keep crashing do not prolong it.
   let best = { progress: -1, at: 0 };
   let hasChanged = false;
@@ -39,7 +39,7 @@ export async function settle(
   while (!(await isDone())) {
     const progress = progressOf(world);
     if (progress > best.progress) best = { progress, at: simulation.now() };
-    const remainingMs = best.at + patienceMs - simulation.now();
+    const remainingMs = best.at + timeoutMs - simulation.now();
     if (remainingMs <= 0) break;
     await simulation.runUntil(() => hasChanged, remainingMs);
     hasChanged = false;
@@ -48,8 +48,25 @@ export async function settle(
   unsubscribe();
 }
 
+/** A container that its liveness probe has failed can still serve during its preStop hook, so this waits that long. */
+export async function staysHealthy(world: World): Promise<boolean> {
+  if (!isHealthy(world)) return false;
+  const killMs = Math.min(Math.max(0, ...world.all(pods).map(livenessKillMs)), maxTimeoutMs);
+  return !(await world.simulation.runUntil(() => !isHealthy(world), killMs));
+}
+
+/** The longest time from a failed liveness probe to SIGTERM. */
+function livenessKillMs({ spec }: Pod): number {
+  const delays = spec.containers.map((container) => {
+    if (!container.livenessProbe) return 0;
+    const graceSeconds = container.livenessProbe.terminationGracePeriodSeconds ?? spec.terminationGracePeriodSeconds;
+    return Math.min(hookMs(container, 'preStop'), (graceSeconds ?? 0) * 1000);
+  });
+  return Math.max(...delays);
+}
+
 /** Whether each workload has all its pods, and they are available and serve. */
-export function isHealthy(world: World): boolean {
+function isHealthy(world: World): boolean {
   const replicated = [
     ...world.all(deployments),
     ...world.all(replicaSets),
@@ -84,12 +101,15 @@ function configuredDelayMs(object: KubeObject): number {
 }
 
 /** The most that its probes and hooks can add. A preStop hook delays the pod that preempts or replaces this one. */
-export function containerDelayMs({ startupProbe, readinessProbe, lifecycle, env = [] }: Container): number {
-  const envs = env.map(({ name, value = '' }) => ({ key: name, value }));
-  const [postStart = 0, preStop = 0] = [lifecycle?.postStart, lifecycle?.preStop].map(
-    (hook) => (hook?.sleep?.seconds ?? 0) * 1000 + sleepTimeOf(hook?.exec?.command ?? [], envs),
-  );
-  return probeDelayMs(startupProbe) + probeDelayMs(readinessProbe) + postStart + preStop;
+export function containerDelayMs(container: Container): number {
+  const probesMs = probeDelayMs(container.startupProbe) + probeDelayMs(container.readinessProbe);
+  return probesMs + hookMs(container, 'postStart') + hookMs(container, 'preStop');
+}
+
+function hookMs({ lifecycle, env = [] }: Container, name: 'postStart' | 'preStop'): number {
+  const hook = lifecycle?.[name];
+  const envs = env.map(({ name: key, value = '' }) => ({ key, value }));
+  return (hook?.sleep?.seconds ?? 0) * 1000 + sleepTimeOf(hook?.exec?.command ?? [], envs);
 }
 
 function probeDelayMs(probe: Probe | undefined): number {
