@@ -5,6 +5,7 @@ import { type ComponentOptions, startComponent } from '../client/controller/comp
 import { InformerFactory, newEventRecorder, newSeriesRecorder, pods, type RestClient } from '../client/index.ts';
 import { every } from '../env/clock.ts';
 import type { Env, Running } from '../env/env.ts';
+import { loadModule } from '../env/load-module.ts';
 import type { TraceContext } from '../env/trace.ts';
 import { messageOf } from '../lib/errors.ts';
 import { SchedulerCache } from './cache/cache.ts';
@@ -52,8 +53,7 @@ async function followCluster(env: Env, client: RestClient, options: SchedulerOpt
   const begin = async (map: ConfigMap | undefined, ended: AbortSignal) => {
     const text = configurationText(map);
     try {
-      const configuration =
-        text === undefined ? defaultConfiguration : (await import('./config/read.ts')).readSchedulerConfiguration(text);
+      const configuration = text === undefined ? defaultConfiguration : await readConfiguration(text);
       if (!ended.aborted) await schedule(env, client, options, configuration, ended);
     } catch (error) {
       if (map) recorder.event(map, 'Warning', 'InvalidConfiguration', messageOf(error));
@@ -68,6 +68,11 @@ async function followCluster(env: Env, client: RestClient, options: SchedulerOpt
   };
   await followConfiguration(client, env.clock, onChange, signal);
   await work;
+}
+
+async function readConfiguration(text: string): Promise<SchedulerConfiguration> {
+  const { readSchedulerConfiguration } = await loadModule(() => import('./config/read.ts'));
+  return readSchedulerConfiguration(text);
 }
 
 /** Schedules until the signal aborts, on fresh caches. */
@@ -92,7 +97,8 @@ async function schedule(
     onError(`preemption for ${pod.metadata.namespace}/${pod.metadata.name}`, error);
     queue.activate(pod.metadata.uid ?? '');
   };
-  const extenderModule = configuration.extenders.length > 0 ? await import('./scheduling/extenders.ts') : undefined;
+  const extenderModule =
+    configuration.extenders.length > 0 ? await loadModule(() => import('./scheduling/extenders.ts')) : undefined;
   const extenders = extenderModule && new extenderModule.Extenders(configuration.extenders, client, clock);
   const podsOn = (node: string) => [...(cache.node(node)?.pods.values() ?? [])].map(({ pod }) => pod);
   const consultExtenders: ProfileActions['consultExtenders'] =

@@ -12,7 +12,6 @@ import { silentTrace, type Trace } from '../../env/trace.ts';
 import type { CycleRecord } from '../../env/trace-payloads/scheduling.ts';
 import type { EtcdClient } from '../../etcd/client/types.ts';
 import { startKubelet } from '../../kubelet/index.ts';
-import { defaultConfiguration } from '../../scheduler/config/configuration.ts';
 import { startScheduler } from '../../scheduler/index.ts';
 
 const credentialsOf = (plan: ClusterPlan, user: string) => ({ server: apiServerUrl, token: tokenOf(plan, user) });
@@ -40,11 +39,7 @@ export function runControllerManager(env: Env, plan: ClusterPlan, controllers: s
 }
 
 export function runScheduler(env: Env, plan: ClusterPlan): Promise<Running> {
-  return startScheduler(env, {
-    ...credentialsOf(plan, 'system:kube-scheduler'),
-    leaderElect: false,
-    configuration: defaultConfiguration,
-  });
+  return startScheduler(env, { ...credentialsOf(plan, 'system:kube-scheduler'), leaderElect: false });
 }
 
 export function runKubelet(env: Env, plan: ClusterPlan, node: WorkerNode, machine: HollowNode): Promise<Running> {
