@@ -8,6 +8,7 @@ import {
   replicasOfEach,
 } from '../../cluster/config/config.ts';
 import type { Scenario, ScenarioNode } from '../scenario.ts';
+import { withStandInLabel } from './stand-in.ts';
 
 /** Taints and cordons are not part of it: they are in the stored Nodes. */
 export function clusterConfigOf({ nodes }: Pick<Scenario, 'nodes'>): ClusterConfig {
@@ -21,5 +22,5 @@ export function clusterConfigOf({ nodes }: Pick<Scenario, 'nodes'>): ClusterConf
 function nodeConfigOf({ name, labels, allocatable }: ScenarioNode): NodeConfig {
   // With this label, the kubelet would wait for a Docker engine to create each volume.
   const { [storageLabel]: _, ...otherLabels } = labels;
-  return { role: 'worker', runtime: 'hollow', name, labels: otherLabels, capacity: allocatable };
+  return { role: 'worker', runtime: 'hollow', name, labels: withStandInLabel(otherLabels), capacity: allocatable };
 }

@@ -1,8 +1,8 @@
 // Adapts a scenario's objects to hollow nodes, so that a pod does not fail merely because its node has no files.
 
 import type { PersistentVolume, PodSpec } from '../../api/generated/types.ts';
-import { hollowNodeLabel } from '../../api/helpers/hollow-node.ts';
 import { at, clone, type KubeObject } from '../../kubectl/object.ts';
+import { selectByStandInLabel } from './stand-in.ts';
 
 /** The spec of a pod, or of a workload's pod template. */
 export const podSpecOf = (object: KubeObject): PodSpec | undefined =>
@@ -24,10 +24,10 @@ function adaptPodSpec(spec: PodSpec): void {
   // Without a type, the path is not checked.
   for (const { hostPath } of spec.volumes ?? []) delete hostPath?.type;
 
-  // Here, hollow nodes stand in for the real nodes that such a pod asks for.
-  const terms = spec.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? [];
-  for (const expression of terms.flatMap(({ matchExpressions = [] }) => matchExpressions))
-    if (expression.key === hollowNodeLabel && expression.operator === 'DoesNotExist') expression.operator = 'Exists';
+  // A hollow node has no block devices. The volume is still attached and staged.
+  for (const container of [...(spec.initContainers ?? []), ...spec.containers]) delete container.volumeDevices;
+
+  selectByStandInLabel(spec);
 }
 
 /** A local volume keeps its node affinity, which is all that ties it to a node. */
