@@ -144,6 +144,14 @@ describe('an opened baseline', () => {
     expect(workingCount(world, 'web')).toBe(1);
   });
 
+  it('runs a pod that uses a raw block volume', async () => {
+    const container = { volumeDevices: [{ name: 'data', devicePath: '/dev/xvda' }] };
+    const objects = [claim('data', { volumeMode: 'Block' }), deployment('db', { pod: using('data'), container })];
+    const world = await open(scenarioOf(objects));
+    expect(workingCount(world, 'db')).toBe(1);
+    expect(world.all(volumeAttachments)).toHaveLength(1);
+  });
+
   it('replaces the objects that every cluster has', async () => {
     const objects = [
       object('storage.k8s.io/v1', 'StorageClass', 'standard', { provisioner: localPathProvisioner }),
@@ -216,6 +224,45 @@ describe('placement', () => {
     expect(placements.size).toBeGreaterThanOrEqual(3);
   });
 
+  it("follows the scheduler's configuration", async () => {
+    const config = {
+      apiVersion: 'kubescheduler.config.k8s.io/v1',
+      kind: 'KubeSchedulerConfiguration',
+      profiles: [
+        {
+          plugins: { score: { disabled: [{ name: '*' }], enabled: [{ name: 'NodeResourcesFit', weight: 1 }] } },
+          pluginConfig: [{ name: 'NodeResourcesFit', args: { scoringStrategy: { type: 'MostAllocated' } } }],
+        },
+      ],
+    };
+    const configMap = object('v1', 'ConfigMap', 'kube-scheduler', {
+      metadata: { name: 'kube-scheduler', namespace: 'kube-system' },
+      data: { 'config.yaml': JSON.stringify(config) },
+    });
+    const world = await open(scenarioOf([configMap, deployment('web', { replicas: 3, container: requesting('1') })]));
+    expect(new Set(nodesOf(world, 'web')).size).toBe(1);
+    await deletePod(world, podsOf(world, 'web')[0]!);
+    await world.simulation.run(10_000);
+    expect(new Set(nodesOf(world, 'web')).size).toBe(1);
+    expect(workingCount(world, 'web')).toBe(3);
+  });
+
+  it("tells apart the learner's hollow nodes from the others", async () => {
+    const avoiding = (operator: string, values?: string[]) => {
+      const nodeSelectorTerms = [{ matchExpressions: [{ key: hollowNodeLabel, operator, values }] }];
+      return { affinity: { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } } } };
+    };
+    const objects = [
+      daemonSet('absent', { pod: avoiding('DoesNotExist') }),
+      daemonSet('not-in', { pod: avoiding('NotIn', ['true']) }),
+      daemonSet('selected', { pod: { nodeSelector: { [hollowNodeLabel]: 'true' } } }),
+    ];
+    const scenarioNodes = [node('linux'), node('hollow', { labels: { [hollowNodeLabel]: 'true' } })];
+    const world = await open(scenarioOf(objects, { nodes: scenarioNodes }));
+    const placed = ['absent', 'not-in', 'selected'].map((app) => nodesOf(world, app));
+    expect(placed).toEqual([['linux'], ['linux'], ['hollow']]);
+  });
+
   it('gives the room to the higher priority, with any seed', async () => {
     const objects = [
       object('scheduling.k8s.io/v1', 'PriorityClass', 'high', { value: 1000, preemptionPolicy: 'Never' }),
@@ -244,6 +291,26 @@ describe('an application that never becomes healthy', () => {
     );
     expect(workingCount(world, 'web')).toBe(0);
     expect(podsOf(world, 'web')[0]?.status?.containerStatuses?.[0]?.restartCount).toBeGreaterThan(1);
+  });
+
+  it.each([
+    { startupMs: 20_500, preStopSeconds: 0, hasReadinessProbe: true },
+    { startupMs: 30_000, preStopSeconds: 0, hasReadinessProbe: true },
+    { startupMs: 22_000, preStopSeconds: 15, hasReadinessProbe: true },
+    { startupMs: 22_000, preStopSeconds: 15, hasReadinessProbe: false },
+  ])('keeps a container failing that its liveness probe kills after 20 s: %o', async (options) => {
+    const { startupMs, preStopSeconds, hasReadinessProbe } = options;
+    const container = {
+      livenessProbe: { tcpSocket: { port: 80 } },
+      lifecycle: { preStop: { exec: { command: ['sleep', `${preStopSeconds}`] } } },
+      ...(!hasReadinessProbe && { readinessProbe: undefined }),
+    };
+    const world = await open(scenarioOf([deployment('web', { container })], { timing: { startupMs } }));
+    const restarts = () => podsOf(world, 'web')[0]!.status!.containerStatuses![0]!.restartCount;
+    const before = restarts();
+    expect(workingCount(world, 'web')).toBe(0);
+    await world.simulation.run(120_000);
+    expect(restarts()).toBeGreaterThan(before + 1);
   });
 
   it('creates few pods when the kubelet rejects each one', async () => {
@@ -296,6 +363,19 @@ describe('faults', () => {
     await deletePod(world, before[0]!);
     await world.simulation.run(10_000);
     expect(workingCount(world, 'web')).toBe(2);
+  });
+
+  it("gives a StatefulSet's new pod a new ephemeral volume, whose claim has the old one's name", async () => {
+    const volumes = [{ name: 'scratch', ephemeral: { volumeClaimTemplate: { spec: claimSpec() } } }];
+    const world = await open(scenarioOf([statefulSet('db', { pod: { volumes } })], { placement: { db: ['node-2'] } }));
+    const volumeNames = () => world.all(persistentVolumes).map(({ metadata }) => metadata.name);
+    const before = volumeNames();
+    expect(nodesOf(world, 'db')).toEqual(['node-2']);
+    await deletePod(world, podsOf(world, 'db')[0]!);
+    await world.simulation.run(30_000);
+    expect(workingCount(world, 'db')).toBe(1);
+    expect(volumeNames()).toHaveLength(1);
+    expect(volumeNames()).not.toEqual(before);
   });
 
   it("moves a lost node's volume six minutes after its pod is gone", async () => {

@@ -1,6 +1,5 @@
 // Chooses the controllers that can affect a scenario. Each one lists and watches its resources in every experiment.
 
-import type { PodSpec } from '../../api/generated/types.ts';
 import type { KubeObject } from '../../kubectl/object.ts';
 import { podSpecOf } from './objects.ts';
 
@@ -28,12 +27,16 @@ const volumeControllers = [
   'persistentvolumeclaim-protection-controller',
 ];
 
+/** The claims of ephemeral volumes are the only dependents that an experiment leaves to the garbage collector. */
+const ephemeralVolumeControllers = [
+  ...volumeControllers,
+  'ephemeral-volume-controller',
+  'garbage-collector-controller',
+];
+
 const byKind: Record<string, string[]> = {
   DaemonSet: ['daemonset-controller'],
   Deployment: ['deployment-controller', 'replicaset-controller'],
-  DeviceTaintRule: ['device-taint-eviction-controller'],
-  Endpoints: ['endpointslice-mirroring-controller'],
-  Job: ['job-controller'],
   PersistentVolume: volumeControllers,
   PersistentVolumeClaim: volumeControllers,
   PodDisruptionBudget: ['disruption-controller'],
@@ -47,16 +50,7 @@ export function controllersFor(objects: readonly KubeObject[]): string[] {
   const needed = objects.flatMap((object) => [
     ...(byKind[object.kind] ?? []),
     ...(object.spec?.['volumeClaimTemplates'] ? volumeControllers : []),
-    ...forPodClaims(podSpecOf(object)),
+    ...(podSpecOf(object)?.volumes?.some(({ ephemeral }) => ephemeral) ? ephemeralVolumeControllers : []),
   ]);
   return [...new Set([...always, ...needed])];
-}
-
-/** Claims that a pod owns are the only dependents that an experiment leaves to the garbage collector. */
-function forPodClaims(spec: PodSpec | undefined): string[] {
-  const needed: string[] = [];
-  if (spec?.volumes?.some(({ ephemeral }) => ephemeral))
-    needed.push(...volumeControllers, 'ephemeral-volume-controller', 'garbage-collector-controller');
-  if (spec?.resourceClaims?.length) needed.push('resourceclaim-controller', 'garbage-collector-controller');
-  return needed;
 }
