@@ -13,6 +13,8 @@ test.each([
   [['sh', '-c', 'sleep 1;sleep 2\nsleep 4'], 7000],
   [['sh', '-c', 'while pgrep app; do sleep 1; done'], 1000],
   [['sh', '-c', 'sleep 30 & sleep 1'], 1000],
+  [['sh', '-c', 'sleep 10 & wait $!'], 10_000],
+  [['bash', '-c', 'sleep 5 &>/dev/null'], 5000],
   [['sh', '-c', '(sleep 2)'], 2000],
   [['sh', '-c', 'sleep $DRAIN'], 7000],
   [['sh', '-c', `sleep "\${UNSET:-15}"`], 15_000],

@@ -85,8 +85,8 @@ export function areAllServing(containers: readonly Container[]): boolean {
   return lasting.some((each) => kindOf(each) === 'regular') && lasting.every(isServing);
 }
 
-/** `sleep` as a command, with its argument and a following `&`, which puts it in the background. */
-const sleepCommand = /(?:^|[\s;&|(/])sleep\s+["']?(?<time>[\w.${}():-]+)["']?(?<background> *&(?!&))?/g;
+/** `sleep` as a command, with its argument and a following `&` that leaves it in the background. */
+const sleepCommand = /(?:^|[\s;&|(/])sleep\s+["']?(?<time>[\w.${}():-]+)["']?(?<background> *&(?![&>]|\s*wait\b))?/g;
 const variable = /^\$[{(]?(?<name>\w+)(?::?-(?<fallback>[\w.]+))?/;
 const sleepTime = /^(?<amount>\d*\.?\d+)(?<unit>[smhd]?)\)?$/;
 const unitMs: Record<string, number> = { '': 1000, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };
