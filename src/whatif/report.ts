@@ -4,6 +4,7 @@ import type { Cause } from './causes/cause.ts';
 import type { Assumption, NotModelled, ObjectName, ScenarioWorkload } from './scenario.ts';
 
 export type Disruption =
+  /** `workload` may also name one pod of a StatefulSet, with the kind Pod. */
   | { type: 'deletePod'; workload: ObjectName }
   | { type: 'drainNode'; node: string }
   | { type: 'loseNode'; node: string }
@@ -15,7 +16,7 @@ export type Disruption =
 
 /** How long `loseControlPlane` lasts. */
 export const controlPlaneOutageMs = 5 * 60_000;
-/** The longest experiment. What would recover only later counts as stuck. */
+/** How long an experiment waits for the next pod to start. What would recover only later counts as stuck. */
 export const horizonMs = 2 * 3600_000;
 
 /** From best to worst. A Service that only has dead traffic is reduced. */
@@ -66,7 +67,7 @@ export interface Report {
   source: 'cluster' | 'files';
   nodes: string[];
   seeds: number;
-  /** With `--faults=2`: how many pairs there are, and how many the budget allowed. */
+  /** With `--faults=2`: how many pairs experiment/pairs.ts proposes, and how many the budget allowed. */
   pairs?: { possible: number; tried: number; budget: number };
   services: ObjectName[];
   workloads: ScenarioWorkload[];

@@ -60,7 +60,11 @@ export class Activity {
   /** The number of changes that may lead to others. */
   changes = 0;
   readonly #options: ActivityOptions;
-  readonly #horizon: number;
+  #horizon: number;
+  /** The pods that have been healthy. Each one more moves the horizon, so that a long rollout can complete. */
+  readonly #started = new Set<Readonly<TrackedPod>>();
+  /** Each of two disruptions may replace every pod. Any more belong to a cycle, which must not run for ever. */
+  readonly #maxStarted: number;
   /** While the control plane is down or recovering, it lies in the future. */
   #lastChange: number;
   readonly #lostNodes = new Map<string, Node>();
@@ -85,7 +89,11 @@ export class Activity {
     if (losses.controlPlane === 'permanent') this.#lastChange += waits.withoutControlPlane;
     for (const node of nodes) if (losses.nodes.has(node.metadata.name)) this.#lostNodes.set(node.metadata.name, node);
     this.#unstable = new Set(options.pods);
-    for (const tracked of this.#unstable) if (!isHealthy(tracked)) this.#stalled.add(tracked);
+    this.#maxStarted = 3 * this.#unstable.size;
+    for (const tracked of this.#unstable) {
+      if (isHealthy(tracked)) this.#started.add(tracked);
+      else this.#stalled.add(tracked);
+    }
   }
 
   podChanged(tracked: Readonly<TrackedPod>): void {
@@ -93,6 +101,7 @@ export class Activity {
     if (this.#followRejections(tracked)) return;
     this.#stalled.delete(tracked);
     this.#unstable.add(tracked);
+    this.#followProgress(tracked);
     if (pod.metadata.deletionTimestamp) this.#releaseQuota(tracked);
     else if (this.#hopeless.has(tracked)) return;
     else if (pod.spec.nodeName && !isHealthy(tracked) && (tracked.isFromBrokenWorkload || cannotStart(pod)))
@@ -144,6 +153,12 @@ export class Activity {
   #prolong(): void {
     this.changes++;
     this.#lastChange = Math.max(this.#lastChange, this.#options.now());
+  }
+
+  #followProgress(tracked: Readonly<TrackedPod>): void {
+    if (!isHealthy(tracked) || this.#started.has(tracked) || this.#started.size >= this.#maxStarted) return;
+    this.#started.add(tracked);
+    this.#horizon = this.#options.now() + horizonMs;
   }
 
   /** A controller replaces for ever the pods that a kubelet rejects. Returns whether the change may be part of that. */

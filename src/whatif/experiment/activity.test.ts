@@ -1,0 +1,37 @@
+import { expect, it } from 'vitest';
+import type { Pod } from '../../api/generated/types.ts';
+import { horizonMs } from '../report.ts';
+import { Activity } from './activity.ts';
+import type { TrackedPod } from './meter.ts';
+
+function healthyPod(): TrackedPod {
+  const conditions = [{ type: 'Ready', status: 'True' }];
+  const pod = { metadata: { name: 'web' }, spec: { nodeName: 'node-1', containers: [] }, status: { conditions } };
+  return {
+    pod: pod as unknown as Pod,
+    workload: 'web',
+    services: [],
+    isServing: true,
+    hasBeenReady: true,
+    isFromBrokenWorkload: false,
+  };
+}
+
+it('follows a rollout beyond the horizon while pods start, but not an endless cycle', () => {
+  let now = 0;
+  const activity = new Activity({
+    now: () => now,
+    losses: { nodes: new Set(), controlPlane: 'none' },
+    nodes: [],
+    pods: [healthyPod(), healthyPod()],
+    minReadySecondsOf: () => 0,
+    isDraining: () => false,
+    awaitsQuota: () => false,
+  });
+  function continuesAfterNextPod(): boolean {
+    now += 0.9 * horizonMs;
+    activity.podChanged(healthyPod());
+    return activity.deadline() > now;
+  }
+  expect(Array.from({ length: 6 }, continuesAfterNextPod)).toEqual([true, true, true, true, true, false]);
+});
