@@ -54,9 +54,7 @@ it('records the evictions that a budget refuses, until it is aborted', async () 
   const injection = inject({ type: 'drainNode', node: db!.spec.nodeName! }, controller.signal);
   await pass(12);
   expect(injection.isDraining()).toBe(true);
-  expect(injection.refusedEvictions()).toEqual([
-    { namespace: 'default', pod: db!.metadata.name, reason: 'budget', attempts: 3 },
-  ]);
+  expect(injection.refusedEvictions()).toEqual([{ namespace: 'default', pod: db!.metadata.name }]);
 
   controller.abort();
   await cluster.simulation.finish(injection.done);

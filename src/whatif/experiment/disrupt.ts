@@ -15,7 +15,7 @@ import { keyOf, type ObjectName, type ScenarioNode } from '../scenario.ts';
 import type { World } from '../simulation/world.ts';
 import { brokenContainerOf, deletePodArgs, drainArgs, rolloutArgs } from './command-line.ts';
 import { EvictionLog, type RefusedEviction } from './evictions.ts';
-import { type Losses, lossesOf } from './losses.ts';
+import { lossesOf } from './losses.ts';
 import { Owners } from './owners.ts';
 import { resourceOf } from './workloads.ts';
 
@@ -33,7 +33,6 @@ export interface InjectOptions {
 }
 
 export interface Injection {
-  readonly losses: Losses;
   /**
    * Resolves when the drains have ended and the control plane has been started again, or on abort. It stays pending
    * while a budget blocks a drain. It rejects if a command fails, other than by a refused eviction.
@@ -136,7 +135,6 @@ export function injectDisruptions(
     },
   );
   return {
-    losses,
     done,
     refusedEvictions: () => evictions.refused(),
     isDraining: () => activeDrains > 0,
@@ -146,12 +144,14 @@ export function injectDisruptions(
 
 /** The workload's pods in the order of their deletion: ready ones first, then by name. */
 async function podsOf(client: RestClient, workload: ObjectName, signal: AbortSignal | undefined): Promise<Pod[]> {
-  const { kind, namespace } = workload;
+  const { kind, namespace, name } = workload;
   const sets = kind === 'Deployment' ? (await client.list(replicaSets, namespace, { signal })).items : [];
   const owners = new Owners(sets);
   const { items } = await client.list(pods, namespace, { signal });
+  const belongs = (pod: Pod) =>
+    kind === 'Pod' ? pod.metadata.name === name : owners.workloadOf(pod) === keyOf(workload);
   return items
-    .filter((pod) => owners.workloadOf(pod) === keyOf(workload) && !pod.metadata.deletionTimestamp)
+    .filter((pod) => belongs(pod) && !pod.metadata.deletionTimestamp)
     .sort((a, b) => Number(isReady(b)) - Number(isReady(a)) || compareStrings(a.metadata.name, b.metadata.name));
 }
 

@@ -7,13 +7,9 @@ type Fetch = World['fetch'];
 export interface RefusedEviction {
   namespace: string;
   pod: string;
-  /** kubectl retries after `budget`, and gives up after the others. */
-  reason: 'budget' | 'severalBudgets' | 'other';
-  attempts: number;
 }
 
 const evictionPath = /^\/api\/v1\/namespaces\/(?<namespace>[^/]+)\/pods\/(?<pod>[^/]+)\/eviction\b/;
-const reasons: Record<number, RefusedEviction['reason']> = { 429: 'budget', 500: 'severalBudgets' };
 
 export class EvictionLog {
   /** By path. */
@@ -26,10 +22,7 @@ export class EvictionLog {
       const { namespace, pod } = evictionPath.exec(path)?.groups ?? {};
       if (!namespace || !pod) return response;
       if (response.ok || response.status === 404) this.#refused.delete(path);
-      else {
-        const attempts = (this.#refused.get(path)?.attempts ?? 0) + 1;
-        this.#refused.set(path, { namespace, pod, reason: reasons[response.status] ?? 'other', attempts });
-      }
+      else this.#refused.set(path, { namespace, pod });
       return response;
     };
   }

@@ -1,6 +1,7 @@
 // Small applications, each with the outcome that Kubernetes' documented behaviour predicts.
 
 import { describe, expect, it } from 'vitest';
+import { zoneLabel } from '../../cluster/config/config.ts';
 import type { KubeObject } from '../../kubectl/object.ts';
 import type { Disruption, Outcome } from '../report.ts';
 import {
@@ -69,7 +70,9 @@ const withClaim = (pod: WorkloadOptions['pod'] = {}): WorkloadOptions => ({
 });
 const quota = (pods: number) => object('v1', 'ResourceQuota', 'pods', { spec: { hard: { pods: String(pods) } } });
 const recreate = { strategy: { type: 'Recreate' } };
-const masters = (count: number) => [1, 2, 3].map((n) => node(`node-${n}`, { controlPlane: n <= count }));
+const withEtcdMembers = (count: number) => [1, 2, 3].map((n) => node(`node-${n}`, { controlPlane: n <= count }));
+const twoZones = ['a', 'a', 'b'].map((zone, i) => node(`node-${i + 1}`, { labels: { [zoneLabel]: zone } }));
+const loseZoneA: Disruption = { type: 'loseZone', zone: 'a', nodes: ['node-1', 'node-2'] };
 
 const cases: Record<string, Case[]> = {
   'deleting a pod': [
@@ -131,6 +134,16 @@ const cases: Record<string, Case[]> = {
       objects: [deployment('web', { container: { readinessProbe: { httpGet, initialDelaySeconds: 200 } } })],
       disruptions: [deletePod()],
       workload: { verdict: 'down', downSeconds: [200, 212] },
+    },
+    {
+      title: 'by name takes down the Service of that one replica',
+      objects: [
+        statefulSet('web', { replicas: 2 }),
+        service('web', { selector: { 'statefulset.kubernetes.io/pod-name': 'web-1' } }),
+      ],
+      disruptions: [{ type: 'deletePod', workload: { ...web('Pod'), name: 'web-1' } }],
+      service: { verdict: 'down', downSeconds: [2, 4] },
+      workload: { verdict: 'reduced' },
     },
     {
       title: 'loses a bare pod for good',
@@ -299,6 +312,25 @@ const cases: Record<string, Case[]> = {
       disruptions: [lose(1)],
       service: { verdict: 'reduced', deadTrafficSeconds: 0 },
     },
+    ...[
+      {
+        title: 'sends traffic to it from its own zone',
+        loss: lose(1),
+        deadTrafficSeconds: [40, 56] as [number, number],
+      },
+      { title: 'with its whole zone sends no traffic to it', loss: loseZoneA, deadTrafficSeconds: 0 },
+    ].map(
+      ({ title, loss, deadTrafficSeconds }): Case => ({
+        title: `${title} under trafficDistribution PreferClose`,
+        objects: [
+          deployment('web', { replicas: 2, pod: tolerating(5) }),
+          service('web', { trafficDistribution: 'PreferClose' }),
+        ],
+        options: { ...on(1, 3), nodes: twoZones },
+        disruptions: [loss],
+        service: { verdict: 'reduced', deadTrafficSeconds },
+      }),
+    ),
     {
       title: 'replaces a pod once a full quota no longer counts the lost one',
       objects: [deployment('web', { pod: tolerating(5) }), quota(1)],
@@ -309,7 +341,7 @@ const cases: Record<string, Case[]> = {
     {
       title: 'with the only etcd member leaves its endpoint in use, and its pod unreplaced',
       objects: [deployment('web', { replicas: 2 })],
-      options: { ...on(1, 2), nodes: masters(1) },
+      options: { ...on(1, 2), nodes: withEtcdMembers(1) },
       disruptions: [lose(1)],
       service: { verdict: 'reduced', deadTrafficStays: true },
       workload: stuck,
@@ -317,7 +349,7 @@ const cases: Record<string, Case[]> = {
     {
       title: 'with one of three etcd members is repaired',
       objects: [deployment('web', { replicas: 2, pod: tolerating(5) })],
-      options: { ...on(1, 2), nodes: masters(3) },
+      options: { ...on(1, 2), nodes: withEtcdMembers(3) },
       disruptions: [lose(1)],
       workload: { verdict: 'reduced', reducedSeconds: [45, 70] },
     },
@@ -464,7 +496,29 @@ const cases: Record<string, Case[]> = {
       title: 'of a StatefulSet breaks one pod',
       objects: [statefulSet('web', { replicas: 2 })],
       disruptions: [badRollout('StatefulSet')],
+      service: { verdict: 'reduced', staysReduced: true },
       workload: { verdict: 'reduced', staysReduced: true },
+    },
+    {
+      title: 'of a StatefulSet with one replica leaves no pod',
+      objects: [statefulSet('web')],
+      disruptions: [badRollout('StatefulSet')],
+      service: downForGood,
+      workload: stuck,
+    },
+    {
+      title: "of a DaemonSet breaks one node's pod",
+      objects: [daemonSet('web')],
+      disruptions: [badRollout('DaemonSet')],
+      service: { verdict: 'reduced', working: { before: 3, fewest: 2 } },
+      workload: { verdict: 'reduced', staysReduced: true },
+    },
+    {
+      title: 'of a DaemonSet with maxSurge keeps every old pod',
+      objects: [daemonSet('web', { spec: { updateStrategy: { rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } } } })],
+      disruptions: [badRollout('DaemonSet')],
+      service: unaffected,
+      workload: unaffected,
     },
   ],
 

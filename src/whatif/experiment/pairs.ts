@@ -1,4 +1,4 @@
-// The pairs of simultaneous disruptions that can show something that neither shows alone.
+// The pairs of simultaneous disruptions that a run tries. None has a bad rollout, or the loss of a rack or zone.
 //
 // A budget cuts the sequence short, so its order matters. The families of pairs take turns, most informative first,
 // and each family visits every node and workload before it repeats one.

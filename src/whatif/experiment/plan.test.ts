@@ -2,7 +2,16 @@ import { describe, expect, it } from 'vitest';
 import { zoneLabel } from '../../cluster/config/config.ts';
 import { type Disruption, defaultOptions } from '../report.ts';
 import type { Scenario, ScenarioNode } from '../scenario.ts';
-import { barePod, daemonSet, deployment, node, scenarioOf, typicalApplication } from '../testing/scenarios.ts';
+import {
+  barePod,
+  daemonSet,
+  deployment,
+  node,
+  scenarioOf,
+  service,
+  statefulSet,
+  typicalApplication,
+} from '../testing/scenarios.ts';
 import { countExperiments, planRows } from './plan.ts';
 
 function label(disruption: Disruption): string {
@@ -26,19 +35,12 @@ const domains = (nodes: ScenarioNode[]) =>
 
 describe('single disruptions', () => {
   it('cover each node, and each workload that they can apply to', () => {
-    const objects = [
-      deployment('web'),
-      daemonSet('agent'),
-      barePod('tool'),
-      deployment('paused', { spec: { paused: true } }),
-      deployment('idle', { replicas: 0 }),
-    ];
+    const objects = [deployment('web'), daemonSet('agent'), barePod('tool'), deployment('idle', { replicas: 0 })];
     expect(singles(scenarioOf(objects, { nodes: 2 }))).toEqual([
       '',
       'deletePod web',
       'deletePod agent',
       'deletePod tool',
-      'deletePod paused',
       'drainNode node-1',
       'drainNode node-2',
       'loseNode node-1',
@@ -49,6 +51,18 @@ describe('single disruptions', () => {
       'badRollout agent',
       'loseControlPlane',
     ]);
+  });
+
+  it('delete each pod of a StatefulSet that a Service selects by name or index', () => {
+    const objects = [
+      statefulSet('db', { replicas: 4 }),
+      service('db'),
+      service('by-name', { selector: { 'statefulset.kubernetes.io/pod-name': 'db-1' } }),
+      service('same-pod', { selector: { app: 'db', 'apps.kubernetes.io/pod-index': '1' } }),
+      service('by-index', { selector: { app: 'db', 'apps.kubernetes.io/pod-index': '2' } }),
+    ];
+    const deletions = singles(scenarioOf(objects)).filter((row) => row.startsWith('deletePod'));
+    expect(deletions).toEqual(['deletePod db', 'deletePod db-1', 'deletePod db-2']);
   });
 
   it('omit a zone that is also a rack', () => {

@@ -1,10 +1,14 @@
 // Decides which disruptions a run tries. The plan depends only on the scenario and the options.
 
 import { zoneLabel } from '../../cluster/config/config.ts';
+import { podIndexLabel, podNameLabel } from '../../controllers/statefulset/identity.ts';
+import { at } from '../../kubectl/object.ts';
 import { compareStrings } from '../../lib/compare-strings.ts';
 import { groupBy } from '../../lib/group-by.ts';
+import { selectsWorkload } from '../input/services.ts';
+import { ofKind } from '../input/workloads.ts';
 import type { Disruption, Report, RunOptions } from '../report.ts';
-import type { ObjectName, Scenario, ScenarioNode } from '../scenario.ts';
+import { keyOf, type ObjectName, type Scenario, type ScenarioNode } from '../scenario.ts';
 import { lostNodesOf } from './losses.ts';
 import { pairsOf } from './pairs.ts';
 import { manifestsOf } from './workloads.ts';
@@ -45,12 +49,9 @@ function singlesOf(scenario: Scenario): Disruption[] {
   const withPods = scenario.workloads
     .map(({ kind, namespace, name }): ObjectName => ({ kind, namespace, name }))
     .filter((workload) => manifestOf(workload)?.spec?.replicas !== 0);
-  // kubectl refuses to restart a paused Deployment.
-  const withRollouts = withPods.filter(
-    (workload) => kindsWithRollouts.includes(workload.kind) && !manifestOf(workload)?.spec?.paused,
-  );
+  const withRollouts = withPods.filter(({ kind }) => kindsWithRollouts.includes(kind));
   return [
-    ...withPods.map((workload): Disruption => ({ type: 'deletePod', workload })),
+    ...[...withPods, ...podsWithOwnService(scenario)].map((workload): Disruption => ({ type: 'deletePod', workload })),
     ...scenario.nodes.map(({ name }): Disruption => ({ type: 'drainNode', node: name })),
     ...scenario.nodes.map(({ name }): Disruption => ({ type: 'loseNode', node: name })),
     ...domainLosses(scenario.nodes),
@@ -58,6 +59,24 @@ function singlesOf(scenario: Scenario): Disruption[] {
     ...withRollouts.map((workload): Disruption => ({ type: 'badRollout', workload })),
     { type: 'loseControlPlane' },
   ];
+}
+
+/** A StatefulSet's pods are not interchangeable if Services select them one by one, so each must be deleted. */
+function podsWithOwnService({ objects }: Scenario): ObjectName[] {
+  const pods = new Map<string, ObjectName>();
+  for (const set of ofKind(objects, 'StatefulSet')) {
+    if (set.spec?.['replicas'] === 0) continue;
+    for (const service of ofKind(objects, 'Service')) {
+      if (!selectsWorkload(service, set)) continue;
+      const selector = at(service, 'spec', 'selector') as Record<string, string>;
+      const index = selector[podIndexLabel];
+      const name = index === undefined ? selector[podNameLabel] : `${set.metadata.name}-${index}`;
+      if (name === undefined) continue;
+      const pod = { kind: 'Pod', namespace: set.metadata.namespace, name };
+      pods.set(keyOf(pod), pod);
+    }
+  }
+  return [...pods.values()];
 }
 
 /** The loss of each rack, and of each zone that is not also a rack. Nothing survives the loss of every node. */

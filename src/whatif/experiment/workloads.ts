@@ -17,7 +17,6 @@ import { keyOf, type ObjectName, type Scenario } from '../scenario.ts';
 export interface Workload extends KubernetesObject {
   spec?: {
     replicas?: number;
-    paused?: boolean;
     minReadySeconds?: number;
     selector?: LabelSelector;
     template?: PodTemplateSpec;
