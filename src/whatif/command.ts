@@ -41,7 +41,7 @@ async function copyInput(request: WhatIfRequest, { files, cluster }: CommandHost
   return { scenario: await scenarioFromCluster(cluster, { ...copyOptions, signal: files.signal }), copyOptions };
 }
 
-/** Rejects if the input is refused, or `files.signal` aborts. The status line is erased either way. */
+/** Rejects if the input is refused, or `files.signal` aborts. */
 export async function runRequest(request: WhatIfRequest, host: CommandHost): Promise<Run> {
   const { options } = request;
   const { signal } = host.files;
@@ -56,7 +56,8 @@ export async function runRequest(request: WhatIfRequest, host: CommandHost): Pro
     return { ...input, options, report };
   } finally {
     pool.close();
-    host.showStatus?.(eraseLine);
+    // After Ctrl-C, the line may already hold the next prompt.
+    if (!signal?.aborted) host.showStatus?.(eraseLine);
   }
 }
 

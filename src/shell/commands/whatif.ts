@@ -68,9 +68,8 @@ async function simulate(request: WhatIfRequest, io: ShellIo, shell: CommandConte
   const host = await hostOf(io);
   const { cluster } = io;
   const readsCluster = request.paths.length === 0 || !hasNodeFlags(request);
-  if (readsCluster && cluster?.clock.paused)
-    throw new Error('the cluster is paused, so it cannot be read. Press Resume.');
-  if (readsCluster) await waitForControllers(io);
+  // A paused cluster can be read, but its controllers would never react.
+  if (readsCluster && !cluster?.clock.paused) await waitForControllers(io);
 
   // A pipe on stdin hides the terminal from `io`.
   const { tty, stderr } = shell.io;

@@ -45,6 +45,14 @@ test('without a probe only the launch is observed', () => {
   expect(observe(podOf({}, 3, 3))).toEqual({ launchMs: 3000 });
 });
 
+test('a slow first launch counts only for its init containers and a short setup', () => {
+  const pod = podOf({}, 40, 40);
+  expect(observe(pod)).toEqual({ launchMs: 3000 });
+  const state = { terminated: { exitCode: 0, startedAt: at(19), finishedAt: at(39) } };
+  const status = { ...pod.status, initContainerStatuses: [{ name: 'migrate', restartCount: 0, state }] };
+  expect(observe({ ...pod, status } as Pod)).toEqual({ launchMs: 23_000 });
+});
+
 test('a restart or a reload of the page is no launch', () => {
   expect(observe(podOf(everySecond, 40, 44, 1))).toEqual({ launchMs: 1000, startupMs: 3500 });
   expect(observe(podOf(everySecond, 5000, 5004))).toEqual({ launchMs: 1000, startupMs: 3500 });

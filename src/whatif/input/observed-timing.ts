@@ -1,6 +1,6 @@
 // Derives launch and start-up times from the status of real pods. Timestamps have a resolution of one second, and a
 // probe notices a started program only at its next period, so the program's own time is unknown. The values are chosen
-// so that a simulated pod becomes Ready as long after its scheduling as the real ones did.
+// so that a simulated pod becomes Ready as long after its scheduling as the fastest real one did.
 
 import type { Pod, PodSpec } from '../../api/generated/types.ts';
 import { isReady } from '../../api/helpers/readiness.ts';
@@ -13,7 +13,9 @@ const resolutionMs = 1000;
 /** A pod that became Ready later than a Deployment's default progress deadline did so for the second time. */
 const longestStartupMs = 600_000;
 /** A longer wait for the containers was a fault that has been fixed, such as a missing ConfigMap. */
-const longestSetupMs = 60_000;
+const faultySetupMs = 60_000;
+/** A first start also waits for new volumes, which the simulation adds by itself, and for images that nodes then keep. */
+const longestSetupMs = 3000;
 
 /** When the first Unhealthy Event of each pod occurred, by UID. */
 export type FirstProbeFailures = ReadonlyMap<string, number>;
@@ -42,7 +44,9 @@ function initContainersMs({ status }: Pod): number {
 function launchOf(pod: Pod): number | undefined {
   if (hasRestarted(pod)) return undefined;
   const duration = containersStartedAt(pod) - conditionTime(pod, 'PodScheduled');
-  return duration >= 0 && duration - initContainersMs(pod) <= longestSetupMs ? duration : undefined;
+  const initMs = initContainersMs(pod);
+  const isPlausible = duration >= 0 && duration - initMs <= faultySetupMs;
+  return isPlausible ? Math.min(duration, initMs + longestSetupMs) : undefined;
 }
 
 /** Probes that fail during start-up do so from the first. Emulation hides those failures, so there it cannot tell. */
@@ -58,10 +62,10 @@ function timeToReadyOf(pod: Pod, failures: FirstProbeFailures): number | undefin
   return duration >= 0 && duration <= longestStartupMs && !hasFlapped(pod, failures) ? duration : undefined;
 }
 
-/** Unnoticed faults only lengthen a sample, so of two the shorter counts. */
-function lowerMedian(samples: (number | undefined)[]): number | undefined {
-  const sorted = samples.filter((sample) => sample !== undefined).sort((a, b) => a - b);
-  return sorted[Math.floor((sorted.length - 1) / 2)];
+/** Unnoticed faults and a busy computer only lengthen a sample. */
+function shortest(samples: (number | undefined)[]): number | undefined {
+  const known = samples.filter((sample) => sample !== undefined);
+  return known.length > 0 ? Math.min(...known) : undefined;
 }
 
 /** The longest safe start-up time among those with which the pod becomes Ready closest to `observedMs`. */
@@ -81,8 +85,8 @@ export function observeTiming(pods: readonly Pod[], failures: FirstProbeFailures
   const ready = pods.filter(isReady);
   const spec = ready[0]?.spec;
   if (!spec) return {};
-  const launchMs = lowerMedian(ready.map(launchOf));
-  const timeToReady = lowerMedian(ready.map((pod) => timeToReadyOf(pod, failures)));
+  const launchMs = shortest(ready.map(launchOf));
+  const timeToReady = shortest(ready.map((pod) => timeToReadyOf(pod, failures)));
   if (timeToReady === undefined || gatingProbes(spec).length === 0) return launchMs === undefined ? {} : { launchMs };
 
   const startupMs = startupFor(spec, timeToReady);
