@@ -7,7 +7,7 @@ import * as Comlink from 'comlink';
 import type { Simulator } from './experiment/simulator.ts';
 import type { SimulatorPool } from './host.ts';
 
-export interface SimulatorWorker {
+interface SimulatorWorker {
   endpoint: Comlink.Endpoint;
   terminate(): void;
 }

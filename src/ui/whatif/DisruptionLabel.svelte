@@ -32,6 +32,8 @@
 
 <style>
   b {
+    /* A name moves to the next line whole, unless it is too long for that. */
+    display: inline-block;
     font-weight: 600;
   }
 </style>

@@ -6,7 +6,7 @@ import { keyOf, type ObjectName } from '../../whatif/scenario.ts';
 
 export type CellState = Verdict | 'notJudged';
 
-export interface GridColumn {
+interface GridColumn {
   key: string;
   object: ObjectName;
 }

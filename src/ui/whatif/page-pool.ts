@@ -8,7 +8,7 @@ import { openWorkerPool, type StartWorker } from '../../whatif/worker-pool.ts';
 const maxWorkers = 4;
 
 /** Leaves at least half of the cores to the page's own cluster. */
-export const poolSize = (cores: number): number => Math.max(1, Math.min(maxWorkers, Math.floor(cores / 2)));
+const poolSize = (cores: number): number => Math.max(1, Math.min(maxWorkers, Math.floor(cores / 2)));
 
 const startWorker: StartWorker = (onError) => {
   const worker = retainWorker(
