@@ -6,15 +6,18 @@ import {
   deployments,
   endpointSlices,
   localPathProvisioner,
+  namespaces,
   nodes,
   persistentVolumes,
   podDisruptionBudgets,
   pods,
   type Resource,
+  resourceQuotas,
   statefulSets,
   storageClasses,
   volumeAttachments,
 } from '../../client/index.ts';
+import type { KubeObject } from '../../kubectl/object.ts';
 import type { Scenario } from '../scenario.ts';
 import {
   barePod,
@@ -103,7 +106,7 @@ describe('an opened baseline', () => {
 
   it("has the scenario's nodes", async () => {
     const allocatable = { cpu: 1.25, memoryBytes: 2 ** 30, pods: 7 };
-    const labels = { 'kubernetes.io/arch': 'arm64', disk: 'ssd' };
+    const labels = { 'kubernetes.io/arch': 'arm64', 'node-role.kubernetes.io/control-plane': '', disk: 'ssd' };
     const taints = [{ key: 'dedicated', value: 'db', effect: 'NoSchedule' }];
     const scenarioNodes = [node('big', { allocatable, labels, taints }), node('old', { unschedulable: true })];
     const world = await open(scenarioOf([], { nodes: scenarioNodes }));
@@ -160,6 +163,23 @@ describe('an opened baseline', () => {
     const world = await open(scenarioOf(objects));
     const standard = world.all(storageClasses).find(({ metadata }) => metadata.name === 'standard');
     expect(standard?.provisioner).toBe(localPathProvisioner);
+  });
+
+  it("has a cluster's bare pod that the policies would now refuse", async () => {
+    const inTeam = (each: KubeObject) => ({ ...each, metadata: { ...each.metadata, namespace: 'team' } });
+    const labels = { 'pod-security.kubernetes.io/enforce': 'restricted' };
+    const objects = [
+      object('v1', 'Namespace', 'team', { metadata: { name: 'team', labels } }),
+      inTeam(object('v1', 'ResourceQuota', 'none', { spec: { hard: { pods: '0' } } })),
+      inTeam(barePod('tool')),
+    ];
+    const world = await open(scenarioOf(objects, { placement: { tool: ['node-2'] } }));
+    expect(nodesOf(world, 'tool')).toEqual(['node-2']);
+    expect(world.all(namespaces).find(({ metadata }) => metadata.name === 'team')?.metadata.labels).toMatchObject(
+      labels,
+    );
+    expect(world.all(resourceQuotas)[0]?.status?.used).toEqual({ pods: '1' });
+    await expect(prepareBaseline(scenarioOf(objects), 1)).rejects.toThrow('cannot create Pod tool');
   });
 
   it("rejects with the API server's error", async () => {

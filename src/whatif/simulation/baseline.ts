@@ -4,10 +4,9 @@ import type { StartingState } from '../experiment/simulator.ts';
 import type { Scenario } from '../scenario.ts';
 import { clusterConfigOf } from './config.ts';
 import { controllersFor, setUpControllers } from './controllers.ts';
-import { createObjects, restrictNodes } from './create-objects.ts';
+import { completeNodes, createObjects } from './create-objects.ts';
 import { emptySnapshot } from './empty-world.ts';
 import { rewindFailingContainers } from './failing-containers.ts';
-import { forHollowNodes } from './objects.ts';
 import { Placer } from './placement.ts';
 import { settle, staysHealthy } from './settle.ts';
 import { SimulatedWorld, type Snapshot } from './simulated-world.ts';
@@ -65,11 +64,11 @@ async function deploy(world: SimulatedWorld, scenario: Scenario, seed: number): 
   const { simulation } = world;
   await world.start('etcd', 'kube-apiserver', 'kube-controller-manager', 'node');
   await simulation.run(registrationMs);
-  await restrictNodes(world, scenario.nodes);
+  await completeNodes(world, scenario.nodes);
 
   const keepsPlacement = seed === 1 && scenario.workloads.some(({ placement }) => placement?.length);
   if (!keepsPlacement) await world.start('kube-scheduler');
-  await createObjects(world, scenario.objects.map(forHollowNodes), seed);
+  await createObjects(world, scenario, seed);
   if (keepsPlacement) {
     const placer = new Placer(world, scenario.workloads);
     await settle(world, scenario, () => simulation.finish(placer.bindPods()).then(() => placer.isDone));

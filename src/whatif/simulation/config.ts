@@ -1,5 +1,6 @@
 // The configuration of a cluster with a scenario's nodes, all hollow.
 
+import { isReservedLabel } from '../../apiserver/admission/plugins/node-restriction.ts';
 import { storageLabel } from '../../client/component-helpers/storage-location.ts';
 import {
   type ClusterConfig,
@@ -10,7 +11,7 @@ import {
 import type { Scenario, ScenarioNode } from '../scenario.ts';
 import { withStandInLabel } from './stand-in.ts';
 
-/** Taints and cordons are not part of it: they are in the stored Nodes. */
+/** Taints, cordons and the labels that a kubelet may not set are not part of it: they are in the stored Nodes. */
 export function clusterConfigOf({ nodes }: Pick<Scenario, 'nodes'>): ClusterConfig {
   return {
     ...defaultClusterConfig,
@@ -22,5 +23,6 @@ export function clusterConfigOf({ nodes }: Pick<Scenario, 'nodes'>): ClusterConf
 function nodeConfigOf({ name, labels, allocatable }: ScenarioNode): NodeConfig {
   // With this label, the kubelet would wait for a Docker engine to create each volume.
   const { [storageLabel]: _, ...otherLabels } = labels;
-  return { role: 'worker', runtime: 'hollow', name, labels: withStandInLabel(otherLabels), capacity: allocatable };
+  const kubeletLabels = Object.fromEntries(Object.entries(otherLabels).filter(([key]) => !isReservedLabel(key)));
+  return { role: 'worker', runtime: 'hollow', name, labels: withStandInLabel(kubeletLabels), capacity: allocatable };
 }

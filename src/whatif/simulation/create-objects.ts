@@ -2,12 +2,14 @@
 
 import { collectionPath, objectPath } from '../../api/paths.ts';
 import { findKind } from '../../api/resources.ts';
+import { isReservedLabel } from '../../apiserver/admission/plugins/node-restriction.ts';
+import { labelPrefix as podSecurityPrefix } from '../../apiserver/admission/plugins/pod-security-policy.ts';
 import { isAlreadyExists, nodes, RestClient } from '../../client/index.ts';
 import { seededRandom, shuffled } from '../../env/random.ts';
 import type { KubeObject } from '../../kubectl/object.ts';
 import { messageOf } from '../../lib/errors.ts';
-import type { ScenarioNode } from '../scenario.ts';
-import { podSpecOf } from './objects.ts';
+import type { Scenario, ScenarioNode } from '../scenario.ts';
+import { forHollowNodes, podSpecOf } from './objects.ts';
 import type { World } from './world.ts';
 
 /** Enough for the controllers to react: to give a namespace its ServiceAccount, or a quota its status. */
@@ -17,26 +19,45 @@ const mergePatch = 'application/merge-patch+json';
 export const clientOf = (world: World): RestClient =>
   new RestClient({ fetch: world.fetch, server: '', userAgent: 'whatif' });
 
-/** Gives the registered Nodes their taints and cordons. */
-export async function restrictNodes(world: World, scenarioNodes: readonly ScenarioNode[]): Promise<void> {
+/** Gives the registered Nodes their taints, cordons and reserved labels. Rejects if one has not registered. */
+export async function completeNodes(world: World, scenarioNodes: readonly ScenarioNode[]): Promise<void> {
   const client = clientOf(world);
-  for (const { name, taints, unschedulable } of scenarioNodes) {
-    if (taints.length === 0 && !unschedulable) continue;
-    await world.simulation.finish(client.patch(nodes, { name }, mergePatch, { spec: { taints, unschedulable } }));
+  for (const { name, labels, taints, unschedulable } of scenarioNodes) {
+    const reserved = Object.fromEntries(Object.entries(labels).filter(([key]) => isReservedLabel(key)));
+    const patch = { metadata: { labels: reserved }, spec: { taints, unschedulable } };
+    await world.simulation.finish(client.patch(nodes, { name }, mergePatch, patch));
   }
   await world.simulation.run(reactionMs);
 }
 
 /** Creates what pods depend on, in the given order, and then the workloads. Rejects if the API server refuses one. */
-export async function createObjects(world: World, objects: readonly KubeObject[], seed: number): Promise<void> {
+export async function createObjects(world: World, scenario: Scenario, seed: number): Promise<void> {
   const client = clientOf(world);
-  const { simulation } = world;
-  for (const object of objects.filter((each) => !podSpecOf(each))) await simulation.finish(create(client, object));
-  await simulation.run(reactionMs);
-  for (const workload of workloadsInOrder(objects, seed)) {
-    await simulation.finish(create(client, workload));
-    await simulation.run(reactionMs);
+  const objects = scenario.objects.map(forHollowNodes);
+  const supporting = objects.filter((each) => !podSpecOf(each));
+  const workloads = workloadsInOrder(objects, seed);
+  async function createAll(batch: readonly KubeObject[]): Promise<void> {
+    for (const object of batch) await world.simulation.finish(create(client, object));
+    await world.simulation.run(reactionMs);
   }
+
+  // A bare pod of a cluster has been admitted, perhaps before the policies that would now refuse it.
+  const admitted = scenario.source === 'cluster' ? workloads.filter(({ kind }) => kind === 'Pod') : [];
+  if (admitted.length === 0) await createAll(supporting);
+  else {
+    await createAll(supporting.filter((each) => !isPolicy(each)).map(withoutPodSecurity));
+    await createAll(admitted);
+    await createAll(supporting.filter((each) => isPolicy(each) || each.kind === 'Namespace'));
+  }
+  for (const workload of workloads) if (!admitted.includes(workload)) await createAll([workload]);
+}
+
+const isPolicy = ({ kind }: KubeObject) => kind === 'LimitRange' || kind === 'ResourceQuota';
+
+function withoutPodSecurity(object: KubeObject): KubeObject {
+  if (object.kind !== 'Namespace') return object;
+  const labels = Object.entries(object.metadata.labels ?? {}).filter(([key]) => !key.startsWith(podSecurityPrefix));
+  return { ...object, metadata: { ...object.metadata, labels: Object.fromEntries(labels) } };
 }
 
 /**

@@ -63,7 +63,7 @@ function admitNode({ operation, subresource, object, old, name }: AdmissionAttri
   const target = object?.metadata.name ?? name;
   if (target !== node) throw refuse(`${who} is not allowed to modify node ${JSON.stringify(target)}`);
   if (!object) return;
-  const reserved = changedLabels(object, old).filter(isReserved);
+  const reserved = changedLabels(object, old).filter(isReservedLabel);
   if (operation === 'CREATE') {
     if (reserved.length > 0) throw refuse(`${who} is not allowed to set the following labels: ${reserved.join(', ')}`);
     if (object.metadata.ownerReferences?.length) throw refuse(`${who} is not allowed to set ownerReferences`);
@@ -104,7 +104,7 @@ const kubeletLabels = new Set([
 const within = (domain: string, parent: string) => domain === parent || domain.endsWith(`.${parent}`);
 
 /** Whether kubelets may not set this label. Workload isolation relies on nodes being unable to assign it. */
-function isReserved(label: string): boolean {
+export function isReservedLabel(label: string): boolean {
   const domain = label.includes('/') ? (label.split('/')[0] as string) : '';
   if (within(domain, 'node-restriction.kubernetes.io')) return true;
   if (!within(domain, 'kubernetes.io') && !within(domain, 'k8s.io')) return false;
