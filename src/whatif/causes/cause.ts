@@ -32,6 +32,7 @@ export type SchedulingRule =
   | 'podAntiAffinity'
   | 'podAffinity'
   | 'topologySpread'
+  | 'nodeTaintsPolicy'
   | 'topologyKey'
   | 'minDomains'
   | 'nodeAffinity'
@@ -58,7 +59,6 @@ type Reason =
   | { type: 'livenessKills' }
   | { type: 'lateProbe' }
   | { type: 'slowTermination' }
-  | { type: 'noPreStop' }
   // PodDisruptionBudgets.
   | { type: 'noBudget' }
   | { type: 'budgetSelectsNothing' }
@@ -71,7 +71,7 @@ type Reason =
   | { type: 'neverEvicted' }
   | { type: 'statefulPodOnLostNode' }
   | { type: 'orderedReady' }
-  | { type: 'volumeOnLostNode' }
+  | { type: 'volumeOnLostNode'; isPodGone: boolean }
   | { type: 'volumeHeldByOldPod'; claim: string }
   | { type: 'volumeHeldByOtherPod' }
   | { type: 'volumeNodeAffinity' }
@@ -88,7 +88,7 @@ type Reason =
   | { type: 'narrowSelector' }
   | { type: 'scaledToZero' }
   | { type: 'targetPort' }
-  | { type: 'publishNotReadyAddresses' }
+  | { type: 'publishNotReadyAddresses'; isHeadless: boolean }
   | { type: 'localTrafficPolicy' }
   | { type: 'nodeFailureDetection' }
   | { type: 'unknown' };

@@ -42,8 +42,10 @@ function strategyCause(subject: Subject, victims: readonly PodHistory[]): Cause 
     const field = workloadField(subject, 'spec.strategy.type');
     return { type: 'recreate', hasSingleNodeVolume: hasSingleNodeVolume(subject, victims[0]!), ...field };
   }
-  if (subject.name.kind === 'StatefulSet' && victims.length === 1) return replicasCause(subject, victims);
-  return { type: 'maxUnavailable', ...workloadField(subject, maxUnavailablePath(subject)) };
+  const field = workloadField(subject, maxUnavailablePath(subject));
+  // A StatefulSet always stops a pod before it replaces it, and by default only one.
+  const stopsOne = subject.name.kind === 'StatefulSet' && (victims.length === 1 || (field.value ?? 1) === 1);
+  return stopsOne ? replicasCause(subject, victims) : { type: 'maxUnavailable', ...field };
 }
 
 function replicasCause(subject: Subject, victims: readonly PodHistory[]): Cause | undefined {

@@ -1,6 +1,6 @@
 // Why all replicas were on the nodes that were lost or drained.
 
-import type { LabelSelector, Node } from '../../api/generated/types.ts';
+import type { LabelSelector, Node, PodAffinityTerm } from '../../api/generated/types.ts';
 import { matches } from '../../api/selection/requirement.ts';
 import { findUntoleratedTaint, requiredNodeAffinityMatches } from '../../client/index.ts';
 import type { Cause, DecidingField, FailureDomain } from './cause.ts';
@@ -93,14 +93,36 @@ function notSpreadCause(subject: Subject, domain: FailureDomain, otherNodes: rea
   return other ? flawed('otherTopology', `${other.path}.topologyKey`) : flawed('missing', 'topologySpreadConstraints');
 }
 
+export const toleratedNodes = (subject: Subject): Node[] =>
+  availableNodes(subject).filter(({ spec }) => !findUntoleratedTaint(spec?.taints, subject.podSpec.tolerations));
+
 /** The field that allows the workload's pods on no remaining node, or the lack of any such node. */
 export function confinementCause(subject: Subject): Cause | undefined {
-  const available = availableNodes(subject);
-  if (available.length === 0) return { type: 'noNodeLeft', object: subject.name };
-  const tolerated = available.filter(({ spec }) => !findUntoleratedTaint(spec?.taints, subject.podSpec.tolerations));
+  if (availableNodes(subject).length === 0) return { type: 'noNodeLeft', object: subject.name };
+  const tolerated = toleratedNodes(subject);
   if (tolerated.length === 0) return { type: 'unschedulable', rule: 'taint', ...podField(subject, 'tolerations') };
   const fields = tolerated.map((node) => nodeSelectionField(subject, node));
   return fields.includes(undefined) ? undefined : { type: 'confinedToNodes', ...fields[0]! };
+}
+
+/** Pod affinity matters only if the domain that it drew the pods to has no node left. */
+function attractionCause(subject: Subject, victims: readonly PodHistory[]): Cause | undefined {
+  const usedNode = subject.evidence.history.nodes.find(
+    ({ metadata }) => metadata.name === victims[0]!.pod.spec.nodeName,
+  );
+  function isDomainGone({ topologyKey }: PodAffinityTerm): boolean {
+    const domain = usedNode?.metadata.labels?.[topologyKey];
+    return (
+      domain !== undefined && !availableNodes(subject).some(({ metadata }) => metadata.labels?.[topologyKey] === domain)
+    );
+  }
+  const affinity = subject.podSpec.affinity?.podAffinity;
+  const terms = {
+    [required]: affinity?.[required] ?? [],
+    [preferred]: (affinity?.[preferred] ?? []).map(({ podAffinityTerm }) => podAffinityTerm),
+  };
+  const strength = ([required, preferred] as const).find((each) => terms[each].some(isDomainGone));
+  return strength && { type: 'drawnTogether', ...podField(subject, `affinity.podAffinity.${strength}`) };
 }
 
 /** `victims` are several pods, all of which were on disrupted nodes. */
@@ -111,9 +133,8 @@ export function placementCause(subject: Subject, victims: readonly PodHistory[])
   const sharedVolume = usedNodes === 1 ? sharedVolumeCause(subject, victims) : undefined;
   if (sharedVolume) return sharedVolume;
 
-  const affinity = subject.podSpec.affinity?.podAffinity;
-  const attraction = ([required, preferred] as const).find((strength) => affinity?.[strength]?.length);
-  if (attraction) return { type: 'drawnTogether', ...podField(subject, `affinity.podAffinity.${attraction}`) };
+  const attraction = attractionCause(subject, victims);
+  if (attraction) return attraction;
 
   const domain = domainOf(subject, usedNodes);
   const isFullySpread = domain === 'nodes' && usedNodes === victims.length;

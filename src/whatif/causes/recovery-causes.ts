@@ -80,6 +80,7 @@ const freedByOldPods: readonly SchedulingRule[] = [
   'podCount',
   'podAntiAffinity',
   'topologySpread',
+  'nodeTaintsPolicy',
   'hostPort',
 ];
 

@@ -7,7 +7,7 @@ import { groupBy } from '../../lib/group-by.ts';
 import { addResources, parseResources, podRequests } from '../../scheduler/cache/resources.ts';
 import type { Cause, DecidingField, SchedulingRule } from './cause.ts';
 import type { PodHistory } from './history.ts';
-import { nodeSelectionField, required } from './placement-causes.ts';
+import { nodeSelectionField, required, toleratedNodes } from './placement-causes.ts';
 import { availableNodes, containerField, podField, type Subject, subjectOfPod } from './subject.ts';
 import { bindingCause, singlePodVolumeCause } from './volume-causes.ts';
 
@@ -104,15 +104,24 @@ function spreadCause(subject: Subject, waiting: PodHistory, node: Node): Cause |
   if (unlabelled) return unschedulable('topologyKey', podField(subject, `${pathOf(unlabelled)}.topologyKey`));
 
   const placed = placedPods(subject, waiting).filter(({ deletedAt }) => deletedAt === undefined);
-  function isViolated(constraint: TopologySpreadConstraint): boolean {
-    const { labelSelector, topologyKey, maxSkew, nodeTaintsPolicy } = constraint;
-    const counted = nodeTaintsPolicy === 'Honor' ? availableNodes(subject) : subject.evidence.history.nodes;
+  // By default, the domains are those of the nodes that match the pod's node affinity, whatever their taints.
+  const domainNodes = ({ topologyKey, nodeAffinityPolicy }: TopologySpreadConstraint, nodes: readonly Node[]) =>
+    nodes
+      .filter(({ metadata }) => metadata.labels?.[topologyKey] !== undefined)
+      .filter((each) => nodeAffinityPolicy === 'Ignore' || !nodeSelectionField(subject, each));
+  function isViolated(constraint: TopologySpreadConstraint, nodes: readonly Node[]): boolean {
+    const { labelSelector, topologyKey, maxSkew } = constraint;
     const selected = placed.filter(({ pod }) => matches(labelSelector, pod.metadata.labels));
     const countAt = (each: Node) => inDomain(subject, selected, each, topologyKey).length;
-    return countAt(node) + 1 - Math.min(...counted.map(countAt)) > maxSkew;
+    return countAt(node) + 1 - Math.min(...domainNodes(constraint, nodes).map(countAt)) > maxSkew;
   }
-  const violated = hard.find(isViolated);
+  const violated = hard.find((constraint) => isViolated(constraint, toleratedNodes(subject)));
   if (violated) return unschedulable('topologySpread', podField(subject, `${pathOf(violated)}.whenUnsatisfiable`));
+  const ignoresTaints = hard.find(
+    (constraint) => constraint.nodeTaintsPolicy !== 'Honor' && isViolated(constraint, subject.evidence.history.nodes),
+  );
+  if (ignoresTaints)
+    return unschedulable('nodeTaintsPolicy', podField(subject, `${pathOf(ignoresTaints)}.nodeTaintsPolicy`));
   const needsDomains = hard.find(({ minDomains = 1 }) => minDomains > 1);
   if (needsDomains) return unschedulable('minDomains', podField(subject, `${pathOf(needsDomains)}.minDomains`));
   return hard[0] && unschedulable('topologySpread', podField(subject, `${pathOf(hard[0])}.whenUnsatisfiable`));
@@ -169,8 +178,12 @@ export function schedulingCauses(subject: Subject, waiting: PodHistory): Cause[]
   const decisive = groups.filter(([plugin]) => !exclusions.includes(plugin));
   const byAffinity = groups.filter(([plugin]) => plugin === 'NodeAffinity');
   const reported = [decisive, byAffinity, groups].find(({ length }) => length > 0) ?? [];
-  return reported.map(
-    ([plugin, nodes]) =>
-      pluginCause(subject, waiting, plugin, nodes) ?? { type: 'rejectedByPlugin', plugin, object: subject.name },
-  );
+  // A ReadWriteOncePod volume that was released in the end only made the pod wait for its predecessor to exit.
+  const wasReleased = (plugin: string) => plugin === 'VolumeRestrictions' && waiting.scheduledAt !== undefined;
+  return reported
+    .filter(([plugin]) => !wasReleased(plugin))
+    .map(
+      ([plugin, nodes]) =>
+        pluginCause(subject, waiting, plugin, nodes) ?? { type: 'rejectedByPlugin', plugin, object: subject.name },
+    );
 }

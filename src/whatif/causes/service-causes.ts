@@ -10,7 +10,6 @@ import { earlyReadinessCause } from './probe-causes.ts';
 import {
   allPods,
   availableNodes,
-  containerField,
   fieldOf,
   isOnLostNode,
   podsOf,
@@ -90,14 +89,6 @@ export function localPolicyCause(
   return lostEndpoint ? { type: 'localTrafficPolicy', ...serviceField(evidence, service, `spec.${local}`) } : undefined;
 }
 
-function noPreStopCause(subject: Subject): Cause | undefined {
-  const stoppedAtOnce = ({ deletedAt, stoppedAt }: PodHistory) =>
-    deletedAt !== undefined && stoppedAt !== undefined && Math.abs(stoppedAt - deletedAt) < 1000;
-  const container = subject.podSpec.containers.find(({ lifecycle }) => !lifecycle?.preStop);
-  if (!container || !subject.oldPods.some(stoppedAtOnce)) return undefined;
-  return { type: 'noPreStop', ...containerField(subject, container, 'lifecycle.preStop') };
-}
-
 /** Why requests went to a pod that did not serve. */
 export function deadTrafficCauses(evidence: Evidence, service: Service, backends: readonly Subject[]): Cause[] {
   if (evidence.outcome.deadTrafficSeconds === 0) return [];
@@ -106,6 +97,7 @@ export function deadTrafficCauses(evidence: Evidence, service: Service, backends
   if (publishesAll) {
     causes.push({
       type: 'publishNotReadyAddresses',
+      isHeadless: service.spec?.clusterIP === 'None',
       ...serviceField(evidence, service, 'spec.publishNotReadyAddresses'),
     });
   }
@@ -115,9 +107,5 @@ export function deadTrafficCauses(evidence: Evidence, service: Service, backends
     const types = { none: 'nodeFailureDetection', temporary: 'controlPlaneDown', permanent: 'quorumLost' } as const;
     causes.push({ type: types[withLostPod.losses.controlPlane], object: evidence.column });
   }
-  causes.push(...backends.flatMap((subject) => earlyReadinessCause(subject) ?? []));
-  // With no pod left to take the requests, a hook would change nothing.
-  return causes.length > 0 || evidence.outcome.verdict === 'down'
-    ? causes
-    : backends.flatMap((subject) => noPreStopCause(subject) ?? []);
+  return [...causes, ...backends.flatMap((subject) => earlyReadinessCause(subject) ?? [])];
 }

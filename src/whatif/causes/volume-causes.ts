@@ -43,7 +43,9 @@ export function sharedVolumeCause(subject: Subject, pods: readonly PodHistory[])
 
 function heldCause(subject: Subject, waiting: PodHistory, holder: PodHistory, claim: PersistentVolumeClaim): Cause {
   const accessModes = claimField(subject, waiting.pod, claim, 'accessModes');
-  if (isOnLostNode(subject, holder)) return { type: 'volumeOnLostNode', ...accessModes };
+  if (isOnLostNode(subject, holder)) {
+    return { type: 'volumeOnLostNode', isPodGone: holder.goneAt !== undefined, ...accessModes };
+  }
   const isOwnSuccessor = subject.isRolledOut && subject.oldPods.includes(holder);
   if (!isOwnSuccessor || subject.name.kind !== 'Deployment') return { type: 'volumeHeldByOtherPod', ...accessModes };
   return { type: 'volumeHeldByOldPod', claim: claim.metadata.name, ...workloadField(subject, 'spec.strategy.type') };
@@ -70,10 +72,10 @@ export function attachmentCause(subject: Subject, waiting: PodHistory): Cause | 
 export function singlePodVolumeCause(subject: Subject, waiting: PodHistory): Cause | undefined {
   const claim = claimsOf(subject, waiting.pod).find(({ spec }) => spec.accessModes?.includes('ReadWriteOncePod'));
   if (!claim) return undefined;
-  const holder = subject.evidence.history.pods.find((other) => other.runningAt !== undefined && uses(other, claim));
-  if (!holder) return undefined;
-  if (!isOnLostNode(subject, holder)) return heldCause(subject, waiting, holder, claim);
-  return { type: 'volumeHeldByOtherPod', ...claimField(subject, waiting.pod, claim, 'accessModes') };
+  const holder = subject.evidence.history.pods.find(
+    (other) => other.scheduledAt !== undefined && other.goneAt === undefined && uses(other, claim),
+  );
+  return holder && heldCause(subject, waiting, holder, claim);
 }
 
 /** For a rejection by the plugins VolumeBinding and VolumeZone. */

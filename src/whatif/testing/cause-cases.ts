@@ -1,6 +1,7 @@
 // Applications with one weakness each: the causes that an experiment must find, and the edit that they advise.
 
 import type { PodSpec } from '../../api/generated/types.ts';
+import { disksPerNode } from '../../client/index.ts';
 import type { KubeObject } from '../../kubectl/object.ts';
 import type { Cause } from '../causes/cause.ts';
 import type { Disruption } from '../report.ts';
@@ -57,6 +58,10 @@ const antiAffinity = { affinity: { podAntiAffinity: { [required]: [term('web')] 
 const mountsData = { volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }] };
 const volumeMounts = [{ name: 'data', mountPath: '/data' }];
 const withData = (options: WorkloadOptions = {}) => web({ pod: mountsData, container: { volumeMounts }, ...options });
+const ownData = (spec: object = {}): WorkloadOptions => ({
+  container: { volumeMounts },
+  spec: { volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: claimSpec(spec) }] },
+});
 const cpu = (cores: string) => ({ resources: { requests: { cpu: cores } } });
 const rolling = (rollingUpdate: object) => ({ strategy: { rollingUpdate } });
 const recreate = { strategy: { type: 'Recreate' } };
@@ -118,6 +123,48 @@ const placementCases: CauseCase[] = [
     { type: 'confinedToNodes', field: inPod('nodeSelector') },
   ),
   {
+    title: 'pod affinity that allows the surviving nodes too',
+    objects: web({
+      replicas: 2,
+      pod: { ...impatient, affinity: { podAffinity: { [required]: [{ ...term('web'), topologyKey: zone }] } } },
+    }),
+    options: { nodes: zoned, ...on(1, 1) },
+    disruptions: lose,
+    column: 'Service/web',
+    causes: [{ type: 'notSpread', flaw: 'missing' }, deadTraffic],
+  },
+  together('a constraint that the placement no longer meets', spread(honorTaints), {
+    type: 'notSpread',
+    flaw: 'appliedEarlier',
+  }),
+  {
+    title: 'replicas that share a volume on a drained node',
+    objects: [claim('data'), ...withData({ replicas: 2 })],
+    options: { nodes: 2, ...on(1, 1) },
+    disruptions: drain,
+    column: 'Service/web',
+    causes: [{ type: 'noBudget' }, { type: 'sharedVolume', value: ['ReadWriteOnce'] }],
+    fixed: { objects: [statefulSet('web', { replicas: 2, ...ownData() }), service('web')], options: on(1, 2) },
+  },
+  {
+    title: 'two replicas on two lost nodes',
+    objects: web({ replicas: 2, pod: { ...impatient, ...spread(honorTaints) } }),
+    options: on(1, 2),
+    disruptions: [...lose, { type: 'loseNode', node: 'node-2' }],
+    column: 'Service/web',
+    causes: [{ type: 'tooFewReplicas', value: 2 }, deadTraffic],
+    fixed: { objects: web({ replicas: 3, pod: { ...impatient, ...spread(honorTaints) } }), options: {} },
+  },
+  {
+    title: 'a DaemonSet with one node',
+    objects: [daemonSet('web'), service('web')],
+    options: { nodes: 1 },
+    disruptions: deletePod('DaemonSet'),
+    column: 'Service/web',
+    causes: [{ type: 'fewNodes' }],
+    fixed: { options: { nodes: 2 } },
+  },
+  {
     title: 'replicas in one zone',
     objects: web({ replicas: 2, pod: { ...impatient, ...antiAffinity } }),
     options: { nodes: zoned, ...on(1, 2) },
@@ -151,6 +198,14 @@ const rolloutCases: CauseCase[] = [
     column: 'Service/web',
     causes: [{ type: 'maxUnavailable', field: 'spec.strategy.rollingUpdate.maxUnavailable', value: 1 }],
     fixed: { objects: web({ spec: rolling({ maxUnavailable: 0 }) }) },
+  },
+  {
+    title: "a StatefulSet's rollout, which has no maxUnavailable, while a node is lost",
+    objects: [statefulSet('web', { replicas: 2, pod: impatient }), service('web')],
+    options: on(1, 2),
+    disruptions: [...lose, ...rollout('StatefulSet')],
+    column: 'Service/web',
+    causes: [{ type: 'tooFewReplicas' }, { type: 'statefulPodOnLostNode' }, deadTraffic],
   },
   {
     title: 'a surge pod that anti-affinity keeps out',
@@ -236,6 +291,18 @@ const budgetCases: CauseCase[] = [
     'Deployment/web',
     [{ type: 'overlappingBudgets', others: ['zone'] }],
   ),
+  {
+    title: 'a budget that waits for a pod that fits nowhere',
+    objects: [
+      ...web({ replicas: 2, container: cpu('2') }),
+      deployment('api', { container: cpu('3') }),
+      budget('web', { maxUnavailable: 1 }),
+    ],
+    options: { nodes: 2, placement: { web: ['node-1', 'node-1'], api: ['node-2'] } },
+    disruptions: drain,
+    column: 'Deployment/web',
+    causes: [{ type: 'budgetAwaitsPods' }, { type: 'unschedulable', rule: 'requests' }],
+  },
 ];
 
 const localVolume = object('v1', 'PersistentVolume', 'disk', {
@@ -248,6 +315,7 @@ const localVolume = object('v1', 'PersistentVolume', 'disk', {
     },
   },
 });
+const withControlPlanes = (count: number) => [1, 2, 3].map((n) => node(`node-${n}`, { controlPlane: n <= count }));
 const recreatedWithData = { pod: { ...mountsData, ...impatient }, spec: recreate };
 
 const recoveryCases: CauseCase[] = [
@@ -307,6 +375,57 @@ const recoveryCases: CauseCase[] = [
     fixed: { objects: web({ pod: impatient }) },
   },
   {
+    title: 'a ReadWriteOncePod volume on a lost node',
+    objects: [claim('data', { accessModes: ['ReadWriteOncePod'] }), ...withData(recreatedWithData)],
+    options: on(1),
+    disruptions: lose,
+    column: 'Deployment/web',
+    causes: [{ type: 'volumeOnLostNode', isPodGone: false }, { type: 'singleReplica' }],
+  },
+  {
+    title: 'a volume on a lost node whose pod needs no grace period',
+    objects: [claim('data'), ...withData({ pod: { ...mountsData, ...impatient, terminationGracePeriodSeconds: 0 } })],
+    options: on(1),
+    disruptions: lose,
+    column: 'Deployment/web',
+    causes: [{ type: 'singleReplica' }, { type: 'volumeOnLostNode', isPodGone: true }],
+  },
+  {
+    title: 'a ReadWriteOncePod volume that a drained pod releases',
+    objects: [claim('data', { accessModes: ['ReadWriteOncePod'] }), ...withData()],
+    options: { ...on(1), timing: { shutdownMs: 20_000 } },
+    disruptions: drain,
+    column: 'Deployment/web',
+    causes: [{ type: 'singleReplica' }, { type: 'slowTermination' }],
+    fixed: { options: on(1) },
+  },
+  {
+    title: 'two replicas with one ReadWriteOncePod volume',
+    objects: [claim('data', { accessModes: ['ReadWriteOncePod'] }), ...withData({ replicas: 2 })],
+    disruptions: [],
+    column: 'Deployment/web',
+    causes: [{ type: 'volumeHeldByOtherPod', value: ['ReadWriteOncePod'] }],
+    fixed: { objects: [statefulSet('web', { replicas: 2, ...ownData() })], column: 'StatefulSet/web' },
+  },
+  {
+    title: "the loss of etcd's quorum",
+    objects: web({ replicas: 2, pod: impatient }),
+    options: { nodes: withControlPlanes(1), ...on(1, 2) },
+    disruptions: lose,
+    column: 'Service/web',
+    causes: [{ type: 'quorumLost' }],
+    fixed: { options: { nodes: withControlPlanes(3), ...on(1, 2) } },
+  },
+  {
+    title: 'a node that is lost while the control plane is down',
+    objects: web({ replicas: 2, pod: impatient }),
+    options: on(1, 2),
+    disruptions: [...lose, { type: 'loseControlPlane' }],
+    column: 'Service/web',
+    causes: [{ type: 'controlPlaneDown' }],
+    fixed: { disruptions: lose },
+  },
+  {
     title: 'a volume that the old pod holds in a rolling update',
     objects: [claim('data'), ...withData({ pod: { ...mountsData, ...antiAffinity } })],
     disruptions: rollout(),
@@ -327,11 +446,7 @@ const recoveryCases: CauseCase[] = [
   },
   {
     title: "a StatefulSet's claim that nothing provisions",
-    objects: [
-      statefulSet('web', {
-        spec: { volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: claimSpec({ storageClassName: '' }) }] },
-      }),
-    ],
+    objects: [statefulSet('web', ownData({ storageClassName: '' }))],
     disruptions: [],
     column: 'StatefulSet/web',
     causes: [{ type: 'unboundClaim', field: 'spec.volumeClaimTemplates[0].spec.storageClassName' }],
@@ -352,6 +467,12 @@ function crowded(title: string, options: WorkloadOptions, cause: object, relaxed
 }
 
 const taintedNodes = [node('node-1'), node('node-2', { taints: [{ key: 'gpu', effect: 'NoSchedule' }] })];
+const withPodLimit = (pods: number) =>
+  [1, 2].map((n) => node(`node-${n}`, { allocatable: { cpu: 4, memoryBytes: 2 ** 33, pods } }));
+const inZones = (...names: (string | undefined)[]) =>
+  names.map((name, i) => node(`node-${i + 1}`, { labels: name ? { [zone]: name } : {} }));
+const manyClaims = Array.from({ length: disksPerNode + 1 }, (_, i) => `data-${i}`);
+const mountsAll = { volumes: manyClaims.map((name) => ({ name, persistentVolumeClaim: { claimName: name } })) };
 const important = object('scheduling.k8s.io/v1', 'PriorityClass', 'important', { value: 1000 });
 const api = deployment('api', { container: cpu('3'), pod: { priorityClassName: 'important' } });
 
@@ -363,7 +484,12 @@ const schedulingCases: CauseCase[] = [
     { container: cpu('2') },
   ),
   crowded('anti-affinity', { pod: antiAffinity }, { rule: 'podAntiAffinity' }, { pod: spread(honorTaints) }),
-  crowded('a spread constraint', { pod: spread() }, { rule: 'topologySpread' }, { pod: spread(honorTaints) }),
+  crowded(
+    'a spread constraint',
+    { pod: spread() },
+    { rule: 'nodeTaintsPolicy', field: inPod('topologySpreadConstraints[0].nodeTaintsPolicy') },
+    { pod: spread(honorTaints) },
+  ),
   crowded(
     'a hostPort',
     { container: { ports: [{ containerPort: 80, hostPort: 80 }] } },
@@ -375,6 +501,80 @@ const schedulingCases: CauseCase[] = [
     { rule: 'minDomains', value: 3 },
     { pod: spread(honorTaints) },
   ),
+  {
+    title: 'nodes that run as many pods as they may',
+    objects: web({ replicas: 2 }),
+    options: { nodes: withPodLimit(1), ...on(1, 2) },
+    disruptions: drain,
+    column: 'Deployment/web',
+    causes: [{ type: 'unschedulable', rule: 'podCount' }],
+    fixed: { options: { nodes: withPodLimit(2), ...on(1, 2) } },
+  },
+  {
+    title: 'a topologyKey that the other node lacks',
+    objects: web({ pod: spread({ ...honorTaints, topologyKey: zone }) }),
+    options: { nodes: inZones('a', undefined) },
+    disruptions: drain,
+    column: 'Deployment/web',
+    causes: [{ type: 'unschedulable', rule: 'topologyKey', value: zone }, { type: 'singleReplica' }],
+    fixed: { options: { nodes: inZones('a', 'b'), ...on(1) } },
+  },
+  {
+    title: 'a spread constraint that already honours taints, and a full node',
+    objects: [
+      deployment('api', { container: cpu('4') }),
+      ...web({ replicas: 2, container: cpu('1'), pod: spread(honorTaints) }),
+    ],
+    options: { placement: { api: ['node-3'], web: ['node-1', 'node-2'] } },
+    disruptions: drain,
+    column: 'Deployment/web',
+    causes: [
+      { type: 'unschedulable', rule: 'topologySpread' },
+      { type: 'unschedulable', rule: 'requests' },
+    ],
+    fixed: {
+      objects: [
+        deployment('api', { container: cpu('4') }),
+        ...web({ replicas: 2, container: cpu('1'), pod: spread({ whenUnsatisfiable: 'ScheduleAnyway' }) }),
+      ],
+    },
+  },
+  {
+    title: 'a tainted node that counts as a domain',
+    objects: web({ replicas: 2, pod: spread() }),
+    options: { nodes: taintedNodes },
+    disruptions: [],
+    column: 'Deployment/web',
+    causes: [{ type: 'unschedulable', rule: 'nodeTaintsPolicy' }],
+    fixed: { objects: web({ replicas: 2, pod: spread(honorTaints) }) },
+  },
+  {
+    title: 'affinity to a pod that is gone',
+    objects: [barePod('cache'), ...web({ pod: { affinity: { podAffinity: { [required]: [term('cache')] } } } })],
+    options: { placement: { cache: ['node-1'], web: ['node-1'] } },
+    disruptions: drain,
+    column: 'Deployment/web',
+    causes: [{ type: 'unschedulable', rule: 'podAffinity' }, { type: 'singleReplica' }],
+    fixed: { objects: [barePod('cache'), ...web()] },
+  },
+  {
+    title: 'more volumes than a node can attach',
+    objects: [...manyClaims.map((name) => claim(name)), ...web({ pod: mountsAll })],
+    disruptions: [],
+    column: 'Deployment/web',
+    causes: [{ type: 'rejectedByPlugin', plugin: 'NodeVolumeLimits' }],
+  },
+  {
+    title: 'a pod that admission rejects',
+    objects: [
+      object('v1', 'LimitRange', 'small', { spec: { limits: [{ type: 'Container', max: { cpu: '1' } }] } }),
+      ...web({ container: { resources: { limits: { cpu: '2' } } } }),
+    ],
+    disruptions: [],
+    column: 'Deployment/web',
+    causes: [{ type: 'podsRejected' }],
+    fixed: { objects: web({ container: { resources: { limits: { cpu: '2' } } } }) },
+  },
   {
     title: 'a taint',
     objects: web(),
@@ -442,6 +642,21 @@ const serviceCases: CauseCase[] = [
     column: 'Service/web',
     causes: [{ type: 'publishNotReadyAddresses', value: true }],
     fixed: { objects: web({ replicas: 2 }) },
+  },
+  {
+    title: 'a terminating pod under the traffic policy Local',
+    objects: [daemonSet('web'), service('web', { internalTrafficPolicy: 'Local' })],
+    options: { timing: { shutdownMs: 20_000 } },
+    disruptions: deletePod('DaemonSet'),
+    column: 'Service/web',
+    causes: [{ type: 'localTrafficPolicy' }, { type: 'slowTermination' }],
+  },
+  {
+    title: 'publishNotReadyAddresses on a headless Service',
+    objects: web({ replicas: 2 }, { clusterIP: 'None', publishNotReadyAddresses: true }),
+    disruptions: deletePod(),
+    column: 'Service/web',
+    causes: [{ type: 'publishNotReadyAddresses', isHeadless: true }],
   },
   {
     title: 'the traffic policy Local',

@@ -1,6 +1,6 @@
 // The words for a cause: its field, what happened, and the change that would help.
 
-import { sentence } from '../../explain/explanation.ts';
+import { formatList, sentence } from '../../explain/explanation.ts';
 import type { Cause, FailureDomain, SchedulingRule, SpreadingFlaw } from '../causes/cause.ts';
 import { objectText } from './names.ts';
 
@@ -85,8 +85,12 @@ const schedulingWords: Record<SchedulingRule, CauseWords> = {
     'Make the affinity preferred instead of required.',
   ),
   topologySpread: words(
-    'A new pod fitted on no node, because every available one would violate this constraint. A lost or cordoned node still counts as a domain.',
-    'Set nodeTaintsPolicy: Honor, or whenUnsatisfiable: ScheduleAnyway.',
+    'A new pod fitted on no node, because those that could take it would violate this constraint.',
+    'Set whenUnsatisfiable: ScheduleAnyway, or make room in the domain with the fewest pods.',
+  ),
+  nodeTaintsPolicy: words(
+    'A new pod fitted on no node, because this constraint keeps a share of the pods for a lost, cordoned or tainted node.',
+    'Set nodeTaintsPolicy: Honor, so that such a node does not count.',
   ),
   topologyKey: words(
     'A new pod fitted on no node, because the available ones lack this label.',
@@ -105,8 +109,8 @@ const schedulingWords: Record<SchedulingRule, CauseWords> = {
     'Add a toleration, or add a node without the taint.',
   ),
   hostPort: words(
-    'A new pod fitted on no node, because this port was in use on the available ones.',
-    'Use a Service instead of hostPort, or add a node.',
+    'A new pod fitted on no node, because its host port was in use on the available ones.',
+    'Expose the pod through a Service instead of a port of the node, or add a node.',
   ),
 };
 
@@ -121,12 +125,35 @@ function singleReplicaWords(kind: string, hasSingleNodeVolume = false): CauseWor
   );
 }
 
+function maxUnavailableWords(kind: string): CauseWords {
+  if (kind === 'StatefulSet') {
+    return words(
+      'This lets a rolling update stop several pods at once. Kubernetes v1.36 does so only with the feature gate MaxUnavailableStatefulSet.',
+      'Remove it, so that one pod is replaced at a time.',
+    );
+  }
+  return words(
+    'This lets a rolling update stop old pods before new ones are ready.',
+    'Set maxUnavailable to 0, and maxSurge to at least 1.',
+  );
+}
+
+function lostVolumeWords(isPodGone: boolean): CauseWords {
+  const delay = isPodGone
+    ? 'It is detached from the lost node only 6 minutes after the old pod is deleted.'
+    : 'The old pod stays Terminating on the lost node and never releases it, so the replacement cannot start.';
+  return words(
+    `Only one node can use this volume at a time. ${delay}`,
+    'Use ReadWriteMany storage. Otherwise an administrator must give the Node the taint node.kubernetes.io/out-of-service.',
+  );
+}
+
 export function causeWords(cause: Cause): CauseWords {
   switch (cause.type) {
     case 'singleReplica':
       return singleReplicaWords(cause.object.kind, cause.hasSingleNodeVolume);
     case 'tooFewReplicas':
-      return words('The two disruptions together took all of its replicas.', 'Run more replicas, on different nodes.');
+      return words('All of its replicas were disrupted at the same time.', 'Run more replicas, on different nodes.');
     case 'fewNodes':
       return words(
         'A DaemonSet runs one pod on each matching node, and no other one was left.',
@@ -161,14 +188,11 @@ export function causeWords(cause: Cause): CauseWords {
           : 'Use RollingUpdate.',
       );
     case 'maxUnavailable':
-      return words(
-        'This lets a rolling update stop old pods before new ones are ready.',
-        'Set maxUnavailable to 0, and maxSurge to at least 1.',
-      );
+      return maxUnavailableWords(cause.object.kind);
     case 'rolloutDeadlock':
       return words(
         'The new pod cannot start while the old ones run, and this value lets no old pod stop first.',
-        'Set maxUnavailable to 1, or make room for one more pod.',
+        'Make room for one more pod or, with at least 2 replicas, set maxUnavailable to 1 and maxSurge to 0.',
       );
     case 'noReadinessProbe':
       return words(
@@ -178,7 +202,9 @@ export function causeWords(cause: Cause): CauseWords {
     case 'livenessKills':
       return words(
         'This probe fails while the container is still starting, so the kubelet restarts it again and again.',
-        'Add a startupProbe that allows for the start-up time, or raise its failureThreshold.',
+        cause.field?.endsWith('startupProbe')
+          ? 'Raise its failureThreshold, so that it allows for the start-up time.'
+          : 'Add a startupProbe that allows for the start-up time.',
       );
     case 'lateProbe':
       return words(
@@ -189,11 +215,6 @@ export function causeWords(cause: Cause): CauseWords {
       return words(
         'The replacement had to wait while the old pod, which no longer served, took its time to exit.',
         'Make the program exit on SIGTERM, or shorten the grace period.',
-      );
-    case 'noPreStop':
-      return words(
-        'A terminating pod stopped serving before kube-proxy had removed its endpoint.',
-        'Add a preStop hook that sleeps for a few seconds.',
       );
     case 'noBudget':
       return words(
@@ -219,7 +240,7 @@ export function causeWords(cause: Cause): CauseWords {
       );
     case 'overlappingBudgets':
       return words(
-        `PodDisruptionBudget ${cause.others.join(' and ')} selects the same pod, and the API server never evicts a pod that has several budgets.`,
+        `The same pod is also selected by ${formatList(cause.others)}, and the API server never evicts a pod that has several budgets.`,
         'Keep one budget for each pod.',
       );
     case 'evictionDelay':
@@ -243,10 +264,7 @@ export function causeWords(cause: Cause): CauseWords {
         'If the pods can start in any order, create the StatefulSet again with Parallel.',
       );
     case 'volumeOnLostNode':
-      return words(
-        'This volume attaches to one node at a time. It stays attached to the lost node for as long as the old pod is Terminating there, so the replacement cannot start.',
-        'Use ReadWriteMany storage. Otherwise an administrator must delete the Node or give it the taint node.kubernetes.io/out-of-service.',
-      );
+      return lostVolumeWords(cause.isPodGone);
     case 'volumeHeldByOldPod':
       return words(
         `The new pod waits for PersistentVolumeClaim ${cause.claim}, which the old pod holds until the new one is ready.`,
@@ -272,14 +290,14 @@ export function causeWords(cause: Cause): CauseWords {
     case 'rejectedByPlugin':
       return words(
         `A new pod fitted on no node: the scheduler's plugin ${cause.plugin} rejected the available ones.`,
-        "The pod's FailedScheduling Event in a replay has the details.",
+        "Replay the cell in the page, and read the pod's FailedScheduling Event.",
       );
     case 'noNodeLeft':
       return words('No node was left for a new pod: all were lost or cordoned.', 'Add a node.');
     case 'quota':
       return words(
         `This quota leaves no room for another pod of ${objectText(cause.workload)}. A pod counts until it has terminated.`,
-        'Raise it by at least one pod.',
+        'Raise it by what one more pod needs.',
       );
     case 'podsRejected':
       return words(
@@ -316,7 +334,9 @@ export function causeWords(cause: Cause): CauseWords {
     case 'publishNotReadyAddresses':
       return words(
         'This sends traffic to pods that are not ready, including those that are starting or dead.',
-        'Remove it, or keep it only on a separate headless Service for peer discovery.',
+        cause.isHeadless
+          ? 'That is right for peer discovery. Give clients a separate Service without it.'
+          : 'Remove it, or keep it only on a separate headless Service for peer discovery.',
       );
     case 'localTrafficPolicy':
       return words(
@@ -325,13 +345,13 @@ export function causeWords(cause: Cause): CauseWords {
       );
     case 'nodeFailureDetection':
       return words(
-        "A lost node's pods stay endpoints until its heartbeats time out and it is marked NotReady. This is the cluster's node-monitor-grace-period, not a field of yours.",
-        'Clients need timeouts and retries to get through it.',
+        "A lost node's pods stay endpoints until its heartbeats time out and it is marked NotReady. The cluster's --node-monitor-grace-period sets that time.",
+        'More replicas do not shorten it, so clients need timeouts and retries.',
       );
     case 'unknown':
       return words(
         'The experiment did not show which field decided this.',
-        "In a replay, look at the pods' Events, or ask why.",
+        "Replay the cell in the page, and read the pods' Events.",
       );
   }
 }
