@@ -16,6 +16,17 @@ it('numbers failures before dead traffic, and not what is only reduced', () => {
   ]);
 });
 
+it('numbers the rows in the order in which the terminal shows them', () => {
+  const workload = deploymentNamed('web');
+  const rows = [
+    row([{ type: 'deletePod', workload }], [web, down(7)]),
+    row([loseNode(1)], [web, down(350)]),
+    row([{ type: 'rollout', workload }], [web, down(7)]),
+  ];
+  const types = badCells(reportOf(['web'], rows)).map(({ disruptions }) => disruptions[0]!.type);
+  expect(types).toEqual(['deletePod', 'rollout', 'loseNode']);
+});
+
 it('numbers a pair only if it is worse than both of its disruptions alone', () => {
   const rows = [
     row([loseNode(1)], [web, down(350)]),

@@ -1,8 +1,9 @@
 // Numbers the bad cells of a report, for the table, the list of causes and `whatif replay N`.
 
-import { columnsOf, compareOutcomes, rowKey } from '../compare.ts';
+import { compareOutcomes, rowKey } from '../compare.ts';
 import type { Cell, Disruption, Outcome, Report, Row } from '../report.ts';
 import { keyOf, type ObjectName } from '../scenario.ts';
+import { singleRows, sortedColumns } from './table-order.ts';
 
 export interface BadCell {
   /** From 1. */
@@ -16,7 +17,7 @@ export interface BadCell {
 
 export const isDownOrStuck = ({ verdict }: Outcome): boolean => verdict === 'down' || verdict === 'stuck';
 
-/** Returns a test that a cell fails if it is a pair's, and no worse than with one of the two disruptions alone. */
+/** A pair's cell is a new finding only if it is worse than with each of the two disruptions alone. */
 function newFindingTest({ rows }: Report): (row: Row, column: string) => boolean {
   const cellsByRow = new Map(rows.map(({ disruptions, cells }) => [rowKey(disruptions), cells]));
   return ({ disruptions, cells }, column) => {
@@ -29,8 +30,9 @@ function newFindingTest({ rows }: Report): (row: Row, column: string) => boolean
 /** First the cells that are down or stuck, then those with only dead traffic, each in the order of the rows. */
 export function badCells(report: Report): BadCell[] {
   const isNewFinding = newFindingTest(report);
-  const columns = columnsOf(report);
-  const found = report.rows.flatMap((row) =>
+  const columns = sortedColumns(report);
+  const pairs = report.rows.filter(({ disruptions }) => disruptions.length === 2);
+  const found = [...singleRows(report), ...pairs].flatMap((row) =>
     columns
       .filter((object) => isNewFinding(row, keyOf(object)))
       .map((object) => ({

@@ -3,7 +3,7 @@
 
 import { fitLines, paint, type Screen, type Style, separated } from './terminal-text.ts';
 
-export interface Heading {
+interface Heading {
   text: string;
   /** If the table must be split, neighbouring columns of one group stay together. */
   group: string;

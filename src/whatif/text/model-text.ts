@@ -34,9 +34,11 @@ export function modelText({ workloads }: Pick<Report, 'workloads'>): string[] {
   const startup = `Start-up time: ${perWorkload(workloads, startupText)}.`;
   const isAssumed = workloads.some(({ timingSource }) => timingSource === 'default');
   const shutdown = perWorkload(workloads, ({ timing }) => seconds(timing.shutdownMs));
+  const launch = perWorkload(workloads, ({ timing }) => seconds(timing.launchMs));
   return [
     scope,
-    isAssumed ? `${startup} You can give the real time (--startup).` : startup,
+    `Time from scheduling until the containers run: ${launch}.`,
+    isAssumed ? `${startup} Give the real one (--startup) for realistic durations.` : startup,
     `Time to exit after SIGTERM: ${shutdown}.`,
   ];
 }

@@ -63,6 +63,7 @@ describe('renderReport', () => {
                    as placed now:
                    reduced
 
+      reduced: fewer working pods; down: no working pod
       No effect in any seed: Rollout of web.
 
       Dead traffic: how long some requests went to a pod that did not serve
@@ -77,7 +78,9 @@ describe('renderReport', () => {
       The model
       Containers are simulated. The result judges placement, readiness and endpoints,
       not the application's code, its data or its calls to other Services.
-      Start-up time: 5 s (assumed). You can give the real time (--startup).
+      Time from scheduling until the containers run: 1 s.
+      Start-up time: 5 s (assumed). Give the real one (--startup) for realistic
+      durations.
       Time to exit after SIGTERM: 0 s.
 
       Fails: Service web goes down.
@@ -100,6 +103,11 @@ describe('renderReport', () => {
       'Reduced for a while - Delete a pod of application-number-1: Service application-number-1 and',
     );
     expect(text).toContain('- Lose node-1, Lose node-2, Lose node-3: Service application-number-1, Deployment');
+  });
+
+  it('does not let a node without pods pass for harmless', () => {
+    const text = unwrapped(renderReport(reportOf(['web'], [row([loseNode(1)], [web, down(7)]), row([loseNode(2)])])));
+    expect(text).toContain('No effect in any seed: Lose node-2. A node that had no pod in these seeds can matter');
   });
 
   it('says the same with and without colour', () => {

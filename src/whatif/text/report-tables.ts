@@ -2,11 +2,9 @@
 // Invariant: every verdict of a single disruption can be read from the table or from the lists below it.
 
 import { formatList } from '../../explain/explanation.ts';
-import { compareStrings } from '../../lib/compare-strings.ts';
 import { groupBy } from '../../lib/group-by.ts';
 import { pluralize } from '../../lib/pluralize.ts';
-import { columnsOf } from '../compare.ts';
-import { type Cell, type Disruption, failsFromStart, type Report, type Row, type Verdict } from '../report.ts';
+import { type Cell, failsFromStart, type Report, type Row, type Verdict, verdicts } from '../report.ts';
 import { keyOf, type ObjectName } from '../scenario.ts';
 import { type BadCell, isDownOrStuck } from './bad-cells.ts';
 import {
@@ -19,6 +17,7 @@ import {
 } from './cell-text.ts';
 import { type Grid, type GridLine, renderGrid } from './grid.ts';
 import { type Labels, labelsFor } from './names.ts';
+import { applicationOf, groupOf, singleRows, sortedColumns } from './table-order.ts';
 import { listItem, paragraph, type Screen, type Style, section, separated } from './terminal-text.ts';
 
 interface Layout {
@@ -35,15 +34,6 @@ interface Layout {
 const maxTableLines = 90;
 
 const verdictStyles: Record<Verdict, Style> = { unaffected: 'dim', reduced: 'yellow', down: 'red', stuck: 'red' };
-
-/** The disruptions of one workload belong together, as do all drains, and the losses of each kind. */
-function groupOf([disruption]: readonly Disruption[]): string {
-  if (!disruption) return 'start';
-  return 'workload' in disruption ? keyOf(disruption.workload) : disruption.type;
-}
-
-/** A Service usually has the name of its workload, and their columns then look alike. */
-const applicationOf = ({ namespace, name }: ObjectName) => `${namespace}/${name}`;
 
 const everyItem = (items: readonly string[]) => formatList(items, items.length);
 
@@ -121,6 +111,19 @@ function verdictBlocks(layout: Layout): string[][] {
   ];
 }
 
+const meanings: Partial<Record<Verdict, string>> = {
+  reduced: 'fewer working pods',
+  down: 'no working pod',
+  stuck: 'needs someone to intervene',
+};
+
+/** Defines the verdicts that occur. */
+function legend({ report, screen }: Layout): string[] {
+  const used = new Set(report.rows.flatMap(({ cells }) => Object.values(cells).map(({ verdict }) => verdict)));
+  const entries = verdicts.filter((verdict) => used.has(verdict)).map((verdict) => `${verdict}: ${meanings[verdict]}`);
+  return paragraph(entries.join('; '), screen, { style: 'dim' });
+}
+
 /** Accounts for the cells that are shown nowhere else. */
 function omissions({ report, singles, columns, labels, screen }: Layout): string[] {
   const unjudged = columns.filter((object) => failsFromStart(report, keyOf(object)));
@@ -134,6 +137,9 @@ function omissions({ report, singles, columns, labels, screen }: Layout): string
   if (unjudged.length < columns.length) {
     const names = quietRows.map(({ disruptions }) => labels.disruptions(disruptions));
     if (names.length > 0) sentences.push(`No effect in any seed: ${names.join(', ')}.`);
+    if (quietRows.some(({ disruptions }) => disruptions[0]?.type === 'loseNode')) {
+      sentences.push('A node that had no pod in these seeds can matter with another placement.');
+    }
     if (quietColumns.length > 0) {
       sentences.push(`Unaffected by any one disruption: ${everyItem(quietColumns.map(labels.object))}.`);
     }
@@ -168,14 +174,18 @@ function pairTable(layout: Layout): string[] {
 }
 
 export function renderTables(report: Report, bad: readonly BadCell[], screen: Screen): string[] {
-  const singleRows = report.rows.filter(({ disruptions }) => disruptions.length < 2);
   const layout: Layout = {
     report,
     screen,
     labels: labelsFor(report),
-    singles: [...groupBy(singleRows, ({ disruptions }) => groupOf(disruptions)).values()].flat(),
-    columns: columnsOf(report).sort((a, b) => compareStrings(applicationOf(a), applicationOf(b))),
+    singles: singleRows(report),
+    columns: sortedColumns(report),
     numbers: new Map(bad.map(({ cell, number }) => [cell, number])),
   };
-  return separated([...verdictBlocks(layout), omissions(layout), deadTrafficTable(layout), pairTable(layout)]);
+  return separated([
+    ...verdictBlocks(layout),
+    [...legend(layout), ...omissions(layout)],
+    deadTrafficTable(layout),
+    pairTable(layout),
+  ]);
 }
