@@ -576,6 +576,14 @@ const schedulingCases: CauseCase[] = [
     fixed: { objects: web({ container: { resources: { limits: { cpu: '2' } } } }) },
   },
   {
+    title: 'a nodeSelector that no node matches',
+    objects: web({ pod: { nodeSelector: { disk: 'ssd' } } }),
+    disruptions: [],
+    column: 'Deployment/web',
+    causes: [{ type: 'unschedulable', rule: 'nodeAffinity', field: inPod('nodeSelector') }],
+    fixed: { objects: web() },
+  },
+  {
     title: 'a taint',
     objects: web(),
     options: { nodes: taintedNodes },
