@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { Run } from './host.ts';
 import { hasSameInput, recordRun } from './record-run.ts';
 import { defaultOptions } from './report.ts';
-import type { Scenario } from './scenario.ts';
+import type { NotModelled, Scenario } from './scenario.ts';
 import { deployment, scenarioOf } from './testing/scenarios.ts';
 
 const web = (replicas: number) => scenarioOf([deployment('web', { replicas })]);
@@ -39,4 +39,20 @@ test('timing is not an edit, but a change of objects or nodes is', () => {
   expect(hasSameInput(web(1), scenarioOf(objects, { timing: { startupMs: 9000 } }))).toBe(true);
   expect(hasSameInput(web(1), web(2))).toBe(false);
   expect(hasSameInput(web(1), scenarioOf(objects, { nodes: 2 }))).toBe(false);
+});
+
+test('a new object that cannot be modelled is an edit if it rules out "survives"', () => {
+  const withUnmodelled = (entry: NotModelled) => ({ ...web(1), notModelled: [entry] });
+  const workload = withUnmodelled({
+    object: { kind: 'Deployment', namespace: 'default', name: 'batch' },
+    reason: { type: 'customScheduler', schedulerName: 'mine' },
+    blocksVerdict: true,
+  });
+  const task = withUnmodelled({
+    object: { kind: 'Job', namespace: 'default', name: 'migrate' },
+    reason: { type: 'runsToCompletion' },
+    blocksVerdict: false,
+  });
+  expect(hasSameInput(web(1), workload)).toBe(false);
+  expect(hasSameInput(web(1), task)).toBe(true);
 });

@@ -4,16 +4,19 @@ import { timingAnnotations } from '../api/helpers/simulated-timing.ts';
 import { isSameApplication } from './compare.ts';
 import type { Run, WhatIfHost } from './host.ts';
 import type { Report } from './report.ts';
-import type { Scenario } from './scenario.ts';
+import { keyOf, type Scenario } from './scenario.ts';
 
 const timingKeys = new Set<string>(Object.values(timingAnnotations));
 
-/** Ignores the pods' placement and timing, which change without an edit. */
-export function hasSameInput(first: Scenario, second: Scenario): boolean {
-  const serialize = ({ nodes, objects }: Scenario) =>
-    JSON.stringify([nodes, objects], (key, value) => (timingKeys.has(key) ? undefined : value));
-  return serialize(first) === serialize(second);
+/** Leaves out what changes without an edit: the pods' placement and timing, and tasks such as Jobs. */
+function serializeInput({ nodes, objects, notModelled }: Scenario): string {
+  // These are not among the objects, but they decide whether the result can be "survives".
+  const blocking = notModelled.filter(({ blocksVerdict }) => blocksVerdict).map(({ object }) => keyOf(object));
+  return JSON.stringify([nodes, objects, blocking], (key, value) => (timingKeys.has(key) ? undefined : value));
 }
+
+export const hasSameInput = (first: Scenario, second: Scenario): boolean =>
+  serializeInput(first) === serializeInput(second);
 
 function previousReport(last: Run | undefined, { scenario, report }: Run): Report | undefined {
   if (!last || !isSameApplication(last.report, report)) return undefined;
