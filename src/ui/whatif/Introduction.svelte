@@ -28,6 +28,8 @@
 <div class="preview vstack">
   {#if !preview}
     <p class="text-secondary">Waiting for the API server…</p>
+  {:else if 'failure' in preview}
+    <p><NamedText text={preview.failure} /></p>
   {:else if 'refusal' in preview}
     <p><NamedText text={preview.refusal} /></p>
     {#if preview.isEmpty}

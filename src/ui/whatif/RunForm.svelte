@@ -11,6 +11,8 @@
   let { session }: { session: WhatIfSession } = $props();
   const { lists, stepping } = useFeatures();
   const { options, copyOptions, preview, progress, isRunning } = $derived(session);
+  /** The dialog cannot repeat a run on files. */
+  const repeats = $derived(session.host.run?.scenario.source === 'cluster');
   /** After a run, the preview is of that run's namespace, and another may have workloads. */
   const isEmpty = $derived(!session.host.run && preview !== undefined && 'refusal' in preview && preview.isEmpty);
 
@@ -45,7 +47,7 @@
     {#if isRunning}
       Cancel
     {:else}
-      <Icon name={session.host.run ? 'reload' : 'play'} size={14} />{session.host.run ? 'Run again' : 'Run'}
+      <Icon name={repeats ? 'reload' : 'play'} size={14} />{repeats ? 'Run again' : 'Run'}
     {/if}
   </button>
   {#if isRunning}

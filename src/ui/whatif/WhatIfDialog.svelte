@@ -31,14 +31,26 @@
     untrack(() => void session.refresh(superseded.signal));
     return () => superseded.abort();
   });
+
+  function onclose() {
+    dialogs.whatIfOpen = false;
+    // It has been seen, and the learner may now fix its cause.
+    session.error = '';
+  }
 </script>
 
-<Dialog title="What if…" {width} onclose={() => (dialogs.whatIfOpen = false)} bind:this={dialog}>
+<Dialog title="What if…" {width} {onclose} bind:this={dialog}>
   <div class="content vstack" class:has-result={run}>
     {#if !run && session.isLoaded}<Introduction preview={session.preview} />{/if}
     <RunForm {session} />
     {#if session.error}
       <p class="notice error"><Icon name="error" size={14} /><NamedText text={session.error} /></p>
+    {/if}
+    {#if run?.scenario.source === 'files'}
+      <p class="notice">
+        <Icon name="warning" size={14} />This result is from files that you tested in the terminal. A run in this dialog
+        tests your cluster's objects instead.
+      </p>
     {:else if session.isOutOfDate && !session.isRunning}
       <p class="notice">
         <Icon name="warning" size={14} />Your objects or nodes have changed since this result. Run again to see what

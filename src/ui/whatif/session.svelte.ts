@@ -19,8 +19,8 @@ import { type PageHost, pageHostOf } from './page-host.ts';
 
 type Dependencies = Pick<Features, 'commands' | 'connection' | 'files' | 'layout'>;
 
-/** What a run would test now, or why it would be refused. */
-export type Preview = { scenario: Scenario } | { refusal: string; isEmpty: boolean };
+/** What a run would test now, why it would be refused, or why the cluster could not be read. */
+export type Preview = { scenario: Scenario } | { refusal: string; isEmpty: boolean } | { failure: string };
 
 export class WhatIfSession {
   readonly host: PageHost;
@@ -54,7 +54,7 @@ export class WhatIfSession {
   get isOutOfDate(): boolean {
     const { preview } = this;
     const scenario = this.host.run?.scenario;
-    if (!preview || scenario?.source !== 'cluster') return false;
+    if (!preview || 'failure' in preview || scenario?.source !== 'cluster') return false;
     return 'refusal' in preview || !hasSameInput(scenario, preview.scenario);
   }
 
@@ -69,9 +69,10 @@ export class WhatIfSession {
       const scenario = await this.#copy(run?.copyOptions ?? {}, signal);
       this.preview = { scenario };
     } catch (error) {
-      // A run reports any other error.
-      if (!(error instanceof InputError)) return;
-      this.preview = { refusal: sentenceOf(error), isEmpty: error instanceof NothingToTestError };
+      if (signal.aborted) return;
+      const text = sentenceOf(error);
+      const isEmpty = error instanceof NothingToTestError;
+      this.preview = error instanceof InputError ? { refusal: text, isEmpty } : { failure: text };
     }
   }
 

@@ -1,6 +1,7 @@
-import { beforeEach, expect, test, vi } from 'vitest';
+import { beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
 import type { Run } from '../../whatif/host.ts';
+import { examMode } from '../state/exam-mode.svelte.ts';
 import { openReady } from '../testing/open-page.ts';
 import { pageHostOf } from './page-host.ts';
 import { down, reduced, runOf, webDeployment, webService } from './testing/runs.ts';
@@ -11,7 +12,7 @@ const failing = runOf({ 'Lose node-1': { [webService]: down, [webDeployment]: re
 
 /** Opens the dialog after a run, as if the terminal had made it. */
 async function openWith(run: Run) {
-  const { screen, workspace } = await openReady();
+  const { cluster, screen, workspace } = await openReady();
   const host = pageHostOf(workspace);
   await host.saveRun(run);
   const open = async () => {
@@ -21,7 +22,7 @@ async function openWith(run: Run) {
   await open();
   const dialog = screen.getByRole('dialog', { name: 'What if…' });
   await expect.element(dialog.getByRole('grid')).toBeVisible();
-  return { dialog, details: dialog.getByRole('group', { name: 'Selected cell' }), host, open, workspace };
+  return { dialog, details: dialog.getByRole('group', { name: 'Selected cell' }), cluster, host, open, workspace };
 }
 
 test('a cell names its deciding field, leads to the object, and is still selected afterwards', async () => {
@@ -68,4 +69,42 @@ test('a new run shows what changed, also among the problems', async () => {
   await expect.element(dialog.getByText('Since the previous run, 1 cell got better.')).toBeVisible();
   await expect.element(dialog.getByRole('gridcell', { name: 'unaffected better, was down 42 s' })).toBeVisible();
   await expect.element(dialog.getByText('1 of 11 rows, 1 of 4 columns')).toBeVisible();
+});
+
+test('a result from files says so, and is not offered for repetition', async () => {
+  const { dialog } = await openWith({ ...failing, scenario: { ...failing.scenario, source: 'files' } });
+  await expect.element(dialog.getByText(/This result is from files/)).toBeVisible();
+  await expect.element(dialog.getByRole('button', { name: 'Run', exact: true })).toBeVisible();
+});
+
+test('an error is gone once the dialog has been closed', async () => {
+  const { cluster, dialog, open } = await openWith(failing);
+  vi.spyOn(cluster, 'fetch').mockRejectedValue(new Error('no route'));
+  await dialog.getByRole('button', { name: 'Run again' }).click();
+  await expect.element(dialog.getByText(/could not be read/)).toBeVisible();
+  await dialog.getByRole('button', { name: 'Close' }).click();
+  await open();
+  await expect.element(dialog.getByRole('grid')).toBeVisible();
+  expect(dialog.getByText(/could not be read|have changed since/).elements()).toEqual([]);
+});
+
+test('a cluster that cannot be read is reported before a run', async () => {
+  const { cluster, screen, workspace } = await openReady();
+  const host = pageHostOf(workspace);
+  // Earlier tests have stored a run.
+  vi.spyOn(host, 'lastRun').mockResolvedValue(undefined);
+  vi.spyOn(cluster, 'fetch').mockRejectedValue(new Error('no route'));
+  workspace.dialogs.whatIfOpen = true;
+  await expect.element(screen.getByRole('dialog').getByText(/could not be read from the API server/)).toBeVisible();
+});
+
+test('Faults does not offer it during an exam', async () => {
+  const { screen } = await openReady();
+  examMode.on = true;
+  onTestFinished(() => {
+    examMode.on = false;
+  });
+  await screen.getByRole('button', { name: 'Faults', exact: true }).click();
+  await expect.element(screen.getByRole('dialog', { name: 'Inject a fault' })).toBeVisible();
+  expect(screen.getByRole('button', { name: 'What if…' }).elements()).toEqual([]);
 });

@@ -4,24 +4,15 @@ import { planRows } from '../../../whatif/experiment/plan.ts';
 import type { Run } from '../../../whatif/host.ts';
 import { type Cell, type Disruption, defaultOptions, type Report } from '../../../whatif/report.ts';
 import { keyOf, type Scenario } from '../../../whatif/scenario.ts';
+import { cell, deploymentNamed, serviceNamed } from '../../../whatif/testing/reports.ts';
 import { deployment, scenarioOf, service } from '../../../whatif/testing/scenarios.ts';
 import { disruptionsText } from '../../../whatif/text/names.ts';
 
-export const web = { kind: 'Deployment', namespace: 'default', name: 'web' };
-export const webService = keyOf({ ...web, kind: 'Service' });
+const web = deploymentNamed('web');
+export const webService = keyOf(serviceNamed('web'));
 export const webDeployment = keyOf(web);
 
-export const reduced: Cell = {
-  verdict: 'reduced',
-  working: { before: 2, fewest: 1 },
-  reducedSeconds: 4,
-  downSeconds: 0,
-  deadTrafficSeconds: 0,
-  staysDown: false,
-  causes: [],
-  seed: 1,
-  seedsWithVerdict: 3,
-};
+export const reduced = cell();
 
 export const down: Cell = {
   ...reduced,
@@ -37,6 +28,7 @@ export const down: Cell = {
 
 const twoApplications = scenarioOf([deployment('api'), deployment('web'), service('api'), service('web')], {
   nodes: 2,
+  placement: {},
 });
 
 /** `cells`: by the heading of their row, such as "Lose node-1". */
