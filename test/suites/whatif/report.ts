@@ -27,7 +27,7 @@ interface Row {
 export interface Report {
   result: 'survives' | 'inconclusive' | 'fails';
   services: Reference[];
-  workloads: Reference[];
+  workloads: (Reference & { timing: { launchMs: number; startupMs: number } })[];
   rows: Row[];
 }
 

@@ -21,6 +21,9 @@ async function compareWithCluster(trial: Trial): Promise<Comparison[]> {
   const cluster = await startWith(cells);
   try {
     const report = await runWhatIf(cluster);
+    // A busy computer lengthens these, and with them every duration that whatif reports.
+    for (const { name, timing } of report.workloads)
+      console.log(`${name}: whatif observed ${timing.launchMs} ms to launch and ${timing.startupMs} ms to start`);
     const targets = await Promise.all(cells.map((cell) => chooseTarget(cluster, trial, cell)));
     const measured = await perform(cluster, trial, targets);
     return measured.map(({ column, outcome }) => ({
