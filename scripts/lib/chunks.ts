@@ -22,7 +22,7 @@ const startup = [
 /** Stays a file of its own, which its licence lets users replace, and which offline.mjs leaves out of the first visit. */
 const openPgp = /\/node_modules\/openpgp\//;
 
-/** A figure, and `whatif` in a shell without workers, which the page's shells never are. */
+/** The full page never loads these: a figure, and the host that runs `whatif` without workers. */
 const inThreadEntry = /\/(ui\/figure\/main|whatif\/local-host)\.ts$/;
 
 /** In bytes of unminified source. A higher value gives fewer files. */
