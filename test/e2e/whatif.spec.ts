@@ -16,6 +16,8 @@ test('a run finds a single replica, survives a reload, and shows what scaling ch
     await page.getByRole('button', { name: 'What if…' }).click();
   }
 
+  // The pool gets half of the cores.
+  await page.addInitScript(() => Object.defineProperty(navigator, 'hardwareConcurrency', { value: 4 }));
   await openPage(page);
   await page.setViewportSize({ width: 1366, height: 680 });
   await ok(page, 'create deployment web --image=nginx --port=80');
@@ -25,7 +27,7 @@ test('a run finds a single replica, survives a reload, and shows what scaling ch
   await expect(dialog).toContainText('Ready to test 1 workload and 1 Service on 2 nodes.');
   await dialog.getByLabel('Seeds').fill('10');
   await button('Run').click();
-  await expect.poll(simulators).not.toEqual([]);
+  await expect.poll(simulators).toHaveLength(2);
   await button('Cancel').click();
   await expect.poll(simulators).toEqual([]);
   await expect(button('Run')).toBeFocused();
