@@ -110,3 +110,10 @@ test('a frozen process learns of a step when it thaws', async () => {
   await pass(1);
   expect([frozen.now(), onStep.mock.calls.length]).toEqual([Date.now(), 1]);
 });
+
+test('a fast-forward by no time ends the current one, also during a pause', async () => {
+  const forwarding = clock.fastForward(60_000);
+  clock.setPaused(true);
+  await Promise.all([clock.fastForward(0), forwarding]);
+  expect(clock.rate).toBe(1);
+});

@@ -160,6 +160,8 @@ export class AdjustableClock implements ClusterClock {
   fastForward(milliseconds: number): Promise<void> {
     const target = this.#clock.now() + milliseconds;
     this.#fastForward?.done();
+    // A timer would not fire during a pause.
+    if (milliseconds <= 0) return Promise.resolve();
     return new Promise((resolve) => {
       const cancel = this.#clock.after(milliseconds, () => finish());
       const finish = () => {

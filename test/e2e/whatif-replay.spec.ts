@@ -63,9 +63,12 @@ test('a lost node is replayed in a new tab, step by step', async ({ page, contex
 
   await banner.getByRole('button', { name: 'Inject and step' }).click();
   await expect(banner).toContainText('Service web is down, with dead traffic');
-  await banner.getByRole('button', { name: 'Next step' }).click();
+  // The pause may have caught a routine step.
+  await expect(async () => {
+    await banner.getByRole('button', { name: 'Next step' }).click();
+    await expect(banner).toContainText(/After [3-6]\d s/, { timeout: 10_000 });
+  }).toPass();
   await patiently(replay.getByRole('button', { name: 'Step: run the next step' })).toBeEnabled();
-  await expect(banner).toContainText(/After [3-6]\d s/);
   expect(await ok(page, 'get pods')).toContain('1/1');
 
   await replay.reload();

@@ -42,7 +42,8 @@ export function liveStateText(live: LiveState): string {
 
 /** "0 of 1 pod working. So far: down 42 s, dead traffic 42 s." */
 export function liveDetailText({ working, soFar }: LiveState): string {
-  const pods = `${working} of ${pluralize(Math.max(working, soFar.working.before), 'pod')} working.`;
+  const usual = Math.max(working, soFar.working.before);
+  const pods = usual === 0 ? 'no pod is working.' : `${working} of ${pluralize(usual, 'pod')} working.`;
   const totals = [
     soFar.downSeconds > 0 && `down ${soFar.downSeconds} s`,
     soFar.deadTrafficSeconds > 0 && `dead traffic ${soFar.deadTrafficSeconds} s`,

@@ -5,7 +5,9 @@ import type { Pod } from '../../../api/generated/types.ts';
 import { isReady } from '../../../api/helpers/readiness.ts';
 import { pods, RestClient } from '../../../client/index.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
+import { type Clock, sleep } from '../../../env/clock.ts';
 import { monotonic } from '../../../lib/async/date-steps.ts';
+import { stopsAt } from '../../../trace/stops.ts';
 import type { StartingState } from '../../../whatif/experiment/simulator.ts';
 
 type Target = Pick<Cluster, 'clock' | 'fetch' | 'onProcesses' | 'trace'>;
@@ -35,7 +37,7 @@ function expectationsOf({ entries, now }: StartingState) {
   };
 }
 
-async function processesStarted(cluster: Target): Promise<void> {
+export async function processesStarted(cluster: Target): Promise<void> {
   let unsubscribe = () => {};
   await new Promise<void>((resolve) => {
     unsubscribe = cluster.onProcesses((all) => {
@@ -87,4 +89,24 @@ export async function prepareReplay(
   await cluster.clock.fastForward(minReadyMs + propagationMs);
   signal?.throwIfAborted();
   return ready === uids.size;
+}
+
+const quietMs = 1000;
+/** A pod that keeps crashing never lets the cluster rest. */
+const maxQuietChecks = 8;
+
+/** Waits for the end of the controllers' start-up work, such as installing add-ons, or that would be the first steps. */
+export async function untilQuiet({ trace }: Target, timers: Clock, signal: AbortSignal): Promise<void> {
+  let hasActed = true;
+  const unsubscribe = trace.subscribe((events) => {
+    hasActed ||= events.some((event) => stopsAt({}, event));
+  });
+  try {
+    for (let checks = 0; hasActed && checks < maxQuietChecks; checks++) {
+      hasActed = false;
+      await sleep(timers, quietMs, signal);
+    }
+  } finally {
+    unsubscribe();
+  }
 }

@@ -16,7 +16,7 @@ import type { Features } from '../../state/features.ts';
 import { pageHostOf } from '../page-host.ts';
 import { LiveOutcome, type LiveState } from './live-outcome.ts';
 import type { ReplayPlan } from './plan.ts';
-import { prepareReplay, type Readiness } from './prepare.ts';
+import { prepareReplay, processesStarted, type Readiness, untilQuiet } from './prepare.ts';
 import { createReplaySandbox, disposeOfReplaysBefore, isLearnersFile } from './replay-sandbox.ts';
 import { type ReplayProgress, storeProgress } from './stored-replay.ts';
 
@@ -104,14 +104,31 @@ export class ReplaySession {
   async advance(): Promise<void> {
     if (!this.#attached || this.#page.clock.forwarding) return;
     const { cluster, signal } = this.#attached;
-    if (!cluster.conductor.step()) await this.#skipWait(cluster, signal);
+    if (!cluster.conductor.state.paused) await this.#fastForwardToAction(cluster, maxSkipMs);
+    else if (!cluster.conductor.step()) await this.#skipToNextStep(cluster, signal);
   }
 
-  /** Fast-forwards until a component acts. A paused cluster then pauses again, before that step. */
-  async #skipWait(cluster: Cluster, signal: AbortSignal): Promise<void> {
-    const { breakpoints, clock } = this.#page;
-    const wasPaused = cluster.conductor.state.paused;
-    if (wasPaused) breakpoints.runTo({}, 'a component is about to act');
+  /** Lets a paused cluster run until a component is about to act, and pauses it there. */
+  async #skipToNextStep(cluster: Cluster, signal: AbortSignal): Promise<void> {
+    const { clock, conductor } = cluster;
+    const deadline = clock.now() + maxSkipMs;
+    let hasPaused = false;
+    this.#page.breakpoints.runTo({}, 'a component is about to act');
+    const unsubscribe = conductor.subscribe(({ paused }) => {
+      hasPaused ||= paused;
+    });
+    const isOver = () => hasPaused || signal.aborted;
+    while (!isOver() && clock.now() < deadline) {
+      await this.#fastForwardToAction(cluster, deadline - clock.now());
+      // Processes take real time to start, which a fast-forward would multiply.
+      await processesStarted(cluster);
+    }
+    unsubscribe();
+    if (!isOver()) conductor.pause();
+  }
+
+  /** Ends early when a component acts, a process starts or stops, or the cluster is paused. */
+  async #fastForwardToAction(cluster: Cluster, maxMs: number): Promise<void> {
     // A new fast-forward ends the current one.
     const end = () => void cluster.clock.fastForward(0);
     const isAction = (event: TraceEvent) => event.gate === 'process' || stopsAt({}, event);
@@ -119,11 +136,9 @@ export class ReplaySession {
       cluster.conductor.subscribe(({ paused }) => paused && end()),
       cluster.trace.subscribe((events) => events.some(isAction) && end()),
     ];
-    const startTime = cluster.clock.now();
-    await clock.fastForward(maxSkipMs);
+    // The page's clock shows the progress, but returns at once if the user has started another fast-forward.
+    await (this.#page.clock.forwarding ? cluster.clock : this.#page.clock).fastForward(maxMs);
     for (const dispose of disposers) dispose();
-    const hasFoundNothing = cluster.clock.now() - startTime >= maxSkipMs;
-    if (wasPaused && hasFoundNothing && !signal.aborted) cluster.conductor.pause();
   }
 
   /** Replaces this tab's sandbox with a new one, which has the experiment's objects and the current files. */
@@ -153,6 +168,7 @@ export class ReplaySession {
       this.stage = 'running';
       return this.#measure(cluster, signal);
     }
+    await untilQuiet(cluster, dilatedClock, signal);
     cluster.conductor.pause();
     this.stage = 'ready';
   }
