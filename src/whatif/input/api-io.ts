@@ -8,8 +8,11 @@ import { createKubeconfig } from '../../kubectl/kubeconfig.ts';
 const stoppedClock: Clock = { now: () => 0, after: () => () => {} };
 
 export function apiIo(api: Pick<KubectlIo, 'fetch'>, signal?: AbortSignal): KubectlIo {
+  // All kinds are listed at once, and Node reports more than ten listeners on one signal as a leak.
+  const withOwnSignal = (init?: RequestInit) =>
+    init?.signal ? { ...init, signal: AbortSignal.any([init.signal]) } : init;
   return {
-    fetch: (path, init) => api.fetch(path, init),
+    fetch: (path, init) => api.fetch(path, withOwnSignal(init)),
     stdout() {},
     stderr() {},
     files: { read: async () => undefined, list: async () => undefined },
