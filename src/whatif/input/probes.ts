@@ -1,7 +1,7 @@
 // Predicts what the kubelet's probes make of a simulated container, whose probes fail until its start-up time is over.
-// Times are in ms since the container started.
+// Times are in ms since the container started. A simulated sidecar serves at once, so its probes do not count.
 
-import type { Container, PodSpec, Probe } from '../../api/generated/types.ts';
+import type { PodSpec, Probe } from '../../api/generated/types.ts';
 
 /** Probes run at whole seconds, so a start-up time half-way between cannot race with one. */
 export const probeMarginMs = 500;
@@ -9,15 +9,9 @@ export const probeMarginMs = 500;
 const delayOf = ({ initialDelaySeconds }: Probe) => (initialDelaySeconds ?? 0) * 1000;
 const periodOf = ({ periodSeconds }: Probe) => (periodSeconds || 10) * 1000;
 
-/** The containers that run for as long as the pod does. */
-const servingContainers = ({ containers, initContainers = [] }: PodSpec): Container[] => [
-  ...initContainers.filter(({ restartPolicy }) => restartPolicy === 'Always'),
-  ...containers,
-];
-
 /** The probes that keep the pod from becoming Ready. */
 export const gatingProbes = (spec: PodSpec): Probe[] =>
-  servingContainers(spec)
+  spec.containers
     .flatMap(({ startupProbe, readinessProbe }) => [startupProbe, readinessProbe])
     .filter((probe) => probe !== undefined);
 
@@ -34,7 +28,7 @@ function passesAt(probe: Probe, activeFrom: number, startupMs: number): number {
 
 /** When the pod becomes Ready. */
 export function readyAt(spec: PodSpec, startupMs: number): number {
-  const times = servingContainers(spec).map(({ startupProbe, readinessProbe }) => {
+  const times = spec.containers.map(({ startupProbe, readinessProbe }) => {
     const started = startupProbe ? passesAt(startupProbe, 0, startupMs) : 0;
     return readinessProbe ? passesAt(readinessProbe, started, startupMs) : started;
   });
@@ -43,7 +37,7 @@ export function readyAt(spec: PodSpec, startupMs: number): number {
 
 /** The longest start-up time at which no startup or liveness probe kills a container. */
 export function longestSafeStartup(spec: PodSpec): number {
-  const limits = servingContainers(spec).map(({ startupProbe, livenessProbe }) => {
+  const limits = spec.containers.map(({ startupProbe, livenessProbe }) => {
     const probe = startupProbe ?? livenessProbe;
     if (!probe) return Number.POSITIVE_INFINITY;
     const lastChance = delayOf(probe) + ((probe.failureThreshold || 3) - 1) * periodOf(probe);
