@@ -7,8 +7,7 @@ const inProgress = new Set<Promise<void>>();
 let wasCryptoOrdered = false;
 
 /** Resolves when some of the nested work has ended. Undefined if there is none. */
-export const nestedWork = (): Promise<void> | undefined =>
-  inProgress.size === 0 ? undefined : inProgress.values().next().value;
+export const nestedWork = (): Promise<void> | undefined => inProgress.values().next().value;
 
 /** Runs `work`, which must not wait for an outer simulation. The simulations that it creates are nested ones. */
 export async function runNested<T>(work: () => Promise<T>): Promise<T> {

@@ -15,6 +15,7 @@ import {
   localPathProvisioner,
 } from '../../client/component-helpers/disk-driver.ts';
 import { nodeSelectorMatches } from '../../client/component-helpers/node-affinity.ts';
+import { noProvisioner } from '../../client/component-helpers/volumes.ts';
 import { volumeAnnotations } from '../../client/index.ts';
 import type { KubeObject } from '../../kubectl/object.ts';
 import { type Assumption, keyOf, type NotModelledReason, type ScenarioNode } from '../scenario.ts';
@@ -23,7 +24,6 @@ import { asNodeObject, hostnameLabel } from './nodes.ts';
 import { fileVolumes } from './pod-support.ts';
 import { claimTemplatesOf, isWorkload, nameOf, objectKey, ofKind, templateOf } from './workloads.ts';
 
-const noProvisioner = 'kubernetes.io/no-provisioner';
 const betaClassAnnotation = 'volume.beta.kubernetes.io/storage-class';
 
 /** The classes that replace those of other provisioners. */

@@ -1,4 +1,4 @@
-// The sizes above which `whatif` refuses to start. docs/reference/cli.md states them.
+// The sizes above which `whatif` refuses to start. docs/reference/whatif-reference.md states them.
 
 import type { KubeObject } from '../../kubectl/object.ts';
 import { countExperiments } from '../experiment/plan.ts';
