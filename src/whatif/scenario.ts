@@ -39,7 +39,7 @@ export interface PodTiming {
 export interface ScenarioWorkload extends ObjectName {
   namespace: string;
   timing: PodTiming;
-  /** Where `timing.startupMs` comes from. */
+  /** Where `timing.startupMs` comes from. `flag` includes an annotation of the pod template. */
   timingSource: 'observed' | 'flag' | 'default';
   /** The node of each pod in the learner's cluster. For a StatefulSet, by ordinal. */
   placement?: string[];
@@ -60,7 +60,7 @@ export type NotModelledReason =
   | { type: 'runsToCompletion' }
   /** It has the annotation helm.sh/hook. `hook` is its value, such as "test". */
   | { type: 'helmHook'; hook: string }
-  /** A workload or Service that a custom resource, or an object that is not in the input, controls. */
+  /** A workload or Service whose owner does not create it again in the simulation, such as a custom resource. */
   | { type: 'ownedBy'; owner: ObjectName }
   /** A workload that an add-on installed. */
   | { type: 'addon'; addon: string }
@@ -71,7 +71,7 @@ export type NotModelledReason =
   | { type: 'networkPolicy' }
   /** A HorizontalPodAutoscaler. Its target has the assumption `fixedReplicas`. */
   | { type: 'autoscaler' }
-  // Services
+  // Services, and PodDisruptionBudgets
   | { type: 'externalName' }
   | { type: 'noSelector' }
   | { type: 'selectsNoModelledPods' }
@@ -92,6 +92,8 @@ export type NotModelledReason =
   | { type: 'resourceClaims' }
   /** A scheduling or readiness gate, which only another controller opens. */
   | { type: 'gate'; field: 'schedulingGates' | 'readinessGates'; gate: string }
+  /** Its pods cannot be deleted, and so hold up a drain, until another controller removes this finalizer. */
+  | { type: 'finalizer'; finalizer: string }
   /** An inline disk, such as `iscsi`, whose attachment to a node is not simulated. */
   | { type: 'unsupportedVolume'; volume: string; volumeType: string }
   /** A default Linux kubelet rejects its pods because of this field of their spec. */
@@ -102,8 +104,8 @@ export type NotModelledReason =
 /** A simplification that applies to an object that is modelled. */
 export type Assumption = { object: ObjectName } & (
   | { type: 'noReadinessProbe' }
-  /** Its HorizontalPodAutoscaler is not simulated. */
-  | { type: 'fixedReplicas'; replicas: number }
+  /** Its HorizontalPodAutoscaler is not simulated. With `minimumOf`, `replicas` is that autoscaler's minimum. */
+  | { type: 'fixedReplicas'; replicas: number; minimumOf?: ObjectName }
   /** A ConfigMap, Secret, ServiceAccount, PriorityClass (with priority 0) or RuntimeClass that is not in the input. */
   | { type: 'dependencyExists'; dependency: ObjectName }
   /** Its volumes are disks that attach to one node at a time. `storageClass` is absent if none is named. */
@@ -120,6 +122,8 @@ export type Assumption = { object: ObjectName } & (
   | { type: 'zones'; zones: number }
   /** The size of every generated node, if pods request resources. `object` is the first node. */
   | { type: 'nodeSize'; cpu: number; memoryBytes: number }
+  /** The cluster has Linux and Docker nodes, between which its scheduler chooses by image. `object` is a Docker node. */
+  | { type: 'mixedRuntimes' }
   /** The Node is not Ready now, and is left out of the simulation. */
   | { type: 'nodeDown' }
 );

@@ -4,7 +4,7 @@
 // Invariants: it only rejects nodes that passed every filter, so the pod's own constraints come first; in any other
 // cluster it does nothing.
 
-import { isDockerNode } from '../../api/docker-nodes.ts';
+import { isDockerNode, isLinuxNode } from '../../api/docker-nodes.ts';
 import type { Pod } from '../../api/generated/types.ts';
 import { formatImageReference, parseImageReference } from '../../cri/image-reference.ts';
 import type { NodeInfo } from '../cache/node-info.ts';
@@ -23,7 +23,7 @@ export type FindImageOrigin = (image: string) => Promise<ImageOrigin>;
 /** Its rejections are reported like those of a plugin with this name. */
 export const imagePlacementName = 'ImagePlacement';
 
-const isLinux = ({ node }: NodeInfo) => node?.status?.nodeInfo?.containerRuntimeVersion?.startsWith('crun:') ?? false;
+const isLinux = ({ node }: NodeInfo) => isLinuxNode(node);
 const isDocker = ({ node }: NodeInfo) => isDockerNode(node);
 
 export const imagesOf = ({ spec }: Pod): string[] =>

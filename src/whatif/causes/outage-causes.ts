@@ -3,7 +3,7 @@
 import type { Deployment } from '../../api/generated/types.ts';
 import { keyOf } from '../scenario.ts';
 import { missingProtectionCause } from './budget-causes.ts';
-import type { Cause } from './cause.ts';
+import type { Cause, DecidingField } from './cause.ts';
 import type { PodHistory } from './history.ts';
 import { confinementCause, placementCause } from './placement-causes.ts';
 import { earlyReadinessCause } from './probe-causes.ts';
@@ -48,10 +48,20 @@ function strategyCause(subject: Subject, victims: readonly PodHistory[]): Cause 
   return stopsOne ? replicasCause(subject, victims) : { type: 'maxUnavailable', ...field };
 }
 
+/** An autoscaler overwrites `spec.replicas`. */
+function replicasField(subject: Subject): DecidingField {
+  for (const assumption of subject.evidence.scenario.assumptions) {
+    if (assumption.type !== 'fixedReplicas' || keyOf(assumption.object) !== keyOf(subject.name)) continue;
+    const { minimumOf, replicas } = assumption;
+    if (minimumOf) return { object: minimumOf, field: 'spec.minReplicas', value: replicas };
+  }
+  return workloadField(subject, 'spec.replicas');
+}
+
 function replicasCause(subject: Subject, victims: readonly PodHistory[]): Cause | undefined {
   // A DaemonSet has as many pods as there are nodes for it.
   if (subject.name.kind === 'DaemonSet') return confinementCause(subject) ?? { type: 'fewNodes', object: subject.name };
-  const replicas = workloadField(subject, 'spec.replicas');
+  const replicas = replicasField(subject);
   // More replicas would not help if some of them never worked.
   if (victims.length < (subject.object.spec?.replicas ?? 1)) return undefined;
   if (victims.length > 1) return { type: 'tooFewReplicas', ...replicas };

@@ -10,7 +10,6 @@ import {
   type NotModelled,
   type NotModelledReason,
   type ObjectName,
-  type PodTiming,
   type Scenario,
   type ScenarioNode,
   type ScenarioWorkload,
@@ -19,18 +18,18 @@ import { dependenciesOf, dependencyName, hasPlaceholder, keysOf } from './depend
 import { NothingToTestError } from './input-error.ts';
 import { checkSize } from './limits.ts';
 import { lessRequests } from './nodes.ts';
-import { missingAffinityTarget, simplifyPods, unsupportedFeature } from './pod-support.ts';
+import { finalizerOf, missingAffinityTarget, simplifyPods, unsupportedFeature } from './pod-support.ts';
 import { gatingProbes } from './probes.ts';
-import { type OtherPods, removeAddresses, selectsWorkload, unmodelledService } from './services.ts';
+import { type OtherPods, removeAddresses, selectsWorkload, unmodelledBudgets, unmodelledService } from './services.ts';
 import { supportingObjects } from './supporting-objects.ts';
-import { annotateTiming, chooseTiming, type TimingFlags } from './timing.ts';
+import { annotateTiming, chooseTiming, type ObservedTiming, type TimingFlags } from './timing.ts';
 import { unmodelledKind } from './unmodelled-kinds.ts';
 import { isBuiltIn, isWorkload, nameOf, objectKey, ofKind, podCountOf, templateOf } from './workloads.ts';
 
 /** What the source knows about a workload besides its manifest. */
 export interface WorkloadFacts {
   obstacle?: NotModelledReason | undefined;
-  observed?: Partial<PodTiming>;
+  observed?: ObservedTiming;
   placement?: string[];
   isRollingOut?: boolean;
 }
@@ -78,6 +77,7 @@ function findObstacles(workloads: readonly KubeObject[], input: ScenarioInput): 
   for (const workload of workloads) {
     const reason =
       unsupportedFeature(templateOf(workload).spec) ??
+      finalizerOf(templateOf(workload)) ??
       missingDependency(workload, present, input.source) ??
       input.factsOf(workload).obstacle;
     if (reason) obstacles.set(workload, reason);
@@ -95,8 +95,15 @@ function findObstacles(workloads: readonly KubeObject[], input: ScenarioInput): 
   return obstacles;
 }
 
-/** Sets the replicas that its HorizontalPodAutoscaler, if it has one, would allow. */
-function fixReplicas(workload: KubeObject, autoscalers: readonly KubeObject[]): Assumption[] {
+/**
+ * Sets the replicas that its HorizontalPodAutoscaler, if it has one, would allow. In files, `spec.replicas` is only the
+ * first number, from which the autoscaler scales down while there is no load.
+ */
+function fixReplicas(
+  workload: KubeObject,
+  autoscalers: readonly KubeObject[],
+  source: Scenario['source'],
+): Assumption[] {
   const autoscaler = autoscalers.find(
     (each) =>
       each.metadata.namespace === workload.metadata.namespace &&
@@ -107,9 +114,11 @@ function fixReplicas(workload: KubeObject, autoscalers: readonly KubeObject[]): 
   // An autoscaler is inactive while its target has no replicas.
   if (!autoscaler || !workload.spec || workload.kind === 'Pod' || current === 0) return [];
   const { minReplicas = 1, maxReplicas } = autoscaler.spec as { minReplicas?: number; maxReplicas: number };
-  const replicas = Math.min(Math.max(current, minReplicas), maxReplicas);
+  const wanted = source === 'files' ? 1 : current;
+  const replicas = Math.min(Math.max(wanted, minReplicas), maxReplicas);
   workload.spec['replicas'] = replicas;
-  return [{ object: nameOf(workload), type: 'fixedReplicas', replicas }];
+  const minimum = replicas === minReplicas && { minimumOf: nameOf(autoscaler) };
+  return [{ object: nameOf(workload), type: 'fixedReplicas', replicas, ...minimum }];
 }
 
 /** Adapts a workload to the simulation, in place. */
@@ -165,7 +174,7 @@ export function buildScenario(input: ScenarioInput): Scenario {
   const workloads = candidates.filter((workload) => !obstacles.has(workload));
   for (const [workload, reason] of obstacles)
     notModelled.push({ object: nameOf(workload), reason, blocksVerdict: true });
-  for (const workload of workloads) assumptions.push(...fixReplicas(workload, autoscalers));
+  for (const workload of workloads) assumptions.push(...fixReplicas(workload, autoscalers, source));
   checkSize(workloads, input.nodes.length);
 
   const modelled = new Set(workloads.map(objectKey));
@@ -180,6 +189,7 @@ export function buildScenario(input: ScenarioInput): Scenario {
     if (entry) notModelled.push(entry);
     else services.push(service);
   }
+  notModelled.push(...unmodelledBudgets(objects, workloads));
   if (workloads.length === 0 && !notModelled.some(({ blocksVerdict }) => blocksVerdict)) {
     throw new NothingToTestError('nothing to test: found no Deployment, StatefulSet, DaemonSet, ReplicaSet or Pod');
   }

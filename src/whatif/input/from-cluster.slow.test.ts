@@ -82,12 +82,37 @@ test('only reads the cluster, and copies no value of a Secret', async () => {
   expect(text).not.toMatch(new RegExp(`hunter2|${btoa('hunter2')}|resourceVersion`));
 });
 
+test('gives each request its own signal, which follows the given one', async () => {
+  const interrupt = new AbortController();
+  const signals: (AbortSignal | null | undefined)[] = [];
+  const fetch: typeof cluster.fetch = (path, init) => {
+    signals.push(init?.signal);
+    return cluster.fetch(path, init);
+  };
+  await cluster.simulation.finish(scenarioFromCluster({ fetch }, { signal: interrupt.signal }));
+  expect(new Set(signals).size).toBe(signals.length);
+  interrupt.abort();
+  expect(new Set(signals.map((signal) => signal?.aborted))).toEqual(new Set([true]));
+});
+
+test('says that images do not decide between Linux and Docker nodes', async () => {
+  async function assumptionsWith(...runtimes: string[]): Promise<string[]> {
+    const { items } = await cluster.simulation.finish(cluster.fetch('/api/v1/nodes').then((each) => each.json()));
+    for (const [index, runtime] of runtimes.entries()) items[index].status.nodeInfo.containerRuntimeVersion = runtime;
+    const fetch: typeof cluster.fetch = async (path, init) =>
+      path === '/api/v1/nodes' ? Response.json({ items }) : cluster.fetch(path, init);
+    return (await cluster.simulation.finish(scenarioFromCluster({ fetch }))).assumptions.map(({ type }) => type);
+  }
+  expect(await assumptionsWith('crun://1', 'docker://1')).toContain('mixedRuntimes');
+  expect(await assumptionsWith('docker://1', 'docker://1')).not.toContain('mixedRuntimes');
+});
+
 test('lists pods that fail for a reason that the model cannot see, but not those that fit on no node', async () => {
   const scenario = await copy({ namespace: 'broken' });
   expect(notModelledOf(scenario)).toEqual([
     'Deployment/crashing notReady!',
     'Deployment/unconfigured missingDependency!',
-    'Service/crashing selectsNoModelledPods!',
+    'Service/crashing selectsUnmodelledPods!',
   ]);
   expect(scenario.workloads.map(({ name }) => name)).toEqual(['large', 'pinned']);
   await expect(copy({ namespace: 'absent' })).rejects.toThrow('namespaces "absent" not found');
@@ -138,6 +163,12 @@ test('a rollout that is stuck on a bad image is not taken to complete', async ()
   await send('PATCH', '/apis/apps/v1/namespaces/shop/deployments/web', { spec }, 'application/merge-patch+json');
   await pass(20);
   expect(notModelledOf(await copy({ namespace: 'shop' }))).toContain('Deployment/web notReady!');
+});
+
+test('lists a workload whose pod was given a finalizer', async () => {
+  const metadata = { finalizers: ['example.com/hold'] };
+  await send('PATCH', '/api/v1/namespaces/shop/pods/db-1', { metadata }, 'application/merge-patch+json');
+  expect(notModelledOf(await copy({ namespace: 'shop' }))).toContain('StatefulSet/db finalizer!');
 });
 
 test('copies cordons and taints, and leaves out a node that is down', async () => {

@@ -26,7 +26,6 @@ const supportingKinds = [
   'ConfigMap',
   'LimitRange',
   'Namespace',
-  'PodDisruptionBudget',
   'PriorityClass',
   'ResourceQuota',
   'RuntimeClass',
@@ -77,8 +76,11 @@ export async function scenarioFromCluster(cluster: SourceCluster, options: Clust
   );
   const objects = [
     ...contents.objects.filter(isSupporting).map(withoutServerFields),
+    ...ofKind(inScope, 'PodDisruptionBudget').map(withoutServerFields),
     ...copyStorage(contents.objects, claims, contents.nodeObjects),
-    ...userObjects.filter((object) => !isSupporting(object) && !hasKind(object, ...storageKinds)),
+    ...userObjects.filter(
+      (object) => !isSupporting(object) && !hasKind(object, 'PodDisruptionBudget', ...storageKinds),
+    ),
   ];
 
   const deleted = new Set(inScope.map(objectKey).filter((key) => !liveKeys.has(key)));

@@ -1,11 +1,11 @@
 import { describe, expect, test, vi } from 'vitest';
 import type { PodSpec } from '../../api/generated/types.ts';
 import { memoryFiles } from '../../files/memory-files.ts';
-import { at, type KubeObject } from '../../kubectl/object.ts';
+import { at, type KubeObject, put } from '../../kubectl/object.ts';
 import { defaultOptions } from '../report.ts';
 import type { Scenario } from '../scenario.ts';
 import { manifestText, notModelledOf, scenarioOfFile } from '../testing/files.ts';
-import { barePod, claim, daemonSet, deployment, object, service, statefulSet } from '../testing/scenarios.ts';
+import { barePod, budget, claim, daemonSet, deployment, object, service, statefulSet } from '../testing/scenarios.ts';
 import { scenarioFromFiles } from './from-files.ts';
 import { NothingToTestError } from './input-error.ts';
 import { checkExperiments, limits } from './limits.ts';
@@ -144,7 +144,7 @@ describe('what is not modelled', () => {
     ['needsNodeLabel', { pod: { nodeName: 'worker-7' } }],
   ])('%s blocks the verdict for a workload and its Service: %j', async (reason, options) => {
     const scenario = await scenarioOfFile([deployment('web', options), service('web'), deployment('api')]);
-    expect(notModelledOf(scenario)).toEqual([`Deployment/web ${reason}!`, 'Service/web selectsNoModelledPods!']);
+    expect(notModelledOf(scenario)).toEqual([`Deployment/web ${reason}!`, 'Service/web selectsUnmodelledPods!']);
     expect(namesOf(scenario.workloads)).toEqual(['Deployment/api']);
   });
 
@@ -184,6 +184,29 @@ describe('what is not modelled', () => {
     expect(scenario.objects.map(({ kind }) => kind)).toEqual(['Deployment']);
   });
 
+  test('a pod finalizer, which would hold up a drain, blocks the verdict', async () => {
+    const held = deployment('web');
+    put(held, ['spec', 'template', 'metadata', 'finalizers'], ['example.com/hold']);
+    expect(notModelledOf(await scenarioOfFile([held]))).toEqual(['Deployment/web finalizer!']);
+  });
+
+  test('an owner hides only what its controller creates', async () => {
+    const scenario = await scenarioOfFile([
+      web,
+      ownedBy(statefulSet('db'), 'apps/v1', 'Deployment', 'web'),
+      ownedBy(barePod('agent'), 'apps/v1', 'Deployment', 'web'),
+      ownedBy(barePod('static'), 'v1', 'Node', 'node-1'),
+      withMetadata(ownedBy(barePod('etcd'), 'v1', 'Node', 'node-1'), { namespace: 'kube-system' }),
+    ]);
+    expect(notModelledOf(scenario)).toEqual(['StatefulSet/db ownedBy!', 'Pod/agent ownedBy!', 'Pod/static ownedBy!']);
+  });
+
+  test('a budget for pods that are not simulated is listed', async () => {
+    const budgets = ['web', 'backup'].map((name) => budget(name, { maxUnavailable: 0 }));
+    const scenario = await scenarioOfFile([web, ...budgets]);
+    expect(notModelledOf(scenario)).toEqual(['PodDisruptionBudget/backup selectsNoModelledPods']);
+  });
+
   test('a Service can select one replica of a StatefulSet', async () => {
     const replica = (ordinal: number) =>
       service(`db-${ordinal}`, { selector: { 'statefulset.kubernetes.io/pod-name': `db-${ordinal}` } });
@@ -218,11 +241,12 @@ describe('assumptions', () => {
     expect(typo.notModelled[0]?.reason).toMatchObject({ type: 'missingDependency', key: 'pasword' });
   });
 
-  test('an autoscaled workload has at least minReplicas', async () => {
+  test.each([1, 5])('an autoscaled workload has minReplicas, not its own %i', async (replicas) => {
     const spec = { scaleTargetRef: { kind: 'Deployment', name: 'web' }, minReplicas: 3, maxReplicas: 9 };
-    const scenario = await scenarioOfFile([web, object('autoscaling/v2', 'HorizontalPodAutoscaler', 'web', { spec })]);
+    const autoscaler = object('autoscaling/v2', 'HorizontalPodAutoscaler', 'web', { spec });
+    const scenario = await scenarioOfFile([deployment('web', { replicas }), autoscaler]);
     expect(find(scenario, 'Deployment')?.spec?.['replicas']).toBe(3);
-    expect(scenario.assumptions).toMatchObject([{ type: 'fixedReplicas', replicas: 3 }]);
+    expect(scenario.assumptions).toMatchObject([{ type: 'fixedReplicas', replicas: 3, minimumOf: { name: 'web' } }]);
   });
 
   test('a pause, an NFS volume and a local image are replaced', async () => {
@@ -263,5 +287,12 @@ describe('start-up time', () => {
     const annotations = at(find(scenario, 'Deployment'), 'spec', 'template', 'metadata', 'annotations');
     expect(annotations).toMatchObject({ 'hollow.drydock.dev/startup-time': `${startupMs / 1000}s` });
     expect(assumed(scenario)).toEqual(assumptions);
+  });
+
+  test('is none if only a sidecar has a probe, which would not hide it', async () => {
+    const sidecar = { name: 'proxy', restartPolicy: 'Always', readinessProbe: { tcpSocket: { port: 81 } } };
+    const options = { container: { readinessProbe: undefined }, pod: { initContainers: [sidecar] } };
+    const scenario = await scenarioOfFile([deployment('web', options)]);
+    expect([scenario.workloads[0]?.timing.startupMs, assumed(scenario)]).toEqual([0, ['noReadinessProbe']]);
   });
 });

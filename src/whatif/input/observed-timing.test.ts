@@ -3,6 +3,7 @@ import type { Container, Pod } from '../../api/generated/types.ts';
 import { formatTime } from '../../api/time.ts';
 import { observeTiming } from './observed-timing.ts';
 import { readyAt } from './probes.ts';
+import { chooseTiming } from './timing.ts';
 
 const at = (seconds: number) => formatTime(Date.UTC(2026, 0, 1) + seconds * 1000);
 const probe = (settings: object = {}) => ({ tcpSocket: { port: 80 }, ...settings });
@@ -32,9 +33,17 @@ test.each<[string, Partial<Container>, number, number]>([
   ['a liveness probe that passes earlier', { livenessProbe: probe({ periodSeconds: 2 }), ...everySecond }, 30, 3500],
 ])('the simulated pod is Ready when the real one was: %s', (_, container, seconds, expectedStartupMs) => {
   const pod = podOf(container, 2, 2 + seconds);
-  const { launchMs = Number.NaN, startupMs = Number.NaN } = observe(pod);
+  const { launchMs, startupMs } = chooseTiming(pod, {}, observe(pod)).timing;
   expect(startupMs).toBe(expectedStartupMs);
   expect(launchMs + readyAt(pod.spec, startupMs)).toBe((2 + seconds) * 1000);
+});
+
+test('--startup replaces all of the observed start-up', () => {
+  const pod = podOf({ livenessProbe: probe({ periodSeconds: 2 }), ...everySecond }, 2, 32);
+  expect(chooseTiming(pod, { startupMs: 1000 }, observe(pod)).timing).toMatchObject({
+    launchMs: 2000,
+    startupMs: 1000,
+  });
 });
 
 test('a timestamp that was rounded down does not cost a whole period', () => {
@@ -54,8 +63,8 @@ test('a slow first launch counts only for its init containers and a short setup'
 });
 
 test('a restart or a reload of the page is no launch', () => {
-  expect(observe(podOf(everySecond, 40, 44, 1))).toEqual({ launchMs: 1000, startupMs: 3500 });
-  expect(observe(podOf(everySecond, 5000, 5004))).toEqual({ launchMs: 1000, startupMs: 3500 });
+  expect(observe(podOf(everySecond, 40, 44, 1))).toEqual({ startupMs: 3500 });
+  expect(observe(podOf(everySecond, 5000, 5004))).toEqual({ startupMs: 3500 });
   expect(observe(podOf(everySecond, 5000, 6, 1))).toEqual({});
 });
 

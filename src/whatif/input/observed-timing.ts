@@ -6,8 +6,8 @@ import type { Pod, PodSpec } from '../../api/generated/types.ts';
 import { isReady } from '../../api/helpers/readiness.ts';
 import { slowStartOf } from '../../api/slow-start.ts';
 import { parseTime } from '../../api/time.ts';
-import type { PodTiming } from '../scenario.ts';
 import { gatingProbes, longestSafeStartup, probeMarginMs, readyAt, secondProbesDoneMs } from './probes.ts';
+import type { ObservedTiming } from './timing.ts';
 
 const resolutionMs = 1000;
 /** A pod that became Ready later than a Deployment's default progress deadline did so for the second time. */
@@ -81,16 +81,15 @@ function startupFor(spec: PodSpec, observedMs: number): number {
 }
 
 /** `pods` have the workload's current template. Without a probe, the start-up time cannot be observed. */
-export function observeTiming(pods: readonly Pod[], failures: FirstProbeFailures): Partial<PodTiming> {
+export function observeTiming(pods: readonly Pod[], failures: FirstProbeFailures): ObservedTiming {
   const ready = pods.filter(isReady);
   const spec = ready[0]?.spec;
   if (!spec) return {};
   const launchMs = shortest(ready.map(launchOf));
   const timeToReady = shortest(ready.map((pod) => timeToReadyOf(pod, failures)));
-  if (timeToReady === undefined || gatingProbes(spec).length === 0) return launchMs === undefined ? {} : { launchMs };
+  if (timeToReady === undefined || gatingProbes(spec).length === 0) return { launchMs };
 
   const startupMs = startupFor(spec, timeToReady);
-  // A real program can pass its liveness probe before it is ready. A simulated one cannot, and starts later instead.
-  const remainder = Math.max(0, timeToReady - readyAt(spec, startupMs));
-  return { launchMs: (launchMs ?? resolutionMs) + remainder, startupMs };
+  const remainderMs = timeToReady - readyAt(spec, startupMs);
+  return { launchMs, startupMs, ...(remainderMs > 0 && { remainderMs }) };
 }

@@ -8,6 +8,7 @@ import { at, type KubeObject } from '../../kubectl/object.ts';
 import { keyOf, type NotModelledReason } from '../scenario.ts';
 import type { WorkloadFacts } from './build-scenario.ts';
 import { conditionTime, hasRestarted, observeTiming } from './observed-timing.ts';
+import { finalizerOf } from './pod-support.ts';
 import type { ClusterContents } from './read-cluster.ts';
 import { hasKind, objectKey, ofKind, podCountOf } from './workloads.ts';
 
@@ -92,6 +93,10 @@ export function observeWorkload(workload: KubeObject, cluster: ClusterContents, 
   const pods = cluster.runningPods.filter(({ owner }) => keyOf(owner) === key).map(({ pod }) => pod);
   if (pods.length === 0 && workload.kind === 'Pod') return { obstacle: notReady(workload as unknown as Pod) };
   if (pods.length === 0) return mayBeRejected(workload, cluster) ? { obstacle: { type: 'notReady' } } : {};
+
+  // A controller usually adds its finalizer to the pods, not to their template.
+  const finalizer = pods.map(finalizerOf).find(Boolean);
+  if (finalizer) return { obstacle: finalizer };
 
   const isCurrent = currentRevisionTest(workload, cluster.objects);
   const placed = pods.filter(({ spec }) => cluster.nodes.some(({ name }) => name === spec.nodeName));

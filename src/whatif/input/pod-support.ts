@@ -10,7 +10,7 @@ import type { KubeObject } from '../../kubectl/object.ts';
 import { refuseSysctls } from '../../kubelet/pods/sysctls.ts';
 import type { Assumption, NotModelledReason, ScenarioNode } from '../scenario.ts';
 import { asNodeObject, hostnameLabel } from './nodes.ts';
-import { allContainers, nameOf, templateOf } from './workloads.ts';
+import { allContainers, nameOf, type PodTemplate, templateOf } from './workloads.ts';
 
 const nativeResources = ['cpu', 'memory', 'ephemeral-storage'];
 
@@ -30,6 +30,11 @@ export const fileVolumes = ['azureFile', 'cephfs', 'gitRepo', 'glusterfs', 'nfs'
 
 const typeOf = (volume: Volume): string => Object.keys(volume).find((key) => key !== 'name') ?? 'emptyDir';
 const mountsAnywhere = (type: string): boolean => type === 'csi' || fileVolumes.includes(type);
+
+export function finalizerOf({ metadata }: PodTemplate): NotModelledReason | undefined {
+  const finalizer = metadata?.finalizers?.[0];
+  return finalizer ? { type: 'finalizer', finalizer } : undefined;
+}
 
 /** Why no simulation could run such pods. */
 export function unsupportedFeature(spec: PodSpec): NotModelledReason | undefined {

@@ -1,5 +1,6 @@
 // Reads what `whatif` needs from the learner's cluster. It sends only GET requests.
 
+import { isDockerNode, isLinuxNode } from '../../api/docker-nodes.ts';
 import type { CoreV1Event, Node, Pod } from '../../api/generated/types.ts';
 import { isPodTerminal } from '../../api/helpers/phase.ts';
 import { parseTime } from '../../api/time.ts';
@@ -29,7 +30,7 @@ export interface ClusterContents {
   nodeObjects: Node[];
   /** Those that are Ready. */
   nodes: ScenarioNode[];
-  /** One for each other node. */
+  /** About the nodes. */
   assumptions: Assumption[];
   /** Without those that have ended or are being deleted. Includes those that wait for a node. */
   runningPods: RunningPod[];
@@ -48,6 +49,12 @@ function firstProbeFailures(events: readonly CoreV1Event[]): FirstProbeFailures 
 
 export const downNodeAssumptions = (nodes: readonly Node[]): Assumption[] =>
   nodes.filter(isNodeDown).map(({ metadata }) => ({ object: { kind: 'Node', name: metadata.name }, type: 'nodeDown' }));
+
+/** The rule of scheduler/scheduling/image-placement.ts needs the tab's image store, which a simulation lacks. */
+function runtimeAssumptions(nodes: readonly Node[]): Assumption[] {
+  const name = nodes.find(isDockerNode)?.metadata.name;
+  return name && nodes.some(isLinuxNode) ? [{ object: { kind: 'Node', name }, type: 'mixedRuntimes' }] : [];
+}
 
 export async function readCluster(cluster: SourceCluster, signal?: AbortSignal): Promise<ClusterContents> {
   const io = apiIo(cluster, signal);
@@ -71,6 +78,6 @@ export async function readCluster(cluster: SourceCluster, signal?: AbortSignal):
   const runningPods = ofKind(objects, 'Pod')
     .map((object) => ({ pod: object as unknown as Pod, owner: ownerOf(object) }))
     .filter(({ pod }) => !isPodTerminal(pod) && !pod.metadata.deletionTimestamp);
-  const assumptions = downNodeAssumptions(nodeObjects);
+  const assumptions = [...downNodeAssumptions(nodeObjects), ...runtimeAssumptions(nodeObjects)];
   return { objects, nodeObjects, nodes, assumptions, runningPods, probeFailures: firstProbeFailures(events) };
 }

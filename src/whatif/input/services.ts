@@ -1,10 +1,11 @@
-// Decides which Services the simulation can judge.
+// Decides, from their selectors, which Services and PodDisruptionBudgets the simulation can judge.
 
-import type { Service } from '../../api/generated/types.ts';
+import { addonLabel } from '../../api/addon-state.ts';
+import type { PodDisruptionBudget, Service } from '../../api/generated/types.ts';
 import { matches } from '../../api/selection/requirement.ts';
 import { at, type KubeObject } from '../../kubectl/object.ts';
 import type { NotModelled, NotModelledReason, ObjectName } from '../scenario.ts';
-import { nameOf, type PodTemplate, podCountOf, templateOf } from './workloads.ts';
+import { nameOf, ofKind, type PodTemplate, podCountOf, templateOf } from './workloads.ts';
 
 /** Pods that are not simulated, and the object that they belong to. */
 export interface OtherPods {
@@ -47,11 +48,24 @@ export function unmodelledService(
   // It is only a DNS record, which no disruption affects.
   if (type === 'ExternalName') return { object, reason: { type: 'externalName' }, blocksVerdict: false };
   if (Object.keys(selector).length === 0) return blocking({ type: 'noSelector' });
-  if (!workloads.some((workload) => selectsWorkload(service, workload))) {
-    return blocking({ type: 'selectsNoModelledPods' });
-  }
   const other = others.find((pods) => selects(service, pods));
-  return other && blocking({ type: 'selectsUnmodelledPods', workload: other.owner });
+  if (other) return blocking({ type: 'selectsUnmodelledPods', workload: other.owner });
+  const hasPods = workloads.some((workload) => selectsWorkload(service, workload));
+  return hasPods ? undefined : blocking({ type: 'selectsNoModelledPods' });
+}
+
+/** The budgets that protect no simulated pod. They may still block a real drain, as that of a Job does. */
+export function unmodelledBudgets(objects: readonly KubeObject[], workloads: readonly KubeObject[]): NotModelled[] {
+  function protectsWorkload(budget: KubeObject): boolean {
+    const selector = (budget as unknown as PodDisruptionBudget).spec?.selector;
+    return workloads
+      .filter(({ metadata }) => metadata.namespace === budget.metadata.namespace)
+      .flatMap(podLabelSets)
+      .some((labels) => matches(selector, labels));
+  }
+  return ofKind(objects, 'PodDisruptionBudget')
+    .filter((budget) => budget.metadata.labels?.[addonLabel] === undefined && !protectsWorkload(budget))
+    .map((budget) => ({ object: nameOf(budget), reason: { type: 'selectsNoModelledPods' }, blocksVerdict: false }));
 }
 
 /** Removes, in place, the addresses that are valid only in the network of the cluster that it was written for. */

@@ -12,6 +12,16 @@ export interface TimingFlags {
   shutdownMs?: number | undefined;
 }
 
+export interface ObservedTiming {
+  launchMs?: number | undefined;
+  startupMs?: number;
+  /**
+   * The part of the start-up that `startupMs` cannot hold. A real program can pass its liveness probe before it is
+   * ready. A simulated one cannot, and is launched this much later instead.
+   */
+  remainderMs?: number;
+}
+
 const defaultLaunchMs = 1000;
 const defaultStartupMs = 5000;
 
@@ -33,16 +43,18 @@ const assumedStartup = ({ spec }: PodTemplate): number =>
 export function chooseTiming(
   template: PodTemplate,
   flags: TimingFlags,
-  observed: Partial<PodTiming> = {},
+  observed: ObservedTiming = {},
 ): Pick<ScenarioWorkload, 'timing' | 'timingSource'> {
-  const known = { ...observed, ...annotatedTiming(template) };
+  const annotated = annotatedTiming(template);
+  const givenStartupMs = flags.startupMs ?? annotated.startupMs;
+  const remainderMs = givenStartupMs === undefined ? (observed.remainderMs ?? 0) : 0;
   const timing = {
-    launchMs: known.launchMs ?? defaultLaunchMs,
-    startupMs: flags.startupMs ?? known.startupMs ?? assumedStartup(template),
-    shutdownMs: flags.shutdownMs ?? known.shutdownMs ?? 0,
+    launchMs: annotated.launchMs ?? (observed.launchMs ?? defaultLaunchMs) + remainderMs,
+    startupMs: givenStartupMs ?? observed.startupMs ?? assumedStartup(template),
+    shutdownMs: flags.shutdownMs ?? annotated.shutdownMs ?? 0,
   };
-  if (flags.startupMs !== undefined) return { timing, timingSource: 'flag' };
-  return { timing, timingSource: known.startupMs === undefined ? 'default' : 'observed' };
+  if (givenStartupMs !== undefined) return { timing, timingSource: 'flag' };
+  return { timing, timingSource: observed.startupMs === undefined ? 'default' : 'observed' };
 }
 
 export function annotateTiming(template: PodTemplate, timing: PodTiming): void {

@@ -53,7 +53,7 @@ export function reasonText(reason: NotModelledReason): string {
     case 'helmHook':
       return `A Helm hook (${reason.hook}) is not part of the running application.`;
     case 'ownedBy':
-      return `It is controlled by ${objectText(reason.owner)}, which is not simulated.`;
+      return `It is owned by ${objectText(reason.owner)}, and the controller that created it does not run in the simulation.`;
     case 'addon':
       return `The add-on ${reason.addon} is not simulated.`;
     case 'apiExtension':
@@ -86,6 +86,8 @@ export function reasonText(reason: NotModelledReason): string {
       return 'It claims devices, which the simulated nodes lack.';
     case 'gate':
       return `It waits for ${reason.gate} in its ${reason.field}, which no simulated controller sets.`;
+    case 'finalizer':
+      return `Its pods have the finalizer ${reason.finalizer}, which no simulated controller removes. Until it is removed, a drain waits.`;
     case 'unsupportedVolume':
       return `The attachment of its ${reason.volumeType} volume ${reason.volume} to a node is not simulated.`;
     case 'needsSpecialNode':
@@ -104,6 +106,9 @@ export function assumedText(assumption: Assumption): string {
     case 'noReadinessProbe':
       return 'With no readiness probe, a container is taken to serve as soon as it starts. If it needs time, give a start-up time (--startup).';
     case 'fixedReplicas':
+      if (assumption.minimumOf) {
+        return `It keeps ${pluralize(assumption.replicas, 'replica')}, the minReplicas of its autoscaler, as it would without load.`;
+      }
       return `It keeps ${pluralize(assumption.replicas, 'replica')}, because its autoscaler is not simulated.`;
     case 'dependencyExists':
       return `${objectText(assumption.dependency)} is not in the input, and is taken to exist.`;
@@ -121,6 +126,8 @@ export function assumedText(assumption: Assumption): string {
       return `Pods are placed by zone, so the nodes are spread over ${pluralize(assumption.zones, 'zone')}. Set the number with --zones.`;
     case 'nodeSize':
       return `Every node has ${pluralize(assumption.cpu, 'CPU')} and ${gibibytes(assumption.memoryBytes)} GiB of memory.`;
+    case 'mixedRuntimes':
+      return 'Every node is taken to run every image. In your cluster, an image that only this tab has stays off Docker nodes, and one that Linux nodes may not run goes to a Docker node if one is free.';
     case 'nodeDown':
       return 'It is not Ready now, and is left out.';
   }
@@ -129,4 +136,5 @@ export function assumedText(assumption: Assumption): string {
 const gibibytes = (bytes: number) => Math.round((bytes / 2 ** 30) * 100) / 100;
 
 /** The object that an assumption is about, unless it is about the whole cluster. */
-export const subjectOf = ({ type, object }: Assumption) => (type === 'nodeSize' ? undefined : object);
+export const subjectOf = ({ type, object }: Assumption) =>
+  type === 'nodeSize' || type === 'mixedRuntimes' ? undefined : object;
