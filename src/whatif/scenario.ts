@@ -49,7 +49,7 @@ export interface ScenarioWorkload extends ObjectName {
 export interface NotModelled {
   object: ObjectName;
   reason: NotModelledReason;
-  /** A Service or workload that may carry traffic. The result is then at best inconclusive. */
+  /** A Service or workload that may carry traffic, or what places their pods. The result is then at best inconclusive. */
   blocksVerdict: boolean;
 }
 
@@ -66,6 +66,8 @@ export type NotModelledReason =
   | { type: 'addon'; addon: string }
   /** An admission webhook or policy, or an APIService. It is never called. */
   | { type: 'apiExtension' }
+  /** The scheduler's ConfigMap, if it has extenders. The default configuration is used instead. */
+  | { type: 'schedulerExtenders' }
   /** An Ingress. Only the Services behind it are judged. */
   | { type: 'ingress' }
   | { type: 'networkPolicy' }

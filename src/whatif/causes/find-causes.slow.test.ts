@@ -5,7 +5,8 @@ import { compareOutcomes } from '../compare.ts';
 import { createSimulator } from '../experiment/create-simulator.ts';
 import type { Outcome } from '../report.ts';
 import { type CauseCase, causeCases } from '../testing/cause-cases.ts';
-import { scenarioOf } from '../testing/scenarios.ts';
+import { scenarioOfFile } from '../testing/files.ts';
+import { deployment, object, scenarioOf } from '../testing/scenarios.ts';
 
 async function outcomeOf({ objects, options, disruptions, column }: CauseCase): Promise<Outcome> {
   const simulator = createSimulator();
@@ -22,5 +23,17 @@ describe('findCauses', () => {
 
     const after = await outcomeOf({ ...original, ...original.fixed });
     expect(compareOutcomes(before, after), JSON.stringify({ before, after })).toBeLessThan(0);
+  });
+
+  it("names an autoscaler's minimum instead of the replicas that it overwrites", async () => {
+    const workload = { kind: 'Deployment', namespace: 'default', name: 'web' };
+    const spec = { scaleTargetRef: workload, minReplicas: 1, maxReplicas: 5 };
+    const autoscaler = object('autoscaling/v2', 'HorizontalPodAutoscaler', 'web', { spec });
+    const simulator = createSimulator();
+    await simulator.load(await scenarioOfFile([deployment('web', { replicas: 3 }), autoscaler]));
+    const outcomes = await simulator.experiment(1, [{ type: 'deletePod', workload }]);
+    expect(outcomes['Deployment/default/web']?.causes).toMatchObject([
+      { type: 'singleReplica', object: { kind: 'HorizontalPodAutoscaler' }, field: 'spec.minReplicas', value: 1 },
+    ]);
   });
 });

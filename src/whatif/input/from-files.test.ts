@@ -207,6 +207,17 @@ describe('what is not modelled', () => {
     expect(notModelledOf(scenario)).toEqual(['PodDisruptionBudget/backup selectsNoModelledPods']);
   });
 
+  test.each([
+    ['extenders: [{urlPrefix: "http://extender.default"}]', ['ConfigMap/kube-scheduler schedulerExtenders!'], false],
+    ['extenders: []', [], true],
+    ['extenders: [', [], true],
+  ])("the scheduler's configuration is copied unless it has extenders: %s", async (text, listed, isCopied) => {
+    const config = object('v1', 'ConfigMap', 'kube-scheduler', { data: { 'config.yaml': text } });
+    const scenario = await scenarioOfFile([web, withMetadata(config, { namespace: 'kube-system' })]);
+    expect(notModelledOf(scenario)).toEqual(listed);
+    expect(find(scenario, 'ConfigMap') !== undefined).toBe(isCopied);
+  });
+
   test('a Service can select one replica of a StatefulSet', async () => {
     const replica = (ordinal: number) =>
       service(`db-${ordinal}`, { selector: { 'statefulset.kubernetes.io/pod-name': `db-${ordinal}` } });

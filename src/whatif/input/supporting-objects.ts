@@ -10,11 +10,10 @@ import {
   placeholderFor,
   withoutValues,
 } from './dependencies.ts';
+import { configuresExtenders, isSchedulerConfig } from './scheduler-config.ts';
 import { hasKind, nameOf, objectKey } from './workloads.ts';
 
 const initialNamespaces = ['default', 'kube-system', 'kube-public', 'kube-node-lease'];
-
-const schedulerConfigKey = 'ConfigMap/kube-system/kube-scheduler';
 
 export interface Support {
   objects: KubeObject[];
@@ -34,7 +33,7 @@ export function supportingObjects(input: readonly KubeObject[], workloads: reado
   for (const object of input) {
     const { name = '', namespace } = object.metadata;
     const key = objectKey(object);
-    if (key === schedulerConfigKey) objects.push(object);
+    if (isSchedulerConfig(object) && !configuresExtenders(object)) objects.push(object);
     else if (namespace && !namespaces.has(namespace)) continue;
     else if (hasKind(object, 'LimitRange', 'ResourceQuota', 'PodDisruptionBudget')) policies.push(object);
     else if (hasKind(object, 'ConfigMap', 'Secret') && needed.has(key)) objects.push(withoutValues(object));

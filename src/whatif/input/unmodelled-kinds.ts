@@ -3,6 +3,7 @@
 
 import { at, type KubeObject } from '../../kubectl/object.ts';
 import type { NotModelled, NotModelledReason } from '../scenario.ts';
+import { configuresExtenders } from './scheduler-config.ts';
 import { hasKind, isBuiltIn, isWorkload, nameOf } from './workloads.ts';
 
 const reasonsByKind: Record<string, NotModelledReason> = {
@@ -27,6 +28,7 @@ export function unmodelledKind(object: KubeObject): NotModelled | undefined {
   if (!isBuiltIn(object)) {
     return { object: name, reason: { type: 'customResource' }, blocksVerdict: describesPods(object) };
   }
+  if (configuresExtenders(object)) return { object: name, reason: { type: 'schedulerExtenders' }, blocksVerdict: true };
   // Helm deletes or ignores a hook's pods. A hook's ConfigMap or Secret may stay in use.
   const hook = object.metadata.annotations?.['helm.sh/hook'];
   if (hook && (isWorkload(object) || hasKind(object, 'Job'))) {

@@ -58,6 +58,8 @@ export function reasonText(reason: NotModelledReason): string {
       return `The add-on ${reason.addon} is not simulated.`;
     case 'apiExtension':
       return 'Admission webhooks, admission policies and aggregated APIs are never called.';
+    case 'schedulerExtenders':
+      return 'Scheduler extenders are never called, so the default scheduler configuration is used instead.';
     case 'ingress':
       return 'Only the Services behind an Ingress are judged.';
     case 'networkPolicy':
