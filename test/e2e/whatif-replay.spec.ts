@@ -33,6 +33,44 @@ const replays = (page: Page) =>
       .map(([, entry]) => entry.includes('disposableAs')),
   );
 
+const shell = (page: Page, command: string) => page.evaluate((line) => window.drydock.shell(line), command);
+
+/** Cases that a watch for the administrator's API writes and for ordinary files would miss. */
+const unusualEdits: Record<string, (replay: Page) => Promise<unknown>> = {
+  'another user': (replay) => ok(replay, 'create configmap mine --as=alice --as-group=system:masters'),
+  etcdctl: (replay) => shell(replay, 'etcdctl put /mine text'),
+  'a .bashrc that is too long to be shared': (replay) =>
+    replay.evaluate(() => window.drydock.files.write('.bashrc', '#'.repeat(40_000))),
+  'a damaged replay': async (replay) => {
+    const id = new URL(replay.url()).searchParams.get('cluster');
+    await replay.evaluate((key) => localStorage.setItem(key, '{'), `${id}/drydock/whatif-replay`);
+    await replay.reload();
+    await expect(replay.getByText('This replay is damaged')).toBeVisible();
+  },
+};
+
+test('a replay that may hold an edit is not deleted', async ({ page, context }) => {
+  test.setTimeout(240_000);
+  await openPage(page);
+  await apply(page, manifest);
+  await waitFor(page, 'get pods', (stdout) => stdout.includes('1/1'));
+  await shell(page, 'whatif --seeds=1');
+  const kept: boolean[] = [];
+  for (const [name, edit] of Object.entries(unusualEdits)) {
+    const opening = context.waitForEvent('page');
+    await shell(page, 'whatif replay 1');
+    const replay = await opening;
+    await patiently(replay.getByRole('region', { name: 'Replay', exact: true })).toContainText('Paused just before');
+    await replay.getByRole('button', { name: 'Inject and run' }).click();
+    await expect(replay.getByRole('button', { name: 'Skip the wait' })).toBeVisible();
+    expect(await replays(replay)).toContain(true);
+    await edit(replay);
+    kept.push(false);
+    await expect.poll(() => replays(page), name).toEqual(kept);
+    await replay.close();
+  }
+});
+
 test('a lost node is replayed in a new tab, step by step', async ({ page, context }) => {
   test.setTimeout(240_000);
   await openPage(page);

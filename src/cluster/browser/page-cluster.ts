@@ -14,8 +14,8 @@ import { type ClusterPki, makePki } from '../config/pki.ts';
 import { volumeSetKey, volumesOf } from '../storage/names.ts';
 import { PageStorage } from '../storage/page-storage.ts';
 import { running } from '../storage/sandboxes/access.ts';
-import { dockerClusterOf, mayUseLocalServer } from '../storage/sandboxes/kinds.ts';
-import { currentSandbox, unlistedIds } from '../storage/sandboxes/list.ts';
+import { dockerClusterOf, mayUseLocalServer, replaySlot } from '../storage/sandboxes/kinds.ts';
+import { currentSandbox, keepSandbox, unlistedIds } from '../storage/sandboxes/list.ts';
 import { maintainSandboxes } from '../storage/sandboxes/maintenance.ts';
 import { loadSettings, readSetting, writeSetting } from '../storage/sandboxes/settings.ts';
 import {
@@ -150,9 +150,17 @@ async function run(options: PageClusterOptions, lock: ClusterLock): Promise<Clus
   if (image && isFirstStart && hasLinuxNodes && !isCached) void prefetchNodeImage(options.base, image);
   const storage = new PageStorage(cluster);
   cluster.storage = storage;
-  cluster.nodePool = nodePoolOf(cluster, (changed) => writeSetting(configKey, JSON.stringify(changed)));
+  // A replay of `whatif` notices other edits itself.
+  const keepIfReplay = () => {
+    if (currentSandbox.slot === replaySlot) keepSandbox(currentSandbox.id);
+  };
+  cluster.nodePool = nodePoolOf(cluster, (changed) => {
+    keepIfReplay();
+    writeSetting(configKey, JSON.stringify(changed));
+  });
   cluster.dockerLink = dockerLink;
   cluster.onWrite = requestPersistence;
+  cluster.onEtcdWrite = keepIfReplay;
 
   const ending = new AbortController();
   const { signal } = ending;

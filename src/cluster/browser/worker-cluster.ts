@@ -71,6 +71,8 @@ export class WorkerCluster extends BaseCluster<Instance> implements Cluster {
   dockerLink: Cluster['dockerLink'];
   /** Called with each request that may change something. */
   onWrite: () => void = () => {};
+  /** Called with each write that bypasses the API server, as from etcdctl. */
+  onEtcdWrite: () => void = () => {};
   protected readonly outside = { name: 'page', clock: dilatedClock };
   readonly #governor: Governor;
   readonly #switchboard: Switchboard;
@@ -114,7 +116,10 @@ export class WorkerCluster extends BaseCluster<Instance> implements Cluster {
       if (!isRead && !isDryRun) this.onWrite();
       return fetch(path, init);
     };
-    this.fetchEtcd = fetchEtcd;
+    this.fetchEtcd = (member, path, init) => {
+      if (/^\/v3\/kv\/(put|deleterange|txn)/.test(path)) this.onEtcdWrite();
+      return fetchEtcd(member, path, init);
+    };
     this.fetchNode = fetchNode;
     this.nodeShell = nodeShell;
     this.clock = new AdjustableClock({

@@ -2,8 +2,8 @@
 <script lang="ts">
   import { onMount } from 'svelte';
   import { on } from 'svelte/events';
-  import { dockerClusterOf } from '../../cluster/storage/sandboxes/kinds.ts';
-  import { currentSandbox, listSandboxes } from '../../cluster/storage/sandboxes/list.ts';
+  import { dockerClusterOf, replaySlot } from '../../cluster/storage/sandboxes/kinds.ts';
+  import { currentSandbox, keepSandbox, listSandboxes } from '../../cluster/storage/sandboxes/list.ts';
   import { showsOtherSite, siteCourse } from '../../cluster/storage/site/course.ts';
   import { followOtherTabs, overflowEvents, overflowState } from '../../cluster/storage/site/overflow.ts';
   import LoadFailureBanner from '../common/LoadFailureBanner.svelte';
@@ -34,7 +34,14 @@
   const leftOpen = layout.whole && !layout.window ? lastLesson() : undefined;
   const isDockerCluster = dockerClusterOf(currentSandbox) !== undefined;
   const hasDockerCluster = !layout.window && listSandboxes().some(dockerClusterOf);
-  const isReplay = !layout.window && readStored('whatif-replay', undefined) !== undefined;
+  // The banner notices the edits that make a disposable replay permanent, so that gets one even without its setting.
+  const isDisposableReplay = currentSandbox.slot === replaySlot && currentSandbox.disposable;
+  const isReplay = !layout.window && (isDisposableReplay || readStored('whatif-replay', undefined) !== undefined);
+  const loadReplayBanner = () =>
+    import('../whatif/replay/ReplayBanner.svelte').catch((error) => {
+      keepSandbox(currentSandbox.id);
+      throw error;
+    });
 
   // Stays true once set, because a failed recovery restarts the etcd members, which resets their status.
   let sawDamage = $state(false);
@@ -71,7 +78,7 @@
   {#if layout.shows('bar')}<TopBar {session}>{@render clusterNotice(true)}</TopBar>{/if}
   <div class="banners scroll">
     {#if isReplay}
-      {#await import('../whatif/replay/ReplayBanner.svelte') then { default: ReplayBanner }}<ReplayBanner />{/await}
+      {#await loadReplayBanner() then { default: ReplayBanner }}<ReplayBanner />{/await}
     {/if}
     {#if showsOtherSite || siteCourse}
       {#await import('./CourseBanners.svelte') then { default: CourseBanners }}<CourseBanners />{/await}

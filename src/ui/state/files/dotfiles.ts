@@ -5,8 +5,9 @@
 
 import { foreignKey, getsLearnerProfile } from '../../../cluster/storage/sandboxes/kinds.ts';
 import { currentSandbox } from '../../../cluster/storage/sandboxes/list.ts';
+import type { FileTree } from '../../../files/file-tree.ts';
 import { pathOf } from '../../../files/path.ts';
-import { toBytes } from '../../../lib/encoding/bytes.ts';
+import { sameBytes, toBytes } from '../../../lib/encoding/bytes.ts';
 import { checksum } from '../../../lib/encoding/checksum.ts';
 import { attempt } from '../../../lib/errors.ts';
 import { readStored, writeStored } from '../local-storage.ts';
@@ -27,6 +28,15 @@ const markSynchronized = (name: string, text: string) => writeStored(baseKey(nam
 function sharedText(name: string): string | undefined {
   const stored = readStored<unknown>(sharedKey(name), undefined);
   return typeof stored === 'string' ? stored : undefined;
+}
+
+/** Whether a path is a dotfile with the learner's text, which is then also stored outside this sandbox. */
+export function isSynchronizedDotfile(tree: FileTree, path: string): boolean {
+  const name = dotfiles.find((each) => pathOf(each) === path);
+  const shared = name && sharedText(name);
+  if (shared === undefined) return false;
+  const bytes = attempt(() => tree.readFile(path));
+  return bytes !== undefined && sameBytes(bytes, toBytes(shared));
 }
 
 /** Gives the sandbox the learner's text. If storage is full, the next call tries again. */

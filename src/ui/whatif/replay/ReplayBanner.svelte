@@ -7,6 +7,8 @@
 
   const replay = readReplay();
   let isEnded = $state(false);
+  // Without its controls, nothing would notice the learner's edits.
+  if (!replay) keepSandbox(currentSandbox.id);
 
   function end() {
     keepSandbox(currentSandbox.id);

@@ -17,23 +17,18 @@ import {
 } from '../../../cluster/storage/sandboxes/list.ts';
 import { wallNow } from '../../../env/scaled-clock.ts';
 import { exportEntries } from '../../../files/archive.ts';
-import type { FileTree } from '../../../files/file-tree.ts';
 import type { Run } from '../../../whatif/host.ts';
 import { titleFrom } from '../../sandboxes/format.ts';
 import { readStored } from '../../state/local-storage.ts';
 import { storeRun } from '../stored-run.ts';
 import { replayTitle } from './describe.ts';
+import { hasEditedFiles } from './edits.ts';
 import type { ReplayPlan } from './plan.ts';
 import { startingBackup } from './starting-backup.ts';
 import { replaySettings } from './stored-replay.ts';
 
 /** The settings that go with the files. */
 const editorSettings = ['files', 'file-open', 'file-tabs', 'applied'];
-/** The page itself rewrites these, from the learner's other sandboxes. */
-const sharedDotfile = /\/\.(bashrc|vimrc)$/;
-
-/** Whether a change to this path is the learner's edit. */
-export const isLearnersFile = (path: string): boolean => !sharedDotfile.test(path);
 
 /** A new sandbox with the plan's cluster, and with the current one's files. `run` becomes its last run. */
 export async function createReplaySandbox(plan: ReplayPlan, run: Run | undefined): Promise<Sandbox> {
@@ -65,18 +60,14 @@ export async function createReplaySandbox(plan: ReplayPlan, run: Run | undefined
 /** The ID of the learner's sandbox from which a chain of replays began. */
 const originOf = ({ id, slot, previous }: Sandbox): string | undefined => (slot === replaySlot ? previous : id);
 
-/** The open replay clears its mark at the first edit, unless its code failed to load. */
-function hasEditedFiles(tree: FileTree, { created }: Sandbox): boolean {
-  return tree.walk('/').some(([path, { type, mtime }]) => type === 'file' && mtime > created && isLearnersFile(path));
-}
-
 /** Leaves those that a tab has open. What fails is tried again with the next replay. */
 export async function disposeOfReplaysBefore({ created }: Sandbox): Promise<void> {
   const isEarlier = (each: Sandbox) => each.slot === replaySlot && each.created < created;
   const earlier = listSandboxes().filter((each) => isEarlier(each) && each.disposable && each.id !== currentSandbox.id);
   await Promise.allSettled(
     earlier.map(async (sandbox) => {
-      if (await withSandboxFiles(sandbox, (tree) => hasEditedFiles(tree, sandbox))) keepSandbox(sandbox.id);
+      const isEdited = await withSandboxFiles(sandbox, (tree) => hasEditedFiles(tree, sandbox));
+      if (isEdited) keepSandbox(sandbox.id);
       if (findSandbox(sandbox.id)?.disposable) await deleteSandbox(sandbox.id);
     }),
   );

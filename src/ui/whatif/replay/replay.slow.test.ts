@@ -3,6 +3,7 @@
 import { expect, test } from 'vitest';
 import type { Pod } from '../../../api/generated/types.ts';
 import { parseClusterConfig } from '../../../cluster/config/parse-config.ts';
+import { adminUser } from '../../../cluster/config/plan.ts';
 import { startSimulatedCluster } from '../../../cluster/in-process/in-process-cluster.ts';
 import { restoreMembers } from '../../../cluster/storage/etcd/etcd-backup.ts';
 import { createMemoryDisks } from '../../../env/simulated/memory-disk.ts';
@@ -20,6 +21,7 @@ import {
   service,
   statefulSet,
 } from '../../../whatif/testing/scenarios.ts';
+import { isObjectEdit } from './edits.ts';
 import { LiveOutcome, type LiveState } from './live-outcome.ts';
 import { planReplay, type ReplayPlan } from './plan.ts';
 import { prepareReplay } from './prepare.ts';
@@ -63,6 +65,10 @@ async function replay(planned: ReplayPlan, seconds: number) {
   const { cluster, isAsInExperiment, pods } = await start(planned);
   const { simulation } = cluster;
   expect(isAsInExperiment).toBe(true);
+  const editors = new Set<string | undefined>();
+  cluster.trace.subscribe((events) => {
+    for (const event of events) if (event.gate === 'committed' && isObjectEdit(event)) editors.add(event.detail?.user);
+  });
   const ending = new AbortController();
   const { signal } = ending;
   let live!: LiveState;
@@ -70,6 +76,8 @@ async function replay(planned: ReplayPlan, seconds: number) {
   const injection = injectDisruptions(cluster, planned.disruptions, { nodes: planned.nodes, signal });
   await simulation.run(seconds * 1000);
   const result = { live, isDraining: injection.isDraining(), pods: await pods() };
+  // Only the disruption's own requests look like edits, or no replay would stay disposable.
+  expect([...editors].filter((user) => user !== adminUser)).toEqual([]);
   ending.abort();
   await cluster.stop();
   return result;

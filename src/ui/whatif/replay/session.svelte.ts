@@ -6,7 +6,7 @@ import { dilatedClock } from '../../../env/dilation/clock.ts';
 import { randomHex } from '../../../env/random.ts';
 import { systemRandom } from '../../../env/system-random.ts';
 import { formatTraceparent } from '../../../env/trace.ts';
-import { isYours, type TraceEvent } from '../../../trace/event.ts';
+import type { TraceEvent } from '../../../trace/event.ts';
 import { stopsAt } from '../../../trace/stops.ts';
 import { type Injection, injectDisruptions } from '../../../whatif/experiment/disrupt.ts';
 import type { RefusedEviction } from '../../../whatif/experiment/evictions.ts';
@@ -14,10 +14,11 @@ import { sentenceOf } from '../../sandboxes/format.ts';
 import { leaveFor } from '../../sandboxes/sandboxes.svelte.ts';
 import type { Features } from '../../state/features.ts';
 import { pageHostOf } from '../page-host.ts';
+import { isFileEdit, isObjectEdit } from './edits.ts';
 import { LiveOutcome, type LiveState } from './live-outcome.ts';
 import type { ReplayPlan } from './plan.ts';
 import { prepareReplay, processesStarted, type Readiness, untilQuiet } from './prepare.ts';
-import { createReplaySandbox, disposeOfReplaysBefore, isLearnersFile } from './replay-sandbox.ts';
+import { createReplaySandbox, disposeOfReplaysBefore } from './replay-sandbox.ts';
 import { type ReplayProgress, storeProgress } from './stored-replay.ts';
 
 type Dependencies = Pick<Features, 'breakpoints' | 'clock' | 'connection' | 'files' | 'layout'>;
@@ -64,10 +65,13 @@ export class ReplaySession {
     const { signal } = ending;
     this.#attached = { cluster, signal };
     this.live = undefined;
+    // The terminal works before this code has loaded.
+    this.#noteWrites(cluster.trace.events({ gates: ['committed'] }));
+    const { tree } = this.#page.files;
     const disposers = [
       cluster.trace.subscribe((events) => this.#noteWrites(events)),
-      this.#page.files.tree.subscribe((paths) => {
-        if (paths.some(isLearnersFile)) keepSandbox(currentSandbox.id);
+      tree.subscribe((paths) => {
+        if (paths.some((path) => isFileEdit(tree, path))) keepSandbox(currentSandbox.id);
       }),
     ];
     void disposeOfReplaysBefore(currentSandbox);
@@ -192,7 +196,7 @@ export class ReplaySession {
 
   #noteWrites(events: readonly TraceEvent[]): void {
     if (this.#progress.isChanged) return;
-    if (!events.some((event) => isYours(event) && !this.#ownTraces.has(event.traceId))) return;
+    if (!events.some((event) => isObjectEdit(event) && !this.#ownTraces.has(event.traceId))) return;
     keepSandbox(currentSandbox.id);
     this.#store({ isChanged: true });
     this.differs = true;

@@ -3,6 +3,7 @@
 // They travel in sandbox files, so they are untrusted.
 
 import { attempt } from '../../../lib/errors.ts';
+import { isObject } from '../../../lib/is-object.ts';
 import { readStored, removeStored, writeStored } from '../../state/local-storage.ts';
 import { describeReplay } from './describe.ts';
 import type { ReplayPlan } from './plan.ts';
@@ -26,11 +27,16 @@ export const replaySettings = (plan: ReplayPlan): Record<string, unknown> => ({
   [planKey]: plan,
 });
 
+function isUsable(plan: ReplayPlan): boolean {
+  const hasCluster = isObject(plan.config) && Array.isArray(plan.nodes) && Array.isArray(plan.state?.entries);
+  return hasCluster && attempt(() => describeReplay(plan)) !== undefined;
+}
+
 /** The current sandbox's replay. Undefined if it is damaged or has another format. */
 export function readReplay(): { plan: ReplayPlan; progress: ReplayProgress } | undefined {
   const stored = readStored<Record<string, unknown> | null>(progressKey, null);
   const plan = readStored<ReplayPlan | null>(planKey, null);
-  if (stored?.['format'] !== format || !plan || !attempt(() => describeReplay(plan))) return undefined;
+  if (stored?.['format'] !== format || !plan || !isUsable(plan)) return undefined;
   return { plan, progress: { isInjected: stored['isInjected'] === true, isChanged: stored['isChanged'] === true } };
 }
 

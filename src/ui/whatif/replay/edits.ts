@@ -1,0 +1,26 @@
+// Recognizes the learner's edits in a replay. Each one makes the sandbox permanent, so a doubtful case counts as one.
+
+import { installerUser, policyUser } from '../../../cluster/config/plan.ts';
+import type { Sandbox } from '../../../cluster/storage/sandboxes/list.ts';
+import { settingKeys } from '../../../cluster/storage/sandboxes/settings.ts';
+import type { FileTree } from '../../../files/file-tree.ts';
+import type { UnplacedEvent } from '../../../trace/event.ts';
+import { isSynchronizedDotfile } from '../../state/files/dotfiles.ts';
+
+const builtInUser = /^system:(apiserver$|kube-|node:|serviceaccount:kube-system:)/;
+
+const isComponent = (user = '') => builtInUser.test(user) || user === installerUser || user === policyUser;
+
+/** With `kubectl --as` or a token, the learner can be any user, so this recognizes the components instead. */
+export const isObjectEdit = ({ gate, detail }: UnplacedEvent): boolean =>
+  gate === 'committed' && !isComponent(detail?.user);
+
+/** For a path that has changed. The page itself copies dotfiles from the learner's other sandboxes. */
+export const isFileEdit = (tree: FileTree, path: string): boolean => !isSynchronizedDotfile(tree, path);
+
+/** For a replay that no tab has open. A release without replays may have opened it, and left its mark as it was. */
+export function hasEditedFiles(tree: FileTree, { id, created }: Sandbox): boolean {
+  // An edit that could not be written is in a setting instead.
+  if (settingKeys(id).some((key) => key.startsWith('drydock/unsaved/'))) return true;
+  return tree.walk('/').some(([path, { type, mtime }]) => type === 'file' && mtime > created && isFileEdit(tree, path));
+}
