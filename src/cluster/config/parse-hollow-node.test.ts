@@ -26,6 +26,7 @@ test.each<readonly [object, string]>([
   [{ ip: '172.18.0.9' }, 'unknown field'],
   ...['', 'A', 'a/b', 'a:1', '*', '1', 'a.1', 7].map((name) => [{ name }, 'must be a lower case host name'] as const),
   ...['etcd-1', 'kube-apiserver', 'page', 'file-server', 'disks'].map((name) => [{ name }, 'is reserved'] as const),
+  [{ name: `${'a'.repeat(60)}.abc` }, 'name: Too long'],
   [{ capacity, memory: 512 }, 'may not be set together'],
   [{ capacity: { ...capacity, cpu: -1 } }, 'capacity.cpu: Invalid value'],
   [{ capacity: { ...capacity, memoryBytes: '1Gi' } }, 'capacity.memoryBytes: Invalid value'],

@@ -8,6 +8,8 @@ import { allNodes, type ClusterConfig, components, type NodeConfig } from './con
 import { type Fields, object, show, whole } from './fields.ts';
 
 const maxCapacity = { cpu: 10_000, memoryBytes: 2 ** 50, pods: 10_000 };
+/** The name is also the value of the label kubernetes.io/hostname, without which a node cannot register. */
+const maxNameLength = 63;
 
 const componentName = new RegExp(`^(${components.join('|')})(-\\d+)?$`);
 const otherHosts = ['page', 'outside', 'router', 'file-server'];
@@ -38,6 +40,7 @@ export function readHollowFields(fields: Fields, node: NodeConfig, path: string,
 function readName(name: unknown, path: string, errors: string[]): string {
   if (typeof name !== 'string' || !isHostName(name))
     errors.push(`${path}: Invalid value: ${show(name)}: must be a lower case host name`);
+  else if (name.length > maxNameLength) errors.push(`${path}: Too long: may not be more than ${maxNameLength} bytes`);
   else if (isReserved(name))
     errors.push(`${path}: Invalid value: ${show(name)}: is reserved for another part of the cluster`);
   return String(name);
