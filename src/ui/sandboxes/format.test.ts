@@ -16,6 +16,6 @@ test('ages are rounded down, and a clock set back is not the future', () => {
 });
 
 test('errors become sentences without changing names', () => {
-  const messages = ['it failed', 'It failed.', 'etcd is down'];
-  expect(messages.map(sentenceOf)).toEqual(['It failed.', 'It failed.', 'etcd is down.']);
+  const messages = ['it failed', 'It failed.', 'etcd is down', 'is it running?'];
+  expect(messages.map(sentenceOf)).toEqual(['It failed.', 'It failed.', 'etcd is down.', 'Is it running?']);
 });

@@ -26,6 +26,7 @@
     Starting the pods where the experiment had them{readiness?.wanted
       ? `: ${readiness.ready} of ${readiness.wanted} ready`
       : ''}…
+    {#if stepping.conductor.paused}<strong>The cluster is paused. Resume it to continue.</strong>{/if}
   {:else if stage === 'ready'}
     {stepping.conductor.paused ? 'Paused just before the disruption.' : 'Running, without the disruption so far.'}
     {#if sandboxes.all[0].disposable}This sandbox is disposable until you edit it.{/if}
