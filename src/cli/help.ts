@@ -173,6 +173,8 @@ Containers are simulated: it judges placement, readiness and endpoints, not the 
   -R, --recursive        also read the subfolders
   -n, --namespace=NAME   namespace of the objects that name none (default: default)
   -o, --output=json      print the report as JSON
+  --accept=KIND/NAME     show this Service or workload, but leave it out of the result and the exit code (repeatable).
+                         For example sts/db, or with a namespace svc/shop/db-0
   --faults=N             1 (default), or 2 to try pairs of disruptions as well
   --budget=N             the most pairs to try (default 100)
   --seeds=N              placements of the pods to try (default 3)

@@ -9,7 +9,7 @@ import { text } from 'node:stream/consumers';
 import { afterAll, expect, test } from 'vitest';
 import { whatIfFlags } from '../whatif/flags.ts';
 import { manifestText } from '../whatif/testing/files.ts';
-import { deployment, service } from '../whatif/testing/scenarios.ts';
+import { deployment, service, statefulSet } from '../whatif/testing/scenarios.ts';
 import { helpFor } from './help.ts';
 
 const slow = { timeout: 240_000 };
@@ -56,12 +56,23 @@ test('exits with 1 if a Service could not be modelled', slow, async () => {
   expect(result).toMatchObject({ code: 1, stderr: '', stdout: expect.stringContaining('Inconclusive') });
 });
 
+test('exits with 0 if only an accepted StatefulSet is stuck', slow, async () => {
+  const input = manifestText([statefulSet('db', { replicas: 3 }), service('db')]);
+  const { code, stdout } = await drydock(['-f', '-', '--seeds=1', '--accept=sts/db', '-o', 'json'], input);
+  expect(code).toBe(0);
+  expect(JSON.parse(stdout)).toMatchObject({
+    accepted: [{ kind: 'StatefulSet', namespace: 'default', name: 'db' }],
+    summary: expect.stringContaining('StatefulSet db (gets stuck)'),
+  });
+});
+
 test.each([
   [[], '', '-f is required'],
   [['-f', ''], '', '-f needs a file'],
   [['-f', 'app', '--fast'], '', 'unknown flag: --fast'],
   [['-f', 'absent.yaml'], '', 'the path "absent.yaml" does not exist'],
-  [['-f', '-'], '', 'the input has no objects'],
+  [['-f', '-', '-f', 'app'], '', 'standard input has no objects'],
+  [['-f', 'app', '--nodes=100'], '', 'the limit is 30. See'],
   [['-f', '-'], oneReplica.replace('"replicas"', '"copies\\u001b"'), 'unknown field'],
 ])('exits with 2 and one line for %j', slow, async (args, input, message) => {
   const { code, stdout, stderr } = await drydock(args, input);

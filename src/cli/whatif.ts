@@ -5,6 +5,7 @@ import { Readable } from 'node:stream';
 import { MessageChannel, Worker } from 'node:worker_threads';
 import type { Endpoint } from 'comlink';
 import { Flags } from '../command/flags.ts';
+import { sentence } from '../explain/explanation.ts';
 import { messageOf } from '../lib/errors.ts';
 import { errorText, exitCodeOf, reportJson, runRequest, usageExitCode } from '../whatif/command.ts';
 import { readRequest, type WhatIfRequest, whatIfFlags } from '../whatif/flags.ts';
@@ -30,7 +31,7 @@ function parseRequest(args: string[]): WhatIfRequest {
     }
     return request;
   } catch (error) {
-    throw new Error(`${messageOf(error)}. See drydock whatif --help.`);
+    throw new Error(`${sentence(messageOf(error))} See drydock whatif --help.`);
   }
 }
 

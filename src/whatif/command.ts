@@ -2,6 +2,7 @@
 // its JSON and its exit codes.
 
 import { messageOf } from '../lib/errors.ts';
+import { findAccepted } from './accept.ts';
 import type { WhatIfRequest } from './flags.ts';
 import type { Run, SimulatorPool } from './host.ts';
 import { scenarioFromCluster } from './input/from-cluster.ts';
@@ -52,7 +53,8 @@ export async function runRequest(request: WhatIfRequest, host: CommandHost): Pro
   try {
     const input = await copyInput(request, host, pool);
     checkExperiments(input.scenario, options);
-    const report = await runWhatIf(input.scenario, options, pool, { signal, onProgress });
+    const accepted = findAccepted(request.accept, input.scenario);
+    const report = await runWhatIf(input.scenario, { ...options, accepted }, pool, { signal, onProgress });
     return { ...input, options, report };
   } finally {
     pool.close();

@@ -10,17 +10,21 @@ function read(line: string) {
 }
 
 test('without flags, nothing overrides what is observed', () => {
-  expect(read('')).toEqual({ paths: [], recursive: false, options: defaultOptions, json: false });
+  expect(read('')).toEqual({ paths: [], recursive: false, options: defaultOptions, accept: [], json: false });
 });
 
 test('reads every flag', () => {
-  const nodes = '--nodes 4 --zones=2 --node-cpu=500m --node-memory=2Gi';
+  const nodes = '--nodes 4 --zones=2 --node-cpu=500m --node-memory=2Gi --accept=sts/db --accept svc/shop/db-0';
   expect(read(`-Rf a -f - -n shop -ojson --faults=2 --budget=7 --seeds=5 --startup=0s --shutdown=1m ${nodes}`)).toEqual(
     {
       paths: ['a', '-'],
       recursive: true,
       namespace: 'shop',
       json: true,
+      accept: [
+        { kind: 'sts', name: 'db' },
+        { kind: 'svc', namespace: 'shop', name: 'db-0' },
+      ],
       options: { faults: 2, budget: 7, seeds: 5 },
       startupMs: 0,
       shutdownMs: 60_000,

@@ -2,6 +2,7 @@
 
 import { quantityMilliValue, quantityValue, tryParseQuantity } from '../api/quantity.ts';
 import { array, bool, duration, type FlagSpec, type Flags, int, text } from '../command/flags.ts';
+import { type AcceptPattern, parseAccept } from './accept.ts';
 import { checkLimit } from './input/limits.ts';
 import { defaultNodeCount, type NodeFlags } from './input/nodes.ts';
 import type { FileSelection } from './input/read-manifests.ts';
@@ -26,6 +27,7 @@ export const whatIfFlags: FlagSpec[] = [
   bool('recursive', 'With -f: also read the subfolders', { short: 'R' }),
   text('namespace', 'Test only this namespace. With -f: the namespace of objects that name none', { short: 'n' }),
   text('output', 'Output format: json', { short: 'o', choices: ['json'] }),
+  array('accept', 'Show this Service or workload, but leave it out of the result: KIND/NAME or KIND/NAMESPACE/NAME'),
   int('faults', 'With 2, also try pairs of disruptions', { default: `${defaultOptions.faults}`, choices: ['1', '2'] }),
   int('budget', 'The most pairs to try', { default: `${defaultOptions.budget}` }),
   int('seeds', 'The number of pod placements to try', { default: `${defaultOptions.seeds}` }),
@@ -37,6 +39,7 @@ export const whatIfFlags: FlagSpec[] = [
 /** What one call asks for. Without `paths`, it tests the cluster. */
 export interface WhatIfRequest extends FileSelection, TimingFlags, NodeFlags {
   options: RunOptions;
+  accept: AcceptPattern[];
   json: boolean;
 }
 
@@ -106,6 +109,7 @@ export function readRequest(flags: Flags): WhatIfRequest {
     ...(flags.changed('shutdown') && { shutdownMs: milliseconds(flags, 'shutdown') }),
     ...readNodeFlags(flags),
     options: readOptions(flags),
+    accept: flags.list('accept').map(parseAccept),
     json: output === 'json',
   };
 }

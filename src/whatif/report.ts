@@ -1,7 +1,7 @@
 // The result of `whatif`. It is plain data without sentences: text/ has the words, and `-o json` prints it.
 
 import type { Cause } from './causes/cause.ts';
-import type { Assumption, NotModelled, ObjectName, ScenarioWorkload } from './scenario.ts';
+import { type Assumption, keyOf, type NotModelled, type ObjectName, type ScenarioWorkload } from './scenario.ts';
 
 export type Disruption =
   /** `workload` may also name one pod of a StatefulSet, with the kind Pod. */
@@ -64,6 +64,8 @@ export interface Row {
 export interface Report {
   /** `fails`: a Service is down or something is stuck. `inconclusive`: neither, but a column could not be modelled. */
   result: 'survives' | 'fails' | 'inconclusive';
+  /** With `--accept`: the Services and workloads, modelled or not, that `result` says nothing about. */
+  accepted?: ObjectName[];
   source: 'cluster' | 'files';
   nodes: string[];
   seeds: number;
@@ -84,6 +86,13 @@ export interface Report {
 export function failsFromStart({ rows }: Pick<Report, 'rows'>, column: string): boolean {
   return rows.some(({ disruptions, cells }) => disruptions.length === 0 && cells[column] !== undefined);
 }
+
+export const isAccepted = ({ accepted = [] }: Pick<Report, 'accepted'>, object: ObjectName): boolean =>
+  accepted.some((each) => keyOf(each) === keyOf(object));
+
+/** The objects that are not modelled, and that make the result at best inconclusive. */
+export const blockingObjects = (report: Pick<Report, 'accepted' | 'notModelled'>): NotModelled[] =>
+  report.notModelled.filter(({ object, blocksVerdict }) => blocksVerdict && !isAccepted(report, object));
 
 export interface RunOptions {
   faults: 1 | 2;

@@ -25,7 +25,7 @@ interface SeedQueue {
 /** The caller closes the pool. */
 export async function runWhatIf(
   scenario: Scenario,
-  options: RunOptions,
+  options: RunOptions & Pick<Report, 'accepted'>,
   pool: Pick<SimulatorPool, 'simulators'>,
   { signal, onProgress }: RunControls = {},
 ): Promise<Report> {
@@ -64,8 +64,10 @@ export async function runWhatIf(
   const rows = plan.rows
     .map((disruptions, row): Row => ({ disruptions, cells: cellsOf(outcomes[row]!, scenario.source) }))
     .filter(({ disruptions, cells }) => disruptions.length > 0 || Object.keys(cells).length > 0);
+  const { accepted = [] } = options;
   return {
-    result: resultOf(rows, scenario),
+    result: resultOf({ ...scenario, rows, accepted }),
+    ...(accepted.length > 0 && { accepted }),
     source: scenario.source,
     nodes: scenario.nodes.map(({ name }) => name),
     seeds: options.seeds,

@@ -77,6 +77,10 @@ export type NotModelledReason =
   | { type: 'externalName' }
   | { type: 'noSelector' }
   | { type: 'selectsNoModelledPods' }
+  /** Likewise, but in kube-system, whose pods usually come with the cluster. */
+  | { type: 'selectsSystemPods' }
+  /** It would select the pods of `workload` if they also had `label`, which a program may set at run time. */
+  | { type: 'selectsUnsetLabel'; workload: ObjectName; label: string }
   /** It also selects the pods of a workload that is not modelled. */
   | { type: 'selectsUnmodelledPods'; workload: ObjectName }
   // Workloads
@@ -120,6 +124,10 @@ export type Assumption = { object: ObjectName } & (
   | { type: 'imageOnEveryNode' }
   /** A paused Deployment is resumed, or a rollout in progress is complete: all pods have the current template. */
   | { type: 'rolloutComplete' }
+  /** Its update strategy replaces no pod, so it has no rows for rollouts. */
+  | { type: 'onDelete' }
+  /** A rollout of this StatefulSet replaces only so many pods. With none, it has no rows for rollouts. */
+  | { type: 'partition'; partition: number; replaced: number }
   /** It is placed by zone and `--zones` was not given, so the generated nodes are spread over this many. */
   | { type: 'zones'; zones: number }
   /** The size of every generated node, if pods request resources. `object` is the first node. */

@@ -124,22 +124,31 @@ function splitJsonStream(text: string): string[] {
   return depth === 0 ? parts : [text];
 }
 
+/** A document that is no Kubernetes object. */
+export class NotAnObjectError extends CliError {
+  readonly source: string;
+  readonly problem: string;
+
+  constructor(source: string, problem: string) {
+    super(
+      `error validating ${JSON.stringify(source)}: error validating data: ${problem}; if you choose to ignore these errors, turn validation off with --validate=false`,
+    );
+    this.source = source;
+    this.problem = problem;
+  }
+}
+
 function checkHead(value: Json, source: string): KubeObject {
   const shape = value as { apiVersion?: unknown; kind?: unknown };
   if (typeof value !== 'object' || Array.isArray(value) || value === null) {
-    throw new CliError(
-      `error validating ${JSON.stringify(source)}: error validating data: invalid object to validate; if you choose to ignore these errors, turn validation off with --validate=false`,
-    );
+    throw new NotAnObjectError(source, 'invalid object to validate');
   }
   const missing = (['apiVersion', 'kind'] as const).filter(
     (key) => typeof shape[key] !== 'string' || shape[key] === '',
   );
   if (missing.length > 0) {
     const list = missing.map((key) => `${key} not set`);
-    const errors = joinErrors(list);
-    throw new CliError(
-      `error validating ${JSON.stringify(source)}: error validating data: ${errors}; if you choose to ignore these errors, turn validation off with --validate=false`,
-    );
+    throw new NotAnObjectError(source, joinErrors(list));
   }
   const object = value as unknown as KubeObject;
   object.metadata ??= {};

@@ -92,7 +92,8 @@ test.each([
   ['whatif --fault=2', {}, 'unknown flag: --fault'],
   ['whatif deploy/web', {}, 'unexpected argument "deploy/web"'],
   ['whatif -f absent.yaml', {}, 'does not exist'],
-  ['true | whatif -f -', {}, 'the input has no objects'],
+  ['true | whatif -f -', {}, 'standard input has no objects'],
+  ['whatif --accept=deploy/absent', {}, 'matches no Service or workload'],
   ['whatif replay', {}, 'expected the number of a cell'],
   ['whatif', { inExam: true }, 'off during an exam'],
 ])('%s exits with 2 (%j)', async (line, extra, message) => {

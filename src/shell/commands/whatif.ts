@@ -3,6 +3,7 @@
 import { findCall } from '../../command/call.ts';
 import type { CommandNode } from '../../command/tree.ts';
 import { loadModule } from '../../env/load-module.ts';
+import { sentence } from '../../explain/explanation.ts';
 import { contextOf } from '../../kubectl/kubeconfig.ts';
 import { waitForControllers } from '../../kubectl/recent-writes.ts';
 import { abortable } from '../../lib/async/abortable.ts';
@@ -33,6 +34,7 @@ could not be modelled, 2 for bad usage or input.`,
   examples: [
     'whatif',
     'whatif -n shop --faults=2',
+    'whatif --accept=statefulset/db',
     'whatif replay 1',
     'helm template shop ./chart | whatif -f - --nodes=5',
   ],
@@ -92,7 +94,7 @@ async function simulate(request: WhatIfRequest, io: ShellIo, shell: CommandConte
 
 async function dispatch(words: string[], io: ShellIo, shell: CommandContext): Promise<number> {
   const { flags, parse, help } = findCall(tree, words);
-  const { args } = parse(undefined, (message) => new Error(`${message}. See whatif --help.`));
+  const { args } = parse(undefined, (message) => new Error(`${sentence(message)} See whatif --help.`));
   if (flags.bool('help')) {
     io.stdout(help());
     return 0;

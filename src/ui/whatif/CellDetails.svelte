@@ -3,7 +3,7 @@
   import type { Cause } from '../../whatif/causes/cause.ts';
   import type { Run, WhatIfHost } from '../../whatif/host.ts';
   import { transitionText } from '../../whatif/text/change-text.ts';
-  import { disruptionsText, objectText } from '../../whatif/text/names.ts';
+  import { disruptionsText, markAccepted, objectText } from '../../whatif/text/names.ts';
   import { useFeatures } from '../state/features.ts';
   import CauseCard from './CauseCard.svelte';
   import { figuresOf, meanings, stateText } from './details.ts';
@@ -32,7 +32,7 @@
   <div>
     <p class="text-secondary"><DisruptionLabel text={disruptionsText(disruptions)} {disruptions} /></p>
     <h3>
-      <span translate="no">{objectText(column.object)}</span>:
+      <span translate="no">{markAccepted(objectText(column.object), column.object, run.report)}</span>:
       <span class="verdict">
         <VerdictGlyph state={cell.state} />
         {stateText(cell)}

@@ -1,37 +1,23 @@
 <!-- What a result is based on: the objects that are not modelled, the model's limits, and its assumptions. -->
 <script lang="ts">
-  import { groupBy } from '../../lib/group-by.ts';
   import { manualUrl } from '../../lib/manual.ts';
   import type { Report } from '../../whatif/report.ts';
-  import type { ObjectName } from '../../whatif/scenario.ts';
-  import { assumedText, modelText, reasonText, subjectOf } from '../../whatif/text/model-text.ts';
-  import { objectText } from '../../whatif/text/names.ts';
+  import { modelText } from '../../whatif/text/model-text.ts';
+  import { assumptionList, type NoteList, notModelledLists } from '../../whatif/text/notes.ts';
   import { coverageText } from '../../whatif/text/summary-text.ts';
   import NamedText from '../common/NamedText.svelte';
 
   let { report }: { report: Report } = $props();
-
-  interface Note {
-    text: string;
-    object: ObjectName | undefined;
-  }
-
-  const notModelled = $derived(report.notModelled.map(({ object, reason }) => ({ object, text: reasonText(reason) })));
-  const assumptions = $derived(
-    report.assumptions.map((each) => ({ object: subjectOf(each), text: assumedText(each) })),
-  );
 </script>
 
-<!-- Objects with the same note share an item. -->
-{#snippet list(heading: string, notes: Note[])}
+{#snippet list({ heading, notes }: NoteList)}
   {#if notes.length > 0}
     <div class="notes vstack">
       <h3>{heading}</h3>
       <ul class="vstack text-secondary">
-        {#each groupBy(notes, (note) => note.text) as [text, group] (text)}
-          {@const names = group.flatMap(({ object }) => (object ? objectText(object) : []))}
+        {#each notes as { names, text } (text)}
           <li>
-            {#if names.length > 0}<b translate="no">{names.join(', ')}:</b>{/if}
+            {#if names}<b translate="no">{names}:</b>{/if}
             <NamedText {text} />
           </li>
         {/each}
@@ -40,7 +26,7 @@
   {/if}
 {/snippet}
 
-{@render list('Not modelled', notModelled)}
+{#each notModelledLists(report) as each (each.heading)}{@render list(each)}{/each}
 <div class="notes vstack">
   <h3>The model</h3>
   {#each [...modelText(report), coverageText(report)] as text (text)}
@@ -48,7 +34,7 @@
   {/each}
   <a class="text-secondary" href={manualUrl('learning/whatif.md')} target="_blank" rel="noopener">How it works</a>
 </div>
-{@render list('Assumptions', assumptions)}
+{@render list(assumptionList(report))}
 
 <style>
   .notes,

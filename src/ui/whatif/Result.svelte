@@ -4,7 +4,7 @@
   import { compareReports } from '../../whatif/compare.ts';
   import type { Run } from '../../whatif/host.ts';
   import { comparisonText } from '../../whatif/text/change-text.ts';
-  import { summaryText } from '../../whatif/text/summary-text.ts';
+  import { summaryText, summaryTone } from '../../whatif/text/summary-text.ts';
   import { counted } from '../common/counted.ts';
   import Icon from '../common/Icon.svelte';
   import NamedText from '../common/NamedText.svelte';
@@ -52,10 +52,13 @@
 
 <div class="result">
   <div class="main vstack">
-    <div class="summary {report.result}">
-      <Icon name={icons[report.result]} size={18} />
+    <div class="summary {summaryTone(report)}">
+      <Icon name={icons[summaryTone(report)]} size={18} />
       <div>
         <h3><NamedText text={summaryText(report)} /></h3>
+        {#if report.accepted}
+          <p class="text-secondary">This run used <code>--accept</code>. A run in this dialog accepts nothing.</p>
+        {/if}
         {#if comparison}<p class="text-secondary"><NamedText text={comparisonText(comparison).join(' ')} /></p>{/if}
       </div>
     </div>

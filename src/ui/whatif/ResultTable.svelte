@@ -5,7 +5,7 @@
   import type { Report } from '../../whatif/report.ts';
   import { deadTrafficText, seedsText } from '../../whatif/text/cell-text.ts';
   import { changeText } from '../../whatif/text/change-text.ts';
-  import { labelsFor } from '../../whatif/text/names.ts';
+  import { labelsFor, markAccepted } from '../../whatif/text/names.ts';
   import { stateText } from './details.ts';
   import DisruptionLabel from './DisruptionLabel.svelte';
   import { cellAfterKey, findCell, type Grid, type GridCell, groupRows } from './grid.ts';
@@ -81,7 +81,7 @@
             class:divides={column === firstWorkload}
             class:current={column === selected?.column}
           >
-            <span class="kind">{kind}</span>
+            <span class="kind">{markAccepted(kind, column.object, report)}</span>
             <span class="name">{showsNamespaces ? `${namespace}/${name}` : name}</span>
           </th>
         {/each}

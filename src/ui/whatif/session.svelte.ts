@@ -22,6 +22,9 @@ type Dependencies = Pick<Features, 'commands' | 'connection' | 'files' | 'layout
 /** What a run would test now, why it would be refused, or why the cluster could not be read. */
 export type Preview = { scenario: Scenario } | { refusal: string; isEmpty: boolean } | { failure: string };
 
+const sizeAdvice = ({ faults }: RunOptions) =>
+  `Lower Seeds${faults === 2 ? ', set Faults to "One at a time"' : ''}, or test one namespace at a time.`;
+
 export class WhatIfSession {
   readonly host: PageHost;
   options = $state<RunOptions>({ ...defaultOptions });
@@ -110,7 +113,7 @@ export class WhatIfSession {
     const options = $state.snapshot(this.options);
     const copyOptions = $state.snapshot(this.copyOptions);
     const scenario = await this.#copy(copyOptions, signal);
-    checkExperiments(scenario, options);
+    checkExperiments(scenario, options, sizeAdvice(options));
 
     const pool = this.host.openPool();
     const onProgress = (progress: Progress) => (this.progress = progress);

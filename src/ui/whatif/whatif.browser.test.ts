@@ -1,6 +1,7 @@
 import { beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
 import type { Run } from '../../whatif/host.ts';
+import { serviceNamed } from '../../whatif/testing/reports.ts';
 import { examMode } from '../state/exam-mode.svelte.ts';
 import { openReady } from '../testing/open-page.ts';
 import { pageHostOf } from './page-host.ts';
@@ -75,6 +76,17 @@ test('a result from files says so, and is not offered for repetition', async () 
   const { dialog } = await openWith({ ...failing, scenario: { ...failing.scenario, source: 'files' } });
   await expect.element(dialog.getByText(/This result is from files/)).toBeVisible();
   await expect.element(dialog.getByRole('button', { name: 'Run', exact: true })).toBeVisible();
+});
+
+test('a run with --accept is not shown as surviving', async () => {
+  const accepted = [serviceNamed('web')];
+  const { dialog } = await openWith({ ...failing, report: { ...failing.report, result: 'survives', accepted } });
+  await expect
+    .element(dialog.getByRole('heading', { name: /^Passes with exceptions.*web \(goes down\)/ }))
+    .toBeVisible();
+  await expect.element(dialog.getByRole('columnheader', { name: 'Service (accepted) web' })).toBeVisible();
+  await expect.element(dialog.getByRole('gridcell', { name: /^down 42 s/ })).toBeVisible();
+  await expect.element(dialog.getByText(/A run in this dialog accepts nothing/)).toBeVisible();
 });
 
 test('an error is gone once the dialog has been closed', async () => {

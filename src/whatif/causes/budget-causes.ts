@@ -4,7 +4,7 @@ import type { Pod, PodDisruptionBudget } from '../../api/generated/types.ts';
 import { matches } from '../../api/selection/requirement.ts';
 import { podDisruptionBudgets } from '../../client/index.ts';
 import type { Cause, DecidingField } from './cause.ts';
-import { allPods, fieldOf, type Subject } from './subject.ts';
+import { allPods, fieldOf, keepsData, type Subject } from './subject.ts';
 
 const budgetsNear = ({ evidence, name }: Subject) =>
   evidence.world.all(podDisruptionBudgets).filter(({ metadata }) => metadata.namespace === name.namespace);
@@ -30,8 +30,13 @@ export function blockedDrainCause(subject: Subject): Cause | undefined {
     const names = others.map(({ metadata }) => metadata.name);
     return { type: 'overlappingBudgets', others: names, ...budgetField(budget, 'spec.selector') };
   }
+  const limit = limitField(budget);
+  if (subject.name.kind === 'Pod') {
+    return { type: 'budgetOnBarePod', needsController: typeof budget.spec?.minAvailable !== 'number', ...limit };
+  }
   const { desiredHealthy = 0, expectedPods = 0 } = budget.status ?? {};
-  return { type: desiredHealthy >= expectedPods ? 'budgetBlocks' : 'budgetAwaitsPods', ...limitField(budget) };
+  if (desiredHealthy < expectedPods) return { type: 'budgetAwaitsPods', ...limit };
+  return { type: 'budgetBlocks', keepsData: keepsData(subject), ...limit };
 }
 
 /** Whether a budget that selects nothing was probably written for this workload. */

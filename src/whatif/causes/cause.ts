@@ -13,6 +13,12 @@ export interface DecidingField {
   value?: Json;
 }
 
+/** For a cause whose advice is more replicas. */
+interface Replicas {
+  /** The workload is a StatefulSet or has a PersistentVolumeClaim, so its replicas are not simply interchangeable. */
+  keepsData?: boolean;
+}
+
 /** What several pods were lost with. `nodes` is a pair of faults. */
 export type FailureDomain = 'node' | 'nodes' | 'rack' | 'zone';
 
@@ -41,8 +47,8 @@ export type SchedulingRule =
 
 type Reason =
   // Why every pod was lost at once.
-  | { type: 'singleReplica'; hasSingleNodeVolume?: boolean }
-  | { type: 'tooFewReplicas' }
+  | ({ type: 'singleReplica'; hasSingleNodeVolume?: boolean } & Replicas)
+  | ({ type: 'tooFewReplicas' } & Replicas)
   | { type: 'fewNodes' }
   | { type: 'barePod' }
   | { type: 'notSpread'; domain: FailureDomain; flaw: SpreadingFlaw }
@@ -53,7 +59,7 @@ type Reason =
   // Rollouts.
   | { type: 'recreate'; hasSingleNodeVolume: boolean }
   | { type: 'maxUnavailable' }
-  | { type: 'rolloutDeadlock' }
+  | ({ type: 'rolloutDeadlock' } & Replicas)
   // Probes and termination.
   | { type: 'noReadinessProbe' }
   | { type: 'livenessKills' }
@@ -63,7 +69,9 @@ type Reason =
   | { type: 'noBudget' }
   | { type: 'budgetSelectsNothing' }
   | { type: 'budgetTooLoose' }
-  | { type: 'budgetBlocks' }
+  | ({ type: 'budgetBlocks' } & Replicas)
+  /** With `needsController`, the limit is relative to a number of replicas, which bare pods lack. */
+  | { type: 'budgetOnBarePod'; needsController: boolean }
   | { type: 'budgetAwaitsPods' }
   | { type: 'overlappingBudgets'; others: string[] }
   // Why a replacement came late, or never.
@@ -88,7 +96,8 @@ type Reason =
   | { type: 'narrowSelector' }
   | { type: 'scaledToZero' }
   | { type: 'targetPort' }
-  | { type: 'publishNotReadyAddresses'; isHeadless: boolean }
+  /** `isForPeers`: it is headless, or selects one pod by name. `clientService` has the same pods, without the field. */
+  | { type: 'publishNotReadyAddresses'; isForPeers: boolean; clientService?: ObjectName }
   | { type: 'localTrafficPolicy' }
   | { type: 'nodeFailureDetection' }
   | { type: 'unknown' };

@@ -2,12 +2,13 @@
 
 import type { Deployment } from '../../api/generated/types.ts';
 import { keyOf } from '../scenario.ts';
+import { overlapsBadTime } from './bad-time.ts';
 import { missingProtectionCause } from './budget-causes.ts';
 import type { Cause, DecidingField } from './cause.ts';
 import type { PodHistory } from './history.ts';
 import { confinementCause, placementCause } from './placement-causes.ts';
 import { earlyReadinessCause } from './probe-causes.ts';
-import { isOnLostNode, podField, type Subject, subjectOfPod, workloadField } from './subject.ts';
+import { isOnLostNode, keepsData, podField, type Subject, subjectOfPod, workloadField } from './subject.ts';
 import { hasSingleNodeVolume } from './volume-causes.ts';
 
 type Fate = 'lost' | 'preempted' | 'drained' | 'replaced' | 'deleted';
@@ -23,7 +24,7 @@ function fateOf(subject: Subject, victim: PodHistory): Fate {
 }
 
 export function preemptionCause(subject: Subject): Cause | undefined {
-  const victim = subject.oldPods.find(wasPreempted)?.pod;
+  const victim = subject.oldPods.find((old) => wasPreempted(old) && overlapsBadTime(subject, old.deletedAt ?? 0))?.pod;
   if (!victim) return undefined;
   const preemptor = subject.evidence.history.pods.find(({ existed, pod }) => {
     const node = pod.spec.nodeName ?? pod.status?.nominatedNodeName;
@@ -61,7 +62,7 @@ function replicasField(subject: Subject): DecidingField {
 function replicasCause(subject: Subject, victims: readonly PodHistory[]): Cause | undefined {
   // A DaemonSet has as many pods as there are nodes for it.
   if (subject.name.kind === 'DaemonSet') return confinementCause(subject) ?? { type: 'fewNodes', object: subject.name };
-  const replicas = replicasField(subject);
+  const replicas = { keepsData: keepsData(subject), ...replicasField(subject) };
   // More replicas would not help if some of them never worked.
   if (victims.length < (subject.object.spec?.replicas ?? 1)) return undefined;
   if (victims.length > 1) return { type: 'tooFewReplicas', ...replicas };

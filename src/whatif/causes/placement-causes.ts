@@ -5,7 +5,7 @@ import { matches } from '../../api/selection/requirement.ts';
 import { findUntoleratedTaint, requiredNodeAffinityMatches } from '../../client/index.ts';
 import type { Cause, DecidingField, FailureDomain } from './cause.ts';
 import type { PodHistory } from './history.ts';
-import { availableNodes, podField, type Subject, workloadField } from './subject.ts';
+import { availableNodes, keepsData, podField, type Subject, workloadField } from './subject.ts';
 import { sharedVolumeCause } from './volume-causes.ts';
 
 export const required = 'requiredDuringSchedulingIgnoredDuringExecution';
@@ -138,6 +138,8 @@ export function placementCause(subject: Subject, victims: readonly PodHistory[])
 
   const domain = domainOf(subject, usedNodes);
   const isFullySpread = domain === 'nodes' && usedNodes === victims.length;
-  if (isFullySpread) return { type: 'tooFewReplicas', ...workloadField(subject, 'spec.replicas') };
+  if (isFullySpread) {
+    return { type: 'tooFewReplicas', keepsData: keepsData(subject), ...workloadField(subject, 'spec.replicas') };
+  }
   return notSpreadCause(subject, domain, availableNodes(subject));
 }

@@ -1,6 +1,7 @@
 // How probes, or their absence, made a pod ready too early, too late or never.
 
 import type { Container } from '../../api/generated/types.ts';
+import { overlapsBadTime } from './bad-time.ts';
 import type { Cause } from './cause.ts';
 import type { PodHistory } from './history.ts';
 import { allPods, containerField, type Subject } from './subject.ts';
@@ -20,8 +21,8 @@ export function earlyReadinessCause(subject: Subject): Cause | undefined {
 
 /** A container was restarted, and its pod never served. */
 export function probeKillCause(subject: Subject): Cause | undefined {
-  for (const { pod, servingAt } of allPods(subject)) {
-    if (servingAt !== undefined) continue;
+  for (const { pod, createdAt, servingAt, goneAt } of allPods(subject)) {
+    if (servingAt !== undefined || !overlapsBadTime(subject, createdAt, goneAt)) continue;
     const restarted = pod.status?.containerStatuses?.find(({ restartCount }) => restartCount > 0);
     const container = subject.podSpec.containers.find(({ name }) => name === restarted?.name);
     // The liveness probe runs only after the startup probe has passed.
@@ -44,7 +45,10 @@ function probeWaits(container: Container) {
 /** A new pod served long before it was ready. */
 export function lateProbeCause(subject: Subject): Cause | undefined {
   const isLate = ({ readyAt, servingAt }: PodHistory) =>
-    readyAt !== undefined && servingAt !== undefined && readyAt - servingAt > lateProbeMs;
+    readyAt !== undefined &&
+    servingAt !== undefined &&
+    readyAt - servingAt > lateProbeMs &&
+    overlapsBadTime(subject, servingAt, readyAt);
   if (!subject.newPods.some(isLate)) return undefined;
   const [longest] = subject.podSpec.containers.flatMap(probeWaits).sort((a, b) => b.seconds - a.seconds);
   if (!longest || longest.seconds * 1000 <= lateProbeMs) return undefined;

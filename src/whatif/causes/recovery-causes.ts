@@ -5,23 +5,39 @@ import { isReady } from '../../api/helpers/readiness.ts';
 import { scaledValue } from '../../api/util/int-or-string.ts';
 import { tolerates } from '../../client/index.ts';
 import { admissionCause } from './admission-causes.ts';
+import { overlapsBadTime } from './bad-time.ts';
 import type { Cause, SchedulingRule } from './cause.ts';
 import type { PodHistory } from './history.ts';
 import { maxUnavailablePath } from './outage-causes.ts';
 import { confinementCause } from './placement-causes.ts';
 import { lateProbeCause, probeKillCause } from './probe-causes.ts';
 import { schedulingCauses } from './scheduling-causes.ts';
-import { allPods, isOnLostNode, noticeableMs, podField, remains, type Subject, workloadField } from './subject.ts';
+import {
+  allPods,
+  isOnLostNode,
+  keepsData,
+  noticeableMs,
+  podField,
+  remains,
+  type Subject,
+  workloadField,
+} from './subject.ts';
 import { attachmentCause, hasSingleNodeVolume } from './volume-causes.ts';
 
 const toleratesUnreachable = (toleration: Toleration) =>
   tolerates(toleration, { key: 'node.kubernetes.io/unreachable', effect: 'NoExecute' });
 
+/** Nothing replaces a lost pod before its eviction, so it cannot have prolonged what was over by then. */
+function outlastedEviction(subject: Subject, { deletedAt }: PodHistory): boolean {
+  const evictedAt = deletedAt ?? subject.evidence.history.durationMs;
+  return overlapsBadTime(subject, evictedAt);
+}
+
 /** What held up the replacement of a pod on a lost node. */
 function lostPodCause(subject: Subject): Cause | undefined {
   const { name, podSpec } = subject;
   // Until a lost node is NotReady, the scheduler also sends new pods there.
-  const lost = allPods(subject).find((each) => isOnLostNode(subject, each));
+  const lost = allPods(subject).find((each) => isOnLostNode(subject, each) && outlastedEviction(subject, each));
   if (!lost || name.kind === 'DaemonSet' || name.kind === 'Pod') return undefined;
   if (name.kind === 'StatefulSet' && lost.goneAt === undefined) {
     return { type: 'statefulPodOnLostNode', object: name, field: 'kind', value: name.kind };
@@ -49,10 +65,11 @@ function orderedReadyCause(subject: Subject): Cause | undefined {
   const { replicas = 1, podManagementPolicy } = (subject.object as StatefulSet).spec;
   if (subject.name.kind !== 'StatefulSet' || podManagementPolicy === 'Parallel') return undefined;
   const present = allPods(subject).filter(({ goneAt }) => goneAt === undefined);
-  const waitsForGood = present.length < replicas && present.some(({ pod }) => !isReady(pod));
+  const lacksPods = present.length < replicas && present.some(({ pod }) => !isReady(pod));
+  const waitsForGood = lacksPods && overlapsBadTime(subject, subject.evidence.history.durationMs);
   const createdLate = subject.newPods.some(({ pod, createdAt }) => {
     const goneAt = subject.oldPods.find((old) => old.pod.metadata.name === pod.metadata.name)?.goneAt;
-    return goneAt !== undefined && createdAt - goneAt >= noticeableMs;
+    return goneAt !== undefined && createdAt - goneAt >= noticeableMs && overlapsBadTime(subject, goneAt, createdAt);
   });
   const waited = waitsForGood || (createdLate && subject.losses.controlPlane === 'none');
   return waited ? { type: 'orderedReady', ...workloadField(subject, 'spec.podManagementPolicy') } : undefined;
@@ -62,7 +79,9 @@ function slowTerminationCause(subject: Subject): Cause | undefined {
   const firstStart = Math.min(...subject.newPods.map(({ runningAt = Number.POSITIVE_INFINITY }) => runningAt));
   const heldUp = ({ stoppedAt, goneAt }: PodHistory) =>
     stoppedAt !== undefined && goneAt !== undefined && goneAt - stoppedAt >= noticeableMs && goneAt <= firstStart;
-  const wasSlow = subject.oldPods.some((old) => heldUp(old) && !isOnLostNode(subject, old));
+  const wasSlow = subject.oldPods.some(
+    (old) => heldUp(old) && !isOnLostNode(subject, old) && overlapsBadTime(subject, old.stoppedAt ?? 0, old.goneAt),
+  );
   if (!wasSlow || firstStart === Number.POSITIVE_INFINITY) return undefined;
   const graceMs = (subject.podSpec.terminationGracePeriodSeconds ?? 30) * 1000;
   const firstGone = Math.min(...subject.oldPods.map(({ goneAt = Number.POSITIVE_INFINITY }) => goneAt));
@@ -94,7 +113,7 @@ function deadlockCause(subject: Subject, obstacles: readonly Cause[]): Cause | u
   const isDaemonSet = subject.name.kind === 'DaemonSet';
   const total = (subject.object as DaemonSet).status?.desiredNumberScheduled ?? subject.object.spec?.replicas ?? 1;
   const allowed = scaledValue(field.value, total, /* roundUp */ isDaemonSet);
-  return allowed === 0 ? { type: 'rolloutDeadlock', ...field } : undefined;
+  return allowed === 0 ? { type: 'rolloutDeadlock', keepsData: keepsData(subject), ...field } : undefined;
 }
 
 const barePodCause = (subject: Subject): Cause | undefined =>
@@ -128,10 +147,13 @@ export function recoveryCauses(subject: Subject): Recovery {
   const controlPlane = controlPlaneCause(subject);
   if (controlPlane?.type === 'quorumLost') return { obstacles: [controlPlane], delays: [] };
 
-  const notStarted = allPods(subject).filter((each) => remains(each) && each.runningAt === undefined);
+  const waitedMeanwhile = ({ createdAt, runningAt }: PodHistory) => overlapsBadTime(subject, createdAt, runningAt);
+  const notStarted = allPods(subject).filter(
+    (each) => remains(each) && each.runningAt === undefined && waitedMeanwhile(each),
+  );
   // Replicas are alike, so a few stand for all.
   const waits = notStarted.slice(0, 3).flatMap((waiting) => waitCauses(subject, waiting));
-  const started = subject.newPods.filter(({ runningAt }) => runningAt !== undefined);
+  const started = subject.newPods.filter((each) => each.runningAt !== undefined && waitedMeanwhile(each));
   const pastWaits = started.slice(0, 3).flatMap((waiting) => waitCauses(subject, waiting));
   const lostPod = lostPodCause(subject);
   const isDelay = lostPod?.type === 'evictionDelay';

@@ -2,6 +2,8 @@
 
 import type { Service } from '../../api/generated/types.ts';
 import { matches } from '../../api/selection/requirement.ts';
+import { services } from '../../client/index.ts';
+import { podIndexLabel, podNameLabel } from '../../controllers/statefulset/identity.ts';
 import { groupBy } from '../../lib/group-by.ts';
 import type { Cause } from './cause.ts';
 import type { Evidence } from './evidence.ts';
@@ -19,6 +21,9 @@ import {
 } from './subject.ts';
 
 const serviceField = ({ column }: Evidence, service: Service, path: string) => fieldOf(column, service, path);
+
+const selects = ({ metadata, spec }: Service, { pod }: PodHistory) =>
+  metadata.namespace === pod.metadata.namespace && matches({ matchLabels: spec?.selector }, pod.metadata.labels);
 
 /** The workloads whose pods a Service selects. */
 export function backendsOf(evidence: Evidence, service: Service): Subject[] {
@@ -67,8 +72,7 @@ export function narrowSelectorCause(
   service: Service,
   pods: readonly PodHistory[],
 ): Cause | undefined {
-  const isSelected = ({ pod }: PodHistory) => matches({ matchLabels: service.spec?.selector }, pod.metadata.labels);
-  if (pods.every(isSelected)) return undefined;
+  if (pods.every((pod) => selects(service, pod))) return undefined;
   return { type: 'narrowSelector', ...serviceField(evidence, service, 'spec.selector') };
 }
 
@@ -89,20 +93,28 @@ export function localPolicyCause(
   return lostEndpoint ? { type: 'localTrafficPolicy', ...serviceField(evidence, service, `spec.${local}`) } : undefined;
 }
 
+function publishesAllCause(evidence: Evidence, service: Service): Cause {
+  const { clusterIP, selector = {} } = service.spec ?? {};
+  const isForPeers = clusterIP === 'None' || podNameLabel in selector || podIndexLabel in selector;
+  const pods = evidence.history.pods.filter((pod) => selects(service, pod));
+  const servesClients = (other: Service) =>
+    other.spec?.selector && !other.spec.publishNotReadyAddresses && pods.every((pod) => selects(other, pod));
+  const other = evidence.world.all(services).find(servesClients);
+  const clientService = other && { ...evidence.column, name: other.metadata.name };
+  const field = serviceField(evidence, service, 'spec.publishNotReadyAddresses');
+  return { type: 'publishNotReadyAddresses', isForPeers, ...(clientService && { clientService }), ...field };
+}
+
 /** Why requests went to a pod that did not serve. */
 export function deadTrafficCauses(evidence: Evidence, service: Service, backends: readonly Subject[]): Cause[] {
   if (evidence.outcome.deadTrafficSeconds === 0) return [];
   const causes: Cause[] = [];
   const publishesAll = service.spec?.publishNotReadyAddresses;
-  if (publishesAll) {
-    causes.push({
-      type: 'publishNotReadyAddresses',
-      isHeadless: service.spec?.clusterIP === 'None',
-      ...serviceField(evidence, service, 'spec.publishNotReadyAddresses'),
-    });
-  }
+  if (publishesAll) causes.push(publishesAllCause(evidence, service));
 
-  const withLostPod = backends.find((subject) => subject.oldPods.some((old) => isOnLostNode(subject, old)));
+  const withLostPod = backends.find((subject) =>
+    subject.oldPods.some((old) => isOnLostNode(subject, old) && selects(service, old)),
+  );
   if (withLostPod && !publishesAll) {
     const types = { none: 'nodeFailureDetection', temporary: 'controlPlaneDown', permanent: 'quorumLost' } as const;
     causes.push({ type: types[withLostPod.losses.controlPlane], object: evidence.column });

@@ -108,3 +108,6 @@ export const isOnLostNode = ({ losses }: Subject, { pod }: PodHistory): boolean 
 /** The nodes that could take a new pod, if its own rules allowed it. */
 export const availableNodes = ({ evidence, disruptedNodes }: Subject): Node[] =>
   evidence.history.nodes.filter(({ metadata, spec }) => !disruptedNodes.has(metadata.name) && !spec?.unschedulable);
+
+export const keepsData = ({ name, podSpec }: Subject): boolean =>
+  name.kind === 'StatefulSet' || (podSpec.volumes ?? []).some(({ persistentVolumeClaim }) => persistentVolumeClaim);

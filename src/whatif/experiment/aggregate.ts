@@ -1,6 +1,6 @@
 // Combines the outcomes of all seeds into the cells of a row, and the rows into the result.
 
-import type { Cell, Outcome, Report, Row } from '../report.ts';
+import { blockingObjects, type Cell, type Outcome, type Report, type Row } from '../report.ts';
 import { keyOf, type Scenario } from '../scenario.ts';
 import { worstOf } from './timeline.ts';
 
@@ -21,10 +21,11 @@ export function cellsOf(bySeed: readonly Record<string, Outcome>[], source: Scen
   return cells;
 }
 
-export function resultOf(rows: readonly Row[], scenario: Pick<Scenario, 'services' | 'notModelled'>): Report['result'] {
-  const services = new Set(scenario.services.map(keyOf));
+export function resultOf(report: Pick<Report, 'rows' | 'services' | 'notModelled' | 'accepted'>): Report['result'] {
+  const services = new Set(report.services.map(keyOf));
+  const accepted = new Set(report.accepted?.map(keyOf));
   const isFailure = ([column, { verdict }]: [string, Cell]) =>
-    verdict === 'stuck' || (verdict === 'down' && services.has(column));
-  if (rows.some(({ cells }) => Object.entries(cells).some(isFailure))) return 'fails';
-  return scenario.notModelled.some(({ blocksVerdict }) => blocksVerdict) ? 'inconclusive' : 'survives';
+    !accepted.has(column) && (verdict === 'stuck' || (verdict === 'down' && services.has(column)));
+  if (report.rows.some(({ cells }) => Object.entries(cells).some(isFailure))) return 'fails';
+  return blockingObjects(report).length > 0 ? 'inconclusive' : 'survives';
 }

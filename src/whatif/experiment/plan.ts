@@ -6,7 +6,8 @@ import { at } from '../../kubectl/object.ts';
 import { compareStrings } from '../../lib/compare-strings.ts';
 import { groupBy } from '../../lib/group-by.ts';
 import { selectsWorkload } from '../input/services.ts';
-import { ofKind } from '../input/workloads.ts';
+import { rolloutReplacesNoPod } from '../input/update-strategy.ts';
+import { objectKey, ofKind } from '../input/workloads.ts';
 import type { Disruption, Report, RunOptions } from '../report.ts';
 import { keyOf, type ObjectName, type Scenario, type ScenarioNode } from '../scenario.ts';
 import { lostNodesOf } from './losses.ts';
@@ -49,7 +50,10 @@ function singlesOf(scenario: Scenario): Disruption[] {
   const withPods = scenario.workloads
     .map(({ kind, namespace, name }): ObjectName => ({ kind, namespace, name }))
     .filter((workload) => manifestOf(workload)?.spec?.replicas !== 0);
-  const withRollouts = withPods.filter(({ kind }) => kindsWithRollouts.includes(kind));
+  const neverReplaced = new Set(scenario.objects.filter(rolloutReplacesNoPod).map(objectKey));
+  const withRollouts = withPods.filter(
+    (each) => kindsWithRollouts.includes(each.kind) && !neverReplaced.has(keyOf(each)),
+  );
   return [
     ...[...withPods, ...podsWithOwnService(scenario)].map((workload): Disruption => ({ type: 'deletePod', workload })),
     ...scenario.nodes.map(({ name }): Disruption => ({ type: 'drainNode', node: name })),

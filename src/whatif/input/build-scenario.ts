@@ -24,6 +24,7 @@ import { type OtherPods, removeAddresses, selectsWorkload, unmodelledBudgets, un
 import { supportingObjects } from './supporting-objects.ts';
 import { annotateTiming, chooseTiming, type ObservedTiming, type TimingFlags } from './timing.ts';
 import { unmodelledKind } from './unmodelled-kinds.ts';
+import { limitedRollout } from './update-strategy.ts';
 import { isBuiltIn, isWorkload, nameOf, objectKey, ofKind, podCountOf, templateOf } from './workloads.ts';
 
 /** What the source knows about a workload besides its manifest. */
@@ -134,6 +135,8 @@ function prepareWorkload(workload: KubeObject, input: ScenarioInput) {
     assumptions.push({ object, type: 'noReadinessProbe' });
   }
   if (isRollingOut || workload.spec?.['paused']) assumptions.push({ object, type: 'rolloutComplete' });
+  const rolloutLimit = limitedRollout(workload);
+  if (rolloutLimit) assumptions.push(rolloutLimit);
   // A Deployment that is created paused has no pods.
   delete workload.spec?.['paused'];
 

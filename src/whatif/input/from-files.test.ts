@@ -2,6 +2,7 @@ import { describe, expect, test, vi } from 'vitest';
 import type { PodSpec } from '../../api/generated/types.ts';
 import { memoryFiles } from '../../files/memory-files.ts';
 import { at, type KubeObject, put } from '../../kubectl/object.ts';
+import { planRows } from '../experiment/plan.ts';
 import { defaultOptions } from '../report.ts';
 import type { Scenario } from '../scenario.ts';
 import { manifestText, notModelledOf, scenarioOfFile } from '../testing/files.ts';
@@ -59,6 +60,30 @@ describe('reading', () => {
     expect(scenario.objects[0]).toMatchObject({ kind: 'Namespace', metadata: { name: 'shop' } });
   });
 
+  describe('beside a valid file', () => {
+    const files = memoryFiles({
+      'app/web.yaml': manifestText([web]),
+      'app/disabled.yaml': '# nothing\n',
+      'chart/Chart.yaml': 'apiVersion: v2\nname: web\n',
+    });
+    const read = (path: string) =>
+      scenarioFromFiles(
+        { files, stdin: new Blob([]).stream() },
+        { paths: ['app/web.yaml', path] },
+        { validate: async () => [] },
+      );
+
+    test.each([
+      ['-', 'standard input has no objects'],
+      ['app/disabled.yaml', '"app/disabled.yaml" has no objects'],
+      ['chart', /^"chart\/Chart.yaml" is not a Kubernetes manifest: kind not set\. .* helm template to -f -$/],
+    ])('refuses %s', (path, message) => expect(read(path)).rejects.toThrow(message));
+
+    test('allows an empty file in a folder', async () => {
+      expect(namesOf((await read('app')).workloads)).toEqual(['Deployment/web']);
+    });
+  });
+
   test.each([[''], ['# a comment\n'], [manifestText([object('v1', 'ConfigMap', 'settings')])]])(
     'has nothing to test in %j',
     (text) => expect(scenarioOfFile(text)).rejects.toThrow(NothingToTestError),
@@ -86,6 +111,9 @@ describe('limits', () => {
     expect(() => checkExperiments(scenario, defaultOptions)).not.toThrow();
     expect(() => checkExperiments(scenario, { ...defaultOptions, seeds: 100 })).toThrow(
       '1100 simulations times 200 pods',
+    );
+    expect(() => checkExperiments(scenario, { ...defaultOptions, seeds: 100 }, 'Lower Seeds.')).toThrow(
+      /0\. Lower Seeds\.$/,
     );
   });
 });
@@ -218,6 +246,20 @@ describe('what is not modelled', () => {
     expect(find(scenario, 'ConfigMap') !== undefined).toBe(isCopied);
   });
 
+  test('a selector that matches no pod template is told apart by where its pods may come from', async () => {
+    const scenario = await scenarioOfFile([
+      web,
+      service('leader', { selector: { app: 'web', role: 'leader' } }),
+      service('operated', { selector: { app: 'db', role: 'leader' } }),
+      withMetadata(service('etcd'), { namespace: 'kube-system' }),
+    ]);
+    expect(scenario.notModelled).toMatchObject([
+      { reason: { type: 'selectsUnsetLabel', workload: { name: 'web' }, label: 'role' }, blocksVerdict: true },
+      { reason: { type: 'selectsNoModelledPods' }, blocksVerdict: true },
+      { reason: { type: 'selectsSystemPods' }, blocksVerdict: true },
+    ]);
+  });
+
   test('a Service can select one replica of a StatefulSet', async () => {
     const replica = (ordinal: number) =>
       service(`db-${ordinal}`, { selector: { 'statefulset.kubernetes.io/pod-name': `db-${ordinal}` } });
@@ -258,6 +300,23 @@ describe('assumptions', () => {
     const scenario = await scenarioOfFile([deployment('web', { replicas }), autoscaler]);
     expect(find(scenario, 'Deployment')?.spec?.['replicas']).toBe(3);
     expect(scenario.assumptions).toMatchObject([{ type: 'fixedReplicas', replicas: 3, minimumOf: { name: 'web' } }]);
+  });
+
+  const onDelete = { spec: { updateStrategy: { type: 'OnDelete' } } };
+  const partitioned = (partition: number) =>
+    statefulSet('db', { replicas: 3, spec: { updateStrategy: { rollingUpdate: { partition } } } });
+
+  test.each([
+    [[{ type: 'onDelete' }], 0, statefulSet('db', onDelete)],
+    [[{ type: 'onDelete' }], 0, daemonSet('agent', onDelete)],
+    [[{ type: 'partition', replaced: 0 }], 0, partitioned(3)],
+    [[{ type: 'partition', replaced: 1 }], 2, partitioned(2)],
+    [[], 2, partitioned(0)],
+  ])('an update strategy with the assumptions %j has %i rows for rollouts', async (assumptions, count, workload) => {
+    const scenario = await scenarioOfFile([workload]);
+    expect(scenario.assumptions).toMatchObject(assumptions);
+    const disruptions = planRows(scenario, defaultOptions).rows.flat();
+    expect(disruptions.filter(({ type }) => type === 'rollout' || type === 'badRollout')).toHaveLength(count);
   });
 
   test('a pause, an NFS volume and a local image are replaced', async () => {

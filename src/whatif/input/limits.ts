@@ -32,15 +32,16 @@ export function checkSize(objects: readonly KubeObject[], nodeCount: number): vo
   checkLimit('pods', countPods(objects, nodeCount));
 }
 
-/** Throws an InputError if the run would take too long. */
-export function checkExperiments(scenario: Scenario, options: RunOptions): void {
+const flagAdvice = ({ faults }: RunOptions) =>
+  `Lower ${faults === 2 ? '--seeds or --budget' : '--seeds'}, or test one part of the application at a time.`;
+
+/** Throws an InputError if the run would take too long. `advice` names the controls that the user has. */
+export function checkExperiments(scenario: Scenario, options: RunOptions, advice = flagAdvice(options)): void {
   const simulations = countExperiments(scenario, options);
   // An empty node costs about as much as a pod.
   const pods = Math.max(countPods(scenario.objects, scenario.nodes.length), scenario.nodes.length);
   if (simulations * pods <= limits.work) return;
-  const flags = options.faults === 2 ? '--seeds or --budget' : '--seeds';
   throw new InputError(
-    `too large: ${simulations} simulations times ${pods} pods, and the limit is ${limits.work}. ` +
-      `Lower ${flags}, or test one part of the application at a time.`,
+    `too large: ${simulations} simulations times ${pods} pods, and the limit is ${limits.work}. ${advice}`,
   );
 }

@@ -5,12 +5,12 @@ import { findKind } from '../../api/resources.ts';
 import { withoutServerFields } from '../../kubectl/export/objects.ts';
 import type { KubectlIo } from '../../kubectl/io.ts';
 import type { KubeObject } from '../../kubectl/object.ts';
-import { type FileObject, readObjects } from '../../kubectl/resource/files.ts';
+import { type FileObject, NotAnObjectError, readObjects } from '../../kubectl/resource/files.ts';
 import { attempt, messageOf } from '../../lib/errors.ts';
 import type { NotModelled } from '../scenario.ts';
 import { apiIo } from './api-io.ts';
 import { copyVolume } from './bound-volumes.ts';
-import { InputError } from './input-error.ts';
+import { InputError, NothingToTestError } from './input-error.ts';
 import { checkLimit, limits } from './limits.ts';
 import { isOwned, ownedByOthers } from './owners.ts';
 import { removeAddresses } from './services.ts';
@@ -98,12 +98,34 @@ function isRecreated(object: KubeObject): boolean {
   return isWorkload(object) || hasKind(object, 'Service', 'Job', 'CronJob');
 }
 
-/** Throws an InputError if a path cannot be read, or the input is too large. */
+/** kubectl's own message recommends a flag that `whatif` lacks. */
+function documentErrorText(error: unknown): string {
+  if (!(error instanceof NotAnObjectError)) return messageOf(error);
+  const text = `${JSON.stringify(error.source)} is not a Kubernetes manifest: ${error.problem}`;
+  const isChart = error.source.split('/').at(-1) === 'Chart.yaml';
+  return isChart ? `${text}. To test a Helm chart, pipe the output of helm template to -f -` : text;
+}
+
+/** A path without objects is refused: the command that should have written them has probably failed. */
+async function readPaths(source: FileSource, { paths, recursive = false }: FileSelection) {
+  const io = withByteLimit(source);
+  const results = [];
+  for (const path of paths) {
+    const read = await readObjects(io, [path], recursive).catch((error: unknown) => {
+      throw error instanceof InputError || source.signal?.aborted ? error : new InputError(messageOf(error));
+    });
+    if (read.objects.length + read.errors.length === 0) {
+      throw new NothingToTestError(`${path === '-' ? 'standard input' : JSON.stringify(path)} has no objects`);
+    }
+    results.push(read);
+  }
+  return { objects: results.flatMap(({ objects }) => objects), errors: results.flatMap(({ errors }) => errors) };
+}
+
+/** Throws an InputError if a path cannot be read or has no objects, or the input is too large. */
 export async function readManifests(source: FileSource, selection: FileSelection): Promise<Manifests> {
-  const { paths, recursive = false, namespace = 'default' } = selection;
-  const read = await readObjects(withByteLimit(source), paths, recursive).catch((error: unknown) => {
-    throw error instanceof InputError || source.signal?.aborted ? error : new InputError(messageOf(error));
-  });
+  const { namespace = 'default' } = selection;
+  const read = await readPaths(source, selection);
   checkLimit('objects', read.objects.length);
   const objects = read.objects.map(({ object }) => object);
   for (const [index, object] of objects.entries()) setName(object, namespace, index);
@@ -117,5 +139,5 @@ export async function readManifests(source: FileSource, selection: FileSelection
     const key = object.metadata.name ? `${object.apiVersion}/${objectKey(object)}` : String(index);
     latest.set(key, { object: (owned && attempt(() => withoutClusterState(object))) ?? object, source: file });
   }
-  return { manifests: [...latest.values()], owned: owned ?? [], errors: read.errors.map(messageOf) };
+  return { manifests: [...latest.values()], owned: owned ?? [], errors: read.errors.map(documentErrorText) };
 }

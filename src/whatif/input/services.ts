@@ -37,6 +37,25 @@ function podLabelSets(workload: KubeObject): (Record<string, string> | undefined
 export const selectsWorkload = (service: KubeObject, workload: KubeObject): boolean =>
   podLabelSets(workload).some((labels) => selects(service, { namespace: workload.metadata.namespace, labels }));
 
+/** The label that the workload's pods lack, if they have the others of the selector. */
+function unsetLabel(service: KubeObject, workload: KubeObject): string | undefined {
+  if (service.metadata.namespace !== workload.metadata.namespace) return undefined;
+  const [labels = {}] = podLabelSets(workload);
+  const selected = Object.entries(specOf(service).selector ?? {});
+  const differing = selected.filter(([key, value]) => labels[key] !== value).map(([key]) => key);
+  const onlyLacksSome = differing.length < selected.length && differing.every((key) => !Object.hasOwn(labels, key));
+  return onlyLacksSome ? differing[0] : undefined;
+}
+
+/** A selector that matches no pod template need not be a mistake. */
+function unmatchedReason(service: KubeObject, workloads: readonly KubeObject[]): NotModelledReason {
+  for (const workload of workloads) {
+    const label = unsetLabel(service, workload);
+    if (label) return { type: 'selectsUnsetLabel', workload: nameOf(workload), label };
+  }
+  return { type: service.metadata.namespace === 'kube-system' ? 'selectsSystemPods' : 'selectsNoModelledPods' };
+}
+
 export function unmodelledService(
   service: KubeObject,
   workloads: readonly KubeObject[],
@@ -51,7 +70,7 @@ export function unmodelledService(
   const other = others.find((pods) => selects(service, pods));
   if (other) return blocking({ type: 'selectsUnmodelledPods', workload: other.owner });
   const hasPods = workloads.some((workload) => selectsWorkload(service, workload));
-  return hasPods ? undefined : blocking({ type: 'selectsNoModelledPods' });
+  return hasPods ? undefined : blocking(unmatchedReason(service, workloads));
 }
 
 /** The budgets that protect no simulated pod. They may still block a real drain, as that of a Job does. */

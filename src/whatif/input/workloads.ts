@@ -5,7 +5,7 @@ import { findKind } from '../../api/resources.ts';
 import type { KubeObject } from '../../kubectl/object.ts';
 import { keyOf, type ObjectName } from '../scenario.ts';
 
-const workloadKinds = ['Deployment', 'StatefulSet', 'DaemonSet', 'ReplicaSet', 'ReplicationController', 'Pod'];
+export const workloadKinds = ['Deployment', 'StatefulSet', 'DaemonSet', 'ReplicaSet', 'ReplicationController', 'Pod'];
 
 export interface PodTemplate {
   metadata?: { labels?: Record<string, string>; annotations?: Record<string, string>; finalizers?: string[] };

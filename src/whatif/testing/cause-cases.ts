@@ -93,7 +93,9 @@ const placementCases: CauseCase[] = [
     objects: web(),
     disruptions: deletePod(),
     column: 'Service/web',
-    causes: [{ type: 'singleReplica', object: named('Deployment'), field: 'spec.replicas', value: 1 }],
+    causes: [
+      { type: 'singleReplica', keepsData: false, object: named('Deployment'), field: 'spec.replicas', value: 1 },
+    ],
     fixed: { objects: web({ replicas: 2 }) },
   },
   {
@@ -170,7 +172,7 @@ const placementCases: CauseCase[] = [
     options: { nodes: zoned, ...on(1, 2) },
     disruptions: [{ type: 'loseZone', zone: 'a', nodes: ['node-1', 'node-2'] }],
     column: 'Service/web',
-    causes: [{ type: 'notSpread', domain: 'zone', flaw: 'otherTopology' }, { type: 'unschedulable' }, deadTraffic],
+    causes: [{ type: 'notSpread', domain: 'zone', flaw: 'otherTopology' }, deadTraffic],
     fixed: {
       objects: web({ replicas: 2, pod: { ...impatient, ...spread({ topologyKey: zone }) } }),
       options: { nodes: zoned },
@@ -205,7 +207,7 @@ const rolloutCases: CauseCase[] = [
     options: on(1, 2),
     disruptions: [...lose, ...rollout('StatefulSet')],
     column: 'Service/web',
-    causes: [{ type: 'tooFewReplicas' }, { type: 'statefulPodOnLostNode' }, deadTraffic],
+    causes: [{ type: 'tooFewReplicas', keepsData: true }, deadTraffic],
   },
   {
     title: 'a surge pod that anti-affinity keeps out',
@@ -270,7 +272,27 @@ function drained(title: string, budgets: KubeObject[], column: string, causes: C
   return { title, objects: [...objects, ...budgets], options: on(1, 1), disruptions: drain, column, causes, fixed };
 }
 
+/** Two bare pods, of which one is drained. */
+function barePodsUnder(limit: object, needsController: boolean): CauseCase {
+  const pods = [barePod('web'), { ...barePod('web'), metadata: { ...barePod('web').metadata, name: 'other' } }];
+  return {
+    title: `bare pods under a budget with ${JSON.stringify(limit)}`,
+    objects: [...pods, budget('web', limit)],
+    options: { placement: { web: ['node-1'], other: ['node-2'] } },
+    disruptions: drain,
+    column: 'Pod/web',
+    causes: [{ type: 'budgetOnBarePod', needsController }],
+    fixed: {
+      objects: [...web({ replicas: 2 }), budget('web', { maxUnavailable: 1 })],
+      options: on(1, 2),
+      column: 'Deployment/web',
+    },
+  };
+}
+
 const budgetCases: CauseCase[] = [
+  barePodsUnder({ maxUnavailable: 1 }, true),
+  barePodsUnder({ minAvailable: 2 }, false),
   drained('no budget', [], 'Service/web', [{ type: 'noBudget' }, { type: 'notSpread' }]),
   drained(
     'a budget that selects nothing',
@@ -318,7 +340,28 @@ const localVolume = object('v1', 'PersistentVolume', 'disk', {
 const withControlPlanes = (count: number) => [1, 2, 3].map((n) => node(`node-${n}`, { controlPlane: n <= count }));
 const recreatedWithData = { pod: { ...mountsData, ...impatient }, spec: recreate };
 
+/** The drained pod's replacement ends the outage, long before the lost pod is evicted. */
+function briefOutage(title: string, workload: KubeObject): CauseCase {
+  return {
+    title: `an outage that is over before ${title} matters`,
+    objects: [workload, service('web')],
+    options: on(1, 2),
+    disruptions: [...lose, { type: 'drainNode', node: 'node-2' }],
+    column: 'Service/web',
+    causes: [{ type: 'tooFewReplicas' }, deadTraffic],
+  };
+}
+
+const apart = (pod: Partial<PodSpec> = {}): WorkloadOptions => ({
+  replicas: 2,
+  pod: { ...spread(honorTaints), ...pod },
+});
+
 const recoveryCases: CauseCase[] = [
+  briefOutage('tolerationSeconds', deployment('web', apart())),
+  briefOutage('a toleration without a limit', deployment('web', apart({ tolerations: [unreachable] }))),
+  briefOutage('a pod that fits nowhere', deployment('web', { replicas: 2, pod: antiAffinity })),
+  briefOutage('a StatefulSet', statefulSet('web', { ...apart(), spec: { podManagementPolicy: 'Parallel' } })),
   {
     title: 'the default tolerationSeconds',
     objects: web(),
@@ -352,7 +395,7 @@ const recoveryCases: CauseCase[] = [
     options: { nodes: 2, ...on(2) },
     disruptions: [...lose, { type: 'drainNode', node: 'node-2' }],
     column: 'StatefulSet/web',
-    causes: [{ type: 'statefulPodOnLostNode' }, { type: 'noNodeLeft' }, { type: 'singleReplica' }],
+    causes: [{ type: 'statefulPodOnLostNode' }, { type: 'noNodeLeft' }, { type: 'singleReplica', keepsData: true }],
   },
   {
     title: 'OrderedReady',
@@ -370,7 +413,7 @@ const recoveryCases: CauseCase[] = [
     column: 'Deployment/web',
     causes: [
       { type: 'volumeOnLostNode', object: named('PersistentVolumeClaim', 'data'), value: ['ReadWriteOnce'] },
-      { type: 'singleReplica', hasSingleNodeVolume: true },
+      { type: 'singleReplica', hasSingleNodeVolume: true, keepsData: true },
     ],
     fixed: { objects: web({ pod: impatient }) },
   },
@@ -664,7 +707,19 @@ const serviceCases: CauseCase[] = [
     objects: web({ replicas: 2 }, { clusterIP: 'None', publishNotReadyAddresses: true }),
     disruptions: deletePod(),
     column: 'Service/web',
-    causes: [{ type: 'publishNotReadyAddresses', isHeadless: true }],
+    causes: [{ type: 'publishNotReadyAddresses', isForPeers: true }],
+  },
+  {
+    title: 'a Service for peer discovery beside one for clients',
+    objects: [
+      ...web({ replicas: 2 }),
+      service('peers', { selector: { app: 'web' }, clusterIP: 'None', publishNotReadyAddresses: true }),
+    ],
+    options: slowStart,
+    disruptions: deletePod(),
+    column: 'Service/peers',
+    causes: [{ type: 'publishNotReadyAddresses', isForPeers: true, clientService: named('Service') }],
+    fixed: { column: 'Service/web' },
   },
   {
     title: 'the traffic policy Local',

@@ -9,6 +9,8 @@ export interface CauseWords {
   advice: string;
 }
 
+type CauseOf<Type extends Cause['type']> = Extract<Cause, { type: Type }>;
+
 const words = (explanation: string, advice: string): CauseWords => ({ explanation, advice });
 
 const maxValueLength = 60;
@@ -114,14 +116,40 @@ const schedulingWords: Record<SchedulingRule, CauseWords> = {
   ),
 };
 
-function singleReplicaWords(kind: string, hasSingleNodeVolume = false): CauseWords {
-  const advice = 'Run at least 2 replicas, on different nodes.';
-  if (kind === 'StatefulSet') {
-    return words('It has one replica, and a StatefulSet removes a pod before it creates the replacement.', advice);
+const replicationCaveat =
+  'Kubernetes does not copy data between pods, so more replicas help only if the application itself replicates its data.';
+
+const ownVolumesAdvice =
+  'If the application itself replicates its data, give each replica its own volume with a StatefulSet. If its replicas can share files, use ReadWriteMany.';
+
+/** For advice that involves more replicas. */
+const withCaveat = (advice: string, keepsData = false) => (keepsData ? `${advice} ${replicationCaveat}` : advice);
+
+function singleReplicaWords({ object, keepsData, hasSingleNodeVolume }: CauseOf<'singleReplica'>): CauseWords {
+  const advice = keepsData
+    ? `${replicationCaveat} If it does, run at least 2, on different nodes.`
+    : 'Run at least 2 replicas, on different nodes.';
+  if (object.kind === 'StatefulSet') {
+    return words('There is one replica, and a StatefulSet removes a pod before it creates the replacement.', advice);
   }
   return words(
-    'It has one replica, so nothing serves until a replacement is ready.',
+    'There is one replica, so nothing serves until a replacement is ready.',
     hasSingleNodeVolume ? `${advice} They need a volume each, as in a StatefulSet, or a ReadWriteMany volume.` : advice,
+  );
+}
+
+function publishesAllWords({ isForPeers, clientService }: CauseOf<'publishNotReadyAddresses'>): CauseWords {
+  if (!isForPeers) {
+    return words(
+      'This sends traffic to pods that are not ready, including those that are starting or dead.',
+      'Unless clients must reach such pods, remove it. Peer discovery needs it only on a headless Service.',
+    );
+  }
+  return words(
+    'This keeps pods listed while they are starting or dead, which counts as dead traffic but is what peer discovery needs.',
+    clientService
+      ? `Keep it, and let clients use ${objectText(clientService)}.`
+      : 'Keep it for the peers. Clients should use a Service without it.',
   );
 }
 
@@ -151,9 +179,12 @@ function lostVolumeWords(isPodGone: boolean): CauseWords {
 export function causeWords(cause: Cause): CauseWords {
   switch (cause.type) {
     case 'singleReplica':
-      return singleReplicaWords(cause.object.kind, cause.hasSingleNodeVolume);
+      return singleReplicaWords(cause);
     case 'tooFewReplicas':
-      return words('All of its replicas were disrupted at the same time.', 'Run more replicas, on different nodes.');
+      return words(
+        'All replicas were disrupted at the same time.',
+        withCaveat('Run more replicas, on different nodes.', cause.keepsData),
+      );
     case 'fewNodes':
       return words(
         'A DaemonSet runs one pod on each matching node, and no other one was left.',
@@ -164,7 +195,7 @@ export function causeWords(cause: Cause): CauseWords {
     case 'notSpread':
       return notSpreadWords(cause.domain, cause.flaw);
     case 'confinedToNodes':
-      return words('This field allows its pods only on the affected nodes.', 'Let it match more nodes, or remove it.');
+      return words('This field allows the pods only on the affected nodes.', 'Let it match more nodes, or remove it.');
     case 'drawnTogether':
       return words(
         'This affinity drew all replicas to the same place, so they were lost together.',
@@ -173,11 +204,11 @@ export function causeWords(cause: Cause): CauseWords {
     case 'sharedVolume':
       return words(
         'All replicas mount this volume, which only one node can use at a time, so they were lost together.',
-        'Give each replica its own volume with a StatefulSet, or use ReadWriteMany.',
+        ownVolumesAdvice,
       );
     case 'preempted':
       return words(
-        `The scheduler preempted its pod to make room for ${cause.by ? objectText(cause.by) : 'a pod'}, which has a higher priority.`,
+        `The scheduler preempted a pod to make room for ${cause.by ? objectText(cause.by) : 'a pod'}, which has a higher priority.`,
         'Raise its priority, lower the requests, or add a node.',
       );
     case 'recreate':
@@ -192,7 +223,10 @@ export function causeWords(cause: Cause): CauseWords {
     case 'rolloutDeadlock':
       return words(
         'The new pod cannot start while the old ones run, and this value lets no old pod stop first.',
-        'Make room for one more pod or, with at least 2 replicas, set maxUnavailable to 1 and maxSurge to 0.',
+        withCaveat(
+          'Make room for one more pod or, with at least 2 replicas, set maxUnavailable to 1 and maxSurge to 0.',
+          cause.keepsData,
+        ),
       );
     case 'noReadinessProbe':
       return words(
@@ -218,7 +252,7 @@ export function causeWords(cause: Cause): CauseWords {
       );
     case 'noBudget':
       return words(
-        'No PodDisruptionBudget covers its pods, so the drain evicted all of them at once.',
+        'No PodDisruptionBudget covers the pods, so the drain evicted all of them at once.',
         'Add one with maxUnavailable: 1.',
       );
     case 'budgetSelectsNothing':
@@ -231,7 +265,14 @@ export function causeWords(cause: Cause): CauseWords {
     case 'budgetBlocks':
       return words(
         'This budget allows no eviction even when every pod is healthy, so the drain never finishes.',
-        'Use maxUnavailable: 1, with at least 2 replicas.',
+        withCaveat('Use maxUnavailable: 1, with at least 2 replicas.', cause.keepsData),
+      );
+    case 'budgetOnBarePod':
+      return words(
+        cause.needsController
+          ? "This limit is relative to a controller's replicas. Bare pods have no controller, so it allows no eviction, and the drain never finishes."
+          : 'This budget needs the pod, and nothing creates another bare pod to take its place, so the drain never finishes.',
+        'Run the pods in a Deployment with at least 2 replicas, and use maxUnavailable: 1. For bare pods, only a minAvailable below their number allows an eviction.',
       );
     case 'budgetAwaitsPods':
       return words(
@@ -255,8 +296,10 @@ export function causeWords(cause: Cause): CauseWords {
       );
     case 'statefulPodOnLostNode':
       return words(
-        'A StatefulSet does not replace a pod on an unreachable node, because the pod might still be running.',
-        'An administrator must delete the Node or give it the taint node.kubernetes.io/out-of-service. If the pods need no stable identity, use a Deployment.',
+        'By design, a StatefulSet does not replace a pod on an unreachable node, because the pod might still be running.',
+        'An administrator confirms that the machine is off, then deletes the Node or gives it the taint node.kubernetes.io/out-of-service. ' +
+          'If that is your plan, pass --accept=statefulset/NAME to whatif: its Services are still judged. ' +
+          'A Deployment is an alternative only if the pods need neither a stable identity nor a volume each.',
       );
     case 'orderedReady':
       return words(
@@ -271,10 +314,7 @@ export function causeWords(cause: Cause): CauseWords {
         'Use the strategy Recreate, at the cost of a short outage, or ReadWriteMany storage.',
       );
     case 'volumeHeldByOtherPod':
-      return words(
-        'A pod waits for this volume, which another pod holds and cannot share with it.',
-        'Give each replica its own volume with a StatefulSet, or use ReadWriteMany.',
-      );
+      return words('A pod waits for this volume, which another pod holds and cannot share with it.', ownVolumesAdvice);
     case 'volumeNodeAffinity':
       return words(
         "The volume's node affinity matches no available node, so its pod cannot move.",
@@ -319,11 +359,11 @@ export function causeWords(cause: Cause): CauseWords {
     case 'narrowSelector':
       return words(
         "This selector matches only some of the workload's pods, and none of those worked.",
-        'Select all replicas, unless clients need that one.',
+        'If the Service is meant to follow one pod, pass --accept=service/NAME to whatif. Otherwise select all replicas.',
       );
     case 'scaledToZero':
       return words(
-        'It is scaled to 0, so the Service has no endpoints.',
+        'The workload is scaled to 0, so the Service has no endpoints.',
         'Scale it up, or leave the Service out of the input.',
       );
     case 'targetPort':
@@ -332,12 +372,7 @@ export function causeWords(cause: Cause): CauseWords {
         "Name the container's port accordingly, or use its number.",
       );
     case 'publishNotReadyAddresses':
-      return words(
-        'This sends traffic to pods that are not ready, including those that are starting or dead.',
-        cause.isHeadless
-          ? 'That is right for peer discovery. Give clients a separate Service without it.'
-          : 'Remove it, or keep it only on a separate headless Service for peer discovery.',
-      );
+      return publishesAllWords(cause);
     case 'localTrafficPolicy':
       return words(
         "With Local, a node sends traffic only to its own pods, and drops it while it has none, although other nodes' pods work.",

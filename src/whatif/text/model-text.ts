@@ -43,19 +43,31 @@ export function modelText({ workloads }: Pick<Report, 'workloads'>): string[] {
   ];
 }
 
-/** Why an object is not modelled, as a sentence that does not name it. */
-export function reasonText(reason: NotModelledReason): string {
+/** The words that agree with one object, or with several. */
+function wordsFor(count: number) {
+  const isOne = count === 1;
+  return {
+    Its: isOne ? 'Its' : 'Their',
+    its: isOne ? 'its' : 'their',
+    It: isOne ? 'It' : 'Each',
+    selector: isOne ? 'selector' : 'selectors',
+  };
+}
+
+/** Why `count` objects are not modelled, as a sentence that does not name them. */
+export function reasonText(reason: NotModelledReason, count = 1): string {
+  const { It, Its, its, selector } = wordsFor(count);
   switch (reason.type) {
     case 'customResource':
       return 'The controllers of custom resources do not run in the simulation.';
     case 'runsToCompletion':
       return 'Pods that run to completion are not simulated.';
     case 'helmHook':
-      return `A Helm hook (${reason.hook}) is not part of the running application.`;
+      return `Helm hooks (${reason.hook}) are not part of the running application.`;
     case 'ownedBy':
-      return `It is owned by ${objectText(reason.owner)}, and the controller that created it does not run in the simulation.`;
+      return `${It} is owned by ${objectText(reason.owner)}, and the controller that created it does not run in the simulation.`;
     case 'addon':
-      return `The add-on ${reason.addon} is not simulated.`;
+      return "Drydock's add-ons are not simulated.";
     case 'apiExtension':
       return 'Admission webhooks, admission policies and aggregated APIs are never called.';
     case 'schedulerExtenders':
@@ -67,51 +79,57 @@ export function reasonText(reason: NotModelledReason): string {
     case 'autoscaler':
       return 'There is no load to scale on.';
     case 'externalName':
-      return 'An ExternalName Service points outside the cluster.';
+      return 'ExternalName Services point outside the cluster.';
     case 'noSelector':
-      return 'It has no selector, so something else manages its endpoints.';
+      return `${Its} endpoints are managed by something else, because there is no selector.`;
     case 'selectsNoModelledPods':
-      return 'Its selector matches no simulated pod. Check it against the labels of the pod template.';
+      return `No simulated pod matches ${its} ${selector}. Either the pods come from elsewhere, such as an operator or another chart, or the labels are wrong.`;
+    case 'selectsSystemPods':
+      return `No simulated pod matches ${its} ${selector}. In kube-system, the pods usually come with the cluster.`;
+    case 'selectsUnsetLabel':
+      return `${It} selects by the label ${reason.label}, which the pod template of ${objectText(reason.workload)} lacks. Either something sets that label at run time, which is not simulated, or the selector is wrong.`;
     case 'selectsUnmodelledPods':
-      return `It selects the pods of ${objectText(reason.workload)}, which is not modelled.`;
+      return `${It} selects the pods of ${objectText(reason.workload)}, which is not modelled.`;
     case 'missingDependency':
-      if (reason.key) return `It needs the key ${reason.key}, which ${objectText(reason.dependency)} lacks.`;
-      return `It needs ${objectText(reason.dependency)}, which is missing.`;
+      if (reason.key) return `${It} needs the key ${reason.key}, which ${objectText(reason.dependency)} lacks.`;
+      return `${It} needs ${objectText(reason.dependency)}, which is missing.`;
     case 'notReady':
-      if (!reason.pod) return 'It has no pods, perhaps because an admission webhook or policy rejects them.';
+      if (!reason.pod)
+        return `${Its} pods were not created, perhaps because an admission webhook or policy rejects them.`;
       return `Pod ${reason.pod} is not ready${reason.reason ? ` (${reason.reason})` : ''}, and a simulated container would hide that.`;
     case 'customScheduler':
-      return `Its scheduler, ${reason.schedulerName}, does not run in the simulation.`;
+      return `${Its} scheduler, ${reason.schedulerName}, does not run in the simulation.`;
     case 'extendedResource':
-      return `It requests ${reason.resource}, which the simulated nodes lack.`;
+      return `${It} requests ${reason.resource}, which the simulated nodes lack.`;
     case 'resourceClaims':
-      return 'It claims devices, which the simulated nodes lack.';
+      return `${It} claims devices, which the simulated nodes lack.`;
     case 'gate':
-      return `It waits for ${reason.gate} in its ${reason.field}, which no simulated controller sets.`;
+      return `${It} waits for ${reason.gate} in its ${reason.field}, which no simulated controller sets.`;
     case 'finalizer':
-      return `Its pods have the finalizer ${reason.finalizer}, which no simulated controller removes. Until it is removed, a drain waits.`;
+      return `${Its} pods have the finalizer ${reason.finalizer}, which no simulated controller removes. Until it is removed, a drain waits.`;
     case 'unsupportedVolume':
-      return `The attachment of its ${reason.volumeType} volume ${reason.volume} to a node is not simulated.`;
+      return `The attachment of ${its} ${reason.volumeType} volume ${reason.volume} to a node is not simulated.`;
     case 'needsSpecialNode':
-      return `Because of their ${reason.field}, its pods do not run on a default Linux node.`;
+      return `${Its} pods do not run on a default Linux node, because of ${reason.field}.`;
     case 'needsNodeLabel':
-      return `It needs the node label ${reason.label}. Add Node objects with that label to the input.`;
+      return `${It} needs the node label ${reason.label}. Add Node objects with that label to the input.`;
   }
 }
 
 const volumesOf = (storageClass: string | undefined) =>
   storageClass === undefined ? 'The storage' : `StorageClass ${storageClass}`;
 
-/** What is assumed, as a sentence that does not name the object. */
-export function assumedText(assumption: Assumption): string {
+/** What is assumed about `count` objects, as a sentence that does not name them. */
+export function assumedText(assumption: Assumption, count = 1): string {
+  const { It, Its } = wordsFor(count);
   switch (assumption.type) {
     case 'noReadinessProbe':
       return 'With no readiness probe, a container is taken to serve as soon as it starts. If it needs time, give a start-up time (--startup).';
     case 'fixedReplicas':
       if (assumption.minimumOf) {
-        return `It keeps ${pluralize(assumption.replicas, 'replica')}, the minReplicas of its autoscaler, as it would without load.`;
+        return `${It} keeps ${pluralize(assumption.replicas, 'replica')}, the minReplicas of its autoscaler, as it would without load.`;
       }
-      return `It keeps ${pluralize(assumption.replicas, 'replica')}, because its autoscaler is not simulated.`;
+      return `${It} keeps ${pluralize(assumption.replicas, 'replica')}, because its autoscaler is not simulated.`;
     case 'dependencyExists':
       return `${objectText(assumption.dependency)} is not in the input, and is taken to exist.`;
     case 'networkDisk':
@@ -119,11 +137,18 @@ export function assumedText(assumption: Assumption): string {
     case 'sharedVolume':
       return `${volumesOf(assumption.storageClass)} is taken to provide file shares that all nodes can mount at once.`;
     case 'volumeOnEveryNode':
-      return `Its ${assumption.volumeType} volume ${assumption.volume} is taken to be available on every node.`;
+      return `${Its} ${assumption.volumeType} volume ${assumption.volume} is taken to be available on every node.`;
     case 'imageOnEveryNode':
       return 'With imagePullPolicy: Never, every node is taken to have the image.';
     case 'rolloutComplete':
-      return 'Its rollout is taken to be complete, so all pods have the current template.';
+      return `${It} is taken to have completed its rollout, and not to be paused, so all pods have the current template.`;
+    case 'onDelete':
+      return 'With the update strategy OnDelete, a rollout replaces no pod, so none was tried. Whether an update is safe depends on how you delete the pods.';
+    case 'partition':
+      if (assumption.replaced === 0) {
+        return `With partition: ${assumption.partition}, a rollout replaces no pod, so none was tried.`;
+      }
+      return `With partition: ${assumption.partition}, a rollout replaces only ${pluralize(assumption.replaced, 'pod')}. Updating the rest was not tried.`;
     case 'zones':
       return `Pods are placed by zone, so the nodes are spread over ${pluralize(assumption.zones, 'zone')}. Set the number with --zones.`;
     case 'nodeSize':
@@ -131,7 +156,7 @@ export function assumedText(assumption: Assumption): string {
     case 'mixedRuntimes':
       return 'Every node is taken to run every image. In your cluster, an image that only this tab has stays off Docker nodes, and one that Linux nodes may not run goes to a Docker node if one is free.';
     case 'nodeDown':
-      return 'It is not Ready now, and is left out.';
+      return `${It} is left out, because it is not Ready now.`;
   }
 }
 

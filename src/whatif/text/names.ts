@@ -1,6 +1,6 @@
 // Names objects and disruptions.
 
-import type { Disruption, Report } from '../report.ts';
+import { type Disruption, isAccepted, type Report } from '../report.ts';
 import type { ObjectName } from '../scenario.ts';
 
 const qualifiedName = ({ namespace, name }: ObjectName, usualNamespace: string | undefined) =>
@@ -8,6 +8,10 @@ const qualifiedName = ({ namespace, name }: ObjectName, usualNamespace: string |
 
 /** "Deployment web", or "Deployment shop/web" outside the default namespace. */
 export const objectText = (object: ObjectName): string => `${object.kind} ${qualifiedName(object, 'default')}`;
+
+/** Adds "(accepted)" to the text for an object that `--accept` names. */
+export const markAccepted = (text: string, object: ObjectName, report: Pick<Report, 'accepted'>): string =>
+  isAccepted(report, object) ? `${text} (accepted)` : text;
 
 /** "zone eu-1a", but "zone-1". */
 const domainText = (kind: string, name: string) => (name.startsWith(kind) ? name : `${kind} ${name}`);

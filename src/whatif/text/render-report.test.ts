@@ -72,7 +72,7 @@ describe('renderReport', () => {
 
       What decided it
       [1] Deployment web, spec.replicas: 1
-          It has one replica, so nothing serves until a replacement is ready. Run at
+          There is one replica, so nothing serves until a replacement is ready. Run at
           least 2 replicas, on different nodes.
 
       The model
@@ -94,7 +94,7 @@ describe('renderReport', () => {
     const text = renderReport(report, { columns });
     expect(text.split('\n').filter(({ length }) => length > columns)).toEqual([]);
     for (const { number, cell } of badCells(report)) expect(text).toContain(`down ${cell.downSeconds} s [${number}]`);
-    expect(unwrapped(text).match(/It has one replica/g)).toHaveLength(1);
+    expect(unwrapped(text).match(/There is one replica/g)).toHaveLength(1);
   });
 
   it('lists the reduced cells that a long table leaves out', () => {
@@ -164,7 +164,7 @@ describe('renderReport', () => {
       );
       expect(text).toContain('Survives: every modelled Service');
       expect(text).toContain('This says nothing about 1 object that could not be modelled.');
-      expect(text).toContain('- Service db: It has no selector');
+      expect(text).toContain('- Service db: Its endpoints are managed by something else');
     });
 
     it('never says "survives" if one blocks the verdict', () => {

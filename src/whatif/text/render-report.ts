@@ -5,14 +5,14 @@ import { groupBy } from '../../lib/group-by.ts';
 import type { Cause } from '../causes/cause.ts';
 import { compareReports, isSameApplication } from '../compare.ts';
 import type { Cell, Report } from '../report.ts';
-import type { ObjectName } from '../scenario.ts';
 import { type BadCell, badCells, isDownOrStuck } from './bad-cells.ts';
 import { causeText, fieldText } from './cause-text.ts';
 import { comparisonText, transitionText } from './change-text.ts';
-import { assumedText, modelText, reasonText, subjectOf } from './model-text.ts';
-import { labelsFor, objectText } from './names.ts';
+import { modelText } from './model-text.ts';
+import { labelsFor } from './names.ts';
+import { assumptionList, type NoteList, notModelledLists } from './notes.ts';
 import { renderTables } from './report-tables.ts';
-import { coverageText, summaryText } from './summary-text.ts';
+import { coverageText, summaryText, summaryTone } from './summary-text.ts';
 import { listItem, paragraph, type Screen, type Style, section, separated } from './terminal-text.ts';
 
 export interface RenderOptions {
@@ -68,12 +68,9 @@ function causeLines(bad: readonly BadCell[], screen: Screen): string[] {
   return separated(blocks);
 }
 
-/** A list with one item for all objects of which the same is said. */
-function objectList(entries: readonly { object?: ObjectName; text: string }[], screen: Screen): string[] {
-  return [...groupBy(entries, ({ text }) => text)].flatMap(([text, group]) => {
-    const names = group.flatMap(({ object }) => (object ? [objectText(object)] : []));
-    return listItem(names.length === 0 ? text : `${formatList(names, names.length)}: ${text}`, screen);
-  });
+function noteLines({ heading, notes }: NoteList, screen: Screen): string[] {
+  const items = notes.flatMap(({ names, text }) => listItem(names ? `${names}: ${text}` : text, screen));
+  return section(heading, items, screen);
 }
 
 function changeLines(previous: Report, report: Report, screen: Screen): string[] {
@@ -97,11 +94,9 @@ export function renderReport(report: Report, options: RenderOptions = {}): strin
   const { previous, replayCommand, color = false } = options;
   const screen = { columns: Math.max(minColumns, options.columns || defaultColumns), color };
   const bad = badCells(report);
-  const notModelled = report.notModelled.map(({ object, reason }) => ({ object, text: reasonText(reason) }));
-  const assumptions = report.assumptions.map((each) => ({ object: subjectOf(each), text: assumedText(each) }));
   const model = modelText(report).flatMap((text) => paragraph(text, screen));
 
-  const ending = paragraph(summaryText(report), screen, { style: resultStyles[report.result] });
+  const ending = paragraph(summaryText(report), screen, { style: resultStyles[summaryTone(report)] });
   if (replayCommand && bad.length > 0)
     ending.push(...paragraph(`To step through cell [1]: ${replayCommand} 1`, screen));
 
@@ -109,8 +104,7 @@ export function renderReport(report: Report, options: RenderOptions = {}): strin
     paragraph(coverageText(report), screen),
     renderTables(report, bad, screen),
     section('What decided it', causeLines(bad, screen), screen),
-    section('Assumptions', objectList(assumptions, screen), screen),
-    section('Not modelled', objectList(notModelled, screen), screen),
+    ...[assumptionList(report), ...notModelledLists(report)].map((list) => noteLines(list, screen)),
     section('The model', model, screen),
     previous && isSameApplication(previous, report) ? changeLines(previous, report, screen) : [],
     ending,

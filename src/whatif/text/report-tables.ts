@@ -16,7 +16,7 @@ import {
   seedsText,
 } from './cell-text.ts';
 import { type Grid, type GridLine, renderGrid } from './grid.ts';
-import { type Labels, labelsFor } from './names.ts';
+import { type Labels, labelsFor, markAccepted } from './names.ts';
 import { applicationOf, groupOf, singleRows, sortedColumns } from './table-order.ts';
 import { listItem, paragraph, type Screen, type Style, section, separated } from './terminal-text.ts';
 
@@ -53,7 +53,10 @@ function gridOf({ labels, report }: Layout, { rows, columns, linesOf, filler }: 
   };
   return {
     rows: rows.map(({ disruptions }) => ({ text: labels.disruptions(disruptions), group: groupOf(disruptions) })),
-    columns: columns.map((object) => ({ text: labels.object(object), group: applicationOf(object) })),
+    columns: columns.map((object) => ({
+      text: markAccepted(labels.object(object), object, report),
+      group: applicationOf(object),
+    })),
     cells: rows.map((row) => columns.map((object) => linesAt(row, object))),
     filler: (_row, column) => ({ text: fillers[column]!, style: 'dim' }),
   };

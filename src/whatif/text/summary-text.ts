@@ -3,7 +3,7 @@
 import { formatList } from '../../explain/explanation.ts';
 import { pluralize } from '../../lib/pluralize.ts';
 import { columnsOf } from '../compare.ts';
-import type { Report, Row, Verdict } from '../report.ts';
+import { blockingObjects, isAccepted, type Report, type Row, type Verdict } from '../report.ts';
 import { keyOf, type ObjectName } from '../scenario.ts';
 import { objectText } from './names.ts';
 
@@ -15,37 +15,74 @@ function clause(objects: readonly ObjectName[], singular: string, plural: string
   return [`${formatList(objects.map(objectText), 3, 2)} ${objects.length === 1 ? singular : plural}`];
 }
 
+const judged = (report: Report, objects: readonly ObjectName[]) =>
+  objects.filter((object) => !isAccepted(report, object));
+
+/** Every cluster has add-ons, and they are no part of the application. */
+const omittedObjects = (report: Report) =>
+  report.notModelled.filter(({ object, reason }) => reason.type !== 'addon' && !isAccepted(report, object));
+
 function failureText(report: Report): string {
-  const down = having('down', report.services, report.rows);
-  const stuck = having('stuck', columnsOf(report), report.rows);
+  const down = having('down', judged(report, report.services), report.rows);
+  const stuck = having('stuck', judged(report, columnsOf(report)), report.rows);
   const clauses = [...clause(down, 'goes down', 'go down'), ...clause(stuck, 'gets stuck', 'get stuck')];
   return `Fails: ${clauses.join('; ')}.`;
 }
 
-function successText({ services, notModelled }: Report): string {
+function successText(report: Report): string {
+  const services = judged(report, report.services);
+  if (report.accepted) {
+    if (judged(report, columnsOf(report)).length === 0) return 'no Service or workload is left to judge';
+    if (services.length === 0) return 'no other modelled workload gets stuck, and no Service is left to judge';
+    return 'apart from what is accepted, every modelled Service keeps a working endpoint, and no modelled workload gets stuck';
+  }
   if (services.length === 0) return 'no modelled workload gets stuck, and there is no Service to judge';
-  if (notModelled.length === 0) return 'every Service keeps a working endpoint, and nothing gets stuck';
+  if (omittedObjects(report).length === 0) return 'every Service keeps a working endpoint, and nothing gets stuck';
   return 'every modelled Service keeps a working endpoint, and no modelled workload gets stuck';
 }
 
-export function summaryText(report: Report): string {
-  const { result, notModelled, services, workloads, rows } = report;
-  if (result === 'inconclusive') {
-    const blocking = notModelled.filter(({ blocksVerdict }) => blocksVerdict).map(({ object }) => objectText(object));
-    const gap = `Inconclusive: ${formatList(blocking, 3, 2)} could not be modelled.`;
-    return services.length + workloads.length === 0 ? gap : `${gap} Otherwise, ${successText(report)}.`;
-  }
+function inconclusiveText(report: Report): string {
+  const blocking = blockingObjects(report).map(({ object }) => objectText(object));
+  const gap = `Inconclusive: ${formatList(blocking, 3, 2)} could not be modelled.`;
+  return judged(report, columnsOf(report)).length === 0 ? gap : `${gap} Otherwise, ${successText(report)}.`;
+}
 
-  const sentences = [result === 'fails' ? failureText(report) : `Survives: ${successText(report)}.`];
-  const downWorkloads = result === 'survives' ? having('down', workloads, rows) : [];
-  for (const text of clause(downWorkloads, 'goes down', 'go down')) sentences.push(`${text}, but no Service does.`);
-  // Every cluster has add-ons, and they are no part of the application.
-  const omitted = notModelled.filter(({ reason }) => reason.type !== 'addon');
-  if (omitted.length > 0) {
-    sentences.push(`This says nothing about ${pluralize(omitted.length, 'object')} that could not be modelled.`);
+function passText(report: Report): string {
+  const headline = `${report.accepted ? 'Passes with exceptions' : 'Survives'}: ${successText(report)}.`;
+  const downWorkloads = having('down', judged(report, report.workloads), report.rows);
+  const isServiceDown = having('down', report.services, report.rows).length > 0;
+  const ending = isServiceDown ? ', which alone is no failure.' : ', but no Service does.';
+  return [headline, ...clause(downWorkloads, 'goes down', 'go down').map((text) => text + ending)].join(' ');
+}
+
+/** Names every accepted object, with what was overlooked for it. */
+function acceptedText(report: Report, accepted: readonly ObjectName[]): string {
+  const columns = new Set(columnsOf(report).map(keyOf));
+  function note(object: ObjectName): string {
+    if (!columns.has(keyOf(object))) return ' (not modelled)';
+    if (having('stuck', [object], report.rows).length > 0) return ' (gets stuck)';
+    return having('down', [object], report.rows).length > 0 ? ' (goes down)' : '';
+  }
+  const names = accepted.map((object) => objectText(object) + note(object));
+  return `Accepted, and so left out of this result: ${formatList(names, names.length)}.`;
+}
+
+const headlines = { fails: failureText, inconclusive: inconclusiveText, survives: passText };
+
+export function summaryText(report: Report): string {
+  const sentences = [headlines[report.result](report)];
+  if (report.accepted) sentences.push(acceptedText(report, report.accepted));
+  const omitted = omittedObjects(report);
+  if (omitted.length > 0 && report.result !== 'inconclusive') {
+    const count = pluralize(omitted.length, report.accepted ? 'other object' : 'object');
+    sentences.push(`This says nothing about ${count} that could not be modelled.`);
   }
   return sentences.join(' ');
 }
+
+/** The result whose colour and icon the summary gets. A pass with exceptions must not look like "survives". */
+export const summaryTone = ({ result, accepted }: Report): Report['result'] =>
+  result === 'survives' && accepted ? 'inconclusive' : result;
 
 /** What was tried: the disruptions, nodes, seeds and the budget for pairs. */
 export function coverageText({ rows, nodes, seeds, pairs, source }: Report): string {
