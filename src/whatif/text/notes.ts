@@ -7,7 +7,7 @@ import type { NotModelled } from '../scenario.ts';
 import { assumedText, reasonText, subjectOf } from './model-text.ts';
 import { markAccepted, objectText } from './names.ts';
 
-export interface Note {
+interface Note {
   /** The objects that it is about. Empty if it is about the whole cluster. */
   names: string;
   text: string;
