@@ -18,6 +18,7 @@ const areas: Record<string, string[]> = {
   faults: [browser('faults/faults')],
   'views and logs': [browser('views/views'), browser('logs/logs')],
   diagnoses: [simulation('why')],
+  whatif: [slow('src/whatif/experiment/outcomes')],
   'sandboxes and backups': [slow('src/cluster/storage/sandboxes/sandboxes'), slow('src/cluster/storage/backup/backup')],
   'share links': [integration('src/ui/share/reconstruct')],
   lessons: [spec('learn'), 'test/course/lessons/lessons.test.ts', 'test/course/lessons/scenarios/part-2.test.ts'],
