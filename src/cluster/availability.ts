@@ -9,6 +9,9 @@ export const awaitsInit = (processes: readonly ProcessStatus[]): boolean =>
   processes.every(({ role, state }) => role !== 'kube-apiserver' || state === 'absent') &&
   processes.some(({ state }) => state === 'absent');
 
+export const hasApiServer = (processes: readonly ProcessStatus[]): boolean =>
+  processes.some((process) => process.role === 'kube-apiserver' && isAlive(process));
+
 /** Whether the API is served, or will be without a repair: an API server and enough of etcd are running or starting. */
 export function canServe(cluster: Pick<Cluster, 'config' | 'processes'>): boolean {
   const processes = cluster.processes();
@@ -18,5 +21,5 @@ export function canServe(cluster: Pick<Cluster, 'config' | 'processes'>): boolea
   const intact = members.filter((member) => voters.includes(member.name) && isAlive(member) && isUndamaged(member));
   // One endpoint of an external etcd is enough. Its proxy has a message while it is unreachable.
   const hasEtcd = cluster.config.etcd ? intact.some(({ message }) => !message) : intact.length * 2 > voters.length;
-  return hasEtcd && processes.some((process) => process.role === 'kube-apiserver' && isAlive(process));
+  return hasEtcd && hasApiServer(processes);
 }

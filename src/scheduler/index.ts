@@ -16,7 +16,7 @@ import { Nominator } from './framework/nominator.ts';
 import { makeHandle } from './handle.ts';
 import { SchedulingQueue } from './queue/scheduling-queue.ts';
 import { newFramework, type ProfileActions } from './registry.ts';
-import { Algorithm } from './scheduling/algorithm.ts';
+import { Algorithm, type SelectNode } from './scheduling/algorithm.ts';
 import { type FindImageOrigin, ImagePlacement, type Placement } from './scheduling/image-placement.ts';
 import { runScheduler, type SchedulerActions } from './scheduling/scheduler.ts';
 import { profileWrites } from './writes.ts';
@@ -28,6 +28,8 @@ export interface SchedulerOptions extends ComponentOptions {
   findImageOrigin?: FindImageOrigin;
   /** Replaces the placement that follows from `findImageOrigin`. */
   placement?: Placement | undefined;
+  /** Default: the node with the highest score, with ties broken at random. */
+  selectNode?: SelectNode | undefined;
   onError?: (where: string, error: unknown) => void;
   /** Freezes cached objects. For tests. */
   detectMutation?: boolean;
@@ -111,7 +113,7 @@ async function schedule(
       const recorder = newSeriesRecorder(env, client, schedulerName, signal);
       const writes = profileWrites({ client, clock, recorder, schedulerName, spans });
       const framework = newFramework(profile, handle, { ...writes, onFailure, consultExtenders });
-      const algorithm = new Algorithm(framework, handle, random, percentageOfNodesToScore, images);
+      const algorithm = new Algorithm(framework, handle, random, percentageOfNodesToScore, images, options.selectNode);
       return [schedulerName, { recorder, framework, algorithm }];
     }),
   );

@@ -1,8 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { compareOutcomes, compareReports, isSameApplication, rowKey } from './compare.ts';
+import { areComparable, compareOutcomes, compareReports, rowKey } from './compare.ts';
+import type { Cell, Disruption } from './report.ts';
 import { cell, deploymentNamed, down, loseNode, reportOf, row, serviceNamed } from './testing/reports.ts';
 
 const web = serviceNamed('web');
+const drainNode: Disruption = { type: 'drainNode', node: 'node-2' };
 
 describe('compareOutcomes', () => {
   it.each([
@@ -22,12 +24,28 @@ describe('compareOutcomes', () => {
 
 describe('compareReports', () => {
   it('lists the cells that got better or worse', () => {
-    const before = reportOf(['web'], [row([loseNode(1)], [web, down(350)]), row([loseNode(2)])]);
-    const after = reportOf(['web'], [row([loseNode(1)]), row([loseNode(2)], [web, cell()])]);
+    const before = reportOf(['web'], [row([loseNode(1)], [web, down(350)]), row([drainNode])]);
+    const after = reportOf(['web'], [row([loseNode(1)]), row([drainNode], [web, cell()])]);
     expect(compareReports(before, after).changes).toMatchObject([
       { disruptions: [loseNode(1)], object: web, direction: 'better', after: undefined },
-      { disruptions: [loseNode(2)], object: web, direction: 'worse', before: undefined },
+      { disruptions: [drainNode], object: web, direction: 'worse', before: undefined },
     ]);
+  });
+
+  it.each([
+    ['a pod on another node', [down(350), undefined], [undefined, down(350)], [], 2],
+    ['a second replica', [down(350), undefined], [cell(), cell()], ['better'], 1],
+    ['a replica fewer', [cell(), cell()], [down(350), undefined], ['worse'], 1],
+    ['a longer outage on another node', [down(50), undefined], [undefined, down(350)], ['worse'], 1],
+  ])('judges %s by the worst node', (_, before, after, directions, movedCells) => {
+    const losing = (cells: (Cell | undefined)[]) =>
+      reportOf(
+        ['web'],
+        cells.map((each, index) => (each ? row([loseNode(index)], [web, each]) : row([loseNode(index)]))),
+      );
+    const comparison = compareReports(losing(before), losing(after));
+    expect(comparison.changes.map(({ direction }) => direction)).toEqual(directions);
+    expect(comparison.movedCells).toBe(movedCells);
   });
 
   it('reports a new column or row as added, not as worse', () => {
@@ -35,12 +53,14 @@ describe('compareReports', () => {
     const rows = [row([loseNode(1)], [serviceNamed('api'), down(7)]), row([loseNode(2)], [web, down(7)])];
     expect(compareReports(before, reportOf(['web', 'api'], rows))).toEqual({
       changes: [],
+      movedCells: 0,
       addedColumns: [serviceNamed('api'), deploymentNamed('api')],
       removedColumns: [serviceNamed('old'), deploymentNamed('old')],
       addedRows: [[loseNode(2)]],
       removedRows: [[loseNode(3)]],
       seeds: { before: 3, after: 3 },
       changedTimings: [],
+      hasOtherNodes: false,
     });
   });
 
@@ -56,7 +76,8 @@ it('matches a pair in either order', () => {
   expect(rowKey([loseNode(1), loseNode(2)])).toBe(rowKey([loseNode(2), loseNode(1)]));
 });
 
-it('takes reports for the same application only if they share a column', () => {
-  expect(isSameApplication(reportOf(['web'], []), reportOf(['web', 'api'], []))).toBe(true);
-  expect(isSameApplication(reportOf(['web'], []), reportOf(['api'], []))).toBe(false);
+it('compares reports only if they have the same source and share a column', () => {
+  expect(areComparable(reportOf(['web'], []), reportOf(['web'], [], { source: 'cluster' }))).toBe(false);
+  expect(areComparable(reportOf(['web'], []), reportOf(['web', 'api'], []))).toBe(true);
+  expect(areComparable(reportOf(['web'], []), reportOf(['api'], []))).toBe(false);
 });

@@ -17,6 +17,8 @@ export interface Change {
 export interface Comparison {
   /** Among the rows and columns that both reports have. */
   changes: Change[];
+  /** How many more cells differ, but no more than a pod on another node would explain. */
+  movedCells: number;
   addedColumns: ObjectName[];
   removedColumns: ObjectName[];
   addedRows: Disruption[][];
@@ -24,6 +26,7 @@ export interface Comparison {
   /** Differences between the runs that can change a cell without any edit. */
   seeds: { before: number; after: number };
   changedTimings: ObjectName[];
+  hasOtherNodes: boolean;
 }
 
 function disruptionKey(disruption: Disruption): string {
@@ -42,8 +45,9 @@ export const columnsOf = ({ services, workloads }: Pick<Report, 'services' | 'wo
   ...workloads.map(({ kind, namespace, name }) => ({ kind, namespace, name })),
 ];
 
-/** Reports without a Service or workload in common are not compared. */
-export function isSameApplication(first: Report, second: Report): boolean {
+/** Reports are compared if they have the same source, and a Service or workload in common. */
+export function areComparable(first: Report, second: Report): boolean {
+  if (first.source !== second.source) return false;
   const keys = new Set(columnsOf(first).map(keyOf));
   return columnsOf(second).some((column) => keys.has(keyOf(column)));
 }
@@ -109,6 +113,29 @@ function changedCells(previous: Report, report: Report): Change[] {
   return changes;
 }
 
+/** Rows that differ only in their nodes, racks or zones are of one kind. */
+function kindOf(disruptions: readonly Disruption[]): string {
+  const kinds = disruptions.map((each) => ('workload' in each ? disruptionKey(each) : each.type));
+  return kinds.sort().join(' + ');
+}
+
+/**
+ * Whether the other report has an outcome at least as bad as the worse side of the change, in a row of the same kind.
+ * Which of those rows has it depends on where the pods happen to be.
+ */
+function followsPlacement(
+  { disruptions, column, before, after, direction }: Change,
+  previous: Report,
+  report: Report,
+): boolean {
+  const [outcome, other] = direction === 'worse' ? [after, previous] : [before, report];
+  const kind = kindOf(disruptions);
+  return other.rows.some((row) => {
+    const cell = row.cells[column];
+    return cell !== undefined && kindOf(row.disruptions) === kind && compareOutcomes(outcome, cell) >= 0;
+  });
+}
+
 const disruptionsOf = ({ rows }: Report) => rows.map(({ disruptions }) => disruptions).filter(({ length }) => length);
 
 function changedTimings(previous: Report, report: Report): ObjectName[] {
@@ -121,13 +148,17 @@ function changedTimings(previous: Report, report: Report): ObjectName[] {
 }
 
 export function compareReports(previous: Report, report: Report): Comparison {
+  const differences = changedCells(previous, report);
+  const changes = differences.filter((change) => !followsPlacement(change, previous, report));
   return {
-    changes: changedCells(previous, report),
+    changes,
+    movedCells: differences.length - changes.length,
     addedColumns: missingFrom(columnsOf(previous), columnsOf(report), keyOf),
     removedColumns: missingFrom(columnsOf(report), columnsOf(previous), keyOf),
     addedRows: missingFrom(disruptionsOf(previous), disruptionsOf(report), rowKey),
     removedRows: missingFrom(disruptionsOf(report), disruptionsOf(previous), rowKey),
     seeds: { before: previous.seeds, after: report.seeds },
     changedTimings: changedTimings(previous, report),
+    hasOtherNodes: previous.nodes.join() !== report.nodes.join(),
   };
 }

@@ -27,6 +27,8 @@ export interface Run {
   report: Report;
   /** The report of the same application before the last edit, to show what that changed. `recordRun` sets it. */
   previous?: Report;
+  /** The reports of a few earlier runs, newest first, among which `recordRun` finds `previous`. */
+  history?: Report[];
 }
 
 export interface ReplayRequest {

@@ -56,3 +56,20 @@ test('a new object that cannot be modelled is an edit if it rules out "survives"
   expect(hasSameInput(web(1), workload)).toBe(false);
   expect(hasSameInput(web(1), task)).toBe(true);
 });
+
+test('a run is compared with the last one from the same source', async () => {
+  const fromCluster = (replicas: number) => runOf({ ...web(replicas), source: 'cluster' });
+  const first = fromCluster(1);
+  expect((await record(runOf(web(2)), fromCluster(2)))?.previous).toBeUndefined();
+  expect((await record(first, runOf(web(2)), runOf(web(3)), fromCluster(2)))?.previous).toBe(first.report);
+});
+
+test.each([[[]], [[deployment('db')]]])('a run that could not model a column is passed over (%#)', async (others) => {
+  const complete = (replicas: number) => runOf(scenarioOf([deployment('web', { replicas }), ...others]));
+  const first = complete(1);
+  const notModelled: NotModelled[] = [
+    { object: first.report.workloads[0]!, reason: { type: 'notReady' }, blocksVerdict: true },
+  ];
+  const partial = runOf({ ...scenarioOf(others), notModelled });
+  expect((await record(first, partial, partial, complete(2)))?.previous).toBe(first.report);
+});

@@ -91,6 +91,8 @@ export type NotModelledReason =
    * `pod` is absent if no pod has been created.
    */
   | { type: 'notReady'; pod?: string; reason?: string }
+  /** In the learner's cluster, its pods show no error, but none with the same containers has been ready yet. */
+  | { type: 'stillStarting' }
   | { type: 'customScheduler'; schedulerName: string }
   /** Such as nvidia.com/gpu or hugepages-2Mi. */
   | { type: 'extendedResource'; resource: string }

@@ -19,6 +19,9 @@ export interface Found {
   diagnosis: Diagnosis;
 }
 
+/** Returns the name of one of the scored nodes. */
+export type SelectNode = (pod: Pod, scored: Scored) => string;
+
 const minFeasibleNodes = 100;
 /** The adaptive percentage starts at `max`, and falls by one for each `nodesPerPoint` nodes. */
 const adaptive = { max: 50, min: 5, nodesPerPoint: 125 };
@@ -47,6 +50,7 @@ export class Algorithm {
   readonly #percentage: number;
   readonly #verdicts: NodeResultCache<Status | undefined>;
   readonly #images: Placement | undefined;
+  readonly #selectNode: SelectNode | undefined;
   #start = 0;
 
   constructor(
@@ -55,7 +59,9 @@ export class Algorithm {
     random: Random,
     percentageOfNodesToScore: number,
     images?: Placement,
+    selectNode?: SelectNode,
   ) {
+    this.#selectNode = selectNode;
     this.#images = images;
     this.#percentage = percentageOfNodesToScore;
     this.#framework = framework;
@@ -102,7 +108,8 @@ export class Algorithm {
       for (const [i, score] of part.entries()) (scored.totals[i] as number) += score;
       scored.parts.set(name, part);
     }
-    return { nodeName: this.#best(pod, scored), evaluated, scored, rejected: diagnosis.rejected };
+    const nodeName = this.#selectNode?.(pod, scored) ?? this.#best(pod, scored);
+    return { nodeName, evaluated, scored, rejected: diagnosis.rejected };
   }
 
   #findFeasible(state: CycleState, pod: Pod, only: ReadonlySet<string> | undefined, diagnosis: Diagnosis) {

@@ -99,3 +99,26 @@ test.each([
 ])('%s exits with 2 (%j)', async (line, extra, message) => {
   expect(await run(line, extra)).toMatchObject({ code: 2, stdout: '', stderr: expect.stringContaining(message) });
 });
+
+test('it gives up after 10 s if etcd is cut off', async () => {
+  cluster.faults.cut('etcd-1', '*');
+  const { code, stderr, virtualMs } = await run('whatif');
+  cluster.faults.heal('etcd-1', '*');
+  expect(code).toBe(2);
+  expect(stderr).toMatch(/could not be read from the API server: no response in 10 s.*whatif -f FILE/);
+  expect(virtualMs).toBeLessThan(11_000);
+});
+
+test.each([
+  ['etcd', 'etcd has no quorum'],
+  ['kube-apiserver', 'no API server is running'],
+])('without %s, it says at once why it cannot read the cluster', { timeout: 60_000 }, async (role, reason) => {
+  for (const { name } of cluster.processes().filter((each) => each.role === role)) cluster.faults.kill(name);
+  for (const line of ['whatif', 'whatif -f app.yaml']) {
+    const { code, stderr, virtualMs } = await run(line);
+    expect({ code, virtualMs }).toEqual({ code: 2, virtualMs: 0 });
+    expect(stderr).toContain(`the cluster could not be read, because ${reason}`);
+    expect(stderr).toContain('whatif -f FILE --nodes=3');
+  }
+  expect(await run('whatif -f app.yaml --nodes=1 --seeds=1')).toMatchObject({ code: 1, stderr: '' });
+});

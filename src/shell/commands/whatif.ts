@@ -80,7 +80,12 @@ async function simulate(request: WhatIfRequest, io: ShellIo, shell: CommandConte
     { ...request, namespace },
     {
       files: io,
-      cluster: { fetch: io.fetch, config: cluster?.config, clock: io.clock },
+      cluster: {
+        fetch: io.fetch,
+        config: cluster?.config,
+        clock: io.clock,
+        processes: () => cluster?.processes() ?? [],
+      },
       openPool: () => host.openPool(),
       showStatus: tty && shell.outputs.get(2) === stderr ? stderr : undefined,
     },

@@ -2,7 +2,6 @@
 // learner returns to the same cell after an edit.
 
 import { abortable } from '../../lib/async/abortable.ts';
-import { messageOf } from '../../lib/errors.ts';
 import type { CopyOptions, Run } from '../../whatif/host.ts';
 import { scenarioFromCluster } from '../../whatif/input/from-cluster.ts';
 import { InputError, NothingToTestError } from '../../whatif/input/input-error.ts';
@@ -126,12 +125,7 @@ export class WhatIfSession {
     await commands.waitForCluster(signal);
     signal.throwIfAborted();
     if (!connection.cluster) throw new Error('The cluster is not running.');
-    try {
-      return await abortable(scenarioFromCluster(connection.cluster, { ...options, signal }), signal);
-    } catch (error) {
-      if (error instanceof InputError) throw error;
-      throw new Error(`Your objects could not be read from the API server: ${messageOf(error)}`, { cause: error });
-    }
+    return abortable(scenarioFromCluster(connection.cluster, { ...options, signal }), signal);
   }
 }
 

@@ -3,6 +3,7 @@
 import type { Pod, PodDisruptionBudget } from '../../api/generated/types.ts';
 import { matches } from '../../api/selection/requirement.ts';
 import { podDisruptionBudgets } from '../../client/index.ts';
+import { keyOf } from '../scenario.ts';
 import type { Cause, DecidingField } from './cause.ts';
 import { allPods, fieldOf, keepsData, type Subject } from './subject.ts';
 
@@ -39,6 +40,13 @@ export function blockedDrainCause(subject: Subject): Cause | undefined {
   return { type: 'budgetBlocks', keepsData: keepsData(subject), ...limit };
 }
 
+function selectsUnmodelledPods({ evidence }: Subject, { metadata }: PodDisruptionBudget): boolean {
+  const key = keyOf({ ...metadata, kind: 'PodDisruptionBudget' });
+  return evidence.scenario.notModelled.some(
+    ({ object, reason }) => keyOf(object) === key && reason.type === 'selectsUnmodelledPods',
+  );
+}
+
 /** Whether a budget that selects nothing was probably written for this workload. */
 function isMeantFor({ evidence, name, podLabels }: Subject, { metadata, spec }: PodDisruptionBudget): boolean {
   const isOnlyWorkload =
@@ -54,6 +62,7 @@ export function missingProtectionCause(subject: Subject, pod: Pod): Cause {
   const covering = budgets.find((budget) => selects(budget, pod));
   if (covering) return { type: 'budgetTooLoose', ...limitField(covering) };
   const selectsNothing = (budget: PodDisruptionBudget) =>
+    !selectsUnmodelledPods(subject, budget) &&
     !subject.evidence.history.pods.some((other) => selects(budget, other.pod));
   const mistaken = budgets.find((budget) => selectsNothing(budget) && isMeantFor(subject, budget));
   if (mistaken) return { type: 'budgetSelectsNothing', ...budgetField(mistaken, 'spec.selector') };

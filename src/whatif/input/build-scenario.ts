@@ -192,7 +192,7 @@ export function buildScenario(input: ScenarioInput): Scenario {
     if (entry) notModelled.push(entry);
     else services.push(service);
   }
-  notModelled.push(...unmodelledBudgets(objects, workloads));
+  notModelled.push(...unmodelledBudgets(objects, workloads, otherPods));
   if (workloads.length === 0 && !notModelled.some(({ blocksVerdict }) => blocksVerdict)) {
     throw new NothingToTestError('nothing to test: found no Deployment, StatefulSet, DaemonSet, ReplicaSet or Pod');
   }

@@ -9,7 +9,9 @@ import { type KubeObject, put } from '../../kubectl/object.ts';
 import { createSimulator } from '../experiment/create-simulator.ts';
 import type { Scenario } from '../scenario.ts';
 import { notModelledOf } from '../testing/files.ts';
-import { claim, claimSpec, deployment, object, service, statefulSet } from '../testing/scenarios.ts';
+import { reportOf } from '../testing/reports.ts';
+import { budget, claim, claimSpec, deployment, object, service, statefulSet } from '../testing/scenarios.ts';
+import { summaryText } from '../text/summary-text.ts';
 import { type ClusterOptions, scenarioFromCluster } from './from-cluster.ts';
 import { conditionTime, observeTiming } from './observed-timing.ts';
 import { readyAt } from './probes.ts';
@@ -156,6 +158,35 @@ test('the copy has the placement and the volumes, so a local volume keeps its no
     const drained = await runNested(() => simulator.experiment(seed, [{ type: 'drainNode', node }]));
     expect(drained['Deployment/shop/files']?.verdict).toBe('stuck');
   }
+});
+
+test('pods that are still starting are modelled only if the same containers have been ready', async () => {
+  const readinessProbe = { httpGet: { path: '/', port: 80 }, initialDelaySeconds: 10 };
+  await create('new', deployment('api', { container: { readinessProbe } }), budget('api', { maxUnavailable: 1 }));
+  async function copyAfterPatch(template: object): Promise<Scenario> {
+    await pass(30);
+    const type = 'application/strategic-merge-patch+json';
+    await send('PATCH', '/apis/apps/v1/namespaces/new/deployments/api', { spec: { template } }, type);
+    await pass(1);
+    return copy({ namespace: 'new' });
+  }
+  const starting = ['Deployment/api stillStarting!', 'PodDisruptionBudget/api selectsUnmodelledPods'];
+
+  await pass(1);
+  const created = await copy({ namespace: 'new' });
+  expect(notModelledOf(created)).toEqual(starting);
+  const report = reportOf([], [], { result: 'inconclusive', notModelled: created.notModelled });
+  expect(summaryText(report)).toContain('Deployment new/api is still starting: wait and run again.');
+
+  const restarted = await copyAfterPatch({ metadata: { annotations: { 'kubectl.kubernetes.io/restartedAt': 'now' } } });
+  expect(notModelledOf(restarted)).toEqual([]);
+  expect(restarted.assumptions).toMatchObject([{ type: 'rolloutComplete' }]);
+  expect(workloadOf(restarted, 'api')?.timingSource).toBe('observed');
+
+  const edited = await copyAfterPatch({
+    spec: { containers: [{ name: 'app', env: [{ name: 'MODE', value: 'new' }] }] },
+  });
+  expect(notModelledOf(edited)).toEqual(starting);
 });
 
 test('a rollout that is stuck on a bad image is not taken to complete', async () => {

@@ -4,7 +4,9 @@
 import type { Pod } from '../../api/generated/types.ts';
 import { byRevision } from '../../api/helpers/deployment-revision.ts';
 import { isReady } from '../../api/helpers/readiness.ts';
+import { withoutServerFields } from '../../kubectl/export/objects.ts';
 import { at, type KubeObject } from '../../kubectl/object.ts';
+import { deepEqual } from '../../lib/deep-equal.ts';
 import { keyOf, type NotModelledReason } from '../scenario.ts';
 import type { WorkloadFacts } from './build-scenario.ts';
 import { conditionTime, hasRestarted, observeTiming } from './observed-timing.ts';
@@ -12,7 +14,7 @@ import { finalizerOf } from './pod-support.ts';
 import type { ClusterContents } from './read-cluster.ts';
 import { hasKind, objectKey, ofKind, podCountOf } from './workloads.ts';
 
-/** For this long after its scheduling, a pod that shows no error is taken to be starting like its Ready siblings. */
+/** For this long after its scheduling, a pod that shows no error is taken to be starting. */
 const startingMs = 60_000;
 const startingReasons = ['ContainerCreating', 'PodInitializing'];
 
@@ -62,6 +64,15 @@ function waitsForVolume(pod: Pod, { runningPods }: ClusterContents): boolean {
   );
 }
 
+/** What decides whether a scheduled pod becomes Ready. `kubectl rollout restart` changes none of it. */
+function programOf(pod: Pod) {
+  const { spec } = withoutServerFields({ ...pod, kind: 'Pod' } as unknown as KubeObject) as unknown as Pod;
+  const { initContainers, containers, securityContext, serviceAccountName } = spec;
+  // Each pod of a StatefulSet has its own PVCs.
+  const volumes = spec.volumes?.filter(({ persistentVolumeClaim }) => !persistentVolumeClaim);
+  return { initContainers, containers, volumes, securityContext, serviceAccountName };
+}
+
 function notReady(pod: Pod): NotModelledReason {
   const reason = containerReason(pod);
   return { type: 'notReady', pod: pod.metadata.name, ...(reason && { reason }) };
@@ -103,14 +114,18 @@ export function observeWorkload(workload: KubeObject, cluster: ClusterContents, 
   const current = placed.filter(isCurrent);
   const isStarting = (pod: Pod) =>
     now !== undefined && now - conditionTime(pod, 'PodScheduled') < startingMs && showsNoError(pod);
-  const isExplained = (pod: Pod) => waitsForVolume(pod, cluster) || (isStarting(pod) && current.some(isReady));
-  const failing = current.find((pod) => !isReady(pod) && !isExplained(pod));
-  if (failing) return { obstacle: notReady(failing) };
-
   const older = placed.filter((pod) => !isCurrent(pod));
-  // Until a pod with the current template is Ready, nothing says that it fixes the failure.
-  const failingOlder = current.some(isReady) ? undefined : older.find((pod) => !isReady(pod));
-  if (failingOlder) return { obstacle: notReady(failingOlder) };
+  // Until a pod with the current template is Ready, nothing says that it fixes the failure of an older one.
+  const unready = (current.some(isReady) ? current : [...current, ...older]).filter((pod) => !isReady(pod));
+  const waiting = unready.filter((pod) => !isCurrent(pod) || !waitsForVolume(pod, cluster));
+  const failing = waiting.find((pod) => !isStarting(pod));
+  const hasReadyTwin = (pod: Pod) =>
+    older.some((other) => isReady(other) && deepEqual(programOf(other), programOf(pod)));
+  const untried = current.some(isReady) ? [] : waiting.filter((pod) => isStarting(pod) && !hasReadyTwin(pod));
+  // New pods that are starting may be the fix for an older pod.
+  const isBeingReplaced = failing !== undefined && !isCurrent(failing) && untried.length > 0;
+  if (failing && !isBeingReplaced) return { obstacle: notReady(failing) };
+  if (untried.length > 0) return { obstacle: { type: 'stillStarting' } };
 
   // During a rollout there are more pods than replicas, and those that serve count.
   const readyFirst = [...current, ...older].sort((a, b) => Number(isReady(b)) - Number(isReady(a)));

@@ -4,25 +4,29 @@ import { isDockerNode, isLinuxNode } from '../../api/docker-nodes.ts';
 import type { CoreV1Event, Node, Pod } from '../../api/generated/types.ts';
 import { isPodTerminal } from '../../api/helpers/phase.ts';
 import { parseTime } from '../../api/time.ts';
+import { awaitsInit, canServe, hasApiServer } from '../../cluster/availability.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { allNodes, rackAnnotation } from '../../cluster/config/config.ts';
 import { Flags } from '../../command/flags.ts';
+import type { Clock } from '../../env/clock.ts';
 import { listExportable } from '../../kubectl/export/objects.ts';
 import { globalFlags, Kube } from '../../kubectl/kube.ts';
 import type { KubeObject } from '../../kubectl/object.ts';
+import { messageOf } from '../../lib/errors.ts';
 import type { Assumption, ScenarioNode } from '../scenario.ts';
 import { apiIo } from './api-io.ts';
 import type { RunningPod } from './build-scenario.ts';
-import { InputError } from './input-error.ts';
+import { InputError, UnreadableClusterError } from './input-error.ts';
 import { copyNode, isNodeDown } from './nodes.ts';
 import type { FirstProbeFailures } from './observed-timing.ts';
 import { outermostOwners } from './owners.ts';
 import { ofKind } from './workloads.ts';
 
-/** The configuration tells the racks, and the clock how long a pod has been starting. */
+/** The configuration tells the racks, the clock how long a pod has been starting, and the processes an outage. */
 export type SourceCluster = Pick<Cluster, 'fetch'> & {
   config?: Cluster['config'] | undefined;
-  clock?: { now(): number };
+  clock?: Pick<Clock, 'now'> & Partial<Pick<Clock, 'after'>>;
+  processes?: Cluster['processes'];
 };
 
 export interface ClusterContents {
@@ -36,6 +40,9 @@ export interface ClusterContents {
   runningPods: RunningPod[];
   probeFailures: FirstProbeFailures;
 }
+
+/** Long enough for an election. A partitioned etcd has running processes, and fails requests only after minutes. */
+const firstResponseSeconds = 10;
 
 function firstProbeFailures(events: readonly CoreV1Event[]): FirstProbeFailures {
   const times = new Map<string, number>();
@@ -56,14 +63,43 @@ function runtimeAssumptions(nodes: readonly Node[]): Assumption[] {
   return name && nodes.some(isLinuxNode) ? [{ object: { kind: 'Node', name }, type: 'mixedRuntimes' }] : [];
 }
 
-export async function readCluster(cluster: SourceCluster, signal?: AbortSignal): Promise<ClusterContents> {
-  const io = apiIo(cluster, signal);
+/** Why the API is not served. Requests would find that out only after their retries. */
+function outageOf(cluster: SourceCluster): string | undefined {
+  const { config } = cluster;
+  const processes = cluster.processes?.() ?? [];
+  // The view of a real cluster has no processes.
+  if (!config || processes.length === 0 || canServe({ config, processes: () => processes })) return undefined;
+  if (awaitsInit(processes)) return 'kubeadm init has not set up its control plane';
+  if (!hasApiServer(processes)) return 'no API server is running';
+  return config.etcd ? 'its external etcd is unreachable' : 'etcd has no quorum';
+}
+
+async function listObjects(cluster: SourceCluster, signal?: AbortSignal) {
+  const outage = outageOf(cluster);
+  if (outage) throw new UnreadableClusterError(`the cluster could not be read, because ${outage}`);
+
+  const timeout = new AbortController();
+  const cancelTimeout = cluster.clock?.after?.(firstResponseSeconds * 1000, () => timeout.abort());
+  const io = apiIo(cluster, signal ? AbortSignal.any([signal, timeout.signal]) : timeout.signal);
   const { client } = new Kube(io, new Flags(globalFlags));
-  const [objects, { items: nodeObjects }, { items: events }] = await Promise.all([
-    listExportable(io),
-    client.json<{ items: Node[] }>('/api/v1/nodes'),
-    client.json<{ items: CoreV1Event[] }>('/api/v1/events', { query: { fieldSelector: 'reason=Unhealthy' } }),
-  ]);
+  try {
+    const nodes = await client.json<{ items: Node[] }>('/api/v1/nodes').finally(cancelTimeout);
+    const [objects, events] = await Promise.all([
+      listExportable(io),
+      client.json<{ items: CoreV1Event[] }>('/api/v1/events', { query: { fieldSelector: 'reason=Unhealthy' } }),
+    ]);
+    return { objects, nodeObjects: nodes.items, events: events.items };
+  } catch (cause) {
+    signal?.throwIfAborted();
+    const reason = timeout.signal.aborted
+      ? `no response in ${firstResponseSeconds} s. It may be cut off from etcd, or etcd may have no quorum`
+      : messageOf(cause);
+    throw new UnreadableClusterError(`your objects could not be read from the API server: ${reason}`, { cause });
+  }
+}
+
+export async function readCluster(cluster: SourceCluster, signal?: AbortSignal): Promise<ClusterContents> {
+  const { objects, nodeObjects, events } = await listObjects(cluster, signal);
 
   const racks = new Map((cluster.config ? allNodes(cluster.config) : []).map(({ name, rack }) => [name, rack]));
   const nodes = nodeObjects

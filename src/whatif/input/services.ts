@@ -74,17 +74,25 @@ export function unmodelledService(
 }
 
 /** The budgets that protect no simulated pod. They may still block a real drain, as that of a Job does. */
-export function unmodelledBudgets(objects: readonly KubeObject[], workloads: readonly KubeObject[]): NotModelled[] {
-  function protectsWorkload(budget: KubeObject): boolean {
+export function unmodelledBudgets(
+  objects: readonly KubeObject[],
+  workloads: readonly KubeObject[],
+  others: readonly OtherPods[],
+): NotModelled[] {
+  const simulated = workloads.flatMap((workload) =>
+    podLabelSets(workload).map((labels) => ({ namespace: workload.metadata.namespace, labels })),
+  );
+  return ofKind(objects, 'PodDisruptionBudget').flatMap((budget) => {
     const selector = (budget as unknown as PodDisruptionBudget).spec?.selector;
-    return workloads
-      .filter(({ metadata }) => metadata.namespace === budget.metadata.namespace)
-      .flatMap(podLabelSets)
-      .some((labels) => matches(selector, labels));
-  }
-  return ofKind(objects, 'PodDisruptionBudget')
-    .filter((budget) => budget.metadata.labels?.[addonLabel] === undefined && !protectsWorkload(budget))
-    .map((budget) => ({ object: nameOf(budget), reason: { type: 'selectsNoModelledPods' }, blocksVerdict: false }));
+    const isSelected = ({ namespace, labels }: Omit<OtherPods, 'owner'>) =>
+      namespace === budget.metadata.namespace && matches(selector, labels);
+    if (budget.metadata.labels?.[addonLabel] !== undefined || simulated.some(isSelected)) return [];
+    const workload = others.find(isSelected)?.owner;
+    const reason: NotModelledReason = workload
+      ? { type: 'selectsUnmodelledPods', workload }
+      : { type: 'selectsNoModelledPods' };
+    return { object: nameOf(budget), reason, blocksVerdict: false };
+  });
 }
 
 /** Removes, in place, the addresses that are valid only in the network of the cluster that it was written for. */

@@ -244,6 +244,44 @@ describe('placement', () => {
     expect(placements.size).toBeGreaterThanOrEqual(3);
   });
 
+  /** The sorted nodes of each workload, for seeds 1 to 3. */
+  async function placementsOf(scenario: Scenario): Promise<Record<string, string[]>> {
+    const worlds = [await open(scenario, 1), await open(scenario, 2), await open(scenario, 3)];
+    const bySeed = (app: string) => worlds.map((world) => nodesOf(world, app).sort().join());
+    return Object.fromEntries(scenario.workloads.map(({ name }) => [name, bySeed(name)]));
+  }
+
+  it('tries each node in turn, whatever the light load of other pods, and keeps replicas apart', async () => {
+    const loaded = (name: string) => node(name, { allocatable: { cpu: 1, memoryBytes: 2 ** 30, pods: 100 } });
+    const scenario = scenarioOf([deployment('web'), deployment('db'), deployment('api', { replicas: 2 })], {
+      nodes: [loaded('node-1'), node('node-2'), loaded('node-3')],
+      placement: { web: ['node-2'], db: ['node-2'], api: ['node-1', 'node-2'] },
+    });
+    expect(await placementsOf(scenario)).toEqual({
+      web: ['node-2', 'node-3', 'node-1'],
+      db: ['node-2', 'node-3', 'node-1'],
+      api: ['node-1,node-2', 'node-2,node-3', 'node-1,node-3'],
+    });
+  });
+
+  it('takes turns only among the nodes that a pod may use, and prefers', async () => {
+    const preference = { matchExpressions: [{ key: 'disk', operator: 'Exists' }] };
+    const nodeAffinity = { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 1, preference }] };
+    const scenario = scenarioOf([deployment('web'), deployment('db', { pod: { affinity: { nodeAffinity } } })], {
+      nodes: [node('node-1', { unschedulable: true }), node('node-2'), node('node-3', { labels: { disk: 'ssd' } })],
+    });
+    expect(await placementsOf(scenario)).toEqual({
+      web: ['node-2', 'node-3', 'node-2'],
+      db: ['node-3', 'node-3', 'node-3'],
+    });
+  });
+
+  it('does not fill a node while the scheduler would choose an empty one', async () => {
+    const objects = ['web', 'db'].map((name) => deployment(name, { container: requesting('2') }));
+    const { web, db } = await placementsOf(scenarioOf(objects, { placement: { web: ['node-1'], db: ['node-1'] } }));
+    expect(web?.map((name, index) => name === db?.[index])).toEqual([true, false, false]);
+  });
+
   it("follows the scheduler's configuration", async () => {
     const config = {
       apiVersion: 'kubescheduler.config.k8s.io/v1',

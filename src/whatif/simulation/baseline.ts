@@ -7,6 +7,7 @@ import { controllersFor, setUpControllers } from './controllers.ts';
 import { completeNodes, createObjects } from './create-objects.ts';
 import { emptySnapshot } from './empty-world.ts';
 import { rewindFailingContainers } from './failing-containers.ts';
+import { nodeRotation } from './node-rotation.ts';
 import { Placer } from './placement.ts';
 import { settle, staysHealthy } from './settle.ts';
 import { SimulatedWorld, type Snapshot } from './simulated-world.ts';
@@ -66,6 +67,7 @@ async function deploy(world: SimulatedWorld, scenario: Scenario, seed: number): 
   await simulation.run(registrationMs);
   await completeNodes(world, scenario.nodes);
 
+  world.selectNode = nodeRotation(world, scenario, seed);
   const keepsPlacement = seed === 1 && scenario.workloads.some(({ placement }) => placement?.length);
   if (!keepsPlacement) await world.start('kube-scheduler');
   await createObjects(world, scenario, seed);

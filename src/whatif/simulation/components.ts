@@ -13,6 +13,7 @@ import type { CycleRecord } from '../../env/trace-payloads/scheduling.ts';
 import type { EtcdClient } from '../../etcd/client/types.ts';
 import { startKubelet } from '../../kubelet/index.ts';
 import { startScheduler } from '../../scheduler/index.ts';
+import type { SelectNode } from '../../scheduler/scheduling/algorithm.ts';
 
 const credentialsOf = (plan: ClusterPlan, user: string) => ({ server: apiServerUrl, token: tokenOf(plan, user) });
 
@@ -38,8 +39,8 @@ export function runControllerManager(env: Env, plan: ClusterPlan, controllers: s
   });
 }
 
-export function runScheduler(env: Env, plan: ClusterPlan): Promise<Running> {
-  return startScheduler(env, { ...credentialsOf(plan, 'system:kube-scheduler'), leaderElect: false });
+export function runScheduler(env: Env, plan: ClusterPlan, selectNode?: SelectNode): Promise<Running> {
+  return startScheduler(env, { ...credentialsOf(plan, 'system:kube-scheduler'), leaderElect: false, selectNode });
 }
 
 export function runKubelet(env: Env, plan: ClusterPlan, node: WorkerNode, machine: HollowNode): Promise<Running> {

@@ -24,6 +24,14 @@ import { keyOf, type ObjectName, type ScenarioWorkload } from '../scenario.ts';
 import { clientOf } from './create-objects.ts';
 import type { World } from './world.ts';
 
+export function workloadOf(world: World, pod: Pod): ObjectName {
+  const owner = getControllerOf(pod.metadata);
+  const replicaSet = world.all(replicaSets).find(({ metadata }) => metadata.uid === owner?.uid);
+  const { kind, name } = (replicaSet && getControllerOf(replicaSet.metadata)) ??
+    owner ?? { ...pod.metadata, kind: 'Pod' };
+  return { kind, name, namespace: pod.metadata.namespace };
+}
+
 export class Placer {
   readonly #world: World;
   readonly #client: RestClient;
@@ -53,7 +61,7 @@ export class Placer {
   }
 
   #takeNode(pod: Pod): string | undefined {
-    const workload = this.#workloadOf(pod);
+    const workload = workloadOf(this.#world, pod);
     const vacant = this.#vacant.get(keyOf(workload)) ?? [];
     // The kubelet would reject a pod whose node affinity does not match. It also gives a daemon its own node.
     const suits = (name: string | undefined) => {
@@ -72,14 +80,6 @@ export class Placer {
       .all(statefulSets)
       .find((each) => each.metadata.name === setName && each.metadata.namespace === metadata.namespace);
     return Number(metadata.name.slice(setName.length + 1)) - (set?.spec.ordinals?.start ?? 0);
-  }
-
-  #workloadOf(pod: Pod): ObjectName {
-    const owner = getControllerOf(pod.metadata);
-    const replicaSet = this.#world.all(replicaSets).find(({ metadata }) => metadata.uid === owner?.uid);
-    const { kind, name } = (replicaSet && getControllerOf(replicaSet.metadata)) ??
-      owner ?? { ...pod.metadata, kind: 'Pod' };
-    return { kind, name, namespace: pod.metadata.namespace };
   }
 
   /** False if it has to wait for a claim to be created. */

@@ -14,6 +14,7 @@ import { withSeed } from '../../env/seeded-topics.ts';
 import { Simulation } from '../../env/simulated/simulation.ts';
 import { silentTrace } from '../../env/trace.ts';
 import type { CycleRecord } from '../../env/trace-payloads/scheduling.ts';
+import type { SelectNode } from '../../scheduler/scheduling/algorithm.ts';
 import { failedCyclesTrace, runApiServer, runControllerManager, runKubelet, runScheduler } from './components.ts';
 import { WorldNetwork } from './network.ts';
 import { Store, type StoredObject } from './store.ts';
@@ -41,6 +42,8 @@ export class SimulatedWorld implements World {
   readonly simulation: Simulation;
   readonly fetch: World['fetch'];
   readonly faults = { kill: (name: string) => this.#kill(name), start: (name: string) => void this.#start(name) };
+  /** For a scheduler that starts later. Experiments leave it unset, as a replay's scheduler has none. */
+  selectNode: SelectNode | undefined;
   readonly #options: WorldOptions;
   readonly #plan: ClusterPlan;
   readonly #processes: { name: string; role: ProcessRole }[];
@@ -168,7 +171,7 @@ export class SimulatedWorld implements World {
       case 'kube-controller-manager':
         return runControllerManager(env, this.#plan, this.#options.controllers);
       case 'kube-scheduler':
-        return runScheduler(env, this.#plan);
+        return runScheduler(env, this.#plan, this.selectNode);
       case 'node':
         return this.#launchNode(env);
     }

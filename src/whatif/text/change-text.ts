@@ -20,7 +20,8 @@ export function transitionText({ before, after }: Change): string {
 }
 
 /** "Since the previous run, 3 cells got better and 1 cell got worse." */
-function changeSummaryText({ changes }: Comparison): string {
+function changeSummaryText({ changes, movedCells }: Comparison): string {
+  if (changes.length === 0 && movedCells > 0) return 'No cell got better or worse since the previous run.';
   if (changes.length === 0) return 'No cell has changed since the previous run.';
   const better = changes.filter(({ direction }) => direction === 'better').length;
   const worse = changes.length - better;
@@ -38,9 +39,13 @@ function rowItems(rows: readonly Disruption[][]): string[] {
 }
 
 /** Why cells may differ although nothing was edited. */
-function otherDifferences({ changes, seeds, changedTimings }: Comparison): string[] {
-  if (changes.length === 0) return [];
+function otherDifferences({ changes, movedCells, seeds, changedTimings, hasOtherNodes }: Comparison): string[] {
   const sentences = [];
+  if (hasOtherNodes) sentences.push('That run had other nodes, which alone can change cells.');
+  if (movedCells > 0) {
+    sentences.push(`Not counted: ${pluralize(movedCells, 'cell')} whose change depends on which node has the pods.`);
+  }
+  if (changes.length === 0) return sentences;
   if (seeds.before !== seeds.after) {
     sentences.push(
       `That run had ${pluralize(seeds.before, 'seed')} and this one ${seeds.after}, which alone can change cells.`,

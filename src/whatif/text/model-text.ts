@@ -96,7 +96,9 @@ export function reasonText(reason: NotModelledReason, count = 1): string {
     case 'notReady':
       if (!reason.pod)
         return `${Its} pods were not created, perhaps because an admission webhook or policy rejects them.`;
-      return `Pod ${reason.pod} is not ready${reason.reason ? ` (${reason.reason})` : ''}, and a simulated container would hide that.`;
+      return `Pod ${reason.pod} is not ready${reason.reason ? ` (${reason.reason})` : ''}, and a simulated container would hide that. Run again once it is ready.`;
+    case 'stillStarting':
+      return `${Its} new pods are still starting, and none has been ready yet. Wait and run again.`;
     case 'customScheduler':
       return `${Its} scheduler, ${reason.schedulerName}, does not run in the simulation.`;
     case 'extendedResource':

@@ -132,18 +132,29 @@ describe('renderReport', () => {
   });
 
   it('shows what changed, but only for the same application', () => {
-    const after = reportOf(['web'], [row([loseNode(1)], [web, cell()], [deploymentNamed('web'), cell()])]);
+    const rows = [row([loseNode(1)], [web, cell()], [deploymentNamed('web'), cell()])];
+    const after = reportOf(['web'], rows, { source: 'cluster' });
     const text = unwrapped(renderReport(after, { previous: small }));
     expect(text).toContain(
       '1 cell got better. - No longer tried: Rollout of Deployment web. - Better: Lose node-1, Service web: was down 357 s, now reduced',
     );
-    expect(renderReport(after, { previous: reportOf(['other'], []) })).not.toContain('previous run');
+    expect(renderReport(after, { previous: reportOf(['other'], [], { source: 'cluster' }) })).not.toContain(
+      'previous run',
+    );
   });
 
   it('says when more seeds may be what changed a cell', () => {
     const previous = reportOf(['web'], [row([loseNode(1)])], { seeds: 1 });
     const text = unwrapped(renderReport(reportOf(['web'], [row([loseNode(1)], [web, down(7)])]), { previous }));
     expect(text).toContain('1 cell got worse. - That run had 1 seed and this one 3');
+  });
+
+  it('says when the nodes differ, and when cells only follow the placement', () => {
+    const previous = reportOf(['web'], [row([loseNode(1)], [web, down(7)]), row([loseNode(2)])]);
+    const rows = [row([loseNode(1)]), row([loseNode(2)], [web, down(7)])];
+    const text = unwrapped(renderReport(reportOf(['web'], rows, { nodes: ['node-1', 'node-2'] }), { previous }));
+    expect(text).toContain('No cell got better or worse since the previous run. - That run had other nodes');
+    expect(text).toContain('Not counted: 2 cells');
   });
 
   it('states the budget for pairs, and shows those that add harm', () => {

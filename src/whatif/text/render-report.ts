@@ -3,7 +3,7 @@
 import { formatList } from '../../explain/explanation.ts';
 import { groupBy } from '../../lib/group-by.ts';
 import type { Cause } from '../causes/cause.ts';
-import { compareReports, isSameApplication } from '../compare.ts';
+import { areComparable, compareReports } from '../compare.ts';
 import type { Cell, Report } from '../report.ts';
 import { type BadCell, badCells, isDownOrStuck } from './bad-cells.ts';
 import { causeText, fieldText } from './cause-text.ts';
@@ -16,7 +16,7 @@ import { coverageText, summaryText, summaryTone } from './summary-text.ts';
 import { listItem, paragraph, type Screen, type Style, section, separated } from './terminal-text.ts';
 
 export interface RenderOptions {
-  /** An earlier report, to show what changed. It is ignored if it is of another application. */
+  /** An earlier report, to show what changed. It is ignored if it is of another application or source. */
   previous?: Report;
   columns?: number;
   color?: boolean;
@@ -106,7 +106,7 @@ export function renderReport(report: Report, options: RenderOptions = {}): strin
     section('What decided it', causeLines(bad, screen), screen),
     ...[assumptionList(report), ...notModelledLists(report)].map((list) => noteLines(list, screen)),
     section('The model', model, screen),
-    previous && isSameApplication(previous, report) ? changeLines(previous, report, screen) : [],
+    previous && areComparable(previous, report) ? changeLines(previous, report, screen) : [],
     ending,
   ]);
   return `${lines.join('\n')}\n`;

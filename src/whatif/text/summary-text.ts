@@ -77,6 +77,8 @@ export function summaryText(report: Report): string {
     const count = pluralize(omitted.length, report.accepted ? 'other object' : 'object');
     sentences.push(`This says nothing about ${count} that could not be modelled.`);
   }
+  const starting = omitted.filter(({ reason }) => reason.type === 'stillStarting').map(({ object }) => object);
+  sentences.push(...clause(starting, 'is', 'are').map((text) => `${text} still starting: wait and run again.`));
   return sentences.join(' ');
 }
 
