@@ -1,6 +1,7 @@
 <!-- The live diagram of the cluster. -->
 <script lang="ts">
   import { addonNamespaces } from '../../../addons/system-namespaces.ts';
+  import { rackAnnotation } from '../../../cluster/config/config.ts';
   import type { Chip } from '../../common/chip.ts';
   import { useFeatures } from '../../state/features.ts';
   import type { AddonObjects } from './addon-objects.svelte.ts';
@@ -97,7 +98,9 @@
     return selection.highlightedPods;
   });
 
-  const hasRacks = $derived(connection.cluster?.config.racks !== undefined);
+  const replayRackOf = (name: string) => lists.nodes.get(undefined, name)?.metadata.annotations?.[rackAnnotation];
+  const hasRackNetwork = $derived(connection.cluster?.config.racks !== undefined);
+  const hasRacks = $derived(hasRackNetwork || nodeNames.some(replayRackOf));
 
   /**
    * With few Services, all their endpoint links are drawn. With many, or among the cables of racks, only the selected
@@ -108,7 +111,10 @@
     const selected = services.filter(({ key }) => chosen?.kind === 'Service' && chosen.key === `Service ${key}`);
     const withEndpoints = services.filter(({ endpoints }) => endpoints.length > 0);
     const drawsAll =
-      selected.length === 0 && withEndpoints.length <= maxLinkedServices && geometry.width >= stackedWidth && !hasRacks;
+      selected.length === 0 &&
+      withEndpoints.length <= maxLinkedServices &&
+      geometry.width >= stackedWidth &&
+      !hasRackNetwork;
     return drawsAll ? withEndpoints : selected;
   });
   let isolation = $state.raw<typeof import('../../../explain/diagnose/network/isolation.ts')>();
@@ -152,7 +158,7 @@
 
   const isLoading = $derived(connection.processes.length === 0 && !(layout.window && lists.serving));
   const subject = $derived(layout.inLesson ? layout.subject : undefined);
-  const unracked = $derived(nodeNames.filter((name) => !faults.rackOf(name)));
+  const unracked = $derived(nodeNames.filter((name) => !faults.rackOf(name) && !replayRackOf(name)));
   /** A row holds all racks, or up to four nodes. */
   const rows = $derived(hasRacks ? 1 + unracked.length : Math.ceil(nodeNames.length / maxNodesPerRow) || 1);
 
@@ -220,8 +226,12 @@
             {#if waiting.blocks.length === 0}<p class="text-caption">Pods wait here for a node.</p>{/if}
           </div>
         </div>
-        {#if hasRacks}
+        {#if hasRackNetwork}
           {#await import('./Racks.svelte') then { default: Racks }}<Racks {card} {geometry} />{/await}
+        {:else if hasRacks}
+          {#await import('./ReplayRacks.svelte') then { default: ReplayRacks }}
+            <ReplayRacks names={nodeNames} rackOf={replayRackOf} {card} />
+          {/await}
         {/if}
         {#each unracked as name (name)}{@render card(name)}{/each}
       </div>

@@ -329,6 +329,12 @@
     color: var(--ink-3);
   }
 
+  /* above the endpoint links */
+  .empty .btn {
+    position: relative;
+    z-index: 2;
+  }
+
   .foot {
     width: fit-content;
     padding: 1px 10px 0;

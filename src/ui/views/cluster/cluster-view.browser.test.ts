@@ -1,5 +1,6 @@
 import { beforeEach, expect, test } from 'vitest';
 import { page } from 'vitest/browser';
+import { rackAnnotation } from '../../../cluster/config/config.ts';
 import { choose, openReady } from '../../testing/open-page.ts';
 import { fillKinds, fillPods } from '../../testing/populate.ts';
 
@@ -15,6 +16,16 @@ test('every commonly applied kind is listed, searchable and can be opened', asyn
   await expect.element(screen.getByRole('button', { name: /^sts db/ })).not.toBeInTheDocument();
   await screen.getByRole('button', { name: /^ing shop/ }).click();
   await expect.element(screen.getByRole('heading', { name: 'shop' })).toBeVisible();
+});
+
+test("a replay's nodes are grouped by the racks that they stand in for", async () => {
+  const { screen, cluster } = await openReady();
+  cluster.put('nodes', { metadata: { name: 'node-1', annotations: { [rackAnnotation]: 'rack-a' } } });
+  cluster.put('nodes', { metadata: { name: 'node-2', annotations: { [rackAnnotation]: 'rack-b' } } });
+  const rack = (name: string) => screen.getByRole('region', { name: `Rack ${name}` });
+  await expect.element(rack('rack-a').getByRole('button', { name: /^node-1/ })).toBeVisible();
+  await expect.element(rack('rack-b').getByRole('button', { name: /^node-2/ })).toBeVisible();
+  expect(screen.getByRole('button', { name: /^node-1/ }).elements()).toHaveLength(1);
 });
 
 test('opening the inspector moves nothing in the cluster view', async () => {
