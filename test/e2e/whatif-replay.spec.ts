@@ -71,6 +71,64 @@ test('a replay that may hold an edit is not deleted', async ({ page, context }) 
   }
 });
 
+test('a replay steps to the recovery, ends, and lets its deciding field be edited', async ({ page, context }) => {
+  test.setTimeout(240_000);
+  await openPage(page);
+  await apply(page, manifest);
+  await waitFor(page, 'get pods', (stdout) => stdout.includes('1/1'));
+  await shell(page, 'whatif --seeds=1 --startup=20s');
+  const opening = context.waitForEvent('page');
+  await shell(page, 'whatif replay 1');
+  const replay = await opening;
+  const banner = replay.getByRole('region', { name: 'Replay', exact: true });
+  const button = (name: string) => banner.getByRole('button', { name });
+  await patiently(banner).toContainText('Paused just before the disruption');
+
+  await replay.setViewportSize({ width: 683, height: 340 });
+  for (const name of ['Inject and step', 'Edit the deciding field', 'Details', 'Table', 'Leave'])
+    await expect(button(name)).toBeInViewport({ ratio: 0.9 });
+  await replay.setViewportSize({ width: 1366, height: 680 });
+
+  await button('Inject and step').click();
+  await expect(banner).toContainText('1 of 1 pod working');
+  async function stepUntil(text: RegExp) {
+    await expect(async () => {
+      const canStep = await button('Next step').isEnabled();
+      if (canStep && !text.test((await banner.textContent()) ?? '')) await button('Next step').click();
+      await expect(banner).toContainText(text, { timeout: 300 });
+    }).toPass({ intervals: [0], timeout: 60_000 });
+  }
+  await stepUntil(/After 2\d s,\s+Service web is up:\s+1 of 1 pod working\.\s+Pod web-\S+ began to serve/);
+  await stepUntil(/Finished\.\s+Measured: down (19|2\d) s, dead traffic \d+ s\.\s+The table: down 2\d s/);
+  await expect(button('Next step')).toBeDisabled();
+
+  const scaling = ok(replay, 'scale deployment web --replicas=3');
+  await expect(banner).toContainText('Your change is waiting, because the cluster is paused');
+  await button('Resume').click();
+  await scaling;
+
+  await button('Start over').click();
+  await patiently(banner).toContainText('Paused just before the disruption');
+  const dialog = replay.getByRole('dialog', { name: 'What if…' });
+  await button('Table').click();
+  await expect(dialog.getByRole('grid')).toBeVisible();
+  // The notice would appear once the dialog has read the cluster.
+  await shell(replay, 'kubectl get all; sleep 2');
+  await expect(dialog).not.toContainText('have changed since');
+  await replay.keyboard.press('Escape');
+
+  await button('Edit the deciding field').click();
+  await expect(replay.locator('.monaco-editor.focused')).toContainText('replicas: 1');
+  await replay.keyboard.press('End');
+  await replay.keyboard.press('Backspace');
+  await replay.keyboard.type('2');
+  await replay.keyboard.press('ControlOrMeta+Enter');
+  await expect(banner).toContainText('Running, without the disruption so far');
+  await waitFor(replay, 'get deployment web', (stdout) => stdout.includes('2/2'));
+  await button('Table').click();
+  await expect(dialog).toContainText('have changed since');
+});
+
 test('a lost node is replayed in a new tab, step by step', async ({ page, context }) => {
   test.setTimeout(240_000);
   await openPage(page);

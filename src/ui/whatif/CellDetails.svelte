@@ -4,6 +4,7 @@
   import type { Run, WhatIfHost } from '../../whatif/host.ts';
   import { transitionText } from '../../whatif/text/change-text.ts';
   import { disruptionsText, markAccepted, objectText } from '../../whatif/text/names.ts';
+  import { shownCauses } from '../../whatif/text/shown-causes.ts';
   import { useFeatures } from '../state/features.ts';
   import CauseCard from './CauseCard.svelte';
   import { figuresOf, meanings, stateText } from './details.ts';
@@ -54,7 +55,7 @@
   {/if}
   {#if outcome}
     <ReplayButton {host} request={{ disruptions, column: column.key }} />
-    {#each outcome.causes as cause, i (i)}
+    {#each shownCauses(outcome) as cause, i (i)}
       <CauseCard
         {cause}
         heading={i === 0 ? 'What decided it' : 'Also'}

@@ -197,6 +197,21 @@
     }
   }
 
+  @media (max-height: 480px) {
+    .result {
+      padding-top: 0;
+      border-top: 0;
+    }
+
+    .main {
+      gap: 4px;
+    }
+
+    h3 {
+      font-size: var(--t-m);
+    }
+  }
+
   @media (min-width: 900px) and (min-height: 560px) {
     .result {
       flex: 1;

@@ -6,6 +6,8 @@
   import { deadTrafficText, seedsText } from '../../whatif/text/cell-text.ts';
   import { changeText } from '../../whatif/text/change-text.ts';
   import { labelsFor, markAccepted } from '../../whatif/text/names.ts';
+  import { counted } from '../common/counted.ts';
+  import Icon from '../common/Icon.svelte';
   import { stateText } from './details.ts';
   import DisruptionLabel from './DisruptionLabel.svelte';
   import { cellAfterKey, findCell, type Grid, type GridCell, groupRows } from './grid.ts';
@@ -30,6 +32,41 @@
   let scroller: HTMLElement;
   let headerHeight = $state(0);
   let rowHeaderWidth = $state(0);
+
+  let scrollerWidth = $state(0);
+  let tableWidth = $state(0);
+  /** The columns that are not wholly in view. */
+  let hidden = $state({ left: 0, right: 0 });
+
+  /** A column that lacks no more pixels than this counts as visible. */
+  const tolerance = 6;
+
+  const columnHeaders = () => [...scroller.querySelectorAll<HTMLElement>('thead th:not(.corner)')];
+
+  function countHidden() {
+    const start = scroller.scrollLeft + rowHeaderWidth - tolerance;
+    const end = scroller.scrollLeft + scroller.clientWidth + tolerance;
+    const headers = columnHeaders();
+    hidden = {
+      left: headers.filter(({ offsetLeft }) => offsetLeft < start).length,
+      right: headers.filter(({ offsetLeft, offsetWidth }) => offsetLeft + offsetWidth > end).length,
+    };
+  }
+
+  $effect(() => {
+    void [grid, scrollerWidth, tableWidth];
+    countHidden();
+  });
+
+  /** Brings the nearest hidden column to the near edge, so that none is passed over. */
+  function scrollColumns(direction: 'left' | 'right') {
+    const headers = columnHeaders();
+    const header = direction === 'left' ? headers[hidden.left - 1] : headers.at(-hidden.right);
+    if (!header) return;
+    const { offsetLeft, offsetWidth } = header;
+    scroller.scrollLeft =
+      direction === 'left' ? offsetLeft + offsetWidth - scroller.clientWidth : offsetLeft - rowHeaderWidth;
+  }
 
   const elementOf = ({ id }: GridCell) => scroller.querySelector<HTMLElement>(`[data-cell="${CSS.escape(id)}"]`);
 
@@ -62,14 +99,36 @@
   }
 </script>
 
+{#if tableWidth > scrollerWidth + tolerance}
+  <!-- The arrow keys reach every column, so these are no tab stops. -->
+  <p class="more hstack">
+    {#if hidden.left > 0}
+      <button type="button" class="link-btn earlier hstack" tabindex="-1" onclick={() => scrollColumns('left')}>
+        <Icon name="chevron" size={12} />{counted(hidden.left, 'earlier column')}
+      </button>
+    {/if}
+    {#if hidden.right > 0}
+      <button type="button" class="link-btn later hstack" tabindex="-1" onclick={() => scrollColumns('right')}>
+        {counted(hidden.right, 'more column')}<Icon name="chevron" size={12} />
+      </button>
+    {/if}
+  </p>
+{/if}
 <!-- Without the tabindex, Firefox would make the scrolling area a second tab stop. -->
 <div
   class="scroller scroll"
   tabindex="-1"
   style:scroll-padding="{headerHeight}px 0 0 {rowHeaderWidth}px"
   bind:this={scroller}
+  bind:clientWidth={scrollerWidth}
+  onscroll={countHidden}
 >
-  <table role="grid" aria-label="Disruptions against Services and workloads" aria-readonly="true">
+  <table
+    role="grid"
+    aria-label="Disruptions against Services and workloads"
+    aria-readonly="true"
+    bind:offsetWidth={tableWidth}
+  >
     <thead bind:offsetHeight={headerHeight}>
       <tr>
         <th scope="col" class="row-header corner label" bind:offsetWidth={rowHeaderWidth}>Disruption</th>
@@ -127,6 +186,25 @@
 </div>
 
 <style>
+  .more {
+    flex: none;
+    min-height: 24px;
+    margin-block: -6px;
+  }
+
+  .more button {
+    gap: 3px;
+    min-height: 24px;
+  }
+
+  .earlier :global(svg) {
+    rotate: 180deg;
+  }
+
+  .later {
+    margin-left: auto;
+  }
+
   .scroller {
     position: relative;
     max-height: calc(75dvh / var(--size));

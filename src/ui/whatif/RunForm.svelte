@@ -16,6 +16,9 @@
   /** After a run, the preview is of that run's namespace, and another may have workloads. */
   const isEmpty = $derived(!session.host.run && preview !== undefined && 'refusal' in preview && preview.isEmpty);
 
+  const hasResult = $derived(session.host.run !== undefined);
+  let showsOptions = $state(false);
+
   const namespaces = $derived.by(() => {
     const own = lists.namespaces.allNow.map(({ metadata }) => metadata.name ?? '');
     const names = own.filter((name) => !isSystemNamespace(name));
@@ -35,7 +38,12 @@
   }
 </script>
 
-<form class="wrap-row text-secondary" onsubmit={submit}>
+<form
+  class="wrap-row text-secondary"
+  class:folded={hasResult && !showsOptions}
+  onsubmit={submit}
+  oninvalidcapture={() => (showsOptions = true)}
+>
   <!-- One element for both actions, so that it keeps the focus. -->
   <button
     type={isRunning ? 'button' : 'submit'}
@@ -64,6 +72,16 @@
       {/if}
     </div>
   {:else}
+    {#if hasResult}
+      <button
+        type="button"
+        class="link-btn toggle"
+        aria-expanded={showsOptions}
+        onclick={() => (showsOptions = !showsOptions)}
+      >
+        Options<Icon name={showsOptions ? 'down' : 'chevron'} size={12} />
+      </button>
+    {/if}
     <label>
       Faults
       <select class="field" bind:value={options.faults}>
@@ -106,7 +124,7 @@
     gap: 8px 16px;
   }
 
-  button {
+  .btn {
     min-width: 100px;
   }
 
@@ -135,5 +153,29 @@
   progress {
     width: min(100%, 320px);
     accent-color: var(--accent);
+  }
+
+  .toggle {
+    display: none;
+    align-items: center;
+    gap: 3px;
+    min-height: 24px;
+  }
+
+  /* In a low window the options give their room to the result, and what remains moves up beside the dialog's title. */
+  @media (max-height: 480px) {
+    .toggle {
+      display: flex;
+    }
+
+    .folded :global(label) {
+      display: none;
+    }
+  }
+
+  @media (min-width: 561px) and (max-height: 480px) {
+    form:has(.toggle) {
+      margin: -36px 40px 0 120px;
+    }
   }
 </style>

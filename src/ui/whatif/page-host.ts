@@ -6,7 +6,7 @@ import type { OpenedReplay, ReplayRequest, Run, WhatIfHost } from '../../whatif/
 import type { Features } from '../state/features.ts';
 import { isFigure } from '../state/figure-mode.ts';
 import { openPagePool } from './page-pool.ts';
-import { readStoredRun, storeRun } from './stored-run.ts';
+import { readStoredRun, type StoredRun, storeRun } from './stored-run.ts';
 
 type Dependencies = Pick<Features, 'connection' | 'files' | 'layout'>;
 
@@ -17,7 +17,7 @@ export class PageHost implements WhatIfHost {
   readonly #page: Dependencies;
   /** A figure and a view of a real cluster have none, and keep the last run only in memory. */
   readonly #sandboxId: string | undefined;
-  #run: Run | undefined;
+  #run: StoredRun | undefined;
   #isStored = true;
   #loading: Promise<void> | undefined;
   #notify: (() => void) | undefined;
@@ -33,7 +33,7 @@ export class PageHost implements WhatIfHost {
   }
 
   /** Reactive: the last run. A stored one appears when `lastRun` has read it. */
-  get run(): Run | undefined {
+  get run(): StoredRun | undefined {
     this.#track();
     return this.#run;
   }

@@ -15,6 +15,7 @@ import { announce } from '../common/announce.ts';
 import { sentenceOf } from '../sandboxes/format.ts';
 import type { Features } from '../state/features.ts';
 import { type PageHost, pageHostOf } from './page-host.ts';
+import { readProgress } from './replay/stored-replay.ts';
 
 type Dependencies = Pick<Features, 'commands' | 'connection' | 'files' | 'layout'>;
 
@@ -55,8 +56,12 @@ export class WhatIfSession {
   /** Whether the cluster's objects or nodes have changed since the run that is shown. */
   get isOutOfDate(): boolean {
     const { preview } = this;
-    const scenario = this.host.run?.scenario;
+    const { run } = this.host;
+    const scenario = run?.scenario;
     if (!preview || 'failure' in preview || scenario?.source !== 'cluster') return false;
+    // A replay has the simulation's copies of the nodes and objects, which always differ from the originals.
+    const replay = run?.isInherited ? readProgress() : undefined;
+    if (replay) return replay.isChanged;
     return 'refusal' in preview || !hasSameInput(scenario, preview.scenario);
   }
 

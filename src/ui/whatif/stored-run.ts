@@ -4,13 +4,18 @@ import { whatIfDiskOf } from '../../cluster/storage/names.ts';
 import { openIndexedDbDisk, readIndexedDbDisk } from '../../env/worker/indexeddb-disk.ts';
 import type { Run } from '../../whatif/host.ts';
 
+export interface StoredRun extends Run {
+  /** This sandbox is a replay of one of the run's cells, so the run tested another cluster. */
+  isInherited?: boolean;
+}
+
 const blobName = 'last-run';
 
 /** Increase it when an older `Run` can no longer be shown, and list it in docs/contributing/storage-formats.md. */
 const format = 1;
 
 /** Undefined if there is none, or if it is unreadable, fails the disk's checksum or has another format. */
-export async function readStoredRun(sandboxId: string): Promise<Run | undefined> {
+export async function readStoredRun(sandboxId: string): Promise<StoredRun | undefined> {
   try {
     const disk = await readIndexedDbDisk(whatIfDiskOf(sandboxId));
     const bytes = await disk.get(blobName);

@@ -5,7 +5,7 @@ import { serviceNamed } from '../../whatif/testing/reports.ts';
 import { examMode } from '../state/exam-mode.svelte.ts';
 import { openReady } from '../testing/open-page.ts';
 import { pageHostOf } from './page-host.ts';
-import { down, reduced, runOf, webDeployment, webService } from './testing/runs.ts';
+import { down, lostEndpoint, reduced, runOf, webDeployment, webService } from './testing/runs.ts';
 
 beforeEach(() => page.viewport(1440, 900));
 
@@ -36,6 +36,30 @@ test('a cell names its deciding field, leads to the object, and is still selecte
   expect(workspace.selection.current).toMatchObject({ kind: 'Deployment', name: 'web', fieldPath: 'spec.replicas' });
   await open();
   await expect.element(details).toHaveTextContent('Service web: × down 42 s');
+});
+
+test('a cell with dead traffic has the causes that the terminal gives it', async () => {
+  const { dialog, details } = await openWith(runOf({ 'Lose node-1': { [webService]: lostEndpoint } }));
+  await dialog.getByRole('gridcell', { name: /^reduced/ }).click();
+  await expect.element(details).toHaveTextContent('--node-monitor-grace-period');
+  await expect.element(details).not.toHaveTextContent('tolerations');
+});
+
+test('a narrow table says how many columns are out of sight, and scrolls to them', async () => {
+  const { dialog } = await openWith(failing);
+  expect(dialog.getByRole('button', { name: /column/ }).elements()).toEqual([]);
+  await page.viewport(390, 844);
+  await dialog.getByRole('button', { name: '2 more columns' }).click();
+  await expect.element(dialog.getByRole('button', { name: '2 earlier columns' })).toBeVisible();
+  await expect.element(dialog.getByRole('columnheader', { name: 'Deployment web' })).toBeInViewport({ ratio: 0.9 });
+});
+
+test('at 200 % zoom the first rows are in view, and the options are one click away', async () => {
+  const { dialog } = await openWith(failing);
+  await page.viewport(683, 340);
+  await expect.element(dialog.getByRole('rowheader', { name: 'Delete a pod of web' })).toBeInViewport({ ratio: 0.9 });
+  await dialog.getByRole('button', { name: 'Options' }).click();
+  await expect.element(dialog.getByLabelText('Seeds')).toBeVisible();
 });
 
 test('the table is one tab stop, and the details follow the arrow keys', async () => {

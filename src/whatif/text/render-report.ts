@@ -2,16 +2,16 @@
 
 import { formatList } from '../../explain/explanation.ts';
 import { groupBy } from '../../lib/group-by.ts';
-import type { Cause } from '../causes/cause.ts';
 import { areComparable, compareReports } from '../compare.ts';
-import type { Cell, Report } from '../report.ts';
-import { type BadCell, badCells, isDownOrStuck } from './bad-cells.ts';
+import type { Report } from '../report.ts';
+import { type BadCell, badCells } from './bad-cells.ts';
 import { causeText, fieldText } from './cause-text.ts';
 import { comparisonText, transitionText } from './change-text.ts';
 import { modelText } from './model-text.ts';
 import { labelsFor } from './names.ts';
 import { assumptionList, type NoteList, notModelledLists } from './notes.ts';
 import { renderTables } from './report-tables.ts';
+import { shownCauses } from './shown-causes.ts';
 import { coverageText, summaryText, summaryTone } from './summary-text.ts';
 import { listItem, paragraph, type Screen, type Style, section, separated } from './terminal-text.ts';
 
@@ -39,18 +39,6 @@ function rangesText(ascending: readonly number[]): string {
     else ranges.push({ first: number, last: number });
   }
   return ranges.map(({ first, last }) => (first === last ? `${first}` : `${first}-${last}`)).join(', ');
-}
-
-const deadTrafficCauses: readonly Cause['type'][] = [
-  'nodeFailureDetection',
-  'noReadinessProbe',
-  'publishNotReadyAddresses',
-];
-
-/** A reduced cell is numbered for its dead traffic, so what delayed its new pods is left out. */
-function shownCauses(cell: Cell): Cause[] {
-  if (isDownOrStuck(cell)) return cell.causes;
-  return cell.causes.filter(({ type }, index) => index === 0 || deadTrafficCauses.includes(type));
 }
 
 /** Each explanation once, under the fields and the cells that it applies to. */

@@ -1,12 +1,14 @@
 <!-- Says what a replay is about and how far it has come, and has its buttons. -->
 <script lang="ts">
   import { untrack } from 'svelte';
+  import type { Cause } from '../../../whatif/causes/cause.ts';
   import { announce } from '../../common/announce.ts';
   import Icon from '../../common/Icon.svelte';
   import NamedText from '../../common/NamedText.svelte';
   import { useFeatures } from '../../state/features.ts';
   import { describeReplay } from './describe.ts';
   import { leaveReplay } from './leave-replay.ts';
+  import { editField } from './manifest.ts';
   import type { ReplayPlan } from './plan.ts';
   import ReplayDetails from './ReplayDetails.svelte';
   import ReplayStatus from './ReplayStatus.svelte';
@@ -24,7 +26,7 @@
   // svelte-ignore state_referenced_locally
   const session = new ReplaySession(plan, progress, features);
   const words = $derived(describeReplay(plan));
-  const decidingField = $derived(words.causes.find(({ hasField }) => hasField)?.field);
+  const deciding = $derived(words.causes[0]);
   const detailsId = $props.id();
   let showsDetails = $state(false);
 
@@ -38,15 +40,29 @@
     announce(`Replay: ${words.disruption}. The cluster is paused just before the disruption.`);
   });
 
+  const edit = (cause: Cause) => editField(features, plan, cause);
+
   // Rejects only if the user chooses to stay.
   const leave = () => leaveReplay(features).catch(() => {});
 </script>
 
 <section class="banner sized replay" aria-label="Replay">
   <p class="subject">
-    <strong>Replay: <NamedText text={words.disruption} />.</strong>
+    <strong class="title">Replay: <NamedText text={words.disruption} />.</strong>
     Predicted for <NamedText text={words.object} />: <strong>{words.prediction}</strong>.
-    {#if decidingField}Deciding field: <code translate="no">{decidingField}</code>{/if}
+    {#if deciding?.withoutField}
+      {deciding.withoutField}
+    {:else if deciding}
+      Deciding field: <code translate="no">{deciding.field}</code>
+      <button
+        type="button"
+        class="link-btn edit"
+        aria-label="Edit the deciding field"
+        onclick={() => edit(deciding.cause)}
+      >
+        Edit
+      </button>
+    {/if}
   </p>
   <p class="links">
     <span class="model">Containers are simulated.</span>
@@ -78,23 +94,26 @@
           </button>
         {/if}
       {:else if session.stage === 'running'}
-        {@const { paused } = stepping.conductor}
+        {@const steps = stepping.conductor.paused || session.skipping === 'toStep'}
+        {@const isWaiting = session.skipping !== undefined || clock.forwarding || stepping.predicting}
+        {@const isAvailable = !isWaiting && !session.isFinished}
+        <!-- With `disabled` it would lose the focus at every wait. -->
         <button
           type="button"
           class="btn"
-          class:primary={paused}
-          title={paused ? 'Run the next step, or fast-forward to it' : 'Fast-forward until a component acts'}
-          disabled={clock.forwarding || (paused && stepping.predicting)}
-          onclick={() => session.advance()}
+          class:primary={steps && isAvailable}
+          title={steps ? 'Run the next step, or fast-forward to it' : 'Fast-forward until something happens'}
+          aria-disabled={!isAvailable}
+          onclick={() => isAvailable && session.advance()}
         >
-          <Icon name={paused ? 'step' : 'forward'} size={14} />{paused ? 'Next step' : 'Skip the wait'}
+          <Icon name={steps ? 'step' : 'forward'} size={14} />{steps ? 'Next step' : 'Skip the wait'}
         </button>
       {/if}
       {#if session.stage === 'running' || session.stage === 'interrupted' || session.differs}
         <button
           type="button"
           class="btn"
-          class:primary={session.stage === 'interrupted'}
+          class:primary={session.stage === 'interrupted' || session.isFinished}
           disabled={session.isBusy}
           onclick={() => session.startOver()}
         >
@@ -105,7 +124,7 @@
   {/if}
   {#if session.error}<p class="error" role="alert"><Icon name="warning" size={14} />{session.error}</p>{/if}
   <div class="details" id={detailsId} hidden={!showsDetails}>
-    {#if showsDetails}<ReplayDetails {words} {onend} />{/if}
+    {#if showsDetails}<ReplayDetails {words} onedit={edit} {onend} />{/if}
   </div>
 </section>
 
@@ -138,7 +157,7 @@
     color: var(--ink-2);
   }
 
-  .link-btn,
+  .links .link-btn,
   .error {
     display: flex;
     align-items: center;
@@ -150,6 +169,17 @@
     flex-wrap: wrap;
     justify-content: end;
     gap: 6px;
+  }
+
+  .edit {
+    text-decoration: underline;
+  }
+
+  .btn[aria-disabled='true'] {
+    border-color: var(--line);
+    background: var(--sunken);
+    color: var(--ink-3);
+    cursor: default;
   }
 
   .error,
@@ -188,10 +218,44 @@
     }
   }
 
-  /* Banners get a quarter of such a window and scroll in it, so the state and the buttons come first. */
-  @media (max-width: 820px) and (max-height: 480px) {
-    .status,
+  /* Banners get a quarter of such a window and scroll in it, so the state and all the buttons come first. */
+  @media (min-width: 561px) and (max-height: 480px) {
+    .replay {
+      grid-template-columns: minmax(0, 1fr) auto max-content;
+      grid-template-areas: 'status actions actions' 'subject subject links';
+      gap: 0 12px;
+      padding-block: 3px;
+    }
+
+    .subject {
+      grid-area: subject;
+    }
+
+    .status {
+      grid-area: status;
+    }
+
     .actions {
+      grid-area: actions;
+      align-items: start;
+    }
+
+    .links {
+      grid-area: links;
+      justify-content: end;
+    }
+
+    /* The top bar has the title too. */
+    .title,
+    .model {
+      display: none;
+    }
+  }
+
+  @media (max-width: 560px) and (max-height: 480px) {
+    .status,
+    .actions,
+    .links {
       order: -1;
     }
   }

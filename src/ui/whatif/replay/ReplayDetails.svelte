@@ -1,16 +1,19 @@
 <!-- The causes of a replay's outcome, the limits of its model, and what becomes of its sandbox. -->
 <script lang="ts">
   import { keepSandbox } from '../../../cluster/storage/sandboxes/list.ts';
+  import type { Cause } from '../../../whatif/causes/cause.ts';
   import NamedText from '../../common/NamedText.svelte';
   import { disposalOf } from '../../sandboxes/disposal.ts';
   import { sandboxes } from '../../sandboxes/sandboxes.svelte.ts';
   import type { describeReplay } from './describe.ts';
+  import { manifestName } from './manifest.ts';
 
   interface Props {
     words: ReturnType<typeof describeReplay>;
+    onedit: (cause: Cause) => void;
     onend: () => void;
   }
-  let { words, onend }: Props = $props();
+  let { words, onedit, onend }: Props = $props();
   const { causes, model } = $derived(words);
   const current = $derived(sandboxes.all[0]);
 </script>
@@ -19,14 +22,24 @@
   {#if causes.length > 0}
     <dt>Why</dt>
     <dd>
-      {#each causes as { field, explanation, advice }, i (i)}
-        <p><code translate="no">{field}</code>. <NamedText text="{explanation} {advice}" /></p>
+      {#each causes as { cause, field, explanation, advice }, i (i)}
+        <p>
+          <code translate="no">{field}</code>. <NamedText text="{explanation} {advice}" />
+          {#if cause.field !== undefined}<button
+              type="button"
+              class="link-btn"
+              aria-label="Edit {field}"
+              onclick={() => onedit(cause)}
+            >
+              Edit
+            </button>{/if}
+        </p>
       {/each}
     </dd>
   {/if}
   <dt>Try a fix</dt>
   <dd>
-    Resume the cluster, then edit and apply your files before you inject the disruption. Run
+    Edit and apply <code translate="no">{manifestName}</code>, or use kubectl, before you inject the disruption. Run
     <code translate="no">whatif</code> here to see what changed in the table. Your own sandbox is not affected.
   </dd>
   <dt>Model</dt>

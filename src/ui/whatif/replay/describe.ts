@@ -1,23 +1,47 @@
 // The words of a replay's banner and title.
 
 import { pluralize } from '../../../lib/pluralize.ts';
+import type { Cause } from '../../../whatif/causes/cause.ts';
 import type { RefusedEviction } from '../../../whatif/experiment/evictions.ts';
+import type { Cell } from '../../../whatif/report.ts';
 import { causeWords, fieldText } from '../../../whatif/text/cause-text.ts';
 import { outcomeText, seedsText } from '../../../whatif/text/cell-text.ts';
 import { modelText } from '../../../whatif/text/model-text.ts';
 import { disruptionsText, objectText } from '../../../whatif/text/names.ts';
+import { shownCauses } from '../../../whatif/text/shown-causes.ts';
 import type { LiveState } from './live-outcome.ts';
 import type { ReplayPlan } from './plan.ts';
 
-export function describeReplay({ disruptions, object, cell, seeds, workloads }: ReplayPlan) {
+/** For the causes that have no field. */
+const causeNames: Partial<Record<Cause['type'], string>> = {
+  controlPlaneDown: 'the outage of the control plane',
+  fewNodes: 'too few nodes',
+  noBudget: 'a missing PodDisruptionBudget',
+  nodeFailureDetection: 'node failure detection',
+  noNodeLeft: 'the loss of every node',
+  podsRejected: 'the rejection of new pods',
+  quorumLost: 'the loss of quorum in etcd',
+  rejectedByPlugin: 'a scheduler plugin',
+};
+
+function withoutFieldText({ type }: Cause): string {
+  const name = causeNames[type];
+  return name ? `Decided by ${name}, not by a field.` : 'No deciding field was found.';
+}
+
+type Described = Pick<ReplayPlan, 'cell' | 'disruptions' | 'object' | 'seeds' | 'workloads'>;
+
+export function describeReplay({ disruptions, object, cell, seeds, workloads }: Described) {
   const inSeeds = seedsText(cell, seeds);
   return {
     disruption: disruptionsText(disruptions),
     object: objectText(object),
     prediction: inSeeds ? `${outcomeText(cell)} (${inSeeds})` : outcomeText(cell),
     model: modelText({ workloads }).join(' '),
-    causes: cell.causes.map((cause) => ({
-      hasField: cause.field !== undefined,
+    /** The first one decided the outcome. */
+    causes: shownCauses(cell).map((cause) => ({
+      cause,
+      withoutField: cause.field === undefined ? withoutFieldText(cause) : undefined,
       field: fieldText(cause),
       ...causeWords(cause),
     })),
@@ -40,15 +64,28 @@ export function liveStateText(live: LiveState): string {
   return live.hasDeadTraffic ? `${state}, with dead traffic` : state;
 }
 
-/** "0 of 1 pod working. So far: down 42 s, dead traffic 42 s." */
-export function liveDetailText({ working, soFar }: LiveState): string {
+/** "0 of 1 pod working." */
+export function workingText({ working, soFar }: LiveState): string {
   const usual = Math.max(working, soFar.working.before);
-  const pods = usual === 0 ? 'no pod is working.' : `${working} of ${pluralize(usual, 'pod')} working.`;
+  return usual === 0 ? 'no pod is working.' : `${working} of ${pluralize(usual, 'pod')} working.`;
+}
+
+/** "So far: down 42 s, dead traffic 42 s." Empty if there was neither. */
+export function totalsText({ seconds, soFar }: LiveState): string {
+  // The meter rounds any duration up to a second.
+  const duration = (total: number) => (total > seconds ? `<${total} s` : `${total} s`);
   const totals = [
-    soFar.downSeconds > 0 && `down ${soFar.downSeconds} s`,
-    soFar.deadTrafficSeconds > 0 && `dead traffic ${soFar.deadTrafficSeconds} s`,
+    soFar.downSeconds > 0 && `down ${duration(soFar.downSeconds)}`,
+    soFar.deadTrafficSeconds > 0 && `dead traffic ${duration(soFar.deadTrafficSeconds)}`,
   ].filter(Boolean);
-  return totals.length > 0 ? `${pods} So far: ${totals.join(', ')}.` : pods;
+  return totals.length > 0 ? `So far: ${totals.join(', ')}.` : '';
+}
+
+/** The outcome of a finished replay, in the table's words. The meter does not know the desired state. */
+export function measuredText({ soFar }: LiveState, cell: Cell, isDrainBlocked: boolean): string {
+  const fallsShort = soFar.staysDown || soFar.staysReduced || isDrainBlocked;
+  const verdict = cell.verdict === 'stuck' && fallsShort ? 'stuck' : soFar.verdict;
+  return outcomeText({ ...soFar, verdict, causes: [] });
 }
 
 export const refusalText = ({ namespace, pod }: RefusedEviction): string =>

@@ -15,6 +15,10 @@ const isComponent = (user = '') => builtInUser.test(user) || user === installerU
 export const isObjectEdit = ({ gate, detail }: UnplacedEvent): boolean =>
   gate === 'committed' && !isComponent(detail?.user);
 
+/** The same for a write that waits at its gate. */
+export const isPendingEdit = ({ gate, detail }: UnplacedEvent): boolean =>
+  gate === 'write' && !isComponent(detail?.user);
+
 /** For a path that has changed. The page itself copies dotfiles from the learner's other sandboxes. */
 export const isFileEdit = (tree: FileTree, path: string): boolean => !isSynchronizedDotfile(tree, path);
 

@@ -11,10 +11,12 @@ import { monotonic } from '../../../lib/async/date-steps.ts';
 import { Meter, type Snapshot } from '../../../whatif/experiment/meter.ts';
 import type { Measurement } from '../../../whatif/experiment/timeline.ts';
 import { keyOf } from '../../../whatif/scenario.ts';
+import { type Commands, LiveActivity } from './live-activity.ts';
 import type { ReplayPlan } from './plan.ts';
+import { nodeProcesses, servingOn, servingTime } from './serving-pods.ts';
 
 type Target = Pick<Cluster, 'clock' | 'config' | 'fetch' | 'inspect' | 'processes' | 'trace'>;
-type Objects = Pick<Snapshot, 'pods' | 'replicaSets' | 'endpointSlices'>;
+type Objects = Pick<Snapshot, 'nodes' | 'pods' | 'replicaSets' | 'endpointSlices'>;
 
 export interface LiveState {
   /** Cluster seconds since the measurement began. */
@@ -22,12 +24,27 @@ export interface LiveState {
   working: number;
   hasDeadTraffic: boolean;
   soFar: Measurement;
+  /** How often a pod has begun or ceased to serve. */
+  servingChanges: number;
+  /** The pod that has just begun to serve. */
+  startedPod?: string | undefined;
+  /** Nothing more happens by itself. It becomes false again if the user changes something. */
+  isFinished: boolean;
+  /** The next date at which a pod may begin to serve or the replay may finish. No component acts at either. */
+  nextTime: number;
 }
 
 const sampleIntervalMs = 100;
 /** A process that is killed or frozen during a request never responds. */
 const responseTimeoutMs = 2000;
-const measuredKinds = ['Pod', 'EndpointSlice'];
+/** Every later sample is compared with the first, so that one waits much longer. */
+const firstResponseTimeoutMs = 30_000;
+/** For how many cluster ms a pod counts as having just begun to serve. */
+const justStartedMs = 1500;
+/** How much later than its `servingTime` a pod may be seen to serve. */
+const servingMarginMs = 3000;
+const measuredKinds = ['Pod', 'EndpointSlice', 'Node'];
+const volumeKinds = ['PersistentVolumeClaim', 'VolumeAttachment'];
 
 export class LiveOutcome {
   readonly #cluster: Target;
@@ -36,8 +53,11 @@ export class LiveOutcome {
   readonly #client: RestClient;
   /** The UIDs of the pods that serve, by node. */
   readonly #serving = new Map<string, string[]>();
-  #objects: Objects = { pods: [], replicaSets: [], endpointSlices: [] };
+  #objects: Objects = { nodes: [], pods: [], replicaSets: [], endpointSlices: [] };
   #isStale = false;
+  #hasVolumeChanged = false;
+  #servingChanges = 0;
+  #lastStart: { pod: string; time: number } | undefined;
 
   /** `timers` must also run while the cluster is paused. */
   constructor(cluster: Target, plan: ReplayPlan, timers: Clock) {
@@ -47,94 +67,121 @@ export class LiveOutcome {
     this.#client = new RestClient({ fetch: cluster.fetch, server: '', userAgent: 'whatif' });
   }
 
-  /** Resolves once it knows the state before the disruption, and then reports until `signal` aborts. */
-  async start(signal: AbortSignal, report: (state: LiveState) => void): Promise<void> {
-    const { object, workloads } = this.#plan;
+  /**
+   * Resolves once it knows the state before the disruption, and then reports until `signal` aborts. `commands` are the
+   * disruption's, once it has been injected.
+   */
+  async start(
+    signal: AbortSignal,
+    report: (state: LiveState) => void,
+    commands: () => Commands | undefined,
+  ): Promise<void> {
+    const plan = this.#plan;
+    const { object, workloads } = plan;
     const unsubscribe = this.#cluster.trace.subscribe((events) => {
-      this.#isStale ||= events.some(
-        ({ gate, subject }) => gate === 'committed' && measuredKinds.includes(subject?.kind ?? ''),
-      );
+      const kinds = events.filter(({ gate }) => gate === 'committed').map(({ subject }) => subject?.kind ?? '');
+      this.#isStale ||= kinds.some((kind) => measuredKinds.includes(kind));
+      this.#hasVolumeChanged ||= kinds.some((kind) => volumeKinds.includes(kind));
     });
     signal.addEventListener('abort', unsubscribe);
-    const [nodeList, serviceList] = await Promise.all([
-      this.#client.list(nodes, '', { signal }),
-      this.#client.list(services, object.namespace, { signal }),
-    ]);
+    const serviceList = await this.#client.list(services, object.namespace, { signal });
     this.#objects = await this.#list(signal);
-    const serving = await this.#readServing();
-    const before = { ...this.#objects, nodes: nodeList.items, services: serviceList.items };
+    const serving = await this.#readServing(firstResponseTimeoutMs);
+    const before = { ...this.#objects, services: serviceList.items, isServing: (uid: string) => serving.has(uid) };
     const columns = { services: object.kind === 'Service' ? [object] : [], workloads };
-    const meter = new Meter(columns, { ...before, isServing: (uid) => serving.has(uid) }, () => this.#now());
-    this.#follow(meter, signal, report).catch((error) => {
+    const startTime = this.#now();
+    const meter = new Meter(columns, before, () => this.#now());
+    const now = () => this.#cluster.clock.now();
+    const activity = new LiveActivity({ plan, meter, nodes: before.nodes, now, commands });
+    const follow = async () => {
+      while (!signal.aborted) {
+        report(this.#stateOf(meter, activity, startTime));
+        await sleep(this.#timers, sampleIntervalMs, signal);
+        await this.#sample(meter, signal);
+        activity.update(this.#objects.nodes);
+        if (this.#hasVolumeChanged) activity.volumeChanged();
+        this.#hasVolumeChanged = false;
+      }
+    };
+    follow().catch((error) => {
       if (!signal.aborted) throw error;
     });
   }
 
-  async #follow(meter: Meter, signal: AbortSignal, report: (state: LiveState) => void): Promise<void> {
+  #stateOf(meter: Meter, activity: LiveActivity, startTime: number): LiveState {
     const column = keyOf(this.#plan.object);
-    const startTime = this.#now();
-    while (!signal.aborted) {
-      report({
-        seconds: Math.round((this.#now() - startTime) / 1000),
-        working: meter.working(column),
-        hasDeadTraffic: meter.hasDeadTraffic(column),
-        soFar: meter.peek(column),
-      });
-      await sleep(this.#timers, sampleIntervalMs, signal);
-      await this.#sample(meter, signal);
-    }
+    const soFar = meter.peek(column);
+    const endTime = activity.endTime();
+    const date = this.#cluster.clock.now();
+    const isBehind = this.#isStale && canServe(this.#cluster);
+    const starting = [...meter.pods.values()].filter(({ isServing }) => !isServing);
+    const servingTimes = starting.flatMap(({ pod }) => servingTime(pod) ?? []);
+    const upcoming = servingTimes.filter((time) => time + servingMarginMs > date);
+    const start = this.#lastStart;
+    return {
+      seconds: Math.round((this.#now() - startTime) / 1000),
+      working: meter.working(column),
+      hasDeadTraffic: meter.hasDeadTraffic(column),
+      soFar,
+      servingChanges: this.#servingChanges,
+      startedPod: start && this.#now() - start.time < justStartedMs ? start.pod : undefined,
+      isFinished: endTime !== undefined && endTime <= date && !isBehind,
+      nextTime: Math.min(endTime ?? date, ...upcoming),
+    };
   }
 
   async #sample(meter: Meter, signal: AbortSignal): Promise<void> {
     const previous = this.#objects;
     if (this.#isStale && canServe(this.#cluster)) {
       this.#isStale = false;
-      const listed = await this.#inTime(this.#list(signal));
+      const listed = await this.#inTime(this.#list(signal), responseTimeoutMs);
       if (listed) this.#objects = listed;
       else this.#isStale = true;
     }
     // Read last, or a pod that has just become an endpoint would seem not to serve.
-    const serving = await this.#readServing();
+    const serving = await this.#readServing(responseTimeoutMs);
 
     const current = this.#objects;
     if (current !== previous) applyChanges(meter, previous, current);
-    for (const uid of meter.pods.keys()) meter.setServing(uid, serving.has(uid));
-    const lost = this.#nodes().filter(({ state }) => state !== 'running');
+    for (const [uid, { pod, isServing }] of meter.pods) {
+      if (isServing === serving.has(uid)) continue;
+      this.#servingChanges++;
+      this.#lastStart = isServing ? undefined : { pod: pod.metadata.name, time: this.#now() };
+      meter.setServing(uid, !isServing);
+    }
+    const lost = nodeProcesses(this.#cluster).filter(({ state }) => state !== 'running');
     const drained = this.#plan.disruptions.flatMap((each) => (each.type === 'drainNode' ? each.node : []));
     meter.setNodes(new Set(lost.map(({ name }) => name)), new Set(drained));
   }
 
   async #list(signal: AbortSignal): Promise<Objects> {
     const { namespace } = this.#plan.object;
-    const [podList, sliceList] = await Promise.all([
+    const [nodeList, podList, sliceList] = await Promise.all([
+      this.#client.list(nodes, '', { signal }),
       this.#client.list(pods, namespace, { signal }),
       this.#client.list(endpointSlices, namespace, { signal }),
     ]);
     // After the pods, so that it has the owner of each.
     const setList = await this.#client.list(replicaSets, namespace, { signal });
-    return { pods: podList.items, endpointSlices: sliceList.items, replicaSets: setList.items };
+    return { nodes: nodeList.items, pods: podList.items, endpointSlices: sliceList.items, replicaSets: setList.items };
   }
 
-  async #readServing(): Promise<Set<string>> {
-    const reads = this.#nodes().map(async ({ name, state }) => {
+  async #readServing(timeoutMs: number): Promise<Set<string>> {
+    const reads = nodeProcesses(this.#cluster).map(async ({ name, state }) => {
       if (state !== 'running') return void this.#serving.delete(name);
-      const inspection = (await this.#inTime(this.#cluster.inspect(name))) as { serving?: string[] } | undefined;
-      if (inspection?.serving) this.#serving.set(name, inspection.serving);
+      const uids = await this.#inTime(servingOn(this.#cluster, name), timeoutMs);
+      if (uids) this.#serving.set(name, uids);
     });
     await Promise.all(reads);
     return new Set([...this.#serving.values()].flat());
   }
 
   /** Undefined if the request fails or takes too long. */
-  #inTime<T>(request: Promise<T>): Promise<T | undefined> {
+  #inTime<T>(request: Promise<T>, timeoutMs: number): Promise<T | undefined> {
     return new Promise((resolve) => {
-      const cancel = this.#timers.after(responseTimeoutMs, () => resolve(undefined));
+      const cancel = this.#timers.after(timeoutMs, () => resolve(undefined));
       void request.then(resolve, () => resolve(undefined)).finally(cancel);
     });
-  }
-
-  #nodes() {
-    return this.#cluster.processes().filter(({ role }) => role === 'node');
   }
 
   #now(): number {

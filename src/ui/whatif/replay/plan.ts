@@ -2,6 +2,7 @@
 
 import { listedAddons } from '../../../addons/registry.ts';
 import type { ClusterConfig } from '../../../cluster/config/config.ts';
+import type { KubeObject } from '../../../kubectl/object.ts';
 import { columnsOf, rowKey } from '../../../whatif/compare.ts';
 import type { Simulator, StartingState } from '../../../whatif/experiment/simulator.ts';
 import type { ReplayRequest, Run } from '../../../whatif/host.ts';
@@ -29,6 +30,13 @@ export interface ReplayPlan {
   nodes: ScenarioNode[];
   config: ClusterConfig;
   state: StartingState;
+}
+
+/** By `keyOf`. */
+export function objectsOf({ entries }: StartingState): Map<string, KubeObject> {
+  const objects: KubeObject[] = entries.map(({ value }) => JSON.parse(value));
+  const keyOfObject = ({ kind, metadata: { namespace, name = '' } }: KubeObject) => keyOf({ kind, namespace, name });
+  return new Map(objects.filter(({ metadata }) => metadata).map((object) => [keyOfObject(object), object]));
 }
 
 /** The page would otherwise install add-ons, whose pods the experiment did not have. */

@@ -1,16 +1,18 @@
 // Brings a replay's cluster to the moment just before the disruption: the pods that were Ready in the experiment are
-// Ready again. The clock is fast-forwarded meanwhile.
+// Ready again, and serve. The clock is fast-forwarded meanwhile.
 
 import type { Pod } from '../../../api/generated/types.ts';
 import { isReady } from '../../../api/helpers/readiness.ts';
 import { pods, RestClient } from '../../../client/index.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
+import { maxRestarts } from '../../../controllers/shared/pods.ts';
 import { type Clock, sleep } from '../../../env/clock.ts';
 import { monotonic } from '../../../lib/async/date-steps.ts';
 import { stopsAt } from '../../../trace/stops.ts';
 import type { StartingState } from '../../../whatif/experiment/simulator.ts';
+import { nodeProcesses, servingOn } from './serving-pods.ts';
 
-type Target = Pick<Cluster, 'clock' | 'fetch' | 'onProcesses' | 'trace'>;
+type Target = Pick<Cluster, 'clock' | 'fetch' | 'inspect' | 'onProcesses' | 'processes' | 'trace'>;
 
 export interface Readiness {
   ready: number;
@@ -37,7 +39,7 @@ function expectationsOf({ entries, now }: StartingState) {
   };
 }
 
-export async function processesStarted(cluster: Target): Promise<void> {
+export async function processesStarted(cluster: Pick<Cluster, 'onProcesses'>): Promise<void> {
   let unsubscribe = () => {};
   await new Promise<void>((resolve) => {
     unsubscribe = cluster.onProcesses((all) => {
@@ -52,6 +54,12 @@ function isReadySince(pod: Pod, time: number): boolean {
   const hasStarted = ({ state }: { state?: { running?: { startedAt?: string } } }) =>
     Date.parse(state?.running?.startedAt ?? '') >= time;
   return isReady(pod) && (pod.status?.containerStatuses ?? []).every(hasStarted);
+}
+
+async function servingPods(cluster: Target): Promise<Set<string | undefined>> {
+  const running = nodeProcesses(cluster).filter(({ state }) => state === 'running');
+  const lists = await Promise.all(running.map(({ name }) => servingOn(cluster, name).catch(() => undefined)));
+  return new Set(lists.flatMap((uids) => uids ?? []));
 }
 
 interface PrepareOptions {
@@ -80,7 +88,10 @@ export async function prepareReplay(
     const remaining = list?.items.filter(
       ({ metadata, status }) => uids.has(metadata.uid) && status?.phase !== 'Failed',
     );
-    ready = remaining?.filter((pod) => isReadySince(pod, since)).length ?? 0;
+    const serving = await servingPods(cluster);
+    // A container that its liveness probe kills during start-up never serves.
+    const hasStartedUp = (pod: Pod) => serving.has(pod.metadata.uid) || maxRestarts(pod) > 0;
+    ready = remaining?.filter((pod) => isReadySince(pod, since) && hasStartedUp(pod)).length ?? 0;
     onProgress?.({ ready, wanted: uids.size });
     if (ready === remaining?.length) break;
     await cluster.clock.fastForward(stepMs);

@@ -23,21 +23,33 @@ import { readStored } from '../../state/local-storage.ts';
 import { storeRun } from '../stored-run.ts';
 import { replayTitle } from './describe.ts';
 import { hasEditedFiles } from './edits.ts';
+import { manifestEntry, manifestName } from './manifest.ts';
 import type { ReplayPlan } from './plan.ts';
 import { startingBackup } from './starting-backup.ts';
 import { replaySettings } from './stored-replay.ts';
 
 /** The settings that go with the files. */
-const editorSettings = ['files', 'file-open', 'file-tabs', 'applied'];
+const editorSettings = ['files', 'file-tabs', 'applied'];
 
-/** A new sandbox with the plan's cluster, and with the current one's files. `run` becomes its last run. */
-export async function createReplaySandbox(plan: ReplayPlan, run: Run | undefined): Promise<Sandbox> {
+/**
+ * A new sandbox with the plan's cluster, and with the current one's files. `run` becomes its last run. A repeat of the
+ * current replay keeps the learner's edits of its manifest.
+ */
+export async function createReplaySandbox(
+  plan: ReplayPlan,
+  run: Run | undefined,
+  { isRepeat = false } = {},
+): Promise<Sandbox> {
   // A sandbox file may have brought the plan.
   const config = await readConfig(JSON.stringify(plan.config));
-  const entries = await withSandboxFiles(currentSandbox, exportEntries);
+  const files = await withSandboxFiles(currentSandbox, exportEntries);
+  const generated = manifestEntry(plan, Math.floor(wallNow()) - 1);
+  const edited = isRepeat ? files.find(({ path }) => path === generated.path) : undefined;
+  const entries = [...files.filter(({ path }) => path !== generated.path), edited ?? generated];
   const kept = asSettings({
     ...Object.fromEntries(editorSettings.map((key) => [key, readStored(key, undefined)])),
     ...replaySettings(plan),
+    'file-open': manifestName,
     config,
     seed: { seed: plan.cell.seed },
     'guide-away': true,

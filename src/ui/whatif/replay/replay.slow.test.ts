@@ -8,7 +8,7 @@ import { startSimulatedCluster } from '../../../cluster/in-process/in-process-cl
 import { restoreMembers } from '../../../cluster/storage/etcd/etcd-backup.ts';
 import { createMemoryDisks } from '../../../env/simulated/memory-disk.ts';
 import { createSimulator } from '../../../whatif/experiment/create-simulator.ts';
-import { injectDisruptions } from '../../../whatif/experiment/disrupt.ts';
+import { type Injection, injectDisruptions } from '../../../whatif/experiment/disrupt.ts';
 import type { Disruption, Report } from '../../../whatif/report.ts';
 import { keyOf, type Scenario } from '../../../whatif/scenario.ts';
 import {
@@ -55,7 +55,14 @@ async function start({ config, state, nodes }: ReplayPlan) {
     fastForward: (ms: number) => new Promise<void>((done) => simulation.after(ms, done)),
   };
   const { fetch, trace } = cluster;
-  const target = { clock, fetch, trace, onProcesses: cluster.onProcesses.bind(cluster) };
+  const target = {
+    clock,
+    fetch,
+    trace,
+    onProcesses: cluster.onProcesses.bind(cluster),
+    inspect: cluster.inspect.bind(cluster),
+    processes: () => cluster.processes(),
+  };
   const isAsInExperiment = await simulation.finish(prepareReplay(target, state));
   const list = async () => (await (await cluster.fetch('/api/v1/pods')).json()).items as Pod[];
   return { cluster, isAsInExperiment, pods: () => simulation.finish(list()) };
@@ -72,10 +79,18 @@ async function replay(planned: ReplayPlan, seconds: number) {
   const ending = new AbortController();
   const { signal } = ending;
   let live!: LiveState;
-  await simulation.finish(new LiveOutcome(cluster, planned, simulation).start(signal, (state) => (live = state)));
-  const injection = injectDisruptions(cluster, planned.disruptions, { nodes: planned.nodes, signal });
+  let injection: Injection | undefined;
+  const states: LiveState[] = [];
+  let finishedAt: LiveState | undefined;
+  function report(state: LiveState) {
+    live = state;
+    states.push(state);
+    if (state.isFinished) finishedAt ??= state;
+  }
+  await simulation.finish(new LiveOutcome(cluster, planned, simulation).start(signal, report, () => injection));
+  injection = injectDisruptions(cluster, planned.disruptions, { nodes: planned.nodes, signal });
   await simulation.run(seconds * 1000);
-  const result = { live, isDraining: injection.isDraining(), pods: await pods() };
+  const result = { live, states, finishedAt, isDraining: injection.isDraining(), pods: await pods() };
   // Only the disruption's own requests look like edits, or no replay would stay disposable.
   expect([...editors].filter((user) => user !== adminUser)).toEqual([]);
   ending.abort();
@@ -106,6 +121,7 @@ const volume = { volumes: [{ name: 'data', persistentVolumeClaim: { claimName: '
 const withVolume = { pod: volume, container: { volumeMounts: [{ name: 'data', mountPath: '/data' }] } };
 const inZone = (name: string, zone: string) => node(name, { labels: { 'topology.kubernetes.io/zone': zone } });
 const zones = [inZone('node-1', 'a'), inZone('node-2', 'a'), inZone('node-3', 'b')];
+const withoutProbe = { container: { readinessProbe: undefined } };
 const recreate = { spec: { strategy: { type: 'Recreate' } } };
 
 test.each<[string, Scenario, Disruption[], number]>([
@@ -136,7 +152,10 @@ test.each<[string, Scenario, Disruption[], number]>([
   ],
 ])('%s ends as in the table', async (_, scenario, disruptions, seconds) => {
   const planned = await plan(scenario, disruptions, webService);
-  const { soFar } = (await replay(planned, seconds)).live;
+  // The first report of the end counts, so an early end fails too.
+  const { finishedAt } = await replay(planned, seconds);
+  expect(finishedAt).toBeDefined();
+  const { soFar } = finishedAt!;
   const { verdict, staysDown, working, downSeconds, deadTrafficSeconds } = planned.cell;
   expect(verdict).toBe('down');
   expect(soFar).toMatchObject({ verdict, staysDown, working });
@@ -145,6 +164,17 @@ test.each<[string, Scenario, Disruption[], number]>([
     Math.max(2, predicted / 10, disruptions[0]?.type.startsWith('lose') ? 10 : 0);
   if (!staysDown) expect(Math.abs(soFar.downSeconds - downSeconds)).toBeLessThanOrEqual(tolerance(downSeconds));
   expect(Math.abs(soFar.deadTrafficSeconds - deadTrafficSeconds)).toBeLessThanOrEqual(tolerance(deadTrafficSeconds));
+});
+
+test('a pod without a readiness probe serves before the disruption, and its replacement is seen to begin', async () => {
+  const scenario = scenarioOf([deployment('web', withoutProbe), service('web')], { timing: { startupMs: 20_000 } });
+  const planned = await plan(scenario, [{ type: 'deletePod', workload: web }], webService);
+  const { states, finishedAt, pods } = await replay(planned, 40);
+  expect(states[0]).toMatchObject({ working: 1, hasDeadTraffic: false });
+  const started = states.find(({ startedPod }) => startedPod)!;
+  expect(started).toMatchObject({ startedPod: pods[0]!.metadata.name, working: 1 });
+  expect(finishedAt!.seconds - started.seconds).toBeLessThanOrEqual(3);
+  expect(Math.abs(finishedAt!.soFar.downSeconds - planned.cell.downSeconds)).toBeLessThanOrEqual(1);
 });
 
 test('the pods serve through a loss of the control plane, which then returns', async () => {
@@ -158,7 +188,7 @@ test('a budget blocks the drain there too', async () => {
   const scenario = onNode([deployment('web'), budget('web', { minAvailable: 1 })], 'node-1');
   const planned = await plan(scenario, [{ type: 'drainNode', node: 'node-1' }], keyOf(web));
   expect(planned.cell.verdict).toBe('stuck');
-  expect(await replay(planned, 60)).toMatchObject({ isDraining: true, live: { working: 1 } });
+  expect(await replay(planned, 60)).toMatchObject({ isDraining: true, live: { working: 1, isFinished: true } });
 });
 
 test('a pod that fits on no node is still Pending, without any disruption', async () => {

@@ -6,19 +6,20 @@ import { dilatedClock } from '../../../env/dilation/clock.ts';
 import { randomHex } from '../../../env/random.ts';
 import { systemRandom } from '../../../env/system-random.ts';
 import { formatTraceparent } from '../../../env/trace.ts';
+import type { ConductorState } from '../../../trace/conductor.ts';
 import type { TraceEvent } from '../../../trace/event.ts';
-import { stopsAt } from '../../../trace/stops.ts';
 import { type Injection, injectDisruptions } from '../../../whatif/experiment/disrupt.ts';
 import type { RefusedEviction } from '../../../whatif/experiment/evictions.ts';
 import { sentenceOf } from '../../sandboxes/format.ts';
 import { leaveFor } from '../../sandboxes/sandboxes.svelte.ts';
 import type { Features } from '../../state/features.ts';
 import { pageHostOf } from '../page-host.ts';
-import { isFileEdit, isObjectEdit } from './edits.ts';
+import { isFileEdit, isObjectEdit, isPendingEdit } from './edits.ts';
 import { LiveOutcome, type LiveState } from './live-outcome.ts';
 import type { ReplayPlan } from './plan.ts';
-import { prepareReplay, processesStarted, type Readiness, untilQuiet } from './prepare.ts';
+import { prepareReplay, type Readiness, untilQuiet } from './prepare.ts';
 import { createReplaySandbox, disposeOfReplaysBefore } from './replay-sandbox.ts';
+import { skipWait } from './skip.ts';
 import { type ReplayProgress, storeProgress } from './stored-replay.ts';
 
 type Dependencies = Pick<Features, 'breakpoints' | 'clock' | 'connection' | 'files' | 'layout'>;
@@ -28,9 +29,6 @@ type Dependencies = Pick<Features, 'breakpoints' | 'clock' | 'connection' | 'fil
  * ended its faults.
  */
 export type Stage = 'preparing' | 'ready' | 'running' | 'interrupted';
-
-/** A little longer than the longest usual wait: the five minutes before a lost node's pods are evicted. */
-const maxSkipMs = 6 * 60_000;
 
 export class ReplaySession {
   stage = $state<Stage>('preparing');
@@ -42,7 +40,13 @@ export class ReplaySession {
   differs = $state(false);
   /** The disruption or a new sandbox is on its way. */
   isBusy = $state(false);
+  /** It is on its way to the next step, or only skips a wait in a running cluster. */
+  skipping = $state<'toStep' | 'wait'>();
+  /** A request of the user waits, because the cluster is paused. */
+  hasPendingEdit = $state(false);
   error = $state('');
+  /** The cluster is paused because the replay is ready, and not at the user's request. */
+  #isInitialPause = false;
   readonly #plan: ReplayPlan;
   readonly #page: Dependencies;
   readonly #progress: ReplayProgress;
@@ -59,17 +63,24 @@ export class ReplaySession {
     if (progress.isInjected) this.stage = 'interrupted';
   }
 
+  /** A cell without a disruption has no course that could end. */
+  get isFinished(): boolean {
+    return this.#plan.disruptions.length > 0 && this.live?.isFinished === true;
+  }
+
   /** Runs the replay on this tab's own cluster, until the returned function is called. */
   follow(cluster: Cluster): () => void {
     const ending = new AbortController();
     const { signal } = ending;
     this.#attached = { cluster, signal };
     this.live = undefined;
+    this.#injection = undefined;
     // The terminal works before this code has loaded.
     this.#noteWrites(cluster.trace.events({ gates: ['committed'] }));
     const { tree } = this.#page.files;
     const disposers = [
       cluster.trace.subscribe((events) => this.#noteWrites(events)),
+      cluster.conductor.subscribe((state) => this.#followPause(cluster, state)),
       tree.subscribe((paths) => {
         if (paths.some((path) => isFileEdit(tree, path))) keepSandbox(currentSandbox.id);
       }),
@@ -90,6 +101,7 @@ export class ReplaySession {
     const { cluster, signal } = this.#attached;
     const { disruptions, nodes } = this.#plan;
     this.isBusy = true;
+    this.#isInitialPause = false;
     if (mode === 'step') cluster.conductor.pause();
     // The disruption is worth seeing even if it cannot be measured, as when its Service was deleted.
     await this.#report(this.#measure(cluster, signal), signal);
@@ -106,43 +118,20 @@ export class ReplaySession {
 
   /** Runs the pending step or, if there is none, skips the wait for one. */
   async advance(): Promise<void> {
-    if (!this.#attached || this.#page.clock.forwarding) return;
+    const { breakpoints, clock } = this.#page;
+    if (!this.#attached || this.skipping || clock.forwarding || this.isFinished) return;
     const { cluster, signal } = this.#attached;
-    if (!cluster.conductor.state.paused) await this.#fastForwardToAction(cluster, maxSkipMs);
-    else if (!cluster.conductor.step()) await this.#skipToNextStep(cluster, signal);
-  }
+    const { conductor } = cluster;
+    const awaitsPause = conductor.state.paused;
+    if (awaitsPause && conductor.step()) return;
 
-  /** Lets a paused cluster run until a component is about to act, and pauses it there. */
-  async #skipToNextStep(cluster: Cluster, signal: AbortSignal): Promise<void> {
-    const { clock, conductor } = cluster;
-    const deadline = clock.now() + maxSkipMs;
-    let hasPaused = false;
-    this.#page.breakpoints.runTo({}, 'a component is about to act');
-    const unsubscribe = conductor.subscribe(({ paused }) => {
-      hasPaused ||= paused;
-    });
-    const isOver = () => hasPaused || signal.aborted;
-    while (!isOver() && clock.now() < deadline) {
-      await this.#fastForwardToAction(cluster, deadline - clock.now());
-      // Processes take real time to start, which a fast-forward would multiply.
-      await processesStarted(cluster);
-    }
-    unsubscribe();
-    if (!isOver()) conductor.pause();
-  }
-
-  /** Ends early when a component acts, a process starts or stops, or the cluster is paused. */
-  async #fastForwardToAction(cluster: Cluster, maxMs: number): Promise<void> {
-    // A new fast-forward ends the current one.
-    const end = () => void cluster.clock.fastForward(0);
-    const isAction = (event: TraceEvent) => event.gate === 'process' || stopsAt({}, event);
-    const disposers = [
-      cluster.conductor.subscribe(({ paused }) => paused && end()),
-      cluster.trace.subscribe((events) => events.some(isAction) && end()),
-    ];
-    // The page's clock shows the progress, but returns at once if the user has started another fast-forward.
-    await (this.#page.clock.forwarding ? cluster.clock : this.#page.clock).fastForward(maxMs);
-    for (const dispose of disposers) dispose();
+    this.skipping = awaitsPause ? 'toStep' : 'wait';
+    if (awaitsPause) breakpoints.runTo({}, 'a component is about to act');
+    const fastForward = (milliseconds: number) => clock.fastForward(milliseconds);
+    const live = () => this.live;
+    await this.#report(skipWait(cluster, { timers: dilatedClock, signal, live, fastForward, awaitsPause }), signal);
+    if (awaitsPause && !signal.aborted) conductor.pause();
+    this.skipping = undefined;
   }
 
   /** Replaces this tab's sandbox with a new one, which has the experiment's objects and the current files. */
@@ -152,7 +141,7 @@ export class ReplaySession {
     this.error = '';
     try {
       await this.#page.files.flush();
-      const sandbox = await createReplaySandbox(this.#plan, await pageHostOf(this.#page).lastRun());
+      const sandbox = await createReplaySandbox(this.#plan, await pageHostOf(this.#page).lastRun(), { isRepeat: true });
       await leaveFor(this.#page, sandbox.id, '', { replace: true });
     } catch (error) {
       this.error = sentenceOf(error);
@@ -173,15 +162,26 @@ export class ReplaySession {
       return this.#measure(cluster, signal);
     }
     await untilQuiet(cluster, dilatedClock, signal);
+    this.#isInitialPause = !cluster.conductor.state.paused;
     cluster.conductor.pause();
     this.stage = 'ready';
   }
 
   #measure(cluster: Cluster, signal: AbortSignal): Promise<void> {
-    return new LiveOutcome(cluster, this.#plan, dilatedClock).start(signal, (live) => {
+    const report = (live: LiveState) => {
       this.live = live;
       this.refusedEviction = this.#injection?.refusedEvictions()[0];
-    });
+    };
+    return new LiveOutcome(cluster, this.#plan, dilatedClock).start(signal, report, () => this.#injection);
+  }
+
+  /** The user did not ask for the initial pause, so it gives way to their first edit. */
+  #followPause({ conductor }: Cluster, { paused, waiting }: ConductorState): void {
+    this.#isInitialPause &&= paused;
+    const hasEdit = waiting.some(({ event }) => isPendingEdit(event) && !this.#ownTraces.has(event.traceId));
+    this.hasPendingEdit = hasEdit && !this.#isInitialPause;
+    // The conductor is still notifying its other subscribers.
+    if (hasEdit && this.#isInitialPause) queueMicrotask(() => conductor.resume());
   }
 
   #ownFetch(cluster: Cluster): Cluster['fetch'] {

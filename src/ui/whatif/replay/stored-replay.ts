@@ -32,12 +32,18 @@ function isUsable(plan: ReplayPlan): boolean {
   return hasCluster && attempt(() => describeReplay(plan)) !== undefined;
 }
 
+/** Undefined if the current sandbox is not a replay, or one of another format. */
+export function readProgress(): ReplayProgress | undefined {
+  const stored = readStored<Record<string, unknown> | null>(progressKey, null);
+  if (stored?.['format'] !== format) return undefined;
+  return { isInjected: stored['isInjected'] === true, isChanged: stored['isChanged'] === true };
+}
+
 /** The current sandbox's replay. Undefined if it is damaged or has another format. */
 export function readReplay(): { plan: ReplayPlan; progress: ReplayProgress } | undefined {
-  const stored = readStored<Record<string, unknown> | null>(progressKey, null);
+  const progress = readProgress();
   const plan = readStored<ReplayPlan | null>(planKey, null);
-  if (stored?.['format'] !== format || !plan || !isUsable(plan)) return undefined;
-  return { plan, progress: { isInjected: stored['isInjected'] === true, isChanged: stored['isChanged'] === true } };
+  return progress && plan && isUsable(plan) ? { plan, progress } : undefined;
 }
 
 export function storeProgress(progress: ReplayProgress): void {

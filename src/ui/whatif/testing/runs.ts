@@ -26,6 +26,16 @@ export const down: Cell = {
   seedsWithVerdict: 2,
 };
 
+/** A Service that lost one of its two pods with a node. */
+export const lostEndpoint: Cell = {
+  ...reduced,
+  deadTrafficSeconds: 50,
+  causes: [
+    { type: 'nodeFailureDetection', object: serviceNamed('web') },
+    { type: 'evictionDelay', seconds: 300, isDefault: true, object: web, field: 'spec.template.spec.tolerations' },
+  ],
+};
+
 const twoApplications = scenarioOf([deployment('api'), deployment('web'), service('api'), service('web')], {
   nodes: 2,
   placement: {},
