@@ -6,6 +6,7 @@ import type { CopyOptions, Run } from '../../whatif/host.ts';
 import { scenarioFromCluster } from '../../whatif/input/from-cluster.ts';
 import { InputError, NothingToTestError } from '../../whatif/input/input-error.ts';
 import { checkExperiments } from '../../whatif/input/limits.ts';
+import type { SourceCluster } from '../../whatif/input/read-cluster.ts';
 import { hasSameInput, recordRun } from '../../whatif/record-run.ts';
 import { defaultOptions, type Progress, type RunOptions } from '../../whatif/report.ts';
 import { runWhatIf } from '../../whatif/run.ts';
@@ -14,6 +15,7 @@ import { summaryText } from '../../whatif/text/summary-text.ts';
 import { announce } from '../common/announce.ts';
 import { sentenceOf } from '../sandboxes/format.ts';
 import type { Features } from '../state/features.ts';
+import { kubectlClock } from '../state/kubectl.ts';
 import { type PageHost, pageHostOf } from './page-host.ts';
 import { readProgress } from './replay/stored-replay.ts';
 
@@ -129,8 +131,16 @@ export class WhatIfSession {
     const { commands, connection } = this.#page;
     await commands.waitForCluster(signal);
     signal.throwIfAborted();
-    if (!connection.cluster) throw new Error('The cluster is not running.');
-    return abortable(scenarioFromCluster(connection.cluster, { ...options, signal }), signal);
+    const { cluster } = connection;
+    if (!cluster) throw new Error('The cluster is not running.');
+    const source: SourceCluster = {
+      fetch: (path, init) => cluster.fetch(path, init),
+      config: cluster.config,
+      // As in the terminal, timeouts are in real time.
+      clock: kubectlClock(() => cluster.clock.now()),
+      processes: () => cluster.processes(),
+    };
+    return abortable(scenarioFromCluster(source, { ...options, signal }), signal);
   }
 }
 

@@ -25,6 +25,7 @@ import { ofKind } from './workloads.ts';
 /** The configuration tells the racks, the clock how long a pod has been starting, and the processes an outage. */
 export type SourceCluster = Pick<Cluster, 'fetch'> & {
   config?: Cluster['config'] | undefined;
+  /** With `after`, an API server that does not respond is given up on. */
   clock?: Pick<Clock, 'now'> & Partial<Pick<Clock, 'after'>>;
   processes?: Cluster['processes'];
 };
