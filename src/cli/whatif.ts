@@ -15,6 +15,8 @@ import { openWorkerPool, type StartWorker } from '../whatif/worker-pool.ts';
 import { localFiles } from './local-files.ts';
 
 const maxThreads = 4;
+/** Each thread keeps a second core busy with compilation and garbage collection. */
+const threadCount = () => Math.min(Math.ceil(availableParallelism() / 2), maxThreads);
 /** The width of the report in a pipe or a CI log. */
 const logColumns = 120;
 
@@ -55,7 +57,7 @@ async function simulate(args: string[], entry: URL): Promise<number> {
   const stdin = request.paths.includes('-') ? (Readable.toWeb(process.stdin) as ReadableStream<Uint8Array>) : undefined;
   const { report } = await runRequest(request, {
     files: { files: localFiles(limits.bytes), stdin },
-    openPool: () => openWorkerPool(Math.min(availableParallelism(), maxThreads), threadStarter(entry)),
+    openPool: () => openWorkerPool(threadCount(), threadStarter(entry)),
     showStatus: stderr.isTTY && process.env['TERM'] !== 'dumb' ? (text) => stderr.write(text) : undefined,
   });
   const screen = stdout.isTTY ? { columns: stdout.columns, color: stdout.hasColors() } : { columns: logColumns };

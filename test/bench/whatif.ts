@@ -1,6 +1,6 @@
 // npm run bench -- whatif: the time for ten workloads on three nodes, and how it grows. Printed, never asserted.
 // It reports the CPU time of one thread's run, which depends less on the machine's load than the elapsed time does. It
-// includes V8's compiler and garbage collector. The page and the command share the experiments between two threads.
+// includes V8's compiler and garbage collector. The page and the command use a thread per two cores.
 
 import { createSimulator } from '../../src/whatif/experiment/create-simulator.ts';
 import { countExperiments } from '../../src/whatif/experiment/plan.ts';
