@@ -110,6 +110,11 @@ describe('renderReport', () => {
     expect(text).toContain('No effect in any seed: Lose node-2. A node that had no pod in these seeds can matter');
   });
 
+  it('defines a verdict that only the current placement has', () => {
+    const rows = [row([loseNode(1)], [web, down(7, { currentPlacement: cell() })])];
+    expect(renderReport(reportOf(['web'], rows))).toContain('reduced: fewer working pods; down: no working pod');
+  });
+
   it('says the same with and without colour', () => {
     const colored = renderReport(small, { color: true });
     expect(colored).toContain('\x1b[31mdown 357 s [1]');

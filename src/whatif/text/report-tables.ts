@@ -122,8 +122,10 @@ const meanings: Partial<Record<Verdict, string>> = {
 
 /** Defines the verdicts that occur. */
 function legend({ report, screen }: Layout): string[] {
-  const used = new Set(report.rows.flatMap(({ cells }) => Object.values(cells).map(({ verdict }) => verdict)));
-  const entries = verdicts.filter((verdict) => used.has(verdict)).map((verdict) => `${verdict}: ${meanings[verdict]}`);
+  const cells = report.rows.flatMap((row) => Object.values(row.cells));
+  const used = new Set(cells.flatMap(({ verdict, currentPlacement }) => [verdict, currentPlacement?.verdict]));
+  const defined = verdicts.filter((verdict) => used.has(verdict) && verdict in meanings);
+  const entries = defined.map((verdict) => `${verdict}: ${meanings[verdict]}`);
   return paragraph(entries.join('; '), screen, { style: 'dim' });
 }
 
