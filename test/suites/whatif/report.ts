@@ -56,7 +56,11 @@ function rowsOf({ rows }: Report, kind: DisruptionKind): Row[] {
 function cellOf(report: Report, row: Row, column: Column) {
   const isTested = [...report.services, ...report.workloads].some(({ kind, name }) => `${kind}/${name}` === column);
   if (!isTested) throw new Error(`whatif did not test ${column}`);
-  return row.cells[column.replace('/', '/default/')];
+  const key = column.replace('/', '/default/');
+  // A missing cell would then mean "not judged", and must not agree with an expected "unaffected".
+  const failsFromStart = report.rows.some(({ disruptions, cells }) => disruptions.length === 0 && key in cells);
+  if (failsFromStart) throw new Error(`whatif reports that ${column} fails before any disruption`);
+  return row.cells[key];
 }
 
 function toOutcome(reported: ReportedOutcome | undefined): Outcome {
