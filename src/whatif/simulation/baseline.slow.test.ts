@@ -282,6 +282,25 @@ describe('placement', () => {
     expect(web?.map((name, index) => name === db?.[index])).toEqual([true, false, false]);
   });
 
+  it('keeps replicas apart that only their own load separates', async () => {
+    // A constraint of its own turns off the scheduler's default spreading.
+    const constraint = {
+      topologyKey: 'kubernetes.io/hostname',
+      maxSkew: 2,
+      whenUnsatisfiable: 'DoNotSchedule',
+    } as const;
+    const pod = { topologySpreadConstraints: [{ ...constraint, labelSelector: { matchLabels: { app: 'web' } } }] };
+    const world = await open(scenarioOf([deployment('web', { replicas: 2, pod, container: requesting('1') })]));
+    expect(new Set(nodesOf(world, 'web')).size).toBe(2);
+  });
+
+  it('leaves no pod without room that the scheduler would have found', async () => {
+    const small = (name: string) => deployment(name, { container: requesting('1') });
+    const large = deployment('large', { replicas: 3, container: requesting('2500m') });
+    const world = await open(scenarioOf([small('a'), deployment('b'), deployment('c'), small('d'), large]));
+    expect(nodesOf(world, 'large').sort()).toEqual(['node-1', 'node-2', 'node-3']);
+  });
+
   it("follows the scheduler's configuration", async () => {
     const config = {
       apiVersion: 'kubescheduler.config.k8s.io/v1',

@@ -1,5 +1,6 @@
 // The settled state of a scenario for one seed, from which each of its experiments starts.
 
+import { pods } from '../../client/index.ts';
 import type { StartingState } from '../experiment/simulator.ts';
 import type { Scenario } from '../scenario.ts';
 import { clusterConfigOf } from './config.ts';
@@ -43,7 +44,7 @@ export async function prepareBaseline(scenario: Scenario, seed: number): Promise
   };
 }
 
-async function settledSnapshot(scenario: Scenario, seed: number): Promise<Snapshot> {
+async function settledSnapshot(scenario: Scenario, seed: number, rotates = true): Promise<Snapshot> {
   const world = new SimulatedWorld({
     config: clusterConfigOf(scenario),
     controllers: [...controllersFor(scenario.objects), ...setUpControllers],
@@ -52,13 +53,18 @@ async function settledSnapshot(scenario: Scenario, seed: number): Promise<Snapsh
     snapshot: await emptySnapshot(),
   });
   try {
+    if (rotates) world.selectNode = nodeRotation(world, scenario, seed);
     await deploy(world, scenario, seed);
-    const snapshot = world.snapshot();
-    rewindFailingContainers(snapshot);
-    return snapshot;
+    if (!world.selectNode || world.all(pods).every(({ spec }) => spec.nodeName)) {
+      const snapshot = world.snapshot();
+      rewindFailingContainers(snapshot);
+      return snapshot;
+    }
   } finally {
     await world.stop();
   }
+  // The rotation may have taken the room of a later pod. Only the ordinary scheduler can show that a pod fits nowhere.
+  return settledSnapshot(scenario, seed, false);
 }
 
 async function deploy(world: SimulatedWorld, scenario: Scenario, seed: number): Promise<void> {
@@ -67,7 +73,6 @@ async function deploy(world: SimulatedWorld, scenario: Scenario, seed: number): 
   await simulation.run(registrationMs);
   await completeNodes(world, scenario.nodes);
 
-  world.selectNode = nodeRotation(world, scenario, seed);
   const keepsPlacement = seed === 1 && scenario.workloads.some(({ placement }) => placement?.length);
   if (!keepsPlacement) await world.start('kube-scheduler');
   await createObjects(world, scenario, seed);

@@ -3,6 +3,7 @@
 // Invariant: a pod gets a node that the scheduler could have chosen, at least if other pods had been created later.
 
 import type { Pod } from '../../api/generated/types.ts';
+import { getControllerOf } from '../../client/index.ts';
 import type { NodeInfo } from '../../scheduler/cache/node-info.ts';
 import { podRequests } from '../../scheduler/cache/resources.ts';
 import type { Scored } from '../../scheduler/framework/framework.ts';
@@ -15,7 +16,7 @@ import type { World } from './world.ts';
 /** Their scores only reflect which pods came to a node earlier. */
 const loadPlugins = ['NodeResourcesFit', 'NodeResourcesBalancedAllocation', 'ImageLocality'];
 
-/** Beyond this, ignoring the load could leave no room for a later pod, which would be a failure of our making. */
+/** Beyond this, ignoring the load would often leave no room for a later pod. If it does, baseline.ts starts again. */
 const lightLoad = 0.5;
 
 function staysLightlyLoaded({ requested, allocatable }: NodeInfo, pod: Pod): boolean {
@@ -24,6 +25,12 @@ function staysLightlyLoaded({ requested, allocatable }: NodeInfo, pod: Pod): boo
     const total = (requested.get(resource) ?? 0) + (requests.get(resource) ?? 0);
     return total <= lightLoad * (allocatable.get(resource) ?? 0);
   });
+}
+
+/** The load of a pod's own replicas is no accident of the order of workloads, so it always counts. */
+function hasReplicaOf({ pods }: NodeInfo, { metadata }: Pod): boolean {
+  const owner = getControllerOf(metadata)?.uid;
+  return owner !== undefined && [...pods.values()].some(({ pod }) => getControllerOf(pod.metadata)?.uid === owner);
 }
 
 function highestScoring(nodes: readonly NodeInfo[], scores: readonly number[]): NodeInfo[] {
@@ -35,7 +42,7 @@ function highestScoring(nodes: readonly NodeInfo[], scores: readonly number[]): 
 function bestIgnoringLoad(pod: Pod, { nodes, totals, parts }: Scored): NodeInfo[] {
   const loadScore = (index: number) => loadPlugins.reduce((sum, name) => sum + (parts.get(name)?.[index] ?? 0), 0);
   const scores = totals.map((total, index) => total - loadScore(index));
-  return highestScoring(nodes, scores).filter((node) => staysLightlyLoaded(node, pod));
+  return highestScoring(nodes, scores).filter((node) => staysLightlyLoaded(node, pod) && !hasReplicaOf(node, pod));
 }
 
 /** Undefined once every node has had its turn. Further seeds find other combinations by the scheduler's own choices. */
