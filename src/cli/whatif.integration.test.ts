@@ -61,6 +61,7 @@ test('exits with 0 if only an accepted StatefulSet is stuck', slow, async () => 
   const { code, stdout } = await drydock(['-f', '-', '--seeds=1', '--accept=sts/db', '-o', 'json'], input);
   expect(code).toBe(0);
   expect(JSON.parse(stdout)).toMatchObject({
+    result: 'accepted',
     accepted: [{ kind: 'StatefulSet', namespace: 'default', name: 'db' }],
     summary: expect.stringContaining('StatefulSet db (gets stuck)'),
   });

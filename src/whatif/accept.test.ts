@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { findAccepted, parseAccept } from './accept.ts';
+import { exitCodeOf, reportJson } from './command.ts';
 import { resultOf } from './experiment/aggregate.ts';
 import type { Report, Row } from './report.ts';
 import { keyOf, type NotModelled, type ObjectName } from './scenario.ts';
@@ -58,7 +59,8 @@ describe('an accepted object', () => {
 
   test('is shown and named, and is never said to survive', () => {
     const report = judge([db, leader], [stuck], [unmodelled]);
-    expect(report.result).toBe('survives');
+    expect(JSON.parse(reportJson(report)).result).toBe('accepted');
+    expect(exitCodeOf(report)).toBe(0);
     const text = renderReport(report, { columns: 300 });
     expect(text).toMatch(/Deployment db \(accepted\)\n.*stuck \[1\]/);
     expect(text).toContain('Not modelled\n- Service leader (accepted): ');

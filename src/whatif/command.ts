@@ -18,7 +18,7 @@ import { printable } from './text/terminal-text.ts';
 
 export const usageExitCode = 2;
 
-export const exitCodeOf = ({ result }: Report): number => (result === 'survives' ? 0 : 1);
+export const exitCodeOf = ({ result }: Report): number => (result === 'survives' || result === 'accepted' ? 0 : 1);
 
 /** Changes only if a field is removed or changes its meaning. */
 const jsonVersion = 1;

@@ -62,8 +62,11 @@ export interface Row {
 }
 
 export interface Report {
-  /** `fails`: a Service is down or something is stuck. `inconclusive`: neither, but a column could not be modelled. */
-  result: 'survives' | 'fails' | 'inconclusive';
+  /**
+   * `fails`: a Service is down or something is stuck. `inconclusive`: neither, but a column could not be modelled.
+   * `accepted` takes the place of `survives` if `--accept` left some objects out.
+   */
+  result: 'survives' | 'accepted' | 'fails' | 'inconclusive';
   /** With `--accept`: the Services and workloads, modelled or not, that `result` says nothing about. */
   accepted?: ObjectName[];
   source: 'cluster' | 'files';

@@ -104,7 +104,7 @@ test('a result from files says so, and is not offered for repetition', async () 
 
 test('a run with --accept is not shown as surviving', async () => {
   const accepted = [serviceNamed('web')];
-  const { dialog } = await openWith({ ...failing, report: { ...failing.report, result: 'survives', accepted } });
+  const { dialog } = await openWith({ ...failing, report: { ...failing.report, result: 'accepted', accepted } });
   await expect
     .element(dialog.getByRole('heading', { name: /^Passes with exceptions.*web \(goes down\)/ }))
     .toBeVisible();

@@ -27,5 +27,6 @@ export function resultOf(report: Pick<Report, 'rows' | 'services' | 'notModelled
   const isFailure = ([column, { verdict }]: [string, Cell]) =>
     !accepted.has(column) && (verdict === 'stuck' || (verdict === 'down' && services.has(column)));
   if (report.rows.some(({ cells }) => Object.entries(cells).some(isFailure))) return 'fails';
-  return blockingObjects(report).length > 0 ? 'inconclusive' : 'survives';
+  if (blockingObjects(report).length > 0) return 'inconclusive';
+  return accepted.size > 0 ? 'accepted' : 'survives';
 }

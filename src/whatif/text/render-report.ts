@@ -28,7 +28,7 @@ const defaultColumns = 80;
 const minColumns = 36;
 const maxListedChanges = 20;
 
-const resultStyles: Record<Report['result'], Style> = { survives: 'green', inconclusive: 'yellow', fails: 'red' };
+const resultStyles = { survives: 'green', inconclusive: 'yellow', fails: 'red' } satisfies Record<string, Style>;
 
 /** "1-3, 7" for 1, 2, 3 and 7. */
 function rangesText(ascending: readonly number[]): string {

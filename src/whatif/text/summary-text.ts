@@ -67,7 +67,7 @@ function acceptedText(report: Report, accepted: readonly ObjectName[]): string {
   return `Accepted, and so left out of this result: ${formatList(names, names.length)}.`;
 }
 
-const headlines = { fails: failureText, inconclusive: inconclusiveText, survives: passText };
+const headlines = { fails: failureText, inconclusive: inconclusiveText, survives: passText, accepted: passText };
 
 export function summaryText(report: Report): string {
   const sentences = [headlines[report.result](report)];
@@ -83,8 +83,7 @@ export function summaryText(report: Report): string {
 }
 
 /** The result whose colour and icon the summary gets. A pass with exceptions must not look like "survives". */
-export const summaryTone = ({ result, accepted }: Report): Report['result'] =>
-  result === 'survives' && accepted ? 'inconclusive' : result;
+export const summaryTone = ({ result }: Report) => (result === 'accepted' ? 'inconclusive' : result);
 
 /** What was tried: the disruptions, nodes, seeds and the budget for pairs. */
 export function coverageText({ rows, nodes, seeds, pairs, source }: Report): string {
