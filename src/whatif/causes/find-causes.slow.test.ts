@@ -6,7 +6,7 @@ import { createSimulator } from '../experiment/create-simulator.ts';
 import type { Outcome } from '../report.ts';
 import { type CauseCase, causeCases } from '../testing/cause-cases.ts';
 import { scenarioOfFile } from '../testing/files.ts';
-import { deployment, object, scenarioOf } from '../testing/scenarios.ts';
+import { budget, deployment, object, scenarioOf } from '../testing/scenarios.ts';
 
 async function outcomeOf({ objects, options, disruptions, column }: CauseCase): Promise<Outcome> {
   const simulator = createSimulator();
@@ -23,6 +23,24 @@ describe('findCauses', () => {
 
     const after = await outcomeOf({ ...original, ...original.fixed });
     expect(compareOutcomes(before, after), JSON.stringify({ before, after })).toBeLessThan(0);
+  });
+
+  it.each([
+    [
+      'noBudget',
+      'the workload that it selects is not modelled',
+      [deployment('db', { pod: { schedulerName: 'other' } })],
+    ],
+    ['budgetSelectsNothing', 'it selects no workload', []],
+  ])('finds %s beside a budget if %s', async (type, _, others) => {
+    const objects = [deployment('web', { replicas: 2 }), budget('db', { minAvailable: 1 }), ...others];
+    const scenario = await scenarioOfFile(objects);
+    const workloads = scenario.workloads.map((workload) => ({ ...workload, placement: ['node-1', 'node-1'] }));
+    const simulator = createSimulator();
+    await simulator.load({ ...scenario, workloads });
+    const outcomes = await simulator.experiment(1, [{ type: 'drainNode', node: 'node-1' }]);
+    const types = outcomes['Deployment/default/web']?.causes.map((cause) => cause.type);
+    expect(types?.filter((each) => /budget/i.test(each))).toEqual([type]);
   });
 
   it("names an autoscaler's minimum instead of the replicas that it overwrites", async () => {
