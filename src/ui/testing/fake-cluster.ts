@@ -2,7 +2,7 @@
 // scripted reactions with trace events. Never shipped.
 
 import type { Cluster, ProcessStatus } from '../../cluster/cluster.ts';
-import { defaultClusterConfig, processes as processesOf } from '../../cluster/config/config.ts';
+import { type ClusterConfig, defaultClusterConfig, processes as processesOf } from '../../cluster/config/config.ts';
 import { Partitions } from '../../cluster/partitions.ts';
 import type { ProcessFaults } from '../../env/process-faults.ts';
 import type { Gate, ReceivedRecord } from '../../env/trace.ts';
@@ -38,7 +38,7 @@ const kindsOf: Record<string, [string, string]> = {
 };
 
 export class FakeCluster implements Cluster {
-  readonly config = defaultClusterConfig;
+  readonly config: ClusterConfig;
   readOnly = false;
   readonly trace = new TraceLog();
   readonly conductor = new Conductor();
@@ -58,7 +58,8 @@ export class FakeCluster implements Cluster {
   readonly #onClock = new Set<() => void>();
   readonly delay: number;
 
-  constructor(delay = 350) {
+  constructor(delay = 350, config = defaultClusterConfig) {
+    this.config = config;
     this.delay = delay;
     this.#processes = processesOf(this.config).map(({ name, role }) => ({
       name,

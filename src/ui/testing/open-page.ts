@@ -5,6 +5,7 @@ import { page } from 'vitest/browser';
 import { render } from 'vitest-browser-svelte';
 import App from '../app/App.svelte';
 import '../design/base.css';
+import type { ClusterConfig } from '../../cluster/config/config.ts';
 import { openShell } from '../../shell/index.ts';
 import { Workspace } from '../app/workspace.ts';
 import type { LessonCatalog } from '../learn/session/catalog.ts';
@@ -19,10 +20,17 @@ export const noLessons: LessonCatalog = {
   open: () => Promise.reject(new Error('no lesson in this test')),
 };
 
-/** Renders the whole page. `delay`: ms between the steps of the stand-in's controllers. */
-export async function openPage(options: { delay?: number; kubectl?: KubectlModule['runKubectl'] } = {}) {
+interface PageOptions {
+  /** In ms, between the steps of the stand-in's controllers. */
+  delay?: number;
+  kubectl?: KubectlModule['runKubectl'];
+  config?: ClusterConfig;
+}
+
+/** Renders the whole page. */
+export async function openPage(options: PageOptions = {}) {
   localStorage.clear();
-  const cluster = new FakeCluster(options.delay ?? 5);
+  const cluster = new FakeCluster(options.delay ?? 5, options.config);
   const runKubectl = options.kubectl ?? (async () => 0);
   const kubectlModule: KubectlModule = {
     runKubectl,
@@ -37,7 +45,7 @@ export async function openPage(options: { delay?: number; kubectl?: KubectlModul
 }
 
 /** As `openPage`, once the page has read what the cluster holds and follows it. */
-export async function openReady(options: Parameters<typeof openPage>[0] = {}) {
+export async function openReady(options: PageOptions = {}) {
   const opened = await openPage(options);
   await expect.element(opened.screen.getByText('2 nodes ready', { exact: true })).toBeVisible();
   return opened;

@@ -98,8 +98,9 @@
     return selection.highlightedPods;
   });
 
-  const replayRackOf = (name: string) => lists.nodes.get(undefined, name)?.metadata.annotations?.[rackAnnotation];
   const hasRackNetwork = $derived(connection.cluster?.config.racks !== undefined);
+  const replayRackOf = (name: string) =>
+    hasRackNetwork ? undefined : lists.nodes.get(undefined, name)?.metadata.annotations?.[rackAnnotation];
   const hasRacks = $derived(hasRackNetwork || nodeNames.some(replayRackOf));
 
   /**

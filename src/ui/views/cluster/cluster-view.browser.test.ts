@@ -1,6 +1,6 @@
 import { beforeEach, expect, test } from 'vitest';
 import { page } from 'vitest/browser';
-import { rackAnnotation } from '../../../cluster/config/config.ts';
+import { defaultClusterConfig, rackAnnotation } from '../../../cluster/config/config.ts';
 import { choose, openReady } from '../../testing/open-page.ts';
 import { fillKinds, fillPods } from '../../testing/populate.ts';
 
@@ -26,6 +26,13 @@ test("a replay's nodes are grouped by the racks that they stand in for", async (
   await expect.element(rack('rack-a').getByRole('button', { name: /^node-1/ })).toBeVisible();
   await expect.element(rack('rack-b').getByRole('button', { name: /^node-2/ })).toBeVisible();
   expect(screen.getByRole('button', { name: /^node-1/ }).elements()).toHaveLength(1);
+});
+
+test("a cluster with its own racks still shows a node that has a replay's rack annotation", async () => {
+  const racks = [{ name: 'rack-a', subnet: '172.19.0.0/24', zone: 'zone-a' }];
+  const { screen, cluster } = await openReady({ config: { ...defaultClusterConfig, racks } });
+  cluster.put('nodes', { metadata: { name: 'imported', annotations: { [rackAnnotation]: 'rack-b' } } });
+  await expect.element(screen.getByRole('button', { name: /^imported/ })).toBeVisible();
 });
 
 test('opening the inspector moves nothing in the cluster view', async () => {
