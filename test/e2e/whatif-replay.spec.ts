@@ -109,6 +109,7 @@ test('a replay steps to the recovery, ends, and lets its deciding field be edite
 
   await button('Start over').click();
   await patiently(banner).toContainText('Paused just before the disruption');
+  expect(await replays(replay), 'a repeat of an edited replay is permanent too').toEqual([false, false]);
   const dialog = replay.getByRole('dialog', { name: 'What if…' });
   await button('Table').click();
   await expect(dialog.getByRole('grid')).toBeVisible();

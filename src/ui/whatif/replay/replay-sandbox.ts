@@ -55,11 +55,13 @@ export async function createReplaySandbox(
     'guide-away': true,
     ...(isSystemNamespace(plan.object.namespace) && { namespace: '*' }),
   });
+  // The learner may delete the original, and expect the repeat to keep its work.
+  const continuesWork = isRepeat && !findSandbox(currentSandbox.id)?.disposable;
   const details = {
     title: titleFrom(replayTitle(plan)),
     slot: replaySlot,
     isolated: true,
-    disposable: true,
+    ...(!continuesWork && { disposable: true }),
     previous: originOf(currentSandbox),
   };
   return addSandbox(details, async (sandbox) => {
