@@ -7,8 +7,8 @@
   import { shownCauses } from '../../whatif/text/shown-causes.ts';
   import { useFeatures } from '../state/features.ts';
   import CauseCard from './CauseCard.svelte';
-  import { figuresOf, meanings, stateText } from './details.ts';
   import DisruptionLabel from './DisruptionLabel.svelte';
+  import { figuresOf, meanings, stateText } from './details.ts';
   import type { GridCell } from './grid.ts';
   import ReplayButton from './ReplayButton.svelte';
   import VerdictGlyph from './VerdictGlyph.svelte';
@@ -29,6 +29,7 @@
   }
 </script>
 
+<!-- biome-ignore lint/a11y/useSemanticElements: a fieldset is for form controls, and this group holds text -->
 <div class="details vstack" role="group" aria-label="Selected cell" tabindex="-1">
   <div>
     <p class="text-secondary"><DisruptionLabel text={disruptionsText(disruptions)} {disruptions} /></p>

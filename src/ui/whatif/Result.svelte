@@ -89,6 +89,7 @@
     {:else if whole.columns.length > 0}
       <Legend />
     {/if}
+    <!-- biome-ignore lint/a11y/useSemanticElements: a fieldset is for form controls, and this group holds text -->
     <div class="model vstack" role="group" aria-label="Limits of the model" tabindex="-1" bind:this={model}>
       <ModelNotes {report} />
     </div>

@@ -8,8 +8,8 @@
   import { labelsFor, markAccepted } from '../../whatif/text/names.ts';
   import { counted } from '../common/counted.ts';
   import Icon from '../common/Icon.svelte';
-  import { stateText } from './details.ts';
   import DisruptionLabel from './DisruptionLabel.svelte';
+  import { stateText } from './details.ts';
   import { cellAfterKey, findCell, type Grid, type GridCell, groupRows } from './grid.ts';
   import VerdictGlyph from './VerdictGlyph.svelte';
 
@@ -123,6 +123,7 @@
   bind:clientWidth={scrollerWidth}
   onscroll={countHidden}
 >
+  <!-- biome-ignore-start lint/a11y/noNoninteractiveElementToInteractiveRole: ARIA builds a data grid on a table -->
   <table
     role="grid"
     aria-label="Disruptions against Services and workloads"
@@ -183,6 +184,7 @@
       </tbody>
     {/each}
   </table>
+  <!-- biome-ignore-end lint/a11y/noNoninteractiveElementToInteractiveRole: the grid ends here -->
 </div>
 
 <style>
