@@ -40,7 +40,7 @@ test('a run finds a single replica, survives a reload, and shows what scaling ch
     .getByRole('gridcell', { name: /^down \d+ s dead traffic/ })
     .last()
     .click();
-  await expect(dialog.getByRole('group', { name: 'Selected cell' })).toContainText('spec.replicas: 1');
+  await expect(dialog.getByRole('region', { name: 'Selected cell' })).toContainText('spec.replicas: 1');
   await expect(dialog).not.toContainText('have changed since');
   expect(await seriousProblems(page)).toEqual([]);
 

@@ -29,8 +29,7 @@
   }
 </script>
 
-<!-- biome-ignore lint/a11y/useSemanticElements: a fieldset is for form controls, and this group holds text -->
-<div class="details vstack" role="group" aria-label="Selected cell" tabindex="-1">
+<section class="details vstack" aria-label="Selected cell" tabindex="-1">
   <div>
     <p class="text-secondary"><DisruptionLabel text={disruptionsText(disruptions)} {disruptions} /></p>
     <h3>
@@ -64,7 +63,7 @@
       />
     {/each}
   {/if}
-</div>
+</section>
 
 <style>
   .details {

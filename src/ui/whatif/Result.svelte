@@ -89,10 +89,9 @@
     {:else if whole.columns.length > 0}
       <Legend />
     {/if}
-    <!-- biome-ignore lint/a11y/useSemanticElements: a fieldset is for form controls, and this group holds text -->
-    <div class="model vstack" role="group" aria-label="Limits of the model" tabindex="-1" bind:this={model}>
+    <section class="model vstack" aria-label="Limits of the model" tabindex="-1" bind:this={model}>
       <ModelNotes {report} />
-    </div>
+    </section>
     {#if !session.host.isStored}
       <p class="text-secondary">This result is not stored, so a reload discards it.</p>
     {/if}

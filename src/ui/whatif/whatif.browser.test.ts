@@ -23,7 +23,7 @@ async function openWith(run: Run) {
   await open();
   const dialog = screen.getByRole('dialog', { name: 'What if…' });
   await expect.element(dialog.getByRole('grid')).toBeVisible();
-  return { dialog, details: dialog.getByRole('group', { name: 'Selected cell' }), cluster, host, open, workspace };
+  return { dialog, details: dialog.getByRole('region', { name: 'Selected cell' }), cluster, host, open, workspace };
 }
 
 test('a cell names its deciding field, leads to the object, and is still selected afterwards', async () => {
