@@ -7,7 +7,8 @@ test.use({ serviceWorkers: 'block' });
 
 const banner = (parent: Page | Locator) =>
   parent.getByRole('alert').filter({ hasText: 'Part of Drydock could not be loaded' });
-const removeAssets = (page: Page) => page.route('**/assets/*', (route) => route.fulfill({ status: 404 }));
+/** Makes every dynamic import fail until the page is reloaded. */
+const breakImports = (page: Page) => page.evaluate(() => Object.assign(globalThis, { missingChunk: './missing.js' }));
 
 async function openHelp(page: Page): Promise<void> {
   await page.getByRole('button', { name: 'Menu', exact: true }).click();
@@ -15,6 +16,12 @@ async function openHelp(page: Page): Promise<void> {
 }
 
 test.beforeEach(async ({ page }) => {
+  // Any module may share a chunk that is already loaded, so the imports are redirected, not the requests.
+  await page.route('**/assets/*.js', async (route) => {
+    const response = await route.fetch();
+    const body = (await response.text()).replaceAll('import(`', 'import(globalThis.missingChunk ?? `');
+    await route.fulfill({ status: response.status(), body, contentType: 'text/javascript' });
+  });
   // The cluster is not needed, so its request stays pending.
   await page.route('**/page-cluster-*.js', () => {});
   await page.goto('/', { waitUntil: 'commit' });
@@ -22,11 +29,12 @@ test.beforeEach(async ({ page }) => {
   await expect(banner(page)).toBeHidden();
 });
 
+test.afterEach(({ page }) => page.unrouteAll({ behavior: 'ignoreErrors' }));
+
 test('a component that fails to load is reported, and Reload recovers with the files intact', async ({ page }) => {
-  await removeAssets(page);
+  await breakImports(page);
   await openHelp(page);
   await expect(banner(page)).toContainText(/\(\S+\.(js|css)/);
-  await page.unroute('**/assets/*');
   await page.evaluate(() => window.drydock.files.write('notes', 'kept'));
   await Promise.all([
     page.waitForEvent('framenavigated'),
@@ -39,18 +47,11 @@ test('a component that fails to load is reported, and Reload recovers with the f
 });
 
 test('an import that fails in an event handler is reported in the open dialog', async ({ page }) => {
-  // The list of kinds may share a chunk that is already loaded, so its import is pointed at a missing file.
-  await page.route('**/assets/*.js', async (route) => {
-    const script = await (await route.fetch()).text();
-    const body = script.replace(/(?<=import\(`)[^`]+(?=`[^`]*\.kindList\()/, './missing.js');
-    await route.fulfill({ body, contentType: 'text/javascript' });
-  });
   await openHelp(page);
   const dialog = page.getByRole('dialog');
   await expect(dialog).toBeVisible();
-  await removeAssets(page);
+  await breakImports(page);
   await dialog.locator('summary', { hasText: /kinds/i }).click();
   await expect(banner(dialog)).toBeInViewport();
   await banner(dialog).getByRole('button', { name: 'Reload' }).click({ trial: true });
-  await page.unrouteAll({ behavior: 'ignoreErrors' });
 });
