@@ -1,10 +1,10 @@
 // Diagnoses a node that is NotReady or unschedulable, or has changes that are not in effect yet.
 
-import type { Node, NodeCondition, Pod } from '../../api/generated/types.ts';
+import type { Lease, Node, NodeCondition, Pod } from '../../api/generated/types.ts';
 import type { NodeServicesReport } from '../../kubelet/service/report.ts';
 import { elapsedSince } from '../../lib/async/date-steps.ts';
 import { pluralize } from '../../lib/pluralize.ts';
-import type { ClusterReader, Process } from '../cluster-reader.ts';
+import { type ClusterReader, find, type Process } from '../cluster-reader.ts';
 import { type Explanation, formatDuration, formatList, sentence } from '../explanation.ts';
 import { type Finding, joinSentences, observed, ranked, stuckOn, withFindings } from '../findings.ts';
 import { field, type Observation, record } from '../observation.ts';
@@ -81,8 +81,10 @@ function nodeEvidence(node: Node): Observation[] {
 }
 
 /** For a node whose Ready condition is still True. */
-function describeUndetected(reader: ClusterReader, ready: NodeCondition, pods: readonly Pod[]): string {
-  const left = nodeMonitorGraceMs - elapsedSince(Date.parse(ready.lastHeartbeatTime ?? ''), reader.instant);
+async function describeUndetected(reader: ClusterReader, node: Node, pods: readonly Pod[]): Promise<string> {
+  // The heartbeat is the Lease's renewal: an unchanged status is reported only every five minutes.
+  const lease = await find<Lease>(reader, { kind: 'Lease', namespace: 'kube-node-lease', name: node.metadata.name });
+  const left = nodeMonitorGraceMs - elapsedSince(Date.parse(lease?.spec?.renewTime ?? ''), reader.instant);
   const when = left > 0 ? `in about ${formatDuration(left)}` : 'soon';
   const eviction = describeEviction(pods);
   const later = eviction ? `, and its ${eviction} five minutes later` : '';
@@ -107,7 +109,7 @@ async function explainUnavailable(
   const down = (text: string) =>
     observed(text, processStates(process ? [process] : []), { text: 'Start the node.', start: node.metadata.name });
   if (ready.status === 'True') {
-    if (isDown) return stuckOn(down(`It is down, and ${describeUndetected(reader, ready, pods)}`));
+    if (isDown) return stuckOn(down(`It is down, and ${await describeUndetected(reader, node, pods)}`));
     if (stopped.length === 0) return undefined;
     return { state: 'stuck', sentence: 'It still shows as Ready, but is about to become NotReady.', findings: stopped };
   }
