@@ -34,7 +34,7 @@ test.afterEach(({ page }) => page.unrouteAll({ behavior: 'ignoreErrors' }));
 test('a component that fails to load is reported, and Reload recovers with the files intact', async ({ page }) => {
   await breakImports(page);
   await openHelp(page);
-  await expect(banner(page)).toContainText(/\(\S+\.(js|css)/);
+  await expect(banner(page)).toContainText(/\(\S+\.js/);
   await page.evaluate(() => window.drydock.files.write('notes', 'kept'));
   await Promise.all([
     page.waitForEvent('framenavigated'),
