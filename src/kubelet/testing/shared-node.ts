@@ -1,5 +1,6 @@
 // A simulated node shared by the tests of a file, and pod status helpers.
 
+import { expect } from 'vitest';
 import type { Pod } from '../../api/generated/types.ts';
 import { NodeWorld, type StartedNode } from './node-world.ts';
 
@@ -18,12 +19,14 @@ export async function worldWithNode(options: Parameters<NodeWorld['node']>[1] = 
   return { world, node };
 }
 
-let shared: ReturnType<typeof worldWithNode> | undefined;
+let shared: { file: string | undefined; world: ReturnType<typeof worldWithNode> } | undefined;
 
-/** Tests that share this world must use unique pod names. */
+/** The tests of a file share this world, so they must use unique pod names. */
 export function sharedWorld() {
-  shared ??= worldWithNode();
-  return shared;
+  // Test files are not isolated, so this module outlives each of them.
+  const file = expect.getState().testPath;
+  if (!shared || shared.file !== file) shared = { file, world: worldWithNode() };
+  return shared.world;
 }
 
 export async function containersOf(node: StartedNode, pod: string) {
