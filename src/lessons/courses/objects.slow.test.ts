@@ -66,6 +66,30 @@ test('a later version adds its new objects, and leaves every other as the learne
     expect(await kubectl(values)).toBe('a2 edited c1 own e2');
   }));
 
+test('with a record of format 1, as 0.7 writes it, deleted objects stay deleted and a new one is created', () =>
+  inSandbox(async ({ load, kubectl }) => {
+    const created = [
+      'core/ConfigMap/default/a\n',
+      'core/Namespace/default/campus\n',
+      'networking.k8s.io/NetworkPolicy/kube-public/deny\n',
+    ].join('');
+    await kubectl(`create configmap drydock-course -n kube-system --from-literal=created=${created}`);
+    const failures = await load(
+      configMap('a', 'deleted'),
+      { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'campus' } },
+      {
+        apiVersion: 'networking.k8s.io/v1',
+        kind: 'NetworkPolicy',
+        metadata: { name: 'deny', namespace: 'kube-public' },
+        spec: { podSelector: {} },
+      },
+      configMap('b', 'new'),
+    );
+    expect(failures).toEqual([]);
+    expect(await kubectl('get configmaps a b --ignore-not-found -o name')).toBe('configmap/b\n');
+    expect(await kubectl('get namespace/campus networkpolicy/deny -n kube-public --ignore-not-found')).toBe('');
+  }));
+
 test('a failure names its cause, does not stop other objects, and is tried again', () =>
   inSandbox(async ({ load, kubectl }) => {
     const objects = [configMap('a', 'a1', 'campus'), configMap('b', 'b1')];

@@ -33,6 +33,14 @@ test("the history of an earlier release follows the learner, and a sandbox's fil
   expect(loadHistory()).toEqual(['old', 'new']);
 });
 
+test('the history and aliases, as 0.7 stores them, stay readable', () => {
+  localStorage.setItem('drydock/shell-history', '["kubectl get pods","for n in 1 2; do\\n  echo $n\\ndone"]');
+  localStorage.setItem('drydock/shell-aliases', '{"kgp":"kubectl get pods","ll":"ls -l"}');
+  enter('sandbox-lesson');
+  expect(loadHistory()).toEqual(['kubectl get pods', 'for n in 1 2; do\n  echo $n\ndone']);
+  expect(Object.fromEntries(typedAliases.load())).toEqual({ kgp: 'kubectl get pods', ll: 'ls -l' });
+});
+
 test('only aliases that were typed at the prompt reach the next terminal', async () => {
   const clock = new ScaledClock();
   async function inNewTerminal(script: string, files: Record<string, string> = {}): Promise<string> {

@@ -104,6 +104,32 @@ test('a backup that 6e5f1c1c wrote is restored, and its sandboxes then count as 
   expect(await restore(released)).toEqual(nothing);
 });
 
+test('the shell history, aliases and dotfiles in a backup of 0.7 are restored, and backed up again', async () => {
+  const released = new Blob([
+    'DrydockBackup 1 265 sha256:d177ecb99ddbe5fa68262407b15376c79aa20ceb06489f0fe18b4f5780f47d83\n',
+    '{"created":1800000000000,"warnings":[],"learner":{"shellProfile":{',
+    '"drydock/shell-history":["kubectl get pods"],',
+    '"drydock/shell-aliases":{"kgp":"kubectl get pods"},',
+    '"drydock/dotfile/.bashrc":"alias k=kubectl\\n",',
+    '"drydock/dotfile/.vimrc":"set number\\n"',
+    '}},"sandboxes":[]}',
+  ]);
+  const settings = {
+    'drydock/shell-history': '["kubectl get pods"]',
+    'drydock/shell-aliases': '{"kgp":"kubectl get pods"}',
+    'drydock/dotfile/.bashrc': '"alias k=kubectl\\n"',
+    'drydock/dotfile/.vimrc': '"set number\\n"',
+  };
+  stubBrowser();
+  await restore(released, { onWarning: expect.unreachable });
+  expect(stored()).toMatchObject(settings);
+
+  const backup = await createBackup({ onWarning: expect.unreachable });
+  stubBrowser();
+  await restore(backup.file, { onWarning: expect.unreachable });
+  expect(stored()).toMatchObject(settings);
+});
+
 test('a sandbox has changed if the objects of any one etcd member have', async () => {
   const members = [{ name: 'etcd-2', client: 'etcd-2:2379' }];
   const disk = openIndexedDbDisk('drydock/drydock/etcd-2');

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { collect, gunzip, streamOf, toBytes } from '../../../lib/encoding/bytes.ts';
 import { defaultClusterConfig, kubeadmConfig, previousVersion, racksConfig } from '../../config/config.ts';
-import { packSandbox, unpackSandbox } from './sandbox-file.ts';
+import { packSandbox, readSandboxData, unpackSandbox } from './sandbox-file.ts';
 import type { SandboxRecipe } from './sandbox-recipe.ts';
 
 const content = {
@@ -10,8 +10,9 @@ const content = {
   store: 'Bytes \u00ff\u0000\n',
 };
 
-const pack = async (value: unknown) =>
-  new Blob([await collect(streamOf(toBytes(JSON.stringify(value))).pipeThrough(new CompressionStream('gzip')))]);
+const packText = async (text: string) =>
+  new Blob([await collect(streamOf(toBytes(text)).pipeThrough(new CompressionStream('gzip')))]);
+const pack = (value: unknown) => packText(JSON.stringify(value));
 
 test('a file round-trips byte for byte', async () => {
   expect(await unpackSandbox(await packSandbox(content))).toEqual(content);
@@ -149,6 +150,74 @@ test.each([
     );
     expect(await unpackSandbox(file)).toEqual(sandbox);
   }
+});
+
+const format12Config = {
+  kind: 'Cluster',
+  apiVersion: 'drydock.dev/v1alpha1',
+  name: 'drydock',
+  nodes: [
+    { role: 'control-plane' },
+    {
+      role: 'worker',
+      runtime: 'hollow',
+      name: 'pool-a-1',
+      capacity: { cpu: 1.85, memoryBytes: 3_221_225_472, pods: 108 },
+      labels: { 'topology.kubernetes.io/zone': 'zone-a' },
+    },
+  ],
+  controlPlane: { etcd: 1, apiServers: 1, controllerManagers: 1, schedulers: 1 },
+  networking: { podSubnet: '10.244.0.0/16', serviceSubnet: '10.96.0.0/16' },
+};
+
+test('a file of format 12, as 0.7 writes it, stays readable', async () => {
+  const json = JSON.stringify({
+    kind: 'DrydockSandbox',
+    format: 12,
+    now: 1_800_000_000_000,
+    kept: { 'drydock/config': JSON.stringify(format12Config) },
+    data: { disks: [{ name: 'pvc-1', extents: [[4096, 6]] }], blobs: [], images: [] },
+    processDisks: {
+      pieceSizes: [4, 6],
+      disks: [
+        {
+          name: 'etcd-1',
+          blobs: [{ name: 'member', pieces: [0] }],
+          logs: [{ name: 'wal', damaged: false, records: [[1, 1]] }],
+        },
+        { name: 'pool-a-1', blobs: [{ name: 'copy', pieces: [0] }], logs: [] },
+      ],
+    },
+    trash: [{ path: '/home/you/old.yaml', mode: 0o644, time: 2000, reason: 'deleted', size: 7 }],
+    tree: [{ name: 'a.yaml', size: 9, mtime: 1000 }],
+  });
+  const bytes = ['kind: Pod', 'blob', 'record', 'trashed', 'volume'].join('');
+  const file = await packText(`${json}\0${bytes}`);
+
+  const wal = { records: [{ index: 1, data: toBytes('record') }], isDamaged: false };
+  expect(await unpackSandbox(file)).toEqual({
+    now: 1_800_000_000_000,
+    kept: { 'drydock/config': JSON.stringify(format12Config) },
+    data: { disks: [{ name: 'pvc-1', extents: [[4096, 6]] }], blobs: [], images: [] },
+    processDisks: new Map([
+      ['etcd-1', { blobs: new Map([['member', toBytes('blob')]]), logs: new Map([['wal', wal]]) }],
+      ['pool-a-1', { blobs: new Map([['copy', toBytes('blob')]]), logs: new Map() }],
+    ]),
+    trash: [{ path: '/home/you/old.yaml', mode: 0o644, time: 2000, reason: 'deleted', content: toBytes('trashed') }],
+    entries: [{ path: '/home/you/a.yaml', type: 'file', mode: 0o644, mtime: 1000, content: toBytes('kind: Pod') }],
+  });
+  await readSandboxData(file, async (take) => expect(await take(6)).toEqual(toBytes('volume')));
+});
+
+test('a link of format 12, as 0.7 writes it, stays readable', async () => {
+  const link = {
+    note: '',
+    config: format12Config,
+    files: { 'a.yaml': 'kind: Pod' },
+    manifests: 'kind: ConfigMap',
+    faults: { killed: ['pool-a-1'], cuts: [] },
+  };
+  expect(await unpackSandbox(await pack({ kind: 'DrydockSandbox', format: 12, ...link }))).toEqual(link);
 });
 
 test.each([

@@ -52,6 +52,13 @@ test('an existing file and its edits, but not its removal, reach the other sandb
   expect([open('home').text, open('lesson').text]).toEqual([undefined, 'two']);
 });
 
+test("the learner's dotfiles, as 0.7 stores them, reach a new sandbox", () => {
+  localStorage.setItem('drydock/dotfile/.bashrc', '"alias k=kubectl\\n"');
+  localStorage.setItem('drydock/dotfile/.vimrc', '"set number\\n"');
+  const { files, text } = open('lesson');
+  expect([text, files.get('.vimrc')?.text]).toEqual(['alias k=kubectl\n', 'set number\n']);
+});
+
 test('a sandbox that has a different file keeps it to itself', async () => {
   open('home', { bashrc: 'mine' });
   const other = open('other', { bashrc: 'different' });
