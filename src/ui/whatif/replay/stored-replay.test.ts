@@ -1,0 +1,29 @@
+import { readFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { parseClusterConfig } from '../../../cluster/config/parse-config.ts';
+import { stubBrowser } from '../../../cluster/storage/testing/browser.ts';
+import { writeStored } from '../../state/local-storage.ts';
+import { describeReplay } from './describe.ts';
+import { objectsOf } from './plan.ts';
+import { readReplay } from './stored-replay.ts';
+
+/** As 0.7 writes it, but with only one of etcd's entries. */
+const storedPlan = new URL('../../../../test/fixtures/replay-plan-1.json', import.meta.url);
+
+test('a replay of format 1 stays readable', () => {
+  stubBrowser();
+  writeStored('whatif-replay', { format: 1, isInjected: true, isChanged: false });
+  writeStored('whatif-replay/plan', JSON.parse(readFileSync(storedPlan, 'utf8')));
+
+  const { plan, progress } = readReplay()!;
+  expect(progress).toEqual({ isInjected: true, isChanged: false });
+  expect(describeReplay(plan)).toMatchObject({
+    disruption: 'Lose node-1',
+    object: 'Service web',
+    prediction: 'down 351 s, dead traffic 50 s',
+    causes: [{ field: 'Deployment web, spec.replicas: 1' }, {}, {}],
+  });
+  expect(plan.nodes.map(({ name }) => name)).toEqual(['node-1', 'node-2', 'node-3']);
+  expect([...objectsOf(plan.state).values()]).toMatchObject([{ kind: 'Service', metadata: { name: 'web' } }]);
+  expect(parseClusterConfig(JSON.stringify(plan.config))).toHaveProperty('config');
+});
