@@ -21,7 +21,9 @@ export function parseLanguage(tag: string): TextLanguage | undefined {
     return undefined;
   }
   // "German" and the country code "jp" are well-formed tags too, but no language has them, so they have no script.
-  const isKnown = locale.language && new Intl.Locale(locale.language).maximize().script !== undefined;
+  // Older runtimes have no `language` for "und" (undetermined). Newer ones maximize it to English.
+  const hasLanguage = locale.language && locale.language !== 'und';
+  const isKnown = hasLanguage && new Intl.Locale(locale.language).maximize().script !== undefined;
   if (!isKnown) return undefined;
   const { script = '' } = locale.maximize();
   return { lang: locale.toString(), dir: rightToLeftScripts.includes(script) ? 'rtl' : 'ltr' };
