@@ -20,9 +20,9 @@ export function parseLanguage(tag: string): TextLanguage | undefined {
   } catch {
     return undefined;
   }
-  // "German" and the country code "jp" are well-formed tags too, but no language has them, so they have no script.
   // Older runtimes have no `language` for "und" (undetermined). Newer ones maximize it to English.
   const hasLanguage = locale.language && locale.language !== 'und';
+  // "German" and the country code "jp" are well-formed tags too, but no language has them, so they have no script.
   const isKnown = hasLanguage && new Intl.Locale(locale.language).maximize().script !== undefined;
   if (!isKnown) return undefined;
   const { script = '' } = locale.maximize();
