@@ -3,6 +3,7 @@
 
 import type { ManagedFieldsEntry, Status } from '../../../src/api/generated/types.ts';
 import { patchTypes } from '../../../src/api/patch/index.ts';
+import type { JsonPatchOperation } from '../../../src/api/patch/json-patch.ts';
 import { portabilityHint } from '../../../src/api/portability.ts';
 import { type Shape, typeSchema } from '../../../src/api/schema/schema.ts';
 import type { KubeObject } from '../../../src/apiserver/object.ts';
@@ -157,6 +158,14 @@ const ourChoices: Record<string, Predicate> = {
     const isNull = new RegExp(itself ? `"${name}":\\{"\\w+":null\\}` : `"${name}":null`);
     return name !== undefined && ours === undefined && isNull.test(JSON.stringify(real.body['spec'] ?? {}));
   },
+  'a JSON patch cannot remove a nested null': ({ path }, { call, before, ours, real }) =>
+    path === 'status' &&
+    ours.status === 422 &&
+    real.status === 200 &&
+    call.headers?.['content-type'] === patchTypes.json &&
+    (call.body as JsonPatchOperation[]).some(
+      ({ op, path: pointer }) => op === 'remove' && at(before, pointer.slice(1).replaceAll('/', '.')) === null,
+    ),
   'a null time in a map is left out': ({ path }, { real }) =>
     /\bdisruptedPods\b/.test(path) && Object.values(at(real.body, 'status.disruptedPods') ?? {}).includes(null),
   // New defaults would make these immutable sources differ from the stored ones.
