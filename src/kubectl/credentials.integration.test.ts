@@ -1,6 +1,8 @@
 // Expected output is that of kubectl 1.34 with the same kubeconfig.
 
-import { expect, test } from 'vitest';
+import { setTimeout as delay } from 'node:timers/promises';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { kubeadmConfig } from '../cluster/config/config.ts';
 import { onSimulatedCluster } from '../lessons/testing/simulated.ts';
 
 test('only the own user of the page is the administrator', () =>
@@ -45,3 +47,22 @@ test('port-forward needs permission on pods/portforward', () =>
     );
     expect(stderr).toContain('error upgrading connection: pods "web" is forbidden: User "noa" cannot create');
   }));
+
+test('a slow import for a client certificate takes no virtual time', () =>
+  onSimulatedCluster(
+    1,
+    async ({ simulation }, { shell }) => {
+      const whoami = () => shell('ssh controlplane kubectl --kubeconfig /etc/kubernetes/admin.conf auth whoami', []);
+      // Loads the modules that import the proofs statically.
+      await whoami();
+      const proofs = '../controllers/certificates/client-proof.ts';
+      vi.doMock(proofs, (importOriginal) => delay(500).then(() => importOriginal()));
+      onTestFinished(() => vi.doUnmock(proofs));
+      const start = simulation.now();
+      const { stdout } = await whoami();
+      expect(stdout).toContain('kubeadm:cluster-admins');
+      expect(simulation.now() - start).toBeLessThan(1000);
+    },
+    undefined,
+    kubeadmConfig(),
+  ));

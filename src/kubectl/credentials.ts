@@ -4,6 +4,7 @@
 // gets a header or an error.
 
 import { CliError, PlainError } from '../command/errors.ts';
+import { loadModule } from '../env/load-module.ts';
 import { base64OfBytes, textOfBase64 } from '../lib/encoding/base64.ts';
 import { toBytes } from '../lib/encoding/bytes.ts';
 import { messageOf } from '../lib/errors.ts';
@@ -94,7 +95,7 @@ async function certificateProof(user: KubeconfigUser, io: KubectlIo): Promise<st
     return readText(String(path), io, `unable to read ${label} ${path} for ${user.name} due to `);
   };
   try {
-    const { proofOf } = await import('../controllers/certificates/client-proof.ts');
+    const { proofOf } = await loadModule(() => import('../controllers/certificates/client-proof.ts'));
     return await proofOf(await read('client-certificate', 'client-cert'), await read('client-key', 'client-key'));
   } catch (error) {
     throw new CliError(messageOf(error));

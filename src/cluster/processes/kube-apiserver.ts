@@ -74,7 +74,7 @@ export const apiServerProcess =
 const trusting = ({ clock }: Env, caBundle: string) => ({
   caBundle,
   async verifyCertificate(token: string, hasKey?: boolean) {
-    const { userOfProof } = await import('../../controllers/certificates/client-proof.ts');
+    const { userOfProof } = await loadModule(() => import('../../controllers/certificates/client-proof.ts'));
     return userOfProof(token, caBundle, validationDates(clock), hasKey);
   },
 });
