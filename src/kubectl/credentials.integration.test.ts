@@ -53,7 +53,7 @@ test('a slow import for a client certificate takes no virtual time', () =>
     1,
     async ({ simulation }, { shell }) => {
       const whoami = () => shell('ssh controlplane kubectl --kubeconfig /etc/kubernetes/admin.conf auth whoami', []);
-      // Loads the modules that import the proofs statically.
+      // Loads the static importers of client-proof.ts first, so that a dynamic import meets the delay.
       await whoami();
       const proofs = '../controllers/certificates/client-proof.ts';
       vi.doMock(proofs, (importOriginal) => delay(500).then(() => importOriginal()));
