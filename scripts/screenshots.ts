@@ -88,6 +88,8 @@ async function overview(page: Page): Promise<void> {
   await page.locator('#bench-terminal').click();
   await page.keyboard.type('kubectl get deployments,pods,services\n');
   await seeOnScreen(page, /service\/web/);
+  // Until Monaco has loaded, the editor shows plain text.
+  await page.locator('.monaco-editor .view-line').first().waitFor({ timeout: 60_000 });
   await page.addStyleTag({ content: 'header :is(p.optional, .slowed) { display: none !important }' });
   save('overview.png', await capture(page));
 }
