@@ -8,6 +8,7 @@ import { parseOptions } from './options.ts';
 import { shardsOf } from './part.ts';
 import { type Plan, planRun } from './plan.ts';
 import { fullTierFiles } from './test-files.ts';
+import { releasedCommits } from './upgrade-step.ts';
 
 const plan = async (line: string, previousSeed?: number) => planRun(parseOptions(line.split(' ')), previousSeed);
 const inClone = skipIf(commitNumber() === 0 && 'not applicable: not a Git clone');
@@ -55,7 +56,9 @@ test('a release run is a sample of the exhaustive one, drawn by its seed', async
 
 test('a named release suite runs whole', async () => {
   for (const line of ['--release upgrades', '--release --seed=1 upgrades'])
-    expect(namesOf(await plan(line)).filter((name) => name.startsWith('upgrades'))).toHaveLength(10);
+    expect(namesOf(await plan(line)).filter((name) => name.startsWith('upgrades'))).toHaveLength(
+      2 * releasedCommits.length,
+    );
 });
 
 test('--changed limits the checks to the changed files, unless the configuration changed', async () => {

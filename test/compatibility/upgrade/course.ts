@@ -3,6 +3,7 @@
 import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Page } from 'puppeteer-core';
+import { examTask } from './coursework.ts';
 import { currentCommand, drydock, serving } from './processes.ts';
 import type { Setup } from './scenario.ts';
 import {
@@ -19,11 +20,19 @@ import {
   shows,
   switchTo,
 } from './tab.ts';
-import { examTask } from './term.ts';
 import { markPaper } from './work.ts';
 
 /** With the same port, this is another origin than the term's. */
 export const courseHost = 'localhost';
+
+/** What differs between the releases' courses. */
+export interface CourseFeatures {
+  sittingFormat: number;
+  /** From 0.7. Until then, the lesson runs in the learner's sandbox and has a `start/reset.txt`. */
+  hasLessonSandboxes?: boolean;
+  /** Whether the paper is taken with extra time, which exists from 0.7. */
+  hasExtraTime?: boolean;
+}
 
 const pathsOf = ({ profile }: Setup) => ({ course: join(profile, 'cloud'), site: join(profile, 'site') });
 
@@ -39,7 +48,8 @@ async function publish(setup: Setup, command: string, work: (page: Page) => Prom
   return output;
 }
 
-export async function writeCourse(setup: Setup, command: string, sittingFormat: number): Promise<void> {
+export async function writeCourse(setup: Setup, command: string, features: CourseFeatures): Promise<void> {
+  const { sittingFormat, hasLessonSandboxes, hasExtraTime } = features;
   const { course } = pathsOf(setup);
   drydock(command, 'init', course);
   appendFileSync(
@@ -49,13 +59,16 @@ export async function writeCourse(setup: Setup, command: string, sittingFormat: 
   for (const folder of ['starter', 'settings']) mkdirSync(join(course, folder));
   for (const name of ['edited', 'untouched']) writeFileSync(join(course, 'starter', name), 'week 1\n');
   writeFileSync(join(course, 'settings', 'lesson.md'), examTask.replace('ckad: environment', 'cka: workloads'));
-  mkdirSync(join(course, 'campus-web', 'start'));
-  writeFileSync(join(course, 'campus-web', 'start', 'reset.txt'), 'kubectl delete pod client --ignore-not-found\n');
+  if (!hasLessonSandboxes) {
+    mkdirSync(join(course, 'campus-web', 'start'));
+    writeFileSync(join(course, 'campus-web', 'start', 'reset.txt'), 'kubectl delete pod client --ignore-not-found\n');
+  }
   drydock(command, 'check', course, '--static', '--strict');
   await publish(setup, command, async (page) => {
     await shell(page, 'kubectl apply -f campus-web.yaml && test -f edited && echo mine > edited');
     await shows(page, /wait for its pod. \(passed\)/);
     await setHash(page, '#exam/cka/final');
+    if (hasExtraTime) await page.locator('label::-p-text(50% extra time)').click();
     await clickAndLoad(page, 'Start in a new cluster');
     await click(page, 'Give up and repair');
     await shows(page, /its fault is repaired/);
@@ -69,14 +82,15 @@ export async function writeCourse(setup: Setup, command: string, sittingFormat: 
     await shows(page, /Create the ConfigMap settings/);
     const namespace = await page.$$eval('[data-name]', (names) => names[1]?.textContent);
     await shell(page, `kubectl create configmap settings -n ${namespace} --from-literal=mode=fast`);
-    await switchTo(page, 'My sandbox');
+    await (hasLessonSandboxes ? clickAndLoad(page, 'Back to my sandbox') : switchTo(page, 'My sandbox'));
   });
   log('wrote a course');
 }
 
-export async function upgradeCourse(setup: Setup): Promise<void> {
+export async function upgradeCourse(setup: Setup, { hasLessonSandboxes, hasExtraTime }: CourseFeatures): Promise<void> {
   const { course, site } = pathsOf(setup);
-  expect(drydock(currentCommand, 'check', course, '--static', '--strict')).toContain('reset.txt:1: warning');
+  const report = drydock(currentCommand, 'check', course, '--static', '--strict');
+  if (!hasLessonSandboxes) expect(report).toContain('reset.txt:1: warning');
   for (const name of ['edited', 'untouched']) writeFileSync(join(course, 'starter', name), 'week 2\n');
   const output = await publish(setup, currentCommand, async (page) => {
     await checkBuild(page, site);
@@ -90,6 +104,7 @@ export async function upgradeCourse(setup: Setup): Promise<void> {
     // The node's task keeps the marks that it had when it was given up, although the node now works.
     await markPaper(page, /33%: not passed/);
     await shows(page, /Task 1 was marked first/);
+    if (hasExtraTime) await shows(page, /\(50% extra time\)/);
     await checkStores(page);
   });
   expect(output).not.toContain('Warning');

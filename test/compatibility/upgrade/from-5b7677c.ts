@@ -5,6 +5,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Page } from 'puppeteer-core';
 import { backUp, restore } from './backup.ts';
+import { type Coursework, type TermSandbox, writeProgram } from './coursework.ts';
+import { inLearnerSandboxes } from './coursework-in-learner-sandboxes.ts';
 import { serving } from './processes.ts';
 import type { Scenario, Setup } from './scenario.ts';
 import {
@@ -16,6 +18,7 @@ import {
   desktop,
   expect,
   log,
+  openLesson,
   openTab,
   phone,
   renameSandbox,
@@ -26,7 +29,7 @@ import {
   switchTo,
   textsOf,
 } from './tab.ts';
-import { inventory, programs, titles, writeTerm } from './term.ts';
+import { titles, writeTerm } from './term.ts';
 import { checkWork, markPaper } from './work.ts';
 
 /** What the old release showed and stored. */
@@ -50,19 +53,12 @@ export async function writeProfile(
   setup: Setup,
   url: string,
   output: () => string,
-  solve?: (page: Page, source: string) => Promise<void>,
+  coursework: Coursework,
 ): Promise<Page> {
   const page = await openTab(setup.browser, url);
-  const inventories = await writeTerm(page, /#class=\w+/.exec(output())![0], setup.profile, solve);
+  const inventories = await writeTerm(page, /#class=\w+/.exec(output())![0], setup.profile, coursework);
   writeFileSync(writtenFile(setup), JSON.stringify({ inventories, settings: await settingsOf(page) }));
   return page;
-}
-
-async function checkList(page: Page, ...others: string[]): Promise<void> {
-  await showSandboxes(page);
-  const listed = async () => (await textsOf(page, 'dialog[open] li strong')).sort();
-  await expect.poll(listed).toEqual([...Object.values(titles), ...others].sort());
-  await closeDialog(page);
 }
 
 async function checkLearnerData(page: Page, { settings }: Written): Promise<void> {
@@ -85,42 +81,38 @@ async function checkLearnerData(page: Page, { settings }: Written): Promise<void
   log('progress, imported lessons, results, preferences and class are intact');
 }
 
-async function checkPrograms(page: Page): Promise<void> {
-  await setHash(page, '#lesson/assignment-replicaset');
-  await click(page, '1 other version');
-  await shows(page, /Other versions of/);
-  expect(await page.$eval('dialog[open] pre', ({ textContent }) => textContent)).toBe(programs.draft);
+/** In the order of opening. */
+const sandboxesOf = (coursework: Coursework): Record<string, TermSandbox> => ({
+  [titles.linux]: {
+    async check(page) {
+      await checkWork(page, 'main');
+      await shell(page, 'kubectl exec db -- cat /note', 'built\n');
+    },
+  },
+  ...coursework.sandboxes,
+  [titles.marked]: { check: (page) => shows(page, /75%: passed/) },
+  [titles.practice]: { check: (page) => shows(page, /Create a ConfigMap: 75%/) },
+  [titles.unfinished]: { check: (page) => markPaper(page, /100%: passed/) },
+});
+
+const listedTitles = (coursework: Coursework) =>
+  Object.entries(sandboxesOf(coursework)).flatMap(([title, { hash }]) => (hash ? [] : title));
+
+async function checkList(page: Page, coursework: Coursework, ...others: string[]): Promise<void> {
+  await showSandboxes(page);
+  const listed = async () => (await textsOf(page, 'dialog[open] li strong')).sort();
+  await expect.poll(listed).toEqual([...listedTitles(coursework), ...others].sort());
   await closeDialog(page);
-  await shell(page, 'cat replicaset.ts', programs.solution);
 }
 
-/** In the order of opening. */
-const sandboxChecks: Record<string, (page: Page) => Promise<void>> = {
-  async [titles.linux](page) {
-    await checkWork(page, 'main');
-    await shell(page, 'kubectl exec db -- cat /note', 'built\n');
-  },
-  // Without its state in this sandbox, a half-finished lesson would ask where to continue.
-  async [titles.draft](page) {
-    await setHash(page, '#lesson/reconciliation/1');
-    await shows(page, /five ready replicas. \(passed\)/);
-  },
-  async [titles.solution](page) {
-    await setHash(page, '#lesson/~homework');
-    await shows(page, /Create the first. \(passed\)/);
-    await checkPrograms(page);
-  },
-  [titles.marked]: (page) => shows(page, /75%: passed/),
-  [titles.practice]: (page) => shows(page, /Create a ConfigMap: 75%/),
-  [titles.unfinished]: (page) => markPaper(page, /100%: passed/),
-};
-
-async function checkTerm(page: Page, written: Written): Promise<void> {
+async function checkTerm(page: Page, written: Written, coursework: Coursework): Promise<void> {
+  // `shell` accepts any output if an inventory is missing.
+  expect(Object.keys(written.inventories)).toEqual(Object.keys(sandboxesOf(coursework)));
   await checkLearnerData(page, written);
-  for (const [title, check] of Object.entries(sandboxChecks)) {
+  for (const [title, { hash, check }] of Object.entries(sandboxesOf(coursework))) {
     await page.setViewport(title === titles.linux ? desktop : phone);
-    await switchTo(page, title);
-    await shell(page, inventory, written.inventories[title]);
+    await (hash ? openLesson(page, hash) : switchTo(page, title));
+    await shell(page, coursework.inventory, written.inventories[title]);
     await check(page);
     await checkStores(page);
     log(`${title} is intact`);
@@ -128,7 +120,7 @@ async function checkTerm(page: Page, written: Written): Promise<void> {
 }
 
 /** Restores `oldBackup`, or else one that the current build writes. */
-export async function upgradeTerm(setup: Setup, oldBackup?: string): Promise<void> {
+export async function upgradeTerm(setup: Setup, coursework: Coursework, oldBackup?: string): Promise<void> {
   const written: Written = JSON.parse(readFileSync(writtenFile(setup), 'utf8'));
   const server = { ...setup, build: setup.newBuild, isClass: true };
   const file = await serving(server, async (url) => {
@@ -136,33 +128,38 @@ export async function upgradeTerm(setup: Setup, oldBackup?: string): Promise<voi
     // First, so that the backup cannot rely on a migration that only opening a lesson or sandbox would run.
     const saved = oldBackup ?? (await backUp(page, setup.profile));
     await checkBuild(page, setup.newBuild);
-    await checkTerm(page, written);
-    await checkList(page);
+    await checkTerm(page, written, coursework);
+    await checkList(page, coursework);
     await page.close();
     return saved;
   });
   if (!setup.restores) return;
+  const listed = listedTitles(coursework).length;
+  const lessons = coursework.lessonSandboxCount;
+  const restored = `Restored ${listed} sandboxes`.concat(lessons > 0 ? `, ${lessons} lesson clusters` : '');
   await serving({ ...server, port: setup.port + 1 }, async (url) => {
     const page = await openTab(setup.browser, url, phone);
     // This sandbox has the same ID as the first one in the backup.
     await shell(page, 'echo lab > notes.txt');
     await renameSandbox(page, 'My sandbox', 'Lab');
-    expect(await restore(page, file)).toMatch(/^Restored 6 sandboxes/);
+    expect(await restore(page, file)).toMatch(new RegExp(`^${restored}`));
     await clickAndLoad(page, 'Done');
-    expect(await restore(page, file)).toBe('Nothing was added. 6 sandboxes were already here.');
+    expect(await restore(page, file)).toBe(`Nothing was added. ${listed + lessons} sandboxes were already here.`);
     await closeDialog(page);
     await shell(page, 'cat notes.txt', 'lab\n');
     log('restored twice on another origin');
-    await checkTerm(page, written);
-    await checkList(page, 'Lab');
+    await checkTerm(page, written, coursework);
+    await checkList(page, coursework, 'Lab');
   });
 }
+
+const courseworkOf04 = inLearnerSandboxes(writeProgram);
 
 export const from5b7677c: Scenario = {
   async write(setup) {
     await serving({ ...setup, build: setup.oldBuild, isClass: true }, (url, output) =>
-      writeProfile(setup, url, output),
+      writeProfile(setup, url, output, courseworkOf04),
     );
   },
-  upgrades: { closed: upgradeTerm },
+  upgrades: { closed: (setup) => upgradeTerm(setup, courseworkOf04) },
 };

@@ -6,6 +6,7 @@ export const releases = [
   { version: '0.5', commit: '5e35a364' },
   { version: '0.6', commit: 'a737a186' },
   { version: '0.6', commit: '6e5f1c1c' },
+  { version: '0.7', commit: '775a5a03' },
 ] as const;
 
 export type ReleasedCommit = (typeof releases)[number]['commit'];

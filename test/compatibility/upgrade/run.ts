@@ -9,6 +9,9 @@ import { firefoxPath } from '../../../scripts/lib/browsers.ts';
 import { copyTree } from '../../../scripts/lib/copy.mjs';
 import { Tally } from '../../../scripts/lib/tally.ts';
 import { buildRelease } from './build-release.ts';
+import { submitProgram } from './coursework.ts';
+import { inLearnerSandboxes } from './coursework-in-learner-sandboxes.ts';
+import { inLessonSandboxes } from './coursework-in-lesson-sandboxes.ts';
 import { from5b7677c } from './from-5b7677c.ts';
 import { from471e030 } from './from-471e030.ts';
 import { browserNames, browsing } from './processes.ts';
@@ -18,9 +21,14 @@ import { halfFinished, ownClaim, ownNamespace } from './shared-lessons.ts';
 import { withCourse } from './with-course.ts';
 
 const firstRelease = releases[0].commit;
-const from05 = withCourse({ sittingFormat: 2, sharedLessons: [ownNamespace('exercise-administer-the-tenants')] });
+const from05 = withCourse({
+  course: { sittingFormat: 2 },
+  coursework: inLearnerSandboxes(submitProgram),
+  sharedLessons: [ownNamespace('exercise-administer-the-tenants')],
+});
 const from06 = withCourse({
-  sittingFormat: 3,
+  course: { sittingFormat: 3 },
+  coursework: inLearnerSandboxes(submitProgram),
   sharedLessons: [ownNamespace('exercise-write-a-tenants-limits'), ownClaim, halfFinished],
 });
 const scenarios: Record<ReleasedCommit, Scenario> = {
@@ -29,6 +37,10 @@ const scenarios: Record<ReleasedCommit, Scenario> = {
   '5e35a364': from05,
   a737a186: from06,
   '6e5f1c1c': from06,
+  '775a5a03': withCourse({
+    course: { sittingFormat: 4, hasLessonSandboxes: true, hasExtraTime: true },
+    coursework: inLessonSandboxes,
+  }),
 };
 const releaseNames = new Set<string>(releases.flatMap(({ version, commit }) => [version, commit]));
 const choices = { from: [...releaseNames], browser: browserNames, 'old-tab': ['closed', 'open'] };

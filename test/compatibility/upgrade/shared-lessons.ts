@@ -12,8 +12,8 @@ import {
   click,
   createSandbox,
   expect,
-  loadsAfter,
   log,
+  openLesson,
   openTab,
   phone,
   setHash,
@@ -108,18 +108,17 @@ export async function writeSharedLessons(setup: Setup, lessons: readonly SharedL
 /** Starts in the lesson's shared sandbox. */
 async function checkSharedLesson(page: Page, lesson: SharedLesson, written: string): Promise<void> {
   const { id, solvedStep, remainingStep, next } = lesson;
-  const openElsewhere = (hash: string) => loadsAfter(page, hash, () => setHash(page, hash));
   async function checkIntact(): Promise<void> {
     await shows(page, remainingStep ? /Tasks (\d)\/\1 Show me/ : /Lesson completed/);
     await shell(page, inventory, written);
   }
   await checkIntact();
 
-  await openElsewhere(`#lesson/${next.id}`);
+  await openLesson(page, `#lesson/${next.id}`);
   const uid = await shell(page, `kubectl get ${next.object} -o jsonpath={.metadata.uid}`);
   expect(written, `${next.id} has objects of its own`).not.toContain(uid);
 
-  await openElsewhere(`#lesson/${id}/${remainingStep ? solvedStep : 'recap'}`);
+  await openLesson(page, `#lesson/${id}/${remainingStep ? solvedStep : 'recap'}`);
   await checkIntact();
   if (remainingStep) {
     await solve(page, id, remainingStep);

@@ -66,6 +66,9 @@ export const clickAndLoad = (page: Page, label: string) => loadsAfter(page, labe
 
 export const setHash = (page: Page, hash: string) => page.evaluate((to) => location.assign(to), hash);
 
+/** Opens a lesson that runs in a different sandbox, which reloads the page. */
+export const openLesson = (page: Page, hash: string) => loadsAfter(page, hash, () => setHash(page, hash));
+
 /** Fills in a field of the open dialog and submits its form. */
 export async function submit(page: Page, label: string, value: string): Promise<void> {
   const field = await page.waitForSelector(`dialog[open] input[aria-label="${label}"]`);

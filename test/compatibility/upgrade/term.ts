@@ -1,16 +1,11 @@
 // A term's work, written through the interface of 0.4 or later. Only the first sandbox boots Linux.
 
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { strToU8, zipSync } from 'fflate';
 import type { Page } from 'puppeteer-core';
-import { programsOf } from '../../course/assignments/programs.ts';
+import type { Coursework } from './coursework.ts';
 import {
-  chooseFile,
   click,
   clickAndLoad,
   closeDialog,
-  createSandbox,
   expect,
   log,
   phone,
@@ -20,56 +15,15 @@ import {
   shows,
   submit,
   switchTo,
-  textOf,
 } from './tab.ts';
-import { passFirstTask, writeWork } from './work.ts';
+import { writeWork } from './work.ts';
 
 export const titles = {
   linux: 'My sandbox',
-  solution: 'Solution',
-  draft: 'Draft <b>é 🌊',
   marked: 'CKAD paper marked (imported tasks)',
   unfinished: 'CKAD paper unfinished (imported tasks)',
   practice: 'CKAD practice task - KEEP',
 };
-
-export const programs = {
-  solution: programsOf('replicaset', 'correct')[0]!.source,
-  draft: "import { controller } from 'drydock';\n// Another approach 🌊\n",
-};
-
-const lesson = `---
-title: Week 1 homework
-summary: Two objects.
-minutes: 5
----
-
-## Create two ConfigMaps
-
-- [ ] \`first\` Create the first.
-  - check: ConfigMap/first
-- [ ] \`second\` Create the second.
-  - check: ConfigMap/second
-`;
-
-export const examTask = `---
-title: Create a ConfigMap
-summary: One object.
-minutes: 2
-domains: {ckad: environment}
-revisit: first-deployment
----
-
-## Task
-
-Create the ConfigMap \`settings\` in \`@{ns}\`, with \`mode\` set to \`fast\`.
-
-- [ ] \`exists\` It exists.
-  - check: ConfigMap/settings in @{ns}
-  - points: 3
-- [ ] \`mode\` It has the mode.
-  - check: ConfigMap/settings in @{ns} data.mode = fast
-`;
 
 /** Prints every file's name, type, mode and checksum. */
 export const fileInventory = `find . -mindepth 1 | sort | while read -r f; do stat -c '%n %F %a' "$f"; done &&
@@ -80,27 +34,6 @@ export const inventory = `${fileInventory} &&
   kubectl get namespaces,configmaps,pvc,replicasets -A --no-headers -o custom-columns=N:.metadata.name,U:.metadata.uid,D:.data.mode |
   grep -v -e '^coredns-' -e '^cluster-info '`;
 
-async function writeProgram(page: Page, source: string): Promise<void> {
-  await shows(page, /Save submission/);
-  await shell(page, 'test -f replicaset.ts');
-  await page.evaluate((text) => window.drydock.files.write('replicaset.ts', text), source);
-}
-
-async function importLessons(page: Page, folder: string): Promise<void> {
-  const zip = join(folder, 'week-1.zip');
-  writeFileSync(zip, zipSync({ 'homework/lesson.md': strToU8(lesson), 'settings/lesson.md': strToU8(examTask) }));
-  await setHash(page, '#lessons');
-  // From 0.5, the form starts collapsed.
-  await shows(page, /Open a zip|Open lessons from a teacher/);
-  if (!(await textOf(page))?.includes('Open a zip')) await click(page, 'Open lessons from a teacher');
-  await chooseFile(page, 'Open a zip', zip);
-  await click(page, 'Week 1 homework');
-  await shows(page, /Create the first/);
-  await shell(page, 'kubectl create configmap first');
-  await shows(page, /Create the first. \(passed\)/);
-  await click(page, 'Close the lesson');
-}
-
 /** Starts a paper or practice task. The mode "fast" earns 100%, and any other 75%. */
 async function answer(page: Page, paper: string, mode: string): Promise<void> {
   await setHash(page, `#exam/ckad/${paper}`);
@@ -110,12 +43,12 @@ async function answer(page: Page, paper: string, mode: string): Promise<void> {
   await shell(page, `kubectl create configmap settings -n ${namespace} --from-literal=mode=${mode}`);
 }
 
-/** Returns the inventory of each sandbox by its title. `solve` adds the solution as a second version of the program. */
+/** Returns the inventory of each sandbox by its title. */
 export async function writeTerm(
   page: Page,
   classLink: string,
   folder: string,
-  solve = writeProgram,
+  coursework: Coursework,
 ): Promise<Record<string, string>> {
   const inventories: Record<string, string> = {};
   async function finish(title: string): Promise<void> {
@@ -123,7 +56,7 @@ export async function writeTerm(
       page,
       `echo '${title}' > title.txt; echo AP+A | base64 -d > data; chmod 750 data; ln -sf data alias; mkdir -p empty`,
     );
-    const { stdout, stderr } = await page.evaluate((script) => window.drydock.shell(script), inventory);
+    const { stdout, stderr } = await page.evaluate((script) => window.drydock.shell(script), coursework.inventory);
     expect(stderr).toBe('');
     inventories[title] = stdout;
     log(`wrote ${title}`);
@@ -143,19 +76,7 @@ export async function writeTerm(
   await finish(titles.linux);
 
   await page.setViewport(phone);
-  await createSandbox(page, titles.draft);
-  await setHash(page, '#lesson/assignment-replicaset/2');
-  await writeProgram(page, programs.draft);
-  await passFirstTask(page);
-  await finish(titles.draft);
-
-  await createSandbox(page, titles.solution);
-  await setHash(page, '#lesson/assignment-replicaset/2');
-  await solve(page, programs.solution);
-  await click(page, 'Test');
-  await shows(page, /\(passed\)/);
-  await importLessons(page, folder);
-  await finish(titles.solution);
+  await coursework.write(page, folder, finish);
 
   await answer(page, 'marked/~', 'slow');
   await click(page, 'End exam');
@@ -170,6 +91,6 @@ export async function writeTerm(
 
   await answer(page, 'unfinished/~', 'fast');
   await finish(titles.unfinished);
-  await switchTo(page, titles.solution);
+  await switchTo(page, coursework.lastTitle);
   return inventories;
 }

@@ -1,52 +1,46 @@
 // The scenario from 0.5 on: the term of from-5b7677c.ts with its backup, a graded submission, address files, a course,
-// and lessons in shared sandboxes.
+// and, up to 0.6, lessons in shared sandboxes.
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Page } from 'puppeteer-core';
-import { backUp, keepDownload } from './backup.ts';
+import { backUp } from './backup.ts';
 import { commandOf } from './build-release.ts';
-import { courseHost, upgradeCourse, writeCourse } from './course.ts';
+import { type CourseFeatures, courseHost, upgradeCourse, writeCourse } from './course.ts';
+import { type Coursework, submissionFile } from './coursework.ts';
 import { upgradeTerm, writeProfile } from './from-5b7677c.ts';
 import { currentCommand, drydock, serving } from './processes.ts';
 import type { Scenario, Setup } from './scenario.ts';
 import { type SharedLesson, upgradeSharedLessons, writeSharedLessons } from './shared-lessons.ts';
-import { chooseFile, click, expect, log, shows } from './tab.ts';
+import { expect, log } from './tab.ts';
 
 /** What differs between the releases. */
 interface Release {
-  sittingFormat: number;
-  sharedLessons: SharedLesson[];
+  course: CourseFeatures;
+  coursework: Coursework;
+  /** Only up to 0.6. */
+  sharedLessons?: SharedLesson[];
 }
 
-const files = { backup: 'term.backup', submission: 'submission.json', grades: 'grades.csv' };
+const files = { backup: 'term.backup', grades: 'grades.csv' };
 
 const grade = (command: string, { profile }: Setup) =>
-  drydock(command, 'grade', join(profile, files.submission), '--first-seed=1', '--stage=reconcile', '--output=csv');
+  drydock(command, 'grade', join(profile, submissionFile), '--first-seed=1', '--stage=reconcile', '--output=csv');
 
 /** Without the profile's path and the last column's version. */
 const comparable = (csv: string) => csv.replace(/[^,]*submission\.json"?|,[\d.]+(?=\r?$)/gm, '');
 
-async function write(setup: Setup, { sittingFormat, sharedLessons }: Release): Promise<void> {
+async function write(setup: Setup, { course, coursework, sharedLessons }: Release): Promise<void> {
   const { profile, oldBuild } = setup;
   const command = commandOf(oldBuild);
-  // An edit would replace the draft, since all sandboxes share the program.
-  async function solve(page: Page, source: string): Promise<void> {
-    writeFileSync(join(profile, 'replicaset.ts'), source);
-    await chooseFile(page, 'Open a submission', join(profile, 'replicaset.ts'));
-    await shows(page, /Your program is now the one from/);
-    await click(page, 'Save submission');
-    await keepDownload(profile, files.submission);
-  }
-  await writeCourse(setup, command, sittingFormat);
-  await writeSharedLessons(setup, sharedLessons);
+  await writeCourse(setup, command, course);
+  if (sharedLessons) await writeSharedLessons(setup, sharedLessons);
   await serving({ ...setup, build: oldBuild, command, isClass: true }, async (url, output) =>
-    backUp(await writeProfile(setup, url, output, solve), profile, files.backup),
+    backUp(await writeProfile(setup, url, output, coursework), profile, files.backup),
   );
   writeFileSync(join(profile, files.grades), grade(command, setup));
 }
 
-async function upgrade(setup: Setup, { sharedLessons }: Release): Promise<void> {
+async function upgrade(setup: Setup, { course, coursework, sharedLessons }: Release): Promise<void> {
   const { profile, port, newBuild } = setup;
   await serving({ ...setup, build: newBuild, isClass: true }, (_, output) =>
     expect.poll(output).toContain(`Work from earlier runs may still be at http://${courseHost}:${port}/`),
@@ -55,9 +49,9 @@ async function upgrade(setup: Setup, { sharedLessons }: Release): Promise<void> 
   expect(comparable(grades)).toBe(comparable(readFileSync(join(profile, files.grades), 'utf8')));
   expect(grades).toMatch(/^Ada,.*,passed,/m);
   log('address files and grades are intact');
-  await upgradeCourse(setup);
-  await upgradeSharedLessons(setup, sharedLessons);
-  await upgradeTerm(setup, join(profile, files.backup));
+  await upgradeCourse(setup, course);
+  if (sharedLessons) await upgradeSharedLessons(setup, sharedLessons);
+  await upgradeTerm(setup, coursework, join(profile, files.backup));
 }
 
 export const withCourse = (release: Release): Scenario => ({
