@@ -56,7 +56,15 @@ test('a slow import for a client certificate takes no virtual time', () =>
       // Loads the static importers of client-proof.ts first, so that a dynamic import meets the delay.
       await whoami();
       const proofs = '../controllers/certificates/client-proof.ts';
-      vi.doMock(proofs, (importOriginal) => delay(500).then(() => importOriginal()));
+      // Vitest caches a mock, so each import registers it again. kubectl imports first, and then the API server.
+      const delayImports = (count: number): unknown =>
+        vi.doMock(proofs, async (importOriginal) => {
+          const original = await importOriginal();
+          await delay(500);
+          if (count > 1) delayImports(count - 1);
+          return original;
+        });
+      delayImports(2);
       onTestFinished(() => vi.doUnmock(proofs));
       const start = simulation.now();
       const { stdout } = await whoami();
