@@ -10,10 +10,11 @@ import { systemRandom } from '../../env/system-random.ts';
 import type { BridgeClient, Cluster, ClusterBridge } from '../cluster.ts';
 import { type NodeConfig, type WorkerNode, workerNodes } from '../config/config.ts';
 import type { LocalServer } from '../config/plan.ts';
-import { dockerClusterOf, isLessonSandbox, mayUseLocalServer } from '../storage/sandboxes/kinds.ts';
+import { dockerClusterOf, isLessonSandbox } from '../storage/sandboxes/kinds.ts';
 import { currentSandbox, listSandboxes } from '../storage/sandboxes/list.ts';
 import { readSetting } from '../storage/sandboxes/settings.ts';
 import { dockerHostsKey } from '../storage/sandboxes/stored-config.ts';
+import { mayUseLocalServer } from '../storage/sandboxes/trust.ts';
 import { BridgeRequests } from './bridge-requests.ts';
 import {
   connectToServer,

@@ -14,7 +14,7 @@ import { type ClusterPki, makePki } from '../config/pki.ts';
 import { volumeSetKey, volumesOf } from '../storage/names.ts';
 import { PageStorage } from '../storage/page-storage.ts';
 import { running } from '../storage/sandboxes/access.ts';
-import { dockerClusterOf, mayUseLocalServer, replaySlot } from '../storage/sandboxes/kinds.ts';
+import { dockerClusterOf, replaySlot } from '../storage/sandboxes/kinds.ts';
 import { currentSandbox, keepSandbox, unlistedIds } from '../storage/sandboxes/list.ts';
 import { maintainSandboxes } from '../storage/sandboxes/maintenance.ts';
 import { loadSettings, readSetting, writeSetting } from '../storage/sandboxes/settings.ts';
@@ -27,6 +27,7 @@ import {
   storedExternalEtcd,
   storedSeed,
 } from '../storage/sandboxes/stored-config.ts';
+import { mayUseLocalServer } from '../storage/sandboxes/trust.ts';
 import { requestPersistence } from '../storage/site/persistent-storage.ts';
 import type { DockerLink } from './docker-link.ts';
 import { findNodeImage, prefetchNodeImage } from './node-image.ts';

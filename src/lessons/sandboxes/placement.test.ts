@@ -3,7 +3,7 @@ import { defaultClusterConfig } from '../../cluster/config/config.ts';
 import { withSandboxFiles } from '../../cluster/storage/files/files.ts';
 import { duplicateSandbox, exportSandbox, importSandbox } from '../../cluster/storage/index.ts';
 import { removeProgress } from '../../cluster/storage/learner/progress.ts';
-import { isLessonSandbox, mayUseLocalServer } from '../../cluster/storage/sandboxes/kinds.ts';
+import { isLessonSandbox } from '../../cluster/storage/sandboxes/kinds.ts';
 import {
   currentSandbox,
   findSandbox,
@@ -15,6 +15,7 @@ import {
   unlist,
   writeEntry,
 } from '../../cluster/storage/sandboxes/list.ts';
+import { mayUseLocalServer } from '../../cluster/storage/sandboxes/trust.ts';
 import { stubBrowser } from '../../cluster/storage/testing/browser.ts';
 import { returnHome } from '../../cluster/storage/testing/return-home.ts';
 import { lessonStash } from '../../files/path.ts';

@@ -1,7 +1,7 @@
 // The command history and the typed aliases, which follow the learner from sandbox to sandbox.
 
-import { getsLearnerProfile } from '../../cluster/storage/sandboxes/kinds.ts';
 import { currentSandbox } from '../../cluster/storage/sandboxes/list.ts';
+import { getsLearnerProfile } from '../../cluster/storage/sandboxes/trust.ts';
 import { isObject } from '../../lib/is-object.ts';
 import type { ShellIo } from '../../shell/command.ts';
 import { readStored, writeStored } from '../state/local-storage.ts';

@@ -29,11 +29,3 @@ export const dockerSlotOf = (cluster: string): string => dockerSlotPrefix + clus
 /** The ID of the cluster from `drydock up` that a sandbox is for, if any. A copy has no slot, and so has Linux nodes. */
 export const dockerClusterOf = ({ slot }: Pick<Sandbox, 'slot'>): string | undefined =>
   slot && /^docker-[\da-f]{12}$/.test(slot) ? slot.slice(dockerSlotPrefix.length) : undefined;
-
-/** Whether it may use the local server: the bridge, Docker hosts, an external etcd and package downloads. */
-export const mayUseLocalServer = ({ isolated, owner = '' }: Sandbox): boolean =>
-  !isolated || owner.endsWith(courseClusterMark);
-
-/** Whether it shares the learner's history, aliases and dotfiles. An exam starts clean, and a scenario runs foreign scripts. */
-export const getsLearnerProfile = ({ owner = '', loginNode }: Sandbox): boolean =>
-  !owner.startsWith('exam/') && !loginNode;

@@ -30,6 +30,8 @@ export interface Sandbox {
   loginNode?: string | undefined;
   /** Made for a lesson or preset, or copied from such a sandbox. A new tab never opens it by default. */
   isolated?: boolean | undefined;
+  /** Its content came from someone else. Read it through trust.ts. */
+  foreign?: boolean | undefined;
   /** The page may replace it without asking, and says so. No other sandbox is ever replaced. */
   disposable?: boolean | undefined;
   /** The digest of the link or set-aside file that it was made from. */

@@ -3,8 +3,9 @@
 // Invariants: a file is replaced only while it has the text that it was last synchronized with; a deletion stays in its
 // sandbox. A sandbox or lesson that brings a different file, as someone else's may, keeps it to itself.
 
-import { foreignKey, getsLearnerProfile } from '../../../cluster/storage/sandboxes/kinds.ts';
+import { foreignKey } from '../../../cluster/storage/sandboxes/kinds.ts';
 import { currentSandbox } from '../../../cluster/storage/sandboxes/list.ts';
+import { getsLearnerProfile } from '../../../cluster/storage/sandboxes/trust.ts';
 import type { FileTree } from '../../../files/file-tree.ts';
 import { pathOf } from '../../../files/path.ts';
 import { sameBytes, toBytes } from '../../../lib/encoding/bytes.ts';
