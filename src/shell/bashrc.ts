@@ -12,6 +12,10 @@ export async function readBashrc({ startSession: _, ...run }: CommandContext): P
   const path = `${state.home}/.bashrc`;
   if (!io.readsBashrc || !(await io.files.stat(path).catch(() => undefined))) return;
   const warn = (message: string) => err(run, `bash: ~/.bashrc: ${message}\n`);
+  if (io.ignoresDotfiles) {
+    warn('not run, because this sandbox came from someone else. To read it, run: cat ~/.bashrc');
+    return;
+  }
   const stop = new AbortController();
   const cancelTimer = io.clock.after(timeoutSeconds * 1000, () => {
     warn(`stopped after ${timeoutSeconds} seconds. To fix it, run: vi ~/.bashrc`);

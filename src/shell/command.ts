@@ -30,6 +30,8 @@ export interface ShellIo extends KubectlIo {
   watchedList?(path: string): readonly unknown[] | undefined;
   /** Set by an interactive terminal, in which each new session reads ~/.bashrc. */
   readsBashrc?: boolean;
+  /** The files are someone else's, so neither ~/.bashrc nor ~/.vimrc is read unasked, on any machine. */
+  ignoresDotfiles?: boolean;
   /** Where an interactive terminal keeps the aliases that are typed at its prompt, for later sessions. */
   typedAliases?: {
     load(): Iterable<[name: string, value: string]>;

@@ -74,6 +74,7 @@ test('two courses run side by side, and a student copies work from one to the ot
 
   await choose(page, 'Menu', 'Sandboxes');
   await page.getByLabel('Sandbox to open').setInputFiles(await download.path());
+  await page.getByLabel('This is my own work').check();
   await expect(page.getByRole('dialog')).toContainText(/from another site: Course “course” at \/cloud\/.*\(lab\)/s);
   await expect(page.getByLabel('They are the same lessons')).not.toBeChecked();
   await page.getByLabel('They are the same lessons').check();

@@ -90,6 +90,7 @@ test('a backup brings a correction home, and a finished lesson stays finished', 
   await answer(home, wrong);
   await setPassed(home, { revision: 1, passed: original });
   await offer(home, backup);
+  await home.getByLabel('This is my own work').check();
   await button(home, 'Restore').click();
   await reloadWith(home, 'Done');
   await showQuiz(home);

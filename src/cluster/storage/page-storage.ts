@@ -52,7 +52,7 @@ export class PageStorage implements ClusterStorage {
     ]);
     const content = await unpackSandbox(file);
     const title = file instanceof File ? file.name.replace(/\.\w+$/, '') : 'Opened sandbox';
-    const sandbox = await importSandbox(file, { ...options, title, isForeign: !progress });
+    const sandbox = await importSandbox(file, { ...options, title, isOthersWork: !progress });
     if (progress && 'kept' in content) await mergeProgress(content.kept, sandbox.id);
     return sandbox;
   }

@@ -47,6 +47,15 @@ beforeEach(() => {
 });
 afterEach(returnHome);
 
+test.each([
+  ['probes', false],
+  ['course.lab', false],
+  ['~lab', true],
+])('only the sandbox of an imported lesson is foreign: %s', async (id, foreign) => {
+  const sandbox = await ensureLessonSandbox({ ...lesson, id }, { ...plan, owner: `${id}@course` });
+  expect(requireSandbox(sandbox).foreign).toBe(foreign);
+});
+
 test('a lesson gets one sandbox, even if two tabs open it at once', async () => {
   expect(placeLesson(lesson, plan)).toEqual({ kind: 'create' });
   const [id, again] = await Promise.all([ensureLessonSandbox(lesson, plan), ensureLessonSandbox(lesson, plan)]);
@@ -188,7 +197,7 @@ test("the earlier attempt in someone else's file cannot be brought back", async 
   const first = await ensureLessonSandbox(lesson, plan);
   take(first, 'a');
   await resetLesson(lesson, plan, 10);
-  await importSandbox(await exportSandbox(first), { title: 'Theirs', isForeign: true });
+  await importSandbox(await exportSandbox(first), { title: 'Theirs', isOthersWork: true });
   expect(earlierAttempts(lesson, plan)).toMatchObject([{ sandbox: { id: first } }]);
 });
 

@@ -3,9 +3,10 @@
 // Invariant: a lesson is set up only in a sandbox that was created for it. It opens in any other only if it was begun
 // there: earlier releases shared the learner's sandbox between lessons, and a sandbox file opens as an ordinary sandbox.
 
+import { isImportedId } from '../../cluster/storage/learner/imported-id.ts';
 import { upgradeProgress } from '../../cluster/storage/learner/progress.ts';
 import { lessonStateKey } from '../../cluster/storage/learner/progress-record.ts';
-import { foreignKey, isLessonSandbox, lessonSlot } from '../../cluster/storage/sandboxes/kinds.ts';
+import { isLessonSandbox, lessonSlot, othersWorkKey } from '../../cluster/storage/sandboxes/kinds.ts';
 import { currentSandbox, homeSandbox, listSandboxes, type Sandbox } from '../../cluster/storage/sandboxes/list.ts';
 import { sitePrefix } from '../../cluster/storage/site/course.ts';
 import { currentId, storageId } from '../progress/former-ids.ts';
@@ -69,7 +70,7 @@ export function placeLesson(lesson: PlacedLesson, plan: Plan): Placement {
   const openId = hostIn(currentSandbox.id).recall('lesson-open');
   const isOpenHere = typeof openId === 'string' && currentId(openId) === lesson.id;
   // Someone else's solved tasks would pass as the learner's, so their sandbox must be chosen explicitly.
-  const isLearners = ({ id }: Sandbox) => id === record.progress.sandbox || !hostIn(id).recall(foreignKey);
+  const isLearners = ({ id }: Sandbox) => id === record.progress.sandbox || !hostIn(id).recall(othersWorkKey);
   const isOwnHere = isLearners(currentSandbox) && (!lastUsed || isLessonSandbox(currentSandbox));
   const staysHere = fits(currentSandbox) && (isOpenHere || isOwnHere);
   if (!staysHere) {
@@ -97,7 +98,8 @@ export async function createLessonSandbox(
   const state = scenario ? {} : { owner };
   const settings = { 'lesson-open': id, 'lesson-shown': true, [lessonStateKey(storageId(id), source)]: state };
   const loginNode = scenario?.loginNode;
-  return (await createSandbox({ title, config, owner, slot: lessonSlot, loginNode, settings })).id;
+  const foreign = isImportedId(id);
+  return (await createSandbox({ title, config, owner, slot: lessonSlot, loginNode, foreign, settings })).id;
 }
 
 /** Returns the ID of the lesson's sandbox, which it creates unless another tab has just done so. */

@@ -38,7 +38,7 @@ const isVimCommand = (line: string) => line !== '' && !line.startsWith('"');
 /** The editor options that come from the shell: the abort signal, ~/.vimrc and access to files. */
 export async function editOptions(program: string, run: CommandContext) {
   // An unreadable ~/.vimrc must not keep the editor from opening.
-  const vimrc = (await readText('~/.vimrc', run).catch(() => '')) ?? '';
+  const vimrc = run.io.ignoresDotfiles ? '' : ((await readText('~/.vimrc', run).catch(() => '')) ?? '');
   return {
     signal: run.signal,
     vim: vimNames.includes(program),

@@ -9,7 +9,6 @@ import { collectGarbageAfterWork } from '../../env/gc.ts';
 import { examplePath } from '../../explain/packet-path/example.ts';
 import { importEntries } from '../../files/archive.ts';
 import { FileTree } from '../../files/file-tree.ts';
-import { pathOf } from '../../files/path.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { prepareForTranslation } from '../app/translation/prepare.ts';
 import { Workspace } from '../app/workspace.ts';
@@ -23,13 +22,9 @@ import { readRequest } from './request.ts';
 /** This many trace events leave enough garbage to be worth a collection. */
 const eventsPerCollection = 2000;
 
-/** Leaves out ~/.bashrc, which would run without the warning that the full page gives. */
 function filesOf(recipe: SandboxRecipe): EditorFiles {
   const tree = new FileTree();
-  importEntries(
-    tree,
-    entriesOf(recipe).filter(({ path }) => path !== pathOf('.bashrc')),
-  );
+  importEntries(tree, entriesOf(recipe));
   return new EditorFiles({ tree, isNew: false });
 }
 

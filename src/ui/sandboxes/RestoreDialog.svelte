@@ -29,7 +29,9 @@
   let lessonsHere = $state.raw<string[]>();
   let selected = $state<string[]>([]);
   let result = $state.raw<Restored>();
-  let wanted = $state({ personal: true, courseLessons: true });
+  /** The learner's own backup brings dotfiles that run, so `isOwn` has no default unless the backup shows whose it is. */
+  let isOwn = $state<boolean>();
+  let withCourseLessons = $state(true);
   const ofLessons = $derived(backup?.sandboxes.filter(({ entry }) => isLessonSandbox(entry)) ?? []);
   let showsLessons = $state(false);
 
@@ -54,8 +56,9 @@
       );
       backup = await openBackup(file);
       selected = backup.sandboxes.map(({ entry }) => entry.id);
-      const { isSomeoneElses, isOtherCourse, foreignLessons } = originOf(backup);
-      wanted = { personal: !isSomeoneElses, courseLessons: foreignLessons.length === 0 || !isOtherCourse };
+      const { isSomeoneElses, isKnownAsOwn, isOtherCourse, foreignLessons } = originOf(backup);
+      isOwn = isSomeoneElses || isKnownAsOwn ? !isSomeoneElses : undefined;
+      withCourseLessons = foreignLessons.length === 0 || !isOtherCourse;
       return '';
     });
   }
@@ -75,12 +78,14 @@
 
   const restore = (whole: Backup) =>
     operation.run('Restoring…', async () => {
+      if (isOwn === undefined) throw new Error('choose whose backup this is');
+      const wanted = { personal: isOwn, courseLessons: withCourseLessons };
       const sandboxes = whole.sandboxes.filter(({ entry }) => selected.includes(entry.id));
       result = await operation.transfer(
         (options) =>
           restoreBackup(
             { ...selectData(whole, wanted), sandboxes },
-            { ...options, isForeign: !wanted.personal, onCommit: () => (operation.cancel = undefined) },
+            { ...options, isOthersWork: !wanted.personal, onCommit: () => (operation.cancel = undefined) },
           ),
         files.flush(),
       );
@@ -174,11 +179,18 @@
       {/if}
     </ul>
     {#if isSomeoneElses}<p class="warning">The name in this backup is not the one that you use here.</p>{/if}
-    <label class="hstack option">
-      <input type="checkbox" disabled={operation.busy} bind:checked={wanted.personal} />This is my own work. Add its
-      progress, exam results, programs and class details to mine.
-    </label>
-    {#if wanted.personal && (isOtherCourse ? foreignLessons : namesakes).length > 0}
+    <fieldset disabled={operation.busy}>
+      <legend>Whose backup is this?</legend>
+      <label class="hstack option">
+        <input type="radio" name="owner" value={true} bind:group={isOwn} />This is my own work. Add its progress, exam
+        results, programs, dotfiles and class details to mine.
+      </label>
+      <label class="hstack option">
+        <input type="radio" name="owner" value={false} bind:group={isOwn} />It is someone else's. Leave those out, and
+        give its sandboxes nothing of mine.
+      </label>
+    </fieldset>
+    {#if isOwn && (isOtherCourse ? foreignLessons : namesakes).length > 0}
       <p class="warning">
         {backup.site === undefined
           ? 'This backup does not say which course it is from.'
@@ -191,16 +203,12 @@
       </p>
       {#if namesakes.length > 0}
         <label class="hstack option">
-          <input type="checkbox" disabled={operation.busy} bind:checked={wanted.courseLessons} />They are the same
-          lessons. Add their progress too.
+          <input type="checkbox" disabled={operation.busy} bind:checked={withCourseLessons} />They are the same lessons.
+          Add their progress too.
         </label>
       {/if}
     {/if}
     {#each backup.warnings as warning, i (i)}<p class="warning">{warning}</p>{/each}
-    <p>
-      Restore only a backup that you trust: its scripts, such as a <code translate="no">.bashrc</code>, run in its
-      sandboxes.
-    </p>
   {/if}
   <OperationStatus {operation} showError={false} />
   {#if result?.merged.length}<p>The page reloads when you close this dialog.</p>{/if}
@@ -279,6 +287,17 @@
 
   .warning {
     color: var(--waiting);
+  }
+
+  fieldset {
+    margin: 0;
+    padding: 0;
+    border: 0;
+  }
+
+  legend {
+    padding: 12px 0 0;
+    font-weight: 650;
   }
 
   h3 {

@@ -3,7 +3,13 @@
   import { onMount } from 'svelte';
   import { deleteSandbox, duplicateSandbox, exportSandbox, migrateSetAside } from '../../cluster/storage/index.ts';
   import { storedResults } from '../../cluster/storage/learner/exam-results.ts';
-  import { currentSandbox, renameSandbox, type Sandbox, switchSandbox } from '../../cluster/storage/sandboxes/list.ts';
+  import {
+    adoptAsOwn,
+    currentSandbox,
+    renameSandbox,
+    type Sandbox,
+    switchSandbox,
+  } from '../../cluster/storage/sandboxes/list.ts';
   import { formatSize } from '../../lib/encoding/bytes.ts';
   import { messageOf } from '../../lib/errors.ts';
   import { counted } from '../common/counted.ts';
@@ -88,6 +94,12 @@
         const results = storedResults().length;
         const included = results > 0 ? ` It includes your ${counted(results, 'exam result')}, with the solutions.` : '';
         return `Saved ${formatSize(file.size)} as ${name}.${included}`;
+      }),
+    adopt: () =>
+      operation.run('Saving…', async () => {
+        adoptAsOwn(id);
+        // The page reads the mark when it loads.
+        return isCurrent(sandbox) ? leaveFor({ files }, id) : `“${title}” is now your own.`;
       }),
     remove: () =>
       operation.run(`Deleting “${title}”…`, async () => {

@@ -1,4 +1,4 @@
-<!-- One sandbox in the list. Renaming and the confirmation of a deletion happen in place. -->
+<!-- One sandbox in the list. Renaming and confirmations happen in place. -->
 <script module lang="ts">
   export interface RowNote {
     /** Precedes the time and the size. */
@@ -12,6 +12,7 @@
     rename(title: string): void;
     duplicate(): void;
     save(): void;
+    adopt(): void;
     remove(): void;
   }
 </script>
@@ -22,6 +23,7 @@
   import { isLessonSandbox } from '../../cluster/storage/sandboxes/kinds.ts';
   import { keepSandbox, type Sandbox } from '../../cluster/storage/sandboxes/list.ts';
   import { inlineSettings } from '../../cluster/storage/sandboxes/settings.ts';
+  import { isForeign } from '../../cluster/storage/sandboxes/trust.ts';
   import { counted } from '../common/counted.ts';
   import Icon, { type IconName } from '../common/Icon.svelte';
   import { pageNow } from '../state/page-time.ts';
@@ -43,7 +45,7 @@
   const title = $derived(sandbox.title);
   const isLesson = $derived(isLessonSandbox(sandbox));
   /** The label of the button whose prompt is shown. */
-  let prompt = $state<'Rename' | 'Delete'>();
+  let prompt = $state<'Rename' | 'Delete' | 'It is my own'>();
   let row: HTMLElement;
 
   /** Earlier releases began lessons in the learner's own sandbox. */
@@ -88,6 +90,31 @@
   </button>
 {/snippet}
 
+{#snippet confirmation(label: string, style: string, run: () => void)}
+  <div>
+    <button
+      type="button"
+      class="btn {style}"
+      aria-describedby={id}
+      disabled={busy}
+      {onkeydown}
+      onclick={() => closePrompt().then(run)}
+    >
+      {label}
+    </button>
+    <button
+      type="button"
+      class="btn"
+      aria-describedby={id}
+      {onkeydown}
+      onclick={closePrompt}
+      {@attach (button) => button.focus()}
+    >
+      Cancel
+    </button>
+  </div>
+{/snippet}
+
 <li
   class="hstack"
   aria-current={isCurrent}
@@ -104,28 +131,16 @@
         Its cluster, volumes and files cannot be recovered. {note?.onDelete ?? lessonWarning()}
       </small>
     </p>
-    <div>
-      <button
-        type="button"
-        class="btn danger"
-        aria-describedby={id}
-        disabled={busy}
-        {onkeydown}
-        onclick={() => closePrompt().then(actions.remove)}
-      >
-        Delete
-      </button>
-      <button
-        type="button"
-        class="btn"
-        aria-describedby={id}
-        {onkeydown}
-        onclick={closePrompt}
-        {@attach (button) => button.focus()}
-      >
-        Cancel
-      </button>
-    </div>
+    {@render confirmation('Delete', 'danger', actions.remove)}
+  {:else if prompt === 'It is my own'}
+    <p {id}>
+      <strong>Is “<span translate="no" dir="auto">{title}</span>” entirely your own work?</strong>
+      <small class="text-secondary">
+        It will get your command history and dotfiles, run its <code translate="no">.bashrc</code>, and pull from any
+        registry. This cannot be undone.
+      </small>
+    </p>
+    {@render confirmation('It is my own', '', actions.adopt)}
   {:else}
     <p>
       <strong translate="no" dir="auto">{title}</strong>
@@ -140,6 +155,20 @@
         {/if}
         · {size ?? 'measuring…'}
       </small>
+      {#if isForeign(sandbox) && !isLesson && !cleanup}
+        <small class="text-secondary">
+          Treated as someone else's.
+          <button
+            type="button"
+            class="link-btn"
+            title="It is my own"
+            aria-label="It is my own: {title}"
+            onclick={() => (prompt = 'It is my own')}
+          >
+            It is my own
+          </button>
+        </small>
+      {/if}
       {#if sandbox.disposable}
         <small>
           Disposable: {disposalOf(sandbox)}.

@@ -20,19 +20,7 @@
   const { files, layout } = useFeatures();
   const operation = new Operation();
   // svelte-ignore state_referenced_locally
-  const {
-    file,
-    origin,
-    source,
-    settings,
-    hasExam,
-    note,
-    sentences,
-    warnings,
-    manifests,
-    omissions,
-    title: suggested,
-  } = offer;
+  const { file, origin, source, settings, hasExam, note, sentences, manifests, omissions, title: suggested } = offer;
   const newProgress = countNewProgress(settings);
   const importedLessons = lessonsIn(settings).length;
   let title = $state(suggested);
@@ -61,7 +49,7 @@
         title: title.trim() || suggested,
         ...(source && { source }),
         ...(origin === 'fork' && { forkOf: currentSandbox }),
-        isForeign: origin !== 'fork' && !withProgress,
+        isOthersWork: origin !== 'fork' && !withProgress,
       };
       const { id } =
         sandboxes.all.find((each) => each.id === createdId) ??
@@ -104,7 +92,9 @@
           It has {counted(importedLessons, 'imported lesson')}, which you will find under Learn.
         </li>
       {/if}
-      {#each warnings as warning (warning)}<li class="warn">{warning}</li>{/each}
+      {#if origin !== 'fork'}
+        <li>It gets none of your command history, dotfiles, images or keys, and its own dotfiles are not run.</li>
+      {/if}
     </ul>
     {#if manifests}
       <details>
@@ -184,10 +174,6 @@
   li {
     padding: 3px 0;
     overflow-wrap: anywhere;
-  }
-
-  .warn {
-    color: var(--waiting);
   }
 
   h3 {

@@ -1,17 +1,6 @@
 import { expect, test } from 'vitest';
 import type { SandboxContent } from '../../cluster/storage/sandbox-file/sandbox-file.ts';
-import { loginFiles, omissionsOf, warningsOf } from './contents.ts';
-
-const warnings = (parts: Partial<SandboxContent>) => warningsOf({ now: 0, store: '', kept: {}, ...parts }, 'file');
-
-test.each<[string, Partial<SandboxContent>]>([
-  ['a file', { kept: { 'drydock/file/.bashrc': '"ls"' } }],
-  ['unsaved text', { kept: { 'drydock/unsaved/.bashrc': '{"text":"ls"}' } }],
-  ['a stashed lesson file', { kept: { 'drydock/lesson-files-away': '{"pods/.bashrc":"ls"}' } }],
-  ['a link target', { entries: [{ path: '/home/you/a', type: 'symlink', target: '.bashrc', mode: 0o777, mtime: 0 }] }],
-])('warns about a .bashrc that arrives as %s', (_, parts) => {
-  expect(warnings(parts)).toEqual([expect.stringContaining('It has a .bashrc')]);
-});
+import { loginFiles, omissionsOf } from './contents.ts';
 
 const sitting = { 'drydock/exam-sitting': '{"began":1,"tasks":["a"],"flagged":[]}' };
 const results = { 'drydock/exam-results': '{}' };
@@ -24,10 +13,6 @@ test.each<[string, Partial<SandboxContent>, RegExp[]]>([
 ])('says what is missing from the file of %s', (_, parts, expected) => {
   const omissions = omissionsOf({ now: 0, store: '', kept: {}, ...parts }, 'file');
   expect(omissions.filter((each) => /exam/i.test(each))).toEqual(expected.map((each) => expect.stringMatching(each)));
-});
-
-test('other files cause no warning', () => {
-  expect(warnings({ kept: { 'drydock/file/a.bashrc': '""', 'drydock/lesson-files-away': 'null' } })).toEqual([]);
 });
 
 test('a config.json counts as a login only while it has credentials', () => {

@@ -14,7 +14,6 @@ import type { FileEntry } from '../../files/archive.ts';
 import { nameOf as editorNameOf } from '../../files/path.ts';
 import { isPractice, paperTitle, parsePaperId } from '../../lessons/exams/paper-id.ts';
 import { formatMegabytes, formatSize } from '../../lib/encoding/bytes.ts';
-import { attempt } from '../../lib/errors.ts';
 import { isObject } from '../../lib/is-object.ts';
 import { describeRouterFaults } from '../../trace/router-faults.ts';
 import { counted } from '../common/counted.ts';
@@ -52,9 +51,7 @@ export function omissionsOf(sandbox: SandboxContent | SandboxRecipe, origin: Ori
   if (!isFork && !data) omitted.push('Images imported from files or built here. Import or build them again.');
   omitted.push('Container file systems, emptyDir volumes and logs. All containers restart.');
   if (!isFork && isSnapshot) {
-    omitted.push(
-      'Trust in the original cluster CA. Client certificates issued in another browser must be issued again.',
-    );
+    omitted.push('Trust in the original cluster CA. Client certificates must be issued again.');
   }
   if (!hasProcessDisks) omitted.push('The trash.');
   if (isSnapshot) omitted.push('Injected faults, breakpoints, and connections to Docker hosts or an external etcd.');
@@ -93,31 +90,6 @@ function contentsOfExams(content: SandboxContent): string[] {
   }
   if (results > 0) sentences.push(`It has ${counted(results, 'exam result')}.`);
   return sentences;
-}
-
-/** The names under which a sandbox can create files, including the text in its settings that the editor restores. */
-function writtenNames(sandbox: SandboxContent | SandboxRecipe): string[] {
-  const settings = 'kept' in sandbox ? sandbox.kept : {};
-  return [
-    ...entriesOf(sandbox).flatMap(({ path, target = '' }) => [path, target]),
-    ...Object.keys(settings),
-    ...Object.keys(attempt(() => JSON.parse(settings['drydock/lesson-files-away'] ?? '')) ?? {}),
-  ];
-}
-
-/** Names the startup scripts that a shell would run. Any folder counts, because the home directory may be a link. */
-export function warningsOf(sandbox: SandboxContent | SandboxRecipe, origin: Origin): string[] {
-  if (origin === 'fork') return [];
-  const warnings: string[] = [];
-  if (writtenNames(sandbox).some((name) => name.split('/').includes('.bashrc'))) {
-    warnings.push(
-      'It has a .bashrc, a script that runs before your first terminal command. Open it only if you trust its author.',
-    );
-  }
-  if ('kept' in sandbox && sandbox.data?.disks?.length) {
-    warnings.push('Its node files may include a .bashrc, which runs when you log in with ssh.');
-  }
-  return warnings;
 }
 
 function contentsOfData({ disks = [], blobs, images }: DataIndex): string[] {

@@ -51,13 +51,6 @@ test('a sandbox is named after its note, its file or its first workload', async 
   expect((await readOffer(plain, 'link')).title).toBe('Shared CronJob tick');
 });
 
-test('a .bashrc from somebody else gets a warning', async () => {
-  const file = await packSandbox({ ...recipe, files: { '.bashrc': 'alias k=kubectl' } });
-  expect((await readOffer(file, 'link')).warnings).toEqual([expect.stringContaining('.bashrc')]);
-  expect((await readOffer(file, 'fork')).warnings).toEqual([]);
-  expect((await readOffer(await packSandbox(recipe), 'file')).warnings).toEqual([]);
-});
-
 test('a link with deeply nested YAML is refused', () => {
   expect(() => contentsOf({ ...recipe, manifests: '['.repeat(2e6) })).toThrow('exceeded max depth');
 });

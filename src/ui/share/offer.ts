@@ -6,7 +6,7 @@ import { DamagedSandboxError, type SandboxRecipe } from '../../cluster/storage/s
 import { currentSandbox } from '../../cluster/storage/sandboxes/list.ts';
 import { hexOf } from '../../lib/encoding/bytes.ts';
 import { titleFrom } from '../sandboxes/format.ts';
-import { contentsOf, mainObjectOf, manifestsOf, type Origin, omissionsOf, warningsOf } from './contents.ts';
+import { contentsOf, mainObjectOf, manifestsOf, type Origin, omissionsOf } from './contents.ts';
 
 export interface Offer {
   file: Blob;
@@ -21,7 +21,6 @@ export interface Offer {
   hasExam: boolean;
   note: string;
   sentences: string[];
-  warnings: string[];
   omissions: string[];
   /** All its YAML, for review. */
   manifests: string;
@@ -60,7 +59,6 @@ export async function readOffer(file: Blob, origin: Origin): Promise<Offer> {
     hasExam: Boolean(sitting?.paper && !sitting.isMarked),
     note: 'note' in content ? content.note : '',
     sentences: contentsOf(content),
-    warnings: warningsOf(content, origin),
     omissions: omissionsOf(content, origin),
     manifests: 'kept' in content ? '' : manifestsOf(content),
   };

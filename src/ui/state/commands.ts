@@ -3,11 +3,13 @@
 import { createSubscriber } from 'svelte/reactivity';
 import type { Cluster, KubectlResult } from '../../cluster/cluster.ts';
 import { currentSandbox } from '../../cluster/storage/sandboxes/list.ts';
+import { mayRunDotfiles } from '../../cluster/storage/sandboxes/trust.ts';
 import type { KubectlIo, LocalPort } from '../../kubectl/io.ts';
 import { contextOf, createKubeconfig, type KubeconfigStore } from '../../kubectl/kubeconfig.ts';
 import type { ShellIo } from '../../shell/command.ts';
 import { examMode } from './exam-mode.svelte.ts';
 import type { Features } from './features.ts';
+import { isFigure } from './figure-mode.ts';
 import { collect, type KubectlModule, kubectlClock, type ShellModule } from './kubectl.ts';
 import { readStored, writeStored } from './local-storage.ts';
 import { pause } from './page-time.ts';
@@ -109,6 +111,7 @@ export class Commands {
       ...this.kubectlIo(),
       loginNode: currentSandbox.loginNode,
       inScenario: Boolean(currentSandbox.loginNode),
+      ignoresDotfiles: isFigure || !mayRunDotfiles(currentSandbox),
       nodeRestart,
       inExam: examMode.on,
       offerPreset: () => {

@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { redirectTo, writeEntry } from '../../cluster/storage/sandboxes/list.ts';
 import { stubBrowser } from '../../cluster/storage/testing/browser.ts';
 import { returnHome } from '../../cluster/storage/testing/return-home.ts';
@@ -10,15 +10,15 @@ import { collect } from '../state/kubectl.ts';
 import { readStored, writeStored } from '../state/local-storage.ts';
 import { loadHistory, recordCommand, typedAliases } from './shell-profile.ts';
 
-function enter(id: string) {
-  writeEntry({ id, title: id, created: 0, opened: 0 });
+function enter(id: string, foreign = false) {
+  writeEntry({ id, title: id, created: 0, opened: 0, foreign });
   redirectTo(id);
 }
 
 beforeEach(() => void stubBrowser());
 afterEach(returnHome);
 
-test("the history of an earlier release follows the learner, and a sandbox's file gets only its own commands", () => {
+test('the history of an earlier release follows the learner', () => {
   enter('sandbox-home');
   writeStored('history', ['old']);
   expect(loadHistory()).toEqual(['old']);
@@ -26,11 +26,33 @@ test("the history of an earlier release follows the learner, and a sandbox's fil
   recordCommand('new');
   recordCommand('new');
   expect([loadHistory(), readStored('history', [])]).toEqual([['old', 'new'], ['new']]);
-  enter('sandbox-received');
-  writeStored('history', ['theirs']);
-  expect(loadHistory()).toEqual(['theirs', 'old', 'new']);
   enter('sandbox-home');
   expect(loadHistory()).toEqual(['old', 'new']);
+});
+
+test('a foreign sandbox has only its own history, and no aliases cross in either direction', () => {
+  enter('sandbox-home');
+  recordCommand('private');
+  typedAliases.store('mine', 'ls');
+  enter('sandbox-received', true);
+  writeStored('history', ['theirs']);
+  recordCommand('typed there');
+  typedAliases.store('kubectl', 'theirs');
+  expect([loadHistory(), [...typedAliases.load()]]).toEqual([['theirs', 'typed there'], []]);
+  enter('sandbox-home');
+  expect([loadHistory(), [...typedAliases.load()]]).toEqual([['private'], [['mine', 'ls']]]);
+});
+
+test("someone else's dotfiles are not read", async () => {
+  const clock = new ScaledClock();
+  const files = memoryFiles({ '.bashrc': 'echo sourced', '.vimrc': 'set nonumber' });
+  const edit = vi.fn(async (text: string) => text);
+  const terminal = { stdin: new ReadableStream(), tty: { columns: 80, rows: 24, onResize: () => () => {} }, edit };
+  const io = { fetch, files, clock, config: createKubeconfig(), ...terminal, readsBashrc: true, ignoresDotfiles: true };
+  const { stdout, stderr } = await collect((printing) => new Shell().run('vi a.txt; echo done', printing), io);
+  expect([stdout, stderr]).toEqual(['done\n', expect.stringContaining('~/.bashrc: not run')]);
+  expect(edit).toHaveBeenCalledWith('', expect.any(String), expect.objectContaining({ vimrc: [] }));
+  clock.close();
 });
 
 test('the history and aliases, as 0.7 stores them, stay readable', () => {

@@ -41,6 +41,7 @@ export async function restore(page: Page, file: string): Promise<string> {
   await click(page, 'Menu');
   await click(page, 'Restore a backup');
   await chooseFile(page, 'Choose a file', file);
+  await click(page, 'This is my own work');
   await click(page, 'Restore');
   return outcome(page, /^(Restored|Nothing was added)/);
 }

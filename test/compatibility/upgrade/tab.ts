@@ -40,7 +40,7 @@ export async function openTab(browser: Browser, url: string, viewport = desktop)
 export async function click(page: Page, label: string): Promise<void> {
   const tryClick = () =>
     page.$$eval(
-      ':is(button, [role=menuitem]):not(:disabled, [aria-disabled=true])',
+      ':is(button, [role=menuitem], label:has([type=radio])):not(:disabled, [aria-disabled=true])',
       (all, text) => {
         const found = all.find(
           (each) => each.checkVisibility() && (each.ariaLabel ?? each.textContent)?.trim().startsWith(text),

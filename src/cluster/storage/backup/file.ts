@@ -73,7 +73,8 @@ function readEntry(entry: unknown): Sandbox {
   let isolated: boolean | undefined;
   if (fields['isolated'] || slot || owner || loginNode) isolated = true;
   else if (fields['isolated'] === false) isolated = false;
-  return { id, title, created, opened, slot, owner, loginNode, source, previous, isolated };
+  const foreign = typeof fields['foreign'] === 'boolean' ? fields['foreign'] : undefined;
+  return { id, title, created, opened, slot, owner, loginNode, source, previous, isolated, foreign };
 }
 
 /** Reads and verifies the manifest, but not the sandbox files. Rejects with a message for the user. */

@@ -2,7 +2,9 @@
 
 import { attempt } from '../../../lib/errors.ts';
 import { fieldsOf } from '../learner/progress-record.ts';
+import { listSandboxes } from '../sandboxes/list.ts';
 import { readSetting } from '../sandboxes/settings.ts';
+import { isForeign } from '../sandboxes/trust.ts';
 import { ownIdPrefix, siteKey } from '../site/course.ts';
 import type { LearnerKind } from '../stores.ts';
 import type { Backup } from './file.ts';
@@ -29,6 +31,12 @@ function namesIn(read: (key: string) => unknown): string[] {
     .filter((name) => name !== '');
 }
 
+/** Every version of a sandbox has the same creation time, which nobody else knows. */
+function hasSandboxOfLearner({ sandboxes }: Backup): boolean {
+  const own = listSandboxes().filter((each) => !isForeign(each));
+  return sandboxes.some(({ entry }) => own.some(({ created }) => created === entry.created));
+}
+
 /** `lessonsHere`: the IDs of this course's own lessons, if they are known. */
 export function originOf(backup: Backup, lessonsHere?: readonly string[]) {
   const names = namesIn((key) => fieldsOf(backup.learner['class'])[key]);
@@ -42,6 +50,7 @@ export function originOf(backup: Backup, lessonsHere?: readonly string[]) {
   return {
     author: names[0],
     isSomeoneElses: names.length > 0 && own.length > 0 && !names.some(isOwn),
+    isKnownAsOwn: hasSandboxOfLearner(backup),
     /** The folders of the course's own lessons that have progress, unless it is known to be this course. */
     foreignLessons,
     /** The foreign lessons whose folder names this course uses too. */

@@ -7,16 +7,17 @@ import { attempt, messageOf } from '../../../lib/errors.ts';
 import type { TransferOptions } from '../../cluster.ts';
 import { readRecords } from '../learner/imported-record.ts';
 import { type LessonIds, localLessonIds, renameLessons } from '../learner/lesson-ids.ts';
-import { asForeignWork } from '../learner/sitting.ts';
-import { addSandbox, writeContent } from '../sandbox-file/import.ts';
+import { asOthersWork } from '../learner/sitting.ts';
+import { addSandbox, type NewEntry, writeContent } from '../sandbox-file/import.ts';
 import { sizeOfDisks } from '../sandbox-file/process-disks.ts';
 import { importData } from '../sandbox-file/sandbox-data.ts';
 import { type SandboxContent, sizeOfData, unpackSandbox } from '../sandbox-file/sandbox-file.ts';
 import { damagedSandboxError } from '../sandbox-file/sandbox-recipe.ts';
+import { wasImported } from '../sandboxes/earlier-imports.ts';
 import { keepSandbox, listSandboxes, type Sandbox, writeEntry } from '../sandboxes/list.ts';
 import { storeSettings } from '../sandboxes/settings.ts';
 import { checkSpace, rethrowNoSpace } from '../sandboxes/space.ts';
-import { storeOfSetting } from '../stores.ts';
+import { settingPrefix, storeOfSetting } from '../stores.ts';
 import { digestOfBlob } from './digest.ts';
 import { type Backup, damagedBackupError, type SavedSandbox } from './file.ts';
 import { learnerData } from './learner.ts';
@@ -34,8 +35,10 @@ interface RestoreOptions extends TransferOptions {
   /** Called when aborting no longer has an effect. */
   onCommit?(): void;
   /** The learner has not said that it is their own work. */
-  isForeign?: boolean;
+  isOthersWork?: boolean;
 }
+
+type MissingSandbox = SavedSandbox & { foreign: boolean };
 
 /** A map from IDs in the file to IDs in this browser. */
 type Ids = Map<string, string>;
@@ -65,7 +68,14 @@ async function findUnchanged(
   return undefined;
 }
 
-function detailsOf({ entry, version }: SavedSandbox): Omit<Sandbox, 'id'> {
+/** A backup's own marks count only if it is the learner's. */
+function isForeignHere({ entry }: SavedSandbox, { kept }: SandboxContent, { isOthersWork }: RestoreOptions): boolean {
+  if (isOthersWork) return true;
+  const hasSetting = (prefix: string) => Object.keys(kept).some((key) => key.startsWith(settingPrefix + prefix));
+  return entry.foreign ?? wasImported(entry, hasSetting);
+}
+
+function detailsOf({ entry, version, foreign }: MissingSandbox): NewEntry {
   const listed = listSandboxes();
   const isTaken = listed.some(({ title }) => title === entry.title);
   let suffix = '';
@@ -74,7 +84,7 @@ function detailsOf({ entry, version }: SavedSandbox): Omit<Sandbox, 'id'> {
   // A slot means its most recently opened sandbox, so a tie must go to the one that is here.
   const isTie = listed.some(({ opened }) => opened === entry.opened);
   const opened = isTie ? entry.opened - 1 : entry.opened;
-  return { ...entry, title: entry.title + suffix, opened, previous: undefined };
+  return { ...entry, title: entry.title + suffix, opened, previous: undefined, foreign };
 }
 
 async function write(
@@ -84,7 +94,7 @@ async function write(
   options: RestoreOptions,
 ): Promise<void> {
   const content = renameLessons(await contentOf(saved), lessons);
-  await writeContent(sandbox, options.isForeign ? asForeignWork(content) : content);
+  await writeContent(sandbox, options.isOthersWork ? asOthersWork(content) : content);
   if (content.data) await importData(saved.file, content.data, sandbox.id, options);
   for (const [key, value] of Object.entries(saved.settings))
     if (storeOfSetting(key).backup === 'private')
@@ -92,7 +102,7 @@ async function write(
 }
 
 async function addAll(
-  missing: SavedSandbox[],
+  missing: MissingSandbox[],
   ids: Ids,
   lessons: LessonIds,
   options: RestoreOptions,
@@ -147,7 +157,7 @@ export async function restoreBackup(backup: Backup, options: RestoreOptions = {}
       throw new Error(`${damagedBackupError().message}. Leave out “${entry.title}” to restore the rest`);
   const ids: Ids = new Map();
   const lessons = await localLessonIds(readRecords(backup.learner['importedLessons']));
-  const missing: SavedSandbox[] = [];
+  const missing: MissingSandbox[] = [];
   let needed = 0;
   for (const saved of backup.sandboxes) {
     const own = await findUnchanged(saved, ids, lessons, options);
@@ -157,9 +167,10 @@ export async function restoreBackup(backup: Backup, options: RestoreOptions = {}
       continue;
     }
     try {
-      const { processDisks, data = {} } = await contentOf(saved);
+      const content = await contentOf(saved);
+      const { processDisks, data = {} } = content;
       needed += Math.max(saved.file.size, sizeOfDisks(processDisks) + sizeOfData(data));
-      missing.push(saved);
+      missing.push({ ...saved, foreign: isForeignHere(saved, content, options) });
     } catch (error) {
       options.onWarning?.(`“${saved.entry.title}” was not restored: ${messageOf(error)}.`);
     }

@@ -5,6 +5,8 @@ import { fnvOffsetBasis, fnvPrime } from '../../../lib/encoding/fnv.ts';
 
 const tagSuffix = /(?<=.)~.*/;
 
+export const isImportedId = (id: string): boolean => id.startsWith('~');
+
 export const baseId = (id: string): string => id.replace(tagSuffix, '');
 
 /** A short FNV-1a hash, because a source can be a private URL. */

@@ -3,7 +3,7 @@
 import { attempt } from '../../../lib/errors.ts';
 import type { SandboxContent } from '../sandbox-file/sandbox-file.ts';
 import type { SandboxRecipe } from '../sandbox-file/sandbox-recipe.ts';
-import { foreignKey } from '../sandboxes/kinds.ts';
+import { othersWorkKey } from '../sandboxes/kinds.ts';
 import { baseId, sourceTag } from './imported-id.ts';
 import { type ImportedLesson, titleOf, versionsOf } from './imported-record.ts';
 import { lessonStatesIn } from './progress-record.ts';
@@ -23,13 +23,13 @@ export function sittingIn(content: SandboxContent | SandboxRecipe): { paper: str
 }
 
 /** Set in a sandbox whose sitting may be someone else's. Its result is stored only if the learner asks. */
-export const foreignSetting = 'drydock/exam-foreign';
+export const othersSittingSetting = 'drydock/exam-foreign';
 
 /** For a sandbox that may be someone else's: neither its sitting nor a lesson's earlier attempt counts as the learner's. */
-export function asForeignWork<T extends SandboxContent | SandboxRecipe>(content: T): T {
+export function asOthersWork<T extends SandboxContent | SandboxRecipe>(content: T): T {
   if (!('kept' in content)) return content;
-  const kept: Record<string, string> = { ...content.kept, [`drydock/${foreignKey}`]: 'true' };
-  if (sittingSetting in kept) kept[foreignSetting] = 'true';
+  const kept: Record<string, string> = { ...content.kept, [`drydock/${othersWorkKey}`]: 'true' };
+  if (sittingSetting in kept) kept[othersSittingSetting] = 'true';
   for (const [key, { attempt: earlier, ...state }] of lessonStatesIn(kept))
     if (earlier) kept[key] = JSON.stringify(state);
   return { ...content, kept };

@@ -13,14 +13,13 @@ import { restoreMembers } from '../etcd/etcd-backup.ts';
 import { withSandboxFiles } from '../files/files.ts';
 import { lessonsIn } from '../learner/imported-lessons.ts';
 import { localLessonIds, renameLessons } from '../learner/lesson-ids.ts';
-import { asForeignWork, sittingIn } from '../learner/sitting.ts';
+import { asOthersWork, sittingIn } from '../learner/sitting.ts';
 import { diskOf } from '../names.ts';
 import { writeCommitRecord } from '../sandboxes/commit-record.ts';
 import { erase } from '../sandboxes/delete.ts';
 import { isLessonSandbox, lessonSlot } from '../sandboxes/kinds.ts';
 import {
   currentSandbox,
-  homeSandbox,
   keepSandbox,
   listSandboxes,
   newSandboxId,
@@ -32,6 +31,7 @@ import {
 import { portableSettings, type Settings, settingsOf, storeSettings } from '../sandboxes/settings.ts';
 import { checkSpace, rethrowNoSpace } from '../sandboxes/space.ts';
 import { storedConfig } from '../sandboxes/stored-config.ts';
+import { isForeign } from '../sandboxes/trust.ts';
 import { readSandbox } from './export.ts';
 import { sizeOfDisks, writeProcessDisks } from './process-disks.ts';
 import { copyData, importData, inheritImages, sizeOfInherited } from './sandbox-data.ts';
@@ -40,6 +40,8 @@ import { entriesOf, isLegacyFileKey } from './sandbox-files.ts';
 import type { SandboxRecipe } from './sandbox-recipe.ts';
 
 type Details = Omit<Sandbox, 'id' | 'created' | 'opened'>;
+/** Whoever creates a sandbox must say whether its content is foreign. */
+export type NewEntry = Details & Partial<Pick<Sandbox, 'created' | 'opened'>> & { foreign: boolean };
 
 function uniqueTitle(wanted: string): string {
   const taken = new Set(listSandboxes().map(({ title }) => title));
@@ -51,7 +53,7 @@ function uniqueTitle(wanted: string): string {
 
 /** Lists a new sandbox once `fill` has stored its data. */
 export async function addSandbox(
-  details: Details & Partial<Pick<Sandbox, 'created' | 'opened'>>,
+  details: NewEntry,
   fill: (sandbox: Sandbox) => Promise<void>,
   signal?: AbortSignal,
 ): Promise<Sandbox> {
@@ -91,9 +93,9 @@ interface NewSandbox extends Details {
 }
 
 /** An empty sandbox. One that had the slot before stays listed. */
-export function createSandbox({ config, settings, ...details }: NewSandbox): Promise<Sandbox> {
+export function createSandbox({ config, settings, foreign = false, ...details }: NewSandbox): Promise<Sandbox> {
   const isolated = Boolean(details.slot || details.owner || details.loginNode);
-  return addSandbox({ ...details, isolated }, ({ id }) =>
+  return addSandbox({ ...details, isolated, foreign }, ({ id }) =>
     storeSettings(id, asSettings({ config, 'guide-away': true, ...settings })),
   );
 }
@@ -144,7 +146,7 @@ export async function writeContent(sandbox: Sandbox, content: SandboxContent | S
       await openDisk(name).put(directory, toBytes(files));
 }
 
-/** Copies what no link or fork carries: built images, and the CA, so that what it signed stays valid. */
+/** Gives a fork or duplicate its original's built images, and the CA, so that what that signed stays valid. */
 export async function inherit(from: string, id: string): Promise<void> {
   const prefix = `drydock/pki/${from}/`;
   for (const [key, value] of Object.entries(await settingsOf(from)))
@@ -152,42 +154,46 @@ export async function inherit(from: string, id: string): Promise<void> {
   await inheritImages(from, id);
 }
 
-const isolationOf = ({ isolated, owner, loginNode }: Sandbox) => ({ isolated, owner, loginNode });
+/** A fork or duplicate has no more rights than its original. */
+function restrictionsOf(original: Sandbox) {
+  const { isolated, owner, loginNode } = original;
+  return { isolated, owner, loginNode, foreign: isForeign(original) };
+}
 
 interface ImportOptions extends TransferOptions, Pick<Sandbox, 'title' | 'source'> {
   /** The sandbox whose earlier state the file holds. */
   forkOf?: Sandbox | undefined;
   /** The learner has not said that it is their own work. */
-  isForeign?: boolean;
+  isOthersWork?: boolean;
 }
 
-/** A sandbox from a file, link or fork. Progress in it is ignored. */
+/** A sandbox from a file, link or fork. Progress in it is ignored. Anyone can write a file or link, so those are foreign. */
 export async function importSandbox(
   file: Blob,
-  { title, source, forkOf, isForeign, ...options }: ImportOptions,
+  { title, source, forkOf, isOthersWork, ...options }: ImportOptions,
 ): Promise<Sandbox> {
   const saved = await unpackSandbox(file);
   const content = 'kept' in saved ? renameLessons(saved, await localLessonIds(lessonsIn(saved.kept))) : saved;
   const data = 'kept' in content ? content.data : undefined;
   if (forkOf) keepSandbox(forkOf.id);
-  const parent = forkOf ?? (currentSandbox.isolated ? homeSandbox() : currentSandbox);
   const ownSize = 'kept' in content ? sizeOfDisks(content.processDisks) + sizeOfData(data ?? {}) : 0;
-  const inheritedSize = parent ? await sizeOfInherited(parent.id, data) : 0;
+  const inheritedSize = forkOf ? await sizeOfInherited(forkOf.id, data) : 0;
   await checkSpace(ownSize + inheritedSize);
   const paper = sittingIn(content)?.paper;
   const details = {
     title,
     source,
     previous: currentSandbox.id,
+    foreign: true,
     ...(paper && { owner: paper, slot: lessonSlot, isolated: true }),
-    ...(forkOf && isolationOf(forkOf)),
+    ...(forkOf && restrictionsOf(forkOf)),
   };
   return addSandbox(
     details,
     async (sandbox) => {
-      await writeContent(sandbox, isForeign ? asForeignWork(content) : content);
+      await writeContent(sandbox, isOthersWork ? asOthersWork(content) : content);
       if (data) await importData(file, data, sandbox.id, options);
-      if (parent) await inherit(parent.id, sandbox.id);
+      if (forkOf) await inherit(forkOf.id, sandbox.id);
     },
     options.signal,
   );
@@ -202,7 +208,7 @@ export async function duplicateSandbox(
   const { content, data } = await readSandbox(original, options);
   await checkSpace(sizeOfDisks(content.processDisks) + data.bytes.size);
   return addSandbox(
-    { title: options.title ?? `${original.title} (copy)`, ...isolationOf(original) },
+    { title: options.title ?? `${original.title} (copy)`, ...restrictionsOf(original) },
     async (copy) => {
       await writeContent(copy, content);
       await copyData(data, copy.id, options);

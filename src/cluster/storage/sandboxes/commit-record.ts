@@ -41,7 +41,7 @@ export async function relist(id: string): Promise<void> {
   // A damaged record still proves that the sandbox is complete.
   const { sandbox, settings }: { sandbox: Sandbox; settings: Settings } = bytes
     ? JSON.parse(new TextDecoder().decode(bytes))
-    : { sandbox: { id, title: 'Recovered sandbox', isolated: true }, settings: {} };
+    : { sandbox: { id, title: 'Recovered sandbox', isolated: true, foreign: true }, settings: {} };
   for (const [key, value] of Object.entries({ ...settings, ...inlineSettings(id) }))
     siteStorage.setItem(scopedKey(key, id), value);
   writeEntry(sandbox);

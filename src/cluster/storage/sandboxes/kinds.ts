@@ -8,8 +8,8 @@ export const lessonSlot = 'lesson';
 /** Ends the owner of a lesson that does not choose its cluster. Other lessons' owners end with a digest. */
 export const courseClusterMark = '@course';
 
-/** A sandbox's setting: it came from a file or backup that the learner has not called their own work. */
-export const foreignKey = 'foreign';
+/** A sandbox's setting: the learner has not called it their own work, so its solved tasks earn them nothing. */
+export const othersWorkKey = 'foreign';
 
 /** The owner of a sandbox whose imported lesson was removed. It matches no lesson. */
 export const removedLessonOwner = '~@removed';

@@ -13,6 +13,7 @@ import { firstId, idPrefix } from '../names.ts';
 import { siteKey, sitePrefix } from '../site/course.ts';
 import { allNames, keyOfName, siteStorage } from '../site/site-storage.ts';
 import { isSandboxKey, settingPrefix } from '../stores.ts';
+import { wasImported } from './earlier-imports.ts';
 import { dockerClusterOf, lessonSlot } from './kinds.ts';
 import { isPresetSlot, presets } from './presets.ts';
 
@@ -30,7 +31,7 @@ export interface Sandbox {
   loginNode?: string | undefined;
   /** Made for a lesson or preset, or copied from such a sandbox. A new tab never opens it by default. */
   isolated?: boolean | undefined;
-  /** Its content came from someone else. Read it through trust.ts. */
+  /** Its content came from someone else. Read it through trust.ts. Missing in what earlier releases stored. */
   foreign?: boolean | undefined;
   /** The page may replace it without asking, and says so. No other sandbox is ever replaced. */
   disposable?: boolean | undefined;
@@ -57,6 +58,12 @@ export const keysUnder = (prefix: string): string[] =>
 const entryNames = () => keysUnder(entryPrefix).map((key) => key.slice(entryPrefix.length));
 const hasEntry = (id: string) => read(entryPrefix + id) !== undefined;
 const defaults = (id: string): Sandbox => ({ id, title: 'My sandbox', created: wallNow(), opened: wallNow() });
+const hasSetting = (id: string, prefix: string) => keysUnder(scopedKey(settingPrefix + prefix, id)).length > 0;
+
+const withMark = (sandbox: Sandbox): Sandbox => ({
+  ...sandbox,
+  foreign: sandbox.foreign ?? wasImported(sandbox, (prefix) => hasSetting(sandbox.id, prefix)),
+});
 
 function readEntry(key: string): Sandbox | undefined {
   const stored = attempt(() => JSON.parse(read(entryPrefix + key) ?? ''));
@@ -65,7 +72,7 @@ function readEntry(key: string): Sandbox | undefined {
   // The mark names the title, so that a rename clears it even in a tab of a release that does not know the mark.
   if (disposableAs && disposableAs === entry.title) entry.disposable = true;
   const isSlotOfFormat1 = name !== key;
-  return { ...defaults(name), ...entry, ...(isSlotOfFormat1 && { slot: key, isolated: true }) };
+  return withMark({ ...defaults(name), ...entry, ...(isSlotOfFormat1 && { slot: key, isolated: true }) });
 }
 
 /** Dispatches "change" when this tab writes an entry. Other tabs get a storage event. */
@@ -77,7 +84,8 @@ function setEntry(id: string, value: string): void {
 }
 
 /** Lists a sandbox or updates its entry. Throws if storage is full or blocked. */
-export function writeEntry({ id, disposable, ...entry }: Sandbox): void {
+export function writeEntry(sandbox: Sandbox): void {
+  const { id, disposable, ...entry } = withMark(sandbox);
   setEntry(id, JSON.stringify({ format: 2, name: id, ...entry, ...(disposable && { disposableAs: entry.title }) }));
 }
 
@@ -99,9 +107,9 @@ export function listSandboxes(): Sandbox[] {
     const entry = readEntry(key);
     if (entry && (entry.id === key || !hasEntry(entry.id))) all.push(entry);
   }
-  const hasSetting = (name: string) => keysUnder(scopedKey(settingPrefix + name, initialId)).length > 0;
   // The first sandbox exists without an entry if it has settings.
-  if (!hasEntry(initialId) && ['file', 'config', 'seed', 'election'].some(hasSetting)) all.push(defaults(initialId));
+  if (!hasEntry(initialId) && ['file', 'config', 'seed', 'election'].some((name) => hasSetting(initialId, name)))
+    all.push(withMark(defaults(initialId)));
   return all.sort((a, b) => b.opened - a.opened);
 }
 
@@ -124,6 +132,11 @@ export function renameSandbox(id: string, title: string): void {
 export function keepSandbox(id: string): void {
   const sandbox = findSandbox(id);
   if (sandbox?.disposable) writeEntry({ ...sandbox, disposable: false });
+}
+
+/** Clears the foreign mark. Only the learner's explicit statement may lead here. */
+export function adoptAsOwn(id: string): void {
+  writeEntry({ ...requireSandbox(id), foreign: false });
 }
 
 export const newSandboxId = (): string => idPrefix + randomHex(systemRandom, 12);
@@ -177,9 +190,10 @@ export let currentSandbox: Sandbox =
 /** The value of ?cluster= if the page cannot open it, or ''. */
 export let missingSandbox: string = named || fragment ? '' : requested;
 
-/** Gives the sandboxes of format 1 entries of their own, so that they outlive their slots. */
+/** Stores the marks of earlier releases' sandboxes. Those of format 1 get entries of their own, and outlive their slots. */
 export function adoptSandboxes(): void {
-  for (const sandbox of listSandboxes()) if (!hasEntry(sandbox.id)) attempt(() => writeEntry(sandbox));
+  const isStoredWithMark = ({ id }: Sandbox) => attempt(() => 'foreign' in JSON.parse(read(entryPrefix + id) ?? ''));
+  for (const sandbox of listSandboxes()) if (!isStoredWithMark(sandbox)) attempt(() => writeEntry(sandbox));
 }
 
 /** Lists the current sandbox as opened now, and keeps this tab on it across reloads. */

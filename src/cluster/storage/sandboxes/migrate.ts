@@ -60,10 +60,11 @@ async function migrate(): Promise<void> {
     if (!(await matches(sandbox, content, volumes))) throw new Error('the previous sandbox was not copied correctly');
   };
   const existing = listSandboxes().find((each) => each.source === source);
-  const { id } = existing ?? (await addSandbox({ title: 'Previous sandbox', source }, fill));
+  const { id } = existing ?? (await addSandbox({ title: 'Previous sandbox', source, foreign: false }, fill));
   await mergeProgress(content.kept, id);
   const first = findSandbox(firstId);
-  if (first) writeEntry({ ...first, previous: id });
+  // What replaced it was a link or a file.
+  if (first) writeEntry({ ...first, previous: id, foreign: true });
   siteStorage.setItem(migratedKey, `${source} ${wallNow()}`);
 }
 

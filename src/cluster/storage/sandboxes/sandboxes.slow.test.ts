@@ -227,8 +227,7 @@ describe('sandboxes', () => {
     expect(onWarning.mock.calls).toEqual([[expect.stringContaining(warning)]]);
   });
 
-  test('30 large links inherit the CA and the images, and leave localStorage nearly empty', async () => {
-    localStorage.setItem('drydock/pki/drydock/net', 'k'.repeat(5000));
+  test('30 large links leave localStorage nearly empty', async () => {
     const link = await linkWith('#'.repeat(200_000));
     for (let i = 0; i < 29; i++) await importSandbox(link, { title: 'Link' });
     const { id, title } = await importSandbox(link, { title: 'Link' });
@@ -238,9 +237,7 @@ describe('sandboxes', () => {
         .map((key) => key + localStorage.getItem(key))
         .join('').length,
     ).toBeLessThan(50_000);
-    expect((await settingsOf(id))[`drydock/pki/${id}/net`]).toHaveLength(5000);
     expect(await sizeOfSandbox(id)).toBeGreaterThan(200_000);
-    expect(await unpackSandbox(await exportSandbox(id))).toMatchObject({ data: { images: [{ name: 'shop:1' }] } });
     expect((await settingsOf((await duplicateSandbox(id)).id))['drydock/arriving']).toContain('###');
   });
 
@@ -263,7 +260,8 @@ describe('sandboxes', () => {
 
   test('neither a copy, a fork, their originals nor a recovered sandbox is disposable', async () => {
     const content = await unpackSandbox(await fileWith('a'));
-    const add = () => addSandbox({ title: 'Task', disposable: true }, (each) => writeContent(each, content));
+    const add = () =>
+      addSandbox({ title: 'Task', disposable: true, foreign: false }, (each) => writeContent(each, content));
     const untouched = await add();
     await duplicateSandbox((await add()).id);
     await importSandbox(await fileWith('b'), { title: 'Fork', forkOf: await add() });
@@ -322,7 +320,7 @@ describe('sandboxes', () => {
   });
 
   test('an import in progress is not collected', async () => {
-    await addSandbox({ title: 'Slow' }, async ({ id }) => {
+    await addSandbox({ title: 'Slow', foreign: false }, async ({ id }) => {
       localStorage.setItem(`${id}/drydock/namespace`, '"a"');
       await collectLeftovers(0);
       expect(await settingsOf(id)).toEqual({ 'drydock/namespace': '"a"' });
@@ -354,12 +352,15 @@ describe('sandboxes', () => {
     expect(await markers()).toEqual(['a', 'old']);
   });
 
-  test('the space check counts inherited images, except those that the file replaces', async () => {
+  test('the space check counts the images that a fork inherits, except those that the file replaces', async () => {
     Object.assign(navigator, { storage: { estimate: async () => ({ usage: 0, quota: 1 }) } });
     const file = await fileWith('mine', false);
     const needed = sizeOfData(((await unpackSandbox(file)) as SandboxContent).data ?? {});
     for (const each of [file, await linkWith('')])
-      await expect(importSandbox(each, { title: '' })).rejects.toMatchObject({ name: 'NoSpaceError', needed });
+      await expect(importSandbox(each, { title: '', forkOf: requireSandbox('drydock') })).rejects.toMatchObject({
+        name: 'NoSpaceError',
+        needed,
+      });
   });
 
   test('a link opens on a manifest', async () => {

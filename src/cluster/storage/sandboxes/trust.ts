@@ -3,8 +3,10 @@
 // A sandbox is foreign if its content came from someone else: a link, an opened file or an imported lesson. The mark is
 // in its list entry, which no link or sandbox file can set.
 
-import { courseClusterMark } from './kinds.ts';
+import { settingPrefix } from '../stores.ts';
+import { courseClusterMark, othersWorkKey } from './kinds.ts';
 import type { Sandbox } from './list.ts';
+import { readSetting } from './settings.ts';
 
 export const isForeign = ({ foreign }: Sandbox): boolean => foreign === true;
 
@@ -15,3 +17,9 @@ export const mayUseLocalServer = ({ isolated, owner = '' }: Sandbox): boolean =>
 /** Whether it shares the learner's history, aliases and dotfiles. An exam starts clean. */
 export const getsLearnerProfile = (sandbox: Sandbox): boolean =>
   !isForeign(sandbox) && !sandbox.owner?.startsWith('exam/') && !sandbox.loginNode;
+
+/** Whether its dotfiles are run. Those of a scenario come from the scripts that the learner has agreed to run there. */
+export function mayRunDotfiles(sandbox: Sandbox): boolean {
+  const isAgreedScenario = Boolean(sandbox.loginNode) && !readSetting(settingPrefix + othersWorkKey, sandbox.id);
+  return !isForeign(sandbox) || isAgreedScenario;
+}

@@ -209,8 +209,8 @@ test("someone else's sitting stays theirs in a file, a backup and later copies",
   const [file, backup] = [await theirs.exportSandbox(id), await theirs.openBackup((await theirs.createBackup()).file)];
   stubBrowser();
   const site = await visit('/');
-  const { added } = await site.restoreBackup(backup, { isForeign: true });
-  const opened = await site.importSandbox(file, { title: 'Theirs', isForeign: true });
+  const { added } = await site.restoreBackup(backup, { isOthersWork: true });
+  const opened = await site.importSandbox(file, { title: 'Theirs', isOthersWork: true });
   const copies = [
     added.find((each) => each.title === title)!,
     opened,
@@ -219,5 +219,5 @@ test("someone else's sitting stays theirs in a file, a backup and later copies",
   ];
   const marks = copies.map((each) => site.inlineSettings(each.id)['drydock/exam-foreign']);
   expect(marks).toEqual(['true', 'true', 'true', undefined]);
-  expect((await site.restoreBackup(backup, { isForeign: true })).added).toEqual([]);
+  expect((await site.restoreBackup(backup, { isOthersWork: true })).added).toEqual([]);
 });

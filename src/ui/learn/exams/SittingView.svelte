@@ -133,7 +133,7 @@
       {/if}
     {/snippet}
     {#if connection.readOnly}<p class="text-secondary">Another tab runs this cluster. End the exam there.</p>{/if}
-    {#if sitting.isForeign}
+    {#if sitting.isOthersWork}
       <p class="text-secondary">
         This work came from a file. Its result becomes yours only if you add it after marking.
       </p>

@@ -56,6 +56,23 @@ test.each([
   20_000,
 );
 
+test.each([
+  ['', false],
+  ['add-probes', false],
+  ['~', true],
+  ['~~a.b', true],
+  ['~task', true],
+])(
+  'only a paper with imported tasks is foreign: "%s"',
+  async (selection, foreign) => {
+    stubBrowser();
+    const { requireSandbox } = await import('../../../cluster/storage/sandboxes/list.ts');
+    const { createExamSandbox } = await import('./papers.ts');
+    expect(requireSandbox(await createExamSandbox({ exam: 'ckad', seed: 'a', selection })).foreign).toBe(foreign);
+  },
+  20_000,
+);
+
 test('a marked paper with a long sitting is still finished after its settings are archived', async () => {
   stubBrowser();
   const { scopedKey } = await import('../../../cluster/storage/sandboxes/list.ts');

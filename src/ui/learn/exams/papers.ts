@@ -1,7 +1,8 @@
 // Finds the tasks of a paper, and the sandboxes in which papers are taken.
 
+import { isImportedId } from '../../../cluster/storage/learner/imported-id.ts';
 import type { ImportedLesson } from '../../../cluster/storage/learner/imported-record.ts';
-import { foreignSetting } from '../../../cluster/storage/learner/sitting.ts';
+import { othersSittingSetting } from '../../../cluster/storage/learner/sitting.ts';
 import { lessonSlot } from '../../../cluster/storage/sandboxes/kinds.ts';
 import {
   currentSandbox,
@@ -63,7 +64,8 @@ export async function createExamSandbox(
   const title = isPractice(paper) && taskTitle ? `${paperTitle(paper)}: ${taskTitle}` : paperTitle(paper);
   const settings =
     extraTime && !isPractice(paper) ? { [sittingKey]: writeSitting({ ...initialSitting, extraTime }) } : {};
-  return (await createSandbox({ title, config, settings, owner, slot: lessonSlot, disposable: true })).id;
+  const foreign = isImportedId(paper.selection);
+  return (await createSandbox({ title, config, settings, owner, slot: lessonSlot, foreign, disposable: true })).id;
 }
 
 function examSandboxes(): { sandbox: Sandbox; paper: PaperId }[] {
@@ -76,13 +78,13 @@ function examSandboxes(): { sandbox: Sandbox; paper: PaperId }[] {
 export const storedSitting = ({ id }: Sandbox): StoredSitting =>
   attempt(() => JSON.parse(siteStorage.getItem(scopedKey(`drydock/${sittingKey}`, id)) ?? '')) ?? {};
 
-export const isForeign = ({ id }: Sandbox): boolean =>
-  Boolean(attempt(() => siteStorage.getItem(scopedKey(foreignSetting, id))));
+export const isOthersWork = ({ id }: Sandbox): boolean =>
+  Boolean(attempt(() => siteStorage.getItem(scopedKey(othersSittingSetting, id))));
 
 /** Papers that the learner started, and that have not been marked. */
 export const unfinishedPapers = () =>
   examSandboxes().filter(
-    ({ sandbox, paper }) => !isPractice(paper) && !storedSitting(sandbox).isMarked && !isForeign(sandbox),
+    ({ sandbox, paper }) => !isPractice(paper) && !storedSitting(sandbox).isMarked && !isOthersWork(sandbox),
   );
 
 /** Deletes a sandbox if it is disposable and no other tab has it open. */

@@ -5,7 +5,7 @@
 
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { storeResult, unusedResultId } from '../../../cluster/storage/learner/exam-results.ts';
-import { foreignSetting } from '../../../cluster/storage/learner/sitting.ts';
+import { othersSittingSetting } from '../../../cluster/storage/learner/sitting.ts';
 import {
   currentSandbox,
   findSandbox,
@@ -52,7 +52,7 @@ import {
   createExamSandbox,
   disposeOf,
   disposeOfOtherPracticeSandboxes,
-  isForeign,
+  isOthersWork,
   loadAllTasks,
   loadBank,
 } from './papers.ts';
@@ -86,7 +86,7 @@ export class Sitting {
   problem = $state('');
   isMarking = $state(false);
   /** Whether the sandbox may hold someone else's work rather than this learner's. */
-  isForeign = $state(isForeign(currentSandbox));
+  isOthersWork = $state(isOthersWork(currentSandbox));
   /** Whether `result` is only in this tab, because the sitting may be someone else's. */
   isWithheld = $state(false);
   now = $state(pageNow());
@@ -345,7 +345,7 @@ export class Sitting {
 
   /** Unless the result is stored, the sitting is marked again after a reload. */
   #store(result: ExamResult): void {
-    this.isWithheld = this.isForeign;
+    this.isWithheld = this.isOthersWork;
     if (this.isWithheld) return;
     this.#resultId ??= unusedResultId(currentSandbox.id);
     if (storeResult(this.#resultId, result)) this.#saveState();
@@ -355,8 +355,8 @@ export class Sitting {
 
   /** Stores a withheld result, once the learner has confirmed that it is their own. */
   claim(): void {
-    siteStorage.removeItem(scopedKey(foreignSetting));
-    this.isForeign = false;
+    siteStorage.removeItem(scopedKey(othersSittingSetting));
+    this.isOthersWork = false;
     if (this.result) this.#store(this.result);
   }
 

@@ -22,8 +22,8 @@ afterEach(async () => {
 });
 
 /** Loads the page with a sandbox. `bashrc`: the file that it already has. */
-function open(id: string, given: Pick<Sandbox, 'previous'> & { bashrc?: string } = {}) {
-  writeEntry({ id, title: id, created: 0, opened: 0, previous: given.previous });
+function open(id: string, given: Pick<Sandbox, 'foreign'> & { bashrc?: string } = {}) {
+  writeEntry({ id, title: id, created: 0, opened: 0, foreign: given.foreign });
   redirectTo(id);
   const tree = getOrInsert(trees, id, () => new FileTree());
   const files = new EditorFiles({ tree, isNew: false });
@@ -66,9 +66,14 @@ test('a sandbox that has a different file keeps it to itself', async () => {
   expect([open('home').text, open('other').text]).toEqual(['mine', 'edited']);
 });
 
-test("a file from someone else's sandbox does not become the learner's", () => {
-  open('received', { bashrc: 'theirs', previous: 'home' });
+test("a foreign sandbox neither gets the learner's file nor changes it", async () => {
+  open('first', { bashrc: 'theirs', foreign: true });
   expect(open('lesson').text).toBeUndefined();
+  open('home', { bashrc: 'mine' });
+  const received = open('received', { foreign: true });
+  expect(received.text).toBeUndefined();
+  await received.write('theirs');
+  expect([open('home').text, open('lesson').text]).toEqual(['mine', 'mine']);
 });
 
 test("a lesson's file does not become the learner's", async () => {

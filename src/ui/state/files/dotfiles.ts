@@ -1,9 +1,8 @@
 // Keeps ~/.bashrc and ~/.vimrc the same in the learner's sandboxes, so that they apply in every lesson.
 //
 // Invariants: a file is replaced only while it has the text that it was last synchronized with; a deletion stays in its
-// sandbox. A sandbox or lesson that brings a different file, as someone else's may, keeps it to itself.
+// sandbox. A sandbox or lesson that has a different file keeps it to itself. A foreign sandbox takes no part.
 
-import { foreignKey } from '../../../cluster/storage/sandboxes/kinds.ts';
 import { currentSandbox } from '../../../cluster/storage/sandboxes/list.ts';
 import { getsLearnerProfile } from '../../../cluster/storage/sandboxes/trust.ts';
 import type { FileTree } from '../../../files/file-tree.ts';
@@ -62,11 +61,9 @@ function sync(files: EditorFiles, name: string): void {
   const file = files.get(name);
   if (file?.kind !== 'text' || file.text.length > maxLength) return;
   const isUnedited = base === checksumOf(file.text);
-  // `previous` marks a sandbox that was opened from a link or file
-  const isFirstOwnFile = shared === undefined && !currentSandbox.previous && !readStored(foreignKey, false);
   if (file.text === shared) markSynchronized(name, shared);
   else if (isUnedited && shared !== undefined) pull(files, name, shared);
-  else if (base !== undefined || isFirstOwnFile) {
+  else if (base !== undefined || shared === undefined) {
     if (writeStored(sharedKey(name), file.text)) markSynchronized(name, file.text);
   }
 }

@@ -15,6 +15,7 @@ import {
   listSandboxes,
   type Sandbox,
 } from '../../../cluster/storage/sandboxes/list.ts';
+import { isForeign } from '../../../cluster/storage/sandboxes/trust.ts';
 import { wallNow } from '../../../env/scaled-clock.ts';
 import { exportEntries } from '../../../files/archive.ts';
 import type { Run } from '../../../whatif/host.ts';
@@ -61,6 +62,7 @@ export async function createReplaySandbox(
     title: titleFrom(replayTitle(plan)),
     slot: replaySlot,
     isolated: true,
+    foreign: isForeign(currentSandbox),
     ...(!continuesWork && { disposable: true }),
     previous: originOf(currentSandbox),
   };

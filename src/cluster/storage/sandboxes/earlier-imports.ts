@@ -1,0 +1,22 @@
+// Releases up to 0.7 stored no mark for foreign content. This derives it from what an import left behind.
+
+import { firstId } from '../names.ts';
+import type { Sandbox } from './list.ts';
+
+/** The owner of an imported lesson, or of a paper with imported tasks. */
+const importedOwner = /^(exam\/.*\/)?~/;
+/** The digest of a link. That of a set-aside sandbox names its algorithm. */
+const linkDigest = /^[\da-f]+$/;
+/** Prefixes of the settings that a link, someone else's file or an imported lesson wrote. */
+const importSettings = ['arriving', 'shared-note', 'foreign', 'exam-foreign', 'lesson-state/~'];
+/** Storage format 1 opened everything in the first sandbox, with a new set of volumes. */
+const firstSandboxSettings = ['volumes', 'lessons-brought'];
+
+/** Forks and replays count too, because they have a `previous` just as opened files do. */
+export function wasImported(
+  { id, owner = '', source = '', previous }: Omit<Sandbox, 'foreign'>,
+  hasSetting: (prefix: string) => boolean,
+): boolean {
+  if (previous || importedOwner.test(owner) || linkDigest.test(source)) return true;
+  return importSettings.some(hasSetting) || (id === firstId && firstSandboxSettings.some(hasSetting));
+}
