@@ -23,18 +23,23 @@ export const capabilityName = (name: string): string => name.toUpperCase().repla
 export const isCapability = (name: string): boolean =>
   allCapabilities.includes(capabilityName(name)) || name.toUpperCase() === 'ALL';
 
+/** The names in `list` that `others` lacks, however either spells them. */
+export function withoutCapabilities(list: readonly string[], others: readonly string[]): string[] {
+  const excluded = others.map(capabilityName);
+  return list.filter((name) => !excluded.includes(capabilityName(name)));
+}
+
 /**
- * The capabilities of a container, in kernel order, without "CAP_". "ALL" in add or drop means all of them. A
- * capability that is added by name is kept even if it is also dropped.
+ * The capabilities of a container, in kernel order, without "CAP_". As in containerd, each step overrides those before
+ * it: add "ALL", drop "ALL", add by name, drop by name.
  */
 export function containerCapabilities(add: string[], drop: string[], privileged: boolean): string[] {
   if (privileged) return [...allCapabilities];
   const dropped = drop.map(capabilityName);
   const added = add.map(capabilityName);
-  const retained = new Set(dropped.includes('ALL') ? [] : defaults.filter((name) => !dropped.includes(name)));
-  if (added.includes('ALL')) for (const name of allCapabilities) if (!dropped.includes(name)) retained.add(name);
-  for (const name of added) retained.add(name);
-  return allCapabilities.filter((name) => retained.has(name));
+  let base = added.includes('ALL') ? allCapabilities : defaults;
+  if (dropped.includes('ALL')) base = [];
+  return allCapabilities.filter((name) => (base.includes(name) || added.includes(name)) && !dropped.includes(name));
 }
 
 /** A bit mask in hexadecimal. */

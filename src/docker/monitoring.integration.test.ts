@@ -133,7 +133,10 @@ skipIf(noImage).describe('docker', { timeout: 180_000 }, () => {
       (await ok(`docker run --rm ${flags} busybox grep CapEff /proc/1/status`)).trim().slice(-16);
     expect(await effective('--cap-drop ALL --cap-add chown')).toBe('0000000000000001');
     expect(await effective('-t --cap-add CAP_NET_ADMIN')).toBe('00000000a80435fb');
-    expect(await effective('--cap-add all --cap-drop CHOWN')).toBe('000001fffffffffe');
+    expect(await effective('--cap-add all --cap-add chown --cap-drop CHOWN')).toBe('000001fffffffffe');
+    // Unlike in a pod, a capability that is in both lists is kept.
+    expect(await effective('--cap-add NET_ADMIN --cap-drop net_admin')).toBe('00000000a80435fb');
+    expect(await effective('--cap-add ALL --cap-drop ALL')).toBe('000001ffffffffff');
 
     expect(await failure('docker run busybox ip link set eth0 down')).toContain('Operation not permitted');
     await ok('docker run -d --name app --cap-add net_admin --cap-drop chown busybox sleep 600');

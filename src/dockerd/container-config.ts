@@ -1,6 +1,6 @@
 // Validates the options of a new container, and turns them into its name and its Docker and CRI configurations.
 
-import { capabilityName, isCapability } from '../cri/capabilities.ts';
+import { capabilityName, isCapability, withoutCapabilities } from '../cri/capabilities.ts';
 import { plainContainer, plainSandbox } from '../cri/plain-config.ts';
 import type { ContainerConfig, PodSandboxConfig } from '../cri/runtime.ts';
 import { signalNumber } from '../cri/v86/containers/signal-handlers.ts';
@@ -133,6 +133,8 @@ export function containerConfig(
   const { capAdd = [], capDrop = [] } = options;
   container.securityContext.readonlyRootfs = options.readOnly ?? false;
   container.securityContext.addCapabilities = capAdd;
-  container.securityContext.dropCapabilities = capDrop;
+  // Unlike in the CRI, adding overrides dropping, except that a dropped name overrides the addition of "ALL".
+  const overriding = capAdd.map(capabilityName).includes('ALL') ? ['ALL'] : capAdd;
+  container.securityContext.dropCapabilities = withoutCapabilities(capDrop, overriding);
   return container;
 }

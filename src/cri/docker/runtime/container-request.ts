@@ -1,5 +1,6 @@
 // Converts CRI configurations to the engine's create requests.
 
+import { withoutCapabilities } from '../../capabilities.ts';
 import type { ContainerConfig, LinuxContainerResources, PodSandboxConfig } from '../../runtime.ts';
 import { addressLabel, configLabel, labelsOf, sandboxLabel } from '../client/labels.ts';
 import { isNetworkSysctl } from '../network/pod-network.ts';
@@ -150,7 +151,8 @@ export function containerRequest(config: ContainerConfig, context: ContainerCont
       ...resourceLimits(resources),
       Privileged: security.privileged,
       ReadonlyRootfs: security.readonlyRootfs,
-      CapAdd: security.addCapabilities,
+      // The engine would keep a capability that is in both lists.
+      CapAdd: withoutCapabilities(security.addCapabilities, security.dropCapabilities),
       CapDrop: security.dropCapabilities,
       GroupAdd: security.supplementalGroups.map(String),
       SecurityOpt: [

@@ -40,6 +40,18 @@ describe('capabilities', () => {
     expect(capabilityMask(defaults)).toBe('a80425fb');
   });
 
+  test.each([
+    [['NET_ADMIN'], ['NET_ADMIN'], 14],
+    [['cap_net_raw'], ['NET_RAW'], 13],
+    [['ALL'], ['all'], 0],
+    [['ALL', 'NET_RAW'], ['NET_RAW'], 40],
+    [['NET_RAW', 'KILL'], ['ALL', 'NET_RAW'], 1],
+  ])('add %j with drop %j drops what is in both', (add, drop, count) => {
+    const capabilities = containerCapabilities(add, drop, false);
+    expect(capabilities).toHaveLength(count);
+    expect(capabilities).not.toContain(drop.at(-1));
+  });
+
   test('drop ALL leaves what is added', () => {
     expect(containerCapabilities(['NET_BIND_SERVICE'], ['ALL'], false)).toEqual(['NET_BIND_SERVICE']);
     expect(containerCapabilities(['CAP_SYS_TIME'], ['net_raw'], false)).toEqual(
