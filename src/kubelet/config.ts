@@ -21,6 +21,11 @@ export interface KubeletOptions {
   server: string;
   /** Bearer token of system:node:<nodeName>. */
   token: string;
+  /**
+   * Bearer token for watching the other Nodes, which a kubelet may not read. With it, the node gets routes to their
+   * pods.
+   */
+  routesToken?: string | undefined;
   nodeName: string;
   nodeIp: string;
   imageMap?: ImageMap | undefined;

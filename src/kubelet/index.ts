@@ -32,13 +32,15 @@ export async function startKubelet(env: Env, options: KubeletOptions): Promise<R
   const { runtime, os, nodeName } = options;
   const stopping = new AbortController();
   const { signal } = stopping;
-  const client = new RestClient({
-    fetch: options.fetch ?? ((input, init) => env.network.fetch(input, init)),
-    server: options.server,
-    token: options.token,
-    userAgent: `kubelet/${options.version ?? kubeletVersion}`,
-    clock: env.clock,
-  });
+  const clientWith = (token: string) =>
+    new RestClient({
+      fetch: options.fetch ?? ((input, init) => env.network.fetch(input, init)),
+      server: options.server,
+      token,
+      userAgent: `kubelet/${options.version ?? kubeletVersion}`,
+      clock: env.clock,
+    });
+  const client = clientWith(options.token);
   const recorder = newEventRecorder(env, client, { component: 'kubelet', host: nodeName });
   const { runtimeName, runtimeVersion } = await runtime.version();
   let info = await os.info();
@@ -50,8 +52,7 @@ export async function startKubelet(env: Env, options: KubeletOptions): Promise<R
   const informers = new InformerFactory(env, client);
   const podInformer = informers.of(pods, { fieldSelector: `spec.nodeName=${nodeName}` });
   const serviceInformer = informers.of(services);
-  const managesRoutes = !options.disableDefaultCNI && runtimeName !== 'hollow';
-  const nodeInformer = informers.of(nodes, managesRoutes ? {} : { fieldSelector: `metadata.name=${nodeName}` });
+  const nodeInformer = informers.of(nodes, { fieldSelector: `metadata.name=${nodeName}` });
 
   const network = new NodeNetwork(os, options, () => {
     void nodeStatus.update();
@@ -148,15 +149,13 @@ export async function startKubelet(env: Env, options: KubeletOptions): Promise<R
 
   nodeInformer.addHandler({
     onAddOrUpdate: observeNode,
-    onDelete: (gone) => {
-      network.forget(gone);
+    onDelete: () => {
       // Register again if the Node is deleted while its kubelet is running.
-      if (gone.metadata.name === nodeName && !signal.aborted) void nodeStatus.register();
+      if (!signal.aborted) void nodeStatus.register();
     },
   });
   function observeNode(current: Node): void {
     network.observe(current);
-    if (current.metadata.name !== nodeName) return;
     node = current;
     nodeStatus.observe(current);
     kubelet.pokeWaiting();
@@ -192,6 +191,8 @@ export async function startKubelet(env: Env, options: KubeletOptions): Promise<R
     }
     void kubelet.cache.run(signal);
     if (options.disableDefaultCNI) network.watchCni(signal);
+    else if (options.routesToken && !hollow)
+      void network.watchPeers(new InformerFactory(env, clientWith(options.routesToken)), signal);
     // This is slow under emulation, so it is done while the node waits for its pod CIDR.
     if (runtimeName === 'crun') void network.configureHost();
     statics.start();
@@ -214,7 +215,6 @@ export async function startKubelet(env: Env, options: KubeletOptions): Promise<R
     kubelet.killOrphans();
     synced = true;
     statics.mirrors.update();
-    network.prune((name) => nodeInformer.lister.get(undefined, name) !== undefined);
     const logAs = (source: string, message: string) => (error: unknown) => {
       // A runtime that is down has been logged already.
       if (!kubelet.runtimeProblem) options.log?.('E', source, message, { err: messageOf(error) });

@@ -17,6 +17,8 @@ const refusal = async (...call: Parameters<typeof kubelet>) => {
   return code === 403 ? body.message.replace(/^.*? is forbidden: /, '') : code;
 };
 
+const slices = '/apis/resource.k8s.io/v1/resourceslices';
+
 beforeAll(async () => {
   api = await startHarness({
     tokens: [
@@ -45,11 +47,16 @@ beforeAll(async () => {
   for (const [name, nodeName] of [
     ['here', 'n1'],
     ['there', 'n2'],
-  ])
+  ]) {
+    await admin('POST', slices, {
+      metadata: { name },
+      spec: { driver: 'd.example.com', nodeName, pool: { name, generation: 1, resourceSliceCount: 1 } },
+    });
     await admin('POST', '/apis/storage.k8s.io/v1/volumeattachments', {
       metadata: { name },
       spec: { attacher: 'd.example.com', nodeName, source: { persistentVolumeName: 'mine' } },
     });
+  }
   const pod = (name: string, nodeName: string, more: object) =>
     admin('POST', `${namespace}/pods`, {
       metadata: { name },
@@ -100,6 +107,16 @@ describe('the node authorizer', () => {
       'can only access leases in the "kube-node-lease" system namespace',
     ],
     ['/apis/storage.k8s.io/v1/csinodes/n2', 'can only access CSINode with the same name as the requesting node'],
+    ['/api/v1/nodes/n1', 404],
+    ['/api/v1/nodes?fieldSelector=metadata.name=n1', 200],
+    ['/api/v1/nodes/n2', "node 'n1' cannot read 'n2', only its own Node object"],
+    ['/api/v1/nodes?fieldSelector=metadata.name=n2', "node 'n1' cannot read 'n2', only its own Node object"],
+    ['/api/v1/nodes', "node 'n1' cannot read all nodes, only its own Node object"],
+    ['/api/v1/nodes?watch=true', "node 'n1' cannot read all nodes, only its own Node object"],
+    [`${slices}/here`, 200],
+    [`${slices}/there`, strange],
+    [`${slices}?fieldSelector=spec.nodeName=n1`, 200],
+    [slices, 'can only list/watch/deletecollection resourceslices with nodeName field selector'],
     ['/api/v1/services', 200],
     ['/apis/apps/v1/deployments', ''],
   ])('%s: %s', async (path, expected) => {

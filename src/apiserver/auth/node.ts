@@ -1,7 +1,7 @@
 // The node authorizer limits a kubelet to the objects that its pods reference (plugin/pkg/auth/authorizer/node).
 
 import { emulationName } from '../../api/emulation.ts';
-import type { PersistentVolume, Pod, VolumeAttachment } from '../../api/generated/types.ts';
+import type { PersistentVolume, Pod, ResourceSlice, VolumeAttachment } from '../../api/generated/types.ts';
 import { parseFieldSelector } from '../../api/selection/fields.ts';
 import { attempt } from '../../lib/errors.ts';
 import { type Collection, type EventSink, nodeNameOf } from '../storage/collection.ts';
@@ -15,8 +15,10 @@ import { ruleAllows } from './rules.ts';
 const podPrefix = '/registry/pods/';
 const volumePrefix = '/registry/persistentvolumes/';
 const attachmentPrefix = '/registry/volumeattachments/';
+const slicePrefix = '/registry/resourceslices/';
 // Upstream's authorizer allows ResourceSlices per node, in addition to the system:node rules.
 const rules = [...nodeRules, rule('create,get,list,patch,update,delete,watch | resource.k8s.io | resourceslices')];
+const readVerbs = ['get', 'list', 'watch'];
 const allow: Verdict = { decision: 'allow', reason: '' };
 const noOpinion = (reason: string): Verdict => ({ decision: 'none', reason });
 
@@ -29,6 +31,7 @@ interface References {
   serviceaccounts: Set<string>;
   resourceclaims: Set<string>;
   volumeattachments: Set<string>;
+  resourceslices: Set<string>;
 }
 
 /** The node name, if the user is a node. */
@@ -90,7 +93,8 @@ export function nodeAuthorizer(cache: WatchCache): Authorizer {
     const collection = cache.collection(podPrefix);
     const volumes = cache.collection(volumePrefix);
     const attachments = cache.collection(attachmentPrefix);
-    const stamp = `${cache.fills} ${volumes.changes} ${attachments.changes}`;
+    const slices = cache.collection(slicePrefix);
+    const stamp = `${cache.fills} ${volumes.changes} ${attachments.changes} ${slices.changes}`;
     if (stamp !== indexedStamp || pods?.collection !== collection) index.clear();
     indexedStamp = stamp;
     if (pods?.collection !== collection) pods = new BoundPods(collection, (changed) => index.delete(changed));
@@ -103,6 +107,10 @@ export function nodeAuthorizer(cache: WatchCache): Authorizer {
       for (const { object } of attachments.list(attachmentPrefix)) {
         const { metadata, spec } = object as unknown as VolumeAttachment;
         if (spec.nodeName === node) found.volumeattachments.add(metadata.name);
+      }
+      for (const { object } of slices.list(slicePrefix)) {
+        const { metadata, spec } = object as unknown as ResourceSlice;
+        if (spec.nodeName === node) found.resourceslices.add(metadata.name);
       }
       index.set(node, found);
     }
@@ -149,9 +157,10 @@ function restricted(
     case 'volumeattachments.storage.k8s.io':
       return related('volumeattachments');
     case 'nodes':
-      if (name !== '' && name !== node && verb !== 'get')
+      if (name === node || verb === 'create') return allow;
+      if (!readVerbs.includes(verb))
         return noOpinion(`node '${node}' cannot ${verb} node '${name}', only its own Node object`);
-      return allow;
+      return noOpinion(`node '${node}' cannot read ${name ? `'${name}'` : 'all nodes'}, only its own Node object`);
     case 'pods':
       if (subresource !== '') return allow;
       if (verb === 'get') return related('pods');
@@ -159,6 +168,13 @@ function restricted(
       return selectsNode(attributes.fieldSelector, node)
         ? allow
         : noOpinion('can only list/watch pods with spec.nodeName field selector');
+    case 'resourceslices.resource.k8s.io':
+      // NodeRestriction checks the node of a new slice.
+      if (verb === 'create') return allow;
+      if (name !== '') return related('resourceslices');
+      return selectsNode(attributes.fieldSelector, node)
+        ? allow
+        : noOpinion('can only list/watch/deletecollection resourceslices with nodeName field selector');
     case 'leases.coordination.k8s.io':
       if (namespace !== 'kube-node-lease')
         return noOpinion(`can only access leases in the "kube-node-lease" system namespace`);
@@ -194,6 +210,7 @@ function collect(pods: readonly Pod[], volumes: readonly PersistentVolume[]): Re
     serviceaccounts: new Set(),
     resourceclaims: new Set(),
     volumeattachments: new Set(),
+    resourceslices: new Set(),
   };
   for (const { spec, metadata, status } of pods) {
     const add = (set: Set<string>, name: string | undefined) => name && set.add(`${metadata.namespace}/${name}`);

@@ -114,6 +114,7 @@ export function nodeProcess(
     const services = await startNodeServices(env, plan, {
       server: apiServerUrl,
       token: tokenOf(plan, `system:node:${node.name}`),
+      routesToken: tokenOf(plan, 'system:kube-proxy'),
       nodeName: node.name,
       nodeIp: node.ip,
       nodeLabels: node.labels ?? {},

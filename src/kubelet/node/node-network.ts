@@ -6,6 +6,7 @@
 import type { Node } from '../../api/generated/types.ts';
 import { podCidrPending } from '../../api/node-messages.ts';
 import { containsCidr } from '../../api/util/ip.ts';
+import { type InformerFactory, nodes } from '../../client/index.ts';
 import type { NodeNetworkConfig, NodeOs } from '../../cri/node-os.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { KubeletOptions } from '../config.ts';
@@ -70,14 +71,9 @@ export class NodeNetwork {
     return this.work;
   }
 
+  /** Takes the pod CIDR from this kubelet's own Node. */
   observe(node: Node): void {
-    const podCidr = node.spec?.podCIDR;
-    if (node.metadata.name === this.options.nodeName) this.state.podCidr = podCidr ?? this.state.podCidr;
-    else {
-      const via = node.status?.addresses?.find((address) => address.type === 'InternalIP')?.address;
-      if (podCidr && via) this.state.peers.set(node.metadata.name, { podCidr, via });
-      else this.state.peers.delete(node.metadata.name);
-    }
+    this.state.podCidr = node.spec?.podCIDR ?? this.state.podCidr;
     this.apply();
     // A network add-on updates the Node once it is up, so its pods need not wait for their next retry.
     if (this.hasWaitingPods) {
@@ -86,13 +82,26 @@ export class NodeNetwork {
     }
   }
 
-  forget(node: Node): void {
-    if (this.state.peers.delete(node.metadata.name)) this.apply();
-  }
-
-  /** Removes the routes to nodes that were deleted while no kubelet was running. */
-  prune(exists: (nodeName: string) => boolean): void {
-    for (const name of this.state.peers.keys()) if (!exists(name)) this.state.peers.delete(name);
+  /** Maintains a route to each other node's pod CIDR. Resolves once the first list of Nodes has been applied. */
+  async watchPeers(informers: InformerFactory, signal: AbortSignal): Promise<void> {
+    const { peers } = this.state;
+    const informer = informers.of(nodes);
+    informer.addHandler({
+      onAddOrUpdate: ({ metadata, spec, status }) => {
+        if (metadata.name === this.options.nodeName) return;
+        const via = status?.addresses?.find((address) => address.type === 'InternalIP')?.address;
+        if (spec?.podCIDR && via) peers.set(metadata.name, { podCidr: spec.podCIDR, via });
+        else peers.delete(metadata.name);
+        this.apply();
+      },
+      onDelete: ({ metadata }) => {
+        if (peers.delete(metadata.name)) this.apply();
+      },
+    });
+    informers.start(signal);
+    if (!(await informers.waitForCacheSync(signal))) return;
+    // Nodes may have been deleted while no kubelet was running.
+    for (const name of peers.keys()) if (!informer.lister.get(undefined, name)) peers.delete(name);
     this.apply();
   }
 
