@@ -105,7 +105,13 @@ type SchedulerIntent =
   | { type: 'findNode' | 'unschedulable' | 'retryScheduling' }
   | { type: 'bind' | 'preempt'; node: string };
 
-export type StopReason = 'LivenessProbe' | 'StartupProbe' | 'SpecChanged' | 'Resize' | 'Unknown';
+export type StopReason =
+  | 'LivenessProbe'
+  | 'StartupProbe'
+  | 'SpecChanged'
+  | 'Resize'
+  | 'RestartAllContainers'
+  | 'Unknown';
 
 /** A kubelet's plan for a pod. */
 type SyncPodIntent =

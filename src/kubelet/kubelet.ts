@@ -33,6 +33,7 @@ import { PodRuntime } from './pods/pod-runtime.ts';
 import { PodTerminator } from './pods/pod-terminator.ts';
 import { type PodSyncer, PodWorkers, type SyncOutcome, type SyncRequest } from './pods/pod-workers.ts';
 import { Allocations, type ResizeUpdate } from './pods/resize.ts';
+import { hasRestartingCondition } from './pods/restart-all.ts';
 import { RuntimeCache } from './pods/runtime-cache.ts';
 import { findContainer, hasRunningContainer, isStaticRuntimePod, readySandbox } from './pods/runtime-pod.ts';
 import { ProbeManager } from './probes/manager.ts';
@@ -311,7 +312,7 @@ export class Kubelet implements PodSyncer {
     }
     this.waits.end(uid);
 
-    const actions = computePodActions(pod, runtimePod, this.probes.of(uid));
+    const actions = computePodActions(pod, runtimePod, this.probes.of(uid), hasRestartingCondition(status));
     await decideToSync(env, context, request, pod, runtimePod, actions);
     if (this.workers.phase(uid) !== 'sync') return { terminal: false };
     const result = await this.podRuntime.sync(pod, runtimePod, actions, context, status, request.ending);

@@ -11,6 +11,7 @@ export interface Condition {
 }
 
 const sentences: Readonly<Record<string, readonly [ifTrue: string, ifFalse: string]>> = {
+  AllContainersRestarting: ['A restart rule is restarting all its containers.', 'It is not restarting in place.'],
   Available: ['It is available.', 'It is not available.'],
   Complete: ['It is complete.', 'It is not complete.'],
   ContainersReady: ['All its containers are ready.', 'Not all of its containers are ready.'],
@@ -45,7 +46,9 @@ const minor = new Set([
   'PodScheduled',
   'SuccessCriteriaMet',
 ]);
-export const isMinor = ({ type, status }: Condition): boolean => minor.has(type) && status === 'True';
+
+export const isMinor = ({ type, status }: Condition): boolean =>
+  type === 'AllContainersRestarting' ? status === 'False' : minor.has(type) && status === 'True';
 
 export function describeCondition({ type, status, reason = '' }: Condition): string {
   if (type === 'Progressing') {

@@ -19,6 +19,7 @@ const stopReasons: Readonly<Record<StopReason, string>> = {
   LivenessProbe: 'failed its liveness probe',
   StartupProbe: 'failed its startup probe',
   SpecChanged: 'has a changed spec',
+  RestartAllContainers: 'restarts with all others because of a restart rule',
   Resize: 'needs a restart to be resized',
   Unknown: 'is in an unknown state',
 };

@@ -120,6 +120,7 @@ function graceOf(
   status: ContainerStatus,
   reason: KillOptions['reason'],
 ): number {
+  if (reason === 'RestartAllContainers') return 0;
   if (pod?.metadata.deletionGracePeriodSeconds) return pod.metadata.deletionGracePeriodSeconds;
   const probe = failedProbe(container, reason);
   if (probe?.terminationGracePeriodSeconds !== undefined) return probe.terminationGracePeriodSeconds;

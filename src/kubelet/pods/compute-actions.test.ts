@@ -1,9 +1,10 @@
 import { expect, test } from 'vitest';
 import type { Container, Pod, PodSpec } from '../../api/generated/types.ts';
+import { shouldRestart } from '../../api/validation/pods/restart-rules.ts';
 import type { ContainerStatus } from '../../cri/runtime.ts';
 import { linuxResources } from '../containers/resources.ts';
 import { computePodActions, type Verdicts } from './compute-actions.ts';
-import { hashContainer, shouldRestart } from './pod.ts';
+import { hashContainer } from './pod.ts';
 import { containerHashAnnotation, type RuntimePod, resourcesAnnotation } from './runtime-pod.ts';
 
 const silent: Verdicts = { liveness: () => undefined, startup: () => undefined };
@@ -99,15 +100,15 @@ test("a container's restartPolicy and restartPolicyRules override the pod's poli
     restartPolicy: 'Never',
     restartPolicyRules: [{ action: 'Restart', exitCodes: { operator: 'In', values: [42] } }],
   };
-  expect(shouldRestart(pod(), own, 42)).toBe(true);
-  expect(shouldRestart(pod(), own, 1)).toBe(false);
+  expect(shouldRestart(own, pod().spec, 42)).toBe(true);
+  expect(shouldRestart(own, pod().spec, 1)).toBe(false);
   const others: Container = {
     ...main,
     restartPolicy: 'Never',
     restartPolicyRules: [{ action: 'Restart', exitCodes: { operator: 'NotIn', values: [0] } }],
   };
-  expect(shouldRestart(pod(), others, 0)).toBe(false);
-  expect(shouldRestart(pod(), others, 7)).toBe(true);
+  expect(shouldRestart(others, pod().spec, 0)).toBe(false);
+  expect(shouldRestart(others, pod().spec, 7)).toBe(true);
 });
 
 test('an image change or failed probe stops the container, and restarts it if the policy allows', () => {

@@ -4,10 +4,12 @@
 // while sidecars keep running; regular containers start only after initialization completes.
 
 import type { Container, Pod } from '../../api/generated/types.ts';
+import { shouldRestart } from '../../api/validation/pods/restart-rules.ts';
 import type { ContainerStatus, LinuxContainerResources } from '../../cri/runtime.ts';
 import type { Intent, StopReason } from '../../env/intent.ts';
 import { linuxResources } from '../containers/resources.ts';
-import { asContainer, hashContainer, isRestartableInit, restartsOnFailure, shouldRestart } from './pod.ts';
+import { asContainer, hashContainer, isRestartableInit, restartsOnFailure } from './pod.ts';
+import { containersToReset } from './restart-all.ts';
 import { containerHashAnnotation, findContainer, type RuntimePod, resourcesAnnotation } from './runtime-pod.ts';
 
 export type ProbeVerdict = 'success' | 'failure' | 'unknown';
@@ -34,9 +36,17 @@ export interface PodActions {
   containersToStart: Container[];
   ephemeralContainersToStart: Container[];
   containersToKill: ContainerToKill[];
+  /** Removed from the runtime in this order, after the kills. */
+  containersToReset: ContainerStatus[];
 }
 
-export function computePodActions(pod: Pod, runtimePod: RuntimePod | undefined, verdicts: Verdicts): PodActions {
+/** @param restartsAll whether the pod has the condition AllContainersRestarting. */
+export function computePodActions(
+  pod: Pod,
+  runtimePod: RuntimePod | undefined,
+  verdicts: Verdicts,
+  restartsAll = false,
+): PodActions {
   const { changed, attempt, sandboxId } = sandboxChanged(pod, runtimePod);
   const actions: PodActions = {
     killPod: changed,
@@ -47,14 +57,16 @@ export function computePodActions(pod: Pod, runtimePod: RuntimePod | undefined, 
     containersToStart: [],
     ephemeralContainersToStart: [],
     containersToKill: [],
+    containersToReset: [],
   };
+  if (restartsAll) return { ...actions, killPod: false, createSandbox: false, ...resetActions(pod, runtimePod) };
   const containers = pod.spec?.containers ?? [];
   const initContainers = pod.spec?.initContainers ?? [];
   if (changed) {
     const started = (runtimePod?.containers.length ?? 0) > 0;
     const wanted = containers.filter((container) => {
       const last = findContainer(runtimePod, container.name);
-      return last?.state === 'exited' ? shouldRestart(pod, container, last.exitCode) : true;
+      return last?.state === 'exited' ? shouldRestart(container, pod.spec, last.exitCode) : true;
     });
     const nothingToStart = wanted.length === 0 || (!anyRestartsOnFailure(pod) && attempt !== 0 && started);
     if (nothingToStart) actions.createSandbox = false;
@@ -75,7 +87,7 @@ export function computePodActions(pod: Pod, runtimePod: RuntimePod | undefined, 
       const unfinished = status?.state !== 'exited';
       if (
         pod.metadata.deletionTimestamp === undefined &&
-        (unfinished || shouldRestart(pod, container, status.exitCode))
+        (unfinished || shouldRestart(container, pod.spec, status.exitCode))
       ) {
         actions.containersToStart.push(container);
         if (status?.state === 'unknown')
@@ -89,6 +101,7 @@ export function computePodActions(pod: Pod, runtimePod: RuntimePod | undefined, 
     }
     let message: string;
     let reason: StopReason;
+    // Restart rules need the exit code, so the next sync applies them.
     let restart = restartsOnFailure(pod, container);
     if (status.annotations[containerHashAnnotation] !== hashContainer(container)) {
       message = `Container ${container.name} definition changed`;
@@ -118,6 +131,17 @@ export function computePodActions(pod: Pod, runtimePod: RuntimePod | undefined, 
   return actions;
 }
 
+function resetActions(pod: Pod, runtimePod: RuntimePod | undefined): Partial<PodActions> {
+  const all = containersToReset(pod, runtimePod);
+  const containersToKill = all
+    .filter(({ state }) => state !== 'exited')
+    .map((container): ContainerToKill => {
+      const message = `Container ${container.metadata.name} is killed, because a restart rule restarts all containers`;
+      return { container, message, reason: 'RestartAllContainers' };
+    });
+  return { containersToKill, containersToReset: all };
+}
+
 /** Whether a resource with the resizePolicy RestartContainer has changed. */
 function resizeRestarts(pod: Pod, container: Container, status: ContainerStatus): boolean {
   const policies = (container.resizePolicy ?? []).filter(({ restartPolicy }) => restartPolicy === 'RestartContainer');
@@ -134,7 +158,8 @@ function resizeRestarts(pod: Pod, container: Container, status: ContainerStatus)
 }
 
 function anyRestartsOnFailure(pod: Pod): boolean {
-  return restartsOnFailure(pod) || (pod.spec?.containers ?? []).some((container) => restartsOnFailure(pod, container));
+  const mayRestart = (container: Container) => container.restartPolicyRules || restartsOnFailure(pod, container);
+  return restartsOnFailure(pod) || (pod.spec?.containers ?? []).some(mayRestart);
 }
 
 function sandboxChanged(pod: Pod, runtimePod: RuntimePod | undefined) {
@@ -197,7 +222,7 @@ function initActions(pod: Pod, runtimePod: RuntimePod | undefined, verdicts: Ver
       return false;
     }
     if (status.state === 'exited' && status.exitCode === 0) continue;
-    if (status.state === 'exited' && !shouldRestart(pod, container, status.exitCode)) {
+    if (status.state === 'exited' && !shouldRestart(container, pod.spec, status.exitCode)) {
       actions.killPod = true;
       return false;
     }
@@ -214,6 +239,7 @@ export function intentsFor(actions: PodActions, hasSandbox: boolean): Intent[] {
   if (actions.createSandbox) intents.push({ type: 'createSandbox' });
   for (const { container, reason, message } of actions.containersToKill)
     intents.push({ type: 'stop', container: container.metadata.name, reason, message });
+  if (actions.containersToReset.length > 0) intents.push({ type: 'RemoveContainer' });
   for (const { name } of [
     ...actions.ephemeralContainersToStart,
     ...actions.initContainersToStart,

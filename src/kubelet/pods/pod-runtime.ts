@@ -19,6 +19,7 @@ import type { PodActions } from './compute-actions.ts';
 import { noteNoStart } from './decisions.ts';
 import { formatPod, hashContainer } from './pod.ts';
 import { resizable } from './resize.ts';
+import { triggersOf } from './restart-all.ts';
 import { findContainer, type RuntimePod, readySandbox, resourcesAnnotation, restartCountOf } from './runtime-pod.ts';
 
 export interface PodRuntimeOptions {
@@ -103,6 +104,8 @@ export class PodRuntime {
       }
     }
 
+    if (actions.containersToReset.length > 0) return this.reset(pod, runtimePod, actions, context, result);
+
     let sandboxId = actions.sandboxId;
     if (actions.createSandbox) {
       try {
@@ -149,7 +152,7 @@ export class PodRuntime {
           container,
           sandboxId,
           podIp,
-          restartCount: nextRestartCount(pod, container, runtimePod),
+          restartCount: nextRestartCount(pod, container, runtimePod, status),
           hooks: { ...killer.hooks, podIp },
           ending,
         });
@@ -166,6 +169,33 @@ export class PodRuntime {
         // An init container that fails to start blocks those after it.
         if (actions.initContainersToStart.includes(container)) break;
       }
+    }
+    return result;
+  }
+
+  /** Removes the containers for RestartAllContainers. A trigger stays until its backoff ends, which delays the restart. */
+  private async reset(
+    pod: Pod,
+    runtimePod: RuntimePod | undefined,
+    { containersToReset }: PodActions,
+    context: CallContext,
+    result: SyncResult,
+  ): Promise<SyncResult> {
+    const triggers = triggersOf(pod, runtimePod);
+    for (const status of containersToReset) {
+      const key = `${pod.metadata.uid} ${status.metadata.name}`;
+      const trigger = triggers.find(({ name }) => findContainer(runtimePod, name) === status);
+      try {
+        if (trigger) this.checkBackoff(pod, trigger, runtimePod);
+      } catch (error) {
+        if (!(error instanceof StartError)) throw error;
+        this.failures.set(key, { reason: error.reason, message: error.message });
+        return { ...result, failed: true, retryAfter: error.retryAfter };
+      }
+      await this.options.starter.service.removeContainer(context, status.id);
+      this.failures.delete(key);
+      this.resources.delete(status.id);
+      result.acted = true;
     }
     return result;
   }
@@ -244,11 +274,19 @@ export class PodRuntime {
   }
 }
 
-function nextRestartCount(pod: Pod, container: Container, runtimePod: RuntimePod | undefined): number {
+/** @param latest the kubelet's own status, which the pod's may not reflect yet. */
+function nextRestartCount(
+  pod: Pod,
+  container: Container,
+  runtimePod: RuntimePod | undefined,
+  latest: PodStatus,
+): number {
   const last = findContainer(runtimePod, container.name);
   if (last) return restartCountOf(last) + 1;
-  // The runtime has no record, as after a node is recreated, so continue from the count in the pod's status.
-  const statuses = [...(pod.status?.containerStatuses ?? []), ...(pod.status?.initContainerStatuses ?? [])];
-  const known = statuses.find((status) => status.name === container.name);
-  return known?.containerID ? known.restartCount + 1 : (known?.restartCount ?? 0);
+  // The runtime has no record, as after a node is recreated or all containers restart, so continue from the status.
+  const entryIn = ({ containerStatuses = [], initContainerStatuses = [] }: PodStatus = {}) =>
+    [...containerStatuses, ...initContainerStatuses].find(({ name }) => name === container.name);
+  const reported = entryIn(pod.status);
+  const next = reported?.containerID ? reported.restartCount + 1 : 0;
+  return Math.max(next, entryIn(latest)?.restartCount ?? 0);
 }

@@ -63,26 +63,8 @@ export function containerFieldPath(pod: Pod, name: string): string {
   return `spec.${list}{${name}}`;
 }
 
-/** Whether to restart after this exit code: by the container's rules, then its restartPolicy, then the pod's. */
-export function shouldRestart(pod: Pod, container: Container, exitCode: number): boolean {
-  for (const rule of container.restartPolicyRules ?? []) {
-    const listed = rule.exitCodes?.values?.includes(exitCode) ?? false;
-    const matches = rule.exitCodes?.operator === 'In' ? listed : !listed;
-    if (rule.action === 'Restart' && rule.exitCodes && matches) return true;
-  }
-  switch (container.restartPolicy ?? pod.spec?.restartPolicy ?? 'Always') {
-    case 'Never':
-      return false;
-    case 'OnFailure':
-      return exitCode !== 0;
-    default:
-      return true;
-  }
-}
-
-/** Whether a container may be started again after a failure. */
+/** Whether the container's restartPolicy, or else the pod's, restarts it after a failure. */
 export function restartsOnFailure(pod: Pod, container?: Container): boolean {
-  if ((container?.restartPolicyRules ?? []).length > 0) return true;
   return (container?.restartPolicy ?? pod.spec?.restartPolicy ?? 'Always') !== 'Never';
 }
 

@@ -5,13 +5,13 @@
 // is due in container time.
 
 import type { Container, Pod, Probe } from '../../api/generated/types.ts';
+import { allContainersCouldRestart, shouldRestart } from '../../api/validation/pods/restart-rules.ts';
 import type { ContainerClock } from '../../cri/container-clock.ts';
 import { ProbeClock } from '../../cri/probe-clock.ts';
 import type { ContainerStatus } from '../../cri/runtime.ts';
 import type { Cancel, Clock } from '../../env/clock.ts';
 import { since } from '../../lib/async/date-steps.ts';
 import type { ProbeVerdict } from '../pods/compute-actions.ts';
-import { shouldRestart } from '../pods/pod.ts';
 import type { ProbeResult } from './prober.ts';
 
 const defaultPeriodSeconds = 10;
@@ -162,7 +162,8 @@ export class ProbeWorker {
     else {
       if (status.state === 'exited') this.verdict = 'failure';
       else this.set('failure');
-      if (status.state === 'exited' && !shouldRestart(pod, container, status.exitCode)) this.stop();
+      const mayRestart = allContainersCouldRestart(pod.spec) || shouldRestart(container, pod.spec, status.exitCode);
+      if (status.state === 'exited' && !mayRestart) this.stop();
       return undefined;
     }
     if (pod.metadata.deletionTimestamp !== undefined && kind !== 'readiness') {

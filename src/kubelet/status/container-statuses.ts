@@ -3,10 +3,11 @@
 // unless that was running, in which case it terminated unobserved (ContainerStatusUnknown, exit code 137).
 
 import type { Container, ContainerState, ContainerStatus, Pod } from '../../api/generated/types.ts';
+import { shouldRestart } from '../../api/validation/pods/restart-rules.ts';
 import type * as cri from '../../cri/runtime.ts';
 import { rfc3339 } from '../../env/clock.ts';
-import { allContainers, type ContainerKind, shouldRestart } from '../pods/pod.ts';
-import { type RuntimePod, readySandbox, restartCountOf } from '../pods/runtime-pod.ts';
+import { allContainers, type ContainerKind } from '../pods/pod.ts';
+import { findContainer, type RuntimePod, readySandbox, restartCountOf } from '../pods/runtime-pod.ts';
 
 /** A container's last start failure, shown in its `waiting` state. */
 export interface StartFailure {
@@ -32,16 +33,37 @@ export const lost = {
   exitCode: 137,
 };
 
-/** Statuses of all containers of one kind, without `ready` and `started`, which the prober decides. */
-export function containerStatuses(inputs: StatusInputs, kind: ContainerKind): ContainerStatus[] {
+const reset = {
+  reason: 'RestartingAllContainers',
+  message: 'The container is removed because RestartAllContainers in place',
+};
+
+/**
+ * Statuses of all containers of one kind, without `ready` and `started`, which the prober decides.
+ * @param restartsAll whether a restart rule is restarting all of the pod's containers.
+ */
+export function containerStatuses(inputs: StatusInputs, kind: ContainerKind, restartsAll = false): ContainerStatus[] {
   const { pod } = inputs;
   const defaultReason = (pod.spec?.initContainers ?? []).length > 0 ? 'PodInitializing' : 'ContainerCreating';
   const old = new Map(inputs.oldStatuses(kind).map((status) => [status.name, status]));
   const out: ContainerStatus[] = [];
-  for (const entry of allContainers(pod))
-    if (entry.kind === kind)
-      out.push(oneStatus(inputs, entry.container, kind, defaultReason, old.get(entry.container.name)));
+  for (const { container, kind: actualKind } of allContainers(pod)) {
+    if (actualKind !== kind) continue;
+    const before = old.get(container.name);
+    const wasReset = restartsAll && before?.containerID && !findContainer(inputs.runtimePod, container.name);
+    out.push(wasReset ? resetStatus(before) : oneStatus(inputs, container, kind, defaultReason, before));
+  }
   return out;
+}
+
+/** Without a container ID, the status counts the restart only once. */
+function resetStatus({ containerID: _, ...old }: ContainerStatus): ContainerStatus {
+  return {
+    ...old,
+    state: { waiting: reset },
+    lastState: { terminated: { ...reset, exitCode: lost.exitCode } },
+    restartCount: old.restartCount + 1,
+  };
 }
 
 function oneStatus(
@@ -75,7 +97,7 @@ function oneStatus(
           ...(old.state?.running?.startedAt ? { startedAt: old.state.running.startedAt } : {}),
         },
       };
-      if (shouldRestart(pod, container, lost.exitCode) && readySandbox(runtimePod)) {
+      if (shouldRestart(container, pod.spec, lost.exitCode) && readySandbox(runtimePod)) {
         const message =
           'The container could not be located when the pod was deleted.  The container used to be Running';
         base.lastState = { terminated: { ...lost, ...base.state.terminated, message } };
@@ -89,6 +111,8 @@ function oneStatus(
     return base;
   }
 
+  // The runtime has no record of an attempt that RestartAllContainers removed.
+  const removedAttempt = old?.lastState?.terminated?.reason === reset.reason ? old.lastState : {};
   const status: ContainerStatus = {
     ...base,
     restartCount: restartCountOf(current),
@@ -96,7 +120,7 @@ function oneStatus(
     imageID: current.imageRef,
     containerID: `${inputs.runtimeName}://${current.id}`,
     state: stateOf(inputs, current),
-    lastState: previous?.state === 'exited' ? stateOf(inputs, previous) : {},
+    lastState: previous?.state === 'exited' ? stateOf(inputs, previous) : removedAttempt,
     ...(container.resources && Object.keys(container.resources).length > 0 ? { resources: container.resources } : {}),
   };
   const requests = container.resources?.requests;
@@ -131,7 +155,7 @@ function mayRunAgain(
 ): boolean {
   if (inputs.pod.metadata.deletionTimestamp !== undefined) return false;
   if (kind === 'init' && container.restartPolicy !== 'Always' && current.exitCode === 0) return false;
-  return shouldRestart(inputs.pod, container, current.exitCode);
+  return shouldRestart(container, inputs.pod.spec, current.exitCode);
 }
 
 function stateOf(inputs: StatusInputs, status: cri.ContainerStatus): ContainerState {

@@ -3,11 +3,13 @@
 // This is a pure function; the status manager decides what is sent to the API server.
 
 import { emulatedCondition, emulatedMessage } from '../../api/emulation.ts';
-import type { ContainerStatus, Pod, PodCondition, PodStatus } from '../../api/generated/types.ts';
+import type { Container, ContainerStatus, Pod, PodCondition, PodStatus } from '../../api/generated/types.ts';
+import { allContainersCouldRestart, shouldRestart } from '../../api/validation/pods/restart-rules.ts';
 import { rfc3339 } from '../../env/clock.ts';
 import { qosClass } from '../containers/resources.ts';
-import { allContainers, isRestartableInit, restartsOnFailure } from '../pods/pod.ts';
+import { allContainers, isRestartableInit } from '../pods/pod.ts';
 import type { ResizeProblem } from '../pods/resize.ts';
+import { containersToReset, restartingCondition, shouldRestartAll } from '../pods/restart-all.ts';
 import { findContainer, readySandbox } from '../pods/runtime-pod.ts';
 import { containerStatuses, lost, type StatusInputs } from './container-statuses.ts';
 import { generateSlowStart } from './slow-start.ts';
@@ -34,8 +36,11 @@ export interface PodStatusInputs extends StatusInputs {
 export function generatePodStatus(inputs: PodStatusInputs): PodStatus {
   const { pod, runtimePod, previous, now } = inputs;
   const spec = pod.spec;
-  const init = containerStatuses(inputs, 'init').map((status) => withProbeResults(inputs, status, 'init'));
-  const known = containerStatuses(inputs, 'container').map((status) => withProbeResults(inputs, status, 'container'));
+  const restartsAll = !inputs.terminal && shouldRestartAll(pod, runtimePod, previous);
+  const statusesOf = (kind: 'init' | 'container') =>
+    containerStatuses(inputs, kind, restartsAll).map((status) => withProbeResults(inputs, status, kind));
+  const init = statusesOf('init');
+  const known = statusesOf('container');
   const initialized = known.some(hasStarted) || init.every(({ ready, started }) => ready || started);
   const regular = inputs.terminal && initialized ? known.map(terminatedOrLost) : known;
   const ephemeral = containerStatuses(inputs, 'ephemeral');
@@ -43,7 +48,7 @@ export function generatePodStatus(inputs: PodStatusInputs): PodStatus {
   let phase =
     previous.phase === 'Failed' || previous.phase === 'Succeeded'
       ? previous.phase
-      : podPhase(pod, init, regular, inputs.terminal);
+      : podPhase(pod, init, regular, inputs.terminal, restartsAll);
   if (previous.phase === undefined && phase === '') phase = 'Pending';
   // Finalizer owners wait for a terminal phase, even if the pod never started. Upstream: TerminatePod.
   if (inputs.terminal && phase !== 'Succeeded') phase = 'Failed';
@@ -68,7 +73,7 @@ export function generatePodStatus(inputs: PodStatusInputs): PodStatus {
     status.podIPs = [{ ip }];
   }
   const sandboxReady = sandbox !== undefined && (sandbox.ip !== '' || spec?.hostNetwork === true);
-  status.conditions = podConditions(inputs, status, init, regular, sandboxReady);
+  status.conditions = podConditions(inputs, status, init, regular, sandboxReady, restartsAll);
   return status;
 }
 
@@ -97,7 +102,10 @@ function terminatedOrLost(status: ContainerStatus): ContainerStatus {
 const hasStarted = ({ state, lastState }: ContainerStatus): boolean =>
   Boolean(state?.running || state?.terminated || lastState?.terminated);
 
-function countInitContainers(pod: Pod, init: ContainerStatus[]): { pendingInit: number; failedInit: number } {
+type Restarts = (container: Container, exitCode: number) => boolean;
+
+/** An init container has failed only if it will not be restarted. */
+function countInitContainers(pod: Pod, init: ContainerStatus[], restarts: Restarts) {
   let pendingInit = 0;
   let failedInit = 0;
   for (const container of pod.spec?.initContainers ?? []) {
@@ -110,20 +118,29 @@ function countInitContainers(pod: Pod, init: ContainerStatus[]): { pendingInit: 
       if (!started) pendingInit++;
       continue;
     }
-    const ended = state?.terminated ?? (state?.waiting ? status?.lastState?.terminated : undefined);
-    if (!ended || state?.running) pendingInit++;
-    else if (ended.exitCode !== 0) failedInit++;
+    const exitCode = state?.terminated?.exitCode;
+    if (exitCode === 0) continue;
+    if (exitCode === undefined || restarts(container, exitCode)) pendingInit++;
+    else failedInit++;
   }
   return { pendingInit, failedInit };
 }
 
 /** Upstream's getPhase. */
-export function podPhase(pod: Pod, init: ContainerStatus[], regular: ContainerStatus[], terminal: boolean): string {
-  const { pendingInit, failedInit } = countInitContainers(pod, init);
+export function podPhase(
+  pod: Pod,
+  init: ContainerStatus[],
+  regular: ContainerStatus[],
+  terminal: boolean,
+  restartsAll = false,
+): string {
+  const restarts: Restarts = (container, exitCode) => restartsAll || shouldRestart(container, pod.spec, exitCode);
+  const { pendingInit, failedInit } = countInitContainers(pod, init, restarts);
   let running = 0;
   let waiting = 0;
   let stopped = 0;
   let succeeded = 0;
+  let restarting = 0;
   let unknown = 0;
   for (const container of pod.spec?.containers ?? []) {
     const status = regular.find((s) => s.name === container.name);
@@ -131,27 +148,22 @@ export function podPhase(pod: Pod, init: ContainerStatus[], regular: ContainerSt
     else if (status?.state?.terminated) {
       stopped++;
       if (status.state.terminated.exitCode === 0) succeeded++;
-    } else if (status?.state?.waiting) {
-      if (status.lastState?.terminated) stopped++;
-      else waiting++;
-    } else unknown++;
+      if (restarts(container, status.state.terminated.exitCode)) restarting++;
+    } else if (status?.state?.waiting && status.lastState?.terminated) {
+      stopped++;
+      restarting++;
+    } else if (status?.state?.waiting) waiting++;
+    else unknown++;
   }
-  const containers = pod.spec?.containers ?? [];
-  if (failedInit > 0 && !restartsOnFailure(pod)) return 'Failed';
+  if (failedInit > 0) return 'Failed';
   // Once regular containers have started, a restarting sidecar does not return the pod to Pending.
   const initialized = regular.some(hasStarted);
-  if (!initialized && (pendingInit > 0 || failedInit > 0)) return 'Pending';
+  if (!initialized && pendingInit > 0) return 'Pending';
   if (waiting > 0) return 'Pending';
   if (running > 0 && unknown === 0) return 'Running';
   if (running === 0 && stopped > 0 && unknown === 0) {
-    if (terminal) return stopped === succeeded ? 'Succeeded' : 'Failed';
-    const willRestart = regular.some((status) => status.state?.waiting !== undefined);
-    const alwaysRestarts = containers.some(
-      (container) => (container.restartPolicy ?? pod.spec?.restartPolicy ?? 'Always') === 'Always',
-    );
-    if (willRestart || alwaysRestarts) return 'Running';
-    if (stopped === succeeded) return 'Succeeded';
-    return restartsOnFailure(pod) ? 'Running' : 'Failed';
+    if (restarting > 0 && !terminal) return 'Running';
+    return stopped === succeeded ? 'Succeeded' : 'Failed';
   }
   return 'Pending';
 }
@@ -162,6 +174,7 @@ function podConditions(
   init: ContainerStatus[],
   regular: ContainerStatus[],
   sandboxReady: boolean,
+  restartsAll: boolean,
 ): PodCondition[] {
   const { pod, previous, now } = inputs;
   const make = (type: string, ok: boolean, reason = '', message = ''): PodCondition => {
@@ -189,6 +202,9 @@ function podConditions(
     make('Ready', ...readyCondition(pod, containersReady)),
     make('ContainersReady', ...containersReady),
     make('PodScheduled', true),
+    ...(allContainersCouldRestart(pod.spec)
+      ? [make(restartingCondition, ...allContainersRestarting(inputs, phase, restartsAll))]
+      : []),
     ...(inputs.resizeProblem
       ? [make(inputs.resizeProblem.type, true, inputs.resizeProblem.reason, inputs.resizeProblem.message)]
       : []),
@@ -198,6 +214,13 @@ function podConditions(
 }
 
 type Verdict = [ok: boolean, reason?: string, message?: string];
+
+function allContainersRestarting({ pod, runtimePod }: PodStatusInputs, phase: string, restartsAll: boolean): Verdict {
+  if (phase === 'Succeeded') return [false, 'PodCompleted'];
+  if (phase === 'Failed') return [false, 'PodFailed'];
+  if (!restartsAll || containersToReset(pod, runtimePod).length === 0) return [false];
+  return [true, 'RestartAllContainersStarted', 'container exited with restart policy rule'];
+}
 
 function initializedCondition(pod: Pod, phase: string, init: ContainerStatus[], regular: ContainerStatus[]): Verdict {
   if (init.length === 0) return [true];

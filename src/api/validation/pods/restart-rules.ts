@@ -43,14 +43,17 @@ export const allContainersCouldRestart = (spec: PodSpec): boolean =>
     restartPolicyRules.some(({ action }) => action === 'RestartAllContainers'),
   );
 
+/** The action of the container's first rule that matches `exitCode`. */
+export function restartAction({ restartPolicyRules = [] }: Container, exitCode: number): string | undefined {
+  return restartPolicyRules.find(({ exitCodes }) => {
+    const listed = (exitCodes?.values ?? []).includes(exitCode);
+    return exitCodes?.operator === (listed ? 'In' : 'NotIn');
+  })?.action;
+}
+
 /** Whether a container restarts after `exitCode`. Its rules take precedence, then its policy, then the pod's. */
 export function shouldRestart(container: Container, spec: PodSpec, exitCode: number): boolean {
-  for (const { exitCodes } of container.restartPolicyRules ?? []) {
-    if (!exitCodes) continue;
-    const listed = (exitCodes.values ?? []).includes(exitCode);
-    if (exitCodes.operator === 'In' && listed) return true;
-    if (exitCodes.operator === 'NotIn' && !listed) return true;
-  }
+  if (restartAction(container, exitCode)) return true;
   const policy = container.restartPolicy ?? spec.restartPolicy;
   if (policy === 'OnFailure') return exitCode !== 0;
   return policy !== 'Never';
