@@ -1,6 +1,7 @@
 // Renders sites as nginx configuration. User input (hosts, paths, rewrites) is quoted, so it stays literal.
 
 import { afterTlsPort } from '../../api/endpoints/visitor.ts';
+import { externalAuth } from './external-auth.ts';
 import type { WebhookFiles } from './flags.ts';
 import { locationBody, toHttps } from './location.ts';
 import type { Route, Site } from './routes.ts';
@@ -118,6 +119,9 @@ function server(site: Site, certificates: ReadonlySet<string>, declared: Declara
   const others = site.routes.filter(({ kind }) => kind !== 'Exact');
   const heads = new Set<string>();
   for (const route of [...exact, ...others]) body.push(...locations(route, declared, heads));
+  // The routes of an Ingress share their internal locations.
+  const routeOfIngress = new Map(site.routes.map((route) => [route.ingress, route]));
+  for (const route of routeOfIngress.values()) body.push(...externalAuth(route, declared).locations.flat());
   if (!heads.has('/')) body.push('location / { return 404; }');
   return block('server', body);
 }

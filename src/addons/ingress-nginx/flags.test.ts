@@ -6,6 +6,7 @@ test("without flags, the controller publishes the add-on's Service", () => {
   expect(readFlags(['sh'], 'edge')).toEqual({
     watchesWithoutClass: false,
     publishService: { namespace: 'edge', name: 'ingress-nginx-controller' },
+    configMap: 'edge/ingress-nginx-controller',
   });
 });
 

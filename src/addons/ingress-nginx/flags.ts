@@ -1,5 +1,7 @@
 // The controller's flags that upstream's manifests and chart set. Others are ignored.
 
+import { defaultConfigMapName } from './access.ts';
+
 export interface WebhookFiles {
   certificate: string;
   key: string;
@@ -11,6 +13,8 @@ export interface ControllerFlags {
   watchesWithoutClass: boolean;
   /** The Service whose addresses the Ingresses get. */
   publishService: { namespace: string; name: string };
+  /** "namespace/name" of the ConfigMap with the controller's settings. */
+  configMap: string;
 }
 
 /** `namespace` is the pod's. */
@@ -24,5 +28,6 @@ export function readFlags(command: readonly string[], namespace: string): Contro
     watchesWithoutClass:
       command.includes('--watch-ingress-without-class') || flag('watch-ingress-without-class') === 'true',
     publishService: { namespace: serviceNamespace, name },
+    configMap: flag('configmap') ?? `${namespace}/${defaultConfigMapName}`,
   };
 }

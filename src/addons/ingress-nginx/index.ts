@@ -5,10 +5,12 @@
 
 import type { Ingress, Secret } from '../../api/generated/types.ts';
 import {
+  configMaps,
   endpointSlices,
   InformerFactory,
   ingressClasses,
   ingresses,
+  newEventRecorder,
   type RestClient,
   secrets,
   services,
@@ -17,9 +19,11 @@ import type { ContainerHost } from '../../cri/hosted-container.ts';
 import type { Env } from '../../env/env.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { podClient } from '../pod-client.ts';
+import { withDefaults } from './access.ts';
 import { defaultCertificatePath, nginxConfig } from './config.ts';
 import { Configuration } from './configuration.ts';
 import { createDefaultCertificate } from './default-certificate.ts';
+import { denialMessage } from './denials.ts';
 import { readFlags } from './flags.ts';
 import { passwordsPath } from './location.ts';
 import { Nginx } from './nginx.ts';
@@ -43,16 +47,24 @@ export async function startIngressNginx(env: Env, host: ContainerHost, apiServer
       logged.add(line);
     },
   });
+  const recorder = newEventRecorder(env, client, { component: 'nginx-ingress-controller' });
+  const [namespace, name] = flags.configMap.split('/');
   const all = {
+    configMap: informers.of(configMaps, { namespace, fieldSelector: `metadata.name=${name}` }),
     ingresses: informers.of(ingresses),
     classes: informers.of(ingressClasses),
     services: informers.of(services),
     slices: informers.of(endpointSlices),
     secrets: informers.of(secrets),
   };
-  const configuration = new Configuration(host, new Nginx(env.clock, host), (own, certificates) => {
+  const settings = () => all.configMap.lister.list()[0]?.data ?? {};
+  /** The Ingresses of this controller's classes, with the ConfigMap's defaults, as of the current sync. */
+  let own: Ingress[] = [];
+  const configuration = new Configuration(host, new Nginx(env.clock, host), (loaded, certificates) => {
     const sites = sitesOf({
-      ingresses: own,
+      ingresses: loaded,
+      leftOut: own.filter((ingress) => !loaded.includes(ingress)),
+      settings: settings(),
       services: all.services.lister.list(),
       slices: all.slices.lister.list(),
       secrets: all.secrets.lister.list(),
@@ -71,6 +83,20 @@ export async function startIngressNginx(env: Env, host: ContainerHost, apiServer
     written.set(path, passwords);
   }
 
+  /** The last Event's message for each Ingress that fails closed, by UID. */
+  let reported = new Map<string | undefined, string | undefined>();
+  function reportDenials(): void {
+    const leftOut = own.filter((ingress) => configuration.isLeftOut(ingress));
+    const objects = { ingresses: own, leftOut, secrets: all.secrets.lister.list(), settings: settings() };
+    const messages = new Map(own.map((ingress) => [ingress.metadata.uid, denialMessage(ingress, objects)]));
+    for (const ingress of own) {
+      const message = messages.get(ingress.metadata.uid);
+      if (message && message !== reported.get(ingress.metadata.uid))
+        recorder.event(ingress, 'Warning', 'AccessDenied', message);
+    }
+    reported = messages;
+  }
+
   let hasDefaultCertificate = false;
   async function ensureDefaultCertificate(): Promise<void> {
     if (hasDefaultCertificate) return;
@@ -86,7 +112,8 @@ export async function startIngressNginx(env: Env, host: ContainerHost, apiServer
         .flatMap(({ metadata, spec }) => (spec?.controller === controllerName ? [metadata.name] : [])),
     );
     if (flags.watchesWithoutClass) classes.add(noClass);
-    const own = all.ingresses.lister.list().filter((ingress) => classes.has(classOf(ingress)));
+    const stored = all.ingresses.lister.list().filter((ingress) => classes.has(classOf(ingress)));
+    own = stored.map((ingress) => withDefaults(ingress, settings()));
     const wanted = new Set(own.flatMap(secretsOf));
     const certificates = all.secrets.lister
       .list()
@@ -94,10 +121,12 @@ export async function startIngressNginx(env: Env, host: ContainerHost, apiServer
       .map((secret) => ({ secret: keyOf(secret), pem: pemOf(secret) }));
     for (const ingress of own) await writePasswords(ingress);
     await configuration.update(own, certificates);
+    reportDenials();
     const { status } = all.services.lister.get(flags.publishService.namespace, flags.publishService.name) ?? {};
     const ips = (status?.loadBalancer?.ingress ?? []).flatMap(({ ip }) => (ip ? [{ ip }] : []));
-    if (ips.length > 0)
-      for (const one of own) await publishAddress(client, one, configuration.isLeftOut(one) ? [] : ips);
+    if (ips.length === 0) return;
+    for (const [i, one] of own.entries())
+      await publishAddress(client, stored[i] ?? one, configuration.isLeftOut(one) ? [] : ips);
   }
 
   // Only one sync runs at a time. A change during a sync schedules another.

@@ -65,6 +65,21 @@ const ingresses = [
   ingress('friends', { 'enable-cors': 'true', 'cors-allow-origin': 'https://*.a.test, http://b.test:81' }),
   ingress('small', { 'proxy-body-size': '10', 'proxy-read-timeout': '1', 'upstream-vhost': 'inner.test' }),
   ingress('*.star', {}),
+  ingress('external', { 'auth-url': 'http://AUTH/check', 'auth-response-headers': 'X-User, X-Role' }),
+  ingress('posted', { 'auth-url': 'http://AUTH', 'auth-method': 'POST', 'auth-request-redirect': '/home' }),
+  ingress('login', { 'auth-url': 'http://AUTH/check', 'auth-signin': 'https://$host/start' }),
+  ingress('portal', {
+    'auth-url': 'http://AUTH/check',
+    'auth-signin': '/start?next=$escaped_request_uri',
+    'auth-signin-redirect-param': 'next',
+  }),
+  ingress('broken', { 'auth-url': 'http://AUTH/error' }),
+  ingress('unresolved', { 'auth-url': 'http://auth.test/check' }),
+  ingress('either', { 'auth-url': 'http://AUTH/check', 'allowlist-source-range': '127.0.0.1', satisfy: 'any' }),
+  ingress('both', { 'auth-url': 'http://AUTH/check', 'allowlist-source-range': '127.0.0.1' }),
+  ingress('mutual', { 'auth-tls-secret': 'shop/ca' }),
+  ingress('tried', { canary: 'true', 'canary-weight': '100' }, 'new'),
+  ingress('tried', { 'auth-url': 'http://AUTH/check' }),
 ];
 const secrets = [
   { metadata: { name: 'users', namespace }, data: { auth: btoa('ann:{PLAIN}open\n') } },
@@ -79,9 +94,19 @@ const listening = async (server: http.Server) => {
 skipIf(spawnSync('nginx', ['-v']).status !== 0 && 'nginx is not installed').describe('nginx', () => {
   const servers = ['old', 'new'].map((name) =>
     http.createServer(({ url, headers }, response) => {
+      response.setHeader('x-received', JSON.stringify(headers));
       if (url !== '/never') response.setHeader('x-host', headers.host ?? '').end(name);
     }),
   );
+  /** The requests that the authentication service has received. */
+  const checks: http.IncomingMessage[] = [];
+  const authService = http.createServer((request, response) => {
+    checks.push(request);
+    const user = request.headers.authorization;
+    const verdict = { ann: 200, bob: 403 }[user ?? ''] ?? 401;
+    response.writeHead(request.url === '/error' ? 404 : verdict, { 'x-user': user ?? '', 'set-cookie': 'session=1' });
+    response.end();
+  });
   let folder = '';
   let port = 0;
   let nginx: ChildProcess;
@@ -136,6 +161,7 @@ skipIf(spawnSync('nginx', ['-v']).status !== 0 && 'nginx is not installed').desc
     const text = (await withCertificatesIn(folder, nginxConfig(sites, new Set())))
       .replace(/listen (\d+)/g, (_, of) => `listen ${of === '80' ? `127.0.0.1:${port}` : `unix:${join(folder, of)}`}`)
       .replaceAll('/tmp/passwords', folder)
+      .replaceAll('//AUTH', `//127.0.0.1:${await listening(authService)}`)
       .replace('/dev/stdout', '/dev/null');
     writeFileSync(join(folder, 'nginx.conf'), `pid ${join(folder, 'pid')};\n${text}`);
     expect(spawnSync('nginx', ['-tq', '-c', join(folder, 'nginx.conf')], { encoding: 'utf8' }).stderr).toBe('');
@@ -145,7 +171,7 @@ skipIf(spawnSync('nginx', ['-v']).status !== 0 && 'nginx is not installed').desc
 
   afterAll(async () => {
     if (nginx?.kill()) await once(nginx, 'exit');
-    for (const server of servers) server.close().closeAllConnections();
+    for (const server of [...servers, authService]) server.close().closeAllConnections();
     rmSync(folder, { recursive: true });
   });
 
@@ -200,6 +226,39 @@ skipIf(spawnSync('nginx', ['-v']).status !== 0 && 'nginx is not installed').desc
     expect(await who('locked', as('ann:open'))).toBe('old');
     expect(await status('mapped')).toBe(401);
     expect(await who('mapped', as('bob:up'))).toBe('old');
+    expect((await send('locked', as('ann:open'))).headers['x-received']).not.toContain('authorization');
+  });
+
+  it('auth-url admits only what its service accepts', async () => {
+    expect(await status('external', { authorization: 'bob' })).toBe(403);
+    const forged = { authorization: 'ann', 'x-user': 'root', 'x-role': 'admin' };
+    const { text, headers } = await send('external', forged, { method: 'PUT', path: '/a?b=c', body: 'data' });
+    expect([text, headers['set-cookie']]).toEqual(['old', ['session=1']]);
+    const received = JSON.parse(`${headers['x-received']}`);
+    expect([received['x-user'], received['x-role'], received['content-length']]).toEqual(['ann', undefined, '4']);
+    expect(checks.at(-1)).toMatchObject({ method: 'GET', url: '/check' });
+    expect(checks.at(-1)?.headers).toMatchObject({
+      'x-original-url': 'http://external/a?b=c',
+      'x-original-method': 'PUT',
+      'x-auth-request-redirect': '/a?b=c',
+    });
+    expect(checks.at(-1)?.headers['content-length']).toBeUndefined();
+
+    expect(await who('posted', { authorization: 'ann' })).toBe('old');
+    expect(checks.at(-1)).toMatchObject({ method: 'POST', url: '/' });
+    expect(checks.at(-1)?.headers).toMatchObject({ 'x-auth-request-redirect': '/home', 'x-original-uri': '/' });
+    expect(await who('tried', { authorization: 'ann' })).toBe('new');
+  });
+
+  it('auth-signin redirects with the original URL', async () => {
+    const path = '/a%20b?x=1&y=2+3;z=%26';
+    const target = async (host: string) => new URL((await send(host, {}, { path })).headers.location ?? '');
+    const login = await target('login');
+    expect([login.origin, login.pathname]).toEqual(['https://login', '/start']);
+    expect([...login.searchParams]).toEqual([['rd', `http://login${path}`]]);
+    const portal = await target('portal');
+    expect([portal.origin, ...portal.searchParams]).toEqual(['http://portal', ['next', path]]);
+    expect(await status('login', { authorization: 'bob' })).toBe(403);
   });
 
   it.each([
@@ -208,6 +267,13 @@ skipIf(spawnSync('nginx', ['-v']).status !== 0 && 'nginx is not installed').desc
     ['banned', 403],
     ['typo', 503],
     ['keyless', 503],
+    ['external', 401],
+    ['tried', 401],
+    ['broken', 500],
+    ['unresolved', 500],
+    ['either', 200],
+    ['both', 401],
+    ['mutual', 503],
     ['one.star', 200],
     ['two.labels.star', 404],
   ])('%s answers %i', async (host, expected) => {

@@ -1,6 +1,7 @@
 // Renders one route's nginx location from its Ingress's annotations: access control, direct responses and proxying.
 
 import { type IngressOptions, itemsOf } from '../../api/support/ingress-annotations.ts';
+import { externalAuth } from './external-auth.ts';
 import type { Backend, Route } from './routes.ts';
 import { block, type Declarations, literally, quoted } from './words.ts';
 
@@ -24,7 +25,7 @@ export function locationBody(route: Route, declared: Declarations): string[] {
   const { key, setCookie } = affinity(route, declared);
   const lines: string[] = [];
   if (options['force-ssl-redirect'] === 'true') lines.push(toHttps);
-  lines.push(...guards(route, declared), ...cors(options, declared));
+  lines.push(...guards(route, declared), ...externalAuth(route, declared).directives, ...cors(options, declared));
   if (setCookie) lines.push(`add_header Set-Cookie ${setCookie} always;`);
   if (options['proxy-body-size']) lines.push(`client_max_body_size ${options['proxy-body-size']};`);
   for (const phase of ['connect', 'read', 'send'] as const) {
@@ -53,9 +54,8 @@ function proxyDirectives(route: Route, hashKey: string | undefined, declared: De
   ];
   const prefix = options['x-forwarded-prefix'];
   if (prefix) lines.push(`proxy_set_header X-Forwarded-Prefix ${quoted(prefix)};`);
-  const externalName = route.named ?? route.canary?.named;
-  if (externalName?.resolver) lines.push(`resolver ${externalName.resolver} valid=5s ipv6=off;`);
-  const scheme = options['backend-protocol']?.toLowerCase() ?? 'http';
+  if (route.named ?? route.canary?.named) lines.push(`resolver ${route.resolver} valid=5s ipv6=off;`);
+  const scheme = options['backend-protocol']?.toLowerCase() === 'https' ? 'https' : 'http';
   lines.push(`proxy_pass ${scheme}://${destination(route, hashKey, declared)};`);
   return lines;
 }
@@ -82,7 +82,9 @@ function guards({ ingress, options }: Route, declared: Declarations): string[] {
   if (options['auth-type']) {
     const realm = quoted(options['auth-realm'] ?? '');
     lines.push(`auth_basic ${realm};`, `auth_basic_user_file ${passwordsPath(ingress)};`);
+    lines.push('proxy_set_header Authorization "";');
   }
+  if (options['satisfy']) lines.push(`satisfy ${options['satisfy']};`);
   return lines;
 }
 

@@ -73,7 +73,8 @@ const service: Draft<Service> = {
 };
 
 const rules = [
-  rule('', ['services', 'secrets'], ['list', 'watch']),
+  rule('', ['services', 'secrets', 'configmaps'], ['list', 'watch']),
+  rule('', ['events'], ['create', 'patch']),
   rule('discovery.k8s.io', ['endpointslices'], ['list', 'watch']),
   rule('networking.k8s.io', ['ingresses', 'ingressclasses'], ['list', 'watch']),
   rule('networking.k8s.io', ['ingresses/status'], ['update']),

@@ -14,12 +14,13 @@ import {
 } from '../../api/support/ingress-annotations.ts';
 import { textOfBase64 } from '../../lib/encoding/base64.ts';
 import { getOrInsert } from '../../lib/maps.ts';
+import { type ControllerSettings, findDenial, hostsOf, protectionsOf, unenforcedOnCanary } from './access.ts';
 
 export interface Backend {
   /** Such as "10.244.1.5:8080". Empty if no endpoint is ready. */
   endpoints: readonly string[];
-  /** Replaces `endpoints` for an ExternalName Service: "db.shop.svc.cluster.local:80", and its DNS resolver. */
-  named?: { address: string; resolver: string };
+  /** Replaces `endpoints` for an ExternalName Service: "db.shop.svc.cluster.local:80". */
+  named?: { address: string };
 }
 
 export interface Route extends Backend {
@@ -35,6 +36,8 @@ export interface Route extends Backend {
   /** Access is restricted but the restriction cannot be evaluated, so the route fails closed. */
   shut: boolean;
   canary?: Backend & { options: IngressOptions };
+  /** The IP address of the cluster's DNS Service. */
+  resolver?: string | undefined;
 }
 
 export interface Site {
@@ -50,12 +53,17 @@ export interface Site {
 }
 
 export interface IngressObjects {
+  /** With the ConfigMap's defaults. */
   ingresses: readonly Ingress[];
   services: readonly Service[];
   slices: readonly EndpointSlice[];
   secrets?: readonly Secret[];
+  settings?: ControllerSettings;
+  /** The Ingresses that are not in `ingresses` because nginx has not accepted them. */
+  leftOut?: readonly Ingress[];
 }
 
+const keyOf = ({ metadata }: Ingress) => `${metadata.namespace}/${metadata.name}`;
 const optionsOf = ({ metadata }: Ingress) => readIngressAnnotations(metadata.annotations).options;
 
 /** The htpasswd lines that an Ingress references, if any. */
@@ -79,15 +87,16 @@ function routeKind(pathType: string | undefined, usesRegex: boolean): Route['kin
 function addIngress(ingress: Ingress, sites: Map<string, Site>, objects: IngressObjects): void {
   const siteOf = (host: string) => getOrInsert(sites, host, () => ({ host, routes: [], redirect: false }));
   const { spec, metadata } = ingress;
-  const { options, deniedBy } = readIngressAnnotations(metadata.annotations);
+  const { ingresses, settings = {} } = objects;
+  const options = optionsOf(ingress);
   const lacksPasswords = options['auth-type'] && !passwordsOf(ingress, objects.secrets ?? []);
-  const shut = Boolean(deniedBy || lacksPasswords);
-  const routeTo = (backend: IngressBackend | undefined) => ({
+  const routeTo = ({ host }: Site, backend: IngressBackend | undefined) => ({
     ...backendOf(ingress, backend, objects),
-    ingress: `${metadata.namespace}/${metadata.name}`,
+    ingress: keyOf(ingress),
     service: backend?.service?.name ?? '',
     options,
-    shut,
+    shut: Boolean(lacksPasswords || findDenial(ingress, ingresses, settings, [host])),
+    resolver: resolverOf(objects.services),
   });
 
   const rewrite = options['rewrite-target'];
@@ -100,16 +109,15 @@ function addIngress(ingress: Ingress, sites: Map<string, Site>, objects: Ingress
       const rewrites = rewrite !== undefined && rewrite !== path;
       const kind = routeKind(pathType, options['use-regex'] === 'true' || rewrites);
       if (site.routes.some((route) => route.path === path && route.kind === kind)) continue;
-      site.routes.push({ path, kind, ...routeTo(backend), ...(rewrites ? { rewrite } : {}) });
+      site.routes.push({ path, kind, ...routeTo(site, backend), ...(rewrites ? { rewrite } : {}) });
     }
   }
 
   if (spec?.defaultBackend) {
-    const hosts = spec.rules?.length ? spec.rules.map(({ host }) => host ?? '') : [''];
-    for (const host of new Set(hosts)) {
+    for (const host of new Set(hostsOf(ingress))) {
       const site = siteOf(host);
       if (!site.routes.some(({ path, kind }) => path === '/' && kind === 'Prefix')) {
-        site.routes.push({ path: '/', kind: 'Prefix', ...routeTo(spec.defaultBackend) });
+        site.routes.push({ path: '/', kind: 'Prefix', ...routeTo(site, spec.defaultBackend) });
       }
     }
   }
@@ -135,6 +143,9 @@ export function sitesOf(objects: IngressObjects): Site[] {
   const ingresses = [...objects.ingresses].sort((a, b) => (isOlder(a, b) ? -1 : 1));
   for (const ingress of ingresses.filter((each) => !isCanary(each))) addIngress(ingress, sites, objects);
   for (const ingress of ingresses.filter(isCanary)) joinCanary(ingress, sites, objects);
+  // The protected paths of an Ingress that is left out would fall to another Ingress's broader ones.
+  const protectedHosts = (objects.leftOut ?? []).filter((each) => protectionsOf(each).size > 0).flatMap(hostsOf);
+  for (const route of protectedHosts.flatMap((host) => sites.get(host)?.routes ?? [])) route.shut = true;
   for (const site of sites.values()) {
     if (site.routes.some(({ kind }) => kind === 'Regex')) site.routes = asRegex(site.routes);
     const wildcardCertificate = sites.get(wildcardOf(site.host))?.certificate;
@@ -154,7 +165,8 @@ const asRegex = (routes: readonly Route[]): Route[] =>
 function joinCanary(ingress: Ingress, sites: ReadonlyMap<string, Site>, objects: IngressObjects): void {
   function join(host: string, path: string, backend: IngressBackend | undefined): void {
     for (const route of sites.get(host)?.routes ?? []) {
-      if (route.path === path) {
+      const primary = objects.ingresses.find((each) => keyOf(each) === route.ingress);
+      if (route.path === path && primary && !unenforcedOnCanary(ingress, primary)) {
         route.canary ??= { ...backendOf(ingress, backend, objects), options: optionsOf(ingress) };
       }
     }
@@ -167,6 +179,11 @@ function joinCanary(ingress: Ingress, sites: ReadonlyMap<string, Site>, objects:
   }
 }
 
+const findService = (services: readonly Service[], namespace?: string, name?: string) =>
+  services.find(({ metadata }) => metadata.namespace === namespace && metadata.name === name);
+
+const resolverOf = (services: readonly Service[]) => findService(services, 'kube-system', 'kube-dns')?.spec?.clusterIP;
+
 /** Ready addresses behind a port of a Service, by its name or number. */
 function backendOf(
   { metadata: { namespace } }: Ingress,
@@ -174,18 +191,15 @@ function backendOf(
   { services, slices }: IngressObjects,
 ): Backend {
   const { name, port: wanted } = backend?.service ?? {};
-  const serviceOf = (serviceNamespace?: string, serviceName?: string) =>
-    services.find(({ metadata }) => metadata.namespace === serviceNamespace && metadata.name === serviceName);
-  const service = serviceOf(namespace, name);
+  const service = findService(services, namespace, name);
   const port = service?.spec?.ports?.find((each) =>
     wanted?.name ? each.name === wanted.name : each.port === wanted?.number,
   );
   if (service?.spec?.type === 'ExternalName') {
     const number = Number(port?.targetPort) || (port?.port ?? wanted?.number);
-    const resolver = serviceOf('kube-system', 'kube-dns')?.spec?.clusterIP;
     const address = `${service.spec.externalName}:${number}`;
-    if (!number || !resolver) return { endpoints: [] };
-    return { endpoints: [], named: { address, resolver } };
+    if (!number || !resolverOf(services)) return { endpoints: [] };
+    return { endpoints: [], named: { address } };
   }
   if (!port) return { endpoints: [] };
   const endpoints = slices

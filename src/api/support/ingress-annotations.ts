@@ -1,6 +1,7 @@
 // The supported ingress-nginx annotations and their valid values. The API server warns about all others.
 //
-// Invariant: a value that is unquoted in nginx's configuration is always a single token.
+// Invariants: a value that is unquoted in nginx's configuration is always a single token; an annotation that restricts
+// access is either enforced or denies all requests.
 
 import type { Ingress } from '../generated/types.ts';
 import { isIp, parseCidr } from '../names.ts';
@@ -23,11 +24,16 @@ const listOf = (isValid: (item: string) => boolean): Validator => ({
 });
 
 const any = /^/;
-const flag = /^(true|false)$/;
+/** Go's spellings of a boolean. */
+const yes = /^(1|t|T|true|True|TRUE)$/;
+const no = /^(0|f|F|false|False|FALSE)$/;
+const flag: Validator = { test: (value) => yes.test(value) || no.test(value) };
 const count = /^\d{1,9}$/;
 const word = /^[\w.-]+$/;
 const path = /^\/[\w./~%#?=&-]*$/;
 const url = /^https?:\/\/[^\s"\\]+$/;
+const authUrl = /^(https?|\$scheme):\/\/[^\s"\\/?]+[^\s"\\]*$/;
+const urlOrPath = /^(https?:\/\/|\$scheme:\/\/|\/)[^\s"\\]*$/;
 const redirectCode = /^30[12378]$/;
 const nameWithOptionalNamespace = /^([a-z0-9-]+\/)?[a-z0-9.-]+$/;
 /** Any text except "off", which disables authentication in nginx, and without "$", which starts a variable. */
@@ -64,6 +70,15 @@ const known = {
   'auth-secret': nameWithOptionalNamespace,
   'auth-secret-type': /^auth-(file|map)$/,
   'auth-realm': realm,
+  'auth-url': authUrl,
+  'auth-method': /^(GET|HEAD|POST|PUT|PATCH|DELETE|CONNECT|OPTIONS|TRACE)$/,
+  'auth-signin': urlOrPath,
+  'auth-signin-redirect-param': word,
+  'auth-response-headers': { test: (value) => itemsOf(value).every((item) => /^[\w-]+$/.test(item)) },
+  'auth-request-redirect': /^[^\s"\\]+$/,
+  'auth-always-set-cookie': flag,
+  'enable-global-auth': flag,
+  satisfy: /^(any|all)$/,
   'whitelist-source-range': addresses,
   'allowlist-source-range': addresses,
   'denylist-source-range': addresses,
@@ -78,7 +93,7 @@ const known = {
   'cors-expose-headers': words,
   'cors-allow-credentials': flag,
   'cors-max-age': count,
-  'backend-protocol': /^https?$/i,
+  'backend-protocol': /^(https?|auto_http)$/i,
   'upstream-vhost': /^[\w.:-]+$/,
   'x-forwarded-prefix': path,
   'proxy-body-size': /^\d{1,9}[kmg]?$/i,
@@ -93,24 +108,42 @@ export type IngressOptions = Readonly<Partial<Record<Name, string>>>;
 export interface IngressAnnotations {
   options: IngressOptions;
   /** Annotations whose name or value is unsupported. */
-  ignored: { name: string; hasOtherValues: boolean }[];
-  /** An ignored annotation that restricts access. The Ingress then fails closed, and denies all requests. */
+  ignored: { name: string; hasOtherValues: boolean; denies: boolean }[];
+  /** The first ignored annotation that restricts access. The Ingress then fails closed, and denies all requests. */
   deniedBy?: string;
 }
 
-const accessControl = /^(auth-(type|secret)|(white|allow|deny)list-source-range)$/;
+/** Whole families of names, so that a member that we do not know also denies. A snippet may contain any restriction. */
+const protections = [
+  /^(auth|limit|cors-allow)-/,
+  /(source-range|snippet)s?$/,
+  /^enable-(modsecurity|owasp-core-rules)$/,
+  /^(satisfy|force-ssl-redirect|ssl-ciphers|backend-protocol|proxy-ssl-verify)$/,
+];
+/** The members of those families that only tune or relax a restriction. */
+const tuning = /^(auth-(cache|keepalive)|limit-(rate|whitelist|allowlist))/;
+
+export const isProtection = (name: string): boolean =>
+  protections.some((family) => family.test(name)) && !tuning.test(name);
+
+/** Whether a setting that has no effect would have none upstream either. */
+export const isSwitchedOff = (value: string): boolean => value === '' || value === 'off' || no.test(value);
 
 export function readIngressAnnotations(annotations: Readonly<Record<string, string>> = {}): IngressAnnotations {
   const options: Partial<Record<Name, string>> = {};
   const ignored: IngressAnnotations['ignored'] = [];
-  for (const [key, value] of Object.entries(annotations)) {
+  for (const [key, text] of Object.entries(annotations)) {
     if (!key.startsWith(annotationPrefix)) continue;
     const name = key.slice(annotationPrefix.length) as Name;
+    const value = text.trim();
     const isKnown = Object.hasOwn(known, name);
-    if (isKnown && known[name].test(value.trim())) options[name] = value.trim();
-    else ignored.push({ name, hasOtherValues: isKnown });
+    if (isKnown && known[name].test(value)) options[name] = known[name] === flag ? `${yes.test(value)}` : value;
+    else {
+      const denies = isProtection(name) && (isKnown || !isSwitchedOff(value));
+      ignored.push({ name, hasOtherValues: isKnown, denies });
+    }
   }
-  const deniedBy = ignored.find(({ name }) => accessControl.test(name))?.name;
+  const deniedBy = ignored.find(({ denies }) => denies)?.name;
   return deniedBy ? { options, ignored, deniedBy } : { options, ignored };
 }
 

@@ -50,12 +50,12 @@ function fieldWarnings({ at, rows }: ReturnType<typeof rowsOf>, object: KubeObje
 }
 
 function annotationWarnings({ metadata }: KubeObject): string[] {
-  const { ignored, deniedBy } = readIngressAnnotations(metadata.annotations);
-  return ignored.map(({ name, hasOtherValues }) => {
+  const { ignored } = readIngressAnnotations(metadata.annotations);
+  return ignored.map(({ name, hasOtherValues, denies }) => {
     const why = hasOtherValues
       ? 'its ingress controller does not support this value'
       : 'its ingress controller does not support it';
-    const consequence = name === deniedBy ? ', and denies all requests' : '';
+    const consequence = denies ? ', and denies all requests' : '';
     return `${path('metadata', 'annotations').key(annotationPrefix + name)}: ${notActedOn}: ${why}${consequence}`;
   });
 }

@@ -187,7 +187,8 @@ it.each<[Record<string, string>, string, RegExp]>([
   [{ 'auth-type': 'basic', 'auth-secret': 'other/odd' }, 'stuck', /names no Secret of its namespace/],
   [{ 'auth-type': 'basic', 'auth-secret': 'odd', 'auth-secret-type': 'auth-map' }, 'ok', /^It routes 0 paths/],
   [{ 'whitelist-source-range': 'office' }, 'stuck', /`whitelist-source-range` restricts access/],
-  [{ 'server-snippet': 'x' }, 'ok', /ignores `server-snippet`/],
+  [{ 'server-snippet': 'x' }, 'stuck', /its annotation `server-snippet` restricts access/],
+  [{ 'proxy-buffering': 'on' }, 'ok', /ignores `proxy-buffering`/],
 ])('an Ingress with the annotations %j', async (given, state, expected) => {
   const annotations = Object.fromEntries(
     Object.entries(given).map(([name, value]) => [`nginx.ingress.kubernetes.io/${name}`, value]),

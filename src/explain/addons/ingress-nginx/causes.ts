@@ -1,5 +1,6 @@
 // Explains why a request through ingress-nginx failed.
 
+import { withDefaults } from '../../../addons/ingress-nginx/access.ts';
 import type { Ingress } from '../../../api/generated/types.ts';
 import { argsOf, type ClusterReader, keyOf } from '../../cluster-reader.ts';
 import { clientClosedRequest } from '../../evidence/proxied-request.ts';
@@ -15,6 +16,7 @@ import {
 } from '../proxies/backend-causes.ts';
 import { type Cause, observedCause, onPath } from '../proxies/cause.ts';
 import { type Recorded, withoutPort } from '../proxies/recorded.ts';
+import { controllerConfigMap, explainDenial } from './denial.ts';
 import { annotationsField, dropsPath, likelyRule, optionsOf, pathsFor } from './rules.ts';
 
 const annotation = (name: string) => `nginx.ingress.kubernetes.io/${name}`;
@@ -126,7 +128,7 @@ function forwardedCause(request: Recorded, ingress: Ingress) {
 /** Explains a failure in nginx itself. */
 async function controllerCause(reader: ClusterReader, request: Recorded, ingress: Ingress, error: string) {
   const { status, upstream, host, path } = request;
-  const options = optionsOf(ingress);
+  const options = optionsOf(withDefaults(ingress, (await controllerConfigMap(reader))?.data ?? {}));
   const ingressCause = (text: string, advice: string, setting?: string): Cause =>
     annotationCause(ingress, text, advice, setting);
 
@@ -137,6 +139,24 @@ async function controllerCause(reader: ClusterReader, request: Recorded, ingress
       `The body exceeds the controller's limit of ${options['proxy-body-size'] ?? '1m'}.`,
       'Raise the annotation proxy-body-size.',
       megabytes > 0 ? `proxy-body-size=${megabytes + 1}m` : undefined,
+    );
+  }
+  const denial = status === 503 ? await explainDenial(reader, ingress) : undefined;
+  if (denial)
+    return { ...observedCause(denial.text, denial.advice), evidence: [denial.evidence], about: keyOf(ingress) };
+  const authUrl = options['auth-url'];
+  if (authUrl && status === 500) {
+    return ingressCause(
+      `The authentication service ${code(authUrl)} was unreachable, or its status was not 2xx, 401 or 403.`,
+      "Check that service. nginx uses no search domains, so give a Service's full name: NAME.NAMESPACE.svc.cluster.local.",
+    );
+  }
+  // nginx logs an error when one of its own checks refuses a request.
+  const isRefusedByService = error === '' && (status === 403 || (status === 401 && !options['auth-type']));
+  if (authUrl && isRefusedByService) {
+    return ingressCause(
+      `The authentication service ${code(authUrl)} refused the request.`,
+      'Send credentials that it accepts.',
     );
   }
   if (status === 401) {

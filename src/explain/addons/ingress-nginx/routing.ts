@@ -1,5 +1,6 @@
 // Checks the annotations and path conflicts of an Ingress whose Services, class and certificate are valid.
 
+import { describeUnenforced, primaryOf, unenforcedOnCanary } from '../../../addons/ingress-nginx/access.ts';
 import type { Ingress, Node, Secret } from '../../../api/generated/types.ts';
 import { isEmulatedNode } from '../../../api/helpers/emulated-node.ts';
 import {
@@ -14,6 +15,7 @@ import { code, type Explanation, formatList, namespaceFlag } from '../../explana
 import { type Finding, observed } from '../../findings.ts';
 import { field } from '../../observation.ts';
 import { stuck } from '../common.ts';
+import { explainDenial } from './denial.ts';
 import { annotationsField } from './rules.ts';
 
 const rulesField = (ingress: Ingress) => field(ingress, 'spec.rules', ingress.spec?.rules);
@@ -40,12 +42,6 @@ export function badExpression(ingress: Ingress): Explanation | undefined {
   return undefined;
 }
 
-/** "host path" of each rule. An Ingress without rules counts as the path "/" without a host. */
-function routesOf({ spec }: Ingress): string[] {
-  if (!spec?.rules?.length) return [' /'];
-  return spec.rules.flatMap(({ host = '', http }) => (http?.paths ?? []).map(({ path = '/' }) => `${host} ${path}`));
-}
-
 /** Without `key`, the Secret is an auth-map, whose keys are the user names. */
 function passwordCommand(secret: string, exists: boolean, key: string | undefined): string {
   const exampleUser = 'ann';
@@ -56,10 +52,16 @@ function passwordCommand(secret: string, exists: boolean, key: string | undefine
     : `kubectl create secret generic ${secret} --from-literal='${field}=${value}'`;
 }
 
-async function explainCanary(reader: ClusterReader, ingress: Ingress): Promise<Explanation> {
-  const routes = routesOf(ingress);
-  const ingresses = await reader.list<Ingress>('Ingress');
-  const main = ingresses.find((other) => !isCanary(other) && routesOf(other).some((route) => routes.includes(route)));
+async function explainCanary(reader: ClusterReader, ingress: Ingress, isOurs: boolean): Promise<Explanation> {
+  const main = primaryOf(ingress, await reader.list<Ingress>('Ingress'));
+  const unenforced = isOurs && main && unenforcedOnCanary(ingress, main);
+  if (unenforced) {
+    return stuck(
+      `The canary receives no traffic: ${describeUnenforced(unenforced)}.`,
+      [annotationsField(ingress), annotationsField(main)],
+      'Give the primary Ingress the same annotation, or remove it from the canary.',
+    );
+  }
   if (main) {
     return {
       state: 'ok',
@@ -97,21 +99,16 @@ async function missingCredentials(reader: ClusterReader, ingress: Ingress): Prom
 }
 
 export async function explainRouting(reader: ClusterReader, ingress: Ingress): Promise<Explanation | undefined> {
-  const { ignored, deniedBy } = readIngressAnnotations(ingress.metadata.annotations);
+  const { ignored } = readIngressAnnotations(ingress.metadata.annotations);
   // A real cluster's controller supports more annotations than ours.
   const hasDockerNodes = reader.processes.some(({ runtime }) => runtime === 'docker');
   const isOurs = hasDockerNodes || (await reader.list<Node>('Node')).some(isEmulatedNode);
-  if (isCanary(ingress)) return explainCanary(reader, ingress);
+  if (isCanary(ingress)) return explainCanary(reader, ingress, isOurs);
 
   const taken = isOurs ? await takenByOlder(reader, ingress) : undefined;
   if (taken) return taken;
-  if (isOurs && deniedBy) {
-    return stuck(
-      `Every request gets status 503: its annotation \`${deniedBy}\` restricts access, and the controller does not support its value.`,
-      annotationsField(ingress),
-      'Correct or remove that annotation.',
-    );
-  }
+  const denial = isOurs ? await explainDenial(reader, ingress) : undefined;
+  if (denial) return stuck(denial.text, denial.evidence, denial.advice);
   const authProblem = await missingCredentials(reader, ingress);
   if (authProblem) return authProblem;
 
