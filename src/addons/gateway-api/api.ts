@@ -140,6 +140,11 @@ export interface ReferenceGrant extends KubernetesObject {
   };
 }
 
+/** Read only to fail closed. */
+export interface BackendTLSPolicy extends KubernetesObject {
+  spec: { targetRefs: (Reference & { sectionName?: string })[] };
+}
+
 const v1 = { group, version: 'v1', namespaced: true };
 
 export const gatewayClasses: Resource<GatewayClass> = {
@@ -158,6 +163,12 @@ export const referenceGrants: Resource<ReferenceGrant> = {
   kind: 'ReferenceGrant',
 };
 
+export const backendTlsPolicies: Resource<BackendTLSPolicy> = {
+  ...v1,
+  resource: 'backendtlspolicies',
+  kind: 'BackendTLSPolicy',
+};
+
 /** The other kinds of the standard channel, which are stored but not acted on. */
 export const unsupportedKinds = {
   grpcRoutes: { ...v1, resource: 'grpcroutes', kind: 'GRPCRoute' },
@@ -165,5 +176,5 @@ export const unsupportedKinds = {
   tcpRoutes: { ...v1, resource: 'tcproutes', kind: 'TCPRoute' },
   udpRoutes: { ...v1, resource: 'udproutes', kind: 'UDPRoute' },
   listenerSets: { ...v1, resource: 'listenersets', kind: 'ListenerSet' },
-  backendTlsPolicies: { ...v1, resource: 'backendtlspolicies', kind: 'BackendTLSPolicy' },
+  backendTlsPolicies,
 };

@@ -5,7 +5,7 @@ import { configPort } from '../routing/proxy-container.ts';
 import { componentManifests, manifest, namespaceManifest, readVerbs, rule, writeVerbs } from '../shared/manifests.ts';
 import { type Unsupported, unsupportedManifests } from '../shared/unsupported.ts';
 import { webhookManifest, webhookServicePort } from '../shared/webhook.ts';
-import { gatewayClasses, gateways, group, httpRoutes, unsupportedKinds } from './api.ts';
+import { backendTlsPolicies, gatewayClasses, gateways, group, httpRoutes, unsupportedKinds } from './api.ts';
 import { crdManifests } from './crds/index.ts';
 import {
   className,
@@ -20,7 +20,10 @@ import {
 const unsupported: Unsupported[] = [
   ...Object.values(unsupportedKinds).map((of) => ({
     of,
-    missing: 'only GatewayClass, Gateway, HTTPRoute and ReferenceGrant are implemented',
+    missing:
+      of === backendTlsPolicies
+        ? 'the proxy cannot use TLS to backends, so requests to its targets get status 500'
+        : 'only GatewayClass, Gateway, HTTPRoute and ReferenceGrant are implemented',
   })),
   {
     of: gateways,
@@ -36,7 +39,7 @@ const unsupported: Unsupported[] = [
 ];
 
 const rules = [
-  rule(group, ['gatewayclasses', 'gateways', 'httproutes', 'referencegrants'], readVerbs),
+  rule(group, ['gatewayclasses', 'gateways', 'httproutes', 'referencegrants', 'backendtlspolicies'], readVerbs),
   rule(group, ['gatewayclasses', 'gatewayclasses/status', 'gateways/status', 'httproutes/status'], ['update']),
   rule('', ['namespaces', 'secrets'], readVerbs),
   rule('discovery.k8s.io', ['endpointslices'], readVerbs),

@@ -1,10 +1,22 @@
 // The informers that the controllers share, as a Snapshot for the pure functions in model/.
 
-import { endpointSlices, type InformerFactory, namespaces, secrets, services } from '../../../client/index.ts';
-import { gatewayClasses, gateways, httpRoutes, referenceGrants } from '../api.ts';
+import {
+  endpointSlices,
+  type InformerFactory,
+  namespaces,
+  type SharedInformer,
+  secrets,
+  services,
+} from '../../../client/index.ts';
+import { type BackendTLSPolicy, gatewayClasses, gateways, httpRoutes, referenceGrants } from '../api.ts';
 import type { Snapshot } from '../model/snapshot.ts';
 
-export function watchSnapshot(informers: InformerFactory, controllerName: string): () => Snapshot {
+/** `policies` is absent if the installed CRDs are too old to have BackendTLSPolicy. */
+export function watchSnapshot(
+  informers: InformerFactory,
+  controllerName: string,
+  policies: SharedInformer<BackendTLSPolicy> | undefined,
+): () => Snapshot {
   const classLister = informers.of(gatewayClasses).lister;
   const gatewayLister = informers.of(gateways).lister;
   const routeLister = informers.of(httpRoutes).lister;
@@ -19,6 +31,7 @@ export function watchSnapshot(informers: InformerFactory, controllerName: string
     gateways: gatewayLister.list(),
     httpRoutes: routeLister.list(),
     referenceGrants: grantLister.list(),
+    backendTlsPolicies: policies?.lister.list() ?? [],
     namespaces: namespaceLister.list(),
     services: serviceLister.list(),
     endpointSlices: sliceLister.list(),

@@ -1,6 +1,6 @@
 // Maps a changed object to the HTTPRoutes and Gateways that depend on it.
 
-import { type KubernetesObject, keyOf } from '../../../client/index.ts';
+import { type InformerFactory, type KubernetesObject, keyOf, type Resource } from '../../../client/index.ts';
 import type { Gateway, HTTPRoute, ReferenceGrant } from '../api.ts';
 import { isGatewayRef, isServiceRef } from '../model/attachment.ts';
 import { targetKey } from '../model/references.ts';
@@ -27,3 +27,7 @@ export const isIn = (namespace: KubernetesObject) => (object: KubernetesObject) 
 
 export const serviceKeyOf = ({ metadata }: KubernetesObject): string =>
   `${metadata.namespace}/${metadata.labels?.['kubernetes.io/service-name']}`;
+
+/** For rare changes, which are not worth mapping exactly. */
+export const allKeys = (informers: InformerFactory, resource: Resource) => (): string[] =>
+  informers.of(resource).lister.list().map(keyOf);

@@ -29,11 +29,11 @@ export function addRouteController(
   { env, client, informers, controller }: AddonContext,
   takeSnapshot: () => Snapshot,
   decide = gatewayDecisions,
-): void {
+) {
   const informer = informers.of(httpRoutes);
   const routesThat = (test: (route: HTTPRoute) => boolean) => informer.lister.list().filter(test).map(keyOf);
 
-  controller('httproute-controller', async (key, context) => {
+  return controller('httproute-controller', async (key, context) => {
     const route = informer.lister.getByKey(key);
     if (!route) return;
     const snapshot = takeSnapshot();

@@ -6,6 +6,7 @@ import type { KubernetesObject } from '../../../client/index.ts';
 import { textOfBase64 } from '../../../lib/encoding/base64.ts';
 import {
   type BackendReference,
+  type BackendTLSPolicy,
   type Gateway,
   group,
   type HTTPRoute,
@@ -56,8 +57,15 @@ export interface ResolvedBackend {
   port: ServicePort;
 }
 
+const requiresTls = ({ metadata, spec }: BackendTLSPolicy, { service, port }: ResolvedBackend) =>
+  metadata.namespace === service.metadata.namespace &&
+  spec.targetRefs.some(
+    ({ kind, name, sectionName = port.name }) =>
+      kind === 'Service' && name === service.metadata.name && sectionName === port.name,
+  );
+
 export function resolveBackend(
-  snapshot: Pick<Snapshot, 'services' | 'referenceGrants' | 'allowAllBackends'>,
+  snapshot: Pick<Snapshot, 'services' | 'referenceGrants' | 'backendTlsPolicies' | 'allowAllBackends'>,
   route: HTTPRoute,
   reference: BackendReference,
 ): ResolvedBackend | Problem {
@@ -84,6 +92,13 @@ export function resolveBackend(
     return {
       reason: 'UnsupportedProtocol',
       message: `${subject} has appProtocol ${port.appProtocol}, but only plain HTTP/1.1 is supported`,
+    };
+  }
+  const policy = snapshot.backendTlsPolicies.find((each) => requiresTls(each, { service, port }));
+  if (policy) {
+    return {
+      reason: 'UnsupportedProtocol',
+      message: `BackendTLSPolicy ${policy.metadata.name} requires TLS to ${subject}, but only plain HTTP/1.1 is supported`,
     };
   }
   return { service, port };

@@ -24,7 +24,7 @@ import {
   type ValueMatch,
 } from '../api.ts';
 import { type ResolvedBackend, resolveBackend } from './references.ts';
-import { backendRefsOf, ruleError } from './rules.ts';
+import { backendRefsOf, isUnknownFilter, ruleError } from './rules.ts';
 import { isProblem, type Snapshot } from './snapshot.ts';
 
 const matchTypes = { Exact: 'exact', PathPrefix: 'segmentPrefix', RegularExpression: 'regex' } as const;
@@ -69,14 +69,13 @@ function translateAction(
     return isProblem(backend) ? undefined : nameOf(backend);
   };
   const { requestRedirect: redirect, urlRewrite: rewrite, ...filters } = merge(rule.filters);
-  // An unknown filter may be an access check, so its requests fail rather than skip it.
-  if (filters.extensionRef) return { directResponse: { status: 500 } };
+  if (rule.filters?.some(isUnknownFilter)) return { directResponse: { status: 500 } };
   const backends = (rule.backendRefs ?? [])
     .filter(({ weight }) => weight > 0)
     .map((reference): Backend => {
       const own = merge(reference.filters);
       return {
-        cluster: own.extensionRef ? undefined : clusterOf(reference),
+        cluster: reference.filters?.some(isUnknownFilter) ? undefined : clusterOf(reference),
         weight: reference.weight,
         requestHeaders: own.requestHeaderModifier,
         responseHeaders: own.responseHeaderModifier,

@@ -5,7 +5,7 @@ import type { BackendReference, HTTPRoute, HTTPRouteFilter, HTTPRouteRule } from
 import { groupKind, resolveBackend } from './references.ts';
 import { isProblem, type Problem, type Snapshot } from './snapshot.ts';
 
-const backendFilterTypes = ['RequestHeaderModifier', 'ResponseHeaderModifier', 'ExtensionRef'];
+const backendFilterTypes = ['RequestHeaderModifier', 'ResponseHeaderModifier'];
 const ruleFilterTypes = [...backendFilterTypes, 'RequestRedirect', 'URLRewrite', 'RequestMirror', 'CORS'];
 
 const controlCharacterExceptTab = /(?!\t)\p{Cc}/u;
@@ -15,6 +15,12 @@ const encodedPath = /^\/[!-~]*$/;
 const backendFiltersOf = ({ backendRefs = [] }: HTTPRouteRule) => backendRefs.flatMap(({ filters }) => filters ?? []);
 const filtersOf = (rule: HTTPRouteRule) => [...(rule.filters ?? []), ...backendFiltersOf(rule)];
 
+/**
+ * Such as an ExtensionRef, or the experimental ExternalAuth. It may be an access check, so its requests fail. Dropping
+ * its rule would hand them to a broader one.
+ */
+export const isUnknownFilter = ({ type }: HTTPRouteFilter): boolean => !ruleFilterTypes.includes(type);
+
 /** Every backend of a route, including the targets of mirrors. */
 export const backendRefsOf = (route: HTTPRoute): BackendReference[] =>
   route.spec.rules.flatMap((rule) => [
@@ -23,7 +29,6 @@ export const backendRefsOf = (route: HTTPRoute): BackendReference[] =>
   ]);
 
 function filterError(filter: HTTPRouteFilter): string | undefined {
-  if (!ruleFilterTypes.includes(filter.type)) return `the filter ${filter.type} is not supported`;
   const { set = [], add = [] } = filter.requestHeaderModifier ?? filter.responseHeaderModifier ?? {};
   const header = [...set, ...add].find(({ value }) => controlCharacterExceptTab.test(value));
   if (header) return `the value of header ${header.name} contains a control character`;
@@ -35,7 +40,9 @@ function filterError(filter: HTTPRouteFilter): string | undefined {
 
 /** Why a rule must be dropped, if it must. */
 export function ruleError(rule: HTTPRouteRule): string | undefined {
-  const misplaced = backendFiltersOf(rule).find(({ type }) => !backendFilterTypes.includes(type));
+  const misplaced = backendFiltersOf(rule).find(
+    (filter) => !isUnknownFilter(filter) && !backendFilterTypes.includes(filter.type),
+  );
   if (misplaced) return `the filter ${misplaced.type} is not supported on a backendRef`;
   const expressions = rule.matches
     .flatMap(({ path, headers = [], queryParams = [] }) => [path, ...headers, ...queryParams])
@@ -55,9 +62,11 @@ export function droppedRules(route: HTTPRoute): Problem | undefined {
 
 /** The first of the route's references that cannot be resolved. */
 export function unresolvedReference(snapshot: Snapshot, route: HTTPRoute): Problem | undefined {
-  const extension = route.spec.rules.flatMap(filtersOf).find(({ extensionRef }) => extensionRef)?.extensionRef;
-  if (extension)
-    return { reason: 'InvalidKind', message: `The extension filter ${groupKind(extension)} is not supported` };
+  const unknown = route.spec.rules.flatMap(filtersOf).find(isUnknownFilter);
+  if (unknown) {
+    const name = unknown.extensionRef ? groupKind(unknown.extensionRef) : unknown.type;
+    return { reason: 'InvalidKind', message: `The extension filter ${name} is not supported` };
+  }
   return backendRefsOf(route)
     .map((reference) => resolveBackend(snapshot, route, reference))
     .find(isProblem);

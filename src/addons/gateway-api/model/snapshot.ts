@@ -1,7 +1,7 @@
 // The input of the pure functions in this folder, which any controller that implements Gateway API can use.
 
 import type { EndpointSlice, Namespace, Secret, Service } from '../../../api/generated/types.ts';
-import type { Gateway, GatewayClass, HTTPRoute, Listener, ReferenceGrant } from '../api.ts';
+import type { BackendTLSPolicy, Gateway, GatewayClass, HTTPRoute, Listener, ReferenceGrant } from '../api.ts';
 
 export interface KeyPair {
   cert: string;
@@ -15,6 +15,7 @@ export interface Snapshot {
   gateways: readonly Gateway[];
   httpRoutes: readonly HTTPRoute[];
   referenceGrants: readonly ReferenceGrant[];
+  backendTlsPolicies: readonly BackendTLSPolicy[];
   namespaces: readonly Namespace[];
   services: readonly Service[];
   endpointSlices: readonly EndpointSlice[];

@@ -76,6 +76,7 @@ export type IstioGateway = IstioObject<{
   servers?: {
     name?: string;
     port: Port;
+    bind?: string;
     /** "host" or "namespace/host". */
     hosts: string[];
     tls?: {

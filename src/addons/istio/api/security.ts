@@ -60,5 +60,11 @@ export interface AuthorizationRule {
 
 /** A WasmPlugin or TrafficExtension, which is read only to fail closed. */
 export type ProxyExtension = IstioObject<
-  PolicyTarget & { phase?: string; match?: { mode?: string; ports?: { number: number }[] }[] }
+  PolicyTarget & {
+    phase?: string;
+    failStrategy?: string;
+    wasm?: { failStrategy?: string };
+    lua?: object;
+    match?: { mode?: string; ports?: { number: number }[] }[];
+  }
 >;

@@ -15,7 +15,7 @@ const rules = [
   rule('', ['secrets'], [...readVerbs, 'create', 'update']),
   rule('', ['configmaps'], writeVerbs),
   rule('apiextensions.k8s.io', ['customresourcedefinitions'], readVerbs),
-  rule(gatewayGroup, ['gatewayclasses', 'gateways', 'httproutes', 'referencegrants'], readVerbs),
+  rule(gatewayGroup, ['gatewayclasses', 'gateways', 'httproutes', 'referencegrants', 'backendtlspolicies'], readVerbs),
   rule(gatewayGroup, ['gatewayclasses'], ['create']),
   rule(gatewayGroup, ['gatewayclasses/status', 'gateways/status', 'httproutes/status'], ['update']),
   rule('', ['services', 'serviceaccounts'], writeVerbs),

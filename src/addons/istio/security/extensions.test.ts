@@ -62,6 +62,10 @@ test.each([
     extension('auth', { phase: 'AUTHZ', match: [{ mode: 'SERVER', ports: [{ number: 80 }] }] }),
     'in:80 gateway:80',
   ],
+  ['a WasmPlugin without a phase', plugin('firewall', {}), everywhere],
+  ['a Wasm filter', patch({ name: 'envoy.filters.http.wasm' }), everywhere],
+  ['Lua that rejects requests', patch({ name: 'envoy.lua', inlineCode: 'handle:respond(denied, "")' }), everywhere],
+  ['such Lua in a TrafficExtension', extension('key', { lua: { inlineCode: 'handle:respond(no, "")' } }), everywhere],
   ['TLS on a Sidecar port', tls, 'in:443'],
 ])('fails closed and warns for %s', (_, object, where) => {
   expect(denied(object)).toBe(where);
@@ -72,6 +76,8 @@ test.each([
 
 test.each([
   ['another phase', plugin('stats', { phase: 'STATS' })],
+  ['a module that fails open', extension('tag', { wasm: { failStrategy: 'FAIL_OPEN' } })],
+  ['Lua that rejects nothing', extension('tag', { lua: { inlineCode: 'handle:headers():add("a", "b")' } })],
   ['another namespace', plugin('team/auth', { phase: 'AUTHN' })],
   ['another workload', plugin('auth', { phase: 'AUTHN', selector: { matchLabels: { app: 'db' } } })],
   ['the removal of a filter', patch(rbac, {}, 'NETWORK_FILTER', 'REMOVE')],

@@ -51,7 +51,7 @@ test.each([
     'servers: [{hosts: ["*"], port: {name: a, number: 443, protocol: HTTPS}, tls: {mode: SIMPLE, credentialNames: [a, b]}}]',
     'only the first certificate',
   ],
-  ['WasmPlugin', 'url: oci://plugin', 'WasmPlugin is stored and not acted on'],
+  ['WasmPlugin', 'url: oci://plugin, failStrategy: FAIL_OPEN', 'WasmPlugin is stored and not acted on'],
   [
     'DestinationRule',
     'host: web, subsets: [{name: a, trafficPolicy: {tunnel: {}}}]',

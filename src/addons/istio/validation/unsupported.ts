@@ -47,7 +47,8 @@ const unsupportedFields: Partial<Record<Kind, Row[]>> = {
     ['trafficPolicy.tunnel trafficPolicy.proxyProtocol trafficPolicy.retryBudget', 'the proxy has no such setting'],
   ],
   Gateway: [
-    ['servers.bind servers.defaultEndpoint', 'gateways listen on all addresses'],
+    ['servers.bind', 'gateways listen on all addresses, so a server for a single one is not served'],
+    ['servers.defaultEndpoint', 'the proxy has no such setting'],
     ['tls.mode=OPTIONAL_MUTUAL', 'a client certificate is required, as with MUTUAL'],
     ['tls.mode=AUTO_PASSTHROUGH', 'it needs a VirtualService, as with PASSTHROUGH'],
     [

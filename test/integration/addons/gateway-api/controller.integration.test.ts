@@ -145,6 +145,18 @@ describe('controller', () => {
     await expectTraffic(c, edge, { '/admin': 500, '/': 404 });
   });
 
+  it('sends no plain HTTP to a Service that has a BackendTLSPolicy', async () => {
+    await c.apply(route('app', [to('red')]));
+    await expectTraffic(c, edge, { '/': 'red' });
+    const targetRefs = [{ group: '', kind: 'Service', name: 'red' }];
+    const validation = { hostname: 'red.test', wellKnownCACertificates: 'System' };
+    await c.apply(object('BackendTLSPolicy', 'red', { targetRefs, validation }));
+    await expectRoute(c, 'app', { ResolvedRefs: 'False UnsupportedProtocol' });
+    await expectTraffic(c, edge, { '/': 500 });
+    await c.ok('kubectl delete backendtlspolicy red');
+    await expectTraffic(c, edge, { '/': 'red' });
+  });
+
   it('follows changes of address and class, with two replicas', async () => {
     await scaleController(2);
     for (const value of ['172.18.255.40', '172.18.255.41']) {

@@ -91,6 +91,8 @@ describe('the webhook', () => {
     ['domain', { 'example.com': 'yes' }, 1, 'must be empty, or YAML with a selector'],
     ['autoscaler', { 'stable-window': 'soon' }, 1, 'stable-window'],
     ['network', { 'external-domain-tls': 'Enabled' }, 0, 'has no effect'],
+    ['network', { 'system-internal-tls': 'Enabled' }, 1, 'would protect nothing'],
+    ['features', { 'secure-pod-defaults': 'disabled' }, 0, 'has no effect'],
   ])('checks config-%s: %o', async (name, data, code, message) => {
     expect(await configure(name, data)).toMatchObject({ code, stderr: expect.stringContaining(message) });
   });

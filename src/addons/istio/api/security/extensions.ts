@@ -19,7 +19,8 @@ interface Check {
 }
 
 /** Matches a filter's current or deprecated name, or the type of its configuration. */
-const securityFilter = /\benvoy\.(?:[\w.]{1,40}\.)?(ext_authz|rbac|jwt_authn|oauth2|basic_auth|api_key_auth)\b/;
+const securityFilter =
+  /\benvoy\.(?:[\w.]{1,40}\.)?(ext_authz|rbac|jwt_authn|oauth2|basic_auth|api_key_auth|csrf|ext_proc|wasm)\b/;
 
 /** The fields that name a filter or its type, in JSON. */
 const nameOrTypeField = /"(name|@type|type_url|typeUrl)":"[^"]*"/g;
@@ -30,12 +31,15 @@ function findSecurityFilter(value: unknown): string | undefined {
   return names?.join().match(securityFilter)?.[1];
 }
 
+/** A Lua filter rejects a request by calling `respond` on its handle. */
+const hasRejectingLua = (value: unknown) => /[:.]respond\b/.test(JSON.stringify(value ?? {}));
+
 const envoyFilterChecks = ({ spec }: EnvoyFilter): Check[] =>
   (spec?.configPatches ?? []).flatMap(({ applyTo = '', match, patch }, index) => {
     // Settings for a route or virtual host do not insert a filter.
-    const insertsFilters = /FILTER|LISTENER|EXTENSION_CONFIG/.test(applyTo) && patch?.operation !== 'REMOVE';
-    const filter = insertsFilters && findSecurityFilter(patch?.value);
-    if (!filter) return [];
+    const insertsFilters = /FILTER|LISTENER|EXTENSION_CONFIG/.test(applyTo);
+    const filter = hasRejectingLua(patch?.value) ? 'lua' : insertsFilters && findSecurityFilter(patch?.value);
+    if (!filter || patch?.operation === 'REMOVE') return [];
     const port = match?.listener?.filterChain?.destinationPort || match?.listener?.portNumber;
     return {
       fieldPath: `spec.configPatches[${index}]`,
@@ -52,11 +56,25 @@ const contextsByMode: Record<string, Context[]> = {
   CLIENT: ['SIDECAR_OUTBOUND', 'GATEWAY'],
 };
 
-function extensionChecks({ spec: { phase, match } = {} }: ProxyExtension): Check[] {
-  if (phase !== 'AUTHN' && phase !== 'AUTHZ') return [];
+/** A Wasm module is opaque, so its `failStrategy` decides, as it does in Istio for one that cannot be loaded. */
+function extensionProblem({ spec = {} }: ProxyExtension): Pick<Check, 'fieldPath' | 'error'> | undefined {
+  const { phase, lua } = spec;
+  if (phase === 'AUTHN' || phase === 'AUTHZ')
+    return { fieldPath: 'spec.phase', error: `the proxy cannot run an extension in the phase ${phase}` };
+  if (hasRejectingLua(lua)) return { fieldPath: 'spec.lua', error: 'the proxy cannot run Lua that rejects requests' };
+  if (lua || phase === 'STATS' || (spec.wasm ?? spec).failStrategy === 'FAIL_OPEN') return undefined;
+  return {
+    fieldPath: spec.wasm ? 'spec.wasm.failStrategy' : 'spec.failStrategy',
+    error: 'the proxy cannot run a Wasm module, and the strategy is not FAIL_OPEN',
+  };
+}
+
+function extensionChecks(extension: ProxyExtension): Check[] {
+  const problem = extensionProblem(extension);
+  if (!problem) return [];
+  const match = extension.spec?.match;
   return (match?.length ? match : [{}]).map(({ mode = '', ports = [] }) => ({
-    fieldPath: 'spec.phase',
-    error: `the proxy cannot run an extension in the phase ${phase}`,
+    ...problem,
     contexts: contextsByMode[mode] ?? allContexts,
     ports: ports.map(({ number }) => number),
   }));

@@ -12,8 +12,16 @@ import {
   secrets,
 } from '../../../../client/index.ts';
 import { keyPairError } from '../../../../lib/tls/index.ts';
-import { type Gateway, gatewayClasses, gateways, httpRoutes, referenceGrants } from '../../../gateway-api/api.ts';
+import {
+  backendTlsPolicies,
+  type Gateway,
+  gatewayClasses,
+  gateways,
+  httpRoutes,
+  referenceGrants,
+} from '../../../gateway-api/api.ts';
 import { watchSnapshot } from '../../../gateway-api/controller/cache.ts';
+import { allKeys } from '../../../gateway-api/controller/dependencies.ts';
 import { addGatewayController } from '../../../gateway-api/controller/gateway-controller.ts';
 import { addRouteController } from '../../../gateway-api/controller/route-controller.ts';
 import { isProblem, type Problem, type ProxySnapshot } from '../../../gateway-api/model/snapshot.ts';
@@ -62,9 +70,10 @@ function addClassController({ env, client, informers, controller }: AddonContext
 }
 
 /** `inputs` are the informers that the proxies' configuration depends on, beyond those of Istio's own API. */
-export function addGatewayApiControllers(context: AddonContext, mesh: () => MeshConfig) {
+export function addGatewayApiControllers(context: AddonContext, mesh: () => MeshConfig, hasTlsPolicies: boolean) {
   const { informers, recorder } = context;
-  const takeSnapshot = watchSnapshot(informers, istioClass.controllerName);
+  const policies = hasTlsPolicies ? informers.of(backendTlsPolicies) : undefined;
+  const takeSnapshot = watchSnapshot(informers, istioClass.controllerName, policies);
   const { lister } = informers.of(configMaps);
   const parametersOf = (gateway: Gateway) => readParameters(lister.list(), gateway);
 
@@ -92,7 +101,7 @@ export function addGatewayApiControllers(context: AddonContext, mesh: () => Mesh
       .filter(({ spec }) => spec.infrastructure?.parametersRef || spec.listeners.some(({ tls }) => tls))
       .map(keyOf);
   addClassController(context);
-  addGatewayController(context, {
+  const gatewayController = addGatewayController(context, {
     managedBy,
     manualService,
     snapshotFor: snapshot,
@@ -111,11 +120,16 @@ export function addGatewayApiControllers(context: AddonContext, mesh: () => Mesh
   })
     .watch(informers.of(configMaps), configurable)
     .watch(informers.of(secrets), configurable);
-  addRouteController(context, takeSnapshot, (objects, route) => [
+  const routeController = addRouteController(context, takeSnapshot, (objects, route) => [
     ...gatewayDecisions(objects, route),
     ...serviceDecisions(objects, route),
   ]);
 
   const inputs: Resource[] = [gatewayClasses, gateways, httpRoutes, referenceGrants, namespaces, configMaps];
+  if (policies) {
+    gatewayController.watch(policies, allKeys(informers, gateways));
+    routeController.watch(policies, allKeys(informers, httpRoutes));
+    inputs.push(backendTlsPolicies);
+  }
   return { snapshot, inputs: inputs.map((resource) => informers.of(resource)) };
 }

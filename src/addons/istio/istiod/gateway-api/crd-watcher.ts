@@ -11,7 +11,7 @@ import {
   type SharedInformer,
 } from '../../../../client/index.ts';
 import { messageOf } from '../../../../lib/errors.ts';
-import { gatewayClasses, gateways, httpRoutes, referenceGrants } from '../../../gateway-api/api.ts';
+import { backendTlsPolicies, gatewayClasses, gateways, httpRoutes, referenceGrants } from '../../../gateway-api/api.ts';
 import type { ProxySnapshot } from '../../../gateway-api/model/snapshot.ts';
 import type { AddonContext } from '../../../shared/run-controllers.ts';
 import type { MeshConfig } from '../../api/index.ts';
@@ -39,22 +39,24 @@ export function watchGatewayApi(
   mesh: () => MeshConfig,
   onChange: (object: KubernetesObject) => void,
 ): () => ProxySnapshot | undefined {
-  const required = [gatewayClasses, gateways, httpRoutes, referenceGrants].map((resource: Resource) => ({
+  const watchCrd = (resource: Resource) => ({
     version: resource.version,
     informer: context.informers.of(customResourceDefinitions, {
       fieldSelector: `metadata.name=${groupResource(resource)}`,
     }),
-  }));
-  const isInstalled = () =>
-    required.every(({ version, informer }) =>
-      informer.lister
-        .list()
-        .some(
-          ({ spec, status }) =>
-            findCondition(status?.conditions, 'Established')?.status === 'True' &&
-            spec.versions.some(({ name, served }) => served && name === version),
-        ),
-    );
+  });
+  const required = [gatewayClasses, gateways, httpRoutes, referenceGrants].map(watchCrd);
+  // Older releases of the CRDs lack it.
+  const tlsPolicies = watchCrd(backendTlsPolicies);
+  const isServed = ({ version, informer }: ReturnType<typeof watchCrd>) =>
+    informer.lister
+      .list()
+      .some(
+        ({ spec, status }) =>
+          findCondition(status?.conditions, 'Established')?.status === 'True' &&
+          spec.versions.some(({ name, served }) => served && name === version),
+      );
+  let hasTlsPolicies = false;
   let running: AbortController | undefined;
   let started: Promise<void> | undefined;
   let takeSnapshot: (() => ProxySnapshot) | undefined;
@@ -71,7 +73,7 @@ export function watchGatewayApi(
         },
         { until: AbortSignal.any([signal]) },
       );
-    const { snapshot, inputs } = addGatewayApiControllers({ ...context, informers, controller }, mesh);
+    const { snapshot, inputs } = addGatewayApiControllers({ ...context, informers, controller }, mesh, hasTlsPolicies);
     informers.start(signal);
     if (!(await informers.waitForCacheSync(signal))) return;
     takeSnapshot = snapshot;
@@ -85,22 +87,25 @@ export function watchGatewayApi(
   }
 
   function sync(crd: KubernetesObject): void {
-    const isRunning = running !== undefined;
-    if (isInstalled() === isRunning) return;
-    if (running) {
-      context.log('info', 'The Gateway API CRDs were removed: stopping their controllers');
+    const isInstalled = required.every(isServed);
+    if (running && (!isInstalled || hasTlsPolicies !== isServed(tlsPolicies))) {
+      context.log(
+        'info',
+        `The Gateway API CRDs ${isInstalled ? 'changed' : 'were removed'}: stopping their controllers`,
+      );
       running.abort();
       running = undefined;
       takeSnapshot = undefined;
       onChange(crd);
-    } else {
-      running = new AbortController();
-      started = start(AbortSignal.any([context.host.signal, running.signal]), crd);
     }
+    if (running || !isInstalled) return;
+    hasTlsPolicies = isServed(tlsPolicies);
+    running = new AbortController();
+    started = start(AbortSignal.any([context.host.signal, running.signal]), crd);
   }
 
   context.beforeReady(async () => {
-    for (const { informer } of required) informer.addHandler({ onAnyEvent: sync });
+    for (const { informer } of [...required, tlsPolicies]) informer.addHandler({ onAnyEvent: sync });
     // A restarted istiod must not push configurations that lack the existing routes.
     await started;
   });

@@ -23,3 +23,15 @@ test.each([{ minProtocolVersion: 'TLSV1_3' }, { cipherSuites: ['AES128-SHA'] }])
     expect(problems).toEqual([expect.stringContaining('revocation list')]);
   },
 );
+
+test('a server that is bound to one address is not served on all', () => {
+  const servers = ['127.0.0.1', '0.0.0.0'].map((bind, i) => ({
+    bind,
+    hosts: ['*'],
+    port: { name: `http-${i}`, number: 8080 + i, protocol: 'HTTP' },
+  }));
+  const objects = [pod('edge', gatewayPodSpec('edge')), builder('Gateway')('edge', { servers })];
+  const { chains, problems } = translate(objects, 'default/edge');
+  expect([chains('0.0.0.0_8080'), chains('0.0.0.0_8081')?.length]).toEqual([undefined, 1]);
+  expect(problems).toEqual([expect.stringContaining('cannot listen only on 127.0.0.1')]);
+});

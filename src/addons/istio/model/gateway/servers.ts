@@ -50,6 +50,10 @@ function conflict(server: Server, other: Server): string | undefined {
   return mergeable ? undefined : `${subject} already uses this port for ${other.spec.port.protocol}`;
 }
 
+/** Listening on all addresses instead would expose a server that is meant for the pod alone. */
+const bindProblem = ({ spec: { bind } }: Server) =>
+  bind && bind !== '0.0.0.0' && bind !== '::' ? `the proxy cannot listen only on ${bind}` : undefined;
+
 /**
  * By the port that the proxy listens on. A selector applies across namespaces, and the older server wins a conflict.
  */
@@ -71,7 +75,7 @@ export function serversByPort(scope: ProxyScope, usedPorts: readonly number[]): 
       const isUnavailable = port < 1 || port > maxPort || reservedPorts.includes(port) || usedPorts.includes(port);
       const problem = isUnavailable
         ? `port ${port} is not available in pod ${keyOf(scope.pod)}`
-        : others.map((other) => conflict(server, other)).find(Boolean);
+        : (bindProblem(server) ?? others.map((other) => conflict(server, other)).find(Boolean));
       if (problem) snapshot.report(gateway, `${server.source.fieldPath} is ignored: ${problem}`);
       else byPort.set(port, [...others, server]);
     }
