@@ -39,6 +39,7 @@ import type {
   ResourceV1ResourceClaim,
   Role,
   RoleBinding,
+  RuntimeClass,
   Secret,
   Service,
   ServiceAccount,
@@ -153,6 +154,7 @@ export const storageClasses = resource<StorageClass>('storage.k8s.io/v1', 'Stora
 export const volumeAttachments = resource<VolumeAttachment>('storage.k8s.io/v1', 'VolumeAttachment', clusterScoped);
 export const csiDrivers = resource<CSIDriver>('storage.k8s.io/v1', 'CSIDriver', clusterScoped);
 export const csiNodes = resource<CSINode>('storage.k8s.io/v1', 'CSINode', clusterScoped);
+export const runtimeClasses = resource<RuntimeClass>('node.k8s.io/v1', 'RuntimeClass', clusterScoped);
 export const deviceClasses = resource<DeviceClass>('resource.k8s.io/v1', 'DeviceClass', clusterScoped);
 export const resourceSlices = resource<ResourceSlice>('resource.k8s.io/v1', 'ResourceSlice', clusterScoped);
 export const resourceClaims = resource<ResourceV1ResourceClaim>('resource.k8s.io/v1', 'ResourceClaim');

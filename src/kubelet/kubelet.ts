@@ -27,6 +27,7 @@ import type { Pressure } from './eviction/manager.ts';
 import { admitPod } from './pods/admission.ts';
 import { computePodActions } from './pods/compute-actions.ts';
 import { decideToSync, noteFailure } from './pods/decisions.ts';
+import { checkSandboxIsolation, containerIsolationError } from './pods/isolation.ts';
 import { allContainers, containerFieldPath, hasSameDesiredState, isStaticPod, podKey } from './pods/pod.ts';
 import { PodInputs } from './pods/pod-inputs.ts';
 import { PodRuntime } from './pods/pod-runtime.ts';
@@ -145,10 +146,12 @@ export class Kubelet implements PodSyncer {
       log: options.log,
       event: containerEvent,
     };
+    const isHollow = parts.runtimeName === 'hollow';
     this.podRuntime = new PodRuntime({
       env,
       dns: { servers: options.clusterDns ?? ['10.96.0.10'], domain: options.clusterDomain ?? 'cluster.local' },
       podMtu: parts.podMtu,
+      checkIsolation: async (pod) => (isHollow ? undefined : checkSandboxIsolation(client, pod)),
       prepareDevices: (pod) => prepareDevices(client, os, pod),
       podEvent: (pod, type, reason, message) => parts.recorder.event(pod, type, reason, message),
       starter: {
@@ -160,6 +163,7 @@ export class Kubelet implements PodSyncer {
         os,
         killer,
         nodeInfo: parts.nodeInfo,
+        isolationError: (pod, container) => (isHollow ? undefined : containerIsolationError(pod, container)),
         environment: (pod, container, podIp) => makeEnvironment(this.environmentOf(pod, podIp), pod, container),
         pullSecrets: (pod) =>
           pullSecretsOf(

@@ -16,28 +16,41 @@ export interface UnusedField {
 }
 
 const noMount = 'there is no such volume on the nodes, and the pod waits with FailedMount';
-const unguarded = 'the container runs without it';
+const noStart = (reason: string) => `except on hollow nodes, the pod waits with ${reason}`;
+const noAppArmor = `the nodes have no AppArmor; ${noStart('CreateContainerError')}`;
+const noSeLinux = 'like any node without SELinux, the nodes ignore it';
 
 export const unusedFields: readonly UnusedField[] = [
   { of: 'pods', field: 'spec.volumes[].csi', missing: noMount },
   { of: 'pods', field: 'spec.volumes[].nfs', missing: noMount },
   { of: 'pods', field: 'spec.volumes[].iscsi', missing: noMount },
   { of: 'pods', field: 'spec.volumes[].fc', missing: noMount },
-  { of: 'pods', field: 'spec.hostUsers', values: [false], missing: 'the pod runs in the user namespace of the node' },
+  {
+    of: 'pods',
+    field: 'spec.hostUsers',
+    values: [false],
+    missing: `the nodes have no user namespaces; ${noStart('FailedCreatePodSandBox')}`,
+  },
+  {
+    of: 'pods',
+    field: 'spec.containers[].volumeMounts[].recursiveReadOnly',
+    values: ['Enabled'],
+    missing: `the nodes have no recursive read-only mounts; ${noStart('CreateContainerConfigError')}`,
+  },
   {
     of: 'pods',
     field: 'spec.securityContext.appArmorProfile.type',
     values: ['RuntimeDefault', 'Localhost'],
-    missing: unguarded,
+    missing: noAppArmor,
   },
   {
     of: 'pods',
     field: 'spec.containers[].securityContext.appArmorProfile.type',
     values: ['RuntimeDefault', 'Localhost'],
-    missing: unguarded,
+    missing: noAppArmor,
   },
-  { of: 'pods', field: 'spec.securityContext.seLinuxOptions', missing: unguarded },
-  { of: 'pods', field: 'spec.containers[].securityContext.seLinuxOptions', missing: unguarded },
+  { of: 'pods', field: 'spec.securityContext.seLinuxOptions', missing: noSeLinux },
+  { of: 'pods', field: 'spec.containers[].securityContext.seLinuxOptions', missing: noSeLinux },
   {
     of: 'pods',
     field: 'spec.containers[].securityContext.procMount',
@@ -47,6 +60,7 @@ export const unusedFields: readonly UnusedField[] = [
   {
     of: 'runtimeclasses.node.k8s.io',
     field: 'handler',
-    missing: 'pods of the class run in the one runtime of the node',
+    missing:
+      'the nodes have one runtime; unless the handler is runc, crun or test-handler, or the node is hollow, pods wait with FailedCreatePodSandBox',
   },
 ];

@@ -76,7 +76,10 @@ export const kindSupport: Readonly<Record<string, Readonly<Record<string, KindSu
     events: actedOnBy('the components that write them'),
     'events.events.k8s.io': actedOnBy('the components that write them'),
     'leases.coordination.k8s.io': actedOnBy('node-lifecycle-controller and leader election'),
-    'runtimeclasses.node.k8s.io': actedOnBy('kube-apiserver', 'all handlers use the same runtime'),
+    'runtimeclasses.node.k8s.io': actedOnBy(
+      'kube-apiserver and the kubelet',
+      'there is one runtime, and no sandboxed one such as gVisor',
+    ),
     bindings: actedOnBy('kube-apiserver'),
     componentstatuses: actedOnBy('kube-apiserver'),
   },

@@ -33,6 +33,7 @@ export interface Starter {
   os: NodeOs;
   killer: Killer;
   nodeInfo(): NodeInfo;
+  isolationError(pod: Pod, container: Container): StartError | undefined;
   environment(pod: Pod, container: Container, podIp: string): Promise<{ key: string; value: string }[]>;
   /** The pod's imagePullSecrets, skipping missing ones. */
   pullSecrets(pod: Pod): Promise<Secret[]>;
@@ -90,6 +91,9 @@ export async function startContainer(starter: Starter, context: CallContext, req
     if (error instanceof StartError && !error.repeated) events('Warning', 'Failed', `Error: ${error.reason}`);
     throw error;
   }
+
+  const unsupported = starter.isolationError(pod, container);
+  if (unsupported) throw failed(events, unsupported.reason, unsupported.message);
 
   let config: ReturnType<typeof containerConfig>;
   let image: Image | undefined;

@@ -28,6 +28,8 @@ export interface PodRuntimeOptions {
   dns: ClusterDns;
   /** Undefined with the default network. Rejects if the CNI plugin cannot connect a pod. */
   podMtu(): Promise<number | undefined>;
+  /** Rejects if the runtime lacks isolation that the pod asks for. */
+  checkIsolation(pod: Pod): Promise<void>;
   /** Prepares the devices of the pod's ResourceClaims, or rejects with the reason. */
   prepareDevices(pod: Pod): Promise<void>;
   /** An Event about the whole pod. */
@@ -117,6 +119,7 @@ export class PodRuntime {
         return result;
       }
       try {
+        await this.options.checkIsolation(pod);
         const config = sandboxConfig(pod, actions.attempt, this.options.dns);
         const mtu = config.hostNetwork ? undefined : await this.options.podMtu();
         sandboxId = await service.runPodSandbox(context, mtu ? { ...config, mtu } : config);

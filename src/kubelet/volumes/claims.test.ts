@@ -1,6 +1,6 @@
 // Tests PVC mounts on a hollow node: waiting for attachment, errors and node status.
 
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../api/generated/types.ts';
 import { csiNodes, nodes, persistentVolumeClaims, persistentVolumes, pods } from '../../client/resources.ts';
 import { boundPod, type NodeWorld } from '../testing/node-world.ts';
@@ -104,4 +104,24 @@ test('reports why a volume cannot be mounted', async () => {
   );
   expect(await eventsOf('shared')).toContain('no volume plugin matched');
   expect(await eventsOf('nothing')).toContain('persistentvolumeclaims "nothing" not found');
+});
+
+test.each([
+  ['csi', { csi: { ...disk('csi').csi, readOnly: true } }],
+  ['options', { ...disk('options'), mountOptions: ['ro'] }],
+])('a PersistentVolume that is read-only by its %s is mounted so', async (name, source) => {
+  const { world, node } = await sharedWorld();
+  await bind(world, name, source);
+  const status = { volumesAttached: [{ name: `kubernetes.io/csi/disk.csi.drydock.dev^${name}`, devicePath: '' }] };
+  const options = { subresource: 'status' };
+  await world.call(world.client.patch(nodes, { name: 'node-1' }, 'application/merge-patch+json', { status }, options));
+  const createContainer = vi.spyOn(node.hollow.runtime, 'createContainer');
+  const volumes = [{ name: 'v', persistentVolumeClaim: { claimName: name } }];
+  await world.create(
+    pods,
+    boundPod(name, { image: 'nginx', volumeMounts: [{ name: 'v', mountPath: '/v' }] }, { volumes }),
+  );
+  await world.until(name, ({ status }) => status?.phase === 'Running');
+  expect(createContainer.mock.lastCall?.[1].mounts[0]).toMatchObject({ containerPath: '/v', readonly: true });
+  createContainer.mockRestore();
 });

@@ -72,8 +72,11 @@ export class VolumeError extends Error {}
 const timeToLive = 30_000;
 const locationRetryMs = 500;
 
-const isReadOnlyShare = ({ spec: { csi } }: PersistentVolume, { spec: { accessModes = [] } }: PersistentVolumeClaim) =>
-  csi?.driver === fileDriver && (csi.readOnly === true || accessModes.every((mode) => mode === 'ReadOnlyMany'));
+function isReadOnly({ spec: { csi, mountOptions } }: PersistentVolume, claim: PersistentVolumeClaim): boolean {
+  if (csi?.readOnly || mountOptions?.includes('ro')) return true;
+  const { accessModes = [] } = claim.spec;
+  return csi?.driver === fileDriver && accessModes.every((mode) => mode === 'ReadOnlyMany');
+}
 
 export class ClaimVolumes {
   private readonly parts: ClaimVolumeParts;
@@ -102,7 +105,7 @@ export class ClaimVolumes {
     const known = this.mounted.get(uid)?.get(volume.name);
     if (known && now - known.at < timeToLive) return known.claim;
     const { claim, source } = await this.fetchBoundClaim(pod, volume);
-    const readonly = volume.persistentVolumeClaim?.readOnly || isReadOnlyShare(source, claim);
+    const readonly = volume.persistentVolumeClaim?.readOnly || isReadOnly(source, claim);
     const location = known?.claim ?? (await this.setUp(pod, source, claim));
     if (awaitsNodeExpansion(claim)) await this.expand(pod, source, claim);
     const mounted = { ...location, readonly };
@@ -217,7 +220,7 @@ export class ClaimVolumes {
       const { mountOptions = [] } = source.spec;
       const staged = await os.stageDisk({ name: disk.name, bytes, block, shared, mountOptions });
       const { fsGroup, fsGroupChangePolicy } = pod.spec.securityContext ?? {};
-      if (fsGroup !== undefined && !block && !isReadOnlyShare(source, claim))
+      if (fsGroup !== undefined && !block && !isReadOnly(source, claim))
         await os.setVolumeGroup(staged.path, fsGroup, fsGroupChangePolicy === 'OnRootMismatch');
       return staged;
     });
