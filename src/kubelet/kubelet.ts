@@ -146,12 +146,11 @@ export class Kubelet implements PodSyncer {
       log: options.log,
       event: containerEvent,
     };
-    const isHollow = parts.runtimeName === 'hollow';
     this.podRuntime = new PodRuntime({
       env,
       dns: { servers: options.clusterDns ?? ['10.96.0.10'], domain: options.clusterDomain ?? 'cluster.local' },
       podMtu: parts.podMtu,
-      checkIsolation: async (pod) => (isHollow ? undefined : checkSandboxIsolation(client, pod)),
+      checkIsolation: (pod) => checkSandboxIsolation(parts.runtimeName, client, pod),
       prepareDevices: (pod) => prepareDevices(client, os, pod),
       podEvent: (pod, type, reason, message) => parts.recorder.event(pod, type, reason, message),
       starter: {
@@ -163,7 +162,7 @@ export class Kubelet implements PodSyncer {
         os,
         killer,
         nodeInfo: parts.nodeInfo,
-        isolationError: (pod, container) => (isHollow ? undefined : containerIsolationError(pod, container)),
+        isolationError: (pod, container) => containerIsolationError(parts.runtimeName, pod, container),
         environment: (pod, container, podIp) => makeEnvironment(this.environmentOf(pod, podIp), pod, container),
         pullSecrets: (pod) =>
           pullSecretsOf(

@@ -35,6 +35,7 @@ test.each([
   ['handler', {}, { runtimeClassName: 'runsc' }, /FailedCreatePodSandBox .*no runtime for "runsc" is configured/],
   ['pod-profile', {}, appArmor('RuntimeDefault'), /Failed .*apparmor is not supported/],
   ['own-profile', appArmor('RuntimeDefault'), appArmor('Unconfined'), /Failed .*apparmor is not supported/],
+  ['groups', {}, { securityContext: { supplementalGroupsPolicy: 'Strict' } }, /Failed .*without runAsGroup/],
   ['recursive', mount('Enabled'), { volumes }, /Failed .*volume "data" requested recursive read-only mode/],
 ])('%s: the pod waits', async (name, container, spec, event) => {
   expect(await phaseOn('node-1', name, container, spec)).toBe('Pending');

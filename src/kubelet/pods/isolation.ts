@@ -10,7 +10,8 @@ import { StartError } from '../containers/start-error.ts';
 const handlers = ['runc', 'crun', 'test-handler'];
 
 /** Rejects with the reason why the pod's sandbox cannot be created. */
-export async function checkSandboxIsolation(client: Pick<RestClient, 'get'>, { spec }: Pod): Promise<void> {
+export async function checkSandboxIsolation(runtimeName: string, client: RestClient, { spec }: Pod): Promise<void> {
+  if (runtimeName === 'hollow') return;
   if (spec.hostUsers === false)
     throw new Error("can't set `spec.hostUsers: false`, runtime does not support user namespaces");
   if (!spec.runtimeClassName) return;
@@ -20,10 +21,21 @@ export async function checkSandboxIsolation(client: Pick<RestClient, 'get'>, { s
 }
 
 /** Why the container cannot be created, if it cannot. */
-export function containerIsolationError({ spec }: Pod, container: Container): StartError | undefined {
+export function containerIsolationError(
+  runtimeName: string,
+  { spec }: Pod,
+  container: Container,
+): StartError | undefined {
+  if (runtimeName === 'hollow') return undefined;
   const appArmor = container.securityContext?.appArmorProfile ?? spec.securityContext?.appArmorProfile;
   if (appArmor && appArmor.type !== 'Unconfined')
     return new StartError('CreateContainerError', 'failed to generate apparmor spec opts: apparmor is not supported');
+  // Docker adds the user's groups from the image unless it is given a primary group.
+  const hasGroup = (container.securityContext?.runAsGroup ?? spec.securityContext?.runAsGroup) !== undefined;
+  if (runtimeName === 'docker' && spec.securityContext?.supplementalGroupsPolicy === 'Strict' && !hasGroup) {
+    const message = 'SupplementalGroupsPolicy=Strict is not supported in this node without runAsGroup';
+    return new StartError('CreateContainerConfigError', message);
+  }
   const mount = container.volumeMounts?.find(({ recursiveReadOnly }) => recursiveReadOnly === 'Enabled');
   if (!mount) return undefined;
   return new StartError(
