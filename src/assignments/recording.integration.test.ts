@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import { pods, replicaSets } from '../client/index.ts';
+import { compile } from '../cluster/user-code/sandbox/engine.ts';
 import { describeIntents } from '../trace/intent-text.ts';
 import { type Stage, safety } from './assignment.ts';
 import { ExternalService } from './external.ts';
 import { Interceptor } from './interceptor.ts';
 import { runSeed } from './run.ts';
-import { compile } from './sandbox/engine.ts';
 
 const property = safety('harmless', 'Nothing is called "bad".');
 const spec = { containers: [{ name: 'app', image: 'app' }] };

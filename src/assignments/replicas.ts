@@ -2,14 +2,14 @@
 
 import type { QuickJSWASMModule } from 'quickjs-emscripten-core';
 import { libraryFor, type Registration, startProgram } from '../cluster/user-code/program.ts';
+import { ProgramError } from '../cluster/user-code/sandbox/engine.ts';
+import { Sandbox } from '../cluster/user-code/sandbox/sandbox.ts';
 import type { Env, Running } from '../env/env.ts';
 import { messageOf } from '../lib/errors.ts';
 import type { LibraryExtension } from './assignment.ts';
 import { createFaultPolicy, describeRequest } from './fault-policy.ts';
 import type { Call } from './protocol.ts';
 import { nameReplicas } from './replica-names.ts';
-import { ProgramError } from './sandbox/engine.ts';
-import { Sandbox } from './sandbox/sandbox.ts';
 import { forbid } from './simulation/permissions.ts';
 import { url } from './simulation/server.ts';
 import type { FaultPolicy, Incarnation, Wire } from './simulation/wire.ts';

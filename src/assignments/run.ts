@@ -1,10 +1,10 @@
 // Runs one seed of a stage.
 
+import { loadEngine } from '../cluster/user-code/sandbox/engine.ts';
 import { Simulation } from '../env/simulated/simulation.ts';
 import type { Stage } from './assignment.ts';
 import type { Failure, Fault, Replay } from './protocol.ts';
 import { Recording } from './recording.ts';
-import { loadEngine } from './sandbox/engine.ts';
 import { startServer } from './simulation/server.ts';
 import { ScenarioRun } from './world.ts';
 

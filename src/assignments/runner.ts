@@ -1,10 +1,10 @@
 // Tests a submission seed by seed, and reduces a failure to the fewest faults that still cause it.
 
+import { compile, ProgramError } from '../cluster/user-code/sandbox/engine.ts';
 import type { Stage } from './assignment.ts';
 import type { Failure, Replay, Runner, StageResult, Submission } from './protocol.ts';
 import { assignments } from './registry.ts';
 import { type Outcome, runSeed } from './run.ts';
-import { compile, ProgramError } from './sandbox/engine.ts';
 
 function stagesOf(assignment: string): Stage[] {
   const found = assignments.get(assignment);

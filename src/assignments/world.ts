@@ -5,6 +5,7 @@
 
 import { type KubernetesObject, nodes, type Resource, RestClient } from '../client/index.ts';
 import type { Mirror } from '../cluster/in-process/mirror.ts';
+import type { ProgramError } from '../cluster/user-code/sandbox/engine.ts';
 import type { Env } from '../env/env.ts';
 import type { Random } from '../env/random.ts';
 import type { Simulation } from '../env/simulated/simulation.ts';
@@ -13,7 +14,6 @@ import { Faults, randomFor } from './faults.ts';
 import type { Call, Culprit, Failure, Property } from './protocol.ts';
 import type { Recording } from './recording.ts';
 import { type Program, Replicas, type Sender } from './replicas.ts';
-import type { ProgramError } from './sandbox/engine.ts';
 import { type PodBehaviour, playNodes } from './simulation/nodes.ts';
 import { requestOf, type Server, type User, url, withTrace } from './simulation/server.ts';
 import { type FaultPolicy, Wire } from './simulation/wire.ts';

@@ -3,7 +3,7 @@
 import { workerData } from 'node:worker_threads';
 import * as Comlink from 'comlink';
 import { createRunner } from '../assignments/runner.ts';
-import { loadEngine } from '../assignments/sandbox/engine.ts';
+import { loadEngine } from '../cluster/user-code/sandbox/engine.ts';
 
 export async function exposeRunner(): Promise<void> {
   // A broken installation must stop the command, instead of failing every student's stages.

@@ -2,8 +2,8 @@
 
 import variant from '@jitl/quickjs-wasmfile-release-sync';
 import { newQuickJSWASMModuleFromVariant, newVariant, type QuickJSWASMModule } from 'quickjs-emscripten-core';
-import { toJavaScript } from '../../cluster/user-code/compile.ts';
-import { messageOf } from '../../lib/errors.ts';
+import { messageOf } from '../../../lib/errors.ts';
+import { toJavaScript } from '../compile.ts';
 
 export const memoryMiB = 128;
 const initialMemoryMiB = 16;

@@ -4,8 +4,8 @@
 // Invariant: the program can call only the functions that it was given, and all its work is charged to the budget.
 
 import type { QuickJSContext, QuickJSHandle, QuickJSWASMModule } from 'quickjs-emscripten-core';
-import type { Env } from '../../env/env.ts';
-import { messageOf } from '../../lib/errors.ts';
+import type { Env } from '../../../env/env.ts';
+import { messageOf } from '../../../lib/errors.ts';
 import { discardEngine, memoryMiB, ProgramError } from './engine.ts';
 import { guestSource } from './guest.ts';
 import { linesIn, StackReader } from './stack-reader.ts';
