@@ -30,6 +30,7 @@ export const benchmarks = new Map([
   ['overlay', 'Requests over VXLAN, against the default network'],
   ['packages', 'Image builds with pip and npm'],
   ['packing', 'The machines that each scheduling strategy needs for one workload'],
+  ['programs', "The start and throughput of a user's controller and scheduler"],
   ['shell', "The terminal's utilities"],
   ['soak', 'Memory during a long session'],
   ['ui', 'Frame rate, typing latency, the views and rewinding'],

@@ -8,8 +8,8 @@ import { root } from './run.mjs';
 /** Of public/, what the page needs for itself. */
 const besides = ['icon.svg', 'icon-maskable.svg', 'manifest.webmanifest'];
 
-/** The engine of the programming assignments and apt-get's signature check, which are cached when first used. */
-const isOnDemand = (/** @type {string} */ name) => /^assets\/(assignment-|emscripten-module|openpgp-)/.test(name);
+/** The simulator of the programming assignments and apt-get's signature check, which are cached when first used. */
+const isOnDemand = (/** @type {string} */ name) => /^assets\/(assignment-|openpgp-)/.test(name);
 
 /** @returns {import('vite').Plugin} */
 export function offline() {

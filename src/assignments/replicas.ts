@@ -2,7 +2,7 @@
 
 import type { QuickJSWASMModule } from 'quickjs-emscripten-core';
 import { libraryFor, type Registration, startProgram } from '../cluster/user-code/program.ts';
-import { ProgramError } from '../cluster/user-code/sandbox/engine.ts';
+import { failureOf, ProgramError } from '../cluster/user-code/sandbox/errors.ts';
 import { Sandbox } from '../cluster/user-code/sandbox/sandbox.ts';
 import type { Env, Running } from '../env/env.ts';
 import { messageOf } from '../lib/errors.ts';
@@ -38,6 +38,18 @@ const maxErrorLength = 500;
 const maxRejectionLength = 300;
 /** BadRequest, Forbidden and Invalid. No fault causes these, and no retry fixes them. */
 const rejections = [400, 403, 422];
+/** These indicate a bug, which a retry does not fix. */
+const bugs = ['TypeError', 'ReferenceError', 'RangeError', 'SyntaxError'];
+
+/**
+ * Sorts keys, so that equal values give equal JSON, as from a real API server. Omits `managedFields`, which would be
+ * half of every object.
+ */
+function canonical(key: string, value: unknown): unknown {
+  if (key === 'managedFields') return undefined;
+  if (!value || typeof value !== 'object' || Array.isArray(value)) return value;
+  return Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)));
+}
 
 export class Replicas {
   /** Set it before the first replica starts. */
@@ -126,8 +138,12 @@ export class Replicas {
       env,
       budget: this.#budget,
       print,
-      onError: (message) => {
-        this.#lastError = message.slice(0, maxErrorLength);
+      random: () => env.random.next(),
+      replacer: canonical,
+      toError: (thrown) => {
+        if (bugs.includes(thrown.name ?? '')) return failureOf(thrown);
+        this.#lastError = String(thrown.message).slice(0, maxErrorLength);
+        return new Error(thrown.message);
       },
       onFailure: (error) => world.fail(error),
       traceCall: recording && ((lines, call) => recording.during(recording.newCall(lines), call)),

@@ -1,6 +1,7 @@
 // Tests a submission seed by seed, and reduces a failure to the fewest faults that still cause it.
 
-import { compile, ProgramError } from '../cluster/user-code/sandbox/engine.ts';
+import { compile } from '../cluster/user-code/sandbox/engine.ts';
+import { ProgramError } from '../cluster/user-code/sandbox/errors.ts';
 import type { Stage } from './assignment.ts';
 import type { Failure, Replay, Runner, StageResult, Submission } from './protocol.ts';
 import { assignments } from './registry.ts';

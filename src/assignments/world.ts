@@ -5,7 +5,7 @@
 
 import { type KubernetesObject, nodes, type Resource, RestClient } from '../client/index.ts';
 import type { Mirror } from '../cluster/in-process/mirror.ts';
-import type { ProgramError } from '../cluster/user-code/sandbox/engine.ts';
+import type { ProgramError } from '../cluster/user-code/sandbox/errors.ts';
 import type { Env } from '../env/env.ts';
 import type { Random } from '../env/random.ts';
 import type { Simulation } from '../env/simulated/simulation.ts';

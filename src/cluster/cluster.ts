@@ -161,15 +161,15 @@ export interface UserProgram {
   message?: string;
   /** Its last log lines. */
   lines: readonly string[];
-  /** The text that it was compiled from. */
-  source?: string | undefined;
+  /** The text that it runs. */
+  source: string;
 }
 
 export interface UserPrograms {
   all(): readonly UserProgram[];
   subscribe(callback: () => void): () => void;
-  /** Starts or restarts a file. `javascript`: a CommonJS module that requires only 'drydock'. */
-  run(name: string, javascript: string, source?: string): void;
+  /** Starts or restarts a file. `source`: TypeScript that imports only from 'drydock'. */
+  run(name: string, source: string): void;
   stop(name: string): void;
   /** A request to a program that serves, such as a scheduler extender. Rejects if the program does not respond. */
   fetch(url: string, init?: RequestInit): Promise<Response>;

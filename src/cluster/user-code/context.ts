@@ -96,7 +96,7 @@ export function contextFor(options: ContextOptions): Context {
       cache(kind)
         .filter(({ metadata }) => !namespace || metadata.namespace === namespace)
         .filter(({ metadata }) => Object.entries(labels).every(([key, value]) => metadata.labels?.[key] === value))
-        .map((object) => asKube(structuredClone(object))),
+        .map(asKube),
     async create(object, { owner } = {}) {
       const of = await kinds.ofObject(object);
       const body = { ...object, metadata: await ownedBy(owner, object.metadata) };

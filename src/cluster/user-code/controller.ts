@@ -130,9 +130,7 @@ export async function runController(
       const about = cached ?? { kind: watched.kind, metadata: { name: place.name, namespace: place.namespace } };
       const scope = { client, clock: env.clock, kinds, cache, recorder, name, about, work, print };
       const context = clientForCall ? contextPerCall(scope, clientForCall) : contextFor(scope);
-      // The cache is shared, so user code gets a copy.
-      const object = cached && (structuredClone(cached) as unknown as KubeObject);
-      const result = await options.reconcile(object, context, {
+      const result = await options.reconcile(cached as KubeObject | undefined, context, {
         name: place.name,
         ...(place.namespace ? { namespace: place.namespace } : {}),
       });

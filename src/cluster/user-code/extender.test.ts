@@ -55,16 +55,6 @@ test('its filter and score run beside the plugins', async () => {
   expect(printed).toEqual([`power: listening at ${url}`]);
 });
 
-test('a filter that changes its arguments does not change the result', async () => {
-  const { schedule } = setUp({
-    filter(_, { metadata }) {
-      metadata.name = 'elsewhere';
-      return true;
-    },
-  });
-  expect((await schedule()).scores).toHaveLength(3);
-});
-
 test.each<[string, () => unknown]>([
   ['filter() returned undefined for a; it must return true or a reason', () => undefined],
   ['filter() returned "" for a', () => ''],

@@ -39,7 +39,7 @@ async function filterNodes(options: ExtenderOptions, pod: KubeObject, nodes: Kub
   const reasons: Record<string, string> = {};
   for (const node of nodes) {
     const { name } = node.metadata;
-    const verdict = await callFor('filter', node, () => options.filter?.(structuredClone(pod), structuredClone(node)));
+    const verdict = await callFor('filter', node, () => options.filter?.(pod, node));
     if (verdict === true) items.push(node);
     else if (verdict === false) reasons[name] = `node(s) did not pass the filter of ${options.name}`;
     else if (typeof verdict === 'string' && verdict !== '') reasons[name] = verdict.slice(0, maxReasonLength);
@@ -57,8 +57,7 @@ async function prioritizeNodes(options: ExtenderOptions, pod: KubeObject, nodes:
   const scores: { Host: string; Score: number }[] = [];
   for (const node of nodes) {
     const { name } = node.metadata;
-    const copy = structuredClone({ pod, node, nodes });
-    const score = await callFor('prioritize', node, () => options.prioritize?.(copy.pod, copy.node, copy.nodes));
+    const score = await callFor('prioritize', node, () => options.prioritize?.(pod, node, nodes));
     if (!isScore(score))
       throw new Error(
         `prioritize() returned ${describeValue(score)} for ${name}; it must return a whole number from 0 to ${maxScore}`,

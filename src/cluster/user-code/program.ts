@@ -11,7 +11,7 @@ import type { ControllerOptions, ExtenderOptions, SchedulerOptions } from './dry
 import { serveExtender } from './extender.ts';
 import { runScheduler } from './scheduler.ts';
 
-/** What a program registers. */
+/** What a program registers. Its functions are the sandbox's, which copies their arguments. */
 export type Registration =
   | { controller: ControllerOptions }
   | { scheduler: SchedulerOptions }
@@ -109,7 +109,8 @@ export function startProgram(
         name,
         // A file has only one instance. With a fixed identity, it takes over its own Lease after a reload.
         identity: env.name,
-        onStartedLeading: run,
+        // A term ends only some microtasks after the signal, when queued calls would have been sent.
+        onStartedLeading: (term) => run(AbortSignal.any([term, signal])),
         onNewLeader: (leader) => {
           if (leader !== env.name) print(`${name}: ${leader} is the leader; this replica is on standby`);
         },

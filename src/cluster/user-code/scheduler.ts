@@ -21,7 +21,7 @@ import { messageOf } from '../../lib/errors.ts';
 import { type ControllerDependencies, errorPrinter } from './controller.ts';
 import type { KubeObject, SchedulerOptions } from './drydock.ts';
 
-const asKube = (object: Pod | Node) => structuredClone(object) as unknown as KubeObject;
+const asKube = (object: Pod | Node) => object as unknown as KubeObject;
 const isSchedulable = ({ spec, status }: KubeObject) => !spec?.unschedulable && isReady({ status });
 const isTerminated = ({ status }: Pod) => /Succeeded|Failed/.test(status?.phase ?? '');
 const defaultFilter = (_pod: KubeObject, node: KubeObject) => (isSchedulable(node) ? true : 'node(s) were not ready');

@@ -3,12 +3,14 @@
 // Invariants: nothing starts automatically; a stopped program holds no port of the cluster.
 
 import * as Comlink from 'comlink';
-import libraryUrl from '../../../workers/user-code.ts?worker&url';
 import { type Cancel, type Clock, timeoutSignal } from '../../env/clock.ts';
+import { reloadAdvice } from '../../env/load-module.ts';
 import type { WorkerInit } from '../../env/worker/control.ts';
+import { retainWorker } from '../../env/worker/retain-worker.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { UserProgram, UserPrograms } from '../cluster.ts';
-import type { UserCodeWorker } from './worker.ts';
+import { maxLines } from './output.ts';
+import type { ProgramEvents, UserCodeWorker } from './worker.ts';
 
 export interface UserProgramsOptions {
   /** Runs while the cluster is paused. */
@@ -27,10 +29,9 @@ interface Entry {
   cancel: Cancel;
 }
 
-const maxLines = 500;
 /** ms without an answer after which a program counts as hung. */
 const timeoutMs = 5000;
-/** The same for its start, which includes loading the library. */
+/** The same for its start, which includes loading the engine. */
 const startTimeoutMs = 15_000;
 
 export class WorkerPrograms implements UserPrograms {
@@ -51,12 +52,11 @@ export class WorkerPrograms implements UserPrograms {
     return () => this.#subscribers.delete(callback);
   }
 
-  run(name: string, javascript: string, source?: string): void {
+  run(name: string, source: string): void {
     this.stop(name);
-    const library = new URL(libraryUrl, location.href).href;
-    const prelude = `import ${JSON.stringify(library)};\nconst exports = {}, module = { exports };\n`;
-    const module = URL.createObjectURL(new Blob([prelude, javascript], { type: 'text/javascript' }));
-    const worker = new Worker(module, { type: 'module', name });
+    const worker = retainWorker(
+      new Worker(new URL('../../../workers/user-code.ts', import.meta.url), { type: 'module', name }),
+    );
     const cancel = this.#parts.clock.after(startTimeoutMs, () => this.#change(entry, { state: 'hung' }));
     const entry: Entry = { program: { name, state: 'starting', lines: [], source }, worker, cancel };
     this.#entries.set(name, entry);
@@ -66,14 +66,13 @@ export class WorkerPrograms implements UserPrograms {
     };
     worker.onerror = (event) => {
       event.preventDefault();
-      fail(event.message || 'the file could not be started');
+      fail(event.message || `The program's worker could not be loaded. ${reloadAdvice}`);
     };
     const { control, workerInit } = this.#parts.attach(name);
     const { server, token } = this.#parts;
-    const print = Comlink.proxy((text: string) => this.#print(entry, text));
-    remote.start(workerInit, { server, token }, Comlink.transfer(control, [control]), print).then(
+    const events = Comlink.proxy<ProgramEvents>({ print: (lines) => this.#print(entry, lines), fail });
+    remote.start(workerInit, { source, server, token }, Comlink.transfer(control, [control]), events).then(
       () => {
-        URL.revokeObjectURL(module);
         if (entry.worker !== worker) return;
         cancel();
         this.#change(entry, { state: 'running' });
@@ -119,8 +118,8 @@ export class WorkerPrograms implements UserPrograms {
     this.#change(entry, { state, ...(message ? { message } : {}) });
   }
 
-  #print(entry: Entry, text: string): void {
-    this.#change(entry, { lines: [...entry.program.lines, ...text.split('\n')].slice(-maxLines) });
+  #print(entry: Entry, lines: string[]): void {
+    this.#change(entry, { lines: [...entry.program.lines, ...lines].slice(-maxLines) });
   }
 
   #change(entry: Entry, change: Partial<UserProgram>): void {

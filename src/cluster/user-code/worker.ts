@@ -1,73 +1,37 @@
-// The worker of a user program. The page generates its entry module: an import of this one, then the compiled file.
-//
-// Invariant: access to browser storage, other tabs and the network is removed before the program's first line runs.
+// The worker of a user program. Only the sandbox runs the program's code: the worker lets the page end it at any time.
 
 import * as Comlink from 'comlink';
-import type { Running } from '../../env/env.ts';
+import { dilatedClock } from '../../env/dilation/clock.ts';
 import { createMemoryDisks } from '../../env/simulated/memory-disk.ts';
 import type { WorkerInit } from '../../env/worker/control.ts';
 import { createWorkerEnv } from '../../env/worker/worker-env.ts';
-import { messageOf } from '../../lib/errors.ts';
-import { asText } from './context.ts';
-import { libraryFor, type ProgramOptions, type Registration, startProgram } from './program.ts';
+import { batchOutput } from './output.ts';
+import { runProgram } from './run-program.ts';
 
-export interface UserCodeWorker {
-  /** Rejects with the program's error. */
-  start(
+export interface ProgramEvents {
+  print(lines: string[]): void;
+  fail(message: string): void;
+}
+
+const api = {
+  async start(
     workerInit: WorkerInit,
-    options: Omit<ProgramOptions, 'print'>,
+    { source, server, token }: { source: string; server: string; token: string },
     control: MessagePort,
-    print: (text: string) => void,
-  ): Promise<void>;
+    events: ProgramEvents,
+  ): Promise<void> {
+    const env = createWorkerEnv(workerInit, control, (name) => createMemoryDisks().open(name));
+    const { print, flush } = batchOutput(dilatedClock, (lines) => events.print(lines));
+    const onFailure = (message: string) => {
+      flush();
+      events.fail(message);
+    };
+    await runProgram(env, source, { server, token, hostClock: dilatedClock, print, onFailure });
+  },
   /** Responds unless the program blocks the thread. */
-  ping(): void;
-  stop(): Promise<void>;
-}
-
-const registrations: Registration[] = [];
-const library = libraryFor(registrations);
-
-/** What `import ... from 'drydock'` becomes. */
-function requireModule(name: string): typeof library {
-  if (name === 'drydock') return library;
-  throw new Error(`there is no module "${name}" here: your code can import only from 'drydock'`);
-}
-
-const withheld = [
-  'indexedDB',
-  'caches',
-  'fetch',
-  'XMLHttpRequest',
-  'WebSocket',
-  'WebSocketStream',
-  'WebTransport',
-  'EventSource',
-  'BroadcastChannel',
-  'Worker',
-  'importScripts',
-];
-
-let running: Running | undefined;
-const api: UserCodeWorker = {
-  async start(workerInit, options, control, print) {
-    for (const level of ['log', 'info', 'warn', 'error'] as const)
-      console[level] = (...words: unknown[]) => print(words.map(asText).join(' '));
-    self.addEventListener('unhandledrejection', (event) => print(messageOf(event.reason)));
-    running = startProgram(
-      createWorkerEnv(workerInit, control, (name) => createMemoryDisks().open(name)),
-      registrations,
-      { ...options, print },
-    );
-  },
   ping() {},
-  async stop() {
-    await running?.stop();
-  },
 };
 
-/** Called by the page's module, before user code. */
-Object.assign(self, { require: requireModule });
-for (const name of withheld) Reflect.deleteProperty(self, name);
-for (const name of withheld)
-  if (name in self) Object.defineProperty(self, name, { value: undefined, configurable: false, writable: false });
+export type UserCodeWorker = typeof api;
+
 Comlink.expose(api);

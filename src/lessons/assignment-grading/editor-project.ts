@@ -1,6 +1,6 @@
 // The files with which a student works on an assignment in their own editor.
 
-import declarations from '../../cluster/user-code/drydock.ts?raw';
+import { globalDeclarations, libraryDeclarations } from '../../cluster/user-code/declarations.ts';
 
 /** These options give the same type checks as the page's editor. */
 const compilerOptions = {
@@ -8,7 +8,7 @@ const compilerOptions = {
   module: 'ESNext',
   moduleResolution: 'bundler',
   moduleDetection: 'force',
-  lib: ['ESNext', 'WebWorker'],
+  lib: ['ESNext'],
   types: [],
   strict: true,
   noEmit: true,
@@ -17,6 +17,7 @@ const compilerOptions = {
 
 export const editorProject = (assignment: string, program: string): [name: string, text: string][] => [
   [`${assignment}.ts`, program],
-  ['drydock.d.ts', declarations],
+  ['drydock.d.ts', libraryDeclarations],
+  ['globals.d.ts', globalDeclarations],
   ['tsconfig.json', `${JSON.stringify({ compilerOptions }, null, 2)}\n`],
 ];

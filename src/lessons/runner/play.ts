@@ -118,7 +118,7 @@ async function perform({ operation }: Action, player: Player): Promise<void> {
   else if ('heal' in operation) cluster.faults.heal(await process(operation.heal), '*');
   else if ('router' in operation)
     cluster.faults.setRouter(operation.router ? { ...cluster.faults.router, ...operation.router } : {});
-  else if ('runProgram' in operation) await programOf(player).run(textOf(player, operation.runProgram));
+  else if ('runProgram' in operation) programOf(player).run(textOf(player, operation.runProgram));
   else if ('stopProgram' in operation) programOf(player).stop();
   else if ('pass' in operation) await player.pass(operation.pass);
   else if ('pause' in operation) cluster.conductor.pause();

@@ -42,7 +42,7 @@ test("a bundled lesson's script replaces, runs and stops its program", async () 
   const text = files.get('solution/done.ts');
   expect(error).toBe('');
   expect(put).toHaveBeenCalledWith({ name: 'mine.ts', text });
-  expect(programs.run).toHaveBeenCalledWith('mine.ts', expect.stringContaining('const answer = 42'), text);
+  expect(programs.run).toHaveBeenCalledWith('mine.ts', text);
   expect(programs.stop).toHaveBeenCalledWith('mine.ts');
 });
 

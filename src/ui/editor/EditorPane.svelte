@@ -279,7 +279,7 @@
   {/await}
 {:else if code}
   {#await programPanel() then { default: Panel }}
-    <Panel bind:this={programPanelInstance} name={code.name} text={code.text} {editor} {loadsMonaco} />
+    <Panel bind:this={programPanelInstance} name={code.name} text={code.text} />
   {/await}
 {:else if !isRendered}
   {#if outcome}

@@ -1,23 +1,18 @@
 <!-- The output and the Run and Stop buttons of a user program. -->
 <script lang="ts">
   import type { UserProgram } from '../../cluster/cluster.ts';
-  import { messageOf } from '../../lib/errors.ts';
   import { counted } from '../common/counted.ts';
   import { useFeatures } from '../state/features.ts';
-  import type { TextEditor } from './monaco/monaco.ts';
 
   interface Props {
     name: string;
     text: string;
-    editor: TextEditor | undefined;
-    loadsMonaco: boolean;
   }
-  let { name, text, editor, loadsMonaco }: Props = $props();
+  let { name, text }: Props = $props();
   const { connection, editorState, lists } = useFeatures();
   const tests = $derived(editorState.tests?.file === name ? editorState.tests : undefined);
   const programs = $derived(connection.readOnly ? undefined : connection.cluster?.programs);
   let all = $state.raw<readonly UserProgram[]>([]);
-  let problem = $state('');
   let output: HTMLElement | undefined = $state();
 
   $effect(() => {
@@ -26,42 +21,26 @@
     refresh();
     return from?.subscribe(refresh);
   });
-  $effect(() => {
-    void name;
-    problem = '';
-  });
 
   const program = $derived(all.find((each) => each.name === name));
   const alive = $derived(program !== undefined && ['starting', 'running', 'hung'].includes(program.state));
   const statusText = $derived.by(() => {
-    if (problem) return `Failed to run: ${problem}`;
     if (tests && !program) return tests.running ? 'Testing…' : 'Test uses a simulated cluster, and Run uses this one.';
-    if (!editor)
-      return loadsMonaco
-        ? 'Loading the editor…'
-        : 'Running code requires the full editor, which is not available on small screens.';
     if (!program) return 'Runs as a cluster process until you stop it or close the page.';
     if (program.state === 'failed') return `Failed to run: ${program.message}`;
     if (program.state === 'hung') return 'Not responding. Check for an infinite loop.';
     if (program.state === 'stopped') return 'Stopped.';
     return program.source === text ? 'Running.' : 'Running the previous version. Run it again to use your changes.';
   });
-  const bad = $derived(problem !== '' || program?.state === 'failed' || program?.state === 'hung');
+  const bad = $derived(program?.state === 'failed' || program?.state === 'hung');
 
   $effect(() => {
     void program?.lines.length;
     output?.scrollTo(0, output.scrollHeight);
   });
 
-  export async function run() {
-    if (!editor || !programs) return;
-    problem = '';
-    try {
-      const javascript = await editor.compile(name);
-      programs.run(name, javascript, text);
-    } catch (error) {
-      problem = messageOf(error);
-    }
+  export function run() {
+    programs?.run(name, text);
   }
 </script>
 
@@ -86,13 +65,7 @@
       {tests.running ? 'Cancel' : 'Test'}
     </button>
   {/if}
-  <button
-    type="button"
-    class="btn"
-    class:primary={!tests}
-    disabled={!editor || !lists.serving || !programs}
-    onclick={run}
-  >
+  <button type="button" class="btn" class:primary={!tests} disabled={!lists.serving || !programs} onclick={run}>
     {alive ? 'Run again' : 'Run'}
   </button>
   <button type="button" class="btn" disabled={!alive} onclick={() => programs?.stop(name)}>Stop</button>

@@ -2,25 +2,14 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { transform } from 'esbuild';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { startSimulatedCluster } from '../../../src/cluster/in-process/in-process-cluster.ts';
-import type { ControllerOptions } from '../../../src/cluster/user-code/drydock.ts';
-import { startProgram } from '../../../src/cluster/user-code/program.ts';
+import { runProgram } from '../../../src/cluster/user-code/run-program.ts';
 import { createMemoryDisks } from '../../../src/env/simulated/memory-disk.ts';
 
 const lessonFolder = join(import.meta.dirname, '../../../lessons/custom-resources');
 const read = (name: string) => readFileSync(join(lessonFolder, name), 'utf8');
-
-async function controllerOf(source: string): Promise<ControllerOptions> {
-  const { code } = await transform(source, { loader: 'ts', format: 'cjs' });
-  let found: ControllerOptions | undefined;
-  const library = { controller: (options: ControllerOptions) => (found = options) };
-  new Function('require', 'exports', 'module', code)(() => library, {}, {});
-  if (!found) throw new Error('the program starts no controller');
-  return found;
-}
 
 test('the controller creates pods and, once completed, scales down and reports status', async () => {
   const disks = createMemoryDisks();
@@ -40,12 +29,16 @@ test('the controller creates pods and, once completed, scales down and reports s
   });
   const { status } = await request('/api/v1/namespaces/default/serviceaccounts/default/token', 'POST', { spec: {} });
   let programs = 0;
-  const run = async (source: string) =>
-    startProgram(simulation.env(`controller-${++programs}.ts`), [{ controller: await controllerOf(source) }], {
+  const run = (source: string) => {
+    const env = simulation.env(`controller-${++programs}.ts`);
+    return runProgram(env, source, {
       server: 'http://kube-apiserver:6443',
       token: status.token,
+      hostClock: env.clock,
       print: () => {},
+      onFailure: expect.unreachable,
     });
+  };
   const pools = '/apis/example.com/v1/namespaces/default/workerpools';
   const podNames = async () => {
     const { items } = await request('/api/v1/namespaces/default/pods?labelSelector=pool=transcoder');

@@ -1,31 +1,19 @@
-// Compiles a student's TypeScript, and loads QuickJS with a fixed amount of memory.
+// Compiles a user's TypeScript, and loads QuickJS with a fixed amount of memory.
 
 import variant from '@jitl/quickjs-wasmfile-release-sync';
 import { newQuickJSWASMModuleFromVariant, newVariant, type QuickJSWASMModule } from 'quickjs-emscripten-core';
+import { transform } from 'sucrase';
 import { messageOf } from '../../../lib/errors.ts';
-import { toJavaScript } from '../compile.ts';
+import { memoryMiB, ProgramError } from './errors.ts';
 
-export const memoryMiB = 128;
 const initialMemoryMiB = 16;
 /** A WebAssembly page is 64 KiB. */
 const pagesPerMiB = 16;
 
-/** A defect of the program itself, as opposed to a violated property. */
-export class ProgramError extends Error {
-  readonly kind: 'compile' | 'exception' | 'endless loop' | 'memory';
-  readonly line: number | undefined;
-
-  constructor(kind: ProgramError['kind'], message: string, line?: number) {
-    super(message);
-    this.kind = kind;
-    this.line = line;
-  }
-}
-
-/** Strips the types and keeps the line numbers. Throws a ProgramError. */
+/** Strips the types and keeps the line numbers. The result is a CommonJS module. Throws a ProgramError. */
 export function compile(source: string): string {
   try {
-    return toJavaScript(source);
+    return transform(source, { transforms: ['typescript', 'imports'], disableESTransforms: true }).code;
   } catch (error) {
     throw new ProgramError('compile', messageOf(error), (error as { loc?: { line: number } }).loc?.line);
   }

@@ -1,41 +1,24 @@
-// Runs one replica of a student's program in QuickJS. Only JSON crosses the boundary: a function crosses as a number by
-// which the other side can call it, and a promise as a number that a later message settles.
+// Runs a user's program in QuickJS, for both Run and Test. This is the host's end of protocol.ts.
 //
 // Invariant: the program can call only the functions that it was given, and all its work is charged to the budget.
 
 import type { QuickJSContext, QuickJSHandle, QuickJSWASMModule } from 'quickjs-emscripten-core';
-import type { Env } from '../../../env/env.ts';
 import { messageOf } from '../../../lib/errors.ts';
-import { discardEngine, memoryMiB, ProgramError } from './engine.ts';
-import { guestSource } from './guest.ts';
-import { linesIn, StackReader } from './stack-reader.ts';
+import { discardEngine } from './engine.ts';
+import { failureOf, ProgramError } from './errors.ts';
+import { guestSource } from './guest/main.ts';
+import { type HostOptions, hostFor } from './host.ts';
+import type { Callable, Message, Placeholder, Reference, Thrown } from './protocol.ts';
+import { StackReader } from './stack-reader.ts';
 
-type Callable = (...args: unknown[]) => unknown;
-
-interface Thrown {
-  name?: string;
-  message?: string;
-  stack?: string;
-}
-
-/** A call (`fn`, `args`), its result (`value`, `error` or `promise`), or the result of a promise (`settles`). */
-interface Message {
-  fn?: number;
-  args?: { value?: unknown }[];
-  value?: unknown;
-  error?: Thrown;
-  promise?: number;
-  settles?: number;
-}
-
-export interface SandboxOptions {
+export interface SandboxOptions extends HostOptions {
   engine: QuickJSWASMModule;
-  env: Pick<Env, 'clock' | 'random'>;
-  /** Shared by the replicas of a run. A unit is one poll of the interrupt handler: 10,000 jumps and calls. */
+  /** Sandboxes may share it. A unit is one poll of the interrupt handler: 10,000 jumps and calls. */
   budget: { left: number };
-  print(text: string): void;
-  /** Receives the message of an ordinary exception, which the caller of the function handles. */
-  onError(message: string): void;
+  /** The JSON replacer for the values that the program receives. */
+  replacer?: (key: string, value: unknown) => unknown;
+  /** Converts an uncaught exception to the error that the host's call throws. A ProgramError ends the program. */
+  toError(thrown: Thrown): Error;
   /** The program cannot continue. */
   onFailure(error: ProgramError): void;
   /** Wraps each call from the program to the host. `lines` is the program's call stack. */
@@ -45,43 +28,24 @@ export interface SandboxOptions {
 const fileName = 'program.ts';
 const stackBytes = 128 * 1024;
 const maxMessageLength = 4_000_000;
-/** These indicate a bug, which a retry does not fix. */
-const bugs = ['TypeError', 'ReferenceError', 'RangeError', 'SyntaxError', 'InternalError'];
 
 const exhausted =
   'The program used up its computing budget. Look for a loop that does not end, or a reconcile or timer that repeats without a pause.';
+const tooManyCalls = 'The program has too many unfinished calls. Look for a loop without await.';
 
 /** The guest's `install` is the first entry of its function table. */
 const installFunction = 0;
 /** An encoded message with no fields and no functions. */
 const emptyReply = '[{},[]]';
 const jobsPerBatch = 50;
-const maxErrorLength = 1000;
 
 // Costs are in units of the budget.
 const jobCost = 0.005;
 const messageCost = 0.1;
 const charactersPerUnit = 40_000;
 const costOf = (message: string) => messageCost + message.length / charactersPerUnit;
-
-/**
- * Sorts keys, so that equal values give equal JSON, as from a real API server. Omits `managedFields`, which would be
- * half of every object.
- */
-function canonical(key: string, value: unknown): unknown {
-  if (key === 'managedFields') return undefined;
-  if (!value || typeof value !== 'object' || Array.isArray(value)) return value;
-  return Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)));
-}
-
-function failureOf({ name = 'Error', message = '', stack }: Thrown): ProgramError {
-  const [line] = linesIn(stack);
-  if (/stack overflow|call stack size|too much recursion/.test(message))
-    return new ProgramError('memory', 'The call stack overflowed. Look for recursion that does not end.', line);
-  if (name === 'InternalError' && /out of memory|too long/.test(message))
-    return new ProgramError('memory', `The program needed more than ${memoryMiB} MiB of memory.`, line);
-  return new ProgramError('exception', `${name}: ${message}`.slice(0, maxErrorLength), line);
-}
+/** Unfinished calls hold memory of the host, and become requests. This allows about 10,000 small ones, or 40 MB. */
+const maxPendingCost = 1000;
 
 function thrownOf(error: unknown): Thrown {
   const { reason, code } = (error ?? {}) as { reason?: string; code?: number };
@@ -92,10 +56,14 @@ export class Sandbox {
   readonly #options: SandboxOptions;
   readonly #context: QuickJSContext;
   readonly #receive: QuickJSHandle;
-  readonly #stack: StackReader | undefined;
-  readonly #functions: Callable[] = [];
+  readonly #functions = new Map<number, Callable>();
   readonly #promises = new Map<number, (result: Message) => void>();
+  #stack: StackReader | undefined;
+  /** Where the program was when its budget ran out. */
+  #interruptedAt: number | undefined;
+  #functionCount = 0;
   #promiseCount = 0;
+  #pendingCost = 0;
   #depth = 0;
   #state: 'running' | 'failed' | 'disposed' = 'running';
 
@@ -109,30 +77,17 @@ export class Sandbox {
     this.#receive = context.unwrapResult(context.callFunction(connect, context.undefined, send));
     send.dispose();
     connect.dispose();
-    this.#stack = options.traceCall && new StackReader(context.runtime);
     context.runtime.setInterruptHandler(() => {
       if (this.#stack?.isReading) return false;
       options.budget.left--;
+      if (options.budget.left < 0) this.#interruptedAt ??= this.#lines()[0];
       return options.budget.left < 0 || this.#state !== 'running';
     });
   }
 
   /** Runs the top level of the compiled program, with `library` as the `drydock` module. Throws if it fails. */
   load(code: string, library: object): void {
-    const { env, print } = this.#options;
-    const after = (ms: unknown, callback: () => unknown) => {
-      const delay = Math.max(1, Number(ms) || 0);
-      env.clock.after(delay, async () => {
-        try {
-          await callback();
-        } catch (error) {
-          print(messageOf(error));
-        }
-      });
-    };
-    this.#call(installFunction, [
-      { library, print, after, now: () => env.clock.now(), random: () => env.random.next() },
-    ]);
+    this.#call(installFunction, [hostFor(this.#options, library)]);
     this.#enter(() => {
       const parsed = this.#context.evalCode(code, fileName, { type: 'global', compileOnly: true });
       if (parsed.error) {
@@ -159,12 +114,19 @@ export class Sandbox {
     });
   }
 
+  /** The program's call stack. */
+  #lines(): number[] {
+    this.#stack ??= new StackReader(this.#context.runtime);
+    return this.#stack.lines();
+  }
+
   #fail(error: ProgramError): void {
     if (this.#state !== 'running') return;
     this.#state = 'failed';
     discardEngine();
     const isExhausted = this.#options.budget.left < 0 && error.kind !== 'memory';
-    this.#options.onFailure(isExhausted ? new ProgramError('endless loop', exhausted, error.line) : error);
+    const line = error.line ?? this.#interruptedAt;
+    this.#options.onFailure(isExhausted ? new ProgramError('endless loop', exhausted, line) : error);
   }
 
   #charge(units: number): void {
@@ -202,19 +164,19 @@ export class Sandbox {
 
   /** Encodes a message together with the paths of its functions. Kubernetes objects are not searched for functions. */
   #encode(message: Message): string {
-    const references: [fn: number, key: string, path: string[]][] = [];
+    const references: Reference[] = [];
     const find = (parent: object, path: string[]) => {
       for (const [key, value] of Object.entries(parent)) {
         if (typeof value === 'function') {
-          references.push([this.#functions.length, key, path]);
-          this.#functions.push(value);
+          references.push([this.#functionCount, key, path]);
+          this.#functions.set(this.#functionCount++, value);
         } else if (value && typeof value === 'object' && !('metadata' in value)) {
           find(value, [...path, key]);
         }
       }
     };
     find(message, []);
-    const text = JSON.stringify([message, references], canonical);
+    const text = JSON.stringify([message, references], this.#options.replacer);
     this.#charge(costOf(text));
     return text;
   }
@@ -222,12 +184,14 @@ export class Sandbox {
   #decode(text: string): Message {
     if (text.length > maxMessageLength) throw new ProgramError('memory', 'The program passed a value of over 4 MB.');
     this.#charge(costOf(text));
-    const reviver = (_: string, value?: { $fn?: unknown }) => {
+    const reviver = (_: string, value: Placeholder | null) => {
       const fn = value?.$fn;
-      if (typeof fn !== 'number') return value;
-      return (...args: unknown[]) => this.#call(fn, args);
+      if (typeof fn === 'number') return (...args: unknown[]) => this.#call(fn, args);
+      return value?.$number === undefined ? value : Number(value.$number);
     };
-    return JSON.parse(text, text.includes('"$fn"') ? reviver : undefined);
+    const message: Message = JSON.parse(text, /"\$(fn|number)"/.test(text) ? reviver : undefined);
+    for (const fn of message.released ?? []) this.#functions.delete(fn);
+    return message;
   }
 
   #send(message: Message): Message {
@@ -240,9 +204,10 @@ export class Sandbox {
 
   #resultOf({ value, error }: Message): unknown {
     if (!error) return value;
-    if (bugs.includes(error.name ?? '')) this.#fail(failureOf(error));
-    this.#options.onError(String(error.message));
-    throw new Error(error.message);
+    // The engine throws an InternalError when a limit is reached.
+    const thrown = error.name === 'InternalError' ? failureOf(error) : this.#options.toError(error);
+    if (thrown instanceof ProgramError) this.#fail(thrown);
+    throw thrown;
   }
 
   /** Calls a function of the program. */
@@ -266,31 +231,34 @@ export class Sandbox {
         return emptyReply;
       }
       const call = () => {
-        const target = this.#functions[Number(message.fn)];
+        const target = this.#functions.get(Number(message.fn));
         const args = message.args ?? [];
         return target?.(...args.map((each) => each.value));
       };
-      const value = this.#stack ? this.#options.traceCall?.(this.#stack.lines(), call) : call();
-      return this.#encode(value instanceof Promise ? { promise: this.#forward(value) } : { value });
+      const { traceCall } = this.#options;
+      const value = traceCall ? traceCall(this.#lines(), call) : call();
+      return this.#encode(value instanceof Promise ? { promise: this.#forward(value, costOf(text)) } : { value });
     } catch (error) {
-      if (error instanceof ProgramError) {
-        const stack = this.#context.newError().consume((thrown) => this.#context.dump(thrown)?.stack);
-        this.#fail(new ProgramError(error.kind, error.message, failureOf({ stack }).line));
-      }
+      if (error instanceof ProgramError) this.#fail(new ProgramError(error.kind, error.message, this.#lines()[0]));
       return JSON.stringify([{ error: thrownOf(error) }, []]);
     }
   }
 
-  #forward(promise: Promise<unknown>): number {
+  #forward(promise: Promise<unknown>, cost: number): number {
     const settles = this.#promiseCount++;
     promise
       .then(
         (value): Message => ({ value }),
         (error): Message => ({ error: thrownOf(error) }),
       )
-      .then((result) => this.#enter(() => this.#send({ settles, ...result })))
+      .then((result) => {
+        this.#pendingCost -= cost;
+        this.#enter(() => this.#send({ settles, ...result }));
+      })
       // The program has stopped, or its failure has been reported.
       .catch(() => {});
+    this.#pendingCost += cost;
+    if (this.#pendingCost > maxPendingCost) throw new ProgramError('endless loop', tooManyCalls);
     return settles;
   }
 }

@@ -1,4 +1,4 @@
-// Reads the call stack of a running program, for replays.
+// Reads the call stack of a running program, for replays and error messages.
 //
 // It uses a second context of the program's runtime. That shares the stack, but has its own `Error` and its own count of
 // steps until the next interrupt, so the program can neither affect the reader nor be charged for it.

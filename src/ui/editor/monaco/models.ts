@@ -41,10 +41,9 @@ monaco.languages.onLanguage('yaml', async () => {
 
 /** Monaco sets up a language on first use, so its support must be loaded before a model gets the language. */
 async function enableTypeScript(uri: monaco.Uri) {
-  const { compile } = await import('./typescript.ts');
+  await import('./typescript.ts');
   const model = monaco.editor.getModel(uri);
   if (model) monaco.editor.setModelLanguage(model, 'typescript');
-  return { compile };
 }
 
 export class Models {
@@ -80,10 +79,6 @@ export class Models {
     model.pushEditOperations([], [{ range: model.getFullModelRange(), text }], () => null);
     this.#isSyncing = false;
     return model;
-  }
-
-  async compile(name: string): Promise<string> {
-    return (await enableTypeScript(uriOf(name))).compile(uriOf(name));
   }
 
   #updateLanguage(name: string, model: Model): void {

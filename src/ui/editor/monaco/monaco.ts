@@ -30,8 +30,6 @@ export interface TextEditor {
   reveal(place: Place): void;
   /** Highlights and reveals lines. Pass undefined to clear the highlight. */
   point(place: Place | undefined, options?: { movesCursor: boolean }): void;
-  /** Compiles a user program to JavaScript. Rejects on a syntax error. */
-  compile(name: string): Promise<string>;
   setDark(dark: boolean): void;
   /** Sets the font scale factor. */
   setScale(scale: number): void;
@@ -153,7 +151,6 @@ export function openEditor(
       editor.setScrollLeft(0);
       editor.revealLinesInCenterIfOutsideViewport(place.line, place.endLine);
     },
-    compile: (name) => models.compile(name),
     setDark: (dark) => monaco.editor.setTheme(themeName(dark)),
     setScale(scale) {
       editor.updateOptions({
