@@ -53,6 +53,8 @@ export interface KubeletOptions {
   clusterDns?: string[];
   /** Default "cluster.local". */
   clusterDomain?: string;
+  /** Containers without a seccomp profile get RuntimeDefault. */
+  seccompDefault?: boolean;
   /** Default 110. */
   maxPods?: number;
   /** Subtracted from allocatable, in cores and bytes. Default none. */

@@ -158,6 +158,7 @@ export class Kubelet implements PodSyncer {
         service: this.service,
         images: new ImageManager(env.clock),
         imageMap: options.imageMap,
+        seccompDefault: options.seccompDefault,
         volumes: this.volumes,
         os,
         killer,

@@ -106,6 +106,7 @@ export interface ContainerConfigInputs {
   /** Path on the node of the termination message file. */
   terminationFile: string | undefined;
   nodeMemoryBytes: number;
+  seccompDefault?: boolean | undefined;
   /** The ID of the container whose PID namespace an ephemeral container joins. */
   targetId?: string | undefined;
 }
@@ -123,7 +124,8 @@ export function containerConfig(inputs: ContainerConfigInputs): ContainerConfig 
   ];
   const preStop = container.lifecycle?.preStop;
   const stopSignal = container.lifecycle?.stopSignal;
-  const seccomp = seccompOf(security?.seccompProfile ?? podSecurity?.seccompProfile);
+  const defaultProfile = { type: inputs.seccompDefault ? 'RuntimeDefault' : 'Unconfined' };
+  const seccomp = seccompOf(security?.seccompProfile ?? podSecurity?.seccompProfile ?? defaultProfile);
   const allMounts = [...mounts];
   if (terminationFile)
     allMounts.push({

@@ -29,6 +29,7 @@ export interface Starter {
   service: RuntimeService;
   images: ImageManager;
   imageMap?: ImageMap | undefined;
+  seccompDefault?: boolean | undefined;
   volumes: VolumeManager;
   os: NodeOs;
   killer: Killer;
@@ -111,6 +112,7 @@ export async function startContainer(starter: Starter, context: CallContext, req
       mounts,
       terminationFile,
       nodeMemoryBytes: starter.nodeInfo().memoryBytes,
+      seccompDefault: starter.seccompDefault,
       targetId: await targetOf(starter, pod, container),
     });
     config.image = applyImageMap(config.image);

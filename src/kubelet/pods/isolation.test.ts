@@ -1,8 +1,10 @@
 // A pod does not start without the isolation that it asks for, except on a hollow node.
 
-import { beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, test, vi } from 'vitest';
 import { pods, runtimeClasses } from '../../client/resources.ts';
 import { createHollowNode } from '../../cri/hollow/index.ts';
+import { optionsOf } from '../service/configuration.ts';
+import { configurationFlags, parseFlags } from '../service/flags.ts';
 import { boundPod, NodeWorld } from '../testing/node-world.ts';
 
 let world: NodeWorld;
@@ -47,4 +49,15 @@ test('a pod that asks for nothing that is missing runs', async () => {
   const container = { ...appArmor('Unconfined'), ...mount('IfPossible') };
   const spec = { ...appArmor('RuntimeDefault'), hostUsers: true, runtimeClassName: 'runc', volumes };
   expect(await phaseOn('node-1', 'ordinary', container, spec)).toBe('Running');
+});
+
+test("the kubelet's seccompDefault confines a container unless it names a profile", async () => {
+  const layers = [...parseFlags(['--seccomp-default'])].map(([name, value]) => configurationFlags[name]?.(value));
+  const kubelet = optionsOf(Object.assign({}, ...layers), { cpu: 1, memoryBytes: 2 ** 30 });
+  const { hollow } = await world.node('node-3', { kubelet });
+  const createContainer = vi.spyOn(hollow.runtime, 'createContainer');
+  await phaseOn('node-3', 'default-profile', {}, {});
+  await phaseOn('node-3', 'unconfined', {}, { securityContext: { seccompProfile: { type: 'Unconfined' } } });
+  const profiles = createContainer.mock.calls.map(([, config]) => config.securityContext.seccomp);
+  expect(profiles).toEqual([{ type: 'RuntimeDefault' }, undefined]);
 });

@@ -26,6 +26,7 @@ interface KubeletConfiguration
     | 'maxPods'
     | 'nodeLeaseDurationSeconds'
     | 'registerWithTaints'
+    | 'seccompDefault'
     | 'staticPodPath'
   > {
   authentication?: { x509?: { clientCAFile?: string } };
@@ -41,6 +42,7 @@ interface KubeletConfiguration
 const isString = (value: unknown) => typeof value === 'string';
 const goTypes = {
   string: isString,
+  bool: (value: unknown) => typeof value === 'boolean',
   int32: Number.isInteger,
   '[]string': (value: unknown) => Array.isArray(value) && value.every(isString),
   '[]v1.Taint': (value: unknown) => Array.isArray(value) && value.every(isObject),
@@ -60,6 +62,7 @@ const fieldTypes = new Map<string, keyof typeof goTypes>([
   ['nodeLeaseDurationSeconds', 'int32'],
   ['nodeStatusReportFrequency', 'string'],
   ['registerWithTaints', '[]v1.Taint'],
+  ['seccompDefault', 'bool'],
   ['staticPodPath', 'string'],
   ['syncFrequency', 'string'],
   ['systemReserved.cpu', 'string'],
@@ -184,6 +187,7 @@ export function optionsOf(
     nodeLeaseDurationSeconds: nodeLeaseDurationSeconds || undefined,
     nodeStatusReportFrequencyMs: period(configuration.nodeStatusReportFrequency),
     registerWithTaints: configuration.registerWithTaints,
+    seccompDefault: configuration.seccompDefault,
     staticPodPath: staticPodPath.replace(startOfRelativePath, '/var/lib/kubelet/').replace(/\/+$/, ''),
     syncFrequencyMs: period(configuration.syncFrequency),
     systemReserved: { cpu, memoryBytes },

@@ -73,6 +73,7 @@ export const configurationFlags: Record<string, (value: string) => object> = {
       return { key, value, effect };
     }),
   }),
+  'seccomp-default': (value) => ({ seccompDefault: /^(1|t|true)$/i.test(value) }),
   'sync-frequency': (syncFrequency) => ({ syncFrequency }),
   'system-reserved': (value) => ({ systemReserved: parsePairs(value) }),
 };
