@@ -49,6 +49,30 @@ services:
   job: {<<: *idle, profiles: [tools], init: true}
 `;
 
+const hardenedProject = {
+  'shared/compose.yaml': `
+services:
+  base:
+    image: busybox
+    command: httpd -f
+    stop_grace_period: 0s
+    read_only: true
+    security_opt: [no-new-privileges]
+    shm_size: 1m
+    configs: [motd]
+configs: {motd: {file: motd}}
+`,
+  'shared/motd': 'hello\n',
+  'compose.yaml': `
+include: [shared/compose.yaml]
+services:
+  web:
+    extends: base
+    ports: ["127.0.0.1:8181:80", "8182:80"]
+    depends_on: {base: {condition: service_started, restart: true}}
+`,
+};
+
 skipIf(noImage).describe('docker compose', { timeout: 300_000 }, () => {
   let cluster: AddonCluster;
   const images = (line: string) => cluster.ok(`cd ~/images; docker compose ${line} 2>&1`);
@@ -147,6 +171,26 @@ skipIf(noImage).describe('docker compose', { timeout: 300_000 }, () => {
     expect(await ok('docker volume ls -q')).toBe('');
     expect(await lab('rm -sf')).toMatch(/Going to remove lab-web-1\n/);
     expect(await lab('ps -aq')).toBe('');
+  });
+
+  test('inherited protections apply, and dependents restart', async () => {
+    for (const [name, text] of Object.entries(hardenedProject)) cluster.files.set(`hardened/${name}`, text);
+    const compose = (line: string) => cluster.ok(`cd ~/hardened; docker compose ${line} 2>&1`);
+    await compose('up -d');
+    const facts = await compose("exec web sh -c 'touch /a; grep NoNewPrivs /proc/1/status; df /dev/shm; cat /motd'");
+    for (const fact of [/Read-only file system/, /NoNewPrivs:\s1/, / 1024 .*shm/, /hello/]) expect(facts).toMatch(fact);
+
+    const fromNode = (port: number) =>
+      cluster.ok(`docker run --rm --add-host node:host-gateway busybox wget -T 20 node:${port} 2>&1; true`);
+    expect(await fromNode(8182)).toContain('404');
+    expect(await fromNode(8181)).toContain('Connection refused');
+    expect(await cluster.ok('curl -s localhost:8181')).toContain('404');
+    expect(await compose('port web 80')).toBe('127.0.0.1:8181\n');
+
+    expect(await compose('restart base')).toMatch(/web-1 {2}Stopped.*base-1 {2}Started.*web-1 {2}Started/s);
+    cluster.files.set('hardened/compose.override.yaml', 'services: {base: {hostname: changed}}');
+    expect(await compose('up -d')).toMatch(/base-1 {2}Recreated.*web-1 {2}Stopped.*web-1 {2}Started/s);
+    await ok('docker compose -f ~/hardened/compose.yaml down 2>&1');
   });
 
   test('Tab completes the subcommands, their services and the values of flags', async () => {

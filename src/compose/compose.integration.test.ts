@@ -155,13 +155,11 @@ secrets: {token: {file: token.txt}}`,
   test('a failed dependency and a missing path stop up', async () => {
     const sick = 'db: {image: busybox, command: sleep 600, healthcheck: {test: "false", interval: 1s, retries: 1}}';
     const web = 'web: {image: busybox, depends_on: {db: {condition: service_healthy}}}';
-    const lost = 'lost: {image: busybox, shm_size: 1g, volumes: [{type: bind, source: ./none, target: /a}]}';
+    const lost = 'lost: {image: busybox, volumes: [{type: bind, source: ./none, target: /a}]}';
     cluster.files.set('shop/bad.yaml', `services:\n  ${sick}\n  ${web}\n  ${lost}\n`);
     expect(await failure('-f bad.yaml up -d web')).toContain(
       'dependency failed to start: container shop-db-1 is unhealthy',
     );
-    expect(await failure('-f bad.yaml up -d lost')).toMatch(
-      /bad.yaml:4: services.lost.shm_size is unknown or not supported.*source path does not exist/s,
-    );
+    expect(await failure('-f bad.yaml up -d lost')).toMatch(/source path does not exist/);
   });
 });

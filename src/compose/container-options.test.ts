@@ -38,10 +38,35 @@ test("a link from the host's network is ignored with a warning", async () => {
   expect(output).toContain('The link from "web" to "db" is ignored');
 });
 
-test.each(['up --no-deps web', 'run --no-deps web'])('%s passes on no value that the daemon refuses', async (line) => {
-  const web = { image: 'web', cpus: 0.001, cap_add: ['NET_ADMIM', 'kill'], cap_drop: ['all', 'X'], links: ['db:'] };
-  const { created, output } = await runWithFakeDaemon(line, { web, db: { image: 'web' } }, { local: ['web'] });
-  expect(created).toMatchObject({ cpus: 0, capAdd: ['kill'], capDrop: ['all'] });
-  expect(created?.links).toContainEqual({ container: 'db', alias: 'db' });
-  expect(output).toMatch(/CPU limit below 0.01 is ignored.*"NET_ADMIM" is ignored.*"X" is ignored/s);
+test.for<[object, object]>([
+  [
+    { cpus: 0.001, cap_drop: ['NET_ADMIM'] },
+    { cpus: 0.001, capDrop: ['NET_ADMIM'] },
+  ],
+  [
+    { read_only: true, security_opt: ['no-new-privileges:true'] },
+    { readOnly: true, noNewPrivileges: true },
+  ],
+  [{ security_opt: ['seccomp:unconfined'] }, { noNewPrivileges: false }],
+  [{ ports: ['127.0.0.1:81:80'] }, { ports: [{ host: 81, container: 80, isLoopback: true }] }],
+  [
+    { pids_limit: 9, cpu_shares: 2, cpuset: '0' },
+    { pidsLimit: 9, cpuShares: 2, cpusetCpus: '0' },
+  ],
+  [
+    { cpu_quota: 5000, cpu_period: 9000, memswap_limit: -1 },
+    { cpuQuota: 5000, cpuPeriod: 9000, memorySwap: -1 },
+  ],
+  [limits({ pids: 7 }), { pidsLimit: 7 }],
+  [{ shm_size: '1k' }, { mounts: [{ type: 'tmpfs', target: '/dev/shm', tmpfs: 'size=1024' }] }],
+  [
+    { volumes: [{ type: 'tmpfs', target: '/a', tmpfs: { size: '1k', mode: 0o700 } }] },
+    { mounts: [{ tmpfs: 'size=1024,mode=700' }] },
+  ],
+  [
+    { restart: 'always', deploy: { restart_policy: { condition: 'on-failure', max_attempts: 3 } } },
+    { restart: { policy: 'on-failure', maxRetries: 3 } },
+  ],
+])('%j reaches the daemon', async ([service, expected]) => {
+  expect(await optionsOf(service)).toMatchObject(expected);
 });

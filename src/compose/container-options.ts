@@ -5,12 +5,14 @@ import { baseImageLabel, officialImage } from '../cri/official-images.ts';
 import { parseRestart } from '../docker/commands/container-flags.ts';
 import { parseTmpfs } from '../docker/commands/mount-flags.ts';
 import { type ContainerOptions, isPredefined, type MountOptions, type PublishedPort } from '../dockerd/api.ts';
+import type { ResourceOptions } from '../dockerd/resources.ts';
 import { absolute, isWithin } from '../files/path.ts';
 import type { DockerConfig, HealthConfig } from '../image-store/oci-image.ts';
 import { label } from './labels.ts';
 import { linkAliases } from './link-aliases.ts';
 import type { Project } from './loader/load.ts';
-import type { Model, Service } from './loader/schema.ts';
+import { singular } from './loader/references.ts';
+import { type Model, noNewPrivileges, type Service } from './loader/schema.ts';
 
 type ServiceMount = NonNullable<Service['volumes']>[number];
 
@@ -34,12 +36,20 @@ function healthConfig({ healthcheck = {} }: Service): HealthConfig {
   };
 }
 
-function secretMounts(model: Model, { secrets = [] }: Service): ServiceMount[] {
-  return secrets.map(({ source: key = '', target = '' }) => {
-    const file = model.secrets[key]?.file;
-    if (!file) throw new Error(`unsupported secret ${key}: only secrets from a file are supported here`);
-    return { type: 'bind', source: file, target: absolute(target, '/run/secrets'), read_only: true };
+/** Secrets and configs are files that are mounted read-only. */
+function fileMounts(model: Model, service: Service, kind: 'secrets' | 'configs', folder: string): ServiceMount[] {
+  return (service[kind] ?? []).map(({ source: key = '', target = key }) => {
+    const file = model[kind][key]?.file;
+    if (!file) throw new Error(`unsupported ${singular[kind]} ${key}: only ${kind} from a file are supported here`);
+    return { type: 'bind', source: file, target: absolute(target, folder), read_only: true };
   });
+}
+
+function tmpfsOptions({ size = '0', mode }: NonNullable<ServiceMount['tmpfs']>): string {
+  const options = [];
+  if (size !== '0') options.push(`size=${size}`);
+  if (mode) options.push(`mode=${mode.toString(8)}`);
+  return options.join();
 }
 
 function mountSource(model: Model, { type, source }: ServiceMount): Pick<MountOptions, 'source'> {
@@ -49,8 +59,12 @@ function mountSource(model: Model, { type, source }: ServiceMount): Pick<MountOp
 }
 
 function mountsOf(model: Model, service: Service): MountOptions[] {
-  const { volumes = [], tmpfs = [] } = service;
-  const mounts = [...volumes, ...secretMounts(model, service)].map((mount) => ({
+  const { volumes = [], tmpfs = [], shm_size: shmSize = '0' } = service;
+  const files = [
+    ...fileMounts(model, service, 'secrets', '/run/secrets'),
+    ...fileMounts(model, service, 'configs', '/'),
+  ];
+  const mounts: MountOptions[] = [...volumes, ...files].map((mount) => ({
     type: mount.type,
     ...mountSource(model, mount),
     target: mount.target,
@@ -58,8 +72,11 @@ function mountsOf(model: Model, service: Service): MountOptions[] {
     // The short syntax implies `bind`, and so creates a missing directory.
     mustExist: !mount.bind || mount.bind.create_host_path === false,
     noCopy: mount.volume?.nocopy ?? false,
+    ...(mount.tmpfs && { tmpfs: tmpfsOptions(mount.tmpfs) }),
   }));
-  return [...mounts, ...tmpfs.map(parseTmpfs)];
+  mounts.push(...tmpfs.map(parseTmpfs));
+  const sizesShm = shmSize !== '0' && !mounts.some(({ target }) => target === '/dev/shm');
+  return sizesShm ? [...mounts, parseTmpfs(`/dev/shm:size=${shmSize}`)] : mounts;
 }
 
 /** Gives each VOLUME of the image an anonymous volume, so that its data outlasts a recreation. */
@@ -84,11 +101,11 @@ function networksOf(model: Model, key: string, service: Service) {
 }
 
 function publishedPorts({ ports = [] }: Service, replica: number): PublishedPort[] {
-  const tcpPorts = ports.filter(({ protocol }) => protocol === 'tcp');
-  return tcpPorts.map(({ target = 0, published = '' }) => {
+  return ports.map(({ target = 0, published = '', host_ip: hostIp }) => {
     // Each replica takes the next port of a range.
     const [first = 0, last = first] = published.split('-').map(Number);
-    return { host: Math.min(first + replica - 1, last), container: target };
+    const host = Math.min(first + replica - 1, last);
+    return { host, container: target, ...(hostIp === '127.0.0.1' && { isLoopback: true }) };
   });
 }
 
@@ -103,10 +120,27 @@ function environmentOf({ environment = {} }: Service): string[] {
 }
 
 /** In the daemon's options, 0 means no limit. */
-function limitsOf({ deploy, mem_limit, cpus }: Service): Pick<ContainerOptions, 'memory' | 'cpus'> {
-  const limits = deploy?.resources?.limits;
-  const bytes = Number(limits?.memory ?? 0) || Number(mem_limit ?? 0);
-  return { memory: Math.max(bytes, 0), cpus: limits?.cpus || cpus || 0 };
+function limitsOf(service: Service): ResourceOptions {
+  const limits = service.deploy?.resources?.limits;
+  const bytes = Number(limits?.memory ?? 0) || Number(service.mem_limit ?? 0);
+  return {
+    memory: Math.max(bytes, 0),
+    memorySwap: Number(service.memswap_limit ?? 0),
+    cpus: limits?.cpus || service.cpus || 0,
+    cpuQuota: service.cpu_quota ?? 0,
+    cpuPeriod: service.cpu_period ?? 0,
+    cpuShares: service.cpu_shares ?? 0,
+    cpusetCpus: service.cpuset ?? '',
+    pidsLimit: limits?.pids || service.pids_limit || 0,
+  };
+}
+
+const restartConditions = { none: 'no', 'on-failure': 'on-failure', any: 'always' } as const;
+
+function restartPolicyOf({ restart = 'no', deploy }: Service): NonNullable<ContainerOptions['restart']> {
+  if (!deploy?.restart_policy) return parseRestart(restart);
+  const { condition = 'none', max_attempts: maxAttempts = 0 } = deploy.restart_policy;
+  return parseRestart(`${restartConditions[condition]}:${maxAttempts}`);
 }
 
 /** `replica` counts from 1. The result's JSON goes into the config hash, so the order of its keys matters. */
@@ -134,7 +168,7 @@ export function containerOptions({ model, files }: Project, key: string, replica
     stdin: service.stdin_open ?? false,
     tty: service.tty ?? false,
     networks: networksOf(model, key, service),
-    restart: parseRestart(service.restart ?? 'no'),
+    restart: restartPolicyOf(service),
     healthcheck: healthConfig(service),
     stopSignal: service.stop_signal ?? '',
     extraHosts: service.extra_hosts ?? [],
@@ -143,5 +177,7 @@ export function containerOptions({ model, files }: Project, key: string, replica
     init: service.init ?? false,
     capAdd: service.cap_add ?? [],
     capDrop: service.cap_drop ?? [],
+    readOnly: service.read_only ?? false,
+    noNewPrivileges: service.security_opt?.some((option) => noNewPrivileges.test(option)) ?? false,
   };
 }

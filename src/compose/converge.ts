@@ -1,6 +1,7 @@
 // Creates what a project lacks, and recreates the containers whose configuration or image has changed.
 
 import { assignments, type Context, getImage } from '../docker/client.ts';
+import { warnAboutPlatform } from '../docker/commands/platform.ts';
 import { createContainer } from '../docker/lifecycle.ts';
 import { type ContainerOptions, type ContainerRecord, isActive } from '../dockerd/api.ts';
 import { fnv1a64 } from '../lib/encoding/checksum.ts';
@@ -12,10 +13,10 @@ import { removeAll, stopAll } from './lifecycle.ts';
 import { warnAboutUndeclaredAliases } from './link-aliases.ts';
 import { linksOf } from './links.ts';
 import type { Project } from './loader/load.ts';
+import { restartedWith } from './loader/references.ts';
 import type { Service } from './loader/schema.ts';
 import { progress, warn } from './output.ts';
 import { containersOf } from './project.ts';
-import { withoutRefusedValues } from './refused-values.ts';
 import { ensureResources } from './resources.ts';
 
 /** The arguments of the daemon's `remove` call. */
@@ -39,6 +40,7 @@ async function handleOrphans(context: Context, project: Project): Promise<void> 
 /** Provides the images, networks and volumes of services, and removes or reports orphans. */
 export async function prepare(context: Context, project: Project, keys: string[]): Promise<void> {
   warnAboutUndeclaredAliases(context, project.model, keys);
+  for (const key of keys) warnAboutPlatform(context, project.model.services[key]!.platform);
   await ensureImages(context, project.model, keys);
   await ensureResources(context, project.model, keys, 'networks');
   await ensureResources(context, project.model, keys, 'volumes');
@@ -68,6 +70,14 @@ function configHash(imageId: string, options: ContainerOptions, { labels }: Serv
   return fnv1a64(JSON.stringify([imageId, { ...options, labels }])).toString(16);
 }
 
+/** Stops the containers that must restart because `key` is recreated. They are converged, and started, after it. */
+async function stopDependents(context: Context, project: Project, key: string, keys: string[]): Promise<void> {
+  const dependents = restartedWith(project.model.services, [key]).filter((each) => keys.includes(each));
+  const all = await containersOf(context, project.model.name);
+  const containers = dependents.flatMap((each) => replicasOf(all, each)).filter(isActive);
+  await stopAll(context, { project, containers });
+}
+
 async function convergeReplica(
   context: Context,
   project: Project,
@@ -75,7 +85,7 @@ async function convergeReplica(
   number: number,
   old: ContainerRecord | undefined,
 ): Promise<ContainerRecord> {
-  const options = withoutRefusedValues(context, key, containerOptions(project, key, number));
+  const options = containerOptions(project, key, number);
   options.links = await linksOf(context, project.model, key, number);
   const image = await getImage(context, options.image);
   addImageVolumes(options, image.document.config);
@@ -100,7 +110,7 @@ async function convergeReplica(
 
 function desiredReplicas({ flags }: Context, key: string, service: Service): number {
   const fromFlags = assignments(flags.list('scale'));
-  const count = Number(fromFlags[key] ?? service.deploy?.replicas ?? 1);
+  const count = Number(fromFlags[key] ?? service.deploy?.replicas ?? service.scale ?? 1);
   if (count > 1 && service.container_name) {
     throw new Error(`cannot scale "${key}": its container_name must be unique`);
   }
@@ -119,7 +129,9 @@ export async function converge(context: Context, project: Project, keys: string[
 
     for (let number = 1; number <= count; number++) {
       const old = existing.find((container) => numberOf(container) === number);
-      containers.push(await convergeReplica(context, project, key, number, old));
+      const container = await convergeReplica(context, project, key, number, old);
+      if (old && container !== old) await stopDependents(context, project, key, keys);
+      containers.push(container);
     }
   }
   return containers;

@@ -33,6 +33,9 @@ export async function buildService(
   const words = ['-t', image, '--target', target];
   words.push(...repeatedFlag('build-arg', build.args), ...repeatedFlag('label', build.labels));
   if (dockerfile !== 'Dockerfile') words.push('-f', absolute(dockerfile, build.context));
+  words.push(...(build.tags ?? []).map((tag) => `--tag=${tag}`));
+  if (build.no_cache) words.push('--no-cache');
+  if (build.pull) words.push('--pull');
   words.push(...extraFlags, build.context);
 
   const code = await runDockerCommand(context, dockerBuild, words);

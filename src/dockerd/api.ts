@@ -37,7 +37,11 @@ export interface PublishedPort {
   /** 0 picks a free port. */
   host: number;
   container: number;
+  /** Only the node itself and the terminal reach it. */
+  isLoopback?: boolean;
 }
+
+export const hostIpOf = ({ isLoopback }: PublishedPort): string => (isLoopback ? '127.0.0.1' : '0.0.0.0');
 
 export interface MountOptions {
   type: 'bind' | 'volume' | 'tmpfs';
@@ -104,6 +108,8 @@ export interface ContainerOptions {
   /** Capabilities, in any case and with or without CAP_, or ALL. */
   capAdd?: string[];
   capDrop?: string[];
+  /** A setuid program gains no privileges. */
+  noNewPrivileges?: boolean;
   /** Other containers, which this one reaches by `alias`. */
   links?: { container: string; alias: string }[];
   /** Default: "bridge". "host" and "none" cannot be combined with others. */

@@ -132,6 +132,7 @@ export function containerConfig(
   });
   const { capAdd = [], capDrop = [] } = options;
   container.securityContext.readonlyRootfs = options.readOnly ?? false;
+  container.securityContext.noNewPrivs = options.noNewPrivileges ?? false;
   container.securityContext.addCapabilities = capAdd;
   // Unlike in the CRI, adding overrides dropping, except that a dropped name overrides the addition of "ALL".
   const overriding = capAdd.map(capabilityName).includes('ALL') ? ['ALL'] : capAdd;

@@ -5,7 +5,7 @@ import type { NodeInternals } from '../cri/v86/index.ts';
 import type { DockerConfig } from '../image-store/oci-image.ts';
 import type { Duplex } from '../lib/socket.ts';
 import type { Agent } from '../machine/agent.ts';
-import type { ContainerOptions, ContainerRecord } from './api.ts';
+import { type ContainerOptions, type ContainerRecord, hostIpOf } from './api.ts';
 
 const firstEphemeralPort = 32768;
 
@@ -33,10 +33,11 @@ export async function publishPorts(
   record: ContainerRecord,
   signal: AbortSignal,
 ): Promise<void> {
-  for (const { host, container } of record.options.ports ?? []) {
+  for (const port of record.options.ports ?? []) {
+    const { host, container, isLoopback } = port;
     const onConnection = (client: Duplex) => relay(agent, client, record.ip, container);
-    await os.ports.accept(host, signal, onConnection).catch(() => {
-      throw new Error(`Bind for 0.0.0.0:${host} failed: port is already allocated`);
+    await os.ports.accept(host, signal, onConnection, isLoopback ? hostIpOf(port) : undefined).catch(() => {
+      throw new Error(`Bind for ${hostIpOf(port)}:${host} failed: port is already allocated`);
     });
   }
 }

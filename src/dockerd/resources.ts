@@ -9,7 +9,7 @@ export type ResourceOptions = Pick<
 >;
 
 const minMemoryBytes = 6 * 2 ** 20;
-export const minCpus = 0.01;
+const minCpus = 0.01;
 const nodeCpus = 1;
 const onlyCpu = /^0(-0)?$/;
 const defaultMaxProcesses = 512;

@@ -15,15 +15,28 @@ function sorted<T>(table: Record<string, T>, keys = Object.keys(table)): Record<
 }
 
 /** The mappings whose keys are names that the user chose. */
-const tables = ['environment', 'labels', 'args', 'depends_on', 'networks', 'services', 'volumes', 'secrets'];
+const tables = ['environment', 'labels', 'args', 'depends_on', 'networks', 'services', 'volumes', 'secrets', 'configs'];
 /** Compose omits empty fields, except these, whose emptiness has a meaning. */
-const alwaysShown = ['command', 'entrypoint', 'init', 'required', 'retries', 'replicas', 'services'];
+const alwaysShown = [
+  'command',
+  'entrypoint',
+  'init',
+  'required',
+  'retries',
+  'replicas',
+  'services',
+  'attach',
+  'scale',
+  'max_attempts',
+  'enable_ipv6',
+];
+const sizes = ['mem_limit', 'mem_reservation', 'memswap_limit', 'memory', 'shm_size', 'size'];
 
 function isOmitted(key: string, value: unknown): boolean {
   if (value === undefined) return true;
   if (alwaysShown.includes(key)) return false;
   if (key === 'create_host_path') return value === true;
-  if (key === 'mem_limit' || key === 'memory') return value === '0';
+  if (sizes.includes(key)) return value === '0';
   const isCollection = Array.isArray(value) || (isMapping(value) && (tables.includes(key) || key === 'resources'));
   return isCollection ? Object.keys(value).length === 0 : !value;
 }
@@ -51,13 +64,14 @@ const yamlStyle = { version: '1.1', compat: 'core', lineWidth: 0, doubleQuotedAs
 
 /** The selected services, and the resources that they use. */
 export function projectYaml({ model, selected }: Project): string {
-  const { name, services, networks, volumes, secrets, ...otherFields } = model;
+  const { name, services, networks, volumes, secrets, configs, ...otherFields } = model;
   const document = withoutDefaults({
     name,
     services: mapValues(sorted(services, selected), (service) => sorted(service)),
     networks: sorted(networks, usedResources(model, selected, 'networks')),
     volumes: sorted(volumes, usedResources(model, selected, 'volumes')),
     secrets: sorted(secrets, usedResources(model, selected, 'secrets')),
+    configs: sorted(configs, usedResources(model, selected, 'configs')),
     ...otherFields,
   });
   const text = stringify(document, withSafeStyle, { ...yamlStyle, aliasDuplicateObjects: false });

@@ -4,8 +4,9 @@ import { readConfirmation } from '../../command/confirm.ts';
 import { bool, text } from '../../command/flags.ts';
 import { isActive } from '../../dockerd/api.ts';
 import { type ComposeCommand, isRequested } from '../context.ts';
-import { serviceOf } from '../labels.ts';
+import { replicasOf, serviceOf } from '../labels.ts';
 import { removeStopped, startAll, stopAll } from '../lifecycle.ts';
+import { restartedWith } from '../loader/references.ts';
 import { progress } from '../output.ts';
 import { findContainers } from '../project.ts';
 import { timeoutFlag } from './flags.ts';
@@ -37,7 +38,9 @@ export const restart: ComposeCommand = {
   short: 'Restart containers',
   flags: [timeoutFlag],
   async action(context) {
-    const { project, containers } = await findContainers(context);
+    const { project, all, containers } = await findContainers(context);
+    const dependents = restartedWith(project?.model.services ?? {}, context.args);
+    containers.push(...dependents.flatMap((key) => replicasOf(all, key)));
     await stopAll(context, { project, containers });
     // The old records still show the containers as running, so startAll would skip them.
     const stopped = await Promise.all(containers.map(({ name }) => context.daemon.call('container', name)));

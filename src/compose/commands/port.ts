@@ -1,6 +1,7 @@
 // `docker compose port` prints the host address at which a container's port is published.
 
 import { text } from '../../command/flags.ts';
+import { hostIpOf } from '../../dockerd/api.ts';
 import type { ComposeCommand } from '../context.ts';
 import { runningReplica } from '../project.ts';
 import { indexFlag } from './flags.ts';
@@ -27,6 +28,6 @@ export const port: ComposeCommand = {
     const privatePorts = ports.map(({ container }) => `${container}/tcp`);
     const published = ports[privatePorts.indexOf(wanted)];
     if (!published) throw new Error(`no port ${wanted} for container ${name}: ${privatePorts.join(', ')}`);
-    context.io.stdout(`0.0.0.0:${published.host}\n`);
+    context.io.stdout(`${hostIpOf(published)}:${published.host}\n`);
   },
 };

@@ -17,7 +17,6 @@ import { splitCommand } from '../loader/short-syntax.ts';
 import { warn } from '../output.ts';
 import { openProject, runningReplica } from '../project.ts';
 import { checkImageFlags } from '../pull-policy.ts';
-import { withoutRefusedValues } from '../refused-values.ts';
 import { waitForDependencies } from '../wait.ts';
 import { indexFlag, prepareFlags, startFlags } from './flags.ts';
 
@@ -59,7 +58,7 @@ function oneOffOptions(context: Context, project: Project, key: string, command:
   const service = project.model.services[key]!;
   service.environment = { ...service.environment, ...assignments(flags.list('env'), io.environment()) };
 
-  const defaults = withoutRefusedValues(context, key, containerOptions(project, key, replica));
+  const defaults = containerOptions(project, key, replica);
   const suffix = fnv1a64(String(io.clock.now())).toString(16).slice(-nameSuffixLength);
   const options: ContainerOptions = {
     ...defaults,

@@ -22,7 +22,8 @@ function withSignal(context: Context, signal: AbortSignal | undefined): Context 
 /** Starts the containers and prints their logs until all have exited. Ctrl-C stops them. */
 async function runAttached(context: Context, group: Group): Promise<void> {
   const { io } = context;
-  const attached = group.containers.filter((container) => isRequested(context, serviceOf(container)));
+  const isAttached = (key: string) => isRequested(context, key) && group.project?.model.services[key]?.attach !== false;
+  const attached = group.containers.filter((container) => isAttached(serviceOf(container)));
   const ended = new AbortController();
   const logSignal = io.signal ? AbortSignal.any([ended.signal, io.signal]) : ended.signal;
   const printer = logPrinter(withSignal(context, logSignal), attached);

@@ -15,12 +15,13 @@ type Warn = Scope['warn'];
 /** A key, and what is wrong with it. */
 type Contradiction = [key: string, problem: string];
 
-function* limitContradictions({ cpus, mem_limit = '0', deploy }: Service): Generator<Contradiction> {
+function* limitContradictions({ cpus, mem_limit = '0', pids_limit, deploy }: Service): Generator<Contradiction> {
   const limits = deploy?.resources?.limits;
   if (!limits) return;
   const distinct = (key: string) => `and deploy.resources.limits.${key} have distinct values`;
   if (cpus && cpus !== limits.cpus) yield ['cpus', distinct('cpus')];
   if (mem_limit !== '0' && mem_limit !== limits.memory) yield ['mem_limit', distinct('memory')];
+  if (pids_limit && pids_limit !== limits.pids) yield ['pids_limit', distinct('pids')];
 }
 
 function* mountContradictions({ tmpfs = [], volumes = [] }: Service): Generator<Contradiction> {
@@ -36,9 +37,11 @@ function* mountContradictions({ tmpfs = [], volumes = [] }: Service): Generator<
 }
 
 function* serviceContradictions(service: Service): Generator<Contradiction> {
-  const { network_mode, networks = {}, container_name, deploy } = service;
+  const { network_mode, networks = {}, container_name, deploy, scale } = service;
+  const replicas = deploy?.replicas ?? scale;
   if (network_mode && Object.keys(networks).length > 0) yield ['network_mode', 'and networks are mutually exclusive'];
-  if (container_name && (deploy?.replicas ?? 1) > 1) {
+  if (scale !== undefined && scale !== replicas) yield ['scale', 'and deploy.replicas have distinct values'];
+  if (container_name && (replicas ?? 1) > 1) {
     yield ['container_name', 'must be unique, but deploy.replicas is above 1'];
   }
   yield* limitContradictions(service);
@@ -70,16 +73,16 @@ function checkContainerNames({ services }: Model, selected: string[], warn: Warn
   }
 }
 
-function checkResources({ volumes, secrets }: Model, warn: Warn): void {
+function checkResources({ volumes, secrets, configs }: Model, warn: Warn): void {
   for (const [name, { external, name: _, ...others }] of Object.entries(volumes)) {
     const conflicting = Object.keys(others).find((key) => !key.startsWith('x-'));
     if (!external || !conflicting) continue;
     tolerate({ path: ['volumes', name], warn }, `has the conflicting parameters "external" and "${conflicting}"`);
   }
-  for (const [name, secret] of Object.entries(secrets)) {
-    const sources = ['file', 'environment'].filter((key) => key in secret);
-    if (sources.length === 1 || (sources.length === 0 && secret.external)) continue;
-    tolerate({ path: ['secrets', name], warn }, 'must have either file or environment');
+  for (const [kind, resources] of Object.entries({ secrets, configs })) {
+    for (const [name, { file, external }] of Object.entries(resources)) {
+      if (file === undefined && !external) tolerate({ path: [kind, name], warn }, 'must have a file');
+    }
   }
 }
 

@@ -104,7 +104,6 @@ test.for<[string, object]>([
   ['command: echo (a)', { command: ['echo', '(a)'] }],
   ['environment: {80: http}', { environment: { 80: 'http' } }],
   [`user: \${A:-{}} \${HOME}`, { user: '{} /home/you' }],
-  ['mem_limit: lots', { image: 'nginx' }],
 ])('accepts %s, which Compose refuses, with a warning', async ([line, expected]) => {
   const { web, warnings } = await load(line);
   expect(web).toMatchObject(expected);
@@ -156,7 +155,7 @@ describe('limits', () => {
   });
 
   test('says when it stops warning', async () => {
-    const { warnings } = await load(repeated(200, (index) => `key${index}: 1`).join('\n    '));
+    const { warnings } = await load(`command: [${repeated(200, String)}]`);
     expect(warnings.slice(100)).toEqual(['only the first 100 warnings are shown']);
   });
 });

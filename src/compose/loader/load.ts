@@ -1,26 +1,29 @@
 // Loads a project from its Compose files and env files, for the terminal and the editor.
 
 import { absolute, basename, dirname } from '../../files/path.ts';
-import { plainLines } from '../../lib/encoding/text.ts';
 import { messageOf } from '../../lib/errors.ts';
+import { assemble } from './assemble.ts';
 import { checkConsistency } from './consistency.ts';
 import { defaultFiles, type Read } from './default-files.ts';
+import { ComposeDocuments } from './documents.ts';
 import { ProjectFiles } from './files.ts';
-import { merge, removeTagged } from './merge.ts';
 import { normalize } from './normalize.ts';
 import { enabledServices, profilesOf } from './profiles.ts';
 import { type EnvFile, ProjectVariables } from './project-variables.ts';
 import { checkReferences, removeDisabledDependencies, withDependencies } from './references.ts';
-import { maxExpandedSize, type Problem, Reporter } from './reporter.ts';
+import { type Problem, Reporter } from './reporter.ts';
 import { errorAt, hasPlace, ownValue, type Path, refusedByCompose, type Scope, tolerate } from './rules.ts';
-import { composeFile, type Model, type Service } from './schema.ts';
-import { parseDocuments, type Source, sourcesOf } from './source.ts';
+import type { Model, Service } from './schema.ts';
+import type { Source } from './source.ts';
+import { refuseUnsupported, UnsupportedKeys } from './unsupported.ts';
 
 export interface Project {
   /** Has only the services that the profiles enable. */
   model: Model;
   /** The absolute paths of the Compose files. */
   files: string[];
+  /** Those, and the files that they include or extend. */
+  allFiles: string[];
   /** The named services, or else all enabled ones, each after its dependencies. */
   selected: string[];
   /** All services of the files, enabled or not. */
@@ -49,22 +52,20 @@ const maxServices = 1000;
 
 class Loader {
   readonly warnings: Problem[] = [];
-  /** Whether a file that has been read has several documents. */
-  hasLaterDocuments = false;
+  readonly documents: ComposeDocuments;
   private readonly options: Options;
   private readonly reporter: Reporter;
-  private readonly files: ProjectFiles;
   private readonly variables: ProjectVariables;
   private readonly warn: Scope['warn'];
-  private readonly maxDocuments: number;
 
   constructor(options: Options, maxDocuments: number) {
     const reporter = new Reporter((problem) => this.warnings.push(problem));
+    const files = new ProjectFiles(options.read, reporter);
+    const environment = new Map(Object.entries(options.environment));
     this.options = options;
-    this.maxDocuments = maxDocuments;
     this.reporter = reporter;
-    this.files = new ProjectFiles(options.read, reporter);
-    this.variables = new ProjectVariables(options.environment, this.files, reporter);
+    this.documents = new ComposeDocuments(files, reporter, maxDocuments);
+    this.variables = new ProjectVariables((name) => environment.get(name), files, reporter);
     this.warn = (message: string, path: Path) => reporter.warn(message, path);
   }
 
@@ -87,11 +88,12 @@ class Loader {
     const folder = dirname(files[0]);
     if (envFiles.length === 0 && folder !== firstFolder) await this.addVariables(folder);
 
-    const sources = await this.readSources(files);
+    const sources: Source[] = [];
+    for (const file of files) sources.push(...(await this.documents.read(file)));
     const name = this.projectName(sources, folder);
     this.variables.set('COMPOSE_PROJECT_NAME', name);
 
-    const model = this.mergeSources(sources, folder, name);
+    const model = await this.mergeSources(sources, folder, name);
     const declared = Object.keys(model.services ?? {}).sort();
     if (declared.length === 0) throw errorAt([], 'empty compose file: it has no services');
     if (declared.length > maxServices) throw errorAt(['services'], `the project has over ${maxServices} services`);
@@ -106,7 +108,7 @@ class Loader {
     if (named.length > 0) removeDisabledDependencies(model.services);
     await this.addEnvFiles(model, selected, folder);
     await this.checkOtherEnvFiles(model, active, folder);
-    return { model, files, selected, declared };
+    return { model, files, allFiles: [...this.documents.byFile.keys()], selected, declared };
   }
 
   /** Adds the variables of --env-file, or else of the folder's .env. */
@@ -122,24 +124,6 @@ class Loader {
     const listed = files.length > 0 ? files : this.variables.list('COMPOSE_FILE', separator);
     if (listed.length === 0) return defaultFiles(cwd, read);
     return listed.map((file) => absolute(file, cwd));
-  }
-
-  private async readSources(files: string[]): Promise<Source[]> {
-    const sources: Source[][] = [];
-    let totalLength = 0;
-    for (const file of files) {
-      const content = await this.files.text(file);
-      if (content === undefined) throw new Error(`open ${file}: no such file or directory`);
-      totalLength += content.length;
-      if (totalLength > maxExpandedSize)
-        throw new Error(`the Compose files are larger than ${maxExpandedSize / 1e6} MB`);
-      const text = plainLines(content);
-      const documents = parseDocuments(text);
-      this.hasLaterDocuments ||= documents.length > 1;
-      const used = documents.slice(0, this.maxDocuments);
-      sources.push(sourcesOf(file, text, used, (message, at) => this.reporter.warn(message, at)));
-    }
-    return sources.flat();
   }
 
   /** The last top-level `name` in the files, or else the name of the directory. */
@@ -162,18 +146,12 @@ class Loader {
     return name;
   }
 
-  private mergeSources(sources: Source[], folder: string, name: string): Model {
-    const { reporter, warn } = this;
-    const merged = {};
-    const countSize = (characters: number) => reporter.countSize(characters);
-    const scope: Scope = { path: [], base: merged, folder, warn, countSize };
-    for (const source of sources) {
-      reporter.sources = [source];
-      const interpolated = this.variables.interpolateAll(source.value, []);
-      removeTagged(merged, source.value, scope);
-      merge(merged, composeFile(interpolated, scope), scope);
-    }
-    reporter.sources = sources;
+  private async mergeSources(sources: Source[], folder: string, name: string): Promise<Model> {
+    const { documents, reporter, variables } = this;
+    const merged = await assemble(sources, { documents, reporter, variables, folder });
+    const others = [...documents.byFile.values()].flat().filter((source) => !sources.includes(source));
+    reporter.sources = [...others, ...sources];
+    refuseUnsupported(merged, reporter);
     return { ...merged, name } as Model;
   }
 
@@ -224,7 +202,8 @@ async function loadFirstDocuments(options: Options, cause: Problem): Promise<Pro
 export async function loadProject(options: Options): Promise<Project> {
   const loader = new Loader(options, Infinity);
   const result = await loader.load();
-  if (hasPlace(result) && loader.hasLaterDocuments) {
+  // Dropping the document would drop the unsupported key with success.
+  if (hasPlace(result) && loader.documents.hasLaterDocuments && !(result instanceof UnsupportedKeys)) {
     const project = await loadFirstDocuments(options, result);
     if (project) return project;
   }

@@ -1,6 +1,7 @@
 // Applies a Compose file on top of the files before it. The merged model is changed in place, to keep time linear.
 
-import { ownValue, type Path, replacedLists, type Scope, tolerate } from './rules.ts';
+import { valueOverhead } from './reporter.ts';
+import { mapValues, ownValue, type Path, replacedLists, type Scope, tolerate, Unsupported } from './rules.ts';
 import { isMapping } from './scalars.ts';
 import { entriesOf } from './yaml-values.ts';
 
@@ -15,6 +16,17 @@ const isHeldAsList = new WeakMap<object, boolean>();
 export function asAssignments<T extends object>(checked: T, wasList: boolean): T {
   isHeldAsList.set(checked, wasList);
   return checked;
+}
+
+export const isAssignmentList = (checked: object): boolean => isHeldAsList.get(checked) === true;
+
+/** A deep copy of a checked value, which `merge` may change. */
+export function copyOf(value: unknown, scope: Pick<Scope, 'countSize'>): unknown {
+  scope.countSize(valueOverhead + (typeof value === 'string' ? value.length : 0));
+  if (!Array.isArray(value) && !isMapping(value)) return value;
+  const copyChild = (child: unknown) => copyOf(child, scope);
+  const copy = Array.isArray(value) ? value.map(copyChild) : mapValues(value, copyChild);
+  return isHeldAsList.has(value) ? asAssignments(copy, isAssignmentList(value)) : copy;
 }
 
 function warnAboutIgnoredTag({ path, warn }: Context): void {
@@ -85,6 +97,9 @@ export function merge(base: unknown, override: unknown, context: Context): unkno
   if (base === undefined || override === undefined) return override;
   if (isHeldAsList.has(Object(base))) asAssignments(Object(base), true);
   if (override === null) return base;
+  if (override instanceof Unsupported) return override;
+  // Unlike a scalar, a list or a mapping would only add to the unsupported value.
+  if (base instanceof Unsupported && typeof override === 'object') return base;
 
   if (isMapping(base) && isMapping(override)) {
     mergeMappings(base, override, context);

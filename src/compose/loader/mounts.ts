@@ -1,8 +1,19 @@
 // The `volumes` of a service: their short and long syntax, and which of several mounts at one target is used.
 
 import { cleanPath } from '../../files/path.ts';
-import { appendedList, errorAt, fail, fields, oneOf, type Rule, type Scope, text, tolerate } from './rules.ts';
-import { flag, hostPath } from './value-rules.ts';
+import {
+  appendedList,
+  errorAt,
+  fail,
+  fields,
+  limitedTo,
+  oneOf,
+  type Rule,
+  type Scope,
+  text,
+  tolerate,
+} from './rules.ts';
+import { byteSize, flag, hostPath, number } from './value-rules.ts';
 
 export const isDriveLetter = (source: string): boolean => /^\p{L}$/u.test(source);
 
@@ -52,8 +63,16 @@ const mountFields = fields(
     source: text,
     target: text,
     read_only: flag,
-    bind: fields({ create_host_path: flag, selinux: selinuxLabel }),
+    bind: fields({
+      create_host_path: flag,
+      propagation: limitedTo(text, 'rprivate', 'private'),
+      // The node has no SELinux.
+      selinux: selinuxLabel,
+    }),
     volume: fields({ nocopy: flag }),
+    tmpfs: fields({ size: byteSize, mode: number }),
+    // It has no effect on Linux.
+    consistency: text,
   },
   parseMount,
 );

@@ -11,7 +11,7 @@ type Port = NonNullable<Service['ports']>[number];
 type Values = Pick<Variables, 'get' | 'countSize'>;
 
 /** A name without a value takes that of the project's variable, if there is one. */
-function resolveVariables(table: Record<string, string | null>, variables: Values) {
+export function resolveVariables(table: Record<string, string | null>, variables: Values) {
   return mapValues(table, (value, name) => {
     if (value !== null) return value;
     const inherited = variables.get(name);
@@ -64,7 +64,9 @@ function removeReplacedItems(service: Service): void {
   }
   if (service.ports) service.ports = unique(service.ports, bindingOf);
   if (service.secrets) service.secrets = unique(service.secrets, ({ target }) => target);
-  if (service.env_file) service.env_file = unique(service.env_file, ({ path }) => path);
+  if (service.configs) service.configs = unique(service.configs, ({ source, target = `/${source}` }) => target);
+  if (service.env_file) service.env_file = unique(service.env_file, ({ folder, path }) => `${folder}\n${path}`);
+  if (service.security_opt) service.security_opt = [...new Set(service.security_opt)];
 }
 
 /** Turns HOST:IP or HOST=IP,IP into a HOST=IP for each address. */
@@ -80,6 +82,7 @@ function hostEntries(line: string, { countSize }: Values): string[] {
 function normalizeService(service: Service, folder: string, variables: Values): void {
   deleteUnset(service);
   if (service.build) service.build = normalizeBuild(service.build, folder, variables);
+  if (service.deploy && service.scale !== undefined) service.deploy.replicas ??= service.scale;
   service.environment = resolveVariables(service.environment ?? {}, variables);
 
   const hasNetworks = Object.keys(service.networks ?? {}).length > 0;
@@ -101,10 +104,10 @@ export function normalize(model: Model, folder: string, variables: Values, warn:
 
   model.networks = { default: {}, ...model.networks };
   for (const kind of resourceKinds) {
-    model[kind] = mapValues(model[kind] ?? {}, (resource, key) => {
+    model[kind] ??= {};
+    for (const [key, resource] of Object.entries(model[kind])) {
       variables.countSize(model.name.length);
-      const defaultName = resource.external ? key : `${model.name}_${key}`;
-      return { name: defaultName, ...resource };
-    });
+      resource.name ??= resource.external ? key : `${model.name}_${key}`;
+    }
   }
 }

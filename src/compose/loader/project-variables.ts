@@ -10,12 +10,14 @@ import type { Service } from './schema.ts';
 import { resolveHostPath } from './value-rules.ts';
 import { InterpolationError, interpolate, UnsetVariableError, type Variables } from './variables.ts';
 
-type EnvFileReferences = NonNullable<Service['env_file']>;
+type EnvFileReferences = Partial<NonNullable<Service['env_file']>[number]>[];
 
 export interface EnvFile {
   file: string;
   text: string;
   isRaw: boolean;
+  /** The variables of the project that named it. */
+  variable(name: string): string | undefined;
 }
 
 /** ${NAME:+WORD} or ${NAME:?WORD}, with or without the colon. */
@@ -29,18 +31,25 @@ function printedSize(value: unknown, path: Path): number {
 }
 
 export class ProjectVariables {
-  private readonly values: Map<string, string>;
+  private readonly values = new Map<string, string>();
+  private readonly outer: (name: string) => string | undefined;
   private readonly files: ProjectFiles;
   private readonly reporter: Reporter;
 
-  constructor(environment: Record<string, string>, files: ProjectFiles, reporter: Reporter) {
-    this.values = new Map(Object.entries(environment));
+  /** `outer` has the variables of the shell or of the including project, which env files do not override. */
+  constructor(outer: (name: string) => string | undefined, files: ProjectFiles, reporter: Reporter) {
+    this.outer = outer;
     this.files = files;
     this.reporter = reporter;
   }
 
+  /** The variables of a project that this one includes. */
+  nested(): ProjectVariables {
+    return new ProjectVariables((name) => this.get(name), this.files, this.reporter);
+  }
+
   get(name: string): string | undefined {
-    return this.values.get(name);
+    return this.values.get(name) ?? this.outer(name);
   }
 
   set(name: string, value: string): void {
@@ -68,10 +77,10 @@ export class ProjectVariables {
   }
 
   /** Existing variables keep their values. */
-  async addFrom(references: EnvFileReferences, folder: string): Promise<void> {
-    const files = await this.readEnvFiles(references, folder, []);
-    for (const [name, value] of this.parseEnvFiles(files, [])) {
-      if (!this.values.has(name)) this.values.set(name, value);
+  async addFrom(references: EnvFileReferences, folder: string, at: Path = []): Promise<void> {
+    const files = await this.readEnvFiles(references, folder, at);
+    for (const [name, value] of this.parseEnvFiles(files, at)) {
+      if (this.get(name) === undefined) this.values.set(name, value);
     }
     for (const file of files) if (conditionalWord.test(file.text)) this.checkSecondReading(file);
   }
@@ -90,25 +99,26 @@ export class ProjectVariables {
   /** Counts each file towards the limit, so that it can be refused before it is parsed. */
   async readEnvFiles(references: EnvFileReferences, folder: string, at: Path): Promise<EnvFile[]> {
     const files: EnvFile[] = [];
-    for (const { path = '', required = true, format } of references) {
-      const file = resolveHostPath(path, folder);
+    for (const { path = '', required = true, format, ...origin } of references) {
+      const file = resolveHostPath(path, origin.folder ?? folder);
+      const variable = origin.variable ?? ((name: string) => this.get(name));
       const text = await this.files.text(file);
       if (text === undefined && required) throw errorAt(at, `env file ${file} not found`);
       this.reporter.countSize(text?.length ?? 0);
-      if (text) files.push({ file, text, isRaw: format === 'raw' });
+      if (text) files.push({ file, text, isRaw: format === 'raw', variable });
     }
     return files;
   }
 
   /** A reference takes the project's variable, or else that of `environment`, or else an earlier one of the files. */
   parseEnvFiles(files: EnvFile[], at: Path, environment: Service['environment'] = {}): Map<string, string> {
-    const context = {
-      ...this.at(at),
-      get: (name: string) => this.get(name) ?? (ownValue(environment, name) as string | null) ?? undefined,
-      warn: this.reporter.warn.bind(this.reporter),
-    };
     const values = new Map<string, string>();
-    for (const { file, text, isRaw } of files) {
+    for (const { file, text, isRaw, variable } of files) {
+      const context = {
+        ...this.at(at),
+        get: (name: string) => variable(name) ?? (ownValue(environment, name) as string | null) ?? undefined,
+        warn: this.reporter.warn.bind(this.reporter),
+      };
       const parse = isRaw ? parseRawEnvFile : parseEnvFile;
       parse(file, text, context, values);
     }

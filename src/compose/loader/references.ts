@@ -1,21 +1,22 @@
-// Follows and checks the references from a service to other services, networks, volumes and secrets.
+// Follows and checks the references from a service to other services, networks, volumes, secrets and configs.
 
 import { isDriveLetter } from './mounts.ts';
 import { errorAt } from './rules.ts';
 import type { Model, Service } from './schema.ts';
 
-export const resourceKinds = ['networks', 'volumes', 'secrets'] as const;
+export const resourceKinds = ['networks', 'volumes', 'secrets', 'configs'] as const;
 type ResourceKind = (typeof resourceKinds)[number];
 
-export const singular = { networks: 'network', volumes: 'volume', secrets: 'secret' };
+export const singular = { networks: 'network', volumes: 'volume', secrets: 'secret', configs: 'config' };
 
 /** The keys of the top-level resources that a service uses. */
-function resourcesOf({ networks = {}, volumes = [], secrets = [] }: Service) {
+function resourcesOf({ networks = {}, volumes = [], secrets = [], configs = [] }: Service) {
   const namedVolumes = volumes.filter(({ type, source }) => type === 'volume' && source);
   return {
     networks: Object.keys(networks),
     volumes: namedVolumes.map(({ source = '' }) => source),
     secrets: secrets.map(({ source = '' }) => source),
+    configs: configs.map(({ source = '' }) => source),
   };
 }
 
@@ -58,6 +59,16 @@ export function withDependencies(services: Model['services'], names = Object.key
 
   for (const name of names) visit(name);
   return [...ordered];
+}
+
+/** The services that restart together with the named ones, because of `depends_on` with `restart`. */
+export function restartedWith(services: Model['services'], names: string[]): string[] {
+  const restarted = new Set(names);
+  for (const name of withDependencies(services)) {
+    const dependencies = Object.entries(services[name]?.depends_on ?? {});
+    if (dependencies.some(([key, { restart }]) => restart && restarted.has(key))) restarted.add(name);
+  }
+  return [...restarted].filter((name) => !names.includes(name));
 }
 
 /** Compose drops these optional dependencies only when services are named. */

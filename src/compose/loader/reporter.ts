@@ -56,7 +56,7 @@ export class Reporter {
   }
 
   /** Adds the place to an error from `errorAt`, and a likely cause if there is one. */
-  explain(error: Error): Error {
+  explain(error: Error): Error & Problem {
     error.message = shortened(error.message);
     if (!('path' in error) || !Array.isArray(error.path)) return error;
     const match = this.find(error.path);

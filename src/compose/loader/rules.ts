@@ -1,5 +1,6 @@
 // The building blocks of the schema. A rule checks a value and returns it in the long syntax.
 
+import { closest } from '../../kubectl/advice/finding.ts';
 import { isMapping, printScalar, Timestamp } from './scalars.ts';
 
 export type Path = (string | number)[];
@@ -14,8 +15,10 @@ export interface Scope {
   path: Path;
   /** The value that earlier files gave it, if any. */
   base: unknown;
-  /** The project directory. */
+  /** The directory that relative paths start from. */
   folder: string;
+  /** A variable of the project, which differs in an included one. */
+  variable(name: string): string | undefined;
   warn(message: string, path: Path): void;
   /** Counts characters towards the limit on the project's expanded size. */
   countSize(characters: number): void;
@@ -42,6 +45,19 @@ export function fail({ path }: Pick<Scope, 'path'>, problem: string): never {
   throw errorAt(path, `${subject} ${problem}`);
 }
 
+/**
+ * A key or value whose effect is missing here. `fields` stores it in place of the value, so that an override can still
+ * remove it. unsupported.ts refuses those that remain.
+ */
+export class Unsupported extends Error {
+  readonly path: Path;
+
+  constructor(path: Path, problem: string) {
+    super(`${path.join('.')} ${problem}`);
+    this.path = path;
+  }
+}
+
 /** The warning for harmless input that an earlier release accepted. */
 export const refusedByCompose = (problem: string): string => `${problem}. Docker Compose refuses this`;
 
@@ -59,9 +75,12 @@ export function mapValues<T, U>(table: Record<string, T>, convert: (value: T, ke
   return Object.fromEntries(entries);
 }
 
-function childScope(scope: Scope, step: string | number): Scope {
+export function childScope(scope: Scope, step: string | number): Scope {
   return { ...scope, path: [...scope.path, step], base: ownValue(scope.base, step) };
 }
+
+/** For a key that has no effect, whatever it holds. */
+export const asWritten: Rule = (value) => value;
 
 /** Any scalar but null, as text. */
 export const scalar: Rule<string> = (value, scope) => {
@@ -96,27 +115,12 @@ export function oneOf<const T extends string>(choices: T[], expected: string): R
   };
 }
 
-/** Any other value is valid, but has no effect and causes a warning. */
-export function limitedTo(...supported: string[]): Rule<string> {
+/** Any other value of the rule is unsupported. */
+export function limitedTo<T>(rule: Rule<T>, ...supported: T[]): Rule<T> {
   return (value, scope) => {
-    const given = text(value, scope);
-    if (!supported.includes(given)) {
-      scope.warn(`${scope.path.join('.')} "${given}" is not supported here, and is ignored`, scope.path);
-    }
-    return given;
-  };
-}
-
-/** For a key that an earlier release ignored, whatever its value. */
-export function ignoredIfInvalid<T>(rule: Rule<T>): Rule<T | undefined> {
-  return (value, scope) => {
-    try {
-      return rule(value, scope);
-    } catch (error) {
-      if (!(error instanceof Error && 'path' in error)) throw error;
-      scope.warn(refusedByCompose(`${error.message}, so it is ignored`), scope.path);
-      return undefined;
-    }
+    const given = rule(value, scope);
+    if (supported.includes(given)) return given;
+    throw new Unsupported(scope.path, `"${given}" is not supported here: use ${supported.join(' or ')}`);
   };
 }
 
@@ -182,7 +186,14 @@ type Checked<Rules extends Record<string, Rule>> = {
   [Key in keyof Rules]?: Exclude<ReturnType<Rules[Key]>, undefined>;
 };
 
-/** A mapping with a rule for each key. Other keys are kept, with a warning. */
+function unknownKey(path: Path, known: string[]): Unsupported {
+  const key = String(path.at(-1));
+  if (key.includes('\u00a0')) return new Unsupported(path, 'has a no-break space in its name');
+  const similar = closest(key, known);
+  return new Unsupported(path, `is unknown or not supported here${similar ? `: did you mean "${similar}"?` : ''}`);
+}
+
+/** A mapping with a rule for each key. Any other key is unsupported, unless it is an extension. */
 export function fields<Rules extends Record<string, Rule>>(
   rules: Rules,
   expandShortSyntax?: (value: string, scope: Scope) => object,
@@ -190,17 +201,15 @@ export function fields<Rules extends Record<string, Rule>>(
   const checkMapping = table((value, scope) => {
     const { path, base } = scope;
     const key = String(path.at(-1));
-    if (Object.hasOwn(rules, key)) {
-      const keepsBase = value === null && base !== undefined && isOptionalInOverride(path);
-      return keepsBase ? null : rules[key]!(value, scope);
+    if (key.startsWith('x-')) return value;
+    if (!Object.hasOwn(rules, key)) return unknownKey(path, Object.keys(rules));
+    if (value === null && base !== undefined && isOptionalInOverride(path)) return null;
+    try {
+      return rules[key]!(value, scope);
+    } catch (error) {
+      if (error instanceof Unsupported) return error;
+      throw error;
     }
-
-    const isExtension = key.startsWith('x-');
-    if (!isExtension) {
-      const problem = key.includes('\u00a0') ? 'has a no-break space in its name' : 'is unknown or not supported here';
-      scope.warn(`${path.join('.')} ${problem}, and is ignored`, path);
-    }
-    return value;
   });
 
   return (value, scope) => {

@@ -31,7 +31,7 @@ export class Timestamp {
 export type Scalar = string | boolean | bigint | number | Timestamp | null;
 
 export function isMapping(value: unknown): value is Record<string, unknown> {
-  return isObject(value) && !(value instanceof Timestamp);
+  return isObject(value) && Object.getPrototypeOf(value) === Object.prototype;
 }
 
 /** Unlike in YAML 1.1, yes, no, on and off are strings. */

@@ -1,14 +1,18 @@
-// The supported keys of a Compose file. The rules' results are the long syntax that `docker compose config` prints.
+// The allowlist of a Compose file's keys. The rules' results are the long syntax that `docker compose config` prints.
+// A key is listed only if it is implemented, or if a comment says why it cannot change anything here.
 
 import { parseIp } from '../../api/util/ip.ts';
-import { asAssignments } from './merge.ts';
+import { assignments, labels, variables } from './assignments.ts';
+import { deploy } from './deploy-schema.ts';
+import { urlOrGitAddress } from './file-references.ts';
 import { mounts } from './mounts.ts';
 import { valueOverhead } from './reporter.ts';
+import { named, resourceRules } from './resource-schema.ts';
 import {
   appendedList,
+  asWritten,
   fail,
   fields,
-  ignoredIfInvalid,
   limitedTo,
   list,
   matching,
@@ -24,23 +28,11 @@ import {
   textOrInteger,
   texts,
   tolerate,
+  Unsupported,
 } from './rules.ts';
 import { isMapping } from './scalars.ts';
 import { parseAssignment, parsePorts, splitCommand } from './short-syntax.ts';
-import { byteSize, decimal, duration, flag, hostPath, number } from './value-rules.ts';
-
-function parseVariable(item: string, scope: Scope): [string, string | null] {
-  const [name, value] = parseAssignment(item);
-  if (/\s$/.test(name)) tolerate(scope, `declares "${name}" with a trailing space`);
-  return [name, value];
-}
-
-function assignments<T extends object>(rule: Rule<T>): Rule<T> {
-  return (value, scope) => asAssignments(rule(value, scope), Array.isArray(value));
-}
-
-const variables = assignments(table(nullable(scalar), parseVariable));
-const labels = assignments(table((value, scope) => scalar(value ?? '', scope), parseAssignment));
+import { byteSize, decimal, duration, flag, hostPath, integer, number } from './value-rules.ts';
 
 const command: Rule<string[] | undefined> = (value, scope) => {
   if (value === null) return undefined;
@@ -49,8 +41,6 @@ const command: Rule<string[] | undefined> = (value, scope) => {
   scope.countSize(words.length * valueOverhead);
   return words;
 };
-
-const urlOrGitAddress = /^git@|^github\.com\/|:\/\//;
 
 const buildContext: Rule<string> = (value, scope) => {
   const isRemote = urlOrGitAddress.test(String(value));
@@ -64,22 +54,31 @@ const build = fields(
     args: variables,
     labels,
     target: text,
+    tags: texts,
+    no_cache: flag,
+    pull: flag,
+    // These change only how long a build takes.
+    cache_from: texts,
+    cache_to: texts,
   },
   (context) => ({ context }),
 );
 
-const ipAddress: Rule<string> = (value, scope) => {
+const hostIp: Rule<string> = (value, scope) => {
   const address = text(value, scope);
-  if (!parseIp(address)) tolerate(scope, `is an invalid IP address: ${address}`);
-  return address;
+  if (!parseIp(address)) fail(scope, `is an invalid IP address: ${address}`);
+  return limitedTo(text, '0.0.0.0', '127.0.0.1')(address, scope);
 };
 
 const port = fields({
-  mode: text,
-  host_ip: ipAddress,
+  host_ip: hostIp,
   target: number,
   published: textOrInteger,
-  protocol: limitedTo('tcp'),
+  protocol: limitedTo(text, 'tcp'),
+  // Only Swarm reads the mode, and the others are descriptions.
+  mode: text,
+  name: text,
+  app_protocol: text,
 });
 
 const portList = appendedList((value, scope) => {
@@ -119,6 +118,7 @@ const quotedConditions = conditions.map((condition) => `'${condition}'`).join(',
 const dependencyFields = fields({
   condition: oneOf(conditions, `one of ${quotedConditions}`),
   required: flag,
+  restart: flag,
 });
 
 const dependency: typeof dependencyFields = (value, scope) => {
@@ -149,10 +149,26 @@ const healthcheck = fields({
 });
 
 const restartPolicy = /^(no|always|unless-stopped|on-failure(:\d+)?|)$/;
-const envFile = fields({ path: text, required: flag, format: ignoredIfInvalid(limitedTo('raw')) }, (path) => ({
-  path,
-}));
-const secretMount = fields({ source: text, target: text }, (source) => ({ source }));
+const envFileFields = fields({ path: text, required: flag, format: limitedTo(text, 'raw') }, (path) => ({ path }));
+
+/** An env file is read after the merge, with the directory and the variables of the file that named it. */
+const envFile = (value: unknown, scope: Scope) => ({
+  ...envFileFields(value, scope),
+  folder: scope.folder,
+  variable: scope.variable,
+});
+
+const fileMount = fields(
+  {
+    source: text,
+    target: text,
+    // Compose cannot apply these to a secret or config that comes from a file.
+    uid: text,
+    gid: text,
+    mode: (value) => (typeof value === 'bigint' ? `0${value.toString(8)}` : value),
+  },
+  (source) => ({ source }),
+);
 const networkAttachment = fields({ aliases: texts });
 
 const pullPolicyName = matching(
@@ -165,15 +181,21 @@ const pullPolicy: Rule<string> = (value, scope) => {
   return policy === 'if_not_present' ? 'missing' : policy;
 };
 
-const memoryLimit: Rule<string> = (value, scope) => byteSize(text(value, scope), scope);
+export const noNewPrivileges = /^no-new-privileges([:=]true)?$/;
+/** No seccomp, AppArmor or SELinux profile applies here. */
+const withoutProfile = /^((seccomp|apparmor)[:=]unconfined|label[:=]disable|no-new-privileges[:=]false)$/;
 
-const deployFields = fields({
-  replicas: number,
-  resources: ignoredIfInvalid(fields({ limits: fields({ cpus: decimal, memory: memoryLimit }) })),
+const securityOption: Rule<string> = (value, scope) => {
+  const option = text(value, scope);
+  if (noNewPrivileges.test(option) || withoutProfile.test(option)) return option;
+  throw new Unsupported(scope.path, `"${option}" is not supported here`);
+};
+
+/** Both drivers keep the output for `logs`. Their options only set how it is stored. */
+const logging = fields({
+  driver: limitedTo(text, 'json-file', 'local'),
+  options: fields({ 'max-size': scalar, 'max-file': scalar, compress: scalar, tag: scalar }),
 });
-
-const deploy: Rule<ReturnType<typeof deployFields> | undefined> = (value, scope) =>
-  value === null ? undefined : deployFields(value, scope);
 
 const containerName: Rule<string> = (value, scope) => {
   const name = text(value, scope);
@@ -181,18 +203,12 @@ const containerName: Rule<string> = (value, scope) => {
   return name;
 };
 
-/** A top-level mapping of services, networks, volumes or secrets. */
-function named<T>(rule: Rule<T>): Rule<Record<string, T>> {
-  return table((value, scope) => {
-    const isValidName = /^[\w.-]+$/.test(String(scope.path.at(-1)));
-    if (!isValidName) tolerate(scope, 'is not allowed as a name: use letters, digits, ".", "_" and "-"');
-    return rule(value, scope);
-  });
-}
-
-const service = fields({
+export const service = fields({
+  // extends.ts has applied it.
+  extends: (): undefined => undefined,
   image: text,
-  pull_policy: ignoredIfInvalid(pullPolicy),
+  platform: text,
+  pull_policy: pullPolicy,
   build,
   command,
   entrypoint: command,
@@ -202,9 +218,12 @@ const service = fields({
   expose: list(textOrInteger),
   volumes: mounts,
   tmpfs: oneOrList(text),
-  secrets: list(secretMount),
+  secrets: list(fileMount),
+  configs: list(fileMount),
+  read_only: flag,
+  shm_size: byteSize,
   networks: table(nullable(networkAttachment), parseAssignment),
-  network_mode: limitedTo('bridge', 'host', 'none'),
+  network_mode: limitedTo(text, 'bridge', 'host', 'none'),
   links: texts,
   extra_hosts: assignments(extraHosts),
   depends_on: table(dependency, (name) => [name, { condition: 'service_started', required: true }]),
@@ -212,11 +231,20 @@ const service = fields({
   restart: matching(restartPolicy, 'no, always, unless-stopped or on-failure'),
   profiles: texts,
   deploy,
-  cpus: ignoredIfInvalid(decimal),
-  mem_limit: ignoredIfInvalid(byteSize),
-  init: ignoredIfInvalid(flag),
-  cap_add: ignoredIfInvalid(texts),
-  cap_drop: ignoredIfInvalid(texts),
+  scale: number,
+  cpus: decimal,
+  cpu_quota: integer,
+  cpu_period: number,
+  cpu_shares: number,
+  cpuset: text,
+  mem_limit: byteSize,
+  memswap_limit: byteSize,
+  pids_limit: integer,
+  init: flag,
+  cap_add: texts,
+  cap_drop: texts,
+  security_opt: list(securityOption),
+  privileged: limitedTo(flag, false),
   container_name: containerName,
   hostname: text,
   user: text,
@@ -226,28 +254,13 @@ const service = fields({
   stdin_open: flag,
   stop_signal: text,
   stop_grace_period: duration,
-});
-
-/** A top-level network, volume or secret. */
-const resource = fields({
-  name: text,
-  external: flag,
-  labels,
-  driver: limitedTo('bridge', 'local'),
-  file: hostPath,
-});
-
-const externalName = fields({ name: text });
-
-const resources = named((value, scope) => {
-  const external = ownValue(value, 'external');
-  if (!isMapping(value) || !isMapping(external)) return resource(value ?? {}, scope);
-
-  // `external: {name: NAME}` is the older way to write `name`.
-  const { name } = externalName(external, { ...scope, path: [...scope.path, 'external'], base: undefined });
-  const ownName = value['name'] ?? ownValue(scope.base, 'name') ?? name;
-  if (name && name !== ownName) tolerate(scope, 'has a name and an external.name that conflict');
-  return resource({ ...value, ...(name && { name }), external: true }, scope);
+  attach: flag,
+  logging,
+  // Containers have neither swap nor a page cache to reclaim.
+  mem_reservation: byteSize,
+  mem_swappiness: number,
+  // Only `docker compose watch` reads it, which is refused.
+  develop: asWritten,
 });
 
 const obsoleteVersion: Rule<void> = (value, scope) => {
@@ -259,10 +272,10 @@ export const composeFile = fields({
   version: obsoleteVersion,
   name: text,
   services: named(service),
-  networks: resources,
-  volumes: resources,
-  secrets: resources,
+  ...resourceRules,
+  // assemble.ts has applied it.
+  include: (): undefined => undefined,
 });
 
 export type Service = ReturnType<typeof service>;
-export type Model = Required<Omit<ReturnType<typeof composeFile>, 'version'>>;
+export type Model = Required<Omit<ReturnType<typeof composeFile>, 'version' | 'include'>>;

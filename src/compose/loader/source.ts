@@ -17,6 +17,7 @@ interface Match {
 
 /** One document of a Compose file. Each overrides those before it, as a file of its own would. */
 export interface Source {
+  file: string;
   value: unknown;
   /** Finds a key or an item, or else its nearest ancestor. */
   find(path: Path): Match;
@@ -67,7 +68,7 @@ export function sourcesOf(
         hint: () => (isMapping(entry.value) ? '' : hintText(findPastedCharacter(text, entry))),
       };
     }
-    return { value: root.value, find };
+    return { file, value: root.value, find };
   }
 
   const error = documents.flatMap(({ errors }) => errors)[0];

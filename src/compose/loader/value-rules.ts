@@ -11,6 +11,9 @@ export const number: Rule<number> = (value, scope) => {
   return Number(digits);
 };
 
+/** A limit, for which -1 means none. */
+export const integer: Rule<number> = (value, scope) => (scalar(value, scope) === '-1' ? -1 : number(value, scope));
+
 /** Has the precision of Go's float32. */
 export const decimal: Rule<number> = (value, scope) => {
   const given = scalar(value, scope);

@@ -58,14 +58,14 @@ export const createFlags = [
 ];
 
 /** [[IP:][HOST]:]CONTAINER[/tcp] */
-const publishedPort = /^(?:(?:(?:127\.0\.0\.1|0\.0\.0\.0):)?(?<host>\d*):)?(?<container>\d+)(?:\/tcp)?$/;
+const publishedPort = /^(?:(?:(?:(?<loopback>127\.0\.0\.1)|0\.0\.0\.0):)?(?<host>\d*):)?(?<container>\d+)(?:\/tcp)?$/;
 const exposedPort = /^(?<port>\d+)(?<protocol>\/tcp|\/udp)?$/;
 const restartPolicy = /^(?<name>[^:]*)(?::(?<count>.*))?$/s;
 const restartPolicies = ['no', 'always', 'on-failure', 'unless-stopped'] as const;
 
 function parsePort(value: string): PublishedPort {
-  const { host, container } = publishedPort.exec(value)?.groups ?? {};
-  const port = { host: Number(host ?? 0), container: Number(container) };
+  const { loopback, host, container } = publishedPort.exec(value)?.groups ?? {};
+  const port = { host: Number(host ?? 0), container: Number(container), ...(loopback && { isLoopback: true }) };
   if (port.container > 0 && Math.max(port.host, port.container) <= maxPort) return port;
   throw new Error(`invalid port "${value}": use [HOST_PORT:]CONTAINER_PORT. Ranges and UDP are not supported here`);
 }

@@ -3,7 +3,7 @@
 import { bool, int, text } from '../../command/flags.ts';
 import { alignTabs } from '../../command/tabwriter.ts';
 import { fullName } from '../../cri/image-reference.ts';
-import { type ContainerRecord, commandOf, isActive, type ProcessTable, stateOf } from '../../dockerd/api.ts';
+import { type ContainerRecord, commandOf, hostIpOf, isActive, type ProcessTable, stateOf } from '../../dockerd/api.ts';
 import { type Context, type DockerCommand, errorText, forEach, relay, writeArchive } from '../client.ts';
 import { filtered, filterFlag, hasLabel, matchesPattern } from './filter.ts';
 import { displayId, labelText, listFlags, printRows, timeSince, truncated } from './format.ts';
@@ -27,7 +27,7 @@ function portsText(container: ContainerRecord): string {
   const exposed = Object.keys(container.config.ExposedPorts ?? {});
   return [
     ...exposed.filter((port) => !open.some((each) => port === `${each.container}/tcp`)),
-    ...open.map((each) => `0.0.0.0:${each.host}->${each.container}/tcp`),
+    ...open.map((each) => `${hostIpOf(each)}:${each.host}->${each.container}/tcp`),
   ].join(', ');
 }
 
@@ -169,9 +169,9 @@ export const port: DockerCommand = {
       ({ container }) => !wanted || container === Number.parseInt(wanted, 10),
     );
     if (wanted && ports.length === 0) throw new Error(`no public port '${wanted}' published for ${name}`);
-    for (const { host, container } of ports) {
-      const prefix = wanted ? '' : `${container}/tcp -> `;
-      io.stdout(`${prefix}0.0.0.0:${host}\n`);
+    for (const port of ports) {
+      const prefix = wanted ? '' : `${port.container}/tcp -> `;
+      io.stdout(`${prefix}${hostIpOf(port)}:${port.host}\n`);
     }
   },
 };

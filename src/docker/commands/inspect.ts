@@ -5,6 +5,7 @@ import { capabilityName } from '../../cri/capabilities.ts';
 import {
   type ContainerRecord,
   commandOf,
+  hostIpOf,
   type ImageRecord,
   isPredefined,
   type PublishedPort,
@@ -52,10 +53,10 @@ function describeImage(context: Context, image: ImageRecord) {
 
 function bindings(ports: PublishedPort[] = []) {
   const byPort: Record<string, object[]> = {};
-  for (const { host, container } of ports) {
-    const key = `${container}/tcp`;
+  for (const port of ports) {
+    const key = `${port.container}/tcp`;
     byPort[key] ??= [];
-    byPort[key].push({ HostIp: '0.0.0.0', HostPort: String(host) });
+    byPort[key].push({ HostIp: hostIpOf(port), HostPort: String(port.host) });
   }
   return byPort;
 }

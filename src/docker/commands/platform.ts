@@ -10,9 +10,10 @@ export const platformFlag = text(
   'No effect: linux/386 is used, or linux/amd64 under emulation if there is no such build',
 );
 
-export function checkPlatform({ flags, io }: Context): void {
-  const platform = flags.string('platform');
+export function warnAboutPlatform({ io }: Context, platform = ''): void {
   if (platform !== '' && !nativePlatform.test(platform)) {
     io.stderr(`WARNING: --platform=${platform} has no effect: the nodes are linux/386\n`);
   }
 }
+
+export const checkPlatform = (context: Context): void => warnAboutPlatform(context, context.flags.string('platform'));

@@ -5,9 +5,9 @@ import { composeDiagnostics } from './compose.ts';
 const check = (text: string) => composeDiagnostics({ name: 'compose.yaml', text }, async () => undefined);
 const times = (count: number, item: string) => `[${Array(count).fill(item)}]`;
 
-test('marks an ignored key where its anchor defines it', async () => {
+test('marks an unsupported key where its anchor defines it', async () => {
   const text = 'x-a: &a\n  image: x\n  dns: []\nservices:\n  web: {<<: *a}';
-  expect(await check(text)).toMatchObject([{ line: 3, severity: 'warning' }]);
+  expect(await check(text)).toMatchObject([{ line: 3, severity: 'error' }]);
 });
 
 test.for([
@@ -17,7 +17,7 @@ test.for([
   expect(await check(text!)).toMatchObject([{ message: expect.stringContaining('too large') }]);
 });
 
-test('locates warnings among nested merge keys', async () => {
+test('locates errors among nested merge keys', async () => {
   const keys = Array.from({ length: 90 }, (_, index) => `k${index}: 1`);
   const levels = [1, 2, 3, 4].map((level) => `x-${level}: &a${level} {<<: ${times(14, `*a${level - 1}`)}}`);
   const services = `services: {a: {<<: *a4, ${keys}}}`;

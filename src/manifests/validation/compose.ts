@@ -3,6 +3,7 @@
 import { defaultFiles, type Read } from '../../compose/loader/default-files.ts';
 import { loadProject } from '../../compose/loader/load.ts';
 import type { Problem } from '../../compose/loader/reporter.ts';
+import { UnsupportedKeys } from '../../compose/loader/unsupported.ts';
 import { dirname, pathOf } from '../../files/path.ts';
 import { originalName } from '../buffer-names.ts';
 import type { Diagnostic } from '../diagnostic.ts';
@@ -51,6 +52,8 @@ export async function composeDiagnostics({ name, text }: { name: string; text: s
     services: [],
     read,
     warn: (problem) => report('warning', problem),
-  }).catch((error) => report('error', error));
+  }).catch((error) => {
+    for (const problem of error instanceof UnsupportedKeys ? error.problems : [error]) report('error', problem);
+  });
   return diagnostics;
 }

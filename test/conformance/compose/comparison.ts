@@ -55,7 +55,7 @@ function* differences(
 /** Whether a warning says that this very key, or one that contains it, is treated differently here. */
 function isWarnedAbout({ path }: Difference, warnings: string[]): boolean {
   const keys = path.map((_, index) => withoutIndexes(path.slice(0, index + 1).join('.')));
-  const announcements = warnings.filter((line) => /is ignored$|Docker Compose (?!refuses)/.test(line));
+  const announcements = warnings.filter((line) => /Docker Compose (?!refuses)/.test(line));
   return announcements.some((line) => keys.some((key) => withoutIndexes(line).includes(`: ${key} `)));
 }
 
@@ -63,9 +63,7 @@ function compareOutput(project: GeneratedProject, results: Results): Verdict {
   const warnings = results.ours.stderr.split('\n');
   const all = [...differences(parse(results.ours.stdout), parse(withIndicators(results.real.stdout)))];
   const silent = all.filter((difference) => !isWarnedAbout(difference, warnings));
-  const ignores = (key: string) =>
-    warnings.some((line) => line.endsWith('is ignored') && withoutIndexes(line).includes(`${key} `));
-  const unlisted = silent.filter((difference) => !knownAs({ ...difference, ignores, warnings, project }));
+  const unlisted = silent.filter((difference) => !knownAs({ ...difference, warnings, project }));
   const violations = unlisted.map(({ path, ours, real }) => `${path.join('.')}: ${show(ours)}, real ${show(real)}`);
   const falseWarnings = warnings.filter((line) => line.endsWith('refuses this') && !mayBeReplaced(line, project));
   violations.push(...falseWarnings.map((line) => `the real one accepts it: ${line.replace('WARN', '')}`));

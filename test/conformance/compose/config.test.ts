@@ -4,18 +4,10 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { parseYamlValue } from '../../../src/api/serializer/yaml-parser.ts';
 import { home } from '../../../src/files/path.ts';
 import { readTree } from '../../../src/helm/testing/terminal.ts';
 import { skipIf } from '../../../src/lib/testing/skip.ts';
-import { compose, runBoth } from './run-both.ts';
-
-async function expectSame(...args: Parameters<typeof runBoth>) {
-  const { ours, real } = await runBoth(...args);
-  expect(ours.code, ours.stderr + real.stderr).toBe(real.code);
-  expect(parseYamlValue(ours.stdout)).toEqual(parseYamlValue(real.stdout));
-  return real;
-}
+import { compose, expectSame, runBoth } from './run-both.ts';
 
 const project = {
   '.env': `# comment\nexport TAG=1.37 # old\nEMPTY=\nQUOTED="a\\n$TAG \\$b"\nRAW='$TAG # x'\nBOTH=file\n`,
@@ -32,7 +24,7 @@ services:
     command: serve --name "a \"b\"" 'c d' e\ f $$HOME && dropped
     env_file: [web.env, {path: absent.env, required: false}]
     environment: {LEVEL: own, YES: yes, NUMBER: 1.50, FLAG: true, UNSET: , TAG: , Q: $QUOTED, R: $RAW, B: $BOTH}
-    ports: [80, 22:22, "127.0.0.1:81-82:91-92/udp", "9000-9005:90", {target: 5, published: 6}]
+    ports: [80, 22:22, "127.0.0.1:81-82:91-92", "9000-9005:90", {target: 5, published: 6}]
     expose: [3000]
     volumes: [./src:/app/:ro, "data:/data", /cache, "~/keys:/keys:z", {type: bind, source: ., target: /all}]
     links: ["db:database"]
@@ -84,6 +76,42 @@ skipIf(compose.missing).describe('docker compose config', { timeout: 60_000 }, (
     ],
   ])('%s %j', async ([line, variables]) => {
     expect((await expectSame(project, line, variables)).code).toBe(0);
+  });
+
+  test('limits, configs and the keys that have no effect', async () => {
+    const text = `
+services:
+  a:
+    image: x
+    platform: linux/amd64
+    build: {context: ., tags: [y], no_cache: true, pull: true, cache_from: [z]}
+    read_only: true
+    privileged: false
+    security_opt: ["no-new-privileges:true", "seccomp:unconfined"]
+    scale: 2
+    attach: false
+    shm_size: 1m
+    mem_reservation: 1m
+    memswap_limit: -1
+    pids_limit: -1
+    cpu_shares: "2"
+    cpu_quota: 5000
+    cpuset: "0"
+    logging: {driver: json-file, options: {max-size: 10m, max-file: 3}}
+    configs: [c, {source: c, target: t, mode: 0440, uid: "1"}]
+    ports: [{target: 80, name: web, app_protocol: http}]
+    volumes: [{type: tmpfs, target: /t, tmpfs: {size: 1m, mode: 01777}}, "./a:/a:cached"]
+    depends_on: {b: {condition: service_started, restart: true}}
+    deploy:
+      restart_policy: {condition: any, delay: 90s, max_attempts: 0}
+      resources: {reservations: {cpus: "0.5", memory: 1m}}
+      update_config: {order: start-first}
+      labels: [a=b]
+  b: {image: x, scale: 0}
+configs: {c: {file: c}, unused: {file: d}}
+networks: {default: {attachable: true, internal: false, enable_ipv6: false}}
+`;
+    expect((await expectSame({ 'compose.yaml': text })).code).toBe(0);
   });
 
   test.for([

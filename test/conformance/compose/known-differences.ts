@@ -15,8 +15,6 @@ export interface Difference {
 }
 
 interface Case extends Difference {
-  /** Whether we warned that a key whose path ends like this is ignored. */
-  ignores(key: string): boolean;
   warnings: string[];
   project: GeneratedProject;
 }
@@ -29,41 +27,8 @@ function envTextsOf({ files }: GeneratedProject): string[] {
 }
 
 const longPort = /target: (?:[|>]-\s+)?['"]?[\d$]/g;
-const sharingKeys = ['volumes_from', 'pid', 'network_mode'];
-/** What Compose adds to a generated service from keys that we ignore. */
-const derivedFrom: [key: RegExp, origins: string[]][] = [
-  [/^depends_on\./, sharingKeys],
-  [/^deploy\.replicas$/, ['scale']],
-  [/^labels\.from\.file$/, ['label_file']],
-  [/^(environment\.INHERITED|working_dir)$/, ['extends']],
-];
 
 const knownDifferences: Record<string, (difference: Case) => boolean> = {
-  'we lack what an ignored key would add'({ path, ours, ignores }) {
-    const [section, service, ...key] = path;
-    if (ours !== undefined) return false;
-    if (section === 'secrets') return ignores('build.secrets');
-    if (section !== 'services') return false;
-    if (service === 'included') return ignores('include');
-    const [, origins = []] = derivedFrom.find(([pattern]) => pattern.test(key.join('.'))) ?? [];
-    return origins.some((origin) => ignores(`services.${service}.${origin}`));
-  },
-
-  'a service keeps a value that extends would override': ({ path, real, ignores }) =>
-    real === '/base' && ignores(`services.${path[1]}.extends`),
-
-  // Such a key implies a dependency, which `config SERVICE` also prints.
-  'we lack a service that only an ignored key refers to, and its resources'({ path, ours, ignores, project }) {
-    const isLacking = ours === undefined && path.length <= 2 && !project.line.endsWith('config');
-    return isLacking && sharingKeys.some(ignores);
-  },
-
-  // After `extends`, Compose holds the variables as a list, in which it ignores the tag.
-  'a variable is reset in a service with extends'({ path, ours, ignores, project }) {
-    const isReset = Object.values(project.files).some((bytes) => textOf(bytes).includes(`${path[3]}: !reset`));
-    return path[2] === 'environment' && ours === undefined && isReset && ignores(`services.${path[1]}.extends`);
-  },
-
   'an env file refers to a variable that only we reset'({ path, warnings, project }) {
     const reset = `: services.${path[1]}.environment.`;
     const names = warnings.map((line) => line.split(reset)[1]?.split(' is reset here')[0]).filter(Boolean);
@@ -134,6 +99,7 @@ const checkedAfterMerge = [
 ];
 
 const knownRefusals: Record<string, (error: string, project: GeneratedProject) => boolean> = {
+  'an unsupported key or value': (error) => error.includes('not supported here'),
   // Real Compose leaves these to `up`, which then fails.
   'an unknown restart policy': (error) => /\.restart must be no, always/.test(error),
   'a Windows path': (error) => error.includes('or has a Windows path'),

@@ -6,8 +6,6 @@ const causes: [error: RegExp, warning: string][] = [
   // A colon without a key.
   [/did not find expected key/, ': null. Docker Compose refuses'],
   [/additional properties .*\\u00a0/, 'no-break space'],
-  [/unsupported env_file format/, '.env_file.format '],
-  [/invalid proto/, 'invalid proto'],
   [/invalid ip address/i, 'invalid IP address'],
   [/too many colons/, 'too many colons'],
   [/project name must not be empty/, 'must not be empty'],
@@ -19,14 +17,8 @@ const causes: [error: RegExp, warning: string][] = [
   [/distinct values/, 'distinct values'],
   [/already mounted/, 'already mounted'],
   [/depends on undefined service/, 'has the undefined or disabled service'],
-  [/depends on undefined service/, 'volumes_from is unknown'],
-  [/depends on undefined service/, 'pid is unknown'],
-  [/depends on undefined service|not found for network_mode/, 'network_mode "service:'],
-  [/cannot extend|^extends\./m, 'extends is unknown'],
-  [/`include`/, 'include is unknown'],
   [/cannot override/, 'cannot override'],
-  [/undefined config| configs[. ]/, 'configs is unknown'],
-  [/one of file\|environment/, 'either file or environment'],
+  [/one of file\|environment/, 'must have a file'],
   [/conflicting parameters/, 'conflicting parameters'],
   [/external\.name conflict/, 'external.name that conflict'],
   [/unexpected character "\uFFFD"|unexpected character "ÿ"/, 'Save it as UTF-8'],
@@ -54,13 +46,9 @@ export function namesCauseOf(realOutput: string, ourOutput: string): boolean {
   const error = realOutput.replace(/^time=.*\n/gm, '');
   const warnings = withoutIndexes(ourOutput)
     .split('\n')
-    .filter((line) => /Docker Compose|is ignored$/.test(line));
+    .filter((line) => line.includes('Docker Compose'));
   const key = withoutIndexes(keyOf(error) ?? '');
   const expected = causes.filter(([pattern]) => pattern.test(error)).map(([, warning]) => warning);
   if (key) expected.push(`: ${key}`);
-
-  // We do not check what is inside a key that we ignore.
-  const parents = key.split('.').map((_, index, steps) => steps.slice(0, index).join('.'));
-  expected.push(...parents.map((parent) => `: ${parent} is unknown`));
   return expected.some((text) => warnings.some((line) => line.includes(text)));
 }

@@ -4,6 +4,8 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { expect } from 'vitest';
+import { parseYamlValue } from '../../../src/api/serializer/yaml-parser.ts';
 import { condaProgram } from '../../../src/api/testing/conda.ts';
 import { shellSplit } from '../../../src/command/shell-words.ts';
 import { home } from '../../../src/files/path.ts';
@@ -46,4 +48,12 @@ function runOurs(files: Files, line: string, variables: Variables): Promise<Resu
 
 export async function runBoth(files: Files, line = 'config', variables: Variables = {}): Promise<Results> {
   return { ours: await runOurs(files, line, variables), real: runReal(files, line, variables) };
+}
+
+/** Resolves with the real program's result. */
+export async function expectSame(...args: Parameters<typeof runBoth>) {
+  const { ours, real } = await runBoth(...args);
+  expect(ours.code, ours.stderr + real.stderr).toBe(real.code);
+  expect(parseYamlValue(ours.stdout)).toEqual(parseYamlValue(real.stdout));
+  return real;
 }

@@ -57,7 +57,7 @@ async function listFiles(files: ShellFiles, root: string): Promise<string[] | un
 async function lastEdit(files: ShellFiles, project: Project): Promise<number> {
   const folder = dirname(project.files[0] ?? '/');
   const envFiles = ((await files.list(folder)) ?? []).filter((name) => envFileName.test(name));
-  const paths = [...project.files, ...envFiles.map((name) => joinPath(folder, name))];
+  const paths = [...project.allFiles, ...envFiles.map((name) => joinPath(folder, name))];
   const stats = await Promise.all(paths.map((path) => files.stat(path)));
   return Math.max(...stats.map((each) => each?.mtime ?? 0));
 }

@@ -19,11 +19,10 @@ export interface GeneratedProject {
   hasOverrides: boolean;
 }
 
-/** The files that `include`, `extends`, `label_file` and a raw `env_file` refer to. */
+/** The files that `include`, `extends` and a raw `env_file` refer to. */
 const fixedFiles = {
   'config/included.yaml': 'services: {included: {image: redis, network_mode: none}}\n',
   'config/common.yaml': 'services: {base: {working_dir: /base, environment: {INHERITED: "1"}}}\n',
-  'config/labels': 'from.file=1\n',
   'raw.env': 'RAW="$a" # b\n  # comment\r\n\tPADDED= a \r\nTAG\nPORT\n',
 };
 
@@ -40,7 +39,7 @@ function serviceKeys(choose: Choices, others: string[], density: number): Mappin
   const keys = {
     ...someKeys(choose, 0.3 * density, commonKeys(choose, others)),
     ...someKeys(choose, 0.06 * density, occasionalKeys(choose, others)),
-    ...someKeys(choose, 0.012 * density, rareKeys(choose, others)),
+    ...someKeys(choose, 0.012 * density, rareKeys(choose)),
   };
   if (keys['deploy'] && !choose.makesMistake(0.5)) {
     for (const key of ['cpus', 'mem_limit', 'container_name', 'scale']) delete keys[key];
@@ -58,14 +57,13 @@ function resources(choose: Choices): Mapping {
     }
     return someKeys(choose, 0.3, {
       name: () => oneOf(choose, 'shared', `\${COMPOSE_PROJECT_NAME}-own`),
-      driver: () => choose.of(driver, driver, 'other'),
+      driver: () => choose.orMistake(driver, 'other'),
       labels: () => assignments(choose, labelNames),
-      driver_opts: () => ({ size: raw(1) }),
     });
   };
   const secret = () => {
-    const usual = choose.of<Node>({ file: './token.txt' }, { file: '~/key', name: 'k' }, { environment: 'HOME' });
-    return choose.orMistake<Node, Node>(usual, {}, { external: raw(true) });
+    const usual = choose.of<Node>({ file: './token.txt' }, { file: '~/key', name: 'k' });
+    return choose.orMistake<Node, Node>(usual, {}, { external: raw(true) }, { environment: 'HOME' });
   };
   return {
     volumes: { data: resource('local'), 'db-files': resource('local'), d: raw('') },

@@ -1,4 +1,4 @@
-// The keys of a service, after the Compose specification. Drydock supports only some of them.
+// The keys of a service, after the Compose specification. Those that Drydock refuses are rare.
 
 import type { Choices } from './choices.ts';
 import { assignments, command, count, duration, extension, flag, freeText, oneOf, variableNames } from './values.ts';
@@ -19,8 +19,8 @@ function port(choose: Choices): Node {
   if (choose.chance(0.25)) {
     const details = someKeys(choose, 0.3, {
       published: () => choose.of<Node>(raw(8080), '8080', '8000-8005', '', raw(0)),
-      host_ip: () => choose.orMistake(choose.of('127.0.0.1', '0.0.0.0', '::1'), 'localhost'),
-      protocol: () => choose.of('tcp', 'tcp', 'udp'),
+      host_ip: () => choose.orMistake(choose.of('127.0.0.1', '0.0.0.0'), 'localhost', '::1'),
+      protocol: () => choose.orMistake('tcp', 'udp'),
       mode: () => choose.of('host', 'ingress'),
     });
     const names = someKeys(choose, 0.05, { name: () => 'web', app_protocol: () => 'http' });
@@ -28,9 +28,9 @@ function port(choose: Choices): Node {
   }
   if (choose.chance(0.15)) return raw(choose.of('80', '3000', '22:22', '8080:80', '0120'));
   const ports = choose.of('80', '8080:80', '8080:80', '08080:080', '0:80', ':80', '98-101', '8000-8005:80', '1-1:2-2');
-  const host = choose.of('', '', '', '127.0.0.1:', '0.0.0.0:', '[::1]:', '::1:');
+  const host = choose.orMistake(choose.of('', '', '', '127.0.0.1:', '0.0.0.0:'), '[::1]:', '::1:');
   const mapping = ports.includes(':') ? host + ports : choose.of(ports, `${host}:${ports}`, '9098-9101:98-101');
-  const usual = oneOf(choose, mapping + choose.of('', '', '', '/tcp', '/udp', '/TCP', '/sctp'));
+  const usual = oneOf(choose, mapping + choose.orMistake(choose.of('', '', '', '/tcp', '/TCP'), '/udp', '/sctp'));
   return choose.orMistake(usual, '80:', 'http', '70000', '81-80', '1-2:1-3', '80/http', 'localhost:80:80', '80: 80');
 }
 
@@ -44,13 +44,13 @@ function mount(choose: Choices): Node {
     const bind = someKeys(choose, 0.3, {
       create_host_path: () => flag(choose),
       selinux: () => choose.orMistake(choose.of('z', 'Z'), 'x'),
-      propagation: () => 'rshared',
+      propagation: () => choose.orMistake('rprivate', 'rshared'),
     });
     const source = choose.of(...hostPaths, 'src');
     return { type: 'bind', source, target, ...readOnly, ...someKeys(choose, 0.5, { bind: () => bind }) };
   }
   if (choose.chance(0.1)) {
-    const volume = () => someKeys(choose, 0.4, { nocopy: () => flag(choose), subpath: () => 'a' });
+    const volume = () => someKeys(choose, 0.4, { nocopy: () => flag(choose) });
     return { type: 'volume', target, ...readOnly, ...someKeys(choose, 0.6, { source: () => 'data', volume }) };
   }
   if (choose.chance(0.05))
@@ -58,7 +58,20 @@ function mount(choose: Choices): Node {
   if (choose.chance(0.15)) return target;
 
   const source = choose.of(...hostPaths, 'data', 'data', 'data', 'db-files');
-  const options = choose.of('', '', '', ':ro', ':rw', ':z', ':ro,Z', ':ro,rw', ':nocopy', ':cached', ':rshared', ':RO');
+  const options = choose.of(
+    '',
+    '',
+    '',
+    ':ro',
+    ':rw',
+    ':z',
+    ':ro,Z',
+    ':ro,rw',
+    ':nocopy',
+    ':cached',
+    ':rprivate',
+    ':RO',
+  );
   const mistakes = ['missing:/a', ':/a', './a:', './a:/a:ro:z', './a:/a:ro z', 'C:\\app:/app', 'd:/d', '~you/a:/a'];
   return choose.orMistake(`${source}:${target}${options}`, ...mistakes);
 }
@@ -75,7 +88,7 @@ function build(choose: Choices): Node {
       labels: () => assignments(choose, labelNames),
       target: () => choose.of('dev', '$UNSET'),
     }),
-    ...someKeys(choose, 0.04, { no_cache: () => raw(true), network: () => 'host', secrets: () => ['token'] }),
+    ...someKeys(choose, 0.04, { no_cache: () => raw(true), pull: () => raw(true), tags: () => ['app:1'] }),
   };
 }
 
@@ -116,7 +129,8 @@ function networks(choose: Choices): Node {
   const names = choose.orMistake(choose.some(['front', 'back', 'default'], 2), ['missing'], []);
   if (choose.chance(0.5)) return names;
   const aliases = () => ({ aliases: choose.several(2, () => choose.of('store', 'www')) });
-  const attachment = () => choose.of<Node>(raw(''), {}, aliases(), aliases(), { priority: raw(5) });
+  const attachment = () =>
+    choose.orMistake<Node, Node>(choose.of<Node>(raw(''), {}, aliases(), aliases()), { priority: raw(5) });
   return Object.fromEntries(names.map((name) => [name, attachment()]));
 }
 
@@ -194,25 +208,17 @@ export function occasionalKeys(choose: Choices, others: string[]): Makers {
       choose.orMistake(oneOf(choose, 'always', 'never', 'if_not_present', 'build', 'every_12h'), 'yes'),
     mem_limit: () => choose.orMistake(choose.of<Node>(size(choose), raw(1_000_000), raw(0)), 'lots', '1Gi'),
     cpus: () => choose.orMistake(cpus(choose), '500m'),
+    extends: () => choose.of<Node>({ file: 'config/common.yaml', service: 'base' }, ...others),
     'x-notes': () => extension(choose),
   };
 }
 
-export function rareKeys(choose: Choices, others: string[]): Makers {
-  const sharedNamespace = others.map((name) => `service:${name}`);
+export function rareKeys(choose: Choices): Makers {
   return {
-    network_mode: () => choose.of('host', 'none', 'bridge', ...sharedNamespace),
-    volumes_from: () => others.slice(0, 1),
-    pid: () => choose.of('host', ...sharedNamespace),
-    extends: () => ({ file: 'config/common.yaml', service: 'base' }),
-    label_file: () => 'config/labels',
+    network_mode: () => choose.orMistake(choose.of('host', 'none', 'bridge'), 'container:other'),
     configs: () => choose.orMistake([], ['settings']),
     logging: () => ({ driver: 'json-file', options: { 'max-size': '10m' } }),
-    ulimits: () => ({ nofile: choose.of<Node>(raw(1024), { soft: raw(1), hard: raw(2) }) }),
-    sysctls: () => ['net.core.somaxconn=1024'],
-    dns: () => choose.of<Node>('10.0.0.53', ['10.0.0.53']),
-    devices: () => ['/dev/null:/dev/empty'],
-    privileged: () => raw(choose.of(true, false)),
+    privileged: () => raw(choose.orMistake(false, true)),
     read_only: () => raw(true),
     shm_size: () => size(choose),
     platform: () => 'linux/amd64',

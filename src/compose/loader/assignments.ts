@@ -1,0 +1,18 @@
+// The rules for names with values, such as variables and labels, which are written as a mapping or as NAME=VALUE.
+
+import { asAssignments } from './merge.ts';
+import { nullable, type Rule, type Scope, scalar, table, tolerate } from './rules.ts';
+import { parseAssignment } from './short-syntax.ts';
+
+function parseVariable(item: string, scope: Scope): [string, string | null] {
+  const [name, value] = parseAssignment(item);
+  if (/\s$/.test(name)) tolerate(scope, `declares "${name}" with a trailing space`);
+  return [name, value];
+}
+
+export function assignments<T extends object>(rule: Rule<T>): Rule<T> {
+  return (value, scope) => asAssignments(rule(value, scope), Array.isArray(value));
+}
+
+export const variables = assignments(table(nullable(scalar), parseVariable));
+export const labels = assignments(table((value, scope) => scalar(value ?? '', scope), parseAssignment));
