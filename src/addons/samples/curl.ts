@@ -54,7 +54,7 @@ async function curl(host: ContainerHost, args: string[]): Promise<number> {
     return exitCodes.failedInit;
   }
   let code = 0;
-  for (const url of options.urls) code = await transfer(host, url, options);
+  for (const target of options.targets) code = await transfer(host, target, options);
   return code;
 }
 
@@ -75,7 +75,8 @@ function parseOptions(args: string[]) {
   if (urls.length === 0) throw new Error('(2) no URL specified');
   const last = (name: string) => flags.list(name).at(-1);
   const body = flags.changed('data') ? flags.list('data').join('&') : undefined;
-  const writesFile = ['output', 'dump-header'].some((name) => !['-', '/dev/null'].includes(last(name) ?? '-'));
+  const outputs = flags.list('output');
+  const writesFile = [...outputs, last('dump-header') ?? '-'].some((name) => !['-', '/dev/null'].includes(name));
   if (writesFile || body?.startsWith('@')) throw unsupported('access to files');
   const seconds = Number(last('max-time') ?? 0);
   if (Number.isNaN(seconds) || seconds < 0) throw new Error('option -m: expected a proper numerical parameter');
@@ -89,13 +90,17 @@ function parseOptions(args: string[]) {
   let impliedMethod = body === undefined ? 'GET' : 'POST';
   if (flags.changed('head')) impliedMethod = 'HEAD';
   const method = last('request') ?? impliedMethod;
-  const printsBody = last('output') !== '/dev/null';
+  // Each -o belongs to the URL with the same index.
+  const targets = urls.map((url, index) => {
+    const printsBody = outputs[index] !== '/dev/null';
+    const printsHead =
+      last('dump-header') === '-' || (printsBody && (flags.changed('head') || flags.changed('include')));
+    return { url, printsBody, printsHead };
+  });
   return {
-    urls,
+    targets,
     request: { method, headers, body },
     timeout: Math.min(seconds * 1000 || maxTimeoutMs, maxTimeoutMs),
-    printsBody,
-    printsHead: last('dump-header') === '-' || (printsBody && (flags.changed('head') || flags.changed('include'))),
     printsErrors: !flags.changed('silent') || flags.changed('show-error'),
     verbose: flags.changed('verbose'),
     fail: flags.changed('fail'),
@@ -108,7 +113,8 @@ interface Failure {
   message: string;
 }
 
-async function transfer(host: ContainerHost, url: URL, options: Options): Promise<number> {
+async function transfer(host: ContainerHost, target: Options['targets'][number], options: Options): Promise<number> {
+  const { url, printsBody, printsHead } = target;
   const start = monotonic(host.clock);
   const { signal, cancel } = timeoutSignal(host.clock, options.timeout, host.signal);
   let wasReset = false;
@@ -124,14 +130,14 @@ async function transfer(host: ContainerHost, url: URL, options: Options): Promis
   let failure: Failure | undefined;
   const write = async (chunk: Uint8Array) => {
     size += chunk.length;
-    if (options.printsBody) await print(host, 'stdout', chunk);
+    if (printsBody) await print(host, 'stdout', chunk);
   };
   try {
     if (options.verbose) host.log(`> ${options.request.method} ${url.pathname}${url.search} HTTP/1.1`);
     const response = await client.request(url, { ...options.request, signal });
     status = response.status;
     if (options.verbose) await print(host, 'stderr', formatHead(response).replace(/.*\r\n/g, '< $&'));
-    if (options.printsHead) await print(host, 'stdout', formatHead(response));
+    if (printsHead) await print(host, 'stdout', formatHead(response));
     if (options.fail && status >= 400) {
       discard(response);
       failure = { exitCode: exitCodes.httpReturnedError, message: `The requested URL returned error: ${status}` };

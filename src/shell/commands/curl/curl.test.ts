@@ -60,6 +60,27 @@ test.each([
   expect(await run(`cat body | curl -s ${option} 10.96.0.9/form | xxd -p`)).toBe(`${hex}\n`);
 });
 
+test.each([
+  ['curl -s 10.96.0.9/a 10.96.0.9/b', 'at /a\nat /b\n0'],
+  ['curl -s --proto =http --compressed 10.96.0.9/a 10.96.0.9/b', 'at /a\nat /b\n0'],
+  ['wget -qO both 10.96.0.9/a 10.96.0.9/b; cat both', 'at /a\nat /b\n0'],
+])('%s requests each URL', async (line, output) => {
+  const { run } = await blog();
+  expect(await run(`${line}; printf $?`)).toContain(output);
+});
+
+test.each([
+  ['curl -sd secret 10.96.0.9/a --next 10.96.0.9/b', 'option --next is not supported'],
+  ['curl -s 10.96.0.9/a -: 10.96.0.9/b', 'option -: is not supported'],
+  ['curl -s --oauth2-bearer token 10.96.0.9/a', '"token" could be its value or a URL'],
+  ['wget --password secret 10.96.0.9/a', '"secret" could be its value or a URL'],
+])('%s is refused before any request', async (line, message) => {
+  const { run, requests } = await blog();
+  const output = await run(`${line}; printf $?`);
+  expect(output).toContain(message);
+  expect([output[0], requests]).toEqual(['2', []]);
+});
+
 test('wget does not replace an existing file', async () => {
   const { run } = await blog();
   expect(await run('echo mine > a; wget -q 10.96.0.9/a; cat a a.1')).toBe('mine\nat /a\n');

@@ -28,7 +28,7 @@ import {
 } from './errors.ts';
 import { addCertificateProof, sendHttps } from './https.ts';
 import { whyNotListening } from './not-listening.ts';
-import { curlFlags, curlUsage, type Request, readOptions } from './options.ts';
+import { type CommandLine, curlFlags, curlUsage, type Request, readCommandLine, requestsOf } from './options.ts';
 import { overridden, portOf } from './overrides.ts';
 import { cookiesOf, multipart, redirectOf, sendRequest } from './request.ts';
 import { addProxyCredentials, type Route, routeTo } from './routing.ts';
@@ -228,8 +228,8 @@ function applyRedirect(request: Request, status: number, from: URL, to: string):
 }
 
 /** Converts timeouts and file errors to curl's errors. */
-function failureOf(error: unknown, signal: AbortSignal): unknown {
-  const timedOut = signal.aborted || (error instanceof DOMException && error.name === 'TimeoutError');
+function failureOf(error: unknown, signal?: AbortSignal): unknown {
+  const timedOut = signal?.aborted || (error instanceof DOMException && error.name === 'TimeoutError');
   if (timedOut) return new CurlError(exitCodes.timeout, 'Operation timed out');
   if (error instanceof FileError) {
     return new CurlError(exitCodes.writeError, `Failure writing output to ${error.message}`);
@@ -237,13 +237,13 @@ function failureOf(error: unknown, signal: AbortSignal): unknown {
   return error;
 }
 
-export const curl: ShellCommand = async (args, run) => {
+/** Resolves with the exit code. `dumpedHeads` has the response heads of the call so far, for --dump-header. */
+async function transfer(request: Request, run: CommandContext, dumpedHeads: string[]): Promise<number> {
   const timers: (() => void)[] = [];
-  let quiet = false;
+  const quiet = request.silent && !request.showErrors;
   // Closes a connection that a failure left open.
   const finished = new AbortController();
   let signal = AbortSignal.any(run.signal ? [finished.signal, run.signal] : [finished.signal]);
-  let format = '';
   let startTime = 0;
   let details: CurlError['details'] | undefined;
   const attempts: Attempt[] = [];
@@ -260,21 +260,6 @@ export const curl: ShellCommand = async (args, run) => {
   const values = { http_code: '000', size_download: 0, num_redirects: 0, exitcode: 0, errormsg: '' };
 
   try {
-    const request = await readOptions(args, run);
-    quiet = request.silent && !request.showErrors;
-    if (request.help) {
-      out(run, curlUsage);
-      return 0;
-    }
-    if (!request.url && args.some((arg) => arg === '--version' || arg === '-V')) {
-      out(run, 'curl 8.14.1 (compatible; Drydock) mbedTLS\nProtocols: http https\n');
-      return 0;
-    }
-    if (!request.url) {
-      err(run, "curl: (2) no URL specified\ncurl: try 'curl --help' or 'curl --manual' for more information\n");
-      return exitCodes.usage;
-    }
-
     await waitForControllers({ ...run.io, signal });
     if (request.seconds > 0) {
       const timer = timeoutSignal(run.io.clock, request.seconds * 1000);
@@ -282,11 +267,9 @@ export const curl: ShellCommand = async (args, run) => {
       signal = AbortSignal.any([signal, timer.signal]);
     }
     startTime = run.io.clock.now();
-    format = request.write ?? '';
     Object.assign(values, { url: request.url, url_effective: request.url, method: methodOf(request) });
 
     let { response, url } = await sendNext(request);
-    let heads = '';
     const recordResponse = () => {
       Object.assign(values, {
         http_code: String(response.status),
@@ -296,7 +279,7 @@ export const curl: ShellCommand = async (args, run) => {
       });
       if (request.verbose) err(run, formatExchange(request, url, response));
       const head = `${headLines(response)}\r\n\r\n`;
-      heads += head;
+      dumpedHeads.push(head);
       if (request.head || request.include || request.headerFile === '-') out(run, head);
     };
     recordResponse();
@@ -312,7 +295,7 @@ export const curl: ShellCommand = async (args, run) => {
     }
 
     if (request.headerFile && !['-', '/dev/null'].includes(request.headerFile)) {
-      await filesIn(run.state, run.io.files).write(request.headerFile, heads);
+      await filesIn(run.state, run.io.files).write(request.headerFile, dumpedHeads.join(''));
     }
     const jar = (await request.cookies?.file()) ?? '';
     if (request.cookieFile === '-') {
@@ -360,19 +343,62 @@ export const curl: ShellCommand = async (args, run) => {
         last.error = new CurlError(values.exitcode, values.errormsg, details);
       }
       describeFailure(run, { from: 'curl', request: first.request, last });
-    } else {
-      // wget may have retried after a failure.
-      describeFailure(run, undefined);
+      identifyAttempt(run, identify(first.request));
+    } else if (first && !run.command?.detail) {
+      identifyAttempt(run, identify(first.request));
     }
-    if (first) identifyAttempt(run, identify(first.request));
     if (values.exitcode !== 0) finished.abort();
 
-    if (format && !run.signal?.aborted) {
+    if (request.write && !run.signal?.aborted) {
       const time_total = (since(run.io.clock, startTime) / 1000).toFixed(6);
       const all = new Map(Object.entries({ ...values, response_code: values.http_code, time_total }));
-      const text = expandEscapes(format).replace(/%\{(\w+)\}/g, (_, name: string) => String(all.get(name) ?? ''));
+      const text = expandEscapes(request.write).replace(/%\{(\w+)\}/g, (_, name: string) =>
+        String(all.get(name) ?? ''),
+      );
       out(run, text);
     }
+  }
+}
+
+/** Like curl, it continues after a failure, and exits with the code of the last transfer. */
+async function transferAll(line: CommandLine, run: CommandContext): Promise<number> {
+  const dumpedHeads: string[] = [];
+  let code = 0;
+  for (const request of requestsOf(line)) {
+    if (run.signal?.aborted) return exitCodes.interrupted;
+    code = await transfer(request, run, dumpedHeads);
+    if (code !== 0 && line.switches.has('fail-early')) break;
+  }
+  return code;
+}
+
+export const curl: ShellCommand = async (args, run) => {
+  // wget may be retrying after a failure.
+  describeFailure(run, undefined);
+  try {
+    const line = await readCommandLine(args, run);
+    if (line.switches.has('help')) {
+      out(run, curlUsage);
+      return 0;
+    }
+    if (line.urls.length === 0 && args.some((arg) => arg === '--version' || arg === '-V')) {
+      out(run, 'curl 8.14.1 (compatible; Drydock) mbedTLS\nProtocols: http https\n');
+      return 0;
+    }
+    if (line.urls.length === 0) {
+      throw new CurlError(
+        exitCodes.usage,
+        "no URL specified\ncurl: try 'curl --help' or 'curl --manual' for more information",
+      );
+    }
+    const hasSpareOutput = line.outputs.length > line.urls.length;
+    if (hasSpareOutput && !line.shared.silent) err(run, 'Warning: Got more output options than URLs\n');
+    return await transferAll(line, run);
+  } catch (error) {
+    if (run.signal?.aborted) return exitCodes.interrupted;
+    const failure = failureOf(error);
+    err(run, `curl: ${curlErrorText(failure)}\n`);
+    return failure instanceof CurlError ? failure.code : exitCodes.usage;
   }
 };
 

@@ -8,6 +8,7 @@ import { decodeInput } from '../../interpreter/raw-bytes.ts';
 import type { Cookies } from './cookies.ts';
 import { CurlError } from './errors.ts';
 import { type Override, parseConnectTo, parseResolve } from './overrides.ts';
+import { ambiguousUrl, expandGlobs } from './urls.ts';
 
 export interface Request {
   url: string;
@@ -20,7 +21,6 @@ export interface Request {
   cookieFile?: string;
   /** Where the body goes; undefined is standard output. */
   output?: string | undefined;
-  help?: boolean;
   remoteName: boolean;
   silent: boolean;
   showErrors: boolean;
@@ -42,6 +42,19 @@ export interface Request {
   tls: { insecure?: boolean; cacert?: string; cert?: string; key?: string };
 }
 
+type Output = Pick<Request, 'output' | 'remoteName'>;
+
+/** One call of curl, whose options apply to all of its URLs. */
+export interface CommandLine {
+  /** Has no URL and no output. */
+  shared: Request;
+  urls: string[];
+  /** Each -o or -O belongs to the URL with the same index. */
+  outputs: Output[];
+  /** The options that concern the call as a whole. */
+  switches: Set<string>;
+}
+
 const exitCodes = { usage: 2, readError: 26 };
 /** What `-d @FILE` leaves out, unlike `--data-binary`, `--json` and a literal value. */
 const strippedFromData = /[\r\n\0]/g;
@@ -49,10 +62,12 @@ const strippedFromData = /[\r\n\0]/g;
 const supported = flagList(`s|silent S|show-error f|fail I|head i|include v|verbose G|get O|remote-name
   L|location k|insecure X|request= H|header= d|data= data-raw= data-binary= data-urlencode= json= o|output= u|user=
   w|write-out= m|max-time= connect-timeout= A|user-agent= b|cookie= c|cookie-jar= F|form= T|upload-file= r|range=
-  e|referer= url= resolve= connect-to= D|dump-header= cacert= E|cert= key= h|help`);
+  e|referer= url= resolve= connect-to= D|dump-header= cacert= E|cert= key= h|help
+  remote-name-all fail-early g|globoff`);
+const callSwitches = ['help', 'fail-early', 'globoff', 'remote-name-all'];
 /** These and unknown options are ignored, with a warning. */
 const ignored = flagList(`capath= retry= retry-delay= retry-max-time= cert-type= key-type= x|proxy= noproxy=
-  interface= max-redirs= limit-rate= Y= y= z= K= P= Q= C=`);
+  interface= max-redirs= limit-rate= proto= proto-redir= tls-max= ciphers= max-filesize= keepalive-time= Y= y= z= K= P= Q= C=`);
 export const curlFlags = [...supported, ...ignored];
 
 export function usage(program: string, specs: FlagSpec[]): string {
@@ -61,7 +76,7 @@ export function usage(program: string, specs: FlagSpec[]): string {
     const placeholder = bare ? '' : ' VALUE';
     return `  ${shortColumn} --${name}${placeholder}\n`;
   });
-  return `Usage: ${program} [options...] URL\n\nThis is Drydock's own implementation. It accepts these options:\n${lines.join('')}`;
+  return `Usage: ${program} [options...] URL...\n\nThis is Drydock's own implementation. It accepts these options:\n${lines.join('')}`;
 }
 export const curlUsage = usage(
   'curl',
@@ -69,15 +84,18 @@ export const curlUsage = usage(
 );
 
 /** Options whose absence changes no result: there is no progress meter, buffering, compression, IPv6 or HTTP/2. */
-const harmless =
-  /^-([#N4gV]|-(version|progress-bar|no-progress-meter|no-buffer|compressed|ipv4|globoff|http1\.1|noproxy))$/;
+const harmless = /^-([#N4V]|-(version|progress-bar|no-progress-meter|no-buffer|compressed|ipv4|http1\.1|noproxy))$/;
 
 function ignore(flag: string, run: CommandContext): void {
+  // Ignoring it would send the data and credentials of one URL to the others.
+  if (flag === '--next' || flag === '-:') {
+    throw new CurlError(exitCodes.usage, `option ${flag} is not supported: run curl once for each set of options`);
+  }
   if (!harmless.test(flag)) warnIgnored('curl', flag, run);
 }
 
 /** Throws a CurlError for an invalid option or an unreadable file. */
-export async function readOptions(args: string[], run: CommandContext): Promise<Request> {
+export async function readCommandLine(args: string[], run: CommandContext): Promise<CommandLine> {
   const request: Request = {
     url: '',
     headers: new Headers(),
@@ -97,6 +115,7 @@ export async function readOptions(args: string[], run: CommandContext): Promise<
     connectTo: [],
     tls: {},
   };
+  const line: CommandLine = { shared: request, urls: [], outputs: [], switches: new Set() };
   const files = filesIn(run.state, run.io.files);
   const contentOf = async (file: string) => {
     const content = file === '-' ? await run.input.bytes() : await files.read(file);
@@ -152,21 +171,19 @@ export async function readOptions(args: string[], run: CommandContext): Promise<
     else if (option === 'cookie-jar') request.cookieFile = value;
     else if (option === 'referer') request.headers.set('referer', value);
     else if (option === 'range') request.headers.set('range', `bytes=${value}`);
-    else if (option === 'output') request.output = value;
+    else if (option === 'output') line.outputs.push({ output: value, remoteName: false });
     else if (option === 'user') request.headers.set('authorization', `Basic ${btoa(value)}`);
     else if (option === 'write-out') request.write = value;
     else if (option === 'max-time' || option === 'connect-timeout') request.seconds = Number(value);
     else if (option === 'user-agent') request.headers.set('user-agent', value);
-    else if (option === 'url') {
-      if (request.url) warnIgnored('curl', `a further URL (${request.url})`, run);
-      request.url = value;
-    } else if (option === 'resolve') request.resolve.unshift(parseResolve(value));
+    else if (option === 'url') line.urls.push(value);
+    else if (option === 'resolve') request.resolve.unshift(parseResolve(value));
     else if (option === 'connect-to') request.connectTo.push(parseConnectTo(value));
     else if (option === 'cacert' || option === 'key') request.tls[option] = value;
     else if (option === 'cert') request.tls.cert = value;
     else if (option === 'insecure') request.tls.insecure = true;
     else if (option === 'dump-header') request.headerFile = value;
-    else if (option === 'help') request.help = true;
+    else if (callSwitches.includes(option)) line.switches.add(option);
     else if (option === 'silent') request.silent = true;
     else if (option === 'show-error') request.showErrors = true;
     else if (option === 'fail') request.fail = true;
@@ -175,7 +192,7 @@ export async function readOptions(args: string[], run: CommandContext): Promise<
     else if (option === 'verbose') request.verbose = true;
     else if (option === 'get') request.get = true;
     else if (option === 'location') request.follow = true;
-    else if (option === 'remote-name') request.remoteName = true;
+    else if (option === 'remote-name') line.outputs.push({ remoteName: true });
     else ignore(`${option.length > 1 ? '--' : '-'}${option}`, run);
   };
   for (const token of scan(args, curlFlags, { style: 'getopt' })) {
@@ -184,9 +201,28 @@ export async function readOptions(args: string[], run: CommandContext): Promise<
     else if (token.type === 'error' && token.spec) await applyOption(token.spec.name, '');
     else if (token.type === 'error') ignore(token.error.flag, run);
   }
+  const ambiguity = ambiguousUrl(args, curlFlags, harmless);
+  if (ambiguity) throw new CurlError(exitCodes.usage, ambiguity);
   if (cookieFileText !== undefined || request.cookieFile) {
     const { Cookies } = await import('./cookies.ts');
     request.cookies = new Cookies(cookieFileText);
   }
-  return request;
+  return line;
+}
+
+/** The request for each URL. They share their cookies. */
+export function* requestsOf({ shared, urls, outputs, switches }: CommandLine): Generator<Request> {
+  for (const [index, pattern] of urls.entries()) {
+    const { output, remoteName } = outputs[index] ?? { remoteName: switches.has('remote-name-all') };
+    const expanded = switches.has('globoff') ? [{ url: pattern, values: [] }] : expandGlobs(pattern);
+    for (const { url, values } of expanded) {
+      const file = output?.replace(/#(\d+)/g, (written, number) => values[number - 1] ?? written);
+      yield { ...shared, headers: new Headers(shared.headers), url, output: file, remoteName };
+    }
+  }
+}
+
+/** The request that curl sends to one URL with these options. */
+export async function readRequest(url: string, options: string[], run: CommandContext): Promise<Request> {
+  return { ...(await readCommandLine(options, run)).shared, url };
 }

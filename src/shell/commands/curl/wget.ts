@@ -2,11 +2,14 @@
 
 import { Flags, flagList } from '../../../command/flags.ts';
 import { sleep } from '../../../env/clock.ts';
+import { concat } from '../../../lib/encoding/bytes.ts';
 import { interruptedExitCode } from '../../../lib/exit-codes.ts';
 import { type CommandContext, err, out, type ShellCommand, stdoutIsTty, warnIgnored } from '../../command.ts';
 import { filesIn } from '../../filesystem.ts';
+import { describeFailure } from '../why/failed-commands.ts';
 import { curl } from './curl.ts';
 import { usage } from './options.ts';
+import { ambiguousUrl } from './urls.ts';
 
 const wgetFlags = flagList(`q|quiet O|output-document= T|timeout= header= no-check-certificate ca-certificate=
   certificate= private-key= t|tries= U|user-agent= P|directory-prefix= retry-connrefused h|help`);
@@ -22,6 +25,7 @@ const curlEquivalents = {
 /** curl's exit codes for a truncated body, a timeout, an empty reply and a reset. */
 const transientCodes = [18, 28, 52, 56];
 const refusedCode = 7;
+const usageCode = 2;
 const maxBackoffSeconds = 10;
 const lastPathSegment = /[^/]\/([^/?]+)$/;
 
@@ -58,26 +62,53 @@ async function download(curlArgs: string[], flags: Flags, run: CommandContext): 
   }
 }
 
-export const wget: ShellCommand = async (args, run) => {
-  const flags = new Flags(wgetFlags);
-  const urls = flags.parse(args, { style: 'getopt', onError: ({ flag }) => warnIgnored('wget', flag, run) }).args;
-  const url = urls.pop() ?? '';
-  for (const other of urls) warnIgnored('wget', `a further URL (${other})`, run);
-  if (flags.bool('help')) {
-    out(run, usage('wget', wgetFlags));
-    return 0;
-  }
+async function fileFor(url: string, flags: Flags, run: CommandContext): Promise<string> {
   const prefix = flags.string('directory-prefix');
   const folder = prefix === '' || prefix.endsWith('/') ? prefix : `${prefix}/`;
   const remoteName = lastPathSegment.exec(url)?.[1] ?? 'index.html';
-  const name = flags.string('output-document') || (await unusedName(folder + remoteName, run));
+  return flags.string('output-document') || unusedName(folder + remoteName, run);
+}
+
+/** The name "-" is standard output. */
+async function save(url: string, name: string, flags: Flags, run: CommandContext): Promise<number> {
   const options = Object.entries(curlEquivalents).flatMap(([own, option]) =>
     flags.list(own).flatMap((value) => [option, value]),
   );
   if (flags.bool('no-check-certificate')) options.push('-k');
-  if (name !== '-') options.push('-o', name);
-  const code = await download(['-sSfL', ...options, url], flags, run);
+  const code = await download(['-sSfLg', ...options, '-o', name, '--url', url], flags, run);
   if (code === 0 && name !== '-' && stdoutIsTty(run) && !flags.bool('quiet')) err(run, `'${name}' saved\n`);
   return code;
+}
+
+/** Unlike curl, it fails if any download does, and -O collects all of them. */
+async function saveAll(urls: string[], flags: Flags, run: CommandContext): Promise<number> {
+  const files = filesIn(run.state, run.io.files);
+  const collects = urls.length > 1 && !['', '-', '/dev/null'].includes(flags.string('output-document'));
+  const parts: Uint8Array[] = [];
+  let failure = { code: 0, detail: run.command?.detail };
+  for (const url of urls) {
+    const name = await fileFor(url, flags, run);
+    const code = await save(url, name, flags, run);
+    if (code === interruptedExitCode) return code;
+    if (code !== 0) failure = { code, detail: run.command?.detail };
+    if (code !== 0 || !collects) continue;
+    parts.push((await files.read(name)) ?? new Uint8Array());
+    await files.write(name, concat(parts));
+  }
+  describeFailure(run, failure.detail);
+  return failure.code;
+}
+
+export const wget: ShellCommand = async (args, run) => {
+  const flags = new Flags(wgetFlags);
+  const urls = flags.parse(args, { style: 'getopt', onError: ({ flag }) => warnIgnored('wget', flag, run) }).args;
+  if (flags.bool('help')) {
+    out(run, usage('wget', wgetFlags));
+    return 0;
+  }
+  const problem = urls.length === 0 ? 'missing URL' : ambiguousUrl(args, wgetFlags);
+  if (!problem) return saveAll(urls, flags, run);
+  err(run, `wget: ${problem}\n`);
+  return usageCode;
 };
 wget.tree = { use: 'wget URL', style: 'getopt', flags: wgetFlags };

@@ -9,7 +9,7 @@ import { interruption } from '../../../explain/request/backend.ts';
 import type { Exchange, Failure, RequestExplanation } from '../../../explain/request/model.ts';
 import { reasonNotToRepeat } from '../../../explain/request/repetition.ts';
 import type { CommandContext } from '../../command.ts';
-import { readOptions } from '../curl/options.ts';
+import { readRequest } from '../curl/options.ts';
 import { type ClientCommand, clientCommands } from './client-command.ts';
 import { exchangeOf, failureOf, parseCurlError } from './exchange.ts';
 import { type ExplainedRequest, notRepeated, repeated } from './explained-request.ts';
@@ -113,7 +113,7 @@ export async function explainInPod(failed: FailedIn<'pod'>, run: CommandContext,
   const existing = await find<Pod>(reader, { kind: 'Pod', namespace, name });
   // If either fails, the request is not repeated.
   const running = existing && (await podOf(existing, run).catch(() => undefined));
-  const request = call && (await readOptions([...call.options, '--url', call.url], run).catch(() => undefined));
+  const request = call && (await readRequest(call.url, call.options, run).catch(() => undefined));
   if (!request) return onlyIfFailing ? undefined : explainOutput(reader, failed, parsed);
 
   const caller = existing ?? formerPod(failed);

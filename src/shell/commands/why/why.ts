@@ -11,7 +11,7 @@ import { abortable } from '../../../lib/async/abortable.ts';
 import { attempt } from '../../../lib/errors.ts';
 import { shellQuote } from '../../../lib/shell-quote.ts';
 import { type CommandContext, err, out, type ShellCommand } from '../../command.ts';
-import { readOptions } from '../curl/options.ts';
+import { readRequest } from '../curl/options.ts';
 import { parseResolve } from '../curl/overrides.ts';
 import { explainNamedContainer, hasComposeService } from './containers.ts';
 import { podOf } from './from-pod.ts';
@@ -109,7 +109,7 @@ function curlArguments(flags: Flags): string[] {
 async function explainUrl(url: string, flags: Flags, run: CommandContext) {
   const problem = urlProblem(url);
   if (problem) throw new Error(problem);
-  const request = await readOptions([...curlArguments(flags), '--url', url], run);
+  const request = await readRequest(url, curlArguments(flags), run);
   if (!flags.changed('from')) {
     await waitForControllers({ ...run.io, signal: run.signal });
     const known = await explainKnownFailure(request, run);
