@@ -108,7 +108,7 @@ export function lookAt(cluster: Cluster, began = 0): Look {
     began,
     cluster,
     values: {},
-    file: async () => undefined,
+    file: (name) => Promise.reject(new Error(`Only an exam task can check the file ~/${name}.`)),
   };
 }
 

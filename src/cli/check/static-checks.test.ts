@@ -61,3 +61,17 @@ test("a lesson that is checked alone fails for the course's manifests, but not f
   const { errors } = readTarget(join(root, 'ops/next'), site).problems;
   expect(errors).toEqual([expect.stringContaining('a.yaml:1: not a Kubernetes object')]);
 });
+
+test.for([
+  ['', 'no Deploymnt/old', 'unknown kind "Deploymnt": did you mean "Deployment"?'],
+  ['domains: {ckad: design}', 'Deployment/a in @{ns} spec.replica != 1', 'did you mean "replicas"?'],
+  ['', 'no HTTPRoute/a spec.hostname', 'did you mean "hostnames"?'],
+  ['', 'no ~/answer.txt', 'only an exam task'],
+])('with %j, the check %s is an error', async ([field, check, problem]) => {
+  const { root, site } = workspace();
+  writeFiles(root, { 'lab/lesson.md': lesson(field!).replace('Pod/a', check!) });
+  const target = readTarget(join(root, 'lab'), site);
+  await checkFiles(target);
+  expect(target.problems.errors).toEqual([expect.stringContaining('lesson.md:9: ')]);
+  expect(target.problems.errors[0]).toContain(problem);
+});

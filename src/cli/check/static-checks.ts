@@ -1,4 +1,4 @@
-// The checks that need no cluster, beyond those of reading a course: scripts, manifests, links and images.
+// The checks that need no cluster, beyond those of reading a course: scripts, conditions, manifests, links and images.
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -22,6 +22,7 @@ import { readLessonIndex } from '../course/lesson-index.ts';
 import { manifestDiagnostics } from '../course/manifest-diagnostics.ts';
 import type { Problems } from '../course/problems.ts';
 import { checkClusterSettings } from '../course/site.ts';
+import { conditionErrors, sharedObjects } from './conditions.ts';
 import { actionsIn, type Contents, contentsOf, scriptsIn } from './contents.ts';
 import { loadImageOrigin, missingImageProblem, missingImages } from './image-names.ts';
 import { type Own, solutionFile } from './job.ts';
@@ -150,6 +151,7 @@ export async function checkFiles(target: Target): Promise<void> {
     target.problems.under(source.course.files.path).addWarnings(...starterFileWarnings(source, originOf));
   const findLesson = lessonFinder(target);
   const checkLink = linkChecker(target, findLesson);
+  const shared = await sharedObjects(target);
   for (const own of target.folders) {
     const problems = target.problems.under(own.path);
     problems.addWarnings(...unknownLessons(own, target, findLesson));
@@ -160,6 +162,7 @@ export async function checkFiles(target: Target): Promise<void> {
     }
     for (const contents of contentsOf(own)) {
       checkScripts(contents, problems);
+      problems.addErrors(...conditionErrors(contents.lesson, shared, 'template' in own));
       await checkManifests(contents, problems);
       const imageMap = { ...imageMapOf(target.source?.course.imageMap), ...contents.lesson.cluster?.imageMap };
       for (const { file, line, image } of missingImages(contents.files, imageMap, originOf))

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { lookAt } from '../check.ts';
 import { parseLesson } from '../format/format.ts';
 import { onSimulatedCluster } from '../testing/simulated.ts';
-import { checksOf } from './evaluate.ts';
+import { checksOf, runChecks } from './evaluate.ts';
 
 const group = 'my-platform.example';
 const crd = (version: string) => ({
@@ -22,9 +22,9 @@ test(
   { timeout: 120_000 },
   () =>
     onSimulatedCluster(1, async (cluster, commands, wait) => {
-      const verdict = (condition: string) => {
+      const verdict = async (condition: string) => {
         const text = `---\ntitle: T\nsummary: S\nminutes: 1\n---\n## Step\n- [ ] \`task\` Do it.\n  - check: ${condition}\n`;
-        return checksOf(parseLesson(text)).task?.(lookAt(cluster));
+        return (await runChecks(checksOf(parseLesson(text)), lookAt(cluster)))['task'];
       };
       const kubectl = async (verb: string, object: object) => {
         const files = [{ name: 'object.json', text: JSON.stringify(object) }];
@@ -37,8 +37,9 @@ test(
       expect(await verdict('no node-1:/opt/a ~ we')).toContain('expected content');
 
       const kind = `Service.${group}`;
-      expect(await verdict(`${kind}/web`)).toBe(`The server does not have a resource type ${kind}.`);
-      expect(await verdict(`no ${kind}/web`)).toBe(true);
+      expect(await verdict(`no ${kind}/web | The author's message.`)).toContain(`unknown kind "${kind}"`);
+      expect(await verdict('Node/node-1 spec.unschedulabel != true')).toContain('did you mean "unschedulable"?');
+      expect(await verdict('no ~/answer.txt')).toContain('Only an exam task');
       await commands.kubectl(['create', 'service', 'clusterip', 'core', '--tcp=80'], []);
 
       for (const version of ['v1alpha1', 'v1']) {
@@ -47,7 +48,10 @@ test(
         expect(await verdict(`${kind}/web`)).toBe(true);
         expect(await verdict(`${kind}/core`)).toContain(`There is no ${kind} named core`);
         expect(await verdict('Service/web')).toContain('There is no Service named web');
+        expect(await verdict(`${kind}/web spec.size != 1`)).toContain('unknown field "spec"');
         await kubectl('delete', crd(version));
+        expect(await verdict(`no ${kind}/web`)).toBe(true);
+        expect(await verdict(`${kind}/web`)).toBe(`The server does not have a resource type ${kind}.`);
       }
       expect(await verdict(`happened committed ${kind}/web by you`)).toBe(true);
       expect(await verdict('happened committed Service/core')).toBe(true);

@@ -4,21 +4,12 @@ import { visitorHeader } from '../../api/endpoints/visitor.ts';
 import { apiPath } from '../../api/paths.ts';
 import { qualifiedKind } from '../../api/qualified-kind.ts';
 import { awaitsInit } from '../../cluster/availability.ts';
-import type { Cluster } from '../../cluster/cluster.ts';
 import { connectNode } from '../../cluster/node-client.ts';
-import {
-  type AggregatedList,
-  collectionPathOf,
-  fromAggregated,
-  match,
-  type Resource,
-} from '../../kubectl/rest/discovery.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { userOf } from '../../trace/fields.ts';
 import { describeIntents } from '../../trace/intent-text.ts';
 import { willOf } from '../../trace/legacy-will.ts';
 import type { Check, Look, Verdict } from '../check.ts';
-import type { Lesson } from '../format/format.ts';
 import {
   answerVariable,
   type Comparison,
@@ -30,67 +21,12 @@ import {
   type StepCondition,
   type UrlCondition,
 } from './condition.ts';
+import { valueAt } from './field-path.ts';
+import { evidenceFor, type ListedObject, listKind } from './served-kinds.ts';
+import { type LessonContents, Vocabulary } from './vocabulary.ts';
 
-interface ListedObject {
-  metadata: { name: string; labels?: Record<string, string>; deletionTimestamp?: string };
-}
-
-const discoveryCache = new WeakMap<Cluster, Resource[]>();
 const maxListedNames = 3;
 const maxExcerptLength = 120;
-
-async function discover(cluster: Cluster): Promise<Resource[]> {
-  const accept = 'application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList';
-  const documents = await Promise.all(
-    ['/api', '/apis'].map(async (path) => {
-      const response = await cluster.fetch(path, { headers: { accept } });
-      if (!response.ok) throw new Error(`the API server returned ${response.status} for ${path}`);
-      return (await response.json()) as AggregatedList;
-    }),
-  );
-  const { resources } = fromAggregated(documents);
-  discoveryCache.set(cluster, resources);
-  return resources;
-}
-
-/** Undefined for an unknown kind. CRDs come and go during a lesson, so a miss or a 404 repeats the discovery. */
-async function listKind(context: Look, kind: string, namespace: string) {
-  const listIn = async (resources: Resource[]) => {
-    const resource = match(resources, kind);
-    if (!resource) return undefined;
-    const list = await context.get<{ items?: ListedObject[] }>(collectionPathOf(resource, namespace));
-    if (!list) return undefined;
-    // The bare kind may resolve to a resource of another API group.
-    const isShadowed = match(resources, resource.kind)?.group !== resource.group;
-    const kindName = isShadowed ? `${resource.kind}.${resource.group}` : resource.kind;
-    return { resource, kindName, items: list.items ?? [] };
-  };
-  const listed = await listIn(discoveryCache.get(context.cluster) ?? []);
-  return listed ?? listIn(await discover(context.cluster));
-}
-
-/** Selects a list item by index or by `key=value`. */
-function selectItem(items: unknown[], selector: string | number): unknown {
-  if (typeof selector === 'number') return items[selector];
-  const [key = '', wanted] = selector.split('=');
-  if (wanted === undefined) return undefined;
-  return items.find((item) => String(valueAt(item, [key])) === wanted);
-}
-
-/** The value at a path: keys of objects, list indexes, and `[type=Ready]` for the item that has it. */
-function valueAt(object: unknown, steps: readonly (string | number)[]): unknown {
-  let value = object;
-  for (const step of steps) {
-    if (Array.isArray(value)) {
-      value = selectItem(value, step);
-    } else if (typeof value === 'object' && value !== null && Object.hasOwn(value, step)) {
-      value = (value as Record<string, unknown>)[step];
-    } else {
-      return undefined;
-    }
-  }
-  return value;
-}
 
 const asText = (value: unknown): string => (typeof value === 'object' ? JSON.stringify(value) : String(value));
 
@@ -261,13 +197,22 @@ async function check(context: Look, condition: Condition): Promise<Verdict> {
   return usesAnswer ? `"${answer}" is not correct.` : verdict;
 }
 
+/** A mistake in a condition. No action of the learner makes it pass, and the author's message does not hide it. */
+class InvalidCondition extends Error {}
+
 /** Combines the checks of checks.ts with the conditions in lesson.md. If a task has both, both must pass. */
-export function checksOf(lesson: Pick<Lesson, 'steps'>, written: Record<string, Check> = {}): Record<string, Check> {
+export function checksOf(lesson: LessonContents, written: Record<string, Check> = {}): Record<string, Check> {
   const checks = { ...written };
+  let vocabulary: Vocabulary | undefined;
   for (const { id, conditions, answerLabel } of lesson.steps.flatMap(({ tasks }) => tasks)) {
     const own = Object.hasOwn(written, id) ? written[id] : undefined;
     if (conditions.length === 0 && !own) continue;
     checks[id] = async (context) => {
+      for (const condition of conditions) {
+        vocabulary ??= new Vocabulary(lesson);
+        const problem = vocabulary.problemOf(condition, await evidenceFor(context, condition));
+        if (problem) throw new InvalidCondition(`This task's check has an error: ${problem}`);
+      }
       // Until an answer is submitted, the task stays open without a hint.
       if (answerLabel !== undefined && !context.answer) return '';
       for (const condition of conditions) {
@@ -280,20 +225,22 @@ export function checksOf(lesson: Pick<Lesson, 'steps'>, written: Record<string, 
   return checks;
 }
 
-/** Runs checks with the submitted answers, by task. A check that throws has failed. */
+/** Runs checks with the submitted answers, by task. A check that throws has failed. `onInvalid` gets those with a mistake. */
 export async function runChecks(
   checks: Record<string, Check>,
   context: Look,
   answers: Readonly<Record<string, string>> = {},
+  onInvalid?: (task: string) => void,
 ): Promise<Record<string, Verdict>> {
   const run = async (check: Check, answer: string | undefined) => check(answer ? { ...context, answer } : context);
-  const explain = (error: unknown) =>
-    error instanceof TypeError && awaitsInit(context.cluster.processes())
-      ? 'There is no API server yet.'
-      : messageOf(error);
+  const explain = (id: string, error: unknown) => {
+    if (error instanceof InvalidCondition) onInvalid?.(id);
+    const lacksServer = error instanceof TypeError && awaitsInit(context.cluster.processes());
+    return lacksServer ? 'There is no API server yet.' : messageOf(error);
+  };
   const verdicts = Object.entries(checks).map(async ([id, check]) => [
     id,
-    await run(check, answers[id]).catch(explain),
+    await run(check, answers[id]).catch((error) => explain(id, error)),
   ]);
   return Object.fromEntries(await Promise.all(verdicts));
 }

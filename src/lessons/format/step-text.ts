@@ -17,7 +17,7 @@ interface Task extends AddedIn {
   /** Inline Markdown. */
   title: string;
   line: number;
-  conditions: Condition[];
+  conditions: (Condition & { line?: number })[];
   /** Inline Markdown. */
   hints: string[];
   /** The label of the task's answer field, if it has one. */
@@ -185,7 +185,7 @@ function addToTasks(tasks: Task[], line: SourceLine, item: string): boolean {
   const field = fieldOf(line, item);
   const task = tasks.at(-1);
   if (!task || !field) return false;
-  if (field.name === 'check') task.conditions.push(readCondition(field.value, line.number));
+  if (field.name === 'check') task.conditions.push({ ...readCondition(field.value, line.number), line: line.number });
   else if (field.name === 'hint') task.hints.push(field.value);
   else if (field.name === 'points') task.points = readPoints(field.value, line.number);
   else task.answerLabel = field.value;

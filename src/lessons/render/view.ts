@@ -58,6 +58,8 @@ export interface TaskView {
   hasScript?: true;
   /** The check's failure message, as text. */
   hint: string;
+  /** The check itself has a mistake, which `hint` names. */
+  isInvalid?: boolean;
   /** The author's further hints, as HTML. */
   tips: readonly string[];
   /** How often the learner changed something, or answered in its field, and the task still did not pass. */

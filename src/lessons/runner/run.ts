@@ -368,19 +368,24 @@ export class LessonRun {
       );
       if (open.length === 0) return;
       const { submitted } = this.#progress;
-      const verdicts = await runChecks(Object.fromEntries(open), lookAt(this.#host.cluster, this.#began), submitted);
+      const invalid = new Set<string>();
+      const context = lookAt(this.#host.cluster, this.#began);
+      const verdicts = await runChecks(Object.fromEntries(open), context, submitted, (id) => invalid.add(id));
       // the verdicts are stale after a new answer
       if (this.#closed || submitted !== this.#progress.submitted) return;
       const passed = Object.keys(verdicts).filter((id) => verdicts[id] === true);
       if (passed.length > 0) this.#pass(passed);
       const isWrong = (verdict?: string | true) => typeof verdict === 'string' && !isUndecided(verdict);
       if (!this.#showing)
-        this.#addTries(this.#openTasks().filter(({ id, field }) => field?.checking && isWrong(verdicts[id])));
+        this.#addTries(
+          this.#openTasks().filter(({ id, field }) => field?.checking && !invalid.has(id) && isWrong(verdicts[id])),
+        );
       const steps = this.#withTaskChanges((task) => {
         const verdict = verdicts[task.id];
         if (verdict === undefined) return {};
         const checked = task.field && { field: { ...task.field, checking: false } };
-        return verdict === true ? { ...checked, state: 'passed', hint: '' } : { ...checked, hint: verdict };
+        if (verdict === true) return { ...checked, state: 'passed', hint: '', isInvalid: false };
+        return { ...checked, hint: verdict, isInvalid: invalid.has(task.id) };
       });
       this.#set({ steps });
       if (this.#view.state === 'running') this.#set(this.#completion());

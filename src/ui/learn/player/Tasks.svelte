@@ -31,7 +31,7 @@
   const attemptsBeforeHint = 2;
   const passedTaskDelayMs = 2000;
   // an answer field shows the check's message itself
-  const messageOf = (task: TaskView) => (task.field ? '' : task.hint);
+  const messageOf = (task: TaskView) => (task.field || task.isInvalid ? '' : task.hint);
   const hintsOf = (task: TaskView) => [messageOf(task), ...task.tips].filter((hint) => hint !== '');
   const shownOf = (task: TaskView) => opened[task.id] ?? (!task.field && task.tries >= attemptsBeforeHint ? 1 : 0);
 
@@ -85,12 +85,13 @@
         <p>
           {@html task.title}<span class="visually-hidden">{task.state === 'passed' ? ' (passed)' : ' (open)'}</span>
         </p>
+        {#if task.isInvalid}<p class="error" {@attach announceText}><NamedText text={task.hint} /></p>{/if}
         {#if task.field && (task.state === 'open' || task.field.value)}
           <AnswerField
             {...task.field}
             language={view.language}
             passed={task.state === 'passed'}
-            verdict={task.hint}
+            verdict={task.isInvalid ? '' : task.hint}
             onsubmit={(answer) => session.submit(task.id, answer)}
           />
         {/if}
