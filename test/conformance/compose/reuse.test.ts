@@ -38,6 +38,7 @@ services:
 `,
   'second.yaml': 'services: {db: {image: second, user: second, ports: [2]}}\nvolumes: {data: {name: named}}',
   'documents.yaml': 'services: {a: {image: x, user: a}}\n---\nservices: {a: {user: b, tty: true}}',
+  'empty.yaml': '# Nothing yet.\n',
   'loop.yaml': 'include: [compose.yaml]\nservices: {a: {extends: {file: compose.yaml, service: a}}}',
 };
 
@@ -63,7 +64,7 @@ skipIf(compose.missing).describe('extends and include', { timeout: 60_000 }, () 
     ['include: [db/compose.yaml, db/compose.yaml]'],
     ['include: [db/compose.yaml, second.yaml]'],
     ['include: [second.yaml, db/compose.yaml]'],
-    ['include: [db/nested.yaml]'],
+    ['include: [db/nested.yaml, empty.yaml]'],
     ['include: [{path: [db/compose.yaml, db/override.yaml]}]'],
     ['include: [{path: db/compose.yaml, env_file: other.env}]'],
     ['include: [{path: db/compose.yaml, env_file: /dev/null}]'],

@@ -115,6 +115,12 @@ it.each([
   expect(result).toMatchObject({ code, stdout });
 });
 
+it('curl pairs each -o with one URL', async () => {
+  const urls = 'httpbin:8000/status/418 httpbin:8000/user-agent';
+  const output = await c.ok(`kubectl exec deploy/curl -- curl -so /dev/null -w ' %{http_code} ' ${urls}`);
+  expect(output.trim()).toMatch(/^418 {.*curl.* 200$/s);
+});
+
 describe('fortio', () => {
   const exec = 'kubectl exec deploy/fortio -- /usr/bin/fortio';
 
