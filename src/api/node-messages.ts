@@ -12,6 +12,9 @@ export const notJson = 'the response is not JSON';
 export const subPathEscapes = 'it leads out of the volume';
 export const podCidrPending = 'the pod CIDR is not set up yet';
 
+/** The reason of the Event of a pull that waits for the user to approve a host. */
+export const waitingForApproval = 'WaitingForApproval';
+
 export const pullProgress = (done: number, total: number): string =>
   `${formatMegabytes(done)} of ${formatMegabytes(total)}`;
 

@@ -6,6 +6,7 @@
 // Invariants: ids are opaque; stop and remove of something unknown succeed (idempotent, as CRI demands); everything
 // else unknown rejects with a RuntimeError of reason NotFound. Log files stay with the runtime: `logs` reads them.
 
+import type { OnApprovalWait } from '../lib/http/restricted-egress.ts';
 import type { Duplex } from '../lib/socket.ts';
 import type { ContainerClock } from './container-clock.ts';
 
@@ -304,6 +305,8 @@ export interface PullOptions {
   credentials?: readonly Credentials[];
   /** Receives progress messages such as "12 MB of 40 MB". */
   progress?(message: string): void;
+  /** Called when the pull starts to wait for the user's approval of a host. */
+  onWait?: OnApprovalWait | undefined;
 }
 
 export interface Image {

@@ -16,6 +16,7 @@ import type { ImageStore } from '../image-store/image-store.ts';
 import type { OciImage } from '../image-store/oci-image.ts';
 import { PullError } from '../image-store/pull-error.ts';
 import { Serial } from '../lib/async/serial.ts';
+import { approvalWaitMessage } from '../lib/http/restricted-egress.ts';
 import { setNewest } from '../lib/set-newest.ts';
 import { credentialsFor, familiarName, type ImageRecord, type Logins, repositoryOf, shortId } from './api.ts';
 
@@ -128,6 +129,8 @@ export class DockerdImages implements BuildImages {
     reference: string,
     progress: (line: string) => Promise<void>,
     logins: Logins = {},
+    /** Receives a line that the user must see even if the progress is hidden. */
+    notify?: (line: string) => void,
   ): Promise<ImageRecord & { digest: string }> {
     const name = fullName(reference);
     const loaded = (await this.blobs.loaded()).find((image) => image.name === name);
@@ -137,7 +140,7 @@ export class DockerdImages implements BuildImages {
     const mapped = loaded ? undefined : mappedImage(this.imageMap, reference);
     const wanted = mapped ?? reference;
     const { choice, source, inLocalRegistry } = await this.registry
-      .open(wanted, credentialsFor(logins, fullName(wanted)))
+      .open(wanted, credentialsFor(logins, fullName(wanted)), (host) => notify?.(approvalWaitMessage(host)))
       .catch(recommendDocker);
     const { digest } = choice.descriptor;
     if (loaded && !inLocalRegistry) return keepLoaded(digest);

@@ -123,7 +123,8 @@ async function save({ images }: Daemon, references: string[], format: ArchiveFor
 async function pull({ images }: Daemon, name: string, logins: Logins, { stdout, stderr }: TaskIo): Promise<void> {
   const before = await images.find(name);
   const printLine = (line: string) => stdout(`${line}\n`);
-  const { id, digest, note } = await images.pull(name, printLine, logins).catch((error) => {
+  const notify = (line: string) => void stderr(`${line}\n`).catch(() => {});
+  const { id, digest, note } = await images.pull(name, printLine, logins, notify).catch((error) => {
     throw pullFailure(fullName(name), error);
   });
   const status = before?.id === id ? 'Image is up to date' : 'Downloaded newer image';

@@ -7,7 +7,6 @@ import { toBytes } from '../lib/encoding/bytes.ts';
 export interface HelmIo extends KubectlIo {
   /** The path of repositories.yaml. */
   repositoryConfig: string;
-  inScenario?: boolean | undefined;
   absolute(path: string): string;
   /** The files in a directory and its subdirectories, relative to it. */
   filesUnder(directory: string): Promise<string[]>;

@@ -1,6 +1,7 @@
 // oci:// charts, from a mock registry with token authentication behind a mock of the local server.
 
 import { afterEach, expect, test, vi } from 'vitest';
+import { outboundFetchVia } from '../image-store/outbound-fetch.ts';
 import { toBytes } from '../lib/encoding/bytes.ts';
 import { pack } from './chart/archive.ts';
 import { digestOf } from './repository.ts';
@@ -39,19 +40,19 @@ function registry({ pathname, searchParams, origin }: URL, headers: Headers): Re
   return new Response(body?.slice(), { status: body ? 200 : 404 });
 }
 
-function openPage({ inScenario = false, outcome = 'answered' } = {}) {
+function openPage({ outcome = 'answered' } = {}) {
   const fetch = vi.fn(async (url: URL, init: RequestInit) => {
     const response = registry(new URL(url.searchParams.get('url')!), new Headers(init.headers));
     response.headers.set('x-drydock-fetch', outcome);
     return response;
   });
   vi.stubGlobal('fetch', fetch);
-  vi.stubGlobal('location', new URL('https://page.test/'));
+  const fetchRegistry = outboundFetchVia('https://page.test/');
   const index = { apiVersion: 'v1', entries: { web: [{ version: '1.9.0', urls: [`${chart}:1.9.0`] }] } };
   const parent = `${metadata('1.0.0')}dependencies: [{name: web, version: ^1, repository: "oci://registry.example/charts"}]`;
   return {
     fetch,
-    ...openTerminal({ 'app/Chart.yaml': parent }, { inScenario, web: async () => Response.json(index) }),
+    ...openTerminal({ 'app/Chart.yaml': parent }, { fetchRegistry, web: async () => Response.json(index) }),
   };
 }
 
@@ -90,11 +91,8 @@ test.each([
   expect(files.keys().length).toBe(1);
 });
 
-test("--offline and a scenario's restrictions apply", async () => {
+test('--offline applies', async () => {
   expect((await openPage({ outcome: 'offline' }).run(`helm pull ${chart}`)).stderr).toContain('started offline');
-  const { run, fetch } = openPage({ inScenario: true });
-  expect((await run(`helm pull ${chart}`)).stderr).toContain('is blocked');
-  expect(fetch).not.toHaveBeenCalled();
 });
 
 test('Ctrl-C ends a pull from a registry that does not respond', async () => {

@@ -1,12 +1,12 @@
 // Pulls charts from OCI registries anonymously, with Helm's rules for tags, versions and digests.
 
 import type { Manifest } from '../image-store/bundled-registry.ts';
+import type { OutboundFetch } from '../image-store/outbound-fetch.ts';
 import { PullError, pullSecretAdvice } from '../image-store/pull-error.ts';
 import { RegistryClient } from '../image-store/registry-client.ts';
 import { messageOf } from '../lib/errors.ts';
 import { maxChartBytes } from './chart/archive.ts';
 import type { HelmIo } from './context.ts';
-import { registryFetch } from './registry-fetch.ts';
 import { matchingVersions, parseVersion } from './semver.ts';
 
 const repositoryPath = /^[a-z\d]+(([./]|__?|-+)[a-z\d]+)*$/;
@@ -27,6 +27,12 @@ function parseReference(url: string) {
   if (!repositoryPath.test(path)) throw invalid(`invalid repository "${path}"`);
   if (digest !== undefined && !sha256Digest.test(digest)) throw invalid(`invalid digest "${digest}"`);
   return { repository: `${host}/${path}`, tag, digest };
+}
+
+function registryFetch({ web, fetchRegistry, signal }: HelmIo): OutboundFetch {
+  if (fetchRegistry) return (url, headers) => fetchRegistry(url, headers, { signal });
+  if (!web) throw new Error('only the cluster can be reached from here');
+  return (url, headers) => web(url, { headers, signal });
 }
 
 /** Replaces the client's advice about credentials, which is meant for pods. */

@@ -186,7 +186,8 @@ export class Build {
     await this.begin(`${title} ${fullName(name)}`);
     const local = this.options.pull ? undefined : await this.images.find(name, this.options.podman);
     const checkCancelled = async () => this.host.signal.throwIfAborted();
-    const image = local ?? (await this.images.pull(name, checkCancelled, this.options.logins));
+    const notify = (line: string) => void this.log(line).catch(() => {});
+    const image = local ?? (await this.images.pull(name, checkCancelled, this.options.logins, notify));
     if (image.note) await this.log(image.note);
     await this.done();
     return image;

@@ -64,7 +64,12 @@ interface BaseImage extends OciImage {
 
 export interface BuildImages {
   find(reference: string, podman?: boolean): Promise<BaseImage | undefined>;
-  pull(reference: string, progress: () => Promise<void>, logins: SolveOptions['logins']): Promise<BaseImage>;
+  pull(
+    reference: string,
+    progress: () => Promise<void>,
+    logins: SolveOptions['logins'],
+    notify: (line: string) => void,
+  ): Promise<BaseImage>;
   entriesOf(layer: Descriptor): Promise<Entry[]>;
   cachedStep(key: string): Promise<CachedStep | undefined>;
   cacheStep(key: string, archive: Bytes, created: string): Promise<CachedStep>;

@@ -6,6 +6,7 @@ import { formatImageAdvice } from '../api/node-messages.ts';
 import type { LocalImage } from '../cri/inspection.ts';
 import type { PullOptions } from '../cri/runtime.ts';
 import { messageOf } from '../lib/errors.ts';
+import { HostDeniedError } from '../lib/http/restricted-egress.ts';
 import type { BlobCache, LoadedImage } from './blob-cache.ts';
 import type { BundledRegistry, Descriptor, ImageDocument, ImageSource } from './bundled-registry.ts';
 import { chooseImage, type ImageChoice, type ImageRequest, suggestAlternatives } from './catalogue.ts';
@@ -51,7 +52,7 @@ export class ImageLocator {
   /** Rejects with PullError. */
   async locate(
     wanted: ImageRequest & { name: string },
-    { credentials = [] }: PullOptions,
+    { credentials = [], onWait }: PullOptions,
     logins = credentials,
   ): Promise<Located> {
     const { name, repository, tag, digest } = wanted;
@@ -95,9 +96,13 @@ export class ImageLocator {
       });
     if (!outboundFetch) throw notFound();
     try {
-      return await resolveIn(outboundFetch, credentials);
+      return await resolveIn(
+        (url, headers, options) => outboundFetch(url, headers, { ...options, onWait }),
+        credentials,
+      );
     } catch (error) {
       if (error instanceof NoEgressError) throw notFound(error.message);
+      if (error instanceof HostDeniedError) throw refused(name, error);
       throw refused(name, error, formatImageAdvice(alternatives));
     }
   }

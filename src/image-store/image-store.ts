@@ -202,8 +202,8 @@ export class ImageStore {
   }
 
   /** Resolves a name without unpacking anything. `logins` go only to a registry on the node's localhost. */
-  open(text: string, logins: readonly Credentials[] = []): Promise<Located> {
-    return this.locator.locate(this.resolve(text), {}, logins);
+  open(text: string, logins: readonly Credentials[] = [], onWait?: PullOptions['onWait']): Promise<Located> {
+    return this.locator.locate(this.resolve(text), { onWait }, logins);
   }
 
   /**

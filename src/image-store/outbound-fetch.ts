@@ -4,13 +4,14 @@
 
 import { timeoutSignal } from '../env/clock.ts';
 import { realClock } from '../env/scaled-clock.ts';
-import { egressRefusal } from '../lib/http/restricted-egress.ts';
+import { packageRefusal } from '../lib/http/package-registries.ts';
+import { admit, type EgressPolicy, isRegistryApi, type OnApprovalWait } from '../lib/http/restricted-egress.ts';
 
 /** GETs a URL. Rejects if it is unreachable or not allowed, and with NoEgressError if there is no egress at all. */
 export type OutboundFetch = (
   url: string,
   headers?: Record<string, string>,
-  options?: { signal?: AbortSignal },
+  options?: { signal?: AbortSignal; onWait?: OnApprovalWait | undefined },
 ) => Promise<Response>;
 
 /** A firewall may drop packets. The body has no timeout, because a layer can be large. */
@@ -18,27 +19,30 @@ const headersTimeoutMs = 60_000;
 
 export class NoEgressError extends Error {}
 
-/** Uses the proxy of the server at `base`, if it has one. `restricted` is for scenarios or the package mirror. */
+/** Uses the proxy of the server at `base`, if it has one. `limit` is for other people's content or the package mirror. */
 export function outboundFetchVia(
   base: string,
-  restricted: boolean | 'packages' = false,
+  limit: EgressPolicy | 'packages' | false = false,
   fetchServer = (url: URL, init: RequestInit) => fetch(url, init),
 ): OutboundFetch {
   let isStatic = false;
-  let scope = '';
-  if (restricted === 'packages') scope = '&packages';
-  else if (restricted) scope = '&restricted';
 
-  return async (url, headers = {}, { signal } = {}) => {
-    if (restricted === true) {
-      const refusal = egressRefusal(new URL(url));
-      if (refusal) throw new NoEgressError(refusal);
-    }
-    const init: RequestInit = { headers, signal };
-    if (restricted) init.redirect = 'error';
-    if (isStatic) return directly(url, init);
+  return async (url, headers = {}, { signal, onWait } = {}) => {
+    const target = new URL(url);
+    const needsAdmission = limit && limit !== 'packages';
+    if (needsAdmission && neverResolves(target)) throw new NoEgressError(`${target.host} does not exist`);
+    const isAnonymousDownload = !/^basic/i.test(headers['authorization'] ?? '');
+    const scope = needsAdmission ? await admit(limit, url, { isAnonymousDownload, signal, onWait }) : limit;
+    const fetchDirectly = () => {
+      const refusal = scope === 'packages' && packageRefusal(target);
+      if (refusal) throw new Error(refusal);
+      // A page cannot see where a redirect leads before following it.
+      const mayRedirect = !scope || scope === 'approved' || isRegistryApi(target);
+      return directly(url, { headers, signal, redirect: mayRedirect ? 'follow' : 'error' });
+    };
+    if (isStatic) return fetchDirectly();
 
-    const proxyUrl = new URL(`fetch?url=${encodeURIComponent(url)}${scope}`, base);
+    const proxyUrl = new URL(`fetch?url=${encodeURIComponent(url)}${scope ? `&${scope}` : ''}`, base);
     const response = await fetchServer(proxyUrl, { headers, signal });
     const outcome = response.headers.get('x-drydock-fetch');
     if (outcome === 'answered') return response;
@@ -46,15 +50,17 @@ export function outboundFetchVia(
     await response.body?.cancel();
     if (outcome === 'offline') throw new NoEgressError('its local server was started offline');
     isStatic = true;
-    return directly(url, init);
+    return fetchDirectly();
   };
 }
+
+const neverResolves = ({ hostname }: URL) => hostname.endsWith('.invalid');
 
 /**
  * Docker Hub sends no CORS headers, and a name under .invalid never resolves. A request would only disclose the
  * visitor's IP address and the image name, after every typo and in lessons that start with a missing image.
  */
-const isUnusableInBrowser = ({ hostname }: URL) => hostname === 'registry-1.docker.io' || hostname.endsWith('.invalid');
+const isUnusableInBrowser = (url: URL) => url.hostname === 'registry-1.docker.io' || neverResolves(url);
 
 /** Browsers do not distinguish CORS failures from network errors. */
 const unreachable = ({ host }: URL) =>

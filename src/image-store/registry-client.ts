@@ -9,6 +9,7 @@ import type { Credentials } from '../cri/runtime.ts';
 import { base64OfBytes } from '../lib/encoding/base64.ts';
 import { bodyOf, formatMegabytes, toBytes } from '../lib/encoding/bytes.ts';
 import { messageOf } from '../lib/errors.ts';
+import { HostDeniedError } from '../lib/http/restricted-egress.ts';
 import type { BlobCache } from './blob-cache.ts';
 import {
   type Descriptor,
@@ -216,7 +217,7 @@ export class RegistryClient {
       const mostSpecific = failures.find(({ missing, status }) => !missing || status === 404);
       throw mostSpecific ?? failures[0] ?? refusal;
     } catch (error) {
-      if (error instanceof PullError || error instanceof NoEgressError) throw error;
+      if (error instanceof PullError || lacksAccess(error)) throw error;
       // Go's HTTP client writes GET as "Get".
       const operation = method[0] + method.slice(1).toLowerCase();
       throw new PullError(`failed to do request: ${operation} "${url}": ${messageOf(error)}`, mayBeTemporary);
@@ -233,7 +234,7 @@ export class RegistryClient {
     const kind = login ? 'oauth' : 'anonymous';
     const failed = `failed to authorize: failed to fetch ${kind} token`;
     const response = await this.outboundFetch(url, basic ? { authorization: basic } : {}).catch((error: unknown) => {
-      if (error instanceof NoEgressError) throw error;
+      if (lacksAccess(error)) throw error;
       throw new PullError(`${failed}: Get "${url}": ${messageOf(error)}`, mayBeTemporary);
     });
     if (!response.ok) {
@@ -246,6 +247,8 @@ export class RegistryClient {
     return bearer;
   }
 }
+
+const lacksAccess = (error: unknown) => error instanceof NoEgressError || error instanceof HostDeniedError;
 
 function basicAuthorization({ username, password }: Credentials): string {
   const pair = toBytes(`${username}:${password}`);

@@ -123,6 +123,8 @@ export interface KubectlIo {
   showView?(id: string, detail?: string): void;
   /** Sends a request to the internet. Rejects with an explanation if that is not possible. */
   web?(url: string, init?: RequestInit): Promise<Response>;
+  /** GETs from an OCI registry, where `web` would drop the Accept and Authorization headers. */
+  fetchRegistry?(url: string, headers?: Record<string, string>, options?: { signal?: AbortSignal }): Promise<Response>;
   /** The Helm repository "course", which is reachable without `web`. Its HTTP(S) URL has no trailing slash. */
   courseCharts?: { url: string; fetch(url: string, init?: RequestInit): Promise<Response> } | undefined;
   /**

@@ -16,6 +16,7 @@ import {
 import { PlainError } from '../command/errors.ts';
 import type { KubectlIo } from '../kubectl/io.ts';
 import { toBytes } from '../lib/encoding/bytes.ts';
+import { isListed, scenarioDomains } from '../lib/http/restricted-egress.ts';
 import type { Result } from '../lib/result.ts';
 import { type CommandContext, noticesFile, type ShellIo } from './command.ts';
 import { Input } from './interpreter/streams.ts';
@@ -80,11 +81,15 @@ async function download(
       return response;
     });
   const repository = /^(.*)\/index\.yaml$/.exec(url)?.[1];
-  if (repository && isKnownRepository(repository))
-    return fallingBack(async () => {
+  if (repository && isKnownRepository(repository)) {
+    const emptyIndex = async () => {
       await notify(`${repository} is unreachable, so only the charts that Drydock replaces can be installed.`, run);
       return new Response('apiVersion: v1\nentries: {}\n');
-    });
+    };
+    // A script should not wait for the approval of a host that it does not need.
+    const needsApproval = run.io.inScenario && !isListed(scenarioDomains, new URL(url));
+    return needsApproval ? emptyIndex() : fallingBack(emptyIndex);
+  }
   const installer = installerAt(url, run);
   const canonical = canonicalUrl(url);
   if (!installer || !hasUrl(installer, url)) return real();

@@ -39,7 +39,9 @@ test('a scenario runs after consent, in its own sandbox', async ({ page }) => {
   expect(await ok(page, 'get namespaces')).not.toContain('mine');
   await expect(page.getByRole('img', { name: "The shop's sign" })).toHaveJSProperty('naturalWidth', 800);
   await expect(page.getByRole('link', { name: '[Picture: Map]' })).toBeVisible();
-  expect(await shell('crictl pull registry.test/app 2>&1')).toContain('https://registry.test is blocked');
+  const pull = shell('crictl pull registry.test/app 2>&1');
+  await click('Deny');
+  expect(await pull).toContain('registry.test is blocked');
 
   await click('Next');
   await click('Next');

@@ -196,17 +196,21 @@ describe('GET fetch?url=', () => {
 });
 
 test.each([
-  ['https://github.com/a', 'https://raw.githubusercontent.com/b', 'answered'],
-  ['https://ann.github.io/v2/a', 'https://other.test/b', 'refused'],
-  ['https://ghcr.io/v2/a', 'https://other.test/b', 'answered'],
-  ['https://ghcr.io/v2/a', 'http://other.test/b', 'refused'],
-  ['https://ghcr.io/v2/a', 'https://registry.lan/b', 'refused'],
-])('a restricted request for %s that redirects to %s is %s', async (from, to, result) => {
+  ['restricted', 'https://github.com/a', 'https://raw.githubusercontent.com/b', 'answered'],
+  ['restricted', 'https://ann.github.io/v2/a', 'https://other.test/b', 'refused'],
+  ['restricted', 'https://ghcr.io/v2/a', 'https://other.test/b', 'answered'],
+  ['restricted', 'https://ghcr.io/v2/a', 'http://other.test/b', 'refused'],
+  ['restricted', 'https://ghcr.io/v2/a', 'https://registry.lan/b', 'refused'],
+  ['approved', 'https://registry.lan/v2/a', 'https://registry.lan/b', 'answered'],
+  ['approved', 'https://registry.lan/v2/a', 'https://other.test/b', 'answered'],
+  ['approved', 'https://other.test/v2/a', 'https://registry.lan/b', 'refused'],
+  ['approved', 'https://other.test/v2/a', 'http://third.test/b', 'refused'],
+])('a request with &%s for %s that redirects to %s is %s', async (scope, from, to, result) => {
   const { settings, connections } = fixture((url) => (url.href === from ? Response.redirect(to) : hello()), {
     allow: ['registry.lan'],
     lookup: async (name) => names[name] ?? ['198.41.0.4'],
   });
-  const response = await outboundRoute(settings)(new Request(`http://page.test/fetch?url=${from}&restricted`));
+  const response = await outboundRoute(settings)(new Request(`http://page.test/fetch?url=${from}&${scope}`));
   expect(response?.headers.get('x-drydock-fetch')).toBe(result);
   expect(connections.map(({ url }) => url)).toEqual(result === 'answered' ? [from, to] : [from]);
 });

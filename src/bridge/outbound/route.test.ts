@@ -28,7 +28,11 @@ test.each([`${packageRegistries.npm}/ms`, `${packageRegistries.pypi}/flask/`])(
 
 test.each([
   ['https://files.pythonhosted.org/a.whl', 'packages', /not a public address: .*--registry-mirror.* own host\n$/],
-  ['https://github.com/a', 'restricted', /not a public address: a scenario may use only public addresses\n$/],
+  [
+    'https://github.com/a',
+    'restricted',
+    /not a public address: content from other people may use only public addresses\n$/,
+  ],
 ])('no flag is advised that would not admit %s', async (url, scope, message) => {
   expect(await get(url, scope)).toMatch(message);
 });

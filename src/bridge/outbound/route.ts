@@ -2,16 +2,16 @@
 //
 // Only the response headers that registries use are forwarded. `www-authenticate` is renamed so that browsers do not
 // prompt for a password. `x-drydock-fetch` is "answered", or else "failed", "refused" or "offline" with a message as
-// the body. With `&restricted`, only the hosts that scenarios may use are allowed, and --allow is ignored.
-// With `&packages`, only the package registries and their mirrors are.
+// the body. `&restricted` and `&approved` limit the redirects for other people's content (restricted.ts).
+// With `&packages`, only the package registries and their mirrors are allowed.
 
 import { newResponse } from '../../lib/http/new-response.ts';
 import { sourceHeader } from '../../lib/http/package-registries.ts';
-import { egressRefusal } from '../../lib/http/restricted-egress.ts';
 import type { Route } from '../site/routes.ts';
 import { createMirroredFetch, type Mirror } from './mirrors.ts';
 import { OutboundError, type OutboundOptions } from './outbound-fetch.ts';
 import { createPackageFetch } from './packages.ts';
+import { createApprovedFetch, createRestrictedFetch } from './restricted.ts';
 
 export type OutboundRouteOptions = OutboundOptions & { mirrors?: readonly Mirror[] };
 
@@ -30,11 +30,12 @@ const maxBytes = 2 ** 31;
 
 export function outboundRoute({ mirrors = [], ...options }: OutboundRouteOptions = {}): Route {
   const unrestricted = createMirroredFetch(options, mirrors);
-  const advice = () => 'a scenario may use only public addresses';
-  const restricted = createMirroredFetch({ ...options, allow: [], refusal: egressRefusal, advice }, mirrors);
+  const restricted = createRestrictedFetch(options, mirrors);
+  const approved = createApprovedFetch(options, mirrors);
   const packages = createPackageFetch(options, mirrors);
   const fetchFor = (query: URLSearchParams) => {
     if (query.has('restricted')) return restricted;
+    if (query.has('approved')) return approved;
     return query.has('packages') ? packages : unrestricted;
   };
   return async (request) => {

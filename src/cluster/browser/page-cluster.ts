@@ -7,6 +7,7 @@ import { collectGarbageAfterWork } from '../../env/gc.ts';
 import { randomInt, randomUuid } from '../../env/random.ts';
 import { ScaledClock, wallNow } from '../../env/scaled-clock.ts';
 import { systemRandom } from '../../env/system-random.ts';
+import type { EgressPolicy } from '../../lib/http/restricted-egress.ts';
 import type { Cluster } from '../cluster.ts';
 import { allNodes, type ClusterConfig, withDockerHosts } from '../config/config.ts';
 import { dockerClusterConfig } from '../config/docker-cluster.ts';
@@ -27,7 +28,7 @@ import {
   storedExternalEtcd,
   storedSeed,
 } from '../storage/sandboxes/stored-config.ts';
-import { mayUseLocalServer } from '../storage/sandboxes/trust.ts';
+import { mayUseLocalServer, needsHostApproval } from '../storage/sandboxes/trust.ts';
 import { requestPersistence } from '../storage/site/persistent-storage.ts';
 import type { DockerLink } from './docker-link.ts';
 import { findNodeImage, prefetchNodeImage } from './node-image.ts';
@@ -109,11 +110,14 @@ async function follow(
 async function run(options: PageClusterOptions, lock: ClusterLock): Promise<Cluster> {
   const dockerCluster = dockerClusterOf(currentSandbox);
   let dockerLink: DockerLink | undefined;
+  let egress: EgressPolicy | undefined;
   try {
     if (unlistedIds().includes(currentSandbox.id)) throw new Error('This sandbox was deleted. Reload the page.');
     // Another tab may have archived some settings before this one got the lock.
     await loadSettings();
     if (dockerCluster) dockerLink = await (await import('./docker-link.ts')).DockerLink.open(dockerCluster);
+    if (needsHostApproval(currentSandbox))
+      egress = (await import('../storage/sandboxes/host-approvals.ts')).hostApprovals;
   } catch (error) {
     lock.release();
     throw error;
@@ -128,7 +132,7 @@ async function run(options: PageClusterOptions, lock: ClusterLock): Promise<Clus
   const cluster = startWorkerCluster(config, {
     // Without assets, a cluster has hollow nodes and no default add-ons.
     ...(image || dockerLink ? { assets: options.base } : {}),
-    restrictEgress: Boolean(currentSandbox.loginNode),
+    egress,
     isolated: !mayUseLocalServer(currentSandbox),
     volumes: volumesOf(config.name, readSetting(volumeSetKey)),
     // A lagging clock catches up on reload, like that of a machine that was powered off.

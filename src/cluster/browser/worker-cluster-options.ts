@@ -1,12 +1,14 @@
 // The options with which the page starts a cluster.
 
+import type { EgressPolicy } from '../../lib/http/restricted-egress.ts';
 import type { ClusterPki } from '../config/pki.ts';
 import type { LocalServer } from '../config/plan.ts';
 
 export interface WorkerClusterOptions {
   /** Absolute URL of the directory with node/ and images/. Without it, every node is hollow. */
   assets?: string;
-  restrictEgress?: boolean;
+  /** Limits the hosts that nodes pull images from. */
+  egress?: EgressPolicy | undefined;
   isolated?: boolean | undefined;
   /** The name prefix of the volumes' databases. */
   volumes?: string;

@@ -80,6 +80,7 @@ export class WorkerCluster extends BaseCluster<Instance> implements Cluster {
   readonly #seed: number | undefined;
   readonly #electionId: WorkerClusterOptions['electionId'];
   readonly #localServer: WorkerClusterOptions['localServer'];
+  readonly #egress: WorkerClusterOptions['egress'];
   readonly #pki: Promise<ClusterPki | undefined>;
   /** Resolves when nodes may start. */
   readonly #nodesTurn: Promise<void>;
@@ -92,7 +93,6 @@ export class WorkerCluster extends BaseCluster<Instance> implements Cluster {
       credentials: makeCredentials(config, systemRandom),
       frontKey: randomHex(systemRandom, 32),
       ...(options.assets ? { assets: options.assets } : {}),
-      restrictEgress: options.restrictEgress,
       isolated: options.isolated,
       sitePrefix,
     });
@@ -100,6 +100,7 @@ export class WorkerCluster extends BaseCluster<Instance> implements Cluster {
     this.#seed = options.seed;
     this.#electionId = options.electionId;
     this.#localServer = options.localServer;
+    this.#egress = options.egress;
     this.#pki = options.pki ?? Promise.resolve(undefined);
     this.#switchboard = new Switchboard({
       trace: (records) => this.trace.append(records),
@@ -334,6 +335,7 @@ export class WorkerCluster extends BaseCluster<Instance> implements Cluster {
         openEmulator,
         supervisor && Comlink.proxy(supervisor),
         log,
+        role === 'node' && this.#egress ? Comlink.proxy(this.#egress) : undefined,
       );
       return { started };
     };

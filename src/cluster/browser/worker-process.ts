@@ -29,6 +29,7 @@ export interface WorkerProcess {
     openEmulator: OpenEmulator,
     supervisor: ProcessHost['supervisor'],
     log: ProcessHost['log'],
+    egress: ProcessHost['egress'],
   ): Promise<{ runtime?: MachineKind }>;
   inspect(): Promise<Json | undefined>;
   debugRaft(request: RaftRequest): Promise<RaftStatus | undefined>;
@@ -50,10 +51,10 @@ export function runProcess(startProcess: StartProcess): void {
     powerOff = registered;
   };
   const api: WorkerProcess = {
-    async start(workerInit, plan, control, progress, openEmulator, supervisor, log) {
+    async start(workerInit, plan, control, progress, openEmulator, supervisor, log, egress) {
       lockDisk(workerInit.disk);
       const env = createWorkerEnv(workerInit, control, (name) => pausableDisk(openIndexedDbDisk(name), name));
-      running = await startProcess(env, plan, progress, { openEmulator, supervisor, log, onPowerOff });
+      running = await startProcess(env, plan, progress, { openEmulator, supervisor, log, egress, onPowerOff });
       // as any uncaught error of a worker this reaches the page, which ends the process
       void running.failed?.then(reportError);
       if (paused) running.setPaused?.(true);

@@ -22,8 +22,6 @@ export interface ClusterPlan {
   pki?: ClusterPki;
   /** Absolute URL of the directory with node/ and images/. Without it, every node is hollow. */
   assets?: string;
-  /** The cluster runs untrusted scripts, so nodes pull images only from well-known registries. */
-  restrictEgress?: boolean | undefined;
   /** In an isolated sandbox, pip and npm get only bundled and cached packages. */
   isolated?: boolean | undefined;
   /** The prefix of a course's package cache. Workers cannot read it from the page. */

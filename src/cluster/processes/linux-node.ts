@@ -21,7 +21,7 @@ import { hollowMachine, type Machine, type MachineConfig, nodeProcess } from './
 const certificateValidityYears = 10;
 const announceIntervalMs = 10_000;
 
-export const startLinuxNode = nodeProcess(async (env, plan, node, progress, { openEmulator }) => {
+export const startLinuxNode = nodeProcess(async (env, plan, node, progress, { openEmulator, egress }) => {
   if (node.runtime === 'docker') return (await import('./docker/connection.ts')).openDockerMachine(env, plan, node);
   if (plan.assets === undefined || node.runtime === 'hollow') return hollowMachine(env, plan, node);
   // The emulator's thread starts while the image is fetched.
@@ -29,11 +29,12 @@ export const startLinuxNode = nodeProcess(async (env, plan, node, progress, { op
   return linuxMachine(env, plan, node, {
     assets: plan.assets,
     progress,
+    egress,
     ...(emulatorPort ? { createEmulator: remoteEmulator(() => emulatorPort), deferPages: true } : {}),
     blobs: openIndexedDbDisk(imageDiskOf(plan.config.name)),
     bundledBlobs: openIndexedDbDisk((plan.sitePrefix ?? '') + layerDisk),
     packages: {
-      fetch: plan.isolated || plan.restrictEgress ? undefined : outboundFetchVia(plan.assets, 'packages'),
+      fetch: plan.isolated ? undefined : outboundFetchVia(plan.assets, 'packages'),
       cache: openIndexedDbDisk((plan.sitePrefix ?? '') + packageDisk),
       onContact: (registry) => reportDownload({ registry }),
     },
@@ -47,7 +48,7 @@ export async function linuxMachine(
   node: MachineConfig,
   options: Pick<
     V86NodeOptions,
-    'assets' | 'progress' | 'createEmulator' | 'deferPages' | 'blobs' | 'bundledBlobs' | 'packages'
+    'assets' | 'progress' | 'createEmulator' | 'deferPages' | 'blobs' | 'bundledBlobs' | 'packages' | 'egress'
   >,
 ): Promise<Machine> {
   const router = node.rack
@@ -73,7 +74,6 @@ export async function linuxMachine(
   const { pki } = plan;
   const { runtime, os, machine, ethernet, internals, capture } = await createV86Node(env, {
     ...options,
-    restrictEgress: plan.restrictEgress,
     node: {
       ip: node.ip,
       fetchApi,

@@ -5,6 +5,7 @@ import type { Damage } from '../../etcd/server/damage.ts';
 import type { Membership } from '../../etcd/server/inspect.ts';
 import type { RaftRequest, RaftStatus } from '../../etcd/server/raft-debugger.ts';
 import { messageOf } from '../../lib/errors.ts';
+import type { EgressPolicy } from '../../lib/http/restricted-egress.ts';
 import type { Underlay } from '../../network/underlay.ts';
 import type { MachineKind } from '../config/config.ts';
 import type { ClusterPlan } from '../config/plan.ts';
@@ -50,6 +51,8 @@ export interface ProcessHost {
   supervisor?: NodeSupervisor | undefined;
   /** For a static pod's process: writes to the container's log, or to the audit log. */
   log?: ((kind: 'error' | 'audit', message: string) => void) | undefined;
+  /** For a node in a sandbox of other people's content. */
+  egress?: EgressPolicy | undefined;
   /** Aborted when the process is killed, on hosts where that does not release its files and sockets. */
   killed?: AbortSignal | undefined;
   /** Registers how to power off a machine that would outlive the process. A kill does so, but a shutdown does not. */

@@ -18,6 +18,11 @@ test.each([
   ['caches', 'drydock page https://drydock.test/ 1', 'cache'],
 ] as const)('%s %s belongs to: %s', (area, name, owner) => expect(findStore(area, name)?.owner).toBe(owner));
 
+test.each(['hosts/sandbox-1', 'docker', 'etcd'])('no file or backup carries the access that %s grants', (name) => {
+  expect(storeOfSetting(`drydock/${name}`)).toMatchObject({ owner: 'sandbox' });
+  expect(storeOfSetting(`drydock/${name}`).backup).toBeUndefined();
+});
+
 test('an unlisted setting travels with its sandbox', () => {
   expect(storeOfSetting('drydock/unknown')).toEqual({ owner: 'sandbox', backup: 'file' });
   expect(storeOfSetting('sandbox-1/drydock/config')).toEqual({});

@@ -100,6 +100,8 @@ const stores: Store[] = [
   ].map((names): Store => ({ owner: 'sandbox', backup: 'file', volatile: true, ...settings(names) })),
   { owner: 'sandbox', backup: 'private', volatile: true, ...settings('pki breakpoints') },
   { owner: 'sandbox', ...settings('election clock volumes docker etcd dotfile-base') },
+  // The reader's decisions on hosts. Content must not be able to bring its own.
+  { owner: 'sandbox', inline: true, ...settings('hosts') },
   // The disks of processes and volumes. The newest records of their logs are in the journals.
   { owner: 'sandbox', backup: 'file', ...named('indexedDB', (id) => [diskOf(id)], 2) },
   { owner: 'sandbox', backup: 'file', ...named('opfs', ['journals']) },

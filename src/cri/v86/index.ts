@@ -11,6 +11,7 @@ import { BlobCache, type BlobStore, sharedBlobCache } from '../../image-store/bl
 import { BundledRegistry } from '../../image-store/bundled-registry.ts';
 import { ImageStore } from '../../image-store/image-store.ts';
 import { type OutboundFetch, outboundFetchVia } from '../../image-store/outbound-fetch.ts';
+import type { EgressPolicy } from '../../lib/http/restricted-egress.ts';
 import type { Agent } from '../../machine/agent.ts';
 import type { CreateEmulator } from '../../machine/emulator/emulator.ts';
 import { loadNodeImage, type NodeImage } from '../../machine/image.ts';
@@ -41,8 +42,8 @@ export interface V86NodeOptions {
   blobs?: BlobStore;
   /** Where the blobs of bundled images are cached instead, the same for all clusters. */
   bundledBlobs?: BlobStore;
-  /** Pulls only from the registries that scenarios may use. */
-  restrictEgress?: boolean | undefined;
+  /** Limits the hosts that images are pulled from. */
+  egress?: EgressPolicy | undefined;
   /** Reaches image registries. Default: through the server at `assets`, if that is a URL. */
   outboundFetch?: OutboundFetch;
   /** For the package mirror. */
@@ -142,9 +143,7 @@ export async function createV86Node(env: Env, options: V86NodeOptions): Promise<
       localRegistries ??= new module.LocalRegistries(machine.agent, env.clock, options.node);
       return localRegistries.find(port);
     },
-    ...(typeof assets === 'string'
-      ? { outboundFetch: outboundFetchVia(withSlash(assets), options.restrictEgress) }
-      : {}),
+    ...(typeof assets === 'string' ? { outboundFetch: outboundFetchVia(withSlash(assets), options.egress) } : {}),
     ...(options.outboundFetch && { outboundFetch: options.outboundFetch }),
     ...(blobCache ? { blobCache } : {}),
     canEmulate: options.canEmulate,

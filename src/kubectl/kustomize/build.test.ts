@@ -2,7 +2,6 @@
 
 import { expect, test, vi } from 'vitest';
 import { memoryFiles } from '../../files/memory-files.ts';
-import { egressRefusal } from '../../lib/http/restricted-egress.ts';
 import type { KubectlIo } from '../io.ts';
 import { buildKustomization } from './build.ts';
 
@@ -20,8 +19,7 @@ const repository: Record<string, string> = {
 const remote = (path: string) => `https://github.com/example/shop/${path}?ref=release/v1`;
 
 async function web(url: string) {
-  const refusal = egressRefusal(new URL(url));
-  if (refusal) throw new Error(refusal);
+  if (!url.startsWith('https://raw.githubusercontent.com/')) throw new Error(`${new URL(url).host} is blocked`);
   const body = repository[url.replace(raw, '')];
   return new Response(body, { status: body ? 200 : url.includes('limited') ? 429 : 404 });
 }
@@ -50,7 +48,7 @@ test.each([
   [remote('limited'), "GitHub's rate limit"],
   [remote('tree/main/base'), 'PATH?ref=BRANCH'],
   ['ssh://git.example/a/b', 'public repositories on github.com'],
-  ['https://blocked.example/a.yaml', egressRefusal(new URL('https://blocked.example/a.yaml'))!],
+  ['https://blocked.example/a.yaml', 'blocked.example is blocked'],
 ])('refuses the base %s', (url, message) =>
   expect(buildKustomization(ioWith(`resources: ["${url}"]`), 'app')).rejects.toThrow(message),
 );

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Pod } from '../../api/generated/types.ts';
 import type { Credentials } from '../../cri/runtime.ts';
-import { ImageManager } from './images.ts';
+import { type ImageCalls, ImageManager } from './images.ts';
 
 test("an hour-long pull reports progress early without exhausting the pod's Event rate limit", async () => {
   let now = 0;
@@ -52,4 +52,28 @@ test("a built image needs no credentials, even after a pull with another pod's",
   };
   await ensure('Always', [{ username: 'alice', password: 's3cret' }]);
   await expect(ensure('Never', [])).resolves.toBeUndefined();
+});
+
+test('a pull that waits for approval says so, holds up no other pull, and continues with the answer', async () => {
+  const images = new ImageManager({ now: () => 0, after: () => () => {} });
+  let answer = () => {};
+  const answered = new Promise<void>((resolve) => {
+    answer = resolve;
+  });
+  const calls: ImageCalls = {
+    imageStatus: async () => undefined,
+    async pullImage(image, _, onWait) {
+      if (image === 'nginx') return 'id';
+      onWait('author.test', answered);
+      return answered.then(() => 'id');
+    },
+  };
+  const reasons: string[] = [];
+  const pod = { metadata: { uid: 'u' } } as Pod;
+  const waiting = images.ensureImageExists(pod, { image: 'author.test/a' }, calls, (_, reason) => reasons.push(reason));
+  await images.ensureImageExists(pod, { image: 'nginx' }, calls, () => {});
+  expect(reasons).toEqual(['Pulling', 'WaitingForApproval']);
+  answer();
+  await waiting;
+  expect(reasons.slice(2)).toEqual(['Pulling', 'Pulled']);
 });

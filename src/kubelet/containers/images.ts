@@ -1,9 +1,10 @@
 // Pulls images according to imagePullPolicy. Upstream: pkg/kubelet/images image_manager.go.
 // Invariants: pulls run one at a time, in order (serialize-image-pulls, upstream's default); failures back off per pod
-// and image: 10 s, 20 s, ... 5 min.
+// and image: 10 s, 20 s, ... 5 min. A pull that waits for the user leaves the queue, so that it holds up no other.
 
 import type { Container, Pod } from '../../api/generated/types.ts';
 import { localhostPortOf } from '../../api/localhost-service.ts';
+import { waitingForApproval } from '../../api/node-messages.ts';
 import { ItemBackoff } from '../../client/item-backoff.ts';
 import { imageRepository, parseImageReference } from '../../cri/image-reference.ts';
 import { type Credentials, type Image, RuntimeError } from '../../cri/runtime.ts';
@@ -11,6 +12,7 @@ import type { Clock } from '../../env/clock.ts';
 import { monotonic } from '../../lib/async/date-steps.ts';
 import { Serial } from '../../lib/async/serial.ts';
 import { messageOf } from '../../lib/errors.ts';
+import { approvalWaitMessage, type OnApprovalWait } from '../../lib/http/restricted-egress.ts';
 import { goDuration } from './backoff.ts';
 import { type ContainerEvents, StartError } from './start-error.ts';
 
@@ -24,7 +26,7 @@ const backOffShownAfter = 3000;
 const progressWait = { first: 1500, factor: 1.5 };
 
 export interface ImageCalls {
-  pullImage(image: string, progress: (message: string) => void): Promise<string>;
+  pullImage(image: string, progress: (message: string) => void, onWait: OnApprovalWait): Promise<string>;
   imageStatus(image: string): Promise<Pick<Image, 'id' | 'size' | 'insteadOf' | 'notPulled' | 'local'> | undefined>;
   /** The credentials that `pullImage` uses for this image. */
   credentials?(image: string): Promise<Credentials[]>;
@@ -120,15 +122,20 @@ export class ImageManager {
     events('Normal', 'Pulling', `Pulling image "${image}"`);
     const requestedAt = monotonic(this.clock);
     let began = requestedAt;
-    const pull = this.pulls.run(() => {
+    const pull = this.enqueue((leaveQueue) => {
       began = monotonic(this.clock);
       let reportedAt = began;
       let wait = progressWait.first;
-      return calls.pullImage(image, (message) => {
+      const progress = (message: string) => {
         if (monotonic(this.clock) < reportedAt + wait) return;
         reportedAt = monotonic(this.clock);
         wait *= progressWait.factor;
         events('Normal', 'Pulling', `Pulling image "${image}": ${message}`);
+      };
+      return calls.pullImage(image, progress, (host, answered) => {
+        leaveQueue();
+        events('Normal', waitingForApproval, `${approvalWaitMessage(host)}, to pull image "${image}"`);
+        void answered.then(() => events('Normal', 'Pulling', `Pulling image "${image}"`));
       });
     });
     try {
@@ -158,6 +165,14 @@ export class ImageManager {
     recordSubstitute(image, pulled ?? {}, events);
     this.backoff.forget(backoffKey);
     this.lastErrors.delete(backoffKey);
+  }
+
+  /** The next pull starts when this one settles or calls `leaveQueue`. */
+  private enqueue(pull: (leaveQueue: () => void) => Promise<string>): Promise<string> {
+    return new Promise((resolve, reject) => {
+      const start = (leaveQueue: () => void) => pull(leaveQueue).then(resolve, reject).then(leaveQueue);
+      this.pulls.run(() => new Promise<void>(start)).catch(reject);
+    });
   }
 
   forget(podUid: string): void {

@@ -71,9 +71,9 @@ export async function startContainer(starter: Starter, context: CallContext, req
     };
     const calls: ImageCalls = {
       credentials,
-      pullImage: async (image, progress) => {
+      pullImage: async (image, progress, onWait) => {
         ending.throwIfAborted();
-        return service.pullImage(context, image, { credentials: await credentials(image), progress });
+        return service.pullImage(context, image, { credentials: await credentials(image), progress, onWait });
       },
       imageStatus: (image) => service.runtime.imageStatus(image),
     };

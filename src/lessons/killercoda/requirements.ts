@@ -3,7 +3,7 @@
 
 import { parse } from 'unbash';
 import { describeInstaller, findInstaller, isKnownRepository } from '../../addons/installer-registry.ts';
-import { isAllowedHost } from '../../lib/http/restricted-egress.ts';
+import { isUnder, scenarioDomains } from '../../lib/http/restricted-egress.ts';
 import type { Lesson } from '../format/format.ts';
 import { scriptsOf } from './scenario.ts';
 import { codeOf, isShell, textOf } from './text.ts';
@@ -95,6 +95,8 @@ function locationsIn(scripts: string[]): string[] {
   return matches(code, shellWord).filter((word) => word.includes('/'));
 }
 
+const isAllowedHost = (host: string) => isUnder(scenarioDomains, host);
+
 function needsDownload(url: string): boolean {
   const installer = findInstaller(url);
   if (installer) return Boolean(installer.isFallback);
@@ -143,7 +145,7 @@ export function requirementsOf({ killercoda, steps }: Lesson, { hasCommand, hasI
   const urls = locationsIn(scripts).filter(needsDownload);
   const hostsIn = (pattern: RegExp) => matches(urls, pattern).filter((host) => !clusterHosts.test(host));
   const hosts = sorted(hostsIn(httpsHost));
-  // Plain HTTP is always blocked.
+  // Plain HTTP always needs approval.
   const plainHosts = hostsIn(plainHttpHost);
   return {
     missingCommands: sorted(names).filter((name) => !hasCommand(name) || (name === 'git' && needsFullGit)),

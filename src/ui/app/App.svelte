@@ -4,6 +4,7 @@
   import { on } from 'svelte/events';
   import { dockerClusterOf, replaySlot } from '../../cluster/storage/sandboxes/kinds.ts';
   import { currentSandbox, keepSandbox, listSandboxes } from '../../cluster/storage/sandboxes/list.ts';
+  import { needsHostApproval } from '../../cluster/storage/sandboxes/trust.ts';
   import { showsOtherSite, siteCourse } from '../../cluster/storage/site/course.ts';
   import { followOtherTabs, overflowEvents, overflowState } from '../../cluster/storage/site/overflow.ts';
   import LoadFailureBanner from '../common/LoadFailureBanner.svelte';
@@ -95,6 +96,11 @@
     {#if leftOpen}
       {#await import('../learn/player/ResumeBanner.svelte') then { default: ResumeBanner }}
         <ResumeBanner {session} {...leftOpen} />
+      {/await}
+    {/if}
+    {#if needsHostApproval(currentSandbox)}
+      {#await import('../sandboxes/HostApprovalBanner.svelte') then { default: HostApprovalBanner }}
+        <HostApprovalBanner />
       {/await}
     {/if}
     <HostBanners />

@@ -51,7 +51,7 @@ export async function mountFigure(target: Element, kubectl: () => Promise<Kubect
     throw new Error('It needs Web Crypto, so both Drydock and the page that embeds it must use HTTPS or localhost.');
   const { recipe, isExample, caption, pageUrl } = await readRequest(new URL(location.href));
   const workspace = new Workspace({ kubectl, files: filesOf(recipe) });
-  workspace.commands.web = () => Promise.reject(new Error('a figure has no internet access'));
+  workspace.commands.internet = () => ({ web: () => Promise.reject(new Error('a figure has no internet access')) });
   if (isExample && workspace.layout.view === 'network') workspace.latestPath.set(examplePath);
   const cluster = startMemoryCluster(recipe.config, recipe.seed);
   const noteWork = collectGarbageAfterWork(eventsPerCollection);

@@ -6,6 +6,7 @@
   import Icon from '../common/Icon.svelte';
   import { useFeatures } from '../state/features.ts';
   import ExternalEtcd from './ExternalEtcd.svelte';
+  import HostDecisions from './HostDecisions.svelte';
   import OtherSites from './OtherSites.svelte';
   import { Operation } from './operation.svelte.ts';
   import SandboxList from './SandboxList.svelte';
@@ -73,6 +74,7 @@
     />
   </div>
   <SandboxList {operation} rows={sandboxes.inMenu} />
+  <HostDecisions />
   <OtherSites {operation} />
   {#if connection.persisted === false}
     <p class="note">

@@ -10,6 +10,7 @@ import type { ShellIo } from '../../shell/command.ts';
 import { examMode } from './exam-mode.svelte.ts';
 import type { Features } from './features.ts';
 import { isFigure } from './figure-mode.ts';
+import type { openInternet, Requester } from './internet.ts';
 import { collect, type KubectlModule, kubectlClock, type ShellModule } from './kubectl.ts';
 import { readStored, writeStored } from './local-storage.ts';
 import { pause } from './page-time.ts';
@@ -27,9 +28,13 @@ export class Commands {
   courseCharts: KubectlIo['courseCharts'];
   whatif: ShellIo['whatif'];
   /** Fetches URLs outside the cluster. */
-  web: NonNullable<KubectlIo['web']> = async (url, init) => {
-    const { downloadOnly, fetchExternal } = await import('./fetch-external.ts');
-    return (currentSandbox.loginNode ? downloadOnly : fetchExternal)(url, init);
+  internet = (requester: Requester = {}): Pick<KubectlIo, 'web' | 'fetchRegistry'> => {
+    let opened: Promise<ReturnType<typeof openInternet>> | undefined;
+    const open = () => (opened ??= import('./internet.ts').then((module) => module.openInternet(requester)));
+    return {
+      web: async (...request) => (await open()).web(...request),
+      fetchRegistry: async (...request) => (await open()).fetchRegistry(...request),
+    };
   };
   readonly #kubeconfig: KubeconfigStore;
   #console: Promise<ShellModule> | undefined;
@@ -83,7 +88,7 @@ export class Commands {
       config: this.#kubeconfig,
       // No controller reacts in a paused cluster or in the past.
       recentWrites: fetch || stepping.conductor.paused ? undefined : this.#recentWrites,
-      web: this.web,
+      ...this.internet(),
       courseCharts: this.courseCharts,
       whatif: this.whatif,
       realCluster: Boolean(layout.window),

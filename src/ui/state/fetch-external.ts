@@ -2,6 +2,7 @@
 // server's proxy (GET ./fetch?url=...).
 
 import { DownloadError } from '../../lib/http/download-error.ts';
+import { admit, type EgressPolicy, type OnApprovalWait } from '../../lib/http/restricted-egress.ts';
 
 /** If both fail, rejects with instructions for downloading the file manually. */
 export async function fetchExternal(url: string, init: RequestInit = {}, proxyOptions = ''): Promise<Response> {
@@ -28,14 +29,16 @@ export async function fetchExternal(url: string, init: RequestInit = {}, proxyOp
   );
 }
 
-/** For a scenario's cluster, whose scripts are untrusted. Their headers and bodies are never sent. */
-export async function downloadOnly(
+/** For other people's content. A host that the reader has not approved never gets its headers or bodies. */
+export async function fetchAdmitted(
+  policy: EgressPolicy,
   url: string,
-  { method = 'GET', signal = null }: RequestInit = {},
+  init: RequestInit = {},
+  onWait?: OnApprovalWait,
 ): Promise<Response> {
-  if (!/^(GET|HEAD)$/.test(method)) throw new Error(`${method} is blocked: a scenario can only download`);
-  const refusal = (await import('../../lib/http/restricted-egress.ts')).egressRefusal(new URL(url));
-  if (refusal) throw new Error(refusal);
+  const { method = 'GET', signal = null } = init;
+  const scope = await admit(policy, url, { isAnonymousDownload: /^(GET|HEAD)$/.test(method), signal, onWait });
   // A page cannot see where a redirect leads before following it. The local server checks each one.
-  return fetchExternal(url, { method, signal, redirect: 'error' }, '&restricted');
+  const sent: RequestInit = scope === 'approved' ? init : { method, signal, redirect: 'error' };
+  return fetchExternal(url, sent, `&${scope}`);
 }

@@ -46,7 +46,10 @@
         focusTerminal = () => terminal.focus();
         fit();
         const session = open(screen);
-        terminal.onData((data) => session.input(data));
+        terminal.onData((data) => {
+          session.noteTyped?.(data);
+          session.input(data);
+        });
         terminal.onResize(({ cols, rows }) => session.resize(cols, rows));
         disposers.push(() => session.close());
         if (summon > 0) terminal.focus();

@@ -36,6 +36,7 @@ function openPrompt({ node, cluster = true }: { node?: string; cluster?: boolean
     lists: { events: { loaded: false, subscribe: () => () => {} } },
     files: { tree: new FileTree() },
     commands: {
+      internet: () => ({}),
       loadKubectl: async () => ({ openShell: async () => ({ shell, isIncomplete, withoutPrompt }) }),
       terminalIo: () => ({}),
       waitForCluster: async () => {},

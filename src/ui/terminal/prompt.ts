@@ -3,6 +3,7 @@
 import { currentSandbox } from '../../cluster/storage/sandboxes/list.ts';
 import type { KubectlIo } from '../../kubectl/io.ts';
 import { onAbort } from '../../lib/async/on-abort.ts';
+import { approvalWaitMessage } from '../../lib/http/restricted-egress.ts';
 import { examMode } from '../state/exam-mode.svelte.ts';
 import type { Features } from '../state/features.ts';
 import { Command, type Screen } from './command.ts';
@@ -14,6 +15,7 @@ import { PromptScreen } from './prompt-screen.ts';
 import { PromptShell } from './prompt-shell.ts';
 import { grey, type Session, type TerminalScript } from './sessions.ts';
 import { loadHistory, recordCommand } from './shell-profile.ts';
+import { TypedHosts } from './typed-hosts.ts';
 
 type Dependencies = Pick<
   Features,
@@ -48,6 +50,7 @@ export function kubectlSession(page: Dependencies, screen: Screen, node?: string
     history,
   );
   const handout = new HandoutQueue();
+  const typedHosts = new TypedHosts();
   let running: Command | undefined;
   /** Whether the running command is expected to open an interactive session, and has not yet. */
   let awaitsSession = false;
@@ -103,6 +106,10 @@ export function kubectlSession(page: Dependencies, screen: Screen, node?: string
       }
       const code = await command.run((source: string, io) => shell.run(source, io, script?.hangup), text, {
         ...shell.io(),
+        ...page.commands.internet({
+          typedHosts: typedHosts.in(text),
+          onWait: (host) => output.write(`${grey(approvalWaitMessage(host))}\r\n`),
+        }),
         ...(!script && page.layout.shows('editor') && { edit: editFor(command, isPasted) }),
       });
       if (code !== 0 && handout.discardAfterFailureOf(text))
@@ -134,6 +141,7 @@ export function kubectlSession(page: Dependencies, screen: Screen, node?: string
   editor.start();
   return {
     input: (data) => (running ?? editor).input(data),
+    noteTyped: (data) => typedHosts.note(editor.line, data),
     resize: (columns, rows) => running?.resize(columns, rows),
     close: () => {
       unsubscribe();

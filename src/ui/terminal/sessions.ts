@@ -14,6 +14,8 @@ export interface TerminalScript {
 
 export interface Session {
   input(data: string): void;
+  /** Called before `input` with keys that come from the user, and not from the page. */
+  noteTyped?(data: string): void;
   resize(columns: number, rows: number): void;
   close(): void;
   /** Whether a running command would consume input. */

@@ -115,6 +115,7 @@ async function openSession(namespace: string) {
       loadKubectl: () => import('../../shell/index.ts'),
       kubectlIo: () => io,
       terminalIo: () => io,
+      internet: () => ({}),
     },
   } as unknown as Features;
   let seen = '';

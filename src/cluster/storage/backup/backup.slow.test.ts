@@ -322,7 +322,9 @@ test('unreadable sandboxes are named, keep their files and do not block the rest
 test('a backup neither holds nor grants access to the local server', async () => {
   expect(await file.text()).not.toContain('server key');
   const backup = await openBackup(file);
-  const keys = ['bridge', 'board', 'docker', 'docker/cluster', 'etcd', 'arriving'].map((name) => `drydock/${name}`);
+  const keys = ['bridge', 'board', 'docker', 'docker/cluster', 'etcd', 'hosts/x', 'arriving'].map(
+    (name) => `drydock/${name}`,
+  );
   const settings = Object.fromEntries([...keys, 'drydock-clusters/x'].map((key) => [key, 'edited']));
   const sandboxes = backup.sandboxes.map((each) => ({ ...each, settings, entry: { ...each.entry, isolated: false } }));
   stubBrowser();

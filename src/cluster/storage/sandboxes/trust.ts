@@ -14,6 +14,9 @@ export const isForeign = ({ foreign }: Sandbox): boolean => foreign === true;
 export const mayUseLocalServer = ({ isolated, owner = '' }: Sandbox): boolean =>
   !isolated || owner.endsWith(courseClusterMark);
 
+/** Whether it needs the reader's approval (host-approvals.ts) to contact a host that is not listed. */
+export const needsHostApproval = (sandbox: Sandbox): boolean => isForeign(sandbox) || Boolean(sandbox.loginNode);
+
 /** Whether it shares the learner's history, aliases and dotfiles. An exam starts clean. */
 export const getsLearnerProfile = (sandbox: Sandbox): boolean =>
   !isForeign(sandbox) && !sandbox.owner?.startsWith('exam/') && !sandbox.loginNode;

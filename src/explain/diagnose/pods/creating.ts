@@ -1,7 +1,7 @@
 // Diagnoses a container that the kubelet has not created yet, for lack of its configuration, volumes or image.
 
 import type { CoreV1Event, PersistentVolumeClaim, Pod } from '../../../api/generated/types.ts';
-import { parsePullProgress } from '../../../api/node-messages.ts';
+import { parsePullProgress, waitingForApproval } from '../../../api/node-messages.ts';
 import { type ClusterReader, eventsAbout, find, findSimilarName, type KubeObject } from '../../cluster-reader.ts';
 import { code, type Explanation, formatList, nearName, sentence } from '../../explanation.ts';
 import { observed, stuckOn } from '../../findings.ts';
@@ -121,7 +121,15 @@ export async function explainCreating(reader: ClusterReader, pod: Pod): Promise<
   const latest = specific?.type === 'Warning' ? specific : events[0];
   const message = latest?.message ?? '';
   if (latest?.type === 'Warning') return explainFailedStep(reader, pod, latest);
-  if (latest?.reason === 'Pulling') {
+  // The Events before and after the wait may have the same timestamp.
+  const [newest] = events.toSorted((a, b) => Number(b.metadata.resourceVersion) - Number(a.metadata.resourceVersion));
+  if (newest?.reason === waitingForApproval) {
+    const text =
+      "Its image is on a host that needs your approval, because this sandbox's content came from someone else.";
+    const fix = { text: 'Choose Allow or Deny at the top of the page.', outsidePod: true };
+    return stuckOn(observed(text, eventObservation(newest), fix));
+  }
+  if (latest?.reason === 'Pulling' || latest?.reason === waitingForApproval) {
     const progress = parsePullProgress(message)?.text;
     const downloaded = progress ? `, and has downloaded ${progress}` : '';
     return { state: 'waiting', sentence: `${pod.spec.nodeName} is pulling its image${downloaded}.` };

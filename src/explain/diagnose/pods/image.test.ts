@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import type { Node, Pod } from '../../../api/generated/types.ts';
+import { blockedByReader } from '../../../lib/http/restricted-egress.ts';
 import type { KubeObject } from '../../cluster-reader.ts';
 import { diagnosisOf, fakeCluster, pod as fakePod } from '../../testing/fake-cluster.ts';
 import { createClusterReader, explain } from '../diagnose.ts';
@@ -34,6 +35,11 @@ async function why(image: string, message: string): Promise<string | undefined> 
   });
   return (await explain(reader, { kind: 'Pod', namespace: 'default', name: 'web' }))?.sentence;
 }
+
+it('says that the reader denied the registry', async () => {
+  const message = `failed to do request: Get "https://author.test/v2/": author.test ${blockedByReader}`;
+  expect(await why('author.test/nginx', message)).toContain('you denied this sandbox access to its registry');
+});
 
 it.each(['shop:v1', 'shop'])('suggests the tag that was built for %s', async (image) => {
   const state = { waiting: { reason: 'ImagePullBackOff', message: 'pull access denied' } };

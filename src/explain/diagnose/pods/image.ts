@@ -3,10 +3,16 @@
 import { dockerNodes } from '../../../api/docker-nodes.ts';
 import type { Node, Service } from '../../../api/generated/types.ts';
 import { localhostLabel, localhostPortOf } from '../../../api/localhost-service.ts';
-import { exceedsSizeLimit, lacksEgress, notJson, parseImageAdvice } from '../../../api/node-messages.ts';
+import {
+  exceedsSizeLimit,
+  lacksEgress,
+  notJson,
+  parseImageAdvice,
+} from '../../../api/node-messages.ts';
 import { dockerHubPrefix } from '../../../cri/image-reference.ts';
 import { loadModule } from '../../../env/load-module.ts';
 import { editDistance } from '../../../lib/edit-distance.ts';
+import { blockedByReader } from '../../../lib/http/restricted-egress.ts';
 import { type ClusterReader, find, findSimilarName } from '../../cluster-reader.ts';
 import { closestMatch, code, type Explanation, type Fix, sentence } from '../../explanation.ts';
 import { type Finding, inferred, joinSentences, observed, stuckOn } from '../../findings.ts';
@@ -201,6 +207,12 @@ async function pullCause(
   image: string,
   message: string,
 ): Promise<PullCause> {
+  if (message.includes(blockedByReader)) {
+    return {
+      text: 'you denied this sandbox access to its registry.',
+      fix: { text: 'To decide again, choose Ask again for that host in Menu > Sandboxes.', outsidePod: true },
+    };
+  }
   if (/no match for platform/.test(message)) {
     return {
       text: 'it has no build for these nodes, which are linux/386.',

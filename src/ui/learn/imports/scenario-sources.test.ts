@@ -1,8 +1,6 @@
 import { strToU8, zipSync } from 'fflate';
-import { expect, onTestFinished, test, vi } from 'vitest';
-import { outboundFetchVia } from '../../../image-store/outbound-fetch.ts';
+import { expect, test } from 'vitest';
 import { readImported } from '../../../lessons/format/imported.ts';
-import { downloadOnly } from '../../state/fetch-external.ts';
 import { fromFiles, fromUrl } from './sources.ts';
 
 const details = { steps: [{ text: 'a.md' }], assets: { host01: [{ file: '*', target: '/opt' }] } };
@@ -62,34 +60,4 @@ test('reads the pictures that each step shows, as far as they fit', async () => 
   const shown = lesson?.steps.map(({ pictures = [] }) => pictures.map(({ text }) => atob(text.slice(1)).at(-1)));
   expect(shown).toEqual([['1'], ['2', '3']]);
   expect(lesson?.killercoda?.notes).toEqual([expect.stringContaining('too large')]);
-});
-
-test.each([
-  ['downloads', downloadOnly],
-  ['image pulls', outboundFetchVia('https://page.test/', true)],
-])("a scenario's %s reach only allowed hosts, and follow no redirects in the browser", async (_, get) => {
-  const fetch = vi.spyOn(globalThis, 'fetch').mockImplementation(async (url) => {
-    if (String(url).includes('fetch?url=')) return new Response(null, { status: 404 });
-    throw new TypeError('redirected');
-  });
-  onTestFinished(() => fetch.mockRestore());
-  const hosts = 'localhost 192.0.2.1 wiki.example.com ghcr.io:8443 notghcr.io ghcr.io.test ghcr.io@a.test a:b@ghcr.io';
-  for (const url of ['http://ghcr.io', ...hosts.split(' ').map((host) => `https://${host}/v2/`)])
-    await expect(get(url)).rejects.toThrow('is blocked');
-  expect(fetch).not.toHaveBeenCalled();
-  await expect(get('https://ghcr.io/a')).rejects.toThrow('unreachable');
-  expect(fetch).toHaveBeenCalledWith(
-    'https://ghcr.io/a',
-    expect.objectContaining({ redirect: 'error', credentials: 'omit' }),
-  );
-  expect(fetch.mock.calls.map(([url]) => String(url))).toContainEqual(expect.stringMatching(/&restricted$/));
-});
-
-test('a scenario sends no headers or bodies', async () => {
-  const fetch = vi.spyOn(globalThis, 'fetch').mockResolvedValue(new Response());
-  onTestFinished(() => fetch.mockRestore());
-  await expect(downloadOnly('https://github.com', { method: 'POST' })).rejects.toThrow('POST is blocked');
-  await downloadOnly('https://raw.githubusercontent.com/a', { headers: { a: 'secret' }, body: 'secret' });
-  expect(fetch).toHaveBeenCalledOnce();
-  expect(JSON.stringify(fetch.mock.calls)).not.toContain('secret');
 });

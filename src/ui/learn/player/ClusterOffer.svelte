@@ -4,7 +4,7 @@
   import { allNodes } from '../../../cluster/config/config.ts';
   import { timeLimits } from '../../../lessons/killercoda/scenario.ts';
   import type { ClusterPlan } from '../../../lessons/runner/cluster-plan.ts';
-  import { allowedDomains } from '../../../lib/http/restricted-egress.ts';
+  import { scenarioDomains } from '../../../lib/http/restricted-egress.ts';
   import SandboxError from '../../sandboxes/SandboxError.svelte';
   import { useFeatures } from '../../state/features.ts';
   import { progressOf } from '../session/progress.ts';
@@ -66,7 +66,7 @@
             Unknown: the image list could not be loaded
           {/if}
         </dd>
-        <dt>Blocked hosts</dt>
+        <dt>Hosts that need approval</dt>
         <dd>{@render names(scenario.blockedHosts)}</dd>
       </dl>
       {#each scenario.notes as note (note)}<p>{note}</p>{/each}
@@ -75,7 +75,7 @@
         <h3>Scripts and files</h3>
         <p>
           The author's scripts run as root in that cluster, for at most {timeLimits.background / 60} minutes each, and can
-          download from the sites below. They have no access to your files, cookies, kubeconfig, Docker hosts or local network.
+          download from the sites below. They have no access to your files, cookies, kubeconfig or Docker hosts.
         </p>
         <div>
           {#each scenario.files as { name, text }, i (i)}<ScriptText label={name} {text} isFile />{/each}
@@ -83,8 +83,9 @@
       {/if}
       <h3>Internet access</h3>
       <p>
-        That cluster can download files and images only from <span translate="no">{allowedDomains.join(', ')}</span> and
-        their subdomains over HTTPS, from these registries' CDNs, and from a registry mirror that you configured.
+        That cluster can download files and images from <span translate="no">{scenarioDomains.join(', ')}</span> and
+        their subdomains over HTTPS, from these registries' CDNs, and from a registry mirror that you configured. Any
+        other host needs your approval.
         {#if scenario.hosts.length > 0}The scripts name {@render names(scenario.hosts)}.{/if}
       </p>
       <p>

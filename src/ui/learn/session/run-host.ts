@@ -24,7 +24,7 @@ export function scriptCommands(
   ) {
     const kubectlModule = await page.commands.loadKubectl();
     // lessons are untrusted: their scripts get no internet access
-    const { web: _, ...io } = page.commands.kubectlIo();
+    const { web: _, fetchRegistry: __, ...io } = page.commands.kubectlIo();
     return collect((printing) => run(kubectlModule, printing), { ...io, files: directoryFor(files) });
   }
   return {

@@ -1,0 +1,27 @@
+// How commands reach the internet. In a sandbox of other people's content, a host needs the reader's approval unless the
+// reader has typed it.
+
+import { hostApprovals } from '../../cluster/storage/sandboxes/host-approvals.ts';
+import { currentSandbox } from '../../cluster/storage/sandboxes/list.ts';
+import { needsHostApproval } from '../../cluster/storage/sandboxes/trust.ts';
+import { type OutboundFetch, outboundFetchVia } from '../../image-store/outbound-fetch.ts';
+import type { OnApprovalWait } from '../../lib/http/restricted-egress.ts';
+import { fetchAdmitted, fetchExternal } from './fetch-external.ts';
+
+/** The command line that a request is for, if it runs in a terminal. */
+export interface Requester {
+  typedHosts?: readonly string[];
+  onWait?: OnApprovalWait;
+}
+
+export function openInternet({ typedHosts = [], onWait }: Requester) {
+  const isOwn = (url: string) => !needsHostApproval(currentSandbox) || typedHosts.includes(new URL(url).host);
+  const web = (url: string, init?: RequestInit) =>
+    isOwn(url) ? fetchExternal(url, init) : fetchAdmitted(hostApprovals, url, init, onWait);
+
+  const own = outboundFetchVia(location.href);
+  const admitted = outboundFetchVia(location.href, hostApprovals);
+  const fetchRegistry: OutboundFetch = (url, headers, options) =>
+    (isOwn(url) ? own : admitted)(url, headers, { ...options, onWait });
+  return { web, fetchRegistry };
+}
