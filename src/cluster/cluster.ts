@@ -11,6 +11,7 @@ import type { DateSource } from '../lib/async/date-steps.ts';
 import type { RouterFaults } from '../network/underlay.ts';
 import type { Conductor } from '../trace/conductor.ts';
 import type { TraceLog } from '../trace/log.ts';
+import type { BridgeWelcome } from './config/bridge-protocol.ts';
 import type { ClusterConfig, MachineKind, ProcessRole } from './config/config.ts';
 import type { NodeResources } from './config/node-resources.ts';
 
@@ -187,10 +188,10 @@ export interface BridgeClient {
 /** Gives the user's own kubectl access through the local server. */
 export interface ClusterBridge {
   readonly open: boolean;
-  /** The local server now sends its clients to another tab. */
-  readonly replaced: boolean;
-  /** Takes the bridge back from that tab. */
-  reconnect(): void;
+  /** The sandbox that the user's kubectl context is bound to, as of the last connection. */
+  readonly context: BridgeWelcome['context'];
+  /** Binds that context to this sandbox. Only at the user's request. */
+  takeContext(): void;
   /** Clients seen in the last few minutes. */
   readonly visitors: readonly BridgeClient[];
   subscribe(callback: () => void): () => void;

@@ -197,7 +197,9 @@ async function openBridge(cluster: Headless, clock: ScaledClock) {
   bridge = opened;
   const body = opened.invitation().split('#bridge=')[1] as string;
   const key = await (await fetch(`${site.url}bridge`, { method: 'POST', body })).text();
-  const page = new WebSocket(`${site.url.replace('http', 'ws')}bridge`, { origin: site.url.slice(0, -1) });
+  const page = new WebSocket(`${site.url.replace('http', 'ws')}bridge/browser/sandbox?claim=now`, {
+    origin: site.url.slice(0, -1),
+  });
   await new Promise((resolve) => page.once('open', resolve));
   page.send(key);
   await new Promise((resolve) => page.once('message', resolve));

@@ -1,28 +1,39 @@
-// Which tab an external kubectl reaches when two sandboxes are open.
+// Which sandbox an external kubectl reaches when several are open.
 
 import { bridged } from './bridged.ts';
-import { choose, patiently as expect } from './drydock.ts';
+import { patiently as expect, ok, seriousProblems, shareLink, waitFor } from './drydock.ts';
 import { test } from './fixtures.ts';
 import { withoutLinux } from './options.ts';
 
 test.setTimeout(300_000);
-const { kubectl, ...server } = bridged();
+const { kubectl, refusal, ...server } = bridged();
 test.afterAll(() => server.close());
 
-test('the tab that lost the bridge says so and takes it back', { tag: '@release' }, async ({ page, context }) => {
+test('the context stays with its sandbox until the user moves it', { tag: '@release' }, async ({ page, context }) => {
   await withoutLinux(context);
-  const configMaps = () => kubectl('get', 'configmaps', '-o', 'name').catch(() => '');
+  const secrets = () => kubectl('get', 'secrets', '-o', 'name').catch(() => 'unreachable');
   await server.open(page, []);
-  await kubectl('create', 'configmap', 'first');
-  const second = await context.newPage();
-  await second.goto(page.url());
-  await choose(second, 'Menu', 'Sandboxes');
-  await second.getByRole('button', { name: 'New sandbox' }).click();
-  await second.getByRole('button', { name: 'Create and open' }).click();
-  await expect.poll(configMaps).toBe('configmap/kube-root-ca.crt\n');
+  const link = await shareLink(page);
+  await page.keyboard.press('Escape');
 
-  await page.getByRole('button', { name: 'Use this sandbox' }).click();
-  await expect.poll(configMaps).toContain('first');
-  await expect(page.getByText('Your local kubectl now uses')).toBeHidden();
-  await expect(second.getByText('Your local kubectl now uses')).toBeVisible();
+  const second = await context.newPage();
+  await second.goto(link);
+  await second.getByRole('button', { name: 'Open cluster' }).click();
+  const banner = second.getByRole('region', { name: 'Your own kubectl' });
+  await expect(banner).toContainText('uses “My sandbox”, and not this sandbox');
+  expect(await seriousProblems(second)).toEqual([]);
+  await waitFor(second, 'get namespace default', (text) => text.includes('Active'));
+  await kubectl('create', 'secret', 'generic', 'mine');
+  expect(await ok(page, 'get secrets -o name')).toBe('secret/mine\n');
+  expect(await ok(second, 'get secrets -o name')).toBe('');
+
+  await page.close();
+  await expect.poll(() => refusal('create', 'secret', 'generic', 'other')).toContain('the sandbox "My sandbox"');
+
+  await banner.getByRole('button', { name: 'Use my kubectl here' }).click();
+  await expect.poll(secrets).toBe('');
+  await expect(banner).toBeHidden();
+  await kubectl('create', 'secret', 'generic', 'given');
+  await second.reload();
+  await expect.poll(secrets).toBe('secret/given\n');
 });

@@ -154,16 +154,19 @@ test('objects migrate to a real etcd and back', async () => {
   }
 });
 
-test("follows the tab into a lesson's cluster and back", async () => {
+test("moves into a lesson's cluster and back, with one click each", async () => {
   const pods = () => kubectl('get', 'pods', '-o', 'name').catch(() => '');
+  const moveHere = () => page.getByRole('button', { name: 'Use my kubectl here' }).click();
   await withoutLinux(page);
   await enterLesson(page, () => goToHash(page, '#lesson/connection-refused'));
+  await moveHere();
   await expect.poll(pods).toContain('pod/checkout');
   await kubectl('patch', 'service', 'checkout', '-p', '{"spec":{"selector":{"version":"v2"}}}');
   await expect(page.getByRole('list', { name: 'Tasks' })).toContainText('(passed)');
 
   await page.unrouteAll();
   await Promise.all([page.waitForEvent('load'), page.getByRole('button', { name: 'Back to my sandbox' }).click()]);
+  await moveHere();
   await expect.poll(pods).toContain('pod/web');
 });
 
@@ -173,5 +176,5 @@ test('survives a reload, and disconnects with one click', async () => {
   await page.getByRole('button', { name: 'External clients' }).click();
   await expect(page.getByRole('menuitem', { name: /kubectl v1/ })).toBeVisible();
   await page.getByRole('menuitem', { name: /Disconnect/ }).click();
-  await expect.poll(() => refusal('get', 'pods')).toContain('the browser tab that runs this cluster is closed');
+  await expect.poll(() => refusal('get', 'pods')).toContain('which this context uses, is not open');
 });

@@ -5,6 +5,13 @@ import { type Authority, openAuthority } from '../../controllers/certificates/au
 import { writePrivateFile } from '../files/private-file.ts';
 import { secret } from './browser-auth.ts';
 
+export interface SandboxName {
+  /** The random ID of the browser that stores the sandbox. */
+  browser: string;
+  id: string;
+  title: string;
+}
+
 interface Saved {
   certificate: string;
   key: string;
@@ -12,6 +19,7 @@ interface Saved {
   /** The port last used for kubectl. */
   port: number;
   browsers: readonly string[];
+  sandbox: SandboxName | undefined;
 }
 
 function read(file: string): Partial<Saved> {
@@ -36,7 +44,7 @@ export class Keys {
 
   /** `now`: ms since the epoch. */
   static async open(file: string, now: number): Promise<Keys> {
-    const { certificate, key, token = secret(), port = 0, browsers = [] } = read(file);
+    const { certificate, key, token = secret(), port = 0, browsers = [], sandbox } = read(file);
     const authority = await openAuthority(now, certificate && key ? { certificate, key } : undefined);
     return new Keys(file, authority, {
       certificate: authority.certificate,
@@ -44,6 +52,7 @@ export class Keys {
       token,
       port,
       browsers,
+      sandbox,
     });
   }
 
@@ -68,6 +77,16 @@ export class Keys {
 
   set browsers(browsers: readonly string[]) {
     this.#saved.browsers = browsers;
+    this.#save();
+  }
+
+  /** The sandbox that the kubectl context is bound to. */
+  get sandbox(): SandboxName | undefined {
+    return this.#saved.sandbox;
+  }
+
+  set sandbox(sandbox: SandboxName) {
+    this.#saved.sandbox = sandbox;
     this.#save();
   }
 

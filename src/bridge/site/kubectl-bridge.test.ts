@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
 import { parse } from 'yaml';
+import { type BridgeWelcome, contextMoved } from '../../cluster/config/bridge-protocol.ts';
 import { openAuthority } from '../../controllers/certificates/authority.ts';
 import { ScaledClock } from '../../env/scaled-clock.ts';
 import { HttpClientLink, HttpServerLink } from '../../lib/http/http-link.ts';
@@ -57,20 +58,24 @@ const call = (way: string, origin = site.url.slice(0, -1)) =>
   new WebSocket(site.url.replace('http', 'ws') + way, { origin });
 
 /** Connects a mock page that echoes the caller's identity. `ended` is the close reason if it is rejected. */
-function connect(key: string, origin = site.url.slice(0, -1)): Promise<{ socket: WebSocket; ended?: string }> {
-  const socket = call('bridge', origin);
+function connect(
+  key: string,
+  { origin = site.url.slice(0, -1), sandbox = 'firefox/home', title = 'Home', claim = 'if-free' } = {},
+): Promise<{ socket: WebSocket; ended?: string; context?: BridgeWelcome['context'] }> {
+  const socket = call(`bridge/${sandbox}?${new URLSearchParams({ title, claim })}`, origin);
   return new Promise((resolve) => {
     socket.on('open', () => socket.send(key));
     socket.on('error', (error) => resolve({ socket, ended: error.message }));
     socket.on('close', (code) => resolve({ socket, ended: String(code) }));
-    socket.once('message', () => {
+    socket.once('message', (welcome) => {
       new HttpServerLink(new SocketLink(socket as unknown as Socket), async (request) =>
         Response.json({
           user: request.headers.get('authorization') ?? 'the owner',
           path: new URL(request.url).pathname,
+          sandbox,
         }),
       );
-      resolve({ socket });
+      resolve({ socket, context: JSON.parse(String(welcome)).context });
     });
   });
 }
@@ -109,20 +114,20 @@ it('requires an invitation, which is valid once', async () => {
 it('rejects cross-origin connections, even with a key', async () => {
   const key = await keyFor();
   for (const origin of ['http://elsewhere.example', 'null', ''])
-    expect((await connect(key, origin)).ended).toContain('403');
+    expect((await connect(key, { origin })).ended).toContain('403');
 });
 
 it("forwards kubectl's requests to the page with their identity", async () => {
   const { socket } = await connect(await keyFor());
   await written();
   expectPrivateFile(keysFile);
-  expect((await send('/api/v1/pods')).body).toEqual({ user: 'the owner', path: '/api/v1/pods' });
+  expect((await send('/api/v1/pods')).body).toMatchObject({ user: 'the owner', path: '/api/v1/pods' });
   expect((await send('/version', 'Bearer of-a-service-account')).body['user']).toBe('Bearer of-a-service-account');
   expect((await send('/version', '')).body['user']).toBe('');
   socket.close();
   await expect.poll(async () => (await send('/version')).status).toBe(503);
   expect((await send('/version')).body['message']).toBe(
-    `the browser tab that runs this cluster is closed: open ${site.url}`,
+    `the sandbox "Home", which this context uses, is not open. Open ${site.url}?cluster=home or, in another sandbox, choose "Use my kubectl here"`,
   );
 });
 
@@ -131,21 +136,67 @@ it('keeps its authorized browsers and kubeconfig across restarts', async () => {
   await connect(key);
   await written();
   const before = readFileSync(kubeconfig, 'utf8');
-  await bridge.close();
-  logged.length = 0;
-  bridge = await open();
+  await restart();
   expect((await connect(key)).ended).toBeUndefined();
   await written();
   expect(readFileSync(kubeconfig, 'utf8')).toBe(before);
   expect((await send('/version')).status).toBe(200);
 });
 
-it('uses the tab that connected last, and revokes a key on request', async () => {
-  const [first, second] = [await keyFor(), await keyFor()];
-  const { socket: before } = await connect(first);
-  const replaced = new Promise((resolve) => before.on('close', resolve));
+const servedBy = async () => {
+  const { body } = await send('/version');
+  return body['sandbox'] ?? body['message'];
+};
+
+async function restart() {
+  await bridge.close();
+  logged.length = 0;
+  bridge = await open();
+}
+
+it('keeps the context with its sandbox while others open, while it is closed, and across restarts', async () => {
+  const key = await keyFor();
+  const home = await connect(key);
+  for (const claim of ['if-free', 'never'])
+    expect((await connect(key, { sandbox: 'firefox/other', claim })).context).toEqual({ title: 'Home', isHere: false });
+  expect(await servedBy()).toBe('firefox/home');
+  home.socket.close();
+  await expect.poll(servedBy).toContain('the sandbox "Home"');
+
+  await restart();
+  await connect(await keyFor(), { sandbox: 'firefox/other' });
+  await written();
+  expect(await servedBy()).toContain('the sandbox "Home"');
+  await connect(key);
+  expect(await servedBy()).toBe('firefox/home');
+});
+
+it('moves the context on request, and prints no control characters of a title', async () => {
+  const key = await keyFor();
+  const home = await connect(key);
+  const ended = new Promise((resolve) => home.socket.on('close', resolve));
+  const link = await connect(key, { sandbox: 'firefox/link', title: 'A\x1b[2J', claim: 'now' });
+  expect([link.context?.isHere, await ended]).toEqual([true, contextMoved]);
+  await connect(key);
+  expect(await servedBy()).toBe('firefox/link');
+  link.socket.close();
+  await expect.poll(servedBy).toContain('the sandbox "A [2J"');
+});
+
+it("lets another browser take the context only with a new invitation, and never for others' content", async () => {
+  const firefox = await keyFor();
+  await connect(firefox, { claim: 'now' });
+  const chrome = await keyFor();
+  await connect(chrome, { sandbox: 'chrome/link', claim: 'never' });
+  expect(await servedBy()).toBe('firefox/home');
+  await connect(chrome, { sandbox: 'chrome/home' });
+  await connect(firefox);
+  expect(await servedBy()).toBe('chrome/home');
+});
+
+it('revokes a key on request', async () => {
+  const second = await keyFor();
   const { socket } = await connect(second);
-  expect(await replaced).toBe(4409);
   socket.close(4410);
   await expect.poll(() => logged.at(-1)).toContain(`open ${site.url}#bridge=`);
   expect((await connect(second)).ended).toBe('4403');
@@ -153,7 +204,7 @@ it('uses the tab that connected last, and revokes a key on request', async () =>
 
 needsPosix('Unix sockets').test('gives only invited pages access to the named Docker engines', async () => {
   const docker = (key: string) => {
-    const socket = call('bridge/docker');
+    const socket = call('bridge/firefox/home/docker');
     socket.on('open', () => socket.send(key));
     const ended = new Promise<string>((resolve) => socket.on('close', (code, why) => resolve(`${code} ${why}`)));
     const welcome = new Promise((resolve) => socket.once('message', resolve));

@@ -2,20 +2,22 @@
 // page's API server authorizes the requests.
 //
 // Invariants: nothing is served and no kubeconfig is changed until a browser is authorized (browser-auth.ts); both ends
-// are reachable only from this machine; the browser that connected last serves the requests.
+// are reachable only from this machine; the context stays with one sandbox (context-router.ts).
 
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import type { WebSocket } from 'ws';
+import { type BridgeWelcome, type ContextClaim, revoked } from '../../cluster/config/bridge-protocol.ts';
 import type { Clock } from '../../env/clock.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { type DockerHostsOptions, serveDockerHost } from '../docker/docker-hosts.ts';
 import type { Gateway } from '../gateway/https-gateway.ts';
 import { BrowserAuth } from './browser-auth.ts';
+import { ContextRouter, readSocketUrl } from './context-router.ts';
 import { type EtcdServersOptions, serveEtcds } from './etcd-servers.ts';
-import { Keys } from './keys.ts';
+import { Keys, type SandboxName } from './keys.ts';
 import type { Route } from './routes.ts';
-import { loopback, openKubectlGateway, TabProxy } from './tab-proxy.ts';
+import { loopback, openKubectlGateway } from './tab-proxy.ts';
 import { addContext } from './user-kubeconfig.ts';
 
 export interface KubectlBridgeOptions {
@@ -45,11 +47,8 @@ export interface PageEndpoint {
   close(): Promise<void>;
 }
 
-/** The user disconnected kubectl, so that browser must be authorized again. */
-const revoked = 4410;
 /** A standard WebSocket close code. */
 const policyViolation = 1008;
-const channelPath = /\/bridge\/(?<channel>docker|etcd)$/;
 
 export async function openKubectlBridge(options: KubectlBridgeOptions): Promise<PageEndpoint> {
   const { clock, print, site } = options;
@@ -61,13 +60,15 @@ export async function openKubectlBridge(options: KubectlBridgeOptions): Promise<
       keys.browsers = browsers;
     },
   });
-  const proxy = new TabProxy(keys, () => `the browser tab that runs this cluster is closed: open ${site}`);
+  const router = new ContextRouter(keys, site);
+  /** The key from the last invitation, until its browser has claimed the context. */
+  let newKey: string | undefined;
   let gateway: Promise<Gateway> | undefined;
   /** Connections to Docker hosts and etcds, each with the browser's key. */
   const connections = new Map<WebSocket, string>();
 
   const addKubectlContext = async () => {
-    gateway ??= openKubectlGateway(keys, clock, proxy.forClients);
+    gateway ??= openKubectlGateway(keys, clock, router.forClients);
     const { port } = await gateway;
     const { context: name, kubeconfig } = options;
     const server = `https://${loopback}:${port}`;
@@ -81,26 +82,36 @@ export async function openKubectlBridge(options: KubectlBridgeOptions): Promise<
     }
   };
 
-  const adopt = (socket: WebSocket) => {
-    proxy.attach(socket);
-    addKubectlContext().catch((error) => print(`kubectl cannot be served: ${messageOf(error)}`));
+  const welcome = async (socket: WebSocket, key: string, sandbox: SandboxName, claim: ContextClaim | null) => {
+    const context = router.claim(sandbox, claim, key === newKey);
+    if (key === newKey && claim !== 'never') newKey = undefined;
+    socket.send(JSON.stringify({ docker: options.docker?.sockets ?? [], context } satisfies BridgeWelcome));
+    router.attach(sandbox, socket);
+    // Even if the context's sandbox is closed, so that kubectl is told why.
+    if (!gateway || context?.isHere) await addKubectlContext();
   };
 
   const invitation = () => `${site}#bridge=${admission.invitation}`;
   return {
     invitation,
-    route: (request) => admission.route(request),
+    async route(request) {
+      const response = await admission.route(request);
+      if (response?.ok) newKey = await response.clone().text();
+      return response;
+    },
     upgrade(message, socket, head) {
       const { docker, context: cluster } = options;
+      const requested = readSocketUrl(message.url);
+      if (!requested) return void socket.destroy();
+      const { sandbox, channel, claim } = requested;
       admission.upgrade(message, socket, head, (webSocket, key) => {
-        const channel = channelPath.exec(message.url ?? '')?.groups?.['channel'];
         if (channel) {
           connections.set(webSocket, key);
           webSocket.on('close', () => connections.delete(webSocket));
           webSocket.send('welcome');
           if (channel === 'etcd') serveEtcds(webSocket, options.etcd ?? { servers: [] }, clock);
           else if (docker?.sockets.length)
-            serveDockerHost(webSocket, { ...docker, cluster, clock, apiServer: proxy.forPods });
+            serveDockerHost(webSocket, { ...docker, cluster, clock, apiServer: router.forPodsOf(sandbox) });
           else webSocket.close(policyViolation, 'the server was started without --docker, and no agent was paired');
           return;
         }
@@ -111,8 +122,9 @@ export async function openKubectlBridge(options: KubectlBridgeOptions): Promise<
             if (connectionKey === key) connection.close(policyViolation, 'the page was disconnected');
           print(`The page was disconnected from kubectl. To reconnect, open ${invitation()}`);
         });
-        webSocket.send(JSON.stringify({ docker: docker?.sockets ?? [] }));
-        adopt(webSocket);
+        welcome(webSocket, key, sandbox, claim).catch((error) =>
+          print(`kubectl cannot be served: ${messageOf(error)}`),
+        );
       });
     },
     async close() {

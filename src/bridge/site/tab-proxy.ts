@@ -15,7 +15,7 @@ import { sameSecret } from './browser-auth.ts';
 import type { Keys } from './keys.ts';
 
 export const loopback = '127.0.0.1';
-/** A WebSocket close code. Must match src/cluster/browser/page-bridge.ts. */
+/** A WebSocket close code. */
 const replaced = 4409;
 /** Marks requests that are not from the user's clients. Must match src/cluster/browser/bridge-requests.ts. */
 const fromPod = 'x-drydock-from-pod';
@@ -41,7 +41,7 @@ export class TabProxy {
 
   attach(socket: WebSocket): void {
     const tab = { socket, link: new HttpClientLink(new SocketLink(socket as unknown as Socket)) };
-    this.#tab?.socket.close(replaced, 'another tab serves kubectl now');
+    this.#tab?.socket.close(replaced, 'another tab runs this cluster now');
     this.#tab = tab;
     socket.on('close', () => {
       if (this.#tab === tab) this.#tab = undefined;

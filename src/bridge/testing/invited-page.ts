@@ -43,11 +43,11 @@ export async function openInvitedPage(
     }
   }
   Object.assign(globalThis, { WebSocket: PageSocket });
-  const url = `${site.url.replace('http', 'ws')}bridge`;
+  const url = `${site.url.replace('http', 'ws')}bridge/one/sandbox`;
   return {
     server: { url, key, cluster: 'one' },
     kubeconfig: files.kubeconfig,
-    connect: () => new PageSocket(url),
+    connect: () => new PageSocket(`${url}?claim=now`),
     async close() {
       await bridge?.close();
       await site.close();

@@ -1,9 +1,11 @@
-import { afterAll, afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { afterAll, afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { ScaledClock } from '../../env/scaled-clock.ts';
 import { HttpServerLink } from '../../lib/http/http-link.ts';
 import { type Socket, SocketLink } from '../../lib/http/socket-link.ts';
 import type { Cluster } from '../cluster.ts';
+import { contextMoved } from '../config/bridge-protocol.ts';
 import { defaultClusterConfig, withDockerHosts } from '../config/config.ts';
+import { currentSandbox } from '../storage/sandboxes/list.ts';
 import { PageBridge } from './page-bridge.ts';
 
 /** Whether the local server supports Docker hosts. */
@@ -18,10 +20,12 @@ class PageSocket extends EventTarget {
   onmessage = (_: { data: unknown }) => {};
   onclose = () => {};
   send: (data: unknown) => void = () => {};
-  close = () => {};
+  close = (code?: number) => this.dispatchEvent(Object.assign(new Event('close'), { code }));
+  readonly url: string;
 
   constructor(url: string) {
     super();
+    this.url = url;
     sockets.push(this);
     queueMicrotask(() => {
       this.onopen();
@@ -57,6 +61,7 @@ beforeEach(async () => {
   vi.stubGlobal('location', { href: 'http://127.0.0.1:4173/' });
   vi.stubGlobal('localStorage', { getItem: () => 'key' });
   done = [];
+  sockets.length = 0;
   const fakeCluster = {
     config: withDockerHosts(defaultClusterConfig, ['/a.sock']),
     faults: { kill: () => done.push('kill'), start: () => done.push('start') },
@@ -85,14 +90,18 @@ afterEach(() => {
 
 afterAll(() => clock.close());
 
-test('a tab reports that another took the bridge, and can take it back', async () => {
-  const replaced: boolean[] = [];
-  bridge.subscribe(() => replaced.push(bridge.replaced));
-  sockets.at(-1)?.dispatchEvent(Object.assign(new Event('close'), { code: 4409 }));
-  expect([bridge.open, replaced]).toEqual([false, [true]]);
-  bridge.reconnect();
-  await expect.poll(() => bridge.open).toBe(true);
-  expect(replaced.at(-1)).toBe(false);
+test('a sandbox claims the context only at the request of the user, or if it is their own and the context is free', async () => {
+  const claims = () => sockets.map(({ url }) => new URL(url).searchParams.get('claim'));
+  const reconnected = () => expect.poll(() => bridge.open).toBe(true);
+  currentSandbox.foreign = true;
+  onTestFinished(() => void delete currentSandbox.foreign);
+  sockets.at(-1)?.close(contextMoved);
+  await reconnected();
+  bridge.takeContext();
+  await reconnected();
+  sockets.at(-1)?.close(contextMoved);
+  await reconnected();
+  expect(claims()).toEqual(['if-free', 'never', 'now', 'never']);
 });
 
 test('repeated requests remove a Docker host once, and none is added meanwhile', async () => {

@@ -1,20 +1,19 @@
 // The page's end of the kubectl bridge (the other end is src/bridge/site/).
 //
 // Invariants: it connects only with a key (local-server.ts); a rejected key is deleted; the API server authenticates
-// every incoming request.
+// every incoming request; it takes the kubectl context from another sandbox only when the user asks for that.
 
 import { apiPath } from '../../api/paths.ts';
 import { type Clock, every, sleep } from '../../env/clock.ts';
 import { randomHex } from '../../env/random.ts';
 import { systemRandom } from '../../env/system-random.ts';
 import type { BridgeClient, Cluster, ClusterBridge } from '../cluster.ts';
+import { type BridgeWelcome, type ContextClaim, contextMoved, revoked } from '../config/bridge-protocol.ts';
 import { type NodeConfig, type WorkerNode, workerNodes } from '../config/config.ts';
 import type { LocalServer } from '../config/plan.ts';
-import { dockerClusterOf, isLessonSandbox } from '../storage/sandboxes/kinds.ts';
-import { currentSandbox, listSandboxes } from '../storage/sandboxes/list.ts';
-import { readSetting } from '../storage/sandboxes/settings.ts';
-import { dockerHostsKey } from '../storage/sandboxes/stored-config.ts';
-import { mayUseLocalServer } from '../storage/sandboxes/trust.ts';
+import { dockerClusterOf } from '../storage/sandboxes/kinds.ts';
+import { currentSandbox } from '../storage/sandboxes/list.ts';
+import { mayUseLocalServer, takesFreeContext } from '../storage/sandboxes/trust.ts';
 import { BridgeRequests } from './bridge-requests.ts';
 import {
   connectToServer,
@@ -24,14 +23,13 @@ import {
   storedKey,
   unknownKey,
 } from './local-server.ts';
-import { lockNameOf } from './page-lock.ts';
 
 const keyName = 'drydock/bridge';
 const ownKey = storedKey(keyName);
-/** Identifies this browser's cluster to Docker Engines and external etcds. */
+/** Identifies this browser's cluster to the server, Docker Engines and external etcds. */
 const ownCluster = storedKey('drydock/docker/cluster');
-/** WebSocket close codes, sent by the server or this page. */
-const codes = { normal: 1000, unknownKey, replaced: 4409, cutOff: 4410 };
+/** A standard WebSocket close code. */
+const normalClosure = 1000;
 const minBackoffMs = 1000;
 const maxBackoffMs = 30_000;
 /** Interval between retries of unreachable hosts, in ms. */
@@ -57,15 +55,7 @@ export function localServer(): LocalServer | undefined {
   if (key === null || !mayUseLocalServer(currentSandbox)) return undefined;
   const cluster = ownCluster.read() ?? randomHex(systemRandom, 16);
   ownCluster.write(cluster);
-  return { url: serverAddress(), key, cluster };
-}
-
-/** Whether another tab runs a sandbox that has Docker hosts. */
-async function runsDockerHostsElsewhere(): Promise<boolean> {
-  const { held = [] } = await navigator.locks.query();
-  const isRunning = (id: string) => held.some(({ name }) => name === lockNameOf(id));
-  const hasHosts = (id: string) => (readSetting(dockerHostsKey, id) ?? '[]') !== '[]';
-  return listSandboxes().some(({ id }) => id !== currentSandbox.id && isRunning(id) && hasHosts(id));
+  return { url: serverAddress(`/${cluster}/${currentSandbox.id}`), key, cluster };
 }
 
 /** Cluster operations that the bridge needs besides API requests. */
@@ -82,7 +72,7 @@ interface BridgedCluster {
 
 export class PageBridge implements ClusterBridge {
   open = false;
-  replaced = false;
+  context: BridgeWelcome['context'];
   #engines: readonly string[] = [];
   readonly #cluster: Cluster;
   readonly #clock: Clock;
@@ -92,6 +82,7 @@ export class PageBridge implements ClusterBridge {
   readonly #ending = new AbortController();
   #socket: WebSocket | undefined;
   #backoff = 0;
+  #wantsContext = false;
   /** Only the last node can be removed, so none may be added meanwhile. */
   #removing = false;
 
@@ -105,22 +96,17 @@ export class PageBridge implements ClusterBridge {
       this.#notify();
     });
     const { signal } = this.#ending;
-    const newKey = () => this.reconnect();
+    const newKey = () => {
+      this.#backoff = 0;
+      this.#connect();
+    };
     addEventListener(keyName, newKey, { signal });
     addEventListener('storage', (event) => (event as StorageEvent).key === keyName && newKey(), { signal });
     signal.addEventListener(
       'abort',
       every(clock, retryInterval, () => this.open && this.#retryExternal()),
     );
-    if (isLessonSandbox(currentSandbox)) void this.#connectUnlessInUse();
-    else this.#connect();
-  }
-
-  /** Pods on Docker hosts reach their API server over the connection, so opening a lesson must not take it over. */
-  async #connectUnlessInUse(): Promise<void> {
-    this.replaced = ownKey.read() !== null && (await runsDockerHostsElsewhere());
     this.#connect();
-    this.#notify();
   }
 
   get visitors(): readonly BridgeClient[] {
@@ -132,16 +118,14 @@ export class PageBridge implements ClusterBridge {
     return () => this.#subscribers.delete(callback);
   }
 
-  reconnect(): void {
-    this.#backoff = 0;
-    this.replaced = false;
-    this.#connect();
-    this.#notify();
+  takeContext(): void {
+    this.#wantsContext = true;
+    this.#socket?.close(contextMoved);
   }
 
   cut(): void {
     ownKey.write(undefined);
-    this.#socket?.close(codes.cutOff);
+    this.#socket?.close(revoked);
   }
 
   get engines(): readonly string[] {
@@ -198,23 +182,31 @@ export class PageBridge implements ClusterBridge {
   end(): void {
     this.#ending.abort();
     this.#requests.end();
-    this.#socket?.close(codes.normal);
+    this.#socket?.close(normalClosure);
+  }
+
+  #claim(): ContextClaim {
+    if (this.#wantsContext) return 'now';
+    return takesFreeContext(currentSandbox) ? 'if-free' : 'never';
   }
 
   #connect(): void {
-    const key = ownKey.read();
-    if (this.#socket || this.replaced || key === null || this.#ending.signal.aborted) return;
-    const socket = connectToServer(key);
+    const server = localServer();
+    if (this.#socket || !server || this.#ending.signal.aborted) return;
+    const query = new URLSearchParams({ title: currentSandbox.title, claim: this.#claim() });
+    this.#wantsContext = false;
+    const socket = connectToServer(server.key, `${server.url}?${query}`);
     this.#socket = socket;
     const onClose = ({ code }: { code: number }) => this.#closed(code);
     socket.onclose = onClose;
-    // The server's only text message accepts the key and lists the allowed Docker Engines. Requests follow.
     socket.onmessage = ({ data }) => {
       this.#requests.serve(socket);
       socket.addEventListener('close', onClose);
       this.#backoff = 0;
       this.open = true;
-      this.#engines = (JSON.parse(data) as { docker: string[] }).docker;
+      const { docker, context }: BridgeWelcome = JSON.parse(data);
+      this.#engines = docker;
+      this.context = context;
       this.#notify();
       this.#retryExternal();
     };
@@ -223,11 +215,11 @@ export class PageBridge implements ClusterBridge {
   #closed(code: number): void {
     this.#socket = undefined;
     this.open = false;
-    this.replaced = code === codes.replaced;
     this.#requests.forgetVisitors();
     this.#notify();
-    if (code === codes.unknownKey) ownKey.write(undefined);
-    if (this.replaced || this.#ending.signal.aborted) return;
+    if (code === unknownKey) ownKey.write(undefined);
+    if (this.#ending.signal.aborted) return;
+    if (code === contextMoved) return void this.#connect();
     // The server may be restarting, or gone permanently.
     this.#backoff = Math.min(maxBackoffMs, this.#backoff * 2 + minBackoffMs);
     sleep(this.#clock, this.#backoff, this.#ending.signal).then(

@@ -318,8 +318,8 @@ export class WorkerCluster extends BaseCluster<Instance> implements Cluster {
       if (role === 'node') await Promise.all([this.#nodesTurn, predecessor]);
       const supervisor = await this.supervisorFor(entry);
       const pki = entry.status.role === 'etcd' ? undefined : await this.#pki;
-      const mayUseLocalServer = entry.status.role === 'node' || (entry.status.role === 'etcd' && this.config.etcd);
-      const localServer = mayUseLocalServer ? this.#localServer?.() : undefined;
+      const isDockerHost = workerNodes(this.config).some((node) => node.name === name && node.runtime === 'docker');
+      const localServer = isDockerHost || (role === 'etcd' && this.config.etcd) ? this.#localServer?.() : undefined;
       const plan = {
         ...this.plan,
         launch,

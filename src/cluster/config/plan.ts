@@ -46,7 +46,7 @@ export interface Launch {
 
 /** The local server of the page, and the key to it. */
 export interface LocalServer {
-  /** ws://127.0.0.1:4173/bridge */
+  /** ws://127.0.0.1:4173/bridge/BROWSER/SANDBOX */
   url: string;
   key: string;
   /** Distinguishes this cluster from those of other browsers. */

@@ -8,16 +8,9 @@
   let { restart }: { restart: () => Promise<void> } = $props();
   const { clock, connection, dialogs, faults, files, layout, lists } = useFeatures();
   const real = $derived(connection.cluster?.real);
+  const bridge = $derived(connection.cluster?.bridge);
   let isTakingOver = $state(false);
   let takeOverError = $state('');
-  let bridgeReplaced = $state(false);
-
-  $effect(() => {
-    const bridge = connection.cluster?.bridge;
-    const update = () => (bridgeReplaced = bridge?.replaced ?? false);
-    update();
-    return bridge?.subscribe(update);
-  });
 
   /** Without `drydock up`, every node fails. DockerLinkBanner says why. */
   let lacksDockerLink = $state(false);
@@ -113,15 +106,10 @@
   </div>
 {/if}
 
-{#if bridgeReplaced}
-  <div class="sized banner waiting" role="status">
-    <Icon name="warning" />
-    <p>
-      <strong>Your local <span translate="no">kubectl</span> now uses the sandbox in another tab.</strong> So do any Docker
-      hosts.
-    </p>
-    <button type="button" class="btn" onclick={() => connection.cluster?.bridge?.reconnect()}>Use this sandbox</button>
-  </div>
+{#if bridge}
+  {#await import('../sandboxes/KubectlElsewhereBanner.svelte') then { default: KubectlElsewhereBanner }}
+    <KubectlElsewhereBanner {bridge} />
+  {/await}
 {/if}
 
 {#if connection.cluster?.config.kubeadm}

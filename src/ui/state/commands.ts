@@ -3,6 +3,7 @@
 import { createSubscriber } from 'svelte/reactivity';
 import type { Cluster, KubectlResult } from '../../cluster/cluster.ts';
 import { currentSandbox } from '../../cluster/storage/sandboxes/list.ts';
+import { readSetting } from '../../cluster/storage/sandboxes/settings.ts';
 import { mayRunDotfiles } from '../../cluster/storage/sandboxes/trust.ts';
 import type { KubectlIo, LocalPort } from '../../kubectl/io.ts';
 import { contextOf, createKubeconfig, type KubeconfigStore } from '../../kubectl/kubeconfig.ts';
@@ -116,7 +117,7 @@ export class Commands {
       ...this.kubectlIo(),
       loginNode: currentSandbox.loginNode,
       inScenario: Boolean(currentSandbox.loginNode),
-      ignoresDotfiles: isFigure || !mayRunDotfiles(currentSandbox),
+      ignoresDotfiles: isFigure || !mayRunDotfiles(currentSandbox, readSetting),
       nodeRestart,
       inExam: examMode.on,
       offerPreset: () => {

@@ -11,7 +11,7 @@ import { stubBrowser } from '../testing/browser.ts';
 import { fileWith, linkWith, writeOldSandbox } from '../testing/profile.ts';
 import { returnHome } from '../testing/return-home.ts';
 import { adoptAsOwn, adoptSandboxes, redirectTo, requireSandbox, type Sandbox } from './list.ts';
-import { settingsOf, storeSettings } from './settings.ts';
+import { readSetting, settingsOf, storeSettings } from './settings.ts';
 import { getsLearnerProfile, isForeign, mayRunDotfiles } from './trust.ts';
 
 beforeEach(() => void stubBrowser());
@@ -104,7 +104,7 @@ test('a file that storage format 1 opened in the first sandbox makes that foreig
 
 test("a foreign sandbox gets the learner's profile and runs dotfiles only once the learner has adopted it", async () => {
   const { id } = await importSandbox(await linkWith(''), { title: 'Link' });
-  const rights = () => [getsLearnerProfile, mayRunDotfiles].map((has) => has(requireSandbox(id)));
+  const rights = () => [getsLearnerProfile, mayRunDotfiles].map((has) => has(requireSandbox(id), readSetting));
   expect(rights()).toEqual([false, false]);
   adoptAsOwn(id);
   expect(rights()).toEqual([true, true]);
@@ -114,5 +114,5 @@ test("a scenario's dotfiles run only where the learner has agreed to its scripts
   const scenario = { title: 'Scenario', loginNode: 'controlplane', foreign: true };
   const agreed = await createSandbox(scenario);
   const restored = await createSandbox({ ...scenario, settings: { foreign: true } });
-  expect([agreed, restored].map(mayRunDotfiles)).toEqual([true, false]);
+  expect([agreed, restored].map((each) => mayRunDotfiles(each, readSetting))).toEqual([true, false]);
 });

@@ -21,6 +21,14 @@ async function openTab(url: string) {
 
 const sandbox = (id: string) => ({ id, title: id, created: 1, opened: 1, slot: 'lesson', isolated: true });
 
+test("a real cluster is never shown with the files of other people's content", async () => {
+  const { writeEntry } = await openTab('');
+  writeEntry({ id: 'sandbox-own', title: 'Own', created: 1, opened: 1 });
+  writeEntry({ id: 'drydock', title: 'Link', created: 2, opened: 2, foreign: true });
+  expect((await openTab('')).currentSandbox.id).toBe('drydock');
+  expect((await openTab('?window')).currentSandbox.id).toBe('sandbox-own');
+});
+
 test.each(Object.entries(presets))('?cluster=%s creates its preset once', async (slot, { config }) => {
   const { currentSandbox, scopedKey } = await openTab(`?cluster=${slot}`);
   expect(localStorage.getItem(scopedKey('drydock/config'))).toBe(JSON.stringify(config()));

@@ -16,6 +16,7 @@ import { isSandboxKey, settingPrefix } from '../stores.ts';
 import { wasImported } from './earlier-imports.ts';
 import { dockerClusterOf, lessonSlot } from './kinds.ts';
 import { isPresetSlot, presets } from './presets.ts';
+import { mayShowRealCluster } from './trust.ts';
 
 export interface Sandbox {
   /** Also its cluster's `config.name`. */
@@ -154,11 +155,14 @@ export const hasShown = (slot: string): boolean => ofTab(slot) !== undefined;
 /** The most recently opened sandbox, as of this page's load. */
 export const lastOpenedSandbox: Sandbox | undefined = listSandboxes()[0];
 
+const query = new URLSearchParams(globalThis.location?.search);
+
+const canBeHome = (sandbox: Sandbox) => !sandbox.isolated && (!query.has('window') || mayShowRealCluster(sandbox));
+
 /** What the URL without ?cluster= shows: never an isolated sandbox. Undefined if it would start a new one. */
 export const homeSandbox = (): Sandbox | undefined =>
-  [ofTab(''), findSandbox(read(pointerKey) ?? initialId), ...listSandboxes()].find((each) => each && !each.isolated);
+  [ofTab(''), findSandbox(read(pointerKey) ?? initialId), ...listSandboxes()].find((each) => each && canBeHome(each));
 
-const query = new URLSearchParams(globalThis.location?.search);
 /** With ?window, the parameter names a cluster of the local server. */
 const requested = query.has('window') ? '' : (query.get('cluster') ?? '');
 const lessonRoute = /^#(?<route>(?:lessons?|exams?|assignments|teaching)\b.*)/;

@@ -1,6 +1,11 @@
 // The cluster configuration stored in this browser, if it is not the default.
 
-import { type ClusterConfig, defaultClusterConfig, type ExternalEtcd } from '../../config/config.ts';
+import {
+  type ClusterConfig,
+  defaultClusterConfig,
+  type ExternalEtcd,
+  withoutExternalHosts,
+} from '../../config/config.ts';
 
 export const configKey = 'drydock/config';
 
@@ -8,8 +13,9 @@ export const configKey = 'drydock/config';
 export function storedConfig(read: (key: string) => string | null): ClusterConfig {
   try {
     const stored = JSON.parse(read(configKey) ?? 'null') as ClusterConfig | null;
-    // The name selects the disks, so a file must not choose it.
-    return stored?.kind === 'Cluster' ? { ...stored, name: defaultClusterConfig.name } : defaultClusterConfig;
+    if (stored?.kind !== 'Cluster') return defaultClusterConfig;
+    // A file must choose neither the name, which selects the disks, nor anything that is reached through the local server.
+    return { ...withoutExternalHosts(stored), name: defaultClusterConfig.name };
   } catch {
     return defaultClusterConfig;
   }

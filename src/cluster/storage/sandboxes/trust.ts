@@ -6,13 +6,22 @@
 import { settingPrefix } from '../stores.ts';
 import { courseClusterMark, othersWorkKey } from './kinds.ts';
 import type { Sandbox } from './list.ts';
-import { readSetting } from './settings.ts';
+import type { readSetting } from './settings.ts';
 
 export const isForeign = ({ foreign }: Sandbox): boolean => foreign === true;
 
-/** Whether it may use the local server: the bridge, Docker hosts, an external etcd and package downloads. */
+/**
+ * Whether it may download packages, and whether the user may give it their kubectl, Docker hosts or an external etcd.
+ * It gets each of those through an action in that sandbox, whose record no link, file or backup carries.
+ */
 export const mayUseLocalServer = ({ isolated, owner = '' }: Sandbox): boolean =>
   !isolated || owner.endsWith(courseClusterMark);
+
+/** Whether it gets the user's kubectl context without being asked to, while no sandbox has it. */
+export const takesFreeContext = (sandbox: Sandbox): boolean => !isForeign(sandbox);
+
+/** Whether its files and settings may be used beside a real cluster. */
+export const mayShowRealCluster = (sandbox: Sandbox): boolean => !isForeign(sandbox);
 
 /** Whether it needs the reader's approval (host-approvals.ts) to contact a host that is not listed. */
 export const needsHostApproval = (sandbox: Sandbox): boolean => isForeign(sandbox) || Boolean(sandbox.loginNode);
@@ -22,7 +31,7 @@ export const getsLearnerProfile = (sandbox: Sandbox): boolean =>
   !isForeign(sandbox) && !sandbox.owner?.startsWith('exam/') && !sandbox.loginNode;
 
 /** Whether its dotfiles are run. Those of a scenario come from the scripts that the learner has agreed to run there. */
-export function mayRunDotfiles(sandbox: Sandbox): boolean {
-  const isAgreedScenario = Boolean(sandbox.loginNode) && !readSetting(settingPrefix + othersWorkKey, sandbox.id);
+export function mayRunDotfiles(sandbox: Sandbox, read: typeof readSetting): boolean {
+  const isAgreedScenario = Boolean(sandbox.loginNode) && !read(settingPrefix + othersWorkKey, sandbox.id);
   return !isForeign(sandbox) || isAgreedScenario;
 }

@@ -1,6 +1,8 @@
 <!-- Lists the clients connected through the bridge, and disconnects them. Shown while the bridge is open. -->
 <script lang="ts">
-  import type { BridgeClient } from '../../../cluster/cluster.ts';
+  import type { BridgeClient, ClusterBridge } from '../../../cluster/cluster.ts';
+  import { currentSandbox } from '../../../cluster/storage/sandboxes/list.ts';
+  import { isForeign } from '../../../cluster/storage/sandboxes/trust.ts';
   import { messageOf } from '../../../lib/errors.ts';
   import Icon from '../../common/Icon.svelte';
   import Menu, { type MenuItem } from '../../common/Menu.svelte';
@@ -9,6 +11,7 @@
   const { connection } = useFeatures();
   let open = $state(false);
   let clients = $state.raw<readonly BridgeClient[]>([]);
+  let context = $state.raw<ClusterBridge['context']>();
   let engines = $state.raw<readonly string[]>([]);
   let removable = $state<string>();
   /** Why a host could not be removed. */
@@ -19,6 +22,7 @@
     const update = () => {
       open = bridge?.open ?? dockerLink?.state === 'connected';
       clients = (bridge ?? dockerLink)?.visitors ?? [];
+      context = bridge?.context;
       engines = bridge?.engines ?? [];
       removable = bridge?.removable;
     };
@@ -36,6 +40,10 @@
     return clients.length === 1 ? clients[0]?.program : `${clients.length} clients`;
   });
 
+  const foreignPods = isForeign(currentSandbox)
+    ? '. Pods from someone else will run on it, with its network access'
+    : '';
+
   const infoItem = (label: string, note: string): MenuItem => ({ label, note, disabled: true, action: () => {} });
 
   function menuItems(): MenuItem[] {
@@ -48,7 +56,13 @@
         ...items,
         infoItem('Your local kubectl can connect to this cluster', 'Run the export command that drydock up printed'),
       ];
-    if (clients.length === 0)
+    if (!context?.isHere)
+      items.push({
+        label: 'Use my kubectl here',
+        note: context ? `It now uses the sandbox “${context.title}”` : 'It has no sandbox yet',
+        action: () => connection.cluster?.bridge?.takeContext(),
+      });
+    else if (clients.length === 0)
       items.push(
         infoItem('Your local kubectl can connect to this cluster', 'See the output of drydock for instructions'),
       );
@@ -57,7 +71,7 @@
         label: 'Add a Docker host',
         note: connection.cluster?.config.racks
           ? 'Not possible in a cluster with racks'
-          : `Adds the Docker Engine at ${engine} as a node`,
+          : `Adds the Docker Engine at ${engine} as a node${foreignPods}`,
         disabled: connection.cluster?.config.racks !== undefined,
         action: () => connection.cluster?.bridge?.addEngine(engine),
       });
@@ -79,7 +93,12 @@
 </script>
 
 {#if open}
-  <Menu label="External clients" value={clients.length === 0 ? 'none yet' : name} class="control" items={menuItems()}>
+  <Menu
+    label="External clients"
+    value={clients.length === 0 ? 'none yet for kubectl' : name}
+    class="control"
+    items={menuItems()}
+  >
     <Icon name="terminal" /><span class="wide" translate={clients.length > 1 ? undefined : 'no'}>{name}</span>
   </Menu>
 {/if}
