@@ -1,16 +1,13 @@
 <!-- Cluster-wide status banners, such as a failed start, a read-only tab or an unreachable API server. -->
 <script lang="ts">
-  import { messageOf } from '../../lib/errors.ts';
   import { pushTo } from '../../lib/maps.ts';
   import Icon from '../common/Icon.svelte';
   import { useFeatures } from '../state/features.ts';
 
   let { restart }: { restart: () => Promise<void> } = $props();
-  const { clock, connection, dialogs, faults, files, layout, lists } = useFeatures();
+  const { connection, dialogs, faults, files, layout, lists } = useFeatures();
   const real = $derived(connection.cluster?.real);
   const bridge = $derived(connection.cluster?.bridge);
-  let isTakingOver = $state(false);
-  let takeOverError = $state('');
 
   /** Without `drydock up`, every node fails. DockerLinkBanner says why. */
   let lacksDockerLink = $state(false);
@@ -21,17 +18,6 @@
     update();
     return link?.subscribe(update);
   });
-
-  async function takeOver() {
-    isTakingOver = true;
-    takeOverError = '';
-    try {
-      await connection.cluster?.takeOver?.();
-    } catch (error) {
-      takeOverError = messageOf(error);
-    }
-    isTakingOver = false;
-  }
 
   /** Failed processes, grouped by message. ActiveFaults reports injected disk faults. */
   const failures = $derived.by(() => {
@@ -55,39 +41,12 @@
       <button type="button" class="btn" onclick={() => (dialogs.sandboxOpen = true)}>Sandboxes</button>
     {/if}
   </div>
-{:else if real && lists.nodes.error}
-  <div class="sized banner waiting" role="status">
-    <Icon name="warning" />
-    <p>
-      <strong>Cannot list the nodes of <span translate="no">{real.context}</span>.</strong>
-      {lists.nodes.state === 'broken' ? 'Showing the last known state.' : ''}
-      {lists.nodes.error}
-    </p>
-  </div>
 {:else if real}
-  <div class="sized banner" role="status">
-    <Icon name="info" />
-    <p>
-      <strong>
-        Connected to a real cluster: <span translate="no">{real.context}</span>{connection.readOnly
-          ? ' (read-only)'
-          : ' (read-write)'}.
-      </strong>
-      Pausing, stepping, fault injection, rewinding, the timeline and the control plane view are not available for real clusters.
-    </p>
-  </div>
+  {#await import('./RealClusterBanner.svelte') then { default: RealClusterBanner }}
+    <RealClusterBanner context={real.context} />
+  {/await}
 {:else if connection.readOnly}
-  <div class="sized banner" role="status">
-    <Icon name="info" />
-    <p>
-      <strong>This tab is read-only.</strong>
-      {clock.stopped
-        ? 'The cluster is paused in another tab of this browser.'
-        : 'The cluster is running in another tab of this browser.'}
-      {takeOverError ? `It could not be moved to this tab: ${takeOverError}.` : ''}
-    </p>
-    <button type="button" class="btn" disabled={isTakingOver} onclick={takeOver}>Use this tab</button>
-  </div>
+  {#await import('./ReadOnlyBanner.svelte') then { default: ReadOnlyBanner }}<ReadOnlyBanner />{/await}
 {:else if failures.length > 0 && !lacksDockerLink}
   <div class="sized banner failed" role="alert">
     <Icon name="warning" />
