@@ -2,7 +2,7 @@
 
 import { DockerApiError, type DockerClient } from '../client/client.ts';
 import { filtersFor } from '../client/labels.ts';
-import { removeMountedPodFiles } from './tmpfs-cleanup.ts';
+import { removeMountedPodFiles } from './mount-cleanup.ts';
 
 const removalAttempts = 5;
 const busyMountPoint = /device or resource busy/;
