@@ -5,6 +5,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { DamagedDataError, type RecoveryOptions, startMembers } from '../bridge/headless/etcd-startup.ts';
+import { isAllowedHost, isCrossSite } from '../bridge/site/hosts.ts';
 import type { Disk } from '../env/disk.ts';
 import { openFileDisk } from '../env/node/file-disk.ts';
 import { LocalNetwork } from '../env/node/local-network.ts';
@@ -127,7 +128,11 @@ async function handleRequest(
     signal: gone.signal,
     ...(body ? { duplex: 'half' } : {}),
   } as RequestInit);
-  const response = await member.handler(request);
+  // etcd has no authentication here, and any website can make a browser send a request to the loopback.
+  const isFromWebsite = isCrossSite(request.headers) || !isAllowedHost(incoming.headers.host, []);
+  const response = isFromWebsite
+    ? new Response('requests from websites are not allowed\n', { status: 403 })
+    : await member.handler(request);
   outgoing.writeHead(response.status, Object.fromEntries(response.headers));
   outgoing.flushHeaders();
   if (!response.body) {

@@ -2,6 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
+import { get } from 'node:http';
 import { createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -95,6 +96,18 @@ test('a restart keeps the data; a restart with fewer members is rejected', async
   const { kvs } = (await post(second.endpoints[2], '/v3/kv/range', { key: 'YQ==' })) as { kvs: object[] };
   expect(kvs).toMatchObject([{ value: 'MQ==', mod_revision: '2' }]);
   await second.stop();
+});
+
+test('a website cannot use etcd, from its own origin or by DNS rebinding', async () => {
+  const etcd = await startHeadlessEtcd(1, 0);
+  const statusWith = (headers: Record<string, string>) =>
+    new Promise((resolve) =>
+      get(`${etcd.endpoints[0]}/version`, { headers }, (response) => resolve(response.resume().statusCode)),
+    );
+  expect(await statusWith({})).toBe(200);
+  expect(await statusWith({ origin: 'https://example.com' })).toBe(403);
+  expect(await statusWith({ host: 'example.com' })).toBe(403);
+  await etcd.stop();
 });
 
 test('a damaged snapshot, or one for a directory that holds a cluster, is refused', async () => {
