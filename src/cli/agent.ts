@@ -10,7 +10,9 @@ import { hostNamesFor } from '../bridge/gateway/serving-names.ts';
 import { isLoopback } from '../bridge/site/hosts.ts';
 import { DockerClient } from '../cri/docker/client/client.ts';
 import { planOf } from '../cri/docker/host/plan.ts';
+import { describeHostAccess } from '../cri/docker/settings.ts';
 import { ScaledClock } from '../env/scaled-clock.ts';
+import { hostAccessFlags, readDockerHostFlags } from './docker-flags.ts';
 import { dockerSockets, listenError, parsePort } from './flags.ts';
 
 /** Serves the engine of this machine until the process is ended. */
@@ -22,6 +24,7 @@ export async function runAgent(args: string[]): Promise<void> {
       host: { type: 'string', default: '0.0.0.0' },
       port: { type: 'string', default: String(defaultAgentPort) },
       'docker-log': { type: 'string', default: join(stateDirectory(), 'docker.log') },
+      ...hostAccessFlags,
       'dry-run': { type: 'boolean', default: false },
     },
   });
@@ -37,11 +40,11 @@ export async function runAgent(args: string[]): Promise<void> {
   const clock = new ScaledClock();
   const log = openDockerLog(file, clock);
   const keysFile = join(stateDirectory(), 'agent.json');
-  const agent = await openAgentServer({ socketPath, host, port, keysFile, log, clock, print: console.log }).catch(
-    (error) => {
-      throw listenError(error, host, port);
-    },
-  );
+  const settings = readDockerHostFlags(values, 'agent');
+  const options = { socketPath, settings, host, port, keysFile, log, clock, print: console.log };
+  const agent = await openAgentServer(options).catch((error) => {
+    throw listenError(error, host, port);
+  });
   const { names, addresses } = hostNamesFor(host);
   const [address = 'ADDRESS'] = [...addresses.filter((each) => !isLoopback(each)), ...addresses, ...names];
   const at = agent.port === defaultAgentPort ? address : `${address}:${agent.port}`;
@@ -49,7 +52,8 @@ export async function runAgent(args: string[]): Promise<void> {
 
   drydock pair ${at}              and type this code, which is valid once: ${agent.code}
 
-A paired machine has the equivalent of root access to this one. Every command is written to ${file}.`);
+A paired machine has the equivalent of root access to this one. Every command is written to ${file}.
+${describeHostAccess(settings)}`);
 }
 
 /** Uses the third node's name and addresses as examples, because the page assigns the real ones. */

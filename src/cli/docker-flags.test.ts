@@ -2,16 +2,17 @@ import { parseArgs } from 'node:util';
 import { expect, test } from 'vitest';
 import { dockerClusterFlags, readDockerClusterFlags } from './docker-flags.ts';
 
-const read = (...args: string[]) => readDockerClusterFlags(parseArgs({ args, options: dockerClusterFlags }).values);
+const read = (...args: string[]) =>
+  readDockerClusterFlags(parseArgs({ args, options: dockerClusterFlags }).values, 'up');
 
 test('defaults to no access to the host', () => {
-  expect(read()).toEqual({ nodes: undefined, settings: { hostAccess: 'denied', publish: {} } });
+  expect(read()).toEqual({ nodes: undefined, settings: { hostAccess: 'denied', command: 'drydock up', publish: {} } });
 });
 
 test("maps each of the cluster's ports to a local one", () => {
   expect(read('--nodes=8', '--allow-host-access', '--publish=8080:80', '--publish=8443:443')).toEqual({
     nodes: 8,
-    settings: { hostAccess: 'allowed', publish: { 80: 8080, 443: 8443 } },
+    settings: { hostAccess: 'allowed', command: 'drydock up', publish: { 80: 8080, 443: 8443 } },
   });
 });
 

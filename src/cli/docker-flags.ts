@@ -1,31 +1,52 @@
-// The flags that `drydock up` and `drydock serve` share for a cluster of Docker nodes on one engine.
+// The flags that the commands with Docker nodes share.
 
 import { join } from 'node:path';
+import { commandLine } from '../bridge/up/command-line.ts';
 import { maxDockerNodes } from '../cluster/config/docker-cluster.ts';
 import type { BundledImages, DockerSettings } from '../cri/docker/settings.ts';
 
+export const hostAccessFlags = { 'allow-host-access': { type: 'boolean', default: false } } as const;
+
+/** For a cluster of nodes on one engine. */
 export const dockerClusterFlags = {
+  ...hostAccessFlags,
   nodes: { type: 'string' },
-  'allow-host-access': { type: 'boolean', default: false },
   publish: { type: 'string', multiple: true, default: [] as string[] },
 } as const;
 
-interface DockerClusterValues {
-  nodes?: string | undefined;
+interface HostAccessValues {
   'allow-host-access': boolean;
+}
+
+interface DockerClusterValues extends HostAccessValues {
+  nodes?: string | undefined;
   publish: string[];
 }
 
 const maxPort = 65535;
 
+const readHostAccess = (values: HostAccessValues, subcommand: string): DockerSettings => ({
+  hostAccess: values['allow-host-access'] ? 'allowed' : 'denied',
+  command: commandLine(subcommand),
+});
+
+/** The settings of an engine that is a single node. The caller adds `bundledImages`. */
+export const readDockerHostFlags = (values: HostAccessValues, subcommand: string): DockerSettings => ({
+  ...readHostAccess(values, subcommand),
+  nodeIsHost: true,
+});
+
 /** Throws if a value is invalid. The caller adds `bundledImages`. */
-export function readDockerClusterFlags(values: DockerClusterValues): {
+export function readDockerClusterFlags(
+  values: DockerClusterValues,
+  subcommand: string,
+): {
   nodes: number | undefined;
   settings: DockerSettings;
 } {
   return {
     nodes: values.nodes === undefined ? undefined : parseNodes(values.nodes),
-    settings: { hostAccess: values['allow-host-access'] ? 'allowed' : 'denied', publish: parsePublish(values.publish) },
+    settings: { ...readHostAccess(values, subcommand), publish: parsePublish(values.publish) },
   };
 }
 

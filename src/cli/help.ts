@@ -11,6 +11,7 @@ const mainHelp = `usage: drydock [flags]            serve the page: a whole Kube
          --offline                block outbound requests, except to allowed hosts and mirrors
          --directory=DIR          serve a different build of the page
          --docker=ADDRESSES       Docker Engines that the page may add as nodes (unix:///var/run/docker.sock,...)
+           --allow-host-access    allow pods that can become root on those engines' hosts, such as privileged ones
          --etcd-servers=URLS      etcd servers that the page may use, in addition to those on loopback
            --etcd-cafile=FILE     CA certificate used to verify etcd
            --etcd-certfile=FILE   client certificate used to authenticate to etcd
@@ -48,6 +49,7 @@ const mainHelp = `usage: drydock [flags]            serve the page: a whole Kube
 
        drydock agent [flags]      offer this machine's Docker Engine as a node to a page served by another machine
          --docker=ADDRESS         the engine's socket (default unix:///var/run/docker.sock)
+         --allow-host-access      allow pods that can become root on this machine, such as privileged ones
          --host=A --port=P        address and port to listen on (default 0.0.0.0 and 4174)
          --docker-log=FILE        log of all Docker commands (default ~/.local/state/drydock/docker.log)
          --dry-run                print what would be done, without doing it

@@ -18,3 +18,10 @@ test('a folder without a page is refused', () => {
   writeFileSync(join(directory, 'index.html'), '');
   expect(readPageFlags(flags)).toMatchObject({ directory });
 });
+
+test("--allow-host-access applies only to this machine's engines", () => {
+  const flag = '--allow-host-access';
+  expect(readPageFlags([flag, '--docker=/a.sock'])['allow-host-access']).toBe(true);
+  for (const flags of [[flag], [flag, '--docker=tls://192.0.2.7']])
+    expect(() => readPageFlags(flags)).toThrow('pass it to drydock agent');
+});

@@ -2,6 +2,7 @@
 
 import { parseArgs } from 'node:util';
 import open from 'open';
+import { isAgent } from '../bridge/docker/agent/agents.ts';
 import { readAccess } from '../bridge/remote-cluster/kubeconfig.ts';
 import { openRequests } from '../bridge/remote-cluster/requests.ts';
 import { type BridgedSite, type BridgedSiteOptions, openBridgedSite } from '../bridge/site/bridged-site.ts';
@@ -13,7 +14,7 @@ import { timeoutSignal } from '../env/clock.ts';
 import { ScaledClock, wallNow } from '../env/scaled-clock.ts';
 import { addressesOf, banner } from './banner.ts';
 import { builtSite, checkDirectoryFlag, warnIfNoNodeImage } from './built-site.ts';
-import { bundledImagesOf } from './docker-flags.ts';
+import { bundledImagesOf, hostAccessFlags, readDockerHostFlags } from './docker-flags.ts';
 import { dockerSockets, expandHome, listenError, parsePort } from './flags.ts';
 import { recordAddresses } from './last-address.ts';
 import { outboundFlags, readOutboundFlags } from './outbound-flags.ts';
@@ -33,6 +34,7 @@ export function readPageFlags(args: string[]) {
       context: { type: 'string' },
       write: { type: 'boolean', default: false },
       docker: { type: 'string', multiple: true },
+      ...hostAccessFlags,
       'etcd-servers': { type: 'string' },
       'etcd-cafile': { type: 'string' },
       'etcd-certfile': { type: 'string' },
@@ -53,6 +55,10 @@ export function readPageFlags(args: string[]) {
     throw new Error('--etcd-servers cannot be used with --kubeconfig');
   const allowsAgents = true;
   const docker = values.docker && dockerSockets(values.docker, allowsAgents);
+  if (values['allow-host-access'] && !docker?.some((engine) => !isAgent(engine)))
+    throw new Error(
+      '--allow-host-access requires --docker=SOCKET. For a paired machine, pass it to drydock agent there',
+    );
   const outside = readOutboundFlags(values);
   return { ...values, course: expandHome(values.course), port, outside, docker, etcd: etcdServers(values) };
 }
@@ -132,7 +138,8 @@ export async function servePageFrom(directory: string, flags: PageFlags, others 
   // Logs in now, because that can take longer than the timeout of the first request.
   await remote?.access.plugin?.credentials();
   const overlay = await courseOverlay(directory, flags);
-  const dockerSettings = { bundledImages: { ...bundledImagesOf(directory, flags.offline), overlay } };
+  const bundledImages = { ...bundledImagesOf(directory, flags.offline), overlay };
+  const dockerSettings = { ...readDockerHostFlags(flags, '--docker'), bundledImages };
   const site = { directory, overlay, host, port, others, outside };
   const { url, invitation } = await openPage({ ...site, remote, docker, dockerSettings, etcd });
   if (show) await showPage(remote ? invitation : url);

@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { stateDirectory } from '../bridge/files/state-directory.ts';
 import type { DockerOptions } from '../bridge/headless/options.ts';
-import { bundledImagesOf, dockerClusterFlags, readDockerClusterFlags } from './docker-flags.ts';
+import { bundledImagesOf, dockerClusterFlags, readDockerClusterFlags, readDockerHostFlags } from './docker-flags.ts';
 import { dockerSockets } from './flags.ts';
 
 export const serveDockerFlags = {
@@ -30,12 +30,10 @@ interface Values {
 /** Undefined if the cluster has no Docker nodes. With --nodes alone, `sockets` is empty: the caller finds the engine. */
 export function readServeDockerFlags(values: Values): DockerOptions | undefined {
   const sharesEngine = values.nodes !== undefined;
-  if (!sharesEngine) {
-    if (values['allow-host-access']) throw new Error('--allow-host-access requires --nodes');
-    if (values.publish.length > 0) throw new Error('--publish requires --nodes');
-  }
+  if (!sharesEngine && values.publish.length > 0) throw new Error('--publish requires --nodes');
   if (!sharesEngine && !values.docker) {
-    if (values['dry-run']) throw new Error('--dry-run requires --docker or --nodes');
+    for (const flag of ['allow-host-access', 'dry-run'] as const)
+      if (values[flag]) throw new Error(`--${flag} requires --docker or --nodes`);
     return undefined;
   }
   if (values['no-controllers'])
@@ -43,12 +41,13 @@ export function readServeDockerFlags(values: Values): DockerOptions | undefined 
   const sockets = dockerSockets(values.docker ?? []);
   if (sharesEngine && sockets.length > 1)
     throw new Error(`--nodes runs every node on one engine, but --docker names ${sockets.length}`);
-  const cluster = sharesEngine ? readDockerClusterFlags(values) : undefined;
+  const cluster = sharesEngine ? readDockerClusterFlags(values, 'serve') : undefined;
+  const settings = cluster?.settings ?? readDockerHostFlags(values, 'serve');
   const site = siteWithImages();
   return {
     sockets,
     ...(cluster?.nodes && { nodes: cluster.nodes }),
-    settings: { ...cluster?.settings, bundledImages: site ? bundledImagesOf(site, values.offline) : undefined },
+    settings: { ...settings, bundledImages: site ? bundledImagesOf(site, values.offline) : undefined },
     log: values['docker-log'] ?? join(values['data-dir'] ?? stateDirectory(), 'docker.log'),
   };
 }

@@ -41,7 +41,7 @@ test.each([
   [['--nodes=2', '--hollow-nodes=1'], '--nodes cannot be used with --hollow-nodes'],
   [['--nodes=2', '--docker=/a.sock,/b.sock'], '--nodes runs every node on one engine, but --docker names 2'],
   [['--docker=/a.sock', '--publish=8080:80'], '--publish requires --nodes'],
-  [['--docker=/a.sock', '--allow-host-access'], '--allow-host-access requires --nodes'],
+  [['--allow-host-access'], '--allow-host-access requires --docker or --nodes'],
   [['--dry-run'], '--dry-run requires --docker or --nodes'],
   [['extra'], "Unexpected argument 'extra'. This command does not take positional arguments"],
 ])('%j is refused', (args, message) => {
@@ -86,11 +86,11 @@ test('--addons takes names and aliases, and needs a node for their pods', () => 
   expect(() => parseServeOptions(['--addons=coredns', '--no-controllers'])).toThrow('--no-controllers');
 });
 
-test('only --nodes restricts host access and publishes ports, and its add-ons need no hollow node', () => {
+test('only --nodes publishes ports, and its add-ons need no hollow node', () => {
   expect(parseServeOptions(['--nodes=3', '--publish=8080:80', '--addons=ingress'])).toMatchObject({
     hollowNodes: 0,
     docker: { nodes: 3, sockets: [], settings: { hostAccess: 'denied', publish: { 80: 8080 } } },
   });
   const { nodes, settings } = parseServeOptions(['--docker=/a.sock']).docker ?? {};
-  expect([nodes, settings?.hostAccess, settings?.publish]).toEqual([undefined, undefined, undefined]);
+  expect([nodes, settings?.hostAccess, settings?.publish]).toEqual([undefined, 'denied', undefined]);
 });

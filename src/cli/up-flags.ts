@@ -27,7 +27,7 @@ export function readUpFlags(args: string[]) {
   checkDirectoryFlag(values.directory);
   return {
     args,
-    ...readDockerClusterFlags(values),
+    ...readDockerClusterFlags(values, 'up'),
     socketPath: oneSocket(values.docker),
     updateKubeconfig: values['update-kubeconfig'],
     open: !values['no-open'],

@@ -155,6 +155,8 @@ export interface Mount {
   containerPath: string;
   /** A path on the node, as NodeOs.volumePath gave it. */
   hostPath: string;
+  /** For a subPath, the start of `hostPath` that is the volume. No symlink may lead out of it. */
+  volumePath?: string;
   readonly: boolean;
   /** Mount propagation. Default: None. */
   propagation?: 'HostToContainer' | 'Bidirectional';

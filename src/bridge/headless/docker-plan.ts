@@ -2,7 +2,7 @@
 
 import { allNodes, type ClusterConfig } from '../../cluster/config/config.ts';
 import { planOf } from '../../cri/docker/host/plan.ts';
-import { hostAccessFlag } from '../../cri/docker/settings.ts';
+import { describeHostAccess } from '../../cri/docker/settings.ts';
 import { ScaledClock } from '../../env/scaled-clock.ts';
 import { addressText, subnetOf } from '../../network/subnet.ts';
 import { nodeAddresses } from '../docker/node-addresses.ts';
@@ -20,7 +20,6 @@ export function summaryOf(engines: readonly CheckedEngine[], { docker, dataDir }
     .map(({ leftovers }) => `What an earlier run left of ${leftovers.join(', ')} is removed first.`);
   const [engine] = engines;
   if (!docker?.nodes || !engine) return removals;
-  const { hostAccess } = docker.settings ?? {};
   return [
     `Engine: ${engine.description}, at unix://${engine.socketPath}`,
     `Drydock ${dataDir === undefined ? 'creates' : 'creates or reuses'} there:`,
@@ -28,9 +27,7 @@ export function summaryOf(engines: readonly CheckedEngine[], { docker, dataDir }
     '  the containers of pods, and a volume for each PersistentVolume',
     '  a container for each node port, load balancer port and hostPort, which publishes it on 127.0.0.1',
     '  the image drydock/agent, and copies of the bundled images that pods use',
-    hostAccess === 'allowed'
-      ? `With ${hostAccessFlag}, any pod can take over the engine's host.`
-      : `Privileged pods and host namespaces are refused without ${hostAccessFlag}.`,
+    describeHostAccess(docker.settings),
     dataDir === undefined
       ? 'All of it, including the data, is removed when this command ends. To keep it, use --data-dir.'
       : 'Pods keep running when this command ends.',

@@ -38,7 +38,13 @@ for (const [name, reach] of Object.entries({ docker: (node: DockerNode) => node,
       name,
       async () => {
         const engine = await startTestEngine();
-        const node = createDockerNode(new ScaledClock(), { socketPath: engine.socketPath, nodeName: 'node-1' });
+        // The suite has a pod with hostNetwork.
+        const settings = { hostAccess: 'allowed' } as const;
+        const node = createDockerNode(new ScaledClock(), {
+          socketPath: engine.socketPath,
+          nodeName: 'node-1',
+          settings,
+        });
         return {
           ...reach(node),
           pass: (milliseconds: number) => new Promise((resolve) => setTimeout(resolve, milliseconds)),

@@ -1,11 +1,12 @@
 // What the command line decides about the Docker nodes of a cluster. The page cannot change it.
 
 export interface DockerSettings {
-  /**
-   * If set, each node has its own folder for hostPath volumes. "denied" also refuses pods that could take over the
-   * engine's host. If omitted, every hostPath is a path of that host.
-   */
+  /** Whether pods may have what could take over the engine's host. Default: denied. */
   hostAccess?: 'denied' | 'allowed' | undefined;
+  /** The command that takes the flag for that, for error messages: "drydock up". */
+  command?: string | undefined;
+  /** The engine has a single node, which stands for its host. A hostPath that exists there is then the host's. */
+  nodeIsHost?: boolean | undefined;
   /**
    * If set, node ports and load balancers are published on the loopback. It maps a port of the cluster to the local
    * port to use instead of the same number.
@@ -25,3 +26,9 @@ export interface BundledImages {
 }
 
 export const hostAccessFlag = '--allow-host-access';
+
+/** A sentence for the output of a command. */
+export const describeHostAccess = ({ hostAccess }: DockerSettings = {}): string =>
+  hostAccess === 'allowed'
+    ? `With ${hostAccessFlag}, any pod can take over the engine's host.`
+    : `Privileged pods and host namespaces are refused without ${hostAccessFlag}.`;

@@ -104,7 +104,8 @@ export class VolumeManager {
       const { mountPropagation = 'None' } = mount;
       const propagation = mountPropagation === 'None' ? {} : { propagation: mountPropagation as 'Bidirectional' };
       const image = volume.image === undefined ? {} : { image: { reference: volume.image, subPath } };
-      mounts.push({ containerPath, hostPath, readonly, ...propagation, ...image });
+      const within = hostPath === volume.path ? {} : { volumePath: volume.path };
+      mounts.push({ containerPath, hostPath, readonly, ...within, ...propagation, ...image });
       const hostPathType = pod.spec.volumes?.find(({ name }) => name === mount.name)?.hostPath?.type ?? 'Directory';
       const mountsSingleFile = volume.files?.some(({ path }) => path === subPath);
       if (mountsSingleFile || !hostPathType.startsWith('Directory')) continue;

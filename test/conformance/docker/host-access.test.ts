@@ -8,7 +8,7 @@ import { skipIf } from '../../../src/lib/testing/skip.ts';
 import { missing } from './kubectl.ts';
 import { pod, RestartableCluster } from './restartable-cluster.ts';
 
-const flag = /is refused, because .* start Drydock with --allow-host-access/;
+const flag = /is refused, because .* add --allow-host-access to /;
 const mounts = (mount: object = {}) => ({ volumeMounts: [{ name: 'data', mountPath: '/data', ...mount }] });
 const withHostPath = (name: string, path: string, spec: object = {}, mount?: object) =>
   pod(name, { volumes: [{ name: 'data', hostPath: { path } }], ...spec }, mounts(mount));
@@ -74,13 +74,18 @@ skipIf(missing).describe('access to the Docker host', { timeout: 400_000 }, () =
     expect(await cluster.sh('linker', 'ls /data')).toBe('');
   });
 
+  test('an ephemeral container is refused too', async () => {
+    await cluster.ok('debug linker --image=busybox:1.37 --profile=sysadmin --container=debugger -- true');
+    await cluster.eventually('describe pod linker', flag);
+  });
+
   test('a symlink in a volume does not lead to the host', async () => {
     await cluster.sh('linker', `ln -s ${ordinary}/empty /data/link`);
     await cluster.apply(
       withHostPath('linked-path', `${ordinary}/link/new`, { nodeName: node }),
       withHostPath('linked-subpath', ordinary, { nodeName: node }, { subPath: 'link/new' }),
     );
-    await cluster.eventually('describe pod linked-path', /through a symlink, is refused.*--allow-host-access/);
+    await cluster.eventually('describe pod linked-path', /link\/new: it leads out of the volume/);
     await cluster.eventually('describe pod linked-subpath', /failed to prepare subPath/);
     expect(existsSync(join(ordinary, 'empty/new'))).toBe(false);
     await cluster.kubectl('delete pod linker linked-path linked-subpath');
@@ -93,7 +98,7 @@ skipIf(missing).describe('access to the Docker host', { timeout: 400_000 }, () =
     const initContainers = [{ ...link, command: ['ln', '-s', `${toRoot}${ordinary}/env`, '/data/env'] }];
     const env = [{ name: 'KEY', valueFrom: { fileKeyRef: { volumeName: 'data', path: 'env', key: 'KEY' } } }];
     await cluster.apply(pod('env-file', { initContainers, volumes: [{ name: 'data', emptyDir: {} }] }, { env }));
-    await cluster.eventually('describe pod env-file', flag);
+    await cluster.eventually('describe pod env-file', /it leads out of the volume/);
     await cluster.kubectl('delete pod env-file');
   });
 
@@ -106,16 +111,26 @@ skipIf(missing).describe('access to the Docker host', { timeout: 400_000 }, () =
     await cluster.kubectl('delete pods --all');
   });
 
-  test('without the setting, nothing is refused and every hostPath is a path of the host', async () => {
-    await cluster.restart({});
-    const volumes = [{ name: 'data', hostPath: { path: ordinary } }];
+  test('on a node that stands for the host, a hostPath stays where its data is', async () => {
+    const absent = join(ordinary, 'absent');
+    await cluster.restart({ nodeIsHost: true });
     await cluster.apply(
-      pod('plain', { volumes, hostPID: true }, mounts()),
-      pod('plain-privileged', {}, { securityContext: { privileged: true } }),
+      withHostPath('existing', ordinary, { nodeName: node }),
+      withHostPath('in-folder', absent, { nodeName: node }),
     );
-    await expectCreated('plain-privileged');
-    await cluster.running('plain');
-    expect(await cluster.sh('plain', 'cat /data/file')).toBe('of the host\n');
+    await cluster.eventually('describe pod existing', flag);
+    await cluster.running('in-folder');
+    await cluster.sh('in-folder', 'echo of the folder >/data/file');
+
+    await cluster.restart({ nodeIsHost: true, hostAccess: 'allowed' });
+    await cluster.apply(
+      withHostPath('again', absent, { nodeName: node }),
+      withHostPath('new', join(ordinary, 'new'), { nodeName: node }),
+    );
+    await cluster.running('existing', 'again', 'new');
+    expect(await cluster.sh('existing', 'cat /data/file')).toBe('of the host\n');
+    expect(await cluster.sh('again', 'cat /data/file')).toBe('of the folder\n');
+    expect([existsSync(absent), existsSync(join(ordinary, 'new'))]).toEqual([false, true]);
   });
 });
 

@@ -134,13 +134,13 @@ skipIf(missing).describe('serve --docker', { timeout: 240_000 }, () => {
     await expectResponse();
   });
 
-  test('a node port is not published, and a hostPath is a path of the host', async () => {
+  test('a node port is not published, and a hostPath of the host is refused', async () => {
     await kubectl(['expose', 'deployment/web', '--name=outer', '--type=NodePort', '--port=8080']);
     const volumes = [{ name: 'home', hostPath: { path: server.home } }];
     const main = busybox('ls /home', { volumeMounts: [{ name: 'home', mountPath: '/home' }] });
     const reader = { ...spec, restartPolicy: 'Never', volumes, containers: [main] };
     await server.apply({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'reader' }, spec: reader });
-    await eventually(['logs', 'reader'], /^kubeconfig$/m);
+    await eventually(['describe', 'pod/reader'], /is refused.* add --allow-host-access to "drydock serve"/);
     expect([...(await own()), ...(await own(other))].join()).not.toContain('-port-');
     await kubectl(['delete', 'service/outer', 'pod/reader']);
   });

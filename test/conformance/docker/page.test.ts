@@ -113,6 +113,12 @@ for (const place of places)
       expect(commands.some((command) => command.includes('/containers/create'))).toBe(true);
     });
 
+    test('refuses access to the host', async () => {
+      const pod = machine.runtime.runPodSandbox(exampleSandbox(2, { hostNetwork: true }));
+      await expect(pod).rejects.toThrow('--allow-host-access');
+      await expect(machine.os.hostPath('/dev/shm', 'Directory')).rejects.toThrow('--allow-host-access');
+    });
+
     test('is on the Ethernet of the cluster’s nodes, those that started before it included', async () => {
       const got: Uint8Array[] = [];
       const deliver = (frames: Uint8Array[]) => void got.push(...frames);

@@ -21,6 +21,8 @@ import { newCode, proofOf, readKnownPeers, writeKnownPeers } from './pairing.ts'
 export interface AgentOptions {
   /** The engine's unix socket. */
   socketPath: string;
+  /** They come from this machine's command line, never from a paired one. */
+  settings?: DockerHostsOptions['settings'];
   host: string;
   /** 0: any free one. */
   port: number;
@@ -97,6 +99,7 @@ export async function openAgentServer(options: AgentOptions): Promise<RunningAge
       }
       serveDockerHost(webSocket, {
         sockets: [options.socketPath],
+        settings: options.settings,
         log: options.log,
         cluster: 'agent',
         clock,

@@ -9,6 +9,7 @@
 #undef main
 #include "hosted.h"
 #include "pod-network.h"
+#include "volumes.h"
 #include <linux/capability.h>
 #include <linux/if_tun.h>
 #include <net/if.h>
@@ -54,8 +55,10 @@ static void start(void (*work)(int), int socket, int other) {
   work(socket);
 }
 
-static void serve(void) {
+// With a `root`, no path or symlink leads out of that directory.
+static void serve(const char *root) {
   int pair[2];
+  if (root && (chroot(root) < 0 || chdir("/") < 0)) _exit(1);
   if (socketpair(AF_UNIX, SOCK_SEQPACKET, 0, pair) < 0) _exit(1);
   signal(SIGPIPE, SIG_IGN);
   umask(022);
@@ -126,11 +129,12 @@ static void wire(const char *name) {
   _exit(0);
 }
 
-// The machine's network is left for an empty one, and with it the right to do so.
+// The machine's network is left for an empty one, and with it the right to do so. A pod that shares this process namespace can trace this process, so
+// execve must not restore that right.
 static void part(void) {
   struct __user_cap_header_struct head = {_LINUX_CAPABILITY_VERSION_3, 0};
   struct __user_cap_data_struct none[2] = {{0}};
-  if (unshare(CLONE_NEWNET) < 0 || syscall(SYS_capset, &head, none) < 0) _exit(1);
+  if (unshare(CLONE_NEWNET) < 0 || prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) < 0 || syscall(SYS_capset, &head, none) < 0) _exit(1);
 }
 
 static void leave(int number) { _exit(128 + number); }
@@ -140,7 +144,7 @@ pid_t launch(const struct list *l, const int *streams, int report) { return (voi
 
 int main(int argc, char **argv) {
   if (argc > 0 && !strcmp(argv[0], PLACEHOLDER)) hold_place();
-  if (argc > 1 && !strcmp(argv[1], "serve")) serve();
+  if (argc > 1 && !strcmp(argv[1], "serve")) serve(argv[2]);
   if (argc > 2 && !strcmp(argv[1], "wire")) wire(argv[2]);
   if (argc > 7 && !strcmp(argv[1], "pod-link")) return pod_link(argv + 2);
   if (argc > 5 && !strcmp(argv[1], "node-link")) return node_link(argv + 2);
@@ -152,6 +156,11 @@ int main(int argc, char **argv) {
   if (argc > 3 && !strcmp(argv[1], "read")) return read_in_container(argv + 2);
   if (argc > 6 && !strcmp(argv[1], "write")) return write_in_container(argv + 2);
   if (argc > 5 && !strcmp(argv[1], "consume")) return consume_in(argv + 2);
+  if (argc > 6 && !strcmp(argv[1], "volume-stat")) return stat_in_volume(argv + 2);
+  if (argc > 6 && !strcmp(argv[1], "volume-read")) return read_in_volume(argv + 2);
+  if (argc > 5 && !strcmp(argv[1], "volume-group")) return set_volume_group(argv + 2);
+  if (argc > 6 && !strcmp(argv[1], "pin")) return pin_mount(argv + 2);
+  if (argc > 4 && !strcmp(argv[1], "unpin")) return unpin_mounts(argv + 2);
   if (argc > 1 && !strcmp(argv[1], "alone")) part();
   signal(SIGCHLD, SIG_IGN); // nobody asks for the processes that a shared pid namespace leaves here
   signal(SIGTERM, leave);

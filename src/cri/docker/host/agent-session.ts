@@ -1,6 +1,8 @@
 // A session with the node's agent on a Docker host: one exec process, which exits when the connection closes.
 
 import type { Socket } from 'node:net';
+import { chunksOf } from '../../../lib/async/chunks.ts';
+import { Serial } from '../../../lib/async/serial.ts';
 import { Agent, type AgentPort } from '../../../machine/agent.ts';
 import type { AgentStream } from '../../../machine/agent-stream.ts';
 import type { CommandLog, DockerClient } from '../client/client.ts';
@@ -44,6 +46,19 @@ export async function openAgent(docker: DockerClient, containerId: string): Prom
   const port = { send: (bytes: Uint8Array) => void socket.write(agentMessage(bytes)), busy: () => {} };
   const agent = new LoggedAgent(port, docker.log);
   return { agent, ended: pump(socket, agent), close: () => void socket.destroy() };
+}
+
+/** Starts another agent through `parent`, with a directory as its root. It ends with the parent's session. */
+export function openConfinedAgent(parent: Agent, root: string, log: CommandLog): Omit<AgentSession, 'close'> {
+  const stream = parent.exec({ command: ['/agent', 'serve', root], stdin: true });
+  const writes = new Serial();
+  const send = (bytes: Uint8Array) => void writes.run(() => stream.write(agentMessage(bytes)));
+  const agent = new LoggedAgent({ send, busy: () => {} }, log);
+  const receive = async () => {
+    for await (const bytes of chunksOf(stream.stdout)) agent.receive(bytes);
+  };
+  const abandon = () => agent.abandon(new Error('the connection to the Docker host ended'));
+  return { agent, ended: receive().then(abandon, abandon) };
 }
 
 /** The engine may leave an exec's connection open for ever if its container is removed by force. */

@@ -21,10 +21,10 @@ export function runOnHost(node: NodeContainer, command: string[]): Promise<strin
   return outputOf(startOnHost(node, { command, tty: false, stdin: false }), command[0] ?? '');
 }
 
-/** Runs a subcommand of the agent (agent/pod-network.c). Resolves and rejects as `runOnHost` does. */
+/** Runs a subcommand of the agent (agent/pod-network.c, agent/volumes.c). Resolves and rejects as `runOnHost` does. */
 export function runAgent(
   { agent, hostPid }: NodeContainer,
-  subcommand: 'pod-link' | 'node-link' | 'pod-routes' | 'nftables',
+  subcommand: 'pod-link' | 'node-link' | 'pod-routes' | 'nftables' | 'volume-group' | 'unpin',
   args: readonly (string | number)[],
   input?: Uint8Array,
 ): Promise<string> {

@@ -1,8 +1,9 @@
 // Inspects, stops and removes what carries a node's label on an engine.
 
+import { posix } from 'node:path';
 import { DockerApiError, type DockerClient } from '../client/client.ts';
 import { filtersFor } from '../client/labels.ts';
-import { removeMountedPodFiles } from './mount-cleanup.ts';
+import { pinDirectory, removeMountedPodFiles, removePinnedMounts } from './mount-cleanup.ts';
 
 const removalAttempts = 5;
 const busyMountPoint = /device or resource busy/;
@@ -10,6 +11,11 @@ const busyMountPoint = /device or resource busy/;
 interface Volume {
   Name: string;
   Mountpoint: string;
+}
+
+interface Container {
+  Id: string;
+  Mounts: { Source: string }[] | null;
 }
 
 /** Whether a process is connected to this node container, and so acts as the node. */
@@ -42,11 +48,14 @@ export async function killContainers(docker: DockerClient, nodeName: string): Pr
 /** Removes the node's pods, their files, its published ports, its network and its container. */
 export async function removeNodeResources(docker: DockerClient, nodeName: string): Promise<void> {
   const filters = filtersFor(nodeName);
+  const mountedDirectories = new Set<string>();
   // Repeat, because containers may still have been in creation when the node was closed.
   for (let attempts = 0; attempts < removalAttempts; attempts++) {
     const query = { all: true, filters };
-    const containers = await docker.json<{ Id: string }[]>('GET', '/containers/json', { query });
+    const containers = await docker.json<Container[]>('GET', '/containers/json', { query });
     if (containers.length === 0) break;
+    for (const { Source } of containers.flatMap(({ Mounts }) => Mounts ?? []))
+      mountedDirectories.add(posix.dirname(Source));
     await Promise.all(
       containers.map(({ Id }) =>
         ignoreRemoved(docker.json('DELETE', `/containers/${Id}`, { query: { force: true, v: true } })),
@@ -56,7 +65,11 @@ export async function removeNodeResources(docker: DockerClient, nodeName: string
   const networks = await docker.json<{ Id: string }[]>('GET', '/networks', { query: { filters } });
   for (const { Id } of networks) await ignoreRemoved(docker.json('DELETE', `/networks/${Id}`));
   const { Volumes } = await docker.json<{ Volumes: Volume[] | null }>('GET', '/volumes', { query: { filters } });
-  for (const volume of Volumes ?? []) await removeVolume(docker, nodeName, volume);
+  for (const volume of Volumes ?? []) {
+    const hasPinnedMounts = mountedDirectories.has(pinDirectory(volume.Mountpoint));
+    if (hasPinnedMounts) await removePinnedMounts(docker, nodeName, volume.Mountpoint);
+    await removeVolume(docker, nodeName, volume);
+  }
 }
 
 async function removeVolume(docker: DockerClient, nodeName: string, { Name, Mountpoint }: Volume): Promise<void> {

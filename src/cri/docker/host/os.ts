@@ -19,12 +19,11 @@ import type {
 import { type ExecOptions, type ExecResult, type Process, RuntimeError } from '../../runtime.ts';
 import { asProcess, dial, tcpProbe } from '../../v86/containers/process.ts';
 import { grpcProbe } from '../../v86/network/grpc-probe.ts';
-import { atomicWrite, clearWriteCache, groupCommand, subPathCommand } from '../../v86/storage/volumes.ts';
 import { httpProbe } from '../network/http-probe.ts';
 import type { NodeRules } from '../network/node-rules.ts';
-import { checkPodFile } from '../runtime/host-access.ts';
 import type { DataVolumes } from '../storage/data-volumes.ts';
 import { prepareHostPath } from '../storage/host-paths.ts';
+import { PodVolumes } from '../storage/pod-volumes.ts';
 import type { DockerHost } from './host.ts';
 import { runOnHost, startOnHost } from './host-tools.ts';
 
@@ -45,12 +44,14 @@ export class DockerOs implements NodeOs {
   private readonly host: DockerHost;
   private readonly rules: NodeRules;
   private readonly volumes: DataVolumes;
+  private readonly podVolumes: PodVolumes;
 
   constructor(clock: Clock, host: DockerHost, rules: NodeRules, volumes: DataVolumes) {
     this.clock = clock;
     this.host = host;
     this.rules = rules;
     this.volumes = volumes;
+    this.podVolumes = new PodVolumes(host);
   }
 
   async info(): Promise<NodeInfo> {
@@ -84,53 +85,28 @@ export class DockerOs implements NodeOs {
     return this.rules.apply(script);
   }
 
-  async volumePath(podUid: string, volume: string, { medium, sizeLimit, gid }: VolumeDirectory = {}): Promise<string> {
-    const node = await this.host.node();
-    const kind = medium === 'Memory' ? 'memory' : 'volumes';
-    const path = `${await this.host.directory()}/pods/${podUid}/${kind}/${volume}`;
-    // With the setgid bit, new files inherit the directory's group.
-    const mode = gid === undefined ? '777' : '2777';
-    const nodePath = this.host.pathInNode(node, path);
-    const exists = await node.agent.batch(['exists', nodePath, 'd']).then(
-      () => true,
-      () => false,
-    );
-    if (exists) return path;
-    await node.agent.batch(['mkdir', nodePath, mode]);
-    if (medium === 'Memory') {
-      const options = `mode=${mode}${sizeLimit ? `,size=${sizeLimit}` : ''}`;
-      await runOnHost(node, ['mount', '-t', 'tmpfs', '-o', options, 'tmpfs', path]);
-    }
-    if (gid !== undefined) await node.agent.batch(['chown', nodePath, '0', String(gid)]);
-    return path;
+  volumePath(podUid: string, volume: string, options?: VolumeDirectory): Promise<string> {
+    return this.podVolumes.create(podUid, volume, options);
   }
 
-  async writeVolume(path: string, files: VolumeFile[]): Promise<void> {
-    const node = await this.host.node();
-    await atomicWrite(node.agent, this.host.pathInNode(node, path), files, this.clock.now());
+  writeVolume(path: string, files: VolumeFile[]): Promise<void> {
+    return this.podVolumes.write(path, files, this.clock.now());
   }
 
-  async readFile(path: string, limitBytes: number): Promise<Uint8Array | undefined> {
-    const node = await this.host.node();
-    const [content] = await node.agent.read([this.host.pathInNode(node, path)], limitBytes);
-    if (content?.length) await checkPodFile(this.host, path);
-    return content;
+  readFile(path: string, limitBytes: number): Promise<Uint8Array | undefined> {
+    return this.podVolumes.read(path, limitBytes);
   }
 
-  async removeVolumes(podUid: string): Promise<void> {
-    const script = 'for each in "$1"/memory/*; do [ -e "$each" ] && umount -l "$each"; done; rm -rf "$1"';
-    const path = `${await this.host.directory()}/pods/${podUid}`;
-    const node = await this.host.node();
-    clearWriteCache(node.agent, this.host.pathInNode(node, path));
-    await runOnHost(node, ['sh', '-c', script, 'sh', path]);
+  removeVolumes(podUid: string): Promise<void> {
+    return this.podVolumes.remove(podUid);
   }
 
-  async setVolumeGroup(path: string, gid: number, onlyIfNeeded: boolean): Promise<void> {
-    await runOnHost(await this.host.node(), groupCommand(path, gid, onlyIfNeeded));
+  setVolumeGroup(path: string, gid: number, onlyIfNeeded: boolean): Promise<void> {
+    return this.podVolumes.setGroup(path, gid, onlyIfNeeded);
   }
 
-  async prepareSubPath(path: string, subPath: string): Promise<void> {
-    await runOnHost(await this.host.node(), subPathCommand(path, subPath));
+  prepareSubPath(path: string, subPath: string): Promise<void> {
+    return this.podVolumes.prepareSubPath(path, subPath);
   }
 
   hostPath(path: string, type: string): Promise<string> {

@@ -17,7 +17,6 @@ type Details = Inspected & {
   Args: string[];
   Config: { Env: string[] | null };
   HostConfig: { CapAdd: string[] | null; CapDrop: string[] | null; Privileged: boolean };
-  Mounts: { Destination: string }[];
 };
 
 /** In /proc/PID/status. */

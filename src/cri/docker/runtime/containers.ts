@@ -38,6 +38,7 @@ export interface Inspected {
   Path: string;
   Args: string[];
   Config: { Labels: Record<string, string>; Tty: boolean; User: string; WorkingDir: string };
+  Mounts: { Source: string; Destination: string }[];
 }
 
 interface DockerStats {

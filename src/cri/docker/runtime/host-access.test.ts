@@ -1,32 +1,46 @@
-import { afterAll, expect, test, vi } from 'vitest';
-import type { DockerHost } from '../host/host.ts';
+import { expect, test } from 'vitest';
+import type { ContainerConfig, PodSandboxConfig } from '../../runtime.ts';
+import { exampleContainer, exampleSandbox } from '../../testing/conformance-examples.ts';
+import type { DockerSettings } from '../settings.ts';
+import { checkContainer, checkSandbox } from './host-access.ts';
 
-vi.mock('../host/host-tools.ts');
-
-// Other test files load these modules without the mocks.
-vi.resetModules();
-const { runOnHost } = await import('../host/host-tools.ts');
-const { checkPodFile } = await import('./host-access.ts');
-afterAll(() => void vi.resetModules());
-
-const directory = '/var/lib/docker/volumes/drydock-node-1/_data';
-const host = {
-  settings: { hostAccess: 'denied' },
-  cluster: '',
-  node: async () => ({}),
-  directory: async () => directory,
-};
-
-function check(realDirectory: string, realFile: string): Promise<void> {
-  vi.mocked(runOnHost).mockResolvedValue(`${realDirectory}\0${realFile}\0`);
-  return checkPodFile(host as unknown as DockerHost, `${directory}/pods/uid/volumes/config/app.env`);
-}
-
-test("a file must resolve to a path in the node's volume", async () => {
-  await expect(check(directory, `${directory}/pods/uid/volumes/config/other.env`)).resolves.toBeUndefined();
-  await expect(check(directory, '/etc/hostname')).rejects.toMatchObject({ reason: 'PermissionDenied' });
+const plain = exampleContainer('busybox', ['true']);
+const mount = { containerPath: '/data', hostPath: '/volume', readonly: false };
+const hostPort = (hostIp: string) => ({
+  portMappings: [{ protocol: 'TCP' as const, containerPort: 80, hostPort: 8080, hostIp }],
 });
 
-test("nothing is allowed if the node's volume is missing", async () => {
-  await expect(check('', '/etc/hostname')).rejects.toMatchObject({ reason: 'FailedPrecondition' });
+const sandbox = (change: Partial<PodSandboxConfig>) => (settings: DockerSettings) =>
+  checkSandbox({ settings }, exampleSandbox(0, change));
+const container = (change: Partial<ContainerConfig>) => (settings: DockerSettings) =>
+  checkContainer({ settings }, { ...plain, ...change });
+const security = (change: Partial<ContainerConfig['securityContext']>) =>
+  container({ securityContext: { ...plain.securityContext, ...change } });
+
+test.each([
+  ['hostNetwork', sandbox({ hostNetwork: true })],
+  ['hostIPC', sandbox({ hostIpc: true })],
+  ['a hostPort at 0.0.0.0', sandbox(hostPort('0.0.0.0'))],
+  ['hostPID', container({ processesOf: 'node' })],
+  ['a privileged container', security({ privileged: true })],
+  ['the capability ALL', security({ addCapabilities: ['ALL'] })],
+  ['the capability cap_sys_admin', security({ addCapabilities: ['NET_ADMIN', 'cap_sys_admin'] })],
+  ['a Localhost seccomp profile', security({ seccomp: { type: 'Localhost', path: '/profile.json' } })],
+  ['the device /data', container({ mounts: [{ ...mount, device: { major: 8, minor: 0 } }] })],
+  ['Bidirectional mount propagation', container({ mounts: [{ ...mount, propagation: 'Bidirectional' }] })],
+])('%s is refused unless host access is allowed', (what, check) => {
+  expect(() => check({})).toThrow(`${what} is refused`);
+  expect(() => check({ hostAccess: 'denied', command: 'drydock agent' })).toThrow(
+    'add --allow-host-access to "drydock agent"',
+  );
+  expect(() => check({ hostAccess: 'allowed' })).not.toThrow();
+});
+
+test('what stays inside the pod or on the loopback is allowed', () => {
+  expect(() => {
+    sandbox(hostPort('127.0.0.1'))({});
+    sandbox(hostPort('0.0.0.0'))({ publish: {} });
+    security({ addCapabilities: ['NET_ADMIN', 'CAP_SYS_PTRACE'], seccomp: { type: 'RuntimeDefault' } })({});
+    container({ mounts: [{ ...mount, propagation: 'HostToContainer' }] })({});
+  }).not.toThrow();
 });

@@ -7,7 +7,12 @@ import type { DockerContainers } from './containers.ts';
 import { DockerRuntime } from './runtime.ts';
 
 const runtimeOn = (clock: ScaledClock, host: object, containers: object) =>
-  new DockerRuntime(clock, { settings: {}, ...host } as DockerHost, containers as DockerContainers, {} as NodeRules);
+  new DockerRuntime(
+    clock,
+    { settings: { hostAccess: 'allowed' }, ...host } as DockerHost,
+    containers as DockerContainers,
+    {} as NodeRules,
+  );
 
 test('queued sandboxes are not created after the host is closed', async () => {
   let isOpen = true;
@@ -44,7 +49,8 @@ test('queued sandboxes are not created after the host is closed', async () => {
 test('a sandbox stays if its files cannot be removed, so that the kubelet retries', async () => {
   const requests: string[] = [];
   const docker = { json: async (method: string, path: string) => void requests.push(`${method} ${path}`) };
-  const host = { docker, node: () => Promise.reject(new Error('the agent went away')) };
+  const node = () => Promise.reject(new Error('the agent went away'));
+  const host = { docker, node, directory: async () => '/volumes/node/_data' };
   const containers = { find: async () => ({}), of: async () => ['main'], forget: () => {} };
   const clock = new ScaledClock();
   const runtime = runtimeOn(clock, host, containers);

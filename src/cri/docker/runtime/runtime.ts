@@ -16,6 +16,7 @@ import { withPlaceholder } from '../hosted/placeholder.ts';
 import { HostPorts } from '../network/host-ports.ts';
 import type { NodeRules } from '../network/node-rules.ts';
 import { PodNetwork } from '../network/pod-network.ts';
+import { PinnedMounts } from '../storage/pinned-mounts.ts';
 import { containerName, containerRequest, resourceLimits, sandboxRequest } from './container-request.ts';
 import { type DockerContainers, type Inspected, sandboxConfigOf, sandboxStatus } from './containers.ts';
 import { followEvents } from './events.ts';
@@ -41,6 +42,7 @@ export class DockerRuntime implements cri.ContainerRuntime, Pick<PodInspector, '
   private readonly network: PodNetwork;
   private readonly setup: SandboxSetup;
   private readonly inspector: DockerInspector;
+  private readonly mounts: PinnedMounts;
   private readonly semaphore = new PrioritySemaphore(maxConcurrentCalls);
 
   constructor(clock: Clock, host: DockerHost, containers: DockerContainers, rules: NodeRules) {
@@ -50,6 +52,7 @@ export class DockerRuntime implements cri.ContainerRuntime, Pick<PodInspector, '
     this.containers = containers;
     this.processes = new DockerProcesses(host, clock);
     this.inspector = new DockerInspector(clock, host, containers);
+    this.mounts = new PinnedMounts(host);
     this.network = new PodNetwork(host, containers);
     this.setup = new SandboxSetup(host, rules, this.network, new HostPorts(host, containers, rules));
   }
@@ -97,6 +100,7 @@ export class DockerRuntime implements cri.ContainerRuntime, Pick<PodInspector, '
     if (!sandbox) return;
     await Promise.all((await this.containers.of(podSandboxId)).map((id) => this.remove(id)));
     // Files first: the kubelet does not retry once the sandbox is gone.
+    await this.mounts.removeAllOf(podSandboxId);
     await this.setup.remove(podSandboxId);
     await this.remove(podSandboxId);
     this.inspector.forget(podSandboxId);
@@ -117,16 +121,24 @@ export class DockerRuntime implements cri.ContainerRuntime, Pick<PodInspector, '
         'InvalidArgument',
         'ImageVolumeMountFailed: a Docker host does not mount images as volumes',
       );
-    await checkContainer(this.host, config);
+    // An earlier run with host access may have started the sandbox.
+    checkSandbox(this.host, sandboxConfigOf(sandbox));
+    checkContainer(this.host, config);
     await this.setup.ensure(sandbox);
+    return this.mounts.withPinned(podSandboxId, config.mounts, (mounts) =>
+      this.createIn(sandbox, { ...config, mounts }),
+    );
+  }
+
+  private async createIn(sandbox: Inspected, config: cri.ContainerConfig): Promise<string> {
     const pod = sandboxConfigOf(sandbox);
     const image = await this.images.forContainer(config.image);
     const body = containerRequest(await withPlaceholder(this.host, config, image.config), {
       image,
       nodeName: this.host.nodeName,
-      sandboxId: podSandboxId,
+      sandboxId: sandbox.Id,
       sandbox: pod,
-      files: await this.host.podFiles(podSandboxId),
+      files: await this.host.podFiles(sandbox.Id),
       ...(await this.seccomp(config)),
     });
     const { name, attempt } = config.metadata;
@@ -196,7 +208,10 @@ export class DockerRuntime implements cri.ContainerRuntime, Pick<PodInspector, '
   }
 
   async removeContainer(containerId: string): Promise<void> {
-    if (await this.containers.find(containerId)) await this.remove(containerId);
+    const container = await this.containers.find(containerId);
+    if (!container) return;
+    await this.remove(containerId);
+    await this.mounts.removeSources(container.Mounts.map(({ Source }) => Source));
   }
 
   /** Also removes its anonymous volumes. */

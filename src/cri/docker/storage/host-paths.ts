@@ -1,43 +1,48 @@
-// hostPath volumes on a Docker node. Where nodes have their own folders, a path such as /mnt/data is in that folder, as
-// it is in the node's container in kind. A system directory can only mean that of the engine's host.
+// hostPath volumes on a Docker node. A path such as /mnt/data is in the node's own folder, as it is in the node's
+// container in kind. A system directory can only mean that of the engine's host.
 
+import { constants } from 'node:fs';
 import { posix } from 'node:path';
 import { isWithin } from '../../node-files.ts';
 import { RuntimeError } from '../../runtime.ts';
 import type { DockerHost } from '../host/host.ts';
 import { runOnHost } from '../host/host-tools.ts';
-import { refusal } from '../runtime/host-access.ts';
+import { requireHostAccess } from '../runtime/host-access.ts';
 import type { DataVolumes } from './data-volumes.ts';
+import { ignoreMissing, statInVolume } from './volume-files.ts';
 
 const systemTrees = [
   ...['/bin', '/boot', '/dev', '/etc', '/home', '/lib', '/lib64', '/proc', '/root', '/run', '/sbin', '/sys', '/usr'],
   ...['/var/lib/containerd', '/var/lib/docker', '/var/lib/kubelet', '/var/log', '/var/run', '/Users'],
 ];
 
-const kinds: Readonly<Record<string, { test: string; name: string }>> = {
-  DirectoryOrCreate: { test: '-d', name: 'directory' },
-  Directory: { test: '-d', name: 'directory' },
-  FileOrCreate: { test: '-f', name: 'file' },
-  File: { test: '-f', name: 'file' },
-  Socket: { test: '-S', name: 'socket file' },
-  CharDevice: { test: '-c', name: 'character device' },
-  BlockDevice: { test: '-b', name: 'block device' },
+const { S_IFMT, S_IFDIR, S_IFREG, S_IFSOCK, S_IFCHR, S_IFBLK } = constants;
+
+const kinds: Readonly<Record<string, { format: number; name: string }>> = {
+  DirectoryOrCreate: { format: S_IFDIR, name: 'directory' },
+  Directory: { format: S_IFDIR, name: 'directory' },
+  FileOrCreate: { format: S_IFREG, name: 'file' },
+  File: { format: S_IFREG, name: 'file' },
+  Socket: { format: S_IFSOCK, name: 'socket file' },
+  CharDevice: { format: S_IFCHR, name: 'character device' },
+  BlockDevice: { format: S_IFBLK, name: 'block device' },
 };
 
-const creations: Readonly<Record<string, string>> = {
+const directoryMode = S_IFDIR | 0o755;
+
+/** The st_mode with which each type creates a missing path. */
+const creationModes: Readonly<Record<string, number>> = {
   // containerd creates a missing path as a directory.
-  '': '[ -e "$1" ] || mkdir -p "$1"',
-  DirectoryOrCreate: 'mkdir -p "$1"',
-  FileOrCreate: '[ -e "$1" ] || : >"$1"',
+  '': directoryMode,
+  DirectoryOrCreate: directoryMode,
+  FileOrCreate: S_IFREG | 0o644,
 };
-
-/** Prints the real path of the nearest part of $1 that exists. Prints nothing for a dangling symlink. */
-const nearestRealPath = `at=$1
-while [ ! -e "$at" ] && [ ! -L "$at" ]; do at=\${at%/*}; done
-[ ! -e "$at" ] || realpath "$at"`;
 
 /** Directories of the node that every real node has, in which FileOrCreate can create a file. */
-const standardDirectories = { mnt: '755', opt: '755', srv: '755', var: '755', tmp: '1777' };
+const standardDirectories = new Map([
+  ...['mnt', 'opt', 'srv', 'var'].map((name) => [name, directoryMode] as const),
+  ['tmp', S_IFDIR | 0o1777],
+]);
 
 /** Whether a normalized path is a system directory, is in one, or contains one. */
 const isSystemPath = (path: string) => systemTrees.some((tree) => isWithin(path, tree) || isWithin(tree, path));
@@ -49,39 +54,45 @@ export async function prepareHostPath(
   path: string,
   type: string,
 ): Promise<string> {
-  const onHost = await locate(host, volumes, path);
+  const normalized = posix.resolve('/', path);
+  const isOnHost = await isPathOfHost(host, volumes, normalized);
+  if (isOnHost) requireHostAccess(host, `the hostPath ${path}, which is outside the node's own folder,`);
+  const folder = isOnHost ? '' : await volumes.nodeFolder();
+  const creationMode = creationModes[type];
   const kind = kinds[type];
-  const script = `${creations[type] ?? ':'}; ${kind ? `[ ${kind.test} "$1" ]` : 'true'}`;
-  try {
-    await runOnHost(await host.node(), ['sh', '-c', script, 'sh', onHost]);
-  } catch (error) {
-    if (!kind || !(error instanceof RuntimeError) || error.reason !== 'InvalidArgument') throw error;
+  const stat = isOnHost
+    ? statOnHost(host, normalized, creationMode)
+    : statInFolder(host, folder, normalized, creationMode);
+  const mode = await (kind ? stat.catch(ignoreMissing) : stat);
+  if (kind && ((mode ?? 0) & S_IFMT) !== kind.format)
     throw new RuntimeError('FailedPrecondition', `hostPath type check failed: ${path} is not a ${kind.name}`);
-  }
-  return onHost;
+  return folder + normalized;
 }
 
-/** The path on the engine's host. Rejects if the pod may not have it. */
-async function locate(host: DockerHost, volumes: DataVolumes, path: string): Promise<string> {
-  const { hostAccess } = host.settings;
-  if (!hostAccess) return path;
-  const normalized = posix.resolve('/', path);
-  if (isSystemPath(normalized)) {
-    if (hostAccess === 'allowed') return path;
-    throw refusal(`the hostPath ${path}, which is outside the node's own folder,`);
-  }
-  const node = await host.node();
-  const folder = await volumes.nodeFolder();
-  const [root = '', real = ''] = await Promise.all(
-    [folder, folder + normalized].map(async (each) =>
-      (await runOnHost(node, ['sh', '-c', nearestRealPath, 'sh', each])).replace(/\n$/, ''),
-    ),
-  );
-  if (hostAccess === 'denied' && !isWithin(real, root))
-    throw refusal(`the hostPath ${path}, which leads out of the node's folder through a symlink,`);
-  const inFolder = (name: string) => host.pathInNode(node, `${folder}/${name}`);
-  await node.agent.batch(
-    Object.entries(standardDirectories).flatMap(([name, mode]) => ['mkdir', inFolder(name), mode]),
-  );
-  return folder + normalized;
+/**
+ * On a node that stands for the engine's host, a path stays where it exists, so that changing the flag never gives a pod
+ * an empty volume in place of its data. A new path is on the host only if host access is allowed.
+ */
+async function isPathOfHost(host: DockerHost, volumes: DataVolumes, path: string): Promise<boolean> {
+  const { nodeIsHost, hostAccess } = host.settings;
+  if (isSystemPath(path)) return true;
+  if (!nodeIsHost) return false;
+  if (await statOnHost(host, path).catch(ignoreMissing)) return true;
+  if (hostAccess !== 'allowed') return false;
+  const inFolder = { root: await volumes.nodeFolder(), volume: '', path };
+  return !(await statInVolume(host, inFolder).catch(ignoreMissing));
+}
+
+/** As `statInVolume`, but follows any symlink. */
+async function statOnHost(host: DockerHost, path: string, mode?: number): Promise<number> {
+  const create = mode === directoryMode ? 'mkdir -p "$1"' : ': >"$1"';
+  const script = `[ -e "$1" ] || ${mode ? create : 'exit'}; stat -L -c %f "$1"`;
+  return Number.parseInt(await runOnHost(await host.node(), ['sh', '-c', script, 'sh', path]), 16);
+}
+
+async function statInFolder(host: DockerHost, root: string, path: string, mode?: number): Promise<number> {
+  const [, top = ''] = path.split('/');
+  const standardMode = standardDirectories.get(top);
+  if (standardMode) await statInVolume(host, { root, volume: '', path: top }, standardMode);
+  return statInVolume(host, { root, volume: '', path }, mode);
 }

@@ -1,0 +1,72 @@
+// Files in the volumes of pods. A running pod can replace any of them with a symlink, so no program of the host is
+// given such a path: the agent resolves it, once and without leaving the volume (agent/volumes.c).
+
+import { posix } from 'node:path';
+import { subPathEscapes } from '../../../api/node-messages.ts';
+import { collect } from '../../../lib/encoding/bytes.ts';
+import { exitCodeOf } from '../../../machine/agent.ts';
+import { isWithin } from '../../node-files.ts';
+import { RuntimeError } from '../../runtime.ts';
+import type { DockerHost } from '../host/host.ts';
+import { dataVolumePrefix } from './data-volumes.ts';
+
+/** A path, split where pods begin to control it. */
+export interface VolumePath {
+  /** A directory of the host that no pod can replace: a pod's volume, a disk or the node's folder. */
+  root: string;
+  /** The directory below `root` that a pod names as its volume. */
+  volume: string;
+  /** Below `volume`. */
+  path: string;
+}
+
+/** The exit codes of agent/volumes.c. */
+const exitCodes = { escapes: 3, missing: 4 };
+
+const podVolume = /^\/pods\/[^/]+\/(?:volumes|memory)\/[^/]+/;
+const dataVolume = /^(?:volume-[^/]+\/_data\/data|files-[^/]+\/_data)(?=\/|$)/;
+const decoder = new TextDecoder();
+
+async function rootOf(host: DockerHost, path: string): Promise<string | undefined> {
+  const directory = await host.directory();
+  // The engine keeps every volume at VOLUMES/NAME/_data.
+  const dataVolumes = `${posix.resolve(directory, '../..')}/${dataVolumePrefix(host.cluster)}`;
+  const [prefix, pattern] = isWithin(path, directory) ? [directory, podVolume] : [dataVolumes, dataVolume];
+  const match = path.startsWith(prefix) && pattern.exec(path.slice(prefix.length));
+  const root = match ? prefix + match[0] : undefined;
+  return root && root === posix.normalize(root) ? root : undefined;
+}
+
+/** `path` is relative to `volume`. Undefined if that is not in one of the cluster's Docker volumes. */
+export async function findInVolumes(host: DockerHost, volume: string, path = ''): Promise<VolumePath | undefined> {
+  const root = await rootOf(host, volume);
+  return root === undefined ? undefined : { root, volume: volume.slice(root.length), path };
+}
+
+/** Rejects with PermissionDenied if the path leaves its volume, and with NotFound if it does not exist. */
+export async function runInVolume(
+  host: DockerHost,
+  subcommand: 'volume-stat' | 'volume-read' | 'pin',
+  { root, volume, path }: VolumePath,
+  argument: string | number,
+): Promise<Uint8Array> {
+  const { agent, hostPid } = await host.node();
+  const stream = agent.exec({ command: ['/agent', subcommand, hostPid, root, volume, path, argument].map(String) });
+  const [stdout, stderr, result] = await Promise.all([collect(stream.stdout), collect(stream.stderr), stream.result]);
+  const exitCode = exitCodeOf(result);
+  if (exitCode === 0) return stdout;
+  if (exitCode === exitCodes.escapes)
+    throw new RuntimeError('PermissionDenied', `${volume}${volume && path && '/'}${path}: ${subPathEscapes}`);
+  throw new RuntimeError(exitCode === exitCodes.missing ? 'NotFound' : 'InvalidArgument', decoder.decode(stderr));
+}
+
+/** Resolves with the file's st_mode. If it is missing, `mode` is that of a new one, or `inherit` for the volume's. */
+export async function statInVolume(host: DockerHost, path: VolumePath, mode?: number | 'inherit'): Promise<number> {
+  return Number(decoder.decode(await runInVolume(host, 'volume-stat', path, mode ?? 0)));
+}
+
+/** Rethrows unless a file is missing or of the wrong type. */
+export function ignoreMissing(error: unknown): undefined {
+  if (error instanceof RuntimeError && ['NotFound', 'InvalidArgument'].includes(error.reason)) return undefined;
+  throw error;
+}
