@@ -51,7 +51,7 @@ export async function serveClass(args: string[]): Promise<void> {
     host,
     port,
     certificate,
-    routes: [classRoute({ ...stored, clock, links: () => links }), ...routes(outside)],
+    routes: [classRoute({ ...stored, clock, links: () => links }), ...routes(outside, stored.code)],
   }).catch((error: NodeJS.ErrnoException) => {
     throw listenError(error, host, port);
   });

@@ -6,7 +6,7 @@ import { isAgent } from '../bridge/docker/agent/agents.ts';
 import { readAccess } from '../bridge/remote-cluster/kubeconfig.ts';
 import { openRequests } from '../bridge/remote-cluster/requests.ts';
 import { type BridgedSite, type BridgedSiteOptions, openBridgedSite } from '../bridge/site/bridged-site.ts';
-import { pageCertificate } from '../bridge/site/certificate.ts';
+import { accessCodeOf, pageCertificate } from '../bridge/site/certificate.ts';
 import { etcdServers } from '../bridge/site/etcd-servers.ts';
 import { isLoopback } from '../bridge/site/hosts.ts';
 import type { SiteOptions } from '../bridge/site/site.ts';
@@ -79,25 +79,26 @@ export async function courseOverlay(
 
 type PageOptions = SiteOptions & Pick<BridgedSiteOptions, 'remote' | 'docker' | 'dockerSettings' | 'etcd'>;
 
-/** Serves the page, over HTTPS for other machines, and prints its URL. Rejects if it cannot listen. */
-export async function openPage(options: PageOptions): Promise<BridgedSite> {
+/** Serves the page, over HTTPS for other machines, and prints the `link` to open. Rejects if it cannot listen. */
+export async function openPage(options: PageOptions): Promise<BridgedSite & { link: string }> {
   const { host = '127.0.0.1', port } = options;
   const certificate = isLoopback(host) ? undefined : await pageCertificate(host, wallNow());
-  const site = await openBridgedSite({ ...options, certificate, print: (text) => console.log(`\n${text}\n`) }).catch(
-    (error) => {
-      throw listenError(error, host, port);
-    },
-  );
+  const accessCode = certificate && accessCodeOf(certificate);
+  const print = (text: string) => console.log(`\n${text}\n`);
+  const site = await openBridgedSite({ ...options, certificate, accessCode, print }).catch((error) => {
+    throw listenError(error, host, port);
+  });
+  const hash = accessCode ? `#access=${accessCode}` : '';
   const { remote } = options;
   if (remote) {
     console.log(`\n${await describeRemote(remote)}\n\nTo see it, open ${site.invitation}\n`);
-    return site;
+    return { ...site, link: site.invitation };
   }
-  console.log(`\n${certificate ? banner(host, site, certificate) : `Drydock is at ${site.url}`}\n`);
+  console.log(`\n${certificate ? banner(host, site, certificate, undefined, hash) : `Drydock is at ${site.url}`}\n`);
   console.log(`To work on its cluster with your own kubectl, open ${site.invitation}\n`);
   const warning = recordAddresses('page', [...(certificate ? addressesOf(host, site) : []), site.url]);
   if (warning) console.log(warning);
-  return site;
+  return { ...site, link: site.url + hash };
 }
 
 const versionTimeoutMs = 10_000;
@@ -141,8 +142,8 @@ export async function servePageFrom(directory: string, flags: PageFlags, others 
   const bundledImages = { ...bundledImagesOf(directory, flags.offline), overlay };
   const dockerSettings = { ...readDockerHostFlags(flags, '--docker'), bundledImages };
   const site = { directory, overlay, host, port, others, outside };
-  const { url, invitation } = await openPage({ ...site, remote, docker, dockerSettings, etcd });
-  if (show) await showPage(remote ? invitation : url);
+  const { link } = await openPage({ ...site, remote, docker, dockerSettings, etcd });
+  if (show) await showPage(link);
 }
 
 export async function showPage(url: string): Promise<void> {

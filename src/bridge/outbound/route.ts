@@ -28,7 +28,14 @@ const responseHeaders = [
 /** Layers of images are large. */
 const maxBytes = 2 ** 31;
 
-export function outboundRoute({ mirrors = [], ...options }: OutboundRouteOptions = {}): Route {
+const noAccess =
+  'this server downloads only for browsers that have opened its full link: open the one with #class= or #access= that drydock printed';
+
+/** A route that is served over a network needs `isAuthorized`. */
+export function outboundRoute(
+  { mirrors = [], ...options }: OutboundRouteOptions = {},
+  isAuthorized: (request: Request) => boolean = () => true,
+): Route {
   const unrestricted = createMirroredFetch(options, mirrors);
   const restricted = createRestrictedFetch(options, mirrors);
   const approved = createApprovedFetch(options, mirrors);
@@ -41,6 +48,7 @@ export function outboundRoute({ mirrors = [], ...options }: OutboundRouteOptions
   return async (request) => {
     const requestUrl = new URL(request.url);
     if (requestUrl.pathname !== '/fetch') return undefined;
+    if (!isAuthorized(request)) return errorResponse(403, 'refused', noAccess);
     const url = requestUrl.searchParams.get('url');
     if (request.method !== 'GET' || !url) return errorResponse(400, 'refused', 'use GET fetch?url=https://...');
     const headers = new Headers({ 'user-agent': 'drydock', 'accept-encoding': 'identity' });

@@ -20,6 +20,8 @@ export interface BridgedSite extends Site {
 export interface BridgedSiteOptions extends Omit<SiteOptions, 'routes' | 'upgrade'> {
   /** Prints a message for the user. */
   print: (text: string) => void;
+  /** Lets browsers on other machines download through the server. */
+  accessCode?: string | undefined;
   /** A remote cluster to show instead of the page's own. */
   remote?: Pick<RemoteProxyOptions, 'access' | 'write'> | undefined;
   /** Docker Engine sockets and agent addresses that the page may add as nodes, in addition to paired agents. */
@@ -35,6 +37,7 @@ export const defaultPort = 4173;
 /** Serves the page; resolves once it listens. Rejects as openSite does. */
 export async function openBridgedSite({
   outside,
+  accessCode,
   print,
   remote,
   docker,
@@ -46,7 +49,7 @@ export async function openBridgedSite({
   let bridge: PageEndpoint | undefined;
   const site = await openSite({
     ...siteOptions,
-    routes: [async (request) => bridge?.route(request), ...routes(outside)],
+    routes: [async (request) => bridge?.route(request), ...routes(outside, accessCode)],
     upgrade: (message, socket, head) => (bridge ? bridge.upgrade(message, socket, head) : socket.destroy()),
   });
   if (remote) {

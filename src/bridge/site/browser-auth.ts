@@ -5,6 +5,7 @@
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
+import { limitRequestBody } from 'srvx/body-limit';
 import { type WebSocket, WebSocketServer } from 'ws';
 import type { Clock } from '../../env/clock.ts';
 
@@ -13,6 +14,7 @@ const digest = (text: string) => createHash('sha256').update(text).digest('hex')
 /** The oldest browsers are evicted beyond this. */
 const maxBrowsers = 20;
 const maxMessageBytes = 2 ** 28;
+const maxInvitationBytes = 100;
 /** Time allowed for a page to authenticate. */
 const timeoutMs = 5000;
 /** A WebSocket close code. Must match src/cluster/browser/local-server.ts. */
@@ -77,7 +79,11 @@ export class BrowserAuth {
   async route(request: Request): Promise<Response | undefined> {
     if (new URL(request.url).pathname !== '/bridge') return undefined;
     if (request.method !== 'POST') return new Response('POST an invitation\n', { status: 405 });
-    const key = this.accept(await request.text());
+    const key = this.accept(
+      await limitRequestBody(request, maxInvitationBytes)
+        .text()
+        .catch(() => ''),
+    );
     return key === undefined
       ? new Response('this invitation is invalid or already used\n', { status: 403 })
       : new Response(key);

@@ -3,7 +3,7 @@
 // Invariant: it is stored per user, so that a browser warns only once. It is replaced when the machine gains a name or
 // IP address, or shortly before it expires.
 
-import { X509Certificate } from 'node:crypto';
+import { createHmac, X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { homedir, hostname } from 'node:os';
 import { join } from 'node:path';
@@ -17,6 +17,7 @@ export interface PageCertificate extends KeyPairPem {
   saveError?: string;
 }
 
+const accessCodeLength = 12;
 const day = 86_400_000;
 
 /** The private file that stores the key and certificate. */
@@ -63,6 +64,10 @@ function serves(pem: string, { names, addresses }: ReturnType<typeof hostNamesFo
     return false;
   }
 }
+
+/** The code in the link for other machines. It is derived from the private key, so it lasts as long as that. */
+export const accessCodeOf = ({ key }: KeyPairPem): string =>
+  createHmac('sha256', key).update('access').digest('hex').slice(0, accessCodeLength);
 
 /** The fingerprint, formatted as browsers show it. */
 export const fingerprintOf = ({ certificate }: KeyPairPem): string => new X509Certificate(certificate).fingerprint256;

@@ -1,4 +1,4 @@
-<!-- Detects sandbox and class links and an opened sandbox's note, and loads their UI on demand. -->
+<!-- Detects sandbox, class and access links and an opened sandbox's note, and loads their UI on demand. -->
 <script lang="ts">
   import { onMount } from 'svelte';
   import { missingSandbox } from '../../cluster/storage/sandboxes/list.ts';
@@ -8,7 +8,8 @@
 
   let { session }: { session: LessonSession } = $props();
   const { dialogs } = useFeatures();
-  let inClass = $state(readStored('class', undefined) !== undefined);
+  const membership = readStored<{ code: string } | undefined>('class', undefined);
+  let inClass = $state(membership !== undefined);
   let hasIncomingSandbox = $state(
     readStored('arriving', undefined) !== undefined || readStored('shared-note', '') !== '',
   );
@@ -18,11 +19,19 @@
     if (dialogs.offeredFile) hasIncomingSandbox = true;
   });
 
+  /** A server on another machine downloads only for browsers that have its link's code (src/bridge/site/access.ts). */
+  function sendAccessCode(code: string | undefined) {
+    if (code) fetch('./access', { method: 'POST', body: code }).catch(() => {}); // a download reports the failure
+  }
+
   onMount(() => {
     const checkHash = () => {
+      sendAccessCode(/^#(?:class|access)=(\w+)$/.exec(location.hash)?.[1]?.toLowerCase());
+      if (location.hash.startsWith('#access=')) history.replaceState(null, '', location.pathname + location.search);
       if (location.hash.startsWith('#sandbox=')) hasIncomingSandbox = true;
       if (location.hash.startsWith('#class=')) inClass = true;
     };
+    sendAccessCode(membership?.code);
     checkHash();
     addEventListener('hashchange', checkHash);
     return () => removeEventListener('hashchange', checkHash);
