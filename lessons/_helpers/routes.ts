@@ -217,6 +217,7 @@ export async function httpRouteSends(
   must(spec && attached.includes(own), `The HTTPRoute ${name} is not attached to port 80 of the Gateway ${gateway}.`);
   const backends: Partial<Snapshot> = {
     services: await look.list<Service>('/api/v1/services'),
+    backendTlsPolicies: [],
     allowAllBackends: true,
   };
 
