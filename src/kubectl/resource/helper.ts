@@ -113,7 +113,8 @@ export async function patchObject(
   body: unknown,
   options: WriteOptions & { force?: boolean } = {},
 ): Promise<KubeObject> {
-  const canCarryChangeCause = type !== patchTypes.json && !options.subresource;
+  // A text is sent verbatim.
+  const canCarryChangeCause = type !== patchTypes.json && !options.subresource && typeof body !== 'string';
   const patched = await write(kube, at.resource, pathOf(at.resource, at.namespace, at.name, options.subresource), {
     method: 'PATCH',
     body: canCarryChangeCause ? withChangeCause(kube, body) : body,
